@@ -18,6 +18,7 @@ type Setting struct {
 
 // The settings that advice can name.
 var (
+	Namespaces     = Setting{"namespaces", "the Rook namespaces in your kustomization"}
 	AllowedRanges  = Setting{"loadBalancer.cidrs", "the ranges of the load-balancer kustomize component"}
 	FallbackRanges = Setting{"fallback.cidrs", "the ranges of the fallback kustomize component"}
 	GlobalRange    = Setting{"flags.global-cidr", "the --global-cidr flag of the rook-clusterset Deployment"}
@@ -47,4 +48,9 @@ func (i Installer) Set(s Setting, value string) string {
 			"set its %s value instead.", s.inManifests, value, s.helmValue)
 	}
 	return fmt.Sprintf("Set the Helm value %s to %s. Without Helm, set %s.", s.helmValue, value, s.inManifests)
+}
+
+// SetClusterID returns a sentence that asks to give the cluster an ID.
+func (i Installer) SetClusterID() string {
+	return i.Set(ClusterID, "an ID that only this cluster has")
 }

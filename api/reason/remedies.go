@@ -71,7 +71,7 @@ var remedies = map[Code]remedy{
 	GlobalIPNotAllocated: {
 		InProgress, advice.Describe(anyNamespace, "globalingressip/"+anyDaemon).After("See what Globalnet reports"),
 	},
-	ClusterIDUnknown: {Unhealthy, "Set --cluster-id in the Deployment rook-clusterset."},
+	ClusterIDUnknown: {Unhealthy, advice.Installer{}.SetClusterID()},
 	DNSFailed: {
 		Unhealthy, "Check that CoreDNS forwards clusterset.local, that the Lighthouse DNS server is running, and " +
 			"that no NetworkPolicy blocks DNS.",

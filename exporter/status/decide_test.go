@@ -161,7 +161,7 @@ func TestReadyHasTheReasonOfTheFirstProblem(t *testing.T) {
 		"ServiceExport is not installed": {
 			func(in *Input) { in.Cluster.Provider.LacksExportKind = true },
 			"False (NoServiceExportKind)",
-			"is not installed",
+			"isn't installed",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -19,14 +19,15 @@ const clusterLimit = 2 * time.Hour
 
 // skipCauses say why a CephCluster is skipped.
 var skipCauses = map[reason.Code]string{
-	reason.ClusterDeleting:     "it is being deleted",
-	reason.ExternalCluster:     "it is external and has no daemons here",
-	reason.NetworkUnsupported:  "its network settings don't support global IPs",
-	reason.VersionTooOld:       "its Rook or Ceph version is too old",
-	reason.NoServiceExportKind: "the ServiceExport kind (multicluster.x-k8s.io) is not installed",
-	reason.NoRights:            "rook-clusterset has no rights in its namespace",
-	reason.SettingInvalid:      "its namespace has an invalid setting",
-	reason.RangeInvalid:        "its namespace has an invalid address range",
+	reason.ClusterDeleting:    "it is being deleted",
+	reason.ExternalCluster:    "it is external and has no daemons here",
+	reason.NetworkUnsupported: "its network settings don't support global IPs",
+	reason.VersionTooOld:      "its Rook or Ceph version is too old",
+	reason.NoRights:           "rook-clusterset has no rights in its namespace",
+	reason.SettingInvalid:     "its namespace has an invalid setting",
+	reason.RangeInvalid:       "its namespace has an invalid address range",
+	reason.NoServiceExportKind: "its namespace doesn't use the loadbalancer provider, and the ServiceExport kind " +
+		"(multicluster.x-k8s.io) isn't installed",
 }
 
 // ofCluster returns the finding for a state of the cluster, with the usual sentence of that state.

@@ -304,6 +304,10 @@ func checkSources(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	findings := make(chan outcome.Outcome, maxAsked)
 	asked := 0
 	for _, s := range supported {
+		if s.ProviderProblem.Code == reason.RangeInvalid {
+			// The check of the range reports why all addresses of the namespace are refused.
+			continue
+		}
 		for _, d := range s.Daemons {
 			hasService := len(d.ClusterIPs) > 0 || s.Cluster.Provider.SelectsPods
 			if d.Export.Managed && !d.KeepsClusterIP() && hasService && asked < maxAsked {
@@ -318,7 +322,7 @@ func checkSources(ctx context.Context, e *Env) (outcome.Outcome, error) {
 		}
 	}
 	if asked == 0 {
-		return outcome.Pass("not checked, because no daemon has a global IP yet"), nil
+		return outcome.Pass("not checked, because no daemon has a usable global IP yet"), nil
 	}
 	return outcome.Pass("the sources report the global IPs of %d daemons", asked), nil
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"net/netip"
 	"slices"
 	"testing"
 
@@ -21,17 +22,19 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/plugintest"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/services"
 	"github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 )
 
 // site is a cluster without Submariner, in which rook-clusterset v0.1.0 is installed and mon a runs. It has none of
 // the rights, policies and webhooks of the installation.
 type site struct {
-	isHelm bool
+	isHelm, isUninstalled bool
 	// allowed are the ranges of the installation, and annotation is that of the namespace.
 	allowed    []string
 	annotation string
@@ -79,6 +82,17 @@ func (s site) connect(t *testing.T) cluster.Connection {
 		require.NoError(t, stored.Get(t.Context(), client.ObjectKey{Name: "rook-ceph"}, namespace))
 		namespace.Annotations = map[string]string{v1alpha1.CIDRAnnotation: s.annotation}
 		require.NoError(t, stored.Update(t.Context(), namespace))
+	}
+	if s.monAddress != plugintest.ClusterIP && s.annotation != "" {
+		mon := rook.Daemon{Type: rook.Mon, ID: "a", Namespace: "rook-ceph"}
+		require.NoError(t, stored.Create(t.Context(), services.NewBalancer(mon, inventory.Cluster{}, services.Balancer{
+			App: inventory.ExportApp, Address: netip.MustParseAddr(s.monAddress), Class: v1alpha1.RoutedClass,
+			Annotations: map[string]string{v1alpha1.CIDRAnnotation: s.annotation},
+		})))
+	}
+	if s.isUninstalled {
+		require.NoError(t, stored.Delete(t.Context(), manager))
+		require.NoError(t, stored.DeleteAllOf(t.Context(), &corev1.ConfigMap{}, client.InNamespace(v1alpha1.Name)))
 	}
 	api := interceptor.NewClient(stored, interceptor.Funcs{
 		// The webhook accepts each OSD, and each access review is denied.
@@ -145,13 +159,19 @@ func TestDroppedRangesNameTheSettingOfTheInstaller(t *testing.T) {
 		"Set the ranges of the load-balancer kustomize component to a list that covers 10.200.1.0/24":            false,
 	} {
 		s := site{isHelm: isHelm, annotation: "10.200.1.0/24", monAddress: "10.200.1.1"}
-		results, printed := s.check(t, "range", "health")
+		results, printed := s.check(t, "range", "sources", "health")
+		require.Equal(t, outcome.OK, results["sources"].Verdict, printed)
 		require.Contains(t, results["range"].Do, want)
 		require.Contains(t, results["range"].Do, "Keep the annotation")
 		require.Empty(t, results["health"].Do)
 		require.NotRegexp(t, "--load-balancer-cidr|remove the annotation|Correct", printed)
 		require.Equal(t, results["range"].Do, s.remedy(t))
 	}
+}
+
+func TestRangeIsNotBlamedBeforeTheInstallation(t *testing.T) {
+	s := site{isUninstalled: true, annotation: "10.200.1.0/24", monAddress: plugintest.ClusterIP}
+	require.Regexp(t, "^Set the Helm value loadBalancer.cidrs to a list that covers 10.200.1.0/24", s.remedy(t))
 }
 
 func TestWrongRangeIsTheOnlyCause(t *testing.T) {

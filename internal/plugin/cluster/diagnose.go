@@ -12,6 +12,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/health"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
@@ -23,7 +24,7 @@ type Examined struct {
 	Diagnosis health.Diagnosis
 	// Published is the last report of the leader about the migration, or nil.
 	Published *v1alpha1.MigrationStatus
-	// Explained has the cause and the remedy for each state that follows from the settings of the installation.
+	// Explained has the remedy for each state that follows from the installation, and for some a better message.
 	Explained map[reason.Code]outcome.Outcome
 }
 
@@ -81,7 +82,9 @@ func (c Connection) ExamineAll(ctx context.Context, selected string) ([]Examined
 		return nil, err
 	}
 	for _, namespace := range dropped {
-		all = append(all, Examined{Diagnosis: health.Dropped(namespace)})
+		d := health.Dropped(namespace)
+		rewrite(&d, c.explain(inventory.Snapshot{Namespace: namespace, IsUnnamed: true}))
+		all = append(all, Examined{Diagnosis: d})
 	}
 	exported, err := c.View.DisabledExports(ctx)
 	if err != nil && !apierrors.IsForbidden(err) {

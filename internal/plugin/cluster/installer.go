@@ -54,36 +54,55 @@ func (c Connection) Versions() Versions {
 	return v
 }
 
-// explain returns the cause and the remedy for those states of a namespace that follow from the installation.
+// explain returns the remedy for those states of a namespace that follow from the installation. If the general message
+// doesn't name the cause either, Found has a better one.
 func (c Connection) explain(s inventory.Snapshot) map[reason.Code]outcome.Outcome {
-	if s.Cluster == nil || c.SettingsErr != nil {
-		return nil
+	installer := c.Installer()
+	explained := map[reason.Code]outcome.Outcome{reason.ClusterIDUnknown: {Do: installer.SetClusterID()}}
+	if s.IsUnnamed {
+		explained[reason.NoRights] = outcome.Outcome{
+			Do: installer.Set(advice.Namespaces, "a list that includes "+s.Namespace) +
+				" See docs/install.md#name-rooks-namespaces.",
+		}
+	}
+	areRangesKnown := c.SettingsErr == nil || c.missing
+	if s.Cluster == nil || !areRangesKnown {
+		return explained
 	}
 	use := loadbalancer.RangeUse{
 		Namespace: s.Namespace, Annotation: s.NamespaceSettings.CIDR, Provider: s.Cluster.Provider,
-		Installer: c.Installer(),
+		Installer: installer,
 	}
 	// The leader only publishes valid ranges.
 	use.Allowed, _ = resolver.ParseCIDRs(c.Settings.LoadBalancerCIDRs...)
 	if found, isMissing := use.Missing(); isMissing {
-		return map[reason.Code]outcome.Outcome{reason.NoServiceExportKind: found}
+		explained[reason.NoServiceExportKind] = found
 	}
 	if found, isDisallowed := use.Disallowed(); isDisallowed {
-		return map[reason.Code]outcome.Outcome{reason.RangeInvalid: found}
+		if c.missing {
+			found = outcome.Fail(installer.Set(advice.AllowedRanges, "a list that covers "+use.Annotation),
+				"namespace %s has the range %s, which the installation will have to allow", s.Namespace, use.Annotation)
+		}
+		explained[reason.RangeInvalid] = found
 	}
-	return nil
+	return explained
 }
 
 // rewrite replaces the general texts of the diagnosis by those that know the installation.
 func rewrite(d *health.Diagnosis, explained map[reason.Code]outcome.Outcome) {
 	for i := range d.Findings {
-		if found, isExplained := explained[d.Findings[i].Code]; isExplained {
-			d.Findings[i].Message, d.Findings[i].Remedy = found.Found, found.Do
+		f := &d.Findings[i]
+		if found, isExplained := explained[f.Code]; isExplained {
+			f.Message, f.Remedy = cmp.Or(found.Found, f.Message), found.Do
 		}
 	}
 	for i := range d.Daemons {
-		if found, isExplained := explained[d.Daemons[i].Code]; isExplained {
-			d.Daemons[i].Message, d.Daemons[i].Remedy = "waits for a usable range of global IPs", found.Do
+		daemon := &d.Daemons[i]
+		if found, isExplained := explained[daemon.Code]; isExplained {
+			daemon.Remedy = found.Do
+			if found.Found != "" {
+				daemon.Message = "waits for a usable range of global IPs"
+			}
 		}
 	}
 }

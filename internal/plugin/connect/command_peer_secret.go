@@ -159,8 +159,8 @@ func readSite(ctx context.Context, c cluster.Connection, name string) (site, err
 	if s.ID = s.membership.ClusterID; s.ID == "" {
 		// Two peers of a cluster would get the same name.
 		return site{},
-			errors.New("this cluster's ID is unknown, and it is needed to name the Secret. Set --cluster-id in the " +
-				"rook-clusterset Deployment")
+			errors.New("this cluster's ID is unknown, and it is needed to name the Secret. " +
+				c.Installer().SetClusterID())
 	}
 	return s, nil
 }

@@ -192,7 +192,7 @@ func TestPeerSecretRefuses(t *testing.T) {
 			func(p *peerSecretCase) { p.labels = nil }, output.ExitUnknown, "is not enabled",
 		},
 		"an unknown ID of this cluster": {
-			func(p *peerSecretCase) { p.settings = "{}" }, output.ExitUnknown, "Set --cluster-id",
+			func(p *peerSecretCase) { p.settings = "{}" }, output.ExitUnknown, "the --cluster-id flag",
 		},
 		"an unknown peer": {func(p *peerSecretCase) { p.peer = "" }, output.ExitUnknown, "cluster ID with --peer"},
 	} {

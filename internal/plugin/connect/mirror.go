@@ -101,6 +101,9 @@ func (s Site) ReadFSID(ctx context.Context, name string) (string, error) {
 
 // rookObject returns an object of Rook in the namespace.
 func (s Site) rookObject(ctx context.Context, kind, name string) (*unstructured.Unstructured, error) {
+	if name == "" {
+		return nil, fmt.Errorf("the name of a %s is empty: check the list for an extra comma", kind)
+	}
 	object := &unstructured.Unstructured{}
 	object.SetGroupVersionKind(schema.GroupVersionKind{Group: rook.CephGroup, Version: rook.CephAPIVersion, Kind: kind})
 	err := s.Client.Get(ctx, client.ObjectKey{Namespace: s.Namespace, Name: name}, object)

@@ -87,6 +87,13 @@ func TestConnectPrintsAllThatIsMissingAtOnce(t *testing.T) {
 	}
 }
 
+func TestConnectExplainsAnEmptyPoolName(t *testing.T) {
+	east, west := newTestSite(t, "east"), newTestSite(t, "west")
+	o := connectOptions{pools: []string{"data", ""}}
+	err := o.checkPrerequisites(t.Context(), &bytes.Buffer{}, [2]site{{Site: east.Issuer}, {Site: west.Issuer}})
+	require.EqualError(t, err, "the name of a CephBlockPool is empty: check the list for an extra comma")
+}
+
 func TestConnectOnlyWaitsForADaemonThatRookWillStart(t *testing.T) {
 	west := newTestSite(t, "west")
 	west.removeDaemon()

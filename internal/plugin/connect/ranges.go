@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/netip"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 )
 
@@ -43,8 +44,8 @@ func CheckDistinct(a, b Member) error {
 		}
 	}
 	if a.Site.ID == b.Site.ID {
-		return fmt.Errorf("%s and %s both have the cluster ID %s: give each its own ID with --cluster-id in the "+
-			"rook-clusterset Deployment", a.Site.Name, b.Site.Name, a.Site.ID)
+		return fmt.Errorf("%s and %s both have the cluster ID %s, so change it in one of them. %s",
+			a.Site.Name, b.Site.Name, a.Site.ID, advice.Installer{}.SetClusterID())
 	}
 	return nil
 }

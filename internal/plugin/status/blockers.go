@@ -108,7 +108,10 @@ func (p planned) blockers() []blocker {
 		}
 		found.Remedy = b.Why.Code.Remedy(in.Namespace, found.Daemon)
 		if cause, isExplained := p.Explained[b.Why.Code]; isExplained {
-			found = blocker{Code: b.Why.Code, Message: cause.Found, Remedy: cause.Do}
+			if cause.Found != "" {
+				found = blocker{Code: b.Why.Code, Message: cause.Found}
+			}
+			found.Remedy = cause.Do
 		}
 		all = append(all, found)
 	}

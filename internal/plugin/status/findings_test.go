@@ -2,6 +2,8 @@ package status
 
 import (
 	"bytes"
+	"encoding/json"
+	"net/netip"
 	"strings"
 	"testing"
 
@@ -11,6 +13,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/health"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/plugintest"
@@ -46,17 +49,25 @@ func TestStatusPrintsEachCauseOnce(t *testing.T) {
 
 func TestSuspendedMigrationOnlyPrintsTheCommandThatResumesIt(t *testing.T) {
 	resume := []string{"kubectl --context=west label namespace rook-ceph " + v1alpha1.MigrateLabel + "-"}
-	for _, monMethod := range []string{v1alpha1.MonMigrationInPlace, v1alpha1.MonMigrationReplace} {
-		t.Run(monMethod, func(t *testing.T) {
-			in := runningCluster()
-			in.Cluster.Settings.MigrationOff, in.Cluster.Settings.MonMethod = true, monMethod
+	for name, c := range map[string]struct {
+		in        method.Input
+		monMethod string
+	}{
+		"mons move in place":           {runningCluster(), v1alpha1.MonMigrationInPlace},
+		"mons are replaced":            {runningCluster(), v1alpha1.MonMigrationReplace},
+		"a mon has lost its global IP": {withDriftedMon(), v1alpha1.MonMigrationInPlace},
+	} {
+		t.Run(name, func(t *testing.T) {
+			in := c.in
+			in.Cluster.Settings.MigrationOff, in.Cluster.Settings.MonMethod = true, c.monMethod
 			step := &v1alpha1.MigrationStatus{Reason: reason.MigrationOff}
 			d := health.Diagnose(health.Input{
 				Snapshot: in.Snapshot, Reported: v1alpha1.CephClusterAddressesStatus{Migration: step}, Now: in.Now,
 			})
 			status := printed(t, newStatusForm(in.Now, []health.Diagnosis{d}, nil), "")
 			require.Equal(t, resume, commandsIn(status), status)
-			require.Len(t, migrationNotes(in, step), 1, "only the number of daemons")
+			examined := cluster.Examined{Input: in, Diagnosis: d, Published: step}
+			require.Len(t, migrationNotes(examined), 1, "only the number of daemons")
 
 			var plan bytes.Buffer
 			require.NoError(t, printPlans(output.About(&plan, plugintest.West), plugintest.OutputFlags(""),
@@ -64,6 +75,19 @@ func TestSuspendedMigrationOnlyPrintsTheCommandThatResumesIt(t *testing.T) {
 			require.Equal(t, resume, commandsIn(plan.String()))
 		})
 	}
+}
+
+func withDriftedMon() method.Input {
+	in := healthyCluster()
+	in.Daemons[1].Export.GlobalIP = netip.MustParseAddr("242.0.0.99")
+	return in
+}
+
+func TestStatusWithoutWarningsHasAnEmptyList(t *testing.T) {
+	api := monWith(plugintest.Exported(nil), "True", globalIP, globalIP).Stored(t)
+	text, err := json.Marshal(statusOf(t, api, "rook-ceph"))
+	require.NoError(t, err)
+	require.Contains(t, string(text), `"warnings":[]`)
 }
 
 func TestPlanAsJSON(t *testing.T) {

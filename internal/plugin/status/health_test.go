@@ -147,8 +147,12 @@ func (m moment) requireClassInCommands(t *testing.T) {
 	require.NoError(t, printPlans(output.About(&text, plugintest.West), plugintest.OutputFlags(""),
 		[]planned{{Examined: m.Examined}}))
 	require.Contains(t, text.String(), " is "+m.want.Words()+"\n")
-	if m.want != inProgress {
-		require.Equal(t, exitCodes[m.want], codeOf(planVerdict([]planned{{Examined: m.Examined}})))
+	require.NotContains(t, text.String(), "Run plan")
+	if m.want == inProgress {
+		return
+	}
+	require.Equal(t, exitCodes[m.want], codeOf(planVerdict([]planned{{Examined: m.Examined}})))
+	if !strings.HasPrefix(remedy, "Run plan") {
 		require.Contains(t, output.OneLine(text.String()), output.OneLine(shown.String()))
 	}
 }

@@ -25,11 +25,17 @@ func TestNamespaceWithoutRightsIsReportedWithTheRemedy(t *testing.T) {
 	for name, c := range map[string]struct {
 		named, boundIn string
 		// problem is a part of the message, or empty if the manager has its rights.
-		problem string
+		problem, remedy string
 	}{
-		"it is named and bound":   {namespace, namespace, ""},
-		"it isn't named":          {"other", "other", "its installation doesn't name"},
-		"its RoleBinding is lost": {namespace, "other", "RoleBinding rook-ceph/rook-clusterset-writer is missing"},
+		"it is named and bound": {namespace, namespace, "", ""},
+		"it isn't named": {
+			"other", "other", "its installation doesn't name",
+			"Set the Helm value namespaces to a list that includes rook-ceph",
+		},
+		"its RoleBinding is lost": {
+			namespace, "other", "RoleBinding rook-ceph/rook-clusterset-writer is missing",
+			"Apply the installation of rook-clusterset again",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			published, err := json.Marshal(v1alpha1.ManagerSettings{RookNamespaces: []string{c.named}})
@@ -49,7 +55,7 @@ func TestNamespaceWithoutRightsIsReportedWithTheRemedy(t *testing.T) {
 				if isReported {
 					require.Equal(t, reason.Unhealthy, diagnoses[0].Class)
 					require.Contains(t, cause.Message, c.problem)
-					require.Contains(t, cause.Remedy, "with rook-ceph among its namespaces")
+					require.Contains(t, cause.Remedy, c.remedy)
 				}
 			}
 			for flag, selected := range map[string]string{"-n": namespace, "-A": ""} {

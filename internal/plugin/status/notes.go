@@ -9,6 +9,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/health"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
@@ -16,9 +17,10 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// migrationNotes returns the number of daemons to migrate, and what the next one waits for. published is the last
-// report of the leader, and can be nil.
-func migrationNotes(in method.Input, published *v1alpha1.MigrationStatus) []string {
+// migrationNotes returns the number of daemons to migrate, and what the next one waits for unless the diagnosis already
+// says so.
+func migrationNotes(e cluster.Examined) []string {
+	in, published := e.Input, e.Published
 	plan := migration.MakePlan(in)
 	if !in.Enabled {
 		return nil
@@ -30,8 +32,7 @@ func migrationNotes(in method.Input, published *v1alpha1.MigrationStatus) []stri
 		return nil
 	}
 	notes := []string{fmt.Sprintf("%s: %s remain to %s", in.Namespace, counted(plan.Count()), in.Cluster.Goal().Verb)}
-	// The diagnosis already says that the migration is suspended, once the leader has reported it.
-	if plan.Why.Code == reason.MigrationOff && published != nil && published.Reason == reason.MigrationOff {
+	if slices.ContainsFunc(e.Diagnosis.Findings, func(f health.Finding) bool { return f.Code == plan.Why.Code }) {
 		return notes
 	}
 	return append(notes, fmt.Sprintf("%s: %s", in.Namespace, nextStep(in, plan, published)))

@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/netip"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -208,9 +209,14 @@ func printDiagnosis(w io.Writer, d health.Diagnosis, blockers []blocker) {
 			shown = append(shown, f.Message)
 		}
 	}
-	printFindings(w, slices.DeleteFunc(findingsOf(d), func(f output.Finding) bool {
-		return slices.Contains(shown, f.Text)
-	}))
+	findings := slices.DeleteFunc(findingsOf(d), func(f output.Finding) bool { return slices.Contains(shown, f.Text) })
+	for i := range findings {
+		if strings.Contains(findings[i].Remedy, advice.Plan(d.Namespace).String()) {
+			// The user is already running this command.
+			findings[i].Remedy = ""
+		}
+	}
+	printFindings(w, findings)
 	output.PrintText(w, "", d.Summary())
 }
 

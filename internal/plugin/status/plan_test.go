@@ -128,16 +128,16 @@ func TestStatusReportsTheRemainingMigration(t *testing.T) {
 	require.Equal(t, []string{
 		"rook-ceph: 3 mons and 2 OSDs remain to be migrated to global IPs",
 		`rook-ceph: mon "a" is next, once the cluster has been healthy for a while`,
-	}, migrationNotes(in, nil))
+	}, migrationNotes(cluster.Examined{Input: in}))
 	in.Cluster.Settings.MigrationOff = true
 	in.Daemons = in.Daemons[4:]
 	require.Equal(t, []string{
 		"rook-ceph: 0 mons and 1 OSD remain to be migrated to global IPs",
 		`rook-ceph: osd "1" isn't being migrated, because the migration is suspended (the namespace has the ` +
 			`rook-clusterset.io/migrate=false label)`,
-	}, migrationNotes(in, nil))
+	}, migrationNotes(cluster.Examined{Input: in}))
 	in.Daemons = nil
-	require.Empty(t, migrationNotes(in, nil))
+	require.Empty(t, migrationNotes(cluster.Examined{Input: in}))
 	require.Equal(t, "0 mons, 1 OSD, 2 MDS daemons and 1 mgr",
 		counted(map[rook.Type]int{rook.OSD: 1, rook.MDS: 2, rook.Mgr: 1}))
 }

@@ -100,12 +100,12 @@ func ReadNamespace(ctx context.Context, c cluster.Connection, namespace string, 
 	form := newStatusForm(time.Now(), cluster.DiagnosesOf(all), problems)
 	for i := range all {
 		e := &all[i]
-		notes := migrationNotes(e.Input, e.Published)
+		notes := migrationNotes(*e)
 		if note := c.SettingsNote(); note != "" && len(notes) > 0 {
 			notes = append(notes, note)
 		}
-		form.Warnings = slices.Concat(form.Warnings, notes, driftNotes(ctx, c, e.Input),
-			readOldPodNotes(ctx, c, e.Input))
+		notes = slices.Concat(notes, driftNotes(ctx, c, e.Input), readOldPodNotes(ctx, c, e.Input))
+		form.Warnings = append(form.Warnings, notes...)
 		// No peer can use the token of a cluster without global IPs.
 		hasGlobalIPs := slices.ContainsFunc(e.Daemons, func(d inventory.Daemon) bool {
 			return d.Daemon.Type == rook.Mon && d.AtGlobalIP()
@@ -131,7 +131,7 @@ func peerToken(ctx context.Context, c cluster.Connection, d health.Diagnosis) he
 			return health.Finding{
 				Code: code, Class: code.Class(),
 				Message: "the peer token of namespace " + d.Namespace + " contains the global IPs of the mons, but " +
-					"copying it requires this cluster's ID. " + code.Remedy(d.Namespace, ""),
+					"copying it requires this cluster's ID. " + c.Installer().SetClusterID(),
 			}
 		}
 	}
