@@ -54,7 +54,7 @@ var foundInFaultyCluster = map[string]string{
 	"leader":                "pod is the leader",
 	"labels":                "don't have the",
 	"admission":             "can't call the webhook",
-	"sources":               "is in 242.0.128.0/17 of cluster west",
+	"sources":               "is in the range 242.0.128.0/17 of cluster west",
 	"health":                "shares its range of global IPs with a peer",
 }
 
