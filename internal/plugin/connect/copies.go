@@ -141,7 +141,8 @@ func claimIn(metadata map[string]string, fallback string) string {
 }
 
 // PlanCopies adds to the links of one pool what keeps Ceph from deleting its copies, and writes nothing. It returns a
-// LastCopiesError if the changes would delete one that the user hasn't given up, and a NotReadyError without a toolbox.
+// LastCopiesError if the changes would delete one that the user hasn't given up, and a NotReadyError while the toolbox
+// or the pool in Ceph is missing.
 func PlanCopies(ctx context.Context, links []*Link, givenUp []string) error {
 	// An import in one cluster also gives the other one a peer.
 	connects := slices.ContainsFunc(links, func(l *Link) bool { return len(l.plan.changes) > 0 })
@@ -156,6 +157,10 @@ func PlanCopies(ctx context.Context, links []*Link, givenUp []string) error {
 			l.warn("%s: %v", l, err)
 		case errors.Is(err, ErrNoToolbox):
 			return notReady("%v", err)
+		case rbd.HasNumber(err, rbd.NotFound):
+			// In a new cluster, Rook can start rbd-mirror before it creates the pool.
+			return notReady("%v. Rook may not have created the pool yet. Look at the status of %s there",
+				err, l.issued.Mirror)
 		case err != nil:
 			return err
 		}

@@ -67,6 +67,24 @@ func TestConnectWaitsForAToolboxThatCanShowTheCopies(t *testing.T) {
 	require.True(t, IsNotReady(err), err)
 }
 
+func TestConnectWaitsUntilRookHasCreatedThePool(t *testing.T) {
+	for name, c := range map[string]struct {
+		failure rbd.Error
+		waits   bool
+	}{
+		"the pool doesn't exist in Ceph yet": {rbd.Error{Message: "error opening pool", Number: rbd.NotFound}, true},
+		"Ceph reports another error":         {rbd.Error{Message: "permission denied", Number: 13}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			east, west := newTestSite(t, "east"), newTestSite(t, "west")
+			west.Issuer.RBD = func(context.Context, rbd.Request) (json.RawMessage, error) { return nil, c.failure }
+			_, err := planWithCopies(east, west)
+			require.ErrorContains(t, err, "west")
+			require.Equal(t, c.waits, IsNotReady(err), err)
+		})
+	}
+}
+
 func TestNameOfTwoCopiesGivesUpNeither(t *testing.T) {
 	west := newTestSite(t, "west")
 	west.images = `[{"name":"old","globalID":"g"},{"name":"new","globalID":"h"}]`
