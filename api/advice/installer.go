@@ -50,7 +50,9 @@ func (i Installer) Set(s Setting, value string) string {
 	return fmt.Sprintf("Set the Helm value %s to %s. Without Helm, set %s.", s.helmValue, value, s.inManifests)
 }
 
-// SetClusterID returns a sentence that asks to give the cluster an ID.
+// SetClusterID returns advice to give the cluster an ID. The mcs provider refuses the cluster's own
+// addresses if the ID differs from Submariner's.
 func (i Installer) SetClusterID() string {
-	return i.Set(ClusterID, "an ID that only this cluster has")
+	return i.Set(ClusterID, "an ID that only this cluster has") +
+		" If you use Submariner, the ID must match this cluster's ID in Submariner."
 }

@@ -46,8 +46,8 @@ func (e *examination) waitsForMigration(d inventory.Daemon) bool {
 	return isAtFormerIP && step != reason.MigrationOff
 }
 
-// remains returns whether the daemon counts as work of the migration. One that has lost its global IP has an unhealthy
-// state of its own, but the admin also has to learn that a suspension holds up its repair.
+// remains returns whether the daemon still has to be migrated. A daemon that has lost its global IP is reported on its
+// own, but also counts during a suspension, so that the admin learns what holds up its repair.
 func (e *examination) remains(d inventory.Daemon) bool {
 	isSuspended := e.step().Reason == reason.MigrationOff
 	needsRepair := e.Cluster.IsOffTarget(d) && !d.Rollout.HostNetwork && !e.IsLeftBehind(d)

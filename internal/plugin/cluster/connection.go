@@ -90,7 +90,7 @@ func unreachable(host string, err error) error {
 	if lookup, failed := errors.AsType[*net.DNSError](err); failed {
 		cause = lookup.Err
 	}
-	// A request that is sent for another one gets its credentials, for example from an OIDC issuer.
+	// A nested request is the client's attempt to get credentials, for example from an OIDC issuer.
 	if len(requests) > 1 {
 		return fmt.Errorf("cannot log in to the API server, because the request to %s failed: %s", requests[1], cause)
 	}

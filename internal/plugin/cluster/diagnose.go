@@ -24,7 +24,7 @@ type Examined struct {
 	Diagnosis health.Diagnosis
 	// Published is the last report of the leader about the migration, or nil.
 	Published *v1alpha1.MigrationStatus
-	// Explained has the remedy for each state that follows from the installation, and for some a better message.
+	// Explained has the remedy for each state that the installation causes. Some entries also replace the message.
 	Explained map[reason.Code]outcome.Outcome
 }
 

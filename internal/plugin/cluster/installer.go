@@ -61,7 +61,7 @@ func (c Connection) explain(s inventory.Snapshot) map[reason.Code]outcome.Outcom
 	explained := map[reason.Code]outcome.Outcome{reason.ClusterIDUnknown: {Do: installer.SetClusterID()}}
 	if s.IsUnnamed {
 		explained[reason.NoRights] = outcome.Outcome{
-			Do: installer.Set(advice.Namespaces, "a list that includes "+s.Namespace) +
+			Do: installer.Set(advice.Namespaces, "a list that also includes "+s.Namespace) +
 				" See docs/install.md#name-rooks-namespaces.",
 		}
 	}

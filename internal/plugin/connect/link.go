@@ -155,9 +155,9 @@ func (s Site) mirrorable(ctx context.Context, m Mirror) (*unstructured.Unstructu
 	}
 	if chunks, _, _ := unstructured.NestedInt64(object.Object, "spec", "erasureCoded", "dataChunks"); chunks > 0 {
 		return nil,
-			fmt.Errorf("%s in %s is erasure-coded, so Ceph cannot mirror it. Keep mirroring off for this pool, "+
-				"and connect the replicated pool that holds the image metadata instead. The pool parameter of the "+
-				"StorageClass names that pool", m, s.Name)
+			fmt.Errorf("%s in %s is erasure-coded, so Ceph cannot mirror it. If its spec.mirroring.enabled is "+
+				"true, set it to false. Connect the replicated pool that holds the image metadata instead, which the "+
+				"pool parameter of the StorageClass names", m, s.Name)
 	}
 	return object, nil
 }

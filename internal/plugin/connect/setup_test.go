@@ -145,7 +145,7 @@ func TestRefusalsBeforeTheFirstWrite(t *testing.T) {
 		},
 		"an erasure-coded pool": {
 			func(east, _ *testSite) { east.patchPool(`{"spec":{"erasureCoded":{"dataChunks":2}}}`) }, "",
-			"Keep mirroring off for this pool, and connect the replicated pool",
+			"spec.mirroring.enabled is true, set it to false. Connect the replicated pool",
 		},
 		"a new key type and an old peer": {func(east, west *testSite) {
 			east.Token = east.Token.with(keyField, "AgAA")

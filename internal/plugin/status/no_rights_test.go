@@ -30,7 +30,7 @@ func TestNamespaceWithoutRightsIsReportedWithTheRemedy(t *testing.T) {
 		"it is named and bound": {namespace, namespace, "", ""},
 		"it isn't named": {
 			"other", "other", "its installation doesn't name",
-			"Set the Helm value namespaces to a list that includes rook-ceph",
+			"Set the Helm value namespaces to a list that also includes rook-ceph",
 		},
 		"its RoleBinding is lost": {
 			namespace, "other", "RoleBinding rook-ceph/rook-clusterset-writer is missing",
