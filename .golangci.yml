@@ -270,24 +270,24 @@ linters:
             - github.com/rook-clusterset/rook-clusterset/internal/manager$
             - github.com/rook-clusterset/rook-clusterset/internal/plugin$
         stand-ins:
-          files: ["**/e2e/mcsstandin/*.go", "**/e2e/metallbstandin/*.go", "**/e2e/rookstandin/*.go", "**/e2e/rookstandin/*/*.go", "!$test"]
+          files: ["**/e2e/support/mcsstandin/*.go", "**/e2e/support/metallbstandin/*.go", "**/e2e/support/rookstandin/*.go", "**/e2e/support/rookstandin/*/*.go", "!$test"]
           list-mode: lax
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset/internal, desc: simulations must not share code with the product}
             - {pkg: github.com/rook-clusterset/rook-clusterset/resolver, desc: simulations must not share code with the product}
         stand-in-shapes:
-          files: ["**/e2e/rookstandin/shapes/*.go", "**/e2e/rookstandin/follow/*.go", "!$test"]
+          files: ["**/e2e/support/rookstandin/shapes/*.go", "**/e2e/support/rookstandin/follow/*.go", "!$test"]
           list-mode: lax
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: the objects of Rook depend on no other package}
         stand-in-ceph:
-          files: ["**/e2e/rookstandin/ceph/*.go", "**/e2e/rookstandin/recorder/*.go", "!$test"]
+          files: ["**/e2e/support/rookstandin/ceph/*.go", "**/e2e/support/rookstandin/recorder/*.go", "!$test"]
           list-mode: lax
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "the simulated Ceph and the recorder do not depend on the operator"}
           allow:
-            - github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/shapes
-            - github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/follow
+            - github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin/shapes
+            - github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin/follow
         judges:
           files: ["**/e2e/simulate/*invariants.go", "**/e2e/simulate/mcs*.go", "**/e2e/simulate/metallb.go", "!$test"]
           list-mode: lax
@@ -299,7 +299,7 @@ linters:
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: the checks of the simulation must not share code with the product}
         measurements:
-          files: ["**/e2e/measure/*.go", "**/e2e/stress/*.go", "!$test"]
+          files: ["**/e2e/support/measure/*.go", "**/e2e/stress/*.go", "!$test"]
           list-mode: lax
           allow:
             - github.com/rook-clusterset/rook-clusterset/e2e
@@ -436,7 +436,7 @@ linters:
       - path: (^e2e/|^\.ci/)
         linters: [forbidigo]
       # After an error, admission allows most writes with a warning. Rook also continues after some errors.
-      - path: (^webhook/mon_copies\.go$|^e2e/rookstandin/operator\.go$)
+      - path: (^webhook/mon_copies\.go$|^e2e/support/rookstandin/operator\.go$)
         linters: [nilerr]
 
 formatters:

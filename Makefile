@@ -9,7 +9,7 @@ ARCH ?= $(shell go env GOARCH)
 IMAGE ?= ghcr.io/rook-clusterset/rook-clusterset:$(VERSION)
 FUZZ_TIME ?= 10s
 
-# Programs and tests use the same flags, so that each package is compiled once. e2e/assets/common.sh has the same flags. Without DWARF
+# Programs and tests use the same flags, so that each package is compiled once. e2e/support/assets/common.sh has the same flags. Without DWARF
 # data, compiling takes about a tenth less CPU time.
 export CGO_ENABLED := 0
 GOFLAGS ?=
@@ -18,7 +18,7 @@ export GOWORK := off
 # `make lint` runs go vet, which would otherwise analyze all dependencies a second time.
 GOFLAGS += -vet=off
 
-# The cache for programs that are built once. e2e/assets/common.sh has the same.
+# The cache for programs that are built once. e2e/support/assets/common.sh has the same.
 ROOK_CLUSTERSET_CACHE ?=
 XDG_CACHE_HOME ?=
 CACHE := $(or $(ROOK_CLUSTERSET_CACHE),$(or $(XDG_CACHE_HOME),$(HOME)/.cache)/rook-clusterset)
@@ -45,8 +45,8 @@ test: export GOGC ?= 400
 
 .PHONY: test
 test: ## Run the unit tests and the main scenarios on a real API server, before each commit
-	@e2e/assets/program.sh etcd kube-apiserver controllers cert-manager >/dev/null
-	@e2e/assets/skipped.sh
+	@e2e/support/assets/program.sh etcd kube-apiserver controllers cert-manager >/dev/null
+	@e2e/support/assets/skipped.sh
 	go test -short $$(go list ./... | grep -v /e2e/)
 	@# test-all runs all scenarios with the other release of Submariner, so CI covers both.
 	go test -short -count=1 -timeout 60m ./e2e/scenarios -submariner-0.19
@@ -56,22 +56,22 @@ test-all: verify test-offline test-packages test-scenarios ## Run all tests that
 
 .PHONY: test-offline
 test-offline: ## Run the tests that wait for nothing: the simulation, the chart and the build tools
-	@e2e/assets/helm.sh >/dev/null
+	@e2e/support/assets/helm.sh >/dev/null
 	go test -timeout 60m ./e2e/simulate
 	go -C $(IMAGE_MODULE) test ./...
 	go -C $(CHART_MODULE) test ./...
 
 .PHONY: test-packages
 test-packages: ## Run the tests of all packages, also those that start an API server
-	@e2e/assets/program.sh etcd kube-apiserver kubectl controllers cert-manager >/dev/null
-	@e2e/assets/helm.sh >/dev/null
+	@e2e/support/assets/program.sh etcd kube-apiserver kubectl controllers cert-manager >/dev/null
+	@e2e/support/assets/helm.sh >/dev/null
 	go test -timeout 60m $$(go list ./... | grep -vE '/e2e/(scenarios|simulate)$$')
 
 # The scenarios need both cores of a small machine. A replica loses its Lease if its API server stalls for 10 s.
 .PHONY: test-scenarios
 test-scenarios: ## Run all scenarios on a real API server
-	@e2e/assets/program.sh etcd kube-apiserver kubectl controllers cert-manager >/dev/null
-	@e2e/assets/helm.sh >/dev/null
+	@e2e/support/assets/program.sh etcd kube-apiserver kubectl controllers cert-manager >/dev/null
+	@e2e/support/assets/helm.sh >/dev/null
 	@# Without a package in its arguments, go test shows the times that the scenarios print.
 	go -C e2e/scenarios test -timeout 60m
 
@@ -80,8 +80,8 @@ FROM ?=
 
 .PHONY: test-upgrade
 test-upgrade: build ## Upgrade from the last release (or FROM) to this tree while a mon is moving
-	@e2e/assets/program.sh etcd kube-apiserver controllers cert-manager >/dev/null
-	earlier=$$(e2e/assets/earlier.sh $(FROM)); go test -count=1 -timeout 30m -v -run '^TestUpgrade$$' ./e2e/scenarios \
+	@e2e/support/assets/program.sh etcd kube-apiserver controllers cert-manager >/dev/null
+	earlier=$$(e2e/support/assets/earlier.sh $(FROM)); go test -count=1 -timeout 30m -v -run '^TestUpgrade$$' ./e2e/scenarios \
 	  -upgrade-from "$$earlier" -upgrade-to "$(CURDIR)/bin/rook-clusterset"
 
 .PHONY: race
@@ -122,7 +122,7 @@ $(E2E_TARGETS): export PATH := $(PATH):/usr/sbin:/sbin
 
 e2e: e2e-prepare ## Test two real clusters with overlapping networks and real Ceph (root, Debian 12)
 ifeq ($(POINTS),)
-	$(PROOF) -skip '^(TestLoadBalancer|TestMoveFaults|TestRook|TestControls|$(NODE_CONTROLS))$$' ./e2e/node ./e2e/proof
+	$(PROOF) -skip '^(TestLoadBalancer|TestMoveFaults|TestRook|TestControls|$(NODE_CONTROLS))$$' ./e2e/support/node ./e2e/proof
 	$(PROOF) -parallel 8 ./e2e/movemon
 	@e2e/proof/cephfs.sh
 else
@@ -130,8 +130,8 @@ else
 endif
 
 e2e-controls: e2e-prepare ## Test what e2e assumes about Ceph and about its own nodes
-	@e2e/assets/debian.sh $(GUEST_PACKAGES)
-	$(PROOF) -run '^($(NODE_CONTROLS)|TestControls)$$' ./e2e/node ./e2e/proof
+	@e2e/support/assets/debian.sh $(GUEST_PACKAGES)
+	$(PROOF) -run '^($(NODE_CONTROLS)|TestControls)$$' ./e2e/support/node ./e2e/proof
 
 e2e-load-balancer: e2e-prepare ## Test the same with the provider loadbalancer, without Submariner
 	$(PROOF) -run '^TestLoadBalancer$$' ./e2e/proof
@@ -146,7 +146,7 @@ RELEASES ?= 18 20
 e2e-volumes: export PATH := $(PATH):/usr/sbin:/sbin
 e2e-volumes: ## Cut the link between two real Ceph clusters, and check the data after the volume commands (root)
 	@[ "$$(id -u)" = 0 ] || { echo "this test needs root for network namespaces and mounts" >&2; exit 1; }
-	@e2e/assets/debian.sh
+	@e2e/support/assets/debian.sh
 	ROOK_CLUSTERSET_CEPH="$(RELEASES)" go test -count=1 -timeout 2h -v -run '/^Ceph' ./internal/plugin/volume
 
 # A release of Rook, its CSI driver, and the parts of docs/testing.md that run. The tests run in another directory, so they get absolute paths.
@@ -175,7 +175,7 @@ e2e-submariner: ## Lose and restore global IPs with the real Submariner (root, G
 	@[ "$$(id -u)" = 0 ] || { echo "this test needs root for network namespaces and iptables" >&2; exit 1; }
 	@[ -x "$(GLOBALNET)" ] && [ -x "$(LIGHTHOUSE_AGENT)" ] && [ -d "$(SUBMARINER_CRDS)" ] || { \
 	  echo "Set GLOBALNET, LIGHTHOUSE_AGENT and SUBMARINER_CRDS. See docs/testing.md#with-the-real-submariner." >&2; exit 1; }
-	@e2e/assets/debian.sh
+	@e2e/support/assets/debian.sh
 	SUBMARINER_GLOBALNET="$(abspath $(GLOBALNET))" SUBMARINER_AGENT="$(abspath $(LIGHTHOUSE_AGENT))" \
 	  SUBMARINER_CRDS="$(abspath $(SUBMARINER_CRDS))" go test -count=1 -timeout 60m -v -run '^TestRealSubmariner$$' ./e2e/scenarios
 
@@ -189,10 +189,10 @@ PACKAGES :=
 
 e2e-prepare:
 	@[ "$$(id -u)" = 0 ] || { echo "this test needs root for network namespaces, mounts and cgroups" >&2; exit 1; }
-	@e2e/assets/debian.sh $(PACKAGES)
-	@ROOK_CLUSTERSET_PROOF=1 go test -count=1 -run '^TestMachineMeetsRequirements$$' ./e2e/node
+	@e2e/support/assets/debian.sh $(PACKAGES)
+	@ROOK_CLUSTERSET_PROOF=1 go test -count=1 -run '^TestMachineMeetsRequirements$$' ./e2e/support/node
 	@# The installation of Ceph mostly waits for the network and the disk, so it runs beside the compiler.
-	@e2e/assets/ceph.sh $(CEPH) >/dev/null & trap wait EXIT; $(MAKE) image; e2e/assets/nodes.sh >/dev/null; wait $$!
+	@e2e/support/assets/ceph.sh $(CEPH) >/dev/null & trap wait EXIT; $(MAKE) image; e2e/support/assets/nodes.sh >/dev/null; wait $$!
 
 .PHONY: bench
 bench: ## Measure the performance with 100, 300 and 1,000 OSDs, and check its limits (20 minutes)
@@ -303,9 +303,9 @@ generate: ## Generate the CRD and deep copies from api/, the manifests from the 
 
 .PHONY: verify
 verify: ## Check go.mod and go.sum of all modules, and that the generated files are current
-	@for module in . e2e/assets/programs hack/tools $(IMAGE_MODULE) $(CHART_MODULE) $(ACTIONLINT_MODULE); do \
+	@for module in . e2e/support/assets/programs hack/tools $(IMAGE_MODULE) $(CHART_MODULE) $(ACTIONLINT_MODULE); do \
 	  go -C $$module mod tidy -diff; done
-	@e2e/assets/versions.sh
+	@e2e/support/assets/versions.sh
 	@sums() { find api docs manifests -type f -exec sha256sum {} + | sort; }; before=$$(sums); go generate .; \
 	  diff <(echo "$$before") <(sums) || { echo "These files were outdated, and are generated again now. Commit them." >&2; exit 1; }
 

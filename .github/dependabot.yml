@@ -3,7 +3,7 @@ updates:
   # The patterns cover each go.mod. A group updates a library in all modules at once, because the test programs and Helm must have the
   # versions of the product (`make verify` compares them).
   - package-ecosystem: gomod
-    directories: ["/", "/hack/tools", "/e2e/assets/*", "/.ci/tools/*"]
+    directories: ["/", "/hack/tools", "/e2e/support/assets/*", "/.ci/tools/*"]
     allow:
       - dependency-type: direct
       # go.mod marks the module of a tool as indirect, so Dependabot would skip these.

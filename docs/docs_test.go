@@ -19,7 +19,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/e2e/pages"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/pages"
 	"github.com/rook-clusterset/rook-clusterset/hack/reference"
 	"github.com/rook-clusterset/rook-clusterset/internal/settings"
 )
@@ -48,8 +48,15 @@ func TestTheDesignNamesEachAnnotationAndLabelAndNoOther(t *testing.T) {
 	require.ElementsMatch(t, namesOfOurDomain(t), named)
 }
 
-func TestTheDesignNamesEachDirectoryOfTheEndToEndTests(t *testing.T) {
+func TestTheDesignNamesEachSupportPackageOfTheEndToEndTests(t *testing.T) {
 	page := read(t, "design.md")
+	for _, directory := range directories(t, filepath.Join(root, "e2e", "support")) {
+		require.Contains(t, page, "`"+directory+"`")
+	}
+}
+
+func TestTheReadmeOfTheEndToEndTestsNamesEachSuite(t *testing.T) {
+	page := read(t, filepath.Join(root, "e2e", "README.md"))
 	for _, directory := range directories(t, filepath.Join(root, "e2e")) {
 		require.Contains(t, page, "`"+directory+"`")
 	}

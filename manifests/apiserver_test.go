@@ -25,9 +25,9 @@ import (
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/e2e/assets"
-	"github.com/rook-clusterset/rook-clusterset/e2e/controlplane"
-	"github.com/rook-clusterset/rook-clusterset/e2e/process"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/assets"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/controlplane"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/process"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 

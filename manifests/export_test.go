@@ -1,6 +1,6 @@
 package manifests
 
-// The tests of package manifests_test use these. They import e2e/install, which imports this package.
+// The tests of package manifests_test use these. They import e2e/support/install, which imports this package.
 var (
 	APIServer     = apiServer
 	ManagerClient = managerClient

@@ -27,7 +27,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	patchtest "github.com/rook-clusterset/rook-clusterset/e2e/patch"
+	patchtest "github.com/rook-clusterset/rook-clusterset/e2e/support/patch"
 	"github.com/rook-clusterset/rook-clusterset/internal/admit"
 	"github.com/rook-clusterset/rook-clusterset/internal/advertise"
 	"github.com/rook-clusterset/rook-clusterset/internal/fixture"

@@ -9,7 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/rook-clusterset/rook-clusterset/e2e/patch"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/patch"
 	"github.com/rook-clusterset/rook-clusterset/internal/advertise"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"

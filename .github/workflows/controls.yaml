@@ -3,9 +3,9 @@ name: controls
 on:
   push:
     branches: [main]
-    paths: [e2e/node/**, e2e/assets/**, e2e/realceph/**, e2e/rookstandin/shapes/**, e2e/proof/variants_test.go]
+    paths: [e2e/support/node/**, e2e/support/assets/**, e2e/support/realceph/**, e2e/support/rookstandin/shapes/**, e2e/proof/variants_test.go]
   pull_request:
-    paths: [e2e/node/**, e2e/assets/**, e2e/realceph/**, e2e/rookstandin/shapes/**, e2e/proof/variants_test.go]
+    paths: [e2e/support/node/**, e2e/support/assets/**, e2e/support/realceph/**, e2e/support/rookstandin/shapes/**, e2e/proof/variants_test.go]
 permissions:
   contents: read
 concurrency:
@@ -31,5 +31,5 @@ jobs:
       - uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         with:
           path: ~/.cache/rook-clusterset
-          key: programs-${{ hashFiles('e2e/assets/**', '.ci/tools/lint/go.sum') }}
+          key: programs-${{ hashFiles('e2e/support/assets/**', '.ci/tools/lint/go.sum') }}
       - run: make e2e-controls

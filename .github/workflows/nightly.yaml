@@ -30,7 +30,7 @@ jobs:
       - uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         with:
           path: ~/.cache/rook-clusterset
-          key: programs-${{ hashFiles('e2e/assets/**', '.ci/tools/lint/go.sum') }}
+          key: programs-${{ hashFiles('e2e/support/assets/**', '.ci/tools/lint/go.sum') }}
       # The short measurements have a time limit, which the first compilation would exceed.
       - run: make demo
       - run: make ${{ matrix.target }}

@@ -33,5 +33,5 @@ jobs:
       - uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         with:
           path: ~/.cache/rook-clusterset
-          key: programs-${{ matrix.job }}-${{ hashFiles('e2e/assets/**', '.ci/tools/lint/go.sum') }}
+          key: programs-${{ matrix.job }}-${{ hashFiles('e2e/support/assets/**', '.ci/tools/lint/go.sum') }}
       - run: .ci/run ${{ matrix.job }}

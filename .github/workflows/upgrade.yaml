@@ -27,5 +27,5 @@ jobs:
       - uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         with:
           path: ~/.cache/rook-clusterset
-          key: programs-upgrade-${{ hashFiles('e2e/assets/**') }}
+          key: programs-upgrade-${{ hashFiles('e2e/support/assets/**') }}
       - run: make test-upgrade

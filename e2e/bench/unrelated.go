@@ -10,8 +10,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/e2e/controlplane"
-	"github.com/rook-clusterset/rook-clusterset/e2e/measure"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/controlplane"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/measure"
 )
 
 // added is the memory before and after unrelated objects of one kind were created.

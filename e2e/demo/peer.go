@@ -9,7 +9,7 @@ import (
 	"net"
 	"net/netip"
 
-	"github.com/rook-clusterset/rook-clusterset/e2e/world"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/world"
 	"github.com/rook-clusterset/rook-clusterset/internal/probe"
 )
 

@@ -16,7 +16,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/rook-clusterset/rook-clusterset/e2e/assets"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/assets"
 )
 
 var asciicast = flag.String("asciicast", "", "record the commands and their output in this file")

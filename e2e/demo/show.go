@@ -8,7 +8,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin"
 )
 
 // shownDaemons are the daemons to which the peer cluster connects.

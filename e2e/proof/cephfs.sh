@@ -61,7 +61,7 @@ trap clean_up EXIT
 
 install_ceph() {
 	local lower
-	lower=$(e2e/assets/ceph.sh)/ceph-root
+	lower=$(e2e/support/assets/ceph.sh)/ceph-root
 	mkdir -p "$dir/top" "$root"
 	mount -t tmpfs tmpfs "$dir/top"
 	mkdir "$dir/top/upper" "$dir/top/work"

@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"k8s.io/client-go/util/exec"
 
-	"github.com/rook-clusterset/rook-clusterset/e2e/realceph"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/realceph"
 )
 
 //go:embed testdata/client.py

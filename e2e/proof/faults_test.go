@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/rook-clusterset/rook-clusterset/e2e/node"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/node"
 	"github.com/rook-clusterset/rook-clusterset/internal/probe"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/rook-clusterset/rook-clusterset/e2e/node"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/node"
 )
 
 // linkEnd is a cluster's end of the link between both.

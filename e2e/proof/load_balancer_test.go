@@ -13,9 +13,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/e2e/install"
-	"github.com/rook-clusterset/rook-clusterset/e2e/node"
-	"github.com/rook-clusterset/rook-clusterset/e2e/realceph"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/install"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/node"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/realceph"
 )
 
 // site has the address of the node of a cluster, and the range of its namespace.

@@ -8,8 +8,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/rook-clusterset/rook-clusterset/e2e/node"
-	"github.com/rook-clusterset/rook-clusterset/e2e/realceph"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/node"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/realceph"
 )
 
 const (

@@ -15,11 +15,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/e2e/process"
-	"github.com/rook-clusterset/rook-clusterset/e2e/realceph"
-	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/follow"
-	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/recorder"
-	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/shapes"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/process"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/realceph"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin/follow"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin/recorder"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin/shapes"
 )
 
 // move is the last version of a MonMove.

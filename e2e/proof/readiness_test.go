@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/rook-clusterset/rook-clusterset/e2e/realceph"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/realceph"
 )
 
 // useUnreadyOSD keeps the pod of a running OSD from becoming Ready. Ceph sends clients to it all the same, so its

@@ -35,7 +35,7 @@ fi
 
 # Without PARTS, all parts run.
 if [[ ,${PARTS:-tutorial}, =~ ,(tutorial|peers|host-network|migration|nodes|quick-start), ]]; then
-	"$(dirname "${BASH_SOURCE[0]}")/../assets/csi.sh" --check "$CSI" "$ROOK_EXAMPLES"
+	"$(dirname "${BASH_SOURCE[0]}")/../support/assets/csi.sh" --check "$CSI" "$ROOK_EXAMPLES"
 fi
 if [[ ,${PARTS:-tutorial}, == *,tutorial,* ]] && ! [[ -x $CSI/snapshot-controller && -d $CSI/snapshot-crds ]]; then
 	echo "CSI: for VolumeSnapshots, the part tutorial also needs the program $CSI/snapshot-controller, and the CRDs of" \

@@ -15,10 +15,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/e2e/node"
-	"github.com/rook-clusterset/rook-clusterset/e2e/process"
-	"github.com/rook-clusterset/rook-clusterset/e2e/realceph"
-	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/recorder"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/node"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/process"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/realceph"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin/recorder"
 )
 
 const (

@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/rook-clusterset/rook-clusterset/e2e/install"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/install"
 )
 
 func (p *proof) mcsSteps() []step {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/rook-clusterset/rook-clusterset/e2e/realceph"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/realceph"
 )
 
 // filesystem is the CephFilesystem of docs/external-clients.md.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/rook-clusterset/rook-clusterset/e2e/process"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/process"
 )
 
 // peersSteps has the checks of two connected clusters that don't need a pod with a volume, and therefore no guest.

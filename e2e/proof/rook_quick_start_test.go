@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/rook-clusterset/rook-clusterset/e2e/process"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/process"
 )
 
 //go:embed testdata/my-app.yaml

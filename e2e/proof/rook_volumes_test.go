@@ -15,9 +15,9 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/e2e/realceph"
-	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/follow"
-	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/shapes"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/realceph"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin/follow"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin/shapes"
 )
 
 const localVolume = `

@@ -11,7 +11,7 @@ import (
 	"os/exec"
 	"strings"
 
-	"github.com/rook-clusterset/rook-clusterset/e2e/node"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/node"
 )
 
 // routerID and hostID name the network namespaces of the router, and of a host outside both clusters.

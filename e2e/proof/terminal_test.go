@@ -14,8 +14,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/rook-clusterset/rook-clusterset/e2e/pages"
-	"github.com/rook-clusterset/rook-clusterset/e2e/process"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/pages"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/process"
 )
 
 const moduleRoot = "../.."

@@ -9,8 +9,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/e2e/assets"
-	"github.com/rook-clusterset/rook-clusterset/e2e/node"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/assets"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/node"
 )
 
 // writerPath is where a guest has the program of the directory writer.

@@ -12,8 +12,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"k8s.io/client-go/tools/clientcmd"
 
-	"github.com/rook-clusterset/rook-clusterset/e2e/controlplane"
-	"github.com/rook-clusterset/rook-clusterset/e2e/world"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/controlplane"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/world"
 )
 
 // monitoredOptions have the default hold. With a short one, a slow machine rejects daemons, which fires a true alert.

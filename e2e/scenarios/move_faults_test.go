@@ -12,8 +12,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/ceph"
-	"github.com/rook-clusterset/rook-clusterset/e2e/world"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin/ceph"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/world"
 )
 
 // newClusterToMove returns a cluster at ClusterIPs whose daemons have global IPs, and whose migration is paused.

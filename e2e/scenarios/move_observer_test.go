@@ -16,9 +16,9 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
-	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/follow"
-	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/shapes"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin/follow"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin/shapes"
 )
 
 // moveObserver records the restarts of daemons, and what must never happen while mons move.

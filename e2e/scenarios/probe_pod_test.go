@@ -16,7 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/follow"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin/follow"
 )
 
 // TestProbeInCluster runs `probe --in-cluster` in a namespace that requires the strictest Pod Security Standard.

@@ -18,10 +18,10 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
-	"github.com/rook-clusterset/rook-clusterset/e2e/assets"
-	"github.com/rook-clusterset/rook-clusterset/e2e/mcsstandin"
-	"github.com/rook-clusterset/rook-clusterset/e2e/process"
-	"github.com/rook-clusterset/rook-clusterset/e2e/world"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/assets"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/mcsstandin"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/process"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/world"
 )
 
 // The variables with the inputs of `make e2e-submariner`.

@@ -5,8 +5,8 @@ import (
 	"os"
 	"slices"
 
-	"github.com/rook-clusterset/rook-clusterset/e2e/audit"
-	"github.com/rook-clusterset/rook-clusterset/e2e/install"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/audit"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/install"
 )
 
 // rareRights are needed in situations that no scenario brings about.

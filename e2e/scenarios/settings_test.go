@@ -16,7 +16,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin"
 )
 
 // TestMistakesInTheSettings has a cluster whose namespace got wrong keys while no policy checked them.

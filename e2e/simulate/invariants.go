@@ -18,9 +18,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin"
-	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/ceph"
-	"github.com/rook-clusterset/rook-clusterset/e2e/rookstandin/shapes"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin/ceph"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin/shapes"
 	mcsprovider "github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 )
 

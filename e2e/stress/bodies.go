@@ -16,7 +16,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/rook-clusterset/rook-clusterset/e2e/measure"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/measure"
 )
 
 // responses counts the results of requests.

@@ -12,9 +12,9 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/rook-clusterset/rook-clusterset/e2e/mcsstandin"
-	"github.com/rook-clusterset/rook-clusterset/e2e/measure"
-	"github.com/rook-clusterset/rook-clusterset/e2e/process"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/mcsstandin"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/measure"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/process"
 )
 
 func clientFaults() []fault {

@@ -4,9 +4,9 @@ import (
 	"context"
 	"errors"
 
-	"github.com/rook-clusterset/rook-clusterset/e2e/controlplane"
-	"github.com/rook-clusterset/rook-clusterset/e2e/mcsstandin"
-	"github.com/rook-clusterset/rook-clusterset/e2e/world"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/controlplane"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/mcsstandin"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/world"
 )
 
 const trafficNamespace = "rook-stress"

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/rook-clusterset/rook-clusterset/e2e/measure"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/measure"
 )
 
 type fault struct {

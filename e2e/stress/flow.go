@@ -8,7 +8,7 @@ import (
 
 	"k8s.io/client-go/discovery"
 
-	"github.com/rook-clusterset/rook-clusterset/e2e/measure"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/measure"
 )
 
 // flow has metrics of the API server about the replicas, since its start.

@@ -14,8 +14,8 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
-	"github.com/rook-clusterset/rook-clusterset/e2e/measure"
-	"github.com/rook-clusterset/rook-clusterset/e2e/world"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/measure"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/world"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/e2e/assets"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/assets"
 )
 
 const (

@@ -12,7 +12,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
-	"github.com/rook-clusterset/rook-clusterset/e2e/patch"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/patch"
 	"github.com/rook-clusterset/rook-clusterset/internal/advertise"
 	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"

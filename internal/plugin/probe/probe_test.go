@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/rook-clusterset/rook-clusterset/e2e/pages"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/pages"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/plugintest"
 	cephprobe "github.com/rook-clusterset/rook-clusterset/internal/probe"
 )

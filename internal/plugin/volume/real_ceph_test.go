@@ -13,7 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/rook-clusterset/rook-clusterset/e2e/plainceph"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/plainceph"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/rbd"
 )
 

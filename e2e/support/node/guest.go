@@ -1,0 +1,160 @@
+package node
+
+import (
+	"archive/tar"
+	"context"
+	"errors"
+	"fmt"
+	"net/netip"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/assets"
+)
+
+// GuestLabel is the key of a label and of a taint with the effect NoSchedule. Only guests have them, because a guest is
+// too slow for anything that doesn't need its kernel, and its clock is too inexact for a mon.
+const GuestLabel = "e2e.rook-clusterset.io/guest"
+
+// GuestDir is the directory of a guest that has the files of GuestOptions. It also has the directory of the kubelet,
+// which is therefore where a CSI driver expects it.
+const GuestDir = "/var/lib"
+
+// GuestOptions are the options of a guest.
+type GuestOptions struct {
+	// Images are image archives, besides the pause image and assets.BusyboxImage. A guest can't import images later.
+	Images []string
+	// Files are copied into GuestDir.
+	Files []string
+}
+
+// Guest is a node in QEMU, with Debian's Linux and its clients for RBD and CephFS.
+type Guest struct {
+	Name   string
+	NodeIP netip.Addr
+
+	shell *guestShell
+}
+
+// AddGuest adds a node that can mount Ceph's volumes, and waits until it is Ready. QEMU emulates its CPU, so the
+// machine needs neither KVM nor Ceph's kernel modules. It must be amd64, and have the packages of `make e2e-rook`.
+//
+// A guest needs half a core while it mounts a volume, so give a cluster at most one. The rules of AddWorker apply too.
+func (n *Node) AddGuest(ctx context.Context, o GuestOptions) (*Guest, error) {
+	w, err := n.nextWorker("guest")
+	if err != nil {
+		return nil, err
+	}
+	w.seenDir, w.cgroup = GuestDir, ""
+	g, err := n.startGuest(ctx, w, o)
+	if err != nil {
+		return nil, fmt.Errorf("add node %s (set %s to keep its logs): %w", w.Name, keepVariable, err)
+	}
+	return g, nil
+}
+
+func (n *Node) startGuest(ctx context.Context, w *Node, o GuestOptions) (*Guest, error) {
+	machine, err := assets.Guest(ctx, o.Images...)
+	if err != nil {
+		return nil, err
+	}
+	network, err := n.prepareWorker(ctx, w)
+	if err != nil {
+		return nil, err
+	}
+	if err := packFiles(w.dir, w.dir+".tar", o.Files); err != nil {
+		return nil, fmt.Errorf("pack the files of the guest: %w", err)
+	}
+	cable := fmt.Sprintf("ip tuntap add %[1]s mode tap; ip link set %[1]s up master %s", w.port(), Bridge)
+	if err := n.runScript(ctx, cable); err != nil {
+		return nil, err
+	}
+	// QEMU keeps the changes of the disk in TMPDIR.
+	qemu := append([]string{"--net=" + n.NetNS, "qemu-system-x86_64"}, w.qemuArgs(machine)...)
+	if _, err := n.processes.Start(w.Logs, "qemu", "nsenter", append(n.environment(), "TMPDIR="+w.dir),
+		qemu...); err != nil {
+		return nil, err
+	}
+	g := &Guest{Name: w.Name, NodeIP: w.NodeIP}
+	if g.shell, err = w.connectShell(ctx); err != nil {
+		return nil, err
+	}
+	kubelet := append(w.kubeletArgs(), "--node-labels="+GuestLabel+"=true",
+		"--register-with-taints="+GuestLabel+":NoSchedule")
+	if _, err := g.Run(ctx, strings.Join([]string{
+		"tar -xf /dev/vdb -C " + GuestDir,
+		"hostname " + w.Name,
+		"ip link set eth0 name " + Bridge,
+		network,
+		inBackground("containerd", w.containerdArgs()),
+		"until [ -S " + GuestDir + "/containerd.sock ]; do kill -0 $!; sleep 1; done",
+		inBackground("kubelet", kubelet),
+	}, "\n")); err != nil {
+		return nil, err
+	}
+	if err := w.waitForNode(ctx); err != nil {
+		return nil, errors.Join(err, g.shell.lastWords())
+	}
+	// Each run of iptables costs a guest about a second.
+	_, err = g.Run(ctx, inBackground("kube-proxy", append(w.kubeProxyArgs(), "--iptables-min-sync-period=2s")))
+	return g, err
+}
+
+// inBackground returns the shell command that starts a program of a guest, with its output on the console.
+func inBackground(program string, args []string) string {
+	return fmt.Sprintf("GOMAXPROCS=1 GOGC=300 %s '%s' >/dev/console 2>&1 &", program, strings.Join(args, "' '"))
+}
+
+// qemuArgs returns the arguments for a guest with the files of assets.Guest.
+func (n *Node) qemuArgs(machine string) []string {
+	kernel := []string{
+		"console=ttyS0", "quiet", "panic=-1",
+		// On a busy machine, the kernel can take its emulated timer for broken.
+		"no_timer_check",
+		// With fixed addresses, QEMU reuses the code that it has translated for a program. The rest saves CPU time too.
+		"nokaslr", "norandmaps", "mitigations=off", "cryptomgr.notests", "init_on_alloc=0", "apparmor=0", "audit=0",
+	}
+	ip := n.NodeIP.As4()
+	return []string{
+		// Images that are based on Enterprise Linux 9 need at least this CPU (x86-64-v2).
+		"-accel", "tcg", "-cpu", "Nehalem", "-m", "2048", "-nodefaults", "-no-reboot", "-display", "none",
+		"-kernel", filepath.Join(machine, "vmlinuz"), "-initrd", filepath.Join(machine, "initramfs"),
+		"-append", strings.Join(kernel, " "),
+		"-drive", "if=virtio,format=raw,snapshot=on,file=" + filepath.Join(machine, "disk"),
+		"-drive", "if=virtio,format=raw,readonly=on,file=" + n.dir + ".tar",
+		"-netdev", "tap,id=node,script=no,downscript=no,ifname=" + n.port(),
+		"-device", fmt.Sprintf("virtio-net-pci,netdev=node,romfile=,mac=52:54:00:%02x:%02x:%02x", ip[1], ip[2], ip[3]),
+		"-serial", "file:" + n.consoleLog(), "-serial", "unix:" + n.shellSocket() + ",server=on",
+	}
+}
+
+// packFiles writes a tar archive with the content of a directory, after it has copied further files there.
+func packFiles(dir, archive string, files []string) error {
+	for _, file := range files {
+		content, err := os.ReadFile(file)
+		if err != nil {
+			return err
+		}
+		if err := os.WriteFile(filepath.Join(dir, filepath.Base(file)), content, 0o755); err != nil {
+			return err
+		}
+	}
+	file, err := os.Create(archive)
+	if err != nil {
+		return err
+	}
+	writer := tar.NewWriter(file)
+	return errors.Join(writer.AddFS(os.DirFS(dir)), writer.Close(), file.Close())
+}
+
+// Run runs shell commands in the guest until one fails, and returns their output without surrounding white space. The
+// guest has busybox, and runs one script at a time. An error has the output and the end of the console's log, but not
+// the script, which can contain a key. After a script has hung or ctx has ended, all further calls fail.
+func (g *Guest) Run(ctx context.Context, script string) (string, error) {
+	out, err := g.shell.run(ctx, script)
+	if err != nil {
+		return "", errors.Join(fmt.Errorf("run a script in %s: %w: %s", g.Name, err, out), g.shell.lastWords())
+	}
+	return strings.TrimSpace(out), nil
+}

@@ -1,0 +1,185 @@
+// Package plainceph starts two small Ceph clusters that mirror a pool to each other, without Kubernetes. They start in
+// seconds, keep their data in memory, and have network namespaces of their own. It needs root.
+package plainceph
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	_ "embed"
+	"errors"
+	"fmt"
+	"io"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"syscall"
+
+	utilexec "k8s.io/client-go/util/exec"
+
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/assets"
+)
+
+// Pool is the name of the mirrored pool. Its ID is 1 in east and 2 in west. Each site also has the pool "data", for
+// images with a data pool.
+const Pool = "pool"
+
+//go:embed site.sh
+var siteScript string
+
+// Site is one Ceph cluster with its mirror daemon.
+type Site struct {
+	address string
+	init    *exec.Cmd
+}
+
+// Pair is two sites and the link between them.
+type Pair struct{ East, West *Site }
+
+// Start returns when the sites are peers. release is 18 or 20. The caller has to call Stop, unless Start fails.
+func Start(ctx context.Context, release string) (*Pair, error) {
+	dir, err := assets.CephRelease(ctx, release)
+	if err != nil {
+		return nil, err
+	}
+	p := &Pair{East: &Site{address: "192.0.2.1"}, West: &Site{address: "192.0.2.2"}}
+	root := filepath.Join(dir, "ceph-root")
+	err = errors.Join(p.East.start(ctx, root, "east"), p.West.start(ctx, root, "west"))
+	if err == nil {
+		err = p.connect(ctx)
+	}
+	if err != nil {
+		p.Stop()
+		return nil, err
+	}
+	return p, nil
+}
+
+func (s *Site) start(ctx context.Context, root, name string) error {
+	cmd := exec.CommandContext(ctx, "bash", "-c", siteScript, "site", root, name, s.address)
+	cmd.SysProcAttr = &syscall.SysProcAttr{
+		Cloneflags: syscall.CLONE_NEWNET | syscall.CLONE_NEWPID, Unshareflags: syscall.CLONE_NEWNS,
+		Pdeathsig: syscall.SIGKILL,
+	}
+	var log bytes.Buffer
+	cmd.Stderr = &log
+	out, err := cmd.StdoutPipe()
+	if err == nil {
+		err = cmd.Start()
+	}
+	if err != nil {
+		return fmt.Errorf("start Ceph in %s: %w", name, err)
+	}
+	if _, err := bufio.NewReader(out).ReadString('\n'); err != nil {
+		return fmt.Errorf("start Ceph in %s: %w: %s", name, errors.Join(err, cmd.Wait()), &log)
+	}
+	s.init = cmd
+	return nil
+}
+
+func (s *Site) pid() string { return strconv.Itoa(s.init.Process.Pid) }
+
+func (p *Pair) connect(ctx context.Context) error {
+	err := errors.Join(
+		p.East.network(ctx, "ip link add link0 type veth peer name link0 netns "+p.West.pid()),
+		p.East.network(ctx, "ip link set link0 up && ip route add "+p.West.address+" dev link0"),
+		p.West.network(ctx, "ip link set link0 up && ip route add "+p.East.address+" dev link0"))
+	if err != nil {
+		return err
+	}
+	token, err := p.East.Run(ctx, nil, "rbd", "mirror", "pool", "peer", "bootstrap", "create", Pool)
+	if err != nil {
+		return err
+	}
+	_, err = p.West.Run(ctx, token, "rbd", "mirror", "pool", "peer", "bootstrap", "import", Pool, "-")
+	return err
+}
+
+// Stop ends all processes of both sites.
+func (p *Pair) Stop() {
+	for _, s := range []*Site{p.East, p.West} {
+		if s.init != nil {
+			_ = s.init.Process.Kill()
+			_ = s.init.Wait()
+		}
+	}
+}
+
+// network runs a shell command of this machine in the network namespace of the site.
+func (s *Site) network(ctx context.Context, script string) error {
+	out, err := exec.CommandContext(ctx, "nsenter", "--target", s.pid(), "--net", "sh", "-c", script).CombinedOutput()
+	if err != nil {
+		return fmt.Errorf("run %s: %w: %s", script, err, out)
+	}
+	return nil
+}
+
+func (p *Pair) onBothEnds(ctx context.Context, script string) error {
+	return errors.Join(p.East.network(ctx, script), p.West.network(ctx, script))
+}
+
+// Slow limits the link to 1 Mbit/s.
+func (p *Pair) Slow(ctx context.Context) error {
+	return p.onBothEnds(ctx, "tc qdisc replace dev link0 root tbf rate 1mbit burst 16k latency 10s")
+}
+
+// Cut drops all packets on the link.
+func (p *Pair) Cut(ctx context.Context) error {
+	return p.onBothEnds(ctx, "iptables -w -A INPUT -i link0 -j DROP")
+}
+
+// Repair undoes Slow and Cut.
+func (p *Pair) Repair(ctx context.Context) error {
+	return p.onBothEnds(ctx, "iptables -w -F INPUT && tc qdisc replace dev link0 root pfifo")
+}
+
+// Stream runs a program as Ceph's admin, like kubectl exec in Rook's toolbox. As there, the program goes on if the
+// context ends, and a failure is a CodeExitError.
+func (s *Site) Stream(ctx context.Context, stdin io.Reader, stdout io.Writer, command ...string) error {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	cmd := exec.CommandContext(context.WithoutCancel(ctx), "nsenter", append([]string{
+		"--target", s.pid(), "--net", "--mount", "--pid", "--root", "--wd", "env", "-i", "PATH=/usr/sbin:/usr/bin",
+	}, command...)...)
+	var stderr bytes.Buffer
+	cmd.Stdout, cmd.Stderr = stdout, &stderr
+	// With cmd.Stdin, Run would wait for the end of the input after the program has ended.
+	input, err := cmd.StdinPipe()
+	if err != nil {
+		return fmt.Errorf("run %s: %w", command[0], err)
+	}
+	go func() {
+		_, _ = io.Copy(input, stdin)
+		_ = input.Close()
+	}()
+	done := make(chan error, 1)
+	go func() { done <- cmd.Run() }()
+	select {
+	case <-ctx.Done():
+		return ctx.Err()
+	case err := <-done:
+		if err == nil {
+			return nil
+		}
+		err = fmt.Errorf("run %.200s: %w: %s", strings.Join(command, " "), err, bytes.TrimSpace(stderr.Bytes()))
+		return utilexec.CodeExitError{Err: err, Code: cmd.ProcessState.ExitCode()}
+	}
+}
+
+// Run is Stream, and returns the standard output.
+func (s *Site) Run(ctx context.Context, stdin []byte, command ...string) ([]byte, error) {
+	var stdout bytes.Buffer
+	if err := s.Stream(ctx, bytes.NewReader(stdin), &stdout, command...); err != nil {
+		return nil, err
+	}
+	return stdout.Bytes(), nil
+}
+
+// RestartMirror kills rbd-mirror, which then starts again.
+func (s *Site) RestartMirror(ctx context.Context) error {
+	// The daemon can have been killed a moment ago.
+	_, err := s.Run(ctx, nil, "sh", "-c", `kill -9 "$(cat /run/rbd-mirror.pid)" || true`)
+	return err
+}
