@@ -104,7 +104,7 @@ recording: ## Record the suggestions of the playground in docs/playground.svg (t
 	go test -count=1 -timeout 60m ./e2e/demo -asciicast $(CURDIR)/bin/playground.cast
 	termtosvg render bin/playground.cast docs/playground.svg --template window_frame --max-frame-duration 6000 --loop-delay 6000
 
-# `make e2e POINTS=0,1,10` runs only these points of docs/testing.md.
+# `make e2e POINTS=clusters,ceph,lose-globalnet` runs only these points of docs/testing.md.
 POINTS ?=
 # With KEEP=1, the clusters run until Ctrl-C, after the last point or after a failure.
 KEEP ?=
@@ -182,7 +182,7 @@ e2e-submariner: ## Lose and restore global IPs with the real Submariner (root, G
 .PHONY: bench-volumes
 bench-volumes: ## Compare the volume commands with another build of the plugin (BASELINE, and the inputs of e2e-rook)
 	@[ -x "$(BASELINE)" ] || { echo "Set BASELINE to the path of the program to compare with." >&2; exit 1; }
-	@$(MAKE) e2e-rook PARTS=host-network POINTS=0,1,5
+	@$(MAKE) e2e-rook PARTS=host-network POINTS=clusters,connect,benchmark
 
 CEPH := 18
 PACKAGES :=

@@ -11,15 +11,18 @@ declare -A net=([east]=242.0.0 [west]=242.1.0)
 moved_mon=${net[west]}.11
 declare -A pods=([mon]=10 [osd]=20 [mgr-a]=25 [mgr-b]=26 [mds-a]=30 [mds-b]=31 [mds-c]=32 [mirror]=40 [client]=50)
 
-# point ends a row of the table, which has the format of report_test.go, and begins the next one. Without a text, it ends the last row.
-point() { # TEXT RESULT
-	[ -z "${text:-}" ] || rows+=("$(printf '%-3d %-80s %-7s %ds' "${numbers[${#rows[@]}]}" "$text" "${2:-passed}" $((SECONDS - since)))")
-	text=$1 since=$SECONDS
-	[ -z "$1" ] || printf '\n== %d. %s\n' "${numbers[${#rows[@]}]}" "$1"
+# end_point adds the row of the current point to the table, which has the same format as that of the Go tests.
+end_point() { # RESULT
+	[ -z "${point_name:-}" ] || rows+=("$(printf '%-16s %-80s %-7s %ds' "$point_name" "$point_text" "$1" $((SECONDS - since)))")
+}
+
+# point records that the current point has passed, and begins the next one.
+point() { # NAME TEXT
+	end_point passed
+	point_name=$1 point_text=$2 since=$SECONDS
+	printf '\n== %s: %s\n' "$1" "$2"
 }
 rows=()
-# proof_test.go has the points 18 and 19. Point 20 needs the file systems as they are before point 16.
-numbers=(11 12 13 14 15 20 16 17)
 fail() { echo "FAILED: $*"; exit 1; }
 
 # in_pod runs a program of Ceph in a pod, with access to the Ceph cluster of east or west.
@@ -45,8 +48,8 @@ await() { # SECONDS COMMAND...
 
 clean_up() {
 	local result=$? ns
-	if [ $result = 0 ]; then point ""; else point "" FAILED; fi
-	printf '\n%-3s %-80s %-7s %s\n' "#" TEST RESULT TIME
+	if [ $result = 0 ]; then end_point passed; else end_point FAILED; fi
+	printf '\n%-16s %-80s %-7s %s\n' POINT TEST RESULT TIME
 	printf '%s\n' "${rows[@]}"
 	jobs -p | xargs -r kill 2>/dev/null || true
 	for ns in $(ip netns list | awk '/^fs-(east|west)/{print $1}'); do
@@ -192,7 +195,7 @@ mirror() { # FILE-SYSTEM FROM TO DIRECTORY
 
 active_mds() { client "$1" ceph fs dump | sed -n "/^Filesystem '$2'/,/^\(Filesystem\|Standby\)/s/.*\[mds\.\([abc]\).*up:active.*/\1/p"; }
 
-point "two more Ceph clusters run, with the same pod IPs"
+point cephfs-clusters "two more Ceph clusters run, with the same pod IPs"
 install_ceph
 for c in east west; do connect_pods $c; done
 ip -n fs-east link add wire type veth peer name wire netns fs-west
@@ -206,12 +209,12 @@ ip -n fs-east route add 242.1.0.0/16 via 10.99.0.2
 ip -n fs-west route add 242.0.0.0/16 via 10.99.0.1
 for c in east west; do start_ceph $c; done
 
-point "control: a peer does not mount while the MDS daemons are at their pod IPs"
+point cephfs-control "control: a peer does not mount while the MDS daemons are at their pod IPs"
 for m in a b c; do start_mds east $m "10.244.0.${pods[mds-$m]}"; done
 await 180 files east east one write /dir/file 1 >/dev/null || fail "a client in east does not mount"
 ! limit=30 files east west one read /dir/file >/dev/null || fail "a peer mounts although the MDS is at its pod IP"
 
-point "a peer mounts and writes at the global IPs of the MDS daemons"
+point cephfs-mount "a peer mounts and writes at the global IPs of the MDS daemons"
 for c in east west; do
 	for m in a b c; do
 		stop $c "mds-$m"
@@ -222,7 +225,7 @@ done
 sum=$(await 180 files east west one write /dir/file 4) || fail "a peer does not mount"
 same east one /dir/file "$sum" || fail "east does not have what the peer wrote"
 
-point "snapshots are mirrored in both directions, with the mgrs at their pod IPs"
+point cephfs-mirror "snapshots are mirrored in both directions, with the mgrs at their pod IPs"
 for c in east west; do await 180 client $c ceph mgr module enable mirroring >/dev/null; done
 for c in east west; do
 	await 180 client $c ceph fs snapshot mirror daemon status >/dev/null
@@ -237,7 +240,7 @@ for way in "one east west /dir file" "two west east / dir/file"; do
 	await 180 same "$to" "$fs" "$mirrored/.snap/first/$file" "$sum" || fail "the snapshot of $from does not arrive in $to"
 done
 
-point "a snapshot of 400 MiB is mirrored while the active MDS of the target is killed"
+point cephfs-mds-loss "a snapshot of 400 MiB is mirrored while the active MDS of the target is killed"
 sum=$(files east east one write /dir/large 400)
 files east east one snapshot /dir second
 active=$(active_mds west one)
@@ -245,7 +248,8 @@ stop west "mds-$active"
 await 180 same west one /dir/.snap/second/large "$sum" || fail "the snapshot does not arrive after the failover of the MDS"
 [ "$(active_mds west one)" != "$active" ] || fail "no other MDS is active"
 
-point "the commands of connect renew a peer that has another mon address and key"
+# This point needs the file systems as they are before cephfs-mgr.
+point cephfs-renew "the commands of connect renew a peer that has another mon address and key"
 stop east mirror
 client west ceph mon set-addrs a "[v2:$moved_mon:3300,v1:$moved_mon:6789]"
 stop west mon
@@ -271,7 +275,7 @@ await 180 same west one /dir/.snap/third/renewed "$sum" || fail "the snapshot do
 outdated=$(renew)
 [ -z "$outdated" ] || fail "after the renewal, the peer has: $outdated"
 
-point "a peer creates subvolumes at the global IP of a mgr, and after its failover"
+point cephfs-mgr "a peer creates subvolumes at the global IP of a mgr, and after its failover"
 for c in east west; do stop $c mirror; done
 for m in b a; do
 	own_address east "mgr-$m"
@@ -280,7 +284,7 @@ for m in b a; do
 	await 180 in_pod east west client ceph fs subvolume create one "volume-$m" || fail "mgr $m does not answer a peer"
 done
 
-point "a peer writes to a second rank, and reads after standby-replay took over"
+point cephfs-ranks "a peer writes to a second rank, and reads after standby-replay took over"
 client east ceph fs fail two >/dev/null
 client east ceph fs set one max_mds 2
 await 180 shows east 'up:active.*up:active' fs get one || fail "no second rank is active"

@@ -94,7 +94,7 @@ func (p *proof) renewToken(ctx context.Context, pt point) {
 	pt.logf("PeersUpToDate is True again, --dry-run succeeds, and another run restarts no daemon")
 }
 
-// replaceFirstMons lets Rook replace the mons a to c, as far as point 6 has not done so.
+// replaceFirstMons lets Rook replace the mons a to c, except the one that replace-mon has already replaced.
 func (c *cephCluster) replaceFirstMons(ctx context.Context, pt point) {
 	// Globalnet reuses a released address at once, unless another Service takes it first.
 	c.mcs.SetFreshAddresses(true)

@@ -16,8 +16,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/realceph"
 )
 
-// loseGlobalnet removes the global IPs of west under its clients, and lets Globalnet return. It needs only the points 0
-// and 1.
+// loseGlobalnet removes the global IPs of west under its clients, and lets Globalnet return. It only needs the points
+// clusters and ceph.
 func (p *proof) loseGlobalnet(ctx context.Context, pt point) {
 	c, d := p.westCeph, disk{pool: "local", image: "disk"}
 	// Otherwise the earlier points could have passed without the Services of Globalnet.

@@ -32,11 +32,12 @@ var routedSettings = install.Settings{LoadBalancer: install.LoadBalancer{CIDRs: 
 func TestLoadBalancer(t *testing.T) {
 	p := newProof(t, "make e2e-load-balancer")
 	p.run(t, []step{
-		{"0", "both clusters run without the MCS API and without external IPs", p.startRoutedClusters},
-		{"1", "both Ceph clusters use the addresses of their ranges", p.createCephClustersInRanges},
-		{"2", "status and check succeed, and probe does with a static route each way", p.routeAndProbe},
-		{"3", "connect mirrors a pool, and an image fails over and is mirrored back", p.mirrorImage},
-		{"4", "a host outside both clusters reads and writes", p.useFromHost},
+		{"clusters", "both clusters run without the MCS API and without external IPs", p.startRoutedClusters},
+		{"ceph", "both Ceph clusters use the addresses of their ranges", p.createCephClustersInRanges},
+		{"routes", "status and check succeed, and probe does with a static route each way", p.routeAndProbe},
+		{"connect", "connect mirrors a pool between the clusters", p.connectPool},
+		{"failover", "a volume is protected, fails over and is mirrored back", p.mirrorImage},
+		{"outside-host", "a host outside both clusters reads and writes", p.useFromHost},
 	})
 }
 

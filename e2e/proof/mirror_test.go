@@ -25,11 +25,10 @@ func (d disk) spec() string { return d.pool + "/" + d.image }
 // isOfClaim returns whether the image is that of a PVC. Those are mirrored by snapshots, and the others have a journal.
 func (d disk) isOfClaim() bool { return strings.HasPrefix(d.image, "csi-vol-") }
 
-// mirrorImage connects the pool, mirrors an image from east to west, fails over, and mirrors it back.
+// mirrorImage mirrors an image of the connected pool from east to west, fails over, and mirrors it back.
 func (p *proof) mirrorImage(ctx context.Context, pt point) {
 	east, west := p.eastCeph, p.westCeph
 	require.NotEqual(pt, east.poolID(ctx, pt), west.poolID(ctx, pt))
-	p.connectPool(ctx, pt)
 	t := p.terminal(ctx, pt)
 	t.runPages("storage-class")
 	for _, c := range []*cephCluster{east, west} {

@@ -28,20 +28,20 @@ const (
 // TestMoveFaults causes a fault in each move of one migration. The migration is paused between the faults.
 func TestMoveFaults(t *testing.T) {
 	p := newProof(t, "make e2e-move-faults")
-	p.run(t, append([]step{{"0", "both clusters run, and rook-clusterset is installed", p.startClusters}},
+	p.run(t, append([]step{{"clusters", "both clusters run, and rook-clusterset is installed", p.startClusters}},
 		p.moveFaults()...))
 }
 
 func (p *proof) moveFaults() []step {
 	return []step{
-		{"1", "a Ceph cluster runs at ClusterIPs, and has global IPs to move to", p.prepareMoves},
-		{"2", "the new address leads nowhere before the move", p.blockBeforeMove},
-		{"3", "the new address leads nowhere only after the check", p.blockAfterCheck},
-		{"4", "a second mon stops before the monmap is changed, and returns", p.stopSecondMonEarly},
-		{"5", "a second mon stops after the container has written its mark, and returns", p.stopSecondMonLate},
-		{"6", "the pod of the mon is deleted during the move", p.deleteMovingPod},
-		{"7", "both replicas of rook-clusterset are killed during the move", p.killReplicas},
-		{"8", "the migration ends", p.finishMoves},
+		{"ceph", "a Ceph cluster runs at ClusterIPs, and has global IPs to move to", p.prepareMoves},
+		{"blocked-early", "the new address leads nowhere before the move", p.blockBeforeMove},
+		{"blocked-late", "the new address leads nowhere only after the check", p.blockAfterCheck},
+		{"mon-stops-early", "a second mon stops before the monmap is changed, and returns", p.stopSecondMonEarly},
+		{"mon-stops-late", "a second mon stops after the container has written its mark, and returns", p.stopSecondMonLate},
+		{"pod-deleted", "the pod of the mon is deleted during the move", p.deleteMovingPod},
+		{"pods-killed", "both replicas of rook-clusterset are killed during the move", p.killReplicas},
+		{"finish", "the migration ends", p.finishMoves},
 	}
 }
 

@@ -27,8 +27,8 @@ const (
 
 var mgrLabels = map[string]string{"app": "rook-ceph-mgr"}
 
-// moveMons migrates a new Ceph cluster with the method in-place and rolls it back, while clients use it. It needs only
-// point 0.
+// moveMons migrates a new Ceph cluster with the method in-place and rolls it back, while clients use it. It only needs
+// the point clusters.
 func (p *proof) moveMons(ctx context.Context, pt point) {
 	p.createMoved(ctx, pt)
 	c, d := p.moved, disk{pool: "local", image: "disk"}
@@ -83,7 +83,8 @@ func (c *cephCluster) rollBack(
 	require.Equal(pt, map[string]int{"at_cluster_ip": 3}, need(c.status(ctx))(pt).States)
 }
 
-// createMoved creates a Ceph cluster at ClusterIPs in east. It differs from that of point 3 only in Rook's mon timeout.
+// createMoved creates a Ceph cluster at ClusterIPs in east. It differs from the unmanaged one only in Rook's mon
+// timeout.
 func (p *proof) createMoved(ctx context.Context, pt point) {
 	var err error
 	p.moved, err = createCephCluster(ctx, p.east, p.report,
@@ -198,13 +199,13 @@ func (c *cephCluster) checkMonsAndStatus(ctx context.Context, pt point) map[stri
 	return mons
 }
 
-// compareWithReplacement compares the time of three moves with that of point 8, as if Rook used its default timeout
-// there. Without point 8, only the timeouts count, which is stricter.
+// compareWithReplacement compares the time of three moves with that of the point migrate-replace, as if Rook used its
+// default timeout there. Without that point, only the timeouts count, which is stricter.
 func (p *proof) compareWithReplacement(pt point, moves time.Duration) {
 	replacements := p.replacements + 3*(defaultMonTimeout-shortMonTimeout)
 	ratio := moves.Seconds() / replacements.Seconds()
 	pt.logf("from the label to the third mon at its global IP: %.0fs in place, %.0fs by replacement "+
-		"(%.0fs in point 8, and 3 times %.0fs more for Rook's default timeout); the ratio is %.3f",
+		"(%.0fs in migrate-replace, and 3 times %.0fs more for Rook's default timeout); the ratio is %.3f",
 		moves.Seconds(), replacements.Seconds(), p.replacements.Seconds(),
 		(defaultMonTimeout - shortMonTimeout).Seconds(), ratio)
 	require.LessOrEqual(pt, ratio, maxTimeRatio)

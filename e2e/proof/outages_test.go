@@ -126,7 +126,7 @@ func (p *proof) replaceMon(ctx context.Context, pt point) {
 	c := p.eastCeph
 	inWest := p.westCeph.shell.to(c.shell.access)
 	before := need(realceph.MonDump(ctx, c.shell))(pt)
-	// In point 19, no mon may get the address that this one releases.
+	// In renew-token, no mon may get the address that this one releases.
 	c.mcs.SetFreshAddresses(true)
 
 	requestCtx, stop := context.WithCancel(ctx)

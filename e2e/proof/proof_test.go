@@ -30,10 +30,10 @@ import (
 // proofVariable enables the test, which needs root and takes long.
 const proofVariable = "ROOK_CLUSTERSET_PROOF"
 
-// pointsVariable selects points by their numbers, separated by commas. All run if it is empty.
+// pointsVariable selects points by their names, separated by commas. All run if it is empty.
 const pointsVariable = "ROOK_CLUSTERSET_POINTS"
 
-// withoutVariable has the numbers of points that do not run, separated by commas.
+// withoutVariable has the names of points that do not run, separated by commas.
 const withoutVariable = "ROOK_CLUSTERSET_WITHOUT"
 
 // keepClustersVariable keeps the clusters running after the last point, or after a failure.
@@ -61,31 +61,31 @@ type proof struct {
 
 // step is a point that has not run yet.
 type step struct {
-	number, text string
+	name, text string
 	run          func(context.Context, point)
 }
 
 func TestProof(t *testing.T) {
 	p := newProof(t, "make e2e")
-	// Point 8 mostly waits, and has a Ceph cluster of its own.
-	p.overlap.point, p.overlap.until = "8", "22"
+	// The migration mostly waits, and has a Ceph cluster of its own.
+	p.overlap.point, p.overlap.until = "migrate-replace", "mirror-migrated"
 	p.run(t, []step{
-		{"0", "both clusters run, and rook-clusterset is installed", p.startClusters},
-		{"1", "both Ceph clusters use global IPs", p.createCephClusters},
-		{"2", "a pod in west reads and writes in east at global IPs", p.reachEast},
-		{"3", "a Ceph cluster without rook-clusterset is not reachable", p.failWithoutProduct},
-		{"5", "pods restart at their global IPs without the webhook", p.restartPods},
-		{"8", "the Ceph cluster of point 3 is migrated while clients use it", p.migrate},
-		{"4", "connect mirrors a pool, and an image fails over and is mirrored back", p.mirrorImage},
-		{"6", "Rook replaces a mon while a client continues", p.replaceMon},
-		// It comes here, because point 6 has replaced one of the three mons.
-		{"19", "connect repairs the mirror after all mons of east have other addresses", p.renewToken},
-		{"22", "west mirrors the data of point 8", p.mirrorMigrated},
-		{"9", "new clients read and write while a running OSD is not Ready", p.useUnreadyOSD},
-		{"21", "the copy of point 4 is promoted by force, and discarded again", p.forceAndResync},
-		{"10", "local clients continue while Globalnet loses all addresses", p.loseGlobalnet},
-		// cephfs.sh has the points 11 to 17, and 20.
-		{"18", "three mons move to global IPs and back while clients use them", p.moveMons},
+		{"clusters", "both clusters run, and rook-clusterset is installed", p.startClusters},
+		{"ceph", "both Ceph clusters use global IPs", p.createCephClusters},
+		{"peer-access", "a pod in west reads and writes in east at global IPs", p.reachEast},
+		{"unmanaged", "a Ceph cluster without rook-clusterset is not reachable", p.failWithoutProduct},
+		{"restart-pods", "pods restart at their global IPs without the webhook", p.restartPods},
+		{"migrate-replace", "the unmanaged Ceph cluster is migrated while clients use it", p.migrate},
+		{"connect", "connect mirrors a pool between the clusters", p.connectPool},
+		{"failover", "a volume is protected, fails over and is mirrored back", p.mirrorImage},
+		{"replace-mon", "Rook replaces a mon while a client continues", p.replaceMon},
+		// It comes here, because replace-mon has replaced one of the three mons.
+		{"renew-token", "connect repairs the mirror after all mons of east have other addresses", p.renewToken},
+		{"mirror-migrated", "west mirrors the data of the migrated cluster", p.mirrorMigrated},
+		{"unready-osd", "new clients read and write while a running OSD is not Ready", p.useUnreadyOSD},
+		{"forced-failover", "a copy is promoted by force, and discarded again", p.forceAndResync},
+		{"lose-globalnet", "local clients continue while Globalnet loses all addresses", p.loseGlobalnet},
+		{"migrate-in-place", "three mons move to global IPs and back while clients use them", p.moveMons},
 	})
 }
 
@@ -93,8 +93,8 @@ func TestProof(t *testing.T) {
 func TestControls(t *testing.T) {
 	p := newProof(t, "make e2e-controls")
 	p.run(t, []step{
-		{"0", "both clusters run, and east has a Ceph cluster", p.startWithoutProduct},
-		{"7", "simpler ways to set the address fail", p.trySimplerWays},
+		{"clusters", "both clusters run, and east has a Ceph cluster", p.startWithoutProduct},
+		{"simpler-ways", "simpler ways to set the address fail", p.trySimplerWays},
 	})
 }
 
@@ -120,6 +120,8 @@ func newRun(t *testing.T, command, name string, ceph func(context.Context) (stri
 // run runs the steps until one fails, cleans up, and prints the report.
 func (p *proof) run(t *testing.T, steps []step) (isInterrupted bool) {
 	t.Helper()
+	selected := need(pointsIn(os.Getenv(pointsVariable), steps))(t)
+	omitted := need(pointsIn(os.Getenv(withoutVariable), steps))(t)
 	require.NoError(t, p.cleanUp(), "clean up after an interrupted run")
 	before := readMachine(t)
 	// An interrupt or a timeout of the test ends the current point, but not the cleanup.
@@ -135,25 +137,24 @@ func (p *proof) run(t *testing.T, steps []step) (isInterrupted bool) {
 
 	// Each point needs the previous ones.
 	ok := true
-	selected := os.Getenv(pointsVariable)
 	var overlapping sync.WaitGroup
 	for _, s := range steps {
-		if s.number == p.overlap.until {
+		if s.name == p.overlap.until {
 			overlapping.Wait()
 			ok = !t.Failed()
 		}
-		excluded := selected != "" && !slices.Contains(strings.Split(selected, ","), s.number)
-		if !ok || excluded || slices.Contains(strings.Split(os.Getenv(withoutVariable), ","), s.number) {
-			p.report.skip(s.number, s.text)
+		excluded := len(selected) > 0 && !slices.Contains(selected, s.name)
+		if !ok || excluded || slices.Contains(omitted, s.name) {
+			p.report.skip(s.name, s.text)
 			continue
 		}
 		run := func() bool {
-			return p.report.run(t, s.number, s.text, func(pt point) {
+			return p.report.run(t, s.name, s.text, func(pt point) {
 				pt.Cleanup(func() { p.logJournals(pt) })
 				s.run(ctx, pt)
 			})
 		}
-		if s.number == p.overlap.point {
+		if s.name == p.overlap.point {
 			overlapping.Go(func() { run() })
 		} else {
 			ok = run()
@@ -164,6 +165,25 @@ func (p *proof) run(t *testing.T, steps []step) (isInterrupted bool) {
 		p.keepClusters(ctx, point{T: t, report: p.report})
 	}
 	return ctx.Err() != nil
+}
+
+// pointsIn returns the names in a comma-separated list. If one of them isn't the name of a step, the error lists the
+// valid names.
+func pointsIn(list string, steps []step) ([]string, error) {
+	if list == "" {
+		return nil, nil
+	}
+	var known []string
+	for _, s := range steps {
+		known = append(known, s.name)
+	}
+	names := strings.Split(list, ",")
+	for _, name := range names {
+		if !slices.Contains(known, name) {
+			return nil, fmt.Errorf("this test has no point %q; its points are %s", name, strings.Join(known, ", "))
+		}
+	}
+	return names, nil
 }
 
 // keepClusters waits for an interrupt.
@@ -243,7 +263,8 @@ func need[T any](value T, err error) func(t require.TestingT) T {
 
 // stop stops everything, and checks that nothing is left.
 func (p *proof) stop(t *testing.T, before machine) {
-	p.report.run(t, "-", "no process, mount, namespace, loop device, cgroup or iptables rule is left", func(pt point) {
+	const text = "no process, mount, namespace, loop device, cgroup or iptables rule is left"
+	p.report.run(t, "cleanup", text, func(pt point) {
 		for _, c := range []*cephCluster{p.eastCeph, p.westCeph, p.plain, p.moved} {
 			if c != nil && c.operator != nil {
 				c.operator.Wait()

@@ -32,7 +32,7 @@ const (
 
 // createCephClusters creates both Ceph clusters and checks the addresses of all daemons.
 func (p *proof) createCephClusters(ctx context.Context, pt point) {
-	// As in a migrated cluster, the names and the addresses have different orders. Point 10 depends on that.
+	// As in a migrated cluster, the names and the addresses have different orders. lose-globalnet needs that.
 	p.west.mcs.SetFault(cephNamespace, "rook-ceph-mon-a", mcsstandin.Fault{SecondHighest: true})
 	var err error
 	p.eastCeph, p.westCeph, err = both(func(i int, m member) (*cephCluster, error) {

@@ -3,7 +3,6 @@ package proof_test
 import (
 	"fmt"
 	"os"
-	"strings"
 	"sync"
 	"testing"
 	"text/tabwriter"
@@ -22,7 +21,7 @@ type report struct {
 }
 
 type row struct {
-	number, text, result string
+	name, text, result string
 	took                 time.Duration
 }
 
@@ -42,21 +41,21 @@ func (p point) Errorf(format string, args ...any) {
 }
 
 // run runs the test of one point.
-func (r *report) run(t *testing.T, number, text string, proof func(p point)) bool {
+func (r *report) run(t *testing.T, name, text string, proof func(p point)) bool {
 	t.Helper()
-	fmt.Printf("\n== %s. %s\n", number, text)
+	fmt.Printf("\n== %s: %s\n", name, text)
 	started, result := time.Now(), "FAILED"
-	ok := t.Run(strings.ReplaceAll(text, " ", "_"), func(t *testing.T) { proof(point{T: t, report: r}) })
+	ok := t.Run(name, func(t *testing.T) { proof(point{T: t, report: r}) })
 	if ok {
 		result = "passed"
 	}
-	r.add(row{number, text, result, time.Since(started)})
+	r.add(row{name, text, result, time.Since(started)})
 	return ok
 }
 
 // skip adds a point that was skipped.
-func (r *report) skip(number, text string) {
-	r.add(row{number: number, text: text, result: "skipped"})
+func (r *report) skip(name, text string) {
+	r.add(row{name: name, text: text, result: "skipped"})
 }
 
 func (r *report) add(result row) {
@@ -77,9 +76,9 @@ func (p point) logf(format string, args ...any) { p.report.logf(format, args...)
 func (r *report) print() {
 	fmt.Printf("\n== Result\n")
 	table := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "#\tTEST\tRESULT\tTIME")
+	fmt.Fprintln(table, "POINT\tTEST\tRESULT\tTIME")
 	for _, row := range r.rows {
-		fmt.Fprintf(table, "%s\t%s\t%s\t%.0fs\n", row.number, row.text, row.result, row.took.Seconds())
+		fmt.Fprintf(table, "%s\t%s\t%s\t%.0fs\n", row.name, row.text, row.result, row.took.Seconds())
 	}
 	fmt.Fprintf(table, "\ttotal\t\t%.0fs\n", time.Since(r.started).Seconds())
 	_ = table.Flush()

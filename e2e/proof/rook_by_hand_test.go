@@ -14,8 +14,8 @@ import (
 // byHandSteps runs the blocks of docs/recovery.md that take a cluster back to ClusterIPs without rook-clusterset.
 func (p *proof) byHandSteps() []step {
 	return []step{
-		{"0", "east runs, with Rook and rook-clusterset", p.startEast()},
-		{"1", "without rook-clusterset, an OSD and a mon leave their global IPs", p.returnByHand},
+		{"clusters", "east runs, with Rook and rook-clusterset", p.startEast()},
+		{"return", "without rook-clusterset, an OSD and a mon leave their global IPs", p.returnByHand},
 	}
 }
 

@@ -15,12 +15,12 @@ import (
 // consumerSteps follows docs/external-clients.md. The second cluster has the name apps there.
 func (p *proof) consumerSteps() []step {
 	return []step{
-		{"0", "east and apps run with Rook, and only east has rook-clusterset", p.startProviderAndConsumer},
-		{"1", "a new Ceph cluster in east gets its global IPs", p.createExportedCluster},
-		{"2", "a host probes east and writes to an image", p.followPageOnHost},
-		{"3", "Rook in apps connects in external mode", p.connectConsumer},
-		{"4", "Rook in apps follows when the mon of its import is replaced", p.replaceMonOfConsumer},
-		{"5", "Rook in apps has missed the moves of all mons, and gets their addresses", p.correctConsumer},
+		{"clusters", "east and apps run with Rook, and only east has rook-clusterset", p.startProviderAndConsumer},
+		{"ceph", "a new Ceph cluster in east gets its global IPs", p.createExportedCluster},
+		{"outside-host", "a host probes east and writes to an image", p.followPageOnHost},
+		{"import", "Rook in apps connects in external mode", p.connectConsumer},
+		{"replace-mon", "Rook in apps follows when the mon of its import is replaced", p.replaceMonOfConsumer},
+		{"missed-moves", "Rook in apps has missed the moves of all mons, and gets their addresses", p.correctConsumer},
 	}
 }
 

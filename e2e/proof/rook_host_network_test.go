@@ -15,14 +15,14 @@ import (
 // hostNetworkSteps uses the plugin between two clusters that have nothing of rook-clusterset.
 func (p *proof) hostNetworkSteps() []step {
 	steps := []step{
-		{"0", "two clusters run Rook on the host network", p.createOnHostNetwork},
-		{"1", "connect mirrors a pool, and leaves tokens that work where they are", p.connectOnHostNetwork},
-		{"2", "a PVC that waits in west gets a volume, which fails over and back", p.failOverOnHostNetwork},
-		{"3", "a CronJob protects a new PVC", p.protectOnASchedule},
-		{"4", "alerts fire while the link is cut", p.alertOnOldCopies},
+		{"clusters", "two clusters run Rook on the host network", p.createOnHostNetwork},
+		{"connect", "connect mirrors a pool, and leaves tokens that work where they are", p.connectOnHostNetwork},
+		{"failover", "a PVC that waits in west gets a volume, which fails over and back", p.failOverOnHostNetwork},
+		{"cronjob", "a CronJob protects a new PVC", p.protectOnASchedule},
+		{"alerts", "alerts fire while the link is cut", p.alertOnOldCopies},
 	}
 	if os.Getenv(baselineVariable) != "" {
-		steps = append(steps, step{"5", "50 volumes fail over with this build and with another one", p.measureVolumes})
+		steps = append(steps, step{"benchmark", "50 volumes fail over with this build and with another one", p.measureVolumes})
 	}
 	return steps
 }

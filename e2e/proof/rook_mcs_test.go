@@ -10,11 +10,11 @@ import (
 
 func (p *proof) mcsSteps() []step {
 	return []step{
-		{"0", "both clusters run with the stand-in of Submariner, and east has Rook", p.startClustersetWithRook},
-		{"1", "a new Ceph cluster in east gets its global IPs", p.createExportedCluster},
-		{"2", "a pod in west reads and writes in east at global IPs", p.useEastFromWest},
-		{"3", "Rook replaces a mon while a client in west continues", p.replaceMon},
-		{"4", "a restart of the operator restarts no daemon", p.restartOperatorInEast},
+		{"clusters", "both clusters run with the stand-in of Submariner, and east has Rook", p.startClustersetWithRook},
+		{"ceph", "a new Ceph cluster in east gets its global IPs", p.createExportedCluster},
+		{"peer-access", "a pod in west reads and writes in east at global IPs", p.useEastFromWest},
+		{"replace-mon", "Rook replaces a mon while a client in west continues", p.replaceMon},
+		{"restart-rook", "a restart of the operator restarts no daemon", p.restartOperatorInEast},
 	}
 }
 

@@ -24,10 +24,10 @@ spec:
 
 func (p *proof) migrationSteps() []step {
 	return []step{
-		{"0", "east has two nodes, with Rook and a pod of rook-clusterset on each", p.startEastWithWorker()},
-		{"1", "a Ceph cluster at ClusterIPs has mons on both nodes, and pools of size 3", p.createExistingCluster},
-		{"2", "east gets a guest, and the CSI driver", p.addGuestsWithDriver},
-		{"3", "it is migrated in place and rolled back while pods, the kernel and librados write", p.migrateUnderPods},
+		{"clusters", "east has two nodes, with Rook and a pod of rook-clusterset on each", p.startEastWithWorker()},
+		{"ceph", "a Ceph cluster at ClusterIPs has mons on both nodes, and pools of size 3", p.createExistingCluster},
+		{"csi", "east gets a guest, and the CSI driver", p.addGuestsWithDriver},
+		{"migrate", "it is migrated in place and rolled back while pods, the kernel and librados write", p.migrateUnderPods},
 	}
 }
 

@@ -15,11 +15,11 @@ import (
 // nodesSteps migrates a cluster with both methods while an admin works on its nodes.
 func (p *proof) nodesSteps() []step {
 	return []step{
-		{"0", "east has two nodes, with Rook and rook-clusterset", p.startEastWithWorker("--migrate-settle=10s")},
-		{"1", "a Ceph cluster at ClusterIPs has mons on both nodes, and Rook's budgets", p.createWithBudgets},
-		{"2", "east gets a guest, and the CSI driver", p.addGuestThatCanProbe},
-		{"3", "it is migrated in place and rolled back under a pod, and a node is cordoned", p.migrateWithCordon},
-		{"4", "Rook replaces its mons under a pod, and a drain is attempted", p.replaceWithDrain},
+		{"clusters", "east has two nodes, with Rook and rook-clusterset", p.startEastWithWorker("--migrate-settle=10s")},
+		{"ceph", "a Ceph cluster at ClusterIPs has mons on both nodes, and Rook's budgets", p.createWithBudgets},
+		{"csi", "east gets a guest, and the CSI driver", p.addGuestThatCanProbe},
+		{"cordon", "it is migrated in place and rolled back under a pod, and a node is cordoned", p.migrateWithCordon},
+		{"drain", "Rook replaces its mons under a pod, and a drain is attempted", p.replaceWithDrain},
 	}
 }
 

@@ -31,10 +31,10 @@ const (
 
 func (p *proof) osdSteps() []step {
 	return []step{
-		{"0", "east runs, with Rook and rook-clusterset", p.startEast()},
-		{"1", "a Ceph cluster has mons at global IPs, and 12 OSDs at pod IPs on 3 CRUSH hosts", p.createManyOSDs},
-		{"2", "a firewall stops the migration, and its OSDs can return", p.migrateOSDsBehindFirewall},
-		{"3", "Rook restarts the OSDs host by host while the kernel writes", p.compareOSDMethods},
+		{"clusters", "east runs, with Rook and rook-clusterset", p.startEast()},
+		{"ceph", "a Ceph cluster has mons at global IPs, and 12 OSDs at pod IPs on 3 CRUSH hosts", p.createManyOSDs},
+		{"firewall", "a firewall stops the migration, and its OSDs can return", p.migrateOSDsBehindFirewall},
+		{"by-host", "Rook restarts the OSDs host by host while the kernel writes", p.compareOSDMethods},
 	}
 }
 

@@ -11,11 +11,11 @@ import (
 // peersSteps has the checks of two connected clusters that don't need a pod with a volume, and therefore no guest.
 func (p *proof) peersSteps() []step {
 	return []step{
-		{"0", "steps 1 to 4 route the ranges, and install Rook and rook-clusterset", p.installTutorial},
-		{"1", "steps 5 to 7 create and connect the Ceph clusters", p.connectTutorial},
-		{"2", "the CSI driver provisions a volume, and it is protected", p.protectData},
-		{"3", "east is lost for good, and a new cluster takes a volume back", p.replaceEast},
-		{"4", "the clusters are disconnected, and both keep their images", p.disconnect},
+		{"clusters", "steps 1 to 4 route the ranges, and install Rook and rook-clusterset", p.installTutorial},
+		{"connect", "steps 5 to 7 create and connect the Ceph clusters", p.connectTutorial},
+		{"protect", "the CSI driver provisions a volume, and it is protected", p.protectData},
+		{"replace-east", "east is lost for good, and a new cluster takes a volume back", p.replaceEast},
+		{"disconnect", "the clusters are disconnected, and both keep their images", p.disconnect},
 	}
 }
 

@@ -32,14 +32,14 @@ var localImage = edit{`registry\.example/rook-clusterset`, "ghcr.io/rook-cluster
 // quickStartSteps creates what the quick start of the README assumes, and then runs its blocks.
 func (p *proof) quickStartSteps() []step {
 	return []step{
-		{"0", "two clusters have routes, cert-manager and Rook", p.startTutorialSites},
-		{"1", "each has a Ceph cluster at ClusterIPs, and Rook's example pool", p.createOrdinaryClusters},
-		{"2", "each cluster gets a guest, and the CSI driver", p.addGuestsWithDriver},
-		{"3", "an application in east writes to a PVC", p.startMyApp},
-		{"4", "step 1 installs the chart and shows the plans", p.installQuickStart},
-		{"5", "step 2 migrates both clusters", p.migrateQuickStart},
-		{"6", "step 3 mirrors the pool and protects the PVC", p.mirrorQuickStart},
-		{"7", "step 4 starts the application in west, with all its data", p.failOverQuickStart},
+		{"clusters", "two clusters have routes, cert-manager and Rook", p.startTutorialSites},
+		{"ceph", "each has a Ceph cluster at ClusterIPs, and Rook's example pool", p.createOrdinaryClusters},
+		{"csi", "each cluster gets a guest, and the CSI driver", p.addGuestsWithDriver},
+		{"app", "an application in east writes to a PVC", p.startMyApp},
+		{"install", "step 1 installs the chart and shows the plans", p.installQuickStart},
+		{"migrate", "step 2 migrates both clusters", p.migrateQuickStart},
+		{"protect", "step 3 mirrors the pool and protects the PVC", p.mirrorQuickStart},
+		{"failover", "step 4 starts the application in west, with all its data", p.failOverQuickStart},
 	}
 }
 

@@ -14,9 +14,9 @@ import (
 // rollbackSteps takes a cluster back to ClusterIPs with the method that every release of Kubernetes has.
 func (p *proof) rollbackSteps() []step {
 	return []step{
-		{"0", "east runs, with Rook and rook-clusterset", p.startEast("--migrate-settle=10s", "--orphan-grace=5s")},
-		{"1", "a new Ceph cluster has global IPs, and pools of size 3", p.createAtGlobalIPs},
-		{"2", "it goes back to ClusterIPs while Rook replaces its mons and clients write", p.rollBackByReplacement},
+		{"clusters", "east runs, with Rook and rook-clusterset", p.startEast("--migrate-settle=10s", "--orphan-grace=5s")},
+		{"ceph", "a new Ceph cluster has global IPs, and pools of size 3", p.createAtGlobalIPs},
+		{"rollback", "it goes back to ClusterIPs while Rook replaces its mons and clients write", p.rollBackByReplacement},
 	}
 }
 

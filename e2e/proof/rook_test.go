@@ -50,7 +50,7 @@ func TestRook(t *testing.T) {
 	selected := all
 	if names := os.Getenv(partsVariable); names != "" {
 		selected = strings.Split(names, ",")
-		require.Subset(t, all, selected, "PARTS has an unknown name")
+		require.Subset(t, all, selected, "PARTS has an unknown name. The parts are %s.", strings.Join(all, ", "))
 	}
 	for _, name := range selected {
 		var isInterrupted bool

@@ -28,15 +28,15 @@ patches:
 // tutorialSteps runs the blocks of docs/mirror.md, docs/failover.md and docs/disaster.md.
 func (p *proof) tutorialSteps() []step {
 	return []step{
-		{"0", "steps 1 to 4 route the ranges, and install Rook and rook-clusterset", p.installTutorial},
-		{"1", "steps 5 to 7 create and connect the Ceph clusters", p.connectTutorial},
-		{"2", "each cluster gets a guest, and the CSI driver", p.addGuestsWithDriver},
-		{"3", "steps 8 and 9 protect the volume of a pod and fail it over, and it returns to east", p.failOverAndBack},
-		{"4", "west takes over after a disaster, and east is repaired and takes the volume back", p.surviveDisaster},
-		{"5", "the volume grows, and a write after its demotion isn't lost", p.resizeAndWriteLate},
-		{"6", "a Helm release moves to west, is resized and restored there, and returns", p.moveRelease},
-		{"7", "the release starts in west while east is cut off", p.forceRelease},
-		{"8", "after unprotect, deleting the release leaves nothing behind", p.removeRelease},
+		{"clusters", "steps 1 to 4 route the ranges, and install Rook and rook-clusterset", p.installTutorial},
+		{"connect", "steps 5 to 7 create and connect the Ceph clusters", p.connectTutorial},
+		{"csi", "each cluster gets a guest, and the CSI driver", p.addGuestsWithDriver},
+		{"failover", "steps 8 and 9 protect the volume of a pod and fail it over, and it returns to east", p.failOverAndBack},
+		{"disaster", "west takes over after a disaster, and east is repaired and takes the volume back", p.surviveDisaster},
+		{"late-write", "the volume grows, and a write after its demotion isn't lost", p.resizeAndWriteLate},
+		{"helm-failover", "a Helm release moves to west, is resized and restored there, and returns", p.moveRelease},
+		{"helm-disaster", "the release starts in west while east is cut off", p.forceRelease},
+		{"helm-remove", "after unprotect, deleting the release leaves nothing behind", p.removeRelease},
 	}
 }
 

@@ -35,9 +35,9 @@ spec:
 
 func (p *proof) volumesSteps() []step {
 	return []step{
-		{"0", "east runs, with Rook and rook-clusterset", p.startEast(shortSettle)},
-		{"1", "a Ceph cluster without OSDs has its mons on PVCs", p.createMonsOnVolumes},
-		{"2", "the mons move and return, and the CephConnection always has a running mon", p.moveMonsOnVolumes},
+		{"clusters", "east runs, with Rook and rook-clusterset", p.startEast(shortSettle)},
+		{"ceph", "a Ceph cluster without OSDs has its mons on PVCs", p.createMonsOnVolumes},
+		{"move", "the mons move and return, and the CephConnection always has a running mon", p.moveMonsOnVolumes},
 	}
 }
 
