@@ -33,15 +33,89 @@ LINTER := $(CACHE)/golangci-lint-$(shell cat $(LINT_MODULE)/go.mod $(LINT_MODULE
 # The linter caches its reports with absolute paths. The exclusions would not match those of another checkout.
 export GOLANGCI_LINT_CACHE := $(CURDIR)/bin/lint-cache
 
+# A line that starts with ##@ is the heading of the targets below it.
 .PHONY: help
-help: ## Show the targets
-	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / {printf "  %-18s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+help:
+	@awk -F ':.*## ' '/^##@ / {printf "\n%s\n", substr($$0, 5)} /^[a-z0-9-]+:.*## / {printf "  %-18s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 # With micromamba, the first run need not compile etcd and kube-apiserver. `make test CONDA=` uses the current Kubernetes instead.
 CONDA ?= 1
 demo test: export ROOK_CLUSTERSET_CONDA := $(CONDA)
 # The compiler needs less CPU time if it collects garbage less often.
 test: export GOGC ?= 400
+
+##@ Try it out
+
+.PHONY: demo
+demo: ## Show on a real API server why Ceph daemons need global IPs, and how they get them
+	@e2e/demo/run.sh
+
+# The directory for the kubeconfig and the programs of the playground.
+PLAYGROUND ?= bin/playground
+
+.PHONY: playground
+playground: ## Keep the clusters of the demo running until Ctrl-C, and suggest what to try
+	@e2e/demo/run.sh -playground "$(PLAYGROUND)"
+
+##@ Build
+
+BUILD := go build -ldflags "-s -w -X main.version=$(VERSION)"
+
+.PHONY: build
+build: ## Build bin/rook-clusterset for this machine. It is also the kubectl plugin
+	$(BUILD) -o bin/rook-clusterset .
+
+.PHONY: image
+image: ## Build bin/rook-clusterset-image.tar, an OCI archive for Linux on ARCH, without a container engine
+	GOOS=linux GOARCH=$(ARCH) $(BUILD) -o bin/linux-$(ARCH)/rook-clusterset .
+	@hack/notices linux/$(ARCH) >bin/linux-$(ARCH)/THIRD_PARTY_NOTICES
+	@go -C $(IMAGE_MODULE) run . -binary $(CURDIR)/bin/linux-$(ARCH)/rook-clusterset -license $(CURDIR)/LICENSE \
+	  -notices $(CURDIR)/bin/linux-$(ARCH)/THIRD_PARTY_NOTICES \
+	  -arch $(ARCH) -reference $(IMAGE) -o $(CURDIR)/bin/rook-clusterset-image.tar
+
+.PHONY: generate
+generate: ## Generate the CRD and deep copies from api/, the manifests from the chart, and the reference pages
+	go generate .
+
+.PHONY: clean
+clean: ## Remove bin and dist
+	rm -rf bin dist
+
+##@ Check the code
+
+.PHONY: lint
+lint: $(LINTER) lint-workflows ## Run the linters, including go vet
+	$(LINTER) run --allow-serial-runners ./...
+	cd $(CHART_MODULE) && $(LINTER) run --allow-serial-runners ./...
+	go -C $(IMAGE_MODULE) vet ./...
+
+# actionlint would also use shellcheck and pyflakes if they are installed, so that its result would depend on the machine.
+.PHONY: lint-workflows
+lint-workflows: ## Check the GitHub workflows with actionlint, and that each action is pinned to a commit
+	go tool -modfile=$(ACTIONLINT_MODULE)/go.mod actionlint -shellcheck= -pyflakes= .github/workflows/*.yaml
+	@if grep -nE '^[ -]*uses:' .github/workflows/*.yaml | grep -vE 'uses: \./|@[0-9a-f]{40} # v[0-9]+\.[0-9]+\.[0-9]+$$'; then \
+	  echo "Pin these actions to the commit of a release, and name the release in a comment." >&2; exit 1; fi
+
+$(LINTER):
+	@.ci/install-linter $@
+
+.PHONY: format
+format: $(LINTER) ## Format the code
+	$(LINTER) fmt ./...
+
+.PHONY: verify
+verify: ## Check go.mod and go.sum of all modules, and that the generated files are current
+	@for module in . e2e/support/assets/programs hack/tools $(IMAGE_MODULE) $(CHART_MODULE) $(ACTIONLINT_MODULE); do \
+	  go -C $$module mod tidy -diff; done
+	@e2e/support/assets/versions.sh
+	@sums() { find api docs manifests -type f -exec sha256sum {} + | sort; }; before=$$(sums); go generate .; \
+	  diff <(echo "$$before") <(sums) || { echo "These files were outdated, and are generated again now. Commit them." >&2; exit 1; }
+
+.PHONY: vulnerabilities
+vulnerabilities: ## Search the dependencies for known vulnerabilities (VULNERABILITY_DATABASE=URL selects another database)
+	@.ci/vulnerabilities
+
+##@ Test without Ceph
 
 .PHONY: test
 test: ## Run the unit tests and the main scenarios on a real API server, before each commit
@@ -88,21 +162,22 @@ test-upgrade: build ## Upgrade from the last release (or FROM) to this tree whil
 race: ## Run the unit tests with the race detector, if gcc is installed
 	@if command -v gcc >/dev/null; then CGO_ENABLED=1 go test -short -race $$(go list ./... | grep -v /e2e/); fi
 
-.PHONY: demo
-demo: ## Show on a real API server why Ceph daemons need global IPs, and how they get them
-	@e2e/demo/run.sh
+.PHONY: unit
+unit: ## Run all unit tests with the fuzz seeds, and the benchmark of package advertise
+	go test $$(go list ./... | grep -v /e2e)
+	go -C $(IMAGE_MODULE) test ./...
+	go -C $(CHART_MODULE) test -count=1 ./...
+	go test -run '^$$' -bench . -benchmem ./internal/advertise
 
-# The directory for the kubeconfig and the programs of the playground.
-PLAYGROUND ?= bin/playground
+.PHONY: fuzz
+fuzz: ## Run each fuzz test for FUZZ_TIME (10s)
+	@for package in $$(go list ./... | grep -v /e2e); do \
+	  for target in $$(go test -list '^Fuzz' $$package | grep '^Fuzz' || true); do \
+	    go test -run '^$$' -fuzz "^$$target$$" -fuzztime $(FUZZ_TIME) $$package; \
+	  done; \
+	done
 
-.PHONY: playground
-playground: ## Keep the clusters of the demo running until Ctrl-C, and suggest what to try
-	@e2e/demo/run.sh -playground "$(PLAYGROUND)"
-
-.PHONY: recording
-recording: ## Record the suggestions of the playground in docs/playground.svg (termtosvg)
-	go test -count=1 -timeout 60m ./e2e/demo -asciicast $(CURDIR)/bin/playground.cast
-	termtosvg render bin/playground.cast docs/playground.svg --template window_frame --max-frame-duration 6000 --loop-delay 6000
+##@ Test with real Ceph, Rook or Submariner
 
 # `make e2e POINTS=clusters,ceph,lose-globalnet` runs only these points of docs/testing.md.
 POINTS ?=
@@ -179,11 +254,6 @@ e2e-submariner: ## Lose and restore global IPs with the real Submariner (root, G
 	SUBMARINER_GLOBALNET="$(abspath $(GLOBALNET))" SUBMARINER_AGENT="$(abspath $(LIGHTHOUSE_AGENT))" \
 	  SUBMARINER_CRDS="$(abspath $(SUBMARINER_CRDS))" go test -count=1 -timeout 60m -v -run '^TestRealSubmariner$$' ./e2e/scenarios
 
-.PHONY: bench-volumes
-bench-volumes: ## Compare the volume commands with another build of the plugin (BASELINE, and the inputs of e2e-rook)
-	@[ -x "$(BASELINE)" ] || { echo "Set BASELINE to the path of the program to compare with." >&2; exit 1; }
-	@$(MAKE) e2e-rook PARTS=host-network POINTS=clusters,connect,benchmark
-
 CEPH := 18
 PACKAGES :=
 
@@ -194,13 +264,7 @@ e2e-prepare:
 	@# The installation of Ceph mostly waits for the network and the disk, so it runs beside the compiler.
 	@e2e/support/assets/ceph.sh $(CEPH) >/dev/null & trap wait EXIT; $(MAKE) image; e2e/support/assets/nodes.sh >/dev/null; wait $$!
 
-.PHONY: bench
-bench: ## Measure the performance with 100, 300 and 1,000 OSDs, and check its limits (20 minutes)
-	@go run ./e2e/bench
-
-.PHONY: bench-short
-bench-short: ## Measure less (5 minutes)
-	@go run ./e2e/bench -short
+##@ Simulate faults
 
 # The number of simulated runs, and the seed of the first one.
 SIMULATE_SCHEDULES ?= 100000
@@ -220,6 +284,21 @@ simulate-moves: ## Run 5,000 simulations in which mons move in place
 simulate-broken: ## Disable each guard in turn, and check that the simulation finds a violation
 	ROOK_CLUSTERSET_ALL_GUARDS=1 go test -count=1 -v -timeout 30m -run '^TestSimulationFindsEachDisabledGuard$$' ./e2e/simulate
 
+##@ Measure
+
+.PHONY: bench
+bench: ## Measure the performance with 100, 300 and 1,000 OSDs, and check its limits (20 minutes)
+	@go run ./e2e/bench
+
+.PHONY: bench-short
+bench-short: ## Measure less (5 minutes)
+	@go run ./e2e/bench -short
+
+.PHONY: bench-volumes
+bench-volumes: ## Compare the volume commands with another build of the plugin (BASELINE, and the inputs of e2e-rook)
+	@[ -x "$(BASELINE)" ] || { echo "Set BASELINE to the path of the program to compare with." >&2; exit 1; }
+	@$(MAKE) e2e-rook PARTS=host-network POINTS=clusters,connect,benchmark
+
 .PHONY: stress
 stress: ## Cause faults and attacks while Rook writes, and check for wrong addresses and failed calls (20 minutes)
 	@GOGC=400 go run ./e2e/stress
@@ -228,23 +307,18 @@ stress: ## Cause faults and attacks while Rook writes, and check for wrong addre
 stress-short: ## Cause fewer faults (7 minutes)
 	@GOGC=400 go run ./e2e/stress -short -rate 10
 
-BUILD := go build -ldflags "-s -w -X main.version=$(VERSION)"
-
-.PHONY: build
-build: ## Build bin/rook-clusterset for this machine. It is also the kubectl plugin
-	$(BUILD) -o bin/rook-clusterset .
-
-.PHONY: image
-image: ## Build bin/rook-clusterset-image.tar, an OCI archive for Linux on ARCH, without a container engine
-	GOOS=linux GOARCH=$(ARCH) $(BUILD) -o bin/linux-$(ARCH)/rook-clusterset .
-	@hack/notices linux/$(ARCH) >bin/linux-$(ARCH)/THIRD_PARTY_NOTICES
-	@go -C $(IMAGE_MODULE) run . -binary $(CURDIR)/bin/linux-$(ARCH)/rook-clusterset -license $(CURDIR)/LICENSE \
-	  -notices $(CURDIR)/bin/linux-$(ARCH)/THIRD_PARTY_NOTICES \
-	  -arch $(ARCH) -reference $(IMAGE) -o $(CURDIR)/bin/rook-clusterset-image.tar
+##@ Documentation
 
 .PHONY: site
 site: ## Build the documentation site in bin/site, and check its links and its navigation (MkDocs)
 	@hack/site/build
+
+.PHONY: recording
+recording: ## Record the suggestions of the playground in docs/playground.svg (termtosvg)
+	go test -count=1 -timeout 60m ./e2e/demo -asciicast $(CURDIR)/bin/playground.cast
+	termtosvg render bin/playground.cast docs/playground.svg --template window_frame --max-frame-duration 6000 --loop-delay 6000
+
+##@ Release
 
 .PHONY: release
 release: ## Build a release in dist/ from a clean tree: manifests, chart, images, plugins, SBOM, checksums
@@ -257,58 +331,3 @@ verify-release: ## Build the release twice from two clones, and compare the dige
 .PHONY: publish
 publish: ## Publish and sign the images and the chart, and the other files on GitHub (docker, helm, gh, cosign)
 	@.ci/publish
-
-.PHONY: vulnerabilities
-vulnerabilities: ## Search the dependencies for known vulnerabilities (VULNERABILITY_DATABASE=URL selects another database)
-	@.ci/vulnerabilities
-
-.PHONY: lint
-lint: $(LINTER) lint-workflows ## Run the linters, including go vet
-	$(LINTER) run --allow-serial-runners ./...
-	cd $(CHART_MODULE) && $(LINTER) run --allow-serial-runners ./...
-	go -C $(IMAGE_MODULE) vet ./...
-
-# actionlint would also use shellcheck and pyflakes if they are installed, so that its result would depend on the machine.
-.PHONY: lint-workflows
-lint-workflows: ## Check the GitHub workflows with actionlint, and that each action is pinned to a commit
-	go tool -modfile=$(ACTIONLINT_MODULE)/go.mod actionlint -shellcheck= -pyflakes= .github/workflows/*.yaml
-	@if grep -nE '^[ -]*uses:' .github/workflows/*.yaml | grep -vE 'uses: \./|@[0-9a-f]{40} # v[0-9]+\.[0-9]+\.[0-9]+$$'; then \
-	  echo "Pin these actions to the commit of a release, and name the release in a comment." >&2; exit 1; fi
-
-$(LINTER):
-	@.ci/install-linter $@
-
-.PHONY: format
-format: $(LINTER) ## Format the code
-	$(LINTER) fmt ./...
-
-.PHONY: unit
-unit: ## Run all unit tests with the fuzz seeds, and the benchmark of package advertise
-	go test $$(go list ./... | grep -v /e2e)
-	go -C $(IMAGE_MODULE) test ./...
-	go -C $(CHART_MODULE) test -count=1 ./...
-	go test -run '^$$' -bench . -benchmem ./internal/advertise
-
-.PHONY: fuzz
-fuzz: ## Run each fuzz test for FUZZ_TIME (10s)
-	@for package in $$(go list ./... | grep -v /e2e); do \
-	  for target in $$(go test -list '^Fuzz' $$package | grep '^Fuzz' || true); do \
-	    go test -run '^$$' -fuzz "^$$target$$" -fuzztime $(FUZZ_TIME) $$package; \
-	  done; \
-	done
-
-.PHONY: generate
-generate: ## Generate the CRD and deep copies from api/, the manifests from the chart, and the reference pages
-	go generate .
-
-.PHONY: verify
-verify: ## Check go.mod and go.sum of all modules, and that the generated files are current
-	@for module in . e2e/support/assets/programs hack/tools $(IMAGE_MODULE) $(CHART_MODULE) $(ACTIONLINT_MODULE); do \
-	  go -C $$module mod tidy -diff; done
-	@e2e/support/assets/versions.sh
-	@sums() { find api docs manifests -type f -exec sha256sum {} + | sort; }; before=$$(sums); go generate .; \
-	  diff <(echo "$$before") <(sums) || { echo "These files were outdated, and are generated again now. Commit them." >&2; exit 1; }
-
-.PHONY: clean
-clean: ## Remove bin and dist
-	rm -rf bin dist
