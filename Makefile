@@ -84,7 +84,7 @@ clean: ## Remove bin and dist
 ##@ Check the code
 
 .PHONY: lint
-lint: $(LINTER) lint-workflows ## Run the linters, including go vet
+lint: $(LINTER) lint-workflows lint-scripts ## Run all linters, including go vet
 	$(LINTER) run --allow-serial-runners ./...
 	cd $(CHART_MODULE) && $(LINTER) run --allow-serial-runners ./...
 	go -C $(IMAGE_MODULE) vet ./...
@@ -95,6 +95,10 @@ lint-workflows: ## Check the GitHub workflows with actionlint, and that each act
 	go tool -modfile=$(ACTIONLINT_MODULE)/go.mod actionlint -shellcheck= -pyflakes= .github/workflows/*.yaml
 	@if grep -nE '^[ -]*uses:' .github/workflows/*.yaml | grep -vE 'uses: \./|@[0-9a-f]{40} # v[0-9]+\.[0-9]+\.[0-9]+$$'; then \
 	  echo "Pin these actions to the commit of a release, and name the release in a comment." >&2; exit 1; fi
+
+.PHONY: lint-scripts
+lint-scripts: ## Check the shell scripts with ShellCheck and the Python files with Pyflakes
+	@.ci/lint-scripts
 
 $(LINTER):
 	@.ci/install-linter $@
