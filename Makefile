@@ -163,8 +163,9 @@ test-upgrade: build ## Upgrade from the last release (or FROM) to this tree whil
 	  -upgrade-from "$$earlier" -upgrade-to "$(CURDIR)/bin/rook-clusterset"
 
 .PHONY: race
-race: ## Run the unit tests with the race detector, if gcc is installed
-	@if command -v gcc >/dev/null; then CGO_ENABLED=1 go test -short -race $$(go list ./... | grep -v /e2e/); fi
+race: ## Run the unit tests with the race detector (gcc)
+	@command -v gcc >/dev/null || { echo "The race detector needs gcc, so the tests are SKIPPED." >&2; exit 77; }
+	CGO_ENABLED=1 go test -short -race $$(go list ./... | grep -v /e2e/)
 
 .PHONY: unit
 unit: ## Run all unit tests with the fuzz seeds, and the benchmark of package advertise

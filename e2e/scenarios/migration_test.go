@@ -27,10 +27,10 @@ func TestMigration(t *testing.T) {
 	})
 	require.LessOrEqual(t, len(reconciles), 3, "Rook reconciles at most once for each mon")
 	c.waitUntil("the condition is true", func() bool { return c.ready() == "True Ok" })
-	if testing.Short() {
-		return
-	}
 	c.step("a disabled namespace goes back to ClusterIPs", func(t *testing.T) {
+		if testing.Short() {
+			t.Skip("not part of the main scenario")
+		}
 		c.label("enabled", "false")
 		c.waitUntil("the condition reports it", func() bool { return c.ready() == "False NamespaceNotEnabled" })
 		c.patchCephCluster(map[string]any{"logCollector": map[string]any{"enabled": true}})
