@@ -68,11 +68,15 @@ jobs:
             name=$(basename "${image%:*}")
             skopeo copy "docker://$image" "docker-archive:/tmp/csi/$name.tar:$image"
           done
-      - name: Build the snapshot controller, which Rook leaves to the distribution of Kubernetes
+      - name: Pull the snapshot controller, which Rook leaves to the distribution of Kubernetes
         run: |
-          release=$(sed -n 's|.*/csi-snapshotter:||p' /tmp/rook/deploy/examples/images.txt)
-          git clone --depth 1 --branch "$release" https://github.com/kubernetes-csi/external-snapshotter /tmp/snapshotter
-          CGO_ENABLED=0 go -C /tmp/snapshotter build -o /tmp/csi/snapshot-controller ./cmd/snapshot-controller
+          # It is published beside csi-snapshotter, with the same version.
+          image=$(sed -n 's|/csi-snapshotter:|/snapshot-controller:|p' /tmp/rook/deploy/examples/images.txt)
+          skopeo copy "docker://$image" dir:/tmp/image
+          # The test runs the static program, which is in one of the layers.
+          for blob in /tmp/image/*; do tar -xf "$blob" -C /tmp/csi --no-anchored snapshot-controller 2>/dev/null || true; done
+          test -x /tmp/csi/snapshot-controller
+          git clone --depth 1 --branch "${image##*:}" https://github.com/kubernetes-csi/external-snapshotter /tmp/snapshotter
           mkdir /tmp/csi/snapshot-crds
           cp /tmp/snapshotter/client/config/crd/*_*.yaml /tmp/csi/snapshot-crds
       - run: make e2e-rook ROOK_EXAMPLES=/tmp/rook/deploy/examples ROOK_IMAGE=/tmp/rook.tar CSI=/tmp/csi PARTS=${{ matrix.part }}
