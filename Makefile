@@ -222,12 +222,20 @@ e2e-move-faults: e2e-prepare ## Test faults while mons move in place, with real 
 # The releases of Ceph for e2e-volumes.
 RELEASES ?= 18 20
 
-.PHONY: e2e-volumes
-e2e-volumes: export PATH := $(PATH):/usr/sbin:/sbin
-e2e-volumes: ## Cut the link between two real Ceph clusters, and check the data after the volume commands (root)
+.PHONY: e2e-volumes e2e-volumes-short e2e-volumes-prepare
+e2e-volumes e2e-volumes-short: export PATH := $(PATH):/usr/sbin:/sbin
+
+e2e-volumes: e2e-volumes-prepare ## Cut the link between two real Ceph clusters, and check the data after the volume commands (root)
+	ROOK_CLUSTERSET_CEPH="$(RELEASES)" go test -count=1 -timeout 2h -v -run '/^Ceph' ./internal/plugin/volume
+
+e2e-volumes-short: e2e-volumes-prepare ## Test only a forced failover at the main cut points, a resync and a repair, with Ceph 18
+	ROOK_CLUSTERSET_CEPH=18 go test -count=1 -timeout 30m -v \
+	  -run '^(TestVolumeHasTheDataOfTheTimeShown|TestPlannedFailoverRepairsACopyThatLacksAnObject)$$/^Ceph' \
+	  ./internal/plugin/volume -main-cut-points
+
+e2e-volumes-prepare:
 	@[ "$$(id -u)" = 0 ] || { echo "this test needs root for network namespaces and mounts" >&2; exit 1; }
 	@e2e/support/assets/debian.sh
-	ROOK_CLUSTERSET_CEPH="$(RELEASES)" go test -count=1 -timeout 2h -v -run '/^Ceph' ./internal/plugin/volume
 
 # A release of Rook, its CSI driver, and the parts of docs/testing.md that run. The tests run in another directory, so they get absolute paths.
 ROOK_EXAMPLES ?=
