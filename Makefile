@@ -121,13 +121,21 @@ vulnerabilities: ## Search the dependencies for known vulnerabilities (VULNERABI
 
 ##@ Test without Ceph
 
+# .ci/run sets NO_REPEATS=1, because it also runs test-packages and test-scenarios. test then keeps only one of the main scenarios, and
+# leaves the packages that have more tests without -short to test-packages, which leaves out the packages that test has run.
+NO_REPEATS ?=
+PRODUCT_PACKAGES = $(shell GOWORK=off go list ./... | grep -v /e2e/)
+LONG_PACKAGES = $(shell GOWORK=off go list $(sort $(dir $(addprefix ./,$(shell git grep -lF 'testing.Short()' -- '*_test.go')))))
+SHORT_PACKAGES = $(filter-out $(if $(NO_REPEATS),$(LONG_PACKAGES)),$(PRODUCT_PACKAGES))
+OTHER_PACKAGES = $(filter-out %/e2e/scenarios %/e2e/simulate $(if $(NO_REPEATS),$(SHORT_PACKAGES)),$(shell GOWORK=off go list ./...))
+
 .PHONY: test
 test: ## Run the unit tests and the main scenarios on a real API server, before each commit
 	@e2e/support/assets/program.sh etcd kube-apiserver controllers cert-manager >/dev/null
 	@e2e/support/assets/skipped.sh
-	go test -short $$(go list ./... | grep -v /e2e/)
+	@go test -short $(SHORT_PACKAGES)
 	@# test-all runs all scenarios with the other release of Submariner, so CI covers both.
-	go test -short -count=1 -timeout 60m ./e2e/scenarios -submariner-0.19
+	go test -short -count=1 -timeout 60m $(if $(NO_REPEATS),-run '^TestNewCluster$$') ./e2e/scenarios -submariner-0.19
 
 .PHONY: test-all
 test-all: verify test-offline test-packages test-scenarios ## Run all tests that need no real Ceph, before a release
@@ -143,7 +151,7 @@ test-offline: ## Run the tests that wait for nothing: the simulation, the chart 
 test-packages: ## Run the tests of all packages, also those that start an API server
 	@e2e/support/assets/program.sh etcd kube-apiserver kubectl controllers cert-manager >/dev/null
 	@e2e/support/assets/helm.sh >/dev/null
-	go test -timeout 60m $$(go list ./... | grep -vE '/e2e/(scenarios|simulate)$$')
+	@go test -timeout 60m $(OTHER_PACKAGES)
 
 # The scenarios need both cores of a small machine. A replica loses its Lease if its API server stalls for 10 s.
 .PHONY: test-scenarios
