@@ -10,9 +10,16 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
 )
+
+// cephFSWarning is part of the help, and is printed before a file system is connected. The page that it links to lists
+// the faults that we measured.
+const cephFSWarning = "Don't rely on CephFS mirroring for disaster recovery. With Ceph 20.2.4, it reports success " +
+	"for copies that have missing files and wrong data, and Ceph 19 may have some of the same faults. Mounting the " +
+	"peer's file system isn't affected. To protect CephFS PVCs, use VolSync. See " + advice.Docs + "cephfs.md"
 
 type connectOptions struct {
 	cluster.TwoContexts
@@ -39,6 +46,7 @@ func Command(version string) *cobra.Command {
 			"A pool is mirrored in both directions unless you specify --from, and an existing mirror keeps its " +
 			"direction. A file system is always mirrored in one direction. You don't need to install rook-clusterset " +
 			"if the Ceph daemons can already reach each other, for example with host networking.\n" +
+			cephFSWarning + "\n" +
 			"Run the command again to renew a token whose mons or key are outdated. This restarts the mirror daemon " +
 			"that uses the token. When the token of a pool changes, an rbd-mirror daemon is also restarted if all " +
 			"the mons that it started with have since been replaced. Use --dry-run to see the restarts in advance. " +
@@ -140,6 +148,10 @@ func (s site) member() Member {
 }
 
 func (o connectOptions) run(cmd *cobra.Command, contexts []string) error {
+	// People run --dry-run from cron, which would mail them the warning every time.
+	if len(o.filesystems) > 0 && !o.dryRun {
+		output.PrintText(cmd.ErrOrStderr(), "WARNING: ", cephFSWarning)
+	}
 	first, err := o.open(cmd.Context(), contexts[0], contexts[1], o.namespace)
 	if err != nil {
 		return err
@@ -189,8 +201,9 @@ func (o connectOptions) run(cmd *cobra.Command, contexts []string) error {
 				"these settings"
 		case l.Kind() == Filesystem:
 			// cephfs-mirror lists a peer before it connects to it.
-			result = "Rook reports that cephfs-mirror has the peer and no failed directory. Check that a snapshot " +
-				"arrives (docs/cephfs.md)"
+			result = "Rook reports that cephfs-mirror has the peer and no failed directory. That doesn't show " +
+				"whether snapshots arrive or whether their contents are correct. See " + advice.Docs +
+				"cephfs.md#mirroring"
 		}
 		output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: %s", l, result))
 		if field := l.ForGit(); field != "" {
