@@ -1,5 +1,5 @@
-// Package certs checks the serving certificate of the webhook, so that a replica is only ready if the API server can
-// reach it over TLS.
+// Package certs checks the webhook's serving certificate, so that a rook-clusterset pod only becomes ready once the API
+// server can connect to it over TLS.
 package certs
 
 import (
@@ -19,15 +19,15 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// The names of the installed objects.
+// The names of the objects that the installation creates.
 const (
 	WebhookConfigurationName = "rook-clusterset"
 	CertificateName          = "rook-clusterset-serving"
 	ServiceName              = "rook-clusterset-webhook"
 )
 
-// Checker is the readiness check of the webhook. It fails until the serving certificate is loaded and a webhook of the
-// configuration has the CA that signed it.
+// Checker is the webhook's readiness check. It fails until the serving certificate can be loaded and at least one
+// webhook in the MutatingWebhookConfiguration trusts the CA that signed it.
 type Checker struct {
 	cached    client.Reader
 	certDir   string
@@ -35,27 +35,28 @@ type Checker struct {
 	now       func() time.Time
 }
 
-// NewChecker returns a Checker of the certificate in certDir, for an installation in the namespace. The webhook
-// configuration is read from the cache.
+// NewChecker returns a Checker for the certificate in certDir. namespace is where rook-clusterset is installed, and
+// cached is used to read the MutatingWebhookConfiguration.
 func NewChecker(cached client.Reader, certDir, namespace string) *Checker {
 	return &Checker{cached: cached, certDir: certDir, namespace: namespace, now: time.Now}
 }
 
-// Check returns why this replica cannot serve yet, or nil.
+// Check returns an error that explains why this pod can't serve admission requests yet, or nil if it can.
 func (c *Checker) Check(req *http.Request) error {
 	hooks, err := c.verifyAll(req.Context())
 	if err != nil {
 		return err
 	}
-	// One webhook is enough. A release can add one while cert-manager's cainjector is down, and a replica that is not
-	// ready would fail the calls of all others too.
-	if len(hooks) == 0 || slices.ContainsFunc(hooks, func(h verified) bool { return h.err == nil }) {
+	// One trusting webhook is enough. An upgrade can add a webhook while cert-manager's cainjector is down, and if that
+	// made the pods unready, the calls to all the other webhooks would fail too.
+	if len(hooks) == 0 || slices.ContainsFunc(hooks, func(h webhookResult) bool { return h.err == nil }) {
 		return nil
 	}
 	return hooks[0].err
 }
 
-// CheckPaths returns an error if one of the paths has no webhook, or if any webhook does not trust the certificate.
+// CheckPaths is a stricter check than Check. It returns an error if any webhook doesn't trust the certificate, or if
+// one of the paths isn't called by any webhook.
 func (c *Checker) CheckPaths(ctx context.Context, paths []string) error {
 	hooks, err := c.verifyAll(ctx)
 	if err != nil {
@@ -67,31 +68,31 @@ func (c *Checker) CheckPaths(ctx context.Context, paths []string) error {
 		}
 	}
 	for _, path := range paths {
-		if !slices.ContainsFunc(hooks, func(h verified) bool { return h.path == path }) {
+		if !slices.ContainsFunc(hooks, func(h webhookResult) bool { return h.path == path }) {
 			return fmt.Errorf("no webhook of MutatingWebhookConfiguration %s calls %s", WebhookConfigurationName, path)
 		}
 	}
 	return nil
 }
 
-// verified is the path of a webhook, and why that webhook does not trust the certificate.
-type verified struct {
+// webhookResult is the result of verifying the certificate for one webhook. err is nil if the webhook trusts it.
+type webhookResult struct {
 	path string
 	err  error
 }
 
-// verifyAll returns the result for each webhook of the configuration.
-func (c *Checker) verifyAll(ctx context.Context) ([]verified, error) {
+// verifyAll verifies the serving certificate against each webhook in the MutatingWebhookConfiguration.
+func (c *Checker) verifyAll(ctx context.Context) ([]webhookResult, error) {
 	pair, err := tls.LoadX509KeyPair(filepath.Join(c.certDir, "tls.crt"), filepath.Join(c.certDir, "tls.key"))
 	if err != nil {
 		return nil, fmt.Errorf("load the serving certificate: %w", err)
 	}
-	// The leaf is the first of the chain.
+	// The leaf certificate comes first in the chain.
 	chain, err := x509.ParseCertificates(slices.Concat(pair.Certificate...))
 	if err != nil {
 		return nil, fmt.Errorf("parse the serving certificate: %w", err)
 	}
-	// Verify the chain like the API server: with the CA bundle of each webhook, for the name of the Service.
+	// Verify the chain as the API server does: against each webhook's CA bundle, and for the DNS name of the Service.
 	configuration := &admissionregistrationv1.MutatingWebhookConfiguration{}
 	switch err := c.cached.Get(ctx, client.ObjectKey{Name: WebhookConfigurationName}, configuration); {
 	case apierrors.IsNotFound(err):
@@ -108,7 +109,7 @@ func (c *Checker) verifyAll(ctx context.Context) ([]verified, error) {
 	options := x509.VerifyOptions{
 		DNSName: ServiceName + "." + c.namespace + ".svc", Intermediates: intermediates, CurrentTime: c.now(),
 	}
-	hooks := make([]verified, len(configuration.Webhooks))
+	hooks := make([]webhookResult, len(configuration.Webhooks))
 	for i := range configuration.Webhooks {
 		hook := &configuration.Webhooks[i]
 		hooks[i].err = verify(chain[0], hook, options)
@@ -119,7 +120,7 @@ func (c *Checker) verifyAll(ctx context.Context) ([]verified, error) {
 	return hooks, nil
 }
 
-// verify returns why the API server does not trust the certificate when it calls the webhook, or nil.
+// verify returns an error if the API server would reject the certificate when it calls this webhook.
 func verify(
 	certificate *x509.Certificate, hook *admissionregistrationv1.MutatingWebhook, options x509.VerifyOptions,
 ) error {
@@ -140,14 +141,15 @@ var expiryDesc = prometheus.NewDesc("rook_clusterset_certificate_expiry_timestam
 	"When the serving certificate of the webhook and of the metrics expires; there is none while there is no "+
 		"certificate.", nil, nil)
 
-// Expiry reports when the serving certificate in CertDir expires. It reads the file at each scrape.
+// Expiry is a Prometheus collector that reports when the serving certificate in CertDir expires. It reads the file on
+// every scrape.
 type Expiry struct{ CertDir string }
 
 // Describe implements prometheus.Collector.
 func (Expiry) Describe(descs chan<- *prometheus.Desc) { descs <- expiryDesc }
 
-// Collect implements prometheus.Collector. If the certificate cannot be read, there is no metric, and the readiness
-// probe reports the reason.
+// Collect implements prometheus.Collector. It omits the metric if the certificate can't be read. The readiness probe
+// reports the reason in that case.
 func (e Expiry) Collect(metrics chan<- prometheus.Metric) {
 	if chain, err := cert.CertsFromFile(filepath.Join(e.CertDir, "tls.crt")); err == nil {
 		metrics <- prometheus.MustNewConstMetric(expiryDesc, prometheus.GaugeValue, float64(chain[0].NotAfter.Unix()))
