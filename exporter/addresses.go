@@ -12,13 +12,14 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// advertised returns the address that a mon was created with. It returns none for an OSD and for a new mon.
+// advertised returns the address that a mon was created with. It returns the zero value for a mon that hasn't been
+// created yet, and for all other daemons.
 func (p *planner) advertised() netip.Addr {
 	switch {
 	case p.in.daemon.Type != rook.Mon:
 		return netip.Addr{}
 	case p.in.deployment == nil && p.in.endpoints == nil:
-		// Without the mon endpoints, keep the recorded address.
+		// Without the mon endpoints we can't tell whether the mon still exists, so keep the recorded address.
 		return p.in.export.Advertised
 	case p.in.deployment == nil:
 		return monlist.CreatedWith(p.in.export.Export, p.in.endpoints, p.in.daemon.ID)
@@ -26,14 +27,15 @@ func (p *planner) advertised() netip.Addr {
 	if address, ok := rook.Address(p.in.deployment); ok {
 		return address
 	}
-	// An admin has stopped the daemon for maintenance.
+	// The Deployment has no address because an admin has stopped the mon for maintenance.
 	return cmp.Or(p.in.export.Advertised, p.in.listed)
 }
 
+// planAddress updates wanted with the daemon's global IP, or with the reason why it doesn't have one.
 func (p *planner) planAddress(wanted *inventory.Export) {
 	switch {
 	case !p.in.export.Exists, p.in.ensured.IsWithdrawn:
-		// Its new export gets an address of its own.
+		// The next export may get a different address, so forget the old one.
 		wanted.ForgetAddress()
 		wanted.WithdrawnIP = p.in.ensured.WithdrawnIP
 		wanted.SetRefusal(p.in.ensured.Refusal)
@@ -46,12 +48,12 @@ func (p *planner) planAddress(wanted *inventory.Export) {
 			wanted.GlobalIP = p.in.resolution.answer.IP
 			wanted.WithdrawnIP = netip.Addr{}
 		}
-		p.refuse(wanted, p.in.resolution.refusal)
+		p.recordRefusal(wanted, p.in.resolution.refusal)
 	}
 }
 
-// formerIP returns the address that the daemon advertises, if the sources have confirmed it before and do not now. A
-// fallback Service may only serve such an address.
+// formerIP returns the address that the daemon advertises if it used to be the daemon's global IP but no longer is.
+// Otherwise it returns the zero value. Recording this address is what allows a fallback Service to serve it.
 func (p *planner) formerIP(wanted inventory.Export) netip.Addr {
 	at := wanted.Advertised
 	if p.in.daemon.Type != rook.Mon && p.in.deployment != nil {
@@ -63,19 +65,21 @@ func (p *planner) formerIP(wanted inventory.Export) netip.Addr {
 	return at
 }
 
-// refuse records why there is no address. If an address is known, it only records a wrong answer, not a missing one.
-func (p *planner) refuse(wanted *inventory.Export, refusal *reason.Reason) {
+// recordRefusal records why the lookup didn't return a usable address, or clears the reason if refusal is nil. Once a
+// global IP is known, only a wrong answer is recorded, and a missing answer is ignored.
+func (p *planner) recordRefusal(wanted *inventory.Export, refusal *reason.Reason) {
 	switch {
 	case refusal == nil, wanted.GlobalIP.IsValid() && !refusal.Code.Is(reason.Wrong):
 		wanted.SetRefusal(nil)
-	case refusal.Code.Is(reason.Wrong), !p.in.resolution.early && wanted.Refused != refusal.Code:
-		// The text of a missing answer can differ each time, which is not worth a write.
+	case refusal.Code.Is(reason.Wrong), !p.in.resolution.isRecent && wanted.Refused != refusal.Code:
+		// For a missing answer, only a new reason code is recorded. Its text can differ on every attempt, which isn't
+		// worth a write.
 		wanted.SetRefusal(refusal)
 	}
 }
 
-// isUnverified returns whether another daemon may have the known address by now. Then the sources are checked again
-// after a while, because Globalnet's internal Service is not watched.
+// isUnverified returns whether a lookup that failed with this code leaves open that another daemon now has the known
+// address. Such a lookup is retried on a timer, because Globalnet's internal Service isn't watched.
 func isUnverified(code reason.Code) bool {
 	return code.Is(reason.Wrong) || code == reason.SourceUnreadable || code == reason.GlobalIPNotAllocated
 }

@@ -9,38 +9,39 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/settings"
 )
 
-// The bounds of the delay between two checks of an export that is no longer needed.
+// The bounds of the interval at which an export that is no longer needed is checked again.
 const (
 	maxDisabledDelay = 10 * time.Minute
 	minDisabledDelay = 500 * time.Millisecond
 )
 
-// runDisabled reports the exports that remain in a disabled namespace.
-func (c clusterReconciler) runDisabled(ctx context.Context, to request) (time.Duration, error) {
-	if to.Name != "" {
-		// One event reports all exports.
-		c.Enqueue(request{Namespace: to.Namespace})
+// runDisabled handles a request in a namespace that isn't enabled. It doesn't change anything, but emits an event if
+// managed exports remain there.
+func (c clusterReconciler) runDisabled(ctx context.Context, req request) (time.Duration, error) {
+	if req.Name != "" {
+		// A single event covers all exports, so hand over to the request for the whole namespace.
+		c.Enqueue(request{Namespace: req.Namespace})
 		return 0, nil
 	}
-	// All daemons are reconciled after the namespace is enabled again.
+	// Forget the shared input, so that all daemons are reconciled when the namespace is enabled again.
 	c.state.SetSharedInput(nil)
-	remaining, err := c.view.ManagedExports(ctx, to.Namespace)
+	remaining, err := c.view.ManagedExports(ctx, req.Namespace)
 	if err != nil {
 		return 0, err
 	}
 	if len(remaining) == 0 {
 		return 0, nil
 	}
-	// The cache can be outdated.
-	namespace, err := c.view.LatestNamespace(ctx, to.Namespace)
+	// The cache may be stale, so confirm with the API server before warning the admin.
+	namespace, err := c.view.LatestNamespace(ctx, req.Namespace)
 	if err != nil {
 		return 0, err
 	}
 	if namespace == nil || namespace.DeletionTimestamp != nil || settings.Read(namespace).Enabled {
 		return 0, nil
 	}
-	c.recordNews(ctx, remaining[0], []note{{
-		code: reason.NamespaceDisabled, subject: "Namespace " + to.Namespace,
+	c.emitIfChanged(ctx, remaining[0], []clusterEvent{{
+		code: reason.NamespaceDisabled, subject: "Namespace " + req.Namespace,
 		detail: "restore the " + v1alpha1.EnabledLabel +
 			"=true label, which migrates daemons that lost their global IPs, or delete the exports " +
 			"once no daemon advertises a global IP",

@@ -14,8 +14,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// Ensurer makes the writes that admission needs at once, without waiting for the leader's reconcile loop. Every replica
-// may make them: each is idempotent.
+// Ensurer makes the writes that admission needs immediately, without waiting for the leader to reconcile. Each write is
+// idempotent, so any rook-clusterset pod may make it.
 type Ensurer struct {
 	*keeper.Keeper
 	view     *view.View
@@ -24,19 +24,20 @@ type Ensurer struct {
 	writer   kube.Writer
 }
 
-// NewEnsurer returns an Ensurer. It reads objects with the live reader before it overwrites them.
+// NewEnsurer returns an Ensurer. Before it overwrites an object, it reads the current version with live.
 func NewEnsurer(v *view.View, s *store.Store, r *resolver.Resolver, writer kube.Writer, live client.Reader) *Ensurer {
 	return &Ensurer{Keeper: keeper.New(v, s, writer, live), view: v, store: s, resolver: r, writer: writer}
 }
 
-// EnsureExport asks the provider for the export of a new daemon. The provider can leave that to the leader. It does not
-// change objects of other owners, and then returns a *reason.Reason.
+// EnsureExport asks the provider to export a new daemon. It may return nil without doing so, if the decision has to be
+// left to the leader. If an object that belongs to someone else is in the way, EnsureExport leaves that object alone
+// and returns a *reason.Reason.
 func (e *Ensurer) EnsureExport(ctx context.Context, daemon rook.Daemon, cluster inventory.Cluster) error {
 	provider, err := e.resolver.For(ctx, daemon.Namespace)
 	if err != nil {
 		return err
 	}
-	// Only the leader knows whether the new export would take an address that a mon is about to get back.
+	// While a mon has lost its address, a new export could take it. Only the leader knows when exporting is safe.
 	if isLost, err := e.hasMonWithoutAddress(ctx); err != nil || isLost {
 		return err
 	}
@@ -44,7 +45,8 @@ func (e *Ensurer) EnsureExport(ctx context.Context, daemon rook.Daemon, cluster 
 	return err
 }
 
-// hasMonWithoutAddress returns whether a mon of any enabled namespace advertises a global IP while its export has none.
+// hasMonWithoutAddress returns whether a mon in any enabled namespace advertises a global IP although its export is
+// missing or has no address.
 func (e *Ensurer) hasMonWithoutAddress(ctx context.Context) (bool, error) {
 	namespaces, err := e.view.EnabledNamespaces(ctx)
 	if err != nil {

@@ -16,14 +16,14 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// ensure lets the provider make its writes. An object of another owner is reported, and not tried again before
-// something changes.
+// ensure lets the provider create or repair the daemon's export. If an object that belongs to someone else is in the
+// way, that is reported as an event and isn't retried until something changes.
 func (c clusterReconciler) ensure(ctx context.Context, in input) (resolver.Result, error) {
 	return c.callProvider(ctx, in, in.wantsExport())
 }
 
-// withdrawIfHarmful lets the provider delete an export that isn't kept up, if it has the address of a mon. That can't
-// happen with a provider that chooses the addresses itself.
+// withdrawIfHarmful lets the provider delete an export that we no longer maintain if it has been given a mon's address.
+// That can't happen with a provider that chooses the addresses itself.
 func (c clusterReconciler) withdrawIfHarmful(ctx context.Context, in input) error {
 	if !in.export.Managed || in.cluster.Provider.ChoosesAddresses {
 		return nil
@@ -35,7 +35,7 @@ func (c clusterReconciler) withdrawIfHarmful(ctx context.Context, in input) erro
 func (c clusterReconciler) callProvider(ctx context.Context, in input, isWanted bool) (resolver.Result, error) {
 	leader := &resolver.Leader{Objects: in.objects(), Now: in.now, Enqueue: c.Enqueue, MonAt: c.view.MonAt}
 	leader.Read = func(ctx context.Context, daemon rook.Daemon, from resolver.Freshness) (resolver.Objects, error) {
-		other, err := c.gather(ctx, from, daemon)
+		other, err := c.readInput(ctx, from, daemon)
 		return other.objects(), err
 	}
 	if in.resolution != nil {
@@ -53,7 +53,9 @@ func (c clusterReconciler) callProvider(ctx context.Context, in input, isWanted 
 	return result, err
 }
 
-// execute does a step. The annotation comes last, so that its denial does not keep a new address out of the record.
+// execute carries out a step: it stores the record, releases the export, emits the events and marks the OSD for an
+// update, as far as the step asks for each. The mark comes last, so that a denied annotation can't prevent a new
+// address from being recorded.
 func (c clusterReconciler) execute(ctx context.Context, in input, s step) error {
 	switch err := c.write(ctx, in, s); {
 	case errors.Is(err, errOutdated):
@@ -61,22 +63,22 @@ func (c clusterReconciler) execute(ctx context.Context, in input, s step) error 
 	case err != nil:
 		return err
 	}
-	for _, n := range s.notes {
-		c.record(ctx, in.daemon.Name(), n)
+	for _, n := range s.events {
+		c.emit(ctx, in.daemon.Name(), n)
 	}
-	if s.ask {
-		return c.ensurer.ask(ctx, in.deployment)
+	if s.markForUpdate {
+		return c.ensurer.markForUpdate(ctx, in.deployment)
 	}
 	return nil
 }
 
-// errOutdated means that a step was not carried out because the cache is behind. Its next change starts another
-// reconcile.
+// errOutdated means that a step was abandoned because it was based on a stale cache. There is no need to requeue,
+// because the cache triggers another reconcile when it catches up.
 var errOutdated = errors.New("the cache is outdated")
 
 func (c clusterReconciler) write(ctx context.Context, in input, s step) error {
-	if s.forgetsMon(in) {
-		// The address of a mon cannot be restored once its record lacks it.
+	if s.dropsMonAddress(in) {
+		// Once a mon's address is gone from its record it can't be restored, so don't rely on the cache alone.
 		if err := c.verifyMissing(ctx, in); err != nil {
 			return err
 		}
@@ -92,8 +94,8 @@ func (c clusterReconciler) write(ctx context.Context, in input, s step) error {
 	return c.release(ctx, in)
 }
 
-// verifyMissing returns errOutdated if the API server has the daemon, or another export of it, although the cache lacks
-// them.
+// verifyMissing confirms with the API server that the daemon is really gone. It returns errOutdated if the daemon has a
+// Deployment, is listed in the mon endpoints, or has a different export from the cached one.
 func (c clusterReconciler) verifyMissing(ctx context.Context, in input) error {
 	if in.live {
 		return nil
@@ -115,6 +117,7 @@ func (c clusterReconciler) verifyMissing(ctx context.Context, in input) error {
 	return err
 }
 
+// release deletes the export of a daemon that is gone, and then clears its record.
 func (c clusterReconciler) release(ctx context.Context, in input) error {
 	if err := c.verifyMissing(ctx, in); err != nil {
 		return err
@@ -129,11 +132,11 @@ func (c clusterReconciler) release(ctx context.Context, in input) error {
 	return nil
 }
 
-// record logs a note and creates an event on the CephCluster. The event recorder counts an event that repeats and
-// does not write it each time. If there is no CephCluster, the event is on the export of the daemon.
-func (c clusterReconciler) record(ctx context.Context, daemon string, n note) {
+// emit logs an event and records it on the CephCluster, or on the daemon's export if there is no CephCluster. Repeating
+// an event is cheap, because the recorder counts repetitions instead of writing each one.
+func (c clusterReconciler) emit(ctx context.Context, daemon string, n clusterEvent) {
 	logf.FromContext(ctx).Info(n.text(), "reason", n.code, "daemon", daemon)
-	if n.common != "" {
+	if n.summary != "" {
 		daemon = ""
 	}
 	var about runtime.Object = report.ClusterReference(c.cluster)
@@ -141,14 +144,15 @@ func (c clusterReconciler) record(ctx context.Context, daemon string, n note) {
 	if c.cluster.Name == "" && related != nil {
 		about, related = related, nil
 	}
-	report.Event(c.events, about, related, n.code, cmp.Or(n.action, "Export"), cmp.Or(n.common, n.text()))
+	report.Event(c.events, about, related, n.code, cmp.Or(n.action, "Export"), cmp.Or(n.summary, n.text()))
 }
 
-func (c clusterReconciler) recordNews(ctx context.Context, daemon string, notes []note) {
-	if !c.state.HasNews(notes) {
+// emitIfChanged emits the events for the namespace as a whole, unless they are the same as last time.
+func (c clusterReconciler) emitIfChanged(ctx context.Context, daemon string, events []clusterEvent) {
+	if !c.state.SetEvents(events) {
 		return
 	}
-	for _, n := range notes {
-		c.record(ctx, daemon, n)
+	for _, n := range events {
+		c.emit(ctx, daemon, n)
 	}
 }

@@ -11,13 +11,13 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// maxLeftoverDelay is how long the exports of a former provider stay, unless the grace period is shorter. Admission can
-// have given a daemon such an address a moment before the provider changed. The namespace returns to that provider as
-// soon as the daemon is stored.
+// maxLeftoverDelay is how long the exports of a previous provider are kept, unless the grace period is shorter.
+// Admission may have given one of their addresses to a daemon just before the provider changed. If so, the namespace
+// switches back to that provider as soon as the daemon's Deployment is stored.
 const maxLeftoverDelay = time.Minute
 
-// removeLeftovers releases the exports of the provider that the namespace does not use any more. It returns when to
-// call it again, or zero.
+// removeLeftovers releases the exports of providers that the namespace no longer uses. It returns when to call it
+// again, or zero if there is no need.
 func (c clusterReconciler) removeLeftovers(ctx context.Context) (time.Duration, error) {
 	type leftover struct {
 		resolver.Export
@@ -48,7 +48,7 @@ func (c clusterReconciler) removeLeftovers(ctx context.Context) (time.Duration, 
 		if !isDaemon {
 			continue
 		}
-		in, err := c.gather(ctx, resolver.Live, rook.Daemon{Type: kind, ID: id, Namespace: namespace})
+		in, err := c.readInput(ctx, resolver.Live, rook.Daemon{Type: kind, ID: id, Namespace: namespace})
 		if err != nil {
 			return 0, err
 		}
@@ -58,17 +58,17 @@ func (c clusterReconciler) removeLeftovers(ctx context.Context) (time.Duration, 
 		if err := byName[name].of.Release(ctx, in.daemon.Key(), byName[name].Export); err != nil {
 			return 0, err
 		}
-		c.record(ctx, name, note{
+		c.emit(ctx, name, clusterEvent{
 			code: reason.ExportRemoved, subject: in.daemon.String(),
-			detail: "the export belonged to its former provider",
-			common: "an unused export of the former provider was removed",
+			detail:  "the export belonged to its former provider",
+			summary: "an unused export of the former provider was removed",
 		})
 	}
 	return 0, nil
 }
 
-// advertisesOtherProvider returns whether the daemon has an address that is neither its ClusterIP nor the global IP of
-// the current provider.
+// advertisesOtherProvider returns whether the daemon advertises an address that is neither its ClusterIP nor a global
+// IP from the current provider.
 func (in input) advertisesOtherProvider() bool {
 	address := in.listed
 	if in.deployment != nil {
@@ -77,7 +77,8 @@ func (in input) advertisesOtherProvider() bool {
 		}
 	}
 	isClusterIP := in.service != nil && slices.Contains(rook.ClusterIPs(in.service), address)
-	// Both providers share the record, so without an export its global IP is that of the former provider.
+	// All providers share one record. If the current provider has no export, the recorded global IP came from the
+	// previous one.
 	isOfCurrentProvider := in.export.Exists && address == in.export.GlobalIP
 	return address.IsValid() && !isClusterIP && !isOfCurrentProvider
 }

@@ -10,22 +10,22 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 )
 
-// namespaceState is the state of a namespace that the leader keeps between reconciles. It is lost at a restart, and
-// then the sources are read and reported once more.
+// namespaceState is what the leader remembers about a namespace between reconciles. It is only kept in memory. After a
+// restart, the addresses are looked up again and the events are emitted once more.
 type namespaceState struct {
 	mu sync.Mutex
-	// failing holds since when the sources have no address for a daemon, by its name.
+	// failing maps the name of a daemon to the time when the lookup of its address began to fail.
 	failing map[string]time.Time
-	// wasReady is true if the CephCluster was last seen Ready, reconcilingSince is when Rook's running reconcile began,
-	// and reconcileTook the duration of the last one.
+	// These fields time Rook's reconciles. wasReady is true if the CephCluster was Ready when last seen,
+	// reconcilingSince is when the current reconcile began, and reconcileTook is how long the last one took.
 	wasReady         bool
 	reconcilingSince time.Time
 	reconcileTook    time.Duration
-	// shared is that of the last reconcile of the namespace. It is nil if the daemons were not reconciled then.
+	// shared is the input of the namespace's last reconcile, or nil if that reconcile didn't enqueue the daemons.
 	shared *sharedInput
-	// notes are those that were last reported of the whole namespace.
-	notes []note
-	// leftoversSince is since when the namespace has exports of another provider, or zero.
+	// events are the events that were last emitted for the namespace as a whole.
+	events []clusterEvent
+	// leftoversSince is when exports of another provider were first seen in the namespace, or zero if there are none.
 	leftoversSince time.Time
 }
 
@@ -34,7 +34,7 @@ func (r *Reconciler) stateOf(namespace string) *namespaceState {
 	return found.(*namespaceState) //nolint:forcetypeassert // Only this function stores.
 }
 
-// Failed returns since when the sources have no address for a daemon.
+// Failed notes a failed lookup of a daemon's address, and returns when the lookups began to fail.
 func (m *namespaceState) Failed(name string, now time.Time) time.Time {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -53,20 +53,20 @@ func (m *namespaceState) ForgetFailure(name string) {
 // sharedInput is what the plans of all daemons in a namespace depend on.
 type sharedInput struct {
 	cluster inventory.Cluster
-	// problem is that of the provider. Its end lets daemons have addresses.
+	// problem is the provider's problem with the namespace. Once it is resolved, waiting daemons can get addresses.
 	problem reason.Reason
-	// providerChanges is the number of changes of the provider's objects that can concern every daemon.
+	// providerChanges is the value of Reconciler.changes.
 	providerChanges int64
 }
 
 func newSharedInput(cluster inventory.Cluster, problem reason.Reason, providerChanges int64) *sharedInput {
-	// These change with each reconcile of Rook, and no plan reads them.
+	// Ignore these fields, because they change whenever Rook reconciles and no plan depends on them.
 	cluster.Phase = ""
 	cluster.PausedSince = time.Time{}
 	return &sharedInput{cluster: cluster, problem: problem, providerChanges: providerChanges}
 }
 
-// SetSharedInput stores the input, which can be nil, and returns whether it has changed.
+// SetSharedInput stores the input, which may be nil, and returns whether it differs from the previous one.
 func (m *namespaceState) SetSharedInput(shared *sharedInput) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -75,16 +75,17 @@ func (m *namespaceState) SetSharedInput(shared *sharedInput) bool {
 	return changed
 }
 
-// HasNews returns whether the notes of the whole namespace have changed. Its objects change each minute.
-func (m *namespaceState) HasNews(notes []note) bool {
+// SetEvents stores the events for the namespace as a whole, and returns whether they differ from the previous ones. The
+// objects of a namespace change about once a minute, and the same events shouldn't be repeated each time.
+func (m *namespaceState) SetEvents(events []clusterEvent) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	changed := !slices.Equal(m.notes, notes)
-	m.notes = notes
+	changed := !slices.Equal(m.events, events)
+	m.events = events
 	return changed
 }
 
-// LeftoverAge returns how long the namespace has had exports of another provider, given whether it has some now.
+// LeftoverAge notes whether the namespace has exports of another provider, and returns how long it has had them.
 func (m *namespaceState) LeftoverAge(hasLeftovers bool, now time.Time) time.Duration {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -98,8 +99,8 @@ func (m *namespaceState) LeftoverAge(hasLeftovers bool, now time.Time) time.Dura
 	return now.Sub(m.leftoversSince)
 }
 
-// ObservePhase measures Rook's reconciles by the phase of the CephCluster. The next one can begin a few milliseconds
-// after the last.
+// ObservePhase times Rook's reconciles by following the phase of the CephCluster. It must see every update, because one
+// reconcile can start within milliseconds of the previous one.
 func (m *namespaceState) ObservePhase(cluster inventory.Cluster, now time.Time) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -113,7 +114,7 @@ func (m *namespaceState) ObservePhase(cluster inventory.Cluster, now time.Time) 
 	m.wasReady = cluster.IsReady()
 }
 
-// ReconcileTook returns the duration of Rook's last reconcile, or zero if this process has not observed one.
+// ReconcileTook returns how long Rook's last reconcile took, or zero if this process hasn't observed one.
 func (m *namespaceState) ReconcileTook() time.Duration {
 	m.mu.Lock()
 	defer m.mu.Unlock()

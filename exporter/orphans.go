@@ -8,16 +8,18 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// alive returns whether the daemon exists or can be created at any moment. While the Service of a mon exists, Rook is
-// creating or removing the mon, which can take long. The Service of an OSD is no sign, because rook-clusterset creates
-// it. An OSD that Rook does not create within the grace period is an orphan.
+// alive returns whether the daemon exists or may be created at any moment.
+//
+// A mon counts as long as it is in the mon endpoints or has a Service, because Rook is then still creating or removing
+// it, which can take a long time. An OSD's Service proves nothing, because rook-clusterset creates it. So an OSD that
+// Rook doesn't create within the grace period is treated as an orphan.
 func (p *planner) alive() bool {
 	isKnownMon := p.in.daemon.Type == rook.Mon && (p.in.listed.IsValid() || p.in.service != nil)
-	return p.expected() || isKnownMon
+	return p.hasOrAwaitsDeployment() || isKnownMon
 }
 
-// planOrphan records since when a daemon is missing, and removes its managed objects after the grace period. An earlier
-// removal would release the global IP for good.
+// planOrphan records when a daemon went missing, and releases its export once the grace period has passed. The grace
+// period exists because a released global IP may never come back.
 func (p *planner) planOrphan(wanted *inventory.Export, alive bool) {
 	if alive {
 		wanted.OrphanedSince = time.Time{}
@@ -25,7 +27,7 @@ func (p *planner) planOrphan(wanted *inventory.Export, alive bool) {
 	}
 	isRemovedMon := p.in.daemon.Type == rook.Mon && !p.alive()
 	if isRemovedMon {
-		// Rook has deleted its Service, so another daemon can have its global IP.
+		// Rook has deleted the mon's Service, so its global IP may already belong to another daemon.
 		wanted.ForgetAddress()
 	}
 	if inventory.Past(wanted.OrphanedSince, p.in.now).IsZero() {
@@ -33,7 +35,8 @@ func (p *planner) planOrphan(wanted *inventory.Export, alive bool) {
 	}
 	grace := p.in.grace
 	if isRemovedMon && p.in.cluster.Provider.ChoosesAddresses && p.in.endpoints != nil {
-		// Rook has removed it from the list. The next mon takes its address, which old peer tokens still have.
+		// Rook has removed the mon from the mon endpoints. Free its address right away, so that the next mon reuses it
+		// and old peer tokens still point to a live mon.
 		grace = 0
 	}
 	if remaining := grace - p.in.now.Sub(wanted.OrphanedSince); remaining > 0 {
@@ -44,7 +47,7 @@ func (p *planner) planOrphan(wanted *inventory.Export, alive bool) {
 	p.report(reason.ExportRemoved, "%s", p.in.exportName())
 }
 
-// planCleanup removes the export after the grace period, or else records since when it is unused.
+// planCleanup records when an export became unused, and releases it once the grace period has passed.
 func (p *planner) planCleanup(used bool) {
 	wanted := p.in.export.Export
 	p.planOrphan(&wanted, used)

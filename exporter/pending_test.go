@@ -63,7 +63,7 @@ func TestPendingExportsOfANamespaceAreLimited(t *testing.T) {
 		l.clock = l.clock.Add(time.Second)
 		requeueAfter, _, _ := l.reconcile()
 		require.Equal(t, osds, l.exported(osds))
-		require.LessOrEqual(t, requeueAfter, createdDelay)
+		require.LessOrEqual(t, requeueAfter, recheckAfterCreation)
 	})
 	t.Run("a waiting OSD is reconciled again before the timeout", func(t *testing.T) {
 		l := begin(t)

@@ -17,73 +17,111 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
+// This file decides what the exporter does for one daemon. The decision is a pure function: makePlan takes what the
+// reconciler has read (input) and returns what to write (step), and execute.go carries that out.
+//
+// Two things are kept for each daemon. Its export is the object that requests its global IP, such as a ServiceExport.
+// The provider has already created or repaired the export when the plan is made (see wantsExport). Its record is what
+// we remember about it in the status of CephClusterAddresses, above all the global IP. The plan computes the new
+// record, and decides when the export can be deleted.
+//
+// The plan stops early in three cases:
+//
+//   - The daemon is on the host network, or the provider reports that the objects we read are no basis for a new
+//     record. The record stays as it is.
+//   - The export belongs to someone else. That is reported, and the record stays as it is.
+//   - There is no export and the daemon can't have one, because it is gone or its Service isn't the one that Rook
+//     creates. The record is cleared, unless it holds a mon's address or explains why a new OSD has none.
+//
+// Otherwise it goes through these steps:
+//
+//  1. For a mon, it records the address that the mon was created with, or that the mon hasn't been created yet. That
+//     address is in Ceph's monmap, so it doesn't follow a changed global IP.
+//  2. It records the global IP that the lookup returned, or the reason why there is no usable one (planAddress).
+//  3. If the daemon still advertises a global IP that it has lost, it records that too, so that a fallback Service may
+//     serve it (formerIP).
+//  4. If the daemon is gone, it starts the grace period. Once that has passed, it releases the export and stops
+//     (planOrphan).
+//  5. If an OSD should switch to its global IP, it marks the OSD for Rook's next update (needsUpdateMark). The exporter
+//     never restarts a daemon itself.
+//  6. It adds an event for whatever has changed (reportChanges).
+
+// input is everything that is known about one daemon when its plan is made.
 type input struct {
 	now     time.Time
 	grace   time.Duration
 	cluster inventory.Cluster
 	daemon  rook.Daemon
-	// live is true if the API server was read, and not a cache.
+	// live is true if the objects were read from the API server rather than from the caches.
 	live bool
-	// service is the Service of the daemon. Rook creates that of a mon, and rook-clusterset the others.
+	// service is the daemon's ClusterIP Service, or nil. Rook creates it for a mon, and rook-clusterset creates it for
+	// the other daemons.
 	service    *corev1.Service
 	deployment *appsv1.Deployment
 	export     resolver.Export
-	// prepared is true if Rook is about to create the Deployment of the OSD.
+	// prepared is true if Rook's prepare Job has reported the OSD, which means that Rook is about to create its
+	// Deployment.
 	prepared bool
-	// move is that of a mon with a MonMove, or nil.
+	// move is the mon's MonMove, or nil if the mon isn't moving.
 	move *inventory.Move
-	// listed is the address in the mon endpoints. It is invalid if the mon is not listed.
+	// listed is the mon's address in the mon endpoints. It is the zero value if the mon isn't listed there.
 	listed netip.Addr
-	// endpoints are the mon endpoints. It is nil for an OSD, and if they do not exist.
+	// endpoints is Rook's ConfigMap with the mon endpoints. It is nil if the daemon isn't a mon or the ConfigMap
+	// doesn't exist.
 	endpoints *corev1.ConfigMap
-	// ensured is what the provider has done for the daemon.
+	// ensured is what the provider did for the daemon earlier in this reconcile.
 	ensured resolver.Result
-	// resolution is the result of asking the sources for the global IP, or nil if they were not asked.
+	// resolution is the result of looking up the daemon's global IP, or nil if it wasn't looked up.
 	resolution *resolution
 }
 
+// resolution is the result of looking up a daemon's global IP: an answer, or the reason why there is no usable one.
 type resolution struct {
 	answer  resolver.Answer
 	refusal *reason.Reason
-	// holder is the other daemon that advertises the address, as NAMESPACE/NAME, or empty.
+	// holder is NAMESPACE/NAME of another daemon that already advertises the address, or empty if there is none.
 	holder string
-	// early is true if the address is missing only since a moment, because one cache can be behind another.
-	early bool
-	// requeueAfter is when to ask again if nothing changes. Zero means never.
+	// isRecent is true if the lookup has been failing for less than missingAddressDelay. A missing address isn't
+	// reported that early, because one cache may simply lag behind another.
+	isRecent bool
+	// requeueAfter is when to repeat the lookup even if no object changes. Zero means never.
 	requeueAfter time.Duration
 }
 
-// step is what the exporter itself does for a daemon. It is empty if nothing has to change.
+// step is the result of planning: what the exporter has to do for one daemon. The zero value means that there is
+// nothing to do.
 type step struct {
-	// record is the new record of the daemon, or nil if it has not changed.
+	// record is the daemon's new record, or nil if the stored one is up to date.
 	record *inventory.Record
-	// ask is true if Rook's next update of the OSD has to go through admission, although it changes no address.
-	ask bool
+	// markForUpdate is true if the OSD's Deployment has to be annotated so that Rook's next update gives it its global
+	// IP. Otherwise the API server wouldn't send that update to the webhook, because it doesn't change the address.
+	markForUpdate bool
 	// release is true if the provider has to delete the export.
 	release bool
-	// notes are reported once the rest has succeeded.
-	notes []note
-	// requeueAfter is when to reconcile again if nothing changes. Zero means never.
+	// events are emitted once the record has been stored and the export has been released.
+	events []clusterEvent
+	// requeueAfter is when to reconcile the daemon again even if no object changes. Zero means never.
 	requeueAfter time.Duration
 }
 
-// forgetsMon returns whether the step removes the address that a mon was created with.
-func (s step) forgetsMon(in input) bool {
+// dropsMonAddress returns whether the step removes the address that a mon was created with from its record.
+func (s step) dropsMonAddress(in input) bool {
 	return in.export.Advertised.IsValid() && s.record != nil && !s.record.Advertised.IsValid()
 }
 
-// note is an event on the CephCluster.
-type note struct {
+// clusterEvent is a Kubernetes event to emit on the CephCluster.
+type clusterEvent struct {
 	code    reason.Code
 	subject string
 	detail  string
-	// common replaces the text of the event, so that one event counts all daemons. The log still names each.
-	common string
-	// action is that of the event. The default is Export.
+	// summary, if set, replaces the text of the event with one that doesn't name the daemon, so that Kubernetes
+	// aggregates the events of many daemons into one. The log still has a line for each daemon.
+	summary string
+	// action is the action field of the event. It defaults to Export.
 	action string
 }
 
-func (n note) text() string {
+func (n clusterEvent) text() string {
 	text := n.subject + " " + n.code.Sentence()
 	if n.detail != "" {
 		text += ": " + n.detail
@@ -91,14 +129,15 @@ func (n note) text() string {
 	return text
 }
 
-// makePlan returns the step for a daemon of a supported CephCluster.
+// makePlan decides what to do for a daemon of a supported CephCluster. The comment at the top of this file explains the
+// decision.
 func makePlan(in input) step {
 	p := planner{in: in}
 	p.plan()
 	return p.step
 }
 
-// planner reads in, and decides step.
+// planner builds a step from an input. Its methods never call the API server.
 type planner struct {
 	in   input
 	step step
@@ -117,14 +156,14 @@ func (p *planner) plan() {
 		return
 	}
 	if !p.in.export.Exists && !p.exportable() {
-		if p.keepsRefusal() {
+		if p.retainRefusal() {
 			return
 		}
 		if !p.advertised().IsValid() {
 			p.recordAs(inventory.Export{Record: inventory.Record{New: p.in.export.New && p.in.listed.IsValid()}})
 		}
 		if p.in.service != nil && p.in.daemon.Type == rook.Mon {
-			// If it were exported, any selected pod would get a global IP.
+			// Exporting a Service that Rook didn't create would give a global IP to whichever pods it selects.
 			p.report(reason.ServiceUnexpected,
 				"Service %s does not have the owner, selector or ports that Rook gives it", p.in.key())
 		}
@@ -142,16 +181,17 @@ func (p *planner) plan() {
 		return
 	}
 	if !p.in.export.Exists {
-		p.requeue(createdDelay)
+		p.requeue(recheckAfterCreation)
 	}
 	p.recordAs(wanted)
-	p.step.ask = p.hasOldAddress(wanted)
+	p.step.markForUpdate = p.needsUpdateMark(wanted)
 	p.reportChanges(wanted)
 }
 
-// keepsRefusal keeps the report that a new OSD has no address, until Rook tries the OSD again. Between its attempts, no
-// object of the cluster names the OSD.
-func (p *planner) keepsRefusal() bool {
+// retainRefusal keeps the record of a new OSD that couldn't get an address, for up to creationRetry, and returns
+// whether it did. Between Rook's attempts to create the OSD, no object in the cluster mentions it, so the problem would
+// otherwise disappear from the status until the next attempt.
+func (p *planner) retainRefusal() bool {
 	if p.in.daemon.Type != rook.OSD || p.in.ensured.Refusal == nil || p.in.export.Refused != p.in.ensured.Refusal.Code {
 		return false
 	}
@@ -168,9 +208,9 @@ func (p *planner) keepsRefusal() bool {
 	return true
 }
 
-// hasOldAddress returns whether an OSD advertises another address than its global IP, and Rook's next update is not
-// asked for yet.
-func (p *planner) hasOldAddress(wanted inventory.Export) bool {
+// needsUpdateMark returns whether an OSD should switch to a global IP that it doesn't advertise yet, and its Deployment
+// hasn't been marked for Rook's next update.
+func (p *planner) needsUpdateMark(wanted inventory.Export) bool {
 	if p.in.daemon.Type != rook.OSD || !wanted.Ready() {
 		return false
 	}
@@ -180,10 +220,11 @@ func (p *planner) hasOldAddress(wanted inventory.Export) bool {
 		p.in.deployment.Annotations[v1alpha1.AskedAnnotation] != v1alpha1.AskedAtNextUpdate
 }
 
-// createdDelay is when to check an export after its creation, because a watch that is interrupted can miss an event.
-// A daemon that got none can get the address that another one gives up.
-const createdDelay = 30 * time.Second
+// recheckAfterCreation is how soon to look at a newly created export again. An interrupted watch can miss an event, and
+// a daemon that didn't get an export may be able to take an address that another daemon has released since.
+const recheckAfterCreation = 30 * time.Second
 
+// recordAs stores the wanted record in the step, unless it equals the current one.
 func (p *planner) recordAs(wanted inventory.Export) {
 	if wanted.Record != p.in.export.Record {
 		p.step.record = &wanted.Record
@@ -194,9 +235,10 @@ func (in input) isOnHostNetwork() bool {
 	return in.deployment != nil && in.deployment.Spec.Template.Spec.HostNetwork
 }
 
+// hasForeignExport returns whether the daemon has an export that rook-clusterset doesn't manage.
 func (in input) hasForeignExport() bool { return in.export.Exists && !in.export.Managed }
 
-// wantsExport returns whether the provider has to create or correct the export of the daemon.
+// wantsExport returns whether the provider should create the daemon's export, or keep the existing one up to date.
 func (in input) wantsExport() bool {
 	p := planner{in: in}
 	switch {
@@ -216,40 +258,46 @@ func (in input) objects() resolver.Objects {
 
 func (in input) observed() inventory.Observed { return in.objects().Observed(in.daemon) }
 
-// expected returns whether the Deployment exists, or is that of an OSD that is about to be created.
-func (p *planner) expected() bool { return p.in.deployment != nil || p.in.prepared }
+// hasOrAwaitsDeployment returns whether the daemon has a Deployment, or is an OSD whose Deployment Rook is about to
+// create.
+func (p *planner) hasOrAwaitsDeployment() bool { return p.in.deployment != nil || p.in.prepared }
 
-// exportable returns whether the daemon exists or is about to be created, and has a Service that can be exported.
+// exportable returns whether a new export may be created for the daemon. An OSD, MDS or mgr only has to exist or be
+// about to be created. A mon usually also needs the Service that Rook creates for it.
 func (p *planner) exportable() bool {
 	if p.in.daemon.Type != rook.Mon {
-		return p.expected()
+		return p.hasOrAwaitsDeployment()
 	}
 	if p.in.cluster.Provider.SelectsPods && p.in.deployment != nil {
-		// Rook may need the mons to create their Services again.
+		// This provider selects the mon's pod directly, so don't wait for Rook's Service. Rook may need to reach the
+		// mons before it can recreate their Services.
 		return true
 	}
-	// The Service of a running mon can have lost its owner, if the CephCluster was deleted and created again.
+	// Only check the owner for a mon without a Deployment. The Service of a running mon may have lost its owner because
+	// the CephCluster was deleted and recreated.
 	return p.in.service != nil && rook.MonPort(p.in.service) != 0 &&
 		(p.in.deployment != nil || inventory.IsMonServiceOf(p.in.service, p.in.cluster))
 }
 
-// exportName returns the kind, the namespace and the name of the object that stores the export.
+// exportName returns the object that represents the daemon's export as "KIND NAMESPACE/NAME", for use in messages.
 func (in input) exportName() string {
 	provider := in.cluster.Provider
 	return provider.ExportKind.Kind + " " + in.daemon.Namespace + "/" + provider.ExportName(in.daemon)
 }
 
-// key returns the namespace and the name of the daemon's objects.
+// key returns NAMESPACE/NAME of the daemon's Deployment and Service.
 func (in input) key() string { return in.daemon.Namespace + "/" + in.daemon.Name() }
 
 func (p *planner) report(code reason.Code, format string, args ...any) {
-	n := note{code: code, subject: p.in.daemon.String(), detail: fmt.Sprintf(format, args...)}
-	p.step.notes = append(p.step.notes, n)
+	n := clusterEvent{code: code, subject: p.in.daemon.String(), detail: fmt.Sprintf(format, args...)}
+	p.step.events = append(p.step.events, n)
 }
 
+// reportChanges adds an event for each notable difference between the daemon's current record and its new one.
 func (p *planner) reportChanges(after inventory.Export) {
 	before := p.in.export.Export
-	// There can be many OSDs, so only their addresses and problems are reported.
+	// A cluster can have many OSDs, so only mons get an event for a new export. Addresses and problems are reported for
+	// every daemon.
 	if p.in.ensured.Created && p.in.daemon.Type == rook.Mon {
 		p.report(reason.Exported, "%s", p.in.exportName())
 	}
@@ -263,8 +311,8 @@ func (p *planner) reportChanges(after inventory.Export) {
 		default:
 			p.report(reason.AddressResolved, "%s from %s", after.GlobalIP, p.in.resolution.answer.Source)
 			if p.in.daemon.Type == rook.OSD {
-				p.step.notes[len(p.step.notes)-1].common = "one more OSD has a global IP: see CephClusterAddresses " +
-					p.in.cluster.Name
+				p.step.events[len(p.step.events)-1].summary = "one more OSD has a global IP: " +
+					"see CephClusterAddresses " + p.in.cluster.Name
 			}
 		}
 	}
@@ -273,12 +321,13 @@ func (p *planner) reportChanges(after inventory.Export) {
 	}
 }
 
-// requeue requests a reconcile after the duration, unless an earlier one is requested.
+// requeue schedules another reconcile after the given time, but at least a second from now. An earlier one that is
+// already scheduled takes precedence.
 func (p *planner) requeue(after time.Duration) {
 	p.step.requeueAfter = sooner(p.step.requeueAfter, max(after, time.Second))
 }
 
-// sooner returns the shorter of two durations, where zero means never.
+// sooner returns the shorter of two requeue delays, treating zero as never.
 func sooner(a, b time.Duration) time.Duration {
 	if a == 0 || (b != 0 && b < a) {
 		return b

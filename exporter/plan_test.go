@@ -23,7 +23,7 @@ type outcome struct {
 	// record is the new record, and nil if it does not change.
 	record  map[string]string
 	removed objects
-	notes   []reason.Code
+	events  []reason.Code
 }
 
 func outcomeOf(s planned) outcome {
@@ -32,8 +32,8 @@ func outcomeOf(s planned) outcome {
 		o.record = recordText(*s.record)
 	}
 	o.removed = s.remove
-	for _, n := range s.notes {
-		o.notes = append(o.notes, n.code)
+	for _, n := range s.events {
+		o.events = append(o.events, n.code)
 	}
 	return o
 }
@@ -98,33 +98,33 @@ func TestPlanForAMon(t *testing.T) {
 	}{
 		"a mon without a Deployment is exported as new": {
 			facts: func(*clusterFacts) {},
-			want:  outcome{create: true, record: record{"new": "true"}, notes: []reason.Code{reason.Exported}},
+			want:  outcome{create: true, record: record{"new": "true"}, events: []reason.Code{reason.Exported}},
 		},
 		"a Service with an additional port is reported and not exported": {
 			facts: func(f *clusterFacts) {
 				f.services[monA] = monService(monA, "10.96.0.1")
 				f.services[monA].Spec.Ports = append(f.services[monA].Spec.Ports, monPort(22))
 			},
-			want: outcome{notes: []reason.Code{reason.ServiceUnexpected}},
+			want: outcome{events: []reason.Code{reason.ServiceUnexpected}},
 		},
 		"a Service with another selector is reported and not exported": {
 			facts: func(f *clusterFacts) {
 				f.services[monA] = monService(monA, "10.96.0.1")
 				f.services[monA].Spec.Selector = map[string]string{"app": "evil"}
 			},
-			want: outcome{notes: []reason.Code{reason.ServiceUnexpected}},
+			want: outcome{events: []reason.Code{reason.ServiceUnexpected}},
 		},
 		"a Service without an owner is reported and not exported if there is no mon": {
 			facts: func(f *clusterFacts) {
 				f.services[monA] = monService(monA, "10.96.0.1")
 				f.services[monA].OwnerReferences = nil
 			},
-			want: outcome{notes: []reason.Code{reason.ServiceUnexpected}},
+			want: outcome{events: []reason.Code{reason.ServiceUnexpected}},
 		},
 		"a deployed mon is exported with its address": {
 			facts: func(f *clusterFacts) { f.deployments[monA] = deployment(monA, "10.96.0.1") },
 			want: outcome{
-				create: true, record: record{"advertised": "10.96.0.1"}, notes: []reason.Code{reason.Exported},
+				create: true, record: record{"advertised": "10.96.0.1"}, events: []reason.Code{reason.Exported},
 			},
 		},
 		"a resolved address is stored as the global IP": {
@@ -133,7 +133,7 @@ func TestPlanForAMon(t *testing.T) {
 				f.answers = map[string]resolution{monA: resolutionOf("242.0.0.1")}
 			},
 			want: outcome{
-				record: record{"new": "true", "global-ip": "242.0.0.1"}, notes: []reason.Code{reason.AddressResolved},
+				record: record{"new": "true", "global-ip": "242.0.0.1"}, events: []reason.Code{reason.AddressResolved},
 			},
 		},
 		"the address of a new Deployment is stored": {
@@ -151,7 +151,7 @@ func TestPlanForAMon(t *testing.T) {
 			},
 			want: outcome{
 				record: record{"advertised": "242.0.0.1", "global-ip": "242.0.0.9"},
-				notes:  []reason.Code{reason.AddressDrifted},
+				events: []reason.Code{reason.AddressDrifted},
 			},
 		},
 		"a conflict of sources is reported for a running mon": {
@@ -159,12 +159,12 @@ func TestPlanForAMon(t *testing.T) {
 				f.deployments[monA] = deployment(monA, "242.0.0.1")
 				f.exports[monA] = known(monA, pinnedAt("242.0.0.1"))
 				f.answers = map[string]resolution{
-					monA: {refusal: reason.Errorf(reason.SourcesDisagree, "two"), early: true},
+					monA: {refusal: reason.Errorf(reason.SourcesDisagree, "two"), isRecent: true},
 				}
 			},
 			want: outcome{
 				record: record{"advertised": "242.0.0.1", "global-ip": "242.0.0.1", "refused": "sources_disagree: two"},
-				notes:  []reason.Code{reason.SourcesDisagree},
+				events: []reason.Code{reason.SourcesDisagree},
 			},
 		},
 		"a missing address is not reported for a running mon": {
@@ -199,12 +199,12 @@ func TestPlanForAMon(t *testing.T) {
 		"a restored mon is exported with its address from Rook's list": {
 			facts: func(f *clusterFacts) { f.endpoints = usedUpTo("15", "a=10.99.1.10:6789") },
 			want: outcome{
-				create: true, record: record{"advertised": "10.99.1.10"}, notes: []reason.Code{reason.Exported},
+				create: true, record: record{"advertised": "10.99.1.10"}, events: []reason.Code{reason.Exported},
 			},
 		},
 		"a restored mon is not new, although Rook's list does not have it yet": {
 			facts: func(f *clusterFacts) { f.endpoints = usedUpTo("15", "b=242.0.0.2:6789") },
-			want:  outcome{create: true, notes: []reason.Code{reason.Exported}},
+			want:  outcome{create: true, events: []reason.Code{reason.Exported}},
 		},
 		"a new mon stays new if a mon with a later ID was created first": {
 			facts: func(f *clusterFacts) {
@@ -284,7 +284,7 @@ func TestPlanForAnOSD(t *testing.T) {
 				record: map[string]string{
 					"global-ip": "242.0.1.0", "orphaned-since": "2026-03-01T11:59:00Z",
 				},
-				notes: []reason.Code{reason.AddressResolved},
+				events: []reason.Code{reason.AddressResolved},
 			},
 		},
 		"an OSD with the correct address does not change": {
@@ -305,7 +305,7 @@ func TestPlanForAnOSD(t *testing.T) {
 			},
 			want: outcome{
 				record: map[string]string{"global-ip": "242.0.1.7"},
-				notes:  []reason.Code{reason.AddressResolved},
+				events: []reason.Code{reason.AddressResolved},
 			},
 		},
 		"the stored global IP stays if no source has one": {
@@ -328,7 +328,7 @@ func TestPlanForAnOSD(t *testing.T) {
 				record: map[string]string{
 					"global-ip": "242.0.1.0", "refused": "outside_global_cidr: 243.0.0.1",
 				},
-				notes: []reason.Code{reason.OutsideGlobalCIDR},
+				events: []reason.Code{reason.OutsideGlobalCIDR},
 			},
 		},
 		"an address in use is reported for a prepared OSD": {
@@ -340,7 +340,7 @@ func TestPlanForAnOSD(t *testing.T) {
 			},
 			want: outcome{
 				record: map[string]string{"global-ip": "242.0.1.0", "refused": "used_by_another_daemon: 242.0.0.1"},
-				notes:  []reason.Code{reason.UsedByAnother},
+				events: []reason.Code{reason.UsedByAnother},
 			},
 		},
 		"a missing address is not reported for a prepared OSD": {
@@ -409,21 +409,21 @@ func TestPlanForAnOSD(t *testing.T) {
 				f.services[osd0].Labels[v1alpha1.ManagedByLabel] = "rook-ceph-operator"
 				delete(f.services[osd0].Labels, v1alpha1.ManagedLabel)
 			},
-			want: outcome{notes: []reason.Code{reason.ServiceUnexpected}},
+			want: outcome{events: []reason.Code{reason.ServiceUnexpected}},
 		},
 		"an export of another client is reported": {
 			facts: func(f *clusterFacts) {
 				f.deployments[osd0] = deployment(osd0, "")
 				f.exports[osd0] = known(osd0, func(e *inventory.Export) { e.Managed = false })
 			},
-			want: outcome{notes: []reason.Code{reason.ExportForeign}},
+			want: outcome{events: []reason.Code{reason.ExportForeign}},
 		},
 		"a headless Service is reported, because this cluster cannot reach its global IP": {
 			facts: func(f *clusterFacts) {
 				f.deployments[osd0] = deployment(osd0, "")
 				f.services[osd0] = ownService(*f, osd0, "None")
 			},
-			want: outcome{notes: []reason.Code{reason.ServiceUnexpected}},
+			want: outcome{events: []reason.Code{reason.ServiceUnexpected}},
 		},
 		"an OSD on the host network is skipped": {
 			facts: func(f *clusterFacts) {
@@ -473,7 +473,7 @@ func TestOrphansAreRemovedAfterTheGracePeriod(t *testing.T) {
 				f.services[osd0] = ownService(*f, osd0, "10.96.1.0")
 				f.exports[osd0] = known(osd0, func(e *inventory.Export) { e.OrphanedSince = noon.Add(-time.Hour) })
 			},
-			want: outcome{removed: objects{service: true, export: true}, notes: []reason.Code{reason.ExportRemoved}},
+			want: outcome{removed: objects{service: true, export: true}, events: []reason.Code{reason.ExportRemoved}},
 		},
 		"a recreated OSD is no orphan": {
 			daemon: osd0,
@@ -491,7 +491,7 @@ func TestOrphansAreRemovedAfterTheGracePeriod(t *testing.T) {
 					e.Managed, e.OrphanedSince = false, noon.Add(-24*time.Hour)
 				})
 			},
-			want: outcome{notes: []reason.Code{reason.ExportForeign}},
+			want: outcome{events: []reason.Code{reason.ExportForeign}},
 		},
 		"the export of a mon is removed after the grace period": {
 			daemon: monA,
@@ -502,7 +502,7 @@ func TestOrphansAreRemovedAfterTheGracePeriod(t *testing.T) {
 					e.OrphanedSince = noon.Add(-time.Hour)
 				})
 			},
-			want: outcome{removed: objects{export: true}, notes: []reason.Code{reason.ExportRemoved}},
+			want: outcome{removed: objects{export: true}, events: []reason.Code{reason.ExportRemoved}},
 		},
 		"the global IP of a deleted mon is cleared if another daemon uses it": {
 			daemon: monA,
@@ -537,7 +537,7 @@ func TestOrphansAreRemovedAfterTheGracePeriod(t *testing.T) {
 				f.services[monA] = monService(monA, "10.96.0.1")
 				f.services[monA].OwnerReferences = nil
 			},
-			want: outcome{notes: []reason.Code{reason.ServiceUnexpected}},
+			want: outcome{events: []reason.Code{reason.ServiceUnexpected}},
 		},
 		"a Service of another client is not deleted": {
 			daemon: osd0,
@@ -545,7 +545,7 @@ func TestOrphansAreRemovedAfterTheGracePeriod(t *testing.T) {
 				f.services[osd0] = ownService(*f, osd0, "10.96.1.0")
 				f.services[osd0].Labels[v1alpha1.ManagedLabel] = "false"
 			},
-			want: outcome{notes: []reason.Code{reason.ServiceUnexpected}},
+			want: outcome{events: []reason.Code{reason.ServiceUnexpected}},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

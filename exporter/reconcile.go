@@ -1,7 +1,10 @@
-// Package exporter exports the daemons of each CephCluster, and records their global IPs.
+// Package exporter requests a global IP for each Ceph daemon, and records the address that the daemon gets. A global IP
+// is the address at which other Kubernetes clusters reach the daemon. The object that requests it is called an export:
+// a ServiceExport or a LoadBalancer Service, depending on the provider.
 //
-// The Reconciler runs on the leader. It reconciles single daemons, and the state that all daemons of a namespace share.
-// The Ensurer runs on every replica, and does the writes that admission needs at once.
+// The Reconciler runs on the leader. It reconciles individual daemons, as well as the state that all daemons of a
+// namespace share. The Ensurer runs in every rook-clusterset pod, and makes the writes that an admission request can't
+// wait for. Start reading at runDaemon and plan.go.
 package exporter
 
 import (
@@ -26,12 +29,12 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// request is what to reconcile: one daemon by the name of its objects, or without a name the state that all daemons of
-// the namespace share.
+// request identifies what to reconcile. Its name is that of a daemon's Deployment, such as rook-ceph-mon-a, or empty
+// for the state that all daemons of the namespace share.
 type request = types.NamespacedName
 
-// Reconciler exports the daemons of the CephClusters and records their global IPs. It reconciles several requests at
-// the same time.
+// Reconciler exports the daemons of all CephClusters and records their global IPs. It handles several requests
+// concurrently.
 type Reconciler struct {
 	Now     func() time.Time
 	Enqueue func(types.NamespacedName)
@@ -40,18 +43,19 @@ type Reconciler struct {
 	ensurer  *Ensurer
 	store    *store.Store
 	resolver *resolver.Resolver
-	// changes counts the changes of the sources that can concern every daemon.
+	// changes counts the changes that can affect every daemon, such as a new CRD or a new range of global IPs.
 	changes atomic.Int64
 
 	events  recorder.EventRecorder
 	metrics *counters
 	grace   time.Duration
 
-	// states holds the *namespaceState of each namespace.
+	// states maps each namespace to its *namespaceState.
 	states sync.Map
 }
 
-// NewReconciler returns a Reconciler. Set Enqueue before using it.
+// NewReconciler returns a Reconciler that keeps an export for orphanGrace after its daemon has disappeared. The caller
+// must set Enqueue before the first reconcile.
 func NewReconciler(
 	v *view.View, ensurer *Ensurer, events recorder.EventRecorder, orphanGrace time.Duration,
 ) *Reconciler {
@@ -62,83 +66,88 @@ func NewReconciler(
 }
 
 // Reconcile implements reconcile.TypedReconciler.
-func (r *Reconciler) Reconcile(ctx context.Context, to request) (ctrl.Result, error) {
-	if !r.view.IsNamed(to.Namespace) {
-		// The caches have the objects of some kinds in all namespaces.
+func (r *Reconciler) Reconcile(ctx context.Context, req request) (ctrl.Result, error) {
+	if !r.view.IsNamed(req.Namespace) {
+		// Some kinds are cached cluster-wide, so requests also arrive for namespaces that the installation doesn't
+		// list.
 		return ctrl.Result{}, nil
 	}
-	// The status of the namespace depends on the same objects.
-	defer r.store.Notify(to.Namespace)
-	enabled, err := r.view.EnabledByCache(ctx, to.Namespace)
+	// The status of the namespace is derived from the same objects, so it may need an update too.
+	defer r.store.Notify(req.Namespace)
+	enabled, err := r.view.EnabledByCache(ctx, req.Namespace)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	provider, err := r.resolver.For(ctx, to.Namespace)
+	provider, err := r.resolver.For(ctx, req.Namespace)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
 	v := r.view.With(provider)
-	cluster, err := v.Cluster(ctx, to.Namespace)
+	cluster, err := v.Cluster(ctx, req.Namespace)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
 	if cluster == nil {
-		// The Services of running daemons are still repaired, and must keep the labels of the admin.
-		cluster = &inventory.Cluster{Namespace: to.Namespace, Provider: provider.Properties()}
-		if cluster.Settings, err = v.Settings(ctx, to.Namespace); err != nil {
+		// Even without a CephCluster, the Services of running daemons are repaired, and they must keep the labels that
+		// the admin has configured.
+		cluster = &inventory.Cluster{Namespace: req.Namespace, Provider: provider.Properties()}
+		if cluster.Settings, err = v.Settings(ctx, req.Namespace); err != nil {
 			return ctrl.Result{}, err
 		}
 	}
 	c := clusterReconciler{
-		Reconciler: r, view: v, provider: provider, cluster: *cluster, state: r.stateOf(to.Namespace),
+		Reconciler: r, view: v, provider: provider, cluster: *cluster, state: r.stateOf(req.Namespace),
 	}
 	run := c.runDisabled
 	if enabled {
 		run = c.run
-		r.metrics.startAtZero(to.Namespace)
+		r.metrics.startAtZero(req.Namespace)
 	}
-	requeueAfter, err := run(ctx, to)
-	if requeueAfter, err = c.reportDenial(ctx, to, requeueAfter, err); err != nil {
+	requeueAfter, err := run(ctx, req)
+	if requeueAfter, err = c.reportDenial(ctx, req, requeueAfter, err); err != nil {
 		return ctrl.Result{}, fmt.Errorf("export %s of CephCluster %s/%s: %w",
-			whatOf(to), to.Namespace, cluster.Name, err)
+			requestName(req), req.Namespace, cluster.Name, err)
 	}
 	return ctrl.Result{RequeueAfter: requeueAfter}, nil
 }
 
-func whatOf(to request) string { return cmp.Or(to.Name, "the daemons") }
+func requestName(req request) string { return cmp.Or(req.Name, "the daemons") }
 
+// clusterReconciler is a Reconciler together with what one reconcile has read about its namespace.
 type clusterReconciler struct {
 	*Reconciler
-	// provider is that of the namespace, and view reads with it.
+	// provider is the provider that the namespace uses. view reads exports through it.
 	provider resolver.Selected
 	view     *view.View
-	// cluster has no name if there is no CephCluster.
+	// cluster has an empty name if the namespace has no CephCluster.
 	cluster inventory.Cluster
 	state   *namespaceState
 }
 
-// clusterGone returns whether the CephCluster does not exist or is being deleted. Its daemons can still run, and a new
-// CephCluster can take them over.
+// clusterGone returns whether the CephCluster is missing or being deleted. Its daemons may still be running, and a new
+// CephCluster can adopt them.
 func (c clusterReconciler) clusterGone() bool { return c.cluster.Name == "" || c.cluster.Deleting }
 
-func (c clusterReconciler) run(ctx context.Context, to request) (time.Duration, error) {
-	kind, id, ok := rook.ParseName(to.Name)
-	daemon := rook.Daemon{Type: kind, ID: id, Namespace: to.Namespace, Cluster: c.cluster.Name}
+// run handles a request in an enabled namespace, and returns when to requeue it. Zero means never.
+func (c clusterReconciler) run(ctx context.Context, req request) (time.Duration, error) {
+	kind, id, ok := rook.ParseName(req.Name)
+	daemon := rook.Daemon{Type: kind, ID: id, Namespace: req.Namespace, Cluster: c.cluster.Name}
 	switch {
-	case to.Name == "":
+	case req.Name == "":
 		return c.runNamespace(ctx)
 	case !ok:
 		return 0, nil
 	case c.clusterGone():
 		return c.runOrphan(ctx, daemon)
 	case c.cluster.SkipReason().Code != "":
-		// The objects of a daemon can be the reason, and nothing else triggers a reconcile of the cluster then.
+		// The cluster may be skipped because of this daemon's objects. In that case nothing else would trigger the
+		// cluster-wide reconcile that reports it.
 		return c.runCluster(ctx)
 	}
 	return c.runDaemon(ctx, daemon)
 }
 
-// runNamespace reconciles what does not belong to a single daemon.
+// runNamespace reconciles everything that isn't specific to one daemon.
 func (c clusterReconciler) runNamespace(ctx context.Context) (time.Duration, error) {
 	var requeueAfter time.Duration
 	var err error
@@ -154,9 +163,10 @@ func (c clusterReconciler) runNamespace(ctx context.Context) (time.Duration, err
 	return sooner(requeueAfter, leftovers), err
 }
 
-// runOrphan keeps the export of a running daemon, and removes that of a missing one.
+// runOrphan reconciles a daemon whose CephCluster is gone. It keeps the export while the daemon exists, and removes it
+// after the grace period otherwise.
 func (c clusterReconciler) runOrphan(ctx context.Context, daemon rook.Daemon) (time.Duration, error) {
-	in, err := c.gather(ctx, resolver.Cached, daemon)
+	in, err := c.readInput(ctx, resolver.Cached, daemon)
 	if err != nil {
 		return 0, err
 	}
@@ -167,7 +177,7 @@ func (c clusterReconciler) runOrphan(ctx context.Context, daemon rook.Daemon) (t
 		return 0, err
 	}
 	if in.deployment != nil && in.export.Valid != metav1.ConditionTrue {
-		// A CephCluster that is created again needs its mons.
+		// Keep the export working, because a recreated CephCluster needs to reach its mons.
 		if _, err := c.ensure(ctx, in); err != nil {
 			return 0, err
 		}
@@ -177,11 +187,16 @@ func (c clusterReconciler) runOrphan(ctx context.Context, daemon rook.Daemon) (t
 	return p.step.requeueAfter, c.execute(ctx, in, p.step)
 }
 
-// runCluster reconciles the shared state of a namespace, and enqueues all daemons if it changed.
+// runCluster reconciles the state that all daemons of a CephCluster share:
+//
+//  1. It emits events for problems of the whole cluster. If the cluster is skipped, it stops there.
+//  2. It enqueues all daemons if anything that they depend on has changed.
+//  3. It corrects wrong addresses in Rook's mon endpoints.
+//  4. It asks Rook to reload the mon endpoints if the operator still has old addresses in memory.
 func (c clusterReconciler) runCluster(ctx context.Context) (time.Duration, error) {
-	whole := "CephCluster " + c.cluster.Namespace + "/" + c.cluster.Name
+	subject := "CephCluster " + c.cluster.Namespace + "/" + c.cluster.Name
 	if state := c.cluster.SkipReason(); state.Code != "" {
-		c.recordNews(ctx, "", []note{{code: state.Code, subject: whole, detail: state.Detail}})
+		c.emitIfChanged(ctx, "", []clusterEvent{{code: state.Code, subject: subject, detail: state.Detail}})
 		c.state.SetSharedInput(nil)
 		return 0, nil
 	}
@@ -189,7 +204,7 @@ func (c clusterReconciler) runCluster(ctx context.Context) (time.Duration, error
 	if err != nil {
 		ctrl.LoggerFrom(ctx).Error(err, "Failed to read the range of global IPs")
 	}
-	var notes []note
+	var events []clusterEvent
 	problem := c.provider.Report(ctx)
 	moves, err := c.view.Moves(ctx, c.cluster.Namespace)
 	if err != nil {
@@ -200,14 +215,14 @@ func (c clusterReconciler) runCluster(ctx context.Context) (time.Duration, error
 		ForeignMove: moves[inventory.ForeignMove],
 	}
 	for _, why := range known.ClusterProblems() {
-		notes = append(notes, note{code: why.Code, subject: whole, detail: why.Detail})
+		events = append(events, clusterEvent{code: why.Code, subject: subject, detail: why.Detail})
 	}
 	if !c.cluster.AcceptsAny(in.GlobalCIDRs) {
-		notes = append(notes, note{
-			code: reason.OutsideNetwork, subject: whole, detail: "public_network is " + c.cluster.PublicNetwork,
+		events = append(events, clusterEvent{
+			code: reason.OutsideNetwork, subject: subject, detail: "public_network is " + c.cluster.PublicNetwork,
 		})
 	}
-	c.recordNews(ctx, "", notes)
+	c.emitIfChanged(ctx, "", events)
 	if err := c.enqueueAll(ctx, problem); err != nil {
 		return 0, err
 	}
@@ -215,7 +230,8 @@ func (c clusterReconciler) runCluster(ctx context.Context) (time.Duration, error
 		return 0, err
 	}
 	requeueAfter, err := c.followRookMemory(ctx)
-	// A problem can begin and end with a change of a node or of another namespace, which starts no reconcile here.
+	// Poll, because a problem can be caused or resolved by a change to a node or to another namespace, and neither
+	// triggers a reconcile here.
 	switch {
 	case problem.Code != "":
 		requeueAfter = sooner(requeueAfter, minRetryDelay)
@@ -225,8 +241,8 @@ func (c clusterReconciler) runCluster(ctx context.Context) (time.Duration, error
 	return requeueAfter, err
 }
 
-// followRookMemory makes Rook read a corrected mon list. A reconcile of Rook changes the phase of the CephCluster,
-// which triggers the next reconcile here.
+// followRookMemory asks Rook's operator to reload the mon endpoints after they have been corrected. When Rook
+// reconciles, it changes the phase of the CephCluster, which triggers our next reconcile.
 func (c clusterReconciler) followRookMemory(ctx context.Context) (time.Duration, error) {
 	outcome, err := c.ensurer.FollowRookMemory(ctx, c.cluster, c.Now(), c.state.ReconcileTook())
 	if err != nil {
@@ -236,7 +252,7 @@ func (c clusterReconciler) followRookMemory(ctx context.Context) (time.Duration,
 		c.metrics.reloads.WithLabelValues(c.cluster.Namespace).Inc()
 	}
 	if outcome.Code != "" {
-		c.record(ctx, "", note{code: outcome.Code, subject: outcome.Subject, detail: outcome.Detail})
+		c.emit(ctx, "", clusterEvent{code: outcome.Code, subject: outcome.Subject, detail: outcome.Detail})
 	}
 	if outcome.IsPostponed {
 		return outcome.RequeueAfter, errPostponed
@@ -244,7 +260,7 @@ func (c clusterReconciler) followRookMemory(ctx context.Context) (time.Duration,
 	return outcome.RequeueAfter, nil
 }
 
-// enqueueAll enqueues every daemon if the state on which all daemons depend has changed.
+// enqueueAll enqueues every daemon of the namespace if their shared input has changed since the last call.
 func (c clusterReconciler) enqueueAll(ctx context.Context, ofProvider reason.Reason) error {
 	if !c.state.SetSharedInput(newSharedInput(c.cluster, ofProvider, c.changes.Load())) {
 		return nil
@@ -259,8 +275,16 @@ func (c clusterReconciler) enqueueAll(ctx context.Context, ofProvider reason.Rea
 	return nil
 }
 
+// runDaemon reconciles one daemon of a supported CephCluster:
+//
+//  1. It reads the daemon's objects from the caches. A daemon that doesn't need an export is left to runUnneeded.
+//  2. It looks up the global IP of the export, if there is one already.
+//  3. It lets the provider create or repair the export.
+//  4. It plans the new record (makePlan), and carries out that plan (execute).
+//
+// Each reconcile starts again from the objects in the cluster, so the next one completes whatever was interrupted.
 func (c clusterReconciler) runDaemon(ctx context.Context, daemon rook.Daemon) (time.Duration, error) {
-	in, err := c.gather(ctx, resolver.Cached, daemon)
+	in, err := c.readInput(ctx, resolver.Cached, daemon)
 	if err != nil {
 		return 0, err
 	}
@@ -273,7 +297,7 @@ func (c clusterReconciler) runDaemon(ctx context.Context, daemon rook.Daemon) (t
 	if in.resolution, err = c.resolve(ctx, in); err != nil {
 		return 0, err
 	}
-	// A write that fails must not keep a new address out of the record, so its error comes last.
+	// A failed write must not prevent a new address from being recorded, so carry on and return the error at the end.
 	var notEnsured error
 	in.ensured, notEnsured = c.ensure(ctx, in)
 	s := makePlan(in)
@@ -286,7 +310,9 @@ func (c clusterReconciler) runDaemon(ctx context.Context, daemon rook.Daemon) (t
 	return s.requeueAfter, notEnsured
 }
 
-func (c clusterReconciler) gather(ctx context.Context, from resolver.Freshness, daemon rook.Daemon) (input, error) {
+// readInput reads the daemon's objects. It leaves out a Deployment or Service that has the daemon's name but doesn't
+// belong to such a daemon. The mon endpoints always come from the cache.
+func (c clusterReconciler) readInput(ctx context.Context, from resolver.Freshness, daemon rook.Daemon) (input, error) {
 	v := c.view
 	if from == resolver.Live {
 		v = v.Uncached()

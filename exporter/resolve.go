@@ -12,18 +12,19 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// earlyFor is how long a missing address is not reported. One cache can be behind another, so an export can be Valid
-// before its address arrives.
-const earlyFor = 3 * time.Second
+// missingAddressDelay is how long an address may be missing before that is reported. One cache can lag behind another,
+// so an export can appear Valid before its address is visible.
+const missingAddressDelay = 3 * time.Second
 
-// The limits of the delay before the sources are asked again. In between, it is as long as the address has been
-// missing.
+// The bounds of the delay before a failed lookup is retried. Within them, the delay equals the time for which the
+// lookup has been failing.
 const (
 	minRetryDelay = 5 * time.Second
 	maxRetryDelay = time.Minute
 )
 
-// resolve asks the sources for the global IP of the daemon. It returns nil if the export is not Valid yet.
+// resolve looks up the daemon's global IP, and checks that no other daemon advertises it. It returns nil if the daemon
+// doesn't have a managed export that is Valid. A failed lookup is part of the resolution, not an error.
 func (c clusterReconciler) resolve(ctx context.Context, in input) (*resolution, error) {
 	name := in.daemon.Name()
 	if !in.export.Managed || in.export.Valid != metav1.ConditionTrue {
@@ -33,7 +34,7 @@ func (c clusterReconciler) resolve(ctx context.Context, in input) (*resolution, 
 	lookup := resolver.Request{
 		Namespace: in.daemon.Namespace, Name: name, Known: in.export.GlobalIP, New: in.deployment == nil,
 	}
-	// The status of a new mon needs the same checks as its admission.
+	// Apply the same checks to a new mon as admission does, so that the status agrees with what admission decides.
 	lookup.Permanent = lookup.New && in.daemon.Type == rook.Mon && !in.export.Advertised.IsValid()
 	if in.service != nil {
 		lookup.ClusterIPs = rook.ClusterIPs(in.service)
@@ -58,15 +59,16 @@ func (c clusterReconciler) resolve(ctx context.Context, in input) (*resolution, 
 	failing := in.now.Sub(c.state.Failed(name, in.now))
 	requeueAfter := min(max(failing, minRetryDelay), maxRetryDelay)
 	if in.export.GlobalIP.IsValid() && !isUnverified(refusal.Code) {
-		// The address is known, and a change of the sources starts the next reconcile.
+		// We already know the address, and any change to its sources triggers a reconcile, so there is no need to poll.
 		requeueAfter = 0
 	}
 	return &resolution{
-		answer: answer, refusal: refusal, holder: holder, early: failing < earlyFor, requeueAfter: requeueAfter,
+		answer: answer, refusal: refusal, holder: holder, isRecent: failing < missingAddressDelay,
+		requeueAfter: requeueAfter,
 	}, nil
 }
 
-// holder returns the other daemon that advertises the address, or "".
+// holder returns NAMESPACE/NAME of another daemon that advertises the address in the answer, or "" if there is none.
 func (c clusterReconciler) holder(ctx context.Context, in input, answer resolver.Answer) (string, error) {
 	daemon := in.observed()
 	daemon.Export.GlobalIP = answer.IP
@@ -74,7 +76,7 @@ func (c clusterReconciler) holder(ctx context.Context, in input, answer resolver
 	return c.view.InUseBy(ctx, daemon)
 }
 
-// inUse returns the refusal for an address that has a holder, or nil.
+// inUse returns the reason for refusing an address that holder already advertises, or nil if holder is empty.
 func inUse(answer resolver.Answer, holder string) *reason.Reason {
 	if holder == "" {
 		return nil

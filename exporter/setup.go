@@ -24,24 +24,27 @@ import (
 )
 
 const (
-	// reconcileTimeout ends a reconcile that waits for a cache that does not sync, so that others can run.
+	// reconcileTimeout aborts a reconcile that is stuck on a cache that doesn't sync, so that others can run.
 	reconcileTimeout = 2 * time.Minute
-	// maxReconciles limits the number of daemons that are reconciled at the same time. Each can wait for DNS.
+	// maxReconciles is how many daemons are reconciled concurrently. Each of them may have to wait for DNS.
 	maxReconciles = 16
 )
 
-// Setup adds the controller, which runs on the leader, and the caches of every replica. configMaps are the caches with
-// caches.PreparedOptions, caches.OverrideOptions, caches.OperatorOptions and caches.PeerTokenOptions. orphanGrace is
-// how long an export outlives its daemon. manifests/chart/templates/rbac.yaml lists the rights and their reasons.
-// OwnerReferencesPermissionEnforcement needs no more rights, because no owner reference blocks the deletion of its
-// owner.
+// Setup adds the exporter's controller to the manager. The controller only runs on the leader, but its informers run in
+// every pod. configMaps are the caches built with caches.PreparedOptions, caches.OverrideOptions,
+// caches.OperatorOptions and caches.PeerTokenOptions. orphanGrace is how long an export is kept after its daemon has
+// disappeared.
+//
+// manifests/chart/templates/rbac.yaml lists the required permissions and the reason for each. The
+// OwnerReferencesPermissionEnforcement admission plugin doesn't require any more, because none of our owner references
+// sets blockOwnerDeletion.
 func Setup(
 	mgr ctrl.Manager, configMaps []cache.Cache, v *view.View, ensurer *Ensurer, installed *kube.Watch,
 	orphanGrace time.Duration,
 ) error {
 	builtIn := []client.Object{&corev1.Namespace{}, &corev1.Service{}, &corev1.ConfigMap{}, &appsv1.Deployment{}}
 	for _, object := range builtIn {
-		// The controller would start these informers on the leader only, but admission reads them on every replica.
+		// The controller would only start these informers on the leader, but admission needs them in every pod.
 		if _, err := mgr.GetCache().
 			GetInformer(context.Background(), object, cache.BlockUntilSynced(false)); err != nil {
 			return fmt.Errorf("watch %T: %w", object, err)
@@ -55,7 +58,7 @@ func Setup(
 		WithOptions(controller.TypedOptions[request]{
 			ReconciliationTimeout: reconcileTimeout, MaxConcurrentReconciles: maxReconciles,
 		}).
-		WithLogConstructor(logOf(mgr.GetLogger().WithName("exporter"))).
+		WithLogConstructor(logConstructor(mgr.GetLogger().WithName("exporter"))).
 		WatchesRawSource(w.enqueued())
 	for _, object := range builtIn {
 		b = b.WatchesRawSource(w.source(mgr.GetCache(), object))
@@ -71,12 +74,12 @@ func Setup(
 	return nil
 }
 
-func logOf(log logr.Logger) func(*request) logr.Logger {
-	return func(to *request) logr.Logger {
-		if to == nil {
+func logConstructor(log logr.Logger) func(*request) logr.Logger {
+	return func(req *request) logr.Logger {
+		if req == nil {
 			return log
 		}
-		return log.WithValues("namespace", to.Namespace, "request", whatOf(*to))
+		return log.WithValues("namespace", req.Namespace, "request", requestName(*req))
 	}
 }
 
@@ -104,7 +107,8 @@ func newCounters() *counters {
 	}
 }
 
-// startAtZero creates the series of a namespace. Prometheus sees no increase in a series that appears with the value 1.
+// startAtZero initializes the series of a namespace. If a series first appeared with the value 1, Prometheus wouldn't
+// see that as an increase.
 func (c *counters) startAtZero(namespace string) {
 	c.reloads.WithLabelValues(namespace)
 	c.orphans.WithLabelValues(namespace)

@@ -10,8 +10,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// needsExport returns whether the export of a daemon is kept up: its target is a global IP, or it can still be at one.
-// A type that the namespace does not enable gets no new export.
+// needsExport returns whether the daemon's export should be maintained. That is the case if the daemon is meant to have
+// a global IP, or may still be using one. An MDS or mgr doesn't get a new export unless the namespace enables its type.
 func (in input) needsExport() bool {
 	kind := in.daemon.Type
 	isEnabled := kind.IsMonOrOSD() || slices.Contains(in.cluster.Settings.Types, kind)
@@ -24,23 +24,26 @@ func (in input) needsExport() bool {
 	return isEnabled && in.usesGlobalIP(false)
 }
 
-// runUnneeded creates no export, and removes an existing one after the grace period.
+// runUnneeded reconciles a daemon that doesn't need an export. It never creates one, and removes an existing one after
+// the grace period.
 func (c clusterReconciler) runUnneeded(ctx context.Context, in input) (time.Duration, error) {
 	if err := c.withdrawIfHarmful(ctx, in); err != nil {
 		return 0, err
 	}
 	s := makeUnneededPlan(in)
 	if s.release {
-		// The removal needs the API server, and the daemons of other namespaces.
+		// Before deleting anything, cleanUp checks again with the API server, and looks at the daemons of other
+		// namespaces.
 		return c.disabledDelay(), c.cleanUp(ctx, in.daemon)
 	}
 	return s.requeueAfter, c.execute(ctx, in, s)
 }
 
+// makeUnneededPlan is the counterpart of makePlan for a daemon that doesn't need an export.
 func makeUnneededPlan(in input) step {
 	p := planner{in: in}
 	wanted := p.in.export.Export
-	// Rook creates a mon that has lost its Deployment again at this address.
+	// Keep a mon's address. If the mon loses its Deployment, Rook recreates it at the same address.
 	wanted.Advertised = p.advertised()
 	wanted.New = false
 	switch {
@@ -61,9 +64,9 @@ func makeUnneededPlan(in input) step {
 	return p.step
 }
 
-// cleanUp removes the export of a daemon after the grace period in which no daemon uses its global IP.
+// cleanUp removes a daemon's export once no daemon has used its global IP for the whole grace period.
 func (c clusterReconciler) cleanUp(ctx context.Context, daemon rook.Daemon) error {
-	in, err := c.gather(ctx, resolver.Live, daemon)
+	in, err := c.readInput(ctx, resolver.Live, daemon)
 	if err != nil {
 		return err
 	}
@@ -77,15 +80,16 @@ func (c clusterReconciler) cleanUp(ctx context.Context, daemon rook.Daemon) erro
 	return c.execute(ctx, in, makeCleanupPlan(in, len(advertisers) > 0))
 }
 
-// makeCleanupPlan returns the plan for an export that is no longer wanted. advertised is true if a daemon advertises
-// its global IP.
+// makeCleanupPlan returns the step for an export that is no longer wanted. advertised is true if any daemon advertises
+// the export's global IP.
 func makeCleanupPlan(in input, advertised bool) step {
 	p := planner{in: in}
 	p.planCleanup(in.usesGlobalIP(advertised))
 	return p.step
 }
 
-// usesGlobalIP returns whether a daemon can be at the global IP of the export.
+// usesGlobalIP returns whether a daemon may still be using the export's global IP. advertised is true if the caller has
+// already found a daemon that advertises it.
 func (in input) usesGlobalIP(advertised bool) bool {
 	at := in.export.GlobalIP
 	if in.move != nil || at.IsValid() && (in.listed == at || advertised) {
@@ -97,13 +101,13 @@ func (in input) usesGlobalIP(advertised bool) bool {
 	address, ok := rook.Address(in.deployment)
 	switch {
 	case !ok:
-		// A stopped mon starts where it was.
+		// A mon that was stopped for maintenance comes back at the address that it had before.
 		return in.export.Advertised.IsValid()
 	case address == at:
 		return true
 	case in.deployment.Spec.Template.Spec.HostNetwork:
 		return false
 	}
-	// Only an export can have given it any other address than its ClusterIP.
+	// An address other than the daemon's ClusterIP can only have come from an export.
 	return in.service == nil || !slices.Contains(rook.ClusterIPs(in.service), address)
 }

@@ -31,26 +31,28 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// watches enqueue the requests that a change concerns.
+// watches turns changes of objects into requests for the Reconciler.
 type watches struct {
 	cache      cache.Cache
 	reconciler *Reconciler
-	// queue is that of the controller. It is nil until the controller starts, which enqueues everything.
+	// queue is the controller's work queue. It is nil until the controller starts. Requests can safely be dropped
+	// before then, because the controller enqueues everything when it starts.
 	queue atomic.Pointer[queue]
 }
 
-// newWatches connects Enqueue of the reconciler to the queue.
+// newWatches returns the watches for r, and sets r.Enqueue to a function that adds to the controller's queue.
 func newWatches(c cache.Cache, r *Reconciler) *watches {
 	w := &watches{cache: c, reconciler: r}
-	r.Enqueue = func(to request) {
+	r.Enqueue = func(req request) {
 		if started := w.queue.Load(); started != nil {
-			(*started).Add(to)
+			(*started).Add(req)
 		}
 	}
 	return w
 }
 
-// enqueued returns the source of the requests that reconciles enqueue.
+// enqueued returns a source that captures the controller's queue, so that one reconcile can enqueue another. The
+// controller only starts on the leader, so the source also tells the store that this pod leads.
 func (w *watches) enqueued() source.TypedSource[request] {
 	return source.TypedFunc[request](func(ctx context.Context, started queue) error {
 		w.reconciler.store.Lead(ctx)
@@ -59,16 +61,16 @@ func (w *watches) enqueued() source.TypedSource[request] {
 	})
 }
 
-// followCRDs watches each kind while its CRD is installed. A CRD that is installed or removed concerns every
-// CephCluster.
+// followCRDs watches each optional kind for as long as its CRD is installed. Installing or removing a CRD can affect
+// every CephCluster, so both enqueue all of them.
 func (w *watches) followCRDs(c controller.TypedController[request], installed *kube.Watch) {
 	enqueueClusters := func() {
 		w.reconciler.changes.Add(1)
 		if w.queue.Load() == nil {
 			return
 		}
-		for _, to := range w.reconciler.clusters() {
-			w.reconciler.Enqueue(to)
+		for _, req := range w.reconciler.clusters() {
+			w.reconciler.Enqueue(req)
 		}
 	}
 	installed.SubscribeLoss(func(schema.GroupKind) { enqueueClusters() })
@@ -81,25 +83,26 @@ func (w *watches) followCRDs(c controller.TypedController[request], installed *k
 	})
 }
 
-// rewritten ignores changes of the status of a Deployment, which are frequent and not needed.
-var rewritten = predicate.Or(predicate.GenerationChangedPredicate{}, predicate.LabelChangedPredicate{})
+// specOrLabelsChanged filters out status updates of Deployments, which are frequent and irrelevant here.
+var specOrLabelsChanged = predicate.Or(predicate.GenerationChangedPredicate{}, predicate.LabelChangedPredicate{})
 
-// osdDelay is how long a change of an OSD waits for more. Its six objects change a dozen times while it is created, and
-// admission does not wait for its record.
+// osdDelay batches the changes of one OSD. Its six objects change about a dozen times while it is being created. The
+// delay is harmless, because admission doesn't wait for the OSD's record.
 const osdDelay = 500 * time.Millisecond
 
 type queue = workqueue.TypedRateLimitingInterface[request]
 
-// source returns the source of the requests that the objects of one kind concern.
+// source returns a source that watches the kind of the given object, and enqueues the requests that each change
+// affects.
 func (w *watches) source(c cache.Cache, object client.Object) source.TypedSource[request] {
 	requests, changes := w.reconciler.Watched(object)
 	_, isConfigMap := object.(*corev1.ConfigMap)
 	add := func(q queue, changed client.Object) {
-		for _, to := range requests(changed) {
-			if strings.HasPrefix(to.Name, rook.OSDApp) && !isConfigMap {
-				q.AddAfter(to, osdDelay)
+		for _, req := range requests(changed) {
+			if strings.HasPrefix(req.Name, rook.OSDApp) && !isConfigMap {
+				q.AddAfter(req, osdDelay)
 			} else {
-				q.Add(to)
+				q.Add(req)
 			}
 		}
 	}
@@ -111,32 +114,33 @@ func (w *watches) source(c cache.Cache, object client.Object) source.TypedSource
 	return source.TypedKind(c, object, enqueue, changes)
 }
 
-// Watched returns, for the type of the object, a function that maps a changed object to its requests, and a filter of
-// changes.
+// Watched describes how objects of the given type are watched. It returns a function that maps a changed object to the
+// requests to enqueue, and a predicate that filters out irrelevant changes.
 func (r *Reconciler) Watched(object client.Object) (func(client.Object) []types.NamespacedName, predicate.Predicate) {
 	switch object := object.(type) {
 	case *appsv1.Deployment:
-		return daemonAndRook, rewritten
+		return deploymentRequests, specOrLabelsChanged
 	case *corev1.ConfigMap:
-		return configured, predicate.Funcs{}
+		return configMapRequests, predicate.Funcs{}
 	case *corev1.Namespace:
 		return func(o client.Object) []request { return []request{{Namespace: o.GetName()}} }, predicate.Funcs{}
 	case *unstructured.Unstructured:
-		return r.requestsOf(object.GroupVersionKind().GroupKind()), kept{}
+		return r.requestsOf(object.GroupVersionKind().GroupKind()), cachedFieldsChanged{}
 	}
-	return daemonOf, predicate.Funcs{}
+	return daemonRequests, predicate.Funcs{}
 }
 
-// kept ignores updates that change no cached field. MCS implementations write the status of their objects often.
-type kept struct{ predicate.Funcs }
+// cachedFieldsChanged filters out updates that don't change any of the fields that the cache keeps. MCS implementations
+// update the status of their objects frequently.
+type cachedFieldsChanged struct{ predicate.Funcs }
 
-func (kept) Update(e event.UpdateEvent) bool {
+func (cachedFieldsChanged) Update(e event.UpdateEvent) bool {
 	before, ok := e.ObjectOld.(*unstructured.Unstructured)
-	after, too := e.ObjectNew.(*unstructured.Unstructured)
-	return !ok || !too || !reflect.DeepEqual(withoutVersion(before), withoutVersion(after))
+	after, alsoOK := e.ObjectNew.(*unstructured.Unstructured)
+	return !ok || !alsoOK || !reflect.DeepEqual(withoutVersion(before), withoutVersion(after))
 }
 
-// withoutVersion returns a shallow copy without the fields that every write changes.
+// withoutVersion returns a shallow copy of the object without its resourceVersion and generation.
 func withoutVersion(object *unstructured.Unstructured) map[string]any {
 	fields := maps.Clone(object.Object)
 	metadata, _ := fields["metadata"].(map[string]any)
@@ -147,12 +151,12 @@ func withoutVersion(object *unstructured.Unstructured) map[string]any {
 	return fields
 }
 
-// requestsOf returns a function that maps an object of another project's kind to requests.
+// requestsOf returns the function that maps a custom resource of the given kind to the requests that it affects.
 func (r *Reconciler) requestsOf(kind schema.GroupKind) func(client.Object) []request {
 	switch kind {
 	case kube.CephCluster:
 		return func(o client.Object) []request {
-			// A reconcile can miss a phase.
+			// Observe the phase here, because the queue merges requests and a reconcile could miss a short phase.
 			if cluster, ok := o.(*unstructured.Unstructured); ok && r.view.IsNamed(o.GetNamespace()) {
 				r.stateOf(o.GetNamespace()).ObservePhase(inventory.ReadCluster(cluster), r.Now())
 			}
@@ -170,7 +174,7 @@ func (r *Reconciler) requestsOf(kind schema.GroupKind) func(client.Object) []req
 		}
 	case v1alpha1.AddressesKind.GroupKind():
 		return func(o client.Object) []request {
-			// The controllers that get the notification can't read an unnamed namespace.
+			// The notified controllers aren't allowed to read namespaces that the installation doesn't list.
 			if r.view.IsNamed(o.GetNamespace()) {
 				r.store.Notify(o.GetNamespace())
 			}
@@ -189,8 +193,8 @@ func (r *Reconciler) requestsOf(kind schema.GroupKind) func(client.Object) []req
 	}
 }
 
-// clusters returns a request for each enabled namespace, also for those without a CephCluster, because daemons of a
-// deleted one can still run.
+// clusters returns a request for each enabled namespace. That includes namespaces without a CephCluster, because the
+// daemons of a deleted one may still be running.
 func (r *Reconciler) clusters() []request {
 	namespaces, err := r.view.EnabledNamespaces(context.Background())
 	if err != nil {
@@ -203,6 +207,7 @@ func (r *Reconciler) clusters() []request {
 	return requests
 }
 
+// requestsNamed returns the request for the daemon that an object of this name belongs to, or nil if there is none.
 func requestsNamed(namespace, name string) []request {
 	name = inventory.DaemonName(name)
 	if _, _, ok := rook.ParseName(name); !ok {
@@ -211,21 +216,22 @@ func requestsNamed(namespace, name string) []request {
 	return []request{{Namespace: namespace, Name: name}}
 }
 
-func daemonOf(o client.Object) []request { return requestsNamed(o.GetNamespace(), o.GetName()) }
+func daemonRequests(o client.Object) []request { return requestsNamed(o.GetNamespace(), o.GetName()) }
 
-// daemonAndRook returns the requests of a Deployment. That of a mon also has the version of Rook, which concerns the
-// cluster.
-func daemonAndRook(o client.Object) []request {
-	requests := daemonOf(o)
+// deploymentRequests returns the requests for a changed Deployment. A mon's Deployment also shows the version of Rook,
+// which affects the whole cluster.
+func deploymentRequests(o client.Object) []request {
+	requests := daemonRequests(o)
 	if kind, _, ok := rook.ParseName(o.GetName()); ok && kind == rook.Mon {
 		requests = append(requests, request{Namespace: o.GetNamespace()})
 	}
 	return requests
 }
 
-// configured returns the daemons that a ConfigMap of Rook names: the mon endpoints, or the result of a prepare Job. The
-// configuration of Ceph concerns the cluster.
-func configured(o client.Object) []request {
+// configMapRequests returns the requests for a changed ConfigMap. The mon endpoints and the result of an OSD prepare
+// Job affect the daemons that they list. The mon endpoints, the configuration of Ceph and of Rook's operator, and the
+// peer tokens affect the cluster as a whole.
+func configMapRequests(o client.Object) []request {
 	configMap, ok := o.(*corev1.ConfigMap)
 	if !ok {
 		return nil

@@ -108,9 +108,13 @@ func TestUpdateWithoutAChangeOfCachedFieldsIsIgnored(t *testing.T) {
 		return u
 	}
 	require.False(t,
-		kept{}.Update(event.UpdateEvent{ObjectOld: object("1", "242.0.0.1"), ObjectNew: object("2", "242.0.0.1")}))
+		cachedFieldsChanged{}.Update(event.UpdateEvent{
+			ObjectOld: object("1", "242.0.0.1"), ObjectNew: object("2", "242.0.0.1"),
+		}))
 	require.True(t,
-		kept{}.Update(event.UpdateEvent{ObjectOld: object("1", "242.0.0.1"), ObjectNew: object("2", "242.0.0.2")}))
+		cachedFieldsChanged{}.Update(event.UpdateEvent{
+			ObjectOld: object("1", "242.0.0.1"), ObjectNew: object("2", "242.0.0.2"),
+		}))
 }
 
 func sourceObject(kind, namespace, name string, labels map[string]string) client.Object {

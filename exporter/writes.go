@@ -13,8 +13,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 )
 
-// ask marks the Deployment of an OSD, so that Rook's next update of it goes through admission.
-func (e *Ensurer) ask(ctx context.Context, osd *appsv1.Deployment) error {
+// markForUpdate annotates an OSD's Deployment so that the API server sends Rook's next update of it to the webhook,
+// which then sets the new address.
+func (e *Ensurer) markForUpdate(ctx context.Context, osd *appsv1.Deployment) error {
 	found := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: osd.Namespace, Name: osd.Name}}
 	err := kube.PatchMetadata(ctx, e.writer, found, v1alpha1.Manager,
 		map[string]any{"annotations": map[string]string{v1alpha1.AskedAnnotation: v1alpha1.AskedAtNextUpdate}})

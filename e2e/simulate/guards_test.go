@@ -84,7 +84,7 @@ var guards = []guard{
 	{
 		name: "a global IP that differs from the pinned address is reported", seed: 1, often: "address replaced",
 		marker: "drift-is-reported",
-		bypass: "if wanted.Advertised.IsValid() { p.refuse(wanted, p.in.resolution.refusal); return }",
+		bypass: "if wanted.Advertised.IsValid() { p.recordRefusal(wanted, p.in.resolution.refusal); return }",
 	},
 	{
 		name: "a new mon does not get an advertised address", seed: 4, provider: "loadbalancer",

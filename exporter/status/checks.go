@@ -14,16 +14,16 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// A check of an address works, fails, or has no result. Only one that fails reports a daemon as unreachable, and only
-// one that works ends such a report.
+// A connection check either succeeds, fails or is inconclusive. Only a failure marks a daemon as unreachable, and only
+// a success clears that mark. An inconclusive check leaves the status as it is.
 
-// unreachableMons returns the mons that don't answer at their global IPs, or nil.
+// unreachableMons returns the report on the mons that don't answer at their global IPs, or nil if there are none.
 func (in Input) unreachableMons(before *v1alpha1.UnreachableMons, now time.Time) *v1alpha1.UnreachableMons {
 	if in.Attempts == nil || in.Cluster == nil || in.Cluster.Name != in.Name {
 		return nil
 	}
 	if len(in.Attempts) == 0 && in.Cluster.WantsGlobalIPs() {
-		// This leader hasn't tried yet.
+		// This leader hasn't checked any mon yet, so keep the previous report.
 		return before
 	}
 	var reported []string
@@ -35,7 +35,7 @@ func (in Input) unreachableMons(before *v1alpha1.UnreachableMons, now time.Time)
 		return nil
 	}
 	if len(in.Attempts.unreachable(nil)) == 0 && len(unreachable) == len(reported) {
-		// The report is that of an earlier leader, and names its node.
+		// These mons were found by a previous leader. Keep its report, which names the node that it checked from.
 		return before
 	}
 	state := reason.Reason{Code: reason.MonsUnreachable}
@@ -64,7 +64,7 @@ func (in Input) fromNode() string {
 	return "from node " + in.Node + ": "
 }
 
-// unreachableFrom returns the node from which other daemons than mons were found unreachable, or "".
+// unreachableFrom returns the node from which an OSD, MDS or mgr was found to be unreachable, or "" if none was.
 func (in Input) unreachableFrom(before v1alpha1.CephClusterAddressesStatus) string {
 	switch {
 	case len(in.Routes.unreachable(nil)) > 0:
@@ -75,8 +75,8 @@ func (in Input) unreachableFrom(before v1alpha1.CephClusterAddressesStatus) stri
 	return ""
 }
 
-// unchecked describes the running mons and OSDs that haven't answered at any address for a while, or returns "". It
-// keeps the earlier text while that may still be true.
+// unchecked describes the running daemons whose global IPs can't be checked, because they haven't answered at any
+// address for a while. It returns "" if there are none, and keeps the previous text as long as that may still be true.
 func (in Input) unchecked(before string) string {
 	if in.Attempts == nil || in.skipReason().Code != "" {
 		return ""

@@ -1,5 +1,6 @@
-// Package status writes the status of CephClusterAddresses on the leader: the records of all daemons, and the
-// conditions that GitOps tools wait for.
+// Package status maintains the status of CephClusterAddresses objects, which holds the record of every daemon and the
+// conditions that GitOps tools wait for. It also tests whether the daemons answer at their global IPs, and exposes
+// their state as metrics. Only the leader writes the status.
 package status
 
 import (
@@ -21,27 +22,29 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/store"
 )
 
-// Input are the input of Decide.
+// Input is everything that Decide needs to know about a namespace.
 type Input struct {
 	inventory.Snapshot
-	// RookMemory has the outdated mon addresses in the memory of Rook's operator.
+	// RookMemory lists the outdated mon addresses that Rook's operator still has in memory.
 	RookMemory monlist.RookMemory
-	// Migration is the state of the migration. It is nil if this leader has not looked at it yet.
+	// Migration is the state of the migration, or nil if this leader hasn't examined it yet.
 	Migration *v1alpha1.MigrationStatus
-	// Attempts are those to connect to the mons. It is nil if that is disabled.
+	// Attempts are the results of connecting to the mons, or nil if these checks are disabled.
 	Attempts Attempts
-	// Routes are the checks of the other daemons. It is nil if they are disabled.
+	// Routes are the results of connecting to the other daemons, or nil if these checks are disabled.
 	Routes Routes
-	// Node is the node from which the daemons are checked, or empty if it is unknown.
+	// Node is the node from which the connections are made, or empty if it is unknown.
 	Node string
-	// Name and Generation are those of the object.
+	// Name and Generation come from the metadata of the CephClusterAddresses object.
 	Name       string
 	Generation int64
 }
 
-// Decide returns the new status of an object. A condition that does not change keeps its lastTransitionTime.
+// Decide computes the new status of a CephClusterAddresses object from the previous one. It merges in the results of
+// the connection checks, diagnoses the cluster, lists the daemons and finally sets the conditions. A condition whose
+// status doesn't change keeps its lastTransitionTime.
 func Decide(in Input, before v1alpha1.CephClusterAddressesStatus, now time.Time) v1alpha1.CephClusterAddressesStatus {
-	// Remove conditions of other clients and releases, which nothing would update.
+	// Drop conditions that another client or another release has added, because nothing would keep them up to date.
 	own := slices.DeleteFunc(slices.Clone(before.Conditions), func(c metav1.Condition) bool {
 		return !slices.Contains(conditionTypes, c.Type)
 	})
@@ -60,7 +63,7 @@ func Decide(in Input, before v1alpha1.CephClusterAddressesStatus, now time.Time)
 	after.Since = diagnosis.Since
 	switch {
 	case !in.Enabled:
-		// The records are needed if the namespace is enabled again.
+		// Keep the records, because they are needed if the namespace is enabled again.
 		after.Daemons = before.Daemons
 		after.Details = before.Details
 		after.Provider = before.Provider
@@ -70,8 +73,9 @@ func Decide(in Input, before v1alpha1.CephClusterAddressesStatus, now time.Time)
 	}
 	addresses := in.addresses(diagnosis, observed)
 	after.AddressesComplete = addresses.code == reason.OK
-	conditions := []metav1.Condition{in.ready(addresses, diagnosis, after.UnreachableMons), classOf(diagnosis)}
-	// Ready does not depend on this one: the peer has to act, and a sync of this cluster must not wait for that.
+	conditions := []metav1.Condition{in.ready(addresses, diagnosis, after.UnreachableMons), healthyCondition(diagnosis)}
+	// Ready doesn't depend on PeersUpToDate. Only the peer can fix an outdated token, and a GitOps sync of this cluster
+	// must not wait for that.
 	if current := in.peerTokens(); current != nil {
 		conditions = append(conditions, *current)
 	} else {
@@ -85,7 +89,7 @@ func Decide(in Input, before v1alpha1.CephClusterAddressesStatus, now time.Time)
 	return after
 }
 
-// healthInput returns the input of the diagnosis, with what the new status is going to report.
+// healthInput builds the input for the diagnosis, including the findings that the new status is about to report.
 func (in Input) healthInput(before, after v1alpha1.CephClusterAddressesStatus, now time.Time) health.Input {
 	observed := health.Input{Snapshot: in.Snapshot, RookMemory: in.RookMemory, Now: now}
 	if in.Cluster != nil && in.Cluster.Name != in.Name {
@@ -105,7 +109,7 @@ func (in Input) healthInput(before, after v1alpha1.CephClusterAddressesStatus, n
 	return observed
 }
 
-// addDaemons adds the record of each daemon, the state of those that are not healthy, and their numbers.
+// addDaemons fills in the record of each daemon, the state of each unhealthy daemon, and the totals.
 func (in Input) addDaemons(status *v1alpha1.CephClusterAddressesStatus, diagnosis health.Diagnosis) {
 	if in.Cluster != nil {
 		status.Provider = in.Cluster.Provider.Name
@@ -117,8 +121,9 @@ func (in Input) addDaemons(status *v1alpha1.CephClusterAddressesStatus, diagnosi
 	status.Denied = store.DeniedWrites(in.Denied[:min(len(in.Denied), maxDenied)])
 	for _, d := range diagnosis.Daemons {
 		record := d.Observed.Export.Record
-		if len(status.Details) >= maxExplained {
-			// With many refusals or false exports, the object would become larger than etcd accepts.
+		if len(status.Details) >= maxDetails {
+			// Drop orphans and details from here on. With many refusals or bogus exports, the object would otherwise
+			// exceed etcd's size limit.
 			if !record.OrphanedSince.IsZero() {
 				continue
 			}
@@ -138,16 +143,18 @@ func (in Input) addDaemons(status *v1alpha1.CephClusterAddressesStatus, diagnosi
 var conditionTypes = []string{v1alpha1.ConditionReady, v1alpha1.ConditionHealthy, v1alpha1.ConditionPeersUpToDate}
 
 const (
-	// maxExplained limits the number of orphans that are stored, and of refusals with their detail.
-	maxExplained = 500
-	// maxDenied limits the number of denied writes that are stored.
+	// maxDetails is the number of detailed records after which orphans and the details of refusals are left out.
+	maxDetails = 500
+	// maxDenied is the maximum number of denied writes in the status.
 	maxDenied = 100
-	// maxMessage limits the length of each cause in a condition, and maxNamed the number of daemons in it.
+	// maxMessage is the maximum length of each cause in a condition's message, and maxNamed is the maximum number of
+	// daemons that it names.
 	maxMessage = 1000
 	maxNamed   = 3
 )
 
-// skipReason returns why the CephCluster is skipped, or an empty Reason.
+// skipReason returns why rook-clusterset skips the CephCluster that the object is named after, or an empty Reason if it
+// doesn't.
 func (in Input) skipReason() reason.Reason {
 	if in.Cluster != nil && in.Cluster.Name != in.Name {
 		in.Cluster = nil
@@ -155,14 +162,14 @@ func (in Input) skipReason() reason.Reason {
 	return in.SkipReason()
 }
 
-// check is the result of one of the checks that the condition Ready depends on. Its code is reason.OK if it passes.
+// check is the result of one of the checks behind the Ready condition. Its code is reason.OK if the check passed.
 type check struct {
 	code    reason.Code
 	message string
 }
 
-// ready returns the condition Ready. Its reason is that of the first check that fails, and its message describes all
-// that fail, so that a lasting problem with one daemon doesn't hide a wrong peer token or unreachable mons.
+// ready returns the Ready condition. Its reason comes from the first failed check, but its message describes all of
+// them, so that a long-standing problem with one daemon doesn't hide a wrong peer token or unreachable mons.
 func (in Input) ready(
 	addresses check, diagnosis health.Diagnosis, unreachable *v1alpha1.UnreachableMons,
 ) metav1.Condition {
@@ -170,12 +177,12 @@ func (in Input) ready(
 	if addresses.code != reason.OK {
 		failed = append(failed, addresses)
 	}
-	// If the cluster isn't meant for peers at all, the first check has already said so.
+	// If the cluster isn't meant to serve peers at all, the address check has already reported that.
 	servesPeers := !diagnosis.IsSkipped && in.Cluster.Goal().ExcludesPeers.Code == ""
 	if servesPeers && diagnosis.Token.Code != reason.PeerTokenRight {
 		failed = append(failed, check{diagnosis.Token.Code, diagnosis.Token.Message})
 	}
-	// The leader doesn't connect to the mons of a disabled namespace, so its last result can be outdated.
+	// The leader doesn't connect to the mons of a disabled namespace, so its last result may be stale.
 	if unreachable != nil && in.Enabled {
 		failed = append(failed, check{unreachable.Reason, unreachable.Message})
 	}
@@ -195,8 +202,8 @@ func (in Input) ready(
 	}
 }
 
-// addresses checks that the CephCluster has all its mons and that every daemon is healthy. Once it has passed, it keeps
-// passing while Rook reconciles, as long as no daemon changes.
+// addresses checks that the CephCluster has all of its mons and that every daemon is healthy. Once the check has
+// passed, it keeps passing while Rook reconciles, as long as no daemon changes.
 func (in Input) addresses(diagnosis health.Diagnosis, observed health.Input) check {
 	why := in.skipReason()
 	if why.Code == "" {
@@ -211,7 +218,7 @@ func (in Input) addresses(diagnosis health.Diagnosis, observed health.Input) che
 		return !d.IsCounted() || d.Class == reason.Healthy
 	})
 	if len(unhealthy) > 0 {
-		return check{unhealthy[0].Code, counted(unhealthy, total)}
+		return check{unhealthy[0].Code, describeUnhealthy(unhealthy, total)}
 	}
 	if why := observed.WaitForRook(); why.Code != "" {
 		return check{why.Code, "it " + why.String()}
@@ -224,8 +231,8 @@ func (in Input) addresses(diagnosis health.Diagnosis, observed health.Input) che
 	return check{reason.OK, message}
 }
 
-// counted returns the number of daemons that are not healthy, and the names of the first ones.
-func counted(unhealthy []health.Daemon, total int) string {
+// describeUnhealthy returns a message that counts the unhealthy daemons and names the first few.
+func describeUnhealthy(unhealthy []health.Daemon, total int) string {
 	var named []string
 	for _, d := range unhealthy[:min(len(unhealthy), maxNamed)] {
 		named = append(named, d.Observed.Daemon.String()+" "+d.Message)
@@ -242,9 +249,9 @@ var statusOfClass = map[reason.Class]metav1.ConditionStatus{
 	reason.Unhealthy: metav1.ConditionFalse, reason.Unknown: metav1.ConditionUnknown,
 }
 
-// classOf returns the condition Healthy.
-func classOf(diagnosis health.Diagnosis) metav1.Condition {
-	// The remedy must survive the limit of the message.
+// healthyCondition returns the Healthy condition.
+func healthyCondition(diagnosis health.Diagnosis) metav1.Condition {
+	// Shorten the description first, so that truncating the whole message doesn't cut off the remedy.
 	cause := diagnosis.Cause()
 	cause.Message = reason.Shorten(cause.Message, maxMessage*2/3)
 	return metav1.Condition{
@@ -253,7 +260,7 @@ func classOf(diagnosis health.Diagnosis) metav1.Condition {
 	}
 }
 
-// peerTokens returns the condition PeersUpToDate, or nil if no token is recorded.
+// peerTokens returns the PeersUpToDate condition, or nil if no token is recorded or the cluster is skipped.
 func (in Input) peerTokens() *metav1.Condition {
 	if in.PeerTokens.Code == "" || in.skipReason().Code != "" {
 		return nil

@@ -43,10 +43,11 @@ var (
 		[]string{"namespace"}, nil)
 )
 
-// scrapeTimeout bounds the reading of the caches for one scrape.
+// scrapeTimeout limits how long one scrape may spend reading the caches.
 const scrapeTimeout = 2 * time.Second
 
-// States reports the state of the daemons in the caches at each scrape, so that no series outlives its daemon.
+// States is a Prometheus collector for the state of the clusters and their daemons. It reads the caches on every
+// scrape, so a series disappears together with its daemon.
 type States struct{ View *view.View }
 
 // Describe implements prometheus.Collector.
@@ -105,7 +106,7 @@ func (s States) collect(ctx context.Context, metrics chan<- prometheus.Metric) e
 
 var conditionValues = map[metav1.ConditionStatus]float64{metav1.ConditionTrue: 1, metav1.ConditionFalse: 0}
 
-// Metrics sends the metrics of one CephCluster.
+// Metrics sends the metrics of one CephCluster to the channel.
 func Metrics(d health.Diagnosis, conditions []metav1.Condition, metrics chan<- prometheus.Metric) {
 	gauge := func(desc *prometheus.Desc, value float64, labels ...string) {
 		metrics <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, value,
@@ -120,7 +121,7 @@ func Metrics(d health.Diagnosis, conditions []metav1.Condition, metrics chan<- p
 		}
 	}
 	if d.IsSkipped {
-		// One setting must not fire an alert for each daemon.
+		// Omit the daemons, so that a single wrong setting doesn't fire an alert for each of them.
 		return
 	}
 	for i := range d.Daemons {

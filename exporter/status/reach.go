@@ -25,53 +25,59 @@ const (
 	// reachInterval is the time between two attempts to connect to a mon.
 	reachInterval = 20 * time.Second
 
-	// maxFailures is the number of failed attempts in a row after which a mon counts as unreachable. It takes longer
-	// than a restart, and longer than Kubernetes needs to notice that a node is down.
+	// maxFailures is the number of consecutive failures after which a mon counts as unreachable. Together, these
+	// attempts take longer than a restart of the mon, and longer than Kubernetes needs to notice that a node is down.
 	maxFailures = 4
-	// maxConnections limits the connections at the same time, and maxMons those to one cluster. Rook allows 9 mons.
+	// maxConnections limits the concurrent connections, and maxMons limits the mons that are checked per cluster. Rook
+	// allows at most 9 mons.
 	maxConnections = 32
 	maxMons        = 9
 )
 
-// Reach connects to the daemons at their global IPs on the leader. If the network stops to serve these addresses, every
-// object still looks right, and the mons lose each other after their next restart.
+// Reach periodically connects to the daemons at their global IPs. It runs on the leader.
+//
+// If the network stops routing these addresses, every Kubernetes object still looks correct, and the mons lose contact
+// with each other when they next restart. Only a real connection reveals the problem in time.
 type Reach struct {
 	view    *view.View
 	store   *store.Store
 	connect reach.Connect
-	// node is the name of the node that this process runs on, or empty.
+	// node is the name of the node that this pod runs on, or empty if it is unknown.
 	node string
 	log  logr.Logger
 
 	mu       sync.Mutex
 	attempts map[string]Attempts
-	// routes has the checks of the other daemons.
+	// routes holds the results for the daemons other than mons, by namespace.
 	routes map[string]Routes
 }
 
-// Attempts has the failed attempts since the last success, for each mon that advertises its global IP.
+// Attempts holds the recent connection results of each mon that advertises its global IP.
 type Attempts map[rook.Daemon]Failures
 
-// Failures are the failed attempts to connect to one mon.
+// Failures describes the failed attempts to connect to one mon since the last success.
 type Failures struct {
-	// Count has those in which the mon answered, but not as it should at its global IP.
+	// Count is the number of attempts in which the mon was running but didn't answer correctly at its global IP.
 	Count int
-	// Unanswered has the latest attempts in a row in which it didn't answer at any address, although its pod is Ready.
+	// Unanswered is the number of consecutive attempts in which the mon didn't answer at any address, although its pod
+	// was Ready.
 	Unanswered int
 	// Works is true if the last attempt succeeded.
 	Works bool
-	// Advertised is the other address that the mon has named in its answer. It is invalid if the mon has not answered.
+	// Advertised is the address that the mon named in its answer, if that wasn't its global IP. It is the zero value if
+	// the mon didn't answer there.
 	Advertised netip.Addr
 }
 
-// NewReach returns a Reach, which the manager of the leader has to run.
+// NewReach returns a Reach. Add it to the leader's manager to start it.
 func NewReach(v *view.View, s *store.Store, connect reach.Connect, node string, log logr.Logger) *Reach {
 	return &Reach{
 		view: v, store: s, connect: connect, node: node, log: log.WithName("reach"), attempts: map[string]Attempts{},
 	}
 }
 
-// Node returns the name of the node from which the daemons are checked. It is empty if that is unknown, or r is nil.
+// Node returns the name of the node from which the daemons are checked. It returns "" if the node is unknown or r is
+// nil.
 func (r *Reach) Node() string {
 	if r == nil {
 		return ""
@@ -81,7 +87,7 @@ func (r *Reach) Node() string {
 
 // Start implements manager.Runnable.
 func (r *Reach) Start(ctx context.Context) error {
-	// The mons must not wait for the timeouts of other daemons.
+	// Check the other daemons in a separate goroutine, so that their timeouts don't delay the checks of the mons.
 	var running sync.WaitGroup
 	defer running.Wait()
 	running.Go(func() { wait.UntilWithContext(ctx, r.checkRoutes, reachInterval) })
@@ -93,6 +99,8 @@ func (r *Reach) Start(ctx context.Context) error {
 	return nil
 }
 
+// connectAll checks each available mon of the enabled namespaces once, and triggers a status update wherever the
+// results have changed.
 func (r *Reach) connectAll(ctx context.Context) error {
 	namespaces, err := r.view.EnabledNamespaces(ctx)
 	if err != nil {
@@ -117,12 +125,13 @@ func (r *Reach) connectAll(ctx context.Context) error {
 			failures := before[mon.Daemon]
 			if mon.Rollout.Available {
 				group.Go(func() error {
-					r.try(ctx, mon, failures, results)
+					r.probeMon(ctx, mon, failures, results)
 					return nil
 				})
 				continue
 			}
-			// It restarts, or its node is down. An unreachable mon stays so until it answers.
+			// The mon is restarting or its node is down, so start counting afresh. A mon that was already unreachable
+			// stays unreachable until it answers.
 			if failures.Count < maxFailures {
 				failures = Failures{}
 			}
@@ -145,9 +154,10 @@ func (r *Reach) connectAll(ctx context.Context) error {
 	return errors.Join(failed...)
 }
 
-// try connects to a mon, and sets the new number of failures. A failure only counts if the mon answers at its
-// ClusterIP. Otherwise the mon is down, or a NetworkPolicy blocks this pod.
-func (r *Reach) try(ctx context.Context, mon inventory.Observed, failures Failures, results Attempts) {
+// probeMon connects to a mon at its global IP, and stores the outcome in results. A failed connection only counts
+// against the global IP if the mon answers at its ClusterIP. Otherwise the mon is down, or a NetworkPolicy blocks this
+// pod.
+func (r *Reach) probeMon(ctx context.Context, mon inventory.Observed, failures Failures, results Attempts) {
 	connect := func(ip netip.Addr) (netip.Addr, error) {
 		return r.connect(ctx, netip.AddrPortFrom(ip, mon.Port), reach.Timeout)
 	}
@@ -157,7 +167,7 @@ func (r *Reach) try(ctx context.Context, mon inventory.Observed, failures Failur
 	}
 	switch advertised, err := connect(mon.Address); {
 	case err == nil && advertised.IsValid() && advertised != mon.Address:
-		// Ceph's clients disconnect from such a mon.
+		// Ceph's clients disconnect from a mon that advertises a different address from the one they dialed.
 		r.set(results, mon.Daemon, Failures{Count: failures.Count + 1, Advertised: advertised})
 	case err == nil:
 		r.set(results, mon.Daemon, Failures{Works: true})
@@ -180,7 +190,8 @@ func (r *Reach) set(results Attempts, mon rook.Daemon, failures Failures) {
 	results[mon] = failures
 }
 
-// Attempts returns the results for a namespace. It is nil if r is nil, and empty if no attempt has ended.
+// Attempts returns the results for the mons of a namespace. The map is empty if no attempt has finished yet, and nil if
+// r is nil.
 func (r *Reach) Attempts(namespace string) Attempts {
 	if r == nil {
 		return nil
@@ -193,8 +204,8 @@ func (r *Reach) Attempts(namespace string) Attempts {
 	return Attempts{}
 }
 
-// unreachable returns the mons that count as unreachable, sorted. Those whose IDs were reported before do so until
-// they answer.
+// unreachable returns the unreachable mons, sorted by ID. reported lists the IDs that the status already reports. These
+// mons remain unreachable until they answer.
 func (a Attempts) unreachable(reported []string) (mons []rook.Daemon) {
 	for mon, failures := range a {
 		if failures.Count >= maxFailures || !failures.Works && slices.Contains(reported, mon.ID) {
@@ -205,8 +216,8 @@ func (a Attempts) unreachable(reported []string) (mons []rook.Daemon) {
 	return mons
 }
 
-// Unreachable returns the mons of a namespace that answer at their ClusterIPs, but not at their global IPs. It returns
-// none if r is nil.
+// Unreachable returns the mons of a namespace that answer at their ClusterIPs but not at their global IPs. It returns
+// nothing if r is nil.
 func (r *Reach) Unreachable(namespace string) []rook.Daemon {
 	attempts := r.Attempts(namespace)
 	mons := attempts.unreachable(nil)

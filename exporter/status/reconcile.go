@@ -17,19 +17,19 @@ import (
 )
 
 const (
-	// Each reconcile reads all daemons of the namespace. So the delay after it grows with their number, from minDelay
-	// to maxDelay.
+	// A reconcile reads every daemon of the namespace, so the pause before the next one grows with the number of
+	// daemons, from minDelay up to maxDelay.
 	delayPerDaemon = 20 * time.Millisecond
 	minDelay       = 2 * time.Second
 	maxDelay       = 10 * time.Second
-	// resync is for changes without a notification, such as those of the settings of Rook's operator.
+	// resync picks up changes that don't trigger a reconcile, such as changes to the settings of Rook's operator.
 	resync = time.Minute
-	// reconcileTimeout is short, because other writes wait for a reconcile.
+	// reconcileTimeout is short, because other writes are blocked while a reconcile runs.
 	reconcileTimeout = 10 * time.Second
 )
 
-// Setup adds the controller, which runs on the leader and reconciles a namespace after the store was notified of a
-// change there. reach finds the daemons that don't answer at their global IPs, and can be nil.
+// Setup adds the status controller to the manager. It runs on the leader, and reconciles a namespace whenever the store
+// is notified of a change there. reach supplies the results of the connection checks, and is nil if they are disabled.
 func (w *Writer) Setup(mgr ctrl.Manager, reach *Reach) error {
 	w.reach = reach
 	w.events = mgr.GetEventRecorder(v1alpha1.Manager)
@@ -42,8 +42,8 @@ func (w *Writer) Setup(mgr ctrl.Manager, reach *Reach) error {
 		Complete(w)
 }
 
-// Reconcile implements reconcile.TypedReconciler. It writes the status in a namespace that is enabled or has a
-// CephCluster, and reports a failed write in an event.
+// Reconcile implements reconcile.TypedReconciler. It updates the status in a namespace that is enabled or has a
+// CephCluster, and emits an event if the write fails.
 func (w *Writer) Reconcile(ctx context.Context, namespace string) (ctrl.Result, error) {
 	isUsed, err := w.isUsed(ctx, namespace)
 	if err != nil {
@@ -61,7 +61,7 @@ func (w *Writer) Reconcile(ctx context.Context, namespace string) (ctrl.Result, 
 	snapshot, err := w.readAndWrite(ctx, namespace)
 	delay := time.Duration(len(snapshot.Daemons)) * delayPerDaemon
 	w.reconciles.SetInterval(namespace, w.now(), min(max(delay, minDelay), maxDelay))
-	// After a conflict or a deletion, the change of the object starts the next reconcile.
+	// A conflict or a deletion means that the object has changed, which triggers another reconcile anyway.
 	if err == nil || apierrors.IsConflict(err) || apierrors.IsNotFound(err) {
 		return ctrl.Result{RequeueAfter: resync}, nil
 	}
@@ -73,7 +73,7 @@ func (w *Writer) Reconcile(ctx context.Context, namespace string) (ctrl.Result, 
 	return ctrl.Result{}, err
 }
 
-// isUsed returns whether a namespace is enabled or has a CephCluster. It only reads caches.
+// isUsed returns whether a namespace is enabled or has a CephCluster. It only reads from the caches.
 func (w *Writer) isUsed(ctx context.Context, namespace string) (bool, error) {
 	enabled, err := w.view.EnabledByCache(ctx, namespace)
 	if err != nil {

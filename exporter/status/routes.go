@@ -13,29 +13,31 @@ import (
 )
 
 const (
-	// routesPerRound limits the daemons of a cluster that are checked in turn in one reachInterval. As many again are
-	// checked because they have failed. So each of 1,000 OSDs is checked about every 11 minutes.
+	// routesPerRound is how many daemons of a cluster are checked, in rotation, in each reachInterval. With 1,000 OSDs,
+	// each one is checked about every 11 minutes. Up to the same number again are rechecked because their last check
+	// didn't succeed.
 	routesPerRound = 32
-	// maxRouteFailures is the number of failed checks in a row after which a daemon counts as unreachable.
+	// maxRouteFailures is the number of consecutive failures after which a daemon counts as unreachable.
 	maxRouteFailures = 2
 )
 
-// Routes has the checks of the OSDs, MDS daemons and mgrs of a namespace that advertise their global IPs.
+// Routes holds the connection results of the OSDs, MDS daemons and mgrs of a namespace that advertise their global IPs.
 type Routes map[reach.Route]RouteChecks
 
-// RouteChecks are the checks of one daemon.
+// RouteChecks summarizes the recent connection checks of one daemon.
 type RouteChecks struct {
-	// Age is the number of rounds since the last check, and Failures that of the failed checks in a row.
+	// Age is the number of rounds since the last check, and Failures is the number of consecutive failed checks.
 	Age, Failures int
-	// Unanswered is the number of checks in a row in which a Ready OSD or MDS didn't answer at any address.
+	// Unanswered is the number of consecutive checks in which a Ready OSD or MDS didn't answer at any address.
 	Unanswered int
 	// Works is true if the last check succeeded.
 	Works bool
-	// ShouldAnswer is true for an OSD or MDS whose pod is Ready. A standby mgr doesn't listen.
+	// ShouldAnswer is true for an OSD or MDS whose pod is Ready. It is false for mgrs, because a standby mgr doesn't
+	// listen.
 	ShouldAnswer bool
 }
 
-// checkRoutes checks some daemons of each enabled namespace. That only changes what the status reports.
+// checkRoutes runs one round of checks in every enabled namespace. The results only affect what the status reports.
 func (r *Reach) checkRoutes(ctx context.Context) {
 	namespaces, err := r.view.EnabledNamespaces(ctx)
 	if err != nil {
@@ -58,21 +60,23 @@ func (r *Reach) checkRoutes(ctx context.Context) {
 	r.routes = all
 }
 
-// checkRound returns the checks after one more round. It also returns them with an error.
+// checkRound checks the daemons of a namespace that are due, and returns the updated results for all of them. The
+// results are valid even if it also returns an error.
 func (r *Reach) checkRound(ctx context.Context, namespace string) (Routes, error) {
 	before := r.Routes(namespace)
 	snapshot, err := r.view.Snapshot(ctx, namespace)
 	if err != nil {
 		return before, err
 	}
-	routes := before.aged(snapshot)
+	routes := before.nextRound(snapshot)
 	results, err := reach.Checker{Connect: r.connect, PodIPs: r.view.PodIPs}.Check(ctx, routes.due())
 	routes.add(results)
 	return routes, err
 }
 
-// aged returns the checks of the daemons in the snapshot, one round later.
-func (r Routes) aged(snapshot inventory.Snapshot) Routes {
+// nextRound returns the results to start a new round with. They cover the daemons in the snapshot, and are one round
+// older.
+func (r Routes) nextRound(snapshot inventory.Snapshot) Routes {
 	routes := Routes{}
 	for _, d := range snapshot.Daemons {
 		if d.Daemon.Type != rook.Mon && d.AtGlobalIP() {
@@ -89,7 +93,8 @@ func (r Routes) aged(snapshot inventory.Snapshot) Routes {
 	return routes
 }
 
-// due returns the routes that were not checked for longest, and those that have had no success.
+// due returns the routes to check in this round: those that have waited longest, and those whose last check failed or
+// went unanswered.
 func (r Routes) due() (due []reach.Route) {
 	oldestFirst := slices.SortedFunc(maps.Keys(r), func(a, b reach.Route) int { return r[b].Age - r[a].Age })
 	for i, route := range oldestFirst {
@@ -132,8 +137,8 @@ func (r Routes) withoutAges() Routes {
 	return routes
 }
 
-// unreachable returns the daemons with reason.DaemonUnreachable, as the status has them. Those of the stored status
-// stay until they answer.
+// unreachable returns the unreachable daemons in the format of status.unhealthy, each with reason.DaemonUnreachable. A
+// daemon that the stored status reports as unreachable remains so until it answers.
 func (r Routes) unreachable(stored map[string]reason.Code) map[string]reason.Code {
 	if r == nil {
 		return nil
@@ -155,7 +160,7 @@ func (r Routes) unreachable(stored map[string]reason.Code) map[string]reason.Cod
 	return states
 }
 
-// Routes returns the checks of a namespace. It is nil only if r is nil.
+// Routes returns the results for the OSDs, MDS daemons and mgrs of a namespace. It only returns nil if r is nil.
 func (r *Reach) Routes(namespace string) Routes {
 	if r == nil {
 		return nil

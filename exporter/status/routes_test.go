@@ -31,7 +31,7 @@ func afterRounds(t *testing.T, snapshot inventory.Snapshot, verdicts ...reach.Ve
 	t.Helper()
 	routes := Routes{}
 	for _, verdict := range verdicts {
-		routes = routes.aged(snapshot)
+		routes = routes.nextRound(snapshot)
 		due := routes.due()
 		require.LessOrEqual(t, len(due), 64, "checks in one round")
 		for _, route := range due {

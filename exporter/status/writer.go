@@ -23,28 +23,29 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
-// Writer writes the status of CephClusterAddresses on the leader: the records of all daemons, and the conditions.
+// Writer is the controller that writes the status of CephClusterAddresses objects. It runs on the leader.
 type Writer struct {
 	view  *view.View
 	store *store.Store
 	now   func() time.Time
-	// reach and events can be nil.
+	// reach and events are optional.
 	reach  *Reach
 	events recorder.EventRecorder
-	// reconciles limits how often a namespace is read.
+	// reconciles rate-limits the reconciles of each namespace.
 	reconciles *kube.Limiters
-	// mu is held from reading a namespace to writing its status. Otherwise an older snapshot could overwrite the
-	// records of a newer one.
+	// mu is held from reading a namespace until its status is written. Otherwise an older snapshot could overwrite the
+	// records from a newer one.
 	mu sync.Mutex
 }
 
-// NewWriter returns a Writer, which Setup runs. Its rights are in manifests/chart/templates/rbac.yaml.
+// NewWriter returns a Writer. Call Setup to run it. The permissions that it needs are listed in
+// manifests/chart/templates/rbac.yaml.
 func NewWriter(v *view.View, s *store.Store) *Writer {
 	return &Writer{view: v, store: s, now: time.Now, reconciles: kube.NewLimiters(minDelay)}
 }
 
-// Write writes the status of the CephClusterAddresses in a namespace, and creates that of the CephCluster if there is
-// none. It first waits for the limit of the leader's writes.
+// Write updates the status of the CephClusterAddresses objects in a namespace, and creates the object for the
+// CephCluster if it is missing. It blocks until the leader's rate limit allows another write.
 func (w *Writer) Write(ctx context.Context, namespace string) error {
 	if !w.store.IsInstalled() {
 		return fmt.Errorf("CRD %s.%s is not installed: apply your installation of rook-clusterset again",
@@ -54,7 +55,7 @@ func (w *Writer) Write(ctx context.Context, namespace string) error {
 	return err
 }
 
-// readAndWrite is Write, and returns what it has read.
+// readAndWrite does the work of Write, and also returns the snapshot that it has read.
 func (w *Writer) readAndWrite(ctx context.Context, namespace string) (inventory.Snapshot, error) {
 	if err := w.store.WaitForWrite(ctx, namespace); err != nil {
 		return inventory.Snapshot{}, err
@@ -81,7 +82,7 @@ func (w *Writer) writeSnapshot(ctx context.Context, snapshot inventory.Snapshot)
 	if in.Enabled && in.Cluster != nil && !slices.ContainsFunc(objects, isOwn) {
 		created, err := w.store.Create(ctx, *in.Cluster)
 		if err != nil {
-			// If admission has created it, the cache has it at the next reconcile.
+			// If admission has just created the object, it will be in the cache by the next reconcile.
 			return client.IgnoreAlreadyExists(err)
 		}
 		objects = append(objects, created)
@@ -92,25 +93,25 @@ func (w *Writer) writeSnapshot(ctx context.Context, snapshot inventory.Snapshot)
 			w.store.NoteObject(object)
 		} else {
 			others++
-			if others > maxOthers {
+			if others > maxUnmatchedObjects {
 				continue
 			}
 		}
 		if err := w.write(ctx, in, object); err != nil && (isOwn(object) || in.Cluster == nil) {
 			return err
 		} else if err != nil {
-			// No decision reads this object.
+			// Nothing depends on this object, so the failure isn't worth a retry.
 			logf.FromContext(ctx).Error(err, "Failed to write the status of an object without a CephCluster")
 		}
 	}
 	return nil
 }
 
-// maxOthers limits how many objects without a CephCluster of their name get a status. It shows an admin that the name
-// is wrong.
-const maxOthers = 4
+// maxUnmatchedObjects limits how many CephClusterAddresses objects get a status although no CephCluster has their name.
+// Their status only serves to tell the admin that the name is wrong.
+const maxUnmatchedObjects = 4
 
-// write updates the status of an object if it differs. It does not touch what admission writes.
+// write updates the status of one object if it has changed. It preserves the fields that admission writes.
 func (w *Writer) write(ctx context.Context, in Input, object store.Object) error {
 	in.Name = object.Name
 	in.Generation = object.Generation
@@ -118,8 +119,8 @@ func (w *Writer) write(ctx context.Context, in Input, object store.Object) error
 	after := Decide(in, object.Status, w.now())
 	after.ObjectUID = object.UID
 	if object.IsRestored {
-		// A field keeps its manager if its value does not change. So remove the records first; the next reconcile
-		// writes them.
+		// The status was written by another client, and a field keeps its field manager unless its value changes. To
+		// take ownership, remove the records now and let the next reconcile write them again.
 		after.Daemons = nil
 		after.Details = nil
 		after.Denied = nil
@@ -132,7 +133,7 @@ func (w *Writer) write(ctx context.Context, in Input, object store.Object) error
 	return err
 }
 
-// reportUnreachableMons creates an event if mons have become unreachable, or if the reason has changed.
+// reportUnreachableMons emits an event when mons become unreachable, and again when the reason changes.
 func (w *Writer) reportUnreachableMons(cluster *inventory.Cluster, before, after *v1alpha1.UnreachableMons) {
 	if after == nil {
 		return
@@ -143,7 +144,8 @@ func (w *Writer) reportUnreachableMons(cluster *inventory.Cluster, before, after
 	}
 }
 
-// reportPeerTokens creates an event if the condition PeersUpToDate became False, got another reason, or is True again.
+// reportPeerTokens emits an event when the PeersUpToDate condition becomes False, changes its reason or returns to
+// True.
 func (w *Writer) reportPeerTokens(cluster *inventory.Cluster, before, after v1alpha1.CephClusterAddressesStatus) {
 	was := meta.FindStatusCondition(before.Conditions, v1alpha1.ConditionPeersUpToDate)
 	is := meta.FindStatusCondition(after.Conditions, v1alpha1.ConditionPeersUpToDate)
