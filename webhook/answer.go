@@ -17,23 +17,23 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 )
 
-// answer is the decision of a handler on one request.
+// answer is a handler's decision on one request, before it is turned into an admission response.
 type answer struct {
 	code reason.Code
-	// message is the text for the client of a refused request, or the details of a warning.
+	// message is the text that the client gets if the request is denied, or the details of a warning.
 	message string
 	refuse  bool
-	// exists is true for a daemon that has a Deployment already.
+	// exists is true if the daemon already has a Deployment.
 	exists bool
-	// patch is a JSON patch. It is empty if the object does not change.
+	// patch is a JSON patch, or empty if the object doesn't change.
 	patch []byte
 	held  time.Duration
-	// fault is the internal error behind the codes InternalFault and APIServerSilent, for the log. message contains it
-	// for the client.
+	// fault is the internal error behind the codes InternalFault and APIServerSilent. It goes to the log, while the
+	// client sees it in message.
 	fault error
 }
 
-// action is what was done with the request, for the log and the metrics.
+// action returns what was done with the request, as the log and the metrics name it.
 func (a answer) action() string {
 	switch {
 	case a.refuse:
@@ -45,9 +45,9 @@ func (a answer) action() string {
 	}
 }
 
-// respond returns the response for an answer, and writes its log line and its metric.
+// respond logs and counts an answer, and converts it into an admission response.
 func respond(ctx context.Context, m *metrics, object string, req admission.Request, a answer) admission.Response {
-	// A dry run blocks no write of Rook. The command check expects the refusal of one.
+	// Don't count dry runs. They never block Rook, and the check command sends one that it expects to be denied.
 	if !isDryRun(req) {
 		m.admissions.WithLabelValues(object, a.action(), string(a.code)).Inc()
 	}
@@ -63,7 +63,7 @@ func respond(ctx context.Context, m *metrics, object string, req admission.Reque
 	case a.fault != nil:
 		log.Error(a.fault, "Decided after an internal error")
 	case a.code == reason.AlreadyRight:
-		// Rook writes all objects at each reconcile, and most of them are already correct.
+		// Rook rewrites all of its objects in every reconcile, and most of them need no change.
 		log.V(1).Info("Decided")
 	default:
 		log.Info("Decided")
@@ -74,7 +74,7 @@ func respond(ctx context.Context, m *metrics, object string, req admission.Reque
 	case a.refuse:
 		response = admission.Denied(a.message)
 		if after := a.code.RetryAfter(); after > 0 {
-			// client-go, and so Rook, retries such a request, and another replica can handle it.
+			// client-go, which Rook uses, retries a 503 with a retry delay, and another pod may handle the retry.
 			response.Result.Code = http.StatusServiceUnavailable
 			response.Result.Reason = metav1.StatusReasonServiceUnavailable
 			response.Result.Details = &metav1.StatusDetails{RetryAfterSeconds: after}
@@ -102,8 +102,8 @@ func isDryRun(req admission.Request) bool {
 	return req.DryRun != nil && *req.DryRun
 }
 
-// objectPatch returns the JSON patch from before to after, which must differ. It compares the encoded Go types and not
-// the request, so that unknown fields stay.
+// objectPatch returns the JSON patch that turns before into after, which must differ. It compares the two encoded Go
+// values rather than the raw request, so that the patch doesn't remove fields that our Go types don't know.
 func objectPatch(before, after any) ([]byte, error) {
 	was, errBefore := json.Marshal(before)
 	is, errAfter := json.Marshal(after)

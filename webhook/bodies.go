@@ -11,60 +11,60 @@ import (
 )
 
 const (
-	// maxArriving limits the bytes of all bodies that are still arriving or wait to be decided on. A review that
-	// waits needs about three times its bytes, with its connection and its stack.
+	// maxArriving limits the total bytes of all bodies that are still arriving or are waiting to be decided. Including
+	// its connection and its goroutine's stack, a waiting review takes about three times its size.
 	maxArriving = 8 << 20
-	// firstBuffer is the memory of a body of which nothing has arrived. The buffer doubles when it is full.
+	// firstBuffer is the initial size of a body's buffer. The buffer doubles whenever it is full.
 	firstBuffer = 4 << 10
 )
 
-// errTooSlow means that a body was dropped, because others needed its memory.
+// errTooSlow means that a body was dropped because other requests needed its memory.
 var errTooSlow = errors.New("the body arrives too slowly")
 
-// arrivals limits the memory of the bodies that are being read. A body is charged for what has arrived, not for the
-// length that its client announces. When the memory is used up, the source address that holds the most loses its oldest
-// body. An API server sends a body within milliseconds, so slow clients lose theirs first.
-type arrivals struct {
+// incomingBodies limits the memory used by request bodies that are still being read. A body is charged for what has
+// actually arrived, not for its Content-Length. When memory runs out, the source address that uses the most loses its
+// oldest body. An API server sends a body within milliseconds, so slow clients are the first to be dropped.
+type incomingBodies struct {
 	mu sync.Mutex
-	// all has the oldest body first.
-	all      []*arrival
+	// all holds the bodies, oldest first.
+	all      []*incomingBody
 	bySource map[string]int64
 	total    int64
 }
 
-// arrival is one body.
-type arrival struct {
+// incomingBody is one request body that is being read.
+type incomingBody struct {
 	source string
 	bytes  int64
-	// drop makes the request stop reading or waiting.
+	// drop aborts the request while it is reading its body or waiting for memory.
 	drop      func()
 	isDropped bool
 }
 
-// begin adds a body without memory. The caller has to call end.
-func (a *arrivals) begin(r *http.Request, drop func()) *arrival {
+// begin starts tracking a body, without charging for any memory yet. The caller must call end.
+func (a *incomingBodies) begin(r *http.Request, drop func()) *incomingBody {
 	source, _, _ := net.SplitHostPort(r.RemoteAddr)
-	body := &arrival{source: source, drop: drop}
+	body := &incomingBody{source: source, drop: drop}
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.all = append(a.all, body)
 	return body
 }
 
-// end frees the memory of a body, and returns false if it was dropped.
-func (a *arrivals) end(body *arrival) bool {
+// end releases the memory of a body. It returns false if the body was dropped.
+func (a *incomingBodies) end(body *incomingBody) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.remove(body)
 	return !body.isDropped
 }
 
-func (a *arrivals) remove(body *arrival) {
-	a.all = slices.DeleteFunc(a.all, func(other *arrival) bool { return other == body })
+func (a *incomingBodies) remove(body *incomingBody) {
+	a.all = slices.DeleteFunc(a.all, func(other *incomingBody) bool { return other == body })
 	a.charge(body, -body.bytes)
 }
 
-func (a *arrivals) charge(body *arrival, bytes int64) {
+func (a *incomingBodies) charge(body *incomingBody, bytes int64) {
 	if a.bySource == nil {
 		a.bySource = map[string]int64{}
 	}
@@ -76,8 +76,9 @@ func (a *arrivals) charge(body *arrival, bytes int64) {
 	}
 }
 
-// grow charges a body for more bytes, and drops bodies until all fit. It returns false if this one is dropped.
-func (a *arrivals) grow(body *arrival, bytes int64) bool {
+// grow charges a body for additional bytes, and drops bodies until the total fits the limit again. It returns false if
+// this body has been dropped.
+func (a *incomingBodies) grow(body *incomingBody, bytes int64) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if body.isDropped {
@@ -85,8 +86,8 @@ func (a *arrivals) grow(body *arrival, bytes int64) bool {
 	}
 	a.charge(body, bytes)
 	for a.total > maxArriving {
-		// MaxFunc returns the first of equal ones, which is the oldest.
-		dropped := slices.MaxFunc(a.all, func(x, y *arrival) int {
+		// If several bodies tie, MaxFunc returns the first one, which is the oldest.
+		dropped := slices.MaxFunc(a.all, func(x, y *incomingBody) int {
 			return cmp.Compare(a.bySource[x.source], a.bySource[y.source])
 		})
 		a.remove(dropped)
@@ -96,12 +97,12 @@ func (a *arrivals) grow(body *arrival, bytes int64) bool {
 	return !body.isDropped
 }
 
-// read reads a body to its end.
-func (a *arrivals) read(body *arrival, from io.Reader) ([]byte, error) {
+// read reads the whole body, charging for its buffer as that grows.
+func (a *incomingBodies) read(body *incomingBody, from io.Reader) ([]byte, error) {
 	var content []byte
 	for {
 		if len(content) == cap(content) {
-			// The last buffer has room for one more byte than a body may have, so that its end can be read.
+			// The largest buffer is one byte bigger than maxBody, so that there is room for the read that returns EOF.
 			size := min(max(2*cap(content), firstBuffer), maxBody+1)
 			if !a.grow(body, int64(size-cap(content))) {
 				return nil, errTooSlow

@@ -46,9 +46,9 @@ func TestWhichBodyIsDroppedWhenTheMemoryIsUsedUp(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			var a arrivals
+			var a incomingBodies
 			var dropped []string
-			bodies := map[string]*arrival{}
+			bodies := map[string]*incomingBody{}
 			for port, g := range tc.growths {
 				if bodies[g.body] == nil {
 					request := &http.Request{RemoteAddr: fmt.Sprintf("127.0.0.%d:%d", g.body[0], port)}
@@ -78,7 +78,7 @@ func TestBodyIsChargedForWhatHasArrived(t *testing.T) {
 		"the largest body":          {maxBody, maxBody + 1},
 	} {
 		t.Run(name, func(t *testing.T) {
-			var a arrivals
+			var a incomingBodies
 			sent := strings.Repeat("0123456789", tc.length/10+1)[:tc.length]
 			body := a.begin(&http.Request{ContentLength: maxBody}, func() {})
 			content, err := a.read(body, iotest.HalfReader(strings.NewReader(sent)))

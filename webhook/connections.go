@@ -10,24 +10,25 @@ import (
 	"sync"
 )
 
-// connectionLimits are the numbers of open connections. Each needs about 35 KiB.
+// connectionLimits are the maximum numbers of open connections, per source address and in total. Each connection takes
+// about 35 KiB.
 type connectionLimits struct{ perSource, total int }
 
-// connectionLimitsFor returns limits with which one API server can have all held requests and many others. The
-// total is more than the reviews that are decided on at once, whichever API servers send them.
+// connectionLimitsFor returns limits that let a single API server send all held requests and plenty of others. The
+// total exceeds the number of reviews that can be decided at once, no matter which API servers send them.
 func connectionLimitsFor(maxHeld int) connectionLimits {
 	perSource := max(256, 2*maxHeld)
 	return connectionLimits{perSource: perSource, total: 2 * perSource}
 }
 
-// limitedListener limits the connections of each source address, and of all together. At a limit it closes an old
-// connection and not the new one, so that clients which keep connections open cannot lock out an API server.
+// limitedListener limits the number of connections per source address and in total. When a limit is reached, it closes
+// an old connection rather than the new one, so that clients can't lock out an API server by keeping connections open.
 type limitedListener struct {
 	net.Listener
 	limits connectionLimits
 
 	mu sync.Mutex
-	// bySource has the open connections, first the one that was unused for longest.
+	// bySource holds the open connections of each source address, least recently used first.
 	bySource map[netip.Addr][]*connection
 	total    int
 }
@@ -36,13 +37,13 @@ func limitConnections(listener net.Listener, limits connectionLimits) *limitedLi
 	return &limitedListener{Listener: listener, limits: limits, bySource: map[netip.Addr][]*connection{}}
 }
 
-// connection is a connection of a limitedListener.
+// connection is a connection that a limitedListener has accepted.
 type connection struct {
 	net.Conn
 	listener *limitedListener
 	source   netip.Addr
-	// isAnswering is true from the arrival of a whole request to its answer. Such a connection is never closed for
-	// another one. The mutex of the listener guards it.
+	// isAnswering is true from when a request has fully arrived until it has been answered. During that time, the
+	// connection is never closed to make room for another. It is guarded by the listener's mutex.
 	isAnswering bool
 }
 
@@ -65,8 +66,9 @@ func (l *limitedListener) Accept() (net.Conn, error) {
 	}
 }
 
-// add counts a new connection. Above a limit, it returns the connection to close. That is the new one if all others are
-// being answered.
+// add registers a new connection. If that exceeds a limit, it returns a connection to close: the least recently used
+// one of the same source or, for the total limit, of the source with the most connections. That is the new connection
+// itself if all others are being answered.
 func (l *limitedListener) add(c *connection) (surplus *connection) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -97,7 +99,7 @@ func oldestUnused(open []*connection) *connection {
 	return nil
 }
 
-// remove forgets a connection, and returns whether it was open. The caller holds the mutex.
+// remove unregisters a connection, and returns whether it was registered. The caller must hold the mutex.
 func (l *limitedListener) remove(c *connection) bool {
 	i := slices.Index(l.bySource[c.source], c)
 	if i < 0 {
@@ -119,7 +121,7 @@ func (c *connection) Close() error {
 	return c.Conn.Close()
 }
 
-// setAnswering sets isAnswering, and makes the connection the one of its source that was used last.
+// setAnswering sets isAnswering, and marks the connection as the most recently used one of its source.
 func (c *connection) setAnswering(isAnswering bool) {
 	l := c.listener
 	l.mu.Lock()
@@ -131,7 +133,7 @@ func (c *connection) setAnswering(isAnswering bool) {
 	}
 }
 
-// connectionOf returns the connection below a TLS connection of the server, or nil.
+// connectionOf returns the connection that underlies one of the server's TLS connections, or nil.
 func connectionOf(conn net.Conn) *connection {
 	if secured, isTLS := conn.(*tls.Conn); isTLS {
 		conn = secured.NetConn()
@@ -142,19 +144,20 @@ func connectionOf(conn net.Conn) *connection {
 
 type connectionKey struct{}
 
-// withConnection is http.Server.ConnContext. It lets markAnswering find the connection of a request.
+// withConnection is the server's ConnContext hook. It stores the connection in the context for markAnswering.
 func withConnection(ctx context.Context, conn net.Conn) context.Context {
 	return context.WithValue(ctx, connectionKey{}, connectionOf(conn))
 }
 
-// markAnswering protects the connection of a request that has arrived, until its answer is sent.
+// markAnswering keeps a request's connection from being evicted until the response has been sent.
 func markAnswering(r *http.Request) {
 	if c, _ := r.Context().Value(connectionKey{}).(*connection); c != nil {
 		c.setAnswering(true)
 	}
 }
 
-// trackState is http.Server.ConnState. A connection counts as used when a request begins and when its answer is sent.
+// trackState is the server's ConnState hook. A connection counts as used when a request starts and when its response
+// has been sent.
 func trackState(conn net.Conn, state http.ConnState) {
 	isUse := state == http.StateActive || state == http.StateIdle
 	if c := connectionOf(conn); c != nil && isUse {

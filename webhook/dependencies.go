@@ -35,26 +35,28 @@ type View interface {
 	InUseBy(ctx context.Context, input inventory.Observed) (string, error)
 }
 
-// GlobalRange is the range of this cluster's global IPs. It is implemented by *resolver.Resolver.
+// GlobalRange tells whether an address is one of this cluster's global IPs. It is implemented by *resolver.Resolver.
 type GlobalRange interface {
 	IsGlobal(ctx context.Context, namespace string, address netip.Addr) bool
 }
 
-// Ensurer does the writes of admission. It is implemented by *exporter.Ensurer.
+// Ensurer makes the writes that admission needs. It is implemented by *exporter.Ensurer.
 type Ensurer interface {
 	EnsureExport(ctx context.Context, daemon rook.Daemon, cluster inventory.Cluster) error
 	StoreEndpoints(ctx context.Context, cluster inventory.Cluster, mons map[string]inventory.Observed) error
 	StoreRookMemory(ctx context.Context, cluster inventory.Cluster, before, after monlist.RookMemory) error
 }
 
-// isOtherClient returns whether the client is certainly not Rook. For a dry run it returns false, so that any client
-// can see the result for Rook. The namespace of the operator comes from labels that other clients can change, so it
-// does not decide alone.
+// isOtherClient returns true only if the request certainly doesn't come from Rook. It returns false for a dry run, so
+// that anyone can preview what Rook would get.
+//
+// The operator's namespace is derived from labels that other clients can change, so a different namespace isn't proof
+// enough, and the service account is checked as well.
 func isOtherClient(ctx context.Context, view View, req admission.Request) (bool, error) {
 	if isDryRun(req) {
 		return false, nil
 	}
-	ctx, cancel := reading(ctx)
+	ctx, cancel := readContext(ctx)
 	defer cancel()
 	account := rook.ServiceAccount(req.UserInfo.Username)
 	operator, err := view.OperatorNamespace(ctx, req.Namespace)
@@ -68,27 +70,27 @@ func isOtherClient(ctx context.Context, view View, req admission.Request) (bool,
 	return !isRook, err
 }
 
-// isOperator returns whether the client is certainly Rook's operator.
+// isOperator returns true only if the request certainly comes from Rook's operator.
 func isOperator(ctx context.Context, view View, req admission.Request) (bool, error) {
-	ctx, cancel := reading(ctx)
+	ctx, cancel := readContext(ctx)
 	defer cancel()
 	return view.IsOperator(ctx, rook.ServiceAccount(req.UserInfo.Username))
 }
 
-// readTimeout limits the reads for one decision.
+// readTimeout limits how long the reads for one decision may take.
 const readTimeout = 3 * time.Second
 
-// reading returns the context of such a read. It outlives the client, because the decision is also logged after the
-// client has gone.
-func reading(ctx context.Context) (context.Context, context.CancelFunc) {
+// readContext returns a context that expires after readTimeout. It isn't cancelled with the request, so that the
+// decision is still made and logged if the client disconnects.
+func readContext(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(context.WithoutCancel(ctx), readTimeout)
 }
 
-// creationTimeout limits the reads and writes in the API server without which a daemon is not created.
+// creationTimeout limits the calls to the API server that must succeed before a daemon can be created.
 const creationTimeout = 10 * time.Second
 
-// detach returns a context that ends after the limit or at the deadline of the request, but is not cancelled with the
-// request. controller-runtime cancels all requests at shutdown, and they are still answered.
+// detach returns a context that expires after limit or at the request's deadline, but isn't cancelled with the request.
+// controller-runtime cancels all requests at shutdown, and we still want to answer them.
 func detach(ctx context.Context, limit time.Duration) (context.Context, context.CancelFunc) {
 	if deadline, hasDeadline := ctx.Deadline(); hasDeadline {
 		limit = min(limit, time.Until(deadline))
@@ -96,8 +98,8 @@ func detach(ctx context.Context, limit time.Duration) (context.Context, context.
 	return context.WithTimeout(context.WithoutCancel(ctx), limit)
 }
 
-// decode decodes an object of a request. It need not check the version, because the API server converts the object to
-// the version in the webhook configuration.
+// decode decodes an object in an admission request. There is no need to check its version, because the API server
+// converts the object to the version that the webhook configuration asks for.
 func decode[T any](raw runtime.RawExtension, what string) (*T, error) {
 	object := new(T)
 	if err := json.Unmarshal(raw.Raw, object); err != nil {

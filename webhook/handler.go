@@ -17,38 +17,41 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
+// decider makes the admission decision for one path.
 type decider interface {
 	decide(ctx context.Context, req admission.Request) (answer, error)
 }
 
-// handler does what is the same for all paths: it ignores requests of disabled namespaces, and handles internal errors.
+// handler wraps a decider with what all paths have in common. It lets requests in disabled namespaces pass unchanged,
+// and turns internal errors into responses.
 type handler struct {
 	decider
-	// object is the name of the path in the metrics.
+	// object is the value of the "object" label in this path's metrics.
 	object  string
 	view    View
 	metrics *metrics
 }
 
 func (h handler) Handle(ctx context.Context, req admission.Request) admission.Response {
-	a, err := h.attempt(ctx, req)
+	a, err := h.decideOrRecover(ctx, req)
 	if err != nil {
-		a = failed(req, a, err)
+		a = answerAfterError(req, a, err)
 	}
 	return respond(ctx, h.metrics, h.object, req, a)
 }
 
-// attempt decides on the request. It returns a panic as an error, because the library would refuse the request.
-func (h handler) attempt(ctx context.Context, req admission.Request) (a answer, err error) {
+// decideOrRecover runs the decider and converts a panic into an error. If controller-runtime recovered the panic
+// instead, it would deny the request.
+func (h handler) decideOrRecover(ctx context.Context, req admission.Request) (a answer, err error) {
 	defer func() {
 		if cause := recover(); cause != nil {
-			err = panicked(ctx, req, cause)
+			err = panicError(ctx, req, cause)
 		}
 	}()
 	if req.SubResource != "" || (req.Operation != admissionv1.Create && req.Operation != admissionv1.Update) {
 		return answer{code: reason.AlreadyRight}, nil
 	}
-	reads, cancel := reading(ctx)
+	reads, cancel := readContext(ctx)
 	defer cancel()
 	enabled, err := h.view.Enabled(reads, req.Namespace)
 	if err != nil {
@@ -60,16 +63,16 @@ func (h handler) attempt(ctx context.Context, req admission.Request) (a answer, 
 	return h.decide(ctx, req)
 }
 
-// failed returns the answer to a request that could not be decided on. Only the creation of a daemon is refused,
-// because a mon would store a wrong address. An updated daemon keeps its address. Everything else can be corrected
-// later.
-func failed(req admission.Request, a answer, err error) answer {
+// answerAfterError returns the answer to a request that couldn't be decided because of an internal error. It only
+// denies the creation of a daemon, because a mon would store a wrong address permanently. An updated daemon keeps its
+// current address, and all other writes are allowed because they can be corrected later.
+func answerAfterError(req admission.Request, a answer, err error) answer {
 	_, _, isDaemon := rook.ParseName(req.Name)
 	a.refuse = req.Kind.Kind == "Deployment" && req.Operation == admissionv1.Create && isDaemon && !a.exists
 	a.code = reason.InternalFault
 	a.message = err.Error()
 	a.fault = err
-	a.patch = keptAddress(req)
+	a.patch = keepAddressPatch(req)
 	if a.refuse {
 		a.code = faultCode(err)
 		a.message = fmt.Sprintf("%s %s/%s %s (%v); Rook will retry",
@@ -78,7 +81,7 @@ func failed(req admission.Request, a answer, err error) answer {
 	return a
 }
 
-// faultCode returns the reason for a request that is refused after an internal error.
+// faultCode returns the reason to report for a request that is denied because of an internal error.
 func faultCode(fault error) reason.Code {
 	if _, isDenied := errors.AsType[*inventory.Denial](fault); isDenied {
 		return reason.WriteDenied
@@ -89,9 +92,9 @@ func faultCode(fault error) reason.Code {
 	return reason.InternalFault
 }
 
-// panicked logs the stack of a panic and returns it as an error. For a Secret it omits the value, which can be a part
-// of the Secret.
-func panicked(ctx context.Context, req admission.Request, cause any) error {
+// panicError logs the stack trace of a panic and returns the panic as an error. For a Secret it leaves out the panic's
+// value, which could contain some of the Secret's data.
+func panicError(ctx context.Context, req admission.Request, cause any) error {
 	err := fmt.Errorf("panic: %v", cause)
 	if req.Kind.Kind == secretKind {
 		err = fmt.Errorf("panic: a value of type %T", cause)
@@ -100,7 +103,7 @@ func panicked(ctx context.Context, req admission.Request, cause any) error {
 	return err
 }
 
-// Handlers are the handlers of all paths, without the HTTP server.
+// Handlers holds the handlers for all paths. It can be used without an HTTP server.
 type Handlers struct {
 	byPath  map[string]handler
 	holds   *holds
@@ -108,7 +111,7 @@ type Handlers struct {
 	sources []kube.Kind
 }
 
-// NewHandlers returns the handlers of all paths.
+// NewHandlers creates a handler for each path that admits Rook's objects.
 func NewHandlers(view View, ensurer Ensurer, global GlobalRange, opts Options) *Handlers {
 	m, changes := registeredMetrics(), newSignals()
 	h := &Handlers{
@@ -120,7 +123,7 @@ func NewHandlers(view View, ensurer Ensurer, global GlobalRange, opts Options) *
 	return h
 }
 
-// Handle answers a request of a path.
+// Handle answers an admission request that was sent to the given path.
 func (h *Handlers) Handle(ctx context.Context, path string, req admission.Request) admission.Response {
 	to, known := h.byPath[path]
 	if !known {

@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	// heartbeatHook is the name of the webhook in errors of the API server.
+	// heartbeatHook is the name of the heartbeat's webhook, as it appears in the API server's errors.
 	heartbeatHook = "heartbeat.rook-clusterset.io"
 
 	// The values of v1alpha1.HeartbeatLabel.
@@ -26,11 +26,12 @@ const (
 	heartbeatAnswered = "answered"
 )
 
-// ErrUnreachable means that the API server has answered a heartbeat, and the webhook has not.
+// ErrUnreachable means that the API server handled a heartbeat, but the webhook didn't answer it.
 var ErrUnreachable = errors.New("the API server cannot call the webhook")
 
-// SendHeartbeat returns nil if the API server calls the webhook. It labels the ConfigMap with the settings in a dry
-// run, and the webhook changes the label. Any other error than ErrUnreachable allows no conclusion about the webhook.
+// SendHeartbeat tests whether the API server can call the webhook, and returns nil if it can. It adds a label to the
+// settings ConfigMap in a dry run, and checks that the webhook has changed the label's value. An error other than
+// ErrUnreachable says nothing about the webhook.
 func SendHeartbeat(ctx context.Context, c client.Writer, namespace string) error {
 	settings := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: v1alpha1.SettingsName}}
 	patch := fmt.Appendf(nil, `{"metadata":{"labels":{%q:%q}}}`, v1alpha1.HeartbeatLabel, heartbeatSent)
@@ -47,8 +48,9 @@ func SendHeartbeat(ctx context.Context, c client.Writer, namespace string) error
 	return nil
 }
 
-// answerHeartbeats returns the handler of HeartbeatPath. It closes each connection, because an open one outlasts what
-// prevents new ones: a NetworkPolicy, a Service without endpoints, or an expired certificate.
+// answerHeartbeats returns the handler for HeartbeatPath. It closes the connection after each response. An established
+// connection would keep working, and so hide problems that prevent new ones, such as a NetworkPolicy, a Service without
+// endpoints or an expired certificate.
 func answerHeartbeats() http.Handler {
 	answer := &admission.Webhook{
 		Handler: admission.HandlerFunc(func(context.Context, admission.Request) admission.Response {

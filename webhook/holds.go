@@ -15,24 +15,25 @@ import (
 )
 
 const (
-	// namespaceShare is the part of all slots that one namespace can use, so that its users cannot block other
-	// CephClusters.
+	// namespaceShare limits each namespace to a quarter of the slots, so that its users can't block other CephClusters.
 	namespaceShare = 4
-	// monShare is the part of all slots that only mon endpoints can use: a rejected mon list ends a failover.
+	// monShare reserves a tenth of the slots for writes of the mon endpoints, because Rook abandons a mon failover if
+	// such a write is denied.
 	monShare = 10
 )
 
-// holds limits how many requests wait for a change at the same time, and for how long.
+// holds limits how many admission requests may wait for a change at the same time, and for how long. Each waiting
+// request occupies one or more slots.
 type holds struct {
 	limit time.Duration
-	// capacity is the number of slots.
+	// capacity is the total number of slots.
 	capacity int64
 	signals  *signals
 	metrics  *metrics
 	clock    clock.Clock
 
 	mu       sync.Mutex
-	used     map[share]int64
+	used     map[quotaKey]int64
 	stopped  bool
 	stopping chan struct{}
 }
@@ -41,24 +42,25 @@ func newHolds(opts Options, s *signals, m *metrics) *holds {
 	return &holds{
 		limit: opts.Hold, capacity: int64(opts.MaxHeld), signals: s, metrics: m,
 		clock: cmp.Or[clock.Clock](opts.Clock, clock.RealClock{}),
-		used:  map[share]int64{}, stopping: make(chan struct{}),
+		used:  map[quotaKey]int64{}, stopping: make(chan struct{}),
 	}
 }
 
-// share is what the slots of a namespace are limited for.
-type share struct {
+// quotaKey identifies the requests that count against the same per-namespace limit. Writes of the mon endpoints are
+// counted separately from Deployments.
+type quotaKey struct {
 	namespace string
 	mons      bool
 }
 
-// hold is one request that may have to wait. The caller repeats: watch, read, decide, and if the decision is to wait,
-// enter and wait.
+// hold is the state of one request that may have to wait. The caller runs a loop: it calls watch, reads its input and
+// decides. If the decision is to wait, it calls acquire and wait, and starts over. Finally, it calls end.
 type hold struct {
 	all    *holds
-	share  share
+	key    quotaKey
 	dryRun bool
-	// cost is the number of slots that the request takes: its memory in units of minCost, so that a few large requests
-	// do not use the memory of all others.
+	// cost is the number of slots that the request occupies. It is the request's memory in units of minCost, so that a
+	// few large requests can't use up the memory that all others need.
 	cost    int64
 	changed <-chan struct{}
 	timer   clock.Timer // nil until the request has its slots
@@ -66,15 +68,17 @@ type hold struct {
 }
 
 func (h *holds) newHold(req admission.Request) *hold {
-	counted := share{namespace: req.Namespace, mons: req.Resource.Resource == "configmaps"}
-	return &hold{all: h, share: counted, dryRun: isDryRun(req), cost: cost(req.Object.Raw) / minCost}
+	key := quotaKey{namespace: req.Namespace, mons: req.Resource.Resource == "configmaps"}
+	return &hold{all: h, key: key, dryRun: isDryRun(req), cost: cost(req.Object.Raw) / minCost}
 }
 
-// watch makes wait return after any change from now on. Call it before reading, so that no change is missed.
-func (h *hold) watch() { h.changed = h.all.signals.next(h.share.namespace) }
+// watch subscribes to the next change, which makes wait return. Call it before reading the input, so that no change is
+// missed.
+func (h *hold) watch() { h.changed = h.all.signals.next(h.key.namespace) }
 
-// enter takes the slots of the request, or returns why it cannot wait.
-func (h *hold) enter() reason.Code {
+// acquire takes the slots that the request needs, unless it already has them. It returns the reason if the request
+// isn't allowed to wait, and "" otherwise.
+func (h *hold) acquire() reason.Code {
 	h.all.mu.Lock()
 	defer h.all.mu.Unlock()
 	total := h.cost
@@ -82,7 +86,7 @@ func (h *hold) enter() reason.Code {
 		total += used
 	}
 	available := h.all.capacity
-	if !h.share.mons {
+	if !h.key.mons {
 		available -= available / monShare
 	}
 	switch {
@@ -92,17 +96,18 @@ func (h *hold) enter() reason.Code {
 		return reason.HoldEnded
 	case h.all.stopped:
 		return reason.ShuttingDown
-	case total > available || h.all.used[h.share]+h.cost > max(1, h.all.capacity/namespaceShare):
+	case total > available || h.all.used[h.key]+h.cost > max(1, h.all.capacity/namespaceShare):
 		return reason.TooManyHeld
 	}
-	h.all.used[h.share] += h.cost
+	h.all.used[h.key] += h.cost
 	h.all.metrics.held.Inc()
 	h.began = h.all.clock.Now()
 	h.timer = h.all.clock.NewTimer(h.all.limit)
 	return ""
 }
 
-// wait returns after a change in the namespace, or returns why the request cannot wait longer.
+// wait blocks until something changes in the namespace, and then returns "". If the request can't wait any longer, it
+// returns the reason instead.
 func (h *hold) wait(ctx context.Context) reason.Code {
 	select {
 	case <-h.changed:
@@ -119,7 +124,7 @@ func (h *hold) wait(ctx context.Context) reason.Code {
 	}
 }
 
-// end frees the slots and returns how long the request waited.
+// end releases the request's slots and returns how long it was held.
 func (h *hold) end() time.Duration {
 	if h.timer == nil {
 		return 0
@@ -128,8 +133,8 @@ func (h *hold) end() time.Duration {
 	waited := h.all.clock.Since(h.began)
 	h.all.mu.Lock()
 	defer h.all.mu.Unlock()
-	if h.all.used[h.share] -= h.cost; h.all.used[h.share] == 0 {
-		delete(h.all.used, h.share)
+	if h.all.used[h.key] -= h.cost; h.all.used[h.key] == 0 {
+		delete(h.all.used, h.key)
 	}
 	h.all.metrics.held.Dec()
 	h.all.metrics.holdSeconds.Observe(waited.Seconds())
@@ -145,10 +150,10 @@ func (h *holds) stop() {
 	}
 }
 
-// everywhere means all namespaces.
-const everywhere = ""
+// allNamespaces stands for every namespace in a notification.
+const allNamespaces = ""
 
-// signals notifies requests that wait for a change in their namespace.
+// signals notifies held requests of changes in their namespace.
 type signals struct {
 	mu      sync.Mutex
 	changed map[string]chan struct{}
@@ -166,29 +171,29 @@ func (s *signals) next(namespace string) <-chan struct{} {
 	return s.changed[namespace]
 }
 
-// notify notifies the requests that wait in the namespace, or everywhere.
+// notify notifies the held requests in one namespace, or in all of them for allNamespaces.
 func (s *signals) notify(namespace string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for waiting, changed := range s.changed {
-		if namespace == waiting || namespace == everywhere {
+		if namespace == waiting || namespace == allNamespaces {
 			close(changed)
 			delete(s.changed, waiting)
 		}
 	}
 }
 
-// ShutdownDelay is longer than an API server usually needs to stop sending requests to a replica.
+// ShutdownDelay is longer than an API server usually takes to stop sending requests to a terminating pod.
 const ShutdownDelay = 3 * time.Second
 
-// drain ends all holds when the manager stops. The manager stops the caches and the webhook server only after Start has
-// returned, so that requests are still answered during the delay.
+// drain ends all holds when the manager stops, and then waits for the delay. The manager doesn't stop the caches and
+// the webhook server until Start has returned, so requests are still answered in the meantime.
 type drain struct {
 	holds *holds
 	delay time.Duration
 }
 
-// NeedLeaderElection makes the manager start drain on every replica.
+// NeedLeaderElection returns false, so that the manager runs drain in every pod.
 func (drain) NeedLeaderElection() bool { return false }
 
 func (d drain) Start(ctx context.Context) error {
@@ -198,21 +203,22 @@ func (d drain) Start(ctx context.Context) error {
 	return nil
 }
 
-// closeConnections makes each response close its connection while the replica stops. A request that an API server sends
-// while the server closes the connection would fail.
+// closeConnections wraps next so that, during shutdown, each response tells the client to close its connection.
+// Otherwise an API server could send a request just as the server closes the connection, and that request would fail.
 func (h *holds) closeConnections(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		next.ServeHTTP(closingWriter{ResponseWriter: w, stopping: h.stopping}, r)
 	})
 }
 
-// closingWriter checks at the response whether the replica stops, because the request can have waited until then.
+// closingWriter checks for shutdown when the response is written rather than when the request arrives, because the
+// shutdown may begin while the request is held.
 type closingWriter struct {
 	http.ResponseWriter
 	stopping <-chan struct{}
 }
 
-// Unwrap implements the interface that http.ResponseController needs.
+// Unwrap lets http.ResponseController reach the underlying writer.
 func (w closingWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
 func (w closingWriter) Write(body []byte) (int, error) {

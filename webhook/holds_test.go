@@ -271,7 +271,7 @@ func TestRequestIsRejectedIfOtherNamespacesUseAllSlots(t *testing.T) {
 		s := newStage(t, w, Options{Hold: time.Second, MaxHeld: 1})
 		elsewhere := s.holds.newHold(
 			admission.Request{AdmissionRequest: admissionv1.AdmissionRequest{Namespace: "rook-elsewhere"}})
-		require.Empty(t, elsewhere.enter())
+		require.Empty(t, elsewhere.acquire())
 		second := <-s.hold(t.Context(), DeploymentPath, creation(t, osd("3")))
 		require.Zero(t, second.after)
 		require.Equal(t, reason.TooManyHeld, reasonOf(second.response))
@@ -313,7 +313,7 @@ func TestChangeDuringAReadEndsTheHoldAtOnce(t *testing.T) {
 	s := newStage(t, newFakeCluster(), Options{Hold: longHold, MaxHeld: 1})
 	waiting := s.holds.newHold(creation(t, osd("3")))
 	waiting.watch()
-	require.Empty(t, waiting.enter())
+	require.Empty(t, waiting.acquire())
 	s.changes.notify(rookNamespace)
 	require.Empty(t, waiting.wait(t.Context()))
 }
@@ -330,10 +330,10 @@ func TestSlotsOfNamespaces(t *testing.T) {
 	enterAll := func(namespace string, size int) (entered []*hold) {
 		for {
 			waiting := h.newHold(request(namespace, size))
-			if waiting.enter() != "" {
+			if waiting.acquire() != "" {
 				return entered
 			}
-			require.Empty(t, waiting.enter(), "the request already has its slots")
+			require.Empty(t, waiting.acquire(), "the request already has its slots")
 			entered = append(entered, waiting)
 		}
 	}
@@ -347,7 +347,7 @@ func TestSlotsOfNamespaces(t *testing.T) {
 	mons := request("fifth", 100)
 	mons.Resource.Resource = "configmaps"
 	list := h.newHold(mons)
-	require.Empty(t, list.enter(), "the other slots are for mon endpoints")
+	require.Empty(t, list.acquire(), "the other slots are for mon endpoints")
 	list.end()
 	for _, waiting := range own {
 		waiting.end()

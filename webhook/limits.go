@@ -16,37 +16,38 @@ import (
 )
 
 const (
-	// maxBody is more than the largest review of an object that Rook writes. A ConfigMap has up to 1 MiB, and the
-	// review of an update contains the old object too.
+	// maxBody is larger than the AdmissionReview of any object that Rook writes. A ConfigMap holds up to 1 MiB, and the
+	// review of an update contains both the old and the new object.
 	maxBody = 3 << 20
-	// maxMemory limits the total cost of the reviews that are decided on and held.
+	// maxMemory limits the total cost, in bytes, of all reviews that are being decided or held.
 	maxMemory = 20 << 20
-	// minCost limits the number of small reviews to 160, of which 100 can be held.
+	// minCost is charged for even the smallest review. That allows 160 reviews at a time, of which 100 can be held.
 	minCost = 128 << 10
 	maxCost = 2 * maxBody
 
-	// objectCost is the memory of a decoded Container, whose JSON can be {}. valueCost is the same for other values.
+	// objectCost is the memory taken by a decoded Container, whose JSON can be as short as {}. valueCost is the
+	// equivalent for other values.
 	objectCost = 1 << 10
 	valueCost  = 64
-	// freeObjects and freeValues are more than the review of a Deployment from Rook contains.
+	// freeObjects and freeValues aren't charged for. The review of one of Rook's Deployments stays below both.
 	freeObjects = 1 << 10
 	freeValues  = 4 << 10
 
-	// bodyTimeout limits how long a client may take to send a body, and how long a request waits for memory.
+	// bodyTimeout limits how long a client may take to send a body, and how long a request may wait for memory.
 	bodyTimeout = 5 * time.Second
-	// rejectTimeout is the time in which a rejected client can read the reason. The server reads the rest of a body
-	// before it closes the connection, and would wait for a stalled client without end.
+	// rejectTimeout is how long a rejected client has to read the reason. The server drains the rest of the body before
+	// it closes the connection, and would otherwise wait forever for a stalled client.
 	rejectTimeout = time.Second
-	// answerTimeout counts from the arrival of a request. It is shorter than timeoutSeconds, which also covers the
-	// connection.
+	// answerTimeout is measured from the arrival of a request. It is shorter than the webhook's timeoutSeconds, which
+	// also includes the time to connect.
 	answerTimeout = 27 * time.Second
 	writeTimeout  = answerTimeout + bodyTimeout
 )
 
-// limits bounds the memory and the time of requests before they are decoded, because any client in the network can send
-// one.
+// limits bounds the memory and time that a request can consume. It acts before the request is decoded, because any
+// client on the network can send one.
 type limits struct {
-	arriving arrivals
+	arriving incomingBodies
 	memory   *semaphore.Weighted
 	metrics  *metrics
 }
@@ -55,13 +56,13 @@ func newLimits(m *metrics) *limits {
 	return &limits{memory: semaphore.NewWeighted(maxMemory), metrics: m}
 }
 
-// rejection is the answer to a request that is not decoded.
+// rejection is the response to a request that is turned away without being decoded.
 type rejection struct {
 	status int
 	code   reason.Code
 }
 
-// guard passes a request to next when its body has arrived and there is enough memory to decode it.
+// guard wraps next, and only calls it once the whole body has arrived and there is enough memory to decode it.
 func (l *limits) guard(object string, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		ctx, cancel := context.WithTimeout(r.Context(), answerTimeout)
@@ -76,17 +77,18 @@ func (l *limits) guard(object string, next http.Handler) http.Handler {
 		}
 		defer l.memory.Release(reserved)
 		markAnswering(r)
-		// The library copies the body. Unlike a bytes.Reader, Buffers frees it when it was read.
+		// controller-runtime copies the body. Unlike a bytes.Reader, net.Buffers lets go of the original once it has
+		// been read.
 		r.Body = io.NopCloser(&net.Buffers{body})
 		next.ServeHTTP(w, r.WithContext(ctx))
 	})
 }
 
-// receive reads the body, and reserves the memory to decode it. The caller has to release that, unless the request is
-// rejected.
+// receive reads the body and reserves the memory to decode it. Unless the request is rejected, the caller must release
+// that memory.
 func (l *limits) receive(w http.ResponseWriter, r *http.Request) (body []byte, reserved int64, _ *rejection) {
 	conn := http.NewResponseController(w)
-	// The recorder of a test supports no deadlines.
+	// Ignore the errors, because the ResponseRecorder in tests doesn't support deadlines.
 	_ = conn.SetReadDeadline(time.Now().Add(bodyTimeout))
 	_ = conn.SetWriteDeadline(time.Now().Add(writeTimeout))
 	ctx, cancel := context.WithCancel(r.Context())
@@ -104,7 +106,7 @@ func (l *limits) receive(w http.ResponseWriter, r *http.Request) (body []byte, r
 	case err != nil:
 		rejected = &rejection{http.StatusBadRequest, reason.BodyRejected}
 	case !bytes.HasPrefix(body, []byte("{")):
-		// The library would decode it as YAML, whose aliases can make it very large.
+		// controller-runtime would decode this as YAML, where aliases can expand a small body enormously.
 		rejected = &rejection{http.StatusBadRequest, reason.BodyRejected}
 	case !l.reserve(ctx, reserved):
 		rejected = &rejection{http.StatusServiceUnavailable, reason.TooBusy}
@@ -124,15 +126,15 @@ func (l *limits) reserve(ctx context.Context, memory int64) bool {
 	return l.memory.Acquire(ctx, memory) == nil
 }
 
-// cost returns the memory that JSON needs when it is decoded: its length, and more if it has very many objects or
-// values.
+// cost estimates how many bytes of memory it takes to decode a JSON body. That is its length, plus a surcharge if it
+// contains an unusually large number of objects or values.
 func cost(body []byte) int64 {
 	objects, values := countJSON(body, "{"), countJSON(body, ",")
 	return max(minCost, int64(len(body))+objectCost*max(0, objects-freeObjects)+valueCost*max(0, values-freeValues))
 }
 
-// countJSON omits JSON inside of strings, such as the CSI configuration in a ConfigMap: a backslash follows the
-// character there.
+// countJSON counts the occurrences of a character in a body. It skips those followed by a backslash, which belong to
+// JSON that is embedded in a string, such as the CSI configuration in a ConfigMap.
 func countJSON(body []byte, character string) int64 {
 	return int64(bytes.Count(body, []byte(character)) - bytes.Count(body, []byte(character+`\`)))
 }

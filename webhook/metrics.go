@@ -10,7 +10,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 )
 
-// The values of the label action.
+// The values of the "action" label.
 const (
 	actionAllowed  = "allowed"
 	actionPatched  = "patched"
@@ -24,7 +24,7 @@ type metrics struct {
 	holdSeconds prometheus.Histogram
 }
 
-// registeredMetrics returns the metrics of this process, which all managers in it share.
+// registeredMetrics registers the metrics on first use and returns them. All managers in a process share them.
 var registeredMetrics = sync.OnceValue(func() *metrics {
 	m := newMetrics()
 	m.startAtZero()
@@ -55,11 +55,11 @@ func newMetrics() *metrics {
 	}
 }
 
-// objectOf returns the value of the label object for a path.
+// objectOf returns the value of the "object" label for a path.
 func objectOf(path string) string { return strings.TrimPrefix(path, "/mutate-") }
 
-// startAtZero creates the series that alerts use. Prometheus sees no increase in a series that appears with the value
-// 1, so the first error would fire no alert.
+// startAtZero initializes the series that the alerts depend on. If a series first appeared with the value 1, Prometheus
+// wouldn't see an increase, and the first error wouldn't fire an alert.
 func (m *metrics) startAtZero() {
 	create := func(path, action string, codes ...reason.Code) {
 		for _, code := range codes {
@@ -71,7 +71,7 @@ func (m *metrics) startAtZero() {
 	}
 	create(MonEndpointsPath, actionRefused, reason.TooManyHeld, reason.InternalFault)
 	create(DeploymentPath, actionPatched, reason.InternalFault)
-	// A new daemon is refused with its state, or with one of the reasons that are no state.
+	// A new daemon is denied either with its current state or with one of the other reasons below.
 	create(DeploymentPath, actionRefused, reason.With(reason.State)...)
 	create(DeploymentPath, actionRefused, reason.TooManyHeld, reason.InternalFault, reason.APIServerSilent,
 		reason.ClusterUnknown, reason.ServiceUnexpected, reason.NoServiceExportKind)

@@ -20,13 +20,14 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// monCopy corrects an object into which Rook copies the addresses of its mons. It never denies a request.
+// monCopy corrects one kind of object that Rook copies the mon addresses into, so that it agrees with the stored mon
+// endpoints. It never denies a request.
 type monCopy[T client.Object] struct {
 	view      View
 	newObject func() T
-	// namespaces returns the namespaces of the CephClusters whose mons the object contains.
+	// namespaces returns the namespaces of the CephClusters whose mons appear in the object.
 	namespaces func(context.Context, T) ([]string, error)
-	// update replaces the mons in the object with the stored mons, which it gets by namespace.
+	// update replaces the mon addresses in the object with the stored ones, which are keyed by namespace.
 	update func(T, map[string]monlist.StoredMons) (changed bool, err error)
 }
 
@@ -34,7 +35,7 @@ func (c *monCopy[T]) decide(ctx context.Context, req admission.Request) (answer,
 	written := c.newObject()
 	if err := json.Unmarshal(req.Object.Raw, written); err != nil {
 		if req.Kind.Kind == secretKind {
-			// The error of the decoder can contain a part of the Secret.
+			// The decoder's error may quote some of the Secret's data.
 			err = errors.New("not a valid Secret")
 		}
 		return answer{}, fmt.Errorf("decode the %s: %w", req.Kind.Kind, err)
@@ -55,10 +56,10 @@ func (c *monCopy[T]) decide(ctx context.Context, req admission.Request) (answer,
 	return answer{code: reason.EndpointsCorrected, patch: patch}, err
 }
 
-// storedMons returns the stored mons of all CephClusters in the object, by namespace. It omits CephClusters that are
-// skipped.
+// storedMons returns the stored mons of each CephCluster that appears in the object, keyed by namespace. It leaves out
+// CephClusters that aren't supported.
 func (c *monCopy[T]) storedMons(ctx context.Context, written T) (map[string]monlist.StoredMons, error) {
-	ctx, cancel := reading(ctx)
+	ctx, cancel := readContext(ctx)
 	defer cancel()
 	namespaces, err := c.namespaces(ctx, written)
 	if err != nil {
@@ -77,7 +78,7 @@ func (c *monCopy[T]) storedMons(ctx context.Context, written T) (map[string]monl
 			return nil, err
 		}
 	}
-	// This comes last, because a source can use up the time.
+	// Read the mons last, because looking up their addresses can use up the rest of the timeout.
 	stored := make(map[string]monlist.StoredMons, len(lists))
 	for namespace, endpoints := range lists {
 		mons, err := c.view.Mons(ctx, namespace)
@@ -89,11 +90,11 @@ func (c *monCopy[T]) storedMons(ctx context.Context, written T) (map[string]monl
 	return stored, nil
 }
 
-// secretKind is the kind of objects whose content must not be logged.
+// secretKind is the kind whose content must never be logged.
 const secretKind = "Secret"
 
-// newCephConfig is for the Secret whose mon_host every daemon reads when it starts. A mon whose own address is not in
-// it never joins the quorum.
+// newCephConfig returns the decider for the rook-ceph-config Secret, whose mon_host every daemon reads at startup. A
+// mon that doesn't find its own address there never joins the quorum.
 func newCephConfig(view View) decider {
 	return &monCopy[*corev1.Secret]{
 		view:       view,
@@ -106,7 +107,8 @@ func newCephConfig(view View) decider {
 	}
 }
 
-// newActiveMons is for the EndpointSlices by which clients in the Kubernetes cluster find the mons.
+// newActiveMons returns the decider for the EndpointSlices through which clients in this Kubernetes cluster find the
+// mons.
 func newActiveMons(view View) decider {
 	return &monCopy[*discoveryv1.EndpointSlice]{
 		view:       view,
@@ -119,13 +121,14 @@ func newActiveMons(view View) decider {
 	}
 }
 
-// newCSIConfig is for the ConfigMap of the CSI drivers, which contains all CephClusters of an operator.
+// newCSIConfig returns the decider for the CSI drivers' ConfigMap, which lists all CephClusters of one operator.
 func newCSIConfig(view View) decider {
 	return &monCopy[*corev1.ConfigMap]{
 		view:      view,
 		newObject: func() *corev1.ConfigMap { return &corev1.ConfigMap{} },
 		namespaces: func(ctx context.Context, c *corev1.ConfigMap) ([]string, error) {
-			// Each namespace takes a read from the API server, and all reads share one timeout.
+			// Only return the namespaces that the ConfigMap mentions. Each one costs a call to the API server, and all
+			// calls share one timeout.
 			enabled, err := view.EnabledNamespaces(ctx)
 			return slices.DeleteFunc(enabled, func(name string) bool {
 				return !strings.Contains(c.Data[rook.EndpointsCSIKey], `"`+name+`"`)
@@ -142,8 +145,8 @@ func newCSIConfig(view View) decider {
 	}
 }
 
-// newCephConnection is for the objects that the CSI operator reads. Rook names each after the namespace of its
-// CephCluster.
+// newCephConnection returns the decider for the CephConnections that the CSI operator reads. Rook names each one after
+// the namespace of its CephCluster.
 func newCephConnection(view View) decider {
 	return &monCopy[*unstructured.Unstructured]{
 		view:      view,
@@ -165,7 +168,8 @@ func newCephConnection(view View) decider {
 	}
 }
 
-// ownNamespace returns the namespace of an object. The webhook configuration selects the objects by their names.
+// ownNamespace returns the object's own namespace. There is no need to check the object's name, because the webhook
+// configuration already selects by name.
 func ownNamespace[T client.Object](_ context.Context, object T) ([]string, error) {
 	return []string{object.GetNamespace()}, nil
 }

@@ -13,8 +13,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// monServices lets Rook create a lost Service of a mon again. Rook requests the address in the mon endpoints as
-// ClusterIP. The API server would reject a global IP there, and every reconcile of Rook would fail.
+// monServices lets Rook recreate a mon's Service after it was deleted. Rook asks for the address in the mon endpoints
+// as the Service's ClusterIP. If that is a global IP, the API server would reject the Service and every Rook reconcile
+// would fail, so monServices removes the requested ClusterIP.
 type monServices struct {
 	view   View
 	global GlobalRange
@@ -45,10 +46,10 @@ func (s *monServices) decide(ctx context.Context, req admission.Request) (answer
 	return answer{code: reason.ClusterIPDropped, patch: patch}, err
 }
 
-// isClusterIP returns whether the requested address can be a ClusterIP of this cluster. A mon that was deployed with
-// its ClusterIP must get the same one again, because the monmap has this address.
+// isClusterIP returns whether the requested address may really be a ClusterIP of this cluster. A mon that was deployed
+// with its ClusterIP must get the same one back, because that address is in the monmap.
 func (s *monServices) isClusterIP(ctx context.Context, namespace, id string, requested netip.Addr) (bool, error) {
-	ctx, cancel := reading(ctx)
+	ctx, cancel := readContext(ctx)
 	defer cancel()
 	if s.global.IsGlobal(ctx, namespace, requested) {
 		return false, nil
@@ -61,7 +62,7 @@ func (s *monServices) isClusterIP(ctx context.Context, namespace, id string, req
 	if err != nil {
 		return false, err
 	}
-	// A mon that was deployed at another address than its global IP keeps its ClusterIP.
+	// A mon that was deployed at any address other than its global IP keeps its ClusterIP.
 	mon := mons[id]
 	at, _ := mon.ActualAddress()
 	if mon.Floating {

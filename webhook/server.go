@@ -21,36 +21,37 @@ import (
 )
 
 const (
-	// headerTimeout limits the TLS handshake and the header of a request.
+	// headerTimeout limits the time for the TLS handshake and for reading a request's header.
 	headerTimeout = 10 * time.Second
-	// idleTimeout is that of controller-runtime's server. API servers close their idle connections after the same time.
+	// idleTimeout matches controller-runtime's server. API servers close their idle connections after the same time.
 	idleTimeout = 90 * time.Second
-	// maxHeader limits the memory of a request whose header has not ended. An API server sends a few hundred bytes, and
-	// perhaps a token.
+	// maxHeader limits the memory used by a request whose header never ends. An API server only sends a few hundred
+	// bytes, and possibly a token.
 	maxHeader = 8 << 10
-	// stopTimeout is how long requests can still be answered after the manager has stopped.
+	// stopTimeout is how long requests in flight may take to finish after the manager has stopped.
 	stopTimeout = time.Minute
 )
 
-// ServerOptions are the settings of the HTTPS server.
+// ServerOptions configures the HTTPS server.
 type ServerOptions struct {
 	Port int
-	// CertDir has tls.crt and tls.key, which are read again when they change.
+	// CertDir is the directory with tls.crt and tls.key. The files are reloaded when they change.
 	CertDir string
 	TLSOpts []func(*tls.Config)
-	// MaxHeld is Options.MaxHeld. Each held request has a connection of its own.
+	// MaxHeld must equal Options.MaxHeld. It determines the connection limits, because each held request occupies a
+	// connection.
 	MaxHeld int
 }
 
-// limitedServer is the webhook server of controller-runtime with limits for connections, which that server cannot have.
+// limitedServer replaces controller-runtime's webhook server, which offers no way to limit connections.
 type limitedServer struct {
-	// Server registers the paths with their metrics. It is never started.
+	// Server is only used to register the paths and their metrics. It is never started.
 	webhookserver.Server
 	options   ServerOptions
 	listening atomic.Bool
 }
 
-// NewServer returns the webhook server for a manager.
+// NewServer returns a webhook server to pass to a controller-runtime manager.
 func NewServer(options ServerOptions) webhookserver.Server {
 	return &limitedServer{
 		Server: webhookserver.NewServer(webhookserver.Options{WebhookMux: http.NewServeMux()}), options: options,
@@ -67,7 +68,8 @@ func (s *limitedServer) StartedChecker() healthz.Checker {
 	}
 }
 
-// Start implements webhookserver.Server. It returns after the context has ended and all requests are answered.
+// Start implements webhookserver.Server. It returns once the context is done and the requests in flight have been
+// answered, or stopTimeout has passed.
 func (s *limitedServer) Start(ctx context.Context) error {
 	log := logf.Log.WithName("webhook")
 	config, err := s.tlsConfig(ctx)
@@ -84,10 +86,10 @@ func (s *limitedServer) Start(ctx context.Context) error {
 		ReadHeaderTimeout: headerTimeout,
 		IdleTimeout:       idleTimeout,
 		MaxHeaderBytes:    maxHeader,
-		// With HTTP/2, one connection could have any number of requests. API servers call the Service of a webhook with
-		// HTTP/1.1.
+		// Only allow HTTP/1.1, which is what API servers use to call a webhook's Service. With HTTP/2, a single
+		// connection could carry any number of requests.
 		Protocols: new(http.Protocols),
-		// Any client in the network could fill the log with failed handshakes.
+		// Log at debug level, because any client on the network could flood the log with failed handshakes.
 		ErrorLog: slog.NewLogLogger(logr.ToSlogHandler(log), slog.LevelDebug),
 	}
 	httpServer.Protocols.SetHTTP1(true)
@@ -112,7 +114,7 @@ func (s *limitedServer) Start(ctx context.Context) error {
 	return nil
 }
 
-// tlsConfig returns a configuration that follows the files of the certificate until the context ends.
+// tlsConfig returns a TLS configuration that reloads the certificate from disk until the context is done.
 func (s *limitedServer) tlsConfig(ctx context.Context) (*tls.Config, error) {
 	watcher, err := certwatcher.New(filepath.Join(s.options.CertDir, "tls.crt"),
 		filepath.Join(s.options.CertDir, "tls.key"))
