@@ -9,31 +9,32 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 )
 
-// Check is a requirement of one provider. The command check runs it if a namespace needs this provider.
+// Check verifies one requirement of a provider. The check command runs it if a namespace uses that provider.
 type Check struct {
-	// Name is also the anchor of its section in docs/troubleshooting.md.
+	// Name identifies the check, and is also the anchor of its section in docs/troubleshooting.md.
 	Name string
-	// Before is true if the check also applies before the installation.
+	// Before is true if the check can also run before rook-clusterset is installed.
 	Before bool
-	// Always is true if the check also runs while no namespace uses the provider, because one can ask for it in vain.
+	// Always is true if the check should run even when no namespace uses the provider, because a namespace may be
+	// asking for the provider without getting it.
 	Always bool
-	// Run writes only dry runs. An error means that the result is unknown.
+	// Run performs the check. Any write that it makes must be a dry run. An error means that the result is unknown.
 	Run func(context.Context, CheckInput) (outcome.Outcome, error)
 }
 
-// CheckInput is the cluster to check, with the rights of the user.
+// CheckInput gives a Check access to the cluster, with the permissions of the user who runs the command.
 type CheckInput struct {
 	Client client.Client
-	// Providers selects the provider of a namespace.
+	// Providers selects the provider for a namespace.
 	Providers *Resolver
-	// Namespaces are those to check.
+	// Namespaces are the namespaces to check.
 	Namespaces []string
-	// SettingsErr is why the providers only have the default settings, or nil.
+	// SettingsErr is set if the installation's settings couldn't be read. The providers then use their defaults.
 	SettingsErr error
-	// Installer says how the admin changes the settings.
+	// Installer describes how the admin changes a setting, so that a remedy can name the right way.
 	Installer advice.Installer
-	// Namespace is for dry runs.
+	// Namespace is the namespace in which to make dry runs.
 	Namespace string
-	// KubernetesMinor is x of the version 1.x, or zero.
+	// KubernetesMinor is the minor version of Kubernetes, such as 33 for 1.33, or zero if it is unknown.
 	KubernetesMinor int
 }

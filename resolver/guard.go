@@ -12,10 +12,11 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 )
 
-// Resolve returns the global IP of a daemon, if it is safe to advertise. Every error is a *reason.Reason.
+// Resolve looks up a daemon's global IP, and returns it if it is safe to advertise. The address has to pass Guard, and
+// then the provider's own checks if it is a Verifier. Every error is a *reason.Reason.
 func Resolve(ctx context.Context, provider Provider, req Request) (Answer, error) {
 	if selected, isSelected := provider.(Selected); isSelected {
-		// Selected hides the optional interfaces.
+		// Unwrap the provider, because Selected doesn't expose its optional interfaces.
 		provider = selected.Provider
 	}
 	membership, err := provider.Membership(ctx)
@@ -38,8 +39,12 @@ func Resolve(ctx context.Context, provider Provider, req Request) (Answer, error
 	return answer, nil
 }
 
-// Guard returns why the address must not be advertised for the Service, or nil. A mon stores the address of its first
-// start, so a wrong one is worse than none.
+// Guard returns why an address must not be advertised for the Service, or nil if it may. It refuses an address that
+// isn't routable, is the Service's ClusterIP, belongs to a peer, or lies outside this cluster's ranges. If those ranges
+// are unknown, it refuses private and other special-purpose addresses instead.
+//
+// The checks are strict because a mon permanently stores the address that it first starts with, so a wrong address is
+// worse than none.
 func Guard(ip netip.Addr, req Request, m Membership) *reason.Reason {
 	if !ip.IsValid() {
 		return reason.Errorf(reason.OutsideGlobalCIDR, "there is no address")
@@ -53,8 +58,8 @@ func Guard(ip netip.Addr, req Request, m Membership) *reason.Reason {
 	}
 	own, inside := Within(m.GlobalCIDRs, ip)
 	for _, peer := range slices.Sorted(maps.Keys(m.PeerCIDRs)) {
-		// A peer with a range that is too large must not stop this cluster. If the peer's range is within this
-		// cluster's, this cluster has the wrong one.
+		// Where ranges overlap, the narrower one wins. A peer that announces too large a range must not block this
+		// cluster, but if the peer's range lies within ours, it is our range that is wrong.
 		if r, ok := Within(m.PeerCIDRs[peer], ip); ok && (!inside || r.Bits() > own.Bits()) {
 			return reason.Errorf(reason.OutsideGlobalCIDR,
 				"%s is in the range %s of cluster %s, but this cluster's ID is %s: check --cluster-id",
@@ -76,14 +81,15 @@ func Guard(ip netip.Addr, req Request, m Membership) *reason.Reason {
 	return nil
 }
 
-// specialPurpose are the ranges of RFC 6890 that peers cannot reach. 240.0.0.0/4 is omitted, because Globalnet's
-// default range is 242.0.0.0/8.
+// specialPurpose lists the ranges from RFC 6890 that peers can't reach. It leaves out 240.0.0.0/4, because that
+// contains Globalnet's default range, 242.0.0.0/8.
 var specialPurpose, _ = ParseCIDRs("0.0.0.0/8", "10.0.0.0/8", "100.64.0.0/10", "169.254.0.0/16", "172.16.0.0/12",
 	"192.0.0.0/24",
 	"192.0.2.0/24", "192.88.99.0/24", "192.168.0.0/16", "198.18.0.0/15", "198.51.100.0/24", "203.0.113.0/24",
 	"64:ff9b::/96", "100::/64", "2001::/23", "2001:db8::/32", "2002::/16", "fc00::/7", "fe80::/10")
 
-// unroutable returns the kind of an address that no peer can reach, or "".
+// unroutable returns what kind of address ip is, such as "loopback", if no peer could reach it. Otherwise it returns
+// "".
 func unroutable(ip netip.Addr) string {
 	switch {
 	case ip.IsUnspecified():
@@ -100,12 +106,12 @@ func unroutable(ip netip.Addr) string {
 	return ""
 }
 
-// Contains returns whether the list has the address, in any notation.
+// Contains returns whether ips contains ip, either as it is or as an IPv4-mapped IPv6 address.
 func Contains(ips []netip.Addr, ip netip.Addr) bool {
 	return slices.ContainsFunc(ips, func(other netip.Addr) bool { return other.Unmap() == ip })
 }
 
-// Within returns the narrowest of the ranges that the address is in.
+// Within returns the narrowest of the ranges that contains the address, and whether there is one.
 func Within(ranges []netip.Prefix, ip netip.Addr) (netip.Prefix, bool) {
 	var narrowest netip.Prefix
 	for _, r := range Masked(ranges) {
@@ -116,7 +122,7 @@ func Within(ranges []netip.Prefix, ip netip.Addr) (netip.Prefix, bool) {
 	return narrowest, narrowest.IsValid()
 }
 
-// Joined returns the values, separated by commas.
+// Joined formats the values as a comma-separated list.
 func Joined[T fmt.Stringer](values []T) string {
 	texts := make([]string, 0, len(values))
 	for _, value := range values {

@@ -7,13 +7,14 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// MonIndex is the name of the index that finds the objects of the few mons among those of many OSDs.
+// MonIndex is the name of a cache index that finds the objects of the few mons without going through those of the many
+// OSDs.
 const MonIndex = "type"
 
-// OnlyMons selects the objects in MonIndex.
+// OnlyMons is a list option that selects the objects of mons through MonIndex.
 var OnlyMons = client.MatchingFields{MonIndex: string(rook.Mon)}
 
-// IndexMons returns the keys of an object in MonIndex. The object has the name of its daemon, or of its
+// IndexMons is the index function for MonIndex. It recognizes an object that is named after a mon or after a mon's
 // LoadBalancer Service.
 func IndexMons(object client.Object) []string {
 	if kind, _, isDaemon := rook.ParseName(inventory.DaemonName(object.GetName())); isDaemon && kind == rook.Mon {

@@ -7,22 +7,22 @@ import (
 	"slices"
 )
 
-// Membership is the identity of this cluster in the clusterset, and the ranges of global IPs.
+// Membership describes this cluster's place in the clusterset: its ID, and the ranges of global IPs of all members.
 type Membership struct {
 	// ClusterID is empty if it is unknown.
 	ClusterID string
-	// GlobalCIDRs are the ranges of this cluster's global IPs. It is empty if they are unknown.
+	// GlobalCIDRs are the ranges that this cluster's global IPs come from, or empty if they are unknown.
 	GlobalCIDRs []netip.Prefix
-	// PeerCIDRs are the ranges of each other cluster, by its ID.
+	// PeerCIDRs maps the ID of each other cluster to its ranges.
 	PeerCIDRs map[string][]netip.Prefix
 	Origin    Origin
 }
 
-// Origin names the flag or the object that a value comes from.
+// Origin names the flag or object that each value of a Membership was read from, for use in messages.
 type Origin struct{ ClusterID, GlobalCIDRs string }
 
-// Overlaps describes the ranges of peers that overlap with this cluster's. The route to an address in both is
-// undefined.
+// Overlaps returns a description of each peer range that overlaps with one of this cluster's. It is undefined which
+// cluster an address in both ranges is routed to.
 func (m Membership) Overlaps() []string {
 	var overlaps []string
 	for _, peer := range slices.Sorted(maps.Keys(m.PeerCIDRs)) {

@@ -12,51 +12,53 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Need is a daemon whose export a Provider has to ensure.
+// Need is the argument of Provider.Ensure. It describes the daemon whose export is to be created or repaired.
 type Need struct {
-	// Cluster has only the settings if there is no CephCluster.
+	// Cluster is the daemon's CephCluster. If there is none, it only carries the namespace's settings.
 	Cluster inventory.Cluster
 	Daemon  rook.Daemon
-	// IsWanted is false for a daemon that is gone or skipped. Its objects are neither created nor corrected.
+	// IsWanted is false if the daemon is gone or skipped. The Provider must then neither create nor repair its objects.
 	IsWanted bool
-	// Leader is nil if admission holds the new daemon, and asks so that it need not wait for the leader. Any replica
-	// can do that, so a Provider can decline.
+	// Leader is nil if the call comes from admission, which is holding a new daemon and doesn't want to wait for the
+	// leader. That can happen in any pod, so the Provider may choose to do nothing.
 	Leader *Leader
 }
 
-// Leader is what the leader adds to a Need.
+// Leader is the additional information that Provider.Ensure gets when the leader calls it.
 type Leader struct {
-	// Objects are those of the daemon, from the caches.
+	// Objects are the daemon's objects, read from the caches.
 	Objects
 	Now time.Time
-	// Answer is the address that the export has now, and InUseBy the other daemon that advertises it, as
-	// NAMESPACE/NAME. Both can be empty.
+	// Answer is the export's current address, and InUseBy is NAMESPACE/NAME of another daemon that advertises it.
+	// Either may be empty.
 	Answer  netip.Addr
 	InUseBy string
-	// Read returns the objects of a daemon, and Enqueue reconciles one.
+	// Read returns the objects of any daemon, and Enqueue schedules a reconcile of any daemon.
 	Read    func(ctx context.Context, daemon rook.Daemon, from Freshness) (Objects, error)
 	Enqueue func(daemon types.NamespacedName)
-	// MonAt returns a mon other than except that runs or can start at the address, according to the caches.
+	// MonAt searches the caches for a mon, other than except, that runs at the address or could start there.
 	MonAt func(ctx context.Context, address netip.Addr, except rook.Daemon) (mon rook.Daemon, found bool, err error)
 }
 
-// Result is what Ensure has done.
+// Result describes what Provider.Ensure did.
 type Result struct {
-	// Created is true if the export is new.
+	// Created is true if Ensure created the export.
 	Created bool
-	// IsPostponed is true if a write is needed, and was not tried yet.
+	// IsPostponed is true if a write is needed but hasn't been attempted yet.
 	IsPostponed bool
-	// IsWithdrawn is true if Ensure has deleted the export, because it had the address of a mon.
+	// IsWithdrawn is true if Ensure deleted the export because it had been given a mon's address.
 	IsWithdrawn bool
-	// WithdrawnIP is that address, for as long as a new export would get it again. The leader stores it.
+	// WithdrawnIP is that mon's address. It stays set for as long as a new export would be given the same address
+	// again. The leader stores it in the daemon's record.
 	WithdrawnIP netip.Addr
-	// KeepsRecord is true if the objects in the Need are no basis for the record, for example because Ensure has
-	// replaced them.
+	// KeepsRecord is true if the daemon's record must not be updated from the objects in the Need, for example because
+	// Ensure has just replaced them.
 	KeepsRecord bool
-	// Refusal is why an export that is missing or not Valid will stay so, or nil. The leader stores it.
+	// Refusal explains why the export will remain missing or not Valid, or is nil. The leader stores it in the daemon's
+	// record.
 	Refusal *reason.Reason
-	// Event is reported about the daemon, unless it is empty.
+	// Event, unless it is empty, is emitted as an event about the daemon.
 	Event reason.Reason
-	// RequeueAfter is when to call Ensure again if nothing changes. Zero means never.
+	// RequeueAfter is when to call Ensure again even if no object changes. Zero means never.
 	RequeueAfter time.Duration
 }

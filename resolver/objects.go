@@ -9,18 +9,20 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Objects are the objects of one daemon. Missing ones are nil, or an Export that does not exist.
+// Objects holds the Kubernetes objects of one daemon. A missing Service or Deployment is nil, and a missing Export has
+// Exists set to false.
 type Objects struct {
 	Service    *corev1.Service
 	Deployment *appsv1.Deployment
 	Export     Export
-	// Prepared is true if Rook's prepare Job named the OSD, so that Rook will create its Deployment.
+	// Prepared is true if Rook's prepare Job has reported the OSD, which means that Rook is about to create its
+	// Deployment.
 	Prepared bool
-	// Move is that of the mon, if one is under way.
+	// Move is the mon's MonMove, or nil if the mon isn't moving.
 	Move *inventory.Move
 }
 
-// Observed returns what the objects show of their daemon.
+// Observed summarizes what the objects say about their daemon.
 func (o Objects) Observed(daemon rook.Daemon) inventory.Observed {
 	f := inventory.Observed{
 		Daemon: rook.Daemon{Type: daemon.Type, ID: daemon.ID, Namespace: daemon.Namespace}, Export: o.Export.Export,
@@ -41,7 +43,7 @@ func (o Objects) Observed(daemon rook.Daemon) inventory.Observed {
 			f.Stopped = f.Rollout.Replicas == 0
 			f.Address, _ = rook.Address(d)
 		case reason.FloatingMon:
-			// Otherwise the mon would count as a new one without a global IP.
+			// Without this, a floating mon would look like a new mon that is waiting for its global IP.
 			f.Floating = true
 		}
 	}

@@ -1,5 +1,9 @@
-// Package resolver finds the global IP of the Service of a daemon. A Provider asks for, reads and releases addresses.
-// The Resolver selects the Provider of a namespace, and Resolve adds the checks that apply to the addresses of each.
+// Package resolver finds the global IP of a Ceph daemon, which is the address at which other Kubernetes clusters reach
+// the daemon's Service.
+//
+// A Provider requests, looks up and releases these addresses. The subpackages mcs and loadbalancer implement it. The
+// Resolver selects the Provider for a namespace, and Resolve looks up an address with the safety checks that apply to
+// every provider.
 package resolver
 
 import (
@@ -18,119 +22,129 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/settings"
 )
 
-// Provider is the source of the global IPs of one namespace. An export is its stored request for the address of one
-// daemon. The exporter decides which daemon needs an export, and keeps the records. The Provider makes all writes that
-// an export takes. All replicas call it at the same time. It can also implement Verifier and Planner.
+// Provider supplies the global IPs of one namespace. It requests an address for a daemon by creating an object that we
+// call an export, such as a ServiceExport.
+//
+// The exporter decides which daemons need an export and keeps their records, while the Provider makes all the writes
+// that an export involves. It is called concurrently, and from every rook-clusterset pod. A Provider may also implement
+// Verifier and Planner.
 type Provider interface {
 	Exports
-	// Properties returns what common decisions have to know.
+	// Properties returns the facts about this provider that provider-independent code depends on.
 	Properties() inventory.Provider
-	// Membership returns the identity of this cluster and the ranges of global IPs.
+	// Membership returns this cluster's ID and the ranges of global IPs.
 	Membership(ctx context.Context) (Membership, error)
-	// Problem returns why the settings of the namespace are not followed, or nil. It can read the API server.
+	// Problem returns why the namespace's settings can't be applied, or nil if they can. It may call the API server.
 	Problem(ctx context.Context) (*reason.Reason, error)
-	// Obstacle returns why a daemon without an export cannot get one, or nil. A mon without an ID is the next new one.
+	// Obstacle returns why a daemon that has no export can't get one, or nil if it can. A mon with an empty ID stands
+	// for the next mon that Rook will create.
 	Obstacle(ctx context.Context, daemon rook.Daemon, asked settings.Namespace) (*reason.Reason, error)
-	// Get returns the export of a daemon. One that is missing or being deleted does not exist.
+	// Get returns a daemon's export. If the export is missing or being deleted, its Exists field is false.
 	Get(ctx context.Context, daemon types.NamespacedName, from Freshness) (Export, error)
-	// Lookup returns the address of an export that is Valid. Every error is a *reason.Reason.
+	// Lookup returns the address of a Valid export. Every error is a *reason.Reason.
 	Lookup(ctx context.Context, req Request) (Answer, error)
-	// Ensure creates or corrects the export of a daemon. The leader calls it in each reconcile of the daemon, so it
-	// must be cheap if nothing has to change. It returns a *reason.Reason if an object of another owner is in the way,
-	// and an *inventory.Denial if the API server denies a write.
+	// Ensure creates or repairs a daemon's export. The leader calls it every time it reconciles the daemon, so it must
+	// be cheap when there is nothing to do. The error is a *reason.Reason if an object that belongs to someone else is
+	// in the way, and an *inventory.Denial if the API server denies a write.
 	Ensure(ctx context.Context, need Need) (Result, error)
 }
 
-// Exports lists and releases the exports of one provider, also in namespaces that do not use it.
+// Exports lists and releases the exports of one provider. It also works in namespaces that no longer use that provider.
 type Exports interface {
-	// List returns the selected exports that exist, by the names of their daemons.
+	// List returns the selected exports, keyed by the names of their daemons. It omits those that are being deleted.
 	List(ctx context.Context, selected Selection, from Freshness) (map[types.NamespacedName]Export, error)
-	// Release deletes an export with all its objects, unless it has changed since it was read. The address can then be
-	// given to any other Service.
+	// Release deletes an export and all objects that belong to it, unless the export has changed since it was read.
+	// Afterwards, its address may be given to any other Service.
 	Release(ctx context.Context, daemon types.NamespacedName, export Export) error
 }
 
-// Planner is a Provider with a limited number of addresses.
+// Planner is implemented by a Provider that has a limited number of addresses.
 type Planner interface {
-	// Usage returns how many of them a cluster needs. The command plan prints the result as text or as JSON.
+	// Usage returns how many addresses a cluster needs. The plan command prints the result as text or JSON.
 	Usage(s inventory.Snapshot) Usage
 }
 
 // Usage is the result of Planner.Usage.
 type Usage interface {
 	fmt.Stringer
-	// Shortage says which daemons wouldn't get an address and what to do about it, or returns "".
+	// Shortage explains which daemons wouldn't get an address and what to do about it. It returns "" if there are
+	// enough addresses.
 	Shortage() string
 }
 
-// Verifier is a Provider with checks of its own. They run after Guard has accepted the address, so they can be
-// expensive.
+// Verifier is implemented by a Provider that has additional checks for an address. They only run once Guard has
+// accepted the address, so they may be expensive.
 type Verifier interface {
-	// Verify returns why the answer cannot be used, or nil.
+	// Verify returns why the answer must not be used, or nil if it may.
 	Verify(ctx context.Context, answer Answer, req Request) *reason.Reason
 }
 
-// Clients are what a Provider uses to reach the cluster.
+// Clients are the Kubernetes clients that a Provider uses.
 type Clients struct {
-	// Cached reads from the caches, and Live from the API server. A command uses the API server for both.
+	// Cached reads from the caches, and Live reads from the API server. In the kubectl plugin, both read from the API
+	// server.
 	Cached, Live client.Reader
-	// Served reads the Services of all namespaces whose status has an address of --load-balancer-cidr. A command has no
-	// such cache.
+	// Served reads the LoadBalancer Services of all namespaces from a cache. It is nil in the kubectl plugin, which has
+	// no such cache.
 	Served    client.Reader
 	Writer    kube.Writer
 	Installed kube.Installed
-	// HasIndexes is true if Cached has MonIndex for Services and Deployments.
+	// HasIndexes is true if Cached supports MonIndex for Services and Deployments.
 	HasIndexes bool
 }
 
-// Freshness says where to read.
+// Freshness selects whether a read goes to the caches or to the API server.
 type Freshness int
 
 const (
-	// Cached reads from the caches, which can be seconds behind.
+	// Cached reads from the caches, which can be several seconds out of date.
 	Cached Freshness = iota
 	// Live reads from the API server.
 	Live
 )
 
-// Selection selects exports.
+// Selection specifies which exports to list.
 type Selection struct {
-	// Namespace is empty for all namespaces.
+	// Namespace restricts the list to one namespace. Empty means all namespaces.
 	Namespace string
-	// OnlyMons asks for the few mons among many OSDs. It is only used with Cached.
+	// OnlyMons restricts the list to mons, which avoids going through the many OSDs. It can only be used with Cached.
 	OnlyMons bool
 }
 
-// Export is an export without the record of its daemon, and with the identity of its object.
+// Export is an export as a Provider reads it. It adds the metadata of the Kubernetes object to inventory.Export, whose
+// Record the Provider leaves empty.
 type Export struct {
 	inventory.Export
 	UID             types.UID
 	ResourceVersion string
 	Owners          []metav1.OwnerReference
-	// Manager is the value of the label v1alpha1.ManagedByLabel.
+	// Manager is the value of the v1alpha1.ManagedByLabel label.
 	Manager string
 }
 
-// Request is a request for the global IP of an exported Service.
+// Request asks for the global IP of an exported Service.
 type Request struct {
 	Namespace, Name string
-	// ClusterIPs are the Service's own, which are not global.
+	// ClusterIPs are the Service's own ClusterIPs, which must not be mistaken for a global IP.
 	ClusterIPs []netip.Addr
-	// Known is the current address of the Service. It needs fewer checks than a new one.
+	// Known is the global IP that is already recorded for the Service, if any. It needs fewer checks than a new one.
 	Known netip.Addr
-	// Permanent is true for a mon, which stores its address. Only a move or a replacement corrects a wrong one.
+	// Permanent is true if a mon is going to store the address. That calls for extra checks, because a wrong address
+	// can only be corrected by moving or replacing the mon.
 	Permanent bool
-	// New is true if the daemon does not advertise the address yet. The checks for it can need the indexes of the
-	// caches.
+	// New is true if the daemon doesn't advertise the address yet. The checks for that case may need the caches'
+	// indexes.
 	New bool
-	// Latest is true if the daemon is about to take the address, so that a cache is not enough.
+	// Latest is true if the daemon is about to take the address, so the answer must come from the API server rather
+	// than from a cache.
 	Latest bool
-	// ExportVersion is the Version of an export that was just read from the API server. A cache with it is enough.
+	// ExportVersion is the Version of the export, if the caller has just read it from the API server. A cache that has
+	// this version is recent enough for Latest.
 	ExportVersion string
 }
 
-// Answer is a global IP and its source. If an error is returned too, it has no address, and has a source only if the
-// error comes from a single one.
+// Answer is a global IP and the name of the source that it was read from. When it is returned together with an error,
+// IP is the zero value, and Source is only set if the error came from a single source.
 type Answer struct {
 	IP     netip.Addr
 	Source string

@@ -5,7 +5,8 @@ import (
 	"strings"
 )
 
-// ParseCIDRs returns the valid ranges and the malformed texts. It ignores empty texts.
+// ParseCIDRs parses and normalizes CIDRs. It returns the strings that it can't parse separately, and ignores empty
+// ones.
 func ParseCIDRs(texts ...string) (ranges []netip.Prefix, malformed []string) {
 	for _, text := range texts {
 		text = strings.TrimSpace(text)
@@ -18,7 +19,7 @@ func ParseCIDRs(texts ...string) (ranges []netip.Prefix, malformed []string) {
 	return Masked(ranges), malformed
 }
 
-// Masked normalizes the ranges, and converts IPv4-mapped IPv6 ranges to IPv4.
+// Masked clears the host bits of each range, and converts IPv4-mapped IPv6 ranges to IPv4.
 func Masked(ranges []netip.Prefix) []netip.Prefix {
 	var plain []netip.Prefix
 	for _, r := range ranges {

@@ -11,45 +11,47 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 )
 
-// Registration makes a provider known. It has what does not belong to one namespace.
+// Registration describes a provider to the Resolver. It holds everything that isn't specific to one namespace.
 type Registration struct {
-	// Name is that in the properties of the provider.
+	// Name is the provider's name, the same as in its Properties.
 	Name string
-	// IsConfigured is true if the flags of the manager show that the admin means to use it.
+	// IsConfigured is true if the manager's flags show that the admin intends to use this provider.
 	IsConfigured bool
-	// Kinds are what the caches have to watch. A change of such an object reconciles the daemon that it is about, and
-	// wakes the requests that admission holds. The Services of daemons are always watched.
+	// Kinds are the kinds that the caches must watch for this provider. When such an object changes, the daemon that it
+	// describes is reconciled and held admission requests are decided again. The daemons' Services are always watched,
+	// so they don't need to be listed.
 	Kinds []kube.Kind
-	// Checks are what the provider needs of a cluster besides its kinds.
+	// Checks verify what the provider requires of a cluster, apart from its Kinds.
 	Checks  []Check
 	Exports Exports
-	// Choose returns whether a namespace uses the provider. It only reads caches. others are the exports of the other
-	// providers, because a daemon must keep the address that one of them gave it.
+	// Choose decides whether a namespace uses this provider, and must only read from the caches. others gives access to
+	// the exports of the other providers, because a daemon must keep an address that it got from one of them.
 	Choose func(ctx context.Context, namespace string, others []Exports) (Choice, error)
 }
 
-// Choice is the answer of one provider about a namespace.
+// Choice is a provider's answer to whether a namespace uses it.
 type Choice struct {
-	// Provider is nil if the namespace uses another one.
+	// Provider is the provider for the namespace, or nil if the namespace uses a different one.
 	Provider Provider
-	// Ignored is why it does that although an admin asks for this one, or nil.
+	// Ignored explains why the namespace uses a different provider although the admin asked for this one. It is nil
+	// otherwise.
 	Ignored *reason.Reason
 }
 
-// ForAll returns the registration of a provider that takes each namespace.
+// ForAll returns the registration of a provider that accepts every namespace.
 func ForAll(name string, provider Provider) Registration {
 	choose := func(context.Context, string, []Exports) (Choice, error) { return Choice{Provider: provider}, nil }
 	return Registration{Name: name, Exports: provider, Choose: choose}
 }
 
-// Resolver selects the provider of a namespace. It is safe for concurrent use.
+// Resolver selects the provider for each namespace. It is safe for concurrent use.
 type Resolver struct {
 	registered []Registration
-	// others has, for each registration, the exports of all other ones.
+	// others holds, for each registration, the exports of all the other providers.
 	others [][]Exports
 }
 
-// New returns a Resolver. The first provider that takes a namespace gets it, so the last one is the default.
+// New returns a Resolver. A namespace uses the first provider that accepts it, so the default provider goes last.
 func New(registered ...Registration) *Resolver {
 	r := &Resolver{registered: registered, others: make([][]Exports, len(registered))}
 	for i := range registered {
@@ -60,7 +62,7 @@ func New(registered ...Registration) *Resolver {
 	return r
 }
 
-// Registered returns all providers.
+// Registered returns the registrations of all providers.
 func (r *Resolver) Registered() []Registration { return r.registered }
 
 // Names returns the names of all providers.
@@ -71,7 +73,7 @@ func (r *Resolver) Names() (names []string) {
 	return names
 }
 
-// Kinds returns the kinds of all providers.
+// Kinds returns the kinds that any of the providers needs to have watched.
 func (r *Resolver) Kinds() (kinds []kube.Kind) {
 	for _, provider := range r.registered {
 		kinds = append(kinds, provider.Kinds...)
@@ -79,15 +81,16 @@ func (r *Resolver) Kinds() (kinds []kube.Kind) {
 	return kinds
 }
 
-// Selected is the provider that a namespace uses now. Do not keep it beyond one decision.
+// Selected is the provider that a namespace currently uses. The choice can change at any time, so don't keep a Selected
+// for more than one decision.
 type Selected struct {
 	Provider
-	// Others are the exports of the providers that the namespace does not use.
+	// Others gives access to the exports of the providers that the namespace doesn't use.
 	Others  []Exports
 	ignored *reason.Reason
 }
 
-// For returns the provider of a namespace.
+// For returns the provider that a namespace uses. It returns an error if no provider accepts the namespace.
 func (r *Resolver) For(ctx context.Context, namespace string) (Selected, error) {
 	var ignored *reason.Reason
 	for i, provider := range r.registered {
@@ -103,7 +106,8 @@ func (r *Resolver) For(ctx context.Context, namespace string) (Selected, error) 
 	return Selected{}, fmt.Errorf("no provider takes namespace %s", namespace)
 }
 
-// Report returns why this or another provider does not follow the settings of the namespace, or an empty Reason.
+// Report returns why the namespace's settings can't be applied, either by this provider or by the one that the admin
+// asked for. It returns an empty Reason if there is no problem.
 func (s Selected) Report(ctx context.Context) reason.Reason {
 	problem, err := s.Problem(ctx)
 	if first := cmp.Or(s.ignored, reason.OfSource(err), problem); first != nil {
@@ -112,13 +116,14 @@ func (s Selected) Report(ctx context.Context) reason.Reason {
 	return reason.Reason{}
 }
 
-// Ranges returns the ranges of this cluster's global IPs, or none if they are unknown.
+// Ranges returns the ranges that this cluster's global IPs come from, or nothing if they are unknown.
 func (s Selected) Ranges(ctx context.Context) []netip.Prefix {
 	membership, _ := s.Membership(ctx)
 	return membership.GlobalCIDRs
 }
 
-// IsGlobal returns whether the address is known to be in a range of the global IPs of the namespace.
+// IsGlobal returns whether the address lies in one of the namespace's ranges of global IPs. It returns false if the
+// ranges are unknown.
 func (r *Resolver) IsGlobal(ctx context.Context, namespace string, address netip.Addr) bool {
 	provider, err := r.For(ctx, namespace)
 	if err != nil {

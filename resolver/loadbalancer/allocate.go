@@ -23,18 +23,20 @@ func (p *Provider) Obstacle(ctx context.Context, d rook.Daemon, asked settings.N
 	if err != nil {
 		return nil, err
 	}
-	_, refusal := p.inRange.addressFor(self, others, l)
+	_, refusal := p.layout.addressFor(self, others, l)
 	return refusal, nil
 }
 
-// Ensure implements resolver.Provider. Only the leader may choose addresses.
+// Ensure implements resolver.Provider. It does nothing when admission calls it, because only the leader may choose
+// addresses.
 func (p *Provider) Ensure(ctx context.Context, need resolver.Need) (result resolver.Result, err error) {
 	if need.Leader == nil {
 		return result, nil
 	}
 	isMissing := !need.Leader.Export.Exists
-	// The load balancer can have given the address to another Service. An OSD has no other one.
-	p.isChoosing = need.IsWanted && need.Daemon.Type != rook.OSD && !need.Leader.Export.Ready()
+	// Until the export is ready, the daemon may need another address, because the load balancer could have given this
+	// one to a different Service. That doesn't apply to an OSD, which has only one possible address.
+	p.needsRecentNetworks = need.IsWanted && need.Daemon.Type != rook.OSD && !need.Leader.Export.Ready()
 	if isMissing {
 		if result.Refusal, err = p.Obstacle(ctx, need.Daemon, need.Cluster.Settings); err != nil {
 			return resolver.Result{KeepsRecord: true}, err
@@ -45,15 +47,15 @@ func (p *Provider) Ensure(ctx context.Context, need resolver.Need) (result resol
 	}
 	result.Event, err = p.allocate(ctx, need.Daemon, need.Cluster)
 	result.Created = isMissing && err == nil
-	if p.isChoosing {
+	if p.needsRecentNetworks {
 		result.RequeueAfter = networksAgeWithProblem
 	}
 	return result, err
 }
 
-// allocate creates or corrects the Service of a daemon, and returns the event about a repair. The caches only show
-// whether there is something to do. Each write follows from a read of the API server, so that two daemons never get the
-// same address.
+// allocate creates or repairs a daemon's Service, and returns the event to emit for a repair. It only uses the caches
+// to find out whether there is anything to do. Before it writes, it plans again with objects from the API server, so
+// that two daemons never get the same address.
 func (p *Provider) allocate(
 	ctx context.Context, d rook.Daemon, cluster inventory.Cluster,
 ) (none reason.Reason, _ error) {
@@ -65,8 +67,8 @@ func (p *Provider) allocate(
 		return none, nil
 	}
 	if d.Type != rook.OSD {
-		p.choosing.Lock()
-		defer p.choosing.Unlock()
+		p.allocating.Lock()
+		defer p.allocating.Unlock()
 	}
 	if s, err = p.next(ctx, d, cluster, resolver.Live); err != nil {
 		return none, err
@@ -97,7 +99,7 @@ func (p *Provider) write(ctx context.Context, s step) error {
 	return nil
 }
 
-// next returns the next step for a daemon. It is empty if the daemon can have no address, which Obstacle reports.
+// next plans the next step for a daemon. The step is empty if the daemon can't get an address, which Obstacle reports.
 func (p *Provider) next(
 	ctx context.Context, d rook.Daemon, cluster inventory.Cluster, from resolver.Freshness,
 ) (step, error) {
@@ -112,7 +114,7 @@ func (p *Provider) next(
 	}
 
 	if self.service == nil {
-		// A Service without our labels can have the name, or a fallback Service of the other provider.
+		// The name may be taken by a Service without our labels, or by a fallback Service of the mcs provider.
 		inTheWay, err := reader.balancer(ctx, d)
 		if err != nil {
 			return step{}, err

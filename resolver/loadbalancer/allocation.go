@@ -16,13 +16,14 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/services"
 )
 
-// addressFor returns the address of a daemon, given the others that share its block. The first rule that applies
-// decides:
+// addressFor chooses a daemon's address, or returns why it can't have one. others are the daemons that share its block.
+// The first rule that applies wins:
 //
-//  1. It keeps the address that it advertises.
-//  2. It keeps the address of its Service, unless another daemon has a better right to it or another Service has it.
-//  3. It takes the lowest free address of its block. So the mons use few addresses in turn, and an old peer token still
-//     names living mons.
+//  1. The daemon keeps the address that it advertises.
+//  2. It keeps the address that its Service requests, unless another daemon takes precedence or another Service has
+//     that address.
+//  3. It takes the lowest free address in its block. That way the mons keep reusing the same few addresses, and an old
+//     peer token still points to live mons.
 func (r layout) addressFor(self daemon, others []daemon, l limits) (netip.Addr, *reason.Reason) {
 	if r.isFor(self.Daemon, self.advertised) {
 		for _, other := range others {
@@ -37,11 +38,11 @@ func (r layout) addressFor(self daemon, others []daemon, l limits) (netip.Addr, 
 		return self.advertised, nil
 	}
 	if own := self.requested(); r.isFor(self.Daemon, own) {
-		hasBetterRight := func(other daemon) bool {
+		takesPrecedence := func(other daemon) bool {
 			isRival := other.requested() == own && !other.isGone
 			return other.advertised == own || isRival && (other.isServed() || !self.isServed())
 		}
-		if isHeld := !self.isServed() && l.held[own] != ""; !isHeld && !slices.ContainsFunc(others, hasBetterRight) {
+		if isHeld := !self.isServed() && l.heldBy[own] != ""; !isHeld && !slices.ContainsFunc(others, takesPrecedence) {
 			return own, nil
 		}
 	}
@@ -50,7 +51,8 @@ func (r layout) addressFor(self daemon, others []daemon, l limits) (netip.Addr, 
 	for offset := first; offset < end; offset++ {
 		address, isInside := r.at(offset)
 		isTaken := slices.ContainsFunc(others, func(other daemon) bool {
-			// Two removed mons whose Services Rook has kept would take the address from each other for ever.
+			// A removed mon only gives up its address to a mon that exists. Otherwise two removed mons whose Services
+			// Rook has left behind would take it from each other forever.
 			yields := other.isGone && !self.isGone
 			isRequested := other.requested() == address && !yields
 			// +guard=advertised-address-is-taken
@@ -69,6 +71,7 @@ func (r layout) addressFor(self daemon, others []daemon, l limits) (netip.Addr, 
 	return netip.Addr{}, r.full(self.Daemon)
 }
 
+// full returns the reason to report when the daemon's block has no free address.
 func (r layout) full(d rook.Daemon) *reason.Reason {
 	switch d.Type {
 	case rook.Mon:
@@ -90,14 +93,14 @@ func (r layout) full(d rook.Daemon) *reason.Reason {
 		sharedAddresses, r.Prefix)
 }
 
-// step has the writes for the Service of one daemon, in their order. It is empty if nothing has to change.
+// step lists the writes to make for one daemon's Service, in order. It is empty if nothing has to change.
 type step struct {
-	// remove are Services that are in the way.
+	// remove lists the Services that are in the way.
 	remove []*corev1.Service
-	// repair undoes the changes of another client, or is nil.
+	// repair reverts changes that another client has made, or is nil.
 	repair *services.Repair
 	apply  *corev1.Service
-	// serve is the Service whose status the leader has to write.
+	// serve is the Service whose status the leader has to write the address into.
 	serve *corev1.Service
 }
 
@@ -105,20 +108,27 @@ func (s step) isEmpty() bool {
 	return len(s.remove) == 0 && s.repair == nil && s.apply == nil && s.serve == nil
 }
 
-// plan returns the step that gives a daemon the Service that it should have.
+// plan returns the next step towards the Service that a daemon should have. After choosing the address, it does one of
+// the following:
+//
+//   - If there is no Service, it creates one, after deleting any Service of ours that has to give up the address.
+//   - If the Service isn't ours or is being deleted, it leaves it alone.
+//   - If the Service has the wrong address or type, it deletes it, unless the daemon advertises that address.
+//   - If another client has changed the Service, it repairs it.
+//   - Otherwise it updates the Service if necessary and, in routed mode, writes its status.
 func (p *Provider) plan(self daemon, others []daemon, cluster inventory.Cluster, l limits) (step, *reason.Reason) {
-	address, refusal := p.inRange.addressFor(self, others, l)
+	address, refusal := p.layout.addressFor(self, others, l)
 	if refusal != nil {
 		return step{}, refusal
 	}
-	recorded, sourceRanges := l.written(self, address)
+	recorded, sourceRanges := l.valuesToWrite(self, address)
 	wanted := services.NewBalancer(self.Daemon, cluster, p.balancer(address, recorded, sourceRanges))
 	existing := self.service
 	switch {
 	case existing == nil:
 		s := step{apply: wanted}
 		for _, other := range others {
-			// The other daemon can have got its Service before the Deployment of this one was restored.
+			// The other daemon may have been given this address before this daemon's Deployment was restored.
 			yields := other.isGone || self.advertised == address
 			if yields && other.requested() == address && v1alpha1.IsManaged(other.service.Labels) {
 				s.remove = append(s.remove, other.service)
@@ -131,10 +141,11 @@ func (p *Provider) plan(self daemon, others []daemon, cluster inventory.Cluster,
 	case existing.DeletionTimestamp != nil, !v1alpha1.IsManaged(existing.Labels):
 		return step{}, nil
 	case self.requested() != address && self.advertised.IsValid() && self.requested() == self.advertised:
-		// The address is outside of the range, which Lookup reports. Without the Service, the daemon would be cut off.
+		// The address is outside the range, which Lookup reports. Keep the Service anyway, because deleting it would
+		// cut the daemon off.
 		return step{}, nil
 	case self.requested() != address, existing.Spec.Type != corev1.ServiceTypeLoadBalancer:
-		// The deletion starts the next reconcile, which creates the Service again.
+		// The deletion triggers another reconcile, which recreates the Service.
 		return step{remove: []*corev1.Service{existing}}, nil
 	}
 	services.KeepPorts(wanted, existing)
@@ -143,16 +154,17 @@ func (p *Provider) plan(self daemon, others []daemon, cluster inventory.Cluster,
 		return step{}, nil
 	}
 	if repair := services.PlanRepair(existing, wanted); repair != nil {
-		// The write starts the next reconcile.
+		// The repair triggers another reconcile, which does the rest.
 		return step{repair: repair}, nil
 	}
 	var s step
 	switch {
 	case !ptr.Equal(existing.Spec.LoadBalancerClass, wanted.Spec.LoadBalancerClass):
-		// The class cannot be changed, and a new Service would interrupt the daemon.
+		// The class is immutable, and recreating the Service would interrupt the daemon.
 	case !inventory.IsRouted(existing) && !self.isServed() && !isRefused:
-		// The caches do not show whether another client has changed the annotation with the request. While the settings
-		// have a problem, this writes what a new Service would get.
+		// The load balancer hasn't assigned the address, and the caches don't show whether another client has changed
+		// the annotation that requests it, so write the Service again. If the settings have a problem, this writes the
+		// same values that a new Service would get.
 		s.apply = wanted
 	case l.problem == nil && services.NeedsUpdate(existing, wanted, cluster.Settings):
 		s.apply = wanted
@@ -164,7 +176,7 @@ func (p *Provider) plan(self daemon, others []daemon, cluster inventory.Cluster,
 	return s, nil //nolint:nilerr // Lookup reports the refusal.
 }
 
-// balancer returns the settings of the Service for an address.
+// balancer returns the settings for a Service that requests the given address.
 func (p *Provider) balancer(address netip.Addr, recorded netip.Prefix, sourceRanges []string) services.Balancer {
 	b := services.Balancer{
 		App: inventory.ExportApp, Address: address, Class: v1alpha1.RoutedClass,
@@ -177,7 +189,7 @@ func (p *Provider) balancer(address netip.Addr, recorded netip.Prefix, sourceRan
 		for key, value := range delegated.Annotations {
 			b.Annotations[key] = strings.ReplaceAll(value, v1alpha1.AddressPlaceholder, address.String())
 			if b.Annotations[key] != value {
-				// MetalLB rejects a Service that has both.
+				// MetalLB rejects a Service that has both the annotation and spec.loadBalancerIP.
 				b.SetsLoadBalancerIP = false
 			}
 		}

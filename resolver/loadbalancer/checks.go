@@ -20,19 +20,19 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// RangeUse is what a namespace asks for, and what the installation allows.
+// RangeUse compares the range that a namespace requests with the ranges that the installation allows.
 type RangeUse struct {
 	Namespace string
-	// Annotation is the value of v1alpha1.CIDRAnnotation.
+	// Annotation is the value of the namespace's v1alpha1.CIDRAnnotation.
 	Annotation string
-	// Provider is the one that the namespace uses.
+	// Provider is the provider that the namespace currently uses.
 	Provider  inventory.Provider
 	Allowed   []netip.Prefix
 	Installer advice.Installer
 }
 
-// Missing reports a namespace that can only use this provider, because the cluster has no other one, but has no range.
-// The remedy has no command: only the admin knows which ranges the other clusters use.
+// Missing returns a failure if the namespace has no range although this is the only provider that works in the cluster.
+// The remedy doesn't include a command, because only the admin knows which ranges the other clusters use.
 func (u RangeUse) Missing() (_ outcome.Outcome, isMissing bool) {
 	if u.Annotation != "" || len(u.Allowed) == 0 || !u.Provider.LacksExportKind {
 		return outcome.Outcome{}, false
@@ -44,7 +44,7 @@ func (u RangeUse) Missing() (_ outcome.Outcome, isMissing bool) {
 		"namespace %s has no range of global IPs yet", u.Namespace), true
 }
 
-// Disallowed reports a range that the installation doesn't allow.
+// Disallowed returns a failure if the namespace requests a range that the installation doesn't allow.
 func (u RangeUse) Disallowed() (_ outcome.Outcome, isDisallowed bool) {
 	asked, err := netip.ParsePrefix(u.Annotation)
 	if err != nil || u.Provider.Name != v1alpha1.ProviderLoadBalancer {
@@ -76,7 +76,7 @@ func (u RangeUse) Disallowed() (_ outcome.Outcome, isDisallowed bool) {
 		asked, u.Namespace, resolver.Joined(u.Allowed)), true
 }
 
-// checkRange reports annotations of this provider that are not followed. It needs no CephCluster.
+// checkRange reports namespaces whose annotations for this provider can't be applied. It works without a CephCluster.
 func (s *Selector) checkRange(ctx context.Context, in resolver.CheckInput) (outcome.Outcome, error) {
 	var ranges []string
 	withoutRanges := outcome.Pass("not needed, because no namespace has the %s annotation", v1alpha1.CIDRAnnotation)
@@ -99,7 +99,8 @@ func (s *Selector) checkRange(ctx context.Context, in resolver.CheckInput) (outc
 			ranges = append(ranges, fmt.Sprintf("namespace %s has the range %s", namespace, use.Provider.Range))
 		}
 		if missing, isMissing := use.Missing(); isMissing && withoutRanges.Verdict == outcome.OK {
-			// This can be the namespace of Rook's operator, which needs no range. With a CephCluster, health fails.
+			// Only warn, because this may be the namespace of Rook's operator, which doesn't need a range. If the
+			// namespace has a CephCluster, the health check fails.
 			withoutRanges = outcome.Warn(missing.Do, "%s", missing.Found)
 		}
 	}

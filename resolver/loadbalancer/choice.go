@@ -12,23 +12,25 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// wish is the range that the admin asks for with the annotation of a namespace.
-type wish struct {
+// wantedRange is the range that the admin has requested in the namespace's annotation.
+type wantedRange struct {
 	namespace string
-	// text is empty if there is no annotation, and prefix is invalid if the text is no range of the right size.
+	// text is the annotation's value, or empty if there is none. prefix is the zero value unless text is a well-formed
+	// range that is large enough.
 	text   string
 	prefix netip.Prefix
-	// invalid is why the range cannot be used, or nil.
+	// invalid explains why the range can't be used, or is nil.
 	invalid *reason.Reason
 }
 
-// readWish reads the value of v1alpha1.CIDRAnnotation, given the ranges that the manager allows.
-func readWish(namespace, text string, allowed []netip.Prefix) wish {
-	w := wish{namespace: namespace, text: text}
+// readWantedRange parses the value of v1alpha1.CIDRAnnotation, and checks it against the ranges that the installation
+// allows.
+func readWantedRange(namespace, text string, allowed []netip.Prefix) wantedRange {
+	w := wantedRange{namespace: namespace, text: text}
 	if text == "" {
 		return w
 	}
-	invalid := func(format string, args ...any) wish {
+	invalid := func(format string, args ...any) wantedRange {
 		w.invalid = reason.Errorf(reason.RangeInvalid, "%s: %s", w, fmt.Sprintf(format, args...))
 		return w
 	}
@@ -52,8 +54,8 @@ func readWish(namespace, text string, allowed []netip.Prefix) wish {
 	return w
 }
 
-// String returns the annotation as messages name it.
-func (w wish) String() string {
+// String describes the annotation for use in messages.
+func (w wantedRange) String() string {
 	if w.text == "" {
 		return fmt.Sprintf("namespace %s has no annotation %s", w.namespace, v1alpha1.CIDRAnnotation)
 	}
@@ -61,21 +63,28 @@ func (w wish) String() string {
 		v1alpha1.CIDRAnnotation, w.namespace, reason.Shorten(w.text, 64))
 }
 
-// choice is the provider and the range that a namespace uses.
+// choice says whether a namespace uses this provider, and with which range.
 type choice struct {
 	// isChosen is false if the namespace uses the default provider.
 	isChosen bool
-	// isInUse is true if a daemon advertises an address of the range.
+	// isInUse is true if a daemon advertises an address in the range.
 	isInUse bool
-	// inRange has no prefix if the annotation is invalid and no daemon has an address yet.
-	inRange layout
-	// problem is why the annotation is not followed, or nil.
+	// layout is the range in effect. Its Prefix is the zero value if the annotation is invalid and no daemon has an
+	// address yet.
+	layout layout
+	// problem explains why the annotation can't be applied, or is nil.
 	problem *reason.Reason
 }
 
-// choose returns the provider and the range of a namespace. The addresses that daemons advertise come before the
-// annotation, because a change of the annotation must not cut them off.
-func choose(w wish, allowed []netip.Prefix, daemons []daemon) choice {
+// choose decides whether a namespace uses this provider, and with which range. The addresses that daemons already
+// advertise take precedence over the annotation, because editing the annotation must not cut them off. The first rule
+// that applies wins:
+//
+//  1. If a daemon advertises an address from this provider, the namespace keeps the provider (keepRange).
+//  2. If there is no annotation, the namespace uses the default provider.
+//  3. If a daemon advertises an address from another provider, the annotation is ignored and reported.
+//  4. Otherwise the namespace uses this provider with the range in the annotation, provided that it is valid.
+func choose(w wantedRange, allowed []netip.Prefix, daemons []daemon) choice {
 	var users []daemon
 	for _, d := range daemons {
 		if d.usesProvider(w, allowed) {
@@ -92,7 +101,8 @@ func choose(w wish, allowed []netip.Prefix, daemons []daemon) choice {
 	}
 	hasServices := slices.ContainsFunc(daemons, func(d daemon) bool { return d.service != nil })
 	for _, d := range daemons {
-		// A mon whose Service was lost can also advertise an unknown address, which is its old ClusterIP.
+		// An unknown address doesn't always come from another provider. It may be the old ClusterIP of a mon whose
+		// Service was deleted.
 		if d.isDeployed && d.advertised.IsValid() && (d.hasOtherExport || !hasServices) {
 			return choice{problem: reason.Errorf(reason.RangeInvalid,
 				"%s, but %s advertises %s from another provider. Remove the annotation, or roll back to "+
@@ -104,21 +114,22 @@ func choose(w wish, allowed []netip.Prefix, daemons []daemon) choice {
 		return choice{isChosen: true, problem: w.invalid}
 	}
 	for _, d := range daemons {
-		// The range has grown. A daemon can be about to advertise the address of its Service.
+		// The range may have grown. Keep the origin, because a daemon may be about to advertise the address of its
+		// existing Service.
 		if origin, fits := originOf(d.Daemon, d.requested()); fits && w.hasGrownFrom(d) && w.prefix.Contains(origin) {
-			return choice{isChosen: true, inRange: layout{Prefix: w.prefix, origin: origin}}
+			return choice{isChosen: true, layout: layout{Prefix: w.prefix, origin: origin}}
 		}
 	}
-	return choice{isChosen: true, inRange: layout{Prefix: w.prefix, origin: w.prefix.Addr()}}
+	return choice{isChosen: true, layout: layout{Prefix: w.prefix, origin: w.prefix.Addr()}}
 }
 
-// hasGrownFrom returns whether the range is that of the daemon's Service, or a wider one.
-func (w wish) hasGrownFrom(d daemon) bool {
+// hasGrownFrom returns whether the wanted range equals or contains the one recorded in the daemon's Service.
+func (w wantedRange) hasGrownFrom(d daemon) bool {
 	return d.recorded().IsValid() && covers(w.prefix, d.recorded())
 }
 
-// usesProvider returns whether the daemon advertises an address that this provider gave it.
-func (d daemon) usesProvider(w wish, allowed []netip.Prefix) bool {
+// usesProvider returns whether the daemon advertises an address that it got from this provider.
+func (d daemon) usesProvider(w wantedRange, allowed []netip.Prefix) bool {
 	if _, fits := originOf(d.Daemon, d.advertised); !fits {
 		return false
 	}
@@ -127,9 +138,11 @@ func (d daemon) usesProvider(w wish, allowed []netip.Prefix) bool {
 	return d.requested() == d.advertised || hasLostService
 }
 
-// keepRange returns the range of a namespace whose users advertise addresses of this provider.
-func keepRange(w wish, users, daemons []daemon) choice {
-	// The address of a mon is the hardest to change.
+// keepRange returns the choice for a namespace in which some daemons, the users, advertise addresses from this
+// provider. It follows the annotation if that covers their addresses. Otherwise it keeps a range that does, and reports
+// the annotation as a problem.
+func keepRange(w wantedRange, users, daemons []daemon) choice {
+	// Take the origin from a mon if possible, because a mon's address is the hardest to change.
 	first := users[max(0, slices.IndexFunc(users, isMon))]
 	origin, _ := originOf(first.Daemon, first.advertised)
 	needed := netip.PrefixFrom(origin, origin.BitLen()-minHostBits)
@@ -139,7 +152,7 @@ func keepRange(w wish, users, daemons []daemon) choice {
 		}
 	}
 	if covers(w.prefix, needed) {
-		return choice{isChosen: true, inRange: layout{Prefix: w.prefix, origin: origin}, problem: w.invalid}
+		return choice{isChosen: true, layout: layout{Prefix: w.prefix, origin: origin}, problem: w.invalid}
 	}
 	for _, d := range daemons {
 		if covers(d.recorded(), needed) {
@@ -147,7 +160,7 @@ func keepRange(w wish, users, daemons []daemon) choice {
 		}
 	}
 	return choice{
-		isChosen: true, inRange: layout{Prefix: needed, origin: origin},
+		isChosen: true, layout: layout{Prefix: needed, origin: origin},
 		problem: reason.Errorf(reason.RangeInvalid,
 			"%s, but daemons advertise addresses in %s. They keep these addresses, but new daemons may have to "+
 				"wait. To restore the annotation: %s",
@@ -155,9 +168,9 @@ func keepRange(w wish, users, daemons []daemon) choice {
 	}
 }
 
-// isSettledBy returns whether the mons are enough for the choice. That is the usual case, and it keeps the cost of a
-// choice independent of the number of OSDs.
-func isSettledBy(w wish, c choice, mons []daemon) bool {
+// monsSuffice returns whether the choice can be made from the mons alone. That is usually the case, and it keeps the
+// cost of choosing independent of the number of OSDs.
+func monsSuffice(w wantedRange, c choice, mons []daemon) bool {
 	withService := slices.DeleteFunc(slices.Clone(mons), func(d daemon) bool { return d.service == nil })
 	if len(withService) == 0 {
 		return !c.isChosen

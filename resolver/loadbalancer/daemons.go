@@ -20,23 +20,25 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// daemon is what the objects of a namespace say about the address of one daemon.
+// daemon is what the objects in a namespace tell us about one daemon's address.
 type daemon struct {
 	rook.Daemon
-	// service is its LoadBalancer Service, or nil.
+	// service is the daemon's LoadBalancer Service, or nil.
 	service    *corev1.Service
 	isDeployed bool
 	// isGone is true for a mon that Rook has removed.
 	isGone bool
-	// advertised is the address in its Deployment, or else in Rook's mon endpoints. It is invalid for a pod IP, a
-	// ClusterIP and the address of a node.
+	// advertised is the address in the daemon's Deployment or, failing that, in Rook's mon endpoints. It is the zero
+	// value if the daemon uses its pod IP, its ClusterIP or its node's address.
 	advertised netip.Addr
-	// hasOtherExport is true if the default provider has exported it. It is only set for the choice of the provider.
+	// hasOtherExport is true if the default provider has an export for the daemon. It is only set while the provider is
+	// being chosen.
 	hasOtherExport bool
 }
 
-// requested returns the address that its Service asks for, or none. A changed annotation does not take a served address
-// from the daemon that advertises it.
+// requested returns the address that the daemon's Service requests, or the zero value if there is none. If the Service
+// already serves the address that the daemon advertises, that address wins over the Service's annotation, so that
+// editing the annotation can't take it away.
 func (d daemon) requested() netip.Addr {
 	if d.service == nil {
 		return netip.Addr{}
@@ -47,7 +49,8 @@ func (d daemon) requested() netip.Addr {
 	return inventory.RequestedAddress(d.service)
 }
 
-// recorded returns the range that its Service was written for, or none.
+// recorded returns the range that is recorded in an annotation on the daemon's Service, or the zero value if there is
+// none.
 func (d daemon) recorded() netip.Prefix {
 	if d.service == nil {
 		return netip.Prefix{}
@@ -56,19 +59,19 @@ func (d daemon) recorded() netip.Prefix {
 	return prefix.Masked()
 }
 
-// isServed returns whether its Service reports the requested address.
+// isServed returns whether the status of the daemon's Service has the requested address.
 func (d daemon) isServed() bool {
 	return d.service != nil && inventory.BalancerProblem(d.service) == nil
 }
 
-// objects are those of one namespace. The mon endpoints can be nil.
+// objects holds the relevant objects of one namespace. endpoints may be nil.
 type objects struct {
 	balancers, monServices []corev1.Service
 	deployments            []appsv1.Deployment
 	endpoints              *corev1.ConfigMap
 }
 
-// daemons returns the daemons of the objects, sorted by name.
+// daemons returns every daemon that appears in the objects, sorted by name.
 func (o objects) daemons(namespace string) []daemon {
 	found := map[string]*daemon{}
 	entry := func(kind rook.Type, id string) *daemon {
@@ -114,7 +117,8 @@ func (o objects) daemons(namespace string) []daemon {
 		if slices.Contains(rook.ClusterIPs(&o.monServices[i]), mon.advertised) {
 			mon.advertised = netip.Addr{}
 		}
-		// Rook creates the Service of a new mon first. It can fail to delete that of an old one.
+		// A mon that only has a Service is new if it has never had a Deployment, because Rook creates the Service
+		// first. Otherwise it is a removed mon whose Service Rook failed to delete.
 		if !monlist.HasHadDeployment(o.endpoints, mon.ID) {
 			mon.isGone = false
 		}
@@ -150,7 +154,8 @@ func trim(object runtime.Object) runtime.Object {
 	return object
 }
 
-// options selects the objects with the labels. kind is empty if they belong to daemons of all types.
+// options returns the list options that select objects by their labels. kind is the type of daemon that they belong to,
+// or empty for all types.
 func (r reader) options(kind rook.Type, labels client.MatchingLabels) []client.ListOption {
 	opts := []client.ListOption{client.InNamespace(r.namespace), labels, client.UnsafeDisableDeepCopy}
 	if kind == rook.Mon && r.hasIndexes {
@@ -159,7 +164,7 @@ func (r reader) options(kind rook.Type, labels client.MatchingLabels) []client.L
 	return opts
 }
 
-// balancers returns the LoadBalancer Services of one type of daemons, or of all for an empty type.
+// balancers returns the LoadBalancer Services of one type of daemon, or of all daemons if kind is empty.
 func (r reader) balancers(ctx context.Context, kind rook.Type) ([]corev1.Service, error) {
 	labels := client.MatchingLabels{rook.AppLabel: inventory.ExportApp}
 	if kind != "" {
@@ -172,12 +177,13 @@ func (r reader) balancers(ctx context.Context, kind rook.Type) ([]corev1.Service
 	return list.Items, nil
 }
 
-// balancer returns the Service that has the name of the daemon's LoadBalancer Service, or nil.
+// balancer returns the Service that has the name of the daemon's LoadBalancer Service, whoever created it. It returns
+// nil if there is none.
 func (r reader) balancer(ctx context.Context, d rook.Daemon) (*corev1.Service, error) {
 	return kube.Get(ctx, r, r.namespace, inventory.BalancerName(d), "Service", &corev1.Service{})
 }
 
-// daemons returns the daemons of the types.
+// daemons returns all daemons of the given types.
 func (r reader) daemons(ctx context.Context, kinds ...rook.Type) ([]daemon, error) {
 	var o objects
 	for _, kind := range kinds {
@@ -208,7 +214,7 @@ func (r reader) daemons(ctx context.Context, kinds ...rook.Type) ([]daemon, erro
 	return o.daemons(r.namespace), nil
 }
 
-// sharingBlock returns the daemon, and the others that can have an address of its block.
+// sharingBlock returns the daemon itself, and the other daemons that take their addresses from the same block.
 func (r reader) sharingBlock(ctx context.Context, d rook.Daemon) (self daemon, others []daemon, err error) {
 	switch d.Type {
 	case rook.Mon:
@@ -226,7 +232,7 @@ func (r reader) sharingBlock(ctx context.Context, d rook.Daemon) (self daemon, o
 	return self, others, err
 }
 
-// osd returns the OSD, or nothing if it has no objects.
+// osd returns a list with just the given OSD, or an empty list if the OSD has no objects.
 func (r reader) osd(ctx context.Context, d rook.Daemon) ([]daemon, error) {
 	var o objects
 	service, err := r.balancer(ctx, d)

@@ -13,39 +13,41 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// limits say which addresses a namespace may begin to serve. Once its daemons advertise addresses, a wrong setting or a
-// failed check must not keep Rook from replacing a mon. So the last good range and source ranges stay in force, and
-// each address is checked by itself.
+// limits says which addresses a namespace may start to serve, and with which settings.
+//
+// Once daemons advertise addresses from the range, a wrong setting or a failed check must not prevent Rook from
+// replacing a mon. So instead of refusing everything, we keep the last good range and source ranges in effect, and
+// check each address individually.
 type limits struct {
-	// problem is why the settings are not written into existing Services. It can be nil.
+	// problem explains why the settings must not be written to existing Services, or is nil.
 	problem *reason.Reason
-	// checkedRange is the range that Services record. While there is a problem, it is the last one that passed its
-	// checks, or invalid if the mons don't show one.
+	// checkedRange is the range to record in Services. While there is a problem, it is the last range that passed the
+	// checks, or the zero value if the mons' Services don't record one.
 	checkedRange netip.Prefix
-	// sourceRanges are those in force. They must not be written if lacksSourceRanges is true.
+	// sourceRanges are the source ranges in effect. They must not be written if lacksSourceRanges is true.
 	sourceRanges      []string
 	lacksSourceRanges bool
-	// isSpared returns whether the problem does not concern an address.
-	isSpared func(netip.Addr) bool
-	held     map[netip.Addr]string
+	// isUnaffected returns whether an address can be used in spite of the problem.
+	isUnaffected func(netip.Addr) bool
+	heldBy       map[netip.Addr]string
 }
 
-// refusal returns why an address cannot be used, or nil.
+// refusal returns why an address can't be used, or nil if it can.
 func (l limits) refusal(address netip.Addr) *reason.Reason {
 	switch {
-	case l.problem != nil && !l.isSpared(address):
+	case l.problem != nil && !l.isUnaffected(address):
 		return l.problem
-	case l.held[address] != "":
+	case l.heldBy[address] != "":
 		return reason.Errorf(reason.UsedByAnother, "%s already uses %s; give that Service a different address",
-			l.held[address], address)
+			l.heldBy[address], address)
 	}
 	return nil
 }
 
-// written returns the range and the source ranges for the Service of a daemon at an address. Everything that is written
-// into a Service passes through here, because a recorded range counts as checked from then on, and takes precedence
+// valuesToWrite returns the range and the source ranges to write to the Service of a daemon at the given address. Every
+// write of a Service must get them from here, because a recorded range is trusted from then on, and takes precedence
 // over the range of another namespace.
-func (l limits) written(self daemon, address netip.Addr) (recorded netip.Prefix, sourceRanges []string) {
+func (l limits) valuesToWrite(self daemon, address netip.Addr) (recorded netip.Prefix, sourceRanges []string) {
 	switch {
 	case l.problem != nil && self.recorded().Contains(address):
 		recorded = self.recorded()
@@ -70,9 +72,9 @@ func (p *Provider) limits(ctx context.Context, asked settings.Namespace) (limits
 		problem = new(asked.Problem())
 	}
 	n, unread := p.readNetworks(ctx)
-	l := limits{held: n.held, problem: problem, isSpared: func(netip.Addr) bool { return false }}
+	l := limits{heldBy: n.heldBy, problem: problem, isUnaffected: func(netip.Addr) bool { return false }}
 	if problem == nil {
-		l.checkedRange = p.inRange.Prefix
+		l.checkedRange = p.layout.Prefix
 		l.sourceRanges = splitRanges(p.sourceRanges)
 		return l, nil
 	}
@@ -81,7 +83,7 @@ func (p *Provider) limits(ctx context.Context, asked settings.Namespace) (limits
 		return l, nil
 	}
 
-	rivals, err := p.rivals(ctx)
+	otherNamespaces, err := p.otherNamespaces(ctx)
 	if err != nil {
 		return limits{}, err
 	}
@@ -89,26 +91,28 @@ func (p *Provider) limits(ctx context.Context, asked settings.Namespace) (limits
 	if err != nil {
 		return limits{}, err
 	}
-	// A copy of a namespace must not take a free address of the original, whose next mon needs it.
+	// If this namespace is a copy of another one, it must not take a free address from the original, whose next mon
+	// will need it.
 	isCopy := !slices.ContainsFunc(mons, daemon.isServed) &&
-		(networks{routed: n.routed}).ownerOf(p.inRange.Prefix) != ""
+		(networks{routed: n.routed}).ownerOf(p.layout.Prefix) != ""
 	if i := slices.IndexFunc(mons, daemon.isServed); i >= 0 {
 		l.checkedRange = mons[i].recorded()
 	}
 	sourceRanges, areKnown := p.sourceRangesInForce(n, unread == nil, mons, asked)
 	l.sourceRanges = sourceRanges
 	l.lacksSourceRanges = !areKnown
-	l.isSpared = func(address netip.Addr) bool {
-		isFree := n.ownerOf(single(address)) == "" && rivals.ownerOf(single(address)) == ""
+	l.isUnaffected = func(address netip.Addr) bool {
+		isFree := n.ownerOf(single(address)) == "" && otherNamespaces.ownerOf(single(address)) == ""
 		return areKnown && !isCopy && isFree && p.isGranted(address, mons)
 	}
 	return l, nil
 }
 
-// isGranted returns whether the admin has given the address to the namespace. Any user of the namespace can make a
-// Deployment advertise one. If the annotation is malformed, the status of a mon's Service shows what it was.
+// isGranted returns whether the admin has given the address to the namespace. A Deployment that advertises it proves
+// nothing, because any user of the namespace can create one. If the annotation is malformed, the status of a mon's
+// Service shows which range it used to name.
 func (p *Provider) isGranted(address netip.Addr, mons []daemon) bool {
-	text := strings.TrimSpace(p.wish.text)
+	text := strings.TrimSpace(p.wantedRange.text)
 	if _, isAllowed := resolver.Within(p.options.Allowed, address); !isAllowed || text == "" {
 		return false
 	}
@@ -120,21 +124,21 @@ func (p *Provider) isGranted(address netip.Addr, mons []daemon) bool {
 		func(mon daemon) bool { return mon.isServed() && smallest.Contains(mon.requested()) })
 }
 
-// sourceRangesInForce returns the source ranges of a new Service. It returns false if each choice would cut the daemon
-// off, or could let in more clients than the admin wants.
+// sourceRangesInForce returns the source ranges for a new Service while the settings have a problem. It returns false
+// if every option would either cut the daemon off or risk admitting more clients than the admin intends.
 func (p *Provider) sourceRangesInForce(
 	n networks, isCurrent bool, mons []daemon, asked settings.Namespace,
 ) ([]string, bool) {
 	written := splitRanges(p.sourceRanges)
 	prefixes, malformed := resolver.ParseCIDRs(written...)
 	if len(malformed) == 0 {
-		// A range that is not written with its first address is reported, but its meaning is clear.
+		// A range with host bits set is reported as a problem, but it is clear what it means.
 		written = splitRanges(resolver.Joined(prefixes))
 	}
 	canBeMisspelled := len(written) == 0 && asked.ServicesInDoubt
 	canBeChecked := isCurrent || len(written) == 0
 	if !canBeMisspelled && canBeChecked &&
-		n.sourceRangesProblem(p.namespace, strings.Join(written, ","), p.inRange.Prefix) == nil {
+		n.sourceRangesProblem(p.namespace, strings.Join(written, ","), p.layout.Prefix) == nil {
 		return written, true
 	}
 	i := slices.IndexFunc(mons, daemon.isServed)

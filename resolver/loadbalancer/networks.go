@@ -24,14 +24,15 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// How long the networks of the cluster are used before they are read again. A watch of the nodes would cost more,
-// because they change every few seconds. An admin who solves a problem should not wait long.
+// How long the cluster's networks are cached before they are read again. Polling is cheaper than watching the nodes,
+// which change every few seconds. The time is shorter while there is a problem, so that an admin who fixes it doesn't
+// have to wait long.
 const (
 	networksAge            = time.Minute
 	networksAgeWithProblem = 5 * time.Second
 )
 
-// networkCache has the last networks that were read for each namespace.
+// networkCache holds the networks that were last read for each namespace.
 type networkCache struct {
 	mu          sync.Mutex
 	byNamespace map[string]cachedNetworks
@@ -40,7 +41,8 @@ type networkCache struct {
 type cachedNetworks struct {
 	networks
 	at time.Time
-	// sourceRanges is the annotation that they were read for. A new one is checked against the pods that run now.
+	// sourceRanges is the value of the annotation when the networks were read. A new value invalidates the entry, so
+	// that it is checked against the pods that are running now.
 	sourceRanges string
 }
 
@@ -56,20 +58,21 @@ func (p *Provider) Problem(ctx context.Context) (*reason.Reason, error) {
 	if problem := p.problemWith(n); problem != nil {
 		return problem, nil
 	}
-	rivals, err := p.rivals(ctx)
-	return rivals.overlapProblem(p.namespace, p.inRange.Prefix), err
+	otherNamespaces, err := p.otherNamespaces(ctx)
+	return otherNamespaces.overlapProblem(p.namespace, p.layout.Prefix), err
 }
 
 func (p *Provider) problemWith(n networks) *reason.Reason {
-	if problem := n.overlapProblem(p.namespace, p.inRange.Prefix); problem != nil {
+	if problem := n.overlapProblem(p.namespace, p.layout.Prefix); problem != nil {
 		return problem
 	}
-	return n.sourceRangesProblem(p.namespace, p.sourceRanges, p.inRange.Prefix)
+	return n.sourceRangesProblem(p.namespace, p.sourceRanges, p.layout.Prefix)
 }
 
-// rivals returns the ranges that other enabled namespaces ask for, and the addresses of their daemons.
-// A namespace whose Services already have the range is not blocked by a later one.
-func (p *Provider) rivals(ctx context.Context) (n networks, _ error) {
+// otherNamespaces returns the ranges that other enabled namespaces request, and the addresses of their daemons. It
+// returns nothing if this namespace's Services already record its range, because a namespace that comes later must not
+// block it.
+func (p *Provider) otherNamespaces(ctx context.Context) (n networks, _ error) {
 	namespaces := &corev1.NamespaceList{}
 	err := p.clients.Cached.List(ctx, namespaces, client.MatchingLabels{v1alpha1.EnabledLabel: "true"},
 		client.UnsafeDisableDeepCopy)
@@ -87,7 +90,7 @@ func (p *Provider) rivals(ctx context.Context) (n networks, _ error) {
 	if err != nil {
 		return n, err
 	}
-	if slices.ContainsFunc(mons, func(d daemon) bool { return covers(d.recorded(), p.inRange.Prefix) }) {
+	if slices.ContainsFunc(mons, func(d daemon) bool { return covers(d.recorded(), p.layout.Prefix) }) {
 		return n, nil
 	}
 	slices.SortFunc(others, func(a, b corev1.Namespace) int { return strings.Compare(a.Name, b.Name) })
@@ -101,12 +104,12 @@ func (p *Provider) rivals(ctx context.Context) (n networks, _ error) {
 	return n, nil
 }
 
-// usedBy returns the range and the addresses of another namespace. Its daemons keep their addresses if it loses its
-// annotation and its Services. Its annotation does not count if it asks for the address of one of the given mons, which
-// had it first.
+// usedBy returns the range and the daemon addresses of another namespace. The addresses count separately, because
+// daemons keep them even if the namespace loses its annotation and its Services. The range doesn't count if it contains
+// the address of one of the given mons, because that mon had it first.
 func (p *Provider) usedBy(ctx context.Context, other *corev1.Namespace, mons []daemon) ([]network, error) {
 	var used []network
-	w := readWish(other.Name, settings.Read(other).CIDR, p.options.Allowed)
+	w := readWantedRange(other.Name, settings.Read(other).CIDR, p.options.Allowed)
 	isLater := slices.ContainsFunc(mons, func(mon daemon) bool { return w.prefix.Contains(mon.advertised) })
 	if w.invalid == nil && !isLater {
 		used = append(used, network{w.prefix, "the range of namespace " + other.Name})
@@ -123,15 +126,15 @@ func (p *Provider) usedBy(ctx context.Context, other *corev1.Namespace, mons []d
 	return used, ignoreForbidden(err, p.clients)
 }
 
-// readNetworks returns the networks of the cluster. They can be a minute old. With an error, it returns the last ones
-// that it could read.
+// readNetworks returns the cluster's networks, which may be up to a minute old. If reading fails, it returns the last
+// known networks along with the error.
 func (p *Provider) readNetworks(ctx context.Context) (networks, error) {
 	cache, now := &p.networks, p.options.Now()
 	cache.mu.Lock()
 	last, isKnown := cache.byNamespace[p.namespace]
 	cache.mu.Unlock()
 	if age := now.Sub(last.at); isKnown && age < networksAge && last.sourceRanges == p.sourceRanges {
-		if age < networksAgeWithProblem || !p.isChoosing && p.problemWith(last.networks) == nil {
+		if age < networksAgeWithProblem || !p.needsRecentNetworks && p.problemWith(last.networks) == nil {
 			return last.networks, nil
 		}
 	}
@@ -158,7 +161,8 @@ func (p *Provider) readNetworks(ctx context.Context) (networks, error) {
 	return n, nil
 }
 
-// ignoreForbidden returns nil if the user of a command lacks a right. The manager must not skip a check.
+// ignoreForbidden drops a Forbidden error in the kubectl plugin, whose user may lack a permission. In the manager it
+// keeps the error, because the manager must never skip a check.
 func ignoreForbidden(err error, clients resolver.Clients) error {
 	if clients.Writer == nil && apierrors.IsForbidden(err) {
 		return nil
@@ -180,7 +184,7 @@ func (p *Provider) addServiceNetworks(ctx context.Context, n *networks) error {
 	if len(cidrs.Items) > 0 {
 		return nil
 	}
-	// Kubernetes before 1.33 does not publish the network. Its own Service has the first address.
+	// Before 1.33, Kubernetes doesn't publish the Service network. The "kubernetes" Service has its first address.
 	first, err := kube.Get(ctx, p.clients.Live, metav1.NamespaceDefault, "kubernetes", "Service", &corev1.Service{})
 	if first != nil {
 		for _, address := range rook.ClusterIPs(first) {
@@ -217,8 +221,8 @@ func (p *Provider) addNodes(ctx context.Context, n *networks) error {
 	return nil
 }
 
-// addClients adds the addresses of the pods in the namespace, which source ranges must let in. The nodes don't always
-// name the pod network, because many network plugins ignore their spec.podCIDRs.
+// addClients adds the addresses of the namespace's pods, which the source ranges must admit. The nodes alone don't
+// always reveal the pod network, because many network plugins ignore spec.podCIDRs.
 func (p *Provider) addClients(ctx context.Context, n *networks) error {
 	if len(splitRanges(p.sourceRanges)) == 0 {
 		return nil

@@ -11,10 +11,10 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 )
 
-// network is a range or a single address that something else in the cluster has.
+// network is a range or a single address that something else in the cluster uses.
 type network struct {
 	prefix netip.Prefix
-	// owner names it in messages, for example: the pod network of node n1.
+	// owner describes that user in messages, for example "the pod network of node n1".
 	owner string
 }
 
@@ -25,20 +25,21 @@ func (n network) String() string {
 	return fmt.Sprintf("%s (%s)", n.prefix, n.owner)
 }
 
-// networks are the addresses that are in use in the cluster, apart from those of one namespace.
+// networks lists the addresses that are in use in the cluster, other than the global IPs of the namespace that is being
+// checked.
 type networks struct {
 	pods, nodes []network
-	// clients are the pods of the namespace itself. They are only read if it has source ranges.
+	// clients are the addresses of the namespace's own pods. They are only read if the namespace has source ranges.
 	clients []network
-	// others are the networks of Services, the external addresses of nodes, and the addresses of other namespaces.
+	// others are the Service networks, the external addresses of the nodes, and the addresses of other namespaces.
 	others []network
 	// routed are the addresses that the leader serves for other namespaces.
 	routed []network
-	// held names the other Service that has an address in its status.
-	held map[netip.Addr]string
+	// heldBy maps each address in the status of another Service to a description of that Service.
+	heldBy map[netip.Addr]string
 }
 
-// ownerOf returns the first network that overlaps with the range, or "".
+// ownerOf describes the first network that overlaps with the range, or returns "" if none does.
 func (n networks) ownerOf(prefix netip.Prefix) string {
 	for _, list := range [][]network{n.others, n.routed, n.pods, n.nodes} {
 		for _, used := range list {
@@ -50,8 +51,8 @@ func (n networks) ownerOf(prefix netip.Prefix) string {
 	return ""
 }
 
-// overlapProblem returns why the range of a namespace cannot be used beside the networks, or nil. kube-proxy would take
-// their traffic.
+// overlapProblem returns a reason if a namespace's range overlaps with one of the networks, and nil otherwise. With
+// such a range, kube-proxy would divert that network's traffic to the daemons.
 func (n networks) overlapProblem(namespace string, prefix netip.Prefix) *reason.Reason {
 	owner := n.ownerOf(prefix)
 	if owner == "" {
@@ -67,7 +68,7 @@ func (n networks) overlapProblem(namespace string, prefix netip.Prefix) *reason.
 		prefix, owner, v1alpha1.CIDRAnnotation, namespace, hint)
 }
 
-// splitRanges returns the entries of v1alpha1.SourceRangesAnnotation.
+// splitRanges splits the value of v1alpha1.SourceRangesAnnotation into its entries.
 func splitRanges(text string) []string {
 	var ranges []string
 	for entry := range strings.SplitSeq(text, ",") {
@@ -78,8 +79,9 @@ func splitRanges(text string) []string {
 	return ranges
 }
 
-// sourceRangesProblem returns why the source ranges cannot be used for the range of a namespace, or nil. kube-proxy
-// also applies them to clients in the cluster (measured with 1.37.2), so they could cut off the mons from each other.
+// sourceRangesProblem returns why the source ranges can't be used with a namespace's range, or nil if they can. They
+// must include the cluster's own pods and nodes, because kube-proxy also applies them to clients inside the cluster
+// (measured with 1.37.2), and could otherwise cut the mons off from each other.
 func (n networks) sourceRangesProblem(namespace, text string, prefix netip.Prefix) *reason.Reason {
 	refuse := func(format string, args ...any) *reason.Reason {
 		return reason.Errorf(reason.RangeInvalid, "annotation %s of namespace %s %s",

@@ -19,19 +19,20 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// Source is the name of the only source of addresses.
+// Source names this provider's only source of addresses, the status of a LoadBalancer Service.
 const Source = "LoadBalancer"
 
-// Provider is the provider of one namespace, with the range that it had when the Selector chose it. The export of a
-// daemon is its LoadBalancer Service.
+// Provider is the loadbalancer provider for one namespace. It keeps the range that the namespace had when the Selector
+// created it. A daemon's export is its LoadBalancer Service.
 type Provider struct {
 	*Selector
 	namespace string
 	choice
-	wish wish
-	// isChoosing is true if a daemon is about to get an address, for which the networks must be recent.
-	isChoosing bool
-	// sourceRanges is the value of v1alpha1.SourceRangesAnnotation.
+	wantedRange wantedRange
+	// needsRecentNetworks is true if a daemon is about to get an address, which must not be checked against an old view
+	// of the cluster's networks.
+	needsRecentNetworks bool
+	// sourceRanges is the value of the namespace's v1alpha1.SourceRangesAnnotation.
 	sourceRanges string
 }
 
@@ -44,26 +45,27 @@ var _ interface {
 func (p *Provider) Properties() inventory.Provider {
 	return inventory.Provider{
 		Name: v1alpha1.ProviderLoadBalancer, ExportKind: services.Kind, ExportPrefix: inventory.BalancerPrefix,
-		SelectsPods: true, LacksTunnel: true, ChoosesAddresses: true, Range: p.inRange.Prefix,
-		// An invalid range must not make an IPv6 cluster unsupported, because Rook would create mons at ClusterIPs.
-		AllowsIPv6: !p.inRange.Prefix.Addr().Is4(),
+		SelectsPods: true, LacksTunnel: true, ChoosesAddresses: true, Range: p.layout.Prefix,
+		// Also allow IPv6 if the range is invalid. Otherwise an IPv6 cluster would count as unsupported, and Rook would
+		// create its mons at ClusterIPs.
+		AllowsIPv6: !p.layout.Prefix.Addr().Is4(),
 	}
 }
 
-// Membership implements resolver.Provider. It knows no peers. The default ID comes from the origin of the range, which
-// never changes and differs from that of each peer.
+// Membership implements resolver.Provider. This provider doesn't know about peers. By default, the cluster ID is
+// derived from the origin of the range, which never changes and is different in each cluster.
 func (p *Provider) Membership(context.Context) (resolver.Membership, error) {
 	m := resolver.Membership{ClusterID: p.options.ClusterID}
 	if m.ClusterID != "" {
 		m.Origin.ClusterID = "--cluster-id"
 	}
-	if !p.inRange.Prefix.IsValid() {
+	if !p.layout.Prefix.IsValid() {
 		return m, nil
 	}
-	m.GlobalCIDRs = []netip.Prefix{p.inRange.Prefix}
+	m.GlobalCIDRs = []netip.Prefix{p.layout.Prefix}
 	m.Origin.GlobalCIDRs = "namespace " + p.namespace
 	isSeparator := func(r rune) bool { return r == '.' || r == ':' }
-	m.ClusterID = cmp.Or(m.ClusterID, strings.Join(strings.FieldsFunc(p.inRange.origin.String(), isSeparator), "-"))
+	m.ClusterID = cmp.Or(m.ClusterID, strings.Join(strings.FieldsFunc(p.layout.origin.String(), isSeparator), "-"))
 	m.Origin.ClusterID = cmp.Or(m.Origin.ClusterID, "its range")
 	return m, nil
 }
@@ -76,8 +78,8 @@ func (p *Provider) Get(
 	return readExport(service), err
 }
 
-// readExport reads a Service, which can be nil. It is Valid as soon as the load balancer has answered, also with a
-// wrong address, for which Lookup has the reason.
+// readExport converts a LoadBalancer Service, which may be nil. The export is Valid as soon as the load balancer has
+// answered, even with the wrong address. Lookup reports that case.
 func readExport(service *corev1.Service) resolver.Export {
 	if service == nil || service.DeletionTimestamp != nil {
 		return resolver.Export{}
@@ -122,11 +124,11 @@ func (p *Provider) Lookup(ctx context.Context, req resolver.Request) (resolver.A
 	}
 	address := inventory.RequestedAddress(service)
 	switch {
-	case !p.inRange.Prefix.IsValid():
+	case !p.layout.Prefix.IsValid():
 		return refused, p.problem
-	case !p.inRange.isFor(d, address):
+	case !p.layout.isFor(d, address):
 		return refused, reason.Errorf(reason.OutsideGlobalCIDR,
-			"%s has %s, which isn't a valid address for this daemon in %s", name, address, p.inRange.Prefix)
+			"%s has %s, which isn't a valid address for this daemon in %s", name, address, p.layout.Prefix)
 	case slices.Contains(rook.ClusterIPs(service), address):
 		return refused, reason.Errorf(reason.ServiceAddress, "%s is also the ClusterIP of %s", address, name)
 	}

@@ -1,8 +1,9 @@
-// Package loadbalancer is the provider that needs no implementation of the Multi-Cluster Services API. It chooses the
-// address of each daemon from the range of its namespace, and asks for it with a Service of the type LoadBalancer.
+// Package loadbalancer is the provider for clusters without an implementation of the Multi-Cluster Services API. The
+// admin gives each namespace a range of addresses. The provider picks each daemon's address from that range, and
+// requests it with a Service of type LoadBalancer.
 //
-// kube-proxy serves the address in the status of such a Service on every node. In the routed mode the leader writes
-// that status, and in the delegated mode the load balancer of the cluster does.
+// On every node, kube-proxy routes the address in the status of such a Service. In routed mode, the leader writes that
+// status itself. In delegated mode, the cluster's load balancer does.
 package loadbalancer
 
 import (
@@ -25,44 +26,45 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// Options are the settings that a user makes.
+// Options holds the provider's user-configurable settings.
 type Options struct {
-	// Allowed are the ranges inside of which a namespace can have its own. Without any, no Service is written.
+	// Allowed are the ranges within which a namespace may choose its own. If it is empty, no Service is written.
 	Allowed []netip.Prefix
-	// Namespaces are those that the installation names, or nil for all. Only these can have a range.
+	// Namespaces are the namespaces that the installation lists, and the only ones that may have a range. Nil means
+	// all.
 	Namespaces []string
-	// PodCIDRs are the pod networks, besides those in the spec of the nodes.
+	// PodCIDRs are pod networks in addition to those in the nodes' spec.podCIDRs.
 	PodCIDRs []netip.Prefix
-	// ClusterID names this cluster for peers. By default, it is made from the range.
+	// ClusterID is the name by which peers know this cluster. By default, it is derived from the range.
 	ClusterID string
-	// Delegated has the settings of the cluster's load balancer. It is nil in the routed mode.
+	// Delegated configures the use of the cluster's load balancer. It is nil in routed mode.
 	Delegated *Delegated
-	// Now is the clock. By default, it is that of the system.
+	// Now returns the current time. It defaults to time.Now.
 	Now func() time.Time
 }
 
-// Delegated says how to ask the load balancer of the cluster for an address.
+// Delegated describes how to request a specific address from the cluster's load balancer.
 type Delegated struct {
-	// Class is its loadBalancerClass, or empty for the default one.
+	// Class is the loadBalancerClass to use, or empty for the default load balancer.
 	Class string
-	// Annotations are added to each Service, with the address in place of v1alpha1.AddressPlaceholder. If no value has
-	// that, spec.loadBalancerIP is set.
+	// Annotations are added to each Service, with v1alpha1.AddressPlaceholder replaced by the address. If none of them
+	// contains the placeholder, the address goes into spec.loadBalancerIP instead.
 	Annotations map[string]string
-	// IsLocal is true for the externalTrafficPolicy Local.
+	// IsLocal sets externalTrafficPolicy to Local.
 	IsLocal bool
 }
 
-// Selector returns the Provider of each namespace that has a range. It is safe for concurrent use.
+// Selector creates a Provider for each namespace that has a range. It is safe for concurrent use.
 type Selector struct {
 	clients resolver.Clients
 	writer  services.Writer
 	options Options
-	// choosing is held from the search for a free address until its Service is stored.
-	choosing sync.Mutex
-	networks networkCache
+	// allocating is held from the search for a free address until the Service that claims it has been stored.
+	allocating sync.Mutex
+	networks   networkCache
 }
 
-// New returns a Selector. It does not use the clients yet.
+// New returns a Selector. It doesn't call the clients.
 func New(clients resolver.Clients, options Options) *Selector {
 	if options.Now == nil {
 		options.Now = time.Now
@@ -72,7 +74,7 @@ func New(clients resolver.Clients, options Options) *Selector {
 	}
 }
 
-// Register returns the provider with the settings of the manager. It does not use the clients yet.
+// Register creates the provider from the manager's settings and returns its registration. It doesn't call the clients.
 func Register(s v1alpha1.ManagerSettings, clients resolver.Clients) resolver.Registration {
 	return New(clients, optionsOf(s)).Registration()
 }
@@ -96,7 +98,7 @@ func optionsOf(s v1alpha1.ManagerSettings) Options {
 	return options
 }
 
-// Registration returns the registration of the provider.
+// Registration returns the provider's registration.
 func (s *Selector) Registration() resolver.Registration {
 	return resolver.Registration{
 		Name: v1alpha1.ProviderLoadBalancer, IsConfigured: len(s.options.Allowed) > 0, Exports: s, Choose: s.Choose,
@@ -104,8 +106,8 @@ func (s *Selector) Registration() resolver.Registration {
 	}
 }
 
-// Choose is that of resolver.Registration. The choice follows from the cached objects alone, so all replicas and the
-// commands make the same one, also after the status of CephClusterAddresses was lost.
+// Choose implements resolver.Registration.Choose. The result only depends on the cached objects, so every pod and the
+// kubectl plugin come to the same one, even if the status of CephClusterAddresses has been lost.
 func (s *Selector) Choose(ctx context.Context, namespace string, others []resolver.Exports) (resolver.Choice, error) {
 	found, err := kube.Get(ctx, s.clients.Cached, "", namespace, "Namespace", &corev1.Namespace{})
 	if err != nil {
@@ -115,7 +117,7 @@ func (s *Selector) Choose(ctx context.Context, namespace string, others []resolv
 		return resolver.Choice{}, nil
 	}
 	asked := settings.Read(found)
-	w := readWish(namespace, asked.CIDR, s.options.Allowed)
+	w := readWantedRange(namespace, asked.CIDR, s.options.Allowed)
 	c, err := s.choose(ctx, w, others)
 	if err != nil {
 		return resolver.Choice{}, err
@@ -124,14 +126,14 @@ func (s *Selector) Choose(ctx context.Context, namespace string, others []resolv
 		return resolver.Choice{Ignored: c.problem}, nil
 	}
 	return resolver.Choice{Provider: &Provider{
-		Selector: s, namespace: namespace, choice: c, wish: w, sourceRanges: asked.SourceRanges,
+		Selector: s, namespace: namespace, choice: c, wantedRange: w, sourceRanges: asked.SourceRanges,
 	}}, nil
 }
 
-func (s *Selector) choose(ctx context.Context, w wish, others []resolver.Exports) (choice, error) {
+func (s *Selector) choose(ctx context.Context, w wantedRange, others []resolver.Exports) (choice, error) {
 	cached := s.reader(w.namespace, resolver.Cached)
 	if w.text == "" && len(s.options.Allowed) == 0 {
-		// Most installations do not use this provider, and one read shows that.
+		// Most installations don't use this provider, and a single read is enough to establish that.
 		balancers, err := cached.balancers(ctx, rook.Mon)
 		if err != nil {
 			return choice{}, err
@@ -148,7 +150,7 @@ func (s *Selector) choose(ctx context.Context, w wish, others []resolver.Exports
 	if err := s.addOtherExports(ctx, w, mons, others, ofMons); err != nil {
 		return choice{}, err
 	}
-	if c := choose(w, s.options.Allowed, mons); isSettledBy(w, c, mons) {
+	if c := choose(w, s.options.Allowed, mons); monsSuffice(w, c, mons) {
 		return c, nil
 	}
 	all, err := cached.daemons(ctx, rook.Types()...)
@@ -161,9 +163,9 @@ func (s *Selector) choose(ctx context.Context, w wish, others []resolver.Exports
 	return choose(w, s.options.Allowed, all), nil
 }
 
-// addOtherExports sets hasOtherExport, if it can change the choice.
+// addOtherExports sets hasOtherExport on the daemons. It skips the reads if that field can't affect the choice.
 func (s *Selector) addOtherExports(
-	ctx context.Context, w wish, daemons []daemon, others []resolver.Exports, selected resolver.Selection,
+	ctx context.Context, w wantedRange, daemons []daemon, others []resolver.Exports, selected resolver.Selection,
 ) error {
 	isUnexplained := func(d daemon) bool {
 		_, isAllowed := resolver.Within(s.options.Allowed, d.advertised)
@@ -184,7 +186,7 @@ func (s *Selector) addOtherExports(
 	return nil
 }
 
-// List implements resolver.Exports. The keys have the names of the daemons.
+// List implements resolver.Exports. The keys are the names of the daemons, not those of the Services.
 func (s *Selector) List(
 	ctx context.Context, selected resolver.Selection, from resolver.Freshness,
 ) (map[types.NamespacedName]resolver.Export, error) {
@@ -195,7 +197,8 @@ func (s *Selector) List(
 	found, err := s.reader(selected.Namespace, from).balancers(ctx, kind)
 	exports := make(map[types.NamespacedName]resolver.Export, len(found))
 	for i := range found {
-		// In a namespace that is not enabled, any user can have made a Service without a status.
+		// A list of all namespaces includes disabled ones, where any user could have created such a Service. So only
+		// count it there if its status has an address.
 		counts := selected.Namespace != "" || len(inventory.ServedAddresses(&found[i])) > 0
 		if export := readExport(&found[i]); export.Exists && counts {
 			d, _ := inventory.DaemonOfBalancer(&found[i], inventory.ExportApp)

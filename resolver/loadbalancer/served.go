@@ -18,10 +18,10 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// maxServed limits the served Services that a command reads.
+// maxServed limits how many LoadBalancer Services the kubectl plugin reads.
 const maxServed = 2_000
 
-// ServedOptions returns the options of the cache with the LoadBalancer Services of all namespaces.
+// ServedOptions returns the options for a cache of the LoadBalancer Services in all namespaces.
 func ServedOptions() cache.Options {
 	return cache.Options{
 		ReaderFailOnMissingInformer: true,
@@ -45,8 +45,9 @@ func trimServed(object any) (any, error) {
 	return trimmed, nil
 }
 
-// addServed adds the addresses of other Services. The load balancer of the cluster serves any user, so such a Service
-// only takes its own address. A routed one shows that an admin gave its namespace the range, also if that is disabled.
+// addServed adds the addresses of other LoadBalancer Services. Any user can get an address from the cluster's load
+// balancer, so such a Service only blocks its own address. A Service in routed mode blocks any range that overlaps with
+// it, because it proves that an admin gave that range to its namespace, even if the namespace is now disabled.
 func (p *Provider) addServed(ctx context.Context, n *networks) (err error) {
 	list := &corev1.ServiceList{}
 	if p.clients.Served != nil {
@@ -58,11 +59,11 @@ func (p *Provider) addServed(ctx context.Context, n *networks) (err error) {
 	if err != nil {
 		return fmt.Errorf("list the LoadBalancer Services of other namespaces: %w", err)
 	}
-	// The order of a cache changes, and the message of a problem must not.
+	// A cache returns objects in varying order. Sort them, so that the message of a problem stays the same.
 	slices.SortFunc(list.Items, func(a, b corev1.Service) int {
 		return cmp.Or(strings.Compare(a.Namespace, b.Namespace), strings.Compare(a.Name, b.Name))
 	})
-	n.held = map[netip.Addr]string{}
+	n.heldBy = map[netip.Addr]string{}
 	for i := range list.Items {
 		service := &list.Items[i]
 		_, isExport := inventory.DaemonOfBalancer(service, inventory.ExportApp)
@@ -71,7 +72,7 @@ func (p *Provider) addServed(ctx context.Context, n *networks) (err error) {
 		}
 		for _, address := range inventory.ServedAddresses(service) {
 			owner := "Service " + service.Name + " of namespace " + service.Namespace
-			n.held[address] = owner
+			n.heldBy[address] = owner
 			if isExport && inventory.IsRouted(service) {
 				n.routed = append(n.routed, network{single(address), owner})
 			}

@@ -12,9 +12,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// addressCount is how many addresses of its range a cluster with the provider loadbalancer needs.
+// addressCount is how many addresses a cluster needs from each block of its range, and how many are available.
 type addressCount struct {
-	// Range is empty if the namespace has no valid one.
+	// Range is empty if the namespace doesn't have a valid range.
 	Range      string     `json:"range,omitempty"`
 	Mons       blockCount `json:"mons"`
 	MgrsAndMDS blockCount `json:"mgrsAndMDS"`
@@ -28,13 +28,13 @@ type blockCount struct {
 	Available uint64 `json:"available"`
 }
 
-// Usage implements resolver.Planner. It counts the addresses of the daemons that exist. A failover needs one more for a
-// mon, and an OSD needs those of all lower IDs too.
+// Usage implements resolver.Planner. It counts the addresses that the existing daemons need, plus a spare one for a mon
+// failover. An OSD's address follows from its ID, so the highest ID determines how many the OSDs need.
 func (p *Provider) Usage(s inventory.Snapshot) resolver.Usage {
 	c := addressCount{Mons: blockCount{Available: monAddresses}, MgrsAndMDS: blockCount{Available: sharedAddresses}}
-	if p.inRange.Prefix.IsValid() {
-		c.Range = p.inRange.Prefix.String()
-		c.OSDs.Available = p.inRange.OSDs()
+	if p.layout.Prefix.IsValid() {
+		c.Range = p.layout.Prefix.String()
+		c.OSDs.Available = p.layout.OSDs()
 	}
 	mons := 0
 	for _, d := range s.Daemons {
@@ -60,7 +60,7 @@ func (p *Provider) Usage(s inventory.Snapshot) resolver.Usage {
 	return c
 }
 
-// String returns the counts in sentences.
+// String describes the counts in prose.
 func (c addressCount) String() string {
 	if c.Range == "" {
 		return fmt.Sprintf("The cluster needs %d addresses for mons (including a spare for failover), %d for mgrs and "+

@@ -34,7 +34,7 @@ func TestPlanCountsTheAddresses(t *testing.T) {
 					{Observed: inventory.Observed{Daemon: rook.Daemon{Type: rook.OSD, ID: "99"}}},
 				},
 			}
-			p := &Provider{choice: choice{inRange: layout{Prefix: netip.MustParsePrefix("10.200.1.0/26")}}}
+			p := &Provider{choice: choice{layout: layout{Prefix: netip.MustParsePrefix("10.200.1.0/26")}}}
 			require.Equal(t, c.want, p.Usage(s).String())
 			require.Equal(t, c.shortage, p.Usage(s).Shortage())
 			require.Contains(t, (&Provider{}).Usage(s).String(), "OSDs, but the namespace doesn't have a valid range")

@@ -17,8 +17,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// adopt takes over the objects that Rook created in its own multi-cluster mode, after that mode was disabled. New
-// objects would get another global IP. It returns whether there are such objects.
+// adopt takes over the Service and ServiceExport that Rook created in its own multi-cluster mode, once that mode has
+// been turned off. Recreating them would change the global IP. It returns whether it found any such object.
 func (p *Provider) adopt(ctx context.Context, daemon rook.Daemon, o resolver.Objects) (found bool, err error) {
 	if s := o.Service; s != nil && daemon.Type == rook.OSD &&
 		rook.IsRooks(s.Labels[v1alpha1.ManagedByLabel], s.OwnerReferences) {
@@ -45,8 +45,8 @@ func (p *Provider) takeOver(
 	return nil
 }
 
-// adoption returns the metadata that makes an object of Rook a managed one: our labels, and its owners without the
-// CephCluster. The UID is the precondition of the patch.
+// adoption returns the metadata patch that turns one of Rook's objects into one that we manage. It adds our labels, and
+// removes the CephCluster from the owners. The UID acts as a precondition.
 func adoption(uid types.UID, owners []metav1.OwnerReference) map[string]any {
 	return map[string]any{
 		"uid": uid, "labels": v1alpha1.ManagedLabels(), "ownerReferences": rook.WithoutCephClusters(owners),

@@ -46,7 +46,7 @@ func clustersetOutcome(m resolver.Membership, installer advice.Installer) outcom
 		m.ClusterID, m.Origin.ClusterID, resolver.Joined(m.GlobalCIDRs), m.Origin.GlobalCIDRs)
 }
 
-// checkFallback recommends fallback Services where the range of global IPs is known.
+// checkFallback recommends enabling fallback Services if the range of global IPs is known.
 func (p *Provider) checkFallback(ctx context.Context, in resolver.CheckInput) (outcome.Outcome, error) {
 	m, err := p.Membership(ctx)
 	if err != nil {
@@ -55,7 +55,8 @@ func (p *Provider) checkFallback(ctx context.Context, in resolver.CheckInput) (o
 	return fallbackOutcome(m.GlobalCIDRs, p.options, in.Installer), nil
 }
 
-// fallbackOutcome passes without the setting, because that is a choice of the admin.
+// fallbackOutcome compares the fallback ranges with the ranges of global IPs. It passes if fallback Services are off,
+// because that is a legitimate choice.
 func fallbackOutcome(global []netip.Prefix, options Options, installer advice.Installer) outcome.Outcome {
 	allowed := options.FallbackCIDRs
 	if len(global) == 0 {

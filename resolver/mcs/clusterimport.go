@@ -14,10 +14,10 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// SourceClusterImport is the name of the source with the ServiceImports that Submariner syncs to its broker.
+// SourceClusterImport names the source that reads the ServiceImports that Submariner syncs to its broker.
 const SourceClusterImport = "SubmarinerServiceImport"
 
-// The labels of a ServiceImport in Submariner's namespace that identify the Service (lighthouse 0.19
+// The labels that identify the Service on a ServiceImport in Submariner's namespace (lighthouse 0.19
 // pkg/agent/controller).
 const (
 	importServiceLabel   = "multicluster.kubernetes.io/service-name"
@@ -25,7 +25,8 @@ const (
 	importClusterLabel   = "multicluster.kubernetes.io/source-cluster"
 )
 
-// clusterImport reads the ServiceImport that Submariner keeps of each Service that this cluster exports.
+// clusterImport reads the address from the ServiceImport that Submariner keeps in its own namespace for each Service
+// that this cluster exports.
 func (p *Provider) clusterImport(
 	ctx context.Context, from kube.Reader, r resolver.Request, m Membership,
 ) (netip.Addr, error) {
@@ -42,7 +43,8 @@ func (p *Provider) clusterImport(
 	if err != nil {
 		return netip.Addr{}, err
 	}
-	// The name is ambiguous: a-b in namespace c and a in namespace b-c have the same one.
+	// Check the labels, because the name is ambiguous. Service a-b in namespace c and Service a in namespace b-c both
+	// map to a-b-c.
 	for _, label := range []struct{ key, want string }{
 		{importServiceLabel, r.Name},
 		{importNamespaceLabel, r.Namespace},

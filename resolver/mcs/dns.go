@@ -17,24 +17,24 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// SourceDNS is the name of the source that uses the clusterset DNS.
+// SourceDNS names the source that queries the clusterset DNS.
 const SourceDNS = "DNS"
 
 const (
 	clustersetDomain = "svc.clusterset.local."
 	dnsPort          = "53"
-	// dnsTryTimeout limits one question to one server, because a packet can get lost. dnsTimeout limits the whole
+	// dnsTryTimeout limits a single query to one server, because a packet may get lost. dnsTimeout limits the whole
 	// lookup.
 	dnsTryTimeout = time.Second
 	dnsTimeout    = 3 * time.Second
-	// maxIDShown limits the shown length of an invalid cluster ID.
+	// maxIDShown limits how much of an invalid cluster ID appears in a message.
 	maxIDShown = 64
 )
 
-// LookupDNS returns the addresses of a name, like LookupNetIP of a net.Resolver.
+// LookupDNS resolves a name to its addresses, like net.Resolver.LookupNetIP.
 type LookupDNS func(ctx context.Context, network, name string) ([]netip.Addr, error)
 
-// lookupAt returns a LookupDNS that dials the server, or those of /etc/resolv.conf if server is empty.
+// lookupAt returns a LookupDNS that queries the given server, or the servers in /etc/resolv.conf if server is empty.
 func lookupAt(server string, dial func(ctx context.Context, network, address string) (net.Conn, error)) LookupDNS {
 	dns := &net.Resolver{PreferGo: true, Dial: func(ctx context.Context, network, address string) (net.Conn, error) {
 		if server != "" {
@@ -51,7 +51,7 @@ func lookupAt(server string, dial func(ctx context.Context, network, address str
 		if err != nil {
 			return nil, err
 		}
-		// Names of a clusterset have no aliases. An alias is probably from a wildcard record.
+		// Clusterset names are never aliases, so a CNAME probably comes from a wildcard record.
 		canonical, err := dns.LookupCNAME(ctx, name)
 		if err == nil && !strings.EqualFold(canonical, name) {
 			err = &net.DNSError{Err: "it is an alias of " + canonical, Name: name, IsNotFound: true}
@@ -60,13 +60,14 @@ func lookupAt(server string, dial func(ctx context.Context, network, address str
 	}
 }
 
-// datagrams is a UDP connection. A net.Resolver recognizes it by the methods of net.PacketConn.
+// datagrams is a UDP connection. It has to keep the methods of net.PacketConn, because that is how net.Resolver
+// recognizes one.
 type datagrams interface {
 	net.Conn
 	net.PacketConn
 }
 
-// shortDeadline limits the time for one server, so that the next one is asked before the lookup times out.
+// shortDeadline caps the time spent on one server, so that the next one is tried before the whole lookup times out.
 type shortDeadline struct{ datagrams }
 
 // SetDeadline implements net.Conn.
@@ -77,7 +78,8 @@ func (c shortDeadline) SetDeadline(at time.Time) error {
 	return c.datagrams.SetDeadline(at)
 }
 
-// clustersetDNS only asks for A records. Globalnet does not support IPv6, so an AAAA record contains a ClusterIP.
+// clustersetDNS looks up the Service's address in the clusterset DNS. It only asks for A records, because Globalnet
+// doesn't support IPv6 and an AAAA record would contain a ClusterIP.
 func (p *Provider) clustersetDNS(ctx context.Context, req resolver.Request, m Membership) (netip.Addr, *reason.Reason) {
 	names, refusal := p.names(req, m)
 	bounded, cancel := context.WithTimeout(ctx, dnsTimeout)
@@ -107,12 +109,13 @@ func (p *Provider) clustersetDNS(ctx context.Context, req resolver.Request, m Me
 	return netip.Addr{}, refusal
 }
 
-// names returns the names to look up, the safest first. They are absolute, so that no search domain is used.
+// names returns the DNS names to look up, the safest one first. They are fully qualified, so that no search domain is
+// appended.
 func (p *Provider) names(req resolver.Request, m Membership) ([]string, *reason.Reason) {
 	plain := fmt.Sprintf("%s.%s.%s", req.Name, req.Namespace, clustersetDomain)
 	var names []string
 	if m.ClusterID != "" {
-		// A DNS label cannot contain a dot.
+		// The ID has to be a single DNS label, so it can't contain a dot, for example.
 		if faults := validation.IsDNS1123Label(strings.ToLower(m.ClusterID)); len(faults) > 0 {
 			return nil, reason.Errorf(reason.ClusterIDUnknown,
 				"%q cannot be part of a DNS name: set --cluster-id", reason.Shorten(m.ClusterID, maxIDShown))

@@ -11,7 +11,15 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// Ensure implements resolver.Provider.
+// Ensure implements resolver.Provider. When admission calls it, it simply creates the Service and the ServiceExport.
+// When the leader calls it, it goes through these steps, and returns as soon as one of them settles the matter:
+//
+//  1. It adopts the objects that Rook's own multi-cluster mode has left behind (adopt).
+//  2. It deletes the export if that has been given the address of another mon (withdraw).
+//  3. It stops if the Service can't be exported, or if the export isn't wanted.
+//  4. It creates a missing export once it is the daemon's turn (createInOrder).
+//  5. It starts a swap if a new mon has been given an address that another daemon still advertises (swapWithDrifted).
+//  6. It keeps the Service up to date, and reports an export that is stuck (maintain).
 func (p *Provider) Ensure(ctx context.Context, need resolver.Need) (resolver.Result, error) {
 	daemon, leader := need.Daemon, need.Leader
 	if leader == nil {
@@ -29,7 +37,7 @@ func (p *Provider) Ensure(ctx context.Context, need resolver.Need) (resolver.Res
 	if err != nil {
 		return resolver.Result{KeepsRecord: true}, err
 	}
-	// Also an export that is no longer wanted can get the address of a mon.
+	// This comes before the check of IsWanted, because an unwanted export can be given a mon's address too.
 	withdrawn, err := p.withdraw(ctx, daemon, leader, found.address)
 	switch {
 	case err != nil:
@@ -38,18 +46,18 @@ func (p *Provider) Ensure(ctx context.Context, need resolver.Need) (resolver.Res
 		return withdrawn, nil
 	}
 	service := planService(need.Cluster, daemon, leader.Objects)
-	// The exporter reports an export of another owner, which is the more useful message.
+	// If the export belongs to someone else, let the exporter report that instead, as it is more useful.
 	isForeign := leader.Export.Exists && !leader.Export.Managed
 	if service.unusable.Code != "" && !isForeign {
 		return resolver.Result{KeepsRecord: true, Event: service.unusable}, nil
 	}
-	// The ports of a Service follow from the CephCluster.
+	// A Service can't be written without a CephCluster, which determines its ports.
 	if !need.IsWanted || need.Cluster.Name == "" || need.Cluster.Deleting {
 		p.leaveQueue(daemon, leader)
 		return resolver.Result{}, nil
 	}
 	if !leader.Export.Exists {
-		return p.createInTurn(ctx, daemon, leader, service.apply, found)
+		return p.createInOrder(ctx, daemon, leader, service.apply, found)
 	}
 	swapped, err := p.swapWithDrifted(ctx, daemon, leader)
 	if err != nil || swapped.Code != "" {
@@ -58,8 +66,9 @@ func (p *Provider) Ensure(ctx context.Context, need resolver.Need) (resolver.Res
 	return p.maintain(ctx, daemon, leader, service, found)
 }
 
-// createInTurn creates an export, unless other exports have to get their addresses first.
-func (p *Provider) createInTurn(
+// createInOrder creates a missing export, unless other exports have to get their addresses first. It may have to wait
+// for a swap, for lost addresses to be restored, or for the number of pending exports to drop.
+func (p *Provider) createInOrder(
 	ctx context.Context, daemon rook.Daemon, leader *resolver.Leader, service *corev1.Service, found allocation,
 ) (resolver.Result, error) {
 	var waiting resolver.Result
@@ -67,13 +76,13 @@ func (p *Provider) createInTurn(
 	if p.swaps.includes(daemon, leader.Now) {
 		waiting, err = p.awaitSwap(ctx, daemon, leader)
 	} else {
-		waiting, err = p.awaitTurn(ctx, daemon, leader, found)
+		waiting, err = p.awaitRestoreOrder(ctx, daemon, leader, found)
 	}
 	switch {
 	case err != nil:
 		return resolver.Result{KeepsRecord: true}, err
 	case waiting.IsPostponed && service != nil:
-		// An admin who restores the address needs the Service.
+		// Create the Service anyway, because an admin needs it to restore the address by hand.
 		return waiting, p.services.Apply(ctx, service)
 	case waiting.IsPostponed:
 		return waiting, nil
@@ -83,7 +92,8 @@ func (p *Provider) createInTurn(
 	return p.create(ctx, daemon, service)
 }
 
-// create writes the Service, which can be nil, before Globalnet allocates its address.
+// create writes the Service, unless it is nil, and then creates the ServiceExport. In this order, the Service doesn't
+// change while Globalnet allocates its address.
 func (p *Provider) create(ctx context.Context, daemon rook.Daemon, service *corev1.Service) (resolver.Result, error) {
 	if _, isInstalled := p.exportVersion(); isInstalled && service != nil {
 		if err := p.services.Apply(ctx, service); err != nil {
@@ -94,10 +104,11 @@ func (p *Provider) create(ctx context.Context, daemon rook.Daemon, service *core
 	return resolver.Result{Created: err == nil}, err
 }
 
-// allocationDelay is when to check again whether an export has its address, so that its Service can be updated.
+// allocationDelay is how often to check whether an export has its address while an update of its Service is waiting for
+// that.
 const allocationDelay = 5 * time.Second
 
-// maintain corrects the Service of an existing export, and reports an export that is stuck.
+// maintain keeps the Service of an existing export up to date, and reports the export if it is stuck.
 func (p *Provider) maintain(
 	ctx context.Context, daemon rook.Daemon, leader *resolver.Leader, service servicePlan, found allocation,
 ) (result resolver.Result, err error) {

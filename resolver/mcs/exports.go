@@ -23,7 +23,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// ServiceExport is the kind by which a Service is exported.
+// ServiceExport is the MCS API's kind for exporting a Service to the clusterset.
 var ServiceExport = schema.GroupKind{Group: mcsv1beta1.GroupName, Kind: "ServiceExport"}
 
 var exportKind = kube.Kind{
@@ -36,12 +36,13 @@ var exportKind = kube.Kind{
 	Indexes:   map[string]client.IndexerFunc{resolver.MonIndex: resolver.IndexMons},
 }
 
-// exportVersion returns the served version of ServiceExport, or false if its CRD is not installed.
+// exportVersion returns the served version of ServiceExport, and false if the CRD isn't installed.
 func (p *Provider) exportVersion() (schema.GroupVersionKind, bool) {
 	return p.cached.Installed.InstalledAs(ServiceExport)
 }
 
-// createExport creates a ServiceExport if there is none.
+// createExport creates the ServiceExport for a Service unless it exists. It returns a *reason.Reason if the CRD is
+// missing or the existing export belongs to someone else.
 func (p *Provider) createExport(ctx context.Context, service types.NamespacedName) error {
 	gvk, installed := p.exportVersion()
 	if !installed {
@@ -91,7 +92,7 @@ func (p *Provider) List(
 	return exports, err
 }
 
-// exports returns the reader of ServiceExports.
+// exports returns a reader for ServiceExports with the given freshness.
 func (p *Provider) exports(from resolver.Freshness) kube.Reader {
 	if from == resolver.Cached {
 		return p.cached
@@ -105,7 +106,8 @@ func (p *Provider) exports(from resolver.Freshness) kube.Reader {
 	}
 }
 
-// Release implements resolver.Provider. The ServiceExport comes last, so that a failed removal is repeated.
+// Release implements resolver.Provider. It deletes the ServiceExport last, so that the export is still there to trigger
+// a retry if deleting the Service fails.
 func (p *Provider) Release(ctx context.Context, daemon types.NamespacedName, export resolver.Export) error {
 	if kind, _, _ := rook.ParseName(daemon.Name); kind != rook.Mon {
 		service, err := kube.Get(ctx, p.live, daemon.Namespace, daemon.Name, "Service", &corev1.Service{})
@@ -134,20 +136,21 @@ func (p *Provider) deleteExport(ctx context.Context, service types.NamespacedNam
 	return nil
 }
 
-// The condition types of a ServiceExport (KEP-1645): it can be exported, it is exported, and clusters export it with
-// different settings. Only ValidCondition is required.
+// The condition types of a ServiceExport (KEP-1645). Valid means that the Service can be exported, Ready that it has
+// been exported, and Conflict that several clusters export it with different settings. Implementations only have to set
+// Valid.
 const (
 	ValidCondition    = "Valid"
 	ReadyCondition    = "Ready"
 	ConflictCondition = "Conflict"
 )
 
-// restrictedNamespace is the reason of ValidCondition for an export in a namespace that Submariner denies. By default,
-// these are openshift, openshift-* and kube-* since August 2026 (lighthouse
+// restrictedNamespace is the reason in the Valid condition when Submariner doesn't allow exports from the namespace.
+// Since August 2026, that applies by default to openshift, openshift-* and kube-* (lighthouse
 // pkg/agent/controller/namespace_validator.go).
 const restrictedNamespace = "RestrictedNamespace"
 
-// readExport reads a ServiceExport, which can be nil. One that is being deleted counts as missing.
+// readExport converts a ServiceExport, which may be nil. An export that is being deleted counts as missing.
 func readExport(object *unstructured.Unstructured) resolver.Export {
 	if object == nil || object.GetDeletionTimestamp() != nil {
 		return resolver.Export{}
@@ -186,7 +189,7 @@ func readExport(object *unstructured.Unstructured) resolver.Export {
 	return e
 }
 
-// IsProblem returns whether ReadyCondition or ConflictCondition reports a problem.
+// IsProblem returns whether a Ready or Conflict condition, which may be nil, reports a problem.
 func IsProblem(c *metav1.Condition) bool {
 	switch {
 	case c == nil:
@@ -197,7 +200,7 @@ func IsProblem(c *metav1.Condition) bool {
 	return c.Status != metav1.ConditionTrue
 }
 
-// keepExport keeps the fields of a ServiceExport that readExport reads.
+// keepExport trims a ServiceExport down to the fields that readExport needs.
 func keepExport(export *unstructured.Unstructured) *unstructured.Unstructured {
 	kept := kube.KeepIdentity(export)
 	kept.SetCreationTimestamp(export.GetCreationTimestamp())
@@ -211,7 +214,7 @@ func keepExport(export *unstructured.Unstructured) *unstructured.Unstructured {
 	return kept
 }
 
-// keepConditions keeps the newest condition Valid, and other conditions that report a problem.
+// keepConditions returns the latest Valid condition, and the other conditions only if they report a problem.
 func keepConditions(conditions []metav1.Condition) []any {
 	var kept []any
 	for _, of := range []string{ValidCondition, ReadyCondition, ConflictCondition} {
@@ -226,7 +229,7 @@ func keepConditions(conditions []metav1.Condition) []any {
 func conditionContent(c *metav1.Condition) map[string]any {
 	content := map[string]any{"type": c.Type, "status": string(c.Status)}
 	if c.Status != metav1.ConditionTrue || c.Type == ConflictCondition {
-		// These fields are only read if there is a problem.
+		// The reason and the message are only needed if there is a problem.
 		content["reason"], content["message"] = reason.Shorten(c.Reason, maxMessage),
 			reason.Shorten(c.Message, maxMessage)
 	}

@@ -20,23 +20,25 @@ import (
 
 const (
 	systemNamespace = "kube-system"
-	// maxRead limits how many nodes, and how many of their kube-proxies, are read. They usually have the same settings.
+	// maxRead limits how many nodes and kube-proxy pods are read. A sample is enough, because they usually all have the
+	// same settings.
 	maxRead = 100
-	// gateOffMinor is the Kubernetes 1.x that is planned to turn the gate AllowServiceExternalIPs off by default
-	// (KEP-5707).
+	// gateOffMinor is the minor version of Kubernetes that is planned to turn off the AllowServiceExternalIPs feature
+	// gate by default (KEP-5707).
 	gateOffMinor = 40
-	// deniedForAll is the message of the admission plug-in DenyServiceExternalIPs, which has no exceptions. Other
-	// policies can have one for Globalnet.
+	// deniedForAll is the message of the DenyServiceExternalIPs admission plugin, which makes no exceptions. Other
+	// policies may exempt Globalnet.
 	deniedForAll = "Use of external IPs is denied by admission control"
 )
 
-// externalIPs is what a cluster does with Service.spec.externalIPs. Submariner's Globalnet routes global IPs by that
-// field.
+// externalIPs describes how well a cluster supports Service.spec.externalIPs, which Globalnet relies on to route global
+// IPs.
 type externalIPs struct {
-	// denied is why the API server rejects a Service with an external IP from this user, or empty. Other users can have
-	// the right, such as Globalnet on OpenShift.
+	// denied is the API server's reason for rejecting a Service with an external IP from this user, or empty if it
+	// accepts one. Other users may still be allowed, as Globalnet is on OpenShift.
 	denied string
-	// gate is the kube-proxy setting AllowServiceExternalIPs: true, false, or empty if it is not set or cannot be read.
+	// gate is kube-proxy's AllowServiceExternalIPs feature gate: "true", "false", or empty if it isn't set or can't be
+	// read.
 	gate                    string
 	ciliumReplacesKubeProxy bool
 	minor                   int
@@ -69,7 +71,8 @@ func (e externalIPs) finding() outcome.Outcome {
 	return outcome.Pass("Services can have external IPs, which Globalnet needs")
 }
 
-// CheckNetwork finds out whether global IPs of Globalnet can be reached. Other implementations need no external IPs.
+// CheckNetwork checks that the cluster supports the external IPs through which Globalnet's global IPs are reached. It
+// passes if Globalnet isn't installed, because other MCS implementations don't need external IPs.
 func (p *Provider) CheckNetwork(ctx context.Context, in resolver.CheckInput) (outcome.Outcome, error) {
 	c := in.Client
 	m, err := p.ReadMembership(ctx)
@@ -85,7 +88,8 @@ func (p *Provider) CheckNetwork(ctx context.Context, in resolver.CheckInput) (ou
 		return outcome.Outcome{}, err
 	}
 	found.denied, err = tryExternalIP(ctx, c, in.Namespace, m.GlobalCIDRs[0].Addr())
-	// Services that existed before the plug-in was enabled keep their external IPs.
+	// If Globalnet's Services have external IPs, Globalnet is evidently allowed to set them. The exception is
+	// DenyServiceExternalIPs, because Services that predate that plugin keep their external IPs.
 	if isAllowed && !strings.Contains(found.denied, deniedForAll) {
 		found.denied = ""
 		err = nil
@@ -102,8 +106,8 @@ func (p *Provider) CheckNetwork(ctx context.Context, in resolver.CheckInput) (ou
 	return found.finding(), nil
 }
 
-// tryExternalIP creates a Service with the external IP as a dry run, and returns why that is denied, or an empty text.
-// An error means that a Service without it is denied too.
+// tryExternalIP creates a Service with an external IP in a dry run. It returns the reason if that is denied, and "" if
+// it is allowed. It returns an error if a Service without an external IP is denied as well.
 func tryExternalIP(ctx context.Context, c client.Client, namespace string, ip netip.Addr) (denied string, err error) {
 	create := func(ips ...string) error {
 		return client.NewDryRunClient(c).Create(ctx, &corev1.Service{
@@ -121,26 +125,28 @@ func tryExternalIP(ctx context.Context, c client.Client, namespace string, ip ne
 	return refused.Error(), nil
 }
 
-// ciliumReplacesKubeProxy reads Cilium's configuration, which can be in any namespace.
+// ciliumReplacesKubeProxy returns whether Cilium is configured to replace kube-proxy. Cilium's ConfigMap may be in any
+// namespace.
 func ciliumReplacesKubeProxy(ctx context.Context, c client.Client) (bool, error) {
 	found := &corev1.ConfigMapList{}
 	if err := c.List(ctx, found, client.MatchingFields{"metadata.name": "cilium-config"}); err != nil {
 		return false, fmt.Errorf("read ConfigMap cilium-config: %w", err)
 	}
 	return slices.ContainsFunc(found.Items, func(config corev1.ConfigMap) bool {
-		// Cilium before 1.14 has the value strict.
+		// Before 1.14, Cilium used the value "strict".
 		return slices.Contains([]string{"true", "strict"}, config.Data["kube-proxy-replacement"])
 	}), nil
 }
 
-// gateSetting finds the gate in flags, in YAML and in JSON, but not in comments.
+// gateSetting matches the feature gate in flags, YAML and JSON, but not in comments.
 var gateSetting = regexp.MustCompile(`(?m)^[^#\n]*\bAllowServiceExternalIPs[^\w\n]+(\w+)`)
 
-// externalIPsGate returns the gate of kube-proxy: true, false, or empty if no kube-proxy sets it. A single false wins.
+// externalIPsGate returns the value of kube-proxy's feature gate: "true", "false", or "" if no kube-proxy sets it. The
+// result is "false" if any kube-proxy turns it off.
 func externalIPsGate(ctx context.Context, c client.Client) (string, error) {
 	var texts []string
 	configs := map[string]bool{}
-	// The labels of the DaemonSets and static pods of kubeadm and of the large providers.
+	// kubeadm and the major cloud providers use these labels on kube-proxy's DaemonSets and static pods.
 	for _, label := range []string{"k8s-app", "component"} {
 		proxies := &corev1.PodList{}
 		if err := c.List(ctx, proxies, client.InNamespace(systemNamespace), client.MatchingLabels{label: "kube-proxy"},
@@ -166,7 +172,7 @@ func externalIPsGate(ctx context.Context, c client.Client) (string, error) {
 		}
 		texts = slices.AppendSeq(texts, maps.Values(config.Data))
 	}
-	// In k3s and RKE2, the node's process is kube-proxy too, and its flags are in annotations.
+	// In k3s and RKE2, the node's own process runs kube-proxy, and its flags are in annotations on the Node.
 	nodes := &corev1.NodeList{}
 	if err := c.List(ctx, nodes, client.Limit(maxRead)); err != nil {
 		return "", fmt.Errorf("list the nodes: %w", err)

@@ -15,11 +15,11 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// SourceGlobalIngressIP is the name of the source with the allocations of Globalnet.
+// SourceGlobalIngressIP names the source that reads Globalnet's GlobalIngressIP objects.
 const SourceGlobalIngressIP = "GlobalIngressIP"
 
-// ingressIPKind is the kind that Globalnet creates for each ServiceExport, with the name of its Service (submariner
-// 0.19 pkg/globalnet/controllers).
+// ingressIPKind describes GlobalIngressIP. Globalnet creates one for each ServiceExport, and names it after the Service
+// (submariner 0.19 pkg/globalnet/controllers).
 var ingressIPKind = kube.Kind{
 	GroupKind: schema.GroupKind{Group: submarinerGroup, Kind: "GlobalIngressIP"},
 	Plural:    "globalingressips",
@@ -36,12 +36,12 @@ var ingressIPKind = kube.Kind{
 	}},
 }
 
-// keepIngressIP keeps the fields that globalIngressIP reads. It only keeps conditions that report a problem, because
-// there is one object for each daemon.
+// keepIngressIP trims a GlobalIngressIP down to the fields that globalIngressIP needs. There is one such object per
+// daemon, so to save memory it only keeps the conditions if they report a problem.
 func keepIngressIP(object *unstructured.Unstructured) *unstructured.Unstructured {
 	kept := kube.KeepIdentity(object)
 	kube.CopyField(kept, object, allocatedIP...)
-	if text(object, serviceRefName) != object.GetName() {
+	if stringAt(object, serviceRefName) != object.GetName() {
 		kube.CopyField(kept, object, serviceRefName...)
 	}
 	if c := kube.Latest(kube.Conditions(object), allocated); c != nil && c.Status == metav1.ConditionFalse {
@@ -61,8 +61,9 @@ const (
 	maxMessage     = 1 << 10
 )
 
-// globalIngressIP is the best source, because Globalnet itself writes it. If it reports that no address is allocated,
-// the other sources are ignored, because they can have an old address.
+// globalIngressIP reads the address from the Service's GlobalIngressIP. This is the most reliable source, because
+// Globalnet writes it itself. If it says that no address is allocated, the other sources are ignored, as they may still
+// have an old one.
 func (*Provider) globalIngressIP(
 	ctx context.Context, from kube.Reader, r resolver.Request, _ Membership,
 ) (netip.Addr, error) {
@@ -71,13 +72,14 @@ func (*Provider) globalIngressIP(
 	if err != nil {
 		return netip.Addr{}, err
 	}
-	if service := text(object, serviceRefName); service != "" && service != r.Name {
+	if service := stringAt(object, serviceRefName); service != "" && service != r.Name {
 		return netip.Addr{}, reason.Errorf(reason.NoAnswer, "%s belongs to Service %s", owner, service)
 	}
 	return allocatedAddress(object, owner)
 }
 
-// allocatedAddress returns the address of a GlobalIngressIP, or why it has none. owner is its name for messages.
+// allocatedAddress returns the address in a GlobalIngressIP, or an error that says why it has none. owner is the
+// object's name for use in messages.
 func allocatedAddress(object *unstructured.Unstructured, owner string) (netip.Addr, error) {
 	if object.GetDeletionTimestamp() != nil {
 		return netip.Addr{}, reason.Errorf(reason.GlobalIPNotAllocated, "%s is being deleted", owner)
@@ -86,16 +88,16 @@ func allocatedAddress(object *unstructured.Unstructured, owner string) (netip.Ad
 		return netip.Addr{}, reason.Errorf(reason.GlobalIPNotAllocated,
 			"%s: %s", owner, reason.Shorten(reason.Foreign(c.Reason+": "+c.Message), maxMessage))
 	}
-	ip := text(object, allocatedIP)
+	ip := stringAt(object, allocatedIP)
 	if ip == "" {
 		return netip.Addr{}, reason.Errorf(reason.GlobalIPNotAllocated, "%s has no allocatedIP yet", owner)
 	}
 	return parseAddress(ip, owner)
 }
 
-// verifyUnique returns why a daemon cannot take the address yet, or nil. While Globalnet moves an address, the
-// GlobalIngressIPs of two Services have it. Both daemons could take it then, each before the cache has the Deployment
-// of the other.
+// verifyUnique refuses an address for a new daemon while another GlobalIngressIP has it too. That happens while
+// Globalnet moves an address from one Service to another. Both daemons could then take the address, each before the
+// other's Deployment appears in the cache.
 func (p *Provider) verifyUnique(ctx context.Context, answer resolver.Answer, req resolver.Request) *reason.Reason {
 	if !req.New {
 		return nil
@@ -113,7 +115,7 @@ func (p *Provider) verifyUnique(ctx context.Context, answer resolver.Answer, req
 	return nil
 }
 
-// Allocations returns the namespaces for which Globalnet has allocated each address.
+// Allocations maps each address that Globalnet has allocated to the namespaces that it is allocated in.
 func Allocations(ctx context.Context, from kube.Reader) (map[netip.Addr][]string, error) {
 	found, err := from.List(ctx, ingressIPKind.GroupKind)
 	namespaces := map[netip.Addr][]string{}

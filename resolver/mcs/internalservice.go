@@ -14,11 +14,13 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// exportedServiceLabel is the label of Globalnet's internal Service with the name of the exported one.
+// exportedServiceLabel is set on the internal Service that Globalnet creates for each export. Its value is the name of
+// the exported Service.
 const exportedServiceLabel = "submariner.io/exportedServiceRef"
 
-// externalIPs returns the external IPs of Globalnet's internal Service for an exported one. The network uses these
-// addresses. They are read from the API server, because they are rarely needed and not in the cache.
+// externalIPs returns the external IPs of Globalnet's internal Service for an exported Service. These are the addresses
+// that the network actually routes. The internal Services are rarely needed, so they aren't cached and are read from
+// the API server.
 func (p *Provider) externalIPs(ctx context.Context, req resolver.Request) ([]netip.Addr, *reason.Reason) {
 	internal := &corev1.ServiceList{}
 	err := p.live.List(ctx, internal, client.InNamespace(req.Namespace),
@@ -48,13 +50,13 @@ func (p *Provider) externalIPs(ctx context.Context, req resolver.Request) ([]net
 
 const (
 	// maxInternalServices limits how many internal Services are read at once, because any user of a namespace can
-	// create such Services. Globalnet creates one for each export, and treats all in the same way.
+	// create Services with that label. A few are enough, as Globalnet creates one per export and treats them all alike.
 	maxInternalServices = 16
-	// maxExternalIPs limits the addresses in a message. More than one is an error.
+	// maxExternalIPs limits how many addresses appear in a message. Having more than one is already an error.
 	maxExternalIPs = 4
 )
 
-// UsesExternalIPs returns whether Globalnet has given an external IP to any of its internal Services.
+// UsesExternalIPs returns whether Globalnet sets external IPs on its internal Services, judging by the first few.
 func UsesExternalIPs(ctx context.Context, c client.Reader, in ...client.ListOption) (bool, error) {
 	internal := &corev1.ServiceList{}
 	if err := c.List(ctx, internal,
@@ -64,8 +66,8 @@ func UsesExternalIPs(ctx context.Context, c client.Reader, in ...client.ListOpti
 	return slices.ContainsFunc(internal.Items, func(s corev1.Service) bool { return len(s.Spec.ExternalIPs) > 0 }), nil
 }
 
-// breakTie returns the answer with the address of Globalnet's internal Service. Lighthouse can be half an hour behind a
-// new allocation.
+// breakTie chooses between sources that disagree, by taking the answer that matches Globalnet's internal Service. They
+// can disagree for a long time, because Lighthouse may lag half an hour behind a new allocation.
 func (p *Provider) breakTie(
 	ctx context.Context, req resolver.Request, answers []resolver.Answer,
 ) (resolver.Answer, *reason.Reason) {
@@ -75,7 +77,7 @@ func (p *Provider) breakTie(
 	}
 	if len(ips) == 1 {
 		i := slices.IndexFunc(answers, func(a resolver.Answer) bool { return a.IP == ips[0] })
-		// For a mon, use no address that differs from the GlobalIngressIP, which is the first answer.
+		// Never give a mon a new address that differs from the GlobalIngressIP, which is the first answer.
 		mayUseLater := !req.Permanent || ips[0] == req.Known
 		if i == 0 || (i > 0 && mayUseLater) {
 			return answers[i], nil
@@ -88,9 +90,10 @@ func (p *Provider) breakTie(
 		first.Source, first.IP, other.Source, other.IP, cmp.Or(resolver.Joined(ips), "no address"))
 }
 
-// verifyAllocation returns why an address from Globalnet cannot be used yet, or nil. Globalnet can still give the
-// Service a second address while the GlobalIngressIP and the internal Service differ, which a mon could not take. And a
-// ServiceImport can outlive its GlobalIngressIP, while another Service has the address.
+// verifyAllocation refuses an address from Globalnet until the internal Service has it too. It guards against two
+// things. As long as the GlobalIngressIP and the internal Service differ, Globalnet may still allocate a second
+// address, which a mon couldn't switch to. And a ServiceImport can outlive its GlobalIngressIP, by which time another
+// Service may have the address.
 func (p *Provider) verifyAllocation(ctx context.Context, answer resolver.Answer, req resolver.Request) *reason.Reason {
 	// +guard=address-is-routed
 	isNewFromImport := req.New && answer.Source == SourceClusterImport
@@ -102,7 +105,7 @@ func (p *Provider) verifyAllocation(ctx context.Context, answer resolver.Answer,
 	if refusal != nil {
 		return refusal
 	}
-	// A Globalnet that routes without external IPs gives none to any Service, and then the GlobalIngressIP is enough.
+	// If Globalnet routes without external IPs, none of its Services has one, and the GlobalIngressIP is enough.
 	if len(ips) == 0 && answer.Source == SourceGlobalIngressIP {
 		used, err := UsesExternalIPs(ctx, p.live, client.InNamespace(req.Namespace))
 		if err != nil {

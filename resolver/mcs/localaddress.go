@@ -16,18 +16,19 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// clusterIPField is the field selector for Services with an address.
+// clusterIPField is the field selector that finds a Service by its ClusterIP.
 const clusterIPField = "spec.clusterIP"
 
-// servicesPerPage limits the memory for a search in all Services.
+// servicesPerPage is the page size for searching all Services, which limits the memory used.
 const servicesPerPage = 500
 
-// isLocal returns whether a source can contain addresses that are only valid in this cluster. Globalnet writes the
-// other sources.
+// isLocal returns whether a source may contain addresses that are only valid inside this cluster. The other sources get
+// their addresses from Globalnet.
 func isLocal(source string) bool { return source == SourceServiceImport || source == SourceDNS }
 
-// verifyLocal returns why an address of such a source cannot be used, or nil. Many MCS implementations report an
-// address that is only valid in this cluster. So it must be in the range of global IPs, and belong to no Service.
+// verifyLocal checks an address from a source for which isLocal is true. Many MCS implementations report an address
+// that only works inside this cluster. So the range of global IPs must be known, and the address must not belong to a
+// Service or to the Service network.
 func (p *Provider) verifyLocal(
 	ctx context.Context, answer resolver.Answer, req resolver.Request, m Membership,
 ) *reason.Reason {
@@ -51,13 +52,13 @@ func (p *Provider) verifyLocal(
 	return reason.Errorf(reason.ServiceAddress, "%s says %s, which is %s", answer.Source, answer.IP, owner)
 }
 
-// serviceWith returns the Service or the ServiceCIDR that an address belongs to, or "". It asks the API server once for
-// each new address, which takes less memory than a cache of all Services.
+// serviceWith describes the Service or ServiceCIDR that an address belongs to, or returns "" if there is none. It
+// queries the API server once per new address, which takes less memory than caching all Services.
 func (p *Provider) serviceWith(ctx context.Context, ip netip.Addr) (string, error) {
 	services := &corev1.ServiceList{}
 	err := p.live.List(ctx, services, client.MatchingFields{clusterIPField: ip.String()}, client.Limit(1))
 	if apierrors.IsBadRequest(err) {
-		// Kubernetes 1.30 cannot select Services by this field.
+		// Kubernetes 1.30 doesn't support this field selector, so search all Services.
 		err = kube.Paged{Reader: p.live, Size: servicesPerPage, Keep: func(object runtime.Object) runtime.Object {
 			if s, ok := object.(*corev1.Service); ok && s.Spec.ClusterIP == ip.String() {
 				return s
@@ -71,7 +72,7 @@ func (p *Provider) serviceWith(ctx context.Context, ip netip.Addr) (string, erro
 	if len(services.Items) > 0 {
 		return "the ClusterIP of Service " + client.ObjectKeyFromObject(&services.Items[0]).String(), nil
 	}
-	// Kubernetes before 1.33 does not serve them.
+	// Kubernetes doesn't serve ServiceCIDRs before 1.33.
 	cidrs := &networkingv1.ServiceCIDRList{}
 	if err := p.live.List(ctx, cidrs); err != nil && !kube.Absent(err) {
 		return "", err

@@ -15,39 +15,42 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// source is a kind of object with global IPs. Its lookup returns a *reason.Reason with the code reason.NoAnswer if it
-// has no address for the Service.
+// source is a kind of object from which a global IP can be read. If it has no address for the Service, lookup returns a
+// *reason.Reason with the code reason.NoAnswer.
 type source struct {
 	name   string
 	lookup func(ctx context.Context, from kube.Reader, r resolver.Request, m Membership) (netip.Addr, error)
 }
 
-// Options are the settings that a user makes.
+// Options holds the provider's user-configurable settings.
 type Options struct {
-	// ClusterID overrides the ID in the cluster.
+	// ClusterID overrides the ID that is read from the cluster.
 	ClusterID string
-	// GlobalCIDRs override the ranges in Submariner's objects.
+	// GlobalCIDRs overrides the ranges that are read from Submariner's objects.
 	GlobalCIDRs []netip.Prefix
-	// DNSServer is a host, with or without a port; empty means the servers of /etc/resolv.conf.
+	// DNSServer is the server to query, as a host with an optional port. If it is empty, the servers in
+	// /etc/resolv.conf are used.
 	DNSServer string
-	// DNSWithoutClusterID also looks up the name without a cluster ID, which can return the Service of a peer.
+	// DNSWithoutClusterID enables a lookup of the name without the cluster ID as well. That name may resolve to a
+	// peer's Service.
 	DNSWithoutClusterID bool
-	// SubmarinerNamespace is the only namespace whose objects of Submariner are trusted. The default is
+	// SubmarinerNamespace is the only namespace in which Submariner's objects are trusted. It defaults to
 	// DefaultSubmarinerNamespace.
 	SubmarinerNamespace string
-	// FallbackCIDRs are the ranges in which package fallback serves lost addresses.
+	// FallbackCIDRs are the ranges in which the fallback package may serve lost addresses.
 	FallbackCIDRs []netip.Prefix
-	// LookupDNS replaces DNS lookups. If it is nil, DNS servers are used.
+	// LookupDNS, if set, is called instead of querying a DNS server.
 	LookupDNS LookupDNS
 }
 
-// Lookup implements resolver.Provider. It asks DNS only if no object has an answer.
+// Lookup implements resolver.Provider. It reads the address from Kubernetes objects, and only falls back to DNS if none
+// of them has one.
 func (p *Provider) Lookup(ctx context.Context, req resolver.Request) (resolver.Answer, error) {
 	m, err := p.ReadMembership(ctx)
 	if err != nil {
 		return resolver.Answer{}, reason.OfSource(err)
 	}
-	answer, refusal := p.compare(ctx, req, m)
+	answer, refusal := p.askObjects(ctx, req, m)
 	if refusal != nil && hasNoAnswer(refusal.Code) {
 		answer, refusal = p.askDNS(ctx, req, m, refusal)
 	}
@@ -72,7 +75,8 @@ func (p *Provider) Verify(ctx context.Context, answer resolver.Answer, req resol
 	return p.verifyUnique(ctx, answer, req)
 }
 
-// read returns the object of a source and its name for messages. If it does not exist, the error has the code NoAnswer.
+// read gets the object of a source, and also returns its name for use in messages. If the object doesn't exist, the
+// error has the code reason.NoAnswer.
 func read(
 	ctx context.Context, from kube.Reader, kind kube.Kind, key types.NamespacedName,
 ) (object *unstructured.Unstructured, name string, err error) {
@@ -83,13 +87,16 @@ func read(
 	return object, name, err
 }
 
-// compare returns the answer if all objects with an address agree. An object with a wrong address is an error, because
-// another one can be wrong too.
-func (p *Provider) compare(ctx context.Context, req resolver.Request, m Membership) (resolver.Answer, *reason.Reason) {
+// askObjects reads the address from each kind of object, and returns it if all that have an address agree. If they
+// disagree, breakTie decides. An object with an invalid address fails the whole lookup, because the others may be wrong
+// too.
+func (p *Provider) askObjects(
+	ctx context.Context, req resolver.Request, m Membership,
+) (resolver.Answer, *reason.Reason) {
 	var answers []resolver.Answer
 	var detailed *reason.Reason
 	var missing []string
-	// The best source comes first.
+	// The sources are listed from the most to the least reliable.
 	for _, source := range []source{
 		{SourceGlobalIngressIP, p.globalIngressIP},
 		{SourceClusterImport, p.clusterImport},
@@ -124,7 +131,8 @@ func (p *Provider) compare(ctx context.Context, req resolver.Request, m Membersh
 	return resolver.Answer{}, reason.Errorf(reason.NoAnswer, "%s", strings.Join(missing, "; "))
 }
 
-// askDNS asks the DNS. If that fails too, it returns the more useful of both errors.
+// askDNS looks up the address in DNS. missing is the reason why the objects had none. If DNS fails too, the result has
+// the more useful of the two codes and the details of both.
 func (p *Provider) askDNS(
 	ctx context.Context, req resolver.Request, m Membership, missing *reason.Reason,
 ) (resolver.Answer, *reason.Reason) {
@@ -138,7 +146,7 @@ func (p *Provider) askDNS(
 	return resolver.Answer{Source: SourceDNS}, reason.Errorf(refusal.Code, "%s; %s", refusal.Detail, missing.Detail)
 }
 
-// hasNoAnswer returns whether the code means that a source has no address of this cluster, and not a wrong one.
+// hasNoAnswer returns whether the code means that a source has no address for this cluster, as opposed to a wrong one.
 func hasNoAnswer(code reason.Code) bool {
 	return code == reason.NoAnswer || code == reason.SeveralExporters || code == reason.ServiceAddress
 }

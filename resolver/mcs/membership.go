@@ -17,26 +17,26 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// clusterPropertyName is the property of the About API with the ID of this cluster.
+// clusterPropertyName is the name of the ClusterProperty that holds this cluster's ID in the About API.
 const clusterPropertyName = "cluster.clusterset.k8s.io"
 
-// Membership is resolver.Membership with the names that Submariner uses.
+// Membership extends resolver.Membership with the names that Submariner uses.
 type Membership struct {
 	// ClusterID is empty if it is unknown.
 	ClusterID string
-	// GlobalCIDRs are the ranges of this cluster's global IPs. It is empty if they are unknown.
+	// GlobalCIDRs are the ranges that this cluster's global IPs come from, or empty if they are unknown.
 	GlobalCIDRs []netip.Prefix
-	// PeerCIDRs are the ranges of each other cluster, by its ID.
+	// PeerCIDRs maps the ID of each other cluster to its ranges.
 	PeerCIDRs  map[string][]netip.Prefix
 	Submariner Submariner
 	Origin     resolver.Origin
 }
 
-// Submariner contains the names that Submariner uses in this cluster. It is empty if Submariner is not installed.
+// Submariner holds the names that Submariner uses in this cluster. It is empty if Submariner isn't installed.
 type Submariner struct {
-	// Namespace is the namespace of Submariner's own objects, and of a ServiceImport for each exported Service.
+	// Namespace is where Submariner keeps its own objects, including a ServiceImport for each exported Service.
 	Namespace string
-	// ID is the cluster ID in Submariner, which can differ from the one in the clusterset.
+	// ID is this cluster's ID in Submariner, which may differ from its ID in the clusterset.
 	ID string
 }
 
@@ -48,9 +48,9 @@ func (p *Provider) Membership(ctx context.Context) (resolver.Membership, error) 
 	}, err
 }
 
-// ReadMembership reads the ID of this cluster and the ranges of global IPs. Flags take precedence over objects, and
-// Submariner over the ClusterProperty, because Submariner uses its ID in the names of objects and DNS records. Every
-// error is a *reason.Reason.
+// ReadMembership reads this cluster's ID and the ranges of global IPs. Flags take precedence over objects. Submariner's
+// ID takes precedence over the ClusterProperty, because it is the one that appears in the names of Submariner's objects
+// and DNS records. Every error is a *reason.Reason.
 func (p *Provider) ReadMembership(ctx context.Context) (Membership, error) {
 	clusters, err := p.submarinerClusters(ctx)
 	if err != nil {
@@ -65,7 +65,8 @@ func (p *Provider) ReadMembership(ctx context.Context) (Membership, error) {
 	if len(clusters) > 0 {
 		m.Submariner.Namespace = p.options.SubmarinerNamespace
 	}
-	// An old Cluster can remain if this cluster has joined again under another ID.
+	// There may be several local Cluster objects if this cluster has rejoined under a new ID. We then can't tell which
+	// one is current.
 	if len(local) == 1 {
 		m.Submariner.ID = local[0].id
 	}
@@ -82,8 +83,8 @@ func (p *Provider) ReadMembership(ctx context.Context) (Membership, error) {
 	return m.withRanges(clusters)
 }
 
-// withRanges adds the ranges of the peers, and that of this cluster unless a flag has set it. A peer's malformed range
-// is left out, so that a peer can't stop this cluster.
+// withRanges fills in the ranges of the peers, and this cluster's own unless a flag has set them. It skips a peer's
+// malformed range, so that a peer can't block this cluster.
 func (m Membership) withRanges(clusters []submarinerCluster) (Membership, error) {
 	for _, cluster := range clusters {
 		isOwn := !cluster.isSynced && cluster.id == cmp.Or(m.Submariner.ID, m.ClusterID)
@@ -95,7 +96,7 @@ func (m Membership) withRanges(clusters []submarinerCluster) (Membership, error)
 			m.PeerCIDRs[cluster.id] = cluster.ranges
 		case !isOwn || len(m.GlobalCIDRs) > 0:
 		case len(cluster.malformed) > 0:
-			// Without its range, this cluster would accept the addresses of other clusters.
+			// Fail rather than go on without a range, which would let this cluster accept other clusters' addresses.
 			return Membership{}, reason.Errorf(reason.SourceUnreadable,
 				"Cluster %s/%s has an invalid global CIDR %q: set --global-cidr",
 				m.Submariner.Namespace, cluster.id, cluster.malformed[0])
@@ -107,7 +108,7 @@ func (m Membership) withRanges(clusters []submarinerCluster) (Membership, error)
 	return m, nil
 }
 
-// clusterProperty returns the cluster ID from the About API, or "".
+// clusterProperty returns the cluster ID from the About API, or "" if there is none.
 func (p *Provider) clusterProperty(ctx context.Context) (string, error) {
 	object, err := p.cached.Get(ctx, clusterPropertyKind.GroupKind, types.NamespacedName{Name: clusterPropertyName})
 	if err != nil {
@@ -116,18 +117,19 @@ func (p *Provider) clusterProperty(ctx context.Context) (string, error) {
 	if object == nil {
 		return "", nil
 	}
-	return strings.TrimSpace(text(object, []string{"spec", "value"})), nil
+	return strings.TrimSpace(stringAt(object, []string{"spec", "value"})), nil
 }
 
-// syncedFromLabel marks an object that Submariner has copied from its broker, and names the cluster that it came from
-// (admiral 0.19 pkg/syncer).
+// syncedFromLabel marks an object that Submariner has copied from its broker. Its value is the cluster that the object
+// came from (admiral 0.19 pkg/syncer).
 const syncedFromLabel = "submariner-io/clusterID"
 
-// submarinerCluster is one member of the clusterset. The Submariner object would have the same facts about this
-// cluster, but it can also contain the key of the tunnel and the token of the broker, so it isn't read.
+// submarinerCluster is one member of the clusterset, read from a Cluster object. The Submariner object has the same
+// information about this cluster, but we avoid reading it because it may also contain the tunnel's key and the broker's
+// token.
 type submarinerCluster struct {
 	id string
-	// ranges is empty if Submariner runs without Globalnet. malformed has the ranges that can't be parsed.
+	// ranges is empty if Submariner runs without Globalnet. malformed lists the ranges that couldn't be parsed.
 	ranges    []netip.Prefix
 	malformed []string
 	isSynced  bool
@@ -138,7 +140,7 @@ func (p *Provider) submarinerClusters(ctx context.Context) ([]submarinerCluster,
 	found, err := p.cached.List(ctx, submarinerClusterKind.GroupKind, client.InNamespace(p.options.SubmarinerNamespace))
 	var clusters []submarinerCluster
 	for i := range found {
-		cluster := submarinerCluster{id: text(&found[i], []string{"spec", "cluster_id"})}
+		cluster := submarinerCluster{id: stringAt(&found[i], []string{"spec", "cluster_id"})}
 		if cluster.id == "" {
 			continue
 		}
@@ -150,15 +152,15 @@ func (p *Provider) submarinerClusters(ctx context.Context) ([]submarinerCluster,
 	return clusters, err
 }
 
-// text returns the string at the path, or "" if there is none.
-func text(object *unstructured.Unstructured, path []string) string {
+// stringAt returns the string at a path in the object, or "" if there is none.
+func stringAt(object *unstructured.Unstructured, path []string) string {
 	value, _, _ := unstructured.NestedString(object.Object, path...)
 	return value
 }
 
 const submarinerGroup = "submariner.io"
 
-// The kinds that Membership reads. Their changes concern every Service.
+// The kinds that ReadMembership reads. A change to one of these objects affects every Service.
 var (
 	submarinerClusterKind = kube.Kind{
 		GroupKind: schema.GroupKind{Group: submarinerGroup, Kind: "Cluster"},

@@ -9,11 +9,12 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// maxAddressShown limits the shown length of an invalid address. Any client can write one of any length.
+// maxAddressShown limits how much of an invalid address appears in a message, because a client can write a value of any
+// length.
 const maxAddressShown = 64
 
-// parseAddress parses an address in the given object (owner). It converts an IPv4-mapped IPv6 address to IPv4, so that
-// two sources with different notations agree.
+// parseAddress parses an address that was read from the object named by owner. It converts an IPv4-mapped IPv6 address
+// to IPv4, so that sources with different notations compare equal.
 func parseAddress(text, owner string) (netip.Addr, error) {
 	ip, err := netip.ParseAddr(strings.TrimSpace(text))
 	if err != nil {
@@ -23,9 +24,9 @@ func parseAddress(text, owner string) (netip.Addr, error) {
 	return ip.Unmap(), nil
 }
 
-// oneAddress returns the global IP from the list of a dual-stack ServiceImport. It prefers IPv4, because Globalnet does
-// not support IPv6 and keeps the ClusterIP there, unless all known ranges of global IPs are IPv6. Several addresses of
-// one family are an error.
+// oneAddress picks the global IP from the addresses of a ServiceImport, which may be dual-stack. It prefers IPv4,
+// because Globalnet doesn't support IPv6 and leaves the ClusterIP in that family. It only prefers IPv6 if all known
+// ranges of global IPs are IPv6. It returns an error if there are several addresses of the chosen family.
 func oneAddress(texts []string, ranges []netip.Prefix, owner string) (netip.Addr, error) {
 	var ips []netip.Addr
 	for _, text := range texts {

@@ -10,24 +10,25 @@ import (
 )
 
 const (
-	// maxPendingExports is how many exports of a namespace can wait for an address at the same time. Rook creates OSDs
-	// one after the other, and admission exports those that it holds.
+	// maxPendingExports is how many exports in a namespace may be waiting for an address at the same time. The limit
+	// doesn't slow Rook down, because Rook creates OSDs one at a time and admission exports the ones that it holds.
 	maxPendingExports = 16
-	// pendingTimeout is how long an export without an address can delay others.
+	// pendingTimeout is how long an export without an address counts against the limit.
 	pendingTimeout = 20 * time.Second
 )
 
-// pendingExports limits how many exports of a namespace wait for an address at the same time. MCS implementations
-// process one export after the other (Globalnet: five writes per second), so hundreds of OSDs in one namespace would
-// delay the first mon in another one.
+// pendingExports limits how many exports in a namespace are waiting for an address. MCS implementations process exports
+// one at a time, and Globalnet makes five writes per second. Without a limit, hundreds of OSDs in one namespace would
+// delay the first mon in another.
 type pendingExports struct {
 	mu sync.Mutex
-	// since is when each export without an address was created, and waiting are the daemons to export next.
+	// since holds the creation time of each export that has no address yet. waiting lists the daemons to export next.
 	since   map[rook.Daemon]time.Time
 	waiting []rook.Daemon
 }
 
-// begin returns whether the daemon can be exported now. If not, end returns it later.
+// begin returns whether the daemon may be exported now. If not, it queues the daemon, and a later call to end returns
+// it.
 func (a *pendingExports) begin(daemon rook.Daemon, now time.Time) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -51,7 +52,7 @@ func (a *pendingExports) begin(daemon rook.Daemon, now time.Time) bool {
 	return true
 }
 
-// end removes an export that has its address, and returns the daemon to export next, if there is one.
+// end notes that an export has its address, and returns the next daemon to export, if one is queued.
 func (a *pendingExports) end(daemon rook.Daemon) (next rook.Daemon, found bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -68,5 +69,6 @@ func (a *pendingExports) end(daemon rook.Daemon) (next rook.Daemon, found bool) 
 	return next, true
 }
 
-// shareQueue returns false for a mon and an OSD, because mons do not wait for OSDs.
+// shareQueue returns whether two daemons count against the same limit. Each type has its own, so that mons never wait
+// for OSDs.
 func shareQueue(a, b rook.Daemon) bool { return a.Namespace == b.Namespace && a.Type == b.Type }

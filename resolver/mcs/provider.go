@@ -1,6 +1,9 @@
-// Package mcs is the provider for the Multi-Cluster Services API (KEP-1645). It asks for an address with a
-// ServiceExport. It reads the address from the objects of Submariner's Globalnet and Lighthouse, from a ServiceImport,
-// or from DNS.
+// Package mcs is the provider for the Multi-Cluster Services (MCS) API, defined in KEP-1645. It requests an address by
+// creating a ServiceExport. It then reads the address from Submariner's objects, from a ServiceImport or from DNS.
+//
+// Two components of Submariner matter here. Globalnet allocates a global IP for each exported Service, and Lighthouse
+// implements the MCS API and its DNS. Globalnet reuses a released address immediately, whereas a mon can't easily
+// change its address. Much of this package deals with the consequences: see restore.go, withdraw.go and swap.go.
 package mcs
 
 import (
@@ -24,19 +27,19 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// DefaultSubmarinerNamespace is where subctl installs Submariner.
+// DefaultSubmarinerNamespace is the namespace into which subctl installs Submariner.
 const DefaultSubmarinerNamespace = "submariner-operator"
 
 // Provider implements resolver.Provider for all namespaces. It is safe for concurrent use.
 type Provider struct {
-	// cached reads objects from the caches, and latest from the API server.
+	// cached reads objects from the caches, and latest reads them from the API server.
 	cached, latest kube.Reader
 	live           client.Reader
 	writer         kube.Writer
 	options        Options
 	services       services.Writer
 
-	// Only the leader uses the following.
+	// The remaining fields are only used on the leader.
 	pending     pendingExports
 	unconfirmed unconfirmedExports
 	restoring   restoreQueue
@@ -64,7 +67,7 @@ func New(clients resolver.Clients, options Options) *Provider {
 	}
 }
 
-// Register returns the provider with the settings of the manager. It does not use the clients yet.
+// Register creates the provider from the manager's settings and returns its registration. It doesn't call the clients.
 func Register(s v1alpha1.ManagerSettings, clients resolver.Clients) resolver.Registration {
 	options := Options{
 		ClusterID: s.ClusterID, DNSServer: s.DNSServer,
@@ -75,7 +78,7 @@ func Register(s v1alpha1.ManagerSettings, clients resolver.Clients) resolver.Reg
 	return New(clients, options).Registration()
 }
 
-// Registration returns the registration of the provider, which takes each namespace.
+// Registration returns the provider's registration. This provider accepts every namespace.
 func (p *Provider) Registration() resolver.Registration {
 	r := resolver.ForAll(v1alpha1.ProviderMCS, p)
 	r.Kinds = Kinds(p.options.SubmarinerNamespace)
@@ -87,7 +90,8 @@ func (p *Provider) Registration() resolver.Registration {
 	return r
 }
 
-// Properties implements resolver.Provider. Submariner only supports IPv4, so IPv6 needs a setting.
+// Properties implements resolver.Provider. Submariner only supports IPv4, so IPv6 is only allowed if the admin has
+// configured an IPv6 range.
 func (p *Provider) Properties() inventory.Provider {
 	isIPv6 := func(r netip.Prefix) bool { return r.Addr().Is6() && !r.Addr().Is4In6() }
 	kind, isInstalled := p.exportVersion()
@@ -97,15 +101,16 @@ func (p *Provider) Properties() inventory.Provider {
 	}
 }
 
-// Problem implements resolver.Provider. A namespace has no settings for this provider.
+// Problem implements resolver.Provider. It always returns nil, because this provider has no per-namespace settings.
 func (*Provider) Problem(context.Context) (*reason.Reason, error) { return nil, nil }
 
-// Obstacle implements resolver.Provider. Only the answer to an export shows whether it gets an address.
+// Obstacle implements resolver.Provider. It always returns nil, because the only way to learn whether an export gets an
+// address is to create it.
 func (*Provider) Obstacle(context.Context, rook.Daemon, settings.Namespace) (*reason.Reason, error) {
 	return nil, nil
 }
 
-// Kinds returns the kinds that a Provider reads, given the namespace of Submariner.
+// Kinds returns the kinds that a Provider reads when Submariner runs in the given namespace.
 func Kinds(submarinerNamespace string) []kube.Kind {
 	clusters, imports := submarinerClusterKind, importKind
 	clusters.Home = submarinerNamespace

@@ -13,20 +13,26 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// Globalnet gives the highest free address to the next export. So daemons that still advertise lost addresses get them
-// back if they are exported one at a time, highest address first. That fails if another address is free in between, or
-// if another Service has taken one. withdraw.go deals with the result.
+// This file gets daemons their global IPs back after their ServiceExports were deleted. Globalnet gives the highest
+// free address to the next export. So the daemons regain the addresses that they still advertise if they are exported
+// one at a time, starting with the highest address.
+//
+// That doesn't work if there is another free address in between, or if another Service has taken one of the addresses.
+// withdraw.go deals with those cases.
 
-// restoreInterval is how often a daemon that waits for its turn asks again. The daemon before it also enqueues it.
+// restoreInterval is how often a queued daemon checks whether it is its turn. It is also enqueued as soon as the daemon
+// ahead of it is done.
 const restoreInterval = 10 * time.Second
 
-// advertisedGlobalIP returns the global IP at which clients look for a daemon, or none. It doesn't need the export.
+// advertisedGlobalIP returns the global IP at which clients expect the daemon, or the zero value if it doesn't
+// advertise one. It works even if the export is gone.
 func (p *Provider) advertisedGlobalIP(ctx context.Context, daemon rook.Daemon, o resolver.Objects) netip.Addr {
 	observed := o.Observed(daemon)
-	// Only an address that the daemon has used counts, and not one that it is about to get.
+	// Only count an address that the daemon has actually used, not one that it is about to get.
 	observed.Export.Managed = false
 	observed.Address, _ = observed.ActualAddress()
-	// Submariner can be uninstalled, and then the ranges are unknown. Only a mon ever advertises a ClusterIP.
+	// The ranges are unknown if Submariner has been uninstalled. We can still tell for most daemons, because only a mon
+	// ever advertises a ClusterIP.
 	m, _ := p.ReadMembership(ctx)
 	isKnownGlobal := daemon.Type != rook.Mon || o.Export.HasConfirmed(observed.Address)
 	isGlobalWithoutRanges := len(m.GlobalCIDRs) == 0 && isKnownGlobal
@@ -36,10 +42,11 @@ func (p *Provider) advertisedGlobalIP(ctx context.Context, daemon rook.Daemon, o
 	return netip.Addr{}
 }
 
-// allocation is what the GlobalIngressIP of a Service shows.
+// allocation is the state of a Service's GlobalIngressIP.
 type allocation struct {
 	exists bool
-	// address is invalid if none is allocated. hasFailed is true if Globalnet has reported that it can't allocate one.
+	// address is the zero value if none is allocated. hasFailed is true if Globalnet has reported that it can't
+	// allocate one.
 	address   netip.Addr
 	hasFailed bool
 }
@@ -50,7 +57,7 @@ func allocationOf(ctx context.Context, from kube.Reader, daemon rook.Daemon) (al
 		return allocation{}, err
 	}
 	found := allocation{exists: true}
-	if service := text(object, serviceRefName); service == "" || service == daemon.Name() {
+	if service := stringAt(object, serviceRefName); service == "" || service == daemon.Name() {
 		found.address, _ = allocatedAddress(object, "")
 	}
 	c := kube.Latest(kube.Conditions(object), allocated)
@@ -58,14 +65,16 @@ func allocationOf(ctx context.Context, from kube.Reader, daemon rook.Daemon) (al
 	return found, nil
 }
 
-// isPending returns whether the MCS implementation has yet to answer an export, with an address or with a refusal.
+// isPending returns whether the MCS implementation has neither allocated an address for the export nor refused to.
 func (a allocation) isPending(export resolver.Export) bool {
 	hasAnswer := a.address.IsValid() || a.hasFailed
-	return !hasAnswer && (export.Valid == "" || export.ValidReason == noAddress)
+	return !hasAnswer && (export.Valid == "" || export.ValidReason == globalIPUnavailable)
 }
 
-// awaitTurn returns a postponed Result if the missing export of a daemon must not be created yet.
-func (p *Provider) awaitTurn(
+// awaitRestoreOrder returns a postponed Result if it is too early to create a daemon's missing export. A daemon that
+// has lost its address waits for its turn in the restore queue. Any other daemon waits as long as its export could take
+// a mon's address.
+func (p *Provider) awaitRestoreOrder(
 	ctx context.Context, daemon rook.Daemon, leader *resolver.Leader, found allocation,
 ) (resolver.Result, error) {
 	result := resolver.Result{
@@ -74,25 +83,25 @@ func (p *Provider) awaitTurn(
 	lost := lostAddress{address: p.advertisedGlobalIP(ctx, daemon, leader.Objects)}
 	switch {
 	case !found.exists, !lost.address.IsValid():
-		lost.state = isReleased
+		lost.state = stateReleased
 	case found.address == lost.address:
-		lost.state = isReserved
+		lost.state = stateReserved
 	default:
-		lost.state = isReleasing
+		lost.state = stateReleasing
 	}
-	if lost.state != isReserved {
-		conflict, err := p.lastingConflict(ctx, daemon, leader)
+	if lost.state != stateReserved {
+		conflict, err := p.remainingConflict(ctx, daemon, leader)
 		if err != nil {
 			return resolver.Result{}, err
 		}
 		if conflict != nil {
-			lost.state = isWithdrawn
+			lost.state = stateWithdrawn
 			result.Refusal, result.WithdrawnIP = conflict, leader.Export.WithdrawnIP
 		}
 	}
 	if !lost.address.IsValid() {
 		p.leaveQueue(daemon, leader)
-		if lost.state == isWithdrawn || p.restoring.hasMon(leader.Now) {
+		if lost.state == stateWithdrawn || p.restoring.hasMon(leader.Now) {
 			return result, nil
 		}
 		return resolver.Result{}, nil
@@ -104,13 +113,14 @@ func (p *Provider) awaitTurn(
 	return resolver.Result{}, nil
 }
 
-// followAllocation keeps the next daemon waiting until an export has its answer, and returns whether it still lacks it.
+// followAllocation holds up the restore queue until the daemon's new export has been answered. It returns true while
+// that answer is outstanding.
 func (p *Provider) followAllocation(
 	ctx context.Context, daemon rook.Daemon, leader *resolver.Leader, found allocation,
 ) (isPending bool) {
 	if found.isPending(leader.Export) {
 		if address := p.advertisedGlobalIP(ctx, daemon, leader.Objects); address.IsValid() {
-			p.restoring.wait(daemon, lostAddress{address: address, state: isAllocating}, leader.Now)
+			p.restoring.wait(daemon, lostAddress{address: address, state: stateAllocating}, leader.Now)
 			return true
 		}
 	}
@@ -118,6 +128,7 @@ func (p *Provider) followAllocation(
 	return false
 }
 
+// leaveQueue removes the daemon from the restore queue, and enqueues the daemon whose turn it is next.
 func (p *Provider) leaveQueue(daemon rook.Daemon, leader *resolver.Leader) {
 	if next, found := p.restoring.leave(daemon); found {
 		leader.Enqueue(next)

@@ -12,28 +12,30 @@ import (
 )
 
 const (
-	// restoreSettle is how long no export and no allocation may have disappeared before a lost address is requested
-	// again. Exports are deleted one after the other, and Globalnet needs about a second to release each address.
+	// restoreSettle is how long to wait after the last export or allocation has disappeared before requesting a lost
+	// address again. Exports are deleted one at a time, and Globalnet takes about a second to release each address.
 	restoreSettle = 5 * time.Second
-	// restoreExpiry is how long a daemon stays in the queue without asking, for example after it was removed.
+	// restoreExpiry is how long a daemon stays in the queue without being reconciled, for example because it has been
+	// removed.
 	restoreExpiry = 2 * time.Minute
 )
 
-// restoreState says how far a daemon is from getting its lost address back.
+// restoreState is how far a daemon has got in regaining its lost address.
 type restoreState int
 
 const (
-	// isReleased means that nothing remains of the deleted export.
-	isReleased restoreState = iota
-	// isReleasing means that Globalnet has yet to remove the objects of the deleted export.
-	isReleasing
-	// isReserved means that the GlobalIngressIP has the lost address, so a new export doesn't allocate anything. If
-	// that lasts, Globalnet is stopped, and it would release the address at its start unless the export exists.
-	isReserved
-	// isAllocating means that the new export has no answer yet.
-	isAllocating
-	// isWithdrawn means that the new export got the address of a mon, and so would the next one.
-	isWithdrawn
+	// stateReleased means that nothing is left of the deleted export.
+	stateReleased restoreState = iota
+	// stateReleasing means that Globalnet hasn't removed the objects of the deleted export yet.
+	stateReleasing
+	// stateReserved means that the GlobalIngressIP still has the lost address, so a new export wouldn't allocate
+	// anything. If this state persists, Globalnet isn't running, and when it starts it will release the address unless
+	// the export exists by then.
+	stateReserved
+	// stateAllocating means that the new export hasn't been answered yet.
+	stateAllocating
+	// stateWithdrawn means that the new export was given a mon's address, and that another one would be too.
+	stateWithdrawn
 )
 
 type lostAddress struct {
@@ -47,15 +49,17 @@ type queuedDaemon struct {
 	asked time.Time
 }
 
-// restoreQueue has the daemons that advertise a global IP without an export for it. It is shared by all namespaces,
-// as Globalnet's range is. A new leader fills it again, because it reconciles all daemons first.
+// restoreQueue orders the daemons that advertise a global IP but have no export for it. There is one queue for all
+// namespaces, because they share Globalnet's range. It isn't persisted: a new leader rebuilds it, because it starts by
+// reconciling every daemon.
 type restoreQueue struct {
 	mu      sync.Mutex
 	daemons map[types.NamespacedName]queuedDaemon
 	changed time.Time
 }
 
-// wait notes the state of a daemon, and returns when to ask again. It returns zero if the daemon can be exported now.
+// wait records a daemon's state, and returns how long to wait before calling it again. It returns zero if the daemon
+// may be exported now.
 func (q *restoreQueue) wait(daemon rook.Daemon, lost lostAddress, now time.Time) time.Duration {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -64,27 +68,28 @@ func (q *restoreQueue) wait(daemon rook.Daemon, lost lostAddress, now time.Time)
 		q.daemons = map[types.NamespacedName]queuedDaemon{}
 	}
 	key := daemon.Key()
-	if q.daemons[key].lostAddress != lost && lost.state != isAllocating {
+	if q.daemons[key].lostAddress != lost && lost.state != stateAllocating {
 		q.changed = now
 	}
 	q.daemons[key] = queuedDaemon{lostAddress: lost, isMon: daemon.Type == rook.Mon, asked: now}
 	if remaining := restoreSettle - now.Sub(q.changed); remaining > 0 {
 		return remaining
 	}
-	if next, found := q.next(); lost.state == isReserved || found && next == key {
+	if next, found := q.next(); lost.state == stateReserved || found && next == key {
 		return 0
 	}
 	return restoreInterval
 }
 
-// next returns the daemon with the highest address, unless an address can still be released or allocated.
+// next returns the daemon with the highest address. It returns false as long as any address may still be released or
+// allocated, because that could change which address the next export gets.
 func (q *restoreQueue) next() (next types.NamespacedName, found bool) {
 	var highest netip.Addr
 	for key, daemon := range q.daemons {
-		if daemon.state != isReleased {
+		if daemon.state != stateReleased {
 			return types.NamespacedName{}, false
 		}
-		// Two daemons can advertise the same address.
+		// Two daemons may advertise the same address, so break ties by name.
 		if highest.Less(daemon.address) || highest == daemon.address && key.String() < next.String() {
 			next, highest = key, daemon.address
 		}
@@ -92,7 +97,7 @@ func (q *restoreQueue) next() (next types.NamespacedName, found bool) {
 	return next, highest.IsValid()
 }
 
-// leave removes a daemon, and returns the one whose turn it is because of that.
+// leave removes a daemon from the queue, and returns the daemon whose turn it is as a result.
 func (q *restoreQueue) leave(daemon rook.Daemon) (next types.NamespacedName, found bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -110,7 +115,7 @@ func (q *restoreQueue) has(daemon rook.Daemon) bool {
 	return isQueued
 }
 
-// hasMon returns whether a mon waits for its address, which any new export could take.
+// hasMon returns whether a mon is waiting to regain its address, which any new export could take away.
 func (q *restoreQueue) hasMon(now time.Time) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()

@@ -13,16 +13,17 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// servicePlan is what has to happen to the ClusterIP Service that a ServiceExport exports. At most one field is set.
+// servicePlan says what to do about the ClusterIP Service behind a ServiceExport. At most one field is set.
 type servicePlan struct {
-	// unusable is why the Service must not be exported.
+	// unusable explains why the Service must not be exported.
 	unusable reason.Reason
 	apply    *corev1.Service
-	// awaitsAllocation is true if the Service is updated after the export has its address.
+	// awaitsAllocation is true if the Service needs an update that has to wait until the export has its address.
 	awaitsAllocation bool
 }
 
-// planService decides on the Service of a daemon. Rook writes that of a mon.
+// planService decides whether a daemon's Service has to be created or updated. It never changes a mon's Service, which
+// belongs to Rook.
 func planService(cluster inventory.Cluster, daemon rook.Daemon, o resolver.Objects) servicePlan {
 	if why := whyUnusable(daemon, o.Service); why != "" {
 		detail := fmt.Sprintf("Service %s %s", daemon.Key(), why)
@@ -40,7 +41,7 @@ func planService(cluster inventory.Cluster, daemon rook.Daemon, o resolver.Objec
 	case !services.NeedsUpdate(o.Service, wanted, cluster.Settings):
 		return servicePlan{}
 	case o.Export.Exists && !o.Export.Ready():
-		// A write while Globalnet allocates can give the Service a second address.
+		// Changing the Service while Globalnet is allocating its address can cause a second allocation.
 		return servicePlan{awaitsAllocation: true}
 	}
 	return servicePlan{apply: wanted}

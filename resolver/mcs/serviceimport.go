@@ -16,10 +16,10 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// SourceServiceImport is the name of the source with the ServiceImport in the namespace of the Service.
+// SourceServiceImport names the source that reads the ServiceImport in the Service's own namespace.
 const SourceServiceImport = "ServiceImport"
 
-// importKind is the kind that an MCS implementation creates for exported Services (KEP-1645).
+// importKind describes ServiceImport, which an MCS implementation creates for each exported Service (KEP-1645).
 var importKind = kube.Kind{
 	GroupKind: schema.GroupKind{Group: ServiceExport.Group, Kind: "ServiceImport"},
 	Plural:    "serviceimports",
@@ -27,8 +27,8 @@ var importKind = kube.Kind{
 	Keep:      keepImport,
 }
 
-// importedService returns the Service that a ServiceImport is about. Its labels count only in the namespace of
-// Submariner.
+// importedService returns the Service that a ServiceImport describes. The labels that name a Service are only trusted
+// in Submariner's namespace.
 func importedService(o metav1.Object, submarinerNamespace string) types.NamespacedName {
 	labelled := types.NamespacedName{
 		Namespace: o.GetLabels()[importNamespaceLabel], Name: o.GetLabels()[importServiceLabel],
@@ -39,8 +39,8 @@ func importedService(o metav1.Object, submarinerNamespace string) types.Namespac
 	return kube.SameName(o)
 }
 
-// keepImport keeps the fields of a ServiceImport that are read. One without addresses, such as Submariner creates for
-// each Service, only keeps its identity.
+// keepImport trims a ServiceImport down to the fields that we read. Submariner creates one without addresses for each
+// Service, and only the identity of those is kept.
 func keepImport(object *unstructured.Unstructured) *unstructured.Unstructured {
 	if len(importIPs(object)) == 0 {
 		return kube.KeepIdentity(object)
@@ -60,16 +60,16 @@ var (
 )
 
 const (
-	// clustersetIPAnnotation is "true" if Lighthouse gave one virtual address to all clusters that export the name
-	// (since 0.18).
+	// clustersetIPAnnotation is "true" if Lighthouse has assigned one virtual IP to all clusters that export a Service
+	// of this name (since 0.18).
 	clustersetIPAnnotation = "lighthouse.submariner.io/use-clusterset-ip"
-	// derivedServiceAnnotation names the Service through which the import can be reached in this cluster (controllers
-	// of mcs-api, Cilium). The address is a ClusterIP.
+	// derivedServiceAnnotation names the local Service through which the import is reached. The mcs-api controllers and
+	// Cilium set it. The address of such an import is a ClusterIP.
 	derivedServiceAnnotation = "multicluster.kubernetes.io/derived-service"
 )
 
-// serviceImport reads the ServiceImport of the MCS API. All clusters that export the name share its addresses, so they
-// are only used if this cluster is the only one.
+// serviceImport reads the address from the standard ServiceImport of the MCS API. All clusters that export a Service of
+// the same name share its addresses, so they are only used if this cluster is the sole exporter.
 func (p *Provider) serviceImport(
 	ctx context.Context, from kube.Reader, req resolver.Request, m Membership,
 ) (netip.Addr, error) {
@@ -84,7 +84,7 @@ func (p *Provider) serviceImport(
 	}
 	annotations := object.GetAnnotations()
 	if m.Submariner.Namespace != "" || annotations[clustersetIPAnnotation] == "true" {
-		// Submariner only uses it for a virtual address of the whole clusterset.
+		// With Submariner, an address here is always a virtual IP for the whole clusterset.
 		return netip.Addr{}, reason.Errorf(reason.NoAnswer,
 			"%s has an IP that Submariner shares between clusters", owner)
 	}

@@ -12,43 +12,46 @@ import (
 )
 
 const (
-	// stuckAfter and stuckPerExport add up to the time in which Lighthouse should confirm some export. It handles one
-	// after the other, and needs about 2 s for each (measured with Submariner 0.19).
+	// Lighthouse should confirm at least one export within stuckAfter, plus stuckPerExport for each other export that
+	// is waiting. It handles exports one at a time, and takes about 2 seconds for each (measured with Submariner 0.19).
 	stuckAfter     = 15 * time.Second
 	stuckPerExport = 4 * time.Second
-	// stuckRecheck is how often an export that isn't Valid is looked at, and stuckExpiry when it is forgotten without.
+	// stuckRecheck is how often an export that isn't Valid is checked. An export that hasn't been checked for
+	// stuckExpiry is forgotten.
 	stuckRecheck = time.Minute
 	stuckExpiry  = 2 * stuckRecheck
 )
 
-// noAddress is the reason of Lighthouse for an export that is not Valid because it has no global IP (lighthouse 0.19
-// pkg/agent/controller/globalingressip.go).
-const noAddress = "ServiceGlobalIPUnavailable"
+// globalIPUnavailable is the reason that Lighthouse gives when an export isn't Valid because it has no global IP
+// (lighthouse 0.19 pkg/agent/controller/globalingressip.go).
+const globalIPUnavailable = "ServiceGlobalIPUnavailable"
 
-// unconfirmedExports has the exports that wait for Lighthouse. It tells a Lighthouse that is busy from one whose status
-// the API server rejects, because it doesn't match the ServiceExport CRD. That one only tries again after a restart.
+// unconfirmedExports tracks the exports that Lighthouse hasn't marked as Valid yet. Its purpose is to tell whether
+// Lighthouse is merely busy, or whether the API server rejects its status updates because they don't match the
+// ServiceExport CRD. In the second case, Lighthouse doesn't try again until it is restarted.
 type unconfirmedExports struct {
 	mu      sync.Mutex
 	waiting map[types.NamespacedName]unconfirmedExport
-	// progress is when an export last stopped waiting.
+	// progress is the last time that any export stopped waiting.
 	progress time.Time
 }
 
 type unconfirmedExport struct {
 	uid types.UID
-	// allocated is since when Globalnet has had an address for it, or zero.
+	// allocated is when we first saw that Globalnet has an address for the export, or zero if it has none.
 	allocated time.Time
 	seen      time.Time
 }
 
-// observe notes the state of an export. It returns why the export is stuck or nil, and when to look again or zero.
+// observe records the state of an export. It returns a reason if the export is stuck, and when to check again. Zero
+// means that there is no need to.
 func (u *unconfirmedExports) observe(
 	key types.NamespacedName, export resolver.Export, found allocation, now time.Time,
 ) (*reason.Reason, time.Duration) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	state, wasWaiting := u.waiting[key]
-	if export.Valid != "" && export.ValidReason != noAddress {
+	if export.Valid != "" && export.ValidReason != globalIPUnavailable {
 		if wasWaiting {
 			delete(u.waiting, key)
 			u.progress = now
@@ -66,7 +69,7 @@ func (u *unconfirmedExports) observe(
 	}
 	state.seen = now
 	switch {
-	case !found.address.IsValid() || export.ValidReason != noAddress:
+	case !found.address.IsValid() || export.ValidReason != globalIPUnavailable:
 		state.allocated = time.Time{}
 	case state.allocated.IsZero():
 		state.allocated = now
@@ -75,9 +78,10 @@ func (u *unconfirmedExports) observe(
 	if state.allocated.IsZero() {
 		return nil, 0
 	}
-	patience := stuckAfter + time.Duration(len(u.waiting)-1)*stuckPerExport
-	remaining := patience - min(now.Sub(state.allocated), now.Sub(u.progress))
-	// Neither a new leader nor the progress of other exports ends a report.
+	allowedWait := stuckAfter + time.Duration(len(u.waiting)-1)*stuckPerExport
+	remaining := allowedWait - min(now.Sub(state.allocated), now.Sub(u.progress))
+	// An export that was already reported as stuck remains so, even if the leader changes or other exports make
+	// progress.
 	if remaining > 0 && export.Refused != reason.ExportStuck {
 		return nil, min(remaining, stuckRecheck)
 	}

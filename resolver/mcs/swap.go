@@ -13,25 +13,29 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// Globalnet gives a new mon the address that a drifted daemon has lost and still advertises, and after each new export
-// the same again. So the mon could never be created. The leader then releases both exports. That frees two addresses,
-// of which the next export gets the same one each time. So in one of the two orders, the drifted daemon gets its
-// address back and the new mon takes the other.
+// This file resolves a deadlock between a new mon and a drifted daemon, which is one that still advertises a global IP
+// that its export has lost. Globalnet gives the lost address to the new mon, and does so again every time the mon's
+// export is recreated. The mon can't use the address, so it would never be created.
+//
+// The leader therefore deletes both exports. That frees two addresses, and Globalnet always gives the same one of them
+// to the next export. So in one of the two possible orders, the drifted daemon gets its address back and the new mon
+// gets the other one. If the first order doesn't work, the next attempt uses the second.
 const (
-	// swapRelease is the time that the MCS implementation gets to free both addresses.
+	// swapRelease is how long the MCS implementation is given to free both addresses.
 	swapRelease = 2 * time.Second
-	// swapTimeout is how long the second export waits for the address of the first, and the time between two attempts.
+	// swapTimeout is how long the second export waits for the first to get its address. It is also the minimum time
+	// between two attempts.
 	swapTimeout = 15 * time.Second
 )
 
-// swap is an attempt to exchange the addresses of two daemons. The zero value is none.
+// swap is one attempt to exchange the addresses of two daemons. The zero value means that there has been none.
 type swap struct {
-	// first is exported again before second.
+	// The export of first is recreated before that of second.
 	first, second rook.Daemon
 	since         time.Time
 }
 
-// swaps has the last swap of each namespace.
+// swaps remembers the latest swap in each namespace.
 type swaps struct{ byNamespace sync.Map }
 
 func (s *swaps) last(namespace string) swap {
@@ -40,14 +44,14 @@ func (s *swaps) last(namespace string) swap {
 	return last
 }
 
-// includes returns whether a swap of the daemon is under way.
+// includes returns whether the daemon is part of a swap that is in progress.
 func (s *swaps) includes(daemon rook.Daemon, now time.Time) bool {
 	last := s.last(daemon.Namespace)
 	return now.Sub(last.since) < swapTimeout && (daemon.Key() == last.first.Key() || daemon.Key() == last.second.Key())
 }
 
-// swapWithDrifted begins a swap if a new mon has the address of a drifted daemon in its namespace. It then returns the
-// event for it.
+// swapWithDrifted starts a swap if a new mon has been given an address that a drifted daemon in the same namespace
+// still advertises. It returns the event to emit, which is empty if it didn't start a swap.
 func (p *Provider) swapWithDrifted(
 	ctx context.Context, mon rook.Daemon, leader *resolver.Leader,
 ) (none reason.Reason, err error) {
@@ -59,7 +63,7 @@ func (p *Provider) swapWithDrifted(
 		return none, nil
 	}
 
-	// A release cannot be undone.
+	// Deleting an export can't be undone, so confirm the situation with the API server first.
 	drifted := rook.Daemon{Type: kind, ID: id, Namespace: mon.Namespace}
 	ofMon, err := leader.Read(ctx, mon, resolver.Live)
 	if err != nil {
@@ -75,11 +79,12 @@ func (p *Provider) swapWithDrifted(
 	}
 	unused, err := resolver.Resolve(ctx, p, resolver.Request{Namespace: mon.Namespace, Name: name, Latest: true})
 	if err != nil {
-		// Without a second address there is nothing to exchange, and the refusal of the mon reports the conflict.
+		// Without a second address there is nothing to swap. The conflict is still reported, as the reason why the mon
+		// has no address.
 		return none, nil //nolint:nilerr // See above.
 	}
 	advertised, _ := rook.Address(ofDrifted.Deployment)
-	// The monmap can have either address of a move.
+	// While a mon is moving, the monmap may contain either of its two addresses.
 	isNeededByMove := ofDrifted.Move != nil && (unused.IP == ofDrifted.Move.From || unused.IP == ofDrifted.Move.To)
 	if advertised != leader.Answer || unused.IP == advertised || isNeededByMove {
 		return none, nil
@@ -90,18 +95,18 @@ func (p *Provider) swapWithDrifted(
 		next.first, next.second = next.second, next.first
 	}
 	p.swaps.byNamespace.Store(mon.Namespace, next)
-	if err := p.deleteDespiteStatus(ctx, drifted, ofDrifted.Export); err != nil {
+	if err := p.deleteIgnoringStatus(ctx, drifted, ofDrifted.Export); err != nil {
 		return none, err
 	}
-	if err := p.deleteDespiteStatus(ctx, mon, ofMon.Export); err != nil {
+	if err := p.deleteIgnoringStatus(ctx, mon, ofMon.Export); err != nil {
 		return none, err
 	}
 	return *reason.Errorf(reason.AddressesSwapped, "%s still advertises %s", drifted, advertised), nil
 }
 
-// deleteDespiteStatus deletes an export, also if its status has changed since it was read. The callers react to a new
-// address, and the MCS implementation then still writes the conditions of the export.
-func (p *Provider) deleteDespiteStatus(ctx context.Context, daemon rook.Daemon, export resolver.Export) error {
+// deleteIgnoringStatus deletes an export even if its status has changed since it was read. The callers react to a newly
+// allocated address, and at that point the MCS implementation is still updating the export's conditions.
+func (p *Provider) deleteIgnoringStatus(ctx context.Context, daemon rook.Daemon, export resolver.Export) error {
 	return retry.RetryOnConflict(retry.DefaultRetry, func() error {
 		latest, err := p.Get(ctx, daemon.Key(), resolver.Live)
 		if err != nil {
@@ -114,7 +119,7 @@ func (p *Provider) deleteDespiteStatus(ctx context.Context, daemon rook.Daemon, 
 	})
 }
 
-// awaitSwap returns a postponed Result if the export of a daemon in a swap must not be created yet.
+// awaitSwap returns a postponed Result if the daemon is part of a swap and it is too early to recreate its export.
 func (p *Provider) awaitSwap(
 	ctx context.Context, daemon rook.Daemon, leader *resolver.Leader,
 ) (resolver.Result, error) {

@@ -12,9 +12,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// withdraw deletes an export to which Globalnet has given an address that another mon advertises. The connections to
-// that mon would otherwise reach the wrong daemon, and its fallback Service would be removed. The Result says whether
-// the export is gone.
+// withdraw deletes a daemon's export if Globalnet has given it an address that another mon advertises. Otherwise
+// connections to that mon would reach the wrong daemon, and the mon's fallback Service would be removed.
+// Result.IsWithdrawn says whether the export was deleted.
 func (p *Provider) withdraw(
 	ctx context.Context, daemon rook.Daemon, leader *resolver.Leader, address netip.Addr,
 ) (resolver.Result, error) {
@@ -27,7 +27,7 @@ func (p *Provider) withdraw(
 		return resolver.Result{}, err
 	}
 	lost := p.advertisedGlobalIP(ctx, daemon, leader.Objects)
-	// A deletion cannot be undone, so the API server has to confirm what the caches show.
+	// Deleting an export can't be undone, so the API server has to confirm what the caches show.
 	for _, from := range []resolver.Freshness{resolver.Cached, resolver.Live} {
 		own, err := leader.Read(ctx, daemon, from)
 		if err != nil {
@@ -40,7 +40,7 @@ func (p *Provider) withdraw(
 		if own.Export.UID != leader.Export.UID {
 			return resolver.Result{KeepsRecord: true}, nil
 		}
-		if !mustGiveUp(own.Observed(daemon), other.Observed(mon), address, lost.IsValid()) {
+		if !mustWithdraw(own.Observed(daemon), other.Observed(mon), address, lost.IsValid()) {
 			return resolver.Result{}, nil
 		}
 	}
@@ -49,19 +49,20 @@ func (p *Provider) withdraw(
 	}
 
 	result := resolver.Result{IsWithdrawn: true, Refusal: conflictWith(mon, address), RequeueAfter: restoreInterval}
-	state := isReleasing
-	// If Globalnet has replaced the address of an older export, the right order hasn't been tried yet.
+	state := stateReleasing
+	// Only a new export proves that the next one would get this address too. If Globalnet has changed the address of an
+	// older export, restoring in the right order hasn't been tried yet.
 	isNew := !leader.Export.GlobalIP.IsValid() && (!lost.IsValid() || p.restoring.has(daemon))
 	if isNew {
-		result.WithdrawnIP, state = address, isWithdrawn
+		result.WithdrawnIP, state = address, stateWithdrawn
 	}
 	if lost.IsValid() {
 		p.restoring.wait(daemon, lostAddress{address: lost, state: state}, leader.Now)
 	}
-	return result, p.deleteDespiteStatus(ctx, daemon, leader.Export)
+	return result, p.deleteIgnoringStatus(ctx, daemon, leader.Export)
 }
 
-// usesAddress returns whether the daemon runs at the address, or could start there.
+// usesAddress returns whether the daemon runs at the address or could start there.
 func usesAddress(d inventory.Observed, address netip.Addr) bool {
 	if d.Move != nil && (address == d.Move.From || address == d.Move.To) {
 		return true
@@ -69,9 +70,9 @@ func usesAddress(d inventory.Observed, address netip.Addr) bool {
 	return address == d.Address || !d.Address.IsValid() && address == d.Export.Advertised
 }
 
-// mustGiveUp returns whether the export of a daemon must not keep an address because of a mon. hasLost is true if the
-// daemon advertises another global IP.
-func mustGiveUp(daemon, mon inventory.Observed, address netip.Addr, hasLost bool) bool {
+// mustWithdraw returns whether a daemon's export has to give up an address because the mon uses it. hasLost is true if
+// the daemon itself advertises a different global IP.
+func mustWithdraw(daemon, mon inventory.Observed, address netip.Addr, hasLost bool) bool {
 	// +guard=export-has-no-mon-address
 	switch {
 	case usesAddress(daemon, address), !usesAddress(mon, address):
@@ -79,15 +80,16 @@ func mustGiveUp(daemon, mon inventory.Observed, address netip.Addr, hasLost bool
 	case hasLost, !mon.Export.Exists:
 		return true
 	}
-	// The mon has a new address and is going to leave this one. Until then, a daemon with other ports does no harm
-	// there, and a mon that replaces it gets another address by a swap.
+	// The mon already has a new address and is going to leave this one. In the meantime, a daemon that listens on other
+	// ports does no harm here, and a new mon in the same namespace gets a different address through a swap.
 	canSwap := !daemon.Deployed && daemon.Daemon.Namespace == mon.Daemon.Namespace
 	return daemon.Daemon.Type == rook.Mon && !canSwap
 }
 
-// lastingConflict returns why a withdrawn export would get the address of a mon again, or nil. That ends when the mon
-// has left the address, or when Globalnet has allocated it to another Service, such as that of the mon.
-func (p *Provider) lastingConflict(
+// remainingConflict returns a reason if recreating a withdrawn export would give it a mon's address again, and nil
+// otherwise. The conflict ends when the mon leaves the address, or when Globalnet allocates the address to another
+// Service, such as the mon's own.
+func (p *Provider) remainingConflict(
 	ctx context.Context, daemon rook.Daemon, leader *resolver.Leader,
 ) (*reason.Reason, error) {
 	address := leader.Export.WithdrawnIP

@@ -16,11 +16,12 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// maxSelector limits the length of a selector that is held, in bytes. That of a daemon is shorter.
+// maxSelector is the size, in bytes, of the largest selector that the cache keeps. A daemon's selector is smaller than
+// that.
 const maxSelector = 400
 
-// CacheOptions returns the options of the cache with the Services of all namespaces. Of a Service without an address
-// in the ranges, it only keeps the name.
+// CacheOptions returns the options for a cache of the Services in all namespaces. To save memory, the cache only keeps
+// the name of a Service that has no address in the ranges.
 func CacheOptions(ranges []netip.Prefix) cache.Options {
 	trim := func(object any) (any, error) {
 		service, isService := object.(*corev1.Service)
@@ -41,7 +42,7 @@ func CacheOptions(ranges []netip.Prefix) cache.Options {
 	}
 }
 
-// addressesOf returns the addresses that kube-proxy serves for a Service, besides its ClusterIPs.
+// addressesOf returns the addresses that kube-proxy routes to a Service, apart from its ClusterIPs.
 func addressesOf(service *corev1.Service) []netip.Addr {
 	texts := slices.Clone(service.Spec.ExternalIPs)
 	for _, entry := range service.Status.LoadBalancer.Ingress {
@@ -63,7 +64,7 @@ func inside(service *corev1.Service, ranges []netip.Prefix) []netip.Addr {
 	})
 }
 
-// Trim keeps the fields of a Service that Decide reads.
+// Trim returns a copy of a Service with only the fields that Decide needs.
 func Trim(service *corev1.Service, ranges []netip.Prefix) *corev1.Service {
 	trimmed := &corev1.Service{ObjectMeta: rook.TrimMeta(service.ObjectMeta, rook.AppLabel, v1alpha1.ManagedLabel)}
 	trimmed.OwnerReferences = nil
@@ -96,15 +97,15 @@ func addToStatus(service *corev1.Service, address netip.Addr) {
 	status.Ingress = append(status.Ingress, corev1.LoadBalancerIngress{IP: address.String()})
 }
 
-// asServed returns a new fallback Service as the cache is going to have it.
+// asServed returns a new fallback Service as it will appear in the cache once its status has been written.
 func asServed(service *corev1.Service) *corev1.Service {
 	served := service.DeepCopy()
 	addToStatus(served, inventory.RequestedAddress(service))
 	return served
 }
 
-// isServedFallback returns whether the leader has written the status of a fallback Service. Any user can give a Service
-// the name and the labels of one.
+// isServedFallback returns whether a Service is a fallback Service whose status the leader has written. The name and
+// labels alone prove nothing, because any user can set them.
 func isServedFallback(service *corev1.Service) bool {
 	_, isFallback := inventory.DaemonOfBalancer(service, inventory.FallbackApp)
 	return isFallback && inventory.Serves(service, inventory.RequestedAddress(service))

@@ -1,6 +1,7 @@
-// Package fallback keeps daemons reachable in their own cluster while the MCS implementation does not serve the global
-// IPs that they advertise. The leader then serves such an address itself, with a LoadBalancer Service whose status it
-// writes. Peers may still not get through, so the fault stays reported.
+// Package fallback keeps daemons reachable inside their own cluster when the MCS implementation stops serving the
+// global IPs that they advertise. The leader then serves such an address itself: it creates a LoadBalancer Service and
+// writes the address into its status, which makes kube-proxy route it. Peers may still be unable to connect, so the
+// fault continues to be reported.
 package fallback
 
 import (
@@ -17,34 +18,35 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// Input is the input of Decide.
+// Input is everything that Decide needs to know about a namespace.
 type Input struct {
 	inventory.Snapshot
-	// Ranges are those in which the leader may serve addresses.
+	// Ranges are the ranges in which the leader may serve addresses.
 	Ranges []netip.Prefix
-	// Services are those of all namespaces that have an address in the ranges, as Trim returns them.
+	// Services are the Services, in any namespace, that have an address in Ranges. They have been reduced by Trim.
 	Services []corev1.Service
-	// Allocations has the namespaces for which Globalnet has allocated each address.
+	// Allocations maps each address that Globalnet has allocated to the namespaces that it is allocated in.
 	Allocations map[netip.Addr][]string
-	// Unreachable are the mons that answer at their ClusterIPs, but not at their global IPs.
+	// Unreachable lists the mons that answer at their ClusterIPs but not at their global IPs.
 	Unreachable []rook.Daemon
 }
 
-// Step has the writes for the fallback Service of one daemon. The first failure ends it.
+// Step lists the writes to make for one daemon's fallback Service. They stop at the first failure.
 type Step struct {
 	Daemon rook.Daemon
 	Remove *corev1.Service
-	// Rival is the Service with another backend because of which Remove is deleted, or nil.
+	// Rival is set if Remove is deleted because another Service routes the same address and port to other pods. It is
+	// that other Service.
 	Rival  *corev1.Service
 	Repair *services.Repair
 	Apply  *corev1.Service
-	// IsNew is true if Apply does not exist yet.
+	// IsNew is true if Apply doesn't exist yet.
 	IsNew bool
-	// Serve is the Service whose status has to be written.
+	// Serve is the Service whose status needs the address written into it.
 	Serve *corev1.Service
 }
 
-// Decide returns the steps for a namespace.
+// Decide returns the steps for a namespace, one for each daemon whose fallback Service has to change.
 func Decide(in Input) []Step {
 	d := decider{Input: in, at: map[netip.Addr][]*corev1.Service{}}
 	for i := range in.Services {
@@ -53,12 +55,12 @@ func Decide(in Input) []Step {
 		}
 	}
 	if !in.Enabled {
-		return d.removeRivalled()
+		return d.removeConflicting()
 	}
 	d.isProbeFailing = d.hasUnreachableMon()
 	daemons := map[string]inventory.Daemon{}
 	for i := range in.Fallbacks {
-		// The daemon can be gone.
+		// Include existing fallback Services, because their daemons may be gone.
 		if daemon, isFallback := inventory.DaemonOfBalancer(&in.Fallbacks[i], inventory.FallbackApp); isFallback {
 			daemons[daemon.Name()] = inventory.Daemon{
 				Observed: inventory.Observed{Daemon: daemon}, Fallback: &in.Fallbacks[i],
@@ -69,7 +71,7 @@ func Decide(in Input) []Step {
 		daemons[daemon.Daemon.Name()] = daemon
 	}
 	names := slices.Sorted(maps.Keys(daemons))
-	// If two daemons advertise one address, the one that the sources named last comes first.
+	// If two daemons advertise the same address, prefer the one whose recorded global IP it is.
 	slices.SortStableFunc(names, func(a, b string) int { return rank(daemons[a]) - rank(daemons[b]) })
 	var steps []Step
 	for _, name := range names {
@@ -90,28 +92,30 @@ func rank(d inventory.Daemon) int {
 
 type decider struct {
 	Input
-	// at has the Services that have each address, with those that earlier steps create.
+	// at maps each address to the Services that have it, including those that earlier steps will create.
 	at map[netip.Addr][]*corev1.Service
-	// isProbeFailing is true if the network does not serve addresses that the objects say it does.
+	// isProbeFailing is true if the network doesn't route the global IPs although all objects look correct.
 	isProbeFailing bool
 }
 
-// advertised returns the address at which clients look for the daemon, or none.
+// advertised returns the address at which clients expect the daemon, or the zero value if there is none.
 func advertised(d inventory.Daemon) netip.Addr {
 	if d.Move != nil {
-		// The mon starts there if the move fails.
+		// Keep serving the old address, because the mon returns to it if the move fails.
 		return d.Move.Origin()
 	}
 	if d.Address.IsValid() {
 		return d.Address
 	}
-	// A mon is stopped for maintenance, or has lost its Deployment.
+	// The mon is stopped for maintenance or has lost its Deployment, so use its entry in the mon endpoints.
 	return d.Listed
 }
 
-// hasUnreachableMon returns whether a mon does not answer although a Service leads to it, as with a kube-proxy that
-// ignores external IPs. Then the same is true for all daemons. The fallback Services hide this from the probe, so their
-// cause keeps it until an admin removes that.
+// hasUnreachableMon returns whether a mon doesn't answer even though a Service routes to it, as happens when kube-proxy
+// ignores external IPs. Such a fault affects every daemon.
+//
+// Once the fallback Services exist, the mons answer again and the probe can no longer see the fault. So it is
+// remembered in the cause annotation of these Services until an admin removes that.
 func (d *decider) hasUnreachableMon() bool {
 	for _, mon := range d.Daemons {
 		if mon.Daemon.Type != rook.Mon {
@@ -130,6 +134,7 @@ func (d *decider) hasUnreachableMon() bool {
 	return false
 }
 
+// wanted returns the fallback Service that the daemon would need, annotated with the cause unless that is empty.
 func (d *decider) wanted(daemon inventory.Daemon, cause string) *corev1.Service {
 	b := services.Balancer{App: inventory.FallbackApp, Address: advertised(daemon), Class: v1alpha1.RoutedClass}
 	if cause != "" {
@@ -142,15 +147,15 @@ func (d *decider) wanted(daemon inventory.Daemon, cause string) *corev1.Service 
 	return wanted
 }
 
-// compare returns whether another Service leads from the address of a fallback Service to the same pods, and one that
-// leads from the same address and port to other pods.
+// compare looks at the other Services that have the address of a fallback Service. isServed is true if one of them
+// routes to the same pods. rival is one that routes the same port to different pods, or nil.
 func (d *decider) compare(own *corev1.Service) (isServed bool, rival *corev1.Service) {
 	for _, other := range d.at[inventory.RequestedAddress(own)] {
 		isSameNamespace := other.Namespace == own.Namespace
 		switch {
 		case isSameNamespace && other.Name == own.Name:
 		case isSameNamespace && maps.Equal(other.Spec.Selector, own.Spec.Selector):
-			// A Service that is being deleted gets no new endpoints.
+			// A Service that is being deleted doesn't count, because its endpoints are no longer updated.
 			isServed = isServed || other.DeletionTimestamp == nil
 		case sharePort(own, other) && d.isConfirmed(other, inventory.RequestedAddress(own)):
 			rival = other
@@ -159,8 +164,8 @@ func (d *decider) compare(own *corev1.Service) (isServed bool, rival *corev1.Ser
 	return isServed, rival
 }
 
-// isConfirmed returns whether a load balancer or Globalnet has given the address to a Service. Any user can write it
-// into the external IPs.
+// isConfirmed returns whether a load balancer or Globalnet has assigned the address to a Service. The Service's spec
+// doesn't prove that, because any user can put an address into spec.externalIPs.
 func (d *decider) isConfirmed(service *corev1.Service, address netip.Addr) bool {
 	return inventory.Serves(service, address) || slices.Contains(d.Allocations[address], service.Namespace)
 }
@@ -173,6 +178,16 @@ func sharePort(a, b *corev1.Service) bool {
 	})
 }
 
+// step decides on one daemon's fallback Service. The first rule that applies wins:
+//
+//  1. A Service that isn't ours or is being deleted is left alone.
+//  2. A Service is deleted if the daemon no longer advertises its address, or if it isn't of our load balancer class.
+//  3. Nothing is done for an address outside the allowed ranges.
+//  4. The Service is deleted if another one routes the same address and port to other pods.
+//  5. Nothing is written if the daemon may not have a fallback Service, or if the address was never confirmed as its
+//     global IP.
+//  6. A missing Service is created if nothing else serves the address, or if the mons are unreachable.
+//  7. An existing Service is repaired and kept up to date. It stays even when Globalnet serves the address again.
 func (d *decider) step(daemon inventory.Daemon) Step {
 	existing, address := daemon.Fallback, advertised(daemon)
 	if existing != nil {
@@ -203,7 +218,7 @@ func (d *decider) step(daemon inventory.Daemon) Step {
 		return Step{}
 	}
 	wanted := d.wanted(daemon, cause)
-	// Any user of the namespace can create a Service, so only its status shows that the leader has accepted it.
+	// Any user of the namespace can create a Service, so only its status proves that the leader has accepted it.
 	isAccepted := existing != nil && inventory.Serves(existing, address)
 	// +guard=fallback-is-confirmed
 	if !isAccepted && !daemon.Export.HasConfirmed(address) {
@@ -229,8 +244,8 @@ func (d *decider) step(daemon inventory.Daemon) Step {
 	return s
 }
 
-// mayWrite returns whether the daemon may have a fallback Service. It may also have one after the CRDs of the MCS
-// implementation or the CephCluster were deleted, because it still runs.
+// mayWrite returns whether the daemon is allowed a fallback Service. It still is after the CephCluster or the CRDs of
+// the MCS implementation have been deleted, because the daemon keeps running.
 func (d *decider) mayWrite(daemon inventory.Daemon) bool {
 	if !d.ClusterOrSettings().GivesGlobalIPs(daemon.Daemon.Type) && !daemon.Daemon.Type.IsMonOrOSD() {
 		return false
@@ -238,7 +253,7 @@ func (d *decider) mayWrite(daemon inventory.Daemon) bool {
 	return d.Cluster == nil || !d.Cluster.Provider.ChoosesAddresses && d.Cluster.Unsupported().Code == ""
 }
 
-// remove returns the step that deletes a Service, which can be nil.
+// remove returns the step that deletes a Service, or an empty step if service is nil.
 func (d *decider) remove(service, rival *corev1.Service) Step {
 	if service == nil {
 		return Step{}
@@ -250,9 +265,9 @@ func (d *decider) remove(service, rival *corev1.Service) Step {
 	return Step{Remove: service, Rival: rival}
 }
 
-// removeRivalled returns the steps for a namespace that is not enabled. Its daemons are unknown, so a fallback Service
-// stays until it would take the traffic of another Service.
-func (d *decider) removeRivalled() []Step {
+// removeConflicting returns the steps for a namespace that isn't enabled. We don't know its daemons, so a fallback
+// Service is only removed if it would take traffic away from another Service.
+func (d *decider) removeConflicting() []Step {
 	var steps []Step
 	for i := range d.Services {
 		service := &d.Services[i]

@@ -34,37 +34,40 @@ import (
 )
 
 const (
-	// batchDelay is how long a change of a Service waits for more, because each reconcile reads all daemons.
+	// batchDelay batches changes to Services, because each reconcile reads all daemons.
 	batchDelay = time.Second
-	// resync is for changes of daemons, records and probes. None of them ends the service of an address.
+	// resync picks up changes to daemons, records and probe results. They don't need a faster reaction, because none of
+	// them stops an address from being served.
 	resync = 10 * time.Second
-	// reconcileTimeout ends a reconcile that waits for a cache that does not sync.
+	// reconcileTimeout aborts a reconcile that is stuck on a cache that doesn't sync.
 	reconcileTimeout = 2 * time.Minute
-	// task is the name under which the store has a denied write.
+	// task is the controller's name, and the key under which the store keeps its denied writes.
 	task = "fallback"
 )
 
-// Request is the only request of the Reconciler. It is for all namespaces, because their daemons share the addresses.
+// Request is the Reconciler's only request. It covers all namespaces, because their daemons share one range of
+// addresses.
 type Request struct{}
 
-// Reconciler writes the fallback Services. It runs on the leader.
+// Reconciler creates, updates and deletes the fallback Services. It runs on the leader.
 type Reconciler struct {
 	View  *view.View
 	Store *store.Store
-	// Services reads from the cache with CacheOptions.
+	// Services reads from the cache that was built with CacheOptions.
 	Services client.Reader
-	// Kinds reads the objects of Globalnet from the caches.
+	// Kinds reads Globalnet's objects from the caches.
 	Kinds  kube.Reader
 	Writer services.Writer
 	Events recorder.EventRecorder
-	// Ranges are those in which the leader may serve addresses.
+	// Ranges are the ranges in which the leader may serve addresses.
 	Ranges []netip.Prefix
-	// Unreachable returns the mons of a namespace that only answer at their ClusterIPs.
+	// Unreachable returns the mons of a namespace that answer at their ClusterIPs but not at their global IPs.
 	Unreachable func(namespace string) []rook.Daemon
 	Now         func() time.Time
 }
 
-// Setup adds the controller, and sets Services and Events. inRanges is the cache with CacheOptions.
+// Setup adds the controller to the manager, and sets r.Services and r.Events. inRanges must be a cache that was built
+// with CacheOptions.
 func (r *Reconciler) Setup(mgr ctrl.Manager, inRanges cache.Cache) error {
 	r.Services = inRanges
 	r.Events = mgr.GetEventRecorder(v1alpha1.Manager)
@@ -117,7 +120,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, _ Request) (ctrl.Result, err
 		}
 		snapshots = append(snapshots, snapshot)
 	}
-	// Globalnet creates its Service before a daemon advertises the address. So the Services are read last.
+	// Read the Services after the daemons. Globalnet creates its Service before a daemon advertises the address, so in
+	// this order a new daemon doesn't appear to be without one.
 	inRanges, err := r.inRanges(ctx)
 	if err != nil {
 		return ctrl.Result{}, err
@@ -143,7 +147,7 @@ func (r *Reconciler) inRanges(ctx context.Context) (*corev1.ServiceList, error) 
 	return list, nil
 }
 
-// namespaces returns the sorted names of the namespaces that are enabled or have a fallback Service.
+// namespaces returns the namespaces that are enabled or contain a fallback Service, sorted by name.
 func (r *Reconciler) namespaces(ctx context.Context) ([]string, error) {
 	namespaces, err := r.View.EnabledNamespaces(ctx)
 	if err != nil {
@@ -163,7 +167,8 @@ func (r *Reconciler) namespaces(ctx context.Context) ([]string, error) {
 	return slices.Compact(namespaces), nil
 }
 
-// reconcileNamespace adds the Services that it creates to the list, so that no other namespace takes their addresses.
+// reconcileNamespace carries out the steps for one namespace. It appends the Services that it creates to inRanges, so
+// that no other namespace takes their addresses.
 func (r *Reconciler) reconcileNamespace(
 	ctx context.Context, snapshot inventory.Snapshot, inRanges *corev1.ServiceList,
 ) error {
@@ -222,7 +227,7 @@ func (r *Reconciler) execute(ctx context.Context, s Step) error {
 	return nil
 }
 
-// report logs a new Service, a repair and a Service that was removed for a rival, and creates an event.
+// report logs and emits an event if the step created a Service, repaired one, or removed one because of a conflict.
 func (r *Reconciler) report(ctx context.Context, snapshot inventory.Snapshot, s Step) {
 	var state reason.Reason
 	switch {
