@@ -9,6 +9,7 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
@@ -143,7 +144,7 @@ func (s Site) restartPods(ctx context.Context, kind Kind, old []corev1.Pod, wait
 		isOld := func(pod corev1.Pod) bool {
 			return slices.ContainsFunc(old, func(o corev1.Pod) bool { return o.UID == pod.UID })
 		}
-		if slices.ContainsFunc(pods, isOld) || !slices.ContainsFunc(pods, isReady) {
+		if slices.ContainsFunc(pods, isOld) || !slices.ContainsFunc(pods, toolbox.IsReady) {
 			return notReady("%s in %s has not restarted", kinds[kind].daemon, s.Name)
 		}
 		return nil

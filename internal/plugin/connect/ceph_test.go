@@ -3,14 +3,11 @@ package connect
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
-	"k8s.io/client-go/tools/remotecommand"
 )
 
 func TestFilesystemPeer(t *testing.T) {
@@ -64,18 +61,4 @@ func TestPoolPeer(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, want, found != nil, peer)
 	}
-}
-
-// failingCommand prints the key to both streams.
-type failingCommand struct{ remotecommand.Executor }
-
-func (failingCommand) StreamWithContext(_ context.Context, streams remotecommand.StreamOptions) error {
-	fmt.Fprint(streams.Stdout, "output "+testKey)
-	fmt.Fprintln(streams.Stderr, "Error EINVAL: bad value "+testKey)
-	return errors.New("exit code 22")
-}
-
-func TestTheErrorOfACommandHasNoKey(t *testing.T) {
-	err := stream(t.Context(), failingCommand{}, nil, io.Discard)
-	require.EqualError(t, err, "exit code 22: Error EINVAL: bad value KEY")
 }

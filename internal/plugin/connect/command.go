@@ -13,6 +13,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
 )
 
 // cephFSWarning is part of the help, and is printed before a file system is connected. The page that it links to lists
@@ -137,9 +138,9 @@ func (o connectOptions) open(ctx context.Context, name, peer, namespace string) 
 			"Ready", name, s.snapshot.Cluster.Name))
 	}
 	s.flags = o.FlagsFor(name, peer)
-	stream := NewStream(c.Config, c.Clients.CoreV1())
-	s.Exec, s.RBD = stream.Exec, NewRBD(stream, c.Clients.CoreV1(), c.Namespace)
-	s.Toolbox = NewToolbox(s.Exec, c.Clients.CoreV1(), c.Namespace)
+	stream := toolbox.NewStream(c.Config, c.Clients.CoreV1())
+	s.Exec, s.RBD = stream.Exec, toolbox.NewRBD(stream, c.Clients.CoreV1(), c.Namespace)
+	s.Toolbox = toolbox.NewRunner(s.Exec, c.Clients.CoreV1(), c.Namespace)
 	return s, nil
 }
 

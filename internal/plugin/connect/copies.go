@@ -14,6 +14,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/rbd"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
 )
 
 const (
@@ -155,7 +156,7 @@ func PlanCopies(ctx context.Context, links []*Link, givenUp []string) error {
 		case err != nil && !connects:
 			// A check of the tokens needs no right to use the toolbox.
 			l.warn("%s: %v", l, err)
-		case errors.Is(err, ErrNoToolbox):
+		case errors.Is(err, toolbox.ErrMissing):
 			return notReady("%v", err)
 		case rbd.HasNumber(err, rbd.NotFound):
 			// In a new cluster, Rook can start rbd-mirror before it creates the pool.

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/rbd"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
 )
 
 func planWithCopies(east, west *testSite, givenUp ...string) ([]*Link, error) {
@@ -62,7 +63,7 @@ func TestConnectSetsTheDeleteDelayUnlessTheAdminHas(t *testing.T) {
 
 func TestConnectWaitsForAToolboxThatCanShowTheCopies(t *testing.T) {
 	east, west := newTestSite(t, "east"), newTestSite(t, "west")
-	west.Issuer.RBD = func(context.Context, rbd.Request) (json.RawMessage, error) { return nil, ErrNoToolbox }
+	west.Issuer.RBD = func(context.Context, rbd.Request) (json.RawMessage, error) { return nil, toolbox.ErrMissing }
 	_, err := planWithCopies(east, west)
 	require.True(t, IsNotReady(err), err)
 }

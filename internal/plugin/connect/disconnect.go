@@ -16,6 +16,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/peertoken"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
 )
 
 // Removal takes a peer out of a pool in one cluster. It doesn't delete images, but see CheckLastCopies.
@@ -203,7 +204,7 @@ func (r *Removal) removePeers(ctx context.Context) error {
 			continue
 		}
 		// Ceph also changes each mirror snapshot of each image.
-		_, err := run(WithTimeout(ctx, time.Hour), nil, "rbd", "mirror", "pool", "peer", "remove", r.pool.Name,
+		_, err := run(toolbox.WithTimeout(ctx, time.Hour), nil, "rbd", "mirror", "pool", "peer", "remove", r.pool.Name,
 			peer.field("uuid"))
 		if err != nil {
 			return err

@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/peertoken"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
 )
 
 // monHostVariable has the mons with which a container of Rook has started.
@@ -74,7 +75,7 @@ func (s Site) podsWithoutMons(ctx context.Context, mons []netip.AddrPort) (found
 	}
 	var errs []error
 	for _, pod := range pods {
-		if !isReady(pod) {
+		if !toolbox.IsReady(pod) {
 			continue
 		}
 		monHost, err := s.Exec(ctx, pod, nil, "printenv", monHostVariable)

@@ -18,6 +18,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/rbd"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
@@ -73,7 +74,7 @@ type Site struct {
 	// CephVersion is as Rook writes it, or empty.
 	CephVersion string
 	Client      client.Client
-	Exec        Exec
+	Exec        toolbox.Exec
 	Toolbox     Toolbox
 	RBD         rbd.Caller
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
@@ -148,6 +149,6 @@ func (s Site) lacksDaemon(ctx context.Context, kind Kind) (bool, error) {
 // lacksToolbox returns whether the site is known to have no pod of the toolbox.
 func (s Site) lacksToolbox(ctx context.Context) bool {
 	pods := &corev1.PodList{}
-	err := s.Client.List(ctx, pods, client.InNamespace(s.Namespace), client.MatchingLabels{rook.AppLabel: toolboxApp})
+	err := s.Client.List(ctx, pods, client.InNamespace(s.Namespace), client.MatchingLabels{rook.AppLabel: toolbox.App})
 	return err == nil && len(pods.Items) == 0
 }

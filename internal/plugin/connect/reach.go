@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
 )
 
 //go:embed reach.py
@@ -107,15 +108,15 @@ func (l *Link) CheckReach(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if !slices.ContainsFunc(pods, isReady) {
+	if !slices.ContainsFunc(pods, toolbox.IsReady) {
 		return notReady("no pod of %s in %s is ready", kinds[l.Kind()].daemon, l.importer.Name)
 	}
 	for _, pod := range pods {
-		if !isReady(pod) {
+		if !toolbox.IsReady(pod) {
 			continue
 		}
 		var result reachResult
-		out, err := l.importer.Exec(WithTimeout(ctx, reachTimeout), pod, input, "python3", "-c", reachScript)
+		out, err := l.importer.Exec(toolbox.WithTimeout(ctx, reachTimeout), pod, input, "python3", "-c", reachScript)
 		if err == nil {
 			err = json.Unmarshal(out, &result)
 		}

@@ -19,8 +19,8 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/internal/cmdline"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster"
-	"github.com/rook-clusterset/rook-clusterset/internal/plugin/connect"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
 )
 
 // volumeOptions are the flags that the subcommands of volume share.
@@ -232,7 +232,7 @@ func (o *volumeOptions) changes(
 			return err
 		}
 		var printing sync.Mutex
-		err = do(connect.WithTimeout(cmd.Context(), o.requestTimeout), Run{
+		err = do(toolbox.WithTimeout(cmd.Context(), o.requestTimeout), Run{
 			Selection: selection, DryRun: o.dryRun, Timeout: o.timeout, Interval: 2 * time.Second,
 			Verbose: o.verbose, Holder: holder(cmd, args[:2]),
 			Confirm: func(question string) error { return o.confirm(cmd, question) },

@@ -11,8 +11,8 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster"
-	"github.com/rook-clusterset/rook-clusterset/internal/plugin/connect"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/rbd"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
 )
 
 // plainClients returns a client for a context, and the way to the Ceph cluster in each of its namespaces. It sends no
@@ -36,13 +36,13 @@ func plainClients(
 	if err != nil {
 		return nil, nil, fmt.Errorf("create the client for %s: %w", name, err)
 	}
-	stream, callers := connect.NewStream(config, clients.CoreV1()), map[string]rbd.Caller{}
+	stream, callers := toolbox.NewStream(config, clients.CoreV1()), map[string]rbd.Caller{}
 	var mu sync.Mutex
 	return objects, func(namespace string) rbd.Caller {
 		mu.Lock()
 		defer mu.Unlock()
 		if callers[namespace] == nil {
-			callers[namespace] = connect.NewRBD(stream, clients.CoreV1(), namespace)
+			callers[namespace] = toolbox.NewRBD(stream, clients.CoreV1(), namespace)
 		}
 		return callers[namespace]
 	}, nil

@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/util/duration"
 
-	"github.com/rook-clusterset/rook-clusterset/internal/plugin/connect"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
 )
 
 func statusCommand() *cobra.Command {
@@ -52,7 +52,7 @@ func statusCommand() *cobra.Command {
 		if !hasOneContext {
 			second = o.open(args[1])
 		}
-		ctx := connect.WithTimeout(cmd.Context(), o.requestTimeout)
+		ctx := toolbox.WithTimeout(cmd.Context(), o.requestTimeout)
 		states, err := r.Status(ctx, o.open(args[0]), second, maxAge)
 		if err != nil {
 			// Exit code 1 is for volumes that were found.

@@ -14,8 +14,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
-	"github.com/rook-clusterset/rook-clusterset/internal/plugin/connect"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/rbd"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
 )
 
 var (
@@ -182,7 +182,7 @@ func (s *site) cluster(c *command) Cluster {
 	}
 	return Cluster{Name: s.name, Client: s.clientFor(c), RBD: func(namespace string) rbd.Caller {
 		if namespace != "rook-"+s.name {
-			return func(context.Context, rbd.Request) (json.RawMessage, error) { return nil, connect.ErrNoToolbox }
+			return func(context.Context, rbd.Request) (json.RawMessage, error) { return nil, toolbox.ErrMissing }
 		}
 		return call
 	}}

@@ -8,7 +8,7 @@ import (
 	"sync"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
-	"github.com/rook-clusterset/rook-clusterset/internal/plugin/connect"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
 )
 
 // differences returns the offsets of the chunks whose checksums differ, in ascending order.
@@ -34,7 +34,7 @@ func (r Run) compareAll(ctx context.Context, pairs []pair) (map[pair][]int64, er
 	var storing sync.Mutex
 	errs := eachWithLimit(maxCompared, pairs, func(p pair) error {
 		r.progress(p, "compare the data of both clusters")
-		offsets, err := p.compare(connect.WithTimeout(ctx, r.Timeout))
+		offsets, err := p.compare(toolbox.WithTimeout(ctx, r.Timeout))
 		storing.Lock()
 		defer storing.Unlock()
 		if len(offsets) > 0 {
@@ -81,7 +81,7 @@ func (r Run) repairCopies(ctx context.Context, pairs []pair) error {
 		r.say(p, "the copy in %s differs from its original in %d chunks, although Ceph calls it complete",
 			p.to.cluster.Name, len(offsets[p]))
 		return r.change(p.from, "mark those chunks to be copied again", func() error {
-			return p.from.script().Rewrite(connect.WithTimeout(ctx, r.Timeout), p.from.openName(), offsets[p])
+			return p.from.script().Rewrite(toolbox.WithTimeout(ctx, r.Timeout), p.from.openName(), offsets[p])
 		})
 	})
 	if err != nil {

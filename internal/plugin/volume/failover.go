@@ -12,8 +12,8 @@ import (
 	"k8s.io/client-go/util/exec"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/internal/plugin/connect"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/rbd"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
 )
 
 // Failover makes the selected volumes primary in the other cluster, without loss of data. It demotes none before all
@@ -43,7 +43,7 @@ func seemsDown(err error, cluster string) bool {
 	failure, hasFailed := errors.AsType[rbd.Error](unreadable.error)
 	exit, hasExited := errors.AsType[exec.CodeExitError](unreadable.error)
 	hasCephAnswered := hasFailed && failure.Number != rbd.TimedOut || hasExited && exit.Code != rbd.TimedOut
-	hasAPIAnswered := isDenied(unreadable.error) || errors.Is(unreadable.error, connect.ErrNoToolbox)
+	hasAPIAnswered := isDenied(unreadable.error) || errors.Is(unreadable.error, toolbox.ErrMissing)
 	return !hasCephAnswered && !hasAPIAnswered && !errors.Is(unreadable.error, context.Canceled)
 }
 

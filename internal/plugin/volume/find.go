@@ -14,6 +14,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/connect"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/rbd"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
 )
 
 // find returns the selected volumes, and what Ceph says about their protection. Every command starts here, so that
@@ -94,7 +95,7 @@ var generatedClusterID = regexp.MustCompile(`^[0-9a-f-]{32,36}$`)
 func (c *replica) isForeign(ctx context.Context, err error) bool {
 	// A user with few rights may not even look for a toolbox in a namespace that doesn't exist.
 	isNoNamespace := apierrors.IsForbidden(err) && generatedClusterID.MatchString(c.rookNamespace)
-	if !errors.Is(err, connect.ErrNoToolbox) && !isNoNamespace {
+	if !errors.Is(err, toolbox.ErrMissing) && !isNoNamespace {
 		return false
 	}
 	isForeign, _ := once(c, "is foreign", func() (bool, error) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/connect"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
 )
 
 const (
@@ -150,7 +151,7 @@ func (r Run) takeOver(ctx context.Context, takeovers []*takeover) error {
 		takeovers, errs = remaining, append(errs, results...)
 	}
 	// Copying and comparing take as long as the image is large.
-	long := connect.WithTimeout(ctx, r.Timeout)
+	long := toolbox.WithTimeout(ctx, r.Timeout)
 
 	step(each(takeovers, func(t *takeover) error { return t.check(ctx) }))
 	r.awaitReports(ctx, takeovers)
@@ -190,7 +191,7 @@ func (t *takeover) readPeer(ctx context.Context) {
 		return
 	}
 	// The pool is only read once, so that not every volume waits for a Ceph that is down.
-	_, err := t.peer.poolInfo(connect.WithTimeout(ctx, peerTimeout))
+	_, err := t.peer.poolInfo(toolbox.WithTimeout(ctx, peerTimeout))
 	if err != nil || t.peer.read(ctx) != nil || t.peer.image.Mirroring.GlobalID != t.image.Mirroring.GlobalID {
 		t.peer = nil
 	}

@@ -11,8 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/internal/plugin/connect"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/rbd"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
 )
 
 // Resync discards the images in one cluster after a split-brain, and waits until it has copied those of the other one.
@@ -207,7 +207,7 @@ func (r Run) checkDiscard(ctx context.Context, pairs []pair, isPermanent bool) (
 	replacements := map[pair]replacement{}
 	var storing sync.Mutex
 	err := all(pairs, func(p pair) error {
-		found, err := p.readReplacement(connect.WithTimeout(ctx, r.Timeout))
+		found, err := p.readReplacement(toolbox.WithTimeout(ctx, r.Timeout))
 		if err == nil && found.delay.Seconds == 0 && !isPermanent {
 			return refuse("Ceph in %s would delete its image at once, because %s is 0 for pool %s. Set a delay "+
 				"(docs/failover.md#recover-a-deleted-image), or add --permanently", cluster, rbd.DeleteDelayOption,

@@ -10,8 +10,8 @@ import (
 	storagev1 "k8s.io/api/storage/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/internal/plugin/connect"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/rbd"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
 )
 
 // lateClientTimeout is how long a client may stay after a demotion, while the volume is primary nowhere. The watch of a
@@ -113,7 +113,7 @@ func (c *replica) checkUnwatched(ctx context.Context) error {
 // make some. The kernel doesn't map a demoted image, but goes on writing to one that it had mapped (seen with Linux
 // 6.12). That client can be gone again by now, so only the data shows what it did.
 func (r Run) checkNoLateWrites(ctx context.Context, demoted []*replica) error {
-	long := connect.WithTimeout(ctx, r.Timeout)
+	long := toolbox.WithTimeout(ctx, r.Timeout)
 	r.Timeout = min(r.Timeout, lateClientTimeout)
 	return await(ctx, r, demoted, func(c *replica) error {
 		if err := c.checkUnwatched(ctx); err != nil {

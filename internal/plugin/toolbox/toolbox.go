@@ -1,4 +1,5 @@
-package connect
+// Package toolbox runs commands and the script of package rbd in Rook's toolbox pod.
+package toolbox
 
 import (
 	"context"
@@ -18,12 +19,12 @@ import (
 
 // toolboxLabel is on the pod of the toolbox, by Rook's manifest and by its chart.
 const (
-	toolboxApp   = "rook-ceph-tools"
-	toolboxLabel = rook.AppLabel + "=" + toolboxApp
+	App          = "rook-ceph-tools"
+	toolboxLabel = rook.AppLabel + "=" + App
 )
 
-// ErrNoToolbox is the error of a Toolbox whose pod doesn't exist or isn't ready.
-var ErrNoToolbox = errors.New("no ready pod with the label " + toolboxLabel +
+// ErrMissing is the error of a Toolbox whose pod doesn't exist or isn't ready.
+var ErrMissing = errors.New("no ready pod with the label " + toolboxLabel +
 	": start Rook's toolbox (deploy/examples/toolbox.yaml)")
 
 func findToolbox(ctx context.Context, core typedcorev1.CoreV1Interface, namespace string) (corev1.Pod, error) {
@@ -33,15 +34,17 @@ func findToolbox(ctx context.Context, core typedcorev1.CoreV1Interface, namespac
 	if err != nil {
 		return corev1.Pod{}, fmt.Errorf("find Rook's toolbox: %w", err)
 	}
-	i := slices.IndexFunc(pods.Items, isReady)
+	i := slices.IndexFunc(pods.Items, IsReady)
 	if i < 0 {
-		return corev1.Pod{}, fmt.Errorf("namespace %s has %w", namespace, ErrNoToolbox)
+		return corev1.Pod{}, fmt.Errorf("namespace %s has %w", namespace, ErrMissing)
 	}
 	return pods.Items[i], nil
 }
 
-// NewToolbox returns a Toolbox that runs its commands in Rook's toolbox in the namespace.
-func NewToolbox(exec Exec, core typedcorev1.CoreV1Interface, namespace string) Toolbox {
+// NewRunner returns a Toolbox that runs its commands in Rook's toolbox in the namespace.
+func NewRunner(
+	exec Exec, core typedcorev1.CoreV1Interface, namespace string,
+) func(ctx context.Context, stdin []byte, command ...string) ([]byte, error) {
 	return func(ctx context.Context, stdin []byte, command ...string) ([]byte, error) {
 		pod, err := findToolbox(ctx, core, namespace)
 		if err != nil {
@@ -73,7 +76,7 @@ func NewRBD(stream Stream, core typedcorev1.CoreV1Interface, namespace string) r
 	}
 }
 
-func isReady(pod corev1.Pod) bool {
+func IsReady(pod corev1.Pod) bool {
 	return pod.DeletionTimestamp == nil && slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
 		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
 	})

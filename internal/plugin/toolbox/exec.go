@@ -1,4 +1,4 @@
-package connect
+package toolbox
 
 import (
 	"bytes"
