@@ -7,8 +7,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/rook-clusterset/rook-clusterset/internal/plugin/rbd"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 func planWithCopies(east, west *testSite, givenUp ...string) ([]*Link, error) {

@@ -17,8 +17,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/internal/plugin/rbd"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 

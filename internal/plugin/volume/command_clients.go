@@ -11,8 +11,8 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster"
-	"github.com/rook-clusterset/rook-clusterset/internal/plugin/rbd"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 // plainClients returns a client for a context, and the way to the Ceph cluster in each of its namespaces. It sends no

@@ -14,8 +14,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
-	"github.com/rook-clusterset/rook-clusterset/internal/plugin/rbd"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 var (

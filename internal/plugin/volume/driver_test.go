@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/yaml"
 
-	"github.com/rook-clusterset/rook-clusterset/internal/plugin/rbd"
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 // imageFeatures are those of the tutorial's StorageClass.

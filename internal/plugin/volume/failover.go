@@ -12,8 +12,8 @@ import (
 	"k8s.io/client-go/util/exec"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/internal/plugin/rbd"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 // Failover makes the selected volumes primary in the other cluster, without loss of data. It demotes none before all

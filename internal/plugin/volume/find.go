@@ -13,8 +13,8 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/connect"
-	"github.com/rook-clusterset/rook-clusterset/internal/plugin/rbd"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 // find returns the selected volumes, and what Ceph says about their protection. Every command starts here, so that

@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
-	"github.com/rook-clusterset/rook-clusterset/internal/plugin/rbd"
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 func TestPlanRecovery(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rook-clusterset/rook-clusterset/internal/plugin/rbd"
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 // model is two Ceph clusters that mirror the pool "pool", in virtual time. The tests that use withEachCeph compare it

@@ -14,7 +14,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/labels"
 
-	"github.com/rook-clusterset/rook-clusterset/internal/plugin/rbd"
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 var errNoImage = rbd.Error{Message: "no such image", Number: rbd.NotFound}

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/rook-clusterset/rook-clusterset/internal/plugin/rbd"
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 // mirrorPool is the JSON of rbd mirror pool info (Ceph 18 and 20).

@@ -3,7 +3,7 @@ package volume
 import (
 	"context"
 
-	"github.com/rook-clusterset/rook-clusterset/internal/plugin/rbd"
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 // script returns the pool of the image.

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/connect"
-	"github.com/rook-clusterset/rook-clusterset/internal/plugin/rbd"
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 // recoverFromTrash returns the data of the only image in the trash, and until when Ceph keeps it.

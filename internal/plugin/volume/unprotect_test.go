@@ -11,7 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/internal/plugin/rbd"
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 func (s *site) has(object client.Object) bool {

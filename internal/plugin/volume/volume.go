@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/internal/plugin/rbd"
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 // Cluster is one of the two Kubernetes clusters.
