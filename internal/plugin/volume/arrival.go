@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 // takeSnapshot takes a mirror snapshot, which becomes the newest one in c.image. Only its arrival proves that a mirror
@@ -19,12 +20,12 @@ func (r Run) takeSnapshot(ctx context.Context, c *replica) error {
 }
 
 // hasArrived returns whether the receiving image has all data of the other one, as both were last read.
-func (p pair) hasArrived() bool { return p.to.image.hasReceived(p.from.image.newest().ID) }
+func (p pair) hasArrived() bool { return p.to.image.HasReceived(p.from.image.Newest().ID) }
 
 // notYet returns a pendingError with what Ceph reports in both clusters. The receiving daemon writes its report into
 // both, and it reaches only the sending one if the daemon can't create the copy.
 func (p pair) notYet(ctx context.Context, what string) error {
-	text := fmt.Sprintf("%s %s, and its rbd-mirror reports %s", p.to.cluster.Name, what, p.to.image.report)
+	text := fmt.Sprintf("%s %s, and its rbd-mirror reports %s", p.to.cluster.Name, what, p.to.image.Report)
 	sent, err := p.from.readReport(ctx)
 	if err != nil {
 		return pending("%s. The report of %s is unknown: %w", text, p.from.cluster.Name, err)
@@ -32,21 +33,21 @@ func (p pair) notYet(ctx context.Context, what string) error {
 	if strings.HasSuffix(sent.State, "+error") {
 		text += fmt.Sprintf(". The rbd-mirror of %s reports %s", p.from.cluster.Name, sent)
 	}
-	if heard, exists := p.peerReport(ctx, sent); exists && heard.String() != p.to.image.report.String() {
+	if heard, exists := p.peerReport(ctx, sent); exists && heard.String() != p.to.image.Report.String() {
 		text += fmt.Sprintf(". %s last heard %s from it", p.from.cluster.Name, heard)
 	}
 	return pending("%s", text)
 }
 
 // peerReport returns what the daemon of the receiving cluster has written into the report of the sending one.
-func (p pair) peerReport(ctx context.Context, sent report) (report, bool) {
+func (p pair) peerReport(ctx context.Context, sent rbd.Report) (rbd.Report, bool) {
 	pool, err := p.to.poolInfo(ctx)
 	for _, peer := range sent.Peers {
 		if err == nil && peer.Site == pool.Site {
 			return peer, true
 		}
 	}
-	return report{}, false
+	return rbd.Report{}, false
 }
 
 // awaitCopies is await for data that has to arrive. If it doesn't, the error also has the complaints of the mirror

@@ -2,8 +2,6 @@ package volume
 
 import (
 	"context"
-	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 
@@ -15,50 +13,24 @@ import (
 // This file has everything that depends on how ceph-csi identifies its volumes and stores them in a pool. That isn't a
 // documented interface. It was tested with ceph-csi 3.17.0 (internal/util/volid.go and internal/journal there).
 
-// handle is the volumeHandle of a volume that ceph-csi has provisioned.
-type handle struct {
-	clusterID string
-	poolID    int64
-	uuid      string
-}
-
-// handlePattern has the version of the format, the length of the cluster ID, that ID, the ID of the pool and a UUID.
-var handlePattern = regexp.MustCompile(
-	`^0001-[0-9a-f]{4}-(.+)-([0-9a-f]{16})-([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})$`)
-
-func (h handle) String() string {
-	return fmt.Sprintf("0001-%04x-%s-%016x-%s", len(h.clusterID), h.clusterID, h.poolID, h.uuid)
-}
-
 func isStatic(pv *corev1.PersistentVolume) bool {
 	return isTrue(pv.Spec.CSI.VolumeAttributes["staticVolume"])
 }
 
 // handleOf returns false for a static volume, for an unknown format, and for a handle that doesn't belong to the image.
-func handleOf(pv *corev1.PersistentVolume) (handle, bool) {
+func handleOf(pv *corev1.PersistentVolume) (rbd.Handle, bool) {
 	csi := pv.Spec.CSI
-	parts := handlePattern.FindStringSubmatch(csi.VolumeHandle)
+	parts := rbd.HandlePattern.FindStringSubmatch(csi.VolumeHandle)
 	if parts == nil || isStatic(pv) {
-		return handle{}, false
+		return rbd.Handle{}, false
 	}
 	poolID, _ := strconv.ParseInt(parts[2], 16, 64)
-	h := handle{clusterID: parts[1], poolID: poolID, uuid: parts[3]}
-	return h, h.String() == csi.VolumeHandle && strings.HasSuffix(csi.VolumeAttributes["imageName"], h.uuid)
+	h := rbd.Handle{ClusterID: parts[1], PoolID: poolID, UUID: parts[3]}
+	return h, h.String() == csi.VolumeHandle && strings.HasSuffix(csi.VolumeAttributes["imageName"], h.UUID)
 }
 
-// The driver has a RADOS object for each volume, and a directory that leads from the name of a PersistentVolume to its
-// UUID. Ceph doesn't mirror these records.
-const (
-	recordPrefix = "csi.volume."
-	directory    = "csi.volumes.default"
-	imageNameKey = "csi.imagename"
-	volumeKey    = "csi.volname"
-	// Without a record, the driver assumes that the name of the image has this prefix.
-	defaultImagePrefix = "csi-vol-"
-)
-
-func (c *replica) readRecord(ctx context.Context, h handle) (map[string]string, error) {
-	record, err := c.script().Omap(ctx, recordPrefix+h.uuid, imageNameKey, volumeKey)
+func (c *replica) readRecord(ctx context.Context, h rbd.Handle) (map[string]string, error) {
+	record, err := c.script().Omap(ctx, rbd.RecordPrefix+h.UUID, rbd.ImageNameKey, rbd.VolumeKey)
 	return record, c.cluster.unreadable("read the CSI driver's record of it", err)
 }
 
@@ -80,12 +52,12 @@ func (c *replica) checkHandle(ctx context.Context, source *replica) error {
 	if err != nil {
 		return err
 	}
-	if h.clusterID != c.rookNamespace || h.poolID != poolID {
+	if h.ClusterID != c.rookNamespace || h.PoolID != poolID {
 		return c.errUnusable("has a volumeHandle for pool ID %d of %s, but the image is in pool ID %d of %s",
-			h.poolID, h.clusterID, poolID, c.rookNamespace)
+			h.PoolID, h.ClusterID, poolID, c.rookNamespace)
 	}
 	record, err := c.readRecord(ctx, h)
-	if name := record[imageNameKey]; name != "" && name != c.imageName {
+	if name := record[rbd.ImageNameKey]; name != "" && name != c.imageName {
 		return refuse("the CSI driver in %s knows its volumeHandle as image %s/%s. Remove that volume there",
 			c.cluster.Name, c.pool, name)
 	}
@@ -95,11 +67,11 @@ func (c *replica) checkHandle(ctx context.Context, source *replica) error {
 // checkRecorded refuses a PersistentVolume whose image the driver can't find until writeRecords has run.
 func (c *replica) checkRecorded(ctx context.Context) error {
 	h, isKnown := handleOf(c.pv)
-	if !isKnown || c.imageName == defaultImagePrefix+h.uuid {
+	if !isKnown || c.imageName == rbd.DefaultImagePrefix+h.UUID {
 		return nil
 	}
 	record, err := c.readRecord(ctx, h)
-	if err == nil && record[imageNameKey] == "" {
+	if err == nil && record[rbd.ImageNameKey] == "" {
 		return refuse("the CSI driver in %s has no record of it: run volume protect", c.cluster.Name)
 	}
 	return err
@@ -113,16 +85,16 @@ func (r Run) writeRecords(ctx context.Context, c *replica) error {
 		return nil
 	}
 	record, err := c.readRecord(ctx, h)
-	if err != nil || record[imageNameKey] != "" {
+	if err != nil || record[rbd.ImageNameKey] != "" {
 		return err
 	}
 	return r.change(c, "register it with the CSI driver", func() error {
 		pool := c.script()
-		if err := pool.SetOmap(ctx, directory, map[string]string{recordPrefix + c.pv.Name: h.uuid}); err != nil {
+		if err := pool.SetOmap(ctx, rbd.Directory, map[string]string{rbd.RecordPrefix + c.pv.Name: h.UUID}); err != nil {
 			return err
 		}
-		return pool.SetOmap(ctx, recordPrefix+h.uuid,
-			map[string]string{imageNameKey: c.imageName, volumeKey: c.pv.Name})
+		return pool.SetOmap(ctx, rbd.RecordPrefix+h.UUID,
+			map[string]string{rbd.ImageNameKey: c.imageName, rbd.VolumeKey: c.pv.Name})
 	})
 }
 
@@ -136,7 +108,7 @@ func (r Run) removeRecords(ctx context.Context, c *replica) error {
 	if err != nil {
 		return err
 	}
-	if name := record[imageNameKey]; name != "" && name != c.imageName {
+	if name := record[rbd.ImageNameKey]; name != "" && name != c.imageName {
 		return nil
 	}
 	// With topologyConstrainedPools, the directory is in another pool, and its value begins with the ID of this one.
@@ -144,20 +116,20 @@ func (r Run) removeRecords(ctx context.Context, c *replica) error {
 	if name := c.pv.Spec.CSI.VolumeAttributes["journalPool"]; name != "" && name != c.pool {
 		pools = append(pools, rbd.Pool{Name: name, Call: pools[0].Call})
 	}
-	key := recordPrefix + c.pv.Name
-	if name := record[volumeKey]; name != "" {
-		key = recordPrefix + name
+	key := rbd.RecordPrefix + c.pv.Name
+	if name := record[rbd.VolumeKey]; name != "" {
+		key = rbd.RecordPrefix + name
 	}
 	return r.change(c, "remove the CSI driver's records of it", func() error {
 		for _, pool := range pools {
-			entries, err := pool.Omap(ctx, directory, key)
-			if strings.HasSuffix(entries[key], h.uuid) {
-				err = pool.SetOmap(ctx, directory, map[string]string{key: ""})
+			entries, err := pool.Omap(ctx, rbd.Directory, key)
+			if strings.HasSuffix(entries[key], h.UUID) {
+				err = pool.SetOmap(ctx, rbd.Directory, map[string]string{key: ""})
 			}
 			if err != nil && !rbd.HasNumber(err, rbd.NotFound) {
 				return err
 			}
 		}
-		return pools[0].RemoveObject(ctx, recordPrefix+h.uuid)
+		return pools[0].RemoveObject(ctx, rbd.RecordPrefix+h.UUID)
 	})
 }

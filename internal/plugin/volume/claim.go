@@ -350,7 +350,7 @@ func (p pair) lacksMetadata() bool {
 
 // copyMetadata adds what missingMetadata returns, unless the application already runs in the receiving cluster.
 func (r Run) copyMetadata(ctx context.Context, p pair) error {
-	if !p.lacksMetadata() || !p.to.hasClaim() || p.to.image.isPrimary() {
+	if !p.lacksMetadata() || !p.to.hasClaim() || p.to.image.IsPrimary() {
 		return nil
 	}
 	missingLabels, missingAnnotations := p.missingMetadata()

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 func TestQuestionWithoutATerminalNeedsYes(t *testing.T) {
@@ -25,7 +26,7 @@ func TestVolumeStatusOnlySucceedsIfAllAreProtected(t *testing.T) {
 			var out strings.Builder
 			err := printVolumes(&out, &output.Flags{}, "", []Status{{
 				Namespace: "shop", Claim: "data", State: state, Primary: []string{"east"}, Interval: "5m",
-				CopyIn: "west", Copy: &DataTime{IsUpperBound: true}, AgeSeconds: new(int64(240)),
+				CopyIn: "west", Copy: &rbd.DataTime{IsUpperBound: true}, AgeSeconds: new(int64(240)),
 				Warnings: []string{"a warning"},
 			}})
 			require.Regexp(t, `(?m)^shop +data +east +west +>4m +5m +`+string(state)+`\nshop/data: a warning$`,

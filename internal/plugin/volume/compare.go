@@ -9,15 +9,8 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
-
-// differences returns the offsets of the chunks whose checksums differ, in ascending order.
-func differences(a, b map[int64]string) []int64 {
-	all := map[int64]string{}
-	maps.Copy(all, a)
-	maps.Copy(all, b)
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(all)), func(offset int64) bool { return a[offset] == b[offset] })
-}
 
 // maxCompared is the number of images that the script reads at the same time. More would only wait there, while their
 // time runs out.
@@ -64,7 +57,7 @@ func (p pair) compare(ctx context.Context) ([]int64, error) {
 	case err != nil:
 		return nil, err
 	}
-	return differences(sums[0], sums[1]), nil
+	return rbd.Differences(sums[0], sums[1]), nil
 }
 
 // repairCopies makes the copies of unused primary images equal to them, after a snapshot of each has arrived.

@@ -17,14 +17,14 @@ func damageCopy(w *world) content {
 	require.NoError(w.t, w.east.Write(ctx, imageOf("a"), slices.Repeat([]*string{new("second")}, objectCount), false))
 	require.NoError(w.t, w.link.Slow(ctx))
 	taken := w.east.snapshot("a")
-	w.await("the copy has begun", func() bool { return w.west.image("a").isHalfCopied() })
+	w.await("the copy has begun", func() bool { return w.west.image("a").IsHalfCopied() })
 	time.Sleep(5 * time.Second)
 	require.NoError(w.t, w.west.RestartMirror(ctx))
 	if w.model != nil {
 		w.model.edit(func() { w.model.west.images[imageOf("a")].copied++ })
 	}
 	require.NoError(w.t, w.link.Repair(ctx))
-	w.await("Ceph calls the copy complete", func() bool { return w.west.image("a").hasReceived(taken.ID) })
+	w.await("Ceph calls the copy complete", func() bool { return w.west.image("a").HasReceived(taken.ID) })
 	want := w.east.read("a")
 	if w.model == nil && slices.Equal(want, w.west.read("a")) {
 		// The daemon had written the next object before it was killed, so the test has to cause the damage.
@@ -67,9 +67,4 @@ func TestComparisonCanBeSkipped(t *testing.T) {
 		}
 		c.must(toWest)
 	})
-}
-
-func TestDifferences(t *testing.T) {
-	original, copied := map[int64]string{0: "a", 1: "b", 2: "new"}, map[int64]string{0: "a", 1: "old", 3: "zeroed"}
-	require.Equal(t, []int64{1, 2, 3}, differences(original, copied))
 }

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 // victim is a volume in a disaster, with the newest state that has arrived in full.
@@ -76,7 +78,7 @@ var cutPoints = map[string]cutPoint{
 		_, err := v.west.Run(v.t.Context(), nil, "timeout", "3", "rbd", "mirror", "image", "promote", "--force",
 			"pool/"+imageOf(v.name))
 		require.Error(v.t, err)
-		require.True(v.t, v.west.image(v.name).newest().isOrphan())
+		require.True(v.t, v.west.image(v.name).Newest().IsOrphan())
 	}},
 	// The copy hasn't reached the only object that has changed. With fast-diff, it would go there directly.
 	"nothing-written": {
@@ -95,7 +97,7 @@ var cutPoints = map[string]cutPoint{
 		v.west.write(v.name, "discarded")
 		v.want = v.east.write(v.name, "kept")
 		v.command(v.name).must(discardWest)
-		v.wantTime = parseTime(v.east.image(v.name).newest().Timestamp)
+		v.wantTime = rbd.ParseTime(v.east.image(v.name).Newest().Timestamp)
 		writeLost(v)
 	}},
 	"during-resync": {
@@ -106,7 +108,7 @@ var cutPoints = map[string]cutPoint{
 		v.command(v.name).must(toWest)
 		v.want = v.west.write(v.name, "west")
 		v.command(v.name).must(toEast)
-		v.wantTime = parseTime(v.mirror(v.east, v.west, v.name).Timestamp)
+		v.wantTime = rbd.ParseTime(v.mirror(v.east, v.west, v.name).Timestamp)
 		writeLost(v)
 	}},
 	"user-snapshot": {
@@ -129,7 +131,7 @@ func (v *victim) live() {
 		} else {
 			v.mirror(v.east, v.west, v.name)
 		}
-		v.wantTime = parseTime(v.east.image(v.name).newest().Timestamp)
+		v.wantTime = rbd.ParseTime(v.east.image(v.name).Newest().Timestamp)
 		// This tells a fault of rbd-mirror from one of the forced failover.
 		requireData(v.t, v.want, v.west.read(v.name), "Ceph's copy "+label+" of "+v.name)
 	}
@@ -141,12 +143,12 @@ func strike(w *world, victims []*victim) {
 	copying := slices.DeleteFunc(slices.Clone(victims), func(v *victim) bool { return v.begin == nil })
 	together(w.t, copying, func(v *victim) { v.begin(v) })
 	for _, v := range copying {
-		w.await(v.name+" is being copied", func() bool { return w.west.image(v.name).isHalfCopied() })
+		w.await(v.name+" is being copied", func() bool { return w.west.image(v.name).IsHalfCopied() })
 	}
 	time.Sleep(8 * time.Second)
 	w.disaster()
 	for _, v := range copying {
-		require.True(w.t, w.west.image(v.name).isHalfCopied(), "%s was copied before the link was cut", v.name)
+		require.True(w.t, w.west.image(v.name).IsHalfCopied(), "%s was copied before the link was cut", v.name)
 		if v.afterCut != nil {
 			v.afterCut(v)
 		}
@@ -239,7 +241,7 @@ func testDisaster(t *testing.T, w *world) {
 	}
 	together(t, killed, (*victim).forceTwice)
 	for _, v := range victims {
-		require.False(t, w.west.imageNamed(savedImageOf(v.name)).exists(), v.name)
+		require.False(t, w.west.imageNamed(savedImageOf(v.name)).Exists(), v.name)
 	}
 
 	// East must not build on what it has, not even if it had demoted its image.

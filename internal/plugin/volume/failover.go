@@ -69,7 +69,7 @@ func (r Run) failOver(ctx context.Context, pairs []pair, found []*candidate) err
 	if err != nil {
 		return err
 	}
-	primaries := slices.DeleteFunc(slices.Clone(pairs), func(p pair) bool { return !p.from.image.isPrimary() })
+	primaries := slices.DeleteFunc(slices.Clone(pairs), func(p pair) bool { return !p.from.image.IsPrimary() })
 	if err := r.confirmFailover(ctx, primaries, found); err != nil {
 		return err
 	}
@@ -80,7 +80,7 @@ func (r Run) failOver(ctx context.Context, pairs []pair, found []*candidate) err
 		if err := r.writeObjects(ctx, p, p.intervalToKeep(ctx)); err != nil {
 			return err
 		}
-		if !p.from.image.isPrimary() {
+		if !p.from.image.IsPrimary() {
 			return nil
 		}
 		return r.forgetForcedFailovers(ctx, p)
@@ -98,7 +98,7 @@ func (r Run) failOver(ctx context.Context, pairs []pair, found []*candidate) err
 	if errors.Is(err, errLateClient) {
 		return fmt.Errorf("%w. To keep them, go back: %s. Then stop any client, and fail over again", err, wayBack)
 	}
-	if slices.ContainsFunc(pairs, func(p pair) bool { return !p.from.image.isPrimary() }) {
+	if slices.ContainsFunc(pairs, func(p pair) bool { return !p.from.image.IsPrimary() }) {
 		r.Print("To continue, run the same command again. To go back, " + wayBack + ".")
 	}
 	return err
@@ -109,7 +109,7 @@ func describeWayBack(pairs []pair) string {
 	from, to := pairs[0].from.cluster.Name, pairs[0].to.cluster.Name
 	var moving []string
 	for _, p := range pairs {
-		if !p.to.image.isPrimary() {
+		if !p.to.image.IsPrimary() {
 			moving = append(moving, p.name())
 		}
 	}
@@ -121,8 +121,8 @@ func describeWayBack(pairs []pair) string {
 }
 
 // intervalToKeep returns the interval that a volume has in the cluster that it leaves.
-func (p pair) intervalToKeep(ctx context.Context) interval {
-	if !p.from.image.isPrimary() {
+func (p pair) intervalToKeep(ctx context.Context) rbd.Interval {
+	if !p.from.image.IsPrimary() {
 		return p.to.interval()
 	}
 	return p.from.currentInterval(ctx)
@@ -181,7 +181,7 @@ func (r Run) sendSnapshots(ctx context.Context, pairs []pair) error {
 		if err := errors.Join(p.to.readProgress(ctx), p.checkNotSplit()); err != nil {
 			return err
 		}
-		if hasArrived := r.DryRun || p.hasArrived(); !hasArrived || p.to.image.report.State != replaying {
+		if hasArrived := r.DryRun || p.hasArrived(); !hasArrived || p.to.image.Report.State != rbd.Replaying {
 			return p.notYet(ctx, "hasn't confirmed the snapshot")
 		}
 		return nil
@@ -202,7 +202,7 @@ func (r Run) handOver(ctx context.Context, pairs, primaries []pair) error {
 			return err
 		}
 		demoted := slices.DeleteFunc(slices.Clone(pairs), func(p pair) bool {
-			return p.to.image.isPrimary() || !p.from.image.newest().isOwnDemotion()
+			return p.to.image.IsPrimary() || !p.from.image.Newest().IsOwnDemotion()
 		})
 		err := r.checkNoLateWrites(ctx, sources(demoted))
 		if err == nil {
@@ -225,7 +225,7 @@ func (r Run) handOver(ctx context.Context, pairs, primaries []pair) error {
 
 // checkPromotion reads both images. It returns nil if the receiving one is primary, or has all data and can become so.
 func (p pair) checkPromotion(ctx context.Context) error {
-	if p.to.image.newest().isOwnDemotion() {
+	if p.to.image.Newest().IsOwnDemotion() {
 		// The promotion of an interrupted failover can still run in the other toolbox.
 		if err := p.from.checkUnwatched(ctx); err != nil {
 			return err
@@ -237,20 +237,20 @@ func (p pair) checkPromotion(ctx context.Context) error {
 	if err := p.checkNotSplit(); err != nil {
 		return err
 	}
-	last, newest := p.from.image.newest(), p.to.image.newest()
+	last, newest := p.from.image.Newest(), p.to.image.Newest()
 	switch {
-	case p.to.image.isPrimary():
+	case p.to.image.IsPrimary():
 		return nil
-	case p.from.image.isPrimary():
+	case p.from.image.IsPrimary():
 		return refuse("another client has promoted it in %s again", p.from.cluster.Name)
-	case last.isOrphan():
+	case last.IsOrphan():
 		return refuse("a forced promotion has begun in %s: finish it with --force", p.from.cluster.Name)
-	case newest.isOwnDemotion() && !last.isOwn():
+	case newest.IsOwnDemotion() && !last.IsOwn():
 		// The other cluster was never promoted, so this takes back a demotion.
 		return nil
-	case !last.isOwnDemotion() || !newest.isCompleteCopy() || newest.Namespace.PrimaryID != last.ID:
+	case !last.IsOwnDemotion() || !newest.IsCompleteCopy() || newest.Namespace.PrimaryID != last.ID:
 		return p.notYet(ctx, "doesn't have the last snapshot")
-	case p.to.image.report.State != bothDemoted:
+	case p.to.image.Report.State != rbd.BothDemoted:
 		// A daemon that still works on the image would delete a snapshot that the other cluster needs, which ends in a
 		// split-brain (seen with Ceph 20.2.4).
 		return p.notYet(ctx, "has the last snapshot")
@@ -265,7 +265,7 @@ func (r Run) promote(ctx context.Context, p pair) error {
 		}
 	}
 	every := p.to.interval()
-	if p.to.image.isPrimary() {
+	if p.to.image.IsPrimary() {
 		every = p.to.currentInterval(ctx)
 		// An earlier promotion can have been killed.
 		if err := p.to.read(ctx); err != nil {
@@ -317,7 +317,7 @@ func (r Run) printPlaces(ctx context.Context, pairs []pair) {
 	readAgain := func(c *replica) error {
 		err := c.readProgress(ctx)
 		if err != nil {
-			c.image = image{}
+			c.image = rbd.Image{}
 		}
 		return err
 	}
@@ -338,7 +338,7 @@ func (r Run) printPlaces(ctx context.Context, pairs []pair) {
 func (p pair) primaries() []string {
 	names := []string{}
 	for _, c := range p.sides() {
-		if c.image.isPrimary() {
+		if c.image.IsPrimary() {
 			names = append(names, c.cluster.Name)
 		}
 	}

@@ -12,6 +12,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/client-go/util/exec"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 func TestOneRefusedVolumeChangesNoOther(t *testing.T) {
@@ -29,7 +31,7 @@ func TestOneRefusedVolumeChangesNoOther(t *testing.T) {
   spec: {nodeName: n1, source: {persistentVolumeName: ` + volumeNamed("b").Name + `}}}`)
 	replication := inEast(`{apiVersion: replication.storage.openshift.io/v1alpha1, kind: VolumeReplication,
   metadata: {name: r, namespace: shop}, spec: {dataSource: {name: b}}}`)
-	oneWay := inModel(func(m *model) { m.east.direction = onlySends })
+	oneWay := inModel(func(m *model) { m.east.direction = rbd.OnlySends })
 	noClass := func(w *world) {
 		require.NoError(w.t, w.west.admin.DeleteAllOf(w.t.Context(), &storagev1.StorageClass{}))
 	}
@@ -50,7 +52,7 @@ func TestOneRefusedVolumeChangesNoOther(t *testing.T) {
 		"a VolumeReplication": {[]step{replication}, protect, "VolumeReplication r"},
 		"a clone": {
 			[]step{inModel(func(m *model) {
-				m.east.images[imageOf("b")].Parent = &parent{Pool: "pool", Image: imageOf("a")}
+				m.east.images[imageOf("b")].Parent = &rbd.Parent{Pool: "pool", Image: imageOf("a")}
 			})},
 			protect, "rbd flatten pool/" + imageOf("b"),
 		},
@@ -59,7 +61,7 @@ func TestOneRefusedVolumeChangesNoOther(t *testing.T) {
 			[]step{inModel(func(m *model) { m.west.create(imageOf("b"), 1) })}, protect, "other data",
 		},
 		"a cluster that only receives": {
-			[]step{inModel(func(m *model) { m.east.direction = onlyReceives })}, protect, "connect",
+			[]step{inModel(func(m *model) { m.east.direction = rbd.OnlyReceives })}, protect, "connect",
 		},
 		"pools with other peers": {
 			[]step{inModel(func(m *model) { m.east.peer, m.west.peer = m.newSite("north"), m.newSite("south") })},
@@ -138,7 +140,7 @@ func TestLateClientStopsThePromotionAndKeepsItsWrites(t *testing.T) {
 			require.NoError(t, w.east.Write(t.Context(), imageOf("a"), []*string{nil, new("late")}, true))
 		})
 		c.afterWrite = func() {
-			if !w.east.image("a").isPrimary() {
+			if !w.east.image("a").IsPrimary() {
 				writeLate()
 			}
 		}
@@ -190,7 +192,7 @@ func TestFailoverDoesNotCallAnImagePrimaryThatItCannotRead(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		c := w.withProtected("a").command()
 		c.before = func(s *site, _ string) error {
-			if s == w.east && !w.east.image("a").isPrimary() {
+			if s == w.east && !w.east.image("a").IsPrimary() {
 				return errDown
 			}
 			return nil

@@ -56,7 +56,7 @@ func (v *candidate) classify(ctx context.Context) (protection, error) {
 		return c.classifyUnmarked(ctx, v.reason)
 	}
 	// The commands read the image again, and report it if it is missing or can't be read.
-	if i, _ := c.describe(ctx, c.pool, c.imageName); i.exists() && !i.isMirrored() && !i.hasReadOnlyFlag() {
+	if i, _ := c.describe(ctx, c.pool, c.imageName); i.Exists() && !i.IsMirrored() && !i.HasReadOnlyFlag() {
 		return unprotected, c.errNotMirrored()
 	}
 	return protected, nil
@@ -69,7 +69,7 @@ func (c *replica) classifyUnmarked(ctx context.Context, obstacle error) (protect
 		return otherStorage, c.errForeign(ctx, err)
 	case err != nil:
 		return undecided, err
-	case !pool.isMirrored():
+	case !pool.IsMirrored():
 		return otherStorage, refuse("its pool %s in %s isn't mirrored", c.pool, c.cluster.Name)
 	case obstacle != nil:
 		return unprotected, obstacle
@@ -77,7 +77,7 @@ func (c *replica) classifyUnmarked(ctx context.Context, obstacle error) (protect
 	switch i, err := c.describe(ctx, c.pool, c.imageName); {
 	case err != nil:
 		return undecided, err
-	case !i.isMirrored():
+	case !i.IsMirrored():
 		return unprotected, c.errNotMirrored()
 	}
 	err := c.checkUnmanaged(ctx)
@@ -194,7 +194,7 @@ func (r Run) findWithoutVolumes(ctx context.Context, from, to *inventory) (found
 }
 
 func (c *replica) mirroredImages(ctx context.Context) ([]rbd.MirroredImage, error) {
-	if pool, err := c.poolInfo(ctx); err != nil || !pool.isMirrored() {
+	if pool, err := c.poolInfo(ctx); err != nil || !pool.IsMirrored() {
 		return nil, err
 	}
 	images, err := c.script().MirroredImages(ctx)
@@ -206,7 +206,7 @@ func (c *replica) recordedVolume(ctx context.Context, i rbd.MirroredImage) (*rep
 	pool := c.script()
 	metadata, err := pool.Metadata(ctx, i, v1alpha1.VolumeMetadataKey)
 	if rbd.HasNumber(err, rbd.NotFound) {
-		hidden := rbd.MirroredImage{Name: location{imageName: i.Name}.hiddenName()}
+		hidden := rbd.MirroredImage{Name: rbd.HiddenName(i.Name)}
 		metadata, err = pool.Metadata(ctx, hidden, v1alpha1.VolumeMetadataKey)
 	}
 	// rbd-mirror can have deleted the image since it was listed.

@@ -10,6 +10,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/connect"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 const (
@@ -30,10 +31,10 @@ type takeover struct {
 	// peer is the volume in the other cluster if that answers, and otherwise nil.
 	peer *replica
 	// last is the newest snapshot at the time of the plan, and data the time of the data that the volume will have.
-	last snapshot
-	data DataTime
+	last rbd.Snapshot
+	data rbd.DataTime
 	// recovery is nil unless the image is half-copied.
-	recovery *recovery
+	recovery *rbd.Recovery
 	// claimErr says why no pod can get the volume through its PVC, usableErr why none can mount it, and volumeErr why
 	// its PersistentVolume wasn't written. The image is promoted anyway.
 	claimErr, usableErr, volumeErr error
@@ -161,7 +162,7 @@ func (r Run) takeOver(ctx context.Context, takeovers []*takeover) error {
 	}
 	step(each(takeovers, func(t *takeover) error { return r.prepare(long, t) }))
 	errs = append(errs, r.promoteByForce(long, takeovers))
-	takeovers = slices.DeleteFunc(takeovers, func(t *takeover) bool { return !t.image.isPrimary() })
+	takeovers = slices.DeleteFunc(takeovers, func(t *takeover) bool { return !t.image.IsPrimary() })
 	return errors.Join(append(errs, await(ctx, r, takeovers, func(t *takeover) error { return r.finish(long, t) }))...)
 }
 
@@ -198,7 +199,7 @@ func (t *takeover) readPeer(ctx context.Context) {
 }
 
 func (t *takeover) checkCopy() error {
-	if err := t.checkMirrored(); err != nil || t.image.isPrimary() {
+	if err := t.checkMirrored(); err != nil || t.image.IsPrimary() {
 		return err
 	}
 	if t.isDiscarded() {
@@ -207,24 +208,24 @@ func (t *takeover) checkCopy() error {
 			"with a new copy the next time it is demoted",
 			t.cluster.Name, v1alpha1.DiscardedImageAnnotation, t.pv.Name)
 	}
-	if t.peer != nil && t.peer.hasOverruled(t.replica) && !t.image.lastCopy().isOwn() {
+	if t.peer != nil && t.peer.hasOverruled(t.replica) && !t.image.LastCopy().IsOwn() {
 		return refuse("the image in %[1]s is a mix of its own version and that of %[2]s, which took the volume over "+
 			"by force. Replace it with volume resync --discard %[1]s", t.cluster.Name, t.peer.cluster.Name)
 	}
-	if _, isComplete := t.image.newestComplete(); !isComplete {
+	if _, isComplete := t.image.NewestComplete(); !isComplete {
 		return refuse("%s has no complete copy, so it isn't promoted", t.cluster.Name)
 	}
 	return nil
 }
 
 // dataTime returns the time of the newest complete copy. After an interrupted run, rbd-mirror no longer reports it.
-func (t *takeover) dataTime() DataTime {
-	var peer image
+func (t *takeover) dataTime() rbd.DataTime {
+	var peer rbd.Image
 	if t.peer != nil {
 		peer = t.peer.image
 	}
-	complete, _ := t.image.newestComplete()
-	found := *t.image.dataTime(peer)
+	complete, _ := t.image.NewestComplete()
+	found := *t.image.DataTime(peer)
 	if earlier := t.lastForcedFailover(); earlier != nil && earlier.Snapshot == complete.ID && found.IsUpperBound {
 		return earlier.Data
 	}
@@ -237,8 +238,8 @@ func (r Run) awaitReports(ctx context.Context, takeovers []*takeover) {
 	// Without the report, the user sees an upper bound. The next step finds any other error again.
 	_ = await(ctx, r, takeovers, func(t *takeover) error {
 		isKnown := func() bool {
-			return t.image.isPrimary() || t.checkCopy() != nil || !t.dataTime().IsUpperBound ||
-				t.image.report.State != replaying
+			return t.image.IsPrimary() || t.checkCopy() != nil || !t.dataTime().IsUpperBound ||
+				t.image.Report.State != rbd.Replaying
 		}
 		if isKnown() {
 			return nil
@@ -252,40 +253,40 @@ func (r Run) awaitReports(ctx context.Context, takeovers []*takeover) {
 
 // plan decides which data the volume gets.
 func (t *takeover) plan(ctx context.Context) error {
-	if err := t.checkCopy(); err != nil || t.image.isPrimary() {
+	if err := t.checkCopy(); err != nil || t.image.IsPrimary() {
 		return err
 	}
-	t.last, t.data, t.recovery = t.image.lastCopy(), t.dataTime(), nil
-	if !t.image.isHalfCopied() {
+	t.last, t.data, t.recovery = t.image.LastCopy(), t.dataTime(), nil
+	if !t.image.IsHalfCopied() {
 		return nil
 	}
-	complete, _ := t.image.newestComplete()
+	complete, _ := t.image.NewestComplete()
 	comparison, err := t.script().Compare(ctx, t.openName(), complete.ID, t.last.ID)
 	if err != nil {
 		return t.cluster.unreadable("compare its snapshots", err)
 	}
-	plan, isUsable := planRecovery(t.image, comparison)
+	plan, isUsable := rbd.PlanRecovery(t.image, comparison)
 	if !isUsable {
 		return refuse("%s has no complete copy, because an interrupted transfer overwrote part of the only one. The "+
 			"volume isn't promoted (docs/disaster.md#if-the-command-keeps-a-second-image)", t.cluster.Name)
 	}
 	t.recovery = &plan
-	t.data.IsUpperBound = t.data.IsUpperBound || plan.isOlder
+	t.data.IsUpperBound = t.data.IsUpperBound || plan.IsOlder
 	return nil
 }
 
 func (r Run) showPlan(t *takeover) {
 	r.say(t, "%s has the data of %s", t.cluster.Name, t.data)
-	if t.recovery == nil || t.recovery.alternative == 0 {
+	if t.recovery == nil || t.recovery.Alternative == 0 {
 		return
 	}
 	doubt := "an interrupted transfer may have changed a part of this data"
-	if t.recovery.isOlder {
+	if t.recovery.IsOlder {
 		doubt = "an interrupted transfer may have damaged the newest data, so the volume is restored from the " +
 			"previous copy"
 	}
 	r.say(t, "warning: %s. The other state is kept as image %s/%s "+
-		"(docs/disaster.md#if-the-command-keeps-a-second-image)", doubt, t.pool, t.alternativeName(*t.recovery))
+		"(docs/disaster.md#if-the-command-keeps-a-second-image)", doubt, t.pool, t.recovery.AlternativeName(t.imageName, t.image.ID))
 }
 
 func (r Run) confirmForce(takeovers []*takeover, refusals []error) error {
@@ -295,10 +296,10 @@ func (r Run) confirmForce(takeovers []*takeover, refusals []error) error {
 			r.Print(refusal.Error())
 		}
 	}
-	copies := slices.DeleteFunc(slices.Clone(takeovers), func(t *takeover) bool { return t.image.isPrimary() })
+	copies := slices.DeleteFunc(slices.Clone(takeovers), func(t *takeover) bool { return t.image.IsPrimary() })
 	for _, t := range takeovers {
 		switch {
-		case !t.image.isPrimary():
+		case !t.image.IsPrimary():
 			r.showPlan(t)
 		case !t.isHidden:
 			r.say(t, "it is already primary in %s and keeps its data. If it was also primary in the other cluster, it "+
@@ -306,7 +307,7 @@ func (r Run) confirmForce(takeovers []*takeover, refusals []error) error {
 		}
 	}
 	// The first context can be mistyped, and another pool can have another peer.
-	if i := slices.IndexFunc(copies, func(t *takeover) bool { return t.image.report.hasLivePeer() }); i >= 0 {
+	if i := slices.IndexFunc(copies, func(t *takeover) bool { return t.image.Report.HasLivePeer() }); i >= 0 {
 		r.Print(fmt.Sprintf("Warning: the peer of pool %s was still connected to %s a moment ago. Make sure that "+
 			"it is the cluster that is down.", copies[i].pool, copies[i].cluster.Name))
 	}
@@ -320,14 +321,14 @@ func (r Run) confirmForce(takeovers []*takeover, refusals []error) error {
 // prepare records the failover and saves the data, before anything can destroy it. It also creates a missing PVC.
 func (r Run) prepare(ctx context.Context, t *takeover) error {
 	notes := map[string]string{}
-	if !t.image.isPrimary() {
-		complete, _ := t.image.newestComplete()
+	if !t.image.IsPrimary() {
+		complete, _ := t.image.NewestComplete()
 		record := forcedFailover{
 			At: time.Now().UTC().Truncate(time.Second), ImageID: t.image.ID, Snapshot: complete.ID, Data: t.data,
 		}
-		if last := t.image.lastCopy(); !last.isOwn() && last.Namespace.State == "demoted" {
-			record.PeerDemoted = parseTime(last.Timestamp)
-		} else if earlier := t.lastForcedFailover(); earlier != nil && last.isOwn() {
+		if last := t.image.LastCopy(); !last.IsOwn() && last.Namespace.State == "demoted" {
+			record.PeerDemoted = rbd.ParseTime(last.Timestamp)
+		} else if earlier := t.lastForcedFailover(); earlier != nil && last.IsOwn() {
 			record.PeerDemoted = earlier.PeerDemoted
 		}
 		notes[v1alpha1.ForcedFailoverAnnotation] = encode(record)
@@ -350,7 +351,7 @@ func (r Run) prepare(ctx context.Context, t *takeover) error {
 // can wait for the dead peer without end. A new daemon opens no image without its peer. Unlike a stop, a restart leaves
 // nothing to undo if this command is interrupted.
 func (r Run) promoteByForce(ctx context.Context, takeovers []*takeover) error {
-	copies := slices.DeleteFunc(slices.Clone(takeovers), func(t *takeover) bool { return t.image.isPrimary() })
+	copies := slices.DeleteFunc(slices.Clone(takeovers), func(t *takeover) bool { return t.image.IsPrimary() })
 	done := make(chan error, 1)
 	go func() {
 		done <- await(ctx, r, copies, func(t *takeover) error { return r.tryPromotion(ctx, t) })
@@ -378,10 +379,10 @@ func (r Run) promoteByForce(ctx context.Context, takeovers []*takeover) error {
 
 // tryPromotion makes one attempt. A promotion goes on in the toolbox after an interruption of this command.
 func (r Run) tryPromotion(ctx context.Context, t *takeover) error {
-	if err := t.read(ctx); err != nil || t.image.isPrimary() {
+	if err := t.read(ctx); err != nil || t.image.IsPrimary() {
 		return err
 	}
-	if t.image.lastCopy() != t.last {
+	if t.image.LastCopy() != t.last {
 		// The link still works.
 		t.readPeer(ctx)
 		if err := t.plan(ctx); err != nil {
@@ -413,7 +414,7 @@ func (r Run) tryPromotion(ctx context.Context, t *takeover) error {
 // checkIdle reports a client that could still change the image. Ceph waits for rbd-mirror itself, except if the
 // snapshot that it is copying is a demotion.
 func (r Run) checkIdle(ctx context.Context, t *takeover) error {
-	if t.image.newest().isOrphan() {
+	if t.image.Newest().IsOrphan() {
 		// An earlier promotion can still run.
 		if err := t.checkUnwatched(ctx); err != nil {
 			return err
@@ -442,7 +443,7 @@ func (r Run) finish(ctx context.Context, t *takeover) error {
 	if err := t.read(ctx); err != nil {
 		return err
 	}
-	if t.image.hasReadOnlyFlag() {
+	if t.image.HasReadOnlyFlag() {
 		// The promotion can still run.
 		if err := t.checkUnwatched(ctx); err != nil {
 			return err
@@ -500,7 +501,7 @@ func (t *takeover) continuesDemotion() bool {
 	if record == nil || record.PeerDemoted.IsZero() {
 		return false
 	}
-	return slices.ContainsFunc(t.image.snapshots, func(s snapshot) bool {
-		return s.ID == record.Snapshot && s.isCompleteCopy() && s.Namespace.State == "demoted"
+	return slices.ContainsFunc(t.image.Snapshots, func(s rbd.Snapshot) bool {
+		return s.ID == record.Snapshot && s.IsCompleteCopy() && s.Namespace.State == "demoted"
 	})
 }

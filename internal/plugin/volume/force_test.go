@@ -16,66 +16,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
-func TestPlanRecovery(t *testing.T) {
-	const complete, user, incomplete = 1, 2, 3
-	withUserSnapshot := func(i *image) { i.userSnapshots = []uint64{user} }
-	withOrphan := func(i *image) {
-		i.snapshots = append(i.snapshots, snapshot{ID: 4, Name: ".mirror.non_primary.x"})
-	}
-	for name, c := range map[string]struct {
-		change func(*image)
-		facts  rbd.Comparison
-		want   recovery
-	}{
-		"the copy went past its snapshot": {
-			facts: rbd.Comparison{HeadDiffers: true, ChangedAtUnknownTime: true}, want: recovery{snapshot: incomplete},
-		},
-		"the copy hasn't written anything": {
-			facts: rbd.Comparison{ChangedBeforeCopy: true}, want: recovery{snapshot: incomplete},
-		},
-		"both snapshots are equal": {want: recovery{snapshot: incomplete}},
-		"a later Ceph writes into the snapshot": {
-			facts: rbd.Comparison{ChangedDuringCopy: true}, want: recovery{snapshot: complete},
-		},
-		"a later Ceph has begun to roll back": {
-			withOrphan, rbd.Comparison{ChangedDuringCopy: true, HeadDiffers: true}, recovery{snapshot: complete},
-		},
-		"nothing shows which Ceph this is": {
-			facts: rbd.Comparison{ChangedAtUnknownTime: true},
-			want:  recovery{snapshot: incomplete, alternative: complete},
-		},
-		"a user snapshot hasn't been copied yet": {
-			withUserSnapshot, rbd.Comparison{ChangedBeforeCopy: true}, recovery{snapshot: incomplete},
-		},
-		"a user snapshot is being copied": {
-			withUserSnapshot,
-			rbd.Comparison{ChangedBeforeCopy: true, ChangedDuringCopy: true},
-			recovery{snapshot: complete, alternative: incomplete, isOlder: true},
-		},
-		"the image was shrunk": {
-			func(i *image) { i.snapshots[1].Size = -1 },
-			rbd.Comparison{HeadDiffers: true, ChangedAtUnknownTime: true},
-			recovery{snapshot: complete, alternative: incomplete, isOlder: true},
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			var i image
-			for _, id := range []uint64{complete, incomplete} {
-				s := snapshot{ID: id, Name: ".mirror.non_primary.x"}
-				s.Namespace.PrimaryUUID, s.Namespace.Complete = "east", id == complete
-				i.snapshots = append(i.snapshots, s)
-			}
-			if c.change != nil {
-				c.change(&i)
-			}
-			c.facts.CompleteHasData = true
-			got, isUsable := planRecovery(i, c.facts)
-			require.True(t, isUsable)
-			require.Equal(t, c.want, got)
-		})
-	}
-}
-
 func TestForceKeepsBothStatesIfItCannotTell(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		want := w.withProtected("a").east.read("a")
@@ -86,17 +26,16 @@ func TestForceKeepsBothStatesIfItCannotTell(t *testing.T) {
 			i := w.model.west.images[imageOf("a")]
 			// This is a Ceph without the lag, whose copy was interrupted within its first second.
 			original := w.model.east.images[imageOf("a")]
-			i.contents[i.snapshots[0].ID] = original.contents[i.snapshots[0].Namespace.PrimaryID]
+			i.contents[i.Snapshots[0].ID] = original.contents[i.Snapshots[0].Namespace.PrimaryID]
 			for n, o := range i.head {
 				if o.label == "lost" {
 					i.head[n].modified = i.began
 				} else {
-					i.head[n] = i.contents[i.snapshots[0].ID][n]
+					i.head[n] = i.contents[i.Snapshots[0].ID][n]
 				}
 			}
-			i.contents[i.lastCopy().ID] = i.head
-			kept = (&replica{location: location{imageName: imageOf("a")}, image: i.image}).
-				alternativeName(recovery{alternative: i.snapshots[0].ID})
+			i.contents[i.LastCopy().ID] = i.head
+			kept = rbd.Recovery{Alternative: i.Snapshots[0].ID}.AlternativeName(imageOf("a"), i.ID)
 		})
 		require.Contains(t, w.command().must(forceWest), "The other state is kept as image pool/"+kept)
 		requireData(t, want, w.west.readImage(kept), "the other state")
@@ -109,17 +48,17 @@ func TestForceWhileTheLinkWorks(t *testing.T) {
 		w.withVolumes("copying", "begins").command().must(protectEvery("1d"))
 		// states has the data of each volume by the time of its snapshot.
 		states := map[string]map[string]content{"copying": {}, "begins": {}}
-		record := func(name string, taken snapshot) {
-			states[name][parseTime(taken.Timestamp).Format(time.RFC3339)] = w.east.read(name)
+		record := func(name string, taken rbd.Snapshot) {
+			states[name][rbd.ParseTime(taken.Timestamp).Format(time.RFC3339)] = w.east.read(name)
 		}
 		for name := range states {
-			record(name, w.east.image(name).newest())
+			record(name, w.east.image(name).Newest())
 			w.east.write(name, "B")
 		}
 		require.NoError(t, w.link.Slow(t.Context()))
 		beginCopy := func(name string) {
 			record(name, w.east.snapshot(name))
-			w.await("the copy has begun", func() bool { return w.west.image(name).isHalfCopied() })
+			w.await("the copy has begun", func() bool { return w.west.image(name).IsHalfCopied() })
 		}
 		beginCopy("copying")
 		c, hasBegun := w.command(), false
@@ -152,9 +91,9 @@ func TestForceDoesNotShowTheTimeOfAnOldReport(t *testing.T) {
 		time.Sleep(time.Minute)
 		taken := w.mirror(w.east, w.west, "a")
 		w.disaster()
-		require.NotEqual(t, parseTime(taken.Timestamp).Unix(), w.west.image("a").report.statistics().DataTime)
+		require.NotEqual(t, rbd.ParseTime(taken.Timestamp).Unix(), w.west.image("a").Report.Statistics().DataTime)
 		output := w.command().must(forceWest)
-		require.Contains(t, output, "a: west has the data of "+parseTime(taken.Timestamp).Format(time.RFC3339))
+		require.Contains(t, output, "a: west has the data of "+rbd.ParseTime(taken.Timestamp).Format(time.RFC3339))
 		require.NotContains(t, output, "still answers")
 	})
 }

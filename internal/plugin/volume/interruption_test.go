@@ -115,7 +115,7 @@ func TestForceNeverWritesOverAnImageThatSomebodyElsePromoted(t *testing.T) {
 		require.NoError(t, w.west.RestartMirror(t.Context()))
 		w.model.edit(func() {
 			i := w.model.west.images[imageOf("a")]
-			require.NoError(t, w.model.west.promoteByForce(t.Context(), i, i.lastCopy()))
+			require.NoError(t, w.model.west.promoteByForce(t.Context(), i, i.LastCopy()))
 		})
 		want := w.west.write("a", "pod")
 		require.ErrorContains(t, forceWest(w.command()),
@@ -146,7 +146,7 @@ func TestEastReturnsAfterAnInterruptedForce(t *testing.T) {
 					require.NotContains(t, encode(w.command().status()), "--force")
 					w.command().must(next)
 					requireData(t, w.east.read("a"), w.west.read("a"), "the copy that has arrived since")
-					require.False(t, w.west.imageNamed(savedImageOf("a")).exists())
+					require.False(t, w.west.imageNamed(savedImageOf("a")).Exists())
 				})
 			})
 		}

@@ -11,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 func locksOf(s *site) []corev1.ConfigMap {
@@ -26,7 +27,7 @@ func TestOnePersonGoesOnAndAnotherGoesBack(t *testing.T) {
 		w.withProtected(names...)
 		for _, name := range names {
 			w.east.rbd("mirror image demote pool/%s", imageOf(name))
-			w.await("both are demoted", func() bool { return w.west.image(name).report.State == bothDemoted })
+			w.await("both are demoted", func() bool { return w.west.image(name).Report.State == rbd.BothDemoted })
 		}
 		// Neither promotes before the other one is about to, or has given up.
 		var arrived, running sync.WaitGroup

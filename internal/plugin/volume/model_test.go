@@ -37,7 +37,7 @@ type modelSite struct {
 	trash  []*modelImage
 	// aliases has the image behind each name of Hide.
 	aliases   map[string]string
-	schedules []schedule
+	schedules []rbd.Schedule
 	omaps     map[string]map[string]string
 	// dataPool is the one that a copy gets if its original has one.
 	dataPool  string
@@ -54,7 +54,7 @@ type object struct {
 }
 
 type modelImage struct {
-	image
+	rbd.Image
 
 	name        string
 	head        []object
@@ -129,7 +129,7 @@ func (m *model) next() uint64 { m.counter++; return m.counter }
 func (s *modelSite) RestartMirror(context.Context) error {
 	s.edit(func() {
 		for _, i := range s.images {
-			i.isOpen, i.report = false, report{State: "down+stopped"}
+			i.isOpen, i.Report = false, rbd.Report{State: "down+stopped"}
 		}
 	})
 	return nil
@@ -191,15 +191,15 @@ func (i *modelImage) resize(objects int) {
 	i.Size = int64(objects) * objectSize
 }
 
-func (s *modelSite) snapshot(i *modelImage, kind, state string) *snapshot {
-	taken := snapshot{ID: s.next(), Name: ".mirror." + kind + ".x", Size: i.Size}
+func (s *modelSite) snapshot(i *modelImage, kind, state string) *rbd.Snapshot {
+	taken := rbd.Snapshot{ID: s.next(), Name: ".mirror." + kind + ".x", Size: i.Size}
 	taken.Timestamp = time.Now().UTC().Format(time.ANSIC)
 	taken.Namespace.Type = "mirror"
 	taken.Namespace.State = state
 	taken.Namespace.Complete = true
-	i.snapshots = append(i.snapshots, taken)
+	i.Snapshots = append(i.Snapshots, taken)
 	i.contents[taken.ID] = slices.Clone(i.head)
-	return &i.snapshots[len(i.snapshots)-1]
+	return &i.Snapshots[len(i.Snapshots)-1]
 }
 
 func (s *modelSite) setPrimary(i *modelImage, isPrimary bool) {
@@ -208,36 +208,36 @@ func (s *modelSite) setPrimary(i *modelImage, isPrimary bool) {
 	if isPrimary {
 		i.Features, state = nil, "primary"
 	}
-	i.isOpen, i.report = false, report{State: "up+stopped"}
+	i.isOpen, i.Report = false, rbd.Report{State: "up+stopped"}
 	s.snapshot(i, "primary", state)
 }
 
 // source returns the snapshots of the peer between which the next copy goes. It reports false for a split-brain.
-func source(local, remote *modelImage) (start, end snapshot, isRelated bool) {
-	complete, hasCopy := local.newestComplete()
-	for _, s := range remote.snapshots {
+func source(local, remote *modelImage) (start, end rbd.Snapshot, isRelated bool) {
+	complete, hasCopy := local.NewestComplete()
+	for _, s := range remote.Snapshots {
 		// Ceph doesn't check that the copy of a demotion is complete.
-		isDemotion := complete.isOwn() && s.Namespace.PrimaryID == complete.ID
+		isDemotion := complete.IsOwn() && s.Namespace.PrimaryID == complete.ID
 		switch {
 		case hasCopy && (isDemotion || s.ID == complete.Namespace.PrimaryID):
 			start = s
-		case s.isOwn() && (!hasCopy || start.ID != 0):
+		case s.IsOwn() && (!hasCopy || start.ID != 0):
 			return start, s, true
 		}
 	}
-	return start, snapshot{}, start.ID != 0 || !hasCopy
+	return start, rbd.Snapshot{}, start.ID != 0 || !hasCopy
 }
 
 // replay is one step of the mirror daemon for an image.
 func (s *modelSite) replay(name string) {
 	local, remote := s.images[name], s.peer.images[name]
 	switch {
-	case !remote.isMirrored() && local != nil && local.isMirrored() && !local.isPrimary() && !s.isCut:
-		if local.newest().Namespace.State != "demoted" {
+	case !remote.IsMirrored() && local != nil && local.IsMirrored() && !local.IsPrimary() && !s.isCut:
+		if local.Newest().Namespace.State != "demoted" {
 			delete(s.images, name)
 			s.trash = append(s.trash, local)
 		}
-	case !remote.isMirrored() || s.direction == onlySends:
+	case !remote.IsMirrored() || s.direction == rbd.OnlySends:
 	case s.isCut:
 		if local != nil && local.isOpen {
 			s.reportProgress(local)
@@ -249,17 +249,17 @@ func (s *modelSite) replay(name string) {
 		if remote.DataPool != "" {
 			local.DataPool = s.dataPool
 		}
-	case local.isPrimary() || local.Mirroring.GlobalID != remote.Mirroring.GlobalID:
-	case local.needsResync && remote.isPrimary():
+	case local.IsPrimary() || local.Mirroring.GlobalID != remote.Mirroring.GlobalID:
+	case local.needsResync && remote.IsPrimary():
 		delete(s.images, name)
 		if s.delay.Seconds > 0 {
 			s.trash = append(s.trash, local)
 		}
-	case local.isHalfCopied() && remote.contents[local.lastCopy().Namespace.PrimaryID] != nil:
+	case local.IsHalfCopied() && remote.contents[local.LastCopy().Namespace.PrimaryID] != nil:
 		local.isOpen = true
 		s.copyObjects(local, remote)
 		s.reportProgress(local)
-	case local.newest().isOrphan():
+	case local.Newest().IsOrphan():
 		local.isOpen = false
 	default:
 		s.beginCopy(local, remote)
@@ -269,16 +269,16 @@ func (s *modelSite) replay(name string) {
 func (s *modelSite) beginCopy(local, remote *modelImage) {
 	start, end, isRelated := source(local, remote)
 	switch {
-	case end.ID == 0 && !remote.isPrimary():
-		local.isOpen, local.report = false, report{State: bothDemoted}
+	case end.ID == 0 && !remote.IsPrimary():
+		local.isOpen, local.Report = false, rbd.Report{State: rbd.BothDemoted}
 		return
 	case !isRelated:
-		local.isOpen, local.report = false, report{State: "up+error", Description: "split-brain"}
+		local.isOpen, local.Report = false, rbd.Report{State: "up+error", Description: "split-brain"}
 		return
 	case end.ID != 0:
 		local.resize(len(remote.contents[end.ID]))
-		if slices.ContainsFunc(remote.userSnapshots, func(id uint64) bool { return start.ID < id && id < end.ID }) {
-			local.userSnapshots = append(local.userSnapshots, s.next())
+		if slices.ContainsFunc(remote.UserSnapshots, func(id uint64) bool { return start.ID < id && id < end.ID }) {
+			local.UserSnapshots = append(local.UserSnapshots, s.next())
 		}
 		begun := s.snapshot(local, "non_primary", strings.Replace(end.Namespace.State, "primary", "non-primary", 1))
 		begun.Namespace.Complete = false
@@ -292,9 +292,9 @@ func (s *modelSite) beginCopy(local, remote *modelImage) {
 // copyObjects writes to the image. The snapshot of the copy already exists, so it keeps the data from before.
 func (s *modelSite) copyObjects(local, remote *modelImage) {
 	start, end, _ := source(local, remote)
-	incomplete := local.lastCopy()
-	previous, _ := local.newestComplete()
-	isUserSnapshotCopied := slices.ContainsFunc(local.userSnapshots, func(id uint64) bool { return id > previous.ID })
+	incomplete := local.LastCopy()
+	previous, _ := local.NewestComplete()
+	isUserSnapshotCopied := slices.ContainsFunc(local.UserSnapshots, func(id uint64) bool { return id > previous.ID })
 	old := append(slices.Clone(remote.contents[start.ID]), make([]object, len(local.head))...)
 	for budget := 2; local.copied < len(local.head) && (budget > 0 || !s.isSlow); budget-- {
 		if wanted := remote.contents[end.ID][local.copied]; wanted != old[local.copied] {
@@ -308,34 +308,34 @@ func (s *modelSite) copyObjects(local, remote *modelImage) {
 	if local.copied < len(local.head) {
 		return
 	}
-	local.metadata, local.dataTime = maps.Clone(remote.metadata), parseTime(end.Timestamp).Unix()
-	local.snapshots = slices.DeleteFunc(local.snapshots, func(o snapshot) bool { return o.ID < incomplete.ID })
-	local.snapshots[0].Namespace.Complete = true
+	local.metadata, local.dataTime = maps.Clone(remote.metadata), rbd.ParseTime(end.Timestamp).Unix()
+	local.Snapshots = slices.DeleteFunc(local.Snapshots, func(o rbd.Snapshot) bool { return o.ID < incomplete.ID })
+	local.Snapshots[0].Namespace.Complete = true
 }
 
 func (s *modelSite) reportProgress(i *modelImage) {
-	if i.report.State == replaying && time.Since(i.reported) < 30*time.Second {
+	if i.Report.State == rbd.Replaying && time.Since(i.reported) < 30*time.Second {
 		return
 	}
 	state := "idle"
-	if i.isHalfCopied() {
+	if i.IsHalfCopied() {
 		state = "syncing"
 	}
 	i.reported = time.Now()
-	i.report = report{
-		State: replaying, LastUpdate: i.reported.UTC().Format(time.DateTime),
+	i.Report = rbd.Report{
+		State: rbd.Replaying, LastUpdate: i.reported.UTC().Format(time.DateTime),
 		Description: fmt.Sprintf(`replaying, {"local_snapshot_timestamp":%d,"replay_state":%q}`, i.dataTime, state),
 	}
 }
 
 // promoteByForce holds the lock of the model, except while it waits for the mirror daemon.
-func (s *modelSite) promoteByForce(ctx context.Context, i *modelImage, expected snapshot) error {
+func (s *modelSite) promoteByForce(ctx context.Context, i *modelImage, expected rbd.Snapshot) error {
 	hasChanged := func() bool {
-		last := i.lastCopy()
-		return !last.isOwn() && (last.ID != expected.ID || last.Namespace.Complete != expected.Namespace.Complete)
+		last := i.LastCopy()
+		return !last.IsOwn() && (last.ID != expected.ID || last.Namespace.Complete != expected.Namespace.Complete)
 	}
-	newest := i.newest()
-	complete, hasCopy := i.newestComplete()
+	newest := i.Newest()
+	complete, hasCopy := i.NewestComplete()
 	if !hasCopy || hasChanged() {
 		return errors.New("cannot promote")
 	}
@@ -353,7 +353,7 @@ func (s *modelSite) promoteByForce(ctx context.Context, i *modelImage, expected 
 		if !newest.Namespace.Complete {
 			i.head, i.Size = slices.Clone(i.contents[complete.ID]), complete.Size
 		}
-		i.snapshots = nil
+		i.Snapshots = nil
 	}
 	s.setPrimary(i, true)
 	return nil

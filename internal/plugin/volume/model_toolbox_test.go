@@ -28,7 +28,7 @@ func (s *modelSite) Run(ctx context.Context, _ []byte, command ...string) ([]byt
 		ctx, cancel := context.WithTimeout(ctx, time.Duration(seconds)*time.Second)
 		defer cancel()
 		i := s.open(strings.TrimPrefix(command[len(command)-1], "pool/"))
-		return nil, s.promoteByForce(ctx, i, i.lastCopy())
+		return nil, s.promoteByForce(ctx, i, i.LastCopy())
 	}
 	answer, err := s.rbd(command[1:])
 	return []byte(encode(answer)), err
@@ -83,17 +83,17 @@ func (s *modelSite) rbd(args []string) (any, error) {
 }
 
 func (s *modelSite) poolCommand(verb, image string, values []string) (any, error) {
-	level := schedule{Pool: "pool", Namespace: "", Image: image}
+	level := rbd.Schedule{Pool: "pool", Namespace: "", Image: image}
 	if image == "-" {
 		level.Namespace = "-"
 	}
-	n := slices.IndexFunc(s.schedules, func(other schedule) bool { return other.Image == image })
+	n := slices.IndexFunc(s.schedules, func(other rbd.Schedule) bool { return other.Image == image })
 	switch verb {
 	case "mirror pool info pool":
-		peer := mirrorPeer{Site: s.peer.name, Direction: cmp.Or(s.direction, "rx-tx")}
-		return mirrorPool{Mode: "image", Site: s.name, Peers: []mirrorPeer{peer}}, nil
+		peer := rbd.MirrorPeer{Site: s.peer.name, Direction: cmp.Or(s.direction, "rx-tx")}
+		return rbd.MirrorPool{Mode: "image", Site: s.name, Peers: []rbd.MirrorPeer{peer}}, nil
 	case "mirror pool info plain":
-		return mirrorPool{Mode: "disabled"}, nil
+		return rbd.MirrorPool{Mode: "disabled"}, nil
 	case "mirror pool status pool":
 		if s.isCut {
 			return json.RawMessage(`{"daemons":[{"callouts":["unable to connect to remote cluster"]}]}`), nil
@@ -105,10 +105,10 @@ func (s *modelSite) poolCommand(verb, image string, values []string) (any, error
 		if n < 0 {
 			n, s.schedules = len(s.schedules), append(s.schedules, level)
 		}
-		s.schedules[n].Items = append(s.schedules[n].Items, scheduleItem{Interval: parseInterval(values[0]).String()})
+		s.schedules[n].Items = append(s.schedules[n].Items, rbd.ScheduleItem{Interval: rbd.ParseInterval(values[0]).String()})
 	case "mirror snapshot schedule remove":
 		s.schedules[n].Items = slices.DeleteFunc(s.schedules[n].Items,
-			func(item scheduleItem) bool { return len(values) == 0 || item.Interval == values[0] })
+			func(item rbd.ScheduleItem) bool { return len(values) == 0 || item.Interval == values[0] })
 	case "config pool remove pool " + rbd.DeleteDelayOption:
 		s.delay = rbd.DeleteDelay{}
 	default:
@@ -126,58 +126,58 @@ func (s *modelSite) describe(i *modelImage) any {
 		return struct{}{}
 	}
 	found := struct {
-		image
+		rbd.Image
 
-		Snapshots []snapshot `json:"snapshots"`
-		Report    report     `json:"report"`
-	}{image: i.image, Snapshots: slices.Clone(i.snapshots)}
-	for _, id := range i.userSnapshots {
-		user := snapshot{ID: id}
+		Snapshots []rbd.Snapshot `json:"snapshots"`
+		Report    rbd.Report     `json:"report"`
+	}{Image: i.Image, Snapshots: slices.Clone(i.Snapshots)}
+	for _, id := range i.UserSnapshots {
+		user := rbd.Snapshot{ID: id}
 		user.Namespace.Type = "user"
 		found.Snapshots = append(found.Snapshots, user)
 	}
-	if i.isMirrored() && !i.isPrimary() {
+	if i.IsMirrored() && !i.IsPrimary() {
 		found.Report = s.reportOf(i)
 	}
 	return found
 }
 
-func (s *modelSite) reportOf(i *modelImage) report {
-	status := i.report
+func (s *modelSite) reportOf(i *modelImage) rbd.Report {
+	status := i.Report
 	if other := s.peer.images[i.name]; other != nil {
-		heard := other.report
+		heard := other.Report
 		if heard.Site = s.peer.name; s.isCut && time.Since(s.cutAt) > 30*time.Second {
 			heard.State = strings.Replace(heard.State, "up+", "down+", 1)
 		}
-		status.Peers = []report{heard}
+		status.Peers = []rbd.Report{heard}
 	}
 	return status
 }
 
 func (s *modelSite) change(verb string, i *modelImage, flags map[string]string) error {
-	newest := i.newest()
+	newest := i.Newest()
 	switch verb = strings.TrimPrefix(verb, "mirror image "); {
 	case verb == "enable":
 		i.Mirroring.State, i.Mirroring.Mode, i.Mirroring.GlobalID = "enabled", "snapshot", i.ID
 		s.setPrimary(i, true)
 	case verb == "promote" && newest.Namespace.State == "demoted" && newest.Namespace.Complete:
 		s.setPrimary(i, true)
-	case verb == "resync" && !i.isPrimary():
+	case verb == "resync" && !i.IsPrimary():
 		i.needsResync = true
-	case i.isMirrored() && !i.isPrimary():
+	case i.IsMirrored() && !i.IsPrimary():
 		return fmt.Errorf("%s: the image is not primary", verb)
 	case verb == "snapshot":
 		s.snapshot(i, "primary", "primary")
 	case verb == "demote":
 		s.setPrimary(i, false)
 	case verb == "snap create":
-		i.userSnapshots = append(i.userSnapshots, s.next())
+		i.UserSnapshots = append(i.UserSnapshots, s.next())
 	case verb == "resize":
 		size, _ := strconv.Atoi(strings.TrimSuffix(flags["--size"], "K"))
 		i.resize(size << 10 / objectSize)
 	case verb == "disable":
 		// rbd-mirror deletes the copy.
-		i.Mirroring, i.snapshots = image{}.Mirroring, nil
+		i.Mirroring, i.Snapshots = rbd.Image{}.Mirroring, nil
 	default:
 		return errors.New("unknown command " + verb)
 	}
@@ -210,9 +210,9 @@ func (s *modelSite) script(ctx context.Context, request rbd.Request) (any, error
 	case "images":
 		images := []rbd.MirroredImage{}
 		for name, i := range s.images {
-			if i.isMirrored() {
+			if i.IsMirrored() {
 				images = append(images,
-					rbd.MirroredImage{Name: name, GlobalID: i.Mirroring.GlobalID, IsPrimary: i.isPrimary()})
+					rbd.MirroredImage{Name: name, GlobalID: i.Mirroring.GlobalID, IsPrimary: i.IsPrimary()})
 			}
 		}
 		return images, nil
@@ -282,17 +282,17 @@ func (s *modelSite) onImage(ctx context.Context, operation string, i *modelImage
 	case "hide":
 		s.aliases[args[0].(string)] = i.name
 	case "promote_by_force":
-		expected := snapshot{ID: args[0].(uint64)}
+		expected := rbd.Snapshot{ID: args[0].(uint64)}
 		expected.Namespace.Complete = args[1].(bool)
 		return nil, s.promoteByForce(ctx, i, expected)
 	case "end_promotion":
 		i.Features = nil
 	case "replace_snapshots":
-		i.snapshots = nil
+		i.Snapshots = nil
 		s.snapshot(i, "primary", "primary")
 	case "restore":
 		source := s.images[args[0].(string)]
-		i.head, i.snapshots = slices.Clone(source.head), nil
+		i.head, i.Snapshots = slices.Clone(source.head), nil
 		i.resize(int(source.saved.Size / objectSize))
 		s.snapshot(i, "primary", "primary")
 		source.saved = nil

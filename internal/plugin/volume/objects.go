@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 // peerVolume returns the PersistentVolume for the copy of an image, as if ceph-csi had provisioned it with the class in
@@ -35,7 +36,7 @@ func peerVolume(source *replica, class storagev1.StorageClass, poolID int64) *co
 	}
 	pv := &corev1.PersistentVolume{
 		ObjectMeta: metav1.ObjectMeta{
-			Name: source.pv.Name, Labels: maps.Clone(source.pv.Labels), Annotations: source.interval().annotation(),
+			Name: source.pv.Name, Labels: maps.Clone(source.pv.Labels), Annotations: intervalAnnotation(source.interval()),
 		},
 		Spec: corev1.PersistentVolumeSpec{
 			Capacity: spec.Capacity, AccessModes: spec.AccessModes, VolumeMode: spec.VolumeMode,
@@ -52,7 +53,7 @@ func peerVolume(source *replica, class storagev1.StorageClass, poolID int64) *co
 		makeStatic(pv, source)
 		return pv
 	}
-	csi.VolumeHandle = handle{clusterID: class.Parameters["clusterID"], poolID: poolID, uuid: h.uuid}.String()
+	csi.VolumeHandle = rbd.Handle{ClusterID: class.Parameters["clusterID"], PoolID: poolID, UUID: h.UUID}.String()
 	csi.VolumeAttributes["imageName"], csi.VolumeAttributes["journalPool"] = source.imageName, source.pool
 	csi.ControllerExpandSecretRef = secretOf(class, "controller-expand", source)
 	csi.ControllerPublishSecretRef = secretOf(class, "controller-publish", source)
@@ -218,7 +219,7 @@ func (r Run) removeAnnotation(ctx context.Context, c *replica, key string) error
 }
 
 // writePeerVolume gives the receiving cluster a PersistentVolume with the interval and the size of the source.
-func (r Run) writePeerVolume(ctx context.Context, p pair, every interval) error {
+func (r Run) writePeerVolume(ctx context.Context, p pair, every rbd.Interval) error {
 	p.to.minimum = p.from.size()
 	if p.to.hasVolume() {
 		// It can have been restored from a backup.
@@ -226,11 +227,11 @@ func (r Run) writePeerVolume(ctx context.Context, p pair, every interval) error 
 			return err
 		}
 	}
-	return r.writeVolume(ctx, p.to, every.annotation())
+	return r.writeVolume(ctx, p.to, intervalAnnotation(every))
 }
 
 // writeObjects is writePeerVolume, and gives the receiving cluster a PVC too.
-func (r Run) writeObjects(ctx context.Context, p pair, every interval) error {
+func (r Run) writeObjects(ctx context.Context, p pair, every rbd.Interval) error {
 	if err := r.copyMetadata(ctx, p); err != nil {
 		return err
 	}

@@ -92,7 +92,7 @@ func restoreInWest(w *world, adapt func(*corev1.PersistentVolumeSpec)) {
 	pv.ResourceVersion, claim.ResourceVersion = "", ""
 	csi := pv.Spec.CSI
 	csi.Driver, csi.VolumeAttributes["clusterID"] = "west.rbd.csi.ceph.com", "rook-west"
-	csi.VolumeHandle = handle{"rook-west", 2, uuidOf("a")}.String()
+	csi.VolumeHandle = rbd.Handle{ClusterID: "rook-west", PoolID: 2, UUID: uuidOf("a")}.String()
 	csi.NodeStageSecretRef = &corev1.SecretReference{Name: "node-of-west", Namespace: "rook-west"}
 	csi.ControllerPublishSecretRef = nil
 	adapt(&pv.Spec)
@@ -109,13 +109,19 @@ func TestExistingVolumeInThePeerIsChecked(t *testing.T) {
 		want  string
 	}{
 		"east's pool ID": {
-			func(s spec) { s.CSI.VolumeHandle = handle{"rook-west", 1, uuidOf("a")}.String() }, "for pool ID 1",
+			func(s spec) {
+				s.CSI.VolumeHandle = rbd.Handle{ClusterID: "rook-west", PoolID: 1, UUID: uuidOf("a")}.String()
+			}, "for pool ID 1",
 		},
 		"east's cluster ID": {
-			func(s spec) { s.CSI.VolumeHandle = handle{"rook-east", 2, uuidOf("a")}.String() }, "of rook-east",
+			func(s spec) {
+				s.CSI.VolumeHandle = rbd.Handle{ClusterID: "rook-east", PoolID: 2, UUID: uuidOf("a")}.String()
+			}, "of rook-east",
 		},
 		"the handle of another volume": {
-			func(s spec) { s.CSI.VolumeHandle = handle{"rook-west", 2, uuidOf("b")}.String() },
+			func(s spec) {
+				s.CSI.VolumeHandle = rbd.Handle{ClusterID: "rook-west", PoolID: 2, UUID: uuidOf("b")}.String()
+			},
 			"doesn't lead to its image",
 		},
 		"east's Secret for attaching": {func(s spec) {
@@ -163,7 +169,7 @@ func TestRestoredVolumeThatFitsGetsItsRecords(t *testing.T) {
 func TestForceReportsAVolumeThatNoPodCanMount(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		restoreInWest(w.withVolumes("a"), func(s *corev1.PersistentVolumeSpec) {
-			s.CSI.VolumeHandle = handle{"rook-west", 1, uuidOf("a")}.String()
+			s.CSI.VolumeHandle = rbd.Handle{ClusterID: "rook-west", PoolID: 1, UUID: uuidOf("a")}.String()
 		})
 		w.east.rbd("mirror image enable pool/%s snapshot", imageOf("a"))
 		w.mirror(w.east, w.west, "a")
@@ -322,7 +328,7 @@ func TestCloneIsRefusedUntilNothingDependsOnItsParent(t *testing.T) {
 		w.withVolumes("a")
 		// This is how ceph-csi restores a VolumeSnapshot, and how it takes one.
 		step(func(i *modelImage) {
-			i.Parent, i.OpFeatures = &parent{Pool: "pool", Image: "golden"}, []string{"clone-child"}
+			i.Parent, i.OpFeatures = &rbd.Parent{Pool: "pool", Image: "golden"}, []string{"clone-child"}
 			i.descendants = []string{"pool/csi-snap-1"}
 		}, "mv "+spec+" pool/golden", "snap create pool/golden@s", clone+" pool/golden@s "+spec,
 			"snap create "+spec+"@s", clone+",deep-flatten "+spec+"@s pool/csi-snap-1", "snap rm "+spec+"@s")
@@ -332,7 +338,7 @@ func TestCloneIsRefusedUntilNothingDependsOnItsParent(t *testing.T) {
 
 		step(func(i *modelImage) { i.Parent = nil }, "flatten "+spec)
 		require.ErrorContains(t, protect(w.command()), "these images: pool/csi-snap-1")
-		require.False(t, w.east.image("a").isMirrored())
+		require.False(t, w.east.image("a").IsMirrored())
 
 		step(func(i *modelImage) { i.OpFeatures = nil }, "flatten pool/csi-snap-1")
 		w.command().must(protect)

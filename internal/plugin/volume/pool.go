@@ -7,37 +7,12 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
-// mirrorPool is the JSON of rbd mirror pool info (Ceph 18 and 20).
-type mirrorPool struct {
-	Mode string `json:"mode"`
-	// Site is the name under which the peers list this cluster.
-	Site  string       `json:"site_name"`
-	Peers []mirrorPeer `json:"peers"`
-}
-
-type mirrorPeer struct {
-	Site      string `json:"site_name"`
-	Direction string `json:"direction"`
-}
-
-// The directions of a peer in a one-way mirror, as the cluster sees it that lists the peer.
-const (
-	onlySends    = "tx-only"
-	onlyReceives = "rx-only"
-)
-
-func (p mirrorPool) lists(other mirrorPool) bool {
-	return slices.ContainsFunc(p.Peers, func(peer mirrorPeer) bool { return peer.Site == other.Site })
-}
-
-func (p mirrorPool) isMirrored() bool { return p.Mode == "image" || p.Mode == "pool" }
-
 // poolInfo returns the pool of the image. A pool that doesn't exist isn't mirrored.
-func (c *replica) poolInfo(ctx context.Context) (mirrorPool, error) {
-	return once(c, "info of "+c.pool, func() (pool mirrorPool, err error) {
+func (c *replica) poolInfo(ctx context.Context) (rbd.MirrorPool, error) {
+	return once(c, "info of "+c.pool, func() (pool rbd.MirrorPool, err error) {
 		err = c.query(ctx, &pool, "mirror", "pool", "info", c.pool)
 		if rbd.HasNumber(err, rbd.NotFound) {
-			return mirrorPool{Mode: "disabled"}, nil
+			return rbd.MirrorPool{Mode: "disabled"}, nil
 		}
 		return pool, err
 	})
@@ -55,7 +30,7 @@ func (c *replica) poolID(ctx context.Context) (int64, error) {
 
 // readPool is poolInfo, but refuses a pool that does not mirror single images, or whose peers only have the wrong
 // direction.
-func (c *replica) readPool(ctx context.Context, wrongDirection string) (mirrorPool, error) {
+func (c *replica) readPool(ctx context.Context, wrongDirection string) (rbd.MirrorPool, error) {
 	pool, err := c.poolInfo(ctx)
 	if err != nil {
 		return pool, err
@@ -65,7 +40,7 @@ func (c *replica) readPool(ctx context.Context, wrongDirection string) (mirrorPo
 			"spec.mirroring of the CephBlockPool",
 			c.pool, c.cluster.Name, pool.Mode)
 	}
-	if !slices.ContainsFunc(pool.Peers, func(p mirrorPeer) bool { return p.Direction != wrongDirection }) {
+	if !slices.ContainsFunc(pool.Peers, func(p rbd.MirrorPeer) bool { return p.Direction != wrongDirection }) {
 		return pool, refuse("pool %s in %s has no peer for this direction: run connect. If the pool is mirrored "+
 			"in the other direction only, run disconnect before that", c.pool, c.cluster.Name)
 	}
@@ -74,23 +49,23 @@ func (c *replica) readPool(ctx context.Context, wrongDirection string) (mirrorPo
 
 // checkReceives refuses a pool that gets no data from a peer.
 func (c *replica) checkReceives(ctx context.Context) error {
-	_, err := c.readPool(ctx, onlySends)
+	_, err := c.readPool(ctx, rbd.OnlySends)
 	return err
 }
 
 // checkPools refuses pools that do not mirror from the one cluster to the other. Ceph would send the data to the peer
 // of the pool, whichever cluster the user has named.
 func (p pair) checkPools(ctx context.Context) error {
-	sender, err := p.from.readPool(ctx, onlyReceives)
+	sender, err := p.from.readPool(ctx, rbd.OnlyReceives)
 	if err != nil {
 		return err
 	}
-	receiver, err := p.to.readPool(ctx, onlySends)
+	receiver, err := p.to.readPool(ctx, rbd.OnlySends)
 	if err != nil {
 		return err
 	}
 	// One entry is enough, because the other can have the former name of a site.
-	if !sender.lists(receiver) && !receiver.lists(sender) {
+	if !sender.Lists(receiver) && !receiver.Lists(sender) {
 		return refuse("pool %s in %s is connected to a cluster other than %s. Check the contexts",
 			p.from.pool, p.from.cluster.Name, p.to.cluster.Name)
 	}

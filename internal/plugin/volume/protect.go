@@ -9,6 +9,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 // ProtectOptions are the choices of the user. All can be empty.
@@ -131,7 +132,7 @@ func (r Run) checkProtection(ctx context.Context, p pair) error {
 	if err := errors.Join(p.from.checkSource(), checkNotHook(p.from.claim)); err != nil {
 		return err
 	}
-	if !p.to.image.exists() {
+	if !p.to.image.Exists() {
 		if err := p.from.checkIndependent(ctx); err != nil {
 			return err
 		}
@@ -159,12 +160,12 @@ func (r Run) warnOfTrim(pairs []pair) {
 // wantsClaim returns false if the user has deleted the PVC in the first cluster. Only a failover brings it back then.
 func (p pair) wantsClaim() bool { return p.from.hasClaim() }
 
-func (p pair) isReversed() bool { return p.to.image.isPrimary() && !p.from.image.isPrimary() }
+func (p pair) isReversed() bool { return p.to.image.IsPrimary() && !p.from.image.IsPrimary() }
 
 // needsOnlyClaim returns whether the peer has lost the PVC of a protected volume, and can't receive its data now.
 func (p pair) needsOnlyClaim() bool {
-	hasLostClaim := p.wantsClaim() && !p.to.hasClaim() && p.to.image.isMirrored()
-	canReceive := p.from.image.isPrimary() && p.checkNotSplit() == nil
+	hasLostClaim := p.wantsClaim() && !p.to.hasClaim() && p.to.image.IsMirrored()
+	canReceive := p.from.image.IsPrimary() && p.checkNotSplit() == nil
 	return hasLostClaim && !canReceive
 }
 
@@ -179,11 +180,11 @@ func (r Run) restoreClaim(ctx context.Context, p pair) error {
 
 // checkSource refuses a volume unless it can be the source of a mirror.
 func (c *replica) checkSource() error {
-	if !c.image.exists() || c.image.isMirrored() {
+	if !c.image.Exists() || c.image.IsMirrored() {
 		if err := c.checkMirrored(); err != nil {
 			return err
 		}
-		if !c.image.isPrimary() {
+		if !c.image.IsPrimary() {
 			return refuse("it is not primary in %s: list the cluster where it is primary first", c.cluster.Name)
 		}
 	}
@@ -198,7 +199,7 @@ func (c *replica) checkIndependent(ctx context.Context) error {
 	}
 	if parent != nil {
 		found, err := c.describe(ctx, parent.Pool, parent.Image)
-		if err != nil || found.isMirrored() {
+		if err != nil || found.IsMirrored() {
 			return err
 		}
 	}
@@ -213,7 +214,7 @@ func (c *replica) checkIndependent(ctx context.Context) error {
 			steps = append(steps, fmt.Sprintf("Its VolumeSnapshots and clones must be deleted or become independent. "+
 				"To keep them, run rbd flatten for each of these images: %s", strings.Join(descendants, ", ")))
 		}
-		if len(c.image.userSnapshots) > 0 {
+		if len(c.image.UserSnapshots) > 0 {
 			steps = append(steps, "Remove the snapshots that rbd snap ls shows for "+c.spec())
 		}
 	}
@@ -244,17 +245,17 @@ func (r Run) startMirror(ctx context.Context, p pair, named string) error {
 	if err != nil {
 		return err
 	}
-	every := from.interval(current.interval())
+	every := from.interval(current.Interval())
 	if named != "" {
-		every = parseInterval(named)
+		every = rbd.ParseInterval(named)
 	}
-	if err := r.writeVolume(ctx, from, every.annotation()); err != nil {
+	if err := r.writeVolume(ctx, from, intervalAnnotation(every)); err != nil {
 		return err
 	}
 	if err := r.recordVolume(ctx, from); err != nil {
 		return err
 	}
-	if from.image.isMirrored() {
+	if from.image.IsMirrored() {
 		err = r.takeSnapshot(ctx, from)
 	} else {
 		// This takes the first snapshot.
@@ -268,7 +269,7 @@ func (r Run) startMirror(ctx context.Context, p pair, named string) error {
 	}
 	if p.to.isMarked() && p.to.hasVolume() {
 		// A disaster can come before the snapshot has arrived, and a forced failover only knows this annotation.
-		if err := r.writeVolume(ctx, p.to, every.annotation()); err != nil {
+		if err := r.writeVolume(ctx, p.to, intervalAnnotation(every)); err != nil {
 			return err
 		}
 	}

@@ -14,7 +14,7 @@ func (c *replica) script() rbd.Pool {
 // openName returns the name under which the image can be opened now.
 func (c *replica) openName() string {
 	if c.isHidden {
-		return c.hiddenName()
+		return rbd.HiddenName(c.imageName)
 	}
 	return c.imageName
 }
@@ -32,25 +32,25 @@ func (c *replica) query(ctx context.Context, into any, args ...any) error {
 }
 
 // describe reads an image of the same Ceph cluster.
-func (c *replica) describe(ctx context.Context, pool, name string) (image, error) {
+func (c *replica) describe(ctx context.Context, pool, name string) (rbd.Image, error) {
 	var found struct {
-		image
+		rbd.Image
 
-		Snapshots []snapshot `json:"snapshots"`
-		Report    report     `json:"report"`
+		Snapshots []rbd.Snapshot `json:"snapshots"`
+		Report    rbd.Report     `json:"report"`
 	}
 	err := rbd.Pool{Name: pool, Call: c.script().Call}.Describe(ctx, name, &found)
 	if err != nil && !rbd.HasNumber(err, rbd.NotFound) {
-		return image{}, c.cluster.unreadable("ask Ceph", err)
+		return rbd.Image{}, c.cluster.unreadable("ask Ceph", err)
 	}
-	i := found.image
-	i.report = found.Report
+	i := found.Image
+	i.Report = found.Report
 	for _, s := range found.Snapshots {
 		switch s.Namespace.Type {
 		case "mirror":
-			i.snapshots = append(i.snapshots, s)
+			i.Snapshots = append(i.Snapshots, s)
 		case "user":
-			i.userSnapshots = append(i.userSnapshots, s.ID)
+			i.UserSnapshots = append(i.UserSnapshots, s.ID)
 		}
 	}
 	return i, nil
@@ -60,10 +60,10 @@ func (c *replica) describe(ctx context.Context, pool, name string) (image, error
 func (c *replica) read(ctx context.Context) error {
 	i, err := c.describe(ctx, c.pool, c.imageName)
 	c.isHidden = false
-	if err == nil && !i.exists() {
-		i, err = c.describe(ctx, c.pool, c.hiddenName())
-		if c.isHidden = i.isMirrored(); !c.isHidden {
-			i = image{}
+	if err == nil && !i.Exists() {
+		i, err = c.describe(ctx, c.pool, rbd.HiddenName(c.imageName))
+		if c.isHidden = i.IsMirrored(); !c.isHidden {
+			i = rbd.Image{}
 		}
 	}
 	c.image = i
@@ -71,7 +71,7 @@ func (c *replica) read(ctx context.Context) error {
 }
 
 // readReport reads the report of an image. read omits it for a primary one, where it rarely matters.
-func (c *replica) readReport(ctx context.Context) (r report, err error) {
+func (c *replica) readReport(ctx context.Context) (r rbd.Report, err error) {
 	return r, c.cluster.unreadable("ask Ceph", c.script().Report(ctx, c.openName(), &r))
 }
 
@@ -81,7 +81,7 @@ func (c *replica) readProgress(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if c.image.isMirrored() && (!i.isMirrored() || i.ID != c.image.ID) {
+	if c.image.IsMirrored() && (!i.IsMirrored() || i.ID != c.image.ID) {
 		return refuse("something else has removed or replaced its image in %s, or disabled its mirroring. Check "+
 			"volume status", c.cluster.Name)
 	}
@@ -92,13 +92,13 @@ func (c *replica) readProgress(ctx context.Context) error {
 // checkMirrored refuses an image that is not mirrored by snapshots.
 func (c *replica) checkMirrored() error {
 	switch {
-	case !c.image.exists():
+	case !c.image.Exists():
 		return refuse("%s has no image %s. If it was deleted recently, it may still be in the trash "+
 			"(docs/failover.md#recover-a-deleted-image)", c.cluster.Name, c.spec())
-	case !c.image.isMirrored() && c.image.hasReadOnlyFlag():
+	case !c.image.IsMirrored() && c.image.HasReadOnlyFlag():
 		return refuse("its image in %s is a read-only copy that isn't linked to a primary. If it was restored from "+
 			"the trash, make a writable copy of it (docs/failover.md#recover-a-deleted-image)", c.cluster.Name)
-	case !c.image.isMirrored():
+	case !c.image.IsMirrored():
 		return c.errNotMirrored()
 	case c.image.Mirroring.Mode != "snapshot":
 		return refuse("its image is mirrored with a journal, but these commands only support snapshot mirroring")
@@ -112,11 +112,11 @@ func (c *replica) errNotMirrored() error {
 
 // checkWritable refuses a primary image whose promotion hasn't ended. Ceph removes the feature non-primary last.
 func (c *replica) checkWritable() error {
-	if c.isHidden && !c.image.isPrimary() {
+	if c.isHidden && !c.image.IsPrimary() {
 		return refuse("a forced failover to %s was interrupted before the promotion. If the other cluster is down, "+
 			"run it again. Otherwise, run volume protect to undo it", c.cluster.Name)
 	}
-	if c.isHidden || c.image.hasReadOnlyFlag() {
+	if c.isHidden || c.image.HasReadOnlyFlag() {
 		return refuse("its promotion in %[1]s hasn't finished, so it can't be mounted. To finish it, run volume "+
 			"failover --force with %[1]s as the second context", c.cluster.Name)
 	}

@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 // encode returns the JSON of a record. None has a type that can fail.
@@ -79,9 +80,9 @@ func decodeVolume(text string) *replica {
 type forcedFailover struct {
 	At time.Time `json:"at"`
 	// ImageID and Snapshot identify the complete copy that was promoted, and Data is its time.
-	ImageID  string   `json:"imageID"`
-	Snapshot uint64   `json:"snapshot"`
-	Data     DataTime `json:"data"`
+	ImageID  string       `json:"imageID"`
+	Snapshot uint64       `json:"snapshot"`
+	Data     rbd.DataTime `json:"data"`
 	// PeerDemoted is when this cluster began to copy the demotion of the peer's image. It is zero if that image was
 	// still primary, and after a resync has replaced it.
 	PeerDemoted time.Time `json:"peerDemoted,omitzero"`
@@ -102,15 +103,15 @@ func (c *replica) lastForcedFailover() *forcedFailover {
 // it a complete copy. But that image can have late writes, or data that never arrived here.
 func (c *replica) hasOverruled(other *replica) bool {
 	record := c.lastForcedFailover()
-	if record == nil || !record.hasPromoted(c.image) || !other.image.exists() {
+	if record == nil || !record.hasPromoted(c.image) || !other.image.Exists() {
 		return false
 	}
-	return parseTime(other.image.Created).Before(record.PeerDemoted)
+	return rbd.ParseTime(other.image.Created).Before(record.PeerDemoted)
 }
 
 // hasPromoted returns false if the forced failover was given up after it had written the record.
-func (f forcedFailover) hasPromoted(i image) bool {
-	return slices.ContainsFunc(i.snapshots, func(s snapshot) bool { return s.isOwn() && s.ID > f.Snapshot })
+func (f forcedFailover) hasPromoted(i rbd.Image) bool {
+	return slices.ContainsFunc(i.Snapshots, func(s rbd.Snapshot) bool { return s.IsOwn() && s.ID > f.Snapshot })
 }
 
 // discardedImage is the value of DiscardedImageAnnotation.
@@ -124,6 +125,6 @@ type discardedImage struct {
 func (c *replica) isDiscarded() bool {
 	var record discardedImage
 	err := json.Unmarshal([]byte(c.pv.Annotations[v1alpha1.DiscardedImageAnnotation]), &record)
-	isNewer := func(s snapshot) bool { return s.isCompleteCopy() && s.ID > record.Snapshot }
-	return err == nil && record.ImageID == c.image.ID && !slices.ContainsFunc(c.image.snapshots, isNewer)
+	isNewer := func(s rbd.Snapshot) bool { return s.IsCompleteCopy() && s.ID > record.Snapshot }
+	return err == nil && record.ImageID == c.image.ID && !slices.ContainsFunc(c.image.Snapshots, isNewer)
 }

@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 // replica is a volume in one cluster.
@@ -25,7 +26,7 @@ type replica struct {
 	pv    *corev1.PersistentVolume
 	location
 	// image is the result of the last read.
-	image image
+	image rbd.Image
 	// isHidden is true while a forced failover keeps clients from opening the image.
 	isHidden bool
 	// minimum is the size that the volume is known to have, although its objects may not show it yet.
@@ -162,10 +163,10 @@ func (r Run) open(ctx context.Context, c *replica) error {
 	if err := c.read(ctx); err != nil {
 		return err
 	}
-	if c.isHidden && (c.image.isPrimary() || c.checkUnwatched(ctx) != nil) {
+	if c.isHidden && (c.image.IsPrimary() || c.checkUnwatched(ctx) != nil) {
 		return c.checkWritable()
 	}
-	if c.image.isPrimary() || !c.isHidden && c.lastForcedFailover() == nil {
+	if c.image.IsPrimary() || !c.isHidden && c.lastForcedFailover() == nil {
 		return nil
 	}
 	return r.endRecovery(ctx, c)
@@ -180,8 +181,8 @@ func (r Run) openPair(ctx context.Context, p pair) error {
 }
 
 func (p pair) checkNotSplit() error {
-	arePrimaries := p.from.image.isPrimary() && p.to.image.isPrimary()
-	isReported := p.from.image.report.isSplit() || p.to.image.report.isSplit()
+	arePrimaries := p.from.image.IsPrimary() && p.to.image.IsPrimary()
+	isReported := p.from.image.Report.IsSplit() || p.to.image.Report.IsSplit()
 	isOverruled := p.from.hasOverruled(p.to) || p.to.hasOverruled(p.from)
 	if arePrimaries || isReported || isOverruled {
 		return refuse("both clusters have changed it (split-brain): discard one version with volume resync")
@@ -192,14 +193,14 @@ func (p pair) checkNotSplit() error {
 // checkSameData refuses two volumes unless one is the copy of the other, or can become it.
 func (p pair) checkSameData() error {
 	from, to := p.from.image, p.to.image
-	if to.exists() && to.ID == from.ID {
+	if to.Exists() && to.ID == from.ID {
 		// One primary image would look like a split-brain, and a resync would discard it.
 		return refuse("%s and %s both lead to the same image: check that the contexts select two Ceph clusters",
 			p.from.cluster.Name, p.to.cluster.Name)
 	}
 	// rbd-mirror creates an image before it links it to its primary.
-	isLinked := to.Mirroring.GlobalID != "" || !to.hasReadOnlyFlag()
-	isOtherImage := to.exists() && isLinked &&
+	isLinked := to.Mirroring.GlobalID != "" || !to.HasReadOnlyFlag()
+	isOtherImage := to.Exists() && isLinked &&
 		(to.Mirroring.GlobalID == "" || to.Mirroring.GlobalID != from.Mirroring.GlobalID)
 	if p.from.spec() != p.to.spec() || isOtherImage {
 		return refuse("%s has other data under this name, in image %s: rename or remove it there",

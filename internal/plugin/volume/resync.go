@@ -35,11 +35,11 @@ func (r Run) resync(ctx context.Context, pairs []pair, isPermanent bool) error {
 	}
 	isSplit := false
 	pairs = slices.DeleteFunc(pairs, func(p pair) bool {
-		if !p.from.image.isPrimary() {
+		if !p.from.image.IsPrimary() {
 			r.say(p, "skipped: it is not primary in %s", kept)
 			isSplit = isSplit || p.checkNotSplit() != nil
 		}
-		return !p.from.image.isPrimary()
+		return !p.from.image.IsPrimary()
 	})
 	if len(pairs) == 0 && isSplit {
 		return refuse("these volumes are not primary in %s, so nothing is discarded. To keep that cluster's "+
@@ -81,7 +81,7 @@ func (r Run) resync(ctx context.Context, pairs []pair, isPermanent bool) error {
 			return err
 		}
 		// The report can still be that of the old image, and would stop a failover.
-		if i := p.to.image; i.ID == oldIDs[p.to] || !p.hasArrived() || i.report.State != replaying {
+		if i := p.to.image; i.ID == oldIDs[p.to] || !p.hasArrived() || i.Report.State != rbd.Replaying {
 			return p.notYet(ctx, "hasn't confirmed a complete copy")
 		}
 		r.progress(p, "protected: %s has a complete copy", p.to.cluster.Name)
@@ -105,14 +105,14 @@ func (p pair) hasDiverged() bool {
 	if p.from.hasOverruled(p.to) {
 		return true
 	}
-	newest := p.to.image.newest()
-	isOriginal := func(s snapshot) bool { return s.ID == newest.Namespace.PrimaryID }
-	if slices.ContainsFunc(p.from.image.snapshots, isOriginal) {
+	newest := p.to.image.Newest()
+	isOriginal := func(s rbd.Snapshot) bool { return s.ID == newest.Namespace.PrimaryID }
+	if slices.ContainsFunc(p.from.image.Snapshots, isOriginal) {
 		// A report of a split-brain is that of an image that was discarded before.
 		return false
 	}
-	isHandedOver := newest.isOwnDemotion() && p.from.image.hasReceived(newest.ID)
-	return p.to.image.report.isSplit() || newest.isOrphan() || newest.isOwn() && !isHandedOver
+	isHandedOver := newest.IsOwnDemotion() && p.from.image.HasReceived(newest.ID)
+	return p.to.image.Report.IsSplit() || newest.IsOrphan() || newest.IsOwn() && !isHandedOver
 }
 
 // checkStillPrimary reads the kept image again, because the question can take long.
@@ -121,7 +121,7 @@ func (p pair) checkStillPrimary(ctx context.Context) error {
 	if err := p.from.read(ctx); err != nil {
 		return err
 	}
-	if !p.from.image.isPrimary() || p.from.image.ID != id {
+	if !p.from.image.IsPrimary() || p.from.image.ID != id {
 		return refuse("it is no longer primary in %s, so it is not discarded", p.from.cluster.Name)
 	}
 	return nil
@@ -272,7 +272,7 @@ func (r Run) discard(ctx context.Context, pairs []pair, isPermanent bool) error 
 		if err := r.markDiscarded(ctx, c); err != nil {
 			return err
 		}
-		if c.image.isPrimary() {
+		if c.image.IsPrimary() {
 			if err := r.change(c, "demote", c.mirror(ctx, "demote")); err != nil {
 				return err
 			}
@@ -291,6 +291,6 @@ func (r Run) markDiscarded(ctx context.Context, c *replica) error {
 	if !c.hasVolume() {
 		return nil
 	}
-	record := encode(discardedImage{ImageID: c.image.ID, Snapshot: c.image.newest().ID})
+	record := encode(discardedImage{ImageID: c.image.ID, Snapshot: c.image.Newest().ID})
 	return r.writeVolume(ctx, c, map[string]string{v1alpha1.DiscardedImageAnnotation: record})
 }

@@ -29,7 +29,7 @@ func (w *world) recoverFromTrash(s *site) (content, time.Time) {
 	require.Len(w.t, trash, 1)
 	s.rbd("trash restore pool/%s --image restored", trash[0].ID)
 	s.rbd("cp --no-progress pool/restored pool/recovered")
-	return s.readImage("recovered"), parseTime(strings.TrimPrefix(trash[0].Status, "protected until "))
+	return s.readImage("recovered"), rbd.ParseTime(strings.TrimPrefix(trash[0].Status, "protected until "))
 }
 
 func TestDiscardedImageCanBeRecoveredUntilTheTimeShown(t *testing.T) {

@@ -45,9 +45,9 @@ type Status struct {
 	Interval string `json:"interval,omitempty"`
 	// CopyIn is the cluster with the newest complete copy, Copy the time of its data, and AgeSeconds the age of that
 	// data when it was read. All are empty without such a copy.
-	CopyIn     string    `json:"copyIn,omitempty"`
-	Copy       *DataTime `json:"copy,omitempty"`
-	AgeSeconds *int64    `json:"ageSeconds,omitempty"`
+	CopyIn     string        `json:"copyIn,omitempty"`
+	Copy       *rbd.DataTime `json:"copy,omitempty"`
+	AgeSeconds *int64        `json:"ageSeconds,omitempty"`
 	// Problems says why the volume isn't protected, and Unknown what couldn't be read. Warnings don't change the state.
 	Problems []string `json:"problems"`
 	Unknown  []string `json:"unknown,omitempty"`
@@ -134,14 +134,14 @@ func (s *Status) examine(ctx context.Context, p pair, maxAge time.Duration) {
 			s.note(refuse("it is primary in neither cluster: finish with volume failover"))
 		}
 	}
-	var every interval
+	var every rbd.Interval
 	for _, direction := range []pair{p, {p.to, p.from}} {
-		if direction.from.image.isPrimary() {
+		if direction.from.image.IsPrimary() {
 			every = s.examinePrimary(ctx, direction)
 		}
 	}
 	for _, direction := range []pair{p, {p.to, p.from}} {
-		if c := direction.to; c.image.isMirrored() && !c.image.isPrimary() {
+		if c := direction.to; c.image.IsMirrored() && !c.image.IsPrimary() {
 			s.examineCopy(ctx, direction)
 			every = c.interval(every)
 		}
@@ -151,8 +151,8 @@ func (s *Status) examine(ctx context.Context, p pair, maxAge time.Duration) {
 
 // lacksOriginal returns whether only the start of the newest copy is known, although both images were read.
 func (p pair) lacksOriginal() bool {
-	at := p.to.image.dataTime(p.from.image)
-	return !p.to.image.isPrimary() && at != nil && at.IsUpperBound
+	at := p.to.image.DataTime(p.from.image)
+	return !p.to.image.IsPrimary() && at != nil && at.IsUpperBound
 }
 
 // examineSide reads the objects and the image in one cluster, and returns whether it has found a mirrored image.
@@ -180,22 +180,22 @@ func (s *Status) examineSide(ctx context.Context, c *replica) bool {
 		return false
 	}
 	if !s.note(c.read(ctx)) {
-		c.image = image{}
+		c.image = rbd.Image{}
 		return false
 	}
-	if c.image.isPrimary() || c.isHidden {
+	if c.image.IsPrimary() || c.isHidden {
 		s.note(c.checkWritable())
 	}
 	return s.note(c.checkMirrored())
 }
 
 // examinePrimary checks that snapshots are taken and fetched, and returns their interval.
-func (s *Status) examinePrimary(ctx context.Context, p pair) interval {
+func (s *Status) examinePrimary(ctx context.Context, p pair) rbd.Interval {
 	c := p.from
-	if p.to.image.isMirrored() && !p.to.image.isPrimary() {
+	if p.to.image.IsMirrored() && !p.to.image.IsPrimary() {
 		// The daemon keeps reporting up+replaying in its own cluster, but its report here goes down within a minute.
 		sent, err := c.readReport(ctx)
-		if heard, exists := p.peerReport(ctx, sent); s.note(err) && exists && heard.isDown() {
+		if heard, exists := p.peerReport(ctx, sent); s.note(err) && exists && heard.IsDown() {
 			s.note(refuse("no data arrives, because rbd-mirror of %s has lost its connection to %s",
 				p.to.cluster.Name, c.cluster.Name))
 		}
@@ -204,7 +204,7 @@ func (s *Status) examinePrimary(ctx context.Context, p pair) interval {
 	if !s.note(err) {
 		return 0
 	}
-	applied, promised := current.interval(), c.promisedInterval()
+	applied, promised := current.Interval(), c.promisedInterval()
 	switch {
 	case applied == 0:
 		s.note(refuse("no schedule in %s takes snapshots of it: run volume protect", c.cluster.Name))
@@ -237,8 +237,8 @@ func (s *Status) examineCopy(ctx context.Context, p pair) {
 		s.note(c.checkRecorded(ctx))
 	}
 	s.note(p.checkDataPool(ctx))
-	if c.image.report.State != replaying {
-		s.note(refuse("rbd-mirror in %s reports %s", c.cluster.Name, c.image.report))
+	if c.image.Report.State != rbd.Replaying {
+		s.note(refuse("rbd-mirror in %s reports %s", c.cluster.Name, c.image.Report))
 	}
 	delay, err := once(c, "delete delay of "+c.pool,
 		func() (rbd.DeleteDelay, error) { return c.script().DeleteDelay(ctx, "") })
@@ -251,7 +251,7 @@ func (s *Status) examineCopy(ctx context.Context, p pair) {
 			s.note(refuse("%s: run connect, which sets it", risk))
 		}
 	}
-	switch at := c.image.dataTime(p.from.image); {
+	switch at := c.image.DataTime(p.from.image); {
 	case at == nil:
 		s.note(refuse("%s has no complete copy", c.cluster.Name))
 	case s.Copy == nil || at.Time.Before(s.Copy.Time):
@@ -261,7 +261,7 @@ func (s *Status) examineCopy(ctx context.Context, p pair) {
 }
 
 // checkAge sets the age of the copy, and reports one that is too old. maxAge is zero unless the user has chosen it.
-func (s *Status) checkAge(now time.Time, every interval, maxAge time.Duration) {
+func (s *Status) checkAge(now time.Time, every rbd.Interval, maxAge time.Duration) {
 	if s.Copy == nil {
 		return
 	}
@@ -270,7 +270,7 @@ func (s *Status) checkAge(now time.Time, every interval, maxAge time.Duration) {
 	switch {
 	case maxAge > 0 && age > maxAge:
 		s.note(refuse("the copy has the data of %s, which is older than --max-age (%s)", s.Copy, maxAge))
-	case maxAge == 0 && age > staleIntervals*every.duration():
+	case maxAge == 0 && age > staleIntervals*every.Duration():
 		s.note(refuse("the copy is %s old, although a new one should arrive every %s",
 			duration.HumanDuration(age), every))
 	case s.Copy.IsUpperBound:

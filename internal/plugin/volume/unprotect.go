@@ -31,7 +31,7 @@ func (r Run) Unprotect(ctx context.Context, a, b Cluster) error {
 			return err
 		}
 		for i, p := range pairs {
-			if p.to.image.isWritable() && !p.from.image.isWritable() {
+			if p.to.image.IsWritable() && !p.from.image.IsWritable() {
 				pairs[i] = pair{p.to, p.from}
 			}
 		}
@@ -88,11 +88,11 @@ func (r Run) unprotect(ctx context.Context, pairs []pair) error {
 func (p pair) checkUnprotect(ctx context.Context) error {
 	kept, removed := p.from, p.to
 	switch {
-	case !kept.image.isWritable():
+	case !kept.image.IsWritable():
 		return refuse("it is primary in neither cluster, so nothing is removed: finish with volume failover")
-	case kept.image.isMirrored():
+	case kept.image.IsMirrored():
 		return errors.Join(kept.checkMirrored(), p.checkSameData(), p.checkNotSplit(), p.checkPools(ctx))
-	case removed.image.isWritable():
+	case removed.image.IsWritable():
 		return refuse("both clusters have a writable image %s, and they aren't copies of each other. Check which one "+
 			"you need, and remove the other one with its PVC and its PersistentVolume", kept.spec())
 	}
@@ -102,13 +102,13 @@ func (p pair) checkUnprotect(ctx context.Context) error {
 // checkFollows returns a pendingError until the copy has begun to follow its primary after a failover. rbd-mirror would
 // never delete it otherwise (findings/rbd-mirror-keeps-a-demoted-image.sh).
 func (p pair) checkFollows(ctx context.Context) error {
-	if !p.from.image.isMirrored() {
+	if !p.from.image.IsMirrored() {
 		return nil
 	}
 	if err := p.to.read(ctx); err != nil {
 		return err
 	}
-	if newest := p.to.image.newest(); newest.Namespace.State == "demoted" || newest.isOrphan() {
+	if newest := p.to.image.Newest(); newest.Namespace.State == "demoted" || newest.IsOrphan() {
 		return p.notYet(ctx, "doesn't follow the primary yet")
 	}
 	return nil
@@ -117,7 +117,7 @@ func (p pair) checkFollows(ctx context.Context) error {
 func (r Run) confirmUnprotect(ctx context.Context, pairs []pair) error {
 	err := all(pairs, func(p pair) error {
 		c, fate := p.to, "Its image there is already gone"
-		if c.image.exists() {
+		if c.image.Exists() {
 			delay, err := c.script().DeleteDelay(ctx, c.openName())
 			if err != nil {
 				return c.cluster.unreadable("read "+rbd.DeleteDelayOption, err)
@@ -165,7 +165,7 @@ func (r Run) removeObjects(ctx context.Context, c *replica) error {
 // endMirror makes rbd-mirror move the copy to the trash.
 func (r Run) endMirror(ctx context.Context, c *replica) error {
 	// Ceph only finds the schedule of an image that is mirrored.
-	if c.image.isMirrored() {
+	if c.image.IsMirrored() {
 		current, err := c.schedule(ctx)
 		if err != nil {
 			return err
@@ -189,7 +189,7 @@ func (c *replica) checkRemoved(ctx context.Context) error {
 	if err := c.read(ctx); err != nil {
 		return err
 	}
-	if c.image.exists() {
+	if c.image.Exists() {
 		return pending("rbd-mirror in %s hasn't removed the copy yet", c.cluster.Name)
 	}
 	if !c.hasVolume() {

@@ -33,12 +33,12 @@ func (s *site) bind(name string) {
 func requireUnprotected(t *testing.T, kept, removed *site, want content) {
 	t.Helper()
 	require.False(t, removed.has(claimNamed("a")) || removed.has(volumeNamed("a")))
-	require.False(t, removed.image("a").exists())
+	require.False(t, removed.image("a").Exists())
 	require.Empty(t, removed.records("a"))
 
 	require.True(t, kept.has(claimNamed("a")))
 	require.Equal(t, recordsOf("a"), kept.records("a"))
-	require.False(t, kept.image("a").isMirrored())
+	require.False(t, kept.image("a").IsMirrored())
 	requireData(t, want, kept.read("a"), "the volume that stays")
 	pv := get(kept, volumeNamed("a"))
 	require.Equal(t, corev1.PersistentVolumeReclaimDelete, pv.Spec.PersistentVolumeReclaimPolicy)
@@ -166,7 +166,7 @@ func TestUnprotectLeavesOtherDataOfTheSameName(t *testing.T) {
 				other := &corev1.PersistentVolume{}
 				other.Name = get(w.west, claimNamed("a")).Spec.VolumeName
 				require.NotEqual(t, imageOf("a"), get(w.west, other).Spec.CSI.VolumeAttributes["imageName"])
-				require.False(t, w.west.image("a").exists())
+				require.False(t, w.west.image("a").Exists())
 			})
 		})
 	}

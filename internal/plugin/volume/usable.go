@@ -151,7 +151,7 @@ func (p pair) checkDataPool(ctx context.Context) error {
 		return refuse("its data is in pool %[1]s, which %[2]s lacks, so Ceph would store the copy in pool %[3]s. "+
 			"Create pool %[1]s in %[2]s, or name another one in the option rbd_default_data_pool of pool %[3]s there",
 			original, c.cluster.Name, c.pool)
-	case chosen != c.pool && c.image.isMirrored() && !c.image.isPrimary() && c.image.DataPool == "":
+	case chosen != c.pool && c.image.IsMirrored() && !c.image.IsPrimary() && c.image.DataPool == "":
 		return refuse("its copy in %s has its data in pool %s instead of %s. To copy it again, run this in the "+
 			"toolbox of %[1]s: %[4]s", c.cluster.Name, c.pool, chosen, advice.ResyncImage(c.spec()))
 	}

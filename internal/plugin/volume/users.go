@@ -50,7 +50,7 @@ func (r Run) checkUnused(ctx context.Context, replicas []*replica) error {
 				return err
 			}
 			for _, a := range c.attachmentsIn(found.attachments) {
-				if isStuck(a) && !c.image.isPrimary() {
+				if isStuck(a) && !c.image.IsPrimary() {
 					continue
 				}
 				if _, isRetried := retried.Load(c); isStuck(a) && !isRetried {
@@ -61,7 +61,7 @@ func (r Run) checkUnused(ctx context.Context, replicas []*replica) error {
 				return pending("node %s in %s still has it attached (VolumeAttachment %s)", a.Spec.NodeName,
 					c.cluster.Name, a.Name)
 			}
-			if !c.image.exists() {
+			if !c.image.Exists() {
 				return nil
 			}
 			return c.checkUnwatched(ctx)
@@ -119,7 +119,7 @@ func (r Run) checkNoLateWrites(ctx context.Context, demoted []*replica) error {
 		if err := c.checkUnwatched(ctx); err != nil {
 			return err
 		}
-		hasChanged, err := c.script().HasChanged(long, c.openName(), c.image.newest().ID)
+		hasChanged, err := c.script().HasChanged(long, c.openName(), c.image.Newest().ID)
 		if err != nil {
 			return c.cluster.unreadable("compare the image with its last snapshot", err)
 		}

@@ -269,18 +269,18 @@ func requireData(t *testing.T, want, got content, about string) {
 	require.Equal(t, want, got, about)
 }
 
-func (s *site) image(name string) image {
+func (s *site) image(name string) rbd.Image {
 	s.t.Helper()
 	return s.imageNamed(imageOf(name))
 }
 
 // imageNamed returns the image that a client gets for this name. It is zero if there is none.
-func (s *site) imageNamed(name string) image {
+func (s *site) imageNamed(name string) rbd.Image {
 	s.t.Helper()
 	c := &replica{cluster: &inventory{Cluster: s.cluster(nil)}, location: location{pool: "pool", imageName: name}}
 	require.NoError(s.t, c.read(s.t.Context()))
 	if c.isHidden {
-		return image{}
+		return rbd.Image{}
 	}
 	return c.image
 }
@@ -289,7 +289,7 @@ func (s *site) imageNamed(name string) image {
 func (s *site) isMountable(name string) bool {
 	s.t.Helper()
 	i := s.image(name)
-	return i.isPrimary() && !slices.Contains(i.Features, "non-primary")
+	return i.IsPrimary() && !slices.Contains(i.Features, "non-primary")
 }
 
 func (w *world) await(what string, isDone func() bool) {
@@ -300,18 +300,18 @@ func (w *world) await(what string, isDone func() bool) {
 }
 
 // snapshot takes a mirror snapshot that has a time of its own, and returns it.
-func (s *site) snapshot(name string) snapshot {
+func (s *site) snapshot(name string) rbd.Snapshot {
 	s.t.Helper()
-	time.Sleep(time.Until(parseTime(s.image(name).newest().Timestamp).Add(2 * time.Second)))
+	time.Sleep(time.Until(rbd.ParseTime(s.image(name).Newest().Timestamp).Add(2 * time.Second)))
 	s.rbd("mirror image snapshot pool/%s", imageOf(name))
-	return s.image(name).newest()
+	return s.image(name).Newest()
 }
 
 // mirror waits until the receiving site has the present data of an image.
-func (w *world) mirror(from, to *site, name string) snapshot {
+func (w *world) mirror(from, to *site, name string) rbd.Snapshot {
 	w.t.Helper()
 	taken := from.snapshot(name)
-	w.await(name+" has arrived", func() bool { return to.image(name).hasReceived(taken.ID) })
+	w.await(name+" has arrived", func() bool { return to.image(name).HasReceived(taken.ID) })
 	return taken
 }
 

@@ -1,0 +1,85 @@
+package rbd
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"time"
+)
+
+// Interval is the time between two mirror snapshots, in minutes. It is zero if there is no schedule.
+type Interval int
+
+const (
+	hour Interval = 60
+	day           = 24 * hour
+)
+
+var intervalPattern = regexp.MustCompile(`^([1-9][0-9]{0,4})([mhd])$`)
+
+// ParseInterval returns zero unless the text has the form that rbd uses.
+func ParseInterval(text string) Interval {
+	parts := intervalPattern.FindStringSubmatch(text)
+	if parts == nil {
+		return 0
+	}
+	number, _ := strconv.Atoi(parts[1])
+	return Interval(number) * map[string]Interval{"m": 1, "h": hour, "d": day}[parts[2]]
+}
+
+func (i Interval) String() string {
+	switch {
+	case i%day == 0:
+		return fmt.Sprintf("%dd", i/day)
+	case i%hour == 0:
+		return fmt.Sprintf("%dh", i/hour)
+	}
+	return fmt.Sprintf("%dm", int(i))
+}
+
+func (i Interval) Duration() time.Duration { return time.Duration(i) * time.Minute }
+
+// Shortest returns the shortest interval that isn't zero, or zero.
+func Shortest(intervals ...Interval) Interval {
+	intervals = slices.DeleteFunc(intervals, func(i Interval) bool { return i == 0 })
+	if len(intervals) == 0 {
+		return 0
+	}
+	return slices.Min(intervals)
+}
+
+// Schedule has the intervals of the cluster, a pool, a RADOS namespace or an image. The value - stands for all.
+type Schedule struct {
+	Pool      string         `json:"pool"`
+	Namespace string         `json:"namespace"`
+	Image     string         `json:"image"`
+	Items     []ScheduleItem `json:"items"`
+}
+
+type ScheduleItem struct {
+	Interval  string `json:"interval"`
+	StartTime string `json:"start_time"`
+}
+
+// ScheduleFor returns the schedule that applies to an image. Ceph only uses the most specific one.
+func ScheduleFor(schedules []Schedule, pool, image string) Schedule {
+	for _, level := range [][3]string{
+		{pool, "", image}, {pool, "", "-"}, {pool, "-", "-"}, {"-", "-", "-"},
+	} {
+		for _, s := range schedules {
+			if [3]string{s.Pool, s.Namespace, s.Image} == level && len(s.Items) > 0 {
+				return s
+			}
+		}
+	}
+	return Schedule{}
+}
+
+// Interval returns the longest time that can pass without a snapshot, as far as one item guarantees it.
+func (s Schedule) Interval() (found Interval) {
+	for _, item := range s.Items {
+		found = Shortest(found, ParseInterval(item.Interval))
+	}
+	return found
+}
