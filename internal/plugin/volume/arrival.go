@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
@@ -28,7 +29,7 @@ func (p pair) notYet(ctx context.Context, what string) error {
 	text := fmt.Sprintf("%s %s, and its rbd-mirror reports %s", p.to.cluster.Name, what, p.to.image.Report)
 	sent, err := p.from.readReport(ctx)
 	if err != nil {
-		return pending("%s. The report of %s is unknown: %w", text, p.from.cluster.Name, err)
+		return obstacle.Pending("%s. The report of %s is unknown: %w", text, p.from.cluster.Name, err)
 	}
 	if strings.HasSuffix(sent.State, "+error") {
 		text += fmt.Sprintf(". The rbd-mirror of %s reports %s", p.from.cluster.Name, sent)
@@ -36,7 +37,7 @@ func (p pair) notYet(ctx context.Context, what string) error {
 	if heard, exists := p.peerReport(ctx, sent); exists && heard.String() != p.to.image.Report.String() {
 		text += fmt.Sprintf(". %s last heard %s from it", p.from.cluster.Name, heard)
 	}
-	return pending("%s", text)
+	return obstacle.Pending("%s", text)
 }
 
 // peerReport returns what the daemon of the receiving cluster has written into the report of the sending one.
@@ -54,7 +55,7 @@ func (p pair) peerReport(ctx context.Context, sent rbd.Report) (rbd.Report, bool
 // daemons, such as that they can't connect. Ceph doesn't show those for an image.
 func (r Run) awaitCopies(ctx context.Context, pairs []pair, try func(pair) error) error {
 	err := await(ctx, r, pairs, try)
-	if _, hasTimedOut := errors.AsType[pendingError](err); !hasTimedOut {
+	if !obstacle.IsPending(err) {
 		return err
 	}
 	errs, asked := []error{err}, map[[3]string]bool{}
@@ -78,7 +79,7 @@ func (c *replica) checkDaemons(ctx context.Context) error {
 	}
 	for _, daemon := range status.Daemons {
 		if len(daemon.Callouts) > 0 {
-			return refuse("for pool %s, rbd-mirror in %s reports: %s", c.pool, c.cluster.Name,
+			return obstacle.Refuse("for pool %s, rbd-mirror in %s reports: %s", c.pool, c.cluster.Name,
 				reason.Foreign(strings.Join(daemon.Callouts, "; ")))
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
@@ -58,7 +59,7 @@ func (c *replica) checkHandle(ctx context.Context, source *replica) error {
 	}
 	record, err := c.readRecord(ctx, h)
 	if name := record[rbd.ImageNameKey]; name != "" && name != c.imageName {
-		return refuse("the CSI driver in %s knows its volumeHandle as image %s/%s. Remove that volume there",
+		return obstacle.Refuse("the CSI driver in %s knows its volumeHandle as image %s/%s. Remove that volume there",
 			c.cluster.Name, c.pool, name)
 	}
 	return err
@@ -72,7 +73,7 @@ func (c *replica) checkRecorded(ctx context.Context) error {
 	}
 	record, err := c.readRecord(ctx, h)
 	if err == nil && record[rbd.ImageNameKey] == "" {
-		return refuse("the CSI driver in %s has no record of it: run volume protect", c.cluster.Name)
+		return obstacle.Refuse("the CSI driver in %s has no record of it: run volume protect", c.cluster.Name)
 	}
 	return err
 }

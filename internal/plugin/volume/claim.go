@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 )
 
 // localAnnotations are the prefixes of the annotations that describe the binding of a PVC in one cluster.
@@ -122,12 +123,12 @@ func checkLasting(claim *corev1.PersistentVolumeClaim) error {
 	phase := claim.Annotations["cdi.kubevirt.io/storage.pod.phase"]
 	switch {
 	case isOfPod:
-		return refuse("it is an ephemeral volume of pod %s, and no other pod may use such a PVC. To protect the "+
+		return obstacle.Refuse("it is an ephemeral volume of pod %s, and no other pod may use such a PVC. To protect the "+
 			"data, give the pod a PVC of its own", owner.Name)
 	case isHelper:
-		return refuse("it is a temporary PVC of %s %s", owner.Kind, owner.Name)
+		return obstacle.Refuse("it is a temporary PVC of %s %s", owner.Kind, owner.Name)
 	case phase != "" && phase != string(corev1.PodSucceeded):
-		return refuse("KubeVirt is still importing its data: protect it when that has finished")
+		return obstacle.Refuse("KubeVirt is still importing its data: protect it when that has finished")
 	}
 	return nil
 }
@@ -136,7 +137,7 @@ func checkLasting(claim *corev1.PersistentVolumeClaim) error {
 func checkNotHook(claim *corev1.PersistentVolumeClaim) error {
 	for _, key := range []string{"helm.sh/hook", "argocd.argoproj.io/hook"} {
 		if value := claim.Annotations[key]; value != "" && value != "Skip" {
-			return refuse("its PVC has the annotation %s, so a deployment in the other cluster would replace the "+
+			return obstacle.Refuse("its PVC has the annotation %s, so a deployment in the other cluster would replace the "+
 				"PVC and get an empty volume. Make it an ordinary resource of the application", key)
 		}
 	}
@@ -148,15 +149,15 @@ func (c *replica) checkClaimName() error {
 	stored := c.cluster.claims[client.ObjectKeyFromObject(c.claim)]
 	switch {
 	case c.isNameTaken():
-		return refuse("PersistentVolume %s in %s is for other data: rename or remove it there",
+		return obstacle.Refuse("PersistentVolume %s in %s is for other data: rename or remove it there",
 			c.pv.Name, c.cluster.Name)
 	case c.claim.Namespace == "":
-		return refuse("PersistentVolume %s in %s doesn't name a PVC: set its spec.claimRef", c.pv.Name, c.cluster.Name)
+		return obstacle.Refuse("PersistentVolume %s in %s doesn't name a PVC: set its spec.claimRef", c.pv.Name, c.cluster.Name)
 	case c.pv.DeletionTimestamp != nil:
-		return refuse("PersistentVolume %s in %s is being deleted, but its PVC still exists. Make sure that its "+
+		return obstacle.Refuse("PersistentVolume %s in %s is being deleted, but its PVC still exists. Make sure that its "+
 			"reclaim policy is Retain, delete the PVC, and run this command again", c.pv.Name, c.cluster.Name)
 	case stored != nil && stored.DeletionTimestamp != nil:
-		return refuse("its PVC in %s is being deleted: run this command again when it is gone", c.cluster.Name)
+		return obstacle.Refuse("its PVC in %s is being deleted: run this command again when it is gone", c.cluster.Name)
 	case stored != nil && !c.hasClaim():
 		return c.errOtherClaim()
 	}
@@ -169,7 +170,7 @@ func (c *replica) errOtherClaim() error {
 		return stored != nil && pv.Name == stored.Spec.VolumeName && (&replica{pv: &pv}).isMarked()
 	}
 	if !c.hasVolume() && slices.ContainsFunc(c.cluster.volumes, isProtected) {
-		return refuse("the PVC of this name in %s still has the copy of an earlier volume, PersistentVolume %s. If "+
+		return obstacle.Refuse("the PVC of this name in %s still has the copy of an earlier volume, PersistentVolume %s. If "+
 			"you no longer need that volume, run volume unprotect for this PVC, and then volume protect",
 			c.cluster.Name, stored.Spec.VolumeName)
 	}
@@ -178,7 +179,7 @@ func (c *replica) errOtherClaim() error {
 	if c.hasVolume() {
 		text += "If that PVC has replaced the mirrored volume, run volume unprotect for this name. "
 	}
-	return refuse("%sTo bind the mirrored volume, pause any tool that would create that PVC again, save what you need "+
+	return obstacle.Refuse("%sTo bind the mirrored volume, pause any tool that would create that PVC again, save what you need "+
 		"from it, delete it, and run this command again", text)
 }
 
@@ -190,7 +191,7 @@ func (c *replica) checkSameClaim(source *replica) error {
 	if ref == nil || !isBound || !source.hasClaim() || refersTo(c.pv, source.claim) {
 		return nil
 	}
-	return refuse("its PVC in %[1]s is %[2]s/%[3]s, so the application wouldn't find the volume there. Make sure that "+
+	return obstacle.Refuse("its PVC in %[1]s is %[2]s/%[3]s, so the application wouldn't find the volume there. Make sure that "+
 		"PersistentVolume %[4]s in %[1]s has the reclaim policy Retain, delete that PVC, and run this command again",
 		c.cluster.Name, ref.Namespace, ref.Name, c.pv.Name)
 }
@@ -202,7 +203,7 @@ func (c *replica) checkClaimable(ctx context.Context) error {
 	}
 	// This finds a missing namespace, a quota and a policy.
 	if err := c.cluster.Client.Create(ctx, c.claim.DeepCopy(), client.DryRunAll); err != nil {
-		return refuse("%s would not accept the PVC: %w", c.cluster.Name, err)
+		return obstacle.Refuse("%s would not accept the PVC: %w", c.cluster.Name, err)
 	}
 	return nil
 }
@@ -222,7 +223,7 @@ func (c *replica) checkStillClaimed(ctx context.Context) error {
 		return err
 	}
 	if !isStored(now) || now.UID != c.claim.UID || now.DeletionTimestamp != nil {
-		return refuse("its PVC in %s was deleted in the meantime. Run this command again before you start the "+
+		return obstacle.Refuse("its PVC in %s was deleted in the meantime. Run this command again before you start the "+
 			"application", c.cluster.Name)
 	}
 	if now.Spec.VolumeName != c.pv.Name {
@@ -237,7 +238,7 @@ func (c *replica) checkOneVolumePerClaim(others []*replica) error {
 	for _, other := range others {
 		isRival := other != c && client.ObjectKeyFromObject(other.claim) == client.ObjectKeyFromObject(c.claim)
 		if isRival && (!c.hasClaim() || c.claim.Spec.VolumeName == "") {
-			return refuse("PersistentVolumes %s and %s in %s are both protected for this PVC, and %[1]s isn't bound. "+
+			return obstacle.Refuse("PersistentVolumes %s and %s in %s are both protected for this PVC, and %[1]s isn't bound. "+
 				"Give it another name in spec.claimRef in both clusters, and then keep it or run volume unprotect",
 				c.pv.Name, other.pv.Name, c.cluster.Name)
 		}

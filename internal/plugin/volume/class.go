@@ -9,6 +9,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 )
 
 // parameterPrefix begins the parameters of a StorageClass that Kubernetes' own sidecars read.
@@ -72,10 +74,10 @@ func (i *inventory) classFor(source *replica, chosen string) (storagev1.StorageC
 	}
 	switch {
 	case len(fitting) == 0:
-		return storagev1.StorageClass{}, refuse("%s has no StorageClass for pool %s: create one, because the copy "+
+		return storagev1.StorageClass{}, obstacle.Refuse("%s has no StorageClass for pool %s: create one, because the copy "+
 			"takes its CSI driver and Secrets from it", i.Name, source.pool)
 	case len(fitting) > 1 || chosen != "":
-		return storagev1.StorageClass{}, refuse("the StorageClasses for pool %s in %s are %s. Choose one with "+
+		return storagev1.StorageClass{}, obstacle.Refuse("the StorageClasses for pool %s in %s are %s. Choose one with "+
 			"volume protect --storage-class, or create one named %s",
 			source.pool, i.Name, strings.Join(names, ", "), cmp.Or(chosen, source.pv.Spec.StorageClassName))
 	}

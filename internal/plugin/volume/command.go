@@ -18,6 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/cmdline"
+	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
@@ -260,7 +261,7 @@ func summarize(cmd *cobra.Command, err error) error {
 		return nil
 	}
 	last := printAllButLast(cmd, err)
-	if _, isRefused := errors.AsType[RefusedError](err); isRefused {
+	if obstacle.IsRefused(err) {
 		return output.Unhealthy(last)
 	}
 	return last

@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
@@ -84,7 +85,7 @@ func (r Run) repairCopies(ctx context.Context, pairs []pair) error {
 		return err
 	}
 	return r.checkEqual(ctx, damaged, func(p pair) error {
-		return refuse("the copy in %s still differs from its original. Run this command again. If that doesn't "+
+		return obstacle.Refuse("the copy in %s still differs from its original. Run this command again. If that doesn't "+
 			"help, get a new copy in the toolbox of %[1]s: %s", p.to.cluster.Name, advice.ResyncImage(p.to.spec()))
 	})
 }

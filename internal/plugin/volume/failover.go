@@ -12,6 +12,7 @@ import (
 	"k8s.io/client-go/util/exec"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
@@ -36,15 +37,15 @@ func (r Run) Failover(ctx context.Context, from, to Cluster) error {
 
 // seemsDown returns whether an error says that a cluster couldn't be reached, rather than that it said no.
 func seemsDown(err error, cluster string) bool {
-	unreadable, isUnreadable := errors.AsType[unreadableError](err)
-	if !isUnreadable || unreadable.cluster != cluster {
+	unreadable, isUnreadable := errors.AsType[obstacle.UnreadableError](err)
+	if !isUnreadable || unreadable.Cluster != cluster {
 		return false
 	}
-	failure, hasFailed := errors.AsType[rbd.Error](unreadable.error)
-	exit, hasExited := errors.AsType[exec.CodeExitError](unreadable.error)
+	failure, hasFailed := errors.AsType[rbd.Error](unreadable.Err)
+	exit, hasExited := errors.AsType[exec.CodeExitError](unreadable.Err)
 	hasCephAnswered := hasFailed && failure.Number != rbd.TimedOut || hasExited && exit.Code != rbd.TimedOut
-	hasAPIAnswered := isDenied(unreadable.error) || errors.Is(unreadable.error, toolbox.ErrMissing)
-	return !hasCephAnswered && !hasAPIAnswered && !errors.Is(unreadable.error, context.Canceled)
+	hasAPIAnswered := isDenied(unreadable.Err) || errors.Is(unreadable.Err, toolbox.ErrMissing)
+	return !hasCephAnswered && !hasAPIAnswered && !errors.Is(unreadable.Err, context.Canceled)
 }
 
 func isDenied(err error) bool { return apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err) }
@@ -142,7 +143,7 @@ func (r Run) confirmFailover(ctx context.Context, pairs []pair, found []*candida
 		}
 	}
 	err := all(pairs, func(p pair) error { return p.from.checkReceives(ctx) })
-	if _, isOneWay := errors.AsType[RefusedError](err); isOneWay {
+	if obstacle.IsRefused(err) {
 		isRisky = true
 		r.Print("The mirror is one-way: after the failover, these volumes won't have a second copy, and you can't " +
 			"fail them back.")
@@ -209,11 +210,11 @@ func (r Run) handOver(ctx context.Context, pairs, primaries []pair) error {
 			// These weren't compared, and can't be repaired until they are primary again.
 			demotedEarlier := slices.DeleteFunc(demoted, func(p pair) bool { return slices.Contains(primaries, p) })
 			err = r.checkEqual(ctx, demotedEarlier, func(p pair) error {
-				return refuse("the copy in %s lacks some of the writes in %s, although Ceph calls it complete",
+				return obstacle.Refuse("the copy in %s lacks some of the writes in %s, although Ceph calls it complete",
 					p.to.cluster.Name, p.from.cluster.Name)
 			})
 		}
-		if _, hasClient := errors.AsType[RefusedError](err); hasClient {
+		if obstacle.IsRefused(err) {
 			return errors.Join(err, errLateClient)
 		}
 		if err != nil {
@@ -242,9 +243,9 @@ func (p pair) checkPromotion(ctx context.Context) error {
 	case p.to.image.IsPrimary():
 		return nil
 	case p.from.image.IsPrimary():
-		return refuse("another client has promoted it in %s again", p.from.cluster.Name)
+		return obstacle.Refuse("another client has promoted it in %s again", p.from.cluster.Name)
 	case last.IsOrphan():
-		return refuse("a forced promotion has begun in %s: finish it with --force", p.from.cluster.Name)
+		return obstacle.Refuse("a forced promotion has begun in %s: finish it with --force", p.from.cluster.Name)
 	case newest.IsOwnDemotion() && !last.IsOwn():
 		// The other cluster was never promoted, so this takes back a demotion.
 		return nil

@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/connect"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
@@ -62,17 +63,17 @@ func (v *candidate) classify(ctx context.Context) (protection, error) {
 	return protected, nil
 }
 
-// classifyUnmarked is classify for a volume that protect hasn't handled. obstacle says why it can't, or is nil.
-func (c *replica) classifyUnmarked(ctx context.Context, obstacle error) (protection, error) {
+// classifyUnmarked is classify for a volume that protect hasn't handled. unsupported says why it can't, or is nil.
+func (c *replica) classifyUnmarked(ctx context.Context, unsupported error) (protection, error) {
 	switch pool, err := c.poolInfo(ctx); {
 	case c.isForeign(ctx, err):
 		return otherStorage, c.errForeign(ctx, err)
 	case err != nil:
 		return undecided, err
 	case !pool.IsMirrored():
-		return otherStorage, refuse("its pool %s in %s isn't mirrored", c.pool, c.cluster.Name)
-	case obstacle != nil:
-		return unprotected, obstacle
+		return otherStorage, obstacle.Refuse("its pool %s in %s isn't mirrored", c.pool, c.cluster.Name)
+	case unsupported != nil:
+		return unprotected, unsupported
 	}
 	switch i, err := c.describe(ctx, c.pool, c.imageName); {
 	case err != nil:
@@ -81,7 +82,7 @@ func (c *replica) classifyUnmarked(ctx context.Context, obstacle error) (protect
 		return unprotected, c.errNotMirrored()
 	}
 	err := c.checkUnmanaged(ctx)
-	if _, isManaged := errors.AsType[RefusedError](err); isManaged {
+	if obstacle.IsRefused(err) {
 		return otherStorage, err
 	}
 	return protected, nil
@@ -117,9 +118,9 @@ func (c *replica) errForeign(ctx context.Context, err error) error {
 		return !apierrors.IsNotFound(err), nil
 	})
 	if isNamespace && !generatedClusterID.MatchString(c.rookNamespace) {
-		return RefusedError{err}
+		return obstacle.RefusedError{Err: err}
 	}
-	return refuse("its clusterID %s isn't a namespace of Rook in %s. These commands can't protect a volume whose "+
+	return obstacle.Refuse("its clusterID %s isn't a namespace of Rook in %s. These commands can't protect a volume whose "+
 		"Ceph runs elsewhere, or that is in a RADOS namespace: see docs/volume-replication.md",
 		c.rookNamespace, c.cluster.Name)
 }
@@ -183,7 +184,7 @@ func (r Run) findWithoutVolumes(ctx context.Context, from, to *inventory) (found
 			case c != nil && r.selects(c.claim):
 				add(c, r.label(client.ObjectKeyFromObject(c.claim)), protected, nil)
 			case c == nil && !i.IsPrimary && r.Namespace == "":
-				add(&replica{}, spec, otherStorage, refuse("this copy in %s has no PersistentVolume, and volume "+
+				add(&replica{}, spec, otherStorage, obstacle.Refuse("this copy in %s has no PersistentVolume, and volume "+
 					"protect didn't create it. To fail it over, create a static PersistentVolume and a PVC for it",
 					pool.cluster.Name))
 			}
@@ -230,7 +231,7 @@ func (r Run) checkNames(found []*candidate, accepts func(*candidate) bool) error
 		case i >= 0 && found[i].reason != nil:
 			errs = append(errs, fmt.Errorf("%s: %w", name, found[i].reason))
 		default:
-			errs = append(errs, refuse("there is no PVC or protected volume %s in namespace %s: check the name and -n",
+			errs = append(errs, obstacle.Refuse("there is no PVC or protected volume %s in namespace %s: check the name and -n",
 				name, r.Namespace))
 		}
 	}
@@ -249,7 +250,7 @@ func (r Run) errNothingSelected(found []*candidate, what string) error {
 	if r.Namespace == "" {
 		where = "any namespace"
 	}
-	return errors.Join(append(errs, refuse("no %s is selected in %s: check -n and -l", what, where))...)
+	return errors.Join(append(errs, obstacle.Refuse("no %s is selected in %s: check -n and -l", what, where))...)
 }
 
 func isProtected(v *candidate) bool { return v.protection == protected }

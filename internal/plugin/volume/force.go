@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/connect"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
@@ -203,17 +204,17 @@ func (t *takeover) checkCopy() error {
 		return err
 	}
 	if t.isDiscarded() {
-		return refuse("%s has no complete copy, but only the version that volume resync was about to discard. To "+
+		return obstacle.Refuse("%s has no complete copy, but only the version that volume resync was about to discard. To "+
 			"promote that one anyway, remove the annotation %s from PersistentVolume %s. Ceph will still replace it "+
 			"with a new copy the next time it is demoted",
 			t.cluster.Name, v1alpha1.DiscardedImageAnnotation, t.pv.Name)
 	}
 	if t.peer != nil && t.peer.hasOverruled(t.replica) && !t.image.LastCopy().IsOwn() {
-		return refuse("the image in %[1]s is a mix of its own version and that of %[2]s, which took the volume over "+
+		return obstacle.Refuse("the image in %[1]s is a mix of its own version and that of %[2]s, which took the volume over "+
 			"by force. Replace it with volume resync --discard %[1]s", t.cluster.Name, t.peer.cluster.Name)
 	}
 	if _, isComplete := t.image.NewestComplete(); !isComplete {
-		return refuse("%s has no complete copy, so it isn't promoted", t.cluster.Name)
+		return obstacle.Refuse("%s has no complete copy, so it isn't promoted", t.cluster.Name)
 	}
 	return nil
 }
@@ -247,7 +248,7 @@ func (r Run) awaitReports(ctx context.Context, takeovers []*takeover) {
 		if err := t.readProgress(ctx); err != nil || isKnown() {
 			return err
 		}
-		return pending("rbd-mirror in %s hasn't reported the time of the newest copy yet", t.cluster.Name)
+		return obstacle.Pending("rbd-mirror in %s hasn't reported the time of the newest copy yet", t.cluster.Name)
 	})
 }
 
@@ -267,7 +268,7 @@ func (t *takeover) plan(ctx context.Context) error {
 	}
 	plan, isUsable := rbd.PlanRecovery(t.image, comparison)
 	if !isUsable {
-		return refuse("%s has no complete copy, because an interrupted transfer overwrote part of the only one. The "+
+		return obstacle.Refuse("%s has no complete copy, because an interrupted transfer overwrote part of the only one. The "+
 			"volume isn't promoted (docs/disaster.md#if-the-command-keeps-a-second-image)", t.cluster.Name)
 	}
 	t.recovery = &plan
@@ -401,7 +402,7 @@ func (r Run) tryPromotion(ctx context.Context, t *takeover) error {
 	}
 	err := r.change(t.replica, "promote by force", func() error {
 		if err := t.script().PromoteByForce(ctx, t.openName(), t.last.ID, t.last.Namespace.Complete); err != nil {
-			return pendingError{err}
+			return obstacle.PendingError{Err: err}
 		}
 		return nil
 	})
@@ -425,7 +426,7 @@ func (r Run) checkIdle(ctx context.Context, t *takeover) error {
 	}
 	clients, err := t.clients(ctx)
 	if err == nil && len(clients) > 0 {
-		return pending("rbd-mirror or another client in %s still has its image open", t.cluster.Name)
+		return obstacle.Pending("rbd-mirror or another client in %s still has its image open", t.cluster.Name)
 	}
 	return err
 }

@@ -8,6 +8,8 @@ import (
 	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 )
 
 // inventory is a cluster with the objects that it had when the command began. It has none if Err is set.
@@ -26,7 +28,7 @@ type inventory struct {
 func readInventory(ctx context.Context, cluster Cluster, namespace string) *inventory {
 	found := &inventory{Cluster: cluster}
 	if cluster.Err != nil {
-		found.Err = unreadableError{cluster.Err, cluster.Name}
+		found.Err = obstacle.UnreadableError{Cluster: cluster.Name, Err: cluster.Err}
 		return found
 	}
 	claims, volumes := &corev1.PersistentVolumeClaimList{}, &corev1.PersistentVolumeList{}

@@ -20,6 +20,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 )
 
 const (
@@ -207,7 +208,7 @@ func (l *lock) acquire(ctx context.Context, r Run) error {
 			entries[l.key] = encode(l.entry)
 			return nil
 		})
-		if _, isPending := errors.AsType[pendingError](err); !isPending {
+		if !obstacle.IsPending(err) {
 			l.validUntil = began.Add(lockValidity)
 			return err
 		}
@@ -226,7 +227,7 @@ func (l *lock) acquire(ctx context.Context, r Run) error {
 func (l *lock) removeExpired(entries map[string]string) error {
 	for key, text := range l.others {
 		if other := decodeLock(text); entries[key] != text {
-			return heldError{refuse("another command was changing the same volumes in %s a moment ago (%s, since "+
+			return heldError{obstacle.Refuse("another command was changing the same volumes in %s a moment ago (%s, since "+
 				"%s). Check with that person first, or break the lock (docs/failover.md#one-command-at-a-time)",
 				l.cluster.Name, reason.Foreign(other.Holder), other.Since.Format(time.RFC3339)), other.Images}
 		}
@@ -237,7 +238,7 @@ func (l *lock) removeExpired(entries map[string]string) error {
 	}
 	for key, text := range conflicts {
 		if time.Since(l.seen) < lockExpiry {
-			return pending("Another command has locked these volumes in %s (%s). If it no longer runs, its lock "+
+			return obstacle.Pending("Another command has locked these volumes in %s (%s). If it no longer runs, its lock "+
 				"expires within %s.", l.cluster.Name, reason.Foreign(decodeLock(text).Holder), lockExpiry)
 		}
 		delete(entries, key)
@@ -254,7 +255,7 @@ func (l *lock) keep(ctx context.Context, stop context.CancelCauseFunc) {
 		case <-time.After(lockRenewal):
 		}
 		if err := l.renew(ctx); err != nil {
-			if _, isLost := errors.AsType[RefusedError](err); isLost || !l.isValid() {
+			if obstacle.IsRefused(err) || !l.isValid() {
 				stop(fmt.Errorf("renew the lock: %w", err))
 				return
 			}
@@ -292,7 +293,7 @@ func (l *lock) isValid() bool {
 }
 
 func (l *lock) lost() error {
-	return refuse("this command has lost its lock in %s, so it stops. Check volume status before you run it again",
+	return obstacle.Refuse("this command has lost its lock in %s, so it stops. Check volume status before you run it again",
 		l.cluster.Name)
 }
 

@@ -8,6 +8,8 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 )
 
 // protection says whether the commands are responsible for a volume.
@@ -114,7 +116,7 @@ func match(s Selection, from, to *inventory) []*candidate {
 			if !bound[claim] {
 				v := add(&replica{cluster: cluster, claim: claim}, side)
 				v.protection = otherStorage
-				v.reason = refuse("the PVC in %s is not bound to a PersistentVolume", cluster.Name)
+				v.reason = obstacle.Refuse("the PVC in %s is not bound to a PersistentVolume", cluster.Name)
 			}
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
@@ -139,7 +140,7 @@ func (c *replica) completeFrom(ctx context.Context, source *replica, chosen stri
 		c.location = source.location
 		c.rookNamespace = class.Parameters["clusterID"]
 		if !c.hasPool() {
-			return refuse("StorageClass %s in %s needs a valid clusterID", class.Name, c.cluster.Name)
+			return obstacle.Refuse("StorageClass %s in %s needs a valid clusterID", class.Name, c.cluster.Name)
 		}
 		poolID, err := c.poolID(ctx)
 		if err != nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
@@ -22,7 +23,7 @@ func (c *replica) poolID(ctx context.Context) (int64, error) {
 	return once(c, "ID of "+c.pool, func() (int64, error) {
 		id, err := c.script().ID(ctx)
 		if rbd.HasNumber(err, rbd.NotFound) {
-			return 0, refuse("%s has no pool %s: create it, and run connect", c.cluster.Name, c.pool)
+			return 0, obstacle.Refuse("%s has no pool %s: create it, and run connect", c.cluster.Name, c.pool)
 		}
 		return id, c.cluster.unreadable("ask Ceph", err)
 	})
@@ -36,12 +37,12 @@ func (c *replica) readPool(ctx context.Context, wrongDirection string) (rbd.Mirr
 		return pool, err
 	}
 	if pool.Mode != "image" {
-		return pool, refuse("pool %s in %s has the mirroring mode %s, but these commands need image mode. Check "+
+		return pool, obstacle.Refuse("pool %s in %s has the mirroring mode %s, but these commands need image mode. Check "+
 			"spec.mirroring of the CephBlockPool",
 			c.pool, c.cluster.Name, pool.Mode)
 	}
 	if !slices.ContainsFunc(pool.Peers, func(p rbd.MirrorPeer) bool { return p.Direction != wrongDirection }) {
-		return pool, refuse("pool %s in %s has no peer for this direction: run connect. If the pool is mirrored "+
+		return pool, obstacle.Refuse("pool %s in %s has no peer for this direction: run connect. If the pool is mirrored "+
 			"in the other direction only, run disconnect before that", c.pool, c.cluster.Name)
 	}
 	return pool, nil
@@ -66,7 +67,7 @@ func (p pair) checkPools(ctx context.Context) error {
 	}
 	// One entry is enough, because the other can have the former name of a site.
 	if !sender.Lists(receiver) && !receiver.Lists(sender) {
-		return refuse("pool %s in %s is connected to a cluster other than %s. Check the contexts",
+		return obstacle.Refuse("pool %s in %s is connected to a cluster other than %s. Check the contexts",
 			p.from.pool, p.from.cluster.Name, p.to.cluster.Name)
 	}
 	return nil

@@ -9,6 +9,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
@@ -64,7 +65,7 @@ func (r Run) protect(ctx context.Context, pairs []pair, o ProtectOptions) error 
 		}
 	}
 	if len(mirrors)+len(claims) == 0 && !o.OnlyNew {
-		return refuse("these volumes are primary in %s: list that cluster first", pairs[0].to.cluster.Name)
+		return obstacle.Refuse("these volumes are primary in %s: list that cluster first", pairs[0].to.cluster.Name)
 	}
 	r.warnOfTrim(mirrors)
 	claimErr := all(claims, func(p pair) error { return r.restoreClaim(ctx, p) })
@@ -185,7 +186,7 @@ func (c *replica) checkSource() error {
 			return err
 		}
 		if !c.image.IsPrimary() {
-			return refuse("it is not primary in %s: list the cluster where it is primary first", c.cluster.Name)
+			return obstacle.Refuse("it is not primary in %s: list the cluster where it is primary first", c.cluster.Name)
 		}
 	}
 	return nil
@@ -222,12 +223,12 @@ func (c *replica) checkIndependent(ctx context.Context) error {
 		if len(steps) == 0 {
 			steps = append(steps, "Remove the snapshots that rbd snap ls --all shows for "+c.spec())
 		}
-		return refuse("it was flattened, but its snapshots still depend on an image that isn't mirrored. %s",
+		return obstacle.Refuse("it was flattened, but its snapshots still depend on an image that isn't mirrored. %s",
 			strings.Join(steps, ". "))
 	}
 	steps = append(steps, fmt.Sprintf("Make it independent in the toolbox of %s: %s", c.cluster.Name,
 		advice.FlattenImage(c.spec())))
-	return refuse("it is a clone of %s/%s, which is not mirrored. %s", parent.Pool, parent.Image,
+	return obstacle.Refuse("it is a clone of %s/%s, which is not mirrored. %s", parent.Pool, parent.Image,
 		strings.Join(steps, ". "))
 }
 

@@ -3,6 +3,7 @@ package volume
 import (
 	"context"
 
+	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
@@ -82,7 +83,7 @@ func (c *replica) readProgress(ctx context.Context) error {
 		return err
 	}
 	if c.image.IsMirrored() && (!i.IsMirrored() || i.ID != c.image.ID) {
-		return refuse("something else has removed or replaced its image in %s, or disabled its mirroring. Check "+
+		return obstacle.Refuse("something else has removed or replaced its image in %s, or disabled its mirroring. Check "+
 			"volume status", c.cluster.Name)
 	}
 	c.image = i
@@ -93,31 +94,31 @@ func (c *replica) readProgress(ctx context.Context) error {
 func (c *replica) checkMirrored() error {
 	switch {
 	case !c.image.Exists():
-		return refuse("%s has no image %s. If it was deleted recently, it may still be in the trash "+
+		return obstacle.Refuse("%s has no image %s. If it was deleted recently, it may still be in the trash "+
 			"(docs/failover.md#recover-a-deleted-image)", c.cluster.Name, c.spec())
 	case !c.image.IsMirrored() && c.image.HasReadOnlyFlag():
-		return refuse("its image in %s is a read-only copy that isn't linked to a primary. If it was restored from "+
+		return obstacle.Refuse("its image in %s is a read-only copy that isn't linked to a primary. If it was restored from "+
 			"the trash, make a writable copy of it (docs/failover.md#recover-a-deleted-image)", c.cluster.Name)
 	case !c.image.IsMirrored():
 		return c.errNotMirrored()
 	case c.image.Mirroring.Mode != "snapshot":
-		return refuse("its image is mirrored with a journal, but these commands only support snapshot mirroring")
+		return obstacle.Refuse("its image is mirrored with a journal, but these commands only support snapshot mirroring")
 	}
 	return nil
 }
 
 func (c *replica) errNotMirrored() error {
-	return refuse("its image in %s is not mirrored: run volume protect", c.cluster.Name)
+	return obstacle.Refuse("its image in %s is not mirrored: run volume protect", c.cluster.Name)
 }
 
 // checkWritable refuses a primary image whose promotion hasn't ended. Ceph removes the feature non-primary last.
 func (c *replica) checkWritable() error {
 	if c.isHidden && !c.image.IsPrimary() {
-		return refuse("a forced failover to %s was interrupted before the promotion. If the other cluster is down, "+
+		return obstacle.Refuse("a forced failover to %s was interrupted before the promotion. If the other cluster is down, "+
 			"run it again. Otherwise, run volume protect to undo it", c.cluster.Name)
 	}
 	if c.isHidden || c.image.HasReadOnlyFlag() {
-		return refuse("its promotion in %[1]s hasn't finished, so it can't be mounted. To finish it, run volume "+
+		return obstacle.Refuse("its promotion in %[1]s hasn't finished, so it can't be mounted. To finish it, run volume "+
 			"failover --force with %[1]s as the second context", c.cluster.Name)
 	}
 	return nil

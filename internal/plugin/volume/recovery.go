@@ -3,6 +3,7 @@ package volume
 import (
 	"context"
 
+	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
@@ -62,7 +63,7 @@ func (r Run) restore(ctx context.Context, c *replica) error {
 	}
 	switch needsData := saved != nil && saved.ImageID == c.image.ID; {
 	case needsData && !c.isHidden:
-		return refuse("something else has promoted it in %s after an interrupted run of this command, so it may "+
+		return obstacle.Refuse("something else has promoted it in %s after an interrupted run of this command, so it may "+
 			"contain older data than was shown, as well as newer writes. Image %s/%s has the data that was shown. "+
 			"Keep what you need, and then remove that image (docs/disaster.md#if-the-command-keeps-a-second-image)",
 			c.cluster.Name, c.pool, rbd.SavedName(c.imageName))
@@ -80,7 +81,7 @@ func (r Run) restore(ctx context.Context, c *replica) error {
 func (c *replica) checkSavedExists(ctx context.Context) error {
 	saved, err := c.describe(ctx, c.pool, rbd.SavedName(c.imageName))
 	if err == nil && !saved.Exists() {
-		return refuse("image %s/%s was removed before its data had been written back, so the volume may have older "+
+		return obstacle.Refuse("image %s/%s was removed before its data had been written back, so the volume may have older "+
 			"data than was shown, or none. It stays hidden from pods. You can copy what is left from image %s",
 			c.pool, rbd.SavedName(c.imageName), c.openSpec())
 	}

@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
@@ -66,9 +67,9 @@ func locate(pv *corev1.PersistentVolume) (location, error) {
 	csi := pv.Spec.CSI
 	switch {
 	case csi != nil && strings.HasSuffix(csi.Driver, "cephfs.csi.ceph.com"):
-		return location{}, refuse("%w, but a CephFS volume: see docs/cephfs.md", errNotRBD)
+		return location{}, obstacle.Refuse("%w, but a CephFS volume: see docs/cephfs.md", errNotRBD)
 	case csi == nil || !strings.HasSuffix(csi.Driver, rbdDriver):
-		return location{}, RefusedError{errNotRBD}
+		return location{}, obstacle.RefusedError{Err: errNotRBD}
 	}
 	attributes := csi.VolumeAttributes
 	l := location{rookNamespace: attributes["clusterID"], pool: attributes["pool"], imageName: attributes["imageName"]}
@@ -77,12 +78,12 @@ func locate(pv *corev1.PersistentVolume) (location, error) {
 	}
 	switch {
 	case isTrue(attributes["encrypted"]):
-		return l, refuse("it is encrypted, and the other cluster wouldn't have its key: see " +
+		return l, obstacle.Refuse("it is encrypted, and the other cluster wouldn't have its key: see " +
 			"docs/volume-replication.md")
 	case attributes["radosNamespace"] != "":
-		return l, refuse("its image is in a RADOS namespace: see docs/volume-replication.md")
+		return l, obstacle.Refuse("its image is in a RADOS namespace: see docs/volume-replication.md")
 	case !l.hasPool() || !plainName.MatchString(l.imageName):
-		return l, refuse("PersistentVolume %s needs a valid clusterID, pool and imageName in spec.csi.volumeAttributes",
+		return l, obstacle.Refuse("PersistentVolume %s needs a valid clusterID, pool and imageName in spec.csi.volumeAttributes",
 			pv.Name)
 	}
 	return l, nil
@@ -120,7 +121,7 @@ func (c *replica) checkUnmanaged(ctx context.Context) error {
 		}
 	}
 	if manager != "" {
-		return refuse("%s in %s manages it: change that object instead (docs/volume-replication.md)",
+		return obstacle.Refuse("%s in %s manages it: change that object instead (docs/volume-replication.md)",
 			manager, c.cluster.Name)
 	}
 	return nil
@@ -185,7 +186,7 @@ func (p pair) checkNotSplit() error {
 	isReported := p.from.image.Report.IsSplit() || p.to.image.Report.IsSplit()
 	isOverruled := p.from.hasOverruled(p.to) || p.to.hasOverruled(p.from)
 	if arePrimaries || isReported || isOverruled {
-		return refuse("both clusters have changed it (split-brain): discard one version with volume resync")
+		return obstacle.Refuse("both clusters have changed it (split-brain): discard one version with volume resync")
 	}
 	return nil
 }
@@ -195,7 +196,7 @@ func (p pair) checkSameData() error {
 	from, to := p.from.image, p.to.image
 	if to.Exists() && to.ID == from.ID {
 		// One primary image would look like a split-brain, and a resync would discard it.
-		return refuse("%s and %s both lead to the same image: check that the contexts select two Ceph clusters",
+		return obstacle.Refuse("%s and %s both lead to the same image: check that the contexts select two Ceph clusters",
 			p.from.cluster.Name, p.to.cluster.Name)
 	}
 	// rbd-mirror creates an image before it links it to its primary.
@@ -203,7 +204,7 @@ func (p pair) checkSameData() error {
 	isOtherImage := to.Exists() && isLinked &&
 		(to.Mirroring.GlobalID == "" || to.Mirroring.GlobalID != from.Mirroring.GlobalID)
 	if p.from.spec() != p.to.spec() || isOtherImage {
-		return refuse("%s has other data under this name, in image %s: rename or remove it there",
+		return obstacle.Refuse("%s has other data under this name, in image %s: rename or remove it there",
 			p.to.cluster.Name, p.to.spec())
 	}
 	return nil

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
@@ -42,11 +43,11 @@ func (r Run) resync(ctx context.Context, pairs []pair, isPermanent bool) error {
 		return !p.from.image.IsPrimary()
 	})
 	if len(pairs) == 0 && isSplit {
-		return refuse("these volumes are not primary in %s, so nothing is discarded. To keep that cluster's "+
+		return obstacle.Refuse("these volumes are not primary in %s, so nothing is discarded. To keep that cluster's "+
 			"versions, first promote them there with volume failover --force", kept)
 	}
 	if len(pairs) == 0 {
-		return refuse("these volumes are not primary in %s, so nothing is discarded: run volume status", kept)
+		return obstacle.Refuse("these volumes are not primary in %s, so nothing is discarded: run volume status", kept)
 	}
 	err := all(pairs, func(p pair) error {
 		return errors.Join(p.from.checkMirrored(), p.from.checkWritable(), p.checkPools(ctx))
@@ -122,7 +123,7 @@ func (p pair) checkStillPrimary(ctx context.Context) error {
 		return err
 	}
 	if !p.from.image.IsPrimary() || p.from.image.ID != id {
-		return refuse("it is no longer primary in %s, so it is not discarded", p.from.cluster.Name)
+		return obstacle.Refuse("it is no longer primary in %s, so it is not discarded", p.from.cluster.Name)
 	}
 	return nil
 }
@@ -174,7 +175,7 @@ func checkSpace(replacements map[pair]replacement, unfinished map[string]int64) 
 		needed[cluster] += size
 		share[cluster] += float64(size) / available
 		if share[cluster]+float64(unfinished[cluster])/available > 0.9 {
-			return refuse("the new copies need at least %s in %s, including those of unfinished resyncs, and pool %s "+
+			return obstacle.Refuse("the new copies need at least %s in %s, including those of unfinished resyncs, and pool %s "+
 				"has only %s free. Nothing was discarded (docs/disaster.md#if-the-pool-is-too-small)",
 				formatBytes(needed[cluster]), p.to.cluster.Name, r.old.DataPool, formatBytes(r.old.Available))
 		}
@@ -209,7 +210,7 @@ func (r Run) checkDiscard(ctx context.Context, pairs []pair, isPermanent bool) (
 	err := all(pairs, func(p pair) error {
 		found, err := p.readReplacement(toolbox.WithTimeout(ctx, r.Timeout))
 		if err == nil && found.delay.Seconds == 0 && !isPermanent {
-			return refuse("Ceph in %s would delete its image at once, because %s is 0 for pool %s. Set a delay "+
+			return obstacle.Refuse("Ceph in %s would delete its image at once, because %s is 0 for pool %s. Set a delay "+
 				"(docs/failover.md#recover-a-deleted-image), or add --permanently", cluster, rbd.DeleteDelayOption,
 				p.to.pool)
 		}

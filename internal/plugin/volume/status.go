@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/duration"
 
+	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
@@ -57,7 +58,7 @@ type Status struct {
 // note adds an error to the list in which it belongs, and returns whether it was nil.
 func (s *Status) note(err error) bool {
 	list := &s.Unknown
-	if _, isRefused := errors.AsType[RefusedError](err); isRefused {
+	if obstacle.IsRefused(err) {
 		list = &s.Problems
 	}
 	if err != nil && !slices.Contains(*list, err.Error()) {
@@ -131,7 +132,7 @@ func (s *Status) examine(ctx context.Context, p pair, maxAge time.Duration) {
 		}
 		s.note(p.checkNotSplit())
 		if len(s.Primary) == 0 {
-			s.note(refuse("it is primary in neither cluster: finish with volume failover"))
+			s.note(obstacle.Refuse("it is primary in neither cluster: finish with volume failover"))
 		}
 	}
 	var every rbd.Interval
@@ -162,11 +163,11 @@ func (s *Status) examineSide(ctx context.Context, c *replica) bool {
 	}
 	switch {
 	case !c.hasVolume():
-		s.note(refuse("%s has no PersistentVolume for it: run volume protect", c.cluster.Name))
+		s.note(obstacle.Refuse("%s has no PersistentVolume for it: run volume protect", c.cluster.Name))
 	case c.pv.Spec.PersistentVolumeReclaimPolicy != corev1.PersistentVolumeReclaimRetain:
-		s.note(refuse("deleting the PVC in %s can delete both images: run volume protect", c.cluster.Name))
+		s.note(obstacle.Refuse("deleting the PVC in %s can delete both images: run volume protect", c.cluster.Name))
 	case c.claim.Status.Phase == corev1.ClaimLost:
-		s.note(refuse("the PVC in %s has lost its PersistentVolume: run volume protect", c.cluster.Name))
+		s.note(obstacle.Refuse("the PVC in %s has lost its PersistentVolume: run volume protect", c.cluster.Name))
 	case s.note(c.checkClaimName()) && !c.hasClaim():
 		warning := fmt.Sprintf("%[1]s has no PVC for it, but a failover to %[1]s creates one", c.cluster.Name)
 		if ref := c.pv.Spec.ClaimRef; ref == nil || ref.UID != "" {
@@ -196,7 +197,7 @@ func (s *Status) examinePrimary(ctx context.Context, p pair) rbd.Interval {
 		// The daemon keeps reporting up+replaying in its own cluster, but its report here goes down within a minute.
 		sent, err := c.readReport(ctx)
 		if heard, exists := p.peerReport(ctx, sent); s.note(err) && exists && heard.IsDown() {
-			s.note(refuse("no data arrives, because rbd-mirror of %s has lost its connection to %s",
+			s.note(obstacle.Refuse("no data arrives, because rbd-mirror of %s has lost its connection to %s",
 				p.to.cluster.Name, c.cluster.Name))
 		}
 	}
@@ -207,10 +208,10 @@ func (s *Status) examinePrimary(ctx context.Context, p pair) rbd.Interval {
 	applied, promised := current.Interval(), c.promisedInterval()
 	switch {
 	case applied == 0:
-		s.note(refuse("no schedule in %s takes snapshots of it: run volume protect", c.cluster.Name))
+		s.note(obstacle.Refuse("no schedule in %s takes snapshots of it: run volume protect", c.cluster.Name))
 		return 0
 	case promised != 0 && applied > promised:
-		s.note(refuse("%s takes a snapshot every %s, but it was protected with an interval of %s: run volume protect",
+		s.note(obstacle.Refuse("%s takes a snapshot every %s, but it was protected with an interval of %s: run volume protect",
 			c.cluster.Name, applied, promised))
 	}
 	if p.to.hasVolume() && p.to.interval() > applied {
@@ -238,7 +239,7 @@ func (s *Status) examineCopy(ctx context.Context, p pair) {
 	}
 	s.note(p.checkDataPool(ctx))
 	if c.image.Report.State != rbd.Replaying {
-		s.note(refuse("rbd-mirror in %s reports %s", c.cluster.Name, c.image.Report))
+		s.note(obstacle.Refuse("rbd-mirror in %s reports %s", c.cluster.Name, c.image.Report))
 	}
 	delay, err := once(c, "delete delay of "+c.pool,
 		func() (rbd.DeleteDelay, error) { return c.script().DeleteDelay(ctx, "") })
@@ -248,12 +249,12 @@ func (s *Status) examineCopy(ctx context.Context, p pair) {
 		if delay.IsSet {
 			s.Warnings = append(s.Warnings, risk)
 		} else {
-			s.note(refuse("%s: run connect, which sets it", risk))
+			s.note(obstacle.Refuse("%s: run connect, which sets it", risk))
 		}
 	}
 	switch at := c.image.DataTime(p.from.image); {
 	case at == nil:
-		s.note(refuse("%s has no complete copy", c.cluster.Name))
+		s.note(obstacle.Refuse("%s has no complete copy", c.cluster.Name))
 	case s.Copy == nil || at.Time.Before(s.Copy.Time):
 		// If neither image is primary, the newer one is the original.
 		s.CopyIn, s.Copy = c.cluster.Name, at
@@ -269,9 +270,9 @@ func (s *Status) checkAge(now time.Time, every rbd.Interval, maxAge time.Duratio
 	s.AgeSeconds = new(int64(age.Seconds()))
 	switch {
 	case maxAge > 0 && age > maxAge:
-		s.note(refuse("the copy has the data of %s, which is older than --max-age (%s)", s.Copy, maxAge))
+		s.note(obstacle.Refuse("the copy has the data of %s, which is older than --max-age (%s)", s.Copy, maxAge))
 	case maxAge == 0 && age > staleIntervals*every.Duration():
-		s.note(refuse("the copy is %s old, although a new one should arrive every %s",
+		s.note(obstacle.Refuse("the copy is %s old, although a new one should arrive every %s",
 			duration.HumanDuration(age), every))
 	case s.Copy.IsUpperBound:
 		s.note(fmt.Errorf("the age of the copy is unknown, because it has the data of %s", s.Copy))

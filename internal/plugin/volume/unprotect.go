@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
@@ -89,11 +90,11 @@ func (p pair) checkUnprotect(ctx context.Context) error {
 	kept, removed := p.from, p.to
 	switch {
 	case !kept.image.IsWritable():
-		return refuse("it is primary in neither cluster, so nothing is removed: finish with volume failover")
+		return obstacle.Refuse("it is primary in neither cluster, so nothing is removed: finish with volume failover")
 	case kept.image.IsMirrored():
 		return errors.Join(kept.checkMirrored(), p.checkSameData(), p.checkNotSplit(), p.checkPools(ctx))
 	case removed.image.IsWritable():
-		return refuse("both clusters have a writable image %s, and they aren't copies of each other. Check which one "+
+		return obstacle.Refuse("both clusters have a writable image %s, and they aren't copies of each other. Check which one "+
 			"you need, and remove the other one with its PVC and its PersistentVolume", kept.spec())
 	}
 	return nil
@@ -190,7 +191,7 @@ func (c *replica) checkRemoved(ctx context.Context) error {
 		return err
 	}
 	if c.image.Exists() {
-		return pending("rbd-mirror in %s hasn't removed the copy yet", c.cluster.Name)
+		return obstacle.Pending("rbd-mirror in %s hasn't removed the copy yet", c.cluster.Name)
 	}
 	if !c.hasVolume() {
 		return nil
@@ -198,7 +199,7 @@ func (c *replica) checkRemoved(ctx context.Context) error {
 	now := &corev1.PersistentVolume{}
 	err := c.cluster.Client.Get(ctx, client.ObjectKeyFromObject(c.pv), now)
 	if err == nil {
-		return pending("PersistentVolume %s in %s still has the finalizers %v",
+		return obstacle.Pending("PersistentVolume %s in %s still has the finalizers %v",
 			now.Name, c.cluster.Name, now.Finalizers)
 	}
 	return c.cluster.unreadable("read its PersistentVolume", client.IgnoreNotFound(err))
@@ -247,7 +248,7 @@ func (r Run) unmark(ctx context.Context, c *replica) error {
 		return c.cluster.Client.Patch(ctx, pv, patch, client.FieldOwner(v1alpha1.Manager))
 	})
 	if apierrors.IsConflict(err) {
-		return pendingError{err}
+		return obstacle.PendingError{Err: err}
 	}
 	if err == nil && !r.DryRun {
 		r.progress(c, "no longer protected, and only in %s", c.cluster.Name)

@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 )
 
 // checkUsable refuses a volume that a pod couldn't mount, or that it would get in another form than in the other
@@ -43,7 +44,7 @@ func (c *replica) checkUsable(ctx context.Context, source *replica) error {
 
 // errUnusable says how to replace a PersistentVolume, most of whose fields can't be changed.
 func (c *replica) errUnusable(format string, args ...any) error {
-	return refuse("PersistentVolume %s in %s %s, so a pod couldn't use the copy. To replace it, set its reclaim "+
+	return obstacle.Refuse("PersistentVolume %s in %s %s, so a pod couldn't use the copy. To replace it, set its reclaim "+
 		"policy to Retain, delete it and its PVC, and run this command again",
 		c.pv.Name, c.cluster.Name, fmt.Sprintf(format, args...))
 }
@@ -74,7 +75,7 @@ func (c *replica) checkSpec(source *replica) error {
 	case csi.NodeStageSecretRef == nil:
 		return c.errUnusable("has no nodeStageSecretRef")
 	case modeOf(c.claim.Spec.VolumeMode) != mode:
-		return refuse("its PVC in %s has the volumeMode %s instead of %s. Correct its manifest, and delete that PVC",
+		return obstacle.Refuse("its PVC in %s has the volumeMode %s instead of %s. Correct its manifest, and delete that PVC",
 			c.cluster.Name, modeOf(c.claim.Spec.VolumeMode), mode)
 	case mode == corev1.PersistentVolumeFilesystem && slices.Contains(c.pv.Spec.AccessModes, corev1.ReadWriteMany):
 		return c.errUnusable("has the access mode ReadWriteMany, which the driver refuses for a file system")
@@ -109,7 +110,7 @@ func (c *replica) checkSecret(ctx context.Context, ref *corev1.SecretReference) 
 	case c.hasVolume():
 		return c.errUnusable("names Secret %s, which doesn't exist", key)
 	}
-	return refuse("a pod in %s would need Secret %s to use the copy, and it doesn't exist. Create the Secret, or "+
+	return obstacle.Refuse("a pod in %s would need Secret %s to use the copy, and it doesn't exist. Create the Secret, or "+
 		"correct the StorageClass for pool %s", c.cluster.Name, key, c.pool)
 }
 
@@ -148,11 +149,11 @@ func (p pair) checkDataPool(ctx context.Context) error {
 	case err != nil:
 		return c.cluster.unreadable("look for pool "+original, err)
 	case chosen == "":
-		return refuse("its data is in pool %[1]s, which %[2]s lacks, so Ceph would store the copy in pool %[3]s. "+
+		return obstacle.Refuse("its data is in pool %[1]s, which %[2]s lacks, so Ceph would store the copy in pool %[3]s. "+
 			"Create pool %[1]s in %[2]s, or name another one in the option rbd_default_data_pool of pool %[3]s there",
 			original, c.cluster.Name, c.pool)
 	case chosen != c.pool && c.image.IsMirrored() && !c.image.IsPrimary() && c.image.DataPool == "":
-		return refuse("its copy in %s has its data in pool %s instead of %s. To copy it again, run this in the "+
+		return obstacle.Refuse("its copy in %s has its data in pool %s instead of %s. To copy it again, run this in the "+
 			"toolbox of %[1]s: %[4]s", c.cluster.Name, c.pool, chosen, advice.ResyncImage(c.spec()))
 	}
 	return nil

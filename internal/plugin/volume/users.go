@@ -10,6 +10,7 @@ import (
 	storagev1 "k8s.io/api/storage/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
@@ -58,7 +59,7 @@ func (r Run) checkUnused(ctx context.Context, replicas []*replica) error {
 					// If this fails, the attacher only takes longer.
 					_ = r.retryDetach(ctx, c, found.attachments)
 				}
-				return pending("node %s in %s still has it attached (VolumeAttachment %s)", a.Spec.NodeName,
+				return obstacle.Pending("node %s in %s still has it attached (VolumeAttachment %s)", a.Spec.NodeName,
 					c.cluster.Name, a.Name)
 			}
 			if !c.image.Exists() {
@@ -74,9 +75,9 @@ func (c *replica) checkNoPod(pods []corev1.Pod) (err error) {
 		switch {
 		case !c.isUsedBy(pod):
 		case pod.DeletionTimestamp == nil:
-			return refuse("pod %s in %s uses it: stop the application first", pod.Name, c.cluster.Name)
+			return obstacle.Refuse("pod %s in %s uses it: stop the application first", pod.Name, c.cluster.Name)
 		default:
-			err = pending("pod %s in %s is still shutting down", pod.Name, c.cluster.Name)
+			err = obstacle.Pending("pod %s in %s is still shutting down", pod.Name, c.cluster.Name)
 		}
 	}
 	return err
@@ -104,7 +105,7 @@ func (c *replica) clients(ctx context.Context) ([]rbd.Client, error) {
 func (c *replica) checkUnwatched(ctx context.Context) error {
 	clients, err := c.clients(ctx)
 	if i := slices.IndexFunc(clients, func(client rbd.Client) bool { return !client.IsMirror }); i >= 0 {
-		return pending("%s at %s still has its image open in %s", clients[i].Name, clients[i].Address, c.cluster.Name)
+		return obstacle.Pending("%s at %s still has its image open in %s", clients[i].Name, clients[i].Address, c.cluster.Name)
 	}
 	return err
 }
@@ -124,7 +125,7 @@ func (r Run) checkNoLateWrites(ctx context.Context, demoted []*replica) error {
 			return c.cluster.unreadable("compare the image with its last snapshot", err)
 		}
 		if hasChanged {
-			return refuse("a client in %s has written to it after the demotion", c.cluster.Name)
+			return obstacle.Refuse("a client in %s has written to it after the demotion", c.cluster.Name)
 		}
 		return nil
 	})

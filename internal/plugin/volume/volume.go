@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
@@ -58,35 +59,6 @@ type Run struct {
 	checkLock func() error
 	// summary is nil unless the progress is summed up.
 	summary *summary
-}
-
-// RefusedError means that the state of a volume does not allow the command, or did not come in time.
-type RefusedError struct{ error }
-
-func (e RefusedError) Unwrap() error { return e.error }
-
-func refuse(format string, args ...any) error { return RefusedError{fmt.Errorf(format, args...)} }
-
-// pendingError is a state that can end by itself.
-type pendingError struct{ error }
-
-func pending(format string, args ...any) error { return pendingError{fmt.Errorf(format, args...)} }
-
-// unreadableError means that Kubernetes or Ceph in a cluster didn't answer a question.
-type unreadableError struct {
-	error
-
-	cluster string
-}
-
-func (e unreadableError) Unwrap() error { return e.error }
-
-// unreadable returns nil if err is nil. action is what failed, such as "list the pods".
-func (c Cluster) unreadable(action string, err error) error {
-	if err == nil {
-		return nil
-	}
-	return unreadableError{fmt.Errorf("%s in %s: %w", action, c.Name, err), c.Name}
 }
 
 // maxParallel limits the volumes that are worked on at the same time. Most of that work is waiting for the mons, which
@@ -156,11 +128,11 @@ func awaitInRounds[T named](ctx context.Context, r Run, volumes []T, round func(
 		// A round can take long, and a volume is only refused for a state that it had after the deadline.
 		isLast := r.DryRun || !time.Now().Before(deadline)
 		for i, err := range each(volumes, round()) {
-			switch _, isPending := errors.AsType[pendingError](err); {
+			switch isPending := obstacle.IsPending(err); {
 			case !isPending:
 				failed = append(failed, err)
 			case isLast:
-				failed = append(failed, RefusedError{err})
+				failed = append(failed, obstacle.RefusedError{Err: err})
 			default:
 				waiting, reasons = append(waiting, volumes[i]), append(reasons, err)
 			}
@@ -199,4 +171,8 @@ func (r Run) change(c *replica, what string, write func() error) error {
 		return fmt.Errorf("%s in %s: %w", what, c.cluster.Name, err)
 	}
 	return nil
+}
+
+func (c Cluster) unreadable(action string, err error) error {
+	return obstacle.Unreadable(c.Name, action, err)
 }
