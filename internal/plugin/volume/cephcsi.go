@@ -8,21 +8,18 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 // This file has everything that depends on how ceph-csi identifies its volumes and stores them in a pool. That isn't a
 // documented interface. It was tested with ceph-csi 3.17.0 (internal/util/volid.go and internal/journal there).
 
-func isStatic(pv *corev1.PersistentVolume) bool {
-	return isTrue(pv.Spec.CSI.VolumeAttributes["staticVolume"])
-}
-
 // handleOf returns false for a static volume, for an unknown format, and for a handle that doesn't belong to the image.
 func handleOf(pv *corev1.PersistentVolume) (rbd.Handle, bool) {
 	csi := pv.Spec.CSI
 	parts := rbd.HandlePattern.FindStringSubmatch(csi.VolumeHandle)
-	if parts == nil || isStatic(pv) {
+	if parts == nil || pvc.IsStatic(pv) {
 		return rbd.Handle{}, false
 	}
 	poolID, _ := strconv.ParseInt(parts[2], 16, 64)
@@ -38,14 +35,14 @@ func (c *replica) readRecord(ctx context.Context, h rbd.Handle) (map[string]stri
 // checkHandle refuses a PersistentVolume for which the driver would look in another place than that of the image.
 // source is the same volume in the other cluster, or nil.
 func (c *replica) checkHandle(ctx context.Context, source *replica) error {
-	h, isKnown := handleOf(c.pv)
+	h, isKnown := handleOf(c.PV)
 	if !isKnown {
-		if source == nil || isStatic(c.pv) {
+		if source == nil || pvc.IsStatic(c.PV) {
 			return nil
 		}
 		// An unknown handle is only trusted in the original, whose peer is static because of it.
-		if !isStatic(source.pv) {
-			return c.errUnusable("has a volumeHandle that doesn't lead to its image")
+		if !pvc.IsStatic(source.PV) {
+			return c.UnusableError("has a volumeHandle that doesn't lead to its image")
 		}
 		return nil
 	}
@@ -54,7 +51,7 @@ func (c *replica) checkHandle(ctx context.Context, source *replica) error {
 		return err
 	}
 	if h.ClusterID != c.rookNamespace || h.PoolID != poolID {
-		return c.errUnusable("has a volumeHandle for pool ID %d of %s, but the image is in pool ID %d of %s",
+		return c.UnusableError("has a volumeHandle for pool ID %d of %s, but the image is in pool ID %d of %s",
 			h.PoolID, h.ClusterID, poolID, c.rookNamespace)
 	}
 	record, err := c.readRecord(ctx, h)
@@ -67,7 +64,7 @@ func (c *replica) checkHandle(ctx context.Context, source *replica) error {
 
 // checkRecorded refuses a PersistentVolume whose image the driver can't find until writeRecords has run.
 func (c *replica) checkRecorded(ctx context.Context) error {
-	h, isKnown := handleOf(c.pv)
+	h, isKnown := handleOf(c.PV)
 	if !isKnown || c.imageName == rbd.DefaultImagePrefix+h.UUID {
 		return nil
 	}
@@ -81,7 +78,7 @@ func (c *replica) checkRecorded(ctx context.Context) error {
 // writeRecords tells the driver about the volume, unless it already knows it. This has to come before the
 // PersistentVolume: the driver otherwise writes a part of the record itself, which its omap generator can't complete.
 func (r Run) writeRecords(ctx context.Context, c *replica) error {
-	h, isKnown := handleOf(c.pv)
+	h, isKnown := handleOf(c.PV)
 	if !isKnown {
 		return nil
 	}
@@ -91,17 +88,17 @@ func (r Run) writeRecords(ctx context.Context, c *replica) error {
 	}
 	return r.change(c, "register it with the CSI driver", func() error {
 		pool := c.script()
-		if err := pool.SetOmap(ctx, rbd.Directory, map[string]string{rbd.RecordPrefix + c.pv.Name: h.UUID}); err != nil {
+		if err := pool.SetOmap(ctx, rbd.Directory, map[string]string{rbd.RecordPrefix + c.PV.Name: h.UUID}); err != nil {
 			return err
 		}
 		return pool.SetOmap(ctx, rbd.RecordPrefix+h.UUID,
-			map[string]string{rbd.ImageNameKey: c.imageName, rbd.VolumeKey: c.pv.Name})
+			map[string]string{rbd.ImageNameKey: c.imageName, rbd.VolumeKey: c.PV.Name})
 	})
 }
 
 // removeRecords undoes writeRecords, or what the driver has written when it provisioned the volume.
 func (r Run) removeRecords(ctx context.Context, c *replica) error {
-	h, isKnown := handleOf(c.pv)
+	h, isKnown := handleOf(c.PV)
 	if !isKnown {
 		return nil
 	}
@@ -114,10 +111,10 @@ func (r Run) removeRecords(ctx context.Context, c *replica) error {
 	}
 	// With topologyConstrainedPools, the directory is in another pool, and its value begins with the ID of this one.
 	pools := []rbd.Pool{c.script()}
-	if name := c.pv.Spec.CSI.VolumeAttributes["journalPool"]; name != "" && name != c.pool {
+	if name := c.PV.Spec.CSI.VolumeAttributes["journalPool"]; name != "" && name != c.pool {
 		pools = append(pools, rbd.Pool{Name: name, Call: pools[0].Call})
 	}
-	key := rbd.RecordPrefix + c.pv.Name
+	key := rbd.RecordPrefix + c.PV.Name
 	if name := record[rbd.VolumeKey]; name != "" {
 		key = rbd.RecordPrefix + name
 	}

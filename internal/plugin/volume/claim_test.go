@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/controlplane"
+	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
 )
 
 var helmAnnotations = map[string]string{"meta.helm.sh/release-name": "shop", "meta.helm.sh/release-namespace": "shop"}
@@ -164,7 +165,7 @@ func TestPVCThatWasRenamedInOneCluster(t *testing.T) {
 
 		w.west.remove(claimNamed("a"))
 		w.command().must(toWest)
-		require.Equal(t, referenceTo(renamed), get(w.west, volumeNamed("a")).Spec.ClaimRef)
+		require.Equal(t, pvc.ReferenceTo(renamed), get(w.west, volumeNamed("a")).Spec.ClaimRef)
 		require.Equal(t, volumeNamed("a").Name, get(w.west, claimNamed("renamed")).Spec.VolumeName)
 	})
 }
@@ -175,7 +176,7 @@ func TestVolumeThatIsLeftBehindWaitsForItsNextPVC(t *testing.T) {
 		// helm uninstall returns before its PVCs are gone.
 		c.Confirm = func(string) error { w.east.remove(claimNamed("a")); return nil }
 		c.must(toWest)
-		require.Equal(t, referenceTo(claimNamed("a")), get(w.east, volumeNamed("a")).Spec.ClaimRef)
+		require.Equal(t, pvc.ReferenceTo(claimNamed("a")), get(w.east, volumeNamed("a")).Spec.ClaimRef)
 	})
 }
 

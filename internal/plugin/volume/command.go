@@ -22,6 +22,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
+	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
 )
 
 // volumeOptions are the flags that the subcommands of volume share.
@@ -181,7 +182,7 @@ func (o *volumeOptions) addSelection(cmd *cobra.Command) {
 }
 
 // selection returns the PVCs that follow the two contexts in the arguments, or that the flags select.
-func (o *volumeOptions) selection(args []string) (s Selection, err error) {
+func (o *volumeOptions) selection(args []string) (s pvc.Selection, err error) {
 	if !cluster.AreTwoContexts(args[:min(len(args), 2)]) {
 		return s, cluster.ErrContexts
 	}

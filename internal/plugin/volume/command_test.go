@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
+	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
@@ -46,7 +47,7 @@ type command struct {
 func (w *world) command(names ...string) *command {
 	c := &command{world: w}
 	c.Run = Run{
-		Selection: Selection{Namespace: "shop", Names: names}, Timeout: hangTimeout, Interval: 2 * time.Second,
+		Selection: pvc.Selection{Namespace: "shop", Names: names}, Timeout: hangTimeout, Interval: 2 * time.Second,
 		Holder: "a test",
 		Confirm: func(question string) error {
 			c.questions = append(c.questions, question)

@@ -59,10 +59,10 @@ func (r Run) failOver(ctx context.Context, pairs []pair, found []*candidate) err
 		if err := errors.Join(p.from.checkMirrored(), p.to.checkMirrored(), p.checkNotSplit()); err != nil {
 			return err
 		}
-		if err := p.to.checkOneVolumePerClaim(receivers); err != nil {
+		if err := p.to.CheckOneVolumePerClaim(objectsOf(receivers)); err != nil {
 			return err
 		}
-		if err := p.to.checkClaimable(ctx); err != nil {
+		if err := p.to.CheckClaimable(ctx); err != nil {
 			return err
 		}
 		return p.to.checkUsable(ctx, p.from)
@@ -134,7 +134,7 @@ func (r Run) confirmFailover(ctx context.Context, pairs []pair, found []*candida
 	isRisky := false
 	for _, v := range found {
 		switch {
-		case v.protection == protected || !v.from.hasClaim():
+		case v.protection == protected || !v.from.HasClaim():
 		case v.protection == unprotected:
 			isRisky = true
 			r.say(v, "warning: it stays in %s, because %v", v.from.cluster.Name, v.reason)
@@ -283,10 +283,10 @@ func (r Run) promote(ctx context.Context, p pair) error {
 	}
 	r.progress(p, "primary in %s", p.to.cluster.Name)
 	r.prepareForPods(ctx, p.to)
-	if err := r.reserve(ctx, p.from); err != nil {
+	if err := p.from.Reserve(ctx, r.writer(p.from)); err != nil {
 		r.say(p, "warning: %v", err)
 	}
-	return errors.Join(r.ensureSchedule(ctx, p.to, every), p.to.checkStillClaimed(ctx))
+	return errors.Join(r.ensureSchedule(ctx, p.to, every), p.to.CheckStillClaimed(ctx))
 }
 
 // forgetForcedFailovers is for images that agree. The record of a forced failover that was given up would make the next

@@ -15,6 +15,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/connect"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
+	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
@@ -39,19 +40,19 @@ func (r Run) find(ctx context.Context, from, to *inventory) []*candidate {
 // classify says whether a volume is protected, and why not. The annotation alone doesn't show it: an admin can have
 // set up the mirror by hand, or ended it.
 func (v *candidate) classify(ctx context.Context) (protection, error) {
-	isMarked := v.from.isMarked() || v.to.isMarked()
+	isMarked := v.from.IsMarked() || v.to.IsMarked()
 	switch {
 	case isMarked && v.reason != nil:
 		return unprotected, v.reason
-	case v.from.isMarked() && v.to.isMarked():
+	case v.from.IsMarked() && v.to.IsMarked():
 		return protected, nil
 	}
 	c := v.from
-	if c.pv == nil {
+	if c.PV == nil {
 		c = v.to
 	}
 	if !isMarked {
-		if err := checkLasting(c.claim); err != nil {
+		if err := pvc.CheckLasting(c.Claim); err != nil {
 			return otherStorage, err
 		}
 		return c.classifyUnmarked(ctx, v.reason)
@@ -81,7 +82,7 @@ func (c *replica) classifyUnmarked(ctx context.Context, unsupported error) (prot
 	case !i.IsMirrored():
 		return unprotected, c.errNotMirrored()
 	}
-	err := c.checkUnmanaged(ctx)
+	err := c.CheckUnmanaged(ctx)
 	if obstacle.IsRefused(err) {
 		return otherStorage, err
 	}
@@ -100,8 +101,8 @@ func (c *replica) isForeign(ctx context.Context, err error) bool {
 		return false
 	}
 	isForeign, _ := once(c, "is foreign", func() (bool, error) {
-		for n := range c.cluster.volumes {
-			if v, _ := c.cluster.replicaOf(&c.cluster.volumes[n]); v.isMarked() && v.rookNamespace == c.rookNamespace {
+		for n := range c.cluster.Volumes {
+			if v, _ := c.cluster.replicaOf(&c.cluster.Volumes[n]); v.IsMarked() && v.rookNamespace == c.rookNamespace {
 				return false, nil
 			}
 		}
@@ -134,13 +135,13 @@ func (i *inventory) pools() (pools []*replica) {
 			pools = append(pools, &replica{cluster: i, location: l, label: "pool " + l.pool})
 		}
 	}
-	for _, class := range i.classes {
-		for _, pool := range poolsOf(class) {
+	for _, class := range i.Classes {
+		for _, pool := range pvc.PoolsOf(class) {
 			add(location{rookNamespace: class.Parameters["clusterID"], pool: pool})
 		}
 	}
-	for n := range i.volumes {
-		if c, _ := i.replicaOf(&i.volumes[n]); c.isMarked() {
+	for n := range i.Volumes {
+		if c, _ := i.replicaOf(&i.Volumes[n]); c.IsMarked() {
 			add(c.location)
 		}
 	}
@@ -152,18 +153,18 @@ func (i *inventory) pools() (pools []*replica) {
 func (r Run) findWithoutVolumes(ctx context.Context, from, to *inventory) (found []*candidate) {
 	known := map[string]bool{}
 	for _, cluster := range []*inventory{from, to} {
-		for i := range cluster.volumes {
-			l, _ := locate(&cluster.volumes[i])
+		for i := range cluster.Volumes {
+			l, _ := locate(&cluster.Volumes[i])
 			known[l.spec()] = true
 		}
 	}
 	add := func(c *replica, label string, state protection, reason error) {
-		v := &candidate{pair: pair{c, &replica{cluster: to}}, protection: state, reason: reason}
+		v := &candidate{pair: pair{c, to.emptyReplica()}, protection: state, reason: reason}
 		v.key.Name = label
-		if c.claim != nil {
-			v.key = client.ObjectKeyFromObject(c.claim)
+		if c.Claim != nil {
+			v.key = client.ObjectKeyFromObject(c.Claim)
 		}
-		c.cluster, c.label, v.to.label = from, label, label
+		c.cluster, c.Cluster, c.label, v.to.label = from, from.Inventory, label, label
 		found = append(found, v)
 	}
 	for _, pool := range append(to.pools(), from.pools()...) {
@@ -181,8 +182,8 @@ func (r Run) findWithoutVolumes(ctx context.Context, from, to *inventory) (found
 			switch c, err := pool.recordedVolume(ctx, i); {
 			case err != nil:
 				add(&replica{}, spec, undecided, err)
-			case c != nil && r.selects(c.claim):
-				add(c, r.label(client.ObjectKeyFromObject(c.claim)), protected, nil)
+			case c != nil && r.Selects(c.Claim):
+				add(c, r.Label(client.ObjectKeyFromObject(c.Claim)), protected, nil)
 			case c == nil && !i.IsPrimary && r.Namespace == "":
 				add(&replica{}, spec, otherStorage, obstacle.Refuse("this copy in %s has no PersistentVolume, and volume "+
 					"protect didn't create it. To fail it over, create a static PersistentVolume and a PVC for it",

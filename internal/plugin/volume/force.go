@@ -56,7 +56,7 @@ func (r Run) ForceFailover(ctx context.Context, from, to Cluster) error {
 	if own.Err != nil {
 		return own.Err
 	}
-	lost := &inventory{Cluster: Cluster{Name: from.Name, Err: errors.New("it counts as down")}}
+	lost := newInventory(Cluster{Name: from.Name, Err: errors.New("it counts as down")})
 	found := r.find(ctx, lost, own)
 	takeovers, refusal := r.takeoversOf(ctx, found, <-probed)
 	if len(takeovers) == 0 {
@@ -78,7 +78,7 @@ func (r Run) lockAndTakeOver(ctx context.Context, takeovers []*takeover) error {
 	}
 	err := r.locked(ctx, replicas, func(ctx context.Context, r Run) error {
 		for _, t := range takeovers {
-			t.claimErr = t.checkOneVolumePerClaim(replicas)
+			t.claimErr = t.CheckOneVolumePerClaim(objectsOf(replicas))
 		}
 		return r.takeOver(ctx, takeovers)
 	})
@@ -111,8 +111,8 @@ func (r Run) takeoversOf(ctx context.Context, found []*candidate, peer *inventor
 		r.Print(fmt.Sprintf("%s can't be reached: %v", peer.Name, peer.Err))
 	}
 	peers := map[string]*replica{}
-	for i := range peer.volumes {
-		if c, err := peer.replicaOf(&peer.volumes[i]); err == nil {
+	for i := range peer.Volumes {
+		if c, err := peer.replicaOf(&peer.Volumes[i]); err == nil {
 			peers[c.spec()] = c
 		}
 	}
@@ -169,14 +169,14 @@ func (r Run) takeOver(ctx context.Context, takeovers []*takeover) error {
 
 // check reads the image, and refuses one that has no data to promote.
 func (t *takeover) check(ctx context.Context) error {
-	if err := t.checkUnmanaged(ctx); err != nil {
+	if err := t.CheckUnmanaged(ctx); err != nil {
 		return err
 	}
 	if err := t.read(ctx); err != nil {
 		return err
 	}
 	if t.claimErr == nil {
-		t.claimErr = t.checkClaimable(ctx)
+		t.claimErr = t.CheckClaimable(ctx)
 	}
 	t.usableErr = t.checkUsable(ctx, nil)
 	if err := t.checkCopy(); err != nil {
@@ -207,7 +207,7 @@ func (t *takeover) checkCopy() error {
 		return obstacle.Refuse("%s has no complete copy, but only the version that volume resync was about to discard. To "+
 			"promote that one anyway, remove the annotation %s from PersistentVolume %s. Ceph will still replace it "+
 			"with a new copy the next time it is demoted",
-			t.cluster.Name, v1alpha1.DiscardedImageAnnotation, t.pv.Name)
+			t.cluster.Name, v1alpha1.DiscardedImageAnnotation, t.PV.Name)
 	}
 	if t.peer != nil && t.peer.hasOverruled(t.replica) && !t.image.LastCopy().IsOwn() {
 		return obstacle.Refuse("the image in %[1]s is a mix of its own version and that of %[2]s, which took the volume over "+
@@ -336,11 +336,11 @@ func (r Run) prepare(ctx context.Context, t *takeover) error {
 	}
 	// A write that Kubernetes denies is no reason to leave the image behind.
 	t.volumeErr = r.writeVolume(ctx, t.replica, notes)
-	if t.volumeErr == nil && t.usableErr == nil && t.hasVolume() {
+	if t.volumeErr == nil && t.usableErr == nil && t.HasPV() {
 		t.volumeErr = r.writeRecords(ctx, t.replica)
 	}
-	if t.claimErr == nil && (t.hasVolume() || r.DryRun) {
-		t.claimErr = r.writeClaim(ctx, t.replica)
+	if t.claimErr == nil && (t.HasPV() || r.DryRun) {
+		t.claimErr = t.replica.WriteClaim(ctx, r.writer(t.replica))
 	}
 	if t.recovery == nil {
 		return nil
@@ -488,8 +488,8 @@ func (r Run) finish(ctx context.Context, t *takeover) error {
 		}
 		r.progress(t, "primary in %s", t.cluster.Name)
 		r.prepareForPods(ctx, t.replica)
-		if t.claimErr == nil && t.hasClaim() {
-			t.claimErr = t.checkStillClaimed(ctx)
+		if t.claimErr == nil && t.HasClaim() {
+			t.claimErr = t.CheckStillClaimed(ctx)
 		}
 	}
 	return errors.Join(r.ensureSchedule(ctx, t.replica, every), t.volumeErr, t.claimErr, t.usableErr)

@@ -21,6 +21,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
 )
 
 const (
@@ -182,15 +183,15 @@ func (l *lock) update(ctx context.Context, change func(entries map[string]string
 		}
 		owner := client.FieldOwner(v1alpha1.Manager)
 		switch {
-		case len(table.Data) == 0 && !isStored(table):
+		case len(table.Data) == 0 && !pvc.IsStored(table):
 		case len(table.Data) == 0:
 			err = l.cluster.Client.Delete(ctx, table, client.Preconditions{ResourceVersion: &table.ResourceVersion})
-		case isStored(table):
+		case pvc.IsStored(table):
 			err = l.cluster.Client.Update(ctx, table, owner)
 		default:
 			err = l.cluster.Client.Create(ctx, table, owner)
 		}
-		wasDeleted := isStored(table) && apierrors.IsNotFound(err)
+		wasDeleted := pvc.IsStored(table) && apierrors.IsNotFound(err)
 		if !apierrors.IsConflict(err) && !apierrors.IsAlreadyExists(err) && !wasDeleted {
 			return l.cluster.unreadable("write ConfigMap "+v1alpha1.VolumeLocksName, err)
 		}

@@ -3,9 +3,7 @@ package volume
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"maps"
-	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
@@ -15,15 +13,16 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 // peerVolume returns the PersistentVolume for the copy of an image, as if ceph-csi had provisioned it with the class in
 // the pool with this ID. If the handle of the source isn't known, the volume is static and can only be mounted.
 func peerVolume(source *replica, class storagev1.StorageClass, poolID int64) *corev1.PersistentVolume {
-	spec := source.pv.Spec.DeepCopy()
+	spec := source.PV.Spec.DeepCopy()
 	csi := &corev1.CSIPersistentVolumeSource{
-		Driver: class.Provisioner, FSType: spec.CSI.FSType, NodeStageSecretRef: secretOf(class, "node-stage", source),
+		Driver: class.Provisioner, FSType: spec.CSI.FSType, NodeStageSecretRef: pvc.SecretOf(class, "node-stage", &source.Volume),
 		VolumeAttributes: map[string]string{
 			"clusterID": class.Parameters["clusterID"], "pool": source.pool,
 			"imageFeatures": cmp.Or(spec.CSI.VolumeAttributes["imageFeatures"], "layering"),
@@ -37,7 +36,7 @@ func peerVolume(source *replica, class storagev1.StorageClass, poolID int64) *co
 	}
 	pv := &corev1.PersistentVolume{
 		ObjectMeta: metav1.ObjectMeta{
-			Name: source.pv.Name, Labels: maps.Clone(source.pv.Labels), Annotations: intervalAnnotation(source.interval()),
+			Name: source.PV.Name, Labels: maps.Clone(source.PV.Labels), Annotations: intervalAnnotation(source.interval()),
 		},
 		Spec: corev1.PersistentVolumeSpec{
 			Capacity: spec.Capacity, AccessModes: spec.AccessModes, VolumeMode: spec.VolumeMode,
@@ -45,26 +44,26 @@ func peerVolume(source *replica, class storagev1.StorageClass, poolID int64) *co
 			// The application's manifest names the class, which can't be changed in a PVC.
 			StorageClassName:              spec.StorageClassName,
 			PersistentVolumeReclaimPolicy: corev1.PersistentVolumeReclaimRetain,
-			ClaimRef:                      referenceTo(source.claim),
+			ClaimRef:                      pvc.ReferenceTo(source.Claim),
 			PersistentVolumeSource:        corev1.PersistentVolumeSource{CSI: csi},
 		},
 	}
-	h, isKnown := handleOf(source.pv)
+	h, isKnown := handleOf(source.PV)
 	if !isKnown {
 		makeStatic(pv, source)
 		return pv
 	}
 	csi.VolumeHandle = rbd.Handle{ClusterID: class.Parameters["clusterID"], PoolID: poolID, UUID: h.UUID}.String()
 	csi.VolumeAttributes["imageName"], csi.VolumeAttributes["journalPool"] = source.imageName, source.pool
-	csi.ControllerExpandSecretRef = secretOf(class, "controller-expand", source)
-	csi.ControllerPublishSecretRef = secretOf(class, "controller-publish", source)
-	csi.NodeExpandSecretRef = secretOf(class, "node-expand", source)
+	csi.ControllerExpandSecretRef = pvc.SecretOf(class, "controller-expand", &source.Volume)
+	csi.ControllerPublishSecretRef = pvc.SecretOf(class, "controller-publish", &source.Volume)
+	csi.NodeExpandSecretRef = pvc.SecretOf(class, "node-expand", &source.Volume)
 	pv.Annotations["pv.kubernetes.io/provisioned-by"] = class.Provisioner
-	if secret := secretOf(class, "provisioner", source); secret != nil {
+	if secret := pvc.SecretOf(class, "provisioner", &source.Volume); secret != nil {
 		pv.Annotations["volume.kubernetes.io/provisioner-deletion-secret-name"] = secret.Name
 		pv.Annotations["volume.kubernetes.io/provisioner-deletion-secret-namespace"] = secret.Namespace
 	}
-	if policy := originalPolicy(source.pv); policy != corev1.PersistentVolumeReclaimRetain {
+	if policy := pvc.OriginalPolicy(source.PV); policy != corev1.PersistentVolumeReclaimRetain {
 		pv.Annotations[v1alpha1.ReclaimPolicyAnnotation] = string(policy)
 	}
 	return pv
@@ -73,51 +72,24 @@ func peerVolume(source *replica, class storagev1.StorageClass, poolID int64) *co
 // makeStatic completes the result of peerVolume. A static original can be one of the application's manifests, so it is
 // copied as it is if that works.
 func makeStatic(pv *corev1.PersistentVolume, source *replica) {
-	csi, original := pv.Spec.CSI, source.pv.Spec.CSI
+	csi, original := pv.Spec.CSI, source.PV.Spec.CSI
 	csi.VolumeHandle, csi.VolumeAttributes["staticVolume"] = source.imageName, "true"
-	if !isStatic(source.pv) {
+	if !pvc.IsStatic(source.PV) {
 		return
 	}
-	maps.Copy(pv.Annotations, portableAnnotations(source.pv))
+	maps.Copy(pv.Annotations, pvc.PortableAnnotations(source.PV))
 	isSameCeph := csi.Driver == original.Driver && csi.VolumeAttributes["clusterID"] == source.rookNamespace
 	hasSameSecret := equality.Semantic.DeepEqual(csi.NodeStageSecretRef, original.NodeStageSecretRef)
-	if isSameCeph && (hasSameSecret || isFromManifest(source.pv)) {
+	if isSameCeph && (hasSameSecret || pvc.IsFromManifest(source.PV)) {
 		pv.Spec.CSI = original.DeepCopy()
 	}
 }
-
-// isFromManifest returns whether Helm, Argo CD, Flux or kubectl apply has written a PersistentVolume.
-func isFromManifest(pv *corev1.PersistentVolume) bool {
-	return slices.ContainsFunc([]string{
-		"meta.helm.sh/release-name", "argocd.argoproj.io/tracking-id", "kustomize.toolkit.fluxcd.io/name",
-		corev1.LastAppliedConfigAnnotation,
-	}, func(key string) bool { return pv.Annotations[key] != "" || pv.Labels[key] != "" })
-}
-
-// originalPolicy returns the reclaim policy that a volume would have if it weren't protected.
-func originalPolicy(pv *corev1.PersistentVolume) corev1.PersistentVolumeReclaimPolicy {
-	isDelete := pv.Spec.PersistentVolumeReclaimPolicy == corev1.PersistentVolumeReclaimDelete
-	wasDelete := pv.Annotations[v1alpha1.ReclaimPolicyAnnotation] == string(corev1.PersistentVolumeReclaimDelete)
-	if isDelete || wasDelete {
-		return corev1.PersistentVolumeReclaimDelete
-	}
-	return corev1.PersistentVolumeReclaimRetain
-}
-
-// referenceTo reserves a PersistentVolume for any claim with this name.
-func referenceTo(claim *corev1.PersistentVolumeClaim) *corev1.ObjectReference {
-	return &corev1.ObjectReference{
-		APIVersion: "v1", Kind: "PersistentVolumeClaim", Namespace: claim.Namespace, Name: claim.Name,
-	}
-}
-
-func isStored(object client.Object) bool { return object.GetResourceVersion() != "" }
 
 // complete builds the objects that one cluster lacks from those of the other one, without writing them. class names
 // the StorageClass for a new PersistentVolume, and can be empty.
 func (p pair) complete(ctx context.Context, class string) error {
 	source := *p.from
-	if !p.from.hasVolume() && p.to.hasVolume() {
+	if !p.from.HasPV() && p.to.HasPV() {
 		source = *p.to
 	}
 	for _, c := range p.sides() {
@@ -131,9 +103,9 @@ func (p pair) complete(ctx context.Context, class string) error {
 }
 
 func (c *replica) completeFrom(ctx context.Context, source *replica, chosen string) error {
-	isNew := !c.hasVolume()
+	isNew := !c.HasPV()
 	if isNew {
-		class, err := c.cluster.classFor(source, chosen)
+		class, err := c.cluster.ClassFor(&source.Volume, source.pool, chosen)
 		if err != nil {
 			return err
 		}
@@ -146,74 +118,39 @@ func (c *replica) completeFrom(ctx context.Context, source *replica, chosen stri
 		if err != nil {
 			return err
 		}
-		c.pv = peerVolume(source, class, poolID)
+		c.PV = peerVolume(source, class, poolID)
 	}
-	if !isNew && c.hasClaim() {
+	if !isNew && c.HasClaim() {
 		return nil
 	}
-	if isNew || source.hasClaim() || c.claim.Namespace == "" {
-		c.claim = peerClaim(source, c.pv)
+	if isNew || source.HasClaim() || c.Claim.Namespace == "" {
+		c.Claim = pvc.PeerClaim(&source.Volume, c.PV)
 	}
-	if stored := c.cluster.claims[client.ObjectKeyFromObject(c.claim)]; stored != nil && c.canBind(stored) {
-		c.claim = stored
+	if stored := c.cluster.Claims[client.ObjectKeyFromObject(c.Claim)]; stored != nil && c.CanBind(stored) {
+		c.Claim = stored
 	}
 	return nil
 }
 
-// writeVolume creates or corrects the PersistentVolume, and sets the annotations. An empty one is removed. With the
-// reclaim policy Delete, the deletion of the PVC would delete the primary image, and then the peer's copy too.
+// writeVolume is pvc.Volume.WritePV, and registers a new PersistentVolume with the CSI driver first.
 func (r Run) writeVolume(ctx context.Context, c *replica, notes map[string]string) error {
-	before, size := c.pv.DeepCopy(), c.size()
-	if policy := originalPolicy(c.pv); policy != corev1.PersistentVolumeReclaimRetain {
-		metav1.SetMetaDataAnnotation(&c.pv.ObjectMeta, v1alpha1.ReclaimPolicyAnnotation, string(policy))
+	if c.HasPV() {
+		return c.WritePV(ctx, r.writer(c), notes)
 	}
-	c.pv.Spec.PersistentVolumeReclaimPolicy = corev1.PersistentVolumeReclaimRetain
-	c.pv.Spec.Capacity = corev1.ResourceList{corev1.ResourceStorage: size.capacity}
-	for key, value := range notes {
-		metav1.SetMetaDataAnnotation(&c.pv.ObjectMeta, key, value)
-		if value == "" {
-			delete(c.pv.Annotations, key)
-		}
-	}
-	if c.claim.Namespace != "" {
-		metav1.SetMetaDataAnnotation(&c.pv.ObjectMeta, v1alpha1.ClaimAnnotation, encode(recordOf(c.claim, size)))
-		// The UID of a deleted PVC would keep the volume from binding to a new one.
-		if ref := c.pv.Spec.ClaimRef; !refersTo(c.pv, c.claim) || ref.UID != "" && ref.UID != c.claim.UID {
-			c.pv.Spec.ClaimRef = referenceTo(c.claim)
-		}
-		// Kubernetes only binds a PVC that has lost its volume to one that names its UID.
-		if c.claim.Status.Phase == corev1.ClaimLost {
-			c.pv.Spec.ClaimRef.UID = c.claim.UID
-		}
-	}
-	if !c.hasVolume() {
-		return r.createVolume(ctx, c)
-	}
-	if equality.Semantic.DeepEqual(before, c.pv) {
-		return nil
-	}
-	return r.change(c, "update the PersistentVolume (reclaim policy Retain)", func() error {
-		return c.cluster.Client.Patch(ctx, c.pv, client.MergeFrom(before), client.FieldOwner(v1alpha1.Manager))
-	})
-}
-
-func (r Run) createVolume(ctx context.Context, c *replica) error {
 	if err := r.writeRecords(ctx, c); err != nil {
 		return err
 	}
-	if isStatic(c.pv) {
+	if pvc.IsStatic(c.PV) {
 		r.say(c, "warning: its PersistentVolume in %s is static, because the original is static or has a "+
 			"volumeHandle of an unknown form. Pods can mount it there, but it can't be resized, snapshotted or cloned",
 			c.cluster.Name)
 	}
-	return r.change(c, "create the PersistentVolume (reclaim policy Retain)", func() error {
-		return c.cluster.Client.Create(ctx, c.pv, client.FieldOwner(v1alpha1.Manager))
-	})
+	return c.WritePV(ctx, r.writer(c), notes)
 }
 
 // removeAnnotation only writes the PersistentVolume if that has the annotation.
 func (r Run) removeAnnotation(ctx context.Context, c *replica, key string) error {
-	if !c.hasVolume() || c.pv.Annotations[key] == "" {
+	if !c.HasPV() || c.PV.Annotations[key] == "" {
 		return nil
 	}
 	return r.writeVolume(ctx, c, map[string]string{key: ""})
@@ -221,8 +158,8 @@ func (r Run) removeAnnotation(ctx context.Context, c *replica, key string) error
 
 // writePeerVolume gives the receiving cluster a PersistentVolume with the interval and the size of the source.
 func (r Run) writePeerVolume(ctx context.Context, p pair, every rbd.Interval) error {
-	p.to.minimum = p.from.size()
-	if p.to.hasVolume() {
+	p.to.Minimum = p.from.Size()
+	if p.to.HasPV() {
 		// It can have been restored from a backup.
 		if err := r.writeRecords(ctx, p.to); err != nil {
 			return err
@@ -233,28 +170,37 @@ func (r Run) writePeerVolume(ctx context.Context, p pair, every rbd.Interval) er
 
 // writeObjects is writePeerVolume, and gives the receiving cluster a PVC too.
 func (r Run) writeObjects(ctx context.Context, p pair, every rbd.Interval) error {
-	if err := r.copyMetadata(ctx, p); err != nil {
+	if err := r.copyPVCMetadata(ctx, p); err != nil {
 		return err
 	}
 	if err := r.writePeerVolume(ctx, p, every); err != nil {
 		return err
 	}
-	return r.writeClaim(ctx, p.to)
+	return p.to.WriteClaim(ctx, r.writer(p.to))
 }
 
-// reserve frees a volume from a PVC that was deleted with its application. Otherwise, the next PVC of that name would
-// get a new, empty volume.
-func (r Run) reserve(ctx context.Context, c *replica) error {
-	if !c.hasVolume() || c.claim.Namespace == "" {
+// prepareForPods follows a promotion. The volume is usable without it, so a failure is only a warning.
+func (r Run) prepareForPods(ctx context.Context, c *replica) {
+	all, err := c.EarlierAttachments(ctx)
+	if err == nil {
+		err = c.RetryDetach(ctx, r.writer(c), all)
+	}
+	if err != nil {
+		r.say(c, "warning: a pod may have to wait for up to five minutes: %v", err)
+	}
+	if c.IsLargerThan(c.image.Size) {
+		r.say(c, "note: its image in %s is smaller than its PersistentVolume. Raise the size of the PVC to "+
+			"correct that", c.cluster.Name)
+	}
+	if err := c.Grow(ctx, r.writer(c), c.image.Size); err != nil {
+		r.say(c, "warning: its PVC or PersistentVolume shows a smaller size than its image has: %v", err)
+	}
+}
+
+// copyPVCMetadata leaves the PVC alone if the application already runs in the receiving cluster.
+func (r Run) copyPVCMetadata(ctx context.Context, p pair) error {
+	if p.to.image.IsPrimary() {
 		return nil
 	}
-	now, err := c.readClaim(ctx)
-	if err != nil || isStored(now) {
-		return err
-	}
-	c.claim = portableClaim(c.claim)
-	if err := r.writeVolume(ctx, c, nil); err != nil {
-		return fmt.Errorf("keep the volume for the next PVC of its name: %w", err)
-	}
-	return nil
+	return p.to.CopyMetadata(ctx, r.writer(p.to), &p.from.Volume)
 }

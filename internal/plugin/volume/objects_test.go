@@ -15,6 +15,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
@@ -189,7 +190,7 @@ func TestClassOfThePeerOnlyNamesTheDriverAndTheSecrets(t *testing.T) {
 			class.Parameters["topologyConstrainedPools"] = `[{"poolName":"pool","domainSegments":[]}]`
 		},
 		"the name of its Secret is a template": func(class *storagev1.StorageClass) {
-			class.Parameters[parameterPrefix+"node-stage-secret-name"] = "node-of-${pvc.annotations['site']}"
+			class.Parameters[pvc.ParameterPrefix+"node-stage-secret-name"] = "node-of-${pvc.annotations['site']}"
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -241,7 +242,7 @@ func (s *site) resize(name, request, capacity string) {
 	s.editVolume(name, func(pv *corev1.PersistentVolume) {
 		pv.Spec.Capacity[corev1.ResourceStorage] = resource.MustParse(capacity)
 	})
-	s.editClaim(name, func(claim *corev1.PersistentVolumeClaim) { setRequest(claim, resource.MustParse(request)) })
+	s.editClaim(name, func(claim *corev1.PersistentVolumeClaim) { pvc.SetRequest(claim, resource.MustParse(request)) })
 }
 
 // sizes returns the request of the PVC and the capacity of the PersistentVolume.
@@ -298,13 +299,13 @@ func TestStaticVolumeOfAChartIsCopiedAsItIs(t *testing.T) {
 	original := &corev1.PersistentVolume{}
 	original.Labels, original.Annotations = map[string]string{"app": "db"}, helmAnnotations
 	original.Spec.CSI = &corev1.CSIPersistentVolumeSource{
-		Driver: rbdDriver, VolumeHandle: "disk", NodeStageSecretRef: &corev1.SecretReference{Name: "node"},
+		Driver: pvc.RBDDriver, VolumeHandle: "disk", NodeStageSecretRef: &corev1.SecretReference{Name: "node"},
 		VolumeAttributes: map[string]string{"clusterID": "rook", "pool": "pool", "staticVolume": "true"},
 	}
-	source, err := (&inventory{}).replicaOf(original)
+	source, err := (newInventory(Cluster{})).replicaOf(original)
 	require.NoError(t, err)
-	pv := peerVolume(source, storagev1.StorageClass{Provisioner: rbdDriver, Parameters: map[string]string{
-		"clusterID": "rook", "mapOptions": "notrim", parameterPrefix + "secret-name": "node",
+	pv := peerVolume(source, storagev1.StorageClass{Provisioner: pvc.RBDDriver, Parameters: map[string]string{
+		"clusterID": "rook", "mapOptions": "notrim", pvc.ParameterPrefix + "secret-name": "node",
 	}}, 1)
 	require.Equal(t, original.Spec.CSI, pv.Spec.CSI)
 	require.Equal(t, original.Labels, pv.Labels)
@@ -361,7 +362,7 @@ func TestVolumeOfACephClusterElsewhere(t *testing.T) {
 func TestClassOfAnotherCephClusterNeedsNoRights(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		w.withProtected("a").east.add(&storagev1.StorageClass{
-			ObjectMeta: metav1.ObjectMeta{Name: "tenant"}, Provisioner: rbdDriver,
+			ObjectMeta: metav1.ObjectMeta{Name: "tenant"}, Provisioner: pvc.RBDDriver,
 			Parameters: map[string]string{"pool": "pool", "clusterID": strings.Repeat("0a", 16)},
 		})
 		c := w.command()

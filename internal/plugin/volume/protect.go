@@ -10,6 +10,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
@@ -82,18 +83,18 @@ func (r Run) volumesToProtect(ctx context.Context, a, b Cluster, o ProtectOption
 	}
 	found := r.find(ctx, from, to)
 	accepts := func(v *candidate) bool {
-		return v.protection == protected || v.protection != otherStorage && v.from.hasClaim()
+		return v.protection == protected || v.protection != otherStorage && v.from.HasClaim()
 	}
 	if err := r.checkNames(found, accepts); err != nil {
 		return nil, err
 	}
 	for _, v := range found {
 		// The peer only gets its PersistentVolume when the first copy has arrived.
-		isNew := v.from.hasClaim() && (!v.from.isMarked() || !v.to.isMarked())
+		isNew := v.from.HasClaim() && (!v.from.IsMarked() || !v.to.IsMarked())
 		switch {
 		case accepts(v) && (isNew || !o.OnlyNew):
 			accepted = append(accepted, v)
-		case !accepts(v) && v.from.hasClaim():
+		case !accepts(v) && v.from.HasClaim():
 			r.say(v, "skipped: %v", v.reason)
 		}
 	}
@@ -107,8 +108,8 @@ func (v *candidate) planProtection(ctx context.Context, class string) error {
 	if v.protection == undecided {
 		return v.reason
 	}
-	if v.from.pv != nil {
-		if _, err := locate(v.from.pv); err != nil {
+	if v.from.PV != nil {
+		if _, err := locate(v.from.PV); err != nil {
 			return err
 		}
 	}
@@ -123,14 +124,14 @@ func (r Run) checkProtection(ctx context.Context, p pair) error {
 		return nil
 	}
 	if p.wantsClaim() {
-		if err := p.to.checkClaimable(ctx); err != nil {
+		if err := p.to.CheckClaimable(ctx); err != nil {
 			return err
 		}
 	}
 	if err := p.to.checkUsable(ctx, p.from); err != nil || p.needsOnlyClaim() {
 		return err
 	}
-	if err := errors.Join(p.from.checkSource(), checkNotHook(p.from.claim)); err != nil {
+	if err := errors.Join(p.from.checkSource(), pvc.CheckNotHook(p.from.Claim)); err != nil {
 		return err
 	}
 	if !p.to.image.Exists() {
@@ -148,7 +149,7 @@ func (r Run) checkProtection(ctx context.Context, p pair) error {
 // (findings/rbd-mirror-keeps-zeroed-objects.sh), and only a new PersistentVolume can get other options.
 func (r Run) warnOfTrim(pairs []pair) {
 	canTrim := func(c *replica) bool {
-		return !strings.Contains(c.pv.Spec.CSI.VolumeAttributes["mapOptions"], "notrim")
+		return !strings.Contains(c.PV.Spec.CSI.VolumeAttributes["mapOptions"], "notrim")
 	}
 	if replicas := bothSides(pairs); slices.ContainsFunc(replicas, canTrim) {
 		c := replicas[slices.IndexFunc(replicas, canTrim)]
@@ -159,13 +160,13 @@ func (r Run) warnOfTrim(pairs []pair) {
 }
 
 // wantsClaim returns false if the user has deleted the PVC in the first cluster. Only a failover brings it back then.
-func (p pair) wantsClaim() bool { return p.from.hasClaim() }
+func (p pair) wantsClaim() bool { return p.from.HasClaim() }
 
 func (p pair) isReversed() bool { return p.to.image.IsPrimary() && !p.from.image.IsPrimary() }
 
 // needsOnlyClaim returns whether the peer has lost the PVC of a protected volume, and can't receive its data now.
 func (p pair) needsOnlyClaim() bool {
-	hasLostClaim := p.wantsClaim() && !p.to.hasClaim() && p.to.image.IsMirrored()
+	hasLostClaim := p.wantsClaim() && !p.to.HasClaim() && p.to.image.IsMirrored()
 	canReceive := p.from.image.IsPrimary() && p.checkNotSplit() == nil
 	return hasLostClaim && !canReceive
 }
@@ -235,7 +236,7 @@ func (c *replica) checkIndependent(ctx context.Context) error {
 // recordVolume stores the PersistentVolume with its primary image, so that a failover can create it again.
 func (r Run) recordVolume(ctx context.Context, c *replica) error {
 	return r.change(c, "store the PersistentVolume in the metadata of the image", func() error {
-		return c.script().SetMetadata(ctx, c.imageName, v1alpha1.VolumeMetadataKey, encodeVolume(c.pv))
+		return c.script().SetMetadata(ctx, c.imageName, v1alpha1.VolumeMetadataKey, pvc.EncodeVolume(c.PV))
 	})
 }
 
@@ -268,7 +269,7 @@ func (r Run) startMirror(ctx context.Context, p pair, named string) error {
 	if err != nil {
 		return err
 	}
-	if p.to.isMarked() && p.to.hasVolume() {
+	if p.to.IsMarked() && p.to.HasPV() {
 		// A disaster can come before the snapshot has arrived, and a forced failover only knows this annotation.
 		if err := r.writeVolume(ctx, p.to, intervalAnnotation(every)); err != nil {
 			return err
@@ -285,7 +286,7 @@ func (r Run) finishProtection(ctx context.Context, p pair) error {
 	if !r.DryRun && !p.hasArrived() {
 		return p.notYet(ctx, "hasn't received the snapshot")
 	}
-	if err := r.copyMetadata(ctx, p); err != nil {
+	if err := r.copyPVCMetadata(ctx, p); err != nil {
 		return err
 	}
 	every := p.from.interval()
@@ -293,11 +294,11 @@ func (r Run) finishProtection(ctx context.Context, p pair) error {
 		return err
 	}
 	if p.wantsClaim() {
-		if err := r.writeClaim(ctx, p.to); err != nil {
+		if err := p.to.WriteClaim(ctx, r.writer(p.to)); err != nil {
 			return err
 		}
 	}
-	for _, warning := range p.deploymentWarnings() {
+	for _, warning := range p.to.DeploymentWarnings(&p.from.Volume) {
 		r.say(p, "warning: %s", warning)
 	}
 	if !r.DryRun {

@@ -6,61 +6,11 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
-
-// encode returns the JSON of a record. None has a type that can fail.
-func encode(record any) string {
-	text, _ := json.Marshal(record)
-	return string(text)
-}
-
-// isMarked returns whether protect has annotated the PersistentVolume.
-func (c *replica) isMarked() bool {
-	return c.pv != nil && c.pv.Annotations[v1alpha1.SnapshotIntervalAnnotation] != ""
-}
-
-// claimRecord is the value of ClaimAnnotation.
-type claimRecord struct {
-	Namespace   string            `json:"namespace"`
-	Name        string            `json:"name"`
-	Labels      map[string]string `json:"labels,omitempty"`
-	Annotations map[string]string `json:"annotations,omitempty"`
-	// Spec has the request that belongs to Capacity, which was that of the PersistentVolume at the time.
-	Spec     *corev1.PersistentVolumeClaimSpec `json:"spec,omitempty"`
-	Capacity resource.Quantity                 `json:"capacity"`
-}
-
-func recordOf(claim *corev1.PersistentVolumeClaim, s size) claimRecord {
-	claim = portableClaim(claim)
-	claim.Spec.VolumeName = ""
-	setRequest(claim, s.request)
-	return claimRecord{claim.Namespace, claim.Name, claim.Labels, claim.Annotations, &claim.Spec, s.capacity}
-}
-
-func claimRecordOf(pv *corev1.PersistentVolume) (record claimRecord, exists bool) {
-	err := json.Unmarshal([]byte(pv.Annotations[v1alpha1.ClaimAnnotation]), &record)
-	return record, err == nil && record.Name != ""
-}
-
-// encodeVolume returns the value of VolumeMetadataKey. It has what peerVolume and formerClaim need.
-func encodeVolume(pv *corev1.PersistentVolume) string {
-	record := corev1.PersistentVolume{
-		ObjectMeta: metav1.ObjectMeta{Name: pv.Name, Labels: pv.Labels, Annotations: portableAnnotations(pv)},
-		Spec:       *pv.Spec.DeepCopy(),
-	}
-	record.Spec.ClaimRef = referenceTo(formerClaim(pv))
-	for _, key := range []string{
-		v1alpha1.SnapshotIntervalAnnotation, v1alpha1.ClaimAnnotation, v1alpha1.ReclaimPolicyAnnotation,
-	} {
-		metav1.SetMetaDataAnnotation(&record.ObjectMeta, key, pv.Annotations[key])
-	}
-	return encode(record)
-}
 
 // decodeVolume returns the volume of encodeVolume without a cluster, or nil for any other text.
 func decodeVolume(text string) *replica {
@@ -73,7 +23,7 @@ func decodeVolume(text string) *replica {
 		return nil
 	}
 	pv.ResourceVersion = ""
-	return &replica{pv: pv, claim: formerClaim(pv), location: l}
+	return &replica{Volume: pvc.Volume{PV: pv, Claim: pvc.FormerClaim(pv)}, location: l}
 }
 
 // forcedFailover is the value of ForcedFailoverAnnotation.
@@ -91,7 +41,7 @@ type forcedFailover struct {
 // lastForcedFailover returns the record for the current image, or nil. A resync replaces the image.
 func (c *replica) lastForcedFailover() *forcedFailover {
 	var record forcedFailover
-	err := json.Unmarshal([]byte(c.pv.Annotations[v1alpha1.ForcedFailoverAnnotation]), &record)
+	err := json.Unmarshal([]byte(c.PV.Annotations[v1alpha1.ForcedFailoverAnnotation]), &record)
 	if err != nil || record.ImageID != c.image.ID {
 		return nil
 	}
@@ -124,7 +74,13 @@ type discardedImage struct {
 // isDiscarded returns whether a resync has discarded the image, and it hasn't received a copy since.
 func (c *replica) isDiscarded() bool {
 	var record discardedImage
-	err := json.Unmarshal([]byte(c.pv.Annotations[v1alpha1.DiscardedImageAnnotation]), &record)
+	err := json.Unmarshal([]byte(c.PV.Annotations[v1alpha1.DiscardedImageAnnotation]), &record)
 	isNewer := func(s rbd.Snapshot) bool { return s.IsCompleteCopy() && s.ID > record.Snapshot }
 	return err == nil && record.ImageID == c.image.ID && !slices.ContainsFunc(c.image.Snapshots, isNewer)
+}
+
+// encode returns the JSON of a record. None has a type that can fail.
+func encode(record any) string {
+	text, _ := json.Marshal(record)
+	return string(text)
 }

@@ -4,41 +4,30 @@ import (
 	"context"
 	"errors"
 	"regexp"
-	"strconv"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 // replica is a volume in one cluster.
 type replica struct {
+	pvc.Volume
+
 	cluster *inventory
 	// label names the volume in messages.
 	label string
-	// claim and pv are the stored objects, or those that the commands would create. Both are nil until complete has
-	// built them for a cluster that has no PersistentVolume.
-	claim *corev1.PersistentVolumeClaim
-	pv    *corev1.PersistentVolume
 	location
 	// image is the result of the last read.
 	image rbd.Image
 	// isHidden is true while a forced failover keeps clients from opening the image.
 	isHidden bool
-	// minimum is the size that the volume is known to have, although its objects may not show it yet.
-	minimum size
 }
 
 func (c *replica) name() string { return c.label }
-
-func (c *replica) hasVolume() bool { return c.pv != nil && isStored(c.pv) }
-
-func (c *replica) hasClaim() bool { return c.claim != nil && isStored(c.claim) }
 
 // location is where the image of a PersistentVolume is.
 type location struct {
@@ -54,9 +43,6 @@ func (l location) hasPool() bool {
 	return plainName.MatchString(l.rookNamespace) && plainName.MatchString(l.pool)
 }
 
-// rbdDriver ends the name of ceph-csi's driver, which Rook prefixes with the namespace of its operator.
-const rbdDriver = "rbd.csi.ceph.com"
-
 var errNotRBD = errors.New("it isn't an RBD volume of ceph-csi")
 
 // plainName matches a name that rbd takes neither for a flag nor for a path.
@@ -68,16 +54,16 @@ func locate(pv *corev1.PersistentVolume) (location, error) {
 	switch {
 	case csi != nil && strings.HasSuffix(csi.Driver, "cephfs.csi.ceph.com"):
 		return location{}, obstacle.Refuse("%w, but a CephFS volume: see docs/cephfs.md", errNotRBD)
-	case csi == nil || !strings.HasSuffix(csi.Driver, rbdDriver):
+	case csi == nil || !strings.HasSuffix(csi.Driver, pvc.RBDDriver):
 		return location{}, obstacle.RefusedError{Err: errNotRBD}
 	}
 	attributes := csi.VolumeAttributes
 	l := location{rookNamespace: attributes["clusterID"], pool: attributes["pool"], imageName: attributes["imageName"]}
-	if isStatic(pv) {
+	if pvc.IsStatic(pv) {
 		l.imageName = csi.VolumeHandle
 	}
 	switch {
-	case isTrue(attributes["encrypted"]):
+	case pvc.IsTrue(attributes["encrypted"]):
 		return l, obstacle.Refuse("it is encrypted, and the other cluster wouldn't have its key: see " +
 			"docs/volume-replication.md")
 	case attributes["radosNamespace"] != "":
@@ -87,44 +73,6 @@ func locate(pv *corev1.PersistentVolume) (location, error) {
 			pv.Name)
 	}
 	return l, nil
-}
-
-func isTrue(text string) bool {
-	value, _ := strconv.ParseBool(text)
-	return value
-}
-
-const replicationGroup = "replication.storage.openshift.io"
-
-// checkUnmanaged refuses a claim whose image csi-addons promotes and demotes. It would undo each change.
-func (c *replica) checkUnmanaged(ctx context.Context) error {
-	if !c.hasClaim() {
-		return nil
-	}
-	list, err := once(c, "VolumeReplications in "+c.claim.Namespace, func() (*unstructured.UnstructuredList, error) {
-		list := &unstructured.UnstructuredList{}
-		list.SetAPIVersion(replicationGroup + "/v1alpha1")
-		list.SetKind("VolumeReplicationList")
-		return list, c.cluster.Client.List(ctx, list, client.InNamespace(c.claim.Namespace))
-	})
-	if err != nil && !kube.Absent(err) {
-		return c.cluster.unreadable("list the VolumeReplications", err)
-	}
-	manager := ""
-	if group := c.claim.Annotations[replicationGroup+"/volume-group-replication-name"]; group != "" {
-		manager = "VolumeGroupReplication " + group
-	}
-	for _, item := range list.Items {
-		source, _, _ := unstructured.NestedString(item.Object, "spec", "dataSource", "name")
-		if source == c.claim.Name {
-			manager = "VolumeReplication " + item.GetName()
-		}
-	}
-	if manager != "" {
-		return obstacle.Refuse("%s in %s manages it: change that object instead (docs/volume-replication.md)",
-			manager, c.cluster.Name)
-	}
-	return nil
 }
 
 // pair is a protected volume. Its data goes from one cluster to the other.
@@ -158,7 +106,7 @@ func (p pair) readProgress(ctx context.Context) error {
 // open reads the image, for a command that holds its lock and changes it. It takes back what an interrupted forced
 // failover has done before the promotion.
 func (r Run) open(ctx context.Context, c *replica) error {
-	if err := c.checkUnmanaged(ctx); err != nil {
+	if err := c.CheckUnmanaged(ctx); err != nil {
 		return err
 	}
 	if err := c.read(ctx); err != nil {
@@ -208,4 +156,11 @@ func (p pair) checkSameData() error {
 			p.to.cluster.Name, p.to.spec())
 	}
 	return nil
+}
+
+func objectsOf(replicas []*replica) (volumes []*pvc.Volume) {
+	for _, c := range replicas {
+		volumes = append(volumes, &c.Volume)
+	}
+	return volumes
 }

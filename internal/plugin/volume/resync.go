@@ -151,11 +151,11 @@ func (p pair) readReplacement(ctx context.Context) (r replacement, err error) {
 // unfinishedResyncs returns how many bytes the earlier resyncs of other volumes may still take in each Ceph cluster.
 func unfinishedResyncs(pairs []pair) map[string]int64 {
 	cluster, sizes := pairs[0].to.cluster, map[string]int64{}
-	for i := range cluster.volumes {
-		c, _ := cluster.replicaOf(&cluster.volumes[i])
+	for i := range cluster.Volumes {
+		c, _ := cluster.replicaOf(&cluster.Volumes[i])
 		isSelected := slices.ContainsFunc(pairs, func(p pair) bool { return p.to.location == c.location })
-		if !isSelected && c.pv.Annotations[v1alpha1.DiscardedImageAnnotation] != "" {
-			sizes[c.rookNamespace] += c.pv.Spec.Capacity.Storage().Value()
+		if !isSelected && c.PV.Annotations[v1alpha1.DiscardedImageAnnotation] != "" {
+			sizes[c.rookNamespace] += c.PV.Spec.Capacity.Storage().Value()
 		}
 	}
 	return sizes
@@ -289,7 +289,7 @@ func (r Run) discard(ctx context.Context, pairs []pair, isPermanent bool) error 
 // markDiscarded keeps a forced failover from taking the image for a copy until Ceph has replaced it. That has to come
 // before the demotion, whose snapshot looks like recent data.
 func (r Run) markDiscarded(ctx context.Context, c *replica) error {
-	if !c.hasVolume() {
+	if !c.HasPV() {
 		return nil
 	}
 	record := encode(discardedImage{ImageID: c.image.ID, Snapshot: c.image.Newest().ID})

@@ -138,7 +138,7 @@ func TestPoolsOfOneCephClusterShareTheirSpace(t *testing.T) {
 	replacements := map[pair]replacement{}
 	for _, pool := range []string{"first", "second"} {
 		require.NoError(t, checkSpace(replacements, map[string]int64{}))
-		replacements[pair{to: &replica{cluster: &inventory{}}}] = replacement{
+		replacements[pair{to: &replica{cluster: newInventory(Cluster{})}}] = replacement{
 			delay: rbd.DeleteDelay{Seconds: 1}, old: rbd.Space{DataPool: pool, Available: 100 << 30}, needed: 80 << 30,
 		}
 	}

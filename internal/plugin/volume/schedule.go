@@ -29,7 +29,7 @@ func (c *replica) schedule(ctx context.Context) (rbd.Schedule, error) {
 
 // promisedInterval returns the interval that protect has stored, or zero.
 func (c *replica) promisedInterval() rbd.Interval {
-	return rbd.ParseInterval(c.pv.Annotations[v1alpha1.SnapshotIntervalAnnotation])
+	return rbd.ParseInterval(c.PV.Annotations[v1alpha1.SnapshotIntervalAnnotation])
 }
 
 // interval returns the interval that an image should have, given the one that applies to it. That can be omitted.

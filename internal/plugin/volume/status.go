@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/duration"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
@@ -158,19 +159,19 @@ func (p pair) lacksOriginal() bool {
 
 // examineSide reads the objects and the image in one cluster, and returns whether it has found a mirrored image.
 func (s *Status) examineSide(ctx context.Context, c *replica) bool {
-	if !s.note(c.cluster.Err) || c.pv == nil {
+	if !s.note(c.cluster.Err) || c.PV == nil {
 		return false
 	}
 	switch {
-	case !c.hasVolume():
+	case !c.HasPV():
 		s.note(obstacle.Refuse("%s has no PersistentVolume for it: run volume protect", c.cluster.Name))
-	case c.pv.Spec.PersistentVolumeReclaimPolicy != corev1.PersistentVolumeReclaimRetain:
+	case c.PV.Spec.PersistentVolumeReclaimPolicy != corev1.PersistentVolumeReclaimRetain:
 		s.note(obstacle.Refuse("deleting the PVC in %s can delete both images: run volume protect", c.cluster.Name))
-	case c.claim.Status.Phase == corev1.ClaimLost:
+	case c.Claim.Status.Phase == corev1.ClaimLost:
 		s.note(obstacle.Refuse("the PVC in %s has lost its PersistentVolume: run volume protect", c.cluster.Name))
-	case s.note(c.checkClaimName()) && !c.hasClaim():
+	case s.note(c.CheckClaimName()) && !c.HasClaim():
 		warning := fmt.Sprintf("%[1]s has no PVC for it, but a failover to %[1]s creates one", c.cluster.Name)
-		if ref := c.pv.Spec.ClaimRef; ref == nil || ref.UID != "" {
+		if ref := c.PV.Spec.ClaimRef; ref == nil || ref.UID != "" {
 			warning += ". If you create the PVC there yourself before the failover, it gets an empty volume. Run " +
 				"volume protect to prevent that"
 		}
@@ -214,16 +215,16 @@ func (s *Status) examinePrimary(ctx context.Context, p pair) rbd.Interval {
 		s.note(obstacle.Refuse("%s takes a snapshot every %s, but it was protected with an interval of %s: run volume protect",
 			c.cluster.Name, applied, promised))
 	}
-	if p.to.hasVolume() && p.to.interval() > applied {
+	if p.to.HasPV() && p.to.interval() > applied {
 		s.Warnings = append(s.Warnings, fmt.Sprintf("after a forced failover, %s would only take a snapshot every %s: "+
 			"run volume protect", p.to.cluster.Name, p.to.interval()))
 	}
-	if p.lacksMetadata() {
+	if p.to.LacksMetadata(&p.from.Volume) {
 		s.Warnings = append(s.Warnings, fmt.Sprintf("the PVC in %s lacks some labels or annotations, so -l or Helm "+
 			"may not recognize it after a disaster: run volume protect", p.to.cluster.Name))
 	}
-	s.note(checkNotHook(c.claim))
-	s.Warnings = append(s.Warnings, p.deploymentWarnings()...)
+	s.note(pvc.CheckNotHook(c.Claim))
+	s.Warnings = append(s.Warnings, p.to.DeploymentWarnings(&p.from.Volume)...)
 	s.Interval = applied.String()
 	return applied
 }
@@ -231,10 +232,10 @@ func (s *Status) examinePrimary(ctx context.Context, p pair) rbd.Interval {
 // examineCopy checks the image that receives.
 func (s *Status) examineCopy(ctx context.Context, p pair) {
 	c, source := p.to, p.from
-	if source.pv == nil || source.cluster.Err != nil {
+	if source.PV == nil || source.cluster.Err != nil {
 		source = nil
 	}
-	if s.note(c.checkUsable(ctx, source)) && c.hasVolume() {
+	if s.note(c.checkUsable(ctx, source)) && c.HasPV() {
 		s.note(c.checkRecorded(ctx))
 	}
 	s.note(p.checkDataPool(ctx))

@@ -12,6 +12,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
@@ -20,8 +21,8 @@ import (
 // doesn't matter.
 func (r Run) Unprotect(ctx context.Context, a, b Cluster) error {
 	// The annotations of the primary go last, so they still mark a volume after an interruption.
-	pairs, _, err := r.findPairs(ctx, a, b, anyClass, func(v *candidate) bool {
-		return v.protection == protected || v.from.isMarked() || v.to.isMarked()
+	pairs, _, err := r.findPairs(ctx, a, b, pvc.AnyClass, func(v *candidate) bool {
+		return v.protection == protected || v.from.IsMarked() || v.to.IsMarked()
 	})
 	if err != nil {
 		return err
@@ -143,24 +144,24 @@ func (r Run) removeObjects(ctx context.Context, c *replica) error {
 			return client.IgnoreNotFound(c.cluster.Client.Delete(ctx, object, client.Preconditions{UID: &uid}))
 		})
 	}
-	if c.hasVolume() && c.pv.Spec.PersistentVolumeReclaimPolicy != corev1.PersistentVolumeReclaimRetain {
+	if c.HasPV() && c.PV.Spec.PersistentVolumeReclaimPolicy != corev1.PersistentVolumeReclaimRetain {
 		// The driver would otherwise try to delete the image.
 		if err := r.writeVolume(ctx, c, nil); err != nil {
 			return err
 		}
 	}
-	if c.hasClaim() && c.claim.Spec.VolumeName == c.pv.Name {
-		if err := remove("PVC", c.claim); err != nil {
+	if c.HasClaim() && c.Claim.Spec.VolumeName == c.PV.Name {
+		if err := remove("PVC", c.Claim); err != nil {
 			return err
 		}
 	}
-	if err := r.releaseAttachments(ctx, c); err != nil {
+	if err := c.ReleaseAttachments(ctx, r.writer(c)); err != nil {
 		return err
 	}
-	if err := r.removeRecords(ctx, c); err != nil || !c.hasVolume() {
+	if err := r.removeRecords(ctx, c); err != nil || !c.HasPV() {
 		return err
 	}
-	return remove("PersistentVolume", c.pv)
+	return remove("PersistentVolume", c.PV)
 }
 
 // endMirror makes rbd-mirror move the copy to the trash.
@@ -193,11 +194,11 @@ func (c *replica) checkRemoved(ctx context.Context) error {
 	if c.image.Exists() {
 		return obstacle.Pending("rbd-mirror in %s hasn't removed the copy yet", c.cluster.Name)
 	}
-	if !c.hasVolume() {
+	if !c.HasPV() {
 		return nil
 	}
 	now := &corev1.PersistentVolume{}
-	err := c.cluster.Client.Get(ctx, client.ObjectKeyFromObject(c.pv), now)
+	err := c.cluster.Client.Get(ctx, client.ObjectKeyFromObject(c.PV), now)
 	if err == nil {
 		return obstacle.Pending("PersistentVolume %s in %s still has the finalizers %v",
 			now.Name, c.cluster.Name, now.Finalizers)
@@ -205,32 +206,23 @@ func (c *replica) checkRemoved(ctx context.Context) error {
 	return c.cluster.unreadable("read its PersistentVolume", client.IgnoreNotFound(err))
 }
 
-// isBound returns whether a PersistentVolume and a PVC are bound to each other, and stay so. The reclaim policy Delete
-// would destroy the data of any other PersistentVolume at once.
-func isBound(pv *corev1.PersistentVolume, claim *corev1.PersistentVolumeClaim) bool {
-	ref := pv.Spec.ClaimRef
-	areLinked := isStored(claim) && claim.Spec.VolumeName == pv.Name && ref != nil && ref.UID == claim.UID
-	areKept := claim.DeletionTimestamp == nil && pv.DeletionTimestamp == nil
-	return areLinked && areKept && pv.Status.Phase == corev1.VolumeBound
-}
-
 // unmark makes the PersistentVolume an ordinary one again.
 func (r Run) unmark(ctx context.Context, c *replica) error {
 	before := &corev1.PersistentVolume{}
-	err := c.cluster.Client.Get(ctx, client.ObjectKeyFromObject(c.pv), before)
-	if apierrors.IsNotFound(err) || !c.hasVolume() {
+	err := c.cluster.Client.Get(ctx, client.ObjectKeyFromObject(c.PV), before)
+	if apierrors.IsNotFound(err) || !c.HasPV() {
 		r.say(c, "no longer protected. %s keeps its image %s, which has no PersistentVolume", c.cluster.Name, c.spec())
 		return nil
 	}
 	if err != nil {
 		return c.cluster.unreadable("read its PersistentVolume", err)
 	}
-	claim, err := c.readClaim(ctx)
+	claim, err := c.ReadClaim(ctx)
 	if err != nil {
 		return err
 	}
 	pv := before.DeepCopy()
-	if policy := originalPolicy(pv); isBound(pv, claim) {
+	if policy := pvc.OriginalPolicy(pv); pvc.IsBound(pv, claim) {
 		pv.Spec.PersistentVolumeReclaimPolicy = policy
 	} else if policy != pv.Spec.PersistentVolumeReclaimPolicy {
 		r.say(c, "PersistentVolume %s in %s isn't bound, so it keeps the reclaim policy Retain. With its original "+

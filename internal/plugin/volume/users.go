@@ -12,6 +12,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
+	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
@@ -30,7 +31,7 @@ func (r Run) readUsers(ctx context.Context, cluster *inventory) (users, error) {
 	if err := cluster.Client.List(ctx, pods, client.InNamespace(r.Namespace)); err != nil {
 		return users{}, cluster.unreadable("list the pods", err)
 	}
-	attachments, err := cluster.listAttachments(ctx)
+	attachments, err := cluster.ListAttachments(ctx)
 	return users{pods.Items, attachments}, err
 }
 
@@ -47,17 +48,17 @@ func (r Run) checkUnused(ctx context.Context, replicas []*replica) error {
 			if err != nil {
 				return err
 			}
-			if err := c.checkNoPod(found.pods); err != nil {
+			if err := c.CheckNoPod(found.pods); err != nil {
 				return err
 			}
-			for _, a := range c.attachmentsIn(found.attachments) {
-				if isStuck(a) && !c.image.IsPrimary() {
+			for _, a := range c.AttachmentsIn(found.attachments) {
+				if pvc.IsStuck(a) && !c.image.IsPrimary() {
 					continue
 				}
-				if _, isRetried := retried.Load(c); isStuck(a) && !isRetried {
+				if _, isRetried := retried.Load(c); pvc.IsStuck(a) && !isRetried {
 					retried.Store(c, true)
 					// If this fails, the attacher only takes longer.
-					_ = r.retryDetach(ctx, c, found.attachments)
+					_ = c.RetryDetach(ctx, r.writer(c), found.attachments)
 				}
 				return obstacle.Pending("node %s in %s still has it attached (VolumeAttachment %s)", a.Spec.NodeName,
 					c.cluster.Name, a.Name)
@@ -67,32 +68,6 @@ func (r Run) checkUnused(ctx context.Context, replicas []*replica) error {
 			}
 			return c.checkUnwatched(ctx)
 		}
-	})
-}
-
-func (c *replica) checkNoPod(pods []corev1.Pod) (err error) {
-	for _, pod := range pods {
-		switch {
-		case !c.isUsedBy(pod):
-		case pod.DeletionTimestamp == nil:
-			return obstacle.Refuse("pod %s in %s uses it: stop the application first", pod.Name, c.cluster.Name)
-		default:
-			err = obstacle.Pending("pod %s in %s is still shutting down", pod.Name, c.cluster.Name)
-		}
-	}
-	return err
-}
-
-func (c *replica) isUsedBy(pod corev1.Pod) bool {
-	hasEnded := pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed
-	if hasEnded || !c.hasClaim() || pod.Namespace != c.claim.Namespace {
-		return false
-	}
-	return slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool {
-		if v.Ephemeral != nil {
-			return pod.Name+"-"+v.Name == c.claim.Name
-		}
-		return v.PersistentVolumeClaim != nil && v.PersistentVolumeClaim.ClaimName == c.claim.Name
 	})
 }
 

@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
-	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
@@ -29,18 +29,9 @@ type Cluster struct {
 	Err error
 }
 
-// Selection selects volumes by their PVCs, which have the same namespace and name in both clusters.
-type Selection struct {
-	// Namespace is empty for all namespaces.
-	Namespace string
-	// Names are those of the PVCs. Without them, Labels selects.
-	Names  []string
-	Labels labels.Selector
-}
-
 // Run is one run of a command.
 type Run struct {
-	Selection
+	pvc.Selection
 	DryRun bool
 	// Verbose shows the progress of each volume, even if there are many.
 	Verbose bool
@@ -173,6 +164,7 @@ func (r Run) change(c *replica, what string, write func() error) error {
 	return nil
 }
 
-func (c Cluster) unreadable(action string, err error) error {
-	return obstacle.Unreadable(c.Name, action, err)
+// writer returns change for one volume.
+func (r Run) writer(c *replica) pvc.Writer {
+	return func(what string, write func() error) error { return r.change(c, what, write) }
 }

@@ -25,6 +25,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/yaml"
 
+	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
@@ -136,10 +137,10 @@ func (s *site) addRook() {
 		ObjectMeta: metav1.ObjectMeta{Name: "block"}, Provisioner: name + ".rbd.csi.ceph.com",
 		Parameters: map[string]string{
 			"pool": "pool", "clusterID": "rook-" + name,
-			parameterPrefix + "secret-name":                 "provisioner-of-" + name,
-			parameterPrefix + "secret-namespace":            "rook-" + name,
-			parameterPrefix + "node-stage-secret-name":      "node-of-" + name,
-			parameterPrefix + "node-stage-secret-namespace": "rook-" + name,
+			pvc.ParameterPrefix + "secret-name":                 "provisioner-of-" + name,
+			pvc.ParameterPrefix + "secret-namespace":            "rook-" + name,
+			pvc.ParameterPrefix + "node-stage-secret-name":      "node-of-" + name,
+			pvc.ParameterPrefix + "node-stage-secret-namespace": "rook-" + name,
 		},
 		AllowVolumeExpansion: new(true),
 	}, &corev1.Secret{
@@ -277,7 +278,7 @@ func (s *site) image(name string) rbd.Image {
 // imageNamed returns the image that a client gets for this name. It is zero if there is none.
 func (s *site) imageNamed(name string) rbd.Image {
 	s.t.Helper()
-	c := &replica{cluster: &inventory{Cluster: s.cluster(nil)}, location: location{pool: "pool", imageName: name}}
+	c := &replica{cluster: newInventory(s.cluster(nil)), location: location{pool: "pool", imageName: name}}
 	require.NoError(s.t, c.read(s.t.Context()))
 	if c.isHidden {
 		return rbd.Image{}

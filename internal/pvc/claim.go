@@ -1,4 +1,4 @@
-package volume
+package pvc
 
 import (
 	"cmp"
@@ -26,7 +26,7 @@ var localAnnotations = []string{
 	"rook-clusterset.io/",
 }
 
-func portableAnnotations(object client.Object) map[string]string {
+func PortableAnnotations(object client.Object) map[string]string {
 	annotations := maps.Clone(object.GetAnnotations())
 	maps.DeleteFunc(annotations, func(key, _ string) bool {
 		return slices.ContainsFunc(localAnnotations, func(prefix string) bool { return strings.HasPrefix(key, prefix) })
@@ -39,7 +39,7 @@ func portableAnnotations(object client.Object) map[string]string {
 // cluster, where the garbage collector would delete the PVC.
 func portableClaim(claim *corev1.PersistentVolumeClaim) *corev1.PersistentVolumeClaim {
 	claim = claim.DeepCopy()
-	claim.Annotations = portableAnnotations(claim)
+	claim.Annotations = PortableAnnotations(claim)
 	if owner := metav1.GetControllerOf(claim); owner != nil && owner.Kind == "DataVolume" {
 		// KubeVirt's importer then adopts the PVC, instead of refusing it.
 		metav1.SetMetaDataAnnotation(&claim.ObjectMeta, "cdi.kubevirt.io/storage.populatedFor", owner.Name)
@@ -52,9 +52,9 @@ func portableClaim(claim *corev1.PersistentVolumeClaim) *corev1.PersistentVolume
 	}
 }
 
-// formerClaim returns a PVC like the one that a PersistentVolume has or had. It has the name of the PersistentVolume
+// FormerClaim returns a PVC like the one that a PersistentVolume has or had. It has the name of the PersistentVolume
 // and no namespace if nothing is known about that PVC.
-func formerClaim(pv *corev1.PersistentVolume) *corev1.PersistentVolumeClaim {
+func FormerClaim(pv *corev1.PersistentVolume) *corev1.PersistentVolumeClaim {
 	record, _ := claimRecordOf(pv)
 	claim := &corev1.PersistentVolumeClaim{
 		ObjectMeta: metav1.ObjectMeta{
@@ -78,32 +78,32 @@ func formerClaim(pv *corev1.PersistentVolume) *corev1.PersistentVolumeClaim {
 	if !isRecorded {
 		request = *pv.Spec.Capacity.Storage()
 	}
-	setRequest(claim, request)
+	SetRequest(claim, request)
 	return claim
 }
 
-// peerClaim returns the PVC of the source for a PersistentVolume in the other cluster.
-func peerClaim(source *replica, pv *corev1.PersistentVolume) *corev1.PersistentVolumeClaim {
-	claim := portableClaim(source.claim)
+// PeerClaim returns the PVC of the source for a PersistentVolume in the other cluster.
+func PeerClaim(source *Volume, pv *corev1.PersistentVolume) *corev1.PersistentVolumeClaim {
+	claim := portableClaim(source.Claim)
 	claim.Spec.VolumeName = pv.Name
-	setRequest(claim, source.size().request)
+	SetRequest(claim, source.Size().request)
 	return claim
 }
 
-// canBind returns whether a PVC that isn't bound to the volume asks for it, or still waits for any volume.
-func (c *replica) canBind(claim *corev1.PersistentVolumeClaim) bool {
+// CanBind returns whether a PVC that isn't bound to the volume asks for it, or still waits for any volume.
+func (v *Volume) CanBind(claim *corev1.PersistentVolumeClaim) bool {
 	if claim.Spec.VolumeName != "" {
-		return claim.Spec.VolumeName == c.pv.Name && !c.isNameTaken()
+		return claim.Spec.VolumeName == v.PV.Name && !v.isNameTaken()
 	}
-	return !slices.ContainsFunc(c.cluster.volumes, func(other corev1.PersistentVolume) bool {
+	return !slices.ContainsFunc(v.Cluster.Volumes, func(other corev1.PersistentVolume) bool {
 		return refersTo(&other, claim) && isFor(&other, claim)
 	})
 }
 
 // isNameTaken returns whether the PersistentVolume is missing, and another one has its name.
-func (c *replica) isNameTaken() bool {
-	hasName := func(pv corev1.PersistentVolume) bool { return pv.Name == c.pv.Name }
-	return !c.hasVolume() && slices.ContainsFunc(c.cluster.volumes, hasName)
+func (v *Volume) isNameTaken() bool {
+	hasName := func(pv corev1.PersistentVolume) bool { return pv.Name == v.PV.Name }
+	return !v.HasPV() && slices.ContainsFunc(v.Cluster.Volumes, hasName)
 }
 
 // refersTo returns whether a PersistentVolume is bound to, or reserved for, a PVC of this name.
@@ -112,9 +112,9 @@ func refersTo(pv *corev1.PersistentVolume, claim *corev1.PersistentVolumeClaim) 
 	return ref != nil && ref.Namespace == claim.Namespace && ref.Name == claim.Name
 }
 
-// checkLasting refuses a PVC that only exists for one task, or that a task is still filling. In the other cluster, that
+// CheckLasting refuses a PVC that only exists for one task, or that a task is still filling. In the other cluster, that
 // task would start again and overwrite the copy.
-func checkLasting(claim *corev1.PersistentVolumeClaim) error {
+func CheckLasting(claim *corev1.PersistentVolumeClaim) error {
 	owner := ptr.Deref(metav1.GetControllerOf(claim), metav1.OwnerReference{})
 	// A StatefulSet makes a pod the owner before it scales down. The name of the pod then ends that of the PVC.
 	isOfPod := owner.Kind == "Pod" && !strings.HasSuffix(claim.Name, "-"+owner.Name)
@@ -133,8 +133,8 @@ func checkLasting(claim *corev1.PersistentVolumeClaim) error {
 	return nil
 }
 
-// checkNotHook refuses a PVC that its deployment tool deletes and creates again, instead of adopting it.
-func checkNotHook(claim *corev1.PersistentVolumeClaim) error {
+// CheckNotHook refuses a PVC that its deployment tool deletes and creates again, instead of adopting it.
+func CheckNotHook(claim *corev1.PersistentVolumeClaim) error {
 	for _, key := range []string{"helm.sh/hook", "argocd.argoproj.io/hook"} {
 		if value := claim.Annotations[key]; value != "" && value != "Skip" {
 			return obstacle.Refuse("its PVC has the annotation %s, so a deployment in the other cluster would replace the "+
@@ -144,143 +144,143 @@ func checkNotHook(claim *corev1.PersistentVolumeClaim) error {
 	return nil
 }
 
-// checkClaimName refuses a volume if its objects can't have their names.
-func (c *replica) checkClaimName() error {
-	stored := c.cluster.claims[client.ObjectKeyFromObject(c.claim)]
+// CheckClaimName refuses a volume if its objects can't have their names.
+func (v *Volume) CheckClaimName() error {
+	stored := v.Cluster.Claims[client.ObjectKeyFromObject(v.Claim)]
 	switch {
-	case c.isNameTaken():
+	case v.isNameTaken():
 		return obstacle.Refuse("PersistentVolume %s in %s is for other data: rename or remove it there",
-			c.pv.Name, c.cluster.Name)
-	case c.claim.Namespace == "":
-		return obstacle.Refuse("PersistentVolume %s in %s doesn't name a PVC: set its spec.claimRef", c.pv.Name, c.cluster.Name)
-	case c.pv.DeletionTimestamp != nil:
+			v.PV.Name, v.Cluster.Name)
+	case v.Claim.Namespace == "":
+		return obstacle.Refuse("PersistentVolume %s in %s doesn't name a PVC: set its spec.claimRef", v.PV.Name, v.Cluster.Name)
+	case v.PV.DeletionTimestamp != nil:
 		return obstacle.Refuse("PersistentVolume %s in %s is being deleted, but its PVC still exists. Make sure that its "+
-			"reclaim policy is Retain, delete the PVC, and run this command again", c.pv.Name, c.cluster.Name)
+			"reclaim policy is Retain, delete the PVC, and run this command again", v.PV.Name, v.Cluster.Name)
 	case stored != nil && stored.DeletionTimestamp != nil:
-		return obstacle.Refuse("its PVC in %s is being deleted: run this command again when it is gone", c.cluster.Name)
-	case stored != nil && !c.hasClaim():
-		return c.errOtherClaim()
+		return obstacle.Refuse("its PVC in %s is being deleted: run this command again when it is gone", v.Cluster.Name)
+	case stored != nil && !v.HasClaim():
+		return v.errOtherClaim()
 	}
 	return nil
 }
 
-func (c *replica) errOtherClaim() error {
-	stored := c.cluster.claims[client.ObjectKeyFromObject(c.claim)]
+func (v *Volume) errOtherClaim() error {
+	stored := v.Cluster.Claims[client.ObjectKeyFromObject(v.Claim)]
 	isProtected := func(pv corev1.PersistentVolume) bool {
-		return stored != nil && pv.Name == stored.Spec.VolumeName && (&replica{pv: &pv}).isMarked()
+		return stored != nil && pv.Name == stored.Spec.VolumeName && (&Volume{PV: &pv}).IsMarked()
 	}
-	if !c.hasVolume() && slices.ContainsFunc(c.cluster.volumes, isProtected) {
+	if !v.HasPV() && slices.ContainsFunc(v.Cluster.Volumes, isProtected) {
 		return obstacle.Refuse("the PVC of this name in %s still has the copy of an earlier volume, PersistentVolume %s. If "+
 			"you no longer need that volume, run volume unprotect for this PVC, and then volume protect",
-			c.cluster.Name, stored.Spec.VolumeName)
+			v.Cluster.Name, stored.Spec.VolumeName)
 	}
 	text := fmt.Sprintf("the PVC of this name in %s is for other data, and not for PersistentVolume %s. ",
-		c.cluster.Name, c.pv.Name)
-	if c.hasVolume() {
+		v.Cluster.Name, v.PV.Name)
+	if v.HasPV() {
 		text += "If that PVC has replaced the mirrored volume, run volume unprotect for this name. "
 	}
 	return obstacle.Refuse("%sTo bind the mirrored volume, pause any tool that would create that PVC again, save what you need "+
 		"from it, delete it, and run this command again", text)
 }
 
-// checkSameClaim refuses a volume that is bound to a PVC of another name than in the other cluster. The application
+// CheckSameClaim refuses a volume that is bound to a PVC of another name than in the other cluster. The application
 // would get an empty volume. That PVC can be in a namespace that the command hasn't listed.
-func (c *replica) checkSameClaim(source *replica) error {
-	ref := c.pv.Spec.ClaimRef
-	isBound := c.pv.Status.Phase == corev1.VolumeBound || c.hasClaim() && refersTo(c.pv, c.claim)
-	if ref == nil || !isBound || !source.hasClaim() || refersTo(c.pv, source.claim) {
+func (v *Volume) CheckSameClaim(source *Volume) error {
+	ref := v.PV.Spec.ClaimRef
+	IsBound := v.PV.Status.Phase == corev1.VolumeBound || v.HasClaim() && refersTo(v.PV, v.Claim)
+	if ref == nil || !IsBound || !source.HasClaim() || refersTo(v.PV, source.Claim) {
 		return nil
 	}
 	return obstacle.Refuse("its PVC in %[1]s is %[2]s/%[3]s, so the application wouldn't find the volume there. Make sure that "+
 		"PersistentVolume %[4]s in %[1]s has the reclaim policy Retain, delete that PVC, and run this command again",
-		c.cluster.Name, ref.Namespace, ref.Name, c.pv.Name)
+		v.Cluster.Name, ref.Namespace, ref.Name, v.PV.Name)
 }
 
-// checkClaimable refuses a volume that a pod couldn't get through its PVC, even after writeObjects.
-func (c *replica) checkClaimable(ctx context.Context) error {
-	if err := c.checkClaimName(); err != nil || c.hasClaim() {
+// CheckClaimable refuses a volume that a pod couldn't get through its PVC, even after writeObjects.
+func (v *Volume) CheckClaimable(ctx context.Context) error {
+	if err := v.CheckClaimName(); err != nil || v.HasClaim() {
 		return err
 	}
 	// This finds a missing namespace, a quota and a policy.
-	if err := c.cluster.Client.Create(ctx, c.claim.DeepCopy(), client.DryRunAll); err != nil {
-		return obstacle.Refuse("%s would not accept the PVC: %w", c.cluster.Name, err)
+	if err := v.Cluster.Client.Create(ctx, v.Claim.DeepCopy(), client.DryRunAll); err != nil {
+		return obstacle.Refuse("%s would not accept the PVC: %w", v.Cluster.Name, err)
 	}
 	return nil
 }
 
-// readClaim returns the PVC of the volume's name as it is now. It isn't stored if there is none.
-func (c *replica) readClaim(ctx context.Context) (*corev1.PersistentVolumeClaim, error) {
+// ReadClaim returns the PVC of the volume's name as it is now. It isn't stored if there is none.
+func (v *Volume) ReadClaim(ctx context.Context) (*corev1.PersistentVolumeClaim, error) {
 	now := &corev1.PersistentVolumeClaim{}
-	err := client.IgnoreNotFound(c.cluster.Client.Get(ctx, client.ObjectKeyFromObject(c.claim), now))
-	return now, c.cluster.unreadable("read its PVC", err)
+	err := client.IgnoreNotFound(v.Cluster.Client.Get(ctx, client.ObjectKeyFromObject(v.Claim), now))
+	return now, v.Cluster.unreadable("read its PVC", err)
 }
 
-// checkStillClaimed reads the PVC again at the end of a failover, which can take long. A StatefulSet that finds no PVC
+// CheckStillClaimed reads the PVC again at the end of a failover, which can take long. A StatefulSet that finds no PVC
 // silently starts on an empty volume.
-func (c *replica) checkStillClaimed(ctx context.Context) error {
-	now, err := c.readClaim(ctx)
+func (v *Volume) CheckStillClaimed(ctx context.Context) error {
+	now, err := v.ReadClaim(ctx)
 	if err != nil {
 		return err
 	}
-	if !isStored(now) || now.UID != c.claim.UID || now.DeletionTimestamp != nil {
+	if !IsStored(now) || now.UID != v.Claim.UID || now.DeletionTimestamp != nil {
 		return obstacle.Refuse("its PVC in %s was deleted in the meantime. Run this command again before you start the "+
-			"application", c.cluster.Name)
+			"application", v.Cluster.Name)
 	}
-	if now.Spec.VolumeName != c.pv.Name {
-		return c.errOtherClaim()
+	if now.Spec.VolumeName != v.PV.Name {
+		return v.errOtherClaim()
 	}
 	return nil
 }
 
-// checkOneVolumePerClaim refuses a volume whose PVC is missing if another volume wants a PVC of the same name. That
+// CheckOneVolumePerClaim refuses a volume whose PVC is missing if another volume wants a PVC of the same name. That
 // happens if a PVC was deleted, created again and protected again.
-func (c *replica) checkOneVolumePerClaim(others []*replica) error {
+func (v *Volume) CheckOneVolumePerClaim(others []*Volume) error {
 	for _, other := range others {
-		isRival := other != c && client.ObjectKeyFromObject(other.claim) == client.ObjectKeyFromObject(c.claim)
-		if isRival && (!c.hasClaim() || c.claim.Spec.VolumeName == "") {
+		isRival := other != v && client.ObjectKeyFromObject(other.Claim) == client.ObjectKeyFromObject(v.Claim)
+		if isRival && (!v.HasClaim() || v.Claim.Spec.VolumeName == "") {
 			return obstacle.Refuse("PersistentVolumes %s and %s in %s are both protected for this PVC, and %[1]s isn't bound. "+
 				"Give it another name in spec.claimRef in both clusters, and then keep it or run volume unprotect",
-				c.pv.Name, other.pv.Name, c.cluster.Name)
+				v.PV.Name, other.PV.Name, v.Cluster.Name)
 		}
 	}
 	return nil
 }
 
-// writeClaim creates the PVC if it is missing, and binds one that waits for a volume.
-func (r Run) writeClaim(ctx context.Context, c *replica) error {
-	if !c.hasClaim() {
-		setRequest(c.claim, c.size().request)
-		return r.change(c, "create the PVC", func() error {
-			if err := c.cluster.Client.Create(ctx, c.claim, client.FieldOwner(v1alpha1.Manager)); err != nil {
+// WriteClaim creates the PVC if it is missing, and binds one that waits for a volume.
+func (v *Volume) WriteClaim(ctx context.Context, write Writer) error {
+	if !v.HasClaim() {
+		SetRequest(v.Claim, v.Size().request)
+		return write("create the PVC", func() error {
+			if err := v.Cluster.Client.Create(ctx, v.Claim, client.FieldOwner(v1alpha1.Manager)); err != nil {
 				return err
 			}
-			return c.releaseFields(ctx)
+			return v.releaseFields(ctx)
 		})
 	}
-	if c.claim.Spec.VolumeName == "" {
+	if v.Claim.Spec.VolumeName == "" {
 		// Kubernetes would find the volume too, but the provisioner could be faster. The API server refuses this write
 		// if it was, because the field can only be set once.
-		return r.patchClaim(ctx, c, "bind the PVC that waits", func() { c.claim.Spec.VolumeName = c.pv.Name })
+		return v.patchClaim(ctx, write, "bind the PVC that waits", func() { v.Claim.Spec.VolumeName = v.PV.Name })
 	}
-	if c.claim.Spec.VolumeName != c.pv.Name {
+	if v.Claim.Spec.VolumeName != v.PV.Name {
 		// It has waited when the command began.
-		return c.errOtherClaim()
+		return v.errOtherClaim()
 	}
-	if ownsFields(c.claim) {
-		return r.change(c, "hand the PVC over to the application", func() error { return c.releaseFields(ctx) })
+	if ownsFields(v.Claim) {
+		return write("hand the PVC over to the application", func() error { return v.releaseFields(ctx) })
 	}
 	return nil
 }
 
-func (r Run) patchClaim(ctx context.Context, c *replica, what string, change func()) error {
-	before := c.claim.DeepCopy()
+func (v *Volume) patchClaim(ctx context.Context, write Writer, what string, change func()) error {
+	before := v.Claim.DeepCopy()
 	change()
-	return r.change(c, what, func() error {
-		err := c.cluster.Client.Patch(ctx, c.claim, client.MergeFrom(before), client.FieldOwner(v1alpha1.Manager))
+	return write(what, func() error {
+		err := v.Cluster.Client.Patch(ctx, v.Claim, client.MergeFrom(before), client.FieldOwner(v1alpha1.Manager))
 		if err != nil {
 			return err
 		}
-		return c.releaseFields(ctx)
+		return v.releaseFields(ctx)
 	})
 }
 
@@ -298,15 +298,15 @@ func ownsFields(claim *corev1.PersistentVolumeClaim) bool {
 
 // releaseFields gives up the fields that a write has taken. Otherwise, a server-side apply, as Helm 4 and Flux use it,
 // would fail with a conflict as soon as the manifest changes a label or the size.
-func (c *replica) releaseFields(ctx context.Context) error {
-	if !ownsFields(c.claim) {
+func (v *Volume) releaseFields(ctx context.Context) error {
+	if !ownsFields(v.Claim) {
 		return nil
 	}
 	// Kubernetes writes a new PVC several times while it binds it.
 	backoff := retry.DefaultBackoff
 	backoff.Steps, backoff.Factor = 10, 2
 	return retry.RetryOnConflict(backoff, func() error {
-		before, err := c.readClaim(ctx)
+		before, err := v.ReadClaim(ctx)
 		if err != nil || !ownsFields(before) {
 			return err
 		}
@@ -314,9 +314,9 @@ func (c *replica) releaseFields(ctx context.Context) error {
 		own := slices.IndexFunc(claim.ManagedFields, isOwnEntry)
 		claim.ManagedFields[own].FieldsV1 = metav1.NewFieldsV1(onlyVolumeName)
 		patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
-		err = c.cluster.Client.Patch(ctx, claim, patch)
+		err = v.Cluster.Client.Patch(ctx, claim, patch)
 		if err == nil {
-			c.claim.ManagedFields = claim.ManagedFields
+			v.Claim.ManagedFields = claim.ManagedFields
 		}
 		return err
 	})
@@ -324,18 +324,18 @@ func (c *replica) releaseFields(ctx context.Context) error {
 
 // missingMetadata returns the labels and annotations of the sending cluster's PVC that the other one needs. An
 // annotation that a deployment tool has written in the receiving cluster keeps its value.
-func (p pair) missingMetadata() (missingLabels, missingAnnotations map[string]string) {
-	if !p.from.hasClaim() || p.to.claim == nil {
+func (v *Volume) missingMetadata(source *Volume) (missingLabels, missingAnnotations map[string]string) {
+	if !source.HasClaim() || v.Claim == nil {
 		return nil, nil
 	}
-	wanted := portableClaim(p.from.claim)
+	wanted := portableClaim(source.Claim)
 	maps.DeleteFunc(wanted.Labels, func(key, value string) bool {
-		own, exists := p.to.claim.Labels[key]
+		own, exists := v.Claim.Labels[key]
 		return exists && own == value
 	})
 	maps.DeleteFunc(wanted.Annotations, func(key, value string) bool {
-		own, exists := p.to.claim.Annotations[key]
-		isOfTool := slices.ContainsFunc(p.to.claim.ManagedFields, func(entry metav1.ManagedFieldsEntry) bool {
+		own, exists := v.Claim.Annotations[key]
+		isOfTool := slices.ContainsFunc(v.Claim.ManagedFields, func(entry metav1.ManagedFieldsEntry) bool {
 			return entry.Manager != v1alpha1.Manager && entry.FieldsV1 != nil &&
 				strings.Contains(entry.FieldsV1.String(), `"f:`+key+`"`)
 		})
@@ -344,21 +344,9 @@ func (p pair) missingMetadata() (missingLabels, missingAnnotations map[string]st
 	return wanted.Labels, wanted.Annotations
 }
 
-func (p pair) lacksMetadata() bool {
-	missingLabels, missingAnnotations := p.missingMetadata()
+func (v *Volume) LacksMetadata(source *Volume) bool {
+	missingLabels, missingAnnotations := v.missingMetadata(source)
 	return len(missingLabels)+len(missingAnnotations) > 0
-}
-
-// copyMetadata adds what missingMetadata returns, unless the application already runs in the receiving cluster.
-func (r Run) copyMetadata(ctx context.Context, p pair) error {
-	if !p.lacksMetadata() || !p.to.hasClaim() || p.to.image.IsPrimary() {
-		return nil
-	}
-	missingLabels, missingAnnotations := p.missingMetadata()
-	return r.patchClaim(ctx, p.to, "copy the labels and annotations of the PVC", func() {
-		p.to.claim.Labels = labels.Merge(p.to.claim.Labels, missingLabels)
-		p.to.claim.Annotations = labels.Merge(p.to.claim.Annotations, missingAnnotations)
-	})
 }
 
 // differingField returns a field that can't be changed and that differs between two PVCs, or "".
@@ -375,4 +363,16 @@ func differingField(a, b corev1.PersistentVolumeClaimSpec) string {
 		return "selector"
 	}
 	return ""
+}
+
+// CopyMetadata adds what missingMetadata returns.
+func (v *Volume) CopyMetadata(ctx context.Context, write Writer, source *Volume) error {
+	if !v.LacksMetadata(source) || !v.HasClaim() {
+		return nil
+	}
+	missingLabels, missingAnnotations := v.missingMetadata(source)
+	return v.patchClaim(ctx, write, "copy the labels and annotations of the PVC", func() {
+		v.Claim.Labels = labels.Merge(v.Claim.Labels, missingLabels)
+		v.Claim.Annotations = labels.Merge(v.Claim.Annotations, missingAnnotations)
+	})
 }

@@ -1,0 +1,95 @@
+package pvc
+
+import (
+	"cmp"
+	"encoding/json"
+	"os"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	storagev1 "k8s.io/api/storage/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
+)
+
+// ParameterPrefix begins the parameters of a StorageClass that Kubernetes' own sidecars read.
+const ParameterPrefix = "csi.storage.k8s.io/"
+
+// PoolsOf returns the pools in which a StorageClass of ceph-csi creates RBD images.
+func PoolsOf(class storagev1.StorageClass) []string {
+	if !strings.HasSuffix(class.Provisioner, RBDDriver) {
+		return nil
+	}
+	var constrained []struct {
+		PoolName string `json:"poolName"`
+	}
+	// The driver reports a list that it can't read.
+	_ = json.Unmarshal([]byte(class.Parameters["topologyConstrainedPools"]), &constrained)
+	pools := []string{class.Parameters["pool"]}
+	for _, pool := range constrained {
+		pools = append(pools, pool.PoolName)
+	}
+	return pools
+}
+
+// SecretOf returns the Secret that a class names for a purpose such as node-stage, or nil. It fills in the placeholders
+// as the provisioner does.
+func SecretOf(class storagev1.StorageClass, purpose string, source *Volume) *corev1.SecretReference {
+	prefix := ParameterPrefix + purpose + "-secret-"
+	if class.Parameters[prefix+"name"] == "" {
+		prefix = ParameterPrefix + "secret-"
+	}
+	if class.Parameters[prefix+"name"] == "" {
+		return nil
+	}
+	values := map[string]string{
+		"pv.name": source.PV.Name, "pvc.name": source.Claim.Name, "pvc.namespace": source.Claim.Namespace,
+	}
+	for key, value := range source.Claim.Annotations {
+		values["pvc.annotations['"+key+"']"] = value
+	}
+	expand := func(field string) string {
+		return os.Expand(class.Parameters[prefix+field], func(key string) string { return values[key] })
+	}
+	return &corev1.SecretReference{Name: expand("name"), Namespace: expand("namespace")}
+}
+
+// AnyClass is the choice of a command that only has to find the copy, and creates no PersistentVolume.
+const AnyClass = "*"
+
+// ClassFor returns the StorageClass that names the driver and the Secrets for the pool. chosen can be empty.
+func (i *Inventory) ClassFor(source *Volume, pool, chosen string) (storagev1.StorageClass, error) {
+	var fitting []storagev1.StorageClass
+	var names []string
+	for _, class := range i.Classes {
+		if !slices.Contains(PoolsOf(class), pool) || SecretOf(class, "node-stage", source) == nil {
+			continue
+		}
+		if chosen == AnyClass || class.Name == cmp.Or(chosen, source.PV.Spec.StorageClassName) {
+			return class, nil
+		}
+		fitting = append(fitting, class)
+		names = append(names, class.Name)
+	}
+	switch {
+	case len(fitting) == 0:
+		return storagev1.StorageClass{}, obstacle.Refuse("%s has no StorageClass for pool %s: create one, because the copy "+
+			"takes its CSI driver and Secrets from it", i.Name, pool)
+	case len(fitting) > 1 || chosen != "":
+		return storagev1.StorageClass{}, obstacle.Refuse("the StorageClasses for pool %s in %s are %s. Choose one with "+
+			"volume protect --storage-class, or create one named %s",
+			pool, i.Name, strings.Join(names, ", "), cmp.Or(chosen, source.PV.Spec.StorageClassName))
+	}
+	return fitting[0], nil
+}
+
+// classNamed returns nil if there is no such class.
+func (i *Inventory) classNamed(name string) *storagev1.StorageClass {
+	for n := range i.Classes {
+		if i.Classes[n].Name == name {
+			return &i.Classes[n]
+		}
+	}
+	return nil
+}

@@ -1,0 +1,104 @@
+package pvc
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+)
+
+// IsFromManifest returns whether Helm, Argo CD, Flux or kubectl apply has written a PersistentVolume.
+func IsFromManifest(pv *corev1.PersistentVolume) bool {
+	return slices.ContainsFunc([]string{
+		"meta.helm.sh/release-name", "argocd.argoproj.io/tracking-id", "kustomize.toolkit.fluxcd.io/name",
+		corev1.LastAppliedConfigAnnotation,
+	}, func(key string) bool { return pv.Annotations[key] != "" || pv.Labels[key] != "" })
+}
+
+// OriginalPolicy returns the reclaim policy that a volume would have if it weren't protected.
+func OriginalPolicy(pv *corev1.PersistentVolume) corev1.PersistentVolumeReclaimPolicy {
+	isDelete := pv.Spec.PersistentVolumeReclaimPolicy == corev1.PersistentVolumeReclaimDelete
+	wasDelete := pv.Annotations[v1alpha1.ReclaimPolicyAnnotation] == string(corev1.PersistentVolumeReclaimDelete)
+	if isDelete || wasDelete {
+		return corev1.PersistentVolumeReclaimDelete
+	}
+	return corev1.PersistentVolumeReclaimRetain
+}
+
+// ReferenceTo reserves a PersistentVolume for any claim with this name.
+func ReferenceTo(claim *corev1.PersistentVolumeClaim) *corev1.ObjectReference {
+	return &corev1.ObjectReference{
+		APIVersion: "v1", Kind: "PersistentVolumeClaim", Namespace: claim.Namespace, Name: claim.Name,
+	}
+}
+
+// WritePV creates or corrects the PersistentVolume, and sets the annotations. An empty one is removed. With the
+// reclaim policy Delete, the deletion of the PVC would delete the primary image, and then the peer's copy too.
+func (v *Volume) WritePV(ctx context.Context, write Writer, notes map[string]string) error {
+	before, size := v.PV.DeepCopy(), v.Size()
+	if policy := OriginalPolicy(v.PV); policy != corev1.PersistentVolumeReclaimRetain {
+		metav1.SetMetaDataAnnotation(&v.PV.ObjectMeta, v1alpha1.ReclaimPolicyAnnotation, string(policy))
+	}
+	v.PV.Spec.PersistentVolumeReclaimPolicy = corev1.PersistentVolumeReclaimRetain
+	v.PV.Spec.Capacity = corev1.ResourceList{corev1.ResourceStorage: size.capacity}
+	for key, value := range notes {
+		metav1.SetMetaDataAnnotation(&v.PV.ObjectMeta, key, value)
+		if value == "" {
+			delete(v.PV.Annotations, key)
+		}
+	}
+	if v.Claim.Namespace != "" {
+		metav1.SetMetaDataAnnotation(&v.PV.ObjectMeta, v1alpha1.ClaimAnnotation, encode(recordOf(v.Claim, size)))
+		// The UID of a deleted PVC would keep the volume from binding to a new one.
+		if ref := v.PV.Spec.ClaimRef; !refersTo(v.PV, v.Claim) || ref.UID != "" && ref.UID != v.Claim.UID {
+			v.PV.Spec.ClaimRef = ReferenceTo(v.Claim)
+		}
+		// Kubernetes only binds a PVC that has lost its volume to one that names its UID.
+		if v.Claim.Status.Phase == corev1.ClaimLost {
+			v.PV.Spec.ClaimRef.UID = v.Claim.UID
+		}
+	}
+	if !v.HasPV() {
+		return write("create the PersistentVolume (reclaim policy Retain)", func() error {
+			return v.Cluster.Client.Create(ctx, v.PV, client.FieldOwner(v1alpha1.Manager))
+		})
+	}
+	if equality.Semantic.DeepEqual(before, v.PV) {
+		return nil
+	}
+	return write("update the PersistentVolume (reclaim policy Retain)", func() error {
+		return v.Cluster.Client.Patch(ctx, v.PV, client.MergeFrom(before), client.FieldOwner(v1alpha1.Manager))
+	})
+}
+
+// Reserve frees a volume from a PVC that was deleted with its application. Otherwise, the next PVC of that name would
+// get a new, empty volume.
+func (v *Volume) Reserve(ctx context.Context, write Writer) error {
+	if !v.HasPV() || v.Claim.Namespace == "" {
+		return nil
+	}
+	now, err := v.ReadClaim(ctx)
+	if err != nil || IsStored(now) {
+		return err
+	}
+	v.Claim = portableClaim(v.Claim)
+	if err := v.WritePV(ctx, write, nil); err != nil {
+		return fmt.Errorf("keep the volume for the next PVC of its name: %w", err)
+	}
+	return nil
+}
+
+// IsBound returns whether a PersistentVolume and a PVC are bound to each other, and stay so. The reclaim policy Delete
+// would destroy the data of any other PersistentVolume at once.
+func IsBound(pv *corev1.PersistentVolume, claim *corev1.PersistentVolumeClaim) bool {
+	ref := pv.Spec.ClaimRef
+	areLinked := IsStored(claim) && claim.Spec.VolumeName == pv.Name && ref != nil && ref.UID == claim.UID
+	areKept := claim.DeletionTimestamp == nil && pv.DeletionTimestamp == nil
+	return areLinked && areKept && pv.Status.Phase == corev1.VolumeBound
+}

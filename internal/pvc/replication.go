@@ -1,0 +1,44 @@
+package pvc
+
+import (
+	"context"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
+)
+
+const replicationGroup = "replication.storage.openshift.io"
+
+// CheckUnmanaged refuses a claim whose image csi-addons promotes and demotes. It would undo each change.
+func (v *Volume) CheckUnmanaged(ctx context.Context) error {
+	if !v.HasClaim() {
+		return nil
+	}
+	list, err := Once(v.Cluster, "VolumeReplications in "+v.Claim.Namespace, func() (*unstructured.UnstructuredList, error) {
+		list := &unstructured.UnstructuredList{}
+		list.SetAPIVersion(replicationGroup + "/v1alpha1")
+		list.SetKind("VolumeReplicationList")
+		return list, v.Cluster.Client.List(ctx, list, client.InNamespace(v.Claim.Namespace))
+	})
+	if err != nil && !kube.Absent(err) {
+		return v.Cluster.unreadable("list the VolumeReplications", err)
+	}
+	manager := ""
+	if group := v.Claim.Annotations[replicationGroup+"/volume-group-replication-name"]; group != "" {
+		manager = "VolumeGroupReplication " + group
+	}
+	for _, item := range list.Items {
+		source, _, _ := unstructured.NestedString(item.Object, "spec", "dataSource", "name")
+		if source == v.Claim.Name {
+			manager = "VolumeReplication " + item.GetName()
+		}
+	}
+	if manager != "" {
+		return obstacle.Refuse("%s in %s manages it: change that object instead (docs/volume-replication.md)",
+			manager, v.Cluster.Name)
+	}
+	return nil
+}
