@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -37,8 +38,10 @@ type command struct {
 	before     func(s *site, text string) error
 	afterWrite func()
 
-	mu        sync.Mutex
-	writes    int
+	mu     sync.Mutex
+	writes int
+	// written describes each write.
+	written   []string
 	printed   strings.Builder
 	questions []string
 }
@@ -137,18 +140,20 @@ func (c *command) isKilled() bool {
 }
 
 // request sends a request, unless the site is down or the command was killed. The answer to its last write is lost.
-func (c *command) request(s *site, isWrite bool, send func() error) error {
+// write describes the request if it is a write, and is empty otherwise.
+func (c *command) request(s *site, write string, send func() error) error {
 	switch {
 	case s.isDown.Load():
 		return errDown
 	case c.isKilled():
 		return errKilled
 	}
-	if err := send(); err != nil || !isWrite {
+	if err := send(); err != nil || write == "" {
 		return err
 	}
 	c.mu.Lock()
 	c.writes++
+	c.written = append(c.written, s.name+": "+write)
 	c.mu.Unlock()
 	if c.afterWrite != nil {
 		c.afterWrite()
@@ -164,6 +169,17 @@ var readingOperations = []string{
 	"delete_delay", "space", "changed", "checksums", "compare", "saved",
 }
 
+// describeWrite returns "" for a request that only reads.
+func describeWrite(request rbd.Request) string {
+	switch {
+	case slices.Contains(readingOperations, request.Operation):
+		return ""
+	case request.Operation == "mirror" || request.Operation == "schedule":
+		return fmt.Sprint(request.Operation, " ", request.Args[0])
+	}
+	return request.Operation
+}
+
 // cluster returns the site as a command sees it, or with nil as the test does.
 func (s *site) cluster(c *command) Cluster {
 	if c == nil {
@@ -175,7 +191,7 @@ func (s *site) cluster(c *command) Cluster {
 				return nil, err
 			}
 		}
-		err = c.request(s, !slices.Contains(readingOperations, request.Operation), func() (err error) {
+		err = c.request(s, describeWrite(request), func() (err error) {
 			result, err = s.Call(ctx, request)
 			return err
 		})
@@ -190,35 +206,37 @@ func (s *site) cluster(c *command) Cluster {
 }
 
 func (s *site) clientFor(c *command) client.Client {
-	write := func(o client.Object, send func() error) error {
-		_, isLock := o.(*corev1.ConfigMap)
-		return c.request(s, !isLock, send)
+	write := func(verb string, o client.Object, send func() error) error {
+		if _, isLock := o.(*corev1.ConfigMap); isLock {
+			return c.request(s, "", send)
+		}
+		return c.request(s, verb+" "+strings.TrimPrefix(fmt.Sprintf("%T", o), "*v1."), send)
 	}
 	type api = client.WithWatch
 	return interceptor.NewClient(s.admin, interceptor.Funcs{
 		Get: func(ctx context.Context, to api, key client.ObjectKey, o client.Object, _ ...client.GetOption) error {
-			return c.request(s, false, func() error { return to.Get(ctx, key, o) })
+			return c.request(s, "", func() error { return to.Get(ctx, key, o) })
 		},
 		List: func(ctx context.Context, to api, list client.ObjectList, opts ...client.ListOption) error {
-			return c.request(s, false, func() error { return to.List(ctx, list, opts...) })
+			return c.request(s, "", func() error { return to.List(ctx, list, opts...) })
 		},
 		Create: func(ctx context.Context, to api, o client.Object, opts ...client.CreateOption) error {
 			if isDryRun := len((&client.CreateOptions{}).ApplyOptions(opts).DryRun) > 0; isDryRun {
-				return c.request(s, false, func() error { return to.Create(ctx, o, opts...) })
+				return c.request(s, "", func() error { return to.Create(ctx, o, opts...) })
 			}
-			return write(o, func() error { return to.Create(ctx, o, opts...) })
+			return write("create", o, func() error { return to.Create(ctx, o, opts...) })
 		},
 		Update: func(ctx context.Context, to api, o client.Object, _ ...client.UpdateOption) error {
-			return write(o, func() error { return to.Update(ctx, o) })
+			return write("update", o, func() error { return to.Update(ctx, o) })
 		},
 		Patch: func(ctx context.Context, to api, o client.Object, p client.Patch, opts ...client.PatchOption) error {
-			return write(o, func() error { return to.Patch(ctx, o, p, opts...) })
+			return write("patch", o, func() error { return to.Patch(ctx, o, p, opts...) })
 		},
 		Delete: func(ctx context.Context, to api, o client.Object, opts ...client.DeleteOption) error {
 			if _, isPod := o.(*corev1.Pod); isPod {
-				return write(o, func() error { return s.RestartMirror(ctx) })
+				return write("delete", o, func() error { return s.RestartMirror(ctx) })
 			}
-			return write(o, func() error { return to.Delete(ctx, o, opts...) })
+			return write("delete", o, func() error { return to.Delete(ctx, o, opts...) })
 		},
 	})
 }
