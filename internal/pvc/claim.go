@@ -26,7 +26,7 @@ var localAnnotations = []string{
 	"rook-clusterset.io/",
 }
 
-func PortableAnnotations(object client.Object) map[string]string {
+func portableAnnotations(object client.Object) map[string]string {
 	annotations := maps.Clone(object.GetAnnotations())
 	maps.DeleteFunc(annotations, func(key, _ string) bool {
 		return slices.ContainsFunc(localAnnotations, func(prefix string) bool { return strings.HasPrefix(key, prefix) })
@@ -39,7 +39,7 @@ func PortableAnnotations(object client.Object) map[string]string {
 // cluster, where the garbage collector would delete the PVC.
 func portableClaim(claim *corev1.PersistentVolumeClaim) *corev1.PersistentVolumeClaim {
 	claim = claim.DeepCopy()
-	claim.Annotations = PortableAnnotations(claim)
+	claim.Annotations = portableAnnotations(claim)
 	if owner := metav1.GetControllerOf(claim); owner != nil && owner.Kind == "DataVolume" {
 		// KubeVirt's importer then adopts the PVC, instead of refusing it.
 		metav1.SetMetaDataAnnotation(&claim.ObjectMeta, "cdi.kubevirt.io/storage.populatedFor", owner.Name)
@@ -187,8 +187,8 @@ func (v *Volume) errOtherClaim() error {
 // would get an empty volume. That PVC can be in a namespace that the command hasn't listed.
 func (v *Volume) CheckSameClaim(source *Volume) error {
 	ref := v.PV.Spec.ClaimRef
-	IsBound := v.PV.Status.Phase == corev1.VolumeBound || v.HasClaim() && refersTo(v.PV, v.Claim)
-	if ref == nil || !IsBound || !source.HasClaim() || refersTo(v.PV, source.Claim) {
+	isBound := v.PV.Status.Phase == corev1.VolumeBound || v.HasClaim() && refersTo(v.PV, v.Claim)
+	if ref == nil || !isBound || !source.HasClaim() || refersTo(v.PV, source.Claim) {
 		return nil
 	}
 	return obstacle.Refuse("its PVC in %[1]s is %[2]s/%[3]s, so the application wouldn't find the volume there. Make sure that "+
@@ -208,8 +208,8 @@ func (v *Volume) CheckClaimable(ctx context.Context) error {
 	return nil
 }
 
-// ReadClaim returns the PVC of the volume's name as it is now. It isn't stored if there is none.
-func (v *Volume) ReadClaim(ctx context.Context) (*corev1.PersistentVolumeClaim, error) {
+// readClaim returns the PVC of the volume's name as it is now. It isn't stored if there is none.
+func (v *Volume) readClaim(ctx context.Context) (*corev1.PersistentVolumeClaim, error) {
 	now := &corev1.PersistentVolumeClaim{}
 	err := client.IgnoreNotFound(v.Cluster.Client.Get(ctx, client.ObjectKeyFromObject(v.Claim), now))
 	return now, v.Cluster.unreadable("read its PVC", err)
@@ -218,7 +218,7 @@ func (v *Volume) ReadClaim(ctx context.Context) (*corev1.PersistentVolumeClaim, 
 // CheckStillClaimed reads the PVC again at the end of a failover, which can take long. A StatefulSet that finds no PVC
 // silently starts on an empty volume.
 func (v *Volume) CheckStillClaimed(ctx context.Context) error {
-	now, err := v.ReadClaim(ctx)
+	now, err := v.readClaim(ctx)
 	if err != nil {
 		return err
 	}
@@ -306,7 +306,7 @@ func (v *Volume) releaseFields(ctx context.Context) error {
 	backoff := retry.DefaultBackoff
 	backoff.Steps, backoff.Factor = 10, 2
 	return retry.RetryOnConflict(backoff, func() error {
-		before, err := v.ReadClaim(ctx)
+		before, err := v.readClaim(ctx)
 		if err != nil || !ownsFields(before) {
 			return err
 		}

@@ -33,9 +33,9 @@ func PoolsOf(class storagev1.StorageClass) []string {
 	return pools
 }
 
-// SecretOf returns the Secret that a class names for a purpose such as node-stage, or nil. It fills in the placeholders
+// secretOf returns the Secret that a class names for a purpose such as node-stage, or nil. It fills in the placeholders
 // as the provisioner does.
-func SecretOf(class storagev1.StorageClass, purpose string, source *Volume) *corev1.SecretReference {
+func secretOf(class storagev1.StorageClass, purpose string, source *Volume) *corev1.SecretReference {
 	prefix := ParameterPrefix + purpose + "-secret-"
 	if class.Parameters[prefix+"name"] == "" {
 		prefix = ParameterPrefix + "secret-"
@@ -63,7 +63,7 @@ func (i *Inventory) ClassFor(source *Volume, pool, chosen string) (storagev1.Sto
 	var fitting []storagev1.StorageClass
 	var names []string
 	for _, class := range i.Classes {
-		if !slices.Contains(PoolsOf(class), pool) || SecretOf(class, "node-stage", source) == nil {
+		if !slices.Contains(PoolsOf(class), pool) || secretOf(class, "node-stage", source) == nil {
 			continue
 		}
 		if chosen == AnyClass || class.Name == cmp.Or(chosen, source.PV.Spec.StorageClassName) {

@@ -13,16 +13,16 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 )
 
-// IsFromManifest returns whether Helm, Argo CD, Flux or kubectl apply has written a PersistentVolume.
-func IsFromManifest(pv *corev1.PersistentVolume) bool {
+// isFromManifest returns whether Helm, Argo CD, Flux or kubectl apply has written a PersistentVolume.
+func isFromManifest(pv *corev1.PersistentVolume) bool {
 	return slices.ContainsFunc([]string{
 		"meta.helm.sh/release-name", "argocd.argoproj.io/tracking-id", "kustomize.toolkit.fluxcd.io/name",
 		corev1.LastAppliedConfigAnnotation,
 	}, func(key string) bool { return pv.Annotations[key] != "" || pv.Labels[key] != "" })
 }
 
-// OriginalPolicy returns the reclaim policy that a volume would have if it weren't protected.
-func OriginalPolicy(pv *corev1.PersistentVolume) corev1.PersistentVolumeReclaimPolicy {
+// originalPolicy returns the reclaim policy that a volume would have if it weren't protected.
+func originalPolicy(pv *corev1.PersistentVolume) corev1.PersistentVolumeReclaimPolicy {
 	isDelete := pv.Spec.PersistentVolumeReclaimPolicy == corev1.PersistentVolumeReclaimDelete
 	wasDelete := pv.Annotations[v1alpha1.ReclaimPolicyAnnotation] == string(corev1.PersistentVolumeReclaimDelete)
 	if isDelete || wasDelete {
@@ -42,7 +42,7 @@ func ReferenceTo(claim *corev1.PersistentVolumeClaim) *corev1.ObjectReference {
 // reclaim policy Delete, the deletion of the PVC would delete the primary image, and then the peer's copy too.
 func (v *Volume) WritePV(ctx context.Context, write Writer, notes map[string]string) error {
 	before, size := v.PV.DeepCopy(), v.Size()
-	if policy := OriginalPolicy(v.PV); policy != corev1.PersistentVolumeReclaimRetain {
+	if policy := originalPolicy(v.PV); policy != corev1.PersistentVolumeReclaimRetain {
 		metav1.SetMetaDataAnnotation(&v.PV.ObjectMeta, v1alpha1.ReclaimPolicyAnnotation, string(policy))
 	}
 	v.PV.Spec.PersistentVolumeReclaimPolicy = corev1.PersistentVolumeReclaimRetain
@@ -83,7 +83,7 @@ func (v *Volume) Reserve(ctx context.Context, write Writer) error {
 	if !v.HasPV() || v.Claim.Namespace == "" {
 		return nil
 	}
-	now, err := v.ReadClaim(ctx)
+	now, err := v.readClaim(ctx)
 	if err != nil || IsStored(now) {
 		return err
 	}
@@ -92,13 +92,4 @@ func (v *Volume) Reserve(ctx context.Context, write Writer) error {
 		return fmt.Errorf("keep the volume for the next PVC of its name: %w", err)
 	}
 	return nil
-}
-
-// IsBound returns whether a PersistentVolume and a PVC are bound to each other, and stay so. The reclaim policy Delete
-// would destroy the data of any other PersistentVolume at once.
-func IsBound(pv *corev1.PersistentVolume, claim *corev1.PersistentVolumeClaim) bool {
-	ref := pv.Spec.ClaimRef
-	areLinked := IsStored(claim) && claim.Spec.VolumeName == pv.Name && ref != nil && ref.UID == claim.UID
-	areKept := claim.DeletionTimestamp == nil && pv.DeletionTimestamp == nil
-	return areLinked && areKept && pv.Status.Phase == corev1.VolumeBound
 }

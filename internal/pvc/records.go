@@ -42,7 +42,7 @@ func claimRecordOf(pv *corev1.PersistentVolume) (record claimRecord, exists bool
 // EncodeVolume returns the value of VolumeMetadataKey. It has what peerVolume and formerClaim need.
 func EncodeVolume(pv *corev1.PersistentVolume) string {
 	record := corev1.PersistentVolume{
-		ObjectMeta: metav1.ObjectMeta{Name: pv.Name, Labels: pv.Labels, Annotations: PortableAnnotations(pv)},
+		ObjectMeta: metav1.ObjectMeta{Name: pv.Name, Labels: pv.Labels, Annotations: portableAnnotations(pv)},
 		Spec:       *pv.Spec.DeepCopy(),
 	}
 	record.Spec.ClaimRef = ReferenceTo(FormerClaim(pv))

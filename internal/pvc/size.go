@@ -66,7 +66,7 @@ func (v *Volume) Grow(ctx context.Context, write Writer, imageSize int64) error 
 	if !v.HasClaim() {
 		return nil
 	}
-	now, err := v.ReadClaim(ctx)
+	now, err := v.readClaim(ctx)
 	if err != nil || !IsStored(now) || now.UID != v.Claim.UID {
 		return err
 	}

@@ -137,7 +137,7 @@ func (v *Volume) DeploymentWarnings(source *Volume) (warnings []string) {
 			"refused there. StorageClass %s needs allowVolumeExpansion, and the PersistentVolume needs "+
 			"spec.csi.controllerExpandSecretRef", v.Cluster.Name, name))
 	}
-	if IsFromManifest(source.PV) && !equality.Semantic.DeepEqual(source.PV.Spec.CSI, v.PV.Spec.CSI) {
+	if isFromManifest(source.PV) && !equality.Semantic.DeepEqual(source.PV.Spec.CSI, v.PV.Spec.CSI) {
 		warnings = append(warnings, fmt.Sprintf("its PersistentVolume comes from your own manifests, but needs a "+
 			"different spec.csi in %s. Leave the PersistentVolume out when you deploy there", v.Cluster.Name))
 	}

@@ -1,89 +1,15 @@
 package volume
 
 import (
-	"cmp"
 	"context"
 	"maps"
 
-	corev1 "k8s.io/api/core/v1"
-	storagev1 "k8s.io/api/storage/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
-
-// peerVolume returns the PersistentVolume for the copy of an image, as if ceph-csi had provisioned it with the class in
-// the pool with this ID. If the handle of the source isn't known, the volume is static and can only be mounted.
-func peerVolume(source *replica, class storagev1.StorageClass, poolID int64) *corev1.PersistentVolume {
-	spec := source.PV.Spec.DeepCopy()
-	csi := &corev1.CSIPersistentVolumeSource{
-		Driver: class.Provisioner, FSType: spec.CSI.FSType, NodeStageSecretRef: pvc.SecretOf(class, "node-stage", &source.Volume),
-		VolumeAttributes: map[string]string{
-			"clusterID": class.Parameters["clusterID"], "pool": source.pool,
-			"imageFeatures": cmp.Or(spec.CSI.VolumeAttributes["imageFeatures"], "layering"),
-		},
-	}
-	// The other parameters say how to store new data, and the copy is stored as its original is.
-	for _, key := range []string{"mounter", "tryOtherMounters", "mapOptions", "unmapOptions"} {
-		if value := class.Parameters[key]; value != "" {
-			csi.VolumeAttributes[key] = value
-		}
-	}
-	pv := &corev1.PersistentVolume{
-		ObjectMeta: metav1.ObjectMeta{
-			Name: source.PV.Name, Labels: maps.Clone(source.PV.Labels), Annotations: intervalAnnotation(source.interval()),
-		},
-		Spec: corev1.PersistentVolumeSpec{
-			Capacity: spec.Capacity, AccessModes: spec.AccessModes, VolumeMode: spec.VolumeMode,
-			MountOptions: spec.MountOptions, VolumeAttributesClassName: spec.VolumeAttributesClassName,
-			// The application's manifest names the class, which can't be changed in a PVC.
-			StorageClassName:              spec.StorageClassName,
-			PersistentVolumeReclaimPolicy: corev1.PersistentVolumeReclaimRetain,
-			ClaimRef:                      pvc.ReferenceTo(source.Claim),
-			PersistentVolumeSource:        corev1.PersistentVolumeSource{CSI: csi},
-		},
-	}
-	h, isKnown := handleOf(source.PV)
-	if !isKnown {
-		makeStatic(pv, source)
-		return pv
-	}
-	csi.VolumeHandle = rbd.Handle{ClusterID: class.Parameters["clusterID"], PoolID: poolID, UUID: h.UUID}.String()
-	csi.VolumeAttributes["imageName"], csi.VolumeAttributes["journalPool"] = source.imageName, source.pool
-	csi.ControllerExpandSecretRef = pvc.SecretOf(class, "controller-expand", &source.Volume)
-	csi.ControllerPublishSecretRef = pvc.SecretOf(class, "controller-publish", &source.Volume)
-	csi.NodeExpandSecretRef = pvc.SecretOf(class, "node-expand", &source.Volume)
-	pv.Annotations["pv.kubernetes.io/provisioned-by"] = class.Provisioner
-	if secret := pvc.SecretOf(class, "provisioner", &source.Volume); secret != nil {
-		pv.Annotations["volume.kubernetes.io/provisioner-deletion-secret-name"] = secret.Name
-		pv.Annotations["volume.kubernetes.io/provisioner-deletion-secret-namespace"] = secret.Namespace
-	}
-	if policy := pvc.OriginalPolicy(source.PV); policy != corev1.PersistentVolumeReclaimRetain {
-		pv.Annotations[v1alpha1.ReclaimPolicyAnnotation] = string(policy)
-	}
-	return pv
-}
-
-// makeStatic completes the result of peerVolume. A static original can be one of the application's manifests, so it is
-// copied as it is if that works.
-func makeStatic(pv *corev1.PersistentVolume, source *replica) {
-	csi, original := pv.Spec.CSI, source.PV.Spec.CSI
-	csi.VolumeHandle, csi.VolumeAttributes["staticVolume"] = source.imageName, "true"
-	if !pvc.IsStatic(source.PV) {
-		return
-	}
-	maps.Copy(pv.Annotations, pvc.PortableAnnotations(source.PV))
-	isSameCeph := csi.Driver == original.Driver && csi.VolumeAttributes["clusterID"] == source.rookNamespace
-	hasSameSecret := equality.Semantic.DeepEqual(csi.NodeStageSecretRef, original.NodeStageSecretRef)
-	if isSameCeph && (hasSameSecret || pvc.IsFromManifest(source.PV)) {
-		pv.Spec.CSI = original.DeepCopy()
-	}
-}
 
 // complete builds the objects that one cluster lacks from those of the other one, without writing them. class names
 // the StorageClass for a new PersistentVolume, and can be empty.
@@ -118,7 +44,12 @@ func (c *replica) completeFrom(ctx context.Context, source *replica, chosen stri
 		if err != nil {
 			return err
 		}
-		c.PV = peerVolume(source, class, poolID)
+		at := pvc.Copy{Pool: c.pool, Image: c.imageName}
+		if h, isKnown := handleOf(source.PV); isKnown {
+			at.Handle = rbd.Handle{ClusterID: c.rookNamespace, PoolID: poolID, UUID: h.UUID}.String()
+		}
+		c.PV = pvc.PeerPV(&source.Volume, class, at)
+		maps.Copy(c.PV.Annotations, intervalAnnotation(source.interval()))
 	}
 	if !isNew && c.HasClaim() {
 		return nil

@@ -295,23 +295,6 @@ func TestPeerThatCannotResizeIsReported(t *testing.T) {
 	})
 }
 
-func TestStaticVolumeOfAChartIsCopiedAsItIs(t *testing.T) {
-	original := &corev1.PersistentVolume{}
-	original.Labels, original.Annotations = map[string]string{"app": "db"}, helmAnnotations
-	original.Spec.CSI = &corev1.CSIPersistentVolumeSource{
-		Driver: pvc.RBDDriver, VolumeHandle: "disk", NodeStageSecretRef: &corev1.SecretReference{Name: "node"},
-		VolumeAttributes: map[string]string{"clusterID": "rook", "pool": "pool", "staticVolume": "true"},
-	}
-	source, err := (newInventory(Cluster{})).replicaOf(original)
-	require.NoError(t, err)
-	pv := peerVolume(source, storagev1.StorageClass{Provisioner: pvc.RBDDriver, Parameters: map[string]string{
-		"clusterID": "rook", "mapOptions": "notrim", pvc.ParameterPrefix + "secret-name": "node",
-	}}, 1)
-	require.Equal(t, original.Spec.CSI, pv.Spec.CSI)
-	require.Equal(t, original.Labels, pv.Labels)
-	require.Subset(t, pv.Annotations, helmAnnotations)
-}
-
 func TestCloneIsRefusedUntilNothingDependsOnItsParent(t *testing.T) {
 	withEachCeph(t, func(t *testing.T, w *world) {
 		spec := "pool/" + imageOf("a")

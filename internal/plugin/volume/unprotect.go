@@ -3,12 +3,7 @@ package volume
 import (
 	"context"
 	"errors"
-	"fmt"
 	"time"
-
-	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
@@ -136,34 +131,6 @@ func (r Run) confirmUnprotect(ctx context.Context, pairs []pair) error {
 	return r.Confirm("Remove these copies? The volumes will no longer survive the loss of their cluster.")
 }
 
-// removeObjects deletes the PersistentVolume last, because it leads the next run to the rest.
-func (r Run) removeObjects(ctx context.Context, c *replica) error {
-	remove := func(what string, object client.Object) error {
-		return r.change(c, "delete the "+what, func() error {
-			uid := object.GetUID()
-			return client.IgnoreNotFound(c.cluster.Client.Delete(ctx, object, client.Preconditions{UID: &uid}))
-		})
-	}
-	if c.HasPV() && c.PV.Spec.PersistentVolumeReclaimPolicy != corev1.PersistentVolumeReclaimRetain {
-		// The driver would otherwise try to delete the image.
-		if err := r.writeVolume(ctx, c, nil); err != nil {
-			return err
-		}
-	}
-	if c.HasClaim() && c.Claim.Spec.VolumeName == c.PV.Name {
-		if err := remove("PVC", c.Claim); err != nil {
-			return err
-		}
-	}
-	if err := c.ReleaseAttachments(ctx, r.writer(c)); err != nil {
-		return err
-	}
-	if err := r.removeRecords(ctx, c); err != nil || !c.HasPV() {
-		return err
-	}
-	return remove("PersistentVolume", c.PV)
-}
-
 // endMirror makes rbd-mirror move the copy to the trash.
 func (r Run) endMirror(ctx context.Context, c *replica) error {
 	// Ceph only finds the schedule of an image that is mirrored.
@@ -194,55 +161,33 @@ func (c *replica) checkRemoved(ctx context.Context) error {
 	if c.image.Exists() {
 		return obstacle.Pending("rbd-mirror in %s hasn't removed the copy yet", c.cluster.Name)
 	}
-	if !c.HasPV() {
-		return nil
-	}
-	now := &corev1.PersistentVolume{}
-	err := c.cluster.Client.Get(ctx, client.ObjectKeyFromObject(c.PV), now)
-	if err == nil {
-		return obstacle.Pending("PersistentVolume %s in %s still has the finalizers %v",
-			now.Name, c.cluster.Name, now.Finalizers)
-	}
-	return c.cluster.unreadable("read its PersistentVolume", client.IgnoreNotFound(err))
+	return c.CheckDeleted(ctx)
 }
 
-// unmark makes the PersistentVolume an ordinary one again.
-func (r Run) unmark(ctx context.Context, c *replica) error {
-	before := &corev1.PersistentVolume{}
-	err := c.cluster.Client.Get(ctx, client.ObjectKeyFromObject(c.PV), before)
-	if apierrors.IsNotFound(err) || !c.HasPV() {
-		r.say(c, "no longer protected. %s keeps its image %s, which has no PersistentVolume", c.cluster.Name, c.spec())
-		return nil
-	}
-	if err != nil {
-		return c.cluster.unreadable("read its PersistentVolume", err)
-	}
-	claim, err := c.ReadClaim(ctx)
-	if err != nil {
+func (r Run) removeObjects(ctx context.Context, c *replica) error {
+	if err := c.DeleteClaim(ctx, r.writer(c)); err != nil {
 		return err
 	}
-	pv := before.DeepCopy()
-	if policy := pvc.OriginalPolicy(pv); pvc.IsBound(pv, claim) {
-		pv.Spec.PersistentVolumeReclaimPolicy = policy
-	} else if policy != pv.Spec.PersistentVolumeReclaimPolicy {
+	if err := c.ReleaseAttachments(ctx, r.writer(c)); err != nil {
+		return err
+	}
+	if err := r.removeRecords(ctx, c); err != nil {
+		return err
+	}
+	return c.DeletePV(ctx, r.writer(c))
+}
+
+func (r Run) unmark(ctx context.Context, c *replica) error {
+	found, err := c.Unmark(ctx, r.writer(c))
+	if found.KeepsRetain {
 		r.say(c, "PersistentVolume %s in %s isn't bound, so it keeps the reclaim policy Retain. With its original "+
-			"policy %s, its data would be deleted now", pv.Name, c.cluster.Name, policy)
+			"policy Delete, its data would be deleted now", c.PV.Name, c.cluster.Name)
 	}
-	for _, key := range []string{
-		v1alpha1.SnapshotIntervalAnnotation, v1alpha1.ClaimAnnotation, v1alpha1.ReclaimPolicyAnnotation,
-		v1alpha1.ForcedFailoverAnnotation, v1alpha1.DiscardedImageAnnotation,
-	} {
-		delete(pv.Annotations, key)
-	}
-	what := fmt.Sprintf("update the PersistentVolume (reclaim policy %s)", pv.Spec.PersistentVolumeReclaimPolicy)
-	err = r.change(c, what, func() error {
-		patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
-		return c.cluster.Client.Patch(ctx, pv, patch, client.FieldOwner(v1alpha1.Manager))
-	})
-	if apierrors.IsConflict(err) {
-		return obstacle.PendingError{Err: err}
-	}
-	if err == nil && !r.DryRun {
+	switch {
+	case err != nil:
+	case !found.HasPV:
+		r.say(c, "no longer protected. %s keeps its image %s, which has no PersistentVolume", c.cluster.Name, c.spec())
+	case !r.DryRun:
 		r.progress(c, "no longer protected, and only in %s", c.cluster.Name)
 	}
 	return err

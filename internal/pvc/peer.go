@@ -1,0 +1,89 @@
+package pvc
+
+import (
+	"cmp"
+	"maps"
+
+	corev1 "k8s.io/api/core/v1"
+	storagev1 "k8s.io/api/storage/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+)
+
+// Copy says how ceph-csi finds the copy of a volume's image.
+type Copy struct {
+	Pool, Image string
+	// Handle is the volumeHandle of the copy. If it is empty, the copy gets a static PersistentVolume, which pods can
+	// mount but the driver can't resize, snapshot or clone.
+	Handle string
+}
+
+// PeerPV returns the PersistentVolume for the copy of source in the other cluster, as if ceph-csi had provisioned it
+// there. The class is a StorageClass of that cluster, and supplies the driver, the Secrets and the map options.
+func PeerPV(source *Volume, class storagev1.StorageClass, at Copy) *corev1.PersistentVolume {
+	spec := source.PV.Spec.DeepCopy()
+	csi := &corev1.CSIPersistentVolumeSource{
+		Driver: class.Provisioner, FSType: spec.CSI.FSType, NodeStageSecretRef: secretOf(class, "node-stage", source),
+		VolumeAttributes: map[string]string{
+			"clusterID": class.Parameters["clusterID"], "pool": at.Pool,
+			"imageFeatures": cmp.Or(spec.CSI.VolumeAttributes["imageFeatures"], "layering"),
+		},
+	}
+	// The class's other parameters say how to store new data, but the copy is stored in the same way as its original.
+	for _, key := range []string{"mounter", "tryOtherMounters", "mapOptions", "unmapOptions"} {
+		if value := class.Parameters[key]; value != "" {
+			csi.VolumeAttributes[key] = value
+		}
+	}
+	pv := &corev1.PersistentVolume{
+		ObjectMeta: metav1.ObjectMeta{
+			Name: source.PV.Name, Labels: maps.Clone(source.PV.Labels), Annotations: map[string]string{},
+		},
+		Spec: corev1.PersistentVolumeSpec{
+			Capacity: spec.Capacity, AccessModes: spec.AccessModes, VolumeMode: spec.VolumeMode,
+			MountOptions: spec.MountOptions, VolumeAttributesClassName: spec.VolumeAttributesClassName,
+			// The application's manifest names the class, which can't be changed in a PVC.
+			StorageClassName:              spec.StorageClassName,
+			PersistentVolumeReclaimPolicy: corev1.PersistentVolumeReclaimRetain,
+			ClaimRef:                      ReferenceTo(source.Claim),
+			PersistentVolumeSource:        corev1.PersistentVolumeSource{CSI: csi},
+		},
+	}
+	if at.Handle == "" {
+		makeStatic(pv, source.PV, at.Image)
+		return pv
+	}
+	csi.VolumeHandle = at.Handle
+	csi.VolumeAttributes["imageName"], csi.VolumeAttributes["journalPool"] = at.Image, at.Pool
+	csi.ControllerExpandSecretRef = secretOf(class, "controller-expand", source)
+	csi.ControllerPublishSecretRef = secretOf(class, "controller-publish", source)
+	csi.NodeExpandSecretRef = secretOf(class, "node-expand", source)
+	pv.Annotations["pv.kubernetes.io/provisioned-by"] = class.Provisioner
+	if secret := secretOf(class, "provisioner", source); secret != nil {
+		pv.Annotations["volume.kubernetes.io/provisioner-deletion-secret-name"] = secret.Name
+		pv.Annotations["volume.kubernetes.io/provisioner-deletion-secret-namespace"] = secret.Namespace
+	}
+	if policy := originalPolicy(source.PV); policy != corev1.PersistentVolumeReclaimRetain {
+		pv.Annotations[v1alpha1.ReclaimPolicyAnnotation] = string(policy)
+	}
+	return pv
+}
+
+// makeStatic turns pv into a static PersistentVolume for the image. If the original is static too, it may be one of the
+// application's own manifests, so its CSI source is copied unchanged whenever that works in the other cluster.
+func makeStatic(pv, original *corev1.PersistentVolume, image string) {
+	csi, source := pv.Spec.CSI, original.Spec.CSI
+	csi.VolumeHandle, csi.VolumeAttributes["staticVolume"] = image, "true"
+	if !IsStatic(original) {
+		return
+	}
+	maps.Copy(pv.Annotations, portableAnnotations(original))
+	isSameCeph := csi.Driver == source.Driver &&
+		csi.VolumeAttributes["clusterID"] == source.VolumeAttributes["clusterID"]
+	hasSameSecret := equality.Semantic.DeepEqual(csi.NodeStageSecretRef, source.NodeStageSecretRef)
+	if isSameCeph && (hasSameSecret || isFromManifest(original)) {
+		pv.Spec.CSI = source.DeepCopy()
+	}
+}
