@@ -1,9 +1,16 @@
 package rbd
 
 import (
+	"context"
 	"fmt"
 	"regexp"
+	"strconv"
+	"strings"
 )
+
+// This file has everything that depends on how ceph-csi identifies its volumes and records them in a pool. That isn't a
+// documented interface. It was tested with ceph-csi 3.17.0, where the code is in internal/util/volid.go and
+// internal/journal.
 
 // Handle is the volumeHandle of a volume that ceph-csi has provisioned.
 type Handle struct {
@@ -12,21 +19,75 @@ type Handle struct {
 	UUID      string
 }
 
-// HandlePattern has the version of the format, the length of the cluster ID, that ID, the ID of the pool and a UUID.
-var HandlePattern = regexp.MustCompile(
+// handlePattern matches the version of the format, the length of the cluster ID, the cluster ID, the pool ID and a
+// UUID.
+var handlePattern = regexp.MustCompile(
 	`^0001-[0-9a-f]{4}-(.+)-([0-9a-f]{16})-([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})$`)
 
+// ParseHandle parses the volumeHandle of a PersistentVolume. It returns false if the format is unknown, or if the
+// handle doesn't belong to the image.
+func ParseHandle(text, image string) (Handle, bool) {
+	parts := handlePattern.FindStringSubmatch(text)
+	if parts == nil {
+		return Handle{}, false
+	}
+	poolID, _ := strconv.ParseInt(parts[2], 16, 64)
+	h := Handle{ClusterID: parts[1], PoolID: poolID, UUID: parts[3]}
+	return h, h.String() == text && strings.HasSuffix(image, h.UUID)
+}
+
+// String returns the handle as it appears in a PersistentVolume.
 func (h Handle) String() string {
 	return fmt.Sprintf("0001-%04x-%s-%016x-%s", len(h.ClusterID), h.ClusterID, h.PoolID, h.UUID)
 }
 
-// The driver has a RADOS object for each volume, and a directory that leads from the name of a PersistentVolume to its
-// UUID. Ceph doesn't mirror these records.
+// DefaultImage returns the image name that the driver assumes if it has no record of the volume.
+func (h Handle) DefaultImage() string { return "csi-vol-" + h.UUID }
+
+// The driver keeps a RADOS object for each volume, and a directory object that maps the name of a PersistentVolume to
+// its UUID. Ceph doesn't mirror either of them.
 const (
-	RecordPrefix = "csi.volume."
-	Directory    = "csi.volumes.default"
-	ImageNameKey = "csi.imagename"
-	VolumeKey    = "csi.volname"
-	// Without a record, the driver assumes that the name of the image has this prefix.
-	DefaultImagePrefix = "csi-vol-"
+	recordPrefix = "csi.volume."
+	directory    = "csi.volumes.default"
+	imageKey     = "csi.imagename"
+	volumeKey    = "csi.volname"
 )
+
+// CSIRecord is what the driver has stored about a volume. Its fields are empty if the driver doesn't know the volume.
+type CSIRecord struct{ Image, PersistentVolume string }
+
+// CSIRecord returns the driver's record of a volume.
+func (p Pool) CSIRecord(ctx context.Context, h Handle) (CSIRecord, error) {
+	values, err := p.Omap(ctx, recordPrefix+h.UUID, imageKey, volumeKey)
+	return CSIRecord{Image: values[imageKey], PersistentVolume: values[volumeKey]}, err
+}
+
+// WriteCSIRecord registers a volume with the driver. It can be repeated after an interruption.
+func (p Pool) WriteCSIRecord(ctx context.Context, h Handle, record CSIRecord) error {
+	if err := p.SetOmap(ctx, directory, map[string]string{recordPrefix + record.PersistentVolume: h.UUID}); err != nil {
+		return err
+	}
+	return p.SetOmap(ctx, recordPrefix+h.UUID,
+		map[string]string{imageKey: record.Image, volumeKey: record.PersistentVolume})
+}
+
+// RemoveCSIRecord undoes WriteCSIRecord, or what the driver wrote when it provisioned the PersistentVolume. journalPool
+// is the volume attribute of that name, and can be empty.
+func (p Pool) RemoveCSIRecord(ctx context.Context, h Handle, persistentVolume, journalPool string) error {
+	// With topologyConstrainedPools, the directory is in the journal pool, and its value begins with this pool's ID.
+	pools := []Pool{p}
+	if journalPool != "" && journalPool != p.Name {
+		pools = append(pools, Pool{Name: journalPool, Call: p.Call})
+	}
+	key := recordPrefix + persistentVolume
+	for _, pool := range pools {
+		entries, err := pool.Omap(ctx, directory, key)
+		if strings.HasSuffix(entries[key], h.UUID) {
+			err = pool.SetOmap(ctx, directory, map[string]string{key: ""})
+		}
+		if err != nil && !HasNumber(err, NotFound) {
+			return err
+		}
+	}
+	return p.RemoveObject(ctx, recordPrefix+h.UUID)
+}

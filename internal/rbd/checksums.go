@@ -1,6 +1,7 @@
 package rbd
 
 import (
+	"context"
 	"maps"
 	"slices"
 )
@@ -11,4 +12,21 @@ func Differences(a, b map[int64]string) []int64 {
 	maps.Copy(all, a)
 	maps.Copy(all, b)
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(all)), func(offset int64) bool { return a[offset] == b[offset] })
+}
+
+// Checksums reads all data of an image, and returns a checksum for each chunk by its offset in bytes. It omits chunks
+// that only have zeros. An image and its copy are divided into the same chunks.
+func (p Pool) Checksums(ctx context.Context, image string) (map[int64]string, error) {
+	return ask[map[int64]string](ctx, p, "checksums", image)
+}
+
+// Rewrite writes chunks of Checksums again with the data that they have, so that the next mirror snapshot contains
+// them. It fails if a client other than a mirror daemon has the image open.
+func (p Pool) Rewrite(ctx context.Context, image string, offsets []int64) error {
+	return p.do(ctx, "rewrite", image, offsets)
+}
+
+// HasChanged returns whether an image has been written since one of its snapshots. It visits every object.
+func (p Pool) HasChanged(ctx context.Context, image string, snapshot uint64) (bool, error) {
+	return ask[bool](ctx, p, "changed", image, snapshot)
 }

@@ -30,10 +30,13 @@ type Image struct {
 	} `json:"mirroring"`
 
 	// Snapshots are the mirror snapshots, the newest last.
-	Snapshots []Snapshot `json:"-"`
+	Snapshots []Snapshot `json:"snapshots"`
 	// UserSnapshots are the IDs of the snapshots that rbd snap create has made.
-	UserSnapshots []uint64 `json:"-"`
-	Report        Report   `json:"-"`
+	UserSnapshots []uint64 `json:"user_snapshots"`
+	// Report is only set for a mirrored image that isn't primary.
+	Report Report `json:"report"`
+	// IsHidden is true while a forced failover keeps clients from opening the image. See Pool.Hide.
+	IsHidden bool `json:"-"`
 }
 
 // Parent is the image of which another one is a clone.
@@ -104,7 +107,6 @@ type Snapshot struct {
 	Size      int64  `json:"size"`
 	Timestamp string `json:"timestamp"`
 	Namespace struct {
-		Type     string `json:"type"`
 		State    string `json:"state"`
 		Complete bool   `json:"complete"`
 		// PrimaryUUID and PrimaryID identify the snapshot of which this is a copy.

@@ -1,6 +1,9 @@
 package rbd
 
-import "slices"
+import (
+	"context"
+	"slices"
+)
 
 // MirrorPool is the JSON of rbd mirror pool info (Ceph 18 and 20).
 type MirrorPool struct {
@@ -26,3 +29,27 @@ func (p MirrorPool) Lists(other MirrorPool) bool {
 }
 
 func (p MirrorPool) IsMirrored() bool { return p.Mode == "image" || p.Mode == "pool" }
+
+// MirrorInfo returns the mirroring mode and the peers of the pool. A pool that doesn't exist isn't mirrored.
+func (p Pool) MirrorInfo(ctx context.Context) (MirrorPool, error) {
+	info, err := query[MirrorPool](ctx, p, "mirror", "pool", "info", p.Name)
+	if HasNumber(err, NotFound) {
+		return MirrorPool{Mode: "disabled"}, nil
+	}
+	return info, err
+}
+
+// Callouts returns the problems that the mirror daemons of the pool report, for example that they can't connect to the
+// peer. Ceph doesn't show these in the status of an image.
+func (p Pool) Callouts(ctx context.Context) ([]string, error) {
+	status, err := query[struct {
+		Daemons []struct {
+			Callouts []string `json:"callouts"`
+		} `json:"daemons"`
+	}](ctx, p, "mirror", "pool", "status", "--verbose", p.Name)
+	var callouts []string
+	for _, daemon := range status.Daemons {
+		callouts = append(callouts, daemon.Callouts...)
+	}
+	return callouts, err
+}

@@ -1,6 +1,7 @@
 package rbd
 
 import (
+	"context"
 	"fmt"
 	"slices"
 )
@@ -53,4 +54,80 @@ func HiddenName(image string) string { return image + "-rook-clusterset-hidden" 
 // AlternativeName is the image that keeps the other snapshot for the user.
 func (plan Recovery) AlternativeName(image, imageID string) string {
 	return fmt.Sprintf("%s-alternative-%s-%d", image, imageID, plan.Alternative)
+}
+
+// Comparison says how the two snapshots of an interrupted copy differ from each other and from the image.
+type Comparison struct {
+	// CompleteHasData is false if the complete snapshot has no objects.
+	CompleteHasData bool `json:"completeHasData"`
+	// HeadDiffers is true if the image has writes that the incomplete snapshot lacks.
+	HeadDiffers bool `json:"headDiffers"`
+	// The other fields say when the objects were written in which the incomplete snapshot differs from the complete
+	// one: before the interrupted copy began, or after. The time is unknown for an object that was deleted, or written
+	// in the same second.
+	ChangedBeforeCopy    bool `json:"changedBeforeCopy"`
+	ChangedDuringCopy    bool `json:"changedDuringCopy"`
+	ChangedAtUnknownTime bool `json:"changedAtUnknownTime"`
+}
+
+// Compare compares the last complete mirror snapshot of an image with the incomplete one. It visits every object.
+func (p Pool) Compare(ctx context.Context, image string, complete, incomplete uint64) (Comparison, error) {
+	return ask[Comparison](ctx, p, "compare", image, complete, incomplete)
+}
+
+// Saved describes an image that has the data of a snapshot of another image.
+type Saved struct {
+	// ImageID and Snapshot identify the source.
+	ImageID  string `json:"imageID"`
+	Snapshot uint64 `json:"snapshot"`
+	// Complete is the newest complete snapshot of the source at that time.
+	Complete uint64 `json:"complete"`
+	// Size is the size to restore, in bytes.
+	Size int64 `json:"size"`
+}
+
+// Save replaces the image target by a clone of a snapshot, or by a copy if Ceph can't clone it. It fails instead of
+// filling the pool with a copy.
+func (p Pool) Save(ctx context.Context, image, target string, what Saved) error {
+	return p.do(ctx, "save", image, target, what)
+}
+
+// Saved returns what Save has stored in the image target. It returns nil if Save hasn't finished, and after Restore.
+func (p Pool) Saved(ctx context.Context, target string) (*Saved, error) {
+	return ask[*Saved](ctx, p, "saved", target)
+}
+
+// ReplaceSnapshots replaces the mirror snapshots of a primary image by a new one. A peer that has an older version of
+// the image then reports a split-brain, instead of building on that version.
+func (p Pool) ReplaceSnapshots(ctx context.Context, image string) error {
+	return p.do(ctx, "replace_snapshots", image)
+}
+
+// Restore gives a primary image the data that Save has stored in source, and then does what ReplaceSnapshots does.
+// It can be repeated after an interruption, and fails once it has finished.
+func (p Pool) Restore(ctx context.Context, image, source string) error {
+	return p.do(ctx, "restore", image, source)
+}
+
+// Hide makes an image unavailable under its name, and available under the alias instead. Unlike a rename, this works
+// for an image that isn't primary. It doesn't affect clients that have the image open, or that open it by its ID.
+func (p Pool) Hide(ctx context.Context, image, alias string) error {
+	return p.do(ctx, "hide", image, alias)
+}
+
+// Reveal undoes Hide, if the image is hidden.
+func (p Pool) Reveal(ctx context.Context, image, alias string) error {
+	return p.do(ctx, "reveal", image, alias)
+}
+
+// PromoteByForce promotes an image, given the ID of its newest mirror snapshot and whether that is complete. It gives
+// up if rbd-mirror begins or finishes a copy, because Ceph would then roll back to data that the caller hasn't saved.
+func (p Pool) PromoteByForce(ctx context.Context, image string, newest uint64, isComplete bool) error {
+	return p.do(ctx, "promote_by_force", image, newest, isComplete)
+}
+
+// EndPromotion removes the feature non-primary from a primary image. A promotion that is killed just before its end
+// leaves that feature, and clients then can't write.
+func (p Pool) EndPromotion(ctx context.Context, image string) error {
+	return p.do(ctx, "end_promotion", image)
 }

@@ -1,6 +1,7 @@
 package rbd
 
 import (
+	"context"
 	"fmt"
 	"regexp"
 	"slices"
@@ -82,4 +83,15 @@ func (s Schedule) Interval() (found Interval) {
 		found = Shortest(found, ParseInterval(item.Interval))
 	}
 	return found
+}
+
+// Schedule does what `rbd mirror snapshot schedule ACTION` does for one image. The action is add or remove, and
+// startTime can be empty.
+func (p Pool) Schedule(ctx context.Context, action, image, interval, startTime string) error {
+	return p.do(ctx, "schedule", action, image, interval, startTime)
+}
+
+// Schedules returns the mirror snapshot schedules of the whole Ceph cluster. It needs a working mgr.
+func (p Pool) Schedules(ctx context.Context) ([]Schedule, error) {
+	return query[[]Schedule](ctx, p, "mirror", "snapshot", "schedule", "ls", "--recursive")
 }

@@ -89,17 +89,17 @@ MIRROR_STATES = {rbd.RBD_MIRROR_IMAGE_ENABLED: "enabled", rbd.RBD_MIRROR_IMAGE_D
 # These two lists are indexed by librbd's numbers.
 SNAPSHOT_STATES = ["primary", "demoted", "non-primary", "demoted"]
 REPORT_STATES = ["unknown", "error", "syncing", "starting_replay", "replaying", "stopping_replay", "stopped"]
-SNAPSHOT_TYPES = {rbd.RBD_SNAP_NAMESPACE_TYPE_USER: "user", rbd.RBD_SNAP_NAMESPACE_TYPE_MIRROR: "mirror"}
+
+
+def mirror_snapshots(image):
+    return [snapshot for snapshot in image.list_snaps() if snapshot.get("mirror")]
 
 
 def describe_snapshot(image, snapshot):
-    namespace = {"type": SNAPSHOT_TYPES.get(snapshot["namespace"], "other")}
-    if namespace["type"] == "mirror":
-        mirror = snapshot["mirror"]
-        namespace.update(state=SNAPSHOT_STATES[mirror["state"]], complete=bool(mirror["complete"]))
-        if mirror["state"] >= rbd.RBD_SNAP_MIRROR_STATE_NON_PRIMARY:
-            namespace.update(primary_mirror_uuid=mirror["primary_mirror_uuid"],
-                             primary_snap_id=mirror["primary_snap_id"])
+    mirror = snapshot["mirror"]
+    namespace = {"state": SNAPSHOT_STATES[mirror["state"]], "complete": bool(mirror["complete"])}
+    if mirror["state"] >= rbd.RBD_SNAP_MIRROR_STATE_NON_PRIMARY:
+        namespace.update(primary_mirror_uuid=mirror["primary_mirror_uuid"], primary_snap_id=mirror["primary_snap_id"])
     return {"id": snapshot["id"], "name": snapshot["name"], "size": snapshot["size"], "namespace": namespace,
             "timestamp": image.get_snap_timestamp(snapshot["id"]).ctime()}
 
@@ -124,11 +124,15 @@ def report(pool, name):
 
 
 def describe_image(pool, image):
+    snapshots = list(image.list_snaps())
     found = {
         "id": image.id(), "create_timestamp": image.create_timestamp().ctime(), "size": image.size(),
         "features": [name for name, bit in FEATURES.items() if image.features() & bit],
         "op_features": ["clone-child"] if image.op_features() & rbd.RBD_OPERATION_FEATURE_CLONE_CHILD else [],
-        "snapshots": [describe_snapshot(image, snapshot) for snapshot in image.list_snaps()],
+        "snapshots": [describe_snapshot(image, snapshot) for snapshot in snapshots
+                      if snapshot["namespace"] == rbd.RBD_SNAP_NAMESPACE_TYPE_MIRROR],
+        "user_snapshots": [snapshot["id"] for snapshot in snapshots
+                           if snapshot["namespace"] == rbd.RBD_SNAP_NAMESPACE_TYPE_USER],
     }
     if image.data_pool_id() != pool.get_pool_id():
         found["data_pool"] = cluster.pool_reverse_lookup(image.data_pool_id())
@@ -140,7 +144,7 @@ def describe_image(pool, image):
     info = image.mirror_image_get_info()
     if info["state"] in MIRROR_STATES:
         by_snapshots = image.mirror_image_get_mode() == rbd.RBD_MIRROR_IMAGE_MODE_SNAPSHOT
-        states = [entry["namespace"]["state"] for entry in found["snapshots"] if "state" in entry["namespace"]]
+        states = [entry["namespace"]["state"] for entry in found["snapshots"]]
         # Ceph derives it in the same way, but has read the snapshots again.
         is_primary = states[-1] == "primary" if states else bool(info["primary"])
         found["mirroring"] = {"state": MIRROR_STATES[info["state"]], "global_id": info["global_id"],
@@ -466,14 +470,10 @@ def reveal(pool, name, alias):
     pool.remove_object("rbd_id." + alias)
 
 
-def mirror_snapshots(image):
-    return [snapshot for snapshot in image.list_snaps() if snapshot.get("mirror")]
-
-
 def promote_by_force(pool, *args):
     # Only the end of its process stops a promotion, so it gets a process of its own.
     request = {"id": 0, "operation": "promote_or_exit", "pool": pool.name, "args": args}
-    answer = json.loads(run([sys.executable, "-c", SOURCE], json.dumps(request)))
+    answer = json.loads(run([sys.executable, "-c", globals()["SOURCE"]], json.dumps(request)))
     if "error" in answer:
         raise Failure(answer["error"]["message"], answer["error"]["errno"])
 

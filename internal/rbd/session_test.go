@@ -46,8 +46,8 @@ func TestSession(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var starts atomic.Int32
 		s := NewSession(fakeScript(&starts))
-		call := func(ctx context.Context, operation, pool string, seconds int) (result string, err error) {
-			return result, Pool{Name: pool, Call: s.Call}.call(ctx, &result, operation, seconds)
+		call := func(ctx context.Context, operation, pool string, seconds int) (string, error) {
+			return ask[string](ctx, Pool{Name: pool, Call: s.Call}, operation, seconds)
 		}
 
 		began, results := time.Now(), make([]string, 3)

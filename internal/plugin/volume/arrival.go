@@ -69,19 +69,10 @@ func (r Run) awaitCopies(ctx context.Context, pairs []pair, try func(pair) error
 }
 
 func (c *replica) checkDaemons(ctx context.Context) error {
-	var status struct {
-		Daemons []struct {
-			Callouts []string `json:"callouts"`
-		} `json:"daemons"`
+	callouts, err := c.script().Callouts(ctx)
+	if len(callouts) == 0 {
+		return c.cluster.unreadable("ask Ceph", err)
 	}
-	if err := c.query(ctx, &status, "mirror", "pool", "status", "--verbose", c.pool); err != nil {
-		return err
-	}
-	for _, daemon := range status.Daemons {
-		if len(daemon.Callouts) > 0 {
-			return obstacle.Refuse("for pool %s, rbd-mirror in %s reports: %s", c.pool, c.cluster.Name,
-				reason.Foreign(strings.Join(daemon.Callouts, "; ")))
-		}
-	}
-	return nil
+	return obstacle.Refuse("for pool %s, rbd-mirror in %s reports: %s", c.pool, c.cluster.Name,
+		reason.Foreign(strings.Join(callouts, "; ")))
 }

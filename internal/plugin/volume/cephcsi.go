@@ -1,9 +1,8 @@
 package volume
 
 import (
+	"cmp"
 	"context"
-	"strconv"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -12,23 +11,14 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
-// This file has everything that depends on how ceph-csi identifies its volumes and stores them in a pool. That isn't a
-// documented interface. It was tested with ceph-csi 3.17.0 (internal/util/volid.go and internal/journal there).
-
 // handleOf returns false for a static volume, for an unknown format, and for a handle that doesn't belong to the image.
 func handleOf(pv *corev1.PersistentVolume) (rbd.Handle, bool) {
-	csi := pv.Spec.CSI
-	parts := rbd.HandlePattern.FindStringSubmatch(csi.VolumeHandle)
-	if parts == nil || pvc.IsStatic(pv) {
-		return rbd.Handle{}, false
-	}
-	poolID, _ := strconv.ParseInt(parts[2], 16, 64)
-	h := rbd.Handle{ClusterID: parts[1], PoolID: poolID, UUID: parts[3]}
-	return h, h.String() == csi.VolumeHandle && strings.HasSuffix(csi.VolumeAttributes["imageName"], h.UUID)
+	h, isKnown := rbd.ParseHandle(pv.Spec.CSI.VolumeHandle, pv.Spec.CSI.VolumeAttributes["imageName"])
+	return h, isKnown && !pvc.IsStatic(pv)
 }
 
-func (c *replica) readRecord(ctx context.Context, h rbd.Handle) (map[string]string, error) {
-	record, err := c.script().Omap(ctx, rbd.RecordPrefix+h.UUID, rbd.ImageNameKey, rbd.VolumeKey)
+func (c *replica) readRecord(ctx context.Context, h rbd.Handle) (rbd.CSIRecord, error) {
+	record, err := c.script().CSIRecord(ctx, h)
 	return record, c.cluster.unreadable("read the CSI driver's record of it", err)
 }
 
@@ -55,7 +45,7 @@ func (c *replica) checkHandle(ctx context.Context, source *replica) error {
 			h.PoolID, h.ClusterID, poolID, c.rookNamespace)
 	}
 	record, err := c.readRecord(ctx, h)
-	if name := record[rbd.ImageNameKey]; name != "" && name != c.imageName {
+	if name := record.Image; name != "" && name != c.imageName {
 		return obstacle.Refuse("the CSI driver in %s knows its volumeHandle as image %s/%s. Remove that volume there",
 			c.cluster.Name, c.pool, name)
 	}
@@ -65,11 +55,11 @@ func (c *replica) checkHandle(ctx context.Context, source *replica) error {
 // checkRecorded refuses a PersistentVolume whose image the driver can't find until writeRecords has run.
 func (c *replica) checkRecorded(ctx context.Context) error {
 	h, isKnown := handleOf(c.PV)
-	if !isKnown || c.imageName == rbd.DefaultImagePrefix+h.UUID {
+	if !isKnown || c.imageName == h.DefaultImage() {
 		return nil
 	}
 	record, err := c.readRecord(ctx, h)
-	if err == nil && record[rbd.ImageNameKey] == "" {
+	if err == nil && record.Image == "" {
 		return obstacle.Refuse("the CSI driver in %s has no record of it: run volume protect", c.cluster.Name)
 	}
 	return err
@@ -83,16 +73,11 @@ func (r Run) writeRecords(ctx context.Context, c *replica) error {
 		return nil
 	}
 	record, err := c.readRecord(ctx, h)
-	if err != nil || record[rbd.ImageNameKey] != "" {
+	if err != nil || record.Image != "" {
 		return err
 	}
 	return r.change(c, "register it with the CSI driver", func() error {
-		pool := c.script()
-		if err := pool.SetOmap(ctx, rbd.Directory, map[string]string{rbd.RecordPrefix + c.PV.Name: h.UUID}); err != nil {
-			return err
-		}
-		return pool.SetOmap(ctx, rbd.RecordPrefix+h.UUID,
-			map[string]string{rbd.ImageNameKey: c.imageName, rbd.VolumeKey: c.PV.Name})
+		return c.script().WriteCSIRecord(ctx, h, rbd.CSIRecord{Image: c.imageName, PersistentVolume: c.PV.Name})
 	})
 }
 
@@ -106,28 +91,11 @@ func (r Run) removeRecords(ctx context.Context, c *replica) error {
 	if err != nil {
 		return err
 	}
-	if name := record[rbd.ImageNameKey]; name != "" && name != c.imageName {
+	if name := record.Image; name != "" && name != c.imageName {
 		return nil
 	}
-	// With topologyConstrainedPools, the directory is in another pool, and its value begins with the ID of this one.
-	pools := []rbd.Pool{c.script()}
-	if name := c.PV.Spec.CSI.VolumeAttributes["journalPool"]; name != "" && name != c.pool {
-		pools = append(pools, rbd.Pool{Name: name, Call: pools[0].Call})
-	}
-	key := rbd.RecordPrefix + c.PV.Name
-	if name := record[rbd.VolumeKey]; name != "" {
-		key = rbd.RecordPrefix + name
-	}
 	return r.change(c, "remove the CSI driver's records of it", func() error {
-		for _, pool := range pools {
-			entries, err := pool.Omap(ctx, rbd.Directory, key)
-			if strings.HasSuffix(entries[key], h.UUID) {
-				err = pool.SetOmap(ctx, rbd.Directory, map[string]string{key: ""})
-			}
-			if err != nil && !rbd.HasNumber(err, rbd.NotFound) {
-				return err
-			}
-		}
-		return pools[0].RemoveObject(ctx, rbd.RecordPrefix+h.UUID)
+		return c.script().RemoveCSIRecord(ctx, h, cmp.Or(record.PersistentVolume, c.PV.Name),
+			c.PV.Spec.CSI.VolumeAttributes["journalPool"])
 	})
 }

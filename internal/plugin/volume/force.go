@@ -302,7 +302,7 @@ func (r Run) confirmForce(takeovers []*takeover, refusals []error) error {
 		switch {
 		case !t.image.IsPrimary():
 			r.showPlan(t)
-		case !t.isHidden:
+		case !t.image.IsHidden:
 			r.say(t, "it is already primary in %s and keeps its data. If it was also primary in the other cluster, it "+
 				"lacks everything that was written there in that time", t.cluster.Name)
 		}
@@ -459,12 +459,12 @@ func (r Run) finish(ctx context.Context, t *takeover) error {
 	if t.data.Time.IsZero() {
 		every = t.currentInterval(ctx)
 	}
-	if earlier := t.lastForcedFailover(); t.isHidden && earlier != nil && t.data.Time.IsZero() {
+	if earlier := t.lastForcedFailover(); t.image.IsHidden && earlier != nil && t.data.Time.IsZero() {
 		// An interrupted run has promoted it.
 		t.data = earlier.Data
 		r.showPlan(t)
 	}
-	wasHidden := t.isHidden
+	wasHidden := t.image.IsHidden
 	if err := r.restore(ctx, t.replica); err != nil {
 		return err
 	}

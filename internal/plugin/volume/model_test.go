@@ -194,7 +194,6 @@ func (i *modelImage) resize(objects int) {
 func (s *modelSite) snapshot(i *modelImage, kind, state string) *rbd.Snapshot {
 	taken := rbd.Snapshot{ID: s.next(), Name: ".mirror." + kind + ".x", Size: i.Size}
 	taken.Timestamp = time.Now().UTC().Format(time.ANSIC)
-	taken.Namespace.Type = "mirror"
 	taken.Namespace.State = state
 	taken.Namespace.Complete = true
 	i.Snapshots = append(i.Snapshots, taken)

@@ -121,21 +121,12 @@ func (s *modelSite) poolCommand(verb, image string, values []string) (any, error
 	return "", nil
 }
 
-func (s *modelSite) describe(i *modelImage) any {
+func (s *modelSite) describe(i *modelImage) rbd.Image {
 	if i == nil {
-		return struct{}{}
+		return rbd.Image{}
 	}
-	found := struct {
-		rbd.Image
-
-		Snapshots []rbd.Snapshot `json:"snapshots"`
-		Report    rbd.Report     `json:"report"`
-	}{Image: i.Image, Snapshots: slices.Clone(i.Snapshots)}
-	for _, id := range i.UserSnapshots {
-		user := rbd.Snapshot{ID: id}
-		user.Namespace.Type = "user"
-		found.Snapshots = append(found.Snapshots, user)
-	}
+	found := i.Image
+	found.Report = rbd.Report{}
 	if i.IsMirrored() && !i.IsPrimary() {
 		found.Report = s.reportOf(i)
 	}

@@ -10,12 +10,9 @@ import (
 
 // poolInfo returns the pool of the image. A pool that doesn't exist isn't mirrored.
 func (c *replica) poolInfo(ctx context.Context) (rbd.MirrorPool, error) {
-	return once(c, "info of "+c.pool, func() (pool rbd.MirrorPool, err error) {
-		err = c.query(ctx, &pool, "mirror", "pool", "info", c.pool)
-		if rbd.HasNumber(err, rbd.NotFound) {
-			return rbd.MirrorPool{Mode: "disabled"}, nil
-		}
-		return pool, err
+	return once(c, "info of "+c.pool, func() (rbd.MirrorPool, error) {
+		info, err := c.script().MirrorInfo(ctx)
+		return info, c.cluster.unreadable("ask Ceph", err)
 	})
 }
 

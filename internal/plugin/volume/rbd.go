@@ -14,7 +14,7 @@ func (c *replica) script() rbd.Pool {
 
 // openName returns the name under which the image can be opened now.
 func (c *replica) openName() string {
-	if c.isHidden {
+	if c.image.IsHidden {
 		return rbd.HiddenName(c.imageName)
 	}
 	return c.imageName
@@ -27,55 +27,6 @@ func (c *replica) mirror(ctx context.Context, action string) func() error {
 	return func() error { return c.script().Mirror(ctx, action, c.openName()) }
 }
 
-// query runs rbd, for a question about the whole pool or cluster.
-func (c *replica) query(ctx context.Context, into any, args ...any) error {
-	return c.cluster.unreadable("ask Ceph", c.script().Query(ctx, into, args...))
-}
-
-// describe reads an image of the same Ceph cluster.
-func (c *replica) describe(ctx context.Context, pool, name string) (rbd.Image, error) {
-	var found struct {
-		rbd.Image
-
-		Snapshots []rbd.Snapshot `json:"snapshots"`
-		Report    rbd.Report     `json:"report"`
-	}
-	err := rbd.Pool{Name: pool, Call: c.script().Call}.Describe(ctx, name, &found)
-	if err != nil && !rbd.HasNumber(err, rbd.NotFound) {
-		return rbd.Image{}, c.cluster.unreadable("ask Ceph", err)
-	}
-	i := found.Image
-	i.Report = found.Report
-	for _, s := range found.Snapshots {
-		switch s.Namespace.Type {
-		case "mirror":
-			i.Snapshots = append(i.Snapshots, s)
-		case "user":
-			i.UserSnapshots = append(i.UserSnapshots, s.ID)
-		}
-	}
-	return i, nil
-}
-
-// read reads the image again. It also finds one that a forced failover has hidden.
-func (c *replica) read(ctx context.Context) error {
-	i, err := c.describe(ctx, c.pool, c.imageName)
-	c.isHidden = false
-	if err == nil && !i.Exists() {
-		i, err = c.describe(ctx, c.pool, rbd.HiddenName(c.imageName))
-		if c.isHidden = i.IsMirrored(); !c.isHidden {
-			i = rbd.Image{}
-		}
-	}
-	c.image = i
-	return err
-}
-
-// readReport reads the report of an image. read omits it for a primary one, where it rarely matters.
-func (c *replica) readReport(ctx context.Context) (r rbd.Report, err error) {
-	return r, c.cluster.unreadable("ask Ceph", c.script().Report(ctx, c.openName(), &r))
-}
-
 // readProgress is read for an image that has to stay the same mirrored image.
 func (c *replica) readProgress(ctx context.Context) error {
 	i, err := c.describe(ctx, c.pool, c.openName())
@@ -86,6 +37,7 @@ func (c *replica) readProgress(ctx context.Context) error {
 		return obstacle.Refuse("something else has removed or replaced its image in %s, or disabled its mirroring. Check "+
 			"volume status", c.cluster.Name)
 	}
+	i.IsHidden = c.image.IsHidden
 	c.image = i
 	return nil
 }
@@ -113,13 +65,32 @@ func (c *replica) errNotMirrored() error {
 
 // checkWritable refuses a primary image whose promotion hasn't ended. Ceph removes the feature non-primary last.
 func (c *replica) checkWritable() error {
-	if c.isHidden && !c.image.IsPrimary() {
+	if c.image.IsHidden && !c.image.IsPrimary() {
 		return obstacle.Refuse("a forced failover to %s was interrupted before the promotion. If the other cluster is down, "+
 			"run it again. Otherwise, run volume protect to undo it", c.cluster.Name)
 	}
-	if c.isHidden || c.image.HasReadOnlyFlag() {
+	if c.image.IsHidden || c.image.HasReadOnlyFlag() {
 		return obstacle.Refuse("its promotion in %[1]s hasn't finished, so it can't be mounted. To finish it, run volume "+
 			"failover --force with %[1]s as the second context", c.cluster.Name)
 	}
 	return nil
+}
+
+// describe reads an image of the same Ceph cluster.
+func (c *replica) describe(ctx context.Context, pool, name string) (rbd.Image, error) {
+	i, err := rbd.Pool{Name: pool, Call: c.script().Call}.Describe(ctx, name)
+	return i, c.cluster.unreadable("ask Ceph", err)
+}
+
+// read reads the image again. It also finds one that a forced failover has hidden.
+func (c *replica) read(ctx context.Context) error {
+	var err error
+	c.image, err = c.script().Find(ctx, c.imageName)
+	return c.cluster.unreadable("ask Ceph", err)
+}
+
+// readReport reads the report of an image. read omits it for a primary one, where it rarely matters.
+func (c *replica) readReport(ctx context.Context) (rbd.Report, error) {
+	report, err := c.script().Report(ctx, c.openName())
+	return report, c.cluster.unreadable("ask Ceph", err)
 }

@@ -35,12 +35,12 @@ func (r Run) save(ctx context.Context, c *replica, plan rbd.Recovery) error {
 
 // hide keeps pods from opening the image. It lasts if the command is killed, and until endRecovery.
 func (r Run) hide(ctx context.Context, c *replica) error {
-	if c.isHidden {
+	if c.image.IsHidden {
 		return nil
 	}
 	err := r.change(c, "keep pods from mounting it",
 		func() error { return c.script().Hide(ctx, c.imageName, rbd.HiddenName(c.imageName)) })
-	c.isHidden = err == nil && !r.DryRun
+	c.image.IsHidden = err == nil && !r.DryRun
 	return err
 }
 
@@ -48,7 +48,7 @@ func (r Run) hide(ctx context.Context, c *replica) error {
 // because any other one can have newer data.
 func (r Run) restore(ctx context.Context, c *replica) error {
 	// The script of an interrupted run can still be at work. This comes first, because it deletes the record.
-	if c.isHidden {
+	if c.image.IsHidden {
 		if err := c.checkUnwatched(ctx); err != nil {
 			return err
 		}
@@ -62,7 +62,7 @@ func (r Run) restore(ctx context.Context, c *replica) error {
 		return c.cluster.unreadable("read image "+rbd.SavedName(c.imageName), err)
 	}
 	switch needsData := saved != nil && saved.ImageID == c.image.ID; {
-	case needsData && !c.isHidden:
+	case needsData && !c.image.IsHidden:
 		return obstacle.Refuse("something else has promoted it in %s after an interrupted run of this command, so it may "+
 			"contain older data than was shown, as well as newer writes. Image %s/%s has the data that was shown. "+
 			"Keep what you need, and then remove that image (docs/disaster.md#if-the-command-keeps-a-second-image)",
@@ -91,13 +91,13 @@ func (c *replica) checkSavedExists(ctx context.Context) error {
 // endRecovery makes the image available again, and removes the saved data, as far as that is still to do.
 func (r Run) endRecovery(ctx context.Context, c *replica) error {
 	pool := c.script()
-	if c.isHidden {
+	if c.image.IsHidden {
 		err := r.change(c, "let pods mount it again",
 			func() error { return pool.Reveal(ctx, c.imageName, rbd.HiddenName(c.imageName)) })
 		if err != nil {
 			return err
 		}
-		c.isHidden = r.DryRun
+		c.image.IsHidden = r.DryRun
 	}
 	spec := c.pool + "/" + rbd.SavedName(c.imageName)
 	if saved, err := c.describe(ctx, c.pool, rbd.SavedName(c.imageName)); err != nil || !saved.Exists() {

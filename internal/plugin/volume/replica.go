@@ -23,8 +23,6 @@ type replica struct {
 	location
 	// image is the result of the last read.
 	image rbd.Image
-	// isHidden is true while a forced failover keeps clients from opening the image.
-	isHidden bool
 }
 
 func (c *replica) name() string { return c.label }
@@ -112,10 +110,10 @@ func (r Run) open(ctx context.Context, c *replica) error {
 	if err := c.read(ctx); err != nil {
 		return err
 	}
-	if c.isHidden && (c.image.IsPrimary() || c.checkUnwatched(ctx) != nil) {
+	if c.image.IsHidden && (c.image.IsPrimary() || c.checkUnwatched(ctx) != nil) {
 		return c.checkWritable()
 	}
-	if c.image.IsPrimary() || !c.isHidden && c.lastForcedFailover() == nil {
+	if c.image.IsPrimary() || !c.image.IsHidden && c.lastForcedFailover() == nil {
 		return nil
 	}
 	return r.endRecovery(ctx, c)

@@ -17,13 +17,12 @@ func intervalAnnotation(i rbd.Interval) map[string]string {
 	return map[string]string{v1alpha1.SnapshotIntervalAnnotation: i.String()}
 }
 
-func (c *replica) readSchedules(ctx context.Context) (schedules []rbd.Schedule, err error) {
-	return schedules, c.query(ctx, &schedules, "mirror", "snapshot", "schedule", "ls", "--recursive")
-}
-
 // schedule returns the schedule that applied to the image when the command first asked.
 func (c *replica) schedule(ctx context.Context) (rbd.Schedule, error) {
-	schedules, err := once(c, "schedules", func() ([]rbd.Schedule, error) { return c.readSchedules(ctx) })
+	schedules, err := once(c, "schedules", func() ([]rbd.Schedule, error) {
+		all, err := c.script().Schedules(ctx)
+		return all, c.cluster.unreadable("ask Ceph", err)
+	})
 	return rbd.ScheduleFor(schedules, c.pool, c.imageName), err
 }
 

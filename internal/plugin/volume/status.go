@@ -185,7 +185,7 @@ func (s *Status) examineSide(ctx context.Context, c *replica) bool {
 		c.image = rbd.Image{}
 		return false
 	}
-	if c.image.IsPrimary() || c.isHidden {
+	if c.image.IsPrimary() || c.image.IsHidden {
 		s.note(c.checkWritable())
 	}
 	return s.note(c.checkMirrored())

@@ -278,12 +278,9 @@ func (s *site) image(name string) rbd.Image {
 // imageNamed returns the image that a client gets for this name. It is zero if there is none.
 func (s *site) imageNamed(name string) rbd.Image {
 	s.t.Helper()
-	c := &replica{cluster: newInventory(s.cluster(nil)), location: location{pool: "pool", imageName: name}}
-	require.NoError(s.t, c.read(s.t.Context()))
-	if c.isHidden {
-		return rbd.Image{}
-	}
-	return c.image
+	i, err := s.pool().Describe(s.t.Context(), name)
+	require.NoError(s.t, err)
+	return i
 }
 
 // isMountable returns whether ceph-csi would map the image for a pod.
