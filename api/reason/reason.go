@@ -2,7 +2,11 @@
 // events and the output of the commands.
 package reason
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
+)
 
 // Code is a stable snake_case name of a reason. An empty Code means that there is none.
 type Code string
@@ -237,7 +241,8 @@ var (
 	OSDSkipped = define("osd_skipped", Migration|Warning, 0,
 		"was skipped in Rook's last update of the OSDs")
 	NoQuorum = define("no_quorum", Migration|Warning|Probed, 0,
-		"isn't being restarted, because the other mons have no quorum at their addresses; see docs/recovery.md")
+		"isn't being restarted, because the other mons have no quorum at their addresses; see "+
+			advice.Docs+"recovery.md")
 	MonHostSpreading = define("mon_host_spreading", Migration, 0,
 		"is waiting until all pods have received the addresses of the other mons")
 	MonMoved          = define("mon_moved", Migration, 0, "is in quorum at its new address")

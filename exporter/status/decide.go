@@ -253,7 +253,8 @@ var statusOfClass = map[reason.Class]metav1.ConditionStatus{
 func healthyCondition(diagnosis health.Diagnosis) metav1.Condition {
 	// Shorten the description first, so that truncating the whole message doesn't cut off the remedy.
 	cause := diagnosis.Cause()
-	cause.Message = reason.Shorten(cause.Message, maxMessage*2/3)
+	room := maxMessage - len("...") - len(". ") - len(cause.Advice())
+	cause.Message = reason.Shorten(cause.Message, max(room, maxMessage/3))
 	return metav1.Condition{
 		Type: v1alpha1.ConditionHealthy, Status: statusOfClass[diagnosis.Class], Reason: diagnosis.Class.Event(),
 		Message: reason.Shorten(cause.String(), maxMessage),

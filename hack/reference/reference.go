@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/pflag"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/manager"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin"
@@ -143,6 +144,9 @@ const generated = "<!-- Made from the code by `go generate`, but for the last co
 
 var reasonRow = regexp.MustCompile("(?m)^\\| <a id=\"([a-z_]+)\"></a>.* \\| ([^|]*) \\|$")
 
+// pageURL matches the URL of a page in a message. The table shows a relative link instead, because a URL can't wrap.
+var pageURL = regexp.MustCompile(regexp.QuoteMeta(advice.Docs) + `([a-z-]+\.md(?:#[\w-]+)?)`)
+
 // Messages returns docs/messages.md, given the root of the repository and the current page.
 func Messages(root, old string) (string, error) {
 	s := &source{root: root}
@@ -171,7 +175,8 @@ func Messages(root, old string) (string, error) {
 			if code.Class() != "" {
 				fmt.Fprintf(page, "<br>%s", code.Class().Words())
 			}
-			fmt.Fprintf(page, " | %s | %s |\n", cell(code.Sentence()), why)
+			sentence := pageURL.ReplaceAllString(cell(code.Sentence()), "[$1]($1)")
+			fmt.Fprintf(page, " | %s | %s |\n", sentence, why)
 		}
 	}
 	return page.String(), s.err

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
@@ -46,7 +47,8 @@ func (v *View) MoveSupport(ctx context.Context) (inventory.MoveSupport, error) {
 		case meta.IsNoMatchError(err):
 			return inventory.MoveSupport{IsTooOld: true, Missing: "Kubernetes 1.36 or later"}, nil
 		case apierrors.IsNotFound(err):
-			support.Missing = kind + " " + v1alpha1.MoveMonName + " (docs/troubleshooting.md#keep-addresses)"
+			support.Missing = kind + " " + v1alpha1.MoveMonName + " (" +
+				advice.Docs + "troubleshooting.md#keep-addresses)"
 			return support, nil
 		case err != nil && !apierrors.IsForbidden(err):
 			return support, fmt.Errorf("read %s %s: %w", kind, v1alpha1.MoveMonName, err)

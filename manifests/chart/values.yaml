@@ -29,7 +29,8 @@ imagePullSecrets: []
 # create mons and OSDs.
 replicas: 2
 
-# docs/testing.md has measurements. Do not set a CPU limit, because it would delay API requests.
+# Do not set a CPU limit, because it would delay API requests. For measurements, see
+# https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/testing.md
 resources:
   requests:
     cpu: 50m
@@ -72,8 +73,8 @@ loadBalancer:
   # routed: rook-clusterset writes the status of the Services, and you route the range from the peer to any nodes.
   # delegated: the load balancer of the cluster serves the addresses.
   mode: routed
-  # Only for delegated. Set it to metallb to get the annotation for MetalLB. For another load balancer, set annotations instead:
-  # docs/load-balancer.md has examples.
+  # Only for delegated. Set it to metallb to get the annotation for MetalLB. For another load balancer, set annotations instead.
+  # For examples, see https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/load-balancer.md
   preset: ""
   # Only for delegated. The loadBalancerClass of the Services. Without it, the default load balancer of the cluster serves them.
   class: ""
@@ -109,7 +110,8 @@ podAnnotations: {}
 serviceAccount:
   annotations: {}
 
-# Use this if the control plane cannot reach pods. Each replica then needs its own node (docs/install.md).
+# Use this if the control plane cannot reach pods. Each replica then needs its own node.
+# See https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/install.md
 hostNetwork: false
 # With hostNetwork, these are ports of the node. The API servers must reach the port webhook.
 ports:
@@ -117,8 +119,9 @@ ports:
   metrics: 8443
   health: 8081
 
-# Name of a ConfigMap whose key ca.crt has the CA for client certificates of API servers (docs/security.md). If an API server has no such
+# Name of a ConfigMap whose key ca.crt has the CA for client certificates of API servers. If an API server has no such
 # certificate, Rook cannot create mons and OSDs.
+# See https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/security.md
 webhookClientCA: ""
 
 # Restricts which clients can reach the pods.
@@ -127,7 +130,8 @@ networkPolicy:
   # Ranges from which the API servers reach pods, for example 10.0.0.0/28. With a wrong range, Rook cannot create mons and OSDs.
   apiServers: []
 
-# ServiceMonitor, PrometheusRule and dashboard (docs/alerts.md). The first two need the CRDs of the Prometheus operator.
+# ServiceMonitor, PrometheusRule and dashboard. The first two need the CRDs of the Prometheus operator.
+# See https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md
 monitoring:
   enabled: false
   # With {enabled: true} or {enabled: false}, one of them is installed or omitted, whatever monitoring.enabled says.

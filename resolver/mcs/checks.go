@@ -66,7 +66,8 @@ func fallbackOutcome(global []netip.Prefix, options Options, installer advice.In
 	if len(allowed) == 0 {
 		finding := outcome.Pass("fallback Services are off, so a daemon that loses its global IP is unreachable " +
 			"even inside this cluster")
-		finding.Do = "We recommend fallback Services with Submariner's Globalnet (docs/fallback.md). " + do
+		finding.Do = "We recommend fallback Services with Submariner's Globalnet (" +
+			advice.Docs + "fallback.md). " + do
 		return finding
 	}
 	for _, prefix := range global {

@@ -10,6 +10,7 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
@@ -139,7 +140,8 @@ func (Method) Outlook(in method.Input, daemons int) method.Outlook {
 		Effects: "They restart one at a time and keep their names and data. The other mons keep the quorum, so " +
 			"clients keep working, but a new connection can take about 10s and Ceph reports MON_DOWN. " +
 			"A cluster that uses this one in Rook's external mode can miss a move and keep the old " +
-			"addresses, so correct them there afterwards (docs/external-clients.md#after-mons-have-moved).",
+			"addresses, so correct them there afterwards (" +
+			advice.Docs + "external-clients.md#after-mons-have-moved).",
 	}
 }
 

@@ -103,7 +103,7 @@ type Result struct {
 type Report []Result
 
 // Page has a section for each check.
-const Page = "https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/troubleshooting.md"
+const Page = advice.Docs + "troubleshooting.md"
 
 // Run runs all checks at the same time, or those that apply before the installation.
 func Run(ctx context.Context, env *Env) Report {

@@ -11,6 +11,8 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 )
 
 // IsUnanswered returns whether an error says nothing about the requested object or the rights of the user.
@@ -63,7 +65,8 @@ func (c trackedClient) Create(ctx context.Context, o client.Object, opts ...clie
 }
 
 // AskForRights is the remedy for a missing right of the user.
-const AskForRights = "Ask an admin to bind you to the ClusterRole rook-clusterset-diagnose (docs/security.md)."
+const AskForRights = "Ask an admin to bind you to the ClusterRole rook-clusterset-diagnose (" +
+	advice.Docs + "security.md)."
 
 // WithRightsAdvice adds the remedy to an error that is due to a missing right of the user.
 func WithRightsAdvice(err error) error {

@@ -13,6 +13,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/check"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster"
@@ -47,8 +48,8 @@ func (o connectOptions) checkReach(cmd *cobra.Command, links []*Link) error {
 		err := waitUntilReady(cmd, o.timeout)(l.CheckReach)
 		if _, isUnreachable := errors.AsType[UnreachableError](err); isUnreachable {
 			return output.Unhealthy(fmt.Errorf("%w. Check the routes and firewalls between the clusters. If these "+
-				"are ClusterIPs or pod IPs, the daemons first need global IPs (docs/migration.md). To continue "+
-				"anyway, add --skip-checks", err))
+				"are ClusterIPs or pod IPs, the daemons first need global IPs ("+
+				advice.Docs+"migration.md). To continue anyway, add --skip-checks", err))
 		}
 		if err != nil {
 			return err

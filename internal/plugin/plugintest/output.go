@@ -35,7 +35,9 @@ func CompareText(t *testing.T, name string, printTo func(io.Writer) error) {
 		var out bytes.Buffer
 		require.NoError(t, printTo(output.Terminal{Writer: &out, Width: width, Connection: West}))
 		for line := range strings.Lines(out.String()) {
-			if !StartOfCommand.MatchString(line) {
+			// Neither a command nor a URL is broken into lines.
+			isOneWord := len(strings.Fields(line)) == 1
+			if !StartOfCommand.MatchString(line) && !isOneWord {
 				require.LessOrEqual(t, len([]rune(line))-1, output.MaxWidth, line)
 			}
 		}

@@ -7,6 +7,7 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
@@ -78,7 +79,7 @@ func installationBlockers(ctx context.Context, c cluster.Connection) (blockers [
 	if state, err := c.ReadInstallation(ctx); err == nil && state.IsUninstalled {
 		return []blocker{{
 			Code: reason.WebhookUnserved, Message: "rook-clusterset isn't installed.",
-			Remedy: "Install it (docs/install.md).",
+			Remedy: "Install it (" + advice.Docs + "install.md).",
 		}}
 	}
 	failures, _ := check.WebhookFailures(ctx, new(check.NewEnv(c)))

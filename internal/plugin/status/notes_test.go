@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
@@ -109,7 +110,7 @@ func TestStatusReportsADisabledNamespaceWithExports(t *testing.T) {
 	require.NoError(t, c.Update(t.Context(), off))
 	const want = "namespace rook-ceph is disabled but still has exported daemons, whose addresses rook-clusterset no " +
 		"longer maintains (exports: 1). If Ceph still runs in this namespace, enable the namespace again or finish " +
-		"the rollback (docs/uninstall.md)."
+		"the rollback (" + advice.Docs + "uninstall.md)."
 	for _, asked := range []string{"", "rook-ceph"} {
 		form := statusOf(t, c, asked)
 		require.Equal(t, []string{want}, form.Problems)
