@@ -78,13 +78,5 @@ func (c Connection) ReadCephCluster(ctx context.Context, namespace string) (meth
 	if input.MoveSupport, err = c.View.MoveSupport(ctx); err != nil {
 		return method.Input{}, err
 	}
-	provider, err := c.Resolver.For(ctx, namespace)
-	if err != nil {
-		return method.Input{}, err
-	}
-	if m, err := provider.Membership(ctx); !input.Enabled && (err != nil || input.Cluster.AcceptsAny(m.GlobalCIDRs)) {
-		// The addresses that afterEnabling assumes are in no network.
-		input.Cluster.PublicNetwork = ""
-	}
 	return input, nil
 }

@@ -22,6 +22,9 @@ type planned struct {
 	cluster.Examined
 	// usage is how many addresses of the provider the cluster needs, or nil.
 	usage resolver.Usage
+	// acceptsGlobalIPs is true if the namespace isn't enabled yet, and Ceph's public_network isn't known to exclude the
+	// global IPs that it will get.
+	acceptsGlobalIPs bool
 	// outside has the blockers that the objects of the migration don't show.
 	outside []blocker
 	// unread has a warning for each check that the user lacks the rights for.
@@ -53,6 +56,10 @@ func readPlanned(ctx context.Context, c cluster.Connection, namespace string) (p
 	provider, err := c.Resolver.For(ctx, namespace)
 	if err != nil {
 		return planned{}, err
+	}
+	if !input.Enabled {
+		membership, err := provider.Membership(ctx)
+		p.acceptsGlobalIPs = err != nil || input.Cluster.AcceptsAny(membership.GlobalCIDRs)
 	}
 	if planner, isLimited := provider.Provider.(resolver.Planner); isLimited {
 		p.usage = planner.Usage(input.Snapshot)
@@ -94,7 +101,13 @@ func (p planned) ahead() method.Input {
 	if p.Enabled {
 		return p.Input
 	}
-	return afterEnabling(p.Input)
+	in := afterEnabling(p.Input)
+	if p.acceptsGlobalIPs {
+		// The placeholder addresses of afterEnabling are outside every public_network.
+		in.Cluster = new(*in.Cluster)
+		in.Cluster.PublicNetwork = ""
+	}
+	return in
 }
 
 // blockers returns everything that would block a step of the migration now.
