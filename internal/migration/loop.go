@@ -230,7 +230,7 @@ func (l *loop) execute(ctx context.Context, in method.Input, step method.Step) e
 		return method.EvictPod(ctx, l.writer.Client, in.Namespace, step.Pod)
 	}
 	after := in.RookMemory
-	after.MonHost = step.MonHost
+	after.MonHost, _ = step.Data.(v1alpha1.MonHost)
 	return l.writer.WriteMemory(ctx, in, after)
 }
 

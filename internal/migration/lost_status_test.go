@@ -43,7 +43,7 @@ func TestMovedMonStaysOutdatedIfTheStatusIsLostDuringTheNextMove(t *testing.T) {
 	_, leader := withLostMemory(t)
 	in := readLive(t, leader)
 	mon := in.Mons()[1]
-	end := method.Step{Action: move.EndMove, Daemon: mon.Daemon, Move: inventory.Move{To: mon.Export.GlobalIP}}
+	end := method.Step{Action: move.EndMove, Daemon: mon.Daemon, Data: inventory.Move{To: mon.Export.GlobalIP}}
 	require.NoError(t, move.Method{}.Execute(t.Context(), leader.writer, in, end))
 	require.Equal(t, 2, readLive(t, leader).List.Stale)
 }

@@ -17,16 +17,14 @@ func noteMonHost(in method.Input) (method.Step, bool) {
 	memory := in.RookMemory
 	isWritten := in.List.Stale == 0 && !memory.TokenCorrectSince.IsZero() &&
 		!in.Cluster.Paused() && in.Cluster.IsReady()
-	step := method.Step{
-		Action: method.NoteMonHost, MonHost: v1alpha1.MonHost{Written: kube.Time(in.Timestamp())},
-	}
+	monHost := v1alpha1.MonHost{Written: kube.Time(in.Timestamp())}
 	// A time would depend on two clocks.
 	for _, pod := range in.Pods {
 		if isMgr(pod) {
-			step.MonHost.OldMgrs = append(step.MonHost.OldMgrs, pod.UID)
+			monHost.OldMgrs = append(monHost.OldMgrs, pod.UID)
 		}
 	}
-	return step, in.AwaitsMonHost() && isWritten
+	return method.Step{Action: method.NoteMonHost, Data: monHost}, in.AwaitsMonHost() && isWritten
 }
 
 func isMgr(pod inventory.Pod) bool {
@@ -63,7 +61,7 @@ func nextMgr(in method.Input) (method.Step, reason.Reason) {
 	if len(old) == 0 {
 		monHost.OldMgrs = nil
 		monHost.MgrsRestarted = true
-		return method.Step{Action: method.NoteMonHost, MonHost: monHost}, done(in)
+		return method.Step{Action: method.NoteMonHost, Data: monHost}, done(in)
 	}
 	next := old[max(0, slices.IndexFunc(old, func(pod inventory.Pod) bool { return !pod.IsActiveMgr }))]
 	step := method.Step{Daemon: rook.Daemon{Type: rook.Mgr, ID: next.ID, Namespace: in.Namespace}}

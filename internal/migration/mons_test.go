@@ -136,7 +136,7 @@ func evictions(t *testing.T, in *method.Input) (mons string) {
 			joined = in.Now.Add(time.Minute)
 			fallthrough
 		case replace.BeginRestarts, replace.NoteRestarts:
-			in.RookMemory.MonRestarts = step.MonRestarts
+			in.RookMemory.MonRestarts = replace.RoundOf(step)
 		default:
 		}
 	}

@@ -148,8 +148,9 @@ func podRejected(in *method.Input) { in.Daemons[monA].Rollout.PodRejected = true
 // rejected reverses the move as the leader does if no pod is created.
 func rejected(in *method.Input) {
 	step, _ := migration.Next(*in)
-	step.Move.Since = in.Move.Since
-	*in.Move = step.Move
+	reversed := move.Of(step)
+	reversed.Since = in.Move.Since
+	*in.Move = reversed
 }
 
 func listedBack(in *method.Input) { in.Daemons[monA].Listed = in.Move.To }

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
-	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
@@ -25,7 +24,7 @@ const (
 	StoreProgress Action = "store progress"
 	// WriteDaemon annotates a daemon, so that admission gives it the address Step.For.
 	WriteDaemon Action = "write daemon"
-	// NoteMonHost stores Step.MonHost.
+	// NoteMonHost stores the v1alpha1.MonHost in Step.Data.
 	NoteMonHost Action = "store the progress of the mgrs in"
 	// MarkOSDs lets Rook restart Step.Daemons.
 	MarkOSDs Action = "mark the OSDs in"
@@ -50,11 +49,10 @@ type Step struct {
 	Migration inventory.Migration
 	// For is the address that WriteDaemon gives, or none for the pod IP.
 	For netip.Addr
-	// Move is the move that the step is about, as it is after the step.
-	Move        inventory.Move
-	MonHost     v1alpha1.MonHost
-	MonRestarts v1alpha1.MonRestarts
-	Pod         inventory.Pod
+	// Pod is the pod that Evict evicts.
+	Pod inventory.Pod
+	// Data is whatever else the author of the step needs to execute it. No other code reads it.
+	Data any
 }
 
 // Restarts returns whether the step stops or restarts a daemon, or begins to.

@@ -34,6 +34,12 @@ const (
 	WriteList method.Action = "write the mon endpoints for"
 )
 
+// Of returns the move that a step of this method is about, as it is after the step.
+func Of(step method.Step) inventory.Move {
+	move, _ := step.Data.(inventory.Move)
+	return move
+}
+
 // executeMove does a step that writes the MonMove or Rook's list.
 func executeMove(ctx context.Context, w method.Writer, in method.Input, step method.Step) error {
 	mon, _ := in.Find(step.Daemon)
@@ -46,10 +52,10 @@ func executeMove(ctx context.Context, w method.Writer, in method.Input, step met
 		return confirm(ctx, w, in, step, mon)
 	default:
 	}
+	move := Of(step)
 	// A new leader must not take Rook's memory for correct, so this comes first.
 	if step.Action == StartMove {
-		if err := noteChange(ctx, w, in, mon, step.Move.From,
-			!step.Move.IsReturn() && changesAllMons(in, mon)); err != nil {
+		if err := noteChange(ctx, w, in, mon, move.From, !move.IsReturn() && changesAllMons(in, mon)); err != nil {
 			return err
 		}
 	}
@@ -57,7 +63,7 @@ func executeMove(ctx context.Context, w method.Writer, in method.Input, step met
 		if err := writeMove(ctx, w.Client, step); err != nil {
 			return err
 		}
-		publishEarly(ctx, w, in, mon, step.Move.To)
+		publishEarly(ctx, w, in, mon, move.To)
 	}
 	return w.Keeper.CorrectLatest(ctx, *in.Cluster)
 }
@@ -65,7 +71,8 @@ func executeMove(ctx context.Context, w method.Writer, in method.Input, step met
 // writeMove creates or reverses the MonMove. It fails if the object has changed since the decision.
 func writeMove(ctx context.Context, writer client.Client, step method.Step) error {
 	if step.Action == ReverseMove {
-		return patchMove(ctx, writer, step, step.Move.Version, specOf(step.Move))
+		move := Of(step)
+		return patchMove(ctx, writer, step, move.Version, specOf(move))
 	}
 	created, err := createMove(ctx, writer, step)
 	if err != nil {
@@ -88,7 +95,7 @@ func specOf(move inventory.Move) map[string]any {
 func createMove(ctx context.Context, writer client.Client, step method.Step) (client.Object, error) {
 	object := kube.Named(v1alpha1.MonMoveKind, step.Daemon.Namespace, v1alpha1.MonMoveName)
 	object.SetLabels(v1alpha1.ManagedLabels())
-	object.Object["spec"] = specOf(step.Move)
+	object.Object["spec"] = specOf(Of(step))
 	return object, failedTo("create", writer.Create(ctx, object, client.FieldOwner(v1alpha1.Manager)))
 }
 
@@ -112,7 +119,8 @@ func dropMove(ctx context.Context, w method.Writer, step method.Step, mon invent
 
 func deleteMove(ctx context.Context, writer client.Client, step method.Step) error {
 	object := kube.Named(v1alpha1.MonMoveKind, step.Daemon.Namespace, v1alpha1.MonMoveName)
-	err := writer.Delete(ctx, object, client.Preconditions{UID: &step.Move.UID, ResourceVersion: &step.Move.Version})
+	move := Of(step)
+	err := writer.Delete(ctx, object, client.Preconditions{UID: &move.UID, ResourceVersion: &move.Version})
 	return failedTo("delete", client.IgnoreNotFound(err))
 }
 
@@ -150,9 +158,10 @@ func confirm(ctx context.Context, w method.Writer, in method.Input, step method.
 func endMove(ctx context.Context, w method.Writer, in method.Input, step method.Step, mon inventory.Daemon) error {
 	if mon.Listed.IsValid() {
 		// Rook can have read its list at any moment of the move.
-		left := step.Move.From
-		if mon.Address != step.Move.To {
-			left = step.Move.To
+		move := Of(step)
+		left := move.From
+		if mon.Address != move.To {
+			left = move.To
 		}
 		if err := noteChange(ctx, w, in, mon, left, false); err != nil {
 			return err

@@ -44,7 +44,7 @@ func followMove(in method.Input, move inventory.Move) (method.Step, reason.Reaso
 	isRemoved := in.List.Mons > 0 && !mon.Listed.IsValid() && (!mon.Deployed || in.IsLeftBehind(mon))
 	switch {
 	case isRemoved:
-		return method.Step{Action: EndMove, Daemon: mon.Daemon, Move: move},
+		return method.Step{Action: EndMove, Daemon: mon.Daemon, Data: move},
 			reason.Reason{Code: reason.MonReplaced, Detail: "while it was being moved"}
 	case !mon.Deployed, !mon.Address.IsValid():
 		return wait, moving(move, "no Deployment is running the mon")
@@ -75,7 +75,7 @@ func isStoppedForRestart(mon inventory.Daemon) bool {
 }
 
 func moveStep(action method.Action, mon inventory.Daemon, move inventory.Move) method.Step {
-	return method.Step{Action: action, Daemon: mon.Daemon, Move: move, Migration: mon.Export.Migration}
+	return method.Step{Action: action, Daemon: mon.Daemon, Data: move, Migration: mon.Export.Migration}
 }
 
 // beforeRestart continues a move while the mon is untouched, so that it can end without a restart.
@@ -162,7 +162,7 @@ func afterRestart(in method.Input, mon inventory.Daemon, move inventory.Move) (m
 	if move.IsReturn() && move.From != move.To {
 		return endReturn(in, mon, move)
 	}
-	end := method.Step{Action: EndMove, Daemon: mon.Daemon, Move: move}
+	end := method.Step{Action: EndMove, Daemon: mon.Daemon, Data: move}
 	return end, reason.Reason{Code: reason.MonMoved, Detail: fmt.Sprintf("from %s to %s", move.From, move.To)}
 }
 
@@ -194,7 +194,7 @@ func withoutPod(in method.Input, mon inventory.Daemon, move inventory.Move) (met
 
 // endReturn returns the step that ends a failed move.
 func endReturn(in method.Input, mon inventory.Daemon, move inventory.Move) (method.Step, reason.Reason) {
-	end := method.Step{Action: EndMove, Daemon: mon.Daemon, Move: move, Migration: in.Failed(mon.Export.Migration)}
+	end := method.Step{Action: EndMove, Daemon: mon.Daemon, Data: move, Migration: in.Failed(mon.Export.Migration)}
 	return end, reason.Reason{Code: reason.MonNotMoved, Detail: fmt.Sprintf(
 		"%s; the move will be retried at %s", move.ReturnCause, method.Clock(end.Migration.RetryAt))}
 }

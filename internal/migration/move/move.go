@@ -79,7 +79,7 @@ func (Method) Begin(in method.Input, mon inventory.Daemon) (method.Step, reason.
 		DeploymentUID: mon.Rollout.UID,
 	}
 	step := method.Step{
-		Action: StartMove, NeedsPause: true, Daemon: mon.Daemon, Move: move,
+		Action: StartMove, NeedsPause: true, Daemon: mon.Daemon, Data: move,
 		Migration: inventory.Migration{Failed: mon.Export.Migration.Failed},
 	}
 	if isRepair(in, mon) {
@@ -98,7 +98,7 @@ func (Method) Continue(in method.Input) (method.Step, reason.Reason) {
 		step, why = followMove(in, *in.Move)
 	case in.UnfinishedMove != nil:
 		mon := rook.Daemon{Type: rook.Mon, ID: in.UnfinishedMove.Mon, Namespace: in.Namespace}
-		step = method.Step{Action: DropMove, Daemon: mon, Move: *in.UnfinishedMove}
+		step = method.Step{Action: DropMove, Daemon: mon, Data: *in.UnfinishedMove}
 		why = reason.Reason{Code: reason.Settling}
 	case hasLost:
 		step, why = afterLoss(in, lost)

@@ -122,13 +122,13 @@ func (m Method) Execute(ctx context.Context, w method.Writer, in method.Input, s
 		}
 		fallthrough
 	case NoteRestarts:
-		after.MonRestarts = step.MonRestarts
+		after.MonRestarts = RoundOf(step)
 		return w.WriteMemory(ctx, in, after)
 	case method.Evict:
 		if err := m.DryRun(ctx, w, in, step); err != nil {
 			return err
 		}
-		after.MonRestarts = step.MonRestarts
+		after.MonRestarts = RoundOf(step)
 		if err := w.WriteMemory(ctx, in, after); err != nil {
 			return err
 		}

@@ -18,7 +18,7 @@ import (
 // can give out an ID again that another mon has used. An OSD then acknowledges writes without storing them. A mon that
 // restarts gets a block of unused IDs (measured with Ceph 20.2.4, Ceph tracker 63891).
 
-// The actions that store Step.MonRestarts.
+// The actions that store the RoundOf their step.
 const (
 	// BeginRestarts first checks that Step.Daemon can be stopped.
 	BeginRestarts method.Action = "prepare the replacement of"
@@ -34,10 +34,16 @@ const (
 	blockDelay = 10 * time.Second
 )
 
+// RoundOf returns the round of restarts that a step of this method stores. It is zero if the step ends the last round.
+func RoundOf(step method.Step) v1alpha1.MonRestarts {
+	round, _ := step.Data.(v1alpha1.MonRestarts)
+	return round
+}
+
 // restartsBefore returns the next step of the restarts that precede the replacement of a mon, or an empty Reason.
 func restartsBefore(in method.Input, next inventory.Daemon) (method.Step, reason.Reason) {
 	if !hasRecentRound(in) {
-		return method.Step{Action: BeginRestarts, Daemon: next.Daemon, MonRestarts: newRound(in, false)},
+		return method.Step{Action: BeginRestarts, Daemon: next.Daemon, Data: newRound(in, false)},
 			reason.Reason{Code: reason.Settling, Detail: "the other mons have to restart first"}
 	}
 	return continueRound(in, next.Daemon)
@@ -60,7 +66,7 @@ func (Method) Finish(in method.Input) (method.Step, reason.Reason) {
 	}
 	newest := mons[len(mons)-1].Daemon
 	if !round.IsFinal {
-		return method.Step{Action: NoteRestarts, Daemon: mons[0].Daemon, MonRestarts: newRound(in, true)},
+		return method.Step{Action: NoteRestarts, Daemon: mons[0].Daemon, Data: newRound(in, true)},
 			reason.Reason{Code: reason.Settling, Detail: "all mons except the newest have to restart"}
 	}
 	if step, why := continueRound(in, newest); why.Code != "" {
@@ -119,7 +125,7 @@ func continueRound(in method.Input, spared rook.Daemon) (method.Step, reason.Rea
 		return step, settling
 	case full.IsZero(), full.Before(changed) && changed.Before(in.Now):
 		round.QuorumSince = kube.Time(in.Timestamp())
-		return method.Step{Action: NoteRestarts, Daemon: step.Daemon, MonRestarts: round}, settling
+		return method.Step{Action: NoteRestarts, Daemon: step.Daemon, Data: round}, settling
 	case in.Now.Sub(full) < delay:
 		return step, settling
 	case next < 0:
@@ -128,7 +134,7 @@ func continueRound(in method.Input, spared rook.Daemon) (method.Step, reason.Rea
 	round.Evicted = kube.Time(in.Timestamp())
 	round.QuorumSince = metav1.Time{}
 	detail := "pod " + pods[next].Name + ", so that Ceph doesn't give the same ID to two clients"
-	return method.Step{Action: method.Evict, Daemon: step.Daemon, Pod: pods[next], MonRestarts: round},
+	return method.Step{Action: method.Evict, Daemon: step.Daemon, Pod: pods[next], Data: round},
 		reason.Reason{Code: reason.PodRestarts, Detail: detail}
 }
 
