@@ -69,7 +69,7 @@ func (r *Reach) checkRound(ctx context.Context, namespace string) (Routes, error
 		return before, err
 	}
 	routes := before.nextRound(snapshot)
-	results, err := reach.Checker{Connect: r.connect, PodIPs: r.view.PodIPs}.Check(ctx, routes.due())
+	results, err := reach.Checker{Connect: r.connect, PodIPs: r.view.Workloads.PodIPs}.Check(ctx, routes.due())
 	routes.add(results)
 	return routes, err
 }

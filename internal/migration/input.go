@@ -54,10 +54,10 @@ func ReadInput(
 
 // ReadNodes adds the nodes and the pods to an input, and sets Unschedulable of each daemon.
 func ReadNodes(ctx context.Context, v *view.View, in *method.Input) (err error) {
-	if in.Pods, err = v.Pods(ctx, in.Namespace, rook.MonApp, rook.Mgr.App(), rook.MDS.App()); err != nil {
+	if in.Pods, err = v.Workloads.Pods(ctx, in.Namespace, rook.MonApp, rook.Mgr.App(), rook.MDS.App()); err != nil {
 		return err
 	}
-	if in.Nodes, err = v.Nodes(ctx); err != nil {
+	if in.Nodes, err = v.Workloads.Nodes(ctx); err != nil {
 		return err
 	}
 	if len(in.Nodes) == 0 {
@@ -67,7 +67,7 @@ func ReadNodes(ctx context.Context, v *view.View, in *method.Input) (err error) 
 	scheduler := inventory.Scheduler{Nodes: in.Nodes, Pods: in.Pods, Volumes: map[string]*corev1.NodeSelector{}}
 	for _, mon := range in.Mons() {
 		if claim := mon.Rollout.Placement.Claim; claim != "" {
-			if scheduler.Volumes[claim], err = v.VolumeAffinity(ctx, in.Namespace, claim); err != nil {
+			if scheduler.Volumes[claim], err = v.Workloads.VolumeAffinity(ctx, in.Namespace, claim); err != nil {
 				return err
 			}
 		}

@@ -29,7 +29,7 @@ func (l *loop) connectTo(ctx context.Context, in *method.Input) {
 	wanted := needs(*in)
 	in.Probes = l.probe(ctx, wanted.Probes)
 	var err error
-	if in.Routes, err = (reach.Checker{Connect: l.connect, PodIPs: l.view.PodIPs}).Check(ctx,
+	if in.Routes, err = (reach.Checker{Connect: l.connect, PodIPs: l.view.Workloads.PodIPs}).Check(ctx,
 		wanted.Routes); err != nil {
 		// The results report it. Other steps, such as the removal of marks, must go on.
 		l.log.Error(err, "Failed to check the addresses of daemons", "namespace", in.Namespace)

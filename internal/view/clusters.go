@@ -19,7 +19,7 @@ import (
 
 // Cluster returns the CephCluster that Rook manages in the namespace, or nil.
 func (v *View) Cluster(ctx context.Context, namespace string) (*inventory.Cluster, error) {
-	found, err := v.oldestCluster(ctx, v.kinds, namespace)
+	found, err := oldestCluster(ctx, v.kinds, namespace)
 	if err != nil {
 		return nil, err
 	}
@@ -31,16 +31,16 @@ func (v *View) Cluster(ctx context.Context, namespace string) (*inventory.Cluste
 		return nil, err
 	}
 	ofMons := []client.ListOption{client.InNamespace(namespace), resolver.OnlyMons}
-	mons, err := v.deployments(ctx, ofMons...)
+	mons, err := listDeployments(ctx, v.from.Cached, ofMons...)
 	if err != nil {
 		return nil, err
 	}
-	services, err := v.services(ctx, ofMons...)
+	services, err := daemonServices(ctx, v.from.Cached, ofMons...)
 	if err != nil {
 		return nil, err
 	}
 	cluster := readCluster(found, provider, mons)
-	if cluster.Settings, err = v.settingsWith(ctx, namespace, found); err != nil {
+	if cluster.Settings, err = settingsWith(ctx, v.from.Cached, namespace, found); err != nil {
 		return nil, err
 	}
 	return &cluster, v.addSettings(ctx, &cluster, provider, services, mons)
@@ -49,7 +49,7 @@ func (v *View) Cluster(ctx context.Context, namespace string) (*inventory.Cluste
 // LatestCluster returns the CephCluster from the API server, without the version of Rook and without the settings in
 // other objects.
 func (v *View) LatestCluster(ctx context.Context, namespace string) (*inventory.Cluster, error) {
-	found, err := v.oldestCluster(ctx, kube.Reader{Objects: v.from.Live, Installed: v.kinds.Installed}, namespace)
+	found, err := oldestCluster(ctx, kube.Reader{Objects: v.from.Live, Installed: v.kinds.Installed}, namespace)
 	if err != nil {
 		return nil, err
 	}
@@ -64,9 +64,7 @@ func (v *View) LatestCluster(ctx context.Context, namespace string) (*inventory.
 }
 
 // oldestCluster returns the oldest CephCluster, because Rook rejects a second one in a namespace.
-func (*View) oldestCluster(
-	ctx context.Context, reader kube.Reader, namespace string,
-) (*unstructured.Unstructured, error) {
+func oldestCluster(ctx context.Context, reader kube.Reader, namespace string) (*unstructured.Unstructured, error) {
 	found, err := reader.List(ctx, kube.CephCluster, client.InNamespace(namespace))
 	if err != nil {
 		return nil, fmt.Errorf("look for the CephCluster of %s: %w", namespace, err)

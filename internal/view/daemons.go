@@ -40,7 +40,7 @@ func (v *View) objects(
 	if o.Export, err = v.export(ctx, provider, daemon); err != nil {
 		return resolver.Objects{}, err
 	}
-	if o.Service, err = v.service(ctx, daemon.Namespace, daemon.Name()); err != nil {
+	if o.Service, err = daemonService(ctx, v.from.Cached, daemon.Namespace, daemon.Name()); err != nil {
 		return resolver.Objects{}, err
 	}
 	if daemon.Type == rook.Mon {
@@ -49,7 +49,7 @@ func (v *View) objects(
 		return o, err
 	}
 	if o.Deployment == nil && daemon.Type == rook.OSD {
-		o.Prepared, err = v.isPrepared(ctx, daemon)
+		o.Prepared, err = isPrepared(ctx, v.from.Prepared, daemon)
 	}
 	return o, err
 }
@@ -59,9 +59,9 @@ func (v *View) Deployment(ctx context.Context, namespace, name string) (*appsv1.
 	return kube.Get(ctx, v.from.Cached, namespace, name, "Deployment", &appsv1.Deployment{})
 }
 
-// service returns the Service of a daemon, or nil if there is none or if it is being deleted.
-func (v *View) service(ctx context.Context, namespace, name string) (*corev1.Service, error) {
-	service, err := kube.Get(ctx, v.from.Cached, namespace, name, "Service", &corev1.Service{})
+// daemonService returns the Service of a daemon, or nil if there is none or if it is being deleted.
+func daemonService(ctx context.Context, from client.Reader, namespace, name string) (*corev1.Service, error) {
+	service, err := kube.Get(ctx, from, namespace, name, "Service", &corev1.Service{})
 	if err != nil {
 		return nil, err
 	}
@@ -99,7 +99,7 @@ func (v *View) Mons(ctx context.Context, namespace string) (map[string]inventory
 
 // DeployedMons returns the state of the mons with a Deployment, sorted by ID. Unlike Mons, it asks no sources.
 func (v *View) DeployedMons(ctx context.Context, namespace string) (mons []inventory.Observed, err error) {
-	deployments, err := v.deployments(ctx, client.InNamespace(namespace), resolver.OnlyMons)
+	deployments, err := listDeployments(ctx, v.from.Cached, client.InNamespace(namespace), resolver.OnlyMons)
 	for i := range deployments {
 		if mon, code := rook.Identify(&deployments[i]); code == "" {
 			objects, err := v.Daemon(ctx, mon)
@@ -127,11 +127,11 @@ func (v *View) daemons(ctx context.Context, selected resolver.Selection) (map[st
 	if selected.OnlyMons {
 		opts = append(opts, resolver.OnlyMons)
 	}
-	services, err := v.services(ctx, opts...)
+	services, err := daemonServices(ctx, v.from.Cached, opts...)
 	if err != nil {
 		return nil, err
 	}
-	deployments, err := v.deployments(ctx, opts...)
+	deployments, err := listDeployments(ctx, v.from.Cached, opts...)
 	if err != nil {
 		return nil, err
 	}
@@ -189,24 +189,24 @@ func (v *View) Names(ctx context.Context, namespace string) ([]string, error) {
 	return slices.Sorted(maps.Keys(daemons)), err
 }
 
-func (v *View) deployments(ctx context.Context, opts ...client.ListOption) ([]appsv1.Deployment, error) {
+func listDeployments(ctx context.Context, from client.Reader, opts ...client.ListOption) ([]appsv1.Deployment, error) {
 	list := &appsv1.DeploymentList{}
-	if err := v.from.Cached.List(ctx, list, append(opts, client.UnsafeDisableDeepCopy)...); err != nil {
+	if err := from.List(ctx, list, append(opts, client.UnsafeDisableDeepCopy)...); err != nil {
 		return nil, fmt.Errorf("list the Deployments of daemons: %w", err)
 	}
 	return list.Items, nil
 }
 
-// services returns the ClusterIP Services of daemons, without those that are being deleted.
-func (v *View) services(ctx context.Context, opts ...client.ListOption) ([]corev1.Service, error) {
-	all, err := v.allServices(ctx, opts...)
+// daemonServices returns the ClusterIP Services of daemons, without those that are being deleted.
+func daemonServices(ctx context.Context, from client.Reader, opts ...client.ListOption) ([]corev1.Service, error) {
+	all, err := listServices(ctx, from, opts...)
 	return ofDaemonsOnly(all), err
 }
 
-// allServices also returns the LoadBalancer Services.
-func (v *View) allServices(ctx context.Context, opts ...client.ListOption) ([]corev1.Service, error) {
+// listServices returns the Services of daemons, including the LoadBalancer Services.
+func listServices(ctx context.Context, from client.Reader, opts ...client.ListOption) ([]corev1.Service, error) {
 	list := &corev1.ServiceList{}
-	if err := v.from.Cached.List(ctx, list, append(opts, client.UnsafeDisableDeepCopy)...); err != nil {
+	if err := from.List(ctx, list, append(opts, client.UnsafeDisableDeepCopy)...); err != nil {
 		return nil, fmt.Errorf("list the Services of daemons: %w", err)
 	}
 	return list.Items, nil

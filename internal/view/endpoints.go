@@ -40,7 +40,7 @@ func (v *View) LatestMonEndpoints(
 
 // RookMemory returns the outdated mon addresses in the memory of Rook's operator.
 func (v *View) RookMemory(ctx context.Context, namespace string) (monlist.RookMemory, error) {
-	cluster, err := v.oldestCluster(ctx, v.kinds, namespace)
+	cluster, err := oldestCluster(ctx, v.kinds, namespace)
 	if err != nil {
 		return monlist.RookMemory{}, err
 	}

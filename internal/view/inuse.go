@@ -15,7 +15,7 @@ import (
 
 // Advertisers returns the daemons of all namespaces that advertise the address.
 func (v *View) Advertisers(ctx context.Context, address netip.Addr) ([]types.NamespacedName, error) {
-	deployments, err := v.deployments(ctx, client.MatchingFields{addressIndex: address.String()})
+	deployments, err := listDeployments(ctx, v.from.Cached, client.MatchingFields{addressIndex: address.String()})
 	var daemons []types.NamespacedName
 	for i := range deployments {
 		daemons = append(daemons, client.ObjectKeyFromObject(&deployments[i]))

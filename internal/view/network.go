@@ -41,7 +41,7 @@ func (v *View) addSettings(
 			namespace, err = v.findOperator(ctx, cluster.Namespace)
 		}
 		if err == nil {
-			s.Operator, err = v.operatorIn(ctx, namespace)
+			s.Operator, err = operatorIn(ctx, v.from.Operators, namespace)
 		}
 		if err != nil {
 			return err
@@ -86,7 +86,7 @@ func operatorNamespaceOfMons(deployments []appsv1.Deployment) string {
 // The result is the namespace of the CephCluster, or the only other enabled namespace with an operator. Other
 // namespaces are ignored, because anyone can label a Deployment there.
 func (v *View) findOperator(ctx context.Context, namespace string) (string, error) {
-	own, err := v.operatorIn(ctx, namespace)
+	own, err := operatorIn(ctx, v.from.Operators, namespace)
 	if err != nil {
 		return namespace, err
 	}
@@ -99,7 +99,7 @@ func (v *View) findOperator(ctx context.Context, namespace string) (string, erro
 	}
 	var others []string
 	for _, other := range enabled {
-		operator, err := v.operatorIn(ctx, other)
+		operator, err := operatorIn(ctx, v.from.Operators, other)
 		if err != nil {
 			return namespace, err
 		}
@@ -116,9 +116,9 @@ func (v *View) findOperator(ctx context.Context, namespace string) (string, erro
 // operatorIn returns the Deployment of Rook's operator in the namespace, or nil. It is called for each request, so it
 // uses a cache, which only has Deployments with Rook's label. visitOperators also finds others, but reads them from the
 // API server.
-func (v *View) operatorIn(ctx context.Context, namespace string) (*appsv1.Deployment, error) {
+func operatorIn(ctx context.Context, from client.Reader, namespace string) (*appsv1.Deployment, error) {
 	list := &appsv1.DeploymentList{}
-	err := v.from.Operators.List(ctx, list, client.InNamespace(namespace), client.MatchingLabels(isOperator),
+	err := from.List(ctx, list, client.InNamespace(namespace), client.MatchingLabels(isOperator),
 		client.UnsafeDisableDeepCopy)
 	if ignoreForbidden(err) != nil {
 		return nil, fmt.Errorf("list the Deployments of Rook's operator in %s: %w", namespace, err)

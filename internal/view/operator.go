@@ -17,7 +17,7 @@ import (
 // OperatorNamespace returns the namespace of Rook's operator from the labels of the mon Services. It returns "" if
 // there are none, or if they differ.
 func (v *View) OperatorNamespace(ctx context.Context, namespace string) (string, error) {
-	services, err := v.services(ctx, client.InNamespace(namespace), resolver.OnlyMons)
+	services, err := daemonServices(ctx, v.from.Cached, client.InNamespace(namespace), resolver.OnlyMons)
 	return operatorNamespace(services), err
 }
 
@@ -48,7 +48,7 @@ func (v *View) IsOperator(ctx context.Context, account types.NamespacedName) (is
 		return false, fmt.Errorf("wait for another list of the Deployments of Rook's operator: %w", err)
 	}
 	defer v.listingOperators.Release(1)
-	err = v.visitOperators(ctx, account.Namespace, func(d *appsv1.Deployment) bool {
+	err = visitOperators(ctx, v.from.Live, account.Namespace, func(d *appsv1.Deployment) bool {
 		isOperator = rook.AccountOf(d) == account
 		return isOperator
 	})
@@ -61,7 +61,7 @@ func (v *View) Operator(ctx context.Context, namespace string) (operator rook.Op
 	if namespace == "" {
 		return operator, nil
 	}
-	err = v.visitOperators(ctx, namespace, func(d *appsv1.Deployment) bool {
+	err = visitOperators(ctx, v.from.Live, namespace, func(d *appsv1.Deployment) bool {
 		operator.Known = true
 		operator.Running = d.Status.ReadyReplicas > 0
 		return operator.Running
@@ -81,12 +81,14 @@ const notDaemon = "!" + rook.DaemonTypeLabel
 
 // visitOperators calls visit with each Deployment of Rook's operator in the namespace, until it returns true. It reads
 // a few Deployments at a time from the API server, because they can belong to any user.
-func (v *View) visitOperators(ctx context.Context, namespace string, visit func(*appsv1.Deployment) bool) error {
+func visitOperators(
+	ctx context.Context, from client.Reader, namespace string, visit func(*appsv1.Deployment) bool,
+) error {
 	next := ""
 	for range maxOperatorPages {
 		// Without a ResourceVersion. With "0", the API server ignores the limit.
 		page := &appsv1.DeploymentList{}
-		err := v.from.Live.List(ctx, page, &client.ListOptions{
+		err := from.List(ctx, page, &client.ListOptions{
 			Namespace: namespace, Limit: operatorPage, Continue: next,
 			Raw: &metav1.ListOptions{LabelSelector: notDaemon},
 		})

@@ -5,6 +5,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -14,13 +15,13 @@ import (
 )
 
 // peerTokens returns the result of peertoken.State for a CephCluster and its mon endpoints, which can be nil.
-func (v *View) peerTokens(
-	ctx context.Context, cluster *unstructured.Unstructured, endpoints *corev1.ConfigMap,
+func peerTokens(
+	ctx context.Context, from client.Reader, cluster *unstructured.Unstructured, endpoints *corev1.ConfigMap,
 ) (reason.Reason, error) {
-	if v.from.PeerTokens == nil {
+	if from == nil {
 		return reason.Reason{}, nil
 	}
-	records, err := kube.Get(ctx, v.from.PeerTokens, cluster.GetNamespace(), v1alpha1.PeerTokensName, "ConfigMap",
+	records, err := kube.Get(ctx, from, cluster.GetNamespace(), v1alpha1.PeerTokensName, "ConfigMap",
 		&corev1.ConfigMap{})
 	if err != nil {
 		return reason.Reason{}, err

@@ -19,21 +19,26 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Pods returns the pods of Rook's daemons with one of these values of rook.AppLabel, sorted by name. It reads the API
-// server, because only a few steps of a migration need them.
-func (v *View) Pods(ctx context.Context, namespace string, apps ...string) ([]inventory.Pod, error) {
-	return v.pods(ctx, namespace, map[string][]string{rook.AppLabel: apps})
+// Workloads reads pods, and the nodes and volumes that decide where they can run. Only a few decisions need them, so
+// they aren't cached, and every call reads the API server.
+type Workloads struct {
+	live client.Reader
 }
 
-// PodIPs returns the IP of the Ready pod of each daemon that has one, by the name of its Deployment. It reads the API
-// server. The daemons must be in one namespace, and there must be at least one.
-func (v *View) PodIPs(ctx context.Context, daemons []rook.Daemon) (map[string]netip.Addr, error) {
+// Pods returns the pods of Rook's daemons with one of these values of rook.AppLabel, sorted by name.
+func (w Workloads) Pods(ctx context.Context, namespace string, apps ...string) ([]inventory.Pod, error) {
+	return w.pods(ctx, namespace, map[string][]string{rook.AppLabel: apps})
+}
+
+// PodIPs returns the IP of the Ready pod of each daemon that has one, by the name of its Deployment. The daemons must
+// be in one namespace, and there must be at least one.
+func (w Workloads) PodIPs(ctx context.Context, daemons []rook.Daemon) (map[string]netip.Addr, error) {
 	apps, ids := sets.New[string](), sets.New[string]()
 	for _, d := range daemons {
 		apps.Insert(d.Type.App())
 		ids.Insert(d.ID)
 	}
-	pods, err := v.pods(ctx, daemons[0].Namespace,
+	pods, err := w.pods(ctx, daemons[0].Namespace,
 		map[string][]string{rook.AppLabel: sets.List(apps), rook.DaemonIDLabel: sets.List(ids)})
 	ips := map[string]netip.Addr{}
 	for _, pod := range pods {
@@ -45,7 +50,7 @@ func (v *View) PodIPs(ctx context.Context, daemons []rook.Daemon) (map[string]ne
 }
 
 // pods returns the pods that have one of the values for each label.
-func (v *View) pods(ctx context.Context, namespace string, values map[string][]string) ([]inventory.Pod, error) {
+func (w Workloads) pods(ctx context.Context, namespace string, values map[string][]string) ([]inventory.Pod, error) {
 	selector := labels.NewSelector()
 	for label, allowed := range values {
 		requirement, err := labels.NewRequirement(label, selection.In, allowed)
@@ -62,7 +67,7 @@ func (v *View) pods(ctx context.Context, namespace string, values map[string][]s
 		}
 		return nil
 	}
-	err := kube.Paged{Reader: v.from.Live, Size: kube.PageSize, Keep: read}.List(ctx, &corev1.PodList{},
+	err := kube.Paged{Reader: w.live, Size: kube.PageSize, Keep: read}.List(ctx, &corev1.PodList{},
 		client.InNamespace(namespace), client.MatchingLabelsSelector{Selector: selector})
 	if err != nil {
 		return nil, fmt.Errorf("list the pods of %s in namespace %s: %w",

@@ -20,18 +20,18 @@ func IndexPrepared(ctx context.Context, prepared client.FieldIndexer) error {
 // CephCluster owns the Service of the mon.
 func (v *View) Expected(ctx context.Context, daemon rook.Daemon, cluster inventory.Cluster) (bool, error) {
 	if daemon.Type == rook.OSD {
-		return v.isPrepared(ctx, daemon)
+		return isPrepared(ctx, v.from.Prepared, daemon)
 	}
-	service, err := v.service(ctx, daemon.Namespace, daemon.Name())
+	service, err := daemonService(ctx, v.from.Cached, daemon.Namespace, daemon.Name())
 	return service != nil && inventory.IsMonServiceOf(service, cluster), err
 }
 
-func (v *View) isPrepared(ctx context.Context, osd rook.Daemon) (bool, error) {
-	if v.from.Prepared == nil {
+func isPrepared(ctx context.Context, from client.Reader, osd rook.Daemon) (bool, error) {
+	if from == nil {
 		return false, nil
 	}
 	list := &corev1.ConfigMapList{}
-	err := v.from.Prepared.List(ctx, list, client.InNamespace(osd.Namespace), client.MatchingFields{osdIndex: osd.ID},
+	err := from.List(ctx, list, client.InNamespace(osd.Namespace), client.MatchingFields{osdIndex: osd.ID},
 		client.UnsafeDisableDeepCopy)
 	if err != nil {
 		return false, fmt.Errorf("look for the prepare of OSD %s/%s: %w", osd.Namespace, osd.ID, err)

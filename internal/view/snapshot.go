@@ -41,7 +41,7 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (inventory.Snapsh
 	if err != nil {
 		return inventory.Snapshot{}, err
 	}
-	services, err := v.allServices(ctx, in)
+	services, err := listServices(ctx, v.from.Cached, in)
 	if err != nil {
 		return inventory.Snapshot{}, err
 	}
@@ -51,7 +51,7 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (inventory.Snapsh
 		}
 	}
 	services = ofDaemonsOnly(services)
-	deployments, err := v.deployments(ctx, in)
+	deployments, err := listDeployments(ctx, v.from.Cached, in)
 	if err != nil {
 		return inventory.Snapshot{}, err
 	}
@@ -59,11 +59,11 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (inventory.Snapsh
 	if err != nil {
 		return inventory.Snapshot{}, err
 	}
-	cluster, err := v.oldestCluster(ctx, v.kinds, namespace)
+	cluster, err := oldestCluster(ctx, v.kinds, namespace)
 	if err != nil {
 		return inventory.Snapshot{}, err
 	}
-	if s.NamespaceSettings, err = v.settingsWith(ctx, namespace, cluster); err != nil {
+	if s.NamespaceSettings, err = settingsWith(ctx, v.from.Cached, namespace, cluster); err != nil {
 		return inventory.Snapshot{}, err
 	}
 	if cluster != nil {
@@ -78,7 +78,7 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (inventory.Snapsh
 		s.OSDUpdates = rook.ReadOSDUpdates(cluster)
 	}
 	if cluster != nil && s.Cluster.WantsGlobalIPs() {
-		if s.PeerTokens, err = v.peerTokens(ctx, cluster, endpoints); err != nil {
+		if s.PeerTokens, err = peerTokens(ctx, v.from.PeerTokens, cluster, endpoints); err != nil {
 			return inventory.Snapshot{}, err
 		}
 	}

@@ -57,6 +57,8 @@ type Options struct {
 // View reads the state of a cluster. What does not exist is nil or zero. An error means that the state is unknown.
 // Returned objects belong to the cache and must not be changed.
 type View struct {
+	Workloads Workloads
+
 	records  records
 	resolver *resolver.Resolver
 	// selected is the provider of all reads, or nil if each read selects it.
@@ -83,6 +85,7 @@ type records interface {
 // New returns a View.
 func New(o Options) *View {
 	return &View{
+		Workloads:          Workloads{live: o.Live},
 		records:            o.Store,
 		resolver:           o.Resolver,
 		from:               o.Readers,
@@ -173,20 +176,20 @@ func (v *View) ClusterNamespaces(ctx context.Context) ([]string, error) {
 
 // EnabledNamespaces returns the sorted names of the enabled namespaces.
 func (v *View) EnabledNamespaces(ctx context.Context) ([]string, error) {
-	labelled, err := v.labelledNamespaces(ctx)
+	labelled, err := labelledNamespaces(ctx, v.from.Cached)
 	return slices.DeleteFunc(labelled, func(name string) bool { return !v.IsNamed(name) }), err
 }
 
 // DroppedNamespaces returns the sorted names of the namespaces that have the label that enables them, but that the
 // installation doesn't name.
 func (v *View) DroppedNamespaces(ctx context.Context) ([]string, error) {
-	labelled, err := v.labelledNamespaces(ctx)
+	labelled, err := labelledNamespaces(ctx, v.from.Cached)
 	return slices.DeleteFunc(labelled, v.IsNamed), err
 }
 
-func (v *View) labelledNamespaces(ctx context.Context) (names []string, _ error) {
+func labelledNamespaces(ctx context.Context, from client.Reader) (names []string, _ error) {
 	list := &corev1.NamespaceList{}
-	if err := v.from.Cached.List(ctx, list, client.UnsafeDisableDeepCopy,
+	if err := from.List(ctx, list, client.UnsafeDisableDeepCopy,
 		client.MatchingLabels{v1alpha1.EnabledLabel: "true"}); err != nil {
 		return nil, fmt.Errorf("list the enabled namespaces: %w", err)
 	}

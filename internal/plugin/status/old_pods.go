@@ -26,7 +26,7 @@ func readOldPodNotes(ctx context.Context, c cluster.Connection, in method.Input)
 	if written.IsZero() {
 		return nil
 	}
-	pods, _ := c.View.Pods(ctx, in.Namespace, readersOfMonHost...)
+	pods, _ := c.View.Workloads.Pods(ctx, in.Namespace, readersOfMonHost...)
 	return oldPodNotes(in.Namespace, pods, written.Time)
 }
 
