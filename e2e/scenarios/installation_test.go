@@ -64,7 +64,6 @@ func TestInstallation(t *testing.T) {
 		u.runPages("switches")
 		u.runPages("recovery")
 		u.runPages("escape")
-		u.runPages("delete-old-policies")
 	})
 	u.step("kustomize names other namespaces, and the daemons keep their addresses", u.dropsItsNamespace)
 	u.step("kustomize sets the ranges", func(t *testing.T) {

@@ -28,18 +28,6 @@ INDEX = "README.md"
 FOR_DEVELOPERS = ("decisions/", "design.md")
 # The search prefers this page, because its readers have no time.
 URGENT = "disaster.md"
-# Messages of earlier builds name these pages.
-MOVED = {
-    "air-gapped": "install.html#without-internet-access",
-    "gitops": "install.html#with-gitops",
-    "mirror-load-balancer": "mirror.html",
-    "move-in-place": "migration.html#move-mons-in-place",
-    "networks": "requirements.html#networks",
-    "probe": "connect.html#test-the-connection",
-    "stale-tokens": "connect.html#stale-peer-tokens",
-    "versions": "requirements.html",
-    "what-happens": "operate.html#when-a-component-fails",
-}
 
 log = logging.getLogger("mkdocs.hooks")
 parser = MarkdownIt("commonmark").enable(["table", "strikethrough"])
@@ -95,11 +83,9 @@ def on_page_content(content, page, config, files):
 
 
 def on_post_build(config):
-    """Adds the icon of the chart, which is also that of the site, the redirects, and the weights for the search."""
+    """Adds the icon of the chart, which is also that of the site, and the weights for the search."""
     site = Path(config["site_dir"])
     shutil.copy(ROOT / "manifests/chart/icon.svg", site)
-    for page, target in MOVED.items():
-        (site / f"{page}.html").write_text(f'<!doctype html><meta http-equiv="refresh" content="0; url={target}">\n')
     index_file = site / "search/search_index.json"
     index = json.loads(index_file.read_text(encoding="utf-8"))
     for entry in index["docs"]:
