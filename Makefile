@@ -210,7 +210,7 @@ $(E2E_TARGETS): export PATH := $(PATH):/usr/sbin:/sbin
 
 e2e: e2e-prepare ## Test two real clusters with overlapping networks and real Ceph (root, Debian 12)
 ifeq ($(POINTS),)
-	$(PROOF) -skip '^(TestLoadBalancer|TestMoveFaults|TestRook|TestControls|$(NODE_CONTROLS))$$' ./e2e/support/node ./e2e/proof
+	$(PROOF) -skip '^(TestLoadBalancer|TestMoveFaults|TestControls|$(NODE_CONTROLS))$$' ./e2e/support/node ./e2e/proof
 	$(PROOF) -parallel 8 ./e2e/movemon
 	@e2e/proof/cephfs.sh
 else
@@ -256,9 +256,9 @@ ROOK := $(foreach name,ROOK_EXAMPLES ROOK_IMAGE ROOK_PROGRAM CSI BASELINE,$(name
 
 e2e-rook: PROOF_TIMEOUT := 4h
 e2e-rook: ## Test with the real Rook, CSI driver and Ceph 20 (ROOK_EXAMPLES, ROOK_IMAGE or ROOK_PROGRAM, and CSI)
-	@$(ROOK) PARTS=$(PARTS) e2e/proof/rook-inputs.sh
+	@$(ROOK) PARTS=$(PARTS) e2e/rook/inputs.sh
 	@$(MAKE) e2e-prepare CEPH=20 PACKAGES="$(GUEST_PACKAGES) jq"
-	$(ROOK) ROOK_CLUSTERSET_PARTS=$(PARTS) $(PROOF) -run '^TestRook$$' ./e2e/proof
+	$(ROOK) ROOK_CLUSTERSET_PARTS=$(PARTS) $(PROOF) -run '^TestRook$$' ./e2e/rook
 
 # The programs of Submariner's Globalnet and Lighthouse agent, and a directory with the CRDs of the same release.
 GLOBALNET ?=

@@ -24,12 +24,12 @@ const ofCI = "ci"
 const ofPlayground = "playground"
 
 // runPages is the call by which a test runs the blocks of a name.
-var runPages = regexp.MustCompile(`(?:run|try)Pages\("([a-z-]+)"`)
+var runPages = regexp.MustCompile(`(?:[Rr]un|[Tt]ry)Pages\("([a-z-]+)"`)
 
 func TestEachCommandIsRunByATestOrMarkedAsNot(t *testing.T) {
 	run := map[string]bool{ofCI: true, ofPlayground: true}
 	require.NoError(t, filepath.WalkDir(filepath.Join(root, "e2e"), func(file string, _ fs.DirEntry, err error) error {
-		if strings.HasSuffix(file, "_test.go") {
+		if strings.HasSuffix(file, ".go") {
 			for _, match := range runPages.FindAllStringSubmatch(read(t, file), -1) {
 				run[match[1]] = true
 			}

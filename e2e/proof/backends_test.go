@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/rig"
 )
 
 // backends has the backends of each global IP and port, without duplicates.
@@ -32,10 +34,10 @@ func (b backends) checkUnique() error {
 }
 
 // backendsInServices returns the daemons that the Services select, such as rook-ceph-osd/0.
-func (c *cluster) backendsInServices(ctx context.Context) (backends, error) {
+func backendsInServices(ctx context.Context, c *rig.Cluster) (backends, error) {
 	var services corev1.ServiceList
-	if err := c.node.Client.List(ctx, &services); err != nil {
-		return nil, fmt.Errorf("list the Services of %s: %w", c.node.Name, err)
+	if err := c.Node.Client.List(ctx, &services); err != nil {
+		return nil, fmt.Errorf("list the Services of %s: %w", c.Node.Name, err)
 	}
 	found := backends{}
 	for _, service := range services.Items {
@@ -62,8 +64,8 @@ var (
 )
 
 // backendsInRules returns the pod IPs to which the rules of kube-proxy lead.
-func (c *cluster) backendsInRules(ctx context.Context) (backends, error) {
-	rules, err := c.rules(ctx)
+func backendsInRules(ctx context.Context, c *rig.Cluster) (backends, error) {
+	rules, err := iptablesRules(ctx, c)
 	if err != nil {
 		return nil, err
 	}
@@ -80,7 +82,7 @@ func (c *cluster) backendsInRules(ctx context.Context) (backends, error) {
 	}
 	found := backends{}
 	for at, chains := range entries {
-		for c.global.Contains(at.Addr()) && len(chains) > 0 {
+		for c.Global.Contains(at.Addr()) && len(chains) > 0 {
 			if pod, ok := pods[chains[0]]; ok {
 				found.add(at, pod)
 			}
@@ -90,11 +92,11 @@ func (c *cluster) backendsInRules(ctx context.Context) (backends, error) {
 	return found, nil
 }
 
-// rules returns all rules of iptables on the node.
-func (c *cluster) rules(ctx context.Context) (string, error) {
-	out, err := c.node.Command(ctx, "iptables-save").Output()
+// iptablesRules returns all rules of iptables on the node.
+func iptablesRules(ctx context.Context, c *rig.Cluster) (string, error) {
+	out, err := c.Node.Command(ctx, "iptables-save").Output()
 	if err != nil {
-		return "", fmt.Errorf("read the rules of iptables in %s: %w", c.node.Name, err)
+		return "", fmt.Errorf("read the rules of iptables in %s: %w", c.Node.Name, err)
 	}
 	return string(out), nil
 }

@@ -2,7 +2,6 @@ package proof_test
 
 import (
 	"context"
-	"crypto/rand"
 	"encoding/json"
 	"fmt"
 	"strconv"
@@ -10,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"k8s.io/apimachinery/pkg/util/uuid"
 
-	"github.com/rook-clusterset/rook-clusterset/e2e/support/realceph"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/rig"
 )
 
 // imageFeatures are those of the tutorial's StorageClass.
@@ -53,43 +52,26 @@ spec:
 `
 
 // provisionWithoutDriver creates a PVC with an empty image, as the CSI driver would, for the tests that don't have it.
-func (c *cephCluster) provisionWithoutDriver(ctx context.Context, pt point, claim string) disk {
+func provisionWithoutDriver(ctx context.Context, pt rig.Point, c *rig.CephCluster, claim string) rig.Disk {
 	id := string(uuid.NewUUID())
-	d := disk{pool: pool, image: "csi-vol-" + id}
-	need(c.shell.Run(ctx, nil, "rbd", "create", d.spec(), "--size", strconv.Itoa(imageSize),
+	d := rig.Disk{Pool: rig.Pool, Image: "csi-vol-" + id}
+	rig.Need(c.Shell.Run(ctx, nil, "rbd", "create", d.Spec(), "--size", strconv.Itoa(rig.ImageSize),
 		"--image-feature="+imageFeatures))(pt)
-	c.requestClaims(ctx, pt, claim)
-	uid := need(c.node.Kubectl(ctx, nil, "get", "pvc", claim, "-o", "jsonpath={.metadata.uid}"))(pt)
-	manifest := fmt.Appendf(nil, provisionedVolume, claim, uid, d.pool, c.poolID(ctx, pt), id, imageFeatures, imageSize)
-	need(c.node.Kubectl(ctx, manifest, "create", "-f", "-"))(pt)
-	return c.volumeOf(ctx, pt, claim)
+	c.RequestClaims(ctx, pt, claim)
+	uid := rig.Need(c.Node.Kubectl(ctx, nil, "get", "pvc", claim, "-o", "jsonpath={.metadata.uid}"))(pt)
+	manifest := fmt.Appendf(nil, provisionedVolume, claim, uid, d.Pool, poolID(ctx, pt, c), id, imageFeatures,
+		rig.ImageSize)
+	rig.Need(c.Node.Kubectl(ctx, manifest, "create", "-f", "-"))(pt)
+	return c.VolumeOf(ctx, pt, claim)
 }
 
 // poolID returns the ID of the mirrored pool.
-func (c *cephCluster) poolID(ctx context.Context, pt point) int {
+func poolID(ctx context.Context, pt rig.Point, c *rig.CephCluster) int {
 	var found struct {
 		ID int `json:"pool_id"`
 	}
-	out := need(c.shell.Run(ctx, nil, "ceph", "osd", "pool", "get", pool, "size", "--format=json"))(pt)
+	out := rig.Need(c.Shell.Run(ctx, nil, "ceph", "osd", "pool", "get", rig.Pool, "size", "--format=json"))(pt)
 	require.NoError(pt, json.Unmarshal([]byte(out), &found))
 	require.Positive(pt, found.ID, out)
 	return found.ID
-}
-
-// writeRandom changes an image, and returns its checksum.
-func (c *cephCluster) writeRandom(ctx context.Context, pt point, d disk, offset uint64) string {
-	data := make([]byte, writeSize)
-	need(rand.Read(data))(pt)
-	require.NoError(pt, realceph.WriteImage(ctx, c.shell, d.pool, d.image, offset, data))
-	return c.imageSum(ctx, pt, d)
-}
-
-func (c *cephCluster) imageSum(ctx context.Context, pt point, d disk) string {
-	return need(realceph.ImageSum(ctx, c.shell, d.pool, d.image))(pt)
-}
-
-// checkImage does not wait, because a user starts the application right after the command.
-func (c *cephCluster) checkImage(ctx context.Context, pt point, d disk, sum string) {
-	require.Equal(pt, sum, c.imageSum(ctx, pt, d), "data in %s", c.name)
-	pt.logf("%s has the data of its peer, SHA-256 %s...", c.name, sum[:16])
 }

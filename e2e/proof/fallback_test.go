@@ -14,59 +14,60 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/mcsstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/realceph"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/rig"
 )
 
 // loseGlobalnet removes the global IPs of west under its clients, and lets Globalnet return. It only needs the points
 // clusters and ceph.
-func (p *proof) loseGlobalnet(ctx context.Context, pt point) {
-	c, d := p.westCeph, disk{pool: "local", image: "disk"}
+func (p *proof) loseGlobalnet(ctx context.Context, pt rig.Point) {
+	c, d := p.WestCeph, rig.Disk{Pool: "local", Image: "disk"}
 	// Otherwise the earlier points could have passed without the Services of Globalnet.
-	for _, each := range []*cluster{p.east, p.west} {
-		require.Empty(pt, need(each.fallbackServices(ctx))(pt), "fallback Services in %s", each.node.Name)
+	for _, each := range []*rig.Cluster{p.East, p.West} {
+		require.Empty(pt, rig.Need(fallbackServices(ctx, each))(pt), "fallback Services in %s", each.Node.Name)
 	}
-	require.NoError(pt, realceph.CreatePool(ctx, c.shell, d.pool))
-	require.NoError(pt, realceph.CreateImage(ctx, c.shell, d.pool, d.image, imageSize))
-	before := need(c.backendsInRules(ctx))(pt)
+	require.NoError(pt, realceph.CreatePool(ctx, c.Shell, d.Pool))
+	require.NoError(pt, realceph.CreateImage(ctx, c.Shell, d.Pool, d.Image, rig.ImageSize))
+	before := rig.Need(backendsInRules(ctx, c.Cluster))(pt)
 	require.Len(pt, before, 12, "both ports of 6 daemons")
-	monA, _ := c.globalIP(c.namespace, "rook-ceph-mon-a")
-	monB, _ := c.globalIP(c.namespace, "rook-ceph-mon-b")
+	monA, _ := c.GlobalIP(c.Namespace, "rook-ceph-mon-a")
+	monB, _ := c.GlobalIP(c.Namespace, "rook-ceph-mon-b")
 	require.True(pt, monA.Less(monB), "Globalnet would give %s and %s to these mons in any case", monA, monB)
-	clients := c.startClients(ctx, pt, d, time.Second)
+	clients := c.StartClients(ctx, pt, d, time.Second)
 
-	c.stopSubmariner()
-	c.deleteGlobalIPs(ctx, pt)
+	c.StopSubmariner()
+	deleteGlobalIPs(ctx, pt, c)
 	deleted := time.Now()
-	require.NoError(pt, until(ctx, func() error { return c.checkServedByFallback(ctx) }))
-	require.Equal(pt, before, need(c.backendsInRules(ctx))(pt))
-	pt.logf("%.1fs later, kube-proxy serves all 6 addresses for fallback Services", time.Since(deleted).Seconds())
-	c.useWithoutGlobalnet(ctx, pt, d)
+	require.NoError(pt, rig.Until(ctx, func() error { return checkServedByFallback(ctx, c) }))
+	require.Equal(pt, before, rig.Need(backendsInRules(ctx, c.Cluster))(pt))
+	pt.Notef("%.1fs later, kube-proxy serves all 6 addresses for fallback Services", time.Since(deleted).Seconds())
+	useWithoutGlobalnet(ctx, pt, c, d)
 
-	require.NoError(pt, c.startSubmariner(ctx, members[1]))
-	mcsstandin.Join(p.east.mcs, p.west.mcs)
-	require.NoError(pt, until(ctx, func() error { return c.checkHealthy(ctx) }))
-	require.NoError(pt, need(c.backendsInServices(ctx))(pt).checkUnique())
+	require.NoError(pt, c.StartSubmariner(ctx, rig.Members[1]))
+	mcsstandin.Join(p.East.MCS, p.West.MCS)
+	require.NoError(pt, rig.Until(ctx, func() error { return c.CheckHealthy(ctx) }))
+	require.NoError(pt, rig.Need(backendsInServices(ctx, c.Cluster))(pt).checkUnique())
 	for name, want := range map[string]netip.Addr{"rook-ceph-mon-a": monA, "rook-ceph-mon-b": monB} {
-		got, _ := c.globalIP(c.namespace, name)
+		got, _ := c.GlobalIP(c.Namespace, name)
 		require.Equal(pt, want, got, name)
 	}
-	pt.logf("Globalnet runs again, each daemon has its address back, and status is ok")
+	pt.Notef("Globalnet runs again, each daemon has its address back, and status is ok")
 
-	all := clients.stop(ctx, pt)
+	all := clients.Stop(ctx, pt)
 	for _, what := range []string{"image", "object", "status", "new"} {
-		times, took, failures := slowest(all, what)
+		times, took, failures := rig.Slowest(all, what)
 		require.Empty(pt, failures, what)
 		require.Positive(pt, times, what)
-		require.Less(pt, took, maxPause, what)
-		pt.logf("all %d requests of the kind %q succeeded, the slowest in %.1fs", times, what, took.Seconds())
+		require.Less(pt, took, rig.MaxPause, what)
+		pt.Notef("all %d requests of the kind %q succeeded, the slowest in %.1fs", times, what, took.Seconds())
 	}
-	c.reuseAddress(ctx, pt, d)
+	reuseAddress(ctx, pt, c, d)
 }
 
 // fallbackServices returns the names of the fallback Services in all namespaces.
-func (c *cluster) fallbackServices(ctx context.Context) (names []string, err error) {
+func fallbackServices(ctx context.Context, c *rig.Cluster) (names []string, err error) {
 	var services corev1.ServiceList
-	if err := c.node.Client.List(ctx, &services, client.MatchingLabels{"app": "rook-clusterset-fallback"}); err != nil {
-		return nil, fmt.Errorf("list the fallback Services of %s: %w", c.node.Name, err)
+	if err := c.Node.Client.List(ctx, &services, client.MatchingLabels{"app": "rook-clusterset-fallback"}); err != nil {
+		return nil, fmt.Errorf("list the fallback Services of %s: %w", c.Node.Name, err)
 	}
 	for _, service := range services.Items {
 		names = append(names, service.Name)
@@ -75,86 +76,86 @@ func (c *cluster) fallbackServices(ctx context.Context) (names []string, err err
 }
 
 // deleteGlobalIPs deletes the objects of Globalnet and all ServiceExports.
-func (c *cephCluster) deleteGlobalIPs(ctx context.Context, pt point) {
+func deleteGlobalIPs(ctx context.Context, pt rig.Point, c *rig.CephCluster) {
 	var internal corev1.ServiceList
-	require.NoError(pt, c.node.Client.List(ctx, &internal, client.HasLabels{mcsstandin.ExportedServiceLabel}))
+	require.NoError(pt, c.Node.Client.List(ctx, &internal, client.HasLabels{mcsstandin.ExportedServiceLabel}))
 	require.Len(pt, internal.Items, 6)
 	for _, service := range internal.Items {
 		service.Finalizers = nil
-		require.NoError(pt, c.node.Client.Update(ctx, &service))
-		require.NoError(pt, c.node.Client.Delete(ctx, &service))
+		require.NoError(pt, c.Node.Client.Update(ctx, &service))
+		require.NoError(pt, c.Node.Client.Delete(ctx, &service))
 	}
 	// The leader creates an export again, so kubectl must not wait until they are missing.
-	need(c.node.Kubectl(ctx, nil, "-n", c.namespace, "delete", "globalingressips,serviceexports", "--all",
+	rig.Need(c.Node.Kubectl(ctx, nil, "-n", c.Namespace, "delete", "globalingressips,serviceexports", "--all",
 		"--wait=false"))(pt)
-	pt.logf("%s: Globalnet is stopped, and its objects and all ServiceExports are deleted", c.name)
+	pt.Notef("%s: Globalnet is stopped, and its objects and all ServiceExports are deleted", c.Name)
 }
 
 // checkServedByFallback returns an error unless kube-proxy serves all daemons, and has no rule of Globalnet left.
-func (c *cephCluster) checkServedByFallback(ctx context.Context) error {
-	rules, err := c.rules(ctx)
+func checkServedByFallback(ctx context.Context, c *rig.CephCluster) error {
+	rules, err := iptablesRules(ctx, c.Cluster)
 	if err != nil {
 		return err
 	}
-	if strings.Contains(rules, c.namespace+"/submariner-") {
-		return fmt.Errorf("kube-proxy in %s still has rules for internal Services of Globalnet", c.name)
+	if strings.Contains(rules, c.Namespace+"/submariner-") {
+		return fmt.Errorf("kube-proxy in %s still has rules for internal Services of Globalnet", c.Name)
 	}
-	served, err := c.backendsInRules(ctx)
+	served, err := backendsInRules(ctx, c.Cluster)
 	if err == nil && len(served) != 12 {
-		err = fmt.Errorf("kube-proxy in %s only serves %v", c.name, served)
+		err = fmt.Errorf("kube-proxy in %s only serves %v", c.Name, served)
 	}
 	return err
 }
 
 // useWithoutGlobalnet makes new connections, because established ones need no Service.
-func (c *cephCluster) useWithoutGlobalnet(ctx context.Context, pt point, d disk) {
-	newClient := need(startToolbox(ctx, c.node, c.namespace, "without-globalnet"))(pt).to(c.shell.access)
-	c.writeToEachOSD(ctx, pt, newClient, d)
-	pt.logf("a new pod wrote and read an object of each OSD")
+func useWithoutGlobalnet(ctx context.Context, pt rig.Point, c *rig.CephCluster, d rig.Disk) {
+	newClient := rig.Need(rig.StartToolbox(ctx, c.Node, c.Namespace, "without-globalnet"))(pt).To(c.Shell.Access)
+	writeToEachOSD(ctx, pt, c, newClient, d)
+	pt.Notef("a new pod wrote and read an object of each OSD")
 
-	mons := need(realceph.MonDump(ctx, newClient))(pt)
+	mons := rig.Need(realceph.MonDump(ctx, newClient))(pt)
 	monB := map[string]string{"app": "rook-ceph-mon", "mon": "b"}
-	before, after := c.deletePod(ctx, pt, monB)
-	require.NoError(pt, until(ctx, func() error { return c.checkJoined(ctx, monB, "b") }))
-	require.NoError(pt, until(ctx, func() error {
-		return c.checkQuorum(ctx, newClient.at(mons["b"].Addr()), "a", "b", "c")
+	before, after := deletePod(ctx, pt, c, monB)
+	require.NoError(pt, rig.Until(ctx, func() error { return checkJoined(ctx, c, monB, "b") }))
+	require.NoError(pt, rig.Until(ctx, func() error {
+		return c.CheckQuorum(ctx, newClient.At(mons["b"].Addr()), "a", "b", "c")
 	}))
-	pt.logf("mon.b: the pod IP changed from %s to %s, and the mon is in quorum at %s again",
+	pt.Notef("mon.b: the pod IP changed from %s to %s, and the mon is in quorum at %s again",
 		before, after, mons["b"].Addr())
 
-	s := need(c.status(ctx))(pt)
-	require.Equal(pt, 1, s.exitCode, "%+v", s)
+	s := rig.Need(c.Status(ctx))(pt)
+	require.Equal(pt, 1, s.ExitCode, "%+v", s)
 	require.Len(pt, s.Daemons, 6)
 	require.Zero(pt, s.States["ok"], "%+v", s)
-	pt.logf("status still reports the fault, with the states %v: %s", s.States, s.Daemons[0].Message)
+	pt.Notef("status still reports the fault, with the states %v: %s", s.States, s.Daemons[0].Message)
 }
 
 // writeToEachOSD writes and reads three objects, each with another primary OSD.
-func (c *cephCluster) writeToEachOSD(ctx context.Context, pt point, from shell, d disk) {
+func writeToEachOSD(ctx context.Context, pt rig.Point, c *rig.CephCluster, from rig.Shell, d rig.Disk) {
 	for _, id := range []string{"0", "1", "2"} {
-		object := c.objectWithPrimary(ctx, pt, d.pool, id)
+		object := objectWithPrimary(ctx, pt, c, d.Pool, id)
 		text := "written at " + time.Now().String()
-		require.NoError(pt, realceph.PutObject(ctx, from, d.pool, object, strings.NewReader(text)))
-		require.Equal(pt, sumOf([]byte(text)), need(realceph.ObjectSum(ctx, from, d.pool, object))(pt))
+		require.NoError(pt, realceph.PutObject(ctx, from, d.Pool, object, strings.NewReader(text)))
+		require.Equal(pt, rig.SumOf([]byte(text)), rig.Need(realceph.ObjectSum(ctx, from, d.Pool, object))(pt))
 	}
 }
 
 // reuseAddress lets Globalnet give osd.1 the address that osd.0 advertises, and for which it has a fallback Service.
-func (c *cephCluster) reuseAddress(ctx context.Context, pt point, d disk) {
-	require.Contains(pt, need(c.fallbackServices(ctx))(pt), "rook-clusterset-osd-0")
+func reuseAddress(ctx context.Context, pt rig.Point, c *rig.CephCluster, d rig.Disk) {
+	require.Contains(pt, rig.Need(fallbackServices(ctx, c.Cluster))(pt), "rook-clusterset-osd-0")
 	// The migration would give osd.0 its new address within seconds, which also removes the fallback Service.
-	need(c.node.Kubectl(ctx, nil, "label", "namespace", c.namespace, "rook-clusterset.io/migrate=false"))(pt)
-	reused := need(realceph.OSDDump(ctx, c.shell))(pt)["0"].Public.V2
+	rig.Need(c.Node.Kubectl(ctx, nil, "label", "namespace", c.Namespace, "rook-clusterset.io/migrate=false"))(pt)
+	reused := rig.Need(realceph.OSDDump(ctx, c.Shell))(pt)["0"].Public.V2
 	// Globalnet allocates the highest free address, so osd.1 gets the one that osd.0 has released.
-	c.mcs.Reallocate(c.namespace, "rook-ceph-osd-0")
-	c.mcs.Reallocate(c.namespace, "rook-ceph-osd-1")
+	c.MCS.Reallocate(c.Namespace, "rook-ceph-osd-0")
+	c.MCS.Reallocate(c.Namespace, "rook-ceph-osd-1")
 	started := time.Now()
-	require.NoError(pt, until(ctx, func() error { return c.checkOnlyBackend(ctx, reused, "1") }))
-	pt.logf("Globalnet gave %s of osd.0 to osd.1; after %.1fs, no address and port has two backends in Services or "+
+	require.NoError(pt, rig.Until(ctx, func() error { return checkOnlyBackend(ctx, c, reused, "1") }))
+	pt.Notef("Globalnet gave %s of osd.0 to osd.1; after %.1fs, no address and port has two backends in Services or "+
 		"in the rules of kube-proxy", reused.Addr(), time.Since(started).Seconds())
-	require.Equal(pt, reused, need(realceph.OSDDump(ctx, c.shell))(pt)["0"].Public.V2, "osd.0 still advertises it")
-	require.NoError(pt, until(ctx, func() error {
-		events, err := c.node.Kubectl(ctx, nil, "-n", c.namespace, "get", "events",
+	require.Equal(pt, reused, rig.Need(realceph.OSDDump(ctx, c.Shell))(pt)["0"].Public.V2, "osd.0 still advertises it")
+	require.NoError(pt, rig.Until(ctx, func() error {
+		events, err := c.Node.Kubectl(ctx, nil, "-n", c.Namespace, "get", "events",
 			"--field-selector=reason=FallbackRemoved", "-o", "jsonpath={.items[*].message}")
 		if err == nil && !strings.Contains(events, reused.Addr().String()) {
 			err = fmt.Errorf("no event FallbackRemoved names %s: %q", reused.Addr(), events)
@@ -163,26 +164,26 @@ func (c *cephCluster) reuseAddress(ctx context.Context, pt point, d disk) {
 	}))
 
 	// An OSD takes a new address with Rook's next update, but not while the migration is suspended.
-	need(c.node.Kubectl(ctx, nil, "label", "namespace", c.namespace, "rook-clusterset.io/migrate-"))(pt)
-	require.NoError(pt, until(ctx, func() error {
-		c.operator.Reconcile()
-		return c.checkOSDsAtGlobalIPs(ctx)
+	rig.Need(c.Node.Kubectl(ctx, nil, "label", "namespace", c.Namespace, "rook-clusterset.io/migrate-"))(pt)
+	require.NoError(pt, rig.Until(ctx, func() error {
+		c.Operator.Reconcile()
+		return checkOSDsAtGlobalIPs(ctx, c)
 	}))
-	require.NoError(pt, until(ctx, func() error { return c.checkOnlyBackend(ctx, reused, "1") }))
-	c.writeToEachOSD(ctx, pt, c.shell, d)
-	pt.logf("after Rook's update, both OSDs advertise their new addresses, and a client wrote to each OSD")
+	require.NoError(pt, rig.Until(ctx, func() error { return checkOnlyBackend(ctx, c, reused, "1") }))
+	writeToEachOSD(ctx, pt, c, c.Shell, d)
+	pt.Notef("after Rook's update, both OSDs advertise their new addresses, and a client wrote to each OSD")
 }
 
 // checkOnlyBackend returns an error unless the address leads to the OSD, and no address and port has two backends.
-func (c *cephCluster) checkOnlyBackend(ctx context.Context, at netip.AddrPort, id string) error {
-	pod, err := c.podOf(ctx, osdLabels(id))
+func checkOnlyBackend(ctx context.Context, c *rig.CephCluster, at netip.AddrPort, id string) error {
+	pod, err := c.PodOf(ctx, rig.OSDLabels(id))
 	if err != nil {
 		return err
 	}
-	for want, read := range map[string]func(context.Context) (backends, error){
-		"rook-ceph-osd/" + id: c.backendsInServices, pod.Status.PodIP: c.backendsInRules,
+	for want, read := range map[string]func(context.Context, *rig.Cluster) (backends, error){
+		"rook-ceph-osd/" + id: backendsInServices, pod.Status.PodIP: backendsInRules,
 	} {
-		found, err := read(ctx)
+		found, err := read(ctx, c.Cluster)
 		if err != nil {
 			return err
 		}
@@ -197,12 +198,12 @@ func (c *cephCluster) checkOnlyBackend(ctx context.Context, at netip.AddrPort, i
 }
 
 // checkOSDsAtGlobalIPs returns an error unless each OSD is up at the address that Globalnet has allocated.
-func (c *cephCluster) checkOSDsAtGlobalIPs(ctx context.Context) error {
-	osds, err := realceph.OSDDump(ctx, c.shell)
+func checkOSDsAtGlobalIPs(ctx context.Context, c *rig.CephCluster) error {
+	osds, err := realceph.OSDDump(ctx, c.Shell)
 	for id, osd := range osds {
-		if allocated, _ := c.globalIP(c.namespace, "rook-ceph-osd-"+id); osd.Up != 1 || osd.Public.Addr() != allocated {
+		if allocated, _ := c.GlobalIP(c.Namespace, "rook-ceph-osd-"+id); osd.Up != 1 || osd.Public.Addr() != allocated {
 			return fmt.Errorf("osd.%s of %s is up: %d, at %s instead of %s",
-				id, c.name, osd.Up, osd.Public.Addr(), allocated)
+				id, c.Name, osd.Up, osd.Public.Addr(), allocated)
 		}
 	}
 	return err

@@ -10,17 +10,18 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/node"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/rig"
 	"github.com/rook-clusterset/rook-clusterset/internal/probe"
 )
 
 // TestProbeRecognizesEachFault causes faults between the probe and real daemons. docs/connect.md#test-the-connection
 // explains them.
 func TestProbeRecognizesEachFault(t *testing.T) {
-	if os.Getenv(proofVariable) == "" {
-		t.Skip("needs root and real Ceph: run make e2e, which sets " + proofVariable)
+	if os.Getenv(rig.EnableVariable) == "" {
+		t.Skip("needs root and real Ceph: run make e2e, which sets " + rig.EnableVariable)
 	}
 	require.Empty(t, node.Missing(), "missing on this machine")
-	before := readMachine(t)
+	before := rig.ReadMachine(t)
 	t.Run("with a mon and an OSD", func(t *testing.T) {
 		l := newLab(t)
 		for _, f := range faults(l) {
@@ -33,7 +34,7 @@ func TestProbeRecognizesEachFault(t *testing.T) {
 			})
 		}
 	})
-	require.Empty(t, readMachine(t).without(before), "left behind by the test")
+	require.Empty(t, rig.ReadMachine(t).Without(before), "left behind by the test")
 }
 
 // fault is a fault between the probe and the daemons, with the expected result of the probe.

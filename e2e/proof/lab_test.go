@@ -13,13 +13,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/assets"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/rig"
 )
 
 // The network namespaces and addresses of a lab.
 const (
 	labEast, labWest = "probe-east", "probe-west"
-
-	labMon = "242.0.0.10"
+	labMon           = "242.0.0.10"
 	// labOSD is the global IP of the OSD, labPod its pod IP, and labOther another global IP of the same pod.
 	labOSD, labPod, labOther = "242.0.0.20", "10.244.0.20", "242.0.0.21"
 	// labWeb has a web server at the port of a mon. No process listens at labUnused.
@@ -38,7 +38,7 @@ type lab struct {
 
 func newLab(t *testing.T) lab {
 	t.Helper()
-	ceph := need(assets.Ceph(t.Context()))(t)
+	ceph := rig.Need(assets.Ceph(t.Context()))(t)
 	dir := t.TempDir()
 	l := lab{t: t, root: filepath.Join(dir, "root"), program: filepath.Join(dir, "rook-clusterset")}
 	l.run("go", "build", "-o", l.program, "../..")
@@ -131,7 +131,7 @@ func (l lab) startOSD() {
 	l.start("osd", "ceph-osd", append([]string{
 		"-f", "--public-addr=" + labOSD, "--public-bind-addr=" + labPod, "--cluster-addr=" + labPod,
 	}, osd...)...)
-	require.NoError(l.t, until(l.t.Context(), func() error {
+	require.NoError(l.t, rig.Until(l.t.Context(), func() error {
 		out := l.ceph("ceph", admin("osd", "dump")...)
 		if !strings.Contains(out, "osd.0 up") {
 			return fmt.Errorf("the OSD is not up: %s", out)

@@ -18,42 +18,36 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/process"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/realceph"
-)
-
-const (
-	pauseLabel  = "rook-clusterset.io/migrate=false"
-	resumeLabel = "rook-clusterset.io/migrate-"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/rig"
 )
 
 // TestMoveFaults causes a fault in each move of one migration. The migration is paused between the faults.
 func TestMoveFaults(t *testing.T) {
 	p := newProof(t, "make e2e-move-faults")
-	p.run(t, append([]step{{"clusters", "both clusters run, and rook-clusterset is installed", p.startClusters}},
-		p.moveFaults()...))
+	p.Run(t, []rig.Step{
+		rig.NewStep("clusters", "both clusters run, and rook-clusterset is installed", p.startClusters),
+		rig.NewStep("ceph", "a Ceph cluster runs at ClusterIPs, and has global IPs to move to", p.prepareMoves),
+		rig.NewStep("blocked-early", "the new address leads nowhere before the move", p.blockBeforeMove),
+		rig.NewStep("blocked-late", "the new address leads nowhere only after the check", p.blockAfterCheck),
+		rig.NewStep("mon-stops-early", "a second mon stops before the monmap is changed, and returns",
+			p.stopSecondMonEarly),
+		rig.NewStep("mon-stops-late", "a second mon stops after the container has written its mark, and returns",
+			p.stopSecondMonLate),
+		rig.NewStep("pod-deleted", "the pod of the mon is deleted during the move", p.deleteMovingPod),
+		rig.NewStep("pods-killed", "both replicas of rook-clusterset are killed during the move", p.killReplicas),
+		rig.NewStep("finish", "the migration ends", p.finishMoves),
+	})
 }
 
-func (p *proof) moveFaults() []step {
-	return []step{
-		{"ceph", "a Ceph cluster runs at ClusterIPs, and has global IPs to move to", p.prepareMoves},
-		{"blocked-early", "the new address leads nowhere before the move", p.blockBeforeMove},
-		{"blocked-late", "the new address leads nowhere only after the check", p.blockAfterCheck},
-		{"mon-stops-early", "a second mon stops before the monmap is changed, and returns", p.stopSecondMonEarly},
-		{"mon-stops-late", "a second mon stops after the container has written its mark, and returns", p.stopSecondMonLate},
-		{"pod-deleted", "the pod of the mon is deleted during the move", p.deleteMovingPod},
-		{"pods-killed", "both replicas of rook-clusterset are killed during the move", p.killReplicas},
-		{"finish", "the migration ends", p.finishMoves},
-	}
-}
-
-func (p *proof) prepareMoves(ctx context.Context, pt point) {
+func (p *proof) prepareMoves(ctx context.Context, pt rig.Point) {
 	p.createMoved(ctx, pt)
-	c := p.moved
-	require.NoError(pt, realceph.CreatePool(ctx, c.shell, pool))
-	require.NoError(pt, realceph.PutObject(ctx, c.shell, pool, "greeting", strings.NewReader(c.name)))
-	c.label(ctx, pt, enabledLabel, inPlaceLabel, pauseLabel)
-	require.NoError(pt, until(ctx, func() error {
+	c := p.Moved
+	require.NoError(pt, realceph.CreatePool(ctx, c.Shell, rig.Pool))
+	require.NoError(pt, realceph.PutObject(ctx, c.Shell, rig.Pool, "greeting", strings.NewReader(c.Name)))
+	c.Label(ctx, pt, rig.EnabledLabel, inPlaceLabel, rig.PauseLabel)
+	require.NoError(pt, rig.Until(ctx, func() error {
 		for _, id := range []string{"a", "b", "c"} {
-			if _, ok := c.globalIP(c.namespace, "rook-ceph-mon-"+id); !ok {
+			if _, ok := c.GlobalIP(c.Namespace, "rook-ceph-mon-"+id); !ok {
 				return fmt.Errorf("mon.%s has no global IP", id)
 			}
 		}
@@ -61,116 +55,116 @@ func (p *proof) prepareMoves(ctx context.Context, pt point) {
 	}))
 }
 
-func (p *proof) blockBeforeMove(ctx context.Context, pt point) {
-	c, observer := p.moved, p.moved.observeMigration(pt)
-	global, _ := c.globalIP(c.namespace, "rook-ceph-mon-a")
-	c.block(ctx, pt, global.String())
-	c.label(ctx, pt, resumeLabel)
-	observer.waitForReason(ctx, pt, "new_address_unreachable")
-	require.NotEqual(pt, global, c.checkMonsAndStatus(ctx, pt)["a"].Addr())
-	require.Empty(pt, observer.allMoves())
+func (p *proof) blockBeforeMove(ctx context.Context, pt rig.Point) {
+	c, observer := p.Moved, p.Moved.ObserveMigration(pt)
+	global, _ := c.GlobalIP(c.Namespace, "rook-ceph-mon-a")
+	blockAddress(ctx, pt, c, global.String())
+	c.Label(ctx, pt, rig.ResumeLabel)
+	observer.WaitForReason(ctx, pt, "new_address_unreachable")
+	require.NotEqual(pt, global, c.CheckMonsAndStatus(ctx, pt)["a"].Addr())
+	require.Empty(pt, observer.AllMoves())
 	require.Equal(pt, podsWith(nil), observer.PodCounts())
-	c.label(ctx, pt, pauseLabel)
-	observer.waitForReason(ctx, pt, "migration_off")
+	c.Label(ctx, pt, rig.PauseLabel)
+	observer.WaitForReason(ctx, pt, "migration_off")
 }
 
-func (p *proof) blockAfterCheck(ctx context.Context, pt point) {
-	c, observer := p.moved, p.moved.observeMigration(pt)
-	m := c.beginMove(ctx, pt, observer)
-	c.block(ctx, pt, m.to)
-	back := c.checkEndOfMove(ctx, pt, observer, m.from)
-	require.Contains(pt, back.returnCause, "it did not answer at "+m.to)
-	require.Equal(pt, podsWith(map[string]int{m.mon: 3}), observer.PodCounts())
+func (p *proof) blockAfterCheck(ctx context.Context, pt rig.Point) {
+	c, observer := p.Moved, p.Moved.ObserveMigration(pt)
+	m := beginMove(ctx, pt, c, observer)
+	blockAddress(ctx, pt, c, m.To)
+	back := checkEndOfMove(ctx, pt, c, observer, m.From)
+	require.Contains(pt, back.ReturnCause, "it did not answer at "+m.To)
+	require.Equal(pt, podsWith(map[string]int{m.Mon: 3}), observer.PodCounts())
 	require.Empty(pt, observer.Violations())
-	c.forgetFailedMove(ctx, pt)
+	forgetFailedMove(ctx, pt, c)
 }
 
-func (p *proof) stopSecondMonEarly(ctx context.Context, pt point) {
-	c, observer := p.moved, p.moved.observeMigration(pt)
-	second := c.processOf(ctx, pt, monLabels("c"), "ceph-mon")
-	m := c.beginMove(ctx, pt, observer)
+func (p *proof) stopSecondMonEarly(ctx context.Context, pt rig.Point) {
+	c, observer := p.Moved, p.Moved.ObserveMigration(pt)
+	second := processOf(ctx, pt, c, rig.MonLabels("c"), "ceph-mon")
+	m := beginMove(ctx, pt, c, observer)
 	require.NoError(pt, second.Signal(syscall.SIGSTOP))
-	observer.waitForMove(ctx, pt, move.isReturning)
+	observer.WaitForMove(ctx, pt, rig.Move.IsReturning)
 	// The first mon is needed for this quorum, so it must run, and must not restart.
-	require.NoError(pt, until(ctx, func() error {
-		return c.checkQuorum(ctx, c.shell.within(20*time.Second), "a", "b")
+	require.NoError(pt, rig.Until(ctx, func() error {
+		return c.CheckQuorum(ctx, c.Shell.Within(20*time.Second), "a", "b")
 	}))
-	require.Equal(pt, podsWith(map[string]int{m.mon: 2}), observer.PodCounts())
-	pt.logf("mon.%s has started at its old address, and the quorum is back without mon.c", m.mon)
+	require.Equal(pt, podsWith(map[string]int{m.Mon: 2}), observer.PodCounts())
+	pt.Notef("mon.%s has started at its old address, and the quorum is back without mon.c", m.Mon)
 	require.NoError(pt, second.Signal(syscall.SIGCONT))
-	back := c.checkEndOfMove(ctx, pt, observer, m.from)
-	require.Contains(pt, back.returnCause, "didn't find the other mons in quorum")
-	require.Equal(pt, podsWith(map[string]int{m.mon: 3}), observer.PodCounts())
-	c.forgetFailedMove(ctx, pt)
+	back := checkEndOfMove(ctx, pt, c, observer, m.From)
+	require.Contains(pt, back.ReturnCause, "didn't find the other mons in quorum")
+	require.Equal(pt, podsWith(map[string]int{m.Mon: 3}), observer.PodCounts())
+	forgetFailedMove(ctx, pt, c)
 }
 
-func (p *proof) stopSecondMonLate(ctx context.Context, pt point) {
-	c, observer := p.moved, p.moved.observeMigration(pt)
-	second := c.processOf(ctx, pt, monLabels("c"), "ceph-mon")
-	m := c.beginMove(ctx, pt, observer)
-	c.waitForMark(ctx, pt, m.mon)
+func (p *proof) stopSecondMonLate(ctx context.Context, pt rig.Point) {
+	c, observer := p.Moved, p.Moved.ObserveMigration(pt)
+	second := processOf(ctx, pt, c, rig.MonLabels("c"), "ceph-mon")
+	m := beginMove(ctx, pt, c, observer)
+	waitForMark(ctx, pt, c, m.Mon)
 	require.NoError(pt, second.Signal(syscall.SIGSTOP))
-	observer.waitForReason(ctx, pt, "mon_waits_for_quorum")
-	waiting := need(c.status(ctx))(pt)
-	require.Equal(pt, 1, waiting.exitCode)
-	require.Contains(pt, join(waiting.Warnings), "bring the other mons back")
+	observer.WaitForReason(ctx, pt, "mon_waits_for_quorum")
+	waiting := rig.Need(c.Status(ctx))(pt)
+	require.Equal(pt, 1, waiting.ExitCode)
+	require.Contains(pt, rig.Join(waiting.Warnings), "bring the other mons back")
 	require.NoError(pt, second.Signal(syscall.SIGCONT))
-	c.checkEndOfMove(ctx, pt, observer, m.to)
-	require.Equal(pt, podsWith(map[string]int{m.mon: 2}), observer.PodCounts())
+	checkEndOfMove(ctx, pt, c, observer, m.To)
+	require.Equal(pt, podsWith(map[string]int{m.Mon: 2}), observer.PodCounts())
 }
 
-func (p *proof) deleteMovingPod(ctx context.Context, pt point) {
-	c, observer := p.moved, p.moved.observeMigration(pt)
-	m := c.beginMove(ctx, pt, observer)
-	c.waitForMark(ctx, pt, m.mon)
-	require.NoError(pt, c.node.Client.Delete(ctx, need(c.podOf(ctx, monLabels(m.mon)))(pt)))
-	c.checkEndOfMove(ctx, pt, observer, m.to)
-	require.Equal(pt, podsWith(map[string]int{m.mon: 3}), observer.PodCounts())
+func (p *proof) deleteMovingPod(ctx context.Context, pt rig.Point) {
+	c, observer := p.Moved, p.Moved.ObserveMigration(pt)
+	m := beginMove(ctx, pt, c, observer)
+	waitForMark(ctx, pt, c, m.Mon)
+	require.NoError(pt, c.Node.Client.Delete(ctx, rig.Need(c.PodOf(ctx, rig.MonLabels(m.Mon)))(pt)))
+	checkEndOfMove(ctx, pt, c, observer, m.To)
+	require.Equal(pt, podsWith(map[string]int{m.Mon: 3}), observer.PodCounts())
 	require.Empty(pt, observer.Violations())
-	pod := need(c.podOf(ctx, monLabels(m.mon)))(pt)
-	log := need(c.node.Kubectl(ctx, nil, "-n", c.namespace, "logs", pod.Name, "-c", "rook-clusterset-move-mon"))(pt)
-	pt.logf("the container of the next pod logged: %s", oneLine(log))
+	pod := rig.Need(c.PodOf(ctx, rig.MonLabels(m.Mon)))(pt)
+	log := rig.Need(c.Node.Kubectl(ctx, nil, "-n", c.Namespace, "logs", pod.Name, "-c", "rook-clusterset-move-mon"))(pt)
+	pt.Notef("the container of the next pod logged: %s", rig.OneLine(log))
 }
 
-func (p *proof) killReplicas(ctx context.Context, pt point) {
-	c, observer := p.moved, p.moved.observeMigration(pt)
+func (p *proof) killReplicas(ctx context.Context, pt rig.Point) {
+	c, observer := p.Moved, p.Moved.ObserveMigration(pt)
 	var pods corev1.PodList
-	require.NoError(pt, c.node.Client.List(ctx, &pods, client.InNamespace("rook-clusterset"),
+	require.NoError(pt, c.Node.Client.List(ctx, &pods, client.InNamespace("rook-clusterset"),
 		client.MatchingLabels{"app.kubernetes.io/name": "rook-clusterset"}))
 	require.Len(pt, pods.Items, 2)
 	var replicas []*os.Process
 	for _, pod := range pods.Items {
-		replicas = append(replicas, need(findProcess(&pod, "rook-clusterset"))(pt))
+		replicas = append(replicas, rig.Need(findProcess(&pod, "rook-clusterset"))(pt))
 	}
-	m := c.beginMove(ctx, pt, observer)
+	m := beginMove(ctx, pt, c, observer)
 	for _, replica := range replicas {
 		require.NoError(pt, replica.Kill())
 	}
 	p.scaleWebhook(ctx, pt, 0)
-	require.NoError(pt, until(ctx, func() error {
-		mons, err := realceph.MonDump(ctx, c.withCurrentMons(ctx, pt).shell)
-		if err == nil && mons[m.mon].Addr().String() != m.to {
-			err = fmt.Errorf("mon.%s is at %s", m.mon, mons[m.mon].Addr())
+	require.NoError(pt, rig.Until(ctx, func() error {
+		mons, err := realceph.MonDump(ctx, c.WithCurrentMons(ctx, pt).Shell)
+		if err == nil && mons[m.Mon].Addr().String() != m.To {
+			err = fmt.Errorf("mon.%s is at %s", m.Mon, mons[m.Mon].Addr())
 		}
-		return errors.Join(err, c.checkJoined(ctx, monLabels(m.mon), m.mon))
+		return errors.Join(err, checkJoined(ctx, c, rig.MonLabels(m.Mon), m.Mon))
 	}))
-	require.False(pt, observer.waitForMove(ctx, pt, move.hasBegun).hasEnded())
-	pt.logf("without any replica, mon.%s has joined the quorum at %s", m.mon, m.to)
+	require.False(pt, observer.WaitForMove(ctx, pt, rig.Move.HasBegun).HasEnded())
+	pt.Notef("without any replica, mon.%s has joined the quorum at %s", m.Mon, m.To)
 	p.scaleWebhook(ctx, pt, 2)
-	c.checkEndOfMove(ctx, pt, observer, m.to)
-	require.Equal(pt, podsWith(map[string]int{m.mon: 2}), observer.PodCounts())
+	checkEndOfMove(ctx, pt, c, observer, m.To)
+	require.Equal(pt, podsWith(map[string]int{m.Mon: 2}), observer.PodCounts())
 	require.Empty(pt, observer.Violations())
 }
 
-func (p *proof) finishMoves(ctx context.Context, pt point) {
-	c, observer := p.moved.withCurrentMons(ctx, pt), p.moved.observeMigration(pt)
-	c.label(ctx, pt, resumeLabel)
-	observer.waitForReason(ctx, pt, "migration_done")
-	require.NoError(pt, until(ctx, func() error { return c.checkOSDsMigrated(ctx) }))
-	c.checkAddresses(ctx, pt)
-	require.NoError(pt, until(ctx, func() error { return c.checkHealthy(ctx) }))
-	c.failMgr(ctx, pt)
-	require.Equal(pt, sumOf([]byte(c.name)), need(realceph.ObjectSum(ctx, c.shell, pool, "greeting"))(pt))
+func (p *proof) finishMoves(ctx context.Context, pt rig.Point) {
+	c, observer := p.Moved.WithCurrentMons(ctx, pt), p.Moved.ObserveMigration(pt)
+	c.Label(ctx, pt, rig.ResumeLabel)
+	observer.WaitForReason(ctx, pt, "migration_done")
+	require.NoError(pt, rig.Until(ctx, func() error { return c.CheckOSDsMigrated(ctx) }))
+	c.CheckAddresses(ctx, pt)
+	require.NoError(pt, rig.Until(ctx, func() error { return c.CheckHealthy(ctx) }))
+	c.FailMgr(ctx, pt)
+	require.Equal(pt, rig.SumOf([]byte(c.Name)), rig.Need(realceph.ObjectSum(ctx, c.Shell, rig.Pool, "greeting"))(pt))
 }
 
 // podsWith returns the expected numbers of pods: these for some mons, and one for each other daemon.
@@ -183,63 +177,67 @@ func podsWith(mons map[string]int) map[string]int {
 }
 
 // beginMove resumes the migration until the pod of the next mon is deleted. The leader then finishes only this move.
-func (c *cephCluster) beginMove(ctx context.Context, pt point, observer *migrationObserver) move {
-	c.label(ctx, pt, resumeLabel)
-	m := observer.waitForMove(ctx, pt, move.hasBegun)
-	require.NoError(pt, until(ctx, func() error {
-		pod, err := c.podOf(ctx, monLabels(m.mon))
-		if err == nil && observer.PodCounts()["mon "+m.mon] == 1 {
+func beginMove(ctx context.Context, pt rig.Point, c *rig.CephCluster, observer *rig.MigrationObserver) rig.Move {
+	c.Label(ctx, pt, rig.ResumeLabel)
+	m := observer.WaitForMove(ctx, pt, rig.Move.HasBegun)
+	require.NoError(pt, rig.Until(ctx, func() error {
+		pod, err := c.PodOf(ctx, rig.MonLabels(m.Mon))
+		if err == nil && observer.PodCounts()["mon "+m.Mon] == 1 {
 			return fmt.Errorf("pod %s still runs", pod.Name)
 		}
 		return nil
 	}))
-	c.label(ctx, pt, pauseLabel)
+	c.Label(ctx, pt, rig.PauseLabel)
 	return m
 }
 
 // checkEndOfMove waits for the end of the move, asserts that the mon has the address, and returns the move.
-func (c *cephCluster) checkEndOfMove(ctx context.Context, pt point, observer *migrationObserver, address string) move {
-	m := observer.waitForMove(ctx, pt, move.hasEnded)
-	pt.logf("the move of mon.%s ended after %.0fs", m.mon, m.ended.Sub(m.began).Seconds())
-	mons := c.withCurrentMons(ctx, pt).checkMonsAndStatus(ctx, pt)
-	require.Equal(pt, address, mons[m.mon].Addr().String())
+func checkEndOfMove(
+	ctx context.Context, pt rig.Point, c *rig.CephCluster, observer *rig.MigrationObserver, address string,
+) rig.Move {
+	m := observer.WaitForMove(ctx, pt, rig.Move.HasEnded)
+	pt.Notef("the move of mon.%s ended after %.0fs", m.Mon, m.Ended.Sub(m.Began).Seconds())
+	mons := c.WithCurrentMons(ctx, pt).CheckMonsAndStatus(ctx, pt)
+	require.Equal(pt, address, mons[m.Mon].Addr().String())
 	return m
 }
 
 // forgetFailedMove spares the next point the 30 minutes after which the leader tries a failed move again.
-func (c *cephCluster) forgetFailedMove(ctx context.Context, pt point) {
-	need(c.node.Kubectl(ctx, nil, "-n", c.namespace, "delete", "cephclusteraddresses", c.name, "--wait=false"))(pt)
+func forgetFailedMove(ctx context.Context, pt rig.Point, c *rig.CephCluster) {
+	rig.Need(c.Node.Kubectl(ctx, nil, "-n", c.Namespace, "delete", "cephclusteraddresses", c.Name, "--wait=false"))(pt)
 }
 
-// block drops all packets to an address until the point ends.
-func (c *cephCluster) block(ctx context.Context, pt point, address string) {
+// blockAddress drops all packets to an address until the point ends.
+func blockAddress(ctx context.Context, pt rig.Point, c *rig.CephCluster, address string) {
 	change := func(ctx context.Context, operation string) {
 		for _, chain := range []string{"PREROUTING", "OUTPUT"} {
-			err := c.run(ctx, "iptables", "-w", "-t", "raw", operation, chain, "-d", address, "-j", "DROP")
+			err := c.Run(ctx, "iptables", "-w", "-t", "raw", operation, chain, "-d", address, "-j", "DROP")
 			require.NoError(pt, err)
 		}
 	}
 	change(ctx, "-I")
 	pt.Cleanup(func() { change(context.WithoutCancel(ctx), "-D") })
-	pt.logf("all packets to %s are dropped", address)
+	pt.Notef("all packets to %s are dropped", address)
 }
 
 // waitForMark returns as soon as the container has written its mark. Its next command to Ceph takes much longer than
 // the interval.
-func (c *cephCluster) waitForMark(ctx context.Context, pt point, id string) {
-	mark := filepath.Join(c.dir, "rook", c.namespace, "mon-"+id, "data", "rook-clusterset-moving")
+func waitForMark(ctx context.Context, pt rig.Point, c *rig.CephCluster, id string) {
+	mark := filepath.Join(c.Dir, "rook", c.Namespace, "mon-"+id, "data", "rook-clusterset-moving")
 	ctx, cancel := context.WithTimeout(ctx, process.HangTimeout)
 	defer cancel()
 	for _, err := os.Stat(mark); err != nil; _, err = os.Stat(mark) {
 		require.NoError(pt, ctx.Err(), "wait for %s", mark)
 		time.Sleep(10 * time.Millisecond)
 	}
-	pt.logf("the container of mon.%s has written its mark", id)
+	pt.Notef("the container of mon.%s has written its mark", id)
 }
 
 // processOf returns the process of a program in the pod of a daemon.
-func (c *cephCluster) processOf(ctx context.Context, pt point, labels map[string]string, program string) *os.Process {
-	return need(findProcess(need(c.podOf(ctx, labels))(pt), program))(pt)
+func processOf(
+	ctx context.Context, pt rig.Point, c *rig.CephCluster, labels map[string]string, program string,
+) *os.Process {
+	return rig.Need(findProcess(rig.Need(c.PodOf(ctx, labels))(pt), program))(pt)
 }
 
 // findProcess returns the process of a program in a pod. The first process of a container ignores SIGSTOP and SIGKILL

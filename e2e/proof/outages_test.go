@@ -3,43 +3,39 @@ package proof_test
 import (
 	"context"
 	"fmt"
-	"maps"
 	"net/netip"
-	"slices"
-	"strings"
-	"sync"
-	"time"
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/process"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/realceph"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/rig"
 )
 
 // restartPods deletes pods while no replica of rook-clusterset runs.
-func (p *proof) restartPods(ctx context.Context, pt point) {
-	c := p.eastCeph
+func (p *proof) restartPods(ctx context.Context, pt rig.Point) {
+	c := p.EastCeph
 	p.scaleWebhook(ctx, pt, 0)
-	pt.logf("rook-clusterset is scaled to 0 in east")
-	inWest := p.westCeph.shell.to(c.shell.access)
+	pt.Notef("rook-clusterset is scaled to 0 in east")
+	inWest := p.WestCeph.Shell.To(c.Shell.Access)
 
-	mons := need(realceph.MonDump(ctx, c.shell))(pt)
+	mons := rig.Need(realceph.MonDump(ctx, c.Shell))(pt)
 	monB := map[string]string{"app": "rook-ceph-mon", "mon": "b"}
-	before, after := c.deletePod(ctx, pt, monB)
+	before, after := deletePod(ctx, pt, c, monB)
 	// The other mons can still count the old pod, so the new one is asked directly.
-	require.NoError(pt, until(ctx, func() error { return c.checkJoined(ctx, monB, "b") }))
+	require.NoError(pt, rig.Until(ctx, func() error { return checkJoined(ctx, c, monB, "b") }))
 	// On a busy machine, another election can follow.
-	require.NoError(pt, until(ctx, func() error { return c.checkQuorum(ctx, inWest, "a", "b", "c") }))
-	again := need(realceph.MonDump(ctx, c.shell))(pt)
+	require.NoError(pt, rig.Until(ctx, func() error { return c.CheckQuorum(ctx, inWest, "a", "b", "c") }))
+	again := rig.Need(realceph.MonDump(ctx, c.Shell))(pt)
 	require.Equal(pt, mons, again)
-	pt.logf("mon.b: the pod IP changed from %s to %s, and the mon is in quorum at %s again",
+	pt.Notef("mon.b: the pod IP changed from %s to %s, and the mon is in quorum at %s again",
 		before, after, mons["b"].Addr())
 
-	osds := need(realceph.OSDDump(ctx, c.shell))(pt)
-	before, after = c.deletePod(ctx, pt, osdLabels("1"))
-	require.NoError(pt, until(ctx, func() error {
-		current, err := realceph.OSDDump(ctx, c.shell)
+	osds := rig.Need(realceph.OSDDump(ctx, c.Shell))(pt)
+	before, after = deletePod(ctx, pt, c, rig.OSDLabels("1"))
+	require.NoError(pt, rig.Until(ctx, func() error {
+		current, err := realceph.OSDDump(ctx, c.Shell)
 		if err == nil && (current["1"].Up != 1 || current["1"].Cluster.Addr() != after) {
 			err = fmt.Errorf("osd.1 is up: %d, with cluster address %s", current["1"].Up, current["1"].Cluster.Addr())
 		}
@@ -48,40 +44,31 @@ func (p *proof) restartPods(ctx context.Context, pt point) {
 		}
 		return err
 	}))
-	pt.logf("osd.1: the pod IP changed from %s to %s, and the OSD is up at %s again",
+	pt.Notef("osd.1: the pod IP changed from %s to %s, and the OSD is up at %s again",
 		before, after, osds["1"].Public.V2)
-	p.reachAllDaemons(ctx, pt, inWest)
-	p.writeFromWest(ctx, pt, inWest, "after-the-pods")
+	p.ReachAllDaemons(ctx, pt, inWest)
+	p.WriteFromWest(ctx, pt, inWest, "after-the-pods")
 	p.scaleWebhook(ctx, pt, 2)
 }
 
-// writeFromWest writes and reads an object.
-func (p *proof) writeFromWest(ctx context.Context, pt point, inWest shell, object string) {
-	text := strings.Repeat(object+" ", 100_000)
-	require.NoError(pt, until(ctx, func() error {
-		return realceph.PutObject(ctx, inWest, pool, object, strings.NewReader(text))
-	}))
-	read := need(realceph.ObjectSum(ctx, inWest, pool, object))(pt)
-	require.Equal(pt, sumOf([]byte(text)), read)
-	pt.logf("a client in west wrote and read an object of %d bytes", len(text))
-}
-
-func (p *proof) scaleWebhook(ctx context.Context, pt point, replicas int) {
-	need(p.east.node.Kubectl(ctx, nil, "-n", "rook-clusterset", "scale", "deployment/rook-clusterset",
+func (p *proof) scaleWebhook(ctx context.Context, pt rig.Point, replicas int) {
+	rig.Need(p.East.Node.Kubectl(ctx, nil, "-n", "rook-clusterset", "scale", "deployment/rook-clusterset",
 		fmt.Sprintf("--replicas=%d", replicas)))(pt)
-	require.NoError(pt, p.east.waitForRollout(ctx, "rook-clusterset", "deployment/rook-clusterset"))
+	require.NoError(pt, p.East.WaitForRollout(ctx, "rook-clusterset", "deployment/rook-clusterset"))
 	if replicas == 0 {
-		need(p.east.node.Kubectl(ctx, nil, "-n", "rook-clusterset", "wait", "--for=delete", "pod", "--all",
+		rig.Need(p.East.Node.Kubectl(ctx, nil, "-n", "rook-clusterset", "wait", "--for=delete", "pod", "--all",
 			"--timeout="+process.HangTimeout.String()))(pt)
 	}
 }
 
 // deletePod deletes the pod of a daemon, and returns its IP and that of the new pod.
-func (c *cephCluster) deletePod(ctx context.Context, pt point, labels map[string]string) (before, after netip.Addr) {
-	old := need(c.podOf(ctx, labels))(pt)
-	require.NoError(pt, c.node.Client.Delete(ctx, old))
-	require.NoError(pt, until(ctx, func() error {
-		pod, err := c.podOf(ctx, labels)
+func deletePod(
+	ctx context.Context, pt rig.Point, c *rig.CephCluster, labels map[string]string,
+) (before, after netip.Addr) {
+	old := rig.Need(c.PodOf(ctx, labels))(pt)
+	require.NoError(pt, c.Node.Client.Delete(ctx, old))
+	require.NoError(pt, rig.Until(ctx, func() error {
+		pod, err := c.PodOf(ctx, labels)
 		switch {
 		case err != nil:
 			return err
@@ -97,75 +84,14 @@ func (c *cephCluster) deletePod(ctx context.Context, pt point, labels map[string
 }
 
 // checkJoined returns an error unless the mon itself reports that it is in quorum.
-func (c *cephCluster) checkJoined(ctx context.Context, labels map[string]string, id string) error {
-	pod, err := c.podOf(ctx, labels)
+func checkJoined(ctx context.Context, c *rig.CephCluster, labels map[string]string, id string) error {
+	pod, err := c.PodOf(ctx, labels)
 	if err != nil {
 		return err
 	}
-	status, err := readMonStatus(ctx, c.node, c.namespace, pod.Name, id)
+	status, err := readMonStatus(ctx, c.Node, c.Namespace, pod.Name, id)
 	if err == nil && !status.inQuorum() {
-		err = fmt.Errorf("the state of mon.%s in %s is %s", id, c.name, status.State)
+		err = fmt.Errorf("the state of mon.%s in %s is %s", id, c.Name, status.State)
 	}
 	return err
-}
-
-// checkQuorum returns an error unless exactly these mons are in quorum.
-func (c *cephCluster) checkQuorum(ctx context.Context, client realceph.Client, ids ...string) error {
-	status, err := realceph.GetStatus(ctx, client)
-	if err != nil {
-		return err
-	}
-	if members := slices.Sorted(slices.Values(status.Quorum)); !slices.Equal(members, ids) {
-		return fmt.Errorf("the quorum of %s is %v, not %v", c.name, members, ids)
-	}
-	return nil
-}
-
-// replaceMon lets Rook replace a mon while a client in west sends requests all the time.
-func (p *proof) replaceMon(ctx context.Context, pt point) {
-	c := p.eastCeph
-	inWest := p.westCeph.shell.to(c.shell.access)
-	before := need(realceph.MonDump(ctx, c.shell))(pt)
-	// In renew-token, no mon may get the address that this one releases.
-	c.mcs.SetFreshAddresses(true)
-
-	requestCtx, stop := context.WithCancel(ctx)
-	var requests sync.WaitGroup
-	var count int
-	var slowest time.Duration
-	var failures []error
-	requests.Go(func() {
-		for requestCtx.Err() == nil {
-			started := time.Now()
-			_, err := inWest.within(maxPause).Run(ctx, nil, "ceph", "quorum_status")
-			if err != nil {
-				failures = append(failures, err)
-			}
-			count++
-			slowest = max(slowest, time.Since(started))
-			time.Sleep(time.Until(started.Add(time.Second)))
-		}
-	})
-	started := time.Now()
-	err := c.failOver(ctx, "c")
-	took := time.Since(started)
-	stop()
-	requests.Wait()
-	require.NoError(pt, err)
-	require.Empty(pt, failures)
-	require.Greater(pt, count, 3)
-
-	after := need(realceph.MonDump(ctx, c.shell))(pt)
-	require.Equal(pt, []string{"a", "b", "d"}, slices.Sorted(maps.Keys(after)))
-	c.global(pt, "rook-ceph-mon-d", after["d"].Addr())
-	for id, old := range before {
-		require.NotEqual(pt, old.Addr(), after["d"].Addr(), "mon.d has the address of mon.%s", id)
-	}
-	require.NoError(pt, until(ctx, func() error { return c.checkQuorum(ctx, inWest, "a", "b", "d") }))
-	require.NoError(pt, c.waitForMemory(ctx))
-	require.Equal(pt, []string{"a", "b", "c", "d"}, c.recorder.Mons())
-	require.Empty(pt, c.recorder.StaleClusterIPs())
-	p.reachAllDaemons(ctx, pt, inWest)
-	pt.logf("mon.d at %s replaced mon.c at %s after %.0fs", after["d"].Addr(), before["c"].Addr(), took.Seconds())
-	pt.logf("all %d requests of a client in west succeeded, the slowest after %.1fs", count, slowest.Seconds())
 }

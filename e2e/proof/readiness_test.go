@@ -13,36 +13,38 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/realceph"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/rig"
 )
 
 // useUnreadyOSD keeps the pod of a running OSD from becoming Ready. Ceph sends clients to it all the same, so its
 // Service must lead to it. The clients are new pods, because an established connection does not need an endpoint.
-func (p *proof) useUnreadyOSD(ctx context.Context, pt point) {
+func (p *proof) useUnreadyOSD(ctx context.Context, pt rig.Point) {
 	const id = "2"
-	c := p.eastCeph
+	c := p.EastCeph
 	// Nobody sets the condition of this gate.
 	gate := `{"spec":{"template":{"spec":{"readinessGates":[{"conditionType":"example.com/never"}]}}}}`
-	need(c.node.Kubectl(ctx, nil, "-n", c.namespace, "patch", "deployment", "rook-ceph-osd-"+id, "--type=merge", "-p",
+	rig.Need(c.Node.Kubectl(ctx, nil, "-n", c.Namespace, "patch", "deployment", "rook-ceph-osd-"+id, "--type=merge",
+		"-p",
 		gate))(pt)
-	require.NoError(pt, until(ctx, func() error { return c.checkUpButNotReady(ctx, id) }))
+	require.NoError(pt, rig.Until(ctx, func() error { return checkUpButNotReady(ctx, c, id) }))
 
-	object := c.objectWithPrimary(ctx, pt, pool, id)
-	for _, from := range []*cephCluster{p.eastCeph, p.westCeph} {
-		client := need(startToolbox(ctx, from.node, from.namespace, "new-client"))(pt).to(c.shell.access).
-			within(time.Minute)
-		text := "written in " + from.name
+	object := objectWithPrimary(ctx, pt, c, rig.Pool, id)
+	for _, from := range []*rig.CephCluster{p.EastCeph, p.WestCeph} {
+		client := rig.Need(rig.StartToolbox(ctx, from.Node, from.Namespace, "new-client"))(pt).To(c.Shell.Access).
+			Within(time.Minute)
+		text := "written in " + from.Name
 		started := time.Now()
-		require.NoError(pt, realceph.PutObject(ctx, client, pool, object, strings.NewReader(text)))
-		require.Equal(pt, sumOf([]byte(text)), need(realceph.ObjectSum(ctx, client, pool, object))(pt))
-		pt.logf("a new pod in %s wrote and read an object of osd.%s in %.1fs",
-			from.name, id, time.Since(started).Seconds())
+		require.NoError(pt, realceph.PutObject(ctx, client, rig.Pool, object, strings.NewReader(text)))
+		require.Equal(pt, rig.SumOf([]byte(text)), rig.Need(realceph.ObjectSum(ctx, client, rig.Pool, object))(pt))
+		pt.Notef("a new pod in %s wrote and read an object of osd.%s in %.1fs",
+			from.Name, id, time.Since(started).Seconds())
 	}
-	require.NoError(pt, c.checkUpButNotReady(ctx, id))
+	require.NoError(pt, checkUpButNotReady(ctx, c, id))
 }
 
 // checkUpButNotReady returns an error unless Ceph counts the OSD as up in its current pod, and this pod is not Ready.
-func (c *cephCluster) checkUpButNotReady(ctx context.Context, id string) error {
-	pod, err := c.podOf(ctx, osdLabels(id))
+func checkUpButNotReady(ctx context.Context, c *rig.CephCluster, id string) error {
+	pod, err := c.PodOf(ctx, rig.OSDLabels(id))
 	if err != nil {
 		return err
 	}
@@ -50,7 +52,7 @@ func (c *cephCluster) checkUpButNotReady(ctx context.Context, id string) error {
 	if len(pod.Spec.ReadinessGates) == 0 || slices.ContainsFunc(pod.Status.Conditions, isReady) {
 		return errors.New("the old pod still runs, or the new one is Ready")
 	}
-	osds, err := realceph.OSDDump(ctx, c.shell)
+	osds, err := realceph.OSDDump(ctx, c.Shell)
 	if err == nil && (osds[id].Up != 1 || osds[id].Cluster.Addr().String() != pod.Status.PodIP) {
 		err = fmt.Errorf("osd.%s is up: %d, with cluster address %s", id, osds[id].Up, osds[id].Cluster.Addr())
 	}
@@ -58,12 +60,12 @@ func (c *cephCluster) checkUpButNotReady(ctx context.Context, id string) error {
 }
 
 // objectWithPrimary returns the name of an object for which clients connect to the OSD.
-func (c *cephCluster) objectWithPrimary(ctx context.Context, pt point, pool, id string) (name string) {
+func objectWithPrimary(ctx context.Context, pt rig.Point, c *rig.CephCluster, pool, id string) (name string) {
 	tried := 0
-	require.NoError(pt, until(ctx, func() error {
+	require.NoError(pt, rig.Until(ctx, func() error {
 		tried++
 		name = fmt.Sprintf("object-%d", tried)
-		out, err := c.shell.Run(ctx, nil, "ceph", "osd", "map", pool, name, "--format=json")
+		out, err := c.Shell.Run(ctx, nil, "ceph", "osd", "map", pool, name, "--format=json")
 		if err != nil {
 			return err
 		}

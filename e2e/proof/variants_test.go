@@ -14,13 +14,14 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/rig"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin"
 )
 
 // variant is a way to set the global IP of a mon.
 type variant struct {
 	name string
-	// containers get the global IP as argument. monHost sets it in mon_host too.
+	// containers get the global IP as argument. MonHost sets it in mon_host too.
 	containers []string
 	monHost    bool
 	works      bool
@@ -33,66 +34,66 @@ var variants = []variant{
 	{name: "all-of-it", containers: []string{"init-mon-fs", "mon"}, monHost: true, works: true},
 }
 
-func (p *proof) startWithoutProduct(ctx context.Context, pt point) {
-	p.startClusterset(ctx, pt)
-	require.NoError(pt, rookstandin.InstallKinds(p.east.node.Config))
+func (p *proof) startWithoutProduct(ctx context.Context, pt rig.Point) {
+	p.StartClusterset(ctx, pt)
+	require.NoError(pt, rookstandin.InstallKinds(p.East.Node.Config))
 	p.createPlain(ctx, pt)
 }
 
 // trySimplerWays starts a mon in each way, and checks whether it answers at its global IP.
-func (p *proof) trySimplerWays(ctx context.Context, pt point) {
+func (p *proof) trySimplerWays(ctx context.Context, pt rig.Point) {
 	template := &appsv1.Deployment{}
 	require.NoError(pt,
-		p.east.node.Client.Get(ctx, client.ObjectKey{Namespace: plainNamespace, Name: "rook-ceph-mon-a"}, template))
+		p.East.Node.Client.Get(ctx, client.ObjectKey{Namespace: plainNamespace, Name: "rook-ceph-mon-a"}, template))
 	for _, v := range variants {
-		pt.Run(v.name, func(t *testing.T) { p.tryVariant(ctx, point{T: t, report: pt.report}, v, template) })
+		pt.Run(v.name, func(t *testing.T) { p.tryVariant(ctx, rig.Point{T: t, Report: pt.Report}, v, template) })
 	}
 }
 
-func (p *proof) tryVariant(ctx context.Context, pt point, v variant, template *appsv1.Deployment) {
+func (p *proof) tryVariant(ctx context.Context, pt rig.Point, v variant, template *appsv1.Deployment) {
 	m := p.startMon(ctx, pt, v, template)
-	defer func() { _, _ = m.cluster.node.Kubectl(ctx, nil, "delete", "namespace", m.namespace, "--wait=false") }()
-	require.NoError(pt, until(ctx, func() error { _, err := m.status(ctx); return err }))
-	inEast := p.plain.shell
+	defer func() { _, _ = m.cluster.Node.Kubectl(ctx, nil, "delete", "namespace", m.namespace, "--wait=false") }()
+	require.NoError(pt, rig.Until(ctx, func() error { _, err := m.status(ctx); return err }))
+	inEast := p.Plain.Shell
 	// The mon accepts connections even if it does not answer.
 	for _, address := range []netip.Addr{m.global, m.clusterIP} {
-		require.NoError(pt, until(ctx, func() error { return inEast.connects(ctx, address) }))
+		require.NoError(pt, rig.Until(ctx, func() error { return checkConnects(ctx, inEast, address) }))
 	}
 	if !v.works {
-		inEast.at(m.global).doesNotReach(ctx, pt)
+		inEast.At(m.global).DoesNotReach(ctx, pt)
 		// By now it would have joined its monmap.
-		status := need(m.status(ctx))(pt)
+		status := rig.Need(m.status(ctx))(pt)
 		require.True(pt, status.Rank < 0 || status.address() == m.clusterIP,
 			"rank %d at %s", status.Rank, status.address())
 		known := "no address"
 		if address := status.address(); address.IsValid() {
 			known = "its ClusterIP " + address.String()
 		}
-		pt.logf("%s: rank %d, %s in the monmap, no answer at its global IP %s", v.name, status.Rank, known, m.global)
+		pt.Notef("%s: rank %d, %s in the monmap, no answer at its global IP %s", v.name, status.Rank, known, m.global)
 		return
 	}
-	require.NoError(pt, until(ctx, func() error {
-		_, err := inEast.at(m.global).Run(ctx, nil, "ceph", "--connect-timeout", shortTimeout, "quorum_status")
+	require.NoError(pt, rig.Until(ctx, func() error {
+		_, err := inEast.At(m.global).Run(ctx, nil, "ceph", "--connect-timeout", rig.ShortTimeout, "quorum_status")
 		return err
 	}))
-	status := need(m.status(ctx))(pt)
+	status := rig.Need(m.status(ctx))(pt)
 	require.Zero(pt, status.Rank)
 	require.Equal(pt, m.global, status.address())
-	inEast.at(m.clusterIP).doesNotReach(ctx, pt)
-	pt.logf("%s: rank 0, answers at its global IP %s but not at its ClusterIP %s", v.name, m.global, m.clusterIP)
+	inEast.At(m.clusterIP).DoesNotReach(ctx, pt)
+	pt.Notef("%s: rank 0, answers at its global IP %s but not at its ClusterIP %s", v.name, m.global, m.clusterIP)
 }
 
 // testMon is a mon that the test has created.
 type testMon struct {
-	cluster           *cluster
+	cluster           *rig.Cluster
 	namespace         string
 	clusterIP, global netip.Addr
 }
 
 // startMon copies a mon of the plain cluster into its own namespace, and sets its address in the given way.
-func (p *proof) startMon(ctx context.Context, pt point, v variant, template *appsv1.Deployment) testMon {
-	c := p.east.node.Client
-	m := testMon{cluster: p.east, namespace: "naive-" + v.name}
+func (p *proof) startMon(ctx context.Context, pt rig.Point, v variant, template *appsv1.Deployment) testMon {
+	c := p.East.Node.Client
+	m := testMon{cluster: p.East, namespace: "naive-" + v.name}
 	require.NoError(pt, c.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: m.namespace}}))
 	require.NoError(
 		pt, c.Create(ctx,
@@ -108,7 +109,7 @@ func (p *proof) startMon(ctx context.Context, pt point, v variant, template *app
 		service.Spec.ClusterIP, service.Spec.ClusterIPs = "", nil
 	})
 	m.clusterIP = netip.MustParseAddr(service.Spec.ClusterIP)
-	m.global = p.east.export(ctx, pt, m.namespace, service.Name)
+	m.global = exportService(ctx, pt, p.East, m.namespace, service.Name)
 
 	address := map[bool]netip.Addr{false: m.clusterIP, true: m.global}
 	for _, name := range []string{"rook-ceph-config", "rook-ceph-mons-keyring", "rook-ceph-mon"} {
@@ -116,7 +117,7 @@ func (p *proof) startMon(ctx context.Context, pt point, v variant, template *app
 		copied(secret, &secret.ObjectMeta, name, func() {
 			if _, ok := secret.Data["mon_host"]; ok {
 				// The mon must not find the two other mons of the original cluster.
-				secret.Data["mon_host"], secret.Data["mon_initial_members"] = []byte(monHost(address[v.monHost])),
+				secret.Data["mon_host"], secret.Data["mon_initial_members"] = []byte(rig.MonHost(address[v.monHost])),
 					[]byte("a")
 			}
 		})
@@ -149,11 +150,11 @@ func (p *proof) startMon(ctx context.Context, pt point, v variant, template *app
 
 func (m testMon) status(ctx context.Context) (monStatus, error) {
 	pods := &corev1.PodList{}
-	if err := m.cluster.node.Client.List(ctx, pods, client.InNamespace(m.namespace)); err != nil {
+	if err := m.cluster.Node.Client.List(ctx, pods, client.InNamespace(m.namespace)); err != nil {
 		return monStatus{}, fmt.Errorf("list the pods of %s: %w", m.namespace, err)
 	}
 	if len(pods.Items) == 0 {
 		return monStatus{}, fmt.Errorf("the mon in %s has no pod", m.namespace)
 	}
-	return readMonStatus(ctx, m.cluster.node, m.namespace, pods.Items[0].Name, "a")
+	return readMonStatus(ctx, m.cluster.Node, m.namespace, pods.Items[0].Name, "a")
 }

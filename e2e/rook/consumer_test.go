@@ -1,0 +1,123 @@
+package rook_test
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/realceph"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/rig"
+)
+
+// consumerSteps follows docs/external-clients.md. The second cluster has the name apps there.
+func (p *part) consumerSteps() []rig.Step {
+	return []rig.Step{
+		rig.NewStep("clusters", "east and apps run with Rook, and only east has rook-clusterset",
+			p.startProviderAndConsumer),
+		rig.NewStep("ceph", "a new Ceph cluster in east gets its global IPs", p.createExportedCluster),
+		rig.NewStep("outside-host", "a host probes east and writes to an image", p.followPageOnHost),
+		rig.NewStep("import", "Rook in apps connects in external mode", p.connectConsumer),
+		rig.NewStep("replace-mon", "Rook in apps follows when the mon of its import is replaced",
+			p.replaceMonOfConsumer),
+		rig.NewStep("missed-moves", "Rook in apps has missed the moves of all mons, and gets their addresses",
+			p.correctConsumer),
+	}
+}
+
+func (p *part) startProviderAndConsumer(ctx context.Context, pt rig.Point) {
+	apps := rig.Sites[1]
+	apps.ID = "apps"
+	p.StartSites(ctx, pt, [2]rig.Site{rig.Sites[0], apps})
+	require.NoError(pt, p.CreateRoutedNetwork(ctx))
+	require.NoError(pt, p.AddRoute(ctx, p.East))
+	p.installRook(ctx, pt, p.East, p.West)
+	installProduct(ctx, pt, p.East)
+	p.WestCeph = &rig.CephCluster{Cluster: p.West, Name: apps.ID, Namespace: rig.CephNamespace}
+	p.WestCeph.Shell = rig.Need(rig.StartToolbox(ctx, p.West.Node, rig.CephNamespace, "toolbox"))(pt)
+}
+
+func (p *part) followPageOnHost(ctx context.Context, pt rig.Point) {
+	t, host := p.Terminal(ctx, pt), p.Paths.Name(rig.HostID)
+	createVolumesPool(ctx, pt, p.EastCeph, "osd")
+	// The page begins where step 7 of the tutorial ends.
+	require.NoError(pt, rig.Until(ctx, func() error {
+		_, err := t.Try("kubectl rook-clusterset status --context east -n " + rig.CephNamespace)
+		return err
+	}))
+	t.RunPages("host-probe",
+		rig.Edit{Pattern: `\./rook-clusterset`, Text: "ip netns exec " + host + " ./rook-clusterset"})
+	t.RunPages("east-toolbox")
+	t.RunPages("host-key")
+	// This function takes the place of Ceph's package, and of the copies of both files in /etc/ceph.
+	t.Run(`rbd() { unshare --mount sh -c 'mount --bind . $0/etc/ceph && exec chroot $0 rbd "$@"' ` +
+		p.East.CephRoot + ` "$@"; }`)
+	t.On(host).RunPages("host-image")
+	require.Regexp(pt, `"used_size":[1-9]`, t.Run("in_east rbd du --format json volumes/disk1"))
+
+	t.Run("in_east ceph osd blocklist add 192.168.1.11; in_east ceph osd blocklist range add 192.168.1.11/32")
+	require.Contains(pt, t.RunPages("list-fences"), "cidr:192.168.1.11")
+	t.RunPages("remove-fence")
+	require.NotContains(pt, t.RunPages("list-fences"), "192.168.1.11")
+}
+
+func (p *part) connectConsumer(ctx context.Context, pt rig.Point) {
+	t := p.Terminal(ctx, pt)
+	t.Run(`ln -s "$` + rig.ExamplesVariable + `"/{create-external-cluster-resources.py,import-external-cluster.sh} .`)
+	t.RunPages("external-cluster")
+	p.checkConsumer(ctx, pt)
+}
+
+func (p *part) replaceMonOfConsumer(ctx context.Context, pt rig.Point) {
+	id := p.Terminal(ctx, pt).Run(`(. ./apps.env; printf %s "${ROOK_EXTERNAL_CEPH_MON_DATA%%=*}")`)
+	require.Contains(pt, []string{"a", "b", "c"}, id)
+	require.NoError(pt, p.EastCeph.FailOver(ctx, id))
+	p.EastCeph.CheckAddresses(ctx, pt)
+	p.checkConsumer(ctx, pt)
+}
+
+// checkConsumer waits until the CephConnection in apps has the mons of east. A pod there then uses what the CSI driver
+// would use: these addresses, and the key that the StorageClass names.
+func (p *part) checkConsumer(ctx context.Context, pt rig.Point) {
+	apps := p.WestCeph
+	mons := rig.Need(realceph.MonDump(ctx, p.EastCeph.Shell))(pt)
+	require.NoError(pt, rig.Until(ctx, func() error { return apps.CheckConnection(ctx, mons) }))
+	listed := apps.Kubectl(ctx, pt, "get", "cephconnection", rig.CephNamespace, "-o", "jsonpath={.spec.monitors[*]}")
+	name := apps.Kubectl(ctx, pt, "get", "storageclass", "ceph-rbd", "-o",
+		`jsonpath={.parameters.csi\.storage\.k8s\.io/node-stage-secret-name}`)
+	var secret corev1.Secret
+	require.NoError(pt, apps.Node.Client.Get(ctx, client.ObjectKey{Namespace: rig.CephNamespace, Name: name}, &secret))
+	key := string(secret.Data["userKey"])
+	// The first two bytes of a key are its type.
+	require.True(pt, strings.HasPrefix(key, "AQ"), "Linux before 7.0 needs a key of the type aes")
+
+	driver := apps.Shell.To(rig.Access{MonHost: strings.ReplaceAll(listed, " ", ","), Key: key})
+	driver.Flags = fmt.Sprintf(" --name=client.%s", secret.Data["userID"])
+	require.NoError(pt, realceph.PutObject(ctx, driver, "volumes", "from-apps", strings.NewReader(listed)))
+	read := rig.Need(realceph.ObjectSum(ctx, p.EastCeph.Shell, "volumes", "from-apps"))(pt)
+	require.Equal(pt, rig.SumOf([]byte(listed)), read)
+	pt.Notef("the CephConnection in apps has %s, and a pod has written there with the key of the CSI driver", listed)
+}
+
+// correctConsumer gives Rook in apps the list that it has after missed moves: the right names at old addresses.
+func (p *part) correctConsumer(ctx context.Context, pt rig.Point) {
+	apps := p.WestCeph
+	var old []string
+	for id := range rig.Need(realceph.MonDump(ctx, p.EastCeph.Shell))(pt) {
+		old = append(old, fmt.Sprintf("%s=192.0.2.%d:6789", id, len(old)+1))
+	}
+	apps.Kubectl(ctx, pt, "scale", rig.OperatorDeployment, "--replicas=0")
+	apps.Kubectl(ctx, pt, "delete", "pod", "-l", "app=rook-ceph-operator")
+	apps.Kubectl(ctx, pt, "patch", "configmap/rook-ceph-mon-endpoints", "-p",
+		fmt.Sprintf(`{"data":{"data":%q}}`, strings.Join(old, ",")))
+	apps.Kubectl(ctx, pt, "patch", "cephconnection", rig.CephNamespace, "--type=merge", "-p",
+		`{"spec":{"monitors":["192.0.2.1:6789"]}}`)
+	apps.Kubectl(ctx, pt, "scale", rig.OperatorDeployment, "--replicas=1")
+	require.NoError(pt, apps.WaitForRollout(ctx, rig.CephNamespace, rig.OperatorDeployment))
+
+	p.Terminal(ctx, pt).RunPages("correct-consumer")
+	p.checkConsumer(ctx, pt)
+}

@@ -1,0 +1,57 @@
+package rig
+
+import (
+	"context"
+	"net/netip"
+	"strings"
+
+	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/install"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/node"
+)
+
+// Site has the address of the node of a cluster, and the range of its namespace.
+type Site struct{ ID, NodeIP, CIDR string }
+
+// Sites describes east and west for the tests with the loadbalancer provider.
+var Sites = [2]Site{
+	{ID: "east", NodeIP: "192.0.2.1", CIDR: "10.200.1.0/24"},
+	{ID: "west", NodeIP: "203.0.113.1", CIDR: "10.200.2.0/24"},
+}
+
+// RoutedSettings installs rook-clusterset with the loadbalancer provider in routed mode.
+var RoutedSettings = install.Settings{LoadBalancer: install.LoadBalancer{CIDRs: []string{"10.200.0.0/16"}}}
+
+// StartSite starts a cluster whose kube-proxy ignores external IPs.
+func (p *Rig) StartSite(ctx context.Context, s Site) (*Cluster, error) {
+	c, err := startNode(ctx, s.ID, p.Paths, node.Options{
+		NodeIP:        netip.MustParseAddr(s.NodeIP),
+		KubeProxyArgs: []string{"--feature-gates=AllowServiceExternalIPs=false"},
+	})
+	if err != nil {
+		return nil, err
+	}
+	c.Global = netip.MustParsePrefix(s.CIDR)
+	c.GlobalIP = func(namespace, service string) (netip.Addr, bool) { return c.loadBalancerIP(ctx, namespace, service) }
+	return c, nil
+}
+
+// StartSites starts east and west at the same time.
+func (p *Rig) StartSites(ctx context.Context, pt Point, pair [2]Site) {
+	var err error
+	p.East, p.West, err = Both(func(i int, _ Member) (*Cluster, error) { return p.StartSite(ctx, pair[i]) })
+	require.NoError(pt, err)
+}
+
+// loadBalancerIP returns the address in the status of the LoadBalancer Service of a daemon, such as rook-ceph-mon-a.
+func (c *Cluster) loadBalancerIP(ctx context.Context, namespace, daemon string) (netip.Addr, bool) {
+	var service corev1.Service
+	key := client.ObjectKey{Namespace: namespace, Name: strings.Replace(daemon, "rook-ceph-", "rook-clusterset-", 1)}
+	if c.Node.Client.Get(ctx, key, &service) != nil || len(service.Status.LoadBalancer.Ingress) == 0 {
+		return netip.Addr{}, false
+	}
+	return netip.MustParseAddr(service.Status.LoadBalancer.Ingress[0].IP), true
+}
