@@ -176,3 +176,22 @@ func TestPlanFailsWithoutAUsableRange(t *testing.T) {
 		})
 	}
 }
+
+func TestPlanComparesPublicNetworkWithTheFutureGlobalIPs(t *testing.T) {
+	for name, c := range map[string]struct{ acceptsGlobalIPs, isBlocked bool }{
+		"public_network includes them": {acceptsGlobalIPs: true},
+		"public_network excludes them": {isBlocked: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			in := runningCluster()
+			in.Enabled = false
+			in.Cluster.PublicNetwork = "10.244.0.0/16"
+			for i := range in.Daemons {
+				in.Daemons[i].Export = inventory.Export{}
+			}
+			plan := planned{Examined: cluster.Examined{Input: in}, acceptsGlobalIPs: c.acceptsGlobalIPs}
+			require.Equal(t, c.isBlocked, len(plan.blockers()) > 0)
+			require.Equal(t, "10.244.0.0/16", in.Cluster.PublicNetwork)
+		})
+	}
+}
