@@ -13,13 +13,14 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 )
 
+// ListAttachments returns the VolumeAttachments that the cluster has now.
 func (i *Inventory) ListAttachments(ctx context.Context) ([]storagev1.VolumeAttachment, error) {
 	list := &storagev1.VolumeAttachmentList{}
 	err := i.Client.List(ctx, list)
 	return list.Items, i.unreadable("list the VolumeAttachments", err)
 }
 
-// AttachmentsIn returns those of the volume.
+// AttachmentsIn returns the VolumeAttachments in all that refer to the volume's PersistentVolume.
 func (v *Volume) AttachmentsIn(all []storagev1.VolumeAttachment) (own []storagev1.VolumeAttachment) {
 	for _, a := range all {
 		if v.HasPV() && ptr.Deref(a.Spec.Source.PersistentVolumeName, "") == v.PV.Name {
@@ -29,13 +30,14 @@ func (v *Volume) AttachmentsIn(all []storagev1.VolumeAttachment) (own []storagev
 	return own
 }
 
-// IsStuck returns whether the node has released a volume, but the driver has failed to detach it. The driver writes to
-// the image for that, so it fails until the image is primary. This happens after a pod has waited for a copy.
+// IsStuck returns whether a node has released a volume, but the driver has failed to detach it. Detaching writes to the
+// image, so it keeps failing until the image is primary. This happens after a pod has tried to start on a read-only
+// copy.
 func IsStuck(a storagev1.VolumeAttachment) bool {
 	return a.DeletionTimestamp != nil && a.Status.DetachError != nil
 }
 
-// patchStuck changes the stuck attachments of the volume.
+// patchStuck applies a change to each of the volume's stuck VolumeAttachments.
 func (v *Volume) patchStuck(
 	ctx context.Context, write Writer, all []storagev1.VolumeAttachment, what string,
 	change func(*storagev1.VolumeAttachment),
@@ -56,8 +58,8 @@ func (v *Volume) patchStuck(
 	return nil
 }
 
-// RetryDetach makes the attacher try again now. It otherwise pauses for up to five minutes, during which no pod on that
-// node gets the volume.
+// RetryDetach annotates the volume's stuck VolumeAttachments, which makes the CSI attacher try again immediately.
+// Otherwise the attacher backs off for up to five minutes, during which no pod on that node can use the volume.
 func (v *Volume) RetryDetach(ctx context.Context, write Writer, all []storagev1.VolumeAttachment) error {
 	return v.patchStuck(ctx, write, all, "retry a detach that has failed", func(a *storagev1.VolumeAttachment) {
 		metav1.SetMetaDataAnnotation(&a.ObjectMeta, v1alpha1.RetryDetachAnnotation,
@@ -65,14 +67,16 @@ func (v *Volume) RetryDetach(ctx context.Context, write Writer, all []storagev1.
 	})
 }
 
-// EarlierAttachments returns the attachments that the cluster had when the command first asked.
+// EarlierAttachments returns the VolumeAttachments of the whole cluster. Only the first call for a cluster lists them,
+// so the result can be out of date.
 func (v *Volume) EarlierAttachments(ctx context.Context) ([]storagev1.VolumeAttachment, error) {
 	return Once(v.Cluster, "attachments",
 		func() ([]storagev1.VolumeAttachment, error) { return v.Cluster.ListAttachments(ctx) })
 }
 
-// ReleaseAttachments lets the stuck attachments of a copy go that will never be primary. They would keep its
-// PersistentVolume for good.
+// ReleaseAttachments removes the finalizers from the volume's stuck VolumeAttachments. It is meant for a copy that will
+// never become primary: the driver can never detach it, so the attachments would block the deletion of its
+// PersistentVolume forever.
 func (v *Volume) ReleaseAttachments(ctx context.Context, write Writer) error {
 	all, err := v.EarlierAttachments(ctx)
 	if err != nil {

@@ -20,12 +20,14 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 )
 
-// localAnnotations are the prefixes of the annotations that describe the binding of a PVC in one cluster.
+// localAnnotations are the prefixes of annotations that only make sense in one cluster, because they describe how a PVC
+// was provisioned and bound there.
 var localAnnotations = []string{
 	"pv.kubernetes.io/", "volume.kubernetes.io/", "volume.beta.kubernetes.io/storage-provisioner",
 	"rook-clusterset.io/",
 }
 
+// portableAnnotations returns the annotations of an object that can be copied to another cluster.
 func portableAnnotations(object client.Object) map[string]string {
 	annotations := maps.Clone(object.GetAnnotations())
 	maps.DeleteFunc(annotations, func(key, _ string) bool {
@@ -34,14 +36,15 @@ func portableAnnotations(object client.Object) map[string]string {
 	return annotations
 }
 
-// portableClaim returns what the author of a PVC has written. Helm recognizes its PVCs by their labels and annotations,
-// and the API server refuses a manifest whose spec differs. Owners are left out, because their UIDs differ in another
-// cluster, where the garbage collector would delete the PVC.
+// portableClaim returns the parts of a PVC that its author wrote: the name, labels, annotations and spec. They have to
+// be preserved, because Helm recognizes its PVCs by their labels and annotations, and the API server rejects a manifest
+// whose spec differs from the existing PVC. Owner references are left out: the owners have different UIDs in another
+// cluster, so the garbage collector would delete the PVC there.
 func portableClaim(claim *corev1.PersistentVolumeClaim) *corev1.PersistentVolumeClaim {
 	claim = claim.DeepCopy()
 	claim.Annotations = portableAnnotations(claim)
 	if owner := metav1.GetControllerOf(claim); owner != nil && owner.Kind == "DataVolume" {
-		// KubeVirt's importer then adopts the PVC, instead of refusing it.
+		// This annotation makes KubeVirt's importer adopt the PVC instead of rejecting it.
 		metav1.SetMetaDataAnnotation(&claim.ObjectMeta, "cdi.kubevirt.io/storage.populatedFor", owner.Name)
 	}
 	return &corev1.PersistentVolumeClaim{
@@ -52,8 +55,8 @@ func portableClaim(claim *corev1.PersistentVolumeClaim) *corev1.PersistentVolume
 	}
 }
 
-// FormerClaim returns a PVC like the one that a PersistentVolume has or had. It has the name of the PersistentVolume
-// and no namespace if nothing is known about that PVC.
+// FormerClaim reconstructs the PVC that a PersistentVolume is or was bound to, from the PersistentVolume's spec and its
+// ClaimAnnotation. If neither of them names a PVC, the result has the name of the PersistentVolume and no namespace.
 func FormerClaim(pv *corev1.PersistentVolume) *corev1.PersistentVolumeClaim {
 	record, _ := claimRecordOf(pv)
 	claim := &corev1.PersistentVolumeClaim{
@@ -82,7 +85,7 @@ func FormerClaim(pv *corev1.PersistentVolume) *corev1.PersistentVolumeClaim {
 	return claim
 }
 
-// PeerClaim returns the PVC of the source for a PersistentVolume in the other cluster.
+// PeerClaim returns a copy of the source's PVC that binds to pv, a PersistentVolume in the other cluster.
 func PeerClaim(source *Volume, pv *corev1.PersistentVolume) *corev1.PersistentVolumeClaim {
 	claim := portableClaim(source.Claim)
 	claim.Spec.VolumeName = pv.Name
@@ -90,7 +93,8 @@ func PeerClaim(source *Volume, pv *corev1.PersistentVolume) *corev1.PersistentVo
 	return claim
 }
 
-// CanBind returns whether a PVC that isn't bound to the volume asks for it, or still waits for any volume.
+// CanBind returns whether an existing PVC could be bound to the volume. That is the case if the PVC asks for the
+// volume's PersistentVolume by name, or if it doesn't name one and no PersistentVolume is reserved for it.
 func (v *Volume) CanBind(claim *corev1.PersistentVolumeClaim) bool {
 	if claim.Spec.VolumeName != "" {
 		return claim.Spec.VolumeName == v.PV.Name && !v.isNameTaken()
@@ -100,31 +104,33 @@ func (v *Volume) CanBind(claim *corev1.PersistentVolumeClaim) bool {
 	})
 }
 
-// isNameTaken returns whether the PersistentVolume is missing, and another one has its name.
+// isNameTaken returns whether the volume's PersistentVolume has yet to be created, but another one already has its
+// name.
 func (v *Volume) isNameTaken() bool {
 	hasName := func(pv corev1.PersistentVolume) bool { return pv.Name == v.PV.Name }
 	return !v.HasPV() && slices.ContainsFunc(v.Cluster.Volumes, hasName)
 }
 
-// refersTo returns whether a PersistentVolume is bound to, or reserved for, a PVC of this name.
+// refersTo returns whether a PersistentVolume is bound to, or reserved for, a PVC with this namespace and name.
 func refersTo(pv *corev1.PersistentVolume, claim *corev1.PersistentVolumeClaim) bool {
 	ref := pv.Spec.ClaimRef
 	return ref != nil && ref.Namespace == claim.Namespace && ref.Name == claim.Name
 }
 
-// CheckLasting refuses a PVC that only exists for one task, or that a task is still filling. In the other cluster, that
-// task would start again and overwrite the copy.
+// CheckLasting returns a refusal for a PVC that only exists for the duration of one task, or that a task is still
+// filling with data. In the other cluster, the task would start again and overwrite the copy.
 func CheckLasting(claim *corev1.PersistentVolumeClaim) error {
 	owner := ptr.Deref(metav1.GetControllerOf(claim), metav1.OwnerReference{})
-	// A StatefulSet makes a pod the owner before it scales down. The name of the pod then ends that of the PVC.
+	// A StatefulSet also makes a pod the owner of a PVC, just before it scales down. Unlike the name of an ephemeral
+	// volume, the name of such a PVC ends with the name of the pod.
 	isOfPod := owner.Kind == "Pod" && !strings.HasSuffix(claim.Name, "-"+owner.Name)
-	// These are the PVCs of volume populators and of Velero.
+	// Volume populators and Velero create temporary PVCs with these owners.
 	isHelper := slices.Contains([]string{"PersistentVolumeClaim", "DataUpload", "DataDownload"}, owner.Kind)
 	phase := claim.Annotations["cdi.kubevirt.io/storage.pod.phase"]
 	switch {
 	case isOfPod:
-		return obstacle.Refuse("it is an ephemeral volume of pod %s, and no other pod may use such a PVC. To protect the "+
-			"data, give the pod a PVC of its own", owner.Name)
+		return obstacle.Refuse("it is an ephemeral volume of pod %s, and no other pod may use such a PVC. To protect "+
+			"the data, give the pod a PVC of its own", owner.Name)
 	case isHelper:
 		return obstacle.Refuse("it is a temporary PVC of %s %s", owner.Kind, owner.Name)
 	case phase != "" && phase != string(corev1.PodSucceeded):
@@ -133,18 +139,20 @@ func CheckLasting(claim *corev1.PersistentVolumeClaim) error {
 	return nil
 }
 
-// CheckNotHook refuses a PVC that its deployment tool deletes and creates again, instead of adopting it.
+// CheckNotHook returns a refusal for a PVC that is a hook of Helm or Argo CD. These tools delete and recreate a hook
+// instead of adopting the existing object.
 func CheckNotHook(claim *corev1.PersistentVolumeClaim) error {
 	for _, key := range []string{"helm.sh/hook", "argocd.argoproj.io/hook"} {
 		if value := claim.Annotations[key]; value != "" && value != "Skip" {
-			return obstacle.Refuse("its PVC has the annotation %s, so a deployment in the other cluster would replace the "+
-				"PVC and get an empty volume. Make it an ordinary resource of the application", key)
+			return obstacle.Refuse("its PVC has the annotation %s, so a deployment in the other cluster would replace "+
+				"the PVC and get an empty volume. Make it an ordinary resource of the application", key)
 		}
 	}
 	return nil
 }
 
-// CheckClaimName refuses a volume if its objects can't have their names.
+// CheckClaimName returns a refusal if the PersistentVolume or the PVC can't be written under its name: the name belongs
+// to other data, the object is being deleted, or the name of the PVC is unknown.
 func (v *Volume) CheckClaimName() error {
 	stored := v.Cluster.Claims[client.ObjectKeyFromObject(v.Claim)]
 	switch {
@@ -152,10 +160,11 @@ func (v *Volume) CheckClaimName() error {
 		return obstacle.Refuse("PersistentVolume %s in %s is for other data: rename or remove it there",
 			v.PV.Name, v.Cluster.Name)
 	case v.Claim.Namespace == "":
-		return obstacle.Refuse("PersistentVolume %s in %s doesn't name a PVC: set its spec.claimRef", v.PV.Name, v.Cluster.Name)
+		return obstacle.Refuse("PersistentVolume %s in %s doesn't name a PVC: set its spec.claimRef",
+			v.PV.Name, v.Cluster.Name)
 	case v.PV.DeletionTimestamp != nil:
-		return obstacle.Refuse("PersistentVolume %s in %s is being deleted, but its PVC still exists. Make sure that its "+
-			"reclaim policy is Retain, delete the PVC, and run this command again", v.PV.Name, v.Cluster.Name)
+		return obstacle.Refuse("PersistentVolume %s in %s is being deleted, but its PVC still exists. Make sure that "+
+			"its reclaim policy is Retain, delete the PVC, and run this command again", v.PV.Name, v.Cluster.Name)
 	case stored != nil && stored.DeletionTimestamp != nil:
 		return obstacle.Refuse("its PVC in %s is being deleted: run this command again when it is gone", v.Cluster.Name)
 	case stored != nil && !v.HasClaim():
@@ -164,14 +173,15 @@ func (v *Volume) CheckClaimName() error {
 	return nil
 }
 
+// errOtherClaim returns the refusal for a PVC that has the right name but belongs to a different PersistentVolume.
 func (v *Volume) errOtherClaim() error {
 	stored := v.Cluster.Claims[client.ObjectKeyFromObject(v.Claim)]
 	isProtected := func(pv corev1.PersistentVolume) bool {
 		return stored != nil && pv.Name == stored.Spec.VolumeName && (&Volume{PV: &pv}).IsMarked()
 	}
 	if !v.HasPV() && slices.ContainsFunc(v.Cluster.Volumes, isProtected) {
-		return obstacle.Refuse("the PVC of this name in %s still has the copy of an earlier volume, PersistentVolume %s. If "+
-			"you no longer need that volume, run volume unprotect for this PVC, and then volume protect",
+		return obstacle.Refuse("the PVC of this name in %s still has the copy of an earlier volume, PersistentVolume "+
+			"%s. If you no longer need that volume, run volume unprotect for this PVC, and then volume protect",
 			v.Cluster.Name, stored.Spec.VolumeName)
 	}
 	text := fmt.Sprintf("the PVC of this name in %s is for other data, and not for PersistentVolume %s. ",
@@ -179,52 +189,57 @@ func (v *Volume) errOtherClaim() error {
 	if v.HasPV() {
 		text += "If that PVC has replaced the mirrored volume, run volume unprotect for this name. "
 	}
-	return obstacle.Refuse("%sTo bind the mirrored volume, pause any tool that would create that PVC again, save what you need "+
-		"from it, delete it, and run this command again", text)
+	return obstacle.Refuse("%sTo bind the mirrored volume, pause any tool that would create that PVC again, save what "+
+		"you need from it, delete it, and run this command again", text)
 }
 
-// CheckSameClaim refuses a volume that is bound to a PVC of another name than in the other cluster. The application
-// would get an empty volume. That PVC can be in a namespace that the command hasn't listed.
+// CheckSameClaim returns a refusal if the volume is bound to a PVC whose namespace or name differs from the source's
+// PVC. The application wouldn't find its data, and would get an empty volume instead. The check relies on the
+// PersistentVolume, because that PVC can be in a namespace that the Inventory hasn't listed.
 func (v *Volume) CheckSameClaim(source *Volume) error {
 	ref := v.PV.Spec.ClaimRef
 	isBound := v.PV.Status.Phase == corev1.VolumeBound || v.HasClaim() && refersTo(v.PV, v.Claim)
 	if ref == nil || !isBound || !source.HasClaim() || refersTo(v.PV, source.Claim) {
 		return nil
 	}
-	return obstacle.Refuse("its PVC in %[1]s is %[2]s/%[3]s, so the application wouldn't find the volume there. Make sure that "+
-		"PersistentVolume %[4]s in %[1]s has the reclaim policy Retain, delete that PVC, and run this command again",
+	return obstacle.Refuse("its PVC in %[1]s is %[2]s/%[3]s, so the application wouldn't find the volume there. Make "+
+		"sure that PersistentVolume %[4]s in %[1]s has the reclaim policy Retain, delete that PVC, and run this "+
+		"command again",
 		v.Cluster.Name, ref.Namespace, ref.Name, v.PV.Name)
 }
 
-// CheckClaimable refuses a volume that a pod couldn't get through its PVC, even after writeObjects.
+// CheckClaimable returns a refusal if a pod couldn't reach the volume through its PVC even after WritePV and
+// WriteClaim. In addition to CheckClaimName, it tries to create a missing PVC in a server-side dry run.
 func (v *Volume) CheckClaimable(ctx context.Context) error {
 	if err := v.CheckClaimName(); err != nil || v.HasClaim() {
 		return err
 	}
-	// This finds a missing namespace, a quota and a policy.
+	// The dry run detects a missing namespace, an exhausted quota, and an admission policy that rejects the PVC.
 	if err := v.Cluster.Client.Create(ctx, v.Claim.DeepCopy(), client.DryRunAll); err != nil {
 		return obstacle.Refuse("%s would not accept the PVC: %w", v.Cluster.Name, err)
 	}
 	return nil
 }
 
-// readClaim returns the PVC of the volume's name as it is now. It isn't stored if there is none.
+// readClaim reads the volume's PVC from the API server. If the PVC doesn't exist, it returns an empty object, for which
+// IsStored is false.
 func (v *Volume) readClaim(ctx context.Context) (*corev1.PersistentVolumeClaim, error) {
 	now := &corev1.PersistentVolumeClaim{}
 	err := client.IgnoreNotFound(v.Cluster.Client.Get(ctx, client.ObjectKeyFromObject(v.Claim), now))
 	return now, v.Cluster.unreadable("read its PVC", err)
 }
 
-// CheckStillClaimed reads the PVC again at the end of a failover, which can take long. A StatefulSet that finds no PVC
-// silently starts on an empty volume.
+// CheckStillClaimed reads the PVC again, and returns a refusal if it has been deleted or bound to a different volume.
+// Call it at the end of a failover, which can take a long time: a StatefulSet that doesn't find its PVC silently starts
+// on an empty volume.
 func (v *Volume) CheckStillClaimed(ctx context.Context) error {
 	now, err := v.readClaim(ctx)
 	if err != nil {
 		return err
 	}
 	if !IsStored(now) || now.UID != v.Claim.UID || now.DeletionTimestamp != nil {
-		return obstacle.Refuse("its PVC in %s was deleted in the meantime. Run this command again before you start the "+
-			"application", v.Cluster.Name)
+		return obstacle.Refuse("its PVC in %s was deleted in the meantime. Run this command again before you start "+
+			"the application", v.Cluster.Name)
 	}
 	if now.Spec.VolumeName != v.PV.Name {
 		return v.errOtherClaim()
@@ -232,21 +247,23 @@ func (v *Volume) CheckStillClaimed(ctx context.Context) error {
 	return nil
 }
 
-// CheckOneVolumePerClaim refuses a volume whose PVC is missing if another volume wants a PVC of the same name. That
-// happens if a PVC was deleted, created again and protected again.
+// CheckOneVolumePerClaim returns a refusal if the volume's PVC is missing or unbound, and one of the other volumes
+// wants a PVC with the same name. This happens after a PVC was deleted, recreated and protected again.
 func (v *Volume) CheckOneVolumePerClaim(others []*Volume) error {
 	for _, other := range others {
 		isRival := other != v && client.ObjectKeyFromObject(other.Claim) == client.ObjectKeyFromObject(v.Claim)
 		if isRival && (!v.HasClaim() || v.Claim.Spec.VolumeName == "") {
-			return obstacle.Refuse("PersistentVolumes %s and %s in %s are both protected for this PVC, and %[1]s isn't bound. "+
-				"Give it another name in spec.claimRef in both clusters, and then keep it or run volume unprotect",
+			return obstacle.Refuse("PersistentVolumes %s and %s in %s are both protected for this PVC, and %[1]s "+
+				"isn't bound. Give it another name in spec.claimRef in both clusters, and then keep it or run "+
+				"volume unprotect",
 				v.PV.Name, other.PV.Name, v.Cluster.Name)
 		}
 	}
 	return nil
 }
 
-// WriteClaim creates the PVC if it is missing, and binds one that waits for a volume.
+// WriteClaim creates the PVC if it is missing, and binds it if it is still waiting for a volume. It returns a refusal
+// if the PVC is bound to a different volume.
 func (v *Volume) WriteClaim(ctx context.Context, write Writer) error {
 	if !v.HasClaim() {
 		SetRequest(v.Claim, v.Size().request)
@@ -258,12 +275,12 @@ func (v *Volume) WriteClaim(ctx context.Context, write Writer) error {
 		})
 	}
 	if v.Claim.Spec.VolumeName == "" {
-		// Kubernetes would find the volume too, but the provisioner could be faster. The API server refuses this write
-		// if it was, because the field can only be set once.
+		// Kubernetes would bind the two by itself, but the provisioner could create a new volume first. If that has
+		// already happened, the API server rejects this write, because volumeName can only be set once.
 		return v.patchClaim(ctx, write, "bind the PVC that waits", func() { v.Claim.Spec.VolumeName = v.PV.Name })
 	}
 	if v.Claim.Spec.VolumeName != v.PV.Name {
-		// It has waited when the command began.
+		// The PVC was still unbound when the command began, and has been bound to another volume since.
 		return v.errOtherClaim()
 	}
 	if ownsFields(v.Claim) {
@@ -272,6 +289,8 @@ func (v *Volume) WriteClaim(ctx context.Context, write Writer) error {
 	return nil
 }
 
+// patchClaim calls change, which modifies v.Claim, and writes the difference. It then gives up the ownership of the
+// changed fields.
 func (v *Volume) patchClaim(ctx context.Context, write Writer, what string, change func()) error {
 	before := v.Claim.DeepCopy()
 	change()
@@ -284,10 +303,11 @@ func (v *Volume) patchClaim(ctx context.Context, write Writer, what string, chan
 	})
 }
 
-// onlyVolumeName is the set of fields that these commands keep in the managedFields of a PVC. Without any entry, the
-// API server would invent a manager for all fields.
+// onlyVolumeName is the only field that we keep owning in the managedFields of a PVC. We can't drop our entry
+// altogether, because the API server invents a manager for all fields of an object that doesn't have any entry.
 const onlyVolumeName = `{"f:spec":{"f:volumeName":{}}}`
 
+// isOwnEntry returns whether an entry of managedFields is ours and has fields that we have yet to release.
 func isOwnEntry(entry metav1.ManagedFieldsEntry) bool {
 	return entry.Manager == v1alpha1.Manager && entry.FieldsV1 != nil && entry.FieldsV1.String() != onlyVolumeName
 }
@@ -296,13 +316,13 @@ func ownsFields(claim *corev1.PersistentVolumeClaim) bool {
 	return slices.ContainsFunc(claim.ManagedFields, isOwnEntry)
 }
 
-// releaseFields gives up the fields that a write has taken. Otherwise, a server-side apply, as Helm 4 and Flux use it,
-// would fail with a conflict as soon as the manifest changes a label or the size.
+// releaseFields gives up the ownership of the PVC's fields that our writes have taken. Otherwise a server-side apply,
+// which Helm 4 and Flux use, would fail with a conflict as soon as the manifest changes a label or the size.
 func (v *Volume) releaseFields(ctx context.Context) error {
 	if !ownsFields(v.Claim) {
 		return nil
 	}
-	// Kubernetes writes a new PVC several times while it binds it.
+	// Conflicts are likely, because Kubernetes updates a new PVC several times while binding it.
 	backoff := retry.DefaultBackoff
 	backoff.Steps, backoff.Factor = 10, 2
 	return retry.RetryOnConflict(backoff, func() error {
@@ -322,8 +342,9 @@ func (v *Volume) releaseFields(ctx context.Context) error {
 	})
 }
 
-// missingMetadata returns the labels and annotations of the sending cluster's PVC that the other one needs. An
-// annotation that a deployment tool has written in the receiving cluster keeps its value.
+// missingMetadata returns the labels and annotations of the source's PVC that this volume's PVC lacks or has with a
+// different value. An annotation that another field manager, such as a deployment tool, has written in this cluster
+// keeps its value.
 func (v *Volume) missingMetadata(source *Volume) (missingLabels, missingAnnotations map[string]string) {
 	if !source.HasClaim() || v.Claim == nil {
 		return nil, nil
@@ -344,12 +365,13 @@ func (v *Volume) missingMetadata(source *Volume) (missingLabels, missingAnnotati
 	return wanted.Labels, wanted.Annotations
 }
 
+// LacksMetadata returns whether the source's PVC has labels or annotations that should be copied to this volume's PVC.
 func (v *Volume) LacksMetadata(source *Volume) bool {
 	missingLabels, missingAnnotations := v.missingMetadata(source)
 	return len(missingLabels)+len(missingAnnotations) > 0
 }
 
-// differingField returns a field that can't be changed and that differs between two PVCs, or "".
+// differingField returns the name of an immutable field that differs between two PVCs, or "" if there is none.
 func differingField(a, b corev1.PersistentVolumeClaimSpec) string {
 	equal := equality.Semantic.DeepEqual
 	switch {
@@ -365,7 +387,8 @@ func differingField(a, b corev1.PersistentVolumeClaimSpec) string {
 	return ""
 }
 
-// CopyMetadata adds what missingMetadata returns.
+// CopyMetadata copies the labels and annotations of the source's PVC to this volume's PVC, if that exists. It doesn't
+// remove any, and doesn't overwrite annotations that another field manager has written in this cluster.
 func (v *Volume) CopyMetadata(ctx context.Context, write Writer, source *Volume) error {
 	if !v.LacksMetadata(source) || !v.HasClaim() {
 		return nil

@@ -13,10 +13,12 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 )
 
-// ParameterPrefix begins the parameters of a StorageClass that Kubernetes' own sidecars read.
+// ParameterPrefix is the prefix of the StorageClass parameters that are meant for the CSI sidecars of Kubernetes rather
+// than for the driver.
 const ParameterPrefix = "csi.storage.k8s.io/"
 
-// PoolsOf returns the pools in which a StorageClass of ceph-csi creates RBD images.
+// PoolsOf returns the pools in which a StorageClass creates RBD images, including its topologyConstrainedPools. It
+// returns nil if the provisioner isn't ceph-csi's RBD driver.
 func PoolsOf(class storagev1.StorageClass) []string {
 	if !strings.HasSuffix(class.Provisioner, RBDDriver) {
 		return nil
@@ -24,7 +26,7 @@ func PoolsOf(class storagev1.StorageClass) []string {
 	var constrained []struct {
 		PoolName string `json:"poolName"`
 	}
-	// The driver reports a list that it can't read.
+	// A malformed list is ignored here, because the driver reports it.
 	_ = json.Unmarshal([]byte(class.Parameters["topologyConstrainedPools"]), &constrained)
 	pools := []string{class.Parameters["pool"]}
 	for _, pool := range constrained {
@@ -33,8 +35,8 @@ func PoolsOf(class storagev1.StorageClass) []string {
 	return pools
 }
 
-// secretOf returns the Secret that a class names for a purpose such as node-stage, or nil. It fills in the placeholders
-// as the provisioner does.
+// secretOf returns the Secret that a StorageClass names for a purpose such as node-stage, or nil if it doesn't name
+// one. Placeholders such as ${pvc.name} are filled in from source, in the same way as the CSI provisioner does it.
 func secretOf(class storagev1.StorageClass, purpose string, source *Volume) *corev1.SecretReference {
 	prefix := ParameterPrefix + purpose + "-secret-"
 	if class.Parameters[prefix+"name"] == "" {
@@ -55,10 +57,14 @@ func secretOf(class storagev1.StorageClass, purpose string, source *Volume) *cor
 	return &corev1.SecretReference{Name: expand("name"), Namespace: expand("namespace")}
 }
 
-// AnyClass is the choice of a command that only has to find the copy, and creates no PersistentVolume.
+// AnyClass makes ClassFor accept any StorageClass for the pool. It is for callers that only have to find the copy, and
+// don't create a PersistentVolume.
 const AnyClass = "*"
 
-// ClassFor returns the StorageClass that names the driver and the Secrets for the pool. chosen can be empty.
+// ClassFor returns the StorageClass in this cluster that supplies the driver and the Secrets for a copy of source in
+// the pool. chosen is the name that the user has asked for, AnyClass, or empty. If it is empty, ClassFor takes the
+// class with the same name as the source's, or else the only one that fits. It returns a refusal if no class fits, or
+// if the user has to choose.
 func (i *Inventory) ClassFor(source *Volume, pool, chosen string) (storagev1.StorageClass, error) {
 	var fitting []storagev1.StorageClass
 	var names []string
@@ -74,17 +80,17 @@ func (i *Inventory) ClassFor(source *Volume, pool, chosen string) (storagev1.Sto
 	}
 	switch {
 	case len(fitting) == 0:
-		return storagev1.StorageClass{}, obstacle.Refuse("%s has no StorageClass for pool %s: create one, because the copy "+
-			"takes its CSI driver and Secrets from it", i.Name, pool)
+		return storagev1.StorageClass{}, obstacle.Refuse("%s has no StorageClass for pool %s: create one, because the "+
+			"copy takes its CSI driver and Secrets from it", i.Name, pool)
 	case len(fitting) > 1 || chosen != "":
-		return storagev1.StorageClass{}, obstacle.Refuse("the StorageClasses for pool %s in %s are %s. Choose one with "+
-			"volume protect --storage-class, or create one named %s",
+		return storagev1.StorageClass{}, obstacle.Refuse("the StorageClasses for pool %s in %s are %s. Choose one "+
+			"with volume protect --storage-class, or create one named %s",
 			pool, i.Name, strings.Join(names, ", "), cmp.Or(chosen, source.PV.Spec.StorageClassName))
 	}
 	return fitting[0], nil
 }
 
-// classNamed returns nil if there is no such class.
+// classNamed returns the StorageClass with this name, or nil if there is none.
 func (i *Inventory) classNamed(name string) *storagev1.StorageClass {
 	for n := range i.Classes {
 		if i.Classes[n].Name == name {

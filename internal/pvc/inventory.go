@@ -12,24 +12,25 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 )
 
-// Inventory is a cluster with the objects that it had when the command began.
+// Inventory holds the client for one cluster, and the storage objects that the cluster had when Read was called.
 type Inventory struct {
 	Name   string
 	Client client.Client
 
-	// Claims are those of the selected namespace.
+	// Claims only contains the PVCs in the namespace that was passed to Read. It is nil until Read succeeds.
 	Claims  map[types.NamespacedName]*corev1.PersistentVolumeClaim
 	Volumes []corev1.PersistentVolume
 	Classes []storagev1.StorageClass
-	// answers has a function for each question that is asked only once.
+	// answers caches the results of Once, as one function for each question.
 	answers sync.Map
 }
 
-// Read lists the objects. An empty namespace stands for all.
+// Read lists the PersistentVolumes, the StorageClasses, and the PVCs in the namespace. An empty namespace means all
+// namespaces. If that fails or the context ends, Read returns an obstacle.UnreadableError.
 func (i *Inventory) Read(ctx context.Context, namespace string) error {
 	claims, volumes := &corev1.PersistentVolumeClaimList{}, &corev1.PersistentVolumeList{}
 	classes := &storagev1.StorageClassList{}
-	// The discovery of kinds ignores the context.
+	// The client's API discovery ignores the context, so the requests run in a goroutine that can be abandoned.
 	done := make(chan error, 1)
 	go func() {
 		err := i.Client.List(ctx, claims, client.InNamespace(namespace))
@@ -62,7 +63,9 @@ func (i *Inventory) unreadable(action string, err error) error {
 	return obstacle.Unreadable(i.Name, action, err)
 }
 
-// Once asks a question about the cluster only the first time, and then repeats the answer.
+// Once calls ask the first time it sees a question for this cluster, and returns the same result or error from then on.
+// This lets many volumes share one request. It is safe for concurrent use, and a question must always be used with the
+// same type T.
 func Once[T any](i *Inventory, question string, ask func() (T, error)) (T, error) {
 	stored, _ := i.answers.LoadOrStore(question, sync.OnceValues(ask))
 	answer, _ := stored.(func() (T, error))

@@ -8,6 +8,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 )
 
+// CheckNoPod returns a refusal if one of the pods uses the volume, and a pending error if the only pods that use it are
+// shutting down. Pods that have succeeded or failed don't count.
 func (v *Volume) CheckNoPod(pods []corev1.Pod) (err error) {
 	for _, pod := range pods {
 		switch {

@@ -31,23 +31,27 @@ func originalPolicy(pv *corev1.PersistentVolume) corev1.PersistentVolumeReclaimP
 	return corev1.PersistentVolumeReclaimRetain
 }
 
-// ReferenceTo reserves a PersistentVolume for any claim with this name.
+// ReferenceTo returns a claimRef without a UID, which reserves a PersistentVolume for any PVC with this namespace and
+// name.
 func ReferenceTo(claim *corev1.PersistentVolumeClaim) *corev1.ObjectReference {
 	return &corev1.ObjectReference{
 		APIVersion: "v1", Kind: "PersistentVolumeClaim", Namespace: claim.Namespace, Name: claim.Name,
 	}
 }
 
-// WritePV creates or corrects the PersistentVolume, and sets the annotations. An empty one is removed. With the
-// reclaim policy Delete, the deletion of the PVC would delete the primary image, and then the peer's copy too.
-func (v *Volume) WritePV(ctx context.Context, write Writer, notes map[string]string) error {
+// WritePV creates or updates the PersistentVolume, reserves it for the volume's PVC, and sets the given annotations. An
+// annotation with an empty value is removed.
+//
+// It also sets the reclaim policy to Retain, and records the original policy. With the policy Delete, deleting the PVC
+// would delete the primary image, and Ceph would then delete the peer's copy too.
+func (v *Volume) WritePV(ctx context.Context, write Writer, annotations map[string]string) error {
 	before, size := v.PV.DeepCopy(), v.Size()
 	if policy := originalPolicy(v.PV); policy != corev1.PersistentVolumeReclaimRetain {
 		metav1.SetMetaDataAnnotation(&v.PV.ObjectMeta, v1alpha1.ReclaimPolicyAnnotation, string(policy))
 	}
 	v.PV.Spec.PersistentVolumeReclaimPolicy = corev1.PersistentVolumeReclaimRetain
 	v.PV.Spec.Capacity = corev1.ResourceList{corev1.ResourceStorage: size.capacity}
-	for key, value := range notes {
+	for key, value := range annotations {
 		metav1.SetMetaDataAnnotation(&v.PV.ObjectMeta, key, value)
 		if value == "" {
 			delete(v.PV.Annotations, key)
@@ -59,7 +63,7 @@ func (v *Volume) WritePV(ctx context.Context, write Writer, notes map[string]str
 		if ref := v.PV.Spec.ClaimRef; !refersTo(v.PV, v.Claim) || ref.UID != "" && ref.UID != v.Claim.UID {
 			v.PV.Spec.ClaimRef = ReferenceTo(v.Claim)
 		}
-		// Kubernetes only binds a PVC that has lost its volume to one that names its UID.
+		// Kubernetes only rebinds a PVC in the Lost phase if the PersistentVolume's claimRef has the PVC's UID.
 		if v.Claim.Status.Phase == corev1.ClaimLost {
 			v.PV.Spec.ClaimRef.UID = v.Claim.UID
 		}
@@ -77,8 +81,8 @@ func (v *Volume) WritePV(ctx context.Context, write Writer, notes map[string]str
 	})
 }
 
-// Reserve frees a volume from a PVC that was deleted with its application. Otherwise, the next PVC of that name would
-// get a new, empty volume.
+// Reserve makes the PersistentVolume available to the next PVC with the same name, if its PVC has been deleted, for
+// example along with the application. Otherwise the next PVC would get a new, empty volume.
 func (v *Volume) Reserve(ctx context.Context, write Writer) error {
 	if !v.HasPV() || v.Claim.Namespace == "" {
 		return nil

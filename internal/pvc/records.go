@@ -10,19 +10,20 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 )
 
-// encode returns the JSON of a record. None has a type that can fail.
+// encode returns a record as JSON. It ignores the error, because the types of all records can be marshaled.
 func encode(record any) string {
 	text, _ := json.Marshal(record)
 	return string(text)
 }
 
-// claimRecord is the value of ClaimAnnotation.
+// claimRecord is the value of ClaimAnnotation. It lets FormerClaim reconstruct a PVC that has been deleted.
 type claimRecord struct {
 	Namespace   string            `json:"namespace"`
 	Name        string            `json:"name"`
 	Labels      map[string]string `json:"labels,omitempty"`
 	Annotations map[string]string `json:"annotations,omitempty"`
-	// Spec has the request that belongs to Capacity, which was that of the PersistentVolume at the time.
+	// Capacity is the PersistentVolume's capacity when the record was written. The request in Spec is only valid for
+	// that capacity.
 	Spec     *corev1.PersistentVolumeClaimSpec `json:"spec,omitempty"`
 	Capacity resource.Quantity                 `json:"capacity"`
 }
@@ -34,12 +35,14 @@ func recordOf(claim *corev1.PersistentVolumeClaim, s Size) claimRecord {
 	return claimRecord{claim.Namespace, claim.Name, claim.Labels, claim.Annotations, &claim.Spec, s.capacity}
 }
 
+// claimRecordOf parses the ClaimAnnotation of a PersistentVolume.
 func claimRecordOf(pv *corev1.PersistentVolume) (record claimRecord, exists bool) {
 	err := json.Unmarshal([]byte(pv.Annotations[v1alpha1.ClaimAnnotation]), &record)
 	return record, err == nil && record.Name != ""
 }
 
-// EncodeVolume returns the value of VolumeMetadataKey. It has what peerVolume and formerClaim need.
+// EncodeVolume returns a PersistentVolume as JSON, to be stored under VolumeMetadataKey in the metadata of its image.
+// It includes everything that PeerPV and FormerClaim need to recreate the objects in another cluster.
 func EncodeVolume(pv *corev1.PersistentVolume) string {
 	record := corev1.PersistentVolume{
 		ObjectMeta: metav1.ObjectMeta{Name: pv.Name, Labels: pv.Labels, Annotations: portableAnnotations(pv)},

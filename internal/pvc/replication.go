@@ -12,12 +12,14 @@ import (
 
 const replicationGroup = "replication.storage.openshift.io"
 
-// CheckUnmanaged refuses a claim whose image csi-addons promotes and demotes. It would undo each change.
+// CheckUnmanaged returns a refusal if a VolumeReplication or VolumeGroupReplication manages the PVC. csi-addons then
+// promotes and demotes the image, and would undo each of our changes.
 func (v *Volume) CheckUnmanaged(ctx context.Context) error {
 	if !v.HasClaim() {
 		return nil
 	}
-	list, err := Once(v.Cluster, "VolumeReplications in "+v.Claim.Namespace, func() (*unstructured.UnstructuredList, error) {
+	question := "VolumeReplications in " + v.Claim.Namespace
+	list, err := Once(v.Cluster, question, func() (*unstructured.UnstructuredList, error) {
 		list := &unstructured.UnstructuredList{}
 		list.SetAPIVersion(replicationGroup + "/v1alpha1")
 		list.SetKind("VolumeReplicationList")

@@ -12,11 +12,13 @@ import (
 type Selection struct {
 	// Namespace is empty for all namespaces.
 	Namespace string
-	// Names are those of the PVCs. Without them, Labels selects.
+	// Names lists the PVCs by name. If it is empty, Labels selects them instead, and a nil selector matches all PVCs.
 	Names  []string
 	Labels labels.Selector
 }
 
+// Label returns the name under which a PVC is shown to the user. It only includes the namespace if the selection covers
+// all namespaces.
 func (s Selection) Label(key types.NamespacedName) string {
 	if s.Namespace == "" {
 		return key.String()
@@ -24,6 +26,7 @@ func (s Selection) Label(key types.NamespacedName) string {
 	return key.Name
 }
 
+// Selects returns whether the PVC is part of the selection. It returns false for nil.
 func (s Selection) Selects(claim *corev1.PersistentVolumeClaim) bool {
 	switch {
 	case claim == nil, s.Namespace != "" && claim.Namespace != s.Namespace:
@@ -34,7 +37,9 @@ func (s Selection) Selects(claim *corev1.PersistentVolumeClaim) bool {
 	return s.Labels == nil || s.Labels.Matches(labels.Set(claim.Labels))
 }
 
-// Rank prefers the PersistentVolume of an image that the user means.
+// Rank helps to choose between several PersistentVolumes for the same image: the one with the highest rank is most
+// likely the one that the user means. A selected volume whose PVC exists comes first, then a selected volume that is
+// protected, then any selected volume, and then one that isn't selected.
 func (s Selection) Rank(v *Volume) int {
 	switch {
 	case v.PV == nil:
@@ -49,8 +54,8 @@ func (s Selection) Rank(v *Volume) int {
 	return 2
 }
 
-// MaySelect returns whether the labels of a protected volume are lost with its PVC, so that a selector can't rule it
-// out.
+// MaySelect returns whether it is impossible to tell if the label selector matches a protected volume, because the
+// labels were lost when its PVC was deleted.
 func (s Selection) MaySelect(v *Volume) bool {
 	if !v.IsMarked() || v.HasClaim() || len(s.Names) > 0 {
 		return false

@@ -8,8 +8,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 )
 
-// Size is the size of a volume. The driver rounds a request up, and a manifest that asks for less than its PVC is
-// refused, so the request has to be kept apart from the capacity.
+// Size holds the capacity of a PersistentVolume and the request of its PVC. They have to be tracked separately, because
+// the driver rounds a request up, and the API server rejects a manifest that asks for less than the existing PVC.
 type Size struct{ capacity, request resource.Quantity }
 
 func compareQuantities(a, b resource.Quantity) int { return a.Cmp(b) }
@@ -22,11 +22,13 @@ func smallest(all ...resource.Quantity) resource.Quantity {
 	return slices.MinFunc(all, compareQuantities)
 }
 
+// SetRequest replaces the resource requests of a PVC with this amount of storage. It only changes the object in memory.
 func SetRequest(claim *corev1.PersistentVolumeClaim, request resource.Quantity) {
 	claim.Spec.Resources.Requests = corev1.ResourceList{corev1.ResourceStorage: request}
 }
 
-// recordedRequest returns the request in the record of a PersistentVolume, unless the volume has grown since.
+// recordedRequest returns the request that is recorded in a PersistentVolume's ClaimAnnotation. It returns false if
+// there is no record, or if the capacity has changed since the record was written.
 func recordedRequest(pv *corev1.PersistentVolume) (resource.Quantity, bool) {
 	record, _ := claimRecordOf(pv)
 	if record.Spec == nil || !record.Capacity.Equal(*pv.Spec.Capacity.Storage()) {
@@ -35,8 +37,8 @@ func recordedRequest(pv *corev1.PersistentVolume) (resource.Quantity, bool) {
 	return *record.Spec.Resources.Requests.Storage(), true
 }
 
-// Size returns the size that the objects of the volume should have. The record can be ahead of the PVC, which can only
-// grow while its image is primary.
+// Size returns the size that the PersistentVolume and the PVC should have. The recorded request can be larger than the
+// PVC's, because a PVC can only be resized while its image is primary.
 func (v *Volume) Size() Size {
 	capacity := *v.PV.Spec.Capacity.Storage()
 	// During a resize, the PVC asks for more than the volume has.
@@ -45,16 +47,18 @@ func (v *Volume) Size() Size {
 	return Size{largest(capacity, v.Minimum.capacity), largest(request, recorded, v.Minimum.request)}
 }
 
-// Grow gives the objects of a volume the size of its image, which has just become primary.
+// Grow enlarges the PersistentVolume and the PVC to match their image, which must just have become primary. imageSize
+// is in bytes. Grow never shrinks a volume, and leaves a static one alone.
 func (v *Volume) Grow(ctx context.Context, write Writer, imageSize int64) error {
-	// The driver can't resize a static volume, whose capacity is whatever its author wrote.
+	// The driver can't resize a static volume, and its capacity is just a number that its author chose.
 	if IsStatic(v.PV) || !v.HasPV() {
 		return nil
 	}
 	actual, known := *resource.NewQuantity(imageSize, resource.BinarySI), v.Size()
 	if actual.Cmp(known.capacity) > 0 {
-		// The volume has grown since the last protect, and the request is lost with the other cluster. A manifest may
-		// not ask for less than its PVC, so it has to raise a request that the driver would round.
+		// The volume was resized after it was last protected, and the new request was lost with the other cluster. A
+		// manifest can't ask for less than the existing PVC, so the request is only raised if it used to equal the
+		// capacity. If the driver has rounded it up before, the application's manifest has to raise it.
 		v.Minimum.capacity = actual
 		if known.request.Equal(known.capacity) {
 			v.Minimum.request = actual
@@ -78,8 +82,8 @@ func (v *Volume) Grow(ctx context.Context, write Writer, imageSize int64) error 
 	return v.patchClaim(ctx, write, "resize the PVC to "+request.String(), func() { SetRequest(v.Claim, request) })
 }
 
-// IsLargerThan returns whether the PersistentVolume claims more space than its image has, in bytes. That happens if a
-// disaster comes between a resize and the next snapshot.
+// IsLargerThan returns whether the capacity of the PersistentVolume exceeds the size of its image, in bytes. This
+// happens if a cluster fails after a resize but before the next mirror snapshot. It is false for a static volume.
 func (v *Volume) IsLargerThan(imageSize int64) bool {
 	capacity := v.Size().capacity
 	return !IsStatic(v.PV) && v.HasPV() && capacity.CmpInt64(imageSize) > 0

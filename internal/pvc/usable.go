@@ -18,18 +18,21 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 )
 
-// UnusableError says how to replace a PersistentVolume, most of whose fields can't be changed.
+// UnusableError returns a refusal for a PersistentVolume that a pod couldn't use. The format describes the problem, and
+// continues a sentence whose subject is the PersistentVolume. The message explains how to replace the object, because
+// most of its fields are immutable.
 func (v *Volume) UnusableError(format string, args ...any) error {
-	return obstacle.Refuse("PersistentVolume %s in %s %s, so a pod couldn't use the copy. To replace it, set its reclaim "+
-		"policy to Retain, delete it and its PVC, and run this command again",
+	return obstacle.Refuse("PersistentVolume %s in %s %s, so a pod couldn't use the copy. To replace it, set its "+
+		"reclaim policy to Retain, delete it and its PVC, and run this command again",
 		v.PV.Name, v.Cluster.Name, fmt.Sprintf(format, args...))
 }
 
+// modeOf returns a volume mode, or the default of Kubernetes if it isn't set.
 func modeOf(mode *corev1.PersistentVolumeMode) corev1.PersistentVolumeMode {
 	return ptr.Deref(mode, corev1.PersistentVolumeFilesystem)
 }
 
-// fileSystemOf returns "" for a block device. ext4 is the default of the driver.
+// fileSystemOf returns the file system type of a volume, or "" for a block device. The driver defaults to ext4.
 func fileSystemOf(pv *corev1.PersistentVolume) string {
 	if modeOf(pv.Spec.VolumeMode) == corev1.PersistentVolumeBlock {
 		return ""
@@ -37,6 +40,8 @@ func fileSystemOf(pv *corev1.PersistentVolume) string {
 	return cmp.Or(pv.Spec.CSI.FSType, "ext4")
 }
 
+// CheckSpec returns a refusal if the spec of the PersistentVolume or the PVC would keep a pod from using the copy.
+// Unless source is nil, it also checks that the PersistentVolume presents the data in the same way as the source's.
 func (v *Volume) CheckSpec(source *Volume) error {
 	csi, mode := v.PV.Spec.CSI, modeOf(v.PV.Spec.VolumeMode)
 	var drivers []string
@@ -51,7 +56,8 @@ func (v *Volume) CheckSpec(source *Volume) error {
 	case csi.NodeStageSecretRef == nil:
 		return v.UnusableError("has no nodeStageSecretRef")
 	case modeOf(v.Claim.Spec.VolumeMode) != mode:
-		return obstacle.Refuse("its PVC in %s has the volumeMode %s instead of %s. Correct its manifest, and delete that PVC",
+		return obstacle.Refuse("its PVC in %s has the volumeMode %s instead of %s. Correct its manifest, and "+
+			"delete that PVC",
 			v.Cluster.Name, modeOf(v.Claim.Spec.VolumeMode), mode)
 	case mode == corev1.PersistentVolumeFilesystem && slices.Contains(v.PV.Spec.AccessModes, corev1.ReadWriteMany):
 		return v.UnusableError("has the access mode ReadWriteMany, which the driver refuses for a file system")
@@ -66,7 +72,8 @@ func (v *Volume) CheckSpec(source *Volume) error {
 	return nil
 }
 
-// CheckSecret only reads the metadata of the Secret, and passes if the user may not. ref can be nil.
+// CheckSecret returns a refusal if a Secret that the driver needs for the volume doesn't exist. It only reads the
+// Secret's metadata, and passes if ref is nil or the user isn't allowed to read it. pool is only used in the message.
 func (v *Volume) CheckSecret(ctx context.Context, ref *corev1.SecretReference, pool string) error {
 	if ref == nil {
 		return nil
@@ -86,11 +93,12 @@ func (v *Volume) CheckSecret(ctx context.Context, ref *corev1.SecretReference, p
 	case v.HasPV():
 		return v.UnusableError("names Secret %s, which doesn't exist", key)
 	}
-	return obstacle.Refuse("a pod in %s would need Secret %s to use the copy, and it doesn't exist. Create the Secret, or "+
-		"correct the StorageClass for pool %s", v.Cluster.Name, key, pool)
+	return obstacle.Refuse("a pod in %s would need Secret %s to use the copy, and it doesn't exist. Create the "+
+		"Secret, or correct the StorageClass for pool %s", v.Cluster.Name, key, pool)
 }
 
-// CheckNodes passes if the user may not list the nodes.
+// CheckNodes returns a refusal if no node matches the node affinity of the PersistentVolume. It passes if the user
+// isn't allowed to list nodes.
 func (v *Volume) CheckNodes(ctx context.Context) error {
 	if v.PV.Spec.NodeAffinity == nil {
 		return nil
@@ -116,7 +124,8 @@ func canResize(class *storagev1.StorageClass, pv *corev1.PersistentVolume) bool 
 	return ptr.Deref(class.AllowVolumeExpansion, false) && pv.Spec.CSI.ControllerExpandSecretRef != nil
 }
 
-// DeploymentWarnings says what could keep the manifests of the sending cluster from working in the other one.
+// DeploymentWarnings returns the reasons why the application's manifests, which work in the source's cluster, might not
+// work in this volume's cluster.
 func (v *Volume) DeploymentWarnings(source *Volume) (warnings []string) {
 	if source.Claim == nil || v.Claim == nil {
 		return nil

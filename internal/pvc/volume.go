@@ -1,4 +1,12 @@
-// Package pvc has the Kubernetes side of a mirrored volume: its PersistentVolume, its PVC and their users.
+// Package pvc manages the Kubernetes side of a mirrored RBD volume in one cluster: its PersistentVolume, its PVC, and
+// the pods and VolumeAttachments that use them. Package rbd covers the Ceph side.
+//
+// An Inventory holds the objects of a cluster, and a Volume pairs a PersistentVolume with its PVC. Where a function
+// takes a source, that is the same volume in the cluster that the data comes from. All writes go through a Writer.
+//
+// Errors follow package obstacle. A "refusal" is an obstacle.RefusedError, whose message is written for the user, and a
+// "pending error" is an obstacle.PendingError, which can clear up by itself. A failed read is an
+// obstacle.UnreadableError.
 package pvc
 
 import (
@@ -11,37 +19,43 @@ import (
 // Volume is a PersistentVolume and its PVC in one cluster.
 type Volume struct {
 	Cluster *Inventory
-	// Claim and PV are the stored objects, or those that a command would create. Both are nil until the caller has
-	// built them for a cluster that has no PersistentVolume.
+	// Claim and PV are either the objects in the cluster, or the ones that a command would create: see HasClaim and
+	// HasPV. If the cluster doesn't have a PersistentVolume, both are nil until the caller builds them.
 	Claim *corev1.PersistentVolumeClaim
 	PV    *corev1.PersistentVolume
 	// Minimum is the size that the volume is known to have, although its objects may not show it yet.
 	Minimum Size
 }
 
-// Writer makes one write, or leaves it out in a dry run. what describes the write, such as "create the PVC".
+// Writer wraps each write to a cluster, so that the caller can report it, or skip it in a dry run. what describes the
+// write, such as "create the PVC".
 type Writer func(what string, write func() error) error
 
-// VolumeOf returns the volume of a PersistentVolume. Its claim is built from the PersistentVolume if the PVC is gone.
+// VolumeOf pairs a PersistentVolume with its PVC. If the PVC doesn't exist or belongs to another volume, Claim is
+// reconstructed with FormerClaim.
 func (i *Inventory) VolumeOf(pv *corev1.PersistentVolume) Volume {
 	v := Volume{Cluster: i, PV: pv, Claim: FormerClaim(pv)}
-	// Any user can name the volume of another one in a PVC, so the PersistentVolume decides.
+	// Anyone can put the name of somebody else's volume in a PVC, so only the PVC that the PersistentVolume names
+	// counts.
 	if stored := i.Claims[client.ObjectKeyFromObject(v.Claim)]; stored != nil && isFor(pv, stored) {
 		v.Claim = stored
 	}
 	return v
 }
 
+// HasPV returns whether the PersistentVolume exists in the cluster, as opposed to only being planned.
 func (v *Volume) HasPV() bool { return v.PV != nil && IsStored(v.PV) }
 
+// HasClaim returns whether the PVC exists in the cluster, as opposed to only being planned.
 func (v *Volume) HasClaim() bool { return v.Claim != nil && IsStored(v.Claim) }
 
-// IsMarked returns whether protect has annotated the PersistentVolume.
+// IsMarked returns whether the PersistentVolume has the annotation that marks it as protected.
 func (v *Volume) IsMarked() bool {
 	return v.PV != nil && v.PV.Annotations[v1alpha1.SnapshotIntervalAnnotation] != ""
 }
 
-// isFor returns whether a PVC and a PersistentVolume with its name in claimRef are bound, or want to be.
+// isFor returns whether a PVC and a PersistentVolume are bound to each other, or are about to be. It assumes that the
+// PersistentVolume's claimRef has the name of the PVC.
 func isFor(pv *corev1.PersistentVolume, claim *corev1.PersistentVolumeClaim) bool {
 	if claim.Spec.VolumeName != "" {
 		return claim.Spec.VolumeName == pv.Name
@@ -50,4 +64,5 @@ func isFor(pv *corev1.PersistentVolume, claim *corev1.PersistentVolumeClaim) boo
 	return ref != nil && (ref.UID == "" || ref.UID == claim.UID)
 }
 
+// IsStored returns whether an object came from the API server, rather than having been built in memory.
 func IsStored(object client.Object) bool { return object.GetResourceVersion() != "" }

@@ -10,16 +10,16 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 )
 
-// Image is an RBD image, as rbd.Pool.Describe returns it. The zero value is an image that does not exist.
+// Image is the state of an RBD image, as returned by Pool.Describe. The zero value is an image that doesn't exist.
 type Image struct {
-	// ID and Created change with a resync. parseTime reads the latter.
+	// ID and Created change when a resync recreates the image. Use ParseTime to read Created.
 	ID       string   `json:"id"`
 	Created  string   `json:"create_timestamp"`
 	Size     int64    `json:"size"`
 	Features []string `json:"features"`
-	// OpFeatures has clone-child while the image or one of its snapshots depends on another image.
+	// OpFeatures contains clone-child as long as the image or one of its snapshots depends on another image.
 	OpFeatures []string `json:"op_features"`
-	// DataPool is empty unless the data is in another pool than the metadata.
+	// DataPool is empty unless the image keeps its data in a different pool than its metadata.
 	DataPool  string  `json:"data_pool"`
 	Parent    *Parent `json:"parent"`
 	Mirroring struct {
@@ -39,31 +39,35 @@ type Image struct {
 	IsHidden bool `json:"-"`
 }
 
-// Parent is the image of which another one is a clone.
+// Parent identifies the image from which a clone was made.
 type Parent struct {
 	Pool  string `json:"pool"`
 	Image string `json:"image"`
 }
 
-// Report is what the mirror daemon of the same cluster last said about an image. It does so every 30 s.
+// Report is the mirror status of an image, as last reported by the rbd-mirror daemon of the same cluster. The daemon
+// reports every 30 seconds.
 type Report struct {
 	State       string `json:"state"`
 	Description string `json:"description"`
 	// LastUpdate is in UTC, and has the format time.DateTime.
 	LastUpdate string `json:"last_update"`
-	// Peers has what the daemons of other clusters have written into this one, and Site the name of such a cluster.
+	// Peers holds the reports that the daemons of other clusters have written to this cluster. In each of those, Site
+	// is the name of the other cluster.
 	Peers []Report `json:"peer_sites"`
 	Site  string   `json:"site_name"`
 }
 
-// The states of a report.
+// The values of Report.State that callers act on.
 const (
+	// Replaying means that the daemon is running and keeps the copy up to date.
 	Replaying = "up+replaying"
 	// BothDemoted means that the daemon has stopped its work, because neither image is primary.
 	BothDemoted = "up+unknown"
 )
 
-// String omits the statistics in the description, which change all the time.
+// String returns the state and the description for use in a message. Apart from the progress, it omits the statistics
+// in the description, which change all the time.
 func (r Report) String() string {
 	if r.State == "" {
 		return "nothing"
@@ -75,32 +79,38 @@ func (r Report) String() string {
 	return fmt.Sprintf("%s (%s)", r.State, reason.Foreign(text))
 }
 
+// Statistics are the details that rbd-mirror appends to the description of a Report, as JSON.
 type Statistics struct {
-	// DataTime is when the primary took the snapshot of the newest complete copy, in seconds since 1970.
+	// DataTime is the Unix time, in seconds, at which the primary took the newest snapshot that was copied in full.
 	DataTime int64 `json:"local_snapshot_timestamp"`
 	Percent  int   `json:"syncing_percent"`
-	// State is idle between two copies.
+	// State is "idle" between two transfers.
 	State string `json:"replay_state"`
 }
 
+// Statistics parses the statistics in the description. It returns the zero value if there aren't any.
 func (r Report) Statistics() (s Statistics) {
 	_, fields, _ := strings.Cut(r.Description, "{")
-	// Only the description of a running copy has them.
+	// The error is ignored, because the description only includes statistics while the image is being replayed.
 	_ = json.Unmarshal([]byte("{"+fields), &s)
 	return s
 }
 
+// IsSplit returns whether the daemon reports a split-brain, which means that the histories of the two images have
+// diverged.
 func (r Report) IsSplit() bool { return strings.Contains(r.Description, "split-brain") }
 
 // IsDown returns whether the daemon that wrote the report has lost its connection to this cluster.
 func (r Report) IsDown() bool { return strings.HasPrefix(r.State, "down+") }
 
-// HasLivePeer returns whether the daemon of another cluster is connected to this one. Ceph takes up to a minute to
-// notice that it is gone.
+// HasLivePeer returns whether the rbd-mirror daemon of another cluster is connected to this cluster. Ceph takes up to a
+// minute to notice that a daemon is gone.
 func (r Report) HasLivePeer() bool {
 	return slices.ContainsFunc(r.Peers, func(peer Report) bool { return strings.HasPrefix(peer.State, "up+") })
 }
 
+// Snapshot is a mirror snapshot. Either the image took it while it was primary, or rbd-mirror created it as the copy of
+// a snapshot of the peer.
 type Snapshot struct {
 	ID        uint64 `json:"id"`
 	Name      string `json:"name"`
@@ -115,33 +125,42 @@ type Snapshot struct {
 	} `json:"namespace"`
 }
 
-// IsOwn returns whether the image was primary when it took the snapshot. The state demoted does not show that.
+// IsOwn returns whether the image was primary when it took the snapshot. It looks at the name, because the state
+// "demoted" is used both for a demotion and for its copy.
 func (s Snapshot) IsOwn() bool { return strings.HasPrefix(s.Name, ".mirror.primary.") }
 
+// IsOwnDemotion returns whether the image took the snapshot when it was demoted.
 func (s Snapshot) IsOwnDemotion() bool { return s.IsOwn() && s.Namespace.State == "demoted" }
 
-// IsOrphan returns whether this is the empty snapshot with which a forced promotion begins.
+// IsOrphan returns whether this is the empty snapshot that Ceph creates at the start of a forced promotion.
 func (s Snapshot) IsOrphan() bool { return s.Name != "" && !s.IsOwn() && s.Namespace.PrimaryUUID == "" }
 
+// IsCompleteCopy returns whether this is a copy of a snapshot of the peer, and rbd-mirror has finished transferring it.
 func (s Snapshot) IsCompleteCopy() bool { return !s.IsOwn() && s.Namespace.Complete && !s.IsOrphan() }
 
-// ParseTime reads a time that rbd has printed in UTC. It returns zero for any other text.
+// ParseTime parses a UTC timestamp in the format of Image.Created and Snapshot.Timestamp. It returns the zero time for
+// any other text.
 func ParseTime(text string) time.Time {
 	at, _ := time.Parse(time.ANSIC, text)
 	return at
 }
 
+// Exists returns whether the image was found.
 func (i Image) Exists() bool { return i.ID != "" }
 
+// IsMirrored returns whether mirroring is enabled for the image, in any mode.
 func (i Image) IsMirrored() bool { return i.Mirroring.State == "enabled" }
 
+// IsPrimary returns whether the image is mirrored and primary. Its promotion may be unfinished: see IsWritable.
 func (i Image) IsPrimary() bool { return i.IsMirrored() && i.Mirroring.Primary }
 
-// IsWritable is true for a primary image whose promotion has ended, and for an ordinary one.
+// IsWritable returns whether clients can write to the image. That is true for an ordinary image, and for a primary
+// image whose promotion has finished.
 func (i Image) IsWritable() bool {
 	return i.Exists() && !i.HasReadOnlyFlag() && (i.Mirroring.Primary || !i.IsMirrored())
 }
 
+// Newest returns the newest mirror snapshot, or the zero Snapshot if there is none.
 func (i Image) Newest() Snapshot {
 	if len(i.Snapshots) == 0 {
 		return Snapshot{}
@@ -149,8 +168,9 @@ func (i Image) Newest() Snapshot {
 	return i.Snapshots[len(i.Snapshots)-1]
 }
 
-// NewestComplete returns the snapshot that stands for the newest data that an image has received in full. Reading the
-// snapshot doesn't return that data: see planRecovery.
+// NewestComplete returns the newest snapshot that is either a complete copy or the image's own demotion, and false if
+// there is none. It identifies the newest data that the image has in full, but reading from the snapshot doesn't
+// necessarily return that data: see PlanRecovery.
 func (i Image) NewestComplete() (Snapshot, bool) {
 	for _, s := range slices.Backward(i.Snapshots) {
 		if s.IsCompleteCopy() || s.IsOwnDemotion() {
@@ -160,10 +180,11 @@ func (i Image) NewestComplete() (Snapshot, bool) {
 	return Snapshot{}, false
 }
 
-// HasReadOnlyFlag returns whether librbd refuses to write to the image.
+// HasReadOnlyFlag returns whether the image has the non-primary feature, which makes librbd refuse to write to it.
 func (i Image) HasReadOnlyFlag() bool { return slices.Contains(i.Features, "non-primary") }
 
-// LastCopy returns the newest snapshot that isn't an orphan.
+// LastCopy returns the newest mirror snapshot that isn't an orphan, or the zero Snapshot if there is none. The snapshot
+// can be incomplete, or one of the image's own.
 func (i Image) LastCopy() Snapshot {
 	for _, s := range slices.Backward(i.Snapshots) {
 		if !s.IsOrphan() {
@@ -173,26 +194,29 @@ func (i Image) LastCopy() Snapshot {
 	return Snapshot{}
 }
 
-// IsHalfCopied returns whether a copy has begun and not ended, so that the image is a mix of two snapshots.
+// IsHalfCopied returns whether a transfer has started but not finished, so that the image's data is a mix of two
+// snapshots.
 func (i Image) IsHalfCopied() bool {
 	last := i.LastCopy()
 	return last.Name != "" && !last.IsOwn() && !last.Namespace.Complete
 }
 
-// HasReceived returns whether the image has the data of a snapshot of its peer, or newer data.
+// HasReceived returns whether the image has a complete copy of the peer's snapshot with this ID, or of a newer one.
 func (i Image) HasReceived(id uint64) bool {
 	s, _ := i.NewestComplete()
 	return s.IsCompleteCopy() && s.Namespace.PrimaryID >= id
 }
 
-// DataTime is the time of the data in a complete copy.
+// DataTime says how recent the data in a complete copy is.
 type DataTime struct {
 	// Time is when the primary took the snapshot. The copy has all writes before it.
 	Time time.Time `json:"time"`
-	// IsUpperBound is true if only the start of the copy is known. The data is older, by the delay of the mirror.
+	// IsUpperBound is true if Time is only the start of the transfer. The data is older than that, by however far
+	// mirroring was lagging behind.
 	IsUpperBound bool `json:"isUpperBound,omitempty"`
 }
 
+// String returns the time in UTC for use in a message, and says so if it is only an upper bound.
 func (t DataTime) String() string {
 	text := t.Time.UTC().Format(time.RFC3339)
 	if t.IsUpperBound {
@@ -201,11 +225,12 @@ func (t DataTime) String() string {
 	return text
 }
 
-// reportRefresh is longer than the 10 s after which rbd-mirror renews the text of a report.
+// reportRefresh is how long it takes until a report can be trusted. It leaves a margin over the 10 seconds after which
+// rbd-mirror updates the description.
 const reportRefresh = 15 * time.Second
 
-// isReportCurrent returns whether the report was written after the newest complete copy had ended. An older one has
-// the time of an earlier copy.
+// isReportCurrent returns whether the report was written after the newest complete transfer had finished. An older
+// report still shows the time of an earlier snapshot.
 func (i Image) isReportCurrent() bool {
 	written, _ := time.Parse(time.DateTime, i.Report.LastUpdate)
 	began := ParseTime(i.LastCopy().Timestamp)
@@ -215,8 +240,11 @@ func (i Image) isReportCurrent() bool {
 	return i.Report.Statistics().State == "idle" && written.After(began.Add(reportRefresh))
 }
 
-// DataTime returns the time of the newest complete copy, or nil if there is none. peer is zero if it can't be read.
-// The snapshot of a copy has the time at which the copy began, so that comes last.
+// DataTime returns how recent the newest complete copy is, or nil if there is none. peer is the image in the other
+// cluster, or the zero Image if it can't be read.
+//
+// The exact time comes from the peer's snapshot or from the report. The timestamp of the local snapshot is the last
+// resort, because it only says when the transfer started.
 func (i Image) DataTime(peer Image) *DataTime {
 	s, exists := i.NewestComplete()
 	original := slices.IndexFunc(peer.Snapshots, func(o Snapshot) bool { return o.ID == s.Namespace.PrimaryID })

@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// MirrorPool is the JSON of rbd mirror pool info (Ceph 18 and 20).
+// MirrorPool is the mirroring configuration of a pool, as printed by `rbd mirror pool info` in Ceph 18 and 20.
 type MirrorPool struct {
 	Mode string `json:"mode"`
 	// Site is the name under which the peers list this cluster.
@@ -13,21 +13,24 @@ type MirrorPool struct {
 	Peers []MirrorPeer `json:"peers"`
 }
 
+// MirrorPeer is another cluster that a pool is mirrored to or from.
 type MirrorPeer struct {
 	Site      string `json:"site_name"`
 	Direction string `json:"direction"`
 }
 
-// The directions of a peer in a one-way mirror, as the cluster sees it that lists the peer.
+// The values of MirrorPeer.Direction in a one-way mirror, from the point of view of the cluster that lists the peer.
 const (
 	OnlySends    = "tx-only"
 	OnlyReceives = "rx-only"
 )
 
+// Lists returns whether the pool has the other pool's cluster among its peers.
 func (p MirrorPool) Lists(other MirrorPool) bool {
 	return slices.ContainsFunc(p.Peers, func(peer MirrorPeer) bool { return peer.Site == other.Site })
 }
 
+// IsMirrored returns whether mirroring is enabled for the pool, either for individual images or for all of them.
 func (p MirrorPool) IsMirrored() bool { return p.Mode == "image" || p.Mode == "pool" }
 
 // MirrorInfo returns the mirroring mode and the peers of the pool. A pool that doesn't exist isn't mirrored.

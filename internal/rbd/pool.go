@@ -1,5 +1,12 @@
-// Package rbd runs operations on RBD pools and images. They are functions of script.py, which runs in Rook's toolbox
-// with the Python bindings that are part of every Ceph image.
+// Package rbd inspects and changes RBD pools and images, and interprets their mirroring state. It covers the Ceph side
+// of a mirrored volume, and doesn't use the Kubernetes API.
+//
+// The methods of Pool call functions in script.py, which runs in Rook's toolbox and uses the Python bindings that come
+// with every Ceph container image. A Session keeps the script running between requests. Image describes the state of
+// one image, and Image.Phase summarizes it.
+//
+// An operation that fails in Ceph returns an Error. This package doesn't return the errors of package obstacle: the
+// caller decides whether a failure is a reason to refuse or to wait.
 package rbd
 
 import (
@@ -50,7 +57,7 @@ func query[T any](ctx context.Context, p Pool, args ...any) (T, error) {
 	return result, nil
 }
 
-// ID returns the number of the pool, which differs between clusters.
+// ID returns the numeric ID of the pool. Pools with the same name can have different IDs in different clusters.
 func (p Pool) ID(ctx context.Context) (int64, error) {
 	return ask[int64](ctx, p, "pool_id")
 }
@@ -97,7 +104,7 @@ func (p Pool) Descendants(ctx context.Context, image string) ([]string, error) {
 	return ask[[]string](ctx, p, "descendants", image)
 }
 
-// Client is a client that has an image open for writing, or follows its changes.
+// Client is a Ceph client that watches an image, because it has the image open for writing or follows its changes.
 type Client struct {
 	// Name has the form client.NUMBER.
 	Name    string `json:"name"`
@@ -150,18 +157,19 @@ func (p Pool) MirroredImages(ctx context.Context) ([]MirroredImage, error) {
 	return ask[[]MirroredImage](ctx, p, "images")
 }
 
-// Metadata returns values that are stored with an image. That of a missing key is empty. Ceph mirrors them with each
-// snapshot.
+// Metadata returns the values of these keys in the metadata of an image. A missing key has an empty value. Ceph mirrors
+// the metadata with each snapshot.
 func (p Pool) Metadata(ctx context.Context, image MirroredImage, keys ...string) (map[string]string, error) {
 	return ask[map[string]string](ctx, p, "metadata", image.Namespace, image.Name, keys)
 }
 
-// SetMetadata stores a value with an image. An empty value removes the key.
+// SetMetadata sets a key in the metadata of an image. An empty value removes the key.
 func (p Pool) SetMetadata(ctx context.Context, image, key, value string) error {
 	return p.do(ctx, "set_metadata", image, key, value)
 }
 
-// DeleteDelayOption is how long rbd-mirror keeps a copy in the trash before it deletes it, in seconds.
+// DeleteDelayOption is the Ceph option that says how many seconds rbd-mirror keeps a copy in the trash before deleting
+// it.
 const DeleteDelayOption = "rbd_mirroring_delete_delay"
 
 // DeleteDelay is the value of DeleteDelayOption.
@@ -186,11 +194,12 @@ func (p Pool) SetDeleteDelay(ctx context.Context, delay time.Duration) error {
 	return p.do(ctx, "command", "config", "pool", "set", p.Name, DeleteDelayOption, seconds)
 }
 
-// Space has sizes in bytes, before replication.
+// Space compares the size of an image with the free space in its pool. Sizes are in bytes, before replication.
 type Space struct {
 	// Used is the allocated size of an image, without its snapshots.
 	Used int64 `json:"used"`
-	// Available is what DataPool can still store before it is full or reaches its quota.
+	// DataPool is the pool that holds the image's data, and Available is how much more it can store before it is full
+	// or reaches its quota.
 	DataPool  string `json:"dataPool"`
 	Available int64  `json:"available"`
 }

@@ -6,29 +6,33 @@ import (
 	"slices"
 )
 
-// Recovery says where a half-copied image has its newest consistent data.
+// Recovery says which snapshot of a half-copied image holds its newest consistent data.
 type Recovery struct {
-	// Snapshot has that data, and size is the size that the image had with it.
+	// Snapshot is the ID of the snapshot to restore, and Size is the size in bytes that the image had with that data.
 	Snapshot uint64
 	Size     int64
-	// Alternative is the other snapshot if the choice isn't certain, and otherwise zero.
+	// Alternative is the ID of the other snapshot if the choice isn't certain, and zero otherwise.
 	Alternative uint64
-	// IsOlder is true if the data can be that of an earlier copy than the last complete one.
+	// IsOlder is true if the data may come from an earlier transfer than the last complete one.
 	IsOlder bool
 }
 
-// PlanRecovery chooses between the two snapshots of an interrupted copy. It returns false if neither is usable.
+// PlanRecovery chooses which of two snapshots to restore after an interrupted transfer: the last complete one, or the
+// incomplete one. It returns false if neither is usable.
 //
-// rbd-mirror creates a snapshot and then writes the data to the image. With Ceph 18.2.7 and 20.2.4, these writes don't
-// reach that snapshot. So the incomplete snapshot has the last complete copy, and the complete one, to which Ceph
-// rolls back, has the copy before that. A later release may write into the snapshot, so the data has to decide: the
-// incomplete snapshot is right unless the interrupted copy has changed it.
+// rbd-mirror first creates a snapshot, and then writes the data to the image. With Ceph 18.2.7 and 20.2.4, those writes
+// don't end up in that snapshot, so each snapshot lags one transfer behind. The incomplete snapshot therefore holds the
+// last complete copy, while the complete snapshot, which Ceph rolls back to, holds the copy before that. A later
+// release may write into the snapshot, so the decision is based on the data: the incomplete snapshot is the right one
+// unless the interrupted transfer has changed it.
 func PlanRecovery(i Image, c Comparison) (Recovery, bool) {
 	complete, _ := i.NewestComplete()
 	incomplete := i.LastCopy()
-	// After an earlier attempt to promote, the image can also differ because of a partial rollback.
+	// Either difference shows that snapshots lag behind in this Ceph release. After an earlier attempt to promote,
+	// however, the image's current data can also differ because of a partial rollback.
 	lags := c.ChangedBeforeCopy || c.HeadDiffers && !i.Newest().IsOrphan()
-	// The data of a snapshot that somebody took in between does reach the incomplete snapshot, and so does shrinking.
+	// Two kinds of change do end up in the incomplete snapshot: shrinking the image, and the data of a user snapshot
+	// that was taken between the two mirror snapshots.
 	isExposed := incomplete.Size < complete.Size ||
 		slices.ContainsFunc(i.UserSnapshots, func(id uint64) bool { return complete.ID < id && id < incomplete.ID })
 	mayBeTorn := c.ChangedDuringCopy || isExposed && c.ChangedAtUnknownTime
@@ -36,7 +40,7 @@ func PlanRecovery(i Image, c Comparison) (Recovery, bool) {
 	case !mayBeTorn && (lags || !c.ChangedAtUnknownTime):
 		return Recovery{Snapshot: incomplete.ID, Size: complete.Size}, true
 	case !mayBeTorn:
-		// Nothing shows how this Ceph behaves, so this assumes that it behaves like all known releases.
+		// The data doesn't show how this Ceph release behaves, so assume that it behaves like all known releases.
 		return Recovery{Snapshot: incomplete.ID, Size: complete.Size, Alternative: complete.ID}, true
 	case !lags && !isExposed || complete.IsOwn():
 		return Recovery{Snapshot: complete.ID, Size: complete.Size}, true
@@ -45,49 +49,53 @@ func PlanRecovery(i Image, c Comparison) (Recovery, bool) {
 	return older, c.CompleteHasData
 }
 
-// SavedName is the image that keeps the data through the promotion, which deletes both snapshots.
+// SavedName returns the name of the image that preserves the chosen snapshot's data during a forced promotion, which
+// deletes both snapshots.
 func SavedName(image string) string { return image + "-rook-clusterset-saved" }
 
-// HiddenName is the only name by which the image can be opened from its promotion until it has the right data.
+// HiddenName returns the alias of an image during a forced failover. From its promotion until its data has been
+// restored, the image can only be opened by this name, so that clients don't see the wrong data.
 func HiddenName(image string) string { return image + "-rook-clusterset-hidden" }
 
-// AlternativeName is the image that keeps the other snapshot for the user.
+// AlternativeName returns the name of the image in which the alternative snapshot is kept for the user.
 func (plan Recovery) AlternativeName(image, imageID string) string {
 	return fmt.Sprintf("%s-alternative-%s-%d", image, imageID, plan.Alternative)
 }
 
-// Comparison says how the two snapshots of an interrupted copy differ from each other and from the image.
+// Comparison says how the two snapshots of an interrupted transfer differ from each other and from the image's current
+// data.
 type Comparison struct {
 	// CompleteHasData is false if the complete snapshot has no objects.
 	CompleteHasData bool `json:"completeHasData"`
 	// HeadDiffers is true if the image has writes that the incomplete snapshot lacks.
 	HeadDiffers bool `json:"headDiffers"`
-	// The other fields say when the objects were written in which the incomplete snapshot differs from the complete
-	// one: before the interrupted copy began, or after. The time is unknown for an object that was deleted, or written
-	// in the same second.
+	// The remaining fields describe the objects that differ between the two snapshots, and say whether they were
+	// written before or after the interrupted transfer started. The time is unknown for an object that was deleted, or
+	// that was written in the second in which the transfer started.
 	ChangedBeforeCopy    bool `json:"changedBeforeCopy"`
 	ChangedDuringCopy    bool `json:"changedDuringCopy"`
 	ChangedAtUnknownTime bool `json:"changedAtUnknownTime"`
 }
 
-// Compare compares the last complete mirror snapshot of an image with the incomplete one. It visits every object.
+// Compare compares the last complete mirror snapshot of an image with the incomplete one, given their IDs. It checks
+// every RADOS object of the image, but doesn't read the data.
 func (p Pool) Compare(ctx context.Context, image string, complete, incomplete uint64) (Comparison, error) {
 	return ask[Comparison](ctx, p, "compare", image, complete, incomplete)
 }
 
-// Saved describes an image that has the data of a snapshot of another image.
+// Saved describes an image in which Pool.Save has preserved a snapshot of another image, the source.
 type Saved struct {
 	// ImageID and Snapshot identify the source.
 	ImageID  string `json:"imageID"`
 	Snapshot uint64 `json:"snapshot"`
-	// Complete is the newest complete snapshot of the source at that time.
+	// Complete is the ID of the source's newest complete snapshot at the time of saving.
 	Complete uint64 `json:"complete"`
 	// Size is the size to restore, in bytes.
 	Size int64 `json:"size"`
 }
 
-// Save replaces the image target by a clone of a snapshot, or by a copy if Ceph can't clone it. It fails instead of
-// filling the pool with a copy.
+// Save preserves a snapshot of the image as the image target, replacing any image with that name. It clones the
+// snapshot, or copies it if Ceph can't clone it. It fails if the copy would fill the pool.
 func (p Pool) Save(ctx context.Context, image, target string, what Saved) error {
 	return p.do(ctx, "save", image, target, what)
 }
@@ -97,14 +105,14 @@ func (p Pool) Saved(ctx context.Context, target string) (*Saved, error) {
 	return ask[*Saved](ctx, p, "saved", target)
 }
 
-// ReplaceSnapshots replaces the mirror snapshots of a primary image by a new one. A peer that has an older version of
-// the image then reports a split-brain, instead of building on that version.
+// ReplaceSnapshots replaces the mirror snapshots of a primary image with a single new one. A peer that has an older
+// version of the image then reports a split-brain, instead of applying changes on top of that version.
 func (p Pool) ReplaceSnapshots(ctx context.Context, image string) error {
 	return p.do(ctx, "replace_snapshots", image)
 }
 
-// Restore gives a primary image the data that Save has stored in source, and then does what ReplaceSnapshots does.
-// It can be repeated after an interruption, and fails once it has finished.
+// Restore writes the data that Save has stored in the image source back to a primary image, and then does what
+// ReplaceSnapshots does. It can be repeated after an interruption, but fails if it has already run to the end.
 func (p Pool) Restore(ctx context.Context, image, source string) error {
 	return p.do(ctx, "restore", image, source)
 }
@@ -120,14 +128,15 @@ func (p Pool) Reveal(ctx context.Context, image, alias string) error {
 	return p.do(ctx, "reveal", image, alias)
 }
 
-// PromoteByForce promotes an image, given the ID of its newest mirror snapshot and whether that is complete. It gives
-// up if rbd-mirror begins or finishes a copy, because Ceph would then roll back to data that the caller hasn't saved.
+// PromoteByForce promotes an image without the cooperation of its peer. newest is the ID of the newest mirror snapshot
+// that the caller has seen, and isComplete says whether that snapshot was complete. It gives up if rbd-mirror has
+// started or finished a transfer since then, because Ceph would roll back to data that the caller hasn't saved.
 func (p Pool) PromoteByForce(ctx context.Context, image string, newest uint64, isComplete bool) error {
 	return p.do(ctx, "promote_by_force", image, newest, isComplete)
 }
 
-// EndPromotion removes the feature non-primary from a primary image. A promotion that is killed just before its end
-// leaves that feature, and clients then can't write.
+// EndPromotion removes the non-primary feature from a primary image. A promotion that is killed just before its last
+// step leaves the feature behind, and clients then can't write to the image.
 func (p Pool) EndPromotion(ctx context.Context, image string) error {
 	return p.do(ctx, "end_promotion", image)
 }

@@ -19,7 +19,7 @@ const (
 
 var intervalPattern = regexp.MustCompile(`^([1-9][0-9]{0,4})([mhd])$`)
 
-// ParseInterval returns zero unless the text has the form that rbd uses.
+// ParseInterval parses an interval in the format of rbd, such as 5m, 2h or 1d. It returns zero for any other text.
 func ParseInterval(text string) Interval {
 	parts := intervalPattern.FindStringSubmatch(text)
 	if parts == nil {
@@ -29,6 +29,7 @@ func ParseInterval(text string) Interval {
 	return Interval(number) * map[string]Interval{"m": 1, "h": hour, "d": day}[parts[2]]
 }
 
+// String returns the interval in the format of rbd, using the largest unit that divides it evenly.
 func (i Interval) String() string {
 	switch {
 	case i%day == 0:
@@ -39,9 +40,11 @@ func (i Interval) String() string {
 	return fmt.Sprintf("%dm", int(i))
 }
 
+// Duration converts the interval to a time.Duration.
 func (i Interval) Duration() time.Duration { return time.Duration(i) * time.Minute }
 
-// Shortest returns the shortest interval that isn't zero, or zero.
+// Shortest returns the shortest interval that isn't zero, or zero if there is none. It can modify a slice that is
+// passed to it.
 func Shortest(intervals ...Interval) Interval {
 	intervals = slices.DeleteFunc(intervals, func(i Interval) bool { return i == 0 })
 	if len(intervals) == 0 {
@@ -50,7 +53,8 @@ func Shortest(intervals ...Interval) Interval {
 	return slices.Min(intervals)
 }
 
-// Schedule has the intervals of the cluster, a pool, a RADOS namespace or an image. The value - stands for all.
+// Schedule is the mirror snapshot schedule of the whole cluster, a pool, a RADOS namespace or an image. In Pool,
+// Namespace and Image, the value "-" means all.
 type Schedule struct {
 	Pool      string         `json:"pool"`
 	Namespace string         `json:"namespace"`
@@ -58,12 +62,14 @@ type Schedule struct {
 	Items     []ScheduleItem `json:"items"`
 }
 
+// ScheduleItem is one entry of a Schedule. Its StartTime is optional.
 type ScheduleItem struct {
 	Interval  string `json:"interval"`
 	StartTime string `json:"start_time"`
 }
 
-// ScheduleFor returns the schedule that applies to an image. Ceph only uses the most specific one.
+// ScheduleFor returns the schedule that applies to an image in the default RADOS namespace, or the zero Schedule if
+// there is none. Ceph only uses the most specific schedule.
 func ScheduleFor(schedules []Schedule, pool, image string) Schedule {
 	for _, level := range [][3]string{
 		{pool, "", image}, {pool, "", "-"}, {pool, "-", "-"}, {"-", "-", "-"},
@@ -77,7 +83,8 @@ func ScheduleFor(schedules []Schedule, pool, image string) Schedule {
 	return Schedule{}
 }
 
-// Interval returns the longest time that can pass without a snapshot, as far as one item guarantees it.
+// Interval returns the shortest interval among the items, or zero if there is none. Several items together can take
+// snapshots more often than that.
 func (s Schedule) Interval() (found Interval) {
 	for _, item := range s.Items {
 		found = Shortest(found, ParseInterval(item.Interval))

@@ -1,8 +1,8 @@
 """Operations on RBD pools and images. They run in Rook's toolbox, with Ceph's own bindings and one connection.
 
 Each line of the standard input is a request, and each line of the standard output is an answer. Requests run
-concurrently. session.go describes the format, and pool.go documents each operation. The variable SOURCE has the text
-of this script.
+concurrently, so answers can come in any order. session.go defines the JSON format, and the methods of the Go type Pool
+document the operations. The loader in session.go puts the text of this script in the variable SOURCE.
 """
 import concurrent.futures
 import errno
@@ -19,16 +19,16 @@ import rados
 import rbd
 
 DELETE_DELAY = "rbd_mirroring_delete_delay"
-# The metadata key that marks a saved snapshot as complete.
+# save writes this metadata key last, so an image that has it holds the whole snapshot.
 SAVED = "rook-clusterset.io/saved-snapshot"
 HEAD = rados.LIBRADOS_SNAP_HEAD
-# Work that visits every object of an image is split into PARTS. All images share the workers.
+# Work that visits every object of an image is split into this many parts. All images share one pool of workers.
 PARTS = 8
 workers = concurrent.futures.ThreadPoolExecutor(32)
-# The toolbox often has a memory limit, so only this much is read at once, and only so many processes run.
+# The toolbox often has a memory limit, so we limit the size of each read and the number of child processes.
 MAX_READ = 4 << 20
 processes = threading.Semaphore(12)
-# One image is copied at a time, so that each copy sees the space which the others have taken.
+# Only one image is copied at a time, so that the check for free space accounts for the earlier copies.
 copying = threading.Lock()
 caller_is_gone = threading.Event()
 
@@ -46,7 +46,7 @@ def check_wanted():
 
 def run(command, text=""):
     with processes:
-        # A promotion that has waited here must not begin after its command has given up the lock.
+        # The caller may have exited and given up its lock while we waited. A promotion must not start after that.
         check_wanted()
         process = subprocess.run(command, input=text.encode(), stdout=subprocess.PIPE, stderr=subprocess.PIPE)
     if process.returncode != 0:
@@ -55,7 +55,7 @@ def run(command, text=""):
 
 
 def in_parts(items, work):
-    """Calls work with each share of the items, and joins the lists that it returns."""
+    """Splits the items into shares, calls work for each share in parallel, and joins the lists that it returns."""
     shares = [items[first::PARTS] for first in range(min(PARTS, len(items)))]
     futures = [workers.submit(work, share) for share in shares]
     # After an error, the caller closes the image, so no worker may still use it.
@@ -71,7 +71,7 @@ def mon_command(prefix, **arguments):
 
 
 def command(_, *args):
-    # The exit code of rbd is an error number.
+    # rbd exits with an errno, which run passes on to the caller.
     return run(("rbd",) + args)
 
 
@@ -86,7 +86,7 @@ def data_pool_for(pool, wanted):
 
 FEATURES = {"deep-flatten": rbd.RBD_FEATURE_DEEP_FLATTEN, "non-primary": rbd.RBD_FEATURE_NON_PRIMARY}
 MIRROR_STATES = {rbd.RBD_MIRROR_IMAGE_ENABLED: "enabled", rbd.RBD_MIRROR_IMAGE_DISABLING: "disabling"}
-# These two lists are indexed by librbd's numbers.
+# These two lists are indexed by the values of librbd's enums.
 SNAPSHOT_STATES = ["primary", "demoted", "non-primary", "demoted"]
 REPORT_STATES = ["unknown", "error", "syncing", "starting_replay", "replaying", "stopping_replay", "stopped"]
 
@@ -145,7 +145,8 @@ def describe_image(pool, image):
     if info["state"] in MIRROR_STATES:
         by_snapshots = image.mirror_image_get_mode() == rbd.RBD_MIRROR_IMAGE_MODE_SNAPSHOT
         states = [entry["namespace"]["state"] for entry in found["snapshots"]]
-        # Ceph derives it in the same way, but has read the snapshots again.
+        # Ceph also derives the primary flag from the newest snapshot, but it reads the snapshots again, so its answer
+        # may not match our list.
         is_primary = states[-1] == "primary" if states else bool(info["primary"])
         found["mirroring"] = {"state": MIRROR_STATES[info["state"]], "global_id": info["global_id"],
                               "mode": "snapshot" if by_snapshots else "journal", "primary": is_primary}
@@ -155,7 +156,7 @@ def describe_image(pool, image):
 
 
 def describe(pool, name):
-    # rbd-mirror can remove or replace the image while it is read.
+    # rbd-mirror can remove or replace the image while we read it, so try up to three times.
     for is_last in (False, False, True):
         try:
             image = rbd.Image(pool, name, read_only=True)
@@ -183,7 +184,8 @@ def clients(pool, name):
         watchers = [{"address": entry["addr"], "name": "client.{}".format(entry["id"])}
                     for entry in image.watchers_list()]
     watchers = [watcher for watcher in watchers if watcher["name"] != "client.{}".format(cluster.get_instance_id())]
-    # Like librbd, this knows the mirror daemons by their watch of rbd_mirroring. The bindings can't list that.
+    # Like librbd, we recognize mirror daemons by their watch on the rbd_mirroring object. The bindings can't list the
+    # watchers of an object, so this needs the rados program.
     with listing_daemons:
         if any(watcher["name"] not in mirror_daemons for watcher in watchers):
             mirror_daemons.update(run(["rados", "--pool", pool.name, "listwatchers", "rbd_mirroring"]).split())
@@ -285,7 +287,8 @@ def delete_delay(pool, name):
     for option in options:
         if option["name"] == DELETE_DELAY and option["source"] != rbd.RBD_CONFIG_SOURCE_CONFIG:
             return {"seconds": int(option["value"]), "isSet": True}
-    # This client doesn't get the options of the mirror daemon, so it has to look them up.
+    # Options that are set for the mirror daemon don't apply to this client, so look them up in the mons' configuration
+    # database, starting with the most specific section.
     values = {entry["section"]: entry["value"] for entry in mon_command("config dump") if entry["name"] == DELETE_DELAY}
     for section in ("client.rbd-mirror.a", "client.rbd-mirror", "client", "global"):
         if section in values:
@@ -350,7 +353,7 @@ def changed(pool, name, snapshot):
 
 
 def period_of(image):
-    """Returns the size of the pieces of an image that don't share an object."""
+    """Returns the size of an object set in bytes. With striping, that is the smallest range of whole objects."""
     return image.stat()["obj_size"] * image.stripe_count()
 
 
@@ -387,7 +390,8 @@ def rewrite(pool, name, offsets):
 
 def compare(pool, name, complete, incomplete):
     with rbd.Image(pool, name, read_only=True) as image:
-        # The mirror daemon writes this object just before it copies data, so both times come from the same clock.
+        # The mirror daemon writes this object just before it copies data. Its modification time marks the start of the
+        # transfer, and comes from the same clock as the times of the data objects.
         try:
             began = time.mktime(pool.stat("rbd_mirror_snapshot.{}.{}.0".format(image.id(), incomplete))[1])
         except rados.ObjectNotFound:
@@ -398,7 +402,7 @@ def compare(pool, name, complete, incomplete):
             facts = set()
             if old is not None:
                 facts.add("completeHasData")
-            # The second look rules out a write between the two reads.
+            # Checking the snapshot a second time rules out a write between the two reads.
             if stat(HEAD) != new and stat(incomplete) == new:
                 facts.add("headDiffers")
             if old != new:
@@ -471,7 +475,7 @@ def reveal(pool, name, alias):
 
 
 def promote_by_force(pool, *args):
-    # Only the end of its process stops a promotion, so it gets a process of its own.
+    # The only way to stop a promotion is to end its process, so it runs in a process of its own.
     request = {"id": 0, "operation": "promote_or_exit", "pool": pool.name, "args": args}
     answer = json.loads(run([sys.executable, "-c", globals()["SOURCE"]], json.dumps(request)))
     if "error" in answer:
@@ -490,7 +494,7 @@ def promote_or_exit(pool, name, newest, is_complete):
             return
         if any(copy > expected for copy in copies):
             print("rbd-mirror has received more data in the meantime", file=sys.stderr, flush=True)
-            # The promotion still waits for the daemon, so it hasn't rolled back.
+            # The promotion is still waiting for the daemon, so it hasn't rolled the image back yet.
             os._exit(1)
 
     with rbd.Image(pool, name) as image, concurrent.futures.ThreadPoolExecutor(1) as thread:
@@ -503,14 +507,14 @@ def promote_or_exit(pool, name, newest, is_complete):
 
 
 def end_promotion(pool, name):
-    # This is the last step of Ceph's own promotion. No function of librbd repeats it.
+    # This is the last step of Ceph's own promotion. librbd doesn't offer a way to repeat only that step.
     with rbd.Image(pool, name, read_only=True) as image:
         features_and_mask = struct.pack("<QQ", 0, rbd.RBD_FEATURE_NON_PRIMARY)
         pool.execute("rbd_header." + image.id(), "rbd", "set_features", features_and_mask)
 
 
 def replace_snapshots_of(pool, image):
-    # Ceph only takes a snapshot if the pool sends to a peer.
+    # Ceph only takes a mirror snapshot if the pool sends to a peer. Otherwise, keep the newest existing one.
     sends = any(peer["direction"] != rbd.RBD_MIRROR_PEER_DIRECTION_RX for peer in rbd.RBD().mirror_peer_list(pool))
     kept = image.mirror_image_create_snapshot() if sends else mirror_snapshots(image)[-1]["id"]
     for snapshot in mirror_snapshots(image):
@@ -549,7 +553,7 @@ def restore(pool, name, source_name):
 
         in_parts(offsets, lambda share: [restore_at(offset) for offset in share])
         image.flush()
-        # The older snapshots have data that the volume never had, and a resync would copy them first.
+        # The older snapshots hold a state that the volume was never in, and a resync would copy them first.
         replace_snapshots_of(pool, image)
         source.metadata_remove(SAVED)
 
@@ -579,7 +583,7 @@ try:
 except rados.Error as error:
     print(error, file=sys.stderr)
     sys.exit(errno.ETIMEDOUT if isinstance(error, rados.TimedOut) else 1)
-# If the caller goes away, the changes that have begun still finish.
+# The input ends when the caller goes away. Changes that have already started are allowed to finish.
 serving = []
 for line in sys.stdin:
     serving = [thread for thread in serving if thread.is_alive()]

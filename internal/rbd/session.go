@@ -16,7 +16,8 @@ import (
 //go:embed script.py
 var script string
 
-// loader runs the script in the first line of its input, which keeps the script out of the audit log.
+// loader is the program that python3 is started with. It reads the script from the first line of its standard input.
+// Passing the script as an argument would put all of it in the audit log of the API server.
 const loader = "import json, sys; SOURCE = json.loads(sys.stdin.readline()); exec(SOURCE)"
 
 // Request is one call of an operation of the script.
@@ -26,22 +27,24 @@ type Request struct {
 	Args      []any  `json:"args"`
 }
 
-// String returns the words of the request.
+// String returns the operation, the pool and the arguments, separated by spaces.
 func (r Request) String() string {
 	return strings.TrimSpace(fmt.Sprintln(append([]any{r.Operation, r.Pool}, r.Args...)...))
 }
 
-// Caller runs a request in one Ceph cluster, and returns its result. It is safe for concurrent use. If the context
-// ends first, the operation can still finish.
+// Caller runs a request in one Ceph cluster, and returns its result as JSON. It is safe for concurrent use. If the
+// context ends before the answer arrives, the operation may still take effect.
 type Caller func(context.Context, Request) (json.RawMessage, error)
 
-// Error means that an operation has run and failed. All other errors are those of the way to the toolbox.
+// Error means that the script has run an operation, and the operation has failed. Other errors come from reaching the
+// script in the toolbox, and don't say whether the operation has run.
 type Error struct {
 	Message string `json:"message"`
-	// Number is an error number of Linux, or zero.
+	// Number is the Linux errno, or zero if the failure doesn't have one.
 	Number int `json:"errno"`
 }
 
+// Error returns the message of the script.
 func (e Error) Error() string { return e.Message }
 
 // The values of Error.Number that callers act on.
@@ -56,11 +59,12 @@ func HasNumber(err error, number int) bool {
 	return hasFailed && failure.Number == number
 }
 
-// Start runs a program as Ceph's admin, and returns when it has ended.
+// Start runs a command with the credentials of Ceph's admin, and returns when the command has exited.
 type Start func(ctx context.Context, stdin io.Reader, stdout io.Writer, command ...string) error
 
-// Session sends all requests to one process, because starting a process and connecting to Ceph costs far more than
-// most operations. It starts the process for the first request, and again if the process has ended.
+// Session sends all requests to a single process that runs the script, because starting a process and connecting to
+// Ceph takes far longer than most operations. It starts the process on the first request, and starts a new one for the
+// next request if the process has exited.
 type Session struct {
 	start  Start
 	lastID atomic.Uint64
@@ -72,6 +76,7 @@ type Session struct {
 // NewSession returns a session that hasn't started its process yet.
 func NewSession(start Start) *Session { return &Session{start: start} }
 
+// answer is one line of the script's output. It has the ID of its request, because answers can arrive in any order.
 type answer struct {
 	ID     uint64          `json:"id"`
 	Result json.RawMessage `json:"result"`
@@ -85,11 +90,12 @@ type process struct {
 	err   error
 
 	requests chan []byte
-	// waiting has a channel for the answer to each ID.
+	// waiting maps the ID of each unanswered request to the channel for its answer.
 	waiting sync.Map
 }
 
-// Call implements Caller. It doesn't repeat a request whose process has ended, because it may have been executed.
+// Call implements Caller. If the process exits before it answers, Call doesn't retry the request, because the operation
+// may already have run.
 func (s *Session) Call(ctx context.Context, request Request) (json.RawMessage, error) {
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
@@ -122,6 +128,8 @@ func (s *Session) Call(ctx context.Context, request Request) (json.RawMessage, e
 	}
 }
 
+// running returns the current process, and starts one if necessary. The process outlives ctx, because later requests
+// share it.
 func (s *Session) running(ctx context.Context) *process {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -133,7 +141,8 @@ func (s *Session) running(ctx context.Context) *process {
 	stdin, toScript := io.Pipe()
 	fromScript, stdout := io.Pipe()
 	go func() {
-		// Python converts the times of objects to the local zone, which is ambiguous for one hour of the year.
+		// Python converts the modification times of objects to the local time zone, which is ambiguous for one hour
+		// when daylight saving time ends. UTC avoids that.
 		err := s.start(lifetime, stdin, stdout, "env", "TZ=UTC", "python3", "-c", loader)
 		_ = stdout.CloseWithError(cmp.Or(err, errEnded))
 	}()
@@ -159,7 +168,8 @@ func (p *process) hasEnded() bool {
 
 var errEnded = errors.New("the script in the toolbox has ended without an answer")
 
-// send writes the script and then the requests. A write only fails after the process has ended.
+// send writes the script and then the requests to the process, one per line. It ignores errors, because a write only
+// fails after the process has exited, which receive reports.
 func (p *process) send(to io.WriteCloser) {
 	defer func() { _ = to.Close() }()
 	for line, _ := json.Marshal(script); ; {
@@ -172,7 +182,7 @@ func (p *process) send(to io.WriteCloser) {
 	}
 }
 
-// receive hands out the answers, and returns why there are no more.
+// receive passes each answer to the call that is waiting for it. When the output ends, it returns the reason.
 func (p *process) receive(from io.Reader) error {
 	for decoder := json.NewDecoder(from); ; {
 		var a answer

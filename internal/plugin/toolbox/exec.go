@@ -21,10 +21,11 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 )
 
-// commandTimeout limits a command. Without a mon or a mgr, Ceph waits for five minutes or longer.
+// commandTimeout is the default time limit for a command. Without a limit, Ceph waits for five minutes or longer when
+// it can't reach a mon or a mgr.
 const commandTimeout = time.Minute
 
-// maxCommand limits a command in an error, because it can contain a script.
+// maxCommand limits how much of a command is quoted in an error, because the command can contain a whole script.
 const maxCommand = 120
 
 type timeoutKey struct{}
@@ -39,14 +40,14 @@ func timeoutOf(ctx context.Context) time.Duration {
 	return cmp.Or(timeout, commandTimeout)
 }
 
-// cephxKey matches a key of Ceph: base64 of at least 28 bytes that begin with a small number.
+// cephxKey matches a CephX key, which is the base64 encoding of at least 28 bytes that begin with a small number.
 var cephxKey = regexp.MustCompile(`A[A-Za-z0-9+/]{37,}=*`)
 
-// Stream runs a command in the first container of a pod until it ends, like kubectl exec. stdin can be nil. An error
-// has the standard error of the command, without keys.
+// Stream runs a command in the first container of a pod and waits for it to exit, like kubectl exec. stdin can be nil.
+// If the command fails, the error includes its standard error, with any CephX keys redacted.
 type Stream func(ctx context.Context, pod corev1.Pod, stdin io.Reader, stdout io.Writer, command ...string) error
 
-// NewStream returns the Stream of a cluster.
+// NewStream returns a Stream that runs commands through the API server of a cluster.
 func NewStream(config *rest.Config, core typedcorev1.CoreV1Interface) Stream {
 	return func(ctx context.Context, pod corev1.Pod, stdin io.Reader, stdout io.Writer, command ...string) error {
 		request := core.RESTClient().Post().Namespace(pod.Namespace).Resource("pods").Name(pod.Name).
@@ -62,10 +63,12 @@ func NewStream(config *rest.Config, core typedcorev1.CoreV1Interface) Stream {
 	}
 }
 
-// Exec runs a command in the first container of a pod, and returns its standard output. An error contains no key.
+// Exec runs a command in the first container of a pod, and returns its standard output. CephX keys are redacted from
+// the standard error that an error quotes.
 type Exec func(ctx context.Context, pod corev1.Pod, stdin []byte, command ...string) ([]byte, error)
 
-// Exec is an Exec for short commands. See WithTimeout.
+// Exec implements the Exec type. It is meant for short commands, and gives up after a minute unless the context sets a
+// different request timeout.
 func (s Stream) Exec(ctx context.Context, pod corev1.Pod, stdin []byte, command ...string) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeoutOf(ctx))
 	defer cancel()
@@ -96,12 +99,12 @@ func newExecutor(config *rest.Config, request *rest.Request) (remotecommand.Exec
 	})
 }
 
-// stream returns an error with the standard error, without keys.
+// stream runs the command. If it fails, the error includes its standard error, with any CephX keys redacted.
 func stream(ctx context.Context, executor remotecommand.Executor, stdin io.Reader, stdout io.Writer) error {
 	var stderr bytes.Buffer
 	err := executor.StreamWithContext(ctx, remotecommand.StreamOptions{Stdin: stdin, Stdout: stdout, Stderr: &stderr})
 	if ctx.Err() != nil {
-		// The streams can still write to the buffer.
+		// Don't read stderr here, because the executor's goroutines may still be writing to it.
 		return ctx.Err()
 	}
 	if err != nil {

@@ -1,4 +1,5 @@
-// Package toolbox runs commands and the script of package rbd in Rook's toolbox pod.
+// Package toolbox gives the plugin access to Ceph by running commands in Rook's toolbox pod, which has Ceph's tools and
+// the admin key. NewRunner runs individual commands, and NewRBD runs the script of package rbd.
 package toolbox
 
 import (
@@ -17,16 +18,18 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// toolboxLabel is on the pod of the toolbox, by Rook's manifest and by its chart.
+// App is the value of the app label on the toolbox pod. Rook's example manifest and its Helm chart both set it.
 const (
 	App          = "rook-ceph-tools"
 	toolboxLabel = rook.AppLabel + "=" + App
 )
 
-// ErrMissing is the error of a Toolbox whose pod doesn't exist or isn't ready.
+// ErrMissing means that the toolbox pod doesn't exist or isn't ready. The functions that NewRunner and NewRBD return
+// wrap it in their errors.
 var ErrMissing = errors.New("no ready pod with the label " + toolboxLabel +
 	": start Rook's toolbox (deploy/examples/toolbox.yaml)")
 
+// findToolbox returns a toolbox pod in the namespace that is ready.
 func findToolbox(ctx context.Context, core typedcorev1.CoreV1Interface, namespace string) (corev1.Pod, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeoutOf(ctx))
 	defer cancel()
@@ -41,7 +44,8 @@ func findToolbox(ctx context.Context, core typedcorev1.CoreV1Interface, namespac
 	return pods.Items[i], nil
 }
 
-// NewRunner returns a Toolbox that runs its commands in Rook's toolbox in the namespace.
+// NewRunner returns a function that runs a command in the namespace's toolbox pod, and returns its standard output. The
+// function looks up the pod again for each command.
 func NewRunner(
 	exec Exec, core typedcorev1.CoreV1Interface, namespace string,
 ) func(ctx context.Context, stdin []byte, command ...string) ([]byte, error) {
@@ -54,8 +58,9 @@ func NewRunner(
 	}
 }
 
-// NewRBD returns a Caller whose requests share one process in Rook's toolbox in the namespace. That process starts with
-// the first request, and ends with this program. Each request has the time limit of WithTimeout.
+// NewRBD returns an rbd.Caller whose requests share one process in the namespace's toolbox pod. The process starts with
+// the first request, and ends when this program exits. Each request times out after a minute, unless its context sets a
+// different request timeout.
 func NewRBD(stream Stream, core typedcorev1.CoreV1Interface, namespace string) rbd.Caller {
 	session := rbd.NewSession(func(ctx context.Context, stdin io.Reader, stdout io.Writer, command ...string) error {
 		pod, err := findToolbox(ctx, core, namespace)
@@ -76,6 +81,7 @@ func NewRBD(stream Stream, core typedcorev1.CoreV1Interface, namespace string) r
 	}
 }
 
+// IsReady returns whether a pod is ready and isn't being deleted.
 func IsReady(pod corev1.Pod) bool {
 	return pod.DeletionTimestamp == nil && slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
 		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
