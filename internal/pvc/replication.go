@@ -6,6 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 )
@@ -39,8 +40,8 @@ func (v *Volume) CheckUnmanaged(ctx context.Context) error {
 		}
 	}
 	if manager != "" {
-		return obstacle.Refuse("%s in %s manages it: change that object instead (docs/volume-replication.md)",
-			manager, v.Cluster.Name)
+		return obstacle.Refuse("%s in %s manages it: change that object instead (%s)",
+			manager, v.Cluster.Name, advice.Docs+"volume-replication.md#volumes-that-the-volume-commands-refuse")
 	}
 	return nil
 }
