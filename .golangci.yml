@@ -105,7 +105,7 @@ linters:
             - {pkg: net/http, desc: "a decision is a pure function"}
             - {pkg: log, desc: "a decision returns a reason and logs nothing"}
         leaves:
-          files: ["**/internal/kube/*.go", "**/internal/outcome/*.go", "**/certs/*.go", "!$test"]
+          files: ["**/internal/kube/*.go", "**/internal/obstacle/*.go", "**/internal/outcome/*.go", "**/certs/*.go", "!$test"]
           list-mode: lax
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "it depends on no other package of the product"}
@@ -215,6 +215,21 @@ linters:
             - github.com/rook-clusterset/rook-clusterset/internal/rook$
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "webhook reads and writes through the interfaces that its caller passes"}
+        rbd:
+          files: ["**/internal/rbd/*.go", "!$test"]
+          list-mode: lax
+          deny:
+            - {pkg: k8s.io, desc: "rbd knows only Ceph"}
+            - {pkg: sigs.k8s.io, desc: "rbd knows only Ceph"}
+            - {pkg: github.com/rook-clusterset/rook-clusterset/internal/pvc, desc: "rbd knows only Ceph"}
+            - {pkg: github.com/rook-clusterset/rook-clusterset/internal/plugin, desc: "rbd doesn't depend on a command"}
+        pvc:
+          files: ["**/internal/pvc/*.go", "!$test"]
+          list-mode: lax
+          deny:
+            - {pkg: github.com/rook-clusterset/rook-clusterset/internal/rbd, desc: "pvc knows only Kubernetes"}
+            - {pkg: github.com/rook-clusterset/rook-clusterset/internal/plugin, desc: "pvc doesn't depend on a command"}
+            - {pkg: github.com/spf13/cobra, desc: "pvc doesn't depend on a command"}
         commands:
           files: ["**/internal/plugin/**", "!$test"]
           list-mode: lax
@@ -259,6 +274,7 @@ linters:
           list-mode: lax
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset/internal/plugin, desc: only the commands use the code of the plugin}
+            - {pkg: github.com/rook-clusterset/rook-clusterset/internal/rbd, desc: the manager never holds a Ceph key}
         main:
           files: ["**/main.go", "!**/e2e/**", "!**/.ci/**", "!**/hack/**"]
           list-mode: strict
