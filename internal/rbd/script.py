@@ -75,6 +75,11 @@ def command(_, *args):
     return run(("rbd",) + args)
 
 
+def versions(_):
+    """Returns the versions of the daemons, and that of this pod's own Ceph programs and libraries."""
+    return list(mon_command("versions")["overall"]) + [run(["rbd", "--version"])]
+
+
 def pool_id(pool):
     return pool.get_pool_id()
 
@@ -561,7 +566,7 @@ def restore(pool, name, source_name):
 OPERATIONS = {function.__name__: function for function in (
     command, pool_id, data_pool_for, describe, report, descendants, clients, mirror, schedule, metadata, set_metadata,
     omap, set_omap, remove_object, images, delete_delay, space, changed, checksums, rewrite, compare, saved, save, hide,
-    reveal, promote_by_force, promote_or_exit, end_promotion, restore, replace_snapshots, remove_image,
+    reveal, promote_by_force, promote_or_exit, end_promotion, restore, replace_snapshots, remove_image, versions,
 )}
 answering = threading.Lock()
 

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -15,7 +16,11 @@ import (
 // Wide is the format that adds more columns to a table.
 const Wide = "wide"
 
-var formats = []string{"json", "yaml", "name", "jsonpath=TEMPLATE", Wide}
+var (
+	formats = []string{"json", "yaml", "name", "jsonpath=TEMPLATE", Wide}
+	// formatsWithoutTable are those of a command that doesn't print a table.
+	formatsWithoutTable = []string{"json", "yaml", "jsonpath=TEMPLATE"}
+)
 
 // Flags are the flags of kubectl for the output, without Go templates: they would make the program half as large
 // again.
@@ -33,6 +38,24 @@ func AddFlags(cmd *cobra.Command, format string) *Flags {
 		cmd.Flags().BoolVar(&o.NoHeaders, "no-headers", false, "print only the rows of the table")
 	}
 	cmd.PreRunE = func(*cobra.Command, []string) error {
+		_, err := o.printer(false)
+		return err
+	}
+	return o
+}
+
+// AddFlagsWithoutTable adds the flag for a command that prints lines of text for people, or else an object for
+// programs. Such a command only calls Print if ForPeople is false, and doesn't pass a table.
+func AddFlagsWithoutTable(cmd *cobra.Command) *Flags {
+	o := &Flags{}
+	list := strings.Join(formatsWithoutTable, ", ")
+	cmd.Flags().StringVarP(&o.Format, "output", "o", "", "format: "+list)
+	CompleteFlag(cmd, "output", func() []string { return formatsWithoutTable })
+	cmd.PreRunE = func(*cobra.Command, []string) error {
+		name, _, _ := strings.Cut(o.Format, "=")
+		if o.Format != "" && name != "jsonpath" && !slices.Contains(formatsWithoutTable, o.Format) {
+			return fmt.Errorf("--output is %q, but it must be one of %s", o.Format, list)
+		}
 		_, err := o.printer(false)
 		return err
 	}

@@ -30,8 +30,9 @@ const maxCommand = 120
 
 type timeoutKey struct{}
 
-// WithTimeout returns a context in which each command has this limit, instead of a minute.
-func WithTimeout(ctx context.Context, timeout time.Duration) context.Context {
+// WithRequestTimeout returns a context in which each command and each request to the script may take this long, instead
+// of a minute. Unlike context.WithTimeout, it doesn't set a deadline for the context itself.
+func WithRequestTimeout(ctx context.Context, timeout time.Duration) context.Context {
 	return context.WithValue(ctx, timeoutKey{}, timeout)
 }
 

@@ -17,85 +17,85 @@ func handleOf(pv *corev1.PersistentVolume) (rbd.Handle, bool) {
 	return h, isKnown && !pvc.IsStatic(pv)
 }
 
-func (c *replica) readRecord(ctx context.Context, h rbd.Handle) (rbd.CSIRecord, error) {
-	record, err := c.script().CSIRecord(ctx, h)
-	return record, c.cluster.unreadable("read the CSI driver's record of it", err)
+func (s *side) readCSIRecord(ctx context.Context, h rbd.Handle) (rbd.CSIRecord, error) {
+	record, err := s.pool().CSIRecord(ctx, h)
+	return record, s.cluster.unreadable("read the CSI driver's record of it", err)
 }
 
 // checkHandle refuses a PersistentVolume for which the driver would look in another place than that of the image.
 // source is the same volume in the other cluster, or nil.
-func (c *replica) checkHandle(ctx context.Context, source *replica) error {
-	h, isKnown := handleOf(c.PV)
+func (s *side) checkHandle(ctx context.Context, source *side) error {
+	h, isKnown := handleOf(s.PV)
 	if !isKnown {
-		if source == nil || pvc.IsStatic(c.PV) {
+		if source == nil || pvc.IsStatic(s.PV) {
 			return nil
 		}
 		// An unknown handle is only trusted in the original, whose peer is static because of it.
 		if !pvc.IsStatic(source.PV) {
-			return c.UnusableError("has a volumeHandle that doesn't lead to its image")
+			return s.UnusableError("has a volumeHandle that doesn't lead to its image")
 		}
 		return nil
 	}
-	poolID, err := c.poolID(ctx)
+	poolID, err := s.poolID(ctx)
 	if err != nil {
 		return err
 	}
-	if h.ClusterID != c.rookNamespace || h.PoolID != poolID {
-		return c.UnusableError("has a volumeHandle for pool ID %d of %s, but the image is in pool ID %d of %s",
-			h.PoolID, h.ClusterID, poolID, c.rookNamespace)
+	if h.ClusterID != s.rookNamespace || h.PoolID != poolID {
+		return s.UnusableError("has a volumeHandle for pool ID %d of %s, but the image is in pool ID %d of %s",
+			h.PoolID, h.ClusterID, poolID, s.rookNamespace)
 	}
-	record, err := c.readRecord(ctx, h)
-	if name := record.Image; name != "" && name != c.imageName {
+	record, err := s.readCSIRecord(ctx, h)
+	if name := record.Image; name != "" && name != s.imageName {
 		return obstacle.Refuse("the CSI driver in %s knows its volumeHandle as image %s/%s. Remove that volume there",
-			c.cluster.Name, c.pool, name)
+			s.cluster.Name, s.poolName, name)
 	}
 	return err
 }
 
-// checkRecorded refuses a PersistentVolume whose image the driver can't find until writeRecords has run.
-func (c *replica) checkRecorded(ctx context.Context) error {
-	h, isKnown := handleOf(c.PV)
-	if !isKnown || c.imageName == h.DefaultImage() {
+// checkCSIRecord refuses a PersistentVolume whose image the driver can't find until writeCSIRecord has run.
+func (s *side) checkCSIRecord(ctx context.Context) error {
+	h, isKnown := handleOf(s.PV)
+	if !isKnown || s.imageName == h.DefaultImage() {
 		return nil
 	}
-	record, err := c.readRecord(ctx, h)
+	record, err := s.readCSIRecord(ctx, h)
 	if err == nil && record.Image == "" {
-		return obstacle.Refuse("the CSI driver in %s has no record of it: run volume protect", c.cluster.Name)
+		return obstacle.Refuse("the CSI driver in %s has no record of it: run volume protect", s.cluster.Name)
 	}
 	return err
 }
 
-// writeRecords tells the driver about the volume, unless it already knows it. This has to come before the
+// writeCSIRecord tells the driver about the volume, unless it already knows it. This has to come before the
 // PersistentVolume: the driver otherwise writes a part of the record itself, which its omap generator can't complete.
-func (r Run) writeRecords(ctx context.Context, c *replica) error {
-	h, isKnown := handleOf(c.PV)
+func (r *runner) writeCSIRecord(ctx context.Context, s *side) error {
+	h, isKnown := handleOf(s.PV)
 	if !isKnown {
 		return nil
 	}
-	record, err := c.readRecord(ctx, h)
+	record, err := s.readCSIRecord(ctx, h)
 	if err != nil || record.Image != "" {
 		return err
 	}
-	return r.change(c, "register it with the CSI driver", func() error {
-		return c.script().WriteCSIRecord(ctx, h, rbd.CSIRecord{Image: c.imageName, PersistentVolume: c.PV.Name})
+	return r.change(s, "register it with the CSI driver", func() error {
+		return s.pool().WriteCSIRecord(ctx, h, rbd.CSIRecord{Image: s.imageName, PersistentVolume: s.PV.Name})
 	})
 }
 
-// removeRecords undoes writeRecords, or what the driver has written when it provisioned the volume.
-func (r Run) removeRecords(ctx context.Context, c *replica) error {
-	h, isKnown := handleOf(c.PV)
+// removeCSIRecord undoes writeCSIRecord, or what the driver has written when it provisioned the volume.
+func (r *runner) removeCSIRecord(ctx context.Context, s *side) error {
+	h, isKnown := handleOf(s.PV)
 	if !isKnown {
 		return nil
 	}
-	record, err := c.readRecord(ctx, h)
+	record, err := s.readCSIRecord(ctx, h)
 	if err != nil {
 		return err
 	}
-	if name := record.Image; name != "" && name != c.imageName {
+	if name := record.Image; name != "" && name != s.imageName {
 		return nil
 	}
-	return r.change(c, "remove the CSI driver's records of it", func() error {
-		return c.script().RemoveCSIRecord(ctx, h, cmp.Or(record.PersistentVolume, c.PV.Name),
-			c.PV.Spec.CSI.VolumeAttributes["journalPool"])
+	return r.change(s, "remove the CSI driver's records of it", func() error {
+		return s.pool().RemoveCSIRecord(ctx, h, cmp.Or(record.PersistentVolume, s.PV.Name),
+			s.PV.Spec.CSI.VolumeAttributes["journalPool"])
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"slices"
 	"strings"
@@ -18,11 +19,11 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/cmdline"
-	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
 	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 // volumeOptions are the flags that the subcommands of volume share.
@@ -49,7 +50,8 @@ func Command() *cobra.Command {
 			"The commands run with your own permissions and need Rook's toolbox. If one is interrupted, you can " +
 			"safely run it again. Only one command can change a volume at a time. They never stop or start your " +
 			"application, and only unprotect deletes a PVC.\n" +
-			"The exit code is 1 if the state of a volume doesn't allow the command, and 2 for any other error.",
+			"With -o json, each command prints a result for each volume, and shows its progress on the standard " +
+			"error. The exit code is 1 if the state of a volume doesn't allow the command, and 2 for any other error.",
 		Args: cmdline.NoArguments,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
@@ -60,6 +62,7 @@ func Command() *cobra.Command {
 func protectCommand() *cobra.Command {
 	var o volumeOptions
 	var protect ProtectOptions
+	var interval string
 	cmd := &cobra.Command{
 		Use:   "protect FROM TO [PVC...]",
 		Short: "Start mirroring volumes and create their PVCs in the other cluster",
@@ -70,20 +73,20 @@ func protectCommand() *cobra.Command {
 			"finds its data when you deploy it there. The reclaim policy of both PersistentVolumes is set to Retain.",
 		Example: "  " + output.Program + " volume protect east west -n shop data",
 	}
-	cmd.Flags().StringVar(&protect.Interval, "interval", "",
+	cmd.Flags().StringVar(&interval, "interval", "",
 		"time between snapshots, which determines the RPO; defaults to the volume's "+
-			"current interval, or "+DefaultInterval)
+			"current interval, or "+defaultInterval.String())
 	cmd.Flags().StringVar(&protect.StorageClass, "storage-class", "",
 		"StorageClass in the second cluster to take the CSI driver and Secrets from, if several use the pool")
 	cmd.Flags().BoolVar(&protect.OnlyNew, "only-new", false,
 		"skip volumes that are already protected, and continue if one can't be protected; useful in a scheduled job")
 	o.CompleteFlag(cmd, "storage-class", cluster.StorageClassNames)
-	return o.changes(cmd, func(ctx context.Context, r Run, contexts []string) error {
-		if protect.Interval != "" && !IsInterval(protect.Interval) {
-			return fmt.Errorf("--interval is %q, but it must be in minutes, hours or days, such as 5m, "+
-				"2h or 1d", protect.Interval)
+	return o.changes(cmd, func(ctx context.Context, options Options, contexts []string) (Report, error) {
+		if protect.Interval = rbd.ParseInterval(interval); interval != "" && protect.Interval == 0 {
+			return Report{}, fmt.Errorf("--interval is %q, but it must be in minutes, hours or days, such as 5m, "+
+				"2h or 1d", interval)
 		}
-		return r.Protect(ctx, o.open(contexts[0]), o.open(contexts[1]), protect)
+		return options.Protect(ctx, o.open(contexts[0]), o.open(contexts[1]), protect), nil
 	})
 }
 
@@ -111,13 +114,13 @@ func failoverCommand() *cobra.Command {
 		"don't compare the data first; this is faster for large volumes, but relies on Ceph's report that the copies "+
 			"are complete")
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
-	return o.changes(cmd, func(ctx context.Context, r Run, contexts []string) error {
+	return o.changes(cmd, func(ctx context.Context, options Options, contexts []string) (Report, error) {
 		from, to := o.open(contexts[0]), o.open(contexts[1])
-		r.SkipComparison = skipComparison
+		options.SkipComparison = skipComparison
 		if force {
-			return r.ForceFailover(ctx, from, to)
+			return options.ForceFailover(ctx, from, to), nil
 		}
-		return r.Failover(ctx, from, to)
+		return options.Failover(ctx, from, to), nil
 	})
 }
 
@@ -141,13 +144,13 @@ func resyncCommand() *cobra.Command {
 	cluster.CompleteWithContexts(cmd, "discard")
 	cmd.Flags().BoolVar(&isPermanent, "permanently", false, "discard images even if Ceph won't keep them in the trash")
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
-	return o.changes(cmd, func(ctx context.Context, r Run, contexts []string) error {
+	return o.changes(cmd, func(ctx context.Context, options Options, contexts []string) (Report, error) {
 		i := slices.Index(contexts, discard)
 		if i < 0 {
-			return fmt.Errorf("choose which version to discard with --discard %s "+
+			return Report{}, fmt.Errorf("choose which version to discard with --discard %s "+
 				"or --discard %s", contexts[0], contexts[1])
 		}
-		return r.Resync(ctx, o.open(contexts[1-i]), o.open(discard), isPermanent)
+		return options.Resync(ctx, o.open(contexts[1-i]), o.open(discard), isPermanent), nil
 	})
 }
 
@@ -163,8 +166,8 @@ func unprotectCommand() *cobra.Command {
 		Example: "  " + output.Program + " volume unprotect east west -n shop data",
 	}
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
-	return o.changes(cmd, func(ctx context.Context, r Run, contexts []string) error {
-		return r.Unprotect(ctx, o.open(contexts[0]), o.open(contexts[1]))
+	return o.changes(cmd, func(ctx context.Context, options Options, contexts []string) (Report, error) {
+		return options.Unprotect(ctx, o.open(contexts[0]), o.open(contexts[1])), nil
 	})
 }
 
@@ -219,32 +222,42 @@ func (o *volumeOptions) selection(args []string) (s pvc.Selection, err error) {
 	return s, nil
 }
 
-// changes completes a command that changes volumes.
+// changes adds the flags and the output that all commands share that change volumes. do only returns an error for a
+// wrong flag.
 func (o *volumeOptions) changes(
-	cmd *cobra.Command, do func(ctx context.Context, r Run, contexts []string) error,
+	cmd *cobra.Command, do func(ctx context.Context, options Options, contexts []string) (Report, error),
 ) *cobra.Command {
 	o.addSelection(cmd)
 	cmd.Flags().BoolVar(&o.dryRun, "dry-run", false, "check the volumes and print what would change, without "+
 		"changing anything")
 	cmd.Flags().DurationVar(&o.timeout, "timeout", time.Hour, "how long to wait for each step")
 	cmd.Flags().BoolVar(&o.verbose, "verbose", false, "show the progress of each volume, even if there are many")
+	format := output.AddFlagsWithoutTable(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		selection, err := o.selection(args)
 		if err != nil {
 			return err
 		}
+		// A format for programs has the standard output to itself.
+		terminal := cmd.OutOrStdout()
+		if !format.ForPeople() {
+			terminal = cmd.ErrOrStderr()
+		}
 		var printing sync.Mutex
-		err = do(toolbox.WithTimeout(cmd.Context(), o.requestTimeout), Run{
+		report, err := do(toolbox.WithRequestTimeout(cmd.Context(), o.requestTimeout), Options{
 			Selection: selection, DryRun: o.dryRun, Timeout: o.timeout, Interval: 2 * time.Second,
 			Verbose: o.verbose, Holder: holder(cmd, args[:2]),
-			Confirm: func(question string) error { return o.confirm(cmd, question) },
+			Confirm: func(question string) error { return o.confirm(cmd, terminal, question) },
 			Print: func(line string) {
 				printing.Lock()
 				defer printing.Unlock()
-				output.PrintText(cmd.OutOrStdout(), "", line)
+				output.PrintText(terminal, "", line)
 			},
 		}, args[:2])
-		return summarize(cmd, err)
+		if err != nil {
+			return err
+		}
+		return printReport(cmd, format, report)
 	}
 	return cmd
 }
@@ -256,38 +269,17 @@ func holder(cmd *cobra.Command, contexts []string) string {
 	return fmt.Sprintf("volume %s %s, run by %s on %s", cmd.Name(), strings.Join(contexts, " "), name, host)
 }
 
-// summarize prints the errors of a command, and returns the last one with the exit code.
-func summarize(cmd *cobra.Command, err error) error {
-	if err == nil {
-		return nil
-	}
-	last := printAllButLast(cmd, err)
-	if obstacle.IsRefused(err) {
-		return output.Unhealthy(last)
-	}
-	return last
-}
-
-// printAllButLast prints each line of the error as an error of its own, and returns the last line for the caller.
-func printAllButLast(cmd *cobra.Command, err error) error {
-	lines := strings.Split(err.Error(), "\n")
-	for _, line := range lines[:len(lines)-1] {
-		output.PrintText(cmd.ErrOrStderr(), "error: ", line)
-	}
-	return errors.New(lines[len(lines)-1])
-}
-
-func (o *volumeOptions) confirm(cmd *cobra.Command, question string) error {
+func (o *volumeOptions) confirm(cmd *cobra.Command, terminal io.Writer, question string) error {
 	if o.yes {
 		return nil
 	}
-	output.PrintText(cmd.OutOrStdout(), "", question)
+	output.PrintText(terminal, "", question)
 	in, isFile := cmd.InOrStdin().(*os.File)
 	if !isFile || !term.IsTerminal(int(in.Fd())) {
 		return errors.New("nothing was changed, because there is no terminal to ask for confirmation. Add --yes to " +
 			"confirm")
 	}
-	fmt.Fprint(cmd.OutOrStdout(), "Type yes to continue: ")
+	fmt.Fprint(terminal, "Type yes to continue: ")
 	answers := make(chan string, 1)
 	go func() {
 		answer, _ := bufio.NewReader(in).ReadString('\n')

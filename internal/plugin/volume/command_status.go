@@ -47,24 +47,31 @@ func statusCommand() *cobra.Command {
 		if maxAge < 0 {
 			return fmt.Errorf("--max-age is %s, but it must be a positive duration, such as 15m", maxAge)
 		}
-		r := Run{Selection: selection, Print: func(line string) { output.PrintText(cmd.ErrOrStderr(), "", line) }}
 		second := Cluster{Name: args[1], Err: errors.New("the other cluster wasn't named")}
 		if !hasOneContext {
 			second = o.open(args[1])
 		}
-		ctx := toolbox.WithTimeout(cmd.Context(), o.requestTimeout)
-		states, err := r.Status(ctx, o.open(args[0]), second, maxAge)
+		ctx := toolbox.WithRequestTimeout(cmd.Context(), o.requestTimeout)
+		report, err := Options{Selection: selection}.Status(ctx, o.open(args[0]), second, maxAge)
 		if err != nil {
 			// Exit code 1 is for volumes that were found.
 			return printAllButLast(cmd, err)
 		}
-		return printVolumes(cmd.OutOrStdout(), outputFlags, selection.Namespace, states)
+		return printVolumes(cmd.OutOrStdout(), outputFlags, selection.Namespace, report)
 	}
 	return cmd
 }
 
+// statusList is a StatusReport in the formats for programs.
+type statusList struct {
+	output.List[Status]
+
+	Notes []string `json:"notes,omitempty"`
+}
+
 // printVolumes prints the namespace of each volume if namespace is empty.
-func printVolumes(w io.Writer, outputFlags *output.Flags, namespace string, volumes []Status) error {
+func printVolumes(w io.Writer, outputFlags *output.Flags, namespace string, report StatusReport) error {
+	volumes := report.Volumes
 	table, failed := output.NewTable(6, "PVC", "Primary", "Copy", "Age", "Interval", "State", "Image"), 0
 	for _, v := range volumes {
 		age := ""
@@ -80,7 +87,8 @@ func printVolumes(w io.Writer, outputFlags *output.Flags, namespace string, volu
 		table.Rows = append(table.Rows, output.NewRow("v1 PersistentVolumeClaim", v.Namespace, v.Claim,
 			v.Claim, strings.Join(v.Primary, ","), v.CopyIn, age, v.Interval, string(v.State), v.Image))
 	}
-	more, err := outputFlags.Print(w, output.NewList("VolumeList", volumes), table, namespace == "")
+	list := statusList{List: output.NewList("VolumeList", volumes), Notes: report.Notes}
+	more, err := outputFlags.Print(w, list, table, namespace == "")
 	if err != nil {
 		return err
 	}
@@ -93,6 +101,11 @@ func printVolumes(w io.Writer, outputFlags *output.Flags, namespace string, volu
 			if more {
 				output.PrintText(w, name+": ", text)
 			}
+		}
+	}
+	for _, note := range report.Notes {
+		if more {
+			output.PrintText(w, "", note)
 		}
 	}
 	if failed > 0 {

@@ -28,7 +28,7 @@ var (
 
 // command is one run of a command, with its output.
 type command struct {
-	Run
+	Options
 
 	*world
 
@@ -44,12 +44,14 @@ type command struct {
 	written   []string
 	printed   strings.Builder
 	questions []string
+	// report is the result of the last action.
+	report Report
 }
 
 // command selects the named PVCs of the namespace shop, or all of them.
 func (w *world) command(names ...string) *command {
 	c := &command{world: w}
-	c.Run = Run{
+	c.Options = Options{
 		Selection: pvc.Selection{Namespace: "shop", Names: names}, Timeout: hangTimeout, Interval: 2 * time.Second,
 		Holder: "a test",
 		Confirm: func(question string) error {
@@ -87,47 +89,57 @@ func (c *command) must(do action) string {
 	return c.output()
 }
 
+// keep stores the report of the command, and returns its errors.
+func (c *command) keep(report Report) error {
+	c.report = report
+	return report.Err()
+}
+
 type action = func(*command) error
 
 func protect(c *command) error { return protectEvery("")(c) }
 
 func protectEvery(interval string) action {
 	return func(c *command) error {
-		return c.Protect(c.t.Context(), c.east.cluster(c), c.west.cluster(c), ProtectOptions{Interval: interval})
+		return c.keep(c.Protect(c.t.Context(), c.east.cluster(c), c.west.cluster(c), ProtectOptions{Interval: rbd.ParseInterval(interval)}))
 	}
 }
 
-func toWest(c *command) error { return c.Failover(c.t.Context(), c.east.cluster(c), c.west.cluster(c)) }
+func toWest(c *command) error {
+	return c.keep(c.Failover(c.t.Context(), c.east.cluster(c), c.west.cluster(c)))
+}
 
-func toEast(c *command) error { return c.Failover(c.t.Context(), c.west.cluster(c), c.east.cluster(c)) }
+func toEast(c *command) error {
+	return c.keep(c.Failover(c.t.Context(), c.west.cluster(c), c.east.cluster(c)))
+}
 
 func unprotect(c *command) error {
-	return c.Unprotect(c.t.Context(), c.east.cluster(c), c.west.cluster(c))
+	return c.keep(c.Unprotect(c.t.Context(), c.east.cluster(c), c.west.cluster(c)))
 }
 
 func forceWest(c *command) error {
-	return c.ForceFailover(c.t.Context(), c.east.cluster(c), c.west.cluster(c))
+	return c.keep(c.ForceFailover(c.t.Context(), c.east.cluster(c), c.west.cluster(c)))
 }
 
 func forceEast(c *command) error {
-	return c.ForceFailover(c.t.Context(), c.west.cluster(c), c.east.cluster(c))
+	return c.keep(c.ForceFailover(c.t.Context(), c.west.cluster(c), c.east.cluster(c)))
 }
 
 func discardEast(c *command) error {
-	return c.Resync(c.t.Context(), c.west.cluster(c), c.east.cluster(c), false)
+	return c.keep(c.Resync(c.t.Context(), c.west.cluster(c), c.east.cluster(c), false))
 }
 
 func discardWest(c *command) error {
-	return c.Resync(c.t.Context(), c.east.cluster(c), c.west.cluster(c), false)
+	return c.keep(c.Resync(c.t.Context(), c.east.cluster(c), c.west.cluster(c), false))
 }
 
 // status returns the state of each volume by the name of its PVC.
 func (c *command) status() map[string]Status {
 	c.t.Helper()
-	states, err := c.Status(c.t.Context(), c.east.cluster(c), c.west.cluster(c), 0)
+	report, err := c.Status(c.t.Context(), c.east.cluster(c), c.west.cluster(c), 0)
 	require.NoError(c.t, err)
 	byName := map[string]Status{}
-	for _, s := range states {
+	for _, s := range report.Volumes {
 		byName[s.Claim] = s
 	}
 	return byName
@@ -166,7 +178,7 @@ func (c *command) request(s *site, write string, send func() error) error {
 
 var readingOperations = []string{
 	"command", "pool_id", "data_pool_for", "describe", "report", "descendants", "clients", "metadata", "omap", "images",
-	"delete_delay", "space", "changed", "checksums", "compare", "saved",
+	"delete_delay", "space", "changed", "checksums", "compare", "saved", "versions",
 }
 
 // describeWrite returns "" for a request that only reads.

@@ -3,57 +3,50 @@ package volume
 import (
 	"context"
 	"errors"
-	"maps"
-	"slices"
 	"sync"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
-	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
-// maxCompared is the number of images that the script reads at the same time. More would only wait there, while their
-// time runs out.
+// A planned failover compares each copy with its original, because only the data shows whether they are equal. Ceph
+// calls a copy complete even if rbd-mirror has skipped an object or a zeroed range. The scripts
+// rbd-mirror-skips-an-object-when-it-resumes.sh and rbd-mirror-keeps-zeroed-objects.sh in findings/ show both cases.
+
+// maxCompared is the number of images that the script reads at the same time. More requests would only wait there
+// while their time runs out.
 const maxCompared = 4
 
-// compareAll returns the offsets of the chunks that differ, for each volume that has such chunks. Only the data shows
-// that: Ceph calls a copy complete after it has skipped an object or a zeroed range. See the scripts
-// rbd-mirror-skips-an-object-when-it-resumes.sh and rbd-mirror-keeps-zeroed-objects.sh in findings/.
-func (r Run) compareAll(ctx context.Context, pairs []pair) (map[pair][]int64, error) {
-	if r.SkipComparison || r.DryRun {
-		return nil, nil
+// compare sets the differences of each volume, unless the user has turned the comparison off.
+func (f *plannedFailover) compare(ctx context.Context, moves []*move) error {
+	if f.SkipComparison {
+		return nil
 	}
-	found := map[pair][]int64{}
-	var storing sync.Mutex
-	errs := eachWithLimit(maxCompared, pairs, func(p pair) error {
-		r.progress(p, "compare the data of both clusters")
-		offsets, err := p.compare(toolbox.WithTimeout(ctx, r.Timeout))
-		storing.Lock()
-		defer storing.Unlock()
-		if len(offsets) > 0 {
-			found[p] = offsets
-		}
+	return errors.Join(callConcurrently(maxCompared, moves, func(m *move) error {
+		f.progress(m, "compare the data of both clusters")
+		var err error
+		m.differences, err = m.findDifferences(f.forLongRequest(ctx))
 		return err
-	})
-	return found, errors.Join(errs...)
+	})...)
 }
 
-func (p pair) compare(ctx context.Context) ([]int64, error) {
+// findDifferences reads both images at the same time, and returns the offsets of the chunks that differ.
+func (p pair) findDifferences(ctx context.Context) ([]int64, error) {
 	var sums [2]map[int64]string
 	var errs [2]error
 	var reading sync.WaitGroup
-	for i, c := range p.sides() {
+	for i, s := range p.sides() {
 		reading.Go(func() {
 			var err error
-			sums[i], err = c.script().Checksums(ctx, c.openName())
-			errs[i] = c.cluster.unreadable("read its data", err)
+			sums[i], err = s.pool().Checksums(ctx, s.openName())
+			errs[i] = s.cluster.unreadable("read its data", err)
 		})
 	}
 	reading.Wait()
 	switch err := errors.Join(errs[:]...); {
 	case errors.Is(err, context.DeadlineExceeded):
-		// This is no sign that a cluster is down.
+		// The error isn't wrapped, because it is no sign that a cluster is down.
 		return nil, errors.New("its data couldn't be compared in time: raise --timeout, or add --skip-comparison")
 	case err != nil:
 		return nil, err
@@ -61,37 +54,38 @@ func (p pair) compare(ctx context.Context) ([]int64, error) {
 	return rbd.Differences(sums[0], sums[1]), nil
 }
 
-// repairCopies makes the copies of unused primary images equal to them, after a snapshot of each has arrived.
-func (r Run) repairCopies(ctx context.Context, pairs []pair) error {
-	offsets, err := r.compareAll(ctx, pairs)
-	if err != nil || len(offsets) == 0 {
+// repair makes damaged copies equal to their originals. It writes the chunks that differ to the primary image again,
+// sends them with a new snapshot, and compares the images once more.
+func (f *plannedFailover) repair(ctx context.Context, damaged []*move) error {
+	if err := f.awaitSourcesUnused(ctx, damaged); err != nil {
 		return err
 	}
-	damaged := slices.DeleteFunc(slices.Clone(pairs), func(p pair) bool { return offsets[p] == nil })
-	if err := r.checkUnused(ctx, sources(damaged)); err != nil {
-		return err
-	}
-	err = all(damaged, func(p pair) error {
-		r.say(p, "the copy in %s differs from its original in %d chunks, although Ceph calls it complete",
-			p.to.cluster.Name, len(offsets[p]))
-		return r.change(p.from, "mark those chunks to be copied again", func() error {
-			return p.from.script().Rewrite(toolbox.WithTimeout(ctx, r.Timeout), p.from.openName(), offsets[p])
+	err := forEach(damaged, func(m *move) error {
+		f.say(m, "the copy in %s differs from its original in %d chunks, although Ceph calls it complete",
+			m.to.cluster.Name, len(m.differences))
+		return f.change(m.from, "mark those chunks to be copied again", func() error {
+			return m.from.pool().Rewrite(f.forLongRequest(ctx), m.from.openName(), m.differences)
 		})
 	})
 	if err != nil {
 		return err
 	}
-	if err := r.sendSnapshots(ctx, damaged); err != nil {
+	if err := forEach(damaged, func(m *move) error { return f.snapshot(ctx, m) }); err != nil {
 		return err
 	}
-	return r.checkEqual(ctx, damaged, func(p pair) error {
-		return obstacle.Refuse("the copy in %s still differs from its original. Run this command again. If that doesn't "+
-			"help, get a new copy in the toolbox of %[1]s: %s", p.to.cluster.Name, advice.ResyncImage(p.to.spec()))
+	err = await(ctx, f.runner, f.Timeout, damaged, func(m *move) error { return f.checkSnapshot(ctx, m) })
+	if err != nil {
+		return err
+	}
+	return f.checkEqual(ctx, damaged, func(m *move) error {
+		return obstacle.Refuse("the copy in %s still differs from its original. Run this command again. If that "+
+			"doesn't help, get a new copy in the toolbox of %[1]s: %s",
+			m.to.cluster.Name, advice.ResyncImage(m.to.spec()))
 	})
 }
 
-// checkEqual returns the refusal for each volume whose images differ.
-func (r Run) checkEqual(ctx context.Context, pairs []pair, refusal func(pair) error) error {
-	offsets, err := r.compareAll(ctx, pairs)
-	return errors.Join(err, all(slices.Collect(maps.Keys(offsets)), refusal))
+// checkEqual compares the volumes, and returns the refusal for each one whose images differ.
+func (f *plannedFailover) checkEqual(ctx context.Context, moves []*move, refusal func(*move) error) error {
+	err := f.compare(ctx, moves)
+	return errors.Join(err, forEach(filter(moves, func(m *move) bool { return len(m.differences) > 0 }), refusal))
 }

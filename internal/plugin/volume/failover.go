@@ -4,344 +4,314 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
-	"strings"
-	"time"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/client-go/util/exec"
-
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
-	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
-// Failover makes the selected volumes primary in the other cluster, without loss of data. It demotes none before all
-// are unused and their mirrors work, and promotes none before all data has arrived and has been compared. With the
-// clusters swapped, it takes back a failover that has not finished.
-func (r Run) Failover(ctx context.Context, from, to Cluster) error {
-	pairs, found, err := r.findPairs(ctx, from, to, "", isProtected)
-	if err == nil {
-		err = r.work(ctx, pairs, func(ctx context.Context, r Run) error {
-			return r.failOver(ctx, pairs, found)
-		})
-	}
-	if ctx.Err() == nil && seemsDown(err, from.Name) {
-		err = errors.Join(err, fmt.Errorf("a planned failover needs both clusters, and %[1]s doesn't answer. If %[1]s "+
-			"is down, add --force, which loses the writes that haven't reached %[2]s (docs/disaster.md)",
-			from.Name, to.Name))
-	}
-	return err
-}
+// A planned failover makes the volumes primary in the other cluster without losing any data. It doesn't demote any
+// volume before all of them are unused and have a correct copy, and it doesn't promote any before all demotions have
+// arrived. So the volumes of an application move together.
+//
+// After an interruption, the same command continues, and the command with the clusters swapped goes back. These are the
+// steps, and what an interruption after each one leaves behind:
+//
+//	lock                   An entry in the ConfigMap of locks in each cluster, which expires after 30 seconds.
+//	check                  Nothing, except that it undoes a forced failover that was killed before its promotion.
+//	confirm                Nothing.
+//	wait until unused      Nothing, except that a detach that had failed may have been retried.
+//	take a snapshot        One more mirror snapshot. The volume is still primary where it was, and this remains true
+//	wait for the snapshot  until the demotion.
+//	compare                Nothing.
+//	repair                 The parts in which the copy differed were written again with the same data, and sent.
+//	check again            Nothing.
+//	write the objects      The PV and the PVC exist in the receiving cluster, with the right size and labels.
+//	demote                 The volume is primary in neither cluster, so no pod can mount it. The demoted image has all
+//	wait for the demotion  data, and this remains true until the promotion.
+//	check for late writes
+//	promote                The volume is primary in the receiving cluster, and pods can mount it there.
+//	prepare for pods       Its PVC has the size of the image, and the PV that stays behind waits for its next PVC. The
+//	                       user has seen "primary in CLUSTER". Nothing is mirrored back until the next step.
+//	schedule snapshots     The finished failover.
 
-// seemsDown returns whether an error says that a cluster couldn't be reached, rather than that it said no.
-func seemsDown(err error, cluster string) bool {
-	unreadable, isUnreadable := errors.AsType[obstacle.UnreadableError](err)
-	if !isUnreadable || unreadable.Cluster != cluster {
-		return false
-	}
-	failure, hasFailed := errors.AsType[rbd.Error](unreadable.Err)
-	exit, hasExited := errors.AsType[exec.CodeExitError](unreadable.Err)
-	hasCephAnswered := hasFailed && failure.Number != rbd.TimedOut || hasExited && exit.Code != rbd.TimedOut
-	hasAPIAnswered := isDenied(unreadable.Err) || errors.Is(unreadable.Err, toolbox.ErrMissing)
-	return !hasCephAnswered && !hasAPIAnswered && !errors.Is(unreadable.Err, context.Canceled)
-}
-
-func isDenied(err error) bool { return apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err) }
-
-func (r Run) failOver(ctx context.Context, pairs []pair, found []*candidate) error {
-	receivers := destinations(pairs)
-	err := all(pairs, func(p pair) error {
-		if err := r.openPair(ctx, p); err != nil {
+// Failover makes the selected volumes primary in the cluster to. Both clusters have to work.
+func (o Options) Failover(ctx context.Context, from, to Cluster) Report {
+	report := o.run(ctx, func(ctx context.Context, r *runner) error {
+		volumes, err := r.findPairs(ctx, from, to, "", isProtected)
+		if err != nil {
 			return err
 		}
-		if err := errors.Join(p.from.checkMirrored(), p.to.checkMirrored(), p.checkNotSplit()); err != nil {
-			return err
+		var moves []*move
+		for _, v := range volumes {
+			moves = append(moves, &move{volume: v})
 		}
-		if err := p.to.CheckOneVolumePerClaim(objectsOf(receivers)); err != nil {
-			return err
-		}
-		if err := p.to.CheckClaimable(ctx); err != nil {
-			return err
-		}
-		return p.to.checkUsable(ctx, p.from)
+		f := &plannedFailover{runner: r}
+		runSteps(ctx, r, moves, f.steps())
+		return f.explainFailure(ctx, moves)
 	})
-	if err != nil {
-		return err
+	if ctx.Err() == nil && seemsDown(report.Err(), from.Name) {
+		report.Errors = append(report.Errors, fmt.Errorf("a planned failover needs both clusters, and %[1]s doesn't "+
+			"answer. If %[1]s is down, add --force, which loses the writes that haven't reached %[2]s (%[3]s)",
+			from.Name, to.Name, advice.Docs+"disaster.md"))
 	}
-	primaries := slices.DeleteFunc(slices.Clone(pairs), func(p pair) bool { return !p.from.image.IsPrimary() })
-	if err := r.confirmFailover(ctx, primaries, found); err != nil {
-		return err
+	return report
+}
+
+type plannedFailover struct {
+	*runner
+
+	// wayBack says how to take the failover back. It is empty until the demotion begins.
+	wayBack string
+	// hasLateWrites is true if a demoted image has data that its copy lacks, or a client that can still write to it.
+	hasLateWrites bool
+}
+
+func (f *plannedFailover) steps() []step[*move] {
+	isLeaving := func(m *move) bool { return m.wasPrimary }
+	isDamaged := func(m *move) bool { return len(m.differences) > 0 }
+	return []step[*move]{
+		{name: "lock", all: lockBothSides[*move](f.runner)},
+		{name: "check", all: f.check},
+		{name: "confirm", all: f.showAndConfirm},
+		{name: "wait until unused", all: f.awaitSourcesUnused, when: isLeaving},
+		{name: "take a snapshot", each: f.snapshot, when: isLeaving},
+		{name: "wait for the snapshot", each: f.checkSnapshot, when: isLeaving},
+		{name: "compare", all: f.compare, when: isLeaving, needsWrites: true},
+		{name: "repair", all: f.repair, when: isDamaged},
+		{name: "check again", all: f.awaitSourcesUnused, when: isLeaving},
+		{name: "write the objects", each: f.writePeerObjects},
+		{name: "demote", all: f.demote},
+		{name: "wait for the demotion", each: f.checkDemotion, needsWrites: true},
+		{name: "check for late writes", all: f.checkLateWrites, when: (*move).isBetweenClusters, needsWrites: true},
+		{name: "promote", each: f.promote, isIndependent: true},
+		{name: "prepare for pods", each: f.handToPods, needsWrites: true, isIndependent: true},
+		{name: "schedule snapshots", each: f.schedule, isIndependent: true},
 	}
-	if err := r.prepareDemotion(ctx, primaries); err != nil {
-		return err
-	}
-	err = all(pairs, func(p pair) error {
-		if err := r.writeObjects(ctx, p, p.intervalToKeep(ctx)); err != nil {
+}
+
+// move is the planned failover of one volume.
+type move struct {
+	*volume
+
+	// wasPrimary is true if the image was primary in the first cluster when the command began. It is false if an
+	// earlier run has already demoted it.
+	wasPrimary bool
+	// differences are the offsets of the chunks in which the copy differs from its original.
+	differences []int64
+	// interval is the snapshot interval that the image gets in the receiving cluster.
+	interval rbd.Interval
+}
+
+// isBetweenClusters returns whether the image has been demoted in the first cluster, and not promoted in the second.
+func (m *move) isBetweenClusters() bool {
+	return m.from.image.Phase() == rbd.Demoted && !m.to.image.IsPrimary()
+}
+
+// check reads both images, and refuses a volume that a pod couldn't use after the failover.
+func (f *plannedFailover) check(ctx context.Context, moves []*move) error {
+	receivers := objectsOf(destinations(moves))
+	return forEach(moves, func(m *move) error {
+		if err := f.openPair(ctx, m.pair); err != nil {
 			return err
 		}
-		if !p.from.image.IsPrimary() {
-			return nil
+		m.wasPrimary = m.from.image.IsPrimary()
+		if err := errors.Join(m.from.checkMirrored(), m.to.checkMirrored(), m.checkNotSplit()); err != nil {
+			return err
 		}
-		return r.forgetForcedFailovers(ctx, p)
+		if err := m.to.CheckOneVolumePerClaim(receivers); err != nil {
+			return err
+		}
+		if err := m.to.CheckClaimable(ctx); err != nil {
+			return err
+		}
+		return m.to.checkUsable(ctx, m.from)
 	})
-	if err != nil {
-		return err
-	}
-	wayBack := describeWayBack(pairs)
-	err = r.handOver(ctx, pairs, primaries)
-	if err == nil || r.DryRun {
-		return err
-	}
-	r.printPlaces(ctx, pairs)
-	r.summary.flush()
-	if errors.Is(err, errLateClient) {
-		return fmt.Errorf("%w. To keep them, go back: %s. Then stop any client, and fail over again", err, wayBack)
-	}
-	if slices.ContainsFunc(pairs, func(p pair) bool { return !p.from.image.IsPrimary() }) {
-		r.Print("To continue, run the same command again. To go back, " + wayBack + ".")
-	}
-	return err
 }
 
-// describeWayBack says how to take back a failover that is about to begin, without moving volumes that it didn't move.
-func describeWayBack(pairs []pair) string {
-	from, to := pairs[0].from.cluster.Name, pairs[0].to.cluster.Name
-	var moving []string
-	for _, p := range pairs {
-		if !p.to.image.IsPrimary() {
-			moving = append(moving, p.name())
-		}
-	}
-	if len(moving) == len(pairs) || len(moving) == 0 {
-		return fmt.Sprintf("run the same command with %s before %s", to, from)
-	}
-	return fmt.Sprintf("run it with %s before %s for %s. The other volumes were already primary in %[1]s",
-		to, from, strings.Join(moving, ", "))
-}
-
-// intervalToKeep returns the interval that a volume has in the cluster that it leaves.
-func (p pair) intervalToKeep(ctx context.Context) rbd.Interval {
-	if !p.from.image.IsPrimary() {
-		return p.to.interval()
-	}
-	return p.from.currentInterval(ctx)
-}
-
-// confirmFailover asks once if a whole site moves, if a PVC stays behind, or if nothing will be mirrored back.
-func (r Run) confirmFailover(ctx context.Context, pairs []pair, found []*candidate) error {
+// showAndConfirm asks once if a whole site moves, if a PVC stays behind, or if nothing will be mirrored back.
+func (f *plannedFailover) showAndConfirm(ctx context.Context, moves []*move) error {
 	isRisky := false
-	for _, v := range found {
+	for _, v := range f.volumes {
 		switch {
 		case v.protection == protected || !v.from.HasClaim():
 		case v.protection == unprotected:
 			isRisky = true
-			r.say(v, "warning: it stays in %s, because %v", v.from.cluster.Name, v.reason)
+			v.isSkipped, v.conclusion = true, v.reason.Error()
+			f.say(v, "warning: it stays in %s, because %v", v.from.cluster.Name, v.reason)
 		default:
-			r.say(v, "skipped: %v", v.reason)
+			f.skip(v, "%v", v.reason)
 		}
 	}
-	err := all(pairs, func(p pair) error { return p.from.checkReceives(ctx) })
+	leaving := filter(moves, func(m *move) bool { return m.wasPrimary })
+	err := forEach(leaving, func(m *move) error { return m.from.checkReceives(ctx) })
 	if obstacle.IsRefused(err) {
 		isRisky = true
-		r.Print("The mirror is one-way: after the failover, these volumes won't have a second copy, and you can't " +
+		f.announce("The mirror is one-way: after the failover, these volumes won't have a second copy, and you can't " +
 			"fail them back.")
 	} else if err != nil {
 		return err
 	}
-	if len(pairs) == 0 || r.DryRun || !isRisky && r.Namespace != "" {
+	isWholeSite := f.Namespace == ""
+	if len(leaving) == 0 || !isRisky && !isWholeSite {
 		return nil
 	}
-	for _, p := range pairs {
-		r.say(p, "will move to %s", p.to.cluster.Name)
+	for _, m := range leaving {
+		f.say(m, "will move to %s", m.to.cluster.Name)
 	}
-	return r.Confirm(fmt.Sprintf("Fail these volumes over to %s?", pairs[0].to.cluster.Name))
+	return f.confirm(fmt.Sprintf("Fail these volumes over to %s?", leaving[0].to.cluster.Name))
 }
 
-// prepareDemotion proves with a snapshot that data arrives. That also shortens the time in which no image is primary.
-func (r Run) prepareDemotion(ctx context.Context, pairs []pair) error {
-	if err := r.checkUnused(ctx, sources(pairs)); err != nil {
-		return err
-	}
-	if err := r.sendSnapshots(ctx, pairs); err != nil {
-		return err
-	}
-	if err := r.repairCopies(ctx, pairs); err != nil {
-		return err
-	}
-	return r.checkUnused(ctx, sources(pairs))
+func (f *plannedFailover) awaitSourcesUnused(ctx context.Context, moves []*move) error {
+	return f.awaitUnused(ctx, sources(moves))
 }
 
-// sendSnapshots takes a snapshot of each volume, and waits until it has arrived.
-func (r Run) sendSnapshots(ctx context.Context, pairs []pair) error {
-	if err := all(pairs, func(p pair) error { return r.takeSnapshot(ctx, p.from) }); err != nil {
+// snapshot takes a snapshot whose arrival proves that the mirror works. Sending most of the data now also shortens the
+// time in which neither image is primary.
+func (f *plannedFailover) snapshot(ctx context.Context, m *move) error {
+	return f.takeSnapshot(ctx, m.from)
+}
+
+// checkSnapshot returns a pending error until the newest snapshot has arrived.
+func (f *plannedFailover) checkSnapshot(ctx context.Context, m *move) error {
+	if err := errors.Join(m.to.refresh(ctx), m.checkNotSplit()); err != nil {
 		return err
 	}
-	return r.awaitCopies(ctx, pairs, func(p pair) error {
-		if err := errors.Join(p.to.readProgress(ctx), p.checkNotSplit()); err != nil {
+	if hasArrived := f.DryRun || m.hasArrived(); !hasArrived || m.to.image.Report.State != rbd.Replaying {
+		return m.awaitsTransfer(ctx, "hasn't confirmed the snapshot")
+	}
+	return nil
+}
+
+func (f *plannedFailover) writePeerObjects(ctx context.Context, m *move) error {
+	if err := f.writeObjects(ctx, m.pair, m.intervalToKeep(ctx)); err != nil {
+		return err
+	}
+	if !m.wasPrimary {
+		return nil
+	}
+	return f.forgetForcedFailovers(ctx, m.pair)
+}
+
+// forgetForcedFailovers removes the records of forced failovers from a volume whose images agree. The record of one
+// that was given up would make the next promotion look forced.
+func (f *plannedFailover) forgetForcedFailovers(ctx context.Context, p pair) error {
+	for _, s := range p.sides() {
+		if err := f.removeAnnotation(ctx, s, v1alpha1.ForcedFailoverAnnotation); err != nil {
 			return err
 		}
-		if hasArrived := r.DryRun || p.hasArrived(); !hasArrived || p.to.image.Report.State != rbd.Replaying {
-			return p.notYet(ctx, "hasn't confirmed the snapshot")
+	}
+	return nil
+}
+
+func (f *plannedFailover) demote(ctx context.Context, moves []*move) error {
+	f.wayBack = describeWayBack(moves)
+	return forEach(moves, func(m *move) error {
+		if !m.wasPrimary {
+			return nil
 		}
-		return nil
+		return f.mirror(ctx, m.from, "demote", "demote")
 	})
 }
 
-// errLateClient ends the message about a client that was still there after the demotion.
-var errLateClient = errors.New("these volumes weren't promoted, because those writes would be lost")
-
-// handOver demotes the primaries, and promotes the images of all pairs in the other cluster.
-func (r Run) handOver(ctx context.Context, pairs, primaries []pair) error {
-	err := all(primaries, func(p pair) error { return r.change(p.from, "demote", p.from.mirror(ctx, "demote")) })
-	if err != nil {
-		return err
-	}
-	if !r.DryRun {
-		if err := r.awaitCopies(ctx, pairs, func(p pair) error { return p.checkPromotion(ctx) }); err != nil {
-			return err
-		}
-		demoted := slices.DeleteFunc(slices.Clone(pairs), func(p pair) bool {
-			return p.to.image.IsPrimary() || !p.from.image.Newest().IsOwnDemotion()
-		})
-		err := r.checkNoLateWrites(ctx, sources(demoted))
-		if err == nil {
-			// These weren't compared, and can't be repaired until they are primary again.
-			demotedEarlier := slices.DeleteFunc(demoted, func(p pair) bool { return slices.Contains(primaries, p) })
-			err = r.checkEqual(ctx, demotedEarlier, func(p pair) error {
-				return obstacle.Refuse("the copy in %s lacks some of the writes in %s, although Ceph calls it complete",
-					p.to.cluster.Name, p.from.cluster.Name)
-			})
-		}
-		if obstacle.IsRefused(err) {
-			return errors.Join(err, errLateClient)
-		}
-		if err != nil {
+// checkDemotion reads both images. It returns nil if the receiving image is already primary, or if it has all data and
+// can be promoted.
+func (f *plannedFailover) checkDemotion(ctx context.Context, m *move) error {
+	if m.to.image.Phase() == rbd.Demoted {
+		// The promotion of an interrupted failover can still be running in the other toolbox.
+		if err := m.from.checkNoClient(ctx); err != nil {
 			return err
 		}
 	}
-	return r.awaitCopies(ctx, pairs, func(p pair) error { return r.promote(ctx, p) })
-}
-
-// checkPromotion reads both images. It returns nil if the receiving one is primary, or has all data and can become so.
-func (p pair) checkPromotion(ctx context.Context) error {
-	if p.to.image.Newest().IsOwnDemotion() {
-		// The promotion of an interrupted failover can still run in the other toolbox.
-		if err := p.from.checkUnwatched(ctx); err != nil {
-			return err
-		}
-	}
-	if err := p.readProgress(ctx); err != nil {
+	if err := m.refresh(ctx); err != nil {
 		return err
 	}
-	if err := p.checkNotSplit(); err != nil {
+	if err := m.checkNotSplit(); err != nil {
 		return err
 	}
-	last, newest := p.from.image.Newest(), p.to.image.Newest()
-	switch {
-	case p.to.image.IsPrimary():
+	if m.to.image.IsPrimary() {
 		return nil
-	case p.from.image.IsPrimary():
-		return obstacle.Refuse("another client has promoted it in %s again", p.from.cluster.Name)
-	case last.IsOrphan():
-		return obstacle.Refuse("a forced promotion has begun in %s: finish it with --force", p.from.cluster.Name)
-	case newest.IsOwnDemotion() && !last.IsOwn():
-		// The other cluster was never promoted, so this takes back a demotion.
-		return nil
-	case !last.IsOwnDemotion() || !newest.IsCompleteCopy() || newest.Namespace.PrimaryID != last.ID:
-		return p.notYet(ctx, "doesn't have the last snapshot")
-	case p.to.image.Report.State != rbd.BothDemoted:
+	}
+	from, to := m.from.image, m.to.image
+	switch from.Phase() {
+	case rbd.Restoring, rbd.Promoting, rbd.Primary:
+		return obstacle.Refuse("another client has promoted it in %s again", m.from.cluster.Name)
+	case rbd.Orphaned, rbd.Hidden:
+		return obstacle.Refuse("a forced promotion has begun in %s: finish it with --force", m.from.cluster.Name)
+	case rbd.FirstCopy, rbd.CompleteCopy, rbd.HalfCopied:
+		if to.Phase() == rbd.Demoted {
+			// The first cluster was never promoted, so this failover takes back a demotion.
+			return nil
+		}
+	case rbd.Demoted:
+		if to.Phase() != rbd.CompleteCopy || to.Newest().Namespace.PrimaryID != from.Newest().ID {
+			break
+		}
 		// A daemon that still works on the image would delete a snapshot that the other cluster needs, which ends in a
 		// split-brain (seen with Ceph 20.2.4).
-		return p.notYet(ctx, "has the last snapshot")
+		if to.Report.State != rbd.BothDemoted {
+			return m.awaitsTransfer(ctx, "has the last snapshot")
+		}
+		return nil
+	case rbd.Absent, rbd.Unmirrored, rbd.Unlinked, rbd.Journaled:
+		return m.from.checkMirrored()
 	}
-	return nil
+	return m.awaitsTransfer(ctx, "doesn't have the last snapshot")
 }
 
-func (r Run) promote(ctx context.Context, p pair) error {
-	if !r.DryRun {
-		if err := p.checkPromotion(ctx); err != nil {
+// checkLateWrites refuses demoted images that have data which their copies lack.
+func (f *plannedFailover) checkLateWrites(ctx context.Context, moves []*move) error {
+	err := f.checkNoLateWrites(ctx, sources(moves))
+	if err == nil {
+		// These haven't been compared, and can't be repaired until they are primary again.
+		demotedEarlier := filter(moves, func(m *move) bool { return !m.wasPrimary })
+		err = f.checkEqual(ctx, demotedEarlier, func(m *move) error {
+			return obstacle.Refuse("the copy in %s lacks some of the writes in %s, although Ceph calls it complete",
+				m.to.cluster.Name, m.from.cluster.Name)
+		})
+	}
+	f.hasLateWrites = obstacle.IsRefused(err)
+	return err
+}
+
+func (f *plannedFailover) promote(ctx context.Context, m *move) error {
+	if !f.DryRun {
+		// The check for late writes can have taken long.
+		if err := f.checkDemotion(ctx, m); err != nil {
 			return err
 		}
 	}
-	every := p.to.interval()
-	if p.to.image.IsPrimary() {
-		every = p.to.currentInterval(ctx)
+	if m.to.image.IsPrimary() {
+		m.interval = m.to.currentInterval(ctx)
 		// An earlier promotion can have been killed.
-		if err := p.to.read(ctx); err != nil {
+		if err := m.to.read(ctx); err != nil {
 			return err
 		}
-		if err := p.to.checkWritable(); err != nil {
-			return err
-		}
-	} else if err := r.promoteInOrder(ctx, p); err != nil {
+		return m.to.checkWritable()
+	}
+	m.interval = m.to.interval()
+	if err := f.forgetForcedFailovers(ctx, m.pair); err != nil {
 		return err
 	}
-	if r.DryRun {
-		return r.ensureSchedule(ctx, p.to, every)
-	}
-	r.progress(p, "primary in %s", p.to.cluster.Name)
-	r.prepareForPods(ctx, p.to)
-	if err := p.from.Reserve(ctx, r.writer(p.from)); err != nil {
-		r.say(p, "warning: %v", err)
-	}
-	return errors.Join(r.ensureSchedule(ctx, p.to, every), p.to.CheckStillClaimed(ctx))
+	return f.mirror(ctx, m.to, "promote", "promote")
 }
 
-// forgetForcedFailovers is for images that agree. The record of a forced failover that was given up would make the next
-// promotion look forced.
-func (r Run) forgetForcedFailovers(ctx context.Context, p pair) error {
-	for _, c := range p.sides() {
-		if err := r.removeAnnotation(ctx, c, v1alpha1.ForcedFailoverAnnotation); err != nil {
-			return err
-		}
+// handToPods tells the user that the volume is ready, and removes what could delay its pods now or after a failback.
+func (f *plannedFailover) handToPods(ctx context.Context, m *move) error {
+	f.conclude(m, "primary in %s", m.to.cluster.Name)
+	f.prepareForPods(ctx, m.to)
+	if err := m.from.Reserve(ctx, f.writer(m.from)); err != nil {
+		f.say(m, "warning: %v", err)
 	}
 	return nil
 }
 
-func (r Run) promoteInOrder(ctx context.Context, p pair) error {
-	if err := r.forgetForcedFailovers(ctx, p); err != nil {
+// schedule gives the image its snapshot schedule, and checks that nobody has deleted its PVC in the meantime.
+func (f *plannedFailover) schedule(ctx context.Context, m *move) error {
+	err := f.ensureSchedule(ctx, m.to, m.interval)
+	if f.DryRun {
 		return err
 	}
-	return r.change(p.to, "promote", p.to.mirror(ctx, "promote"))
-}
-
-// placesTimeout keeps a cluster that is down from delaying the end of a command that has failed.
-const placesTimeout = 30 * time.Second
-
-// printPlaces says where each volume is after a failover that has not finished, also after Ctrl-C.
-func (r Run) printPlaces(ctx context.Context, pairs []pair) {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), placesTimeout)
-	defer cancel()
-	// The last read of an image can be from before its demotion.
-	readAgain := func(c *replica) error {
-		err := c.readProgress(ctx)
-		if err != nil {
-			c.image = rbd.Image{}
-		}
-		return err
-	}
-	for i, err := range each(pairs, func(p pair) error { return errors.Join(readAgain(p.to), readAgain(p.from)) }) {
-		p := pairs[i]
-		switch where := p.primaries(); {
-		case len(where) > 0:
-			r.progress(p, "now primary in %s", strings.Join(where, " and "))
-		case err != nil:
-			r.say(p, "its state is unknown")
-		default:
-			r.say(p, "now primary in neither cluster; no data is lost")
-		}
-	}
-}
-
-// primaries returns the names of the clusters in which the image is primary.
-func (p pair) primaries() []string {
-	names := []string{}
-	for _, c := range p.sides() {
-		if c.image.IsPrimary() {
-			names = append(names, c.cluster.Name)
-		}
-	}
-	return names
+	return errors.Join(err, m.to.CheckStillClaimed(ctx))
 }

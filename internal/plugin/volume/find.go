@@ -6,40 +6,40 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
-	"github.com/rook-clusterset/rook-clusterset/internal/plugin/connect"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
 	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
-// find returns the selected volumes, and what Ceph says about their protection. Every command starts here, so that
-// none overlooks a volume whose PVC or PersistentVolume was deleted.
-func (r Run) find(ctx context.Context, from, to *inventory) []*candidate {
+// find returns the selected volumes, sorted by their names, and asks Ceph whether they are protected. Every command
+// starts here, so that none of them overlooks a volume whose PVC or PersistentVolume was deleted.
+func (r *runner) find(ctx context.Context, from, to *inventory) []*volume {
 	found := match(r.Selection, from, to)
-	each(found, func(v *candidate) error {
+	_ = forEach(found, func(v *volume) error {
 		if v.protection == undecided {
 			v.protection, v.reason = v.classify(ctx)
 		}
 		return nil
 	})
-	found = slices.DeleteFunc(found, func(v *candidate) bool {
-		return v.protection == unprotected && !v.isInUse()
-	})
-	found = append(found, r.findWithoutVolumes(ctx, from, to)...)
-	sortCandidates(found)
+	found = append(found, r.findWithoutPVs(ctx, from, to)...)
+	slices.SortStableFunc(found, func(a, b *volume) int { return strings.Compare(a.label, b.label) })
+	r.volumes = found
 	return found
 }
 
-// classify says whether a volume is protected, and why not. The annotation alone doesn't show it: an admin can have
-// set up the mirror by hand, or ended it.
-func (v *candidate) classify(ctx context.Context) (protection, error) {
+// classify says whether a volume is protected, and if not, why. Our annotation alone doesn't show that, because an
+// admin can have set up or ended the mirroring by hand.
+func (v *volume) classify(ctx context.Context) (protection, error) {
 	isMarked := v.from.IsMarked() || v.to.IsMarked()
 	switch {
 	case isMarked && v.reason != nil:
@@ -47,43 +47,43 @@ func (v *candidate) classify(ctx context.Context) (protection, error) {
 	case v.from.IsMarked() && v.to.IsMarked():
 		return protected, nil
 	}
-	c := v.from
-	if c.PV == nil {
-		c = v.to
+	s := v.from
+	if s.PV == nil {
+		s = v.to
 	}
 	if !isMarked {
-		if err := pvc.CheckLasting(c.Claim); err != nil {
+		if err := pvc.CheckLasting(s.Claim); err != nil {
 			return otherStorage, err
 		}
-		return c.classifyUnmarked(ctx, v.reason)
+		return s.classifyUnmarked(ctx, v.reason)
 	}
-	// The commands read the image again, and report it if it is missing or can't be read.
-	if i, _ := c.describe(ctx, c.pool, c.imageName); i.Exists() && !i.IsMirrored() && !i.HasReadOnlyFlag() {
-		return unprotected, c.errNotMirrored()
+	// The commands read the image again, and report it then if it is missing or can't be read.
+	if i, _ := s.describe(ctx, s.poolName, s.imageName); i.Phase() == rbd.Unmirrored {
+		return unprotected, s.errNotMirrored()
 	}
 	return protected, nil
 }
 
-// classifyUnmarked is classify for a volume that protect hasn't handled. unsupported says why it can't, or is nil.
-func (c *replica) classifyUnmarked(ctx context.Context, unsupported error) (protection, error) {
-	switch pool, err := c.poolInfo(ctx); {
-	case c.isForeign(ctx, err):
-		return otherStorage, c.errForeign(ctx, err)
+// classifyUnmarked is classify for a volume that protect hasn't handled. unsupported says why protect can't handle the
+// volume, or is nil.
+func (s *side) classifyUnmarked(ctx context.Context, unsupported error) (protection, error) {
+	switch pool, err := s.poolInfo(ctx); {
+	case s.isForeign(ctx, err):
+		return otherStorage, s.errForeign(ctx, err)
 	case err != nil:
 		return undecided, err
 	case !pool.IsMirrored():
-		return otherStorage, obstacle.Refuse("its pool %s in %s isn't mirrored", c.pool, c.cluster.Name)
+		return otherStorage, obstacle.Refuse("its pool %s in %s isn't mirrored", s.poolName, s.cluster.Name)
 	case unsupported != nil:
 		return unprotected, unsupported
 	}
-	switch i, err := c.describe(ctx, c.pool, c.imageName); {
+	switch i, err := s.describe(ctx, s.poolName, s.imageName); {
 	case err != nil:
 		return undecided, err
 	case !i.IsMirrored():
-		return unprotected, c.errNotMirrored()
+		return unprotected, s.errNotMirrored()
 	}
-	err := c.CheckUnmanaged(ctx)
-	if obstacle.IsRefused(err) {
+	if err := s.CheckUnmanaged(ctx); obstacle.IsRefused(err) {
 		return otherStorage, err
 	}
 	return protected, nil
@@ -92,120 +92,134 @@ func (c *replica) classifyUnmarked(ctx context.Context, unsupported error) (prot
 // generatedClusterID matches an fsid, and the hash that Rook uses as the clusterID of a RADOS namespace.
 var generatedClusterID = regexp.MustCompile(`^[0-9a-f-]{32,36}$`)
 
-// isForeign returns whether an error only means that the volume is in a Ceph cluster that has nothing to do with
-// mirroring, such as an external one. Such a cluster has no toolbox, no mirror daemon and no protected volume.
-func (c *replica) isForeign(ctx context.Context, err error) bool {
-	// A user with few rights may not even look for a toolbox in a namespace that doesn't exist.
-	isNoNamespace := apierrors.IsForbidden(err) && generatedClusterID.MatchString(c.rookNamespace)
+// isForeign returns whether an error from the toolbox only means that the volume is in a Ceph cluster that has nothing
+// to do with mirroring, such as an external one. Such a cluster has no toolbox, no mirror daemon and no protected
+// volume.
+func (s *side) isForeign(ctx context.Context, err error) bool {
+	// A user with few permissions may not even look for a toolbox in a namespace that doesn't exist.
+	isNoNamespace := apierrors.IsForbidden(err) && generatedClusterID.MatchString(s.rookNamespace)
 	if !errors.Is(err, toolbox.ErrMissing) && !isNoNamespace {
 		return false
 	}
-	isForeign, _ := once(c, "is foreign", func() (bool, error) {
-		for n := range c.cluster.Volumes {
-			if v, _ := c.cluster.replicaOf(&c.cluster.Volumes[n]); v.IsMarked() && v.rookNamespace == c.rookNamespace {
+	isForeign, _ := once(s, "is foreign", func() (bool, error) {
+		for i := range s.cluster.Volumes {
+			other, _ := s.cluster.sideOf(&s.cluster.Volumes[i])
+			if other.IsMarked() && other.rookNamespace == s.rookNamespace {
 				return false, nil
 			}
 		}
-		hasDaemon, err := connect.Site{Namespace: c.rookNamespace, Client: c.cluster.Client}.HasRBDMirror(ctx)
+		hasDaemon, err := s.cephSite().HasRBDMirror(ctx)
 		return isNoNamespace || err == nil && !hasDaemon, nil
 	})
 	return isForeign
 }
 
-// errForeign says why a volume for which isForeign is true can't be protected. err is that of the toolbox.
-func (c *replica) errForeign(ctx context.Context, err error) error {
-	isNamespace, _ := once(c, "is a namespace", func() (bool, error) {
-		err := c.cluster.Client.Get(ctx, client.ObjectKey{Name: c.rookNamespace}, &corev1.Namespace{})
+// errForeign says why a volume for which isForeign is true can't be protected. err is the error from the toolbox.
+func (s *side) errForeign(ctx context.Context, err error) error {
+	isNamespace, _ := once(s, "is a namespace", func() (bool, error) {
+		err := s.cluster.Client.Get(ctx, client.ObjectKey{Name: s.rookNamespace}, &corev1.Namespace{})
 		return !apierrors.IsNotFound(err), nil
 	})
-	if isNamespace && !generatedClusterID.MatchString(c.rookNamespace) {
+	if isNamespace && !generatedClusterID.MatchString(s.rookNamespace) {
 		return obstacle.RefusedError{Err: err}
 	}
-	return obstacle.Refuse("its clusterID %s isn't a namespace of Rook in %s. These commands can't protect a volume whose "+
-		"Ceph runs elsewhere, or that is in a RADOS namespace: see docs/volume-replication.md",
-		c.rookNamespace, c.cluster.Name)
+	return obstacle.Refuse("its clusterID %s isn't a namespace of Rook in %s. These commands can't protect a volume "+
+		"whose Ceph runs elsewhere, or that is in a RADOS namespace: see %s",
+		s.rookNamespace, s.cluster.Name, replicationPage)
 }
 
-// pools returns a replica without an image for each pool that a StorageClass or a protected volume names.
-func (i *inventory) pools() (pools []*replica) {
+// pools returns a side without an image for each pool that a StorageClass or a protected volume names.
+func (i *inventory) pools() []*side {
+	var pools []*side
 	add := func(l location) {
 		l.imageName = ""
-		isKnown := slices.ContainsFunc(pools, func(c *replica) bool { return c.location == l })
+		isKnown := slices.ContainsFunc(pools, func(s *side) bool { return s.location == l })
 		if !isKnown && l.hasPool() {
-			pools = append(pools, &replica{cluster: i, location: l, label: "pool " + l.pool})
+			pools = append(pools, &side{cluster: i, location: l})
 		}
 	}
 	for _, class := range i.Classes {
 		for _, pool := range pvc.PoolsOf(class) {
-			add(location{rookNamespace: class.Parameters["clusterID"], pool: pool})
+			add(location{rookNamespace: class.Parameters["clusterID"], poolName: pool})
 		}
 	}
 	for n := range i.Volumes {
-		if c, _ := i.replicaOf(&i.Volumes[n]); c.IsMarked() {
-			add(c.location)
+		if s, _ := i.sideOf(&i.Volumes[n]); s.IsMarked() {
+			add(s.location)
 		}
 	}
 	return pools
 }
 
-// findWithoutVolumes returns the selected volumes that have a protected image, but no PersistentVolume in a cluster
-// that answers. That happens if it was deleted, or if protect was interrupted while it waited for the first copy.
-func (r Run) findWithoutVolumes(ctx context.Context, from, to *inventory) (found []*candidate) {
-	known := map[string]bool{}
+// findWithoutPVs returns the selected volumes that have a protected image, but no PersistentVolume in any cluster that
+// answers. That happens if it was deleted, or if protect was interrupted while it waited for the first copy.
+func (r *runner) findWithoutPVs(ctx context.Context, from, to *inventory) []*volume {
+	known := sets.New[string]()
 	for _, cluster := range []*inventory{from, to} {
 		for i := range cluster.Volumes {
 			l, _ := locate(&cluster.Volumes[i])
-			known[l.spec()] = true
+			known.Insert(l.spec())
 		}
 	}
-	add := func(c *replica, label string, state protection, reason error) {
-		v := &candidate{pair: pair{c, to.emptyReplica()}, protection: state, reason: reason}
-		v.key.Name = label
-		if c.Claim != nil {
-			v.key = client.ObjectKeyFromObject(c.Claim)
-		}
-		c.cluster, c.Cluster, c.label, v.to.label = from, from.Inventory, label, label
+	var found []*volume
+	add := func(key types.NamespacedName, label string, state protection, reason error) *volume {
+		v := &volume{pair: pair{from.emptySide(), to.emptySide()}, protection: state, reason: reason}
+		v.identify(key, label)
 		found = append(found, v)
+		return v
+	}
+	addWithoutClaim := func(label string, state protection, reason error) {
+		// A name that no volume has is an error anyway.
+		if len(r.Names) == 0 {
+			add(types.NamespacedName{Name: label}, label, state, reason)
+		}
 	}
 	for _, pool := range append(to.pools(), from.pools()...) {
 		images, err := pool.mirroredImages(ctx)
 		if err != nil && !pool.isForeign(ctx, err) {
-			add(&replica{}, pool.label, undecided,
+			addWithoutClaim("pool "+pool.poolName, undecided,
 				fmt.Errorf("search it for volumes without a PersistentVolume: %w", err))
 		}
 		for _, i := range images {
-			spec := pool.script().Spec(i)
-			if known[spec] {
+			spec := pool.pool().Spec(i)
+			if known.Has(spec) {
 				continue
 			}
-			known[spec] = true
-			switch c, err := pool.recordedVolume(ctx, i); {
+			known.Insert(spec)
+			switch pv, err := pool.storedPV(ctx, i); {
 			case err != nil:
-				add(&replica{}, spec, undecided, err)
-			case c != nil && r.Selects(c.Claim):
-				add(c, r.Label(client.ObjectKeyFromObject(c.Claim)), protected, nil)
-			case c == nil && !i.IsPrimary && r.Namespace == "":
-				add(&replica{}, spec, otherStorage, obstacle.Refuse("this copy in %s has no PersistentVolume, and volume "+
-					"protect didn't create it. To fail it over, create a static PersistentVolume and a PVC for it",
-					pool.cluster.Name))
+				addWithoutClaim(spec, undecided, err)
+			case pv != nil && r.Selects(pvc.FormerClaim(pv)):
+				claim := pvc.FormerClaim(pv)
+				key := client.ObjectKeyFromObject(claim)
+				s := add(key, r.Label(key), protected, nil).from
+				s.PV, s.Claim = pv, claim
+				s.location, _ = locate(pv)
+			case pv == nil && !i.IsPrimary && r.Namespace == "":
+				addWithoutClaim(spec, otherStorage, obstacle.Refuse("this copy in %s has no PersistentVolume, and "+
+					"volume protect didn't create it. To fail it over, create a static PersistentVolume and a PVC "+
+					"for it", pool.cluster.Name))
 			}
 		}
 	}
-	// A name that no volume has is an error anyway.
-	return slices.DeleteFunc(found, func(v *candidate) bool { return len(r.Names) > 0 && v.protection != protected })
+	return found
 }
 
-func (c *replica) mirroredImages(ctx context.Context) ([]rbd.MirroredImage, error) {
-	if pool, err := c.poolInfo(ctx); err != nil || !pool.IsMirrored() {
+func (s *side) mirroredImages(ctx context.Context) ([]rbd.MirroredImage, error) {
+	info, err := s.poolInfo(ctx)
+	if err != nil {
 		return nil, err
 	}
-	images, err := c.script().MirroredImages(ctx)
-	return images, c.cluster.unreadable("list the images", err)
+	if !info.IsMirrored() {
+		return nil, nil
+	}
+	images, err := s.pool().MirroredImages(ctx)
+	return images, s.cluster.unreadable("list the images", err)
 }
 
-// recordedVolume returns the volume that protect has stored in an image of the pool, or nil.
-func (c *replica) recordedVolume(ctx context.Context, i rbd.MirroredImage) (*replica, error) {
-	pool := c.script()
+// storedPV returns the PersistentVolume that protect has stored in an image of the side's pool, or nil.
+func (s *side) storedPV(ctx context.Context, i rbd.MirroredImage) (*corev1.PersistentVolume, error) {
+	pool := s.pool()
 	metadata, err := pool.Metadata(ctx, i, v1alpha1.VolumeMetadataKey)
 	if rbd.HasNumber(err, rbd.NotFound) {
 		hidden := rbd.MirroredImage{Name: rbd.HiddenName(i.Name)}
@@ -213,39 +227,33 @@ func (c *replica) recordedVolume(ctx context.Context, i rbd.MirroredImage) (*rep
 	}
 	// rbd-mirror can have deleted the image since it was listed.
 	if err != nil && !rbd.HasNumber(err, rbd.NotFound) {
-		return nil, c.cluster.unreadable("read its metadata", err)
+		return nil, s.cluster.unreadable("read its metadata", err)
 	}
-	// A clone inherits the metadata of its parent.
-	if v := decodeVolume(metadata[v1alpha1.VolumeMetadataKey]); v != nil && v.spec() == pool.Spec(i) {
-		return v, nil
-	}
-	return nil, nil
+	return decodePV(metadata[v1alpha1.VolumeMetadataKey], pool.Spec(i)), nil
 }
 
-// checkNames refuses a name for which there is no volume that the command accepts.
-func (r Run) checkNames(found []*candidate, accepts func(*candidate) bool) error {
+// checkNames refuses each name that the user has given for which there is no volume that the command accepts.
+func (r *runner) checkNames(found []*volume, accepts func(*volume) bool) error {
 	var errs []error
 	for _, name := range r.Names {
-		hasName := func(v *candidate) bool { return v.key.Name == name }
-		switch i := slices.IndexFunc(found, hasName); {
-		case slices.ContainsFunc(found, func(v *candidate) bool { return hasName(v) && accepts(v) }):
-		case i >= 0 && found[i].reason != nil:
-			errs = append(errs, fmt.Errorf("%s: %w", name, found[i].reason))
+		named := filter(found, func(v *volume) bool { return v.key.Name == name })
+		switch {
+		case slices.ContainsFunc(named, accepts):
+		case len(named) > 0 && named[0].reason != nil:
+			errs = append(errs, failureOf(named[0], named[0].reason))
 		default:
-			errs = append(errs, obstacle.Refuse("there is no PVC or protected volume %s in namespace %s: check the name and -n",
-				name, r.Namespace))
+			errs = append(errs, obstacle.Refuse(
+				"there is no PVC or protected volume %s in namespace %s: check the name and -n", name, r.Namespace))
 		}
 	}
 	return errors.Join(errs...)
 }
 
-// errNothingSelected says that a command has nothing to work on. It has the reason of each volume that was passed over.
-func (r Run) errNothingSelected(found []*candidate, what string) error {
+// errNothingSelected says that a command has nothing to work on, and why it has passed over each volume.
+func (r *runner) errNothingSelected(found []*volume, what string) error {
 	var errs []error
 	for _, v := range found {
-		if v.reason != nil {
-			errs = append(errs, fmt.Errorf("%s: %w", v.name(), v.reason))
-		}
+		errs = append(errs, failureOf(v, v.reason))
 	}
 	where := "namespace " + r.Namespace
 	if r.Namespace == "" {
@@ -254,37 +262,35 @@ func (r Run) errNothingSelected(found []*candidate, what string) error {
 	return errors.Join(append(errs, obstacle.Refuse("no %s is selected in %s: check -n and -l", what, where))...)
 }
 
-func isProtected(v *candidate) bool { return v.protection == protected }
+func isProtected(v *volume) bool { return v.protection == protected }
 
 // findPairs returns the selected volumes that a command accepts, with objects for both clusters. It fails for a named
-// volume that isn't accepted, or if Ceph can't say whether a volume is protected. found has all selected volumes.
-func (r Run) findPairs(
-	ctx context.Context, a, b Cluster, class string, accepts func(*candidate) bool,
-) (pairs []pair, found []*candidate, err error) {
+// volume that isn't accepted, or if Ceph can't say whether a volume is protected. class is as for completeObjects.
+func (r *runner) findPairs(
+	ctx context.Context, a, b Cluster, class string, accepts func(*volume) bool,
+) ([]*volume, error) {
 	from, to := r.readInventories(ctx, a, b)
 	if err := errors.Join(from.Err, to.Err); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	found = r.find(ctx, from, to)
+	found := r.find(ctx, from, to)
 	if err := r.checkNames(found, accepts); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
+	var accepted []*volume
 	var errs []error
 	for _, v := range found {
-		var err error
 		switch {
 		case v.protection == undecided:
-			err = v.reason
+			errs = append(errs, failureOf(v, v.reason))
 		case accepts(v):
-			pairs = append(pairs, v.pair)
-			err = v.complete(ctx, class)
-		}
-		if err != nil {
-			errs = append(errs, fmt.Errorf("%s: %w", v.name(), err))
+			accepted = append(accepted, v)
+			errs = append(errs, failureOf(v, v.completeObjects(ctx, class)))
 		}
 	}
-	if len(pairs) == 0 && len(errs) == 0 {
-		return nil, nil, r.errNothingSelected(found, "protected volume")
+	err := errors.Join(errs...)
+	if len(accepted) == 0 && err == nil {
+		return nil, r.errNothingSelected(found, "protected volume")
 	}
-	return pairs, found, errors.Join(errs...)
+	return accepted, err
 }

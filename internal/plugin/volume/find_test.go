@@ -173,7 +173,7 @@ func TestProtectRestoresADeletedPVC(t *testing.T) {
 		want := w.withProtected("a").east.read("a")
 		w.east.deleteClaim("a")
 		c := w.command("a")
-		require.NoError(t, c.Protect(t.Context(), w.west.cluster(c), w.east.cluster(c), ProtectOptions{}))
+		require.NoError(t, c.Protect(t.Context(), w.west.cluster(c), w.east.cluster(c), ProtectOptions{}).Err())
 		w.east.requireUsable("a", want)
 	})
 }
@@ -182,12 +182,12 @@ func TestCommandsWithoutTheContextOfEast(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		c := w.withProtected("a").command()
 		east := Cluster{Name: "east", Err: errors.New("the kubeconfig has no such context")}
-		states, err := c.Status(t.Context(), east, w.west.cluster(c), 0)
+		report, err := c.Status(t.Context(), east, w.west.cluster(c), 0)
 		require.NoError(t, err)
-		require.Equal(t, Unknown, states[0].State)
-		require.Equal(t, "west", states[0].CopyIn)
-		require.ErrorContains(t, c.Failover(t.Context(), east, w.west.cluster(c)), "add --force")
-		require.NoError(t, c.ForceFailover(t.Context(), east, w.west.cluster(c)))
+		require.Equal(t, Unknown, report.Volumes[0].State)
+		require.Equal(t, "west", report.Volumes[0].CopyIn)
+		require.ErrorContains(t, c.Failover(t.Context(), east, w.west.cluster(c)).Err(), "add --force")
+		require.NoError(t, c.ForceFailover(t.Context(), east, w.west.cluster(c)).Err())
 	})
 }
 

@@ -9,7 +9,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
-// inventory is a cluster with the objects that it had when the command began. It has none if Err is set.
+// inventory is a cluster with the objects that it had when the command began. It has no objects if Err is set.
 type inventory struct {
 	*pvc.Inventory
 
@@ -17,12 +17,12 @@ type inventory struct {
 	Err error
 }
 
-// newInventory returns a cluster without objects.
+// newInventory returns an inventory without objects.
 func newInventory(c Cluster) *inventory {
 	return &inventory{Inventory: &pvc.Inventory{Name: c.Name, Client: c.Client}, RBD: c.RBD, Err: c.Err}
 }
 
-// readInventory stores an error in the result, because most commands go on without one of the clusters.
+// readInventory stores an error in its result, because some commands go on without one of the clusters.
 func readInventory(ctx context.Context, cluster Cluster, namespace string) *inventory {
 	found := newInventory(cluster)
 	if cluster.Err != nil {
@@ -33,17 +33,8 @@ func readInventory(ctx context.Context, cluster Cluster, namespace string) *inve
 	return found
 }
 
-func (i *inventory) unreadable(action string, err error) error {
-	return obstacle.Unreadable(i.Name, action, err)
-}
-
-// emptyReplica returns a volume of which nothing is known in this cluster.
-func (i *inventory) emptyReplica() *replica {
-	return &replica{Volume: pvc.Volume{Cluster: i.Inventory}, cluster: i}
-}
-
 // readInventories reads both clusters at the same time.
-func (r Run) readInventories(ctx context.Context, a, b Cluster) (first, second *inventory) {
+func (r *runner) readInventories(ctx context.Context, a, b Cluster) (first, second *inventory) {
 	var reading sync.WaitGroup
 	reading.Go(func() { first = readInventory(ctx, a, r.Namespace) })
 	second = readInventory(ctx, b, r.Namespace)
@@ -51,7 +42,11 @@ func (r Run) readInventories(ctx context.Context, a, b Cluster) (first, second *
 	return first, second
 }
 
-// once asks a question about the Ceph cluster of a replica only the first time, and then repeats the answer.
-func once[T any](c *replica, question string, ask func() (T, error)) (T, error) {
-	return pvc.Once(c.cluster.Inventory, c.rookNamespace+": "+question, ask)
+func (i *inventory) unreadable(action string, err error) error {
+	return obstacle.Unreadable(i.Name, action, err)
+}
+
+// once asks a question about the Ceph cluster of a side only the first time, and then repeats the answer.
+func once[T any](s *side, question string, ask func() (T, error)) (T, error) {
+	return pvc.Once(s.cluster.Inventory, s.rookNamespace+": "+question, ask)
 }

@@ -18,6 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
@@ -70,63 +71,89 @@ type lock struct {
 	validUntil time.Time
 }
 
-// locked calls do while no other command can change the images. It cancels the context of do if it loses a lock.
-func (r Run) locked(ctx context.Context, replicas []*replica, do func(context.Context, Run) error) error {
-	if r.DryRun {
-		return do(ctx, r)
+// heldLocks are the locks of a command, one for each Ceph cluster. Its methods also work on nil.
+type heldLocks struct {
+	// verify asks the API servers whether the command still holds the locks.
+	verify func() error
+	// stopRenewing makes the goroutines that renew the locks release them, and renewing waits for that.
+	stopRenewing context.CancelFunc
+	renewing     sync.WaitGroup
+}
+
+// check returns an error unless the command holds its locks.
+func (h *heldLocks) check() error {
+	if h == nil {
+		return errors.New("the command hasn't locked the volume")
 	}
-	locks, err := r.planLocks(ctx, replicas)
+	return h.verify()
+}
+
+func (h *heldLocks) release() {
+	if h != nil {
+		h.stopRenewing()
+		h.renewing.Wait()
+	}
+}
+
+// lockBothSides returns the step that locks volumes in both clusters.
+func lockBothSides[V member](r *runner) func(context.Context, []V) error {
+	return func(ctx context.Context, volumes []V) error { return r.lock(ctx, bothSides(volumes)) }
+}
+
+// lock keeps other commands from changing the images until this command ends. If it fails, it holds no lock. If a lock
+// is lost later, the command is cancelled.
+func (r *runner) lock(ctx context.Context, sides []*side) error {
+	if r.DryRun {
+		return nil
+	}
+	locks, err := r.planLocks(ctx, sides)
 	if err != nil {
 		return err
 	}
-	ctx, stop := context.WithCancelCause(ctx)
-	var renewing sync.WaitGroup
-	defer renewing.Wait()
-	defer stop(nil)
+	holding, stopRenewing := context.WithCancel(ctx)
+	held := &heldLocks{stopRenewing: stopRenewing}
 	for _, l := range locks {
 		if err := l.acquire(ctx, r); err != nil {
 			// The answer to the write can have been lost.
 			l.release(ctx)
+			held.release()
 			return err
 		}
-		renewing.Go(func() {
-			l.keep(ctx, stop)
-			l.release(ctx)
+		held.renewing.Go(func() {
+			l.keep(holding, r.abort)
+			l.release(holding)
 		})
 	}
-	r.checkLock = func() error {
+	held.verify = func() error {
 		for _, l := range locks {
 			if err := l.check(ctx); err != nil {
-				stop(err)
+				r.abort(err)
 				return err
 			}
 		}
 		return nil
 	}
-	err = do(ctx, r)
-	if cause := context.Cause(ctx); err != nil && cause != nil && !errors.Is(err, cause) {
-		return errors.Join(err, cause)
-	}
-	return err
+	r.locks = held
+	return nil
 }
 
 // planLocks returns a lock for each Ceph cluster. All users get the same order, so one of two commands wins both.
-func (r Run) planLocks(ctx context.Context, replicas []*replica) (locks []*lock, err error) {
+func (r *runner) planLocks(ctx context.Context, sides []*side) (locks []*lock, err error) {
 	key := rand.Text()
-	for _, c := range replicas {
-		isSame := func(l *lock) bool { return l.cluster == c.cluster && l.namespace == c.rookNamespace }
+	for _, s := range sides {
+		isSame := func(l *lock) bool { return l.cluster == s.cluster && l.namespace == s.rookNamespace }
 		if !slices.ContainsFunc(locks, isSame) {
-			pool, err := c.poolInfo(ctx)
+			pool, err := s.poolInfo(ctx)
 			if err != nil {
 				return nil, err
 			}
 			locks = append(locks, &lock{
-				cluster: c.cluster, namespace: c.rookNamespace, site: pool.Site, key: key,
+				cluster: s.cluster, namespace: s.rookNamespace, site: pool.Site, key: key,
 				entry: lockEntry{Holder: r.Holder, Since: time.Now().UTC().Truncate(time.Second)},
 			})
 		}
 		l := locks[slices.IndexFunc(locks, isSame)]
-		l.entry.Images = append(l.entry.Images, c.spec())
+		l.entry.Images = append(l.entry.Images, s.spec())
 	}
 	slices.SortFunc(locks, func(a, b *lock) int { return cmp.Compare(a.site, b.site) })
 	// The locks of a killed command expire at the same time in both clusters.
@@ -199,7 +226,7 @@ func (l *lock) update(ctx context.Context, change func(entries map[string]string
 }
 
 // acquire refuses if another command is at work on one of the images. It waits for the lock of a dead one to expire.
-func (l *lock) acquire(ctx context.Context, r Run) error {
+func (l *lock) acquire(ctx context.Context, r *runner) error {
 	for hasWaited := false; ; hasWaited = true {
 		began := time.Now()
 		err := l.update(ctx, func(entries map[string]string) error {
@@ -228,9 +255,10 @@ func (l *lock) acquire(ctx context.Context, r Run) error {
 func (l *lock) removeExpired(entries map[string]string) error {
 	for key, text := range l.others {
 		if other := decodeLock(text); entries[key] != text {
-			return heldError{obstacle.Refuse("another command was changing the same volumes in %s a moment ago (%s, since "+
-				"%s). Check with that person first, or break the lock (docs/failover.md#one-command-at-a-time)",
-				l.cluster.Name, reason.Foreign(other.Holder), other.Since.Format(time.RFC3339)), other.Images}
+			return heldError{obstacle.Refuse("another command was changing the same volumes in %s a moment ago (%s, "+
+				"since %s). Check with that person first, or break the lock (%s)",
+				l.cluster.Name, reason.Foreign(other.Holder), other.Since.Format(time.RFC3339),
+				advice.Docs+"failover.md#one-command-at-a-time"), other.Images}
 		}
 	}
 	conflicts := l.conflicts(entries)

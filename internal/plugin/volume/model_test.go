@@ -45,6 +45,8 @@ type modelSite struct {
 	available int64
 	// direction is that of the peer of the pool. It is empty for both.
 	direction string
+	// versions are those of the daemons and of the toolbox.
+	versions []string
 }
 
 type object struct {
@@ -102,6 +104,7 @@ func (m *model) newSite(name string) *modelSite {
 	return &modelSite{
 		model: m, name: name, images: map[string]*modelImage{}, aliases: map[string]string{}, available: 1 << 40,
 		omaps: map[string]map[string]string{}, dataPool: "data",
+		versions: []string{"ceph version 20.2.4 (0a1b2c) tentacle (stable)"},
 	}
 }
 

@@ -185,6 +185,8 @@ func (s *modelSite) script(ctx context.Context, request rbd.Request) (any, error
 		return encode(answer), err
 	case "pool_id":
 		return map[string]int{"east": 1, "west": 2}[s.name], nil
+	case "versions":
+		return s.versions, nil
 	case "data_pool_for":
 		return s.dataPool, nil
 	case "describe":

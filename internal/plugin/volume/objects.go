@@ -11,16 +11,16 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
-// complete builds the objects that one cluster lacks from those of the other one, without writing them. class names
+// completeObjects builds the objects that one cluster lacks from those of the other one, without writing them. class names
 // the StorageClass for a new PersistentVolume, and can be empty.
-func (p pair) complete(ctx context.Context, class string) error {
+func (p pair) completeObjects(ctx context.Context, class string) error {
 	source := *p.from
 	if !p.from.HasPV() && p.to.HasPV() {
 		source = *p.to
 	}
-	for _, c := range p.sides() {
-		if c.cluster.Err == nil {
-			if err := c.completeFrom(ctx, &source, class); err != nil {
+	for _, s := range p.sides() {
+		if s.cluster.Err == nil {
+			if err := s.completeFrom(ctx, &source, class); err != nil {
 				return err
 			}
 		}
@@ -28,108 +28,108 @@ func (p pair) complete(ctx context.Context, class string) error {
 	return nil
 }
 
-func (c *replica) completeFrom(ctx context.Context, source *replica, chosen string) error {
-	isNew := !c.HasPV()
+func (s *side) completeFrom(ctx context.Context, source *side, chosen string) error {
+	isNew := !s.HasPV()
 	if isNew {
-		class, err := c.cluster.ClassFor(&source.Volume, source.pool, chosen)
+		class, err := s.cluster.ClassFor(&source.Volume, source.poolName, chosen)
 		if err != nil {
 			return err
 		}
-		c.location = source.location
-		c.rookNamespace = class.Parameters["clusterID"]
-		if !c.hasPool() {
-			return obstacle.Refuse("StorageClass %s in %s needs a valid clusterID", class.Name, c.cluster.Name)
+		s.location = source.location
+		s.rookNamespace = class.Parameters["clusterID"]
+		if !s.hasPool() {
+			return obstacle.Refuse("StorageClass %s in %s needs a valid clusterID", class.Name, s.cluster.Name)
 		}
-		poolID, err := c.poolID(ctx)
+		poolID, err := s.poolID(ctx)
 		if err != nil {
 			return err
 		}
-		at := pvc.Copy{Pool: c.pool, Image: c.imageName}
+		at := pvc.Copy{Pool: s.poolName, Image: s.imageName}
 		if h, isKnown := handleOf(source.PV); isKnown {
-			at.Handle = rbd.Handle{ClusterID: c.rookNamespace, PoolID: poolID, UUID: h.UUID}.String()
+			at.Handle = rbd.Handle{ClusterID: s.rookNamespace, PoolID: poolID, UUID: h.UUID}.String()
 		}
-		c.PV = pvc.PeerPV(&source.Volume, class, at)
-		maps.Copy(c.PV.Annotations, intervalAnnotation(source.interval()))
+		s.PV = pvc.PeerPV(&source.Volume, class, at)
+		maps.Copy(s.PV.Annotations, intervalAnnotation(source.interval()))
 	}
-	if !isNew && c.HasClaim() {
+	if !isNew && s.HasClaim() {
 		return nil
 	}
-	if isNew || source.HasClaim() || c.Claim.Namespace == "" {
-		c.Claim = pvc.PeerClaim(&source.Volume, c.PV)
+	if isNew || source.HasClaim() || s.Claim.Namespace == "" {
+		s.Claim = pvc.PeerClaim(&source.Volume, s.PV)
 	}
-	if stored := c.cluster.Claims[client.ObjectKeyFromObject(c.Claim)]; stored != nil && c.CanBind(stored) {
-		c.Claim = stored
+	if stored := s.cluster.Claims[client.ObjectKeyFromObject(s.Claim)]; stored != nil && s.CanBind(stored) {
+		s.Claim = stored
 	}
 	return nil
 }
 
-// writeVolume is pvc.Volume.WritePV, and registers a new PersistentVolume with the CSI driver first.
-func (r Run) writeVolume(ctx context.Context, c *replica, notes map[string]string) error {
-	if c.HasPV() {
-		return c.WritePV(ctx, r.writer(c), notes)
+// writePV is pvc.Volume.WritePV, and registers a new PersistentVolume with the CSI driver first.
+func (r *runner) writePV(ctx context.Context, s *side, annotations map[string]string) error {
+	if s.HasPV() {
+		return s.WritePV(ctx, r.writer(s), annotations)
 	}
-	if err := r.writeRecords(ctx, c); err != nil {
+	if err := r.writeCSIRecord(ctx, s); err != nil {
 		return err
 	}
-	if pvc.IsStatic(c.PV) {
-		r.say(c, "warning: its PersistentVolume in %s is static, because the original is static or has a "+
+	if pvc.IsStatic(s.PV) {
+		r.say(s, "warning: its PersistentVolume in %s is static, because the original is static or has a "+
 			"volumeHandle of an unknown form. Pods can mount it there, but it can't be resized, snapshotted or cloned",
-			c.cluster.Name)
+			s.cluster.Name)
 	}
-	return c.WritePV(ctx, r.writer(c), notes)
+	return s.WritePV(ctx, r.writer(s), annotations)
 }
 
 // removeAnnotation only writes the PersistentVolume if that has the annotation.
-func (r Run) removeAnnotation(ctx context.Context, c *replica, key string) error {
-	if !c.HasPV() || c.PV.Annotations[key] == "" {
+func (r *runner) removeAnnotation(ctx context.Context, s *side, key string) error {
+	if !s.HasPV() || s.PV.Annotations[key] == "" {
 		return nil
 	}
-	return r.writeVolume(ctx, c, map[string]string{key: ""})
+	return r.writePV(ctx, s, map[string]string{key: ""})
 }
 
-// writePeerVolume gives the receiving cluster a PersistentVolume with the interval and the size of the source.
-func (r Run) writePeerVolume(ctx context.Context, p pair, every rbd.Interval) error {
+// writePeerPV gives the receiving cluster a PersistentVolume with the interval and the size of the source.
+func (r *runner) writePeerPV(ctx context.Context, p pair, every rbd.Interval) error {
 	p.to.Minimum = p.from.Size()
 	if p.to.HasPV() {
 		// It can have been restored from a backup.
-		if err := r.writeRecords(ctx, p.to); err != nil {
+		if err := r.writeCSIRecord(ctx, p.to); err != nil {
 			return err
 		}
 	}
-	return r.writeVolume(ctx, p.to, intervalAnnotation(every))
+	return r.writePV(ctx, p.to, intervalAnnotation(every))
 }
 
-// writeObjects is writePeerVolume, and gives the receiving cluster a PVC too.
-func (r Run) writeObjects(ctx context.Context, p pair, every rbd.Interval) error {
-	if err := r.copyPVCMetadata(ctx, p); err != nil {
+// writeObjects is writePeerPV, and gives the receiving cluster a PVC too.
+func (r *runner) writeObjects(ctx context.Context, p pair, every rbd.Interval) error {
+	if err := r.copyClaimMetadata(ctx, p); err != nil {
 		return err
 	}
-	if err := r.writePeerVolume(ctx, p, every); err != nil {
+	if err := r.writePeerPV(ctx, p, every); err != nil {
 		return err
 	}
 	return p.to.WriteClaim(ctx, r.writer(p.to))
 }
 
 // prepareForPods follows a promotion. The volume is usable without it, so a failure is only a warning.
-func (r Run) prepareForPods(ctx context.Context, c *replica) {
-	all, err := c.EarlierAttachments(ctx)
+func (r *runner) prepareForPods(ctx context.Context, s *side) {
+	all, err := s.EarlierAttachments(ctx)
 	if err == nil {
-		err = c.RetryDetach(ctx, r.writer(c), all)
+		err = s.RetryDetach(ctx, r.writer(s), all)
 	}
 	if err != nil {
-		r.say(c, "warning: a pod may have to wait for up to five minutes: %v", err)
+		r.say(s, "warning: a pod may have to wait for up to five minutes: %v", err)
 	}
-	if c.IsLargerThan(c.image.Size) {
-		r.say(c, "note: its image in %s is smaller than its PersistentVolume. Raise the size of the PVC to "+
-			"correct that", c.cluster.Name)
+	if s.IsLargerThan(s.image.Size) {
+		r.say(s, "note: its image in %s is smaller than its PersistentVolume. Raise the size of the PVC to "+
+			"correct that", s.cluster.Name)
 	}
-	if err := c.Grow(ctx, r.writer(c), c.image.Size); err != nil {
-		r.say(c, "warning: its PVC or PersistentVolume shows a smaller size than its image has: %v", err)
+	if err := s.Grow(ctx, r.writer(s), s.image.Size); err != nil {
+		r.say(s, "warning: its PVC or PersistentVolume shows a smaller size than its image has: %v", err)
 	}
 }
 
-// copyPVCMetadata leaves the PVC alone if the application already runs in the receiving cluster.
-func (r Run) copyPVCMetadata(ctx context.Context, p pair) error {
+// copyClaimMetadata leaves the PVC alone if the application already runs in the receiving cluster.
+func (r *runner) copyClaimMetadata(ctx context.Context, p pair) error {
 	if p.to.image.IsPrimary() {
 		return nil
 	}

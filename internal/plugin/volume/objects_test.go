@@ -359,13 +359,13 @@ func TestClassOfAnotherCephClusterNeedsNoRights(t *testing.T) {
 				return nil, apierrors.NewForbidden(corev1.Resource("pods"), "", errors.New("no such right"))
 			}
 		}
-		require.NoError(t, c.Failover(t.Context(), east, w.west.cluster(c)))
+		require.NoError(t, c.Failover(t.Context(), east, w.west.cluster(c)).Err())
 	})
 }
 
 func TestScheduledProtectOnlyTouchesNewVolumes(t *testing.T) {
 	onlyNew := func(c *command) error {
-		return c.Protect(c.t.Context(), c.east.cluster(c), c.west.cluster(c), ProtectOptions{OnlyNew: true})
+		return c.keep(c.Protect(c.t.Context(), c.east.cluster(c), c.west.cluster(c), ProtectOptions{OnlyNew: true}))
 	}
 	withModel(t, func(t *testing.T, w *world) {
 		w.withProtected("db-0", "moved").command("moved").must(toWest)

@@ -9,45 +9,45 @@ import (
 )
 
 // poolInfo returns the pool of the image. A pool that doesn't exist isn't mirrored.
-func (c *replica) poolInfo(ctx context.Context) (rbd.MirrorPool, error) {
-	return once(c, "info of "+c.pool, func() (rbd.MirrorPool, error) {
-		info, err := c.script().MirrorInfo(ctx)
-		return info, c.cluster.unreadable("ask Ceph", err)
+func (s *side) poolInfo(ctx context.Context) (rbd.MirrorPool, error) {
+	return once(s, "info of "+s.poolName, func() (rbd.MirrorPool, error) {
+		info, err := s.pool().MirrorInfo(ctx)
+		return info, s.cluster.unreadable("ask Ceph", err)
 	})
 }
 
-func (c *replica) poolID(ctx context.Context) (int64, error) {
-	return once(c, "ID of "+c.pool, func() (int64, error) {
-		id, err := c.script().ID(ctx)
+func (s *side) poolID(ctx context.Context) (int64, error) {
+	return once(s, "ID of "+s.poolName, func() (int64, error) {
+		id, err := s.pool().ID(ctx)
 		if rbd.HasNumber(err, rbd.NotFound) {
-			return 0, obstacle.Refuse("%s has no pool %s: create it, and run connect", c.cluster.Name, c.pool)
+			return 0, obstacle.Refuse("%s has no pool %s: create it, and run connect", s.cluster.Name, s.poolName)
 		}
-		return id, c.cluster.unreadable("ask Ceph", err)
+		return id, s.cluster.unreadable("ask Ceph", err)
 	})
 }
 
 // readPool is poolInfo, but refuses a pool that does not mirror single images, or whose peers only have the wrong
 // direction.
-func (c *replica) readPool(ctx context.Context, wrongDirection string) (rbd.MirrorPool, error) {
-	pool, err := c.poolInfo(ctx)
+func (s *side) readPool(ctx context.Context, wrongDirection string) (rbd.MirrorPool, error) {
+	pool, err := s.poolInfo(ctx)
 	if err != nil {
 		return pool, err
 	}
 	if pool.Mode != "image" {
 		return pool, obstacle.Refuse("pool %s in %s has the mirroring mode %s, but these commands need image mode. Check "+
 			"spec.mirroring of the CephBlockPool",
-			c.pool, c.cluster.Name, pool.Mode)
+			s.poolName, s.cluster.Name, pool.Mode)
 	}
 	if !slices.ContainsFunc(pool.Peers, func(p rbd.MirrorPeer) bool { return p.Direction != wrongDirection }) {
 		return pool, obstacle.Refuse("pool %s in %s has no peer for this direction: run connect. If the pool is mirrored "+
-			"in the other direction only, run disconnect before that", c.pool, c.cluster.Name)
+			"in the other direction only, run disconnect before that", s.poolName, s.cluster.Name)
 	}
 	return pool, nil
 }
 
 // checkReceives refuses a pool that gets no data from a peer.
-func (c *replica) checkReceives(ctx context.Context) error {
-	_, err := c.readPool(ctx, rbd.OnlySends)
+func (s *side) checkReceives(ctx context.Context) error {
+	_, err := s.readPool(ctx, rbd.OnlySends)
 	return err
 }
 
@@ -65,7 +65,7 @@ func (p pair) checkPools(ctx context.Context) error {
 	// One entry is enough, because the other can have the former name of a site.
 	if !sender.Lists(receiver) && !receiver.Lists(sender) {
 		return obstacle.Refuse("pool %s in %s is connected to a cluster other than %s. Check the contexts",
-			p.from.pool, p.from.cluster.Name, p.to.cluster.Name)
+			p.from.poolName, p.from.cluster.Name, p.to.cluster.Name)
 	}
 	return nil
 }

@@ -2,116 +2,74 @@ package volume
 
 import (
 	"fmt"
-	"sync"
-	"time"
 
 	"k8s.io/apimachinery/pkg/util/sets"
 )
 
-const (
-	// manyVolumes is the number above which progress is shown as a summary.
-	manyVolumes     = 10
-	summaryInterval = 5 * time.Second
-)
+// This file has everything that a command prints while it runs. Apart from routine progress, each line also becomes a
+// part of the report.
 
-// summary counts the volumes that have reached each step, instead of printing a line for each of them.
-type summary struct {
-	print func(line string)
-	total int
-
-	mu sync.Mutex
-	// steps are in the order in which they were first reached.
-	steps []*summaryStep
-	// waiting is the number of volumes that wait, and example the reason of one of them.
-	waiting, shownWaiting int
-	example               error
+// summarize switches to a summary of the progress if there are many volumes.
+func (r *runner) summarize(total int) {
+	if total > manyVolumes && !r.Verbose && !r.DryRun {
+		r.summary = startSummary(total, r.Print)
+	}
 }
 
-type summaryStep struct {
-	text    string
-	volumes sets.Set[string]
-	shown   int
+// announce tells the user something about the command as a whole.
+func (r *runner) announce(format string, args ...any) {
+	text := fmt.Sprintf(format, args...)
+	r.notes = append(r.notes, text)
+	r.Print(text)
 }
 
-// summarize returns a run that sums up its progress if it has many volumes. The caller has to call stop.
-func (r Run) summarize(total int) (_ Run, stop func()) {
-	if total <= manyVolumes || r.Verbose || r.DryRun {
-		return r, func() {}
+// say tells the user something about a volume, even if the progress is summed up.
+func (r *runner) say(m member, format string, args ...any) {
+	v, text := m.whole(), fmt.Sprintf(format, args...)
+	v.notes = append(v.notes, text)
+	r.Print(v.label + ": " + text)
+}
+
+// progress shows a routine line, whose text is the same for many volumes.
+func (r *runner) progress(m member, format string, args ...any) {
+	v, text := m.whole(), fmt.Sprintf(format, args...)
+	if r.summary == nil {
+		r.Print(v.label + ": " + text)
+		return
 	}
-	s, confirm := &summary{print: r.Print, total: total}, r.Confirm
-	r.summary = s
-	r.Confirm = func(question string) error {
-		s.flush()
-		return confirm(question)
+	r.summary.add(v.label, text)
+}
+
+// conclude sets the message of a volume's result. It shows the message at once, because the user can start an
+// application while other volumes are still at work. A dry run has nothing to conclude.
+func (r *runner) conclude(m member, format string, args ...any) {
+	if r.DryRun {
+		return
 	}
-	done := make(chan struct{})
-	var ticking sync.WaitGroup
-	ticking.Go(func() {
-		for ticks := time.Tick(summaryInterval); ; {
-			select {
-			case <-ticks:
-				s.flush()
-			case <-done:
-				s.flush()
-				return
+	v := m.whole()
+	v.conclusion = fmt.Sprintf(format, args...)
+	r.progress(v, "%s", v.conclusion)
+}
+
+// skip leaves a volume out of the remaining steps, and tells the user why.
+func (r *runner) skip(m member, format string, args ...any) {
+	v := m.whole()
+	v.isSkipped, v.conclusion = true, fmt.Sprintf(format, args...)
+	r.Print(v.label + ": skipped: " + v.conclusion)
+}
+
+// waitPrinter returns a function that shows why volumes are waiting. It shows each reason only once.
+func (r *runner) waitPrinter() func(reasons []error) {
+	if r.summary != nil {
+		return r.summary.setWaiting
+	}
+	printed := sets.New[string]()
+	return func(reasons []error) {
+		for _, err := range reasons {
+			if !printed.Has(err.Error()) {
+				printed.Insert(err.Error())
+				r.Print(err.Error() + "; waiting")
 			}
 		}
-	})
-	return r, func() {
-		close(done)
-		ticking.Wait()
 	}
-}
-
-// say prints something about a volume that the user has to see.
-func (r Run) say(v named, format string, args ...any) {
-	r.Print(v.name() + ": " + fmt.Sprintf(format, args...))
-}
-
-// progress is say for a routine step, whose text is the same for many volumes.
-func (r Run) progress(v named, format string, args ...any) {
-	if r.summary == nil {
-		r.say(v, format, args...)
-		return
-	}
-	r.summary.add(v.name(), fmt.Sprintf(format, args...))
-}
-
-func (s *summary) add(volume, text string) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, step := range s.steps {
-		if step.text == text {
-			step.volumes.Insert(volume)
-			return
-		}
-	}
-	s.steps = append(s.steps, &summaryStep{text: text, volumes: sets.New(volume)})
-}
-
-func (s *summary) setWaiting(reasons []error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.waiting = len(reasons); s.waiting > 0 {
-		s.example = reasons[0]
-	}
-}
-
-// flush prints the numbers that have changed. It does nothing without a summary.
-func (s *summary) flush() {
-	if s == nil {
-		return
-	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, step := range s.steps {
-		if step.shown != len(step.volumes) {
-			step.shown = len(step.volumes)
-			s.print(fmt.Sprintf("%d of %d volumes: %s", step.shown, s.total, step.text))
-		}
-	}
-	if s.waiting > 0 && s.waiting != s.shownWaiting {
-		s.print(fmt.Sprintf("Waiting for %d of %d volumes, such as %v", s.waiting, s.total, s.example))
-	}
-	s.shownWaiting = s.waiting
 }

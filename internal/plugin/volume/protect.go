@@ -1,308 +1,312 @@
 package volume
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
-	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
-// ProtectOptions are the choices of the user. All can be empty.
+// protect mirrors volumes to the other cluster, and creates their PVs and PVCs there. It checks all volumes before it
+// changes the first one. After that, a volume that fails doesn't stop the others.
+//
+// Running the command again continues after an interruption. The volume stays usable in the first cluster the whole
+// time. These are the steps, and what an interruption after each one leaves behind:
+//
+//	plan the objects     Nothing.
+//	lock                 An entry in the ConfigMap of locks in each cluster, which expires after 30 seconds.
+//	check                Nothing, except that it undoes a forced failover that was killed before its promotion.
+//	choose the work      Nothing. It skips the volumes that are mirrored in the other direction.
+//	restore the PVC      This is the only step for a volume that can't be mirrored in this direction now, but whose PVC
+//	                     was deleted in the second cluster. That PVC exists again.
+//	mark the PV          In the first cluster, the PV has the reclaim policy Retain and our annotations, and the image
+//	                     has a description of the PV in its metadata. Nothing is mirrored yet.
+//	start mirroring      Ceph copies the image once. When that copy has arrived, a forced failover finds it through its
+//	                     metadata, although the second cluster has no objects for it.
+//	pass on the interval If the second cluster already has a PV for the volume, that PV has the new interval.
+//	schedule snapshots   Ceph keeps the copy up to date.
+//	wait for the copy    The second cluster has a complete copy.
+//	write the objects    The second cluster has the CSI driver's record, the PV and the PVC. They come last, so that a
+//	                     PVC there always has a complete copy behind it.
+
+// ProtectOptions are the user's choices for Protect. All of them are optional.
 type ProtectOptions struct {
-	// StorageClass is the one that names the driver and the Secrets in the peer.
+	// StorageClass names the class in the second cluster that supplies the driver and the Secrets.
 	StorageClass string
-	// Interval is the time between two snapshots. Without it, a volume keeps the interval that it has.
-	Interval string
-	// OnlyNew is for a run on a schedule. It neither locks nor changes a volume that has been protected before, and a
-	// volume that is refused doesn't hold up the others.
+	// Interval is the time between two snapshots. If it is zero, a volume keeps the interval that it has.
+	Interval rbd.Interval
+	// OnlyNew is for a run on a schedule. Such a run neither locks nor changes a volume that has been protected before,
+	// and a volume that fails its checks doesn't hold up the others.
 	OnlyNew bool
 }
 
-// Protect mirrors the selected volumes to the peer, and creates their PersistentVolumes and PVCs there when a new
-// snapshot has arrived. It checks all volumes before it changes the first.
-func (r Run) Protect(ctx context.Context, from, to Cluster, o ProtectOptions) error {
-	found, err := r.volumesToProtect(ctx, from, to, o)
-	if err != nil {
-		return err
-	}
-	if len(found) == 0 {
-		r.Print(fmt.Sprintf("%s has no new volume to protect.", from.Name))
-		return nil
-	}
-	found, planErr := passing(found, func(v *candidate) error { return v.planProtection(ctx, o.StorageClass) })
-	if planErr != nil && !o.OnlyNew {
-		return planErr
-	}
-	var pairs []pair
-	for _, v := range found {
-		pairs = append(pairs, v.pair)
-	}
-	return errors.Join(planErr, r.work(ctx, pairs, func(ctx context.Context, r Run) error {
-		pairs, err := passing(pairs, func(p pair) error { return r.checkProtection(ctx, p) })
-		if err != nil && !o.OnlyNew {
+// Protect mirrors the selected volumes from one cluster to the other.
+func (o Options) Protect(ctx context.Context, from, to Cluster, choices ProtectOptions) Report {
+	return o.run(ctx, func(ctx context.Context, r *runner) error {
+		p := protector{r, choices}
+		tasks, err := p.findTasks(ctx, from, to)
+		if err != nil {
 			return err
 		}
-		return errors.Join(err, r.protect(ctx, pairs, o))
-	}))
+		runSteps(ctx, r, tasks, p.steps())
+		return nil
+	})
 }
 
-func (r Run) protect(ctx context.Context, pairs []pair, o ProtectOptions) error {
-	var mirrors, claims []pair
-	for _, p := range pairs {
-		switch {
-		case p.needsOnlyClaim():
-			claims = append(claims, p)
-		case p.isReversed():
-			r.progress(p, "skipped: it is mirrored from %s to %s", p.to.cluster.Name, p.from.cluster.Name)
-		default:
-			mirrors = append(mirrors, p)
-		}
-	}
-	if len(mirrors)+len(claims) == 0 && !o.OnlyNew {
-		return obstacle.Refuse("these volumes are primary in %s: list that cluster first", pairs[0].to.cluster.Name)
-	}
-	r.warnOfTrim(mirrors)
-	claimErr := all(claims, func(p pair) error { return r.restoreClaim(ctx, p) })
-	started, startErr := passing(mirrors, func(p pair) error { return r.startMirror(ctx, p, o.Interval) })
-	return errors.Join(claimErr, startErr,
-		r.awaitCopies(ctx, started, func(p pair) error { return r.finishProtection(ctx, p) }))
+type protector struct {
+	*runner
+
+	choices ProtectOptions
 }
 
-// volumesToProtect returns the selected volumes of the first cluster that are in mirrored pools.
-func (r Run) volumesToProtect(ctx context.Context, a, b Cluster, o ProtectOptions) (accepted []*candidate, err error) {
-	from, to := r.readInventories(ctx, a, b)
+func (p protector) steps() []step[*protectTask] {
+	needsOnlyClaim := func(t *protectTask) bool { return t.onlyClaim }
+	isMirrored := func(t *protectTask) bool { return !t.onlyClaim }
+	return []step[*protectTask]{
+		{name: "plan the objects", each: p.planObjects, isIndependent: p.choices.OnlyNew},
+		{name: "lock", all: lockBothSides[*protectTask](p.runner)},
+		{name: "check", each: p.check, isIndependent: p.choices.OnlyNew},
+		{name: "choose the work", all: p.chooseWork},
+		{name: "restore the PVC", each: p.restoreClaim, when: needsOnlyClaim, isIndependent: true},
+		{name: "mark the PV", each: p.markSource, when: isMirrored, isIndependent: true},
+		{name: "start mirroring", each: p.startMirroring, when: isMirrored, isIndependent: true},
+		{name: "pass on the interval", each: p.passOnInterval, when: isMirrored, isIndependent: true},
+		{name: "schedule snapshots", each: p.schedule, when: isMirrored, isIndependent: true},
+		{name: "wait for the copy", each: p.checkCopy, when: isMirrored, needsWrites: true, isIndependent: true},
+		{name: "write the objects", each: p.writePeerObjects, when: isMirrored, isIndependent: true},
+	}
+}
+
+// protectTask is the protection of one volume.
+type protectTask struct {
+	*volume
+
+	// onlyClaim is true if the command only restores the PVC in the second cluster.
+	onlyClaim bool
+	// interval is the time between two snapshots that the volume gets.
+	interval rbd.Interval
+}
+
+// findTasks returns the selected volumes of the first cluster that are in mirrored pools.
+func (p protector) findTasks(ctx context.Context, a, b Cluster) ([]*protectTask, error) {
+	from, to := p.readInventories(ctx, a, b)
 	if err := errors.Join(from.Err, to.Err); err != nil {
 		return nil, err
 	}
-	found := r.find(ctx, from, to)
-	accepts := func(v *candidate) bool {
+	found := p.find(ctx, from, to)
+	accepts := func(v *volume) bool {
 		return v.protection == protected || v.protection != otherStorage && v.from.HasClaim()
 	}
-	if err := r.checkNames(found, accepts); err != nil {
+	if err := p.checkNames(found, accepts); err != nil {
 		return nil, err
 	}
+	var tasks []*protectTask
 	for _, v := range found {
-		// The peer only gets its PersistentVolume when the first copy has arrived.
+		// The second cluster only gets its PersistentVolume when the first copy has arrived.
 		isNew := v.from.HasClaim() && (!v.from.IsMarked() || !v.to.IsMarked())
 		switch {
-		case accepts(v) && (isNew || !o.OnlyNew):
-			accepted = append(accepted, v)
+		case accepts(v) && (isNew || !p.choices.OnlyNew):
+			tasks = append(tasks, &protectTask{volume: v})
 		case !accepts(v) && v.from.HasClaim():
-			r.say(v, "skipped: %v", v.reason)
+			p.skip(v, "%v", v.reason)
 		}
 	}
-	if len(accepted) == 0 && !o.OnlyNew {
-		return nil, r.errNothingSelected(nil, "PVC of "+a.Name+" in a mirrored pool")
+	if len(tasks) > 0 {
+		return tasks, nil
 	}
-	return accepted, nil
+	if !p.choices.OnlyNew {
+		return nil, p.errNothingSelected(nil, "PVC of "+a.Name+" in a mirrored pool")
+	}
+	p.announce("%s has no new volume to protect.", a.Name)
+	return nil, nil
 }
 
-func (v *candidate) planProtection(ctx context.Context, class string) error {
-	if v.protection == undecided {
-		return v.reason
+// planObjects builds the objects that the second cluster lacks, without writing them.
+func (p protector) planObjects(ctx context.Context, t *protectTask) error {
+	if t.protection == undecided {
+		return t.reason
 	}
-	if v.from.PV != nil {
-		if _, err := locate(v.from.PV); err != nil {
+	if t.from.PV != nil {
+		if _, err := locate(t.from.PV); err != nil {
 			return err
 		}
 	}
-	return v.complete(ctx, class)
+	return t.completeObjects(ctx, p.choices.StorageClass)
 }
 
-func (r Run) checkProtection(ctx context.Context, p pair) error {
-	if err := r.openPair(ctx, p); err != nil {
+// check reads both images, and refuses a volume that Ceph wouldn't mirror or whose copy a pod couldn't use.
+func (p protector) check(ctx context.Context, t *protectTask) error {
+	if err := p.openPair(ctx, t.pair); err != nil {
 		return err
 	}
-	if p.isReversed() && !p.needsOnlyClaim() && len(r.Names) == 0 {
+	t.onlyClaim = t.needsOnlyClaim()
+	if t.isReversed() && !t.onlyClaim && len(p.Names) == 0 {
+		// The next step skips it.
 		return nil
 	}
-	if p.wantsClaim() {
-		if err := p.to.CheckClaimable(ctx); err != nil {
+	if t.wantsClaim() {
+		if err := t.to.CheckClaimable(ctx); err != nil {
 			return err
 		}
 	}
-	if err := p.to.checkUsable(ctx, p.from); err != nil || p.needsOnlyClaim() {
+	if err := t.to.checkUsable(ctx, t.from); err != nil {
 		return err
 	}
-	if err := errors.Join(p.from.checkSource(), pvc.CheckNotHook(p.from.Claim)); err != nil {
+	if t.onlyClaim {
+		return nil
+	}
+	if err := errors.Join(t.from.checkSource(), pvc.CheckNotHook(t.from.Claim)); err != nil {
 		return err
 	}
-	if !p.to.image.Exists() {
-		if err := p.from.checkIndependent(ctx); err != nil {
+	if t.to.image.Phase() == rbd.Absent {
+		if err := t.from.checkIndependent(ctx); err != nil {
 			return err
 		}
 	}
-	if err := p.checkPools(ctx); err != nil {
+	if err := t.checkPools(ctx); err != nil {
 		return err
 	}
-	return errors.Join(p.checkDataPool(ctx), p.checkNotSplit())
-}
-
-// warnOfTrim warns once if a node can zero parts of an image by deallocating them. rbd-mirror doesn't copy that
-// (findings/rbd-mirror-keeps-zeroed-objects.sh), and only a new PersistentVolume can get other options.
-func (r Run) warnOfTrim(pairs []pair) {
-	canTrim := func(c *replica) bool {
-		return !strings.Contains(c.PV.Spec.CSI.VolumeAttributes["mapOptions"], "notrim")
-	}
-	if replicas := bothSides(pairs); slices.ContainsFunc(replicas, canTrim) {
-		c := replicas[slices.IndexFunc(replicas, canTrim)]
-		r.Print(fmt.Sprintf("Warning: some volumes, such as %s in %s, lack the map option notrim. If an application "+
-			"zeroes a range of such a volume, the copy can keep the old data (docs/failover.md#zeroed-ranges).",
-			c.name(), c.cluster.Name))
-	}
+	return errors.Join(t.checkDataPool(ctx), t.checkNotSplit())
 }
 
 // wantsClaim returns false if the user has deleted the PVC in the first cluster. Only a failover brings it back then.
-func (p pair) wantsClaim() bool { return p.from.HasClaim() }
+func (t *protectTask) wantsClaim() bool { return t.from.HasClaim() }
 
-func (p pair) isReversed() bool { return p.to.image.IsPrimary() && !p.from.image.IsPrimary() }
+func (t *protectTask) isReversed() bool { return t.to.image.IsPrimary() && !t.from.image.IsPrimary() }
 
-// needsOnlyClaim returns whether the peer has lost the PVC of a protected volume, and can't receive its data now.
-func (p pair) needsOnlyClaim() bool {
-	hasLostClaim := p.wantsClaim() && !p.to.HasClaim() && p.to.image.IsMirrored()
-	canReceive := p.from.image.IsPrimary() && p.checkNotSplit() == nil
+// needsOnlyClaim returns whether the second cluster has lost the PVC of a protected volume, and can't receive the
+// volume's data now.
+func (t *protectTask) needsOnlyClaim() bool {
+	hasLostClaim := t.wantsClaim() && !t.to.HasClaim() && t.to.image.IsMirrored()
+	canReceive := t.from.image.IsPrimary() && t.checkNotSplit() == nil
 	return hasLostClaim && !canReceive
 }
 
-// restoreClaim is all that protect does for a volume that can't be mirrored in the given direction.
-func (r Run) restoreClaim(ctx context.Context, p pair) error {
-	if err := r.writeObjects(ctx, p, p.to.interval()); err != nil {
-		return err
-	}
-	r.say(p, "its mirror and its interval are unchanged, because it can't be mirrored from %s now", p.from.cluster.Name)
-	return p.checkNotSplit()
-}
-
-// checkSource refuses a volume unless it can be the source of a mirror.
-func (c *replica) checkSource() error {
-	if !c.image.Exists() || c.image.IsMirrored() {
-		if err := c.checkMirrored(); err != nil {
-			return err
-		}
-		if !c.image.IsPrimary() {
-			return obstacle.Refuse("it is not primary in %s: list the cluster where it is primary first", c.cluster.Name)
-		}
+// checkSource refuses an image that can't be the source of a mirror.
+func (s *side) checkSource() error {
+	switch s.image.Phase() {
+	case rbd.Unmirrored, rbd.Restoring, rbd.Promoting, rbd.Primary:
+	case rbd.Absent, rbd.Unlinked, rbd.Journaled:
+		return s.checkMirrored()
+	case rbd.FirstCopy, rbd.CompleteCopy, rbd.HalfCopied, rbd.Demoted, rbd.Orphaned, rbd.Hidden:
+		return obstacle.Refuse("it is not primary in %s: list the cluster where it is primary first", s.cluster.Name)
 	}
 	return nil
 }
 
-// checkIndependent refuses an image that needs another one which isn't mirrored. rbd-mirror never copies it.
-func (c *replica) checkIndependent(ctx context.Context) error {
-	parent := c.image.Parent
-	if parent == nil && !slices.Contains(c.image.OpFeatures, "clone-child") {
+// chooseWork skips the volumes that are mirrored in the other direction, and prints the warnings that apply to many
+// volumes at once.
+func (p protector) chooseWork(ctx context.Context, tasks []*protectTask) error {
+	for _, t := range tasks {
+		if t.isReversed() && !t.onlyClaim {
+			// After a failover, this is routine for many volumes.
+			t.isSkipped = true
+			t.conclusion = fmt.Sprintf("it is mirrored from %s to %s", t.to.cluster.Name, t.from.cluster.Name)
+			p.progress(t, "skipped: %s", t.conclusion)
+		}
+	}
+	remaining := filter(tasks, (*protectTask).isActive)
+	if len(remaining) == 0 && !p.choices.OnlyNew {
+		return obstacle.Refuse("these volumes are primary in %s: list that cluster first", tasks[0].to.cluster.Name)
+	}
+	p.warnOfTrim(bothSides(filter(remaining, func(t *protectTask) bool { return !t.onlyClaim })))
+	p.warnOfUntestedReleases(ctx, bothSides(remaining))
+	return nil
+}
+
+// warnOfTrim warns once if a node can zero parts of an image by deallocating them. rbd-mirror doesn't copy such a
+// change (findings/rbd-mirror-keeps-zeroed-objects.sh), and only a new PersistentVolume can get other map options.
+func (p protector) warnOfTrim(sides []*side) {
+	for _, s := range sides {
+		if !strings.Contains(s.PV.Spec.CSI.VolumeAttributes["mapOptions"], "notrim") {
+			p.announce("Warning: some volumes, such as %s in %s, lack the map option notrim. If an application "+
+				"zeroes a range of such a volume, the copy can keep the old data (%s).",
+				s.owner.label, s.cluster.Name, advice.Docs+"failover.md#zeroed-ranges")
+			return
+		}
+	}
+}
+
+// restoreClaim is all that the command does for a volume that can't be mirrored in the given direction.
+func (p protector) restoreClaim(ctx context.Context, t *protectTask) error {
+	if err := p.writeObjects(ctx, t.pair, t.to.interval()); err != nil {
+		return err
+	}
+	p.conclude(t, "%s has its PVC again. Its mirror and its interval are unchanged, because it can't be mirrored "+
+		"from %s now", t.to.cluster.Name, t.from.cluster.Name)
+	return t.checkNotSplit()
+}
+
+// markSource chooses the interval, and records the protection on the PersistentVolume and in the image.
+func (p protector) markSource(ctx context.Context, t *protectTask) error {
+	current, err := t.from.schedule(ctx)
+	if err != nil {
+		return err
+	}
+	t.interval = cmp.Or(p.choices.Interval, t.from.interval(current.Interval()))
+	if err := p.writePV(ctx, t.from, intervalAnnotation(t.interval)); err != nil {
+		return err
+	}
+	return p.storePVInImage(ctx, t.from)
+}
+
+// startMirroring takes the snapshot for which checkCopy waits. Enabling mirroring takes the first one.
+func (p protector) startMirroring(ctx context.Context, t *protectTask) error {
+	if t.from.image.IsMirrored() {
+		return p.takeSnapshot(ctx, t.from)
+	}
+	if err := p.mirror(ctx, t.from, "enable mirroring", "enable"); err != nil {
+		return err
+	}
+	return t.from.read(ctx)
+}
+
+// passOnInterval updates the interval in the second cluster right away. A disaster can come before the snapshot has
+// arrived, and a forced failover only knows the annotation in that cluster.
+func (p protector) passOnInterval(ctx context.Context, t *protectTask) error {
+	if !t.to.IsMarked() || !t.to.HasPV() {
 		return nil
 	}
-	if parent != nil {
-		found, err := c.describe(ctx, parent.Pool, parent.Image)
-		if err != nil || found.IsMirrored() {
+	return p.writePV(ctx, t.to, intervalAnnotation(t.interval))
+}
+
+func (p protector) schedule(ctx context.Context, t *protectTask) error {
+	return p.ensureSchedule(ctx, t.from, t.interval)
+}
+
+// checkCopy returns a pending error until the new snapshot has arrived.
+func (p protector) checkCopy(ctx context.Context, t *protectTask) error {
+	if err := t.to.read(ctx); err != nil {
+		return err
+	}
+	if !t.hasArrived() {
+		return t.awaitsTransfer(ctx, "hasn't received the snapshot")
+	}
+	t.data = t.to.image.DataTime(t.from.image)
+	return nil
+}
+
+func (p protector) writePeerObjects(ctx context.Context, t *protectTask) error {
+	if err := p.copyClaimMetadata(ctx, t.pair); err != nil {
+		return err
+	}
+	if err := p.writePeerPV(ctx, t.pair, t.interval); err != nil {
+		return err
+	}
+	if t.wantsClaim() {
+		if err := t.to.WriteClaim(ctx, p.writer(t.to)); err != nil {
 			return err
 		}
 	}
-	var steps []string
-	// Without deep-flatten, the snapshots of an image keep their parent when the image is flattened.
-	if parent == nil || !slices.Contains(c.image.Features, "deep-flatten") {
-		descendants, err := c.script().Descendants(ctx, c.imageName)
-		if err != nil {
-			return c.cluster.unreadable("list its clones", err)
-		}
-		if len(descendants) > 0 {
-			steps = append(steps, fmt.Sprintf("Its VolumeSnapshots and clones must be deleted or become independent. "+
-				"To keep them, run rbd flatten for each of these images: %s", strings.Join(descendants, ", ")))
-		}
-		if len(c.image.UserSnapshots) > 0 {
-			steps = append(steps, "Remove the snapshots that rbd snap ls shows for "+c.spec())
-		}
+	for _, warning := range t.to.DeploymentWarnings(&t.from.Volume) {
+		p.say(t, "warning: %s", warning)
 	}
-	if parent == nil {
-		if len(steps) == 0 {
-			steps = append(steps, "Remove the snapshots that rbd snap ls --all shows for "+c.spec())
-		}
-		return obstacle.Refuse("it was flattened, but its snapshots still depend on an image that isn't mirrored. %s",
-			strings.Join(steps, ". "))
-	}
-	steps = append(steps, fmt.Sprintf("Make it independent in the toolbox of %s: %s", c.cluster.Name,
-		advice.FlattenImage(c.spec())))
-	return obstacle.Refuse("it is a clone of %s/%s, which is not mirrored. %s", parent.Pool, parent.Image,
-		strings.Join(steps, ". "))
-}
-
-// recordVolume stores the PersistentVolume with its primary image, so that a failover can create it again.
-func (r Run) recordVolume(ctx context.Context, c *replica) error {
-	return r.change(c, "store the PersistentVolume in the metadata of the image", func() error {
-		return c.script().SetMetadata(ctx, c.imageName, v1alpha1.VolumeMetadataKey, pvc.EncodeVolume(c.PV))
-	})
-}
-
-// startMirror enables mirroring and the schedule, and takes the snapshot for which finishProtection waits.
-func (r Run) startMirror(ctx context.Context, p pair, named string) error {
-	from := p.from
-	current, err := from.schedule(ctx)
-	if err != nil {
-		return err
-	}
-	every := from.interval(current.Interval())
-	if named != "" {
-		every = rbd.ParseInterval(named)
-	}
-	if err := r.writeVolume(ctx, from, intervalAnnotation(every)); err != nil {
-		return err
-	}
-	if err := r.recordVolume(ctx, from); err != nil {
-		return err
-	}
-	if from.image.IsMirrored() {
-		err = r.takeSnapshot(ctx, from)
-	} else {
-		// This takes the first snapshot.
-		err = r.change(from, "enable mirroring", from.mirror(ctx, "enable"))
-		if err == nil {
-			err = from.read(ctx)
-		}
-	}
-	if err != nil {
-		return err
-	}
-	if p.to.IsMarked() && p.to.HasPV() {
-		// A disaster can come before the snapshot has arrived, and a forced failover only knows this annotation.
-		if err := r.writeVolume(ctx, p.to, intervalAnnotation(every)); err != nil {
-			return err
-		}
-	}
-	return r.ensureSchedule(ctx, from, every)
-}
-
-// finishProtection creates the PVC in the peer. So a PVC there always had a complete copy.
-func (r Run) finishProtection(ctx context.Context, p pair) error {
-	if err := p.to.read(ctx); err != nil {
-		return err
-	}
-	if !r.DryRun && !p.hasArrived() {
-		return p.notYet(ctx, "hasn't received the snapshot")
-	}
-	if err := r.copyPVCMetadata(ctx, p); err != nil {
-		return err
-	}
-	every := p.from.interval()
-	if err := r.writePeerVolume(ctx, p, every); err != nil {
-		return err
-	}
-	if p.wantsClaim() {
-		if err := p.to.WriteClaim(ctx, r.writer(p.to)); err != nil {
-			return err
-		}
-	}
-	for _, warning := range p.to.DeploymentWarnings(&p.from.Volume) {
-		r.say(p, "warning: %s", warning)
-	}
-	if !r.DryRun {
-		r.progress(p, "protected: %s has a complete copy, and gets a new one every %s", p.to.cluster.Name, every)
-	}
+	p.conclude(t, "protected: %s has a complete copy, and gets a new one every %s", t.to.cluster.Name, t.interval)
 	return nil
 }

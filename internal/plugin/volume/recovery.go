@@ -3,105 +3,119 @@ package volume
 import (
 	"context"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
-// save keeps the snapshots of a plan in images of their own, unless an earlier run has done so.
-func (r Run) save(ctx context.Context, c *replica, plan rbd.Recovery) error {
-	complete, _ := c.image.NewestComplete()
-	pool := c.script()
+// This file has the writes with which a forced failover recovers a half-copied image. force.go explains their order.
+
+const secondImagePage = advice.Docs + "disaster.md#if-the-command-keeps-a-second-image"
+
+// save keeps the snapshots that a recovery needs in images of their own, unless an earlier run has done so.
+func (r *runner) save(ctx context.Context, s *side, recovery rbd.Recovery) error {
+	complete, _ := s.image.NewestComplete()
 	keep := func(snapshot uint64, name string) error {
-		saved, err := pool.Saved(ctx, name)
+		saved, err := s.pool().Saved(ctx, name)
 		if err != nil {
-			return c.cluster.unreadable("read image "+name, err)
+			return s.cluster.unreadable("read image "+name, err)
 		}
-		// rbd-mirror can replace the incomplete snapshot when it restarts, so the first one counts.
-		if saved != nil && saved.ImageID == c.image.ID && saved.Complete == complete.ID {
+		// rbd-mirror can replace the incomplete snapshot when it restarts, so the first saved image counts.
+		if saved != nil && saved.ImageID == s.image.ID && saved.Complete == complete.ID {
 			return nil
 		}
-		return r.change(c, "save its data as image "+c.pool+"/"+name, func() error {
-			return pool.Save(ctx, c.openName(), name,
-				rbd.Saved{ImageID: c.image.ID, Snapshot: snapshot, Complete: complete.ID, Size: plan.Size})
+		return r.change(s, "save its data as image "+s.poolName+"/"+name, func() error {
+			return s.pool().Save(ctx, s.openName(), name,
+				rbd.Saved{ImageID: s.image.ID, Snapshot: snapshot, Complete: complete.ID, Size: recovery.Size})
 		})
 	}
-	if plan.Alternative != 0 {
-		if err := keep(plan.Alternative, plan.AlternativeName(c.imageName, c.image.ID)); err != nil {
+	if recovery.Alternative != 0 {
+		if err := keep(recovery.Alternative, recovery.AlternativeName(s.imageName, s.image.ID)); err != nil {
 			return err
 		}
 	}
-	return keep(plan.Snapshot, rbd.SavedName(c.imageName))
+	return keep(recovery.Snapshot, rbd.SavedName(s.imageName))
 }
 
-// hide keeps pods from opening the image. It lasts if the command is killed, and until endRecovery.
-func (r Run) hide(ctx context.Context, c *replica) error {
-	if c.image.IsHidden {
+// hide keeps pods from opening the image until endRecovery, even if the command is killed.
+func (r *runner) hide(ctx context.Context, s *side) error {
+	if s.image.IsHidden {
 		return nil
 	}
-	err := r.change(c, "keep pods from mounting it",
-		func() error { return c.script().Hide(ctx, c.imageName, rbd.HiddenName(c.imageName)) })
-	c.image.IsHidden = err == nil && !r.DryRun
-	return err
+	return r.change(s, "keep pods from mounting it", func() error {
+		err := s.pool().Hide(ctx, s.imageName, rbd.HiddenName(s.imageName))
+		s.image.IsHidden = err == nil
+		return err
+	})
 }
 
 // restore writes the saved data back into a primary image, and ends the recovery. It only writes to a hidden image,
-// because any other one can have newer data.
-func (r Run) restore(ctx context.Context, c *replica) error {
-	// The script of an interrupted run can still be at work. This comes first, because it deletes the record.
-	if c.image.IsHidden {
-		if err := c.checkUnwatched(ctx); err != nil {
+// because a pod may have written newer data to any other one.
+func (r *runner) restore(ctx context.Context, s *side) error {
+	savedName := rbd.SavedName(s.imageName)
+	// The script of an interrupted run can still be restoring the image. This check has to come before the saved image
+	// is read, because that script marks it as used when it has finished.
+	if s.image.IsHidden {
+		if err := s.checkNoClient(ctx); err != nil {
 			return err
 		}
-		if err := c.checkSavedExists(ctx); err != nil {
+		if err := s.checkSavedExists(ctx); err != nil {
 			return err
 		}
 	}
-	pool := c.script()
-	saved, err := pool.Saved(ctx, rbd.SavedName(c.imageName))
+	saved, err := s.pool().Saved(ctx, savedName)
 	if err != nil {
-		return c.cluster.unreadable("read image "+rbd.SavedName(c.imageName), err)
+		return s.cluster.unreadable("read image "+savedName, err)
 	}
-	switch needsData := saved != nil && saved.ImageID == c.image.ID; {
-	case needsData && !c.image.IsHidden:
-		return obstacle.Refuse("something else has promoted it in %s after an interrupted run of this command, so it may "+
-			"contain older data than was shown, as well as newer writes. Image %s/%s has the data that was shown. "+
-			"Keep what you need, and then remove that image (docs/disaster.md#if-the-command-keeps-a-second-image)",
-			c.cluster.Name, c.pool, rbd.SavedName(c.imageName))
+	switch needsData := saved != nil && saved.ImageID == s.image.ID; {
+	case needsData && !s.image.IsHidden:
+		return obstacle.Refuse("something else has promoted it in %s after an interrupted run of this command, so it "+
+			"may contain older data than was shown, as well as newer writes. Image %s/%s has the data that was shown. "+
+			"Keep what you need, and then remove that image (%s)",
+			s.cluster.Name, s.poolName, savedName, secondImagePage)
 	case needsData:
-		err := r.change(c, "write the saved data back",
-			func() error { return pool.Restore(ctx, rbd.HiddenName(c.imageName), rbd.SavedName(c.imageName)) })
+		err := r.change(s, "write the saved data back",
+			func() error { return s.pool().Restore(ctx, s.openName(), savedName) })
 		if err != nil {
 			return err
 		}
 	}
-	return r.endRecovery(ctx, c)
+	return r.endRecovery(ctx, s)
 }
 
-// checkSavedExists refuses a hidden image whose saved data somebody has removed. endRecovery only does that afterwards.
-func (c *replica) checkSavedExists(ctx context.Context) error {
-	saved, err := c.describe(ctx, c.pool, rbd.SavedName(c.imageName))
+// checkSavedExists refuses a hidden image whose saved data somebody else has removed. endRecovery only removes it after
+// it has revealed the image.
+func (s *side) checkSavedExists(ctx context.Context) error {
+	savedName := rbd.SavedName(s.imageName)
+	saved, err := s.describe(ctx, s.poolName, savedName)
 	if err == nil && !saved.Exists() {
-		return obstacle.Refuse("image %s/%s was removed before its data had been written back, so the volume may have older "+
-			"data than was shown, or none. It stays hidden from pods. You can copy what is left from image %s",
-			c.pool, rbd.SavedName(c.imageName), c.openSpec())
+		return obstacle.Refuse("image %[1]s/%[2]s was removed before its data had been written back, so the volume "+
+			"may have older data than was shown, or none. It stays hidden from pods. You can copy what is left from "+
+			"image %[1]s/%[3]s", s.poolName, savedName, s.openName())
 	}
 	return err
 }
 
-// endRecovery makes the image available again, and removes the saved data, as far as that is still to do.
-func (r Run) endRecovery(ctx context.Context, c *replica) error {
-	pool := c.script()
-	if c.image.IsHidden {
-		err := r.change(c, "let pods mount it again",
-			func() error { return pool.Reveal(ctx, c.imageName, rbd.HiddenName(c.imageName)) })
+// endRecovery reveals the image if it is hidden, and then removes the saved image if there is one.
+func (r *runner) endRecovery(ctx context.Context, s *side) error {
+	if s.image.IsHidden {
+		err := r.change(s, "let pods mount it again", func() error {
+			err := s.pool().Reveal(ctx, s.imageName, rbd.HiddenName(s.imageName))
+			s.image.IsHidden = err != nil
+			return err
+		})
 		if err != nil {
 			return err
 		}
-		c.image.IsHidden = r.DryRun
 	}
-	spec := c.pool + "/" + rbd.SavedName(c.imageName)
-	if saved, err := c.describe(ctx, c.pool, rbd.SavedName(c.imageName)); err != nil || !saved.Exists() {
+	savedName := rbd.SavedName(s.imageName)
+	saved, err := s.describe(ctx, s.poolName, savedName)
+	if err != nil {
 		return err
 	}
-	return r.change(c, "remove image "+spec, func() error { return pool.Remove(ctx, rbd.SavedName(c.imageName)) })
+	if !saved.Exists() {
+		return nil
+	}
+	return r.change(s, "remove image "+s.poolName+"/"+savedName,
+		func() error { return s.pool().Remove(ctx, savedName) })
 }

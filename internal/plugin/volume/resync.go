@@ -5,179 +5,185 @@ import (
 	"errors"
 	"maps"
 	"slices"
-	"sync"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/resource"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
-	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
-// Resync discards the images in one cluster after a split-brain, and waits until it has copied those of the other one.
-// It discards no image that follows its primary. Ceph keeps a discarded image in the trash for the delete delay, and
-// without such a delay Resync refuses unless isPermanent is true.
-func (r Run) Resync(ctx context.Context, kept, discarded Cluster, isPermanent bool) error {
-	pairs, _, err := r.findPairs(ctx, kept, discarded, "", isProtected)
-	if err != nil {
-		return err
-	}
-	return r.work(ctx, pairs, func(ctx context.Context, r Run) error {
-		return r.resync(ctx, pairs, isPermanent)
-	})
-}
+// resync ends a split-brain. It discards the images in one cluster, and waits until that cluster has new copies of the
+// other cluster's images. It never discards an image that already follows its primary, and it never changes the data
+// in the cluster that is kept.
+//
+// Running the command again continues after an interruption. These are the steps, and what an interruption after each
+// one leaves behind:
+//
+//	lock                An entry in the ConfigMap of locks in each cluster, which expires after 30 seconds.
+//	read                Nothing, except that it undoes a forced failover that was killed before its promotion.
+//	choose the volumes  Nothing. These steps skip the volumes that aren't primary in the cluster that is kept, find the
+//	check               images that have diverged, and check that those are unused, will stay in the trash, and leave
+//	check the discard   enough space. They check again after the question, because the answer can take long.
+//	confirm
+//	check again
+//	discard             This step makes three writes. The annotation on the PV comes first, and keeps a forced failover
+//	                    from taking the discarded image for a copy. The demotion then makes the image read-only. After
+//	                    the request for a resync, rbd-mirror moves the image to the trash and copies it again by itself.
+//	                    Until that copy is complete, only the cluster that is kept can run the application.
+//	take a snapshot     The image that is kept has its schedule and a new snapshot.
+//	wait for the copy   The new copy is complete, but the annotations still remain.
+//	clear the records   The finished resync.
 
-func (r Run) resync(ctx context.Context, pairs []pair, isPermanent bool) error {
-	kept := pairs[0].from.cluster.Name
-	if err := all(pairs, func(p pair) error { return r.openPair(ctx, p) }); err != nil {
-		return err
-	}
-	isSplit := false
-	pairs = slices.DeleteFunc(pairs, func(p pair) bool {
-		if !p.from.image.IsPrimary() {
-			r.say(p, "skipped: it is not primary in %s", kept)
-			isSplit = isSplit || p.checkNotSplit() != nil
-		}
-		return !p.from.image.IsPrimary()
-	})
-	if len(pairs) == 0 && isSplit {
-		return obstacle.Refuse("these volumes are not primary in %s, so nothing is discarded. To keep that cluster's "+
-			"versions, first promote them there with volume failover --force", kept)
-	}
-	if len(pairs) == 0 {
-		return obstacle.Refuse("these volumes are not primary in %s, so nothing is discarded: run volume status", kept)
-	}
-	err := all(pairs, func(p pair) error {
-		return errors.Join(p.from.checkMirrored(), p.from.checkWritable(), p.checkPools(ctx))
-	})
-	if err != nil {
-		return err
-	}
-	diverged := slices.DeleteFunc(slices.Clone(pairs), func(p pair) bool { return !p.hasDiverged() })
-	oldIDs := map[*replica]string{}
-	for _, p := range diverged {
-		oldIDs[p.to] = p.to.image.ID
-	}
-	if err := r.discard(ctx, diverged, isPermanent); err != nil {
-		return err
-	}
-	if r.DryRun {
-		return nil
-	}
-	err = all(pairs, func(p pair) error {
-		// The forced failover can have been interrupted before it added the schedule.
-		if err := r.ensureSchedule(ctx, p.from, p.intervalToKeep(ctx)); err != nil {
+// Resync replaces the selected volumes in the cluster discarded by copies from the cluster kept. Ceph keeps a discarded
+// image in the trash for the delete delay. If there is no such delay, Resync refuses unless isPermanent is true.
+func (o Options) Resync(ctx context.Context, kept, discarded Cluster, isPermanent bool) Report {
+	return o.run(ctx, func(ctx context.Context, r *runner) error {
+		volumes, err := r.findPairs(ctx, kept, discarded, "", isProtected)
+		if err != nil {
 			return err
 		}
-		// The oldest snapshot is copied first, and can be as old as the failover.
-		return r.takeSnapshot(ctx, p.from)
-	})
-	if err != nil {
-		return err
-	}
-	return r.awaitCopies(ctx, pairs, func(p pair) error {
-		if err := p.to.read(ctx); err != nil {
-			return err
+		var replacements []*replacement
+		for _, v := range volumes {
+			replacements = append(replacements, &replacement{volume: v})
 		}
-		// The report can still be that of the old image, and would stop a failover.
-		if i := p.to.image; i.ID == oldIDs[p.to] || !p.hasArrived() || i.Report.State != rbd.Replaying {
-			return p.notYet(ctx, "hasn't confirmed a complete copy")
-		}
-		r.progress(p, "protected: %s has a complete copy", p.to.cluster.Name)
-		return errors.Join(r.removeAnnotation(ctx, p.to, v1alpha1.DiscardedImageAnnotation),
-			r.recordReplacement(ctx, p.from))
-	})
-}
-
-// recordReplacement ends hasOverruled, without relying on the clocks of both clusters.
-func (r Run) recordReplacement(ctx context.Context, kept *replica) error {
-	record := kept.lastForcedFailover()
-	if record == nil || record.PeerDemoted.IsZero() {
+		runSteps(ctx, r, replacements, resyncer{r, isPermanent}.steps())
 		return nil
-	}
-	record.PeerDemoted = time.Time{}
-	return r.writeVolume(ctx, kept, map[string]string{v1alpha1.ForcedFailoverAnnotation: encode(record)})
+	})
 }
 
-// hasDiverged returns whether the receiving image can have data that its primary never got.
-func (p pair) hasDiverged() bool {
-	if p.from.hasOverruled(p.to) {
-		return true
-	}
-	newest := p.to.image.Newest()
-	isOriginal := func(s rbd.Snapshot) bool { return s.ID == newest.Namespace.PrimaryID }
-	if slices.ContainsFunc(p.from.image.Snapshots, isOriginal) {
-		// A report of a split-brain is that of an image that was discarded before.
-		return false
-	}
-	isHandedOver := newest.IsOwnDemotion() && p.from.image.HasReceived(newest.ID)
-	return p.to.image.Report.IsSplit() || newest.IsOrphan() || newest.IsOwn() && !isHandedOver
+type resyncer struct {
+	*runner
+
+	isPermanent bool
 }
 
-// checkStillPrimary reads the kept image again, because the question can take long.
-func (p pair) checkStillPrimary(ctx context.Context) error {
-	id := p.from.image.ID
-	if err := p.from.read(ctx); err != nil {
-		return err
+func (r resyncer) steps() []step[*replacement] {
+	hasDiverged := func(x *replacement) bool { return x.discardedID != "" }
+	return []step[*replacement]{
+		{name: "lock", all: lockBothSides[*replacement](r.runner)},
+		{name: "read", each: r.read},
+		{name: "choose the volumes", all: r.skipNonPrimaries},
+		{name: "check", each: r.check},
+		{name: "check the discard", all: r.checkDiscard, when: hasDiverged},
+		{name: "confirm", all: r.showAndConfirm, when: hasDiverged},
+		{name: "check again", all: r.checkDiscard, when: hasDiverged},
+		{name: "discard", each: r.discard, when: hasDiverged},
+		{name: "take a snapshot", each: r.snapshot, needsWrites: true},
+		{name: "wait for the copy", each: r.checkCopy, needsWrites: true, isIndependent: true},
+		{name: "clear the records", each: r.clearRecords, needsWrites: true, isIndependent: true},
 	}
-	if !p.from.image.IsPrimary() || p.from.image.ID != id {
-		return obstacle.Refuse("it is no longer primary in %s, so it is not discarded", p.from.cluster.Name)
-	}
-	return nil
 }
 
-// replacement is what a resync does to the pool of one image.
+// replacement is the resync of one volume. Its side from is kept, and its side to is discarded.
 type replacement struct {
+	*volume
+
+	// discardedID is the ID of the image that is discarded. It is empty if the image hasn't diverged.
+	discardedID string
+	// delay is how long Ceph keeps the discarded image.
 	delay rbd.DeleteDelay
-	// old is the image that is discarded, and needed the size of the one that replaces it, in bytes.
+	// old is the space of the discarded image and its pool, and needed is the size of the new copy in bytes.
 	old    rbd.Space
 	needed int64
 }
 
-func (p pair) readReplacement(ctx context.Context) (r replacement, err error) {
-	if r.delay, err = p.to.script().DeleteDelay(ctx, p.to.openName()); err != nil {
-		return r, p.to.cluster.unreadable("read "+rbd.DeleteDelayOption, err)
+func (r resyncer) read(ctx context.Context, x *replacement) error { return r.openPair(ctx, x.pair) }
+
+// skipNonPrimaries skips the volumes that aren't primary in the cluster that is kept. It fails if none remains.
+func (r resyncer) skipNonPrimaries(_ context.Context, replacements []*replacement) error {
+	kept, isSplit := replacements[0].from.cluster.Name, false
+	for _, x := range replacements {
+		if !x.from.image.IsPrimary() {
+			r.skip(x, "it is not primary in %s", kept)
+			isSplit = isSplit || x.checkNotSplit() != nil
+		}
 	}
-	if r.old, err = p.to.script().Space(ctx, p.to.openName()); err != nil {
-		return r, p.to.cluster.unreadable("read the free space", err)
+	switch {
+	case slices.ContainsFunc(replacements, (*replacement).isActive):
+		return nil
+	case isSplit:
+		return obstacle.Refuse("these volumes are not primary in %s, so nothing is discarded. To keep that cluster's "+
+			"versions, first promote them there with volume failover --force", kept)
 	}
-	kept, err := p.from.script().Space(ctx, p.from.openName())
-	r.needed = kept.Used
-	return r, p.from.cluster.unreadable("read the size of the image", err)
+	return obstacle.Refuse("these volumes are not primary in %s, so nothing is discarded: run volume status", kept)
 }
 
-// unfinishedResyncs returns how many bytes the earlier resyncs of other volumes may still take in each Ceph cluster.
-func unfinishedResyncs(pairs []pair) map[string]int64 {
-	cluster, sizes := pairs[0].to.cluster, map[string]int64{}
+// check refuses a volume that can't be mirrored from the cluster that is kept, and decides whether to discard it.
+func (r resyncer) check(ctx context.Context, x *replacement) error {
+	if x.hasDiverged() {
+		x.discardedID = x.to.image.ID
+	}
+	return errors.Join(x.from.checkMirrored(), x.from.checkWritable(), x.checkPools(ctx))
+}
+
+// checkDiscard refuses images that are in use, that couldn't be recovered, or whose replacements wouldn't fit.
+func (r resyncer) checkDiscard(ctx context.Context, replacements []*replacement) error {
+	if err := r.awaitUnused(ctx, destinations(replacements)); err != nil {
+		return err
+	}
+	err := forEach(replacements, func(x *replacement) error {
+		if err := x.measure(r.forLongRequest(ctx)); err != nil {
+			return err
+		}
+		if x.delay.Seconds == 0 && !r.isPermanent {
+			return obstacle.Refuse("Ceph in %s would delete its image at once, because %s is 0 for pool %s. Set a "+
+				"delay (%s), or add --permanently", x.to.cluster.Name, rbd.DeleteDelayOption, x.to.poolName, trashPage)
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return checkSpace(replacements, unfinishedResyncs(replacements))
+}
+
+// measure reads the delete delay and the sizes.
+func (x *replacement) measure(ctx context.Context) error {
+	var err error
+	if x.delay, err = x.to.pool().DeleteDelay(ctx, x.to.openName()); err != nil {
+		return x.to.cluster.unreadable("read "+rbd.DeleteDelayOption, err)
+	}
+	if x.old, err = x.to.pool().Space(ctx, x.to.openName()); err != nil {
+		return x.to.cluster.unreadable("read the free space", err)
+	}
+	kept, err := x.from.pool().Space(ctx, x.from.openName())
+	x.needed = kept.Used
+	return x.from.cluster.unreadable("read the size of the image", err)
+}
+
+// unfinishedResyncs returns how many bytes earlier resyncs of other volumes may still take, for each Rook namespace.
+func unfinishedResyncs(replacements []*replacement) map[string]int64 {
+	cluster, sizes := replacements[0].to.cluster, map[string]int64{}
 	for i := range cluster.Volumes {
-		c, _ := cluster.replicaOf(&cluster.Volumes[i])
-		isSelected := slices.ContainsFunc(pairs, func(p pair) bool { return p.to.location == c.location })
-		if !isSelected && c.PV.Annotations[v1alpha1.DiscardedImageAnnotation] != "" {
-			sizes[c.rookNamespace] += c.PV.Spec.Capacity.Storage().Value()
+		s, _ := cluster.sideOf(&cluster.Volumes[i])
+		isSelected := slices.ContainsFunc(replacements, func(x *replacement) bool { return x.to.location == s.location })
+		if !isSelected && s.PV.Annotations[v1alpha1.DiscardedImageAnnotation] != "" {
+			sizes[s.rookNamespace] += s.PV.Spec.Capacity.Storage().Value()
 		}
 	}
 	return sizes
 }
 
-// checkSpace refuses replacements that would use more than nine tenths of the free space. A full pool blocks the
-// writes to all of its volumes, and those need room meanwhile. The pools of a Ceph cluster usually share their OSDs, so
+// checkSpace refuses replacements that would use more than nine tenths of the free space. A full pool blocks the writes
+// to all of its volumes, and those need room in the meantime. The pools of a Ceph cluster usually share their OSDs, so
 // their shares add up.
-func checkSpace(replacements map[pair]replacement, unfinished map[string]int64) error {
+func checkSpace(replacements []*replacement, unfinished map[string]int64) error {
 	needed, share := maps.Clone(unfinished), map[string]float64{}
-	for p, r := range replacements {
-		cluster, size := p.to.rookNamespace, r.needed
-		if r.delay.Seconds == 0 {
-			size = max(0, size-r.old.Used)
+	for _, x := range replacements {
+		cluster, size := x.to.rookNamespace, x.needed
+		if x.delay.Seconds == 0 {
+			size = max(0, size-x.old.Used)
 		}
-		available := float64(max(1, r.old.Available))
+		available := float64(max(1, x.old.Available))
 		needed[cluster] += size
 		share[cluster] += float64(size) / available
 		if share[cluster]+float64(unfinished[cluster])/available > 0.9 {
-			return obstacle.Refuse("the new copies need at least %s in %s, including those of unfinished resyncs, and pool %s "+
-				"has only %s free. Nothing was discarded (docs/disaster.md#if-the-pool-is-too-small)",
-				formatBytes(needed[cluster]), p.to.cluster.Name, r.old.DataPool, formatBytes(r.old.Available))
+			return obstacle.Refuse("the new copies need at least %s in %s, including those of unfinished resyncs, and "+
+				"pool %s has only %s free. Nothing was discarded (%s)", formatBytes(needed[cluster]), x.to.cluster.Name,
+				x.old.DataPool, formatBytes(x.old.Available), advice.Docs+"disaster.md#if-the-pool-is-too-small")
 		}
 	}
 	return nil
@@ -189,109 +195,100 @@ func formatBytes(size int64) string {
 	return resource.NewQuantity((size+mebibyte-1)/mebibyte*mebibyte, resource.BinarySI).String()
 }
 
-// tookOver returns when a forced failover made the receiving image primary, unless one did so for the other image
-// later.
-func (p pair) tookOver() (time.Time, bool) {
-	own, other := p.to.lastForcedFailover(), p.from.lastForcedFailover()
+// showAndConfirm shows what is lost, and asks.
+func (r resyncer) showAndConfirm(_ context.Context, replacements []*replacement) error {
+	cluster := replacements[0].to.cluster.Name
+	for _, x := range replacements {
+		if at, tookOver := x.tookOver(); tookOver {
+			r.say(x, "warning: %s took it over by force at %s, so it probably has the newer data. Check --discard",
+				cluster, at.Format(time.RFC3339))
+		}
+		r.say(x, "%s discards its image %s (ID %s), with all writes that never reached %s. %s",
+			cluster, x.to.spec(), x.to.image.ID, x.from.cluster.Name, describeDeletion(x.delay, time.Now()))
+	}
+	return r.confirm("Discard these images in " + cluster + "?")
+}
+
+// tookOver returns when a forced failover made the discarded image primary, unless a later one did so for the other
+// image.
+func (x *replacement) tookOver() (time.Time, bool) {
+	own, other := x.to.lastForcedFailover(), x.from.lastForcedFailover()
 	if own == nil || other != nil && other.At.After(own.At) {
 		return time.Time{}, false
 	}
 	return own.At, true
 }
 
-// checkDiscard refuses images that are in use, that couldn't be recovered, or whose replacements wouldn't fit.
-func (r Run) checkDiscard(ctx context.Context, pairs []pair, isPermanent bool) (map[pair]replacement, error) {
-	if err := r.checkUnused(ctx, destinations(pairs)); err != nil {
-		return nil, err
-	}
-	cluster := pairs[0].to.cluster.Name
-	replacements := map[pair]replacement{}
-	var storing sync.Mutex
-	err := all(pairs, func(p pair) error {
-		found, err := p.readReplacement(toolbox.WithTimeout(ctx, r.Timeout))
-		if err == nil && found.delay.Seconds == 0 && !isPermanent {
-			return obstacle.Refuse("Ceph in %s would delete its image at once, because %s is 0 for pool %s. Set a delay "+
-				"(docs/failover.md#recover-a-deleted-image), or add --permanently", cluster, rbd.DeleteDelayOption,
-				p.to.pool)
-		}
-		storing.Lock()
-		defer storing.Unlock()
-		replacements[p] = found
-		return err
-	})
-	if err != nil {
-		return nil, err
-	}
-	return replacements, checkSpace(replacements, unfinishedResyncs(pairs))
-}
-
-// describeFate says what becomes of an image that rbd-mirror deletes now.
-func describeFate(delay rbd.DeleteDelay, now time.Time) string {
+// describeDeletion says what becomes of an image that rbd-mirror deletes now.
+func describeDeletion(delay rbd.DeleteDelay, now time.Time) string {
 	if delay.Seconds == 0 {
 		return "It can't be recovered"
 	}
 	return "You can recover it from the trash until " + now.Add(delay.Duration()).UTC().Format(time.RFC3339)
 }
 
-// confirmDiscard shows what is lost, and asks.
-func (r Run) confirmDiscard(pairs []pair, replacements map[pair]replacement) error {
-	cluster := pairs[0].to.cluster.Name
-	for _, p := range pairs {
-		if at, tookOver := p.tookOver(); tookOver {
-			r.say(p, "warning: %s took it over by force at %s, so it probably has the newer data. Check --discard",
-				cluster, at.Format(time.RFC3339))
+// discard asks Ceph to replace the image, if the other image is still primary after the question.
+func (r resyncer) discard(ctx context.Context, x *replacement) error {
+	keptID := x.from.image.ID
+	if err := x.from.read(ctx); err != nil {
+		return err
+	}
+	if !x.from.image.IsPrimary() || x.from.image.ID != keptID {
+		return obstacle.Refuse("it is no longer primary in %s, so it is not discarded", x.from.cluster.Name)
+	}
+	s := x.to
+	if s.HasPV() {
+		// This has to come before the demotion, whose snapshot looks like recent data to a forced failover.
+		record := encode(discardRecord{ImageID: s.image.ID, Snapshot: s.image.Newest().ID})
+		if err := r.writePV(ctx, s, map[string]string{v1alpha1.DiscardedImageAnnotation: record}); err != nil {
+			return err
 		}
-		r.say(p, "%s discards its image %s (ID %s), with all writes that never reached %s. %s",
-			cluster, p.to.spec(), p.to.image.ID, p.from.cluster.Name, describeFate(replacements[p].delay, time.Now()))
 	}
-	if r.DryRun {
-		return nil
+	if s.image.IsPrimary() {
+		if err := r.mirror(ctx, s, "demote", "demote"); err != nil {
+			return err
+		}
 	}
-	return r.Confirm("Discard these images in " + cluster + "?")
+	// A timeout only means that a dead client hasn't confirmed the request. Ceph has stored it by then.
+	if err := r.mirror(ctx, s, "request a resync", "resync"); !rbd.HasNumber(err, rbd.TimedOut) {
+		return err
+	}
+	return nil
 }
 
-func (r Run) discard(ctx context.Context, pairs []pair, isPermanent bool) error {
-	if len(pairs) == 0 {
-		return nil
-	}
-	replacements, err := r.checkDiscard(ctx, pairs, isPermanent)
-	if err != nil {
+// snapshot takes the snapshot for which checkCopy waits. Ceph copies the oldest snapshot first, and that one can be as
+// old as the failover.
+func (r resyncer) snapshot(ctx context.Context, x *replacement) error {
+	// The forced failover can have been interrupted before it added the schedule.
+	if err := r.ensureSchedule(ctx, x.from, x.intervalToKeep(ctx)); err != nil {
 		return err
 	}
-	if err := r.confirmDiscard(pairs, replacements); err != nil {
-		return err
-	}
-	// The answer can have taken long.
-	if _, err := r.checkDiscard(ctx, pairs, isPermanent); err != nil {
-		return err
-	}
-	return all(pairs, func(p pair) error {
-		c := p.to
-		if err := p.checkStillPrimary(ctx); err != nil {
-			return err
-		}
-		if err := r.markDiscarded(ctx, c); err != nil {
-			return err
-		}
-		if c.image.IsPrimary() {
-			if err := r.change(c, "demote", c.mirror(ctx, "demote")); err != nil {
-				return err
-			}
-		}
-		// Ceph has stored the request if only a dead client fails to confirm it.
-		if err := r.change(c, "request a resync", c.mirror(ctx, "resync")); !rbd.HasNumber(err, rbd.TimedOut) {
-			return err
-		}
-		return nil
-	})
+	return r.takeSnapshot(ctx, x.from)
 }
 
-// markDiscarded keeps a forced failover from taking the image for a copy until Ceph has replaced it. That has to come
-// before the demotion, whose snapshot looks like recent data.
-func (r Run) markDiscarded(ctx context.Context, c *replica) error {
-	if !c.HasPV() {
-		return nil
+// checkCopy returns a pending error until a new image has received the snapshot.
+func (r resyncer) checkCopy(ctx context.Context, x *replacement) error {
+	if err := x.to.read(ctx); err != nil {
+		return err
 	}
-	record := encode(discardedImage{ImageID: c.image.ID, Snapshot: c.image.Newest().ID})
-	return r.writeVolume(ctx, c, map[string]string{v1alpha1.DiscardedImageAnnotation: record})
+	// The report can still be that of the old image, and would stop a failover.
+	if i := x.to.image; i.ID == x.discardedID || !x.hasArrived() || i.Report.State != rbd.Replaying {
+		return x.awaitsTransfer(ctx, "hasn't confirmed a complete copy")
+	}
+	x.data = x.to.image.DataTime(x.from.image)
+	r.conclude(x, "protected: %s has a complete copy", x.to.cluster.Name)
+	return nil
+}
+
+// clearRecords removes the annotation of the discarded image. It also records that the peer of a forced failover has
+// been replaced, so that hasOverruled doesn't have to rely on the clocks of both clusters.
+func (r resyncer) clearRecords(ctx context.Context, x *replacement) error {
+	err := r.removeAnnotation(ctx, x.to, v1alpha1.DiscardedImageAnnotation)
+	record := x.from.lastForcedFailover()
+	if record == nil || record.PeerDemoted.IsZero() {
+		return err
+	}
+	record.PeerDemoted = time.Time{}
+	annotations := map[string]string{v1alpha1.ForcedFailoverAnnotation: encode(record)}
+	return errors.Join(err, r.writePV(ctx, x.from, annotations))
 }

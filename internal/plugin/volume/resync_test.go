@@ -58,7 +58,7 @@ func TestResyncWithoutADelayReusesTheSpace(t *testing.T) {
 		splitBrain(w.withProtected("a"))
 		w.model.edit(func() { w.model.east.delay.Seconds, w.model.east.available = 0, 1 })
 		c := w.command()
-		require.NoError(t, c.Resync(t.Context(), w.west.cluster(c), w.east.cluster(c), true))
+		require.NoError(t, c.Resync(t.Context(), w.west.cluster(c), w.east.cluster(c), true).Err())
 		require.Contains(t, c.output(), "It can't be recovered")
 	})
 }
@@ -135,12 +135,13 @@ func TestResyncReadsTheDelayAgainAfterItsQuestion(t *testing.T) {
 }
 
 func TestPoolsOfOneCephClusterShareTheirSpace(t *testing.T) {
-	replacements := map[pair]replacement{}
+	var replacements []*replacement
 	for _, pool := range []string{"first", "second"} {
 		require.NoError(t, checkSpace(replacements, map[string]int64{}))
-		replacements[pair{to: &replica{cluster: newInventory(Cluster{})}}] = replacement{
-			delay: rbd.DeleteDelay{Seconds: 1}, old: rbd.Space{DataPool: pool, Available: 100 << 30}, needed: 80 << 30,
-		}
+		replacements = append(replacements, &replacement{
+			volume: &volume{pair: pair{to: newInventory(Cluster{}).emptySide()}},
+			delay:  rbd.DeleteDelay{Seconds: 1}, old: rbd.Space{DataPool: pool, Available: 100 << 30}, needed: 80 << 30,
+		})
 	}
 	require.ErrorContains(t, checkSpace(replacements, map[string]int64{}), "at least 160Gi")
 }

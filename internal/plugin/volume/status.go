@@ -26,7 +26,7 @@ type State string
 const (
 	// Protected means that data arrives as promised.
 	Protected State = "protected"
-	// Unprotected is for a PVC whose image nobody mirrors.
+	// Unprotected means that nobody mirrors the image of the PVC.
 	Unprotected State = "unprotected"
 	// Problem means that Status.Problems isn't empty.
 	Problem State = "problem"
@@ -41,23 +41,112 @@ type Status struct {
 	State     State  `json:"state"`
 	// Image is POOL/NAME.
 	Image string `json:"image,omitempty"`
-	// Primary has the clusters that answer and have a primary image.
+	// Primary lists the clusters that answer and have a primary image.
 	Primary []string `json:"primary"`
 	// Interval is the time between two snapshots that Ceph applies to the primary image. It is empty if it is unknown.
 	Interval string `json:"interval,omitempty"`
-	// CopyIn is the cluster with the newest complete copy, Copy the time of its data, and AgeSeconds the age of that
-	// data when it was read. All are empty without such a copy.
+	// CopyIn is the cluster with the newest complete copy, Copy is the time of its data, and AgeSeconds is the age of
+	// that data when it was read. All three are empty if there is no such copy.
 	CopyIn     string        `json:"copyIn,omitempty"`
 	Copy       *rbd.DataTime `json:"copy,omitempty"`
 	AgeSeconds *int64        `json:"ageSeconds,omitempty"`
-	// Problems says why the volume isn't protected, and Unknown what couldn't be read. Warnings don't change the state.
+	// Problems says why the volume isn't protected, and Unknown says what couldn't be read. Warnings don't change the
+	// state.
 	Problems []string `json:"problems"`
 	Unknown  []string `json:"unknown,omitempty"`
 	Warnings []string `json:"warnings,omitempty"`
 }
 
-// note adds an error to the list in which it belongs, and returns whether it was nil.
-func (s *Status) note(err error) bool {
+// StatusReport is the result of the command status.
+type StatusReport struct {
+	// Volumes are sorted by namespace and name.
+	Volumes []Status
+	// Notes concern a whole cluster, and don't change the state of any volume.
+	Notes []string
+}
+
+// Status returns the state of the selected volumes, and doesn't change anything. It omits PVCs of other storage unless
+// they are named. A copy is a problem if it is older than maxAge or, if that is zero, than three intervals. Status only
+// fails if neither cluster answers, or if it finds no volume.
+func (o Options) Status(ctx context.Context, a, b Cluster, maxAge time.Duration) (StatusReport, error) {
+	var report StatusReport
+	// The notes are printed with the result.
+	o.Print = func(string) {}
+	run := o.run(ctx, func(ctx context.Context, r *runner) error {
+		exams, err := r.findExams(ctx, a, b, maxAge)
+		if err != nil {
+			return err
+		}
+		runSteps(ctx, r, exams, statusSteps())
+		r.warnOfUntestedReleases(ctx, bothSides(filter(exams, func(e *exam) bool { return e.protection != otherStorage })))
+		for _, e := range exams {
+			report.Volumes = append(report.Volumes, e.conclude())
+		}
+		return nil
+	})
+	report.Notes = run.Notes
+	return report, run.Err()
+}
+
+// statusSteps never fail. Each one adds what it finds to the status, and a failed read only leaves its own part
+// unknown.
+func statusSteps() []step[*exam] {
+	examine := func(name string, do func(*exam, context.Context)) step[*exam] {
+		return step[*exam]{
+			name: name, isIndependent: true,
+			when: func(e *exam) bool { return e.protection == protected && !e.isUnrelated },
+			each: func(ctx context.Context, e *exam) error {
+				do(e, ctx)
+				return nil
+			},
+		}
+	}
+	return []step[*exam]{
+		examine("read", (*exam).readSides),
+		examine("compare the images", (*exam).compareImages),
+		examine("check the primary", (*exam).checkPrimaries),
+		examine("check the copy", (*exam).checkCopies),
+	}
+}
+
+// exam is the examination of one volume.
+type exam struct {
+	*volume
+
+	status Status
+	// maxAge is zero unless the user has chosen it.
+	maxAge time.Duration
+	// areBothRead is true if both clusters have shown a mirrored image, and isUnrelated if those images aren't copies
+	// of each other.
+	areBothRead, isUnrelated bool
+	// interval is the time in which a new copy should arrive.
+	interval rbd.Interval
+}
+
+func (r *runner) findExams(ctx context.Context, a, b Cluster, maxAge time.Duration) ([]*exam, error) {
+	first, second := r.readInventories(ctx, a, b)
+	if first.Err != nil && second.Err != nil {
+		return nil, errors.Join(first.Err, second.Err)
+	}
+	found := r.find(ctx, first, second)
+	if err := r.checkNames(found, func(*volume) bool { return true }); err != nil {
+		return nil, errors.Join(err, first.Err, second.Err)
+	}
+	var exams []*exam
+	for _, v := range found {
+		if v.protection != otherStorage || len(r.Names) > 0 {
+			status := Status{Namespace: v.key.Namespace, Claim: v.key.Name, Primary: []string{}, Problems: []string{}}
+			exams = append(exams, &exam{volume: v, status: status, maxAge: maxAge})
+		}
+	}
+	if len(exams) == 0 {
+		return nil, errors.Join(r.errNothingSelected(found, "PVC in a mirrored pool"), first.Err, second.Err)
+	}
+	return exams, nil
+}
+
+// add lists a refusal as a problem and any other error as unknown. It returns whether err was nil.
+func (s *Status) add(err error) bool {
 	list := &s.Unknown
 	if obstacle.IsRefused(err) {
 		list = &s.Problems
@@ -68,45 +157,21 @@ func (s *Status) note(err error) bool {
 	return err == nil
 }
 
-// Status returns the state of the selected volumes, sorted by namespace and name. It omits PVCs of other storage,
-// unless they are named. A copy is a problem if it is older than maxAge or, if that is zero, than three intervals.
-// Status only fails if neither cluster answers, or if it finds no volume.
-func (r Run) Status(ctx context.Context, a, b Cluster, maxAge time.Duration) ([]Status, error) {
-	first, second := r.readInventories(ctx, a, b)
-	if first.Err != nil && second.Err != nil {
-		return nil, errors.Join(first.Err, second.Err)
-	}
-	found := r.find(ctx, first, second)
-	if err := r.checkNames(found, func(*candidate) bool { return true }); err != nil {
-		return nil, errors.Join(err, first.Err, second.Err)
-	}
-	shown := slices.DeleteFunc(slices.Clone(found),
-		func(v *candidate) bool { return v.protection == otherStorage && len(r.Names) == 0 })
-	if len(shown) == 0 {
-		return nil, errors.Join(r.errNothingSelected(found, "PVC in a mirrored pool"), first.Err, second.Err)
-	}
-	states := make([]Status, len(shown))
-	each(shown, func(v *candidate) error {
-		states[slices.Index(shown, v)] = v.status(ctx, maxAge)
-		return nil
-	})
-	return states, nil
+func (s *Status) addProblem(format string, args ...any) { s.add(obstacle.Refuse(format, args...)) }
+
+func (s *Status) addWarning(format string, args ...any) {
+	s.Warnings = append(s.Warnings, fmt.Sprintf(format, args...))
 }
 
-func (v *candidate) status(ctx context.Context, maxAge time.Duration) Status {
-	s := Status{Namespace: v.key.Namespace, Claim: v.key.Name, Primary: []string{}, Problems: []string{}}
-	if v.protection == protected {
-		s.examine(ctx, v.pair, maxAge)
-	} else {
-		s.note(v.reason)
-	}
-	for _, c := range v.sides() {
-		if c.imageName != "" {
-			s.Image = c.spec()
-		}
+// conclude returns the finished status.
+func (e *exam) conclude() Status {
+	s := e.status
+	s.Image = e.imageSpec()
+	if e.protection != protected {
+		s.add(e.reason)
 	}
 	switch {
-	case v.protection == unprotected || v.protection == otherStorage:
+	case e.protection == unprotected || e.protection == otherStorage:
 		s.State = Unprotected
 	case len(s.Problems) > 0:
 		s.State = Problem
@@ -118,151 +183,160 @@ func (v *candidate) status(ctx context.Context, maxAge time.Duration) Status {
 	return s
 }
 
-// examine reads both images. A failed read only leaves its own part unknown.
-func (s *Status) examine(ctx context.Context, p pair, maxAge time.Duration) {
-	s.note(p.complete(ctx, ""))
-	isFromRead, isToRead := s.examineSide(ctx, p.from), s.examineSide(ctx, p.to)
-	if isFromRead && isToRead && (p.lacksOriginal() || pair{p.to, p.from}.lacksOriginal()) {
+func (e *exam) readSides(ctx context.Context) {
+	e.status.add(e.completeObjects(ctx, ""))
+	isFromRead, isToRead := e.readSide(ctx, e.from), e.readSide(ctx, e.to)
+	e.areBothRead = isFromRead && isToRead
+	if e.areBothRead && (e.lacksOriginal() || e.reversed().lacksOriginal()) {
 		// A copy can have arrived between the two reads.
-		s.note(p.readProgress(ctx))
+		e.status.add(e.refresh(ctx))
 	}
-	s.Primary = p.primaries()
-	if isFromRead && isToRead {
-		if !s.note(p.checkSameData()) {
-			return
-		}
-		s.note(p.checkNotSplit())
-		if len(s.Primary) == 0 {
-			s.note(obstacle.Refuse("it is primary in neither cluster: finish with volume failover"))
-		}
-	}
-	var every rbd.Interval
-	for _, direction := range []pair{p, {p.to, p.from}} {
-		if direction.from.image.IsPrimary() {
-			every = s.examinePrimary(ctx, direction)
-		}
-	}
-	for _, direction := range []pair{p, {p.to, p.from}} {
-		if c := direction.to; c.image.IsMirrored() && !c.image.IsPrimary() {
-			s.examineCopy(ctx, direction)
-			every = c.interval(every)
-		}
-	}
-	s.checkAge(time.Now(), every, maxAge)
+	e.status.Primary = e.primaries()
 }
 
-// lacksOriginal returns whether only the start of the newest copy is known, although both images were read.
+// lacksOriginal returns whether the sending image lacks the snapshot of which the receiving image is a copy.
 func (p pair) lacksOriginal() bool {
 	at := p.to.image.DataTime(p.from.image)
 	return !p.to.image.IsPrimary() && at != nil && at.IsUpperBound
 }
 
-// examineSide reads the objects and the image in one cluster, and returns whether it has found a mirrored image.
-func (s *Status) examineSide(ctx context.Context, c *replica) bool {
-	if !s.note(c.cluster.Err) || c.PV == nil {
+// readSide checks the objects in one cluster and reads the image. It returns whether it has found a mirrored image.
+func (e *exam) readSide(ctx context.Context, s *side) bool {
+	status := &e.status
+	if !status.add(s.cluster.Err) || s.PV == nil {
 		return false
 	}
 	switch {
-	case !c.HasPV():
-		s.note(obstacle.Refuse("%s has no PersistentVolume for it: run volume protect", c.cluster.Name))
-	case c.PV.Spec.PersistentVolumeReclaimPolicy != corev1.PersistentVolumeReclaimRetain:
-		s.note(obstacle.Refuse("deleting the PVC in %s can delete both images: run volume protect", c.cluster.Name))
-	case c.Claim.Status.Phase == corev1.ClaimLost:
-		s.note(obstacle.Refuse("the PVC in %s has lost its PersistentVolume: run volume protect", c.cluster.Name))
-	case s.note(c.CheckClaimName()) && !c.HasClaim():
-		warning := fmt.Sprintf("%[1]s has no PVC for it, but a failover to %[1]s creates one", c.cluster.Name)
-		if ref := c.PV.Spec.ClaimRef; ref == nil || ref.UID != "" {
+	case !s.HasPV():
+		status.addProblem("%s has no PersistentVolume for it: run volume protect", s.cluster.Name)
+	case s.PV.Spec.PersistentVolumeReclaimPolicy != corev1.PersistentVolumeReclaimRetain:
+		status.addProblem("deleting the PVC in %s can delete both images: run volume protect", s.cluster.Name)
+	case s.Claim.Status.Phase == corev1.ClaimLost:
+		status.addProblem("the PVC in %s has lost its PersistentVolume: run volume protect", s.cluster.Name)
+	case status.add(s.CheckClaimName()) && !s.HasClaim():
+		warning := fmt.Sprintf("%[1]s has no PVC for it, but a failover to %[1]s creates one", s.cluster.Name)
+		if ref := s.PV.Spec.ClaimRef; ref == nil || ref.UID != "" {
 			warning += ". If you create the PVC there yourself before the failover, it gets an empty volume. Run " +
 				"volume protect to prevent that"
 		}
-		s.Warnings = append(s.Warnings, warning)
+		status.addWarning("%s", warning)
 	}
-	// The pool is only read once, so that not every volume waits for a Ceph that is down.
-	if _, err := c.poolInfo(ctx); !s.note(err) {
+	// The pool is only read once, so that not every volume waits for a Ceph cluster that is down.
+	if _, err := s.poolInfo(ctx); !status.add(err) {
 		return false
 	}
-	if !s.note(c.read(ctx)) {
-		c.image = rbd.Image{}
+	if !status.add(s.read(ctx)) {
 		return false
 	}
-	if c.image.IsPrimary() || c.image.IsHidden {
-		s.note(c.checkWritable())
-	}
-	return s.note(c.checkMirrored())
+	status.add(s.checkWritable())
+	return status.add(s.checkMirrored())
 }
 
-// examinePrimary checks that snapshots are taken and fetched, and returns their interval.
-func (s *Status) examinePrimary(ctx context.Context, p pair) rbd.Interval {
-	c := p.from
-	if p.to.image.IsMirrored() && !p.to.image.IsPrimary() {
-		// The daemon keeps reporting up+replaying in its own cluster, but its report here goes down within a minute.
-		sent, err := c.readReport(ctx)
-		if heard, exists := p.peerReport(ctx, sent); s.note(err) && exists && heard.IsDown() {
-			s.note(obstacle.Refuse("no data arrives, because rbd-mirror of %s has lost its connection to %s",
-				p.to.cluster.Name, c.cluster.Name))
+// compareImages checks that one image is the primary and the other is its copy.
+func (e *exam) compareImages(context.Context) {
+	if !e.areBothRead {
+		return
+	}
+	if !e.status.add(e.checkSameData()) {
+		e.isUnrelated = true
+		return
+	}
+	e.status.add(e.checkNotSplit())
+	if len(e.status.Primary) == 0 {
+		e.status.addProblem("it is primary in neither cluster: finish with volume failover")
+	}
+}
+
+func (e *exam) checkPrimaries(ctx context.Context) {
+	for _, direction := range []pair{e.pair, e.reversed()} {
+		if direction.from.image.IsPrimary() {
+			e.interval = e.checkPrimary(ctx, direction)
 		}
 	}
-	current, err := c.schedule(ctx)
-	if !s.note(err) {
+}
+
+// checkPrimary checks that snapshots of the sending image are taken and fetched. It returns their interval, or zero.
+func (e *exam) checkPrimary(ctx context.Context, p pair) rbd.Interval {
+	s, status := p.from, &e.status
+	if p.to.image.IsMirrored() && !p.to.image.IsPrimary() {
+		// The daemon keeps reporting up+replaying in its own cluster, but its report here goes down within a minute.
+		sent, err := s.readReport(ctx)
+		if heard, exists := p.peerReport(ctx, sent); status.add(err) && exists && heard.IsDown() {
+			status.addProblem("no data arrives, because rbd-mirror of %s has lost its connection to %s",
+				p.to.cluster.Name, s.cluster.Name)
+		}
+	}
+	current, err := s.schedule(ctx)
+	if !status.add(err) {
 		return 0
 	}
-	applied, promised := current.Interval(), c.promisedInterval()
+	applied, promised := current.Interval(), s.promisedInterval()
 	switch {
 	case applied == 0:
-		s.note(obstacle.Refuse("no schedule in %s takes snapshots of it: run volume protect", c.cluster.Name))
+		status.addProblem("no schedule in %s takes snapshots of it: run volume protect", s.cluster.Name)
 		return 0
 	case promised != 0 && applied > promised:
-		s.note(obstacle.Refuse("%s takes a snapshot every %s, but it was protected with an interval of %s: run volume protect",
-			c.cluster.Name, applied, promised))
+		status.addProblem("%s takes a snapshot every %s, but it was protected with an interval of %s: run volume "+
+			"protect", s.cluster.Name, applied, promised)
 	}
 	if p.to.HasPV() && p.to.interval() > applied {
-		s.Warnings = append(s.Warnings, fmt.Sprintf("after a forced failover, %s would only take a snapshot every %s: "+
-			"run volume protect", p.to.cluster.Name, p.to.interval()))
+		status.addWarning("after a forced failover, %s would only take a snapshot every %s: run volume protect",
+			p.to.cluster.Name, p.to.interval())
 	}
-	if p.to.LacksMetadata(&p.from.Volume) {
-		s.Warnings = append(s.Warnings, fmt.Sprintf("the PVC in %s lacks some labels or annotations, so -l or Helm "+
-			"may not recognize it after a disaster: run volume protect", p.to.cluster.Name))
+	if p.to.LacksMetadata(&s.Volume) {
+		status.addWarning("the PVC in %s lacks some labels or annotations, so -l or Helm may not recognize it after a "+
+			"disaster: run volume protect", p.to.cluster.Name)
 	}
-	s.note(pvc.CheckNotHook(c.Claim))
-	s.Warnings = append(s.Warnings, p.to.DeploymentWarnings(&p.from.Volume)...)
-	s.Interval = applied.String()
+	status.add(pvc.CheckNotHook(s.Claim))
+	status.Warnings = append(status.Warnings, p.to.DeploymentWarnings(&s.Volume)...)
+	status.Interval = applied.String()
 	return applied
 }
 
-// examineCopy checks the image that receives.
-func (s *Status) examineCopy(ctx context.Context, p pair) {
-	c, source := p.to, p.from
+func (e *exam) checkCopies(ctx context.Context) {
+	for _, direction := range []pair{e.pair, e.reversed()} {
+		if s := direction.to; s.image.IsMirrored() && !s.image.IsPrimary() {
+			e.checkCopy(ctx, direction)
+			e.interval = s.interval(e.interval)
+		}
+	}
+	e.status.checkAge(time.Now(), e.interval, e.maxAge)
+}
+
+// checkCopy checks that the receiving image gets its data, and that a pod could use it after a failover.
+func (e *exam) checkCopy(ctx context.Context, p pair) {
+	s, source, status := p.to, p.from, &e.status
 	if source.PV == nil || source.cluster.Err != nil {
 		source = nil
 	}
-	if s.note(c.checkUsable(ctx, source)) && c.HasPV() {
-		s.note(c.checkRecorded(ctx))
+	if status.add(s.checkUsable(ctx, source)) && s.HasPV() {
+		status.add(s.checkCSIRecord(ctx))
 	}
-	s.note(p.checkDataPool(ctx))
-	if c.image.Report.State != rbd.Replaying {
-		s.note(obstacle.Refuse("rbd-mirror in %s reports %s", c.cluster.Name, c.image.Report))
+	status.add(p.checkDataPool(ctx))
+	if s.image.Report.State != rbd.Replaying {
+		status.addProblem("rbd-mirror in %s reports %s", s.cluster.Name, s.image.Report)
 	}
-	delay, err := once(c, "delete delay of "+c.pool,
-		func() (rbd.DeleteDelay, error) { return c.script().DeleteDelay(ctx, "") })
-	if s.note(c.cluster.unreadable("read "+rbd.DeleteDelayOption, err)) && delay.Seconds == 0 {
+	delay, err := once(s, "delete delay of "+s.poolName,
+		func() (rbd.DeleteDelay, error) { return s.pool().DeleteDelay(ctx, "") })
+	if status.add(s.cluster.unreadable("read "+rbd.DeleteDelayOption, err)) && delay.Seconds == 0 {
 		risk := fmt.Sprintf("Ceph deletes the copy in %s together with its original, because %s is 0 for pool %s",
-			c.cluster.Name, rbd.DeleteDelayOption, c.pool)
+			s.cluster.Name, rbd.DeleteDelayOption, s.poolName)
 		if delay.IsSet {
-			s.Warnings = append(s.Warnings, risk)
+			status.addWarning("%s", risk)
 		} else {
-			s.note(obstacle.Refuse("%s: run connect, which sets it", risk))
+			status.addProblem("%s: run connect, which sets it", risk)
 		}
 	}
-	switch at := c.image.DataTime(p.from.image); {
+	switch at := s.image.DataTime(p.from.image); {
 	case at == nil:
-		s.note(obstacle.Refuse("%s has no complete copy", c.cluster.Name))
-	case s.Copy == nil || at.Time.Before(s.Copy.Time):
+		status.addProblem("%s has no complete copy", s.cluster.Name)
+	case status.Copy == nil || at.Time.Before(status.Copy.Time):
 		// If neither image is primary, the newer one is the original.
-		s.CopyIn, s.Copy = c.cluster.Name, at
+		status.CopyIn, status.Copy = s.cluster.Name, at
 	}
 }
 
-// checkAge sets the age of the copy, and reports one that is too old. maxAge is zero unless the user has chosen it.
+// checkAge sets the age of the copy, and reports a copy that is too old. maxAge is zero unless the user has chosen it.
 func (s *Status) checkAge(now time.Time, every rbd.Interval, maxAge time.Duration) {
 	if s.Copy == nil {
 		return
@@ -271,11 +345,10 @@ func (s *Status) checkAge(now time.Time, every rbd.Interval, maxAge time.Duratio
 	s.AgeSeconds = new(int64(age.Seconds()))
 	switch {
 	case maxAge > 0 && age > maxAge:
-		s.note(obstacle.Refuse("the copy has the data of %s, which is older than --max-age (%s)", s.Copy, maxAge))
+		s.addProblem("the copy has the data of %s, which is older than --max-age (%s)", s.Copy, maxAge)
 	case maxAge == 0 && age > staleIntervals*every.Duration():
-		s.note(obstacle.Refuse("the copy is %s old, although a new one should arrive every %s",
-			duration.HumanDuration(age), every))
+		s.addProblem("the copy is %s old, although a new one should arrive every %s", duration.HumanDuration(age), every)
 	case s.Copy.IsUpperBound:
-		s.note(fmt.Errorf("the age of the copy is unknown, because it has the data of %s", s.Copy))
+		s.add(fmt.Errorf("the age of the copy is unknown, because it has the data of %s", s.Copy))
 	}
 }

@@ -11,184 +11,206 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
-// Unprotect ends the mirroring of the selected volumes, after the user has agreed. It removes each copy with its PVC,
-// its PersistentVolume and the driver's records, and keeps the volume where it is primary. The order of the clusters
-// doesn't matter.
-func (r Run) Unprotect(ctx context.Context, a, b Cluster) error {
-	// The annotations of the primary go last, so they still mark a volume after an interruption.
-	pairs, _, err := r.findPairs(ctx, a, b, pvc.AnyClass, func(v *candidate) bool {
-		return v.protection == protected || v.from.IsMarked() || v.to.IsMarked()
-	})
-	if err != nil {
-		return err
-	}
-	return r.work(ctx, pairs, func(ctx context.Context, r Run) error {
-		err := all(pairs, func(p pair) error { return errors.Join(r.open(ctx, p.from), r.open(ctx, p.to)) })
+// unprotect ends the mirroring of volumes. Each volume stays in the cluster where it is primary, and the other cluster
+// loses its copy with the PVC, the PV and the CSI driver's record. The application can keep running.
+//
+// Running the command again continues after an interruption. These are the steps, and what an interruption after each
+// one leaves behind:
+//
+//	lock                 An entry in the ConfigMap of locks in each cluster, which expires after 30 seconds.
+//	read                 Nothing, except that it undoes a forced failover that was killed before its promotion.
+//	check                Nothing. These steps check that there is exactly one writable image, and that its copy is
+//	wait until unused    unused and follows it. They check again after the question, because the answer can take long.
+//	wait for the mirror
+//	confirm
+//	check again
+//	delete the objects   The copy has lost its PVC, the driver's record and its PV, in that order. It is still mirrored,
+//	                     and a forced failover would still find it through its metadata.
+//	end mirroring        The schedule is gone, mirroring is disabled, and rbd-mirror moves the copy to the trash.
+//	wait for the removal The copy and its PV are gone. The remaining PV still has our annotations, which lead the next
+//	                     run to the volume, and the reclaim policy Retain.
+//	unmark the PV        The remaining PV is an ordinary one again.
+
+// Unprotect ends the mirroring of the selected volumes, after the user has agreed. The order of the clusters doesn't
+// matter.
+func (o Options) Unprotect(ctx context.Context, a, b Cluster) Report {
+	return o.run(ctx, func(ctx context.Context, r *runner) error {
+		volumes, err := r.findPairs(ctx, a, b, pvc.AnyClass, func(v *volume) bool {
+			return v.protection == protected || v.from.IsMarked() || v.to.IsMarked()
+		})
 		if err != nil {
 			return err
 		}
-		for i, p := range pairs {
-			if p.to.image.IsWritable() && !p.from.image.IsWritable() {
-				pairs[i] = pair{p.to, p.from}
-			}
-		}
-		return r.unprotect(ctx, pairs)
+		runSteps(ctx, r, volumes, unprotector{r}.steps())
+		return nil
 	})
 }
 
-// unprotect keeps the first replica of each pair.
-func (r Run) unprotect(ctx context.Context, pairs []pair) error {
-	if err := all(pairs, func(p pair) error { return p.checkUnprotect(ctx) }); err != nil {
-		return err
+type unprotector struct{ *runner }
+
+func (u unprotector) steps() []step[*volume] {
+	return []step[*volume]{
+		{name: "lock", all: lockBothSides[*volume](u.runner)},
+		{name: "read", each: u.read},
+		{name: "check", each: u.check},
+		{name: "wait until unused", all: u.awaitCopiesUnused},
+		{name: "wait for the mirror", each: u.checkFollows},
+		{name: "confirm", all: u.showAndConfirm},
+		{name: "check again", all: u.checkAgain},
+		{name: "delete the objects", each: u.deleteObjects, isIndependent: true},
+		{name: "end mirroring", each: u.endMirroring, isIndependent: true},
+		{name: "wait for the removal", each: u.checkRemoved, needsWrites: true, isIndependent: true},
+		{name: "unmark the PV", each: u.unmark, isIndependent: true},
 	}
-	if err := r.checkUnused(ctx, destinations(pairs)); err != nil {
-		return err
-	}
-	if err := r.awaitCopies(ctx, pairs, func(p pair) error { return p.checkFollows(ctx) }); err != nil {
-		return err
-	}
-	if err := r.confirmUnprotect(ctx, pairs); err != nil {
-		return err
-	}
-	// The answer can have taken long.
-	err := all(pairs, func(p pair) error {
-		if err := errors.Join(p.from.read(ctx), p.to.read(ctx)); err != nil {
-			return err
-		}
-		return p.checkUnprotect(ctx)
-	})
-	if err != nil {
-		return err
-	}
-	if err := r.checkUnused(ctx, destinations(pairs)); err != nil {
-		return err
-	}
-	err = all(pairs, func(p pair) error {
-		if err := r.removeObjects(ctx, p.to); err != nil {
-			return err
-		}
-		return r.endMirror(ctx, p.from)
-	})
-	if err != nil {
-		return err
-	}
-	return r.awaitCopies(ctx, pairs, func(p pair) error {
-		if !r.DryRun {
-			if err := p.to.checkRemoved(ctx); err != nil {
-				return err
-			}
-		}
-		return r.unmark(ctx, p.from)
-	})
 }
 
-func (p pair) checkUnprotect(ctx context.Context) error {
-	kept, removed := p.from, p.to
-	switch {
-	case !kept.image.IsWritable():
-		return obstacle.Refuse("it is primary in neither cluster, so nothing is removed: finish with volume failover")
-	case kept.image.IsMirrored():
-		return errors.Join(kept.checkMirrored(), p.checkSameData(), p.checkNotSplit(), p.checkPools(ctx))
-	case removed.image.IsWritable():
-		return obstacle.Refuse("both clusters have a writable image %s, and they aren't copies of each other. Check which one "+
-			"you need, and remove the other one with its PVC and its PersistentVolume", kept.spec())
+// read reads both images, and orders the sides so that from is kept and to is removed.
+func (u unprotector) read(ctx context.Context, v *volume) error {
+	if err := errors.Join(u.open(ctx, v.from), u.open(ctx, v.to)); err != nil {
+		return err
+	}
+	if v.to.image.IsWritable() && !v.from.image.IsWritable() {
+		v.pair = v.reversed()
 	}
 	return nil
 }
 
-// checkFollows returns a pendingError until the copy has begun to follow its primary after a failover. rbd-mirror would
-// never delete it otherwise (findings/rbd-mirror-keeps-a-demoted-image.sh).
-func (p pair) checkFollows(ctx context.Context) error {
-	if !p.from.image.IsMirrored() {
+// check refuses a volume if removing one side could remove the only good data.
+func (u unprotector) check(ctx context.Context, v *volume) error {
+	kept, removed := v.from, v.to
+	switch kept.image.Phase() {
+	case rbd.Primary:
+		return errors.Join(v.checkSameData(), v.checkNotSplit(), v.checkPools(ctx))
+	case rbd.Unmirrored:
+		// An interrupted run has already disabled the mirroring.
+		if removed.image.IsWritable() {
+			return obstacle.Refuse("both clusters have a writable image %s, and they aren't copies of each other. "+
+				"Check which one you need, and remove the other one with its PVC and its PersistentVolume", kept.spec())
+		}
+		return nil
+	case rbd.Journaled:
+		return kept.checkMirrored()
+	case rbd.Absent, rbd.Unlinked, rbd.FirstCopy, rbd.CompleteCopy, rbd.HalfCopied, rbd.Demoted, rbd.Orphaned,
+		rbd.Hidden, rbd.Restoring, rbd.Promoting:
+	}
+	return obstacle.Refuse("it is primary in neither cluster, so nothing is removed: finish with volume failover")
+}
+
+func (u unprotector) awaitCopiesUnused(ctx context.Context, volumes []*volume) error {
+	return u.awaitUnused(ctx, destinations(volumes))
+}
+
+// checkFollows returns a pending error until the copy has begun to follow its primary after a failover. rbd-mirror
+// would never delete it otherwise (findings/rbd-mirror-keeps-a-demoted-image.sh).
+func (u unprotector) checkFollows(ctx context.Context, v *volume) error {
+	if !v.from.image.IsMirrored() {
 		return nil
 	}
-	if err := p.to.read(ctx); err != nil {
+	if err := v.to.read(ctx); err != nil {
 		return err
 	}
-	if newest := p.to.image.Newest(); newest.Namespace.State == "demoted" || newest.IsOrphan() {
-		return p.notYet(ctx, "doesn't follow the primary yet")
+	if newest := v.to.image.Newest(); newest.Namespace.State == "demoted" || newest.IsOrphan() {
+		return v.awaitsTransfer(ctx, "doesn't follow the primary yet")
 	}
 	return nil
 }
 
-func (r Run) confirmUnprotect(ctx context.Context, pairs []pair) error {
-	err := all(pairs, func(p pair) error {
-		c, fate := p.to, "Its image there is already gone"
-		if c.image.Exists() {
-			delay, err := c.script().DeleteDelay(ctx, c.openName())
+// showAndConfirm shows what is removed, and asks.
+func (u unprotector) showAndConfirm(ctx context.Context, volumes []*volume) error {
+	err := forEach(volumes, func(v *volume) error {
+		s, deletion := v.to, "Its image there is already gone"
+		if s.image.Exists() {
+			delay, err := s.pool().DeleteDelay(ctx, s.openName())
 			if err != nil {
-				return c.cluster.unreadable("read "+rbd.DeleteDelayOption, err)
+				return s.cluster.unreadable("read "+rbd.DeleteDelayOption, err)
 			}
-			fate = describeFate(delay, time.Now())
+			deletion = describeDeletion(delay, time.Now())
 		}
-		r.say(p, "stays in %s. %s loses its copy, with its PVC and its PersistentVolume. %s",
-			p.from.cluster.Name, c.cluster.Name, fate)
+		u.say(v, "stays in %s. %s loses its copy, with its PVC and its PersistentVolume. %s",
+			v.from.cluster.Name, s.cluster.Name, deletion)
 		return nil
 	})
-	if err != nil || r.DryRun {
+	if err != nil {
 		return err
 	}
-	return r.Confirm("Remove these copies? The volumes will no longer survive the loss of their cluster.")
+	return u.confirm("Remove these copies? The volumes will no longer survive the loss of their cluster.")
 }
 
-// endMirror makes rbd-mirror move the copy to the trash.
-func (r Run) endMirror(ctx context.Context, c *replica) error {
+func (u unprotector) checkAgain(ctx context.Context, volumes []*volume) error {
+	err := forEach(volumes, func(v *volume) error {
+		if err := errors.Join(v.from.read(ctx), v.to.read(ctx)); err != nil {
+			return err
+		}
+		return u.check(ctx, v)
+	})
+	if err != nil {
+		return err
+	}
+	return u.awaitCopiesUnused(ctx, volumes)
+}
+
+// deleteObjects deletes the PersistentVolume last, because it leads the next run to the other objects.
+func (u unprotector) deleteObjects(ctx context.Context, v *volume) error {
+	s := v.to
+	if err := s.DeleteClaim(ctx, u.writer(s)); err != nil {
+		return err
+	}
+	if err := s.ReleaseAttachments(ctx, u.writer(s)); err != nil {
+		return err
+	}
+	if err := u.removeCSIRecord(ctx, s); err != nil {
+		return err
+	}
+	return s.DeletePV(ctx, u.writer(s))
+}
+
+// endMirroring makes rbd-mirror move the copy to the trash.
+func (u unprotector) endMirroring(ctx context.Context, v *volume) error {
+	s := v.from
 	// Ceph only finds the schedule of an image that is mirrored.
-	if c.image.IsMirrored() {
-		current, err := c.schedule(ctx)
+	if s.image.IsMirrored() {
+		current, err := s.schedule(ctx)
 		if err != nil {
 			return err
 		}
-		if err := r.removeSchedules(ctx, c, current, 0); err != nil {
+		if err := u.removeSchedules(ctx, s, current, 0); err != nil {
 			return err
 		}
 	}
-	// An interrupted run can leave the state disabling.
-	if c.image.Mirroring.State != "" {
-		if err := r.change(c, "disable mirroring", c.mirror(ctx, "disable")); err != nil {
+	// An interrupted run can leave the state "disabling".
+	if s.image.Mirroring.State != "" {
+		if err := u.mirror(ctx, s, "disable mirroring", "disable"); err != nil {
 			return err
 		}
 	}
-	return r.change(c, "remove the PersistentVolume from the metadata of the image",
-		func() error { return c.script().SetMetadata(ctx, c.imageName, v1alpha1.VolumeMetadataKey, "") })
+	return u.change(s, "remove the PersistentVolume from the metadata of the image",
+		func() error { return s.pool().SetMetadata(ctx, s.imageName, v1alpha1.VolumeMetadataKey, "") })
 }
 
-// checkRemoved returns a pendingError while the image or the PersistentVolume exists.
-func (c *replica) checkRemoved(ctx context.Context) error {
-	if err := c.read(ctx); err != nil {
+// checkRemoved returns a pending error while the copy or its PersistentVolume exists.
+func (u unprotector) checkRemoved(ctx context.Context, v *volume) error {
+	if err := v.to.read(ctx); err != nil {
 		return err
 	}
-	if c.image.Exists() {
-		return obstacle.Pending("rbd-mirror in %s hasn't removed the copy yet", c.cluster.Name)
+	if v.to.image.Exists() {
+		return v.awaitsDaemon("rbd-mirror in %s hasn't removed the copy yet", v.to.cluster.Name)
 	}
-	return c.CheckDeleted(ctx)
+	return v.to.CheckDeleted(ctx)
 }
 
-func (r Run) removeObjects(ctx context.Context, c *replica) error {
-	if err := c.DeleteClaim(ctx, r.writer(c)); err != nil {
+func (u unprotector) unmark(ctx context.Context, v *volume) error {
+	s := v.from
+	found, err := s.Unmark(ctx, u.writer(s))
+	if err != nil {
 		return err
 	}
-	if err := c.ReleaseAttachments(ctx, r.writer(c)); err != nil {
-		return err
-	}
-	if err := r.removeRecords(ctx, c); err != nil {
-		return err
-	}
-	return c.DeletePV(ctx, r.writer(c))
-}
-
-func (r Run) unmark(ctx context.Context, c *replica) error {
-	found, err := c.Unmark(ctx, r.writer(c))
 	if found.KeepsRetain {
-		r.say(c, "PersistentVolume %s in %s isn't bound, so it keeps the reclaim policy Retain. With its original "+
-			"policy Delete, its data would be deleted now", c.PV.Name, c.cluster.Name)
+		u.say(v, "PersistentVolume %s in %s isn't bound, so it keeps the reclaim policy Retain. With its original "+
+			"policy Delete, its data would be deleted now", s.PV.Name, s.cluster.Name)
 	}
-	switch {
-	case err != nil:
-	case !found.HasPV:
-		r.say(c, "no longer protected. %s keeps its image %s, which has no PersistentVolume", c.cluster.Name, c.spec())
-	case !r.DryRun:
-		r.progress(c, "no longer protected, and only in %s", c.cluster.Name)
+	if !found.HasPV {
+		u.say(v, "%s keeps its image %s, which has no PersistentVolume", s.cluster.Name, s.spec())
 	}
-	return err
+	u.conclude(v, "no longer protected, and only in %s", s.cluster.Name)
+	return nil
 }

@@ -2,7 +2,6 @@ package volume
 
 import (
 	"context"
-	"slices"
 	"sync"
 	"time"
 
@@ -11,13 +10,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
-	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
 	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
-// lateClientTimeout is how long a client may stay after a demotion, while the volume is primary nowhere. The watch of a
-// dead client ends after 30 s.
+// lateClientTimeout is how long a client may keep the image open after a demotion, while the volume isn't primary
+// anywhere. The watch of a dead client ends after 30 seconds.
 const lateClientTimeout = 45 * time.Second
 
 // users are the objects of a cluster that can use a volume.
@@ -26,81 +24,83 @@ type users struct {
 	attachments []storagev1.VolumeAttachment
 }
 
-func (r Run) readUsers(ctx context.Context, cluster *inventory) (users, error) {
+func readUsers(ctx context.Context, cluster *inventory, namespace string) (users, error) {
 	pods := &corev1.PodList{}
-	if err := cluster.Client.List(ctx, pods, client.InNamespace(r.Namespace)); err != nil {
+	if err := cluster.Client.List(ctx, pods, client.InNamespace(namespace)); err != nil {
 		return users{}, cluster.unreadable("list the pods", err)
 	}
 	attachments, err := cluster.ListAttachments(ctx)
 	return users{pods.Items, attachments}, err
 }
 
-// checkUnused refuses volumes that a pod uses. It waits for pods that are ending, for nodes and for other clients.
-func (r Run) checkUnused(ctx context.Context, replicas []*replica) error {
+// awaitUnused refuses volumes that a running pod uses. It waits for pods that are shutting down, for nodes that still
+// have a volume attached, and for other Ceph clients.
+func (r *runner) awaitUnused(ctx context.Context, sides []*side) error {
 	var retried sync.Map
-	return awaitInRounds(ctx, r, replicas, func() func(*replica) error {
+	return awaitInRounds(ctx, r, r.Timeout, sides, func() func(*side) error {
 		read := map[*inventory]func() (users, error){}
-		for _, c := range replicas {
-			read[c.cluster] = sync.OnceValues(func() (users, error) { return r.readUsers(ctx, c.cluster) })
+		for _, s := range sides {
+			read[s.cluster] = sync.OnceValues(func() (users, error) { return readUsers(ctx, s.cluster, r.Namespace) })
 		}
-		return func(c *replica) error {
-			found, err := read[c.cluster]()
+		return func(s *side) error {
+			found, err := read[s.cluster]()
 			if err != nil {
 				return err
 			}
-			if err := c.CheckNoPod(found.pods); err != nil {
+			if err := s.CheckNoPod(found.pods); err != nil {
 				return err
 			}
-			for _, a := range c.AttachmentsIn(found.attachments) {
-				if pvc.IsStuck(a) && !c.image.IsPrimary() {
+			for _, a := range s.AttachmentsIn(found.attachments) {
+				// The driver can't detach a copy, but the node has already released it.
+				if pvc.IsStuck(a) && !s.image.IsPrimary() {
 					continue
 				}
-				if _, isRetried := retried.Load(c); pvc.IsStuck(a) && !isRetried {
-					retried.Store(c, true)
+				if _, isRetried := retried.Load(s); pvc.IsStuck(a) && !isRetried {
+					retried.Store(s, true)
 					// If this fails, the attacher only takes longer.
-					_ = c.RetryDetach(ctx, r.writer(c), found.attachments)
+					_ = s.RetryDetach(ctx, r.writer(s), found.attachments)
 				}
 				return obstacle.Pending("node %s in %s still has it attached (VolumeAttachment %s)", a.Spec.NodeName,
-					c.cluster.Name, a.Name)
+					s.cluster.Name, a.Name)
 			}
-			if !c.image.Exists() {
+			if !s.image.Exists() {
 				return nil
 			}
-			return c.checkUnwatched(ctx)
+			return s.checkNoClient(ctx)
 		}
 	})
 }
 
-func (c *replica) clients(ctx context.Context) ([]rbd.Client, error) {
-	clients, err := c.script().Clients(ctx, c.openName())
-	return clients, c.cluster.unreadable("list its clients", err)
+func (s *side) clients(ctx context.Context) ([]rbd.Client, error) {
+	clients, err := s.pool().Clients(ctx, s.openName())
+	return clients, s.cluster.unreadable("list its clients", err)
 }
 
-// checkUnwatched reports a client that has the image open, other than a mirror daemon.
-func (c *replica) checkUnwatched(ctx context.Context) error {
-	clients, err := c.clients(ctx)
-	if i := slices.IndexFunc(clients, func(client rbd.Client) bool { return !client.IsMirror }); i >= 0 {
-		return obstacle.Pending("%s at %s still has its image open in %s", clients[i].Name, clients[i].Address, c.cluster.Name)
+// checkNoClient returns a pending error while a client other than a mirror daemon has the image open.
+func (s *side) checkNoClient(ctx context.Context) error {
+	clients, err := s.clients(ctx)
+	for _, c := range clients {
+		if !c.IsMirror {
+			return obstacle.Pending("%s at %s still has its image open in %s", c.Name, c.Address, s.cluster.Name)
+		}
 	}
 	return err
 }
 
 // checkNoLateWrites refuses demoted images that have writes which the peer will never get, or a client that can still
-// make some. The kernel doesn't map a demoted image, but goes on writing to one that it had mapped (seen with Linux
-// 6.12). That client can be gone again by now, so only the data shows what it did.
-func (r Run) checkNoLateWrites(ctx context.Context, demoted []*replica) error {
-	long := toolbox.WithTimeout(ctx, r.Timeout)
-	r.Timeout = min(r.Timeout, lateClientTimeout)
-	return await(ctx, r, demoted, func(c *replica) error {
-		if err := c.checkUnwatched(ctx); err != nil {
+// make some. The kernel doesn't map a demoted image, but it goes on writing to one that it had already mapped (seen
+// with Linux 6.12). That client can be gone again by now, so only the data shows what it did.
+func (r *runner) checkNoLateWrites(ctx context.Context, demoted []*side) error {
+	return await(ctx, r, min(r.Timeout, lateClientTimeout), demoted, func(s *side) error {
+		if err := s.checkNoClient(ctx); err != nil {
 			return err
 		}
-		hasChanged, err := c.script().HasChanged(long, c.openName(), c.image.Newest().ID)
+		hasChanged, err := s.pool().HasChanged(r.forLongRequest(ctx), s.openName(), s.image.Newest().ID)
 		if err != nil {
-			return c.cluster.unreadable("compare the image with its last snapshot", err)
+			return s.cluster.unreadable("compare the image with its last snapshot", err)
 		}
 		if hasChanged {
-			return obstacle.Refuse("a client in %s has written to it after the demotion", c.cluster.Name)
+			return obstacle.Refuse("a client in %s has written to it after the demotion", s.cluster.Name)
 		}
 		return nil
 	})

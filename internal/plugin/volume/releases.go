@@ -1,0 +1,40 @@
+package volume
+
+import (
+	"context"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
+)
+
+// warnOfUntestedReleases warns once about each Ceph cluster of the sides that runs a major release with which the
+// script hasn't been tested. The user should learn that now, and not during a disaster. A cluster that doesn't answer
+// is left out, because the command reports that anyway.
+func (r *runner) warnOfUntestedReleases(ctx context.Context, sides []*side) {
+	asked := sets.New[[2]string]()
+	for _, s := range sides {
+		cluster := [2]string{s.cluster.Name, s.rookNamespace}
+		if s.cluster.Err != nil || !s.hasPool() || asked.Has(cluster) {
+			continue
+		}
+		asked.Insert(cluster)
+		if _, err := s.poolInfo(ctx); err != nil {
+			continue
+		}
+		releases, err := s.pool().Releases(ctx)
+		if err != nil {
+			r.announce("Warning: the Ceph release in %s is unknown: %v", s.cluster.Name, err)
+		}
+		for _, release := range releases {
+			if !slices.Contains(rbd.TestedReleases, release) {
+				r.announce("Warning: %s runs Ceph %d, and these commands haven't been tested with that release. They "+
+					"depend on internal objects of RBD, so try a planned and a forced failover with a test volume "+
+					"before you rely on them (%s).",
+					s.cluster.Name, release, advice.Docs+"failover.md#what-has-been-tested")
+			}
+		}
+	}
+}
