@@ -1,6 +1,7 @@
 package volume
 
 import (
+	"flag"
 	"fmt"
 	"regexp"
 	"slices"
@@ -39,6 +40,8 @@ type cutPoint struct {
 	isKilled bool
 	// isRefused is true if no consistent data has arrived, and getsOlder if the interrupted copy destroys the newest.
 	isRefused, getsOlder bool
+	// isOnlyInModel is true if the test can't bring real Ceph into this state.
+	isOnlyInModel bool
 }
 
 func takeSnapshot(v *victim) { v.east.snapshot(v.name) }
@@ -50,6 +53,16 @@ func writeLost(v *victim) { v.east.write(v.name, "lost") }
 func writeWithUserSnapshot(v *victim) {
 	writeLost(v)
 	v.east.rbd("snap create pool/%s@backup", imageOf(v.name))
+}
+
+// leaveOrphan gives the model the state after an admin has tried a forced promotion with rbd, and has given up. The
+// image then has one more snapshot, because of which Ceph no longer rolls it back.
+func leaveOrphan(v *victim) {
+	v.model.edit(func() {
+		west := v.model.west
+		west.snapshot(west.images[imageOf(v.name)], "non_primary", "non-primary")
+	})
+	require.Equal(v.t, rbd.Orphaned, v.west.image(v.name).Phase())
 }
 
 // onlyLayering creates an image like Rook's example of a StorageClass does.
@@ -73,13 +86,9 @@ var cutPoints = map[string]cutPoint{
 		flags:   []string{"--stripe-unit=1024", "--stripe-count=3", "--data-pool=data"},
 		history: []string{"A", "B"}, prepare: writeLost, begin: takeSnapshot,
 	},
-	// An admin tries rbd first, and gives up because it waits for the mirror daemon. Ceph then no longer rolls back.
-	"tried-with-rbd": {history: []string{"A", "B"}, prepare: writeLost, begin: takeSnapshot, afterCut: func(v *victim) {
-		_, err := v.west.Run(v.t.Context(), nil, "timeout", "3", "rbd", "mirror", "image", "promote", "--force",
-			"pool/"+imageOf(v.name))
-		require.Error(v.t, err)
-		require.True(v.t, v.west.image(v.name).Newest().IsOrphan())
-	}},
+	"tried-with-rbd": {
+		history: []string{"A", "B"}, prepare: writeLost, begin: takeSnapshot, afterCut: leaveOrphan, isOnlyInModel: true,
+	},
 	// The copy hasn't reached the only object that has changed. With fast-diff, it would go there directly.
 	"nothing-written": {
 		flags: onlyLayering, history: []string{"A", "B"}, begin: takeSnapshot,
@@ -118,6 +127,12 @@ var cutPoints = map[string]cutPoint{
 		history: []string{"A"}, prepare: writeWithUserSnapshot, begin: takeSnapshot, isRefused: true,
 	},
 }
+
+var onlyMainCutPoints = flag.Bool("main-cut-points", false,
+	"only cut the link at the main points, and only kill the forced failover of a half-copied image")
+
+// mainCutPoints cover each way in which a forced failover can end.
+var mainCutPoints = []string{"first", "second", "later", "between", "planned", "layering-second", "user-snapshot"}
 
 // maxForceWrites is more than the number of writes of a forced failover of one volume.
 const maxForceWrites = 10
@@ -199,8 +214,13 @@ func testDisaster(t *testing.T, w *world) {
 	t.Helper()
 	var victims, whole, killed []*victim
 	for name, point := range cutPoints {
-		if w.model != nil && w.model.isFixed && strings.HasPrefix(name, "user-snapshot") {
+		switch {
+		case w.model == nil && point.isOnlyInModel,
+			w.model != nil && w.model.isFixed && strings.HasPrefix(name, "user-snapshot"),
+			*onlyMainCutPoints && !slices.Contains(mainCutPoints, name):
 			continue
+		case *onlyMainCutPoints:
+			point.isKilled = name == "second"
 		}
 		whole = append(whole, &victim{world: w, cutPoint: point, name: name})
 		for write := 1; point.isKilled && write <= maxForceWrites; write++ {

@@ -20,16 +20,9 @@ import (
 var errNoImage = rbd.Error{Message: "no such image", Number: rbd.NotFound}
 
 // Run answers a command that an admin runs in the toolbox.
-func (s *modelSite) Run(ctx context.Context, _ []byte, command ...string) ([]byte, error) {
+func (s *modelSite) Run(_ context.Context, _ []byte, command ...string) ([]byte, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if command[0] == "timeout" {
-		seconds, _ := strconv.Atoi(command[1])
-		ctx, cancel := context.WithTimeout(ctx, time.Duration(seconds)*time.Second)
-		defer cancel()
-		i := s.open(strings.TrimPrefix(command[len(command)-1], "pool/"))
-		return nil, s.promoteByForce(ctx, i, i.LastCopy())
-	}
 	answer, err := s.rbd(command[1:])
 	return []byte(encode(answer)), err
 }

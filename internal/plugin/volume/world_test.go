@@ -99,12 +99,19 @@ func withModel(t *testing.T, test func(*testing.T, *world)) {
 func withEachCeph(t *testing.T, test func(*testing.T, *world)) {
 	t.Helper()
 	t.Run("model", func(t *testing.T) { withModel(t, test) })
+	if len(realReleases) == 0 {
+		t.Run("Ceph", func(t *testing.T) { withRealCeph(t, test) })
+		return
+	}
 	withRealCeph(t, test)
 }
 
-// withRealCeph only runs a test in `make e2e-volumes`.
+// withRealCeph runs a test with each real release of Ceph in `make e2e-volumes`, and skips it otherwise.
 func withRealCeph(t *testing.T, test func(*testing.T, *world)) {
 	t.Helper()
+	if len(realReleases) == 0 {
+		t.Skip("it needs real Ceph: run make e2e-volumes")
+	}
 	for _, name := range slices.Sorted(maps.Keys(realReleases)) {
 		t.Run(name, func(t *testing.T) {
 			east, west, between := realReleases[name](t)
