@@ -34,6 +34,7 @@ func TestVolumeCommandsRejectWrongArguments(t *testing.T) {
 		"volume failover east west":                    "names of PVCs, -l, --all or -A",
 		"volume failover east west data --all":         "names of PVCs, -l, --all or -A",
 		"volume protect east west data --interval 30s": "minutes, hours or days",
+		"volume failover east west data -o wide":       "must be one of json, yaml",
 		"volume resync east west data":                 "--discard east or --discard west",
 		"volume failover east west data -A":            "names of PVCs, -l, --all or -A",
 		"volume failover east west -A -n shop":         "either -n or -A",

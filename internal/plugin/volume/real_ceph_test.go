@@ -6,6 +6,7 @@ import (
 	"context"
 	_ "embed"
 	"encoding/json"
+	"fmt"
 	"os"
 	"slices"
 	"strings"
@@ -129,5 +130,15 @@ func TestDeleteDelayAndFreeSpaceComeFromWhereAnAdminSetsThem(t *testing.T) {
 		require.NoError(t, err)
 		require.InDelta(t, objectCount*objectSize*4/5, space.Used, objectSize)
 		require.InDelta(t, 10_000_000, space.Available, 2*objectCount*objectSize)
+	})
+}
+
+func TestScriptFindsTheReleaseOfCeph(t *testing.T) {
+	withRealCeph(t, func(t *testing.T, w *world) {
+		releases, err := w.east.pool().Releases(t.Context())
+		require.NoError(t, err)
+		require.Len(t, releases, 1)
+		require.True(t, strings.HasSuffix(t.Name(), fmt.Sprint("/Ceph_", releases[0])), releases)
+		require.Contains(t, rbd.TestedReleases, releases[0])
 	})
 }
