@@ -11,7 +11,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
-// handleOf returns false for a static volume, for an unknown format, and for a handle that doesn't belong to the image.
+// handleOf returns the volumeHandle of a PersistentVolume. It returns false for a static volume, for an unknown format,
+// and for a handle that doesn't belong to the image.
 func handleOf(pv *corev1.PersistentVolume) (rbd.Handle, bool) {
 	h, isKnown := rbd.ParseHandle(pv.Spec.CSI.VolumeHandle, pv.Spec.CSI.VolumeAttributes["imageName"])
 	return h, isKnown && !pvc.IsStatic(pv)
@@ -22,7 +23,7 @@ func (s *side) readCSIRecord(ctx context.Context, h rbd.Handle) (rbd.CSIRecord, 
 	return record, s.cluster.unreadable("read the CSI driver's record of it", err)
 }
 
-// checkHandle refuses a PersistentVolume for which the driver would look in another place than that of the image.
+// checkHandle refuses a PersistentVolume for which the driver would look for the image in the wrong place.
 // source is the same volume in the other cluster, or nil.
 func (s *side) checkHandle(ctx context.Context, source *side) error {
 	h, isKnown := handleOf(s.PV)
@@ -30,7 +31,7 @@ func (s *side) checkHandle(ctx context.Context, source *side) error {
 		if source == nil || pvc.IsStatic(s.PV) {
 			return nil
 		}
-		// An unknown handle is only trusted in the original, whose peer is static because of it.
+		// Only the original may have an unknown handle, and its peer is then a static volume.
 		if !pvc.IsStatic(source.PV) {
 			return s.UnusableError("has a volumeHandle that doesn't lead to its image")
 		}

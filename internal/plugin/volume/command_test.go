@@ -101,7 +101,8 @@ func protect(c *command) error { return protectEvery("")(c) }
 
 func protectEvery(interval string) action {
 	return func(c *command) error {
-		return c.keep(c.Protect(c.t.Context(), c.east.cluster(c), c.west.cluster(c), ProtectOptions{Interval: rbd.ParseInterval(interval)}))
+		choices := ProtectOptions{Interval: rbd.ParseInterval(interval)}
+		return c.keep(c.Protect(c.t.Context(), c.east.cluster(c), c.west.cluster(c), choices))
 	}
 }
 

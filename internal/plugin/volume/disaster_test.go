@@ -87,7 +87,8 @@ var cutPoints = map[string]cutPoint{
 		history: []string{"A", "B"}, prepare: writeLost, begin: takeSnapshot,
 	},
 	"tried-with-rbd": {
-		history: []string{"A", "B"}, prepare: writeLost, begin: takeSnapshot, afterCut: leaveOrphan, isOnlyInModel: true,
+		history: []string{"A", "B"}, prepare: writeLost, begin: takeSnapshot,
+		afterCut: leaveOrphan, isOnlyInModel: true,
 	},
 	// The copy hasn't reached the only object that has changed. With fast-diff, it would go there directly.
 	"nothing-written": {

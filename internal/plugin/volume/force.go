@@ -37,8 +37,8 @@ import (
 //	                      record if they were missing. The image is still a read-only copy, and mirroring goes on if
 //	                      the other cluster returns. The annotation doesn't count until the image has been promoted.
 //	save the data *       The image IMAGE-rook-clusterset-saved with the right data, and in doubtful cases a second
-//	                      image with the other candidate. The volume's own image is unchanged. The next forced failover
-//	                      reuses the saved image, and any other command that changes the volume removes it.
+//	                      image with the other candidate. The volume's own image is unchanged. The next forced
+//	                      failover reuses the saved image, and any other command that changes the volume removes it.
 //	promote               A complete copy is now primary and has the right data, so pods can already mount it. A
 //	                      half-copied image was hidden first. It is now primary and has the wrong data, but no pod can
 //	                      mount it, and every other command refuses it. The saved image is the only copy of its data.

@@ -267,8 +267,8 @@ func (l *lock) removeExpired(entries map[string]string) error {
 	}
 	for key, text := range conflicts {
 		if time.Since(l.seen) < lockExpiry {
-			return obstacle.Pending("Another command has locked these volumes in %s (%s). If it no longer runs, its lock "+
-				"expires within %s.", l.cluster.Name, reason.Foreign(decodeLock(text).Holder), lockExpiry)
+			return obstacle.Pending("Another command has locked these volumes in %s (%s). If it no longer runs, its "+
+				"lock expires within %s.", l.cluster.Name, reason.Foreign(decodeLock(text).Holder), lockExpiry)
 		}
 		delete(entries, key)
 	}
@@ -322,8 +322,8 @@ func (l *lock) isValid() bool {
 }
 
 func (l *lock) lost() error {
-	return obstacle.Refuse("this command has lost its lock in %s, so it stops. Check volume status before you run it again",
-		l.cluster.Name)
+	return obstacle.Refuse("this command has lost its lock in %s, so it stops. Check volume status before you run "+
+		"it again", l.cluster.Name)
 }
 
 // check returns an error unless the command still holds the lock. It asks the API server, because the clock of a

@@ -45,7 +45,8 @@ func match(selection pvc.Selection, from, to *inventory) []*volume {
 				byImage[s.spec()] = append(byImage[s.spec()], add(s))
 				continue
 			}
-			if slot := byImage[s.spec()][same].sides()[index]; selection.Rank(&s.Volume) > selection.Rank(&slot.Volume) {
+			slot := byImage[s.spec()][same].sides()[index]
+			if selection.Rank(&s.Volume) > selection.Rank(&slot.Volume) {
 				*slot = *s
 			}
 		}

@@ -98,7 +98,8 @@ func (s *modelSite) poolCommand(verb, image string, values []string) (any, error
 		if n < 0 {
 			n, s.schedules = len(s.schedules), append(s.schedules, level)
 		}
-		s.schedules[n].Items = append(s.schedules[n].Items, rbd.ScheduleItem{Interval: rbd.ParseInterval(values[0]).String()})
+		item := rbd.ScheduleItem{Interval: rbd.ParseInterval(values[0]).String()}
+		s.schedules[n].Items = append(s.schedules[n].Items, item)
 	case "mirror snapshot schedule remove":
 		s.schedules[n].Items = slices.DeleteFunc(s.schedules[n].Items,
 			func(item rbd.ScheduleItem) bool { return len(values) == 0 || item.Interval == values[0] })

@@ -11,8 +11,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
-// completeObjects builds the objects that one cluster lacks from those of the other one, without writing them. class names
-// the StorageClass for a new PersistentVolume, and can be empty.
+// completeObjects builds the objects that one cluster lacks from those of the other cluster, without writing them.
+// class names the StorageClass for a new PersistentVolume, and can be empty.
 func (p pair) completeObjects(ctx context.Context, class string) error {
 	source := *p.from
 	if !p.from.HasPV() && p.to.HasPV() {
@@ -63,7 +63,7 @@ func (s *side) completeFrom(ctx context.Context, source *side, chosen string) er
 	return nil
 }
 
-// writePV is pvc.Volume.WritePV, and registers a new PersistentVolume with the CSI driver first.
+// writePV creates or corrects the PersistentVolume. It registers a new one with the CSI driver first.
 func (r *runner) writePV(ctx context.Context, s *side, annotations map[string]string) error {
 	if s.HasPV() {
 		return s.WritePV(ctx, r.writer(s), annotations)
@@ -79,7 +79,7 @@ func (r *runner) writePV(ctx context.Context, s *side, annotations map[string]st
 	return s.WritePV(ctx, r.writer(s), annotations)
 }
 
-// removeAnnotation only writes the PersistentVolume if that has the annotation.
+// removeAnnotation removes an annotation from the PersistentVolume. It doesn't write if there is no such annotation.
 func (r *runner) removeAnnotation(ctx context.Context, s *side, key string) error {
 	if !s.HasPV() || s.PV.Annotations[key] == "" {
 		return nil
@@ -91,7 +91,7 @@ func (r *runner) removeAnnotation(ctx context.Context, s *side, key string) erro
 func (r *runner) writePeerPV(ctx context.Context, p pair, every rbd.Interval) error {
 	p.to.Minimum = p.from.Size()
 	if p.to.HasPV() {
-		// It can have been restored from a backup.
+		// A PersistentVolume that was restored from a backup has no record in this pool.
 		if err := r.writeCSIRecord(ctx, p.to); err != nil {
 			return err
 		}
@@ -99,7 +99,7 @@ func (r *runner) writePeerPV(ctx context.Context, p pair, every rbd.Interval) er
 	return r.writePV(ctx, p.to, intervalAnnotation(every))
 }
 
-// writeObjects is writePeerPV, and gives the receiving cluster a PVC too.
+// writeObjects gives the receiving cluster both a PersistentVolume and a PVC.
 func (r *runner) writeObjects(ctx context.Context, p pair, every rbd.Interval) error {
 	if err := r.copyClaimMetadata(ctx, p); err != nil {
 		return err
@@ -110,7 +110,8 @@ func (r *runner) writeObjects(ctx context.Context, p pair, every rbd.Interval) e
 	return p.to.WriteClaim(ctx, r.writer(p.to))
 }
 
-// prepareForPods follows a promotion. The volume is usable without it, so a failure is only a warning.
+// prepareForPods retries failed detaches and corrects the size after a promotion. The volume is usable without that,
+// so a failure is only a warning.
 func (r *runner) prepareForPods(ctx context.Context, s *side) {
 	all, err := s.EarlierAttachments(ctx)
 	if err == nil {
@@ -128,7 +129,8 @@ func (r *runner) prepareForPods(ctx context.Context, s *side) {
 	}
 }
 
-// copyClaimMetadata leaves the PVC alone if the application already runs in the receiving cluster.
+// copyClaimMetadata copies the labels and annotations of the PVC, unless the application already runs in the receiving
+// cluster.
 func (r *runner) copyClaimMetadata(ctx context.Context, p pair) error {
 	if p.to.image.IsPrimary() {
 		return nil

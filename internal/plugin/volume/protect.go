@@ -19,21 +19,21 @@ import (
 // Running the command again continues after an interruption. The volume stays usable in the first cluster the whole
 // time. These are the steps, and what an interruption after each one leaves behind:
 //
-//	plan the objects     Nothing.
-//	lock                 An entry in the ConfigMap of locks in each cluster, which expires after 30 seconds.
-//	check                Nothing, except that it undoes a forced failover that was killed before its promotion.
-//	choose the work      Nothing. It skips the volumes that are mirrored in the other direction.
-//	restore the PVC      This is the only step for a volume that can't be mirrored in this direction now, but whose PVC
-//	                     was deleted in the second cluster. That PVC exists again.
-//	mark the PV          In the first cluster, the PV has the reclaim policy Retain and our annotations, and the image
-//	                     has a description of the PV in its metadata. Nothing is mirrored yet.
-//	start mirroring      Ceph copies the image once. When that copy has arrived, a forced failover finds it through its
-//	                     metadata, although the second cluster has no objects for it.
-//	pass on the interval If the second cluster already has a PV for the volume, that PV has the new interval.
-//	schedule snapshots   Ceph keeps the copy up to date.
-//	wait for the copy    The second cluster has a complete copy.
-//	write the objects    The second cluster has the CSI driver's record, the PV and the PVC. They come last, so that a
-//	                     PVC there always has a complete copy behind it.
+//	plan the objects      Nothing.
+//	lock                  An entry in the ConfigMap of locks in each cluster, which expires after 30 seconds.
+//	check                 Nothing, except that it undoes a forced failover that was killed before its promotion.
+//	choose the work       Nothing. It skips the volumes that are mirrored in the other direction.
+//	restore the PVC       This is the only step for a volume that can't be mirrored in this direction now, but whose
+//	                      PVC was deleted in the second cluster. That PVC exists again.
+//	mark the PV           In the first cluster, the PV has the reclaim policy Retain and our annotations, and the
+//	                      image has a description of the PV in its metadata. Nothing is mirrored yet.
+//	start mirroring       Ceph copies the image once. When that copy has arrived, a forced failover finds it through
+//	                      its metadata, although the second cluster has no objects for it.
+//	pass on the interval  If the second cluster already has a PV for the volume, that PV has the new interval.
+//	schedule snapshots    Ceph keeps the copy up to date.
+//	wait for the copy     The second cluster has a complete copy.
+//	write the objects     The second cluster has the CSI driver's record, the PV and the PVC. They come last, so that
+//	                      a PVC there always has a complete copy behind it.
 
 // ProtectOptions are the user's choices for Protect. All of them are optional.
 type ProtectOptions struct {

@@ -24,15 +24,16 @@ import (
 //
 //	lock                An entry in the ConfigMap of locks in each cluster, which expires after 30 seconds.
 //	read                Nothing, except that it undoes a forced failover that was killed before its promotion.
-//	choose the volumes  Nothing. These steps skip the volumes that aren't primary in the cluster that is kept, find the
-//	check               images that have diverged, and check that those are unused, will stay in the trash, and leave
-//	check the discard   enough space. They check again after the question, because the answer can take long.
+//	choose the volumes  Nothing. These steps skip the volumes that aren't primary in the cluster that is kept, find
+//	check               the images that have diverged, and check that those are unused, will stay in the trash, and
+//	check the discard   leave enough space. They check again after the question, because the answer can take long.
 //	confirm
 //	check again
-//	discard             This step makes three writes. The annotation on the PV comes first, and keeps a forced failover
-//	                    from taking the discarded image for a copy. The demotion then makes the image read-only. After
-//	                    the request for a resync, rbd-mirror moves the image to the trash and copies it again by itself.
-//	                    Until that copy is complete, only the cluster that is kept can run the application.
+//	discard             This step makes three writes. The annotation on the PV comes first, and keeps a forced
+//	                    failover from taking the discarded image for a copy. The demotion then makes the image
+//	                    read-only. After the request for a resync, rbd-mirror moves the image to the trash and copies
+//	                    it again by itself. Until that copy is complete, only the cluster that is kept can run the
+//	                    application.
 //	take a snapshot     The image that is kept has its schedule and a new snapshot.
 //	wait for the copy   The new copy is complete, but the annotations still remain.
 //	clear the records   The finished resync.
@@ -159,7 +160,8 @@ func unfinishedResyncs(replacements []*replacement) map[string]int64 {
 	cluster, sizes := replacements[0].to.cluster, map[string]int64{}
 	for i := range cluster.Volumes {
 		s, _ := cluster.sideOf(&cluster.Volumes[i])
-		isSelected := slices.ContainsFunc(replacements, func(x *replacement) bool { return x.to.location == s.location })
+		isSelected := slices.ContainsFunc(replacements,
+			func(x *replacement) bool { return x.to.location == s.location })
 		if !isSelected && s.PV.Annotations[v1alpha1.DiscardedImageAnnotation] != "" {
 			sizes[s.rookNamespace] += s.PV.Spec.Capacity.Storage().Value()
 		}

@@ -7,7 +7,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
-// defaultInterval is the time between two snapshots of an image that no schedule covers.
+// defaultInterval is the time in minutes between two snapshots of an image that no schedule covers.
 const defaultInterval rbd.Interval = 5
 
 func intervalAnnotation(i rbd.Interval) map[string]string {
@@ -23,12 +23,13 @@ func (s *side) schedule(ctx context.Context) (rbd.Schedule, error) {
 	return rbd.ScheduleFor(schedules, s.poolName, s.imageName), err
 }
 
-// promisedInterval returns the interval that protect has stored, or zero.
+// promisedInterval returns the interval that protect has stored on the PersistentVolume, or zero.
 func (s *side) promisedInterval() rbd.Interval {
 	return rbd.ParseInterval(s.PV.Annotations[v1alpha1.SnapshotIntervalAnnotation])
 }
 
-// interval returns the interval that an image should have, given the one that applies to it. That can be omitted.
+// interval returns the interval that the image should have. That is the shortest of the promised interval and those in
+// the arguments, or the default if there is none.
 func (s *side) interval(applied ...rbd.Interval) rbd.Interval {
 	if found := rbd.Shortest(append(applied, s.promisedInterval())...); found != 0 {
 		return found
@@ -36,7 +37,8 @@ func (s *side) interval(applied ...rbd.Interval) rbd.Interval {
 	return defaultInterval
 }
 
-// currentInterval is interval for an image that was already primary, whose admin can have chosen a shorter one.
+// currentInterval also considers the image's own schedule. It is for an image that was already primary, because an
+// admin may have chosen a shorter interval for it.
 func (s *side) currentInterval(ctx context.Context) rbd.Interval {
 	// The mgr has the schedules, and its failure is no reason to stop a failover.
 	current, _ := s.schedule(ctx)

@@ -78,7 +78,8 @@ func (o Options) Status(ctx context.Context, a, b Cluster, maxAge time.Duration)
 			return err
 		}
 		runSteps(ctx, r, exams, statusSteps())
-		r.warnOfUntestedReleases(ctx, bothSides(filter(exams, func(e *exam) bool { return e.protection != otherStorage })))
+		inMirroredPools := filter(exams, func(e *exam) bool { return e.protection != otherStorage })
+		r.warnOfUntestedReleases(ctx, bothSides(inMirroredPools))
 		for _, e := range exams {
 			report.Volumes = append(report.Volumes, e.conclude())
 		}
@@ -347,7 +348,8 @@ func (s *Status) checkAge(now time.Time, every rbd.Interval, maxAge time.Duratio
 	case maxAge > 0 && age > maxAge:
 		s.addProblem("the copy has the data of %s, which is older than --max-age (%s)", s.Copy, maxAge)
 	case maxAge == 0 && age > staleIntervals*every.Duration():
-		s.addProblem("the copy is %s old, although a new one should arrive every %s", duration.HumanDuration(age), every)
+		s.addProblem("the copy is %s old, although a new one should arrive every %s",
+			duration.HumanDuration(age), every)
 	case s.Copy.IsUpperBound:
 		s.add(fmt.Errorf("the age of the copy is unknown, because it has the data of %s", s.Copy))
 	}

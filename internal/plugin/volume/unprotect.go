@@ -17,19 +17,19 @@ import (
 // Running the command again continues after an interruption. These are the steps, and what an interruption after each
 // one leaves behind:
 //
-//	lock                 An entry in the ConfigMap of locks in each cluster, which expires after 30 seconds.
-//	read                 Nothing, except that it undoes a forced failover that was killed before its promotion.
-//	check                Nothing. These steps check that there is exactly one writable image, and that its copy is
-//	wait until unused    unused and follows it. They check again after the question, because the answer can take long.
-//	wait for the mirror
+//	lock                  An entry in the ConfigMap of locks in each cluster, which expires after 30 seconds.
+//	read                  Nothing, except that it undoes a forced failover that was killed before its promotion.
+//	check                 Nothing. These steps check that there is exactly one writable image, and that its copy is
+//	wait until unused     unused and follows it. They check again after the question, because the answer can take
+//	wait for the mirror   long.
 //	confirm
 //	check again
-//	delete the objects   The copy has lost its PVC, the driver's record and its PV, in that order. It is still mirrored,
-//	                     and a forced failover would still find it through its metadata.
-//	end mirroring        The schedule is gone, mirroring is disabled, and rbd-mirror moves the copy to the trash.
-//	wait for the removal The copy and its PV are gone. The remaining PV still has our annotations, which lead the next
-//	                     run to the volume, and the reclaim policy Retain.
-//	unmark the PV        The remaining PV is an ordinary one again.
+//	delete the objects    The copy has lost its PVC, the driver's record and its PV, in that order. It is still
+//	                      mirrored, and a forced failover would still find it through its metadata.
+//	end mirroring         The schedule is gone, mirroring is disabled, and rbd-mirror moves the copy to the trash.
+//	wait for the removal  The copy and its PV are gone. The remaining PV still has our annotations, which lead the
+//	                      next run to the volume, and the reclaim policy Retain.
+//	unmark the PV         The remaining PV is an ordinary one again.
 
 // Unprotect ends the mirroring of the selected volumes, after the user has agreed. The order of the clusters doesn't
 // matter.

@@ -10,8 +10,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
 )
 
-// checkUsable refuses a volume that a pod couldn't mount, or that it would get in another form than in the other
-// cluster. Its PersistentVolume can be anybody's, for example from a backup. source is nil if that cluster is down.
+// checkUsable refuses a volume that a pod couldn't mount, or that it would get in a different form than in the other
+// cluster. Somebody else may have created its PersistentVolume, for example from a backup. source is the volume in the
+// other cluster, or nil if that cluster is down.
 func (s *side) checkUsable(ctx context.Context, source *side) error {
 	var original *pvc.Volume
 	if source != nil {
@@ -35,8 +36,8 @@ func (s *side) checkUsable(ctx context.Context, source *side) error {
 	return s.CheckNodes(ctx)
 }
 
-// checkDataPool refuses an image whose data would silently go into the pool that only has its metadata in the sending
-// cluster. That pool is usually small, and blocks all of its volumes when it is full.
+// checkDataPool refuses an image with a separate data pool if Ceph would silently store the copy's data in the metadata
+// pool instead. That pool is usually small, and blocks all of its volumes when it is full.
 func (p pair) checkDataPool(ctx context.Context) error {
 	s, original := p.to, p.from.image.DataPool
 	if original == "" {
@@ -48,12 +49,12 @@ func (p pair) checkDataPool(ctx context.Context) error {
 	case err != nil:
 		return s.cluster.unreadable("look for pool "+original, err)
 	case chosen == "":
-		return obstacle.Refuse("its data is in pool %[1]s, which %[2]s lacks, so Ceph would store the copy in pool %[3]s. "+
-			"Create pool %[1]s in %[2]s, or name another one in the option rbd_default_data_pool of pool %[3]s there",
-			original, s.cluster.Name, s.poolName)
+		return obstacle.Refuse("its data is in pool %[1]s, which %[2]s lacks, so Ceph would store the copy in pool "+
+			"%[3]s. Create pool %[1]s in %[2]s, or name another one in the option rbd_default_data_pool of "+
+			"pool %[3]s there", original, s.cluster.Name, s.poolName)
 	case chosen != s.poolName && s.image.IsMirrored() && !s.image.IsPrimary() && s.image.DataPool == "":
-		return obstacle.Refuse("its copy in %s has its data in pool %s instead of %s. To copy it again, run this in the "+
-			"toolbox of %[1]s: %[4]s", s.cluster.Name, s.poolName, chosen, advice.ResyncImage(s.spec()))
+		return obstacle.Refuse("its copy in %s has its data in pool %s instead of %s. To copy it again, run this in "+
+			"the toolbox of %[1]s: %[4]s", s.cluster.Name, s.poolName, chosen, advice.ResyncImage(s.spec()))
 	}
 	return nil
 }
