@@ -15,47 +15,59 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
-// A forced failover promotes the copies in the surviving cluster while the other cluster is down. Each volume gets the
-// newest data that had arrived in full, and the user sees the time of that data first. The command never writes to the
-// lost cluster, and a volume that fails doesn't stop the others.
+// A forced failover promotes the copies in the surviving cluster while the other cluster is down. It never writes to
+// the lost cluster, and a volume that fails doesn't stop the others. Each volume gets the newest data that had arrived
+// in full, and the user sees the time of that data, or an upper bound for it, before anything changes.
 //
 // If the disaster came between two transfers, the copy is complete and only has to be promoted. If it came during a
-// transfer, the copy is half-copied, and Ceph's own promotion would roll it back too far, possibly to an empty image.
-// The command therefore saves the right data in a second image, hides the volume's image from pods, promotes it,
-// writes the data back, and only then lets pods see it again.
+// transfer, the image is half-copied. Ceph 18 and 20 would roll such an image back by one transfer too many, possibly
+// to an empty image (findings/rbd-mirror-snapshots-lag-by-one.sh). The command therefore saves the data in a second
+// image, hides the volume's image, promotes it, writes the data back, and only then reveals it. A hidden image can only
+// be opened as IMAGE-rook-clusterset-hidden, so a pod that waits for it can't mount it.
 //
-// The command can be killed at any point, and running it again always continues. These are the steps, and what a kill
-// after each one leaves behind. Steps that are marked with * only do something for a half-copied image.
+// The remedy for a kill is always to run the command again. The next run waits up to 30 seconds for the old lock to
+// expire, and for any operation that is still running in the toolbox. These are the steps, and what a kill after each
+// one leaves behind. The names in parentheses are the phases in package rbd.
 //
-//	lock                  An entry in the ConfigMap of locks, which expires after 30 seconds. This is also true of
-//	                      every later step.
-//	check                 Nothing. These four steps only read. They refuse a volume that has no complete copy, work
-//	wait for the time     out which data each volume will have and from when, and ask the user.
-//	plan
-//	confirm
-//	record                An annotation on the PV with the time of the data, and the PV, the PVC and the CSI driver's
-//	                      record if they were missing. The image is still a read-only copy, and mirroring goes on if
-//	                      the other cluster returns. The annotation doesn't count until the image has been promoted.
-//	save the data *       The image IMAGE-rook-clusterset-saved with the right data, and in doubtful cases a second
-//	                      image with the other candidate. The volume's own image is unchanged. The next forced
-//	                      failover reuses the saved image, and any other command that changes the volume removes it.
-//	promote               A complete copy is now primary and has the right data, so pods can already mount it. A
-//	                      half-copied image was hidden first. It is now primary and has the wrong data, but no pod can
-//	                      mount it, and every other command refuses it. The saved image is the only copy of its data.
-//	                      A kill during this step can leave an image that is hidden but not primary, which any command
-//	                      that changes the volume reveals again. The promotion can also go on in the toolbox, or stop
-//	                      just before it has made the image writable. rbd-mirror may have been restarted.
-//	finish the promotion  The same as after promote, except that the image is certainly writable.
-//	restore the data *    The image has the right data, pods can mount it, and the saved image is gone. A kill during
-//	                      this step leaves the image hidden for as long as its data can be wrong.
-//	end shared history    This only concerns an image whose peer had already been demoted by a planned failover. Ceph
-//	                      now reports a split-brain when that peer returns. Before this step, Ceph would let the peer
-//	                      follow, and only the annotation shows that the peer needs a resync.
-//	prepare for pods      The PV and the PVC have the size of the image, and stuck VolumeAttachments are retried. The
-//	                      user has seen "primary in CLUSTER". No snapshots are scheduled yet, so nothing would be
-//	                      mirrored back until this command or volume resync has run again.
-//	schedule snapshots    The finished failover. This step also reports the problems with the PV or the PVC that
-//	                      earlier steps have found. They never keep an image from being promoted.
+//  1. "lock" keeps other commands away from the volumes. The lock is renewed until the command ends.
+//
+//  2. "check", "wait for the time", "plan" and "confirm" only read, and then ask the user. They refuse a volume that
+//     has no complete copy. After a kill, nothing has changed.
+//
+//  3. "record" writes the time of the data into an annotation of the PV, and creates the PV, the PVC and the CSI
+//     driver's record if they are missing. After a kill, the image is still a read-only copy that pods can't mount,
+//     and mirroring goes on if the other cluster returns.
+//
+//  4. "save the data" saves the data of a half-copied image as IMAGE-rook-clusterset-saved. If rbd.PlanRecovery can't
+//     be sure which snapshot has that data, the user is warned, and gets the other one as an image to keep. After a
+//     kill, the volume's own image is still unchanged. The next run only reuses a saved image that was finished.
+//
+//  5. "promote" makes the image primary. It restarts rbd-mirror if the promotions take more than 20 seconds. If more
+//     data has arrived in the meantime, it first repeats the plan and steps 3 and 4, and shows the new time.
+//     After a kill, a complete copy has the right data, and pods can mount it (Primary).
+//     A half-copied image is hidden and has the wrong data (Restoring). Pods can't mount it, and the other commands
+//     refuse it. The saved image is now the only copy of its data, so nobody may delete that image.
+//     A kill during this step can leave an image that isn't primary yet (Hidden or Orphaned), or that is primary but
+//     not writable (Promoting). Pods can't mount any of these. If the other cluster returns while the image isn't
+//     primary yet, any other command that changes the volume reveals the image and removes the saved one.
+//
+//  6. "finish the promotion" makes the image writable if an earlier promotion was killed just before its end. A kill
+//     leaves the same as after step 5.
+//
+//  7. "restore the data" writes the saved data back, reveals the image, and removes the saved image. From now on, every
+//     image has the right data and can be mounted. A kill during this step never reveals an image with wrong data.
+//
+//  8. "end shared history" only concerns an image that had received the demotion of its peer in full, during a planned
+//     failover that was interrupted. The peer may have later writes, so the step makes Ceph report a split-brain when
+//     the peer returns. After a kill before this step, Ceph would call the peer a good copy instead, and only the
+//     annotation of step 3 tells the other commands that it needs a resync.
+//
+//  9. "prepare for pods" prints "primary in CLUSTER", retries stuck VolumeAttachments, and gives the PV and the PVC the
+//     size of the image. If the user will have to replace the PV, it first stores that PV in the image. After a kill,
+//     the failover looks finished, but no snapshots are scheduled, so later writes would never be mirrored back.
+//
+//  10. "schedule snapshots" finishes the failover. It also reports the problems that earlier steps have found with the
+//     PV or the PVC, because those never keep an image from being promoted.
 
 const (
 	// probeTimeout is how long a forced failover tries the API server of the cluster that should be down.
@@ -82,6 +94,8 @@ func (o Options) ForceFailover(ctx context.Context, from, to Cluster) Report {
 
 type forcedFailover struct{ *runner }
 
+// steps are independent if the failure of one volume doesn't stop the others. A dry run leaves out a step that needs
+// the writes of earlier ones.
 func (f forcedFailover) steps() []step[*takeover] {
 	isCopy := func(t *takeover) bool { return !t.image.IsPrimary() }
 	// Only a dry run gets past the promotion with an image that isn't primary.
@@ -234,10 +248,12 @@ func (t *takeover) checkPromotable() error {
 	phase := t.image.Phase()
 	switch phase {
 	case rbd.Absent, rbd.Unmirrored, rbd.Unlinked, rbd.Journaled:
+		// This has the refusal for each of these phases.
 		return t.checkMirrored()
 	case rbd.Restoring, rbd.Promoting, rbd.Primary:
 		return nil
 	case rbd.FirstCopy, rbd.CompleteCopy, rbd.HalfCopied, rbd.Demoted, rbd.Orphaned, rbd.Hidden:
+		// These are checked below.
 	}
 	switch {
 	case t.isDiscarded():
@@ -377,7 +393,7 @@ func (f forcedFailover) showAndConfirm(_ context.Context, takeovers []*takeover)
 	if len(copies) == 0 {
 		return nil
 	}
-	// The first context can be mistyped, and another pool can have another peer.
+	// The user may have named the wrong cluster as the lost one, and each pool can have a different peer.
 	if i := slices.IndexFunc(copies, func(t *takeover) bool { return t.image.Report.HasLivePeer() }); i >= 0 {
 		f.announce("Warning: the peer of pool %s was still connected to %s a moment ago. Make sure that "+
 			"it is the cluster that is down.", copies[i].poolName, copies[i].cluster.Name)
@@ -425,7 +441,7 @@ func (f forcedFailover) saveData(ctx context.Context, t *takeover) error {
 }
 
 // promoteAll promotes the copies, and restarts the mirror daemons if that takes too long. A promotion waits for the
-// daemon, which can wait for the dead peer forever, whereas a new daemon doesn't open any image without its peer.
+// daemon, which can wait for the lost cluster forever. A new daemon doesn't open any image until that cluster answers.
 // Unlike stopping the daemon, restarting it leaves nothing to undo if this command is interrupted.
 func (f forcedFailover) promoteAll(ctx context.Context, copies []*takeover) error {
 	done := make(chan error, 1)
@@ -575,7 +591,8 @@ func (f forcedFailover) endSharedHistory(ctx context.Context, t *takeover) error
 // handToPods tells the user that the volume is ready, and removes what could delay its pods.
 func (f forcedFailover) handToPods(ctx context.Context, t *takeover) error {
 	if t.usableErr != nil {
-		// The user is told to delete the PersistentVolume, and protect may never have seen this image.
+		// The user is told to delete the PersistentVolume, so the next run has to find it in the image. It is missing
+		// there if the mirroring was set up by hand.
 		if err := f.storePVInImage(f.forLongRequest(ctx), t.side); err != nil {
 			return err
 		}
