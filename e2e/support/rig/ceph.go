@@ -48,7 +48,7 @@ func (c *CephCluster) WaitForMemory(ctx context.Context) error {
 		memory := c.Operator.Memory()
 		for id, addresses := range mons {
 			if memory[id].Addr() != addresses.Addr() {
-				return fmt.Errorf("Rook uses mon %s of %s at %s, but the monmap has %s",
+				return fmt.Errorf("mon %s of %s is at %s for Rook, but the monmap has %s",
 					id, c.Name, memory[id], addresses.Addr())
 			}
 		}

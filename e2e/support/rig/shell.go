@@ -37,7 +37,7 @@ func ReadAccess(ctx context.Context, c client.Reader, namespace string) (Access,
 	}
 	key := KeyLine.FindSubmatch(keyring.Data["keyring"])
 	if key == nil {
-		return Access{}, errors.New("Secret rook-ceph-admin-keyring has no key")
+		return Access{}, errors.New("there is no key in Secret rook-ceph-admin-keyring")
 	}
 	return Access{MonHost: string(config.Data["mon_host"]), Key: string(key[1])}, nil
 }

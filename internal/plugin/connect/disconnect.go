@@ -204,8 +204,8 @@ func (r *Removal) removePeers(ctx context.Context) error {
 			continue
 		}
 		// Ceph also changes each mirror snapshot of each image.
-		_, err := run(toolbox.WithRequestTimeout(ctx, time.Hour), nil, "rbd", "mirror", "pool", "peer", "remove", r.pool.Name,
-			peer.field("uuid"))
+		_, err := run(toolbox.WithRequestTimeout(ctx, time.Hour), nil, "rbd", "mirror", "pool", "peer", "remove",
+			r.pool.Name, peer.field("uuid"))
 		if err != nil {
 			return err
 		}

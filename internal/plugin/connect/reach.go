@@ -116,7 +116,8 @@ func (l *Link) CheckReach(ctx context.Context) error {
 			continue
 		}
 		var result reachResult
-		out, err := l.importer.Exec(toolbox.WithRequestTimeout(ctx, reachTimeout), pod, input, "python3", "-c", reachScript)
+		out, err := l.importer.Exec(toolbox.WithRequestTimeout(ctx, reachTimeout), pod, input,
+			"python3", "-c", reachScript)
 		if err == nil {
 			err = json.Unmarshal(out, &result)
 		}
