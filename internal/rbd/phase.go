@@ -32,7 +32,7 @@ const (
 	// Demoted is a former primary image that hasn't received anything since its demotion.
 	Demoted
 	// Orphaned is a copy for which Ceph has begun a forced promotion. That promotion is either still waiting for
-	// rbd-mirror, or was killed. The image may also be half-copied.
+	// rbd-mirror, or was killed. The image may also be half-copied, or have no complete data at all.
 	Orphaned
 	// Hidden is a copy that a forced failover has hidden from clients, but hasn't promoted yet.
 	Hidden
@@ -63,12 +63,12 @@ func (i Image) Phase() Phase {
 		return Promoting
 	case i.IsPrimary():
 		return Primary
-	case !hasCompleteData:
-		return FirstCopy
 	case i.IsHidden:
 		return Hidden
 	case i.Newest().IsOrphan():
 		return Orphaned
+	case !hasCompleteData:
+		return FirstCopy
 	case i.IsHalfCopied():
 		return HalfCopied
 	case i.Newest().IsOwnDemotion():

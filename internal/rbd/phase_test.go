@@ -47,7 +47,7 @@ func TestPhase(t *testing.T) {
 		"a journal":                            {journaled, Journaled},
 		"no snapshot has begun":                {copyWith(), FirstCopy},
 		"the first snapshot is arriving":       {copyWith(arriving), FirstCopy},
-		"somebody tried to promote the first":  {copyWith(arriving, orphan), FirstCopy},
+		"somebody tried to promote the first":  {copyWith(arriving, orphan), Orphaned},
 		"a snapshot has arrived":               {copyWith(received), CompleteCopy},
 		"the peer's demotion has arrived":      {copyWith(received, receivedDemotion), CompleteCopy},
 		"a former primary follows its peer":    {copyWith(ownDemotion, received), CompleteCopy},

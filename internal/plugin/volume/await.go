@@ -47,9 +47,11 @@ func awaitInRounds[T member](
 ) error {
 	var failed []error
 	show := r.waitPrinter()
-	for deadline := time.Now().Add(timeout); ; {
+	// The time begins after the first round, in which the volumes can still have other work to do.
+	var deadline time.Time
+	for {
 		// A round can take long, and a volume is only refused for a state that it had after the deadline.
-		isLast := r.DryRun || !time.Now().Before(deadline)
+		isLast := r.DryRun || timeout == 0 || !deadline.IsZero() && !time.Now().Before(deadline)
 		var waiting []T
 		var reasons []error
 		for i, err := range callConcurrently(maxParallel, volumes, round()) {
@@ -62,6 +64,9 @@ func awaitInRounds[T member](
 		if isLast {
 			show(nil)
 			return errors.Join(append(failed, giveUp(ctx, reasons))...)
+		}
+		if deadline.IsZero() {
+			deadline = time.Now().Add(timeout)
 		}
 		show(reasons)
 		if volumes = waiting; len(volumes) == 0 {

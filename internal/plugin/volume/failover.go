@@ -27,7 +27,8 @@ import (
 //	compare                Nothing.
 //	repair                 The parts in which the copy differed were written again with the same data, and sent.
 //	check again            Nothing.
-//	write the objects      The PV and the PVC exist in the receiving cluster, with the right size and labels.
+//	write the objects      The PV and the PVC exist in the receiving cluster, with the right size and labels. The
+//	                       records of earlier forced failovers are gone.
 //	demote                 The volume is primary in neither cluster, so no pod can mount it. The demoted image has all
 //	wait for the demotion  data, and this remains true until the promotion.
 //	check for late writes

@@ -274,17 +274,19 @@ func (r *runner) findPairs(
 		return nil, err
 	}
 	found := r.find(ctx, from, to)
+	accepted := filter(found, func(v *volume) bool { return v.protection != undecided && accepts(v) })
+	for _, v := range accepted {
+		v.accept()
+	}
 	if err := r.checkNames(found, accepts); err != nil {
 		return nil, err
 	}
-	var accepted []*volume
 	var errs []error
 	for _, v := range found {
 		switch {
 		case v.protection == undecided:
 			errs = append(errs, failureOf(v, v.reason))
 		case accepts(v):
-			accepted = append(accepted, v)
 			errs = append(errs, failureOf(v, v.completeObjects(ctx, class)))
 		}
 	}

@@ -49,7 +49,7 @@ import (
 //     refuse it. The saved image is now the only copy of its data, so nobody may delete that image.
 //     A kill during this step can leave an image that isn't primary yet (Hidden or Orphaned), or that is primary but
 //     not writable (Promoting). Pods can't mount any of these. If the other cluster returns while the image isn't
-//     primary yet, any other command that changes the volume reveals the image and removes the saved one.
+//     primary yet, any other command that changes the volume reveals a hidden image and removes the saved one.
 //
 //  6. "finish the promotion" makes the image writable if an earlier promotion was killed just before its end. A kill
 //     leaves the same as after step 5.
@@ -98,8 +98,8 @@ type forcedFailover struct{ *runner }
 // the writes of earlier ones.
 func (f forcedFailover) steps() []step[*takeover] {
 	isCopy := func(t *takeover) bool { return !t.image.IsPrimary() }
-	// Only a dry run gets past the promotion with an image that isn't primary.
-	isPrimary := func(t *takeover) bool { return t.image.IsPrimary() }
+	// A dry run hasn't promoted the copies.
+	isPromoted := func(t *takeover) bool { return !f.DryRun || t.image.IsPrimary() }
 	return []step[*takeover]{
 		{name: "lock", all: f.lockAvailable, isIndependent: true},
 		{name: "check", each: f.check, isIndependent: true},
@@ -109,9 +109,9 @@ func (f forcedFailover) steps() []step[*takeover] {
 		{name: "record", each: f.recordFailover, isIndependent: true},
 		{name: "save the data", each: f.saveData, isIndependent: true},
 		{name: "promote", all: f.promoteAll, when: isCopy, isIndependent: true},
-		{name: "finish the promotion", each: f.finishPromotion, when: isPrimary, isIndependent: true},
-		{name: "restore the data", each: f.restoreData, when: isPrimary, isIndependent: true},
-		{name: "end shared history", each: f.endSharedHistory, when: isPrimary, isIndependent: true},
+		{name: "finish the promotion", each: f.finishPromotion, when: isPromoted, isIndependent: true},
+		{name: "restore the data", each: f.restoreData, when: isPromoted, isIndependent: true},
+		{name: "end shared history", each: f.endSharedHistory, when: isPromoted, isIndependent: true},
 		{name: "prepare for pods", each: f.handToPods, needsWrites: true, isIndependent: true},
 		{name: "schedule snapshots", each: f.schedule, isIndependent: true},
 	}
@@ -245,8 +245,7 @@ func (f forcedFailover) check(ctx context.Context, t *takeover) error {
 
 // checkPromotable returns nil for an image that is already primary, or that has consistent data to promote.
 func (t *takeover) checkPromotable() error {
-	phase := t.image.Phase()
-	switch phase {
+	switch t.image.Phase() {
 	case rbd.Absent, rbd.Unmirrored, rbd.Unlinked, rbd.Journaled:
 		// This has the refusal for each of these phases.
 		return t.checkMirrored()
@@ -255,6 +254,7 @@ func (t *takeover) checkPromotable() error {
 	case rbd.FirstCopy, rbd.CompleteCopy, rbd.HalfCopied, rbd.Demoted, rbd.Orphaned, rbd.Hidden:
 		// These are checked below.
 	}
+	_, hasCompleteData := t.image.NewestComplete()
 	switch {
 	case t.isDiscarded():
 		return obstacle.Refuse("%s has no complete copy, but only the version that volume resync was about to "+
@@ -264,7 +264,7 @@ func (t *takeover) checkPromotable() error {
 	case t.peer != nil && t.peer.hasOverruled(t.side) && !t.image.LastCopy().IsOwn():
 		return obstacle.Refuse("the image in %[1]s is a mix of its own version and that of %[2]s, which took the "+
 			"volume over by force. Replace it with volume resync --discard %[1]s", t.cluster.Name, t.peer.cluster.Name)
-	case phase == rbd.FirstCopy:
+	case !hasCompleteData:
 		return obstacle.Refuse("%s has no complete copy, so it isn't promoted", t.cluster.Name)
 	}
 	return nil
@@ -494,6 +494,8 @@ func (f forcedFailover) tryPromotion(ctx context.Context, t *takeover) error {
 		if err != nil {
 			return obstacle.PendingError{Err: err}
 		}
+		// This is only reported if the command ends before it has told the user that the volume is ready.
+		t.owner.conclusion = "promoted in " + t.cluster.Name + ", but not finished: run the command again"
 		return nil
 	})
 	if err != nil {
@@ -546,7 +548,7 @@ func (f forcedFailover) hideIfHalfCopied(ctx context.Context, t *takeover) error
 // finishPromotion makes a primary image writable if its promotion was killed just before the end.
 func (f forcedFailover) finishPromotion(ctx context.Context, t *takeover) error {
 	ctx = f.forLongRequest(ctx)
-	if err := t.read(ctx); err != nil {
+	if err := t.readPromoted(ctx); err != nil {
 		return err
 	}
 	if !t.image.HasReadOnlyFlag() {
@@ -567,7 +569,19 @@ func (f forcedFailover) restoreData(ctx context.Context, t *takeover) error {
 	if err := f.restore(ctx, t.side); err != nil {
 		return err
 	}
-	return t.read(ctx)
+	return t.readPromoted(ctx)
+}
+
+// readPromoted reads an image that has been promoted, and refuses it if it is no longer primary.
+func (t *takeover) readPromoted(ctx context.Context) error {
+	if err := t.read(ctx); err != nil {
+		return err
+	}
+	if !t.image.IsPrimary() {
+		return obstacle.Refuse("another client has demoted or removed its image in %s after the promotion. Check "+
+			"volume status, and run this command again", t.cluster.Name)
+	}
+	return nil
 }
 
 // endSharedHistory replaces the snapshots of an image that was promoted from a complete copy of its peer's demotion.

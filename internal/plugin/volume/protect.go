@@ -103,20 +103,22 @@ func (p protector) findTasks(ctx context.Context, a, b Cluster) ([]*protectTask,
 	accepts := func(v *volume) bool {
 		return v.protection == protected || v.protection != otherStorage && v.from.HasClaim()
 	}
-	if err := p.checkNames(found, accepts); err != nil {
-		return nil, err
-	}
 	var tasks []*protectTask
 	for _, v := range found {
 		// The second cluster only gets its PersistentVolume when the first copy has arrived.
 		isNew := v.from.HasClaim() && (!v.from.IsMarked() || !v.to.IsMarked())
 		switch {
 		case accepts(v) && (isNew || !p.choices.OnlyNew):
+			v.accept()
 			tasks = append(tasks, &protectTask{volume: v})
-		case !accepts(v) && v.from.HasClaim():
+		case !accepts(v) && v.from.HasClaim() && len(p.Names) == 0:
 			p.skip(v, "%v", v.reason)
 		}
 	}
+	if err := p.checkNames(found, accepts); err != nil {
+		return nil, err
+	}
+	p.warnOfUntestedReleases(ctx, from, to)
 	if len(tasks) > 0 {
 		return tasks, nil
 	}
@@ -200,9 +202,9 @@ func (s *side) checkSource() error {
 	return nil
 }
 
-// chooseWork skips the volumes that are mirrored in the other direction, and prints the warnings that apply to many
-// volumes at once.
-func (p protector) chooseWork(ctx context.Context, tasks []*protectTask) error {
+// chooseWork skips the volumes that are mirrored in the other direction, and warns about the map options of the
+// others.
+func (p protector) chooseWork(_ context.Context, tasks []*protectTask) error {
 	for _, t := range tasks {
 		if t.isReversed() && !t.onlyClaim {
 			// After a failover, this is routine for many volumes.
@@ -216,7 +218,6 @@ func (p protector) chooseWork(ctx context.Context, tasks []*protectTask) error {
 		return obstacle.Refuse("these volumes are primary in %s: list that cluster first", tasks[0].to.cluster.Name)
 	}
 	p.warnOfTrim(bothSides(filter(remaining, func(t *protectTask) bool { return !t.onlyClaim })))
-	p.warnOfUntestedReleases(ctx, bothSides(remaining))
 	return nil
 }
 

@@ -10,20 +10,17 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
-// warnOfUntestedReleases warns once about each Ceph cluster of the sides that runs a major release with which the
-// script hasn't been tested. The user should learn that now, and not during a disaster. A cluster that doesn't answer
-// is left out, because the command reports that anyway.
-func (r *runner) warnOfUntestedReleases(ctx context.Context, sides []*side) {
+// warnOfUntestedReleases warns once about each Ceph cluster with a mirrored pool that runs a major release with which
+// the script hasn't been tested. The user should learn that now, and not during a disaster. A cluster that doesn't
+// answer is left out, because the command reports that anyway.
+func (r *runner) warnOfUntestedReleases(ctx context.Context, a, b *inventory) {
 	asked := sets.New[[2]string]()
-	for _, s := range sides {
+	for _, s := range append(a.pools(), b.pools()...) {
 		cluster := [2]string{s.cluster.Name, s.rookNamespace}
-		if s.cluster.Err != nil || !s.hasPool() || asked.Has(cluster) {
+		if info, _ := s.poolInfo(ctx); !info.IsMirrored() || asked.Has(cluster) {
 			continue
 		}
 		asked.Insert(cluster)
-		if _, err := s.poolInfo(ctx); err != nil {
-			continue
-		}
 		releases, err := s.pool().Releases(ctx)
 		if err != nil {
 			r.announce("Warning: the Ceph release in %s is unknown: %v", s.cluster.Name, err)

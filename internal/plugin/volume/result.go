@@ -73,7 +73,7 @@ const findStep = "find"
 
 // history is what has happened to a volume during a command. Only the goroutine that works on the volume changes it.
 type history struct {
-	// step is the name of the last step that was begun. It is empty if the command has ignored the volume.
+	// step is the name of the last step that was begun. It is empty unless the command has accepted the volume.
 	step string
 	// remaining is the number of steps that the volume hasn't passed yet.
 	remaining int
@@ -85,6 +85,9 @@ type history struct {
 	errs       []error
 }
 
+// accept marks a volume as one that the command means to work on.
+func (h *history) accept() { h.step, h.remaining = findStep, 1 }
+
 func (h *history) isActive() bool { return !h.isSkipped && len(h.errs) == 0 }
 
 func (h *history) outcome(isDryRun bool) Outcome {
@@ -93,7 +96,7 @@ func (h *history) outcome(isDryRun bool) Outcome {
 		return Refused
 	case len(h.errs) > 0:
 		return Failed
-	case h.isSkipped:
+	case h.isSkipped || h.step == "":
 		return Skipped
 	case h.remaining > 0:
 		return Stopped
@@ -122,7 +125,12 @@ func (v *volume) result(isDryRun bool) Result {
 		result.Message = cmp.Or(v.conclusion, "the command ended before it had finished with this volume")
 	case Planned:
 		result.Message = "the checks have passed, and nothing was changed"
-	case Succeeded, Skipped:
+	case Skipped:
+		if v.conclusion == "" && v.reason != nil {
+			result.Message = v.reason.Error()
+		}
+		result.Message = cmp.Or(result.Message, "there is nothing to do for it")
+	case Succeeded:
 	}
 	return result
 }
@@ -131,9 +139,7 @@ func (v *volume) result(isDryRun bool) Result {
 func (r *runner) report() Report {
 	report := Report{Notes: r.notes, Errors: r.errs}
 	for _, v := range r.volumes {
-		if v.step != "" || !v.isActive() {
-			report.Results = append(report.Results, v.result(r.DryRun))
-		}
+		report.Results = append(report.Results, v.result(r.DryRun))
 	}
 	return report
 }
@@ -160,7 +166,7 @@ func splitErrors(err error) []error {
 	if err == nil {
 		return nil
 	}
-	joined, isJoined := err.(interface{ Unwrap() []error }) //nolint:errorlint // A wrapped list stays one error.
+	joined, isJoined := err.(interface{ Unwrap() []error })
 	if !isJoined {
 		return []error{err}
 	}

@@ -83,6 +83,42 @@ func TestEachVolumeHasAResult(t *testing.T) {
 			want:     map[string]string{"a": "failed at check", "b": "succeeded at schedule snapshots"},
 			exitCode: output.ExitUnknown,
 		},
+		"a mistyped name stops the other volumes": {
+			prepare: func(c *command) { c.Names = []string{"a", "b", "typo"} }, command: toWest,
+			want: both("stopped at find"), exitCode: output.ExitUnhealthy,
+		},
+		"another client demotes an image after its forced promotion": {
+			prepare: func(c *command) {
+				c.before = func(_ *site, text string) error {
+					if strings.Contains(text, "saved pool "+savedImageOf("a")) {
+						c.west.rbd("mirror image demote pool/%s", imageOf("a"))
+					}
+					return nil
+				}
+			},
+			command:  forceWest,
+			want:     map[string]string{"a": "refused at restore the data", "b": "succeeded at schedule snapshots"},
+			exitCode: output.ExitUnhealthy,
+		},
+		"unprotect keeps the policy Retain if another volume fails": {
+			prepare: func(c *command) { c.failRequests("disable " + imageOf("a")) }, command: unprotect,
+			want:     map[string]string{"a": "failed at end mirroring", "b": "stopped at end mirroring"},
+			exitCode: output.ExitUnknown,
+		},
+		"slow writes don't shorten the wait for the copy": {
+			prepare: func(c *command) {
+				c.Timeout = 90 * time.Second
+				c.east.write("a", "second")
+				require.NoError(c.t, c.link.Slow(c.t.Context()))
+				c.before = func(_ *site, text string) error {
+					if strings.HasPrefix(text, "set_metadata") {
+						time.Sleep(50 * time.Second)
+					}
+					return nil
+				}
+			},
+			command: protect, want: both("succeeded at write the objects"),
+		},
 		"no copy arrives in time": {
 			prepare: func(c *command) { require.NoError(c.t, c.link.Cut(c.t.Context())) }, command: protect,
 			want: both("refused at wait for the copy"), exitCode: output.ExitUnhealthy,

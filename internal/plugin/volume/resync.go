@@ -27,7 +27,7 @@ import (
 //	choose the volumes  Nothing. These steps skip the volumes that aren't primary in the cluster that is kept, find
 //	check               the images that have diverged, and check that those are unused, will stay in the trash, and
 //	check the discard   leave enough space. They check again after the question, because the answer can take long.
-//	confirm
+//	confirm             A detach that had failed may have been retried.
 //	check again
 //	discard             This step makes three writes. The annotation on the PV comes first, and keeps a forced
 //	                    failover from taking the discarded image for a copy. The demotion then makes the image

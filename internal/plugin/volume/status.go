@@ -78,8 +78,6 @@ func (o Options) Status(ctx context.Context, a, b Cluster, maxAge time.Duration)
 			return err
 		}
 		runSteps(ctx, r, exams, statusSteps())
-		inMirroredPools := filter(exams, func(e *exam) bool { return e.protection != otherStorage })
-		r.warnOfUntestedReleases(ctx, bothSides(inMirroredPools))
 		for _, e := range exams {
 			report.Volumes = append(report.Volumes, e.conclude())
 		}
@@ -143,6 +141,7 @@ func (r *runner) findExams(ctx context.Context, a, b Cluster, maxAge time.Durati
 	if len(exams) == 0 {
 		return nil, errors.Join(r.errNothingSelected(found, "PVC in a mirrored pool"), first.Err, second.Err)
 	}
+	r.warnOfUntestedReleases(ctx, first, second)
 	return exams, nil
 }
 

@@ -39,8 +39,8 @@ func (s step[V]) appliesTo(r *runner, v V) bool {
 func runSteps[V member](ctx context.Context, r *runner, volumes []V, steps []step[V]) {
 	r.summarize(len(volumes))
 	for _, v := range volumes {
+		v.whole().accept()
 		v.whole().remaining = len(steps)
-		v.whole().step = findStep
 	}
 	for len(steps) > 0 {
 		volumes = filter(volumes, func(v V) bool { return v.whole().isActive() })

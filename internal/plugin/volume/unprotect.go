@@ -19,9 +19,9 @@ import (
 //
 //	lock                  An entry in the ConfigMap of locks in each cluster, which expires after 30 seconds.
 //	read                  Nothing, except that it undoes a forced failover that was killed before its promotion.
-//	check                 Nothing. These steps check that there is exactly one writable image, and that its copy is
-//	wait until unused     unused and follows it. They check again after the question, because the answer can take
-//	wait for the mirror   long.
+//	check                 Nothing. These steps check that there is exactly one writable image, that its copy follows
+//	wait until unused     it, and that no pod uses the copy. They check again after the question, because the answer
+//	wait for the mirror   can take long.
 //	confirm
 //	check again
 //	delete the objects    The copy has lost its PVC, the driver's record and its PV, in that order. It is still
@@ -57,8 +57,8 @@ func (u unprotector) steps() []step[*volume] {
 		{name: "wait for the mirror", each: u.checkFollows},
 		{name: "confirm", all: u.showAndConfirm},
 		{name: "check again", all: u.checkAgain},
-		{name: "delete the objects", each: u.deleteObjects, isIndependent: true},
-		{name: "end mirroring", each: u.endMirroring, isIndependent: true},
+		{name: "delete the objects", each: u.deleteObjects},
+		{name: "end mirroring", each: u.endMirroring},
 		{name: "wait for the removal", each: u.checkRemoved, needsWrites: true, isIndependent: true},
 		{name: "unmark the PV", each: u.unmark, isIndependent: true},
 	}
