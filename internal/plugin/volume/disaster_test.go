@@ -279,6 +279,7 @@ func testDisaster(t *testing.T, w *world) {
 }
 
 func TestVolumeHasTheDataOfTheTimeShown(t *testing.T) {
+	t.Parallel()
 	withEachCeph(t, testDisaster)
 	t.Run("model of a Ceph whose snapshots don't lag", func(t *testing.T) {
 		withModel(t, func(t *testing.T, w *world) {

@@ -114,6 +114,8 @@ func withRealCeph(t *testing.T, test func(*testing.T, *world)) {
 	}
 	for _, name := range slices.Sorted(maps.Keys(realReleases)) {
 		t.Run(name, func(t *testing.T) {
+			// Each test has clusters of its own, and mostly waits for them.
+			t.Parallel()
 			east, west, between := realReleases[name](t)
 			test(t, newWorld(t, east, west, between))
 		})
