@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/assets"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/guest"
 )
 
 // GuestLabel is the key of a label and of a taint with the effect NoSchedule. Only guests have them, because a guest is
@@ -31,10 +32,10 @@ type GuestOptions struct {
 
 // Guest is a node in QEMU, with Debian's Linux and its clients for RBD and CephFS.
 type Guest struct {
+	*guest.Shell
+
 	Name   string
 	NodeIP netip.Addr
-
-	shell *guestShell
 }
 
 // AddGuest adds a node that can mount Ceph's volumes, and waits until it is Ready. QEMU emulates its CPU, so the
@@ -55,7 +56,7 @@ func (n *Node) AddGuest(ctx context.Context, o GuestOptions) (*Guest, error) {
 }
 
 func (n *Node) startGuest(ctx context.Context, w *Node, o GuestOptions) (*Guest, error) {
-	machine, err := assets.Guest(ctx, o.Images...)
+	files, err := assets.Guest(ctx, o.Images...)
 	if err != nil {
 		return nil, err
 	}
@@ -70,14 +71,17 @@ func (n *Node) startGuest(ctx context.Context, w *Node, o GuestOptions) (*Guest,
 	if err := n.runScript(ctx, cable); err != nil {
 		return nil, err
 	}
-	// QEMU keeps the changes of the disk in TMPDIR.
-	qemu := append([]string{"--net=" + n.NetNS, "qemu-system-x86_64"}, w.qemuArgs(machine)...)
+	machine := guest.Machine{
+		Files: files, Archive: w.dir + ".tar", Tap: w.port(), IP: w.NodeIP,
+		Console: filepath.Join(w.Logs, "console.log"), Socket: w.path("shell.sock"),
+	}
+	qemu := append([]string{"--net=" + n.NetNS}, machine.Command()...)
 	if _, err := n.processes.Start(w.Logs, "qemu", "nsenter", append(n.environment(), "TMPDIR="+w.dir),
 		qemu...); err != nil {
 		return nil, err
 	}
 	g := &Guest{Name: w.Name, NodeIP: w.NodeIP}
-	if g.shell, err = w.connectShell(ctx); err != nil {
+	if g.Shell, err = machine.Connect(ctx); err != nil {
 		return nil, err
 	}
 	kubelet := append(w.kubeletArgs(), "--node-labels="+GuestLabel+"=true",
@@ -94,7 +98,7 @@ func (n *Node) startGuest(ctx context.Context, w *Node, o GuestOptions) (*Guest,
 		return nil, err
 	}
 	if err := w.waitForNode(ctx); err != nil {
-		return nil, errors.Join(err, g.shell.lastWords())
+		return nil, errors.Join(err, g.LastWords())
 	}
 	// Each run of iptables costs a guest about a second.
 	_, err = g.Run(ctx, inBackground("kube-proxy", append(w.kubeProxyArgs(), "--iptables-min-sync-period=2s")))
@@ -104,29 +108,6 @@ func (n *Node) startGuest(ctx context.Context, w *Node, o GuestOptions) (*Guest,
 // inBackground returns the shell command that starts a program of a guest, with its output on the console.
 func inBackground(program string, args []string) string {
 	return fmt.Sprintf("GOMAXPROCS=1 GOGC=300 %s '%s' >/dev/console 2>&1 &", program, strings.Join(args, "' '"))
-}
-
-// qemuArgs returns the arguments for a guest with the files of assets.Guest.
-func (n *Node) qemuArgs(machine string) []string {
-	kernel := []string{
-		"console=ttyS0", "quiet", "panic=-1",
-		// On a busy machine, the kernel can take its emulated timer for broken.
-		"no_timer_check",
-		// With fixed addresses, QEMU reuses the code that it has translated for a program. The rest saves CPU time too.
-		"nokaslr", "norandmaps", "mitigations=off", "cryptomgr.notests", "init_on_alloc=0", "apparmor=0", "audit=0",
-	}
-	ip := n.NodeIP.As4()
-	return []string{
-		// Images that are based on Enterprise Linux 9 need at least this CPU (x86-64-v2).
-		"-accel", "tcg", "-cpu", "Nehalem", "-m", "2048", "-nodefaults", "-no-reboot", "-display", "none",
-		"-kernel", filepath.Join(machine, "vmlinuz"), "-initrd", filepath.Join(machine, "initramfs"),
-		"-append", strings.Join(kernel, " "),
-		"-drive", "if=virtio,format=raw,snapshot=on,file=" + filepath.Join(machine, "disk"),
-		"-drive", "if=virtio,format=raw,readonly=on,file=" + n.dir + ".tar",
-		"-netdev", "tap,id=node,script=no,downscript=no,ifname=" + n.port(),
-		"-device", fmt.Sprintf("virtio-net-pci,netdev=node,romfile=,mac=52:54:00:%02x:%02x:%02x", ip[1], ip[2], ip[3]),
-		"-serial", "file:" + n.consoleLog(), "-serial", "unix:" + n.shellSocket() + ",server=on",
-	}
 }
 
 // packFiles writes a tar archive with the content of a directory, after it has copied further files there.
@@ -146,15 +127,4 @@ func packFiles(dir, archive string, files []string) error {
 	}
 	writer := tar.NewWriter(file)
 	return errors.Join(writer.AddFS(os.DirFS(dir)), writer.Close(), file.Close())
-}
-
-// Run runs shell commands in the guest until one fails, and returns their output without surrounding white space. The
-// guest has busybox, and runs one script at a time. An error has the output and the end of the console's log, but not
-// the script, which can contain a key. After a script has hung or ctx has ended, all further calls fail.
-func (g *Guest) Run(ctx context.Context, script string) (string, error) {
-	out, err := g.shell.run(ctx, script)
-	if err != nil {
-		return "", errors.Join(fmt.Errorf("run a script in %s: %w: %s", g.Name, err, out), g.shell.lastWords())
-	}
-	return strings.TrimSpace(out), nil
 }

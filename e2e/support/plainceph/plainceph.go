@@ -10,11 +10,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
+	"time"
 
 	utilexec "k8s.io/client-go/util/exec"
 
@@ -32,6 +35,10 @@ var siteScript string
 type Site struct {
 	address string
 	init    *exec.Cmd
+	// prefix is the command that starts the programs of Stream. It puts them into the directory cgroup.
+	// Both are empty without a MemoryLimit.
+	prefix []string
+	cgroup string
 }
 
 // Pair is two sites and the link between them.
@@ -103,6 +110,10 @@ func (p *Pair) Stop() {
 			_ = s.init.Process.Kill()
 			_ = s.init.Wait()
 		}
+		// The cgroup is busy until nsenter has noticed the end of its program.
+		for tries := 0; s.cgroup != "" && errors.Is(os.Remove(s.cgroup), syscall.EBUSY) && tries < 50; tries++ {
+			time.Sleep(100 * time.Millisecond)
+		}
 	}
 }
 
@@ -140,9 +151,11 @@ func (s *Site) Stream(ctx context.Context, stdin io.Reader, stdout io.Writer, co
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	cmd := exec.CommandContext(context.WithoutCancel(ctx), "nsenter", append([]string{
-		"--target", s.pid(), "--net", "--mount", "--pid", "--root", "--wd", "env", "-i", "PATH=/usr/sbin:/usr/bin",
-	}, command...)...)
+	args := slices.Concat(s.prefix, []string{
+		"nsenter", "--target", s.pid(), "--net", "--mount", "--pid", "--root", "--wd",
+		"env", "-i", "PATH=/usr/sbin:/usr/bin",
+	}, command)
+	cmd := exec.CommandContext(context.WithoutCancel(ctx), args[0], args[1:]...)
 	var stderr bytes.Buffer
 	cmd.Stdout, cmd.Stderr = stdout, &stderr
 	// With cmd.Stdin, Run would wait for the end of the input after the program has ended.
