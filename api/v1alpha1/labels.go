@@ -75,6 +75,9 @@ const (
 	// VolumeMetadataKey in the metadata of a protected RBD image has its PersistentVolume as JSON, so that a failover
 	// can create that again too.
 	VolumeMetadataKey = "rook-clusterset.io/pv"
+	// VerificationsObject is a RADOS object in each mirrored pool. Its omap has the result of the last comparison of
+	// each image with its copy, as JSON, by the name of the image.
+	VerificationsObject = "rook-clusterset.verifications"
 	// VolumeLocksName is the ConfigMap in Rook's namespace through which the volume commands exclude each other. It
 	// only exists while one of them runs, or after one was killed.
 	VolumeLocksName = "rook-clusterset-volume-locks"

@@ -44,7 +44,7 @@ spec:
       journalPool: %[3]s
       imageName: csi-vol-%[5]s
       imageFeatures: %[6]s
-      mapOptions: krbd:notrim
+      mapOptions: krbd:notrim,noshare
       storage.kubernetes.io/csiProvisionerIdentity: 1798548497232-1885-rook-ceph.rbd.csi.ceph.com
     controllerExpandSecretRef: {name: rook-csi-rbd-provisioner, namespace: rook-ceph}
     controllerPublishSecretRef: {name: rook-csi-rbd-provisioner, namespace: rook-ceph}

@@ -29,18 +29,21 @@ func TestConnectNeedsTwoClustersAndADirection(t *testing.T) {
 
 func TestVolumeCommandsRejectWrongArguments(t *testing.T) {
 	for args, want := range map[string]string{
-		"volume protect east":                          "contexts of two clusters",
-		"volume failover east --all east":              "contexts of two clusters",
-		"volume failover east west":                    "names of PVCs, -l, --all or -A",
-		"volume failover east west data --all":         "names of PVCs, -l, --all or -A",
-		"volume protect east west data --interval 30s": "minutes, hours or days",
-		"volume failover east west data -o wide":       "must be one of json, yaml",
-		"volume resync east west data":                 "--discard east or --discard west",
-		"volume failover east west data -A":            "names of PVCs, -l, --all or -A",
-		"volume failover east west -A -n shop":         "either -n or -A",
-		"volume status east west --max-age=-1m":        "a positive duration",
-		"volume status west --kubeconfig=/dev/null":    "the other cluster wasn't named",
-		"disconnect west":                              "disconnect with --pool",
+		"volume protect east":                                  "contexts of two clusters",
+		"volume failover east --all east":                      "contexts of two clusters",
+		"volume failover east west":                            "names of PVCs, -l, --all or -A",
+		"volume failover east west data --all":                 "names of PVCs, -l, --all or -A",
+		"volume protect east west data --interval 30s":         "minutes, hours or days",
+		"volume failover east west data -o wide":               "must be one of json, yaml",
+		"volume verify east west data --max-rate 100":          "at least 1Mi",
+		"volume verify east west data --fill-zeroed":           "together with --repair",
+		"volume failover east west -A --force --wait-for-stop": "doesn't work with --force",
+		"volume resync east west data":                         "--discard east or --discard west",
+		"volume failover east west data -A":                    "names of PVCs, -l, --all or -A",
+		"volume failover east west -A -n shop":                 "either -n or -A",
+		"volume status east west --max-age=-1m":                "a positive duration",
+		"volume status west --kubeconfig=/dev/null":            "the other cluster wasn't named",
+		"disconnect west":                                      "disconnect with --pool",
 	} {
 		t.Run(args, func(t *testing.T) {
 			err := runProgram(t, "test", strings.Fields("rook-clusterset "+args), nil, io.Discard, io.Discard)

@@ -2,6 +2,7 @@ package pvc
 
 import (
 	"strconv"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 )
@@ -20,4 +21,26 @@ func IsTrue(text string) bool {
 // an existing image. pv must be a CSI volume.
 func IsStatic(pv *corev1.PersistentVolume) bool {
 	return IsTrue(pv.Spec.CSI.VolumeAttributes["staticVolume"])
+}
+
+// IsBlock returns whether pods get the volume as a raw block device, without a file system that the driver manages.
+func IsBlock(pv *corev1.PersistentVolume) bool {
+	return modeOf(pv.Spec.VolumeMode) == corev1.PersistentVolumeBlock
+}
+
+// KernelMapOptions returns the options with which the kernel maps the volume. It returns false if the volume uses
+// another mounter. ceph-csi takes them in the form "krbd:notrim,queue_depth=128;nbd:try-netlink", or without a prefix.
+func KernelMapOptions(pv *corev1.PersistentVolume) ([]string, bool) {
+	attributes := pv.Spec.CSI.VolumeAttributes
+	var options []string
+	for section := range strings.SplitSeq(attributes["mapOptions"], ";") {
+		mounter, list, hasMounter := strings.Cut(section, ":")
+		if !hasMounter {
+			mounter, list = "krbd", section
+		}
+		if strings.EqualFold(strings.TrimSpace(mounter), "krbd") {
+			options = strings.FieldsFunc(list, func(r rune) bool { return r == ',' || r == ' ' })
+		}
+	}
+	return options, attributes["mounter"] != "rbd-nbd"
 }

@@ -1,30 +1,85 @@
 package rbd
 
 import (
+	"bytes"
 	"context"
-	"maps"
+	"fmt"
 	"slices"
 )
 
-// Differences compares two results of Pool.Checksums, and returns the offsets of the chunks that differ, in ascending
-// order.
-func Differences(a, b map[int64]string) []int64 {
-	all := map[int64]string{}
-	maps.Copy(all, a)
-	maps.Copy(all, b)
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(all)), func(offset int64) bool { return a[offset] == b[offset] })
+// This file has the operations that compare an image with its copy, and that repair the copy. They divide an image into
+// object sets of Image.Period bytes, which are numbered from 0. Unless the image is striped, each set is one RADOS
+// object. They read the image at the snapshot with the given ID, or its head if the ID is Head, and none of them
+// watches the image or takes its exclusive lock.
+
+// Head stands for the current data of an image, in place of the ID of a snapshot.
+const Head = 0
+
+// BlockSize is the size in bytes of the blocks for which BlockSums computes checksums. File systems trim whole blocks
+// of this size.
+const BlockSize = 4 << 10
+
+// blockSumSize is the length of the checksum of a block in bytes.
+const blockSumSize = 8
+
+// ObjectVersions returns the versions of count object sets by their numbers, beginning with first. A version changes
+// with every write, including one that Ceph doesn't list as a difference between two snapshots. Versions can't be
+// compared between clusters. The result omits the sets that read as zeros because none of their objects exists.
+func (p Pool) ObjectVersions(
+	ctx context.Context, image string, snapshot uint64, first, count int64,
+) (map[int64]string, error) {
+	return ask[map[int64]string](ctx, p, "object_versions", image, snapshot, first, count)
 }
 
-// Checksums reads all data of an image, and returns a checksum for each chunk by its offset in bytes. It omits chunks
-// that only have zeros. An image and its copy are divided into the same chunks.
-func (p Pool) Checksums(ctx context.Context, image string) (map[int64]string, error) {
-	return ask[map[int64]string](ctx, p, "checksums", image)
+// Checksums returns a checksum for each of the object sets, which the OSDs compute without sending the data. It omits
+// a set if one of its objects is missing or has no checksum. Equal checksums mean equal data, but the reverse isn't
+// true, because an object that ends in zeros can be stored with different lengths.
+func (p Pool) Checksums(ctx context.Context, image string, snapshot uint64, sets []int64) (map[int64]string, error) {
+	return ask[map[int64]string](ctx, p, "checksums", image, snapshot, sets)
 }
 
-// Rewrite reads the chunks at the given offsets, which come from Checksums, and writes the same data back, so that the
-// next mirror snapshot transfers them again. It fails if a client other than a mirror daemon has the image open.
-func (p Pool) Rewrite(ctx context.Context, image string, offsets []int64) error {
-	return p.do(ctx, "rewrite", image, offsets)
+// BlockSums reads the data of the object sets as a client sees it, and returns the checksums of the blocks in each.
+// Pass them to Differences.
+func (p Pool) BlockSums(ctx context.Context, image string, snapshot uint64, sets []int64) (map[int64][]byte, error) {
+	return ask[map[int64][]byte](ctx, p, "block_sums", image, snapshot, sets)
+}
+
+// Extent is a range of an image, in bytes.
+type Extent struct {
+	Offset int64 `json:"offset"`
+	Length int64 `json:"length"`
+	// IsZero is true if the original only has zeros in this range.
+	IsZero bool `json:"-"`
+}
+
+// Differences returns the ranges in which a copy differs from its original, given the BlockSums of the object set that
+// begins at the offset. It fails if the two don't have the same, nonzero number of blocks.
+func Differences(offset int64, original, copied []byte) ([]Extent, error) {
+	if len(original) == 0 || len(original) != len(copied) {
+		return nil, fmt.Errorf("the images have %d and %d blocks at offset %d",
+			len(original)/blockSumSize, len(copied)/blockSumSize, offset)
+	}
+	var extents []Extent
+	for sum := range slices.Chunk(original, blockSumSize) {
+		if !bytes.HasPrefix(copied, sum) {
+			isZero := bytes.Equal(sum, make([]byte, blockSumSize))
+			last := len(extents) - 1
+			if last >= 0 && extents[last].IsZero == isZero && extents[last].Offset+extents[last].Length == offset {
+				extents[last].Length += BlockSize
+			} else {
+				extents = append(extents, Extent{Offset: offset, Length: BlockSize, IsZero: isZero})
+			}
+		}
+		offset, copied = offset+BlockSize, copied[len(sum):]
+	}
+	return extents, nil
+}
+
+// Rewrite writes ranges of a primary image again with the data that they have, so that the next mirror snapshot
+// transfers them. It uses compare-and-write, so it never undoes the write of another client. It takes the image's
+// exclusive lock if there is one, and it allocates space for ranges that were trimmed.
+func (p Pool) Rewrite(ctx context.Context, image string, extents []Extent) error {
+	return p.do(ctx, "rewrite", image, extents)
 }
 
 // HasChanged returns whether an image has been written to since the snapshot with this ID. It checks every RADOS object

@@ -17,6 +17,9 @@ type Image struct {
 	Created  string   `json:"create_timestamp"`
 	Size     int64    `json:"size"`
 	Features []string `json:"features"`
+	// Period is the size of an object set in bytes, and StripeCount is the number of objects in such a set.
+	Period      int64 `json:"period"`
+	StripeCount int   `json:"stripe_count"`
 	// OpFeatures contains clone-child as long as the image or one of its snapshots depends on another image.
 	OpFeatures []string `json:"op_features"`
 	// DataPool is empty unless the image keeps its data in a different pool than its metadata.
@@ -31,12 +34,18 @@ type Image struct {
 
 	// Snapshots are the mirror snapshots, the newest last.
 	Snapshots []Snapshot `json:"snapshots"`
-	// UserSnapshots are the IDs of the snapshots that rbd snap create has made.
-	UserSnapshots []uint64 `json:"user_snapshots"`
+	// UserSnapshots are the snapshots that rbd snap create has made.
+	UserSnapshots []UserSnapshot `json:"user_snapshots"`
 	// Report is only set for a mirrored image that isn't primary.
 	Report Report `json:"report"`
 	// IsHidden is true while a forced failover keeps clients from opening the image. See Pool.Hide.
 	IsHidden bool `json:"-"`
+}
+
+// UserSnapshot is a snapshot that rbd snap create has made.
+type UserSnapshot struct {
+	ID   uint64 `json:"id"`
+	Name string `json:"name"`
 }
 
 // Parent identifies the image from which a clone was made.
@@ -207,6 +216,19 @@ func (i Image) HasReceived(id uint64) bool {
 	return s.IsCompleteCopy() && s.Namespace.PrimaryID >= id
 }
 
+// UnfinishedUserSnapshots returns the names of a copy's user snapshots whose data may not have arrived. rbd-mirror
+// creates such a snapshot before it transfers the data, which is only there when a later mirror snapshot is complete.
+func (i Image) UnfinishedUserSnapshots() []string {
+	complete, _ := i.NewestComplete()
+	var names []string
+	for _, s := range i.UserSnapshots {
+		if s.ID > complete.ID {
+			names = append(names, s.Name)
+		}
+	}
+	return names
+}
+
 // DataTime says how recent the data in a complete copy is.
 type DataTime struct {
 	// Time is when the primary took the snapshot. The copy has all writes before it.
@@ -214,6 +236,9 @@ type DataTime struct {
 	// IsUpperBound is true if Time is only the start of the transfer. The data is older than that, by however far
 	// mirroring was lagging behind.
 	IsUpperBound bool `json:"isUpperBound,omitempty"`
+	// ClockAheadSeconds is zero unless the primary's clock is ahead of that of the copy's cluster. The clock is then
+	// ahead by at least this much, and Time is an upper bound.
+	ClockAheadSeconds int64 `json:"clockAheadSeconds,omitempty"`
 }
 
 // String returns the time in UTC for use in a message, and says so if it is only an upper bound.
@@ -254,9 +279,24 @@ func (i Image) DataTime(peer Image) *DataTime {
 	case s.IsOwn():
 		return &DataTime{Time: ParseTime(s.Timestamp)}
 	case original >= 0:
-		return &DataTime{Time: ParseTime(peer.Snapshots[original].Timestamp)}
+		return notAfter(ParseTime(peer.Snapshots[original].Timestamp), ParseTime(s.Timestamp))
 	case reported > 0 && i.isReportCurrent():
-		return &DataTime{Time: time.Unix(reported, 0).UTC()}
+		return notAfter(time.Unix(reported, 0).UTC(), ParseTime(s.Timestamp))
 	}
 	return &DataTime{Time: ParseTime(s.Timestamp), IsUpperBound: true}
+}
+
+// clockTolerance is how far the clocks of two clusters may differ without a remark.
+const clockTolerance = 5 * time.Second
+
+// notAfter limits the time of a snapshot, by the primary's clock, to the time at which its transfer began, by the clock
+// of the copy's cluster. The data can't be newer than that.
+func notAfter(taken, began time.Time) *DataTime {
+	switch ahead := taken.Sub(began); {
+	case ahead > clockTolerance:
+		return &DataTime{Time: began, IsUpperBound: true, ClockAheadSeconds: int64(ahead.Seconds())}
+	case ahead > 0:
+		return &DataTime{Time: began}
+	}
+	return &DataTime{Time: taken}
 }

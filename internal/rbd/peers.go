@@ -56,3 +56,8 @@ func (p Pool) Callouts(ctx context.Context) ([]string, error) {
 	}
 	return callouts, err
 }
+
+// Transfers returns the number of images in all pools of a Ceph cluster that are in the middle of receiving a snapshot.
+func Transfers(ctx context.Context, call Caller) (int, error) {
+	return ask[int](ctx, Pool{Call: call}, "transfers")
+}

@@ -209,6 +209,11 @@ func (p Pool) Space(ctx context.Context, image string) (Space, error) {
 	return ask[Space](ctx, p, "space", image)
 }
 
+// FreeSpace is like Space, but leaves out Used, which is slow to find for a large image.
+func (p Pool) FreeSpace(ctx context.Context, image string) (Space, error) {
+	return ask[Space](ctx, p, "free_space", image)
+}
+
 // Remove deletes an image, if it exists.
 func (p Pool) Remove(ctx context.Context, image string) error {
 	return p.do(ctx, "remove_image", image)

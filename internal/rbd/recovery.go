@@ -34,7 +34,9 @@ func PlanRecovery(i Image, c Comparison) (Recovery, bool) {
 	// Two kinds of change do end up in the incomplete snapshot: shrinking the image, and the data of a user snapshot
 	// that was taken between the two mirror snapshots.
 	isExposed := incomplete.Size < complete.Size ||
-		slices.ContainsFunc(i.UserSnapshots, func(id uint64) bool { return complete.ID < id && id < incomplete.ID })
+		slices.ContainsFunc(i.UserSnapshots, func(s UserSnapshot) bool {
+			return complete.ID < s.ID && s.ID < incomplete.ID
+		})
 	mayBeTorn := c.ChangedDuringCopy || isExposed && c.ChangedAtUnknownTime
 	switch {
 	case !mayBeTorn && (lags || !c.ChangedAtUnknownTime):

@@ -8,7 +8,7 @@ import (
 
 func TestPlanRecovery(t *testing.T) {
 	const complete, user, incomplete = 1, 2, 3
-	withUserSnapshot := func(i *Image) { i.UserSnapshots = []uint64{user} }
+	withUserSnapshot := func(i *Image) { i.UserSnapshots = []UserSnapshot{{ID: user}} }
 	withOrphan := func(i *Image) {
 		i.Snapshots = append(i.Snapshots, Snapshot{ID: 4, Name: ".mirror.non_primary.x"})
 	}

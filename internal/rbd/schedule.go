@@ -62,6 +62,11 @@ type Schedule struct {
 	Items     []ScheduleItem `json:"items"`
 }
 
+// CommonStartTime is a start time for schedules. Images with the same interval and start time get their snapshots at
+// the same moment, whereas Ceph 21 spreads out schedules that have no start time. It is in UTC, because the mgr adds an
+// offset instead of subtracting it.
+const CommonStartTime = "1970-01-01T00:00:00+00:00"
+
 // ScheduleItem is one entry of a Schedule. Its StartTime is optional.
 type ScheduleItem struct {
 	Interval  string `json:"interval"`

@@ -4,7 +4,10 @@ Each line of the standard input is a request, and each line of the standard outp
 concurrently, so answers can come in any order. session.go defines the JSON format, and the methods of the Go type Pool
 document the operations. The loader in session.go puts the text of this script in the variable SOURCE.
 """
+import base64
 import concurrent.futures
+import contextlib
+import ctypes
 import errno
 import hashlib
 import json
@@ -25,9 +28,13 @@ HEAD = rados.LIBRADOS_SNAP_HEAD
 # Work that visits every object of an image is split into this many parts. All images share one pool of workers.
 PARTS = 8
 workers = concurrent.futures.ThreadPoolExecutor(32)
-# The toolbox often has a memory limit, so we limit the size of each read and the number of child processes.
-MAX_READ = 4 << 20
-processes = threading.Semaphore(12)
+# The toolbox often has a memory limit, so we limit the size and the number of reads, and the number of child processes.
+MAX_READ = 1 << 20
+reading = threading.Semaphore(4)
+processes = threading.Semaphore(3)
+# These two sizes are BlockSize in checksums.go, and the most that one compare-and-write covers.
+BLOCK = 4 << 10
+MAX_REWRITE = 256 << 10
 # Only one image is copied at a time, so that the check for free space accounts for the earlier copies.
 copying = threading.Lock()
 caller_is_gone = threading.Event()
@@ -70,6 +77,74 @@ def mon_command(prefix, **arguments):
     return json.loads(output)
 
 
+class Native:
+    """A second connection, for two functions of Ceph's C libraries that the Python bindings lack."""
+
+    def __init__(self):
+        self.rados, self.rbd = ctypes.CDLL("librados.so.2"), ctypes.CDLL("librbd.so.1")
+        self.rados.rados_get_instance_id.restype = ctypes.c_uint64
+        self.rbd.rbd_read.restype = self.rbd.rbd_compare_and_write.restype = ctypes.c_ssize_t
+        self.cluster = ctypes.c_void_p()
+        check(self.rados.rados_create(ctypes.byref(self.cluster), None), "create a connection")
+        check(self.rados.rados_conf_read_file(self.cluster, None), "read ceph.conf")
+        check(self.rados.rados_conf_set(self.cluster, b"rbd_cache", b"false"), "turn off the cache")
+        check(self.rados.rados_connect(self.cluster), "connect")
+        own_clients.add("client.{}".format(self.rados.rados_get_instance_id(self.cluster)))
+
+    @contextlib.contextmanager
+    def pool(self, number, snapshot=HEAD):
+        handle = ctypes.c_void_p()
+        check(self.rados.rados_ioctx_create2(self.cluster, ctypes.c_int64(number), ctypes.byref(handle)), "open a pool")
+        try:
+            self.rados.rados_ioctx_snap_set_read(handle, ctypes.c_uint64(snapshot))
+            yield handle
+        finally:
+            self.rados.rados_ioctx_destroy(handle)
+
+    @contextlib.contextmanager
+    def image(self, pool_number, name):
+        handle = ctypes.c_void_p()
+        with self.pool(pool_number) as pool:
+            check(self.rbd.rbd_open(pool, name.encode(), ctypes.byref(handle), None), "open the image")
+            try:
+                yield handle
+            finally:
+                self.rbd.rbd_close(handle)
+
+    def checksum(self, pool, name):
+        """Lets the OSD compute the checksum of a whole object. Returns None if it doesn't, as for a missing object."""
+        xxhash64, whole, result = 1, ctypes.c_size_t(0), ctypes.create_string_buffer(12)
+        code = self.rados.rados_checksum(pool, name.encode(), xxhash64, bytes(8), ctypes.c_size_t(8), whole,
+                                         ctypes.c_uint64(0), whole, result, ctypes.c_size_t(len(result)))
+        count, value = struct.unpack("<IQ", result.raw)
+        return "{:x}".format(value) if code >= 0 and count == 1 else None
+
+    def write_back(self, image, offset, length):
+        """Writes a piece of an image again with the data that it has. Returns False if another client has changed it
+        since the read. The OSD compares and writes in one step, so that client's write is never lost."""
+        data, position, size = ctypes.create_string_buffer(length), ctypes.c_uint64(offset), ctypes.c_size_t(length)
+        if check(self.rbd.rbd_read(image, position, size, data), "read the image") != length:
+            raise Failure("the image has been shrunk")
+        code = self.rbd.rbd_compare_and_write(image, position, size, data, data, ctypes.byref(ctypes.c_uint64()), 0)
+        return code != -errno.EILSEQ and check(code, "write to the image") >= 0
+
+
+def check(code, action):
+    if code < 0:
+        raise Failure("{}: {}".format(action, os.strerror(-code)), -code)
+    return code
+
+
+native_connection, connecting, own_clients = None, threading.Lock(), set()
+
+
+def native():
+    global native_connection
+    with connecting:
+        native_connection = native_connection or Native()
+        return native_connection
+
+
 def command(_, *args):
     # rbd exits with an errno, which run passes on to the caller.
     return run(("rbd",) + args)
@@ -89,7 +164,8 @@ def data_pool_for(pool, wanted):
     return next((name for name in (default, wanted) if name and cluster.pool_exists(name)), "")
 
 
-FEATURES = {"deep-flatten": rbd.RBD_FEATURE_DEEP_FLATTEN, "non-primary": rbd.RBD_FEATURE_NON_PRIMARY}
+FEATURES = {"deep-flatten": rbd.RBD_FEATURE_DEEP_FLATTEN, "non-primary": rbd.RBD_FEATURE_NON_PRIMARY,
+            "journaling": rbd.RBD_FEATURE_JOURNALING, "exclusive-lock": rbd.RBD_FEATURE_EXCLUSIVE_LOCK}
 MIRROR_STATES = {rbd.RBD_MIRROR_IMAGE_ENABLED: "enabled", rbd.RBD_MIRROR_IMAGE_DISABLING: "disabling"}
 # These two lists are indexed by the values of librbd's enums.
 SNAPSHOT_STATES = ["primary", "demoted", "non-primary", "demoted"]
@@ -132,11 +208,12 @@ def describe_image(pool, image):
     snapshots = list(image.list_snaps())
     found = {
         "id": image.id(), "create_timestamp": image.create_timestamp().ctime(), "size": image.size(),
+        "period": period_of(image), "stripe_count": image.stripe_count(),
         "features": [name for name, bit in FEATURES.items() if image.features() & bit],
         "op_features": ["clone-child"] if image.op_features() & rbd.RBD_OPERATION_FEATURE_CLONE_CHILD else [],
         "snapshots": [describe_snapshot(image, snapshot) for snapshot in snapshots
                       if snapshot["namespace"] == rbd.RBD_SNAP_NAMESPACE_TYPE_MIRROR],
-        "user_snapshots": [snapshot["id"] for snapshot in snapshots
+        "user_snapshots": [{"id": snapshot["id"], "name": snapshot["name"]} for snapshot in snapshots
                            if snapshot["namespace"] == rbd.RBD_SNAP_NAMESPACE_TYPE_USER],
     }
     if image.data_pool_id() != pool.get_pool_id():
@@ -188,7 +265,7 @@ def clients(pool, name):
     with rbd.Image(pool, name, read_only=True) as image:
         watchers = [{"address": entry["addr"], "name": "client.{}".format(entry["id"])}
                     for entry in image.watchers_list()]
-    watchers = [watcher for watcher in watchers if watcher["name"] != "client.{}".format(cluster.get_instance_id())]
+    watchers = [watcher for watcher in watchers if watcher["name"] not in own_clients]
     # Like librbd, we recognize mirror daemons by their watch on the rbd_mirroring object. The bindings can't list the
     # watchers of an object, so this needs the rados program.
     with listing_daemons:
@@ -283,6 +360,22 @@ def images(pool):
     return found
 
 
+def transfers(_):
+    count = 0
+    for pool_name in cluster.list_pools():
+        with cluster.open_ioctx(pool_name) as pool:
+            try:
+                is_mirrored = rbd.RBD().mirror_mode_get(pool) != rbd.RBD_MIRROR_MODE_DISABLED
+            except rbd.Error:
+                # The pool can't hold images.
+                continue
+            for entry in images(pool) if is_mirrored else []:
+                pool.set_namespace(entry["namespace"])
+                snapshots = [] if entry["isPrimary"] else describe(pool, entry["name"]).get("snapshots")
+                count += bool(snapshots) and not snapshots[-1]["namespace"]["complete"]
+    return count
+
+
 def delete_delay(pool, name):
     if name:
         with rbd.Image(pool, name, read_only=True) as image:
@@ -301,15 +394,24 @@ def delete_delay(pool, name):
     return {"seconds": 0, "isSet": False}
 
 
-def space_of(image):
-    extents = []
-    image.diff_iterate(0, image.size(), None, lambda offset, length, exists: extents.append(length), whole_object=True)
+def free_space_of(image):
     stats = next(entry for entry in mon_command("df")["pools"] if entry["id"] == image.data_pool_id())
     available = stats["stats"]["max_avail"]
     quota = mon_command("osd pool get-quota", pool=stats["name"])["quota_max_bytes"]
     if quota:
         available = min(available, max(0, quota - stats["stats"]["stored"]))
-    return {"used": sum(extents), "dataPool": stats["name"], "available": available}
+    return {"dataPool": stats["name"], "available": available}
+
+
+def free_space(pool, name):
+    with rbd.Image(pool, name, read_only=True) as image:
+        return free_space_of(image)
+
+
+def space_of(image):
+    extents = []
+    image.diff_iterate(0, image.size(), None, lambda offset, length, exists: extents.append(length), whole_object=True)
+    return dict(free_space_of(image), used=sum(extents))
 
 
 def space(pool, name):
@@ -362,35 +464,98 @@ def period_of(image):
     return image.stat()["obj_size"] * image.stripe_count()
 
 
-def read_chunk(image, offset):
+@contextlib.contextmanager
+def opened_at(pool, name, snapshot):
+    """Opens an image at a snapshot, or at its head if the ID is 0. A read-only client doesn't hold up any other."""
     check_wanted()
-    period = period_of(image)
-    return image.read(offset, min(MAX_READ, period - offset % period, image.size() - offset))
-
-
-def checksums(pool, name):
     with rbd.Image(pool, name, read_only=True) as image:
-        period, width, size = period_of(image), image.stripe_count(), image.size()
-        starts = set(scan(image, lambda number, stat: number // width * period if stat(HEAD) else None))
-        offsets = [offset for start in sorted(starts) for offset in range(start, min(size, start + period), MAX_READ)]
-
-        def checksums_at(share):
-            chunks = ((offset, read_chunk(image, offset)) for offset in share)
-            return [(offset, hashlib.sha256(data).hexdigest()[:24]) for offset, data in chunks
-                    if data != bytes(len(data))]
-
-        return dict(in_parts(offsets, checksums_at))
+        if snapshot:
+            image.set_snap_by_id(snapshot)
+        yield image
 
 
-def rewrite(pool, name, offsets):
-    with rbd.Image(pool, name) as image:
-        for offset in offsets:
-            data = read_chunk(image, offset)
-            # A write of another client between this read and the write below would be lost.
-            if any(not client["isMirror"] for client in clients(pool, name)):
-                raise Failure("another client has opened the image")
-            image.write(data, offset)
-            image.flush()
+def object_names(image):
+    """Returns a function that lists the names of the objects in an object set."""
+    prefix, width = image.block_name_prefix(), image.stripe_count()
+    return lambda number: ["{}.{:016x}".format(prefix, number * width + column) for column in range(width)]
+
+
+def object_versions(pool, name, snapshot, first, count):
+    with opened_at(pool, name, snapshot) as image:
+        names_in, data_pool = object_names(image), image.data_pool_id()
+        # A clone reads the objects that it lacks from its parent.
+        inherited = -(-image.overlap() // period_of(image))
+
+    def versions_in(numbers):
+        with cluster.open_ioctx2(data_pool) as data:
+            data.set_read(snapshot or HEAD)
+
+            def version(object_name):
+                try:
+                    data.stat(object_name)
+                except rados.ObjectNotFound:
+                    return "-"
+                return str(data.get_last_version())
+
+            found = ((number, [version(object_name) for object_name in names_in(number)]) for number in numbers)
+            return [(number, ",".join(versions)) for number, versions in found
+                    if number < inherited or set(versions) != {"-"}]
+
+    return dict(in_parts(range(first, first + count), versions_in))
+
+
+def checksums(pool, name, snapshot, numbers):
+    with opened_at(pool, name, snapshot) as image:
+        names_in, data_pool = object_names(image), image.data_pool_id()
+
+    def checksums_in(share):
+        with native().pool(data_pool, snapshot or HEAD) as data:
+            found = ((number, [native().checksum(data, each) for each in names_in(number)]) for number in share)
+            return [(number, ",".join(sums)) for number, sums in found if all(sums)]
+
+    return dict(in_parts(numbers, checksums_in))
+
+
+def block_sums(pool, name, snapshot, numbers):
+    with opened_at(pool, name, snapshot) as image:
+        period, size = period_of(image), image.size()
+
+        def sums_at(offset, length):
+            with reading:
+                data = image.read(offset, length)
+                blocks = (data[start:start + BLOCK] for start in range(0, length, BLOCK))
+                return b"".join(bytes(8) if block == bytes(len(block)) else hashlib.sha256(block).digest()[:8]
+                                for block in blocks)
+
+        def sums_of(number):
+            check_wanted()
+            end = min(size, (number + 1) * period)
+            sums = [sums_at(offset, min(MAX_READ, end - offset)) for offset in range(number * period, end, MAX_READ)]
+            return number, base64.b64encode(b"".join(sums)).decode()
+
+        return dict(in_parts(numbers, lambda share: [sums_of(number) for number in share]))
+
+
+def rewrite(pool, name, extents):
+    with rbd.Image(pool, name, read_only=True) as image:
+        size, unit = image.size(), image.stripe_unit()
+
+    def write_back(offset, length):
+        check_wanted()
+        # A block that another client has just written will be transferred anyway.
+        if not native().write_back(image, offset, length) and length > BLOCK:
+            half = -(-length // (2 * BLOCK)) * BLOCK
+            write_back(offset, half)
+            write_back(offset + half, length - half)
+
+    with native().image(pool.get_pool_id(), name) as image:
+        for extent in extents:
+            offset, end = extent["offset"], min(size, extent["offset"] + extent["length"])
+            while offset < end:
+                # One compare-and-write can't cross the end of a stripe unit.
+                length = min(MAX_REWRITE, unit - offset % unit, end - offset)
+                write_back(offset, length)
+                offset += length
 
 
 def compare(pool, name, complete, incomplete):
@@ -556,7 +721,13 @@ def restore(pool, name, source_name):
             else:
                 image.write(data, offset)
 
-        in_parts(offsets, lambda share: [restore_at(offset) for offset in share])
+        def restore_in(share):
+            for offset in share:
+                with reading:
+                    restore_at(offset)
+            return []
+
+        in_parts(offsets, restore_in)
         image.flush()
         # The older snapshots hold a state that the volume was never in, and a resync would copy them first.
         replace_snapshots_of(pool, image)
@@ -567,6 +738,7 @@ OPERATIONS = {function.__name__: function for function in (
     command, pool_id, data_pool_for, describe, report, descendants, clients, mirror, schedule, metadata, set_metadata,
     omap, set_omap, remove_object, images, delete_delay, space, changed, checksums, rewrite, compare, saved, save, hide,
     reveal, promote_by_force, promote_or_exit, end_promotion, restore, replace_snapshots, remove_image, versions,
+    free_space, object_versions, block_sums, transfers,
 )}
 answering = threading.Lock()
 
@@ -574,7 +746,7 @@ answering = threading.Lock()
 def serve(request):
     answer = {"id": request["id"]}
     try:
-        with cluster.open_ioctx(request["pool"]) as pool:
+        with cluster.open_ioctx(request["pool"]) if request["pool"] else contextlib.ExitStack() as pool:
             answer["result"] = OPERATIONS[request["operation"]](pool, *(request["args"] or []))
     except Exception as error:
         answer["error"] = {"message": str(error) or repr(error), "errno": getattr(error, "errno", None) or 0}
@@ -585,6 +757,7 @@ def serve(request):
 try:
     cluster = rados.Rados(conffile="")
     cluster.connect()
+    own_clients.add("client.{}".format(cluster.get_instance_id()))
 except rados.Error as error:
     print(error, file=sys.stderr)
     sys.exit(errno.ETIMEDOUT if isinstance(error, rados.TimedOut) else 1)
@@ -597,4 +770,6 @@ for line in sys.stdin:
 caller_is_gone.set()
 for thread in serving:
     thread.join()
+if native_connection:
+    native_connection.rados.rados_shutdown(native_connection.cluster)
 cluster.shutdown()

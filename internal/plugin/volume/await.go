@@ -3,6 +3,7 @@ package volume
 import (
 	"context"
 	"errors"
+	"sync"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -72,10 +73,8 @@ func awaitInRounds[T member](
 		if volumes = waiting; len(volumes) == 0 {
 			return errors.Join(failed...)
 		}
-		select {
-		case <-ctx.Done():
-			return errors.Join(append(failed, ctx.Err())...)
-		case <-time.After(r.Interval):
+		if err := sleep(ctx, r.Interval); err != nil {
+			return errors.Join(append(failed, err)...)
 		}
 	}
 }
@@ -88,4 +87,34 @@ func giveUp(ctx context.Context, reasons []error) error {
 		errs = append(errs, failureOf(failure.volume, obstacle.RefusedError{Err: failure.err}))
 	}
 	return errors.Join(append(errs, explainLateTransfers(ctx, reasons))...)
+}
+
+// sleep returns an error if the context ends first.
+func sleep(ctx context.Context, d time.Duration) error {
+	select {
+	case <-ctx.Done():
+		return ctx.Err()
+	case <-time.After(d):
+		return nil
+	}
+}
+
+// repeat calls a function at an interval, until stop is called.
+func repeat(interval time.Duration, do func()) (stop func()) {
+	done := make(chan struct{})
+	var running sync.WaitGroup
+	running.Go(func() {
+		for ticks := time.Tick(interval); ; {
+			select {
+			case <-ticks:
+				do()
+			case <-done:
+				return
+			}
+		}
+	})
+	return func() {
+		close(done)
+		running.Wait()
+	}
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
@@ -35,6 +36,7 @@ type volumeOptions struct {
 	dryRun, yes             bool
 	verbose                 bool
 	timeout, requestTimeout time.Duration
+	maxRate                 string
 }
 
 // Command returns the command volume with its subcommands.
@@ -55,7 +57,8 @@ func Command() *cobra.Command {
 		Args: cmdline.NoArguments,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
-	cmd.AddCommand(protectCommand(), statusCommand(), failoverCommand(), resyncCommand(), unprotectCommand())
+	cmd.AddCommand(protectCommand(), statusCommand(), verifyCommand(), failoverCommand(), resyncCommand(),
+		unprotectCommand())
 	return cmd
 }
 
@@ -90,9 +93,38 @@ func protectCommand() *cobra.Command {
 	})
 }
 
+func verifyCommand() *cobra.Command {
+	var o volumeOptions
+	var verify VerifyOptions
+	cmd := &cobra.Command{
+		Use:   "verify CONTEXT1 CONTEXT2 [PVC...]",
+		Short: "Check that the copies have the right data, and repair them",
+		Long: "Compare the copy of each volume with its original, while your application keeps running. Ceph can " +
+			"call a copy complete although a part of it is wrong, and after a disaster there is nothing left to " +
+			"compare it with.\n" +
+			"The OSDs of both clusters read all of the volume's data, so use --max-rate to limit the load. The " +
+			"result is recorded in both clusters, where volume status and a forced failover show it.\n" +
+			"With --repair, the command writes the ranges that differ to the original again, with the same data, " +
+			"so that the next snapshot heals the copy.\n" +
+			"The exit code is 0 if all copies are equal, 1 if one is different or couldn't be checked in time, and " +
+			"2 for any other error.",
+		Example: "  " + output.Program + " volume verify east west -A --max-rate 100Mi",
+	}
+	cmd.Flags().BoolVar(&verify.Repair, "repair", false, "heal the copies that differ")
+	cmd.Flags().BoolVar(&verify.FillZeroed, "fill-zeroed", false,
+		"with --repair, also write the ranges that are zero in the original; this allocates trimmed space again")
+	o.addMaxRate(cmd)
+	return o.changes(cmd, func(ctx context.Context, options Options, contexts []string) (Report, error) {
+		if verify.FillZeroed && !verify.Repair {
+			return Report{}, errors.New("--fill-zeroed only works together with --repair")
+		}
+		return options.Verify(ctx, o.open(contexts[0]), o.open(contexts[1]), verify), nil
+	})
+}
+
 func failoverCommand() *cobra.Command {
 	var o volumeOptions
-	var force, skipComparison bool
+	var force, skipComparison, waitsForStop bool
 	cmd := &cobra.Command{
 		Use:   "failover FROM TO [PVC...]",
 		Short: "Fail volumes over to the other cluster, or fail them back",
@@ -101,6 +133,9 @@ func failoverCommand() *cobra.Command {
 			"while a volume is in use or its mirror isn't working. It compares the data in both clusters, sends " +
 			"anything that the copy is missing, and then demotes the volumes in the first cluster and promotes them " +
 			"in the second.\n" +
+			"The comparison takes long for large volumes. With --wait-for-stop, start the command while the " +
+			"application still runs. It tells you when to stop the application, and then only reads what has " +
+			"changed.\n" +
 			"After a disaster, add --force, which only needs the second cluster. The command shows how old the " +
 			"newest complete copy of each volume is, and asks for confirmation. Everything written after that copy " +
 			"is lost. The first cluster isn't demoted, so keep the application from running there.",
@@ -113,10 +148,19 @@ func failoverCommand() *cobra.Command {
 	cmd.Flags().BoolVar(&skipComparison, "skip-comparison", false,
 		"don't compare the data first; this is faster for large volumes, but relies on Ceph's report that the copies "+
 			"are complete")
+	cmd.Flags().BoolVar(&waitsForStop, "wait-for-stop", false,
+		"compare the data while the application still runs, and then wait until you have stopped it")
+	o.addMaxRate(cmd)
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
 	return o.changes(cmd, func(ctx context.Context, options Options, contexts []string) (Report, error) {
+		switch {
+		case force && waitsForStop:
+			return Report{}, errors.New("--wait-for-stop is for a planned failover, so it doesn't work with --force")
+		case options.MaxRate > 0 && !waitsForStop:
+			return Report{}, errors.New("--max-rate only works together with --wait-for-stop")
+		}
 		from, to := o.open(contexts[0]), o.open(contexts[1])
-		options.SkipComparison = skipComparison
+		options.SkipComparison, options.WaitsForStop = skipComparison, waitsForStop
 		if force {
 			return options.ForceFailover(ctx, from, to), nil
 		}
@@ -184,6 +228,24 @@ func (o *volumeOptions) addSelection(cmd *cobra.Command) {
 	o.CompleteFlag(cmd, "namespace", cluster.NamespaceNames)
 }
 
+func (o *volumeOptions) addMaxRate(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&o.maxRate, "max-rate", "", "bytes per second that each cluster may read while the "+
+		"application runs, such as 100Mi (default: no limit)")
+}
+
+// parseMaxRate returns bytes per second, or zero if there is no limit.
+func (o *volumeOptions) parseMaxRate() (int64, error) {
+	if o.maxRate == "" {
+		return 0, nil
+	}
+	// A smaller value is almost certainly a mistake, such as 100 or 100m instead of 100Mi.
+	rate, err := resource.ParseQuantity(o.maxRate)
+	if err != nil || rate.CmpInt64(1<<20) < 0 {
+		return 0, fmt.Errorf("--max-rate is %q, but it must be at least 1Mi bytes per second, such as 100Mi", o.maxRate)
+	}
+	return rate.Value(), nil
+}
+
 // selection returns the PVCs that follow the two contexts in the arguments, or that the flags select.
 func (o *volumeOptions) selection(args []string) (s pvc.Selection, err error) {
 	if !cluster.AreTwoContexts(args[:min(len(args), 2)]) {
@@ -238,6 +300,10 @@ func (o *volumeOptions) changes(
 		if err != nil {
 			return err
 		}
+		maxRate, err := o.parseMaxRate()
+		if err != nil {
+			return err
+		}
 		// A format for programs has the standard output to itself.
 		terminal := cmd.OutOrStdout()
 		if !format.ForPeople() {
@@ -246,7 +312,7 @@ func (o *volumeOptions) changes(
 		var printing sync.Mutex
 		report, err := do(toolbox.WithRequestTimeout(cmd.Context(), o.requestTimeout), Options{
 			Selection: selection, DryRun: o.dryRun, Timeout: o.timeout, Interval: 2 * time.Second,
-			Verbose: o.verbose, Holder: holder(cmd, args[:2]),
+			Verbose: o.verbose, MaxRate: maxRate, Holder: holder(cmd, args[:2]),
 			Confirm: func(question string) error { return o.confirm(cmd, terminal, question) },
 			Print: func(line string) {
 				printing.Lock()

@@ -22,7 +22,8 @@ func statusCommand() *cobra.Command {
 		Use:   "status CONTEXT1 [CONTEXT2 [PVC...]]",
 		Short: "Show which cluster each volume is primary in, and how old its copy is",
 		Long: "Show the mirroring state of PVCs. AGE is the age of the newest complete copy, so it tells you how " +
-			"much data a disaster would lose right now (the actual RPO). The command also works while one cluster is " +
+			"much data a disaster would lose right now (the actual RPO). VERIFIED says when the copy was last " +
+			"compared with its original. The command also works while one cluster is " +
 			"down or missing from the kubeconfig.\n" +
 			"By default, it lists all PVCs in the namespace that are in a mirrored pool, including unprotected " +
 			"ones.\n" +
@@ -72,7 +73,7 @@ type statusList struct {
 // printVolumes prints the namespace of each volume if namespace is empty.
 func printVolumes(w io.Writer, outputFlags *output.Flags, namespace string, report StatusReport) error {
 	volumes := report.Volumes
-	table, failed := output.NewTable(6, "PVC", "Primary", "Copy", "Age", "Interval", "State", "Image"), 0
+	table, failed := output.NewTable(7, "PVC", "Primary", "Copy", "Age", "Interval", "State", "Verified", "Image"), 0
 	for _, v := range volumes {
 		age := ""
 		if v.AgeSeconds != nil {
@@ -81,11 +82,15 @@ func printVolumes(w io.Writer, outputFlags *output.Flags, namespace string, repo
 				age = ">" + age
 			}
 		}
+		verified := "never"
+		if v.Verification != nil {
+			verified = duration.HumanDuration(max(0, time.Since(v.Verification.Time))) + " ago"
+		}
 		if v.State != Protected {
 			failed++
 		}
 		table.Rows = append(table.Rows, output.NewRow("v1 PersistentVolumeClaim", v.Namespace, v.Claim,
-			v.Claim, strings.Join(v.Primary, ","), v.CopyIn, age, v.Interval, string(v.State), v.Image))
+			v.Claim, strings.Join(v.Primary, ","), v.CopyIn, age, v.Interval, string(v.State), verified, v.Image))
 	}
 	list := statusList{List: output.NewList("VolumeList", volumes), Notes: report.Notes}
 	more, err := outputFlags.Print(w, list, table, namespace == "")

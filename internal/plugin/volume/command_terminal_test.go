@@ -28,7 +28,7 @@ func TestVolumeStatusOnlySucceedsIfAllAreProtected(t *testing.T) {
 				CopyIn: "west", Copy: &rbd.DataTime{IsUpperBound: true}, AgeSeconds: new(int64(240)),
 				Warnings: []string{"a warning"},
 			}}})
-			require.Regexp(t, `(?m)^shop +data +east +west +>4m +5m +`+string(state)+`\nshop/data: a warning$`,
+			require.Regexp(t, `(?m)^shop +data +east +west +>4m +5m +`+string(state)+` +never\nshop/data: a warning$`,
 				out.String())
 			require.Equal(t, state != Protected, output.ExitCode(err) == output.ExitUnhealthy)
 		})

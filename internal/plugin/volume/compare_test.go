@@ -36,7 +36,6 @@ func damageCopy(w *world) content {
 }
 
 func TestPlannedFailoverRepairsACopyThatLacksAnObject(t *testing.T) {
-	t.Parallel()
 	withEachCeph(t, func(t *testing.T, w *world) {
 		want := damageCopy(w)
 		require.Contains(t, w.command().must(toWest), "a: the copy in west differs from its original")
@@ -63,7 +62,7 @@ func TestComparisonCanBeSkipped(t *testing.T) {
 		c := w.withProtected("a").command()
 		c.SkipComparison = true
 		c.before = func(_ *site, text string) error {
-			require.NotContains(t, text, "checksums")
+			require.NotContains(t, text, "object_versions")
 			return nil
 		}
 		c.must(toWest)

@@ -5,7 +5,6 @@ import (
 	_ "embed"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/stretchr/testify/require"
@@ -42,16 +41,20 @@ func uuidOf(text string) string {
 // are those of rbd create.
 func (s *site) provision(claimName, name string, flags ...string) {
 	s.t.Helper()
-	features := imageFeatures
-	flags = slices.DeleteFunc(slices.Clone(flags), func(flag string) bool {
-		value, isFeature := strings.CutPrefix(flag, "--image-feature=")
-		if isFeature {
-			features = value
-		}
-		return isFeature
-	})
-	s.rbd("create pool/%s --size=%dK --object-size=%dK --image-feature=%s %s", imageOf(name),
-		objectCount*objectSize>>10, objectSize>>10, features, strings.Join(flags, " "))
+	values := map[string]string{
+		"--image-feature": imageFeatures, "--size": fmt.Sprint(objectCount*objectSize>>10, "K"),
+		"--object-size": fmt.Sprint(objectSize>>10, "K"),
+	}
+	for _, flag := range flags {
+		name, value, _ := strings.Cut(flag, "=")
+		values[name] = value
+	}
+	var arguments []string
+	for name, value := range values {
+		arguments = append(arguments, name+"="+value)
+	}
+	s.rbd("create pool/%s %s", imageOf(name), strings.Join(arguments, " "))
+	features := values["--image-feature"]
 
 	claim, pv, clusterID := claimNamed(claimName), &corev1.PersistentVolume{}, "rook-"+s.name
 	require.NoError(s.t, yaml.UnmarshalStrict([]byte(strings.NewReplacer(

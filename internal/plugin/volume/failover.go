@@ -4,10 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
+
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
@@ -24,14 +28,19 @@ import (
 //	wait until unused      Nothing, except that a detach that had failed may have been retried.
 //	take a snapshot        One more mirror snapshot. The volume is still primary where it was, and this remains true
 //	wait for the snapshot  until the demotion.
-//	compare                Nothing.
-//	repair                 The parts in which the copy differed were written again with the same data, and sent.
+//	compare                The result of the comparison is recorded in both clusters.
+//	plan the repair        These steps only run if the copy differs. The ranges that differ are written to the primary
+//	check the space        image again, with the same data, and the next snapshot heals the copy.
+//	rewrite
+//	take a snapshot
+//	wait for the snapshot
+//	compare again
 //	check again            Nothing.
 //	write the objects      The PV and the PVC exist in the receiving cluster, with the right size and labels. The
 //	                       records of earlier forced failovers are gone.
 //	demote                 The volume is primary in neither cluster, so no pod can mount it. The demoted image has all
 //	wait for the demotion  data, and this remains true until the promotion.
-//	check for late writes
+//	check for late writes  The result of one more comparison, of the objects that have changed since, is recorded.
 //	promote                The volume is primary in the receiving cluster, and pods can mount it there.
 //	prepare for pods       Its PVC has the size of the image, and the PV that stays behind waits for its next PVC. The
 //	                       user has seen "primary in CLUSTER". Nothing is mirrored back until the next step.
@@ -39,19 +48,24 @@ import (
 
 // Failover makes the selected volumes primary in the cluster to. Both clusters have to work.
 func (o Options) Failover(ctx context.Context, from, to Cluster) Report {
-	report := o.run(ctx, func(ctx context.Context, r *runner) error {
-		volumes, err := r.findPairs(ctx, from, to, "", isProtected)
-		if err != nil {
-			return err
-		}
-		var moves []*move
-		for _, v := range volumes {
-			moves = append(moves, &move{volume: v})
-		}
-		f := &plannedFailover{runner: r}
-		runSteps(ctx, r, moves, f.steps())
-		return f.explainFailure(ctx, moves)
-	})
+	prepared, report := preparation{confirmed: sets.New[string]()}, Report{}
+	if o.WaitsForStop {
+		prepared, report = o.prepareFailover(ctx, from, to)
+	}
+	isOnlyPrepared := o.WaitsForStop && (o.DryRun || report.Err() != nil)
+	if !isOnlyPrepared {
+		notes := report.Notes
+		report = o.run(ctx, func(ctx context.Context, r *runner) error {
+			r.notes = notes
+			f := &plannedFailover{runner: r, confirmed: prepared.confirmed}
+			moves, err := f.findMoves(ctx, from, to, prepared)
+			if err != nil {
+				return err
+			}
+			runSteps(ctx, r, moves, f.steps())
+			return f.explainFailure(ctx, moves)
+		})
+	}
 	if ctx.Err() == nil && seemsDown(report.Err(), from.Name) {
 		report.Errors = append(report.Errors, fmt.Errorf("a planned failover needs both clusters, and %[1]s doesn't "+
 			"answer. If %[1]s is down, add --force, which loses the writes that haven't reached %[2]s (%[3]s)",
@@ -63,6 +77,8 @@ func (o Options) Failover(ctx context.Context, from, to Cluster) Report {
 type plannedFailover struct {
 	*runner
 
+	// confirmed has the risks that the user has agreed to.
+	confirmed sets.Set[string]
 	// wayBack says how to take the failover back. It is empty until the demotion begins.
 	wayBack string
 	// hasLateWrites is true if a demoted image has data that its copy lacks, or a client that can still write to it.
@@ -70,17 +86,21 @@ type plannedFailover struct {
 }
 
 func (f *plannedFailover) steps() []step[*move] {
-	isLeaving := func(m *move) bool { return m.wasPrimary }
-	isDamaged := func(m *move) bool { return len(m.differences) > 0 }
+	repairs := needsRepair[*move]
 	return []step[*move]{
 		{name: "lock", all: lockBothSides[*move](f.runner)},
-		{name: "check", all: f.check},
+		{name: "check", all: f.checkAfter(f.openPair)},
 		{name: "confirm", all: f.showAndConfirm},
 		{name: "wait until unused", all: f.awaitSourcesUnused, when: isLeaving},
 		{name: "take a snapshot", each: f.snapshot, when: isLeaving},
-		{name: "wait for the snapshot", each: f.checkSnapshot, when: isLeaving},
-		{name: "compare", all: f.compare, when: isLeaving, needsWrites: true},
-		{name: "repair", all: f.repair, when: isDamaged},
+		{name: "wait for the snapshot", each: forWhole[*move](f.checkSnapshot), when: isLeaving},
+		{name: "compare", all: f.compare, when: f.isCompared, needsWrites: true},
+		{name: "plan the repair", each: f.planFullRepair, when: f.isCompared, needsWrites: true},
+		{name: "check the space", all: checkRepairSpace[*move], when: repairs},
+		{name: "rewrite", each: forWhole[*move](f.rewrite), when: repairs},
+		{name: "take a snapshot", each: f.snapshot, when: repairs},
+		{name: "wait for the snapshot", each: forWhole[*move](f.checkSnapshot), when: repairs},
+		{name: "compare again", all: f.checkHealed, when: repairs},
 		{name: "check again", all: f.awaitSourcesUnused, when: isLeaving},
 		{name: "write the objects", each: f.writePeerObjects},
 		{name: "demote", all: f.demote},
@@ -99,65 +119,105 @@ type move struct {
 	// wasPrimary is true if the image was primary in the first cluster when the command began. It is false if an
 	// earlier run has already demoted it.
 	wasPrimary bool
-	// differences are the offsets of the chunks in which the copy differs from its original.
-	differences []int64
 	// interval is the snapshot interval that the image gets in the receiving cluster.
 	interval rbd.Interval
 }
+
+// findMoves returns the selected volumes, with what the preparation has found out about their data.
+func (f *plannedFailover) findMoves(ctx context.Context, from, to Cluster, prepared preparation) ([]*move, error) {
+	volumes, err := f.findPairs(ctx, from, to, "", isProtected)
+	var moves []*move
+	for _, v := range volumes {
+		if earlier := prepared.volumes[v.imageSpec()]; earlier != nil {
+			v.comparison, v.notes = earlier.comparison, earlier.notes
+			// Two Ceph clusters can have images of the same name, which must not share a comparison.
+			delete(prepared.volumes, v.imageSpec())
+		}
+		moves = append(moves, &move{volume: v})
+	}
+	return moves, err
+}
+
+func isLeaving(m *move) bool { return m.wasPrimary }
+
+func (f *plannedFailover) isCompared(m *move) bool { return m.wasPrimary && !f.SkipComparison }
 
 // isBetweenClusters returns whether the image has been demoted in the first cluster, and not promoted in the second.
 func (m *move) isBetweenClusters() bool {
 	return m.from.image.Phase() == rbd.Demoted && !m.to.image.IsPrimary()
 }
 
-// check reads both images, and refuses a volume that a pod couldn't use after the failover.
-func (f *plannedFailover) check(ctx context.Context, moves []*move) error {
-	receivers := objectsOf(destinations(moves))
-	return forEach(moves, func(m *move) error {
-		if err := f.openPair(ctx, m.pair); err != nil {
-			return err
-		}
-		m.wasPrimary = m.from.image.IsPrimary()
-		if err := errors.Join(m.from.checkMirrored(), m.to.checkMirrored(), m.checkNotSplit()); err != nil {
-			return err
-		}
-		if err := m.to.CheckOneVolumePerClaim(receivers); err != nil {
-			return err
-		}
-		if err := m.to.CheckClaimable(ctx); err != nil {
-			return err
-		}
-		return m.to.checkUsable(ctx, m.from)
-	})
+// checkAfter returns the step that reads both images with the given function, and then checks them.
+func (f *plannedFailover) checkAfter(read func(context.Context, pair) error) func(context.Context, []*move) error {
+	return func(ctx context.Context, moves []*move) error {
+		receivers := objectsOf(destinations(moves))
+		return forEach(moves, func(m *move) error {
+			if err := read(ctx, m.pair); err != nil {
+				return err
+			}
+			m.wasPrimary = m.from.image.IsPrimary()
+			return f.check(ctx, m, receivers)
+		})
+	}
 }
 
-// showAndConfirm asks once if a whole site moves, if a PVC stays behind, or if nothing will be mirrored back.
+// check refuses a volume that a pod couldn't use after the failover. receivers are all volumes that move.
+func (f *plannedFailover) check(ctx context.Context, m *move, receivers []*pvc.Volume) error {
+	if err := errors.Join(m.from.checkMirrored(), m.to.checkMirrored(), m.checkNotSplit()); err != nil {
+		return err
+	}
+	if f.SkipComparison && !m.to.image.IsPrimary() {
+		last, err := lastVerification(ctx, m.sides()...)
+		if err != nil {
+			return err
+		}
+		if last != nil && last.Result == Different {
+			return obstacle.Refuse("its copy was found to be damaged at %s. Leave out --skip-comparison, so that the "+
+				"failover repairs it", last.Time.Format(time.RFC3339))
+		}
+	}
+	if err := m.to.CheckOneVolumePerClaim(receivers); err != nil {
+		return err
+	}
+	if err := m.to.CheckClaimable(ctx); err != nil {
+		return err
+	}
+	return m.to.checkUsable(ctx, m.from)
+}
+
+// showAndConfirm asks once if a whole site moves, if a PVC stays behind, or if nothing will be mirrored back. It
+// doesn't ask again for what the user has confirmed during the preparation.
 func (f *plannedFailover) showAndConfirm(ctx context.Context, moves []*move) error {
-	isRisky := false
+	risks := sets.New[string]()
 	for _, v := range f.volumes {
 		switch {
 		case v.protection == protected || !v.from.HasClaim():
 		case v.protection == unprotected:
-			isRisky = true
+			risks.Insert(v.label + " stays")
 			v.isSkipped, v.conclusion = true, v.reason.Error()
 			f.say(v, "warning: it stays in %s, because %v", v.from.cluster.Name, v.reason)
 		default:
 			f.skip(v, "%v", v.reason)
 		}
 	}
-	leaving := filter(moves, func(m *move) bool { return m.wasPrimary })
+	leaving := filter(moves, isLeaving)
 	err := forEach(leaving, func(m *move) error { return m.from.checkReceives(ctx) })
 	if obstacle.IsRefused(err) {
-		isRisky = true
+		risks.Insert("one-way")
 		f.announce("The mirror is one-way: after the failover, these volumes won't have a second copy, and you can't " +
 			"fail them back.")
 	} else if err != nil {
 		return err
 	}
-	isWholeSite := f.Namespace == ""
-	if len(leaving) == 0 || !isRisky && !isWholeSite {
+	if isWholeSite := f.Namespace == ""; isWholeSite {
+		for _, m := range leaving {
+			risks.Insert(m.label + " moves")
+		}
+	}
+	if len(leaving) == 0 || f.confirmed.IsSuperset(risks) {
 		return nil
 	}
+	f.confirmed.Insert(risks.UnsortedList()...)
 	for _, m := range leaving {
 		f.say(m, "will move to %s", m.to.cluster.Name)
 	}
@@ -174,15 +234,26 @@ func (f *plannedFailover) snapshot(ctx context.Context, m *move) error {
 	return f.takeSnapshot(ctx, m.from)
 }
 
-// checkSnapshot returns a pending error until the newest snapshot has arrived.
-func (f *plannedFailover) checkSnapshot(ctx context.Context, m *move) error {
-	if err := errors.Join(m.to.refresh(ctx), m.checkNotSplit()); err != nil {
-		return err
-	}
-	if hasArrived := f.DryRun || m.hasArrived(); !hasArrived || m.to.image.Report.State != rbd.Replaying {
-		return m.awaitsTransfer(ctx, "hasn't confirmed the snapshot")
-	}
+// compare has no rate limit, because the application is down.
+func (f *plannedFailover) compare(ctx context.Context, moves []*move) error {
+	return compareCopies(ctx, f.runner, moves, 0)
+}
+
+// planFullRepair also chooses the zeroed ranges, because the promoted image has to equal the old one byte for byte.
+func (f *plannedFailover) planFullRepair(_ context.Context, m *move) error {
+	f.planRepair(m.volume, true)
 	return nil
+}
+
+func (f *plannedFailover) checkHealed(ctx context.Context, moves []*move) error {
+	return f.checkEqual(ctx, moves, (*move).errStillDifferent)
+}
+
+// checkEqual compares the volumes, and returns the refusal for each one whose images differ in any way.
+func (f *plannedFailover) checkEqual(ctx context.Context, moves []*move, refusal func(*move) error) error {
+	err := f.compare(ctx, moves)
+	different := filter(moves, func(m *move) bool { return len(m.comparison.differences) > 0 })
+	return errors.Join(err, forEach(different, refusal))
 }
 
 func (f *plannedFailover) writePeerObjects(ctx context.Context, m *move) error {
@@ -264,10 +335,10 @@ func (f *plannedFailover) checkDemotion(ctx context.Context, m *move) error {
 // checkLateWrites refuses demoted images that have data which their copies lack.
 func (f *plannedFailover) checkLateWrites(ctx context.Context, moves []*move) error {
 	err := f.checkNoLateWrites(ctx, sources(moves))
-	if err == nil {
-		// These haven't been compared, and can't be repaired until they are primary again.
-		demotedEarlier := filter(moves, func(m *move) bool { return !m.wasPrimary })
-		err = f.checkEqual(ctx, demotedEarlier, func(m *move) error {
+	if err == nil && !f.SkipComparison {
+		// A client can have come and gone since the comparison, or an earlier run has demoted the image. It can't be
+		// repaired until it is primary again.
+		err = f.checkEqual(ctx, moves, func(m *move) error {
 			return obstacle.Refuse("the copy in %s lacks some of the writes in %s, although Ceph calls it complete",
 				m.to.cluster.Name, m.from.cluster.Name)
 		})

@@ -102,9 +102,8 @@ func (s *side) isForeign(ctx context.Context, err error) bool {
 		return false
 	}
 	isForeign, _ := once(s, "is foreign", func() (bool, error) {
-		for i := range s.cluster.Volumes {
-			other, _ := s.cluster.sideOf(&s.cluster.Volumes[i])
-			if other.IsMarked() && other.rookNamespace == s.rookNamespace {
+		for _, other := range s.cluster.markedSides() {
+			if other.rookNamespace == s.rookNamespace {
 				return false, nil
 			}
 		}
@@ -143,10 +142,8 @@ func (i *inventory) pools() []*side {
 			add(location{rookNamespace: class.Parameters["clusterID"], poolName: pool})
 		}
 	}
-	for n := range i.Volumes {
-		if s, _ := i.sideOf(&i.Volumes[n]); s.IsMarked() {
-			add(s.location)
-		}
+	for _, s := range i.markedSides() {
+		add(s.location)
 	}
 	return pools
 }

@@ -9,6 +9,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
@@ -32,7 +33,7 @@ import (
 //  1. "lock" keeps other commands away from the volumes. The lock is renewed until the command ends.
 //
 //  2. "check", "wait for the time", "plan" and "confirm" only read, and then ask the user. They refuse a volume that
-//     has no complete copy. After a kill, nothing has changed.
+//     has no complete copy, and only warn of other doubts about the data. After a kill, nothing has changed.
 //
 //  3. "record" writes the time of the data into an annotation of the PV, and creates the PV, the PVC and the CSI
 //     driver's record if they are missing. After a kill, the image is still a read-only copy that pods can't mount,
@@ -133,6 +134,10 @@ type takeover struct {
 	// claimErr says why no pod can get the volume through its PVC, usableErr why no pod can mount it, and volumeErr why
 	// its PersistentVolume couldn't be written. The last step reports them.
 	claimErr, usableErr, volumeErr error
+	// verificationErr says why the result of the last verification couldn't be read.
+	verificationErr error
+	// unfinishedSnapshots are the names of the user snapshots whose data hasn't arrived.
+	unfinishedSnapshots []string
 }
 
 // findTakeovers returns the protected volumes of the surviving cluster, and an error for each one that it has to leave
@@ -239,6 +244,7 @@ func (f forcedFailover) check(ctx context.Context, t *takeover) error {
 	if err := t.checkPromotable(); err != nil {
 		return err
 	}
+	t.owner.verification, t.verificationErr = lastVerification(ctx, t.side)
 	t.readPeer(ctx)
 	return nil
 }
@@ -318,7 +324,11 @@ func (f forcedFailover) awaitReports(ctx context.Context, takeovers []*takeover)
 
 func (t *takeover) expectsReport() bool {
 	isPromotableCopy := !t.image.IsPrimary() && t.checkPromotable() == nil
-	return isPromotableCopy && t.timeOfCopy().IsUpperBound && t.image.Report.State == rbd.Replaying
+	if !isPromotableCopy || t.image.Report.State != rbd.Replaying {
+		return false
+	}
+	at := t.timeOfCopy()
+	return at.IsUpperBound && at.ClockAheadSeconds == 0
 }
 
 // plan decides which data a copy gets.
@@ -330,6 +340,7 @@ func (f forcedFailover) plan(ctx context.Context, t *takeover) error {
 		return nil
 	}
 	t.plannedFrom, t.dataTime, t.recovery = t.image.LastCopy(), t.timeOfCopy(), nil
+	t.unfinishedSnapshots = t.image.UnfinishedUserSnapshots()
 	// An image that is hidden or orphaned can be half-copied too.
 	if !t.image.IsHalfCopied() {
 		return nil
@@ -353,6 +364,14 @@ func (f forcedFailover) plan(ctx context.Context, t *takeover) error {
 func (f forcedFailover) showPlan(t *takeover) {
 	t.owner.data = new(t.dataTime)
 	f.say(t, "%s has the data of %s", t.cluster.Name, t.dataTime)
+	if t.dataTime.ClockAheadSeconds > 0 {
+		f.say(t, "warning: %s", describeClock(t.dataTime, t.cluster.Name))
+	}
+	for _, name := range t.unfinishedSnapshots {
+		// The promotion removes the mirror snapshots, which are the only sign of that.
+		f.say(t, "warning: its snapshot %s hadn't arrived in full, so it has zeros or mixed data. Don't restore or "+
+			"clone that snapshot", reason.Foreign(name))
+	}
 	if t.recovery == nil || t.recovery.Alternative == 0 {
 		return
 	}
@@ -377,10 +396,11 @@ func (f forcedFailover) showAndConfirm(_ context.Context, takeovers []*takeover)
 		case rbd.CompleteCopy, rbd.HalfCopied, rbd.Demoted, rbd.Orphaned, rbd.Hidden:
 			copies = append(copies, t)
 			f.showPlan(t)
+			f.showVerification(t)
 		case rbd.Restoring:
 			// An interrupted run has promoted it.
 			if earlier := t.lastForcedFailover(); earlier != nil {
-				t.dataTime = earlier.Data
+				t.dataTime, t.unfinishedSnapshots = earlier.Data, earlier.UnfinishedSnapshots
 				f.showPlan(t)
 			}
 		case rbd.Promoting, rbd.Primary:
@@ -392,6 +412,9 @@ func (f forcedFailover) showAndConfirm(_ context.Context, takeovers []*takeover)
 	}
 	if len(copies) == 0 {
 		return nil
+	}
+	for _, warning := range describeTimeSpreads(copies) {
+		f.announce("%s", warning)
 	}
 	// The user may have named the wrong cluster as the lost one, and each pool can have a different peer.
 	if i := slices.IndexFunc(copies, func(t *takeover) bool { return t.image.Report.HasLivePeer() }); i >= 0 {
@@ -423,6 +446,7 @@ func (t *takeover) newRecord(now time.Time) failoverRecord {
 	complete, _ := t.image.NewestComplete()
 	record := failoverRecord{
 		At: now.UTC().Truncate(time.Second), ImageID: t.image.ID, Snapshot: complete.ID, Data: t.dataTime,
+		UnfinishedSnapshots: t.unfinishedSnapshots,
 	}
 	if last := t.image.LastCopy(); !last.IsOwn() && last.Namespace.State == "demoted" {
 		record.PeerDemoted = rbd.ParseTime(last.Timestamp)

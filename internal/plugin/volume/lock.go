@@ -100,6 +100,21 @@ func lockBothSides[V member](r *runner) func(context.Context, []V) error {
 	return func(ctx context.Context, volumes []V) error { return r.lock(ctx, bothSides(volumes)) }
 }
 
+// lockSources returns the step that locks volumes only in the cluster where they are primary. That is enough for writes
+// to the primary image, because every command that could get in their way locks that cluster too.
+func lockSources[V member](r *runner) func(context.Context, []V) error {
+	return func(ctx context.Context, volumes []V) error { return r.lock(ctx, sources(volumes)) }
+}
+
+// unlock returns the step that releases all locks before the command ends.
+func unlock[V member](r *runner) func(context.Context, []V) error {
+	return func(context.Context, []V) error {
+		r.locks.release()
+		r.locks = nil
+		return nil
+	}
+}
+
 // lock keeps other commands from changing the images until this command ends. If it fails, it holds no lock. If a lock
 // is lost later, the command is cancelled.
 func (r *runner) lock(ctx context.Context, sides []*side) error {

@@ -47,6 +47,8 @@ type modelSite struct {
 	direction string
 	// versions are those of the daemons and of the toolbox.
 	versions []string
+	// clockAhead is how far the clock of the site is ahead.
+	clockAhead time.Duration
 }
 
 type object struct {
@@ -184,6 +186,7 @@ func (m *model) object(label string) object {
 func (s *modelSite) create(name string, objects int) *modelImage {
 	i := &modelImage{name: name, contents: map[uint64][]object{}, metadata: map[string]string{}}
 	i.ID, i.Created = strconv.FormatUint(s.next(), 10), time.Now().UTC().Format(time.ANSIC)
+	i.Period, i.StripeCount = objectSize, 1
 	i.resize(objects)
 	s.images[name] = i
 	return i
@@ -196,7 +199,7 @@ func (i *modelImage) resize(objects int) {
 
 func (s *modelSite) snapshot(i *modelImage, kind, state string) *rbd.Snapshot {
 	taken := rbd.Snapshot{ID: s.next(), Name: ".mirror." + kind + ".x", Size: i.Size}
-	taken.Timestamp = time.Now().UTC().Format(time.ANSIC)
+	taken.Timestamp = time.Now().Add(s.clockAhead).UTC().Format(time.ANSIC)
 	taken.Namespace.State = state
 	taken.Namespace.Complete = true
 	i.Snapshots = append(i.Snapshots, taken)
@@ -205,10 +208,11 @@ func (s *modelSite) snapshot(i *modelImage, kind, state string) *rbd.Snapshot {
 }
 
 func (s *modelSite) setPrimary(i *modelImage, isPrimary bool) {
-	i.Mirroring.Primary, i.Features = isPrimary, []string{"non-primary"}
-	state := "demoted"
-	if isPrimary {
-		i.Features, state = nil, "primary"
+	i.Mirroring.Primary = isPrimary
+	i.Features = filter(i.Features, func(feature string) bool { return feature != "non-primary" })
+	state := "primary"
+	if !isPrimary {
+		i.Features, state = append(i.Features, "non-primary"), "demoted"
 	}
 	i.isOpen, i.Report = false, rbd.Report{State: "up+stopped"}
 	s.snapshot(i, "primary", state)
@@ -246,7 +250,7 @@ func (s *modelSite) replay(name string) {
 		}
 	case local == nil:
 		local = s.create(name, len(remote.head))
-		local.Mirroring, local.Features = remote.Mirroring, []string{"non-primary"}
+		local.Mirroring, local.Features = remote.Mirroring, append(slices.Clone(remote.Features), "non-primary")
 		local.Mirroring.Primary = false
 		if remote.DataPool != "" {
 			local.DataPool = s.dataPool
@@ -279,8 +283,10 @@ func (s *modelSite) beginCopy(local, remote *modelImage) {
 		return
 	case end.ID != 0:
 		local.resize(len(remote.contents[end.ID]))
-		if slices.ContainsFunc(remote.UserSnapshots, func(id uint64) bool { return start.ID < id && id < end.ID }) {
-			local.UserSnapshots = append(local.UserSnapshots, s.next())
+		for _, user := range remote.UserSnapshots {
+			if start.ID < user.ID && user.ID < end.ID {
+				local.UserSnapshots = append(local.UserSnapshots, rbd.UserSnapshot{ID: s.next(), Name: user.Name})
+			}
 		}
 		begun := s.snapshot(local, "non_primary", strings.Replace(end.Namespace.State, "primary", "non-primary", 1))
 		begun.Namespace.Complete = false
@@ -296,11 +302,15 @@ func (s *modelSite) copyObjects(local, remote *modelImage) {
 	start, end, _ := source(local, remote)
 	incomplete := local.LastCopy()
 	previous, _ := local.NewestComplete()
-	isUserSnapshotCopied := slices.ContainsFunc(local.UserSnapshots, func(id uint64) bool { return id > previous.ID })
+	isUserSnapshotCopied := slices.ContainsFunc(local.UserSnapshots,
+		func(user rbd.UserSnapshot) bool { return user.ID > previous.ID })
 	old := append(slices.Clone(remote.contents[start.ID]), make([]object, len(local.head))...)
 	for budget := 2; local.copied < len(local.head) && (budget > 0 || !s.isSlow); budget-- {
 		if wanted := remote.contents[end.ID][local.copied]; wanted != old[local.copied] {
-			local.head[local.copied] = s.object(wanted.label)
+			// Like rbd-mirror, this doesn't copy that an object was trimmed.
+			if wanted != (object{}) {
+				local.head[local.copied] = s.object(wanted.label)
+			}
 			if s.isFixed || isUserSnapshotCopied {
 				local.contents[incomplete.ID][local.copied] = local.head[local.copied]
 			}

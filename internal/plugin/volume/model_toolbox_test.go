@@ -3,6 +3,7 @@ package volume
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -62,7 +63,11 @@ func (s *modelSite) rbd(args []string) (any, error) {
 	switch {
 	case verb == "create":
 		size, _ := strconv.Atoi(strings.TrimSuffix(flags["--size"], "K"))
-		s.create(name, size<<10/objectSize).DataPool = flags["--data-pool"]
+		i := s.create(name, size<<10/objectSize)
+		i.DataPool = flags["--data-pool"]
+		if strings.Contains(flags["--image-feature"], "exclusive-lock") {
+			i.Features = []string{"exclusive-lock"}
+		}
 		return "", nil
 	case name == "":
 		return s.poolCommand(verb, cmp.Or(flags["--image"], "-"), values)
@@ -99,10 +104,14 @@ func (s *modelSite) poolCommand(verb, image string, values []string) (any, error
 			n, s.schedules = len(s.schedules), append(s.schedules, level)
 		}
 		item := rbd.ScheduleItem{Interval: rbd.ParseInterval(values[0]).String()}
+		if len(values) > 1 {
+			item.StartTime = values[1]
+		}
 		s.schedules[n].Items = append(s.schedules[n].Items, item)
 	case "mirror snapshot schedule remove":
-		s.schedules[n].Items = slices.DeleteFunc(s.schedules[n].Items,
-			func(item rbd.ScheduleItem) bool { return len(values) == 0 || item.Interval == values[0] })
+		s.schedules[n].Items = slices.DeleteFunc(s.schedules[n].Items, func(item rbd.ScheduleItem) bool {
+			return len(values) == 0 || item.Interval == values[0] && item.StartTime == strings.Join(values[1:], "")
+		})
 	case "config pool remove pool " + rbd.DeleteDelayOption:
 		s.delay = rbd.DeleteDelay{}
 	default:
@@ -156,7 +165,7 @@ func (s *modelSite) change(verb string, i *modelImage, flags map[string]string) 
 	case verb == "demote":
 		s.setPrimary(i, false)
 	case verb == "snap create":
-		i.UserSnapshots = append(i.UserSnapshots, s.next())
+		i.UserSnapshots = append(i.UserSnapshots, rbd.UserSnapshot{ID: s.next(), Name: "backup"})
 	case verb == "resize":
 		size, _ := strconv.Atoi(strings.TrimSuffix(flags["--size"], "K"))
 		i.resize(size << 10 / objectSize)
@@ -186,7 +195,7 @@ func (s *modelSite) script(ctx context.Context, request rbd.Request) (any, error
 	case "describe":
 		return s.describe(s.open(name)), nil
 	case "schedule":
-		return s.poolCommand("mirror snapshot schedule "+name, words[3], words[4:5])
+		return s.poolCommand("mirror snapshot schedule "+name, words[3], words[4:6])
 	case "omap":
 		return s.omaps[name], nil
 	case "set_omap":
@@ -248,17 +257,15 @@ func (s *modelSite) onImage(ctx context.Context, operation string, i *modelImage
 		return rbd.Space{Used: i.Size, DataPool: "pool", Available: s.available}, nil
 	case "changed":
 		return !slices.Equal(i.head, i.contents[args[0].(uint64)]), nil
-	case "checksums":
-		sums := map[int]string{}
-		for number, o := range i.head {
-			if o.label != "" {
-				sums[number*objectSize] = o.label
-			}
-		}
-		return sums, nil
+	case "free_space":
+		return rbd.Space{DataPool: "pool", Available: s.available}, nil
+	case "object_versions", "checksums", "block_sums":
+		return i.readObjects(operation, args)
 	case "rewrite":
-		for _, offset := range args[0].([]int64) {
-			i.head[offset/objectSize] = s.object(i.head[offset/objectSize].label)
+		for _, extent := range args[0].([]rbd.Extent) {
+			for number := extent.Offset / objectSize; number < (extent.Offset+extent.Length)/objectSize; number++ {
+				i.head[number] = s.object(i.head[number].label)
+			}
 		}
 	case "compare":
 		return i.compare(args[0].(uint64), args[1].(uint64)), nil
@@ -305,4 +312,33 @@ func (i *modelImage) compare(complete, incomplete uint64) (c rbd.Comparison) {
 		}
 	}
 	return c
+}
+
+// readObjects answers the requests of a comparison. Each object is one block.
+func (i *modelImage) readObjects(operation string, args []any) (any, error) {
+	objects := i.head
+	if id := args[0].(uint64); id != rbd.Head {
+		if !slices.ContainsFunc(i.Snapshots, func(s rbd.Snapshot) bool { return s.ID == id }) {
+			return nil, errNoImage
+		}
+		objects = i.contents[id]
+	}
+	found := map[int]any{}
+	for number, o := range objects {
+		switch n := int64(number); {
+		case operation == "object_versions":
+			if first := args[1].(int64); first <= n && n < first+args[2].(int64) && o.version != 0 {
+				found[number] = fmt.Sprint(o.version)
+			}
+		case !slices.Contains(args[1].([]int64), n):
+		case operation == "block_sums" && o.label == "":
+			found[number] = make([]byte, 8)
+		case operation == "block_sums":
+			sum := sha256.Sum256([]byte(o.label))
+			found[number] = sum[:8]
+		case o.version != 0:
+			found[number] = "sum of " + o.label
+		}
+	}
+	return found, nil
 }

@@ -23,15 +23,17 @@ func TestOrderOfWrites(t *testing.T) {
 			"west: create PersistentVolumeClaim",
 		}},
 		"a planned failover": {protectedThen(func(*world) {}), toWest, []string{
-			"east: mirror snapshot", "east: mirror demote", "west: mirror promote", "west: schedule add",
+			"east: mirror snapshot", "west: set_omap", "east: set_omap",
+			"east: mirror demote", "west: set_omap", "east: set_omap", "west: mirror promote", "west: schedule add",
 		}},
 		"a planned failover that repairs the copy and creates the objects": {func(w *world) {
 			damageCopy(w)
 			w.west.remove(claimNamed("a"), volumeNamed("a"))
 		}, toWest, []string{
-			"east: mirror snapshot", "east: rewrite", "east: mirror snapshot", "west: create PersistentVolume",
-			"west: create PersistentVolumeClaim", "east: mirror demote", "west: mirror promote",
-			"west: schedule add",
+			"east: mirror snapshot", "west: set_omap", "east: set_omap",
+			"east: rewrite", "east: mirror snapshot", "west: set_omap", "east: set_omap",
+			"west: create PersistentVolume", "west: create PersistentVolumeClaim",
+			"east: mirror demote", "west: set_omap", "east: set_omap", "west: mirror promote", "west: schedule add",
 		}},
 		"a forced failover between two transfers": {protectedThen((*world).disaster), forceWest, []string{
 			"west: patch PersistentVolume", "west: delete Pod", "west: promote_by_force", "west: schedule add",

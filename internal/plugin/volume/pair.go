@@ -62,6 +62,23 @@ func (r *runner) openPair(ctx context.Context, p pair) error {
 	return p.checkSameData()
 }
 
+// inspect is openPair for a command that doesn't hold the lock. It refuses an interrupted forced failover instead of
+// undoing it.
+func (p pair) inspect(ctx context.Context) error {
+	for _, s := range p.sides() {
+		if err := s.CheckUnmanaged(ctx); err != nil {
+			return err
+		}
+		if err := s.read(ctx); err != nil {
+			return err
+		}
+		if s.image.IsHidden {
+			return s.checkWritable()
+		}
+	}
+	return p.checkSameData()
+}
+
 // primaries returns the names of the clusters in which the image is primary.
 func (p pair) primaries() []string {
 	names := []string{}

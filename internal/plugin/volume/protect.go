@@ -5,9 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 
-	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
@@ -202,9 +200,9 @@ func (s *side) checkSource() error {
 	return nil
 }
 
-// chooseWork skips the volumes that are mirrored in the other direction, and warns about the map options of the
+// chooseWork skips the volumes that are mirrored in the other direction, and warns about risks to the
 // others.
-func (p protector) chooseWork(_ context.Context, tasks []*protectTask) error {
+func (p protector) chooseWork(ctx context.Context, tasks []*protectTask) error {
 	for _, t := range tasks {
 		if t.isReversed() && !t.onlyClaim {
 			// After a failover, this is routine for many volumes.
@@ -217,21 +215,10 @@ func (p protector) chooseWork(_ context.Context, tasks []*protectTask) error {
 	if len(remaining) == 0 && !p.choices.OnlyNew {
 		return obstacle.Refuse("these volumes are primary in %s: list that cluster first", tasks[0].to.cluster.Name)
 	}
-	p.warnOfTrim(bothSides(filter(remaining, func(t *protectTask) bool { return !t.onlyClaim })))
+	mirrored := filter(remaining, func(t *protectTask) bool { return !t.onlyClaim })
+	p.warnOfUnsafeClasses(bothSides(mirrored))
+	p.warnOfSharedPods(ctx, sources(mirrored))
 	return nil
-}
-
-// warnOfTrim warns once if a node can zero parts of an image by deallocating them. rbd-mirror doesn't copy such a
-// change (findings/rbd-mirror-keeps-zeroed-objects.sh), and only a new PersistentVolume can get other map options.
-func (p protector) warnOfTrim(sides []*side) {
-	for _, s := range sides {
-		if !strings.Contains(s.PV.Spec.CSI.VolumeAttributes["mapOptions"], "notrim") {
-			p.announce("Warning: some volumes, such as %s in %s, lack the map option notrim. If an application "+
-				"zeroes a range of such a volume, the copy can keep the old data (%s).",
-				s.owner.label, s.cluster.Name, advice.Docs+"failover.md#zeroed-ranges")
-			return
-		}
-	}
 }
 
 // restoreClaim is all that the command does for a volume that can't be mirrored in the given direction.

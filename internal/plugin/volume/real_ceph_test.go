@@ -24,7 +24,7 @@ var clientScript string
 // `make e2e-volumes` sets this variable to releases of Ceph, such as "18 20".
 func init() {
 	for release := range strings.FieldsSeq(os.Getenv("ROOK_CLUSTERSET_CEPH")) {
-		realReleases["Ceph "+release] = func(t *testing.T) (east, west ceph, between link) {
+		realReleases["Ceph "+release] = func(t testing.TB) (east, west ceph, between link) {
 			t.Helper()
 			pair, err := plainceph.Start(t.Context(), release)
 			require.NoError(t, err)

@@ -51,6 +51,8 @@ type failoverRecord struct {
 	ImageID  string       `json:"imageID"`
 	Snapshot uint64       `json:"snapshot"`
 	Data     rbd.DataTime `json:"data"`
+	// UnfinishedSnapshots are the names of the user snapshots whose data hadn't arrived.
+	UnfinishedSnapshots []string `json:"unfinishedSnapshots,omitempty"`
 	// PeerDemoted is when this cluster began to copy the demotion of the peer's image. It is zero if that image was
 	// still primary, and after a resync has replaced it.
 	PeerDemoted time.Time `json:"peerDemoted,omitzero"`

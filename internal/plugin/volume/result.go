@@ -41,6 +41,9 @@ type Result struct {
 	// DataTime is the time of the data that a forced failover promotes, or of the copy that protect or resync has
 	// waited for. It is nil for the other commands.
 	DataTime *rbd.DataTime `json:"dataTime,omitempty"`
+	// Verification is the result of the comparison that verify or a planned failover has made. For a forced failover,
+	// it is the last recorded result, or nil if there is none.
+	Verification *Verification `json:"verification,omitempty"`
 	// Message explains the outcome. It has one line for each error.
 	Message string `json:"message"`
 	// Notes are the warnings and other remarks about the volume.
@@ -79,10 +82,11 @@ type history struct {
 	remaining int
 	isSkipped bool
 	// conclusion is the last statement about the state of the volume, such as "primary in west".
-	conclusion string
-	data       *rbd.DataTime
-	notes      []string
-	errs       []error
+	conclusion   string
+	data         *rbd.DataTime
+	verification *Verification
+	notes        []string
+	errs         []error
 }
 
 // accept marks a volume as one that the command means to work on.
@@ -109,7 +113,8 @@ func (h *history) outcome(isDryRun bool) Outcome {
 func (v *volume) result(isDryRun bool) Result {
 	result := Result{
 		Namespace: v.key.Namespace, Claim: v.key.Name, Image: v.imageSpec(), Step: cmp.Or(v.step, findStep),
-		Outcome: v.outcome(isDryRun), DataTime: v.data, Message: v.conclusion, Notes: slices.Clone(v.notes),
+		Outcome: v.outcome(isDryRun), DataTime: v.data, Verification: v.verification,
+		Message: v.conclusion, Notes: slices.Clone(v.notes),
 	}
 	switch result.Outcome {
 	case Refused, Failed:

@@ -7,8 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/resource"
-
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
@@ -191,12 +189,6 @@ func checkSpace(replacements []*replacement, unfinished map[string]int64) error 
 	return nil
 }
 
-// formatBytes rounds up to whole MiB.
-func formatBytes(size int64) string {
-	const mebibyte = 1 << 20
-	return resource.NewQuantity((size+mebibyte-1)/mebibyte*mebibyte, resource.BinarySI).String()
-}
-
 // showAndConfirm shows what is lost, and asks.
 func (r resyncer) showAndConfirm(_ context.Context, replacements []*replacement) error {
 	cluster := replacements[0].to.cluster.Name
@@ -282,10 +274,11 @@ func (r resyncer) checkCopy(ctx context.Context, x *replacement) error {
 	return nil
 }
 
-// clearRecords removes the annotation of the discarded image. It also records that the peer of a forced failover has
-// been replaced, so that hasOverruled doesn't have to rely on the clocks of both clusters.
+// clearRecords removes the annotation and the last verification of the discarded image. It also records that the peer
+// of a forced failover has been replaced, so that hasOverruled doesn't have to rely on the clocks of both clusters.
 func (r resyncer) clearRecords(ctx context.Context, x *replacement) error {
-	err := r.removeAnnotation(ctx, x.to, v1alpha1.DiscardedImageAnnotation)
+	err := errors.Join(r.removeAnnotation(ctx, x.to, v1alpha1.DiscardedImageAnnotation),
+		r.forgetVerification(ctx, x.to, x.sides()...), r.forgetVerification(ctx, x.from, x.sides()...))
 	record := x.from.lastForcedFailover()
 	if record == nil || record.PeerDemoted.IsZero() {
 		return err

@@ -2,6 +2,7 @@ package volume
 
 import (
 	"context"
+	"slices"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
@@ -52,22 +53,24 @@ func (r *runner) ensureSchedule(ctx context.Context, s *side, every rbd.Interval
 	if err != nil {
 		return err
 	}
-	if current.Interval() == every {
+	lacksStart := func(item rbd.ScheduleItem) bool { return current.Image == s.imageName && item.StartTime == "" }
+	if current.Interval() == every && !slices.ContainsFunc(current.Items, lacksStart) {
 		return nil
 	}
 	// The new item comes first, so that an interruption doesn't leave the image without a schedule.
 	err = r.change(s, "schedule a snapshot every "+every.String(),
-		func() error { return s.pool().Schedule(ctx, "add", s.imageName, every.String(), "") })
+		func() error { return s.pool().Schedule(ctx, "add", s.imageName, every.String(), rbd.CommonStartTime) })
 	if err != nil {
 		return err
 	}
 	return r.removeSchedules(ctx, s, current, every)
 }
 
-// removeSchedules removes the items of the image's own schedule, except for the interval to keep, which can be zero.
+// removeSchedules removes the items of the image's own schedule, except for those that have a start time and the
+// interval to keep, which can be zero.
 func (r *runner) removeSchedules(ctx context.Context, s *side, current rbd.Schedule, keep rbd.Interval) error {
 	for _, item := range current.Items {
-		if current.Image != s.imageName || rbd.ParseInterval(item.Interval) == keep {
+		if current.Image != s.imageName || rbd.ParseInterval(item.Interval) == keep && item.StartTime != "" {
 			continue
 		}
 		err := r.change(s, "remove its schedule of "+item.Interval,

@@ -32,6 +32,17 @@ func (i *inventory) sideOf(pv *corev1.PersistentVolume) (*side, error) {
 	return &side{Volume: i.VolumeOf(pv), location: l, cluster: i}, err
 }
 
+// markedSides returns the sides that protect has marked in this cluster, whether or not the user has selected them.
+func (i *inventory) markedSides() []*side {
+	var sides []*side
+	for n := range i.Volumes {
+		if s, _ := i.sideOf(&i.Volumes[n]); s.IsMarked() {
+			sides = append(sides, s)
+		}
+	}
+	return sides
+}
+
 // emptySide returns a side about which nothing is known yet.
 func (i *inventory) emptySide() *side {
 	return &side{Volume: pvc.Volume{Cluster: i.Inventory}, cluster: i}

@@ -50,6 +50,8 @@ type Status struct {
 	CopyIn     string        `json:"copyIn,omitempty"`
 	Copy       *rbd.DataTime `json:"copy,omitempty"`
 	AgeSeconds *int64        `json:"ageSeconds,omitempty"`
+	// Verification is the result of the last comparison of the copy with its original. It is nil if there was none.
+	Verification *Verification `json:"verification,omitempty"`
 	// Problems says why the volume isn't protected, and Unknown says what couldn't be read. Warnings don't change the
 	// state.
 	Problems []string `json:"problems"`
@@ -78,6 +80,7 @@ func (o Options) Status(ctx context.Context, a, b Cluster, maxAge time.Duration)
 			return err
 		}
 		runSteps(ctx, r, exams, statusSteps())
+		r.warnOfUnsafeClasses(bothSides(filter(exams, func(e *exam) bool { return e.protection == protected })))
 		for _, e := range exams {
 			report.Volumes = append(report.Volumes, e.conclude())
 		}
@@ -105,6 +108,7 @@ func statusSteps() []step[*exam] {
 		examine("compare the images", (*exam).compareImages),
 		examine("check the primary", (*exam).checkPrimaries),
 		examine("check the copy", (*exam).checkCopies),
+		examine("read the last verification", (*exam).checkVerification),
 	}
 }
 
@@ -333,6 +337,26 @@ func (e *exam) checkCopy(ctx context.Context, p pair) {
 	case status.Copy == nil || at.Time.Before(status.Copy.Time):
 		// If neither image is primary, the newer one is the original.
 		status.CopyIn, status.Copy = s.cluster.Name, at
+		if at.ClockAheadSeconds > 0 {
+			status.addWarning("%s", describeClock(*at, s.cluster.Name))
+		}
+	}
+}
+
+// checkVerification reports the damage that the last comparison has found.
+func (e *exam) checkVerification(ctx context.Context) {
+	last, err := lastVerification(ctx, e.sides()...)
+	e.status.add(err)
+	if e.status.Verification = last; last == nil {
+		return
+	}
+	isBlock := slices.ContainsFunc(e.sides(), func(s *side) bool { return s.PV != nil && pvc.IsBlock(s.PV) })
+	switch {
+	case last.Result == Different:
+		e.status.addProblem("when the copy was verified at %s, %s of it didn't match the original: run volume verify "+
+			"with %s", last.Time.Format(time.RFC3339), formatBytes(last.damage(isBlock)), last.repairFlags(isBlock))
+	case last.ZeroedBytes > 0:
+		e.status.addWarning("%s", last.describeZeroed())
 	}
 }
 

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
-	corev1 "k8s.io/api/core/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
@@ -155,16 +154,4 @@ func TestMaxAge(t *testing.T) {
 			require.Len(t, s.Unknown, c.unknown)
 		})
 	}
-}
-
-func TestProtectWarnsOfVolumesThatCanBeTrimmed(t *testing.T) {
-	withModel(t, func(t *testing.T, w *world) {
-		require.Contains(t, w.withVolumes("a").command().must(protect), "such as a in east, lack the map option notrim")
-		for _, s := range []*site{w.east, w.west} {
-			s.editVolume("a", func(pv *corev1.PersistentVolume) {
-				pv.Spec.CSI.VolumeAttributes["mapOptions"] = "krbd:notrim"
-			})
-		}
-		require.NotContains(t, w.command().must(protect), "notrim")
-	})
 }

@@ -106,6 +106,11 @@ func runForEach[V member](ctx context.Context, r *runner, volumes []V, stage []s
 	})
 }
 
+// forWhole turns a function for a volume into a step for a command's own data about that volume.
+func forWhole[V member](do func(context.Context, *volume) error) func(context.Context, V) error {
+	return func(ctx context.Context, v V) error { return do(ctx, v.whole()) }
+}
+
 // filter returns the items for which keep is true, in a new slice.
 func filter[T any](items []T, keep func(T) bool) []T {
 	return slices.DeleteFunc(slices.Clone(items), func(item T) bool { return !keep(item) })

@@ -19,9 +19,7 @@ type summary struct {
 	print func(line string)
 	total int
 
-	// done ends the goroutine that prints, and ticking waits for it.
-	done    chan struct{}
-	ticking sync.WaitGroup
+	stopPrinting func()
 
 	mu sync.Mutex
 	// lines are in the order in which they were first reached.
@@ -39,26 +37,16 @@ type summaryLine struct {
 
 // startSummary returns a summary that prints its numbers regularly. The caller has to call stop.
 func startSummary(total int, printLine func(string)) *summary {
-	s := &summary{print: printLine, total: total, done: make(chan struct{})}
-	s.ticking.Go(func() {
-		for ticks := time.Tick(summaryInterval); ; {
-			select {
-			case <-ticks:
-				s.flush()
-			case <-s.done:
-				s.flush()
-				return
-			}
-		}
-	})
+	s := &summary{print: printLine, total: total}
+	s.stopPrinting = repeat(summaryInterval, s.flush)
 	return s
 }
 
 // stop prints the final numbers. It does nothing if s is nil.
 func (s *summary) stop() {
 	if s != nil {
-		close(s.done)
-		s.ticking.Wait()
+		s.stopPrinting()
+		s.flush()
 	}
 }
 

@@ -161,6 +161,9 @@ func (u unprotector) deleteObjects(ctx context.Context, v *volume) error {
 	if err := u.removeCSIRecord(ctx, s); err != nil {
 		return err
 	}
+	if err := errors.Join(u.forgetVerification(ctx, s), u.forgetVerification(ctx, v.from)); err != nil {
+		return err
+	}
 	return s.DeletePV(ctx, u.writer(s))
 }
 

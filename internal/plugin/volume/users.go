@@ -60,8 +60,7 @@ func (r *runner) awaitUnused(ctx context.Context, sides []*side) error {
 					// If this fails, the attacher only takes longer.
 					_ = s.RetryDetach(ctx, r.writer(s), found.attachments)
 				}
-				return obstacle.Pending("node %s in %s still has it attached (VolumeAttachment %s)", a.Spec.NodeName,
-					s.cluster.Name, a.Name)
+				return s.errAttached(a)
 			}
 			if !s.image.Exists() {
 				return nil
@@ -69,6 +68,11 @@ func (r *runner) awaitUnused(ctx context.Context, sides []*side) error {
 			return s.checkNoClient(ctx)
 		}
 	})
+}
+
+func (s *side) errAttached(a storagev1.VolumeAttachment) error {
+	return obstacle.Pending("node %s in %s still has it attached (VolumeAttachment %s)", a.Spec.NodeName,
+		s.cluster.Name, a.Name)
 }
 
 func (s *side) clients(ctx context.Context) ([]rbd.Client, error) {

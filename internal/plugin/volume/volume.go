@@ -1,8 +1,8 @@
 // Package volume has the volume commands of the plugin, which protect the RBD volumes of PVCs by mirroring and fail
 // them over. They run with the user's own permissions.
 //
-// Each command has a file that begins with its list of steps: protect.go, failover.go, force.go, resync.go,
-// unprotect.go and status.go. The steps get everything about images from package rbd, and everything about
+// Each command has a file that begins with its list of steps: protect.go, verify.go, failover.go, force.go,
+// resync.go, unprotect.go and status.go. The steps get everything about images from package rbd, and everything about
 // PersistentVolumes and PVCs from package pvc. They work out what remains to do from the state of the clusters, so an
 // interrupted command can simply be run again. steps.go runs the steps, and result.go turns their outcome into a
 // Report.
@@ -41,6 +41,12 @@ type Options struct {
 	// SkipComparison lets a planned failover trust Ceph's report that a copy is complete, instead of reading both
 	// images.
 	SkipComparison bool
+	// WaitsForStop lets a planned failover compare the data while the application still runs, and then wait for it to
+	// stop.
+	WaitsForStop bool
+	// MaxRate limits the bytes per second that each cluster reads for a comparison while the application runs. Zero
+	// means no limit.
+	MaxRate int64
 	// Timeout limits each wait, and Interval is the time between two checks during a wait.
 	Timeout, Interval time.Duration
 	// Print shows a line of progress. It has to be safe for concurrent use.
@@ -76,6 +82,12 @@ type volume struct {
 	protection protection
 	// reason says why the volume isn't protected, or why that is undecided.
 	reason error
+
+	comparison comparison
+	// toRepair are the ranges that a repair has chosen, and toRewrite those of them that it still has to write.
+	toRepair, toRewrite []rbd.Extent
+	// repairSize is the most space in bytes that the repair takes in each cluster, or zero if there is no repair.
+	repairSize int64
 }
 
 // identify names the volume, and links both sides to it.

@@ -60,11 +60,11 @@ type link interface {
 	Repair(ctx context.Context) error
 }
 
-var realReleases = map[string]func(*testing.T) (east, west ceph, between link){}
+var realReleases = map[string]func(testing.TB) (east, west ceph, between link){}
 
 // world has two sites. Their Kubernetes is a fake client.
 type world struct {
-	t          *testing.T
+	t          testing.TB
 	east, west *site
 	link       link
 	// model is nil with real Ceph.
@@ -74,7 +74,7 @@ type world struct {
 type site struct {
 	ceph
 
-	t    *testing.T
+	t    testing.TB
 	name string
 	// poolID is the ID of the mirrored pool, which is the same as in package plainceph.
 	poolID int
@@ -122,13 +122,13 @@ func withRealCeph(t *testing.T, test func(*testing.T, *world)) {
 	}
 }
 
-func newWorld(t *testing.T, east, west ceph, between link) *world {
+func newWorld(t testing.TB, east, west ceph, between link) *world {
 	t.Helper()
 	return &world{t: t, east: newSite(t, "east", 1, east), west: newSite(t, "west", 2, west), link: between}
 }
 
 // newSite returns a cluster after connect, with a StorageClass and the pod of rbd-mirror.
-func newSite(t *testing.T, name string, poolID int, c ceph) *site {
+func newSite(t testing.TB, name string, poolID int, c ceph) *site {
 	t.Helper()
 	// The fake client adds kinds to its scheme.
 	scheme := runtime.NewScheme()
@@ -260,7 +260,7 @@ func (s *site) readImage(name string) content {
 }
 
 // requireData compares a summary first, because that is easier to read.
-func requireData(t *testing.T, want, got content, about string) {
+func requireData(t testing.TB, want, got content, about string) {
 	t.Helper()
 	count := func(data content) map[string]int {
 		counts := map[string]int{}
@@ -338,7 +338,7 @@ func (w *world) repair() {
 }
 
 // together calls a function for all items at the same time.
-func together[T any](t *testing.T, items []T, do func(T)) {
+func together[T any](t testing.TB, items []T, do func(T)) {
 	t.Helper()
 	var running sync.WaitGroup
 	for _, item := range items {

@@ -1,7 +1,7 @@
 """A client of an image, for the tests with real Ceph. Each object of the image repeats a short label.
 
-Usage: python3 -c SCRIPT read|write|write-late|flag|trim POOL IMAGE. The labels are a JSON list, in which null leaves
-an object as it is.
+Usage: python3 -c SCRIPT read|write|write-late|write-delayed|write-into-all|flag|trim POOL IMAGE. The labels are a JSON
+list, in which null leaves an object as it is.
 """
 import json
 import struct
@@ -35,14 +35,19 @@ with rados.Rados(conffile="") as cluster, cluster.open_ioctx(pool_name) as pool,
         print(json.dumps([label if encode(label) == piece else "garbage" for label, piece in zip(labels, objects)]))
         sys.exit()
 
+    data_pool = cluster.open_ioctx2(image.data_pool_id())
     if verb == "write-late":
         # Like the kernel, this client writes to the objects although the image is no longer primary.
-        pool.set_self_managed_snap_write([snapshot["id"] for snapshot in image.list_snaps()])
+        data_pool.set_self_managed_snap_write([snapshot["id"] for snapshot in image.list_snaps()])
+    if verb == "write-delayed":
+        # A node that was cut off for a while doesn't know the newest snapshot, so its write lands inside of it.
+        data_pool.set_self_managed_snap_write([snapshot["id"] for snapshot in image.list_snaps()][:-1])
     for number, label in enumerate(json.load(sys.stdin)):
         if label is None:
             continue
-        if verb == "write-late":
-            pool.write("{}.{:016x}".format(image.block_name_prefix(), number), encode(label))
+        if verb != "write":
+            # Without any snapshots, as for write-into-all, the write changes those that share the object.
+            data_pool.write("{}.{:016x}".format(image.block_name_prefix(), number), encode(label))
             if image.features() & rbd.RBD_FEATURE_OBJECT_MAP:
                 # The kernel also marks the object as changed.
                 arguments = struct.pack("<QQBB", number, number + 1, 1, 0)
