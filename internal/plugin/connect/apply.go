@@ -4,12 +4,15 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
@@ -127,11 +130,29 @@ func (s Site) KillRBDMirror(ctx context.Context) error {
 	return err
 }
 
+// transferGracePeriod is how long an rbd-mirror that is being evicted gets to finish its transfers.
+const transferGracePeriod = 5 * time.Minute
+
+// gracePeriod returns the seconds after which an evicted mirror daemon is killed, or nil for the pod's default of 30.
+// rbd-mirror finishes its transfers before it exits. If it is killed instead, its successor skips an object in each of
+// those images (findings/rbd-mirror-skips-an-object-when-it-resumes.sh). An idle daemon doesn't get more time, because
+// one that can't reach its peer would use all of it.
+func (s Site) gracePeriod(ctx context.Context, kind Kind) *int64 {
+	if kind != Pool {
+		return nil
+	}
+	if transfers, err := rbd.Transfers(ctx, s.RBD); err == nil && transfers == 0 {
+		return nil
+	}
+	return new(int64(transferGracePeriod.Seconds()))
+}
+
 // restartPods evicts pods of a mirror daemon, and waits for new ones. A change of the Deployment would restart
 // them twice, because Rook reverts it.
 func (s Site) restartPods(ctx context.Context, kind Kind, old []corev1.Pod, wait Wait) error {
+	options := &metav1.DeleteOptions{GracePeriodSeconds: s.gracePeriod(ctx, kind)}
 	for i := range old {
-		err := s.Client.SubResource("eviction").Create(ctx, &old[i], &policyv1.Eviction{})
+		err := s.Client.SubResource("eviction").Create(ctx, &old[i], &policyv1.Eviction{DeleteOptions: options})
 		if client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("evict pod %s in %s: %w", old[i].Name, s.Name, err)
 		}

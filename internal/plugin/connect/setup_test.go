@@ -72,6 +72,8 @@ func (s *testSite) rbd(_ context.Context, request rbd.Request) (json.RawMessage,
 	switch request.Operation {
 	case "images":
 		return []byte(s.images), nil
+	case "transfers":
+		return []byte("0"), nil
 	case "delete_delay":
 		return []byte(s.delay), nil
 	case "metadata":
