@@ -39,7 +39,8 @@ users:
 // useTwoSites makes twoSites the kubeconfig of the test. The handler only gets the requests that have the ID token.
 func useTwoSites(t *testing.T, handler http.HandlerFunc) {
 	t.Helper()
-	claims := fmt.Appendf(nil, `{"exp": %d}`, time.Now().Add(time.Hour).Unix())
+	// client-go remembers the token for each address, and two servers can get the same port. So it has to be constant.
+	claims := fmt.Appendf(nil, `{"exp": %d}`, time.Date(2200, 1, 1, 0, 0, 0, 0, time.UTC).Unix())
 	token := "header." + base64.RawURLEncoding.EncodeToString(claims) + ".signature"
 	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Header.Get("Authorization") != "Bearer "+token {
@@ -61,7 +62,7 @@ func TestEachCommandLogsInWithOIDC(t *testing.T) {
 		"gather -f " + filepath.Join(t.TempDir(), "archive.zip"),
 		"connect east west --pool a", "disconnect east west --pool a",
 		"volume status east west", "volume protect east west a", "volume failover east west a",
-		"volume resync east west a --discard east", "volume unprotect east west a",
+		"volume resync east west a --discard east", "volume unprotect east west a", "volume verify east west a",
 	} {
 		t.Run(args, func(t *testing.T) {
 			var requests atomic.Int32
