@@ -101,6 +101,10 @@ func (c comparer) compare(ctx context.Context, v *volume) error {
 	}
 	b := batch{maxRead: max(1, min(maxBatchBytes, cmp.Or(c.maxRate, maxBatchBytes))/period)}
 	b.count = min(b.maxRead, maxBatchSets)
+	if len(v.comparison.equal) > 0 {
+		// A repeated comparison has little to read.
+		b.count = maxBatchSets
+	}
 	for deadline, failures := time.Now().Add(c.Timeout), 0; ; {
 		found, err := c.compareBatch(ctx, v, b)
 		switch {
