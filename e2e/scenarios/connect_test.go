@@ -25,6 +25,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/connect"
+	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/internal/settings"
 )
@@ -158,6 +159,8 @@ func newPeer(t *testing.T, name string) *peer {
 		client.Options{Scheme: kube.Scheme()})
 	require.NoError(t, err)
 	p.Site = connect.Site{Name: name, ID: name, Namespace: namespace, Client: user, Toolbox: p.toolbox}
+	// The only request is for the number of transfers that are under way.
+	p.RBD = func(context.Context, rbd.Request) (json.RawMessage, error) { return json.RawMessage("0"), nil }
 	for text := range strings.SplitSeq(string(role)+"\n---\n"+objects, "\n---\n") {
 		p.apply(text)
 	}
