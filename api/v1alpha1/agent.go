@@ -1,0 +1,32 @@
+package v1alpha1
+
+// The labels with which admins declare protection. SnapshotIntervalAnnotation on a PVC or a Namespace sets the interval.
+const (
+	// ProtectLabel with the value "true" on a PVC asks the volume agent to protect it. On a Namespace, it does so for
+	// every PVC in it, and also implies StandbyLabel. The value "false" on a PVC says that it doesn't need a copy.
+	ProtectLabel = "rook-clusterset.io/protect"
+	// StandbyLabel with the value "true" on a Namespace lets the volume agent create the standby PVCs of the other
+	// cluster's volumes in it.
+	StandbyLabel = "rook-clusterset.io/standby"
+)
+
+// The objects of the volume agent. They are in the namespace of the CephCluster.
+const (
+	// AgentName is the name of the agent's Deployment, ServiceAccount, Service and CephClient.
+	AgentName = "rook-clusterset-agent"
+	// AgentReaderName is the CephClient with the read-only key that the agent of the other cluster uses. The command
+	// connect creates it, and disconnect deletes it.
+	AgentReaderName = "rook-clusterset-agent-reader"
+	// AgentPeerSecretName is the Secret in which connect stores the read-only key for the other cluster.
+	AgentPeerSecretName = "rook-clusterset-agent-peer" //nolint:gosec // This is the name of a Secret.
+)
+
+// The keys of the Secret AgentPeerSecretName. Rook uses the same ones in the Secret of a CephClient and in the Secret
+// rook-ceph-config.
+const (
+	// AgentUserKey has the name of the Ceph user without the prefix "client.", and AgentKeyKey has its CephX key.
+	AgentUserKey = "userID"
+	AgentKeyKey  = "userKey"
+	// AgentMonHostKey has the addresses of the mons, in the format of Ceph's option mon_host.
+	AgentMonHostKey = "mon_host"
+)
