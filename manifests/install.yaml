@@ -1778,6 +1778,11 @@ spec:
             "pattern": "^(one-at-a-time)$",
             "place": "label"
           },
+          "rook-clusterset.io/protect": {
+            "allowed": "true or false",
+            "pattern": "^(true|false)$",
+            "place": "label"
+          },
           "rook-clusterset.io/reads-metrics": {
             "allowed": "true or false",
             "pattern": "^(true|false)$",
@@ -1798,10 +1803,20 @@ spec:
             "pattern": "^((\\s*\\{(\\s*|\\s*\"([^\"\\\\]|\\\\.)*\"\\s*:\\s*\"([^\"\\\\]|\\\\.)*\"\\s*(,\\s*\"([^\"\\\\]|\\\\.)*\"\\s*:\\s*\"([^\"\\\\]|\\\\.)*\"\\s*)*)\\}\\s*)?)$",
             "place": "annotation"
           },
+          "rook-clusterset.io/snapshot-interval": {
+            "allowed": "a number of minutes, hours or days, such as 5m",
+            "pattern": "^([1-9][0-9]{0,4}[mhd])$",
+            "place": "annotation"
+          },
           "rook-clusterset.io/source-ranges": {
             "allowed": "ranges separated by commas, such as 192.168.0.0/24,10.244.0.0/16",
             "pattern": "^((\\s*((25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])(\\.(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])){3}/(3[0-2]|[12]?[0-9])|[0-9a-fA-F]{0,4}(:[0-9a-fA-F]{0,4}){2,7}/(12[0-8]|1[01][0-9]|[1-9]?[0-9]))\\s*(,\\s*|$))*)$",
             "place": "annotation"
+          },
+          "rook-clusterset.io/standby": {
+            "allowed": "true or false",
+            "pattern": "^(true|false)$",
+            "place": "label"
           }
         }
     - name: labels
@@ -1829,14 +1844,14 @@ spec:
       message: the namespace has a wrong label of rook-clusterset
       messageExpression: >-
         [string(variables.wrongLabels[0])].map(key, 'label ' + key + (
-          !(key in variables.keys) ? ' is unknown: use one of the labels cephfs, enabled, mgr, migrate, mon-migration, osd-migration, reads-metrics, rollback' :
+          !(key in variables.keys) ? ' is unknown: use one of the labels cephfs, enabled, mgr, migrate, mon-migration, osd-migration, protect, reads-metrics, rollback, standby' :
           variables.keys[key].place != 'label' ? ' has no effect there: move it to the ' + variables.keys[key].place + 's' :
           ' must be ' + variables.keys[key].allowed))[0]
     - expression: size(variables.wrongAnnotations) == 0
       message: the namespace has a wrong annotation of rook-clusterset
       messageExpression: >-
         [string(variables.wrongAnnotations[0])].map(key, 'annotation ' + key + (
-          !(key in variables.keys) ? ' is unknown: use one of the annotations cidr, ignore-nodes, service-annotations, service-labels, source-ranges' :
+          !(key in variables.keys) ? ' is unknown: use one of the annotations cidr, ignore-nodes, service-annotations, service-labels, snapshot-interval, source-ranges' :
           variables.keys[key].place != 'annotation' ? ' has no effect there: move it to the ' + variables.keys[key].place + 's' :
           ' must be ' + variables.keys[key].allowed))[0]
 ---

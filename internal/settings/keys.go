@@ -1,6 +1,6 @@
 // Package settings answers what the admin has asked for. One table has each label and annotation of a Namespace that
-// rook-clusterset follows, and Read is the only function that interprets them. The reference and the policy
-// rook-clusterset-namespace-settings are generated from the table. Its functions are pure.
+// rook-clusterset follows, and Read is the only function that interprets them for the manager. The reference and the
+// policy rook-clusterset-namespace-settings are generated from the table. Its functions are pure.
 package settings
 
 import (
@@ -111,7 +111,18 @@ var keys = []Key{
 	{
 		Name: v1alpha1.ReadsMetricsLabel, Place: Label, Values: boolean,
 		Meaning: "With `true` on any namespace, its pods reach the metrics through the NetworkPolicy.",
-		read:    onlyForManifests,
+		read:    notForTheManager,
+	},
+	{
+		Name: v1alpha1.ProtectLabel, Place: Label, Values: boolean,
+		Meaning: "With `true` on an application's namespace, the volume agent protects its PVCs, and may create " +
+			"standby PVCs in it.",
+		read: notForTheManager,
+	},
+	{
+		Name: v1alpha1.StandbyLabel, Place: Label, Values: boolean,
+		Meaning: "With `true` on an application's namespace, the volume agent may create standby PVCs in it.",
+		read:    notForTheManager,
 	},
 	{
 		Name: v1alpha1.CIDRAnnotation, Place: Annotation,
@@ -154,6 +165,13 @@ var keys = []Key{
 			s.IgnoredNodes = strings.Fields(strings.ReplaceAll(value, ",", " "))
 		}),
 	},
+	{
+		Name: v1alpha1.SnapshotIntervalAnnotation, Place: Annotation,
+		Values: Values{Pattern: `[1-9][0-9]{0,4}[mhd]`, Allowed: "a number of minutes, hours or days, such as 5m"},
+		Meaning: "On an application's namespace, the time between two mirror snapshots of the PVCs that the volume " +
+			"agent protects.",
+		read: notForTheManager,
+	},
 }
 
 func set(store func(s *Namespace, value string)) func(*Namespace, string) error {
@@ -171,8 +189,8 @@ func enable(kind rook.Type) func(*Namespace, string) error {
 	})
 }
 
-// onlyForManifests reads a key that a policy follows, and no Go code.
-func onlyForManifests(*Namespace, string) error { return nil }
+// notForTheManager reads a key that only a NetworkPolicy or the volume agent follows.
+func notForTheManager(*Namespace, string) error { return nil }
 
 // LabelOf returns the label that enables a type, or "" for mons and OSDs, which always get global IPs.
 func LabelOf(kind rook.Type) string {
