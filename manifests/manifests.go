@@ -8,6 +8,11 @@ import _ "embed"
 //go:embed install.yaml
 var Install []byte
 
+// Agent is the content of agent.yaml: the volume agent for the pool replicapool in the namespace rook-ceph.
+//
+//go:embed agent.yaml
+var Agent []byte
+
 // KeepAddresses is the content of keep-addresses.yaml, for Kubernetes 1.36 and later. It has both
 // MutatingAdmissionPolicies: the one that keeps addresses, and the one that moves a mon.
 //

@@ -17,6 +17,9 @@ import (
 const (
 	chart  = "manifests/chart"
 	header = "# Generated from manifests/chart by `go generate`. Do not edit."
+	// agentHeader doesn't forbid edits, because users have to name their own pools.
+	agentHeader = "# The volume agent, generated from manifests/chart by `go generate`. It needs Rook, but not " +
+		"install.yaml.\n# To name other pools, see docs/volume-agent.md.\n"
 )
 
 var (
@@ -57,9 +60,14 @@ func writeManifests(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	agent, err := render(ctx, helm, "--set=manager.enabled=false", "--set=agent.pools={replicapool}")
+	if err != nil {
+		return err
+	}
 	const requirements = " Install cert-manager and create the namespace rook-ceph first.\n"
 	return errors.Join(
 		write("manifests/install.yaml", header+requirements+install),
+		write("manifests/agent.yaml", agentHeader+agent),
 		write("manifests/keep-addresses.yaml", header+"\n"+policy),
 		write("manifests/keep-addresses/policy.yaml", header+"\n"+policy),
 		writeComponent(ctx, helm, "load-balancer", "loadBalancer.cidrs"),

@@ -4,13 +4,56 @@
 # A parent chart can use this value as the condition of the dependency. With false, the chart contains no objects.
 enabled: true
 
+# The pods that give Ceph's daemons their global IPs, with their webhook, CRDs and policies.
+manager:
+  # With false, the chart only installs the volume agent, and doesn't need cert-manager.
+  enabled: true
+
+# The volume agent keeps the PVCs of labelled namespaces mirrored to another cluster. It doesn't need global IPs.
+# See https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/volume-agent.md
+agent:
+  # The mirrored RBD pools, for example [replicapool]. Without a pool, the agent is off.
+  pools: []
+  # The pools that StorageClasses of these pools name in their dataPool parameter, such as erasure-coded ones.
+  dataPools: []
+  # The namespace of the CephCluster. The agent runs there, because it mounts Secrets that Rook writes.
+  namespace: rook-ceph
+  # The agent uses Ceph's libraries from this image. Set it to spec.cephVersion.image of your CephCluster.
+  cephImage: quay.io/ceph/ceph:v20.2.4
+  # How often the agent looks at the volumes. The most is 2m, because the alert VolumeAgentMissing expects frequent rounds.
+  period: 30s
+  # How many volumes may make their first copy at the same time.
+  maxFirstCopies: 3
+  verify:
+    # How long after a verification the next one of the same copy is due.
+    interval: 168h
+    # How many bytes a verification may read per second.
+    rate: 20Mi
+  # Repairs a copy that differs from its volume. With false, the agent only reports it.
+  repair: false
+  resources:
+    requests:
+      cpu: 50m
+      memory: 128Mi
+    limits:
+      memory: 512Mi
+  priorityClassName: ""
+  nodeSelector:
+    kubernetes.io/os: linux
+  tolerations: []
+  affinity: {}
+  # Use this if only the nodes can reach the Ceph daemons of both clusters. The agent then needs port 8080 of its node.
+  hostNetwork: false
+  # Ceph's image would run as root without this. Set it to null on OpenShift, which assigns a user itself.
+  runAsUser: 65532
+
 # The namespaces of your CephClusters, and that of Rook's operator if it is another one. rook-clusterset can only write there. They must
 # exist before you install the chart, and nothing happens in them until they have the label rook-clusterset.io/enabled=true.
 namespaces: [rook-ceph]
 
 # Parent charts share these values between all charts.
 global:
-  # Replaces the registry in image.repository, for example registry.example.
+  # Replaces the registry in image.repository and agent.cephImage, for example registry.example.
   imageRegistry: ""
   # Names of Secrets, in addition to imagePullSecrets.
   imagePullSecrets: []
@@ -130,7 +173,8 @@ networkPolicy:
   # Ranges from which the API servers reach pods, for example 10.0.0.0/28. With a wrong range, Rook cannot create mons and OSDs.
   apiServers: []
 
-# ServiceMonitor, PrometheusRule and dashboard. The first two need the CRDs of the Prometheus operator.
+# ServiceMonitor, PrometheusRule and dashboard, for the manager and for the volume agent. The first two need the CRDs of the Prometheus
+# operator.
 # See https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md
 monitoring:
   enabled: false
@@ -144,5 +188,6 @@ monitoring:
     namespace: monitoring
     serviceAccount: prometheus-k8s
 
-# Adds the Namespace to the objects, for `helm template` and Argo CD. With `helm install`, use --create-namespace instead.
+# Adds the Namespace to the objects, for `helm template` and Argo CD. With `helm install`, use --create-namespace instead. Without the
+# manager, nothing runs in that namespace, so this value has no effect.
 createNamespace: false

@@ -9,11 +9,25 @@
 {{- toYaml (merge dict (last .) $root.Values.extraLabels $own) }}
 {{- end }}
 
-{{- define "rook-clusterset.image" }}
-{{- $repository := .Values.image.repository }}
-{{- with .Values.global.imageRegistry }}
-{{- $repository = printf "%s/%s" (trimSuffix "/" .) (regexReplaceAll "^([^/]*[.:][^/]*|localhost)/" $repository "") }}
+{{- /*
+Returns "true" if the chart contains the manager and everything else that global IPs need. Only an explicit false removes them, because
+the value is missing after `helm upgrade --reuse-values` from a chart that didn't have it.
+*/}}
+{{- define "rook-clusterset.manager" }}
+{{- if and .Values.enabled (ne (toString (.Values.manager).enabled) "false") }}true{{ end }}
 {{- end }}
+
+{{- /* Takes the root and the name of an image, and returns the name with global.imageRegistry as its registry. */}}
+{{- define "rook-clusterset.in-registry" }}
+{{- $name := last . }}
+{{- with (first .).Values.global.imageRegistry }}
+{{- $name = printf "%s/%s" (trimSuffix "/" .) (regexReplaceAll "^([^/]*[.:][^/]*|localhost)/" $name "") }}
+{{- end }}
+{{- $name }}
+{{- end }}
+
+{{- define "rook-clusterset.image" }}
+{{- $repository := include "rook-clusterset.in-registry" (list . .Values.image.repository) }}
 {{- with .Values.image.digest }}
 {{- printf "%s@%s" $repository . }}
 {{- else }}
@@ -33,15 +47,20 @@
 {{- end }}
 
 {{- /* Returns "true" if a part of the monitoring is enabled: by its own switch, or else by monitoring.enabled. */}}
+{{- define "rook-clusterset.monitoring-part" }}
+{{- $monitoring := (first .).Values.monitoring }}
+{{- if dig (last .) "enabled" $monitoring.enabled $monitoring }}true{{ end }}
+{{- end }}
+
+{{- /* Returns "true" if the chart contains that part of the monitoring for the manager. */}}
 {{- define "rook-clusterset.monitors" }}
-{{- $values := (first .).Values }}
-{{- if and $values.enabled (dig (last .) "enabled" $values.monitoring.enabled $values.monitoring) }}true{{ end }}
+{{- if include "rook-clusterset.manager" (first .) }}{{ include "rook-clusterset.monitoring-part" . }}{{ end }}
 {{- end }}
 
 {{- /* Returns "true" if the chart contains the MutatingAdmissionPolicies. `helm template` does not know the kinds of the cluster. */}}
 {{- define "rook-clusterset.mutating-policies" }}
 {{- $served := .Capabilities.APIVersions.Has "admissionregistration.k8s.io/v1/MutatingAdmissionPolicy" }}
-{{- if and .Values.enabled (or $served (.Values.keepAddresses).force) }}true{{ end }}
+{{- if and (include "rook-clusterset.manager" .) (or $served (.Values.keepAddresses).force) }}true{{ end }}
 {{- end }}
 
 {{- define "rook-clusterset.validate" }}

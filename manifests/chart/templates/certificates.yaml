@@ -1,4 +1,4 @@
-{{- if .Values.enabled }}
+{{- if include "rook-clusterset.manager" . }}
 apiVersion: cert-manager.io/v1
 kind: Issuer
 metadata:

@@ -1,4 +1,4 @@
-{{- if and .Values.enabled .Values.monitoring.enabled }}
+{{- if and (include "rook-clusterset.manager" .) .Values.monitoring.enabled }}
 apiVersion: v1
 kind: ConfigMap
 metadata:

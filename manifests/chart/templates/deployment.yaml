@@ -1,4 +1,4 @@
-{{- if .Values.enabled }}
+{{- if include "rook-clusterset.manager" . }}
 {{- include "rook-clusterset.validate" . }}
 {{- include "rook-clusterset.validate-load-balancer" . }}
 apiVersion: apps/v1

@@ -1,5 +1,5 @@
 {{- /* controller-gen writes the file from api/v1alpha1. */}}
-{{- if .Values.enabled }}
+{{- if include "rook-clusterset.manager" . }}
 {{- $crd := .Files.Get "files/rook-clusterset.io_monmoves.yaml" | fromYaml }}
 {{- $_ := set $crd.metadata "labels" (include "rook-clusterset.labels" . | fromYaml) }}
 {{ toYaml $crd }}

@@ -1,4 +1,4 @@
-{{- if and .Values.enabled .Values.createNamespace }}
+{{- if and (include "rook-clusterset.manager" .) .Values.createNamespace }}
 {{- $level := .Values.hostNetwork | ternary "privileged" "restricted" }}
 {{- $security := dict }}
 {{- range list "enforce" "audit" "warn" }}

@@ -1,5 +1,5 @@
 {{- /* With one replica, it would block the drain of the node. */}}
-{{- if and .Values.enabled (gt (int .Values.replicas) 1) }}
+{{- if and (include "rook-clusterset.manager" .) (gt (int .Values.replicas) 1) }}
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

@@ -1,4 +1,4 @@
-{{- if .Values.enabled }}
+{{- if include "rook-clusterset.manager" . }}
 # The leader only patches metadata, but another admission policy can change more in the same write, and an admin can have written a moment
 # before. Only the API server sees the object that is about to be stored, so these two checks can't be made in the manager.
 apiVersion: admissionregistration.k8s.io/v1

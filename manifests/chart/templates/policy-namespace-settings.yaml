@@ -1,4 +1,4 @@
-{{- if .Values.enabled }}
+{{- if include "rook-clusterset.manager" . }}
 # A wrong key would be ignored, and its default can be the opposite of what the admin means. So this policy denies the whole write. It only
 # checks keys that change, so that a namespace with an older mistake can still be repaired and deleted. The leader reports such a mistake.
 apiVersion: admissionregistration.k8s.io/v1

@@ -1,4 +1,4 @@
-{{- if .Values.enabled }}
+{{- if include "rook-clusterset.manager" . }}
 # rook-clusterset has no rights in a namespace that the installation doesn't name, and its webhook isn't called there. So this policy
 # keeps such a namespace from being enabled. If one was enabled before the installation changed, it keeps Rook from restarting the daemons
 # without their global IPs, until an admin names the namespace again or disables it.

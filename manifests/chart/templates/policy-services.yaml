@@ -1,4 +1,4 @@
-{{- if .Values.enabled }}
+{{- if include "rook-clusterset.manager" . }}
 # kube-proxy sends the traffic for the external IPs and the LoadBalancer addresses of a Service to its pods, from every namespace and on
 # every node. RBAC can't limit these addresses, so this policy does. Only an installation with ranges uses CEL's functions for addresses,
 # because Kubernetes 1.30 rejects them.

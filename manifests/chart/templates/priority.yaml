@@ -1,4 +1,4 @@
-{{- if .Values.enabled }}
+{{- if include "rook-clusterset.manager" . }}
 # While the webhook holds a write of Rook, the write occupies a seat of its priority level in the API server. rook-clusterset has its own
 # level, because its requests end these holds and must not queue behind them.
 apiVersion: flowcontrol.apiserver.k8s.io/v1

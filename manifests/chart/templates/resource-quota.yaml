@@ -1,5 +1,5 @@
 {{- /* Some clusters allow the system priority classes outside of kube-system only with such a quota. */}}
-{{- if and .Values.enabled (hasPrefix "system-" (default "" .Values.priorityClassName)) }}
+{{- if and (include "rook-clusterset.manager" .) (hasPrefix "system-" (default "" .Values.priorityClassName)) }}
 apiVersion: v1
 kind: ResourceQuota
 metadata:

@@ -1,4 +1,4 @@
-{{- if .Values.enabled }}
+{{- if include "rook-clusterset.manager" . }}
 apiVersion: v1
 kind: ServiceAccount
 metadata:

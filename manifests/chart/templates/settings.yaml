@@ -1,4 +1,4 @@
-{{- if .Values.enabled }}
+{{- if include "rook-clusterset.manager" . }}
 # The leader writes its settings here, and the commands read them. A change has no effect.
 apiVersion: v1
 kind: ConfigMap

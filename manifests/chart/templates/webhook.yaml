@@ -1,4 +1,4 @@
-{{- if .Values.enabled }}
+{{- if include "rook-clusterset.manager" . }}
 # Except for the heartbeat, the webhooks only match objects with addresses of daemons, in namespaces that the installation names and
 # that are enabled. Pods and ReplicaSets are not matched.
 # Objects without a suitable label are matched by their name, which a request with generateName does not have.

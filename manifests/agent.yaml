@@ -1,0 +1,325 @@
+# The volume agent, generated from manifests/chart by `go generate`. It needs Rook, but not install.yaml.
+# To name other pools, see docs/volume-agent.md.
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: rook-clusterset-agent
+  namespace: "rook-ceph"
+  labels:
+    app.kubernetes.io/name: rook-clusterset-agent
+    app.kubernetes.io/version: v0.1.0
+automountServiceAccountToken: false
+---
+# The ValidatingAdmissionPolicy rook-clusterset-agent narrows the rights to write PVs and PVCs.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: rook-clusterset-agent
+  labels:
+    app.kubernetes.io/name: rook-clusterset-agent
+    app.kubernetes.io/version: v0.1.0
+rules:
+  # The labels of a namespace ask for protection, or allow standby PVCs.
+  - apiGroups: [""]
+    resources: [namespaces]
+    verbs: [list]
+  # The agent creates standby PVCs and keeps them up to date. It deletes the standby PVC of a released volume.
+  - apiGroups: [""]
+    resources: [persistentvolumeclaims]
+    verbs: [get, list, create, patch, delete]
+  # It creates standby PVs, and sets the reclaim policy of protected ones to Retain.
+  - apiGroups: [""]
+    resources: [persistentvolumes]
+    verbs: [get, list, create, patch]
+  # It builds PVs from the local StorageClasses. VolumeAttachments, pods and nodes show whether a volume is in use, and where.
+  - apiGroups: [storage.k8s.io]
+    resources: [storageclasses, volumeattachments]
+    verbs: [list]
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [list]
+  - apiGroups: [""]
+    resources: [nodes]
+    verbs: [get]
+  # It doesn't touch a volume that has a VolumeReplication.
+  - apiGroups: [replication.storage.openshift.io]
+    resources: [volumereplications]
+    verbs: [list]
+  # A PVC that can't be protected gets an Event with the remedy.
+  - apiGroups: [""]
+    resources: [events]
+    verbs: [create]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: rook-clusterset-agent
+  labels:
+    app.kubernetes.io/name: rook-clusterset-agent
+    app.kubernetes.io/version: v0.1.0
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: rook-clusterset-agent
+subjects:
+  - kind: ServiceAccount
+    name: rook-clusterset-agent
+    namespace: "rook-ceph"
+---
+# The agent shares its locks with the volume commands. RBAC can't limit create to a name, so the policy does that.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: rook-clusterset-agent
+  namespace: "rook-ceph"
+  labels:
+    app.kubernetes.io/name: rook-clusterset-agent
+    app.kubernetes.io/version: v0.1.0
+rules:
+  - apiGroups: [""]
+    resources: [configmaps]
+    verbs: [create]
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [rook-clusterset-volume-locks]
+    verbs: [get, update, patch, delete]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: rook-clusterset-agent
+  namespace: "rook-ceph"
+  labels:
+    app.kubernetes.io/name: rook-clusterset-agent
+    app.kubernetes.io/version: v0.1.0
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: rook-clusterset-agent
+subjects:
+  - kind: ServiceAccount
+    name: rook-clusterset-agent
+    namespace: "rook-ceph"
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: rook-clusterset-agent
+  namespace: "rook-ceph"
+  labels:
+    app.kubernetes.io/name: rook-clusterset-agent
+    app.kubernetes.io/version: v0.1.0
+spec:
+  # The agent has no leader election, so an update stops the old pod first.
+  replicas: 1
+  strategy:
+    type: Recreate
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: rook-clusterset-agent
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: rook-clusterset-agent
+        app.kubernetes.io/version: v0.1.0
+      annotations:
+        kubectl.kubernetes.io/default-container: agent
+    spec:
+      serviceAccountName: rook-clusterset-agent
+      automountServiceAccountToken: true
+      enableServiceLinks: false
+      nodeSelector:
+        kubernetes.io/os: linux
+      securityContext:
+        runAsNonRoot: true
+        # Ceph's image would run as root. Remove both IDs on OpenShift, which assigns its own.
+        runAsUser: 65532
+        runAsGroup: 65532
+        seccompProfile:
+          type: RuntimeDefault
+      initContainers:
+        # The agent needs Ceph's libraries, so the program copies itself to where Ceph's image can run it.
+        - name: copy
+          image: ghcr.io/rook-clusterset/rook-clusterset:v0.1.0
+          imagePullPolicy: IfNotPresent
+          args:
+            - agent
+            - --copy-to=/agent/rook-clusterset
+          resources:
+            limits:
+              memory: 512Mi
+            requests:
+              cpu: 50m
+              memory: 128Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          volumeMounts:
+            - name: program
+              mountPath: /agent
+      containers:
+        - name: agent
+          image: quay.io/ceph/ceph:v20.2.4
+          imagePullPolicy: IfNotPresent
+          command: [/agent/rook-clusterset]
+          args:
+            - agent
+            - --namespace=rook-ceph
+            - --pool=replicapool
+            - --period=30s
+            - --max-first-copies=3
+            - --verify-interval=168h
+            - --verify-rate=20Mi
+          ports:
+            - name: metrics
+              containerPort: 8080
+          livenessProbe:
+            httpGet:
+              path: /healthz
+              port: metrics
+            initialDelaySeconds: 10
+            periodSeconds: 20
+            timeoutSeconds: 5
+          readinessProbe:
+            httpGet:
+              path: /healthz
+              port: metrics
+            periodSeconds: 10
+            timeoutSeconds: 5
+          resources:
+            limits:
+              memory: 512Mi
+            requests:
+              cpu: 50m
+              memory: 128Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          volumeMounts:
+            - name: program
+              mountPath: /agent
+              readOnly: true
+            - name: local
+              mountPath: /etc/agent/local
+              readOnly: true
+            - name: peer
+              mountPath: /etc/agent/peer
+              readOnly: true
+            - name: tmp
+              mountPath: /tmp
+      volumes:
+        - name: program
+          emptyDir: {}
+        - name: tmp
+          emptyDir: {}
+        # These Secrets aren't optional, so the pod waits until Rook has created the key.
+        - name: local
+          projected:
+            sources:
+              - secret:
+                  name: rook-ceph-client-rook-clusterset-agent
+                  items:
+                    - key: userID
+                      path: userID
+                    - key: userKey
+                      path: userKey
+              - secret:
+                  name: rook-ceph-config
+                  items:
+                    - key: mon_host
+                      path: mon_host
+        # `kubectl rook-clusterset connect` writes this Secret, and the kubelet then adds its files to the running pod.
+        - name: peer
+          secret:
+            secretName: rook-clusterset-agent-peer
+            optional: true
+---
+# Rook creates this Ceph user, and stores its key in the Secret rook-ceph-client-rook-clusterset-agent.
+apiVersion: ceph.rook.io/v1
+kind: CephClient
+metadata:
+  name: rook-clusterset-agent
+  namespace: "rook-ceph"
+  labels:
+    app.kubernetes.io/name: rook-clusterset-agent
+    app.kubernetes.io/version: v0.1.0
+spec:
+  caps:
+    mon: profile rbd
+    osd: profile rbd pool=replicapool
+    # The mgr keeps the snapshot schedules.
+    mgr: profile rbd pool=replicapool
+---
+# RBAC can only allow the agent to write all PVs and PVCs or none. That would include a PV for a directory of a node, for example.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: rook-clusterset-agent
+  labels:
+    app.kubernetes.io/name: rook-clusterset-agent
+    app.kubernetes.io/version: v0.1.0
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [""]
+        apiVersions: [v1]
+        resources: [persistentvolumes]
+        operations: [CREATE, UPDATE]
+      - apiGroups: [""]
+        apiVersions: [v1]
+        resources: [persistentvolumeclaims]
+        operations: [CREATE, DELETE]
+      - apiGroups: [""]
+        apiVersions: [v1]
+        resources: [configmaps]
+        operations: [CREATE]
+  matchConditions:
+    - name: service-account
+      expression: request.userInfo.username == 'system:serviceaccount:rook-ceph:rook-clusterset-agent'
+  variables:
+    - name: writesPV
+      expression: request.kind.kind == 'PersistentVolume'
+    - name: createsPVC
+      expression: request.kind.kind == 'PersistentVolumeClaim' && request.operation == 'CREATE'
+    - name: deletesPVC
+      expression: request.kind.kind == 'PersistentVolumeClaim' && request.operation == 'DELETE'
+  validations:
+    - expression: >-
+        !variables.writesPV || dyn(object).spec.?csi.?driver.orValue('').endsWith('rbd.csi.ceph.com')
+      message: the volume agent may only write PVs of Ceph's RBD CSI driver
+    - expression: >-
+        !variables.writesPV || dyn(object).spec.persistentVolumeReclaimPolicy == 'Retain'
+      message: the volume agent may only write PVs with the reclaim policy Retain
+    - expression: >-
+        !variables.writesPV || dyn(object).metadata.?annotations[?'rook-clusterset.io/snapshot-interval'].hasValue()
+      message: the volume agent may only write protected PVs, which have the annotation rook-clusterset.io/snapshot-interval
+    - expression: >-
+        !variables.createsPVC || ['rook-clusterset.io/protect', 'rook-clusterset.io/standby'].exists(label,
+        dyn(namespaceObject).metadata.?labels[?label].orValue('') == 'true')
+      message: the volume agent may only create PVCs in a namespace with the label rook-clusterset.io/protect=true or rook-clusterset.io/standby=true
+    # Without volumeName, the provisioner would create a new volume.
+    - expression: >-
+        !variables.createsPVC || dyn(object).spec.?volumeName.orValue('') != ''
+      message: the volume agent may only create PVCs that name their PV in spec.volumeName
+    - expression: >-
+        !variables.deletesPVC || dyn(oldObject).metadata.?annotations[?'rook-clusterset.io/released'].hasValue()
+      message: the volume agent may only delete PVCs with the annotation rook-clusterset.io/released
+    # Rook takes its settings from ConfigMaps in the same namespace, and some of them don't have to exist.
+    - expression: request.kind.kind != 'ConfigMap' || request.name == 'rook-clusterset-volume-locks'
+      message: the volume agent may only create the ConfigMap rook-clusterset-volume-locks
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: rook-clusterset-agent
+  labels:
+    app.kubernetes.io/name: rook-clusterset-agent
+    app.kubernetes.io/version: v0.1.0
+spec:
+  policyName: rook-clusterset-agent
+  validationActions: [Deny]
