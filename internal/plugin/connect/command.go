@@ -55,8 +55,11 @@ func Command(version string) *cobra.Command {
 			"For a pool, the command sets rbd_mirroring_delete_delay to 7 days, unless you have already set it. If " +
 			"connecting would make Ceph delete a copy whose original is missing from the other cluster, the command " +
 			"stops. To accept the loss of such a copy, name it with --give-up.\n" +
-			"The exit code is 0 if mirroring works, 1 if a cluster has a problem or --dry-run finds a token to " +
-			"renew, and 2 for any other error.",
+			"If the volume agent is installed in both clusters, the command also gives each agent a read-only key " +
+			"for the other cluster, even for a one-way mirror. Running it again renews these keys, which doesn't " +
+			"restart anything.\n" +
+			"The exit code is 0 if mirroring works, 1 if a cluster has a problem or --dry-run finds a token or key " +
+			"to renew, and 2 for any other error.",
 		Example: "  " + output.Program + " connect east west -n rook-ceph --pool replicapool\n" +
 			"  # Mirror a file system. This overwrites its files in west.\n" +
 			"  " + output.Program + " connect east west -n rook-ceph --filesystem myfs --from east\n" +
@@ -174,10 +177,7 @@ func (o connectOptions) run(cmd *cobra.Command, contexts []string) error {
 	if err != nil {
 		return err
 	}
-	if o.dryRun {
-		return printDryRun(cmd, links)
-	}
-	if !o.skipChecks {
+	if !o.dryRun && !o.skipChecks {
 		if err := o.checkBoth(cmd, first, second, links); err != nil {
 			return err
 		}
@@ -185,11 +185,32 @@ func (o connectOptions) run(cmd *cobra.Command, contexts []string) error {
 			return err
 		}
 	}
+	keys, err := o.planKeys(cmd, first, second)
+	if err != nil {
+		return err
+	}
+	if o.dryRun {
+		return printDryRun(cmd, links, keys)
+	}
 	printChanges(cmd, links, "")
+	printKeyChanges(cmd, keys, links, "")
 	wait := waitUntilReady(cmd, o.timeout)
 	if err := Apply(cmd.Context(), links, wait); err != nil {
 		return err
 	}
+	// Mirroring and the agents' keys don't depend on each other, so a problem with one doesn't hold up the other.
+	keysErr := keys.apply(cmd.Context(), wait)
+	if err := verifyAndPrint(cmd, links, wait); err != nil {
+		if keysErr != nil {
+			output.PrintText(cmd.ErrOrStderr(), "WARNING: ", keysErr.Error())
+		}
+		return err
+	}
+	return keysErr
+}
+
+// verifyAndPrint waits until the mirrors work, and prints the result for each link.
+func verifyAndPrint(cmd *cobra.Command, links []*Link, wait Wait) error {
 	unchecked, err := Verify(links, wait)
 	if err != nil {
 		return err
@@ -300,10 +321,16 @@ func printChanges(cmd *cobra.Command, links []*Link, word string) (changed int) 
 	return changed
 }
 
-func printDryRun(cmd *cobra.Command, links []*Link) error {
-	if changed := printChanges(cmd, links, "would"); changed > 0 {
+func printDryRun(cmd *cobra.Command, links []*Link, keys keyExchange) error {
+	changed := printChanges(cmd, links, "would")
+	keysChange := printKeyChanges(cmd, keys, links, "would")
+	if changed > 0 {
 		return output.Unhealthy(fmt.Errorf("%d of %d mirrors need a change: run this command without --dry-run",
 			changed, len(links)))
+	}
+	if keysChange {
+		return output.Unhealthy(errors.New("the keys of the volume agents need a change: run this command without " +
+			"--dry-run"))
 	}
 	return nil
 }

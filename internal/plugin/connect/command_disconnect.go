@@ -26,6 +26,8 @@ func DisconnectCommand(version string) *cobra.Command {
 			"The command doesn't delete any images. However, when you later connect a new peer, Ceph deletes every " +
 			"unpromoted copy whose original doesn't exist in that peer. The command therefore stops if it finds a " +
 			"copy that is at risk. Fail that volume over first, or accept its loss with --give-up.\n" +
+			"If you use the volume agent, the peer's agent loses its read access to these pools. With the last of " +
+			"the agent's pools, the command revokes the peer's key and deletes the local agent's key for the peer.\n" +
 			"Rook's toolbox must be running. If the command is interrupted, you can safely run it again.",
 		Example: "  " + output.Program + " disconnect east west -n rook-ceph --pool replicapool\n" +
 			"  # Disconnect west after east was lost.\n" +
@@ -88,6 +90,10 @@ func (o connectOptions) disconnect(cmd *cobra.Command, contexts []string) error 
 	if err != nil {
 		return err
 	}
+	revocations, err := planRevocations(cmd.Context(), removals)
+	if err != nil {
+		return err
+	}
 	word := ""
 	if o.dryRun {
 		word = "would"
@@ -102,11 +108,22 @@ func (o connectOptions) disconnect(cmd *cobra.Command, contexts []string) error 
 					"rbd-mirror in this cluster", r))
 		}
 	}
+	for _, r := range revocations {
+		for _, change := range r.changes() {
+			output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: %s %s", r, word, change))
+		}
+	}
 	if o.dryRun {
 		return nil
 	}
-	if err := Disconnect(cmd.Context(), removals, waitUntilReady(cmd, o.timeout)); err != nil {
+	wait := waitUntilReady(cmd, o.timeout)
+	if err := Disconnect(cmd.Context(), removals, wait); err != nil {
 		return err
+	}
+	for _, r := range revocations {
+		if err := r.apply(cmd.Context(), wait); err != nil {
+			return err
+		}
 	}
 	output.PrintText(cmd.OutOrStdout(), "", "Disconnected.")
 	return nil

@@ -197,9 +197,7 @@ func PoolLinks(ctx context.Context, tokens [2]Issued, from string) ([]*Link, err
 
 // checkKeyType returns an error if the Ceph of the importer cannot read the key of the token.
 func checkKeyType(issued Issued, importer Site) error {
-	// A key begins with its type, and 2 is aes256k.
-	key, _ := base64.StdEncoding.DecodeString(issued.Token.field(keyField))
-	if !bytes.HasPrefix(key, []byte{2, 0}) || readsAES256K(importer.CephVersion) {
+	if !isAES256K(issued.Token.field(keyField)) || readsAES256K(importer.CephVersion) {
 		return nil
 	}
 	remedy := "Upgrade it to 19.2.6, 20.2.4 or later"
@@ -209,6 +207,12 @@ func checkKeyType(issued Issued, importer Site) error {
 	}
 	return fmt.Errorf("the token of %s has a key of the type aes256k, which Ceph %s in %s cannot read. %s",
 		issued.Issuer.Name, importer.CephVersion, importer.Name, remedy)
+}
+
+// isAES256K returns whether a CephX key has the type aes256k. A key begins with its type, and that one is 2.
+func isAES256K(key string) bool {
+	decoded, _ := base64.StdEncoding.DecodeString(key)
+	return bytes.HasPrefix(decoded, []byte{2, 0})
 }
 
 // readsAES256K has the releases that Rook 1.20.6 knows (pkg/daemon/ceph/client/auth.go). An unknown one counts as new.
