@@ -44,7 +44,10 @@ func TestTheDesignNamesEachAnnotationAndLabelAndNoOther(t *testing.T) {
 	named := firstColumn(read(t, "design.md"), nameRow)
 	// The reference has these.
 	for _, key := range settings.Keys() {
-		named = append(named, key.Name)
+		// The design has some of them too, because other kinds of objects also have them.
+		if !slices.Contains(named, key.Name) {
+			named = append(named, key.Name)
+		}
 	}
 	require.ElementsMatch(t, namesOfOurDomain(t), named)
 }
@@ -341,8 +344,13 @@ func directories(t *testing.T, parent string) []string {
 // namesOfOurDomain returns the labels and annotations of rook-clusterset in package v1alpha1.
 func namesOfOurDomain(t *testing.T) []string {
 	t.Helper()
-	labels := filepath.Join(root, "api", "v1alpha1", "labels.go")
-	file, err := parser.ParseFile(token.NewFileSet(), labels, nil, 0)
+	return slices.Concat(namesIn(t, "labels.go"), namesIn(t, "agent.go"))
+}
+
+// namesIn returns the labels and annotations of rook-clusterset in one file of package v1alpha1.
+func namesIn(t *testing.T, name string) []string {
+	t.Helper()
+	file, err := parser.ParseFile(token.NewFileSet(), filepath.Join(root, "api", "v1alpha1", name), nil, 0)
 	require.NoError(t, err)
 	var names []string
 	ast.Inspect(file, func(node ast.Node) bool {
