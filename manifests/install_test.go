@@ -72,6 +72,18 @@ configMapGenerator:
 	}
 }
 
+func TestMonitoringOfTheAgentNeedsNoOverlay(t *testing.T) {
+	resources, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(filesys.MakeFsOnDisk(), "agent-monitoring")
+	require.NoError(t, err)
+	var kinds []string
+	for _, resource := range resources.Resources() {
+		require.Equal(t, "rook-ceph", resource.GetNamespace(), resource.GetName())
+		kinds = append(kinds, resource.GetKind())
+	}
+	require.ElementsMatch(t,
+		[]string{"Service", "ServiceMonitor", "PrometheusRule", "Role", "RoleBinding", "ConfigMap"}, kinds)
+}
+
 func TestOverlayWithAnotherNamespaceFails(t *testing.T) {
 	_, err := kustomize(t, "namespace: storage")
 	require.ErrorContains(t, err, "remove-namespace-from-the-kustomization-or-use-the-helm-chart")

@@ -32,13 +32,11 @@ var (
 	histogramSuffix = regexp.MustCompile(`_(bucket|sum|count)$`)
 )
 
-// alertRules returns the spec of the PrometheusRule, which is a valid rule file, and its alerts.
-func alertRules(t *testing.T) (text []byte, alerts []map[string]any) {
-	t.Helper()
-	return alertRulesIn(t, "monitoring")
-}
+// runbooks has each directory with rules and a dashboard, and the page that explains its alerts.
+var runbooks = map[string]string{"monitoring": "alerts.md", "agent-monitoring": "volume-monitoring.md"}
 
-func alertRulesIn(t *testing.T, directory string) (text []byte, alerts []map[string]any) {
+// alertRules returns the spec of the directory's PrometheusRule, which is a valid rule file, and its alerts.
+func alertRules(t *testing.T, directory string) (text []byte, alerts []map[string]any) {
 	t.Helper()
 	file, err := os.ReadFile(directory + "/prometheus-rule.yaml")
 	require.NoError(t, err)
@@ -112,17 +110,21 @@ type threshold struct {
 	Value float64
 }
 
-func panels(t *testing.T) []panel {
+// panels returns the panels of all dashboards.
+func panels(t *testing.T) (found []panel) {
 	t.Helper()
-	text, err := os.ReadFile("monitoring/dashboard.json")
-	require.NoError(t, err)
-	var dashboard struct{ Panels []panel }
-	require.NoError(t, json.Unmarshal(text, &dashboard))
-	require.NotEmpty(t, dashboard.Panels)
-	return dashboard.Panels
+	for directory := range runbooks {
+		text, err := os.ReadFile(directory + "/dashboard.json")
+		require.NoError(t, err)
+		var dashboard struct{ Panels []panel }
+		require.NoError(t, json.Unmarshal(text, &dashboard))
+		require.NotEmpty(t, dashboard.Panels)
+		found = append(found, dashboard.Panels...)
+	}
+	return found
 }
 
-// queries returns the queries of the dashboard.
+// queries returns the queries of all dashboards.
 func queries(t *testing.T) (found []string) {
 	t.Helper()
 	for _, p := range panels(t) {
@@ -152,7 +154,11 @@ func TestNoDataIsNotGreen(t *testing.T) {
 
 // The Prometheus of OpenShift gives each series the namespace of the pod, and renames the label of the metric.
 func TestEachGroupingByNamespaceWorksOnOpenShift(t *testing.T) {
-	rules, _ := alertRules(t)
+	var rules []byte
+	for directory := range runbooks {
+		spec, _ := alertRules(t, directory)
+		rules = append(rules, spec...)
+	}
 	text := strings.Join(strings.Fields(string(rules)+strings.Join(queries(t), " ")), " ")
 	groupings := regexp.MustCompile(`(by|on) \(namespace[^)]*\)`).FindAllString(text, -1)
 	require.NotEmpty(t, groupings)
@@ -166,9 +172,11 @@ func TestAlertsAndDashboardUseExactlyTheRegisteredMetrics(t *testing.T) {
 	names := registeredMetrics(t)
 	require.Contains(t, names, "rook_clusterset_admissions_total")
 	expressions := queries(t)
-	_, alerts := alertRules(t)
-	for _, alert := range alerts {
-		expressions = append(expressions, alert["expr"].(string))
+	for directory := range runbooks {
+		_, alerts := alertRules(t, directory)
+		for _, alert := range alerts {
+			expressions = append(expressions, alert["expr"].(string))
+		}
 	}
 	used := map[string]bool{}
 	for _, expression := range expressions {
@@ -186,12 +194,19 @@ func TestAlertsAndDashboardUseExactlyTheRegisteredMetrics(t *testing.T) {
 }
 
 func TestEachAlertHasARunbookAndATest(t *testing.T) {
-	page, err := os.ReadFile("../docs/alerts.md")
+	for directory, runbook := range runbooks {
+		t.Run(directory, func(t *testing.T) { testRunbooks(t, directory, runbook) })
+	}
+}
+
+func testRunbooks(t *testing.T, directory, runbook string) {
+	t.Helper()
+	page, err := os.ReadFile("../docs/" + runbook)
 	require.NoError(t, err)
-	testCases, err := os.ReadFile("monitoring/testdata/rules_test.yaml")
+	testCases, err := os.ReadFile(directory + "/testdata/rules_test.yaml")
 	require.NoError(t, err)
 	var named []string
-	_, alerts := alertRules(t)
+	_, alerts := alertRules(t, directory)
 	for _, alert := range alerts {
 		name := alert["alert"].(string)
 		named = append(named, name)
@@ -200,7 +215,7 @@ func TestEachAlertHasARunbookAndATest(t *testing.T) {
 		require.Contains(t, []any{"critical", "warning"}, alert["labels"].(map[string]any)["severity"], name)
 		annotations := alert["annotations"].(map[string]any)
 		require.Equal(t,
-			"https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#"+strings.ToLower(name),
+			"https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/"+runbook+"#"+strings.ToLower(name),
 			annotations["runbook_url"])
 		require.NotEmpty(t, annotations["summary"], name)
 		require.NotEmpty(t, annotations["description"], name)
@@ -214,7 +229,7 @@ func TestAlertRules(t *testing.T) {
 	if testing.Short() {
 		t.Skip("downloads promtool")
 	}
-	for _, directory := range []string{"monitoring", "volumes"} {
+	for directory := range runbooks {
 		t.Run(directory, func(t *testing.T) { testAlertRules(t, directory) })
 	}
 }
@@ -224,7 +239,7 @@ func testAlertRules(t *testing.T, directory string) {
 	programs, err := assets.Prometheus(t.Context())
 	require.NoError(t, err)
 	dir := t.TempDir()
-	text, _ := alertRulesIn(t, directory)
+	text, _ := alertRules(t, directory)
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "rules.yaml"), text, 0o600))
 	testCases, err := os.ReadFile(directory + "/testdata/rules_test.yaml")
 	require.NoError(t, err)

@@ -20,23 +20,30 @@ func main() {
 }
 
 func run(ctx context.Context) error {
-	// The chart has copies instead of symbolic links, because Flux and vendored charts lose links.
-	for _, name := range []string{"dashboard.json", "prometheus-rule.yaml", "service-monitor.yaml"} {
-		text, err := os.ReadFile(filepath.Join("manifests/monitoring", name))
-		if err != nil {
-			return err
-		}
-		if err := write(filepath.Join(chart, "files", name), string(text)); err != nil {
-			return err
-		}
-	}
-	if err := errors.Join(writeVersion(), writeSettings()); err != nil {
+	err := errors.Join(copyMonitoring("monitoring", ""), copyMonitoring("agent-monitoring", "agent-"),
+		writeVersion(), writeSettings())
+	if err != nil {
 		return err
 	}
 	if err := writeManifests(ctx); err != nil {
 		return err
 	}
 	return writePages()
+}
+
+// copyMonitoring copies the files of a directory in manifests to the chart, and adds the prefix to their names. The
+// chart has copies instead of symbolic links, because Flux and vendored charts lose links.
+func copyMonitoring(directory, prefix string) error {
+	for _, name := range []string{"dashboard.json", "prometheus-rule.yaml", "service-monitor.yaml"} {
+		text, err := os.ReadFile(filepath.Join("manifests", directory, name))
+		if err != nil {
+			return err
+		}
+		if err := write(filepath.Join(chart, "files", prefix+name), string(text)); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func writePages() error {

@@ -1,0 +1,299 @@
+# Input of `promtool test rules`. A Go test copies the rules to rules.yaml. Each series has one sample a minute.
+rule_files: [rules.yaml]
+evaluation_interval: 1m
+tests:
+  - name: a protected volume
+    interval: 1m
+    input_series:
+      - {series: 'rook_clusterset_agent_last_round_timestamp_seconds{pod="a"}', values: 1+60x2000}
+      - {series: 'rook_clusterset_volume_state{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a",state="protected"}', values: 1x120}
+      - {series: 'rook_clusterset_volume_copy_age_seconds{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a"}', values: 899x120}
+      - {series: 'rook_clusterset_volume_snapshot_interval_seconds{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a"}', values: 300x120}
+      - {series: 'rook_clusterset_volume_verification_different{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a"}', values: 0x120}
+      - {series: 'rook_clusterset_volume_verification_due_timestamp_seconds{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a"}', values: 0x120}
+    promql_expr_test:
+      - expr: count(last_over_time(ALERTS{alertstate="firing"}[2h])) or vector(0)
+        eval_time: 2h
+        exp_samples: [{labels: '{}', value: 0}]
+
+  - name: a released volume whose copy differed, and its successor
+    interval: 1m
+    input_series:
+      - {series: 'rook_clusterset_agent_last_round_timestamp_seconds{pod="a"}', values: 1+60x2000}
+      - {series: 'rook_clusterset_volume_state{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a",state="released"}', values: 1x120}
+      - {series: 'rook_clusterset_volume_verification_different{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a"}', values: 1x120}
+      - {series: 'rook_clusterset_volume_state{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-2",pod="a",state="protected"}', values: 1x120}
+      - {series: 'rook_clusterset_volume_verification_different{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-2",pod="a"}', values: 0x120}
+    promql_expr_test:
+      - expr: count(last_over_time(ALERTS{alertstate="firing"}[2h])) or vector(0)
+        eval_time: 2h
+        exp_samples: [{labels: '{}', value: 0}]
+
+  - name: a PVC that can't be protected until its cause is fixed
+    interval: 1m
+    input_series:
+      - {series: 'rook_clusterset_agent_last_round_timestamp_seconds{pod="a"}', values: 1+60x2000}
+      - {series: 'rook_clusterset_volume_state{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a",state="unprotected"}', values: 1x29 stale}
+      - {series: 'rook_clusterset_volume_state{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a",state="protected"}', values: _x30 1x30}
+    alert_rule_test:
+      - {alertname: VolumeNotProtected, eval_time: 14m, exp_alerts: []}
+      - alertname: VolumeNotProtected
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: shop, persistentvolumeclaim: data}
+            exp_annotations: &VolumeNotProtected
+              summary: A PVC that should be protected isn't
+              description: PVC shop/data may not survive the loss of its cluster. Its Events and `kubectl rook-clusterset volume status` show why.
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/volume-monitoring.md#volumenotprotected
+      - {alertname: VolumeNotProtected, eval_time: 30m, exp_alerts: []}
+
+  - name: changes between bad states don't reset the timer
+    interval: 1m
+    input_series:
+      - {series: 'rook_clusterset_agent_last_round_timestamp_seconds{pod="a"}', values: 1+60x2000}
+      - {series: 'rook_clusterset_volume_state{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a",state="unprotected"}', values: 1x3 stale}
+      - {series: 'rook_clusterset_volume_state{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a",state="pending"}', values: _x4 1x3 stale}
+      - {series: 'rook_clusterset_volume_state{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a",state="unknown"}', values: _x8 1x3 stale}
+      - {series: 'rook_clusterset_volume_state{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a",state="problem"}', values: _x12 1x30}
+    alert_rule_test:
+      - {alertname: VolumeNotProtected, eval_time: 14m, exp_alerts: []}
+      - alertname: VolumeNotProtected
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: shop, persistentvolumeclaim: data}
+            exp_annotations: *VolumeNotProtected
+
+  - name: a first copy that takes five hours
+    interval: 1m
+    input_series:
+      - {series: 'rook_clusterset_agent_last_round_timestamp_seconds{pod="a"}', values: 1+60x2000}
+      - {series: 'rook_clusterset_volume_state{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a",state="pending"}', values: 1x299 stale}
+      - {series: 'rook_clusterset_volume_state{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a",state="protected"}', values: _x300 1x200}
+    promql_expr_test:
+      - expr: count(last_over_time(ALERTS{alertstate="firing"}[8h])) or vector(0)
+        eval_time: 8h
+        exp_samples: [{labels: '{}', value: 0}]
+
+  - name: a first copy that never ends, with a restart of the agent
+    interval: 1m
+    input_series:
+      - {series: 'rook_clusterset_agent_last_round_timestamp_seconds{pod="a"}', values: 1+60x99 stale}
+      - {series: 'rook_clusterset_volume_state{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a",state="pending"}', values: 1x99 stale}
+      - {series: 'rook_clusterset_agent_last_round_timestamp_seconds{pod="b"}', values: _x103 6180+60x400}
+      - {series: 'rook_clusterset_volume_state{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="b",state="pending"}', values: _x103 1x400}
+    alert_rule_test:
+      - {alertname: VolumeNotProtected, eval_time: 6h14m, exp_alerts: []}
+      - alertname: VolumeNotProtected
+        eval_time: 6h15m
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: shop, persistentvolumeclaim: data}
+            exp_annotations: *VolumeNotProtected
+      - alertname: VolumeNotProtected
+        eval_time: 7h43m
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: shop, persistentvolumeclaim: data}
+            exp_annotations: *VolumeNotProtected
+
+  - name: a second full copy has its own six hours
+    interval: 1m
+    input_series:
+      - {series: 'rook_clusterset_agent_last_round_timestamp_seconds{pod="a"}', values: 1+60x2000}
+      - {series: 'rook_clusterset_volume_state{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a",state="pending"}', values: 1x59 stale _x299 1x120}
+      - {series: 'rook_clusterset_volume_state{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a",state="protected"}', values: _x60 1x299 stale}
+    promql_expr_test:
+      - expr: count(last_over_time(ALERTS{alertstate="firing"}[8h])) or vector(0)
+        eval_time: 8h
+        exp_samples: [{labels: '{}', value: 0}]
+
+  - name: each copy is measured against its own interval
+    interval: 1m
+    input_series:
+      - {series: 'rook_clusterset_agent_last_round_timestamp_seconds{pod="a"}', values: 1+60x2000}
+      - {series: 'rook_clusterset_volume_copy_age_seconds{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a"}', values: 0+60x60}
+      - {series: 'rook_clusterset_volume_snapshot_interval_seconds{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a"}', values: 300x60}
+      - {series: 'rook_clusterset_volume_copy_age_seconds{namespace="shop",persistentvolumeclaim="logs",persistentvolume="pv-2",pod="a"}', values: 0+60x60}
+      - {series: 'rook_clusterset_volume_snapshot_interval_seconds{namespace="shop",persistentvolumeclaim="logs",persistentvolume="pv-2",pod="a"}', values: 3600x60}
+    alert_rule_test:
+      - {alertname: VolumeCopyTooOld, eval_time: 20m, exp_alerts: []}
+      - alertname: VolumeCopyTooOld
+        eval_time: 21m
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: shop, persistentvolumeclaim: data}
+            exp_annotations: &VolumeCopyTooOld
+              summary: The copy of a PVC is too old
+              description: The copy of PVC shop/data is more than three snapshot intervals old, so a disaster would lose more data than planned.
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/volume-monitoring.md#volumecopytooold
+      - alertname: VolumeCopyTooOld
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: shop, persistentvolumeclaim: data}
+            exp_annotations: *VolumeCopyTooOld
+
+  - name: the peer is gone for more than a day, and then returns
+    interval: 1m
+    input_series:
+      - {series: 'rook_clusterset_agent_last_round_timestamp_seconds{pod="a"}', values: 1+60x2000}
+      - {series: 'rook_clusterset_volume_copy_age_seconds{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a"}', values: 0+60x1799 60x10}
+      - {series: 'rook_clusterset_volume_snapshot_interval_seconds{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a"}', values: 300x1810}
+    alert_rule_test:
+      - alertname: VolumeCopyTooOld
+        eval_time: 29h
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: shop, persistentvolumeclaim: data}
+            exp_annotations: *VolumeCopyTooOld
+      - {alertname: VolumeCopyTooOld, eval_time: 30h, exp_alerts: []}
+
+  - name: alerts keep firing while the agent is away, before its first round, and afterwards
+    interval: 1m
+    input_series:
+      - {series: 'rook_clusterset_agent_last_round_timestamp_seconds{pod="a"}', values: 1+60x29 stale}
+      - {series: 'rook_clusterset_volume_state{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a",state="problem"}', values: 1x29 stale}
+      - {series: 'rook_clusterset_volume_copy_age_seconds{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a"}', values: 9000x29 stale}
+      - {series: 'rook_clusterset_volume_snapshot_interval_seconds{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a"}', values: 300x29 stale}
+      - {series: 'rook_clusterset_volume_verification_different{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a"}', values: 1x29 stale}
+      - {series: 'rook_clusterset_volume_verification_due_timestamp_seconds{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a"}', values: -90000x29 stale}
+      - {series: 'rook_clusterset_agent_last_round_timestamp_seconds{pod="b"}', values: _x90 0x2 5580+60x30}
+      - {series: 'rook_clusterset_volume_state{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="b",state="problem"}', values: _x93 1x30}
+      - {series: 'rook_clusterset_volume_copy_age_seconds{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="b"}', values: _x93 9000x30}
+      - {series: 'rook_clusterset_volume_snapshot_interval_seconds{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="b"}', values: _x93 300x30}
+      - {series: 'rook_clusterset_volume_verification_different{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="b"}', values: _x93 1x30}
+      - {series: 'rook_clusterset_volume_verification_due_timestamp_seconds{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="b"}', values: _x93 -90000x30}
+    alert_rule_test:
+      - alertname: VolumeNotProtected
+        eval_time: 91m
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: shop, persistentvolumeclaim: data}
+            exp_annotations: *VolumeNotProtected
+      - alertname: VolumeCopyTooOld
+        eval_time: 91m
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: shop, persistentvolumeclaim: data}
+            exp_annotations: *VolumeCopyTooOld
+      - alertname: VolumeCopyDiffers
+        eval_time: 91m
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: shop, persistentvolumeclaim: data}
+            exp_annotations: &VolumeCopyDiffers
+              summary: The copy of a PVC has wrong data
+              description: The last verification found that the copy of PVC shop/data differs from the original. Repair it while both clusters work.
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/volume-monitoring.md#volumecopydiffers
+      - alertname: VolumeVerificationOverdue
+        eval_time: 91m
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: shop, persistentvolumeclaim: data}
+            exp_annotations: &VolumeVerificationOverdue
+              summary: The verification of a copy is overdue
+              description: The copy of PVC shop/data was due to be verified more than a day ago, so damage to it could go unnoticed.
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/volume-monitoring.md#volumeverificationoverdue
+      - alertname: VolumeNotProtected
+        eval_time: 94m
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: shop, persistentvolumeclaim: data}
+            exp_annotations: *VolumeNotProtected
+      - alertname: VolumeCopyTooOld
+        eval_time: 94m
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: shop, persistentvolumeclaim: data}
+            exp_annotations: *VolumeCopyTooOld
+      - alertname: VolumeCopyDiffers
+        eval_time: 94m
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: shop, persistentvolumeclaim: data}
+            exp_annotations: *VolumeCopyDiffers
+      - alertname: VolumeVerificationOverdue
+        eval_time: 94m
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: shop, persistentvolumeclaim: data}
+            exp_annotations: *VolumeVerificationOverdue
+
+  - name: an alert resolves if the new agent no longer has the volume
+    interval: 1m
+    input_series:
+      - {series: 'rook_clusterset_agent_last_round_timestamp_seconds{pod="a"}', values: 1+60x29 stale}
+      - {series: 'rook_clusterset_volume_state{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a",state="problem"}', values: 1x29 stale}
+      - {series: 'rook_clusterset_volume_copy_age_seconds{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a"}', values: 9000x29 stale}
+      - {series: 'rook_clusterset_volume_snapshot_interval_seconds{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a"}', values: 300x29 stale}
+      - {series: 'rook_clusterset_volume_verification_different{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a"}', values: 1x29 stale}
+      - {series: 'rook_clusterset_volume_verification_due_timestamp_seconds{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a"}', values: -90000x29 stale}
+      - {series: 'rook_clusterset_agent_last_round_timestamp_seconds{pod="b"}', values: _x35 2100+60x30}
+    alert_rule_test:
+      - {alertname: VolumeNotProtected, eval_time: 35m, exp_alerts: []}
+      - {alertname: VolumeCopyTooOld, eval_time: 35m, exp_alerts: []}
+      - {alertname: VolumeCopyDiffers, eval_time: 35m, exp_alerts: []}
+      - {alertname: VolumeVerificationOverdue, eval_time: 35m, exp_alerts: []}
+
+  - name: a copy differs until it is repaired
+    interval: 1m
+    input_series:
+      - {series: 'rook_clusterset_agent_last_round_timestamp_seconds{pod="a"}', values: 1+60x2000}
+      - {series: 'rook_clusterset_volume_verification_different{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a"}', values: 1x29 0x30}
+    alert_rule_test:
+      - alertname: VolumeCopyDiffers
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: shop, persistentvolumeclaim: data}
+            exp_annotations: *VolumeCopyDiffers
+      - {alertname: VolumeCopyDiffers, eval_time: 30m, exp_alerts: []}
+
+  - name: a verification is a day late
+    interval: 1m
+    input_series:
+      - {series: 'rook_clusterset_agent_last_round_timestamp_seconds{pod="a"}', values: 1+60x2000}
+      - {series: 'rook_clusterset_volume_verification_due_timestamp_seconds{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a"}', values: 3600x1600}
+    alert_rule_test:
+      - {alertname: VolumeVerificationOverdue, eval_time: 25h, exp_alerts: []}
+      - alertname: VolumeVerificationOverdue
+        eval_time: 25h16m
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: shop, persistentvolumeclaim: data}
+            exp_annotations: *VolumeVerificationOverdue
+
+  - name: OpenShift renames the namespace
+    interval: 1m
+    input_series:
+      - {series: 'rook_clusterset_agent_last_round_timestamp_seconds{pod="a"}', values: 1+60x2000}
+      - {series: 'rook_clusterset_volume_state{namespace="rook-ceph",exported_namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a",state="unprotected"}', values: 1x30}
+    alert_rule_test:
+      - alertname: VolumeNotProtected
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: rook-ceph, exported_namespace: shop, persistentvolumeclaim: data}
+            exp_annotations: *VolumeNotProtected
+
+  - name: the agent disappears
+    interval: 1m
+    input_series:
+      - {series: 'rook_clusterset_agent_last_round_timestamp_seconds{pod="a"}', values: 1+60x9 stale}
+    alert_rule_test:
+      - {alertname: VolumeAgentMissing, eval_time: 14m, exp_alerts: []}
+      - alertname: VolumeAgentMissing
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations: &VolumeAgentMissing
+              summary: The volume agent isn't working
+              description: The volume agent isn't running, can't be scraped, or has stopped completing its rounds. Ceph keeps mirroring, but new PVCs aren't protected, and the other volume alerts of this cluster can't be trusted.
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/volume-monitoring.md#volumeagentmissing
+
+  - name: the agent's rounds stop
+    interval: 1m
+    input_series:
+      - {series: 'rook_clusterset_agent_last_round_timestamp_seconds{pod="a"}', values: 0+60x10 600x30}
+    alert_rule_test:
+      - {alertname: VolumeAgentMissing, eval_time: 19m, exp_alerts: []}
+      - alertname: VolumeAgentMissing
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations: *VolumeAgentMissing
+
+  - name: the agent never completes a round
+    interval: 1m
+    input_series:
+      - {series: 'rook_clusterset_agent_last_round_timestamp_seconds{pod="a"}', values: 0x30}
+    alert_rule_test:
+      - alertname: VolumeAgentMissing
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations: *VolumeAgentMissing

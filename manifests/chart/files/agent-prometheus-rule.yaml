@@ -1,0 +1,99 @@
+# docs/volume-monitoring.md has the runbook of each alert. The rules expect the metrics of one cluster.
+#
+# An agent has no volume metrics while it is down, or before its first round. So that this neither resolves an alert nor resets its timer,
+# each rule about a PVC ends with a term that keeps its current alerts until an agent reports again. The rules also drop the labels of the
+# pod, which change with a restart.
+#
+# The Prometheus of OpenShift gives each series the namespace of the pod, and has the namespace of the PVC in exported_namespace.
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  name: rook-clusterset-agent
+  namespace: rook-ceph
+spec:
+  groups:
+    - name: rook-clusterset-volumes
+      rules:
+        - alert: VolumeNotProtected
+          # The state pending only counts if the alert is already active, or if the PVC has gone without a first copy for six hours.
+          expr: |
+            group by (namespace, exported_namespace, persistentvolumeclaim) (
+              rook_clusterset_volume_state{state=~"unprotected|problem|unknown"}
+              or
+              rook_clusterset_volume_state{state="pending"}
+                and on (namespace, exported_namespace, persistentvolumeclaim) (
+                  ALERTS{alertname="VolumeNotProtected"}
+                  or
+                  rook_clusterset_volume_state{state="pending"} offset 6h
+                    unless on (namespace, exported_namespace, persistentvolumeclaim)
+                      last_over_time(rook_clusterset_volume_state{state="protected"}[6h])
+                )
+              or
+              ALERTS{alertname="VolumeNotProtected"} unless on () rook_clusterset_agent_last_round_timestamp_seconds > 0
+            )
+          for: 15m
+          labels: {severity: critical}
+          annotations:
+            summary: A PVC that should be protected isn't
+            description: >-
+              PVC {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.persistentvolumeclaim }} may not survive the loss of
+              its cluster. Its Events and `kubectl rook-clusterset volume status` show why.
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/volume-monitoring.md#volumenotprotected
+        - alert: VolumeCopyTooOld
+          expr: |
+            group by (namespace, exported_namespace, persistentvolumeclaim) (
+              rook_clusterset_volume_copy_age_seconds > 3 * rook_clusterset_volume_snapshot_interval_seconds
+              or
+              ALERTS{alertname="VolumeCopyTooOld"} unless on () rook_clusterset_agent_last_round_timestamp_seconds > 0
+            )
+          for: 5m
+          labels: {severity: critical}
+          annotations:
+            summary: The copy of a PVC is too old
+            description: >-
+              The copy of PVC {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.persistentvolumeclaim }} is more than three
+              snapshot intervals old, so a disaster would lose more data than planned.
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/volume-monitoring.md#volumecopytooold
+        - alert: VolumeCopyDiffers
+          # A released volume isn't verified again, so its alert would never resolve. Another volume may also have taken its PVC's name.
+          expr: |
+            group by (namespace, exported_namespace, persistentvolumeclaim) (
+              rook_clusterset_volume_verification_different == 1
+                unless on (persistentvolume) rook_clusterset_volume_state{state="released"}
+              or
+              ALERTS{alertname="VolumeCopyDiffers"} unless on () rook_clusterset_agent_last_round_timestamp_seconds > 0
+            )
+          for: 5m
+          labels: {severity: critical}
+          annotations:
+            summary: The copy of a PVC has wrong data
+            description: >-
+              The last verification found that the copy of PVC
+              {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.persistentvolumeclaim }} differs from the original. Repair it
+              while both clusters work.
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/volume-monitoring.md#volumecopydiffers
+        - alert: VolumeVerificationOverdue
+          expr: |
+            group by (namespace, exported_namespace, persistentvolumeclaim) (
+              time() - rook_clusterset_volume_verification_due_timestamp_seconds > 24 * 3600
+              or
+              ALERTS{alertname="VolumeVerificationOverdue"} unless on () rook_clusterset_agent_last_round_timestamp_seconds > 0
+            )
+          for: 15m
+          labels: {severity: warning}
+          annotations:
+            summary: The verification of a copy is overdue
+            description: >-
+              The copy of PVC {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.persistentvolumeclaim }} was due to be
+              verified more than a day ago, so damage to it could go unnoticed.
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/volume-monitoring.md#volumeverificationoverdue
+        - alert: VolumeAgentMissing
+          expr: absent(time() - rook_clusterset_agent_last_round_timestamp_seconds < 5 * 60)
+          for: 5m
+          labels: {severity: critical}
+          annotations:
+            summary: The volume agent isn't working
+            description: >-
+              The volume agent isn't running, can't be scraped, or has stopped completing its rounds. Ceph keeps mirroring, but new PVCs
+              aren't protected, and the other volume alerts of this cluster can't be trusted.
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/volume-monitoring.md#volumeagentmissing
