@@ -164,7 +164,8 @@ func TestAgentOnlyCreatesTheConfigMapOfItsLocks(t *testing.T) {
 	for name, denial := range map[string]string{
 		"rook-clusterset-volume-locks": "", "rook-config-override": "may only create the ConfigMap",
 	} {
-		requireDenial(t, agent.Create(t.Context(), &corev1.ConfigMap{ObjectMeta: named("rook-ceph", name, nil)}), denial)
+		configMap := &corev1.ConfigMap{ObjectMeta: named("rook-ceph", name, nil)}
+		requireDenial(t, agent.Create(t.Context(), configMap), denial)
 	}
 }
 

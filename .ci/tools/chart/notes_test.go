@@ -29,4 +29,10 @@ func TestTheNotesAskForARangeIfTheProviderNeedsOne(t *testing.T) {
 	// The first namespace can be that of Rook's operator.
 	withTwo := notes(map[string]any{"namespaces": []any{"rook-operator", "rook-ceph"}})
 	require.Contains(t, withTwo, "plan -n NAMESPACE")
+
+	onlyAgent := notes(map[string]any{
+		"manager": map[string]any{"enabled": false}, "agent": map[string]any{"pools": []any{"replicapool"}},
+	})
+	require.Contains(t, onlyAgent, "kubectl -n rook-ceph rollout status deployment/rook-clusterset-agent")
+	require.NotContains(t, onlyAgent, "global IP")
 }
