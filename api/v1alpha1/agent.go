@@ -30,12 +30,3 @@ const (
 	// AgentMonHostKey has the addresses of the mons, in the format of Ceph's option mon_host.
 	AgentMonHostKey = "mon_host"
 )
-
-// The annotations that connect puts on the CephClient AgentReaderName and on the Secret AgentPeerSecretName. With them,
-// disconnect knows what to revoke even after the agent has been uninstalled.
-const (
-	// AgentPeerAnnotation has the fsid of the other Ceph cluster.
-	AgentPeerAnnotation = "rook-clusterset.io/peer-fsid"
-	// AgentPoolsAnnotation has the agent's pools that are mirrored with that cluster, separated by commas.
-	AgentPoolsAnnotation = "rook-clusterset.io/peer-pools"
-)

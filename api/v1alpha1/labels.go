@@ -53,6 +53,14 @@ const (
 	// the webhook. It is never stored.
 	HeartbeatLabel = "rook-clusterset.io/heartbeat"
 
+	// AgentPeerAnnotation on the CephClient and the Secret that connect creates for the volume agents has the fsid of
+	// the other Ceph cluster.
+	AgentPeerAnnotation = "rook-clusterset.io/peer-fsid"
+	// AgentPoolsAnnotation on the CephClient and the Secret that connect creates for the volume agents lists the
+	// agent's pools that are mirrored with the other cluster, separated by commas. It tells disconnect what to revoke,
+	// even after the agent has been uninstalled.
+	AgentPoolsAnnotation = "rook-clusterset.io/peer-pools"
+
 	// RestartPendingAnnotation is on the Secret with the token of a peer from its renewal until the command connect has
 	// restarted the mirror daemon. So the next run continues after an interruption.
 	RestartPendingAnnotation = "rook-clusterset.io/restart-pending"
