@@ -30,6 +30,9 @@ var (
 	DeleteManaged   = define(inCluster, "kubectl -n %s delete %s -l rook-clusterset.io/managed=true")
 	DeleteWebhooks  = define(inCluster, "kubectl delete mutatingwebhookconfiguration rook-clusterset")
 
+	DeleteAgentReader = define(inCluster, "kubectl -n %s delete cephclient rook-clusterset-agent-reader")
+	DeleteAgentSecret = define(inCluster, "kubectl -n %s delete secret rook-clusterset-agent-peer")
+
 	MirrorPool = define(inCluster,
 		`kubectl -n %s patch cephblockpool %s --type merge -p '{"spec":{"mirroring":{"enabled":true,"mode":"image"}}}'`)
 	MirrorFilesystem = define(inCluster,

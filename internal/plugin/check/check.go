@@ -1,5 +1,6 @@
 // Package check has the command check, which verifies what rook-clusterset needs in a cluster: its prerequisites, the
-// webhook, and the sources of global IPs. It changes nothing. Its last check is the diagnosis of the namespaces.
+// webhook, and the sources of global IPs. It changes nothing. It ends with the diagnosis of the namespaces, and with
+// the volume agent.
 package check
 
 import (
@@ -37,6 +38,8 @@ type Env struct {
 	ManagerNamespace string
 	// ReachesDNS is true if the clusterset DNS can be asked, which a workstation cannot do.
 	ReachesDNS bool
+	// SkipsSecrets is true if no check may send a request for a Secret, not even for its metadata.
+	SkipsSecrets bool
 	// Before is true if rook-clusterset is not installed yet.
 	Before bool
 	// Provider is the name of the only provider that the user will use, or empty.
@@ -105,7 +108,8 @@ type Report []Result
 // Page has a section for each check.
 const Page = advice.Docs + "troubleshooting.md"
 
-// Run runs all checks at the same time, or those that apply before the installation.
+// Run runs all checks at the same time, or those that apply before the installation. The results for the volume agent
+// come last, if the cluster uses it.
 func Run(ctx context.Context, env *Env) Report {
 	env.supported = sync.OnceValues(func() ([]inventory.Snapshot, error) { return env.readSupported(ctx) })
 	checks := slices.DeleteFunc(Checks(env.Resolver), func(c Check) bool { return env.Before && !c.Before })
@@ -124,7 +128,10 @@ func Run(ctx context.Context, env *Env) Report {
 		})
 	}
 	running.Wait()
-	return report
+	if env.Before {
+		return report
+	}
+	return append(report, checkAgents(ctx, env)...)
 }
 
 // unknown returns the finding for an error. For a missing right, it replaces the details of the API server by the

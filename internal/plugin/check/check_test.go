@@ -61,7 +61,7 @@ func TestEachCheckHasASectionInItsOrder(t *testing.T) {
 	for _, check := range Checks(resolver.New(balancer, providers(nil).Registered()[0])) {
 		names = append(names, check.Name)
 	}
-	require.Equal(t, names, sections)
+	require.Equal(t, append(names, AgentCheck), sections)
 }
 
 var now = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)

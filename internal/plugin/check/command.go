@@ -42,6 +42,8 @@ func Command(version string) *cobra.Command {
 			"the enabled namespaces are healthy. The results are grouped by verdict, and each problem comes with " +
 			"advice on how to fix it. The command doesn't change anything: it only reads objects, and sends dry " +
 			"runs and access reviews.\n\n" +
+			"If the volume agent is installed, the command also checks its pod, its keys and its pools. This works " +
+			"even if the agent is the only part of rook-clusterset that you have installed.\n\n" +
 			"The exit code is 0 if there are at most warnings, 1 if a check failed, 2 if a result is unknown, and " +
 			"3 while something is still in progress, such as a migration. With --strict or --uninstall, a warning " +
 			"counts as a failure.",
@@ -140,6 +142,9 @@ func (o options) checks(
 		return Run, nil
 	}
 	if !o.uninstall {
+		if hasOnlyAgent(ctx, c) {
+			return runWithoutManager, nil
+		}
 		return Run, cluster.RequireInstall(ctx, c)
 	}
 	if c.Namespace != "" {
@@ -149,6 +154,20 @@ func (o options) checks(
 	}
 	installation, err := c.ReadInstallation(ctx)
 	return func(ctx context.Context, e *Env) Report { return Uninstall(ctx, e, installation) }, err
+}
+
+// hasOnlyAgent returns whether the cluster is known to have the volume agent, and nothing of the manager.
+func hasOnlyAgent(ctx context.Context, c cluster.Connection) bool {
+	state, err := c.ReadInstallation(ctx)
+	if err != nil {
+		return false
+	}
+	if !state.IsUninstalled || state.HasWebhooks {
+		return false
+	}
+	env := NewEnv(c)
+	agents, err := env.agents(ctx, c.Namespace)
+	return err == nil && len(agents) > 0
 }
 
 // NewEnv returns the environment in which the checks examine the cluster of the connection.

@@ -39,7 +39,8 @@ func Uninstall(ctx context.Context, e *Env, o cluster.Installation) Report {
 		return append(report, uninstallResult("uninstall", unknown(err)))
 	}
 	for _, r := range all {
-		report = slices.Concat(report, r.steps(o.IsUninstalled), r.dependents(o.IsUninstalled))
+		report = slices.Concat(report, r.steps(o.IsUninstalled), r.dependents(o.IsUninstalled),
+			agentRemains(ctx, e, r.Namespace))
 	}
 	if len(report) > 0 {
 		return report

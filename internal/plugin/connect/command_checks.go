@@ -69,7 +69,8 @@ func (o connectOptions) check(cmd *cobra.Command, s site) error {
 	failed := -1
 	output.WaitFor(cmd, o.timeout, func(ctx context.Context) error {
 		env.Now = time.Now()
-		report = check.Run(ctx, &env)
+		// Mirroring doesn't need the volume agent, and the agent's checks can't pass until this command has run.
+		report = slices.DeleteFunc(check.Run(ctx, &env), isAboutAgent)
 		failed = slices.IndexFunc(report, preventsConnect)
 		if failed < 0 {
 			return nil
@@ -87,6 +88,8 @@ func (o connectOptions) check(cmd *cobra.Command, s site) error {
 	}
 	return nil
 }
+
+func isAboutAgent(r check.Result) bool { return r.Check == check.AgentCheck }
 
 // preventsConnect returns whether the result is a failure that has to be solved first. The check health also fails for
 // a stale token, for which connect is the remedy. What else it finds in the daemons stops the token or the probe.
