@@ -34,6 +34,8 @@ func Command(version string) *cobra.Command {
 			"its daemons, the mon endpoints, events, the objects that provide the global IPs, and rook-clusterset's " +
 			"webhook configuration and logs. The command never reads Secrets, and leaves out objects from unrelated " +
 			"namespaces.\n" +
+			"If the volume agent is installed, the archive also has its Deployment, pod, logs and CephClients, and " +
+			"its events about PVCs. These logs and events name PVCs in other namespaces.\n" +
 			"Anything that can't be read is listed in errors.json in the archive. The command fails if the namespace " +
 			"doesn't exist or if nothing in it can be read.",
 		Example: "  " + output.Program + " gather -n rook-ceph",
@@ -104,12 +106,14 @@ func writeArchive(ctx context.Context, c cluster.Connection, version string, w i
 		a.add("logs", nil, err)
 	}
 	gatherLogs(ctx, c, a, pods)
+	gatherAgents(ctx, c, a)
 	_, images := cluster.RunningVersion(pods)
 	a.addObject("version", map[string]any{"client": version, "images": images, "kubernetes": c.Kubernetes}, nil)
 	a.addObject("settings", c.Settings, c.SettingsErr)
 	form, err := status.Read(ctx, c)
 	a.addObject("status", form, err)
 	env := check.NewEnv(c)
+	env.SkipsSecrets = true
 	a.addObject("check", output.NewList("CheckList", check.Run(ctx, &env)), nil)
 	a.addObject("errors", a.unreadable, nil)
 	if ctx.Err() != nil {

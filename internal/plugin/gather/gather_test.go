@@ -24,6 +24,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/plugintest"
 )
@@ -72,6 +73,46 @@ func TestGatherHasTheObjectsOfTheClusterAndNoOthers(t *testing.T) {
 			require.Contains(t, files[name], want, name)
 		}
 	}
+}
+
+func TestGatherHasTheAgentButNotItsKey(t *testing.T) {
+	labels := map[string]string{"is": "agent"}
+	named := func(name string) metav1.ObjectMeta {
+		return metav1.ObjectMeta{Namespace: "rook-ceph", Name: name, Labels: labels}
+	}
+	user := kube.Object(schema.GroupVersionKind{Group: "ceph.rook.io", Version: "v1", Kind: "CephClient"})
+	user.SetNamespace("rook-ceph")
+	user.SetName(v1alpha1.AgentName)
+	api := plugintest.Mon{}.Stored(t, user,
+		&appsv1.Deployment{
+			ObjectMeta: named(v1alpha1.AgentName),
+			Spec:       appsv1.DeploymentSpec{Selector: &metav1.LabelSelector{MatchLabels: labels}},
+		},
+		&corev1.Pod{ObjectMeta: named("pod"), Status: corev1.PodStatus{
+			ContainerStatuses: []corev1.ContainerStatus{{Name: "agent", RestartCount: 1}},
+		}})
+	file, err := gatherFrom(t, interceptor.NewClient(api, interceptor.Funcs{
+		Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, o client.Object,
+			_ ...client.GetOption,
+		) error {
+			require.NotEqual(t, v1alpha1.AgentPeerSecretName, key.Name)
+			return c.Get(ctx, key, o)
+		},
+	}), "rook-ceph")
+	require.NoError(t, err)
+	archive, err := zip.OpenReader(file)
+	require.NoError(t, err)
+	var names []string
+	for _, file := range archive.File {
+		if name, isOfAgent := strings.CutPrefix(file.Name, "rook-clusterset/agent/"); isOfAgent {
+			names = append(names, name)
+		}
+	}
+	require.NoError(t, archive.Close())
+	require.ElementsMatch(t, []string{
+		"Event.json", "rook-ceph/Deployment.json", "rook-ceph/Pod.json", "rook-ceph/pod-agent.log",
+		"rook-ceph/pod-agent-previous.log", "rook-ceph/CephClient-rook-clusterset-agent.json",
+	}, names)
 }
 
 func TestGatherFailsAndLeavesNoFile(t *testing.T) {
