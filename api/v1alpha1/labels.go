@@ -65,13 +65,21 @@ const (
 	// restarted the mirror daemon. So the next run continues after an interruption.
 	RestartPendingAnnotation = "rook-clusterset.io/restart-pending"
 	// SnapshotIntervalAnnotation marks a PersistentVolume as protected. Its value is the time between two mirror
-	// snapshots, which the image keeps when it becomes primary in the other cluster.
+	// snapshots, which the image keeps when it becomes primary in the other cluster. On a PVC or a Namespace, it asks
+	// for that interval.
 	SnapshotIntervalAnnotation = "rook-clusterset.io/snapshot-interval"
 	// ClaimAnnotation on a protected PersistentVolume has the metadata and the spec of its PVC as JSON, so that a
 	// failover can find the volume and create the PVC again.
 	ClaimAnnotation = "rook-clusterset.io/pvc"
 	// ReclaimPolicyAnnotation on a protected PersistentVolume has the reclaim policy that Retain has replaced.
 	ReclaimPolicyAnnotation = "rook-clusterset.io/reclaim-policy"
+	// SourceMetadataAnnotation on a protected PersistentVolume has a hash of each label and annotation that the primary
+	// volume's PVC had when it was last seen, as JSON. It shows which ones have been changed or removed since.
+	SourceMetadataAnnotation = "rook-clusterset.io/source-metadata"
+	// ReleasedAnnotation on a protected PersistentVolume says that its PVC is gone in the cluster where the volume is
+	// primary. The value is the time of that deletion in RFC 3339, or "unknown". A standby PVC gets the annotation just
+	// before it is deleted.
+	ReleasedAnnotation = "rook-clusterset.io/released"
 	// RetryDetachAnnotation on a VolumeAttachment has the time at which a volume command made the attacher try again.
 	RetryDetachAnnotation = "rook-clusterset.io/retry-detach"
 	// ForcedFailoverAnnotation on a PersistentVolume records, as JSON, when a forced failover promoted its image and
@@ -86,6 +94,10 @@ const (
 	// VerificationsObject is a RADOS object in each mirrored pool. Its omap has the result of the last comparison of
 	// each image with its copy, as JSON, by the name of the image.
 	VerificationsObject = "rook-clusterset.verifications"
+	// RecordsObject is a RADOS object in each pool of the volume agent. Its omap has what the agent tells the other
+	// cluster about volumes and PVCs. PeerRecordsObject has what this cluster last learned from the other one.
+	RecordsObject     = "rook-clusterset.records"
+	PeerRecordsObject = "rook-clusterset.peer-records"
 	// VolumeLocksName is the ConfigMap in Rook's namespace through which the volume commands exclude each other. It
 	// only exists while one of them runs, or after one was killed.
 	VolumeLocksName = "rook-clusterset-volume-locks"

@@ -1,6 +1,7 @@
 package rbd
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"regexp"
@@ -36,13 +37,29 @@ func ParseHandle(text, image string) (Handle, bool) {
 	return h, h.String() == text && strings.HasSuffix(image, h.UUID)
 }
 
+// ImageOf returns the name of the image that the driver has created for a volumeHandle, or "" if the format is unknown.
+// prefix is the StorageClass parameter volumeNamePrefix, which is usually empty.
+func ImageOf(handle, prefix string) string {
+	parts := handlePattern.FindStringSubmatch(handle)
+	if parts == nil {
+		return ""
+	}
+	return cmp.Or(prefix, defaultPrefix) + parts[3]
+}
+
+// TemporaryImage returns the name of the image that the driver puts between a cloned PVC and its source. The driver
+// only deletes it together with the clone.
+func TemporaryImage(image string) string { return image + "-temp" }
+
 // String returns the handle as it appears in a PersistentVolume.
 func (h Handle) String() string {
 	return fmt.Sprintf("0001-%04x-%s-%016x-%s", len(h.ClusterID), h.ClusterID, h.PoolID, h.UUID)
 }
 
 // DefaultImage returns the image name that the driver assumes if it has no record of the volume.
-func (h Handle) DefaultImage() string { return "csi-vol-" + h.UUID }
+func (h Handle) DefaultImage() string { return defaultPrefix + h.UUID }
+
+const defaultPrefix = "csi-vol-"
 
 // The driver keeps a RADOS object for each volume, and a directory object that maps the name of a PersistentVolume to
 // its UUID. Ceph doesn't mirror either of them.

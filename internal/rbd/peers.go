@@ -61,3 +61,8 @@ func (p Pool) Callouts(ctx context.Context) ([]string, error) {
 func Transfers(ctx context.Context, call Caller) (int, error) {
 	return ask[int](ctx, Pool{Call: call}, "transfers")
 }
+
+// Mons returns the current addresses of the mons of a Ceph cluster, each in a form such as v2:192.0.2.1:3300.
+func Mons(ctx context.Context, call Caller) ([]string, error) {
+	return ask[[]string](ctx, Pool{Call: call}, "mons")
+}

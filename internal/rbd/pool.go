@@ -1,9 +1,9 @@
 // Package rbd inspects and changes RBD pools and images, and interprets their mirroring state. It covers the Ceph side
 // of a mirrored volume, and doesn't use the Kubernetes API.
 //
-// The methods of Pool call functions in script.py, which runs in Rook's toolbox and uses the Python bindings that come
-// with every Ceph container image. A Session keeps the script running between requests. Image describes the state of
-// one image, and Image.Phase summarizes it.
+// The methods of Pool call functions in script.py, which runs in Rook's toolbox or in the volume agent, and uses the
+// Python bindings that come with every Ceph container image. A Session keeps the script running between requests. Image
+// describes the state of one image, and Image.Phase summarizes it.
 //
 // An operation that fails in Ceph returns an Error. This package doesn't return the errors of package obstacle: the
 // caller decides whether a failure is a reason to refuse or to wait.
@@ -129,6 +129,12 @@ func (p Pool) Omap(ctx context.Context, object string, keys ...string) (map[stri
 	return ask[map[string]string](ctx, p, "omap", object, keys)
 }
 
+// WholeOmap returns all keys and values in the omap of a RADOS object, which doesn't have to exist. It fails if they
+// exceed 32 MiB.
+func (p Pool) WholeOmap(ctx context.Context, object string) (map[string]string, error) {
+	return ask[map[string]string](ctx, p, "whole_omap", object)
+}
+
 // SetOmap writes keys into the omap of a RADOS object in one step. An empty value removes its key.
 func (p Pool) SetOmap(ctx context.Context, object string, values map[string]string) error {
 	return p.do(ctx, "set_omap", object, values)
@@ -212,6 +218,17 @@ func (p Pool) Space(ctx context.Context, image string) (Space, error) {
 // FreeSpace is like Space, but leaves out Used, which is slow to find for a large image.
 func (p Pool) FreeSpace(ctx context.Context, image string) (Space, error) {
 	return ask[Space](ctx, p, "free_space", image)
+}
+
+// FreeSpaceIn is FreeSpace for an image that doesn't exist yet, and will have its data in the named pool.
+func (p Pool) FreeSpaceIn(ctx context.Context, dataPool string) (Space, error) {
+	return ask[Space](ctx, p, "pool_space", dataPool)
+}
+
+// Flatten copies the data that a clone shares with its parent into the clone. Clients can keep using the image, and it
+// can be repeated after an interruption.
+func (p Pool) Flatten(ctx context.Context, image string) error {
+	return p.do(ctx, "flatten", image)
 }
 
 // Remove deletes an image, if it exists.

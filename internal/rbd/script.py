@@ -1,4 +1,4 @@
-"""Operations on RBD pools and images. They run in Rook's toolbox, with Ceph's own bindings and one connection.
+"""Operations on RBD pools and images. They run in Rook's toolbox or in the volume agent, with Ceph's own bindings.
 
 Each line of the standard input is a request, and each line of the standard output is an answer. Requests run
 concurrently, so answers can come in any order. session.go defines the JSON format, and the methods of the Go type Pool
@@ -25,6 +25,8 @@ DELETE_DELAY = "rbd_mirroring_delete_delay"
 # save writes this metadata key last, so an image that has it holds the whole snapshot.
 SAVED = "rook-clusterset.io/saved-snapshot"
 HEAD = rados.LIBRADOS_SNAP_HEAD
+# The toolbox connects as Ceph's admin, and the volume agent names its own user.
+USER = os.environ.get("ROOK_CLUSTERSET_CEPH_USER", "admin")
 # Work that visits every object of an image is split into this many parts. All images share one pool of workers.
 PARTS = 8
 workers = concurrent.futures.ThreadPoolExecutor(32)
@@ -35,6 +37,8 @@ processes = threading.Semaphore(3)
 # These two sizes are BlockSize in checksums.go, and the most that one compare-and-write covers.
 BLOCK = 4 << 10
 MAX_REWRITE = 256 << 10
+# This limits the memory that the records of another cluster can take.
+MAX_OMAP = 32 << 20
 # Only one image is copied at a time, so that the check for free space accounts for the earlier copies.
 copying = threading.Lock()
 caller_is_gone = threading.Event()
@@ -85,7 +89,7 @@ class Native:
         self.rados.rados_get_instance_id.restype = ctypes.c_uint64
         self.rbd.rbd_read.restype = self.rbd.rbd_compare_and_write.restype = ctypes.c_ssize_t
         self.cluster = ctypes.c_void_p()
-        check(self.rados.rados_create(ctypes.byref(self.cluster), None), "create a connection")
+        check(self.rados.rados_create(ctypes.byref(self.cluster), USER.encode()), "create a connection")
         check(self.rados.rados_conf_read_file(self.cluster, None), "read ceph.conf")
         check(self.rados.rados_conf_set(self.cluster, b"rbd_cache", b"false"), "turn off the cache")
         check(self.rados.rados_connect(self.cluster), "connect")
@@ -153,6 +157,11 @@ def command(_, *args):
 def versions(_):
     """Returns the versions of the daemons, and that of this pod's own Ceph programs and libraries."""
     return list(mon_command("versions")["overall"]) + [run(["rbd", "--version"])]
+
+
+def mons(_):
+    return ["{type}:{addr}".format(**address)
+            for mon in mon_command("mon dump")["mons"] for address in mon["public_addrs"]["addrvec"]]
 
 
 def pool_id(pool):
@@ -331,6 +340,33 @@ def omap(pool, name, keys):
         return {key: (value or b"").decode(errors="replace") for key, value in entries}
 
 
+def omap_entries(pool, name, prefix):
+    """Yields the keys with a prefix and their values. The OSD limits the size of an answer, so this asks repeatedly."""
+    after = ""
+    while True:
+        with rados.ReadOpCtx() as operation:
+            entries, _ = pool.get_omap_vals(operation, after, prefix, 256)
+            try:
+                pool.operate_read_op(operation, name)
+            except rados.ObjectNotFound:
+                return
+            entries = [(key, value or b"") for key, value in entries]
+        if not entries:
+            return
+        yield from entries
+        after = entries[-1][0]
+
+
+def whole_omap(pool, name):
+    found, size = {}, 0
+    for key, value in omap_entries(pool, name, ""):
+        size += len(key) + len(value)
+        if size > MAX_OMAP:
+            raise Failure("object {} has more than {} bytes of records".format(name, MAX_OMAP))
+        found[key] = value.decode(errors="replace")
+    return found
+
+
 def set_omap(pool, name, entries):
     with rados.WriteOpCtx() as operation:
         for key, value in entries.items():
@@ -358,6 +394,29 @@ def images(pool):
                 found.append({"namespace": namespace, "name": names[image_id], "globalID": info["global_id"],
                               "isPrimary": bool(info["primary"])})
     return found
+
+
+def image_versions(pool):
+    # librbd keeps the mirroring state of each image in this omap, and its size, features and snapshots in its header.
+    states = dict(omap_entries(pool, "rbd_mirroring", "image_"))
+    mirrored = [image for image in rbd.RBD().list2(pool) if "image_" + image["id"] in states]
+
+    def versions_in(share):
+        found = []
+        with cluster.open_ioctx(pool.name) as own:
+            for image in share:
+                with contextlib.suppress(rados.ObjectNotFound):
+                    own.stat("rbd_header." + image["id"])
+                    state = states["image_" + image["id"]].hex()
+                    found.append((image["name"], "{} {} {}".format(image["id"], own.get_last_version(), state)))
+        return found
+
+    return dict(in_parts(mirrored, versions_in))
+
+
+def flatten(pool, name):
+    with rbd.Image(pool, name) as image:
+        image.flatten()
 
 
 def transfers(_):
@@ -394,13 +453,19 @@ def delete_delay(pool, name):
     return {"seconds": 0, "isSet": False}
 
 
+def pool_space(_, name):
+    stats = next(entry["stats"] for entry in mon_command("df")["pools"] if entry["name"] == name)
+    quota, limits = mon_command("osd pool get-quota", pool=name), [stats["max_avail"]]
+    if quota["quota_max_bytes"]:
+        limits.append(quota["quota_max_bytes"] - stats["stored"])
+    if quota["quota_max_objects"]:
+        # This is the default size of an image's objects.
+        limits.append((quota["quota_max_objects"] - stats["objects"]) * (4 << 20))
+    return {"dataPool": name, "available": max(0, min(limits))}
+
+
 def free_space_of(image):
-    stats = next(entry for entry in mon_command("df")["pools"] if entry["id"] == image.data_pool_id())
-    available = stats["stats"]["max_avail"]
-    quota = mon_command("osd pool get-quota", pool=stats["name"])["quota_max_bytes"]
-    if quota:
-        available = min(available, max(0, quota - stats["stats"]["stored"]))
-    return {"dataPool": stats["name"], "available": available}
+    return pool_space(None, cluster.pool_reverse_lookup(image.data_pool_id()))
 
 
 def free_space(pool, name):
@@ -738,7 +803,7 @@ OPERATIONS = {function.__name__: function for function in (
     command, pool_id, data_pool_for, describe, report, descendants, clients, mirror, schedule, metadata, set_metadata,
     omap, set_omap, remove_object, images, delete_delay, space, changed, checksums, rewrite, compare, saved, save, hide,
     reveal, promote_by_force, promote_or_exit, end_promotion, restore, replace_snapshots, remove_image, versions,
-    free_space, object_versions, block_sums, transfers,
+    free_space, object_versions, block_sums, transfers, mons, whole_omap, image_versions, flatten, pool_space,
 )}
 answering = threading.Lock()
 
@@ -755,7 +820,7 @@ def serve(request):
 
 
 try:
-    cluster = rados.Rados(conffile="")
+    cluster = rados.Rados(rados_id=USER, conffile="")
     cluster.connect()
     own_clients.add("client.{}".format(cluster.get_instance_id()))
 except rados.Error as error:

@@ -59,7 +59,11 @@ func HasNumber(err error, number int) bool {
 	return hasFailed && failure.Number == number
 }
 
-// Start runs a command with the credentials of Ceph's admin, and returns when the command has exited.
+// UserVariable is the environment variable that names the Ceph user of the script, without the prefix "client.". The
+// default is admin.
+const UserVariable = "ROOK_CLUSTERSET_CEPH_USER"
+
+// Start runs a command with credentials for Ceph, and returns when the command has exited.
 type Start func(ctx context.Context, stdin io.Reader, stdout io.Writer, command ...string) error
 
 // Session sends all requests to a single process that runs the script, because starting a process and connecting to
@@ -166,7 +170,7 @@ func (p *process) hasEnded() bool {
 	}
 }
 
-var errEnded = errors.New("the script in the toolbox has ended without an answer")
+var errEnded = errors.New("the script that talks to Ceph has ended without an answer")
 
 // send writes the script and then the requests to the process, one per line. It ignores errors, because a write only
 // fails after the process has exited, which receive reports.
