@@ -72,12 +72,17 @@ func NewRBD(stream Stream, core typedcorev1.CoreV1Interface, namespace string) r
 		}
 		return nil
 	})
+	return WithTimeouts(session.Call, "the toolbox in namespace "+namespace)
+}
+
+// WithTimeouts makes each request time out after a minute, unless its context sets a different request timeout. The
+// error then wraps context.DeadlineExceeded, and has the name of whoever should have answered.
+func WithTimeouts(call rbd.Caller, name string) rbd.Caller {
 	return func(ctx context.Context, request rbd.Request) (json.RawMessage, error) {
-		late := fmt.Errorf("the toolbox in namespace %s didn't answer within %s: %w", namespace, timeoutOf(ctx),
-			context.DeadlineExceeded)
+		late := fmt.Errorf("%s didn't answer within %s: %w", name, timeoutOf(ctx), context.DeadlineExceeded)
 		ctx, cancel := context.WithTimeoutCause(ctx, timeoutOf(ctx), late)
 		defer cancel()
-		return session.Call(ctx, request)
+		return call(ctx, request)
 	}
 }
 
