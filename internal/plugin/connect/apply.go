@@ -118,6 +118,24 @@ func (s Site) HasRBDMirror(ctx context.Context) (bool, error) {
 	return len(pods) > 0, err
 }
 
+// LastRBDMirrorRestart returns the latest time at which a container of rbd-mirror has started, or will be killed. It is
+// zero if there is none.
+func (s Site) LastRBDMirrorRestart(ctx context.Context) (time.Time, error) {
+	pods, err := s.daemonPods(ctx, Pool)
+	times := []time.Time{{}}
+	for _, pod := range pods {
+		if pod.DeletionTimestamp != nil {
+			times = append(times, pod.DeletionTimestamp.UTC())
+		}
+		for _, container := range pod.Status.ContainerStatuses {
+			if running := container.State.Running; running != nil {
+				times = append(times, running.StartedAt.UTC())
+			}
+		}
+	}
+	return slices.MaxFunc(times, time.Time.Compare), err
+}
+
 // KillRBDMirror deletes the pods of rbd-mirror with the shortest grace period, because a daemon that waits for a dead
 // peer does not end by itself.
 func (s Site) KillRBDMirror(ctx context.Context) error {
