@@ -49,7 +49,6 @@ var (
 	StatusOfPeer    = define(inPeer, "kubectl rook-clusterset status -A")
 	AddressesOfPeer = define(inPeer, "kubectl get service,globalingressip -A")
 
-	FlattenImage     = define(inToolbox, "rbd flatten %s")
 	ResyncImage      = define(inToolbox, "rbd mirror image resync %s")
 	RemoveMirrorPeer = define(inToolbox, "ceph fs snapshot mirror peer_remove %s %s")
 )

@@ -10,10 +10,9 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/client-go/util/retry"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -31,9 +30,13 @@ var localAnnotations = []string{
 func portableAnnotations(object client.Object) map[string]string {
 	annotations := maps.Clone(object.GetAnnotations())
 	maps.DeleteFunc(annotations, func(key, _ string) bool {
-		return slices.ContainsFunc(localAnnotations, func(prefix string) bool { return strings.HasPrefix(key, prefix) })
+		return hasAnyPrefix(key, localAnnotations)
 	})
 	return annotations
+}
+
+func hasAnyPrefix(text string, prefixes []string) bool {
+	return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(text, prefix) })
 }
 
 // portableClaim returns the parts of a PVC that its author wrote: the name, labels, annotations and spec. They have to
@@ -42,7 +45,11 @@ func portableAnnotations(object client.Object) map[string]string {
 // cluster, so the garbage collector would delete the PVC there.
 func portableClaim(claim *corev1.PersistentVolumeClaim) *corev1.PersistentVolumeClaim {
 	claim = claim.DeepCopy()
+	interval := claim.Annotations[v1alpha1.SnapshotIntervalAnnotation]
 	claim.Annotations = portableAnnotations(claim)
+	if interval != "" {
+		claim.Annotations[v1alpha1.SnapshotIntervalAnnotation] = interval
+	}
 	if owner := metav1.GetControllerOf(claim); owner != nil && owner.Kind == "DataVolume" {
 		// This annotation makes KubeVirt's importer adopt the PVC instead of rejecting it.
 		metav1.SetMetaDataAnnotation(&claim.ObjectMeta, "cdi.kubevirt.io/storage.populatedFor", owner.Name)
@@ -117,28 +124,6 @@ func refersTo(pv *corev1.PersistentVolume, claim *corev1.PersistentVolumeClaim) 
 	return ref != nil && ref.Namespace == claim.Namespace && ref.Name == claim.Name
 }
 
-// CheckLasting returns a refusal for a PVC that only exists for the duration of one task, or that a task is still
-// filling with data. In the other cluster, the task would start again and overwrite the copy.
-func CheckLasting(claim *corev1.PersistentVolumeClaim) error {
-	owner := ptr.Deref(metav1.GetControllerOf(claim), metav1.OwnerReference{})
-	// A StatefulSet also makes a pod the owner of a PVC, just before it scales down. Unlike the name of an ephemeral
-	// volume, the name of such a PVC ends with the name of the pod.
-	isOfPod := owner.Kind == "Pod" && !strings.HasSuffix(claim.Name, "-"+owner.Name)
-	// Volume populators and Velero create temporary PVCs with these owners.
-	isHelper := slices.Contains([]string{"PersistentVolumeClaim", "DataUpload", "DataDownload"}, owner.Kind)
-	phase := claim.Annotations["cdi.kubevirt.io/storage.pod.phase"]
-	switch {
-	case isOfPod:
-		return obstacle.Refuse("it is an ephemeral volume of pod %s, and no other pod may use such a PVC. To protect "+
-			"the data, give the pod a PVC of its own", owner.Name)
-	case isHelper:
-		return obstacle.Refuse("it is a temporary PVC of %s %s", owner.Kind, owner.Name)
-	case phase != "" && phase != string(corev1.PodSucceeded):
-		return obstacle.Refuse("KubeVirt is still importing its data: protect it when that has finished")
-	}
-	return nil
-}
-
 // CheckNotHook returns a refusal for a PVC that is a hook of Helm or Argo CD. These tools delete and recreate a hook
 // instead of adopting the existing object.
 func CheckNotHook(claim *corev1.PersistentVolumeClaim) error {
@@ -166,7 +151,8 @@ func (v *Volume) CheckClaimName() error {
 		return obstacle.Refuse("PersistentVolume %s in %s is being deleted, but its PVC still exists. Make sure that "+
 			"its reclaim policy is Retain, delete the PVC, and run this command again", v.PV.Name, v.Cluster.Name)
 	case stored != nil && stored.DeletionTimestamp != nil:
-		return obstacle.Refuse("its PVC in %s is being deleted: run this command again when it is gone", v.Cluster.Name)
+		return obstacle.Refuse("its PVC in %s is being deleted. Stop any pod there that refers to it, and run this "+
+			"command again when the PVC is gone", v.Cluster.Name)
 	case stored != nil && !v.HasClaim():
 		return v.errOtherClaim()
 	}
@@ -181,7 +167,7 @@ func (v *Volume) errOtherClaim() error {
 	}
 	if !v.HasPV() && slices.ContainsFunc(v.Cluster.Volumes, isProtected) {
 		return obstacle.Refuse("the PVC of this name in %s still has the copy of an earlier volume, PersistentVolume "+
-			"%s. If you no longer need that volume, run volume unprotect for this PVC, and then volume protect",
+			"%s. Run volume protect with the name of this PVC, which frees the name if that volume is released",
 			v.Cluster.Name, stored.Spec.VolumeName)
 	}
 	text := fmt.Sprintf("the PVC of this name in %s is for other data, and not for PersistentVolume %s. ",
@@ -215,7 +201,9 @@ func (v *Volume) CheckClaimable(ctx context.Context) error {
 		return err
 	}
 	// The dry run detects a missing namespace, an exhausted quota, and an admission policy that rejects the PVC.
-	if err := v.Cluster.Client.Create(ctx, v.Claim.DeepCopy(), client.DryRunAll); err != nil {
+	err := v.Cluster.Client.Create(ctx, v.Claim.DeepCopy(), client.DryRunAll)
+	isAboutToGo := apierrors.IsAlreadyExists(err) && v.Cluster.freedNames.Has(client.ObjectKeyFromObject(v.Claim))
+	if err != nil && !isAboutToGo {
 		return obstacle.Refuse("%s would not accept the PVC: %w", v.Cluster.Name, err)
 	}
 	return nil
@@ -238,8 +226,8 @@ func (v *Volume) CheckStillClaimed(ctx context.Context) error {
 		return err
 	}
 	if !IsStored(now) || now.UID != v.Claim.UID || now.DeletionTimestamp != nil {
-		return obstacle.Refuse("its PVC in %s was deleted in the meantime. Run this command again before you start "+
-			"the application", v.Cluster.Name)
+		return obstacle.Refuse("its PVC in %s was deleted in the meantime. Before you start the application, "+
+			"run this command again for this PVC, with --released=move", v.Cluster.Name)
 	}
 	if now.Spec.VolumeName != v.PV.Name {
 		return v.errOtherClaim()
@@ -342,35 +330,6 @@ func (v *Volume) releaseFields(ctx context.Context) error {
 	})
 }
 
-// missingMetadata returns the labels and annotations of the source's PVC that this volume's PVC lacks or has with a
-// different value. An annotation that another field manager, such as a deployment tool, has written in this cluster
-// keeps its value.
-func (v *Volume) missingMetadata(source *Volume) (missingLabels, missingAnnotations map[string]string) {
-	if !source.HasClaim() || v.Claim == nil {
-		return nil, nil
-	}
-	wanted := portableClaim(source.Claim)
-	maps.DeleteFunc(wanted.Labels, func(key, value string) bool {
-		own, exists := v.Claim.Labels[key]
-		return exists && own == value
-	})
-	maps.DeleteFunc(wanted.Annotations, func(key, value string) bool {
-		own, exists := v.Claim.Annotations[key]
-		isOfTool := slices.ContainsFunc(v.Claim.ManagedFields, func(entry metav1.ManagedFieldsEntry) bool {
-			return entry.Manager != v1alpha1.Manager && entry.FieldsV1 != nil &&
-				strings.Contains(entry.FieldsV1.String(), `"f:`+key+`"`)
-		})
-		return exists && (own == value || isOfTool)
-	})
-	return wanted.Labels, wanted.Annotations
-}
-
-// LacksMetadata returns whether the source's PVC has labels or annotations that should be copied to this volume's PVC.
-func (v *Volume) LacksMetadata(source *Volume) bool {
-	missingLabels, missingAnnotations := v.missingMetadata(source)
-	return len(missingLabels)+len(missingAnnotations) > 0
-}
-
 // differingField returns the name of an immutable field that differs between two PVCs, or "" if there is none.
 func differingField(a, b corev1.PersistentVolumeClaimSpec) string {
 	equal := equality.Semantic.DeepEqual
@@ -385,17 +344,4 @@ func differingField(a, b corev1.PersistentVolumeClaimSpec) string {
 		return "selector"
 	}
 	return ""
-}
-
-// CopyMetadata copies the labels and annotations of the source's PVC to this volume's PVC, if that exists. It doesn't
-// remove any, and doesn't overwrite annotations that another field manager has written in this cluster.
-func (v *Volume) CopyMetadata(ctx context.Context, write Writer, source *Volume) error {
-	if !v.LacksMetadata(source) || !v.HasClaim() {
-		return nil
-	}
-	missingLabels, missingAnnotations := v.missingMetadata(source)
-	return v.patchClaim(ctx, write, "copy the labels and annotations of the PVC", func() {
-		v.Claim.Labels = labels.Merge(v.Claim.Labels, missingLabels)
-		v.Claim.Annotations = labels.Merge(v.Claim.Annotations, missingAnnotations)
-	})
 }

@@ -7,6 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
@@ -21,6 +22,13 @@ type Inventory struct {
 	Claims  map[types.NamespacedName]*corev1.PersistentVolumeClaim
 	Volumes []corev1.PersistentVolume
 	Classes []storagev1.StorageClass
+	// CannotReadSecrets is true for a client that has no right to look for Secrets, and so shouldn't try.
+	CannotReadSecrets bool
+
+	// namespace is the one that was passed to Read.
+	namespace string
+	// freedNames has the PVCs that Volume.FreeName has taken out of Claims.
+	freedNames sets.Set[types.NamespacedName]
 	// answers caches the results of Once, as one function for each question.
 	answers sync.Map
 }
@@ -51,7 +59,7 @@ func (i *Inventory) Read(ctx context.Context, namespace string) error {
 	if err != nil {
 		return i.unreadable("list the volumes", err)
 	}
-	i.Volumes, i.Classes = volumes.Items, classes.Items
+	i.Volumes, i.Classes, i.namespace = volumes.Items, classes.Items, namespace
 	i.Claims = map[types.NamespacedName]*corev1.PersistentVolumeClaim{}
 	for n := range claims.Items {
 		i.Claims[client.ObjectKeyFromObject(&claims.Items[n])] = &claims.Items[n]
@@ -70,4 +78,20 @@ func Once[T any](i *Inventory, question string, ask func() (T, error)) (T, error
 	stored, _ := i.answers.LoadOrStore(question, sync.OnceValues(ask))
 	answer, _ := stored.(func() (T, error))
 	return answer()
+}
+
+// Namespace returns a namespace as it was when the first caller asked. It returns an empty object if there is none.
+func (i *Inventory) Namespace(ctx context.Context, name string) (*corev1.Namespace, error) {
+	all, err := Once(i, "namespaces", func() (map[string]*corev1.Namespace, error) {
+		list, byName := &corev1.NamespaceList{}, map[string]*corev1.Namespace{}
+		err := i.Client.List(ctx, list)
+		for n := range list.Items {
+			byName[list.Items[n].Name] = &list.Items[n]
+		}
+		return byName, i.unreadable("list the namespaces", err)
+	})
+	if all[name] == nil {
+		return &corev1.Namespace{}, err
+	}
+	return all[name], nil
 }

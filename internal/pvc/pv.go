@@ -39,8 +39,8 @@ func ReferenceTo(claim *corev1.PersistentVolumeClaim) *corev1.ObjectReference {
 	}
 }
 
-// WritePV creates or updates the PersistentVolume, reserves it for the volume's PVC, and sets the given annotations. An
-// annotation with an empty value is removed.
+// WritePV creates or updates the PersistentVolume, reserves it for the volume's PVC unless it is retired, and sets the
+// given annotations. An annotation with an empty value is removed.
 //
 // It also sets the reclaim policy to Retain, and records the original policy. With the policy Delete, deleting the PVC
 // would delete the primary image, and Ceph would then delete the peer's copy too.
@@ -59,14 +59,7 @@ func (v *Volume) WritePV(ctx context.Context, write Writer, annotations map[stri
 	}
 	if v.Claim.Namespace != "" {
 		metav1.SetMetaDataAnnotation(&v.PV.ObjectMeta, v1alpha1.ClaimAnnotation, encode(recordOf(v.Claim, size)))
-		// The UID of a deleted PVC would keep the volume from binding to a new one.
-		if ref := v.PV.Spec.ClaimRef; !refersTo(v.PV, v.Claim) || ref.UID != "" && ref.UID != v.Claim.UID {
-			v.PV.Spec.ClaimRef = ReferenceTo(v.Claim)
-		}
-		// Kubernetes only rebinds a PVC in the Lost phase if the PersistentVolume's claimRef has the PVC's UID.
-		if v.Claim.Status.Phase == corev1.ClaimLost {
-			v.PV.Spec.ClaimRef.UID = v.Claim.UID
-		}
+		v.PV.Spec.ClaimRef = v.claimRef()
 	}
 	if !v.HasPV() {
 		return write("create the PersistentVolume (reclaim policy Retain)", func() error {
@@ -81,6 +74,28 @@ func (v *Volume) WritePV(ctx context.Context, write Writer, annotations map[stri
 	})
 }
 
+// claimRef returns the reference that the PersistentVolume should have to its PVC.
+func (v *Volume) claimRef() *corev1.ObjectReference {
+	ref := ReferenceTo(v.Claim)
+	if refersTo(v.PV, v.Claim) {
+		ref = v.PV.Spec.ClaimRef.DeepCopy()
+	}
+	switch {
+	case v.Claim.Status.Phase == corev1.ClaimLost:
+		// Kubernetes only rebinds a PVC in the Lost phase if the PersistentVolume's claimRef has the PVC's UID.
+		ref.UID = v.Claim.UID
+	case v.IsRetired():
+		// Without a UID, the next PVC of this name would get the data of its predecessor.
+		if ref.UID == "" {
+			ref.UID = noClaimUID
+		}
+	case ref.UID != "" && ref.UID != v.Claim.UID:
+		// The UID of a deleted PVC would keep the volume from binding to a new one.
+		return ReferenceTo(v.Claim)
+	}
+	return ref
+}
+
 // Reserve makes the PersistentVolume available to the next PVC with the same name, if its PVC has been deleted, for
 // example along with the application. Otherwise the next PVC would get a new, empty volume.
 func (v *Volume) Reserve(ctx context.Context, write Writer) error {
@@ -92,7 +107,7 @@ func (v *Volume) Reserve(ctx context.Context, write Writer) error {
 		return err
 	}
 	v.Claim = portableClaim(v.Claim)
-	if err := v.WritePV(ctx, write, nil); err != nil {
+	if err := v.WritePV(ctx, write, map[string]string{v1alpha1.ReleasedAnnotation: ""}); err != nil {
 		return fmt.Errorf("keep the volume for the next PVC of its name: %w", err)
 	}
 	return nil

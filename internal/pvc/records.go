@@ -41,9 +41,10 @@ func claimRecordOf(pv *corev1.PersistentVolume) (record claimRecord, exists bool
 	return record, err == nil && record.Name != ""
 }
 
-// EncodeVolume returns a PersistentVolume as JSON, to be stored under VolumeMetadataKey in the metadata of its image.
-// It includes everything that PeerPV and FormerClaim need to recreate the objects in another cluster.
-func EncodeVolume(pv *corev1.PersistentVolume) string {
+// Encode returns the PersistentVolume as JSON, with the current state of its PVC. It includes everything that PeerPV
+// and FormerClaim need to recreate the objects in another cluster.
+func (v *Volume) Encode() string {
+	pv := v.PV
 	record := corev1.PersistentVolume{
 		ObjectMeta: metav1.ObjectMeta{Name: pv.Name, Labels: pv.Labels, Annotations: portableAnnotations(pv)},
 		Spec:       *pv.Spec.DeepCopy(),
@@ -53,6 +54,9 @@ func EncodeVolume(pv *corev1.PersistentVolume) string {
 		v1alpha1.SnapshotIntervalAnnotation, v1alpha1.ClaimAnnotation, v1alpha1.ReclaimPolicyAnnotation,
 	} {
 		metav1.SetMetaDataAnnotation(&record.ObjectMeta, key, pv.Annotations[key])
+	}
+	if v.IsClaimed() {
+		record.Annotations[v1alpha1.ClaimAnnotation] = encode(recordOf(v.Claim, v.Size()))
 	}
 	return encode(record)
 }

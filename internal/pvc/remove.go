@@ -83,7 +83,8 @@ func (v *Volume) Unmark(ctx context.Context, write Writer) (Unmarked, error) {
 	}
 	for _, key := range []string{
 		v1alpha1.SnapshotIntervalAnnotation, v1alpha1.ClaimAnnotation, v1alpha1.ReclaimPolicyAnnotation,
-		v1alpha1.ForcedFailoverAnnotation, v1alpha1.DiscardedImageAnnotation,
+		v1alpha1.ForcedFailoverAnnotation, v1alpha1.DiscardedImageAnnotation, v1alpha1.ReleasedAnnotation,
+		v1alpha1.SourceMetadataAnnotation,
 	} {
 		delete(pv.Annotations, key)
 	}

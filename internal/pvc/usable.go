@@ -75,7 +75,7 @@ func (v *Volume) CheckSpec(source *Volume) error {
 // CheckSecret returns a refusal if a Secret that the driver needs for the volume doesn't exist. It only reads the
 // Secret's metadata, and passes if ref is nil or the user isn't allowed to read it. pool is only used in the message.
 func (v *Volume) CheckSecret(ctx context.Context, ref *corev1.SecretReference, pool string) error {
-	if ref == nil {
+	if ref == nil || v.Cluster.CannotReadSecrets {
 		return nil
 	}
 	key := client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}
@@ -156,4 +156,17 @@ func (v *Volume) DeploymentWarnings(source *Volume) (warnings []string) {
 			"controller adopts a PVC that already exists", owner.Kind, owner.Name, v.Cluster.Name))
 	}
 	return warnings
+}
+
+// userIDAnnotations are the annotations of a namespace from which OpenShift takes the user, the group and the SELinux
+// level of its pods. It chooses different values for each new namespace.
+var userIDAnnotations = []string{
+	"openshift.io/sa.scc.uid-range", "openshift.io/sa.scc.supplemental-groups", "openshift.io/sa.scc.mcs",
+}
+
+// DifferentUserIDs returns the annotations that make the pods of two namespaces run as different users.
+func DifferentUserIDs(a, b *corev1.Namespace) []string {
+	return slices.DeleteFunc(slices.Clone(userIDAnnotations), func(key string) bool {
+		return a.Annotations[key] == "" || b.Annotations[key] == "" || a.Annotations[key] == b.Annotations[key]
+	})
 }

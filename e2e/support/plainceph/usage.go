@@ -11,10 +11,21 @@ import (
 )
 
 // CPUTime returns the CPU time that all processes of the site have used, including the programs that run in it now.
-func (s *Site) CPUTime(ctx context.Context) (time.Duration, error) {
+func (s *Site) CPUTime(ctx context.Context) (time.Duration, error) { return s.cpuTimeOf(ctx, "") }
+
+// ScriptCPUTime returns the CPU time of the Python programs that run in the site now, and of their former children.
+func (s *Site) ScriptCPUTime(ctx context.Context) (time.Duration, error) {
+	return s.cpuTimeOf(ctx, "(python3)")
+}
+
+// cpuTimeOf only counts the processes whose line in /proc contains the text.
+func (s *Site) cpuTimeOf(ctx context.Context, text string) (time.Duration, error) {
 	out, err := s.Run(ctx, nil, "sh", "-c", "cat /proc/[0-9]*/stat 2>/dev/null || true")
 	var ticks int
 	for line := range strings.Lines(string(out)) {
+		if !strings.Contains(line, text) {
+			continue
+		}
 		// After the name come the state and ten other fields, and then the times of the process and of its children.
 		for _, field := range strings.Fields(line[strings.LastIndex(line, ")")+1:])[11:15] {
 			number, _ := strconv.Atoi(field)

@@ -11,10 +11,23 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
+// imageNameOf returns the name of a CSI volume's image, or "" if it is unknown. ceph-csi has only written the attribute
+// imageName since 2020, and nobody can add it to an older PersistentVolume.
+func imageNameOf(pv *corev1.PersistentVolume) string {
+	csi := pv.Spec.CSI
+	if pvc.IsStatic(pv) {
+		return csi.VolumeHandle
+	}
+	if name := csi.VolumeAttributes["imageName"]; name != "" {
+		return name
+	}
+	return rbd.ImageOf(csi.VolumeHandle, csi.VolumeAttributes["volumeNamePrefix"])
+}
+
 // handleOf returns the volumeHandle of a PersistentVolume. It returns false for a static volume, for an unknown format,
 // and for a handle that doesn't belong to the image.
 func handleOf(pv *corev1.PersistentVolume) (rbd.Handle, bool) {
-	h, isKnown := rbd.ParseHandle(pv.Spec.CSI.VolumeHandle, pv.Spec.CSI.VolumeAttributes["imageName"])
+	h, isKnown := rbd.ParseHandle(pv.Spec.CSI.VolumeHandle, imageNameOf(pv))
 	return h, isKnown && !pvc.IsStatic(pv)
 }
 

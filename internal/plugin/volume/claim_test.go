@@ -44,7 +44,7 @@ func TestPVCInThePeerIsThatOfTheApplication(t *testing.T) {
 					want := get(w.east, claimNamed("a")).Spec
 					w.command().must(protect)
 					lose(w)
-					w.command().must(do)
+					w.command().withReleased(MoveReleased).must(do)
 					claim := get(w.west, claimNamed("a"))
 					require.Equal(t, helmAnnotations, claim.Annotations)
 					require.JSONEq(t, encode(want), encode(claim.Spec))
@@ -94,15 +94,14 @@ func TestPVCThatWouldBeOverwrittenInThePeerIsRefused(t *testing.T) {
 	}
 }
 
-func TestAdviceForAStatefulSetThatHasShrunkAndGrown(t *testing.T) {
+func TestStatefulSetThatHasShrunkAndGrownGetsItsNewVolume(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		w.withProtected("db-2").east.deleteClaim("db-2")
 		w.east.provision("db-2", "second")
 		want := w.east.write("second", "new")
-		require.ErrorContains(t, protect(w.command()), "run volume unprotect for this PVC, and then volume protect")
-		w.command("db-2").must(unprotect)
-		w.command().must(protect)
-		w.command().must(toWest)
+		w.command("db-2").must(protect)
+		w.command("db-2").must(toWest)
+		require.True(t, w.east.isMountable("db-2"), "its predecessor stays")
 		require.Equal(t, volumeNamed("second").Name, get(w.west, claimNamed("db-2")).Spec.VolumeName)
 		requireData(t, want, w.west.read("second"), "the new volume")
 	})

@@ -2,11 +2,9 @@ package volume
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
-	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 )
 
@@ -48,8 +46,32 @@ func (s *side) checkIndependent(ctx context.Context) error {
 		return obstacle.Refuse("it was flattened, but its snapshots still depend on an image that isn't mirrored. %s",
 			strings.Join(remedies, ". "))
 	}
-	remedies = append(remedies, fmt.Sprintf("Make it independent in the toolbox of %s: %s", s.cluster.Name,
-		advice.FlattenImage(s.spec())))
-	return obstacle.Refuse("it is a clone of %s/%s, which is not mirrored. %s", parent.Pool, parent.Image,
+	remedies = append(remedies, "To give it its own copy of the data, run volume protect with --flatten")
+	err := obstacle.Refuse("it is a clone of %s/%s, which is not mirrored. %s", parent.Pool, parent.Image,
 		strings.Join(remedies, ". "))
+	if len(remedies) == 1 {
+		return flattenError{err}
+	}
+	return err
+}
+
+// flattenError is the refusal of a clone that only has to be flattened.
+type flattenError struct{ error }
+
+func (e flattenError) Unwrap() error { return e.error }
+
+// flatten makes a clone independent of its parent. The application can keep running.
+func (r *runner) flatten(ctx context.Context, s *side) error {
+	if _, err := r.checkNodesReady(ctx, s); err != nil {
+		return err
+	}
+	ctx = r.forLongRequest(ctx)
+	err := r.change(s, "flatten its image", func() error { return s.pool().Flatten(ctx, s.imageName) })
+	if err != nil || r.DryRun {
+		return err
+	}
+	if err := s.read(ctx); err != nil {
+		return err
+	}
+	return s.checkIndependent(ctx)
 }

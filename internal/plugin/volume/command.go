@@ -51,14 +51,14 @@ func Command() *cobra.Command {
 			"-A.\n" +
 			"The commands run with your own permissions and need Rook's toolbox. If one is interrupted, you can " +
 			"safely run it again. Only one command can change a volume at a time. They never stop or start your " +
-			"application, and only unprotect deletes a PVC.\n" +
+			"application, and only ever delete the PVC of a copy.\n" +
 			"With -o json, each command prints a result for each volume, and shows its progress on the standard " +
 			"error. The exit code is 1 if the state of a volume doesn't allow the command, and 2 for any other error.",
 		Args: cmdline.NoArguments,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(protectCommand(), statusCommand(), verifyCommand(), failoverCommand(), resyncCommand(),
-		unprotectCommand())
+		unprotectCommand(), pruneCommand())
 	return cmd
 }
 
@@ -73,16 +73,19 @@ func protectCommand() *cobra.Command {
 			"snapshot mirroring of its RBD image, schedules the snapshots, and waits until a new snapshot has " +
 			"arrived.\n" +
 			"It then creates a matching PersistentVolume and PVC in the second cluster, so that your application " +
-			"finds its data when you deploy it there. The reclaim policy of both PersistentVolumes is set to Retain.",
+			"finds its data when you deploy it there. The reclaim policy of both PersistentVolumes is set to Retain.\n" +
+			"A PVC that can't be protected doesn't hold up the others. If a volume's PVC has been deleted in the " +
+			"cluster where it is primary, the command marks its standby as released. To keep PVCs protected " +
+			"without running this command, use the volume agent.",
 		Example: "  " + output.Program + " volume protect east west -n shop data",
 	}
 	cmd.Flags().StringVar(&interval, "interval", "",
-		"time between snapshots, which determines the RPO; defaults to the volume's "+
-			"current interval, or "+defaultInterval.String())
+		"time between snapshots, which determines the RPO; defaults to the annotation of the PVC or its namespace, "+
+			"the volume's current interval, or "+defaultInterval.String())
 	cmd.Flags().StringVar(&protect.StorageClass, "storage-class", "",
 		"StorageClass in the second cluster to take the CSI driver and Secrets from, if several use the pool")
-	cmd.Flags().BoolVar(&protect.OnlyNew, "only-new", false,
-		"skip volumes that are already protected, and continue if one can't be protected; useful in a scheduled job")
+	cmd.Flags().BoolVar(&protect.Flatten, "flatten", false,
+		"give a PVC that is a clone or was restored from a snapshot its own copy of the data, so that it can be mirrored")
 	o.CompleteFlag(cmd, "storage-class", cluster.StorageClassNames)
 	return o.changes(cmd, func(ctx context.Context, options Options, contexts []string) (Report, error) {
 		if protect.Interval = rbd.ParseInterval(interval); interval != "" && protect.Interval == 0 {
@@ -125,6 +128,7 @@ func verifyCommand() *cobra.Command {
 func failoverCommand() *cobra.Command {
 	var o volumeOptions
 	var force, skipComparison, waitsForStop bool
+	var released string
 	cmd := &cobra.Command{
 		Use:   "failover FROM TO [PVC...]",
 		Short: "Fail volumes over to the other cluster, or fail them back",
@@ -138,7 +142,10 @@ func failoverCommand() *cobra.Command {
 			"changed.\n" +
 			"After a disaster, add --force, which only needs the second cluster. The command shows how old the " +
 			"newest complete copy of each volume is, and asks for confirmation. Everything written after that copy " +
-			"is lost. The first cluster isn't demoted, so keep the application from running there.",
+			"is lost. The first cluster isn't demoted, so keep the application from running there.\n" +
+			"A volume whose PVC has been deleted is released, and stays behind unless you add --released=move. A " +
+			"planned failover moves it anyway if the PVC was deleted in the last hour, because stopping an " +
+			"application can delete its PVCs.",
 		Example: "  " + output.Program + " volume failover east west -n shop --all\n" +
 			"  # Fail over all volumes while east is down.\n" +
 			"  " + output.Program + " volume failover east west -A --force",
@@ -150,10 +157,16 @@ func failoverCommand() *cobra.Command {
 			"are complete")
 	cmd.Flags().BoolVar(&waitsForStop, "wait-for-stop", false,
 		"compare the data while the application still runs, and then wait until you have stopped it")
+	cmd.Flags().StringVar(&released, "released", "", "what to do with volumes whose PVC has been deleted: move or leave")
+	_ = cmd.RegisterFlagCompletionFunc("released",
+		cobra.FixedCompletions([]string{string(MoveReleased), string(LeaveReleased)}, cobra.ShellCompDirectiveNoFileComp))
 	o.addMaxRate(cmd)
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
 	return o.changes(cmd, func(ctx context.Context, options Options, contexts []string) (Report, error) {
+		options.Released = ReleasedChoice(released)
 		switch {
+		case !slices.Contains([]ReleasedChoice{DecideByTime, MoveReleased, LeaveReleased}, options.Released):
+			return Report{}, fmt.Errorf("--released is %q, but it must be move or leave", released)
 		case force && waitsForStop:
 			return Report{}, errors.New("--wait-for-stop is for a planned failover, so it doesn't work with --force")
 		case options.MaxRate > 0 && !waitsForStop:
@@ -206,12 +219,32 @@ func unprotectCommand() *cobra.Command {
 		Long: "Stop mirroring PVCs. Each volume stays in the cluster where it is primary. After asking for " +
 			"confirmation, the command deletes the PVC and the PersistentVolume in the other cluster, and Ceph " +
 			"deletes the copy once rbd_mirroring_delete_delay has passed.\n" +
-			"If the remaining PersistentVolume is bound to its PVC, it gets its original reclaim policy back.",
+			"If the remaining PersistentVolume is bound to its PVC, it gets its original reclaim policy back. The " +
+			"command refuses a PVC that still asks the volume agent for protection.",
 		Example: "  " + output.Program + " volume unprotect east west -n shop data",
 	}
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
 	return o.changes(cmd, func(ctx context.Context, options Options, contexts []string) (Report, error) {
 		return options.Unprotect(ctx, o.open(contexts[0]), o.open(contexts[1])), nil
+	})
+}
+
+func pruneCommand() *cobra.Command {
+	var o volumeOptions
+	cmd := &cobra.Command{
+		Use:   "prune CONTEXT1 CONTEXT2 [PVC...]",
+		Short: "Delete the volumes whose PVCs have been deleted, in both clusters",
+		Long: "Delete released volumes. A protected volume keeps its data in both clusters when its PVC is deleted, " +
+			"so it takes space until you run this command.\n" +
+			"The command lists the selected volumes that are released, and asks for confirmation. It then deletes " +
+			"their PersistentVolumes and images. Ceph keeps each copy in the trash until rbd_mirroring_delete_delay " +
+			"has passed. The command needs both clusters, and refuses a volume that is in a split-brain, that a " +
+			"client has open, or that still has VolumeSnapshots.",
+		Example: "  " + output.Program + " volume prune east west -n shop --all",
+	}
+	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
+	return o.changes(cmd, func(ctx context.Context, options Options, contexts []string) (Report, error) {
+		return options.Prune(ctx, o.open(contexts[0]), o.open(contexts[1])), nil
 	})
 }
 
@@ -314,6 +347,7 @@ func (o *volumeOptions) changes(
 			Selection: selection, DryRun: o.dryRun, Timeout: o.timeout, Interval: 2 * time.Second,
 			Verbose: o.verbose, MaxRate: maxRate, Holder: holder(cmd, args[:2]),
 			Confirm: func(question string) error { return o.confirm(cmd, terminal, question) },
+			Ask:     func(question string) (bool, error) { return o.ask(cmd, terminal, question) },
 			Print: func(line string) {
 				printing.Lock()
 				defer printing.Unlock()
@@ -340,12 +374,38 @@ func (o *volumeOptions) confirm(cmd *cobra.Command, terminal io.Writer, question
 		return nil
 	}
 	output.PrintText(terminal, "", question)
-	in, isFile := cmd.InOrStdin().(*os.File)
-	if !isFile || !term.IsTerminal(int(in.Fd())) {
+	switch answer, err := prompt(cmd, terminal, "Type yes to continue: "); {
+	case errors.Is(err, errNoTerminal):
 		return errors.New("nothing was changed, because there is no terminal to ask for confirmation. Add --yes to " +
 			"confirm")
+	case answer != "yes":
+		return errors.New("nothing was changed")
 	}
-	fmt.Fprint(terminal, "Type yes to continue: ")
+	return nil
+}
+
+// ask implements Options.Ask. Somebody who has added --yes doesn't expect a question, so it fails then.
+func (o *volumeOptions) ask(cmd *cobra.Command, terminal io.Writer, question string) (bool, error) {
+	if o.yes {
+		return false, errNoTerminal
+	}
+	output.PrintText(terminal, "", question)
+	answer, err := prompt(cmd, terminal, "Type yes or no: ")
+	if err == nil && answer != "yes" && answer != "no" {
+		err = errors.New("the answer is neither yes nor no")
+	}
+	return answer == "yes", err
+}
+
+var errNoTerminal = errors.New("there is nobody to ask")
+
+// prompt reads one line from the user.
+func prompt(cmd *cobra.Command, terminal io.Writer, text string) (string, error) {
+	in, isFile := cmd.InOrStdin().(*os.File)
+	if !isFile || !term.IsTerminal(int(in.Fd())) {
+		return "", errNoTerminal
+	}
+	fmt.Fprint(terminal, text)
 	answers := make(chan string, 1)
 	go func() {
 		answer, _ := bufio.NewReader(in).ReadString('\n')
@@ -353,12 +413,10 @@ func (o *volumeOptions) confirm(cmd *cobra.Command, terminal io.Writer, question
 	}()
 	select {
 	case <-cmd.Context().Done():
+		return "", cmd.Context().Err()
 	case answer := <-answers:
-		if answer == "yes" {
-			return nil
-		}
+		return answer, nil
 	}
-	return errors.New("nothing was changed")
 }
 
 // open returns a cluster that counts as down if the kubeconfig lacks its context.

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/util/duration"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
 )
@@ -26,9 +27,11 @@ func statusCommand() *cobra.Command {
 			"compared with its original. The command also works while one cluster is " +
 			"down or missing from the kubeconfig.\n" +
 			"By default, it lists all PVCs in the namespace that are in a mirrored pool, including unprotected " +
-			"ones.\n" +
-			"The exit code is 0 if all volumes are known to be protected, 1 if at least one isn't, and 2 if neither " +
-			"cluster responds or no volume is found.",
+			"ones. In a namespace that has protected PVCs, it also lists those of other storage, unless they have the " +
+			"label " + v1alpha1.ProtectLabel + "=false. A volume is released if its PVC has been deleted in the " +
+			"cluster where it is primary.\n" +
+			"The exit code is 0 if all volumes are known to be protected or released, 1 if at least one isn't, and 2 " +
+			"if neither cluster responds or no volume is found.",
 		Example: "  " + output.Program + " volume status east west -A",
 	}
 	o.addSelection(cmd)
@@ -86,7 +89,7 @@ func printVolumes(w io.Writer, outputFlags *output.Flags, namespace string, repo
 		if v.Verification != nil {
 			verified = duration.HumanDuration(max(0, time.Since(v.Verification.Time))) + " ago"
 		}
-		if v.State != Protected {
+		if v.State != Protected && v.State != Released {
 			failed++
 		}
 		table.Rows = append(table.Rows, output.NewRow("v1 PersistentVolumeClaim", v.Namespace, v.Claim,

@@ -58,6 +58,7 @@ func (w *world) command(names ...string) *command {
 			c.questions = append(c.questions, question)
 			return nil
 		},
+		Ask: func(string) (bool, error) { return false, errNoTerminal },
 		Print: func(line string) {
 			c.mu.Lock()
 			defer c.mu.Unlock()
@@ -68,6 +69,8 @@ func (w *world) command(names ...string) *command {
 }
 
 func (c *command) everywhere() *command { c.Namespace = ""; return c }
+
+func (c *command) withReleased(choice ReleasedChoice) *command { c.Released = choice; return c }
 
 // impatient gives up instead of waiting, and answers no.
 func (c *command) impatient() *command {
@@ -104,6 +107,14 @@ func protectEvery(interval string) action {
 		choices := ProtectOptions{Interval: rbd.ParseInterval(interval)}
 		return c.keep(c.Protect(c.t.Context(), c.east.cluster(c), c.west.cluster(c), choices))
 	}
+}
+
+func protectFlattened(c *command) error {
+	return c.keep(c.Protect(c.t.Context(), c.east.cluster(c), c.west.cluster(c), ProtectOptions{Flatten: true}))
+}
+
+func prune(c *command) error {
+	return c.keep(c.Prune(c.t.Context(), c.west.cluster(c), c.east.cluster(c)))
 }
 
 func toWest(c *command) error {
@@ -180,7 +191,7 @@ func (c *command) request(s *site, write string, send func() error) error {
 var readingOperations = []string{
 	"command", "pool_id", "data_pool_for", "describe", "report", "descendants", "clients", "metadata", "omap", "images",
 	"delete_delay", "space", "changed", "checksums", "compare", "saved", "versions",
-	"free_space", "object_versions", "block_sums",
+	"free_space", "object_versions", "block_sums", "whole_omap", "image_versions", "pool_space",
 }
 
 // describeWrite returns "" for a request that only reads.

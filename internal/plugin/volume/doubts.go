@@ -101,7 +101,7 @@ func describeClock(at rbd.DataTime, copyIn string) string {
 }
 
 // showVerification says when the copy was last verified, and warns of known damage.
-func (f forcedFailover) showVerification(t *takeover) {
+func (f *forcedFailover) showVerification(t *takeover) {
 	last := t.owner.verification
 	switch {
 	case t.verificationErr != nil:
@@ -116,5 +116,26 @@ func (f forcedFailover) showVerification(t *takeover) {
 			last.describeZeroed())
 	default:
 		f.say(t, "the copy was equal to its original when it was verified at %s", last.Time.Format(time.RFC3339))
+	}
+}
+
+// warnOfUserIDs warns once for each namespace whose pods would run as another user in the other cluster.
+func warnOfUserIDs[V member](ctx context.Context, r *runner, volumes []V) {
+	warned := sets.New[string]()
+	for _, member := range volumes {
+		v, name := member.whole(), member.whole().key.Namespace
+		if warned.Has(name) || v.from.cluster.Err != nil || v.to.cluster.Err != nil {
+			continue
+		}
+		warned.Insert(name)
+		// Without the permission to list namespaces, there is only no warning.
+		first, _ := v.from.cluster.Namespace(ctx, name)
+		second, _ := v.to.cluster.Namespace(ctx, name)
+		if keys := pvc.DifferentUserIDs(first, second); len(keys) > 0 {
+			r.announce("Warning: the pods in namespace %s run as different users in %s and %s, so they may not be "+
+				"able to open their files after a failover. Copy these annotations of the namespace to the standby "+
+				"cluster: %s (%s).", name, v.from.cluster.Name, v.to.cluster.Name, strings.Join(keys, ", "),
+				advice.Docs+"openshift.md#user-ids-after-a-failover")
+		}
 	}
 }

@@ -23,8 +23,10 @@ import (
 // steps, and what an interruption after each one leaves behind:
 //
 //	lock                   An entry in the ConfigMap of locks in each cluster, which expires after 30 seconds.
-//	check                  Nothing, except that it undoes a forced failover that was killed before its promotion.
+//	check                  Nothing, except that it undoes a forced failover that was killed before its promotion. It
+//	                       leaves out the released volumes that stay.
 //	confirm                Nothing.
+//	retire                 The standbys of those released volumes have lost their PVCs.
 //	wait until unused      Nothing, except that a detach that had failed may have been retried.
 //	take a snapshot        One more mirror snapshot. The volume is still primary where it was, and this remains true
 //	wait for the snapshot  until the demotion.
@@ -48,16 +50,16 @@ import (
 
 // Failover makes the selected volumes primary in the cluster to. Both clusters have to work.
 func (o Options) Failover(ctx context.Context, from, to Cluster) Report {
-	prepared, report := preparation{confirmed: sets.New[string]()}, Report{}
+	prepared, report := preparation{decisions: newDecisions(time.Now())}, Report{}
 	if o.WaitsForStop {
-		prepared, report = o.prepareFailover(ctx, from, to)
+		prepared, report = o.prepareFailover(ctx, from, to, prepared.decisions)
 	}
 	isOnlyPrepared := o.WaitsForStop && (o.DryRun || report.Err() != nil)
 	if !isOnlyPrepared {
 		notes := report.Notes
 		report = o.run(ctx, func(ctx context.Context, r *runner) error {
 			r.notes = notes
-			f := &plannedFailover{runner: r, confirmed: prepared.confirmed}
+			f := &plannedFailover{runner: r, decisions: prepared.decisions}
 			moves, err := f.findMoves(ctx, from, to, prepared)
 			if err != nil {
 				return err
@@ -76,13 +78,28 @@ func (o Options) Failover(ctx context.Context, from, to Cluster) Report {
 
 type plannedFailover struct {
 	*runner
+	decisions
 
-	// confirmed has the risks that the user has agreed to.
-	confirmed sets.Set[string]
+	// staying are the released volumes that don't move.
+	staying []*volume
 	// wayBack says how to take the failover back. It is empty until the demotion begins.
 	wayBack string
 	// hasLateWrites is true if a demoted image has data that its copy lacks, or a client that can still write to it.
 	hasLateWrites bool
+}
+
+// decisions are what the user has decided so far. The failover takes them over from its preparation.
+type decisions struct {
+	// began is when the user started the command.
+	began time.Time
+	// confirmed has the risks that the user has agreed to.
+	confirmed sets.Set[string]
+	// answers says for a released volume, by its POOL/NAME, whether the user wants it to move.
+	answers map[string]bool
+}
+
+func newDecisions(now time.Time) decisions {
+	return decisions{began: now, confirmed: sets.New[string](), answers: map[string]bool{}}
 }
 
 func (f *plannedFailover) steps() []step[*move] {
@@ -91,6 +108,7 @@ func (f *plannedFailover) steps() []step[*move] {
 		{name: "lock", all: lockBothSides[*move](f.runner)},
 		{name: "check", all: f.checkAfter(f.openPair)},
 		{name: "confirm", all: f.showAndConfirm},
+		{name: "retire", all: f.retireStaying, when: func(*move) bool { return len(f.staying) > 0 }},
 		{name: "wait until unused", all: f.awaitSourcesUnused, when: isLeaving},
 		{name: "take a snapshot", each: f.snapshot, when: isLeaving},
 		{name: "wait for the snapshot", each: forWhole[*move](f.checkSnapshot), when: isLeaving},
@@ -150,15 +168,66 @@ func (m *move) isBetweenClusters() bool {
 // checkAfter returns the step that reads both images with the given function, and then checks them.
 func (f *plannedFailover) checkAfter(read func(context.Context, pair) error) func(context.Context, []*move) error {
 	return func(ctx context.Context, moves []*move) error {
+		if err := forEach(moves, func(m *move) error { return read(ctx, m.pair) }); err != nil {
+			return err
+		}
+		if err := f.chooseReleased(moves); err != nil {
+			return err
+		}
+		moves = filter(moves, (*move).isActive)
 		receivers := objectsOf(destinations(moves))
 		return forEach(moves, func(m *move) error {
-			if err := read(ctx, m.pair); err != nil {
-				return err
-			}
 			m.wasPrimary = m.from.image.IsPrimary()
 			return f.check(ctx, m, receivers)
 		})
 	}
+}
+
+// chooseReleased leaves out the released volumes that don't move.
+func (f *plannedFailover) chooseReleased(moves []*move) error {
+	for _, m := range moves {
+		m.release = m.findRelease(time.Now())
+	}
+	var errs []error
+	for _, m := range filter(moves, func(m *move) bool { return m.release != nil }) {
+		isMoving, err := f.isMoving(m.volume)
+		switch {
+		case err != nil:
+			errs = append(errs, failureOf(m, err))
+		case isMoving:
+			f.say(m, "%s, and it gets a new one in %s", m.describeDeletion(), m.to.cluster.Name)
+		default:
+			f.staying = append(f.staying, m.volume)
+		}
+	}
+	return errors.Join(append(errs, f.leaveReleased(f.staying, len(moves)))...)
+}
+
+// isMoving decides about a released volume, and asks the user if the time of the release is unknown.
+func (f *plannedFailover) isMoving(v *volume) (bool, error) {
+	if isAlreadyThere := v.to.image.IsPrimary(); f.isSuperseded(v) || isAlreadyThere && f.Released != MoveReleased {
+		return false, nil
+	}
+	choice := chooseForRelease(f.Released, *v.release, f.began)
+	if choice != DecideByTime {
+		return choice == MoveReleased, nil
+	}
+	if answer, isAnswered := f.answers[v.imageSpec()]; isAnswered {
+		return answer, nil
+	}
+	answer, err := f.Ask(fmt.Sprintf("%s: %s. If that was to stop the application, the volume should move. If the "+
+		"application had given it up before, it should stay. Move it to %s?", v.label, v.describeDeletion(),
+		v.to.cluster.Name))
+	if err != nil {
+		return false, obstacle.Refuse("%s, so it is unclear whether the application still needs it. Decide with "+
+			"--released=move or --released=leave", v.describeDeletion())
+	}
+	f.answers[v.imageSpec()] = answer
+	return answer, nil
+}
+
+func (f *plannedFailover) retireStaying(ctx context.Context, _ []*move) error {
+	return f.retire(ctx, filter(f.staying, func(v *volume) bool { return v.from.image.IsPrimary() }))
 }
 
 // check refuses a volume that a pod couldn't use after the failover. receivers are all volumes that move.
@@ -192,13 +261,20 @@ func (f *plannedFailover) showAndConfirm(ctx context.Context, moves []*move) err
 	for _, v := range f.volumes {
 		switch {
 		case v.protection == protected || !v.from.HasClaim():
-		case v.protection == unprotected:
+		case v.lacksCopy:
 			risks.Insert(v.label + " stays")
 			v.isSkipped, v.conclusion = true, v.reason.Error()
 			f.say(v, "warning: it stays in %s, because %v", v.from.cluster.Name, v.reason)
 		default:
 			f.skip(v, "%v", v.reason)
 		}
+	}
+	unconfirmed := filter(f.staying, func(v *volume) bool {
+		_, isAnswered := f.answers[v.imageSpec()]
+		return v.from.image.IsPrimary() && f.Released == DecideByTime && !isAnswered
+	})
+	for _, v := range unconfirmed {
+		risks.Insert(v.imageSpec() + " stays")
 	}
 	leaving := filter(moves, isLeaving)
 	err := forEach(leaving, func(m *move) error { return m.from.checkReceives(ctx) })
@@ -214,14 +290,14 @@ func (f *plannedFailover) showAndConfirm(ctx context.Context, moves []*move) err
 			risks.Insert(m.label + " moves")
 		}
 	}
-	if len(leaving) == 0 || f.confirmed.IsSuperset(risks) {
+	if len(leaving)+len(unconfirmed) == 0 || f.confirmed.IsSuperset(risks) {
 		return nil
 	}
 	f.confirmed.Insert(risks.UnsortedList()...)
 	for _, m := range leaving {
 		f.say(m, "will move to %s", m.to.cluster.Name)
 	}
-	return f.confirm(fmt.Sprintf("Fail these volumes over to %s?", leaving[0].to.cluster.Name))
+	return f.confirm(fmt.Sprintf("Fail these volumes over to %s?", moves[0].to.cluster.Name))
 }
 
 func (f *plannedFailover) awaitSourcesUnused(ctx context.Context, moves []*move) error {

@@ -5,8 +5,6 @@ import (
 	"slices"
 	"sync"
 
-	"k8s.io/apimachinery/pkg/util/sets"
-
 	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
 )
@@ -22,16 +20,15 @@ import (
 // preparation is what the failover takes over from its preparation.
 type preparation struct {
 	// volumes has the volumes by their POOL/NAME.
-	volumes map[string]*volume
-	// confirmed has the risks that the user has already agreed to.
-	confirmed sets.Set[string]
+	volumes   map[string]*volume
+	decisions decisions
 }
 
 // prepareFailover returns when the application has stopped.
-func (o Options) prepareFailover(ctx context.Context, from, to Cluster) (preparation, Report) {
-	prepared := preparation{volumes: map[string]*volume{}, confirmed: sets.New[string]()}
+func (o Options) prepareFailover(ctx context.Context, from, to Cluster, d decisions) (preparation, Report) {
+	prepared := preparation{volumes: map[string]*volume{}, decisions: d}
 	report := o.run(ctx, func(ctx context.Context, r *runner) error {
-		f := &plannedFailover{runner: r, confirmed: prepared.confirmed}
+		f := &plannedFailover{runner: r, decisions: d}
 		moves, err := f.findMoves(ctx, from, to, preparation{})
 		if err != nil {
 			return err

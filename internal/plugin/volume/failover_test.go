@@ -13,6 +13,7 @@ import (
 	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/client-go/util/exec"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
@@ -54,7 +55,7 @@ func TestOneRefusedVolumeChangesNoOther(t *testing.T) {
 			[]step{inModel(func(m *model) {
 				m.east.images[imageOf("b")].Parent = &rbd.Parent{Pool: "pool", Image: imageOf("a")}
 			})},
-			protect, "rbd flatten pool/" + imageOf("b"),
+			protect, "--flatten",
 		},
 		"another PVC in the peer": {[]step{func(w *world) { w.west.provision("b", "empty") }}, protect, "other data"},
 		"another image in the peer": {
@@ -124,6 +125,13 @@ func TestOneRefusedVolumeChangesNoOther(t *testing.T) {
 				}
 				refused := w.command().impatient()
 				require.ErrorContains(t, c.command(refused), c.want)
+				if refused.outcomes()["a"] == "refused at wait for the copy" {
+					// Only protect goes on with the other volume.
+					require.True(t, w.east.image("a").IsMirrored())
+					require.False(t, w.east.image("b").IsMirrored())
+					require.Empty(t, get(w.east, volumeNamed("b")).Annotations[v1alpha1.SnapshotIntervalAnnotation])
+					return
+				}
 				require.Zero(t, refused.writes)
 				require.NotContains(t, refused.output(), "To continue")
 			})

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"regexp"
 	"slices"
 	"strings"
@@ -29,9 +30,11 @@ func (r *runner) find(ctx context.Context, from, to *inventory) []*volume {
 		if v.protection == undecided {
 			v.protection, v.reason = v.classify(ctx)
 		}
+		v.exemptIfUnneeded()
 		return nil
 	})
 	found = append(found, r.findWithoutPVs(ctx, from, to)...)
+	markMissingCopies(found, from, to)
 	slices.SortStableFunc(found, func(a, b *volume) int { return strings.Compare(a.label, b.label) })
 	r.volumes = found
 	return found
@@ -52,7 +55,7 @@ func (v *volume) classify(ctx context.Context) (protection, error) {
 		s = v.to
 	}
 	if !isMarked {
-		if err := pvc.CheckLasting(s.Claim); err != nil {
+		if err := pvc.CheckFilled(s.Claim); err != nil {
 			return otherStorage, err
 		}
 		return s.classifyUnmarked(ctx, v.reason)
@@ -84,7 +87,7 @@ func (s *side) classifyUnmarked(ctx context.Context, unsupported error) (protect
 		return unprotected, s.errNotMirrored()
 	}
 	if err := s.CheckUnmanaged(ctx); obstacle.IsRefused(err) {
-		return otherStorage, err
+		return exempt, err
 	}
 	return protected, nil
 }
@@ -214,9 +217,20 @@ func (s *side) mirroredImages(ctx context.Context) ([]rbd.MirroredImage, error) 
 	return images, s.cluster.unreadable("list the images", err)
 }
 
-// storedPV returns the PersistentVolume that protect has stored in an image of the side's pool, or nil.
+// storedPV returns the PersistentVolume that protect has stored in an image of the side's pool, or nil. For a copy, it
+// prefers what the volume agent has learned since.
 func (s *side) storedPV(ctx context.Context, i rbd.MirroredImage) (*corev1.PersistentVolume, error) {
 	pool := s.pool()
+	if !i.IsPrimary {
+		learned, err := s.learnedRecords(ctx)
+		if err != nil {
+			return nil, err
+		}
+		if pv := learned.volume(i.Name, i.GlobalID).decodePV(pool.Spec(i)); pv != nil {
+			// The agent keeps the record as the peer has written it.
+			return pvc.Distrust(pv, math.MaxInt64)
+		}
+	}
 	metadata, err := pool.Metadata(ctx, i, v1alpha1.VolumeMetadataKey)
 	if rbd.HasNumber(err, rbd.NotFound) {
 		hidden := rbd.MirroredImage{Name: rbd.HiddenName(i.Name)}

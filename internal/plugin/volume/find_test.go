@@ -6,7 +6,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 )
 
 func (s *site) editClaim(name string, change func(*corev1.PersistentVolumeClaim)) {
@@ -19,8 +22,17 @@ func (s *site) editClaim(name string, change func(*corev1.PersistentVolumeClaim)
 // deleteClaim leaves the PersistentVolume released, as Kubernetes does.
 func (s *site) deleteClaim(name string) {
 	s.t.Helper()
-	s.remove(claimNamed(name))
+	s.deleteClaimOf(name, name)
+}
+
+// deleteClaimOf is deleteClaim for a volume whose short name differs from that of its PVC.
+func (s *site) deleteClaimOf(claim, name string) {
+	s.t.Helper()
+	s.remove(claimNamed(claim))
 	s.editVolume(name, func(pv *corev1.PersistentVolume) { pv.Spec.ClaimRef.UID = "of the deleted PVC" })
+	pv := get(s, volumeNamed(name))
+	pv.Status = corev1.PersistentVolumeStatus{Phase: corev1.VolumeReleased, LastPhaseTransitionTime: new(metav1.Now())}
+	require.NoError(s.t, s.admin.Status().Update(s.t.Context(), pv))
 }
 
 // requireUsable requires that a pod gets the data through the PVC.
@@ -73,6 +85,7 @@ func TestFailoverFindsAVolumeWhoseObjectsAreGone(t *testing.T) {
 						}
 						c := w.command()
 						choose(c)
+						c.Ask = func(string) (bool, error) { return true, nil }
 						c.must(do)
 						w.west.requireUsable("db", want)
 					})
@@ -139,7 +152,7 @@ func TestWholeSiteMovesWithOneConfirmation(t *testing.T) {
 				w.withVolumes("billing/new")
 
 				states := w.command().everywhere().status()
-				require.Len(t, states, 3)
+				require.Len(t, states, 8)
 				require.Equal(t, Protected, states["b"].State, "%+v", states["b"])
 				require.Equal(t, Unprotected, states["new"].State)
 
@@ -162,19 +175,29 @@ func TestFailoverAsksBeforeItLeavesAPVCBehind(t *testing.T) {
 		addOtherStorage(w.withProtected("a").withVolumes("new").east)
 		require.ErrorIs(t, toWest(w.command().impatient()), errDeclined)
 		w.east.remove(claimNamed("new"))
+		for _, name := range []string{"files", "local", "unmirrored", "external", "pending"} {
+			declined := w.command().impatient()
+			require.ErrorIs(t, toWest(declined), errDeclined, name)
+			require.Contains(t, declined.output(), name+": warning: it stays in east")
+			w.east.label(name, v1alpha1.ProtectLabel, "false")
+		}
 		c := w.command()
 		c.must(toWest)
 		require.Empty(t, c.questions)
 	})
 }
 
-func TestProtectRestoresADeletedPVC(t *testing.T) {
-	withModel(t, func(t *testing.T, w *world) {
+func TestDeletedPVCComesBackWhereItWas(t *testing.T) {
+	withModel(t, func(_ *testing.T, w *world) {
 		want := w.withProtected("a").east.read("a")
 		w.east.deleteClaim("a")
-		c := w.command("a")
-		require.NoError(t, c.Protect(t.Context(), w.west.cluster(c), w.east.cluster(c), ProtectOptions{}).Err())
+		w.command().must(protect)
+		w.command("a").withReleased(MoveReleased).must(toEast)
 		w.east.requireUsable("a", want)
+		w.command().must(protect)
+		w.disaster()
+		w.command().must(forceWest)
+		w.west.requireUsable("a", want)
 	})
 }
 
@@ -246,7 +269,7 @@ func TestPVCThatIsDeletedDuringAFailoverIsReported(t *testing.T) {
 				c := w.withProtected("a").command().everywhere()
 				c.Confirm = func(string) error { w.west.deleteClaim("a"); return nil }
 				require.ErrorContains(t, do(c), "was deleted in the meantime")
-				w.command().must(do)
+				w.command().withReleased(MoveReleased).must(do)
 				w.west.requireUsable("a", w.east.read("a"))
 			})
 		})

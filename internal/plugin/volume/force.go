@@ -13,6 +13,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
+	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
@@ -32,8 +33,9 @@ import (
 //
 //  1. "lock" keeps other commands away from the volumes. The lock is renewed until the command ends.
 //
-//  2. "check", "wait for the time", "plan" and "confirm" only read, and then ask the user. They refuse a volume that
-//     has no complete copy, and only warn of other doubts about the data. After a kill, nothing has changed.
+//  2. The steps from "read" to "confirm" only read, and then ask the user. They leave out released volumes, refuse a
+//     volume that has no complete copy, and only warn of other doubts about the data. After a kill, nothing has changed.
+//     "retire" then deletes the standby PVCs that the released volumes still have.
 //
 //  3. "record" writes the time of the data into an annotation of the PV, and creates the PV, the PVC and the CSI
 //     driver's record if they are missing. After a kill, the image is still a read-only copy that pods can't mount,
@@ -85,7 +87,7 @@ const (
 // only reads from the cluster from, which doesn't have to answer.
 func (o Options) ForceFailover(ctx context.Context, from, to Cluster) Report {
 	return o.run(ctx, func(ctx context.Context, r *runner) error {
-		f := forcedFailover{r}
+		f := &forcedFailover{runner: r}
 		takeovers, err := f.findTakeovers(ctx, from, to)
 		r.record(err)
 		runSteps(ctx, r, takeovers, f.steps())
@@ -93,20 +95,28 @@ func (o Options) ForceFailover(ctx context.Context, from, to Cluster) Report {
 	})
 }
 
-type forcedFailover struct{ *runner }
+type forcedFailover struct {
+	*runner
+
+	// staying are the released volumes that aren't promoted.
+	staying []*volume
+}
 
 // steps are independent if the failure of one volume doesn't stop the others. A dry run leaves out a step that needs
 // the writes of earlier ones.
-func (f forcedFailover) steps() []step[*takeover] {
+func (f *forcedFailover) steps() []step[*takeover] {
 	isCopy := func(t *takeover) bool { return !t.image.IsPrimary() }
 	// A dry run hasn't promoted the copies.
 	isPromoted := func(t *takeover) bool { return !f.DryRun || t.image.IsPrimary() }
 	return []step[*takeover]{
-		{name: "lock", all: f.lockAvailable, isIndependent: true},
+		{name: "lock", all: lockAvailable(f.runner, destinations[*takeover]), isIndependent: true},
+		{name: "read", each: f.read, isIndependent: true},
+		{name: "choose the volumes", all: f.chooseReleased, isIndependent: true},
 		{name: "check", each: f.check, isIndependent: true},
 		{name: "wait for the time", all: f.awaitReports, isIndependent: true},
 		{name: "plan", each: f.plan, isIndependent: true},
 		{name: "confirm", all: f.showAndConfirm},
+		{name: "retire", all: f.retireStaying, isIndependent: true},
 		{name: "record", each: f.recordFailover, isIndependent: true},
 		{name: "save the data", each: f.saveData, isIndependent: true},
 		{name: "promote", all: f.promoteAll, when: isCopy, isIndependent: true},
@@ -142,7 +152,7 @@ type takeover struct {
 
 // findTakeovers returns the protected volumes of the surviving cluster, and an error for each one that it has to leave
 // out.
-func (f forcedFailover) findTakeovers(ctx context.Context, from, to Cluster) ([]*takeover, error) {
+func (f *forcedFailover) findTakeovers(ctx context.Context, from, to Cluster) ([]*takeover, error) {
 	probed := make(chan *inventory, 1)
 	go func() {
 		ctx, cancel := context.WithTimeoutCause(ctx, probeTimeout,
@@ -155,7 +165,8 @@ func (f forcedFailover) findTakeovers(ctx context.Context, from, to Cluster) ([]
 		return nil, survivor.Err
 	}
 	found := f.find(ctx, newInventory(Cluster{Name: from.Name, Err: errors.New("it counts as down")}), survivor)
-	peers := f.peersIn(<-probed)
+	lost := <-probed
+	peers := f.peersIn(lost)
 
 	var takeovers []*takeover
 	errs := []error{f.checkNames(found, isProtected)}
@@ -179,6 +190,7 @@ func (f forcedFailover) findTakeovers(ctx context.Context, from, to Cluster) ([]
 			f.skip(v, "%v", v.reason)
 		}
 	}
+	f.warnOfMissingCopies(ctx, lost, survivor, found)
 	err := errors.Join(errs...)
 	if len(takeovers) == 0 && err == nil {
 		return nil, f.errNothingSelected(found, "protected volume")
@@ -187,7 +199,7 @@ func (f forcedFailover) findTakeovers(ctx context.Context, from, to Cluster) ([]
 }
 
 // peersIn tells the user whether the lost cluster answers, and returns its volumes by their POOL/NAME.
-func (f forcedFailover) peersIn(lost *inventory) map[string]*side {
+func (f *forcedFailover) peersIn(lost *inventory) map[string]*side {
 	if lost.Err == nil || isDenied(lost.Err) {
 		f.announce("Warning: %s still answers. If its Ceph works too, a failover without --force loses no "+
 			"data. With --force, the volumes become writable in both clusters.", lost.Name)
@@ -203,40 +215,56 @@ func (f forcedFailover) peersIn(lost *inventory) map[string]*side {
 	return peers
 }
 
-// lockAvailable locks the volumes in the surviving cluster. It refuses those that another command has locked, and goes
-// on with the rest.
-func (f forcedFailover) lockAvailable(ctx context.Context, takeovers []*takeover) error {
-	sides := destinations(takeovers)
-	err := f.lock(ctx, sides)
-	if held, isHeld := errors.AsType[heldError](err); isHeld {
-		var errs []error
-		var others []*takeover
-		for _, t := range takeovers {
-			if slices.Contains(held.images, t.spec()) {
-				errs = append(errs, failureOf(t, err))
-			} else {
-				others = append(others, t)
-			}
-		}
-		if len(others) > 0 {
-			errs = append(errs, f.lockAvailable(ctx, others))
-		}
-		return errors.Join(errs...)
+func (f *forcedFailover) read(ctx context.Context, t *takeover) error {
+	if err := t.CheckUnmanaged(ctx); err != nil {
+		return err
+	}
+	return t.read(ctx)
+}
+
+// chooseReleased leaves out the released volumes, unless the user has asked for them.
+func (f *forcedFailover) chooseReleased(_ context.Context, takeovers []*takeover) error {
+	for _, t := range takeovers {
+		t.owner.release = t.findRelease(time.Now())
 	}
 	for _, t := range takeovers {
-		t.claimErr = t.CheckOneVolumePerClaim(objectsOf(sides))
+		switch v := t.owner; {
+		case v.release == nil:
+		case f.Released == MoveReleased && !f.isSuperseded(v):
+			f.say(v, "%s, and it gets a new one in %s", v.describeDeletion(), t.cluster.Name)
+		default:
+			f.staying = append(f.staying, v)
+		}
+	}
+	err := f.leaveReleased(f.staying, len(takeovers))
+	remaining := filter(takeovers, func(t *takeover) bool { return !slices.Contains(f.staying, t.owner) })
+	for _, t := range remaining {
+		t.claimErr = t.CheckOneVolumePerClaim(objectsOf(destinations(remaining)))
 	}
 	return err
 }
 
-// check reads the image, and refuses one that has no data to promote.
-func (f forcedFailover) check(ctx context.Context, t *takeover) error {
-	if err := t.CheckUnmanaged(ctx); err != nil {
-		return err
+// findRelease is pair.findRelease without the image in the other cluster. If that cluster's API server answers, it
+// knows more than the last record.
+func (t *takeover) findRelease(now time.Time) *pvc.Release {
+	isHandedOver := t.image.LastCopy().Namespace.State == "demoted"
+	if t.peer != nil && !t.image.IsPrimary() && !isHandedOver {
+		return t.peer.Release(t.RecordedRelease(), now)
 	}
-	if err := t.read(ctx); err != nil {
-		return err
+	return t.owner.findRelease(now)
+}
+
+// retireStaying only warns of a failure, which is no reason to leave the other volumes behind.
+func (f *forcedFailover) retireStaying(ctx context.Context, _ []*takeover) error {
+	standbys := filter(f.staying, func(v *volume) bool { return !v.to.image.IsPrimary() })
+	for _, err := range splitErrors(f.retire(ctx, standbys)) {
+		f.announce("Warning: an application may still find the PVC of a released volume: %v", err)
 	}
+	return nil
+}
+
+// check refuses a volume that has no data to promote.
+func (f *forcedFailover) check(ctx context.Context, t *takeover) error {
 	if t.claimErr == nil {
 		t.claimErr = t.CheckClaimable(ctx)
 	}
@@ -306,7 +334,7 @@ func (t *takeover) timeOfCopy() rbd.DataTime {
 
 // awaitReports gives rbd-mirror the chance to report the exact time of a copy that has only just arrived. It never
 // fails: without the report the user sees an upper bound, and the next step finds any other error again.
-func (f forcedFailover) awaitReports(ctx context.Context, takeovers []*takeover) error {
+func (f *forcedFailover) awaitReports(ctx context.Context, takeovers []*takeover) error {
 	_ = await(ctx, f.runner, min(f.Timeout, reportTimeout), takeovers, func(t *takeover) error {
 		if !t.expectsReport() {
 			return nil
@@ -332,7 +360,7 @@ func (t *takeover) expectsReport() bool {
 }
 
 // plan decides which data a copy gets.
-func (f forcedFailover) plan(ctx context.Context, t *takeover) error {
+func (f *forcedFailover) plan(ctx context.Context, t *takeover) error {
 	if err := t.checkPromotable(); err != nil {
 		return err
 	}
@@ -361,7 +389,7 @@ func (f forcedFailover) plan(ctx context.Context, t *takeover) error {
 }
 
 // showPlan tells the user which data a volume gets.
-func (f forcedFailover) showPlan(t *takeover) {
+func (f *forcedFailover) showPlan(t *takeover) {
 	t.owner.data = new(t.dataTime)
 	f.say(t, "%s has the data of %s", t.cluster.Name, t.dataTime)
 	if t.dataTime.ClockAheadSeconds > 0 {
@@ -385,7 +413,7 @@ func (f forcedFailover) showPlan(t *takeover) {
 }
 
 // showAndConfirm shows what will happen to each volume. It only asks if there is a copy to promote.
-func (f forcedFailover) showAndConfirm(_ context.Context, takeovers []*takeover) error {
+func (f *forcedFailover) showAndConfirm(_ context.Context, takeovers []*takeover) error {
 	// The user should know before the question which volumes stay behind.
 	for _, refusal := range splitErrors(f.report().Err()) {
 		f.Print(refusal.Error())
@@ -427,8 +455,8 @@ func (f forcedFailover) showAndConfirm(_ context.Context, takeovers []*takeover)
 
 // recordFailover annotates the PersistentVolume, and creates the objects that are missing. It keeps its errors for the
 // last step, because a write that Kubernetes denies is no reason to leave the image behind.
-func (f forcedFailover) recordFailover(ctx context.Context, t *takeover) error {
-	annotations := map[string]string{}
+func (f *forcedFailover) recordFailover(ctx context.Context, t *takeover) error {
+	annotations := map[string]string{v1alpha1.ReleasedAnnotation: ""}
 	if !t.image.IsPrimary() {
 		annotations[v1alpha1.ForcedFailoverAnnotation] = encode(t.newRecord(time.Now()))
 	}
@@ -457,7 +485,7 @@ func (t *takeover) newRecord(now time.Time) failoverRecord {
 }
 
 // saveData saves the right data of a half-copied image, before the promotion deletes the snapshot that has it.
-func (f forcedFailover) saveData(ctx context.Context, t *takeover) error {
+func (f *forcedFailover) saveData(ctx context.Context, t *takeover) error {
 	if t.recovery == nil {
 		return nil
 	}
@@ -467,7 +495,7 @@ func (f forcedFailover) saveData(ctx context.Context, t *takeover) error {
 // promoteAll promotes the copies, and restarts the mirror daemons if that takes too long. A promotion waits for the
 // daemon, which can wait for the lost cluster forever. A new daemon doesn't open any image until that cluster answers.
 // Unlike stopping the daemon, restarting it leaves nothing to undo if this command is interrupted.
-func (f forcedFailover) promoteAll(ctx context.Context, copies []*takeover) error {
+func (f *forcedFailover) promoteAll(ctx context.Context, copies []*takeover) error {
 	done := make(chan error, 1)
 	go func() {
 		done <- await(ctx, f.runner, f.Timeout, copies, func(t *takeover) error {
@@ -495,7 +523,7 @@ func (f forcedFailover) promoteAll(ctx context.Context, copies []*takeover) erro
 }
 
 // tryPromotion makes one attempt to promote a copy, and returns a pending error if another attempt can succeed.
-func (f forcedFailover) tryPromotion(ctx context.Context, t *takeover) error {
+func (f *forcedFailover) tryPromotion(ctx context.Context, t *takeover) error {
 	if err := t.read(ctx); err != nil {
 		return err
 	}
@@ -529,7 +557,7 @@ func (f forcedFailover) tryPromotion(ctx context.Context, t *takeover) error {
 }
 
 // planAgain repeats the earlier steps for a copy that has received more data, because the link still works.
-func (f forcedFailover) planAgain(ctx context.Context, t *takeover) error {
+func (f *forcedFailover) planAgain(ctx context.Context, t *takeover) error {
 	t.readPeer(ctx)
 	if err := f.plan(ctx, t); err != nil {
 		return err
@@ -543,7 +571,7 @@ func (f forcedFailover) planAgain(ctx context.Context, t *takeover) error {
 
 // checkIdle returns a pending error while a client could still change the image. Ceph waits for rbd-mirror itself,
 // except if the snapshot that the daemon is copying is a demotion.
-func (f forcedFailover) checkIdle(ctx context.Context, t *takeover) error {
+func (f *forcedFailover) checkIdle(ctx context.Context, t *takeover) error {
 	if t.image.Newest().IsOrphan() {
 		// An earlier promotion can still be running.
 		if err := t.checkNoClient(ctx); err != nil {
@@ -562,7 +590,7 @@ func (f forcedFailover) checkIdle(ctx context.Context, t *takeover) error {
 
 // hideIfHalfCopied hides a half-copied image. If the transfer has been completed since an earlier attempt, it undoes
 // what that attempt has prepared instead.
-func (f forcedFailover) hideIfHalfCopied(ctx context.Context, t *takeover) error {
+func (f *forcedFailover) hideIfHalfCopied(ctx context.Context, t *takeover) error {
 	if t.recovery != nil {
 		return f.hide(ctx, t.side)
 	}
@@ -570,7 +598,7 @@ func (f forcedFailover) hideIfHalfCopied(ctx context.Context, t *takeover) error
 }
 
 // finishPromotion makes a primary image writable if its promotion was killed just before the end.
-func (f forcedFailover) finishPromotion(ctx context.Context, t *takeover) error {
+func (f *forcedFailover) finishPromotion(ctx context.Context, t *takeover) error {
 	ctx = f.forLongRequest(ctx)
 	if err := t.readPromoted(ctx); err != nil {
 		return err
@@ -588,7 +616,7 @@ func (f forcedFailover) finishPromotion(ctx context.Context, t *takeover) error 
 
 // restoreData writes the saved data back into a hidden image and reveals it. It then reads the image again, because
 // that changes its snapshots and can change its size.
-func (f forcedFailover) restoreData(ctx context.Context, t *takeover) error {
+func (f *forcedFailover) restoreData(ctx context.Context, t *takeover) error {
 	ctx = f.forLongRequest(ctx)
 	if err := f.restore(ctx, t.side); err != nil {
 		return err
@@ -611,7 +639,7 @@ func (t *takeover) readPromoted(ctx context.Context) error {
 // endSharedHistory replaces the snapshots of an image that was promoted from a complete copy of its peer's demotion.
 // Ceph would take that for a planned failover and let the peer follow, although nothing has checked the peer for writes
 // after its demotion.
-func (f forcedFailover) endSharedHistory(ctx context.Context, t *takeover) error {
+func (f *forcedFailover) endSharedHistory(ctx context.Context, t *takeover) error {
 	record := t.lastForcedFailover()
 	if record == nil || record.PeerDemoted.IsZero() {
 		return nil
@@ -627,7 +655,7 @@ func (f forcedFailover) endSharedHistory(ctx context.Context, t *takeover) error
 }
 
 // handToPods tells the user that the volume is ready, and removes what could delay its pods.
-func (f forcedFailover) handToPods(ctx context.Context, t *takeover) error {
+func (f *forcedFailover) handToPods(ctx context.Context, t *takeover) error {
 	if t.usableErr != nil {
 		// The user is told to delete the PersistentVolume, so the next run has to find it in the image. It is missing
 		// there if the mirroring was set up by hand.
@@ -644,7 +672,7 @@ func (f forcedFailover) handToPods(ctx context.Context, t *takeover) error {
 }
 
 // schedule gives the image its snapshot schedule, and reports the problems that earlier steps have kept.
-func (f forcedFailover) schedule(ctx context.Context, t *takeover) error {
+func (f *forcedFailover) schedule(ctx context.Context, t *takeover) error {
 	ctx = f.forLongRequest(ctx)
 	every := t.interval()
 	if wasPrimary := t.plannedFrom == (rbd.Snapshot{}); wasPrimary {

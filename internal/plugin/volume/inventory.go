@@ -15,6 +15,8 @@ type inventory struct {
 
 	RBD func(namespace string) rbd.Caller
 	Err error
+	// isReadOnly is true for the peer of the volume agent. It has no Client, and its objects come from its records.
+	isReadOnly bool
 }
 
 // newInventory returns an inventory without objects.

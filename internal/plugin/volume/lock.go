@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -42,6 +43,9 @@ type lockEntry struct {
 	Renewals int       `json:"renewals"`
 	// Images has POOL/NAME for each volume.
 	Images []string `json:"images"`
+	// IsBrief is true for the volume agent, which only locks around short writes. A command adds its own entry beside
+	// such a one, which keeps the agent from locking again, and then waits for it to go.
+	IsBrief bool `json:"isBrief,omitempty"`
 }
 
 // heldError means that another command is at work on some of the images.
@@ -106,13 +110,40 @@ func lockSources[V member](r *runner) func(context.Context, []V) error {
 	return func(ctx context.Context, volumes []V) error { return r.lock(ctx, sources(volumes)) }
 }
 
+// lockAvailable returns the step that locks the chosen sides of the volumes. It refuses the volumes that another
+// command has locked, and goes on with the rest.
+func lockAvailable[V member](r *runner, sidesOf func([]V) []*side) func(context.Context, []V) error {
+	return func(ctx context.Context, volumes []V) error {
+		var errs []error
+		for len(volumes) > 0 {
+			err := r.lock(ctx, sidesOf(volumes))
+			held, isHeld := errors.AsType[heldError](err)
+			if !isHeld {
+				return errors.Join(append(errs, err)...)
+			}
+			volumes = filter(volumes, func(v V) bool {
+				isTaken := slices.Contains(held.images, v.whole().imageSpec())
+				if isTaken {
+					errs = append(errs, failureOf(v, err))
+				}
+				return !isTaken
+			})
+		}
+		return errors.Join(errs...)
+	}
+}
+
 // unlock returns the step that releases all locks before the command ends.
 func unlock[V member](r *runner) func(context.Context, []V) error {
 	return func(context.Context, []V) error {
-		r.locks.release()
-		r.locks = nil
+		r.unlock()
 		return nil
 	}
+}
+
+func (r *runner) unlock() {
+	r.locks.release()
+	r.locks = nil
 }
 
 // lock keeps other commands from changing the images until this command ends. If it fails, it holds no lock. If a lock
@@ -125,10 +156,15 @@ func (r *runner) lock(ctx context.Context, sides []*side) error {
 	if err != nil {
 		return err
 	}
+	return r.hold(ctx, locks, func(l *lock) error { return l.acquire(ctx, r) })
+}
+
+// hold acquires the locks in their order, and renews them until they are released.
+func (r *runner) hold(ctx context.Context, locks []*lock, acquire func(*lock) error) error {
 	holding, stopRenewing := context.WithCancel(ctx)
 	held := &heldLocks{stopRenewing: stopRenewing}
 	for _, l := range locks {
-		if err := l.acquire(ctx, r); err != nil {
+		if err := acquire(l); err != nil {
 			// The answer to the write can have been lost.
 			l.release(ctx)
 			held.release()
@@ -138,6 +174,12 @@ func (r *runner) lock(ctx context.Context, sides []*side) error {
 			l.keep(holding, r.abort)
 			l.release(holding)
 		})
+	}
+	for _, l := range locks {
+		if err := l.awaitAgent(ctx, r); err != nil {
+			held.release()
+			return err
+		}
 	}
 	held.verify = func() error {
 		for _, l := range locks {
@@ -188,8 +230,15 @@ func decodeLock(text string) (entry lockEntry) {
 	return entry
 }
 
-// conflicts returns the entries of other commands that have one of the images.
+// conflicts returns the entries of other commands that have one of the images, without those of the volume agent.
 func (l *lock) conflicts(entries map[string]string) map[string]string {
+	found := l.overlaps(entries)
+	maps.DeleteFunc(found, func(_, text string) bool { return decodeLock(text).IsBrief })
+	return found
+}
+
+// overlaps returns all other entries that have one of the images.
+func (l *lock) overlaps(entries map[string]string) map[string]string {
 	found := map[string]string{}
 	isWanted := func(image string) bool { return slices.Contains(l.entry.Images, image) }
 	for key, text := range entries {
@@ -264,6 +313,59 @@ func (l *lock) acquire(ctx context.Context, r *runner) error {
 		case <-time.After(r.Interval):
 		}
 	}
+}
+
+// awaitAgent waits until the volume agent has finished its writes to the images, or until its lock has expired.
+func (l *lock) awaitAgent(ctx context.Context, r *runner) error {
+	if l.entry.IsBrief {
+		return nil
+	}
+	var watch lockWatch
+	for hasWaited := false; ; hasWaited = true {
+		table, err := l.read(ctx)
+		if err != nil {
+			return err
+		}
+		entries := l.overlaps(table.Data)
+		if len(entries) == 0 {
+			return nil
+		}
+		if expired := watch.observe(entries, time.Now()); len(expired) > 0 {
+			err := l.update(ctx, func(entries map[string]string) error {
+				maps.DeleteFunc(entries, func(key, text string) bool { return expired[key] == text })
+				return nil
+			})
+			if err != nil {
+				return err
+			}
+			continue
+		}
+		if !hasWaited {
+			r.Print("Waiting for the volume agent in " + l.cluster.Name + " to finish a write.")
+		}
+		if err := sleep(ctx, r.Interval); err != nil {
+			return context.Cause(ctx)
+		}
+	}
+}
+
+// lockWatch knows since when each entry, with its key, has been unchanged.
+type lockWatch map[[2]string]time.Time
+
+// observe takes the current entries, and returns those that have expired.
+func (w *lockWatch) observe(entries map[string]string, now time.Time) map[string]string {
+	seen, expired := lockWatch{}, map[string]string{}
+	for key, text := range entries {
+		since, isKnown := (*w)[[2]string{key, text}]
+		if !isKnown {
+			since = now
+		}
+		if seen[[2]string{key, text}] = since; now.Sub(since) >= lockExpiry {
+			expired[key] = text
+		}
+	}
+	*w = seen
+	return expired
 }
 
 // removeExpired removes the conflicting entries, or returns why they still count.

@@ -64,9 +64,11 @@ func TestCommandAtItsQuestionKeepsItsLock(t *testing.T) {
 		first.Confirm = func(string) error {
 			time.Sleep(time.Hour)
 			require.Empty(t, locksOf(w.east), "--force only locks the cluster that survives")
-			for name, do := range map[string]action{
-				"protect": protect, "failover": toWest, "resync": discardEast,
-			} {
+			others := w.command()
+			require.ErrorContains(t, protect(others), "run by kim")
+			require.Equal(t, map[string]string{"a": "refused at lock", "b": "succeeded at write the objects"},
+				others.outcomes())
+			for name, do := range map[string]action{"failover": toWest, "resync": discardEast} {
 				second := w.command()
 				require.ErrorContains(t, do(second), "run by kim", name)
 				require.Zero(t, second.writes)

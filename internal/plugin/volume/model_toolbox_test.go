@@ -191,13 +191,26 @@ func (s *modelSite) script(ctx context.Context, request rbd.Request) (any, error
 	case "versions":
 		return s.versions, nil
 	case "data_pool_for":
+		if name == "" {
+			return "", nil
+		}
 		return s.dataPool, nil
 	case "describe":
 		return s.describe(s.open(name)), nil
 	case "schedule":
 		return s.poolCommand("mirror snapshot schedule "+name, words[3], words[4:6])
-	case "omap":
+	case "omap", "whole_omap":
 		return s.omaps[name], nil
+	case "pool_space":
+		return rbd.Space{DataPool: name, Available: s.available}, nil
+	case "image_versions":
+		versions := map[string]string{}
+		for name, i := range s.images {
+			if i.IsMirrored() {
+				versions[name] = encode([]any{i.ID, i.Size, i.Features, i.Mirroring, i.Snapshots})
+			}
+		}
+		return versions, nil
 	case "set_omap":
 		s.omaps[name] = labels.Merge(s.omaps[name], args[1].(map[string]string))
 		maps.DeleteFunc(s.omaps[name], func(_, value string) bool { return value == "" })
@@ -273,6 +286,8 @@ func (s *modelSite) onImage(ctx context.Context, operation string, i *modelImage
 		target := s.create(args[0].(string), 0)
 		target.saved = new(args[1].(rbd.Saved))
 		target.head = slices.Clone(i.contents[target.saved.Snapshot])
+	case "flatten":
+		i.Parent, i.OpFeatures = nil, nil
 	case "hide":
 		s.aliases[args[0].(string)] = i.name
 	case "promote_by_force":

@@ -3,9 +3,12 @@ package volume
 import (
 	"context"
 	"maps"
+	"time"
 
+	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
@@ -50,6 +53,9 @@ func (s *side) completeFrom(ctx context.Context, source *side, chosen string) er
 		}
 		s.PV = pvc.PeerPV(&source.Volume, class, at)
 		maps.Copy(s.PV.Annotations, intervalAnnotation(source.interval()))
+		if source.IsRetired() && !source.IsClaimed() {
+			s.PV.Annotations[v1alpha1.ReleasedAnnotation] = source.RecordedRelease().Annotation()
+		}
 	}
 	if !isNew && s.HasClaim() {
 		return nil
@@ -66,6 +72,11 @@ func (s *side) completeFrom(ctx context.Context, source *side, chosen string) er
 // writePV creates or corrects the PersistentVolume. It registers a new one with the CSI driver first.
 func (r *runner) writePV(ctx context.Context, s *side, annotations map[string]string) error {
 	if s.HasPV() {
+		if release := s.Release(nil, time.Now()); release != nil && s.image.IsPrimary() {
+			// A released volume stays released, unless the caller says otherwise.
+			kept := map[string]string{v1alpha1.ReleasedAnnotation: release.Annotation()}
+			annotations = labels.Merge(kept, annotations)
+		}
 		return s.WritePV(ctx, r.writer(s), annotations)
 	}
 	if err := r.writeCSIRecord(ctx, s); err != nil {
@@ -96,7 +107,17 @@ func (r *runner) writePeerPV(ctx context.Context, p pair, every rbd.Interval) er
 			return err
 		}
 	}
-	return r.writePV(ctx, p.to, intervalAnnotation(every))
+	return r.writePV(ctx, p.to, p.from.protectionAnnotations(every))
+}
+
+// protectionAnnotations returns the annotations that both PersistentVolumes get for a volume that this side uses.
+func (s *side) protectionAnnotations(every rbd.Interval) map[string]string {
+	annotations := intervalAnnotation(every)
+	annotations[v1alpha1.ReleasedAnnotation] = ""
+	if s.IsClaimed() {
+		annotations[v1alpha1.SourceMetadataAnnotation] = s.MetadataHashes()
+	}
+	return annotations
 }
 
 // writeObjects gives the receiving cluster both a PersistentVolume and a PVC.

@@ -14,7 +14,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
@@ -177,7 +176,7 @@ func TestForceReportsAVolumeThatNoPodCanMount(t *testing.T) {
 		w.disaster()
 		require.ErrorContains(t, forceWest(w.command()), "for pool ID 1")
 		w.west.remove(claimNamed("a"), volumeNamed("a"))
-		w.command().must(forceWest)
+		w.command().withReleased(MoveReleased).must(forceWest)
 		w.west.requireUsable("a", w.east.read("a"))
 	})
 }
@@ -318,7 +317,7 @@ func TestCloneIsRefusedUntilNothingDependsOnItsParent(t *testing.T) {
 			"snap create "+spec+"@s", clone+",deep-flatten "+spec+"@s pool/csi-snap-1", "snap rm "+spec+"@s")
 		err := protect(w.command())
 		require.ErrorContains(t, err, "Its VolumeSnapshots and clones must be deleted")
-		require.ErrorContains(t, err, "rbd flatten "+spec)
+		require.ErrorContains(t, protectFlattened(w.command()), "Its VolumeSnapshots and clones must be deleted")
 
 		step(func(i *modelImage) { i.Parent = nil }, "flatten "+spec)
 		require.ErrorContains(t, protect(w.command()), "these images: pool/csi-snap-1")
@@ -360,26 +359,5 @@ func TestClassOfAnotherCephClusterNeedsNoRights(t *testing.T) {
 			}
 		}
 		require.NoError(t, c.Failover(t.Context(), east, w.west.cluster(c)).Err())
-	})
-}
-
-func TestScheduledProtectOnlyTouchesNewVolumes(t *testing.T) {
-	onlyNew := func(c *command) error {
-		return c.keep(c.Protect(c.t.Context(), c.east.cluster(c), c.west.cluster(c), ProtectOptions{OnlyNew: true}))
-	}
-	withModel(t, func(t *testing.T, w *world) {
-		w.withProtected("db-0", "moved").command("moved").must(toWest)
-		idle := w.command()
-		require.Contains(t, idle.must(onlyNew), "no new volume")
-		require.Zero(t, idle.writes)
-
-		w.withVolumes("db-1", "refused").west.provision("refused", "empty")
-		c := w.command()
-		c.afterWrite = func() {
-			require.NotContains(t, encode(locksOf(w.west)), imageOf("db-0"), "its failover would have to wait")
-		}
-		require.ErrorContains(t, onlyNew(c), "refused: the PVC of this name in west is for other data")
-		requireData(t, w.east.read("db-1"), w.west.read("db-1"), "the new volume")
-		require.NotEmpty(t, get(w.west, volumeNamed("db-1")).Annotations[v1alpha1.SnapshotIntervalAnnotation])
 	})
 }

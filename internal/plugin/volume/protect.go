@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
@@ -12,17 +13,22 @@ import (
 )
 
 // protect mirrors volumes to the other cluster, and creates their PVs and PVCs there. It checks all volumes before it
-// changes the first one. After that, a volume that fails doesn't stop the others.
+// changes the first one, and a volume that fails doesn't stop the others.
 //
 // Running the command again continues after an interruption. The volume stays usable in the first cluster the whole
 // time. These are the steps, and what an interruption after each one leaves behind:
 //
 //	plan the objects      Nothing.
 //	lock                  An entry in the ConfigMap of locks in each cluster, which expires after 30 seconds.
-//	check                 Nothing, except that it undoes a forced failover that was killed before its promotion.
+//	read                  Nothing, except that it undoes a forced failover that was killed before its promotion.
+//	retire                The standby of each released volume is marked, and may have lost its PVC. No other step
+//	                      follows for those volumes.
+//	check                 Nothing.
 //	choose the work       Nothing. It skips the volumes that are mirrored in the other direction.
+//	check the space       Nothing.
 //	restore the PVC       This is the only step for a volume that can't be mirrored in this direction now, but whose
 //	                      PVC was deleted in the second cluster. That PVC exists again.
+//	flatten               With --flatten, a clone has its own copy of all data.
 //	mark the PV           In the first cluster, the PV has the reclaim policy Retain and our annotations, and the
 //	                      image has a description of the PV in its metadata. Nothing is mirrored yet.
 //	start mirroring       Ceph copies the image once. When that copy has arrived, a forced failover finds it through
@@ -37,23 +43,27 @@ import (
 type ProtectOptions struct {
 	// StorageClass names the class in the second cluster that supplies the driver and the Secrets.
 	StorageClass string
-	// Interval is the time between two snapshots. If it is zero, a volume keeps the interval that it has.
+	// Interval is the time between two snapshots. If it is zero, a volume gets the interval in the annotation of its
+	// PVC or its namespace, or else keeps the one that it has.
 	Interval rbd.Interval
-	// OnlyNew is for a run on a schedule. Such a run neither locks nor changes a volume that has been protected before,
-	// and a volume that fails its checks doesn't hold up the others.
-	OnlyNew bool
+	// Flatten lets the command make a clone independent of its parent, which Ceph couldn't mirror otherwise.
+	Flatten bool
 }
 
 // Protect mirrors the selected volumes from one cluster to the other.
 func (o Options) Protect(ctx context.Context, from, to Cluster, choices ProtectOptions) Report {
 	return o.run(ctx, func(ctx context.Context, r *runner) error {
 		p := protector{r, choices}
-		tasks, err := p.findTasks(ctx, from, to)
+		first, second := p.readInventories(ctx, from, to)
+		if err := errors.Join(first.Err, second.Err); err != nil {
+			return err
+		}
+		tasks, err := p.findTasks(ctx, first, second)
 		if err != nil {
 			return err
 		}
 		runSteps(ctx, r, tasks, p.steps())
-		return nil
+		return r.reportMissingCopies(ctx, first, second)
 	})
 }
 
@@ -66,12 +76,17 @@ type protector struct {
 func (p protector) steps() []step[*protectTask] {
 	needsOnlyClaim := func(t *protectTask) bool { return t.onlyClaim }
 	isMirrored := func(t *protectTask) bool { return !t.onlyClaim }
+	isClone := func(t *protectTask) bool { return t.needsFlatten }
 	return []step[*protectTask]{
-		{name: "plan the objects", each: p.planObjects, isIndependent: p.choices.OnlyNew},
-		{name: "lock", all: lockBothSides[*protectTask](p.runner)},
-		{name: "check", each: p.check, isIndependent: p.choices.OnlyNew},
+		{name: "plan the objects", each: p.planObjects, isIndependent: true},
+		{name: "lock", all: lockAvailable(p.runner, bothSides[*protectTask]), isIndependent: true},
+		{name: "read", each: p.read, isIndependent: true},
+		{name: "retire", all: p.retireReleased, isIndependent: true},
+		{name: "check", each: p.check, isIndependent: true},
 		{name: "choose the work", all: p.chooseWork},
+		{name: "check the space", all: p.checkSpace, when: isMirrored, isIndependent: true},
 		{name: "restore the PVC", each: p.restoreClaim, when: needsOnlyClaim, isIndependent: true},
+		{name: "flatten", each: p.flattenSource, when: isClone, isIndependent: true},
 		{name: "mark the PV", each: p.markSource, when: isMirrored, isIndependent: true},
 		{name: "start mirroring", each: p.startMirroring, when: isMirrored, isIndependent: true},
 		{name: "pass on the interval", each: p.passOnInterval, when: isMirrored, isIndependent: true},
@@ -87,29 +102,26 @@ type protectTask struct {
 
 	// onlyClaim is true if the command only restores the PVC in the second cluster.
 	onlyClaim bool
+	// needsFlatten is true for a clone that the command makes independent.
+	needsFlatten bool
 	// interval is the time between two snapshots that the volume gets.
 	interval rbd.Interval
 }
 
 // findTasks returns the selected volumes of the first cluster that are in mirrored pools.
-func (p protector) findTasks(ctx context.Context, a, b Cluster) ([]*protectTask, error) {
-	from, to := p.readInventories(ctx, a, b)
-	if err := errors.Join(from.Err, to.Err); err != nil {
-		return nil, err
-	}
+func (p protector) findTasks(ctx context.Context, from, to *inventory) ([]*protectTask, error) {
 	found := p.find(ctx, from, to)
 	accepts := func(v *volume) bool {
-		return v.protection == protected || v.protection != otherStorage && v.from.HasClaim()
+		isCandidate := v.protection == unprotected || v.protection == undecided
+		return v.protection == protected || isCandidate && v.from.HasClaim()
 	}
 	var tasks []*protectTask
 	for _, v := range found {
-		// The second cluster only gets its PersistentVolume when the first copy has arrived.
-		isNew := v.from.HasClaim() && (!v.from.IsMarked() || !v.to.IsMarked())
 		switch {
-		case accepts(v) && (isNew || !p.choices.OnlyNew):
+		case accepts(v):
 			v.accept()
 			tasks = append(tasks, &protectTask{volume: v})
-		case !accepts(v) && v.from.HasClaim() && len(p.Names) == 0:
+		case v.from.HasClaim() && len(p.Names) == 0:
 			p.skip(v, "%v", v.reason)
 		}
 	}
@@ -117,14 +129,10 @@ func (p protector) findTasks(ctx context.Context, a, b Cluster) ([]*protectTask,
 		return nil, err
 	}
 	p.warnOfUntestedReleases(ctx, from, to)
-	if len(tasks) > 0 {
-		return tasks, nil
+	if len(tasks) == 0 {
+		return nil, p.errNothingSelected(nil, "PVC of "+from.Name+" in a mirrored pool")
 	}
-	if !p.choices.OnlyNew {
-		return nil, p.errNothingSelected(nil, "PVC of "+a.Name+" in a mirrored pool")
-	}
-	p.announce("%s has no new volume to protect.", a.Name)
-	return nil, nil
+	return tasks, nil
 }
 
 // planObjects builds the objects that the second cluster lacks, without writing them.
@@ -140,11 +148,34 @@ func (p protector) planObjects(ctx context.Context, t *protectTask) error {
 	return t.completeObjects(ctx, p.choices.StorageClass)
 }
 
-// check reads both images, and refuses a volume that Ceph wouldn't mirror or whose copy a pod couldn't use.
-func (p protector) check(ctx context.Context, t *protectTask) error {
-	if err := p.openPair(ctx, t.pair); err != nil {
-		return err
+func (p protector) read(ctx context.Context, t *protectTask) error { return p.openPair(ctx, t.pair) }
+
+// retireReleased tells the standbys of released volumes about that, and skips those volumes.
+func (p protector) retireReleased(ctx context.Context, tasks []*protectTask) error {
+	var due, recent []*volume
+	for _, t := range tasks {
+		switch t.release = t.findRelease(time.Now()); {
+		case t.release == nil:
+		case t.needsRetiring(time.Now()):
+			due = append(due, t.volume)
+		case t.standby().HasPV():
+			recent = append(recent, t.volume)
+		}
 	}
+	for _, v := range due {
+		v.standby().FreeName()
+	}
+	err := errors.Join(p.retire(ctx, due), forEach(recent, func(v *volume) error {
+		return v.standby().MarkReleased(ctx, p.writer(v.standby()), *v.release)
+	}))
+	for _, t := range filter(tasks, func(t *protectTask) bool { return t.release != nil }) {
+		p.skip(t, "%s", t.describeRelease())
+	}
+	return err
+}
+
+// check refuses a volume that Ceph wouldn't mirror or whose copy a pod couldn't use.
+func (p protector) check(ctx context.Context, t *protectTask) error {
 	t.onlyClaim = t.needsOnlyClaim()
 	if t.isReversed() && !t.onlyClaim && len(p.Names) == 0 {
 		// The next step skips it.
@@ -161,21 +192,33 @@ func (p protector) check(ctx context.Context, t *protectTask) error {
 	if t.onlyClaim {
 		return nil
 	}
-	if err := errors.Join(t.from.checkSource(), pvc.CheckNotHook(t.from.Claim)); err != nil {
+	if err := t.checkMirrorable(ctx); err != nil {
 		return err
 	}
-	if t.to.image.Phase() == rbd.Absent {
-		if err := t.from.checkIndependent(ctx); err != nil {
-			return err
-		}
+	if t.to.image.Exists() {
+		return nil
 	}
-	if err := t.checkPools(ctx); err != nil {
-		return err
+	err := t.from.checkIndependent(ctx)
+	if _, isClone := errors.AsType[flattenError](err); isClone && p.choices.Flatten {
+		t.needsFlatten = true
+		return nil
 	}
-	return errors.Join(t.checkDataPool(ctx), t.checkNotSplit())
+	return err
 }
 
-// wantsClaim returns false if the user has deleted the PVC in the first cluster. Only a failover brings it back then.
+// checkMirrorable refuses a volume that can't be mirrored in this direction. It doesn't look at the objects in the
+// second cluster.
+func (p pair) checkMirrorable(ctx context.Context) error {
+	if err := errors.Join(p.from.checkSource(), pvc.CheckNotHook(p.from.Claim)); err != nil {
+		return err
+	}
+	if err := p.checkPools(ctx); err != nil {
+		return err
+	}
+	return errors.Join(p.checkDataPool(ctx), p.checkNotSplit())
+}
+
+// wantsClaim returns false if the first cluster has no PVC for the volume. Only a failover brings it back then.
 func (t *protectTask) wantsClaim() bool { return t.from.HasClaim() }
 
 func (t *protectTask) isReversed() bool { return t.to.image.IsPrimary() && !t.from.image.IsPrimary() }
@@ -212,13 +255,39 @@ func (p protector) chooseWork(ctx context.Context, tasks []*protectTask) error {
 		}
 	}
 	remaining := filter(tasks, (*protectTask).isActive)
-	if len(remaining) == 0 && !p.choices.OnlyNew {
+	if len(remaining) == 0 {
 		return obstacle.Refuse("these volumes are primary in %s: list that cluster first", tasks[0].to.cluster.Name)
 	}
 	mirrored := filter(remaining, func(t *protectTask) bool { return !t.onlyClaim })
 	p.warnOfUnsafeClasses(bothSides(mirrored))
 	p.warnOfSharedPods(ctx, sources(mirrored))
+	warnOfUserIDs(ctx, p.runner, mirrored)
 	return nil
+}
+
+// checkSpace refuses the first copies and the flattened clones that don't fit beside those that it has already
+// accepted.
+func (p protector) checkSpace(ctx context.Context, tasks []*protectTask) error {
+	var copies, clones []pair
+	var errs []error
+	ctx = p.forLongRequest(ctx)
+	for _, t := range filter(tasks, func(t *protectTask) bool { return !t.to.image.Exists() }) {
+		err := checkCopySpace(ctx, copies, t.pair)
+		if inPlace := (pair{t.from, t.from}); err == nil && t.needsFlatten {
+			if err = checkCopySpace(ctx, clones, inPlace); err == nil {
+				clones = append(clones, inPlace)
+			}
+		}
+		if err == nil {
+			copies = append(copies, t.pair)
+		}
+		errs = append(errs, failureOf(t, err))
+	}
+	return errors.Join(errs...)
+}
+
+func (p protector) flattenSource(ctx context.Context, t *protectTask) error {
+	return p.flatten(ctx, t.from)
 }
 
 // restoreClaim is all that the command does for a volume that can't be mirrored in the given direction.
@@ -233,15 +302,26 @@ func (p protector) restoreClaim(ctx context.Context, t *protectTask) error {
 
 // markSource chooses the interval, and records the protection on the PersistentVolume and in the image.
 func (p protector) markSource(ctx context.Context, t *protectTask) error {
+	if err := p.markPV(ctx, t); err != nil {
+		return err
+	}
+	return p.storePVInImage(ctx, t.from)
+}
+
+// markPV is markSource without the write to the image.
+func (p protector) markPV(ctx context.Context, t *protectTask) error {
 	current, err := t.from.schedule(ctx)
 	if err != nil {
 		return err
 	}
-	t.interval = cmp.Or(p.choices.Interval, t.from.interval(current.Interval()))
-	if err := p.writePV(ctx, t.from, intervalAnnotation(t.interval)); err != nil {
-		return err
+	asked := p.choices.Interval
+	if asked == 0 {
+		if asked, err = t.from.askedInterval(ctx); err != nil {
+			return err
+		}
 	}
-	return p.storePVInImage(ctx, t.from)
+	t.interval = cmp.Or(asked, t.from.interval(current.Interval()))
+	return p.writePV(ctx, t.from, t.from.protectionAnnotations(t.interval))
 }
 
 // startMirroring takes the snapshot for which checkCopy waits. Enabling mirroring takes the first one.

@@ -9,7 +9,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
@@ -26,7 +25,7 @@ func encode(record any) string {
 // failover can create the PersistentVolume again.
 func (r *runner) storePVInImage(ctx context.Context, s *side) error {
 	return r.change(s, "store the PersistentVolume in the metadata of the image", func() error {
-		return s.pool().SetMetadata(ctx, s.imageName, v1alpha1.VolumeMetadataKey, pvc.EncodeVolume(s.PV))
+		return s.pool().SetMetadata(ctx, s.imageName, v1alpha1.VolumeMetadataKey, s.Encode())
 	})
 }
 
@@ -61,6 +60,9 @@ type failoverRecord struct {
 // lastForcedFailover returns the record for the current image, or nil. A resync replaces the image, so an older record
 // no longer applies.
 func (s *side) lastForcedFailover() *failoverRecord {
+	if s.PV == nil {
+		return nil
+	}
 	var record failoverRecord
 	err := json.Unmarshal([]byte(s.PV.Annotations[v1alpha1.ForcedFailoverAnnotation]), &record)
 	if err != nil || record.ImageID != s.image.ID {

@@ -56,7 +56,7 @@ func checkRepairSpace[V member](ctx context.Context, volumes []V) error {
 		}
 		cluster := [2]string{s.cluster.Name, s.rookNamespace}
 		needed[cluster] += s.owner.repairSize
-		if share[cluster] += float64(s.owner.repairSize) / float64(max(1, space.Available)); share[cluster] > 0.9 {
+		if share[cluster] += float64(s.owner.repairSize) / float64(max(1, space.Available)); share[cluster] > maxSpaceShare {
 			return obstacle.Refuse("repairing the copies can take %s or more in %s, and pool %s has only %s free. "+
 				"Add capacity, or select fewer volumes", formatBytes(needed[cluster]), s.cluster.Name, space.DataPool,
 				formatBytes(space.Available))
@@ -90,22 +90,29 @@ func (s *side) unprovenKind() string {
 // has stopped.
 func (r *runner) rewrite(ctx context.Context, v *volume) error {
 	for len(v.toRewrite) > 0 {
-		if err := r.checkRewritable(ctx, v.from); err != nil {
+		if err := r.rewriteSome(ctx, v); err != nil || r.DryRun {
 			return err
 		}
-		count := 0
-		for size := int64(0); count < len(v.toRewrite) && size < maxRewriteBytes; count++ {
-			size += v.toRewrite[count].Length
-		}
-		err := r.change(v.from, "mark the ranges that differ to be copied again", func() error {
-			return v.from.pool().Rewrite(r.forLongRequest(ctx), v.from.imageName, v.toRewrite[:count])
-		})
-		if err != nil || r.DryRun {
-			return err
-		}
-		v.toRewrite = v.toRewrite[count:]
 	}
 	return nil
+}
+
+// rewriteSome writes the next ranges, up to about maxRewriteBytes.
+func (r *runner) rewriteSome(ctx context.Context, v *volume) error {
+	if err := r.checkRewritable(ctx, v.from); err != nil {
+		return err
+	}
+	count := 0
+	for size := int64(0); count < len(v.toRewrite) && size < maxRewriteBytes; count++ {
+		size += v.toRewrite[count].Length
+	}
+	err := r.change(v.from, "mark the ranges that differ to be copied again", func() error {
+		return v.from.pool().Rewrite(r.forLongRequest(ctx), v.from.imageName, v.toRewrite[:count])
+	})
+	if err == nil {
+		v.toRewrite = v.toRewrite[count:]
+	}
+	return err
 }
 
 // checkRewritable refuses a volume that is in use and of an unproven kind, and pauses while one of its nodes is away.

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
@@ -44,6 +45,8 @@ type Result struct {
 	// Verification is the result of the comparison that verify or a planned failover has made. For a forced failover,
 	// it is the last recorded result, or nil if there is none.
 	Verification *Verification `json:"verification,omitempty"`
+	// Released is set if the PVC is gone in the cluster where the volume was primary when the command began.
+	Released *pvc.Release `json:"released,omitempty"`
 	// Message explains the outcome. It has one line for each error.
 	Message string `json:"message"`
 	// Notes are the warnings and other remarks about the volume.
@@ -113,7 +116,7 @@ func (h *history) outcome(isDryRun bool) Outcome {
 func (v *volume) result(isDryRun bool) Result {
 	result := Result{
 		Namespace: v.key.Namespace, Claim: v.key.Name, Image: v.imageSpec(), Step: cmp.Or(v.step, findStep),
-		Outcome: v.outcome(isDryRun), DataTime: v.data, Verification: v.verification,
+		Outcome: v.outcome(isDryRun), DataTime: v.data, Verification: v.verification, Released: v.release,
 		Message: v.conclusion, Notes: slices.Clone(v.notes),
 	}
 	switch result.Outcome {

@@ -80,7 +80,7 @@ func TestEachVolumeHasAResult(t *testing.T) {
 		},
 		"a forced failover goes on after a failure": {
 			prepare: func(c *command) { c.failRequests("describe pool " + imageOf("a")) }, command: forceWest,
-			want:     map[string]string{"a": "failed at check", "b": "succeeded at schedule snapshots"},
+			want:     map[string]string{"a": "failed at read", "b": "succeeded at schedule snapshots"},
 			exitCode: output.ExitUnknown,
 		},
 		"a mistyped name stops the other volumes": {

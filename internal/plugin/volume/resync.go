@@ -180,7 +180,7 @@ func checkSpace(replacements []*replacement, unfinished map[string]int64) error 
 		available := float64(max(1, x.old.Available))
 		needed[cluster] += size
 		share[cluster] += float64(size) / available
-		if share[cluster]+float64(unfinished[cluster])/available > 0.9 {
+		if share[cluster]+float64(unfinished[cluster])/available > maxSpaceShare {
 			return obstacle.Refuse("the new copies need at least %s in %s, including those of unfinished resyncs, and "+
 				"pool %s has only %s free. Nothing was discarded (%s)", formatBytes(needed[cluster]), x.to.cluster.Name,
 				x.old.DataPool, formatBytes(x.old.Available), advice.Docs+"disaster.md#if-the-pool-is-too-small")

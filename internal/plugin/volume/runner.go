@@ -23,6 +23,8 @@ type runner struct {
 	summary *summary
 	// locks is nil until the command has locked its volumes.
 	locks *heldLocks
+	// lockOnDemand is only set for the volume agent. It locks a volume just before the first write.
+	lockOnDemand func(*side) error
 	// abort cancels the context of the command.
 	abort context.CancelCauseFunc
 }
@@ -48,6 +50,11 @@ func (r *runner) change(s *side, what string, write func() error) error {
 	if r.DryRun {
 		r.say(s, "would %s in %s", what, s.cluster.Name)
 		return nil
+	}
+	if r.locks == nil && r.lockOnDemand != nil {
+		if err := r.lockOnDemand(s); err != nil {
+			return err
+		}
 	}
 	if err := r.locks.check(); err != nil {
 		return err

@@ -87,12 +87,7 @@ func locate(pv *corev1.PersistentVolume) (location, error) {
 		return location{}, obstacle.Refuse("it isn't an RBD volume of ceph-csi")
 	}
 	attributes := csi.VolumeAttributes
-	l := location{
-		rookNamespace: attributes["clusterID"], poolName: attributes["pool"], imageName: attributes["imageName"],
-	}
-	if pvc.IsStatic(pv) {
-		l.imageName = csi.VolumeHandle
-	}
+	l := location{rookNamespace: attributes["clusterID"], poolName: attributes["pool"], imageName: imageNameOf(pv)}
 	switch {
 	case pvc.IsTrue(attributes["encrypted"]):
 		return l, obstacle.Refuse("it is encrypted, and the other cluster wouldn't have its key: see %s",

@@ -28,6 +28,10 @@ const (
 	Protected State = "protected"
 	// Unprotected means that nobody mirrors the image of the PVC.
 	Unprotected State = "unprotected"
+	// Released means that the PVC is gone in the cluster where the volume is primary. Both images still exist.
+	Released State = "released"
+	// Pending means that the volume waits for its first copy. Only the volume agent reports this state.
+	Pending State = "pending"
 	// Problem means that Status.Problems isn't empty.
 	Problem State = "problem"
 	// Unknown means that no problem was found, but Status.Unknown isn't empty.
@@ -52,6 +56,8 @@ type Status struct {
 	AgeSeconds *int64        `json:"ageSeconds,omitempty"`
 	// Verification is the result of the last comparison of the copy with its original. It is nil if there was none.
 	Verification *Verification `json:"verification,omitempty"`
+	// Released is only set for a released volume.
+	Released *pvc.Release `json:"released,omitempty"`
 	// Problems says why the volume isn't protected, and Unknown says what couldn't be read. Warnings don't change the
 	// state.
 	Problems []string `json:"problems"`
@@ -67,9 +73,10 @@ type StatusReport struct {
 	Notes []string
 }
 
-// Status returns the state of the selected volumes, and doesn't change anything. It omits PVCs of other storage unless
-// they are named. A copy is a problem if it is older than maxAge or, if that is zero, than three intervals. Status only
-// fails if neither cluster answers, or if it finds no volume.
+// Status returns the state of the selected volumes, and doesn't change anything. It omits PVCs that need no copy,
+// and those of other storage in namespaces without protected PVCs, unless they are named. A copy is a problem if it is
+// older than maxAge or, if that is zero, than three intervals. Status only fails if neither cluster answers, or if it
+// finds no volume.
 func (o Options) Status(ctx context.Context, a, b Cluster, maxAge time.Duration) (StatusReport, error) {
 	var report StatusReport
 	// The notes are printed with the result.
@@ -80,7 +87,9 @@ func (o Options) Status(ctx context.Context, a, b Cluster, maxAge time.Duration)
 			return err
 		}
 		runSteps(ctx, r, exams, statusSteps())
-		r.warnOfUnsafeClasses(bothSides(filter(exams, func(e *exam) bool { return e.protection == protected })))
+		inUse := filter(exams, func(e *exam) bool { return e.protection == protected && e.release == nil })
+		r.warnOfUnsafeClasses(bothSides(inUse))
+		warnOfUserIDs(ctx, r, inUse)
 		for _, e := range exams {
 			report.Volumes = append(report.Volumes, e.conclude())
 		}
@@ -96,7 +105,7 @@ func statusSteps() []step[*exam] {
 	examine := func(name string, do func(*exam, context.Context)) step[*exam] {
 		return step[*exam]{
 			name: name, isIndependent: true,
-			when: func(e *exam) bool { return e.protection == protected && !e.isUnrelated },
+			when: func(e *exam) bool { return e.protection == protected && !e.isUnrelated && e.release == nil },
 			each: func(ctx context.Context, e *exam) error {
 				do(e, ctx)
 				return nil
@@ -106,6 +115,7 @@ func statusSteps() []step[*exam] {
 	return []step[*exam]{
 		examine("read", (*exam).readSides),
 		examine("compare the images", (*exam).compareImages),
+		examine("check the PVCs", (*exam).checkObjects),
 		examine("check the primary", (*exam).checkPrimaries),
 		examine("check the copy", (*exam).checkCopies),
 		examine("read the last verification", (*exam).checkVerification),
@@ -137,7 +147,8 @@ func (r *runner) findExams(ctx context.Context, a, b Cluster, maxAge time.Durati
 	}
 	var exams []*exam
 	for _, v := range found {
-		if v.protection != otherStorage || len(r.Names) > 0 {
+		isLeftAlone := v.protection == exempt || v.protection == otherStorage && !v.lacksCopy
+		if !isLeftAlone || len(r.Names) > 0 {
 			status := Status{Namespace: v.key.Namespace, Claim: v.key.Name, Primary: []string{}, Problems: []string{}}
 			exams = append(exams, &exam{volume: v, status: status, maxAge: maxAge})
 		}
@@ -174,11 +185,19 @@ func (e *exam) conclude() Status {
 	if e.protection != protected {
 		s.add(e.reason)
 	}
+	if e.lacksCopy {
+		s.addWarning("%s", optOutAdvice)
+	}
+	if s.Released = e.release; e.release != nil {
+		s.addWarning("%s. A failover leaves it behind, and volume prune deletes it", e.describeRelease())
+	}
 	switch {
-	case e.protection == unprotected || e.protection == otherStorage:
+	case e.protection != protected && e.protection != undecided:
 		s.State = Unprotected
 	case len(s.Problems) > 0:
 		s.State = Problem
+	case e.release != nil:
+		s.State = Released
 	case len(s.Unknown) > 0:
 		s.State = Unknown
 	default:
@@ -204,12 +223,24 @@ func (p pair) lacksOriginal() bool {
 	return !p.to.image.IsPrimary() && at != nil && at.IsUpperBound
 }
 
-// readSide checks the objects in one cluster and reads the image. It returns whether it has found a mirrored image.
-func (e *exam) readSide(ctx context.Context, s *side) bool {
-	status := &e.status
-	if !status.add(s.cluster.Err) || s.PV == nil {
-		return false
+// checkObjects finds out whether the volume is released, and checks its PersistentVolumes and PVCs.
+func (e *exam) checkObjects(context.Context) {
+	if e.release = e.findRelease(time.Now()); e.release != nil {
+		if s := e.standby(); s.cluster.Err == nil && s.IsClaimed() && e.needsRetiring(time.Now()) {
+			e.status.addWarning("an application in %s can still find its standby PVC: run volume protect to delete it",
+				s.cluster.Name)
+		}
+		return
 	}
+	for _, s := range e.sides() {
+		if s.cluster.Err == nil && s.PV != nil {
+			e.checkObjectsOf(s)
+		}
+	}
+}
+
+func (e *exam) checkObjectsOf(s *side) {
+	status := &e.status
 	switch {
 	case !s.HasPV():
 		status.addProblem("%s has no PersistentVolume for it: run volume protect", s.cluster.Name)
@@ -217,6 +248,9 @@ func (e *exam) readSide(ctx context.Context, s *side) bool {
 		status.addProblem("deleting the PVC in %s can delete both images: run volume protect", s.cluster.Name)
 	case s.Claim.Status.Phase == corev1.ClaimLost:
 		status.addProblem("the PVC in %s has lost its PersistentVolume: run volume protect", s.cluster.Name)
+	case s.IsRetired() && !s.image.IsPrimary():
+		status.addProblem("%s still takes it for released, so a forced failover would leave it behind: run volume "+
+			"protect", s.cluster.Name)
 	case status.add(s.CheckClaimName()) && !s.HasClaim():
 		warning := fmt.Sprintf("%[1]s has no PVC for it, but a failover to %[1]s creates one", s.cluster.Name)
 		if ref := s.PV.Spec.ClaimRef; ref == nil || ref.UID != "" {
@@ -224,6 +258,14 @@ func (e *exam) readSide(ctx context.Context, s *side) bool {
 				"volume protect to prevent that"
 		}
 		status.addWarning("%s", warning)
+	}
+}
+
+// readSide reads the image in one cluster. It returns whether it has found a mirrored image.
+func (e *exam) readSide(ctx context.Context, s *side) bool {
+	status := &e.status
+	if !status.add(s.cluster.Err) || s.PV == nil {
+		return false
 	}
 	// The pool is only read once, so that not every volume waits for a Ceph cluster that is down.
 	if _, err := s.poolInfo(ctx); !status.add(err) {

@@ -19,9 +19,10 @@ import (
 //
 //	lock                  An entry in the ConfigMap of locks in each cluster, which expires after 30 seconds.
 //	read                  Nothing, except that it undoes a forced failover that was killed before its promotion.
-//	check                 Nothing. These steps check that there is exactly one writable image, that its copy follows
-//	wait until unused     it, and that no pod uses the copy. They check again after the question, because the answer
-//	wait for the mirror   can take long.
+//	check                 Nothing. These steps check that there is exactly one writable image, that its PVC doesn't ask
+//	check the labels      for protection, that its copy follows it, and that no pod uses the copy. They check again
+//	wait until unused     after the question, because the answer can take long.
+//	wait for the mirror
 //	confirm
 //	check again
 //	delete the objects    The copy has lost its PVC, the driver's record and its PV, in that order. It is still
@@ -53,6 +54,7 @@ func (u unprotector) steps() []step[*volume] {
 		{name: "lock", all: lockBothSides[*volume](u.runner)},
 		{name: "read", each: u.read},
 		{name: "check", each: u.check},
+		{name: "check the labels", each: u.checkLabels},
 		{name: "wait until unused", all: u.awaitCopiesUnused},
 		{name: "wait for the mirror", each: u.checkFollows},
 		{name: "confirm", all: u.showAndConfirm},
@@ -96,6 +98,23 @@ func (u unprotector) check(ctx context.Context, v *volume) error {
 	return obstacle.Refuse("it is primary in neither cluster, so nothing is removed: finish with volume failover")
 }
 
+// checkLabels refuses a volume that the volume agent would protect again.
+func (u unprotector) checkLabels(ctx context.Context, v *volume) error {
+	s := v.from
+	if !s.IsClaimed() {
+		return nil
+	}
+	namespace, err := s.cluster.Namespace(ctx, s.Claim.Namespace)
+	if err != nil {
+		return err
+	}
+	if pvc.AsksForProtection(s.Claim, namespace) {
+		return obstacle.Refuse("its PVC or its namespace in %s still asks for protection. To opt out, give the PVC "+
+			"the label %s=false, also in the manifest that it comes from", s.cluster.Name, v1alpha1.ProtectLabel)
+	}
+	return nil
+}
+
 func (u unprotector) awaitCopiesUnused(ctx context.Context, volumes []*volume) error {
 	return u.awaitUnused(ctx, destinations(volumes))
 }
@@ -118,22 +137,27 @@ func (u unprotector) checkFollows(ctx context.Context, v *volume) error {
 // showAndConfirm shows what is removed, and asks.
 func (u unprotector) showAndConfirm(ctx context.Context, volumes []*volume) error {
 	err := forEach(volumes, func(v *volume) error {
-		s, deletion := v.to, "Its image there is already gone"
-		if s.image.Exists() {
-			delay, err := s.pool().DeleteDelay(ctx, s.openName())
-			if err != nil {
-				return s.cluster.unreadable("read "+rbd.DeleteDelayOption, err)
-			}
-			deletion = describeDeletion(delay, time.Now())
+		deletion, err := v.to.describeRemoval(ctx)
+		if err != nil {
+			return err
 		}
 		u.say(v, "stays in %s. %s loses its copy, with its PVC and its PersistentVolume. %s",
-			v.from.cluster.Name, s.cluster.Name, deletion)
+			v.from.cluster.Name, v.to.cluster.Name, deletion)
 		return nil
 	})
 	if err != nil {
 		return err
 	}
 	return u.confirm("Remove these copies? The volumes will no longer survive the loss of their cluster.")
+}
+
+// describeRemoval says what becomes of a copy when its mirroring ends now.
+func (s *side) describeRemoval(ctx context.Context) (string, error) {
+	if !s.image.Exists() {
+		return "Its image there is already gone", nil
+	}
+	delay, err := s.pool().DeleteDelay(ctx, s.openName())
+	return describeDeletion(delay, time.Now()), s.cluster.unreadable("read "+rbd.DeleteDelayOption, err)
 }
 
 func (u unprotector) checkAgain(ctx context.Context, volumes []*volume) error {

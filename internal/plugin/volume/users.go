@@ -36,8 +36,12 @@ func readUsers(ctx context.Context, cluster *inventory, namespace string) (users
 // awaitUnused refuses volumes that a running pod uses. It waits for pods that are shutting down, for nodes that still
 // have a volume attached, and for other Ceph clients.
 func (r *runner) awaitUnused(ctx context.Context, sides []*side) error {
+	return r.awaitUnusedFor(ctx, r.Timeout, sides)
+}
+
+func (r *runner) awaitUnusedFor(ctx context.Context, timeout time.Duration, sides []*side) error {
 	var retried sync.Map
-	return awaitInRounds(ctx, r, r.Timeout, sides, func() func(*side) error {
+	return awaitInRounds(ctx, r, timeout, sides, func() func(*side) error {
 		read := map[*inventory]func() (users, error){}
 		for _, s := range sides {
 			read[s.cluster] = sync.OnceValues(func() (users, error) { return readUsers(ctx, s.cluster, r.Namespace) })

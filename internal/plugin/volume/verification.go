@@ -103,6 +103,9 @@ func (r *runner) recordVerification(ctx context.Context, v *volume) {
 	record := encode(verificationRecord{*v.verification, v.comparison.images})
 	// The copy's cluster comes first, because it needs the result in a disaster.
 	for _, s := range v.reversed().sides() {
+		if s.cluster.isReadOnly {
+			continue
+		}
 		err := s.pool().SetOmap(ctx, v1alpha1.VerificationsObject, map[string]string{s.imageName: record})
 		if err != nil {
 			r.say(v, "warning: %s still shows an earlier result of the comparison, because the new one couldn't be "+

@@ -2,10 +2,12 @@
 // them over. They run with the user's own permissions.
 //
 // Each command has a file that begins with its list of steps: protect.go, verify.go, failover.go, force.go,
-// resync.go, unprotect.go and status.go. The steps get everything about images from package rbd, and everything about
-// PersistentVolumes and PVCs from package pvc. They work out what remains to do from the state of the clusters, so an
-// interrupted command can simply be run again. steps.go runs the steps, and result.go turns their outcome into a
-// Report.
+// resync.go, unprotect.go, prune.go and status.go. The steps get everything about images from package rbd, and
+// everything about PersistentVolumes and PVCs from package pvc. They work out what remains to do from the state of the
+// clusters, so an interrupted command can simply be run again. steps.go runs the steps, and result.go turns their
+// outcome into a Report.
+//
+// The volume agent runs some of the same steps unattended, in one cluster. agent.go explains how.
 package volume
 
 import (
@@ -44,6 +46,8 @@ type Options struct {
 	// WaitsForStop lets a planned failover compare the data while the application still runs, and then wait for it to
 	// stop.
 	WaitsForStop bool
+	// Released says what a failover does with released volumes.
+	Released ReleasedChoice
 	// MaxRate limits the bytes per second that each cluster reads for a comparison while the application runs. Zero
 	// means no limit.
 	MaxRate int64
@@ -53,6 +57,8 @@ type Options struct {
 	Print func(line string)
 	// Confirm asks the user a question, and returns an error unless the answer is yes.
 	Confirm func(question string) error
+	// Ask asks the user a question that --yes doesn't answer. It returns an error if nobody can be asked.
+	Ask func(question string) (isYes bool, err error)
 	// Holder describes this command to other people who run into its lock.
 	Holder string
 }
@@ -68,6 +74,8 @@ const (
 	unprotected
 	// otherStorage means that these commands can't protect the PVC.
 	otherStorage
+	// exempt means that the PVC doesn't need a copy from these commands, for example because it has opted out.
+	exempt
 )
 
 // volume is a volume that the user has selected, with its side in each cluster and what the command has done to it.
@@ -82,6 +90,11 @@ type volume struct {
 	protection protection
 	// reason says why the volume isn't protected, or why that is undecided.
 	reason error
+	// lacksCopy is true for a PVC that an application would miss after a failover. That is one that could be protected,
+	// or one of other storage in a namespace that has protected PVCs.
+	lacksCopy bool
+	// release is nil unless the command has found that the volume is released.
+	release *pvc.Release
 
 	comparison comparison
 	// toRepair are the ranges that a repair has chosen, and toRewrite those of them that it still has to write.

@@ -1,0 +1,105 @@
+package pvc
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"maps"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+)
+
+// This file makes the labels and annotations of a standby PVC follow those of the primary volume's PVC. It is a
+// three-way merge, so that a key which only the standby cluster has added stays.
+
+// deploymentAnnotations are the prefixes of annotations in which a deployment tool keeps its own state. Their values
+// can differ between two clusters with the same manifests.
+var deploymentAnnotations = []string{corev1.LastAppliedConfigAnnotation, "argocd.argoproj.io/", "meta.helm.sh/"}
+
+// metadataHashes is the value of SourceMetadataAnnotation. It has a hash for each key.
+type metadataHashes struct {
+	Labels      map[string]string `json:"labels,omitempty"`
+	Annotations map[string]string `json:"annotations,omitempty"`
+}
+
+func hashOf(value string) string {
+	sum := sha256.Sum256([]byte(value))
+	return hex.EncodeToString(sum[:6])
+}
+
+func hashesOf(values map[string]string) map[string]string {
+	hashes := map[string]string{}
+	for key, value := range values {
+		hashes[key] = hashOf(value)
+	}
+	return hashes
+}
+
+// MetadataHashes returns the value of SourceMetadataAnnotation for the volume's PVC.
+func (v *Volume) MetadataHashes() string {
+	claim := portableClaim(v.Claim)
+	return encode(metadataHashes{hashesOf(claim.Labels), hashesOf(claim.Annotations)})
+}
+
+// merge returns the own values with the changes that the source has made since it had the hashes in base. It doesn't
+// change a key for which isLocal returns true.
+func merge(own, source, base map[string]string, isLocal func(key string) bool) map[string]string {
+	merged := map[string]string{}
+	maps.Copy(merged, source)
+	for key, value := range own {
+		_, isInSource := source[key]
+		if isLocal(key) || !isInSource && base[key] != hashOf(value) {
+			merged[key] = value
+		}
+	}
+	return merged
+}
+
+// mergedMetadata returns the labels and annotations that this volume's PVC should have. An annotation keeps a value
+// that another field manager, such as a deployment tool, has chosen for this cluster.
+func (v *Volume) mergedMetadata(source *Volume) (labels, annotations map[string]string) {
+	var base metadataHashes
+	// Without an earlier state, nothing is removed.
+	_ = json.Unmarshal([]byte(v.PV.Annotations[v1alpha1.SourceMetadataAnnotation]), &base)
+	isLocal := func(key string) bool {
+		isOfTool := slices.ContainsFunc(v.Claim.ManagedFields, func(entry metav1.ManagedFieldsEntry) bool {
+			return entry.Manager != v1alpha1.Manager && entry.FieldsV1 != nil &&
+				strings.Contains(entry.FieldsV1.String(), `"f:`+key+`"`)
+		})
+		hasOwnValue := base.Annotations[key] != hashOf(v.Claim.Annotations[key])
+		return isOfTool && (hasOwnValue || hasAnyPrefix(key, deploymentAnnotations))
+	}
+	wanted := portableClaim(source.Claim)
+	labels = merge(v.Claim.Labels, wanted.Labels, base.Labels, func(string) bool { return false })
+	annotations = merge(v.Claim.Annotations, wanted.Annotations, base.Annotations, isLocal)
+	// A PVC that is about to be deleted has this annotation, and its volume can come back in between.
+	delete(annotations, v1alpha1.ReleasedAnnotation)
+	return labels, annotations
+}
+
+// LacksMetadata returns whether the source's PVC has changes of labels or annotations that this volume's PVC lacks.
+func (v *Volume) LacksMetadata(source *Volume) bool {
+	if !source.HasClaim() || v.Claim == nil || v.PV == nil {
+		return false
+	}
+	labels, annotations := v.mergedMetadata(source)
+	return !maps.Equal(labels, v.Claim.Labels) || !maps.Equal(annotations, v.Claim.Annotations)
+}
+
+// CopyMetadata applies the changes of the source's labels and annotations to this volume's PVC, if that exists. The
+// caller then has to store the source's MetadataHashes in the PersistentVolume.
+func (v *Volume) CopyMetadata(ctx context.Context, write Writer, source *Volume) error {
+	if !v.LacksMetadata(source) || !v.HasClaim() {
+		return nil
+	}
+	labels, annotations := v.mergedMetadata(source)
+	return v.patchClaim(ctx, write, "copy the labels and annotations of the PVC", func() {
+		v.Claim.Labels, v.Claim.Annotations = labels, annotations
+	})
+}
