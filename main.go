@@ -8,6 +8,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/addaddress"
+	"github.com/rook-clusterset/rook-clusterset/internal/agent"
 	"github.com/rook-clusterset/rook-clusterset/internal/manager"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin"
 )
@@ -25,10 +26,12 @@ func main() {
 // rootCommand returns the commands of the kubectl plugin and those of the container image. program is the name by which
 // the user called the binary.
 func rootCommand(program string) *cobra.Command {
-	server := manager.Command(version)
-	// The manager runs in a pod, so a user of the plugin has no reason to see it.
-	server.Hidden = plugin.IsCalledByKubectl(program)
-	root := plugin.Root(version, program, server)
+	servers := []*cobra.Command{manager.Command(version), agent.Command(version)}
+	for _, server := range servers {
+		// These run in pods, so a user of the plugin has no reason to see them.
+		server.Hidden = plugin.IsCalledByKubectl(program)
+	}
+	root := plugin.Root(version, program, servers...)
 	addaddress.AddCommand(root)
 	return root
 }

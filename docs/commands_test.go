@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/pages"
+	"github.com/rook-clusterset/rook-clusterset/internal/agent"
 	"github.com/rook-clusterset/rook-clusterset/internal/manager"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin"
 )
@@ -81,7 +82,7 @@ var ourCommand = regexp.MustCompile(
 
 func TestDocumentedCommandsUseExistingFlags(t *testing.T) {
 	commands := map[string]*cobra.Command{}
-	for _, command := range plugin.Root("", "rook-clusterset", manager.Command("")).Commands() {
+	for _, command := range plugin.Root("", "rook-clusterset", manager.Command(""), agent.Command("")).Commands() {
 		commands[command.Name()] = command
 		for _, sub := range command.Commands() {
 			commands[command.Name()+" "+sub.Name()] = sub

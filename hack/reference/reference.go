@@ -15,6 +15,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/agent"
 	"github.com/rook-clusterset/rook-clusterset/internal/manager"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin"
 	"github.com/rook-clusterset/rook-clusterset/internal/settings"
@@ -37,7 +38,7 @@ func Page(root string) (string, error) {
 }
 
 func writeCommands(page *strings.Builder) {
-	program := plugin.Root("", "rook-clusterset", manager.Command(""))
+	program := plugin.Root("", "rook-clusterset", manager.Command(""), agent.Command(""))
 	page.WriteString("\n## Commands and flags\n\n" +
 		"Run a command as `kubectl rook-clusterset COMMAND`, and put any flags after the command name. All " +
 		"commands also accept\nmost of kubectl's connection flags, such as `--context`. Run `kubectl options` to " +
