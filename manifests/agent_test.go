@@ -18,10 +18,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 )
 
-const (
-	agentUser          = "system:serviceaccount:rook-ceph:" + v1alpha1.AgentName
-	releasedAnnotation = "rook-clusterset.io/released"
-)
+const agentUser = "system:serviceaccount:rook-ceph:" + v1alpha1.AgentName
 
 // agentObjects returns the objects of agent.yaml, except for the CephClient, whose kind the API server doesn't have.
 func agentObjects(t *testing.T) []client.Object {
@@ -154,7 +151,7 @@ func TestAgentOnlyDeletesReleasedPVCs(t *testing.T) {
 	require.ErrorContains(t, agent.Delete(t.Context(), claim), "may only delete PVCs with the annotation")
 
 	before := claim.DeepCopy()
-	metav1.SetMetaDataAnnotation(&claim.ObjectMeta, releasedAnnotation, "2026-03-01T12:00:00Z")
+	metav1.SetMetaDataAnnotation(&claim.ObjectMeta, v1alpha1.ReleasedAnnotation, "2026-03-01T12:00:00Z")
 	require.NoError(t, agent.Patch(t.Context(), claim, client.MergeFrom(before)))
 	require.NoError(t, agent.Delete(t.Context(), claim))
 }

@@ -88,6 +88,14 @@ rules:
     resources: [leases]
     resourceNames: [rook-clusterset-exporter]
     verbs: [get]
+  # The check volume-agent.
+  - apiGroups: [ceph.rook.io]
+    resources: [cephclients]
+    resourceNames: [rook-clusterset-agent, rook-clusterset-agent-reader]
+    verbs: [get]
+  - apiGroups: [ceph.rook.io]
+    resources: [cephblockpools]
+    verbs: [get]
   # The check rights.
   - apiGroups: [rbac.authorization.k8s.io]
     resources: [clusterroles, roles]
