@@ -1,7 +1,6 @@
 package rook_test
 
 import (
-	"context"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -18,75 +17,77 @@ import (
 
 const prometheusAddress = "127.0.0.1:9090"
 
-// prometheusConfig scrapes Rook's exporter on the host network, and adds the label that its ServiceMonitor would.
+// prometheusConfig takes the address of the agent. Like the ServiceMonitor, it keeps the agent's own labels.
 const prometheusConfig = `
 global: {scrape_interval: 5s, evaluation_interval: 5s}
-rule_files: [rules.yaml]
+rule_files: [%s]
 scrape_configs:
-  - job_name: rook-ceph-exporter
-    static_configs: [{targets: ["127.0.0.1:9926"], labels: {namespace: rook-ceph}}]
+  - job_name: agent
+    honor_labels: true
+    static_configs: [{targets: ["%s:8080"], labels: {namespace: rook-ceph}}]
 `
 
-// startPrometheus gives a Prometheus on the node the shipped rules, with a limit of 150 s and without their delays. It
-// returns a function that runs a query, and ends with the point.
-func startPrometheus(c *rig.Cluster, t rig.Terminal) func(query string) (string, error) {
+// prometheus scrapes the volume agent of one cluster.
+type prometheus struct {
+	terminal rig.Terminal
+	cluster  *rig.Cluster
+	programs string
+}
+
+// startPrometheus gives a Prometheus on the node the shipped rules with shorter delays. It ends with the point.
+func startPrometheus(c *rig.Cluster, t rig.Terminal) prometheus {
 	ctx, pt := t.Ctx, t.Pt
-	shipped := string(rig.Need(os.ReadFile(rig.ModuleRoot + "/manifests/volumes/prometheus-rule.yaml"))(pt))
-	require.Contains(pt, shipped, "> 30 * 60")
-	shortened := strings.Replace(shipped, "30 * 60", "150", 1)
-	shortened = regexp.MustCompile(`for: \w+`).ReplaceAllString(shortened, "for: 15s")
+	shipped := string(rig.Need(os.ReadFile(rig.ModuleRoot + "/manifests/agent-monitoring/prometheus-rule.yaml"))(pt))
+	require.Contains(pt, shipped, "> 24 * 3600")
+	shortened := regexp.MustCompile(`for: \w+`).ReplaceAllString(strings.Replace(shipped, "24 * 3600", "120", 1), "for: 15s")
 	var rule struct{ Spec any }
 	require.NoError(pt, yaml.Unmarshal([]byte(shortened), &rule))
 	t.Write("rules.yaml", string(rig.Need(yaml.Marshal(rule.Spec))(pt)))
-	t.Write("prometheus.yaml", prometheusConfig)
+	address := t.Run("kubectl --context " + c.ID + " -n rook-ceph get service scraped -o jsonpath={.spec.clusterIP}")
+	config := "prometheus-" + c.ID + ".yaml"
+	t.Write(config, fmt.Sprintf(prometheusConfig, "rules.yaml", address))
 
 	programs := rig.Need(assets.Prometheus(ctx))(pt)
 	server := c.Node.Command(ctx, filepath.Join(programs, "prometheus"), "--web.listen-address="+prometheusAddress,
-		"--config.file="+filepath.Join(t.Dir, "prometheus.yaml"), "--storage.tsdb.path="+pt.TempDir())
+		"--config.file="+filepath.Join(t.Dir, config), "--storage.tsdb.path="+pt.TempDir())
 	require.NoError(pt, server.Start())
 	pt.Cleanup(func() {
 		_ = server.Process.Kill()
 		_ = server.Wait()
 	})
-	return func(query string) (string, error) {
-		out, err := c.Node.Command(ctx, filepath.Join(programs, "promtool"), "query", "instant",
-			"http://"+prometheusAddress, query).Output()
-		return strings.TrimSpace(string(out)), err
-	}
+	p := prometheus{t, c, programs}
+	p.waitFor("rook_clusterset_agent_last_round_timestamp_seconds > 0")
+	return p
 }
 
-func (p *part) alertOnOldCopies(ctx context.Context, pt rig.Point) {
-	t := p.Terminal(ctx, pt)
-	router, query := t.On(p.routerOf(p.East)), startPrometheus(p.West, t)
-	waitFor := func(expression string) {
-		began := time.Now()
-		require.NoError(pt, rig.Until(ctx, func() error {
-			time.Sleep(2 * time.Second)
-			found, err := query(expression)
-			if err == nil && found == "" {
-				err = fmt.Errorf("Prometheus has no result for %s", expression)
-			}
-			return err
-		}))
-		pt.Notef("after %.0fs: %s", time.Since(began).Seconds(), expression)
-	}
-	t.Run("kubectl rook-clusterset volume protect east west data --interval 1m")
-	ofData := fmt.Sprintf(`{image=%q}`, p.Data.Image)
-	waitFor("changes(ceph_rbd_mirror_snapshot_image_local_timestamp" + ofData + "[10m]) >= 2")
-	require.Empty(pt, rig.Need(query("last_over_time(ALERTS"+ofData+"[10m])"))(pt), "while the link works")
+func (p prometheus) query(expression string) (string, error) {
+	out, err := p.cluster.Node.Command(p.terminal.Ctx, filepath.Join(p.programs, "promtool"), "query", "instant",
+		"http://"+prometheusAddress, expression).Output()
+	return strings.TrimSpace(string(out)), err
+}
 
-	router.Run("iptables -w -P FORWARD DROP")
-	waitFor(fmt.Sprintf(`ALERTS{alertname="VolumeCopyOld", alertstate="firing", image=%q}`, p.Data.Image))
-	p.WestCeph.Kubectl(ctx, pt, "delete", "pod", "-l", "app="+rig.MirrorLabels["app"], "--grace-period=1")
-	waitFor(`ALERTS{alertname="VolumeMirrorStopped", alertstate="firing"}`)
-	_, err := t.TryPages("connect")
-	require.ErrorContains(pt, err, "addresses don't answer")
+// waitFor waits until an expression has a result.
+func (p prometheus) waitFor(expression string) {
+	began, pt := time.Now(), p.terminal.Pt
+	require.NoError(pt, rig.Until(p.terminal.Ctx, func() error {
+		time.Sleep(3 * time.Second)
+		found, err := p.query(expression)
+		if err == nil && found == "" {
+			err = fmt.Errorf("Prometheus in %s has no result for %s", p.cluster.ID, expression)
+		}
+		return err
+	}))
+	pt.Notef("%s, after %.0fs: %s", p.cluster.ID, time.Since(began).Seconds(), expression)
+}
 
-	router.Run("iptables -w -P FORWARD ACCEPT")
-	waitFor(`ceph_rbd_mirror_snapshot_image_local_timestamp` + ofData + ` unless on (image) ALERTS ` +
-		`unless on () ALERTS{alertname="VolumeMirrorStopped"}`)
+// firing returns the selector of an alert about a PVC in the namespace shop.
+func firing(alert, claim string) string {
+	return fmt.Sprintf(`ALERTS{alertname=%q, alertstate="firing", namespace="shop", persistentvolumeclaim=%q}`,
+		alert, claim)
+}
 
-	t.Run("kubectl rook-clusterset volume failover east west --all")
-	waitFor("absent_over_time(ceph_rbd_mirror_snapshot_image_local_timestamp[20s])")
-	require.Empty(pt, rig.Need(query("ALERTS"))(pt), "after all volumes have moved here")
+// inState returns the selector of a PVC in the namespace shop that has a state.
+func inState(claim, state string) string {
+	return fmt.Sprintf(`rook_clusterset_volume_state{namespace="shop", persistentvolumeclaim=%q, state=%q}`,
+		claim, state)
 }

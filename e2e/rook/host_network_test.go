@@ -4,13 +4,11 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"regexp"
 	"strings"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rig"
-	"github.com/rook-clusterset/rook-clusterset/manifests"
 )
 
 // hostNetworkSteps uses the plugin between two clusters that have nothing of rook-clusterset.
@@ -21,8 +19,7 @@ func (p *part) hostNetworkSteps() []rig.Step {
 			p.connectOnHostNetwork),
 		rig.NewStep("failover", "a PVC that waits in west gets a volume, which fails over and back",
 			p.failOverOnHostNetwork),
-		rig.NewStep("cronjob", "a CronJob protects a new PVC", p.protectOnASchedule),
-		rig.NewStep("alerts", "alerts fire while the link is cut", p.alertOnOldCopies),
+		rig.NewStep("agent", "the volume agent protects a PVC without the manager", p.protectWithAgent),
 	}
 	if os.Getenv(baselineVariable) != "" {
 		steps = append(steps,
@@ -32,8 +29,7 @@ func (p *part) hostNetworkSteps() []rig.Step {
 }
 
 // hostNetwork has a single mon and mgr, because two of them can't share the ports of a node.
-const hostNetwork = `{network: {provider: host}, mon: {count: 1}, mgr: {count: 1},
-  monitoring: {metricsDisabled: false}}`
+const hostNetwork = `{network: {provider: host}, mon: {count: 1}, mgr: {count: 1}}`
 
 func (p *part) createOnHostNetwork(ctx context.Context, pt rig.Point) {
 	p.StartSites(ctx, pt, tutorialSites)
@@ -112,24 +108,14 @@ kubectl --context west apply -f late.yaml -f claim.yaml`)
 		t.Run("kubectl --context east get pvc data -o jsonpath={.spec.resources.requests.storage}"))
 }
 
-func (p *part) protectOnASchedule(ctx context.Context, pt rig.Point) {
+// protectWithAgent installs nothing but the agents. The PVC has the label, and west's namespace only accepts standbys.
+func (p *part) protectWithAgent(ctx context.Context, pt rig.Point) {
 	t := p.Terminal(ctx, pt)
+	p.startAgents(t)
 	p.East.RequestClaims(ctx, pt, "data-db-1")
 	added := p.East.VolumeOf(ctx, pt, "data-db-1")
 	sum := p.EastCeph.WriteRandom(ctx, pt, added, 0)
-	image := regexp.MustCompile(`image: (\S+)`).FindSubmatch(manifests.Install)[1]
-	t.RunPages("scheduled-protect", rig.Edit{Pattern: `registry\.example/rook-clusterset`, Text: string(image)},
-		rig.Edit{Pattern: `\*/5`, Text: "*"},
-		// The kubeconfig of the test has addresses that only work outside of the clusters.
-		rig.Edit{
-			Pattern: `server=.*`,
-			Text:    `server=https://$($k get nodes -o jsonpath='{.items[0].status.addresses[0].address}'):6443`,
-		})
+	t.RunPages("label-claim", rig.Edit{Pattern: "shop", Text: "default"}, rig.Edit{Pattern: `data\b`, Text: "data-db-1"})
 	require.Equal(pt, added, p.West.VolumeOf(ctx, pt, "data-db-1"))
 	p.WestCeph.CheckImage(ctx, pt, added, sum)
-	for _, c := range p.Clusters() {
-		rig.Need(c.Node.Kubectl(ctx, nil, "-n", "volume-protection", "wait", "cronjob/protect",
-			"--for=jsonpath={.status.lastSuccessfulTime}", untilHang))(pt)
-		rig.Need(c.Node.Kubectl(ctx, nil, "-n", "volume-protection", "delete", "cronjob/protect"))(pt)
-	}
 }

@@ -45,14 +45,14 @@ func TestRook(t *testing.T) {
 		"migration": (*part).migrationSteps, "volumes": (*part).volumesSteps, "consumer": (*part).consumerSteps,
 		"osds": (*part).osdSteps, "by-hand": (*part).byHandSteps, "host-network": (*part).hostNetworkSteps,
 		"rollback": (*part).rollbackSteps, "nodes": (*part).nodesSteps, "quick-start": (*part).quickStartSteps,
-		"verify": (*part).verifySteps,
+		"verify": (*part).verifySteps, "agent": (*part).agentSteps,
 	}
 	all := []string{
 		"mcs", "tutorial", "peers", "host-network", "migration", "nodes", "rollback", "osds", "by-hand", "volumes",
-		"consumer", "quick-start", "verify",
+		"consumer", "quick-start", "verify", "agent",
 	}
 	// inputs.sh has the same list.
-	withDriver := []string{"tutorial", "peers", "host-network", "migration", "nodes", "quick-start", "verify"}
+	withDriver := []string{"tutorial", "peers", "host-network", "migration", "nodes", "quick-start", "verify", "agent"}
 	selected := all
 	if names := os.Getenv(partsVariable); names != "" {
 		selected = strings.Split(names, ",")
