@@ -214,6 +214,9 @@ func (p *part) fireAlerts(ctx context.Context, pt rig.Point) {
 func (p *part) replacePeerMon(ctx context.Context, pt rig.Point) {
 	t := p.Terminal(ctx, pt)
 	p.WestCeph.Kubectl(ctx, pt, "patch", "cephcluster/my-cluster", "--type=merge", "-p", "spec: {"+fastFailover+"}")
+	// A reconcile would wait for the stopped mon instead of replacing it.
+	waitForIdleRook(ctx, pt, p.WestCeph)
+	waitForReconcile(ctx, pt, p.WestCeph)
 	require.NoError(pt, p.WestCeph.FailOver(ctx, "c"))
 	added := rig.Need(realceph.MonDump(ctx, p.WestCeph.Shell))(pt)["d"].Addr()
 	knowsMon := inAgent("east") + "sh -c 'grep -F " + added.String() + ": $CEPH_CONF'"
