@@ -47,9 +47,11 @@ func ImageOf(handle, prefix string) string {
 	return cmp.Or(prefix, defaultPrefix) + parts[3]
 }
 
-// TemporaryImage returns the name of the image that the driver puts between a cloned PVC and its source. The driver
-// only deletes it together with the clone.
-func TemporaryImage(image string) string { return image + "-temp" }
+// RemoveTemporaryImage deletes the image that the driver has put between a cloned PVC and its source, if it exists.
+// ceph-csi 3.17 keeps that image until it deletes the clone, with one snapshot that has the name of the clone's image.
+func (p Pool) RemoveTemporaryImage(ctx context.Context, clone string) error {
+	return p.do(ctx, "remove_image", clone+"-temp", clone)
+}
 
 // String returns the handle as it appears in a PersistentVolume.
 func (h Handle) String() string {

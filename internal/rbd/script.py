@@ -658,7 +658,10 @@ def saved(pool, name):
         return None
 
 
-def remove_image(pool, name):
+def remove_image(pool, name, snapshot=None):
+    if snapshot:
+        with contextlib.suppress(rbd.ImageNotFound), rbd.Image(pool, name) as image:
+            image.remove_snap(snapshot)
     try:
         rbd.RBD().remove(pool, name)
     except rbd.ImageNotFound:

@@ -9,7 +9,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
-	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
 // prune deletes released volumes in both clusters. It first does what unprotect does, and then deletes the original.
@@ -181,7 +180,7 @@ func (p pruner) deleteOriginal(ctx context.Context, v *volume) error {
 	}
 	if _, isProvisioned := handleOf(s.PV); isProvisioned && s.Claim.Spec.DataSource != nil {
 		err := p.change(s, "delete the image from which the driver has cloned it",
-			func() error { return s.pool().Remove(ctx, rbd.TemporaryImage(s.imageName)) })
+			func() error { return s.pool().RemoveTemporaryImage(ctx, s.imageName) })
 		if err != nil {
 			return err
 		}

@@ -264,6 +264,21 @@ func (c *command) declining() *command {
 	return c
 }
 
+func TestPruneDeletesTheTemporaryImageOfAClonedPVC(t *testing.T) {
+	withEachCeph(t, func(t *testing.T, w *world) {
+		w.withVolumes("clone").east.editClaim("clone", func(claim *corev1.PersistentVolumeClaim) {
+			claim.Spec.DataSource = &corev1.TypedLocalObjectReference{Kind: "PersistentVolumeClaim", Name: "template"}
+		})
+		temporary := imageOf("clone") + "-temp"
+		w.east.rbd("create pool/%s --size=64K --object-size=64K --image-feature=%s", temporary, imageFeatures)
+		w.east.rbd("snap create pool/%s@%s", temporary, imageOf("clone"))
+		w.command().must(protect)
+		w.east.deleteClaim("clone")
+		w.command().must(prune)
+		require.False(t, w.east.imageNamed(temporary).Exists())
+	})
+}
+
 func TestPruneRefuses(t *testing.T) {
 	inModel := func(change func(*model)) func(*command) {
 		return func(c *command) { c.model.edit(func() { change(c.model) }) }
