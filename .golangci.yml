@@ -270,10 +270,11 @@ linters:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "check writes nothing"}
         # The manager imports nothing of the plugin, so it never reads a key or uses the toolbox.
         plugin:
-          files: ["$all", "!$test", "!**/main.go", "!**/internal/plugin/**", "!**/hack/**", "!**/e2e/**"]
+          files: ["$all", "!$test", "!**/main.go", "!**/internal/plugin/**", "!**/internal/agent/*.go", "!**/hack/**", "!**/e2e/**"]
           list-mode: lax
           deny:
-            - {pkg: github.com/rook-clusterset/rook-clusterset/internal/plugin, desc: only the commands use the code of the plugin}
+            - {pkg: github.com/rook-clusterset/rook-clusterset/internal/plugin, desc: only the commands and the volume agent use the code of the plugin}
+            - {pkg: github.com/rook-clusterset/rook-clusterset/internal/agent, desc: the volume agent is a separate program}
             - {pkg: github.com/rook-clusterset/rook-clusterset/internal/rbd, desc: the manager never holds a Ceph key}
         main:
           files: ["**/main.go", "!**/e2e/**", "!**/.ci/**", "!**/hack/**"]
@@ -283,6 +284,7 @@ linters:
             - github.com/spf13/cobra
             - sigs.k8s.io/controller-runtime
             - github.com/rook-clusterset/rook-clusterset/internal/addaddress$
+            - github.com/rook-clusterset/rook-clusterset/internal/agent$
             - github.com/rook-clusterset/rook-clusterset/internal/manager$
             - github.com/rook-clusterset/rook-clusterset/internal/plugin$
         stand-ins:
