@@ -1,6 +1,7 @@
 package v1alpha1
 
-// The labels with which admins declare protection. SnapshotIntervalAnnotation on a PVC or a Namespace sets the interval.
+// The labels with which admins declare protection. SnapshotIntervalAnnotation on a PVC or a Namespace sets the
+// interval.
 const (
 	// ProtectLabel with the value "true" on a PVC asks the volume agent to protect it. On a Namespace, it does so for
 	// every PVC in it, and also implies StandbyLabel. The value "false" on a PVC says that it doesn't need a copy.
@@ -18,7 +19,7 @@ const (
 	// connect creates it, and disconnect deletes it.
 	AgentReaderName = "rook-clusterset-agent-reader"
 	// AgentPeerSecretName is the Secret in which connect stores the read-only key for the other cluster.
-	AgentPeerSecretName = "rook-clusterset-agent-peer" //nolint:gosec // This is the name of a Secret.
+	AgentPeerSecretName = "rook-clusterset-agent-peer"
 )
 
 // The keys of the Secret AgentPeerSecretName. Rook uses the same ones in the Secret of a CephClient and in the Secret

@@ -92,7 +92,8 @@ func (s shop) kubectl(arguments string) string { return s.terminal.Run(s.script(
 
 // waitFor waits until a field of an object has a value.
 func (s shop) waitFor(object, field, value string) {
-	eventually(s.terminal, fmt.Sprintf(`test "$(%s)" = %q`, s.script("get "+object+" -o jsonpath='{"+field+"}'"), value))
+	get := s.script("get " + object + " -o jsonpath='{" + field + "}'")
+	eventually(s.terminal, fmt.Sprintf(`test "$(%s)" = %q`, get, value))
 }
 
 func (s shop) scale(replicas int) {
@@ -233,7 +234,8 @@ func (p *part) forceStatefulSet(ctx context.Context, pt rig.Point) {
 	t.Run(`sed 's/name: template.*/name: uploads}/; s/: mirrored/: other/; 1,/---/d' clone.yaml | ` +
 		east.script("apply -f -"))
 	files := east.write("db-0", "newest")
-	inWest.waitFor(fmt.Sprintf(`time() - rook_clusterset_volume_copy_age_seconds{persistentvolumeclaim="data-db-0"} > %d`,
+	inWest.waitFor(fmt.Sprintf(
+		`time() - rook_clusterset_volume_copy_age_seconds{persistentvolumeclaim="data-db-0"} > %d`,
 		time.Now().Add(10*time.Second).Unix()))
 	eventually(t, "kubectl --context west -n rook-ceph exec deployment/rook-ceph-tools -- "+
 		"rados --pool mirrored listomapkeys rook-clusterset.peer-records | grep claim/shop/uploads")
@@ -245,8 +247,8 @@ func (p *part) forceStatefulSet(ctx context.Context, pt rig.Point) {
 	inWest.waitFor(firing("VolumeCopyTooOld", "data-db-0"))
 	killAgent(t, "west")
 	inWest.waitFor(fmt.Sprint("rook_clusterset_agent_last_round_timestamp_seconds > ", time.Now().Unix()+20))
-	inWest.waitFor("min_over_time(" + firing("VolumeCopyTooOld", "data-db-0") + "[10s]) and on (persistentvolumeclaim) " +
-		"rook_clusterset_volume_copy_age_seconds > 180")
+	inWest.waitFor("min_over_time(" + firing("VolumeCopyTooOld", "data-db-0") + "[10s]) and on " +
+		"(persistentvolumeclaim) rook_clusterset_volume_copy_age_seconds > 180")
 
 	// West has to manage with what it has learned, so the command doesn't get to see east.
 	out := t.RunPages("forced-failover", withoutTerminal, rig.Edit{Pattern: "east", Text: "gone"})

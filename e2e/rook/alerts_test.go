@@ -39,7 +39,8 @@ func startPrometheus(c *rig.Cluster, t rig.Terminal) prometheus {
 	ctx, pt := t.Ctx, t.Pt
 	shipped := string(rig.Need(os.ReadFile(rig.ModuleRoot + "/manifests/agent-monitoring/prometheus-rule.yaml"))(pt))
 	require.Contains(pt, shipped, "> 24 * 3600")
-	shortened := regexp.MustCompile(`for: \w+`).ReplaceAllString(strings.Replace(shipped, "24 * 3600", "120", 1), "for: 15s")
+	shortened := strings.Replace(shipped, "24 * 3600", "120", 1)
+	shortened = regexp.MustCompile(`for: \w+`).ReplaceAllString(shortened, "for: 15s")
 	var rule struct{ Spec any }
 	require.NoError(pt, yaml.Unmarshal([]byte(shortened), &rule))
 	t.Write("rules.yaml", string(rig.Need(yaml.Marshal(rule.Spec))(pt)))

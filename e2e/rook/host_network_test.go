@@ -115,7 +115,8 @@ func (p *part) protectWithAgent(ctx context.Context, pt rig.Point) {
 	p.East.RequestClaims(ctx, pt, "data-db-1")
 	added := p.East.VolumeOf(ctx, pt, "data-db-1")
 	sum := p.EastCeph.WriteRandom(ctx, pt, added, 0)
-	t.RunPages("label-claim", rig.Edit{Pattern: "shop", Text: "default"}, rig.Edit{Pattern: `data\b`, Text: "data-db-1"})
+	t.RunPages("label-claim", rig.Edit{Pattern: "shop", Text: "default"},
+		rig.Edit{Pattern: `data\b`, Text: "data-db-1"})
 	require.Equal(pt, added, p.West.VolumeOf(ctx, pt, "data-db-1"))
 	p.WestCeph.CheckImage(ctx, pt, added, sum)
 }

@@ -52,7 +52,8 @@ func Command(version string) *cobra.Command {
 	f.DurationVar(&o.VerifyInterval, "verify-interval", 7*24*time.Hour, "time after which a copy is verified again")
 	f.StringVar(&o.verifyRate, "verify-rate", "20Mi", "bytes per second that each cluster may read for a verification")
 	f.BoolVar(&o.Repair, "repair", false, "heal the copies that differ")
-	f.StringVar(&o.keysDir, "keys-dir", "/etc/agent", "directory whose subdirectories local and peer have the Ceph keys")
+	f.StringVar(&o.keysDir, "keys-dir", "/etc/agent",
+		"directory whose subdirectories local and peer have the Ceph keys")
 	f.StringVar(&o.address, "metrics-bind-address", ":8080", "address on which /metrics and /healthz are served")
 	f.StringVar(&o.copyTo, "copy-to", "", "only copy this program to the given file, so that another image can run it")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
@@ -108,7 +109,8 @@ func copyProgram(path string) error {
 		return fmt.Errorf("read the program: %w", err)
 	}
 	defer func() { _ = source.Close() }()
-	target, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o755) //nolint:gosec // It has to be executable.
+	//nolint:gosec // The file has to be executable.
+	target, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o755)
 	if err != nil {
 		return fmt.Errorf("copy the program: %w", err)
 	}

@@ -180,7 +180,7 @@ const maxStderr = 400
 func (c *connection) startProcess(
 	ctx context.Context, who access, stdin io.Reader, stdout io.Writer, command ...string,
 ) error {
-	cmd := exec.CommandContext(ctx, command[0], command[1:]...) //nolint:gosec // Package rbd supplies the command.
+	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
 	cmd.Env = append(os.Environ(), "CEPH_CONF="+filepath.Join(c.dir, "ceph.conf"), "CEPH_ARGS=--id="+who.user,
 		rbd.UserVariable+"="+who.user)
 	var stderr lastLine

@@ -28,7 +28,9 @@ func TestReadAccess(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
-			files := map[string]string{"userID": "agent", "userKey": "c2VjcmV0", "mon_host": "10.0.0.1", c.file: c.value}
+			files := map[string]string{
+				"userID": "agent", "userKey": "c2VjcmV0", "mon_host": "10.0.0.1", c.file: c.value,
+			}
 			for name, value := range files {
 				require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(value), 0o600))
 			}
@@ -124,7 +126,8 @@ func TestMonsOfThePeerSurviveARestart(t *testing.T) {
 	require.NoError(t, (&peerMons{pool: pool}).learn(t.Context(), given, peer))
 
 	restarted := &peerMons{pool: pool}
-	require.Equal(t, "v2:10.0.0.4:3300,v2:[fd00::4]:3300,[v2:10.0.0.1:3300]", restarted.extend(t.Context(), given).monHost)
+	require.Equal(t, "v2:10.0.0.4:3300,v2:[fd00::4]:3300,[v2:10.0.0.1:3300]",
+		restarted.extend(t.Context(), given).monHost)
 	ofNewPeer := access{monHost: "[v2:10.9.0.1:3300]"}
 	require.Equal(t, ofNewPeer, restarted.extend(t.Context(), ofNewPeer))
 	require.ErrorIs(t, restarted.learn(t.Context(), given,

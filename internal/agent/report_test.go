@@ -36,13 +36,13 @@ func scrape(t *testing.T, c *collector) map[string]float64 {
 	values := map[string]float64{}
 	for _, family := range families {
 		for _, metric := range family.GetMetric() {
-			name := strings.TrimPrefix(family.GetName(), "rook_clusterset_")
+			words := []string{strings.TrimPrefix(family.GetName(), "rook_clusterset_")}
 			for _, label := range metric.GetLabel() {
 				if label.GetName() == "persistentvolumeclaim" || label.GetName() == "state" {
-					name += " " + label.GetValue()
+					words = append(words, label.GetValue())
 				}
 			}
-			values[name] = metric.GetGauge().GetValue()
+			values[strings.Join(words, " ")] = metric.GetGauge().GetValue()
 		}
 	}
 	return values

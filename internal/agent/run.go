@@ -36,7 +36,8 @@ func (o *options) run(ctx context.Context, objects client.Client, log *slog.Logg
 	}
 	defer func() { _ = server.Close() }()
 
-	local, peer := newLocalConnection(filepath.Join(configs, "local")), newPeerConnection(filepath.Join(configs, "peer"))
+	local := newLocalConnection(filepath.Join(configs, "local"))
+	peer := newPeerConnection(filepath.Join(configs, "peer"))
 	defer local.close()
 	defer peer.close()
 	agent := &volume.Agent{
@@ -83,8 +84,8 @@ func (o *options) run(ctx context.Context, objects client.Client, log *slog.Logg
 	return nil
 }
 
-var errNoPeerKey = errors.New("the volume agent has no key for the other cluster. Install the agent in both clusters, " +
-	"and run connect")
+var errNoPeerKey = errors.New("the volume agent has no key for the other cluster. Install the agent in both " +
+	"clusters, and run connect")
 
 // repeat calls a function, and then again after each pause, until the context ends.
 func repeat(ctx context.Context, pause time.Duration, do func()) {

@@ -54,8 +54,8 @@ func (v *Volume) RecordedRelease() *Release {
 	return &Release{Since: since}
 }
 
-// IsClaimed returns whether the volume's own PVC exists. Unlike HasClaim, it is false for a successor with the same name
-// that is still waiting for a volume.
+// IsClaimed returns whether the volume's own PVC exists. Unlike HasClaim, it is false for a successor with the same
+// name that is still waiting for a volume.
 func (v *Volume) IsClaimed() bool {
 	if !v.HasClaim() || v.PV == nil {
 		return false

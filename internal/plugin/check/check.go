@@ -131,7 +131,7 @@ func Run(ctx context.Context, env *Env) Report {
 	if env.Before {
 		return report
 	}
-	return append(report, checkAgents(ctx, env)...)
+	return slices.Concat(report, checkAgents(ctx, env))
 }
 
 // unknown returns the finding for an error. For a missing right, it replaces the details of the API server by the

@@ -17,7 +17,7 @@ import (
 // publish writes the agent's records into a pool, and keeps what the peer has published there.
 func (w *round) publish(ctx context.Context, pool *poolState) error {
 	if pool.err != nil {
-		return nil
+		return nil //nolint:nilerr // The round has already reported that it couldn't read the pool.
 	}
 	err := pool.local.storeRecords(ctx, v1alpha1.RecordsObject, pool.own, w.ownRecords(pool))
 	if err != nil {
@@ -25,7 +25,7 @@ func (w *round) publish(ctx context.Context, pool *poolState) error {
 	}
 	// The heartbeat comes last, so that the peer doesn't take the records from before an outage for current ones.
 	heartbeat := agentRecord{Time: w.now.UTC(), MirrorRestarted: w.mirrorRestarted}
-	if earlier, _ := pool.own.agent(); earlier.MirrorRestarted.After(heartbeat.MirrorRestarted) {
+	if earlier := pool.own.agent(); earlier.MirrorRestarted.After(heartbeat.MirrorRestarted) {
 		heartbeat.MirrorRestarted = earlier.MirrorRestarted
 	}
 	err = pool.local.storeRecords(ctx, v1alpha1.RecordsObject, nil, records{agentKey: encode(heartbeat)})

@@ -186,9 +186,9 @@ func (w *round) examineCopy(t *tended, p pair) bool {
 		status.Verification = &record.Verification
 	}
 	restarted := w.mirrorRestarted
-	if published, _ := t.pool.ofPeer.agent(); p.to == t.to {
+	if published := t.pool.ofPeer.agent(); p.to == t.to {
 		restarted = published.MirrorRestarted
-	} else if own, _ := t.pool.own.agent(); own.MirrorRestarted.After(restarted) {
+	} else if own := t.pool.own.agent(); own.MirrorRestarted.After(restarted) {
 		restarted = own.MirrorRestarted
 	}
 	status.VerificationDue = verificationDue(status.Verification, rbd.ParseTime(copied.Created), restarted,
@@ -234,8 +234,8 @@ func (w *round) tendStandby(ctx context.Context, t *tended) {
 }
 
 // followPeer is the last step of protect, with a source that can't be trusted.
-func (r protector) followPeer(ctx context.Context, p pair) error {
-	source, s := p.from, p.to
+func (p protector) followPeer(ctx context.Context, sides pair) error {
+	source, s := sides.from, sides.to
 	namespace, err := s.cluster.Namespace(ctx, source.Claim.Namespace)
 	if err != nil {
 		return err
@@ -264,10 +264,10 @@ func (r protector) followPeer(ctx context.Context, p pair) error {
 		return err
 	}
 	if hasClaim {
-		return r.writeObjects(ctx, p, source.interval())
+		return p.writeObjects(ctx, sides, source.interval())
 	}
 	s.Claim = pvc.PeerClaim(&source.Volume, s.PV)
-	return r.writePeerPV(ctx, p, source.interval())
+	return p.writePeerPV(ctx, sides, source.interval())
 }
 
 // completeFromPeer is completeFrom for a source from which pvc.Distrust has removed the mount options.

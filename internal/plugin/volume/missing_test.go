@@ -1,6 +1,7 @@
 package volume
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -87,7 +88,10 @@ func TestBackupToolsPVCsAreSkippedAndARestoredOneIsFlattened(t *testing.T) {
 		for _, name := range []string{"volsync-data-src", "volsync-src-data-cache"} {
 			w.east.editClaim(name, func(claim *corev1.PersistentVolumeClaim) {
 				claim.OwnerReferences = []metav1.OwnerReference{
-					{APIVersion: "volsync.backube/v1alpha1", Kind: "ReplicationSource", Name: "data", Controller: new(true)},
+					{
+						APIVersion: "volsync.backube/v1alpha1", Kind: "ReplicationSource", Name: "data",
+						Controller: new(true),
+					},
 				}
 			})
 		}
@@ -110,7 +114,7 @@ func TestProtectOnlyStartsTheCopiesThatFit(t *testing.T) {
 		w.withVolumes("a", "b", "small").east.rbd("resize pool/%s --size=4K", imageOf("small"))
 		w.model.edit(func() { w.model.west.available = 3 * objectCount * objectSize / 2 })
 		c := w.command()
-		require.ErrorContains(t, protect(c), "b: its data needs 1Mi in west, but pool pool there has only 1.5Mi free")
+		require.Regexp(t, `b: its data needs 1Mi in west, but .* has only 1.5Mi free`, fmt.Sprint(protect(c)))
 		require.False(t, w.east.image("b").IsMirrored())
 		require.True(t, w.west.has(claimNamed("a")) && w.west.has(claimNamed("small")))
 	})
@@ -120,7 +124,9 @@ func TestVolumeFromBeforeTheAttributeImageName(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		want := w.withVolumes("a", "gone").east.read("a")
 		for _, name := range []string{"a", "gone"} {
-			w.east.editVolume(name, func(pv *corev1.PersistentVolume) { delete(pv.Spec.CSI.VolumeAttributes, "imageName") })
+			w.east.editVolume(name, func(pv *corev1.PersistentVolume) {
+				delete(pv.Spec.CSI.VolumeAttributes, "imageName")
+			})
 		}
 		w.model.edit(func() { delete(w.model.east.images, imageOf("gone")) })
 		require.ErrorContains(t, protect(w.command()), "gone: east has no image pool/"+imageOf("gone"))

@@ -65,11 +65,11 @@ func (r records) volume(image, globalID string) volumeRecord {
 	return record
 }
 
-// agent returns false if no agent has written the records.
-func (r records) agent() (agentRecord, bool) {
+// agent returns the zero record if no agent has written the records.
+func (r records) agent() agentRecord {
 	var record agentRecord
-	err := json.Unmarshal([]byte(r[agentKey]), &record)
-	return record, err == nil
+	_ = json.Unmarshal([]byte(r[agentKey]), &record)
+	return record
 }
 
 // decodePV returns the PersistentVolume of the image POOL/NAME, or nil if the record has none for that image.

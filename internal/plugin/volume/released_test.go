@@ -288,8 +288,12 @@ func TestPruneRefuses(t *testing.T) {
 		want    string
 	}{
 		"a cluster that is down": {func(c *command) { c.east.isDown.Store(true) }, "no route to host"},
-		"an open original":       {inModel(func(m *model) { m.east.images[imageOf("a")].hasClient = true }), "client.77"},
-		"an open copy":           {inModel(func(m *model) { m.west.images[imageOf("a")].hasClient = true }), "client.77"},
+		"an open original": {
+			inModel(func(m *model) { m.east.images[imageOf("a")].hasClient = true }), "client.77",
+		},
+		"an open copy": {
+			inModel(func(m *model) { m.west.images[imageOf("a")].hasClient = true }), "client.77",
+		},
 		"a second PersistentVolume": {
 			func(c *command) {
 				second := get(c.east, volumeNamed("a"))

@@ -56,7 +56,8 @@ func checkRepairSpace[V member](ctx context.Context, volumes []V) error {
 		}
 		cluster := [2]string{s.cluster.Name, s.rookNamespace}
 		needed[cluster] += s.owner.repairSize
-		if share[cluster] += float64(s.owner.repairSize) / float64(max(1, space.Available)); share[cluster] > maxSpaceShare {
+		share[cluster] += float64(s.owner.repairSize) / float64(max(1, space.Available))
+		if share[cluster] > maxSpaceShare {
 			return obstacle.Refuse("repairing the copies can take %s or more in %s, and pool %s has only %s free. "+
 				"Add capacity, or select fewer volumes", formatBytes(needed[cluster]), s.cluster.Name, space.DataPool,
 				formatBytes(space.Available))

@@ -19,9 +19,9 @@ import (
 //
 //	lock                  An entry in the ConfigMap of locks in each cluster, which expires after 30 seconds.
 //	read                  Nothing, except that it undoes a forced failover that was killed before its promotion.
-//	check                 Nothing. These steps check that there is exactly one writable image, that its PVC doesn't ask
-//	check the labels      for protection, that its copy follows it, and that no pod uses the copy. They check again
-//	wait until unused     after the question, because the answer can take long.
+//	check                 Nothing. These steps check that there is exactly one writable image, that its PVC doesn't
+//	check the labels      ask for protection, that its copy follows it, and that no pod uses the copy. They check
+//	wait until unused     again after the question, because the answer can take long.
 //	wait for the mirror
 //	confirm
 //	check again
