@@ -98,6 +98,8 @@ const (
 	// cluster about volumes and PVCs. PeerRecordsObject has what this cluster last learned from the other one.
 	RecordsObject     = "rook-clusterset.records"
 	PeerRecordsObject = "rook-clusterset.peer-records"
+	// RehearsalsObject is a RADOS object in a mirrored pool. Its omap lists what the running rehearsals have created.
+	RehearsalsObject = "rook-clusterset.rehearsals"
 	// VolumeLocksName is the ConfigMap in Rook's namespace through which the volume commands exclude each other. It
 	// only exists while one of them runs, or after one was killed.
 	VolumeLocksName = "rook-clusterset-volume-locks"

@@ -47,6 +47,13 @@ func run(ctx context.Context, root *cobra.Command, args []string, in io.Reader, 
 	root.SetOut(out)
 	root.SetErr(errOut)
 	cmd, err := root.ExecuteContextC(ctx)
+	if err != nil && cmd == root && len(args) > 1 && len(root.SuggestionsFor(args[1])) == 0 {
+		// The user may have left out the word volume.
+		volumeCommand, _, _ := root.Find([]string{"volume"})
+		if suggestion := volume.Suggest(volumeCommand, args[1]); suggestion != nil {
+			return suggestion
+		}
+	}
 	return output.ErrorAbout(err, output.ConnectionFlags(cmd))
 }
 

@@ -50,10 +50,13 @@ func CheckNeedsCopy(claim *corev1.PersistentVolumeClaim) error {
 	isTemporary := slices.Contains([]string{"PersistentVolumeClaim", "DataUpload", "DataDownload"}, owner.Kind)
 	// VolSync owns its caches, and the clones from which it makes a backup. It also owns the destination of a
 	// replication, which an admin may want to protect.
-	isOfVolSync := strings.HasPrefix(owner.APIVersion, "volsync.backube/") && claim.Labels[v1alpha1.ProtectLabel] != "true"
+	isOfVolSync := strings.HasPrefix(owner.APIVersion, "volsync.backube/") &&
+		claim.Labels[v1alpha1.ProtectLabel] != "true"
 	switch {
 	case claim.Labels[v1alpha1.ProtectLabel] == "false":
 		return obstacle.Refuse("its PVC has opted out with the label %s=false", v1alpha1.ProtectLabel)
+	case IsOfRehearsal(claim.Spec.VolumeName):
+		return obstacle.Refuse("it belongs to a rehearsal")
 	case isOfPod:
 		return obstacle.Refuse("it is an ephemeral volume of pod %s, and no other pod may use such a PVC. To protect "+
 			"the data, give the pod a PVC of its own", owner.Name)

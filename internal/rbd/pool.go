@@ -109,6 +109,8 @@ type Client struct {
 	// Name has the form client.NUMBER.
 	Name    string `json:"name"`
 	Address string `json:"address"`
+	// Watch identifies the watch. It changes when the client opens the image again.
+	Watch uint64 `json:"watch"`
 	// IsMirror is true for the mirror daemons of all clusters.
 	IsMirror bool `json:"isMirror"`
 }
@@ -223,6 +225,16 @@ func (p Pool) FreeSpace(ctx context.Context, image string) (Space, error) {
 // FreeSpaceIn is FreeSpace for an image that doesn't exist yet, and will have its data in the named pool.
 func (p Pool) FreeSpaceIn(ctx context.Context, dataPool string) (Space, error) {
 	return ask[Space](ctx, p, "pool_space", dataPool)
+}
+
+// FirstCloningRelease is the first major release of Ceph that can clone a mirror snapshot. It was tested with 20.
+const FirstCloningRelease = 19
+
+// Clone creates a writable clone of the snapshot with this ID, replacing any image named target. The clone doesn't
+// inherit the image's metadata, apart from options of librbd. The error has the number Unsupported if Ceph can't clone
+// the snapshot, and NotFound if rbd-mirror has removed it.
+func (p Pool) Clone(ctx context.Context, image string, snapshot uint64, target string) error {
+	return p.do(ctx, "clone", image, snapshot, target)
 }
 
 // Flatten copies the data that a clone shares with its parent into the clone. Clients can keep using the image, and it

@@ -39,6 +39,9 @@ BLOCK = 4 << 10
 MAX_REWRITE = 256 << 10
 # This limits the memory that the records of another cluster can take.
 MAX_OMAP = 32 << 20
+# Ceph 18 can't clone a mirror snapshot, and its first releases lack the argument clone_format. No release can clone an
+# image without the feature layering.
+CANNOT_CLONE = (rbd.InvalidArgument, rbd.FunctionNotSupported, TypeError)
 # Only one image is copied at a time, so that the check for free space accounts for the earlier copies.
 copying = threading.Lock()
 caller_is_gone = threading.Event()
@@ -272,7 +275,7 @@ mirror_daemons, listing_daemons = set(), threading.Lock()
 
 def clients(pool, name):
     with rbd.Image(pool, name, read_only=True) as image:
-        watchers = [{"address": entry["addr"], "name": "client.{}".format(entry["id"])}
+        watchers = [{"address": entry["addr"], "name": "client.{}".format(entry["id"]), "watch": entry["cookie"]}
                     for entry in image.watchers_list()]
     watchers = [watcher for watcher in watchers if watcher["name"] not in own_clients]
     # Like librbd, we recognize mirror daemons by their watch on the rbd_mirroring object. The bindings can't list the
@@ -412,6 +415,27 @@ def image_versions(pool):
         return found
 
     return dict(in_parts(mirrored, versions_in))
+
+
+# A clone gets these features if its parent has them. The others are about mirroring, or are set by librbd itself.
+CLONE_FEATURES = (rbd.RBD_FEATURE_LAYERING | rbd.RBD_FEATURE_EXCLUSIVE_LOCK | rbd.RBD_FEATURE_OBJECT_MAP
+                  | rbd.RBD_FEATURE_FAST_DIFF | rbd.RBD_FEATURE_DEEP_FLATTEN)
+
+
+def clone(pool, name, snapshot, target):
+    remove_image(pool, target)
+    with rbd.Image(pool, name, read_only=True) as image:
+        options = {"features": image.features() & CLONE_FEATURES}
+        if image.data_pool_id() != pool.get_pool_id():
+            options["data_pool"] = cluster.pool_reverse_lookup(image.data_pool_id())
+    try:
+        rbd.RBD().clone(pool, name, snapshot, pool, target, clone_format=2, **options)
+    except CANNOT_CLONE as error:
+        raise Failure(str(error), errno.EOPNOTSUPP)
+    with rbd.Image(pool, target) as image:
+        # The keys that begin with conf_ are options of librbd. The others describe the parent.
+        for key in [key for key, _ in image.metadata_list() if not key.startswith("conf_")]:
+            image.metadata_remove(key)
 
 
 def flatten(pool, name):
@@ -677,9 +701,7 @@ def save(pool, name, target, record):
             options["data_pool"] = cluster.pool_reverse_lookup(image.data_pool_id())
         try:
             rbd.RBD().clone(pool, name, snapshot, pool, target, clone_format=2, **options)
-        except (rbd.InvalidArgument, rbd.FunctionNotSupported, TypeError):
-            # Ceph 18 can't clone a mirror snapshot, and its first releases lack the argument clone_format. No release
-            # can clone an image without the feature layering.
+        except CANNOT_CLONE:
             image.set_snap_by_id(snapshot)
             with copying:
                 room = space_of(image)
@@ -806,7 +828,7 @@ OPERATIONS = {function.__name__: function for function in (
     command, pool_id, data_pool_for, describe, report, descendants, clients, mirror, schedule, metadata, set_metadata,
     omap, set_omap, remove_object, images, delete_delay, space, changed, checksums, rewrite, compare, saved, save, hide,
     reveal, promote_by_force, promote_or_exit, end_promotion, restore, replace_snapshots, remove_image, versions,
-    free_space, object_versions, block_sums, transfers, mons, whole_omap, image_versions, flatten, pool_space,
+    free_space, object_versions, block_sums, transfers, mons, whole_omap, image_versions, flatten, pool_space, clone,
 )}
 answering = threading.Lock()
 

@@ -49,8 +49,9 @@ func (e Error) Error() string { return e.Message }
 
 // The values of Error.Number that callers act on.
 const (
-	NotFound = 2
-	TimedOut = 110
+	NotFound    = 2
+	Unsupported = 95
+	TimedOut    = 110
 )
 
 // HasNumber returns whether the error is an Error with this number.

@@ -45,7 +45,7 @@ func usage(cmd *cobra.Command) error {
 		fmt.Fprintln(out, "\nCommands:")
 	}
 	for _, child := range cmd.Commands() {
-		fmt.Fprintf(out, "  %-10s %s\n", child.Name(), child.Short)
+		fmt.Fprintf(out, "  %-*s %s\n", child.NamePadding(), child.Name(), child.Short)
 	}
 	if cmd.HasExample() {
 		fmt.Fprintf(out, "\nExamples:\n%s\n", cmd.Example)

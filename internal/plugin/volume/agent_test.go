@@ -124,7 +124,9 @@ func TestAgentReportsAPVCThatItCannotProtectAndGoesOn(t *testing.T) {
 		},
 		"another pool": {
 			func(w *world) {
-				w.east.editVolume("a", func(pv *corev1.PersistentVolume) { pv.Spec.CSI.VolumeAttributes["pool"] = "plain" })
+				w.east.editVolume("a", func(pv *corev1.PersistentVolume) {
+					pv.Spec.CSI.VolumeAttributes["pool"] = "plain"
+				})
 			}, Unprotected, "isn't one of the volume agent's pools",
 		},
 		"a wrong interval": {
@@ -185,7 +187,8 @@ func TestAgentOnlyStartsAFewFirstCopies(t *testing.T) {
 				require.False(t, w.west.has(claimNamed(name)), "a PVC without a complete copy")
 				require.Equal(t, Pending, a.ofEast.status(name).State)
 			}
-			return !slices.ContainsFunc(names, func(name string) bool { return a.ofEast.status(name).State != Protected })
+			isUnprotected := func(name string) bool { return a.ofEast.status(name).State != Protected }
+			return !slices.ContainsFunc(names, isUnprotected)
 		})
 	})
 }
@@ -408,7 +411,7 @@ func TestCommandWaitsForTheAgent(t *testing.T) {
 					time.Sleep(time.Second)
 					c, began := w.command(), time.Now()
 					c.afterWrite = func() { require.Greater(t, time.Since(began), 18*time.Second) }
-					require.Contains(t, c.must(do), "Waiting for the volume agent in west")
+					require.Contains(t, c.must(do), "Waiting for a short write in west (the volume agent)")
 					running.Wait()
 					require.NotContains(t, a.ofWest.run.output(), "shop/b: copy", "the command comes first")
 				})

@@ -19,7 +19,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
-	"github.com/rook-clusterset/rook-clusterset/internal/cmdline"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
@@ -51,15 +50,38 @@ func Command() *cobra.Command {
 			"-A.\n" +
 			"The commands run with your own permissions and need Rook's toolbox. If one is interrupted, you can " +
 			"safely run it again. Only one command can change a volume at a time. They never stop or start your " +
-			"application, and only ever delete the PVC of a copy.\n" +
+			"application, and only delete the PVCs of copies and rehearsals.\n" +
 			"With -o json, each command prints a result for each volume, and shows its progress on the standard " +
 			"error. The exit code is 1 if the state of a volume doesn't allow the command, and 2 for any other error.",
-		Args: cmdline.NoArguments,
-		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+		// The flags of a mistyped command would hide the mistake.
+		FParseErrWhitelist: cobra.FParseErrWhitelist{UnknownFlags: true},
+		Args: func(cmd *cobra.Command, args []string) error {
+			if len(args) == 0 {
+				return nil
+			}
+			return cmp.Or(Suggest(cmd, args[0]), fmt.Errorf("there is no command %q: see %s --help", args[0],
+				cmd.CommandPath()))
+		},
+		RunE:                       func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+		SuggestionsMinimumDistance: 2,
 	}
-	cmd.AddCommand(protectCommand(), statusCommand(), verifyCommand(), failoverCommand(), resyncCommand(),
-		unprotectCommand(), pruneCommand())
+	cmd.AddCommand(protectCommand(), statusCommand(), verifyCommand(), rehearseCommand(), endRehearsalCommand(),
+		failoverCommand(), resyncCommand(), unprotectCommand(), pruneCommand())
 	return cmd
+}
+
+// Suggest returns an error that names the subcommand of volume that the user probably means by a word, or nil if there
+// is none.
+func Suggest(volume *cobra.Command, word string) error {
+	if word == "failback" {
+		return fmt.Errorf("a failback is a failover in the other direction: run %s failover, and name the cluster "+
+			"that the volumes return to second", volume.CommandPath())
+	}
+	names := volume.SuggestionsFor(word)
+	if len(names) == 0 {
+		return nil
+	}
+	return fmt.Errorf("there is no command %q. Did you mean %s %s?", word, volume.CommandPath(), names[0])
 }
 
 func protectCommand() *cobra.Command {
@@ -73,9 +95,9 @@ func protectCommand() *cobra.Command {
 			"snapshot mirroring of its RBD image, schedules the snapshots, and waits until a new snapshot has " +
 			"arrived.\n" +
 			"It then creates a matching PersistentVolume and PVC in the second cluster, so that your application " +
-			"finds its data when you deploy it there. The reclaim policy of both PersistentVolumes is set to Retain.\n" +
-			"A PVC that can't be protected doesn't hold up the others. If a volume's PVC has been deleted in the " +
-			"cluster where it is primary, the command marks its standby as released. To keep PVCs protected " +
+			"finds its data when you deploy it there. The reclaim policy of both PersistentVolumes is set to " +
+			"Retain.\nA PVC that can't be protected doesn't hold up the others. If a volume's PVC has been deleted " +
+			"in the cluster where it is primary, the command marks its standby as released. To keep PVCs protected " +
 			"without running this command, use the volume agent.",
 		Example: "  " + output.Program + " volume protect east west -n shop data",
 	}
@@ -85,7 +107,10 @@ func protectCommand() *cobra.Command {
 	cmd.Flags().StringVar(&protect.StorageClass, "storage-class", "",
 		"StorageClass in the second cluster to take the CSI driver and Secrets from, if several use the pool")
 	cmd.Flags().BoolVar(&protect.Flatten, "flatten", false,
-		"give a PVC that is a clone or was restored from a snapshot its own copy of the data, so that it can be mirrored")
+		"give a PVC that is a clone or was restored from a snapshot its own copy of the data, so that it can be "+
+			"mirrored")
+	cmd.Flags().BoolVar(&protect.OnlyProtected, "only-protected", false,
+		"skip the PVCs that haven't been protected before; use this after you have rebuilt the second cluster")
 	o.CompleteFlag(cmd, "storage-class", cluster.StorageClassNames)
 	return o.changes(cmd, func(ctx context.Context, options Options, contexts []string) (Report, error) {
 		if protect.Interval = rbd.ParseInterval(interval); interval != "" && protect.Interval == 0 {
@@ -157,9 +182,11 @@ func failoverCommand() *cobra.Command {
 			"are complete")
 	cmd.Flags().BoolVar(&waitsForStop, "wait-for-stop", false,
 		"compare the data while the application still runs, and then wait until you have stopped it")
-	cmd.Flags().StringVar(&released, "released", "", "what to do with volumes whose PVC has been deleted: move or leave")
+	cmd.Flags().StringVar(&released, "released", "",
+		"what to do with volumes whose PVC has been deleted: move or leave")
 	_ = cmd.RegisterFlagCompletionFunc("released",
-		cobra.FixedCompletions([]string{string(MoveReleased), string(LeaveReleased)}, cobra.ShellCompDirectiveNoFileComp))
+		cobra.FixedCompletions([]string{string(MoveReleased), string(LeaveReleased)},
+			cobra.ShellCompDirectiveNoFileComp))
 	o.addMaxRate(cmd)
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
 	return o.changes(cmd, func(ctx context.Context, options Options, contexts []string) (Report, error) {
@@ -255,10 +282,14 @@ func (o *volumeOptions) addSelection(cmd *cobra.Command) {
 	f.StringVarP(&o.selector, "selector", "l", "", "select PVCs by label")
 	f.BoolVar(&o.all, "all", false, "select all PVCs in the namespace")
 	f.BoolVarP(&o.allNamespaces, "all-namespaces", "A", false, "select PVCs in all namespaces")
-	f.DurationVar(&o.requestTimeout, "request-timeout", time.Minute,
-		"how long to wait for each response from an API server or from Ceph")
+	o.addRequestTimeout(cmd)
 	o.CompletePVCs(cmd)
 	o.CompleteFlag(cmd, "namespace", cluster.NamespaceNames)
+}
+
+func (o *volumeOptions) addRequestTimeout(cmd *cobra.Command) {
+	cmd.Flags().DurationVar(&o.requestTimeout, "request-timeout", time.Minute,
+		"how long to wait for each response from an API server or from Ceph")
 }
 
 func (o *volumeOptions) addMaxRate(cmd *cobra.Command) {
@@ -323,16 +354,25 @@ func (o *volumeOptions) changes(
 	cmd *cobra.Command, do func(ctx context.Context, options Options, contexts []string) (Report, error),
 ) *cobra.Command {
 	o.addSelection(cmd)
+	return o.runs(cmd, o.selection, do)
+}
+
+// runs is changes for a command that selects its volumes in its own way.
+func (o *volumeOptions) runs(
+	cmd *cobra.Command, selectionOf func(args []string) (pvc.Selection, error),
+	do func(ctx context.Context, options Options, contexts []string) (Report, error),
+) *cobra.Command {
 	cmd.Flags().BoolVar(&o.dryRun, "dry-run", false, "check the volumes and print what would change, without "+
 		"changing anything")
 	cmd.Flags().DurationVar(&o.timeout, "timeout", time.Hour, "how long to wait for each step")
 	cmd.Flags().BoolVar(&o.verbose, "verbose", false, "show the progress of each volume, even if there are many")
 	format := output.AddFlagsWithoutTable(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		selection, err := o.selection(args)
+		selection, err := selectionOf(args)
 		if err != nil {
 			return err
 		}
+		contexts := args[:min(2, len(args))]
 		maxRate, err := o.parseMaxRate()
 		if err != nil {
 			return err
@@ -345,7 +385,7 @@ func (o *volumeOptions) changes(
 		var printing sync.Mutex
 		report, err := do(toolbox.WithRequestTimeout(cmd.Context(), o.requestTimeout), Options{
 			Selection: selection, DryRun: o.dryRun, Timeout: o.timeout, Interval: 2 * time.Second,
-			Verbose: o.verbose, MaxRate: maxRate, Holder: holder(cmd, args[:2]),
+			Verbose: o.verbose, MaxRate: maxRate, Holder: holder(cmd, contexts),
 			Confirm: func(question string) error { return o.confirm(cmd, terminal, question) },
 			Ask:     func(question string) (bool, error) { return o.ask(cmd, terminal, question) },
 			Print: func(line string) {
@@ -353,7 +393,7 @@ func (o *volumeOptions) changes(
 				defer printing.Unlock()
 				output.PrintText(terminal, "", line)
 			},
-		}, args[:2])
+		}, contexts)
 		if err != nil {
 			return err
 		}

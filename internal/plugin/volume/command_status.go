@@ -27,8 +27,8 @@ func statusCommand() *cobra.Command {
 			"compared with its original. The command also works while one cluster is " +
 			"down or missing from the kubeconfig.\n" +
 			"By default, it lists all PVCs in the namespace that are in a mirrored pool, including unprotected " +
-			"ones. In a namespace that has protected PVCs, it also lists those of other storage, unless they have the " +
-			"label " + v1alpha1.ProtectLabel + "=false. A volume is released if its PVC has been deleted in the " +
+			"ones. In a namespace that has protected PVCs, it also lists those of other storage, unless they have " +
+			"the label " + v1alpha1.ProtectLabel + "=false. A volume is released if its PVC has been deleted in the " +
 			"cluster where it is primary.\n" +
 			"The exit code is 0 if all volumes are known to be protected or released, 1 if at least one isn't, and 2 " +
 			"if neither cluster responds or no volume is found.",
@@ -70,7 +70,9 @@ func statusCommand() *cobra.Command {
 type statusList struct {
 	output.List[Status]
 
-	Notes []string `json:"notes,omitempty"`
+	Rehearsals []Rehearsal `json:"rehearsals,omitempty"`
+	Unknown    []string    `json:"unknown,omitempty"`
+	Notes      []string    `json:"notes,omitempty"`
 }
 
 // printVolumes prints the namespace of each volume if namespace is empty.
@@ -95,7 +97,10 @@ func printVolumes(w io.Writer, outputFlags *output.Flags, namespace string, repo
 		table.Rows = append(table.Rows, output.NewRow("v1 PersistentVolumeClaim", v.Namespace, v.Claim,
 			v.Claim, strings.Join(v.Primary, ","), v.CopyIn, age, v.Interval, string(v.State), verified, v.Image))
 	}
-	list := statusList{List: output.NewList("VolumeList", volumes), Notes: report.Notes}
+	list := statusList{
+		List: output.NewList("VolumeList", volumes), Rehearsals: report.Rehearsals, Unknown: report.Unknown,
+		Notes: report.Notes,
+	}
 	more, err := outputFlags.Print(w, list, table, namespace == "")
 	if err != nil {
 		return err
@@ -111,13 +116,20 @@ func printVolumes(w io.Writer, outputFlags *output.Flags, namespace string, repo
 			}
 		}
 	}
-	for _, note := range report.Notes {
+	notes := slices.Concat(report.Unknown, report.Notes)
+	for _, rehearsal := range report.Rehearsals {
+		notes = append(notes, rehearsal.describe(time.Now()))
+	}
+	for _, note := range notes {
 		if more {
 			output.PrintText(w, "", note)
 		}
 	}
 	if failed > 0 {
 		return output.Unhealthy(fmt.Errorf("%d of %d volumes aren't known to be protected", failed, len(volumes)))
+	}
+	if len(report.Unknown) > 0 {
+		return output.Unhealthy(errors.New("the list may be incomplete"))
 	}
 	return nil
 }

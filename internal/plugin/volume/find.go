@@ -130,7 +130,7 @@ func (s *side) errForeign(ctx context.Context, err error) error {
 		s.rookNamespace, s.cluster.Name, replicationPage)
 }
 
-// pools returns a side without an image for each pool that a StorageClass or a protected volume names.
+// pools returns a side without an image for each pool that a StorageClass, a protected volume or a rehearsal names.
 func (i *inventory) pools() []*side {
 	var pools []*side
 	add := func(l location) {
@@ -147,6 +147,11 @@ func (i *inventory) pools() []*side {
 	}
 	for _, s := range i.markedSides() {
 		add(s.location)
+	}
+	for n := range i.Volumes {
+		if l, _ := locate(&i.Volumes[n]); pvc.IsOfRehearsal(i.Volumes[n].Name) {
+			add(l)
+		}
 	}
 	return pools
 }
@@ -178,7 +183,7 @@ func (r *runner) findWithoutPVs(ctx context.Context, from, to *inventory) []*vol
 		images, err := pool.mirroredImages(ctx)
 		if err != nil && !pool.isForeign(ctx, err) {
 			addWithoutClaim("pool "+pool.poolName, undecided,
-				fmt.Errorf("search it for volumes without a PersistentVolume: %w", err))
+				fmt.Errorf("it couldn't be searched for volumes without a PersistentVolume: %w", err))
 		}
 		for _, i := range images {
 			spec := pool.pool().Spec(i)

@@ -34,8 +34,8 @@ import (
 //  1. "lock" keeps other commands away from the volumes. The lock is renewed until the command ends.
 //
 //  2. The steps from "read" to "confirm" only read, and then ask the user. They leave out released volumes, refuse a
-//     volume that has no complete copy, and only warn of other doubts about the data. After a kill, nothing has changed.
-//     "retire" then deletes the standby PVCs that the released volumes still have.
+//     volume that has no complete copy, and only warn of other doubts about the data. After a kill, nothing has
+//     changed. "retire" then deletes the standby PVCs that the released volumes still have.
 //
 //  3. "record" writes the time of the data into an annotation of the PV, and creates the PV, the PVC and the CSI
 //     driver's record if they are missing. After a kill, the image is still a read-only copy that pods can't mount,
@@ -162,7 +162,7 @@ func (f *forcedFailover) findTakeovers(ctx context.Context, from, to Cluster) ([
 	}()
 	survivor := readInventory(ctx, to, f.Namespace)
 	if survivor.Err != nil {
-		return nil, survivor.Err
+		return nil, errors.Join(survivor.Err, adviseOnOrder(survivor.Err, <-probed, to.Name))
 	}
 	found := f.find(ctx, newInventory(Cluster{Name: from.Name, Err: errors.New("it counts as down")}), survivor)
 	lost := <-probed
@@ -196,6 +196,19 @@ func (f *forcedFailover) findTakeovers(ctx context.Context, from, to Cluster) ([
 		return nil, f.errNothingSelected(found, "protected volume")
 	}
 	return takeovers, err
+}
+
+// adviseOnOrder reminds the user which cluster comes second, if that one doesn't answer.
+func adviseOnOrder(err error, first *inventory, second string) error {
+	switch {
+	case !seemsDown(err, second):
+		return nil
+	case first.Err == nil:
+		return fmt.Errorf("%[1]s answers, but %[2]s doesn't. The cluster that has survived comes second, so if %[2]s "+
+			"is down, run the command with %[2]s before %[1]s", first.Name, second)
+	}
+	return fmt.Errorf("the cluster that has survived comes second, but neither %s nor %s answers. Check your "+
+		"kubeconfig and your network", first.Name, second)
 }
 
 // peersIn tells the user whether the lost cluster answers, and returns its volumes by their POOL/NAME.

@@ -131,7 +131,7 @@ func TestForceReportsWhatItCannotDoAndPromotesTheRest(t *testing.T) {
 				}
 				return nil
 			}
-		}, want: "search it for volumes"},
+		}, want: "couldn't be searched for volumes"},
 		"another Ceph cluster has no toolbox": {change: func(c *command) {
 			c.west.editVolume("b", func(pv *corev1.PersistentVolume) {
 				pv.Spec.CSI.VolumeAttributes["clusterID"] = "second"

@@ -43,8 +43,8 @@ type lockEntry struct {
 	Renewals int       `json:"renewals"`
 	// Images has POOL/NAME for each volume.
 	Images []string `json:"images"`
-	// IsBrief is true for the volume agent, which only locks around short writes. A command adds its own entry beside
-	// such a one, which keeps the agent from locking again, and then waits for it to go.
+	// IsBrief is true for the volume agent and for a rehearsal, which only lock around short writes. A command adds its
+	// own entry beside such a one, which keeps them from locking again, and then waits for it to go.
 	IsBrief bool `json:"isBrief,omitempty"`
 }
 
@@ -176,7 +176,7 @@ func (r *runner) hold(ctx context.Context, locks []*lock, acquire func(*lock) er
 		})
 	}
 	for _, l := range locks {
-		if err := l.awaitAgent(ctx, r); err != nil {
+		if err := l.awaitBriefLocks(ctx, r); err != nil {
 			held.release()
 			return err
 		}
@@ -206,7 +206,9 @@ func (r *runner) planLocks(ctx context.Context, sides []*side) (locks []*lock, e
 			}
 			locks = append(locks, &lock{
 				cluster: s.cluster, namespace: s.rookNamespace, site: pool.Site, key: key,
-				entry: lockEntry{Holder: r.Holder, Since: time.Now().UTC().Truncate(time.Second)},
+				entry: lockEntry{
+					Holder: r.Holder, Since: time.Now().UTC().Truncate(time.Second), IsBrief: r.locksBriefly,
+				},
 			})
 		}
 		l := locks[slices.IndexFunc(locks, isSame)]
@@ -230,7 +232,7 @@ func decodeLock(text string) (entry lockEntry) {
 	return entry
 }
 
-// conflicts returns the entries of other commands that have one of the images, without those of the volume agent.
+// conflicts returns the entries of other commands that have one of the images, without the brief ones.
 func (l *lock) conflicts(entries map[string]string) map[string]string {
 	found := l.overlaps(entries)
 	maps.DeleteFunc(found, func(_, text string) bool { return decodeLock(text).IsBrief })
@@ -315,8 +317,8 @@ func (l *lock) acquire(ctx context.Context, r *runner) error {
 	}
 }
 
-// awaitAgent waits until the volume agent has finished its writes to the images, or until its lock has expired.
-func (l *lock) awaitAgent(ctx context.Context, r *runner) error {
+// awaitBriefLocks waits until the brief locks on the images have been released, or have expired.
+func (l *lock) awaitBriefLocks(ctx context.Context, r *runner) error {
 	if l.entry.IsBrief {
 		return nil
 	}
@@ -341,7 +343,8 @@ func (l *lock) awaitAgent(ctx context.Context, r *runner) error {
 			continue
 		}
 		if !hasWaited {
-			r.Print("Waiting for the volume agent in " + l.cluster.Name + " to finish a write.")
+			holder := decodeLock(slices.Min(slices.Collect(maps.Values(entries)))).Holder
+			r.Print(fmt.Sprintf("Waiting for a short write in %s (%s).", l.cluster.Name, reason.Foreign(holder)))
 		}
 		if err := sleep(ctx, r.Interval); err != nil {
 			return context.Cause(ctx)

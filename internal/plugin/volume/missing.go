@@ -70,7 +70,9 @@ func markMissingCopies(found []*volume, from, to *inventory) {
 
 // claimsWithoutCopy returns the PVCs of a cluster that need a copy, but whose PersistentVolumes aren't marked as
 // protected. It only looks in the given namespaces, and doesn't ask Ceph.
-func (i *inventory) claimsWithoutCopy(ctx context.Context, namespaces sets.Set[string]) []*corev1.PersistentVolumeClaim {
+func (i *inventory) claimsWithoutCopy(
+	ctx context.Context, namespaces sets.Set[string],
+) []*corev1.PersistentVolumeClaim {
 	covered := sets.New[*corev1.PersistentVolumeClaim]()
 	for _, s := range i.markedSides() {
 		covered.Insert(s.Claim)
@@ -83,9 +85,9 @@ func (i *inventory) claimsWithoutCopy(ctx context.Context, namespaces sets.Set[s
 	})
 }
 
-// reportMissingCopies tells the second cluster which PVCs of the first one have no copy, so that a forced failover can
+// reportMissingCopies tells the peer which PVCs of a cluster have no copy, so that a forced failover can
 // name them. The volume agent keeps the same records up to date.
-func (r *runner) reportMissingCopies(ctx context.Context, from, to *inventory) error {
+func (r *runner) reportMissingCopies(ctx context.Context, from *inventory) error {
 	if r.DryRun {
 		return nil
 	}

@@ -49,6 +49,8 @@ type modelSite struct {
 	versions []string
 	// clockAhead is how far the clock of the site is ahead.
 	clockAhead time.Duration
+	// restarts counts those of the mirror daemon.
+	restarts uint64
 }
 
 type object struct {
@@ -133,6 +135,7 @@ func (m *model) next() uint64 { m.counter++; return m.counter }
 
 func (s *modelSite) RestartMirror(context.Context) error {
 	s.edit(func() {
+		s.restarts++
 		for _, i := range s.images {
 			i.isOpen, i.Report = false, rbd.Report{State: "down+stopped"}
 		}

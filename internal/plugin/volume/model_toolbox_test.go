@@ -253,7 +253,7 @@ func (s *modelSite) onImage(ctx context.Context, operation string, i *modelImage
 	case "clients":
 		clients := []rbd.Client{}
 		if i.isOpen {
-			clients = append(clients, rbd.Client{Name: "client.7", IsMirror: true})
+			clients = append(clients, rbd.Client{Name: "client.7", Watch: s.restarts, IsMirror: true})
 		}
 		if i.hasClient {
 			clients = append(clients, rbd.Client{Name: "client.77"})
@@ -286,6 +286,14 @@ func (s *modelSite) onImage(ctx context.Context, operation string, i *modelImage
 		target := s.create(args[0].(string), 0)
 		target.saved = new(args[1].(rbd.Saved))
 		target.head = slices.Clone(i.contents[target.saved.Snapshot])
+	case "clone":
+		id := args[0].(uint64)
+		if !slices.ContainsFunc(i.Snapshots, func(s rbd.Snapshot) bool { return s.ID == id }) {
+			return nil, errNoImage
+		}
+		target := s.create(args[1].(string), 0)
+		target.head, target.Parent = slices.Clone(i.contents[id]), &rbd.Parent{Pool: "pool", Image: i.name}
+		target.resize(len(target.head))
 	case "flatten":
 		i.Parent, i.OpFeatures = nil, nil
 	case "hide":

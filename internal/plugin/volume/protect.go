@@ -48,6 +48,8 @@ type ProtectOptions struct {
 	Interval rbd.Interval
 	// Flatten lets the command make a clone independent of its parent, which Ceph couldn't mirror otherwise.
 	Flatten bool
+	// OnlyProtected leaves out the PVCs that haven't been protected before. It is for a peer that has been rebuilt.
+	OnlyProtected bool
 }
 
 // Protect mirrors the selected volumes from one cluster to the other.
@@ -63,7 +65,7 @@ func (o Options) Protect(ctx context.Context, from, to Cluster, choices ProtectO
 			return err
 		}
 		runSteps(ctx, r, tasks, p.steps())
-		return r.reportMissingCopies(ctx, first, second)
+		return r.reportMissingCopies(ctx, first)
 	})
 }
 
@@ -113,6 +115,9 @@ func (p protector) findTasks(ctx context.Context, from, to *inventory) ([]*prote
 	found := p.find(ctx, from, to)
 	accepts := func(v *volume) bool {
 		isCandidate := v.protection == unprotected || v.protection == undecided
+		if isCandidate && p.choices.OnlyProtected && !v.from.IsMarked() {
+			return false
+		}
 		return v.protection == protected || isCandidate && v.from.HasClaim()
 	}
 	var tasks []*protectTask
@@ -122,6 +127,9 @@ func (p protector) findTasks(ctx context.Context, from, to *inventory) ([]*prote
 			v.accept()
 			tasks = append(tasks, &protectTask{volume: v})
 		case v.from.HasClaim() && len(p.Names) == 0:
+			if v.protection == unprotected {
+				v.reason = obstacle.Refuse("it hasn't been protected before")
+			}
 			p.skip(v, "%v", v.reason)
 		}
 	}

@@ -83,8 +83,7 @@ func (p pruner) choose(_ context.Context, v *volume) error {
 		v.pair = v.reversed()
 	}
 	if !v.from.image.IsWritable() && !v.isAlmostPruned() || v.checkNotSplit() != nil {
-		// The next step refuses it.
-		return nil
+		return nil //nolint:nilerr // The next step refuses it.
 	}
 	// Unlike pair.findRelease, this also finds a volume whose mirroring an interrupted run has ended.
 	if v.release = v.from.Release(v.to.RecordedRelease(), time.Now()); v.release != nil {
@@ -106,14 +105,19 @@ func (p pruner) check(ctx context.Context, v *volume) error {
 	if err := errors.Join(p.unprotector.check(ctx, v), v.from.checkOnlyPV(), v.to.checkOnlyPV()); err != nil {
 		return err
 	}
-	s := v.from
+	return v.from.checkNoDependents(ctx)
+}
+
+// checkNoDependents refuses an image that Ceph can't delete because of its snapshots or clones.
+func (s *side) checkNoDependents(ctx context.Context) error {
 	descendants, err := s.pool().Descendants(ctx, s.imageName)
 	switch {
 	case err != nil:
 		return s.cluster.unreadable("list its clones", err)
 	case len(descendants) > 0:
-		return obstacle.Refuse("VolumeSnapshots or clones in %s still depend on it. Delete them, or run rbd flatten "+
-			"for each of these images: %s", s.cluster.Name, strings.Join(descendants, ", "))
+		return obstacle.Refuse("VolumeSnapshots, clones or a rehearsal in %s still depend on it. Delete them, end the "+
+			"rehearsal, or run rbd flatten for each of these images: %s", s.cluster.Name,
+			strings.Join(descendants, ", "))
 	case len(s.image.UserSnapshots) > 0:
 		return obstacle.Refuse("its image in %s has snapshots. Remove those that rbd snap ls shows for %s",
 			s.cluster.Name, s.spec())

@@ -25,6 +25,8 @@ type runner struct {
 	locks *heldLocks
 	// lockOnDemand is only set for the volume agent. It locks a volume just before the first write.
 	lockOnDemand func(*side) error
+	// locksBriefly is true for a command for whose locks the others wait, instead of refusing.
+	locksBriefly bool
 	// abort cancels the context of the command.
 	abort context.CancelCauseFunc
 }
@@ -45,18 +47,13 @@ func (o Options) run(ctx context.Context, command func(context.Context, *runner)
 }
 
 // change announces a write to one side of a volume, and makes it unless this is a dry run. Every write goes through
-// this function, so none is made without the lock.
+// this function, so no protected volume is changed without the lock.
 func (r *runner) change(s *side, what string, write func() error) error {
 	if r.DryRun {
 		r.say(s, "would %s in %s", what, s.cluster.Name)
 		return nil
 	}
-	if r.locks == nil && r.lockOnDemand != nil {
-		if err := r.lockOnDemand(s); err != nil {
-			return err
-		}
-	}
-	if err := r.locks.check(); err != nil {
+	if err := r.checkLocked(s); err != nil {
 		return err
 	}
 	r.progress(s, "%s in %s", what, s.cluster.Name)
@@ -64,6 +61,18 @@ func (r *runner) change(s *side, what string, write func() error) error {
 		return fmt.Errorf("%s in %s: %w", what, s.cluster.Name, err)
 	}
 	return nil
+}
+
+func (r *runner) checkLocked(s *side) error {
+	if s.isThrowaway {
+		return nil
+	}
+	if r.locks == nil && r.lockOnDemand != nil {
+		if err := r.lockOnDemand(s); err != nil {
+			return err
+		}
+	}
+	return r.locks.check()
 }
 
 // writer returns change for one side, in the form that package pvc takes.

@@ -22,6 +22,8 @@ type side struct {
 	owner *volume
 	// image is the result of the last read.
 	image rbd.Image
+	// isThrowaway is true for the volume of a rehearsal. No other command changes it, so it needs no lock.
+	isThrowaway bool
 }
 
 func (s *side) whole() *volume { return s.owner }

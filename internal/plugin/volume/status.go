@@ -69,6 +69,10 @@ type Status struct {
 type StatusReport struct {
 	// Volumes are sorted by namespace and name.
 	Volumes []Status
+	// Rehearsals are those that take their data from, or run in, the selected namespace.
+	Rehearsals []Rehearsal
+	// Unknown says which pools or images couldn't be searched for volumes, so that Volumes may be incomplete.
+	Unknown []string
 	// Notes concern a whole cluster, and don't change the state of any volume.
 	Notes []string
 }
@@ -82,7 +86,7 @@ func (o Options) Status(ctx context.Context, a, b Cluster, maxAge time.Duration)
 	// The notes are printed with the result.
 	o.Print = func(string) {}
 	run := o.run(ctx, func(ctx context.Context, r *runner) error {
-		exams, err := r.findExams(ctx, a, b, maxAge)
+		exams, err := r.findExams(ctx, a, b, maxAge, &report)
 		if err != nil {
 			return err
 		}
@@ -136,7 +140,10 @@ type exam struct {
 	interval rbd.Interval
 }
 
-func (r *runner) findExams(ctx context.Context, a, b Cluster, maxAge time.Duration) ([]*exam, error) {
+// findExams also adds to the report what isn't about a single PVC.
+func (r *runner) findExams(
+	ctx context.Context, a, b Cluster, maxAge time.Duration, report *StatusReport,
+) ([]*exam, error) {
 	first, second := r.readInventories(ctx, a, b)
 	if first.Err != nil && second.Err != nil {
 		return nil, errors.Join(first.Err, second.Err)
@@ -145,15 +152,21 @@ func (r *runner) findExams(ctx context.Context, a, b Cluster, maxAge time.Durati
 	if err := r.checkNames(found, func(*volume) bool { return true }); err != nil {
 		return nil, errors.Join(err, first.Err, second.Err)
 	}
+	report.Rehearsals = r.findRehearsals(ctx, first, second)
 	var exams []*exam
 	for _, v := range found {
+		if v.protection == undecided && v.key.Namespace == "" {
+			report.Unknown = append(report.Unknown, failureOf(v, v.reason).Error())
+			continue
+		}
 		isLeftAlone := v.protection == exempt || v.protection == otherStorage && !v.lacksCopy
 		if !isLeftAlone || len(r.Names) > 0 {
 			status := Status{Namespace: v.key.Namespace, Claim: v.key.Name, Primary: []string{}, Problems: []string{}}
 			exams = append(exams, &exam{volume: v, status: status, maxAge: maxAge})
 		}
 	}
-	if len(exams) == 0 {
+	runsHere := func(rehearsal Rehearsal) bool { return rehearsal.Namespace == r.Namespace }
+	if len(exams) == 0 && !slices.ContainsFunc(report.Rehearsals, runsHere) {
 		return nil, errors.Join(r.errNothingSelected(found, "PVC in a mirrored pool"), first.Err, second.Err)
 	}
 	r.warnOfUntestedReleases(ctx, first, second)

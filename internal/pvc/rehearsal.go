@@ -1,0 +1,64 @@
+package pvc
+
+import (
+	"maps"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+)
+
+// helmNamespaceAnnotation has to name the namespace of the release, or Helm doesn't adopt the PVC.
+const helmNamespaceAnnotation = "meta.helm.sh/release-namespace"
+
+// productionAnnotations are the prefixes of annotations that tie a PVC to the application in its own namespace.
+var productionAnnotations = []string{
+	corev1.LastAppliedConfigAnnotation, "argocd.argoproj.io/tracking-id", v1alpha1.SnapshotIntervalAnnotation,
+}
+
+// rehearsalAttributes are the volume attributes that say how to reach and map an image, without naming one.
+var rehearsalAttributes = []string{
+	"clusterID", "pool", "journalPool", "imageFeatures", "mounter", "tryOtherMounters", "mapOptions", "unmapOptions",
+	"staticVolume",
+}
+
+// RehearsalPrefix begins the name of each PersistentVolume of a rehearsal. Unlike a label on the PVC, that name
+// survives when the application's manifest replaces the PVC.
+const RehearsalPrefix = "rook-clusterset-rehearsal-"
+
+// IsOfRehearsal returns whether the PersistentVolume with this name belongs to a rehearsal.
+func IsOfRehearsal(volumeName string) bool { return strings.HasPrefix(volumeName, RehearsalPrefix) }
+
+// RehearsalClaim returns a PVC like the source's in another namespace, which binds to the named PersistentVolume.
+func RehearsalClaim(source *Volume, namespace, volumeName string) *corev1.PersistentVolumeClaim {
+	claim := portableClaim(source.Claim)
+	claim.Namespace, claim.Spec.VolumeName = namespace, volumeName
+	SetRequest(claim, source.Size().request)
+	maps.DeleteFunc(claim.Annotations, func(key, _ string) bool { return hasAnyPrefix(key, productionAnnotations) })
+	if claim.Annotations[helmNamespaceAnnotation] == source.Claim.Namespace {
+		claim.Annotations[helmNamespaceAnnotation] = namespace
+	}
+	return claim
+}
+
+// RehearsalPV returns the PersistentVolume for a clone, which the PVC names. It takes the driver, the Secrets and the
+// options from the standby, and the capacity from the source.
+func RehearsalPV(source, standby *Volume, claim *corev1.PersistentVolumeClaim, at Copy) *corev1.PersistentVolume {
+	spec := standby.PV.Spec.DeepCopy()
+	spec.Capacity, spec.ClaimRef = source.PV.Spec.Capacity.DeepCopy(), ReferenceTo(claim)
+	// The driver must not delete the image before its record.
+	spec.PersistentVolumeReclaimPolicy = corev1.PersistentVolumeReclaimRetain
+	attributes := map[string]string{}
+	for _, key := range rehearsalAttributes {
+		if value := spec.CSI.VolumeAttributes[key]; value != "" {
+			attributes[key] = value
+		}
+	}
+	spec.CSI.VolumeAttributes, spec.CSI.VolumeHandle = attributes, at.Image
+	if at.Handle != "" {
+		attributes["imageName"], spec.CSI.VolumeHandle = at.Image, at.Handle
+	}
+	return &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: claim.Spec.VolumeName}, Spec: *spec}
+}
