@@ -81,12 +81,14 @@ func TestPagesForUsersAreWrittenForUsers(t *testing.T) {
 }
 
 func TestExamplesAreYAML(t *testing.T) {
-	block := regexp.MustCompile("(?ms)(?:^```yaml|<<'?YAML'?)\n(.*?)^(?:```|YAML)$")
+	block := regexp.MustCompile("(?ms)(?:^```yaml|<<'?YAML'?)\n(.*?)^( *)(?:```|YAML)$")
 	found := 0
 	for _, page := range userPages(t) {
 		for _, match := range block.FindAllStringSubmatch(read(t, filepath.Join(root, page)), -1) {
 			found++
-			for document := range strings.SplitSeq(match[1], "\n---\n") {
+			// A block in a list is indented.
+			example := strings.ReplaceAll("\n"+match[1], "\n"+match[2], "\n")
+			for document := range strings.SplitSeq(example, "\n---\n") {
 				var object any
 				require.NoError(t, yaml.UnmarshalStrict([]byte(document), &object), "%s: %s", page, document)
 			}
