@@ -14,6 +14,9 @@ import (
 // withoutTerminal answers the questions of the commands.
 var withoutTerminal = rig.Edit{Pattern: ` -A\b`, Text: " -A --yes"}
 
+// ofTutorial renames the pool in docs/disaster.md, which uses the name from the quick start.
+var ofTutorial = rig.Edit{Pattern: "replicapool", Text: "mirrored"}
+
 // swapped exchanges the names of the clusters.
 var swapped = []rig.Edit{
 	{Pattern: "east", Text: "EAST"}, {Pattern: "west", Text: "east"}, {Pattern: "EAST", Text: "west"},
@@ -89,7 +92,7 @@ func (p *part) surviveDisaster(ctx context.Context, pt rig.Point) {
 	inEast.stop()
 	waitForDetach(ctx, pt, p.East)
 	discarded := p.EastCeph.ImageSum(ctx, pt, p.Data)
-	t.RunPages("no-delete-delay")
+	t.RunPages("no-delete-delay", ofTutorial)
 	_, err := t.TryPages("repair-east", withoutTerminal)
 	require.ErrorContains(pt, err, "--permanently")
 	t.RunPages("delete-delay", rig.Edit{Pattern: "west", Text: "east"})

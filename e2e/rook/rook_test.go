@@ -45,14 +45,16 @@ func TestRook(t *testing.T) {
 		"migration": (*part).migrationSteps, "volumes": (*part).volumesSteps, "consumer": (*part).consumerSteps,
 		"osds": (*part).osdSteps, "by-hand": (*part).byHandSteps, "host-network": (*part).hostNetworkSteps,
 		"rollback": (*part).rollbackSteps, "nodes": (*part).nodesSteps, "quick-start": (*part).quickStartSteps,
-		"verify": (*part).verifySteps, "agent": (*part).agentSteps,
+		"verify": (*part).verifySteps, "agent": (*part).agentSteps, "rehearsal": (*part).rehearsalSteps,
 	}
 	all := []string{
 		"mcs", "tutorial", "peers", "host-network", "migration", "nodes", "rollback", "osds", "by-hand", "volumes",
-		"consumer", "quick-start", "verify", "agent",
+		"consumer", "quick-start", "verify", "agent", "rehearsal",
 	}
 	// inputs.sh has the same list.
-	withDriver := []string{"tutorial", "peers", "host-network", "migration", "nodes", "quick-start", "verify", "agent"}
+	withDriver := []string{
+		"tutorial", "peers", "host-network", "migration", "nodes", "quick-start", "verify", "agent", "rehearsal",
+	}
 	selected := all
 	if names := os.Getenv(partsVariable); names != "" {
 		selected = strings.Split(names, ",")

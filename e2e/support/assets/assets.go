@@ -60,6 +60,9 @@ func CSI(ctx context.Context, inputs, examples string) (string, error) {
 	return run(ctx, "csi.sh", inputs, examples)
 }
 
+// PostgreSQL returns the path of an archive with the image postgresql:debian.
+func PostgreSQL(ctx context.Context) (string, error) { return run(ctx, "postgresql.sh") }
+
 // Prometheus returns the directory with prometheus and promtool.
 func Prometheus(ctx context.Context) (string, error) { return run(ctx, "prometheus.sh") }
 

@@ -4,6 +4,7 @@
 # With --check before the arguments, it only checks the inputs.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
+source "$here/unpack.sh"
 
 names=(cephcsi ceph-csi-operator csi-attacher csi-node-driver-registrar csi-provisioner csi-resizer csi-snapshotter)
 
@@ -36,15 +37,27 @@ check_input() {
 	fi
 }
 
+# add_xfs adds the programs of XFS to the driver's image, with the libraries that Ceph's root directory lacks.
+add_xfs() {
+	local library
+	unpack_packages "$building/xfs" xfsprogs
+	find "$building/xfs" -type f \( -name mkfs.xfs -o -name fsck.xfs -o -name xfs_growfs -o -name xfs_io \) \
+		-exec install -D --target-directory "$building/added/usr/sbin" {} +
+	while read -r library; do
+		[ -n "$(find "$ceph/ceph-root/usr/lib" -maxdepth 2 -name "${library##*/}")" ] || install -D --target-directory "$building/added/usr/lib" "$library"
+	done < <(find "$building/xfs" -regex '.*/lib\(inih\|urcu\|edit\|bsd\|md\)\.so\.[0-9]+')
+	rm -r "$building/xfs"
+}
+
 pack_program() {
 	local entrypoint=/$1 base=()
 	case $1 in
 	ceph-csi-operator) entrypoint=/manager ;;
 	# The driver needs Ceph's libraries, rbd, mount and e2fsprogs.
-	cephcsi) base=(--directory "$ceph/ceph-root" .) ;;
+	cephcsi) base=(--directory "$ceph/ceph-root" .) && add_xfs ;;
 	esac
 	install -D "$inputs/$1" "$building/added$entrypoint"
-	tar --numeric-owner -cf "$building/layer.tar" "${base[@]}" --directory "$building/added" ".$entrypoint"
+	tar --numeric-owner -cf "$building/layer.tar" "${base[@]}" --directory "$building/added" .
 	pack "$(image_of "$1")" "$building/$1.tar" "$entrypoint" "$building/layer.tar"
 	rm -r "$building/added" "$building/layer.tar"
 }
@@ -57,7 +70,7 @@ for name in "${names[@]}"; do check_input "$name"; done
 [ -z "$only_check" ] || exit 0
 
 ceph=$("$here/ceph.sh" 20)
-dir=$cache/csi-$(keyed "$ceph" csi.sh "$(realpath "$examples/images.txt")" "${files[@]}")
+dir=$cache/csi-$(keyed "$ceph" csi.sh unpack.sh "$(realpath "$examples/images.txt")" "${files[@]}")
 one_at_a_time csi
 if [ ! -d "$dir" ]; then
 	new_directory

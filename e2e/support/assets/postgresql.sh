@@ -1,0 +1,27 @@
+#!/usr/bin/env bash
+# Prints the path of an image archive with Debian's PostgreSQL, whose name is postgresql:debian. It needs root.
+set -euo pipefail
+source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
+source "$here/unpack.sh"
+
+dir=$cache/postgresql-$(keyed "" postgresql.sh unpack.sh)
+one_at_a_time postgresql
+if [ ! -d "$dir" ]; then
+	new_directory
+	say "making an image with Debian's PostgreSQL (once) ..."
+	root=$building/root
+	unpack_packages "$root" postgresql dash coreutils util-linux
+	# An emulated guest is better off without the JIT compiler.
+	rm -rf "$root"/usr/share/{doc,i18n,locale,man,perl*} "$root"/usr/lib/*/{perl*,libLLVM*,libz3*} "$root"/usr/lib/postgresql/*/lib/{bitcode,llvmjit*}
+	mkdir -p "$root"/usr/local/bin "$root"/run/postgresql
+	install -d -m 1777 "$root/tmp"
+	for program in "$root"/usr/lib/postgresql/*/bin/*; do ln -s "${program#"$root"}" "$root/usr/local/bin/"; done
+	[ -e "$root/bin/sh" ] || ln -s dash "$root/bin/sh"
+	printf '%s\n' root:x:0:0::/:/bin/sh postgres:x:999:999::/tmp:/bin/sh >"$root/etc/passwd"
+	tar --directory "$root" --numeric-owner -cf "$building/layer.tar" .
+	pack postgresql:debian "$building/postgresql.tar" /bin/sh "$building/layer.tar"
+	rm -r "$root" "$building/layer.tar"
+	done_with_directory "$dir"
+fi
+touch "$dir"
+printf '%s\n' "$dir/postgresql.tar"
