@@ -243,7 +243,8 @@ func (t *trial) checkReceived(ctx context.Context, id uint64) error {
 }
 
 // clone waits for the second snapshot, and clones its copy or that of a newer one. An older one won't do, even if it
-// was taken after the first: Ceph drops snapshots when the mirror falls behind, so the first may never have arrived.
+// was taken after the first, because the first may never arrive when the mirror is behind
+// (findings/rbd-drops-the-second-newest-mirror-snapshot.sh).
 func (h rehearser) clone(ctx context.Context, t *trial) error {
 	if err := t.checkReceived(ctx, t.snapshots[1].ID); err != nil && !h.DryRun {
 		return err
