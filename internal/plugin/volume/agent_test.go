@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -410,9 +411,12 @@ func TestCommandWaitsForTheAgent(t *testing.T) {
 					running.Go(a.ofWest.round)
 					time.Sleep(time.Second)
 					c, began := w.command(), time.Now()
-					c.afterWrite = func() { require.Greater(t, time.Since(began), 18*time.Second) }
-					require.Contains(t, c.must(do), "Waiting for a short write in west (the volume agent)")
+					var wroteEarly atomic.Bool
+					c.afterWrite = func() { wroteEarly.CompareAndSwap(false, time.Since(began) < 18*time.Second) }
+					printed := c.must(do)
 					running.Wait()
+					require.False(t, wroteEarly.Load(), printed)
+					require.Contains(t, printed, "Waiting for a short write in west (the volume agent)")
 					require.NotContains(t, a.ofWest.run.output(), "shop/b: copy", "the command comes first")
 				})
 			})
