@@ -478,7 +478,9 @@ def delete_delay(pool, name):
 
 
 def pool_space(_, name):
-    stats = next(entry["stats"] for entry in mon_command("df")["pools"] if entry["name"] == name)
+    stats = {entry["name"]: entry["stats"] for entry in mon_command("df")["pools"]}.get(name)
+    if not stats:
+        raise Failure("ceph df doesn't list pool {} yet. Check that a mgr is running, and try again".format(name))
     quota, limits = mon_command("osd pool get-quota", pool=name), [stats["max_avail"]]
     if quota["quota_max_bytes"]:
         limits.append(quota["quota_max_bytes"] - stats["stored"])

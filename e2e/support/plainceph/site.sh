@@ -60,6 +60,8 @@ CONF
 	for pool in $pools; do ceph osd pool create "$pool" 4; done
 	rbd pool init pool
 	rbd mirror pool enable pool image --site-name "$name"
+	# The mons only know the free space of a pool after the mgr's next report.
+	until [ "$(ceph df --format=json | grep -o '"max_avail":[1-9]' | wc -l)" -ge 2 ]; do sleep 0.5; done
 	until rbd mirror snapshot schedule ls --recursive; do sleep 1; done
 } >&2
 echo ready
