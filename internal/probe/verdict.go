@@ -53,9 +53,9 @@ var known = map[Verdict]struct {
 	},
 	NotRouted: {
 		LevelFault,
-		"run ip route get ADDRESS on the node to check the route to the other cluster's global IPs. Also check the " +
-			"tunnel if you use " +
-			advice.ShowConnections().After("Submariner"),
+		"either the route to the global IPs is missing, or the Service has no endpoints. Run ip route get ADDRESS on " +
+			"the node, and check that the daemon's pod is running. " +
+			advice.ShowConnections().After("If you use Submariner, also check the tunnel"),
 	},
 	ConnRefused: {
 		LevelFault,
@@ -65,7 +65,8 @@ var known = map[Verdict]struct {
 		LevelFault,
 		"look for a firewall or a NetworkPolicy between the clusters, and check in the other cluster that the " +
 			"Service still has this global IP. With the loadbalancer provider, also check the way back: this cluster " +
-			"must masquerade its pods to their nodes, the node networks of both clusters must differ, and the other " +
+			"must masquerade its pods to their nodes (with Cilium, the global IPs must be outside " +
+			"ipv4NativeRoutingCIDR), the node networks of both clusters must differ, and the other " +
 			"cluster needs a route to these nodes",
 	},
 	NoResponse: {
@@ -85,7 +86,9 @@ var known = map[Verdict]struct {
 		"the daemon disconnects every client that connects to this address. " + seePeer,
 	},
 	LargeFramesLost: {
-		LevelFault, "lower the MTU of the pod network, or clamp the MSS on the gateways: full-size packets are dropped",
+		LevelFault,
+		"full-size packets are dropped, so lower the MTU of the pod network, or clamp the MSS on the gateways. That " +
+			"only helps new connections, so restart rbd-mirror afterwards",
 	},
 	NoAddress: {
 		LevelUnknown, "the daemon has no global IP. " + seePeer,

@@ -32,6 +32,9 @@ func Apply(ctx context.Context, links []*Link, wait Wait) error {
 	if err := setDeleteDelays(ctx, links); err != nil {
 		return err
 	}
+	if err := setIdleTimeouts(ctx, links); err != nil {
+		return err
+	}
 	if err := restartOldPods(ctx, links, wait); err != nil {
 		return err
 	}

@@ -55,13 +55,17 @@ func secretNamesText(names []string) string {
 
 // Changes describes what Apply would write. It is empty if the importer has the current token.
 func (l *Link) Changes() []string {
+	var settings []string
 	if l.plan.setDeleteDelay {
-		return append([]string{deleteDelayChange}, l.plan.changes...)
+		settings = append(settings, deleteDelayChange)
 	}
-	return l.plan.changes
+	if l.plan.setIdleTimeout {
+		settings = append(settings, l.idleTimeoutChange())
+	}
+	return append(settings, l.plan.changes...)
 }
 
-// HasCurrentToken returns whether Apply would at most set the delete delay.
+// HasCurrentToken returns whether Apply would at most set the delete delay and the idle timeout.
 func (l *Link) HasCurrentToken() bool { return len(l.plan.changes) == 0 }
 
 func (l *Link) warn(format string, args ...any) {

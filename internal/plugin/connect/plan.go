@@ -33,12 +33,14 @@ type plan struct {
 	renewPeer         bool
 	// setDeleteDelay is true if nobody has set the delete delay of the pool.
 	setDeleteDelay bool
+	// setIdleTimeout is true if nobody has set the idle timeout for the user of the token.
+	setIdleTimeout bool
 	restart        bool
 	// restartFirst has the pods, of either cluster, that would stop mirroring after the import.
 	restartFirst []oldPods
 	// awaitImport is true if the cluster has the token, but Rook has not imported it.
 	awaitImport bool
-	// changes describes the writes for the user, except for the delete delay, which has no effect on the daemons.
+	// changes describes the writes for the user, except for the two settings, which don't restart a daemon.
 	changes []string
 }
 

@@ -95,7 +95,7 @@ func (l *Link) CheckReach(ctx context.Context) error {
 	token := l.issued.Token
 	request := reachRequest{
 		FSID: token.field(fsidField), MonHost: token.field(monHostField), Key: token.field(keyField),
-		User: "client." + token.field(clientIDField), Addresses: slices.Sorted(maps.Keys(names)),
+		User: l.peerUser(), Addresses: slices.Sorted(maps.Keys(names)),
 	}
 	if l.Kind() == Filesystem {
 		request.User = token.field(userField)

@@ -30,6 +30,8 @@ type testSite struct {
 	peers string
 	// images is the JSON of the mirrored images, and delay that of the delete delay.
 	images, delay string
+	// config has the entries of the configuration database.
+	config []map[string]string
 }
 
 func newTestSite(t *testing.T, name string) *testSite {
@@ -37,7 +39,10 @@ func newTestSite(t *testing.T, name string) *testSite {
 	s := &testSite{t: t, peers: "[]", images: "[]", delay: "{}"}
 	s.Mirror = Mirror{Pool, "data"}
 	s.Token = Token{
-		map[string]any{"fsid": "f-" + name, "key": "key-" + name, "mon_host": fmt.Sprintf("242.0.0.%d", name[0])},
+		map[string]any{
+			"fsid": "f-" + name, "key": "key-" + name, "mon_host": fmt.Sprintf("242.0.0.%d", name[0]),
+			"client_id": "rbd-mirror-peer",
+		},
 	}
 	s.Issuer = Site{Name: name, ID: name, Namespace: "rook", CephVersion: "20.2.4-0", Toolbox: s.toolbox, RBD: s.rbd}
 	s.Issuer.Client = fake.NewClientBuilder().WithScheme(newScheme(t)).WithReturnManagedFields().
@@ -59,7 +64,12 @@ func newScheme(t *testing.T) *runtime.Scheme {
 }
 
 func (s *testSite) toolbox(_ context.Context, _ []byte, command ...string) ([]byte, error) {
-	if slices.Contains(command, "remove") {
+	switch {
+	case slices.Contains(command, "config") && slices.Contains(command, "dump"):
+		return json.Marshal(s.config)
+	case slices.Contains(command, "config") && slices.Contains(command, "set"):
+		s.config = append(s.config, map[string]string{"section": command[3], "name": command[4], "value": command[5]})
+	case slices.Contains(command, "remove"):
 		s.peers = "[]"
 	}
 	return fmt.Appendf(nil, `{"fsid":%q,"peers":%s,"osds":[

@@ -321,8 +321,9 @@ func (e *exam) checkPrimary(ctx context.Context, p pair) rbd.Interval {
 		// The daemon keeps reporting up+replaying in its own cluster, but its report here goes down within a minute.
 		sent, err := s.readReport(ctx)
 		if heard, exists := p.peerReport(ctx, sent); status.add(err) && exists && heard.IsDown() {
-			status.addProblem("no data arrives, because rbd-mirror of %s has lost its connection to %s",
-				p.to.cluster.Name, s.cluster.Name)
+			status.addProblem("no data arrives, because rbd-mirror of %s has lost its connection to %s: run connect, "+
+				"which tests the link. If the link works, rbd-mirror is still waiting for an old connection, so "+
+				"delete its pod in %[1]s and then run volume verify", p.to.cluster.Name, s.cluster.Name)
 		}
 	}
 	current, err := s.schedule(ctx)
