@@ -23,6 +23,8 @@ var (
 	AddressKept           = define("address_kept", 0, 0, "keeps the address that it already advertises")
 	AddressFamilyMismatch = define("address_family_mismatch", WarnsWriter, 0,
 		"can't use its global IP, because it listens on a different IP family")
+	GlobalIPDeferred = define("global_ip_deferred", 0, 0,
+		"keeps the address that Rook gives it, because the migration is suspended or its addresses are unreachable")
 	// Malformed is also for the mon endpoints and their copies.
 	Malformed = define("malformed", WarnsWriter, 0, "isn't in the format that Rook writes")
 )
@@ -31,6 +33,7 @@ var (
 var (
 	WriteDenied = define("write_denied", State|Warning|Migration, 0,
 		"is blocked, because the API server denies a write by rook-clusterset")
+	PodRejected = define("pod_rejected", State|Warning, 0, "is down, because the API server rejects its pod")
 	HostNetwork = define("host_network", State, 0,
 		"runs on the host network and advertises the address of its node")
 	ExportMissing   = define("export_missing", State, 0, "has no export yet")
@@ -137,7 +140,10 @@ var (
 	StatusNotStored  = define("status_not_stored", Warning, 0,
 		"has an outdated CephClusterAddresses object, because updating it failed")
 	MonsUnreachable = define("mons_unreachable", Warning, 0,
-		"has mons that don't answer at their global IPs, so peers can't use them, but the quorum is intact")
+		"has mons that don't answer at their global IPs, so new clients can't connect to them from this cluster or "+
+			"from a peer, although the quorum is still intact")
+	RookBlocked = define("rook_blocked", Warning, 0,
+		"lacks a daemon that Rook is trying to create, because rook-clusterset rejects Rook's writes")
 	QuorumEndangered = define("quorum_endangered", Warning, 0,
 		"could lose its quorum, because its mons don't answer at their global IPs")
 )

@@ -42,6 +42,10 @@ var remedies = map[Code]remedy{
 	WriteDenied: {
 		Unhealthy, "Change the policy or permission that denies the write. rook-clusterset retries automatically.",
 	},
+	PodRejected: {
+		Unhealthy, advice.Describe(anyNamespace, "replicaset/"+anyDaemon).After("Find the cause, such as Pod " +
+			"Security or a quota, in the events of its ReplicaSet"),
+	},
 	HostNetwork: {
 		Unhealthy, "Move the daemon off the host network (" +
 			advice.Docs + "requirements.md#networks), or make sure that peers can reach its node.",
@@ -182,6 +186,7 @@ var remedies = map[Code]remedy{
 			"object so that it is recreated.",
 	},
 	MonsUnreachable:  {Unhealthy, runCheck},
+	RookBlocked:      {InProgress, runCheck},
 	QuorumEndangered: {Unhealthy, "Don't restart any mon. " + runCheck},
 	PeerTokenRight:   {class: Healthy},
 	PeerTokenStale: {
@@ -209,8 +214,11 @@ var remedies = map[Code]remedy{
 	},
 	NoFailover:       {Unhealthy, "Change the setting that keeps Rook from replacing mons."},
 	ReconcileSkipped: {InProgress, "Remove the label when your maintenance is finished."},
-	ClusterNotReady:  {InProgress, seeCluster},
-	StatusOld:        {InProgress, "Make sure that the Rook operator and a mgr are running."},
+	ClusterNotReady: {
+		InProgress, seeCluster + " Rook also waits while Ceph says that an OSD isn't ok-to-stop, for example because " +
+			"a pool has no redundancy. Only the Rook operator's log shows that.",
+	},
+	StatusOld: {InProgress, "Make sure that the Rook operator and a mgr are running."},
 	OutsideNetwork: {
 		Unhealthy, "Add the range of global IPs to Ceph's public_network (" +
 			advice.Docs + "messages.md#outside_public_network).",

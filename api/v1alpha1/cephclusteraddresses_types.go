@@ -84,6 +84,12 @@ type CephClusterAddressesStatus struct {
 	//
 	// +listType=atomic
 	Denied []DeniedWrite `json:"denied,omitempty"`
+	// Rejected has the last write of Rook that the webhook has rejected, by the type of the daemon that Rook was
+	// creating. An entry is removed when that daemon exists, or when Rook has stopped trying.
+	Rejected map[string]Rejection `json:"rejected,omitempty"`
+	// NewAddressesUnreachable is true if no mon has a global IP yet, and a mon can't be reached at the one that it will
+	// get. New daemons then keep the addresses that Rook gives them.
+	NewAddressesUnreachable bool `json:"newAddressesUnreachable,omitempty"`
 	// AddressesComplete is true if the CephCluster has all its mons and every daemon is healthy. It first becomes true
 	// when Rook has finished a reconcile, and the leader stores it so that later reconciles don't make Ready False.
 	AddressesComplete bool `json:"addressesComplete,omitempty"`
@@ -180,6 +186,16 @@ type DeniedWrite struct {
 	Message string `json:"message"`
 	// Since is when the write was first denied.
 	Since metav1.Time `json:"since,omitzero"`
+}
+
+// Rejection is a write of Rook that the webhook has rejected.
+type Rejection struct {
+	// Daemon is the name of the Deployment that Rook was about to create.
+	Daemon string `json:"daemon"`
+	// Message is the cause.
+	Message string `json:"message"`
+	// Time is when the write was rejected.
+	Time metav1.Time `json:"time,omitzero"`
 }
 
 // UnreachableMons describes the mons that the leader can't connect to at their global IPs.

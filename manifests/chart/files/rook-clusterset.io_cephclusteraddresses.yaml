@@ -306,6 +306,11 @@ spec:
                 description: NamespaceUID is the UID of the namespace. A status with
                   another UID, for example from a backup, is ignored.
                 type: string
+              newAddressesUnreachable:
+                description: |-
+                  NewAddressesUnreachable is true if no mon has a global IP yet, and a mon can't be reached at the one that it will
+                  get. New daemons then keep the addresses that Rook gives them.
+                type: boolean
               objectUID:
                 description: ObjectUID is the UID of this object. A status with another
                   UID is ignored too.
@@ -318,6 +323,26 @@ spec:
               provider:
                 description: 'Provider is where the global IPs come from: mcs or loadbalancer.'
                 type: string
+              rejected:
+                additionalProperties:
+                  description: Rejection is a write of Rook that the webhook has rejected.
+                  properties:
+                    daemon:
+                      description: Daemon is the name of the Deployment that Rook
+                        was about to create.
+                      type: string
+                    message:
+                      description: Message is the cause.
+                      type: string
+                    time:
+                      description: Time is when the write was rejected.
+                      format: date-time
+                      type: string
+                  type: object
+                description: |-
+                  Rejected has the last write of Rook that the webhook has rejected, by the type of the daemon that Rook was
+                  creating. An entry is removed when that daemon exists, or when Rook has stopped trying.
+                type: object
               rookMemory:
                 description: RookMemory is what the writes of Rook's operator have
                   shown of the mon addresses in its memory.
