@@ -23,6 +23,8 @@ type answer struct {
 	// message is the text that the client gets if the request is denied, or the details of a warning.
 	message string
 	refuse  bool
+	// mon is the ID of the new mon for whose sake a write of the mon endpoints is denied.
+	mon string
 	// exists is true if the daemon already has a Deployment.
 	exists bool
 	// patch is a JSON patch, or empty if the object doesn't change.

@@ -66,6 +66,7 @@ func (c *monCopy[T]) storedMons(ctx context.Context, written T) (map[string]monl
 		return nil, err
 	}
 	lists := make(map[string]*corev1.ConfigMap, len(namespaces))
+	keepsClusterIPs := map[string]bool{}
 	for _, namespace := range namespaces {
 		cluster, err := c.view.Cluster(ctx, namespace)
 		if err != nil {
@@ -74,6 +75,7 @@ func (c *monCopy[T]) storedMons(ctx context.Context, written T) (map[string]monl
 		if cluster != nil && cluster.Unsupported().Code != "" {
 			continue
 		}
+		keepsClusterIPs[namespace] = cluster != nil && cluster.Defers(rook.Mon)
 		if lists[namespace], _, err = c.view.LatestMonEndpoints(ctx, namespace); err != nil {
 			return nil, err
 		}
@@ -81,6 +83,10 @@ func (c *monCopy[T]) storedMons(ctx context.Context, written T) (map[string]monl
 	// Read the mons last, because looking up their addresses can use up the rest of the timeout.
 	stored := make(map[string]monlist.StoredMons, len(lists))
 	for namespace, endpoints := range lists {
+		if keepsClusterIPs[namespace] {
+			stored[namespace] = monlist.ReadStoredMons(endpoints)
+			continue
+		}
 		mons, err := c.view.Mons(ctx, namespace)
 		if err != nil {
 			logf.FromContext(ctx).Error(err, "Failed to read the mons, using only the mon endpoints")

@@ -57,6 +57,7 @@ func TestWithNetwork(t *testing.T) {
 	t.Run("node", lastMonWaitsForANode)
 	t.Run("cordon", migrationRespectsNodesAndPolicies)
 	t.Run("drain", drainsWaitForAStoppedMon)
+	t.Run("unreachable addresses", unreachableAddressesAreNotHandedOut)
 	t.Run("released address", driftedMonIsReplaced)
 }
 

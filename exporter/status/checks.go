@@ -10,6 +10,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/reach"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
@@ -55,6 +56,18 @@ func (in Input) unreachableMons(before *v1alpha1.UnreachableMons, now time.Time)
 	return &v1alpha1.UnreachableMons{
 		Reason: state.Code, Mons: ids, Message: reason.Shorten("CephCluster "+in.Name+" "+state.String(), maxMessage),
 	}
+}
+
+// areNewAddressesUnreachable returns whether no mon has a global IP yet, and the migration or the periodic checks
+// couldn't reach a mon at the one that it will get. The step of the migration isn't enough, because it changes as soon
+// as a daemon is lost, which is when Rook creates a new one.
+func (in Input) areNewAddressesUnreachable(before, after v1alpha1.CephClusterAddressesStatus) bool {
+	fails, works := in.Routes.ofNewMonAddresses()
+	isFound := fails || after.Migration != nil && after.Migration.Reason == reason.NewAddressUnreachable
+	hasBegun := slices.ContainsFunc(in.Daemons, func(d inventory.Daemon) bool {
+		return d.Daemon.Type == rook.Mon && d.AtGlobalIP()
+	})
+	return !hasBegun && (isFound || before.NewAddressesUnreachable && !works)
 }
 
 func (in Input) fromNode() string {

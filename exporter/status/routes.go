@@ -21,7 +21,8 @@ const (
 	maxRouteFailures = 2
 )
 
-// Routes holds the connection results of the OSDs, MDS daemons and mgrs of a namespace that advertise their global IPs.
+// Routes holds the connection results of the OSDs, MDS daemons and mgrs of a namespace that advertise their global IPs,
+// and of the mons that don't advertise theirs yet.
 type Routes map[reach.Route]RouteChecks
 
 // RouteChecks summarizes the recent connection checks of one daemon.
@@ -89,8 +90,30 @@ func (r Routes) nextRound(snapshot inventory.Snapshot) Routes {
 			}
 			routes[route] = checks
 		}
+		if d.Daemon.Type == rook.Mon && d.Export.Ready() && d.LacksGlobalIP() && d.Port != 0 {
+			route := reach.RouteTo(snapshot.ClusterOrSettings(), d.Observed)
+			route.Ports = [2]uint16{d.Port, d.Port}
+			checks := r[route]
+			checks.Age++
+			routes[route] = checks
+		}
 	}
 	return routes
+}
+
+// ofNewMonAddresses returns whether the global IP that a mon will get is unreachable, and whether all of them work.
+func (r Routes) ofNewMonAddresses() (fails, works bool) {
+	mons, working := 0, 0
+	for route, checks := range r {
+		if route.Daemon.Type == rook.Mon {
+			mons++
+			fails = fails || checks.Failures >= maxRouteFailures
+			if checks.Works {
+				working++
+			}
+		}
+	}
+	return fails, mons > 0 && working == mons
 }
 
 // due returns the routes to check in this round: those that have waited longest, and those whose last check failed or
@@ -151,6 +174,7 @@ func (r Routes) unreachable(stored map[string]reason.Code) map[string]reason.Cod
 	}
 	for route, checks := range r {
 		switch key := store.Key(route.Daemon.Name()); {
+		case route.Daemon.Type == rook.Mon:
 		case checks.Failures >= maxRouteFailures:
 			states[key] = reason.DaemonUnreachable
 		case checks.Works:

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/reach"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
@@ -67,6 +68,34 @@ func TestUnreachableDaemons(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			require.Len(t, afterRounds(t, osdsAtGlobalIPs(1), c.verdicts...).unreachable(c.stored), c.want)
+		})
+	}
+}
+
+func TestNewAddressesAreCheckedWhateverTheMigrationWaitsFor(t *testing.T) {
+	mon := inventory.Observed{
+		Daemon: rook.Daemon{Type: rook.Mon, ID: "a"}, Deployed: true, Address: netip.MustParseAddr("10.96.0.1"),
+		Port: 3300, Export: inventory.Export{Managed: true, Valid: "True"},
+	}
+	mon.ClusterIPs, mon.Export.GlobalIP = []netip.Addr{mon.Address}, netip.MustParseAddr("242.0.0.1")
+	snapshot := inventory.Snapshot{Daemons: []inventory.Daemon{{Observed: mon}}}
+	for name, c := range map[string]struct {
+		verdicts     []reach.Verdict
+		before, want bool
+	}{
+		"one failure":                {[]reach.Verdict{reach.Fails}, false, false},
+		"two failures":               {[]reach.Verdict{reach.Fails, reach.Fails}, false, true},
+		"the mon has died since":     {[]reach.Verdict{reach.Unknown}, true, true},
+		"a new leader has no result": {nil, true, true},
+		"the route has been fixed":   {[]reach.Verdict{reach.Works}, true, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			in := Input{Snapshot: snapshot, Routes: afterRounds(t, snapshot, c.verdicts...)}
+			var before, after v1alpha1.CephClusterAddressesStatus
+			before.NewAddressesUnreachable = c.before
+			after.Migration = &v1alpha1.MigrationStatus{Reason: reason.CephUnhealthy}
+			require.Equal(t, c.want, in.areNewAddressesUnreachable(before, after))
+			require.Empty(t, in.Routes.unreachable(nil), "no client uses this address yet")
 		})
 	}
 }

@@ -100,7 +100,9 @@ func (in Input) Observed() inventory.Observed {
 }
 
 // HoldsNewDaemons returns whether a new mon or OSD has to wait for its global IP.
-func (in Input) HoldsNewDaemons() bool { return in.Cluster == nil || in.Cluster.HoldsNewDaemons() }
+func (in Input) HoldsNewDaemons() bool {
+	return in.Cluster == nil || in.Cluster.HoldsNew(in.Daemon.Type)
+}
 
 // IsAsked returns whether the leader or an admin writes an existing daemon so that admission changes its address now.
 func (in Input) IsAsked() bool {
@@ -242,7 +244,7 @@ func decideCreation(in Input) admit.Decision {
 			"it belongs to an older or newer CephCluster with this name", in.HoldEnded)
 	case in.Export.Advertised.IsValid():
 		return in.create(in.Export.Advertised, reason.AddressKept)
-	case !in.HoldsNewDaemons() && !in.Export.Ready():
+	case !in.HoldsNewDaemons() && !in.Export.Ready(), in.isDeferred():
 		return in.asWritten()
 	case in.Export.Exists && !in.Export.Managed:
 		// Waiting would not help, because rook-clusterset never changes an export of another owner.
@@ -266,12 +268,22 @@ func decideCreation(in Input) admit.Decision {
 	return in.create(in.Export.GlobalIP, reason.Rewritten)
 }
 
+// isDeferred returns whether a new daemon keeps Rook's address although it has a global IP. A mon that is already
+// listed at its global IP gets it, because mon_host has that address too.
+func (in Input) isDeferred() bool {
+	isListedAtGlobalIP := in.Listed.IsValid() && in.Listed == in.Export.GlobalIP
+	return in.Cluster.Defers(in.Daemon.Type) && !isListedAtGlobalIP
+}
+
 // asWritten lets Rook create a daemon without a global IP, unless its list has the mon at another address.
 func (in Input) asWritten() admit.Decision {
 	if written, _ := rook.Address(in.New); in.Listed.IsValid() && in.Listed != written {
 		return admit.Decision{Action: admit.Refuse, Code: reason.EndpointWrong, Message: fmt.Sprintf(
 			"%s cannot be created at %s: it %s, %s; Rook will retry",
 			in.Daemon, written, reason.EndpointWrong.Sentence(), in.Listed)}
+	}
+	if in.isDeferred() {
+		return admit.Allowed(reason.GlobalIPDeferred)
 	}
 	return admit.Allowed(cmp.Or(in.Cluster.Goal().ExcludesPeers.Code, reason.AddressUnknown))
 }

@@ -29,6 +29,9 @@ type Cluster struct {
 	// CannotBegin is true if all mons are at their ClusterIPs, and the provider has no address for any of them. Rook
 	// then creates daemons as it did before the namespace was enabled, so that it can still replace a mon.
 	CannotBegin bool
+	// IsDeferred is true if all mons are at their ClusterIPs, and the migration is suspended or has found its addresses
+	// unreachable. ReplacesMon is true if the migration has nevertheless stopped a mon, so that Rook replaces it.
+	IsDeferred, ReplacesMon bool
 	// Encrypted is true if the CephCluster enables the encryption of Ceph's traffic.
 	Encrypted bool
 	// NativeMultiCluster is true if Rook itself exports the daemons.

@@ -24,6 +24,8 @@ type Daemon struct {
 	Fallback *corev1.Service
 	// Unschedulable is only set in the input of a migration.
 	Unschedulable Unschedulable
+	// IsCutOff is true for a daemon that has to leave a global IP which doesn't work. It is also only set there.
+	IsCutOff bool
 }
 
 // LacksGlobalIP returns whether a mon was created with another address than a global IP. One that advertises its

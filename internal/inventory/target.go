@@ -65,8 +65,17 @@ func (c Cluster) IsOffTarget(d Daemon) bool {
 // WantsGlobalIPs returns whether any daemon should have a global IP. It is false during and after a rollback.
 func (c Cluster) WantsGlobalIPs() bool { return !c.Settings.Rollback }
 
-// HoldsNewDaemons returns whether a new mon or OSD has to wait for its global IP.
-func (c Cluster) HoldsNewDaemons() bool { return c.WantsGlobalIPs() && !c.CannotBegin }
+// HoldsNew returns whether a new mon or OSD has to wait for its global IP.
+func (c Cluster) HoldsNew(t rook.Type) bool {
+	return c.WantsGlobalIPs() && !c.CannotBegin && !c.Defers(t)
+}
+
+// Defers returns whether a new mon or OSD keeps the address that Rook gives it, even if its global IP is known. Nothing
+// has shown yet that global IPs work in this cluster, and the migration gives the daemon its address later.
+func (c Cluster) Defers(t rook.Type) bool {
+	isReplacement := t == rook.Mon && c.ReplacesMon
+	return c.IsDeferred && !isReplacement
+}
 
 // GivesGlobalIPs returns whether a global IP is the target of a new daemon of the type.
 func (c Cluster) GivesGlobalIPs(t rook.Type) bool {

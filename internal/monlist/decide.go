@@ -29,6 +29,8 @@ type Input struct {
 	ByHand bool
 	// AllowsClusterIPs is true if a new mon need not wait for a global IP.
 	AllowsClusterIPs bool
+	// KeepsClusterIPs is true if a new mon doesn't get its global IP even if that is known.
+	KeepsClusterIPs bool
 }
 
 // SkipReason returns why written mon endpoints are stored as they are, or "". The CephCluster is nil if there is none.
@@ -68,6 +70,8 @@ type Decision struct {
 	Corrected *corev1.ConfigMap
 	// Wrong are the entries that were corrected, as the client wrote them.
 	Wrong []Endpoint
+	// NewMon is the ID of the mon for whose sake the write is held or refused.
+	NewMon string
 }
 
 // Decide decides on a write of the mon endpoints by the table at monEntry. It only holds or refuses a write that adds a
@@ -84,6 +88,7 @@ func Decide(in Input) Decision {
 			mon := rook.Daemon{Type: rook.Mon, ID: e.ID, Namespace: in.New.Namespace}
 			return Decision{
 				Decision: admit.HoldOrRefuse(mon, reason.EndpointUnknown, in.Mons[e.ID].Obstacle(mon), in.HoldEnded),
+				NewMon:   e.ID,
 			}
 		}
 	}
@@ -93,6 +98,7 @@ func Decide(in Input) Decision {
 			Decision: admit.Decision{Action: admit.StoreAndRefuse, Code: reason.FirstMonStored, Message: fmt.Sprintf(
 				"ConfigMap %s/%s %s (mon %q at %s)",
 				in.New.Namespace, in.New.Name, reason.FirstMonStored.Sentence(), newMons[0].ID, newMons[0].address)},
+			NewMon: newMons[0].ID,
 		}
 	}
 	return in.correct(entries)

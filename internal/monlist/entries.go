@@ -19,7 +19,7 @@ import (
 //	is external, or has an ID that Rook gives to no mon,  | yes             | stays
 //	or is listed at the address of its node               |                 |
 //	has an unknown address and was deployed,              | yes             | stays
-//	or keeps its ClusterIP                                |                 |
+//	or keeps its ClusterIP, or its global IP is deferred  |                 |
 //	is new and has no address yet                         | no              | stays
 //	has the written address                               | yes             | stays
 //	has another address                                   | no              | is corrected
@@ -77,7 +77,7 @@ func (in Input) entry(e Endpoint) monEntry {
 	}
 	isPlanned := LifeOf(mon, in.New, e.ID) == Planned
 	isChosenByRook := !known && (!isPlanned || mon.Floating || in.AllowsClusterIPs)
-	if isChosenByRook || !CanBeDaemon(in.New, e.ID) {
+	if isChosenByRook || isPlanned && in.KeepsClusterIPs || !CanBeDaemon(in.New, e.ID) {
 		return monEntry{Endpoint: e, isReached: true}
 	}
 	return monEntry{Endpoint: e, address: address, isReached: known && address == e.Addr.Addr(), isNew: isPlanned}

@@ -25,8 +25,10 @@ func (v *View) addSettings(
 	ctx context.Context, cluster *inventory.Cluster, provider resolver.Selected, services []corev1.Service,
 	deployments []appsv1.Deployment,
 ) error {
-	cluster.CannotBegin = cannotBegin(ctx, cluster, provider, services, deployments)
-	var err error
+	err := v.addDeferral(ctx, cluster, provider, services, deployments)
+	if err != nil {
+		return err
+	}
 	s := rook.Settings{Services: services}
 	if v.from.Overrides != nil {
 		if s.Override, err = kube.Get(ctx, v.from.Overrides, cluster.Namespace, rook.OverrideName, "ConfigMap",

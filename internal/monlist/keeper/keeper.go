@@ -159,7 +159,7 @@ func corrected(
 ) *corev1.ConfigMap {
 	return monlist.Decide(monlist.Input{
 		New: endpoints, Stored: endpoints, Mons: mons, SkipReason: monlist.SkipReason(endpoints, &cluster, mons),
-		AllowsClusterIPs: !cluster.HoldsNewDaemons(),
+		AllowsClusterIPs: !cluster.HoldsNew(rook.Mon), KeepsClusterIPs: cluster.Defers(rook.Mon),
 	}).Corrected
 }
 

@@ -239,7 +239,7 @@ func checkAdmission(ctx context.Context, e *Env) (outcome.Outcome, error) {
 // givesOSDsGlobalIPs returns whether the webhook demands a global IP for a new OSD. Otherwise it accepts the OSD, which
 // looks as if it was not called.
 func givesOSDsGlobalIPs(s inventory.Snapshot) bool {
-	return s.Cluster.NetworkProblem().Code == "" && s.Cluster.GivesGlobalIPs(rook.OSD) && s.Cluster.HoldsNewDaemons()
+	return s.Cluster.NetworkProblem().Code == "" && s.Cluster.GivesGlobalIPs(rook.OSD) && s.Cluster.HoldsNew(rook.OSD)
 }
 
 func newOSD(cluster inventory.Cluster) *appsv1.Deployment {
