@@ -22,11 +22,16 @@ type Ensurer struct {
 	store    *store.Store
 	resolver *resolver.Resolver
 	writer   kube.Writer
+	// rejections limits the writes of StoreRejection.
+	rejections *kube.Limiters
 }
 
 // NewEnsurer returns an Ensurer. Before it overwrites an object, it reads the current version with live.
 func NewEnsurer(v *view.View, s *store.Store, r *resolver.Resolver, writer kube.Writer, live client.Reader) *Ensurer {
-	return &Ensurer{Keeper: keeper.New(v, s, writer, live), view: v, store: s, resolver: r, writer: writer}
+	return &Ensurer{
+		Keeper: keeper.New(v, s, writer, live), view: v, store: s, resolver: r, writer: writer,
+		rejections: kube.NewLimiters(rejectionInterval),
+	}
 }
 
 // EnsureExport asks the provider to export a new daemon. It may return nil without doing so, if the decision has to be

@@ -45,6 +45,7 @@ type Ensurer interface {
 	EnsureExport(ctx context.Context, daemon rook.Daemon, cluster inventory.Cluster) error
 	StoreEndpoints(ctx context.Context, cluster inventory.Cluster, mons map[string]inventory.Observed) error
 	StoreRookMemory(ctx context.Context, cluster inventory.Cluster, before, after monlist.RookMemory) error
+	StoreRejection(ctx context.Context, daemon rook.Daemon, message string, now time.Time) error
 }
 
 // isOtherClient returns true only if the request certainly doesn't come from Rook. It returns false for a dry run, so

@@ -87,6 +87,9 @@ type fakeCluster struct {
 	// beforeLatest is called before a daemon is read from the API server.
 	beforeLatest func()
 
+	// rejections has the daemon and the message of each stored rejection.
+	rejections []string
+
 	ensured []string
 	// ensuring is the duration of each export.
 	ensuring time.Duration
@@ -169,6 +172,13 @@ func (w *fakeCluster) RookMemory(ctx context.Context, namespace string) (monlist
 		return monlist.RookMemory{}, err
 	}
 	return w.rookMemory, err
+}
+
+func (w *fakeCluster) StoreRejection(_ context.Context, daemon rook.Daemon, message string, _ time.Time) error {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.rejections = append(w.rejections, daemon.Name()+": "+message)
+	return nil
 }
 
 func (w *fakeCluster) StoreRookMemory(_ context.Context, _ inventory.Cluster, _, after monlist.RookMemory) error {
@@ -303,7 +313,10 @@ func newStage(t testing.TB, w *fakeCluster, opts Options) *stage {
 	}
 	for path, d := range newDeciders(w, w, w, waiting, opts.Image) {
 		s.hooks[path] = &admission.Webhook{
-			Handler: handler{decider: d, object: strings.TrimPrefix(path, "/mutate-"), view: w, metrics: m},
+			Handler: handler{
+				decider: d, object: strings.TrimPrefix(path, "/mutate-"), view: w, ensurer: w, metrics: m,
+				clock: waiting.clock,
+			},
 			LogConstructor: func(base logr.Logger, req *admission.Request) logr.Logger {
 				return admission.DefaultLogConstructor(s.logger(), req)
 			},

@@ -6,8 +6,10 @@ import (
 	"fmt"
 	"net/http"
 	"runtime/debug"
+	"strings"
 
 	admissionv1 "k8s.io/api/admission/v1"
+	"k8s.io/utils/clock"
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
@@ -29,7 +31,9 @@ type handler struct {
 	// object is the value of the "object" label in this path's metrics.
 	object  string
 	view    View
+	ensurer Ensurer
 	metrics *metrics
+	clock   clock.Clock
 }
 
 func (h handler) Handle(ctx context.Context, req admission.Request) admission.Response {
@@ -37,7 +41,34 @@ func (h handler) Handle(ctx context.Context, req admission.Request) admission.Re
 	if err != nil {
 		a = answerAfterError(req, a, err)
 	}
+	if a.refuse && !isDryRun(req) {
+		if err := h.storeRejection(ctx, req, a); err != nil {
+			logf.FromContext(ctx).Error(err, "Failed to store that a write was rejected")
+		}
+	}
 	return respond(ctx, h.metrics, h.object, req, a)
+}
+
+// storeRejection stores a denial if it keeps Rook from creating a daemon, so that the cluster doesn't count as healthy.
+func (h handler) storeRejection(ctx context.Context, req admission.Request, a answer) error {
+	daemon := rook.Daemon{Type: rook.Mon, ID: a.mon, Namespace: req.Namespace}
+	if a.mon == "" {
+		var isDaemon bool
+		if daemon.Type, daemon.ID, isDaemon = rook.ParseName(req.Name); !isDaemon {
+			return nil
+		}
+	}
+	ctx, cancel := detach(ctx, readTimeout)
+	defer cancel()
+	if isRook, err := h.view.IsOperator(ctx, rook.ServiceAccount(req.UserInfo.Username)); err != nil || !isRook {
+		return err
+	}
+	message := strings.TrimSuffix(a.message, "; Rook will retry")
+	if a.fault != nil {
+		// The text of an internal error can quote the request, which any client can forge.
+		message = daemon.String() + " " + a.code.Sentence()
+	}
+	return h.ensurer.StoreRejection(ctx, daemon, message, h.clock.Now())
 }
 
 // decideOrRecover runs the decider and converts a panic into an error. If controller-runtime recovered the panic
@@ -118,7 +149,9 @@ func NewHandlers(view View, ensurer Ensurer, global GlobalRange, opts Options) *
 		byPath: map[string]handler{}, holds: newHolds(opts, changes, m), changes: changes, sources: opts.Sources,
 	}
 	for path, d := range newDeciders(view, ensurer, global, h.holds, opts.Image) {
-		h.byPath[path] = handler{decider: d, object: objectOf(path), view: view, metrics: m}
+		h.byPath[path] = handler{
+			decider: d, object: objectOf(path), view: view, ensurer: ensurer, metrics: m, clock: h.holds.clock,
+		}
 	}
 	return h
 }

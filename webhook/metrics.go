@@ -69,7 +69,8 @@ func (m *metrics) startAtZero() {
 	for _, path := range Paths() {
 		create(path, actionAllowed, reason.InternalFault)
 	}
-	create(MonEndpointsPath, actionRefused, reason.TooManyHeld, reason.InternalFault)
+	create(MonEndpointsPath, actionRefused, reason.EndpointUnknown, reason.TooManyHeld, reason.InternalFault,
+		reason.APIServerSilent, reason.WriteDenied)
 	create(DeploymentPath, actionPatched, reason.InternalFault)
 	// A new daemon is denied either with its current state or with one of the other reasons below.
 	create(DeploymentPath, actionRefused, reason.With(reason.State)...)

@@ -58,7 +58,9 @@ func Decide(in Input, before v1alpha1.CephClusterAddressesStatus, now time.Time)
 	after.UnreachableMons = in.unreachableMons(before.UnreachableMons, now)
 	after.Unchecked = in.unchecked(before.Unchecked)
 	after.UnreachableFrom = in.unreachableFrom(before)
+	after.NewAddressesUnreachable = in.areNewAddressesUnreachable(before, after)
 	observed := in.healthInput(before, after, now)
+	after.Rejected = observed.Rejections()
 	diagnosis := health.Diagnose(observed)
 	after.Since = diagnosis.Since
 	switch {
@@ -98,6 +100,7 @@ func (in Input) healthInput(before, after v1alpha1.CephClusterAddressesStatus, n
 	}
 	observed.Reported.Migration = cmp.Or(in.Migration, before.Migration)
 	observed.Reported.Unhealthy = in.Routes.unreachable(before.Unhealthy)
+	observed.Reported.Rejected = before.Rejected
 	observed.Reported.Since = maps.Clone(before.Since)
 	if in.Migration != nil && before.Migration != nil && in.Migration.Remaining < before.Migration.Remaining {
 		delete(observed.Reported.Since, health.MigrationKey)
@@ -215,7 +218,9 @@ func (in Input) addresses(diagnosis health.Diagnosis, observed health.Input) che
 	}
 	total, atGlobalIPs := diagnosis.Count()
 	unhealthy := slices.DeleteFunc(slices.Clone(diagnosis.Daemons), func(d health.Daemon) bool {
-		return !d.IsCounted() || d.Class == reason.Healthy
+		// The Ready condition has a check of its own for unreachable mons.
+		isUnreachableMon := d.Code == reason.MonsUnreachable || d.Code == reason.QuorumEndangered
+		return !d.IsCounted() || d.Class == reason.Healthy || isUnreachableMon
 	})
 	if len(unhealthy) > 0 {
 		return check{unhealthy[0].Code, describeUnhealthy(unhealthy, total)}

@@ -14,7 +14,9 @@ import (
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/health"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
@@ -36,12 +38,16 @@ type Writer struct {
 	// mu is held from reading a namespace until its status is written. Otherwise an older snapshot could overwrite the
 	// records from a newer one.
 	mu sync.Mutex
+	// blocked has the text of the last event of reportBlockedRook in each namespace.
+	blocked map[string]string
 }
 
 // NewWriter returns a Writer. Call Setup to run it. The permissions that it needs are listed in
 // manifests/chart/templates/rbac.yaml.
 func NewWriter(v *view.View, s *store.Store) *Writer {
-	return &Writer{view: v, store: s, now: time.Now, reconciles: kube.NewLimiters(minDelay)}
+	return &Writer{
+		view: v, store: s, now: time.Now, reconciles: kube.NewLimiters(minDelay), blocked: map[string]string{},
+	}
 }
 
 // Write updates the status of the CephClusterAddresses objects in a namespace, and creates the object for the
@@ -116,7 +122,8 @@ func (w *Writer) write(ctx context.Context, in Input, object store.Object) error
 	in.Name = object.Name
 	in.Generation = object.Generation
 	in.RookMemory = monlist.ReadRookMemory(object.Status.RookMemory, object.ResourceVersion, in.NamespaceUID)
-	after := Decide(in, object.Status, w.now())
+	now := w.now()
+	after := Decide(in, object.Status, now)
 	after.ObjectUID = object.UID
 	if object.IsRestored {
 		// The status was written by another client, and a field keeps its field manager unless its value changes. To
@@ -130,7 +137,20 @@ func (w *Writer) write(ctx context.Context, in Input, object store.Object) error
 		w.reportUnreachableMons(in.Cluster, object.Status.UnreachableMons, after.UnreachableMons)
 		w.reportPeerTokens(in.Cluster, object.Status, after)
 	}
+	if err == nil && w.events != nil && len(after.Rejected) > 0 {
+		w.reportBlockedRook(*in.Cluster, health.Diagnose(in.healthInput(after, after, now)))
+	}
 	return err
+}
+
+// reportBlockedRook emits an event when admission has blocked Rook for too long, and again for each further attempt.
+func (w *Writer) reportBlockedRook(cluster inventory.Cluster, diagnosis health.Diagnosis) {
+	for _, f := range diagnosis.Findings {
+		if f.Code == reason.RookBlocked && f.Class == reason.Unhealthy && w.blocked[cluster.Namespace] != f.Message {
+			w.blocked[cluster.Namespace] = f.Message
+			report.Event(w.events, report.ClusterReference(cluster), nil, f.Code, "Admit", f.String())
+		}
+	}
 }
 
 // reportUnreachableMons emits an event when mons become unreachable, and again when the reason changes.

@@ -158,7 +158,7 @@ func (e *examination) problems() (findings []Finding) {
 			add(e.Denied[i].State(e.Namespace), "")
 		}
 	}
-	findings = append(findings, e.monProblems()...)
+	findings = slices.Concat(findings, e.monProblems(), e.blockedRook())
 	if detail := e.Reported.Unchecked; detail != "" {
 		// However long this lasts, it says nothing about the daemons.
 		findings = append(findings, e.ofCluster(reason.Reason{Code: reason.AddressUnchecked, Detail: detail}))
@@ -211,13 +211,16 @@ func (e *examination) unreachableMons() []Finding {
 	if reported == nil || !e.Enabled {
 		return nil
 	}
-	code := reason.MonsUnreachable
-	if reported.Reason == reason.QuorumEndangered {
-		code = reason.QuorumEndangered
-	}
-	f := e.ofCluster(reason.Reason{Code: code})
+	f := e.ofCluster(reason.Reason{Code: codeOf(reported)})
 	f.Message = reported.Message
 	return []Finding{f}
+}
+
+func codeOf(reported *v1alpha1.UnreachableMons) reason.Code {
+	if reported.Reason == reason.QuorumEndangered {
+		return reason.QuorumEndangered
+	}
+	return reason.MonsUnreachable
 }
 
 // WaitForRook returns what Rook has yet to do in a managed cluster, or an empty Reason. Once the addresses were

@@ -6,6 +6,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/internal/store"
 )
 
@@ -29,6 +30,16 @@ func (e *examination) daemons() []Daemon {
 
 func (e *examination) daemon(d inventory.Daemon) Finding {
 	state := e.StateOf(d)
+	if d.Rollout.PodRejected && d.Rollout.Down && !d.Stopped {
+		// This matters more than anything about its address.
+		state = reason.Reason{Code: reason.PodRejected}
+	}
+	if mons := e.Reported.UnreachableMons; mons != nil && state.Code == reason.OK && d.Daemon.Type == rook.Mon &&
+		slices.Contains(mons.Mons, d.Daemon.ID) {
+		f := ofDaemon(d, reason.Reason{Code: codeOf(mons)})
+		f.Message = "doesn't answer at its global IP"
+		return f
+	}
 	isAtGlobalIP := state.Code == reason.OK || state.Code == reason.DaemonRestarts
 	if isAtGlobalIP && e.Reported.Unhealthy[store.Key(d.Daemon.Name())] == reason.DaemonUnreachable {
 		state = reason.Reason{Code: reason.DaemonUnreachable, Detail: d.Address.String()}

@@ -4,6 +4,7 @@ package health
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -80,7 +81,7 @@ func Diagnose(in Input) Diagnosis {
 	}
 	if d.IsSkipped {
 		skipped := e.skipped()
-		d.Findings = append([]Finding{skipped}, e.monProblems()...)
+		d.Findings = slices.Concat([]Finding{skipped}, e.monProblems(), e.blockedRook())
 		d.Daemons = e.skippedDaemons(skipped)
 		d.Token = skipped
 	} else {
@@ -137,20 +138,33 @@ func Worst(diagnoses []Diagnosis) Diagnosis {
 	return worst
 }
 
-// Cause returns the first finding that has the class of the namespace. For a daemon, the message has its name.
-func (d Diagnosis) Cause() Finding {
+// gravest has the states that stop clients or leave Ceph without its redundancy, with the worst one first.
+var gravest = []reason.Code{reason.QuorumEndangered, reason.MonsUnreachable, reason.PodRejected, reason.RookBlocked}
+
+// Rank orders findings of the same class. The one with the lowest rank matters most.
+func (f Finding) Rank() int {
+	if i := slices.Index(gravest, f.Code); i >= 0 && f.Class == reason.Unhealthy {
+		return i
+	}
+	return len(gravest)
+}
+
+// Cause returns the worst finding. Of those with the same class and rank, it returns the first. For a daemon, the
+// message has its name.
+func (d Diagnosis) Cause() (cause Finding) {
+	isWorse := func(f Finding) bool { return f.Class == d.Class && (cause.Code == "" || f.Rank() < cause.Rank()) }
 	for _, finding := range d.Findings {
-		if finding.Class == d.Class {
-			return finding
+		if isWorse(finding) {
+			cause = finding
 		}
 	}
 	for i := range d.Daemons {
-		if finding := d.Daemons[i].Finding; finding.Class == d.Class {
-			finding.Message = d.Daemons[i].Observed.Daemon.String() + " " + finding.Message
-			return finding
+		if finding := d.Daemons[i].Finding; isWorse(finding) {
+			cause = finding
+			cause.Message = d.Daemons[i].Observed.Daemon.String() + " " + finding.Message
 		}
 	}
-	return Finding{}
+	return cause
 }
 
 // Advice returns the remedy as it follows the message, or "".

@@ -93,7 +93,7 @@ spec:
           # The excluded states have alerts of their own.
           expr: >-
             max by (namespace, exported_namespace, cluster, state) (rook_clusterset_cluster_state{class="unhealthy",
-            state!~"migration_stuck|mons_unreachable|quorum_endangered|peer_token_outdated"})
+            state!~"migration_stuck|mons_unreachable|quorum_endangered|peer_token_outdated|rook_blocked"})
           for: 15m
           labels: {severity: warning}
           annotations:
@@ -150,11 +150,24 @@ spec:
             runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetmonmovestuck
     - name: rook-clusterset-admission
       rules:
+        - alert: RookClustersetRookBlocked
+          # The state only becomes unhealthy after five minutes.
+          expr: max by (namespace, exported_namespace, cluster) (rook_clusterset_cluster_state{class="unhealthy",state="rook_blocked"})
+          for: 1m
+          labels: {severity: critical}
+          annotations:
+            summary: rook-clusterset keeps Rook from creating a mon or an OSD
+            description: >-
+              Rook can't repair or grow CephCluster {{ $labels.cluster }} in {{ or $labels.exported_namespace $labels.namespace }}.
+              Run `kubectl rook-clusterset status -n {{ or $labels.exported_namespace $labels.namespace }}` to see the cause.
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetrookblocked
         - alert: RookClustersetDaemonsRejected
-          # The excluded reasons concern one replica or client and not the daemon, or have an alert of their own. One burst of too_many_held is normal.
+          # The excluded reasons concern one replica or client and not the daemon, are part of creating a cluster, or have an alert of their own.
+          # One burst of too_many_held is normal.
           expr: >-
-            sum by (reason) (increase(rook_clusterset_admissions_total{object="deployment",action="refused",
-            reason!~"shutting_down|too_many_held|client_gone|internal_fault"}[30m])) > 2
+            sum by (reason) (increase(rook_clusterset_admissions_total{action="refused",
+            reason!~"shutting_down|too_many_held|client_gone|internal_fault|first_mon_stored"}[30m])) > 2
+            unless on () max_over_time(rook_clusterset_cluster_state{class="unhealthy",state="rook_blocked"}[30m])
             unless on (reason) label_replace(rook_clusterset_daemon_state{class="unhealthy"}, "reason", "$1", "state", "(.*)")
             or sum by (reason) (increase(rook_clusterset_admissions_total{reason="too_many_held"}[10m])) > 0
           for: 15m

@@ -397,6 +397,39 @@ tests:
               description: An object (ceph-config) was stored without changes, or was rejected.
               runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetinternalerror
 
+  - name: the mon endpoints are rejected, but no cluster reports it
+    interval: 1m
+    input_series:
+      - {series: 'rook_clusterset_admissions_total{object="mon-endpoints",action="refused",reason="endpoint_unknown"}', values: 0+1x60}
+      - {series: 'rook_clusterset_admissions_total{object="mon-endpoints",action="refused",reason="first_mon_stored"}', values: 0+1x60}
+    promql_expr_test:
+      - expr: count by (alertname, reason) (ALERTS{alertstate="firing",reason!=""})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="RookClustersetDaemonsRejected",reason="endpoint_unknown"}', value: 1}]
+
+  - name: Rook can't replace a mon for half an hour
+    interval: 1m
+    input_series:
+      - {series: 'up{job="rook-clusterset-metrics"}', values: 1x240}
+      - {series: 'rook_clusterset_webhook_reachable', values: 1x240}
+      - {series: 'rook_clusterset_admissions_total{object="mon-endpoints",action="refused",reason="endpoint_unknown"}', values: 0+1x30 30x200}
+      - {series: 'rook_clusterset_cluster_state{namespace="rook-ceph",cluster="one",class="in_progress",state="rook_blocked"}', values: 1x4 stale}
+      - {series: 'rook_clusterset_cluster_state{namespace="rook-ceph",cluster="one",class="unhealthy",state="rook_blocked"}', values: _x5 1x25 stale}
+    alert_rule_test:
+      - alertname: RookClustersetRookBlocked
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: rook-ceph, cluster: one}
+            exp_annotations:
+              summary: rook-clusterset keeps Rook from creating a mon or an OSD
+              description: Rook can't repair or grow CephCluster one in rook-ceph. Run `kubectl rook-clusterset status -n rook-ceph` to see the cause.
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetrookblocked
+    promql_expr_test:
+      - expr: count by (alertname) (count_over_time(ALERTS{alertstate="firing"}[2h]))
+        eval_time: 2h
+        exp_samples: [{labels: '{alertname="RookClustersetRookBlocked"}', value: 1}]
+      - {expr: ALERTS, eval_time: 32m, exp_samples: []}
+
   - name: counters that increase rarely
     interval: 1m
     input_series:
