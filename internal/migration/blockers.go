@@ -67,7 +67,7 @@ func Blockers(in method.Input) []Blocker {
 				add(d.Daemon, why, p.IsOfDaemon)
 			}
 		}
-		if isBusy && isFirst && !d.HasDrifted() {
+		if isBusy && isFirst && !d.HasDrifted() && !roll.IsRepair(d) {
 			addLasting(d)
 		}
 	}

@@ -8,9 +8,13 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/health"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/store"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 )
 
@@ -36,6 +40,11 @@ func ReadInput(
 			snapshot.List.Stale = len(mons)
 		}
 	}
+	reported, err := health.ReadInput(ctx, v, snapshot, now)
+	if err != nil {
+		return method.Input{}, err
+	}
+	markCutOff(snapshot, reported.Reported)
 	in := method.Input{Snapshot: snapshot, RookMemory: rookMemory, Methods: Methods(), Settings: settings, Now: now}
 
 	wanted := needs(in)
@@ -50,6 +59,21 @@ func ReadInput(
 		err = ReadNodes(ctx, v, &in)
 	}
 	return in, err
+}
+
+// markCutOff sets IsCutOff of the daemons, given the stored status. A global IP doesn't work if the leader's
+// connections to it fail, if nothing reports that it is served, or if Ceph rejects it because of its public_network.
+func markCutOff(s inventory.Snapshot, reported v1alpha1.CephClusterAddressesStatus) {
+	isRejectedByCeph := slices.Contains(s.Health.Checks, rook.OSDUnreachable)
+	for i := range s.Daemons {
+		d := &s.Daemons[i]
+		if !d.Address.IsValid() || s.TargetOf(*d).Kind != inventory.PodIP {
+			continue
+		}
+		isUnreachable := reported.Unhealthy[store.Key(d.Daemon.Name())] == reason.DaemonUnreachable
+		isLost := (!d.Export.Ready() || d.Export.GlobalIP != d.Address) && !d.HasFallbackFor(d.Address)
+		d.IsCutOff = isUnreachable || isLost || isRejectedByCeph
+	}
 }
 
 // ReadNodes adds the nodes and the pods to an input, and sets Unschedulable of each daemon.

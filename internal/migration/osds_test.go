@@ -139,6 +139,13 @@ func TestNextStepForOSDs(t *testing.T) {
 			osds: "2",
 		}
 	}
+	cutOff := ofOSDs("2", func(d *inventory.Daemon) { d.IsCutOff = true })
+	rollsBack := func(despite ...change) testCase {
+		return testCase{
+			changes: append(changes{migrated, rollback, cutOff}, despite...), fails: "012345",
+			action: method.WriteDaemon, osds: "2",
+		}
+	}
 	for name, c := range map[string]testCase{
 		"the first restarts alone":          {action: method.WriteDaemon, osds: "0"},
 		"one bad address holds up no other": {fails: "0", action: method.WriteDaemon, osds: "1"},
@@ -282,6 +289,21 @@ func TestNextStepForOSDs(t *testing.T) {
 		"a repair waits for an OSD that has just stopped": {
 			changes: changes{migrated, ofOSDs("2", lostAddress), ofOSDs("0", justDown)}, osds: "2",
 			code: reason.Unavailable,
+		},
+		"a cut-off OSD is rolled back despite noout": rollsBack(withFlags("noout")),
+		"a cut-off OSD is rolled back despite a dead OSD": rollsBack(ofOSDs("0", notRunning),
+			unhealthyCluster("OSD_DOWN")),
+		"a cut-off OSD is rolled back although Ceph rejects its address": rollsBack(unhealthyCluster("OSD_UNREACHABLE"),
+			func(in *method.Input) { in.Health.Status, in.Cluster.PublicNetwork = rook.HealthError, "10.244.0.0/16" }),
+		"a cut-off OSD is rolled back while Rook's reconcile hangs": rollsBack(func(in *method.Input) {
+			in.Cluster.Phase = "Progressing"
+		}),
+		"a cut-off OSD waits for degraded PGs": {
+			changes: changes{migrated, rollback, cutOff, unhealthyCluster("PG_DEGRADED")}, osds: "2",
+			code: reason.CephUnhealthy,
+		},
+		"an OSD that works isn't rolled back during maintenance": {
+			changes: changes{migrated, rollback, withFlags("noout")}, osds: "0", code: reason.CephUnhealthy,
 		},
 		"all wait after a return": {
 			changes: changes{

@@ -32,6 +32,9 @@ type Health struct {
 // HealthError is the worst status.
 const HealthError = "HEALTH_ERR"
 
+// OSDUnreachable is the health check for OSDs whose addresses are outside Ceph's public_network.
+const OSDUnreachable = "OSD_UNREACHABLE"
+
 // HealthFields are the paths that ReadHealth, ReadOSDUpdates and ReadFailover read, besides the labels.
 var HealthFields = [][]string{
 	{"status", "ceph", "health"},

@@ -29,9 +29,8 @@ func StatusOld(in Input, _ inventory.Daemon) reason.Reason {
 // Unreachable reports what OutsideNetwork does, but from Ceph, because public_network can also be set with ceph config
 // set. An admin can mute the check.
 func Unreachable(in Input, _ inventory.Daemon) reason.Reason {
-	const check = "OSD_UNREACHABLE"
-	return When(in.Health.Status == rook.HealthError && slices.Contains(in.Health.Checks, check), reason.OutsideNetwork,
-		"Ceph reports %s", check)
+	return When(in.Health.Status == rook.HealthError && slices.Contains(in.Health.Checks, rook.OSDUnreachable),
+		reason.OutsideNetwork, "Ceph reports %s", rook.OSDUnreachable)
 }
 
 // Unhealthy reports failed health checks with which no daemon may be stopped.

@@ -20,6 +20,8 @@ const (
 	MonRepair
 	// OSDRepair restarts an OSD that has lost its address.
 	OSDRepair
+	// CutOff takes an OSD away from a global IP that doesn't work. Rook's reconcile can hang for the same reason.
+	CutOff
 	// MoveUnderWay continues a move. A half-finished one is worse than its restart, and it checks the quorum itself.
 	MoveUnderWay
 	// NotServing restarts an MDS or mgr that is down or cannot be reached. The cluster can be unhealthy without it.
@@ -36,6 +38,7 @@ var gates = map[Exception][]Precondition{
 	Replacement:  slices.Concat(Passing(protected, CannotStartOnItsNode, Mistake, Skipped), Calm),
 	MonRepair:    Passing(protected, CannotStart, Mistake, Skipped, NotReady, StatusOld),
 	OSDRepair:    Passing(protected, CannotStart, Mistake, clusterSkipped, NotReady, StatusOld, RedundancyAtRisk),
+	CutOff:       Passing(protected, CannotStart, Mistake, clusterSkipped, StatusOld, RedundancyAtRisk),
 	MoveUnderWay: Passing(protected, CannotStart),
 	NotServing:   Passing(protected, CannotStart, clusterSkipped),
 	TakeBack:     Passing(protected, CannotStart, Off, clusterSkipped, StatusOld, healthError, RedundancyAtRisk),

@@ -28,6 +28,10 @@ var (
 		method.AfterReconcile(notRewritten, paused),
 		method.Passing(method.NotReady, method.StatusOld, method.RedundancyAtRisk),
 		method.OfDaemon(method.RouteProblem), method.Passing(notChecked))
+	// beforeCutOff waits neither for a healthy cluster, nor for anything about the address that the OSD leaves.
+	beforeCutOff = slices.Concat(
+		method.Lasting(method.Off), method.OfDaemon(blocked), method.AfterReconcile(notRewritten, paused),
+		method.Passing(method.StatusOld, method.RedundancyAtRisk))
 	// beforeDisabling is for an MDS or mgr of a disabled type. It also gets its pod IP if the migration is off.
 	beforeDisabling = slices.Concat(method.Lasting(method.Mistake, method.OldRook), beforeRestart)
 )

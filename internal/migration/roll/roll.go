@@ -57,8 +57,11 @@ func (Method) Needs(in method.Input) method.Needs {
 	}
 }
 
-// IsRepair returns whether the daemon is an OSD that advertises a global IP which it has lost.
-func IsRepair(d inventory.Daemon) bool { return d.Daemon.Type == rook.OSD && d.HasDrifted() }
+// IsRepair returns whether the daemon is an OSD that its clients can't use until it restarts: it advertises a global IP
+// that it has lost, or one that doesn't work and that it has to leave.
+func IsRepair(d inventory.Daemon) bool {
+	return d.Daemon.Type == rook.OSD && (d.HasDrifted() || d.IsCutOff)
+}
 
 // Due returns the daemons that could restart now if their addresses work. The next one is first. The others follow
 // host by host, so that method.MaxRoutes divides few hosts.
@@ -83,6 +86,8 @@ func Due(in method.Input) []inventory.Daemon {
 // Preconditions implements method.Interface.
 func (Method) Preconditions(in method.Input, d inventory.Daemon) []method.Precondition {
 	switch {
+	case IsRepair(d) && d.IsCutOff:
+		return beforeCutOff
 	case IsRepair(d):
 		return beforeRepair
 	case !in.LeavesGlobalIP(d):
@@ -104,7 +109,10 @@ func (Method) Begin(in method.Input, d inventory.Daemon) (step method.Step, why 
 		}
 		why = reason.Reason{Code: reason.DaemonRestarts, Detail: step.For.String()}
 	}
-	if IsRepair(d) {
+	switch {
+	case IsRepair(d) && d.IsCutOff:
+		step.Exception = method.CutOff
+	case IsRepair(d):
 		step.Exception = method.OSDRepair
 	}
 	return step, why
