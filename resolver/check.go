@@ -2,6 +2,7 @@ package resolver
 
 import (
 	"context"
+	"time"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -37,4 +38,5 @@ type CheckInput struct {
 	Namespace string
 	// KubernetesMinor is the minor version of Kubernetes, such as 33 for 1.33, or zero if it is unknown.
 	KubernetesMinor int
+	Now             time.Time
 }

@@ -53,7 +53,8 @@ func (c *cluster) commandsNeedNoAdmin(t *testing.T) {
 			unknown = append(unknown, result.Check)
 		}
 	}
-	require.Subset(t, []string{"external-ips", "policies", "certificate", "keep-addresses"}, unknown,
+	require.Subset(t, []string{"external-ips", "gateway", "cilium", "policies", "certificate", "keep-addresses"},
+		unknown,
 		"docs/security.md lists these checks")
 	c.command("gather", "--as="+pod, "-f", filepath.Join(t.TempDir(), "report.zip"))
 

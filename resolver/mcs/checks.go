@@ -46,6 +46,9 @@ func clustersetOutcome(m resolver.Membership, installer advice.Installer) outcom
 		m.ClusterID, m.Origin.ClusterID, resolver.Joined(m.GlobalCIDRs), m.Origin.GlobalCIDRs)
 }
 
+// FallbackCheck is the name of the check that recommends fallback Services.
+const FallbackCheck = "fallback"
+
 // checkFallback recommends enabling fallback Services if the range of global IPs is known.
 func (p *Provider) checkFallback(ctx context.Context, in resolver.CheckInput) (outcome.Outcome, error) {
 	m, err := p.Membership(ctx)
@@ -55,8 +58,7 @@ func (p *Provider) checkFallback(ctx context.Context, in resolver.CheckInput) (o
 	return fallbackOutcome(m.GlobalCIDRs, p.options, in.Installer), nil
 }
 
-// fallbackOutcome compares the fallback ranges with the ranges of global IPs. It passes if fallback Services are off,
-// because that is a legitimate choice.
+// fallbackOutcome compares the fallback ranges with the ranges of global IPs.
 func fallbackOutcome(global []netip.Prefix, options Options, installer advice.Installer) outcome.Outcome {
 	allowed := options.FallbackCIDRs
 	if len(global) == 0 {
@@ -64,11 +66,8 @@ func fallbackOutcome(global []netip.Prefix, options Options, installer advice.In
 	}
 	do := installer.Set(advice.FallbackRanges, resolver.Joined(global))
 	if len(allowed) == 0 {
-		finding := outcome.Pass("fallback Services are off, so a daemon that loses its global IP is unreachable " +
-			"even inside this cluster")
-		finding.Do = "We recommend fallback Services with Submariner's Globalnet (" +
-			advice.Docs + "fallback.md). " + do
-		return finding
+		return outcome.Warn("Turn them on, which doesn't restart Ceph ("+advice.Docs+"fallback.md). "+do,
+			"fallback Services are off, so a daemon that loses its global IP is unreachable even inside this cluster")
 	}
 	for _, prefix := range global {
 		if outer, isInside := resolver.Within(allowed, prefix.Addr()); !isInside || outer.Bits() > prefix.Bits() {

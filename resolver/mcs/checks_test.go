@@ -19,7 +19,7 @@ func TestFallbackOutcome(t *testing.T) {
 		want       outcome.Verdict
 		recommends bool
 	}{
-		"off":                      {global, nil, outcome.OK, true},
+		"off":                      {global, nil, outcome.Warning, true},
 		"the range of Globalnet":   {global, []string{"242.0.0.0/16"}, outcome.OK, false},
 		"a wider range":            {global, []string{"242.0.0.0/8"}, outcome.OK, false},
 		"a part of the range":      {global, []string{"242.0.0.0/24"}, outcome.Warning, true},

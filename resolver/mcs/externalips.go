@@ -14,6 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/internal/cilium"
 	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
@@ -97,9 +98,11 @@ func (p *Provider) CheckNetwork(ctx context.Context, in resolver.CheckInput) (ou
 	if found.denied != "" || err != nil {
 		return found.finding(), err
 	}
-	if found.ciliumReplacesKubeProxy, err = ciliumReplacesKubeProxy(ctx, c); err != nil {
+	config, err := cilium.Read(ctx, c)
+	if err != nil {
 		return outcome.Outcome{}, err
 	}
+	found.ciliumReplacesKubeProxy = config != nil && config.ReplacesKubeProxy
 	if found.gate, err = externalIPsGate(ctx, c); err != nil {
 		return outcome.Outcome{}, err
 	}
@@ -123,19 +126,6 @@ func tryExternalIP(ctx context.Context, c client.Client, namespace string, ip ne
 		return "", fmt.Errorf("create a Service in namespace %s as a dry run: %w", namespace, err)
 	}
 	return refused.Error(), nil
-}
-
-// ciliumReplacesKubeProxy returns whether Cilium is configured to replace kube-proxy. Cilium's ConfigMap may be in any
-// namespace.
-func ciliumReplacesKubeProxy(ctx context.Context, c client.Client) (bool, error) {
-	found := &corev1.ConfigMapList{}
-	if err := c.List(ctx, found, client.MatchingFields{"metadata.name": "cilium-config"}); err != nil {
-		return false, fmt.Errorf("read ConfigMap cilium-config: %w", err)
-	}
-	return slices.ContainsFunc(found.Items, func(config corev1.ConfigMap) bool {
-		// Before 1.14, Cilium used the value "strict".
-		return slices.Contains([]string{"true", "strict"}, config.Data["kube-proxy-replacement"])
-	}), nil
 }
 
 // gateSetting matches the feature gate in flags, YAML and JSON, but not in comments.

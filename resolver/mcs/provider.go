@@ -85,7 +85,8 @@ func (p *Provider) Registration() resolver.Registration {
 	r.Checks = []resolver.Check{
 		{Name: "clusterset", Before: true, Run: p.checkClusterset},
 		{Name: "external-ips", Before: true, Run: p.CheckNetwork},
-		{Name: "fallback", Run: p.checkFallback},
+		{Name: "gateway", Before: true, Run: p.checkGateway},
+		{Name: FallbackCheck, Run: p.checkFallback},
 	}
 	return r
 }

@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"slices"
 
+	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -56,6 +57,23 @@ func (s *Standin) announce(ctx context.Context) error {
 		}
 		if err := s.put(ctx, o); err != nil {
 			return fmt.Errorf("write the members of the clusterset: %w", err)
+		}
+	}
+	return s.holdLeases(ctx)
+}
+
+// holdLeases creates the Leases of the gateway and of Globalnet. They outlast any test, so nothing has to renew them.
+func (s *Standin) holdLeases(ctx context.Context) error {
+	for _, name := range []string{"submariner-gateway-lock", "submariner-globalnet-lock"} {
+		lease := &coordinationv1.Lease{
+			ObjectMeta: metav1.ObjectMeta{Namespace: OperatorNamespace, Name: name},
+			Spec: coordinationv1.LeaseSpec{
+				HolderIdentity: new("gateway"), RenewTime: new(metav1.NowMicro()),
+				LeaseDurationSeconds: new(int32(24 * 3600)),
+			},
+		}
+		if err := s.client.Create(ctx, lease); client.IgnoreAlreadyExists(err) != nil {
+			return fmt.Errorf("create Lease %s: %w", name, err)
 		}
 	}
 	return nil

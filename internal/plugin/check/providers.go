@@ -117,7 +117,7 @@ func (e *Env) runIfNeeded(ctx context.Context, provider string, check resolver.C
 func (e *Env) checkInput(namespaces []string) resolver.CheckInput {
 	in := resolver.CheckInput{
 		Client: e.Client, Providers: e.Resolver, Namespaces: namespaces, SettingsErr: e.SettingsErr,
-		Installer: e.Installer, Namespace: append(namespaces, metav1.NamespaceDefault)[0],
+		Installer: e.Installer, Namespace: append(namespaces, metav1.NamespaceDefault)[0], Now: e.Now,
 	}
 	if e.Version != nil {
 		in.KubernetesMinor, _ = strconv.Atoi(strings.TrimRight(e.Version.Minor, "+"))
