@@ -373,6 +373,11 @@ spec:
                 description: NamespaceUID is the UID of the namespace. A status with
                   another UID, for example from a backup, is ignored.
                 type: string
+              newAddressesUnreachable:
+                description: |-
+                  NewAddressesUnreachable is true if no mon has a global IP yet, and a mon can't be reached at the one that it will
+                  get. New daemons then keep the addresses that Rook gives them.
+                type: boolean
               objectUID:
                 description: ObjectUID is the UID of this object. A status with another
                   UID is ignored too.
@@ -385,6 +390,26 @@ spec:
               provider:
                 description: 'Provider is where the global IPs come from: mcs or loadbalancer.'
                 type: string
+              rejected:
+                additionalProperties:
+                  description: Rejection is a write of Rook that the webhook has rejected.
+                  properties:
+                    daemon:
+                      description: Daemon is the name of the Deployment that Rook
+                        was about to create.
+                      type: string
+                    message:
+                      description: Message is the cause.
+                      type: string
+                    time:
+                      description: Time is when the write was rejected.
+                      format: date-time
+                      type: string
+                  type: object
+                description: |-
+                  Rejected has the last write of Rook that the webhook has rejected, by the type of the daemon that Rook was
+                  creating. An entry is removed when that daemon exists, or when Rook has stopped trying.
+                type: object
               rookMemory:
                 description: RookMemory is what the writes of Rook's operator have
                   shown of the mon addresses in its memory.
@@ -722,6 +747,10 @@ rules:
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]
     verbs: [list]
+  # Whether a pool has no redundancy.
+  - apiGroups: [ceph.rook.io]
+    resources: [cephblockpools, cephfilesystems, cephobjectstores]
+    verbs: [list]
   # The installation.
   - apiGroups: [admissionregistration.k8s.io]
     resources: [mutatingwebhookconfigurations]
@@ -744,7 +773,7 @@ rules:
     verbs: [get]
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
-    resourceNames: [rook-clusterset-exporter]
+    resourceNames: [rook-clusterset-exporter, submariner-gateway-lock, submariner-globalnet-lock]
     verbs: [get]
   # The check volume-agent.
   - apiGroups: [ceph.rook.io]
@@ -762,7 +791,10 @@ rules:
   - apiGroups: [authorization.k8s.io]
     resources: [subjectaccessreviews]
     verbs: [create]
-  # The check external-ips.
+  # The checks external-ips and cilium.
+  - apiGroups: [cilium.io]
+    resources: [ciliumnetworkpolicies]
+    verbs: [list]
   - apiGroups: [""]
     resources: [configmaps]
     resourceNames: [cilium-config, kube-proxy, kube-proxy-config]

@@ -76,6 +76,7 @@ func Checks(providers *resolver.Resolver) []Check {
 		{"version", false, checkRelease},
 		{"kinds", true, checkKinds},
 	}, ofProviders(providers), []Check{
+		{CiliumCheck, false, checkCilium},
 		{"encryption", false, checkEncryption},
 		{"rights", false, checkRights},
 		{"policies", false, checkPolicies},
@@ -132,6 +133,20 @@ func Run(ctx context.Context, env *Env) Report {
 		return report
 	}
 	return slices.Concat(report, checkAgents(ctx, env))
+}
+
+// Warnings runs one check for another command, and returns its warning with the remedy, if it has one. The check
+// command reports why a result is unknown.
+func Warnings(ctx context.Context, env *Env, name string) []string {
+	checks := Checks(env.Resolver)
+	i := slices.IndexFunc(checks, func(c Check) bool { return c.Name == name })
+	if i < 0 {
+		return nil
+	}
+	if found := checks[i].runTracked(ctx, env); found.Verdict == outcome.Warning {
+		return []string{found.Found + ". " + found.Do}
+	}
+	return nil
 }
 
 // unknown returns the finding for an error. For a missing right, it replaces the details of the API server by the

@@ -64,6 +64,10 @@ rules:
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]
     verbs: [list]
+  # Whether a pool has no redundancy.
+  - apiGroups: [ceph.rook.io]
+    resources: [cephblockpools, cephfilesystems, cephobjectstores]
+    verbs: [list]
   # The installation.
   - apiGroups: [admissionregistration.k8s.io]
     resources: [mutatingwebhookconfigurations]
@@ -86,7 +90,7 @@ rules:
     verbs: [get]
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
-    resourceNames: [rook-clusterset-exporter]
+    resourceNames: [rook-clusterset-exporter, submariner-gateway-lock, submariner-globalnet-lock]
     verbs: [get]
   # The check volume-agent.
   - apiGroups: [ceph.rook.io]
@@ -104,7 +108,10 @@ rules:
   - apiGroups: [authorization.k8s.io]
     resources: [subjectaccessreviews]
     verbs: [create]
-  # The check external-ips.
+  # The checks external-ips and cilium.
+  - apiGroups: [cilium.io]
+    resources: [ciliumnetworkpolicies]
+    verbs: [list]
   - apiGroups: [""]
     resources: [configmaps]
     resourceNames: [cilium-config, kube-proxy, kube-proxy-config]

@@ -1,0 +1,17 @@
+# With Cilium, apply this beside network-policy.yaml, or beside the chart's NetworkPolicy. Cilium doesn't match nodes by ipBlock, so that
+# policy alone keeps API servers on other nodes from calling the webhook. See docs/load-balancer.md#cilium.
+apiVersion: cilium.io/v2
+kind: CiliumNetworkPolicy
+metadata:
+  name: allow-rook-clusterset
+  namespace: rook-clusterset
+spec:
+  endpointSelector:
+    matchLabels:
+      app.kubernetes.io/name: rook-clusterset
+  ingress:
+    # An API server that runs on a node can appear with the identity of that node.
+    - fromEntities: [kube-apiserver, host, remote-node]
+      toPorts:
+        - ports:
+            - {protocol: TCP, port: webhook}
