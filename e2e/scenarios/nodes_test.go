@@ -74,6 +74,24 @@ func migrationRespectsNodesAndPolicies(t *testing.T) {
 		require.Contains(t, problems, "ports 6800 and 6801 of the OSDs")
 		require.NoError(t, c.World.Plane.Client.Delete(t.Context(), deny))
 	})
+	c.step("plan names a pool without redundancy, and pods that Pod Security rejects", func(t *testing.T) {
+		pool := world.Object("ceph.rook.io/v1", "CephBlockPool", c.Namespace, "scratch")
+		pool.Object["spec"] = map[string]any{"replicated": map[string]any{"size": int64(1)}}
+		require.NoError(t, c.World.Plane.Client.Create(t.Context(), pool))
+		enforce := func(level any) {
+			labels := map[string]any{"pod-security.kubernetes.io/enforce": level}
+			c.patch(&corev1.Namespace{}, c.Namespace, map[string]any{"metadata": map[string]any{"labels": labels}})
+		}
+		require.NotContains(t, c.blockedPlan(), "rejects its pod")
+		enforce("restricted")
+		c.waitUntil("plan names the pod", func() bool {
+			return strings.Contains(c.blockedPlan(), "would stay down after its restart")
+		})
+		require.Contains(t, c.blockedPlan(), "violates PodSecurity")
+		require.Contains(t, c.blockedPlan(), "no redundancy: CephBlockPool scratch")
+		enforce(nil)
+		require.NoError(t, c.World.Plane.Client.Delete(t.Context(), pool))
+	})
 	c.step("a leader that reaches no mon doesn't report a lost quorum", func(t *testing.T) {
 		c.label("migrate", "false")
 		c.label("enabled", "true")

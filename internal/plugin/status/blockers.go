@@ -9,6 +9,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/cilium"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/check"
@@ -27,6 +28,8 @@ type planned struct {
 	acceptsGlobalIPs bool
 	// outside has the blockers that the objects of the migration don't show.
 	outside []blocker
+	// warnings are the risks that don't keep the migration from finishing, and notes only inform.
+	warnings, notes []string
 	// unread has a warning for each check that the user lacks the rights for.
 	unread []string
 }
@@ -70,8 +73,12 @@ func readPlanned(ctx context.Context, c cluster.Connection, namespace string) (p
 	p.outside = installationBlockers(ctx, c)
 	nodesErr := migration.ReadNodes(ctx, c.View, &p.Input)
 	closed, policiesErr := readClosedPorts(ctx, c, p.ahead())
-	p.outside = append(p.outside, closed...)
-	for _, err := range []error{nodesErr, policiesErr} {
+	rejected, podsErr := tryPods(ctx, c, p.ahead())
+	p.outside = slices.Concat(p.outside, closed, rejected)
+	var poolsErr error
+	p.warnings, poolsErr = readPoolWarnings(ctx, c, p.ahead())
+	p.addCilium(ctx, c)
+	for _, err := range []error{nodesErr, policiesErr, podsErr, poolsErr} {
 		if apierrors.IsForbidden(err) {
 			p.unread = append(p.unread, fmt.Sprintf("The plan may not show everything that blocks it: %v", err))
 		} else if err != nil {
@@ -79,6 +86,20 @@ func readPlanned(ctx context.Context, c cluster.Connection, namespace string) (p
 		}
 	}
 	return p, nil
+}
+
+// addCilium adds the result of the cilium check if Cilium is installed, because Cilium applies policies differently.
+func (p *planned) addCilium(ctx context.Context, c cluster.Connection) {
+	if config, _ := cilium.Read(ctx, c); config == nil {
+		return
+	}
+	env := check.NewEnv(c)
+	env.Namespace = p.Namespace
+	warnings := check.Warnings(ctx, &env, check.CiliumCheck)
+	if len(warnings) == 0 {
+		p.notes = append(p.notes, "The cluster uses Cilium. See "+cilium.Docs)
+	}
+	p.warnings = append(p.warnings, warnings...)
 }
 
 // installationBlockers reports that rook-clusterset isn't installed or doesn't run.

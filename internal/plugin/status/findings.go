@@ -11,25 +11,40 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
 )
 
-// findingsOf returns the states of the clusters, and then those of the daemons that no state of their cluster explains.
-func findingsOf(diagnoses ...health.Diagnosis) []output.Finding {
-	var ofClusters, ofDaemons []output.Finding
+// findingsOf returns the states of the clusters, and those of the daemons that no state of their cluster explains. The
+// first result has the unhealthy ones, starting with the worst, and the second has all others.
+func findingsOf(diagnoses ...health.Diagnosis) (unhealthy, others []output.Finding) {
+	type pair struct {
+		found   health.Finding
+		printed output.Finding
+	}
+	var ofClusters, ofDaemons []pair
 	for _, diagnosis := range diagnoses {
 		for _, f := range diagnosis.Findings {
 			if f.Code != reason.Served {
-				ofClusters = append(ofClusters, output.Finding{Kind: f.Message, Text: f.Message, Remedy: f.Advice()})
+				ofClusters = append(ofClusters,
+					pair{f, output.Finding{Kind: f.Message, Text: f.Message, Remedy: f.Advice()}})
 			}
 		}
 		for i := range diagnosis.Daemons {
 			if d := &diagnosis.Daemons[i]; d.Code != reason.OK && !isExplained(diagnosis, d.Finding) {
-				ofDaemons = append(ofDaemons, output.Finding{
+				ofDaemons = append(ofDaemons, pair{d.Finding, output.Finding{
 					Kind: string(d.Code) + string(d.Class), Name: diagnosis.Namespace + "/" + d.Observed.Daemon.Name(),
 					Text: d.Message, Remedy: d.Advice(),
-				})
+				}})
 			}
 		}
 	}
-	return append(ofClusters, ofDaemons...)
+	all := slices.Concat(ofClusters, ofDaemons)
+	slices.SortStableFunc(all, func(a, b pair) int { return a.found.Rank() - b.found.Rank() })
+	for _, p := range all {
+		if p.found.Class == reason.Unhealthy {
+			unhealthy = append(unhealthy, p.printed)
+		} else {
+			others = append(others, p.printed)
+		}
+	}
+	return unhealthy, others
 }
 
 // isExplained returns whether a state of the whole cluster already gives the cause of a daemon's state.
@@ -49,8 +64,8 @@ func isQuoted(d health.Diagnosis, text string) bool {
 }
 
 // printFindings prints each kind of finding once. Findings with the same remedy are printed together, followed by that
-// remedy, and no command is printed twice.
-func printFindings(w io.Writer, findings []output.Finding) {
+// remedy, and no command is printed twice. printed has the commands so far.
+func printFindings(w io.Writer, findings []output.Finding, printed map[advice.Command]bool) {
 	var remedies []string
 	remedyOfKind, byRemedy := map[string]string{}, map[string][]output.Finding{}
 	for _, f := range findings {
@@ -65,7 +80,6 @@ func printFindings(w io.Writer, findings []output.Finding) {
 		f.Remedy = ""
 		byRemedy[remedy] = append(byRemedy[remedy], f)
 	}
-	printed := map[advice.Command]bool{}
 	for _, remedy := range remedies {
 		output.PrintFindings(w, byRemedy[remedy])
 		output.PrintText(w, "  ", withoutRepeats(remedy, printed))

@@ -43,7 +43,7 @@ func TestStatusPrintsEachCauseOnce(t *testing.T) {
 	in.Daemons = []inventory.Daemon{daemonIn(reason.RangeInvalid, "a"), daemonIn(reason.RangeInvalid, "b")}
 	f := newStatusForm(lookedAt, []health.Diagnosis{health.Diagnose(health.Input{Snapshot: in.Snapshot})}, nil)
 	f.Warnings, f.showsFindings = []string{"rook-ceph: " + cause}, true
-	all := strings.Join(f.notes(), " ") + printed(t, f, "") + f.verdict().Error()
+	all := strings.Join(f.warnings(), " ") + printed(t, f, "") + f.verdict().Error()
 	require.Equal(t, 1, strings.Count(output.OneLine(all), cause), all)
 }
 
@@ -99,4 +99,36 @@ func TestPlanAsJSON(t *testing.T) {
 	require.NoError(t, printPlans(&out, plugintest.OutputFlags("json"),
 		[]planned{{Examined: cluster.Examined{Input: in, Diagnosis: d}}}))
 	plugintest.CompareGolden(t, "plan-json", out.Bytes())
+}
+
+func TestStatusLeadsWithTheWorstFact(t *testing.T) {
+	for name, c := range map[string]struct {
+		edit func(*health.Input)
+		// first is the beginning of the output, and state that of mon a.
+		first string
+		state reason.Code
+	}{
+		"no new client can connect to the mons": {func(in *health.Input) {
+			in.Reported.UnreachableMons = &v1alpha1.UnreachableMons{
+				Reason: reason.MonsUnreachable, Mons: []string{"a", "b", "c"}, Message: "new clients can't connect",
+			}
+		}, "new clients can't connect", reason.MonsUnreachable},
+		"Pod Security rejects the pod of a mon that is moving": {func(in *health.Input) {
+			in.Daemons[0] = daemonIn(reason.MonMoving, "a")
+			in.Daemons[0].Rollout.Down, in.Daemons[0].Rollout.PodRejected = true, true
+		}, "rook-ceph/rook-ceph-mon-a is down", reason.PodRejected},
+	} {
+		t.Run(name, func(t *testing.T) {
+			healthy := healthyCluster()
+			in := health.Input{Snapshot: healthy.Snapshot, RookMemory: healthy.RookMemory, Now: lookedAt}
+			in.Cluster.Settings.Mistakes = []string{"a lesser problem"}
+			c.edit(&in)
+			diagnosis := health.Diagnose(in)
+			text := printed(t, newStatusForm(lookedAt, []health.Diagnosis{diagnosis}, nil), "")
+			firstLine, _, _ := strings.Cut(text, "\n")
+			require.Contains(t, firstLine, c.first)
+			require.Equal(t, c.state, diagnosis.Daemons[0].Code)
+			require.Equal(t, c.state, diagnosis.Cause().Code)
+		})
+	}
 }

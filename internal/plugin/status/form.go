@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/duration"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/health"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
@@ -166,18 +167,36 @@ func (f Form) verdict() error {
 	return output.ClassError(class, cause)
 }
 
-// notes returns the warnings and the problems of the installation, without those that a printed finding quotes.
-func (f Form) notes() []string {
-	warnings := slices.DeleteFunc(slices.Clone(f.Warnings), func(warning string) bool {
+// warnings returns the warnings that no printed finding quotes.
+func (f Form) warnings() []string {
+	return slices.DeleteFunc(slices.Clone(f.Warnings), func(warning string) bool {
 		return f.showsFindings && slices.ContainsFunc(f.diagnoses, func(d health.Diagnosis) bool {
 			text, isOfNamespace := strings.CutPrefix(warning, d.Namespace+": ")
 			return isOfNamespace && isQuoted(d, text)
 		})
 	})
-	return append(warnings, f.ofInstallation...)
 }
 
+// show prints the problems of the installation first, and the warnings last.
+func (f Form) show(out, errOut io.Writer, outputFlags *output.Flags, withNamespace bool) error {
+	for _, problem := range f.ofInstallation {
+		output.PrintText(errOut, "", problem)
+	}
+	err := f.print(out, outputFlags, withNamespace)
+	for _, warning := range f.warnings() {
+		output.PrintText(errOut, "", warning)
+	}
+	return err
+}
+
+// print starts with what is unhealthy, so that a table of daemons that are ok doesn't hide it.
 func (f Form) print(w io.Writer, outputFlags *output.Flags, withNamespace bool) error {
+	unhealthy, others := findingsOf(f.diagnoses...)
+	commands := map[advice.Command]bool{}
+	if outputFlags.ForPeople() && !outputFlags.NoHeaders && len(unhealthy) > 0 {
+		printFindings(w, unhealthy, commands)
+		fmt.Fprintln(w)
+	}
 	table := output.NewTable(5, "Name", "Global IP", "Advertises", "Export age", "State", "Class", "In mon endpoints",
 		"In mon_host", "Export valid")
 	for _, d := range f.Daemons {
@@ -187,7 +206,7 @@ func (f Form) print(w io.Writer, outputFlags *output.Flags, withNamespace bool) 
 	if more, err := outputFlags.Print(w, f, table, withNamespace); !more {
 		return err
 	}
-	printFindings(w, findingsOf(f.diagnoses...))
+	printFindings(w, others, commands)
 	output.PrintText(w, "", f.summary())
 	for _, d := range f.diagnoses {
 		output.PrintText(w, "", d.Summary())

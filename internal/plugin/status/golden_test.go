@@ -49,6 +49,8 @@ func daemonIn(state reason.Code, id string) inventory.Daemon {
 		d.Denial = &inventory.Denial{
 			Kind: "ServiceExport", Name: d.Daemon.Name(), Message: "exports need the label owner",
 		}
+	case reason.PodRejected:
+		d.Rollout.Down, d.Rollout.PodRejected = true, true
 	case reason.HostNetwork:
 		d.Export, d.Rollout.HostNetwork, d.Address = inventory.Export{}, true, netip.MustParseAddr(nodeIP)
 	case reason.ExportMissing:

@@ -67,6 +67,7 @@ func casesOfNewMons() (cases []stateCase) {
 			reason.SourcesDisagree, reason.ServiceAddress, reason.OutsideGlobalCIDR,
 			reason.UsedByAnother, reason.RangeFull, reason.LoadBalancerUnsuitable,
 			reason.ServedByFallback, reason.NotStarted, reason.AddressDrifted, reason.ExportWithdrawn,
+			reason.PodRejected,
 		},
 	} {
 		for _, state := range states {
@@ -169,6 +170,7 @@ func casesOfClusters() []stateCase {
 			unreachable(in)
 			in.Health.Checks = []string{"MON_DOWN"}
 		}),
+		wait(reason.RookBlocked, func(*leader.Input) {}),
 		wait(reason.ClusterDeleting, func(in *leader.Input) { in.Cluster.Deleting = true }),
 		wait(reason.MonCountDiffers, func(in *leader.Input) { in.Daemons = in.Daemons[1:] }),
 		wait(reason.ClusterNotReady, func(in *leader.Input) { in.Cluster.Phase = "Progressing" }),

@@ -42,8 +42,19 @@ func (c stateCase) moments() (first, later moment) {
 	cluster := healthyCluster()
 	in := leader.Input{Snapshot: cluster.Snapshot, RookMemory: cluster.RookMemory, Name: cluster.Cluster.Name}
 	c.edit(&in)
-	first = observe(in, v1alpha1.CephClusterAddressesStatus{}, lookedAt)
-	later = observe(in, first.stored, lookedAt.Add(24*time.Hour))
+	var stored v1alpha1.CephClusterAddressesStatus
+	if c.code == reason.RookBlocked {
+		stored.Rejected = map[string]v1alpha1.Rejection{
+			"osd": {Daemon: "rook-ceph-osd-7", Message: "it has no global IP", Time: metav1.NewTime(lookedAt)},
+		}
+	}
+	first = observe(in, stored, lookedAt)
+	stored = *first.stored.DeepCopy()
+	for kind, rejection := range stored.Rejected {
+		rejection.Time = metav1.NewTime(lookedAt.Add(24 * time.Hour))
+		stored.Rejected[kind] = rejection
+	}
+	later = observe(in, stored, lookedAt.Add(24*time.Hour))
 	first.want, later.want = c.first, c.later
 	return first, later
 }
@@ -171,15 +182,15 @@ func (m moment) requireClassInConditions(t *testing.T) {
 
 func (m moment) requireClassInMetrics(t *testing.T) {
 	t.Helper()
-	worst, alerts := healthy, 0
+	worst, alerts := healthy, map[string]bool{}
 	for _, labels := range m.series(t) {
 		worst = worst.Worse(reason.Class(labels["class"]))
 		if labels["class"] == string(unhealthy) {
-			alerts++
+			alerts[labels["state"]] = true
 		}
 	}
 	require.Equal(t, m.want, worst)
-	require.LessOrEqual(t, alerts, 1, "one cause is one unhealthy series, however many daemons wait")
+	require.LessOrEqual(t, len(alerts), 1, "one cause is one unhealthy state, however many daemons wait")
 }
 
 // requireTokenAsPeerSecretSeesIt asserts that a token is only offered if each mon of Rook's list is at its global IP.

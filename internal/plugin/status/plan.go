@@ -32,7 +32,8 @@ func PlanCommand(version string) *cobra.Command {
 		Short: "Show how an existing cluster would be migrated to global IPs",
 		Long: "Show which mons and OSDs would be migrated and in what order, how long that would take, what clients " +
 			"would notice, and how to start or suspend the migration. Anything that would block the migration is " +
-			"listed first. The command doesn't change anything, and you can run it before you enable the namespace.\n" +
+			"listed first. That includes a daemon whose pod the API server rejects in a dry run. The command doesn't " +
+			"change anything, and you can run it before you enable the namespace.\n" +
 			"For an enabled namespace, it also shows the problems that status reports. The exit code is 1 if the " +
 			"migration is blocked or the namespace is unhealthy, 2 if its state is unknown, and 0 otherwise.",
 		Example: "  " + output.Program + " plan -n rook-ceph",
@@ -124,6 +125,12 @@ func printPlans(w io.Writer, outputFlags *output.Flags, all []planned) error {
 					cmp.Or(in.Cluster.RookVersion, "version unknown"),
 					cmp.Or(in.Cluster.CephVersion, "version unknown")))
 			printBlockers(w, blockers)
+			for _, warning := range p.warnings {
+				output.PrintText(w, "WARNING: ", warning)
+			}
+			for _, note := range p.notes {
+				output.PrintText(w, "", note)
+			}
 		}
 		if more, err := outputFlags.Print(w, nil, table, false); err != nil {
 			return err
@@ -190,7 +197,7 @@ func printBlockers(w io.Writer, blockers []blocker) {
 		findings[i] = b.finding()
 	}
 	fmt.Fprintln(w, "The migration can't finish until these problems are fixed:")
-	printFindings(w, findings)
+	printFindings(w, findings, map[advice.Command]bool{})
 	fmt.Fprintln(w)
 }
 
@@ -209,14 +216,16 @@ func printDiagnosis(w io.Writer, d health.Diagnosis, blockers []blocker) {
 			shown = append(shown, f.Message)
 		}
 	}
-	findings := slices.DeleteFunc(findingsOf(d), func(f output.Finding) bool { return slices.Contains(shown, f.Text) })
+	findings := slices.DeleteFunc(slices.Concat(findingsOf(d)), func(f output.Finding) bool {
+		return slices.Contains(shown, f.Text)
+	})
 	for i := range findings {
 		if strings.Contains(findings[i].Remedy, advice.Plan(d.Namespace).String()) {
 			// The user is already running this command.
 			findings[i].Remedy = ""
 		}
 	}
-	printFindings(w, findings)
+	printFindings(w, findings, map[advice.Command]bool{})
 	output.PrintText(w, "", d.Summary())
 }
 

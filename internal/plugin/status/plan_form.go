@@ -26,6 +26,7 @@ type planItem struct {
 	Methods         []methodItem    `json:"methods"`
 	Daemons         []plannedDaemon `json:"daemons"`
 	Blockers        []blocker       `json:"blockers"`
+	Warnings        []string        `json:"warnings,omitempty"`
 	Addresses       resolver.Usage  `json:"addresses,omitempty"`
 }
 
@@ -51,7 +52,8 @@ func newPlanItem(p *planned, plan migration.Plan, blockers []blocker) planItem {
 		Class: p.Diagnosis.Class, Cause: p.Diagnosis.Cause(), Reason: plan.Why.Code,
 		Method: plan.Method.Name, EstimateSeconds: int64(plan.Method.Estimate.Seconds()),
 		OSDMethod: plan.OSDs.Name, OSDsDownAtOnce: plan.OSDs.AtOnce,
-		Daemons: []plannedDaemon{}, Blockers: append([]blocker{}, blockers...), Addresses: p.usage,
+		Daemons: []plannedDaemon{}, Blockers: append([]blocker{}, blockers...), Warnings: p.warnings,
+		Addresses: p.usage,
 	}
 	if plan.Next.Daemon.ID != "" {
 		item.NextDaemon = plan.Next.Daemon.Name()

@@ -17,6 +17,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 )
 
 // Command returns the command status.
@@ -48,10 +49,7 @@ func Command(version string) *cobra.Command {
 			return form, cluster.WithRightsAdvice(err)
 		}
 		show := func(form Form) error {
-			for _, note := range form.notes() {
-				output.PrintText(cmd.ErrOrStderr(), "", note)
-			}
-			return form.print(cmd.OutOrStdout(), outputFlags, c.Namespace == "")
+			return form.show(cmd.OutOrStdout(), cmd.ErrOrStderr(), outputFlags, c.Namespace == "")
 		}
 		if *watch {
 			w := watcher{read: read, show: show, errOut: cmd.ErrOrStderr(), interval: watchInterval}
@@ -70,9 +68,13 @@ func Command(version string) *cobra.Command {
 
 // Read returns the status of the selected namespaces and of the webhook.
 func Read(ctx context.Context, c cluster.Connection) (Form, error) {
-	failures, unknown := check.WebhookFailures(ctx, new(check.NewEnv(c)))
+	env := check.NewEnv(c)
+	failures, unknown := check.WebhookFailures(ctx, &env)
 	form, err := ReadNamespace(ctx, c, c.Namespace, failures)
 	form.Warnings = append(form.Warnings, unknown...)
+	if len(form.Daemons) > 0 {
+		form.Warnings = append(form.Warnings, check.Warnings(ctx, &env, mcs.FallbackCheck)...)
+	}
 	return form, err
 }
 
