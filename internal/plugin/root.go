@@ -82,11 +82,13 @@ func Root(version, program string, others ...*cobra.Command) *cobra.Command {
 			}
 		},
 	}
+	probeCommand := probe.Command(version)
+	probeCommand.AddCommand(connect.ProbePeersCommand(version))
 	commands := []*cobra.Command{
 		status.Command(version),
 		check.Command(version),
 		status.PlanCommand(version),
-		probe.Command(version),
+		probeCommand,
 		versionCommand(version),
 		connect.Command(version),
 		connect.DisconnectCommand(version),

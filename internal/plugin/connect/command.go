@@ -31,7 +31,9 @@ type connectOptions struct {
 	givenUp                  []string
 	from, image              string
 	dryRun, skipChecks       bool
-	timeout                  time.Duration
+	// beforeMigration accepts a daemon that answers at its global IP, but doesn't advertise it yet.
+	beforeMigration bool
+	timeout         time.Duration
 }
 
 // Command returns the command connect.
@@ -52,7 +54,8 @@ func Command(version string) *cobra.Command {
 			"that uses the token. When the token of a pool changes, an rbd-mirror daemon is also restarted if all " +
 			"the mons that it started with have since been replaced. Use --dry-run to see the restarts in advance. " +
 			"If it finds nothing to change, nothing is restarted.\n" +
-			"For a pool, the command sets rbd_mirroring_delete_delay to 7 days, unless you have already set it. If " +
+			"For a pool, the command sets rbd_mirroring_delete_delay to 7 days, and ms_connection_idle_timeout to 30 " +
+			"seconds for the mirror daemon's user, unless you have already set these options. If " +
 			"connecting would make Ceph delete a copy whose original is missing from the other cluster, the command " +
 			"stops. To accept the loss of such a copy, name it with --give-up.\n" +
 			"If the volume agent is installed in both clusters, the command also gives each agent a read-only key " +
@@ -70,10 +73,7 @@ func Command(version string) *cobra.Command {
 	}
 	o.AddTo(cmd)
 	f := cmd.Flags()
-	f.StringVarP(&o.namespace, "namespace", "n", "", "namespace of the CephClusters (default: the namespace of each "+
-		"context)")
-	f.StringVar(&o.peerNamespace, "peer-namespace", "", "namespace of the CephCluster in the second cluster, if it's "+
-		"different")
+	o.addNamespaces(cmd)
 	f.StringSliceVar(&o.pools, "pool", nil, "names of CephBlockPools that exist in both clusters")
 	f.StringSliceVar(&o.filesystems, "filesystem", nil, "names of CephFilesystems that exist in both clusters")
 	f.StringVar(&o.from, "from", "", "mirror only from this context; for a file system, this overwrites the files in "+
@@ -82,13 +82,24 @@ func Command(version string) *cobra.Command {
 	f.BoolVar(&o.dryRun, "dry-run", false, "compare the tokens and print what would change, without changing anything")
 	f.BoolVar(&o.skipChecks, "skip-checks", false,
 		"skip the checks and the connection test, for example to renew a token while an OSD is down")
-	f.StringVar(&o.image, "image", "", "image for the probe pods (default: the image of the installed "+
-		"rook-clusterset)")
+	o.addImage(cmd)
 	f.DurationVar(&o.timeout, "timeout", 10*time.Minute, "how long to wait for each step")
 	o.addCompletions(cmd)
 	o.CompleteFlag(cmd, "filesystem", cluster.FilesystemNames)
 	cluster.CompleteWithContexts(cmd, "from")
 	return cmd
+}
+
+func (o *connectOptions) addNamespaces(cmd *cobra.Command) {
+	cmd.Flags().StringVarP(&o.namespace, "namespace", "n", "",
+		"namespace of the CephClusters (default: the namespace of each context)")
+	cmd.Flags().StringVar(&o.peerNamespace, "peer-namespace", "",
+		"namespace of the CephCluster in the second cluster, if it's different")
+}
+
+func (o *connectOptions) addImage(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&o.image, "image", "",
+		"image for the probe pods (default: the image of the installed rook-clusterset)")
 }
 
 // addCompletions completes the flags that connect and disconnect share.

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/internal/cilium"
 	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/check"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster"
@@ -36,10 +37,12 @@ func (o connectOptions) checkBoth(cmd *cobra.Command, first, second site, links 
 	if first.HasOwnAddresses || second.HasOwnAddresses {
 		return o.checkReach(cmd, links)
 	}
-	if err := o.probe(cmd, first, second); err != nil {
-		return output.ErrorAbout(err, first.flags)
+	for _, sites := range [][2]site{{first, second}, {second, first}} {
+		if err := o.probe(cmd, sites[0], sites[1]); err != nil {
+			return output.ErrorAbout(fmt.Errorf("%w. To continue anyway, add --skip-checks", err), sites[0].flags)
+		}
 	}
-	return output.ErrorAbout(o.probe(cmd, second, first), second.flags)
+	return nil
 }
 
 // checkReach tests the connections from the mirror daemons, because a cluster may lack the image of the probe.
@@ -99,6 +102,7 @@ func preventsConnect(r check.Result) bool {
 
 // probe connects to the daemons of the peer from the nodes of the mirror daemons, or from any node if none runs yet.
 func (o connectOptions) probe(cmd *cobra.Command, from, to site) error {
+	warnOfReturnPath(cmd, from, to)
 	form, err := status.ReadNamespace(cmd.Context(), to.connection, to.Namespace, nil)
 	if err != nil {
 		return output.ErrorAbout(fmt.Errorf("%s: %w", to.Name, err), to.flags)
@@ -124,14 +128,16 @@ func (o connectOptions) probe(cmd *cobra.Command, from, to site) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", from.Name, err)
 	}
+	if o.beforeMigration {
+		findings = cephprobe.BeforeMigration(findings)
+	}
 	if slices.ContainsFunc(findings, func(f cephprobe.Finding) bool { return f.Level != cephprobe.LevelOK }) {
 		if err := probe.Print(output.About(cmd.OutOrStdout(), from.flags), findings, &output.Flags{}); err != nil {
 			return err
 		}
 	}
 	if err := probe.Verdict(findings); err != nil {
-		return fmt.Errorf("from %s to %s, %w. Fix the problem above, or add --skip-checks "+
-			"to continue anyway", from.Name, to.Name, err)
+		return fmt.Errorf("from %s to %s, %w", from.Name, to.Name, err)
 	}
 	nodes := sets.New[string]()
 	for _, f := range findings {
@@ -140,4 +146,17 @@ func (o connectOptions) probe(cmd *cobra.Command, from, to site) error {
 	output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s reaches the %d daemons of %s from node %s",
 		from.Name, len(addresses), to.Name, strings.Join(sets.List(nodes), ", ")))
 	return nil
+}
+
+// warnOfReturnPath warns if Cilium keeps the peer from answering the pods of a cluster. The probe would only show that
+// as a timeout. Submariner doesn't depend on Cilium for that, because it translates the addresses itself.
+func warnOfReturnPath(cmd *cobra.Command, from, to site) {
+	// The cilium check reports an error.
+	config, _ := cilium.Read(cmd.Context(), from.Client)
+	if config == nil || !to.snapshot.Cluster.Provider.LacksTunnel {
+		return
+	}
+	if found, isAtRisk := config.ReturnPath(to.member().ranges()); isAtRisk {
+		output.PrintText(cmd.ErrOrStderr(), "WARNING: ", fmt.Sprintf("in %s, %s. %s", from.Name, found.Found, found.Do))
+	}
 }

@@ -22,8 +22,8 @@ func (m Member) ranges() []netip.Prefix {
 	}
 	var addresses []netip.Prefix
 	for _, d := range m.Daemons {
-		if d.AtGlobalIP() {
-			addresses = append(addresses, netip.PrefixFrom(d.Address, d.Address.BitLen()))
+		if ip := d.Export.GlobalIP; ip.IsValid() {
+			addresses = append(addresses, netip.PrefixFrom(ip, ip.BitLen()))
 		}
 	}
 	return addresses

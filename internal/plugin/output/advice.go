@@ -39,8 +39,8 @@ func ConnectionFlags(cmd *cobra.Command) advice.Connection {
 			flags = append(flags, "--"+name+"="+text)
 		}
 	}
-	if cmd.Name() == "connect" {
-		// connect has two clusters.
+	if cmd.Name() == "connect" || cmd.Name() == "peers" {
+		// These commands have two clusters.
 		flags = append(flags, advice.UnknownContext)
 	}
 	return advice.Connection{Flags: flags}

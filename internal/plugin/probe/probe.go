@@ -56,12 +56,15 @@ func Command(version string) *cobra.Command {
 			"cluster that you select with kubectl's usual flags.\n" +
 			"Before a migration, check that the kernel clients on every node will be able to reach the new " +
 			"addresses: probe the cluster's own daemons with --all-nodes, --host-network and --before-migration.\n" +
+			"To test two clusters from each other, use the peers subcommand.\n" +
+			"The probe sends large frames to the daemons, but doesn't test whether large replies arrive.\n" +
 			"The exit code is 0 if all daemons are usable, 1 if at least one isn't, and 2 if the result is unknown.",
 		Example: "  # Save the list of east's daemons and their addresses.\n" +
 			"  " + output.Program + " status --context east -A -o json > east.json\n" +
 			"  # Probe them from a pod in west, in the namespace where rbd-mirror runs.\n" +
 			"  " + output.Program + " probe --context west --in-cluster -n rook-ceph \\\n" +
 			"    --status east.json --global-cidr 242.1.0.0/16",
+		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, addresses []string) error {
 			ranges, err := manager.ParseRanges(flags.globalCIDRs)
 			if err != nil {
