@@ -99,6 +99,7 @@ func TestInstallation(t *testing.T) {
 			"--set 'namespaces={default}' 2>&1")
 		require.Contains(t, said, "namespace rook-ceph is enabled but isn't in the value namespaces")
 	})
+	u.step("Helm doesn't drop a range that is in use", u.keepsRangesInUse)
 	u.step("Helm moves it to the host network", func(t *testing.T) {
 		before := u.webhooks().Generation
 		u.runPages("helm-host-network")
@@ -123,6 +124,38 @@ func TestInstallation(t *testing.T) {
 		u.runPages("helm-namespace")
 		u.requireUninstalled()
 	})
+}
+
+func (u user) keepsRangesInUse(t *testing.T) {
+	if !u.supportsRanges() {
+		t.Log("ranges need Kubernetes and kubectl 1.31")
+		return
+	}
+	// The replicas don't serve this namespace, so its range has no effect on them.
+	u.run("kubectl create namespace other; kubectl label namespace other rook-clusterset.io/enabled=true")
+	defer u.run("kubectl label namespace other rook-clusterset.io/enabled-")
+	for _, c := range []struct {
+		name, inUse, allowed string
+		isRefused            bool
+	}{
+		{"the value is missing", "10.200.1.0/24", "", true},
+		{"another range", "10.200.1.0/24", `"10.201.0.0/16"`, true},
+		{"a part of the range", "10.200.1.0/24", `"10.200.1.0/25"`, true},
+		{"the same range", "10.200.1.0/24", `"10.200.1.0/24"`, false},
+		{"a wider range", "10.200.1.0/24", `"10.99.0.0/16", "10.200.0.0/21"`, false},
+		{"another IPv6 range", "fd00:1::100/120", `"fd00:2::/64"`, true},
+		{"a wider IPv6 range", "fd00:1::100/120", `"fd00:1::/64"`, false},
+	} {
+		u.run("kubectl annotate namespace other --overwrite rook-clusterset.io/cidr=" + c.inUse)
+		said := u.run("helm upgrade rook-clusterset manifests/chart --namespace rook-clusterset --dry-run=server " +
+			"--set 'namespaces={rook-ceph,other}' --set-json 'loadBalancer.cidrs=[" +
+			c.allowed + "]' 2>&1 || true")
+		if c.isRefused {
+			require.Contains(t, said, "namespace other is enabled and has the range "+c.inUse, c.name)
+		} else {
+			require.Contains(t, said, "STATUS: pending-upgrade", c.name)
+		}
+	}
 }
 
 // user copies commands from the documentation into a shell, in a directory with the manifests of the repository.

@@ -70,6 +70,7 @@ the value is missing after `helm upgrade --reuse-values` from a chart that didn'
 {{- fail (printf "namespace %s is enabled but isn't in the value namespaces, so its daemons would lose their global IPs: add it to the value, or first roll it back and remove its label rook-clusterset.io/enabled" .metadata.name) }}
 {{- end }}
 {{- end }}
+{{- include "rook-clusterset.validate-ranges-in-use" . }}
 {{- if and .Values.networkPolicy.enabled (not .Values.networkPolicy.apiServers) }}
 {{- fail "networkPolicy.apiServers is empty, so Rook could not create mons and OSDs: set the ranges from which API servers reach pods" }}
 {{- end }}

@@ -45,6 +45,46 @@
 {{- end }}
 {{- end }}
 
+{{- /* Returns the IP family of a range, followed by its network bits. A range covers another one if its result is a prefix of the other's. */}}
+{{- define "rook-clusterset.range-bits" }}
+{{- $address := first (splitList "/" .) }}
+{{- $bits := "" }}
+{{- if contains ":" $address }}
+{{- $missing := sub 8 (len (compact (splitList ":" $address))) }}
+{{- range compact (splitList ":" (replace "::" (print ":" (repeat (int (max $missing 0)) "0:")) $address)) }}
+{{- $bits = printf "%s%016b" $bits (int (print "0x" .)) }}
+{{- end }}
+{{- else }}
+{{- range splitList "." $address }}
+{{- $bits = printf "%s%08b" $bits (atoi .) }}
+{{- end }}
+{{- end }}
+{{- printf "%d/%s" (len $bits) (trunc (atoi (last (splitList "/" .))) $bits) }}
+{{- end }}
+
+{{- /* `helm template` doesn't see the cluster, so this only stops an installation or an upgrade. */}}
+{{- define "rook-clusterset.validate-ranges-in-use" }}
+{{- range $namespace := ternary list .Values.namespaces (not (empty .Values.fallback.cidrs)) }}
+{{- range (lookup "v1" "Service" $namespace "").items }}
+{{- if eq (dig "labels" "app" "" .metadata) "rook-clusterset-fallback" }}
+{{- fail (printf "the fallback Service %s/%s serves an address that a daemon advertises, but the value fallback.cidrs is empty: set the value again" $namespace .metadata.name) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- range (lookup "v1" "Namespace" "" "").items }}
+{{- $range := dig "annotations" "rook-clusterset.io/cidr" "" .metadata }}
+{{- if and (eq (dig "labels" "rook-clusterset.io/enabled" "" .metadata) "true") (regexMatch "^[0-9a-fA-F.:]+/[0-9]+$" $range) }}
+{{- $isAllowed := false }}
+{{- range $.Values.loadBalancer.cidrs }}
+{{- $isAllowed = or $isAllowed (hasPrefix (include "rook-clusterset.range-bits" .) (include "rook-clusterset.range-bits" $range)) }}
+{{- end }}
+{{- if not $isAllowed }}
+{{- fail (printf "namespace %s is enabled and has the range %s, but the value loadBalancer.cidrs doesn't cover that range, so Rook couldn't replace a mon or add an OSD: add the range to the value. If no daemon uses the range, correct or remove the namespace's annotation rook-clusterset.io/cidr instead" .metadata.name $range) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+
 {{- define "rook-clusterset.validate-load-balancer" }}
 {{- if and (or .Values.loadBalancer.cidrs .Values.fallback.cidrs) (semverCompare "<1.31.0-0" .Capabilities.KubeVersion.Version) }}
 {{- fail "loadBalancer.cidrs and fallback.cidrs need Kubernetes 1.31 or later, because a policy compares addresses with ranges: upgrade Kubernetes, or remove them" }}
