@@ -251,15 +251,18 @@ ROOK_EXAMPLES ?=
 ROOK_IMAGE ?=
 ROOK_PROGRAM ?=
 CSI ?=
+SUBMARINER ?=
 PARTS ?=
 BASELINE ?=
-ROOK := $(foreach name,ROOK_EXAMPLES ROOK_IMAGE ROOK_PROGRAM CSI BASELINE,$(name)="$(abspath $($(name)))")
+# CONTROL=1 makes the submariner part repeat its gateway failover with Ceph's default timeout, which takes 17 minutes.
+CONTROL ?=
+ROOK := $(foreach name,ROOK_EXAMPLES ROOK_IMAGE ROOK_PROGRAM CSI SUBMARINER BASELINE,$(name)="$(abspath $($(name)))")
 
 e2e-rook: PROOF_TIMEOUT := 4h
-e2e-rook: ## Test with the real Rook, CSI driver and Ceph 20 (ROOK_EXAMPLES, ROOK_IMAGE or ROOK_PROGRAM, and CSI)
+e2e-rook: ## Test with the real Rook, CSI driver and Ceph 20 (ROOK_EXAMPLES, ROOK_IMAGE or ROOK_PROGRAM, CSI and SUBMARINER)
 	@$(ROOK) PARTS=$(PARTS) e2e/rook/inputs.sh
-	@$(MAKE) e2e-prepare CEPH=20 PACKAGES="$(GUEST_PACKAGES) jq"
-	$(ROOK) ROOK_CLUSTERSET_PARTS=$(PARTS) $(PROOF) -run '^TestRook$$' ./e2e/rook
+	@$(MAKE) e2e-prepare CEPH=20 PACKAGES="$(GUEST_PACKAGES) jq ipset"
+	$(ROOK) CONTROL=$(CONTROL) ROOK_CLUSTERSET_PARTS=$(PARTS) $(PROOF) -run '^TestRook$$' ./e2e/rook
 
 # The programs of Submariner's Globalnet and Lighthouse agent, and a directory with the CRDs of the same release.
 GLOBALNET ?=

@@ -173,7 +173,7 @@ spec: {storageClassName: mirrored, accessModes: [ReadWriteOnce], resources: {req
 func (p *part) fireAlerts(ctx context.Context, pt rig.Point) {
 	t := p.Terminal(ctx, pt)
 	east := shop{t, "east"}
-	inEast, inWest := startPrometheus(p.East, t), startPrometheus(p.West, t)
+	inEast, inWest := scrapeAgent(p.East, t), scrapeAgent(p.West, t)
 	inWest.waitFor(`rook_clusterset_volume_verification_different{persistentvolumeclaim="data-db-0"} == 0`)
 	require.Empty(pt, rig.Need(inEast.query(`ALERTS{alertstate="firing"}`))(pt), "while all is well")
 
@@ -224,12 +224,12 @@ func (p *part) replacePeerMon(ctx context.Context, pt rig.Point) {
 	eventually(t, knowsMon)
 	killAgent(t, "east")
 	eventually(t, knowsMon)
-	startPrometheus(p.East, t).waitFor(inState("data-db-0", "protected"))
+	scrapeAgent(p.East, t).waitFor(inState("data-db-0", "protected"))
 }
 
 func (p *part) forceStatefulSet(ctx context.Context, pt rig.Point) {
 	t := p.Terminal(ctx, pt)
-	east, west, inWest := shop{t, "east"}, shop{t, "west"}, startPrometheus(p.West, t)
+	east, west, inWest := shop{t, "east"}, shop{t, "west"}, scrapeAgent(p.West, t)
 	// This PVC stays without a copy, because nothing provisions it.
 	t.Run(`sed 's/name: template.*/name: uploads}/; s/: mirrored/: other/; 1,/---/d' clone.yaml | ` +
 		east.script("apply -f -"))
@@ -264,7 +264,7 @@ func (p *part) forceStatefulSet(ctx context.Context, pt rig.Point) {
 
 func (p *part) protectTowardsEast(ctx context.Context, pt rig.Point) {
 	t := p.Terminal(ctx, pt)
-	east, west, inEast := shop{t, "east"}, shop{t, "west"}, startPrometheus(p.East, t)
+	east, west, inEast := shop{t, "east"}, shop{t, "west"}, scrapeAgent(p.East, t)
 	west.kubectl("label pvc/data-db-0 site=west")
 	east.kubectl("label pvc/data-db-0 site=east")
 	t.On(p.routerOf(p.East)).Run("iptables -w -P FORWARD ACCEPT")

@@ -2,7 +2,6 @@ package rook_test
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -17,36 +16,58 @@ import (
 
 const prometheusAddress = "127.0.0.1:9090"
 
-// prometheusConfig takes the address of the agent. Like the ServiceMonitor, it keeps the agent's own labels.
+// prometheusConfig takes the file with the rules and a scrape configuration. Like the ServiceMonitors, it keeps the
+// labels of the metrics.
 const prometheusConfig = `
 global: {scrape_interval: 5s, evaluation_interval: 5s}
 rule_files: [%s]
-scrape_configs:
-  - job_name: agent
-    honor_labels: true
-    static_configs: [{targets: ["%s:8080"], labels: {namespace: rook-ceph}}]
+scrape_configs: [{honor_labels: true, %s}]
 `
 
-// prometheus scrapes the volume agent of one cluster.
+// prometheus scrapes the volume agent or the manager of one cluster.
 type prometheus struct {
 	terminal rig.Terminal
 	cluster  *rig.Cluster
 	programs string
 }
 
-// startPrometheus gives a Prometheus on the node the shipped rules with shorter delays. It ends with the point.
-func startPrometheus(c *rig.Cluster, t rig.Terminal) prometheus {
-	ctx, pt := t.Ctx, t.Pt
-	shipped := string(rig.Need(os.ReadFile(rig.ModuleRoot + "/manifests/agent-monitoring/prometheus-rule.yaml"))(pt))
-	require.Contains(pt, shipped, "> 24 * 3600")
+// scrapeAgent starts a Prometheus with the agent's rules, but shorter delays.
+func scrapeAgent(c *rig.Cluster, t rig.Terminal) prometheus {
+	shipped := t.Read("manifests/agent-monitoring/prometheus-rule.yaml")
+	require.Contains(t.Pt, shipped, "> 24 * 3600")
 	shortened := strings.Replace(shipped, "24 * 3600", "120", 1)
 	shortened = regexp.MustCompile(`for: \w+`).ReplaceAllString(shortened, "for: 15s")
-	var rule struct{ Spec any }
-	require.NoError(pt, yaml.Unmarshal([]byte(shortened), &rule))
-	t.Write("rules.yaml", string(rig.Need(yaml.Marshal(rule.Spec))(pt)))
 	address := t.Run("kubectl --context " + c.ID + " -n rook-ceph get service scraped -o jsonpath={.spec.clusterIP}")
+	p := startPrometheus(c, t, shortened,
+		`job_name: agent, static_configs: [{targets: ["`+address+`:8080"], labels: {namespace: rook-ceph}}]`)
+	p.waitFor("rook_clusterset_agent_last_round_timestamp_seconds > 0")
+	return p
+}
+
+// scrapeManager starts a Prometheus with the manager's rules as they are shipped.
+func scrapeManager(c *rig.Cluster, t rig.Terminal) prometheus {
+	kubectl := "kubectl --context " + c.ID + " -n rook-clusterset "
+	t.Run(kubectl + "apply -f manifests/monitoring/reader.yaml")
+	t.Run(kubectl + "create token rook-clusterset-metrics-reader > metrics-token")
+	t.Run(kubectl + `get secret rook-clusterset-serving-cert -o jsonpath='{.data.ca\.crt}' | base64 -d > metrics-ca`)
+	targets := t.Run(kubectl + `get pods -l app.kubernetes.io/name=rook-clusterset ` +
+		`-o jsonpath='{range .items[*]}"{.status.podIP}:8443",{end}'`)
+	p := startPrometheus(c, t, t.Read("manifests/monitoring/prometheus-rule.yaml"),
+		"job_name: rook-clusterset-metrics, scheme: https, authorization: {credentials_file: metrics-token}, "+
+			"tls_config: {ca_file: metrics-ca, server_name: rook-clusterset-metrics.rook-clusterset.svc}, "+
+			"static_configs: [{targets: ["+targets+"]}]")
+	p.waitFor("rook_clusterset_cluster_state")
+	return p
+}
+
+// startPrometheus runs Prometheus on the node until the point ends, given the manifest of a PrometheusRule.
+func startPrometheus(c *rig.Cluster, t rig.Terminal, manifest, scrapeConfig string) prometheus {
+	ctx, pt := t.Ctx, t.Pt
+	var rule struct{ Spec any }
+	require.NoError(pt, yaml.Unmarshal([]byte(manifest), &rule))
+	t.Write("rules.yaml", string(rig.Need(yaml.Marshal(rule.Spec))(pt)))
 	config := "prometheus-" + c.ID + ".yaml"
-	t.Write(config, fmt.Sprintf(prometheusConfig, "rules.yaml", address))
+	t.Write(config, fmt.Sprintf(prometheusConfig, "rules.yaml", scrapeConfig))
 
 	programs := rig.Need(assets.Prometheus(ctx))(pt)
 	server := c.Node.Command(ctx, filepath.Join(programs, "prometheus"), "--web.listen-address="+prometheusAddress,
@@ -56,9 +77,7 @@ func startPrometheus(c *rig.Cluster, t rig.Terminal) prometheus {
 		_ = server.Process.Kill()
 		_ = server.Wait()
 	})
-	p := prometheus{t, c, programs}
-	p.waitFor("rook_clusterset_agent_last_round_timestamp_seconds > 0")
-	return p
+	return prometheus{t, c, programs}
 }
 
 func (p prometheus) query(expression string) (string, error) {

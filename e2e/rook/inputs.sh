@@ -34,11 +34,19 @@ else
 fi
 
 # Without PARTS, all parts run.
-if [[ ,${PARTS:-tutorial}, =~ ,(tutorial|peers|host-network|migration|nodes|quick-start|verify|agent|rehearsal), ]]; then
+if [[ ,${PARTS:-tutorial}, =~ ,(tutorial|peers|host-network|migration|nodes|quick-start|verify|agent|rehearsal|submariner), ]]; then
 	"$(dirname "${BASH_SOURCE[0]}")/../support/assets/csi.sh" --check "$CSI" "$ROOK_EXAMPLES"
 fi
 if [[ ,${PARTS:-tutorial}, == *,tutorial,* ]] && ! [[ -x $CSI/snapshot-controller && -d $CSI/snapshot-crds ]]; then
 	echo "CSI: for VolumeSnapshots, the part tutorial also needs the program $CSI/snapshot-controller, and the CRDs of" \
 		"the same release in the directory $CSI/snapshot-crds. See docs/testing.md#with-the-real-rook." >&2
 	exit 1
+fi
+if [[ ,${PARTS:-submariner}, == *,submariner,* ]]; then
+	for input in submariner-gateway submariner-route-agent submariner-globalnet lighthouse-agent crds; do
+		[ -x "$SUBMARINER/$input" ] && continue
+		echo "SUBMARINER: the submariner part needs a directory with Submariner's programs and CRDs, but $SUBMARINER/$input" \
+			"is missing. See docs/testing.md#with-the-real-rook." >&2
+		exit 1
+	done
 fi

@@ -38,7 +38,7 @@ func (p *part) quickStartSteps() []rig.Step {
 		rig.NewStep("csi", "each cluster gets a guest, and the CSI driver", p.addGuestsWithDriver),
 		rig.NewStep("app", "an application in east writes to a PVC", p.startMyApp),
 		rig.NewStep("install", "step 1 installs the chart and shows the plans", p.installQuickStart),
-		rig.NewStep("migrate", "step 2 migrates both clusters", p.migrateQuickStart),
+		rig.NewStep("migrate", "step 2 tests the new addresses, and migrates west and then east", p.migrateQuickStart),
 		rig.NewStep("protect", "step 3 mirrors the pool and protects the PVC", p.mirrorQuickStart),
 		rig.NewStep("failover", "step 4 starts the application in west, with all its data", p.failOverQuickStart),
 	}
@@ -83,6 +83,10 @@ func (p *part) installQuickStart(ctx context.Context, pt rig.Point) {
 
 func (p *part) migrateQuickStart(ctx context.Context, pt rig.Point) {
 	t := p.Terminal(ctx, pt)
+	before := daemonRestarts(ctx, pt, p.EastCeph)
+	t.RunPages("quick-start-suspended")
+	pt.Notef("%s", t.RunPages("quick-start-routes"))
+	require.Equal(pt, before, daemonRestarts(ctx, pt, p.EastCeph), "the test doesn't restart anything")
 	// One block waits for both migrations.
 	t.Limit = 2 * process.HangTimeout
 	all := []*rig.CephCluster{p.EastCeph, p.WestCeph}

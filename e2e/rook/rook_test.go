@@ -46,14 +46,16 @@ func TestRook(t *testing.T) {
 		"osds": (*part).osdSteps, "by-hand": (*part).byHandSteps, "host-network": (*part).hostNetworkSteps,
 		"rollback": (*part).rollbackSteps, "nodes": (*part).nodesSteps, "quick-start": (*part).quickStartSteps,
 		"verify": (*part).verifySteps, "agent": (*part).agentSteps, "rehearsal": (*part).rehearsalSteps,
+		"submariner": (*part).submarinerSteps,
 	}
 	all := []string{
 		"mcs", "tutorial", "peers", "host-network", "migration", "nodes", "rollback", "osds", "by-hand", "volumes",
-		"consumer", "quick-start", "verify", "agent", "rehearsal",
+		"consumer", "quick-start", "verify", "agent", "rehearsal", "submariner",
 	}
 	// inputs.sh has the same list.
 	withDriver := []string{
 		"tutorial", "peers", "host-network", "migration", "nodes", "quick-start", "verify", "agent", "rehearsal",
+		"submariner",
 	}
 	selected := all
 	if names := os.Getenv(partsVariable); names != "" {

@@ -15,6 +15,8 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/tools/remotecommand"
+
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/process"
 )
 
 // Command returns a command that runs in the network namespace of the node. Stop kills it.
@@ -22,6 +24,13 @@ func (n *Node) Command(ctx context.Context, program string, args ...string) *exe
 	cmd := exec.CommandContext(ctx, "nsenter", append([]string{"--net=" + n.NetNS, program}, args...)...)
 	cmd.Env = append(os.Environ(), n.environment()...)
 	return cmd
+}
+
+// StartProcess starts a command in the network namespace of the node, with additional variables. Its log is
+// NAME.log in Logs. Stop kills it, but the node doesn't mind if it ends before that.
+func (n *Node) StartProcess(name string, env []string, command ...string) (*process.Process, error) {
+	return process.Start(n.Logs, name, "nsenter", append(n.environment(), env...),
+		append([]string{"--net=" + n.NetNS}, command...)...)
 }
 
 // Kubectl runs kubectl as an administrator, and returns its standard output. Its error contains the standard error.

@@ -134,7 +134,7 @@ func (n *Node) startAPIServer(ctx context.Context) error {
 		"--authorization-mode=Node,RBAC", "--allow-privileged",
 		"--service-account-issuer=https://kubernetes.default.svc",
 		"--service-account-key-file="+pki.Path("sa.key"), "--service-account-signing-key-file="+pki.Path("sa.key"),
-		"--service-cluster-ip-range="+serviceCIDR,
+		"--service-cluster-ip-range="+ServiceCIDR,
 		"--event-ttl=20m",
 	); err != nil {
 		return err

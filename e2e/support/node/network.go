@@ -85,6 +85,12 @@ func (n *Node) networkScript(defaultRoute string) string {
 	return strings.Join(lines, "\n")
 }
 
+// ConfigurePodBridge gives the bridge of the pods its address, which it otherwise only gets with the first pod.
+func (n *Node) ConfigurePodBridge(ctx context.Context) error {
+	return n.runScript(ctx, fmt.Sprintf("ip address replace 10.244.%d.1/24 dev %s; ip link set %[2]s up",
+		n.number, cniDevice))
+}
+
 // MasqueradeRule has the arguments of iptables with which pods leave their cluster with the address of their node.
 // Workers have this rule. The first node only gets it from the caller.
 const MasqueradeRule = "-w -t nat -A POSTROUTING -s " + PodCIDR + " ! -d " + PodCIDR + " -o " + Bridge +

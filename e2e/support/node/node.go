@@ -38,8 +38,9 @@ const keepVariable = "ROOK_CLUSTERSET_KEEP"
 const PodCIDR = "10.244.0.0/16"
 
 const (
-	serviceCIDR = "10.96.0.0/16"
-	// kubernetesIP is the first address of serviceCIDR.
+	// ServiceCIDR is the Service network of each cluster.
+	ServiceCIDR = "10.96.0.0/16"
+	// kubernetesIP is the first address of ServiceCIDR.
 	kubernetesIP = "10.96.0.1"
 )
 

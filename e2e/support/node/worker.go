@@ -18,10 +18,30 @@ const maxWorkers = 4
 // The worker gets the next free address after that of the first node, and the default route that the first node has
 // now. Call this method on the first node, and not concurrently. Stop of the first node also ends its workers.
 func (n *Node) AddWorker(ctx context.Context) (*Node, error) {
+	return n.addWorker(ctx, n.options.Images)
+}
+
+// AddEmptyWorker adds a worker that has no images, and a taint that keeps pods away.
+func (n *Node) AddEmptyWorker(ctx context.Context) (*Node, error) {
+	w, err := n.addWorker(ctx, nil)
+	if err != nil {
+		return nil, err
+	}
+	_, err = n.Kubectl(ctx, nil, "taint", "node", w.Name, "empty:NoSchedule")
+	return w, err
+}
+
+// Unplug cuts a worker off from the network, as if it had died. Call it on the first node.
+func (n *Node) Unplug(ctx context.Context, worker *Node) error {
+	return n.runScript(ctx, "ip link set "+worker.port()+" nomaster")
+}
+
+func (n *Node) addWorker(ctx context.Context, images []string) (*Node, error) {
 	w, err := n.nextWorker("worker")
 	if err != nil {
 		return nil, err
 	}
+	w.options.Images = images
 	if err := n.startWorker(ctx, w); err != nil {
 		return nil, fmt.Errorf("add node %s (set %s to keep its logs): %w", w.Name, keepVariable, err)
 	}

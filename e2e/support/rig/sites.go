@@ -39,6 +39,17 @@ func (p *Rig) StartSite(ctx context.Context, s Site) (*Cluster, error) {
 	return c, nil
 }
 
+// StartPlainSites starts east and west with the node addresses of Sites, and connects them to a router. They have no
+// provider for global IPs yet.
+func (p *Rig) StartPlainSites(ctx context.Context, pt Point) {
+	var err error
+	p.East, p.West, err = Both(func(i int, m Member) (*Cluster, error) {
+		return startNode(ctx, m.ID, p.Paths, node.Options{NodeIP: netip.MustParseAddr(Sites[i].NodeIP)})
+	})
+	require.NoError(pt, err)
+	require.NoError(pt, CreateRouter(ctx, p.Paths.Name(RouterID), p.Clusters()...))
+}
+
 // StartSites starts east and west at the same time.
 func (p *Rig) StartSites(ctx context.Context, pt Point, pair [2]Site) {
 	var err error
