@@ -85,6 +85,7 @@ func TestInstallation(t *testing.T) {
 		u.requireUninstalled()
 	})
 	u.step("check prints the commands that clean up", u.cleansUpAfterUninstallation)
+	u.step("Helm doesn't drop a range that is in use", u.keepsRangesInUse)
 	u.step("Helm upgrades an earlier release", func(*testing.T) {
 		u.label("enabled", nil)
 		u.runReplicasOnceInstalled()
@@ -99,7 +100,6 @@ func TestInstallation(t *testing.T) {
 			"--set 'namespaces={default}' 2>&1")
 		require.Contains(t, said, "namespace rook-ceph is enabled but isn't in the value namespaces")
 	})
-	u.step("Helm doesn't drop a range that is in use", u.keepsRangesInUse)
 	u.step("Helm moves it to the host network", func(t *testing.T) {
 		before := u.webhooks().Generation
 		u.runPages("helm-host-network")
@@ -131,9 +131,11 @@ func (u user) keepsRangesInUse(t *testing.T) {
 		t.Log("ranges need Kubernetes and kubectl 1.31")
 		return
 	}
-	// The replicas don't serve this namespace, so its range has no effect on them.
+	// Nothing is installed at this point, so no policy guards the label, and the range has no effect.
 	u.run("kubectl create namespace other; kubectl label namespace other rook-clusterset.io/enabled=true")
 	defer u.run("kubectl label namespace other rook-clusterset.io/enabled-")
+	const dryRun = "helm upgrade --install rook-clusterset manifests/chart --namespace rook-clusterset " +
+		"--dry-run=server --set 'namespaces={rook-ceph,other}' "
 	for _, c := range []struct {
 		name, inUse, allowed string
 		isRefused            bool
@@ -147,15 +149,19 @@ func (u user) keepsRangesInUse(t *testing.T) {
 		{"a wider IPv6 range", "fd00:1::100/120", `"fd00:1::/64"`, false},
 	} {
 		u.run("kubectl annotate namespace other --overwrite rook-clusterset.io/cidr=" + c.inUse)
-		said := u.run("helm upgrade rook-clusterset manifests/chart --namespace rook-clusterset --dry-run=server " +
-			"--set 'namespaces={rook-ceph,other}' --set-json 'loadBalancer.cidrs=[" +
-			c.allowed + "]' 2>&1 || true")
+		said := u.run(dryRun + "--set-json 'loadBalancer.cidrs=[" + c.allowed + "]' 2>&1 || true")
 		if c.isRefused {
 			require.Contains(t, said, "namespace other is enabled and has the range "+c.inUse, c.name)
 		} else {
-			require.Contains(t, said, "STATUS: pending-upgrade", c.name)
+			require.Contains(t, said, "STATUS: pending-install", c.name)
 		}
 	}
+	u.run(`kubectl annotate namespace other rook-clusterset.io/cidr-
+		kubectl -n other create service clusterip lost --tcp=3300
+		kubectl -n other label service lost --overwrite app=rook-clusterset-fallback`)
+	defer u.run("kubectl -n other delete service lost")
+	require.Contains(t, u.run("! "+dryRun+"2>&1"), "the fallback Service other/lost serves an address")
+	u.run(dryRun + "--set 'fallback.cidrs={242.0.0.0/16}'")
 }
 
 // user copies commands from the documentation into a shell, in a directory with the manifests of the repository.
