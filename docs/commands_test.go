@@ -131,8 +131,7 @@ var unsafeAdvice = map[string]struct {
 	"the label starts a migration": {
 		regexp.MustCompile(`label (ns|namespace) [^\n]*rook-clusterset\.io/enabled=true`),
 		[]string{
-			"README.md", "install.md", "migration.md", "mirror.md", "playground.md",
-			"recovery.md",
+			"quick-start.md", "install.md", "migration.md", "tutorial.md", "playground.md", "recovery.md", "README.md",
 		},
 	},
 	"another group can have a kind with this name, and kubectl then shows nothing": {
@@ -141,13 +140,10 @@ var unsafeAdvice = map[string]struct {
 }
 
 func TestAdviceIsSafeToPaste(t *testing.T) {
-	files, err := filepath.Glob("*.md")
-	require.NoError(t, err)
-	for _, file := range append(files, filepath.Join(root, "README.md"),
-		filepath.Join(root, "manifests", "chart", "templates", "NOTES.txt")) {
+	for _, file := range append(userPages(t), "manifests/chart/templates/NOTES.txt") {
 		for why, advice := range unsafeAdvice {
 			if !slices.Contains(advice.pages, filepath.Base(file)) {
-				require.Empty(t, advice.pattern.FindString(read(t, file)), "%s: %s", file, why)
+				require.Empty(t, advice.pattern.FindString(read(t, filepath.Join(root, file))), "%s: %s", file, why)
 			}
 		}
 	}

@@ -67,7 +67,7 @@ func TestTheReadmeOfTheEndToEndTestsNamesEachSuite(t *testing.T) {
 }
 
 // developerPages are not for users. They can name tests.
-var developerPages = []string{"design.md", "testing.md"}
+var developerPages = []string{"design.md", "reference/testing.md"}
 
 func TestPagesForUsersAreWrittenForUsers(t *testing.T) {
 	unclear := regexp.MustCompile(
@@ -120,13 +120,15 @@ func userPages(t *testing.T) []string {
 	t.Helper()
 	paths := []string{"README.md", "SECURITY.md"}
 	for _, page := range allPages(t) {
-		if name, ok := strings.CutPrefix(page.Path, "docs/"); ok && !strings.Contains(name, "/") &&
+		if name, ok := strings.CutPrefix(page.Path, "docs/"); ok && !isDecision(name) &&
 			!slices.Contains(developerPages, name) {
 			paths = append(paths, page.Path)
 		}
 	}
 	return paths
 }
+
+func isDecision(name string) bool { return path.Dir(name) == "decisions" }
 
 func TestTheDesignLeadsToEachDecision(t *testing.T) {
 	page := read(t, "design.md")
@@ -162,9 +164,9 @@ func TestEveryLinkLeadsSomewhere(t *testing.T) {
 var (
 	// pageURL matches a link to the documentation, written out or built from advice.Docs.
 	pageURL = regexp.MustCompile(`(?:` + regexp.QuoteMeta(advice.Docs) + `|advice\.Docs\s*\+\s*"|%s)` +
-		`([a-z-]+\.md)(?:#([\w-]+))?`)
+		`([a-z/-]+\.md)(?:#([\w-]+))?`)
 	// pagePath matches the path of a page in the repository, unless it is the end of a URL.
-	pagePath = regexp.MustCompile(`(?:^|[^/])docs/([a-z-]+\.md)(?:#([\w-]+))?`)
+	pagePath = regexp.MustCompile(`(?:^|[^/])docs/([a-z/-]+\.md)(?:#([\w-]+))?`)
 	// comment matches a line of Go or YAML that only has a comment.
 	comment = regexp.MustCompile(`(?m)^\s*(//|#).*$`)
 )
@@ -214,7 +216,7 @@ func TestTheIndexLeadsToEachPage(t *testing.T) {
 			for _, link := range page.Links {
 				led[link.Path] = true
 			}
-		} else if name, ok := strings.CutPrefix(page.Path, "docs/"); ok && !strings.Contains(name, "/") {
+		} else if name, ok := strings.CutPrefix(page.Path, "docs/"); ok && !isDecision(name) {
 			named = append(named, name)
 		}
 	}
@@ -251,7 +253,7 @@ var metricRow = regexp.MustCompile("(?m)^\\| `(rook_clusterset_\\w+)`<br>(\\w+) 
 
 func TestPagesNameMetricsThatThereAre(t *testing.T) {
 	var names []string
-	for _, row := range metricRow.FindAllStringSubmatch(read(t, "reference.md"), -1) {
+	for _, row := range metricRow.FindAllStringSubmatch(read(t, "reference/commands.md"), -1) {
 		names = append(names, row[1])
 		if row[2] == "histogram" {
 			names = append(names, row[1]+"_bucket", row[1]+"_sum", row[1]+"_count")
@@ -273,7 +275,7 @@ func TestTheReferenceHasEachLabelAndAnnotation(t *testing.T) {
 		files = append(files, found...)
 	}
 	// The class of a Service and the API version have the form of a label.
-	listed := append(firstColumn(read(t, "reference.md"), nameRow), v1alpha1.RoutedClass,
+	listed := append(firstColumn(read(t, "reference/commands.md"), nameRow), v1alpha1.RoutedClass,
 		v1alpha1.GroupVersion.String())
 	for _, file := range files {
 		for _, match := range ownName.FindAllStringSubmatch(read(t, file), -1) {

@@ -1,5 +1,5 @@
 # The volume agent, generated from manifests/chart by `go generate`. It needs Rook, but not install.yaml.
-# To name other pools, see docs/volume-agent.md.
+# To name other pools, see docs/use/volume-agent.md.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

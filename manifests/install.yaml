@@ -682,7 +682,7 @@ spec:
     subresources: {}
 ---
 # Bind the people who run the commands status, plan, check and version to this role, with a ClusterRoleBinding. It can read no Secret,
-# and change no object of Rook. docs/security.md says what each command needs.
+# and change no object of Rook. docs/reference/security.md says what each command needs.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -812,7 +812,7 @@ rules:
 ---
 # This role applies to the whole cluster, and can't change any object. Its reads aren't limited to Rook's namespaces, so that a namespace
 # that is missing or has lost its RoleBinding can't keep the pods from starting. There are no rights for Secrets: admission receives the
-# only Secret that is corrected. docs/security.md has an overview.
+# only Secret that is corrected. docs/reference/security.md has an overview.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -33,7 +33,7 @@ var (
 )
 
 // runbooks has each directory with rules and a dashboard, and the page that explains its alerts.
-var runbooks = map[string]string{"monitoring": "alerts.md", "agent-monitoring": "volume-monitoring.md"}
+var runbooks = map[string]string{"monitoring": "operate/alerts.md", "agent-monitoring": "use/volume-monitoring.md"}
 
 // alertRules returns the spec of the directory's PrometheusRule, which is a valid rule file, and its alerts.
 func alertRules(t *testing.T, directory string) (text []byte, alerts []map[string]any) {

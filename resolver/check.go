@@ -12,7 +12,7 @@ import (
 
 // Check verifies one requirement of a provider. The check command runs it if a namespace uses that provider.
 type Check struct {
-	// Name identifies the check, and is also the anchor of its section in docs/troubleshooting.md.
+	// Name identifies the check, and is also the anchor of its section in docs/operate/troubleshooting.md.
 	Name string
 	// Before is true if the check can also run before rook-clusterset is installed.
 	Before bool

@@ -6,7 +6,7 @@ body:
     attributes:
       value: >-
         If your mons have lost their quorum, read
-        [Recovery](https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/recovery.md) first.
+        [Recovery](https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/recovery.md) first.
         This issue is public, so do not paste Secrets, Ceph keys or peer tokens.
   - type: textarea
     id: problem

@@ -248,7 +248,7 @@ var (
 		"was skipped in Rook's last update of the OSDs")
 	NoQuorum = define("no_quorum", Migration|Warning|Probed, 0,
 		"isn't being restarted, because the other mons have no quorum at their addresses; see "+
-			advice.Docs+"recovery.md")
+			advice.Docs+"operate/recovery.md")
 	MonHostSpreading = define("mon_host_spreading", Migration, 0,
 		"is waiting until all pods have received the addresses of the other mons")
 	MonMoved          = define("mon_moved", Migration, 0, "is in quorum at its new address")

@@ -27,13 +27,13 @@ var (
 
 // RestoreAddresses is the remedy for daemons that advertise global IPs that Globalnet has released.
 const RestoreAddresses = "Restore the lost addresses, which doesn't restart any daemon " +
-	"(" + advice.Docs + "recovery.md#restore-lost-global-ips)."
+	"(" + advice.Docs + "operate/recovery.md#restore-lost-global-ips)."
 
 const (
 	readRookLog = "Check the Rook operator's log."
-	seeRecovery = "Bring the other mons back. If they are lost, follow " + advice.Docs + "recovery.md."
+	seeRecovery = "Bring the other mons back. If they are lost, follow " + advice.Docs + "operate/recovery.md."
 	renewToken  = "Run connect again for this peer. If it is no longer a peer, remove its record " +
-		"(" + advice.Docs + "connect.md#stale-peer-tokens)."
+		"(" + advice.Docs + "set-up/connect.md#stale-peer-tokens)."
 )
 
 // remedies has each state of a daemon, of a CephCluster and of a migration.
@@ -48,7 +48,7 @@ var remedies = map[Code]remedy{
 	},
 	HostNetwork: {
 		Unhealthy, "Move the daemon off the host network (" +
-			advice.Docs + "requirements.md#networks), or make sure that peers can reach its node.",
+			advice.Docs + "set-up/requirements.md#networks), or make sure that peers can reach its node.",
 	},
 	ExportMissing:   {InProgress, runCheck},
 	ExportPostponed: {InProgress, "Check that Submariner's Globalnet is running. " + RestoreAddresses},
@@ -62,7 +62,7 @@ var remedies = map[Code]remedy{
 	},
 	NamespaceRestricted: {
 		Unhealthy, "Allow namespace NAMESPACE in Submariner's Lighthouse (" +
-			advice.Docs + "messages.md#namespace_restricted).",
+			advice.Docs + "reference/messages.md#namespace_restricted).",
 	},
 	ExportStuck: {
 		Unhealthy, "Install Submariner's version of the ServiceExport CRD, or upgrade Lighthouse. Then restart the " +
@@ -95,15 +95,16 @@ var remedies = map[Code]remedy{
 	},
 	OutsideGlobalCIDR: {
 		Unhealthy, "Check --global-cidr and --cluster-id (" +
-			advice.Docs + "troubleshooting.md#clusterset). If both are correct, fix the object that " +
+			advice.Docs + "operate/troubleshooting.md#clusterset). If both are correct, fix the object that " +
 			"reported the address.",
 	},
 	UsedByAnother: {
 		Unhealthy, "Recreate the export of the daemon that doesn't advertise this address yet " +
-			"(" + advice.Docs + "messages.md#used_by_another_daemon).",
+			"(" + advice.Docs + "reference/messages.md#used_by_another_daemon).",
 	},
 	RangeFull: {
-		Unhealthy, "If the daemon is an OSD, widen the range (" + advice.Docs + "load-balancer.md#grow-the-range).",
+		Unhealthy, "If the daemon is an OSD, widen the range (" +
+			advice.Docs + "set-up/load-balancer.md#grow-the-range).",
 	},
 	LoadBalancerPending: {
 		InProgress,
@@ -111,26 +112,26 @@ var remedies = map[Code]remedy{
 	},
 	LoadBalancerUnsuitable: {
 		Unhealthy, "Check your load balancer's annotations and address pool (" +
-			advice.Docs + "load-balancer.md#delegated). If it can't assign the requested address, " +
+			advice.Docs + "set-up/load-balancer.md#delegated). If it can't assign the requested address, " +
 			"use routed mode.",
 	},
-	ServedByFallback: {Unhealthy, "Repair Submariner or kube-proxy (" + advice.Docs + "fallback.md)."},
+	ServedByFallback: {Unhealthy, "Repair Submariner or kube-proxy (" + advice.Docs + "set-up/fallback.md)."},
 	NoDeployment:     {InProgress, readRookLog},
 	KeepsClusterIP:   {InProgress, runPlan},
 	AddressForeign:   {InProgress, advice.Check(anyNamespace).After("Run check to verify the range of global IPs")},
 	NotStarted: {
 		Unhealthy, "Find out why the pod didn't start, or what is blocking its address " +
-			"(" + advice.Docs + "messages.md#not_started).",
+			"(" + advice.Docs + "reference/messages.md#not_started).",
 	},
 	DaemonUnreachable: {
 		Unhealthy, "Find out which nodes are affected, and look for a firewall rule there " +
-			"(" + advice.Docs + "messages.md#daemon_unreachable). " + runCheck,
+			"(" + advice.Docs + "reference/messages.md#daemon_unreachable). " + runCheck,
 	},
 	NotAdvertised: {InProgress, runPlan},
 	EndpointWrong: {InProgress, runCheck},
 	AddressDrifted: {
 		Unhealthy, "If you use Submariner, restore the old address. Otherwise the mon has to be moved or replaced, " +
-			"which requires a quorum (" + advice.Docs + "recovery.md).",
+			"which requires a quorum (" + advice.Docs + "operate/recovery.md).",
 	},
 	MonReplacing: {Healthy, readRookLog},
 	MonMoving:    {InProgress, runPlan},
@@ -145,33 +146,35 @@ var remedies = map[Code]remedy{
 	},
 	NamespaceDisabled: {
 		Unhealthy, "If Ceph still runs in this namespace, enable the namespace again or finish the rollback " +
-			"(" + advice.Docs + "uninstall.md).",
+			"(" + advice.Docs + "operate/uninstall.md).",
 	},
 	NoRights: {
 		Unhealthy, "Apply the installation of rook-clusterset again, with NAMESPACE among its namespaces " +
-			"(" + advice.Docs + "install.md#name-rooks-namespaces).",
+			"(" + advice.Docs + "set-up/install.md#name-rooks-namespaces).",
 	},
 	WebhookUnserved: {
-		Unhealthy, "Get the rook-clusterset pods running again (" + advice.Docs + "operate.md#no-replica-runs).",
+		Unhealthy, "Get the rook-clusterset pods running again (" +
+			advice.Docs + "operate/operations.md#no-replica-runs).",
 	},
 	ClusterUnknown:  {Unknown, advice.GetClusters().After("Check the namespace and the name")},
 	ClusterDeleting: {InProgress, seeCluster},
 	NetworkUnsupported: {
 		Unhealthy, "Remove the unsupported setting from the CephCluster (" +
-			advice.Docs + "requirements.md#cephcluster).",
+			advice.Docs + "set-up/requirements.md#cephcluster).",
 	},
 	ExternalCluster: {class: Healthy},
 	VersionTooOld:   {Unhealthy, "Upgrade to Rook 1.18.9 and Ceph 17.2.6 or later."},
 	NoServiceExportKind: {
 		Unhealthy, "For the loadbalancer provider, annotate namespace NAMESPACE with a range " +
-			"(" + advice.Docs + "load-balancer.md#enable-it). For the mcs provider, install Submariner.",
+			"(" + advice.Docs + "set-up/load-balancer.md#enable-it). For the mcs provider, install Submariner.",
 	},
 	SettingInvalid: {
 		Unhealthy, "Correct the label or annotation. The migration won't start another step until you do.",
 	},
 	RangeInvalid: {
 		Unhealthy, "Correct the annotation of namespace NAMESPACE, or the ranges that the installation allows " +
-			"(" + advice.Docs + "troubleshooting.md#range). Running daemons keep their addresses in the meantime.",
+			"(" +
+			advice.Docs + "operate/troubleshooting.md#range). Running daemons keep their addresses in the meantime.",
 	},
 	Migrating:      {InProgress, runPlan},
 	RollingBack:    {InProgress, runPlan},
@@ -191,7 +194,8 @@ var remedies = map[Code]remedy{
 	PeerTokenRight:   {class: Healthy},
 	PeerTokenStale: {
 		InProgress, "Check that the Rook operator is running and finishes reconciling. Then look for a leftover " +
-			"Service of a removed mon (" + advice.Docs + "troubleshooting.md#rook-has-left-the-service-of-a-mon).",
+			"Service of a removed mon (" +
+			advice.Docs + "operate/troubleshooting.md#rook-has-left-the-service-of-a-mon).",
 	},
 
 	// States of the tokens that peers have stored.
@@ -199,7 +203,7 @@ var remedies = map[Code]remedy{
 	PeerTokenOutdated: {Unhealthy, renewToken},
 	PeerRecordInvalid: {
 		Unhealthy, "Remove the invalid key from the rook-clusterset-peer-tokens ConfigMap, and run connect again " +
-			"(" + advice.Docs + "connect.md#stale-peer-tokens).",
+			"(" + advice.Docs + "set-up/connect.md#stale-peer-tokens).",
 	},
 
 	// Steps of a migration. An unhealthy step makes the migration stuck at once.
@@ -207,7 +211,7 @@ var remedies = map[Code]remedy{
 	RollbackDone:  {class: Healthy},
 	MigrationIncomplete: {
 		InProgress, "Follow the advice that status prints for each of these daemons " +
-			"(" + advice.Docs + "messages.md#migration_incomplete).",
+			"(" + advice.Docs + "reference/messages.md#migration_incomplete).",
 	},
 	MigrationOff: {
 		InProgress, advice.UnlabelNamespace(anyNamespace, migrateLabel).After("To resume the migration, run"),
@@ -221,7 +225,7 @@ var remedies = map[Code]remedy{
 	StatusOld: {InProgress, "Make sure that the Rook operator and a mgr are running."},
 	OutsideNetwork: {
 		Unhealthy, "Add the range of global IPs to Ceph's public_network (" +
-			advice.Docs + "messages.md#outside_public_network).",
+			advice.Docs + "reference/messages.md#outside_public_network).",
 	},
 	CephUnhealthy: {
 		InProgress, "Run ceph health detail in the Rook toolbox, and fix the problems that it lists.",
@@ -232,17 +236,18 @@ var remedies = map[Code]remedy{
 	MonStopped:      {InProgress, readRookLog},
 	MonReplaced:     {InProgress, runPlan},
 	MonNotReplaced: {
-		Unhealthy, "Look for the cause in the Rook operator's log (" + advice.Docs + "messages.md#mon_not_replaced).",
+		Unhealthy, "Look for the cause in the Rook operator's log (" +
+			advice.Docs + "reference/messages.md#mon_not_replaced).",
 	},
 	MonLeftBehind: {InProgress, "Delete the Deployment and the Service of the mon that Rook has replaced."},
 	MoveImpossible: {
 		Unhealthy, "Remove the obstacle, or have Rook replace the mons instead (" +
-			advice.Docs + "migration.md#select-the-method).",
+			advice.Docs + "set-up/migration.md#select-the-method).",
 	},
 	NewAddressUnreachable: {Unhealthy, "Check that no firewall or NetworkPolicy blocks the address. " + runCheck},
 	AddressUnchecked: {
 		Unknown, "Allow these connections (" +
-			advice.Docs + "migration.md#network-policies). To skip the checks instead, run " +
+			advice.Docs + "set-up/migration.md#network-policies). To skip the checks instead, run " +
 			"rook-clusterset with --connect-to-daemons=false.",
 	},
 	CannotStart: {
@@ -250,7 +255,7 @@ var remedies = map[Code]remedy{
 	},
 	OSDSkipped: {
 		InProgress, "Check that the node of the OSD isn't cordoned, and that spec.storage of the CephCluster still " +
-			"includes it (" + advice.Docs + "messages.md#osd_skipped).",
+			"includes it (" + advice.Docs + "reference/messages.md#osd_skipped).",
 	},
 	NodeAway: {
 		InProgress, "Bring the node back. If it doesn't use any volumes of this cluster, or will reboot before it " +
@@ -270,7 +275,8 @@ var remedies = map[Code]remedy{
 	MonUnreachable:    {Unhealthy, runCheck},
 	MoveUnconfirmed: {
 		Unhealthy, "Check that the rook-clusterset-move-mon MutatingAdmissionPolicy is installed, and that the " +
-			"migration isn't suspended (" + advice.Docs + "migration-internals.md#if-the-monmove-is-lost-or-restored).",
+			"migration isn't suspended (" +
+			advice.Docs + "reference/migration-internals.md#if-the-monmove-is-lost-or-restored).",
 	},
 	DaemonRestarts: {InProgress, runPlan},
 	PodIPRestored:  {InProgress, runPlan},

@@ -11,8 +11,8 @@ const (
 	SettingsKey  = "settings.json"
 )
 
-// ManagerSettings are the flags of the manager that decide what it does with daemons. docs/reference.md explains each
-// flag.
+// ManagerSettings are the flags of the manager that decide what it does with daemons. docs/reference/commands.md
+// explains each flag.
 type ManagerSettings struct {
 	// RookNamespaces are the namespaces that the installation names. They are empty if they are unknown.
 	RookNamespaces []string `json:"rookNamespaces,omitempty"`

@@ -14,8 +14,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/probe"
 )
 
-// TestProbeRecognizesEachFault causes faults between the probe and real daemons. docs/connect.md#test-the-connection
-// explains them.
+// TestProbeRecognizesEachFault causes faults between the probe and real daemons.
+// docs/set-up/connect.md#test-the-connection explains them.
 func TestProbeRecognizesEachFault(t *testing.T) {
 	if os.Getenv(rig.EnableVariable) == "" {
 		t.Skip("needs root and real Ceph: run make e2e, which sets " + rig.EnableVariable)

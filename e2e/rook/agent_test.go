@@ -19,7 +19,7 @@ import (
 //go:embed testdata/stateful-set.yaml
 var statefulSet string
 
-// agentSteps runs the blocks of docs/volume-agent.md with a StatefulSet, and gives the alerts to a real Prometheus.
+// agentSteps runs the blocks of docs/use/volume-agent.md with a StatefulSet, and gives the alerts to a real Prometheus.
 func (p *part) agentSteps() []rig.Step {
 	return []rig.Step{
 		rig.NewStep("clusters", "steps 1 to 4 route the ranges, and install Rook and rook-clusterset",

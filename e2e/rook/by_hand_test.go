@@ -12,7 +12,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rig"
 )
 
-// byHandSteps runs the blocks of docs/recovery.md that take a cluster back to ClusterIPs without rook-clusterset.
+// byHandSteps runs the blocks of docs/operate/recovery.md that take a cluster back to ClusterIPs without
+// rook-clusterset.
 func (p *part) byHandSteps() []rig.Step {
 	return []rig.Step{
 		rig.NewStep("clusters", "east runs, with Rook and rook-clusterset", p.startEast()),

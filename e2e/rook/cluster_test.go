@@ -137,7 +137,7 @@ func daemonRestarts(ctx context.Context, pt rig.Point, c *rig.CephCluster) map[s
 	return restarts
 }
 
-// createVolumesPool creates the pool of docs/external-clients.md, with three copies in the failure domain.
+// createVolumesPool creates the pool of docs/use/external-clients.md, with three copies in the failure domain.
 func createVolumesPool(ctx context.Context, pt rig.Point, c *rig.CephCluster, failureDomain string) {
 	apply(ctx, pt, c, `
 apiVersion: ceph.rook.io/v1

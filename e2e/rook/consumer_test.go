@@ -13,7 +13,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rig"
 )
 
-// consumerSteps follows docs/external-clients.md. The second cluster has the name apps there.
+// consumerSteps follows docs/use/external-clients.md. The second cluster has the name apps there.
 func (p *part) consumerSteps() []rig.Step {
 	return []rig.Step{
 		rig.NewStep("clusters", "east and apps run with Rook, and only east has rook-clusterset",

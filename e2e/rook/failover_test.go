@@ -14,7 +14,7 @@ import (
 // withoutTerminal answers the questions of the commands.
 var withoutTerminal = rig.Edit{Pattern: ` -A\b`, Text: " -A --yes"}
 
-// ofTutorial renames the pool in docs/disaster.md, which uses the name from the quick start.
+// ofTutorial renames the pool in docs/use/disaster.md, which uses the name from the quick start.
 var ofTutorial = rig.Edit{Pattern: "replicapool", Text: "mirrored"}
 
 // swapped exchanges the names of the clusters.

@@ -9,7 +9,7 @@ fail() {
 		  ROOK_EXAMPLES=PATH   the directory deploy/examples of the release, and one of
 		  ROOK_IMAGE=PATH      an archive of its image, as \`docker save\` writes it, with the name that operator.yaml uses
 		  ROOK_PROGRAM=PATH    its static program, which is /usr/local/bin/rook in the image
-		See docs/testing.md#with-the-real-rook.
+		See docs/reference/testing.md#with-the-real-rook.
 	TEXT
 	exit 1
 }
@@ -39,14 +39,14 @@ if [[ ,${PARTS:-tutorial}, =~ ,(tutorial|peers|host-network|migration|nodes|quic
 fi
 if [[ ,${PARTS:-tutorial}, == *,tutorial,* ]] && ! [[ -x $CSI/snapshot-controller && -d $CSI/snapshot-crds ]]; then
 	echo "CSI: for VolumeSnapshots, the part tutorial also needs the program $CSI/snapshot-controller, and the CRDs of" \
-		"the same release in the directory $CSI/snapshot-crds. See docs/testing.md#with-the-real-rook." >&2
+		"the same release in the directory $CSI/snapshot-crds. See docs/reference/testing.md#with-the-real-rook." >&2
 	exit 1
 fi
 if [[ ,${PARTS:-submariner}, == *,submariner,* ]]; then
 	for input in submariner-gateway submariner-route-agent submariner-globalnet lighthouse-agent crds; do
 		[ -x "$SUBMARINER/$input" ] && continue
 		echo "SUBMARINER: the submariner part needs a directory with Submariner's programs and CRDs, but $SUBMARINER/$input" \
-			"is missing. See docs/testing.md#with-the-real-rook." >&2
+			"is missing. See docs/reference/testing.md#with-the-real-rook." >&2
 		exit 1
 	done
 fi

@@ -12,7 +12,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rig"
 )
 
-// filesystem is the CephFilesystem of docs/external-clients.md.
+// filesystem is the CephFilesystem of docs/use/external-clients.md.
 const filesystem = `
 apiVersion: ceph.rook.io/v1
 kind: CephFilesystem

@@ -18,7 +18,7 @@ import (
 //go:embed testdata/postgresql.yaml
 var postgreSQL string
 
-// rehearsalSteps runs the blocks of docs/rehearsal.md and docs/disaster-without-plugin.md with a real database.
+// rehearsalSteps runs the blocks of docs/use/rehearsal.md and docs/use/disaster-without-plugin.md with a real database.
 func (p *part) rehearsalSteps() []rig.Step {
 	return []rig.Step{
 		rig.NewStep("clusters", "steps 1 to 4 route the ranges, and install Rook and rook-clusterset",

@@ -1,5 +1,5 @@
-// Package rook_test tests rook-clusterset with the real Rook operator, the CSI driver and Ceph 20. docs/testing.md
-// describes its parts and the inputs that they need.
+// Package rook_test tests rook-clusterset with the real Rook operator, the CSI driver and Ceph 20.
+// docs/reference/testing.md describes its parts and the inputs that they need.
 package rook_test
 
 import (

@@ -12,7 +12,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rig"
 )
 
-// tutorialSites has the addresses of docs/mirror.md.
+// tutorialSites has the addresses of docs/get-started/tutorial.md.
 var tutorialSites = [2]rig.Site{
 	{ID: "east", NodeIP: "192.168.1.11", CIDR: "10.200.1.0/24"},
 	{ID: "west", NodeIP: "192.168.2.11", CIDR: "10.200.2.0/24"},
@@ -26,7 +26,7 @@ patches:
   - {patch: "- {op: add, path: /spec/failureDomain, value: osd}", target: {kind: CephBlockPool}}
 `
 
-// tutorialSteps runs the blocks of docs/mirror.md, docs/failover.md and docs/disaster.md.
+// tutorialSteps runs the blocks of docs/get-started/tutorial.md, docs/use/failover.md and docs/use/disaster.md.
 func (p *part) tutorialSteps() []rig.Step {
 	return []rig.Step{
 		rig.NewStep("clusters", "steps 1 to 4 route the ranges, and install Rook and rook-clusterset",

@@ -11,7 +11,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rig"
 )
 
-// verifySteps runs the blocks of docs/storage-class.md and docs/verify.md with a pod.
+// verifySteps runs the blocks of docs/set-up/storage-class.md and docs/use/verify.md with a pod.
 func (p *part) verifySteps() []rig.Step {
 	return []rig.Step{
 		rig.NewStep("clusters", "steps 1 to 4 route the ranges, and install Rook and rook-clusterset",

@@ -151,7 +151,7 @@ func newPeer(t *testing.T, name string) *peer {
 	p := &peer{cluster: newCluster(t, shared.World, namespace, false), admin: shared.Plane.Client}
 	root, err := assets.ModuleRoot(t.Context())
 	require.NoError(t, err)
-	page, err := os.ReadFile(filepath.Join(root, "docs", "connect.md"))
+	page, err := os.ReadFile(filepath.Join(root, "docs", "set-up", "connect.md"))
 	require.NoError(t, err)
 	role := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindSubmatch(page)[1]
 	objects := strings.ReplaceAll(peerObjects, "SPEC", "{mirroring: {enabled: true, peers: {secretNames: [north]}}}")

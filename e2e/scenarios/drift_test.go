@@ -52,7 +52,7 @@ func driftHeals(t *testing.T) {
 		c.Ceph.Kill("b")
 		c.label("migrate", nil)
 		c.waitForMigration("no_quorum")
-		require.Contains(t, c.status().Out, "docs/recovery.md")
+		require.Contains(t, c.status().Out, "docs/operate/recovery.md")
 		c.waitForRookStatus()
 		require.Nil(t, c.move())
 		require.Equal(t, templates, c.templates())

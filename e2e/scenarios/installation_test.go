@@ -54,7 +54,7 @@ func TestInstallation(t *testing.T) {
 		u.runPages("create-ceph")
 		u.runPages("global-ips")
 		u.waitForGlobalIPs(3)
-		u.requireDocumentedOutput("docs/mirror.md",
+		u.requireDocumentedOutput("docs/get-started/tutorial.md",
 			u.run("kubectl rook-clusterset check -n rook-ceph; kubectl rook-clusterset status -n rook-ceph"))
 		u.requireDocumentedMetrics()
 	})
@@ -324,7 +324,7 @@ var metric = regexp.MustCompile(`(?m)^# TYPE (rook_clusterset_\w+) `)
 // requireDocumentedMetrics asserts that the reference has each metric of the replicas.
 func (u user) requireDocumentedMetrics() {
 	u.t.Helper()
-	reference, err := os.ReadFile(filepath.Join(u.root, "docs", "reference.md"))
+	reference, err := os.ReadFile(filepath.Join(u.root, "docs", "reference", "commands.md"))
 	require.NoError(u.t, err)
 	names := metric.FindAllStringSubmatch(u.metrics(), -1)
 	require.NotEmpty(u.t, names)

@@ -149,10 +149,10 @@ func loseAndRestoreAddresses(t *testing.T, w *world.World, g globalnet) {
 		require.Equal(t, advertised, c.served())
 		status := c.status()
 		require.Equal(t, 1, status.Code)
-		require.Contains(t, status.Out, "docs/recovery.md#restore-lost-global-ips")
+		require.Contains(t, status.Out, "docs/operate/recovery.md#restore-lost-global-ips")
 		require.Empty(t, c.exports())
 	})
-	c.step("the repair of docs/recovery.md restores all addresses", func(t *testing.T) {
+	c.step("the repair of docs/operate/recovery.md restores all addresses", func(t *testing.T) {
 		u := newUser(c)
 		require.NoError(t, w.Plane.Apply(t.Context(), []byte(submarinerWorkloads)))
 		const nodes = "kubectl -n submariner-operator get daemonset submariner-globalnet " +

@@ -55,7 +55,7 @@ func (c *cluster) commandsNeedNoAdmin(t *testing.T) {
 	}
 	require.Subset(t, []string{"external-ips", "gateway", "cilium", "policies", "certificate", "keep-addresses"},
 		unknown,
-		"docs/security.md lists these checks")
+		"docs/reference/security.md lists these checks")
 	c.command("gather", "--as="+pod, "-f", filepath.Join(t.TempDir(), "report.zip"))
 
 	report, code = c.check(append(args, withoutRights)...)

@@ -51,7 +51,7 @@ func writePages() error {
 	if err != nil {
 		return err
 	}
-	old, err := os.ReadFile("docs/messages.md")
+	old, err := os.ReadFile("docs/reference/messages.md")
 	if err != nil {
 		return err
 	}
@@ -63,7 +63,8 @@ func writePages() error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(write("docs/reference.md", page), write("docs/messages.md", messages), write("docs/api.md", api))
+	return errors.Join(write("docs/reference/commands.md", page), write("docs/reference/messages.md", messages),
+		write("docs/reference/api.md", api))
 }
 
 func write(file, text string) error {

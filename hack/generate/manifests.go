@@ -19,7 +19,7 @@ const (
 	header = "# Generated from manifests/chart by `go generate`. Do not edit."
 	// agentHeader doesn't forbid edits, because users have to name their own pools.
 	agentHeader = "# The volume agent, generated from manifests/chart by `go generate`. It needs Rook, but not " +
-		"install.yaml.\n# To name other pools, see docs/volume-agent.md.\n"
+		"install.yaml.\n# To name other pools, see docs/use/volume-agent.md.\n"
 )
 
 var (

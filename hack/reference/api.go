@@ -14,11 +14,11 @@ import (
 
 const apiIntroduction = "# API reference\n\n<!-- Made from the types in api/v1alpha1 by `go generate`. -->\n\n" +
 	"This page lists the fields of rook-clusterset's custom resources. See [Status](status.md) for how to " +
-	"interpret them, and the\n[reference](reference.md) for labels and annotations. In a field path, `[]` " +
+	"interpret them, and the\n[reference](commands.md) for labels and annotations. In a field path, `[]` " +
 	"stands for any item of a list, and `*` for any\nkey of a map.\n"
 
-// API returns docs/api.md, given the root of the repository. It reads the CRDs that controller-gen makes from api/, so
-// the page shows what the API server validates.
+// API returns docs/reference/api.md, given the root of the repository. It reads the CRDs that controller-gen makes from
+// api/, so the page shows what the API server validates.
 func API(root string) (string, error) {
 	files, err := filepath.Glob(filepath.Join(root, "manifests", "chart", "files", "rook-clusterset.io_*.yaml"))
 	if err != nil {

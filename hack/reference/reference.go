@@ -23,7 +23,7 @@ import (
 
 const domain = "rook-clusterset.io/"
 
-// Page returns docs/reference.md, given the root of the repository.
+// Page returns docs/reference/commands.md, given the root of the repository.
 func Page(root string) (string, error) {
 	s := &source{root: root}
 	var page strings.Builder
@@ -146,9 +146,9 @@ const generated = "<!-- Made from the code by `go generate`, but for the last co
 var reasonRow = regexp.MustCompile("(?m)^\\| <a id=\"([a-z_]+)\"></a>.* \\| ([^|]*) \\|$")
 
 // pageURL matches the URL of a page in a message. The table shows a relative link instead, because a URL can't wrap.
-var pageURL = regexp.MustCompile(regexp.QuoteMeta(advice.Docs) + `([a-z-]+\.md(?:#[\w-]+)?)`)
+var pageURL = regexp.MustCompile(regexp.QuoteMeta(advice.Docs) + `([a-z/-]+\.md(?:#[\w-]+)?)`)
 
-// Messages returns docs/messages.md, given the root of the repository and the current page.
+// Messages returns docs/reference/messages.md, given the root of the repository and the current page.
 func Messages(root, old string) (string, error) {
 	s := &source{root: root}
 	head, _, marked := strings.Cut(old, generated)
@@ -176,7 +176,7 @@ func Messages(root, old string) (string, error) {
 			if code.Class() != "" {
 				fmt.Fprintf(page, "<br>%s", code.Class().Words())
 			}
-			sentence := pageURL.ReplaceAllString(cell(code.Sentence()), "[$1]($1)")
+			sentence := pageURL.ReplaceAllString(cell(code.Sentence()), "[$1](../$1)")
 			fmt.Fprintf(page, " | %s | %s |\n", sentence, why)
 		}
 	}

@@ -27,7 +27,7 @@ INDEX = "README.md"
 # Links to these pages lead to GitHub.
 FOR_DEVELOPERS = ("decisions/", "design.md")
 # The search prefers this page, because its readers have no time.
-URGENT = "disaster.md"
+URGENT = "use/disaster.md"
 
 log = logging.getLogger("mkdocs.hooks")
 parser = MarkdownIt("commonmark").enable(["table", "strikethrough"])
@@ -41,7 +41,7 @@ def on_config(config):
         if line.startswith("## "):
             section = []
             config["nav"].append({line.removeprefix("## "): section})
-        elif row := re.match(r"\| \[([^]]+)\]\(([\w-]+\.md)\)", line):
+        elif row := re.match(r"\| \[([^]]+)\]\(([\w/-]+\.md)\)", line):
             section.append({row[1].strip("*"): row[2]})
     config["nav"] = [entry for entry in config["nav"] if all(entry.values())]
     return config

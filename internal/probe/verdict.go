@@ -10,7 +10,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 )
 
-// Verdict is the result of a conversation. Each has a section in docs/connect.md#test-the-connection.
+// Verdict is the result of a conversation. Each has a section in docs/set-up/connect.md#test-the-connection.
 type Verdict string
 
 // The verdicts.

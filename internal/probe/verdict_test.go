@@ -147,7 +147,7 @@ func TestDaemonWithoutAnAddressIsNotProbed(t *testing.T) {
 }
 
 func TestDocumentationHasEachVerdict(t *testing.T) {
-	page, err := os.ReadFile("../../docs/connect.md")
+	page, err := os.ReadFile("../../docs/set-up/connect.md")
 	require.NoError(t, err)
 	for verdict := range known {
 		require.Contains(t, string(page), "| `"+string(verdict)+"` |")

@@ -41,7 +41,7 @@ func (v *Volume) CheckUnmanaged(ctx context.Context) error {
 	}
 	if manager != "" {
 		return obstacle.Refuse("%s in %s manages it: change that object instead (%s)",
-			manager, v.Cluster.Name, advice.Docs+"volume-replication.md#volumes-that-the-volume-commands-refuse")
+			manager, v.Cluster.Name, advice.Docs+"use/volume-replication.md#volumes-that-the-volume-commands-refuse")
 	}
 	return nil
 }

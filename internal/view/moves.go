@@ -48,7 +48,7 @@ func (v *View) MoveSupport(ctx context.Context) (inventory.MoveSupport, error) {
 			return inventory.MoveSupport{IsTooOld: true, Missing: "Kubernetes 1.36 or later"}, nil
 		case apierrors.IsNotFound(err):
 			support.Missing = kind + " " + v1alpha1.MoveMonName + " (" +
-				advice.Docs + "troubleshooting.md#keep-addresses)"
+				advice.Docs + "operate/troubleshooting.md#keep-addresses)"
 			return support, nil
 		case err != nil && !apierrors.IsForbidden(err):
 			return support, fmt.Errorf("read %s %s: %w", kind, v1alpha1.MoveMonName, err)

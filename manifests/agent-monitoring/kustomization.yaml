@@ -1,4 +1,4 @@
-# The monitoring of the volume agent, see docs/volume-monitoring.md. It needs the CRDs of the Prometheus operator. Apply this directory
+# The monitoring of the volume agent, see docs/use/volume-monitoring.md. It needs the CRDs of the Prometheus operator. Apply this directory
 # with `kubectl apply -k`, or list it in the resources of an overlay.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization

@@ -10,7 +10,7 @@ manager:
   enabled: true
 
 # The volume agent keeps the PVCs of labelled namespaces mirrored to another cluster. It doesn't need global IPs.
-# See https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/volume-agent.md
+# See https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-agent.md
 agent:
   # The mirrored RBD pools, for example [replicapool]. Without a pool, the agent is off.
   pools: []
@@ -75,7 +75,7 @@ imagePullSecrets: []
 replicas: 2
 
 # Do not set a CPU limit, because it would delay API requests. For measurements, see
-# https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/testing.md
+# https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/reference/testing.md
 resources:
   requests:
     cpu: 50m
@@ -119,7 +119,7 @@ loadBalancer:
   # delegated: the load balancer of the cluster serves the addresses.
   mode: routed
   # Only for delegated. Set it to metallb to get the annotation for MetalLB. For another load balancer, set annotations instead.
-  # For examples, see https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/load-balancer.md
+  # For examples, see https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/set-up/load-balancer.md
   preset: ""
   # Only for delegated. The loadBalancerClass of the Services. Without it, the default load balancer of the cluster serves them.
   class: ""
@@ -156,7 +156,7 @@ serviceAccount:
   annotations: {}
 
 # Use this if the control plane cannot reach pods. Each replica then needs its own node.
-# See https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/install.md
+# See https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/set-up/install.md
 hostNetwork: false
 # With hostNetwork, these are ports of the node. The API servers must reach the port webhook.
 ports:
@@ -166,7 +166,7 @@ ports:
 
 # Name of a ConfigMap whose key ca.crt has the CA for client certificates of API servers. If an API server has no such
 # certificate, Rook cannot create mons and OSDs.
-# See https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/security.md
+# See https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/reference/security.md
 webhookClientCA: ""
 
 # Restricts which clients can reach the pods.
@@ -177,7 +177,7 @@ networkPolicy:
 
 # ServiceMonitor, PrometheusRule and dashboard, for the manager and for the volume agent. The first two need the CRDs of the Prometheus
 # operator.
-# See https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md
+# See https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md
 monitoring:
   enabled: false
   # With {enabled: true} or {enabled: false}, one of them is installed or omitted, whatever monitoring.enabled says.

@@ -1,4 +1,4 @@
-# Component for an overlay of the base, see docs/alerts.md. It needs the CRDs of the Prometheus operator.
+# Component for an overlay of the base, see docs/operate/alerts.md. It needs the CRDs of the Prometheus operator.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

@@ -66,7 +66,7 @@ func fallbackOutcome(global []netip.Prefix, options Options, installer advice.In
 	}
 	do := installer.Set(advice.FallbackRanges, resolver.Joined(global))
 	if len(allowed) == 0 {
-		return outcome.Warn("Turn them on, which doesn't restart Ceph ("+advice.Docs+"fallback.md). "+do,
+		return outcome.Warn("Turn them on, which doesn't restart Ceph ("+advice.Docs+"set-up/fallback.md). "+do,
 			"fallback Services are off, so a daemon that loses its global IP is unreachable even inside this cluster")
 	}
 	for _, prefix := range global {

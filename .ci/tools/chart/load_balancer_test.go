@@ -53,7 +53,7 @@ func TestAnnotationsBecomeFlags(t *testing.T) {
 }
 
 func TestChartAcceptsTheDocumentedExamples(t *testing.T) {
-	page, err := os.ReadFile(filepath.Join(chartDir, "../../docs/load-balancer.md"))
+	page, err := os.ReadFile(filepath.Join(chartDir, "../../docs/set-up/load-balancer.md"))
 	require.NoError(t, err)
 	examples := regexp.MustCompile("#### (.+)\n\n```yaml\n([^`]+)```").FindAllStringSubmatch(string(page), -1)
 	require.NotEmpty(t, examples)

@@ -135,7 +135,7 @@ func afterRestart(in method.Input, mon inventory.Daemon, move inventory.Move) (m
 		return notMoved(in, mon, move, pod, "its pod started without the "+v1alpha1.MoveMonName+" container")
 	case !pod.Mover.Since.IsZero() && in.Now.Sub(in.Noted(pod.Mover.Since)) > markedAfter:
 		return wait, reason.Reason{Code: reason.MonWaitsForQuorum, Detail: fmt.Sprintf(
-			"pod %s has been waiting since %s; bring the other mons back, or see "+advice.Docs+"recovery.md",
+			"pod %s has been waiting since %s; bring the other mons back, or see "+advice.Docs+"operate/recovery.md",
 			pod.Name, method.Clock(pod.Mover.Since))}
 	case !pod.Mover.HasEnded && pod.Node == "":
 		return wait, moving(move, "pod "+pod.Name+" is waiting for a node: "+

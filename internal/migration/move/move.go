@@ -141,7 +141,7 @@ func (Method) Outlook(in method.Input, daemons int) method.Outlook {
 			"clients keep working, but a new connection can take about 10s and Ceph reports MON_DOWN. " +
 			"A cluster that uses this one in Rook's external mode can miss a move and keep the old " +
 			"addresses, so correct them there afterwards (" +
-			advice.Docs + "external-clients.md#after-mons-have-moved).",
+			advice.Docs + "use/external-clients.md#after-mons-have-moved).",
 	}
 }
 

@@ -27,7 +27,7 @@ import (
 const AgentCheck = "volume-agent"
 
 const runConnect = "Install the agent in both clusters, and then run the connect command for its pools (" +
-	advice.Docs + "connect.md#keys-for-the-volume-agent)."
+	advice.Docs + "set-up/connect.md#keys-for-the-volume-agent)."
 
 // agents returns the Deployments of the volume agent in one namespace or, for "", next to any CephCluster.
 func (e *Env) agents(ctx context.Context, namespace string) ([]*appsv1.Deployment, error) {
@@ -85,7 +85,7 @@ func checkAgents(ctx context.Context, e *Env) (report Report) {
 		add(outcome.Outcome{}, err)
 	}
 	if unserved != "" {
-		add(outcome.Warn("Install the agent in the namespace of the CephCluster ("+advice.Docs+"volume-agent.md).",
+		add(outcome.Warn("Install the agent in the namespace of the CephCluster ("+advice.Docs+"use/volume-agent.md).",
 			"%s has the label %s=true, but no volume agent is installed to act on it", unserved,
 			v1alpha1.ProtectLabel), nil)
 	}

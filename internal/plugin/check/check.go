@@ -61,7 +61,7 @@ type Env struct {
 
 // Check is one requirement.
 type Check struct {
-	// Name is also the anchor of its section in docs/troubleshooting.md.
+	// Name is also the anchor of its section in docs/operate/troubleshooting.md.
 	Name string
 	// Before is true if the check also applies before the installation.
 	Before bool
@@ -107,7 +107,7 @@ type Result struct {
 type Report []Result
 
 // Page has a section for each check.
-const Page = advice.Docs + "troubleshooting.md"
+const Page = advice.Docs + "operate/troubleshooting.md"
 
 // Run runs all checks at the same time, or those that apply before the installation. The results for the volume agent
 // come last, if the cluster uses it.

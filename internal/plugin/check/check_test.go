@@ -51,7 +51,7 @@ import (
 )
 
 func TestEachCheckHasASectionInItsOrder(t *testing.T) {
-	text, err := os.ReadFile("../../../docs/troubleshooting.md")
+	text, err := os.ReadFile("../../../docs/operate/troubleshooting.md")
 	require.NoError(t, err)
 	var sections, names []string
 	for _, match := range regexp.MustCompile(`(?m)^## (.+)$`).FindAllStringSubmatch(string(text), -1) {

@@ -223,7 +223,7 @@ func checkLabels(ctx context.Context, e *Env) (outcome.Outcome, error) {
 		if len(unverified) > 0 {
 			return outcome.Warn(
 				"Any user can create such a Deployment, so only enable the namespace if you installed Rook there "+
-					"yourself ("+advice.Docs+"troubleshooting.md#labels).",
+					"yourself ("+advice.Docs+"operate/troubleshooting.md#labels).",
 				"these namespaces don't have the %s label, but contain a Deployment that looks like Rook's "+
 					"operator: %s",
 				v1alpha1.EnabledLabel, reason.Shorten(strings.Join(unverified, ", "), reason.MaxDetail)), nil

@@ -24,7 +24,7 @@ import (
 )
 
 // UninstallPage describes the results of Uninstall.
-const UninstallPage = advice.Docs + "uninstall.md"
+const UninstallPage = advice.Docs + "operate/uninstall.md"
 
 // Uninstall returns the state that only rook-clusterset ends, and the daemons that still need it. After the
 // uninstallation, the remedies are the commands that clean up.
@@ -139,7 +139,7 @@ func (r remains) steps(isUninstalled bool) (report Report) {
 	if r.RookMemory.MonRestarts.NeedsFinal {
 		report = append(report, uninstallResult("mon-restarts", outcome.Fail(
 			"Let the migration finish. If you can't, restart each mon except the newest yourself "+
-				"("+advice.Docs+"migration-internals.md#client-ids).",
+				"("+advice.Docs+"reference/migration-internals.md#client-ids).",
 			"mons in namespace %s were replaced, and Ceph can lose writes until the others have restarted",
 			r.Namespace)))
 	}
@@ -226,7 +226,7 @@ func (r remains) dependents(isUninstalled bool) (report Report) {
 	if names := r.atGlobalIPs(); len(names) > 0 {
 		return append(report, uninstallResult("daemons", outcome.Warn(
 			"Move these daemons back to ClusterIPs ("+
-				advice.Docs+"uninstall.md). Until then, keep their ServiceExports and "+
+				advice.Docs+"operate/uninstall.md). Until then, keep their ServiceExports and "+
 				"Services. An MDS or a mgr also needs the rook-clusterset image to start.",
 			"these daemons in namespace %s advertise global IPs: %s", r.Namespace, strings.Join(names, ", "))))
 	}

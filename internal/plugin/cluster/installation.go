@@ -87,7 +87,7 @@ func RequireInstall(ctx context.Context, c Connection) error {
 
 // InstallPage describes each way to install. A command would choose one for the user, and objects that were applied
 // from the manifests make a later `helm install` fail.
-const InstallPage = advice.Docs + "install.md"
+const InstallPage = advice.Docs + "set-up/install.md"
 
 // UnknownVersion is the result of RunningVersion if the images don't tell the version.
 const UnknownVersion = "unknown"

@@ -62,7 +62,7 @@ func (c Connection) explain(s inventory.Snapshot) map[reason.Code]outcome.Outcom
 	if s.IsUnnamed {
 		explained[reason.NoRights] = outcome.Outcome{
 			Do: installer.Set(advice.Namespaces, "a list that also includes "+s.Namespace) +
-				" See " + advice.Docs + "install.md#name-rooks-namespaces.",
+				" See " + advice.Docs + "set-up/install.md#name-rooks-namespaces.",
 		}
 	}
 	areRangesKnown := c.SettingsErr == nil || c.missing

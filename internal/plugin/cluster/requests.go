@@ -66,7 +66,7 @@ func (c trackedClient) Create(ctx context.Context, o client.Object, opts ...clie
 
 // AskForRights is the remedy for a missing right of the user.
 const AskForRights = "Ask an admin to bind you to the ClusterRole rook-clusterset-diagnose (" +
-	advice.Docs + "security.md)."
+	advice.Docs + "reference/security.md)."
 
 // WithRightsAdvice adds the remedy to an error that is due to a missing right of the user.
 func WithRightsAdvice(err error) error {

@@ -265,7 +265,8 @@ func (e keyExchange) apply(ctx context.Context, wait Wait) error {
 		}
 		if isAES256K(key) && !readsAES256K(side.site.CephVersion) {
 			return fmt.Errorf("CephClient %s in %s has a key of the type aes256k, which Ceph %s in %s can't read. "+
-				"Upgrade that Ceph cluster, or change the type of the key ("+advice.Docs+"connect.md#rotate-a-key)",
+				"Upgrade that Ceph cluster, or change the type of the key ("+
+				advice.Docs+"set-up/connect.md#rotate-a-key)",
 				v1alpha1.AgentReaderName, side.other.site.Name, side.site.CephVersion, side.site.Name)
 		}
 		if err := side.writeSecret(ctx, key); err != nil {

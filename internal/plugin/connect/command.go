@@ -20,7 +20,7 @@ import (
 // the faults that we measured.
 const cephFSWarning = "Don't rely on CephFS mirroring for disaster recovery. With Ceph 20.2.4, it reports success " +
 	"for copies that have missing files and wrong data, and Ceph 19 may have some of the same faults. Mounting the " +
-	"peer's file system isn't affected. To protect CephFS PVCs, use VolSync. See " + advice.Docs + "cephfs.md"
+	"peer's file system isn't affected. To protect CephFS PVCs, use VolSync. See " + advice.Docs + "use/cephfs.md"
 
 type connectOptions struct {
 	cluster.TwoContexts
@@ -236,7 +236,7 @@ func verifyAndPrint(cmd *cobra.Command, links []*Link, wait Wait) error {
 			// cephfs-mirror lists a peer before it connects to it.
 			result = "Rook reports that cephfs-mirror has the peer and no failed directory. That doesn't show " +
 				"whether snapshots arrive or whether their contents are correct. See " + advice.Docs +
-				"cephfs.md#mirroring"
+				"use/cephfs.md#mirroring"
 		}
 		output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: %s", l, result))
 		if field := l.ForGit(); field != "" {

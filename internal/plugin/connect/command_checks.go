@@ -52,7 +52,7 @@ func (o connectOptions) checkReach(cmd *cobra.Command, links []*Link) error {
 		if _, isUnreachable := errors.AsType[UnreachableError](err); isUnreachable {
 			return output.Unhealthy(fmt.Errorf("%w. Check the routes and firewalls between the clusters. If these "+
 				"are ClusterIPs or pod IPs, the daemons first need global IPs ("+
-				advice.Docs+"migration.md). To continue anyway, add --skip-checks", err))
+				advice.Docs+"set-up/migration.md). To continue anyway, add --skip-checks", err))
 		}
 		if err != nil {
 			return err

@@ -99,7 +99,7 @@ func peerSecret(
 		output.PrintText(cmd.ErrOrStderr(), "WARNING: ", fmt.Sprintf(
 			"%s already has a token of %s, and Ceph ignores a second one, so the record wasn't updated. Renew the "+
 				"token with connect. If Ceph no longer has the peer, remove the record "+
-				"("+advice.Docs+"connect.md#stale-peer-tokens), and run this command again", peer, what))
+				"("+advice.Docs+"set-up/connect.md#stale-peer-tokens), and run this command again", peer, what))
 		return issued, nil
 	}
 	return issued, issued.Record(cmd.Context(), peer)

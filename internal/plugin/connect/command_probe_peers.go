@@ -74,7 +74,7 @@ func (o connectOptions) probePeers(cmd *cobra.Command, contexts []string) error 
 	}
 	if first == nil {
 		output.PrintText(cmd.OutOrStdout(), "", "The test doesn't cover large replies. If the link has a smaller MTU "+
-			"than the nodes, see "+advice.Docs+"connect.md#large-replies")
+			"than the nodes, see "+advice.Docs+"set-up/connect.md#large-replies")
 	}
 	return first
 }
@@ -85,7 +85,7 @@ func checkServed(name string, s inventory.Snapshot) error {
 	switch {
 	case !s.Enabled:
 		return fmt.Errorf("namespace %s in %s isn't enabled, so it has no global IPs to test. Enable it with a "+
-			"suspended migration, which doesn't restart anything (%smigration.md#test-the-new-addresses-first)",
+			"suspended migration, which doesn't restart anything (%sset-up/migration.md#test-the-new-addresses-first)",
 			s.Namespace, name, advice.Docs)
 	case s.SkipReason().Code != "", !s.Cluster.WantsGlobalIPs():
 		return fmt.Errorf("%s doesn't get global IPs. %s", name, advice.Status(s.Namespace).After("Find out why"))

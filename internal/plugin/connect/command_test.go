@@ -68,7 +68,7 @@ func TestConnectWarnsThatCephFSMirroringLosesData(t *testing.T) {
 			require.Equal(t, 1, strings.Count(printed, "WARNING: Don't rely on CephFS mirroring"), printed)
 			require.Contains(t, printed, "Ceph 20.2.4")
 			require.Contains(t, printed, "use VolSync")
-			require.Contains(t, printed, advice.Docs+"cephfs.md")
+			require.Contains(t, printed, advice.Docs+"use/cephfs.md")
 		})
 	}
 }

@@ -87,7 +87,7 @@ func (s Site) checkGlobalIPs(snapshot inventory.Snapshot, kind Kind) error {
 	}
 	if kind == Filesystem && !slices.Contains(snapshot.Cluster.Settings.Types, rook.MDS) {
 		return fmt.Errorf("the MDS daemons of %s have no global IPs, because namespace %s lacks the label "+
-			"%s=true. Read "+advice.Docs+"cephfs.md before you set it", s.Name, s.Namespace, v1alpha1.CephFSLabel)
+			"%s=true. Read "+advice.Docs+"use/cephfs.md before you set it", s.Name, s.Namespace, v1alpha1.CephFSLabel)
 	}
 	if mon, found := inventory.MonWithoutGlobalIP(snapshot.Daemons); found {
 		return notReady("the token of %s cannot be copied yet, because %s is not at its global IP. The status "+

@@ -203,7 +203,7 @@ func checkKeyType(issued Issued, importer Site) error {
 	remedy := "Upgrade it to 19.2.6, 20.2.4 or later"
 	if issued.Mirror.Kind == Pool {
 		remedy += fmt.Sprintf(". Or set spec.security.cephx.rbdMirrorPeer.keyType to aes in the CephCluster of %s, "+
-			"and rotate that key ("+advice.Docs+"connect.md#what-connect-refuses)", issued.Issuer.Name)
+			"and rotate that key ("+advice.Docs+"set-up/connect.md#what-connect-refuses)", issued.Issuer.Name)
 	}
 	return fmt.Errorf("the token of %s has a key of the type aes256k, which Ceph %s in %s cannot read. %s",
 		issued.Issuer.Name, importer.CephVersion, importer.Name, remedy)

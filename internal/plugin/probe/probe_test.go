@@ -38,7 +38,7 @@ func TestDocumentationShowsTheOutputOfProbe(t *testing.T) {
 	plugintest.CompareText(t, "probe", func(w io.Writer) error {
 		return Print(w, findings, plugintest.OutputFlags(""))
 	})
-	shown, err := pages.Shown("../../..", "docs/connect.md")
+	shown, err := pages.Shown("../../..", "docs/set-up/connect.md")
 	require.NoError(t, err)
 	require.True(t, strings.HasPrefix(out.String(), shown[0]), out.String())
 }

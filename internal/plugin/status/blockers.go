@@ -107,7 +107,7 @@ func installationBlockers(ctx context.Context, c cluster.Connection) (blockers [
 	if state, err := c.ReadInstallation(ctx); err == nil && state.IsUninstalled {
 		return []blocker{{
 			Code: reason.WebhookUnserved, Message: "rook-clusterset isn't installed.",
-			Remedy: "Install it (" + advice.Docs + "install.md).",
+			Remedy: "Install it (" + advice.Docs + "set-up/install.md).",
 		}}
 	}
 	failures, _ := check.WebhookFailures(ctx, new(check.NewEnv(c)))

@@ -25,7 +25,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Form is the status in JSON and YAML. docs/status.md documents the stable fields.
+// Form is the status in JSON and YAML. docs/reference/status.md documents the stable fields.
 type Form struct {
 	APIVersion string      `json:"apiVersion"`
 	Kind       string      `json:"kind"`

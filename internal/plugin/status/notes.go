@@ -62,7 +62,7 @@ func inPlaceNotes(in method.Input) []string {
 		choose := advice.LabelNamespace(in.Namespace, v1alpha1.MonMigrationLabel, other.Name)
 		return []string{
 			choose.After(in.Namespace +
-				": a migration can move the mon in place (" + advice.Docs + "migration.md#move-mons-in-place)"),
+				": a migration can move the mon in place (" + advice.Docs + "set-up/migration.md#move-mons-in-place)"),
 		}
 	}
 	return nil

@@ -110,7 +110,7 @@ func TestStatusReportsADisabledNamespaceWithExports(t *testing.T) {
 	require.NoError(t, c.Update(t.Context(), off))
 	const want = "namespace rook-ceph is disabled but still has exported daemons, whose addresses rook-clusterset no " +
 		"longer maintains (exports: 1). If Ceph still runs in this namespace, enable the namespace again or finish " +
-		"the rollback (" + advice.Docs + "uninstall.md)."
+		"the rollback (" + advice.Docs + "operate/uninstall.md)."
 	for _, asked := range []string{"", "rook-ceph"} {
 		form := statusOf(t, c, asked)
 		require.Equal(t, []string{want}, form.Problems)

@@ -81,5 +81,5 @@ func describeUnsafeClass(class string, sides []*side) string {
 		}
 	}
 	return strings.Join(append(sentences, "You can add the missing settings to those that the volumes have, without "+
-		"copying their data ("+advice.Docs+"storage-class.md#convert-an-existing-volume)."), " ")
+		"copying their data ("+advice.Docs+"set-up/storage-class.md#convert-an-existing-volume)."), " ")
 }

@@ -29,7 +29,7 @@ func rehearseCommand() *cobra.Command {
 			"clone of the copy in TO, and the command shows the time of its data. The application in FROM keeps " +
 			"running, and so does the mirroring.\n" +
 			"The namespace has to exist. An application that you start there has real data, so it may send real " +
-			"mail or write to real backups. Keep it from doing so first: see " + advice.Docs + "rehearsal.md\n" +
+			"mail or write to real backups. Keep it from doing so first: see " + advice.Docs + "use/rehearsal.md\n" +
 			"The command needs Ceph 19 or later in TO. Run volume end-rehearsal when you have finished.",
 		Example: "  " + output.Program + " volume rehearse east west -n shop --all --into shop-rehearsal",
 	}

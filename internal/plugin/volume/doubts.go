@@ -23,7 +23,7 @@ import (
 // maxTimeSpread is how far the snapshots of one schedule can be apart. The mgr takes ten of them at a time.
 const maxTimeSpread = 5 * time.Second
 
-const severalVolumesPage = advice.Docs + "failover.md#applications-with-several-volumes"
+const severalVolumesPage = advice.Docs + "use/failover.md#applications-with-several-volumes"
 
 // warnOfSharedPods warns once if a pod uses several of the volumes. Each image is transferred by itself, so their
 // copies can be a whole interval apart.
@@ -135,7 +135,7 @@ func warnOfUserIDs[V member](ctx context.Context, r *runner, volumes []V) {
 			r.announce("Warning: the pods in namespace %s run as different users in %s and %s, so they may not be "+
 				"able to open their files after a failover. Copy these annotations of the namespace to the standby "+
 				"cluster: %s (%s).", name, v.from.cluster.Name, v.to.cluster.Name, strings.Join(keys, ", "),
-				advice.Docs+"openshift.md#user-ids-after-a-failover")
+				advice.Docs+"set-up/openshift.md#user-ids-after-a-failover")
 		}
 	}
 }

@@ -71,7 +71,7 @@ func (o Options) Failover(ctx context.Context, from, to Cluster) Report {
 	if ctx.Err() == nil && seemsDown(report.Err(), from.Name) {
 		report.Errors = append(report.Errors, fmt.Errorf("a planned failover needs both clusters, and %[1]s doesn't "+
 			"answer. If %[1]s is down, add --force, which loses the writes that haven't reached %[2]s (%[3]s)",
-			from.Name, to.Name, advice.Docs+"disaster.md"))
+			from.Name, to.Name, advice.Docs+"use/disaster.md"))
 	} else if ctx.Err() == nil && seemsDown(report.Err(), to.Name) {
 		report.Errors = append(report.Errors, fmt.Errorf("a planned failover needs both clusters, and %[2]s doesn't "+
 			"answer. The cluster that takes over comes second, so if %[2]s is down and %[1]s should take over, run "+

@@ -9,7 +9,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
-const trashPage = advice.Docs + "failover.md#recover-a-deleted-image"
+const trashPage = advice.Docs + "use/failover.md#recover-a-deleted-image"
 
 // pool returns the pool of the image.
 func (s *side) pool() rbd.Pool {

@@ -378,7 +378,7 @@ func (l *lock) removeExpired(entries map[string]string) error {
 			return heldError{obstacle.Refuse("another command was changing the same volumes in %s a moment ago (%s, "+
 				"since %s). Check with that person first, or break the lock (%s)",
 				l.cluster.Name, reason.Foreign(other.Holder), other.Since.Format(time.RFC3339),
-				advice.Docs+"failover.md#one-command-at-a-time"), other.Images}
+				advice.Docs+"use/failover.md#one-command-at-a-time"), other.Images}
 		}
 	}
 	conflicts := l.conflicts(entries)

@@ -10,7 +10,7 @@ import (
 
 // This file has the writes with which a forced failover recovers a half-copied image. force.go explains their order.
 
-const secondImagePage = advice.Docs + "disaster-special-cases.md#if-the-command-keeps-a-second-image"
+const secondImagePage = advice.Docs + "use/disaster-special-cases.md#if-the-command-keeps-a-second-image"
 
 // save keeps the snapshots that a recovery needs in images of their own, unless an earlier run has done so.
 func (r *runner) save(ctx context.Context, s *side, recovery rbd.Recovery) error {

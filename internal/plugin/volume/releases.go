@@ -30,7 +30,7 @@ func (r *runner) warnOfUntestedReleases(ctx context.Context, a, b *inventory) {
 				r.announce("Warning: %s runs Ceph %d, and these commands haven't been tested with that release. They "+
 					"depend on internal objects of RBD, so try a planned and a forced failover with a test volume "+
 					"before you rely on them (%s).",
-					s.cluster.Name, release, advice.Docs+"failover.md#what-has-been-tested")
+					s.cluster.Name, release, advice.Docs+"use/failover.md#what-has-been-tested")
 			}
 		}
 	}

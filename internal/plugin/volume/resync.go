@@ -184,7 +184,7 @@ func checkSpace(replacements []*replacement, unfinished map[string]int64) error 
 			return obstacle.Refuse("the new copies need at least %s in %s, including those of unfinished resyncs, and "+
 				"pool %s has only %s free. Nothing was discarded (%s)", formatBytes(needed[cluster]), x.to.cluster.Name,
 				x.old.DataPool, formatBytes(x.old.Available),
-				advice.Docs+"disaster-special-cases.md#if-the-pool-is-too-small")
+				advice.Docs+"use/disaster-special-cases.md#if-the-pool-is-too-small")
 		}
 	}
 	return nil

@@ -76,7 +76,7 @@ func (l location) hasPool() bool {
 // plainName matches a name that the rbd program takes neither for a flag nor for a path.
 var plainName = regexp.MustCompile(`^\w[\w.-]*$`)
 
-const replicationPage = advice.Docs + "volume-replication.md"
+const replicationPage = advice.Docs + "use/volume-replication.md"
 
 // locate returns the location of a PersistentVolume's image, or a refusal if the commands don't handle the volume.
 func locate(pv *corev1.PersistentVolume) (location, error) {
@@ -84,7 +84,7 @@ func locate(pv *corev1.PersistentVolume) (location, error) {
 	switch {
 	case csi != nil && strings.HasSuffix(csi.Driver, "cephfs.csi.ceph.com"):
 		return location{}, obstacle.Refuse("it is a CephFS volume, which these commands can't protect. Use VolSync "+
-			"for it (%s)", advice.Docs+"cephfs.md#cephfs-pvcs")
+			"for it (%s)", advice.Docs+"use/cephfs.md#cephfs-pvcs")
 	case csi == nil || !strings.HasSuffix(csi.Driver, pvc.RBDDriver):
 		return location{}, obstacle.Refuse("it isn't an RBD volume of ceph-csi")
 	}

@@ -16,7 +16,7 @@ import (
 
 // BenchmarkLargeVolume measures verify and the downtime of a planned failover, for a volume with 4 GiB of data of which
 // 64 MiB change just before the application stops. The CPU time is that of all processes in both Ceph clusters, which
-// keep their data in memory. docs/testing.md has the command and the results.
+// keep their data in memory. docs/reference/testing.md has the command and the results.
 func BenchmarkLargeVolume(b *testing.B) {
 	release := os.Getenv("ROOK_CLUSTERSET_CEPH")
 	if len(strings.Fields(release)) != 1 {

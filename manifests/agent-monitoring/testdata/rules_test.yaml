@@ -44,7 +44,7 @@ tests:
             exp_annotations: &VolumeNotProtected
               summary: A PVC that should be protected isn't
               description: PVC shop/data may not survive the loss of its cluster. Its Events and `kubectl rook-clusterset volume status` show why.
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/volume-monitoring.md#volumenotprotected
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumenotprotected
       - {alertname: VolumeNotProtected, eval_time: 30m, exp_alerts: []}
 
   - name: changes between bad states don't reset the timer
@@ -122,7 +122,7 @@ tests:
             exp_annotations: &VolumeCopyTooOld
               summary: The copy of a PVC is too old
               description: The copy of PVC shop/data is more than three snapshot intervals old, so a disaster would lose more data than planned.
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/volume-monitoring.md#volumecopytooold
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumecopytooold
       - alertname: VolumeCopyTooOld
         eval_time: 1h
         exp_alerts:
@@ -176,7 +176,7 @@ tests:
             exp_annotations: &VolumeCopyDiffers
               summary: The copy of a PVC has wrong data
               description: The last verification found that the copy of PVC shop/data differs from the original. Repair it while both clusters work.
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/volume-monitoring.md#volumecopydiffers
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumecopydiffers
       - alertname: VolumeVerificationOverdue
         eval_time: 91m
         exp_alerts:
@@ -184,7 +184,7 @@ tests:
             exp_annotations: &VolumeVerificationOverdue
               summary: The verification of a copy is overdue
               description: The copy of PVC shop/data was due to be verified more than a day ago, so damage to it could go unnoticed.
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/volume-monitoring.md#volumeverificationoverdue
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumeverificationoverdue
       - alertname: VolumeNotProtected
         eval_time: 94m
         exp_alerts:
@@ -273,7 +273,7 @@ tests:
             exp_annotations: &VolumeAgentMissing
               summary: The volume agent isn't working
               description: The volume agent isn't running, can't be scraped, or has stopped completing its rounds. Ceph keeps mirroring, but new PVCs aren't protected, and the other volume alerts of this cluster can't be trusted.
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/volume-monitoring.md#volumeagentmissing
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumeagentmissing
 
   - name: the agent's rounds stop
     interval: 1m

@@ -1,4 +1,4 @@
-# docs/volume-monitoring.md has the runbook of each alert. The rules expect the metrics of one cluster.
+# docs/use/volume-monitoring.md has the runbook of each alert. The rules expect the metrics of one cluster.
 #
 # An agent has no volume metrics while it is down, or before its first round. So that this neither resolves an alert nor resets its timer,
 # each rule about a PVC ends with a term that keeps its current alerts until an agent reports again. The rules also drop the labels of the
@@ -38,7 +38,7 @@ spec:
             description: >-
               PVC {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.persistentvolumeclaim }} may not survive the loss of
               its cluster. Its Events and `kubectl rook-clusterset volume status` show why.
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/volume-monitoring.md#volumenotprotected
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumenotprotected
         - alert: VolumeCopyTooOld
           expr: |
             group by (namespace, exported_namespace, persistentvolumeclaim) (
@@ -53,7 +53,7 @@ spec:
             description: >-
               The copy of PVC {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.persistentvolumeclaim }} is more than three
               snapshot intervals old, so a disaster would lose more data than planned.
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/volume-monitoring.md#volumecopytooold
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumecopytooold
         - alert: VolumeCopyDiffers
           # A released volume isn't verified again, so its alert would never resolve. Another volume may also have taken its PVC's name.
           expr: |
@@ -71,7 +71,7 @@ spec:
               The last verification found that the copy of PVC
               {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.persistentvolumeclaim }} differs from the original. Repair it
               while both clusters work.
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/volume-monitoring.md#volumecopydiffers
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumecopydiffers
         - alert: VolumeVerificationOverdue
           expr: |
             group by (namespace, exported_namespace, persistentvolumeclaim) (
@@ -86,7 +86,7 @@ spec:
             description: >-
               The copy of PVC {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.persistentvolumeclaim }} was due to be
               verified more than a day ago, so damage to it could go unnoticed.
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/volume-monitoring.md#volumeverificationoverdue
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumeverificationoverdue
         - alert: VolumeAgentMissing
           expr: absent(time() - rook_clusterset_agent_last_round_timestamp_seconds < 5 * 60)
           for: 5m
@@ -96,4 +96,4 @@ spec:
             description: >-
               The volume agent isn't running, can't be scraped, or has stopped completing its rounds. Ceph keeps mirroring, but new PVCs
               aren't protected, and the other volume alerts of this cluster can't be trusted.
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/volume-monitoring.md#volumeagentmissing
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumeagentmissing

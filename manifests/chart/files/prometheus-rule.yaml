@@ -1,4 +1,4 @@
-# docs/alerts.md has the runbook of each alert. Critical alerts mean that a daemon cannot be reached, or that Rook cannot create one.
+# docs/operate/alerts.md has the runbook of each alert. Critical alerts mean that a daemon cannot be reached, or that Rook cannot create one.
 #
 # The label class of a state says whether it needs an admin. An alert is omitted with "unless" if another one has the same cause.
 # The Prometheus of OpenShift gives each series the namespace of the pod, and has the namespace of Ceph in exported_namespace.
@@ -18,7 +18,7 @@ spec:
           annotations:
             summary: No replica of rook-clusterset is available
             description: If none runs, Rook cannot create mons and OSDs. Without the policy rook-clusterset-keep-addresses, it cannot update them either. Running daemons are not affected.
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetdown
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetdown
         - alert: RookClustersetWebhookUnreachable
           # With the range, the alert also fires if only some calls fail. It also fires if no heartbeat has a result, because an outage would then go unnoticed.
           expr: >-
@@ -31,7 +31,7 @@ spec:
             description: >-
               Unless only the heartbeat is blocked, Rook cannot create mons and OSDs, or creates them without global IPs. Running daemons are not affected.
               Run `kubectl rook-clusterset check`.
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetwebhookunreachable
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetwebhookunreachable
         - alert: RookClustersetNoLeader
           expr: sum(leader_election_master_status{name="rook-clusterset-exporter"}) == 0
           for: 5m
@@ -39,7 +39,7 @@ spec:
           annotations:
             summary: No replica of rook-clusterset is the leader
             description: New mons are not exported, so Rook cannot create them. Migration and cleanup stop. Running daemons are not affected.
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetnoleader
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetnoleader
         - alert: RookClustersetCertificateExpires
           # cert-manager renews the certificate 30 days before it expires.
           expr: min(rook_clusterset_certificate_expiry_timestamp_seconds) - time() < 14 * 86400
@@ -48,7 +48,7 @@ spec:
           annotations:
             summary: The certificate of rook-clusterset expires in less than two weeks
             description: After that, the API server cannot call the webhook, and Rook cannot create mons and OSDs. Without the policy rook-clusterset-keep-addresses, it cannot update them either.
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetcertificateexpires
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetcertificateexpires
     - name: rook-clusterset-daemons
       rules:
         - alert: RookClustersetMonDrifted
@@ -58,7 +58,7 @@ spec:
           annotations:
             summary: A mon advertises another global IP than its ServiceExport has
             description: 'Peers cannot reach {{ $labels.daemon }} in {{ or $labels.exported_namespace $labels.namespace }}, or reach another daemon at its address.'
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetmondrifted
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmondrifted
         - alert: RookClustersetMonsUnreachable
           expr: >-
             max by (namespace, exported_namespace, cluster, state) (rook_clusterset_cluster_state{state="quorum_endangered"})
@@ -73,7 +73,7 @@ spec:
               CephCluster {{ $labels.cluster }} in {{ or $labels.exported_namespace $labels.namespace }}:
               {{ if eq $labels.state "quorum_endangered" }}the mons can lose their quorum
               {{- else }}peers cannot use the mons, which still have their quorum{{ end }}.
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetmonsunreachable
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmonsunreachable
         - alert: RookClustersetDaemonsUnhealthy
           # There is one alert for a namespace, because one cause often concerns many daemons, and their states can alternate.
           expr: >-
@@ -88,7 +88,7 @@ spec:
             description: >-
               Unhealthy daemons in {{ or $labels.exported_namespace $labels.namespace }}: {{ $value }}. Peers may be unable to reach them.
               Run `kubectl rook-clusterset status -n {{ or $labels.exported_namespace $labels.namespace }}`.
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetdaemonsunhealthy
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetdaemonsunhealthy
         - alert: RookClustersetClusterUnhealthy
           # The excluded states have alerts of their own.
           expr: >-
@@ -101,7 +101,7 @@ spec:
             description: >-
               {{ $labels.cluster }} in {{ or $labels.exported_namespace $labels.namespace }}: {{ $labels.state }}.
               Run `kubectl rook-clusterset status -n {{ or $labels.exported_namespace $labels.namespace }}`.
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetclusterunhealthy
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetclusterunhealthy
         - alert: RookClustersetPeerTokenOutdated
           expr: >-
             max by (namespace, exported_namespace, cluster, reason)
@@ -114,7 +114,7 @@ spec:
               A token of {{ $labels.cluster }} in {{ or $labels.exported_namespace $labels.namespace }}
               has an old key, or at most one mon that still exists.
               Mirroring can stop when the mirror daemon of the peer restarts. Run `kubectl rook-clusterset connect` again.
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetpeertokenoutdated
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetpeertokenoutdated
         - alert: RookClustersetExportsInDisabledNamespace
           expr: max by (namespace, exported_namespace) (rook_clusterset_exports_in_disabled_namespace) > 0
           for: 1h
@@ -122,7 +122,7 @@ spec:
           annotations:
             summary: Mons or OSDs are exported in a disabled namespace
             description: '{{ or $labels.exported_namespace $labels.namespace }} has {{ $value }} ServiceExports. The addresses of their daemons are no longer updated.'
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetexportsindisablednamespace
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetexportsindisablednamespace
         - alert: RookClustersetMigrationStuck
           expr: >-
             max by (namespace, exported_namespace, cluster) (rook_clusterset_cluster_state{class="unhealthy",state="migration_stuck"})
@@ -136,7 +136,7 @@ spec:
             description: >-
               The migration or rollback of {{ $labels.cluster }} in {{ or $labels.exported_namespace $labels.namespace }} is stuck.
               Run `kubectl rook-clusterset status -n {{ or $labels.exported_namespace $labels.namespace }}`.
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetmigrationstuck
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmigrationstuck
         - alert: RookClustersetMonMoveStuck
           # The reason is no label, because a move can alternate between these.
           expr: >-
@@ -147,7 +147,7 @@ spec:
           annotations:
             summary: A mon cannot move to its new address
             description: 'A mon of {{ $labels.cluster }} in {{ or $labels.exported_namespace $labels.namespace }} can be down or unreachable. Run `kubectl rook-clusterset status -n {{ or $labels.exported_namespace $labels.namespace }}`.'
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetmonmovestuck
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmonmovestuck
     - name: rook-clusterset-admission
       rules:
         - alert: RookClustersetRookBlocked
@@ -160,7 +160,7 @@ spec:
             description: >-
               Rook can't repair or grow CephCluster {{ $labels.cluster }} in {{ or $labels.exported_namespace $labels.namespace }}.
               Run `kubectl rook-clusterset status -n {{ or $labels.exported_namespace $labels.namespace }}` to see the cause.
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetrookblocked
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetrookblocked
         - alert: RookClustersetDaemonsRejected
           # The excluded reasons concern one replica or client and not the daemon, are part of creating a cluster, or have an alert of their own.
           # One burst of too_many_held is normal.
@@ -175,11 +175,11 @@ spec:
           annotations:
             summary: Rook cannot create a mon or OSD
             description: 'The webhook repeatedly rejects new mons or OSDs: {{ $labels.reason }}.'
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetdaemonsrejected
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetdaemonsrejected
         - alert: RookClustersetInternalError
           expr: sum by (object) (increase(rook_clusterset_admissions_total{reason="internal_fault"}[15m])) > 0
           labels: {severity: warning}
           annotations:
             summary: rook-clusterset had an internal error during admission
             description: 'An object ({{ $labels.object }}) was stored without changes, or was rejected.'
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetinternalerror
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetinternalerror

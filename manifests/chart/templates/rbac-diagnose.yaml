@@ -1,6 +1,6 @@
 {{- if include "rook-clusterset.manager" . }}
 # Bind the people who run the commands status, plan, check and version to this role, with a ClusterRoleBinding. It can read no Secret,
-# and change no object of Rook. docs/security.md says what each command needs.
+# and change no object of Rook. docs/reference/security.md says what each command needs.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

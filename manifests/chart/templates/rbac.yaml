@@ -1,7 +1,7 @@
 {{- if include "rook-clusterset.manager" . }}
 # This role applies to the whole cluster, and can't change any object. Its reads aren't limited to Rook's namespaces, so that a namespace
 # that is missing or has lost its RoleBinding can't keep the pods from starting. There are no rights for Secrets: admission receives the
-# only Secret that is corrected. docs/security.md has an overview.
+# only Secret that is corrected. docs/reference/security.md has an overview.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

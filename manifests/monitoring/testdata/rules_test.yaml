@@ -40,7 +40,7 @@ tests:
             exp_annotations:
               summary: No replica of rook-clusterset is available
               description: If none runs, Rook cannot create mons and OSDs. Without the policy rook-clusterset-keep-addresses, it cannot update them either. Running daemons are not affected.
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetdown
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetdown
 
   - name: the API server cannot call the webhook for a moment, then never, then every other time
     interval: 1m
@@ -57,7 +57,7 @@ tests:
             exp_annotations:
               summary: The heartbeat doesn't reach the webhook of rook-clusterset
               description: 'Unless only the heartbeat is blocked, Rook cannot create mons and OSDs, or creates them without global IPs. Running daemons are not affected. Run `kubectl rook-clusterset check`.'
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetwebhookunreachable
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetwebhookunreachable
       - alertname: RookClustersetWebhookUnreachable
         eval_time: 38m
         exp_alerts:
@@ -65,7 +65,7 @@ tests:
             exp_annotations:
               summary: The heartbeat doesn't reach the webhook of rook-clusterset
               description: 'Unless only the heartbeat is blocked, Rook cannot create mons and OSDs, or creates them without global IPs. Running daemons are not affected. Run `kubectl rook-clusterset check`.'
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetwebhookunreachable
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetwebhookunreachable
       - {alertname: RookClustersetWebhookUnreachable, eval_time: 45m, exp_alerts: []}
 
   - name: the API server denies the heartbeat
@@ -102,7 +102,7 @@ tests:
             exp_annotations:
               summary: No replica of rook-clusterset is the leader
               description: New mons are not exported, so Rook cannot create them. Migration and cleanup stop. Running daemons are not affected.
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetnoleader
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetnoleader
 
   - name: one of two certificates expires in two weeks
     interval: 5m
@@ -118,7 +118,7 @@ tests:
             exp_annotations:
               summary: The certificate of rook-clusterset expires in less than two weeks
               description: After that, the API server cannot call the webhook, and Rook cannot create mons and OSDs. Without the policy rook-clusterset-keep-addresses, it cannot update them either.
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetcertificateexpires
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetcertificateexpires
 
   - name: both replicas report a drifted mon, which does not answer
     interval: 1m
@@ -137,7 +137,7 @@ tests:
             exp_annotations:
               summary: A mon advertises another global IP than its ServiceExport has
               description: 'Peers cannot reach rook-ceph-mon-a in rook-ceph, or reach another daemon at its address.'
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetmondrifted
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmondrifted
     promql_expr_test:
       - expr: count by (alertname) (ALERTS)
         eval_time: 20m
@@ -170,7 +170,7 @@ tests:
             exp_annotations:
               summary: Daemons have a problem with their global IPs
               description: 'Unhealthy daemons in rook-ceph: 2. Peers may be unable to reach them. Run `kubectl rook-clusterset status -n rook-ceph`.'
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetdaemonsunhealthy
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetdaemonsunhealthy
     promql_expr_test:
       - expr: count by (alertname) (ALERTS)
         eval_time: 50m
@@ -190,7 +190,7 @@ tests:
             exp_annotations:
               summary: Daemons have a problem with their global IPs
               description: 'Unhealthy daemons in openshift-storage: 1. Peers may be unable to reach them. Run `kubectl rook-clusterset status -n openshift-storage`.'
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetdaemonsunhealthy
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetdaemonsunhealthy
 
   - name: the network stops to serve the global IPs of two clusters, one of which loses its quorum
     interval: 1m
@@ -207,12 +207,12 @@ tests:
             exp_annotations:
               summary: Mons do not answer at their global IPs
               description: 'CephCluster one in rook-ceph: peers cannot use the mons, which still have their quorum.'
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetmonsunreachable
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmonsunreachable
           - exp_labels: {severity: critical, namespace: rook-two, cluster: two, state: quorum_endangered}
             exp_annotations:
               summary: Mons do not answer at their global IPs
               description: 'CephCluster two in rook-two: the mons can lose their quorum.'
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetmonsunreachable
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmonsunreachable
 
   - name: an invalid range blocks daemons and the migration
     interval: 1m
@@ -232,7 +232,7 @@ tests:
             exp_annotations:
               summary: A CephCluster or its namespace has a problem with global IPs
               description: 'one in rook-ceph: range_invalid. Run `kubectl rook-clusterset status -n rook-ceph`.'
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetclusterunhealthy
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetclusterunhealthy
     promql_expr_test:
       - expr: count by (alertname) (ALERTS)
         eval_time: 50m
@@ -282,12 +282,12 @@ tests:
             exp_annotations:
               summary: A peer has an outdated token, so mirroring is at risk
               description: 'A token of one in rook-ceph has an old key, or at most one mon that still exists. Mirroring can stop when the mirror daemon of the peer restarts. Run `kubectl rook-clusterset connect` again.'
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetpeertokenoutdated
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetpeertokenoutdated
           - exp_labels: {severity: warning, namespace: rook-two, cluster: one, reason: PeerTokenOutdated}
             exp_annotations:
               summary: A peer has an outdated token, so mirroring is at risk
               description: 'A token of one in rook-two has an old key, or at most one mon that still exists. Mirroring can stop when the mirror daemon of the peer restarts. Run `kubectl rook-clusterset connect` again.'
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetpeertokenoutdated
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetpeertokenoutdated
 
   - name: ServiceExports in a disabled namespace
     interval: 1m
@@ -303,7 +303,7 @@ tests:
             exp_annotations:
               summary: Mons or OSDs are exported in a disabled namespace
               description: 'rook-old has 6 ServiceExports. The addresses of their daemons are no longer updated.'
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetexportsindisablednamespace
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetexportsindisablednamespace
 
   - name: a migration makes progress, is paused, and gets stuck
     interval: 1m
@@ -323,7 +323,7 @@ tests:
             exp_annotations:
               summary: The migration of a CephCluster does not continue
               description: 'The migration or rollback of one in rook-ceph is stuck. Run `kubectl rook-clusterset status -n rook-ceph`.'
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetmigrationstuck
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmigrationstuck
     promql_expr_test:
       - expr: count by (alertname) (ALERTS)
         eval_time: 30m
@@ -382,12 +382,12 @@ tests:
             exp_annotations:
               summary: Rook cannot create a mon or OSD
               description: 'The webhook repeatedly rejects new mons or OSDs: export_not_valid.'
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetdaemonsrejected
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetdaemonsrejected
           - exp_labels: {severity: warning, reason: too_many_held}
             exp_annotations:
               summary: Rook cannot create a mon or OSD
               description: 'The webhook repeatedly rejects new mons or OSDs: too_many_held.'
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetdaemonsrejected
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetdaemonsrejected
       - alertname: RookClustersetInternalError
         eval_time: 2h
         exp_alerts:
@@ -395,7 +395,7 @@ tests:
             exp_annotations:
               summary: rook-clusterset had an internal error during admission
               description: An object (ceph-config) was stored without changes, or was rejected.
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetinternalerror
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetinternalerror
 
   - name: the mon endpoints are rejected, but no cluster reports it
     interval: 1m
@@ -423,7 +423,7 @@ tests:
             exp_annotations:
               summary: rook-clusterset keeps Rook from creating a mon or an OSD
               description: Rook can't repair or grow CephCluster one in rook-ceph. Run `kubectl rook-clusterset status -n rook-ceph` to see the cause.
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetrookblocked
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetrookblocked
     promql_expr_test:
       - expr: count by (alertname) (count_over_time(ALERTS{alertstate="firing"}[2h]))
         eval_time: 2h
@@ -471,6 +471,6 @@ tests:
             exp_annotations:
               summary: A mon cannot move to its new address
               description: A mon of one in rook-ceph can be down or unreachable. Run `kubectl rook-clusterset status -n rook-ceph`.
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/alerts.md#rookclustersetmonmovestuck
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmonmovestuck
       - {alertname: RookClustersetMonMoveStuck, eval_time: 9m, exp_alerts: *stuck}
       - {alertname: RookClustersetMonMoveStuck, eval_time: 10m, exp_alerts: []}
