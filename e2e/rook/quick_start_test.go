@@ -3,7 +3,10 @@ package rook_test
 import (
 	"context"
 	_ "embed"
+	"fmt"
+	"os"
 	"strings"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -27,10 +30,35 @@ spec: {storageClassName: rook-ceph-block, accessModes: [ReadWriteOnce], resource
 const ordinaryCluster = `{mon: {count: 3}, security: {cephx: {csi: {keyType: aes}}},
   healthCheck: {daemonHealth: {mon: {interval: 15s}, status: {interval: 15s}}}}`
 
+// mirroringParameters are those that the quick start asks for in the StorageClass.
+const mirroringParameters = `
+  imageFeatures: layering,exclusive-lock,object-map,fast-diff,deep-flatten
+  mapOptions: krbd:notrim,noshare
+`
+
+// monitoringKind takes a kind of the Prometheus operator and its plural. The test reads these objects itself.
+const monitoringKind = `
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: %[2]s.monitoring.coreos.com}
+spec:
+  group: monitoring.coreos.com
+  names: {kind: %[1]s, plural: %[2]s}
+  scope: Namespaced
+  versions:
+    - name: v1
+      served: true
+      storage: true
+      schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}
+`
+
+// checksums lists the files of the application.
+const checksums = "find /data -type f -exec md5sum {} + | sort"
+
 // localImage names the image that the nodes have. It is the only change to the commands of the quick start.
 var localImage = rig.Edit{Pattern: `registry\.example/rook-clusterset`, Text: "ghcr.io/rook-clusterset/rook-clusterset"}
 
-// quickStartSteps creates what the quick start of the README assumes, and then runs its blocks.
+// quickStartSteps creates what the quick start assumes, and then runs its blocks.
 func (p *part) quickStartSteps() []rig.Step {
 	return []rig.Step{
 		rig.NewStep("clusters", "two clusters have routes, cert-manager and Rook", p.startTutorialSites),
@@ -38,9 +66,12 @@ func (p *part) quickStartSteps() []rig.Step {
 		rig.NewStep("csi", "each cluster gets a guest, and the CSI driver", p.addGuestsWithDriver),
 		rig.NewStep("app", "an application in east writes to a PVC", p.startMyApp),
 		rig.NewStep("install", "step 1 installs the chart and shows the plans", p.installQuickStart),
-		rig.NewStep("migrate", "step 2 tests the new addresses, and migrates west and then east", p.migrateQuickStart),
-		rig.NewStep("protect", "step 3 mirrors the pool and protects the PVC", p.mirrorQuickStart),
-		rig.NewStep("failover", "step 4 starts the application in west, with all its data", p.failOverQuickStart),
+		rig.NewStep("migrate", "steps 2 and 3 test the new addresses, and migrate west and then east",
+			p.migrateQuickStart),
+		rig.NewStep("mirror", "step 4 mirrors the pool, and installs the agents and the alerts", p.mirrorQuickStart),
+		rig.NewStep("protect", "step 5 protects the namespace, and Prometheus sees that", p.protectQuickStart),
+		rig.NewStep("rehearse", "step 6 starts the application in west, with all its data", p.rehearseQuickStart),
+		rig.NewStep("transcript", "the commands in the README's transcript move the application", p.runTranscript),
 	}
 }
 
@@ -54,7 +85,9 @@ func (p *part) createOrdinaryClusters(ctx context.Context, pt rig.Point) {
 	for _, c := range all {
 		waitForCreation(ctx, pt, c)
 		spreadOverThreeHosts(ctx, pt, c)
-		c.Kubectl(ctx, pt, "apply", "-f", example("csi/rbd/storageclass.yaml"))
+		class := string(rig.Need(os.ReadFile(example("csi/rbd/storageclass.yaml")))(pt))
+		require.Contains(pt, class, "\n  imageFeatures: layering\n")
+		apply(ctx, pt, c, strings.Replace(class, "\n  imageFeatures: layering\n", mirroringParameters, 1))
 	}
 	for _, c := range all {
 		waitForPhaseReady(ctx, pt, c, "cephblockpool/replicapool")
@@ -65,9 +98,10 @@ func (p *part) createOrdinaryClusters(ctx context.Context, pt rig.Point) {
 func (p *part) startMyApp(ctx context.Context, pt rig.Point) {
 	t := p.Terminal(ctx, pt)
 	t.Write("my-app.yaml", myApp)
-	rig.Need(p.East.Node.Kubectl(ctx, []byte(ordinaryClaim), "apply", "-f", "-"))(pt)
-	t.Run("kubectl --context east apply -f my-app.yaml")
-	require.NoError(pt, p.East.WaitForRollout(ctx, "default", "deployment/my-app"))
+	t.Write("claim.yaml", ordinaryClaim)
+	t.Run("kubectl --context east create namespace shop")
+	t.Run("kubectl --context east -n shop apply -f claim.yaml -f my-app.yaml")
+	require.NoError(pt, p.East.WaitForRollout(ctx, "shop", "deployment/my-app"))
 	writeInMyApp(ctx, pt, p.East, "before-the-migration")
 	for _, c := range []*rig.CephCluster{p.EastCeph, p.WestCeph} {
 		waitForIdleRook(ctx, pt, c)
@@ -98,6 +132,7 @@ func (p *part) migrateQuickStart(ctx context.Context, pt rig.Point) {
 	}
 	pt.Notef("%s", t.RunPages("quick-start-migrate"))
 	for _, c := range all {
+		require.NoError(pt, c.WaitForRollout(ctx, c.Namespace, "deployment/rook-ceph-tools"))
 		c.Shell = c.WithCurrentMons(ctx, pt).Shell
 		c.CheckAddresses(ctx, pt)
 	}
@@ -105,28 +140,70 @@ func (p *part) migrateQuickStart(ctx context.Context, pt rig.Point) {
 }
 
 func (p *part) mirrorQuickStart(ctx context.Context, pt rig.Point) {
-	pt.Notef("%s", p.Terminal(ctx, pt).RunPages("quick-start-mirror"))
+	for _, c := range []*rig.CephCluster{p.EastCeph, p.WestCeph} {
+		apply(ctx, pt, c, fmt.Sprintf(monitoringKind, "ServiceMonitor", "servicemonitors"))
+		apply(ctx, pt, c, fmt.Sprintf(monitoringKind, "PrometheusRule", "prometheusrules"))
+	}
+	t := p.Terminal(ctx, pt)
+	t.RunPages("quick-start-mirror")
+	t.RunPages("quick-start-agent")
+	pt.Notef("%s", t.RunPages("quick-start-connect"))
+}
+
+func (p *part) protectQuickStart(ctx context.Context, pt rig.Point) {
+	t := p.Terminal(ctx, pt)
+	t.RunPages("quick-start-protect")
+	require.NoError(pt, rig.Until(ctx, func() error {
+		time.Sleep(10 * time.Second)
+		_, err := t.TryPages("quick-start-status")
+		return err
+	}))
+	pt.Notef("%s", t.RunPages("quick-start-status"))
+
+	const get = "kubectl --context west -n rook-ceph get "
+	address := t.Run(get + "service rook-clusterset-agent -o jsonpath={.spec.clusterIP}")
+	inWest := startPrometheus(p.West, t, t.Run(get+"prometheusrule rook-clusterset-agent -o yaml"),
+		`job_name: agent, static_configs: [{targets: ["`+address+`:8080"], labels: {namespace: rook-ceph}}]`)
+	inWest.waitFor(inState("data", "protected"))
+	inWest.waitFor("absent(ALERTS)")
 	writeInMyApp(ctx, pt, p.East, "after-protect")
 }
 
-func (p *part) failOverQuickStart(ctx context.Context, pt rig.Point) {
-	const checksums = "find /data -type f -exec md5sum {} + | sort"
-	files := runInMyApp(ctx, pt, p.East, checksums)
+func (p *part) rehearseQuickStart(ctx context.Context, pt rig.Point) {
+	t := p.Terminal(ctx, pt)
+	files := runInMyApp(ctx, pt, p.East, "shop", checksums)
 	require.Len(pt, strings.Split(files, "\n"), 3, "files in east")
-	out := p.Terminal(ctx, pt).RunPages("quick-start-failover")
-	pt.Notef("%s", out)
-	require.Contains(pt, out, "before-the-migration")
-	require.Equal(pt, files, runInMyApp(ctx, pt, p.West, checksums))
-	writeInMyApp(ctx, pt, p.West, "in-west")
+	pt.Notef("%s", t.RunPages("quick-start-rehearse"))
+	require.Equal(pt, files, runInMyApp(ctx, pt, p.West, "shop-rehearsal", checksums))
+	pt.Notef("%s", t.RunPages("quick-start-end"))
 }
 
-func runInMyApp(ctx context.Context, pt rig.Point, c *rig.Cluster, script string) string {
-	out := rig.Need(c.Node.Kubectl(ctx, nil, "exec", "deployment/my-app", "--", "sh", "-ec", script))(pt)
-	return strings.TrimSpace(out)
+// runTranscript prints what the README shows, for a PVC that the agent doesn't protect.
+func (p *part) runTranscript(ctx context.Context, pt rig.Point) {
+	t := p.Terminal(ctx, pt)
+	t.Run(`for c in east west; do kubectl --context $c create namespace blog; done
+		kubectl --context west create namespace blog-rehearsal
+		kubectl --context east -n blog apply -f claim.yaml -f my-app.yaml`)
+	require.NoError(pt, p.East.WaitForRollout(ctx, "blog", "deployment/my-app"))
+	files := runInMyApp(ctx, pt, p.East, "blog", "head -c 65536 /dev/urandom >/data/post; sync; "+checksums)
+	readme := string(rig.Need(os.ReadFile(rig.ModuleRoot + "/README.md"))(pt))
+	for line := range strings.Lines(readme) {
+		if command, isCommand := strings.CutPrefix(line, "$ "); isCommand {
+			pt.Notef("%s%s", line, t.Run(command))
+		}
+	}
+	t.Run("kubectl --context west -n blog apply -f my-app.yaml")
+	require.NoError(pt, p.West.WaitForRollout(ctx, "blog", "deployment/my-app"))
+	require.Equal(pt, files, runInMyApp(ctx, pt, p.West, "blog", checksums))
+}
+
+func runInMyApp(ctx context.Context, pt rig.Point, c *rig.Cluster, namespace, script string) string {
+	return strings.TrimSpace(rig.Need(
+		c.Node.Kubectl(ctx, nil, "-n", namespace, "exec", "deployment/my-app", "--", "sh", "-ec", script))(pt))
 }
 
 // writeInMyApp adds a file with random data, and returns when it is durable.
 func writeInMyApp(ctx context.Context, pt rig.Point, c *rig.Cluster, name string) {
-	runInMyApp(ctx, pt, c, "head -c 65536 /dev/urandom >/data/"+name+"; sync")
+	runInMyApp(ctx, pt, c, "shop", "head -c 65536 /dev/urandom >/data/"+name+"; sync")
 	pt.Notef("the pod in %s has written the file %s", c.ID, name)
 }

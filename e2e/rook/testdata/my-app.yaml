@@ -1,4 +1,4 @@
-# The application that the quick start of the README assumes.
+# The application that the quick start assumes.
 apiVersion: apps/v1
 kind: Deployment
 metadata: {name: my-app}
