@@ -19,8 +19,9 @@ func TestMissingInstallOrNamespaceIsReportedBriefly(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(plugintest.WithoutInstall))
 	defer server.Close()
 	notInstalled := "error: rook-clusterset isn't installed in this cluster. To install it with Helm or with plain\n" +
-		"       manifests, see https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/set-up/install.md\n" +
-		"       and first check the prerequisites:\n" +
+		"       manifests, see\n" +
+		"       https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/set-up/install.md and first\n" +
+		"       check the prerequisites:\n" +
 		"    kubectl rook-clusterset check --kubeconfig=" + os.DevNull + " --server=" + server.URL + " --pre\n"
 	const notFound = "error: namespace \"typo\" not found\n"
 	for command, want := range map[string]struct {
