@@ -43,29 +43,29 @@ func validateLoadBalancers(s v1alpha1.ManagerSettings) error {
 		values []string
 	}{{"load-balancer-cidr", s.LoadBalancerCIDRs}, {"pod-cidr", s.PodCIDRs}, {"fallback-cidr", s.FallbackCIDRs}} {
 		if _, malformed := resolver.ParseCIDRs(flag.values...); len(malformed) > 0 {
-			return fmt.Errorf("--%s %q is not a range of addresses: give one such as 10.200.0.0/16",
+			return fmt.Errorf("--%s %q is not a range of addresses. Use CIDR notation, such as 10.200.0.0/16",
 				flag.name, malformed[0])
 		}
 	}
 	policy := corev1.ServiceExternalTrafficPolicy(s.LoadBalancerTrafficPolicy)
 	isLocal := policy == corev1.ServiceExternalTrafficPolicyLocal
 	if !isLocal && policy != corev1.ServiceExternalTrafficPolicyCluster {
-		return fmt.Errorf("--load-balancer-traffic-policy is %q: give Cluster or Local", policy)
+		return fmt.Errorf("--load-balancer-traffic-policy is %q, but it must be Cluster or Local", policy)
 	}
 	switch s.LoadBalancerMode {
 	case v1alpha1.ModeDelegated:
 		return validateDelegated(s)
 	case v1alpha1.ModeRouted:
 	default:
-		return fmt.Errorf("--load-balancer-mode is %q: give routed or delegated", s.LoadBalancerMode)
+		return fmt.Errorf("--load-balancer-mode is %q, but it must be routed or delegated", s.LoadBalancerMode)
 	}
 	if isLocal {
-		return errors.New("--load-balancer-traffic-policy=Local drops packets that a route leads to another node " +
-			"than the daemon's: give Cluster, or --load-balancer-mode=delegated")
+		return errors.New("--load-balancer-traffic-policy=Local drops packets that are routed to a node where the " +
+			"daemon isn't running. Use Cluster, or set --load-balancer-mode=delegated")
 	}
 	if s.LoadBalancerClass != "" || len(s.LoadBalancerAnnotations) > 0 {
-		return errors.New("--load-balancer-class and --load-balancer-annotation have no effect in the routed mode: " +
-			"remove them, or give --load-balancer-mode=delegated")
+		return errors.New("--load-balancer-class and --load-balancer-annotation have no effect in routed mode. " +
+			"Remove them, or set --load-balancer-mode=delegated")
 	}
 	return nil
 }
@@ -73,16 +73,16 @@ func validateLoadBalancers(s v1alpha1.ManagerSettings) error {
 func validateDelegated(s v1alpha1.ManagerSettings) error {
 	if class := s.LoadBalancerClass; class == v1alpha1.RoutedClass ||
 		class != "" && len(content.IsLabelKey(class)) > 0 {
-		return fmt.Errorf("--load-balancer-class is %q: give the class of your load balancer, such as example.com/lb",
-			class)
+		return fmt.Errorf("--load-balancer-class is %q, but it must be the class of your load balancer, such as "+
+			"example.com/lb", class)
 	}
 	for _, entry := range s.LoadBalancerAnnotations {
 		key, _, hasValue := strings.Cut(entry, "=")
 		isOwn := strings.HasPrefix(key, v1alpha1.GroupVersion.Group+"/")
 		if !hasValue || isOwn || len(content.IsLabelKey(strings.ToLower(key))) > 0 {
 			return fmt.Errorf(
-				"--load-balancer-annotation is %q: give an annotation of your load balancer as KEY=VALUE, "+
-					"such as metallb.io/loadBalancerIPs={ip}", entry)
+				"--load-balancer-annotation is %q, but it must be an annotation of your load balancer in the form "+
+					"KEY=VALUE, such as metallb.io/loadBalancerIPs={ip}", entry)
 		}
 	}
 	return nil

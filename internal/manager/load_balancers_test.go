@@ -19,17 +19,17 @@ func TestFlagsOfLoadBalancers(t *testing.T) {
 			`--load-balancer-annotation=projectcalico.org/loadBalancerIPs=["{ip}"]`,
 		}},
 		"an address as range": {[]string{"--fallback-cidr=242.0.0.0"}, `--fallback-cidr "242.0.0.0" is not a range`},
-		"an unknown mode":     {[]string{"--load-balancer-mode=bgp"}, "give routed or delegated"},
-		"an unknown policy":   {[]string{"--load-balancer-traffic-policy=local"}, "give Cluster or Local"},
+		"an unknown mode":     {[]string{"--load-balancer-mode=bgp"}, "must be routed or delegated"},
+		"an unknown policy":   {[]string{"--load-balancer-traffic-policy=local"}, "must be Cluster or Local"},
 		"Local while routed":  {[]string{"--load-balancer-traffic-policy=Local"}, "drops packets"},
 		"a class while routed": {
-			[]string{"--load-balancer-class=example.com/lb"}, "have no effect in the routed mode",
+			[]string{"--load-balancer-class=example.com/lb"}, "have no effect in routed mode",
 		},
 		"our class while delegated": {
 			[]string{delegated, "--load-balancer-class=rook-clusterset.io/routed"},
-			"give the class of your load balancer",
+			"must be the class of your load balancer",
 		},
-		"an annotation without a value": {[]string{delegated, "--load-balancer-annotation=a.io/ip"}, "as KEY=VALUE"},
+		"an annotation without a value": {[]string{delegated, "--load-balancer-annotation=a.io/ip"}, "form KEY=VALUE"},
 		"an annotation of ours": {
 			[]string{delegated, "--load-balancer-annotation=rook-clusterset.io/address={ip}"}, "of your load balancer",
 		},

@@ -11,7 +11,7 @@ import (
 func newLogger(w io.Writer, format, level string) (logr.Logger, error) {
 	var minLevel slog.Level
 	if err := minLevel.UnmarshalText([]byte(level)); err != nil {
-		return logr.Logger{}, fmt.Errorf("--log-level is %q: give debug, info, warn or error", level)
+		return logr.Logger{}, fmt.Errorf("--log-level is %q, but it must be debug, info, warn or error", level)
 	}
 	options := &slog.HandlerOptions{Level: minLevel}
 	switch format {
@@ -20,5 +20,5 @@ func newLogger(w io.Writer, format, level string) (logr.Logger, error) {
 	case "text":
 		return logr.FromSlogHandler(slog.NewTextHandler(w, options)), nil
 	}
-	return logr.Logger{}, fmt.Errorf("--log-format is %q: give json or text", format)
+	return logr.Logger{}, fmt.Errorf("--log-format is %q, but it must be json or text", format)
 }

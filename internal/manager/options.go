@@ -99,28 +99,28 @@ func (o *Options) validate() error {
 	s := o.settings
 	isInvalid := func(name string) bool { return len(content.IsDNS1123Label(name)) > 0 }
 	if len(s.RookNamespaces) == 0 || slices.ContainsFunc(s.RookNamespaces, isInvalid) {
-		return fmt.Errorf("--rook-namespaces is %q: give the names of namespaces, separated by commas",
+		return fmt.Errorf("--rook-namespaces is %q, but it must be a comma-separated list of namespaces",
 			strings.Join(s.RookNamespaces, ","))
 	}
 	if _, known := tlsVersions[o.tlsMinVersion]; !known {
-		return fmt.Errorf("--tls-min-version %q is not known: give 1.3 or 1.2", o.tlsMinVersion)
+		return fmt.Errorf("--tls-min-version is %q, but it must be 1.3 or 1.2", o.tlsMinVersion)
 	}
 	if s.Hold.Duration < 0 || s.Hold.Duration > maxHold {
-		return fmt.Errorf("--hold is %s: give 0s to %s, because the API server waits at most 30s",
+		return fmt.Errorf("--hold is %s, but it must be between 0s and %s, because the API server waits at most 30s",
 			s.Hold.Duration, maxHold)
 	}
 	if s.MaxHeld < 0 {
-		return fmt.Errorf("--max-held is %d: give 0 or more", s.MaxHeld)
+		return fmt.Errorf("--max-held is %d, but it can't be negative", s.MaxHeld)
 	}
 	if s.OrphanGrace.Duration < 0 {
-		return fmt.Errorf("--orphan-grace is %s: give 0s or more", s.OrphanGrace.Duration)
+		return fmt.Errorf("--orphan-grace is %s, but it can't be negative", s.OrphanGrace.Duration)
 	}
 	if s.MigrateSettle.Duration < 0 || s.MigrateSlack.Duration < 0 {
-		return fmt.Errorf("--migrate-settle is %s and --migrate-slack %s: give 0s or more",
+		return fmt.Errorf("--migrate-settle is %s and --migrate-slack is %s, but neither can be negative",
 			s.MigrateSettle.Duration, s.MigrateSlack.Duration)
 	}
 	if s.MigrateSpread.Duration < 0 {
-		return fmt.Errorf("--migrate-spread is %s: give 0s or more", s.MigrateSpread.Duration)
+		return fmt.Errorf("--migrate-spread is %s, but it can't be negative", s.MigrateSpread.Duration)
 	}
 	if err := validateLoadBalancers(s); err != nil {
 		return err
@@ -134,7 +134,8 @@ func ParseRanges(texts []string) (ranges []netip.Prefix, _ error) {
 	for _, text := range texts {
 		prefix, err := netip.ParsePrefix(text)
 		if err != nil {
-			return nil, fmt.Errorf("--global-cidr %q is not a range of addresses: give one such as 242.0.0.0/16", text)
+			return nil, fmt.Errorf("--global-cidr %q is not a range of addresses. Use CIDR notation, such as "+
+				"242.0.0.0/16", text)
 		}
 		ranges = append(ranges, prefix.Masked())
 	}

@@ -19,7 +19,8 @@ func clientsOf(file string) (func(*tls.Config), error) {
 	}
 	authorities := x509.NewCertPool()
 	if !authorities.AppendCertsFromPEM(text) {
-		return nil, fmt.Errorf("--webhook-client-ca %s has no certificate: give a file with the CA in PEM", file)
+		return nil, fmt.Errorf("--webhook-client-ca %s has no certificate. The file must contain the CA in "+
+			"PEM format", file)
 	}
 	return func(c *tls.Config) { c.ClientCAs, c.ClientAuth = authorities, tls.RequireAndVerifyClientCert }, nil
 }
