@@ -47,7 +47,7 @@ func (p *proof) forceAndResync(ctx context.Context, pt rig.Point) {
 		return err
 	}))
 	sum := rig.Need(realceph.ImageSum(ctx, p.WestCeph.Shell, d.Pool, d.Image))(pt)
-	require.Regexp(pt, `has the data of \S+Z`,
+	require.Regexp(pt, `has the data as of \S+Z`,
 		t.Run("kubectl rook-clusterset volume failover west east data --force --yes"))
 	east.CheckImage(ctx, pt, d, sum)
 	discarded := east.WriteRandom(ctx, pt, d, 0)

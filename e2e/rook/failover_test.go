@@ -80,7 +80,7 @@ func (p *part) surviveDisaster(ctx context.Context, pt rig.Point) {
 
 	out := rig.OneLine(t.RunPages("forced-failover", withoutTerminal))
 	pt.Notef("%s", out)
-	require.Contains(pt, out, "west has the data of "+taken.Format(time.RFC3339))
+	require.Contains(pt, out, "west has the data as of "+taken.Format(time.RFC3339))
 	inWest.start(4)
 	require.Equal(pt, files, inWest.files())
 	require.NoError(pt, p.West.WaitForRollout(ctx, rig.CephNamespace, "deployment/rook-ceph-rbd-mirror-a"))

@@ -101,7 +101,7 @@ func (d database) check(original database, at time.Time) {
 
 // timeShown returns the time of the data that a command has printed for the database's PVC.
 func timeShown(pt rig.Point, output string) time.Time {
-	match := regexp.MustCompile(`data-db-0: [^:]*has the data of (\S+Z)`).FindStringSubmatch(rig.OneLine(output))
+	match := regexp.MustCompile(`data-db-0: [^:]*has the data as of (\S+Z)`).FindStringSubmatch(rig.OneLine(output))
 	require.NotNil(pt, match, output)
 	return rig.Need(time.Parse(time.RFC3339, match[1]))(pt)
 }
@@ -159,7 +159,7 @@ func (p *part) forceWithoutPlugin(ctx context.Context, pt rig.Point) {
 	inEast, inWest := database{t, "east", "shop"}, database{t, "west", "shop"}
 	// For some seconds after each transfer, west only knows an upper bound for the time of its data.
 	eventually(t, "kubectl rook-clusterset volume failover gone west -A --force --dry-run | "+
-		"grep 'data-db-0: west has the data of [0-9]'")
+		"grep 'data-db-0: west has the data as of [0-9]'")
 	t.On(p.routerOf(p.East)).Run("iptables -w -P FORWARD DROP")
 	out := t.RunPages("rescue", withoutTerminal, rig.Edit{Pattern: "exec -it", Text: "exec"})
 	pt.Notef("%s", out)

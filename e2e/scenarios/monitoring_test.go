@@ -95,7 +95,7 @@ func (c *cluster) runUsualOperations() {
 	c.step("check runs ten times", func(t *testing.T) {
 		for range 10 {
 			report, _ := c.check("-n", c.Namespace, "--dns-server="+c.World.MCS.DNSAddr())
-			require.Contains(t, fmt.Sprint(report), "the webhook denies the dry run")
+			require.Contains(t, fmt.Sprint(report), "in a dry run, it rejected an OSD")
 		}
 	})
 }

@@ -124,6 +124,9 @@ func (d Diagnosis) Summary() string {
 	if d.Class == reason.Unknown {
 		return "the state of namespace " + d.Namespace + " is unknown"
 	}
+	if d.Class == reason.InProgress {
+		return "namespace " + d.Namespace + " has pending changes"
+	}
 	return "namespace " + d.Namespace + " is " + d.Class.Words()
 }
 

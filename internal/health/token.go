@@ -35,7 +35,7 @@ func (e *examination) token() Finding {
 	}
 	return Finding{
 		Code: reason.PeerTokenRight, Class: reason.Healthy,
-		Message: fmt.Sprintf("%s has had the global IPs of the mons since %s, and can be copied to a peer",
+		Message: fmt.Sprintf("%s can be copied to a peer. It has contained the global IPs of the mons since %s",
 			secret, since.Format(time.RFC3339)),
 	}
 }

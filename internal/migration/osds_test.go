@@ -411,7 +411,7 @@ func TestEstimateFor200OSDsOn10Hosts(t *testing.T) {
 	in := withOSDs(200, 10)
 	byRook := migration.MakePlan(*in)
 	require.Equal(t, 20, byRook.OSDs.AtOnce)
-	require.Contains(t, byRook.OSDs.Effects, "does not wait for clean PGs")
+	require.Contains(t, byRook.OSDs.Effects, "without waiting for clean PGs")
 	in.OSDUpdates.IgnoresCeph = "spec.skipUpgradeChecks"
 	single := migration.MakePlan(*in)
 	require.Contains(t, single.OSDs.Effects, "spec.skipUpgradeChecks")

@@ -13,8 +13,8 @@ import (
 
 func TestConnectNeedsTwoClustersAndADirection(t *testing.T) {
 	for args, want := range map[string]string{
-		"east --pool a":                         "give the contexts of two clusters",
-		"east --pool a east":                    "give the contexts of two clusters",
+		"east --pool a":                         "specify the kubeconfig contexts of two different clusters",
+		"east --pool a east":                    "specify the kubeconfig contexts of two different clusters",
 		"east west":                             "with --pool or --filesystem",
 		"east west --filesystem a":              "with --from east or --from west",
 		"east west --filesystem a --from north": "with --from east or --from west",
@@ -29,20 +29,20 @@ func TestConnectNeedsTwoClustersAndADirection(t *testing.T) {
 
 func TestVolumeCommandsRejectWrongArguments(t *testing.T) {
 	for args, want := range map[string]string{
-		"volume protect east":                                  "contexts of two clusters",
-		"volume failover east --all east":                      "contexts of two clusters",
-		"volume failover east west":                            "names of PVCs, -l, --all or -A",
-		"volume failover east west data --all":                 "names of PVCs, -l, --all or -A",
+		"volume protect east":                                  "contexts of two different clusters",
+		"volume failover east --all east":                      "contexts of two different clusters",
+		"volume failover east west":                            "PVC names, -l, --all or -A",
+		"volume failover east west data --all":                 "PVC names, -l, --all or -A",
 		"volume protect east west data --interval 30s":         "minutes, hours or days",
 		"volume failover east west data -o wide":               "must be one of json, yaml",
 		"volume verify east west data --max-rate 100":          "at least 1Mi",
 		"volume verify east west data --fill-zeroed":           "together with --repair",
 		"volume failover east west -A --force --wait-for-stop": "doesn't work with --force",
 		"volume resync east west data":                         "--discard east or --discard west",
-		"volume failover east west data -A":                    "names of PVCs, -l, --all or -A",
+		"volume failover east west data -A":                    "PVC names, -l, --all or -A",
 		"volume failover east west -A -n shop":                 "either -n or -A",
 		"volume status east west --max-age=-1m":                "a positive duration",
-		"volume status west --kubeconfig=/dev/null":            "the other cluster wasn't named",
+		"volume status west --kubeconfig=/dev/null":            "no second context was specified",
 		"disconnect west":                                      "disconnect with --pool",
 	} {
 		t.Run(args, func(t *testing.T) {

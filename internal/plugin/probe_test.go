@@ -49,17 +49,17 @@ func TestProbeExitCode(t *testing.T) {
 			2,
 			"specify exactly one of --token-file, --status or a list of addresses",
 		},
-		"a host name":    {"", []string{"mon=mon.example"}, 2, "is no IP address"},
+		"a host name":    {"", []string{"mon=mon.example"}, 2, "isn't an IP address"},
 		"a missing file": {"", []string{"--status", "missing.json"}, 2, "read the list of daemons"},
 		"an invalid range": {
 			"", []string{"--global-cidr", "242.0.0.0", "mon=127.0.0.1:1"}, 2, "is not a range of addresses",
 		},
-		"an unknown format":           {"", []string{"-o", "xml", "mon=127.0.0.1:1"}, 2, "give json, yaml"},
+		"an unknown format":           {"", []string{"-o", "xml", "mon=127.0.0.1:1"}, 2, "one of json, yaml"},
 		"a daemon without an address": {newMon, []string{"--status", "-"}, 2, "no_address"},
 		"connection refused":          {"", []string{"mon=" + closedPort(t)}, 1, "refused"},
 		"connection refused, as JSON": {"", []string{"-o", "json", "mon=" + closedPort(t)}, 1, `"verdict": "refused"`},
 		"the table contains the remedy": {
-			"", []string{"mon=" + closedPort(t)}, 1, "other cluster that the daemon runs",
+			"", []string{"mon=" + closedPort(t)}, 1, "other cluster that the daemon is running",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

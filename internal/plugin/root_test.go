@@ -45,7 +45,7 @@ func TestManagerRejectsInvalidFlags(t *testing.T) {
 		"--hold=40s":               "the API server waits at most 30s",
 		"--max-held=-1":            "--max-held is -1",
 		"--orphan-grace=-1s":       "--orphan-grace is -1s",
-		"--tls-min-version=1.1":    `--tls-min-version "1.1" is not known: give 1.3 or 1.2`,
+		"--tls-min-version=1.1":    `--tls-min-version is "1.1", but it must be 1.3 or 1.2`,
 		"--global-cidr=242.0.0.10": `--global-cidr "242.0.0.10" is not a range`,
 		"--log-level=loud":         `--log-level is "loud"`,
 		"--log-format=xml":         `--log-format is "xml"`,

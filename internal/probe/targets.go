@@ -54,7 +54,7 @@ func TargetsOfToken(token []byte) ([]string, error) {
 		MonHost string `json:"mon_host"`
 	}
 	if json.Unmarshal(decoded, &read) != nil {
-		return nil, errors.New("the token is not base64 of a JSON object")
+		return nil, errors.New("the token isn't a base64-encoded JSON object")
 	}
 	var targets []string
 	for _, text := range ipAddress.FindAllString(read.MonHost, -1) {
@@ -99,8 +99,8 @@ func TargetsOfStatus(status []byte) ([]string, error) {
 	}
 	if form.APIVersion != StatusVersion {
 		return nil,
-			fmt.Errorf("read the output of status -o json: its apiVersion is %q, and %s is read: use the same "+
-				"release on both sides", form.APIVersion, StatusVersion)
+			fmt.Errorf("read the output of status -o json: its apiVersion is %q, but this plugin expects %s. Use the "+
+				"same release on both sides", form.APIVersion, StatusVersion)
 	}
 	var targets []string
 	for _, d := range form.Daemons {
@@ -125,7 +125,8 @@ func ParseTarget(text string) (Target, error) {
 		kind, _, _ := strings.Cut(name[strings.LastIndex(name, "/")+1:], ".")
 		target.Want = map[string]Entity{"mon": EntityMon, "osd": EntityOSD, "mds": EntityMDS, "mgr": EntityMgr}[kind]
 		if target.Want == 0 {
-			return Target{}, fmt.Errorf("%q: give mon=ADDRESS, osd=ADDRESS, mds=ADDRESS or mgr=ADDRESS", text)
+			return Target{}, fmt.Errorf("%q has an unknown daemon type. Use mon=ADDRESS, osd=ADDRESS, mds=ADDRESS or "+
+				"mgr=ADDRESS", text)
 		}
 		if address == "" {
 			return target, nil
@@ -143,7 +144,7 @@ func ParseTarget(text string) (Target, error) {
 	}
 	ip, err := netip.ParseAddr(address)
 	if err != nil {
-		return Target{}, fmt.Errorf("%q is no IP address: give one, with or without a port", text)
+		return Target{}, fmt.Errorf("%q isn't an IP address. Use IP or IP:PORT", text)
 	}
 	target.Address = ip.Unmap()
 	target.Ports = portsOf(target.Want)

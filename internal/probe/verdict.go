@@ -59,7 +59,8 @@ var known = map[Verdict]struct {
 	},
 	ConnRefused: {
 		LevelFault,
-		"check in the other cluster that the daemon runs, and that its Service has endpoints and exports this port",
+		"check in the other cluster that the daemon is running, and that its Service has endpoints and exports " +
+			"this port",
 	},
 	ConnSwallowed: {
 		LevelFault,
@@ -189,7 +190,7 @@ func judge(want Entity, result Conversation, conversations []Conversation, range
 	switch {
 	case result.Entity != 0 && want != 0 && result.Entity != want:
 		result.Verdict = WrongDaemon
-		result.Problem = fmt.Sprintf("a daemon of kind %s answers, not %s", result.Entity, want)
+		result.Problem = fmt.Sprintf("the daemon that answers is of type %s, not %s", result.Entity, want)
 	case result.Verdict == LargeFramesLost:
 	case result.Protocol == "v1" && result.Advertised != result.Endpoint,
 		v1 >= 0 && advertised.Addr() != result.Endpoint.Addr():
@@ -199,7 +200,7 @@ func judge(want Entity, result Conversation, conversations []Conversation, range
 		!slices.ContainsFunc(ranges, func(r netip.Prefix) bool { return r.Contains(result.Seen.Addr()) }):
 		result.Verdict = EgressNotGlobal
 		result.Problem = fmt.Sprintf(
-			"the daemon sees the source address %s, which is outside of the global IPs of this cluster", result.Seen)
+			"the daemon sees the source address %s, which isn't one of this cluster's global IPs", result.Seen)
 	}
 	return result
 }

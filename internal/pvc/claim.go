@@ -265,7 +265,7 @@ func (v *Volume) WriteClaim(ctx context.Context, write Writer) error {
 	if v.Claim.Spec.VolumeName == "" {
 		// Kubernetes would bind the two by itself, but the provisioner could create a new volume first. If that has
 		// already happened, the API server rejects this write, because volumeName can only be set once.
-		return v.patchClaim(ctx, write, "bind the PVC that waits", func() { v.Claim.Spec.VolumeName = v.PV.Name })
+		return v.patchClaim(ctx, write, "bind the pending PVC", func() { v.Claim.Spec.VolumeName = v.PV.Name })
 	}
 	if v.Claim.Spec.VolumeName != v.PV.Name {
 		// The PVC was still unbound when the command began, and has been bound to another volume since.

@@ -42,7 +42,7 @@ func clustersetOutcome(m resolver.Membership, installer advice.Installer) outcom
 		return outcome.Warn(installer.Set(advice.ClusterID, "this cluster's ID in the clusterset"),
 			"the ID of this cluster is unknown, so rook-clusterset can't look up addresses in the clusterset DNS")
 	}
-	return outcome.Pass("cluster %q (%s) has the range of global IPs %s (%s)",
+	return outcome.Pass("cluster %q (%s) gets its global IPs from %s (%s)",
 		m.ClusterID, m.Origin.ClusterID, resolver.Joined(m.GlobalCIDRs), m.Origin.GlobalCIDRs)
 }
 

@@ -31,7 +31,7 @@ func (m Method) Outlook(in method.Input, daemons int) method.Outlook {
 	}
 	if why != "" {
 		outlook := m.Method.Outlook(in, daemons)
-		outlook.Effects += " Rook does not restart them host by host: " + why + "."
+		outlook.Effects += " They can't be restarted host by host: " + why + "."
 		return outlook
 	}
 
@@ -49,12 +49,26 @@ func (m Method) Outlook(in method.Input, daemons int) method.Outlook {
 		outlook.Duration += time.Duration((osds+limit-1)/limit) * timePerHost
 		outlook.AtOnce = max(outlook.AtOnce, min(osds, limit))
 	}
-	between := "Between two hosts, Rook asks only ok-to-stop and does not wait for clean PGs, as in its upgrades."
+	between := "As in an upgrade, Rook moves on to the next host as soon as Ceph says that its OSDs are ok-to-stop, " +
+		"without waiting for clean PGs."
 	if in.OSDUpdates.WaitsForCleanPGs {
-		between = "Between two hosts, Rook waits for clean PGs (spec.upgradeOSDRequiresHealthyPGs)."
+		between = "Before it moves on to the next host, Rook waits for clean PGs (spec.upgradeOSDRequiresHealthyPGs)."
 	}
-	outlook.Effects = fmt.Sprintf("The first restarts alone. Rook then restarts those of one host together: up to %d "+
-		"at a time, or up to %d with a larger failure domain. %s For one at a time, set the label %s=%s.",
-		outlook.AtOnce, limit, between, v1alpha1.OSDMigrationLabel, v1alpha1.OSDMigrationOneAtATime)
+	outlook.Effects = fmt.Sprintf("%s %s To have rook-clusterset restart each OSD separately instead, set the label "+
+		"%s=%s.", describeOrder(outlook.AtOnce, limit), between, v1alpha1.OSDMigrationLabel,
+		v1alpha1.OSDMigrationOneAtATime)
 	return outlook
+}
+
+// describeOrder says how many OSDs restart together: atOnce if the failure domain is the host, and never more than
+// limit.
+func describeOrder(atOnce, limit int) string {
+	text := "One OSD restarts first, and Rook then restarts the others host by host."
+	if atOnce > 1 {
+		text += fmt.Sprintf(" Up to %d OSDs are down at the same time.", atOnce)
+	}
+	if limit > atOnce {
+		text += fmt.Sprintf(" If your failure domain is larger than a host, as many as %d can restart together.", limit)
+	}
+	return text
 }

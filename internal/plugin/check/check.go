@@ -159,7 +159,7 @@ func unknown(err error) outcome.Outcome {
 		}
 		action, _, _ := strings.Cut(err.Error(), ":")
 		return outcome.Outcome{
-			Verdict: outcome.Unknown, Found: "you lack the right to " + action, Do: cluster.AskForRights,
+			Verdict: outcome.Unknown, Found: "you don't have permission to " + action, Do: cluster.AskForRights,
 		}
 	}
 	return outcome.Outcome{Verdict: outcome.Unknown, Found: err.Error()}

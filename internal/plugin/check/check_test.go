@@ -235,7 +235,7 @@ func TestFindings(t *testing.T) {
 			unknown(fmt.Errorf("list the pods of type mds: %w",
 				apierrors.NewForbidden(corev1.Resource("pods"), "",
 					errors.New(`User "manager" cannot list resource "pods"`)))),
-			outcome.Unknown, "you lack the right to list the pods of type mds",
+			outcome.Unknown, "you don't have permission to list the pods of type mds",
 		},
 		"the webhook denies an OSD": {
 			admission(`admission webhook "deployments.rook-clusterset.io" denied the request: no global IP`),
@@ -254,13 +254,13 @@ func TestFindings(t *testing.T) {
 			sourceOutcome(osd, netip.Addr{}, reason.OfSource(apierrors.NewForbidden(
 				schema.GroupResource{Group: "submariner.io", Resource: "clusters"}, "",
 				errors.New(`User "dev" cannot list resource "clusters"`)))),
-			outcome.Unknown, "you lack the right to read the sources",
+			outcome.Unknown, "you don't have permission to read the sources",
 		},
 		"a provider lacks a right": {
 			unknown(reason.OfSource(fmt.Errorf("list the Clusters: %w", apierrors.NewForbidden(
 				schema.GroupResource{Group: "submariner.io", Resource: "clusters"}, "",
 				errors.New(`User "dev" cannot list resource "clusters"`))))),
-			outcome.Unknown, "you lack the right to list the Clusters",
+			outcome.Unknown, "you don't have permission to list the Clusters",
 		},
 		"the source fails": {
 			sourceOutcome(osd, netip.Addr{}, reason.Errorf(reason.NoAnswer, "none")), outcome.Failure,

@@ -144,7 +144,7 @@ func checkPause(ctx context.Context, e *Env) (outcome.Outcome, error) {
 			return finding, nil
 		}
 	}
-	return outcome.Pass("no migration has left Rook paused"), nil
+	return outcome.Pass("Rook isn't paused by a migration"), nil
 }
 
 // pauseSlack is the time that the leader may take to end a pause at its limit.
@@ -324,7 +324,7 @@ func checkSources(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	if asked == 0 {
 		return outcome.Pass("not checked, because no daemon has a usable global IP yet"), nil
 	}
-	return outcome.Pass("the sources report the global IPs of %d daemons", asked), nil
+	return outcome.Pass("looked up the global IPs of %d daemons and found no mismatch", asked), nil
 }
 
 func (e *Env) askSources(ctx context.Context, d inventory.Daemon) outcome.Outcome {

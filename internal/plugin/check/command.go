@@ -40,13 +40,13 @@ func Command(version string) *cobra.Command {
 		Short: "Check the prerequisites and the installation of rook-clusterset",
 		Long: "Check that the cluster meets the prerequisites, that rook-clusterset is installed correctly, and that " +
 			"the enabled namespaces are healthy. The results are grouped by verdict, and each problem comes with " +
-			"advice on how to fix it. The command doesn't change anything: it only reads objects, and sends dry " +
-			"runs and access reviews.\n\n" +
+			"advice on how to fix it. The command doesn't change anything: it only reads objects, and sends dry runs " +
+			"and access reviews.\n\n" +
 			"If the volume agent is installed, the command also checks its pod, its keys and its pools. This works " +
 			"even if the agent is the only part of rook-clusterset that you have installed.\n\n" +
-			"The exit code is 0 if there are at most warnings, 1 if a check failed, 2 if a result is unknown, and " +
-			"3 while something is still in progress, such as a migration. With --strict or --uninstall, a warning " +
-			"counts as a failure.",
+			"The exit code is 0 if all checks pass or only report warnings, 1 if a check failed, 2 if a result is " +
+			"unknown, and 3 while something is still in progress, such as a migration. With --strict or --uninstall, " +
+			"a warning counts as a failure.",
 		Example: "  " + output.Program + " check --pre                    # before you install\n" +
 			"  " + output.Program + " check -n rook-ceph --wait 1m   # after you install\n" +
 			"  " + output.Program + " check --strict                 # also fail on warnings\n" +
@@ -67,10 +67,10 @@ func Command(version string) *cobra.Command {
 	cmd.Flags().BoolVar(&o.uninstall, "uninstall", false,
 		"list what still depends on rook-clusterset, or what is left to clean up after you have uninstalled it")
 	cmd.MarkFlagsMutuallyExclusive("pre", "uninstall")
-	cmd.Flags().DurationVar(&o.wait, "wait", 0, "repeat the checks until they pass, for at most this long")
+	cmd.Flags().DurationVar(&o.wait, "wait", 0, "how long to keep repeating the checks until they pass")
 	cmd.Flags().StringVar(&o.dnsServer, "dns-server", "",
-		"DNS server for clusterset.local, as host or host:port; by default the one that rook-clusterset uses, or "+
-			"in a pod those in /etc/resolv.conf")
+		"DNS server for clusterset.local, as host or host:port (default: the one that rook-clusterset uses or, in a "+
+			"pod, the servers in /etc/resolv.conf)")
 	return cmd
 }
 

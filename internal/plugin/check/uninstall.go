@@ -133,7 +133,7 @@ func (r remains) isMoving() bool {
 // namespace is disabled or rook-clusterset is uninstalled, it returns what the step has left behind.
 func (r remains) steps(isUninstalled bool) (report Report) {
 	if step, why := migration.Continued(r.Input); why.Code != "" && !isUninstalled {
-		return Report{uninstallResult("step", outcome.Fail(advice.Status(r.Namespace).After("Wait until it has ended"),
+		return Report{uninstallResult("step", outcome.Fail(advice.Status(r.Namespace).After("Wait for it to finish"),
 			"a step of the migration is under way in namespace %s: %s", r.Namespace, r.Sentence(step, why)))}
 	}
 	if r.RookMemory.MonRestarts.NeedsFinal {

@@ -31,7 +31,7 @@ import (
 )
 
 func seeLogs(namespace string) string {
-	return advice.ReadinessLog(namespace).After("The logs say why a pod isn't ready")
+	return advice.ReadinessLog(namespace).After("Check the logs to see why a pod isn't ready")
 }
 
 // WebhookFailures returns what prevents the API server from calling the webhook, each with its remedy, and what the
@@ -109,7 +109,8 @@ func (e *Env) configurationOutcome(hooks []admissionregistrationv1.MutatingWebho
 			missing = slices.DeleteFunc(missing, func(path string) bool { return path == *service.Path })
 		}
 		if len(hook.ClientConfig.CABundle) == 0 {
-			return outcome.Fail(advice.Get("cert-manager", "pods").After("Check that cert-manager's cainjector runs"),
+			return outcome.Fail(
+				advice.Get("cert-manager", "pods").After("Check that cert-manager's cainjector is running"),
 				"webhook %s has no CA bundle, so the API server can't call it", hook.Name)
 		}
 		if hook.Name == deploymentHook && ptr.Deref(hook.FailurePolicy, "") == admissionregistrationv1.Ignore {
@@ -273,7 +274,7 @@ func (e *Env) admissionOutcome(err error) (outcome.Outcome, error) {
 	case !strings.Contains(err.Error(), deploymentHook):
 		return outcome.Outcome{}, fmt.Errorf("create an OSD as a dry run: %w", err)
 	case strings.Contains(err.Error(), "denied the request"):
-		return outcome.Pass("the webhook denies the dry run of an OSD without a global IP"), nil
+		return outcome.Pass("the webhook works: in a dry run, it rejected an OSD without a global IP"), nil
 	}
 	return outcome.Fail(seeLogs(e.ManagerNamespace), "the API server can't call the webhook: %v", err), nil
 }

@@ -33,7 +33,7 @@ func (o TwoContexts) unusedContexts(args []string) []string {
 }
 
 // ErrContexts is the error for arguments that don't name two contexts.
-var ErrContexts = errors.New("give the contexts of two clusters, as kubectl config get-contexts shows them")
+var ErrContexts = errors.New("specify the kubeconfig contexts of two different clusters")
 
 // AreTwoContexts returns whether there are exactly two names, and they are different and not empty.
 func AreTwoContexts(names []string) bool {

@@ -21,7 +21,7 @@ type Flags struct {
 func AddFlags(cmd *cobra.Command, all bool) *Flags {
 	c := &Flags{Kubeconfig: cmdline.AddKubeconfigFlags(cmd.Flags())}
 	cmd.Flags().StringVarP(&c.Overrides.Context.Namespace, "namespace", "n", "",
-		"namespace; by default that of the context")
+		"namespace to use (default: the namespace of the context)")
 	if all {
 		cmd.Flags().BoolVarP(&c.AllNamespaces, "all-namespaces", "A", false, "all namespaces")
 	}

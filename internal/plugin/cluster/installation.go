@@ -40,7 +40,7 @@ func (c Connection) SettingsNote() string {
 	if c.SettingsErr == nil || c.missing {
 		return ""
 	}
-	return fmt.Sprintf("the default settings of the manager are assumed: %v", c.SettingsErr)
+	return fmt.Sprintf("assuming that rook-clusterset runs with its default settings: %v", c.SettingsErr)
 }
 
 // Installation says which parts of rook-clusterset are left in a cluster.

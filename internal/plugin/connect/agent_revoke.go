@@ -91,7 +91,7 @@ func planRevocation(
 // changes describes what apply would write.
 func (r *revocation) changes() (changes []string) {
 	if len(r.remaining.pools) > 0 {
-		return []string{"take away the peer's read access to " + strings.Join(r.lost, ", ")}
+		return []string{"revoke the peer's read access to " + strings.Join(r.lost, ", ")}
 	}
 	if r.own.reader != nil {
 		changes = append(changes, "delete CephClient "+v1alpha1.AgentReaderName+", which revokes the peer's key")

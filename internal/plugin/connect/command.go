@@ -240,7 +240,8 @@ func verifyAndPrint(cmd *cobra.Command, links []*Link, wait Wait) error {
 		}
 		output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: %s", l, result))
 		if field := l.ForGit(); field != "" {
-			fmt.Fprintf(cmd.OutOrStdout(), "  If Git or Helm manages this object, add this there:\n    %s\n", field)
+			fmt.Fprintf(cmd.OutOrStdout(),
+				"  If you manage this object with Git or Helm, add this to its manifest:\n    %s\n", field)
 		}
 	}
 	return nil
@@ -336,12 +337,12 @@ func printDryRun(cmd *cobra.Command, links []*Link, keys keyExchange) error {
 	changed := printChanges(cmd, links, "would")
 	keysChange := printKeyChanges(cmd, keys, links, "would")
 	if changed > 0 {
-		return output.Unhealthy(fmt.Errorf("%d of %d mirrors need a change: run this command without --dry-run",
-			changed, len(links)))
+		return output.Unhealthy(fmt.Errorf("%d of %d mirrors need to be updated. Run this command again without "+
+			"--dry-run", changed, len(links)))
 	}
 	if keysChange {
-		return output.Unhealthy(errors.New("the keys of the volume agents need a change: run this command without " +
-			"--dry-run"))
+		return output.Unhealthy(errors.New("the keys of the volume agents need to be updated. Run this command again " +
+			"without --dry-run"))
 	}
 	return nil
 }

@@ -57,7 +57,8 @@ func (o connectOptions) checkReach(cmd *cobra.Command, links []*Link) error {
 		if err != nil {
 			return err
 		}
-		output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: the mirror daemon reaches all daemons of its peer", l))
+		output.PrintText(cmd.OutOrStdout(), "",
+			fmt.Sprintf("%s: the mirror daemon can reach all of its peer's daemons", l))
 	}
 	return nil
 }
@@ -83,7 +84,7 @@ func (o connectOptions) check(cmd *cobra.Command, s site) error {
 	total := len(report)
 	problems := slices.DeleteFunc(report, func(r check.Result) bool { return r.Verdict == outcome.OK })
 	output.PrintText(cmd.OutOrStdout(), "",
-		fmt.Sprintf("%s: %d of %d checks are ok", s.Name, total-len(problems), total))
+		fmt.Sprintf("%s: %d of %d checks passed", s.Name, total-len(problems), total))
 	check.PrintReport(output.About(cmd.OutOrStdout(), s.flags), problems, &output.Flags{})
 	if failed >= 0 {
 		return output.Unhealthy(fmt.Errorf("a check failed in %s. Fix the problem above, or add --skip-checks to "+

@@ -26,8 +26,9 @@ func DisconnectCommand(version string) *cobra.Command {
 			"The command doesn't delete any images. However, when you later connect a new peer, Ceph deletes every " +
 			"unpromoted copy whose original doesn't exist in that peer. The command therefore stops if it finds a " +
 			"copy that is at risk. Fail that volume over first, or accept its loss with --give-up.\n" +
-			"If you use the volume agent, the peer's agent loses its read access to these pools. With the last of " +
-			"the agent's pools, the command revokes the peer's key and deletes the local agent's key for the peer.\n" +
+			"If you use the volume agent, the peer's agent loses its read access to these pools. When you disconnect " +
+			"the last of the agent's pools, the command revokes the peer's key and deletes the local agent's key for " +
+			"the peer.\n" +
 			"Rook's toolbox must be running. If the command is interrupted, you can safely run it again.",
 		Example: "  " + output.Program + " disconnect east west -n rook-ceph --pool replicapool\n" +
 			"  # Disconnect west after east was lost.\n" +

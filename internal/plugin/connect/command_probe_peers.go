@@ -20,12 +20,12 @@ func ProbePeersCommand(version string) *cobra.Command {
 	o := connectOptions{version: version, beforeMigration: true}
 	cmd := &cobra.Command{
 		Use:   "peers CONTEXT1 CONTEXT2",
-		Short: "Test whether two clusters reach each other's global IPs, before any daemon restarts",
-		Long: "Test the global IPs of two clusters from a temporary pod in the other one, in both directions. Run " +
-			"this before a migration: enable both namespaces while their migrations are suspended, which serves the " +
-			"new addresses without restarting anything. The command also works after a migration.\n" +
-			"It first compares the ranges of the two clusters. If they overlapped, a connection would reach a daemon " +
-			"of its own cluster, and seem to work.\n" +
+		Short: "Test whether two clusters can reach each other's global IPs before a migration",
+		Long: "Test each cluster's global IPs from a temporary pod in the other cluster. Run this before a " +
+			"migration: enable both namespaces while their migrations are suspended, which serves the new addresses " +
+			"without restarting anything. The command also works after a migration.\n" +
+			"It first compares the ranges of the two clusters. With overlapping ranges, a connection could reach a " +
+			"daemon in its own cluster and appear to work.\n" +
 			"The exit code is 0 if all daemons can be reached, 1 if the ranges overlap or a daemon can't be reached, " +
 			"and 2 if the result is unknown.",
 		Example: "  " + output.Program + " probe peers east west -n rook-ceph",

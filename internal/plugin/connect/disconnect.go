@@ -51,7 +51,8 @@ func NewRemoval(ctx context.Context, site Site, peer *Site, pool string) (*Remov
 			return nil, fmt.Errorf("identify %s. If it is gone, omit its context: %w", peer.Name, err)
 		}
 	case len(setup.peers) > 1 || len(setup.listed) > 1:
-		return nil, fmt.Errorf("%s has several peers: first disconnect those that still run, with both contexts", r)
+		return nil, fmt.Errorf("%s has several peers: first disconnect the ones that are still running, with both "+
+			"contexts", r)
 	}
 	for _, name := range setup.listed {
 		var token Token

@@ -40,7 +40,7 @@ func (l *Link) planIdleTimeout(ctx context.Context) error {
 }
 
 func (l *Link) idleTimeoutChange() string {
-	return fmt.Sprintf("set %s for %s in %s, so that rbd-mirror gives up a dead connection after %s seconds. "+
+	return fmt.Sprintf("set %s for %s in %s, so that rbd-mirror drops a dead connection after %s seconds. "+
 		"Connections that are already open keep the old timeout",
 		idleTimeoutOption, l.peerUser(), l.issued.Issuer.Name, idleTimeoutSeconds)
 }

@@ -40,13 +40,14 @@ func PlanLocalRestarts(ctx context.Context, links []*Link) {
 		case len(pods) == 0:
 		case changed < 0:
 			for _, pod := range pods {
-				l.warn("rbd-mirror in %s has started with old mons of %[1]s, and can stop mirroring when Rook imports "+
-					"a token again. To restart it, delete pod %s/%s in %[1]s", site.Name, site.Namespace, pod.Name)
+				l.warn("rbd-mirror in %s was started with old mon addresses of %[1]s, and can stop mirroring when "+
+					"Rook imports a token again. To restart it, delete pod %s/%s in %[1]s",
+					site.Name, site.Namespace, pod.Name)
 			}
 		default:
 			p := &pools[changed].plan
 			p.restartFirst = append(p.restartFirst, oldPods{site, pods})
-			p.note("restart rbd-mirror in %s before the import, because it has started with old mons of %[1]s",
+			p.note("restart rbd-mirror in %s before the import, because it was started with old mon addresses of %[1]s",
 				site.Name)
 		}
 	}

@@ -76,7 +76,7 @@ func (o mirroredObject) isChecked() bool {
 func (o mirroredObject) reconcileProblem() string {
 	// Each check of a file system removes observedGeneration from its status (rook v1.20).
 	if o.Status.ObservedGeneration != 0 && o.Status.ObservedGeneration < o.Generation {
-		return "Rook has not reconciled the change"
+		return "Rook hasn't reconciled the change yet"
 	}
 	if o.Status.Phase != "Ready" {
 		return "the phase is " + cmp.Or(o.Status.Phase, "empty")
@@ -87,7 +87,7 @@ func (o mirroredObject) reconcileProblem() string {
 // problem returns why the status does not show a working mirror with the issuer of the token, or "".
 func (s mirroringStatus) problem(issued Issued) string {
 	if s.Details != "" {
-		return "Rook's check fails: " + s.Details
+		return "Rook's health check of the mirror failed: " + s.Details
 	}
 	if issued.Mirror.Kind == Filesystem {
 		return s.filesystemProblem(issued)
@@ -96,14 +96,14 @@ func (s mirroringStatus) problem(issued Issued) string {
 	case "OK":
 		return ""
 	case "":
-		return "Rook has not checked the mirror"
+		return "Rook hasn't checked the mirror yet"
 	}
 	return fmt.Sprintf("the health of the mirror is %s (daemon: %s, images: %s)",
 		s.Summary.Health, s.Summary.DaemonHealth, s.Summary.ImageHealth)
 }
 
 func (s mirroringStatus) filesystemProblem(issued Issued) string {
-	problem := "cephfs-mirror does not report the peer"
+	problem := "cephfs-mirror doesn't list the peer yet"
 	for _, daemon := range s.Daemons {
 		for _, filesystem := range daemon.Filesystems {
 			for _, peer := range filesystem.Peers {

@@ -25,25 +25,28 @@ func TestRooksStatus(t *testing.T) {
 		},
 		"a pool before its reconcile": {
 			ofPool, "{phase: Ready, observedGeneration: 1, mirroringStatus: {summary: {health: OK}}}",
-			"Rook has not reconciled the change",
+			"Rook hasn't reconciled the change yet",
 		},
 		"a pool whose import fails": {
 			ofPool, "{phase: Progressing, mirroringStatus: {summary: {health: OK}}}", "the phase is Progressing",
 		},
-		"a pool before its first check": {ofPool, "{phase: Ready}", "Rook has not checked the mirror"},
+		"a pool before its first check": {ofPool, "{phase: Ready}", "Rook hasn't checked the mirror yet"},
 		"a pool without a connection": {
 			ofPool,
 			"{phase: Ready, mirroringStatus: {summary: {health: ERROR, daemon_health: ERROR, image_health: OK}}}",
 			"the health of the mirror is ERROR (daemon: ERROR, images: OK)",
 		},
-		"a failed check": {ofFS, "{phase: Ready, mirroringStatus: {details: timeout}}", "Rook's check fails: timeout"},
+		"a failed check": {
+			ofFS, "{phase: Ready, mirroringStatus: {details: timeout}}",
+			"Rook's health check of the mirror failed: timeout",
+		},
 
 		"a file system that has recovered": {ofFS, peer("files", "f-west", 1), ""},
 		"a file system that fails": {
 			ofFS, peer("files", "f-west", 3), "cephfs-mirror reports failed directories: 2",
 		},
-		"another peer":        {ofFS, peer("files", "f-north", 1), "cephfs-mirror does not report the peer"},
-		"another file system": {ofFS, peer("other", "f-west", 1), "cephfs-mirror does not report the peer"},
+		"another peer":        {ofFS, peer("files", "f-north", 1), "cephfs-mirror doesn't list the peer yet"},
+		"another file system": {ofFS, peer("other", "f-west", 1), "cephfs-mirror doesn't list the peer yet"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			u := &unstructured.Unstructured{}

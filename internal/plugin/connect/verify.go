@@ -161,7 +161,7 @@ func (s Site) lastWarning(ctx context.Context, m Mirror) string {
 		}
 	}
 	if newest.Type != corev1.EventTypeWarning {
-		return "Rook has reported no failure for it"
+		return "Rook hasn't reported a failure for it"
 	}
 	return "Rook reports: " + reason.Foreign(encodedText.ReplaceAllString(newest.Message, "KEY"))
 }

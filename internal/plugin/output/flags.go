@@ -32,7 +32,7 @@ type Flags struct {
 // AddFlags adds the flags. A command without a default format prints text for people, which can have a table.
 func AddFlags(cmd *cobra.Command, format string) *Flags {
 	o := &Flags{}
-	cmd.Flags().StringVarP(&o.Format, "output", "o", format, "format: "+strings.Join(formats, ", "))
+	cmd.Flags().StringVarP(&o.Format, "output", "o", format, "output format: "+strings.Join(formats, ", "))
 	CompleteFlag(cmd, "output", func() []string { return formats })
 	if format == "" {
 		cmd.Flags().BoolVar(&o.NoHeaders, "no-headers", false, "print only the rows of the table")
@@ -49,7 +49,7 @@ func AddFlags(cmd *cobra.Command, format string) *Flags {
 func AddFlagsWithoutTable(cmd *cobra.Command) *Flags {
 	o := &Flags{}
 	list := strings.Join(formatsWithoutTable, ", ")
-	cmd.Flags().StringVarP(&o.Format, "output", "o", "", "format: "+list)
+	cmd.Flags().StringVarP(&o.Format, "output", "o", "", "output format: "+list)
 	CompleteFlag(cmd, "output", func() []string { return formatsWithoutTable })
 	cmd.PreRunE = func(*cobra.Command, []string) error {
 		name, _, _ := strings.Cut(o.Format, "=")
@@ -83,7 +83,7 @@ func (o *Flags) printer(withNamespace bool) (printers.ResourcePrinter, error) {
 		printer.AllowMissingKeys(true)
 		return printer, nil
 	}
-	return nil, fmt.Errorf("--output is %q: give %s", o.Format, strings.Join(formats, ", "))
+	return nil, fmt.Errorf("--output is %q, but it must be one of %s", o.Format, strings.Join(formats, ", "))
 }
 
 // Print prints a table for people, or an object for programs. It returns true if more text for people can follow.

@@ -146,7 +146,7 @@ func outputOf(
 	case ctx.Err() != nil:
 		return nil, fmt.Errorf("wait for pod %s: %w", name, context.Cause(ctx))
 	case wait.Interrupted(err):
-		return nil, fmt.Errorf("pod %s did not end within %s: %s", name, timeout, waiting)
+		return nil, fmt.Errorf("pod %s didn't finish within %s: %s", name, timeout, waiting)
 	case err != nil:
 		return nil, fmt.Errorf("pod %s: %w", name, err)
 	}
@@ -181,7 +181,7 @@ func progressOf(pod *corev1.Pod) (ended bool, waiting string, err error) {
 	}
 	if pod.Status.Phase == corev1.PodFailed {
 		return false, "", fmt.Errorf("it failed: %s",
-			cmp.Or(reason.Foreign(pod.Status.Message), pod.Status.Reason, "no reason is given"))
+			cmp.Or(reason.Foreign(pod.Status.Message), pod.Status.Reason, "no reason was reported"))
 	}
 	for _, condition := range pod.Status.Conditions {
 		if waiting == "" && condition.Status == corev1.ConditionFalse && condition.Message != "" {
@@ -196,7 +196,7 @@ func remove(ctx context.Context, clients kubernetes.Interface, pod *corev1.Pod) 
 	defer cancel()
 	err := clients.CoreV1().Pods(pod.Namespace).Delete(ctx, pod.Name, metav1.DeleteOptions{})
 	if err != nil && !apierrors.IsNotFound(err) {
-		return fmt.Errorf("pod %s/%s is left (%w): %s",
+		return fmt.Errorf("pod %s/%s couldn't be deleted (%w). Delete it yourself: %s",
 			pod.Namespace, pod.Name, err, advice.DeletePod(pod.Namespace, pod.Name))
 	}
 	return nil

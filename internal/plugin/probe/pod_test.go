@@ -71,7 +71,7 @@ func TestProgressOfAPodIsReported(t *testing.T) {
 		},
 		"the probe has found a failure":     {podIn(corev1.PodFailed, ended), true, "", ""},
 		"the pod has exceeded its deadline": {late, false, "", "longer than the specified deadline"},
-		"the pod was evicted":               {podIn(corev1.PodFailed), false, "", "no reason is given"},
+		"the pod was evicted":               {podIn(corev1.PodFailed), false, "", "no reason was reported"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			isEnded, waiting, err := progressOf(c.pod)
@@ -95,7 +95,7 @@ func TestPodIsAlwaysDeleted(t *testing.T) {
 	}{
 		"the command is interrupted": {interrupt: true, timeout: time.Minute, says: "context canceled"},
 		"the pod takes too long": {
-			timeout: 10 * time.Millisecond, says: "did not end within 10ms: its phase is Pending",
+			timeout: 10 * time.Millisecond, says: "didn't finish within 10ms: its phase is Pending",
 		},
 		"the result of the creation is unknown": {
 			timeout: time.Minute, refuse: errors.New("connection reset"), says: "connection reset",

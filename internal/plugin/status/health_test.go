@@ -139,7 +139,11 @@ func (m moment) requireClassInCommands(t *testing.T) {
 
 	report := check.Report{{Check: "health", Outcome: check.HealthOutcome(diagnoses)}}
 	require.Equal(t, exitCodes[m.want], codeOf(check.Verdict(report)), "check")
-	require.Contains(t, report[0].Found, " is "+m.want.Words())
+	summary := " is " + m.want.Words()
+	if m.want == inProgress {
+		summary = " has pending changes"
+	}
+	require.Contains(t, report[0].Found, summary)
 	require.Contains(t, report[0].Do, remedy)
 
 	if m.Cluster == nil {
@@ -157,7 +161,7 @@ func (m moment) requireClassInCommands(t *testing.T) {
 	}
 	require.NoError(t, printPlans(output.About(&text, plugintest.West), plugintest.OutputFlags(""),
 		[]planned{{Examined: m.Examined}}))
-	require.Contains(t, text.String(), " is "+m.want.Words()+"\n")
+	require.Contains(t, text.String(), summary+"\n")
 	require.NotContains(t, text.String(), "Run plan")
 	if m.want == inProgress {
 		return

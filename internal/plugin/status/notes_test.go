@@ -69,7 +69,7 @@ func TestStatusReportsAnUnavailableWebhook(t *testing.T) {
 	}
 	const (
 		unserved = "Service rook-clusterset/rook-clusterset-webhook has no ready endpoints, so Rook can't create " +
-			"mons or OSDs. The logs say why a pod isn't ready: `kubectl"
+			"mons or OSDs. Check the logs to see why a pod isn't ready: `kubectl"
 		missing = "MutatingWebhookConfiguration rook-clusterset is missing, so Rook creates mons and OSDs without " +
 			"global IPs. Apply your installation again"
 	)
@@ -164,7 +164,8 @@ func TestStatusReportsThePeerToken(t *testing.T) {
 			globalIP,
 			monlist.RookMemory{TokenCorrectSince: time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)},
 			[]string{
-				secret + "has had the global IPs of the mons since 2026-03-01T12:00:00Z, and can be copied to a peer",
+				secret + "can be copied to a peer. It has contained the global IPs of the mons since " +
+					"2026-03-01T12:00:00Z",
 			},
 		},
 		"the CephCluster is not migrated": {clusterIP, monlist.RookMemory{ReconcileTook: time.Minute}, []string{}},

@@ -48,7 +48,7 @@ func aboutReconciles(in method.Input, m migration.Method) string {
 	case m.Reconciles == 0:
 		return ""
 	case in.RookMemory.ReconcileTook == 0:
-		return " This doesn't include " + reconciles + " by Rook, because none has been timed yet."
+		return " This doesn't include " + reconciles + " by Rook, whose duration hasn't been measured yet."
 	}
 	return fmt.Sprintf(" This includes %s by Rook. The last one took %s.", reconciles, in.RookMemory.ReconcileTook)
 }

@@ -18,7 +18,7 @@ import (
 func TestCommandsUseThePublishedSettings(t *testing.T) {
 	const (
 		slack   = "If Rook hasn't done so 7m0s later"
-		assumed = "the default settings of the manager are assumed"
+		assumed = "assuming that rook-clusterset runs with its default settings"
 	)
 	for name, tc := range map[string]struct {
 		// published is empty if no leader has run yet.

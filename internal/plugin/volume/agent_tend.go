@@ -75,8 +75,8 @@ func (w *round) tendUnmirrored(ctx context.Context, t *tended) {
 		t.reason = obstacle.Refuse("its pool %s in namespace %s isn't one of the volume agent's pools",
 			s.poolName, s.rookNamespace)
 	case !t.asks:
-		t.reason = obstacle.Refuse("other PVCs in its namespace are protected, but this one doesn't ask for that. "+
-			"Give it or its namespace the label %s=true", v1alpha1.ProtectLabel)
+		t.reason = obstacle.Refuse("other PVCs in its namespace are protected, but this one isn't labeled for "+
+			"protection. Give it or its namespace the label %s=true", v1alpha1.ProtectLabel)
 	default:
 		t.isWaiting = true
 	}

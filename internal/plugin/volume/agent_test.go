@@ -45,7 +45,7 @@ func TestAgentProtectsALabeledNamespace(t *testing.T) {
 
 		want := w.east.read("a")
 		w.disaster()
-		require.Contains(t, w.command().must(forceWest), "the copy was equal to its original")
+		require.Contains(t, w.command().must(forceWest), "the copy matched its original")
 		w.west.requireUsable("a", want)
 	})
 }

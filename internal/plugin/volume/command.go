@@ -128,17 +128,17 @@ func verifyCommand() *cobra.Command {
 		Use:   "verify CONTEXT1 CONTEXT2 [PVC...]",
 		Short: "Check that the copies have the right data, and repair them",
 		Long: "Compare the copy of each volume with its original, while your application keeps running. Ceph can " +
-			"call a copy complete although a part of it is wrong, and after a disaster there is nothing left to " +
-			"compare it with.\n" +
+			"report a copy as complete even though part of it is wrong, and after a disaster there is nothing left " +
+			"to compare it with.\n" +
 			"The OSDs of both clusters read all of the volume's data, so use --max-rate to limit the load. The " +
 			"result is recorded in both clusters, where volume status and a forced failover show it.\n" +
-			"With --repair, the command writes the ranges that differ to the original again, with the same data, " +
-			"so that the next snapshot heals the copy.\n" +
-			"The exit code is 0 if all copies are equal, 1 if one is different or couldn't be checked in time, and " +
-			"2 for any other error.",
+			"With --repair, the command writes the ranges that differ to the original again, with the same data, so " +
+			"that the next snapshot repairs the copy.\n" +
+			"The exit code is 0 if all copies are equal, 1 if one is different or couldn't be checked in time, and 2 " +
+			"for any other error.",
 		Example: "  " + output.Program + " volume verify east west -A --max-rate 100Mi",
 	}
-	cmd.Flags().BoolVar(&verify.Repair, "repair", false, "heal the copies that differ")
+	cmd.Flags().BoolVar(&verify.Repair, "repair", false, "repair the copies that differ from their originals")
 	cmd.Flags().BoolVar(&verify.FillZeroed, "fill-zeroed", false,
 		"with --repair, also write the ranges that are zero in the original; this allocates trimmed space again")
 	o.addMaxRate(cmd)
@@ -162,9 +162,9 @@ func failoverCommand() *cobra.Command {
 			"while a volume is in use or its mirror isn't working. It compares the data in both clusters, sends " +
 			"anything that the copy is missing, and then demotes the volumes in the first cluster and promotes them " +
 			"in the second.\n" +
-			"The comparison takes long for large volumes. With --wait-for-stop, start the command while the " +
-			"application still runs. It tells you when to stop the application, and then only reads what has " +
-			"changed.\n" +
+			"The comparison can take a long time for large volumes. With --wait-for-stop, you can start the command " +
+			"while the application is still running. It tells you when to stop the application, and then only reads " +
+			"what has changed.\n" +
 			"After a disaster, add --force, which only needs the second cluster. The command shows how old the " +
 			"newest complete copy of each volume is, and asks for confirmation. Everything written after that copy " +
 			"is lost. The first cluster isn't demoted, so keep the application from running there.\n" +
@@ -181,7 +181,7 @@ func failoverCommand() *cobra.Command {
 		"don't compare the data first; this is faster for large volumes, but relies on Ceph's report that the copies "+
 			"are complete")
 	cmd.Flags().BoolVar(&waitsForStop, "wait-for-stop", false,
-		"compare the data while the application still runs, and then wait until you have stopped it")
+		"compare the data while the application is still running, and then wait for you to stop it")
 	cmd.Flags().StringVar(&released, "released", "",
 		"what to do with volumes whose PVC has been deleted: move or leave")
 	_ = cmd.RegisterFlagCompletionFunc("released",
@@ -262,7 +262,7 @@ func pruneCommand() *cobra.Command {
 		Use:   "prune CONTEXT1 CONTEXT2 [PVC...]",
 		Short: "Delete the volumes whose PVCs have been deleted, in both clusters",
 		Long: "Delete released volumes. A protected volume keeps its data in both clusters when its PVC is deleted, " +
-			"so it takes space until you run this command.\n" +
+			"so it takes up space until you run this command.\n" +
 			"The command lists the selected volumes that are released, and asks for confirmation. It then deletes " +
 			"their PersistentVolumes and images. Ceph keeps each copy in the trash until rbd_mirroring_delete_delay " +
 			"has passed. The command needs both clusters, and refuses a volume that is in a split-brain, that a " +
@@ -324,7 +324,7 @@ func (o *volumeOptions) selection(args []string) (s pvc.Selection, err error) {
 	ways := slices.DeleteFunc([]bool{len(s.Names) > 0, o.selector != "", selectsAll},
 		func(isUsed bool) bool { return !isUsed })
 	if len(ways) != 1 {
-		return s, errors.New("select the volumes in exactly one way: with the names of PVCs, -l, --all or -A")
+		return s, errors.New("select the volumes with exactly one of: PVC names, -l, --all or -A")
 	}
 	if s.Labels, err = labels.Parse(o.selector); err != nil {
 		return s, fmt.Errorf("parse --selector: %w", err)

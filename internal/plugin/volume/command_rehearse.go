@@ -26,21 +26,22 @@ func rehearseCommand() *cobra.Command {
 		Short: "Create throwaway PVCs from the copies, to rehearse a disaster",
 		Long: "Rehearse a disaster without touching production. For each selected PVC, the command creates a PVC " +
 			"with the same name, labels and size in another namespace of the cluster TO. That PVC is a writable " +
-			"clone of the copy in TO, and the command shows the time of its data. The application in FROM keeps " +
+			"clone of the copy in TO, and the command shows how recent its data is. The application in FROM keeps " +
 			"running, and so does the mirroring.\n" +
-			"The namespace has to exist. An application that you start there has real data, so it may send real " +
-			"mail or write to real backups. Keep it from doing so first: see " + advice.Docs + "use/rehearsal.md\n" +
+			"The namespace must already exist. An application that you start there has real data, so it may send " +
+			"real mail or write to real backups. Keep it from doing so first: see " +
+			advice.Docs + "use/rehearsal.md\n" +
 			"The command needs Ceph 19 or later in TO. Run volume end-rehearsal when you have finished.",
 		Example: "  " + output.Program + " volume rehearse east west -n shop --all --into shop-rehearsal",
 	}
-	cmd.Flags().StringVar(&into, "into", "", "namespace in the second cluster that gets the PVCs")
+	cmd.Flags().StringVar(&into, "into", "", "namespace in the second cluster to create the PVCs in")
 	o.CompleteFlag(cmd, "into", cluster.NamespaceNames)
 	return o.changes(cmd, func(ctx context.Context, options Options, contexts []string) (Report, error) {
 		switch {
 		case options.Namespace == "":
 			return Report{}, errors.New("a rehearsal is for one namespace, so use -n instead of -A")
 		case len(validation.IsDNS1123Label(into)) > 0:
-			return Report{}, fmt.Errorf("--into is %q, but it must name the namespace in %s that gets the PVCs", into,
+			return Report{}, fmt.Errorf("--into is %q, but it must be the namespace in %s to create the PVCs in", into,
 				contexts[1])
 		}
 		options.Interval = rehearsalInterval
@@ -66,7 +67,8 @@ func endRehearsalCommand() *cobra.Command {
 	o.addRequestTimeout(cmd)
 	selection := func(args []string) (pvc.Selection, error) {
 		if len(args) != 1 || args[0] == "" || o.namespace == "" {
-			return pvc.Selection{}, errors.New("name the context of the rehearsal, and its namespace with -n")
+			return pvc.Selection{}, errors.New("specify the context in which the rehearsal runs, and its " +
+				"namespace with -n")
 		}
 		return pvc.Selection{Namespace: o.namespace}, nil
 	}

@@ -51,7 +51,7 @@ func statusCommand() *cobra.Command {
 		if maxAge < 0 {
 			return fmt.Errorf("--max-age is %s, but it must be a positive duration, such as 15m", maxAge)
 		}
-		second := Cluster{Name: args[1], Err: errors.New("the other cluster wasn't named")}
+		second := Cluster{Name: args[1], Err: errors.New("no second context was specified")}
 		if !hasOneContext {
 			second = o.open(args[1])
 		}

@@ -173,7 +173,7 @@ func strike(w *world, victims []*victim) {
 
 // checkOutput requires the time of the data. An upper bound is only accepted if rbd-mirror can't report it.
 func (v *victim) checkOutput(output string, mayBeUpperBound bool) {
-	shown := regexp.MustCompile(`(?m)^`+v.name+`: west has the data of (some time before )?(\S+)$`).
+	shown := regexp.MustCompile(`(?m)^`+v.name+`: west has the data as of (some time before )?(\S+)$`).
 		FindAllStringSubmatch(output, -1)
 	require.NotEmpty(v.t, shown, "%s in:\n%s", v.name, output)
 	for _, match := range shown {
@@ -182,7 +182,7 @@ func (v *victim) checkOutput(output string, mayBeUpperBound bool) {
 		if match[1] != "" && mayBeUpperBound {
 			require.False(v.t, at.Before(v.wantTime), "%s has newer data than %s", v.name, match[0])
 		} else {
-			require.Equal(v.t, v.name+": west has the data of "+v.wantTime.Format(time.RFC3339), match[0])
+			require.Equal(v.t, v.name+": west has the data as of "+v.wantTime.Format(time.RFC3339), match[0])
 		}
 	}
 }

@@ -115,7 +115,7 @@ func (f *forcedFailover) showVerification(t *takeover) {
 		f.say(t, "when it was verified at %s, the only difference was that %s", last.Time.Format(time.RFC3339),
 			last.describeZeroed())
 	default:
-		f.say(t, "the copy was equal to its original when it was verified at %s", last.Time.Format(time.RFC3339))
+		f.say(t, "the copy matched its original when it was verified at %s", last.Time.Format(time.RFC3339))
 	}
 }
 

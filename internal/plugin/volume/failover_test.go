@@ -245,7 +245,7 @@ func TestForceAfterALateWriteEndsInASplitBrain(t *testing.T) {
 		require.NoError(t, w.east.Write(t.Context(), imageOf("a"), []*string{new("late")}, true))
 		require.ErrorIs(t, toWest(w.command()), errLateClient)
 		w.command().must(forceWest)
-		require.Contains(t, w.command().must(discardEast), "east discards its image")
+		require.Contains(t, w.command().must(discardEast), "east will discard its image")
 		requireData(t, want, w.east.read("a"), "east's new copy")
 	})
 }

@@ -404,7 +404,7 @@ func (f *forcedFailover) plan(ctx context.Context, t *takeover) error {
 // showPlan tells the user which data a volume gets.
 func (f *forcedFailover) showPlan(t *takeover) {
 	t.owner.data = new(t.dataTime)
-	f.say(t, "%s has the data of %s", t.cluster.Name, t.dataTime)
+	f.say(t, "%s has the data as of %s", t.cluster.Name, t.dataTime)
 	if t.dataTime.ClockAheadSeconds > 0 {
 		f.say(t, "warning: %s", describeClock(t.dataTime, t.cluster.Name))
 	}
@@ -526,7 +526,7 @@ func (f *forcedFailover) promoteAll(ctx context.Context, copies []*takeover) err
 			continue
 		}
 		restarted.Insert(t.rookNamespace)
-		err := f.change(t.side, "the promotion waits, so restart rbd-mirror",
+		err := f.change(t.side, "unblock the promotion by restarting rbd-mirror",
 			func() error { return t.cephSite().KillRBDMirror(ctx) })
 		if err != nil {
 			f.announce("Warning: %v", err)

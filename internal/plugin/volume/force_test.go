@@ -46,7 +46,7 @@ func TestForceKeepsBothStatesIfItCannotTell(t *testing.T) {
 func TestForceWhileTheLinkWorks(t *testing.T) {
 	withEachCeph(t, func(t *testing.T, w *world) {
 		w.withVolumes("copying", "begins").command().must(protectEvery("1d"))
-		// states has the data of each volume by the time of its snapshot.
+		// states has the data as of each volume by the time of its snapshot.
 		states := map[string]map[string]content{"copying": {}, "begins": {}}
 		record := func(name string, taken rbd.Snapshot) {
 			states[name][rbd.ParseTime(taken.Timestamp).Format(time.RFC3339)] = w.east.read(name)
@@ -74,7 +74,7 @@ func TestForceWhileTheLinkWorks(t *testing.T) {
 		require.Contains(t, output, "Warning: east still answers")
 		for name, dataOf := range states {
 			// On a busy machine, the restart of rbd-mirror ends a copy, and the volume gets the older data.
-			shown := regexp.MustCompile(name+`: west has the data of (\S+)`).FindAllStringSubmatch(output, -1)
+			shown := regexp.MustCompile(name+`: west has the data as of (\S+)`).FindAllStringSubmatch(output, -1)
 			last := shown[len(shown)-1][1]
 			require.Contains(t, dataOf, last)
 			requireData(t, dataOf[last], w.west.read(name), name)
@@ -93,7 +93,7 @@ func TestForceDoesNotShowTheTimeOfAnOldReport(t *testing.T) {
 		w.disaster()
 		require.NotEqual(t, rbd.ParseTime(taken.Timestamp).Unix(), w.west.image("a").Report.Statistics().DataTime)
 		output := w.command().must(forceWest)
-		require.Contains(t, output, "a: west has the data of "+rbd.ParseTime(taken.Timestamp).Format(time.RFC3339))
+		require.Contains(t, output, "a: west has the data as of "+rbd.ParseTime(taken.Timestamp).Format(time.RFC3339))
 		require.NotContains(t, output, "still answers")
 	})
 }

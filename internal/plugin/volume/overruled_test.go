@@ -35,7 +35,7 @@ func TestImageWithALateWriteThatFollowsThePeerIsNoCopy(t *testing.T) {
 		require.Contains(t, encode(w.command().status()["a"].Problems), "split-brain")
 		require.ErrorContains(t, toEast(w.command()), "split-brain")
 		require.ErrorContains(t, forceEast(w.command()), "volume resync --discard east")
-		require.Contains(t, w.command().must(discardEast), "east discards its image")
+		require.Contains(t, w.command().must(discardEast), "east will discard its image")
 		w.command().must(toEast)
 		requireData(t, want, w.east.read("a"), "east after the failback")
 	})

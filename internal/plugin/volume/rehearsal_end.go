@@ -111,8 +111,9 @@ func (e ender) showAndConfirm(_ context.Context, trials []*trial) error {
 	for _, t := range trials {
 		names = append(names, t.label)
 	}
-	return e.confirm(fmt.Sprintf("The rehearsal in namespace %s of %s has the PVCs %s. Delete them, with everything "+
-		"that was written to them?", e.Namespace, trials[0].throwaway.cluster.Name, strings.Join(names, ", ")))
+	return e.confirm(fmt.Sprintf("The rehearsal in namespace %s of %s has the PVCs %s. Delete them, along with "+
+		"everything that was written to them?",
+		e.Namespace, trials[0].throwaway.cluster.Name, strings.Join(names, ", ")))
 }
 
 func (e ender) deleteObjects(ctx context.Context, t *trial) error {

@@ -104,7 +104,7 @@ type Rehearsal struct {
 
 func (r Rehearsal) describe(now time.Time) string {
 	return fmt.Sprintf("A rehearsal of namespace %s has been running in namespace %s of %s for %s, with the PVCs %s. "+
-		"It takes more space over time, until you run volume end-rehearsal.", r.Source, r.Namespace, r.Cluster,
+		"It takes up more space over time, until you run volume end-rehearsal.", r.Source, r.Namespace, r.Cluster,
 		duration.HumanDuration(max(0, now.Sub(r.Began))), strings.Join(r.Claims, ", "))
 }
 

@@ -300,7 +300,7 @@ func (h rehearser) writeObjects(ctx context.Context, t *trial) error {
 		h.say(t, "warning: the copy differed from its original when it was verified at %s. Run volume verify",
 			last.Time.Format(time.RFC3339))
 	}
-	h.say(t, "PVC %s/%s in %s has the data of %s", h.into, s.Claim.Name, s.cluster.Name, t.data)
+	h.say(t, "PVC %s/%s in %s has the data as of %s", h.into, s.Claim.Name, s.cluster.Name, t.data)
 	t.conclusion = "ready for the rehearsal"
 	return nil
 }

@@ -132,12 +132,12 @@ func (v *volume) result(isDryRun bool) Result {
 	case Stopped:
 		result.Message = cmp.Or(v.conclusion, "the command ended before it had finished with this volume")
 	case Planned:
-		result.Message = "the checks have passed, and nothing was changed"
+		result.Message = "the checks passed, and nothing was changed"
 	case Skipped:
 		if v.conclusion == "" && v.reason != nil {
 			result.Message = v.reason.Error()
 		}
-		result.Message = cmp.Or(result.Message, "there is nothing to do for it")
+		result.Message = cmp.Or(result.Message, "nothing to do")
 	case Succeeded:
 	}
 	return result

@@ -172,11 +172,11 @@ func TestJSONOfAForcedFailover(t *testing.T) {
   "items": [{
     "namespace": "shop", "claim": "a", "image": "pool/IMAGE_A", "step": "schedule snapshots", "outcome": "succeeded",
     "dataTime": {"time": "TIME"}, "message": "primary in west",
-    "notes": ["west has the data of TIME", "the copy has never been verified"]
+    "notes": ["west has the data as of TIME", "the copy has never been verified"]
   }, {
     "namespace": "shop", "claim": "b", "image": "pool/IMAGE_B", "step": "schedule snapshots", "outcome": "failed",
     "dataTime": {"time": "TIME"}, "message": "schedule a snapshot every 5m in west: input/output error",
-    "notes": ["west has the data of TIME", "the copy has never been verified", "primary in west"]
+    "notes": ["west has the data as of TIME", "the copy has never been verified", "primary in west"]
   }],
   "notes": ["east can't be reached: list the volumes in east: no route to host"],
   "errors": ["there is no PVC or protected volume typo in namespace shop: check the name and -n"]

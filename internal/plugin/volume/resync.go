@@ -198,7 +198,7 @@ func (r resyncer) showAndConfirm(_ context.Context, replacements []*replacement)
 			r.say(x, "warning: %s took it over by force at %s, so it probably has the newer data. Check --discard",
 				cluster, at.Format(time.RFC3339))
 		}
-		r.say(x, "%s discards its image %s (ID %s), with all writes that never reached %s. %s",
+		r.say(x, "%s will discard its image %s (ID %s), including all writes that never reached %s. %s",
 			cluster, x.to.spec(), x.to.image.ID, x.from.cluster.Name, describeDeletion(x.delay, time.Now()))
 	}
 	return r.confirm("Discard these images in " + cluster + "?")

@@ -262,8 +262,8 @@ func (e *exam) checkObjectsOf(s *side) {
 	case s.Claim.Status.Phase == corev1.ClaimLost:
 		status.addProblem("the PVC in %s has lost its PersistentVolume: run volume protect", s.cluster.Name)
 	case s.IsRetired() && !s.image.IsPrimary():
-		status.addProblem("%s still takes it for released, so a forced failover would leave it behind: run volume "+
-			"protect", s.cluster.Name)
+		status.addProblem("%s still considers it released, so a forced failover would leave it behind: run "+
+			"volume protect", s.cluster.Name)
 	case status.add(s.CheckClaimName()) && !s.HasClaim():
 		warning := fmt.Sprintf("%[1]s has no PVC for it, but a failover to %[1]s creates one", s.cluster.Name)
 		if ref := s.PV.Spec.ClaimRef; ref == nil || ref.UID != "" {
@@ -425,11 +425,11 @@ func (s *Status) checkAge(now time.Time, every rbd.Interval, maxAge time.Duratio
 	s.AgeSeconds = new(int64(age.Seconds()))
 	switch {
 	case maxAge > 0 && age > maxAge:
-		s.addProblem("the copy has the data of %s, which is older than --max-age (%s)", s.Copy, maxAge)
+		s.addProblem("the copy has the data as of %s, which is older than --max-age (%s)", s.Copy, maxAge)
 	case maxAge == 0 && age > staleIntervals*every.Duration():
 		s.addProblem("the copy is %s old, although a new one should arrive every %s",
 			duration.HumanDuration(age), every)
 	case s.Copy.IsUpperBound:
-		s.add(fmt.Errorf("the age of the copy is unknown, because it has the data of %s", s.Copy))
+		s.add(fmt.Errorf("the age of the copy is unknown, because its data is dated %s", s.Copy))
 	}
 }

@@ -141,7 +141,7 @@ func (u unprotector) showAndConfirm(ctx context.Context, volumes []*volume) erro
 		if err != nil {
 			return err
 		}
-		u.say(v, "stays in %s. %s loses its copy, with its PVC and its PersistentVolume. %s",
+		u.say(v, "stays in %s. The copy in %s will be deleted, along with its PVC and PersistentVolume. %s",
 			v.from.cluster.Name, v.to.cluster.Name, deletion)
 		return nil
 	})
@@ -238,6 +238,6 @@ func (u unprotector) unmark(ctx context.Context, v *volume) error {
 	if !found.HasPV {
 		u.say(v, "%s keeps its image %s, which has no PersistentVolume", s.cluster.Name, s.spec())
 	}
-	u.conclude(v, "no longer protected, and only in %s", s.cluster.Name)
+	u.conclude(v, "no longer protected; it now only exists in %s", s.cluster.Name)
 	return nil
 }

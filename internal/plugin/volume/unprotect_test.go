@@ -53,7 +53,7 @@ func TestUnprotectKeepsThePrimaryWhoeverCreatedIt(t *testing.T) {
 	withEachCeph(t, func(t *testing.T, w *world) {
 		want := w.withProtected("a", "b").east.read("a")
 		c := w.command("a")
-		require.Contains(t, c.must(unprotect), "a: stays in east. west loses its copy")
+		require.Contains(t, c.must(unprotect), "a: stays in east. The copy in west will be deleted")
 		require.Len(t, c.questions, 1)
 		requireUnprotected(t, w.east, w.west, want)
 		recovered, _ := w.recoverFromTrash(w.west)

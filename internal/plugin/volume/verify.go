@@ -117,14 +117,14 @@ func (c verifier) judge(_ context.Context, v *volume) error {
 	case v.hasFailedToHeal() && !c.DryRun:
 		return v.errStillDifferent()
 	case result.Result == Different:
-		return obstacle.Refuse("different: %s of the copy in %s doesn't match the original. To heal the copy, run "+
+		return obstacle.Refuse("different: %s of the copy in %s doesn't match the original. To repair the copy, run "+
 			"volume verify with %s",
 			formatBytes(result.damage(isBlock)), v.to.cluster.Name, result.repairFlags(isBlock))
 	case result.ZeroedBytes > 0:
 		c.say(v, "warning: %s", result.describeZeroed())
-		c.conclude(v, "equal: apart from those ranges, the copy in %s has the data of the original", v.to.cluster.Name)
+		c.conclude(v, "equal: apart from those ranges, the copy in %s matches the original", v.to.cluster.Name)
 	default:
-		c.conclude(v, "equal: the copy in %s has the data of the original", v.to.cluster.Name)
+		c.conclude(v, "equal: the copy in %s matches the original", v.to.cluster.Name)
 	}
 	return nil
 }

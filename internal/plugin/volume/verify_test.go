@@ -191,7 +191,7 @@ func TestVerifyFindsEachKindOfDamageAndRepairsIt(t *testing.T) {
 		}
 		w.command().must(repairWithFill)
 		w.disaster()
-		require.Contains(t, w.command().must(forceWest), "a: the copy was equal to its original when it was verified")
+		require.Contains(t, w.command().must(forceWest), "a: the copy matched its original when it was verified")
 		for name := range want {
 			requireData(t, data[name], w.west.read(name), name)
 		}
