@@ -76,7 +76,8 @@ func (v Verification) repairFlags(isBlock bool) string {
 // describeZeroed returns the warning about the trimmed space of a file system.
 func (v Verification) describeZeroed() string {
 	return fmt.Sprintf("the copy has old data in %s that the original has zeroed. On a file system, that is usually "+
-		"trimmed space and does no harm (%s)", formatBytes(v.ZeroedBytes), advice.Docs+"use/failover.md#zeroed-ranges")
+		"trimmed space and does no harm (%s)", formatBytes(v.ZeroedBytes),
+		advice.Docs+"reference/ceph-mirroring.md#zeroed-ranges")
 }
 
 // verificationRecord is the value for an image in the omap of the object VerificationsObject. Each cluster has it in
