@@ -2,6 +2,8 @@ package scenarios_test
 
 import (
 	"encoding/json"
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -24,14 +26,26 @@ import (
 // waitForCheck is how long `rook-clusterset check --wait` may take.
 var waitForCheck = process.HangTimeout.String()
 
-// check runs `rook-clusterset check --strict`, so that --wait also waits until the warnings are gone.
+// check runs `rook-clusterset check`. It leaves out the advice to turn on fallback Services, which most scenarios lack.
 func (c *cluster) check(args ...string) (check.Report, int) {
 	c.t.Helper()
-	said, err := c.World.Run(c.t.Context(), append([]string{"check", "--strict", "-o", "json"}, args...)...)
+	said, err := c.World.Run(c.t.Context(), append([]string{"check", "-o", "json"}, args...)...)
 	require.NoError(c.t, err)
 	var report struct{ Items check.Report }
 	require.NoError(c.t, json.Unmarshal([]byte(said.Out), &report), said.Err)
-	return report.Items, said.Code
+	return slices.DeleteFunc(report.Items, func(r check.Result) bool {
+		return strings.HasPrefix(r.Found, "fallback Services are off")
+	}), said.Code
+}
+
+// waitForChecks waits until every check is ok.
+func (c *cluster) waitForChecks(args ...string) {
+	c.t.Helper()
+	c.waitUntil("every check is ok", func() bool {
+		report, code := c.check(append(args, "--wait="+waitForCheck)...)
+		require.Zero(c.t, code, "%+v", report)
+		return !slices.ContainsFunc(report, func(r check.Result) bool { return r.Verdict != outcome.OK })
+	})
 }
 
 // createRookDeployment creates the Deployment of Rook's operator, which runs in the test. rook-clusterset looks for its

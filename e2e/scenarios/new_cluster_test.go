@@ -14,7 +14,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin"
-	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 )
 
 func TestNewCluster(t *testing.T) {
@@ -50,12 +49,8 @@ func TestNewCluster(t *testing.T) {
 		require.Len(t, said.Daemons, 6)
 	})
 	c.step("every check succeeds", func(t *testing.T) {
-		args := []string{"-n", c.Namespace, "--dns-server=" + c.World.MCS.DNSAddr()}
-		report, code := c.check(append(args, "--wait="+waitForCheck)...)
-		require.Zero(t, code, "%+v", report)
-		for _, result := range report {
-			require.Equal(t, outcome.OK, result.Verdict, "%+v", result)
-		}
+		c.waitForChecks("-n", c.Namespace, "--dns-server="+c.World.MCS.DNSAddr())
+		require.Contains(t, c.status().Out, "fallback Services are off")
 	})
 	c.step("the commands need no admin", c.commandsNeedNoAdmin)
 	c.step("a reconcile restarts no pod", func(t *testing.T) {

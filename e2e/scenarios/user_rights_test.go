@@ -29,8 +29,7 @@ func (c *cluster) commandsNeedNoAdmin(t *testing.T) {
 		Subjects:   []rbacv1.Subject{{Kind: rbacv1.UserKind, Name: user}},
 	}))
 	args := []string{"-n", c.Namespace, "--dns-server=" + c.World.MCS.DNSAddr()}
-	report, code := c.check(append(args, "--as="+user, "--wait="+waitForCheck)...)
-	require.Zero(t, code, "%+v", report)
+	c.waitForChecks(append(args, "--as="+user)...)
 	for _, name := range []string{user, pod} {
 		for _, command := range []string{"status", "plan", "version"} {
 			said, err := c.World.Run(t.Context(), command, "-n", c.Namespace, "--as="+name)
@@ -45,7 +44,7 @@ func (c *cluster) commandsNeedNoAdmin(t *testing.T) {
 	require.NotContains(t, said.Err, "unknown")
 	c.requireCannotCreateTheOSDOfCheck(t, user)
 
-	report, _ = c.check(append(args, "--as="+pod)...)
+	report, _ := c.check(append(args, "--as="+pod)...)
 	var unknown []string
 	for _, result := range report {
 		if result.Verdict != outcome.OK {
@@ -54,11 +53,10 @@ func (c *cluster) commandsNeedNoAdmin(t *testing.T) {
 		}
 	}
 	require.Subset(t, []string{"external-ips", "gateway", "cilium", "policies", "certificate", "keep-addresses"},
-		unknown,
-		"docs/reference/security.md lists these checks")
+		unknown, "docs/reference/security.md lists these checks")
 	c.command("gather", "--as="+pod, "-f", filepath.Join(t.TempDir(), "report.zip"))
 
-	report, code = c.check(append(args, withoutRights)...)
+	report, code := c.check(append(args, withoutRights)...)
 	require.Equal(t, 2, code, "%+v", report)
 	for _, args := range [][]string{{"status"}, {"plan"}, {"gather", "-f", filepath.Join(t.TempDir(), "report.zip")}} {
 		said, err := c.World.Run(t.Context(), append(args, "-n", c.Namespace, withoutRights)...)
