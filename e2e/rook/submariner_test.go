@@ -262,7 +262,6 @@ func (s *clusterset) blockRook(ctx context.Context, pt rig.Point) {
 	alerts := scrapeManager(s.East, s.Terminal(ctx, pt))
 	apply(ctx, pt, c, rejectMonB)
 	require.NoError(pt, s.east.KillGateway(s.gateways[0]))
-	s.gateways = nil
 	waitForReport(ctx, pt, c, "check", "Submariner has no active gateway")
 
 	c.Kubectl(ctx, pt, "delete", "pod", "-l", "app=rook-ceph-mon,mon=b")
@@ -282,7 +281,8 @@ func (s *clusterset) blockRook(ctx context.Context, pt rig.Point) {
 	alerts.waitFor(alert)
 	pt.Notef("%s", report(ctx, pt, c, "status"))
 
-	s.addGateway(ctx, pt)
+	// A new node would start a reconcile, which keeps Rook from replacing the mon for ten minutes or more.
+	require.NoError(pt, s.east.StartGateway(ctx, s.gateways[0]))
 	s.awaitTunnel(ctx, pt)
 	require.NoError(pt, rig.Until(ctx, func() error {
 		time.Sleep(5 * time.Second)
