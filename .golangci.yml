@@ -121,6 +121,7 @@ linters:
             - github.com/rook-clusterset/rook-clusterset/internal/settings$
             - github.com/rook-clusterset/rook-clusterset/internal/kube$
             - github.com/rook-clusterset/rook-clusterset/internal/rook$
+            - github.com/rook-clusterset/rook-clusterset/internal/cilium$
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "a provider neither stores nor admits"}
         loadbalancer:
@@ -252,6 +253,7 @@ linters:
             - github.com/rook-clusterset/rook-clusterset/resolver$
             - github.com/rook-clusterset/rook-clusterset/webhook
             - github.com/rook-clusterset/rook-clusterset/internal/caches$
+            - github.com/rook-clusterset/rook-clusterset/internal/cilium$
             - github.com/rook-clusterset/rook-clusterset/internal/cmdline$
             - github.com/rook-clusterset/rook-clusterset/internal/manager$
             - github.com/rook-clusterset/rook-clusterset/internal/migration$

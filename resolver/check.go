@@ -40,3 +40,7 @@ type CheckInput struct {
 	KubernetesMinor int
 	Now             time.Time
 }
+
+// FallbackCheck is the name of the check with which a provider recommends fallback Services. The status command shows
+// its warning too.
+const FallbackCheck = "fallback"

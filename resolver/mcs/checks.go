@@ -46,9 +46,6 @@ func clustersetOutcome(m resolver.Membership, installer advice.Installer) outcom
 		m.ClusterID, m.Origin.ClusterID, resolver.Joined(m.GlobalCIDRs), m.Origin.GlobalCIDRs)
 }
 
-// FallbackCheck is the name of the check that recommends fallback Services.
-const FallbackCheck = "fallback"
-
 // checkFallback recommends enabling fallback Services if the range of global IPs is known.
 func (p *Provider) checkFallback(ctx context.Context, in resolver.CheckInput) (outcome.Outcome, error) {
 	m, err := p.Membership(ctx)

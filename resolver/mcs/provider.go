@@ -86,7 +86,7 @@ func (p *Provider) Registration() resolver.Registration {
 		{Name: "clusterset", Before: true, Run: p.checkClusterset},
 		{Name: "external-ips", Before: true, Run: p.CheckNetwork},
 		{Name: "gateway", Before: true, Run: p.checkGateway},
-		{Name: FallbackCheck, Run: p.checkFallback},
+		{Name: resolver.FallbackCheck, Run: p.checkFallback},
 	}
 	return r
 }

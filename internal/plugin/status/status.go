@@ -17,7 +17,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
-	"github.com/rook-clusterset/rook-clusterset/resolver/mcs"
+	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
 // Command returns the command status.
@@ -73,7 +73,7 @@ func Read(ctx context.Context, c cluster.Connection) (Form, error) {
 	form, err := ReadNamespace(ctx, c, c.Namespace, failures)
 	form.Warnings = append(form.Warnings, unknown...)
 	if len(form.Daemons) > 0 {
-		form.Warnings = append(form.Warnings, check.Warnings(ctx, &env, mcs.FallbackCheck)...)
+		form.Warnings = append(form.Warnings, check.Warnings(ctx, &env, resolver.FallbackCheck)...)
 	}
 	return form, err
 }
