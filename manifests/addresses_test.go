@@ -73,7 +73,10 @@ func fullStatus(t *testing.T, uid types.UID) v1alpha1.CephClusterAddressesStatus
 	status := v1alpha1.CephClusterAddressesStatus{
 		ObservedGeneration: 1, NamespaceUID: "u", ObjectUID: uid, Total: 6, AtGlobalIPs: 5,
 		Provider: v1alpha1.ProviderLoadBalancer, CIDR: "242.0.0.0/24",
-		AddressesComplete: true, UnreachableFrom: "n1", Unchecked: "m",
+		AddressesComplete: true, UnreachableFrom: "n1", Unchecked: "m", NewAddressesUnreachable: true,
+		Rejected: map[string]v1alpha1.Rejection{
+			"mon": {Daemon: "rook-ceph-mon-d", Message: "m", Time: metav1.NewTime(at)},
+		},
 		UnreachableMons: &v1alpha1.UnreachableMons{Reason: reason.MonsUnreachable, Mons: []string{"a"}, Message: "m"},
 		Unhealthy:       map[string]reason.Code{"osd-7": reason.NoAnswer},
 		Since:           map[string]metav1.Time{"osd-7": metav1.NewTime(at)},
