@@ -186,6 +186,7 @@ func (p *part) runTranscript(ctx context.Context, pt rig.Point) {
 		kubectl --context east -n blog apply -f claim.yaml -f my-app.yaml`)
 	require.NoError(pt, p.East.WaitForRollout(ctx, "blog", "deployment/my-app"))
 	files := runInMyApp(ctx, pt, p.East, "blog", "head -c 65536 /dev/urandom >/data/post; sync; "+checksums)
+	t.Run("kubectl --context east -n blog delete deployment my-app --cascade=foreground")
 	readme := string(rig.Need(os.ReadFile(rig.ModuleRoot + "/README.md"))(pt))
 	for line := range strings.Lines(readme) {
 		if command, isCommand := strings.CutPrefix(line, "$ "); isCommand {
