@@ -23,8 +23,9 @@ func TestRejectedFailoversMakeTheClusterUnhealthy(t *testing.T) {
 
 	c.step("the rejection outlasts the attempt", func(t *testing.T) {
 		c.World.MCS.SetFault(c.Namespace, "rook-ceph-mon-d", mcsstandin.Fault{NoAllocation: true})
-		require.Error(t, c.Operator.FailOver(t.Context(), "b"))
+		// Rook keeps trying. A pod stores only one rejection in 30 s, and the cluster's first mon has just had one.
 		c.waitUntil("the leader has seen it", func() bool {
+			require.Error(t, c.Operator.FailOver(t.Context(), "b"))
 			_, isSeen := c.addresses().Since["rook_blocked"]
 			return isSeen
 		})
