@@ -16,9 +16,11 @@ var (
 	LabelNamespace    = define(inCluster, "kubectl label namespace %s --overwrite %s=%s")
 	UnlabelNamespace  = define(inCluster, "kubectl label namespace %s %s-")
 	AnnotateNamespace = define(inCluster, "kubectl annotate namespace %s --overwrite %s=%s")
-	ResumeRook        = define(inCluster, "kubectl -n %s label cephcluster %s ceph.rook.io/do-not-reconcile-")
-	StartDaemon       = define(inCluster, "kubectl -n %s scale deployment %s --replicas=1")
-	ReturnOSDs        = define(inCluster,
+	EnableSuspended   = define(inCluster,
+		"kubectl label namespace %s --overwrite rook-clusterset.io/migrate=false rook-clusterset.io/enabled=true")
+	ResumeRook  = define(inCluster, "kubectl -n %s label cephcluster %s ceph.rook.io/do-not-reconcile-")
+	StartDaemon = define(inCluster, "kubectl -n %s scale deployment %s --replicas=1")
+	ReturnOSDs  = define(inCluster,
 		"kubectl -n %s annotate deployment -l 'app=rook-ceph-osd,ceph-osd-id in (%s)' "+
 			"--overwrite rook-clusterset.io/asked=pod-ip")
 	UnannotateApp = define(inCluster, "kubectl -n %s annotate service -l app=%s %s-")

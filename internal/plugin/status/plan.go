@@ -290,18 +290,18 @@ func destination(p migration.Planned) string {
 
 // printMigrationCommands prints the commands that change the state of the migration.
 func printMigrationCommands(w io.Writer, in method.Input, enabled bool) {
-	isSuspended := in.Cluster.Settings.MigrationOff
-	if !enabled {
-		fmt.Fprintln(w, "To enable the namespace:")
-		output.PrintCommand(w, advice.LabelNamespace(in.Namespace, v1alpha1.EnabledLabel, "true"))
-	}
-	if isSuspended {
+	switch {
+	case !enabled:
+		// The admin can then test the new addresses. The next plan shows how to resume the migration.
+		fmt.Fprintln(w, "To enable the namespace without starting the migration yet:")
+		output.PrintCommand(w, advice.EnableSuspended(in.Namespace))
+	case in.Cluster.Settings.MigrationOff:
 		fmt.Fprintln(w, "To resume the migration:")
 		output.PrintCommand(w, advice.UnlabelNamespace(in.Namespace, v1alpha1.MigrateLabel))
-		return
+	default:
+		fmt.Fprintln(w, "To suspend the migration after the current step:")
+		output.PrintCommand(w, advice.LabelNamespace(in.Namespace, v1alpha1.MigrateLabel, "false"))
 	}
-	fmt.Fprintln(w, "To suspend the migration after the current step:")
-	output.PrintCommand(w, advice.LabelNamespace(in.Namespace, v1alpha1.MigrateLabel, "false"))
 }
 
 func printEffects(w io.Writer, in method.Input, plan migration.Plan) {
