@@ -175,7 +175,8 @@ func progressOf(pod *corev1.Pod) (ended bool, waiting string, err error) {
 		case state.Waiting != nil && state.Waiting.Reason != "":
 			waiting = state.Waiting.Reason + ": " + reason.Foreign(state.Waiting.Message)
 			if slices.Contains(hopeless, state.Waiting.Reason) {
-				return false, waiting, fmt.Errorf("it cannot start (%s). Specify another image with --image", waiting)
+				return false, waiting, fmt.Errorf("it cannot start (%s). Specify another image with --image or, if "+
+					"the registry needs a login, add a pull secret to the default ServiceAccount", waiting)
 			}
 		}
 	}
