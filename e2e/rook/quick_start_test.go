@@ -55,7 +55,7 @@ spec:
 // checksums lists the files of the application.
 const checksums = "find /data -type f -exec md5sum {} + | sort"
 
-// localImage names the image that the nodes have. It is the only change to the commands of the quick start.
+// localImage names the image that the nodes have.
 var localImage = rig.Edit{Pattern: `registry\.example/rook-clusterset`, Text: "ghcr.io/rook-clusterset/rook-clusterset"}
 
 // quickStartSteps creates what the quick start assumes, and then runs its blocks.
@@ -109,6 +109,10 @@ func (p *part) startMyApp(ctx context.Context, pt rig.Point) {
 }
 
 func (p *part) installQuickStart(ctx context.Context, pt rig.Point) {
+	for _, c := range []*rig.CephCluster{p.EastCeph, p.WestCeph} {
+		apply(ctx, pt, c, fmt.Sprintf(monitoringKind, "ServiceMonitor", "servicemonitors"))
+		apply(ctx, pt, c, fmt.Sprintf(monitoringKind, "PrometheusRule", "prometheusrules"))
+	}
 	t := p.Terminal(ctx, pt)
 	before := daemonRestarts(ctx, pt, p.EastCeph)
 	pt.Notef("%s", t.RunPages("quick-start-install", localImage))
@@ -120,6 +124,7 @@ func (p *part) migrateQuickStart(ctx context.Context, pt rig.Point) {
 	before := daemonRestarts(ctx, pt, p.EastCeph)
 	t.RunPages("quick-start-suspended")
 	pt.Notef("%s", t.RunPages("quick-start-routes"))
+	pt.Notef("%s", t.RunPages("quick-start-nodes"))
 	require.Equal(pt, before, daemonRestarts(ctx, pt, p.EastCeph), "the test doesn't restart anything")
 	// One block waits for both migrations.
 	t.Limit = 2 * process.HangTimeout
@@ -140,13 +145,9 @@ func (p *part) migrateQuickStart(ctx context.Context, pt rig.Point) {
 }
 
 func (p *part) mirrorQuickStart(ctx context.Context, pt rig.Point) {
-	for _, c := range []*rig.CephCluster{p.EastCeph, p.WestCeph} {
-		apply(ctx, pt, c, fmt.Sprintf(monitoringKind, "ServiceMonitor", "servicemonitors"))
-		apply(ctx, pt, c, fmt.Sprintf(monitoringKind, "PrometheusRule", "prometheusrules"))
-	}
 	t := p.Terminal(ctx, pt)
 	t.RunPages("quick-start-mirror")
-	t.RunPages("quick-start-agent")
+	t.RunPages("quick-start-agent", localImage)
 	pt.Notef("%s", t.RunPages("quick-start-connect"))
 }
 
@@ -175,7 +176,8 @@ func (p *part) rehearseQuickStart(ctx context.Context, pt rig.Point) {
 	require.Len(pt, strings.Split(files, "\n"), 3, "files in east")
 	pt.Notef("%s", t.RunPages("quick-start-rehearse"))
 	require.Equal(pt, files, runInMyApp(ctx, pt, p.West, "shop-rehearsal", checksums))
-	pt.Notef("%s", t.RunPages("quick-start-end"))
+	pt.Notef("%s", t.RunPages("quick-start-end",
+		rig.Edit{Pattern: "end-rehearsal west", Text: "end-rehearsal west --yes"}))
 }
 
 // runTranscript prints what the README shows, for a PVC that the agent doesn't protect.
