@@ -61,7 +61,7 @@ func (v *Volume) patchStuck(
 // RetryDetach annotates the volume's stuck VolumeAttachments, which makes the CSI attacher try again immediately.
 // Otherwise the attacher backs off for up to five minutes, during which no pod on that node can use the volume.
 func (v *Volume) RetryDetach(ctx context.Context, write Writer, all []storagev1.VolumeAttachment) error {
-	return v.patchStuck(ctx, write, all, "retry a detach that has failed", func(a *storagev1.VolumeAttachment) {
+	return v.patchStuck(ctx, write, all, "retry a failed detach", func(a *storagev1.VolumeAttachment) {
 		metav1.SetMetaDataAnnotation(&a.ObjectMeta, v1alpha1.RetryDetachAnnotation,
 			time.Now().UTC().Format(time.RFC3339Nano))
 	})

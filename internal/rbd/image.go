@@ -83,7 +83,11 @@ func (r Report) String() string {
 	}
 	text, _, _ := strings.Cut(r.Description, ", {")
 	if percent := r.Statistics().Percent; percent > 0 {
-		text += fmt.Sprintf(", %d %%", percent)
+		text += fmt.Sprintf(", %d%%", percent)
+	}
+	if strings.HasSuffix(r.State, "+"+text) {
+		// The description only repeats the state.
+		return r.State
 	}
 	return fmt.Sprintf("%s (%s)", r.State, reason.Foreign(text))
 }

@@ -108,7 +108,7 @@ func (r *runner) removeCSIRecord(ctx context.Context, s *side) error {
 	if name := record.Image; name != "" && name != s.imageName {
 		return nil
 	}
-	return r.change(s, "remove the CSI driver's records of it", func() error {
+	return r.change(s, "unregister it from the CSI driver", func() error {
 		return s.pool().RemoveCSIRecord(ctx, h, cmp.Or(record.PersistentVolume, s.PV.Name),
 			s.PV.Spec.CSI.VolumeAttributes["journalPool"])
 	})

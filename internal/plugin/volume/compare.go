@@ -75,7 +75,7 @@ func compareCopies[V member](ctx context.Context, r *runner, volumes []V, maxRat
 	defer c.meter.stop()
 	return forEach(volumes, func(member V) error {
 		v := member.whole()
-		r.progress(v, "compare the copy with the original")
+		r.progress(v, "comparing the copy with the original")
 		err := c.compare(ctx, v)
 		v.verification = v.judge(err == nil)
 		if v.verification.Result != NotChecked {

@@ -363,7 +363,7 @@ func (f *plannedFailover) demote(ctx context.Context, moves []*move) error {
 		if !m.wasPrimary {
 			return nil
 		}
-		return f.mirror(ctx, m.from, "demote", "demote")
+		return f.mirror(ctx, m.from, "demote the image", "demote")
 	})
 }
 
@@ -403,13 +403,13 @@ func (f *plannedFailover) checkDemotion(ctx context.Context, m *move) error {
 		// A daemon that still works on the image would delete a snapshot that the other cluster needs, which ends in a
 		// split-brain (seen with Ceph 20.2.4).
 		if to.Report.State != rbd.BothDemoted {
-			return m.awaitsTransfer(ctx, "has the last snapshot")
+			return m.awaitsTransfer(ctx, "has the last snapshot, but hasn't confirmed the demotion yet")
 		}
 		return nil
 	case rbd.Absent, rbd.Unmirrored, rbd.Unlinked, rbd.Journaled:
 		return m.from.checkMirrored()
 	}
-	return m.awaitsTransfer(ctx, "doesn't have the last snapshot")
+	return m.awaitsTransfer(ctx, "hasn't received the last snapshot yet")
 }
 
 // checkLateWrites refuses demoted images that have data which their copies lack.
@@ -419,8 +419,8 @@ func (f *plannedFailover) checkLateWrites(ctx context.Context, moves []*move) er
 		// A client can have come and gone since the comparison, or an earlier run has demoted the image. It can't be
 		// repaired until it is primary again.
 		err = f.checkEqual(ctx, moves, func(m *move) error {
-			return obstacle.Refuse("the copy in %s lacks some of the writes in %s, although Ceph calls it complete",
-				m.to.cluster.Name, m.from.cluster.Name)
+			return obstacle.Refuse("the copy in %s lacks some of the writes in %s, although Ceph reports it as "+
+				"complete", m.to.cluster.Name, m.from.cluster.Name)
 		})
 	}
 	f.hasLateWrites = obstacle.IsRefused(err)
@@ -446,7 +446,7 @@ func (f *plannedFailover) promote(ctx context.Context, m *move) error {
 	if err := f.forgetForcedFailovers(ctx, m.pair); err != nil {
 		return err
 	}
-	return f.mirror(ctx, m.to, "promote", "promote")
+	return f.mirror(ctx, m.to, "promote the image", "promote")
 }
 
 // handToPods tells the user that the volume is ready, and removes what could delay its pods now or after a failback.

@@ -190,7 +190,7 @@ func TestMirrorThatOnlyReportsReplayingDemotesNothing(t *testing.T) {
 		require.NoError(t, w.link.Cut(t.Context()))
 		err := toWest(w.command())
 		require.ErrorContains(t, err, "reports up+replaying")
-		require.ErrorContains(t, err, "east last heard down+replaying")
+		require.ErrorContains(t, err, "east received from west is down+replaying")
 		require.ErrorContains(t, err, "unable to connect to remote cluster")
 		require.True(t, w.east.isMountable("a"))
 	})

@@ -232,7 +232,7 @@ func TestForceFindsAHiddenImageWithoutObjects(t *testing.T) {
 	withModel(t, func(_ *testing.T, w *world) {
 		want := w.withProtected("a").east.read("a")
 		halfCopy(w)
-		killAfter(w, "promote by force")
+		killAfter(w, "promoting the image by force")
 		w.west.remove(claimNamed("a"), volumeNamed("a"))
 		w.command().must(forceWest)
 		w.west.requireUsable("a", want)

@@ -554,7 +554,7 @@ func (f *forcedFailover) tryPromotion(ctx context.Context, t *takeover) error {
 	if err := f.hideIfHalfCopied(ctx, t); err != nil {
 		return err
 	}
-	err := f.change(t.side, "promote by force", func() error {
+	err := f.change(t.side, "promote the image by force", func() error {
 		err := t.pool().PromoteByForce(ctx, t.openName(), t.plannedFrom.ID, t.plannedFrom.Namespace.Complete)
 		if err != nil {
 			return obstacle.PendingError{Err: err}

@@ -50,7 +50,7 @@ func (m *meter) pace(began time.Time, size, rate int64) time.Duration {
 // describeProgress estimates the remaining time from the speed so far.
 func describeProgress(done, total int64, elapsed time.Duration) string {
 	if done <= 0 {
-		return fmt.Sprintf("Nothing of %s has been compared yet. A volume is only read between two transfers.",
+		return fmt.Sprintf("None of the %s has been compared yet. Volumes can only be read between transfers.",
 			formatBytes(total))
 	}
 	done = min(done, total)

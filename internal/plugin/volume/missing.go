@@ -150,7 +150,7 @@ func (r *runner) warnOfMissingCopies(ctx context.Context, lost, survivor *invent
 		names.Insert(r.Label(client.ObjectKeyFromObject(claim)))
 	}
 	for _, name := range sets.List(names) {
-		r.announce("Warning: PVC %s had no copy when %s last heard from %s, so its data doesn't come back.",
+		r.announce("Warning: PVC %s had no copy when %s last heard from %s, so the failover can't recover it.",
 			name, survivor.Name, lost.Name)
 	}
 }

@@ -1,7 +1,9 @@
 package volume
 
 import (
+	"errors"
 	"fmt"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/util/sets"
 )
@@ -40,6 +42,13 @@ func (r *runner) progress(m member, format string, args ...any) {
 	r.summary.add(v.label, text)
 }
 
+// ongoing turns "create the PVC" into "creating the PVC". It can't handle verbs that double their last letter, such as
+// "set" or "stop".
+func ongoing(action string) string {
+	verb, object, _ := strings.Cut(action, " ")
+	return strings.TrimSuffix(verb, "e") + "ing " + object
+}
+
 // conclude sets the message of a volume's result. It shows the message at once, because the user can start an
 // application while other volumes are still at work. A dry run has nothing to conclude.
 func (r *runner) conclude(m member, format string, args ...any) {
@@ -68,7 +77,8 @@ func (r *runner) waitPrinter() func(reasons []error) {
 		for _, err := range reasons {
 			if !printed.Has(err.Error()) {
 				printed.Insert(err.Error())
-				r.Print(err.Error() + "; waiting")
+				failure, _ := errors.AsType[volumeError](err)
+				r.Print(failure.volume.label + ": waiting: " + failure.err.Error())
 			}
 		}
 	}

@@ -362,7 +362,7 @@ func (p protector) checkCopy(ctx context.Context, t *protectTask) error {
 		return err
 	}
 	if !t.hasArrived() {
-		return t.awaitsTransfer(ctx, "hasn't received the snapshot")
+		return t.awaitsTransfer(ctx, "hasn't received the snapshot yet")
 	}
 	t.data = t.to.image.DataTime(t.from.image)
 	return nil

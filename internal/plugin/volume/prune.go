@@ -183,7 +183,7 @@ func (p pruner) deleteOriginal(ctx context.Context, v *volume) error {
 		return err
 	}
 	if _, isProvisioned := handleOf(s.PV); isProvisioned && s.Claim.Spec.DataSource != nil {
-		err := p.change(s, "delete the image from which the driver has cloned it",
+		err := p.change(s, "delete the image that the driver cloned it from",
 			func() error { return s.pool().RemoveTemporaryImage(ctx, s.imageName) })
 		if err != nil {
 			return err

@@ -24,7 +24,7 @@ func encode(record any) string {
 // storePVInImage stores the PersistentVolume in the metadata of its primary image. Ceph mirrors that metadata, so a
 // failover can create the PersistentVolume again.
 func (r *runner) storePVInImage(ctx context.Context, s *side) error {
-	return r.change(s, "store the PersistentVolume in the metadata of the image", func() error {
+	return r.change(s, "store the PersistentVolume in the image's metadata", func() error {
 		return s.pool().SetMetadata(ctx, s.imageName, v1alpha1.VolumeMetadataKey, s.Encode())
 	})
 }

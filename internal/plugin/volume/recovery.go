@@ -99,7 +99,7 @@ func (s *side) checkSavedExists(ctx context.Context) error {
 // endRecovery reveals the image if it is hidden, and then removes the saved image if there is one.
 func (r *runner) endRecovery(ctx context.Context, s *side) error {
 	if s.image.IsHidden {
-		err := r.change(s, "let pods mount it again", func() error {
+		err := r.change(s, "allow pods to mount it again", func() error {
 			err := s.pool().Reveal(ctx, s.imageName, rbd.HiddenName(s.imageName))
 			s.image.IsHidden = err != nil
 			return err

@@ -33,7 +33,7 @@ func (o Options) EndRehearsal(ctx context.Context, c Cluster) Report {
 			return err
 		}
 		if len(trials) == 0 {
-			r.announce("Namespace %s in %s has no rehearsal. volume status -A lists those that are running.",
+			r.announce("Namespace %s in %s has no rehearsal. To list all rehearsals, run volume status -A.",
 				r.Namespace, c.Name)
 		}
 		runSteps(ctx, r, trials, e.steps())
@@ -141,7 +141,7 @@ func (e ender) deleteClone(ctx context.Context, t *trial) error {
 	if err != nil {
 		return err
 	}
-	err = e.change(s, "remove the CSI driver's records of it", func() error {
+	err = e.change(s, "unregister it from the CSI driver", func() error {
 		return s.pool().RemoveCSIRecord(ctx, handle, s.PV.Name, "")
 	})
 	if err != nil {

@@ -192,7 +192,7 @@ func (h rehearser) noteWatchers(ctx context.Context, t *trial) error {
 		return err
 	}
 	if len(t.watchers) == 0 {
-		return t.awaitsTransfer(ctx, "isn't receiving it")
+		return t.awaitsTransfer(ctx, "isn't receiving the volume")
 	}
 	return nil
 }
@@ -237,7 +237,7 @@ func (t *trial) checkReceived(ctx context.Context, id uint64) error {
 		return err
 	}
 	if !t.to.image.HasReceived(id) {
-		return t.awaitsTransfer(ctx, "hasn't received the snapshot")
+		return t.awaitsTransfer(ctx, "hasn't received the snapshot yet")
 	}
 	return nil
 }
@@ -255,7 +255,7 @@ func (h rehearser) clone(ctx context.Context, t *trial) error {
 		return err
 	}
 	snapshot, _ := t.to.image.NewestComplete()
-	err := h.change(s, "clone its copy", func() error {
+	err := h.change(s, "clone the copy", func() error {
 		return s.pool().Clone(ctx, t.to.imageName, snapshot.ID, s.imageName)
 	})
 	switch {
@@ -279,7 +279,7 @@ func (h rehearser) clone(ctx context.Context, t *trial) error {
 			"Run this command again", s.cluster.Name)
 	}
 	t.record.Data = rbd.ParseTime(t.snapshots[0].Timestamp)
-	return h.writeRehearsalRecord(ctx, s, "record the time of the data", &t.record)
+	return h.writeRehearsalRecord(ctx, s, "record the data's timestamp", &t.record)
 }
 
 func (h rehearser) writeObjects(ctx context.Context, t *trial) error {

@@ -35,7 +35,7 @@ func (r *runner) planRepair(v *volume, fillsZeroed bool) {
 	}
 	v.repairSize = int64(touched.Len()) * period
 	if size := v.verification.DifferentBytes; size > 0 {
-		r.say(v, "the copy in %s differs from its original in %s, although Ceph calls it complete",
+		r.say(v, "the copy in %s differs from its original by %s, although Ceph reports it as complete",
 			v.to.cluster.Name, formatBytes(size))
 	}
 	if size := v.verification.ZeroedBytes; size > 0 && fillsZeroed {
@@ -107,7 +107,7 @@ func (r *runner) rewriteSome(ctx context.Context, v *volume) error {
 	for size := int64(0); count < len(v.toRewrite) && size < maxRewriteBytes; count++ {
 		size += v.toRewrite[count].Length
 	}
-	err := r.change(v.from, "mark the ranges that differ to be copied again", func() error {
+	err := r.change(v.from, "mark the mismatched ranges for another transfer", func() error {
 		return v.from.pool().Rewrite(r.forLongRequest(ctx), v.from.imageName, v.toRewrite[:count])
 	})
 	if err == nil {
@@ -165,7 +165,7 @@ func (r *runner) checkSnapshot(ctx context.Context, v *volume) error {
 		return err
 	}
 	if hasArrived := r.DryRun || v.hasArrived(); !hasArrived || v.to.image.Report.State != rbd.Replaying {
-		return v.awaitsTransfer(ctx, "hasn't confirmed the snapshot")
+		return v.awaitsTransfer(ctx, "hasn't confirmed the snapshot yet")
 	}
 	return nil
 }

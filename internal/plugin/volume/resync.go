@@ -240,7 +240,7 @@ func (r resyncer) discard(ctx context.Context, x *replacement) error {
 		}
 	}
 	if s.image.IsPrimary() {
-		if err := r.mirror(ctx, s, "demote", "demote"); err != nil {
+		if err := r.mirror(ctx, s, "demote the image", "demote"); err != nil {
 			return err
 		}
 	}
@@ -268,7 +268,7 @@ func (r resyncer) checkCopy(ctx context.Context, x *replacement) error {
 	}
 	// The report can still be that of the old image, and would stop a failover.
 	if i := x.to.image; i.ID == x.discardedID || !x.hasArrived() || i.Report.State != rbd.Replaying {
-		return x.awaitsTransfer(ctx, "hasn't confirmed a complete copy")
+		return x.awaitsTransfer(ctx, "hasn't confirmed a complete copy yet")
 	}
 	x.data = x.to.image.DataTime(x.from.image)
 	r.conclude(x, "protected: %s has a complete copy", x.to.cluster.Name)

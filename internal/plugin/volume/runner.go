@@ -47,7 +47,8 @@ func (o Options) run(ctx context.Context, command func(context.Context, *runner)
 }
 
 // change announces a write to one side of a volume, and makes it unless this is a dry run. Every write goes through
-// this function, so no protected volume is changed without the lock.
+// this function, so no protected volume is changed without the lock. what starts with a verb, such as "create
+// the PVC", which has to suit ongoing.
 func (r *runner) change(s *side, what string, write func() error) error {
 	if r.DryRun {
 		r.say(s, "would %s in %s", what, s.cluster.Name)
@@ -56,7 +57,7 @@ func (r *runner) change(s *side, what string, write func() error) error {
 	if err := r.checkLocked(s); err != nil {
 		return err
 	}
-	r.progress(s, "%s in %s", what, s.cluster.Name)
+	r.progress(s, "%s in %s", ongoing(what), s.cluster.Name)
 	if err := write(); err != nil {
 		return fmt.Errorf("%s in %s: %w", what, s.cluster.Name, err)
 	}

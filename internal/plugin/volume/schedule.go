@@ -93,7 +93,7 @@ func (r *runner) removeSchedules(ctx context.Context, s *side, current rbd.Sched
 		if current.Image != s.imageName || rbd.ParseInterval(item.Interval) == keep && item.StartTime != "" {
 			continue
 		}
-		err := r.change(s, "remove its schedule of "+item.Interval,
+		err := r.change(s, "remove its "+item.Interval+" snapshot schedule",
 			func() error { return s.pool().Schedule(ctx, "remove", s.imageName, item.Interval, item.StartTime) })
 		if err != nil {
 			return err

@@ -67,7 +67,7 @@ func TestNothingIsProtectedAfterTheLinkIsCut(t *testing.T) {
 		})
 		c := w.command()
 		c.Timeout = 5 * time.Second
-		require.ErrorContains(t, protect(c), "east last heard down+replaying")
+		require.ErrorContains(t, protect(c), "east received from west is down+replaying")
 		require.NotContains(t, c.output(), "protected")
 	})
 }

@@ -42,16 +42,20 @@ func (p pair) awaitsDaemon(format string, args ...any) error {
 // awaitsTransfer is awaitsDaemon with what Ceph reports about the image in both clusters. The receiving daemon writes
 // its report into both, but if it can't create the copy, the report only reaches the sending cluster.
 func (p pair) awaitsTransfer(ctx context.Context, what string) error {
-	text := fmt.Sprintf("%s %s, and its rbd-mirror reports %s", p.to.cluster.Name, what, p.to.image.Report)
+	text := fmt.Sprintf("%s %s. Its rbd-mirror reports %s", p.to.cluster.Name, what, p.to.image.Report)
+	if p.to.image.Report.State == "" {
+		text = fmt.Sprintf("%s %s. Its rbd-mirror hasn't reported a status", p.to.cluster.Name, what)
+	}
 	sent, err := p.from.readReport(ctx)
 	if err != nil {
-		return p.awaitsDaemon("%s. The report of %s is unknown: %w", text, p.from.cluster.Name, err)
+		return p.awaitsDaemon("%s. The status in %s couldn't be read: %w", text, p.from.cluster.Name, err)
 	}
 	if strings.HasSuffix(sent.State, "+error") {
-		text += fmt.Sprintf(". The rbd-mirror of %s reports %s", p.from.cluster.Name, sent)
+		text += fmt.Sprintf(". In %s, rbd-mirror reports %s", p.from.cluster.Name, sent)
 	}
 	if heard, exists := p.peerReport(ctx, sent); exists && heard.String() != p.to.image.Report.String() {
-		text += fmt.Sprintf(". %s last heard %s from it", p.from.cluster.Name, heard)
+		text += fmt.Sprintf(". The last status that %s received from %s is %s", p.from.cluster.Name,
+			p.to.cluster.Name, heard)
 	}
 	return p.awaitsDaemon("%s", text)
 }

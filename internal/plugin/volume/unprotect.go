@@ -210,7 +210,7 @@ func (u unprotector) endMirroring(ctx context.Context, v *volume) error {
 			return err
 		}
 	}
-	return u.change(s, "remove the PersistentVolume from the metadata of the image",
+	return u.change(s, "remove the PersistentVolume from the image's metadata",
 		func() error { return s.pool().SetMetadata(ctx, s.imageName, v1alpha1.VolumeMetadataKey, "") })
 }
 
