@@ -28,8 +28,8 @@ func (p *proof) connectPool(ctx context.Context, pt rig.Point) {
 	require.Contains(pt, p.RunConnect(ctx, pt, 1, "--dry-run"), "in west: would create Secret")
 	started := time.Now()
 	out := p.RunConnect(ctx, pt, 0)
-	require.Contains(pt, out, "east reaches the 6 daemons of west")
-	require.Contains(pt, out, "west reaches the 6 daemons of east")
+	require.Contains(pt, out, "east can reach the 6 daemons in west")
+	require.Contains(pt, out, "west can reach the 6 daemons in east")
 	require.Equal(pt, 2, strings.Count(out, "Rook reports that mirroring works"), out)
 	require.Equal(pt, before, p.mirrorPods(ctx, pt))
 	for _, c := range []*rig.CephCluster{p.WestCeph, p.EastCeph} {

@@ -145,8 +145,8 @@ func (s *clusterset) testRoutes(ctx context.Context, pt rig.Point) {
 	t.RunPages("quick-start-suspended", onlyIn(s.East))
 	out := t.RunPages("quick-start-routes")
 	pt.Notef("%s", out)
-	require.Contains(pt, out, "west reaches the 6 daemons of east")
-	require.Contains(pt, out, "east reaches the 2 daemons of west")
+	require.Contains(pt, out, "west can reach the 6 daemons in east")
+	require.Contains(pt, out, "east can reach the 2 daemons in west")
 	require.Equal(pt, before, daemonRestarts(ctx, pt, s.EastCeph))
 }
 

@@ -203,8 +203,8 @@ func (o connectOptions) run(cmd *cobra.Command, contexts []string) error {
 	if o.dryRun {
 		return printDryRun(cmd, links, keys)
 	}
-	printChanges(cmd, links, "")
-	printKeyChanges(cmd, keys, links, "")
+	printChanges(cmd, links, "will")
+	printKeyChanges(cmd, keys, links, "will")
 	wait := waitUntilReady(cmd, o.timeout)
 	if err := Apply(cmd.Context(), links, wait); err != nil {
 		return err

@@ -144,7 +144,7 @@ func (o connectOptions) probe(cmd *cobra.Command, from, to site) error {
 	for _, f := range findings {
 		nodes.Insert(f.Node)
 	}
-	output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s reaches the %d daemons of %s from node %s",
+	output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s can reach the %d daemons in %s from node %s",
 		from.Name, len(addresses), to.Name, strings.Join(sets.List(nodes), ", ")))
 	return nil
 }

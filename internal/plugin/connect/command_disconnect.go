@@ -95,7 +95,7 @@ func (o connectOptions) disconnect(cmd *cobra.Command, contexts []string) error 
 	if err != nil {
 		return err
 	}
-	word := ""
+	word := "will"
 	if o.dryRun {
 		word = "would"
 	}
