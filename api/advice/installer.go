@@ -53,6 +53,6 @@ func (i Installer) Set(s Setting, value string) string {
 // SetClusterID returns advice to give the cluster an ID. The mcs provider refuses the cluster's own
 // addresses if the ID differs from Submariner's.
 func (i Installer) SetClusterID() string {
-	return i.Set(ClusterID, "an ID that only this cluster has") +
+	return i.Set(ClusterID, "a unique ID for this cluster") +
 		" If you use Submariner, the ID must match this cluster's ID in Submariner."
 }

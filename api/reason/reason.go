@@ -110,7 +110,7 @@ var (
 		"is in a namespace without the label rook-clusterset.io/enabled=true")
 	NamespaceDisabled = define("namespace_disabled", Warning, 0,
 		"is disabled but still has exported daemons, whose addresses rook-clusterset no longer maintains")
-	NoRights           = define("no_rights", Warning, 0, "is in a namespace in which rook-clusterset has no rights")
+	NoRights           = define("no_rights", Warning, 0, "is in a namespace where rook-clusterset has no permissions")
 	WebhookUnserved    = define("webhook_unserved", 0, 0, "has no ready endpoints, so Rook cannot create mons or OSDs")
 	ClusterUnknown     = define("cephcluster_unknown", 0, 0, "belongs to an unknown CephCluster")
 	ClusterDeleting    = define("cephcluster_deleting", 0, 0, "belongs to a CephCluster that is being deleted")
@@ -159,7 +159,7 @@ var (
 		"can't be processed while the API server isn't responding")
 	BodyRejected = define("body_rejected", 0, 0,
 		"is not an AdmissionReview in JSON of at most 3 MiB, needs too much memory, or did not arrive in time")
-	TooBusy = define("too_busy", 0, 0, "needs more memory than is free now: try again")
+	TooBusy = define("too_busy", 0, 0, "needs more memory than is available right now, so try again")
 )
 
 // Events about exports.

@@ -149,7 +149,7 @@ var remedies = map[Code]remedy{
 			"(" + advice.Docs + "operate/uninstall.md).",
 	},
 	NoRights: {
-		Unhealthy, "Apply the installation of rook-clusterset again, with NAMESPACE among its namespaces " +
+		Unhealthy, "Add NAMESPACE to the namespaces of your rook-clusterset installation, and apply it again " +
 			"(" + advice.Docs + "set-up/install.md#name-rooks-namespaces).",
 	},
 	WebhookUnserved: {

@@ -29,7 +29,7 @@ func (u user) dropsItsNamespace(t *testing.T) {
 	u.restartReplicasFor("ceph-a", "ceph-b")
 	u.waitUntil("status reports the namespace", func() bool {
 		said := u.run("kubectl rook-clusterset status -A 2>&1 || true")
-		return strings.Contains(strings.Join(strings.Fields(said), " "), "no rights in namespace rook-ceph")
+		return strings.Contains(strings.Join(strings.Fields(said), " "), "no permissions in namespace rook-ceph")
 	})
 	ended := func() int {
 		journal := u.Operator.Journal()

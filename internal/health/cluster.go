@@ -23,7 +23,7 @@ var skipCauses = map[reason.Code]string{
 	reason.ExternalCluster:    "it is external and has no daemons here",
 	reason.NetworkUnsupported: "its network settings don't support global IPs",
 	reason.VersionTooOld:      "its Rook or Ceph version is too old",
-	reason.NoRights:           "rook-clusterset has no rights in its namespace",
+	reason.NoRights:           "rook-clusterset has no permissions in its namespace",
 	reason.SettingInvalid:     "its namespace has an invalid setting",
 	reason.RangeInvalid:       "its namespace has an invalid address range",
 	reason.NoServiceExportKind: "its namespace doesn't use the loadbalancer provider, and the ServiceExport kind " +
@@ -75,8 +75,8 @@ func unnamed(namespace string) Finding {
 	code := reason.NoRights
 	return Finding{
 		Code: code, Class: code.Class(), Remedy: code.Remedy(namespace, ""),
-		Message: fmt.Sprintf("rook-clusterset has no rights in namespace %s, because its installation doesn't name it",
-			namespace),
+		Message: fmt.Sprintf("rook-clusterset has no permissions in namespace %s, because its installation "+
+			"doesn't name it", namespace),
 	}
 }
 

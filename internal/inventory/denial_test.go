@@ -18,7 +18,7 @@ func TestRemedyDependsOnWhoHasDeniedTheWrite(t *testing.T) {
 	for name, c := range map[string]struct{ message, want string }{
 		"RBAC": {
 			`services is forbidden: User "system:serviceaccount:rook-clusterset:rook-clusterset" cannot create`,
-			"Apply the installation of rook-clusterset again, with ceph-a among its namespaces",
+			"Add ceph-a to the namespaces of your rook-clusterset installation, and apply it again",
 		},
 		"our policy": {
 			`services "a" is forbidden: ValidatingAdmissionPolicy 'rook-clusterset-services' with binding`,

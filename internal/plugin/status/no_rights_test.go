@@ -34,7 +34,7 @@ func TestNamespaceWithoutRightsIsReportedWithTheRemedy(t *testing.T) {
 		},
 		"its RoleBinding is lost": {
 			namespace, "other", "RoleBinding rook-ceph/rook-clusterset-writer is missing",
-			"Apply the installation of rook-clusterset again",
+			"to the namespaces of your rook-clusterset installation",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
