@@ -63,7 +63,7 @@ func (p *part) quickStartSteps() []rig.Step {
 	return []rig.Step{
 		rig.NewStep("clusters", "two clusters have routes, cert-manager and Rook", p.startTutorialSites),
 		rig.NewStep("ceph", "each has a Ceph cluster at ClusterIPs, and Rook's example pool", p.createOrdinaryClusters),
-		rig.NewStep("csi", "each cluster gets a guest, and the CSI driver", p.addGuestsWithDriver),
+		rig.NewStep("csi", "each cluster gets a guest, and the CSI driver", p.addGuestsForProbes),
 		rig.NewStep("app", "an application in east writes to a PVC", p.startMyApp),
 		rig.NewStep("install", "step 1 installs the chart and shows the plans", p.installQuickStart),
 		rig.NewStep("migrate", "steps 2 and 3 test the new addresses, and migrate west and then east",
@@ -92,6 +92,13 @@ func (p *part) createOrdinaryClusters(ctx context.Context, pt rig.Point) {
 	for _, c := range all {
 		waitForPhaseReady(ctx, pt, c, "cephblockpool/replicapool")
 		pt.Notef("%s has the pool replicapool", c.Name)
+	}
+}
+
+// addGuestsForProbes also gives the guests our image, because the quick start probes from every node.
+func (p *part) addGuestsForProbes(ctx context.Context, pt rig.Point) {
+	for _, c := range []*rig.Cluster{p.East, p.West} {
+		p.addGuestWithDriver(ctx, pt, c, p.Paths.Image)
 	}
 }
 
