@@ -180,7 +180,7 @@ func (s Site) readyReader(ctx context.Context) (*unstructured.Unstructured, erro
 		return nil, err
 	}
 	if !rook.IsClientReady(reader) {
-		return nil, notReady("Rook hasn't reconciled CephClient %s in %s yet. %s", reader.GetName(), s.Name,
+		return nil, notReady("Rook hasn't reconciled CephClient %s in %s yet%s", reader.GetName(), s.Name,
 			s.lastWarning(ctx, Mirror{Kind: rook.CephClientKind, Name: reader.GetName()}))
 	}
 	return reader, nil

@@ -161,7 +161,7 @@ func (r *revocation) deleteReader(ctx context.Context, wait Wait) error {
 			return err
 		}
 		if reader != nil {
-			return notReady("Rook hasn't deleted CephClient %s in %s yet, so its key may still be valid. %s", name,
+			return notReady("Rook hasn't deleted CephClient %s in %s yet, so its key may still be valid%s", name,
 				r.site.Name, r.site.lastWarning(ctx, Mirror{Kind: rook.CephClientKind, Name: name}))
 		}
 		return nil

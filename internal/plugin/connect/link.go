@@ -272,7 +272,7 @@ func (l *Link) checkImported(ctx context.Context) error {
 		return fmt.Errorf("%s: %w", l, err)
 	}
 	if peer == nil || peer.Token.Outdated(l.issued.Token) != "" {
-		return notReady("%s: Rook has not imported the token. %s", l, l.importer.lastWarning(ctx, l.issued.Mirror))
+		return notReady("%s: Rook has not imported the token%s", l, l.importer.lastWarning(ctx, l.issued.Mirror))
 	}
 	return nil
 }

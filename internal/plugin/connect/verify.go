@@ -94,7 +94,7 @@ func (s Site) reconciled(ctx context.Context, m Mirror) (mirroredObject, error) 
 		return mirroredObject{}, err
 	}
 	if problem := o.reconcileProblem(); problem != "" {
-		return o, notReady("%s in %s: %s. %s", m, s.Name, problem, s.lastWarning(ctx, m))
+		return o, notReady("%s in %s: %s%s", m, s.Name, problem, s.lastWarning(ctx, m))
 	}
 	return o, nil
 }
@@ -109,7 +109,7 @@ func (l *Link) checkWorks(ctx context.Context, m Mirror, outdated string) error 
 		return err
 	}
 	if problem := o.Status.Mirroring.problem(l.issued); problem != "" {
-		return notReady("%s in %s: %s. %s", m, l.importer.Name, problem, l.importer.lastWarning(ctx, m))
+		return notReady("%s in %s: %s%s", m, l.importer.Name, problem, l.importer.lastWarning(ctx, m))
 	}
 	if o.Status.Mirroring.LastChecked == outdated {
 		return notReady("%s in %s: Rook has not checked the mirror again yet. By default, it checks once a minute",
@@ -146,13 +146,14 @@ func (l *Link) checkApplied(ctx context.Context) error {
 // encodedText matches a key or a token in a message.
 var encodedText = regexp.MustCompile(`[A-Za-z0-9+/]{38,}=*`)
 
-// lastWarning quotes Rook's newest warning about an object, unless a reconcile has succeeded since.
+// lastWarning quotes Rook's newest warning about an object, in a sentence to append to a message that has no final
+// period. It is empty if there is no warning, or if a reconcile has succeeded since.
 func (s Site) lastWarning(ctx context.Context, m Mirror) string {
 	events := &corev1.EventList{}
 	err := s.Client.List(ctx, events, client.InNamespace(s.Namespace),
 		client.MatchingFields{"involvedObject.name": m.Name})
 	if err != nil {
-		return "Its events cannot be read: " + err.Error()
+		return ". Its events cannot be read: " + err.Error()
 	}
 	var newest corev1.Event
 	for _, event := range events.Items {
@@ -161,9 +162,9 @@ func (s Site) lastWarning(ctx context.Context, m Mirror) string {
 		}
 	}
 	if newest.Type != corev1.EventTypeWarning {
-		return "Rook hasn't reported a failure for it"
+		return ""
 	}
-	return "Rook reports: " + reason.Foreign(encodedText.ReplaceAllString(newest.Message, "KEY"))
+	return ". Rook reports: " + reason.Foreign(encodedText.ReplaceAllString(newest.Message, "KEY"))
 }
 
 func lastSeen(event corev1.Event) time.Time {
