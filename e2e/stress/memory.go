@@ -146,9 +146,8 @@ func (e *environment) runAttack(ctx context.Context, p *peak, a attack) (string,
 	return result, measure.Pause(ctx, after)
 }
 
-// maxResident is the limit for the resident memory of a replica, in MiB. It is three quarters of the container's limit.
-// The peak of one attack varies by 20 MiB between runs, depending on when garbage is collected.
-const maxResident = 192
+// maxResident is the limit for the resident memory of a replica, in MiB. Its container has a limit of 256 MiB.
+const maxResident = 160
 
 const (
 	foreignDeployments = 240
