@@ -12,8 +12,9 @@ import (
 
 const (
 	// maxArriving limits the total bytes of all bodies that are still arriving or are waiting to be decided. Including
-	// its connection and its goroutine's stack, a waiting review takes about three times its size.
-	maxArriving = 8 << 20
+	// its connection and its goroutine's stack, a waiting review takes about three times its size. The limit has room
+	// for one body of maxBody, or for 128 reviews of a new OSD.
+	maxArriving = 4 << 20
 	// firstBuffer is the initial size of a body's buffer. The buffer doubles whenever it is full.
 	firstBuffer = 4 << 10
 )

@@ -15,10 +15,11 @@ import (
 type connectionLimits struct{ perSource, total int }
 
 // connectionLimitsFor returns limits that let a single API server send all held requests and plenty of others. The
-// total exceeds the number of reviews that can be decided at once, no matter which API servers send them.
+// total leaves that API server all of its connections, even while other sources occupy every review that can be decided
+// at once and one more client connects. A higher total would only let more reviews wait, and take memory for them.
 func connectionLimitsFor(maxHeld int) connectionLimits {
 	perSource := max(256, 2*maxHeld)
-	return connectionLimits{perSource: perSource, total: 2 * perSource}
+	return connectionLimits{perSource: perSource, total: perSource + maxMemory/minCost + 1}
 }
 
 // limitedListener limits the number of connections per source address and in total. When a limit is reached, it closes
