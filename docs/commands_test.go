@@ -148,3 +148,18 @@ func TestAdviceIsSafeToPaste(t *testing.T) {
 		}
 	}
 }
+
+var (
+	hereDocument = regexp.MustCompile(`(?ms)<<'?[A-Z]+'?.*?^\s*[A-Z]+$`)
+	shellComment = regexp.MustCompile(`(?m)(^|\s)# .*`)
+)
+
+// By default, an interactive zsh doesn't recognize comments, and passes their words to the command as arguments.
+func TestCommandsHaveNoComments(t *testing.T) {
+	for _, page := range allPages(t) {
+		for _, block := range page.Blocks {
+			commands := hereDocument.ReplaceAllString(block.Script, "")
+			require.Empty(t, shellComment.FindString(commands), "%s: move the comment into the text", block)
+		}
+	}
+}
