@@ -41,8 +41,8 @@ func TestKubectlCompletesThePlugin(t *testing.T) {
 
 func TestExamplesContainTheNameOfTheCalledProgram(t *testing.T) {
 	for program, want := range map[string]string{
-		"kubectl-rook_clusterset": "\n  kubectl rook-clusterset check --pre ",
-		"rook-clusterset":         "\n  rook-clusterset check --pre ",
+		"kubectl-rook_clusterset": "\n  kubectl rook-clusterset check --pre\n",
+		"rook-clusterset":         "\n  rook-clusterset check --pre\n",
 	} {
 		var out bytes.Buffer
 		require.Zero(t, execute(t, "", []string{program, "check", "--help"}, nil, &out, nil))

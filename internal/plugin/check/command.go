@@ -47,10 +47,14 @@ func Command(version string) *cobra.Command {
 			"The exit code is 0 if all checks pass or only report warnings, 1 if a check failed, 2 if a result is " +
 			"unknown, and 3 while something is still in progress, such as a migration. With --strict or --uninstall, " +
 			"a warning counts as a failure.",
-		Example: "  " + output.Program + " check --pre                    # before you install\n" +
-			"  " + output.Program + " check -n rook-ceph --wait 1m   # after you install\n" +
-			"  " + output.Program + " check --strict                 # also fail on warnings\n" +
-			"  " + output.Program + " check --uninstall              # before you uninstall",
+		Example: "  # Check the requirements before you install.\n" +
+			"  " + output.Program + " check --pre\n" +
+			"  # Check the installation, and retry for up to a minute.\n" +
+			"  " + output.Program + " check -n rook-ceph --wait 1m\n" +
+			"  # Also fail on warnings.\n" +
+			"  " + output.Program + " check --strict\n" +
+			"  # Check whether it is safe to uninstall.\n" +
+			"  " + output.Program + " check --uninstall",
 		Args: cmdline.NoArguments,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return runCommand(cmd, version, o)
