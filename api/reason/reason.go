@@ -213,7 +213,7 @@ var (
 	ReconcileSkipped = define("do_not_reconcile", Migration, 0,
 		"is waiting, because the ceph.rook.io/do-not-reconcile label has paused Rook")
 	ClusterNotReady = define("cephcluster_not_ready", Migration, 0,
-		"is waiting for Rook to finish reconciling the CephCluster")
+		"is waiting for Rook to finish reconciling")
 	StatusOld = define("status_old", Migration|Warning, 0,
 		"is waiting for an up-to-date CephCluster status, which requires the Rook operator and a mgr to be running")
 	OutsideNetwork = define("outside_public_network", Migration|Warning, 0,

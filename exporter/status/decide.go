@@ -192,7 +192,7 @@ func (in Input) ready(
 	if len(failed) == 0 {
 		return metav1.Condition{
 			Type: v1alpha1.ConditionReady, Status: metav1.ConditionTrue, Reason: reason.OK.Event(),
-			Message: addresses.message + ", and the peer token is not known to be wrong",
+			Message: addresses.message,
 		}
 	}
 	messages := make([]string, len(failed))
@@ -226,7 +226,7 @@ func (in Input) addresses(diagnosis health.Diagnosis, observed health.Input) che
 		return check{unhealthy[0].Code, describeUnhealthy(unhealthy, total)}
 	}
 	if why := observed.WaitForRook(); why.Code != "" {
-		return check{why.Code, "it " + why.String()}
+		return check{why.Code, "the cluster " + why.String()}
 	}
 	message := fmt.Sprintf("all %d daemons advertise their global IPs", total)
 	if atGlobalIPs < total {

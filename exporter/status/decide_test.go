@@ -105,7 +105,7 @@ func TestReadyHasTheReasonOfTheFirstProblem(t *testing.T) {
 		"one of three mons is missing": {
 			func(in *Input) { in.Daemons = in.Daemons[1:] },
 			"False (MonCountDiffers)",
-			"it is waiting for the number of mons to match spec.mon.count (2 of 3 mons exist)",
+			"the cluster is waiting for the number of mons to match spec.mon.count (2 of 3 mons exist)",
 		},
 		"there are no daemons": {
 			func(in *Input) { in.Daemons, in.Cluster.MonCount = nil, 0 },
@@ -114,7 +114,7 @@ func TestReadyHasTheReasonOfTheFirstProblem(t *testing.T) {
 		"Rook has not finished its reconcile": {
 			func(in *Input) { in.Cluster.Phase = "Progressing" },
 			"False (CephClusterNotReady)",
-			"it is waiting for Rook to finish reconciling the CephCluster",
+			"the cluster is waiting for Rook to finish reconciling",
 		},
 		"Rook has a wrong address in memory": {
 			func(in *Input) {

@@ -92,7 +92,7 @@ func (c Cluster) keepsGlobalIP(d Observed) bool {
 type Goal struct {
 	// UnderWay is the state of the cluster while daemons remain, and Done the last step of its migration.
 	UnderWay, Done reason.Code
-	// Verb follows "3 mons remain to".
+	// Verb follows "3 mons must still".
 	Verb string
 	// ExcludesPeers is why peers cannot use the cluster, or empty.
 	ExcludesPeers reason.Reason

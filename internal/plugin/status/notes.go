@@ -31,7 +31,7 @@ func migrationNotes(e cluster.Examined) []string {
 		}
 		return nil
 	}
-	notes := []string{fmt.Sprintf("%s: %s remain to %s", in.Namespace, counted(plan.Count()), in.Cluster.Goal().Verb)}
+	notes := []string{fmt.Sprintf("%s: %s must still %s", in.Namespace, counted(plan.Count()), in.Cluster.Goal().Verb)}
 	if slices.ContainsFunc(e.Diagnosis.Findings, func(f health.Finding) bool { return f.Code == plan.Why.Code }) {
 		return notes
 	}
@@ -88,13 +88,17 @@ func nextStep(in method.Input, plan migration.Plan, published *v1alpha1.Migratio
 	return in.Sentence(plan.Next, plan.Why)
 }
 
+// counted lists the numbers of daemons, as in "1 mon and 2 OSDs". It leaves out the types that have none.
 func counted(daemons map[rook.Type]int) string {
-	texts := []string{count(daemons[rook.Mon], "mon"), count(daemons[rook.OSD], "OSD")}
-	if n := daemons[rook.MDS]; n > 0 {
-		texts = append(texts, count(n, "MDS daemon"))
+	nouns := map[rook.Type]string{rook.Mon: "mon", rook.OSD: "OSD", rook.MDS: "MDS daemon", rook.Mgr: "mgr"}
+	var texts []string
+	for _, kind := range []rook.Type{rook.Mon, rook.OSD, rook.MDS, rook.Mgr} {
+		if n := daemons[kind]; n > 0 {
+			texts = append(texts, count(n, nouns[kind]))
+		}
 	}
-	if n := daemons[rook.Mgr]; n > 0 {
-		texts = append(texts, count(n, "mgr"))
+	if len(texts) < 2 {
+		return strings.Join(texts, "")
 	}
 	last := len(texts) - 1
 	return strings.Join(texts[:last], ", ") + " and " + texts[last]
