@@ -11,10 +11,11 @@ import (
 )
 
 const (
-	// maxArriving limits the total bytes of all bodies that are still arriving or are waiting to be decided. Including
-	// its connection and its goroutine's stack, a waiting review takes about three times its size. The limit has room
-	// for one body of maxBody, or for 128 reviews of a new OSD.
-	maxArriving = 4 << 20
+	// maxArriving limits the total bytes of all bodies that are still arriving or are waiting to be decided.
+	maxArriving = 8 << 20
+	// waitingCost is what a review that waits to be decided takes besides its body: the buffers of its connection, and
+	// the stacks of its goroutines.
+	waitingCost = 48 << 10
 	// firstBuffer is the initial size of a body's buffer. The buffer doubles whenever it is full.
 	firstBuffer = 4 << 10
 )

@@ -108,7 +108,7 @@ func (l *limits) receive(w http.ResponseWriter, r *http.Request) (body []byte, r
 	case !bytes.HasPrefix(body, []byte("{")):
 		// controller-runtime would decode this as YAML, where aliases can expand a small body enormously.
 		rejected = &rejection{http.StatusBadRequest, reason.BodyRejected}
-	case !l.reserve(ctx, reserved):
+	case !l.reserve(ctx, arriving, reserved):
 		rejected = &rejection{http.StatusServiceUnavailable, reason.TooBusy}
 	}
 	if !l.arriving.end(arriving) {
@@ -120,7 +120,15 @@ func (l *limits) receive(w http.ResponseWriter, r *http.Request) (body []byte, r
 	return body, reserved, rejected
 }
 
-func (l *limits) reserve(ctx context.Context, memory int64) bool {
+// reserve acquires the memory to decode a body, and waits for it if necessary. It returns false if the wait times out
+// or the body is dropped.
+func (l *limits) reserve(ctx context.Context, body *incomingBody, memory int64) bool {
+	if l.memory.TryAcquire(memory) {
+		return true
+	}
+	if !l.arriving.grow(body, waitingCost) {
+		return false
+	}
 	ctx, cancel := context.WithTimeout(ctx, bodyTimeout)
 	defer cancel()
 	return l.memory.Acquire(ctx, memory) == nil

@@ -303,6 +303,29 @@ func TestRequestsWaitForMemory(t *testing.T) {
 	})
 }
 
+func TestSmallReviewsCannotWaitInAnyNumber(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const fitting = maxArriving / (firstBuffer + waitingCost)
+		g := newGate(t, false, readAll)
+		require.True(t, g.limits.memory.TryAcquire(maxMemory))
+		statuses := make(chan int, fitting+1)
+		for range cap(statuses) {
+			go func() {
+				status, _, _ := g.post(t, "application/json", strings.NewReader("{}"), 2)
+				statuses <- status
+			}()
+			synctest.Wait()
+		}
+		g.limits.memory.Release(maxMemory)
+
+		counts := map[int]int{}
+		for range cap(statuses) {
+			counts[<-statuses]++
+		}
+		require.Equal(t, map[int]int{http.StatusOK: fitting, http.StatusServiceUnavailable: 1}, counts)
+	})
+}
+
 func TestWaitForMemoryCountsTowardsTheDeadline(t *testing.T) {
 	bothProtocols(t, func(t *testing.T, http2 bool) {
 		g := newGate(t, http2, func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() })
