@@ -151,6 +151,12 @@ func (v *victim) live() {
 		// This tells a fault of rbd-mirror from one of the forced failover.
 		requireData(v.t, v.want, v.west.read(v.name), "Ceph's copy "+label+" of "+v.name)
 	}
+	if len(v.history) > 0 {
+		// The first report takes up to 30 seconds. Without it, a forced failover can only show an upper bound.
+		v.await("rbd-mirror reports on "+v.name, func() bool {
+			return v.west.image(v.name).Report.State == rbd.Replaying
+		})
+	}
 }
 
 // strike cuts the link when all copies are under way, and have been for long enough to change the images.
