@@ -373,8 +373,12 @@ func (e *exam) checkCopy(ctx context.Context, p pair) {
 		status.add(s.checkCSIRecord(ctx))
 	}
 	status.add(p.checkDataPool(ctx))
-	if s.image.Report.State != rbd.Replaying {
-		status.addProblem("rbd-mirror in %s reports %s", s.cluster.Name, s.image.Report)
+	switch report := s.image.Report; {
+	case report.IsMissing():
+		status.addProblem("rbd-mirror in %s hasn't reported on the copy. For a new copy, that takes about 30 seconds. "+
+			"Otherwise, check that rbd-mirror is running and can reach the other cluster", s.cluster.Name)
+	case report.State != rbd.Replaying:
+		status.addProblem("rbd-mirror in %s reports %s", s.cluster.Name, report)
 	}
 	delay, err := once(s, "delete delay of "+s.poolName,
 		func() (rbd.DeleteDelay, error) { return s.pool().DeleteDelay(ctx, "") })

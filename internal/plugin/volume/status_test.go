@@ -73,6 +73,11 @@ func TestNothingIsProtectedAfterTheLinkIsCut(t *testing.T) {
 }
 
 func TestStatus(t *testing.T) {
+	reporting := func(report rbd.Report) func(*world) {
+		return func(w *world) {
+			w.model.edit(func() { w.model.west.images[imageOf("a")].Report = report })
+		}
+	}
 	for name, c := range map[string]struct {
 		change func(*world)
 		state  State
@@ -103,7 +108,13 @@ func TestStatus(t *testing.T) {
 		"no objects in west": {
 			func(w *world) { w.west.remove(claimNamed("a"), volumeNamed("a")) }, Problem, "has no PersistentVolume",
 		},
-		"east is down": {func(w *world) { w.disaster() }, Unknown, "no route to host"},
+		"only the rbd-mirror of east has reported": {reporting(rbd.Report{}), Problem, "takes about 30 seconds"},
+		"neither rbd-mirror has reported": {
+			reporting(rbd.Report{State: "down+unknown", Description: "status not found"}),
+			Problem, "takes about 30 seconds",
+		},
+		"rbd-mirror has stopped": {reporting(rbd.Report{State: "down+stopped"}), Problem, "west reports down+stopped"},
+		"east is down":           {func(w *world) { w.disaster() }, Unknown, "no route to host"},
 		"east has long been down": {
 			func(w *world) { w.disaster(); time.Sleep(time.Hour) }, Problem, "should arrive every 5m",
 		},
