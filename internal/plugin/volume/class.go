@@ -80,6 +80,6 @@ func describeUnsafeClass(class string, sides []*side) string {
 			sentences = append(sentences, known.risk)
 		}
 	}
-	return strings.Join(append(sentences, "You can add the missing settings to those that the volumes have, without "+
-		"copying their data ("+advice.Docs+"set-up/storage-class.md#convert-an-existing-volume)."), " ")
+	return strings.Join(append(sentences, "You can add these settings to an existing volume without copying "+
+		"its data ("+advice.Docs+"set-up/storage-class.md#convert-an-existing-volume)."), " ")
 }

@@ -125,10 +125,12 @@ func printVolumes(w io.Writer, outputFlags *output.Flags, namespace string, repo
 			output.PrintText(w, "", note)
 		}
 	}
-	if failed > 0 {
-		return output.Unhealthy(fmt.Errorf("%d of %d volumes aren't known to be protected", failed, len(volumes)))
-	}
-	if len(report.Unknown) > 0 {
+	switch {
+	case failed > 0 && len(volumes) == 1:
+		return output.Unhealthy(errors.New("the volume may not be protected"))
+	case failed > 0:
+		return output.Unhealthy(fmt.Errorf("%d of %d volumes may not be protected", failed, len(volumes)))
+	case len(report.Unknown) > 0:
 		return output.Unhealthy(errors.New("the list may be incomplete"))
 	}
 	return nil

@@ -111,9 +111,9 @@ func (e ender) showAndConfirm(_ context.Context, trials []*trial) error {
 	for _, t := range trials {
 		names = append(names, t.label)
 	}
-	return e.confirm(fmt.Sprintf("The rehearsal in namespace %s of %s has the PVCs %s. Delete them, along with "+
+	return e.confirm(fmt.Sprintf("Delete the rehearsal's PVCs (%s) from namespace %s in %s, along with "+
 		"everything that was written to them?",
-		e.Namespace, trials[0].throwaway.cluster.Name, strings.Join(names, ", ")))
+		strings.Join(names, ", "), e.Namespace, trials[0].throwaway.cluster.Name))
 }
 
 func (e ender) deleteObjects(ctx context.Context, t *trial) error {
