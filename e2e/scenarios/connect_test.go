@@ -70,9 +70,9 @@ func TestConnect(t *testing.T) {
 			return try(t.Context())
 		})
 		require.NoError(t, err)
-		require.Contains(t, fmt.Sprint(waited), "has not checked the mirror again")
+		require.Contains(t, fmt.Sprint(waited), "hasn't updated the mirroring status")
 		_, err = connect.Verify(east.links(west, mirrors[0]), once)
-		require.ErrorContains(t, err, "has not checked the mirror again", "a run without a change")
+		require.ErrorContains(t, err, "hasn't updated the mirroring status", "a run without a change")
 	})
 	east.step("a file system is not mirrored back", func(t *testing.T) {
 		east.issue("242.0.0.1", "key-of-east")

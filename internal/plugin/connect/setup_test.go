@@ -205,7 +205,7 @@ func TestVerifyReports(t *testing.T) {
 			west.create(`{apiVersion: ceph.rook.io/v1, kind: CephBlockPoolRadosNamespace, metadata: {name: tenant},
   spec: {blockPoolName: data, mirroring: {mode: image}},
   status: {phase: Ready, mirroringStatus: {summary: {health: ERROR}}}}`)
-		}, "tenant in west: the health of the mirror is ERROR"},
+		}, "tenant in west: the mirroring health is ERROR"},
 		"a restored list": {func(west *testSite) { west.list("old") }, "secretNames: [cluster-peer-token-east-data]"},
 		"the event of Rook, without a key": {func(west *testSite) {
 			west.patchPool(`{"status":{"phase":"Failure"}}`)

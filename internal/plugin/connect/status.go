@@ -79,7 +79,7 @@ func (o mirroredObject) reconcileProblem() string {
 		return "Rook hasn't reconciled the change yet"
 	}
 	if o.Status.Phase != "Ready" {
-		return "the phase is " + cmp.Or(o.Status.Phase, "empty")
+		return "it isn't ready (phase: " + cmp.Or(o.Status.Phase, "none") + ")"
 	}
 	return ""
 }
@@ -98,7 +98,7 @@ func (s mirroringStatus) problem(issued Issued) string {
 	case "":
 		return "Rook hasn't checked the mirror yet"
 	}
-	return fmt.Sprintf("the health of the mirror is %s (daemon: %s, images: %s)",
+	return fmt.Sprintf("the mirroring health is %s (daemon: %s, images: %s)",
 		s.Summary.Health, s.Summary.DaemonHealth, s.Summary.ImageHealth)
 }
 

@@ -28,13 +28,14 @@ func TestRooksStatus(t *testing.T) {
 			"Rook hasn't reconciled the change yet",
 		},
 		"a pool whose import fails": {
-			ofPool, "{phase: Progressing, mirroringStatus: {summary: {health: OK}}}", "the phase is Progressing",
+			ofPool, "{phase: Progressing, mirroringStatus: {summary: {health: OK}}}",
+			"it isn't ready (phase: Progressing)",
 		},
 		"a pool before its first check": {ofPool, "{phase: Ready}", "Rook hasn't checked the mirror yet"},
 		"a pool without a connection": {
 			ofPool,
 			"{phase: Ready, mirroringStatus: {summary: {health: ERROR, daemon_health: ERROR, image_health: OK}}}",
-			"the health of the mirror is ERROR (daemon: ERROR, images: OK)",
+			"the mirroring health is ERROR (daemon: ERROR, images: OK)",
 		},
 		"a failed check": {
 			ofFS, "{phase: Ready, mirroringStatus: {details: timeout}}",

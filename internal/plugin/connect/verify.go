@@ -112,7 +112,7 @@ func (l *Link) checkWorks(ctx context.Context, m Mirror, outdated string) error 
 		return notReady("%s in %s: %s%s", m, l.importer.Name, problem, l.importer.lastWarning(ctx, m))
 	}
 	if o.Status.Mirroring.LastChecked == outdated {
-		return notReady("%s in %s: Rook has not checked the mirror again yet. By default, it checks once a minute",
+		return notReady("%s in %s: Rook hasn't updated the mirroring status yet. By default, it does so every minute",
 			m, l.importer.Name)
 	}
 	return nil
