@@ -241,7 +241,7 @@ var (
 		"is waiting for an offline node, which may only know this mon's old address")
 	PodRestarts      = define("pod_restarts", Migration, 0, "restarts once, because the mon addresses are changing")
 	OSDUpdateStarted = define("osd_update_started", Migration, 0,
-		"is having Rook restart its OSDs, one failure domain at a time")
+		"is waiting while Rook restarts its OSDs, one failure domain at a time")
 	OSDUpdateStopped = define("osd_update_stopped", Migration|Warning, 0,
 		"has stopped Rook from restarting the remaining OSDs")
 	OSDSkipped = define("osd_skipped", Migration|Warning, 0,
