@@ -41,18 +41,12 @@ func (m *Daemon) SetForeign(global []netip.Prefix) {
 		!slices.Contains(m.ClusterIPs, m.Address)
 }
 
-// Filter returns the daemons that match, or nil if there are none.
+// Filter returns the daemons that match.
 func Filter(daemons []Daemon, matches func(Daemon) bool) (found []Daemon) {
-	// A Daemon is large, so growing the result step by step would leave megabytes of garbage in a big cluster.
-	var indexes []int
-	for i, d := range daemons {
+	for _, d := range daemons {
 		if matches(d) {
-			indexes = append(indexes, i)
+			found = append(found, d)
 		}
-	}
-	found = slices.Grow(found, len(indexes))
-	for _, i := range indexes {
-		found = append(found, daemons[i])
 	}
 	return found
 }
