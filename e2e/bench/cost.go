@@ -48,11 +48,11 @@ type cost struct {
 func measureCost(ctx context.Context, s sizes, r *measure.Report) error {
 	var costs []cost
 	for i, osds := range s.sizes {
-		unrelated, settle := 0, time.Duration(0)
+		unrelated := 0
 		if i == len(s.sizes)-1 {
-			unrelated, settle = s.unrelated, s.settle
+			unrelated = s.unrelated
 		}
-		c, err := costOf(ctx, osds, unrelated, settle, r)
+		c, err := costOf(ctx, osds, unrelated, s.settle, r)
 		if err != nil {
 			return fmt.Errorf("with %d OSDs: %w", osds, err)
 		}
@@ -206,8 +206,7 @@ func reportCost(r *measure.Report, costs []cost, s sizes) {
 		rows = append(rows,
 			row(c.osds, c.full, both(perOSD, c.created), both(perOSD, c.updated), resident(c.restartedUsage)))
 	}
-	title := fmt.Sprintf("Cost of two replicas (the last row has the lowest memory in %s without changes)", s.settle)
-	r.Table(title, rows...)
+	r.Table(fmt.Sprintf("Cost of two replicas (lowest memory in %s without changes)", s.settle), rows...)
 	first, last := costs[0], costs[len(costs)-1]
 	what := fmt.Sprintf("of the leader, ratio of %d OSDs to %d OSDs", last.osds, first.osds)
 	r.CheckLimit("CPU time per new OSD "+what, ratio(last.created[leader].CPU, first.created[leader].CPU), maxGrowth,

@@ -17,8 +17,7 @@ type sizes struct {
 	sizes []int
 	// unrelated is the number of unrelated objects of each kind that are added to the largest cluster.
 	unrelated int
-	// settle is the time that a replica of the largest cluster stays idle while its memory is read. An idle Go program
-	// may only collect its garbage every two minutes, and with 1,000 OSDs that changes its memory by a tenth.
+	// settle is the time that a replica stays idle while its memory is read.
 	settle             time.Duration
 	holds              int
 	nodes, osdsPerNode int
@@ -31,7 +30,7 @@ type sizes struct {
 
 var (
 	long = sizes{
-		sizes: []int{100, 300, 1000}, unrelated: 20_000, settle: 150 * time.Second, holds: 20,
+		sizes: []int{100, 300, 1000}, unrelated: 20_000, settle: 30 * time.Second, holds: 20,
 		nodes: 3, osdsPerNode: 10, allocation: 5 * time.Second, native: 4, requests: 300,
 	}
 	short = sizes{
