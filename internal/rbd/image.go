@@ -110,7 +110,7 @@ func (r Report) Statistics() (s Statistics) {
 }
 
 // IsMissing returns whether there is no report. Even a complete copy has none until the daemon's next round of reports.
-// Ceph then returns a placeholder, or no state at all if only a peer has reported on the image (Ceph 18.2.7).
+// Ceph then returns either a placeholder or no state at all (Ceph 18.2.7).
 func (r Report) IsMissing() bool { return r.State == "" || r.Description == "status not found" }
 
 // IsSplit returns whether the daemon reports a split-brain, which means that the histories of the two images have

@@ -116,8 +116,8 @@ func (s *side) checkMirrored() error {
 }
 
 func (s *side) errNotMirrored() error {
-	return obstacle.Refuse("its image in %s isn't mirrored. Run volume protect, or wait if you have just labeled "+
-		"it for the volume agent", s.cluster.Name)
+	return obstacle.Refuse("its image in %s isn't mirrored. Run volume protect, or wait for the volume agent if you "+
+		"have just labeled the PVC or its namespace", s.cluster.Name)
 }
 
 // checkWritable refuses an image whose promotion has been interrupted.

@@ -108,8 +108,8 @@ func TestStatus(t *testing.T) {
 		"no objects in west": {
 			func(w *world) { w.west.remove(claimNamed("a"), volumeNamed("a")) }, Problem, "has no PersistentVolume",
 		},
-		"only the rbd-mirror of east has reported": {reporting(rbd.Report{}), Problem, "takes about 30 seconds"},
-		"neither rbd-mirror has reported": {
+		"a new copy has a report without a state": {reporting(rbd.Report{}), Problem, "takes about 30 seconds"},
+		"a new copy only has a placeholder": {
 			reporting(rbd.Report{State: "down+unknown", Description: "status not found"}),
 			Problem, "takes about 30 seconds",
 		},
