@@ -1750,10 +1750,12 @@ spec:
     - expression: >-
         request.kind.kind != 'Deployment' || variables.versions[0].spec.template == variables.versions[1].spec.template ||
         !(variables.asked[0] in ['', 'next-update']) && variables.asked[0] != variables.asked[1]
+      reason: Forbidden
       message: this write would restart the daemon, although rook-clusterset doesn't mean to. Another admission policy has changed its pod
     - expression: >-
         request.kind.kind != 'CephCluster' ||
         variables.versions[1].metadata.?labels[?'ceph.rook.io/do-not-reconcile'].orValue('rook-clusterset-').startsWith('rook-clusterset-')
+      reason: Forbidden
       message: another client has set the label ceph.rook.io/do-not-reconcile, so rook-clusterset may not change it
 ---
 # A wrong key would be ignored, and its default can be the opposite of what the admin means. So this policy denies the whole write. It only
@@ -1881,6 +1883,7 @@ spec:
           !variables.annotations[key].matches(variables.keys[key].pattern))
   validations:
     - expression: size(variables.wrongLabels) == 0
+      reason: Forbidden
       message: the namespace has a wrong label of rook-clusterset
       messageExpression: >-
         [string(variables.wrongLabels[0])].map(key, 'label ' + key + (
@@ -1888,6 +1891,7 @@ spec:
           variables.keys[key].place != 'label' ? ' has no effect there: move it to the ' + variables.keys[key].place + 's' :
           ' must be ' + variables.keys[key].allowed))[0]
     - expression: size(variables.wrongAnnotations) == 0
+      reason: Forbidden
       message: the namespace has a wrong annotation of rook-clusterset
       messageExpression: >-
         [string(variables.wrongAnnotations[0])].map(key, 'annotation ' + key + (
@@ -1942,10 +1946,12 @@ spec:
   validations:
     - expression: >-
         !variables.isNamespace || oldObject != null && dyn(oldObject).metadata.?labels[?'rook-clusterset.io/enabled'].orValue('') == 'true'
+      reason: Forbidden
       message: >-
         the installation of rook-clusterset doesn't name this namespace. Add it to the value namespaces of the chart or to your kustomize
         overlay, apply the installation again, and then set the label rook-clusterset.io/enabled
     - expression: "!variables.isDaemon || variables.addresses[1] in ['', variables.addresses[0]]"
+      reason: Forbidden
       message: >-
         this daemon would lose its address, because its namespace is enabled and the installation of rook-clusterset doesn't name it. Add
         the namespace to the value namespaces of the chart or to your kustomize overlay, and apply the installation again. To give up the
@@ -1991,13 +1997,16 @@ spec:
   validations:
     - expression: >-
         object.spec.?externalIPs.orValue([]).all(a, oldObject != null && a in oldObject.spec.?externalIPs.orValue([]))
+      reason: Forbidden
       message: rook-clusterset may not give a Service external IPs
     # The load balancer of the cluster would give a Service of its class any address.
     - expression: >-
         object.spec.type != 'LoadBalancer' || oldObject != null && oldObject.spec.type == 'LoadBalancer' || variables.isDelegated ||
         object.spec.?loadBalancerClass.orValue('') == 'rook-clusterset.io/routed'
+      reason: Forbidden
       message: rook-clusterset may only ask the load balancer of the cluster for an address in the delegated mode
     - expression: size(variables.addresses) == 0 || variables.inLoadBalancerRanges || variables.inFallbackRanges
+      reason: Forbidden
       message: >-
         rook-clusterset may only serve addresses in the ranges that its installation allows. Add the range to the value loadBalancer.cidrs
         or fallback.cidrs of the chart, or to the kustomize component load-balancer or fallback

@@ -8,6 +8,8 @@ import (
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -29,6 +31,7 @@ func requireDenial(t *testing.T, err error, denial string) {
 		return
 	}
 	require.ErrorContains(t, err, denial)
+	require.Equal(t, metav1.StatusReasonForbidden, apierrors.ReasonForError(err))
 }
 
 // setLabel sets a label of a namespace to a JSON value.

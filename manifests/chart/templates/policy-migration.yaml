@@ -29,10 +29,12 @@ spec:
     - expression: >-
         request.kind.kind != 'Deployment' || variables.versions[0].spec.template == variables.versions[1].spec.template ||
         !(variables.asked[0] in ['', 'next-update']) && variables.asked[0] != variables.asked[1]
+      reason: Forbidden
       message: this write would restart the daemon, although rook-clusterset doesn't mean to. Another admission policy has changed its pod
     - expression: >-
         request.kind.kind != 'CephCluster' ||
         variables.versions[1].metadata.?labels[?'ceph.rook.io/do-not-reconcile'].orValue('rook-clusterset-').startsWith('rook-clusterset-')
+      reason: Forbidden
       message: another client has set the label ceph.rook.io/do-not-reconcile, so rook-clusterset may not change it
 ---
 apiVersion: admissionregistration.k8s.io/v1

@@ -38,6 +38,7 @@ spec:
     {{- $names := list }}
     {{- range $name, $key := $keys }}{{ if eq $key.place $place }}{{ $names = append $names (base $name) }}{{ end }}{{ end }}
     - expression: size(variables.wrong{{ title $place }}s) == 0
+      reason: Forbidden
       message: the namespace has a wrong {{ $place }} of rook-clusterset
       messageExpression: >-
         [string(variables.wrong{{ title $place }}s[0])].map(key, '{{ $place }} ' + key + (

@@ -38,13 +38,16 @@ spec:
   validations:
     - expression: >-
         object.spec.?externalIPs.orValue([]).all(a, oldObject != null && a in oldObject.spec.?externalIPs.orValue([]))
+      reason: Forbidden
       message: rook-clusterset may not give a Service external IPs
     # The load balancer of the cluster would give a Service of its class any address.
     - expression: >-
         object.spec.type != 'LoadBalancer' || oldObject != null && oldObject.spec.type == 'LoadBalancer' || variables.isDelegated ||
         object.spec.?loadBalancerClass.orValue('') == 'rook-clusterset.io/routed'
+      reason: Forbidden
       message: rook-clusterset may only ask the load balancer of the cluster for an address in the delegated mode
     - expression: size(variables.addresses) == 0 || variables.inLoadBalancerRanges || variables.inFallbackRanges
+      reason: Forbidden
       message: >-
         rook-clusterset may only serve addresses in the ranges that its installation allows. Add the range to the value loadBalancer.cidrs
         or fallback.cidrs of the chart, or to the kustomize component load-balancer or fallback
