@@ -1760,6 +1760,7 @@ spec:
 ---
 # A wrong key would be ignored, and its default can be the opposite of what the admin means. So this policy denies the whole write. It only
 # checks keys that change, so that a namespace with an older mistake can still be repaired and deleted. The leader reports such a mistake.
+# It also denies the removal of a setting that daemons depend on, because Flux removes every key that isn't in Git.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -1782,16 +1783,22 @@ spec:
         {
           "rook-clusterset.io/cephfs": {
             "allowed": "true or false",
+            "default": "false",
+            "effect": "would restart the MDS daemons without their global IPs",
             "pattern": "^(true|false)$",
             "place": "label"
           },
           "rook-clusterset.io/cidr": {
             "allowed": "one range, such as 10.200.1.0/24",
+            "default": "",
+            "effect": "could keep Rook from replacing a mon or adding an OSD",
             "pattern": "^(((25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])(\\.(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])){3}/(3[0-2]|[12]?[0-9])|[0-9a-fA-F]{0,4}(:[0-9a-fA-F]{0,4}){2,7}/(12[0-8]|1[01][0-9]|[1-9]?[0-9]))?)$",
             "place": "annotation"
           },
           "rook-clusterset.io/enabled": {
             "allowed": "true or false",
+            "default": "false",
+            "effect": "would cost the OSDs their global IPs",
             "pattern": "^(true|false)$",
             "place": "label"
           },
@@ -1802,11 +1809,15 @@ spec:
           },
           "rook-clusterset.io/mgr": {
             "allowed": "true or false",
+            "default": "false",
+            "effect": "would restart the mgrs without their global IPs",
             "pattern": "^(true|false)$",
             "place": "label"
           },
           "rook-clusterset.io/migrate": {
             "allowed": "true or false",
+            "default": "true",
+            "effect": "would let a migration restart Ceph's daemons",
             "pattern": "^(true|false)$",
             "place": "label"
           },
@@ -1832,16 +1843,22 @@ spec:
           },
           "rook-clusterset.io/rollback": {
             "allowed": "true or false",
+            "default": "false",
+            "effect": "would migrate the daemons to global IPs again",
             "pattern": "^(true|false)$",
             "place": "label"
           },
           "rook-clusterset.io/service-annotations": {
             "allowed": "a JSON object of strings, such as {\"owner\":\"storage\"}",
+            "default": "",
+            "effect": "could make a load balancer drop the daemons' addresses",
             "pattern": "^((\\s*\\{(\\s*|\\s*\"([^\"\\\\]|\\\\.)*\"\\s*:\\s*\"([^\"\\\\]|\\\\.)*\"\\s*(,\\s*\"([^\"\\\\]|\\\\.)*\"\\s*:\\s*\"([^\"\\\\]|\\\\.)*\"\\s*)*)\\}\\s*)?)$",
             "place": "annotation"
           },
           "rook-clusterset.io/service-labels": {
             "allowed": "a JSON object of strings, such as {\"owner\":\"storage\"}",
+            "default": "",
+            "effect": "could make a load balancer drop the daemons' addresses",
             "pattern": "^((\\s*\\{(\\s*|\\s*\"([^\"\\\\]|\\\\.)*\"\\s*:\\s*\"([^\"\\\\]|\\\\.)*\"\\s*(,\\s*\"([^\"\\\\]|\\\\.)*\"\\s*:\\s*\"([^\"\\\\]|\\\\.)*\"\\s*)*)\\}\\s*)?)$",
             "place": "annotation"
           },
@@ -1852,6 +1869,8 @@ spec:
           },
           "rook-clusterset.io/source-ranges": {
             "allowed": "ranges separated by commas, such as 192.168.0.0/24,10.244.0.0/16",
+            "default": "",
+            "effect": "would let any client connect to the daemons",
             "pattern": "^((\\s*((25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])(\\.(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])){3}/(3[0-2]|[12]?[0-9])|[0-9a-fA-F]{0,4}(:[0-9a-fA-F]{0,4}){2,7}/(12[0-8]|1[01][0-9]|[1-9]?[0-9]))\\s*(,\\s*|$))*)$",
             "place": "annotation"
           },
@@ -1881,7 +1900,30 @@ spec:
       expression: >-
         variables.changedAnnotations.filter(key, !(key in variables.keys) || variables.keys[key].place != 'annotation' ||
           !variables.annotations[key].matches(variables.keys[key].pattern))
+    - name: before
+      expression: >-
+        {'label': dyn(oldObject).metadata.?labels.orValue({}), 'annotation': dyn(oldObject).metadata.?annotations.orValue({})}
+    # The old label counts if the write removes it, so that one write can remove all keys of a disabled namespace.
+    - name: isDisabled
+      expression: >-
+        variables.labels[?'rook-clusterset.io/enabled'].or(variables.before.label[?'rook-clusterset.io/enabled']).orValue('') == 'false'
+    # An invalid value may be removed, because it has never been in effect. The list keeps the order of the message stable.
+    - name: lost
+      expression: >-
+        ["rook-clusterset.io/cephfs","rook-clusterset.io/cidr","rook-clusterset.io/enabled","rook-clusterset.io/mgr","rook-clusterset.io/migrate","rook-clusterset.io/rollback","rook-clusterset.io/service-annotations","rook-clusterset.io/service-labels","rook-clusterset.io/source-ranges"]
+        .filter(key, key in variables.before[variables.keys[key].place] &&
+          !(key in (variables.keys[key].place == 'label' ? variables.labels : variables.annotations)) &&
+          variables.before[variables.keys[key].place][key] != variables.keys[key]['default'] &&
+          variables.before[variables.keys[key].place][key].matches(variables.keys[key].pattern))
   validations:
+    - expression: oldObject == null || size(variables.lost) == 0 || variables.isDisabled
+      reason: Forbidden
+      message: this write removes a setting of rook-clusterset that daemons depend on. Keep the setting, or give it another value
+      messageExpression: >-
+        variables.lost.map(key, 'Removing the ' + key + ' ' + variables.keys[key].place + ' ' + variables.keys[key].effect +
+          '. To keep it, commit ' + key + ': ' + strings.quote(string(variables.before[variables.keys[key].place][key])) +
+          " to the Namespace's " + variables.keys[key].place + 's. To give it up, set it to ' +
+          strings.quote(variables.keys[key]['default']) + ' instead.').join(' ')
     - expression: size(variables.wrongLabels) == 0
       reason: Forbidden
       message: the namespace has a wrong label of rook-clusterset
@@ -1955,7 +1997,7 @@ spec:
       message: >-
         this daemon would lose its address, because its namespace is enabled and the installation of rook-clusterset doesn't name it. Add
         the namespace to the value namespaces of the chart or to your kustomize overlay, and apply the installation again. To give up the
-        global IPs instead, remove the label rook-clusterset.io/enabled from the namespace
+        global IPs instead, set the label rook-clusterset.io/enabled of the namespace to false
 ---
 # kube-proxy sends the traffic for the external IPs and the LoadBalancer addresses of a Service to its pods, from every namespace and on
 # every node. RBAC can't limit these addresses, so this policy does. Only an installation with ranges uses CEL's functions for addresses,

@@ -2,14 +2,18 @@ package manifests
 
 import (
 	"encoding/json"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/settings"
 )
 
 func TestPolicyChecksTheSettingsOfANamespace(t *testing.T) {
@@ -59,4 +63,89 @@ func TestPolicyChecksTheSettingsOfANamespace(t *testing.T) {
 		wrong := &corev1.Namespace{ObjectMeta: named("", "new", map[string]string{v1alpha1.MgrLabel: "yes"})}
 		require.ErrorContains(t, admin.Create(t.Context(), wrong), "must be true or false")
 	})
+}
+
+// withSettings replaces the settings of a namespace with a list of KEY=VALUE.
+func withSettings(namespace *corev1.Namespace, list string) *corev1.Namespace {
+	changed := namespace.DeepCopy()
+	changed.Labels, changed.Annotations = map[string]string{}, map[string]string{}
+	for entry := range strings.SplitSeq(list, " ") {
+		name, value, _ := strings.Cut(entry, "=")
+		for _, key := range settings.Keys() {
+			switch {
+			case key.Name != settings.Prefix+name:
+			case key.Place == settings.Label:
+				changed.Labels[key.Name] = value
+			default:
+				changed.Annotations[key.Name] = value
+			}
+		}
+	}
+	return changed
+}
+
+// suspendPolicy deletes the binding of a policy that denies a new namespace with these settings.
+func suspendPolicy(t *testing.T, admin client.Client, name, denied string) (resume func()) {
+	t.Helper()
+	isEnforced := func() bool {
+		namespace := withSettings(&corev1.Namespace{ObjectMeta: named("", "new", nil)}, denied)
+		return admin.Create(t.Context(), namespace, client.DryRunAll) != nil
+	}
+	binding := one[*admissionregistrationv1.ValidatingAdmissionPolicyBinding](t, name)
+	require.NoError(t, admin.Delete(t.Context(), binding))
+	require.Eventually(t, func() bool { return !isEnforced() }, timeout, interval)
+	return func() {
+		require.NoError(t, admin.Create(t.Context(), binding))
+		require.Eventually(t, isEnforced, timeout, interval)
+	}
+}
+
+func TestPolicyKeepsTheSettingsThatDaemonsDependOn(t *testing.T) {
+	_, admin := apiServer(t)
+	// The installation doesn't name the namespaces of this test.
+	defer suspendPolicy(t, admin, "rook-clusterset-other-namespaces", "enabled=true")()
+	const all = "cephfs=true mgr=true migrate=false rollback=true cidr=10.200.1.0/24"
+	cases := []struct{ name, before, after, denial string }{
+		{
+			"the write that enables the namespace", "migrate=false", "enabled=true",
+			`Removing the rook-clusterset.io/migrate label would let a migration restart Ceph's daemons. To keep it, ` +
+				`commit rook-clusterset.io/migrate: "false" to the Namespace's labels. To give it up, set it to ` +
+				`"true" instead.`,
+		},
+		{"a namespace that isn't enabled yet", "migrate=false", "", `migrate: "false"`},
+		{"enabled", "enabled=true", "", `enabled: "true"`},
+		{"cephfs", "cephfs=true", "", `cephfs: "true"`},
+		{"mgr", "mgr=true", "", `mgr: "true"`},
+		{"rollback", "rollback=true", "", `rollback: "true"`},
+		{"cidr", "cidr=10.200.1.0/24", "", `"10.200.1.0/24" to the Namespace's annotations`},
+		{"source-ranges", "source-ranges=10.0.0.0/8", "", `set it to "" instead`},
+		{"service-labels", `service-labels={"a":"b"}`, "", `service-labels: "{\"a\":\"b\"}"`},
+		{"a value with a line break", "service-annotations={}\n", "", `service-annotations: "{}\n"`},
+		{"several keys", all, "", `"false" instead. Removing the rook-clusterset.io/cidr annotation`},
+		{"the write that enables it again", "enabled=false migrate=false", "enabled=true", `migrate: "false"`},
+
+		{"explicit values", "migrate=false cephfs=true cidr=10.200.1.0/24", "migrate=true cephfs=false cidr=", ""},
+		{"defaults", "migrate=true cephfs=false mgr=false rollback=false cidr=", "", ""},
+		{"harmless keys", "mon-migration=replace osd-migration=one-at-a-time ignore-nodes=a protect=true", "", ""},
+		{"the write that disables the namespace", "enabled=true " + all, "enabled=false", ""},
+		{"a disabled namespace", "enabled=false " + all, "", ""},
+		{"invalid values", "migrate=False cidr=10.200.1.0", "", ""},
+	}
+	// The namespaces are older than the policy, so that they can have invalid values.
+	resume := suspendPolicy(t, admin, "rook-clusterset-namespace-settings", "mgr=yes")
+	stored := make([]*corev1.Namespace, len(cases))
+	for i, c := range cases {
+		stored[i] = withSettings(&corev1.Namespace{}, c.before)
+		stored[i].GenerateName = "settings-"
+		require.NoError(t, admin.Create(t.Context(), stored[i]))
+	}
+	resume()
+	for i, c := range cases {
+		t.Run(c.name, func(t *testing.T) {
+			err := admin.Update(t.Context(), withSettings(stored[i], c.after), client.DryRunAll)
+			requireDenial(t, err, c.denial)
+			require.Equal(t, c.denial != "", apierrors.IsForbidden(err), "a forced apply deletes after Invalid")
+			require.NoError(t, admin.Delete(t.Context(), stored[i]))
+		})
+	}
 }

@@ -74,7 +74,7 @@ func TestOnlyANamedNamespaceCanBeEnabled(t *testing.T) {
 		"label an unnamed one":                   {label("unnamed", "team", `"storage"`), ""},
 		"label a dropped one":                    {label("dropped", "team", `"storage"`), ""},
 		"disable a dropped one":                  {label("dropped", enabled, `"false"`), ""},
-		"remove the label of a dropped one":      {label("dropped", enabled, "null"), ""},
+		"remove the label of a dropped one":      {label("dropped", enabled, "null"), `set it to "false"`},
 		"delete a dropped one":                   {deleted, ""},
 	} {
 		t.Run(name, func(t *testing.T) { requireDenial(t, c.err, c.denial) })
@@ -150,7 +150,7 @@ func TestOtherDeploymentsCanLoseTheirAddresses(t *testing.T) {
 	}
 	t.Run("after the namespace is disabled", func(t *testing.T) {
 		require.ErrorContains(t, loseAddress(t, "to-disable", rook.OSDApp), losesAddress)
-		require.NoError(t, setLabel(t, admin, "to-disable", v1alpha1.EnabledLabel, "null"))
+		require.NoError(t, setLabel(t, admin, "to-disable", v1alpha1.EnabledLabel, `"false"`))
 		require.EventuallyWithT(t, func(c *assert.CollectT) {
 			require.NoError(c, loseAddress(t, "to-disable", rook.OSDApp))
 		}, timeout, interval)

@@ -14,7 +14,6 @@ var (
 	ReadinessLog = define(inCluster, "kubectl -n %s logs -l app.kubernetes.io/name=rook-clusterset | grep readiness")
 
 	LabelNamespace    = define(inCluster, "kubectl label namespace %s --overwrite %s=%s")
-	UnlabelNamespace  = define(inCluster, "kubectl label namespace %s %s-")
 	AnnotateNamespace = define(inCluster, "kubectl annotate namespace %s --overwrite %s=%s")
 	EnableSuspended   = define(inCluster,
 		"kubectl label namespace %s --overwrite rook-clusterset.io/migrate=false rook-clusterset.io/enabled=true")

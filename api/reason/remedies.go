@@ -214,7 +214,7 @@ var remedies = map[Code]remedy{
 			"(" + advice.Docs + "reference/messages.md#migration_incomplete).",
 	},
 	MigrationOff: {
-		InProgress, advice.UnlabelNamespace(anyNamespace, migrateLabel).After("To resume the migration, run"),
+		InProgress, advice.LabelNamespace(anyNamespace, migrateLabel, "true").After("To resume the migration"),
 	},
 	NoFailover:       {Unhealthy, "Change the setting that keeps Rook from replacing mons."},
 	ReconcileSkipped: {InProgress, "Remove the label when your maintenance is finished."},

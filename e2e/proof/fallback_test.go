@@ -144,7 +144,7 @@ func writeToEachOSD(ctx context.Context, pt rig.Point, c *rig.CephCluster, from 
 func reuseAddress(ctx context.Context, pt rig.Point, c *rig.CephCluster, d rig.Disk) {
 	require.Contains(pt, rig.Need(fallbackServices(ctx, c.Cluster))(pt), "rook-clusterset-osd-0")
 	// The migration would give osd.0 its new address within seconds, which also removes the fallback Service.
-	rig.Need(c.Node.Kubectl(ctx, nil, "label", "namespace", c.Namespace, "rook-clusterset.io/migrate=false"))(pt)
+	rig.Need(c.Node.Kubectl(ctx, nil, "label", "--overwrite", "namespace", c.Namespace, rig.PauseLabel))(pt)
 	reused := rig.Need(realceph.OSDDump(ctx, c.Shell))(pt)["0"].Public.V2
 	// Globalnet allocates the highest free address, so osd.1 gets the one that osd.0 has released.
 	c.MCS.Reallocate(c.Namespace, "rook-ceph-osd-0")
@@ -164,7 +164,7 @@ func reuseAddress(ctx context.Context, pt rig.Point, c *rig.CephCluster, d rig.D
 	}))
 
 	// An OSD takes a new address with Rook's next update, but not while the migration is suspended.
-	rig.Need(c.Node.Kubectl(ctx, nil, "label", "namespace", c.Namespace, "rook-clusterset.io/migrate-"))(pt)
+	rig.Need(c.Node.Kubectl(ctx, nil, "label", "--overwrite", "namespace", c.Namespace, rig.ResumeLabel))(pt)
 	require.NoError(pt, rig.Until(ctx, func() error {
 		c.Operator.Reconcile()
 		return checkOSDsAtGlobalIPs(ctx, c)

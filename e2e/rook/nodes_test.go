@@ -56,7 +56,7 @@ func (p *part) migrateWithCordon(ctx context.Context, pt rig.Point) {
 	t.Run("kubectl rook-clusterset plan -n rook-ceph")
 
 	c.MigrateInPlace(ctx, pt, observer, func() {
-		c.Label(ctx, pt, "rook-clusterset.io/migrate-")
+		c.Label(ctx, pt, rig.ResumeLabel)
 		observer.WaitForMove(ctx, pt, rig.Move.HasEnded)
 		last := rig.Need(c.PodOf(ctx, rig.MonLabels("c")))(pt)
 		c.Kubectl(ctx, pt, "cordon", last.Spec.NodeName)
@@ -82,7 +82,7 @@ func (p *part) replaceWithDrain(ctx context.Context, pt rig.Point) {
 	writers.add(ctx, pt, "replace")
 	observer := c.ObserveMigration(pt)
 
-	c.Label(ctx, pt, "rook-clusterset.io/mon-migration=replace", "rook-clusterset.io/rollback-")
+	c.Label(ctx, pt, "rook-clusterset.io/mon-migration=replace", "rook-clusterset.io/rollback=false")
 	observer.WaitForReason(ctx, pt, "mon_stopped")
 	c.Kubectl(ctx, pt, "wait", "pod", "-l", "app=rook-ceph-mon,mon=a", "--for=delete", "--timeout=2m")
 	other := rig.Need(c.PodOf(ctx, rig.MonLabels("b")))(pt)

@@ -24,7 +24,7 @@ func TestNewDaemonsKeepRooksAddressesWhileTheMigrationIsSuspended(t *testing.T) 
 	c.step("a recreated OSD", func(*testing.T) { c.requireRecreatedOSDAtPodIP("0") })
 	c.step("a replacement mon", func(*testing.T) { c.requireReplacementAtClusterIP("c", "d") })
 	c.step("but not the replacement of a mon that the migration has stopped", func(t *testing.T) {
-		c.label("migrate", nil)
+		c.label("migrate", "true")
 		c.waitUntil("mon a is stopped", func() bool { return *c.deployment("rook-ceph-mon-a").Spec.Replicas == 0 })
 		c.label("migrate", "false")
 		require.NoError(t, c.Operator.FailOver(t.Context(), "a"))
@@ -46,7 +46,7 @@ func unreachableAddressesAreNotHandedOut(t *testing.T) {
 		c.World.Network.Cut(address)
 		defer c.World.Network.Restore(address)
 	}
-	c.label("migrate", nil)
+	c.label("migrate", "true")
 	c.waitForMigration(reason.NewAddressUnreachable)
 
 	c.step("a recreated OSD", func(*testing.T) { c.requireRecreatedOSDAtPodIP("0") })

@@ -52,7 +52,7 @@ func TestFallback(t *testing.T) {
 		c.reconcile()
 		require.True(t, c.monsAtGlobalIPs(3) && c.osdsAtGlobalIPs(3))
 		require.Empty(t, c.loadBalancers())
-		c.annotate("cidr", nil)
+		c.annotate("cidr", "")
 		c.waitUntilReady()
 	})
 	// The OSDs keep their addresses while the migration is suspended.
@@ -90,7 +90,7 @@ func TestFallback(t *testing.T) {
 		require.Equal(t, first, c.advertised())
 	})
 	c.step("a Service is removed when its OSD advertises another address", func(*testing.T) {
-		c.label("migrate", nil)
+		c.label("migrate", "true")
 		c.waitUntil("the OSDs have their new addresses", func() bool {
 			c.reconcile()
 			return c.osdsAtGlobalIPs(3)

@@ -92,7 +92,7 @@ func TestLostState(t *testing.T) {
 			before[i]()
 			func() {
 				defer begin()()
-				c.label("migrate", nil)
+				c.label("migrate", "true")
 				during[i]()
 				c.waitUntil("no mon is stopped", func() bool { return !c.hasStoppedMon() })
 			}()

@@ -34,7 +34,7 @@ func newClusterToMove(t *testing.T, edits ...func(spec map[string]any)) *cluster
 func (c *cluster) beginMove(id string, step ceph.MoveStep) {
 	c.t.Helper()
 	c.Ceph.HoldMove(id, step)
-	c.label("migrate", nil)
+	c.label("migrate", "true")
 	c.waitUntil(fmt.Sprintf("mon %s is about to %s", id, step), func() bool { return c.Ceph.IsMoveHeld(id) })
 	c.label("migrate", "false")
 }
@@ -88,7 +88,7 @@ func movesSurviveInterruptions(t *testing.T) {
 		require.NoError(t, c.Operator.FailOver(t.Context(), "c"))
 		c.waitUntilMovesEnd()
 		require.NotContains(t, c.monList(), "c=")
-		c.label("migrate", nil)
+		c.label("migrate", "true")
 		c.waitForGlobalIPs(1)
 		c.waitUntilMgrsKnowTheMons()
 		c.waitUntilReady()
@@ -101,7 +101,7 @@ func movesSurviveFaults(t *testing.T) {
 	c.step("no move begins to an address that leads nowhere", func(t *testing.T) {
 		moves := c.observeMoves()
 		network.Cut(globalIP)
-		c.label("migrate", nil)
+		c.label("migrate", "true")
 		c.waitForMigration("new_address_unreachable")
 		require.Nil(t, c.move())
 		require.Empty(t, moves.end())
@@ -116,7 +116,7 @@ func movesSurviveFaults(t *testing.T) {
 		c.waitUntilMovesEnd()
 		require.True(t, c.monsAreAt(clusterIPs))
 		require.Equal(t, map[string]int{"mon-a": 2}, moves.end())
-		c.label("migrate", nil)
+		c.label("migrate", "true")
 		c.waitForMigration("mon_not_moved")
 		c.label("migrate", "false")
 		network.Restore(globalIP)
@@ -173,7 +173,7 @@ func podWithoutContainerHasNotMoved(t *testing.T) {
 		`{"matchExpressions":[{"key":"kubernetes.io/metadata.name","operator":"NotIn","values":["` + c.Namespace +
 			`"]}]}`)
 	moves := c.observeMoves()
-	c.label("migrate", nil)
+	c.label("migrate", "true")
 	c.waitForMigration("move_unconfirmed")
 	require.Contains(t, c.monList(), "a="+clusterIPs["a"].String()+":")
 	require.Equal(t, clusterIPs, c.Ceph.Monmap())
@@ -208,7 +208,7 @@ func monMoveIsLostAndRestored(t *testing.T) {
 	})
 	c.step("the leader finishes its move", func(*testing.T) {
 		c.Ceph.ReleaseMove("a")
-		c.label("migrate", nil)
+		c.label("migrate", "true")
 		c.waitUntil("a new MonMove exists", func() bool { return c.move() != nil })
 		c.label("migrate", "false")
 		c.requireMoved("a")

@@ -45,7 +45,7 @@ func monsMoveThereAndBack(t *testing.T) {
 	}
 	toGlobalIPs := func(t *testing.T) {
 		migrate(func() {
-			c.label("rollback", nil)
+			c.label("rollback", "false")
 			c.label("enabled", "true")
 			c.waitForGlobalIPs(1)
 		})
@@ -58,7 +58,7 @@ func monsMoveThereAndBack(t *testing.T) {
 		c.label("rollback", "true")
 		require.Regexp(t, `(?s)rook-ceph-mon-a .*`+clusterIPs["a"].String()+`.*[Pp]eer`, c.plan())
 		migrate(func() {
-			c.label("migrate", nil)
+			c.label("migrate", "true")
 			c.waitUntil("all daemons are back", func() bool { return c.monsAreAt(clusterIPs) && c.osdsAtClusterIPs(1) })
 		})
 		c.waitUntil("the exports are removed", func() bool { return len(c.exports())+len(c.loadBalancers()) == 0 })

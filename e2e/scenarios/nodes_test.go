@@ -105,7 +105,7 @@ func migrationRespectsNodesAndPolicies(t *testing.T) {
 		for _, address := range cut {
 			c.World.Network.Cut(address)
 		}
-		c.label("migrate", nil)
+		c.label("migrate", "true")
 		c.waitForMigration(reason.AddressUnchecked)
 		said := c.status()
 		require.Equal(t, 2, said.Code, said.Out)
@@ -158,7 +158,7 @@ func drainsWaitForAStoppedMon(t *testing.T) {
 		c.putOnLocalVolume("rook-ceph-mon-b", node)
 		c.cordon(node, true)
 		defer c.cordon(node, false)
-		c.label("migrate", nil)
+		c.label("migrate", "true")
 		c.waitForMigration(reason.CannotStart)
 		require.Contains(t, c.addresses().Migration.Message, `mon "b" has to restart first`)
 	})

@@ -102,7 +102,7 @@ func rookRestartsOSDs(t *testing.T) {
 	allowGlobalIPs, allowPodIPs := c.block(c.osdGlobalIP), c.block(c.osdPodIP)
 	c.Ceph.NeedHostsOf("1", "2")
 	c.step("with a NetworkPolicy, the commands name the ports and the flag", func(t *testing.T) {
-		c.label("migrate", nil)
+		c.label("migrate", "true")
 		c.waitForMigration(reason.AddressUnchecked)
 		said, err := c.World.RunAsPod(t.Context(), "status", "-n", c.Namespace)
 		require.NoError(t, err)
@@ -139,7 +139,7 @@ func rookRestartsOSDs(t *testing.T) {
 	})
 	c.step("a firewall during Rook's update stops it, and status says how to bring its OSDs back", func(t *testing.T) {
 		c.Ceph.NeedHostsOf("2")
-		c.label("migrate", nil)
+		c.label("migrate", "true")
 		c.waitForOSDs("0134", "25")
 		allowGlobalIPs = c.block(c.osdGlobalIP)
 		c.waitForOSDs("0134", "")
@@ -181,7 +181,7 @@ func marksSurviveTheLeader(t *testing.T) {
 	c := newClusterWithOSDsToMigrate(t, networkSlots)
 	restarts := c.observeMoves()
 	c.Ceph.NeedHostsOf("1", "2")
-	c.label("migrate", nil)
+	c.label("migrate", "true")
 	c.waitForOSDs("03", "1245")
 	c.killReplicas()
 	c.startReplicas()

@@ -112,10 +112,9 @@ func TestRanges(t *testing.T) {
 		require.NoError(t, c.World.Plane.Client.Delete(t.Context(), pod))
 		c.annotate("source-ranges", "10.244.0.0/16,192.168.0.0/24")
 	})
-	for _, tc := range []struct {
-		name string
-		cidr any
-	}{{"removed", nil}, {"replaced", "10.200.5.0/24"}, {"shrunk", "10.200.4.64/26"}} {
+	for _, tc := range []struct{ name, cidr string }{
+		{"emptied", ""}, {"replaced", "10.200.5.0/24"}, {"shrunk", "10.200.4.64/26"},
+	} {
 		c.step("the daemons keep their addresses if the range is "+tc.name, func(t *testing.T) {
 			before := c.templates()
 			c.annotate("cidr", tc.cidr)

@@ -72,7 +72,7 @@ func TestHarmlessWritesRestartNoDaemon(t *testing.T) {
 		c.requireHarmlessWrites()
 	})
 	c.step("a mon is stopped", func(*testing.T) {
-		c.label("migrate", nil)
+		c.label("migrate", "true")
 		c.waitUntil("mon a is stopped", func() bool { return *c.deployment("rook-ceph-mon-a").Spec.Replicas == 0 })
 		c.requireHarmlessWrites()
 	})
@@ -80,7 +80,7 @@ func TestHarmlessWritesRestartNoDaemon(t *testing.T) {
 	c.step("the mons and one OSD are migrated", func(*testing.T) {
 		c.label("migrate", "false")
 		monTimeout("1s")
-		c.label("migrate", nil)
+		c.label("migrate", "true")
 		c.waitUntil("OSD 0 is migrated", func() bool { return hasAddress("rook-ceph-osd-0") })
 		c.requireHarmlessWrites()
 	})
@@ -103,7 +103,7 @@ func TestHarmlessWritesRestartNoDaemon(t *testing.T) {
 		templates := c.templates()
 		c.reconcile()
 		require.Equal(t, templates, c.templates(), "the migration is suspended")
-		c.label("migrate", nil)
+		c.label("migrate", "true")
 		c.waitForGlobalIPs(3)
 	})
 }

@@ -69,7 +69,7 @@ func TestMistakesInTheSettings(t *testing.T) {
 			"metadata": map[string]any{"annotations": map[string]any{v1alpha1.SourceRangesAnnotation: sources}},
 		})
 		isReported("of CephCluster my-cluster has no effect there")
-		c.annotate("source-ranges", nil)
+		c.annotate("source-ranges", "")
 	})
 	c.step("with a malformed range too, a new mon gets the last good settings", func(t *testing.T) {
 		c.withoutSettingsPolicy(func() { c.annotate("cidr", "10.200.20.0") })

@@ -15,6 +15,9 @@ func writeSettings() error {
 		table[key.Name] = map[string]string{
 			"place": string(key.Place), "pattern": "^(" + key.Pattern + ")$", "allowed": key.Allowed,
 		}
+		if key.Removal != nil {
+			table[key.Name]["default"], table[key.Name]["effect"] = key.Removal.Default, key.Removal.Effect
+		}
 	}
 	text, err := json.MarshalIndent(table, "", "  ")
 	if err != nil {

@@ -99,9 +99,17 @@ func writeSettings(page *strings.Builder) {
 		"You configure rook-clusterset with these labels and annotations on the CephCluster's namespace. The API " +
 		"server rejects\nunknown keys, invalid values, and a label that should be an annotation or vice versa. " +
 		"Mistakes that were made before you\ninstalled rook-clusterset are reported as " +
-		"[`setting_invalid`](messages.md#setting_invalid).\n\n| name | type and values | meaning |\n|---|---|---|\n")
+		"[`setting_invalid`](messages.md#setting_invalid).\n\n" +
+		"Some settings [can't simply be removed](../set-up/install.md#what-belongs-in-git), unless the namespace has " +
+		"`enabled=false`.\nTo turn one of them off, give it the value in the last column.\n\n" +
+		"| name | type and values | meaning | instead of removing it |\n|---|---|---|---|\n")
 	for _, key := range settings.Keys() {
-		fmt.Fprintf(page, "| `%s` | %s: %s | %s |\n", key.Name, key.Place, cell(key.Allowed), cell(key.Meaning))
+		instead := ""
+		if key.Removal != nil {
+			instead = fmt.Sprintf("`%q`", key.Removal.Default)
+		}
+		fmt.Fprintf(page, "| `%s` | %s: %s | %s | %s |\n",
+			key.Name, key.Place, cell(key.Allowed), cell(key.Meaning), instead)
 	}
 }
 

@@ -33,8 +33,22 @@ type Key struct {
 	Values
 	// Meaning is the text of the reference.
 	Meaning string
+	// Removal is nil if the key may simply be removed.
+	Removal *Removal
 	// read stores a value. Its error follows the name of the key, and has the remedy.
 	read func(s *Namespace, value string) error
+}
+
+// Removal describes a key whose disappearance would restart, strand or expose daemons. Flux removes every key that was
+// set with kubectl, so the policy only lets such a key go if it has its default, or if the namespace is disabled.
+//
+// The keys that choose a method of the migration don't need this, because they don't decide whether a daemon moves.
+// Without ignore-nodes, a migration only waits longer.
+type Removal struct {
+	// Default is the value that means the same as a missing key.
+	Default string
+	// Effect follows "Removing the key" in the policy's message.
+	Effect string
 }
 
 // Values are the values that a key allows.
@@ -73,19 +87,23 @@ func Keys() []Key { return slices.Clone(keys) }
 var keys = []Key{
 	{
 		Name: v1alpha1.EnabledLabel, Place: Label, Values: boolean,
+		Removal: &Removal{Default: "false", Effect: "would cost the OSDs their global IPs"},
 		Meaning: "With `true`, mons and OSDs get global IPs. A cluster that already runs is migrated.",
 		read:    set(func(s *Namespace, value string) { s.Enabled = value == "true" }),
 	},
 	{
 		Name: v1alpha1.CephFSLabel, Place: Label, Values: boolean,
+		Removal: &Removal{Default: "false", Effect: "would restart the MDS daemons without their global IPs"},
 		Meaning: "With `true`, MDS daemons get global IPs too.", read: enable(rook.MDS),
 	},
 	{
 		Name: v1alpha1.MgrLabel, Place: Label, Values: boolean,
+		Removal: &Removal{Default: "false", Effect: "would restart the mgrs without their global IPs"},
 		Meaning: "With `true`, mgrs get global IPs too.", read: enable(rook.Mgr),
 	},
 	{
 		Name: v1alpha1.MigrateLabel, Place: Label, Values: boolean,
+		Removal: &Removal{Default: "true", Effect: "would let a migration restart Ceph's daemons"},
 		Meaning: "With `false`, no step of a migration or a rollback begins. A step that is under way finishes.",
 		read:    set(func(s *Namespace, value string) { s.MigrationOff = value == "false" }),
 	},
@@ -105,6 +123,7 @@ var keys = []Key{
 	},
 	{
 		Name: v1alpha1.RollbackLabel, Place: Label, Values: boolean,
+		Removal: &Removal{Default: "false", Effect: "would migrate the daemons to global IPs again"},
 		Meaning: "With `true`, all daemons return to their pod IPs and ClusterIPs. Peers lose their access.",
 		read:    set(func(s *Namespace, value string) { s.Rollback = value == "true" }),
 	},
@@ -127,6 +146,7 @@ var keys = []Key{
 	{
 		Name: v1alpha1.CIDRAnnotation, Place: Annotation,
 		Values:  Values{Pattern: anyRange + `?`, Allowed: "one range, such as 10.200.1.0/24"},
+		Removal: &Removal{Effect: "could keep Rook from replacing a mon or adding an OSD"},
 		Meaning: "Selects the provider `loadbalancer`, and is the range of the global IPs.",
 		read:    set(func(s *Namespace, value string) { s.CIDR = value }),
 	},
@@ -136,12 +156,14 @@ var keys = []Key{
 			Pattern: `(\s*` + anyRange + `\s*(,\s*|$))*`,
 			Allowed: "ranges separated by commas, such as 192.168.0.0/24,10.244.0.0/16",
 		},
+		Removal: &Removal{Effect: "would let any client connect to the daemons"},
 		Meaning: "With the provider `loadbalancer`, clients may only connect from these ranges. They must include " +
 			"the pod network and the nodes of this cluster.",
 		read: set(func(s *Namespace, value string) { s.SourceRanges = value }),
 	},
 	{
 		Name: v1alpha1.ServiceLabelsAnnotation, Place: Annotation, Values: jsonObject,
+		Removal: &Removal{Effect: "could make a load balancer drop the daemons' addresses"},
 		Meaning: "More labels for the Services that rook-clusterset creates.",
 		read: func(s *Namespace, value string) (err error) {
 			s.Services.Labels, err = readMetadata(value, metavalidation.ValidateLabels)
@@ -150,6 +172,7 @@ var keys = []Key{
 	},
 	{
 		Name: v1alpha1.ServiceAnnotationsAnnotation, Place: Annotation, Values: jsonObject,
+		Removal: &Removal{Effect: "could make a load balancer drop the daemons' addresses"},
 		Meaning: "More annotations for these Services.",
 		read: func(s *Namespace, value string) (err error) {
 			s.Services.Annotations, err = readMetadata(value, apivalidation.ValidateAnnotations)

@@ -105,8 +105,8 @@ func choose(w wantedRange, allowed []netip.Prefix, daemons []daemon) choice {
 		// Service was deleted.
 		if d.isDeployed && d.advertised.IsValid() && (d.hasOtherExport || !hasServices) {
 			return choice{problem: reason.Errorf(reason.RangeInvalid,
-				"%s, but %s advertises %s from another provider. Remove the annotation, or roll back to "+
-					"ClusterIPs first",
+				"%s, but %s advertises %s from another provider. Set the annotation to an empty string, or "+
+					"roll back to ClusterIPs first",
 				w, d.Daemon, d.advertised)}
 		}
 	}

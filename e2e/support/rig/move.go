@@ -18,7 +18,7 @@ const (
 	// PauseLabel is the argument for Label that pauses a migration.
 	PauseLabel = "rook-clusterset.io/migrate=false"
 	// ResumeLabel is the argument for Label that resumes it.
-	ResumeLabel = "rook-clusterset.io/migrate-"
+	ResumeLabel = "rook-clusterset.io/migrate=true"
 )
 
 // EnabledLabel is the argument for Label that enables rook-clusterset in the namespace.

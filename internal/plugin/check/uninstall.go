@@ -244,7 +244,7 @@ func (r remains) dependents(isUninstalled bool) (report Report) {
 	}
 	if isUninstalled && r.Enabled && r.Cluster != nil {
 		report = append(report, uninstallResult("label", outcome.Warn(
-			advice.UnlabelNamespace(r.Namespace, v1alpha1.EnabledLabel).After("Remove the label"),
+			advice.LabelNamespace(r.Namespace, v1alpha1.EnabledLabel, "false").After("Disable it"),
 			"namespace %s is still enabled, so a new installation can start a migration", r.Namespace)))
 	}
 	return report

@@ -91,7 +91,7 @@ func TestCheckUninstall(t *testing.T) {
 		"the user ends a step": {
 			options: after, address: clusterIP, list: atClusterIP, inStep: true,
 			found:    "stopped-mon pause exports label",
-			commands: []string{"mon-a --replicas=1", "do-not-reconcile-", "delete serviceexports", "enabled-"},
+			commands: []string{"mon-a --replicas=1", "do-not-reconcile-", "delete serviceexports", "enabled=false"},
 		},
 		"a replaced mon must not start": {
 			options: after, address: clusterIP, list: "d=" + globalIP + ":6789", inStep: true,

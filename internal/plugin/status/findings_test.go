@@ -48,7 +48,7 @@ func TestStatusPrintsEachCauseOnce(t *testing.T) {
 }
 
 func TestSuspendedMigrationOnlyPrintsTheCommandThatResumesIt(t *testing.T) {
-	resume := []string{"kubectl --context=west label namespace rook-ceph " + v1alpha1.MigrateLabel + "-"}
+	resume := []string{"kubectl --context=west label namespace rook-ceph --overwrite rook-clusterset.io/migrate=true"}
 	for name, c := range map[string]struct {
 		in        method.Input
 		monMethod string

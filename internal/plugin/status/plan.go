@@ -297,7 +297,7 @@ func printMigrationCommands(w io.Writer, in method.Input, enabled bool) {
 		output.PrintCommand(w, advice.EnableSuspended(in.Namespace))
 	case in.Cluster.Settings.MigrationOff:
 		fmt.Fprintln(w, "To resume the migration:")
-		output.PrintCommand(w, advice.UnlabelNamespace(in.Namespace, v1alpha1.MigrateLabel))
+		output.PrintCommand(w, advice.LabelNamespace(in.Namespace, v1alpha1.MigrateLabel, "true"))
 	default:
 		fmt.Fprintln(w, "To suspend the migration after the current step:")
 		output.PrintCommand(w, advice.LabelNamespace(in.Namespace, v1alpha1.MigrateLabel, "false"))

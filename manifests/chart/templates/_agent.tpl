@@ -30,7 +30,7 @@
 {{- if eq (dig "metadata" "annotations" "meta.helm.sh/release-name" "" $manager) .Release.Name }}
 {{- range (lookup "v1" "Namespace" "" "").items }}
 {{- if eq (dig "labels" "rook-clusterset.io/enabled" "" .metadata) "true" }}
-{{- fail (printf "namespace %s is enabled, so its daemons would lose their global IPs without the manager: keep manager.enabled=true, or first roll the namespace back and remove its label rook-clusterset.io/enabled" .metadata.name) }}
+{{- fail (printf "namespace %s is enabled, so its daemons would lose their global IPs without the manager: keep manager.enabled=true, or first roll the namespace back and set its label rook-clusterset.io/enabled to false" .metadata.name) }}
 {{- end }}
 {{- end }}
 {{- end }}

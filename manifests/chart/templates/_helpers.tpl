@@ -67,7 +67,7 @@ the value is missing after `helm upgrade --reuse-values` from a chart that didn'
 {{- /* `helm template` doesn't see the cluster, so this only stops an installation or an upgrade. */}}
 {{- range (lookup "v1" "Namespace" "" "").items }}
 {{- if and (eq (dig "labels" "rook-clusterset.io/enabled" "" .metadata) "true") (not (has .metadata.name $.Values.namespaces)) }}
-{{- fail (printf "namespace %s is enabled but isn't in the value namespaces, so its daemons would lose their global IPs: add it to the value, or first roll it back and remove its label rook-clusterset.io/enabled" .metadata.name) }}
+{{- fail (printf "namespace %s is enabled but isn't in the value namespaces, so its daemons would lose their global IPs: add it to the value, or first roll it back and set its label rook-clusterset.io/enabled to false" .metadata.name) }}
 {{- end }}
 {{- end }}
 {{- include "rook-clusterset.validate-ranges-in-use" . }}

@@ -79,7 +79,7 @@
 {{- $isAllowed = or $isAllowed (hasPrefix (include "rook-clusterset.range-bits" .) (include "rook-clusterset.range-bits" $range)) }}
 {{- end }}
 {{- if not $isAllowed }}
-{{- fail (printf "namespace %s is enabled and has the range %s, but the value loadBalancer.cidrs doesn't cover that range, so Rook couldn't replace a mon or add an OSD: add the range to the value. If no daemon uses the range, correct or remove the namespace's annotation rook-clusterset.io/cidr instead" .metadata.name $range) }}
+{{- fail (printf "namespace %s is enabled and has the range %s, but the value loadBalancer.cidrs doesn't cover that range, so Rook couldn't replace a mon or add an OSD: add the range to the value. If no daemon uses the range, correct the namespace's annotation rook-clusterset.io/cidr or set it to an empty string instead" .metadata.name $range) }}
 {{- end }}
 {{- end }}
 {{- end }}

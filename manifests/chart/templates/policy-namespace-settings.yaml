@@ -1,6 +1,7 @@
 {{- if include "rook-clusterset.manager" . }}
 # A wrong key would be ignored, and its default can be the opposite of what the admin means. So this policy denies the whole write. It only
 # checks keys that change, so that a namespace with an older mistake can still be repaired and deleted. The leader reports such a mistake.
+# It also denies the removal of a setting that daemons depend on, because Flux removes every key that isn't in Git.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -32,7 +33,34 @@ spec:
         variables.changed{{ title . }}s.filter(key, !(key in variables.keys) || variables.keys[key].place != '{{ . }}' ||
           !variables.{{ . }}s[key].matches(variables.keys[key].pattern))
     {{- end }}
+    - name: before
+      expression: >-
+        {'label': dyn(oldObject).metadata.?labels.orValue({}), 'annotation': dyn(oldObject).metadata.?annotations.orValue({})}
+    # The old label counts if the write removes it, so that one write can remove all keys of a disabled namespace.
+    - name: isDisabled
+      expression: >-
+        variables.labels[?'rook-clusterset.io/enabled'].or(variables.before.label[?'rook-clusterset.io/enabled']).orValue('') == 'false'
+    # An invalid value may be removed, because it has never been in effect. The list keeps the order of the message stable.
+    {{- $guarded := list }}
+    {{- range $name, $key := .Files.Get "files/namespace-settings.json" | fromJson }}
+    {{- if $key.effect }}{{ $guarded = append $guarded $name }}{{ end }}
+    {{- end }}
+    - name: lost
+      expression: >-
+        {{ toJson $guarded }}
+        .filter(key, key in variables.before[variables.keys[key].place] &&
+          !(key in (variables.keys[key].place == 'label' ? variables.labels : variables.annotations)) &&
+          variables.before[variables.keys[key].place][key] != variables.keys[key]['default'] &&
+          variables.before[variables.keys[key].place][key].matches(variables.keys[key].pattern))
   validations:
+    - expression: oldObject == null || size(variables.lost) == 0 || variables.isDisabled
+      reason: Forbidden
+      message: this write removes a setting of rook-clusterset that daemons depend on. Keep the setting, or give it another value
+      messageExpression: >-
+        variables.lost.map(key, 'Removing the ' + key + ' ' + variables.keys[key].place + ' ' + variables.keys[key].effect +
+          '. To keep it, commit ' + key + ': ' + strings.quote(string(variables.before[variables.keys[key].place][key])) +
+          " to the Namespace's " + variables.keys[key].place + 's. To give it up, set it to ' +
+          strings.quote(variables.keys[key]['default']) + ' instead.').join(' ')
     {{- $keys := .Files.Get "files/namespace-settings.json" | fromJson }}
     {{- range $place := list "label" "annotation" }}
     {{- $names := list }}

@@ -54,7 +54,7 @@ spec:
       message: >-
         this daemon would lose its address, because its namespace is enabled and the installation of rook-clusterset doesn't name it. Add
         the namespace to the value namespaces of the chart or to your kustomize overlay, and apply the installation again. To give up the
-        global IPs instead, remove the label rook-clusterset.io/enabled from the namespace
+        global IPs instead, set the label rook-clusterset.io/enabled of the namespace to false
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
