@@ -239,10 +239,6 @@ func verifyAndPrint(cmd *cobra.Command, links []*Link, wait Wait) error {
 				"use/cephfs.md#mirroring"
 		}
 		output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: %s", l, result))
-		if field := l.ForGit(); field != "" {
-			fmt.Fprintf(cmd.OutOrStdout(),
-				"  If you manage this object with Git or Helm, add this to its manifest:\n    %s\n", field)
-		}
 	}
 	return nil
 }

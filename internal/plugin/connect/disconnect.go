@@ -187,8 +187,7 @@ func (r *Removal) checkUnlisted(ctx context.Context) error {
 		return err
 	}
 	if sets.New(secretNamesOf(object)...).HasAny(r.unlisted...) {
-		return fmt.Errorf("another client, such as a GitOps tool, has restored secretNames. Add this setting to the "+
-			"source manifest, and then run the command again: %s", secretNamesText(r.remaining()))
+		return fmt.Errorf("another client, such as a GitOps tool, has restored secretNames. %s", leaveSecretNames)
 	}
 	if err := r.setup.site.checkDaemonTokensUnlisted(ctx, r.pool.Name, r.unlistedFromDaemons); err != nil {
 		return err

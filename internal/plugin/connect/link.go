@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -39,18 +38,6 @@ func (l *Link) Source() string {
 		return ""
 	}
 	return l.issued.Issuer.Name
-}
-
-// ForGit returns the field that Apply writes into the pool or file system, in YAML. It is empty if that stays.
-func (l *Link) ForGit() string {
-	if l.plan.secretNames == nil {
-		return ""
-	}
-	return secretNamesText(l.plan.secretNames)
-}
-
-func secretNamesText(names []string) string {
-	return strings.Join(secretNamesPath, ".") + ": [" + strings.Join(names, ", ") + "]"
 }
 
 // Changes describes what Apply would write. It is empty if the importer has the current token.

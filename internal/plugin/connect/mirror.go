@@ -121,6 +121,11 @@ func (s Site) rookObject(ctx context.Context, kind, name string) (*unstructured.
 // secretNamesPath is the field of a pool or file system that lists the Secrets of its peers.
 var secretNamesPath = []string{"spec", "mirroring", "peers", "secretNames"}
 
+// leaveSecretNames is the remedy if a tool reverts our write. Helm, Flux and Argo CD keep a list that their manifest
+// doesn't have, whereas a committed list goes out of date.
+const leaveSecretNames = "Remove spec.mirroring.peers.secretNames from the source manifest, and then run the " +
+	"command again. If the list has other peers, connect them again too"
+
 func secretNamesOf(object *unstructured.Unstructured) []string {
 	names, _, _ := unstructured.NestedStringSlice(object.Object, secretNamesPath...)
 	return names

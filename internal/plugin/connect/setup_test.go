@@ -206,7 +206,7 @@ func TestVerifyReports(t *testing.T) {
   spec: {blockPoolName: data, mirroring: {mode: image}},
   status: {phase: Ready, mirroringStatus: {summary: {health: ERROR}}}}`)
 		}, "tenant in west: the mirroring health is ERROR"},
-		"a restored list": {func(west *testSite) { west.list("old") }, "secretNames: [cluster-peer-token-east-data]"},
+		"a restored list": {func(west *testSite) { west.list("old") }, "Remove spec.mirroring.peers.secretNames"},
 		"the event of Rook, without a key": {func(west *testSite) {
 			west.patchPool(`{"status":{"phase":"Failure"}}`)
 			west.create(`{apiVersion: v1, kind: Event, metadata: {name: e}, type: Warning,

@@ -129,8 +129,8 @@ func (l *Link) checkListed(ctx context.Context) error {
 		wanted = l.stored.secretNames
 	}
 	if !sets.New(secretNamesOf(object)...).Equal(sets.New(wanted...)) {
-		return fmt.Errorf("%s: another client, such as a GitOps tool, has changed secretNames. Add this setting to "+
-			"the source manifest, and then run the command again: %s", l, secretNamesText(wanted))
+		return fmt.Errorf("%s: another client, such as a GitOps tool, has changed secretNames. %s",
+			l, leaveSecretNames)
 	}
 	return l.importer.checkDaemonTokensUnlisted(ctx, l.issued.Mirror.Name, l.plan.unlistFromDaemons)
 }
