@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // place is where a command has to run.
@@ -37,6 +39,8 @@ type Connection struct {
 	Flags []string
 	// PeerFlags select the other cluster. They are empty if it is unknown.
 	PeerFlags []string
+	// Read returns the metadata of an object that a command changes, or nil if that is unknown. Read can be nil.
+	Read func(Object) metav1.Object
 }
 
 // UnknownContext is the flag for a cluster whose context is unknown. The command fails until the user replaces it,
@@ -86,12 +90,14 @@ func define(where place, format string) func(values ...any) Command {
 	return func(values ...any) Command { return Command{text: fmt.Sprintf(format, values...), place: where} }
 }
 
-// anyCommand has one group for each format. A value is neither a flag nor syntax of the shell, because messages also
-// quote the text of other programs.
+// anyValue matches neither a flag nor syntax of the shell, because messages also quote the text of other programs.
+const anyValue = `\w[\w:,./-]*`
+
+// anyCommand has one group for each format.
 var anyCommand = sync.OnceValue(func() *regexp.Regexp {
 	groups := make([]string, len(formats))
 	for i, format := range formats {
-		groups[i] = "(" + strings.ReplaceAll(regexp.QuoteMeta(format.text), "%s", `\w[\w:,./-]*`) + ")"
+		groups[i] = "(" + strings.ReplaceAll(regexp.QuoteMeta(format.text), "%s", anyValue) + ")"
 	}
 	return regexp.MustCompile("`(?:" + strings.Join(groups, "|") + ")`")
 })

@@ -13,10 +13,10 @@ var (
 	Describe     = define(inCluster, "kubectl -n %s describe %s")
 	ReadinessLog = define(inCluster, "kubectl -n %s logs -l app.kubernetes.io/name=rook-clusterset | grep readiness")
 
-	LabelNamespace    = define(inCluster, "kubectl label namespace %s --overwrite %s=%s")
-	AnnotateNamespace = define(inCluster, "kubectl annotate namespace %s --overwrite %s=%s")
-	EnableSuspended   = define(inCluster,
-		"kubectl label namespace %s --overwrite rook-clusterset.io/migrate=false rook-clusterset.io/enabled=true")
+	LabelNamespace    = declare("kubectl label namespace %s --overwrite %s=%s", labelNamespace)
+	AnnotateNamespace = declare("kubectl annotate namespace %s --overwrite %s=%s", annotateNamespace)
+	EnableSuspended   = declare(
+		"kubectl label namespace %s --overwrite "+migrateLabel+"=false "+enabledLabel+"=true", enableSuspended)
 	ResumeRook  = define(inCluster, "kubectl -n %s label cephcluster %s ceph.rook.io/do-not-reconcile-")
 	StartDaemon = define(inCluster, "kubectl -n %s scale deployment %s --replicas=1")
 	ReturnOSDs  = define(inCluster,
@@ -34,15 +34,24 @@ var (
 	DeleteAgentReader = define(inCluster, "kubectl -n %s delete cephclient rook-clusterset-agent-reader")
 	DeleteAgentSecret = define(inCluster, "kubectl -n %s delete secret rook-clusterset-agent-peer")
 
-	MirrorPool = define(inCluster,
-		`kubectl -n %s patch cephblockpool %s --type merge -p '{"spec":{"mirroring":{"enabled":true,"mode":"image"}}}'`)
-	MirrorFilesystem = define(inCluster,
-		`kubectl -n %s patch cephfilesystem %s --type merge -p '{"spec":{"mirroring":{"enabled":true}}}'`)
+	MirrorPool = declare(
+		`kubectl -n %s patch cephblockpool %s --type merge -p '{"spec":{"mirroring":{"enabled":true,"mode":"image"}}}'`,
+		mirror("CephBlockPool", Fields{"enabled": true, "mode": "image"}))
+	MirrorFilesystem = declare(
+		`kubectl -n %s patch cephfilesystem %s --type merge -p '{"spec":{"mirroring":{"enabled":true}}}'`,
+		mirror("CephFilesystem", Fields{"enabled": true}))
 	// CreateRBDMirror and CreateFilesystemMirror use create, which unlike apply can't change a daemon that exists.
 	CreateRBDMirror = define(inCluster, `echo '{"apiVersion":"ceph.rook.io/v1","kind":"CephRBDMirror",`+
 		`"metadata":{"name":"mirror"},"spec":{"count":1}}' | kubectl -n %s create -f -`)
 	CreateFilesystemMirror = define(inCluster, `echo '{"apiVersion":"ceph.rook.io/v1","kind":"CephFilesystemMirror",`+
 		`"metadata":{"name":"fs-mirror"},"spec":{}}' | kubectl -n %s create -f -`)
+
+	// SuspendFlux names a field manager, because a parent Kustomization would remove a field that kubectl owns.
+	SuspendFlux = define(inCluster,
+		`kubectl -n %s patch %s %s --field-manager=flux-client-side-apply --type merge -p '{"spec":{"suspend":true}}'`)
+	// SuspendArgoCD adds a field instead of changing the sync policy, which a parent Application would revert.
+	SuspendArgoCD = define(inCluster,
+		"kubectl -n %s annotate applications.argoproj.io %s --overwrite argocd.argoproj.io/skip-reconcile=true")
 
 	DiagnoseSubmariner = define(inCluster, "subctl diagnose all")
 	ShowConnections    = define(inCluster, "subctl show connections")

@@ -9,6 +9,8 @@ type Installer struct {
 	HelmRelease string
 	// IsManifests is true if the objects were applied without Helm, for example with kubectl, kustomize or Argo CD.
 	IsManifests bool
+	// Owner is the object of Flux or Argo CD that applies the installation, or empty. It would undo a change by hand.
+	Owner string
 }
 
 // Setting is a setting of the installation, which has one name in the chart and another one in the manifests.
@@ -29,6 +31,8 @@ var (
 // without the admin's own settings would reset the image and the flags.
 func (i Installer) Reapply() string {
 	switch {
+	case i.Owner != "":
+		return fmt.Sprintf("Force %s to apply the installation again, which restores its objects.", i.Owner)
 	case i.HelmRelease != "":
 		return fmt.Sprintf("Upgrade Helm release %s with your values, which restores its objects.", i.HelmRelease)
 	case i.IsManifests:
@@ -40,6 +44,11 @@ func (i Installer) Reapply() string {
 // Set returns a sentence that asks to change a setting. The value describes what to set it to.
 func (i Installer) Set(s Setting, value string) string {
 	switch {
+	case i.Owner != "" && i.HelmRelease != "":
+		return fmt.Sprintf("Set the Helm value %s of %s to %s, and commit the change.", s.helmValue, i.Owner, value)
+	case i.Owner != "":
+		return fmt.Sprintf("Set %s to %s, and commit the change so that %s applies it. If the manifests are rendered "+
+			"from the chart, set its %s value instead.", s.inManifests, value, i.Owner, s.helmValue)
 	case i.HelmRelease != "":
 		return fmt.Sprintf("Set the Helm value %s to %s, and upgrade release %s with all your values.",
 			s.helmValue, value, i.HelmRelease)

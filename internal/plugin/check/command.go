@@ -96,6 +96,7 @@ func runCommand(cmd *cobra.Command, version string, o options) error {
 	if err != nil {
 		return err
 	}
+	c.AdaptAdvice(cmd)
 	run, err := o.checks(cmd.Context(), c)
 	if err != nil {
 		return err

@@ -150,6 +150,8 @@ func checkKeepAddresses(ctx context.Context, e *Env) (outcome.Outcome, error) {
 
 func addKeepAddresses(installer advice.Installer) string {
 	switch {
+	case installer.HelmRelease != "" && installer.Owner != "":
+		return installer.Reapply()
 	case installer.HelmRelease != "":
 		return "Upgrade Helm release " + installer.HelmRelease + " with your values, which adds the policy."
 	case installer.IsManifests:

@@ -49,6 +49,7 @@ func RunConnected(
 		if err != nil {
 			return err
 		}
+		c.AdaptAdvice(cmd)
 		return run(cmd, c)
 	}
 	return cmd

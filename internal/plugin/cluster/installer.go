@@ -7,6 +7,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/gitops"
 	"github.com/rook-clusterset/rook-clusterset/internal/health"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/manager"
@@ -24,7 +25,11 @@ func (c Connection) Installer() advice.Installer {
 		return advice.Installer{}
 	}
 	release := c.Manager.Annotations[helmReleaseAnnotation]
-	return advice.Installer{HelmRelease: release, IsManifests: release == ""}
+	installer := advice.Installer{HelmRelease: release, IsManifests: release == ""}
+	if owner, isOwned := gitops.OwnerOf(c.Manager); isOwned {
+		installer.Owner = owner.String()
+	}
+	return installer
 }
 
 // Versions are the releases of this plugin and of the installation. Each is empty if it is unknown.

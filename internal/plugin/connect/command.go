@@ -152,6 +152,7 @@ func (o connectOptions) open(ctx context.Context, name, peer, namespace string) 
 			"Ready", name, s.snapshot.Cluster.Name))
 	}
 	s.flags = o.FlagsFor(name, peer)
+	s.flags.Read = c.ObjectReader(ctx)
 	stream := toolbox.NewStream(c.Config, c.Clients.CoreV1())
 	s.Exec, s.RBD = stream.Exec, toolbox.NewRBD(stream, c.Clients.CoreV1(), c.Namespace)
 	s.Toolbox = toolbox.NewRunner(s.Exec, c.Clients.CoreV1(), c.Namespace)

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"regexp"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -67,7 +66,16 @@ func connectionOf(w io.Writer) advice.Connection {
 }
 
 // PrintCommand prints a command on a line of its own, however long it is. No other function prints one for people.
+// If a GitOps tool would undo the command, it prints what to commit.
 func PrintCommand(w io.Writer, command advice.Command) {
+	if change, isOwned := ownedChangeOf(command, connectionOf(w)); isOwned {
+		change.print(w)
+		return
+	}
+	printLine(w, command)
+}
+
+func printLine(w io.Writer, command advice.Command) {
 	fmt.Fprintln(w, "    "+command.Line(connectionOf(w)))
 }
 
@@ -78,9 +86,13 @@ func withConnection(encoded []byte, to advice.Connection) []byte {
 		before, command, after, found := advice.Cut(rest)
 		result = append(result, before...)
 		if found {
+			text := "`" + command.Line(to) + "`"
+			if change, isOwned := ownedChangeOf(command, to); isOwned {
+				text = change.oneLine(to)
+			}
 			// A string always has a JSON form.
-			quoted, _ := json.Marshal("`" + command.Line(to) + "`")
-			result = append(result, strings.Trim(string(quoted), `"`)...)
+			quoted, _ := json.Marshal(text)
+			result = append(result, quoted[1:len(quoted)-1]...)
 		}
 		rest = after
 	}

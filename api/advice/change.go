@@ -1,0 +1,87 @@
+package advice
+
+import (
+	"regexp"
+	"strings"
+)
+
+// Object names the object that a command changes.
+type Object struct{ APIVersion, Kind, Namespace, Name string }
+
+// String returns the object for a message.
+func (o Object) String() string {
+	if o.Namespace == "" {
+		return o.Kind + " " + o.Name
+	}
+	return o.Kind + " " + o.Namespace + "/" + o.Name
+}
+
+// Change is the effect of a command on an object that can come from Git.
+type Change struct {
+	Object Object
+	// Fields is the part of the manifest that has the same effect as the command.
+	Fields Fields
+	// IsUrgent is true if the change can't wait for a commit.
+	IsUrgent bool
+}
+
+// Fields is a part of a manifest.
+type Fields = map[string]any
+
+type declaration struct {
+	command *regexp.Regexp
+	change  func(values []string) Change
+}
+
+var declarations []declaration
+
+// declare defines a command whose effect can also be committed to Git.
+func declare(format string, change func(values []string) Change) func(values ...any) Command {
+	pattern := strings.ReplaceAll(regexp.QuoteMeta(format), "%s", "("+anyValue+")")
+	declarations = append(declarations, declaration{regexp.MustCompile("^" + pattern + "$"), change})
+	return define(inCluster, format)
+}
+
+// Change returns the effect of the command, and whether that can be committed to Git.
+func (c Command) Change() (Change, bool) {
+	for _, d := range declarations {
+		if match := d.command.FindStringSubmatch(c.text); match != nil {
+			return d.change(match[1:]), true
+		}
+	}
+	return Change{}, false
+}
+
+const (
+	migrateLabel = "rook-clusterset.io/migrate"
+	enabledLabel = "rook-clusterset.io/enabled"
+)
+
+func ofNamespace(name string, metadata Fields) Change {
+	return Change{Object: Object{APIVersion: "v1", Kind: "Namespace", Name: name}, Fields: Fields{"metadata": metadata}}
+}
+
+func labelNamespace(values []string) Change {
+	name, key, value := values[0], values[1], values[2]
+	change := ofNamespace(name, Fields{"labels": Fields{key: value}})
+	// While a commit is reviewed, the migration would restart more daemons.
+	change.IsUrgent = key == migrateLabel && value == "false"
+	return change
+}
+
+func annotateNamespace(values []string) Change {
+	return ofNamespace(values[0], Fields{"annotations": Fields{values[1]: values[2]}})
+}
+
+func enableSuspended(values []string) Change {
+	return ofNamespace(values[0], Fields{"labels": Fields{migrateLabel: "false", enabledLabel: "true"}})
+}
+
+func mirror(kind string, mirroring Fields) func([]string) Change {
+	return func(values []string) Change {
+		return Change{
+			Object: Object{APIVersion: "ceph.rook.io/v1", Kind: kind, Namespace: values[0], Name: values[1]},
+			Fields: Fields{"spec": Fields{"mirroring": mirroring}},
+		}
+	}
+}
