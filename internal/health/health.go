@@ -116,7 +116,12 @@ func (d Diagnosis) Count() (total, atGlobalIPs int) {
 
 // IsEmpty returns whether the namespace has nothing to diagnose, such as that of Rook's operator.
 func (d Diagnosis) IsEmpty() bool {
-	return d.Cluster == "" && len(d.Daemons) == 0 && d.Findings[0].Code != reason.NamespaceDisabled
+	if d.Cluster != "" || len(d.Daemons) > 0 {
+		return false
+	}
+	// The diagnoses of Disabled and Dropped don't list what the namespace contains.
+	code := d.Findings[0].Code
+	return code != reason.NamespaceDisabled && code != reason.NoRights
 }
 
 // Summary returns the class of the namespace in a sentence.
