@@ -265,19 +265,25 @@ metadata:
 spec:
   failurePolicy: Fail
   matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
     resourceRules:
       - apiGroups: [""]
         apiVersions: [v1]
         resources: [persistentvolumes]
         operations: [CREATE, UPDATE]
+        scope: "*"
       - apiGroups: [""]
         apiVersions: [v1]
         resources: [persistentvolumeclaims]
         operations: [CREATE, DELETE]
+        scope: "*"
       - apiGroups: [""]
         apiVersions: [v1]
         resources: [configmaps]
         operations: [CREATE]
+        scope: "*"
   matchConditions:
     - name: service-account
       expression: request.userInfo.username == 'system:serviceaccount:rook-ceph:rook-clusterset-agent'

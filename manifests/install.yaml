@@ -9,6 +9,9 @@ metadata:
     pod-security.kubernetes.io/audit: restricted
     pod-security.kubernetes.io/enforce: restricted
     pod-security.kubernetes.io/warn: restricted
+  annotations:
+    # The alerts in this namespace have to outlive the manager.
+    argocd.argoproj.io/sync-options: Prune=false
 ---
 apiVersion: v1
 kind: ResourceQuota
@@ -1197,11 +1200,13 @@ spec:
             - name: POD_NAMESPACE
               valueFrom:
                 fieldRef:
+                  apiVersion: v1
                   fieldPath: metadata.namespace
             # A failed connection to a daemon is reported with the node from which it was made.
             - name: NODE_NAME
               valueFrom:
                 fieldRef:
+                  apiVersion: v1
                   fieldPath: spec.nodeName
             # The heap grows by half before the next collection, instead of doubling.
             - name: GOGC
@@ -1214,6 +1219,8 @@ spec:
               valueFrom:
                 resourceFieldRef:
                   resource: limits.memory
+                  # Without a divisor, the API server stores "0", and Argo CD never considers the Deployment synced.
+                  divisor: "1"
           ports:
             - name: webhook
               containerPort: 9443
@@ -1731,6 +1738,9 @@ metadata:
 spec:
   failurePolicy: Fail
   matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
     resourceRules:
       - apiGroups: [apps, ceph.rook.io]
         apiVersions: [v1]
@@ -1772,11 +1782,15 @@ spec:
   # It sees the writes of all clients, so an error of its own must not block them.
   failurePolicy: Ignore
   matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
     resourceRules:
       - apiGroups: [""]
         apiVersions: [v1]
         resources: [namespaces]
         operations: [CREATE, UPDATE]
+        scope: "*"
   variables:
     - name: keys
       expression: |-
@@ -1955,6 +1969,8 @@ spec:
   # It sees the writes of other clients, so an error of its own must not block them.
   failurePolicy: Ignore
   matchConstraints:
+    matchPolicy: Equivalent
+    objectSelector: {}
     # For the write of a Namespace, the selector applies to its new labels.
     namespaceSelector:
       matchExpressions:
@@ -1969,10 +1985,12 @@ spec:
         apiVersions: [v1]
         resources: [namespaces]
         operations: [CREATE, UPDATE]
+        scope: "*"
       - apiGroups: [apps]
         apiVersions: [v1]
         resources: [deployments]
         operations: [UPDATE]
+        scope: "*"
   variables:
     - name: isNamespace
       expression: request.kind.kind == 'Namespace'
@@ -2012,6 +2030,9 @@ metadata:
 spec:
   failurePolicy: Fail
   matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
     resourceRules:
       - apiGroups: [""]
         apiVersions: [v1]

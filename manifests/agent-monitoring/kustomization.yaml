@@ -15,3 +15,6 @@ configMapGenerator:
       # Grafana's sidecar finds dashboards by this label.
       labels:
         grafana_dashboard: "1"
+      # Flux would replace the variables of the dashboard.
+      annotations:
+        kustomize.toolkit.fluxcd.io/substitute: disabled

@@ -13,6 +13,7 @@ spec:
   # The webhook catches a later change. A second evaluation would take as long as the first.
   reinvocationPolicy: Never
   matchConstraints:
+    matchPolicy: Equivalent
     # It also protects an enabled namespace that the installation no longer names.
     namespaceSelector:
       matchLabels:
@@ -121,6 +122,8 @@ spec:
     apiVersion: rook-clusterset.io/v1alpha1
     kind: MonMove
   matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
     objectSelector:
       matchExpressions:
         - {key: app, operator: In, values: [rook-ceph-mon]}

@@ -7,6 +7,9 @@ kind: PrometheusRule
 metadata:
   name: rook-clusterset
   namespace: rook-clusterset
+  annotations:
+    # Argo CD can't refuse values that remove the manager while a namespace is enabled, so RookClustersetDown has to outlive the manager.
+    argocd.argoproj.io/sync-options: Prune=false
 spec:
   groups:
     - name: rook-clusterset-serving

@@ -81,6 +81,9 @@ metadata:
   namespace: {{ $namespace }}
   labels:
     {{- include "rook-clusterset.agent-labels-with" (list . (dict "grafana_dashboard" "1")) | nindent 4 }}
+  annotations:
+    # Flux would replace the variables of the dashboard.
+    kustomize.toolkit.fluxcd.io/substitute: disabled
 data:
   rook-clusterset-volumes.json: {{ .Files.Get "files/agent-dashboard.json" | toYaml | nindent 4 | trim }}
 {{- end }}

@@ -96,11 +96,13 @@ spec:
             - name: POD_NAMESPACE
               valueFrom:
                 fieldRef:
+                  apiVersion: v1
                   fieldPath: metadata.namespace
             # A failed connection to a daemon is reported with the node from which it was made.
             - name: NODE_NAME
               valueFrom:
                 fieldRef:
+                  apiVersion: v1
                   fieldPath: spec.nodeName
             # The heap grows by half before the next collection, instead of doubling.
             - name: GOGC
@@ -113,6 +115,8 @@ spec:
               valueFrom:
                 resourceFieldRef:
                   resource: limits.memory
+                  # Without a divisor, the API server stores "0", and Argo CD never considers the Deployment synced.
+                  divisor: "1"
             {{- with .Values.extraEnv }}
             {{- toYaml . | nindent 12 }}
             {{- end }}

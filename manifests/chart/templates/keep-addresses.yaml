@@ -12,6 +12,7 @@ spec:
   # The webhook catches a later change. A second evaluation would take as long as the first.
   reinvocationPolicy: Never
   matchConstraints:
+    matchPolicy: Equivalent
     # It also protects an enabled namespace that the installation no longer names.
     namespaceSelector:
       matchLabels:

@@ -18,6 +18,8 @@ spec:
     apiVersion: rook-clusterset.io/v1alpha1
     kind: MonMove
   matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
     objectSelector:
       matchExpressions:
         - {key: app, operator: In, values: [rook-ceph-mon]}

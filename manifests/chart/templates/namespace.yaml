@@ -10,4 +10,7 @@ metadata:
   name: {{ .Release.Namespace }}
   labels:
     {{- include "rook-clusterset.labels-with" (list . $security) | nindent 4 }}
+  annotations:
+    # The alerts in this namespace have to outlive the manager.
+    argocd.argoproj.io/sync-options: Prune=false
 {{- end }}

@@ -12,11 +12,15 @@ spec:
   # It sees the writes of all clients, so an error of its own must not block them.
   failurePolicy: Ignore
   matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
     resourceRules:
       - apiGroups: [""]
         apiVersions: [v1]
         resources: [namespaces]
         operations: [CREATE, UPDATE]
+        scope: "*"
   variables:
     - name: keys
       expression: |-

@@ -12,6 +12,8 @@ spec:
   # It sees the writes of other clients, so an error of its own must not block them.
   failurePolicy: Ignore
   matchConstraints:
+    matchPolicy: Equivalent
+    objectSelector: {}
     # For the write of a Namespace, the selector applies to its new labels.
     namespaceSelector:
       matchExpressions:
@@ -26,10 +28,12 @@ spec:
         apiVersions: [v1]
         resources: [namespaces]
         operations: [CREATE, UPDATE]
+        scope: "*"
       - apiGroups: [apps]
         apiVersions: [v1]
         resources: [deployments]
         operations: [UPDATE]
+        scope: "*"
   variables:
     - name: isNamespace
       expression: request.kind.kind == 'Namespace'

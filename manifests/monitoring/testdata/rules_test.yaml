@@ -42,6 +42,15 @@ tests:
               description: If none runs, Rook cannot create mons and OSDs. Without the policy rook-clusterset-keep-addresses, it cannot update them either. Running daemons are not affected.
               runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetdown
 
+  - name: the manager and its ServiceMonitor are removed
+    interval: 1m
+    input_series:
+      - {series: 'up{job="rook-clusterset-metrics",instance="1"}', values: 1x10 stale}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="RookClustersetDown"}', value: 1}]
+
   - name: the API server cannot call the webhook for a moment, then never, then every other time
     interval: 1m
     input_series:
