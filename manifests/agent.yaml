@@ -10,6 +10,59 @@ metadata:
     app.kubernetes.io/version: v0.1.0
 automountServiceAccountToken: false
 ---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  annotations:
+    controller-gen.kubebuilder.io/version: v0.22.0
+  labels:
+    app.kubernetes.io/name: rook-clusterset-agent
+    app.kubernetes.io/version: v0.1.0
+  name: standbyclaims.rook-clusterset.io
+spec:
+  group: rook-clusterset.io
+  names:
+    kind: StandbyClaims
+    listKind: StandbyClaimsList
+    plural: standbyclaims
+    singular: standbyclaims
+  scope: Namespaced
+  versions:
+  - name: v1alpha1
+    schema:
+      openAPIV3Schema:
+        description: |-
+          StandbyClaims lists the PVCs for which this cluster has a standby copy. The volume agent keeps one such object up to
+          date, which has the agent's name and namespace. An admission policy reads it, and refuses a new PVC that would get an
+          empty volume in place of its copy.
+        properties:
+          apiVersion:
+            description: |-
+              APIVersion defines the versioned schema of this representation of an object.
+              Servers should convert recognized schemas to the latest internal value, and
+              may reject unrecognized values.
+              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources
+            type: string
+          kind:
+            description: |-
+              Kind is a string value representing the REST resource this object represents.
+              Servers may infer this from the endpoint the client submits requests to.
+              Cannot be updated.
+              In CamelCase.
+              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds
+            type: string
+          metadata:
+            type: object
+          volumes:
+            additionalProperties:
+              type: string
+            description: Volumes has the name of each copy's PersistentVolume. The
+              key is NAMESPACE/NAME of its PVC.
+            type: object
+        type: object
+    served: true
+    storage: true
+---
 # The ValidatingAdmissionPolicy rook-clusterset-agent narrows the rights to write PVs and PVCs.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -83,6 +136,10 @@ rules:
     resources: [configmaps]
     resourceNames: [rook-clusterset-volume-locks]
     verbs: [get, update, patch, delete]
+  # It lists the standby PVCs for the policy that guards them.
+  - apiGroups: [rook-clusterset.io]
+    resources: [standbyclaims]
+    verbs: [get, create, update]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -326,6 +383,46 @@ spec:
       reason: Forbidden
       message: the volume agent may only create the ConfigMap rook-clusterset-volume-locks
 ---
+# Flux, Argo CD and Helm can delete a standby PVC and create it again, which would give it an empty volume. This policy refuses the new PVC.
+# The agent or a failover then creates it for the copy, and the tool adopts it. Refusing the deletion instead would leave a Helm release stuck.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: rook-clusterset-standby-claims
+  labels:
+    app.kubernetes.io/name: rook-clusterset-agent
+    app.kubernetes.io/version: v0.1.0
+spec:
+  # It sees the writes of all clients, so an error of its own must not block them.
+  failurePolicy: Ignore
+  paramKind:
+    apiVersion: rook-clusterset.io/v1alpha1
+    kind: StandbyClaims
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+      - apiGroups: [""]
+        apiVersions: [v1]
+        resources: [persistentvolumeclaims]
+        operations: [CREATE]
+        scope: "*"
+  matchConditions:
+    - name: gets-a-new-volume
+      expression: object.spec.?volumeName.orValue('') == ''
+  variables:
+    - name: copy
+      expression: params.?volumes[?(request.namespace + '/' + object.metadata.name)].orValue('')
+  validations:
+    - expression: variables.copy in ['', object.metadata.?annotations[?'rook-clusterset.io/replaces'].orValue('')]
+      reason: Forbidden
+      message: this PVC would get an empty volume in place of its mirrored copy
+      messageExpression: >-
+        'this PVC would get an empty volume in place of its mirrored copy, PersistentVolume ' + variables.copy +
+        '. Try again when the volume agent or a failover has created the PVC for that copy. To start with an empty volume on purpose, ' +
+        'give the PVC the annotation rook-clusterset.io/replaces: ' + variables.copy
+---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata:
@@ -335,4 +432,19 @@ metadata:
     app.kubernetes.io/version: v0.1.0
 spec:
   policyName: rook-clusterset-agent
+  validationActions: [Deny]
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: rook-clusterset-standby-claims
+  labels:
+    app.kubernetes.io/name: rook-clusterset-agent
+    app.kubernetes.io/version: v0.1.0
+spec:
+  policyName: rook-clusterset-standby-claims
+  paramRef:
+    name: rook-clusterset-agent
+    namespace: "rook-ceph"
+    parameterNotFoundAction: Allow
   validationActions: [Deny]

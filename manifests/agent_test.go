@@ -10,6 +10,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	authorizationv1 "k8s.io/api/authorization/v1"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
@@ -37,7 +38,14 @@ func installAgent(t *testing.T) (admin, agent client.Client) {
 	config, admin := apiServer(t)
 	for _, object := range agentObjects(t) {
 		require.NoError(t, admin.Create(t.Context(), object, client.FieldValidation(metav1.FieldValidationStrict)))
-		t.Cleanup(func() { require.NoError(t, admin.Delete(context.WithoutCancel(t.Context()), object)) })
+		t.Cleanup(func() {
+			ctx := context.WithoutCancel(t.Context())
+			require.NoError(t, admin.Delete(ctx, object))
+			// The CRD has a finalizer.
+			require.Eventually(t, func() bool {
+				return apierrors.IsNotFound(admin.Get(ctx, client.ObjectKeyFromObject(object), object))
+			}, timeout, interval)
+		})
 	}
 	config = rest.CopyConfig(config)
 	config.Impersonate = rest.ImpersonationConfig{UserName: agentUser}

@@ -13,7 +13,7 @@ const (
 
 // The objects of the volume agent. They are in the namespace of the CephCluster.
 const (
-	// AgentName is the name of the agent's Deployment, ServiceAccount, Service and CephClient.
+	// AgentName is the name of the agent's Deployment, ServiceAccount, Service, CephClient and StandbyClaims.
 	AgentName = "rook-clusterset-agent"
 	// AgentReaderName is the CephClient with the read-only key that the agent of the other cluster uses. The command
 	// connect creates it, and disconnect deletes it.

@@ -80,6 +80,17 @@ const (
 	// primary. The value is the time of that deletion in RFC 3339, or "unknown". A standby PVC gets the annotation just
 	// before it is deleted.
 	ReleasedAnnotation = "rook-clusterset.io/released"
+	// UnusedAnnotation on a protected PersistentVolume says that no pod has been seen using the volume in this cluster
+	// since it became a standby. It outlasts the promotion, so that a PVC which takes the name in the meantime isn't
+	// taken for a successor.
+	UnusedAnnotation = "rook-clusterset.io/unused"
+	// DeclaredAnnotation on a protected PersistentVolume says that Flux or Argo CD has deployed its PVC in one of the
+	// clusters, or that an admin has bound it again. If that PVC is deleted, it can come back at any time, so the standby
+	// stays reserved for it.
+	DeclaredAnnotation = "rook-clusterset.io/declared"
+	// ReplacesAnnotation on a new PVC names a protected PersistentVolume whose place that PVC takes on purpose. Only
+	// admins set it.
+	ReplacesAnnotation = "rook-clusterset.io/replaces"
 	// RetryDetachAnnotation on a VolumeAttachment has the time at which a volume command made the attacher try again.
 	RetryDetachAnnotation = "rook-clusterset.io/retry-detach"
 	// ForcedFailoverAnnotation on a PersistentVolume records, as JSON, when a forced failover promoted its image and

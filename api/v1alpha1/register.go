@@ -23,7 +23,8 @@ const MonMoveResource = "monmoves"
 
 // AddToScheme adds the types of this API to a scheme.
 func AddToScheme(scheme *runtime.Scheme) error {
-	scheme.AddKnownTypes(GroupVersion, &CephClusterAddresses{}, &CephClusterAddressesList{}, &MonMove{}, &MonMoveList{})
+	scheme.AddKnownTypes(GroupVersion, &CephClusterAddresses{}, &CephClusterAddressesList{}, &MonMove{}, &MonMoveList{},
+		&StandbyClaims{}, &StandbyClaimsList{})
 	metav1.AddToGroupVersion(scheme, GroupVersion)
 	return nil
 }

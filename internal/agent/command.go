@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/cmdline"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/volume"
@@ -68,7 +69,11 @@ func Command(version string) *cobra.Command {
 			return err
 		}
 		config.Timeout = requestTimeout
-		objects, err := client.New(config, client.Options{Scheme: kube.Scheme()})
+		scheme := kube.Scheme()
+		if err := v1alpha1.AddToScheme(scheme); err != nil {
+			return fmt.Errorf("register the API types: %w", err)
+		}
+		objects, err := client.New(config, client.Options{Scheme: scheme})
 		if err != nil {
 			return fmt.Errorf("create the client: %w", err)
 		}

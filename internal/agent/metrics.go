@@ -55,6 +55,18 @@ var (
 			"persistentvolumeclaim", // the name of the PVC
 			"persistentvolume",      // the name of its PV
 		}, nil)
+	hiddenDesc = prometheus.NewDesc("rook_clusterset_volume_hidden",
+		"1 while another PVC of the same name hides a mirrored volume in this cluster.", []string{
+			"namespace",
+			"persistentvolumeclaim", // the name of the PVC
+			"persistentvolume",      // the name of the hidden PV
+		}, nil)
+	outdatedDesc = prometheus.NewDesc("rook_clusterset_volume_outdated_in_use",
+		"1 while a pod in this cluster uses a volume that the other cluster has taken over by force.", []string{
+			"namespace",
+			"persistentvolumeclaim", // the name of the PVC
+			"persistentvolume",      // the name of its PV
+		}, nil)
 	roundDesc = prometheus.NewDesc("rook_clusterset_agent_last_round_timestamp_seconds",
 		"When the volume agent last finished a round, or 0 before the first one.", []string{}, nil)
 	peerDesc = prometheus.NewDesc("rook_clusterset_agent_peer_up",
@@ -92,6 +104,12 @@ func (c *collector) Collect(metrics chan<- prometheus.Metric) {
 	for _, v := range report.Volumes {
 		labels := []string{v.Namespace, v.Claim, v.PersistentVolume}
 		gauge(stateDesc, 1, v.Namespace, v.Claim, v.PersistentVolume, string(v.Role), string(v.State))
+		if v.IsHidden {
+			gauge(hiddenDesc, 1, labels...)
+		}
+		if v.IsOutdatedInUse {
+			gauge(outdatedDesc, 1, labels...)
+		}
 		if v.Released != nil {
 			if !v.Released.Since.IsZero() {
 				gauge(releasedDesc, float64(v.Released.Since.Unix()), labels...)

@@ -56,6 +56,7 @@ func TestAgeKeepsGrowingWhenTheRoundsStop(t *testing.T) {
 		db, old := statusOf("db", volume.Protected), statusOf("old", volume.Released)
 		db.Interval, db.Copy, db.VerificationDue = "5m", &rbd.DataTime{Time: now}, now
 		db.Verification = &volume.Verification{Result: volume.Different, Time: now}
+		db.IsOutdatedInUse, old.IsHidden = true, true
 		old.Released = &pvc.Release{Since: now}
 		c.set(volume.AgentReport{Volumes: []volume.AgentStatus{db, old}, PeerErr: errors.ErrUnsupported}, now)
 		time.Sleep(time.Hour)
@@ -66,6 +67,7 @@ func TestAgeKeepsGrowingWhenTheRoundsStop(t *testing.T) {
 			"volume_snapshot_interval_seconds db": 300, "volume_verification_different db": 1,
 			"volume_verification_timestamp_seconds db": at, "volume_verification_due_timestamp_seconds db": at,
 			"volume_state old released": 1, "volume_released_timestamp_seconds old": at,
+			"volume_outdated_in_use db": 1, "volume_hidden old": 1,
 		}, scrape(t, c))
 	})
 }

@@ -3,7 +3,6 @@ package pvc
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -30,7 +29,7 @@ var localAnnotations = []string{
 func portableAnnotations(object client.Object) map[string]string {
 	annotations := maps.Clone(object.GetAnnotations())
 	maps.DeleteFunc(annotations, func(key, _ string) bool {
-		return hasAnyPrefix(key, localAnnotations)
+		return hasAnyPrefix(key, localAnnotations) || isOwnershipMark(object, key)
 	})
 	return annotations
 }
@@ -42,8 +41,9 @@ func hasAnyPrefix(text string, prefixes []string) bool {
 // portableClaim returns the parts of a PVC that its author wrote: the name, labels, annotations and spec. They have to
 // be preserved, because Helm recognizes its PVCs by their labels and annotations, and the API server rejects a manifest
 // whose spec differs from the existing PVC. Owner references are left out: the owners have different UIDs in another
-// cluster, so the garbage collector would delete the PVC there.
+// cluster, so the garbage collector would delete the PVC there. So are the marks of Flux and Argo CD.
 func portableClaim(claim *corev1.PersistentVolumeClaim) *corev1.PersistentVolumeClaim {
+	labels := portableLabels(claim)
 	claim = claim.DeepCopy()
 	interval := claim.Annotations[v1alpha1.SnapshotIntervalAnnotation]
 	claim.Annotations = portableAnnotations(claim)
@@ -56,7 +56,7 @@ func portableClaim(claim *corev1.PersistentVolumeClaim) *corev1.PersistentVolume
 	}
 	return &corev1.PersistentVolumeClaim{
 		ObjectMeta: metav1.ObjectMeta{
-			Namespace: claim.Namespace, Name: claim.Name, Labels: claim.Labels, Annotations: claim.Annotations,
+			Namespace: claim.Namespace, Name: claim.Name, Labels: labels, Annotations: claim.Annotations,
 		},
 		Spec: claim.Spec,
 	}
@@ -139,7 +139,7 @@ func CheckNotHook(claim *corev1.PersistentVolumeClaim) error {
 // CheckClaimName returns a refusal if the PersistentVolume or the PVC can't be written under its name: the name belongs
 // to other data, the object is being deleted, or the name of the PVC is unknown.
 func (v *Volume) CheckClaimName() error {
-	stored := v.Cluster.Claims[client.ObjectKeyFromObject(v.Claim)]
+	stored := v.namesake()
 	switch {
 	case v.isNameTaken():
 		return obstacle.Refuse("PersistentVolume %s in %s is for other data: rename or remove it there",
@@ -154,29 +154,9 @@ func (v *Volume) CheckClaimName() error {
 		return obstacle.Refuse("its PVC in %s is being deleted. Stop any pod there that refers to it, and run this "+
 			"command again when the PVC is gone", v.Cluster.Name)
 	case stored != nil && !v.HasClaim():
-		return v.errOtherClaim()
+		return v.errOtherClaim(stored)
 	}
 	return nil
-}
-
-// errOtherClaim returns the refusal for a PVC that has the right name but belongs to a different PersistentVolume.
-func (v *Volume) errOtherClaim() error {
-	stored := v.Cluster.Claims[client.ObjectKeyFromObject(v.Claim)]
-	isProtected := func(pv corev1.PersistentVolume) bool {
-		return stored != nil && pv.Name == stored.Spec.VolumeName && (&Volume{PV: &pv}).IsMarked()
-	}
-	if !v.HasPV() && slices.ContainsFunc(v.Cluster.Volumes, isProtected) {
-		return obstacle.Refuse("the PVC of this name in %s still has the copy of an earlier volume, PersistentVolume "+
-			"%s. Run volume protect with the name of this PVC, which frees the name if that volume is released",
-			v.Cluster.Name, stored.Spec.VolumeName)
-	}
-	text := fmt.Sprintf("the PVC of this name in %s is for other data, and not for PersistentVolume %s. ",
-		v.Cluster.Name, v.PV.Name)
-	if v.HasPV() {
-		text += "If that PVC has replaced the mirrored volume, run volume unprotect for this name. "
-	}
-	return obstacle.Refuse("%sTo bind the mirrored volume, pause any tool that would create that PVC again, save what "+
-		"you need from it, delete it, and run this command again", text)
 }
 
 // CheckSameClaim returns a refusal if the volume is bound to a PVC whose namespace or name differs from the source's
@@ -225,12 +205,12 @@ func (v *Volume) CheckStillClaimed(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if !IsStored(now) || now.UID != v.Claim.UID || now.DeletionTimestamp != nil {
+	if !IsStored(now) || now.DeletionTimestamp != nil {
 		return obstacle.Refuse("its PVC in %s was deleted in the meantime. Before you start the application, "+
-			"run this command again for this PVC, with --released=move", v.Cluster.Name)
+			"run volume rebind for this PVC in %[1]s", v.Cluster.Name)
 	}
 	if now.Spec.VolumeName != v.PV.Name {
-		return v.errOtherClaim()
+		return v.errOtherClaim(now)
 	}
 	return nil
 }
@@ -269,7 +249,7 @@ func (v *Volume) WriteClaim(ctx context.Context, write Writer) error {
 	}
 	if v.Claim.Spec.VolumeName != v.PV.Name {
 		// The PVC was still unbound when the command began, and has been bound to another volume since.
-		return v.errOtherClaim()
+		return v.errOtherClaim(v.Claim)
 	}
 	if ownsFields(v.Claim) {
 		return write("hand the PVC over to the application", func() error { return v.releaseFields(ctx) })

@@ -76,7 +76,8 @@ func (v *Volume) mergedMetadata(source *Volume) (labels, annotations map[string]
 		return isOfTool && (hasOwnValue || hasAnyPrefix(key, deploymentAnnotations))
 	}
 	wanted := portableClaim(source.Claim)
-	labels = merge(v.Claim.Labels, wanted.Labels, base.Labels, func(string) bool { return false })
+	labels = merge(v.Claim.Labels, wanted.Labels, base.Labels,
+		func(key string) bool { return isOwnershipMark(v.Claim, key) })
 	annotations = merge(v.Claim.Annotations, wanted.Annotations, base.Annotations, isLocal)
 	// A PVC that is about to be deleted has this annotation, and its volume can come back in between.
 	delete(annotations, v1alpha1.ReleasedAnnotation)

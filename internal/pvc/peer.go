@@ -39,7 +39,7 @@ func PeerPV(source *Volume, class storagev1.StorageClass, at Copy) *corev1.Persi
 	}
 	pv := &corev1.PersistentVolume{
 		ObjectMeta: metav1.ObjectMeta{
-			Name: source.PV.Name, Labels: maps.Clone(source.PV.Labels), Annotations: map[string]string{},
+			Name: source.PV.Name, Labels: portableLabels(source.PV), Annotations: map[string]string{},
 		},
 		Spec: corev1.PersistentVolumeSpec{
 			Capacity: spec.Capacity, AccessModes: spec.AccessModes, VolumeMode: spec.VolumeMode,

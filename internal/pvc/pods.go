@@ -27,6 +27,22 @@ func (v *Volume) CheckNoPod(pods []corev1.Pod) (err error) {
 	return err
 }
 
+// RunningPod returns the name of a running pod that has the volume's PVC, or "" if there is none. It lists the pods of
+// each namespace only once.
+func (v *Volume) RunningPod(ctx context.Context) (string, error) {
+	pods, err := Once(v.Cluster, "pods in "+v.Claim.Namespace, func() ([]corev1.Pod, error) {
+		list := &corev1.PodList{}
+		err := v.Cluster.Client.List(ctx, list, client.InNamespace(v.Claim.Namespace))
+		return list.Items, v.Cluster.unreadable("list the pods", err)
+	})
+	for _, pod := range pods {
+		if pod.Status.Phase == corev1.PodRunning && v.IsUsedBy(pod) {
+			return pod.Name, nil
+		}
+	}
+	return "", err
+}
+
 // NodesIn returns the names of the nodes that have the volume attached or run a pod that uses it, in ascending order.
 func (v *Volume) NodesIn(pods []corev1.Pod, attachments []storagev1.VolumeAttachment) []string {
 	names := sets.New[string]()

@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -57,6 +58,9 @@ func (v *Volume) WritePV(ctx context.Context, write Writer, annotations map[stri
 			delete(v.PV.Annotations, key)
 		}
 	}
+	if v.IsDeclared() {
+		metav1.SetMetaDataAnnotation(&v.PV.ObjectMeta, v1alpha1.DeclaredAnnotation, "true")
+	}
 	if v.Claim.Namespace != "" {
 		metav1.SetMetaDataAnnotation(&v.PV.ObjectMeta, v1alpha1.ClaimAnnotation, encode(recordOf(v.Claim, size)))
 		v.PV.Spec.ClaimRef = v.claimRef()
@@ -96,18 +100,22 @@ func (v *Volume) claimRef() *corev1.ObjectReference {
 	return ref
 }
 
-// Reserve makes the PersistentVolume available to the next PVC with the same name, if its PVC has been deleted, for
-// example along with the application. Otherwise the next PVC would get a new, empty volume.
-func (v *Volume) Reserve(ctx context.Context, write Writer) error {
+// Reserve sets the annotations on the PersistentVolume of a volume that has just become a standby. If its PVC has been
+// deleted, for example along with the application, it also makes the PersistentVolume available to the next PVC with
+// the same name. Otherwise that PVC would get a new, empty volume.
+func (v *Volume) Reserve(ctx context.Context, write Writer, annotations map[string]string) error {
 	if !v.HasPV() || v.Claim.Namespace == "" {
 		return nil
 	}
 	now, err := v.readClaim(ctx)
-	if err != nil || IsStored(now) {
+	if err != nil {
 		return err
 	}
-	v.Claim = portableClaim(v.Claim)
-	if err := v.WritePV(ctx, write, map[string]string{v1alpha1.ReleasedAnnotation: ""}); err != nil {
+	if !IsStored(now) || now.UID != v.Claim.UID {
+		v.Claim = portableClaim(v.Claim)
+	}
+	annotations = labels.Merge(annotations, map[string]string{v1alpha1.ReleasedAnnotation: ""})
+	if err := v.WritePV(ctx, write, annotations); err != nil {
 		return fmt.Errorf("keep the volume for the next PVC of its name: %w", err)
 	}
 	return nil

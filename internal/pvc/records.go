@@ -55,6 +55,9 @@ func (v *Volume) Encode() string {
 	} {
 		metav1.SetMetaDataAnnotation(&record.ObjectMeta, key, pv.Annotations[key])
 	}
+	if v.IsDeclared() {
+		record.Annotations[v1alpha1.DeclaredAnnotation] = "true"
+	}
 	if v.IsClaimed() {
 		record.Annotations[v1alpha1.ClaimAnnotation] = encode(recordOf(v.Claim, v.Size()))
 	}

@@ -14,9 +14,7 @@ import (
 const helmNamespaceAnnotation = "meta.helm.sh/release-namespace"
 
 // productionAnnotations are the prefixes of annotations that tie a PVC to the application in its own namespace.
-var productionAnnotations = []string{
-	corev1.LastAppliedConfigAnnotation, "argocd.argoproj.io/tracking-id", v1alpha1.SnapshotIntervalAnnotation,
-}
+var productionAnnotations = []string{corev1.LastAppliedConfigAnnotation, v1alpha1.SnapshotIntervalAnnotation}
 
 // rehearsalAttributes are the volume attributes that say how to reach and map an image, without naming one.
 var rehearsalAttributes = []string{

@@ -70,12 +70,12 @@ func (v *Volume) isReserved() bool {
 	return v.HasPV() && !v.IsRetired() && ref != nil && ref.UID == ""
 }
 
-// Release returns when the volume has lost its PVC, or nil if it has one or waits for one. The volume has to be the
-// primary one. recorded is what has been noted about the volume elsewhere, and can be nil.
+// Release returns when the volume has lost its PVC, or nil if it has one, waits for one or is hidden. The volume has to
+// be the primary one. recorded is what has been noted about the volume elsewhere, and can be nil.
 func (v *Volume) Release(recorded *Release, now time.Time) *Release {
 	ref := v.PV.Spec.ClaimRef
 	isUnlisted := v.Cluster.namespace != "" && ref != nil && ref.Namespace != v.Cluster.namespace
-	if v.IsClaimed() || v.isReserved() || isUnlisted {
+	if v.IsClaimed() || v.isReserved() || v.IsHidden() || isUnlisted {
 		return nil
 	}
 	var status corev1.PersistentVolumeStatus
@@ -109,16 +109,22 @@ func (v *Volume) FreeName() {
 
 // MarkReleased records the release on the PersistentVolume, and keeps new PVCs from binding to it.
 func (v *Volume) MarkReleased(ctx context.Context, write Writer, release Release) error {
+	return v.writeReleasedPV(ctx, write, map[string]string{v1alpha1.ReleasedAnnotation: release.Annotation()})
+}
+
+func (v *Volume) writeReleasedPV(ctx context.Context, write Writer, annotations map[string]string) error {
 	if !v.IsClaimed() {
 		v.Claim = FormerClaim(v.PV)
 	}
-	return v.WritePV(ctx, write, map[string]string{v1alpha1.ReleasedAnnotation: release.Annotation()})
+	return v.WritePV(ctx, write, annotations)
 }
 
-// Retire does what MarkReleased does, and deletes the PVC. The data stays, because the reclaim policy is Retain.
+// Retire does what MarkReleased does, and deletes the PVC. The data stays, because the reclaim policy is Retain. A new
+// PVC of the name no longer hides the volume.
 func (v *Volume) Retire(ctx context.Context, write Writer, release Release) error {
 	isClaimed := v.IsClaimed()
-	if err := v.MarkReleased(ctx, write, release); err != nil {
+	annotations := map[string]string{v1alpha1.ReleasedAnnotation: release.Annotation(), v1alpha1.UnusedAnnotation: ""}
+	if err := v.writeReleasedPV(ctx, write, annotations); err != nil {
 		return err
 	}
 	// A PVC that is still waiting comes from the application's manifests, and can't get this volume any more.

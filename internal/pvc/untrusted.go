@@ -43,7 +43,7 @@ func Distrust(pv *corev1.PersistentVolume, imageSize int64) (*corev1.PersistentV
 	}
 	for _, key := range []string{
 		v1alpha1.SnapshotIntervalAnnotation, v1alpha1.ClaimAnnotation, v1alpha1.ReclaimPolicyAnnotation,
-		v1alpha1.ReleasedAnnotation, v1alpha1.ForcedFailoverAnnotation,
+		v1alpha1.ReleasedAnnotation, v1alpha1.ForcedFailoverAnnotation, v1alpha1.DeclaredAnnotation,
 	} {
 		safe.Annotations[key] = pv.Annotations[key]
 	}

@@ -39,6 +39,37 @@ spec:
               PVC {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.persistentvolumeclaim }} may not survive the loss of
               its cluster. Its Events and `kubectl rook-clusterset volume status` show why.
             runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumenotprotected
+        - alert: VolumeHiddenByNewPVC
+          expr: |
+            group by (namespace, exported_namespace, persistentvolumeclaim) (
+              rook_clusterset_volume_hidden
+              or
+              ALERTS{alertname="VolumeHiddenByNewPVC"} unless on () rook_clusterset_agent_last_round_timestamp_seconds > 0
+            )
+          for: 1m
+          labels: {severity: critical}
+          annotations:
+            summary: A new PVC hides a mirrored volume
+            description: >-
+              PVC {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.persistentvolumeclaim }} in this cluster isn't bound to
+              its mirrored volume, so the application gets an empty volume here instead of its data. `kubectl rook-clusterset volume rebind`
+              corrects that, and retains the other volume.
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumehiddenbynewpvc
+        - alert: VolumeOutdatedInUse
+          expr: |
+            group by (namespace, exported_namespace, persistentvolumeclaim) (
+              rook_clusterset_volume_outdated_in_use
+              or
+              ALERTS{alertname="VolumeOutdatedInUse"} unless on () rook_clusterset_agent_last_round_timestamp_seconds > 0
+            )
+          for: 1m
+          labels: {severity: critical}
+          annotations:
+            summary: An application runs on outdated data after a disaster
+            description: >-
+              A pod in this cluster uses PVC {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.persistentvolumeclaim }},
+              although the other cluster has taken it over by force. A resync discards whatever the pod writes. Stop the application here.
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumeoutdatedinuse
         - alert: VolumeCopyTooOld
           expr: |
             group by (namespace, exported_namespace, persistentvolumeclaim) (

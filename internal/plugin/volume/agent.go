@@ -22,7 +22,8 @@ import (
 //	tend     For a primary image, it keeps the PV's annotations and the schedule current. For a copy, it applies the
 //	         peer's record to the standby PV and PVC. It does neither in a split-brain.
 //	start    It begins the first copy of a few PVCs that ask for protection.
-//	publish  It writes its own records, and keeps a copy of the peer's for a forced failover.
+//	publish  It lists the standby PVCs for the admission policy that guards them, writes its own records, and keeps a
+//	         copy of the peer's for a forced failover.
 //
 // Each round starts from what it finds, so a kill at any point leaves nothing to clean up. The agent never promotes,
 // demotes, resyncs or deletes an image. agent_verify.go has the verification, which runs beside the rounds.
@@ -90,6 +91,9 @@ type AgentStatus struct {
 	// PersistentVolume is empty for a PVC that isn't bound, and ClaimUID if this cluster has no PVC for the volume.
 	PersistentVolume string
 	ClaimUID         types.UID
+	// IsHidden is true if another PVC in this cluster hides the volume. IsOutdatedInUse is true if a pod in this cluster
+	// uses the volume, although the other cluster has taken it over by force. Both also are Problems.
+	IsHidden, IsOutdatedInUse bool
 	// VerificationDue is when the copy should be verified next. It is zero if there is nothing to verify.
 	VerificationDue time.Time
 }
@@ -125,6 +129,7 @@ func (a *Agent) Round(ctx context.Context) (AgentReport, error) {
 			report.Volumes = append(report.Volumes, status)
 		}
 	}
+	report.Err = w.guardStandbyClaims(ctx)
 	for _, pool := range w.pools {
 		report.PeerErr = errors.Join(report.PeerErr, pool.peerErr)
 		report.Err = errors.Join(report.Err, pool.err, w.publish(ctx, pool))

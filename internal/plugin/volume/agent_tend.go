@@ -40,6 +40,10 @@ func (w *round) tend(ctx context.Context, t *tended) {
 	default:
 		w.tendStandby(ctx, t)
 	}
+	if err := t.checkNotHidden(); err != nil && t.pool != nil {
+		t.status.IsHidden = true
+		t.note(err)
+	}
 }
 
 // note adds an error to the status, unless it only says that the work has to wait for the next round.
@@ -63,6 +67,10 @@ func (w *round) tendUnmirrored(ctx context.Context, t *tended) {
 	labelErr := pvc.CheckLabels(s.Claim, namespace)
 	if !t.asks && !t.lacksCopy && labelErr == nil || obstacle.IsRefused(s.CheckUnmanaged(ctx)) {
 		t.isIgnored = true
+		return
+	}
+	if err := s.checkHidesNothing(ctx); err != nil {
+		t.note(err)
 		return
 	}
 	switch {
@@ -107,11 +115,15 @@ func (w *round) tendPrimary(ctx context.Context, t *tended) {
 	s, globalID := t.from, t.from.image.Mirroring.GlobalID
 	t.status.Role = PrimaryRole
 	t.release = s.Release(t.pool.own.volume(s.imageName, globalID).Released, w.now)
-	if err := errors.Join(s.checkMirrored(), t.checkAgreement()); err != nil {
+	outdated := t.checkOutdatedUnused(ctx)
+	t.status.IsOutdatedInUse = obstacle.IsRefused(outdated)
+	if err := errors.Join(outdated, s.checkMirrored(), t.checkAgreement()); err != nil {
 		t.note(err)
 		return
 	}
 	switch {
+	case s.IsHidden():
+		return
 	case t.release != nil && t.release.Since.IsZero() && !s.HasPV():
 		// The cluster may have lost all of its objects.
 		t.status.addProblem("its PVC and its PersistentVolume have both disappeared. Bring them back with volume " +
@@ -254,7 +266,8 @@ func (p protector) followPeer(ctx context.Context, sides pair) error {
 		return err
 	}
 	// A failover creates the PVC that the agent may not create.
-	hasClaim := isAllowed || s.IsClaimed() && s.Claim.Spec.VolumeName != ""
+	isBound := s.IsClaimed() && s.Claim.Spec.VolumeName != ""
+	hasClaim := (isAllowed || isBound) && !s.IsDisplaced()
 	if hasClaim {
 		if err := s.CheckClaimable(ctx); err != nil {
 			return err
@@ -267,7 +280,10 @@ func (p protector) followPeer(ctx context.Context, sides pair) error {
 		return p.writeObjects(ctx, sides, source.interval())
 	}
 	s.Claim = pvc.PeerClaim(&source.Volume, s.PV)
-	return p.writePeerPV(ctx, sides, source.interval())
+	if err := p.writePeerPV(ctx, sides, source.interval()); err != nil || !s.IsDisplaced() {
+		return err
+	}
+	return s.CheckClaimName()
 }
 
 // completeFromPeer is completeFrom for a source from which pvc.Distrust has removed the mount options.

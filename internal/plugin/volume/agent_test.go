@@ -141,7 +141,7 @@ func TestAgentReportsAPVCThatItCannotProtectAndGoesOn(t *testing.T) {
 			func(w *world) {
 				w.west.provision("a", "of-west")
 				w.west.label("a", v1alpha1.ProtectLabel, "false")
-			}, Problem, "the PVC of this name in the other cluster is for other data",
+			}, Problem, "the PVC in the other cluster has a volume of its own",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -246,14 +246,13 @@ func TestAgentDoesNotTrustThePeersRecords(t *testing.T) {
 			p.Spec.CSI.NodeStageSecretRef = &corev1.SecretReference{Namespace: "bank", Name: "other"}
 			p.Annotations["meta.helm.sh/release-name"] = "other"
 		}, true},
-		"a local image":      {func(p pv) { p.Spec.CSI.VolumeAttributes["imageName"] = imageOf("private") }, false},
-		"a local PV's name":  {func(p pv) { p.Name = volumeNamed("private").Name }, false},
-		"another namespace":  {func(p pv) { p.Spec.ClaimRef.Namespace = "bank" }, false},
-		"a local PVC's name": {func(p pv) { p.Spec.ClaimRef.Name = "private" }, false},
-		"an unknown fsType":  {func(p pv) { p.Spec.CSI.FSType = "other" }, false},
-		"an invalid name":    {func(p pv) { p.Spec.ClaimRef.Name = "Not A Name" }, false},
-		"no CSI source":      {func(p pv) { p.Spec.CSI = nil }, false},
-		"no capacity":        {func(p pv) { p.Spec.Capacity, p.Annotations, p.Spec.ClaimRef = nil, nil, nil }, false},
+		"a local image":     {func(p pv) { p.Spec.CSI.VolumeAttributes["imageName"] = imageOf("private") }, false},
+		"a local PV's name": {func(p pv) { p.Name = volumeNamed("private").Name }, false},
+		"another namespace": {func(p pv) { p.Spec.ClaimRef.Namespace = "bank" }, false},
+		"an unknown fsType": {func(p pv) { p.Spec.CSI.FSType = "other" }, false},
+		"an invalid name":   {func(p pv) { p.Spec.ClaimRef.Name = "Not A Name" }, false},
+		"no CSI source":     {func(p pv) { p.Spec.CSI = nil }, false},
+		"no capacity":       {func(p pv) { p.Spec.Capacity, p.Annotations, p.Spec.ClaimRef = nil, nil, nil }, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			withModel(t, func(t *testing.T, w *world) {

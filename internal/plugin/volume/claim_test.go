@@ -146,7 +146,7 @@ func TestPVCThatStopsWaitingDuringProtectIsNoSuccess(t *testing.T) {
 		c.afterWrite = sync.OnceFunc(func() {
 			w.west.editClaim("a", func(claim *corev1.PersistentVolumeClaim) { claim.Spec.VolumeName = "empty" })
 		})
-		require.ErrorContains(t, protect(c), "is for other data")
+		require.ErrorContains(t, protect(c), "hides the mirrored volume")
 	})
 }
 

@@ -50,7 +50,7 @@ func Command() *cobra.Command {
 			"-A.\n" +
 			"The commands run with your own permissions and need Rook's toolbox. If one is interrupted, you can " +
 			"safely run it again. Only one command can change a volume at a time. They never stop or start your " +
-			"application, and only delete the PVCs of copies and rehearsals.\n" +
+			"application. Apart from rebind, they only delete the PVCs of copies and rehearsals.\n" +
 			"With -o json, each command prints a result for each volume, and shows its progress on the standard " +
 			"error. The exit code is 1 if the state of a volume doesn't allow the command, and 2 for any other error.",
 		// The flags of a mistyped command would hide the mistake.
@@ -66,7 +66,7 @@ func Command() *cobra.Command {
 		SuggestionsMinimumDistance: 2,
 	}
 	cmd.AddCommand(protectCommand(), statusCommand(), verifyCommand(), rehearseCommand(), endRehearsalCommand(),
-		failoverCommand(), resyncCommand(), unprotectCommand(), pruneCommand())
+		failoverCommand(), rebindCommand(), resyncCommand(), unprotectCommand(), pruneCommand())
 	return cmd
 }
 
@@ -311,15 +311,20 @@ func (o *volumeOptions) parseMaxRate() (int64, error) {
 }
 
 // selection returns the PVCs that follow the two contexts in the arguments, or that the flags select.
-func (o *volumeOptions) selection(args []string) (s pvc.Selection, err error) {
+func (o *volumeOptions) selection(args []string) (pvc.Selection, error) {
 	if !cluster.AreTwoContexts(args[:min(len(args), 2)]) {
-		return s, cluster.ErrContexts
+		return pvc.Selection{}, cluster.ErrContexts
 	}
+	return o.selectionIn(args[:2], args[2:])
+}
+
+// selectionIn returns the PVCs with these names in the clusters of the contexts, or those that the flags select.
+func (o *volumeOptions) selectionIn(contexts, names []string) (s pvc.Selection, err error) {
 	if o.requestTimeout <= 0 {
 		return s, fmt.Errorf("--request-timeout is %s, but it must be a positive duration, "+
 			"such as 2m", o.requestTimeout)
 	}
-	s.Names = args[2:]
+	s.Names = names
 	selectsAll := o.all || o.allNamespaces && o.selector == ""
 	ways := slices.DeleteFunc([]bool{len(s.Names) > 0, o.selector != "", selectsAll},
 		func(isUsed bool) bool { return !isUsed })
@@ -335,7 +340,7 @@ func (o *volumeOptions) selection(args []string) (s pvc.Selection, err error) {
 		}
 		return s, nil
 	}
-	for _, name := range args[:2] {
+	for _, name := range contexts {
 		// The context of a lost cluster can be gone too.
 		namespace, _, err := o.Select(name, o.namespace).Config.Namespace()
 		if err == nil && s.Namespace != "" && namespace != s.Namespace {

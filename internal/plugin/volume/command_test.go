@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
 	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
@@ -232,7 +233,9 @@ func (s *site) cluster(c *command) Cluster {
 
 func (s *site) clientFor(c *command) client.Client {
 	write := func(verb string, o client.Object, send func() error) error {
-		if _, isLock := o.(*corev1.ConfigMap); isLock {
+		switch o.(type) {
+		case *corev1.ConfigMap, *v1alpha1.StandbyClaims:
+			// The locks and the agent's list don't change a volume.
 			return c.request(s, "", send)
 		}
 		return c.request(s, verb+" "+strings.TrimPrefix(fmt.Sprintf("%T", o), "*v1."), send)

@@ -453,7 +453,7 @@ func (f *plannedFailover) promote(ctx context.Context, m *move) error {
 func (f *plannedFailover) handToPods(ctx context.Context, m *move) error {
 	f.conclude(m, "primary in %s", m.to.cluster.Name)
 	f.prepareForPods(ctx, m.to)
-	if err := m.from.Reserve(ctx, f.writer(m.from)); err != nil {
+	if err := m.from.Reserve(ctx, f.writer(m.from), m.from.unusedAnnotation()); err != nil {
 		f.say(m, "warning: %v", err)
 	}
 	return nil

@@ -57,7 +57,6 @@ func TestOneRefusedVolumeChangesNoOther(t *testing.T) {
 			})},
 			protect, "--flatten",
 		},
-		"another PVC in the peer": {[]step{func(w *world) { w.west.provision("b", "empty") }}, protect, "other data"},
 		"another image in the peer": {
 			[]step{inModel(func(m *model) { m.west.create(imageOf("b"), 1) })}, protect, "other data",
 		},

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -472,10 +473,15 @@ func (f *forcedFailover) recordFailover(ctx context.Context, t *takeover) error 
 	annotations := map[string]string{v1alpha1.ReleasedAnnotation: ""}
 	if !t.image.IsPrimary() {
 		annotations[v1alpha1.ForcedFailoverAnnotation] = encode(t.newRecord(time.Now()))
+		maps.Copy(annotations, t.unusedAnnotation())
 	}
 	t.volumeErr = f.writePV(ctx, t.side, annotations)
 	if t.volumeErr == nil && t.usableErr == nil && t.HasPV() {
 		t.volumeErr = f.writeCSIRecord(ctx, t.side)
+	}
+	if t.IsDisplaced() {
+		// The advice depends on the PersistentVolume, which may only just have been written.
+		t.claimErr = t.CheckClaimName()
 	}
 	if t.claimErr == nil && (t.HasPV() || f.DryRun) {
 		t.claimErr = t.WriteClaim(ctx, f.writer(t.side))

@@ -107,13 +107,20 @@ func (r *runner) writePeerPV(ctx context.Context, p pair, every rbd.Interval) er
 			return err
 		}
 	}
-	return r.writePV(ctx, p.to, p.from.protectionAnnotations(every))
+	annotations := p.from.protectionAnnotations(every)
+	if !p.to.image.IsPrimary() {
+		maps.Copy(annotations, p.to.unusedAnnotation())
+	}
+	return r.writePV(ctx, p.to, annotations)
 }
 
 // protectionAnnotations returns the annotations that both PersistentVolumes get for a volume that this side uses.
 func (s *side) protectionAnnotations(every rbd.Interval) map[string]string {
 	annotations := intervalAnnotation(every)
 	annotations[v1alpha1.ReleasedAnnotation] = ""
+	if s.IsDeclared() {
+		annotations[v1alpha1.DeclaredAnnotation] = "true"
+	}
 	if s.IsClaimed() {
 		annotations[v1alpha1.SourceMetadataAnnotation] = s.MetadataHashes()
 	}

@@ -24,7 +24,8 @@ func TestOrderOfWrites(t *testing.T) {
 		}},
 		"a planned failover": {protectedThen(func(*world) {}), toWest, []string{
 			"east: mirror snapshot", "west: set_omap", "east: set_omap",
-			"east: mirror demote", "west: set_omap", "east: set_omap", "west: mirror promote", "west: schedule add",
+			"east: mirror demote", "west: set_omap", "east: set_omap", "west: mirror promote",
+			"east: patch PersistentVolume", "west: schedule add",
 		}},
 		"a planned failover that repairs the copy and creates the objects": {func(w *world) {
 			damageCopy(w)
@@ -33,7 +34,8 @@ func TestOrderOfWrites(t *testing.T) {
 			"east: mirror snapshot", "west: set_omap", "east: set_omap",
 			"east: rewrite", "east: mirror snapshot", "west: set_omap", "east: set_omap",
 			"west: create PersistentVolume", "west: create PersistentVolumeClaim",
-			"east: mirror demote", "west: set_omap", "east: set_omap", "west: mirror promote", "west: schedule add",
+			"east: mirror demote", "west: set_omap", "east: set_omap", "west: mirror promote",
+			"east: patch PersistentVolume", "west: schedule add",
 		}},
 		"a forced failover between two transfers": {protectedThen((*world).disaster), forceWest, []string{
 			"west: patch PersistentVolume", "west: delete Pod", "west: promote_by_force", "west: schedule add",

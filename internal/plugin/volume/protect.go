@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
@@ -153,6 +154,11 @@ func (p protector) planObjects(ctx context.Context, t *protectTask) error {
 			return err
 		}
 	}
+	if t.protection == unprotected {
+		if err := t.from.checkHidesNothing(ctx); err != nil {
+			return err
+		}
+	}
 	return t.completeObjects(ctx, p.choices.StorageClass)
 }
 
@@ -178,12 +184,16 @@ func (p protector) retireReleased(ctx context.Context, tasks []*protectTask) err
 	}))
 	for _, t := range filter(tasks, func(t *protectTask) bool { return t.release != nil }) {
 		p.skip(t, "%s", t.describeRelease())
+		err = errors.Join(err, failureOf(t, t.checkNotHidden()))
 	}
 	return err
 }
 
 // check refuses a volume that Ceph wouldn't mirror or whose copy a pod couldn't use.
 func (p protector) check(ctx context.Context, t *protectTask) error {
+	if err := t.from.CheckNotHidden(); err != nil {
+		return err
+	}
 	t.onlyClaim = t.needsOnlyClaim()
 	if t.isReversed() && !t.onlyClaim && len(p.Names) == 0 {
 		// The next step skips it.
@@ -226,8 +236,10 @@ func (p pair) checkMirrorable(ctx context.Context) error {
 	return errors.Join(p.checkDataPool(ctx), p.checkNotSplit())
 }
 
-// wantsClaim returns false if the first cluster has no PVC for the volume. Only a failover brings it back then.
-func (t *protectTask) wantsClaim() bool { return t.from.HasClaim() }
+// wantsClaim returns false if the first cluster has no PVC for the volume. Only a failover brings it back then. It is
+// also false if another PVC has the name in the second cluster: the volume is mirrored all the same, so that rebind has
+// a copy to bind.
+func (t *protectTask) wantsClaim() bool { return t.from.HasClaim() && !t.to.IsDisplaced() }
 
 func (t *protectTask) isReversed() bool { return t.to.image.IsPrimary() && !t.from.image.IsPrimary() }
 
@@ -268,6 +280,7 @@ func (p protector) chooseWork(ctx context.Context, tasks []*protectTask) error {
 	}
 	mirrored := filter(remaining, func(t *protectTask) bool { return !t.onlyClaim })
 	p.warnOfUnsafeClasses(bothSides(mirrored))
+	p.warnOfImmediateBinding(bothSides(mirrored))
 	p.warnOfSharedPods(ctx, sources(mirrored))
 	warnOfUserIDs(ctx, p.runner, mirrored)
 	return nil
@@ -316,7 +329,7 @@ func (p protector) markSource(ctx context.Context, t *protectTask) error {
 	return p.storePVInImage(ctx, t.from)
 }
 
-// markPV is markSource without the write to the image.
+// markPV is markSource without the write to the image. It also notes that a pod has used the volume since a failover.
 func (p protector) markPV(ctx context.Context, t *protectTask) error {
 	current, err := t.from.schedule(ctx)
 	if err != nil {
@@ -329,7 +342,17 @@ func (p protector) markPV(ctx context.Context, t *protectTask) error {
 		}
 	}
 	t.interval = cmp.Or(asked, t.from.interval(current.Interval()))
-	return p.writePV(ctx, t.from, t.from.protectionAnnotations(t.interval))
+	annotations := t.from.protectionAnnotations(t.interval)
+	if t.from.IsUnused() {
+		pod, err := t.from.RunningPod(ctx)
+		if err != nil {
+			return err
+		}
+		if pod != "" {
+			annotations[v1alpha1.UnusedAnnotation] = ""
+		}
+	}
+	return p.writePV(ctx, t.from, annotations)
 }
 
 // startMirroring takes the snapshot for which checkCopy waits. Enabling mirroring takes the first one.
@@ -379,6 +402,9 @@ func (p protector) writePeerObjects(ctx context.Context, t *protectTask) error {
 		if err := t.to.WriteClaim(ctx, p.writer(t.to)); err != nil {
 			return err
 		}
+	}
+	if t.to.IsDisplaced() {
+		return t.to.CheckClaimName()
 	}
 	for _, warning := range t.to.DeploymentWarnings(&t.from.Volume) {
 		p.say(t, "warning: %s", warning)

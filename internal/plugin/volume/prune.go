@@ -77,7 +77,7 @@ func (v *volume) isAlmostPruned() bool {
 	return !v.from.image.Exists() && !v.to.image.Exists() && v.from.HasPV() && !v.to.HasPV() && v.from.IsRetired()
 }
 
-// choose skips a volume that isn't released.
+// choose skips a volume that isn't released, and refuses one that only looks released because it is hidden.
 func (p pruner) choose(_ context.Context, v *volume) error {
 	if !v.from.HasPV() && !v.from.image.Exists() {
 		v.pair = v.reversed()
@@ -86,8 +86,9 @@ func (p pruner) choose(_ context.Context, v *volume) error {
 		return nil //nolint:nilerr // The next step refuses it.
 	}
 	// Unlike pair.findRelease, this also finds a volume whose mirroring an interrupted run has ended.
-	if v.release = v.from.Release(v.to.RecordedRelease(), time.Now()); v.release != nil {
-		return nil
+	v.release = v.from.Release(v.to.RecordedRelease(), time.Now())
+	if v.release != nil || v.from.IsHidden() {
+		return v.checkNotHidden()
 	}
 	hasNamesake := len(filter(p.volumes, func(other *volume) bool { return other.key == v.key })) > 1
 	if len(p.Names) > 0 && !hasNamesake {
@@ -154,6 +155,10 @@ func (p pruner) showAndConfirm(ctx context.Context, volumes []*volume) error {
 		}
 		p.say(v, "its PVC in %s was deleted %s. Image %s (%s) will be deleted there, and so will its copy in %s. %s",
 			v.from.cluster.Name, v.release, v.from.spec(), formatBytes(v.from.image.Size), v.to.cluster.Name, deletion)
+		if v.from.IsUnused() {
+			p.say(v, "warning: no pod has been seen using it since it moved to %s, so a deployment tool may have "+
+				"deleted its PVC by mistake", v.from.cluster.Name)
+		}
 	}
 	return p.confirm("Delete the data of these volumes in both clusters?")
 }

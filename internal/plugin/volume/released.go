@@ -1,6 +1,7 @@
 package volume
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -108,7 +109,14 @@ func (r *runner) isSuperseded(v *volume) bool {
 // the deletion could be a part of a planned failover. A deployment in the standby cluster would otherwise recreate the
 // PVC with an empty volume.
 func (v *volume) needsRetiring(now time.Time) bool {
-	return v.hasSuccessor() || chooseForRelease(DecideByTime, *v.release, now) == LeaveReleased
+	isOld := chooseForRelease(DecideByTime, *v.release, now) == LeaveReleased
+	return v.hasSuccessor() || isOld && !v.isStandbyWanted()
+}
+
+// isStandbyWanted returns whether the PVC of a released volume can still be deployed in the standby cluster. Retiring
+// the standby would then give the application an empty volume there.
+func (v *volume) isStandbyWanted() bool {
+	return v.from.IsDeclared() || v.to.IsDeclared() || v.standby().IsHidden()
 }
 
 func (v *volume) describeDeletion() string {
@@ -126,7 +134,11 @@ func (r *runner) leaveReleased(staying []*volume, total int) error {
 		remedy := "To bring it back, run the failover for it with --released=move"
 		if r.isSuperseded(v) {
 			isWanted = false
-			remedy = "Another volume has taken its name, and its data stays in PersistentVolume " + v.standby().PV.Name
+			// A forced failover only knows the PersistentVolume of one cluster.
+			remedy = "Another volume has taken its name, and its data stays in PersistentVolume " +
+				cmp.Or(v.standby().PV, v.original().PV).Name
+		} else {
+			errs = append(errs, failureOf(v, v.checkNotHidden()))
 		}
 		if isWanted || len(staying) == total {
 			errs = append(errs, failureOf(v, obstacle.Refuse("%s. %s", v.describeRelease(), remedy)))
@@ -140,9 +152,12 @@ func (r *runner) leaveReleased(staying []*volume, total int) error {
 	return errors.Join(errs...)
 }
 
-// retire deletes the standby PVCs of released volumes, and waits until they are gone.
+// retire deletes the standby PVCs of released volumes, and waits until they are gone. It leaves those that are still
+// wanted, unless another volume needs the name.
 func (r *runner) retire(ctx context.Context, released []*volume) error {
-	released = filter(released, func(v *volume) bool { return v.standby().HasPV() })
+	released = filter(released, func(v *volume) bool {
+		return v.standby().HasPV() && (r.isSuperseded(v) || !v.isStandbyWanted())
+	})
 	if err := forEach(released, func(v *volume) error { return r.retireStandby(ctx, v) }); err != nil || r.DryRun {
 		return err
 	}

@@ -204,16 +204,6 @@ func (r resyncer) showAndConfirm(_ context.Context, replacements []*replacement)
 	return r.confirm("Discard these images in " + cluster + "?")
 }
 
-// tookOver returns when a forced failover made the discarded image primary, unless a later one did so for the other
-// image.
-func (x *replacement) tookOver() (time.Time, bool) {
-	own, other := x.to.lastForcedFailover(), x.from.lastForcedFailover()
-	if own == nil || other != nil && other.At.After(own.At) {
-		return time.Time{}, false
-	}
-	return own.At, true
-}
-
 // describeDeletion says what becomes of an image that rbd-mirror deletes now.
 func describeDeletion(delay rbd.DeleteDelay, now time.Time) string {
 	if delay.Seconds == 0 {
@@ -235,7 +225,9 @@ func (r resyncer) discard(ctx context.Context, x *replacement) error {
 	if s.HasPV() {
 		// This has to come before the demotion, whose snapshot looks like recent data to a forced failover.
 		record := encode(discardRecord{ImageID: s.image.ID, Snapshot: s.image.Newest().ID})
-		if err := r.writePV(ctx, s, map[string]string{v1alpha1.DiscardedImageAnnotation: record}); err != nil {
+		annotations := s.unusedAnnotation()
+		annotations[v1alpha1.DiscardedImageAnnotation] = record
+		if err := r.writePV(ctx, s, annotations); err != nil {
 			return err
 		}
 	}

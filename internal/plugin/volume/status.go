@@ -1,6 +1,7 @@
 package volume
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -93,6 +94,7 @@ func (o Options) Status(ctx context.Context, a, b Cluster, maxAge time.Duration)
 		runSteps(ctx, r, exams, statusSteps())
 		inUse := filter(exams, func(e *exam) bool { return e.protection == protected && e.release == nil })
 		r.warnOfUnsafeClasses(bothSides(inUse))
+		r.warnOfImmediateBinding(bothSides(inUse))
 		warnOfUserIDs(ctx, r, inUse)
 		for _, e := range exams {
 			report.Volumes = append(report.Volumes, e.conclude())
@@ -195,13 +197,23 @@ func (s *Status) addWarning(format string, args ...any) {
 func (e *exam) conclude() Status {
 	s := e.status
 	s.Image = e.imageSpec()
-	if e.protection != protected {
+	hidden := cmp.Or(e.from.Hides(), e.to.Hides())
+	switch {
+	case e.protection == protected:
+	case hidden != nil:
+		s.addProblem("this is the volume that hides PersistentVolume %s, so it isn't protected", hidden.PV.Name)
+	default:
 		s.add(e.reason)
+		if e.lacksCopy {
+			s.addWarning("%s", optOutAdvice)
+		}
 	}
-	if e.lacksCopy {
-		s.addWarning("%s", optOutAdvice)
-	}
-	if s.Released = e.release; e.release != nil {
+	switch s.Released = e.release; {
+	case e.release == nil || e.checkNotHidden() != nil:
+	case e.original().IsUnused() && !e.hasSuccessor():
+		s.addWarning("%s, before a pod was seen using it there. A new PVC would get an empty volume. To get the data "+
+			"back, run volume rebind for this PVC in %s", e.describeRelease(), e.original().cluster.Name)
+	default:
 		s.addWarning("%s. A failover leaves it behind, and volume prune deletes it", e.describeRelease())
 	}
 	switch {
@@ -238,7 +250,11 @@ func (p pair) lacksOriginal() bool {
 
 // checkObjects finds out whether the volume is released, and checks its PersistentVolumes and PVCs.
 func (e *exam) checkObjects(context.Context) {
-	if e.release = e.findRelease(time.Now()); e.release != nil {
+	e.release = e.findRelease(time.Now())
+	for _, err := range splitErrors(e.checkNotHidden()) {
+		e.status.add(err)
+	}
+	if e.release != nil {
 		if s := e.standby(); s.cluster.Err == nil && s.IsClaimed() && e.needsRetiring(time.Now()) {
 			e.status.addWarning("an application in %s can still find its standby PVC: run volume protect to delete it",
 				s.cluster.Name)
@@ -292,7 +308,7 @@ func (e *exam) readSide(ctx context.Context, s *side) bool {
 }
 
 // compareImages checks that one image is the primary and the other is its copy.
-func (e *exam) compareImages(context.Context) {
+func (e *exam) compareImages(ctx context.Context) {
 	if !e.areBothRead {
 		return
 	}
@@ -300,6 +316,8 @@ func (e *exam) compareImages(context.Context) {
 		e.isUnrelated = true
 		return
 	}
+	e.status.add(e.checkOutdatedUnused(ctx))
+	e.status.add(e.reversed().checkOutdatedUnused(ctx))
 	e.status.add(e.checkNotSplit())
 	if len(e.status.Primary) == 0 {
 		e.status.addProblem("it is primary in neither cluster: finish with volume failover")

@@ -2,10 +2,10 @@
 // them over. They run with the user's own permissions.
 //
 // Each command has a file that begins with its list of steps: protect.go, verify.go, failover.go, force.go,
-// resync.go, unprotect.go, prune.go, rehearse.go, rehearsal_end.go and status.go. The steps get everything about images
-// from package rbd, and everything about PersistentVolumes and PVCs from package pvc. They work out what remains to do
-// from the state of the clusters, so an interrupted command can simply be run again. steps.go runs the steps, and
-// result.go turns their outcome into a Report.
+// rebind.go, resync.go, unprotect.go, prune.go, rehearse.go, rehearsal_end.go and status.go. The steps get everything
+// about images from package rbd, and everything about PersistentVolumes and PVCs from package pvc. They work out what
+// remains to do from the state of the clusters, so an interrupted command can simply be run again. steps.go runs the
+// steps, and result.go turns their outcome into a Report.
 //
 // The volume agent runs some of the same steps unattended, in one cluster. agent.go explains how.
 package volume

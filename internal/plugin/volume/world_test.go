@@ -25,6 +25,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/yaml"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
@@ -132,7 +133,8 @@ func newSite(t testing.TB, name string, poolID int, c ceph) *site {
 	t.Helper()
 	// The fake client adds kinds to its scheme.
 	scheme := runtime.NewScheme()
-	require.NoError(t, errors.Join(corev1.AddToScheme(scheme), storagev1.AddToScheme(scheme)))
+	require.NoError(t, errors.Join(corev1.AddToScheme(scheme), storagev1.AddToScheme(scheme),
+		v1alpha1.AddToScheme(scheme)))
 	s := &site{ceph: c, t: t, name: name, poolID: poolID, admin: fake.NewClientBuilder().WithScheme(scheme).Build()}
 	s.rbd("config pool set pool %s 604800", rbd.DeleteDelayOption)
 	s.addRook()

@@ -79,6 +79,10 @@ rules:
     resources: [configmaps]
     resourceNames: [rook-clusterset-volume-locks]
     verbs: [get, update, patch, delete]
+  # It lists the standby PVCs for the policy that guards them.
+  - apiGroups: [rook-clusterset.io]
+    resources: [standbyclaims]
+    verbs: [get, create, update]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -1,0 +1,69 @@
+package pvc
+
+import (
+	"maps"
+	"slices"
+
+	storagev1 "k8s.io/api/storage/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/gitops"
+)
+
+// This file is about PVCs that Flux or Argo CD manages. The marks with which such a tool claims an object only apply to
+// one cluster: Argo CD prunes an object that has its mark but isn't in its own directory.
+
+const (
+	// argoManager is the field manager of Argo CD's application controller.
+	argoManager = "argocd-controller"
+	// instanceLabel is Argo CD's only mark if it tracks objects by label, as it did by default before release 3.0.
+	// Otherwise it is an ordinary label, which most Helm charts set.
+	instanceLabel = "app.kubernetes.io/instance"
+)
+
+// isTrackedByLabel returns whether Argo CD has written an object without giving it any other mark than instanceLabel.
+func isTrackedByLabel(object metav1.Object) bool {
+	_, hasOtherMark := gitops.OwnerOf(object)
+	isOfArgo := slices.ContainsFunc(object.GetManagedFields(),
+		func(entry metav1.ManagedFieldsEntry) bool { return entry.Manager == argoManager })
+	return isOfArgo && !hasOtherMark && object.GetLabels()[instanceLabel] != ""
+}
+
+// isOwnershipMark returns whether a label or an annotation of the object is a mark of Flux or Argo CD.
+func isOwnershipMark(object metav1.Object, key string) bool {
+	return gitops.IsOwnershipMark(key) || key == instanceLabel && isTrackedByLabel(object)
+}
+
+// portableLabels returns the labels of an object that can be copied to another cluster.
+func portableLabels(object metav1.Object) map[string]string {
+	labels := maps.Clone(object.GetLabels())
+	maps.DeleteFunc(labels, func(key, _ string) bool { return isOwnershipMark(object, key) })
+	return labels
+}
+
+// GitOpsOwner returns what Flux or Argo CD applies the volume's PVC from, and false if neither of them manages it.
+func (v *Volume) GitOpsOwner() (gitops.Owner, bool) {
+	if !v.HasClaim() {
+		return gitops.Owner{}, false
+	}
+	if isTrackedByLabel(v.Claim) {
+		return gitops.Owner{Kind: gitops.Application, Name: v.Claim.Labels[instanceLabel]}, true
+	}
+	return gitops.OwnerOf(v.Claim)
+}
+
+// IsDeclared returns whether Flux or Argo CD manages the volume's PVC, or the PersistentVolume has DeclaredAnnotation.
+func (v *Volume) IsDeclared() bool {
+	_, hasOwner := v.GitOpsOwner()
+	return hasOwner || v.PV != nil && v.PV.Annotations[v1alpha1.DeclaredAnnotation] != ""
+}
+
+// BindsImmediately returns whether the volume's StorageClass provisions a volume for a new PVC at once, instead of
+// waiting for a pod. It returns false if the cluster doesn't have that StorageClass.
+func (v *Volume) BindsImmediately() bool {
+	class := v.Cluster.classNamed(v.PV.Spec.StorageClassName)
+	return class != nil &&
+		ptr.Deref(class.VolumeBindingMode, storagev1.VolumeBindingImmediate) == storagev1.VolumeBindingImmediate
+}
