@@ -252,14 +252,15 @@ ROOK_IMAGE ?=
 ROOK_PROGRAM ?=
 CSI ?=
 SUBMARINER ?=
+GITOPS ?=
 PARTS ?=
 BASELINE ?=
 # CONTROL=1 makes the submariner part repeat its gateway failover with Ceph's default timeout, which takes 17 minutes.
 CONTROL ?=
-ROOK := $(foreach name,ROOK_EXAMPLES ROOK_IMAGE ROOK_PROGRAM CSI SUBMARINER BASELINE,$(name)="$(abspath $($(name)))")
+ROOK := $(foreach name,ROOK_EXAMPLES ROOK_IMAGE ROOK_PROGRAM CSI SUBMARINER GITOPS BASELINE,$(name)="$(abspath $($(name)))")
 
 e2e-rook: PROOF_TIMEOUT := 4h
-e2e-rook: ## Test with the real Rook, CSI driver and Ceph 20 (ROOK_EXAMPLES, ROOK_IMAGE or ROOK_PROGRAM, CSI and SUBMARINER)
+e2e-rook: ## Test with the real Rook, CSI driver and Ceph 20 (ROOK_EXAMPLES, ROOK_IMAGE or ROOK_PROGRAM, CSI, SUBMARINER and GITOPS)
 	@$(ROOK) PARTS=$(PARTS) e2e/rook/inputs.sh
 	@$(MAKE) e2e-prepare CEPH=20 PACKAGES="$(GUEST_PACKAGES) jq ipset"
 	$(ROOK) CONTROL=$(CONTROL) ROOK_CLUSTERSET_PARTS=$(PARTS) $(PROOF) -run '^TestRook$$' ./e2e/rook

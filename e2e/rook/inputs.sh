@@ -34,7 +34,7 @@ else
 fi
 
 # Without PARTS, all parts run.
-if [[ ,${PARTS:-tutorial}, =~ ,(tutorial|peers|host-network|migration|nodes|quick-start|verify|agent|rehearsal|submariner), ]]; then
+if [[ ,${PARTS:-tutorial}, =~ ,(tutorial|peers|host-network|migration|nodes|quick-start|verify|agent|rehearsal|submariner|flux|argocd), ]]; then
 	"$(dirname "${BASH_SOURCE[0]}")/../support/assets/csi.sh" --check "$CSI" "$ROOK_EXAMPLES"
 fi
 if [[ ,${PARTS:-tutorial}, == *,tutorial,* ]] && ! [[ -x $CSI/snapshot-controller && -d $CSI/snapshot-crds ]]; then
@@ -50,3 +50,14 @@ if [[ ,${PARTS:-submariner}, == *,submariner,* ]]; then
 		exit 1
 	done
 fi
+require_gitops() { # PART INPUT...
+	[[ ,${PARTS:-$1}, == *,$1,* ]] || return 0
+	for input in "${@:2}"; do
+		[ -x "$GITOPS/$input" ] && continue
+		echo "GITOPS: the $1 part needs a directory with the programs and CRDs of that tool, but $GITOPS/$input is" \
+			"missing. See docs/reference/testing.md#with-the-real-rook." >&2
+		exit 1
+	done
+}
+require_gitops flux source-controller kustomize-controller helm-controller crds
+require_gitops argocd argocd git-verify-wrapper.sh kustomize redis-server crds

@@ -46,16 +46,16 @@ func TestRook(t *testing.T) {
 		"osds": (*part).osdSteps, "by-hand": (*part).byHandSteps, "host-network": (*part).hostNetworkSteps,
 		"rollback": (*part).rollbackSteps, "nodes": (*part).nodesSteps, "quick-start": (*part).quickStartSteps,
 		"verify": (*part).verifySteps, "agent": (*part).agentSteps, "rehearsal": (*part).rehearsalSteps,
-		"submariner": (*part).submarinerSteps,
+		"submariner": (*part).submarinerSteps, "flux": flux.steps, "argocd": argoCD.steps,
 	}
 	all := []string{
 		"mcs", "tutorial", "peers", "host-network", "migration", "nodes", "rollback", "osds", "by-hand", "volumes",
-		"consumer", "quick-start", "verify", "agent", "rehearsal", "submariner",
+		"consumer", "quick-start", "verify", "agent", "rehearsal", "submariner", "flux", "argocd",
 	}
 	// inputs.sh has the same list.
 	withDriver := []string{
 		"tutorial", "peers", "host-network", "migration", "nodes", "quick-start", "verify", "agent", "rehearsal",
-		"submariner",
+		"submariner", "flux", "argocd",
 	}
 	selected := all
 	if names := os.Getenv(partsVariable); names != "" {

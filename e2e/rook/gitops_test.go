@@ -1,0 +1,313 @@
+package rook_test
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/node"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/process"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/rig"
+)
+
+// gitOpsPart takes examples/gitops through docs/set-up/gitops.md with one tool.
+type gitOpsPart struct {
+	*part
+
+	tool gitOpsTool
+	// controllers are those of east that write to the cluster.
+	controllers []*process.Process
+	// files has the checksums that each application should find, by its name.
+	files map[string]string
+}
+
+// exampleApps are the namespaces and the Deployments of the example.
+var exampleApps = []string{"shop", "blog"}
+
+func (tool gitOpsTool) steps(p *part) []rig.Step {
+	g := &gitOpsPart{part: p, tool: tool, files: map[string]string{}}
+	steps := []rig.Step{
+		rig.NewStep("clusters", "two clusters have routes, cert-manager, Rook and the tool", g.startClusters),
+	}
+	if tool.name == flux.name {
+		steps = append(steps, rig.NewStep("substitution", "the plain manifests survive Flux's substitution of variables",
+			g.substituteVariables))
+	}
+	steps = append(steps,
+		rig.NewStep("install", "the tool installs the example, and Ceph gets global IPs", g.install),
+		rig.NewStep("csi", "each cluster gets a guest, and the CSI driver", p.addGuestsWithDriver),
+		rig.NewStep("protect", "west's PVCs are bound to the copies, and the tool has nothing left to do", g.protect),
+		rig.NewStep("settings", "the Namespace keeps a setting that a commit removes", g.removeSetting),
+		rig.NewStep("failover", "the applications move to west and back, with their files", g.failOverAndBack),
+		rig.NewStep("disaster", "the applications start in west while east is cut off", g.force),
+		rig.NewStep("return", "east's tool restarts the applications, which status and an alert report", g.returnEast),
+		rig.NewStep("unlisted", "a standby PVC that west's Git doesn't list survives, and is adopted", g.adoptUnlisted),
+		rig.NewStep("hidden", "rebind brings a hidden volume back while the tool recreates its PVC", g.rebindHidden))
+	if tool.name == flux.name {
+		steps = append(steps,
+			rig.NewStep("retries", "a HelmRelease that retries in west doesn't get an empty volume", g.retryRelease),
+			rig.NewStep("force", "a refused value doesn't make a forced apply delete the namespace", g.forceWrongValue))
+	}
+	return steps
+}
+
+// inRepository returns a terminal in the clone of the example.
+func (g *gitOpsPart) inRepository(ctx context.Context, pt rig.Point) rig.Terminal {
+	t := g.Terminal(ctx, pt)
+	t.Dir = filepath.Join(t.Dir, "clusters")
+	return t
+}
+
+// createRepositories puts the example and our manifests into Git. It only replaces the URLs and the registry, as a user
+// has to.
+const createRepositories = `
+git config --global user.name Admin
+git config --global user.email admin@example.com
+git config --global init.defaultBranch main
+git config --global push.default current
+find clusters -name '*.yaml' -exec sed -i -e 's|registry.example/|ghcr.io/rook-clusterset/|' \
+  -e 's|https://git.example/|http://` + gitAddress + `/|' \
+  -e 's|https://github.com/rook-clusterset/|http://` + gitAddress + `/|' {} +
+mkdir product
+cp -r manifests product/
+for clone in clusters:clusters product:rook-clusterset; do
+  origin=$PWD/git/${clone#*:}.git
+  git init --bare $origin
+  (cd ${clone%:*}; git init; git remote add origin $origin; git add .; git commit -m Begin; git push)
+done`
+
+func (g *gitOpsPart) startClusters(ctx context.Context, pt rig.Point) {
+	g.startTutorialSites(ctx, pt)
+	t := g.Terminal(ctx, pt)
+	require.NoError(pt, os.CopyFS(filepath.Join(t.Dir, "clusters"), os.DirFS(rig.ModuleRoot+"/examples/gitops")))
+	t.Run(createRepositories)
+	for _, c := range g.Clusters() {
+		require.NoError(pt, c.Node.TagImage(ctx, node.CephImage, "quay.io/ceph/ceph:v20.2.4"))
+		// The tool creates the applications' pods before the guest exists.
+		rig.Need(c.Node.Kubectl(ctx, podsOnTheGuest, "apply", "-f", "-"))(pt)
+		serveGit(ctx, pt, c, filepath.Join(t.Dir, "git"))
+		t.Run(fmt.Sprintf(`k="kubectl --context %s"; $k create namespace %s; $k apply --server-side -f %s
+			$k wait crd --all --for=condition=Established`, c.ID, g.tool.namespace, gitOpsInput("crds")))
+		if controllers := g.tool.start(t, c); c == g.East {
+			g.controllers = controllers
+		}
+	}
+}
+
+// commit pushes all changes, and lets both clusters fetch them.
+func (g *gitOpsPart) commit(t rig.Terminal, message string) {
+	t.Run("git add --all; git commit -m '" + message + "'; git push")
+	g.tool.sync(t, "east", "west")
+}
+
+func (g *gitOpsPart) install(ctx context.Context, pt rig.Point) {
+	t := g.inRepository(ctx, pt)
+	// The example is for a Ceph cluster that already runs. Here, its pool has to wait until there are three hosts.
+	t.Run("git rm --cached infrastructure/pool.yaml; git commit -m 'Wait for Ceph'; git push")
+	if g.tool.name == flux.name {
+		t.RunPages("gitops-flux")
+	} else {
+		t.RunPages("gitops-argocd")
+	}
+	for _, c := range g.Clusters() {
+		eventually(t, "kubectl --context "+c.ID+" -n rook-clusterset rollout status deployment/rook-clusterset")
+		eventually(t, "kubectl --context "+c.ID+" get namespace -l rook-clusterset.io/enabled=true | grep rook-ceph")
+	}
+	g.EastCeph, g.WestCeph = newRookCluster(ctx, pt, g.East, 3), newRookCluster(ctx, pt, g.West, 3)
+	all := []*rig.CephCluster{g.EastCeph, g.WestCeph}
+	for _, c := range all {
+		apply(ctx, pt, c, withSpec(ctx, pt, c, oneNodePatch(ctx, pt, c), ordinaryCluster))
+	}
+	for _, c := range all {
+		waitForCreation(ctx, pt, c)
+		spreadOverThreeHosts(ctx, pt, c)
+		c.CheckAddresses(ctx, pt)
+	}
+	g.commit(t, "Add the pool")
+}
+
+// app is an application with one Deployment, which has the name of its namespace.
+type app struct {
+	terminal      rig.Terminal
+	context, name string
+}
+
+func (a app) script(arguments string) string {
+	return "kubectl --context " + a.context + " -n " + a.name + " " + arguments
+}
+
+func (a app) kubectl(arguments string) string { return a.terminal.Run(a.script(arguments)) }
+
+func (a app) waitUntilRunning() {
+	eventually(a.terminal, a.script("get deployment/"+a.name+" -o jsonpath={.status.readyReplicas} | grep 1"))
+	eventually(a.terminal, a.script("exec deployment/"+a.name+" -- true"))
+}
+
+func (a app) waitUntilStopped() {
+	eventually(a.terminal, `pods=$(`+a.script("get pods -o name")+`); test -z "$pods"`)
+}
+
+func (a app) files() string {
+	a.waitUntilRunning()
+	return a.kubectl("exec deployment/" + a.name + " -- sh -ec '" + checksums + "'")
+}
+
+// write adds a file with random data, and returns the checksums of all files.
+func (a app) write(name string) string {
+	a.waitUntilRunning()
+	a.kubectl("exec deployment/" + a.name + " -- sh -ec 'head -c 65536 /dev/urandom >/data/" + name + "; sync'")
+	files := a.files()
+	require.Contains(a.terminal.Pt, files, "/data/"+name)
+	return files
+}
+
+func (a app) volume() string { return a.kubectl("get pvc/data -o jsonpath={.spec.volumeName}") }
+
+// checkAndWrite asserts that a pod of each application reads the right files, and lets it write another one.
+func (g *gitOpsPart) checkAndWrite(t rig.Terminal, context, file string) {
+	for _, name := range exampleApps {
+		a := app{t, context, name}
+		require.Equal(t.Pt, g.files[name], a.files(), "the files of %s in %s", name, context)
+		t.Pt.Notef("%s in %s has read %d files with the right checksums", name, context,
+			strings.Count(g.files[name], "\n"))
+		g.files[name] = a.write(file)
+	}
+}
+
+func (g *gitOpsPart) protect(ctx context.Context, pt rig.Point) {
+	t := g.inRepository(ctx, pt)
+	for _, c := range []*rig.CephCluster{g.EastCeph, g.WestCeph} {
+		require.NoError(pt, c.WaitForRollout(ctx, c.Namespace, "deployment/rook-clusterset-agent"))
+		c.Kubectl(ctx, pt, "expose", "deployment/rook-clusterset-agent", "--name=scraped", "--port=8080")
+	}
+	pt.Notef("%s", t.RunPages("gitops-connect"))
+	g.checkAndWrite(t, "east", "first")
+	waitUntilProtected(t, "-A")
+	status := t.RunPages("gitops-status")
+	pt.Notef("%s", status)
+	require.NotContains(pt, status, "Warning")
+	g.tool.sync(t, "east", "west")
+	g.tool.waitUntilSettled(t)
+
+	// An object that the tool finds to have drifted is written again at each reconcile.
+	const versions = "kubectl --context east get deployments -A -l app.kubernetes.io/version " +
+		"-o jsonpath='{.items[*].metadata.generation}'"
+	before := t.Run(versions)
+	g.tool.sync(t, "east", "west")
+	time.Sleep(20 * time.Second)
+	g.tool.waitUntilSettled(t)
+	require.Equal(pt, before, t.Run(versions))
+	require.NotEmpty(pt, g.EastCeph.Kubectl(ctx, pt, "get", "cephblockpool/mirrored", "-o",
+		"jsonpath={.spec.mirroring.peers.secretNames}"), "the tool keeps what connect has written")
+}
+
+func waitUntilProtected(t rig.Terminal, selection string) {
+	eventually(t, "sleep 5; kubectl rook-clusterset volume status east west "+selection)
+}
+
+// removeSetting leaves a commit that the policy refuses, so that the failovers have to work in spite of it.
+func (g *gitOpsPart) removeSetting(ctx context.Context, pt rig.Point) {
+	t := g.inRepository(ctx, pt)
+	t.Run(`sed -i '/migrate:/s/false/true/' sites/west/rook-namespace/namespace.yaml
+		sed -i '/migrate:/d' sites/east/rook-namespace/namespace.yaml`)
+	g.commit(t, "Migrate")
+	const migrate = `get namespace rook-ceph -o jsonpath='{.metadata.labels.rook-clusterset\.io/migrate}'`
+	eventually(t, "kubectl --context west "+migrate+" | grep true")
+	g.tool.waitForError(t, "east", "rook-clusterset.io/migrate")
+	pt.Notef("%s", g.tool.unsettled(t, "east"))
+	require.Equal(pt, "false", t.Run("kubectl --context east "+migrate))
+
+	// An urgent change survives, although the tool's own objects come from Git too.
+	inWest := []rig.Edit{{Pattern: "kubectl", Text: "kubectl --context west"}, {Pattern: " rook ", Text: " rook-namespace "}}
+	if g.tool.name == flux.name {
+		t.RunPages("suspend-flux", inWest...)
+	} else {
+		t.RunPages("suspend-argocd", inWest...)
+	}
+	t.Run("kubectl --context west label namespace rook-ceph --overwrite rook-clusterset.io/migrate=false")
+	for range 3 {
+		g.tool.sync(t, "west")
+		time.Sleep(10 * time.Second)
+	}
+	require.Equal(pt, "false", t.Run("kubectl --context west "+migrate))
+}
+
+// move runs the planned failover of the page.
+func (g *gitOpsPart) move(t rig.Terminal, from, to string) {
+	t.RunPages("gitops-stop", rig.Edit{Pattern: "east", Text: from})
+	g.tool.sync(t, from)
+	t.Pt.Notef("%s", t.RunPages("gitops-failover", withoutTerminal, rig.Edit{Pattern: "east west", Text: from + " " + to}))
+	t.RunPages("gitops-start", rig.Edit{Pattern: "west", Text: to})
+	g.tool.sync(t, to)
+}
+
+func (g *gitOpsPart) failOverAndBack(ctx context.Context, pt rig.Point) {
+	t := g.inRepository(ctx, pt)
+	g.move(t, "east", "west")
+	g.checkAndWrite(t, "west", "after-the-failover")
+	g.move(t, "west", "east")
+	g.checkAndWrite(t, "east", "after-the-failback")
+}
+
+// signalEast stops or continues the controllers of east.
+func (g *gitOpsPart) signalEast(pt rig.Point, signal syscall.Signal) {
+	for _, controller := range g.controllers {
+		require.NoError(pt, syscall.Kill(controller.PID(), signal))
+	}
+}
+
+func (g *gitOpsPart) force(ctx context.Context, pt rig.Point) {
+	t := g.inRepository(ctx, pt)
+	// This waits for a new snapshot, so the copies have all files.
+	t.Run("kubectl rook-clusterset volume protect east west -A")
+	t.On(g.routerOf(g.East)).Run("iptables -w -P FORWARD DROP")
+	g.signalEast(pt, syscall.SIGSTOP)
+	for _, name := range exampleApps {
+		east := app{t, "east", name}
+		east.write("lost")
+		east.kubectl("scale deployment/" + name + " --replicas=0")
+	}
+	pt.Notef("%s", t.RunPages("gitops-force", withoutTerminal, rig.Edit{Pattern: "east", Text: "gone"}))
+	// The admin forgets to stop the applications in east.
+	t.RunPages("gitops-disaster", rig.Edit{Pattern: `\./scale east 0`})
+	g.tool.sync(t, "west")
+	g.checkAndWrite(t, "west", "after-the-disaster")
+}
+
+func (g *gitOpsPart) returnEast(ctx context.Context, pt rig.Point) {
+	t := g.inRepository(ctx, pt)
+	inEast := scrapeAgent(g.East, g.Terminal(ctx, pt))
+	t.On(g.routerOf(g.East)).Run("iptables -w -P FORWARD ACCEPT")
+	g.signalEast(pt, syscall.SIGCONT)
+	g.tool.sync(t, "east")
+	for _, name := range exampleApps {
+		require.Contains(pt, app{t, "east", name}.write("on-outdated-data"), "/data/lost")
+	}
+	_, err := t.TryPages("gitops-status")
+	require.Error(pt, err)
+	pt.Notef("%v", err)
+	require.Equal(pt, 2, strings.Count(rig.OneLine(err.Error()), "in east runs on outdated data"))
+	require.Contains(pt, rig.OneLine(err.Error()), "Stop the application in east with a commit")
+	inEast.waitFor(firing("VolumeOutdatedInUse", "data"))
+	_, err = t.TryPages("gitops-resync", withoutTerminal)
+	require.ErrorContains(pt, err, "stop the application first")
+
+	t.RunPages("gitops-stop")
+	g.tool.sync(t, "east")
+	for _, name := range exampleApps {
+		app{t, "east", name}.waitUntilStopped()
+	}
+	inEast.waitFor(`absent(ALERTS{alertname="VolumeOutdatedInUse"})`)
+	pt.Notef("%s", t.RunPages("gitops-resync", withoutTerminal))
+	g.move(t, "west", "east")
+	g.checkAndWrite(t, "east", "after-the-return")
+	// The guest has little CPU time for the next points.
+	t.RunPages("gitops-stop")
+	g.tool.sync(t, "east")
+}
