@@ -67,7 +67,7 @@ func TestAPIServerAddsNothingToAtomicFields(t *testing.T) {
 			for _, entry := range stored.GetManagedFields() {
 				if entry.Manager == "gitops" {
 					var owned map[string]any
-					require.NoError(t, yaml.Unmarshal(entry.FieldsV1.Raw, &owned))
+					require.NoError(t, yaml.Unmarshal(entry.FieldsV1.GetRawBytes(), &owned))
 					requireSameFields(t, "", owned, object.Object, stored.Object)
 				}
 			}

@@ -85,8 +85,8 @@ const (
 	// taken for a successor.
 	UnusedAnnotation = "rook-clusterset.io/unused"
 	// DeclaredAnnotation on a protected PersistentVolume says that Flux or Argo CD has deployed its PVC in one of the
-	// clusters, or that an admin has bound it again. If that PVC is deleted, it can come back at any time, so the standby
-	// stays reserved for it.
+	// clusters, or that an admin has bound it again. If that PVC is deleted, it can come back at any time, so the
+	// standby stays reserved for it.
 	DeclaredAnnotation = "rook-clusterset.io/declared"
 	// ReplacesAnnotation on a new PVC names a protected PersistentVolume whose place that PVC takes on purpose. Only
 	// admins set it.

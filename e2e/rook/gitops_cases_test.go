@@ -37,8 +37,8 @@ func newCase(t rig.Terminal, name string) (east, west app) {
 // declare writes the manifests of an application for its site.
 func (a app) declare(replicas int) {
 	directory := "cases/" + a.name + "/" + a.context + "/"
-	deployment := strings.ReplaceAll(myApp, "my-app", a.name)
-	a.terminal.Write(directory+"app.yaml", strings.Replace(deployment, "replicas: 1", fmt.Sprint("replicas: ", replicas), 1))
+	adapt := strings.NewReplacer("my-app", a.name, "replicas: 1", fmt.Sprint("replicas: ", replicas))
+	a.terminal.Write(directory+"app.yaml", adapt.Replace(myApp))
 	a.terminal.Write(directory+"pvc.yaml", fmt.Sprintf(claimOfClass, "immediate"))
 }
 
@@ -79,6 +79,8 @@ func (g *gitOpsPart) adoptUnlisted(ctx context.Context, pt rig.Point) {
 	eventually(t, west.script("get pvc/data -o yaml | grep -E 'toolkit.fluxcd.io/name:|tracking-id:'"))
 	require.Equal(pt, standby, west.kubectl(uid), "the tool has adopted the standby PVC")
 
+	// The agent doesn't create the PVC of a released volume again, so only the policy keeps the tool from doing so.
+	eventually(t, west.script("get pv/"+west.volume()+" -o yaml | grep rook-clusterset.io/released:"))
 	west.kubectl("delete pvc/data")
 	g.tool.sync(t, "west")
 	g.tool.waitForError(t, "west", "an empty volume in place of its mirrored copy")
@@ -253,7 +255,8 @@ func (g *gitOpsPart) substituteVariables(ctx context.Context, pt rig.Point) {
 	t.Run(g.tool.script("east", "wait kustomization/plain --for=condition=Ready "+untilHang))
 	require.NoError(pt, g.East.WaitForRollout(ctx, "rook-clusterset", "deployment/rook-clusterset"))
 	for _, object := range []string{
-		"-n rook-clusterset configmap/rook-clusterset-dashboard", "-n rook-ceph configmap/rook-clusterset-agent-dashboard",
+		"-n rook-clusterset configmap/rook-clusterset-dashboard",
+		"-n rook-ceph configmap/rook-clusterset-agent-dashboard",
 	} {
 		require.Contains(pt, t.Run("kubectl --context east get "+object+" -o jsonpath={.data}"), "${datasource}")
 	}

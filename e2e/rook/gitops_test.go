@@ -36,8 +36,8 @@ func (tool gitOpsTool) steps(p *part) []rig.Step {
 		rig.NewStep("clusters", "two clusters have routes, cert-manager, Rook and the tool", g.startClusters),
 	}
 	if tool.name == flux.name {
-		steps = append(steps, rig.NewStep("substitution", "the plain manifests survive Flux's substitution of variables",
-			g.substituteVariables))
+		steps = append(steps, rig.NewStep("substitution",
+			"the plain manifests survive Flux's substitution of variables", g.substituteVariables))
 	}
 	steps = append(steps,
 		rig.NewStep("install", "the tool installs the example, and Ceph gets global IPs", g.install),
@@ -224,7 +224,9 @@ func (g *gitOpsPart) removeSetting(ctx context.Context, pt rig.Point) {
 	require.Equal(pt, "false", t.Run("kubectl --context east "+migrate))
 
 	// An urgent change survives, although the tool's own objects come from Git too.
-	inWest := []rig.Edit{{Pattern: "kubectl", Text: "kubectl --context west"}, {Pattern: " rook ", Text: " rook-namespace "}}
+	inWest := []rig.Edit{
+		{Pattern: "kubectl", Text: "kubectl --context west"}, {Pattern: " rook ", Text: " rook-namespace "},
+	}
 	if g.tool.name == flux.name {
 		t.RunPages("suspend-flux", inWest...)
 	} else {
@@ -242,7 +244,8 @@ func (g *gitOpsPart) removeSetting(ctx context.Context, pt rig.Point) {
 func (g *gitOpsPart) move(t rig.Terminal, from, to string) {
 	t.RunPages("gitops-stop", rig.Edit{Pattern: "east", Text: from})
 	g.tool.sync(t, from)
-	t.Pt.Notef("%s", t.RunPages("gitops-failover", withoutTerminal, rig.Edit{Pattern: "east west", Text: from + " " + to}))
+	direction := rig.Edit{Pattern: "east west", Text: from + " " + to}
+	t.Pt.Notef("%s", t.RunPages("gitops-failover", withoutTerminal, direction))
 	t.RunPages("gitops-start", rig.Edit{Pattern: "west", Text: to})
 	g.tool.sync(t, to)
 }

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
-	"net/http/cgi" //nolint:gosec // Only the controllers of the test can reach the server.
+	"net/http/cgi"
 	"os"
 	"os/exec"
 	"path/filepath"

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"maps"
 	"os"
-	"strings"
 	"testing"
 
 	monitoringv1 "github.com/prometheus-operator/prometheus-operator/pkg/apis/monitoring/v1"
@@ -39,7 +38,8 @@ func TestTheAgentAloneIsItsManifest(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, parse(t, manifest(t, "agent.yaml")), found)
 	for key := range found {
-		require.True(t, strings.HasSuffix(key, "/rook-clusterset-agent"), "%s doesn't belong to the agent", key)
+		require.Regexp(t, `/(rook-clusterset-(agent|standby-claims)|standbyclaims\.rook-clusterset\.io)$`, key,
+			"it doesn't belong to the agent")
 	}
 }
 

@@ -91,8 +91,8 @@ type AgentStatus struct {
 	// PersistentVolume is empty for a PVC that isn't bound, and ClaimUID if this cluster has no PVC for the volume.
 	PersistentVolume string
 	ClaimUID         types.UID
-	// IsHidden is true if another PVC in this cluster hides the volume. IsOutdatedInUse is true if a pod in this cluster
-	// uses the volume, although the other cluster has taken it over by force. Both also are Problems.
+	// IsHidden is true if another PVC in this cluster hides the volume. IsOutdatedInUse is true if a pod in this
+	// cluster uses the volume, although the other cluster has taken it over by force. Problems describes both.
 	IsHidden, IsOutdatedInUse bool
 	// VerificationDue is when the copy should be verified next. It is zero if there is nothing to verify.
 	VerificationDue time.Time

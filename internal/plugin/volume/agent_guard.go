@@ -14,8 +14,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
 )
 
-// The agent lists the PVCs of its standby copies in a StandbyClaims object. An admission policy refuses to create one of
-// those PVCs unless it names a PersistentVolume, so a tool that deletes a standby PVC can't replace it with an empty
+// The agent lists the PVCs of its standby copies in a StandbyClaims object. An admission policy refuses to create one
+// of those PVCs unless it names a PersistentVolume, so a tool that deletes a standby PVC can't replace it with an empty
 // one. The next round or a failover creates the PVC again, and the tool adopts it.
 
 // standbyClaims returns the value of StandbyClaims.Volumes.

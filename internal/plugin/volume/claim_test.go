@@ -216,7 +216,9 @@ func TestPVCWithAnOwner(t *testing.T) {
 	}
 }
 
-func TestAPIServerOfThePeerAcceptsTheManifest(t *testing.T) {
+// withAPIServerInWest returns a world with the model of Ceph, in which west has a real API server.
+func withAPIServerInWest(t *testing.T) *world {
+	t.Helper()
 	if testing.Short() {
 		t.Skip("it starts an API server")
 	}
@@ -231,6 +233,11 @@ func TestAPIServerOfThePeerAcceptsTheManifest(t *testing.T) {
 	require.NoError(t, err)
 	w.west.addRook()
 	w.west.add(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "shop"}})
+	return w
+}
+
+func TestAPIServerOfThePeerAcceptsTheManifest(t *testing.T) {
+	w := withAPIServerInWest(t)
 	apply := func(label, size string) error {
 		manifest := &unstructured.Unstructured{}
 		require.NoError(t, yaml.Unmarshal([]byte(`{apiVersion: v1, kind: PersistentVolumeClaim,

@@ -359,7 +359,10 @@ func TestAgentOnlyGuardsStandbyCopies(t *testing.T) {
 		"its list is deleted":     {func(a *agents) { a.west.remove(a.west.standbyList()) }, false, true},
 		"the original's PVC goes": {func(a *agents) { a.east.deleteClaim("a"); a.west.deleteClaim("a") }, false, true},
 		"a failover":              {func(a *agents) { a.command().must(toWest) }, true, false},
-		"it is retired":           {func(a *agents) { a.east.deleteClaim("a"); time.Sleep(2 * stopWindow) }, false, false},
+		"it is retired": {func(a *agents) {
+			a.east.deleteClaim("a")
+			time.Sleep(2 * stopWindow)
+		}, false, false},
 		"a tool has pruned both PVCs long ago": {func(a *agents) {
 			a.east.adoptWithTools("a")
 			a.settle()

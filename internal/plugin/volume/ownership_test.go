@@ -8,6 +8,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/labels"
+	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
 // toolMarks returns the labels and annotations with which Flux and Argo CD claim an object for a site.
@@ -25,7 +27,8 @@ func (s *site) adoptWithTools(name string) {
 	s.t.Helper()
 	inLabels, inAnnotations := toolMarks(s.name)
 	s.editClaim(name, func(claim *corev1.PersistentVolumeClaim) {
-		claim.Labels, claim.Annotations = labels.Merge(claim.Labels, inLabels), labels.Merge(claim.Annotations, inAnnotations)
+		claim.Labels = labels.Merge(claim.Labels, inLabels)
+		claim.Annotations = labels.Merge(claim.Annotations, inAnnotations)
 	})
 }
 
@@ -40,7 +43,8 @@ func TestOwnershipMarksStayInTheirCluster(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			withModel(t, func(t *testing.T, w *world) {
-				w.withVolumes("a").east.editClaim("a", func(c *corev1.PersistentVolumeClaim) { c.Annotations = instructions })
+				w.withVolumes("a")
+				w.east.editClaim("a", func(c *corev1.PersistentVolumeClaim) { c.Annotations = instructions })
 				w.east.adoptWithTools("a")
 				w.east.editVolume("a", func(pv *corev1.PersistentVolume) { pv.Labels, _ = toolMarks("east") })
 				update := keep(w)
@@ -120,4 +124,29 @@ func TestStandbyOfAPVCFromGitIsNotRetired(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestToolOfThePeerAdoptsTheStandbyAndKeepsItsMarks(t *testing.T) {
+	w := withAPIServerInWest(t)
+	run := func(do action) {
+		c := w.command()
+		c.Interval = 100 * time.Millisecond
+		c.must(do)
+	}
+	w.withVolumes("a").east.adoptWithTools("a")
+	run(protect)
+	standby := get(w.west, claimNamed("a"))
+	require.Equal(t, map[string]string{"app": "a"}, standby.Labels)
+	require.Empty(t, standby.Annotations)
+
+	// Without force, the apply fails if we own one of its fields with another value.
+	inLabels, inAnnotations := toolMarks("west")
+	manifest := corev1ac.PersistentVolumeClaim("a", "shop").WithLabels(inLabels).WithAnnotations(inAnnotations)
+	require.NoError(t, w.west.admin.Apply(t.Context(), manifest, client.FieldOwner("kustomize-controller")))
+	w.east.label("a", "tier", "gold")
+	run(toWest)
+	adopted := get(w.west, claimNamed("a"))
+	require.Equal(t, standby.UID, adopted.UID)
+	require.EqualValues(t, labels.Merge(inLabels, labels.Set{"app": "a", "tier": "gold"}), adopted.Labels)
+	require.Equal(t, inAnnotations, adopted.Annotations)
 }
