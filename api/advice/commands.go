@@ -49,9 +49,10 @@ var (
 	// SuspendFlux names a field manager, because a parent Kustomization would remove a field that kubectl owns.
 	SuspendFlux = define(inCluster,
 		`kubectl -n %s patch %s %s --field-manager=flux-client-side-apply --type merge -p '{"spec":{"suspend":true}}'`)
-	// SuspendArgoCD adds a field instead of changing the sync policy, which a parent Application would revert.
-	SuspendArgoCD = define(inCluster,
-		"kubectl -n %s annotate applications.argoproj.io %s --overwrite argocd.argoproj.io/skip-reconcile=true")
+	// SuspendArgoCD only adds a field, which a parent Application keeps. The skip-reconcile annotation isn't enough,
+	// because Argo CD 3.4 still runs a reconcile that it has already scheduled.
+	SuspendArgoCD = define(inCluster, "kubectl -n %s patch applications.argoproj.io %s --type merge "+
+		`-p '{"spec":{"syncPolicy":{"automated":{"enabled":false}}}}'`)
 
 	DiagnoseSubmariner = define(inCluster, "subctl diagnose all")
 	ShowConnections    = define(inCluster, "subctl show connections")

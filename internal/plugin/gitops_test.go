@@ -82,8 +82,8 @@ func TestAdviceIsNotUndoneByAGitOpsTool(t *testing.T) {
 				`--type merge -p '{"spec":{"suspend":true}}'`, label,
 		}, "Before you resume the tool, commit this"},
 		"suspend with Argo CD": {marks{"argocd.argoproj.io/instance": "rook"}, suspend, []string{
-			"kubectl --context=west -n argocd annotate applications.argoproj.io rook --overwrite " +
-				"argocd.argoproj.io/skip-reconcile=true", label,
+			"kubectl --context=west -n argocd patch applications.argoproj.io rook --type merge " +
+				`-p '{"spec":{"syncPolicy":{"automated":{"enabled":false}}}}'`, label,
 		}, "Argo CD Application rook would undo"},
 		"a hostile name":      {fluxMarks("kustomize", "a", "b;reboot"), suspend, []string{label}, "(name unknown)"},
 		"a missing namespace": {fluxMarks("kustomize", "", "rook"), suspend, []string{label}, "Kustomization rook"},
