@@ -266,8 +266,8 @@ func TestManualEditOfMonEndpointsGetsAWarning(t *testing.T) {
 	require.Equal(t, reason.HandEditCorrected, reasonOf(response))
 	require.Equal(t, []string{
 		"rook-clusterset: ConfigMap rook-ceph/rook-ceph-mon-endpoints was edited by hand; the mon addresses were " +
-			"restored: e=10.0.0.6:6789 was replaced. To restore the list of an earlier cluster, first remove the " +
-			"label rook-clusterset.io/enabled from the namespace",
+			"restored: e=10.0.0.6:6789 was replaced. To restore the list of an earlier cluster, first label the " +
+			"namespace with rook-clusterset.io/enabled=false",
 	}, response.Warnings)
 	require.Equal(t, "e=242.0.0.5:6789", patchedObject[corev1.ConfigMap](t, req, response).Data[rook.EndpointsDataKey])
 	require.False(t, w.rookMemory.Stale(), "a manual edit does not change the stored memory of Rook")

@@ -139,7 +139,7 @@ func (in Input) correct(entries []monEntry) Decision {
 		if in.ByHand && len(wrong) > 0 {
 			d.Message = reason.Shorten(Format(wrong), reason.MaxDetail) +
 				" was replaced. To restore the list of an earlier cluster, " +
-				"first set the label " + v1alpha1.EnabledLabel + " of the namespace to false"
+				"first label the namespace with " + v1alpha1.EnabledLabel + "=false"
 		}
 	}
 	if len(malformed) > 0 {
