@@ -124,6 +124,8 @@ func (g *gitOpsPart) rebindHidden(ctx context.Context, pt rig.Point) {
 	require.Contains(pt, west.volumes(), own)
 	waitUntilProtected(t, "-n hidden")
 	inWest.waitFor("absent(" + alert + ")")
+	pt.Notef("%s", t.Run("kubectl rook-clusterset volume prune east west -n hidden --all --yes"))
+	require.Equal(pt, []string{east.volume()}, west.volumes())
 
 	// After a forced failover, the PVC is replaced before the application has started.
 	t.Run("kubectl rook-clusterset volume protect east west -n hidden data")

@@ -343,6 +343,7 @@ func TestSuccessorOfAPromotedVolumeIsProtected(t *testing.T) {
 				a.settle()
 				a.settle()
 				require.Equal(t, Protected, a.ofWest.status("a").State)
+				require.Contains(t, encode(w.statuses()), "its earlier volume, PersistentVolume "+volumeNamed("a").Name)
 				require.Equal(t, volumeNamed("second").Name, get(w.east, claimNamed("a")).Spec.VolumeName)
 			})
 		})

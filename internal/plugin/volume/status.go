@@ -210,7 +210,11 @@ func (e *exam) conclude() Status {
 	}
 	switch s.Released = e.release; {
 	case e.release == nil || e.checkNotHidden() != nil:
-	case e.original().IsUnused() && !e.hasSuccessor():
+	case e.hasSuccessor():
+		// Several volumes have this name, and the user must not take another one for the released one.
+		s.addWarning("its earlier volume, PersistentVolume %s, is released, because %s. A failover leaves that "+
+			"volume behind, and volume prune deletes it", e.original().PV.Name, e.describeDeletion())
+	case e.original().IsUnused():
 		s.addWarning("%s, before a pod was seen using it there. A new PVC would get an empty volume. To get the data "+
 			"back, run volume rebind for this PVC in %s", e.describeRelease(), e.original().cluster.Name)
 	default:
