@@ -63,7 +63,7 @@ linters:
           list-mode: lax
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset/resolver/mcs, desc: use resolver.Provider}
-            - {pkg: github.com/rook-clusterset/rook-clusterset/resolver/loadbalancer, desc: use resolver.Provider}
+            - {pkg: github.com/rook-clusterset/rook-clusterset/resolver/iprange, desc: use resolver.Provider}
             - {pkg: sigs.k8s.io/mcs-api, desc: only resolver/mcs knows the Multi-Cluster Services API}
             - {pkg: golang.org/x/net/dns, desc: only resolver/mcs asks DNS for an address}
             - {pkg: github.com/rook-clusterset/rook-clusterset/internal/fixture, desc: fixture is for tests}
@@ -124,8 +124,8 @@ linters:
             - github.com/rook-clusterset/rook-clusterset/internal/cilium$
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "a provider neither stores nor admits"}
-        loadbalancer:
-          files: ["**/resolver/loadbalancer/*.go", "**/internal/services/*.go", "!$test"]
+        range:
+          files: ["**/resolver/iprange/*.go", "**/internal/services/*.go", "!$test"]
           list-mode: lax
           allow:
             - github.com/rook-clusterset/rook-clusterset/api/

@@ -204,13 +204,13 @@ PROOF = ROOK_CLUSTERSET_PROOF=1 ROOK_CLUSTERSET_IMAGE=$(CURDIR)/bin/rook-cluster
 NODE_CONTROLS := TestCleanUpAfterACrash|TestPodsOfAllKindsOfNodesReachEachOther
 GUEST_PACKAGES := qemu-system-x86 e2fsprogs xz-utils
 
-E2E_TARGETS := e2e e2e-controls e2e-load-balancer e2e-move-faults e2e-rook e2e-prepare
+E2E_TARGETS := e2e e2e-controls e2e-range e2e-move-faults e2e-rook e2e-prepare
 .PHONY: $(E2E_TARGETS)
 $(E2E_TARGETS): export PATH := $(PATH):/usr/sbin:/sbin
 
 e2e: e2e-prepare ## Test two real clusters with overlapping networks and real Ceph (root, Debian 12)
 ifeq ($(POINTS),)
-	$(PROOF) -skip '^(TestLoadBalancer|TestMoveFaults|TestControls|$(NODE_CONTROLS))$$' ./e2e/support/node ./e2e/proof
+	$(PROOF) -skip '^(TestRange|TestMoveFaults|TestControls|$(NODE_CONTROLS))$$' ./e2e/support/node ./e2e/proof
 	$(PROOF) -parallel 8 ./e2e/movemon
 	@e2e/proof/cephfs.sh
 else
@@ -221,8 +221,8 @@ e2e-controls: e2e-prepare ## Test what e2e assumes about Ceph and about its own 
 	@e2e/support/assets/debian.sh $(GUEST_PACKAGES)
 	$(PROOF) -run '^($(NODE_CONTROLS)|TestControls)$$' ./e2e/support/node ./e2e/proof
 
-e2e-load-balancer: e2e-prepare ## Test the same with the provider loadbalancer, without Submariner
-	$(PROOF) -run '^TestLoadBalancer$$' ./e2e/proof
+e2e-range: e2e-prepare ## Test the same with the range provider, without Submariner
+	$(PROOF) -run '^TestRange$$' ./e2e/proof
 
 e2e-move-faults: e2e-prepare ## Test faults while mons move in place, with real Ceph
 	$(PROOF) -run '^TestMoveFaults$$' ./e2e/proof

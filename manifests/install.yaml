@@ -169,7 +169,7 @@ spec:
                 type: integer
               cidr:
                 description: |-
-                  CIDR is the range that the provider loadbalancer uses. It differs from the annotation of the namespace if that
+                  CIDR is the range that the range provider uses. It differs from the annotation of the namespace if that
                   has changed while daemons advertise addresses of this range.
                 type: string
               conditions:
@@ -391,7 +391,7 @@ spec:
                 format: int64
                 type: integer
               provider:
-                description: 'Provider is where the global IPs come from: mcs or loadbalancer.'
+                description: 'Provider is where the global IPs come from: mcs or range.'
                 type: string
               rejected:
                 additionalProperties:
@@ -2053,7 +2053,7 @@ spec:
         (has(object.spec.loadBalancerIP) ? [string(object.spec.loadBalancerIP)] : []) +
         (request.?subResource.orValue('') != 'status' ? [] :
         object.?status.?loadBalancer.?ingress.orValue([]).map(i, string(i.?ip.orValue(''))))
-    - name: inLoadBalancerRanges
+    - name: inAllowedRanges
       expression: "false"
     - name: inFallbackRanges
       expression: "false"
@@ -2068,10 +2068,10 @@ spec:
         object.spec.?loadBalancerClass.orValue('') == 'rook-clusterset.io/routed'
       reason: Forbidden
       message: rook-clusterset may only ask the load balancer of the cluster for an address in the delegated mode
-    - expression: size(variables.addresses) == 0 || variables.inLoadBalancerRanges || variables.inFallbackRanges
+    - expression: size(variables.addresses) == 0 || variables.inAllowedRanges || variables.inFallbackRanges
       reason: Forbidden
       message: >-
-        rook-clusterset may only serve addresses in the ranges that its installation allows. Add the range to the value loadBalancer.cidrs
+        rook-clusterset may only serve addresses in the ranges that its installation allows. Add the range to the value range.cidrs
         or fallback.cidrs of the chart, or to the kustomize component load-balancer or fallback
 ---
 apiVersion: admissionregistration.k8s.io/v1

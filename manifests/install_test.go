@@ -52,7 +52,7 @@ configMapGenerator:
   - {name: rook-clusterset-load-balancer, literals: ["cidrs=10.200.0.0/16,fd00:200::/48"]}
   - {name: rook-clusterset-fallback, literals: [cidrs=242.0.0.0/16]}`,
 			[]string{
-				"- --load-balancer-cidr=10.200.0.0/16,fd00:200::/48\n", "'10.200.0.0/16,fd00:200::/48'",
+				"- --range-cidr=10.200.0.0/16,fd00:200::/48\n", "'10.200.0.0/16,fd00:200::/48'",
 				"- --fallback-cidr=242.0.0.0/16\n", "'242.0.0.0/16'",
 			},
 		},

@@ -19,7 +19,7 @@ var Agent []byte
 //go:embed keep-addresses.yaml
 var KeepAddresses []byte
 
-// LoadBalancer is the kustomize component that enables the provider loadbalancer in the routed mode.
+// LoadBalancer is the kustomize component that enables the range provider in the routed mode.
 //
 //go:embed load-balancer/kustomization.yaml
 var LoadBalancer []byte

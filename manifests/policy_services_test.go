@@ -132,19 +132,19 @@ func TestPolicyLimitsTheAddressesOfOurServices(t *testing.T) {
 	allowStatus(t, admin)
 	t.Cleanup(func() { enforce(context.WithoutCancel(t.Context()), t, manager, admin, install.Settings{}) })
 	const routed, routedIPv6, global, foreign = "10.200.1.1", "fd00:200::1", "242.0.0.1", "192.0.2.1"
-	ranges := install.LoadBalancer{CIDRs: []string{"10.200.0.0/16", "fd00:200::/48"}}
+	ranges := install.Range{CIDRs: []string{"10.200.0.0/16", "fd00:200::/48"}}
 	fallback := install.Fallback{CIDRs: []string{"242.0.0.0/16"}}
 	labelled := clusterIPService(foreign)
 	labelled.Labels = v1alpha1.ManagedLabels()
 	for name, s := range map[string]struct {
 		settings install.Settings
-		// These are the denials of an address in the ranges of loadBalancer, and in those of fallback.
+		// These are the denials of an address in the range provider's ranges, and in the fallback ranges.
 		ofRouted, ofGlobal string
 	}{
-		"no ranges":    {install.Settings{}, outside, outside},
-		"loadBalancer": {install.Settings{LoadBalancer: ranges}, allowed, outside},
-		"fallback":     {install.Settings{Fallback: fallback}, outside, allowed},
-		"both":         {install.Settings{LoadBalancer: ranges, Fallback: fallback}, allowed, allowed},
+		"no ranges": {install.Settings{}, outside, outside},
+		"range":     {install.Settings{Range: ranges}, allowed, outside},
+		"fallback":  {install.Settings{Fallback: fallback}, outside, allowed},
+		"both":      {install.Settings{Range: ranges, Fallback: fallback}, allowed, allowed},
 	} {
 		t.Run(name, func(t *testing.T) {
 			enforce(t.Context(), t, manager, admin, s.settings)
@@ -191,7 +191,7 @@ func TestOnlyTheDelegatedModeAsksTheLoadBalancerOfTheCluster(t *testing.T) {
 	for mode, denial := range map[string]string{"routed": "only ask the load balancer", "delegated": allowed} {
 		t.Run(mode, func(t *testing.T) {
 			enforce(t.Context(), t, manager, admin, install.Settings{
-				LoadBalancer: install.LoadBalancer{CIDRs: []string{"10.200.0.0/16"}, Mode: mode},
+				Range: install.Range{CIDRs: []string{"10.200.0.0/16"}, Mode: mode},
 			})
 			manifests.RequireDenial(t, create(withoutClass)(t, manager, admin), denial)
 		})

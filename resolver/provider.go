@@ -1,7 +1,7 @@
 // Package resolver finds the global IP of a Ceph daemon, which is the address at which other Kubernetes clusters reach
 // the daemon's Service.
 //
-// A Provider requests, looks up and releases these addresses. The subpackages mcs and loadbalancer implement it. The
+// A Provider requests, looks up and releases these addresses. The subpackages mcs and range implement it. The
 // Resolver selects the Provider for a namespace, and Resolve looks up an address with the safety checks that apply to
 // every provider.
 package resolver

@@ -47,8 +47,8 @@ body:
       options:
         - Submariner with Globalnet
         - Another implementation of the MCS API
-        - loadbalancer, routed
-        - loadbalancer, delegated
+        - range, routed
+        - range, delegated
         - I do not know
     validations:
       required: true

@@ -21,7 +21,7 @@ type Setting struct {
 // The settings that advice can name.
 var (
 	Namespaces     = Setting{"namespaces", "the Rook namespaces in your kustomization"}
-	AllowedRanges  = Setting{"loadBalancer.cidrs", "the ranges of the load-balancer kustomize component"}
+	AllowedRanges  = Setting{"range.cidrs", "the ranges of the load-balancer kustomize component"}
 	FallbackRanges = Setting{"fallback.cidrs", "the ranges of the fallback kustomize component"}
 	GlobalRange    = Setting{"flags.global-cidr", "the --global-cidr flag of the rook-clusterset Deployment"}
 	ClusterID      = Setting{"flags.cluster-id", "the --cluster-id flag of the rook-clusterset Deployment"}

@@ -121,7 +121,7 @@ var (
 	VersionTooOld = define("version_too_old", Warning, 0,
 		"belongs to a CephCluster whose Rook or Ceph version is too old")
 	NoServiceExportKind = define("no_service_export_kind", Warning, 0,
-		"can't get global IPs, because its namespace doesn't use the loadbalancer provider, and the ServiceExport "+
+		"can't get global IPs, because its namespace doesn't use the range provider, and the ServiceExport "+
 			"kind (multicluster.x-k8s.io) isn't installed")
 	SettingInvalid = define("setting_invalid", State|Warning|NoAllocation, 0,
 		"is blocked by an invalid setting on its namespace")

@@ -104,7 +104,7 @@ var remedies = map[Code]remedy{
 	},
 	RangeFull: {
 		Unhealthy, "If the daemon is an OSD, widen the range (" +
-			advice.Docs + "set-up/load-balancer.md#grow-the-range).",
+			advice.Docs + "set-up/range.md#grow-the-range).",
 	},
 	LoadBalancerPending: {
 		InProgress,
@@ -112,7 +112,7 @@ var remedies = map[Code]remedy{
 	},
 	LoadBalancerUnsuitable: {
 		Unhealthy, "Check your load balancer's annotations and address pool (" +
-			advice.Docs + "set-up/load-balancer.md#delegated). If it can't assign the requested address, " +
+			advice.Docs + "set-up/range.md#delegated). If it can't assign the requested address, " +
 			"use routed mode.",
 	},
 	ServedByFallback: {Unhealthy, "Repair Submariner or kube-proxy (" + advice.Docs + "set-up/fallback.md)."},
@@ -165,8 +165,8 @@ var remedies = map[Code]remedy{
 	ExternalCluster: {class: Healthy},
 	VersionTooOld:   {Unhealthy, "Upgrade to Rook 1.18.9 and Ceph 17.2.6 or later."},
 	NoServiceExportKind: {
-		Unhealthy, "For the loadbalancer provider, annotate namespace NAMESPACE with a range " +
-			"(" + advice.Docs + "set-up/load-balancer.md#enable-it). For the mcs provider, install Submariner.",
+		Unhealthy, "For the range provider, annotate namespace NAMESPACE with a range " +
+			"(" + advice.Docs + "set-up/range.md#enable-it). For the mcs provider, install Submariner.",
 	},
 	SettingInvalid: {
 		Unhealthy, "Correct the label or annotation. The migration won't start another step until you do.",

@@ -53,9 +53,9 @@ type CephClusterAddressesStatus struct {
 	NamespaceUID types.UID `json:"namespaceUID,omitempty"`
 	// ObjectUID is the UID of this object. A status with another UID is ignored too.
 	ObjectUID types.UID `json:"objectUID,omitempty"`
-	// Provider is where the global IPs come from: mcs or loadbalancer.
+	// Provider is where the global IPs come from: mcs or range.
 	Provider string `json:"provider,omitempty"`
-	// CIDR is the range that the provider loadbalancer uses. It differs from the annotation of the namespace if that
+	// CIDR is the range that the range provider uses. It differs from the annotation of the namespace if that
 	// has changed while daemons advertise addresses of this range.
 	CIDR string `json:"cidr,omitempty"`
 	// Total is the number of daemons, without those that were removed, and without mgrs and MDS daemons on the host

@@ -1,7 +1,7 @@
 package v1alpha1
 
 // The settings that admins make on a Namespace. docs/reference/commands.md has their values and meanings. A Service of
-// the provider loadbalancer also records its range in CIDRAnnotation.
+// the range provider also records its range in CIDRAnnotation.
 const (
 	EnabledLabel                 = "rook-clusterset.io/enabled"
 	CephFSLabel                  = "rook-clusterset.io/cephfs"

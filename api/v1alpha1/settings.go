@@ -30,8 +30,8 @@ type ManagerSettings struct {
 	MigrateSpread       metav1.Duration `json:"migrateSpread"`
 	ConnectToDaemons    bool            `json:"connectToDaemons"`
 
-	LoadBalancerCIDRs         []string `json:"loadBalancerCIDRs,omitempty"`
-	LoadBalancerMode          string   `json:"loadBalancerMode"`
+	RangeCIDRs                []string `json:"rangeCIDRs,omitempty"`
+	RangeMode                 string   `json:"rangeMode"`
 	LoadBalancerClass         string   `json:"loadBalancerClass,omitempty"`
 	LoadBalancerAnnotations   []string `json:"loadBalancerAnnotations,omitempty"`
 	LoadBalancerTrafficPolicy string   `json:"loadBalancerTrafficPolicy"`
@@ -41,11 +41,11 @@ type ManagerSettings struct {
 
 // The providers of global IPs.
 const (
-	ProviderMCS          = "mcs"
-	ProviderLoadBalancer = "loadbalancer"
+	ProviderMCS   = "mcs"
+	ProviderRange = "range"
 )
 
-// The values of LoadBalancerMode.
+// The values of RangeMode.
 const (
 	// ModeRouted means that the leader writes the status of the LoadBalancer Services.
 	ModeRouted = "routed"

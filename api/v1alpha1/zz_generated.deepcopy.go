@@ -229,8 +229,8 @@ func (in *ManagerSettings) DeepCopyInto(out *ManagerSettings) {
 	out.MigrateSettle = in.MigrateSettle
 	out.MigrateSlack = in.MigrateSlack
 	out.MigrateSpread = in.MigrateSpread
-	if in.LoadBalancerCIDRs != nil {
-		in, out := &in.LoadBalancerCIDRs, &out.LoadBalancerCIDRs
+	if in.RangeCIDRs != nil {
+		in, out := &in.RangeCIDRs, &out.RangeCIDRs
 		*out = make([]string, len(*in))
 		copy(*out, *in)
 	}

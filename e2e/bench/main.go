@@ -73,7 +73,7 @@ func (b *bench) withSharedWorld(
 			options := world.Options{MCS: &mcsstandin.Options{}}
 			options.Settings.Namespaces = slices.Concat(
 				[]string{"hold"}, measure.Numbered("nodes", 2), measure.Numbered("requests", 2))
-			options.Settings.LoadBalancer.CIDRs = []string{routedRange}
+			options.Settings.Range.CIDRs = []string{routedRange}
 			if b.world, err = world.StartWith(ctx, options); err != nil {
 				return err
 			}

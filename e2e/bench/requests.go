@@ -16,7 +16,7 @@ import (
 // perRound is the number of OSDs in each setup.
 const perRound = 20
 
-// routedRange is the range of the namespace with the provider loadbalancer.
+// routedRange is the range of the namespace with the range provider.
 const routedRange = "10.200.1.0/24"
 
 // setup is a namespace with one kind of admission.
@@ -41,7 +41,7 @@ func measureRequests(ctx context.Context, w *world.World, s sizes, r *measure.Re
 	setups := []*setup{
 		{name: "rook-clusterset, provider mcs", labels: measure.Enabled(), advertises: true},
 		{
-			name: "rook-clusterset, provider loadbalancer", labels: measure.Enabled(), advertises: true,
+			name: "rook-clusterset, provider range", labels: measure.Enabled(), advertises: true,
 			annotations: map[string]string{measure.RangeAnnotation: routedRange},
 		},
 		idle, none,

@@ -42,9 +42,9 @@ func startSite(ctx context.Context, isPlayground bool) (*site, error) {
 	w, err := world.StartWith(ctx, world.Options{
 		MCS: &mcsstandin.Options{AllocationDelay: time.Second, FreshAddresses: true},
 		Settings: install.Settings{
-			Namespaces:   []string{existingNamespace, newNamespace},
-			Fallback:     install.Fallback{CIDRs: []string{"242.0.0.0/16"}},
-			LoadBalancer: install.LoadBalancer{CIDRs: []string{"10.200.0.0/16"}},
+			Namespaces: []string{existingNamespace, newNamespace},
+			Fallback:   install.Fallback{CIDRs: []string{"242.0.0.0/16"}},
+			Range:      install.Range{CIDRs: []string{"10.200.0.0/16"}},
 		},
 		Args: managerFlags,
 

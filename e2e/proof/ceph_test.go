@@ -29,7 +29,7 @@ type clusterOptions struct {
 	name, namespace string
 	// enabled sets the namespace label of rook-clusterset.
 	enabled bool
-	// cidr is the range of the namespace. It selects the provider loadbalancer.
+	// cidr is the range of the namespace. It selects the range provider.
 	cidr string
 	// monTimeout is the time after which Rook replaces a mon. If it is set, Rook checks Ceph every few seconds.
 	monTimeout time.Duration

@@ -132,7 +132,7 @@ func (p *part) installRook(ctx context.Context, pt rig.Point, clusters ...*rig.C
 	}
 }
 
-// installProduct installs cert-manager, and then rook-clusterset with the provider loadbalancer and the flags. The
+// installProduct installs cert-manager, and then rook-clusterset with the range provider and the flags. The
 // namespace of Rook gets its range, but is not enabled.
 func installProduct(ctx context.Context, pt rig.Point, c *rig.Cluster, flags ...string) {
 	require.NoError(pt, c.InstallWith(ctx, rig.RoutedSettings, flags...))

@@ -36,7 +36,7 @@ var serial atomic.Int32
 type cluster struct {
 	*world.Cluster
 	t *testing.T
-	// cidr is the range of a namespace with the provider loadbalancer. It is not valid with the provider MCS.
+	// cidr is the range of a namespace with the range provider. It is not valid with the provider MCS.
 	cidr netip.Prefix
 }
 

@@ -18,7 +18,7 @@ const metalLBClass = "metallb.io/metallb"
 
 // delegatedOptions install no CRDs of the MCS API.
 func delegatedOptions() world.Options {
-	return world.Options{Settings: install.Settings{LoadBalancer: install.LoadBalancer{
+	return world.Options{Settings: install.Settings{Range: install.Range{
 		CIDRs: []string{"10.200.0.0/16"}, Mode: "delegated", Class: metalLBClass, ExternalTrafficPolicy: "Local",
 		Annotations: map[string]string{metallbstandin.RequestAnnotation: "{ip}"},
 	}}}

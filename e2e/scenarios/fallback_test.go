@@ -19,8 +19,8 @@ const causeAnnotation = "rook-clusterset.io/cause"
 // fallbackOptions enable both providers. As in Globalnet, a released address is the next one that is allocated.
 func fallbackOptions() world.Options {
 	return world.Options{MCS: &mcsstandin.Options{Release: submarinerRelease()}, Settings: install.Settings{
-		LoadBalancer: install.LoadBalancer{CIDRs: []string{"10.200.0.0/16"}},
-		Fallback:     install.Fallback{CIDRs: []string{globalRange.String()}},
+		Range:    install.Range{CIDRs: []string{"10.200.0.0/16"}},
+		Fallback: install.Fallback{CIDRs: []string{globalRange.String()}},
 	}}
 }
 

@@ -73,7 +73,7 @@ func TestInstallation(t *testing.T) {
 		}
 		u.runPages("ranges")
 		require.Equal(t, []string{
-			"manager", "--rook-namespaces=rook-ceph", "--load-balancer-cidr=10.200.0.0/16",
+			"manager", "--rook-namespaces=rook-ceph", "--range-cidr=10.200.0.0/16",
 			"--fallback-cidr=242.0.0.0/16",
 		}, u.manager().Spec.Template.Spec.Containers[0].Args)
 	})
@@ -149,7 +149,7 @@ func (u user) keepsRangesInUse(t *testing.T) {
 		{"a wider IPv6 range", "fd00:1::100/120", `"fd00:1::/64"`, false},
 	} {
 		u.run("kubectl annotate namespace other --overwrite rook-clusterset.io/cidr=" + c.inUse)
-		said := u.run(dryRun + "--set-json 'loadBalancer.cidrs=[" + c.allowed + "]' 2>&1 || true")
+		said := u.run(dryRun + "--set-json 'range.cidrs=[" + c.allowed + "]' 2>&1 || true")
 		if c.isRefused {
 			require.Contains(t, said, "namespace other is enabled and has the range "+c.inUse, c.name)
 		} else {

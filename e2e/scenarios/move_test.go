@@ -79,8 +79,8 @@ func monsMoveThereAndBack(t *testing.T) {
 	c.step("to the global IPs of MCS", toGlobalIPs)
 	c.step("back from MCS", back)
 	c.setRange("10.200.1.0/24")
-	c.step("to the global IPs of the provider loadbalancer", toGlobalIPs)
-	c.step("back from the provider loadbalancer", back)
+	c.step("to the global IPs of the range provider", toGlobalIPs)
+	c.step("back from the range provider", back)
 }
 
 // createClusterForMoves creates a cluster with three mons, two mgrs and one OSD.

@@ -26,7 +26,7 @@ import (
 // routedOptions install no CRDs of the MCS API. The allowed ranges contain the networks of the cluster, so that a
 // namespace can overlap them.
 func routedOptions() world.Options {
-	return world.Options{Settings: install.Settings{LoadBalancer: install.LoadBalancer{
+	return world.Options{Settings: install.Settings{Range: install.Range{
 		CIDRs: []string{"10.0.0.0/8", "192.168.0.0/16", "fd00:200::/32"}, PodCIDRs: []string{"10.244.0.0/16"},
 	}}}
 }
@@ -122,7 +122,7 @@ func (c *cluster) commandsShow(t *testing.T, want map[string]string) {
 
 	stored := c.addresses()
 	require.Equal(t, want, stored.Daemons)
-	require.Equal(t, "loadbalancer", stored.Provider)
+	require.Equal(t, "range", stored.Provider)
 	require.Equal(t, c.cidr.String(), stored.CIDR)
 
 	require.Regexp(t, `Addresses: In the range `+c.cidr.String()+`, the cluster needs 4 of the 10 `, c.plan())

@@ -178,7 +178,7 @@ func (s *stage) nextNamespace(t *testing.T) string {
 	return fmt.Sprint("rook-", number)
 }
 
-// supportsRanges returns whether the API server is recent enough for the provider loadbalancer and fallback Services.
+// supportsRanges returns whether the API server is recent enough for the range provider and fallback Services.
 var supportsRanges = sync.OnceValues(func() (bool, error) {
 	program, err := assets.Program(context.Background(), "kube-apiserver")
 	if err != nil {

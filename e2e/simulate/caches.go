@@ -72,7 +72,7 @@ func newCacheRules() (*cacheRules, error) {
 func (c *cacheRules) of(p provider) []*rule {
 	var rules []*rule
 	for _, gk := range cachedKinds {
-		if _, isOfMCS := served[gk]; !p.isLoadBalancer() || !isOfMCS || !servedWithoutMCS[gk].Empty() {
+		if _, isOfMCS := served[gk]; !p.usesRange() || !isOfMCS || !servedWithoutMCS[gk].Empty() {
 			rules = append(rules, c.main[gk])
 		}
 	}

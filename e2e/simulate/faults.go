@@ -62,7 +62,7 @@ func faultsOf(p provider) []faultAction {
 	case providerFallback:
 		return slices.Concat(faultActions, fallbackFaults)
 	}
-	return slices.DeleteFunc(slices.Concat(faultActions, loadBalancerFaults), func(f faultAction) bool {
+	return slices.DeleteFunc(slices.Concat(faultActions, rangeFaults), func(f faultAction) bool {
 		return slices.Contains(submarinerFaults, f.name)
 	})
 }

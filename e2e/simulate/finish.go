@@ -42,7 +42,7 @@ func (w *world) finish(ctx context.Context) {
 	w.metalLB.down, w.metalLB.noPool = 0, 0
 	w.awaitHealth(ctx)
 	for _, c := range w.clusters {
-		if w.provider.isLoadBalancer() && w.violation == "" {
+		if w.provider.usesRange() && w.violation == "" {
 			w.migrate(ctx, c)
 		}
 	}
@@ -52,7 +52,7 @@ func (w *world) finish(ctx context.Context) {
 func (w *world) awaitHealth(ctx context.Context) {
 	var problems []string
 	for round := range finalRounds {
-		if w.provider.isLoadBalancer() {
+		if w.provider.usesRange() {
 			w.repairRanges(ctx)
 			w.deleteReplacedMons(ctx)
 		}
@@ -134,7 +134,7 @@ func (w *world) problemsOf(ctx context.Context, c *simulatedCluster) []string {
 	w.noError(err)
 	var problems []string
 	switch {
-	case w.provider.isLoadBalancer():
+	case w.provider.usesRange():
 		problems = append(w.serviceProblems(c), w.rangeProblems(c)...)
 	case w.provider == providerFallback:
 		problems = w.fallbackProblems(c)
@@ -185,7 +185,7 @@ func (w *world) rangeProblems(c *simulatedCluster) []string {
 		return []string{c.namespace + " has no CephClusterAddresses"}
 	}
 	status := productstore.Decode(stored.(*unstructured.Unstructured)).Status
-	if status.Provider != v1alpha1.ProviderLoadBalancer || status.CIDR != w.rightCIDR(c) {
+	if status.Provider != v1alpha1.ProviderRange || status.CIDR != w.rightCIDR(c) {
 		return []string{"the status of " + c.namespace + " has " + status.Provider + " " + status.CIDR}
 	}
 	ready := meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionReady)
@@ -208,7 +208,7 @@ func (w *world) leftoverExport(c *simulatedCluster, facts inventory.Daemon) []st
 func (w *world) misroutedMons(c *simulatedCluster) (problems []string) {
 	for _, key := range w.running.keys(c.namespace) {
 		for _, other := range w.othersAt(key, w.mcs.allocated[key]) {
-			if isMon(key) && isMon(other) && !w.provider.isLoadBalancer() {
+			if isMon(key) && isMon(other) && !w.provider.usesRange() {
 				problems = append(problems, fmt.Sprintf("the address of %s leads to %s", other, key))
 			}
 		}
@@ -272,7 +272,7 @@ func (w *world) hasReportedDriftAt(c *simulatedCluster, address netip.Addr) bool
 // isExpected reports whether a daemon is healthy, or has a problem that only an admin can fix.
 func (w *world) isExpected(facts inventory.Daemon, state reason.Reason) bool {
 	key := types.NamespacedName{Namespace: facts.Daemon.Namespace, Name: facts.Daemon.Name()}
-	if w.provider.isLoadBalancer() {
+	if w.provider.usesRange() {
 		if isInRange(w.running.at[key]) {
 			return state.Code == reason.OK
 		}

@@ -87,12 +87,12 @@ var guards = []guard{
 		bypass: "if wanted.Advertised.IsValid() { p.recordRefusal(wanted, p.in.resolution.refusal); return }",
 	},
 	{
-		name: "a new mon does not get an advertised address", seed: 4, provider: "loadbalancer",
+		name: "a new mon does not get an advertised address", seed: 4, provider: "range",
 		often:  "Services and status lost,mon replaced",
 		marker: "advertised-address-is-taken", bypass: "return isRequested",
 	},
 	{
-		name: "a namespace does not get the addresses that another one advertises", seed: 82, provider: "loadbalancer",
+		name: "a namespace does not get the addresses that another one advertises", seed: 82, provider: "range",
 		often:  "range changed,Services and status lost,range removed",
 		marker: "address-of-other-namespace", bypass: "d.advertised = netip.Addr{}",
 	},

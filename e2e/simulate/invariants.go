@@ -95,7 +95,7 @@ func (w *world) observeWrite(ctx context.Context, before, after client.Object) {
 			w.checkNoRestart(ctx, before.(*appsv1.Deployment), after.(*appsv1.Deployment))
 		}
 		w.observeDaemon(key, after)
-	case gk == serviceKind && isLoadBalancer(some) && w.provider.isLoadBalancer():
+	case gk == serviceKind && isLoadBalancer(some) && w.provider.usesRange():
 		w.observeLoadBalancer(ctx, before, after)
 	case gk == serviceKind && isLoadBalancer(some):
 		w.observeFallback(ctx, before, after)
@@ -153,7 +153,7 @@ func (w *world) observeDaemon(key types.NamespacedName, after client.Object) {
 	case address != current:
 		w.logf("%s moves from %s to %s", key, current, address)
 		w.running.at[key] = address
-		if w.provider.isLoadBalancer() {
+		if w.provider.usesRange() {
 			w.checkTaken(key, address)
 		}
 		w.checkAlone(key, address)
@@ -169,7 +169,7 @@ func addressOf(d *appsv1.Deployment) netip.Addr {
 func (w *world) checkCreated(key types.NamespacedName, address netip.Addr) {
 	w.running.at[key] = address
 	w.logf("%s was created at %s", key, address)
-	if w.provider.isLoadBalancer() {
+	if w.provider.usesRange() {
 		w.checkTaken(key, address)
 	} else {
 		w.checkAllocated(key, address)

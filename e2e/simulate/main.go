@@ -20,7 +20,7 @@ func main() {
 	often := flag.String("often", "",
 		"names of faults that happen more often, separated by commas; this changes the run of each seed")
 	providers := flag.String("provider", "all",
-		"all, mcs, fallback, loadbalancer, routed or delegated; this changes the run of each seed")
+		"all, mcs, fallback, range, routed or delegated; this changes the run of each seed")
 	moves := flag.Bool("moves", false, "run the migration with the method in-place, and its faults")
 	workers := flag.Int("workers", runtime.NumCPU(), "number of parallel runs")
 	maxFailures := flag.Int("max-failures", 5, "stop after this number of failed runs")

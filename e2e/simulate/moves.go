@@ -122,7 +122,7 @@ func (w *world) startMoves(ctx context.Context) error {
 	}
 	m.installPolicy(true)
 	m.stepOfNodes()
-	if w.provider.isLoadBalancer() {
+	if w.provider.usesRange() {
 		w.restoreRanges(ctx)
 	}
 	w.replicas = []*replica{newReplica(w, "one"), newReplica(w, "two")}
@@ -158,7 +158,7 @@ func (m *moveRun) run(ctx context.Context) {
 	}
 	if m.label(v1alpha1.EnabledLabel) == "" {
 		m.setLabel(ctx, v1alpha1.EnabledLabel, "true")
-	} else if m.provider.isLoadBalancer() || m.subject != ofMons || m.rng.IntN(2) == 0 {
+	} else if m.provider.usesRange() || m.subject != ofMons || m.rng.IntN(2) == 0 {
 		m.setLabel(ctx, v1alpha1.RollbackLabel, "true")
 	} else {
 		m.drift(ctx)

@@ -90,7 +90,7 @@ func moveFaultsOf(p provider) []faultAction {
 	actions := slices.Concat(faultsOfMoves, slices.DeleteFunc(slices.Clone(faultActions), func(f faultAction) bool {
 		return !slices.Contains(sharedWithMoves, f.name)
 	}))
-	if p.isLoadBalancer() {
+	if p.usesRange() {
 		return actions
 	}
 	return append(actions, driftFaults...)

@@ -93,7 +93,7 @@ func (m *moveRun) problem(step v1alpha1.MigrationStatus) string {
 	}
 	for _, id := range m.monIDs() {
 		at := monmap[id]
-		hasDrifted := !rollsBack && !m.provider.isLoadBalancer() && at != m.mcs.allocated[monKey(id)]
+		hasDrifted := !rollsBack && !m.provider.usesRange() && at != m.mcs.allocated[monKey(id)]
 		remains := rollsBack != (at == m.clusterIPOf(id)) || hasDrifted
 		if remains && migrates || m.monAt(at) != id || listed[id] != at.String() {
 			return fmt.Sprintf("mon %s is at %s, and listed at %s", id, at, listed[id])

@@ -163,7 +163,7 @@ func (m *moveRun) checkMoveBegins(id string, to netip.Addr) {
 // checkEnded checks that a mon answers where it has moved to, when its MonMove is deleted. A mon that has
 // drifted meanwhile needs another move.
 func (m *moveRun) checkEnded(ended move) {
-	isOfGlobalnet := !m.provider.isLoadBalancer() && ended.to != m.clusterIPOf(ended.mon)
+	isOfGlobalnet := !m.provider.usesRange() && ended.to != m.clusterIPOf(ended.mon)
 	if isOfGlobalnet && ended.to != m.mcs.allocated[monKey(ended.mon)] {
 		return
 	}

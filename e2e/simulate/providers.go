@@ -12,12 +12,12 @@ const (
 	// providerMCS has Submariner, and providerFallback also has fallback Services.
 	providerMCS      provider = "mcs"
 	providerFallback provider = "fallback"
-	// providerRouted and providerDelegated are the modes of the provider loadbalancer. They have no CRDs of MCS.
+	// providerRouted and providerDelegated are the modes of the range provider. They have no CRDs of MCS.
 	providerRouted    provider = "routed"
 	providerDelegated provider = "delegated"
 )
 
-func (p provider) isLoadBalancer() bool { return p == providerRouted || p == providerDelegated }
+func (p provider) usesRange() bool { return p == providerRouted || p == providerDelegated }
 
 // providerSets has the values of -provider. The seeds take turns over the providers of a set.
 var providerSets = map[string][]provider{
@@ -25,11 +25,11 @@ var providerSets = map[string][]provider{
 		providerMCS, providerRouted, providerMCS, providerDelegated,
 		providerMCS, providerRouted, providerFallback, providerDelegated,
 	},
-	"mcs":          {providerMCS},
-	"fallback":     {providerFallback},
-	"loadbalancer": {providerRouted, providerDelegated},
-	"routed":       {providerRouted},
-	"delegated":    {providerDelegated},
+	"mcs":       {providerMCS},
+	"fallback":  {providerFallback},
+	"range":     {providerRouted, providerDelegated},
+	"routed":    {providerRouted},
+	"delegated": {providerDelegated},
 }
 
 // setup is what all runs of a program share. Together with a seed, it determines a run.
@@ -47,7 +47,7 @@ func newSetup(providers string, often ...string) (setup, error) {
 	if providerSets[providers] == nil {
 		return setup{}, fmt.Errorf("unknown provider %q", providers)
 	}
-	all := slices.Concat(faultActions, loadBalancerFaults, fallbackFaults, faultsOfMoves, driftFaults)
+	all := slices.Concat(faultActions, rangeFaults, fallbackFaults, faultsOfMoves, driftFaults)
 	for _, name := range often {
 		if !slices.ContainsFunc(all, func(f faultAction) bool { return f.name == name }) {
 			return setup{}, fmt.Errorf("unknown fault %q", name)

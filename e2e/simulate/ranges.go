@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	// allowedCIDR is --load-balancer-cidr of the manager, and the pool of MetalLB.
+	// allowedCIDR is --range-cidr of the manager, and the pool of MetalLB.
 	allowedCIDR    = "10.200.0.0/16"
 	cidrAnnotation = "rook-clusterset.io/cidr"
 )

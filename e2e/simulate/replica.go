@@ -16,7 +16,7 @@ import (
 	productstore "github.com/rook-clusterset/rook-clusterset/internal/store"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
-	"github.com/rook-clusterset/rook-clusterset/resolver/loadbalancer"
+	"github.com/rook-clusterset/rook-clusterset/resolver/iprange"
 	mcsprovider "github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 	"github.com/rook-clusterset/rook-clusterset/webhook"
 )
@@ -49,7 +49,7 @@ func newReplica(w *world, name string) *replica {
 	direct := live{store: w.store, down: &w.apiServerDown}
 	prepared := lagging{store: w.store, rules: w.rules.preparedOnly(), seen: r.seen}
 	kinds := served
-	if w.provider.isLoadBalancer() {
+	if w.provider.usesRange() {
 		kinds = servedWithoutMCS
 	}
 	if w.moves != nil {
@@ -58,7 +58,7 @@ func newReplica(w *world, name string) *replica {
 	clients := resolver.Clients{
 		Cached: cached, Live: direct, Writer: productWriter{world: w}, Installed: kinds, HasIndexes: true,
 	}
-	r.resolver = resolver.New(loadbalancer.New(clients, w.loadBalancerOptions()).Registration(),
+	r.resolver = resolver.New(iprange.New(clients, w.rangeOptions()).Registration(),
 		mcsprovider.New(clients, mcsprovider.Options{LookupDNS: noDNS}).Registration())
 	r.kinds = kube.Reader{Objects: cached, Installed: kinds}
 	r.store = productstore.New(
@@ -77,14 +77,14 @@ func newReplica(w *world, name string) *replica {
 	return r
 }
 
-// loadBalancerOptions returns the settings of the manager for the provider loadbalancer.
-func (w *world) loadBalancerOptions() loadbalancer.Options {
-	options := loadbalancer.Options{Now: func() time.Time { return w.now }}
-	if w.provider.isLoadBalancer() {
+// rangeOptions returns the settings of the manager for the range provider.
+func (w *world) rangeOptions() iprange.Options {
+	options := iprange.Options{Now: func() time.Time { return w.now }}
+	if w.provider.usesRange() {
 		options.Allowed = []netip.Prefix{netip.MustParsePrefix(allowedCIDR)}
 	}
 	if w.provider == providerDelegated {
-		options.Delegated = &loadbalancer.Delegated{Annotations: map[string]string{requestAnnotation: "{ip}"}}
+		options.Delegated = &iprange.Delegated{Annotations: map[string]string{requestAnnotation: "{ip}"}}
 	}
 	return options
 }

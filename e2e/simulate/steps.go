@@ -45,7 +45,7 @@ func (w *world) stepOfRook(ctx context.Context) {
 // stepOfOthers runs a step of the leader, of the allocator or of a cache.
 func (w *world) stepOfOthers(ctx context.Context) {
 	isRookWaiting := w.passing || len(w.answering) > 0
-	if w.provider.isLoadBalancer() && w.faulty && isRookWaiting && w.rng.IntN(20) == 0 {
+	if w.provider.usesRange() && w.faulty && isRookWaiting && w.rng.IntN(20) == 0 {
 		w.fault(ctx, faultsInReconcile)
 	}
 	switch n := w.rng.IntN(10); {
@@ -79,7 +79,7 @@ type allocator interface {
 }
 
 func (w *world) allocator() allocator {
-	if w.provider.isLoadBalancer() {
+	if w.provider.usesRange() {
 		return w.metalLB
 	}
 	return w.mcs
@@ -163,7 +163,7 @@ func (w *world) passWhileHeld() {
 	if pending := w.allocator().pending(); !w.faulty && len(pending) > 0 {
 		w.allocator().step(context.Background(), pending[0])
 	}
-	if !w.faulty && w.provider.isLoadBalancer() {
+	if !w.faulty && w.provider.usesRange() {
 		// Here the leader allocates.
 		w.drain(context.Background())
 	}

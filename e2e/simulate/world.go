@@ -125,7 +125,7 @@ func newWorld(ctx context.Context, seed uint64, shared setup, log *[]string) (*w
 			return nil, fmt.Errorf("set up the cluster: %w", err)
 		}
 	}
-	if w.provider.isLoadBalancer() {
+	if w.provider.usesRange() {
 		w.restoreRanges(ctx)
 		if len(w.clusters) > 1 && w.rng.IntN(2) == 0 {
 			w.clusters[1].osds = append(w.clusters[1].osds, highOSD)
@@ -144,7 +144,7 @@ func newWorld(ctx context.Context, seed uint64, shared setup, log *[]string) (*w
 			return nil, fmt.Errorf("create the CephCluster: %w", err)
 		}
 	}
-	if w.provider.isLoadBalancer() && w.rng.IntN(3) == 0 {
+	if w.provider.usesRange() && w.rng.IntN(3) == 0 {
 		return w, w.createBeforeEnabling(ctx, w.clusters[0])
 	}
 	return w, nil
@@ -152,7 +152,7 @@ func newWorld(ctx context.Context, seed uint64, shared setup, log *[]string) (*w
 
 // networkObjects returns the objects that describe the networks, and the namespaces of the operators.
 func (w *world) networkObjects() []client.Object {
-	if w.provider.isLoadBalancer() {
+	if w.provider.usesRange() {
 		node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "node"}}
 		node.Spec.PodCIDRs = []string{"10.244.0.0/16"}
 		node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}}

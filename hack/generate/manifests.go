@@ -70,7 +70,7 @@ func writeManifests(ctx context.Context) error {
 		write("manifests/agent.yaml", agentHeader+agent),
 		write("manifests/keep-addresses.yaml", header+"\n"+policy),
 		write("manifests/keep-addresses/policy.yaml", header+"\n"+policy),
-		writeComponent(ctx, helm, "load-balancer", "loadBalancer.cidrs"),
+		writeComponent(ctx, helm, "load-balancer", "range.cidrs"),
 		writeComponent(ctx, helm, "fallback", "fallback.cidrs"),
 	)
 }

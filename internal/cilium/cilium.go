@@ -18,7 +18,7 @@ import (
 const configName = "cilium-config"
 
 // Docs is the section of the documentation about Cilium.
-const Docs = advice.Docs + "set-up/load-balancer.md#cilium"
+const Docs = advice.Docs + "set-up/range.md#cilium"
 
 // Config has the settings in Cilium's ConfigMap.
 type Config struct {

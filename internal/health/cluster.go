@@ -26,7 +26,7 @@ var skipCauses = map[reason.Code]string{
 	reason.NoRights:           "rook-clusterset has no permissions in its namespace",
 	reason.SettingInvalid:     "its namespace has an invalid setting",
 	reason.RangeInvalid:       "its namespace has an invalid address range",
-	reason.NoServiceExportKind: "its namespace doesn't use the loadbalancer provider, and the ServiceExport kind " +
+	reason.NoServiceExportKind: "its namespace doesn't use the range provider, and the ServiceExport kind " +
 		"(multicluster.x-k8s.io) isn't installed",
 }
 

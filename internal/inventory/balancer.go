@@ -16,7 +16,7 @@ import (
 // The values of rook.AppLabel on the LoadBalancer Services of rook-clusterset. Rook finds its own Services by this
 // label, so they differ from Rook's.
 const (
-	// ExportApp is for the Services of the provider loadbalancer.
+	// ExportApp is for the Services of the range provider.
 	ExportApp = v1alpha1.Manager + "-export"
 	// FallbackApp is for the Services that serve an address which the MCS implementation has lost.
 	FallbackApp = v1alpha1.Manager + "-fallback"
@@ -92,14 +92,14 @@ func BalancerProblem(service *corev1.Service) *reason.Reason {
 					"balancer uses for address requests", name, requested, entry.IP)
 		case entry.IPMode != nil && *entry.IPMode == corev1.LoadBalancerIPModeProxy:
 			return reason.Errorf(reason.LoadBalancerUnsuitable,
-				"%s has ipMode Proxy; turn off the PROXY protocol, or use --load-balancer-mode=routed", name)
+				"%s has ipMode Proxy; turn off the PROXY protocol, or use --range-mode=routed", name)
 		default:
 			hasAddress = true
 		}
 	}
 	if !hasAddress {
 		return reason.Errorf(reason.LoadBalancerUnsuitable,
-			"%s requests %s but got %q; use a load balancer that reports an IP, or --load-balancer-mode=routed",
+			"%s requests %s but got %q; use a load balancer that reports an IP, or --range-mode=routed",
 			name, requested, ingress[0].Hostname)
 	}
 	return nil

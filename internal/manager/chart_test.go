@@ -16,7 +16,7 @@ var notOfTheChart = []string{
 	"namespace", "cert-dir", "webhook-port", "webhook-client-ca", "metrics-bind-address",
 	"health-probe-bind-address",
 	// These have values of their own, because the policies need them too.
-	"rook-namespaces", "load-balancer-cidr", "load-balancer-mode", "load-balancer-class", "load-balancer-annotation",
+	"rook-namespaces", "range-cidr", "range-mode", "load-balancer-class", "load-balancer-annotation",
 	"load-balancer-traffic-policy", "pod-cidr", "fallback-cidr",
 }
 

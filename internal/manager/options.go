@@ -53,7 +53,7 @@ func (o *Options) AddFlags(f *pflag.FlagSet) {
 		"also ask DNS for names without the ID of a cluster; dangerous where a peer has a Service of the same name")
 	f.StringVar(&s.SubmarinerNamespace, "submariner-namespace", s.SubmarinerNamespace,
 		"namespace of Submariner; its objects in other namespaces are ignored")
-	addLoadBalancerFlags(f, s)
+	addRangeFlags(f, s)
 	f.DurationVar(&s.Hold.Duration, "hold", s.Hold.Duration,
 		"how long the write of a new daemon waits for its global IP before it is refused; at most 25s")
 	f.IntVar(&s.MaxHeld, "max-held", s.MaxHeld, "how many writes may wait at once; a quarter of them in one namespace")
@@ -122,7 +122,7 @@ func (o *Options) validate() error {
 	if s.MigrateSpread.Duration < 0 {
 		return fmt.Errorf("--migrate-spread is %s, but it can't be negative", s.MigrateSpread.Duration)
 	}
-	if err := validateLoadBalancers(s); err != nil {
+	if err := validateRanges(s); err != nil {
 		return err
 	}
 	_, err := ParseRanges(s.GlobalCIDRs)

@@ -13,7 +13,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/services"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
-	"github.com/rook-clusterset/rook-clusterset/resolver/loadbalancer"
+	"github.com/rook-clusterset/rook-clusterset/resolver/iprange"
 	"github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 	"github.com/rook-clusterset/rook-clusterset/resolver/mcs/fallback"
 )
@@ -25,7 +25,7 @@ type RegisterFunc func(v1alpha1.ManagerSettings, resolver.Clients) resolver.Regi
 // names an implementation.
 func Providers() []RegisterFunc {
 	return []RegisterFunc{
-		loadbalancer.Register,
+		iprange.Register,
 		mcs.Register,
 	}
 }
@@ -62,10 +62,10 @@ func (o *Options) addFallback(ctx context.Context, r replica, leader ctrl.Manage
 	return nil
 }
 
-// addServedCache returns resolver.Clients.Served, or nil if the provider loadbalancer is off.
+// addServedCache returns resolver.Clients.Served, or nil if the range provider is off.
 func (o *Options) addServedCache(ctx context.Context, r replica) (client.Reader, error) {
-	if len(o.settings.LoadBalancerCIDRs) == 0 {
+	if len(o.settings.RangeCIDRs) == 0 {
 		return nil, nil
 	}
-	return addCache(ctx, r.mgr, loadbalancer.ServedOptions())
+	return addCache(ctx, r.mgr, iprange.ServedOptions())
 }

@@ -90,7 +90,7 @@ func DefaultSettings() v1alpha1.ManagerSettings {
 		MigrateSpread:       metav1.Duration{Duration: method.DefaultSettings.Spread},
 		ConnectToDaemons:    true,
 
-		LoadBalancerMode:          v1alpha1.ModeRouted,
+		RangeMode:                 v1alpha1.ModeRouted,
 		LoadBalancerTrafficPolicy: string(corev1.ServiceExternalTrafficPolicyCluster),
 	}
 }

@@ -130,7 +130,7 @@ func TestTheShellCompletesNamesFromTheClusters(t *testing.T) {
 		"disconnect west -n rook-ceph --pool":      "replicapool",
 		"peer-secret -n rook-ceph --pool":          "replicapool",
 		"connect east west -n pools --pool fast,":  "fast,slow",
-		"check --pre --provider":                   "loadbalancer mcs",
+		"check --pre --provider":                   "range mcs",
 		"status -n":                                "rook-ceph shop",
 		"status --context lost -n":                 "",
 		"volume status east":                       "lost west",

@@ -48,7 +48,7 @@ var known = map[Verdict]struct {
 	OK: {LevelOK, ""},
 	EgressNotGlobal: {
 		LevelWarning,
-		"with Submariner, check the range, its gateway, and the ClusterGlobalEgressIP. With the loadbalancer " +
+		"with Submariner, check the range, its gateway, and the ClusterGlobalEgressIP. With the range " +
 			"provider, the daemons see a node's address, so omit --global-cidr",
 	},
 	NotRouted: {
@@ -65,7 +65,7 @@ var known = map[Verdict]struct {
 	ConnSwallowed: {
 		LevelFault,
 		"look for a firewall or a NetworkPolicy between the clusters, and check in the other cluster that the " +
-			"Service still has this global IP. With the loadbalancer provider, also check the way back: this cluster " +
+			"Service still has this global IP. With the range provider, also check the way back: this cluster " +
 			"must masquerade its pods to their nodes (with Cilium, the global IPs must be outside " +
 			"ipv4NativeRoutingCIDR), the node networks of both clusters must differ, and the other " +
 			"cluster needs a route to these nodes",

@@ -147,7 +147,7 @@ var keys = []Key{
 		Name: v1alpha1.CIDRAnnotation, Place: Annotation,
 		Values:  Values{Pattern: anyRange + `?`, Allowed: "one range, such as 10.200.1.0/24"},
 		Removal: &Removal{Effect: "could keep Rook from replacing a mon or adding an OSD"},
-		Meaning: "Selects the provider `loadbalancer`, and is the range of the global IPs.",
+		Meaning: "Selects the `range` provider, and is the range of the global IPs.",
 		read:    set(func(s *Namespace, value string) { s.CIDR = value }),
 	},
 	{
@@ -157,7 +157,7 @@ var keys = []Key{
 			Allowed: "ranges separated by commas, such as 192.168.0.0/24,10.244.0.0/16",
 		},
 		Removal: &Removal{Effect: "would let any client connect to the daemons"},
-		Meaning: "With the provider `loadbalancer`, clients may only connect from these ranges. They must include " +
+		Meaning: "With the `range` provider, clients may only connect from these ranges. They must include " +
 			"the pod network and the nodes of this cluster.",
 		read: set(func(s *Namespace, value string) { s.SourceRanges = value }),
 	},

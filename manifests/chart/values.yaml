@@ -110,16 +110,16 @@ topologySpreadConstraints:
         app.kubernetes.io/name: rook-clusterset
     matchLabelKeys: [pod-template-hash]
 
-# Global IPs from LoadBalancer Services, without Submariner. This can expose Ceph, so a namespace must enable it too, with the annotation
+# Global IPs from a range of your own, without Submariner. This can expose Ceph, so a namespace must enable it too, with the annotation
 # rook-clusterset.io/cidr. It needs Kubernetes 1.31 or later.
-loadBalancer:
+range:
   # Ranges inside which a namespace may have its range, for example [10.200.0.0/16]. Without a range, the provider is off.
   cidrs: []
   # routed: rook-clusterset writes the status of the Services, and you route the range from the peer to any nodes.
   # delegated: the load balancer of the cluster serves the addresses.
   mode: routed
   # Only for delegated. Set it to metallb to get the annotation for MetalLB. For another load balancer, set annotations instead.
-  # For examples, see https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/set-up/load-balancer.md
+  # For examples, see https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/set-up/range.md
   preset: ""
   # Only for delegated. The loadBalancerClass of the Services. Without it, the default load balancer of the cluster serves them.
   class: ""

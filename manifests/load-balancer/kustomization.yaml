@@ -30,12 +30,12 @@ patches:
         value: manager
       - op: add
         path: /spec/template/spec/containers/0/args/-
-        value: --load-balancer-cidr=RANGES
+        value: --range-cidr=RANGES
   - target: {kind: ValidatingAdmissionPolicy, name: rook-clusterset-services}
     patch: |
       - op: test
         path: /spec/variables/2/name
-        value: inLoadBalancerRanges
+        value: inAllowedRanges
       - op: replace
         path: /spec/variables/2/expression
         value: variables.addresses.all(a, isIP(a) && 'RANGES'.split(',').exists(r, cidr(r).containsIP(a)))
@@ -43,7 +43,7 @@ replacements:
   - source: {kind: ConfigMap, name: rook-clusterset-load-balancer, fieldPath: data.cidrs}
     targets:
       - select: {kind: Deployment, name: rook-clusterset}
-        fieldPaths: ["spec.template.spec.containers.0.args.[=--load-balancer-cidr=RANGES]"]
+        fieldPaths: ["spec.template.spec.containers.0.args.[=--range-cidr=RANGES]"]
         options: {delimiter: "=", index: 1}
       - select: {kind: ValidatingAdmissionPolicy, name: rook-clusterset-services}
         fieldPaths: ["spec.variables.2.expression"]

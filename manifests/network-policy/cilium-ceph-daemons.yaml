@@ -1,6 +1,6 @@
 # With Cilium, apply this beside ceph-daemons.yaml, or beside your own policies for the Rook namespace. Cilium doesn't match nodes by
 # ipBlock, so those policies shut out the peer and the CSI driver of other nodes. Don't apply it in a namespace without other policies,
-# because it would close the remaining ports of the daemons. See docs/set-up/load-balancer.md#cilium.
+# because it would close the remaining ports of the daemons. See docs/set-up/range.md#cilium.
 apiVersion: cilium.io/v2
 kind: CiliumNetworkPolicy
 metadata:

@@ -12,7 +12,7 @@ const withEverything = withAgent + `createNamespace: true
 monitoring: {enabled: true}
 keepAddresses: {force: true}
 networkPolicy: {enabled: true, apiServers: [192.0.2.1/32]}
-loadBalancer: {cidrs: [10.200.0.0/16]}
+range: {cidrs: [10.200.0.0/16]}
 fallback: {cidrs: [242.0.0.0/16]}
 `
 

@@ -22,7 +22,7 @@ func TestTheNotesAskForARangeIfTheProviderNeedsOne(t *testing.T) {
 		return rendered.(*release.Release).Info.Notes
 	}
 	require.NotContains(t, notes(nil), "annotate")
-	withRanges := notes(map[string]any{"loadBalancer": map[string]any{"cidrs": []any{"10.200.0.0/16"}}})
+	withRanges := notes(map[string]any{"range": map[string]any{"cidrs": []any{"10.200.0.0/16"}}})
 	require.Contains(t, withRanges, "inside 10.200.0.0/16")
 	require.Contains(t, withRanges, "kubectl annotate namespace rook-ceph rook-clusterset.io/cidr=")
 

@@ -1,4 +1,4 @@
-// Package install returns the shipped objects with other namespaces, the provider loadbalancer or fallback Services.
+// Package install returns the shipped objects with other namespaces, the range provider or fallback Services.
 // It needs no Helm, because it uses kustomize. Its test compares the result with Helm's.
 package install
 
@@ -22,13 +22,13 @@ import (
 // Settings are values of the chart, and have their names in JSON. The zero value is the default installation.
 type Settings struct {
 	// Namespaces are those of Rook. The default is rook-ceph.
-	Namespaces   []string     `json:"namespaces,omitempty"`
-	LoadBalancer LoadBalancer `json:"loadBalancer,omitzero"`
-	Fallback     Fallback     `json:"fallback,omitzero"`
+	Namespaces []string `json:"namespaces,omitempty"`
+	Range      Range    `json:"range,omitzero"`
+	Fallback   Fallback `json:"fallback,omitzero"`
 }
 
-// LoadBalancer configures the provider loadbalancer. Without CIDRs, the provider is off.
-type LoadBalancer struct {
+// Range configures the range provider. Without CIDRs, the provider is off.
+type Range struct {
 	CIDRs []string `json:"cidrs,omitempty"`
 	// Mode is "delegated", or empty for the routed mode.
 	Mode string `json:"mode,omitempty"`
@@ -45,7 +45,7 @@ type Fallback struct {
 }
 
 // HasRanges returns whether the installation can have LoadBalancer Services, which needs Kubernetes 1.31.
-func (s Settings) HasRanges() bool { return len(s.LoadBalancer.CIDRs) > 0 || len(s.Fallback.CIDRs) > 0 }
+func (s Settings) HasRanges() bool { return len(s.Range.CIDRs) > 0 || len(s.Fallback.CIDRs) > 0 }
 
 // RookNamespaces returns Namespaces, or their default.
 func (s Settings) RookNamespaces() []string {
@@ -63,9 +63,9 @@ func (s Settings) Flags() []string {
 			flags = append(flags, "--"+name+"="+value)
 		}
 	}
-	balancer := s.LoadBalancer
-	add("load-balancer-cidr", strings.Join(balancer.CIDRs, ","))
-	add("load-balancer-mode", balancer.Mode)
+	balancer := s.Range
+	add("range-cidr", strings.Join(balancer.CIDRs, ","))
+	add("range-mode", balancer.Mode)
 	add("load-balancer-class", balancer.Class)
 	for _, key := range slices.Sorted(maps.Keys(balancer.Annotations)) {
 		add("load-balancer-annotation", key+"="+balancer.Annotations[key])
@@ -88,7 +88,7 @@ func (s Settings) Manifest(args ...string) ([]byte, error) {
 	for _, component := range []struct {
 		name  string
 		cidrs []string
-	}{{"load-balancer", s.LoadBalancer.CIDRs}, {"fallback", s.Fallback.CIDRs}} {
+	}{{"load-balancer", s.Range.CIDRs}, {"fallback", s.Fallback.CIDRs}} {
 		if len(component.cidrs) > 0 {
 			components = append(components, component.name)
 			generators = append(generators, fields{
@@ -107,7 +107,7 @@ func (s Settings) Manifest(args ...string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if s.LoadBalancer.Mode == "delegated" {
+	if s.Range.Mode == "delegated" {
 		if err := delegate(objects); err != nil {
 			return nil, fmt.Errorf("set the delegated mode: %w", err)
 		}

@@ -43,12 +43,12 @@ func TestManifestHasTheObjectsOfTheChart(t *testing.T) {
 	ranges, fallback := []string{"10.200.0.0/16", "fd00:200::/48"}, Fallback{CIDRs: []string{"242.0.0.0/16"}}
 	for name, settings := range map[string]Settings{
 		"default":        {},
-		"routed":         {LoadBalancer: LoadBalancer{CIDRs: ranges}},
+		"routed":         {Range: Range{CIDRs: ranges}},
 		"fallback":       {Fallback: fallback},
-		"both":           {nil, LoadBalancer{CIDRs: ranges, PodCIDRs: []string{"10.244.0.0/16"}}, fallback},
+		"both":           {nil, Range{CIDRs: ranges, PodCIDRs: []string{"10.244.0.0/16"}}, fallback},
 		"two namespaces": {Namespaces: []string{"ceph-a", "ceph-b"}},
-		"delegated":      {LoadBalancer: LoadBalancer{CIDRs: ranges, Mode: "delegated"}},
-		"delegated with all values": {nil, LoadBalancer{
+		"delegated":      {Range: Range{CIDRs: ranges, Mode: "delegated"}},
+		"delegated with all values": {nil, Range{
 			CIDRs: ranges, Mode: "delegated", Class: "example.com/balancer", ExternalTrafficPolicy: "Local",
 			Annotations: map[string]string{"example.com/ips": `["{ip}"]`, "example.com/internal": "true"},
 		}, fallback},

@@ -25,14 +25,14 @@ type Cluster struct {
 	World     *world.World
 	Rook      client.Client
 	stored    *unstructured.Unstructured
-	// hasRange is set if the namespace selects the provider loadbalancer.
+	// hasRange is set if the namespace selects the range provider.
 	hasRange bool
 	templates
 }
 
 const clusterName = "my-cluster"
 
-// RangeAnnotation is the annotation of a namespace that selects the provider loadbalancer.
+// RangeAnnotation is the annotation of a namespace that selects the range provider.
 const RangeAnnotation = "rook-clusterset.io/cidr"
 
 // Enabled returns the namespace label that enables rook-clusterset.

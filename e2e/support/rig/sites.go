@@ -16,14 +16,14 @@ import (
 // Site has the address of the node of a cluster, and the range of its namespace.
 type Site struct{ ID, NodeIP, CIDR string }
 
-// Sites describes east and west for the tests with the loadbalancer provider.
+// Sites describes east and west for the tests with the range provider.
 var Sites = [2]Site{
 	{ID: "east", NodeIP: "192.0.2.1", CIDR: "10.200.1.0/24"},
 	{ID: "west", NodeIP: "203.0.113.1", CIDR: "10.200.2.0/24"},
 }
 
-// RoutedSettings installs rook-clusterset with the loadbalancer provider in routed mode.
-var RoutedSettings = install.Settings{LoadBalancer: install.LoadBalancer{CIDRs: []string{"10.200.0.0/16"}}}
+// RoutedSettings installs rook-clusterset with the range provider in routed mode.
+var RoutedSettings = install.Settings{Range: install.Range{CIDRs: []string{"10.200.0.0/16"}}}
 
 // StartSite starts a cluster whose kube-proxy ignores external IPs.
 func (p *Rig) StartSite(ctx context.Context, s Site) (*Cluster, error) {

@@ -45,7 +45,7 @@ type Options struct {
 	// MCS configures the simulated MCS implementation. With nil, the cluster has no CRDs of MCS and Submariner, and
 	// World.MCS is nil.
 	MCS *mcsstandin.Options
-	// Settings name the namespaces, and enable the provider loadbalancer and fallback Services.
+	// Settings name the namespaces, and enable the range provider and fallback Services.
 	Settings install.Settings
 	// Manifests are installed in place of the shipped ones, for example those of an earlier release.
 	Manifests [][]byte

@@ -46,7 +46,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
 	"github.com/rook-clusterset/rook-clusterset/manifests"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
-	"github.com/rook-clusterset/rook-clusterset/resolver/loadbalancer"
+	"github.com/rook-clusterset/rook-clusterset/resolver/iprange"
 	"github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 )
 
@@ -57,7 +57,7 @@ func TestEachCheckHasASectionInItsOrder(t *testing.T) {
 	for _, match := range regexp.MustCompile(`(?m)^## (.+)$`).FindAllStringSubmatch(string(text), -1) {
 		sections = append(sections, match[1])
 	}
-	balancer := loadbalancer.Register(v1alpha1.ManagerSettings{}, resolver.Clients{})
+	balancer := iprange.Register(v1alpha1.ManagerSettings{}, resolver.Clients{})
 	for _, check := range Checks(resolver.New(balancer, providers(nil).Registered()[0])) {
 		names = append(names, check.Name)
 	}

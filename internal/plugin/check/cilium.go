@@ -122,7 +122,7 @@ func ciliumOutcome(config cilium.Config, settings v1alpha1.ManagerSettings, all 
 		remedies = append(remedies, "Add the CiliumNetworkPolicy "+ciliumExample+" from manifests/network-policy to "+
 			"each of these namespaces ("+cilium.Docs+").")
 	}
-	allowed, _ := resolver.ParseCIDRs(settings.LoadBalancerCIDRs...)
+	allowed, _ := resolver.ParseCIDRs(settings.RangeCIDRs...)
 	if found, isAtRisk := config.ReturnPath(allowed); isAtRisk {
 		risks, remedies = append(risks, found.Found), append(remedies, found.Do)
 	}

@@ -49,7 +49,7 @@ func TestSettingsOfCiliumThatCutOffClients(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			found := ciliumOutcome(cilium.Parse(c.config),
-				v1alpha1.ManagerSettings{LoadBalancerCIDRs: []string{"10.200.0.0/16"}},
+				v1alpha1.ManagerSettings{RangeCIDRs: []string{"10.200.0.0/16"}},
 				[]guardedPods{{
 					namespace: "rook-ceph", clients: "the peer, and the CSI driver on other nodes",
 					labels:   []labels.Set{{"app": "rook-ceph-mon", "rook_cluster": "rook-ceph"}},

@@ -91,10 +91,10 @@ func (e *Env) installKind(kind kube.Kind) string {
 	case kind.Group == kube.CephCluster.Group:
 		return "Install Rook."
 	case e.Before:
-		return "To use the mcs provider, install Submariner. To use the loadbalancer provider, which doesn't need " +
-			"ServiceExports, repeat this check with --provider loadbalancer."
+		return "To use the mcs provider, install Submariner. To use the range provider, which doesn't need " +
+			"ServiceExports, repeat this check with --provider range."
 	}
-	return "To use the mcs provider, install Submariner. To use the loadbalancer provider instead, allow its " +
+	return "To use the mcs provider, install Submariner. To use the range provider instead, allow its " +
 		"ranges. " + e.Installer.Set(advice.AllowedRanges, "the ranges that your clusters may use")
 }
 

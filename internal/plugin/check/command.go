@@ -66,7 +66,7 @@ func Command(version string) *cobra.Command {
 	cmd.Flags().BoolVar(&o.before, "pre", false, "check only the prerequisites, before rook-clusterset is installed")
 	cmd.Flags().BoolVar(&o.strict, "strict", false, "treat warnings as failures")
 	cmd.Flags().StringVar(&o.provider, "provider", "",
-		"with --pre, the provider that you plan to use: mcs (Submariner) or loadbalancer")
+		"with --pre, the provider that you plan to use: mcs (Submariner) or range")
 	output.CompleteFlag(cmd, "provider", providerNames)
 	cmd.Flags().BoolVar(&o.uninstall, "uninstall", false,
 		"list what still depends on rook-clusterset, or what is left to clean up after you have uninstalled it")

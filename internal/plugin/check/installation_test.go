@@ -64,7 +64,7 @@ func (s site) connect(t *testing.T) cluster.Connection {
 	if s.isHelm {
 		manager.Annotations = map[string]string{"meta.helm.sh/release-name": "storage"}
 	}
-	settings, err := json.Marshal(v1alpha1.ManagerSettings{LoadBalancerCIDRs: s.allowed})
+	settings, err := json.Marshal(v1alpha1.ManagerSettings{RangeCIDRs: s.allowed})
 	require.NoError(t, err)
 	stored := plugintest.Mon{Advertised: s.monAddress, Listed: s.monAddress}.Stored(t, manager,
 		&corev1.ConfigMap{
@@ -155,8 +155,8 @@ func TestInstallationWithRangesAsksForTheAnnotation(t *testing.T) {
 
 func TestDroppedRangesNameTheSettingOfTheInstaller(t *testing.T) {
 	for want, isHelm := range map[string]bool{
-		"Set the Helm value loadBalancer.cidrs to a list that covers 10.200.1.0/24, and upgrade release storage": true,
-		"Set the ranges of the load-balancer kustomize component to a list that covers 10.200.1.0/24":            false,
+		"Set the Helm value range.cidrs to a list that covers 10.200.1.0/24, and upgrade release storage": true,
+		"Set the ranges of the load-balancer kustomize component to a list that covers 10.200.1.0/24":     false,
 	} {
 		s := site{isHelm: isHelm, annotation: "10.200.1.0/24", monAddress: "10.200.1.1"}
 		results, printed := s.check(t, "range", "sources", "health")
@@ -164,14 +164,14 @@ func TestDroppedRangesNameTheSettingOfTheInstaller(t *testing.T) {
 		require.Contains(t, results["range"].Do, want)
 		require.Contains(t, results["range"].Do, "Keep the annotation")
 		require.Empty(t, results["health"].Do)
-		require.NotRegexp(t, "--load-balancer-cidr|remove the annotation|Correct", printed)
+		require.NotRegexp(t, "--range-cidr|remove the annotation|Correct", printed)
 		require.Equal(t, results["range"].Do, s.remedy(t))
 	}
 }
 
 func TestRangeIsNotBlamedBeforeTheInstallation(t *testing.T) {
 	s := site{isUninstalled: true, annotation: "10.200.1.0/24", monAddress: plugintest.ClusterIP}
-	require.Regexp(t, "^Set the Helm value loadBalancer.cidrs to a list that covers 10.200.1.0/24", s.remedy(t))
+	require.Regexp(t, "^Set the Helm value range.cidrs to a list that covers 10.200.1.0/24", s.remedy(t))
 }
 
 func TestWrongRangeIsTheOnlyCause(t *testing.T) {

@@ -57,7 +57,7 @@ func (e *Env) usedProviders(ctx context.Context, byDefault string) (sets.Set[str
 		// The namespace of Rook's operator is enabled too, and needs no provider.
 		hasDaemons := cluster != nil && cluster.Unsupported().Code == ""
 		// If only another provider is set up, the namespace lacks the setting for that one, and not the default one.
-		isUndecided := provider.Properties().LacksExportKind && len(e.Settings.LoadBalancerCIDRs) > 0
+		isUndecided := provider.Properties().LacksExportKind && len(e.Settings.RangeCIDRs) > 0
 		if name := provider.Properties().Name; !isUndecided && (hasDaemons || name != byDefault) {
 			used.Insert(name)
 		}

@@ -25,7 +25,7 @@ import (
 
 const maxReviews = 8
 
-const setRanges = "Set ranges with the chart's loadBalancer and fallback values, or with the kustomize components " +
+const setRanges = "Set ranges with the chart's range and fallback values, or with the kustomize components " +
 	"for them. Adding only the flag to the Deployment doesn't grant the permissions that the ranges need."
 
 // checkRights compares the rights of the manager with those of this release.
@@ -110,9 +110,9 @@ func describeRight(right authorizationv1.ResourceAttributes) string {
 // rightsForRanges returns the rights that the chart adds to those of install.yaml, for the ranges in the settings.
 func rightsForRanges(s v1alpha1.ManagerSettings) []authorizationv1.ResourceAttributes {
 	var rights []authorizationv1.ResourceAttributes
-	hasLoadBalancers := len(s.LoadBalancerCIDRs) > 0
+	hasLoadBalancers := len(s.RangeCIDRs) > 0
 
-	isRouted := hasLoadBalancers && s.LoadBalancerMode != v1alpha1.ModeDelegated
+	isRouted := hasLoadBalancers && s.RangeMode != v1alpha1.ModeDelegated
 	if isRouted || len(s.FallbackCIDRs) > 0 {
 		rights = append(rights,
 			authorizationv1.ResourceAttributes{Verb: "patch", Resource: "services", Subresource: "status"})

@@ -34,8 +34,8 @@ func (c Connection) Examine(ctx context.Context, input method.Input) (Examined, 
 	if err != nil {
 		return Examined{}, err
 	}
-	usesLoadBalancer := in.Cluster != nil && in.Cluster.Provider.Name == v1alpha1.ProviderLoadBalancer
-	if usesLoadBalancer && apierrors.IsForbidden(c.SettingsErr) {
+	usesRange := in.Cluster != nil && in.Cluster.Provider.Name == v1alpha1.ProviderRange
+	if usesRange && apierrors.IsForbidden(c.SettingsErr) {
 		// The default settings allow no range, which says nothing about the cluster.
 		in.ProviderProblem = reason.Reason{Code: reason.SourceUnreadable, Detail: c.SettingsErr.Error()}
 	}

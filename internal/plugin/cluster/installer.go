@@ -13,7 +13,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/manager"
 	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
-	"github.com/rook-clusterset/rook-clusterset/resolver/loadbalancer"
+	"github.com/rook-clusterset/rook-clusterset/resolver/iprange"
 )
 
 // helmReleaseAnnotation is on each object that Helm has installed. The output of `helm template` doesn't have it.
@@ -74,12 +74,12 @@ func (c Connection) explain(s inventory.Snapshot) map[reason.Code]outcome.Outcom
 	if s.Cluster == nil || !areRangesKnown {
 		return explained
 	}
-	use := loadbalancer.RangeUse{
+	use := iprange.RangeUse{
 		Namespace: s.Namespace, Annotation: s.NamespaceSettings.CIDR, Provider: s.Cluster.Provider,
 		Installer: installer,
 	}
 	// The leader only publishes valid ranges.
-	use.Allowed, _ = resolver.ParseCIDRs(c.Settings.LoadBalancerCIDRs...)
+	use.Allowed, _ = resolver.ParseCIDRs(c.Settings.RangeCIDRs...)
 	if found, isMissing := use.Missing(); isMissing {
 		explained[reason.NoServiceExportKind] = found
 	}

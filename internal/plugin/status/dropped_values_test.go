@@ -60,7 +60,7 @@ func TestCheckAndMetricsFindADroppedValue(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			published, err := json.Marshal(
-				v1alpha1.ManagerSettings{RookNamespaces: []string{c.named}, LoadBalancerCIDRs: c.allowedRanges})
+				v1alpha1.ManagerSettings{RookNamespaces: []string{c.named}, RangeCIDRs: c.allowedRanges})
 			require.NoError(t, err)
 			objects := []client.Object{
 				&corev1.ConfigMap{

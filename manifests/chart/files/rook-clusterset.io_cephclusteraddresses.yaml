@@ -99,7 +99,7 @@ spec:
                 type: integer
               cidr:
                 description: |-
-                  CIDR is the range that the provider loadbalancer uses. It differs from the annotation of the namespace if that
+                  CIDR is the range that the range provider uses. It differs from the annotation of the namespace if that
                   has changed while daemons advertise addresses of this range.
                 type: string
               conditions:
@@ -321,7 +321,7 @@ spec:
                 format: int64
                 type: integer
               provider:
-                description: 'Provider is where the global IPs come from: mcs or loadbalancer.'
+                description: 'Provider is where the global IPs come from: mcs or range.'
                 type: string
               rejected:
                 additionalProperties:

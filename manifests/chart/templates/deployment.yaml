@@ -1,6 +1,6 @@
 {{- if include "rook-clusterset.manager" . }}
 {{- include "rook-clusterset.validate" . }}
-{{- include "rook-clusterset.validate-load-balancer" . }}
+{{- include "rook-clusterset.validate-ranges" . }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -86,7 +86,7 @@ spec:
             {{- if .Values.webhookClientCA }}
             - --webhook-client-ca=/var/run/rook-clusterset/webhook-client-ca/ca.crt
             {{- end }}
-            {{- range include "rook-clusterset.load-balancer-flags" . | fromYamlArray }}
+            {{- range include "rook-clusterset.range-flags" . | fromYamlArray }}
             - {{ quote . }}
             {{- end }}
             {{- range $flag, $value := .Values.flags }}

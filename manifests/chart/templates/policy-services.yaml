@@ -25,7 +25,7 @@ spec:
       expression: request.userInfo.username == 'system:serviceaccount:{{ .Release.Namespace }}:rook-clusterset'
   variables:
     - name: isDelegated
-      expression: {{ eq .Values.loadBalancer.mode "delegated" | quote }}
+      expression: {{ eq .Values.range.mode "delegated" | quote }}
     # The addresses that a LoadBalancer Service asks for, and those that a write of its status begins to serve.
     - name: addresses
       expression: >-
@@ -34,8 +34,8 @@ spec:
         (has(object.spec.loadBalancerIP) ? [string(object.spec.loadBalancerIP)] : []) +
         (request.?subResource.orValue('') != 'status' ? [] :
         object.?status.?loadBalancer.?ingress.orValue([]).map(i, string(i.?ip.orValue(''))))
-    - name: inLoadBalancerRanges
-      expression: {{ include "rook-clusterset.address-in" .Values.loadBalancer.cidrs }}
+    - name: inAllowedRanges
+      expression: {{ include "rook-clusterset.address-in" .Values.range.cidrs }}
     - name: inFallbackRanges
       expression: {{ include "rook-clusterset.address-in" .Values.fallback.cidrs }}
   validations:
@@ -49,10 +49,10 @@ spec:
         object.spec.?loadBalancerClass.orValue('') == 'rook-clusterset.io/routed'
       reason: Forbidden
       message: rook-clusterset may only ask the load balancer of the cluster for an address in the delegated mode
-    - expression: size(variables.addresses) == 0 || variables.inLoadBalancerRanges || variables.inFallbackRanges
+    - expression: size(variables.addresses) == 0 || variables.inAllowedRanges || variables.inFallbackRanges
       reason: Forbidden
       message: >-
-        rook-clusterset may only serve addresses in the ranges that its installation allows. Add the range to the value loadBalancer.cidrs
+        rook-clusterset may only serve addresses in the ranges that its installation allows. Add the range to the value range.cidrs
         or fallback.cidrs of the chart, or to the kustomize component load-balancer or fallback
 ---
 apiVersion: admissionregistration.k8s.io/v1

@@ -167,7 +167,7 @@ rules:
   - apiGroups: [csi.ceph.io]
     resources: [cephconnections]
     verbs: [get, update]
-  {{- if and .Values.loadBalancer.cidrs (eq .Values.loadBalancer.mode "routed") }}
+  {{- if and .Values.range.cidrs (eq .Values.range.mode "routed") }}
   # kube-proxy serves the address in the status of a routed Service. policy-services.yaml restricts this write.
   - apiGroups: [""]
     resources: [services/status]

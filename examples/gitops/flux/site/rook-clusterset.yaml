@@ -40,7 +40,7 @@ spec:
   values:
     image:
       repository: registry.example/rook-clusterset
-    loadBalancer:
+    range:
       cidrs: [10.200.0.0/16]
 ---
 apiVersion: helm.toolkit.fluxcd.io/v2

@@ -13,7 +13,7 @@ spec:
       valuesObject:
         image:
           repository: registry.example/rook-clusterset
-        loadBalancer:
+        range:
           cidrs: [10.200.0.0/16]
   destination:
     server: https://kubernetes.default.svc

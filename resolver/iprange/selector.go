@@ -1,10 +1,10 @@
-// Package loadbalancer is the provider for clusters without an implementation of the Multi-Cluster Services API. The
+// Package iprange is the provider for clusters without an implementation of the Multi-Cluster Services API. The
 // admin gives each namespace a range of addresses. The provider picks each daemon's address from that range, and
 // requests it with a Service of type LoadBalancer.
 //
 // On every node, kube-proxy routes the address in the status of such a Service. In routed mode, the leader writes that
 // status itself. In delegated mode, the cluster's load balancer does.
-package loadbalancer
+package iprange
 
 import (
 	"context"
@@ -81,9 +81,9 @@ func Register(s v1alpha1.ManagerSettings, clients resolver.Clients) resolver.Reg
 
 func optionsOf(s v1alpha1.ManagerSettings) Options {
 	options := Options{ClusterID: s.ClusterID, Namespaces: s.RookNamespaces}
-	options.Allowed, _ = resolver.ParseCIDRs(s.LoadBalancerCIDRs...)
+	options.Allowed, _ = resolver.ParseCIDRs(s.RangeCIDRs...)
 	options.PodCIDRs, _ = resolver.ParseCIDRs(s.PodCIDRs...)
-	if s.LoadBalancerMode != v1alpha1.ModeDelegated {
+	if s.RangeMode != v1alpha1.ModeDelegated {
 		return options
 	}
 	options.Delegated = &Delegated{
@@ -101,7 +101,7 @@ func optionsOf(s v1alpha1.ManagerSettings) Options {
 // Registration returns the provider's registration.
 func (s *Selector) Registration() resolver.Registration {
 	return resolver.Registration{
-		Name: v1alpha1.ProviderLoadBalancer, IsConfigured: len(s.options.Allowed) > 0, Exports: s, Choose: s.Choose,
+		Name: v1alpha1.ProviderRange, IsConfigured: len(s.options.Allowed) > 0, Exports: s, Choose: s.Choose,
 		Checks: []resolver.Check{{Name: "range", Always: true, Run: s.checkRange}},
 	}
 }

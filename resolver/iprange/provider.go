@@ -1,4 +1,4 @@
-package loadbalancer
+package iprange
 
 import (
 	"cmp"
@@ -22,7 +22,7 @@ import (
 // Source names this provider's only source of addresses, the status of a LoadBalancer Service.
 const Source = "LoadBalancer"
 
-// Provider is the loadbalancer provider for one namespace. It keeps the range that the namespace had when the Selector
+// Provider is the range provider for one namespace. It keeps the range that the namespace had when the Selector
 // created it. A daemon's export is its LoadBalancer Service.
 type Provider struct {
 	*Selector
@@ -44,7 +44,7 @@ var _ interface {
 // Properties implements resolver.Provider.
 func (p *Provider) Properties() inventory.Provider {
 	return inventory.Provider{
-		Name: v1alpha1.ProviderLoadBalancer, ExportKind: services.Kind, ExportPrefix: inventory.BalancerPrefix,
+		Name: v1alpha1.ProviderRange, ExportKind: services.Kind, ExportPrefix: inventory.BalancerPrefix,
 		SelectsPods: true, LacksTunnel: true, ChoosesAddresses: true, Range: p.layout.Prefix,
 		// Also allow IPv6 if the range is invalid. Otherwise an IPv6 cluster would count as unsupported, and Rook would
 		// create its mons at ClusterIPs.

@@ -24,7 +24,7 @@ import (
 // servicePrefix begins the name of each Service of type LoadBalancer. The daemon follows, for example mon-a.
 const servicePrefix = "rook-clusterset-"
 
-// newNamespaceWithRange returns a cluster like newNamespace, whose namespace selects the provider loadbalancer.
+// newNamespaceWithRange returns a cluster like newNamespace, whose namespace selects the range provider.
 func (s *stage) newNamespaceWithRange(t *testing.T, cidr string, enabled bool) *cluster {
 	t.Helper()
 	s.enter(t, 1)

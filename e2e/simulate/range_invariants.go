@@ -43,7 +43,7 @@ func requestedBy(service client.Object) netip.Addr {
 	return address
 }
 
-// observeLoadBalancer checks a write of a Service of the provider loadbalancer.
+// observeLoadBalancer checks a write of a Service of the range provider.
 func (w *world) observeLoadBalancer(ctx context.Context, before, after client.Object) {
 	some := cmp.Or(after, before)
 	daemon, address := daemonOf(some), requestedBy(some)
@@ -85,7 +85,7 @@ func (w *world) checkAssigned(daemon types.NamespacedName, address netip.Addr) {
 	}
 }
 
-// checkTaken checks the address that a daemon begins to advertise with the provider loadbalancer.
+// checkTaken checks the address that a daemon begins to advertise with the range provider.
 func (w *world) checkTaken(key types.NamespacedName, address netip.Addr) {
 	if !isInRange(address) {
 		for _, other := range w.running.keys(key.Namespace) {

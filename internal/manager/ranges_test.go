@@ -7,19 +7,19 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestFlagsOfLoadBalancers(t *testing.T) {
-	const delegated = "--load-balancer-mode=delegated"
+func TestFlagsOfRanges(t *testing.T) {
+	const delegated = "--range-mode=delegated"
 	for name, c := range map[string]struct {
 		args []string
 		want string
 	}{
-		"routed": {args: []string{"--load-balancer-cidr=10.200.0.0/16,fd00:200::/32", "--fallback-cidr=242.0.0.0/16"}},
+		"routed": {args: []string{"--range-cidr=10.200.0.0/16,fd00:200::/32", "--fallback-cidr=242.0.0.0/16"}},
 		"delegated": {args: []string{
 			delegated, "--load-balancer-class=example.com/lb", "--load-balancer-traffic-policy=Local",
 			`--load-balancer-annotation=projectcalico.org/loadBalancerIPs=["{ip}"]`,
 		}},
 		"an address as range": {[]string{"--fallback-cidr=242.0.0.0"}, `--fallback-cidr "242.0.0.0" is not a range`},
-		"an unknown mode":     {[]string{"--load-balancer-mode=bgp"}, "must be routed or delegated"},
+		"an unknown mode":     {[]string{"--range-mode=bgp"}, "must be routed or delegated"},
 		"an unknown policy":   {[]string{"--load-balancer-traffic-policy=local"}, "must be Cluster or Local"},
 		"Local while routed":  {[]string{"--load-balancer-traffic-policy=Local"}, "drops packets"},
 		"a class while routed": {

@@ -13,12 +13,12 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// addLoadBalancerFlags adds the flags of the provider loadbalancer and of fallback Services.
-func addLoadBalancerFlags(f *pflag.FlagSet, s *v1alpha1.ManagerSettings) {
-	f.StringSliceVar(&s.LoadBalancerCIDRs, "load-balancer-cidr", nil,
-		"range inside of which a namespace may have the range of the provider loadbalancer, such as 10.200.0.0/16; by "+
+// addRangeFlags adds the flags of the range provider and of fallback Services.
+func addRangeFlags(f *pflag.FlagSet, s *v1alpha1.ManagerSettings) {
+	f.StringSliceVar(&s.RangeCIDRs, "range-cidr", nil,
+		"range inside of which a namespace may have the range of the range provider, such as 10.200.0.0/16; by "+
 			"default that provider is off")
-	f.StringVar(&s.LoadBalancerMode, "load-balancer-mode", s.LoadBalancerMode,
+	f.StringVar(&s.RangeMode, "range-mode", s.RangeMode,
 		"who writes the status of the LoadBalancer Services: routed for the leader, or delegated for the load "+
 			"balancer of the cluster")
 	f.StringVar(&s.LoadBalancerClass, "load-balancer-class", "",
@@ -29,19 +29,19 @@ func addLoadBalancerFlags(f *pflag.FlagSet, s *v1alpha1.ManagerSettings) {
 	f.StringVar(&s.LoadBalancerTrafficPolicy, "load-balancer-traffic-policy", s.LoadBalancerTrafficPolicy,
 		"externalTrafficPolicy: Cluster, or in the delegated mode Local, which takes one node port for each daemon")
 	f.StringSliceVar(&s.PodCIDRs, "pod-cidr", nil,
-		"pod network of this cluster, if spec.podCIDRs of the nodes does not have it; the provider loadbalancer "+
+		"pod network of this cluster, if spec.podCIDRs of the nodes does not have it; the range provider "+
 			"compares its ranges with it")
 	f.StringSliceVar(&s.FallbackCIDRs, "fallback-cidr", nil,
 		"range of Globalnet's global IPs in which the leader serves an address that a daemon has lost, such as "+
 			"242.0.0.0/16; by default it serves none")
 }
 
-// validateLoadBalancers returns an error for the first of these flags with an invalid value.
-func validateLoadBalancers(s v1alpha1.ManagerSettings) error {
+// validateRanges returns an error for the first of these flags with an invalid value.
+func validateRanges(s v1alpha1.ManagerSettings) error {
 	for _, flag := range []struct {
 		name   string
 		values []string
-	}{{"load-balancer-cidr", s.LoadBalancerCIDRs}, {"pod-cidr", s.PodCIDRs}, {"fallback-cidr", s.FallbackCIDRs}} {
+	}{{"range-cidr", s.RangeCIDRs}, {"pod-cidr", s.PodCIDRs}, {"fallback-cidr", s.FallbackCIDRs}} {
 		if _, malformed := resolver.ParseCIDRs(flag.values...); len(malformed) > 0 {
 			return fmt.Errorf("--%s %q is not a range of addresses. Use CIDR notation, such as 10.200.0.0/16",
 				flag.name, malformed[0])
@@ -52,20 +52,20 @@ func validateLoadBalancers(s v1alpha1.ManagerSettings) error {
 	if !isLocal && policy != corev1.ServiceExternalTrafficPolicyCluster {
 		return fmt.Errorf("--load-balancer-traffic-policy is %q, but it must be Cluster or Local", policy)
 	}
-	switch s.LoadBalancerMode {
+	switch s.RangeMode {
 	case v1alpha1.ModeDelegated:
 		return validateDelegated(s)
 	case v1alpha1.ModeRouted:
 	default:
-		return fmt.Errorf("--load-balancer-mode is %q, but it must be routed or delegated", s.LoadBalancerMode)
+		return fmt.Errorf("--range-mode is %q, but it must be routed or delegated", s.RangeMode)
 	}
 	if isLocal {
 		return errors.New("--load-balancer-traffic-policy=Local drops packets that are routed to a node where the " +
-			"daemon isn't running. Use Cluster, or set --load-balancer-mode=delegated")
+			"daemon isn't running. Use Cluster, or set --range-mode=delegated")
 	}
 	if s.LoadBalancerClass != "" || len(s.LoadBalancerAnnotations) > 0 {
 		return errors.New("--load-balancer-class and --load-balancer-annotation have no effect in routed mode. " +
-			"Remove them, or set --load-balancer-mode=delegated")
+			"Remove them, or set --range-mode=delegated")
 	}
 	return nil
 }

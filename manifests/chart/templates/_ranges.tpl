@@ -1,21 +1,21 @@
 {{- /* Returns the annotations of a delegated Service as JSON. */}}
 {{- define "rook-clusterset.load-balancer-annotations" }}
 {{- $presets := dict "metallb" (dict "metallb.io/loadBalancerIPs" "{ip}") }}
-{{- with .Values.loadBalancer }}
+{{- with .Values.range }}
 {{- toJson (mergeOverwrite dict (get $presets .preset | default dict) .annotations) }}
 {{- end }}
 {{- end }}
 
-{{- /* Returns the flags for the values loadBalancer and fallback, as a YAML list. */}}
-{{- define "rook-clusterset.load-balancer-flags" }}
+{{- /* Returns the flags for the values range and fallback, as a YAML list. */}}
+{{- define "rook-clusterset.range-flags" }}
 {{- $flags := list }}
 {{- $annotations := include "rook-clusterset.load-balancer-annotations" . | fromJson }}
-{{- with .Values.loadBalancer }}
+{{- with .Values.range }}
 {{- with .cidrs }}
-{{- $flags = append $flags (print "--load-balancer-cidr=" (join "," .)) }}
+{{- $flags = append $flags (print "--range-cidr=" (join "," .)) }}
 {{- end }}
 {{- if eq .mode "delegated" }}
-{{- $flags = append $flags "--load-balancer-mode=delegated" }}
+{{- $flags = append $flags "--range-mode=delegated" }}
 {{- end }}
 {{- with .class }}
 {{- $flags = append $flags (print "--load-balancer-class=" .) }}
@@ -75,30 +75,30 @@
 {{- $range := dig "annotations" "rook-clusterset.io/cidr" "" .metadata }}
 {{- if and (eq (dig "labels" "rook-clusterset.io/enabled" "" .metadata) "true") (regexMatch "^[0-9a-fA-F.:]+/[0-9]+$" $range) }}
 {{- $isAllowed := false }}
-{{- range $.Values.loadBalancer.cidrs }}
+{{- range $.Values.range.cidrs }}
 {{- $isAllowed = or $isAllowed (hasPrefix (include "rook-clusterset.range-bits" .) (include "rook-clusterset.range-bits" $range)) }}
 {{- end }}
 {{- if not $isAllowed }}
-{{- fail (printf "namespace %s is enabled and has the range %s, but the value loadBalancer.cidrs doesn't cover that range, so Rook couldn't replace a mon or add an OSD: add the range to the value. If no daemon uses the range, correct the namespace's annotation rook-clusterset.io/cidr or set it to an empty string instead" .metadata.name $range) }}
+{{- fail (printf "namespace %s is enabled and has the range %s, but the value range.cidrs doesn't cover that range, so Rook couldn't replace a mon or add an OSD: add the range to the value. If no daemon uses the range, correct the namespace's annotation rook-clusterset.io/cidr or set it to an empty string instead" .metadata.name $range) }}
 {{- end }}
 {{- end }}
 {{- end }}
 {{- end }}
 
-{{- define "rook-clusterset.validate-load-balancer" }}
-{{- if and (or .Values.loadBalancer.cidrs .Values.fallback.cidrs) (semverCompare "<1.31.0-0" .Capabilities.KubeVersion.Version) }}
-{{- fail "loadBalancer.cidrs and fallback.cidrs need Kubernetes 1.31 or later, because a policy compares addresses with ranges: upgrade Kubernetes, or remove them" }}
+{{- define "rook-clusterset.validate-ranges" }}
+{{- if and (or .Values.range.cidrs .Values.fallback.cidrs) (semverCompare "<1.31.0-0" .Capabilities.KubeVersion.Version) }}
+{{- fail "range.cidrs and fallback.cidrs need Kubernetes 1.31 or later, because a policy compares addresses with ranges: upgrade Kubernetes, or remove them" }}
 {{- end }}
-{{- with .Values.loadBalancer }}
+{{- with .Values.range }}
 {{- $local := eq .externalTrafficPolicy "Local" }}
 {{- if and (not .cidrs) (or (eq .mode "delegated") .podCIDRs) }}
-{{- fail "loadBalancer.cidrs is empty, so the other values of loadBalancer have no effect: set the ranges that namespaces may use" }}
+{{- fail "range.cidrs is empty, so the other values of range have no effect: set the ranges that namespaces may use" }}
 {{- end }}
 {{- if and (eq .mode "routed") (or .preset .class .annotations $local) }}
-{{- fail "loadBalancer.preset, class, annotations and externalTrafficPolicy=Local are only for a load balancer of the cluster: set loadBalancer.mode=delegated, or remove them" }}
+{{- fail "range.preset, class, annotations and externalTrafficPolicy=Local are only for a load balancer of the cluster: set range.mode=delegated, or remove them" }}
 {{- end }}
 {{- if eq .class "rook-clusterset.io/routed" }}
-{{- fail "loadBalancer.class rook-clusterset.io/routed belongs to the routed mode: set the class of your load balancer, or none" }}
+{{- fail "range.class rook-clusterset.io/routed belongs to the routed mode: set the class of your load balancer, or none" }}
 {{- end }}
 {{- end }}
 {{- end }}

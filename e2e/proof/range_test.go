@@ -14,9 +14,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rig"
 )
 
-// TestLoadBalancer tests the provider loadbalancer in the routed mode. No MCS implementation and no load balancer runs.
-func TestLoadBalancer(t *testing.T) {
-	p := newProof(t, "make e2e-load-balancer")
+// TestRange tests the range provider in the routed mode. No MCS implementation and no load balancer runs.
+func TestRange(t *testing.T) {
+	p := newProof(t, "make e2e-range")
 	p.Run(t, []rig.Step{
 		rig.NewStep("clusters", "both clusters run without the MCS API and without external IPs",
 			p.startRoutedClusters),

@@ -11,14 +11,14 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// Entries of the value loadBalancer.
+// Entries of the value range.
 const (
 	ranges    = "cidrs: [10.200.0.0/16]"
 	delegated = ranges + ", mode: delegated"
 	local     = "externalTrafficPolicy: Local"
 )
 
-func balancer(entries ...string) string { return "loadBalancer: {" + strings.Join(entries, ", ") + "}" }
+func balancer(entries ...string) string { return "range: {" + strings.Join(entries, ", ") + "}" }
 
 // withRanges renders the chart for the oldest Kubernetes that supports ranges.
 func withRanges(t *testing.T, values string) objects {
@@ -42,7 +42,7 @@ func TestAnnotationsBecomeFlags(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			found := withRanges(t, balancer(delegated, c.entry))
 			args := []any{
-				"manager", defaultNamespaces, "--load-balancer-cidr=10.200.0.0/16", "--load-balancer-mode=delegated",
+				"manager", defaultNamespaces, "--range-cidr=10.200.0.0/16", "--range-mode=delegated",
 			}
 			for key, value := range c.want {
 				args = append(args, "--load-balancer-annotation="+key+"="+value)
@@ -53,7 +53,7 @@ func TestAnnotationsBecomeFlags(t *testing.T) {
 }
 
 func TestChartAcceptsTheDocumentedExamples(t *testing.T) {
-	page, err := os.ReadFile(filepath.Join(chartDir, "../../docs/set-up/load-balancer.md"))
+	page, err := os.ReadFile(filepath.Join(chartDir, "../../docs/set-up/range.md"))
 	require.NoError(t, err)
 	examples := regexp.MustCompile("#### (.+)\n\n```yaml\n([^`]+)```").FindAllStringSubmatch(string(page), -1)
 	require.NotEmpty(t, examples)
@@ -65,9 +65,9 @@ func TestChartAcceptsTheDocumentedExamples(t *testing.T) {
 	}
 }
 
-func TestLoadBalancerValuesBecomeFlags(t *testing.T) {
+func TestRangeValuesBecomeFlags(t *testing.T) {
 	found := withRanges(t, `
-loadBalancer:
+range:
   cidrs: [10.200.0.0/16, "fd00:200::/48"]
   mode: delegated
   preset: metallb
@@ -79,8 +79,8 @@ flags: {hold: 25s}`)
 	require.Equal(t, []any{
 		"manager",
 		defaultNamespaces,
-		"--load-balancer-cidr=10.200.0.0/16,fd00:200::/48",
-		"--load-balancer-mode=delegated",
+		"--range-cidr=10.200.0.0/16,fd00:200::/48",
+		"--range-mode=delegated",
 		"--load-balancer-class=example.com/balancer",
 		"--load-balancer-annotation=example.com/note=a, b: 'c' # d",
 		"--load-balancer-annotation=metallb.io/loadBalancerIPs={ip}/32",
@@ -103,7 +103,7 @@ func TestOnlyAnEnabledFeatureAddsRights(t *testing.T) {
 		values string
 		want   []string
 	}{
-		"no ranges":              {"{loadBalancer: {cidrs: []}, fallback: {cidrs: []}}", nil},
+		"no ranges":              {"{range: {cidrs: []}, fallback: {cidrs: []}}", nil},
 		"routed":                 {balancer(ranges), []string{status}},
 		"delegated":              {balancer(delegated), nil},
 		"fallback":               {fallback, []string{status}},
@@ -126,7 +126,7 @@ func TestOnlyAnEnabledFeatureAddsRights(t *testing.T) {
 func TestOnlyRangesNeedTheFunctionsForAddresses(t *testing.T) {
 	const functions = `\b(cidr|isCIDR|ip|isIP)\(`
 	require.NotRegexp(t, functions, fmt.Sprint(rendered(t, "")))
-	for _, feature := range []string{"loadBalancer", "fallback"} {
+	for _, feature := range []string{"range", "fallback"} {
 		values := feature + ": {" + ranges + "}"
 		require.Regexp(t, functions, fmt.Sprint(withRanges(t, values)))
 		_, err := install(t, chartDir, namespace, values)
@@ -134,29 +134,29 @@ func TestOnlyRangesNeedTheFunctionsForAddresses(t *testing.T) {
 	}
 }
 
-func TestWrongLoadBalancerValuesAreRejected(t *testing.T) {
-	const onlyDelegated = "set loadBalancer.mode=delegated"
+func TestWrongRangeValuesAreRejected(t *testing.T) {
+	const onlyDelegated = "set range.mode=delegated"
 	for name, c := range map[string]struct{ values, says string }{
-		"an address as the range":      {balancer("cidrs: [10.200.0.1]"), "at '/loadBalancer/cidrs/0'"},
+		"an address as the range":      {balancer("cidrs: [10.200.0.1]"), "at '/range/cidrs/0'"},
 		"a name as the fallback range": {"fallback: {cidrs: [global]}", "at '/fallback/cidrs/0'"},
-		"an unknown mode":              {balancer(ranges, "mode: bgp"), "at '/loadBalancer/mode'"},
-		"an unknown preset":            {balancer(delegated, "preset: aws"), "at '/loadBalancer/preset'"},
-		"a class with a space":         {balancer(delegated, "class: a b"), "at '/loadBalancer/class'"},
+		"an unknown mode":              {balancer(ranges, "mode: bgp"), "at '/range/mode'"},
+		"an unknown preset":            {balancer(delegated, "preset: aws"), "at '/range/preset'"},
+		"a class with a space":         {balancer(delegated, "class: a b"), "at '/range/class'"},
 		"the routed class":             {balancer(delegated, "class: rook-clusterset.io/routed"), "the routed mode"},
 		"a key with a space": {
-			balancer(delegated, "annotations: {a b: c}"), "at '/loadBalancer/annotations'",
+			balancer(delegated, "annotations: {a b: c}"), "at '/range/annotations'",
 		},
 		"an annotation of the manager": {
-			balancer(delegated, "annotations: {rook-clusterset.io/address: a}"), "at '/loadBalancer/annotations'",
+			balancer(delegated, "annotations: {rook-clusterset.io/address: a}"), "at '/range/annotations'",
 		},
-		"delegated without ranges":    {balancer("mode: delegated"), "loadBalancer.cidrs is empty"},
-		"pod networks without ranges": {balancer("podCIDRs: [10.244.0.0/16]"), "loadBalancer.cidrs is empty"},
+		"delegated without ranges":    {balancer("mode: delegated"), "range.cidrs is empty"},
+		"pod networks without ranges": {balancer("podCIDRs: [10.244.0.0/16]"), "range.cidrs is empty"},
 		"routed with a preset":        {balancer(ranges, "preset: metallb"), onlyDelegated},
 		"routed with a class":         {balancer(ranges, "class: a"), onlyDelegated},
 		"routed with annotations":     {balancer(ranges, "annotations: {a: b}"), onlyDelegated},
 		"routed with Local":           {balancer(ranges, local), onlyDelegated},
 		"a range as a flag, without its policy": {
-			"flags: {load-balancer-cidr: [10.200.0.0/16]}", "'load-balancer-cidr' not allowed",
+			"flags: {range-cidr: [10.200.0.0/16]}", "'range-cidr' not allowed",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -1,4 +1,4 @@
-package loadbalancer
+package iprange
 
 import (
 	"testing"
@@ -118,7 +118,7 @@ func TestManagerWithoutRangesKeepsTheProviderOfRunningDaemons(t *testing.T) {
 	c := newCluster(t, withRange(testRange), deployment("mon-a", "10.200.1.1"),
 		withoutStatus(served("mon-a", "10.200.1.1", testRange)))
 	c.options.Allowed = nil
-	require.Contains(t, c.problem().Detail, "loadBalancer.cidrs")
+	require.Contains(t, c.problem().Detail, "range.cidrs")
 	require.Contains(t, c.allocate("mon-a"), "load_balancer_pending", "it must write nothing")
 	require.Contains(t, c.allocate("osd-0"), "range_invalid")
 }

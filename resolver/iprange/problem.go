@@ -1,4 +1,4 @@
-package loadbalancer
+package iprange
 
 import (
 	"fmt"
@@ -106,7 +106,7 @@ func (n networks) sourceRangesProblem(namespace, text string, prefix netip.Prefi
 	isOfFamily := func(used network) bool { return used.prefix.Addr().Is4() == prefix.Addr().Is4() }
 	if !slices.ContainsFunc(n.pods, isOfFamily) {
 		return refuse("must include the pod network, but no node reports that network: set --pod-cidr " +
-			"(the Helm value loadBalancer.podCIDRs)")
+			"(the Helm value range.podCIDRs)")
 	}
 	for _, used := range slices.Concat(n.pods, n.nodes, n.clients) {
 		isIncluded := slices.ContainsFunc(sources, func(source netip.Prefix) bool {

@@ -1,4 +1,4 @@
-package loadbalancer
+package iprange
 
 import (
 	"fmt"
@@ -46,7 +46,7 @@ func readWantedRange(namespace, text string, allowed []netip.Prefix) wantedRange
 	w.prefix = prefix
 	switch {
 	case len(allowed) == 0:
-		return invalid("the installation doesn't allow any range, so set the Helm value loadBalancer.cidrs, or " +
+		return invalid("the installation doesn't allow any range, so set the Helm value range.cidrs, or " +
 			"add the load-balancer kustomize component")
 	case !slices.ContainsFunc(allowed, func(outer netip.Prefix) bool { return covers(outer, prefix) }):
 		return invalid("this is outside the allowed ranges (%s)", resolver.Joined(allowed))

@@ -1,4 +1,4 @@
-package loadbalancer
+package iprange
 
 import (
 	"context"
@@ -39,7 +39,7 @@ func (u RangeUse) Missing() (_ outcome.Outcome, isMissing bool) {
 	}
 	return outcome.Fail(
 		fmt.Sprintf("Annotate the namespace with %s, and give it a range inside %s that no other cluster uses ("+
-			advice.Docs+"set-up/load-balancer.md#enable-it). If Ceph already runs in an enabled namespace, this "+
+			advice.Docs+"set-up/range.md#enable-it). If Ceph already runs in an enabled namespace, this "+
 			"starts the migration, which restarts its mons and OSDs.",
 			v1alpha1.CIDRAnnotation, resolver.Joined(u.Allowed)),
 		"namespace %s has no range of global IPs yet", u.Namespace), true
@@ -48,7 +48,7 @@ func (u RangeUse) Missing() (_ outcome.Outcome, isMissing bool) {
 // Disallowed returns a failure if the namespace requests a range that the installation doesn't allow.
 func (u RangeUse) Disallowed() (_ outcome.Outcome, isDisallowed bool) {
 	asked, err := netip.ParsePrefix(u.Annotation)
-	if err != nil || u.Provider.Name != v1alpha1.ProviderLoadBalancer {
+	if err != nil || u.Provider.Name != v1alpha1.ProviderRange {
 		return outcome.Outcome{}, false
 	}
 	isInUse := u.Provider.Range.IsValid()
@@ -89,7 +89,7 @@ func (s *Selector) checkRange(ctx context.Context, in resolver.CheckInput) (outc
 		use := RangeUse{
 			Namespace: namespace, Provider: provider.Properties(), Allowed: s.options.Allowed, Installer: in.Installer,
 		}
-		isOurs := use.Provider.Name == v1alpha1.ProviderLoadBalancer
+		isOurs := use.Provider.Name == v1alpha1.ProviderRange
 		if isOurs && apierrors.IsForbidden(in.SettingsErr) {
 			return outcome.Outcome{}, in.SettingsErr
 		}

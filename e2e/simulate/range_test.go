@@ -52,7 +52,7 @@ func write(t *testing.T, w *world, by actor, objects ...client.Object) {
 	}
 }
 
-func TestViolationsOfTheLoadBalancerAreDetected(t *testing.T) {
+func TestViolationsOfTheRangeProviderAreDetected(t *testing.T) {
 	daemonAt := func(daemon, address string) []client.Object {
 		return []client.Object{loadBalancerAt(daemon, address, address), deploymentAt(daemon, address)}
 	}

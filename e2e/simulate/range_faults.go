@@ -25,8 +25,8 @@ var faultsInReconcile = []faultAction{
 	{"range restored", 14, (*world).restoreRanges},
 }
 
-// loadBalancerFaults replace the faults of Submariner in the runs with the provider loadbalancer.
-var loadBalancerFaults = slices.Concat(faultsInReconcile, []faultAction{
+// rangeFaults replace the faults of Submariner in the runs with the range provider.
+var rangeFaults = slices.Concat(faultsInReconcile, []faultAction{
 	{"status lost", 3, (*world).loseStatus},
 	{"Services and status lost", 3, (*world).loseServicesAndStatus},
 	{"mon replaced", 8, (*world).replaceMon},
@@ -138,7 +138,7 @@ const checksPerFailover = 7
 // failsToDelete reports whether Rook's deletion of an object fails now. Rook does not try again, so the Service of a
 // replaced mon stays.
 func (w *world) failsToDelete(o client.Object) bool {
-	if !w.provider.isLoadBalancer() || !w.faulty || kindOf(o) != serviceKind || w.rng.IntN(3) != 0 {
+	if !w.provider.usesRange() || !w.faulty || kindOf(o) != serviceKind || w.rng.IntN(3) != 0 {
 		return false
 	}
 	w.faults["Service of a replaced mon stays"]++

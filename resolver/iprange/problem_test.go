@@ -1,4 +1,4 @@
-package loadbalancer
+package iprange
 
 import (
 	"net/netip"
