@@ -2,6 +2,8 @@ package manifests_test
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -10,29 +12,24 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/kustomize/api/krusty"
-	"sigs.k8s.io/kustomize/kyaml/filesys"
 	"sigs.k8s.io/yaml"
 
 	"github.com/rook-clusterset/rook-clusterset/manifests"
 )
 
-// everything returns each object that an overlay can install. The other plain manifests are part of it.
+// everything returns the objects of all plain manifests.
 func everything(t *testing.T) (objects []*unstructured.Unstructured) {
 	t.Helper()
-	text, err := kustomize(t, `components: [MANIFESTS/keep-addresses, MANIFESTS/fallback, MANIFESTS/load-balancer,
-  MANIFESTS/monitoring, MANIFESTS/network-policy]
-configMapGenerator:
-  - {name: rook-clusterset-fallback, literals: [cidrs=242.0.0.0/16]}
-  - {name: rook-clusterset-load-balancer, literals: [cidrs=10.200.0.0/16]}`)
+	files, err := filepath.Glob("*.yaml")
 	require.NoError(t, err)
-	monitoring, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).
-		Run(filesys.MakeFsOnDisk(), "agent-monitoring")
-	require.NoError(t, err)
-	ofAgent, err := monitoring.AsYaml()
-	require.NoError(t, err)
-	for _, manifest := range []string{text, string(manifests.Agent), string(ofAgent)} {
-		for document := range strings.SplitSeq(manifest, "\n---\n") {
+	require.Contains(t, files, "install.yaml")
+	for _, file := range files {
+		if file == "kustomization.yaml" || file == "fixed-namespace.yaml" {
+			continue
+		}
+		manifest, err := os.ReadFile(file)
+		require.NoError(t, err)
+		for document := range strings.SplitSeq(string(manifest), "\n---\n") {
 			object := &unstructured.Unstructured{}
 			require.NoError(t, yaml.Unmarshal([]byte(document), object))
 			objects = append(objects, object)

@@ -1,4 +1,4 @@
-# The base for overlays. The directories fallback, keep-addresses, load-balancer, monitoring and network-policy are components for it.
+# The base for overlays. The directories fallback, keep-addresses and load-balancer are components for it.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

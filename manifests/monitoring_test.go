@@ -32,13 +32,13 @@ var (
 	histogramSuffix = regexp.MustCompile(`_(bucket|sum|count)$`)
 )
 
-// runbooks has each directory with rules and a dashboard, and the page that explains its alerts.
-var runbooks = map[string]string{"monitoring": "operate/alerts.md", "agent-monitoring": "use/volume-monitoring.md"}
+// runbooks has the prefix of the manager's and the agent's files in the chart, and the page that explains their alerts.
+var runbooks = map[string]string{"": "operate/alerts.md", "agent-": "use/volume-monitoring.md"}
 
-// alertRules returns the spec of the directory's PrometheusRule, which is a valid rule file, and its alerts.
-func alertRules(t *testing.T, directory string) (text []byte, alerts []map[string]any) {
+// alertRules returns the spec of a PrometheusRule, which is a valid rule file, and its alerts.
+func alertRules(t *testing.T, prefix string) (text []byte, alerts []map[string]any) {
 	t.Helper()
-	file, err := os.ReadFile(directory + "/prometheus-rule.yaml")
+	file, err := os.ReadFile("chart/files/" + prefix + "prometheus-rule.yaml")
 	require.NoError(t, err)
 	var object struct {
 		Spec struct {
@@ -113,8 +113,8 @@ type threshold struct {
 // panels returns the panels of all dashboards.
 func panels(t *testing.T) (found []panel) {
 	t.Helper()
-	for directory := range runbooks {
-		text, err := os.ReadFile(directory + "/dashboard.json")
+	for prefix := range runbooks {
+		text, err := os.ReadFile("chart/files/" + prefix + "dashboard.json")
 		require.NoError(t, err)
 		var dashboard struct{ Panels []panel }
 		require.NoError(t, json.Unmarshal(text, &dashboard))
@@ -155,8 +155,8 @@ func TestNoDataIsNotGreen(t *testing.T) {
 // The Prometheus of OpenShift gives each series the namespace of the pod, and renames the label of the metric.
 func TestEachGroupingByNamespaceWorksOnOpenShift(t *testing.T) {
 	var rules []byte
-	for directory := range runbooks {
-		spec, _ := alertRules(t, directory)
+	for prefix := range runbooks {
+		spec, _ := alertRules(t, prefix)
 		rules = append(rules, spec...)
 	}
 	text := strings.Join(strings.Fields(string(rules)+strings.Join(queries(t), " ")), " ")
@@ -172,8 +172,8 @@ func TestAlertsAndDashboardUseExactlyTheRegisteredMetrics(t *testing.T) {
 	names := registeredMetrics(t)
 	require.Contains(t, names, "rook_clusterset_admissions_total")
 	expressions := queries(t)
-	for directory := range runbooks {
-		_, alerts := alertRules(t, directory)
+	for prefix := range runbooks {
+		_, alerts := alertRules(t, prefix)
 		for _, alert := range alerts {
 			expressions = append(expressions, alert["expr"].(string))
 		}
@@ -194,19 +194,19 @@ func TestAlertsAndDashboardUseExactlyTheRegisteredMetrics(t *testing.T) {
 }
 
 func TestEachAlertHasARunbookAndATest(t *testing.T) {
-	for directory, runbook := range runbooks {
-		t.Run(directory, func(t *testing.T) { testRunbooks(t, directory, runbook) })
+	for prefix, runbook := range runbooks {
+		t.Run(prefix+"rules", func(t *testing.T) { testRunbooks(t, prefix, runbook) })
 	}
 }
 
-func testRunbooks(t *testing.T, directory, runbook string) {
+func testRunbooks(t *testing.T, prefix, runbook string) {
 	t.Helper()
 	page, err := os.ReadFile("../docs/" + runbook)
 	require.NoError(t, err)
-	testCases, err := os.ReadFile(directory + "/testdata/rules_test.yaml")
+	testCases, err := os.ReadFile("testdata/" + prefix + "rules_test.yaml")
 	require.NoError(t, err)
 	var named []string
-	_, alerts := alertRules(t, directory)
+	_, alerts := alertRules(t, prefix)
 	for _, alert := range alerts {
 		name := alert["alert"].(string)
 		named = append(named, name)
@@ -229,19 +229,19 @@ func TestAlertRules(t *testing.T) {
 	if testing.Short() {
 		t.Skip("downloads promtool")
 	}
-	for directory := range runbooks {
-		t.Run(directory, func(t *testing.T) { testAlertRules(t, directory) })
+	for prefix := range runbooks {
+		t.Run(prefix+"rules", func(t *testing.T) { testAlertRules(t, prefix) })
 	}
 }
 
-func testAlertRules(t *testing.T, directory string) {
+func testAlertRules(t *testing.T, prefix string) {
 	t.Helper()
 	programs, err := assets.Prometheus(t.Context())
 	require.NoError(t, err)
 	dir := t.TempDir()
-	text, _ := alertRules(t, directory)
+	text, _ := alertRules(t, prefix)
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "rules.yaml"), text, 0o600))
-	testCases, err := os.ReadFile(directory + "/testdata/rules_test.yaml")
+	testCases, err := os.ReadFile("testdata/" + prefix + "rules_test.yaml")
 	require.NoError(t, err)
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "rules_test.yaml"), testCases, 0o600))
 	for _, args := range [][]string{

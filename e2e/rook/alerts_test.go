@@ -33,7 +33,7 @@ type prometheus struct {
 
 // scrapeAgent starts a Prometheus with the agent's rules, but shorter delays.
 func scrapeAgent(c *rig.Cluster, t rig.Terminal) prometheus {
-	shipped := t.Read("manifests/agent-monitoring/prometheus-rule.yaml")
+	shipped := t.Read("manifests/chart/files/agent-prometheus-rule.yaml")
 	require.Contains(t.Pt, shipped, "> 24 * 3600")
 	shortened := strings.Replace(shipped, "24 * 3600", "120", 1)
 	shortened = regexp.MustCompile(`for: \w+`).ReplaceAllString(shortened, "for: 15s")
@@ -47,12 +47,14 @@ func scrapeAgent(c *rig.Cluster, t rig.Terminal) prometheus {
 // scrapeManager starts a Prometheus with the manager's rules as they are shipped.
 func scrapeManager(c *rig.Cluster, t rig.Terminal) prometheus {
 	kubectl := "kubectl --context " + c.ID + " -n rook-clusterset "
-	t.Run(kubectl + "apply -f manifests/monitoring/reader.yaml")
+	t.Run(kubectl + "create serviceaccount rook-clusterset-metrics-reader")
+	t.Run(kubectl + "create clusterrolebinding scrape --clusterrole rook-clusterset-metrics-reader " +
+		"--serviceaccount rook-clusterset:rook-clusterset-metrics-reader")
 	t.Run(kubectl + "create token rook-clusterset-metrics-reader > metrics-token")
 	t.Run(kubectl + `get secret rook-clusterset-serving-cert -o jsonpath='{.data.ca\.crt}' | base64 -d > metrics-ca`)
 	targets := t.Run(kubectl + `get pods -l app.kubernetes.io/name=rook-clusterset ` +
 		`-o jsonpath='{range .items[*]}"{.status.podIP}:8443",{end}'`)
-	p := startPrometheus(c, t, t.Read("manifests/monitoring/prometheus-rule.yaml"),
+	p := startPrometheus(c, t, t.Read("manifests/chart/files/prometheus-rule.yaml"),
 		"job_name: rook-clusterset-metrics, scheme: https, authorization: {credentials_file: metrics-token}, "+
 			"tls_config: {ca_file: metrics-ca, server_name: rook-clusterset-metrics.rook-clusterset.svc}, "+
 			"static_configs: [{targets: ["+targets+"]}]")

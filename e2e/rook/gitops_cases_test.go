@@ -221,7 +221,7 @@ func (g *gitOpsPart) forceWrongValue(ctx context.Context, pt rig.Point) {
 	require.Contains(pt, t.Run(get+"jsonpath={.metadata.labels}"), `"rook-clusterset.io/migrate":"false"`)
 }
 
-// plainManifests applies everything in the directory manifests, with variable substitution.
+// plainManifests applies a directory with all plain manifests, with variable substitution.
 const plainManifests = `
 apiVersion: source.toolkit.fluxcd.io/v1
 kind: GitRepository
@@ -241,15 +241,10 @@ spec:
   postBuild: {substitute: {CLUSTER: east}}
 `
 
-const plainOverlay = `
-resources: [../manifests, ../manifests/agent.yaml, ../manifests/agent-monitoring]
-components: [../manifests/keep-addresses, ../manifests/monitoring]
-`
-
 func (g *gitOpsPart) substituteVariables(ctx context.Context, pt rig.Point) {
 	t := g.Terminal(ctx, pt)
-	t.Write("product/site/kustomization.yaml", plainOverlay)
-	t.Run("cd product; git add site; git commit -m 'Add an overlay'; git push")
+	t.Run("cd product; mkdir site; cp manifests/*.yaml site/; git add site; " +
+		"git commit -m 'Add the manifests'; git push")
 	t.Write("plain.yaml", plainManifests)
 	t.Write("kinds.yaml", fmt.Sprintf(monitoringKind, "ServiceMonitor", "servicemonitors")+"---"+
 		fmt.Sprintf(monitoringKind, "PrometheusRule", "prometheusrules"))

@@ -23,7 +23,7 @@ import (
 )
 
 const (
-	monitoringDir = "../../manifests/monitoring/"
+	monitoringDir = "../../manifests/chart/files/"
 	// shortFor replaces the time for which each alert is pending. A migration takes longer.
 	shortFor = "10s"
 	// speedup divides the ranges of the rules. The shortest one still has two scrapes.
@@ -116,9 +116,13 @@ func shortenedRules(t *testing.T) any {
 // controller that fills this Secret.
 func shippedToken(t *testing.T, plane *controlplane.Plane) string {
 	t.Helper()
-	reader, err := os.ReadFile(monitoringDir + "reader.yaml")
+	shipped, err := os.ReadFile("../../manifests/monitoring.yaml")
 	require.NoError(t, err)
-	require.NoError(t, plane.Apply(t.Context(), reader))
+	for _, document := range regexp.MustCompile(`(?m)^---$`).Split(string(shipped), -1) {
+		if !regexp.MustCompile(`(?m)^apiVersion: monitoring`).MatchString(document) {
+			require.NoError(t, plane.Apply(t.Context(), []byte(document)))
+		}
+	}
 	kubeconfig, err := plane.ServiceAccountKubeconfig(t.Context(), controlplane.Namespace,
 		"rook-clusterset-metrics-reader")
 	require.NoError(t, err)

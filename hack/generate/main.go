@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 
 	"github.com/rook-clusterset/rook-clusterset/hack/reference"
 )
@@ -20,30 +19,13 @@ func main() {
 }
 
 func run(ctx context.Context) error {
-	err := errors.Join(copyMonitoring("monitoring", ""), copyMonitoring("agent-monitoring", "agent-"),
-		writeVersion(), writeSettings())
-	if err != nil {
+	if err := errors.Join(writeVersion(), writeSettings()); err != nil {
 		return err
 	}
 	if err := writeManifests(ctx); err != nil {
 		return err
 	}
 	return writePages()
-}
-
-// copyMonitoring copies the files of a directory in manifests to the chart, and adds the prefix to their names. The
-// chart has copies instead of symbolic links, because Flux and vendored charts lose links.
-func copyMonitoring(directory, prefix string) error {
-	for _, name := range []string{"dashboard.json", "prometheus-rule.yaml", "service-monitor.yaml"} {
-		text, err := os.ReadFile(filepath.Join("manifests", directory, name))
-		if err != nil {
-			return err
-		}
-		if err := write(filepath.Join(chart, "files", prefix+name), string(text)); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 func writePages() error {

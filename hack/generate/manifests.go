@@ -64,10 +64,24 @@ func writeManifests(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	monitoring, err := render(ctx, helm, "--set=monitoring.enabled=true",
+		"--show-only=templates/service-monitor.yaml", "--show-only=templates/prometheus-rbac.yaml",
+		"--show-only=templates/prometheus-rule.yaml", "--show-only=templates/dashboard.yaml")
+	if err != nil {
+		return err
+	}
+	agentMonitoring, err := render(ctx, helm, "--set=monitoring.enabled=true", "--set=agent.pools={replicapool}",
+		"--show-only=templates/agent-monitoring.yaml")
+	if err != nil {
+		return err
+	}
+	const needsOperator = " It needs the CRDs of the Prometheus operator.\n"
 	const requirements = " Install cert-manager and create the namespace rook-ceph first.\n"
 	return errors.Join(
 		write("manifests/install.yaml", header+requirements+install),
 		write("manifests/agent.yaml", agentHeader+agent),
+		write("manifests/monitoring.yaml", header+needsOperator+monitoring),
+		write("manifests/agent-monitoring.yaml", header+needsOperator+agentMonitoring),
 		write("manifests/keep-addresses.yaml", header+"\n"+policy),
 		write("manifests/keep-addresses/policy.yaml", header+"\n"+policy),
 		writeComponent(ctx, helm, "load-balancer", "range.cidrs"),

@@ -138,17 +138,8 @@ func TestTheMonitoringOfTheAgentIsThatOfTheManifests(t *testing.T) {
 	}
 	require.Subset(t, found.at(t, agentDeployment, "spec", "template", "metadata", "labels"),
 		found.at(t, service, "spec", "selector"))
-	require.Equal(t, string(manifest(t, "agent-monitoring/dashboard.json")),
+	require.Equal(t, string(manifest(t, "chart/files/agent-dashboard.json")),
 		found.at(t, "ConfigMap/rook-clusterset-agent-dashboard", "data", "rook-clusterset-volumes.json"))
-
-	for _, name := range []string{"discovery.yaml", "service-monitor.yaml", "prometheus-rule.yaml"} {
-		for key, object := range parse(t, manifest(t, "agent-monitoring/"+name)) {
-			require.Contains(t, found, key)
-			delete(found[key]["metadata"].(map[string]any), "labels")
-			delete(object["metadata"].(map[string]any), "labels")
-			require.Equal(t, object, found[key])
-		}
-	}
 }
 
 func TestTheMonitoringOfTheAgentFollowsTheSwitches(t *testing.T) {

@@ -3,6 +3,7 @@ package chart
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"strings"
@@ -175,7 +176,7 @@ func TestMonitoringIsWhatThePrometheusOperatorReads(t *testing.T) {
 	require.Len(t, rule.Spec.Groups, 3)
 	require.Equal(t, []any{map[string]any{"kind": "ServiceAccount", "namespace": "metrics", "name": "stack"}},
 		found.at(t, "RoleBinding/rook-clusterset-prometheus", "subjects"))
-	dashboard, err := os.ReadFile("../../../manifests/monitoring/dashboard.json")
+	dashboard, err := os.ReadFile("../../../manifests/chart/files/dashboard.json")
 	require.NoError(t, err)
 	require.Equal(t, string(dashboard),
 		found.at(t, "ConfigMap/rook-clusterset-dashboard", "data", "rook-clusterset.json"))
@@ -253,21 +254,31 @@ func TestServiceMonitorAndRulesHaveTheirOwnSwitches(t *testing.T) {
 	}
 }
 
-// The objects of a component are those of the chart, except for labels and for what values set.
-func TestOptionalObjectsAreThoseOfTheManifests(t *testing.T) {
-	found := rendered(t, `{networkPolicy: {enabled: true, apiServers: [192.0.2.1/32]}, monitoring: {enabled: true}}`)
-	for _, name := range []string{
-		"network-policy/network-policy.yaml", "monitoring/reader.yaml", "monitoring/service-monitor.yaml",
-		"monitoring/prometheus-rule.yaml",
-	} {
-		text, err := os.ReadFile("../../../manifests/" + name)
-		require.NoError(t, err)
-		for key, object := range parse(t, text) {
-			require.Contains(t, found, key)
-			delete(found[key]["metadata"].(map[string]any), "labels")
-			require.Equal(t, object, found[key])
+func TestPlainManifestsHaveAllMonitoringObjects(t *testing.T) {
+	plain := rendered(t, withAgent)
+	for _, name := range []string{"monitoring.yaml", "agent-monitoring.yaml"} {
+		maps.Copy(plain, parse(t, manifest(t, name)))
+	}
+	require.Equal(t, rendered(t, withAgent+"monitoring: {enabled: true}"), plain)
+}
+
+func TestNetworkPolicyCoversAllPorts(t *testing.T) {
+	const policy = "NetworkPolicy/rook-clusterset"
+	found := rendered(t, `{networkPolicy: {enabled: true, apiServers: [192.0.2.1/32]}}`)
+	require.Equal(t, found.at(t, deployment, "spec", "selector"), found.at(t, policy, "spec", "podSelector"))
+	var ports, opened []any
+	for _, port := range found.manager(t, "ports").([]any) {
+		ports = append(ports, port.(map[string]any)["name"])
+	}
+	for _, item := range found.at(t, policy, "spec", "ingress").([]any) {
+		rule := item.(map[string]any)
+		for _, port := range rule["ports"].([]any) {
+			name := port.(map[string]any)["port"]
+			opened = append(opened, name)
+			require.Equal(t, name == "health", rule["from"] == nil, "only health is open to all clients: %s", name)
 		}
 	}
+	require.ElementsMatch(t, ports, opened)
 }
 
 func TestLabelsAndAnnotationsOfPods(t *testing.T) {

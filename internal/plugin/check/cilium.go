@@ -25,7 +25,7 @@ import (
 // CiliumCheck is the name of the check for the settings and policies that work differently with Cilium.
 const CiliumCheck = "cilium"
 
-// ciliumExample is the name of both CiliumNetworkPolicies in manifests/network-policy.
+// ciliumExample is the name of both CiliumNetworkPolicies in examples/network-policy.
 const ciliumExample = "allow-rook-clusterset"
 
 // guardedPods are the pods of a namespace that nodes have to reach, with the policies of that namespace.
@@ -119,7 +119,7 @@ func ciliumOutcome(config cilium.Config, settings v1alpha1.ManagerSettings, all 
 		}
 	}
 	if len(risks) > 0 {
-		remedies = append(remedies, "Add the CiliumNetworkPolicy "+ciliumExample+" from manifests/network-policy to "+
+		remedies = append(remedies, "Add the CiliumNetworkPolicy "+ciliumExample+" from examples/network-policy to "+
 			"each of these namespaces ("+cilium.Docs+").")
 	}
 	allowed, _ := resolver.ParseCIDRs(settings.RangeCIDRs...)

@@ -16,7 +16,7 @@ import (
 
 func readExample(t *testing.T, name string) (policy networkingv1.NetworkPolicy) {
 	t.Helper()
-	text, err := os.ReadFile("../../../manifests/network-policy/" + name)
+	text, err := os.ReadFile("../../../examples/network-policy/" + name)
 	require.NoError(t, err)
 	require.NoError(t, yaml.Unmarshal(text, &policy))
 	return policy

@@ -34,7 +34,7 @@ func TestOnlyAnUnhealthyStateFiresAnAlert(t *testing.T) {
 			}
 		}
 	}
-	shipped, err := os.ReadFile("../../../manifests/monitoring/prometheus-rule.yaml")
+	shipped, err := os.ReadFile("../../../manifests/chart/files/prometheus-rule.yaml")
 	require.NoError(t, err)
 	var rule struct{ Spec map[string]any }
 	require.NoError(t, yaml.Unmarshal(shipped, &rule))

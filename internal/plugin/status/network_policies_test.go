@@ -20,7 +20,7 @@ func TestNetworkPoliciesThatKeepTheLeaderOut(t *testing.T) {
 	allowing := func(rule string) networkingv1.NetworkPolicy {
 		return policy("{policyTypes: [Ingress], ingress: [" + rule + "]}")
 	}
-	text, err := os.ReadFile("../../../manifests/network-policy/ceph-daemons.yaml")
+	text, err := os.ReadFile("../../../examples/network-policy/ceph-daemons.yaml")
 	require.NoError(t, err)
 	var example networkingv1.NetworkPolicy
 	require.NoError(t, yaml.UnmarshalStrict(text, &example))

@@ -1,5 +1,5 @@
-# With Cilium, apply this beside network-policy.yaml, or beside the chart's NetworkPolicy. Cilium doesn't match nodes by ipBlock, so that
-# policy alone keeps API servers on other nodes from calling the webhook. See docs/set-up/range.md#cilium.
+# With Cilium, apply this beside the chart's NetworkPolicy. Cilium doesn't match nodes by ipBlock, so that policy alone
+# keeps API servers on other nodes from calling the webhook. See docs/set-up/range.md#cilium.
 apiVersion: cilium.io/v2
 kind: CiliumNetworkPolicy
 metadata:

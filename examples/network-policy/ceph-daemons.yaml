@@ -1,5 +1,5 @@
-# An example for a Rook namespace that already denies incoming connections by default. It isn't part of the kustomize component, because
-# in any other namespace it would isolate the daemons from every client that it doesn't list. See docs/set-up/migration.md#network-policies.
+# An example for a Rook namespace that already denies incoming connections by default. Don't apply it in any other namespace,
+# where it would isolate the daemons from every client that it doesn't list. See docs/set-up/migration.md#network-policies.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
