@@ -138,8 +138,7 @@ func verify(
 }
 
 var expiryDesc = prometheus.NewDesc("rook_clusterset_certificate_expiry_timestamp_seconds",
-	"When the serving certificate of the webhook and of the metrics expires; there is none while there is no "+
-		"certificate.", nil, nil)
+	"When the serving certificate of the webhook expires; there is none while there is no certificate.", nil, nil)
 
 // Expiry is a Prometheus collector that reports when the serving certificate in CertDir expires. It reads the file on
 // every scrape.

@@ -887,13 +887,6 @@ rules:
     resources: [mutatingwebhookconfigurations]
     resourceNames: [rook-clusterset]
     verbs: [list, watch]
-  # Authentication and authorization of clients that read the metrics.
-  - apiGroups: [authentication.k8s.io]
-    resources: [tokenreviews]
-    verbs: [create]
-  - apiGroups: [authorization.k8s.io]
-    resources: [subjectaccessreviews]
-    verbs: [create]
   # A migration only restarts a daemon that has a node to start on. The range of a namespace must not contain a node or its pods.
   - apiGroups: [""]
     resources: [nodes]
@@ -983,18 +976,6 @@ rules:
   - apiGroups: [csi.ceph.io]
     resources: [cephconnections]
     verbs: [get, update]
----
-# Bind the ServiceAccount of Prometheus to this role.
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRole
-metadata:
-  name: rook-clusterset-metrics-reader
-  labels:
-    app.kubernetes.io/name: rook-clusterset
-    app.kubernetes.io/version: v0.1.0
-rules:
-  - nonResourceURLs: [/metrics]
-    verbs: [get]
 ---
 # Users with the ClusterRole view, edit or admin can read CephClusterAddresses and MonMoves. Only the ServiceAccount above can write them.
 apiVersion: rbac.authorization.k8s.io/v1
@@ -1126,9 +1107,9 @@ spec:
     app.kubernetes.io/name: rook-clusterset
   ports:
     - name: metrics
-      port: 8443
+      port: 8082
       targetPort: metrics
-      appProtocol: https
+      appProtocol: http
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -1225,7 +1206,7 @@ spec:
             - name: webhook
               containerPort: 9443
             - name: metrics
-              containerPort: 8443
+              containerPort: 8082
             - name: health
               containerPort: 8081
           # It does not check the certificate or the API server, because a restart would not solve such a problem.
@@ -1637,7 +1618,7 @@ metadata:
     app.kubernetes.io/version: v0.1.0
 spec:
   secretName: rook-clusterset-serving-cert
-  dnsNames: [rook-clusterset-webhook.rook-clusterset.svc, rook-clusterset-metrics.rook-clusterset.svc]
+  dnsNames: [rook-clusterset-webhook.rook-clusterset.svc]
   duration: 2160h
   renewBefore: 720h
   privateKey:

@@ -9,64 +9,13 @@ metadata:
     app.kubernetes.io/version: v0.1.0
 spec:
   endpoints:
-  - authorization:
-      credentials:
-        key: token
-        name: rook-clusterset-metrics-reader
-      type: Bearer
-    honorLabels: true
+  - honorLabels: true
     interval: 30s
     port: metrics
-    scheme: https
-    tlsConfig:
-      ca:
-        secret:
-          key: ca.crt
-          name: rook-clusterset-serving-cert
-      serverName: rook-clusterset-metrics.rook-clusterset.svc
   selector:
     matchLabels:
       app.kubernetes.io/component: metrics
       app.kubernetes.io/name: rook-clusterset
----
-apiVersion: v1
-kind: ServiceAccount
-metadata:
-  name: rook-clusterset-metrics-reader
-  namespace: rook-clusterset
-  labels:
-    app.kubernetes.io/name: rook-clusterset
-    app.kubernetes.io/version: v0.1.0
-automountServiceAccountToken: false
----
-# Kubernetes writes a token of the ServiceAccount into this Secret.
-apiVersion: v1
-kind: Secret
-metadata:
-  name: rook-clusterset-metrics-reader
-  namespace: rook-clusterset
-  labels:
-    app.kubernetes.io/name: rook-clusterset
-    app.kubernetes.io/version: v0.1.0
-  annotations:
-    kubernetes.io/service-account.name: rook-clusterset-metrics-reader
-type: kubernetes.io/service-account-token
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRoleBinding
-metadata:
-  name: rook-clusterset-prometheus
-  labels:
-    app.kubernetes.io/name: rook-clusterset
-    app.kubernetes.io/version: v0.1.0
-roleRef:
-  apiGroup: rbac.authorization.k8s.io
-  kind: ClusterRole
-  name: rook-clusterset-metrics-reader
-subjects:
-  - kind: ServiceAccount
-    name: rook-clusterset-metrics-reader
-    namespace: rook-clusterset
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role

@@ -77,8 +77,6 @@ func TestRights(t *testing.T) {
 		"endpointslices.discovery.k8s.io":                                            {"list"},
 		"servicecidrs.networking.k8s.io":                                             {"list"},
 		"customresourcedefinitions.apiextensions.k8s.io":                             watched,
-		"tokenreviews.authentication.k8s.io":                                         {"create"},
-		"subjectaccessreviews.authorization.k8s.io":                                  {"create"},
 		"events.events.k8s.io":                                                       {"create", "patch"},
 		"events":                                                                     {"create", "patch"},
 		"leases.coordination.k8s.io":                                                 {"create"},
@@ -163,11 +161,6 @@ func TestRoleForTheWholeClusterChangesNoObject(t *testing.T) {
 		}
 	}
 	for _, rule := range one[*rbacv1.ClusterRole](t, v1alpha1.Name).Rules {
-		if slices.Equal(rule.Verbs, []string{"create"}) {
-			// The API server answers a review and doesn't store it.
-			require.Subset(t, []string{"tokenreviews", "subjectaccessreviews"}, rule.Resources)
-			continue
-		}
 		require.Subset(t, []string{"get", "list", "watch"}, rule.Verbs, rule.Resources)
 	}
 }

@@ -47,17 +47,10 @@ func scrapeAgent(c *rig.Cluster, t rig.Terminal) prometheus {
 // scrapeManager starts a Prometheus with the manager's rules as they are shipped.
 func scrapeManager(c *rig.Cluster, t rig.Terminal) prometheus {
 	kubectl := "kubectl --context " + c.ID + " -n rook-clusterset "
-	t.Run(kubectl + "create serviceaccount rook-clusterset-metrics-reader")
-	t.Run(kubectl + "create clusterrolebinding scrape --clusterrole rook-clusterset-metrics-reader " +
-		"--serviceaccount rook-clusterset:rook-clusterset-metrics-reader")
-	t.Run(kubectl + "create token rook-clusterset-metrics-reader > metrics-token")
-	t.Run(kubectl + `get secret rook-clusterset-serving-cert -o jsonpath='{.data.ca\.crt}' | base64 -d > metrics-ca`)
 	targets := t.Run(kubectl + `get pods -l app.kubernetes.io/name=rook-clusterset ` +
-		`-o jsonpath='{range .items[*]}"{.status.podIP}:8443",{end}'`)
+		`-o jsonpath='{range .items[*]}"{.status.podIP}:8082",{end}'`)
 	p := startPrometheus(c, t, t.Read("manifests/chart/files/prometheus-rule.yaml"),
-		"job_name: rook-clusterset-metrics, scheme: https, authorization: {credentials_file: metrics-token}, "+
-			"tls_config: {ca_file: metrics-ca, server_name: rook-clusterset-metrics.rook-clusterset.svc}, "+
-			"static_configs: [{targets: ["+targets+"]}]")
+		"job_name: rook-clusterset-metrics, static_configs: [{targets: ["+targets+"]}]")
 	p.waitFor("rook_clusterset_cluster_state")
 	return p
 }

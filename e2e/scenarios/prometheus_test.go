@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
-	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/yaml"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/assets"
@@ -112,53 +111,27 @@ func shortenedRules(t *testing.T) any {
 	return rule.Spec
 }
 
-// shippedToken returns a token of the ServiceAccount whose Secret the ServiceMonitor names. The control plane has no
-// controller that fills this Secret.
-func shippedToken(t *testing.T, plane *controlplane.Plane) string {
-	t.Helper()
-	shipped, err := os.ReadFile("../../manifests/monitoring.yaml")
-	require.NoError(t, err)
-	for _, document := range regexp.MustCompile(`(?m)^---$`).Split(string(shipped), -1) {
-		if !regexp.MustCompile(`(?m)^apiVersion: monitoring`).MatchString(document) {
-			require.NoError(t, plane.Apply(t.Context(), []byte(document)))
-		}
-	}
-	kubeconfig, err := plane.ServiceAccountKubeconfig(t.Context(), controlplane.Namespace,
-		"rook-clusterset-metrics-reader")
-	require.NoError(t, err)
-	config, err := clientcmd.BuildConfigFromFlags("", kubeconfig)
-	require.NoError(t, err)
-	return config.BearerToken
-}
-
 // startPrometheus starts Prometheus with the shortened rules, and returns when it is ready.
 func startPrometheus(t *testing.T, w *world.World) prometheus {
 	t.Helper()
 	programs, err := assets.Prometheus(t.Context())
 	require.NoError(t, err)
-	reader, err := w.Plane.MetricsReader(t.Context())
-	require.NoError(t, err)
 	dir := t.TempDir()
 	write := func(name string, content any) string {
-		text, isText := content.([]byte)
-		if !isText {
-			text, err = yaml.Marshal(content)
-			require.NoError(t, err)
-		}
+		text, err := yaml.Marshal(content)
+		require.NoError(t, err)
 		require.NoError(t, os.WriteFile(filepath.Join(dir, name), text, 0o600))
 		return filepath.Join(dir, name)
 	}
 	var targets []string
 	for _, replica := range w.Replicas {
-		targets = append(targets, strings.TrimSuffix(strings.TrimPrefix(replica.MetricsURL(), "https://"), "/metrics"))
+		targets = append(targets, replica.MetricsAddress())
 	}
 	config := write("prometheus.yaml", map[string]any{
 		"global":     map[string]any{"scrape_interval": scrapeInterval, "evaluation_interval": "1s"},
 		"rule_files": []string{write("rules.yaml", shortenedRules(t))},
 		"scrape_configs": []any{map[string]any{
-			"job_name": "rook-clusterset-metrics", "scheme": "https", "honor_labels": true,
-			"authorization":  map[string]any{"credentials": shippedToken(t, w.Plane)},
-			"tls_config":     map[string]any{"ca_file": write("ca.crt", reader.CA), "server_name": reader.ServerName},
+			"job_name": "rook-clusterset-metrics", "honor_labels": true,
 			"static_configs": []any{map[string]any{"targets": targets}},
 		}},
 	})

@@ -4,6 +4,7 @@ package manager
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
@@ -16,6 +17,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/certs"
@@ -104,12 +106,12 @@ func (o *Options) newReplica(ctx context.Context, config *rest.Config) (replica,
 	mgr, err := ctrl.NewManager(config, ctrl.Options{
 		Scheme:                 kube.Scheme(),
 		Cache:                  caches.Options(wanted, o.settings.RookNamespaces, certs.WebhookConfigurationName),
-		Metrics:                o.metricsOptions(),
+		Metrics:                metricsserver.Options{BindAddress: o.metricsAddress},
 		HealthProbeBindAddress: o.probeAddress,
 		WebhookServer: webhook.NewServer(webhook.ServerOptions{
 			Port:    o.webhookPort,
 			CertDir: o.certDir,
-			TLSOpts: append(o.tlsOptions(), requireClientCA),
+			TLSOpts: []func(*tls.Config){o.requireTLSVersion, requireClientCA},
 			MaxHeld: o.settings.MaxHeld,
 		}),
 	})

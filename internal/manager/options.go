@@ -27,7 +27,6 @@ type Options struct {
 	clientCA       string
 	tlsMinVersion  string
 	metricsAddress string
-	metricsSecure  bool
 	probeAddress   string
 	logFormat      string
 	logLevel       string
@@ -78,10 +77,9 @@ func (o *Options) AddFlags(f *pflag.FlagSet) {
 			"none is required")
 	f.StringVar(&o.tlsMinVersion, "tls-min-version", "1.3",
 		"minimum version of TLS: 1.3, or 1.2 for an API server that does not support 1.3")
-	f.StringVar(&o.metricsAddress, "metrics-bind-address", ":8443", "address of the metrics; 0 disables them")
-	f.BoolVar(&o.metricsSecure, "metrics-secure", true,
-		"serve the metrics over TLS with the certificate of the webhook, and only to clients that may get /metrics; "+
-			"with false, any client gets them without TLS")
+	// The volume agent has port 8080, and both can run on the network of the same node.
+	f.StringVar(&o.metricsAddress, "metrics-bind-address", ":8082",
+		"address on which /metrics is served over plain HTTP, without authentication; 0 disables the metrics")
 	f.StringVar(&o.probeAddress, "health-probe-bind-address", ":8081", "address of /healthz and /readyz")
 	f.StringVar(&o.logFormat, "log-format", "json", "format of the log: json or text")
 	f.StringVar(&o.logLevel, "log-level", "info", "minimum log level: debug, info, warn or error")

@@ -27,6 +27,4 @@ func clientsOf(file string) (func(*tls.Config), error) {
 
 var tlsVersions = map[string]uint16{"1.2": tls.VersionTLS12, "1.3": tls.VersionTLS13}
 
-func (o *Options) tlsOptions() []func(*tls.Config) {
-	return []func(*tls.Config){func(c *tls.Config) { c.MinVersion = tlsVersions[o.tlsMinVersion] }}
-}
+func (o *Options) requireTLSVersion(c *tls.Config) { c.MinVersion = tlsVersions[o.tlsMinVersion] }

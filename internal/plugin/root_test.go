@@ -62,7 +62,7 @@ func TestEveryFlagOfTheManagerIsDocumented(t *testing.T) {
 	require.NoError(t, err)
 	for _, flag := range []string{
 		"cluster-id", "global-cidr", "dns-server", "orphan-grace",
-		"webhook-port", "cert-dir", "tls-min-version", "metrics-bind-address", "metrics-secure",
+		"webhook-port", "cert-dir", "tls-min-version", "metrics-bind-address",
 		"health-probe-bind-address", "log-format", "log-level", "version",
 	} {
 		require.Regexp(t, `--`+flag+` .*[a-z]`, help)

@@ -161,7 +161,7 @@ hostNetwork: false
 # With hostNetwork, these are ports of the node. The API servers must reach the port webhook.
 ports:
   webhook: 9443
-  metrics: 8443
+  metrics: 8082
   health: 8081
 
 # Name of a ConfigMap whose key ca.crt has the CA for client certificates of API servers. If an API server has no such
@@ -169,7 +169,7 @@ ports:
 # See https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/reference/security.md
 webhookClientCA: ""
 
-# Restricts which clients can reach the pods.
+# Only lets the API servers reach the webhook, and only namespaces with the label rook-clusterset.io/reads-metrics=true reach the metrics.
 networkPolicy:
   enabled: false
   # Ranges from which the API servers reach pods, for example 10.0.0.0/28. With a wrong range, Rook cannot create mons and OSDs.

@@ -237,9 +237,7 @@ func TestPodsCanHaveNoPriorityClass(t *testing.T) {
 func TestServiceMonitorAndRulesHaveTheirOwnSwitches(t *testing.T) {
 	for name, kinds := range map[string][]string{
 		"serviceMonitor": {
-			"ServiceMonitor/rook-clusterset", "ClusterRoleBinding/rook-clusterset-prometheus",
-			"Role/rook-clusterset-prometheus", "RoleBinding/rook-clusterset-prometheus",
-			"ServiceAccount/rook-clusterset-metrics-reader", "Secret/rook-clusterset-metrics-reader",
+			"ServiceMonitor/rook-clusterset", "Role/rook-clusterset-prometheus", "RoleBinding/rook-clusterset-prometheus",
 		},
 		"prometheusRule": {"PrometheusRule/rook-clusterset"},
 	} {
@@ -316,8 +314,8 @@ func TestABadValueIsRefusedInWordsThatNameIt(t *testing.T) {
 		"a digest that is none": {`{image: {digest: abc}}`, `at '/image/digest': 'abc' does not match pattern`},
 		"a port that is none":   {`{ports: {webhook: 70000}}`, `at '/ports/webhook': maximum: got 70,000, want 65,535`},
 		"two ports that are one": {
-			`{ports: {webhook: 8443}}`,
-			`ports.webhook (8443), ports.metrics (8443) and ports.health (8081) must differ`,
+			`{ports: {webhook: 8082}}`,
+			`ports.webhook (8082), ports.metrics (8082) and ports.health (8081) must differ`,
 		},
 		"memory that is no quantity": {
 			`{resources: {limits: {memory: lots}}}`, `at '/resources/limits/memory': 'lots' does not match pattern`,
@@ -336,10 +334,6 @@ func TestABadValueIsRefusedInWordsThatNameIt(t *testing.T) {
 		"a network policy without effect": {
 			`{hostNetwork: true, networkPolicy: {enabled: true, apiServers: [10.0.0.0/8]}}`,
 			`networkPolicy.enabled has no effect with hostNetwork`,
-		},
-		"a ServiceMonitor without TLS": {
-			`{monitoring: {enabled: true}, flags: {metrics-secure: false}}`,
-			`the ServiceMonitor needs metrics over TLS`,
 		},
 		"monitoring.enabled that is a string": {
 			`{monitoring: {enabled: "yes"}}`, `at '/monitoring/enabled': got string, want boolean`,

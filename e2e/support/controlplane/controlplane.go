@@ -57,9 +57,6 @@ type Plane struct {
 	replicas []*Replica
 
 	endpointsOfPods atomic.Bool
-
-	scraperLock  sync.Mutex
-	scraperToken string
 }
 
 // Start builds missing programs, and starts everything except rook-clusterset. The caller must call Stop. After an

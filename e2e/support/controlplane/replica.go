@@ -179,15 +179,11 @@ func (r *Replica) PID() int { return r.process.PID() }
 
 // Metrics returns the metrics of the replica in the text format.
 func (r *Replica) Metrics(ctx context.Context) (string, error) {
-	c, err := r.plane.scraper(ctx)
-	if err != nil {
-		return "", err
-	}
-	return get(ctx, c, r.MetricsURL())
+	return get(ctx, http.DefaultClient, "http://"+r.MetricsAddress()+"/metrics")
 }
 
-// MetricsURL returns the URL of the metrics.
-func (r *Replica) MetricsURL() string { return "https://" + loopback(r.ports.metrics) + "/metrics" }
+// MetricsAddress returns the host and port of the metrics.
+func (r *Replica) MetricsAddress() string { return loopback(r.ports.metrics) }
 
 var building sync.Mutex
 

@@ -77,9 +77,6 @@ the value is missing after `helm upgrade --reuse-values` from a chart that didn'
 {{- if and .Values.networkPolicy.enabled .Values.hostNetwork }}
 {{- fail "networkPolicy.enabled has no effect with hostNetwork: disable it, and restrict the port with the firewall of the nodes" }}
 {{- end }}
-{{- if and (include "rook-clusterset.monitors" (list . "serviceMonitor")) (eq (toString (get .Values.flags "metrics-secure")) "false") }}
-{{- fail "the ServiceMonitor needs metrics over TLS: remove flags.metrics-secure=false, or set monitoring.serviceMonitor.enabled=false" }}
-{{- end }}
 {{- with .Values.ports }}
 {{- if ne 3 (len (uniq (list (int .webhook) (int .metrics) (int .health)))) }}
 {{- fail (printf "ports.webhook (%v), ports.metrics (%v) and ports.health (%v) must differ: change one of them" .webhook .metrics .health) }}

@@ -54,7 +54,7 @@ metadata:
     {{- include "rook-clusterset.labels" . | nindent 4 }}
 spec:
   secretName: rook-clusterset-serving-cert
-  dnsNames: [rook-clusterset-webhook.{{ .Release.Namespace }}.svc, rook-clusterset-metrics.{{ .Release.Namespace }}.svc]
+  dnsNames: [rook-clusterset-webhook.{{ .Release.Namespace }}.svc]
   duration: 2160h
   renewBefore: 720h
   privateKey:

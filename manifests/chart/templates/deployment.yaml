@@ -76,7 +76,7 @@ spec:
             {{- if ne (int .webhook) 9443 }}
             - --webhook-port={{ .webhook }}
             {{- end }}
-            {{- if ne (int .metrics) 8443 }}
+            {{- if ne (int .metrics) 8082 }}
             - --metrics-bind-address=:{{ .metrics }}
             {{- end }}
             {{- if ne (int .health) 8081 }}

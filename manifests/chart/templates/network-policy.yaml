@@ -23,6 +23,7 @@ spec:
     - ports:
         - port: health
           protocol: TCP
+    # The metrics have no authentication, so only Prometheus's namespace should have this label.
     - ports:
         - port: metrics
           protocol: TCP

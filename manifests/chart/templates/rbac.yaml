@@ -72,13 +72,6 @@ rules:
     resources: [mutatingwebhookconfigurations]
     resourceNames: [rook-clusterset]
     verbs: [list, watch]
-  # Authentication and authorization of clients that read the metrics.
-  - apiGroups: [authentication.k8s.io]
-    resources: [tokenreviews]
-    verbs: [create]
-  - apiGroups: [authorization.k8s.io]
-    resources: [subjectaccessreviews]
-    verbs: [create]
   # A migration only restarts a daemon that has a node to start on. The range of a namespace must not contain a node or its pods.
   - apiGroups: [""]
     resources: [nodes]
@@ -261,17 +254,6 @@ subjects:
   - kind: ServiceAccount
     name: rook-clusterset
     namespace: {{ .Release.Namespace }}
----
-# Bind the ServiceAccount of Prometheus to this role.
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRole
-metadata:
-  name: rook-clusterset-metrics-reader
-  labels:
-    {{- include "rook-clusterset.labels" . | nindent 4 }}
-rules:
-  - nonResourceURLs: [/metrics]
-    verbs: [get]
 ---
 # Users with the ClusterRole view, edit or admin can read CephClusterAddresses and MonMoves. Only the ServiceAccount above can write them.
 apiVersion: rbac.authorization.k8s.io/v1

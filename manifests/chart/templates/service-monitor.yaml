@@ -7,6 +7,5 @@ metadata:
   labels:
     {{- include "rook-clusterset.labels-with" (list . .Values.monitoring.labels) | nindent 4 }}
 spec:
-  {{- $service := printf "rook-clusterset-metrics.%s.svc" .Release.Namespace }}
-  {{- (.Files.Get "files/service-monitor.yaml" | replace "rook-clusterset-metrics.rook-clusterset.svc" $service | fromYaml).spec | toYaml | nindent 2 }}
+  {{- (.Files.Get "files/service-monitor.yaml" | fromYaml).spec | toYaml | nindent 2 }}
 {{- end }}

@@ -29,7 +29,7 @@ spec:
     app.kubernetes.io/name: rook-clusterset
   ports:
     - name: metrics
-      port: 8443
+      port: 8082
       targetPort: metrics
-      appProtocol: https
+      appProtocol: http
 {{- end }}
