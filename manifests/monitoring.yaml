@@ -59,108 +59,144 @@ metadata:
     app.kubernetes.io/name: rook-clusterset
     app.kubernetes.io/version: v0.1.0
   annotations:
-    # Argo CD can't refuse values that remove the manager while a namespace is enabled, so RookClustersetDown has to outlive the manager.
+    # Argo CD can't refuse values that remove the manager while a namespace is enabled, so the rules have to outlive the manager.
     argocd.argoproj.io/sync-options: Prune=false
 spec:
   groups:
   - name: rook-clusterset-serving
     rules:
-    - alert: RookClustersetDown
+    - alert: RookClustersetManagerUnhealthy
       annotations:
-        description: If none runs, Rook cannot create mons and OSDs. Without the policy
-          rook-clusterset-keep-addresses, it cannot update them either. Running daemons
-          are not affected.
-        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetdown
-        summary: No replica of rook-clusterset is available
+        description: Prometheus cannot scrape any pod of the manager. If none runs,
+          Rook cannot create mons and OSDs. Without the policy rook-clusterset-keep-addresses,
+          it cannot update them either. Running daemons are not affected.
+        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmanagerunhealthy
+        summary: The manager of rook-clusterset is down
       expr: absent(up{job="rook-clusterset-metrics"} == 1)
       for: 5m
       labels:
+        cause: down
         severity: critical
-    - alert: RookClustersetWebhookUnreachable
+    - alert: RookClustersetManagerUnhealthy
       annotations:
         description: Unless only the heartbeat is blocked, Rook cannot create mons and
           OSDs, or creates them without global IPs. Running daemons are not affected.
           Run `kubectl rook-clusterset check`.
-        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetwebhookunreachable
+        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmanagerunhealthy
         summary: The heartbeat doesn't reach the webhook of rook-clusterset
       expr: min(min_over_time(rook_clusterset_webhook_reachable[2m])) == 0 or (count(up{job="rook-clusterset-metrics"}
         == 1) unless count(rook_clusterset_webhook_reachable))
       for: 5m
       labels:
+        cause: webhook_unreachable
         severity: critical
-    - alert: RookClustersetNoLeader
+    - alert: RookClustersetManagerUnhealthy
       annotations:
         description: New mons are not exported, so Rook cannot create them. Migration
           and cleanup stop. Running daemons are not affected.
-        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetnoleader
-        summary: No replica of rook-clusterset is the leader
+        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmanagerunhealthy
+        summary: No pod of the manager is the leader
       expr: sum(leader_election_master_status{name="rook-clusterset-exporter"}) == 0
       for: 5m
       labels:
+        cause: no_leader
         severity: critical
-    - alert: RookClustersetCertificateExpires
+    - alert: RookClustersetManagerUnhealthy
       annotations:
         description: After that, the API server cannot call the webhook, and Rook cannot
           create mons and OSDs. Without the policy rook-clusterset-keep-addresses, it
           cannot update them either.
-        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetcertificateexpires
+        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmanagerunhealthy
         summary: The certificate of rook-clusterset expires in less than two weeks
       expr: min(rook_clusterset_certificate_expiry_timestamp_seconds) - time() < 14
         * 86400
       for: 5m
       labels:
+        cause: certificate_expires
         severity: critical
   - name: rook-clusterset-daemons
     rules:
-    - alert: RookClustersetMonDrifted
-      annotations:
-        description: Peers cannot reach {{ $labels.daemon }} in {{ or $labels.exported_namespace
-          $labels.namespace }}, or reach another daemon at its address.
-        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmondrifted
-        summary: A mon advertises another global IP than its ServiceExport has
-      expr: max by (namespace, exported_namespace, daemon) (rook_clusterset_daemon_state{class="unhealthy",state="address_drifted"})
-      for: 5m
-      labels:
-        severity: critical
     - alert: RookClustersetMonsUnreachable
       annotations:
         description: 'CephCluster {{ $labels.cluster }} in {{ or $labels.exported_namespace
-          $labels.namespace }}: {{ if eq $labels.state "quorum_endangered" }}the mons
+          $labels.namespace }}: {{ if eq $labels.cause "quorum_endangered" }}the mons
           can lose their quorum {{- else }}peers cannot use the mons, which still have
           their quorum{{ end }}.'
         runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmonsunreachable
         summary: Mons do not answer at their global IPs
-      expr: max by (namespace, exported_namespace, cluster, state) (rook_clusterset_cluster_state{state="quorum_endangered"})
-        or (max by (namespace, exported_namespace, cluster, state) (rook_clusterset_cluster_state{state="mons_unreachable"})
-        unless on (namespace, exported_namespace) rook_clusterset_daemon_state{class="unhealthy",state="address_drifted"}
-        unless on (namespace, exported_namespace) rook_clusterset_migration_step_timestamp_seconds{reason="mon_unreachable"})
+      expr: max by (namespace, exported_namespace, cluster, cause) (label_replace( rook_clusterset_cluster_state{state="quorum_endangered"}
+        or (rook_clusterset_cluster_state{state="mons_unreachable"} unless on (namespace,
+        exported_namespace) rook_clusterset_daemon_state{class="unhealthy",state="address_drifted"}
+        unless on (namespace, exported_namespace) rook_clusterset_migration_step_timestamp_seconds{reason="mon_unreachable"}),
+        "cause", "$1", "state", "(.*)"))
       for: 1m
       labels:
         severity: critical
-    - alert: RookClustersetDaemonsUnhealthy
+    - alert: RookClustersetMonsUnreachable
+      annotations:
+        description: Peers cannot reach {{ $labels.daemon }} in {{ or $labels.exported_namespace
+          $labels.namespace }}, or reach another daemon at its address.
+        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmonsunreachable
+        summary: A mon advertises another global IP than its ServiceExport has
+      expr: max by (namespace, exported_namespace, daemon) (rook_clusterset_daemon_state{class="unhealthy",state="address_drifted"})
+      for: 5m
+      labels:
+        cause: address_drifted
+        severity: critical
+    - alert: RookClustersetMonsUnreachable
+      annotations:
+        description: A mon of {{ $labels.cluster }} in {{ or $labels.exported_namespace
+          $labels.namespace }} can be down or unreachable. Run `kubectl rook-clusterset
+          status -n {{ or $labels.exported_namespace $labels.namespace }}`.
+        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmonsunreachable
+        summary: A mon cannot move to its new address
+      expr: count by (namespace, exported_namespace, cluster) (rook_clusterset_migration_step_timestamp_seconds{reason=~"mon_unreachable|mon_waits_for_quorum|move_unconfirmed|no_quorum"})
+        > 0
+      for: 2m
+      labels:
+        cause: move_stuck
+        severity: critical
+    - alert: RookClustersetClusterUnhealthy
+      annotations:
+        description: '{{ $labels.cluster }} in {{ or $labels.exported_namespace $labels.namespace
+          }}: {{ $labels.cause }}. Run `kubectl rook-clusterset status -n {{ or $labels.exported_namespace
+          $labels.namespace }}`.'
+        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetclusterunhealthy
+        summary: A CephCluster or its namespace has a problem with global IPs
+      expr: max by (namespace, exported_namespace, cluster, cause) (label_replace(rook_clusterset_cluster_state{class="unhealthy",
+        state!~"migration_stuck|mons_unreachable|quorum_endangered|peer_token_outdated|rook_blocked"},
+        "cause", "$1", "state", "(.*)"))
+      for: 15m
+      labels:
+        severity: warning
+    - alert: RookClustersetClusterUnhealthy
       annotations:
         description: 'Unhealthy daemons in {{ or $labels.exported_namespace $labels.namespace
           }}: {{ $value }}. Peers may be unable to reach them. Run `kubectl rook-clusterset
           status -n {{ or $labels.exported_namespace $labels.namespace }}`.'
-        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetdaemonsunhealthy
+        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetclusterunhealthy
         summary: Daemons have a problem with their global IPs
       expr: count by (namespace, exported_namespace) (max by (namespace, exported_namespace,
         daemon) (rook_clusterset_daemon_state{class="unhealthy",state!="address_drifted"}))
         unless on (namespace, exported_namespace) rook_clusterset_cluster_state{class="unhealthy",state!~"migration_stuck|setting_invalid|peer_.*"}
       for: 5m
       labels:
+        cause: daemons_unhealthy
         severity: warning
     - alert: RookClustersetClusterUnhealthy
       annotations:
-        description: '{{ $labels.cluster }} in {{ or $labels.exported_namespace $labels.namespace
-          }}: {{ $labels.state }}. Run `kubectl rook-clusterset status -n {{ or $labels.exported_namespace
-          $labels.namespace }}`.'
+        description: The migration or rollback of {{ $labels.cluster }} in {{ or $labels.exported_namespace
+          $labels.namespace }} is stuck. Run `kubectl rook-clusterset status -n {{ or
+          $labels.exported_namespace $labels.namespace }}`.
         runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetclusterunhealthy
-        summary: A CephCluster or its namespace has a problem with global IPs
-      expr: max by (namespace, exported_namespace, cluster, state) (rook_clusterset_cluster_state{class="unhealthy",
-        state!~"migration_stuck|mons_unreachable|quorum_endangered|peer_token_outdated|rook_blocked"})
+        summary: The migration of a CephCluster does not continue
+      expr: max by (namespace, exported_namespace, cluster) (rook_clusterset_cluster_state{class="unhealthy",state="migration_stuck"})
+        unless on (namespace, exported_namespace) (rook_clusterset_daemon_state{class="unhealthy"}
+        or rook_clusterset_cluster_state{class="unhealthy",state!~"migration_stuck|setting_invalid|peer_.*"}
+        or rook_clusterset_migration_step_timestamp_seconds{reason=~"mon_unreachable|mon_waits_for_quorum|move_unconfirmed|no_quorum"})
       for: 15m
       labels:
+        cause: migration_stuck
         severity: warning
     - alert: RookClustersetPeerTokenOutdated
       annotations:
@@ -186,32 +222,6 @@ spec:
       for: 1h
       labels:
         severity: warning
-    - alert: RookClustersetMigrationStuck
-      annotations:
-        description: The migration or rollback of {{ $labels.cluster }} in {{ or $labels.exported_namespace
-          $labels.namespace }} is stuck. Run `kubectl rook-clusterset status -n {{ or
-          $labels.exported_namespace $labels.namespace }}`.
-        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmigrationstuck
-        summary: The migration of a CephCluster does not continue
-      expr: max by (namespace, exported_namespace, cluster) (rook_clusterset_cluster_state{class="unhealthy",state="migration_stuck"})
-        unless on (namespace, exported_namespace) (rook_clusterset_daemon_state{class="unhealthy"}
-        or rook_clusterset_cluster_state{class="unhealthy",state!~"migration_stuck|setting_invalid|peer_.*"}
-        or rook_clusterset_migration_step_timestamp_seconds{reason=~"mon_unreachable|mon_waits_for_quorum|move_unconfirmed|no_quorum"})
-      for: 15m
-      labels:
-        severity: warning
-    - alert: RookClustersetMonMoveStuck
-      annotations:
-        description: A mon of {{ $labels.cluster }} in {{ or $labels.exported_namespace
-          $labels.namespace }} can be down or unreachable. Run `kubectl rook-clusterset
-          status -n {{ or $labels.exported_namespace $labels.namespace }}`.
-        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmonmovestuck
-        summary: A mon cannot move to its new address
-      expr: count by (namespace, exported_namespace, cluster) (rook_clusterset_migration_step_timestamp_seconds{reason=~"mon_unreachable|mon_waits_for_quorum|move_unconfirmed|no_quorum"})
-        > 0
-      for: 2m
-      labels:
-        severity: critical
   - name: rook-clusterset-admission
     rules:
     - alert: RookClustersetRookBlocked
@@ -225,12 +235,13 @@ spec:
       expr: max by (namespace, exported_namespace, cluster) (rook_clusterset_cluster_state{class="unhealthy",state="rook_blocked"})
       for: 1m
       labels:
+        cause: rook_blocked
         severity: critical
-    - alert: RookClustersetDaemonsRejected
+    - alert: RookClustersetRookBlocked
       annotations:
         description: 'The webhook repeatedly rejects new mons or OSDs: {{ $labels.reason
           }}.'
-        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetdaemonsrejected
+        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetrookblocked
         summary: Rook cannot create a mon or OSD
       expr: sum by (reason) (increase(rook_clusterset_admissions_total{action="refused",
         reason!~"shutting_down|too_many_held|client_gone|internal_fault|first_mon_stored"}[30m]))
@@ -240,6 +251,7 @@ spec:
         > 0
       for: 15m
       labels:
+        cause: repeated_rejections
         severity: warning
     - alert: RookClustersetInternalError
       annotations:

@@ -213,6 +213,11 @@ func testRunbooks(t *testing.T, prefix, runbook string) {
 		require.Contains(t, string(page), "\n### "+name+"\n")
 		require.Contains(t, string(testCases), "- alertname: "+name+"\n", "no test case in which the alert fires")
 		require.Contains(t, []any{"critical", "warning"}, alert["labels"].(map[string]any)["severity"], name)
+		if cause, isFixed := alert["labels"].(map[string]any)["cause"].(string); isFixed {
+			_, section, _ := strings.Cut(string(page), "\n### "+name+"\n")
+			section, _, _ = strings.Cut(section, "\n### ")
+			require.Contains(t, section, "`"+cause+"`", "the runbook of %s doesn't explain a cause", name)
+		}
 		annotations := alert["annotations"].(map[string]any)
 		require.Equal(t,
 			"https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/"+runbook+"#"+strings.ToLower(name),
@@ -230,19 +235,22 @@ func TestAlertRules(t *testing.T) {
 		t.Skip("downloads promtool")
 	}
 	for prefix := range runbooks {
-		t.Run(prefix+"rules", func(t *testing.T) { testAlertRules(t, prefix) })
+		t.Run(prefix+"rules", func(t *testing.T) {
+			testCases, err := os.ReadFile("testdata/" + prefix + "rules_test.yaml")
+			require.NoError(t, err)
+			testAlertRules(t, prefix, testCases)
+		})
 	}
 }
 
-func testAlertRules(t *testing.T, prefix string) {
+// testAlertRules lets promtool check the rules and run the test cases.
+func testAlertRules(t *testing.T, prefix string, testCases []byte) {
 	t.Helper()
 	programs, err := assets.Prometheus(t.Context())
 	require.NoError(t, err)
 	dir := t.TempDir()
 	text, _ := alertRules(t, prefix)
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "rules.yaml"), text, 0o600))
-	testCases, err := os.ReadFile("testdata/" + prefix + "rules_test.yaml")
-	require.NoError(t, err)
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "rules_test.yaml"), testCases, 0o600))
 	for _, args := range [][]string{
 		{"check", "rules", "--lint-fatal", "rules.yaml"}, {"test", "rules", "rules_test.yaml"},

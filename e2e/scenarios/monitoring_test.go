@@ -20,8 +20,8 @@ func monitoredOptions() world.Options {
 }
 
 const (
-	// firedAlerts has the alerts that have fired at any time. Down fires if Prometheus needs long for its first scrape.
-	firedAlerts = `count by (alertname) (count_over_time((ALERTS{alertstate="firing"} and on () up)[1h:1s]))`
+	// firedAlerts has the alerts that have fired since the first scrape. Before it, the manager counts as down.
+	firedAlerts = `count by (alertname, cause) (count_over_time((ALERTS{alertstate="firing"} and on () up)[1h:1s]))`
 
 	heartbeatsArrive = "sum(rook_clusterset_webhook_reachable) == 2"
 	heartbeatsFail   = "count(rook_clusterset_webhook_reachable == 0) == 2"
@@ -56,8 +56,11 @@ func TestMonitoring(t *testing.T) {
 	c.step("a wrong CA fires one alert", func(t *testing.T) {
 		c.trustAnotherCA(c.webhooks())
 		p.waitFor(t, firedAlerts)
-		require.Equal(t, []map[string]string{{"alertname": "RookClustersetWebhookUnreachable", "severity": "critical"}},
-			p.query(t, `count by (alertname, severity) (ALERTS{alertstate="firing"})`))
+		want := map[string]string{
+			"alertname": "RookClustersetManagerUnhealthy", "cause": "webhook_unreachable", "severity": "critical",
+		}
+		require.Equal(t, []map[string]string{want},
+			p.query(t, `count by (alertname, cause, severity) (ALERTS{alertstate="firing"})`))
 		require.NoError(t, c.World.ApplyManifests(t.Context()))
 		p.waitFor(t, heartbeatsArrive)
 	})

@@ -31,51 +31,53 @@ tests:
     input_series:
       - {series: 'up{job="rook-clusterset-metrics",instance="1"}', values: 1x10 0x60}
     alert_rule_test:
-      - {alertname: RookClustersetDown, eval_time: 15m, exp_alerts: []}
-      - {alertname: RookClustersetWebhookUnreachable, eval_time: 60m, exp_alerts: []}
-      - alertname: RookClustersetDown
+      - {alertname: RookClustersetManagerUnhealthy, eval_time: 15m, exp_alerts: []}
+      - alertname: RookClustersetManagerUnhealthy
         eval_time: 17m
         exp_alerts:
-          - exp_labels: {severity: critical}
+          - exp_labels: {severity: critical, cause: down}
             exp_annotations:
-              summary: No replica of rook-clusterset is available
-              description: If none runs, Rook cannot create mons and OSDs. Without the policy rook-clusterset-keep-addresses, it cannot update them either. Running daemons are not affected.
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetdown
+              summary: The manager of rook-clusterset is down
+              description: Prometheus cannot scrape any pod of the manager. If none runs, Rook cannot create mons and OSDs. Without the policy rook-clusterset-keep-addresses, it cannot update them either. Running daemons are not affected.
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmanagerunhealthy
+    promql_expr_test:
+      - {expr: 'ALERTS{cause="webhook_unreachable"}', eval_time: 60m, exp_samples: []}
 
   - name: the manager and its ServiceMonitor are removed
     interval: 1m
     input_series:
       - {series: 'up{job="rook-clusterset-metrics",instance="1"}', values: 1x10 stale}
     promql_expr_test:
-      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+      - expr: count by (alertname, cause) (ALERTS{alertstate="firing"})
         eval_time: 20m
-        exp_samples: [{labels: '{alertname="RookClustersetDown"}', value: 1}]
+        exp_samples: [{labels: '{alertname="RookClustersetManagerUnhealthy",cause="down"}', value: 1}]
 
   - name: the API server cannot call the webhook for a moment, then never, then every other time
     interval: 1m
     input_series:
+      - {series: 'up{job="rook-clusterset-metrics"}', values: 1x240}
       - {series: 'rook_clusterset_webhook_reachable{instance="1"}', values: 1x4 0 1x13 0x9 1 0 1 0 1 0 1 0 1 0 1x10}
       - {series: 'rook_clusterset_webhook_reachable{instance="2"}', values: 1x19 0x9 1x20}
     alert_rule_test:
-      - {alertname: RookClustersetWebhookUnreachable, eval_time: 7m, exp_alerts: []}
-      - {alertname: RookClustersetWebhookUnreachable, eval_time: 24m, exp_alerts: []}
-      - alertname: RookClustersetWebhookUnreachable
+      - {alertname: RookClustersetManagerUnhealthy, eval_time: 7m, exp_alerts: []}
+      - {alertname: RookClustersetManagerUnhealthy, eval_time: 24m, exp_alerts: []}
+      - alertname: RookClustersetManagerUnhealthy
         eval_time: 26m
         exp_alerts:
-          - exp_labels: {severity: critical}
+          - exp_labels: {severity: critical, cause: webhook_unreachable}
             exp_annotations:
               summary: The heartbeat doesn't reach the webhook of rook-clusterset
               description: 'Unless only the heartbeat is blocked, Rook cannot create mons and OSDs, or creates them without global IPs. Running daemons are not affected. Run `kubectl rook-clusterset check`.'
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetwebhookunreachable
-      - alertname: RookClustersetWebhookUnreachable
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmanagerunhealthy
+      - alertname: RookClustersetManagerUnhealthy
         eval_time: 38m
         exp_alerts:
-          - exp_labels: {severity: critical}
+          - exp_labels: {severity: critical, cause: webhook_unreachable}
             exp_annotations:
               summary: The heartbeat doesn't reach the webhook of rook-clusterset
               description: 'Unless only the heartbeat is blocked, Rook cannot create mons and OSDs, or creates them without global IPs. Running daemons are not affected. Run `kubectl rook-clusterset check`.'
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetwebhookunreachable
-      - {alertname: RookClustersetWebhookUnreachable, eval_time: 45m, exp_alerts: []}
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmanagerunhealthy
+      - {alertname: RookClustersetManagerUnhealthy, eval_time: 45m, exp_alerts: []}
 
   - name: the API server denies the heartbeat
     interval: 1m
@@ -83,51 +85,56 @@ tests:
       - {series: 'up{job="rook-clusterset-metrics"}', values: 1x240}
     promql_expr_test:
       - {expr: 'ALERTS{alertstate="firing"}', eval_time: 4m, exp_samples: []}
-      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+      - expr: count by (alertname, cause) (ALERTS{alertstate="firing"})
         eval_time: 6m
         exp_samples:
-          - {labels: '{alertname="RookClustersetWebhookUnreachable"}', value: 1}
+          - {labels: '{alertname="RookClustersetManagerUnhealthy",cause="webhook_unreachable"}', value: 1}
 
   - name: one of two replicas is available
     interval: 1m
     input_series:
+      - {series: 'rook_clusterset_webhook_reachable', values: 1x240}
       - {series: 'up{job="rook-clusterset-metrics",instance="1"}', values: 1x60}
       - {series: 'up{job="rook-clusterset-metrics",instance="2"}', values: 0x60}
     alert_rule_test:
-      - {alertname: RookClustersetDown, eval_time: 30m, exp_alerts: []}
+      - {alertname: RookClustersetManagerUnhealthy, eval_time: 30m, exp_alerts: []}
 
   - name: no replica is the leader, first for a moment while the Lease changes its holder
     interval: 1m
     input_series:
+      - {series: 'up{job="rook-clusterset-metrics"}', values: 1x240}
+      - {series: 'rook_clusterset_webhook_reachable', values: 1x240}
       - {series: 'leader_election_master_status{name="rook-clusterset-exporter",instance="1"}', values: 1x9 0x30}
       - {series: 'leader_election_master_status{name="rook-clusterset-exporter",instance="2"}', values: 0x12 1x7 0x30}
     alert_rule_test:
-      - {alertname: RookClustersetNoLeader, eval_time: 19m, exp_alerts: []}
-      - {alertname: RookClustersetNoLeader, eval_time: 24m, exp_alerts: []}
-      - alertname: RookClustersetNoLeader
+      - {alertname: RookClustersetManagerUnhealthy, eval_time: 19m, exp_alerts: []}
+      - {alertname: RookClustersetManagerUnhealthy, eval_time: 24m, exp_alerts: []}
+      - alertname: RookClustersetManagerUnhealthy
         eval_time: 28m
         exp_alerts:
-          - exp_labels: {severity: critical}
+          - exp_labels: {severity: critical, cause: no_leader}
             exp_annotations:
-              summary: No replica of rook-clusterset is the leader
+              summary: No pod of the manager is the leader
               description: New mons are not exported, so Rook cannot create them. Migration and cleanup stop. Running daemons are not affected.
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetnoleader
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmanagerunhealthy
 
   - name: one of two certificates expires in two weeks
     interval: 5m
     input_series:
+      - {series: 'up{job="rook-clusterset-metrics"}', values: 1x240}
+      - {series: 'rook_clusterset_webhook_reachable', values: 1x240}
       - {series: 'rook_clusterset_certificate_expiry_timestamp_seconds{instance="1"}', values: 1213200x24}
       - {series: 'rook_clusterset_certificate_expiry_timestamp_seconds{instance="2"}', values: 9731600x24}
     alert_rule_test:
-      - {alertname: RookClustersetCertificateExpires, eval_time: 1h, exp_alerts: []}
-      - alertname: RookClustersetCertificateExpires
+      - {alertname: RookClustersetManagerUnhealthy, eval_time: 1h, exp_alerts: []}
+      - alertname: RookClustersetManagerUnhealthy
         eval_time: 1h10m
         exp_alerts:
-          - exp_labels: {severity: critical}
+          - exp_labels: {severity: critical, cause: certificate_expires}
             exp_annotations:
               summary: The certificate of rook-clusterset expires in less than two weeks
               description: After that, the API server cannot call the webhook, and Rook cannot create mons and OSDs. Without the policy rook-clusterset-keep-addresses, it cannot update them either.
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetcertificateexpires
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmanagerunhealthy
 
   - name: both replicas report a drifted mon, which does not answer
     interval: 1m
@@ -139,24 +146,24 @@ tests:
       - {series: 'rook_clusterset_cluster_state{namespace="rook-ceph",cluster="one",class="unhealthy",state="mons_unreachable"}', values: 1x20 stale}
       - {series: 'rook_clusterset_cluster_state{namespace="rook-ceph",cluster="one",class="unhealthy",state="quorum_endangered"}', values: _x21 1x20}
     alert_rule_test:
-      - alertname: RookClustersetMonDrifted
+      - alertname: RookClustersetMonsUnreachable
         eval_time: 6m
         exp_alerts:
-          - exp_labels: {severity: critical, namespace: rook-ceph, daemon: rook-ceph-mon-a}
+          - exp_labels: {severity: critical, cause: address_drifted, namespace: rook-ceph, daemon: rook-ceph-mon-a}
             exp_annotations:
               summary: A mon advertises another global IP than its ServiceExport has
               description: 'Peers cannot reach rook-ceph-mon-a in rook-ceph, or reach another daemon at its address.'
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmondrifted
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmonsunreachable
     promql_expr_test:
-      - expr: count by (alertname) (ALERTS)
+      - expr: count by (alertname, cause) (ALERTS)
         eval_time: 20m
         exp_samples:
-          - {labels: '{alertname="RookClustersetMonDrifted"}', value: 1}
-      - expr: count by (alertname) (ALERTS)
+          - {labels: '{alertname="RookClustersetMonsUnreachable",cause="address_drifted"}', value: 1}
+      - expr: count by (alertname, cause) (ALERTS)
         eval_time: 30m
         exp_samples:
-          - {labels: '{alertname="RookClustersetMonDrifted"}', value: 1}
-          - {labels: '{alertname="RookClustersetMonsUnreachable"}', value: 1}
+          - {labels: '{alertname="RookClustersetMonsUnreachable",cause="address_drifted"}', value: 1}
+          - {labels: '{alertname="RookClustersetMonsUnreachable",cause="quorum_endangered"}', value: 1}
 
   - name: two OSDs are unhealthy in changing states, and the webhook rejects one
     interval: 1m
@@ -171,20 +178,20 @@ tests:
       - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-osd-3",class="unknown",state="source_unreadable"}', values: 1x60}
       - {series: 'rook_clusterset_admissions_total{object="deployment",action="refused",reason="no_answer"}', values: 0+1x60}
     alert_rule_test:
-      - {alertname: RookClustersetDaemonsUnhealthy, eval_time: 4m, exp_alerts: []}
-      - alertname: RookClustersetDaemonsUnhealthy
+      - {alertname: RookClustersetClusterUnhealthy, eval_time: 4m, exp_alerts: []}
+      - alertname: RookClustersetClusterUnhealthy
         eval_time: 6m
         exp_alerts:
-          - exp_labels: {severity: warning, namespace: rook-ceph}
+          - exp_labels: {severity: warning, cause: daemons_unhealthy, namespace: rook-ceph}
             exp_annotations:
               summary: Daemons have a problem with their global IPs
               description: 'Unhealthy daemons in rook-ceph: 2. Peers may be unable to reach them. Run `kubectl rook-clusterset status -n rook-ceph`.'
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetdaemonsunhealthy
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetclusterunhealthy
     promql_expr_test:
-      - expr: count by (alertname) (ALERTS)
+      - expr: count by (alertname, cause) (ALERTS)
         eval_time: 50m
         exp_samples:
-          - {labels: '{alertname="RookClustersetDaemonsUnhealthy"}', value: 1}
+          - {labels: '{alertname="RookClustersetClusterUnhealthy",cause="daemons_unhealthy"}', value: 1}
 
   - name: on OpenShift, the problem of one namespace does not hide that of another
     interval: 1m
@@ -192,14 +199,14 @@ tests:
       - {series: 'rook_clusterset_daemon_state{namespace="rook-clusterset",exported_namespace="openshift-storage",daemon="rook-ceph-osd-0",class="unhealthy",state="no_answer"}', values: 1x60}
       - {series: 'rook_clusterset_cluster_state{namespace="rook-clusterset",exported_namespace="rook-two",cluster="one",class="unhealthy",state="range_invalid"}', values: 1x60}
     alert_rule_test:
-      - alertname: RookClustersetDaemonsUnhealthy
+      - alertname: RookClustersetClusterUnhealthy
         eval_time: 6m
         exp_alerts:
-          - exp_labels: {severity: warning, namespace: rook-clusterset, exported_namespace: openshift-storage}
+          - exp_labels: {severity: warning, cause: daemons_unhealthy, namespace: rook-clusterset, exported_namespace: openshift-storage}
             exp_annotations:
               summary: Daemons have a problem with their global IPs
               description: 'Unhealthy daemons in openshift-storage: 1. Peers may be unable to reach them. Run `kubectl rook-clusterset status -n openshift-storage`.'
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetdaemonsunhealthy
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetclusterunhealthy
 
   - name: the network stops to serve the global IPs of two clusters, one of which loses its quorum
     interval: 1m
@@ -212,12 +219,12 @@ tests:
       - alertname: RookClustersetMonsUnreachable
         eval_time: 13m
         exp_alerts:
-          - exp_labels: {severity: critical, namespace: rook-ceph, cluster: one, state: mons_unreachable}
+          - exp_labels: {severity: critical, namespace: rook-ceph, cluster: one, cause: mons_unreachable}
             exp_annotations:
               summary: Mons do not answer at their global IPs
               description: 'CephCluster one in rook-ceph: peers cannot use the mons, which still have their quorum.'
               runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmonsunreachable
-          - exp_labels: {severity: critical, namespace: rook-two, cluster: two, state: quorum_endangered}
+          - exp_labels: {severity: critical, namespace: rook-two, cluster: two, cause: quorum_endangered}
             exp_annotations:
               summary: Mons do not answer at their global IPs
               description: 'CephCluster two in rook-two: the mons can lose their quorum.'
@@ -237,16 +244,16 @@ tests:
       - alertname: RookClustersetClusterUnhealthy
         eval_time: 16m
         exp_alerts:
-          - exp_labels: {severity: warning, namespace: rook-ceph, cluster: one, state: range_invalid}
+          - exp_labels: {severity: warning, namespace: rook-ceph, cluster: one, cause: range_invalid}
             exp_annotations:
               summary: A CephCluster or its namespace has a problem with global IPs
               description: 'one in rook-ceph: range_invalid. Run `kubectl rook-clusterset status -n rook-ceph`.'
               runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetclusterunhealthy
     promql_expr_test:
-      - expr: count by (alertname) (ALERTS)
+      - expr: count by (alertname, cause) (ALERTS)
         eval_time: 50m
         exp_samples:
-          - {labels: '{alertname="RookClustersetClusterUnhealthy"}', value: 1}
+          - {labels: '{alertname="RookClustersetClusterUnhealthy",cause="range_invalid"}', value: 1}
 
   - name: an invalid setting does not hide an unhealthy daemon
     interval: 1m
@@ -256,11 +263,11 @@ tests:
       - {series: 'rook_clusterset_cluster_state{namespace="rook-ceph",cluster="one",class="unhealthy",state="setting_invalid"}', values: 1x60}
       - {series: 'rook_clusterset_daemon_state{namespace="rook-ceph",daemon="rook-ceph-osd-0",class="unhealthy",state="no_answer"}', values: 1x60}
     promql_expr_test:
-      - expr: count by (alertname) (ALERTS)
+      - expr: count by (alertname, cause) (ALERTS)
         eval_time: 50m
         exp_samples:
-          - {labels: '{alertname="RookClustersetClusterUnhealthy"}', value: 1}
-          - {labels: '{alertname="RookClustersetDaemonsUnhealthy"}', value: 1}
+          - {labels: '{alertname="RookClustersetClusterUnhealthy",cause="setting_invalid"}', value: 1}
+          - {labels: '{alertname="RookClustersetClusterUnhealthy",cause="daemons_unhealthy"}', value: 1}
 
   - name: an invalid record of a peer hides neither an unhealthy daemon nor a stuck migration
     interval: 1m
@@ -270,11 +277,11 @@ tests:
       - {series: 'rook_clusterset_cluster_state{namespace="rook-two",cluster="one",class="unhealthy",state="peer_record_invalid"}', values: 1x60}
       - {series: 'rook_clusterset_cluster_state{namespace="rook-two",cluster="one",class="unhealthy",state="migration_stuck"}', values: 1x60}
     promql_expr_test:
-      - expr: count by (alertname) (ALERTS{alertname=~".*Daemons.*|.*Migration.*"})
+      - expr: count by (alertname, cause) (ALERTS{cause=~"daemons_unhealthy|migration_stuck"})
         eval_time: 50m
         exp_samples:
-          - {labels: '{alertname="RookClustersetDaemonsUnhealthy"}', value: 1}
-          - {labels: '{alertname="RookClustersetMigrationStuck"}', value: 1}
+          - {labels: '{alertname="RookClustersetClusterUnhealthy",cause="daemons_unhealthy"}', value: 1}
+          - {labels: '{alertname="RookClustersetClusterUnhealthy",cause="migration_stuck"}', value: 1}
 
   - name: one peer token has lost its mons, one has an old key, or at most one mon that still exists, and one is current
     interval: 1m
@@ -325,25 +332,25 @@ tests:
       - {series: 'rook_clusterset_cluster_state{namespace="rook-ceph",cluster="one",class="in_progress",state="migration_off"}', values: _x31 1x178 stale}
       - {series: 'rook_clusterset_cluster_state{namespace="rook-ceph",cluster="one",class="unhealthy",state="migration_stuck"}', values: _x210 1x30}
     alert_rule_test:
-      - alertname: RookClustersetMigrationStuck
+      - alertname: RookClustersetClusterUnhealthy
         eval_time: 4h
         exp_alerts:
-          - exp_labels: {severity: warning, namespace: rook-ceph, cluster: one}
+          - exp_labels: {severity: warning, cause: migration_stuck, namespace: rook-ceph, cluster: one}
             exp_annotations:
               summary: The migration of a CephCluster does not continue
               description: 'The migration or rollback of one in rook-ceph is stuck. Run `kubectl rook-clusterset status -n rook-ceph`.'
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmigrationstuck
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetclusterunhealthy
     promql_expr_test:
-      - expr: count by (alertname) (ALERTS)
+      - expr: count by (alertname, cause) (ALERTS)
         eval_time: 30m
         exp_samples: []
-      - expr: count by (alertname) (ALERTS)
+      - expr: count by (alertname, cause) (ALERTS)
         eval_time: 200m
         exp_samples: []
-      - expr: count by (alertname) (ALERTS)
+      - expr: count by (alertname, cause) (ALERTS)
         eval_time: 4h
         exp_samples:
-          - {labels: '{alertname="RookClustersetMigrationStuck"}', value: 1}
+          - {labels: '{alertname="RookClustersetClusterUnhealthy",cause="migration_stuck"}', value: 1}
 
   - name: a migration is stuck because a moved mon does not answer
     interval: 1m
@@ -354,10 +361,10 @@ tests:
       - {series: 'rook_clusterset_migration_step_timestamp_seconds{namespace="rook-ceph",cluster="one",reason="mon_unreachable"}', values: 0x60}
       - {series: 'rook_clusterset_cluster_state{namespace="rook-ceph",cluster="one",class="unhealthy",state="mons_unreachable"}', values: 1x60}
     promql_expr_test:
-      - expr: count by (alertname) (ALERTS)
+      - expr: count by (alertname, cause) (ALERTS)
         eval_time: 50m
         exp_samples:
-          - {labels: '{alertname="RookClustersetMonMoveStuck"}', value: 1}
+          - {labels: '{alertname="RookClustersetMonsUnreachable",cause="move_stuck"}', value: 1}
 
   - name: one internal error
     interval: 1m
@@ -366,14 +373,14 @@ tests:
       - {series: 'rook_clusterset_webhook_reachable', values: 1x240}
       - {series: 'rook_clusterset_admissions_total{object="deployment",action="refused",reason="internal_fault"}', values: 0x10 1x50}
     promql_expr_test:
-      - expr: count by (alertname) (ALERTS)
+      - expr: count by (alertname, cause) (ALERTS)
         eval_time: 10m
         exp_samples: []
-      - expr: count by (alertname) (ALERTS)
+      - expr: count by (alertname, cause) (ALERTS)
         eval_time: 12m
         exp_samples:
           - {labels: '{alertname="RookClustersetInternalError"}', value: 1}
-      - expr: count by (alertname) (ALERTS)
+      - expr: count by (alertname, cause) (ALERTS)
         eval_time: 30m
         exp_samples: []
 
@@ -384,19 +391,19 @@ tests:
       - {series: 'rook_clusterset_admissions_total{object="deployment",action="refused",reason="too_many_held"}', values: 0+1x240}
       - {series: 'rook_clusterset_admissions_total{object="ceph-config",action="allowed",reason="internal_fault"}', values: 0+1x240}
     alert_rule_test:
-      - alertname: RookClustersetDaemonsRejected
+      - alertname: RookClustersetRookBlocked
         eval_time: 2h
         exp_alerts:
-          - exp_labels: {severity: warning, reason: export_not_valid}
+          - exp_labels: {severity: warning, cause: repeated_rejections, reason: export_not_valid}
             exp_annotations:
               summary: Rook cannot create a mon or OSD
               description: 'The webhook repeatedly rejects new mons or OSDs: export_not_valid.'
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetdaemonsrejected
-          - exp_labels: {severity: warning, reason: too_many_held}
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetrookblocked
+          - exp_labels: {severity: warning, cause: repeated_rejections, reason: too_many_held}
             exp_annotations:
               summary: Rook cannot create a mon or OSD
               description: 'The webhook repeatedly rejects new mons or OSDs: too_many_held.'
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetdaemonsrejected
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetrookblocked
       - alertname: RookClustersetInternalError
         eval_time: 2h
         exp_alerts:
@@ -412,9 +419,9 @@ tests:
       - {series: 'rook_clusterset_admissions_total{object="mon-endpoints",action="refused",reason="endpoint_unknown"}', values: 0+1x60}
       - {series: 'rook_clusterset_admissions_total{object="mon-endpoints",action="refused",reason="first_mon_stored"}', values: 0+1x60}
     promql_expr_test:
-      - expr: count by (alertname, reason) (ALERTS{alertstate="firing",reason!=""})
+      - expr: count by (alertname, cause, reason) (ALERTS{alertstate="firing",reason!=""})
         eval_time: 20m
-        exp_samples: [{labels: '{alertname="RookClustersetDaemonsRejected",reason="endpoint_unknown"}', value: 1}]
+        exp_samples: [{labels: '{alertname="RookClustersetRookBlocked",cause="repeated_rejections",reason="endpoint_unknown"}', value: 1}]
 
   - name: Rook can't replace a mon for half an hour
     interval: 1m
@@ -428,15 +435,15 @@ tests:
       - alertname: RookClustersetRookBlocked
         eval_time: 6m
         exp_alerts:
-          - exp_labels: {severity: critical, namespace: rook-ceph, cluster: one}
+          - exp_labels: {severity: critical, cause: rook_blocked, namespace: rook-ceph, cluster: one}
             exp_annotations:
               summary: rook-clusterset keeps Rook from creating a mon or an OSD
               description: Rook can't repair or grow CephCluster one in rook-ceph. Run `kubectl rook-clusterset status -n rook-ceph` to see the cause.
               runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetrookblocked
     promql_expr_test:
-      - expr: count by (alertname) (count_over_time(ALERTS{alertstate="firing"}[2h]))
+      - expr: count by (alertname, cause) (count_over_time(ALERTS{alertstate="firing"}[2h]))
         eval_time: 2h
-        exp_samples: [{labels: '{alertname="RookClustersetRookBlocked"}', value: 1}]
+        exp_samples: [{labels: '{alertname="RookClustersetRookBlocked",cause="rook_blocked"}', value: 1}]
       - {expr: ALERTS, eval_time: 32m, exp_samples: []}
 
   - name: counters that increase rarely
@@ -473,13 +480,13 @@ tests:
     promql_expr_test:
       - {expr: 'ALERTS{namespace="rook-ceph",alertstate="firing"}', eval_time: 7m, exp_samples: []}
     alert_rule_test:
-      - alertname: RookClustersetMonMoveStuck
+      - alertname: RookClustersetMonsUnreachable
         eval_time: 8m
         exp_alerts: &stuck
-          - exp_labels: {severity: critical, namespace: rook-ceph, cluster: one}
+          - exp_labels: {severity: critical, cause: move_stuck, namespace: rook-ceph, cluster: one}
             exp_annotations:
               summary: A mon cannot move to its new address
               description: A mon of one in rook-ceph can be down or unreachable. Run `kubectl rook-clusterset status -n rook-ceph`.
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmonmovestuck
-      - {alertname: RookClustersetMonMoveStuck, eval_time: 9m, exp_alerts: *stuck}
-      - {alertname: RookClustersetMonMoveStuck, eval_time: 10m, exp_alerts: []}
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmonsunreachable
+      - {alertname: RookClustersetMonsUnreachable, eval_time: 9m, exp_alerts: *stuck}
+      - {alertname: RookClustersetMonsUnreachable, eval_time: 10m, exp_alerts: []}

@@ -7,7 +7,7 @@ metadata:
   labels:
     {{- include "rook-clusterset.labels-with" (list . .Values.monitoring.labels) | nindent 4 }}
   annotations:
-    # Argo CD can't refuse values that remove the manager while a namespace is enabled, so RookClustersetDown has to outlive the manager.
+    # Argo CD can't refuse values that remove the manager while a namespace is enabled, so the rules have to outlive the manager.
     argocd.argoproj.io/sync-options: Prune=false
 spec:
   {{- (.Files.Get "files/prometheus-rule.yaml" | fromYaml).spec | toYaml | nindent 2 }}

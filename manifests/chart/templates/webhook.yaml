@@ -294,7 +294,7 @@ webhooks:
     sideEffects: None
     timeoutSeconds: 10
     admissionReviewVersions: [v1]
-  # Each replica tests with a dry run whether the API server can call the webhook, for the alert RookClustersetWebhookUnreachable. With
+  # Each replica tests with a dry run whether the API server can call the webhook, for the alert RookClustersetManagerUnhealthy. With
   # Fail, the replica gets the cause of a failed call. No write that is stored matches.
   - name: heartbeat.rook-clusterset.io
     clientConfig:
