@@ -224,7 +224,7 @@ e2e-controls: e2e-prepare ## Test what e2e assumes about Ceph and about its own 
 e2e-range: e2e-prepare ## Test the same with the range provider, without Submariner
 	$(PROOF) -run '^TestRange$$' ./e2e/proof
 
-e2e-move-faults: e2e-prepare ## Test faults while mons move in place, with real Ceph
+e2e-move-faults: e2e-prepare ## Test faults while mons move, with real Ceph
 	$(PROOF) -run '^TestMoveFaults$$' ./e2e/proof
 
 # The releases of Ceph for e2e-volumes.
@@ -303,7 +303,7 @@ simulate: ## Run 100,000 simulations with faults, in virtual time (an hour or mo
 SIMULATE_MOVES ?= 5000
 
 .PHONY: simulate-moves
-simulate-moves: ## Run 5,000 simulations in which mons move in place
+simulate-moves: ## Run 5,000 simulations in which mons move
 	@go run ./e2e/simulate -moves -schedules $(SIMULATE_MOVES) -first $(SIMULATE_FIRST)
 
 .PHONY: simulate-broken

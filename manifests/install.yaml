@@ -612,7 +612,7 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          MonMove is the record of a mon that moves to another address in place. rook-clusterset creates it, and deletes it
+          MonMove is the record of a mon that moves to another address. rook-clusterset creates it, and deletes it
           when the move has ended. While it exists, an admission policy adds a container to new pods of this mon, which changes
           the address in the monmap. A namespace has at most one, so that only one mon moves at a time.
         properties:
@@ -949,7 +949,7 @@ rules:
   - apiGroups: [apps]
     resources: [deployments, deployments/scale]
     verbs: [patch]
-  # The record of a mon that moves in place.
+  # The record of a mon that moves.
   - apiGroups: [rook-clusterset.io]
     resources: [monmoves]
     verbs: [create, patch, delete]
@@ -1817,13 +1817,13 @@ spec:
             "place": "label"
           },
           "rook-clusterset.io/mon-migration": {
-            "allowed": "replace or in-place",
-            "pattern": "^(replace|in-place)$",
+            "allowed": "replace or move",
+            "pattern": "^(replace|move)$",
             "place": "label"
           },
           "rook-clusterset.io/osd-migration": {
-            "allowed": "one-at-a-time",
-            "pattern": "^(one-at-a-time)$",
+            "allowed": "roll",
+            "pattern": "^(roll)$",
             "place": "label"
           },
           "rook-clusterset.io/protect": {

@@ -230,7 +230,7 @@ var (
 	MonNotReplaced = define("mon_not_replaced", Migration|Warning, 0, "wasn't replaced by Rook")
 	MonLeftBehind  = define("mon_left_behind", Migration|Warning, 0,
 		"was replaced, but Rook left its Deployment behind, so you need to delete it")
-	MoveImpossible        = define("move_impossible", Migration|Warning, 0, "cannot move in place")
+	MoveImpossible        = define("move_impossible", Migration|Warning, 0, "cannot move")
 	NewAddressUnreachable = define("new_address_unreachable", Migration|Warning|Probed, 0,
 		"isn't being moved, because it can't be reached at its new address")
 	AddressUnchecked = define("address_unchecked", Migration|Warning|Probed, 0,

@@ -124,14 +124,14 @@ const (
 	CauseMonsUnreachable = "mons_unreachable"
 )
 
-// The values of MonMigrationLabel.
+// The names of the migration methods. MonMigrationLabel selects MethodMove or MethodReplace. OSDs use MethodBatch where
+// that is possible, unless OSDMigrationLabel selects MethodRoll.
 const (
-	MonMigrationInPlace = "in-place"
-	MonMigrationReplace = "replace"
+	MethodMove    = "move"
+	MethodReplace = "replace"
+	MethodBatch   = "batch"
+	MethodRoll    = "roll"
 )
-
-// OSDMigrationOneAtATime is the value of OSDMigrationLabel.
-const OSDMigrationOneAtATime = "one-at-a-time"
 
 const managedValue = "true"
 

@@ -47,7 +47,7 @@ func TestSuggestionsOfThePlayground(t *testing.T) {
 		{name: "check", printed: []string{`ok +webhook-endpoints: 2 endpoints`, `namespace demo-new is healthy`}},
 		{
 			name: "migration", reports: "status",
-			printed: []string{`in place`, `rook-ceph-mon-c` + inRange, `rook-ceph-osd-2` + inRange},
+			printed: []string{`mon-a .* move `, `rook-ceph-mon-c` + inRange, `rook-ceph-osd-2` + inRange},
 		},
 		{name: "rollback", reports: "status", printed: []string{`3 at_cluster_ip`}},
 		{

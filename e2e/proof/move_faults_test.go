@@ -44,7 +44,7 @@ func (p *proof) prepareMoves(ctx context.Context, pt rig.Point) {
 	c := p.Moved
 	require.NoError(pt, realceph.CreatePool(ctx, c.Shell, rig.Pool))
 	require.NoError(pt, realceph.PutObject(ctx, c.Shell, rig.Pool, "greeting", strings.NewReader(c.Name)))
-	c.Label(ctx, pt, rig.EnabledLabel, inPlaceLabel, rig.PauseLabel)
+	c.Label(ctx, pt, rig.EnabledLabel, moveLabel, rig.PauseLabel)
 	require.NoError(pt, rig.Until(ctx, func() error {
 		for _, id := range []string{"a", "b", "c"} {
 			if _, ok := c.GlobalIP(c.Namespace, "rook-ceph-mon-"+id); !ok {

@@ -16,10 +16,10 @@ const (
 	defaultMonTimeout = 10 * time.Minute
 	// maxTimeRatio limits the time of three moves, as a part of the time of three replacements.
 	maxTimeRatio = 0.15
-	inPlaceLabel = "rook-clusterset.io/mon-migration=in-place"
+	moveLabel    = "rook-clusterset.io/mon-migration=move"
 )
 
-// moveMons migrates a new Ceph cluster with the method in-place and rolls it back, while clients use it. It only needs
+// moveMons migrates a new Ceph cluster with the move method and rolls it back, while clients use it. It only needs
 // the point clusters.
 func (p *proof) moveMons(ctx context.Context, pt rig.Point) {
 	p.createMoved(ctx, pt)
@@ -29,7 +29,7 @@ func (p *proof) moveMons(ctx context.Context, pt rig.Point) {
 	before := rig.Need(realceph.MonDump(ctx, c.Shell))(pt)
 	observer := c.ObserveMigration(pt)
 	clients := c.StartClients(ctx, pt, d, time.Second)
-	took := c.MigrateInPlace(ctx, pt, observer)
+	took := c.MigrateByMoves(ctx, pt, observer)
 	c.RollBack(ctx, pt, observer, before)
 	rig.CheckClients(pt, clients.Stop(ctx, pt))
 	p.compareWithReplacement(pt, took)
@@ -49,7 +49,7 @@ func (p *proof) createMoved(ctx context.Context, pt rig.Point) {
 func (p *proof) compareWithReplacement(pt rig.Point, moves time.Duration) {
 	replacements := p.replacements + 3*(defaultMonTimeout-shortMonTimeout)
 	ratio := moves.Seconds() / replacements.Seconds()
-	pt.Notef("from the label to the third mon at its global IP: %.0fs in place, %.0fs by replacement "+
+	pt.Notef("from the label to the third mon at its global IP: %.0fs by moves, %.0fs by replacement "+
 		"(%.0fs in migrate-replace, and 3 times %.0fs more for Rook's default timeout); the ratio is %.3f",
 		moves.Seconds(), replacements.Seconds(), p.replacements.Seconds(),
 		(defaultMonTimeout - shortMonTimeout).Seconds(), ratio)

@@ -42,7 +42,7 @@ func TestProof(t *testing.T) {
 		rig.NewStep("unready-osd", "new clients read and write while a running OSD is not Ready", p.useUnreadyOSD),
 		rig.NewStep("forced-failover", "a copy is promoted by force, and discarded again", p.forceAndResync),
 		rig.NewStep("lose-globalnet", "local clients continue while Globalnet loses all addresses", p.loseGlobalnet),
-		rig.NewStep("migrate-in-place", "three mons move to global IPs and back while clients use them", p.moveMons),
+		rig.NewStep("move-mons", "three mons move to global IPs and back while clients use them", p.moveMons),
 	})
 }
 

@@ -30,7 +30,7 @@ func (p *part) migrationSteps() []rig.Step {
 		rig.NewStep("ceph", "a Ceph cluster at ClusterIPs has mons on both nodes, and pools of size 3",
 			p.createExistingCluster),
 		rig.NewStep("csi", "east gets a guest, and the CSI driver", p.addGuestsWithDriver),
-		rig.NewStep("migrate", "it is migrated in place and rolled back while pods, the kernel and librados write",
+		rig.NewStep("migrate", "it is migrated with moves and rolled back while pods, the kernel and librados write",
 			p.migrateUnderPods),
 	}
 }
@@ -100,7 +100,7 @@ func (p *part) migrateUnderPods(ctx context.Context, pt rig.Point) {
 	mdsPods := func() string { return c.Kubectl(ctx, pt, "get", "pods", "-l", "app=rook-ceph-mds", "-o", "name") }
 	firstMDSPods := mdsPods()
 
-	c.MigrateInPlace(ctx, pt, observer, func() {
+	c.MigrateByMoves(ctx, pt, observer, func() {
 		addAfterMove(0, "during-the-migration")()
 		require.Contains(pt, t.RunPages("log-of-move"), observer.AllMoves()[0].To)
 	})

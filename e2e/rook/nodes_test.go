@@ -21,7 +21,7 @@ func (p *part) nodesSteps() []rig.Step {
 		rig.NewStep("ceph", "a Ceph cluster at ClusterIPs has mons on both nodes, and Rook's budgets",
 			p.createWithBudgets),
 		rig.NewStep("csi", "east gets a guest, and the CSI driver", p.addGuestThatCanProbe),
-		rig.NewStep("cordon", "it is migrated in place and rolled back under a pod, and a node is cordoned",
+		rig.NewStep("cordon", "it is migrated with moves and rolled back under a pod, and a node is cordoned",
 			p.migrateWithCordon),
 		rig.NewStep("drain", "Rook replaces its mons under a pod, and a drain is attempted", p.replaceWithDrain),
 	}
@@ -43,7 +43,7 @@ func (p *part) migrateWithCordon(ctx context.Context, pt rig.Point) {
 	before := rig.Need(realceph.MonDump(ctx, c.Shell))(pt)
 	t.RunPages("storage-class", onlyIn(p.East), rig.Edit{Pattern: "pool: mirrored", Text: "pool: volumes"})
 	writers := &writingPods{Cluster: p.East}
-	writers.add(ctx, pt, "in-place")
+	writers.add(ctx, pt, "move")
 	observer := c.ObserveMigration(pt)
 
 	t.RunPages("enable-suspended")
@@ -55,7 +55,7 @@ func (p *part) migrateWithCordon(ctx context.Context, pt rig.Point) {
 	}
 	t.Run("kubectl rook-clusterset plan -n rook-ceph")
 
-	c.MigrateInPlace(ctx, pt, observer, func() {
+	c.MigrateByMoves(ctx, pt, observer, func() {
 		c.Label(ctx, pt, rig.ResumeLabel)
 		observer.WaitForMove(ctx, pt, rig.Move.HasEnded)
 		last := rig.Need(c.PodOf(ctx, rig.MonLabels("c")))(pt)

@@ -36,7 +36,7 @@ func (p *part) osdSteps() []rig.Step {
 		rig.NewStep("ceph", "a Ceph cluster has mons at global IPs, and 12 OSDs at pod IPs on 3 CRUSH hosts",
 			p.createManyOSDs),
 		rig.NewStep("firewall", "a firewall stops the migration, and its OSDs can return", p.migrateOSDsBehindFirewall),
-		rig.NewStep("by-host", "Rook restarts the OSDs host by host while the kernel writes", p.compareOSDMethods),
+		rig.NewStep("batch", "Rook restarts the OSDs host by host while the kernel writes", p.compareOSDMethods),
 	}
 }
 
@@ -199,7 +199,7 @@ func (p *part) compareOSDMethods(ctx context.Context, pt rig.Point) {
 	c := p.EastCeph
 	addGuest(ctx, pt, c.Cluster)
 	kernel := startKernelClient(ctx, pt, c, p.Terminal(ctx, pt))
-	c.Label(ctx, pt, rig.ResumeLabel, "rook-clusterset.io/osd-migration=one-at-a-time")
+	c.Label(ctx, pt, rig.ResumeLabel, "rook-clusterset.io/osd-migration=roll")
 	first, third := waitForWrittenOSDs(ctx, pt, c, 1), waitForWrittenOSDs(ctx, pt, c, 3)
 	c.Label(ctx, pt, rig.PauseLabel, "rook-clusterset.io/osd-migration-")
 	waitForGlobalOSDs(ctx, pt, c, 3)

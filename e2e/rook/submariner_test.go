@@ -152,7 +152,7 @@ func (s *clusterset) testRoutes(ctx context.Context, pt rig.Point) {
 
 func (s *clusterset) migrate(ctx context.Context, pt rig.Point) {
 	c := s.EastCeph
-	c.MigrateInPlace(ctx, pt, c.ObserveMigration(pt), func() { c.Label(ctx, pt, rig.ResumeLabel) })
+	c.MigrateByMoves(ctx, pt, c.ObserveMigration(pt), func() { c.Label(ctx, pt, rig.ResumeLabel) })
 	c.Shell = c.WithCurrentMons(ctx, pt).Shell
 	c.Kubectl(ctx, pt, "rollout", "restart", "deployment/rook-ceph-tools")
 	require.NoError(pt, c.WaitForRollout(ctx, c.Namespace, "deployment/rook-ceph-tools"))

@@ -64,7 +64,7 @@ func (p *part) moveMonsOnVolumes(ctx context.Context, pt rig.Point) {
 	connection := &connectionObserver{pods: map[string]*corev1.Pod{}}
 	require.NoError(pt, follow.Namespace(pt.Context(), c.Node.Client, c.Namespace, connection.observe,
 		&corev1.PodList{}, shapes.ListOf(shapes.CephConnectionKind)))
-	c.MigrateInPlace(ctx, pt, observer)
+	c.MigrateByMoves(ctx, pt, observer)
 	c.RollBack(ctx, pt, observer, before)
 
 	connection.mu.Lock()

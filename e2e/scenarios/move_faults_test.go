@@ -21,7 +21,7 @@ func newClusterToMove(t *testing.T, edits ...func(spec map[string]any)) *cluster
 	t.Helper()
 	c := withNetwork.newNamespace(t, 1, false)
 	c.createClusterForMoves("10m", edits...)
-	c.label("mon-migration", "in-place")
+	c.label("mon-migration", "move")
 	c.label("migrate", "false")
 	c.label("enabled", "true")
 	c.waitUntil("all daemons have global IPs", func() bool {

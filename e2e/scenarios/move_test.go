@@ -74,7 +74,7 @@ func monsMoveThereAndBack(t *testing.T) {
 	}
 
 	c.step("plan shows both methods", func(t *testing.T) {
-		require.Regexp(t, `(?s)in-place.*about`, c.plan())
+		require.Regexp(t, `(?s)move \(selected.*about.*replace: about`, c.plan())
 	})
 	c.step("to the global IPs of MCS", toGlobalIPs)
 	c.step("back from MCS", back)

@@ -51,7 +51,6 @@ func TestUpgrade(t *testing.T) {
 
 	c.step("the earlier commit begins to move a mon", func(t *testing.T) {
 		c.Ceph.HoldMove("a", ceph.InjectMonmap)
-		c.label("mon-migration", "in-place")
 		c.label("enabled", "true")
 		c.waitUntil("mon a is about to change its monmap", func() bool { return c.Ceph.IsMoveHeld("a") })
 		c.waitForMigration(reason.MonMoving)

@@ -21,7 +21,7 @@ func main() {
 		"names of faults that happen more often, separated by commas; this changes the run of each seed")
 	providers := flag.String("provider", "all",
 		"all, mcs, fallback, range, routed or delegated; this changes the run of each seed")
-	moves := flag.Bool("moves", false, "run the migration with the method in-place, and its faults")
+	moves := flag.Bool("moves", false, "run the migration with the move method, and its faults")
 	workers := flag.Int("workers", runtime.NumCPU(), "number of parallel runs")
 	maxFailures := flag.Int("max-failures", 5, "stop after this number of failed runs")
 	flag.Parse()

@@ -104,7 +104,7 @@ func (w *world) startMoves(ctx context.Context) error {
 	}
 	namespace := namespaceOf(movesNamespace)
 	if m.subject == ofReplacement {
-		namespace.GetLabels()[v1alpha1.MonMigrationLabel] = v1alpha1.MonMigrationReplace
+		namespace.GetLabels()[v1alpha1.MonMigrationLabel] = v1alpha1.MethodReplace
 	}
 	if w.rng.IntN(5) > 0 || m.subject == ofReplacement {
 		delete(namespace.GetLabels(), v1alpha1.EnabledLabel)

@@ -242,7 +242,7 @@ func (m *moveRun) changeLabel(ctx context.Context) bool {
 		{v1alpha1.RollbackLabel, "true"},
 		{v1alpha1.RollbackLabel, "true"},
 		{v1alpha1.MigrateLabel, "false"},
-		{v1alpha1.MonMigrationLabel, v1alpha1.MonMigrationReplace},
+		{v1alpha1.MonMigrationLabel, v1alpha1.MethodReplace},
 		{v1alpha1.EnabledLabel, "true"},
 	}[m.rng.IntN(5)]
 	if m.label(label[0]) != "" {

@@ -38,7 +38,7 @@ type setup struct {
 	// often has the names of the faults that happen more often.
 	often []string
 	rules *cacheRules
-	// moves selects the runs in which mons move in place.
+	// moves selects the runs in which mons move.
 	moves bool
 }
 

@@ -12,7 +12,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Move is a MonMove: a mon that changes its address in place.
+// Move is a MonMove: a mon that changes its address.
 type Move struct {
 	// Mon is the ID of the mon.
 	Mon      string

@@ -49,7 +49,7 @@ func TestMethodWithoutALabel(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			_, why := migration.Next(*inPlace(func(in *method.Input) { in.Cluster.Settings.MonMethod = "" }, c.change))
+			_, why := migration.Next(*withMove(func(in *method.Input) { in.Cluster.Settings.MonMethod = "" }, c.change))
 			require.Equal(t, c.want, why.Code, why)
 		})
 	}
@@ -88,7 +88,7 @@ func TestLastMonWaitsForNodes(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			in := inPlace(func(in *method.Input) { global(&in.Daemons[monA]); global(&in.Daemons[monB]) })
+			in := withMove(func(in *method.Input) { global(&in.Daemons[monA]); global(&in.Daemons[monB]) })
 			in.Nodes = []inventory.Node{c.node}
 			in.Cluster.PausedSince = now.Add(-time.Minute)
 			if c.change != nil {

@@ -23,10 +23,10 @@ import (
 
 type change = func(*method.Input)
 
-// inPlace is healthyCluster with the method in-place, after the changes. Each address leads to its mon.
-func inPlace(changes ...change) *method.Input {
+// withMove is healthyCluster with the move method, after the changes. Each address leads to its mon.
+func withMove(changes ...change) *method.Input {
 	in := healthyCluster()
-	in.Cluster.Settings.MonMethod = v1alpha1.MonMigrationInPlace
+	in.Cluster.Settings.MonMethod = v1alpha1.MethodMove
 	in.Settings.Spread = 90 * time.Second
 	in.Probes = method.Probes{}
 	for _, mon := range in.Daemons[:osd0] {
@@ -181,7 +181,7 @@ func expect(t *testing.T, cases map[string]expectation) {
 func TestStartOfAMove(t *testing.T) {
 	const start, wait = move.StartMove, method.Wait
 	impossible := func(apply change) expectation {
-		return expectation{inPlace(apply), wait, "a", reason.MoveImpossible}
+		return expectation{withMove(apply), wait, "a", reason.MoveImpossible}
 	}
 	stale := func(mons ...int) change {
 		return func(in *method.Input) {
@@ -196,9 +196,9 @@ func TestStartOfAMove(t *testing.T) {
 	}
 	lastMon := func(in *method.Input) { global(&in.Daemons[monA]); global(&in.Daemons[monB]) }
 	expect(t, map[string]expectation{
-		"a healthy cluster": {inPlace(), start, "a", reason.MonMoving},
+		"a healthy cluster": {withMove(), start, "a", reason.MonMoving},
 		"Rook replaces no mon": {
-			inPlace(func(in *method.Input) { in.Failover.Off = true }), start, "a", reason.MonMoving,
+			withMove(func(in *method.Input) { in.Failover.Off = true }), start, "a", reason.MonMoving,
 		},
 		"the policy is missing":   impossible(func(in *method.Input) { in.MoveSupport.Missing = "the policy" }),
 		"no connections to mons":  impossible(func(in *method.Input) { in.Settings.NoProbes = true }),
@@ -206,110 +206,110 @@ func TestStartOfAMove(t *testing.T) {
 		"a stretch cluster":       impossible(func(in *method.Input) { in.Failover.Stretch = true }),
 		"Rook's timeout is short": impossible(func(in *method.Input) { in.Failover.Timeout = 59 * time.Second }),
 		"a mistyped method": {
-			inPlace(func(in *method.Input) {
+			withMove(func(in *method.Input) {
 				in.Cluster.Settings = settings.Read(
-					&metav1.ObjectMeta{Labels: map[string]string{v1alpha1.MonMigrationLabel: "inplace"}})
+					&metav1.ObjectMeta{Labels: map[string]string{v1alpha1.MonMigrationLabel: "moves"}})
 			}), wait, "a", reason.SettingInvalid,
 		},
 		"paused": {
-			inPlace(func(in *method.Input) { in.Cluster.Settings.MigrationOff = true }),
+			withMove(func(in *method.Input) { in.Cluster.Settings.MigrationOff = true }),
 			wait, "a", reason.MigrationOff,
 		},
 		"Rook reconciles": {
-			inPlace(func(in *method.Input) { in.Cluster.Phase = "Progressing" }), wait, "a", reason.ClusterNotReady,
+			withMove(func(in *method.Input) { in.Cluster.Phase = "Progressing" }), wait, "a", reason.ClusterNotReady,
 		},
 		"the data is degraded": {
-			inPlace(func(in *method.Input) { in.Health.Checks = []string{"PG_DEGRADED"} }), wait, "a",
+			withMove(func(in *method.Input) { in.Health.Checks = []string{"PG_DEGRADED"} }), wait, "a",
 			reason.CephUnhealthy,
 		},
 		"Ceph misses a mon that Rook does not name": {
-			inPlace(func(in *method.Input) { in.Health.Mons = 2 }), wait, "a", reason.CephUnhealthy,
+			withMove(func(in *method.Input) { in.Health.Mons = 2 }), wait, "a", reason.CephUnhealthy,
 		},
-		"the new address leads nowhere": {inPlace(silent("242.0.0.1")), wait, "a", reason.NewAddressUnreachable},
+		"the new address leads nowhere": {withMove(silent("242.0.0.1")), wait, "a", reason.NewAddressUnreachable},
 		"the new address leads to another mon": {
-			inPlace(func(in *method.Input) {
+			withMove(func(in *method.Input) {
 				in.Probes[at(addr("242.0.0.1"))] = method.Probe{Advertised: addr("10.96.0.2")}
 			}), wait, "a", reason.NewAddressUnreachable,
 		},
-		"the second mon, while Rook is paused": {inPlace(stale(monA)), start, "b", reason.MonMoving},
-		"the last mon that Rook knows":         {inPlace(stale(monA, monB)), wait, "c", reason.ClusterNotReady},
+		"the second mon, while Rook is paused": {withMove(stale(monA)), start, "b", reason.MonMoving},
+		"the last mon that Rook knows":         {withMove(stale(monA, monB)), wait, "c", reason.ClusterNotReady},
 		"the last mon just after Rook reconciled": {
-			inPlace(lastMon, reconciled(89*time.Second)), wait, "c", reason.MonHostSpreading,
+			withMove(lastMon, reconciled(89*time.Second)), wait, "c", reason.MonHostSpreading,
 		},
 		"the last mon after the Secret has spread": {
-			inPlace(lastMon, reconciled(90*time.Second)), start, "c", reason.MonMoving,
+			withMove(lastMon, reconciled(90*time.Second)), start, "c", reason.MonMoving,
 		},
 		"after a failed move": {
-			inPlace(func(in *method.Input) { in.Daemons[monB].Export.Migration.RetryAt = now.Add(time.Minute) }),
+			withMove(func(in *method.Input) { in.Daemons[monB].Export.Migration.RetryAt = now.Add(time.Minute) }),
 			wait, "a", reason.MonNotMoved,
 		},
 
-		"a drifted mon": {inPlace(migrated, drifted(monB, "242.0.0.9")), start, "b", reason.MonMoving},
+		"a drifted mon": {withMove(migrated, drifted(monB, "242.0.0.9")), start, "b", reason.MonMoving},
 		"a drifted mon with the method replace": {
-			inPlace(migrated, drifted(monB, "242.0.0.9"), func(in *method.Input) {
+			withMove(migrated, drifted(monB, "242.0.0.9"), func(in *method.Input) {
 				in.Cluster.Settings.MonMethod = "replace"
 			}),
 			wait, "", reason.MigrationIncomplete,
 		},
 		"a drifted mon while the data is degraded": {
-			inPlace(migrated, drifted(monB, "242.0.0.9"), func(in *method.Input) {
+			withMove(migrated, drifted(monB, "242.0.0.9"), func(in *method.Input) {
 				in.Health.Checks = []string{"PG_DEGRADED"}
 			}),
 			start, "b", reason.MonMoving,
 		},
 		"a drifted mon that Ceph misses before Rook lists it as out": {
-			inPlace(migrated, drifted(monB, "242.0.0.9"), quorumOf("a", "c")), start, "b", reason.MonMoving,
+			withMove(migrated, drifted(monB, "242.0.0.9"), quorumOf("a", "c")), start, "b", reason.MonMoving,
 		},
 		"a drifted mon while Ceph misses another one": {
-			inPlace(migrated, drifted(monB, "242.0.0.9"), quorumOf("a", "b")), wait, "b", reason.CephUnhealthy,
+			withMove(migrated, drifted(monB, "242.0.0.9"), quorumOf("a", "b")), wait, "b", reason.CephUnhealthy,
 		},
 		"two drifted mons that answer": {
-			inPlace(migrated, drifted(monA, "242.0.0.8"), drifted(monB, "242.0.0.9")), start, "a", reason.MonMoving,
+			withMove(migrated, drifted(monA, "242.0.0.8"), drifted(monB, "242.0.0.9")), start, "a", reason.MonMoving,
 		},
 		"the drifted mon that does not answer comes first": {
-			inPlace(migrated, drifted(monA, "242.0.0.8"), drifted(monB, "242.0.0.9"), silent("242.0.0.2"), out(monB)),
+			withMove(migrated, drifted(monA, "242.0.0.8"), drifted(monB, "242.0.0.9"), silent("242.0.0.2"), out(monB)),
 			start, "b", reason.MonMoving,
 		},
 		"a drifted mon while a healthy one is down": {
-			inPlace(migrated, drifted(monA, "242.0.0.8"), out(monB)), wait, "a", reason.CephUnhealthy,
+			withMove(migrated, drifted(monA, "242.0.0.8"), out(monB)), wait, "a", reason.CephUnhealthy,
 		},
 		"two drifted mons that do not answer": {
-			inPlace(migrated, drifted(monA, "242.0.0.8"), drifted(monB, "242.0.0.9"), silent("242.0.0.1"),
+			withMove(migrated, drifted(monA, "242.0.0.8"), drifted(monB, "242.0.0.9"), silent("242.0.0.1"),
 				silent("242.0.0.2"), out(monB)),
 			wait, "a", reason.NoQuorum,
 		},
 		"two mons answer nowhere, and Rook gets no answer either": {
-			inPlace(migrated, drifted(monA, "242.0.0.8"), silent("242.0.0.2"), silent("242.0.0.3"),
+			withMove(migrated, drifted(monA, "242.0.0.8"), silent("242.0.0.2"), silent("242.0.0.3"),
 				silent("10.96.0.2"), silent("10.96.0.3"),
 				func(in *method.Input) { in.Health.Checks = []string{"error"} }),
 			wait, "a", reason.NoQuorum,
 		},
 		"the leader doesn't reach two mons that Ceph has in quorum": {
-			inPlace(migrated, drifted(monA, "242.0.0.8"), drifted(monB, "242.0.0.9"), silent("242.0.0.1"),
+			withMove(migrated, drifted(monA, "242.0.0.8"), drifted(monB, "242.0.0.9"), silent("242.0.0.1"),
 				silent("242.0.0.2")),
 			wait, "a", reason.MonUnreachable,
 		},
 		"a drifted mon waits for the address that another one leaves": {
-			inPlace(migrated, drifted(monA, "242.0.0.2"), drifted(monB, "242.0.0.9")), start, "b", reason.MonMoving,
+			withMove(migrated, drifted(monA, "242.0.0.2"), drifted(monB, "242.0.0.9")), start, "b", reason.MonMoving,
 		},
 
 		"a rollback begins with the OSDs": {
-			inPlace(migrated, rollback), method.WriteDaemon, "0", reason.PodIPRestored,
+			withMove(migrated, rollback), method.WriteDaemon, "0", reason.PodIPRestored,
 		},
 		"a paused rollback": {
-			inPlace(migrated, rollback, func(in *method.Input) {
+			withMove(migrated, rollback, func(in *method.Input) {
 				in.Cluster.Settings.MigrationOff = true
 			}),
 			wait, "0", reason.MigrationOff,
 		},
-		"a rollback ends with the mons": {inPlace(migrated, rollback, withoutOSDs), start, "a", reason.MonMoving},
+		"a rollback ends with the mons": {withMove(migrated, rollback, withoutOSDs), start, "a", reason.MonMoving},
 		"a rollback with the method replace": {
-			inPlace(migrated, rollback, withoutOSDs, func(in *method.Input) {
+			withMove(migrated, rollback, withoutOSDs, func(in *method.Input) {
 				in.Cluster.Settings.MonMethod = "replace"
 			}),
 			method.StopMon, "a", reason.MonStopped,
 		},
-		"a finished rollback": {inPlace(rollback), wait, "", reason.RollbackDone},
+		"a finished rollback": {withMove(rollback), wait, "", reason.RollbackDone},
 	})
 }
 
@@ -321,26 +321,26 @@ func TestMoveThatIsUnderWay(t *testing.T) {
 	}
 	notMoved := withPod(inventory.Mover{Exists: true, HasEnded: true})
 	expect(t, map[string]expectation{
-		"the list comes first": {inPlace(recorded), move.WriteList, "a", reason.MonMoving},
-		"then the Deployment":  {inPlace(listed), method.WriteDaemon, "a", reason.MonMoving},
+		"the list comes first": {withMove(recorded), move.WriteList, "a", reason.MonMoving},
+		"then the Deployment":  {withMove(listed), method.WriteDaemon, "a", reason.MonMoving},
 		"the record is brand new": {
-			inPlace(listed, func(in *method.Input) { in.Move.Since = now }), wait, "a", reason.MonMoving,
+			withMove(listed, func(in *method.Input) { in.Move.Since = now }), wait, "a", reason.MonMoving,
 		},
 
-		"another mon fails before the restart": {inPlace(listed, out(monB)), end, "a", reason.CephUnhealthy},
+		"another mon fails before the restart": {withMove(listed, out(monB)), end, "a", reason.CephUnhealthy},
 		"another mon has just started, and may not have joined": {
-			inPlace(listed, func(in *method.Input) { in.Daemons[monB].Rollout.AvailableSince = now }),
+			withMove(listed, func(in *method.Input) { in.Daemons[monB].Rollout.AvailableSince = now }),
 			end, "a", reason.Settling,
 		},
 		"Ceph is unhealthy, and the mon answers again after one failed connection": {
-			inPlace(listed, unhealthyCluster("PG_DEGRADED")), end, "a", reason.CephUnhealthy,
+			withMove(listed, unhealthyCluster("PG_DEGRADED")), end, "a", reason.CephUnhealthy,
 		},
 		"Ceph is unhealthy, and the mon still does not answer": {
-			inPlace(listed, unhealthyCluster("PG_DEGRADED"), silent("10.96.0.1")), method.WriteDaemon, "a",
+			withMove(listed, unhealthyCluster("PG_DEGRADED"), silent("10.96.0.1")), method.WriteDaemon, "a",
 			reason.MonMoving,
 		},
 		"a node is away before the restart of the last mon": {
-			inPlace(listed, func(in *method.Input) {
+			withMove(listed, func(in *method.Input) {
 				global(&in.Daemons[monB])
 				global(&in.Daemons[monC])
 				if (move.Method{}).Needs(*in).Nodes {
@@ -348,118 +348,118 @@ func TestMoveThatIsUnderWay(t *testing.T) {
 				}
 			}), end, "a", reason.NodeAway,
 		},
-		"paused before the restart": {inPlace(listed, paused), end, "a", reason.MigrationOff},
+		"paused before the restart": {withMove(listed, paused), end, "a", reason.MigrationOff},
 		"the record is from a backup": {
-			inPlace(listed, drifted(monA, "242.0.0.9")), end, "a", reason.MonNotMoved,
+			withMove(listed, drifted(monA, "242.0.0.9")), end, "a", reason.MonNotMoved,
 		},
 
 		"no pod yet": {
-			inPlace(restarted, podRejected, func(in *method.Input) {
+			withMove(restarted, podRejected, func(in *method.Input) {
 				in.Daemons[monA].Export.Asked.At = now.Add(-time.Minute)
 			}),
 			wait, "a", reason.MonMoving,
 		},
-		"another policy rejects the pod":  {inPlace(restarted, podRejected), reverse, "a", reason.MonNotMoved},
-		"the next pod is not created yet": {inPlace(restarted), wait, "a", reason.MonMoving},
+		"another policy rejects the pod":  {withMove(restarted, podRejected), reverse, "a", reason.MonNotMoved},
+		"the next pod is not created yet": {withMove(restarted), wait, "a", reason.MonMoving},
 		"it rejects the pod of the return too": {
-			inPlace(restarted, podRejected, rejected, restartedBack), end, "a", reason.MonNotMoved,
+			withMove(restarted, podRejected, rejected, restartedBack), end, "a", reason.MonNotMoved,
 		},
 		"a mon that can have moved has no pod for its return": {
-			inPlace(restarted, podRejected, reversed, restartedBack), wait, "a", reason.MonMoving,
+			withMove(restarted, podRejected, reversed, restartedBack), wait, "a", reason.MonMoving,
 		},
 		"a return does not wait for a drifted mon that is in quorum": {
-			inPlace(restarted, reversed, listedBack, lostAddressOfB), method.WriteDaemon, "a", reason.MonMoving,
+			withMove(restarted, reversed, listedBack, lostAddressOfB), method.WriteDaemon, "a", reason.MonMoving,
 		},
 		"a return waits for a drifted mon that is out of quorum": {
-			inPlace(restarted, reversed, listedBack, lostAddressOfB, out(monB)), wait, "a", reason.MonMoving,
+			withMove(restarted, reversed, listedBack, lostAddressOfB, out(monB)), wait, "a", reason.MonMoving,
 		},
-		"the container runs": {inPlace(restarted, running(20*time.Second)), wait, "a", reason.MonMoving},
+		"the container runs": {withMove(restarted, running(20*time.Second)), wait, "a", reason.MonMoving},
 		"the container waits with a mark": {
-			inPlace(restarted, running(2*time.Minute)), wait, "a", reason.MonWaitsForQuorum,
+			withMove(restarted, running(2*time.Minute)), wait, "a", reason.MonWaitsForQuorum,
 		},
-		"moved, in quorum and reached": {inPlace(restarted, confirmed), end, "a", reason.MonMoved},
-		"paused after the restart":     {inPlace(restarted, confirmed, paused), end, "a", reason.MonMoved},
-		"moved, but not in quorum":     {inPlace(restarted, confirmed, out(monA)), wait, "a", reason.MonMoving},
+		"moved, in quorum and reached": {withMove(restarted, confirmed), end, "a", reason.MonMoved},
+		"paused after the restart":     {withMove(restarted, confirmed, paused), end, "a", reason.MonMoved},
+		"moved, but not in quorum":     {withMove(restarted, confirmed, out(monA)), wait, "a", reason.MonMoving},
 		"moved, but the status is older": {
-			inPlace(restarted, confirmed, func(in *method.Input) {
+			withMove(restarted, confirmed, func(in *method.Input) {
 				in.Pods[0].ReadySince = now.Add(-70 * time.Second)
 			}),
 			wait, "a", reason.MonMoving,
 		},
 		"only the old pod has the container": {
-			inPlace(restarted, confirmed, func(in *method.Input) { in.Pods[0].Terminating = true }), wait, "a",
+			withMove(restarted, confirmed, func(in *method.Input) { in.Pods[0].Terminating = true }), wait, "a",
 			reason.MonMoving,
 		},
-		"the container found no quorum": {inPlace(restarted, notMoved, out(monB)), reverse, "a", reason.MonNotMoved},
+		"the container found no quorum": {withMove(restarted, notMoved, out(monB)), reverse, "a", reason.MonNotMoved},
 		"a pod without the container": {
-			inPlace(restarted, withPod(inventory.Mover{})), reverse, "a", reason.MonNotMoved,
+			withMove(restarted, withPod(inventory.Mover{})), reverse, "a", reason.MonNotMoved,
 		},
 
 		"no answer at the new address": {
-			inPlace(restarted, confirmed, silent("242.0.0.1")), reverse, "a", reason.MonNotMoved,
+			withMove(restarted, confirmed, silent("242.0.0.1")), reverse, "a", reason.MonNotMoved,
 		},
 		"no answer yet": {
-			inPlace(restarted, confirmed, silent("242.0.0.1"), func(in *method.Input) { in.Pods[0].ReadySince = now }),
+			withMove(restarted, confirmed, silent("242.0.0.1"), func(in *method.Input) { in.Pods[0].ReadySince = now }),
 			wait, "a", reason.MonMoving,
 		},
 		"no answer, and another mon is down": {
-			inPlace(restarted, confirmed, silent("242.0.0.1"), out(monB)), wait, "a", reason.MonUnreachable,
+			withMove(restarted, confirmed, silent("242.0.0.1"), out(monB)), wait, "a", reason.MonUnreachable,
 		},
 		"no answer at either address": {
-			inPlace(restarted, confirmed, silent("242.0.0.1"), silent("10.96.0.1")), wait, "a",
+			withMove(restarted, confirmed, silent("242.0.0.1"), silent("10.96.0.1")), wait, "a",
 			reason.AddressUnchecked,
 		},
 
 		"the return restores the list at once": {
-			inPlace(restarted, reversed, out(monB)), move.WriteList, "a", reason.MonMoving,
+			withMove(restarted, reversed, out(monB)), move.WriteList, "a", reason.MonMoving,
 		},
 		"the return restarts no mon that the quorum needs": {
-			inPlace(restarted, reversed, listedBack, out(monB)), wait, "a", reason.MonMoving,
+			withMove(restarted, reversed, listedBack, out(monB)), wait, "a", reason.MonMoving,
 		},
 		"Rook's list has the mon out of quorum, but Ceph lacks another one": {
-			inPlace(restarted, reversed, listedBack, out(monA), quorum("a", "b")), wait, "a", reason.MonMoving,
+			withMove(restarted, reversed, listedBack, out(monA), quorum("a", "b")), wait, "a", reason.MonMoving,
 		},
 		"the return restarts a mon that is out of quorum": {
-			inPlace(restarted, reversed, listedBack, out(monA), quorum("b", "c")),
+			withMove(restarted, reversed, listedBack, out(monA), quorum("b", "c")),
 			method.WriteDaemon, "a", reason.MonMoving,
 		},
 		"Rook knows no other mon": {
-			inPlace(restarted, reversed, listedBack, func(in *method.Input) {
+			withMove(restarted, reversed, listedBack, func(in *method.Input) {
 				in.RookMemory.Mons = []monlist.Endpoint{{ID: "b"}, {ID: "c"}}
 			}), wait, "a", reason.MonMoving,
 		},
 		"the pods may know no other mon yet": {
-			inPlace(restarted, reversed, listedBack, reconciled(time.Second)), wait, "a", reason.MonMoving,
+			withMove(restarted, reversed, listedBack, reconciled(time.Second)), wait, "a", reason.MonMoving,
 		},
 		"two mons have each other's addresses": {
-			inPlace(migrated, drifted(monA, "242.0.0.2"), drifted(monB, "242.0.0.1")), wait, "a", reason.UsedByAnother,
+			withMove(migrated, drifted(monA, "242.0.0.2"), drifted(monB, "242.0.0.1")), wait, "a", reason.UsedByAnother,
 		},
 		"a mon does not return to an address that it has lost": {
-			inPlace(restarted, fromLostAddress, notMoved), method.StopMon, "a", reason.MoveUnconfirmed,
+			withMove(restarted, fromLostAddress, notMoved), method.StopMon, "a", reason.MoveUnconfirmed,
 		},
 		"a mon has lost the address to which it has returned": {
-			inPlace(restarted, fromLostAddress, reversed, restartedBack, confirmed, out(monA)),
+			withMove(restarted, fromLostAddress, reversed, restartedBack, confirmed, out(monA)),
 			end, "a", reason.MonNotMoved,
 		},
 		"a mon has lost both addresses of its move": {
-			inPlace(restarted, fromLostAddress, confirmed, drifted(monA, "242.0.0.9"), silent("242.0.0.1")),
+			withMove(restarted, fromLostAddress, confirmed, drifted(monA, "242.0.0.9"), silent("242.0.0.1")),
 			end, "a", reason.MonUnreachable,
 		},
 		"the return restarts the mon": {
-			inPlace(restarted, reversed, listedBack), method.WriteDaemon, "a", reason.MonMoving,
+			withMove(restarted, reversed, listedBack), method.WriteDaemon, "a", reason.MonMoving,
 		},
 		"the return is confirmed": {
-			inPlace(restarted, reversed, restartedBack, confirmed), end, "a", reason.MonNotMoved,
+			withMove(restarted, reversed, restartedBack, confirmed), end, "a", reason.MonNotMoved,
 		},
 		"the return is not confirmed": {
-			inPlace(restarted, reversed, restartedBack, notMoved), method.StopMon, "a", reason.MoveUnconfirmed,
+			withMove(restarted, reversed, restartedBack, notMoved), method.StopMon, "a", reason.MoveUnconfirmed,
 		},
 		"the return is not confirmed, and another mon is down": {
-			inPlace(restarted, reversed, restartedBack, notMoved, out(monB)), wait, "a", reason.MoveUnconfirmed,
+			withMove(restarted, reversed, restartedBack, notMoved, out(monB)), wait, "a", reason.MoveUnconfirmed,
 		},
 
 		"the leader has stopped the mon for a new pod": {
-			inPlace(restarted, reversed, restartedBack, notMoved, func(in *method.Input) {
+			withMove(restarted, reversed, restartedBack, notMoved, func(in *method.Input) {
 				stop, _ := migration.Next(*in)
 				in.Daemons[monA].Export.Migration = stop.Migration
 				in.Daemons[monA].Rollout.Generation++
@@ -467,11 +467,11 @@ func TestMoveThatIsUnderWay(t *testing.T) {
 			}), method.StartMon, "a", reason.MonMoving,
 		},
 		"Rook has stopped the mon": {
-			inPlace(restarted, func(in *method.Input) { in.Daemons[monA].Stopped = true }), wait, "a",
+			withMove(restarted, func(in *method.Input) { in.Daemons[monA].Stopped = true }), wait, "a",
 			reason.MonMoving,
 		},
 		"Rook has replaced the mon": {
-			inPlace(restarted, func(in *method.Input) { in.Daemons = in.Daemons[monB:] }), end, "a", reason.MonReplaced,
+			withMove(restarted, func(in *method.Input) { in.Daemons = in.Daemons[monB:] }), end, "a", reason.MonReplaced,
 		},
 	})
 }
@@ -502,40 +502,40 @@ func TestRestartOfTheMgrs(t *testing.T) {
 		in.Daemons = append(in.Daemons, mds)
 	}
 	expect(t, map[string]expectation{
-		"after an ordinary failover":     {inPlace(migrated, reconciled(time.Minute)), wait, "", reason.MigrationDone},
-		"Rook has not reconciled":        {inPlace(migrated, changing), wait, "", reason.ClusterNotReady},
-		"an MDS waits for the addresses": {inPlace(migrated, changing, newMDS), wait, "myfs-a", reason.ClusterNotReady},
+		"after an ordinary failover":     {withMove(migrated, reconciled(time.Minute)), wait, "", reason.MigrationDone},
+		"Rook has not reconciled":        {withMove(migrated, changing), wait, "", reason.ClusterNotReady},
+		"an MDS waits for the addresses": {withMove(migrated, changing, newMDS), wait, "myfs-a", reason.ClusterNotReady},
 		"Rook has reconciled": {
-			inPlace(migrated, changing, reconciled(time.Second)), note, "", reason.Settling,
+			withMove(migrated, changing, reconciled(time.Second)), note, "", reason.Settling,
 		},
 		"the standby comes first": {
-			inPlace(migrated, mgrs(time.Hour, time.Hour)), evict, "b", reason.PodRestarts,
+			withMove(migrated, mgrs(time.Hour, time.Hour)), evict, "b", reason.PodRestarts,
 		},
 		"the last mgr has only just started": {
-			inPlace(migrated, mgrs(time.Second, time.Minute)), wait, "", reason.Unavailable,
+			withMove(migrated, mgrs(time.Second, time.Minute)), wait, "", reason.Unavailable,
 		},
 		"the new standby is too young": {
-			inPlace(migrated, mgrs(time.Hour, time.Second)), wait, "a", reason.Unavailable,
+			withMove(migrated, mgrs(time.Hour, time.Second)), wait, "a", reason.Unavailable,
 		},
 		"the clock of the leader is ahead": {
-			inPlace(migrated, mgrs(20*time.Minute, 20*time.Minute)), note, "", reason.MigrationDone,
+			withMove(migrated, mgrs(20*time.Minute, 20*time.Minute)), note, "", reason.MigrationDone,
 		},
 		"Ceph has an error": {
-			inPlace(migrated, mgrs(time.Hour, time.Hour),
+			withMove(migrated, mgrs(time.Hour, time.Hour),
 				func(in *method.Input) { in.Health.Status = rook.HealthError }),
 			wait, "b", reason.CephUnhealthy,
 		},
 		"no mgr works": {
-			inPlace(migrated, mgrs(time.Hour, time.Hour), unhealthyCluster("MGR_DOWN")), evict, "b", reason.PodRestarts,
+			withMove(migrated, mgrs(time.Hour, time.Hour), unhealthyCluster("MGR_DOWN")), evict, "b", reason.PodRestarts,
 		},
-		"an admin protects the mgr": {inPlace(migrated, mgrs(time.Hour, time.Hour), func(in *method.Input) {
+		"an admin protects the mgr": {withMove(migrated, mgrs(time.Hour, time.Hour), func(in *method.Input) {
 			in.AtPodIPs = []inventory.Daemon{daemon(rook.Mgr, "b", 12)}
 			in.AtPodIPs[0].Rollout.Skipped = true
 		}), wait, "b", reason.ReconcileSkipped},
-		"then the active one": {inPlace(migrated, mgrs(time.Hour, time.Minute)), evict, "a", reason.PodRestarts},
-		"both are new":        {inPlace(migrated, mgrs(time.Minute, time.Minute)), note, "", reason.MigrationDone},
+		"then the active one": {withMove(migrated, mgrs(time.Hour, time.Minute)), evict, "a", reason.PodRestarts},
+		"both are new":        {withMove(migrated, mgrs(time.Minute, time.Minute)), note, "", reason.MigrationDone},
 		"paused": {
-			inPlace(migrated, mgrs(time.Hour, time.Hour), func(in *method.Input) {
+			withMove(migrated, mgrs(time.Hour, time.Hour), func(in *method.Input) {
 				in.Cluster.Settings.MigrationOff = true
 			}), wait, "b", reason.MigrationOff,
 		},

@@ -68,7 +68,7 @@ func healthyCluster() *method.Input {
 			Cluster: &inventory.Cluster{
 				Namespace: "rook-ceph", Name: "my-cluster", Phase: "Ready", CephVersion: "20.2.4-0",
 				RookVersion: "v1.20.6", MonCount: 3,
-				Settings: settings.Namespace{MonMethod: v1alpha1.MonMigrationReplace},
+				Settings: settings.Namespace{MonMethod: v1alpha1.MethodReplace},
 			},
 			Health:   rook.Health{Status: "HEALTH_OK", Checked: now.Add(-time.Minute), Mons: 3},
 			Failover: inventory.Failover{Timeout: 10 * time.Minute, Interval: 45 * time.Second},
@@ -887,7 +887,7 @@ func (rebuild) Begin(_ method.Input, mon inventory.Daemon) (method.Step, reason.
 }
 
 func (rebuild) Outlook(method.Input, int) method.Outlook {
-	return method.Outlook{Name: "rebuild", How: "rebuilt"}
+	return method.Outlook{Name: "rebuild"}
 }
 
 func TestAnotherMethodNeedsOnlyItsEntry(t *testing.T) {
@@ -898,7 +898,7 @@ func TestAnotherMethodNeedsOnlyItsEntry(t *testing.T) {
 	in.Cluster.Settings.MonMethod = "rebuild"
 	plan := migration.MakePlan(in)
 	require.Equal(t, rebuild{}, plan.Next.Method)
-	require.Equal(t, "rebuilt", plan.Daemons[0].How)
+	require.Equal(t, "rebuild", plan.Daemons[0].Method)
 	require.Len(t, plan.Others, 2)
 	require.True(t, migration.ChangesPause(in, plan.Next))
 }

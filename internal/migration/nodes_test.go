@@ -36,17 +36,17 @@ func TestOnlyADaemonThatCanStartIsRestarted(t *testing.T) {
 	beforeRound := func(in *method.Input) { in.RookMemory.MonRestarts.Since = metav1.Time{} }
 	othersDone := func(in *method.Input) { global(&in.Daemons[monB]); global(&in.Daemons[monC]) }
 	expect(t, map[string]expectation{
-		"the other mons move first":    {inPlace(ofMon(monA, cordoned)), move.StartMove, "b", reason.MonMoving},
-		"the mon waits":                {inPlace(othersDone, ofMon(monA, cordoned)), wait, "a", reason.CannotStart},
-		"it doesn't move without node": {inPlace(othersDone, ofMon(monA, nodeGone)), wait, "a", reason.CannotStart},
+		"the other mons move first":    {withMove(ofMon(monA, cordoned)), move.StartMove, "b", reason.MonMoving},
+		"the mon waits":                {withMove(othersDone, ofMon(monA, cordoned)), wait, "a", reason.CannotStart},
+		"it doesn't move without node": {withMove(othersDone, ofMon(monA, nodeGone)), wait, "a", reason.CannotStart},
 		"a move ends before the restart": {
-			inPlace(listed, ofMon(monA, cordoned)), move.EndMove, "a", reason.CannotStart,
+			withMove(listed, ofMon(monA, cordoned)), move.EndMove, "a", reason.CannotStart,
 		},
 		"a mon doesn't restart for its return": {
-			inPlace(restarted, reversed, listedBack, ofMon(monA, cordoned)), wait, "a", reason.MonMoving,
+			withMove(restarted, reversed, listedBack, ofMon(monA, cordoned)), wait, "a", reason.MonMoving,
 		},
 		"a move isn't reversed": {
-			inPlace(restarted, confirmed, silent("242.0.0.1"), ofMon(monA, cordoned)), wait, "a", reason.MonUnreachable,
+			withMove(restarted, confirmed, silent("242.0.0.1"), ofMon(monA, cordoned)), wait, "a", reason.MonUnreachable,
 		},
 		"a mon isn't stopped": {byReplacement(othersDone, ofMon(monA, cordoned)), wait, "a", reason.CannotStart},
 		"a mon whose node is gone is replaced": {
@@ -59,14 +59,14 @@ func TestOnlyADaemonThatCanStartIsRestarted(t *testing.T) {
 }
 
 func TestOneFailedConnectionReversesNoMove(t *testing.T) {
-	in := inPlace(restarted, confirmed)
+	in := withMove(restarted, confirmed)
 	in.Probes[at(in.Move.To)] = method.Probe{Err: errors.New("i/o timeout"), Failures: 1}
 	step, _ := migration.Next(*in)
 	require.Equal(t, method.Wait, step.Action)
 }
 
 func TestPendingMonIsNotSaidToChangeTheMonmap(t *testing.T) {
-	_, why := migration.Next(*inPlace(restarted, withPod(inventory.Mover{Exists: true}), ofMon(monA, cordoned)))
+	_, why := migration.Next(*withMove(restarted, withPod(inventory.Mover{Exists: true}), ofMon(monA, cordoned)))
 	require.Contains(t, why.Detail, "is waiting for a node: node n1 is cordoned")
 }
 
@@ -108,10 +108,10 @@ func TestLeaderThatReachesNoMonDoesNotOverruleCeph(t *testing.T) {
 		}
 	}
 	for name, in := range map[string]*method.Input{
-		"all mons":           inPlace(blindFor("1", "2", "3")),
-		"the next mon":       inPlace(blindFor("1")),
-		"another mon":        inPlace(blindFor("3")),
-		"the mon that moved": inPlace(restarted, confirmed, blindFor("1")),
+		"all mons":           withMove(blindFor("1", "2", "3")),
+		"the next mon":       withMove(blindFor("1")),
+		"another mon":        withMove(blindFor("3")),
+		"the mon that moved": withMove(restarted, confirmed, blindFor("1")),
 	} {
 		t.Run(name, func(t *testing.T) {
 			step, why := migration.Next(*in)
@@ -141,7 +141,7 @@ func TestBudgetOfTheMons(t *testing.T) {
 		"there is none between steps":           {in: byReplacement()},
 		"it leaves out the mon that is evicted": {in: byReplacement(), step: evictB, current: "a", want: "b"},
 		"it is restored while a mon is stopped": {in: byReplacement(stopped), want: "a"},
-		"it is restored while a mon moves":      {in: inPlace(listed), want: "a"},
+		"it is restored while a mon moves":      {in: withMove(listed), want: "a"},
 		"it stays just after an eviction":       {in: byReplacement(evicted), current: "a", want: "a"},
 		"it stays until Ceph has seen the mon":  {in: byReplacement(startedAt(monA, now)), current: "a", want: "a"},
 		"it stays while the mon is out": {
@@ -150,7 +150,7 @@ func TestBudgetOfTheMons(t *testing.T) {
 		"it stays until the new mon has joined": {
 			in: byReplacement(replaced, startedAt(monC, now)), current: "a", want: "a",
 		},
-		"it ends if only the check of a move remains": {in: inPlace(restarted), current: "a"},
+		"it ends if only the check of a move remains": {in: withMove(restarted), current: "a"},
 		"it ends when the mon is back":                {in: byReplacement(), current: "a"},
 		"it ends when the mon is replaced":            {in: byReplacement(replaced), current: "a"},
 		"it doesn't wait for another mon":             {in: byReplacement(out(monB), quorum("a", "c")), current: "a"},
@@ -176,20 +176,20 @@ func TestBlockersOfAllSteps(t *testing.T) {
 		in   *method.Input
 		want []reason.Code
 	}{
-		"a healthy cluster":                       {in: inPlace()},
-		"a suspended migration":                   {in: inPlace(suspended)},
-		"a mon that moves":                        {in: inPlace(moving)},
-		"a node that only the last mon waits for": {inPlace(nodeAway), []reason.Code{reason.NodeAway}},
-		"a range that only the OSDs wait for":     {inPlace(wrongRange), []reason.Code{reason.RangeInvalid}},
-		"the node of the last OSD":                {inPlace(ofOSDs("1", cordoned)), []reason.Code{reason.CannotStart}},
+		"a healthy cluster":                       {in: withMove()},
+		"a suspended migration":                   {in: withMove(suspended)},
+		"a mon that moves":                        {in: withMove(moving)},
+		"a node that only the last mon waits for": {withMove(nodeAway), []reason.Code{reason.NodeAway}},
+		"a range that only the OSDs wait for":     {withMove(wrongRange), []reason.Code{reason.RangeInvalid}},
+		"the node of the last OSD":                {withMove(ofOSDs("1", cordoned)), []reason.Code{reason.CannotStart}},
 		"a flag, while a mon moves": {
-			inPlace(moving, withFlags("noscrub")), []reason.Code{reason.CephUnhealthy},
+			withMove(moving, withFlags("noscrub")), []reason.Code{reason.CephUnhealthy},
 		},
 		"the node of the mon that moves": {
-			inPlace(moving, ofMon(monA, cordoned)), []reason.Code{reason.CannotStart},
+			withMove(moving, ofMon(monA, cordoned)), []reason.Code{reason.CannotStart},
 		},
 		"an operator that has stopped": {
-			inPlace(moving, func(in *method.Input) { in.Health.Checked = now.Add(-time.Hour) }),
+			withMove(moving, func(in *method.Input) { in.Health.Checked = now.Add(-time.Hour) }),
 			[]reason.Code{reason.StatusOld},
 		},
 		"a flag before the last restarts": {

@@ -182,7 +182,7 @@ func TestNextStepForOSDs(t *testing.T) {
 		},
 		"not with skipUpgradeChecks": {changes: changes{first, skipsChecks}, action: method.WriteDaemon, osds: "1"},
 		"not with the label": {
-			changes: changes{first, labelled("one-at-a-time")}, action: method.WriteDaemon, osds: "1",
+			changes: changes{first, labelled("roll")}, action: method.WriteDaemon, osds: "1",
 		},
 		"not those that Rook has skipped": {
 			changes: changes{first, ofOSDs("12345", markedSince(5*time.Minute), unmarked)}, osds: "1",

@@ -41,8 +41,8 @@ type Planned struct {
 	// To is the target. A mon that is replaced never gets there, because its successor has another address.
 	To         inventory.Target
 	IsReplaced bool
-	// How says what happens to the daemon.
-	How      string
+	// Method is the name of the method that migrates the daemon.
+	Method   string
 	UnderWay bool
 	// BlockedBy is why this daemon cannot be migrated, or empty.
 	BlockedBy reason.Reason
@@ -63,7 +63,6 @@ func MakePlan(in method.Input) Plan {
 		current := planned(in, m.Outlook(in, 1), change.Daemon)
 		current.From = change.From
 		current.To.IP = change.To
-		current.How = m.Outlook(in, 1).HowUnderWay
 		current.UnderWay = true
 		p.Daemons = append(p.Daemons, current)
 	}
@@ -91,7 +90,7 @@ func MakePlan(in method.Input) Plan {
 
 func planned(in method.Input, outlook method.Outlook, d inventory.Daemon) Planned {
 	return Planned{
-		Daemon: d.Daemon, From: d.Address, To: in.TargetOf(d), IsReplaced: outlook.Replaces, How: outlook.How,
+		Daemon: d.Daemon, From: d.Address, To: in.TargetOf(d), IsReplaced: outlook.Replaces, Method: outlook.Name,
 		BlockedBy: blockedBy(in, d, isOfDaemon),
 	}
 }

@@ -12,13 +12,13 @@ import (
 // The mons are at their ClusterIPs already, so no step follows that would wait for the last OSD.
 func TestRollbackIsDoneWhenTheLastOSDRuns(t *testing.T) {
 	withLastOSD := func(rollout inventory.Rollout, want reason.Code) expectation {
-		in := inPlace(rollback)
+		in := withMove(rollback)
 		in.Daemons, in.AtPodIPs = in.Daemons[:osd0], in.Daemons[osd0:]
 		in.AtPodIPs[1].Rollout = rollout
 		return expectation{in, method.Wait, "", want}
 	}
 	justNow, longAgo := now.Add(-time.Second), now.Add(-time.Hour)
-	forward := inPlace(migrated)
+	forward := withMove(migrated)
 	forward.AtPodIPs = make([]inventory.Daemon, 1)
 	forward.AtPodIPs[0].Rollout.Replicas = 1
 	expect(t, map[string]expectation{

@@ -234,7 +234,7 @@ func (s *schedule) read() method.Input {
 	// This model has no pods. e2e/simulate has the restarts around a replacement.
 	restarted := metav1.NewTime(s.now.Add(-time.Minute))
 	in.RookMemory.MonRestarts = v1alpha1.MonRestarts{Since: restarted, QuorumSince: restarted}
-	in.Cluster.Settings.MonMethod = v1alpha1.MonMigrationReplace
+	in.Cluster.Settings.MonMethod = v1alpha1.MethodReplace
 	in.Snapshot.Placing = s.failing != nil && s.chance(10)
 	return in
 }

@@ -34,32 +34,32 @@ func TestMoveWithoutItsMonMove(t *testing.T) {
 	failed := func(in *method.Input) { in.Daemons[monA].Export.Migration = in.Failed(inventory.Migration{}) }
 	expect(t, map[string]expectation{
 		"a policy rejects the pod of the repeated move": {
-			inPlace(restarted, repeated, podRejected), move.DropMove, "a", reason.MoveUnconfirmed,
+			withMove(restarted, repeated, podRejected), move.DropMove, "a", reason.MoveUnconfirmed,
 		},
-		"the repeated move has failed": {inPlace(migrated, inRecord, failed), method.Wait, "a", reason.MoveUnconfirmed},
+		"the repeated move has failed": {withMove(migrated, inRecord, failed), method.Wait, "a", reason.MoveUnconfirmed},
 		"an admin protects the mon": {
-			inPlace(migrated, inRecord, func(in *method.Input) { in.Daemons[monA].Rollout.Skipped = true }),
+			withMove(migrated, inRecord, func(in *method.Input) { in.Daemons[monA].Rollout.Skipped = true }),
 			method.Wait, "a", reason.MoveUnconfirmed,
 		},
-		"a mon that never moved":    {inPlace(migrated), method.Wait, "", reason.MigrationDone},
-		"the record shows the move": {inPlace(migrated, inRecord), move.StartMove, "a", reason.MonMoving},
-		"the status is lost too":    {inPlace(migrated, annotated), move.StartMove, "a", reason.MonMoving},
+		"a mon that never moved":    {withMove(migrated), method.Wait, "", reason.MigrationDone},
+		"the record shows the move": {withMove(migrated, inRecord), move.StartMove, "a", reason.MonMoving},
+		"the status is lost too":    {withMove(migrated, annotated), move.StartMove, "a", reason.MonMoving},
 		"the migration is suspended": {
-			inPlace(migrated, inRecord, suspended), method.Wait, "a", reason.MoveUnconfirmed,
+			withMove(migrated, inRecord, suspended), method.Wait, "a", reason.MoveUnconfirmed,
 		},
-		"its container has reported": {inPlace(migrated, inRecord, reported), move.ConfirmMove, "a", reason.Settling},
+		"its container has reported": {withMove(migrated, inRecord, reported), move.ConfirmMove, "a", reason.Settling},
 		"the mon names the address": {
-			inPlace(migrated, inRecord, advertises(address)), move.ConfirmMove, "a", reason.Settling,
+			withMove(migrated, inRecord, advertises(address)), move.ConfirmMove, "a", reason.Settling,
 		},
 		"the mon names its ClusterIP": {
-			inPlace(migrated, inRecord, advertises("10.96.0.1")), move.StartMove, "a", reason.MonMoving,
+			withMove(migrated, inRecord, advertises("10.96.0.1")), move.StartMove, "a", reason.MonMoving,
 		},
 		"a restored MonMove has the name": {
-			inPlace(func(in *method.Input) { in.ForeignMove = &inventory.Move{Mon: "b"} }),
+			withMove(func(in *method.Input) { in.ForeignMove = &inventory.Move{Mon: "b"} }),
 			method.Wait, "a", reason.MoveForeign,
 		},
 		"the leader stopped before the MonMove had its UID": {
-			inPlace(func(in *method.Input) { in.UnfinishedMove = &inventory.Move{Mon: "b"} }),
+			withMove(func(in *method.Input) { in.UnfinishedMove = &inventory.Move{Mon: "b"} }),
 			move.DropMove, "b", reason.Settling,
 		},
 	})
@@ -67,24 +67,24 @@ func TestMoveWithoutItsMonMove(t *testing.T) {
 
 func TestRollbackChecksTheMonsBeforeTheFirstOSD(t *testing.T) {
 	expect(t, map[string]expectation{
-		"the mons can move": {inPlace(migrated, rollback), method.WriteDaemon, "0", reason.PodIPRestored},
+		"the mons can move": {withMove(migrated, rollback), method.WriteDaemon, "0", reason.PodIPRestored},
 		"the policy is missing": {
-			inPlace(migrated, rollback, func(in *method.Input) { in.MoveSupport.Missing = "the policy" }),
+			withMove(migrated, rollback, func(in *method.Input) { in.MoveSupport.Missing = "the policy" }),
 			method.Wait, "a", reason.MoveImpossible,
 		},
 		"the ClusterIP of the last mon leads nowhere": {
-			inPlace(migrated, rollback, silent("10.96.0.3")), method.Wait, "c", reason.NewAddressUnreachable,
+			withMove(migrated, rollback, silent("10.96.0.3")), method.Wait, "c", reason.NewAddressUnreachable,
 		},
 	})
 }
 
 func TestDoneIsAboutAllAddresses(t *testing.T) {
 	incomplete := func(changes ...change) expectation {
-		return expectation{inPlace(changes...), method.Wait, "", reason.MigrationIncomplete}
+		return expectation{withMove(changes...), method.Wait, "", reason.MigrationIncomplete}
 	}
 	expect(t, map[string]expectation{
 		"a drifted mon that is only reported": incomplete(migrated, drifted(monA, "242.0.0.9"),
-			func(in *method.Input) { in.Cluster.Settings.MonMethod = v1alpha1.MonMigrationReplace }),
+			func(in *method.Input) { in.Cluster.Settings.MonMethod = v1alpha1.MethodReplace }),
 		"a mon that is stopped for maintenance at its global IP": incomplete(rollback, withoutOSDs,
 			func(in *method.Input) {
 				global(&in.Daemons[monA])
@@ -99,7 +99,7 @@ func TestDoneIsAboutAllAddresses(t *testing.T) {
 
 func TestTimeFromTheFutureStopsNothing(t *testing.T) {
 	future := now.AddDate(1, 0, 0)
-	begins := func(c change) expectation { return expectation{inPlace(c), move.StartMove, "a", reason.MonMoving} }
+	begins := func(c change) expectation { return expectation{withMove(c), move.StartMove, "a", reason.MonMoving} }
 	expect(t, map[string]expectation{
 		"the next attempt":      begins(func(in *method.Input) { in.Daemons[monB].Export.Migration.RetryAt = future }),
 		"the start of a daemon": begins(func(in *method.Input) { in.Daemons[osd0].Rollout.AvailableSince = future }),

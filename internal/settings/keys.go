@@ -109,16 +109,16 @@ var keys = []Key{
 	},
 	{
 		Name: v1alpha1.MonMigrationLabel, Place: Label,
-		Values: oneOf(v1alpha1.MonMigrationReplace, v1alpha1.MonMigrationInPlace),
-		Meaning: "How a mon gets another address. Without the label, it moves in place if the cluster meets the " +
-			"requirements, and Rook replaces it otherwise. A mon that has lost its global IP is repaired only " +
-			"where mons move in place. Elsewhere it is reported.",
+		Values: oneOf(v1alpha1.MethodReplace, v1alpha1.MethodMove),
+		Meaning: "The method that gives a mon another address. The default is `move` if the cluster meets its " +
+			"requirements, and `replace` otherwise. A mon that has lost its global IP is repaired automatically " +
+			"with `move`, and only reported with `replace`.",
 		read: set(func(s *Namespace, value string) { s.MonMethod = value }),
 	},
 	{
 		Name: v1alpha1.OSDMigrationLabel, Place: Label,
-		Values:  oneOf(v1alpha1.OSDMigrationOneAtATime),
-		Meaning: "OSDs restart one at a time, instead of a failure domain at a time.",
+		Values:  oneOf(v1alpha1.MethodRoll),
+		Meaning: "With `roll`, OSDs restart one at a time. The default, `batch`, restarts a failure domain at a time.",
 		read:    set(func(s *Namespace, value string) { s.OSDMethod = value }),
 	},
 	{

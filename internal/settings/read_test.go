@@ -28,7 +28,7 @@ func namespace(labels, annotations entries) *metav1.ObjectMeta {
 func TestReadReturnsEachSetting(t *testing.T) {
 	got := settings.Read(namespace(
 		entries{
-			"enabled": "true", "cephfs": "true", "mgr": "false", "migrate": "false", "mon-migration": "in-place",
+			"enabled": "true", "cephfs": "true", "mgr": "false", "migrate": "false", "mon-migration": "move",
 			"rollback": "true", "reads-metrics": "true",
 		},
 		entries{
@@ -37,7 +37,7 @@ func TestReadReturnsEachSetting(t *testing.T) {
 		}))
 	require.Equal(t, settings.Namespace{
 		Enabled: true, Rollback: true, Types: []rook.Type{rook.MDS}, MigrationOff: true,
-		MonMethod: "in-place", CIDR: "10.200.1.0/24", SourceRanges: "10.0.0.0/8",
+		MonMethod: "move", CIDR: "10.200.1.0/24", SourceRanges: "10.0.0.0/8",
 		Services: settings.ServiceMetadata{Labels: entries{"a": "b"}, Annotations: entries{"c": "d"}},
 	}, got)
 }
@@ -49,10 +49,10 @@ func TestMistakeNamesTheKeyAndTheRemedy(t *testing.T) {
 	}{
 		"a misspelled label":      {entries{"migration": "false"}, nil, "migration", "mgr, migrate, mon-migration"},
 		"a misspelled annotation": {nil, entries{"source-range": "10.0.0.0/8"}, "source-range", "cidr, source-ranges"},
-		"the wrong place":         {nil, entries{"mon-migration": "in-place"}, "mon-migration", "to the labels"},
+		"the wrong place":         {nil, entries{"mon-migration": "move"}, "mon-migration", "to the labels"},
 		"a capital letter":        {entries{"rollback": "True"}, nil, "rollback", "set it to true or false"},
 		"another word":            {entries{"cephfs": "yes"}, nil, "cephfs", "set it to true or false"},
-		"an unknown method":       {entries{"mon-migration": "inplace"}, nil, "mon-migration", "replace or in-place"},
+		"an unknown method":       {entries{"mon-migration": "moves"}, nil, "mon-migration", "replace or move"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			isUnknown := strings.Contains(name, "misspelled")

@@ -35,7 +35,7 @@ annotations:
       version: v1alpha1
       name: monmoves.rook-clusterset.io
       displayName: Move of a mon
-      description: The record of a mon that moves to another address in place. rook-clusterset creates and deletes it.
+      description: The record of a mon that moves to another address. rook-clusterset creates and deletes it.
   artifacthub.io/crdsExamples: |
     - apiVersion: rook-clusterset.io/v1alpha1
       kind: CephClusterAddresses

@@ -138,7 +138,7 @@ fallback:
   cidrs: []
 
 # The two MutatingAdmissionPolicies of keep-addresses.yaml. One keeps the addresses of daemons while no replica runs, and the other moves a
-# mon in place. The chart contains them if Helm sees that the cluster serves their kind, which is the case since Kubernetes 1.36.
+# mon. The chart contains them if Helm sees that the cluster serves their kind, which is the case since Kubernetes 1.36.
 keepAddresses:
   # Includes both policies even if Helm does not see their kind, as with `helm template`. An older cluster rejects them.
   force: false

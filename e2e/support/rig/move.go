@@ -27,9 +27,9 @@ const EnabledLabel = "rook-clusterset.io/enabled=true"
 // MgrLabels selects the pods of the mgrs.
 var MgrLabels = map[string]string{"app": "rook-ceph-mgr"}
 
-// MigrateInPlace enables the namespace, calls the functions, checks the result, and returns the time until the third
+// MigrateByMoves enables the namespace, calls the functions, checks the result, and returns the time until the third
 // mon had moved.
-func (c *CephCluster) MigrateInPlace(
+func (c *CephCluster) MigrateByMoves(
 	ctx context.Context, pt Point, observer *MigrationObserver, meanwhile ...func(),
 ) time.Duration {
 	labelled := time.Now()

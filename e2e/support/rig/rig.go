@@ -46,7 +46,7 @@ type Rig struct {
 	East, West *Cluster
 	// EastCeph and WestCeph mirror each other. Plain is not managed by rook-clusterset at first.
 	EastCeph, WestCeph, Plain *CephCluster
-	// Moved has the mons that move in place.
+	// Moved has the mons that move.
 	Moved *CephCluster
 	// Data is the image of the PVC of this name.
 	Data Disk

@@ -31,7 +31,7 @@ func (m Method) Outlook(in method.Input, daemons int) method.Outlook {
 	}
 	if why != "" {
 		outlook := m.Method.Outlook(in, daemons)
-		outlook.Effects += " They can't be restarted host by host: " + why + "."
+		outlook.Effects += " The batch method, which restarts them host by host, isn't used: " + why + "."
 		return outlook
 	}
 
@@ -41,7 +41,7 @@ func (m Method) Outlook(in method.Input, daemons int) method.Outlook {
 	}
 	updates := (len(forRook) + method.MaxRoutes - 1) / method.MaxRoutes
 	outlook := method.Outlook{
-		Name: "by-rook", How: "restarts once",
+		Name:  v1alpha1.MethodBatch,
 		Steps: daemons - len(forRook) + updates, Duration: time.Duration(updates) * timeToOSDs,
 	}
 	limit := in.OSDUpdates.Limit()
@@ -54,9 +54,9 @@ func (m Method) Outlook(in method.Input, daemons int) method.Outlook {
 	if in.OSDUpdates.WaitsForCleanPGs {
 		between = "Before it moves on to the next host, Rook waits for clean PGs (spec.upgradeOSDRequiresHealthyPGs)."
 	}
-	outlook.Effects = fmt.Sprintf("%s %s To have rook-clusterset restart each OSD separately instead, set the label "+
-		"%s=%s.", describeOrder(outlook.AtOnce, limit), between, v1alpha1.OSDMigrationLabel,
-		v1alpha1.OSDMigrationOneAtATime)
+	outlook.Effects = fmt.Sprintf("%s %s To restart each OSD separately instead, select the roll method with the "+
+		"%s=%s label.", describeOrder(outlook.AtOnce, limit), between, v1alpha1.OSDMigrationLabel,
+		v1alpha1.MethodRoll)
 	return outlook
 }
 

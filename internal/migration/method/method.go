@@ -91,10 +91,8 @@ type Progress struct {
 
 // Outlook is what the command plan says about a method.
 type Outlook struct {
-	// Name is the value with which an admin selects it.
+	// Name is the name of the method, such as v1alpha1.MethodMove.
 	Name string
-	// How says what happens to a daemon, and HowUnderWay says it while it happens.
-	How, HowUnderWay string
 	// Replaces is true if a new daemon with another address takes the place of the old one.
 	Replaces bool
 	// Effects says what clients notice, in sentences.

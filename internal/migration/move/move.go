@@ -1,4 +1,4 @@
-// Package move is the method that gives a mon another address in place, and takes it back after a failure. An init
+// Package move is the method that gives a mon another address in the monmap, and takes it back after a failure. An init
 // container changes the address in the monmap, so the mon keeps its name and its store.
 package move
 
@@ -28,7 +28,7 @@ func (Method) IsFor(kind rook.Type) bool { return kind == rook.Mon }
 // is added or removed.
 func (Method) IsSelected(in method.Input) bool {
 	if chosen := in.Cluster.Settings.MonMethod; chosen != "" {
-		return chosen == v1alpha1.MonMigrationInPlace
+		return chosen == v1alpha1.MethodMove
 	}
 	return unmetRequirement(in) == ""
 }
@@ -135,7 +135,7 @@ func (Method) Outlook(in method.Input, daemons int) method.Outlook {
 		duration += in.Settings.Spread
 	}
 	return method.Outlook{
-		Name: v1alpha1.MonMigrationInPlace, How: "moves in place", HowUnderWay: "moving",
+		Name:     v1alpha1.MethodMove,
 		Duration: duration, Steps: daemons, AtOnce: 1, Obstacle: moveObstacle(in),
 		Effects: "They restart one at a time and keep their names and data. The other mons keep the quorum, so " +
 			"clients keep working, but a new connection can take about 10s and Ceph reports MON_DOWN. " +

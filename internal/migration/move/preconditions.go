@@ -42,12 +42,12 @@ var (
 		method.Lasting(newAddressSilent))
 )
 
-// noMove returns why no mon of the cluster can move in place.
+// noMove returns why no mon of the cluster can move.
 func noMove(in method.Input, _ inventory.Daemon) reason.Reason {
 	if why := cmp.Or(in.MoveProblem(), moveObstacle(in)); why.Code != "" {
 		return why
 	}
-	return method.When(in.Cluster.Settings.MonMethod == v1alpha1.MonMigrationReplace, reason.MoveImpossible,
+	return method.When(in.Cluster.Settings.MonMethod == v1alpha1.MethodReplace, reason.MoveImpossible,
 		"the namespace's %s label doesn't allow it", v1alpha1.MonMigrationLabel)
 }
 
@@ -69,7 +69,7 @@ func unhealthyWithoutRepair(in method.Input, mon inventory.Daemon) reason.Reason
 	return method.Unhealthy(in, mon)
 }
 
-// moveObstacle returns why the method in-place is not possible, whether the namespace has chosen it or not.
+// moveObstacle returns why the move method is not possible, whether the namespace has chosen it or not.
 func moveObstacle(in method.Input) reason.Reason {
 	why := unmetRequirement(in)
 	if why == "" && in.MoveSupport.Missing != "" {
@@ -94,7 +94,7 @@ func unmetRequirement(in method.Input) string {
 	case in.Cluster.MonCount < method.MinMons:
 		why = fmt.Sprintf("spec.mon.count is %d: set it to %d", in.Cluster.MonCount, method.MinMons)
 	case in.Failover.Stretch:
-		why = "in-place moves haven't been tested in stretch clusters"
+		why = "moves haven't been tested in stretch clusters"
 	case in.Failover.External || in.List.External:
 		why = "some mons run outside of Kubernetes"
 	case in.Floating:

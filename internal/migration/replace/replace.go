@@ -88,7 +88,7 @@ func (Method) Outlook(in method.Input, daemons int) method.Outlook {
 	// The longest that Rook took from the creation of a mon to the removal of the old one (measured, Rook 1.20.6).
 	const replacing = 22 * time.Second
 	return method.Outlook{
-		Name: v1alpha1.MonMigrationReplace, How: "replaced by Rook", HowUnderWay: "being replaced",
+		Name:     v1alpha1.MethodReplace,
 		Replaces: true, Steps: daemons + restartsLeft(in, daemons), AtOnce: 1,
 		Duration: time.Duration(daemons) * (in.Failover.Timeout + in.Failover.Interval + replacing),
 		Obstacle: cmp.Or(noFailover(in, inventory.Daemon{}), replacesEarly(in, inventory.Daemon{})),

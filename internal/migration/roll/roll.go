@@ -141,7 +141,7 @@ func (Method) UnderWay(method.Input) (method.Progress, bool) { return method.Pro
 // Outlook implements method.Interface.
 func (Method) Outlook(_ method.Input, daemons int) method.Outlook {
 	return method.Outlook{
-		Name: v1alpha1.OSDMigrationOneAtATime, How: "restarts once", Steps: daemons, AtOnce: 1,
+		Name: v1alpha1.MethodRoll, Steps: daemons, AtOnce: 1,
 		Effects: "They restart one at a time, and each restart waits until no PG is degraded.",
 	}
 }

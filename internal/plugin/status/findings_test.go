@@ -53,9 +53,9 @@ func TestSuspendedMigrationOnlyPrintsTheCommandThatResumesIt(t *testing.T) {
 		in        method.Input
 		monMethod string
 	}{
-		"mons move in place":           {runningCluster(), v1alpha1.MonMigrationInPlace},
-		"mons are replaced":            {runningCluster(), v1alpha1.MonMigrationReplace},
-		"a mon has lost its global IP": {withDriftedMon(), v1alpha1.MonMigrationInPlace},
+		"mons move":                    {runningCluster(), v1alpha1.MethodMove},
+		"mons are replaced":            {runningCluster(), v1alpha1.MethodReplace},
+		"a mon has lost its global IP": {withDriftedMon(), v1alpha1.MethodMove},
 	} {
 		t.Run(name, func(t *testing.T) {
 			in := c.in

@@ -38,22 +38,22 @@ func migrationNotes(e cluster.Examined) []string {
 	return append(notes, fmt.Sprintf("%s: %s", in.Namespace, nextStep(in, plan, published)))
 }
 
-// driftNotes returns whether the method in-place can repair a mon that has lost its global IP.
+// driftNotes returns whether the move method can repair a mon that has lost its global IP.
 func driftNotes(ctx context.Context, c cluster.Connection, in method.Input) []string {
 	if in.SkipReason().Code != "" || !slices.ContainsFunc(in.Mons(), inventory.Daemon.HasDrifted) {
 		return nil
 	}
 	var err error
 	if in.MoveSupport, err = c.View.MoveSupport(ctx); err != nil {
-		return []string{fmt.Sprintf("%s: couldn't find out whether mons can move in place: %v", in.Namespace, err)}
+		return []string{fmt.Sprintf("%s: couldn't find out whether mons can move: %v", in.Namespace, err)}
 	}
-	return inPlaceNotes(in)
+	return moveNotes(in)
 }
 
-// inPlaceNotes recommends the method in-place only if it is possible, and the namespace has not chosen it yet.
-func inPlaceNotes(in method.Input) []string {
+// moveNotes recommends the move method only if it is possible, and the namespace has not chosen it yet.
+func moveNotes(in method.Input) []string {
 	for _, other := range migration.MakePlan(in).Others {
-		if other.Name != v1alpha1.MonMigrationInPlace {
+		if other.Name != v1alpha1.MethodMove {
 			continue
 		}
 		if other.Obstacle.Code != "" {
@@ -62,7 +62,7 @@ func inPlaceNotes(in method.Input) []string {
 		choose := advice.LabelNamespace(in.Namespace, v1alpha1.MonMigrationLabel, other.Name)
 		return []string{
 			choose.After(in.Namespace +
-				": a migration can move the mon in place (" + advice.Docs + "set-up/migration.md#move-mons-in-place)"),
+				": a migration can move the mon (" + advice.Docs + "set-up/migration.md#requirements-of-a-move)"),
 		}
 	}
 	return nil

@@ -246,12 +246,16 @@ func afterEnabling(in method.Input) method.Input {
 
 // planTable returns the daemons in the order of their migration, and the first reason for which each would wait.
 func planTable(plan migration.Plan, blockers []blocker) *metav1.Table {
-	table := output.NewTable(5, "Name", "From", "To", "How", "Blocked")
+	table := output.NewTable(5, "Name", "From", "To", "Method", "Blocked")
 	blocked := blockedBy(plan, blockers)
 	for i, m := range plan.Daemons {
 		from := cmp.Or(rook.AddressText(m.From), "its pod IP")
+		how := m.Method
+		if m.UnderWay {
+			how += " (under way)"
+		}
 		table.Rows = append(table.Rows,
-			output.NewRow(daemonKind, m.Daemon.Namespace, m.Daemon.Name(), m.Daemon.Name(), from, destination(m), m.How,
+			output.NewRow(daemonKind, m.Daemon.Namespace, m.Daemon.Name(), m.Daemon.Name(), from, destination(m), how,
 				string(blocked[i])))
 	}
 	return table

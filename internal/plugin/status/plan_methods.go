@@ -58,7 +58,7 @@ func whyChosen(in method.Input, m migration.Method) string {
 	case in.Cluster.Settings.MonMethod == m.Name:
 		return "by the label"
 	case m.Replaces:
-		return "because the mons can't move in place"
+		return "because the mons can't move"
 	}
 	return "by default"
 }

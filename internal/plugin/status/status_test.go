@@ -41,7 +41,7 @@ func TestStatusFindsTheNamespacesOfRook(t *testing.T) {
 	}
 }
 
-func TestInPlaceIsOnlyRecommendedWhereItIsPossible(t *testing.T) {
+func TestAMoveIsOnlyRecommendedWhereItIsPossible(t *testing.T) {
 	for name, edit := range map[string]func(*method.Input){
 		"possible":        func(*method.Input) {},
 		"old Kubernetes":  func(in *method.Input) { in.MoveSupport.Missing = "the policy" },
@@ -51,9 +51,9 @@ func TestInPlaceIsOnlyRecommendedWhereItIsPossible(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			in := runningCluster()
 			in.Daemons[0].Address = in.Daemons[0].Export.GlobalIP.Prev()
-			in.Cluster.Settings.MonMethod = v1alpha1.MonMigrationReplace
+			in.Cluster.Settings.MonMethod = v1alpha1.MethodReplace
 			edit(&in)
-			notes := append(inPlaceNotes(in), reason.AddressDrifted.Remedy(in.Namespace, ""))
+			notes := append(moveNotes(in), reason.AddressDrifted.Remedy(in.Namespace, ""))
 			require.Equal(t, name == "possible", strings.Contains(strings.Join(notes, " "), "/mon-migration"), notes)
 		})
 	}

@@ -34,7 +34,7 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          MonMove is the record of a mon that moves to another address in place. rook-clusterset creates it, and deletes it
+          MonMove is the record of a mon that moves to another address. rook-clusterset creates it, and deletes it
           when the move has ended. While it exists, an admission policy adds a container to new pods of this mon, which changes
           the address in the monmap. A namespace has at most one, so that only one mon moves at a time.
         properties:

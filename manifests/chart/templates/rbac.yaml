@@ -133,7 +133,7 @@ rules:
   - apiGroups: [apps]
     resources: [deployments, deployments/scale]
     verbs: [patch]
-  # The record of a mon that moves in place.
+  # The record of a mon that moves.
   - apiGroups: [rook-clusterset.io]
     resources: [monmoves]
     verbs: [create, patch, delete]
