@@ -746,7 +746,7 @@ rules:
     resources: [poddisruptionbudgets]
     resourceNames: [rook-clusterset-mons]
     verbs: [get]
-  # Whether the leader may connect to the daemons. The check cephfs reads them too.
+  # plan says whether the namespace has any. Some checks read them too.
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]
     verbs: [list]

@@ -65,13 +65,12 @@ func migrationRespectsNodesAndPolicies(t *testing.T) {
 	c.cordon(node, true)
 	defer c.cordon(node, false)
 
-	c.step("plan names the node and a NetworkPolicy", func(t *testing.T) {
+	c.step("plan names the node, and mentions the NetworkPolicy", func(t *testing.T) {
 		deny := &networkingv1.NetworkPolicy{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "deny"}}
 		require.NoError(t, c.World.Plane.Client.Create(t.Context(), deny))
 		problems := c.blockedPlan()
 		require.Contains(t, problems, "node "+node+" is cordoned")
-		require.Contains(t, problems, "ports 3300 and 6789 of the mons")
-		require.Contains(t, problems, "ports 6800 and 6801 of the OSDs")
+		require.Contains(t, problems, "Namespace "+c.Namespace+" has NetworkPolicies")
 		require.NoError(t, c.World.Plane.Client.Delete(t.Context(), deny))
 	})
 	c.step("plan names a pool without redundancy, and pods that Pod Security rejects", func(t *testing.T) {

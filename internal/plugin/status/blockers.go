@@ -72,11 +72,11 @@ func readPlanned(ctx context.Context, c cluster.Connection, namespace string) (p
 	}
 	p.outside = installationBlockers(ctx, c)
 	nodesErr := migration.ReadNodes(ctx, c.View, &p.Input)
-	closed, policiesErr := readClosedPorts(ctx, c, p.ahead())
 	rejected, podsErr := tryPods(ctx, c, p.ahead())
-	p.outside = slices.Concat(p.outside, closed, rejected)
-	var poolsErr error
-	p.warnings, poolsErr = readPoolWarnings(ctx, c, p.ahead())
+	p.outside = append(p.outside, rejected...)
+	ofPools, poolsErr := readPoolWarnings(ctx, c, p.ahead())
+	ofPolicies, policiesErr := readPolicyWarnings(ctx, c, namespace)
+	p.warnings = slices.Concat(ofPools, ofPolicies)
 	p.addCilium(ctx, c)
 	for _, err := range []error{nodesErr, policiesErr, podsErr, poolsErr} {
 		if apierrors.IsForbidden(err) {
