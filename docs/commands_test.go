@@ -77,7 +77,7 @@ func TestThePageOfThePlaygroundHasItsSuggestions(t *testing.T) {
 }
 
 var ourCommand = regexp.MustCompile(
-	`\brook-clusterset (check|connect|disconnect|gather|manager|peer-secret|plan|probe|status|version|` +
+	`\brook-clusterset (check|connect|disconnect|gather|manager|plan|probe|status|version|` +
 		`volume (?:protect|status|failover|resync|unprotect))\b([^|\n#]*)`)
 
 func TestDocumentedCommandsUseExistingFlags(t *testing.T) {

@@ -130,7 +130,7 @@ func TestPeerTokenIsNotOfferedWhileAMonHasNoGlobalIP(t *testing.T) {
 	l.storeMemory(monlist.OperatorWrite{FromMemory: true})
 	_, _, events := l.reconcile()
 	require.NotZero(t, l.memory().TokenCorrectSince)
-	require.Empty(t, events, "peer-secret would refuse the token")
+	require.Empty(t, events, "connect would refuse the token")
 }
 
 func TestCorrectPeerTokenIsReportedAfterAReconcileOfRook(t *testing.T) {

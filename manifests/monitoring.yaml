@@ -648,7 +648,7 @@ data:
             "id": 25,
             "type": "stat",
             "title": "Outdated peer tokens",
-            "description": "CephClusters whose token at a peer has lost its mons or has an old key. Run kubectl rook-clusterset connect. Only tokens that connect or peer-secret has recorded count.",
+            "description": "CephClusters whose token at a peer has lost its mons or has an old key. Run kubectl rook-clusterset connect. Only tokens that connect has recorded count.",
             "datasource": {
               "type": "prometheus",
               "uid": "${datasource}"

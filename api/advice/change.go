@@ -77,11 +77,9 @@ func enableSuspended(values []string) Change {
 	return ofNamespace(values[0], Fields{"labels": Fields{migrateLabel: "false", enabledLabel: "true"}})
 }
 
-func mirror(kind string, mirroring Fields) func([]string) Change {
-	return func(values []string) Change {
-		return Change{
-			Object: Object{APIVersion: "ceph.rook.io/v1", Kind: kind, Namespace: values[0], Name: values[1]},
-			Fields: Fields{"spec": Fields{"mirroring": mirroring}},
-		}
+func mirrorPool(values []string) Change {
+	return Change{
+		Object: Object{APIVersion: "ceph.rook.io/v1", Kind: "CephBlockPool", Namespace: values[0], Name: values[1]},
+		Fields: Fields{"spec": Fields{"mirroring": Fields{"enabled": true, "mode": "image"}}},
 	}
 }

@@ -36,15 +36,10 @@ var (
 
 	MirrorPool = declare(
 		`kubectl -n %s patch cephblockpool %s --type merge -p '{"spec":{"mirroring":{"enabled":true,"mode":"image"}}}'`,
-		mirror("CephBlockPool", Fields{"enabled": true, "mode": "image"}))
-	MirrorFilesystem = declare(
-		`kubectl -n %s patch cephfilesystem %s --type merge -p '{"spec":{"mirroring":{"enabled":true}}}'`,
-		mirror("CephFilesystem", Fields{"enabled": true}))
-	// CreateRBDMirror and CreateFilesystemMirror use create, which unlike apply can't change a daemon that exists.
+		mirrorPool)
+	// CreateRBDMirror uses create, which unlike apply can't change a daemon that exists.
 	CreateRBDMirror = define(inCluster, `echo '{"apiVersion":"ceph.rook.io/v1","kind":"CephRBDMirror",`+
 		`"metadata":{"name":"mirror"},"spec":{"count":1}}' | kubectl -n %s create -f -`)
-	CreateFilesystemMirror = define(inCluster, `echo '{"apiVersion":"ceph.rook.io/v1","kind":"CephFilesystemMirror",`+
-		`"metadata":{"name":"fs-mirror"},"spec":{}}' | kubectl -n %s create -f -`)
 
 	// SuspendFlux names a field manager, because a parent Kustomization would remove a field that kubectl owns.
 	SuspendFlux = define(inCluster,
@@ -60,6 +55,5 @@ var (
 	StatusOfPeer    = define(inPeer, "kubectl rook-clusterset status -A")
 	AddressesOfPeer = define(inPeer, "kubectl get service,globalingressip -A")
 
-	ResyncImage      = define(inToolbox, "rbd mirror image resync %s")
-	RemoveMirrorPeer = define(inToolbox, "ceph fs snapshot mirror peer_remove %s %s")
+	ResyncImage = define(inToolbox, "rbd mirror image resync %s")
 )

@@ -29,8 +29,8 @@ const (
 	// ReloadName is the ConfigMap whose deletion triggers a reconcile of Rook (rook v1.20 watches the objects that a
 	// CephCluster owns).
 	ReloadName = "rook-clusterset-reload"
-	// PeerTokensName is the ConfigMap in which the commands connect and peer-secret record the mon addresses of each
-	// token that a peer has. It is in the namespace of the CephCluster that issued the tokens.
+	// PeerTokensName is the ConfigMap in which the connect command records the mon addresses of each token that a peer
+	// has. It is in the namespace of the CephCluster that issued the tokens.
 	PeerTokensName = "rook-clusterset-peer-tokens"
 
 	// AskedAnnotation on the Deployment of a daemon changes with each write of the leader. The write goes

@@ -1,15 +1,14 @@
 #!/usr/bin/env bash
-# Mirrors snapshots of CephFS between two real Ceph clusters with the same pod IPs, in both directions and through the failover of an MDS.
+# Mounts CephFS between two real Ceph clusters with the same pod IPs, in both directions and through the failovers of an MDS and a mgr.
 # Only global IPs are routed between them. The MDS daemons and mgrs own their global IPs by `rook-clusterset add-address`, which runs with
-# the capability of the init container. Run it as root. It takes 3 minutes and needs Debian's packages.
+# the capability of the init container. Run it as root. It needs Debian's packages.
 # ROOK_CLUSTERSET_KEEP=1 keeps its logs.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 export PATH=$PATH:/usr/sbin
 dir=$(mktemp -d) root=$dir/root
 declare -A net=([east]=242.0.0 [west]=242.1.0)
-moved_mon=${net[west]}.11
-declare -A pods=([mon]=10 [osd]=20 [mgr-a]=25 [mgr-b]=26 [mds-a]=30 [mds-b]=31 [mds-c]=32 [mirror]=40 [client]=50)
+declare -A pods=([mon]=10 [osd]=20 [mgr-a]=25 [mgr-b]=26 [mds-a]=30 [mds-b]=31 [mds-c]=32 [client]=50)
 
 # end_point adds the row of the current point to the table, which has the same format as that of the Go tests.
 end_point() { # RESULT
@@ -72,9 +71,9 @@ install_ceph() {
 	mount -t proc proc "$root/proc"
 	mount --bind /dev "$root/dev"
 	cp /etc/resolv.conf "$root/etc/"
-	chroot "$root" bash -c 'apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -qy --no-install-recommends ceph-mds cephfs-mirror python3-cephfs' >"$dir/apt.log" 2>&1
+	chroot "$root" bash -c 'apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -qy --no-install-recommends ceph-mds python3-cephfs' >"$dir/apt.log" 2>&1
 	cp e2e/proof/testdata/cephfs.py "$root/client.py"
-	CGO_ENABLED=0 go build -o "$dir/" . ./e2e/proof/renew
+	CGO_ENABLED=0 go build -o "$dir/" .
 }
 
 # connect_pods gives each pod its pod IP, and redirects its global IP to it like Globalnet.
@@ -123,10 +122,9 @@ start_ceph() { # CLUSTER
 		osd_crush_chooseleaf_type = 0
 		mon_allow_pool_size_one = true
 		mds_beacon_grace = 10
-		cephfs_mirror_directory_scan_interval = 5
 	END
 	client "$c" ceph-authtool -C /etc/ceph/keyring -g -n mon. --cap mon 'allow *' >/dev/null
-	for entity in client.admin mgr.a mgr.b osd.0 mds.a mds.b mds.c client.mirror; do
+	for entity in client.admin mgr.a mgr.b osd.0 mds.a mds.b mds.c; do
 		client "$c" ceph-authtool /etc/ceph/keyring -g -n "$entity" --cap mon 'allow *' --cap osd 'allow *' --cap mds 'allow *' --cap mgr 'allow *' >/dev/null
 	done
 	client "$c" monmaptool --create --fsid "$fsid" --addv a "[v2:$g.10:3300,v1:$g.10:6789]" /etc/ceph/monmap >/dev/null
@@ -141,7 +139,7 @@ start_ceph() { # CLUSTER
 		client "$c" ceph osd pool create "$fs-meta" 4 >/dev/null
 		client "$c" ceph osd pool create "$fs-data" 4 >/dev/null
 		client "$c" ceph fs new "$fs" "$fs-meta" "$fs-data" >/dev/null
-		# A killed cephfs-mirror blocks writers until its session times out. The default of 60 s is as long as in_pod waits for a command.
+		# A killed client blocks writers until its session times out. The default of 60 s is as long as in_pod waits for a command.
 		client "$c" ceph fs set "$fs" session_timeout 30
 	done
 }
@@ -169,29 +167,6 @@ activate_mgr() { # ID
 start_mds() { start "$1" "mds-$2" ceph-mds -f -i "$2" --mds-data "/etc/ceph/mds-$2" --public-addr="$3"; }
 
 same() { [ "$(files "$1" "$1" "$2" read "$3")" = "$4" ]; }
-
-create_token() { # FILE-SYSTEM CLUSTER
-	client "$2" ceph fs snapshot mirror peer_bootstrap create "$1" "client.peer-$1" "$2" | sed 's/.*"token": "\([^"]*\)".*/\1/'
-}
-
-# renew runs the code of `rook-clusterset connect` with the client of east as the toolbox. It prints what was outdated.
-renew() {
-	"$dir/renew" one "[v2:$moved_mon:3300,v1:$moved_mon:6789]" \
-		bash -c "$(declare -p root dir; declare -f in_pod client); client east \"\$@\"" -- <<<"$token"
-}
-
-# tries_old_mon succeeds if east has sent a packet to the former address of the mon of west.
-tries_old_mon() { ip netns exec fs-west iptables -w -t raw -nvxL PREROUTING | awk '$3 == "DROP" && $1 > 0 {found=1} END {exit !found}'; }
-
-mirror() { # FILE-SYSTEM FROM TO DIRECTORY
-	local token
-	client "$3" ceph fs snapshot mirror enable "$1" >/dev/null
-	client "$2" ceph fs snapshot mirror enable "$1" >/dev/null
-	client "$3" ceph fs authorize "$1" "client.peer-$1" / rwps >/dev/null
-	token=$(create_token "$1" "$3")
-	client "$2" ceph fs snapshot mirror peer_bootstrap import "$1" "$token" >/dev/null
-	client "$2" ceph fs snapshot mirror add "$1" "$4" >/dev/null
-}
 
 active_mds() { client "$1" ceph fs dump | sed -n "/^Filesystem '$2'/,/^\(Filesystem\|Standby\)/s/.*\[mds\.\([abc]\).*up:active.*/\1/p"; }
 
@@ -225,58 +200,14 @@ done
 sum=$(await 180 files east west one write /dir/file 4) || fail "a peer does not mount"
 same east one /dir/file "$sum" || fail "east does not have what the peer wrote"
 
-point cephfs-mirror "snapshots are mirrored in both directions, with the mgrs at their pod IPs"
-for c in east west; do await 180 client $c ceph mgr module enable mirroring >/dev/null; done
-for c in east west; do
-	await 180 client $c ceph fs snapshot mirror daemon status >/dev/null
-	start $c mirror cephfs-mirror -f --id mirror
-done
-mirror one east west /dir
-mirror two west east /
-for way in "one east west /dir file" "two west east / dir/file"; do
-	read -r fs from to mirrored file <<<"$way"
-	sum=$(files "$from" "$from" "$fs" write /dir/file 20)
-	files "$from" "$from" "$fs" snapshot "$mirrored" first
-	await 180 same "$to" "$fs" "$mirrored/.snap/first/$file" "$sum" || fail "the snapshot of $from does not arrive in $to"
-done
-
-point cephfs-mds-loss "a snapshot of 400 MiB is mirrored while the active MDS of the target is killed"
-sum=$(files east east one write /dir/large 400)
-files east east one snapshot /dir second
+point cephfs-mds-loss "a peer reads its file after the active MDS is killed"
+sum=$(await 180 files west east one write /dir/file 4) || fail "east does not mount the file system of west"
 active=$(active_mds west one)
 stop west "mds-$active"
-await 180 same west one /dir/.snap/second/large "$sum" || fail "the snapshot does not arrive after the failover of the MDS"
+[ "$(await 180 files west east one read /dir/file)" = "$sum" ] || fail "a peer does not read after the failover of the MDS"
 [ "$(active_mds west one)" != "$active" ] || fail "no other MDS is active"
 
-# This point needs the file systems as they are before cephfs-mgr.
-point cephfs-renew "the commands of connect renew a peer that has another mon address and key"
-stop east mirror
-client west ceph mon set-addrs a "[v2:$moved_mon:3300,v1:$moved_mon:6789]"
-stop west mon
-ip netns exec fs-west iptables -w -t nat -D PREROUTING -d "${net[west]}.10" -j DNAT --to-destination 10.244.0.10
-ip netns exec fs-west iptables -w -t nat -A PREROUTING -d "$moved_mon" -j DNAT --to-destination 10.244.0.10
-ip netns exec fs-west iptables -w -t raw -A PREROUTING -i wire -d "${net[west]}.10" -j DROP
-sed -i "s/${net[west]}.10:/$moved_mon:/g" "$root/west/ceph.conf"
-start west mon ceph-mon -f -i a --mon-data /etc/ceph/mon --public-addr="$moved_mon" --public-bind-addr=10.244.0.10
-client west ceph auth rm client.peer-one
-token=$(await 180 create_token one west)
-[[ $(base64 -d <<<"$token") == *"${net[west]}.10:"* ]] || fail "a new token does not have the old mon_host of the mgr"
-client east ceph fs snapshot mirror peer_bootstrap import one "$token" >/dev/null
-sum=$(files east east one write /dir/renewed 4)
-files east east one snapshot /dir third
-start east mirror cephfs-mirror -f --id mirror
-await 180 tries_old_mon || fail "a restarted cephfs-mirror does not try the old mon after a second import"
-! same west one /dir/.snap/third/renewed "$sum" || fail "the snapshot arrives without a renewal"
-outdated=$(renew)
-[ "$outdated" = "old mons (${net[west]}.10) and an old key" ] || fail "connect finds that the peer has: $outdated"
-stop east mirror
-start east mirror cephfs-mirror -f --id mirror
-await 180 same west one /dir/.snap/third/renewed "$sum" || fail "the snapshot does not arrive after the renewal"
-outdated=$(renew)
-[ -z "$outdated" ] || fail "after the renewal, the peer has: $outdated"
-
 point cephfs-mgr "a peer creates subvolumes at the global IP of a mgr, and after its failover"
-for c in east west; do stop $c mirror; done
 for m in b a; do
 	own_address east "mgr-$m"
 	if [ $m = b ]; then start_mgr east b; else stop east mgr-a; fi

@@ -48,26 +48,25 @@ func (p *part) createOnHostNetwork(ctx context.Context, pt rig.Point) {
 	p.Terminal(ctx, pt).RunPages("storage-class")
 }
 
-// moveTokenToDaemon lists the Secret of connect in the CephRBDMirror under another name.
-const moveTokenToDaemon = `k="kubectl --context west -n rook-ceph"
+// renameToken lists the Secret of connect under another name, as if an admin had copied the token.
+const renameToken = `k="kubectl --context west -n rook-ceph"
 name=$($k get cephblockpool mirrored -o jsonpath='{.spec.mirroring.peers.secretNames[0]}')
-$k get secret $name -o json | jq '.metadata = {name: "of-daemon"}' | $k create -f -
-$k patch cephrbdmirror mirror --type=merge -p '{"spec":{"peers":{"secretNames":["of-daemon"]}}}'
-$k patch cephblockpool mirrored --type=merge -p '{"spec":{"mirroring":{"peers":null}}}'
+$k get secret $name -o json | jq '.metadata = {name: "by-hand"}' | $k create -f -
+$k patch cephblockpool mirrored --type=merge -p '{"spec":{"mirroring":{"peers":{"secretNames":["by-hand"]}}}}'
 $k delete secret $name`
 
 // addFormerMon makes that token outdated.
-const addFormerMon = `token=$($k get secret of-daemon -o jsonpath='{.data.token}' | base64 -d | base64 -d |
+const addFormerMon = `token=$($k get secret by-hand -o jsonpath='{.data.token}' | base64 -d | base64 -d |
   jq -c '.mon_host += ",[v2:192.168.1.99:3300]"' | base64 -w0)
-$k patch secret of-daemon -p '{"stringData":{"token":"'$token'"}}'`
+$k patch secret by-hand -p '{"stringData":{"token":"'$token'"}}'`
 
 func (p *part) connectOnHostNetwork(ctx context.Context, pt rig.Point) {
 	t := p.Terminal(ctx, pt)
 	require.Equal(pt, 2, strings.Count(t.RunPages("connect"), "Rook reports that mirroring works"))
-	t.Run(moveTokenToDaemon)
+	t.Run(renameToken)
 	require.Equal(pt, 2, strings.Count(p.RunConnect(ctx, pt, 0, "--dry-run"), "the token is current"))
 	t.Run(addFormerMon)
-	require.Contains(pt, p.RunConnect(ctx, pt, 0), "remove of-daemon from spec.peers.secretNames of CephRBDMirror")
+	require.Contains(pt, p.RunConnect(ctx, pt, 0), "remove by-hand from secretNames")
 	p.RunConnect(ctx, pt, 0, "--dry-run")
 }
 

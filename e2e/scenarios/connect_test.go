@@ -9,7 +9,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
@@ -26,8 +25,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/connect"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
-	"github.com/rook-clusterset/rook-clusterset/internal/rook"
-	"github.com/rook-clusterset/rook-clusterset/internal/settings"
 )
 
 // TestConnect gives east the tokens of west, with the Role of the documentation. The test plays Rook and Ceph. The
@@ -35,25 +32,22 @@ import (
 func TestConnect(t *testing.T) {
 	shared.enter(t, 1)
 	east, west := newPeer(t, "east"), newPeer(t, "west")
-	mirrors := []connect.Mirror{
-		{Kind: connect.Pool, Name: "one"}, {Kind: connect.Pool, Name: "two"}, {Kind: connect.Filesystem, Name: "files"},
-	}
+	mirrors := []connect.Mirror{{Kind: connect.Pool, Name: "one"}, {Kind: connect.Pool, Name: "two"}}
 	west.issue("242.1.0.1", "first-key")
-	rbdMirror, fsMirror := east.daemon("rbd"), east.daemon("fs")
+	rbdMirror := east.daemon()
 
 	east.step("a new peer is added to the others, and no daemon restarts", func(t *testing.T) {
 		require.NoError(t, connect.Apply(t.Context(), east.links(west, mirrors...), east.wait))
 		require.Equal(t, []string{"north", "cluster-peer-token-west-one"}, east.secretNames(mirrors[0]))
-		require.Equal(t, []string{"north", "fs-peer-token-west-files"}, east.secretNames(mirrors[2]))
-		require.Equal(t, []types.UID{rbdMirror, fsMirror}, []types.UID{east.daemon("rbd"), east.daemon("fs")})
-		require.Len(t, west.records(), 3)
+		require.Equal(t, rbdMirror, east.daemon())
+		require.Len(t, west.records(), 2)
 	})
 	once := func(try func(context.Context) error) error { return try(t.Context()) }
 	east.step("a token is only current when Ceph has it", func(t *testing.T) {
 		for _, m := range mirrors {
 			require.ErrorContains(t, connect.Apply(t.Context(), east.links(west, m), once), "has not imported")
 		}
-		east.poolPeer, east.fsPeer = east.token("cluster-peer-token-west-one"), east.token("fs-peer-token-west-files")
+		east.poolPeer = east.token("cluster-peer-token-west-one")
 		east.requireCurrent(west, mirrors)
 	})
 	east.step("a check from before the change does not count", func(t *testing.T) {
@@ -74,11 +68,6 @@ func TestConnect(t *testing.T) {
 		_, err = connect.Verify(east.links(west, mirrors[0]), once)
 		require.ErrorContains(t, err, "hasn't updated the mirroring status", "a run without a change")
 	})
-	east.step("a file system is not mirrored back", func(t *testing.T) {
-		east.issue("242.0.0.1", "key-of-east")
-		_, err := connect.NewLink(t.Context(), east.issued(mirrors[2]), west.Site)
-		require.ErrorContains(t, err, "is mirrored from east to west")
-	})
 
 	west.issue("242.1.0.2", "second-key")
 	recorded := west.records()
@@ -90,17 +79,14 @@ func TestConnect(t *testing.T) {
 	})
 	east.step("no daemon restarts before Rook has imported the token", func(t *testing.T) {
 		require.ErrorContains(t, connect.Apply(t.Context(), east.links(west, mirrors...), once), "has not imported")
-		require.Equal(t, []types.UID{rbdMirror, fsMirror}, []types.UID{east.daemon("rbd"), east.daemon("fs")})
+		require.Equal(t, rbdMirror, east.daemon())
 		require.Equal(t, recorded, west.records(), "the warning stays")
-		require.Equal(t, "second-key", east.fsPeer["key"])
-		require.Equal(t, "[v2:242.1.0.2:3300,v1:242.1.0.2:6789]", east.fsPeer["mon_host"])
 	})
-	east.step("the next run restarts each daemon once", func(t *testing.T) {
+	east.step("the next run restarts the daemon once for both pools", func(t *testing.T) {
 		east.poolPeer = east.token("cluster-peer-token-west-one")
 		require.NoError(t, connect.Apply(t.Context(), east.links(west, mirrors...), east.wait))
-		require.Len(t, east.restarted, 2)
-		require.NotEqual(t, rbdMirror, east.daemon("rbd"))
-		require.NotEqual(t, fsMirror, east.daemon("fs"))
+		require.Len(t, east.restarted, 1)
+		require.NotEqual(t, rbdMirror, east.daemon())
 		for _, record := range west.records() {
 			require.Contains(t, record, "242.1.0.2:")
 		}
@@ -114,7 +100,7 @@ func TestConnect(t *testing.T) {
 		links := east.links(west, mirrors[0])
 		connect.PlanLocalRestarts(t.Context(), links)
 		require.ErrorContains(t, connect.Apply(t.Context(), links, once), "rbd-mirror in west has not restarted")
-		east.waitUntil("the evicted pod has ended", func() bool { return west.daemon("rbd") == "" })
+		east.waitUntil("the evicted pod has ended", func() bool { return west.daemon() == "" })
 		require.Equal(t, "second-key", east.token("cluster-peer-token-west-one")["key"])
 	})
 }
@@ -125,9 +111,9 @@ type peer struct {
 	connect.Site
 
 	admin client.Client
-	// poolPeer and fsPeer are the fields of the peers in Ceph.
-	poolPeer, fsPeer map[string]string
-	hasNoToolbox     bool
+	// poolPeer has the fields of the peer in Ceph.
+	poolPeer     map[string]string
+	hasNoToolbox bool
 	// restarted has a name for each pod that was created again.
 	restarted []string
 }
@@ -141,9 +127,7 @@ const peerObjects = `
 ---
 {apiVersion: ceph.rook.io/v1, kind: CephBlockPool, metadata: {name: one}, spec: SPEC}
 ---
-{apiVersion: ceph.rook.io/v1, kind: CephBlockPool, metadata: {name: two}, spec: SPEC}
----
-{apiVersion: ceph.rook.io/v1, kind: CephFilesystem, metadata: {name: files}, spec: SPEC}`
+{apiVersion: ceph.rook.io/v1, kind: CephBlockPool, metadata: {name: two}, spec: SPEC}`
 
 func newPeer(t *testing.T, name string) *peer {
 	t.Helper()
@@ -164,7 +148,7 @@ func newPeer(t *testing.T, name string) *peer {
 	for text := range strings.SplitSeq(string(role)+"\n---\n"+objects, "\n---\n") {
 		p.apply(text)
 	}
-	p.startDaemons()
+	p.startDaemon()
 	p.waitUntil("the Role applies", func() bool {
 		return user.List(t.Context(), &corev1.PodList{}, client.InNamespace(namespace)) == nil
 	})
@@ -180,32 +164,29 @@ func (p *peer) apply(text string) {
 		p.admin.Apply(p.t.Context(), client.ApplyConfigurationFromUnstructured(u), client.FieldOwner("test")))
 }
 
-// startDaemons creates the missing pods of the mirror daemons, like their ReplicaSets, and returns their names.
-func (p *peer) startDaemons() (started []string) {
+// startDaemon creates the pod of rbd-mirror if it is missing, like its ReplicaSet, and returns the new pod's name.
+func (p *peer) startDaemon() (started []string) {
 	p.t.Helper()
-	for _, kind := range []string{"rbd", "fs"} {
-		if p.daemon(kind) != "" {
-			continue
-		}
-		pod := &corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "mirror", Image: "ceph"}}}}
-		pod.Namespace, pod.GenerateName, pod.Labels = p.Site.Namespace, kind+"-", mirrorLabels(kind)
-		require.NoError(p.t, p.admin.Create(p.t.Context(), pod))
-		ready := mergePatch(`{"status":{"conditions":[{"type":"Ready","status":"True"}]}}`)
-		require.NoError(p.t, p.admin.Status().Patch(p.t.Context(), pod, ready))
-		started = append(started, pod.Name)
+	if p.daemon() != "" {
+		return nil
 	}
-	return started
+	pod := &corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "mirror", Image: "ceph"}}}}
+	pod.Namespace, pod.GenerateName, pod.Labels = p.Site.Namespace, "rbd-", mirrorLabels()
+	require.NoError(p.t, p.admin.Create(p.t.Context(), pod))
+	ready := mergePatch(`{"status":{"conditions":[{"type":"Ready","status":"True"}]}}`)
+	require.NoError(p.t, p.admin.Status().Patch(p.t.Context(), pod, ready))
+	return []string{pod.Name}
 }
 
-func mirrorLabels(kind string) client.MatchingLabels {
-	return client.MatchingLabels{"app": "rook-ceph-" + kind + "-mirror"}
+func mirrorLabels() client.MatchingLabels {
+	return client.MatchingLabels{"app": "rook-ceph-rbd-mirror"}
 }
 
-// daemon returns the UID of the pod of a mirror daemon, or "".
-func (p *peer) daemon(kind string) types.UID {
+// daemon returns the UID of the pod of rbd-mirror, or "".
+func (p *peer) daemon() types.UID {
 	p.t.Helper()
 	pods := &corev1.PodList{}
-	require.NoError(p.t, p.admin.List(p.t.Context(), pods, client.InNamespace(p.Site.Namespace), mirrorLabels(kind)))
+	require.NoError(p.t, p.admin.List(p.t.Context(), pods, client.InNamespace(p.Site.Namespace), mirrorLabels()))
 	if len(pods.Items) == 0 {
 		return ""
 	}
@@ -214,33 +195,27 @@ func (p *peer) daemon(kind string) types.UID {
 
 func (p *peer) wait(try func(context.Context) error) (err error) {
 	p.waitUntil("connect can continue", func() bool {
-		p.restarted = append(p.restarted, p.startDaemons()...)
+		p.restarted = append(p.restarted, p.startDaemon()...)
 		err = try(p.t.Context())
 		return !connect.IsNotReady(err)
 	})
 	return err
 }
 
-// issue writes Rook's mon endpoints and tokens. That of the file system has the mon_host of an old mgr.
+// issue writes Rook's mon endpoints and its token.
 func (p *peer) issue(mon, key string) {
 	p.apply(`{apiVersion: v1, kind: ConfigMap, metadata: {name: rook-ceph-mon-endpoints}, data: {data: "a=` + mon +
 		`:6789"}}`)
-	for name, fields := range map[string]string{
-		"cluster-peer-token-my-cluster": `"mon_host": "` + mon + `:6789"`,
-		"fs-peer-token-files": `"mon_host": "10.96.0.1:6789", "filesystem": "files", "user": "client.mirror", ` +
-			`"site_name": "` + p.ID + `"`,
-	} {
-		token := base64.StdEncoding.EncodeToString(fmt.Appendf(nil, `{"fsid": %q, "key": %q, %s}`, p.ID, key, fields))
-		p.apply(fmt.Sprintf("{apiVersion: v1, kind: Secret, metadata: {name: %s}, stringData: {token: %q}}",
-			name, token))
-	}
+	token := base64.StdEncoding.EncodeToString(
+		fmt.Appendf(nil, `{"fsid": %q, "key": %q, "mon_host": "%s:6789"}`, p.ID, key, mon))
+	p.apply(fmt.Sprintf(
+		"{apiVersion: v1, kind: Secret, metadata: {name: cluster-peer-token-my-cluster}, stringData: {token: %q}}",
+		token))
 }
 
 func (p *peer) issued(m connect.Mirror) connect.Issued {
 	p.t.Helper()
-	snapshot := inventory.Snapshot{
-		Cluster: &inventory.Cluster{Name: "my-cluster", Settings: settings.Namespace{Types: []rook.Type{rook.MDS}}},
-	}
+	snapshot := inventory.Snapshot{Cluster: &inventory.Cluster{Name: "my-cluster"}}
 	issued, err := connect.Issue(p.t.Context(), p.Site, snapshot, m)
 	require.NoError(p.t, err)
 	return issued
@@ -263,26 +238,15 @@ func (p *peer) requireCurrent(issuer *peer, mirrors []connect.Mirror) {
 	}
 }
 
-func (p *peer) toolbox(_ context.Context, stdin []byte, command ...string) ([]byte, error) {
+func (p *peer) toolbox(_ context.Context, _ []byte, command ...string) ([]byte, error) {
 	require.NotRegexp(p.t, "(first|second)-key", fmt.Sprint(command), "the audit log has the arguments")
-	switch {
-	case p.hasNoToolbox:
+	if p.hasNoToolbox {
 		return nil, errors.New("no toolbox")
-	case command[0] == "rbd":
-		return json.Marshal(map[string]any{"peers": []any{map[string]string{
-			"site_name": p.poolPeer["fsid"], "key": p.poolPeer["key"], "mon_host": p.poolPeer["mon_host"],
-		}}})
-	case p.fsPeer == nil:
-		return []byte("{}"), nil
-	case slices.Contains(command, "peer_list"):
-		return []byte(`{"u1": {"client_name": "client.mirror", "site_name": "west", "fs_name": "files"}}`), nil
-	case slices.Contains(command, "dump"):
-		entry, err := json.Marshal(p.fsPeer)
-		require.NoError(p.t, err)
-		return json.Marshal(map[string]string{"cephfs/mirror/peer/files/u1": string(entry)})
 	}
-	require.Equal(p.t, []string{"ceph", "config-key", "set", "cephfs/mirror/peer/files/u1", "-i", "-"}, command)
-	return nil, json.Unmarshal(stdin, &p.fsPeer)
+	require.Equal(p.t, "rbd", command[0])
+	return json.Marshal(map[string]any{"peers": []any{map[string]string{
+		"site_name": p.poolPeer["fsid"], "key": p.poolPeer["key"], "mon_host": p.poolPeer["mon_host"],
+	}}})
 }
 
 func (p *peer) token(secret string) (fields map[string]string) {

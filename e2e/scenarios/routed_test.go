@@ -126,10 +126,6 @@ func (c *cluster) commandsShow(t *testing.T, want map[string]string) {
 	require.Equal(t, c.cidr.String(), stored.CIDR)
 
 	require.Regexp(t, `Addresses: In the range `+c.cidr.String()+`, the cluster needs 4 of the 10 `, c.plan())
-	pool := world.Object("ceph.rook.io/v1", "CephBlockPool", c.Namespace, "replicapool")
-	require.NoError(t, c.World.Plane.Client.Create(t.Context(), pool))
-	require.Contains(t, c.command("peer-secret", "--pool=replicapool", "--peer=west", "--timeout="+waitForCheck),
-		"name: cluster-peer-token-10-200-1-0-replicapool")
 
 	c.waitUntil("check warns only that the traffic is not encrypted", func() bool {
 		report, _ := c.check("-n", c.Namespace)

@@ -76,7 +76,7 @@ func (m Daemon) isOrphaned() bool {
 }
 
 // MonWithoutGlobalIP returns a mon that Rook does not list at its global IP, or that does not advertise it. A peer
-// cannot use a token with this mon, and the command peer-secret refuses it.
+// cannot use a token with this mon, and the connect command refuses it.
 func MonWithoutGlobalIP(daemons []Daemon) (Daemon, bool) {
 	for _, d := range daemons {
 		isUsable := d.AtGlobalIP() && d.Listed == d.Address && !d.Foreign

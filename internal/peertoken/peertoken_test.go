@@ -37,41 +37,39 @@ func TestStaleTokensAreFound(t *testing.T) {
 	const abc = "242.0.0.1,242.0.0.2,242.0.0.3"
 	const listed = "242.0.0.1:6789,242.0.0.2:6789,242.0.0.3:6789"
 	for name, c := range map[string]struct {
-		kind          Kind
 		token, listed string
 		generation    int64
 		want          reason.Code
 		detail        string
 	}{
-		"no mon was replaced": {Pool, abc, listed, 1, "", ""},
+		"no mon was replaced": {abc, listed, 1, "", ""},
 		"one of three mons was replaced": {
-			Pool, abc, "242.0.0.4:6789,242.0.0.2:6789,242.0.0.3:6789", 1, "", "",
+			abc, "242.0.0.4:6789,242.0.0.2:6789,242.0.0.3:6789", 1, "", "",
 		},
 		"two of three mons were replaced": {
-			Pool, abc, "242.0.0.4:6789,242.0.0.5:6789,242.0.0.3:6789", 1, reason.PeerTokenOutdated,
+			abc, "242.0.0.4:6789,242.0.0.5:6789,242.0.0.3:6789", 1, reason.PeerTokenOutdated,
 			"the token of pool a in peer west has a current address for 1 of its 3 mons",
 		},
 		"all mons were replaced": {
-			Filesystem, abc, "242.0.0.4:6789,242.0.0.5:6789,242.0.0.6:6789", 1, reason.PeerTokenOutdated,
-			"the token of filesystem a in peer west has a current address for 0 of its 3 mons",
+			abc, "242.0.0.4:6789,242.0.0.5:6789,242.0.0.6:6789", 1, reason.PeerTokenOutdated,
+			"the token of pool a in peer west has a current address for 0 of its 3 mons",
 		},
-		"the only mon of the token is still there": {Pool, "242.0.0.1", listed, 1, "", ""},
+		"the only mon of the token is still there": {"242.0.0.1", listed, 1, "", ""},
 		"new mons at the same addresses only serve msgr2": {
-			Pool, abc, "242.0.0.1:3300,242.0.0.2:3300,242.0.0.3:3300", 1, "", "",
+			abc, "242.0.0.1:3300,242.0.0.2:3300,242.0.0.3:3300", 1, "", "",
 		},
 		"the token only has msgr1, which the mons no longer serve": {
-			Pool, listed, "242.0.0.1:3300,242.0.0.2:3300,242.0.0.3:6789", 1, reason.PeerTokenOutdated,
+			listed, "242.0.0.1:3300,242.0.0.2:3300,242.0.0.3:6789", 1, reason.PeerTokenOutdated,
 			"the token of pool a in peer west has a current address for 1 of its 3 mons",
 		},
 		"the key was rotated": {
-			Pool, abc, listed, 2, reason.PeerTokenOutdated,
+			abc, listed, 2, reason.PeerTokenOutdated,
 			"the token of pool a in peer west has key generation 1 instead of 2",
 		},
-		"a file system has another key":       {Filesystem, abc, listed, 2, "", ""},
-		"the CephCluster has lost its status": {Pool, abc, listed, 0, "", ""},
+		"the CephCluster has lost its status": {abc, listed, 0, "", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			record := Record{Peer: "west", Kind: c.kind, Name: "a", Mons: MonsOf(c.token), KeyGeneration: 1}
+			record := Record{Peer: "west", Pool: "a", Mons: MonsOf(c.token), KeyGeneration: 1}
 			problem := record.Problem(Issuer{Mons: MonsOf(c.listed), KeyGeneration: c.generation})
 			require.Equal(t, c.want, problem.Code)
 			require.Equal(t, c.detail, problem.Detail)
@@ -84,7 +82,7 @@ func TestStoredRecordsAreCompared(t *testing.T) {
 	now := Issuer{Mons: []netip.AddrPort{netip.MustParseAddrPort("242.0.0.1:6789")}}
 	store := func(peer, monHost string) *corev1.ConfigMap {
 		require.NoError(t,
-			Store(t.Context(), c, "rook-ceph", Record{Peer: peer, Kind: Pool, Name: "a", Mons: MonsOf(monHost)}))
+			Store(t.Context(), c, "rook-ceph", Record{Peer: peer, Pool: "a", Mons: MonsOf(monHost)}))
 		records := &corev1.ConfigMap{}
 		require.NoError(t,
 			c.Get(t.Context(), client.ObjectKey{Namespace: "rook-ceph", Name: v1alpha1.PeerTokensName}, records))
@@ -108,6 +106,6 @@ func TestEachNameOfAContextGivesAValidKey(t *testing.T) {
 	for _, peer := range []string{
 		"west", "admin@west", "arn:aws:eks:eu-west-1:000000000000:cluster/west", "..", strings.Repeat("w", 300),
 	} {
-		require.Empty(t, validation.IsConfigMapKey(Record{Peer: peer, Kind: Pool, Name: "a"}.Key()), peer)
+		require.Empty(t, validation.IsConfigMapKey(Record{Peer: peer, Pool: "a"}.Key()), peer)
 	}
 }

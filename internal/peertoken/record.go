@@ -16,25 +16,15 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 )
 
-// Kind is what a token is for.
-type Kind string
-
-// The kinds of tokens.
-const (
-	Pool       Kind = "pool"
-	Filesystem Kind = "filesystem"
-)
-
 // Record describes a token of this cluster that a peer has stored.
 type Record struct {
 	// Peer is the name of the cluster that has the token.
 	Peer string `json:"peer"`
-	// Kind and Name identify the pool or file system.
-	Kind Kind   `json:"kind"`
-	Name string `json:"name"`
+	// Pool is the name of the CephBlockPool.
+	Pool string `json:"pool"`
 	// Mons are the addresses and ports in the token. A mon that serves msgr1 and msgr2 has two entries.
 	Mons []netip.AddrPort `json:"mons"`
-	// KeyGeneration is the result of KeyGeneration when the token was copied. It only applies to pools.
+	// KeyGeneration is the result of KeyGeneration when the token was copied.
 	KeyGeneration int64 `json:"keyGeneration,omitempty"`
 }
 
@@ -42,14 +32,14 @@ var invalidInKey = regexp.MustCompile(`[^-._a-zA-Z0-9]`)
 
 // Key returns the key of the record in the ConfigMap, such as west.pool.replicapool.
 func (r Record) Key() string {
-	key := invalidInKey.ReplaceAllString(r.Peer+"."+string(r.Kind)+"."+r.Name, "-")
+	key := invalidInKey.ReplaceAllString(r.Peer+".pool."+r.Pool, "-")
 	// The end is the most specific part of a long name, such as the ARN of a cluster.
 	return strings.TrimLeft(key[max(0, len(key)-validation.DNS1123SubdomainMaxLength):], ".")
 }
 
 // String returns the token in words that can be the subject of a sentence.
 func (r Record) String() string {
-	return fmt.Sprintf("the token of %s %s in peer %s", r.Kind, r.Name, r.Peer)
+	return fmt.Sprintf("the token of pool %s in peer %s", r.Pool, r.Peer)
 }
 
 func parse(value string) (Record, error) {

@@ -54,7 +54,7 @@ func State(records *corev1.ConfigMap, now Issuer) reason.Reason {
 // Problem returns why the token no longer works or is about to stop working, or an empty Reason. A token with two
 // living mons has no problem, because it survives the next failover.
 func (r Record) Problem(now Issuer) reason.Reason {
-	if r.Kind == Pool && now.KeyGeneration > r.KeyGeneration {
+	if now.KeyGeneration > r.KeyGeneration {
 		return reason.Reason{
 			Code:   reason.PeerTokenOutdated,
 			Detail: fmt.Sprintf("%s has key generation %d instead of %d", r, r.KeyGeneration, now.KeyGeneration),

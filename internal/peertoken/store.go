@@ -48,7 +48,7 @@ func Store(ctx context.Context, c client.Writer, namespace string, r Record) err
 func PoolKeys(records *corev1.ConfigMap, pool, peer string) (keys []string) {
 	for _, key := range slices.Sorted(maps.Keys(records.Data)) {
 		r, _ := parse(records.Data[key])
-		if r.Kind == Pool && r.Name == pool && (peer == "" || r.Peer == peer) {
+		if r.Pool == pool && (peer == "" || r.Peer == peer) {
 			keys = append(keys, key)
 		}
 	}

@@ -120,7 +120,7 @@ func TestCommandsInStoredMessages(t *testing.T) {
 			"    kubectl rook-clusterset plan --context=west -n a\n  Then go on.\n",
 		advice.StatusOfPeer().String(): "    kubectl rook-clusterset status " +
 			advice.UnknownContext + " -A\n",
-		advice.RemoveMirrorPeer("a", "1").String(): "    ceph fs snapshot mirror peer_remove a 1\n",
+		advice.ResyncImage("a/b").String(): "    rbd mirror image resync a/b\n",
 	} {
 		require.Equal(t, want, printed(message))
 	}

@@ -11,14 +11,12 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
 )
 
-func TestConnectNeedsTwoClustersAndADirection(t *testing.T) {
+func TestConnectNeedsTwoClustersAndAPool(t *testing.T) {
 	for args, want := range map[string]string{
-		"east --pool a":                         "specify the kubeconfig contexts of two different clusters",
-		"east --pool a east":                    "specify the kubeconfig contexts of two different clusters",
-		"east west":                             "with --pool or --filesystem",
-		"east west --filesystem a":              "with --from east or --from west",
-		"east west --filesystem a --from north": "with --from east or --from west",
-		"east west --pool a --from north":       "must be east or west",
+		"east --pool a":                   "specify the kubeconfig contexts of two different clusters",
+		"east --pool a east":              "specify the kubeconfig contexts of two different clusters",
+		"east west":                       "with --pool",
+		"east west --pool a --from north": "must be east or west",
 	} {
 		var errOut bytes.Buffer
 		code := execute(t, "", strings.Fields("rook-clusterset connect "+args), nil, io.Discard, &errOut)

@@ -58,7 +58,7 @@ func useTwoSites(t *testing.T, handler http.HandlerFunc) {
 
 func TestEachCommandLogsInWithOIDC(t *testing.T) {
 	for _, args := range []string{
-		"status", "check", "plan", "version", "probe --in-cluster 192.0.2.1", "peer-secret --pool a",
+		"status", "check", "plan", "version", "probe --in-cluster 192.0.2.1",
 		"gather -f " + filepath.Join(t.TempDir(), "archive.zip"),
 		"connect east west --pool a", "disconnect east west --pool a",
 		"volume status east west", "volume protect east west a", "volume failover east west a",
@@ -108,7 +108,6 @@ func TestTheShellCompletesNamesFromTheClusters(t *testing.T) {
 		"/apis/storage.k8s.io/v1/storageclasses":                    "rook-ceph-block",
 		"/apis/ceph.rook.io/v1/namespaces/rook-ceph/cephblockpools": "replicapool",
 		"/apis/ceph.rook.io/v1/namespaces/pools/cephblockpools":     "fast slow",
-		"/apis/ceph.rook.io/v1/namespaces/files/cephfilesystems":    "myfs",
 	}
 	useTwoSites(t, func(w http.ResponseWriter, r *http.Request) {
 		var items []string
@@ -126,9 +125,7 @@ func TestTheShellCompletesNamesFromTheClusters(t *testing.T) {
 		"connect -n":                               "rook-ceph shop",
 		"connect east west --from":                 "east west",
 		"connect east west -n rook-ceph --pool":    "replicapool",
-		"connect east west -n files --filesystem":  "myfs",
 		"disconnect west -n rook-ceph --pool":      "replicapool",
-		"peer-secret -n rook-ceph --pool":          "replicapool",
 		"connect east west -n pools --pool fast,":  "fast,slow",
 		"check --pre --provider":                   "range mcs",
 		"status -n":                                "rook-ceph shop",

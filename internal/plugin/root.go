@@ -93,7 +93,6 @@ func Root(version, program string, others ...*cobra.Command) *cobra.Command {
 		connect.Command(version),
 		connect.DisconnectCommand(version),
 		volume.Command(),
-		connect.PeerSecretCommand(version),
 		gather.Command(version),
 	}
 	for _, cmd := range append(commands, others...) {

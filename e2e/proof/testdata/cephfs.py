@@ -1,4 +1,4 @@
-"""Writes, reads and snapshots in a file system. Usage: FILE-SYSTEM write PATH MIB | read PATH | snapshot DIRECTORY NAME | pin DIRECTORY RANK"""
+"""Writes and reads in a file system. Usage: FILE-SYSTEM write PATH MIB | read PATH | pin DIRECTORY RANK"""
 import hashlib, os, sys
 import cephfs
 
@@ -6,9 +6,7 @@ name, verb, path, *more = sys.argv[1:]
 client = cephfs.LibCephFS(auth_id='admin', conffile='/etc/ceph/ceph.conf')
 client.conf_set('client_mount_timeout', '15')
 client.mount(filesystem_name=name.encode())
-if verb == 'snapshot':
-    client.mkdir(f'{path}/.snap/{more[0]}'.encode(), 0o755)
-elif verb == 'pin':
+if verb == 'pin':
     client.setxattr(path.encode(), 'ceph.dir.pin', more[0].encode(), 0)
 else:
     if verb == 'write':

@@ -8,8 +8,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	networkingv1 "k8s.io/api/networking/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -27,8 +25,7 @@ import (
 // podSecurityLabel is the label of a namespace with the Pod Security level that its pods must have.
 const podSecurityLabel = "pod-security.kubernetes.io/enforce"
 
-// checkCephFS checks whether the pods of MDS daemons and mgrs can run the init container that adds their global IP, and
-// what else the mirroring of file systems needs.
+// checkCephFS checks whether the pods of MDS daemons and mgrs can run the init container that adds their global IP.
 func checkCephFS(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	supported, err := e.supported()
 	if err != nil {
@@ -54,15 +51,14 @@ func checkCephFS(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	return outcome.Pass("found nothing that would block the init container of the MDS daemons and mgrs"), nil
 }
 
-// cephFSObjects are the objects that decide whether file systems of a namespace can be mirrored. Missing ones are
+// cephFSObjects are the objects that decide whether a peer can mount a namespace's file systems. Missing ones are
 // empty.
 type cephFSObjects struct {
 	inventory.Snapshot
 	namespace corev1.Namespace
 	// pods are those of MDS daemons and mgrs.
-	pods     corev1.PodList
-	policies networkingv1.NetworkPolicyList
-	manager  appsv1.Deployment
+	pods    corev1.PodList
+	manager appsv1.Deployment
 	// scc are Rook's SecurityContextConstraints on OpenShift.
 	scc unstructured.Unstructured
 }
@@ -86,7 +82,6 @@ func readCephFS(
 			"the pods of MDS daemons and mgrs",
 			c.List(ctx, &f.pods, in, client.MatchingLabelsSelector{Selector: daemons}),
 		},
-		{"the NetworkPolicies", c.List(ctx, &f.policies, in)},
 		{
 			"the pull secrets of rook-clusterset",
 			c.Get(ctx, client.ObjectKey{Namespace: managerNamespace, Name: v1alpha1.Name}, &f.manager),
@@ -124,12 +119,6 @@ func (f *cephFSObjects) finding() outcome.Outcome {
 				"rook-clusterset pulls its image with a secret, but pod %s/%s has none for its init container",
 				f.Namespace, pod.Name)
 		}
-		if policy := confiningPolicy(f.policies.Items, pod); policy != "" && kind == rook.Mgr &&
-			f.Cluster.GivesGlobalIPs(rook.MDS) {
-			return outcome.Warn("Allow egress to the peer's global IPs. The mgr connects to the peer's mons and "+
-				"MDS when it imports a peer token.",
-				"NetworkPolicy %s/%s doesn't let pod %s reach other clusters", f.Namespace, policy, pod.Name)
-		}
 	}
 	if i := slices.IndexFunc(f.Daemons, func(d inventory.Daemon) bool {
 		return d.Daemon.Type == rook.MDS && d.Deployed && !d.Address.IsValid()
@@ -141,27 +130,6 @@ func (f *cephFSObjects) finding() outcome.Outcome {
 			"%s in namespace %s still advertises its pod IP", f.Daemons[i].Daemon, f.Namespace)
 	}
 	return outcome.Outcome{Verdict: outcome.OK}
-}
-
-// confiningPolicy returns the name of a NetworkPolicy that limits the egress of the pod, if no policy allows other
-// destinations than pods. It does not compare ranges and ports.
-func confiningPolicy(policies []networkingv1.NetworkPolicy, pod *corev1.Pod) (name string) {
-	for i := range policies {
-		spec := &policies[i].Spec
-		selector, err := metav1.LabelSelectorAsSelector(&spec.PodSelector)
-		if err != nil || !selector.Matches(labels.Set(pod.Labels)) ||
-			!slices.Contains(spec.PolicyTypes, networkingv1.PolicyTypeEgress) {
-			continue
-		}
-		for _, rule := range spec.Egress {
-			if len(rule.To) == 0 ||
-				slices.ContainsFunc(rule.To, func(p networkingv1.NetworkPolicyPeer) bool { return p.IPBlock != nil }) {
-				return ""
-			}
-		}
-		name = policies[i].Name
-	}
-	return name
 }
 
 func initContainerOutcome(

@@ -20,10 +20,6 @@ func TestCheckOfCephFS(t *testing.T) {
 		return "{apiVersion: v1, kind: Pod, metadata: {namespace: rook-ceph, name: " + kind +
 			", labels: {app: rook-ceph-" + kind + ", ceph_daemon_type: " + kind + "}}, spec: {" + spec + "}}"
 	}
-	policy := func(name, spec string) string {
-		return "{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {namespace: rook-ceph, name: " +
-			name + "}, spec: {" + spec + "}}"
-	}
 	scc := func(allowed string) string {
 		return "{apiVersion: security.openshift.io/v1, kind: SecurityContextConstraints, metadata: {name: " +
 			"rook-ceph}, allowedCapabilities: [" + allowed + "]}"
@@ -31,8 +27,7 @@ func TestCheckOfCephFS(t *testing.T) {
 	const secret = "imagePullSecrets: [{name: login}]"
 	const manager = "{apiVersion: apps/v1, kind: Deployment, metadata: {namespace: rook-clusterset, name: " +
 		"rook-clusterset}, spec: {template: {spec: {" + secret + "}}}}"
-	mds, mgr, local := pod("mds", ""), pod("mgr", ""),
-		policy("local", "policyTypes: [Egress], egress: [{to: [{podSelector: {}}]}]")
+	mds, mgr := pod("mds", ""), pod("mgr", "")
 	for name, c := range map[string]struct {
 		objects []string
 		atPodIP bool
@@ -46,18 +41,6 @@ func TestCheckOfCephFS(t *testing.T) {
 		"the SCC has the capability":   {objects: []string{scc("MKNOD, NET_ADMIN")}},
 		"the MDS lacks a pull secret":  {objects: []string{manager, mds}, found: "pod rook-ceph/mds has none"},
 		"a disabled mgr needs none":    {objects: []string{manager, pod("mds", secret), mgr}},
-		"the mgr only reaches pods": {
-			objects: []string{mds, mgr, local}, found: "rook-ceph/local doesn't let pod mgr reach other clusters",
-		},
-		"a second policy allows the peer": {
-			objects: []string{
-				mgr, local, policy("peer", "policyTypes: [Egress], egress: [{to: [{ipBlock: {cidr: 242.1.0.0/16}}]}]"),
-			},
-		},
-		"a policy only limits the ingress": {objects: []string{mgr, policy("in", "policyTypes: [Ingress]")}},
-		"a policy selects other pods": {
-			objects: []string{mgr, policy("web", "policyTypes: [Egress], podSelector: {matchLabels: {app: web}}")},
-		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			stored := fake.NewClientBuilder()

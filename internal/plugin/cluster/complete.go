@@ -31,7 +31,6 @@ var (
 	StorageClassNames = Resource{name: storagev1.SchemeGroupVersion.WithResource("storageclasses")}
 	PVCNames          = Resource{corev1.SchemeGroupVersion.WithResource("persistentvolumeclaims"), true}
 	PoolNames         = Resource{rookAPI.WithResource("cephblockpools"), true}
-	FilesystemNames   = Resource{rookAPI.WithResource("cephfilesystems"), true}
 )
 
 // completionTimeout keeps the shell responsive while a cluster is down.

@@ -16,8 +16,7 @@ type Flags struct {
 	AllNamespaces bool
 }
 
-// AddFlags adds the flags with -n, and -A for a command that can read all namespaces. It also lets the shell
-// complete --pool and --filesystem, if the command has them.
+// AddFlags adds the flags with -n, and -A for a command that can read all namespaces.
 func AddFlags(cmd *cobra.Command, all bool) *Flags {
 	c := &Flags{Kubeconfig: cmdline.AddKubeconfigFlags(cmd.Flags())}
 	cmd.Flags().StringVarP(&c.Overrides.Context.Namespace, "namespace", "n", "",
@@ -30,11 +29,6 @@ func AddFlags(cmd *cobra.Command, all bool) *Flags {
 		return slices.Sorted(maps.Keys(config.Contexts))
 	})
 	output.CompleteFlag(cmd, "namespace", func() []string { return c.Names(cmd.Context(), NamespaceNames) })
-	for flag, resource := range map[string]Resource{"pool": PoolNames, "filesystem": FilesystemNames} {
-		if cmd.Flags().Lookup(flag) != nil {
-			output.CompleteFlag(cmd, flag, func() []string { return c.Names(cmd.Context(), resource) })
-		}
-	}
 	return c
 }
 

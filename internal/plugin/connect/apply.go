@@ -50,12 +50,10 @@ func Apply(ctx context.Context, links []*Link, wait Wait) error {
 		}
 	}
 	for i, l := range renewed {
-		// One daemon mirrors all pools of its cluster, and another all file systems.
-		hasSameDaemon := func(other *Link) bool {
-			return other.importer.Name == l.importer.Name && other.issued.Mirror.Kind == l.issued.Mirror.Kind
-		}
+		// One daemon mirrors all pools of its cluster.
+		hasSameDaemon := func(other *Link) bool { return other.importer.Name == l.importer.Name }
 		if !slices.ContainsFunc(renewed[:i], hasSameDaemon) {
-			if err := l.importer.restartDaemon(ctx, l.issued.Mirror.Kind, wait); err != nil {
+			if err := l.importer.restartDaemon(ctx, wait); err != nil {
 				return err
 			}
 		}
@@ -71,7 +69,7 @@ func Apply(ctx context.Context, links []*Link, wait Wait) error {
 func restartOldPods(ctx context.Context, links []*Link, wait Wait) error {
 	for _, l := range links {
 		for _, old := range l.plan.restartFirst {
-			if err := old.site.restartPods(ctx, Pool, old.pods, wait); err != nil {
+			if err := old.site.restartPods(ctx, old.pods, wait); err != nil {
 				return err
 			}
 		}
@@ -97,34 +95,34 @@ func recordTokens(ctx context.Context, links []*Link, wait Wait) error {
 	return nil
 }
 
-func (s Site) daemonPods(ctx context.Context, kind Kind) ([]corev1.Pod, error) {
+func (s Site) daemonPods(ctx context.Context) ([]corev1.Pod, error) {
 	pods := &corev1.PodList{}
 	err := s.Client.List(ctx, pods, client.InNamespace(s.Namespace),
-		client.MatchingLabels{rook.AppLabel: kinds[kind].app})
+		client.MatchingLabels{rook.AppLabel: daemonApp})
 	if err != nil {
-		return nil, fmt.Errorf("list the pods of %s in %s: %w", kinds[kind].daemon, s.Name, err)
+		return nil, fmt.Errorf("list the pods of rbd-mirror in %s: %w", s.Name, err)
 	}
 	return pods.Items, nil
 }
 
-func (s Site) restartDaemon(ctx context.Context, kind Kind, wait Wait) error {
-	old, err := s.daemonPods(ctx, kind)
+func (s Site) restartDaemon(ctx context.Context, wait Wait) error {
+	old, err := s.daemonPods(ctx)
 	if err != nil {
 		return err
 	}
-	return s.restartPods(ctx, kind, old, wait)
+	return s.restartPods(ctx, old, wait)
 }
 
 // HasRBDMirror returns whether the namespace has a pod of rbd-mirror.
 func (s Site) HasRBDMirror(ctx context.Context) (bool, error) {
-	pods, err := s.daemonPods(ctx, Pool)
+	pods, err := s.daemonPods(ctx)
 	return len(pods) > 0, err
 }
 
 // LastRBDMirrorRestart returns the latest time at which a container of rbd-mirror has started, or will be killed. It is
 // zero if there is none.
 func (s Site) LastRBDMirrorRestart(ctx context.Context) (time.Time, error) {
-	pods, err := s.daemonPods(ctx, Pool)
+	pods, err := s.daemonPods(ctx)
 	times := []time.Time{{}}
 	for _, pod := range pods {
 		if pod.DeletionTimestamp != nil {
@@ -142,7 +140,7 @@ func (s Site) LastRBDMirrorRestart(ctx context.Context) (time.Time, error) {
 // KillRBDMirror deletes the pods of rbd-mirror with the shortest grace period, because a daemon that waits for a dead
 // peer does not end by itself.
 func (s Site) KillRBDMirror(ctx context.Context) error {
-	pods, err := s.daemonPods(ctx, Pool)
+	pods, err := s.daemonPods(ctx)
 	for i := range pods {
 		if err := s.Client.Delete(ctx, &pods[i], client.GracePeriodSeconds(1)); client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("delete pod %s in %s: %w", pods[i].Name, s.Name, err)
@@ -158,10 +156,7 @@ const transferGracePeriod = 5 * time.Minute
 // rbd-mirror finishes its transfers before it exits. If it is killed instead, its successor skips an object in each of
 // those images (findings/rbd-mirror-skips-an-object-when-it-resumes.sh). An idle daemon doesn't get more time, because
 // one that can't reach its peer would use all of it.
-func (s Site) gracePeriod(ctx context.Context, kind Kind) *int64 {
-	if kind != Pool {
-		return nil
-	}
+func (s Site) gracePeriod(ctx context.Context) *int64 {
 	if transfers, err := rbd.Transfers(ctx, s.RBD); err == nil && transfers == 0 {
 		return nil
 	}
@@ -170,8 +165,8 @@ func (s Site) gracePeriod(ctx context.Context, kind Kind) *int64 {
 
 // restartPods evicts pods of a mirror daemon, and waits for new ones. A change of the Deployment would restart
 // them twice, because Rook reverts it.
-func (s Site) restartPods(ctx context.Context, kind Kind, old []corev1.Pod, wait Wait) error {
-	options := &metav1.DeleteOptions{GracePeriodSeconds: s.gracePeriod(ctx, kind)}
+func (s Site) restartPods(ctx context.Context, old []corev1.Pod, wait Wait) error {
+	options := &metav1.DeleteOptions{GracePeriodSeconds: s.gracePeriod(ctx)}
 	for i := range old {
 		err := s.Client.SubResource("eviction").Create(ctx, &old[i], &policyv1.Eviction{DeleteOptions: options})
 		if client.IgnoreNotFound(err) != nil {
@@ -179,7 +174,7 @@ func (s Site) restartPods(ctx context.Context, kind Kind, old []corev1.Pod, wait
 		}
 	}
 	return wait(func(ctx context.Context) error {
-		pods, err := s.daemonPods(ctx, kind)
+		pods, err := s.daemonPods(ctx)
 		if err != nil {
 			return err
 		}
@@ -187,7 +182,7 @@ func (s Site) restartPods(ctx context.Context, kind Kind, old []corev1.Pod, wait
 			return slices.ContainsFunc(old, func(o corev1.Pod) bool { return o.UID == pod.UID })
 		}
 		if slices.ContainsFunc(pods, isOld) || !slices.ContainsFunc(pods, toolbox.IsReady) {
-			return notReady("%s in %s has not restarted", kinds[kind].daemon, s.Name)
+			return notReady("rbd-mirror in %s has not restarted", s.Name)
 		}
 		return nil
 	})

@@ -18,15 +18,13 @@ import (
 
 func TestRestartLetsTransfersFinish(t *testing.T) {
 	for name, c := range map[string]struct {
-		kind      Kind
 		transfers string
 		err       error
 		want      *int64
 	}{
-		"rbd-mirror is idle":         {kind: Pool, transfers: "0"},
-		"two images are in transfer": {kind: Pool, transfers: "2", want: new(int64(300))},
-		"Ceph can't be asked":        {kind: Pool, err: toolbox.ErrMissing, want: new(int64(300))},
-		"cephfs-mirror":              {kind: Filesystem, transfers: "2"},
+		"rbd-mirror is idle":         {transfers: "0"},
+		"two images are in transfer": {transfers: "2", want: new(int64(300))},
+		"Ceph can't be asked":        {err: toolbox.ErrMissing, want: new(int64(300))},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var evictions []*policyv1.Eviction
@@ -42,7 +40,7 @@ func TestRestartLetsTransfersFinish(t *testing.T) {
 				}).Build(),
 			}
 			doNotWait := func(func(context.Context) error) error { return nil }
-			require.NoError(t, s.restartPods(t.Context(), c.kind, make([]corev1.Pod, 1), doNotWait))
+			require.NoError(t, s.restartPods(t.Context(), make([]corev1.Pod, 1), doNotWait))
 			require.Len(t, evictions, 1)
 			require.Equal(t, c.want, evictions[0].DeleteOptions.GracePeriodSeconds)
 		})

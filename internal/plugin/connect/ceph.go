@@ -4,10 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"maps"
-	"slices"
-
-	"github.com/rook-clusterset/rook-clusterset/api/advice"
 )
 
 // Toolbox runs a program of Ceph as the admin, and returns its standard output. The arguments go to the audit log of
@@ -26,57 +22,8 @@ func (run Toolbox) decode(ctx context.Context, into any, command ...string) erro
 	return nil
 }
 
-// Peer is what Ceph has stored about the peer of a pool or file system.
-type Peer struct {
-	// Token has the mons and the key.
-	Token Token
-	// configKey is where the mons store them for a file system.
-	configKey string
-}
-
-// FilesystemPeer returns the peer of the file system that a token leads to, or nil if Ceph has none.
-func (run Toolbox) FilesystemPeer(ctx context.Context, filesystem string, token Token) (*Peer, error) {
-	var peers map[string]struct {
-		User       string `json:"client_name"`
-		Site       string `json:"site_name"`
-		Filesystem string `json:"fs_name"`
-	}
-	if err := run.decode(ctx, &peers, "ceph", "fs", "snapshot", "mirror", "peer_list", filesystem); err != nil {
-		return nil, err
-	}
-	// Disabling the mirror leaves the entries of its peers, so only those of listed peers count.
-	prefix := "cephfs/mirror/peer/" + filesystem + "/"
-	var entries map[string]string
-	if err := run.decode(ctx, &entries, "ceph", "config-key", "dump", prefix); err != nil {
-		return nil, err
-	}
-	for _, uuid := range slices.Sorted(maps.Keys(peers)) {
-		peer := peers[uuid]
-		stored, err := parseFields([]byte(entries[prefix+uuid]))
-		isSameCluster := peer.Site == token.field(siteField) || stored.field(fsidField) == token.field(fsidField)
-		if !isSameCluster || peer.Filesystem != token.field(filesystemField) {
-			continue
-		}
-		if err != nil || peer.Site != token.field(siteField) || peer.User != token.field(userField) {
-			// Rook would add a second peer that writes into the same file system.
-			return nil, fmt.Errorf("peer %s of file system %s was not added with a token of Rook. Remove it in "+
-				"the toolbox: %s", uuid, filesystem, advice.RemoveMirrorPeer(filesystem, uuid))
-		}
-		return &Peer{Token: stored, configKey: prefix + uuid}, nil
-	}
-	return nil, nil
-}
-
-// RenewFilesystemPeer gives the peer the mons and the key of the token. cephfs-mirror uses them after a restart. Ceph
-// has no command for this: it ignores a second import, and peer_remove needs the old mons.
-func (run Toolbox) RenewFilesystemPeer(ctx context.Context, peer Peer, token Token) error {
-	renewed := peer.Token.WithMonHost(token.field(monHostField)).with(keyField, token.field(keyField))
-	_, err := run(ctx, renewed.json(), "ceph", "config-key", "set", peer.configKey, "-i", "-")
-	return err
-}
-
-// poolPeer returns the peer of the pool that a token leads to, or nil if Ceph has none.
-func (run Toolbox) poolPeer(ctx context.Context, pool string, token Token) (*Peer, error) {
+// poolPeer returns what Ceph has stored about the peer that a token leads to, or nil if the pool has no such peer.
+func (run Toolbox) poolPeer(ctx context.Context, pool string, token Token) (*Token, error) {
 	peers, err := run.poolPeers(ctx, pool)
 	if err != nil {
 		return nil, err
@@ -85,7 +32,7 @@ func (run Toolbox) poolPeer(ctx context.Context, pool string, token Token) (*Pee
 		// The name of a site is its fsid, unless an admin has set another one. A peer that only receives has no key.
 		isSameSite := stored.field(siteField) == token.field(fsidField) && stored.field(keyField) != ""
 		if isSameSite || stored.field(keyField) == token.field(keyField) {
-			return &Peer{Token: stored}, nil
+			return &stored, nil
 		}
 	}
 	return nil, nil

@@ -10,24 +10,17 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/toolbox"
 )
-
-// cephFSWarning is part of the help, and is printed before a file system is connected. The page that it links to lists
-// the faults that we measured.
-const cephFSWarning = "Don't rely on CephFS mirroring for disaster recovery. With Ceph 20.2.4, it reports success " +
-	"for copies that have missing files and wrong data, and Ceph 19 may have some of the same faults. Mounting the " +
-	"peer's file system isn't affected. To protect CephFS PVCs, use VolSync. See " + advice.Docs + "use/cephfs.md"
 
 type connectOptions struct {
 	cluster.TwoContexts
 
 	version                  string
 	namespace, peerNamespace string
-	pools, filesystems       []string
+	pools                    []string
 	givenUp                  []string
 	from, image              string
 	dryRun, skipChecks       bool
@@ -40,21 +33,20 @@ type connectOptions struct {
 func Command(version string) *cobra.Command {
 	o := connectOptions{version: version}
 	cmd := &cobra.Command{
-		Use:   "connect CONTEXT1 CONTEXT2 {--pool POOL | --filesystem NAME}",
-		Short: "Mirror pools or file systems between two clusters, or renew their peer tokens",
-		Long: "Set up mirroring for pools or file systems between two clusters. The command checks both clusters, " +
+		Use:   "connect CONTEXT1 CONTEXT2 --pool POOL",
+		Short: "Mirror RBD pools between two clusters, or renew their peer tokens",
+		Long: "Set up mirroring for RBD pools between two clusters. The command checks both clusters, " +
 			"tests the connection in both directions, exchanges the peer tokens, and waits until Rook reports that " +
 			"mirroring works. If mirroring isn't enabled yet or a mirror daemon is missing, it prints the commands " +
 			"that fix this. Rook's toolbox must be running in both clusters.\n" +
 			"A pool is mirrored in both directions unless you specify --from, and an existing mirror keeps its " +
-			"direction. A file system is always mirrored in one direction. You don't need to install rook-clusterset " +
+			"direction. You don't need to install rook-clusterset " +
 			"if the Ceph daemons can already reach each other, for example with host networking.\n" +
-			cephFSWarning + "\n" +
 			"Run the command again to renew a token whose mons or key are outdated. This restarts the mirror daemon " +
-			"that uses the token. When the token of a pool changes, an rbd-mirror daemon is also restarted if all " +
+			"that uses the token. When a token changes, an rbd-mirror daemon is also restarted if all " +
 			"the mons that it started with have since been replaced. Use --dry-run to see the restarts in advance. " +
 			"If it finds nothing to change, nothing is restarted.\n" +
-			"For a pool, the command sets rbd_mirroring_delete_delay to 7 days, and ms_connection_idle_timeout to 30 " +
+			"The command sets rbd_mirroring_delete_delay to 7 days, and ms_connection_idle_timeout to 30 " +
 			"seconds for the mirror daemon's user, unless you have already set these options. If " +
 			"connecting would make Ceph delete a copy whose original is missing from the other cluster, the command " +
 			"stops. To accept the loss of such a copy, name it with --give-up.\n" +
@@ -64,8 +56,6 @@ func Command(version string) *cobra.Command {
 			"The exit code is 0 if mirroring works, 1 if a cluster has a problem or --dry-run finds a token or key " +
 			"to renew, and 2 for any other error.",
 		Example: "  " + output.Program + " connect east west -n rook-ceph --pool replicapool\n" +
-			"  # Mirror a file system. This overwrites its files in west.\n" +
-			"  " + output.Program + " connect east west -n rook-ceph --filesystem myfs --from east\n" +
 			"  # Check whether the peer tokens are still current.\n" +
 			"  " + output.Program + " connect east west -n rook-ceph --pool replicapool --dry-run",
 		Args: func(_ *cobra.Command, contexts []string) error { return o.validate(contexts) },
@@ -75,9 +65,7 @@ func Command(version string) *cobra.Command {
 	f := cmd.Flags()
 	o.addNamespaces(cmd)
 	f.StringSliceVar(&o.pools, "pool", nil, "names of CephBlockPools that exist in both clusters")
-	f.StringSliceVar(&o.filesystems, "filesystem", nil, "names of CephFilesystems that exist in both clusters")
-	f.StringVar(&o.from, "from", "", "mirror only from this context; for a file system, this overwrites the files in "+
-		"the other cluster")
+	f.StringVar(&o.from, "from", "", "mirror only from this context to the other one")
 	o.addGiveUp(cmd)
 	f.BoolVar(&o.dryRun, "dry-run", false, "compare the tokens and print what would change, without changing anything")
 	f.BoolVar(&o.skipChecks, "skip-checks", false,
@@ -85,7 +73,6 @@ func Command(version string) *cobra.Command {
 	o.addImage(cmd)
 	f.DurationVar(&o.timeout, "timeout", 10*time.Minute, "how long to wait for each step")
 	o.addCompletions(cmd)
-	o.CompleteFlag(cmd, "filesystem", cluster.FilesystemNames)
 	cluster.CompleteWithContexts(cmd, "from")
 	return cmd
 }
@@ -126,12 +113,8 @@ func (o connectOptions) validate(contexts []string) error {
 	switch {
 	case !cluster.AreTwoContexts(contexts):
 		return cluster.ErrContexts
-	case len(o.pools)+len(o.filesystems) == 0:
-		return errors.New("specify what to mirror with --pool or --filesystem")
-	case len(o.filesystems) > 0 && !slices.Contains(contexts, o.from):
-		return fmt.Errorf("specify the source with --from %s or --from %s. The file system in the other cluster will "+
-			"be overwritten",
-			contexts[0], contexts[1])
+	case len(o.pools) == 0:
+		return errors.New("specify the pools to mirror with --pool")
 	case o.from != "" && !slices.Contains(contexts, o.from):
 		return fmt.Errorf("--from is %s, but it must be %s or %s", o.from, contexts[0], contexts[1])
 	}
@@ -164,10 +147,6 @@ func (s site) member() Member {
 }
 
 func (o connectOptions) run(cmd *cobra.Command, contexts []string) error {
-	// People run --dry-run from cron, which would mail them the warning every time.
-	if len(o.filesystems) > 0 && !o.dryRun {
-		output.PrintText(cmd.ErrOrStderr(), "WARNING: ", cephFSWarning)
-	}
 	first, err := o.open(cmd.Context(), contexts[0], contexts[1], o.namespace)
 	if err != nil {
 		return err
@@ -229,15 +208,9 @@ func verifyAndPrint(cmd *cobra.Command, links []*Link, wait Wait) error {
 	}
 	for _, l := range links {
 		result := "Rook reports that mirroring works"
-		switch {
-		case slices.Contains(unchecked, l):
+		if slices.Contains(unchecked, l) {
 			result = "Rook has the token, but mirroring couldn't be verified, because Rook doesn't check it with " +
 				"these settings"
-		case l.Kind() == Filesystem:
-			// cephfs-mirror lists a peer before it connects to it.
-			result = "Rook reports that cephfs-mirror has the peer and no failed directory. That doesn't show " +
-				"whether snapshots arrive or whether their contents are correct. See " + advice.Docs +
-				"use/cephfs.md#mirroring"
 		}
 		output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: %s", l, result))
 	}
@@ -254,13 +227,6 @@ func (o connectOptions) links(cmd *cobra.Command, first, second site) (links []*
 				return err
 			}
 			links = append(links, ofPool...)
-		}
-		for _, name := range slices.Compact(slices.Sorted(slices.Values(o.filesystems))) {
-			link, err := o.filesystemLink(ctx, name, first, second)
-			if err != nil {
-				return err
-			}
-			links = append(links, link)
 		}
 		PlanLocalRestarts(ctx, links)
 		return nil
@@ -287,24 +253,6 @@ func (o connectOptions) poolLinks(ctx context.Context, name string, first, secon
 		return nil, err
 	}
 	return links, unhealthyIfLastCopies(PlanCopies(ctx, links, o.givenUp))
-}
-
-func (o connectOptions) direction(first, second site) (source, target site) {
-	if o.from == second.Name {
-		return second, first
-	}
-	return first, second
-}
-
-// filesystemLink returns the link into the source, whose mirror daemon writes to the issuer.
-func (o connectOptions) filesystemLink(ctx context.Context, name string, first, second site) (*Link, error) {
-	source, target := o.direction(first, second)
-	issued, err := target.issue(ctx, Mirror{Kind: Filesystem, Name: name})
-	if err != nil {
-		return nil, output.ErrorAbout(err, target.flags)
-	}
-	link, err := NewLink(ctx, issued, source.Site)
-	return link, output.ErrorAbout(err, source.flags)
 }
 
 // printChanges prints the changes after a word such as "would", and returns the number of links whose token

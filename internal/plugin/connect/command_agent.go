@@ -10,11 +10,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
 )
 
-// planKeys plans the exchange of the volume agents' keys. It is empty if the command only connects file systems.
+// planKeys plans the exchange of the volume agents' keys.
 func (o connectOptions) planKeys(cmd *cobra.Command, first, second site) (exchange keyExchange, err error) {
-	if len(o.pools) == 0 {
-		return keyExchange{}, nil
-	}
 	err = waitUntilReady(cmd, o.timeout)(func(ctx context.Context) (err error) {
 		// All pools of a cluster have the same token.
 		var tokens [2]Issued

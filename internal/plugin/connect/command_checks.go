@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
@@ -116,13 +115,9 @@ func (o connectOptions) probe(cmd *cobra.Command, from, to site) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", to.Name, err)
 	}
-	var mirrors []corev1.Pod
-	for _, kind := range []Kind{Pool, Filesystem} {
-		pods, err := from.daemonPods(cmd.Context(), kind)
-		if err != nil {
-			return err
-		}
-		mirrors = append(mirrors, pods...)
+	mirrors, err := from.daemonPods(cmd.Context())
+	if err != nil {
+		return err
 	}
 	findings, err := probe.FromPods(cmd.Context(), from.connection, probe.OriginOf(mirrors), o.image, o.version,
 		addresses, output.About(cmd.ErrOrStderr(), from.flags))

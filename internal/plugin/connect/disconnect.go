@@ -27,8 +27,6 @@ type Removal struct {
 	peerNames []string
 	// unlisted are the names that leave secretNames, and records the keys that leave the ConfigMap.
 	unlisted, records []string
-	// unlistedFromDaemons are the tokens that leave the lists of CephRBDMirrors.
-	unlistedFromDaemons []daemonToken
 }
 
 func (r *Removal) String() string { return fmt.Sprintf("%s in %s", r.pool, r.setup.site.Name) }
@@ -63,11 +61,6 @@ func NewRemoval(ctx context.Context, site Site, peer *Site, pool string) (*Remov
 		}
 		if r.isPeer(token.field(fsidField)) || slices.Contains(setup.missing, name) {
 			r.unlisted = append(r.unlisted, name)
-		}
-	}
-	for _, t := range setup.ofDaemons {
-		if token, _ := ParseToken(t.secret.Data[tokenKey]); r.isPeer(token.field(fsidField)) {
-			r.unlistedFromDaemons = append(r.unlistedFromDaemons, t)
 		}
 	}
 	records := r.recordsObject()
@@ -117,9 +110,6 @@ func (r *Removal) Changes() (changes []string) {
 		}
 		changes = append(changes, "remove "+name+" from secretNames")
 	}
-	for _, t := range r.unlistedFromDaemons {
-		changes = append(changes, t.removal())
-	}
 	for _, peer := range r.setup.peers {
 		if name := peer.field(siteField); r.isPeer(name) {
 			changes = append(changes, "remove the peer "+name+" in Ceph")
@@ -167,8 +157,8 @@ func (r *Removal) remaining() []string {
 
 // unlist deletes the Secrets first, because the next run finds them only in the list.
 func (r *Removal) unlist(ctx context.Context) error {
-	if err := r.setup.site.unlistDaemonTokens(ctx, r.unlistedFromDaemons); err != nil || len(r.unlisted) == 0 {
-		return err
+	if len(r.unlisted) == 0 {
+		return nil
 	}
 	for _, name := range r.unlisted {
 		if secret := r.setup.secrets[name]; isOwn(secret) {
@@ -188,9 +178,6 @@ func (r *Removal) checkUnlisted(ctx context.Context) error {
 	}
 	if sets.New(secretNamesOf(object)...).HasAny(r.unlisted...) {
 		return fmt.Errorf("another client, such as a GitOps tool, has restored secretNames. %s", leaveSecretNames)
-	}
-	if err := r.setup.site.checkDaemonTokensUnlisted(ctx, r.pool.Name, r.unlistedFromDaemons); err != nil {
-		return err
 	}
 	_, err = r.setup.site.reconciled(ctx, r.pool)
 	return err
@@ -215,11 +202,11 @@ func (r *Removal) removePeers(ctx context.Context) error {
 
 // restart restarts rbd-mirror, which would otherwise wait for a dead peer, and copy nothing from the next one.
 func (r *Removal) restart(ctx context.Context, wait Wait) error {
-	pods, err := r.setup.site.daemonPods(ctx, Pool)
+	pods, err := r.setup.site.daemonPods(ctx)
 	if len(pods) == 0 {
 		return err
 	}
-	return r.setup.site.restartPods(ctx, Pool, pods, wait)
+	return r.setup.site.restartPods(ctx, pods, wait)
 }
 
 func (r *Removal) removeRecords(ctx context.Context) error {

@@ -3,7 +3,6 @@ package connect
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -15,8 +14,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 )
 
-// Link is the way of one token into the cluster whose mirror daemon uses it. A pool has one for each direction. The
-// token of a file system goes from the target of the snapshots to their source.
+// Link is the way of one token into the cluster whose mirror daemon uses it. A pool has one for each direction.
 type Link struct {
 	// Warnings say what could not be read, and which risks Apply leaves.
 	Warnings []string
@@ -28,9 +26,6 @@ type Link struct {
 }
 
 func (l *Link) String() string { return fmt.Sprintf("%s in %s", l.issued.Mirror, l.importer.Name) }
-
-// Kind returns whether the token is that of a pool or of a file system.
-func (l *Link) Kind() Kind { return l.issued.Mirror.Kind }
 
 // Source returns the name of the only cluster that sends the images of a pool, or "" if both do.
 func (l *Link) Source() string {
@@ -67,18 +62,13 @@ func NewLink(ctx context.Context, issued Issued, importer Site) (*Link, error) {
 	if err != nil {
 		return nil, err
 	}
-	ofIssuer, err := issued.Issuer.enabledMirror(ctx, m)
-	if err != nil {
+	if _, err := issued.Issuer.enabledMirror(ctx, m); err != nil {
 		return nil, err
-	}
-	if m.Kind == Filesystem && issued.Issuer.listsTokenOf(ctx, importer, m, secretNamesOf(ofIssuer)) {
-		return nil, fmt.Errorf("%s is mirrored from %s to %s, and Ceph cannot mirror it back: check --from",
-			m, issued.Issuer.Name, importer.Name)
 	}
 	if err := checkKeyType(issued, importer); err != nil {
 		return nil, err
 	}
-	if err := importer.checkDaemon(ctx, m.Kind); err != nil {
+	if err := importer.checkDaemon(ctx); err != nil {
 		return nil, err
 	}
 	if err := l.readStored(ctx, secretNamesOf(object)); err != nil {
@@ -91,36 +81,26 @@ func NewLink(ctx context.Context, issued Issued, importer Site) (*Link, error) {
 }
 
 // checkDaemon returns an error unless the mirror daemon has a pod. It is a NotReadyError if Rook may still start one.
-func (s Site) checkDaemon(ctx context.Context, kind Kind) error {
-	pods, err := s.daemonPods(ctx, kind)
+func (s Site) checkDaemon(ctx context.Context) error {
+	pods, err := s.daemonPods(ctx)
 	if err != nil {
 		return err
 	}
 	if len(pods) > 0 {
 		return nil
 	}
-	isMissing, err := s.lacksDaemon(ctx, kind)
+	isMissing, err := s.lacksDaemon(ctx)
 	if err != nil {
 		return err
 	}
 	if isMissing {
-		return noDaemonError{site: s, kind: kind}
+		return noDaemonError{site: s}
 	}
-	return notReady("Rook hasn't started %s in %s yet. Check that a %s exists there, and look at its status",
-		kinds[kind].daemon, s.Name, kinds[kind].daemonKind)
+	return notReady("Rook hasn't started rbd-mirror in %s yet. Check that a %s exists there, and look at its status",
+		s.Name, daemonKind)
 }
 
-// listsTokenOf returns whether one of the Secrets has a token of the peer, as far as the user may read them.
-func (s Site) listsTokenOf(ctx context.Context, peer Site, m Mirror, secretNames []string) bool {
-	return slices.ContainsFunc(secretNames, func(name string) bool {
-		secret := &corev1.Secret{}
-		_ = s.Client.Get(ctx, client.ObjectKey{Namespace: s.Namespace, Name: name}, secret)
-		token, err := ParseToken(secret.Data[tokenKey])
-		return name == m.secretName(peer.ID) || err == nil && token.field(fsidField) == peer.FSID
-	})
-}
-
-// enabledMirror returns the pool or file system, or an error if it does not enable mirroring.
+// enabledMirror returns the pool, or an error if it does not enable mirroring.
 func (s Site) enabledMirror(ctx context.Context, m Mirror) (*unstructured.Unstructured, error) {
 	object, err := s.mirrorable(ctx, m)
 	if err != nil {
@@ -138,7 +118,7 @@ func enablesMirroring(object *unstructured.Unstructured) bool {
 	return enabled
 }
 
-// mirrorable returns the pool or file system, or an error if Ceph can't mirror it.
+// mirrorable returns the pool, or an error if Ceph can't mirror it.
 func (s Site) mirrorable(ctx context.Context, m Mirror) (*unstructured.Unstructured, error) {
 	object, err := s.rookObject(ctx, string(m.Kind), m.Name)
 	if err != nil {
@@ -169,31 +149,21 @@ func (l *Link) readStored(ctx context.Context, secretNames []string) (err error)
 			return fmt.Errorf("read Secret %s: %w", name, err)
 		}
 	}
-	isPool := l.issued.Mirror.Kind == Pool
-	if isPool {
-		if l.stored.ofDaemons, err = l.importer.daemonTokens(ctx, l.issued.Mirror.Name); err != nil {
-			return err
-		}
-	}
 	l.stored.peer, err = l.peerInCeph(ctx)
 	l.stored.lacksPeer = err == nil && l.stored.peer == nil
-	if err != nil && isPool && len(l.stored.copies(l.issued.Token)) == 0 {
+	if err != nil && len(l.stored.copies(l.issued.Token)) == 0 {
 		// PlanCopies reports the missing toolbox.
 		return nil
 	}
-	if err != nil && isPool {
+	if err != nil {
 		// Rook imports the Secret of a pool in each reconcile, so Ceph rarely has another token.
 		l.warn("%s: only the Secret is compared, and not the peer in Ceph: %v", l, err)
-		return nil
 	}
-	return err
+	return nil
 }
 
-func (l *Link) peerInCeph(ctx context.Context) (*Peer, error) {
-	if l.issued.Mirror.Kind == Pool {
-		return l.importer.Toolbox.poolPeer(ctx, l.issued.Mirror.Name, l.issued.Token)
-	}
-	return l.importer.Toolbox.FilesystemPeer(ctx, l.issued.Mirror.Name, l.issued.Token)
+func (l *Link) peerInCeph(ctx context.Context) (*Token, error) {
+	return l.importer.Toolbox.poolPeer(ctx, l.issued.Mirror.Name, l.issued.Token)
 }
 
 // write makes the planned changes, except the restart. The Secret is first, because it remembers a restart that an
@@ -204,18 +174,11 @@ func (l *Link) write(ctx context.Context) error {
 			return fmt.Errorf("write Secret %s: %w", l.issued.Secret().Name, err)
 		}
 	}
-	// This comes before the import of the new token, which Rook could otherwise overwrite with the old one.
-	if err := l.importer.unlistDaemonTokens(ctx, l.plan.unlistFromDaemons); err != nil {
-		return err
-	}
 	if l.plan.secretNames != nil {
 		if err := l.importer.writeSecretNames(ctx, l.issued.Mirror, l.stored.secretNames,
 			l.plan.secretNames); err != nil {
 			return fmt.Errorf("write secretNames: %w", err)
 		}
-	}
-	if l.plan.renewPeer {
-		return l.importer.Toolbox.RenewFilesystemPeer(ctx, *l.stored.peer, l.issued.Token)
 	}
 	return nil
 }
@@ -258,7 +221,7 @@ func (l *Link) checkImported(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", l, err)
 	}
-	if peer == nil || peer.Token.Outdated(l.issued.Token) != "" {
+	if peer == nil || peer.Outdated(l.issued.Token) != "" {
 		return notReady("%s: Rook has not imported the token%s", l, l.importer.lastWarning(ctx, l.issued.Mirror))
 	}
 	return nil

@@ -28,7 +28,7 @@ type oldPods struct {
 // An import rewrites the stored token in both clusters. Each rbd-mirror can then connect again, also to its own
 // cluster, with the mons of its start. If all of them are gone, it fails until it restarts (seen with Ceph 18.2.7).
 func PlanLocalRestarts(ctx context.Context, links []*Link) {
-	pools := slices.DeleteFunc(slices.Clone(links), func(l *Link) bool { return l.Kind() != Pool || l.issued.IsOneWay })
+	pools := slices.DeleteFunc(slices.Clone(links), func(l *Link) bool { return l.issued.IsOneWay })
 	changed := slices.IndexFunc(pools, func(l *Link) bool { return len(l.plan.changes) > 0 })
 	for _, l := range issuersWithoutRestart(pools) {
 		site := l.issued.Issuer
@@ -70,7 +70,7 @@ func issuersWithoutRestart(links []*Link) (found []*Link) {
 // because their spec only refers to a Secret that has changed since. If it cannot read some pods, it returns an error
 // together with the result for the others.
 func (s Site) podsWithoutMons(ctx context.Context, mons []netip.AddrPort) (found []corev1.Pod, err error) {
-	pods, err := s.daemonPods(ctx, Pool)
+	pods, err := s.daemonPods(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -1,6 +1,6 @@
-// Package connect gives a Ceph cluster the peer token of another one, and renews it. It has the commands connect,
-// disconnect and peer-secret. They use the rights of the user, because a token contains a key. No error and no message
-// contains that key.
+// Package connect gives a Ceph cluster the peer token of another one, and renews it. It has the commands connect and
+// disconnect. They use the rights of the user, because a token contains a key. No error and no message contains that
+// key.
 package connect
 
 import (
@@ -25,29 +25,26 @@ import (
 // Kind is the kind of Rook's object that is mirrored.
 type Kind string
 
-// The kinds that Ceph can mirror.
+// The kinds whose images Ceph mirrors.
 const (
-	Pool       Kind = "CephBlockPool"
-	Filesystem Kind = "CephFilesystem"
+	Pool Kind = "CephBlockPool"
 	// radosNamespace is mirrored with the token of its pool.
 	radosNamespace Kind = "CephBlockPoolRadosNamespace"
 )
 
-// kinds has Rook's names for each kind (rook v1.20 pkg/operator/ceph).
-var kinds = map[Kind]struct {
-	// secretPrefix begins the name of a Secret with a token. Rook only notices changes of the Secret of a pool if its
-	// name contains that prefix.
-	secretPrefix string
-	// secretKey has the name of the pool or file system in that Secret.
-	secretKey string
-	// daemon is the program that mirrors, daemonKind the kind that creates it, and app the label of its pods.
-	daemon, daemonKind, app string
-}{
-	Pool:       {"cluster-peer-token-", "pool", "rbd-mirror", "CephRBDMirror", "rook-ceph-rbd-mirror"},
-	Filesystem: {"fs-peer-token-", "fs", "cephfs-mirror", "CephFilesystemMirror", "rook-ceph-fs-mirror"},
-}
+// Rook's names for mirroring (rook v1.20 pkg/operator/ceph).
+const (
+	// secretPrefix begins the name of a Secret with a token. Rook only notices changes of the Secret if its name
+	// contains that prefix.
+	secretPrefix = "cluster-peer-token-"
+	// poolKey has the name of the pool in that Secret.
+	poolKey = "pool"
+	// daemonKind is the kind that creates rbd-mirror, and daemonApp is the label of its pods.
+	daemonKind = "CephRBDMirror"
+	daemonApp  = "rook-ceph-rbd-mirror"
+)
 
-// Mirror is a pool or a file system, which has the same name in both clusters.
+// Mirror is a pool or a RADOS namespace, which has the same name in both clusters.
 type Mirror struct {
 	Kind Kind
 	Name string
@@ -58,7 +55,7 @@ func (m Mirror) String() string { return string(m.Kind) + " " + m.Name }
 // secretName returns the name that the token of a cluster has in its peer. It differs from the name of Rook's Secret,
 // because the peer can have its own token under that name.
 func (m Mirror) secretName(clusterID string) string {
-	return strings.ReplaceAll(strings.ToLower(kinds[m.Kind].secretPrefix+clusterID+"-"+m.Name), "_", "-")
+	return strings.ReplaceAll(strings.ToLower(secretPrefix+clusterID+"-"+m.Name), "_", "-")
 }
 
 // Site is the namespace of a CephCluster in one of the two clusters.
@@ -118,7 +115,7 @@ func (s Site) rookObject(ctx context.Context, kind, name string) (*unstructured.
 	return object, nil
 }
 
-// secretNamesPath is the field of a pool or file system that lists the Secrets of its peers.
+// secretNamesPath is the field of a pool that lists the Secrets of its peers.
 var secretNamesPath = []string{"spec", "mirroring", "peers", "secretNames"}
 
 // leaveSecretNames is the remedy if a tool reverts our write. Helm, Flux and Argo CD keep a list that their manifest

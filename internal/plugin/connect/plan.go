@@ -11,14 +11,12 @@ import (
 
 // stored is what the cluster that imports a token has.
 type stored struct {
-	// secretNames is the list in the pool or file system.
+	// secretNames is the list in the pool.
 	secretNames []string
 	// secrets has the listed Secrets and the one of the token by name, as far as they exist and the user may read them.
 	secrets map[string]*corev1.Secret
-	// ofDaemons has the tokens for the pool that a CephRBDMirror lists.
-	ofDaemons []daemonToken
 	// peer is the peer in Ceph, or nil.
-	peer *Peer
+	peer *Token
 	// lacksPeer is true if Ceph has answered that it has no such peer.
 	lacksPeer bool
 }
@@ -28,9 +26,6 @@ type plan struct {
 	writeSecret bool
 	// secretNames is the new list, or nil if the list stays.
 	secretNames []string
-	// unlistFromDaemons has the tokens that leave the lists of CephRBDMirrors.
-	unlistFromDaemons []daemonToken
-	renewPeer         bool
 	// setDeleteDelay is true if nobody has set the delete delay of the pool.
 	setDeleteDelay bool
 	// setIdleTimeout is true if nobody has set the idle timeout for the user of the token.
@@ -48,37 +43,23 @@ type plan struct {
 func makePlan(issued Issued, s stored) (plan, error) {
 	var p plan
 	secret := s.secrets[issued.Secret().Name]
-	current, outdated := s.withoutOutdatedDaemonTokens(issued.Token)
-	switch {
-	case s.worksAsItIs(issued):
-	case s.peer != nil && len(current.copies(issued.Token)) > 0 && current.worksAsItIs(issued):
-		// Rook's last import was that of the current token, so the daemon has it too.
-		for _, t := range outdated {
-			p.unlist(t, issued)
-		}
-	default:
+	if !s.worksAsItIs(issued) {
 		if err := p.planOwnSecret(issued, s); err != nil {
 			return plan{}, err
 		}
 	}
-	if issued.Mirror.Kind == Filesystem {
-		// Ceph ignores every import after the first, so a Secret says nothing about the token that the daemon uses.
-		p.restart = false
-	}
 	if s.peer != nil {
-		if outdated := s.peer.Token.Outdated(issued.Token); outdated != "" {
+		if outdated := s.peer.Outdated(issued.Token); outdated != "" {
 			// Rook renews the peer of a pool with its next import.
-			p.renewPeer = issued.Mirror.Kind == Filesystem
 			p.restart = true
 			p.note("renew the peer in Ceph, which has %s", outdated)
 		}
 	}
-	daemon := kinds[issued.Mirror.Kind].daemon
 	if p.restart {
-		p.note("restart %s", daemon)
+		p.note("restart rbd-mirror")
 	} else if secret != nil && secret.Annotations[v1alpha1.RestartPendingAnnotation] != "" {
 		p.restart = true
-		p.note("restart %s, which an earlier run did not finish", daemon)
+		p.note("restart rbd-mirror, which an earlier run did not finish")
 	}
 	if s.lacksPeer && len(p.changes) == 0 {
 		p.awaitImport = true
@@ -92,26 +73,10 @@ func (s stored) copies(current Token) (found []*corev1.Secret) {
 	for _, name := range s.secretNames {
 		found = append(found, s.secrets[name])
 	}
-	for _, t := range s.ofDaemons {
-		found = append(found, t.secret)
-	}
 	return slices.DeleteFunc(found, func(secret *corev1.Secret) bool {
 		_, isCopy := copyOf(current, secret)
 		return !isCopy
 	})
-}
-
-func (s stored) withoutOutdatedDaemonTokens(current Token) (rest stored, outdated []daemonToken) {
-	rest = s
-	rest.ofDaemons = nil
-	for _, t := range s.ofDaemons {
-		if token, isCopy := copyOf(current, t.secret); isCopy && token.Outdated(current) != "" {
-			outdated = append(outdated, t)
-		} else {
-			rest.ofDaemons = append(rest.ofDaemons, t)
-		}
-	}
-	return rest, outdated
 }
 
 // worksAsItIs returns whether the cluster has the current token and no outdated one, whoever has put it there. The
@@ -120,7 +85,7 @@ func (s stored) worksAsItIs(issued Issued) bool {
 	name, copies := issued.Secret().Name, s.copies(issued.Token)
 	isOwn := func(secret *corev1.Secret) bool { return secret.Name == name }
 	switch {
-	case s.peer != nil && s.peer.Token.Outdated(issued.Token) != "":
+	case s.peer != nil && s.peer.Outdated(issued.Token) != "":
 		return false
 	case slices.Contains(s.secretNames, name) && !slices.ContainsFunc(copies, isOwn):
 		return false
@@ -130,10 +95,8 @@ func (s stored) worksAsItIs(issued Issued) bool {
 	}
 	return !slices.ContainsFunc(copies, func(secret *corev1.Secret) bool {
 		token, _ := copyOf(issued.Token, secret)
-		// Ceph ignores every import for a file system after the first.
-		isIgnored := issued.Mirror.Kind == Filesystem && s.peer != nil && !isOwn(secret)
 		sendsKeyBack := issued.IsOneWay && string(secret.Data[directionKey]) != receiveOnly
-		return token.Outdated(issued.Token) != "" && !isIgnored || sendsKeyBack
+		return token.Outdated(issued.Token) != "" || sendsKeyBack
 	})
 }
 
@@ -153,18 +116,7 @@ func (p *plan) planOwnSecret(issued Issued, s stored) error {
 		p.note("set the direction of Secret %s to %s", name, receiveOnly)
 	}
 	p.compareList(issued, s)
-	for _, t := range s.ofDaemons {
-		if token, isCopy := copyOf(issued.Token, t.secret); isCopy {
-			p.unlist(t, issued)
-			p.restart = p.restart || token.Outdated(issued.Token) != ""
-		}
-	}
 	return nil
-}
-
-func (p *plan) unlist(t daemonToken, issued Issued) {
-	p.unlistFromDaemons = append(p.unlistFromDaemons, t)
-	p.note("%s, because it is another token of %s", t.removal(), issued.Issuer.Name)
 }
 
 func (p *plan) note(format string, args ...any) {
@@ -221,6 +173,5 @@ func copyOf(current Token, secret *corev1.Secret) (Token, bool) {
 		return Token{}, false
 	}
 	token, err := ParseToken(secret.Data[tokenKey])
-	isSameCluster := err == nil && token.field(fsidField) == current.field(fsidField)
-	return token, isSameCluster && token.field(filesystemField) == current.field(filesystemField)
+	return token, err == nil && token.field(fsidField) == current.field(fsidField)
 }

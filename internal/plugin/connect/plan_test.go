@@ -22,10 +22,8 @@ const (
 
 var (
 	poolToken = Token{map[string]any{"fsid": "f-west", "key": testKey, "mon_host": currentMons}}
-	fsToken   = poolToken.with("filesystem", "files").with("user", "client.mirror").with("site_name", "f-west")
 
 	ofPool = Issued{Mirror: Mirror{Pool, "data"}, Issuer: Site{Name: "west", ID: "west"}, Token: poolToken}
-	ofFS   = Issued{Mirror: Mirror{Filesystem, "files"}, Issuer: Site{Name: "west", ID: "west"}, Token: fsToken}
 )
 
 func secretWith(name string, token Token) *corev1.Secret {
@@ -34,105 +32,83 @@ func secretWith(name string, token Token) *corev1.Secret {
 
 // listed returns the state of a cluster whose secretNames has these Secrets, and whose Ceph has the token, if any.
 func listed(inCeph *Token, secrets ...*corev1.Secret) stored {
-	s := stored{secrets: map[string]*corev1.Secret{}}
+	s := stored{secrets: map[string]*corev1.Secret{}, peer: inCeph}
 	for _, secret := range secrets {
 		s.secretNames = append(s.secretNames, secret.Name)
 		s.secrets[secret.Name] = secret
-	}
-	if inCeph != nil {
-		s.peer = &Peer{Token: *inCeph}
 	}
 	return s
 }
 
 func TestPlan(t *testing.T) {
-	const pool, fs = "cluster-peer-token-west-data", "fs-peer-token-west-files"
-	oldPool, oldFS := poolToken.WithMonHost(oldMons), fsToken.WithMonHost(oldMons)
+	const pool = "cluster-peer-token-west-data"
+	oldPool := poolToken.WithMonHost(oldMons)
 	north := secretWith("north", poolToken.with("fsid", "f-north"))
 	interrupted := secretWith(pool, poolToken)
 	interrupted.Annotations = map[string]string{v1alpha1.RestartPendingAnnotation: "true"}
 	notImported := listed(nil, secretWith(pool, poolToken))
 	notImported.lacksPeer = true
 	for name, c := range map[string]struct {
-		issued Issued
 		stored stored
 		want   plan
 		says   string
 	}{
 		"a new peer restarts no daemon": {
-			ofPool, listed(nil), plan{writeSecret: true, secretNames: []string{pool}}, "create Secret " + pool,
+			listed(nil), plan{writeSecret: true, secretNames: []string{pool}}, "create Secret " + pool,
 		},
 		"other peers stay": {
-			ofPool, listed(nil, north), plan{writeSecret: true, secretNames: []string{"north", pool}}, "add " + pool,
+			listed(nil, north), plan{writeSecret: true, secretNames: []string{"north", pool}}, "add " + pool,
 		},
 		"a listed Secret that cannot be read stays": {
-			ofPool,
 			stored{secretNames: []string{"hidden"}},
 			plan{writeSecret: true, secretNames: []string{"hidden", pool}},
 			"add " + pool,
 		},
-		"a current token needs nothing": {ofPool, listed(&poolToken, secretWith(pool, poolToken), north), plan{}, ""},
+		"a current token needs nothing": {listed(&poolToken, secretWith(pool, poolToken), north), plan{}, ""},
 		"a current token that Ceph lacks is reported": {
-			ofPool, notImported, plan{awaitImport: true}, "Ceph has no such peer",
+			notImported, plan{awaitImport: true}, "Ceph has no such peer",
 		},
 		"old mons are renewed": {
-			ofPool, listed(&oldPool, secretWith(pool, oldPool)),
+			listed(&oldPool, secretWith(pool, oldPool)),
 			plan{writeSecret: true, restart: true},
 			"which has old mons (242.1.0.9)",
 		},
 		"an old key is renewed, also if Ceph cannot be asked": {
-			ofPool, listed(nil, secretWith(pool, poolToken.with("key", "old"))),
+			listed(nil, secretWith(pool, poolToken.with("key", "old"))),
 			plan{writeSecret: true, restart: true},
 			"which has an old key",
 		},
 		"a deleted Secret hides no old peer": {
-			ofPool,
-			stored{secretNames: []string{pool}, peer: &Peer{Token: oldPool}},
+			stored{secretNames: []string{pool}, peer: &oldPool},
 			plan{writeSecret: true, restart: true},
 			"renew the peer in Ceph",
 		},
 		"a Secret without a token is overwritten": {
-			ofPool, listed(nil, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: pool}}),
+			listed(nil, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: pool}}),
 			plan{writeSecret: true},
 			"not a JSON object",
 		},
 		"an old copy under another name leaves the list": {
-			ofPool, listed(nil, secretWith("by-hand", oldPool), north),
+			listed(nil, secretWith("by-hand", oldPool), north),
 			plan{writeSecret: true, secretNames: []string{"north", pool}, restart: true},
 			"remove by-hand",
 		},
 		"a current token under another name stays": {
-			ofPool, listed(&poolToken, secretWith("in-git", poolToken)), plan{}, "",
+			listed(&poolToken, secretWith("in-git", poolToken)), plan{}, "",
 		},
-		"a current peer without any Secret stays": {ofPool, listed(&poolToken), plan{}, ""},
+		"a current peer without any Secret stays": {listed(&poolToken), plan{}, ""},
 		"an old peer without any Secret is renewed": {
-			ofPool, listed(&oldPool), plan{writeSecret: true, secretNames: []string{pool}, restart: true}, "old mons",
+			listed(&oldPool), plan{writeSecret: true, secretNames: []string{pool}, restart: true}, "old mons",
 		},
 		"a current token doesn't hide an old one": {
-			ofPool, listed(&poolToken, secretWith("in-git", poolToken), secretWith("by-hand", oldPool)),
+			listed(&poolToken, secretWith("in-git", poolToken), secretWith("by-hand", oldPool)),
 			plan{writeSecret: true, secretNames: []string{pool}, restart: true},
 			"remove by-hand",
 		},
-		"a file system that works keeps its Secret, which Ceph ignores": {
-			ofFS, listed(&fsToken, secretWith("in-git", oldFS)), plan{}, "",
-		},
-		"an interrupted run is finished": {ofPool, listed(&poolToken, interrupted), plan{restart: true}, "earlier run"},
-		"the peer of a file system counts, although its Secret is current": {
-			ofFS, listed(&oldFS, secretWith(fs, fsToken)),
-			plan{renewPeer: true, restart: true},
-			"restart cephfs-mirror",
-		},
-		"an old Secret of a file system with a current peer restarts no daemon": {
-			ofFS, listed(&fsToken, secretWith(fs, oldFS)), plan{writeSecret: true}, "renew Secret " + fs,
-		},
-		"another file system of the same cluster is another peer": {
-			ofFS, listed(&fsToken, secretWith("other", fsToken.with("filesystem", "other")), secretWith(fs, fsToken)),
-			plan{},
-			"",
-		},
+		"an interrupted run is finished": {listed(&poolToken, interrupted), plan{restart: true}, "earlier run"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			got, err := makePlan(c.issued, c.stored)
+			got, err := makePlan(ofPool, c.stored)
 			require.NoError(t, err)
 			require.Equal(t, c.says == "", len(got.changes) == 0, "%q", got.changes)
 			require.Contains(t, fmt.Sprint(got.changes), c.says)
@@ -163,19 +139,14 @@ func TestCurrentTokenHasTheMonsOfTheEndpoints(t *testing.T) {
 	mons := monlist.StoredMons{
 		"a": netip.MustParseAddrPort("242.1.0.1:6789"), "b": netip.MustParseAddrPort("242.1.0.2:6789"),
 	}
-	token, err := currentToken(Pool, secretWith("", poolToken), mons)
+	token, err := currentToken(secretWith("", poolToken), mons)
 	require.NoError(t, err)
 	require.Equal(t, poolToken, token)
 
-	_, err = currentToken(Pool, secretWith("", poolToken.WithMonHost(oldMons)), mons)
+	_, err = currentToken(secretWith("", poolToken.WithMonHost(oldMons)), mons)
 	require.True(t, IsNotReady(err), "Rook corrects the token of a pool")
 
-	token, err = currentToken(Filesystem, secretWith("", fsToken.WithMonHost(oldMons)), mons)
-	require.NoError(t, err)
-	require.Equal(t,
-		fsToken.WithMonHost("[v2:242.1.0.1:3300,v1:242.1.0.1:6789],[v2:242.1.0.2:3300,v1:242.1.0.2:6789]"), token)
-
-	_, err = currentToken(Filesystem, secretWith("", fsToken), nil)
+	_, err = currentToken(secretWith("", poolToken), nil)
 	require.True(t, IsNotReady(err), "a token without mons is never issued")
 }
 

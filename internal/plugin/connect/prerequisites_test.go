@@ -97,10 +97,10 @@ func TestConnectExplainsAnEmptyPoolName(t *testing.T) {
 func TestConnectOnlyWaitsForADaemonThatRookWillStart(t *testing.T) {
 	west := newTestSite(t, "west")
 	west.removeDaemon()
-	err := west.Issuer.checkDaemon(t.Context(), Pool)
+	err := west.Issuer.checkDaemon(t.Context())
 	require.ErrorContains(t, err, "There is no CephRBDMirror in west")
 	require.False(t, IsNotReady(err))
 
 	west.create(`{apiVersion: ceph.rook.io/v1, kind: CephRBDMirror, metadata: {name: mine}}`)
-	require.True(t, IsNotReady(west.Issuer.checkDaemon(t.Context(), Pool)))
+	require.True(t, IsNotReady(west.Issuer.checkDaemon(t.Context())))
 }

@@ -53,18 +53,8 @@ func (i Issued) daemonAddresses(ctx context.Context) (map[string]string, error) 
 			Up        int         `json:"up"`
 			Addresses addressList `json:"public_addrs"`
 		} `json:"osds"`
-		Map struct {
-			Daemons map[string]struct {
-				Name      string      `json:"name"`
-				Addresses addressList `json:"addrs"`
-			} `json:"info"`
-		} `json:"mdsmap"`
 	}
-	err := i.Issuer.Toolbox.decode(ctx, &found, "ceph", "osd", "dump", "--format=json")
-	if err == nil && i.Mirror.Kind == Filesystem {
-		err = i.Issuer.Toolbox.decode(ctx, &found, "ceph", "fs", "get", i.Mirror.Name, "--format=json")
-	}
-	if err != nil {
+	if err := i.Issuer.Toolbox.decode(ctx, &found, "ceph", "osd", "dump", "--format=json"); err != nil {
 		return nil, fmt.Errorf("read the addresses of the daemons in %s: %w", i.Issuer.Name, err)
 	}
 	names := map[string]string{}
@@ -74,11 +64,6 @@ func (i Issued) daemonAddresses(ctx context.Context) (map[string]string, error) 
 	for _, osd := range found.OSDs {
 		if osd.Up != 0 && len(osd.Addresses.Entries) > 0 {
 			names[osd.Addresses.Entries[0].Address] = fmt.Sprint("osd.", osd.ID)
-		}
-	}
-	for _, mds := range found.Map.Daemons {
-		if len(mds.Addresses.Entries) > 0 {
-			names[mds.Addresses.Entries[0].Address] = "mds." + mds.Name
 		}
 	}
 	return names, nil
@@ -97,19 +82,16 @@ func (l *Link) CheckReach(ctx context.Context) error {
 		FSID: token.field(fsidField), MonHost: token.field(monHostField), Key: token.field(keyField),
 		User: l.peerUser(), Addresses: slices.Sorted(maps.Keys(names)),
 	}
-	if l.Kind() == Filesystem {
-		request.User = token.field(userField)
-	}
 	input, err := json.Marshal(request)
 	if err != nil {
 		return fmt.Errorf("encode the addresses of %s: %w", l.issued.Issuer.Name, err)
 	}
-	pods, err := l.importer.daemonPods(ctx, l.Kind())
+	pods, err := l.importer.daemonPods(ctx)
 	if err != nil {
 		return err
 	}
 	if !slices.ContainsFunc(pods, toolbox.IsReady) {
-		return notReady("no pod of %s in %s is ready", kinds[l.Kind()].daemon, l.importer.Name)
+		return notReady("no pod of rbd-mirror in %s is ready", l.importer.Name)
 	}
 	for _, pod := range pods {
 		if !toolbox.IsReady(pod) {

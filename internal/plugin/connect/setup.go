@@ -38,8 +38,6 @@ type poolSetup struct {
 	secrets map[string]*corev1.Secret
 	// missing has the listed Secrets that do not exist.
 	missing []string
-	// ofDaemons has the tokens that a CephRBDMirror lists for the pool.
-	ofDaemons []daemonToken
 	// peers are those in Ceph, or with cephErr those that Rook has reported.
 	peers   []Token
 	cephErr error
@@ -62,7 +60,7 @@ func (s Site) readPoolSetup(ctx context.Context, pool string) (poolSetup, error)
 			return poolSetup{}, fmt.Errorf("read Secret %s in %s: %w", name, s.Name, err)
 		}
 	}
-	if setup.ofDaemons, err = s.daemonTokens(ctx, pool); err != nil {
+	if err := s.checkNoDaemonPeers(ctx); err != nil {
 		return poolSetup{}, err
 	}
 	if setup.peers, setup.cephErr = s.Toolbox.poolPeers(ctx, pool); setup.cephErr != nil {
@@ -93,7 +91,7 @@ func isPeer(stored, token Token) bool {
 // directions returns how the cluster has imported the token, in its Secrets and in Ceph.
 func (s poolSetup) directions(token Token) sets.Set[string] {
 	found := sets.New[string]()
-	for _, secret := range (stored{secretNames: s.listed, secrets: s.secrets, ofDaemons: s.ofDaemons}).copies(token) {
+	for _, secret := range (stored{secretNames: s.listed, secrets: s.secrets}).copies(token) {
 		found.Insert(string(secret.Data[directionKey]))
 	}
 	if len(found) > 0 {
@@ -125,13 +123,6 @@ func (s poolSetup) checkImport(issued Issued) error {
 			return fmt.Errorf("%s in %s lists Secret %s, which is not known to be a token of %s. %s",
 				issued.Mirror, s.site.Name, name, issued.Issuer.Name, onePeer)
 		}
-	}
-	for _, t := range s.ofDaemons {
-		if _, isCopy := copyOf(issued.Token, t.secret); !isCopy {
-			return fmt.Errorf("CephRBDMirror %s in %s lists Secret %s for %s, which is not a token of %s. %s",
-				t.daemon, s.site.Name, t.secret.Name, issued.Mirror, issued.Issuer.Name, onePeer)
-		}
-		hasToken = true
 	}
 	isIssuer := func(peer Token) bool { return isPeer(peer, issued.Token) }
 	if len(s.peers) > 0 && !hasToken && !slices.ContainsFunc(s.peers, isIssuer) {
@@ -168,11 +159,11 @@ func PoolLinks(ctx context.Context, tokens [2]Issued, from string) ([]*Link, err
 	var links []*Link
 	for i, importer := range setups {
 		// A sender gets one more peer too. That only matters if it imports a token itself.
-		isSender, listsTokens := importer.site.Name == from, len(importer.listed)+len(importer.ofDaemons) > 0
+		isSender, listsTokens := importer.site.Name == from, len(importer.listed) > 0
 		if isSender && !listsTokens {
 			continue
 		}
-		if from == "" && !listsTokens && len(setups[1-i].listed)+len(setups[1-i].ofDaemons) > 0 {
+		if from == "" && !listsTokens && len(setups[1-i].listed) > 0 {
 			// A mirror that was set up by hand can be one-way only because this cluster has no daemon.
 			if hasDaemon, err := importer.site.HasRBDMirror(ctx); err == nil && !hasDaemon {
 				continue
@@ -200,13 +191,10 @@ func checkKeyType(issued Issued, importer Site) error {
 	if !isAES256K(issued.Token.field(keyField)) || readsAES256K(importer.CephVersion) {
 		return nil
 	}
-	remedy := "Upgrade it to 19.2.6, 20.2.4 or later"
-	if issued.Mirror.Kind == Pool {
-		remedy += fmt.Sprintf(". Or set spec.security.cephx.rbdMirrorPeer.keyType to aes in the CephCluster of %s, "+
-			"and rotate that key ("+advice.Docs+"set-up/connect.md#what-connect-refuses)", issued.Issuer.Name)
-	}
-	return fmt.Errorf("the token of %s has a key of the type aes256k, which Ceph %s in %s cannot read. %s",
-		issued.Issuer.Name, importer.CephVersion, importer.Name, remedy)
+	return fmt.Errorf("the token of %[1]s has a key of the type aes256k, which Ceph %[2]s in %[3]s cannot read. "+
+		"Upgrade it to 19.2.6, 20.2.4 or later. Or set spec.security.cephx.rbdMirrorPeer.keyType to aes in the "+
+		"CephCluster of %[1]s, and rotate that key ("+advice.Docs+"set-up/connect.md#what-connect-refuses)",
+		issued.Issuer.Name, importer.CephVersion, importer.Name)
 }
 
 // isAES256K returns whether a CephX key has the type aes256k. A key begins with its type, and that one is 2.

@@ -179,6 +179,16 @@ func TestRefusalsBeforeTheFirstWrite(t *testing.T) {
 	}
 }
 
+func TestTokenIsRenewedIfOnlyTheReceiverHasADaemon(t *testing.T) {
+	east, west := newTestSite(t, "east"), newTestSite(t, "west")
+	west.importByHand(east.Token.WithMonHost(oldMons), "")
+	east.removeDaemon()
+	links, err := PoolLinks(t.Context(), [2]Issued{east.Issued, west.Issued}, "")
+	require.NoError(t, err)
+	require.Len(t, links, 1)
+	require.Contains(t, links[0].Changes(), "restart rbd-mirror")
+}
+
 func TestSourceOfAOneWayMirrorGetsNoKey(t *testing.T) {
 	for name, from := range map[string]string{"set up by hand": "", "with --from": "east"} {
 		t.Run(name, func(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// mirroredObject has the fields of a CephBlockPool or CephFilesystem that concern its mirror.
+// mirroredObject has the fields of a CephBlockPool that concern its mirror.
 type mirroredObject struct {
 	metav1.ObjectMeta `json:"metadata"`
 
@@ -32,7 +32,7 @@ type mirroredObject struct {
 	} `json:"status"`
 }
 
-// mirroringStatus is the result of Rook's last check. A pool has Summary, and a file system Daemons.
+// mirroringStatus is the result of Rook's last check.
 type mirroringStatus struct {
 	LastChecked string `json:"lastChecked"`
 	Details     string `json:"details"`
@@ -41,22 +41,6 @@ type mirroringStatus struct {
 		DaemonHealth string `json:"daemon_health"`
 		ImageHealth  string `json:"image_health"`
 	} `json:"summary"`
-	Daemons []struct {
-		Filesystems []struct {
-			Name  string       `json:"name"`
-			Peers []peerStatus `json:"peers"`
-		} `json:"filesystems"`
-	} `json:"daemonsStatus"`
-}
-
-type peerStatus struct {
-	Remote struct {
-		Site string `json:"cluster_name"`
-	} `json:"remote"`
-	Stats struct {
-		Failures   int64 `json:"failure_count"`
-		Recoveries int64 `json:"recovery_count"`
-	} `json:"stats"`
 }
 
 func readMirrored(u *unstructured.Unstructured) (mirroredObject, error) {
@@ -74,7 +58,7 @@ func (o mirroredObject) isChecked() bool {
 
 // reconcileProblem returns why Rook has not applied the spec, or "".
 func (o mirroredObject) reconcileProblem() string {
-	// Each check of a file system removes observedGeneration from its status (rook v1.20).
+	// A status without observedGeneration can't show whether it is outdated.
 	if o.Status.ObservedGeneration != 0 && o.Status.ObservedGeneration < o.Generation {
 		return "Rook hasn't reconciled the change yet"
 	}
@@ -84,13 +68,10 @@ func (o mirroredObject) reconcileProblem() string {
 	return ""
 }
 
-// problem returns why the status does not show a working mirror with the issuer of the token, or "".
-func (s mirroringStatus) problem(issued Issued) string {
+// problem returns why the status does not show a working mirror, or "".
+func (s mirroringStatus) problem() string {
 	if s.Details != "" {
 		return "Rook's health check of the mirror failed: " + s.Details
-	}
-	if issued.Mirror.Kind == Filesystem {
-		return s.filesystemProblem(issued)
 	}
 	switch s.Summary.Health {
 	case "OK":
@@ -100,22 +81,4 @@ func (s mirroringStatus) problem(issued Issued) string {
 	}
 	return fmt.Sprintf("the mirroring health is %s (daemon: %s, images: %s)",
 		s.Summary.Health, s.Summary.DaemonHealth, s.Summary.ImageHealth)
-}
-
-func (s mirroringStatus) filesystemProblem(issued Issued) string {
-	problem := "cephfs-mirror doesn't list the peer yet"
-	for _, daemon := range s.Daemons {
-		for _, filesystem := range daemon.Filesystems {
-			for _, peer := range filesystem.Peers {
-				if filesystem.Name != issued.Mirror.Name || peer.Remote.Site != issued.Token.field(siteField) {
-					continue
-				}
-				if failed := peer.Stats.Failures - peer.Stats.Recoveries; failed > 0 {
-					return fmt.Sprintf("cephfs-mirror reports failed directories: %d", failed)
-				}
-				problem = ""
-			}
-		}
-	}
-	return problem
 }

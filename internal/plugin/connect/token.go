@@ -13,15 +13,13 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/peertoken"
 )
 
-// The fields of a token. Only that of a pool has a client ID, and only that of a file system has the last three.
+// The fields of a token. Only a peer that Ceph has stored has a site name.
 const (
-	fsidField       = "fsid"
-	keyField        = "key"
-	monHostField    = "mon_host"
-	clientIDField   = "client_id"
-	userField       = "user"
-	siteField       = "site_name"
-	filesystemField = "filesystem"
+	fsidField     = "fsid"
+	keyField      = "key"
+	monHostField  = "mon_host"
+	clientIDField = "client_id"
+	siteField     = "site_name"
 )
 
 // Token is a bootstrap peer token, or the part of it that Ceph stores for a peer.
@@ -35,12 +33,8 @@ func ParseToken(text []byte) (Token, error) {
 	if err != nil {
 		return Token{}, errors.New("the token is not base64")
 	}
-	return parseFields(decoded)
-}
-
-func parseFields(text []byte) (Token, error) {
 	var t Token
-	if json.Unmarshal(text, &t.fields) != nil || t.fields == nil {
+	if json.Unmarshal(decoded, &t.fields) != nil || t.fields == nil {
 		return Token{}, errors.New("the token is not a JSON object")
 	}
 	return t, nil
@@ -64,13 +58,11 @@ func (t Token) with(name, value string) Token {
 // WithMonHost returns the token with other mons.
 func (t Token) WithMonHost(monHost string) Token { return t.with(monHostField, monHost) }
 
-func (t Token) json() []byte {
+func (t Token) encode() []byte {
 	// Values that were decoded from JSON can be encoded again.
 	text, _ := json.Marshal(t.fields)
-	return text
+	return base64.StdEncoding.AppendEncode(nil, text)
 }
-
-func (t Token) encode() []byte { return base64.StdEncoding.AppendEncode(nil, t.json()) }
 
 func (t Token) mons() []netip.AddrPort { return peertoken.MonsOf(t.field(monHostField)) }
 

@@ -61,7 +61,7 @@ func (l *Link) lastChecks(ctx context.Context) (map[Mirror]string, error) {
 	if o.isChecked() {
 		checks[m] = o.Status.Mirroring.LastChecked
 	}
-	if m.Kind != Pool || o.Spec.StatusCheck.Mirror.Disabled {
+	if o.Spec.StatusCheck.Mirror.Disabled {
 		return checks, nil
 	}
 	list := &unstructured.UnstructuredList{}
@@ -108,7 +108,7 @@ func (l *Link) checkWorks(ctx context.Context, m Mirror, outdated string) error 
 	if err != nil {
 		return err
 	}
-	if problem := o.Status.Mirroring.problem(l.issued); problem != "" {
+	if problem := o.Status.Mirroring.problem(); problem != "" {
 		return notReady("%s in %s: %s%s", m, l.importer.Name, problem, l.importer.lastWarning(ctx, m))
 	}
 	if o.Status.Mirroring.LastChecked == outdated {
@@ -118,9 +118,9 @@ func (l *Link) checkWorks(ctx context.Context, m Mirror, outdated string) error 
 	return nil
 }
 
-// checkListed returns an error if the owner of the pool or file system has undone the write of secretNames.
+// checkListed returns an error if the owner of the pool has undone the write of secretNames.
 func (l *Link) checkListed(ctx context.Context) error {
-	object, err := l.importer.rookObject(ctx, string(l.Kind()), l.issued.Mirror.Name)
+	object, err := l.importer.rookObject(ctx, string(Pool), l.issued.Mirror.Name)
 	if err != nil {
 		return err
 	}
@@ -132,7 +132,7 @@ func (l *Link) checkListed(ctx context.Context) error {
 		return fmt.Errorf("%s: another client, such as a GitOps tool, has changed secretNames. %s",
 			l, leaveSecretNames)
 	}
-	return l.importer.checkDaemonTokensUnlisted(ctx, l.issued.Mirror.Name, l.plan.unlistFromDaemons)
+	return nil
 }
 
 // checkApplied is checkImported after the writes.

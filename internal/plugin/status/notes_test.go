@@ -182,7 +182,7 @@ func TestStatusReportsThePeerToken(t *testing.T) {
 
 		require.NoError(t, c.Delete(t.Context(), submarinerOfCluster()))
 		require.NotContains(t, strings.Join(statusOf(t, c, "").PeerTokens, ""), "can be copied",
-			"peer-secret needs the ID of the cluster")
+			"connect needs the ID of the cluster")
 	}
 }
 

@@ -121,7 +121,7 @@ func ReadNamespace(ctx context.Context, c cluster.Connection, namespace string, 
 	return form, nil
 }
 
-// peerToken returns whether the peer token can be copied to a peer. It does not say so if peer-secret would refuse.
+// peerToken returns whether the peer token can be copied to a peer. It does not say so if connect would refuse.
 func peerToken(ctx context.Context, c cluster.Connection, d health.Diagnosis) health.Finding {
 	if d.Token.Code != reason.PeerTokenRight {
 		return d.Token
