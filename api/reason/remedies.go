@@ -247,8 +247,7 @@ var remedies = map[Code]remedy{
 	NewAddressUnreachable: {Unhealthy, "Check that no firewall or NetworkPolicy blocks the address. " + runCheck},
 	AddressUnchecked: {
 		Unknown, "Allow these connections (" +
-			advice.Docs + "set-up/migration.md#network-policies). To skip the checks instead, run " +
-			"rook-clusterset with --connect-to-daemons=false.",
+			advice.Docs + "set-up/migration.md#network-policies).",
 	},
 	CannotStart: {
 		InProgress, "Uncordon the node or bring it back when its maintenance is over. The migration then continues.",

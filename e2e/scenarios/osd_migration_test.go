@@ -101,14 +101,13 @@ func rookRestartsOSDs(t *testing.T) {
 	restarts := c.observeMoves()
 	allowGlobalIPs, allowPodIPs := c.block(c.osdGlobalIP), c.block(c.osdPodIP)
 	c.Ceph.NeedHostsOf("1", "2")
-	c.step("with a NetworkPolicy, the commands name the ports and the flag", func(t *testing.T) {
+	c.step("with a NetworkPolicy, the commands name the ports", func(t *testing.T) {
 		c.label("migrate", "true")
 		c.waitForMigration(reason.AddressUnchecked)
 		said, err := c.World.RunAsPod(t.Context(), "status", "-n", c.Namespace)
 		require.NoError(t, err)
 		for _, text := range []string{c.blockedPlan(), said.Out + said.Err} {
 			require.Regexp(t, `6800\s+and\s+6801\s+of`, text)
-			require.Contains(t, text, "--connect-to-daemons=false")
 		}
 	})
 	c.step("behind a firewall, no OSD restarts", func(*testing.T) {

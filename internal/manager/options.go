@@ -67,8 +67,8 @@ func (o *Options) AddFlags(f *pflag.FlagSet) {
 		"how long pods may take to see new mon addresses in Secret rook-ceph-config, before the last mon moves in "+
 			"place")
 	f.BoolVar(&s.ConnectToDaemons, "connect-to-daemons", s.ConnectToDaemons,
-		"check that daemons answer at their global IPs, regularly and in a migration; disable it if the "+
-			"pods may not open connections")
+		"check that daemons answer at their global IPs, regularly and in a migration; only for tests "+
+			"without a network")
 	f.IntVar(&o.webhookPort, "webhook-port", 9443, "port of the admission webhook")
 	f.StringVar(&o.certDir, "cert-dir", "/var/run/rook-clusterset/certs",
 		"directory with tls.crt and tls.key of the webhook; read again when they change")
@@ -84,7 +84,9 @@ func (o *Options) AddFlags(f *pflag.FlagSet) {
 	f.StringVar(&o.logFormat, "log-format", "json", "format of the log: json or text")
 	f.StringVar(&o.logLevel, "log-level", "info", "minimum log level: debug, info, warn or error")
 	// Only tests and measurements need other values for these.
-	for _, name := range []string{"hold", "max-held", "migrate-settle", "migrate-slack", "migrate-spread"} {
+	for _, name := range []string{
+		"connect-to-daemons", "hold", "max-held", "migrate-settle", "migrate-slack", "migrate-spread",
+	} {
 		f.Lookup(name).Hidden = true
 	}
 }

@@ -46,10 +46,10 @@ func TestNamespacesSetTheFlagTheRoleBindingsAndTheSelectors(t *testing.T) {
 
 func TestFlagsAreGivenToTheManager(t *testing.T) {
 	found := rendered(t,
-		`{flags: {global-cidr: [242.0.0.0/16, 242.1.0.0/16], connect-to-daemons: false, max-held: 1000000}}`)
+		`{flags: {global-cidr: [242.0.0.0/16, 242.1.0.0/16], dns-without-cluster-id: false, max-held: 1000000}}`)
 	require.Equal(
 		t, []any{
-			"manager", defaultNamespaces, "--connect-to-daemons=false", "--global-cidr=242.0.0.0/16,242.1.0.0/16",
+			"manager", defaultNamespaces, "--dns-without-cluster-id=false", "--global-cidr=242.0.0.0/16,242.1.0.0/16",
 			"--max-held=1000000",
 		}, found.manager(t, "args"))
 }

@@ -37,7 +37,7 @@ func excludedBy(in method.Input) string {
 	case in.OSDUpdates.IgnoresCeph != "":
 		return "with " + in.OSDUpdates.IgnoresCeph + ", Rook would stop OSDs that Ceph needs"
 	case in.Settings.NoProbes:
-		return "rook-clusterset runs with --connect-to-daemons=false"
+		return "the manager doesn't test its connections to the daemons"
 	}
 	return ""
 }

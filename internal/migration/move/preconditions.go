@@ -90,7 +90,7 @@ func unmetRequirement(in method.Input) string {
 	case in.MoveSupport.IsTooOld:
 		why = "this requires " + in.MoveSupport.Missing
 	case in.Settings.NoProbes:
-		why = "rook-clusterset runs with --connect-to-daemons=false, so it can't check the new address"
+		why = "the manager doesn't connect to the daemons, so it can't check the new address"
 	case in.Cluster.MonCount < method.MinMons:
 		why = fmt.Sprintf("spec.mon.count is %d: set it to %d", in.Cluster.MonCount, method.MinMons)
 	case in.Failover.Stretch:
