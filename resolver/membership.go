@@ -36,3 +36,16 @@ func (m Membership) Overlaps() []string {
 	}
 	return overlaps
 }
+
+// PeerRanges returns the ranges that certainly belong to peers, because they don't overlap with one of this cluster's.
+func (m Membership) PeerRanges() []netip.Prefix {
+	var ranges []netip.Prefix
+	for _, peer := range slices.Sorted(maps.Keys(m.PeerCIDRs)) {
+		for _, theirs := range m.PeerCIDRs[peer] {
+			if !slices.ContainsFunc(m.GlobalCIDRs, theirs.Overlaps) {
+				ranges = append(ranges, theirs)
+			}
+		}
+	}
+	return ranges
+}

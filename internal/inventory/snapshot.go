@@ -1,6 +1,7 @@
 package inventory
 
 import (
+	"net/netip"
 	"slices"
 	"strings"
 
@@ -55,6 +56,8 @@ type Snapshot struct {
 	PeerTokens reason.Reason
 	// PeerOverlaps describes the ranges of peers that overlap with the range of this cluster.
 	PeerOverlaps []string
+	// PeerRanges are the other ranges of peers.
+	PeerRanges []netip.Prefix
 }
 
 // MonList has the fields of Rook's mon endpoints besides the addresses.

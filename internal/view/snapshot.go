@@ -108,7 +108,7 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (inventory.Snapsh
 	s.Daemons, s.AtPodIPs = inOrder(namespace, daemons, monlist.ListedDaemons(endpoints), s.ClusterOrSettings())
 	// If the ranges cannot be read, the state of each daemon reports that.
 	membership, _ := provider.Membership(ctx)
-	s.PeerOverlaps = membership.Overlaps()
+	s.PeerOverlaps, s.PeerRanges = membership.Overlaps(), membership.PeerRanges()
 	fallbacks := map[string]*corev1.Service{}
 	for i := range s.Fallbacks {
 		fallbacks[inventory.DaemonName(s.Fallbacks[i].Name)] = &s.Fallbacks[i]

@@ -1,11 +1,16 @@
 package fallback
 
 import (
+	"context"
 	"net/netip"
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/watch"
+	toolscache "k8s.io/client-go/tools/cache"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -20,8 +25,8 @@ import (
 // that.
 const maxSelector = 400
 
-// CacheOptions returns the options for a cache of the Services in all namespaces. To save memory, the cache only keeps
-// the name of a Service that has no address in the ranges.
+// CacheOptions returns the options for a cache of the Services in all namespaces. The cache only keeps those
+// that have an address in the ranges, so its size doesn't depend on the other Services of the cluster.
 func CacheOptions(ranges []netip.Prefix) cache.Options {
 	trim := func(object any) (any, error) {
 		service, isService := object.(*corev1.Service)
@@ -37,8 +42,44 @@ func CacheOptions(ranges []netip.Prefix) cache.Options {
 	}
 	return cache.Options{
 		ReaderFailOnMissingInformer: true,
-		NewInformer:                 kube.NewInformer,
-		ByObject:                    map[client.Object]cache.ByObject{&corev1.Service{}: {Transform: trim}},
+		NewInformer: func(
+			all toolscache.ListerWatcher, object runtime.Object, resync time.Duration, indexers toolscache.Indexers,
+		) toolscache.SharedIndexInformer {
+			return kube.NewInformer(onlyInside(all, ranges), object, resync, indexers)
+		},
+		ByObject: map[client.Object]cache.ByObject{&corev1.Service{}: {Transform: trim}},
+	}
+}
+
+// onlyInside hides the Services without an address in the ranges, which no selector of the API server can do. As with
+// a selector, a Service that loses its address appears to be deleted.
+func onlyInside(services toolscache.ListerWatcher, ranges []netip.Prefix) toolscache.ListerWatcher {
+	all := toolscache.ToListerWatcherWithContext(services)
+	isOutside := func(service corev1.Service) bool { return len(inside(&service, ranges)) == 0 }
+	return &toolscache.ListWatch{
+		ListWithContextFunc: func(ctx context.Context, options metav1.ListOptions) (runtime.Object, error) {
+			found, err := all.ListWithContext(ctx, options)
+			if list, isList := found.(*corev1.ServiceList); isList && err == nil {
+				list.Items = slices.DeleteFunc(list.Items, isOutside)
+			}
+			return found, err
+		},
+		WatchFuncWithContext: func(ctx context.Context, options metav1.ListOptions) (watch.Interface, error) {
+			events, err := all.WatchWithContext(ctx, options)
+			if err != nil {
+				return nil, err
+			}
+			return watch.Filter(events, func(e watch.Event) (watch.Event, bool) {
+				service, isService := e.Object.(*corev1.Service)
+				if !isService || !isOutside(*service) {
+					return e, true
+				}
+				if e.Type == watch.Modified {
+					e.Type = watch.Deleted
+				}
+				return e, e.Type != watch.Added
+			}), nil
+		},
 	}
 }
 

@@ -185,7 +185,8 @@ func sharePort(a, b *corev1.Service) bool {
 //  3. Nothing is done for an address outside the allowed ranges.
 //  4. The Service is deleted if another one routes the same address and port to other pods.
 //  5. Nothing is written if the daemon may not have a fallback Service, or if the address was never confirmed as its
-//     global IP.
+//     global IP. An address that now belongs to a peer isn't served either, unless it already is, because the local
+//     clients would lose the daemon.
 //  6. A missing Service is created if nothing else serves the address, or if the mons are unreachable.
 //  7. An existing Service is repaired and kept up to date. It stays even when Globalnet serves the address again.
 func (d *decider) step(daemon inventory.Daemon) Step {
@@ -222,6 +223,9 @@ func (d *decider) step(daemon inventory.Daemon) Step {
 	isAccepted := existing != nil && inventory.Serves(existing, address)
 	// +guard=fallback-is-confirmed
 	if !isAccepted && !daemon.Export.HasConfirmed(address) {
+		return Step{}
+	}
+	if _, isOfPeer := resolver.Within(d.PeerRanges, address); isOfPeer && !isAccepted {
 		return Step{}
 	}
 	if existing == nil {

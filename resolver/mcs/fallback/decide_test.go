@@ -19,7 +19,7 @@ import (
 const namespace = "rook-ceph"
 
 var (
-	ranges = []netip.Prefix{netip.MustParsePrefix("242.0.0.0/16")}
+	ranges = []netip.Prefix{netip.MustParsePrefix("242.0.0.0/8")}
 	monIP  = netip.MustParseAddr("242.0.0.1")
 	osdIP  = netip.MustParseAddr("242.0.0.2")
 	monA   = rook.Daemon{Type: rook.Mon, ID: "a", Namespace: namespace}
@@ -123,6 +123,17 @@ func TestDecide(t *testing.T) {
 	}{
 		"all is served":         {func(*state) {}, nil},
 		"the export is deleted": {(*state).loseOSDService, []string{servesOSD}},
+		"a user makes the OSD advertise the address of a peer": {
+			func(s *state) { s.osd.Address = netip.MustParseAddr("242.1.0.2") }, nil,
+		},
+		"a peer has got the range of the lost address": {func(s *state) {
+			s.loseOSDService()
+			s.PeerRanges = []netip.Prefix{netip.MustParsePrefix("242.0.0.0/16")}
+		}, nil},
+		"local clients keep a served address when a peer gets its range": {func(s *state) {
+			servedOSD(s)
+			s.PeerRanges = []netip.Prefix{netip.MustParsePrefix("242.0.0.0/16")}
+		}, nil},
 		"another user writes the address into a Service": {func(s *state) {
 			servedOSD(s)
 			s.globalnetServes(otherOSD, osdIP)

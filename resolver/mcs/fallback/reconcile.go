@@ -37,7 +37,8 @@ const (
 	// batchDelay batches changes to Services, because each reconcile reads all daemons.
 	batchDelay = time.Second
 	// resync picks up changes to daemons, records and probe results. They don't need a faster reaction, because none of
-	// them stops an address from being served.
+	// them stops an address from being served. It also covers the rare edit that takes the last address out of a
+	// Service, whose event no longer shows that the Service had one.
 	resync = 10 * time.Second
 	// reconcileTimeout aborts a reconcile that is stuck on a cache that doesn't sync.
 	reconcileTimeout = 2 * time.Minute
