@@ -6,7 +6,8 @@ SHELL := bash
 # The release version. `make generate` copies it to the other files.
 VERSION := $(shell cat VERSION)
 ARCH ?= $(shell go env GOARCH)
-IMAGE ?= ghcr.io/rook-clusterset/rook-clusterset:$(VERSION)
+DEFAULT_IMAGE := ghcr.io/rook-clusterset/rook-clusterset:$(VERSION)
+IMAGE ?= $(DEFAULT_IMAGE)
 FUZZ_TIME ?= 10s
 
 # Programs and tests use the same flags, so that each package is compiled once. e2e/support/assets/common.sh has the same flags. Without DWARF
@@ -65,13 +66,23 @@ BUILD := go build -ldflags "-s -w -X main.version=$(VERSION)"
 build: ## Build bin/rook-clusterset for this machine. It is also the kubectl plugin
 	$(BUILD) -o bin/rook-clusterset .
 
-.PHONY: image
-image: ## Build bin/rook-clusterset-image.tar, an OCI archive for Linux on ARCH, without a container engine
+PACK = go -C $(IMAGE_MODULE) run . -binary $(CURDIR)/bin/linux-$(ARCH)/rook-clusterset -license $(CURDIR)/LICENSE \
+  -notices $(CURDIR)/bin/linux-$(ARCH)/THIRD_PARTY_NOTICES -arch $(ARCH) -o $(CURDIR)/bin/rook-clusterset-image.tar
+
+.PHONY: image-content
+image-content:
 	GOOS=linux GOARCH=$(ARCH) $(BUILD) -o bin/linux-$(ARCH)/rook-clusterset .
 	@hack/notices linux/$(ARCH) >bin/linux-$(ARCH)/THIRD_PARTY_NOTICES
-	@go -C $(IMAGE_MODULE) run . -binary $(CURDIR)/bin/linux-$(ARCH)/rook-clusterset -license $(CURDIR)/LICENSE \
-	  -notices $(CURDIR)/bin/linux-$(ARCH)/THIRD_PARTY_NOTICES \
-	  -arch $(ARCH) -reference $(IMAGE) -o $(CURDIR)/bin/rook-clusterset-image.tar
+
+.PHONY: image
+image: image-content ## Build bin/rook-clusterset-image.tar, an OCI archive for Linux on ARCH, without a container engine
+	@$(PACK) -reference $(IMAGE)
+
+.PHONY: push
+push: ## Build the image, push it to IMAGE, and write manifests that name it to bin/manifests
+	@[ "$(origin IMAGE)" != file ] || { echo "Name your registry, as in: make push IMAGE=registry.example/rook-clusterset" >&2; exit 1; }
+	@$(MAKE) image-content
+	@$(PACK) -reference $(DEFAULT_IMAGE) -push "$(IMAGE)" -manifests $(CURDIR)/manifests -manifests-out $(CURDIR)/bin/manifests
 
 .PHONY: generate
 generate: ## Generate the CRD and deep copies from api/, the manifests from the chart, and the reference pages

@@ -27,7 +27,8 @@ func packed(t *testing.T) string {
 	require.NoError(t, os.WriteFile(license, []byte("terms"), 0o600))
 	notices := filepath.Join(dir, "notices")
 	require.NoError(t, os.WriteFile(notices, []byte("terms of others"), 0o600))
-	require.NoError(t, run(binary, license, notices, "arm64", reference, out))
+	_, err := run(binary, license, notices, "arm64", reference, out)
+	require.NoError(t, err)
 	return out
 }
 
