@@ -19,8 +19,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/assets"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/controlplane"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/mcsstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/process"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin/ceph"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/world"
 )
 
@@ -31,25 +34,10 @@ const (
 	crdsVariable      = "SUBMARINER_CRDS"
 )
 
-// TestRealSubmariner runs the real Globalnet, Lighthouse agent and kube-proxy. Rook and Ceph are simulated. The daemons
-// only answer at their pod IPs, so a connection shows where the rules of kube-proxy lead.
-func TestRealSubmariner(t *testing.T) {
-	if os.Getenv(globalnetVariable) == "" {
-		t.Skip("needs root and the programs of Submariner: run make e2e-submariner")
-	}
-	if !*inNetworkNamespace {
-		_, err := assets.Program(t.Context(), "kube-proxy")
-		require.NoError(t, err)
-		runInNetworkNamespace(t)
-		return
-	}
-	// The real kube-proxy needs a few seconds to find a new pod.
-	managerFlags = append(managerFlags, "--migrate-settle=5s")
-	w := startWithoutSubmariner(t)
-	s := startSubmariner(t, w)
-
-	c := newCluster(t, w, "rook-1", true)
-	c.step("a new cluster gets global IPs", func(t *testing.T) {
+func TestRealSubmarinerNewCluster(t *testing.T) {
+	withRealSubmariner(t, func(w *world.World, _ *realSubmariner) {
+		c := newCluster(t, w, "rook-ceph", true)
+		c.createRookDeployment()
 		c.createCephCluster()
 		c.startOperator()
 		c.waitForRook()
@@ -59,7 +47,36 @@ func TestRealSubmariner(t *testing.T) {
 		require.Empty(t, c.loadBalancers(), "fallback Services")
 		require.NotContains(t, c.events(), "ExportStuck")
 	})
-	loseAndRestoreAddresses(t, w, s)
+}
+
+func TestRealSubmarinerLostAddresses(t *testing.T) {
+	withRealSubmariner(t, func(w *world.World, s *realSubmariner) { loseAndRestoreAddresses(t, w, s) })
+}
+
+// withRealSubmariner runs a scenario in a network namespace of its own, with the real Globalnet, Lighthouse agent,
+// cert-manager and kube-proxy. Rook and Ceph are simulated. The daemons only answer at their pod IPs, so a connection
+// shows where the rules of kube-proxy lead.
+//
+// The installation consists of the shipped manifests, without any setting or shortened wait. So each scenario needs its
+// own cluster, in which it only labels the namespace rook-ceph.
+func withRealSubmariner(t *testing.T, scenario func(*world.World, *realSubmariner)) {
+	if os.Getenv(globalnetVariable) == "" {
+		t.Skip("needs root and the programs of Submariner: run make e2e-submariner")
+	}
+	if !*inNetworkNamespace {
+		_, err := assets.Program(t.Context(), "kube-proxy")
+		require.NoError(t, err)
+		runInNetworkNamespace(t)
+		return
+	}
+	require.NoError(t, process.MakeAllAddressesLocal())
+	ctx := context.WithoutCancel(t.Context())
+	w, err := world.StartWith(ctx, world.Options{Network: true})
+	require.NoError(t, err)
+	t.Cleanup(func() { require.NoError(t, w.Stop()) })
+	watchReplicas(t, w.Plane)
+	require.NoError(t, ceph.RunKubelet(t.Context(), w.Plane.Client, controlplane.Namespace, rookstandin.DefaultNodes))
+	scenario(w, startSubmariner(t, w))
 }
 
 // realSubmariner runs the controllers of one cluster, which is also its own broker.
