@@ -1,5 +1,4 @@
-# The volume agent, generated from manifests/chart by `go generate`. It needs Rook, but not install.yaml.
-# To name other pools, see docs/use/volume-agent.md.
+# Generated from manifests/chart by `go generate`. Do not edit. The volume agent for the pool replicapool.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

@@ -24,9 +24,6 @@ func everything(t *testing.T) (objects []*unstructured.Unstructured) {
 	require.NoError(t, err)
 	require.Contains(t, files, "install.yaml")
 	for _, file := range files {
-		if file == "kustomization.yaml" || file == "fixed-namespace.yaml" {
-			continue
-		}
 		manifest, err := os.ReadFile(file)
 		require.NoError(t, err)
 		for document := range strings.SplitSeq(string(manifest), "\n---\n") {

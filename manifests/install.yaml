@@ -976,6 +976,10 @@ rules:
   - apiGroups: [csi.ceph.io]
     resources: [cephconnections]
     verbs: [get, update]
+  # kube-proxy serves the address in the status of a fallback or routed Service. The policy rook-clusterset-services restricts this write.
+  - apiGroups: [""]
+    resources: [services/status]
+    verbs: [patch]
 ---
 # Users with the ClusterRole view, edit or admin can read CephClusterAddresses and MonMoves. Only the ServiceAccount above can write them.
 apiVersion: rbac.authorization.k8s.io/v1
@@ -1177,6 +1181,7 @@ spec:
           args:
             - manager
             - --rook-namespaces=rook-ceph
+            - "--fallback-cidr=242.0.0.0/8"
           env:
             - name: POD_NAMESPACE
               valueFrom:
@@ -1989,18 +1994,17 @@ spec:
         !variables.isNamespace || oldObject != null && dyn(oldObject).metadata.?labels[?'rook-clusterset.io/enabled'].orValue('') == 'true'
       reason: Forbidden
       message: >-
-        the installation of rook-clusterset doesn't name this namespace. Add it to the value namespaces of the chart or to your kustomize
-        overlay, apply the installation again, and then set the label rook-clusterset.io/enabled
+        the installation of rook-clusterset doesn't name this namespace. Add it to the value namespaces of the chart,
+        apply the installation again, and then set the label rook-clusterset.io/enabled
     - expression: "!variables.isDaemon || variables.addresses[1] in ['', variables.addresses[0]]"
       reason: Forbidden
       message: >-
         this daemon would lose its address, because its namespace is enabled and the installation of rook-clusterset doesn't name it. Add
-        the namespace to the value namespaces of the chart or to your kustomize overlay, and apply the installation again. To give up the
+        the namespace to the value namespaces of the chart, and apply the installation again. To give up the
         global IPs instead, set the label rook-clusterset.io/enabled of the namespace to false
 ---
 # kube-proxy sends the traffic for the external IPs and the LoadBalancer addresses of a Service to its pods, from every namespace and on
-# every node. RBAC can't limit these addresses, so this policy does. Only an installation with ranges uses CEL's functions for addresses,
-# because Kubernetes 1.30 rejects them.
+# every node. RBAC can't limit these addresses, so this policy does.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -2037,7 +2041,7 @@ spec:
     - name: inAllowedRanges
       expression: "false"
     - name: inFallbackRanges
-      expression: "false"
+      expression: "variables.addresses.all(a, isIP(a) && '242.0.0.0/8'.split(',').exists(r, cidr(r).containsIP(a)))"
   validations:
     - expression: >-
         object.spec.?externalIPs.orValue([]).all(a, oldObject != null && a in oldObject.spec.?externalIPs.orValue([]))
@@ -2053,7 +2057,7 @@ spec:
       reason: Forbidden
       message: >-
         rook-clusterset may only serve addresses in the ranges that its installation allows. Add the range to the value range.cidrs
-        or fallback.cidrs of the chart, or to the kustomize component load-balancer or fallback
+        or fallback.cidrs of the chart
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

@@ -18,13 +18,3 @@ var Agent []byte
 //
 //go:embed keep-addresses.yaml
 var KeepAddresses []byte
-
-// LoadBalancer is the kustomize component that enables the range provider in the routed mode.
-//
-//go:embed load-balancer/kustomization.yaml
-var LoadBalancer []byte
-
-// Fallback is the kustomize component that enables fallback Services.
-//
-//go:embed fallback/kustomization.yaml
-var Fallback []byte

@@ -141,10 +141,11 @@ func TestPolicyLimitsTheAddressesOfOurServices(t *testing.T) {
 		// These are the denials of an address in the range provider's ranges, and in the fallback ranges.
 		ofRouted, ofGlobal string
 	}{
-		"no ranges": {install.Settings{}, outside, outside},
-		"range":     {install.Settings{Range: ranges}, allowed, outside},
-		"fallback":  {install.Settings{Fallback: fallback}, outside, allowed},
-		"both":      {install.Settings{Range: ranges, Fallback: fallback}, allowed, allowed},
+		"defaults":    {install.Settings{}, outside, allowed},
+		"no fallback": {install.Settings{Fallback: install.Fallback{Enabled: new(false)}}, outside, outside},
+		"range":       {install.Settings{Range: ranges}, allowed, outside},
+		"fallback":    {install.Settings{Fallback: fallback}, outside, allowed},
+		"both":        {install.Settings{Range: ranges, Fallback: fallback}, allowed, allowed},
 	} {
 		t.Run(name, func(t *testing.T) {
 			enforce(t.Context(), t, manager, admin, s.settings)

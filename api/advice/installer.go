@@ -7,24 +7,22 @@ import "fmt"
 type Installer struct {
 	// HelmRelease is the name of the Helm release, or empty.
 	HelmRelease string
-	// IsManifests is true if the objects were applied without Helm, for example with kubectl, kustomize or Argo CD.
+	// IsManifests is true if the objects were applied without Helm, for example with kubectl or Argo CD.
 	IsManifests bool
 	// Owner is the object of Flux or Argo CD that applies the installation, or empty. It would undo a change by hand.
 	Owner string
 }
 
-// Setting is a setting of the installation, which has one name in the chart and another one in the manifests.
-type Setting struct {
-	helmValue, inManifests string
-}
+// Setting is the name of a value of the chart.
+type Setting string
 
 // The settings that advice can name.
-var (
-	Namespaces     = Setting{"namespaces", "the Rook namespaces in your kustomization"}
-	AllowedRanges  = Setting{"range.cidrs", "the ranges of the load-balancer kustomize component"}
-	FallbackRanges = Setting{"fallback.cidrs", "the ranges of the fallback kustomize component"}
-	GlobalRange    = Setting{"flags.global-cidr", "the --global-cidr flag of the rook-clusterset Deployment"}
-	ClusterID      = Setting{"flags.cluster-id", "the --cluster-id flag of the rook-clusterset Deployment"}
+const (
+	Namespaces     Setting = "namespaces"
+	AllowedRanges  Setting = "range.cidrs"
+	FallbackRanges Setting = "fallback.cidrs"
+	GlobalRange    Setting = "flags.global-cidr"
+	ClusterID      Setting = "flags.cluster-id"
 )
 
 // Reapply returns a sentence that asks to restore the objects of the installation. It has no command, because one
@@ -36,27 +34,28 @@ func (i Installer) Reapply() string {
 	case i.HelmRelease != "":
 		return fmt.Sprintf("Upgrade Helm release %s with your values, which restores its objects.", i.HelmRelease)
 	case i.IsManifests:
-		return "Apply your manifests again, including your own changes to them, which restores the objects."
+		return "Apply the same manifests again, which restores the objects."
 	}
 	return "Apply your installation again, with the same tool and the same settings as before."
 }
 
 // Set returns a sentence that asks to change a setting. The value describes what to set it to.
 func (i Installer) Set(s Setting, value string) string {
+	const howToRender = Docs + "set-up/install.md#change-the-defaults"
 	switch {
 	case i.Owner != "" && i.HelmRelease != "":
-		return fmt.Sprintf("Set the Helm value %s of %s to %s, and commit the change.", s.helmValue, i.Owner, value)
+		return fmt.Sprintf("Set the Helm value %s of %s to %s, and commit the change.", s, i.Owner, value)
 	case i.Owner != "":
-		return fmt.Sprintf("Set %s to %s, and commit the change so that %s applies it. If the manifests are rendered "+
-			"from the chart, set its %s value instead.", s.inManifests, value, i.Owner, s.helmValue)
+		return fmt.Sprintf("Set the Helm value %s to %s, and commit the change so that %s applies it. If you "+
+			"commit plain manifests, render them with that value (%s).", s, value, i.Owner, howToRender)
 	case i.HelmRelease != "":
 		return fmt.Sprintf("Set the Helm value %s to %s, and upgrade release %s with all your values.",
-			s.helmValue, value, i.HelmRelease)
+			s, value, i.HelmRelease)
 	case i.IsManifests:
-		return fmt.Sprintf("Set %s to %s, and apply your manifests again. If they are rendered from the chart, "+
-			"set its %s value instead.", s.inManifests, value, s.helmValue)
+		return fmt.Sprintf("Set the Helm value %s to %s, render the manifests from the chart, and apply them (%s).",
+			s, value, howToRender)
 	}
-	return fmt.Sprintf("Set the Helm value %s to %s. Without Helm, set %s.", s.helmValue, value, s.inManifests)
+	return fmt.Sprintf("Set the Helm value %s to %s.", s, value)
 }
 
 // SetClusterID returns advice to give the cluster an ID. The mcs provider refuses the cluster's own

@@ -65,11 +65,10 @@ func newProof(t *testing.T, command string) *proof {
 func (p *proof) startClusters(ctx context.Context, pt rig.Point) {
 	p.StartClusterset(ctx, pt)
 	installed := time.Now()
-	_, _, err := rig.Both(func(i int, m rig.Member) (*rig.Cluster, error) {
+	_, _, err := rig.Both(func(i int, _ rig.Member) (*rig.Cluster, error) {
 		c := p.Clusters()[i]
 		return c, installProduct(ctx, c, install.Settings{
 			Namespaces: []string{rig.CephNamespace, plainNamespace, movedNamespace},
-			Fallback:   install.Fallback{CIDRs: []string{m.Global}},
 		})
 	})
 	require.NoError(pt, err)

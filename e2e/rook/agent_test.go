@@ -55,9 +55,10 @@ func inAgent(context string) string {
 		`bash -c 'CEPH_CONF=$(echo /tmp/ceph*/peer/ceph.conf) CEPH_ARGS=--id=$(cat /etc/agent/peer/userID) "$@"' - `
 }
 
-// startAgents installs the agents with shorter rounds, and exchanges their keys.
+// startAgents installs the agents for the pool of the tutorial with shorter rounds, and exchanges their keys.
 func (p *part) startAgents(t rig.Terminal) {
-	t.Run(`sed -i 's/--period=30s/--period=10s/; s|quay.io/ceph/ceph:.*|` + node.CephImage + `|' manifests/agent.yaml`)
+	t.Run(`sed -i 's/--period=30s/--period=10s/; s/replicapool/mirrored/g' manifests/agent.yaml`)
+	t.Run(`sed -i 's|quay.io/ceph/ceph:.*|` + node.CephImage + `|' manifests/agent.yaml`)
 	t.RunPages("install-agent")
 	t.RunPages("connect-agents")
 }

@@ -65,17 +65,11 @@ func TestInstallation(t *testing.T) {
 		u.runPages("recovery")
 		u.runPages("escape")
 	})
-	u.step("kustomize names other namespaces, and the daemons keep their addresses", u.dropsItsNamespace)
-	u.step("kustomize sets the ranges", func(t *testing.T) {
-		if !u.supportsRanges() {
-			t.Log("ranges need Kubernetes and kubectl 1.31")
-			return
-		}
-		u.runPages("ranges")
-		require.Equal(t, []string{
-			"manager", "--rook-namespaces=rook-ceph", "--range-cidr=10.200.0.0/16",
-			"--fallback-cidr=242.0.0.0/16",
-		}, u.manager().Spec.Template.Spec.Containers[0].Args)
+	u.step("rendered manifests name other namespaces, and the daemons keep their addresses", u.dropsItsNamespace)
+	u.step("rendered manifests set a range", func(t *testing.T) {
+		u.render("range: {cidrs: [10.200.0.0/16]}")
+		require.Equal(t, []string{"manager", "--rook-namespaces=rook-ceph", "--range-cidr=10.200.0.0/16"},
+			u.manager().Spec.Template.Spec.Containers[0].Args)
 	})
 	u.step("kubectl removes everything but the exports", func(t *testing.T) {
 		u.runPages("install")
@@ -127,10 +121,6 @@ func TestInstallation(t *testing.T) {
 }
 
 func (u user) keepsRangesInUse(t *testing.T) {
-	if !u.supportsRanges() {
-		t.Log("ranges need Kubernetes and kubectl 1.31")
-		return
-	}
 	// Nothing is installed at this point, so no policy guards the label, and the range has no effect.
 	u.run("kubectl create namespace other; kubectl label namespace other rook-clusterset.io/enabled=true")
 	defer u.run("kubectl label namespace other rook-clusterset.io/enabled-")
@@ -158,10 +148,24 @@ func (u user) keepsRangesInUse(t *testing.T) {
 	}
 	u.run(`kubectl annotate namespace other rook-clusterset.io/cidr-
 		kubectl -n other create service clusterip lost --tcp=3300
+		kubectl -n other annotate service lost rook-clusterset.io/address=242.1.255.253
 		kubectl -n other label service lost --overwrite app=rook-clusterset-fallback`)
 	defer u.run("kubectl -n other delete service lost")
-	require.Contains(t, u.run("! "+dryRun+"2>&1"), "the fallback Service other/lost serves an address")
-	u.run(dryRun + "--set 'fallback.cidrs={242.0.0.0/16}'")
+	for flags, isRefused := range map[string]bool{
+		"":                                      false,
+		"--set 'fallback.cidrs={242.1.0.0/16}'": false,
+		"--set 'fallback.cidrs={242.0.0.0/16}'": true,
+		"--set fallback.enabled=false":          true,
+		"--set 'range.cidrs={10.200.0.0/16}'":   true,
+		"--set 'range.cidrs={10.200.0.0/16}' --set 'fallback.cidrs={242.0.0.0/8}'": false,
+	} {
+		said := u.run(dryRun + flags + " 2>&1 || true")
+		if isRefused {
+			require.Contains(t, said, "Service other/lost keeps a daemon reachable at 242.1.255.253", flags)
+		} else {
+			require.Contains(t, said, "STATUS: pending-install", flags)
+		}
+	}
 }
 
 // user copies commands from the documentation into a shell, in a directory with the manifests of the repository.
@@ -181,6 +185,9 @@ func newUser(c *cluster) user {
 	helm, err := assets.Helm(c.t.Context())
 	require.NoError(c.t, err)
 	u := user{c, root, c.t.TempDir()}
+	// The manifests of `make push` only differ in the image, which nothing pulls here.
+	require.NoError(c.t, os.Mkdir(filepath.Join(u.home, "bin"), 0o700))
+	require.NoError(c.t, os.Symlink("../manifests", filepath.Join(u.home, "bin", "manifests")))
 	for name, target := range map[string]string{
 		"kubectl": kubectl, "kubectl-rook_clusterset": program, "rook-clusterset": program,
 		"manifests": filepath.Join(root, "manifests"), "helm": filepath.Join(helm, "helm"),
@@ -202,6 +209,9 @@ func (u user) run(script string) string {
 	return string(out)
 }
 
+// needsMutatingPolicies matches what a user leaves out before Kubernetes 1.36.
+var needsMutatingPolicies = regexp.MustCompile(`.*(keep-addresses|mutatingadmissionpolic).*|--set keepAddresses\S+`)
+
 // runPages runs the blocks of the documentation with the name, in the order of the pages.
 func (u user) runPages(name string) {
 	u.t.Helper()
@@ -210,21 +220,18 @@ func (u user) runPages(name string) {
 	for _, block := range blocks {
 		u.t.Log(block)
 		if !u.servesMutatingPolicies() {
-			block.Script = regexp.MustCompile(`.*(keep-addresses|mutatingadmissionpolic).*`).ReplaceAllString(
-				block.Script, "")
-		}
-		if strings.Contains(block.Script, "manifests/fallback") && !u.supportsRanges() {
-			block.Script = regexp.MustCompile(`.*fallback.*`).ReplaceAllString(block.Script, "")
+			block.Script = needsMutatingPolicies.ReplaceAllString(block.Script, "")
 		}
 		// The time limits in the documentation are too short for a slow machine.
 		u.run(regexp.MustCompile(`(--wait|--timeout)[ =]\dm\b`).ReplaceAllString(block.Script, "$1="+waitForCheck))
 	}
 }
 
-// supportsRanges returns whether Kubernetes and kubectl are new enough for the components that take ranges.
-func (u user) supportsRanges() bool {
+// render applies the manifests that the chart has with these values, without a Helm release.
+func (u user) render(values string) {
 	u.t.Helper()
-	return !strings.Contains(u.run("kubectl version"), "Version: v1.30.")
+	require.NoError(u.t, os.WriteFile(filepath.Join(u.home, "values.yaml"), []byte(values), 0o600))
+	u.runPages("helm-template")
 }
 
 // runReplicasOnceInstalled starts two replicas in the background as soon as there is a Deployment and a certificate.

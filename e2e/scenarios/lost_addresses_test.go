@@ -34,7 +34,8 @@ type globalnet interface {
 // clustersetDNS is where the replicas ask for names of the clusterset. The network namespace has no other DNS server.
 const clustersetDNS = "127.0.0.1:10053"
 
-// TestLostAddresses takes the global IPs of a migrated cluster away. TestRealSubmariner has the same steps.
+// TestLostAddresses takes the global IPs of a migrated cluster away. TestRealSubmarinerLostAddresses has the
+// same steps.
 func TestLostAddresses(t *testing.T) {
 	if !*inNetworkNamespace {
 		runInNetworkNamespace(t)
@@ -54,10 +55,8 @@ func startWithoutSubmariner(t *testing.T) *world.World {
 	s := &stage{namespaces: 1, slots: semaphore.NewWeighted(1), options: func() world.Options {
 		return world.Options{
 			Network: true, WithoutCertManager: true,
-			Args: []string{"--migrate-spread=" + secretDelay.String(), "--dns-server=" + clustersetDNS},
-			Settings: install.Settings{
-				Namespaces: []string{"rook-ceph"}, Fallback: install.Fallback{CIDRs: []string{globalRange.String()}},
-			},
+			Args:     []string{"--migrate-spread=" + secretDelay.String(), "--dns-server=" + clustersetDNS},
+			Settings: install.Settings{Namespaces: []string{"rook-ceph"}},
 		}
 	}}
 	s.endWith(t)

@@ -10,12 +10,12 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin"
 )
 
-// dropsItsNamespace applies the overlay for other namespaces while the daemons in rook-ceph have global IPs, and then
+// dropsItsNamespace applies manifests for other namespaces while the daemons in rook-ceph have global IPs, and then
 // restores the installation.
 func (u user) dropsItsNamespace(t *testing.T) {
 	templates := u.templates()
 	u.run("kubectl create namespace ceph-a; kubectl create namespace ceph-b")
-	u.runPages("namespaces")
+	u.render("namespaces: [ceph-a, ceph-b]")
 	u.run("kubectl -n rook-ceph delete rolebinding rook-clusterset-writer")
 	require.Contains(t, u.manager().Spec.Template.Spec.Containers[0].Args, "--rook-namespaces=ceph-a,ceph-b")
 	for _, hook := range u.webhooks().Webhooks {
@@ -40,7 +40,8 @@ func (u user) dropsItsNamespace(t *testing.T) {
 	u.waitUntil("Rook has reconciled without the webhook", func() bool { return ended() > before })
 	require.Equal(t, templates, u.templates(), "no daemon restarts")
 
-	u.run("kubectl apply -f manifests/install.yaml; kubectl delete -f site/ceph-a.yaml -f site/ceph-b.yaml")
+	u.run(`kubectl apply -f manifests/install.yaml
+		for name in ceph-a ceph-b; do kubectl -n $name delete rolebinding rook-clusterset-writer; done`)
 	u.restartReplicasFor()
 	u.waitForRook()
 	u.waitUntilReady()

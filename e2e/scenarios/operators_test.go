@@ -46,7 +46,7 @@ func TestOlderReleasesOfRook(t *testing.T) {
 	}
 }
 
-// TestOperatorWithAnotherServiceAccount runs Rook's operator as Kustomize deploys it with a name prefix.
+// TestOperatorWithAnotherServiceAccount runs Rook's operator with a name prefix.
 func TestOperatorWithAnotherServiceAccount(t *testing.T) {
 	c := shared.newNamespace(t, 1, true)
 	c.createCephCluster()

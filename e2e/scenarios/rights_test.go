@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/audit"
-	"github.com/rook-clusterset/rook-clusterset/e2e/support/install"
+	"github.com/rook-clusterset/rook-clusterset/manifests"
 )
 
 // rareRights are needed in situations that no scenario brings about.
@@ -19,18 +19,7 @@ var rareRights = []string{
 // run uses all rights.
 func compareRights(dir string, complete bool) (faults []string) {
 	defer func() { _ = os.RemoveAll(dir) }()
-	// These settings give all rights. An old API server only runs the scenarios without them.
-	settings := fallbackOptions().Settings
-	if supported, err := supportsRanges(); err != nil {
-		return []string{err.Error()}
-	} else if !supported {
-		settings = install.Settings{}
-	}
-	manifest, err := settings.Manifest()
-	if err != nil {
-		return []string{err.Error()}
-	}
-	given, err := audit.Rights(manifest)
+	given, err := audit.Rights(manifests.Install)
 	if err != nil {
 		return []string{err.Error()}
 	}

@@ -9,9 +9,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"os/exec"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -20,12 +18,11 @@ import (
 	"github.com/go-logr/logr"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sync/semaphore"
-	"k8s.io/apimachinery/pkg/util/version"
 	ctrl "sigs.k8s.io/controller-runtime"
 
-	"github.com/rook-clusterset/rook-clusterset/e2e/support/assets"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/audit"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/controlplane"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/install"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/mcsstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/process"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin"
@@ -75,8 +72,12 @@ var (
 )
 
 func defaultOptions() world.Options {
-	// An address that is never allocated twice shows every change.
-	return world.Options{MCS: &mcsstandin.Options{Release: submarinerRelease(), FreshAddresses: true}}
+	return world.Options{
+		// An address that is never allocated twice shows every change.
+		MCS: &mcsstandin.Options{Release: submarinerRelease(), FreshAddresses: true},
+		// Fallback Services would hide the states that these scenarios provoke. The other stages have them.
+		Settings: install.Settings{Fallback: install.Fallback{Enabled: new(false)}},
+	}
 }
 
 func submarinerRelease() mcsstandin.Release {
@@ -141,13 +142,6 @@ func (s *stage) endWith(t *testing.T) {
 // enter waits until the test may run. The first test starts the World, which outlives it.
 func (s *stage) enter(t *testing.T, weight int64) {
 	t.Helper()
-	if s.options().Settings.HasRanges() {
-		supported, err := supportsRanges()
-		require.NoError(t, err)
-		if !supported {
-			t.Skip("the policy for LoadBalancer Services needs Kubernetes 1.31")
-		}
-	}
 	waitForSlots(t, s.slots, weight)
 	s.begun.Do(func() {
 		ctx := context.WithoutCancel(t.Context())
@@ -177,23 +171,6 @@ func (s *stage) nextNamespace(t *testing.T) string {
 	require.LessOrEqual(t, number, s.namespaces, "give the stage more namespaces")
 	return fmt.Sprint("rook-", number)
 }
-
-// supportsRanges returns whether the API server is recent enough for the range provider and fallback Services.
-var supportsRanges = sync.OnceValues(func() (bool, error) {
-	program, err := assets.Program(context.Background(), "kube-apiserver")
-	if err != nil {
-		return false, err
-	}
-	out, err := exec.Command(program, "--version").Output()
-	if err != nil {
-		return false, fmt.Errorf("read the version of kube-apiserver: %w", err)
-	}
-	release, err := version.ParseGeneric(strings.TrimPrefix(strings.TrimSpace(string(out)), "Kubernetes "))
-	if err != nil {
-		return false, fmt.Errorf("read the version of kube-apiserver: %w", err)
-	}
-	return release.AtLeast(version.MajorMinor(1, 31)), nil
-})
 
 // watchReplicas fails the test if a replica ends by itself, and keeps the logs of all replicas if the test fails.
 func watchReplicas(t *testing.T, plane *controlplane.Plane) {

@@ -17,9 +17,6 @@ import (
 const (
 	chart  = "manifests/chart"
 	header = "# Generated from manifests/chart by `go generate`. Do not edit."
-	// agentHeader doesn't forbid edits, because users have to name their own pools.
-	agentHeader = "# The volume agent, generated from manifests/chart by `go generate`. It needs Rook, but not " +
-		"install.yaml.\n# To name other pools, see docs/use/volume-agent.md.\n"
 )
 
 var (
@@ -79,13 +76,10 @@ func writeManifests(ctx context.Context) error {
 	const requirements = " Install cert-manager and create the namespace rook-ceph first.\n"
 	return errors.Join(
 		write("manifests/install.yaml", header+requirements+install),
-		write("manifests/agent.yaml", agentHeader+agent),
+		write("manifests/agent.yaml", header+" The volume agent for the pool replicapool.\n"+agent),
 		write("manifests/monitoring.yaml", header+needsOperator+monitoring),
 		write("manifests/agent-monitoring.yaml", header+needsOperator+agentMonitoring),
 		write("manifests/keep-addresses.yaml", header+"\n"+policy),
-		write("manifests/keep-addresses/policy.yaml", header+"\n"+policy),
-		writeComponent(ctx, helm, "load-balancer", "range.cidrs"),
-		writeComponent(ctx, helm, "fallback", "fallback.cidrs"),
 	)
 }
 

@@ -11,11 +11,11 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
-	"k8s.io/cli-runtime/pkg/genericclioptions"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/agent"
+	"github.com/rook-clusterset/rook-clusterset/internal/cmdline"
 	"github.com/rook-clusterset/rook-clusterset/internal/manager"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin"
 	"github.com/rook-clusterset/rook-clusterset/internal/settings"
@@ -44,9 +44,7 @@ func writeCommands(page *strings.Builder) {
 		"commands also accept\nmost of kubectl's connection flags, such as `--context`. Run `kubectl options` to " +
 		"list them.\n")
 	kubectl := pflag.NewFlagSet("", pflag.ContinueOnError)
-	flags := genericclioptions.NewConfigFlags(true)
-	flags.Namespace = nil
-	flags.AddFlags(kubectl)
+	cmdline.AddKubeconfigFlags(kubectl)
 	writeSubcommands(page, program, kubectl)
 }
 

@@ -33,7 +33,7 @@ func addRangeFlags(f *pflag.FlagSet, s *v1alpha1.ManagerSettings) {
 			"compares its ranges with it")
 	f.StringSliceVar(&s.FallbackCIDRs, "fallback-cidr", nil,
 		"range of Globalnet's global IPs in which the leader serves an address that a daemon has lost, such as "+
-			"242.0.0.0/16; by default it serves none")
+			"242.0.0.0/8, which the manifests set; without the flag it serves none")
 }
 
 // validateRanges returns an error for the first of these flags with an invalid value.

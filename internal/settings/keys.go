@@ -53,8 +53,8 @@ type Removal struct {
 
 // Values are the values that a key allows.
 type Values struct {
-	// Pattern matches a whole value. It is in RE2 syntax, which Go and CEL share. CEL can parse neither JSON nor, in
-	// Kubernetes 1.30, addresses. So the pattern of an annotation finds fewer mistakes than its reader does.
+	// Pattern matches a whole value. It is in RE2 syntax, which Go and CEL share. A pattern can't parse JSON or
+	// addresses, so it finds fewer mistakes in an annotation than the annotation's reader does.
 	Pattern string
 	// Allowed says the same in words that follow "must be".
 	Allowed string

@@ -5,7 +5,7 @@ type: application
 # `make generate` writes both versions from the file VERSION.
 version: 0.1.0
 appVersion: v0.1.0
-kubeVersion: ">=1.30.0-0"
+kubeVersion: ">=1.32.0-0"
 home: https://github.com/rook-clusterset/rook-clusterset
 icon: https://raw.githubusercontent.com/rook-clusterset/rook-clusterset/main/manifests/chart/icon.svg
 sources:

@@ -111,7 +111,7 @@ topologySpreadConstraints:
     matchLabelKeys: [pod-template-hash]
 
 # Global IPs from a range of your own, without Submariner. This can expose Ceph, so a namespace must enable it too, with the annotation
-# rook-clusterset.io/cidr. It needs Kubernetes 1.31 or later.
+# rook-clusterset.io/cidr.
 range:
   # Ranges inside which a namespace may have its range, for example [10.200.0.0/16]. Without a range, the provider is off.
   cidrs: []
@@ -131,10 +131,13 @@ range:
   # The pod networks, if spec.podCIDRs of the nodes does not have them. Ranges must not overlap them, and source ranges must include them.
   podCIDRs: []
 
-# With Submariner: if Globalnet no longer serves the address of a daemon, rook-clusterset serves it inside this cluster. It needs
-# Kubernetes 1.31 or later.
+# With Submariner, fallback Services keep a daemon reachable inside this cluster if Globalnet no longer serves its address.
+# See https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/set-up/fallback.md
 fallback:
-  # The range of global IPs of this cluster, for example [242.0.0.0/16]. Without a range, there are no fallback Services.
+  # With false, there are no fallback Services, whatever cidrs says.
+  enabled: true
+  # The ranges in which they may serve addresses. An empty list stands for Globalnet's default pool, 242.0.0.0/8. If range.cidrs is set, an
+  # empty list turns fallback Services off instead, because the range provider doesn't need them.
   cidrs: []
 
 # The two MutatingAdmissionPolicies of keep-addresses.yaml. One keeps the addresses of daemons while no replica runs, and the other moves a

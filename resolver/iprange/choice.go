@@ -46,8 +46,7 @@ func readWantedRange(namespace, text string, allowed []netip.Prefix) wantedRange
 	w.prefix = prefix
 	switch {
 	case len(allowed) == 0:
-		return invalid("the installation doesn't allow any range, so set the Helm value range.cidrs, or " +
-			"add the load-balancer kustomize component")
+		return invalid("the installation doesn't allow any range, so set the Helm value range.cidrs")
 	case !slices.ContainsFunc(allowed, func(outer netip.Prefix) bool { return covers(outer, prefix) }):
 		return invalid("this is outside the allowed ranges (%s)", resolver.Joined(allowed))
 	}

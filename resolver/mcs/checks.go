@@ -46,7 +46,7 @@ func clustersetOutcome(m resolver.Membership, installer advice.Installer) outcom
 		m.ClusterID, m.Origin.ClusterID, resolver.Joined(m.GlobalCIDRs), m.Origin.GlobalCIDRs)
 }
 
-// checkFallback recommends enabling fallback Services if the range of global IPs is known.
+// checkFallback warns if fallback Services don't cover this cluster's range of global IPs.
 func (p *Provider) checkFallback(ctx context.Context, in resolver.CheckInput) (outcome.Outcome, error) {
 	m, err := p.Membership(ctx)
 	if err != nil {
@@ -63,12 +63,14 @@ func fallbackOutcome(global []netip.Prefix, options Options, installer advice.In
 	}
 	do := installer.Set(advice.FallbackRanges, resolver.Joined(global))
 	if len(allowed) == 0 {
-		return outcome.Warn("Turn them on, which doesn't restart Ceph ("+advice.Docs+"set-up/fallback.md). "+do,
+		return outcome.Warn("Turn them on, which doesn't restart Ceph ("+advice.Docs+"set-up/fallback.md). "+do+
+			" Also remove the value fallback.enabled=false if you have set it.",
 			"fallback Services are off, so a daemon that loses its global IP is unreachable even inside this cluster")
 	}
 	for _, prefix := range global {
 		if outer, isInside := resolver.Within(allowed, prefix.Addr()); !isInside || outer.Bits() > prefix.Bits() {
-			return outcome.Warn(do, "fallback Services are enabled for %s, which doesn't cover all global IPs in %s",
+			return outcome.Warn(do, "fallback Services are only enabled for %s, but this cluster's global IPs come "+
+				"from %s, so a daemon that loses its global IP may be unreachable even inside this cluster",
 				resolver.Joined(allowed), prefix)
 		}
 	}

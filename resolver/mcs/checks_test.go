@@ -19,11 +19,14 @@ func TestFallbackOutcome(t *testing.T) {
 		want       outcome.Verdict
 		recommends bool
 	}{
-		"off":                      {global, nil, outcome.Warning, true},
-		"the range of Globalnet":   {global, []string{"242.0.0.0/16"}, outcome.OK, false},
-		"a wider range":            {global, []string{"242.0.0.0/8"}, outcome.OK, false},
-		"a part of the range":      {global, []string{"242.0.0.0/24"}, outcome.Warning, true},
-		"the range of a peer":      {global, []string{"242.1.0.0/16"}, outcome.Warning, true},
+		"off":                    {global, nil, outcome.Warning, true},
+		"the range of Globalnet": {global, []string{"242.0.0.0/16"}, outcome.OK, false},
+		"a wider range":          {global, []string{"242.0.0.0/8"}, outcome.OK, false},
+		"a part of the range":    {global, []string{"242.0.0.0/24"}, outcome.Warning, true},
+		"the range of a peer":    {global, []string{"242.1.0.0/16"}, outcome.Warning, true},
+		"a range outside the default pool": {
+			[]netip.Prefix{netip.MustParsePrefix("100.96.0.0/16")}, []string{"242.0.0.0/8"}, outcome.Warning, true,
+		},
 		"off, and without a range": {nil, nil, outcome.OK, false},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -31,7 +34,7 @@ func TestFallbackOutcome(t *testing.T) {
 			finding := fallbackOutcome(c.global, Options{FallbackCIDRs: allowed}, advice.Installer{})
 			require.Equal(t, c.want, finding.Verdict)
 			if c.recommends {
-				require.Contains(t, finding.Do, "242.0.0.0/16")
+				require.Contains(t, finding.Do, "fallback.cidrs to "+c.global[0].String())
 			} else {
 				require.Empty(t, finding.Do)
 			}

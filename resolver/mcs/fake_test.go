@@ -11,7 +11,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -71,8 +70,6 @@ type fakeCluster struct {
 	live []client.Object
 	// fault is the error of reading an object of the kind.
 	fault map[string]error
-	// kubernetes130 is true for an API server that cannot select Services by their ClusterIP.
-	kubernetes130 bool
 	// asked counts the reads from the API server.
 	asked *int
 	// realAPIServer replaces the fake one.
@@ -148,9 +145,6 @@ func (w fakeCluster) apiServer(t testing.TB) client.Reader {
 			}
 			if err := w.fault[fmt.Sprintf("%T", list)]; err != nil {
 				return err
-			}
-			if w.kubernetes130 && (&client.ListOptions{}).ApplyOptions(opts).FieldSelector != nil {
-				return apierrors.NewBadRequest(`"spec.clusterIP" is not a known field selector`)
 			}
 			return c.List(ctx, list, opts...)
 		},

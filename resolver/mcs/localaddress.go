@@ -7,8 +7,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
@@ -18,9 +16,6 @@ import (
 
 // clusterIPField is the field selector that finds a Service by its ClusterIP.
 const clusterIPField = "spec.clusterIP"
-
-// servicesPerPage is the page size for searching all Services, which limits the memory used.
-const servicesPerPage = 500
 
 // isLocal returns whether a source may contain addresses that are only valid inside this cluster. The other sources get
 // their addresses from Globalnet.
@@ -57,15 +52,6 @@ func (p *Provider) verifyLocal(
 func (p *Provider) serviceWith(ctx context.Context, ip netip.Addr) (string, error) {
 	services := &corev1.ServiceList{}
 	err := p.live.List(ctx, services, client.MatchingFields{clusterIPField: ip.String()}, client.Limit(1))
-	if apierrors.IsBadRequest(err) {
-		// Kubernetes 1.30 doesn't support this field selector, so search all Services.
-		err = kube.Paged{Reader: p.live, Size: servicesPerPage, Keep: func(object runtime.Object) runtime.Object {
-			if s, ok := object.(*corev1.Service); ok && s.Spec.ClusterIP == ip.String() {
-				return s
-			}
-			return nil
-		}}.List(ctx, services)
-	}
 	if err != nil {
 		return "", err
 	}

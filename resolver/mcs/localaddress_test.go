@@ -95,18 +95,14 @@ func TestLocalAddresses(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			c.options.ClusterID = "cluster-a"
-			for _, old := range []bool{false, true} {
-				w := fakeCluster{
-					objects: objects(t, c.objects...), live: c.live, options: c.options, kubernetes130: old,
-				}
-				got, err := resolve(t.Context(), w.resolver(t))
-				if c.code != "" {
-					requireRefusal(t, err, c.code, c.particulars...)
-					continue
-				}
-				require.NoError(t, err)
-				require.Equal(t, netip.MustParseAddr(c.want), got.IP)
+			w := fakeCluster{objects: objects(t, c.objects...), live: c.live, options: c.options}
+			got, err := resolve(t.Context(), w.resolver(t))
+			if c.code != "" {
+				requireRefusal(t, err, c.code, c.particulars...)
+				return
 			}
+			require.NoError(t, err)
+			require.Equal(t, netip.MustParseAddr(c.want), got.IP)
 		})
 	}
 }

@@ -76,7 +76,7 @@ func (o objects) manager(t *testing.T, field string) any {
 // install renders the chart like `helm template`, for the oldest supported Kubernetes.
 func install(t *testing.T, chart, namespace, values string, kinds ...string) (objects, error) {
 	t.Helper()
-	return installOn(t, "30", chart, namespace, values, kinds...)
+	return installOn(t, "32", chart, namespace, values, kinds...)
 }
 
 // installOn renders the chart for a minor version of Kubernetes.
@@ -108,8 +108,7 @@ func shipped(t *testing.T) objects {
 	t.Helper()
 	text, err := os.ReadFile("../../../manifests/install.yaml")
 	require.NoError(t, err)
-	// kustomize adds empty lines to CEL expressions.
-	return parse(t, bytes.ReplaceAll(text, []byte("\n\n"), []byte("\n")))
+	return parse(t, text)
 }
 
 func TestByDefaultTheObjectsAreThoseOfTheManifest(t *testing.T) {
@@ -118,6 +117,11 @@ func TestByDefaultTheObjectsAreThoseOfTheManifest(t *testing.T) {
 	require.Equal(t, want, rendered(t, "createNamespace: true"))
 	delete(want, "Namespace/rook-clusterset")
 	require.Equal(t, want, rendered(t, ""), "Helm itself makes the Namespace")
+}
+
+func TestOlderKubernetesIsRefused(t *testing.T) {
+	_, err := installOn(t, "31", chartDir, namespace, "")
+	require.ErrorContains(t, err, ">=1.32.0")
 }
 
 func TestThePoliciesAreRenderedIfTheirKindIsServed(t *testing.T) {

@@ -18,7 +18,7 @@ fallback: {cidrs: [242.0.0.0/16]}
 
 // Flux replaces ${name} and $$ in the output of `helm template`, and leaves any other dollar sign alone.
 func TestFluxSubstitutesNothing(t *testing.T) {
-	found, err := installOn(t, "31", chartDir, namespace, withEverything)
+	found, err := install(t, chartDir, namespace, withEverything)
 	require.NoError(t, err)
 	for key, object := range found {
 		if text := fmt.Sprint(object); strings.Contains(text, "${") || strings.Contains(text, "$$") {
@@ -29,7 +29,7 @@ func TestFluxSubstitutesNothing(t *testing.T) {
 }
 
 func TestArgoCDKeepsTheAlertsIfTheManagerIsRemoved(t *testing.T) {
-	found, err := installOn(t, "31", chartDir, namespace, withEverything)
+	found, err := install(t, chartDir, namespace, withEverything)
 	require.NoError(t, err)
 	for _, key := range []string{"PrometheusRule/rook-clusterset", "Namespace/rook-clusterset"} {
 		require.Equal(t, "Prune=false", found.at(t, key, "metadata", "annotations", "argocd.argoproj.io/sync-options"))

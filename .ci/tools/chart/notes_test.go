@@ -15,7 +15,7 @@ func TestTheNotesAskForARangeIfTheProviderNeedsOne(t *testing.T) {
 		loaded, err := loader.Load(chartDir)
 		require.NoError(t, err)
 		client := action.NewInstall(&action.Configuration{})
-		client.KubeVersion = &common.KubeVersion{Version: "v1.31.0", Major: "1", Minor: "31"}
+		client.KubeVersion = &common.KubeVersion{Version: "v1.32.0", Major: "1", Minor: "32"}
 		client.DryRunStrategy, client.ReleaseName, client.Namespace = action.DryRunClient, "storage", "storage"
 		rendered, err := client.RunWithContext(t.Context(), loaded, values)
 		require.NoError(t, err)

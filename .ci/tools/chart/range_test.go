@@ -20,14 +20,6 @@ const (
 
 func balancer(entries ...string) string { return "range: {" + strings.Join(entries, ", ") + "}" }
 
-// withRanges renders the chart for the oldest Kubernetes that supports ranges.
-func withRanges(t *testing.T, values string) objects {
-	t.Helper()
-	found, err := installOn(t, "31", chartDir, namespace, values)
-	require.NoError(t, err)
-	return found
-}
-
 func TestAnnotationsBecomeFlags(t *testing.T) {
 	for name, c := range map[string]struct {
 		entry string
@@ -40,7 +32,7 @@ func TestAnnotationsBecomeFlags(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			found := withRanges(t, balancer(delegated, c.entry))
+			found := rendered(t, balancer(delegated, c.entry))
 			args := []any{
 				"manager", defaultNamespaces, "--range-cidr=10.200.0.0/16", "--range-mode=delegated",
 			}
@@ -59,14 +51,14 @@ func TestChartAcceptsTheDocumentedExamples(t *testing.T) {
 	require.NotEmpty(t, examples)
 	for _, example := range examples {
 		t.Run(example[1], func(t *testing.T) {
-			found := withRanges(t, example[2]+"  mode: delegated\n  "+ranges)
+			found := rendered(t, example[2]+"  mode: delegated\n  "+ranges)
 			require.Contains(t, fmt.Sprint(found.manager(t, "args")), "--load-balancer-annotation=")
 		})
 	}
 }
 
 func TestRangeValuesBecomeFlags(t *testing.T) {
-	found := withRanges(t, `
+	found := rendered(t, `
 range:
   cidrs: [10.200.0.0/16, "fd00:200::/48"]
   mode: delegated
@@ -88,49 +80,38 @@ flags: {hold: 25s}`)
 		"--fallback-cidr=242.0.0.0/16",
 		"--hold=25s",
 	}, found.manager(t, "args"))
-	require.Contains(t, withRanges(t, balancer(delegated, local)).manager(t, "args"),
+	require.Contains(t, rendered(t, balancer(delegated, local)).manager(t, "args"),
 		"--load-balancer-traffic-policy=Local")
 }
 
-func TestOnlyAnEnabledFeatureAddsRights(t *testing.T) {
-	const status = "[patch] [services/status]"
-	const fallback = "fallback: {cidrs: [242.0.0.0/16]}"
-	rules := func(found objects) []any {
-		return found.at(t, "ClusterRole/rook-clusterset-writer", "rules").([]any)
-	}
-	byDefault := rules(rendered(t, ""))
+func TestFallbackAndTheRightToWriteTheStatusOfServices(t *testing.T) {
+	const own, off = "\nfallback: {cidrs: [243.0.0.0/16]}", "\nfallback: {enabled: false}"
 	for name, c := range map[string]struct {
-		values string
-		want   []string
+		values, fallback string
+		mayWriteStatus   bool
 	}{
-		"no ranges":              {"{range: {cidrs: []}, fallback: {cidrs: []}}", nil},
-		"routed":                 {balancer(ranges), []string{status}},
-		"delegated":              {balancer(delegated), nil},
-		"fallback":               {fallback, []string{status}},
-		"delegated and fallback": {balancer(delegated) + "\n" + fallback, []string{status}},
+		"the defaults":                  {"", "242.0.0.0/8", true},
+		"another range of Globalnet":    {own, "243.0.0.0/16", true},
+		"turned off":                    {off, "", false},
+		"turned off despite a range":    {"fallback: {enabled: false, cidrs: [243.0.0.0/16]}", "", false},
+		"routed":                        {balancer(ranges), "", true},
+		"routed, and turned off":        {balancer(ranges) + off, "", true},
+		"delegated":                     {balancer(delegated), "", false},
+		"delegated, and with Globalnet": {balancer(delegated) + own, "243.0.0.0/16", true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			found := rules(withRanges(t, c.values))
-			require.Equal(t, byDefault, found[:len(byDefault)])
-			var added []string
-			for _, r := range found[len(byDefault):] {
-				rule := r.(map[string]any)
-				added = append(added, fmt.Sprint(rule["verbs"], rule["resources"]))
+			found := rendered(t, c.values)
+			rules := fmt.Sprint(found.at(t, "ClusterRole/rook-clusterset-writer", "rules"))
+			require.Equal(t, c.mayWriteStatus, strings.Contains(rules, "services/status"))
+			variables := fmt.Sprint(found.at(t, "ValidatingAdmissionPolicy/rook-clusterset-services", "spec"))
+			if c.fallback == "" {
+				require.NotContains(t, fmt.Sprint(found.manager(t, "args")), "--fallback-cidr")
+				require.Contains(t, variables, "expression:false name:inFallbackRanges")
+				return
 			}
-			require.Equal(t, c.want, added)
+			require.Contains(t, found.manager(t, "args"), "--fallback-cidr="+c.fallback)
+			require.Contains(t, variables, "'"+c.fallback+"'")
 		})
-	}
-}
-
-// Kubernetes 1.30 rejects a policy that uses the functions.
-func TestOnlyRangesNeedTheFunctionsForAddresses(t *testing.T) {
-	const functions = `\b(cidr|isCIDR|ip|isIP)\(`
-	require.NotRegexp(t, functions, fmt.Sprint(rendered(t, "")))
-	for _, feature := range []string{"range", "fallback"} {
-		values := feature + ": {" + ranges + "}"
-		require.Regexp(t, functions, fmt.Sprint(withRanges(t, values)))
-		_, err := install(t, chartDir, namespace, values)
-		require.ErrorContains(t, err, "need Kubernetes 1.31 or later")
 	}
 }
 
@@ -160,7 +141,7 @@ func TestWrongRangeValuesAreRejected(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			_, err := installOn(t, "31", chartDir, namespace, c.values)
+			_, err := install(t, chartDir, namespace, c.values)
 			require.ErrorContains(t, err, c.says)
 		})
 	}

@@ -17,13 +17,14 @@ import (
 const (
 	deployment        = "Deployment/rook-clusterset"
 	defaultNamespaces = "--rook-namespaces=rook-ceph"
+	defaultFallback   = "--fallback-cidr=242.0.0.0/8"
 )
 
 // YAML would read two of the names as a number and a boolean.
 func TestNamespacesSetTheFlagTheRoleBindingsAndTheSelectors(t *testing.T) {
 	names := []any{"ceph-a", "123", "true"}
 	found := rendered(t, `namespaces: [ceph-a, "123", "true"]`)
-	require.Equal(t, []any{"manager", "--rook-namespaces=ceph-a,123,true"}, found.manager(t, "args"))
+	require.Equal(t, []any{"manager", "--rook-namespaces=ceph-a,123,true", defaultFallback}, found.manager(t, "args"))
 	var bound []any
 	for key, object := range found {
 		require.NotEqual(t, "Namespace", object["kind"])
@@ -49,7 +50,8 @@ func TestFlagsAreGivenToTheManager(t *testing.T) {
 		`{flags: {global-cidr: [242.0.0.0/16, 242.1.0.0/16], dns-without-cluster-id: false, max-held: 1000000}}`)
 	require.Equal(
 		t, []any{
-			"manager", defaultNamespaces, "--dns-without-cluster-id=false", "--global-cidr=242.0.0.0/16,242.1.0.0/16",
+			"manager", defaultNamespaces, defaultFallback,
+			"--dns-without-cluster-id=false", "--global-cidr=242.0.0.0/16,242.1.0.0/16",
 			"--max-held=1000000",
 		}, found.manager(t, "args"))
 }
@@ -110,7 +112,7 @@ func TestOnTheHostNetworkEachReplicaHasANodeAndItsPorts(t *testing.T) {
 	require.Equal(t,
 		[]any{
 			"manager", defaultNamespaces, "--webhook-port=10443", "--metrics-bind-address=:10444",
-			"--health-probe-bind-address=:10445",
+			"--health-probe-bind-address=:10445", defaultFallback,
 		},
 		found.manager(t, "args"))
 	ports := map[string]any{}

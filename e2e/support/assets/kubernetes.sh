@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Prints a directory with the kube-apiserver of the given version, such as v1.30.14. It is compiled once. If KUBEBUILDER_ASSETS is this
+# Prints a directory with the kube-apiserver of the given version, such as v1.32.9. It is compiled once. If KUBEBUILDER_ASSETS is this
 # directory, tests run on that version.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"

@@ -14,14 +14,14 @@ source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 dir=$cache/programs-$(keyed "" program.sh common.sh programs)
 
-# supported PATH succeeds for Kubernetes 1.30 or later and for etcd 3.5 or later.
+# supported PATH succeeds for Kubernetes 1.32 or later and for etcd 3.5 or later.
 supported() {
 	local text
 	text=$("$1" --version 2>/dev/null || "$1" version --client 2>/dev/null) || return 1
 	if [[ $text =~ etcd\ Version:\ 3\.([0-9]+) ]]; then
 		((BASH_REMATCH[1] >= 5))
 	else
-		[[ $text =~ v1\.([0-9]+) ]] && ((BASH_REMATCH[1] >= 30))
+		[[ $text =~ v1\.([0-9]+) ]] && ((BASH_REMATCH[1] >= 32))
 	fi
 }
 

@@ -87,9 +87,9 @@ func TestInstalledProgramsAreUsedBeforeDownloadedOnes(t *testing.T) {
 		conda, micromamba string
 		want              string
 	}{
-		"KUBEBUILDER_ASSETS":         {kubebuilderAssets: "v1.31.0", path: "v1.32.0", want: "v1.31.0"},
+		"KUBEBUILDER_ASSETS":         {kubebuilderAssets: "v1.33.0", path: "v1.32.0", want: "v1.33.0"},
 		"PATH":                       {path: "v1.32.0", want: "v1.32.0"},
-		"unsupported version":        {path: "v1.29.0", want: wanted},
+		"unsupported version":        {path: "v1.31.0", want: wanted},
 		"nothing on this machine":    {want: wanted},
 		"empty KUBEBUILDER_ASSETS":   {kubebuilderAssets: "none", want: wanted},
 		"conda-forge":                {conda: "1", micromamba: fakeMicromamba, want: "v1.34.0"},

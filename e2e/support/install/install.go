@@ -1,5 +1,5 @@
-// Package install returns the shipped objects with other namespaces, the range provider or fallback Services.
-// It needs no Helm, because it uses kustomize. Its test compares the result with Helm's.
+// Package install returns the shipped objects with other values of the chart. It edits the text of install.yaml, so
+// that the demo and the short tests don't have to compile Helm. Its test compares the result with Helm's.
 package install
 
 import (
@@ -8,13 +8,8 @@ import (
 	"maps"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
-	"sync"
-
-	"sigs.k8s.io/kustomize/api/krusty"
-	"sigs.k8s.io/kustomize/api/resmap"
-	"sigs.k8s.io/kustomize/kyaml/filesys"
-	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"github.com/rook-clusterset/rook-clusterset/manifests"
 )
@@ -39,13 +34,23 @@ type Range struct {
 	PodCIDRs              []string          `json:"podCIDRs,omitempty"`
 }
 
-// Fallback configures fallback Services. Without CIDRs, there are none.
+// Fallback configures fallback Services. Without CIDRs, they serve Globalnet's default pool, unless Range has CIDRs.
 type Fallback struct {
-	CIDRs []string `json:"cidrs,omitempty"`
+	// Enabled is true by default.
+	Enabled *bool    `json:"enabled,omitempty"`
+	CIDRs   []string `json:"cidrs,omitempty"`
 }
 
-// HasRanges returns whether the installation can have LoadBalancer Services, which needs Kubernetes 1.31.
-func (s Settings) HasRanges() bool { return len(s.Range.CIDRs) > 0 || len(s.Fallback.CIDRs) > 0 }
+// fallbackRanges returns the ranges that fallback Services may serve, or nil if they are off.
+func (s Settings) fallbackRanges() []string {
+	switch {
+	case s.Fallback.Enabled != nil && !*s.Fallback.Enabled:
+		return nil
+	case len(s.Fallback.CIDRs) > 0, len(s.Range.CIDRs) > 0:
+		return s.Fallback.CIDRs
+	}
+	return []string{"242.0.0.0/8"}
+}
 
 // RookNamespaces returns Namespaces, or their default.
 func (s Settings) RookNamespaces() []string {
@@ -72,116 +77,72 @@ func (s Settings) Flags() []string {
 	}
 	add("load-balancer-traffic-policy", balancer.ExternalTrafficPolicy)
 	add("pod-cidr", strings.Join(balancer.PodCIDRs, ","))
-	add("fallback-cidr", strings.Join(s.Fallback.CIDRs, ","))
+	add("fallback-cidr", strings.Join(s.fallbackRanges(), ","))
 	return flags
 }
 
 // Manifest returns the objects of install.yaml with the settings, as a YAML stream. The manager gets the flags of
 // Flags, and then args.
 func (s Settings) Manifest(args ...string) ([]byte, error) {
-	if len(args) == 0 && len(s.Namespaces) == 0 && !s.HasRanges() {
+	if len(args) == 0 && toJSON(s) == "{}" {
 		return manifests.Install, nil
 	}
-	args = append(s.Flags(), args...)
-	var components []string
-	var generators []fields
-	for _, component := range []struct {
-		name  string
-		cidrs []string
-	}{{"load-balancer", s.Range.CIDRs}, {"fallback", s.Fallback.CIDRs}} {
-		if len(component.cidrs) > 0 {
-			components = append(components, component.name)
-			generators = append(generators, fields{
-				"name":     "rook-clusterset-" + component.name,
-				"literals": []string{"cidrs=" + strings.Join(component.cidrs, ",")},
-			})
+	manifest := string(manifests.Install)
+	for _, e := range s.edits(args) {
+		pattern := regexp.MustCompile(e.pattern)
+		if !pattern.MatchString(manifest) {
+			return nil, fmt.Errorf("install.yaml no longer matches %q: update e2e/support/install", e.pattern)
 		}
+		manifest = pattern.ReplaceAllLiteralString(manifest, e.text)
 	}
-	setArgs := fields{
-		"op": "replace", "path": "/spec/template/spec/containers/0/args", "value": append([]string{"manager"}, args...),
-	}
-	objects, err := build(fields{
-		"resources": []string{"install.yaml"}, "components": components, "configMapGenerator": generators,
-		"patches": []fields{{"target": fields{"kind": "Deployment"}, "patch": toJSON([]fields{setArgs})}},
-	})
-	if err != nil {
-		return nil, err
-	}
-	if s.Range.Mode == "delegated" {
-		if err := delegate(objects); err != nil {
-			return nil, fmt.Errorf("set the delegated mode: %w", err)
-		}
-	}
-	manifest, err := objects.AsYaml()
-	if err != nil {
-		return nil, fmt.Errorf("encode the manifest: %w", err)
-	}
-	return withNamespaces(manifest, s.RookNamespaces()), nil
+	return []byte(withBindings(manifest, s.RookNamespaces())), nil
 }
 
-// withNamespaces returns kustomize's output with the namespaces in place of rook-ceph.
-func withNamespaces(manifest []byte, namespaces []string) []byte {
+// edit replaces each match of a regular expression with a literal text.
+type edit struct{ pattern, text string }
+
+func (s Settings) edits(args []string) []edit {
+	variable := func(name, expression string) edit {
+		return edit{"name: " + name + `\n +expression: .*`, fmt.Sprintf("{name: %s, expression: %q}", name, expression)}
+	}
+	isDelegated := s.Range.Mode == "delegated"
+	edits := []edit{
+		{`args:\n +- manager(\n +- "?--.*)+`, "args: " + toJSON(slices.Concat([]string{"manager"}, s.Flags(), args))},
+		{`values: \["rook-ceph"]`, "values: " + toJSON(s.RookNamespaces())},
+		variable("isDelegated", strconv.FormatBool(isDelegated)),
+		variable("inAllowedRanges", addressIn(s.Range.CIDRs)),
+		variable("inFallbackRanges", addressIn(s.fallbackRanges())),
+	}
+	isRouted := len(s.Range.CIDRs) > 0 && !isDelegated
+	if !isRouted && len(s.fallbackRanges()) == 0 {
+		edits = append(edits, edit{`\n +- apiGroups: \[""]\n +resources: \[services/status]\n +verbs: \[patch]`, ""})
+	}
+	return edits
+}
+
+// addressIn returns the CEL expression that is true if all addresses of a Service are in the ranges.
+func addressIn(ranges []string) string {
+	if len(ranges) == 0 {
+		return "false"
+	}
+	return fmt.Sprintf("variables.addresses.all(a, isIP(a) && '%s'.split(',').exists(r, cidr(r).containsIP(a)))",
+		strings.Join(ranges, ","))
+}
+
+// withBindings replaces the RoleBinding in rook-ceph with one for each of the namespaces.
+func withBindings(manifest string, namespaces []string) string {
+	const ofBinding = "\n  namespace: \"rook-ceph\"\n"
 	var documents []string
-	for document := range strings.SplitSeq(string(manifest), "\n---\n") {
-		const ofBinding = "\n  namespace: rook-ceph\n"
+	for document := range strings.SplitSeq(manifest, "\n---\n") {
 		if !strings.Contains(document, ofBinding) {
-			documents = append(documents, inSelector.ReplaceAllLiteralString(document, "values: "+toJSON(namespaces)))
+			documents = append(documents, document)
 			continue
 		}
 		for _, name := range namespaces {
-			documents = append(documents, strings.Replace(document, ofBinding, "\n  namespace: "+name+"\n", 1))
+			documents = append(documents, strings.Replace(document, ofBinding, "\n  namespace: "+toJSON(name)+"\n", 1))
 		}
 	}
-	return []byte(strings.Join(documents, "\n---\n"))
-}
-
-var inSelector = regexp.MustCompile(`(?m)values:\n +- rook-ceph$`)
-
-type fields = map[string]any
-
-func build(kustomization fields) (resmap.ResMap, error) {
-	files := filesys.MakeFsInMemory()
-	for name, content := range map[string][]byte{
-		"/kustomization.yaml":               []byte(toJSON(kustomization)),
-		"/install.yaml":                     manifests.Install,
-		"/load-balancer/kustomization.yaml": manifests.LoadBalancer,
-		"/fallback/kustomization.yaml":      manifests.Fallback,
-	} {
-		if err := files.WriteFile(name, content); err != nil {
-			return nil, fmt.Errorf("write %s in memory: %w", name, err)
-		}
-	}
-	building.Lock()
-	defer building.Unlock()
-	objects, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(files, "/")
-	if err != nil {
-		return nil, fmt.Errorf("build the kustomize components: %w", err)
-	}
-	return objects, nil
-}
-
-// building serializes builds, because kustomize keeps its schema in global variables.
-var building sync.Mutex
-
-// delegate turns the objects of the routed mode into those of the delegated mode, which has no component.
-func delegate(objects resmap.ResMap) error {
-	for _, object := range objects.Resources() {
-		switch object.GetKind() + "/" + object.GetName() {
-		case "ValidatingAdmissionPolicy/rook-clusterset-services":
-			if err := object.PipeE(yaml.Lookup("spec", "variables", "[name=isDelegated]"),
-				yaml.SetField("expression", yaml.NewStringRNode("true"))); err != nil {
-				return err
-			}
-		case "ClusterRole/rook-clusterset-writer":
-			// The first rule for the status is that of the routed mode. A second one is for fallback Services.
-			rules := object.Field("rules").Value.YNode()
-			first := slices.IndexFunc(rules.Content, func(rule *yaml.Node) bool {
-				return strings.Contains(yaml.NewRNode(rule).MustString(), "services/status")
-			})
-			rules.Content = slices.Delete(rules.Content, first, first+1)
-		}
-	}
-	return nil
+	return strings.Join(documents, "\n---\n")
 }
 
 func toJSON(value any) string {

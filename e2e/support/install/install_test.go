@@ -1,11 +1,9 @@
 package install
 
 import (
-	"encoding/json"
 	"fmt"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -15,25 +13,21 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/assets"
 )
 
-var newlines = regexp.MustCompile(`(\\n)+`)
+type fields = map[string]any
 
 // byName returns the objects of a YAML stream by kind and name.
 func byName(t *testing.T, manifest []byte) map[string]fields {
 	t.Helper()
 	objects := map[string]fields{}
 	for document := range strings.SplitSeq(string(manifest), "\n---\n") {
-		encoded, err := yaml.YAMLToJSON([]byte(document + "\n"))
-		require.NoError(t, err)
 		var object fields
-		// kustomize adds empty lines to CEL expressions.
-		require.NoError(t, json.Unmarshal(newlines.ReplaceAll(encoded, []byte(`\n`)), &object))
+		require.NoError(t, yaml.Unmarshal([]byte(document+"\n"), &object))
 		metadata := object["metadata"].(fields)
 		objects[fmt.Sprint(object["kind"], "/", metadata["namespace"], "/", metadata["name"])] = object
 	}
 	return objects
 }
 
-// This also shows that the kustomize components have the same effect as the values.
 func TestManifestHasTheObjectsOfTheChart(t *testing.T) {
 	if testing.Short() {
 		t.Skip("needs Helm")
@@ -45,6 +39,7 @@ func TestManifestHasTheObjectsOfTheChart(t *testing.T) {
 		"default":        {},
 		"routed":         {Range: Range{CIDRs: ranges}},
 		"fallback":       {Fallback: fallback},
+		"no fallback":    {Fallback: Fallback{Enabled: new(false)}},
 		"both":           {nil, Range{CIDRs: ranges, PodCIDRs: []string{"10.244.0.0/16"}}, fallback},
 		"two namespaces": {Namespaces: []string{"ceph-a", "ceph-b"}},
 		"delegated":      {Range: Range{CIDRs: ranges, Mode: "delegated"}},

@@ -44,6 +44,9 @@ func (p *Rig) Terminal(ctx context.Context, pt Point) Terminal {
 	dir := filepath.Join(p.Paths.root, "terminal")
 	if _, err := os.Stat(dir); err != nil {
 		require.NoError(pt, os.CopyFS(filepath.Join(dir, "manifests"), os.DirFS(ModuleRoot+"/manifests")))
+		// The nodes have the image under its default name, so the shipped manifests stand for those of `make push`.
+		require.NoError(pt, os.Mkdir(filepath.Join(dir, "bin"), 0o700))
+		require.NoError(pt, os.Symlink("../manifests", filepath.Join(dir, "bin", "manifests")))
 		require.NoError(pt, os.Symlink(p.Paths.program, filepath.Join(dir, "kubectl-rook_clusterset")))
 		require.NoError(pt, os.Symlink(p.Paths.program, filepath.Join(dir, "rook-clusterset")))
 		require.NoError(pt, os.Symlink(filepath.Join(p.Paths.programs, "kubectl"), filepath.Join(dir, "kubectl")))

@@ -45,7 +45,7 @@ type Options struct {
 	// MCS configures the simulated MCS implementation. With nil, the cluster has no CRDs of MCS and Submariner, and
 	// World.MCS is nil.
 	MCS *mcsstandin.Options
-	// Settings name the namespaces, and enable the range provider and fallback Services.
+	// Settings are the values of the chart that differ from its defaults.
 	Settings install.Settings
 	// Manifests are installed in place of the shipped ones, for example those of an earlier release.
 	Manifests [][]byte
@@ -167,8 +167,7 @@ func (w *World) Bind(ctx context.Context, namespace string) error {
 		return err
 	}
 	for document := range strings.SplitSeq(string(manifest), "\n---\n") {
-		// Helm quotes the name, and kustomize doesn't.
-		if strings.Contains(strings.ReplaceAll(document, `"`, ""), "\n  namespace: "+namespace+"\n") {
+		if strings.Contains(document, "\n  namespace: \""+namespace+"\"\n") {
 			return w.Plane.Apply(ctx, []byte(document))
 		}
 	}

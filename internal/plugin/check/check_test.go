@@ -165,9 +165,9 @@ func TestFindings(t *testing.T) {
 		verdict outcome.Verdict
 		found   string
 	}{
-		"Kubernetes of a provider": {versionOutcome(&version.Info{Major: "1", Minor: "30+"}), outcome.OK, ""},
+		"Kubernetes of a provider": {versionOutcome(&version.Info{Major: "1", Minor: "32+"}), outcome.OK, ""},
 		"Kubernetes is too old": {
-			versionOutcome(&version.Info{Major: "1", Minor: "29"}), outcome.Failure, "older than 1.30",
+			versionOutcome(&version.Info{Major: "1", Minor: "31"}), outcome.Failure, "older than 1.32",
 		},
 		"certificate": {certificate(cmmeta.ConditionTrue, 24*time.Hour, time.Hour), outcome.OK, ""},
 		"certificate not ready": {

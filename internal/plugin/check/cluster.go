@@ -29,8 +29,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// minMinor is the oldest Kubernetes 1.x that has matchConditions, which the webhook configuration uses.
-const minMinor = 30
+// minMinor is the oldest Kubernetes 1.x that we support. The chart's kubeVersion has the same.
+const minMinor = 32
 
 func checkVersion(_ context.Context, e *Env) (outcome.Outcome, error) {
 	return versionOutcome(e.Version), nil

@@ -156,7 +156,7 @@ func TestInstallationWithRangesAsksForTheAnnotation(t *testing.T) {
 func TestDroppedRangesNameTheSettingOfTheInstaller(t *testing.T) {
 	for want, isHelm := range map[string]bool{
 		"Set the Helm value range.cidrs to a list that covers 10.200.1.0/24, and upgrade release storage": true,
-		"Set the ranges of the load-balancer kustomize component to a list that covers 10.200.1.0/24":     false,
+		"Set the Helm value range.cidrs to a list that covers 10.200.1.0/24, render the manifests":        false,
 	} {
 		s := site{isHelm: isHelm, annotation: "10.200.1.0/24", monAddress: "10.200.1.1"}
 		results, printed := s.check(t, "range", "sources", "health")

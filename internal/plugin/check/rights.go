@@ -25,8 +25,11 @@ import (
 
 const maxReviews = 8
 
-const setRanges = "Set ranges with the chart's range and fallback values, or with the kustomize components " +
-	"for them. Adding only the flag to the Deployment doesn't grant the permissions that the ranges need."
+const setRanges = "If you have added a range to the flags of the Deployment by hand, set it with the chart's range " +
+	"or fallback value instead, which also grants the permission that it needs."
+
+// writeStatus is the only right of install.yaml that the chart can leave out.
+var writeStatus = authorizationv1.ResourceAttributes{Verb: "patch", Resource: "services", Subresource: "status"}
 
 // checkRights compares the rights of the manager with those of this release.
 func checkRights(ctx context.Context, e *Env) (outcome.Outcome, error) {
@@ -49,10 +52,7 @@ func checkRights(ctx context.Context, e *Env) (outcome.Outcome, error) {
 		}
 		granted := rightsOf(installed)
 		for _, namespace := range boundIn(ctx, e, role) {
-			rights := rightsOf(role)
-			if role.GetName() == v1alpha1.WriterName {
-				rights = append(rights, rightsForRanges(e.Settings)...)
-			}
+			rights := neededRights(role, e.Settings)
 			total += len(rights)
 			for i, right := range rights {
 				// One review shows that the installed role is bound. Then the manager has all of its rights.
@@ -78,7 +78,7 @@ func checkRights(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	if len(missing) > 0 {
 		slices.Sort(missing)
 		remedy := e.Installer.Reapply()
-		if len(rightsForRanges(e.Settings)) > 0 && e.Installer.HelmRelease == "" {
+		if writesStatus(e.Settings) && e.Installer.HelmRelease == "" {
 			remedy += " " + setRanges
 		}
 		return e.lacking("permissions", outcome.Fail(remedy, "rook-clusterset lacks %d of its %d permissions: %s",
@@ -107,17 +107,17 @@ func describeRight(right authorizationv1.ResourceAttributes) string {
 	return text
 }
 
-// rightsForRanges returns the rights that the chart adds to those of install.yaml, for the ranges in the settings.
-func rightsForRanges(s v1alpha1.ManagerSettings) []authorizationv1.ResourceAttributes {
-	var rights []authorizationv1.ResourceAttributes
-	hasLoadBalancers := len(s.RangeCIDRs) > 0
+// neededRights returns the rights in a role of install.yaml that a manager with these settings uses.
+func neededRights(role *unstructured.Unstructured, s v1alpha1.ManagerSettings) []authorizationv1.ResourceAttributes {
+	return slices.DeleteFunc(rightsOf(role), func(right authorizationv1.ResourceAttributes) bool {
+		return right == writeStatus && !writesStatus(s)
+	})
+}
 
-	isRouted := hasLoadBalancers && s.RangeMode != v1alpha1.ModeDelegated
-	if isRouted || len(s.FallbackCIDRs) > 0 {
-		rights = append(rights,
-			authorizationv1.ResourceAttributes{Verb: "patch", Resource: "services", Subresource: "status"})
-	}
-	return rights
+// writesStatus returns whether the manager serves addresses itself, through routed or fallback Services.
+func writesStatus(s v1alpha1.ManagerSettings) bool {
+	isRouted := len(s.RangeCIDRs) > 0 && s.RangeMode != v1alpha1.ModeDelegated
+	return isRouted || len(s.FallbackCIDRs) > 0
 }
 
 func managerMay(ctx context.Context, e *Env, right authorizationv1.ResourceAttributes) (bool, error) {

@@ -6,6 +6,15 @@
 {{- end }}
 {{- end }}
 
+{{- /* Returns the ranges of fallback Services as a JSON list, which is empty if they are off. */}}
+{{- define "rook-clusterset.fallback-ranges" }}
+{{- $ranges := list }}
+{{- if ne (toString .Values.fallback.enabled) "false" }}
+{{- $ranges = .Values.fallback.cidrs | default (ternary (list "242.0.0.0/8") list (empty .Values.range.cidrs)) }}
+{{- end }}
+{{- toJson $ranges }}
+{{- end }}
+
 {{- /* Returns the flags for the values range and fallback, as a YAML list. */}}
 {{- define "rook-clusterset.range-flags" }}
 {{- $flags := list }}
@@ -30,7 +39,7 @@
 {{- $flags = append $flags (print "--pod-cidr=" (join "," .)) }}
 {{- end }}
 {{- end }}
-{{- with .Values.fallback.cidrs }}
+{{- with include "rook-clusterset.fallback-ranges" . | fromJsonArray }}
 {{- $flags = append $flags (print "--fallback-cidr=" (join "," .)) }}
 {{- end }}
 {{- toYaml $flags }}
@@ -62,23 +71,33 @@
 {{- printf "%d/%s" (len $bits) (trunc (atoi (last (splitList "/" .))) $bits) }}
 {{- end }}
 
+{{- /* Takes a list of ranges and one more range, and returns "true" if an entry of the list covers that range. */}}
+{{- define "rook-clusterset.covers" }}
+{{- $inner := include "rook-clusterset.range-bits" (last .) }}
+{{- $isCovered := false }}
+{{- range first . }}
+{{- $isCovered = or $isCovered (hasPrefix (include "rook-clusterset.range-bits" .) $inner) }}
+{{- end }}
+{{- if $isCovered }}true{{ end }}
+{{- end }}
+
 {{- /* `helm template` doesn't see the cluster, so this only stops an installation or an upgrade. */}}
 {{- define "rook-clusterset.validate-ranges-in-use" }}
-{{- range $namespace := ternary list .Values.namespaces (not (empty .Values.fallback.cidrs)) }}
+{{- $fallback := include "rook-clusterset.fallback-ranges" . | fromJsonArray }}
+{{- range $namespace := .Values.namespaces }}
 {{- range (lookup "v1" "Service" $namespace "").items }}
-{{- if eq (dig "labels" "app" "" .metadata) "rook-clusterset-fallback" }}
-{{- fail (printf "the fallback Service %s/%s serves an address that a daemon advertises, but the value fallback.cidrs is empty: set the value again" $namespace .metadata.name) }}
+{{- $address := dig "annotations" "rook-clusterset.io/address" "" .metadata }}
+{{- if and (eq (dig "labels" "app" "" .metadata) "rook-clusterset-fallback") (regexMatch "^[0-9a-fA-F.:]+$" $address) }}
+{{- if not (include "rook-clusterset.covers" (list $fallback (print $address "/" (ternary 128 32 (contains ":" $address))))) }}
+{{- fail (printf "the fallback Service %s/%s keeps a daemon reachable at %s, but these values don't allow fallback Services for that address: set fallback.cidrs to a list that covers it, and leave fallback.enabled on" $namespace .metadata.name $address) }}
+{{- end }}
 {{- end }}
 {{- end }}
 {{- end }}
 {{- range (lookup "v1" "Namespace" "" "").items }}
 {{- $range := dig "annotations" "rook-clusterset.io/cidr" "" .metadata }}
 {{- if and (eq (dig "labels" "rook-clusterset.io/enabled" "" .metadata) "true") (regexMatch "^[0-9a-fA-F.:]+/[0-9]+$" $range) }}
-{{- $isAllowed := false }}
-{{- range $.Values.range.cidrs }}
-{{- $isAllowed = or $isAllowed (hasPrefix (include "rook-clusterset.range-bits" .) (include "rook-clusterset.range-bits" $range)) }}
-{{- end }}
-{{- if not $isAllowed }}
+{{- if not (include "rook-clusterset.covers" (list $.Values.range.cidrs $range)) }}
 {{- fail (printf "namespace %s is enabled and has the range %s, but the value range.cidrs doesn't cover that range, so Rook couldn't replace a mon or add an OSD: add the range to the value. If no daemon uses the range, correct the namespace's annotation rook-clusterset.io/cidr or set it to an empty string instead" .metadata.name $range) }}
 {{- end }}
 {{- end }}
@@ -86,9 +105,6 @@
 {{- end }}
 
 {{- define "rook-clusterset.validate-ranges" }}
-{{- if and (or .Values.range.cidrs .Values.fallback.cidrs) (semverCompare "<1.31.0-0" .Capabilities.KubeVersion.Version) }}
-{{- fail "range.cidrs and fallback.cidrs need Kubernetes 1.31 or later, because a policy compares addresses with ranges: upgrade Kubernetes, or remove them" }}
-{{- end }}
 {{- with .Values.range }}
 {{- $local := eq .externalTrafficPolicy "Local" }}
 {{- if and (not .cidrs) (or (eq .mode "delegated") .podCIDRs) }}

@@ -51,13 +51,13 @@ spec:
         !variables.isNamespace || oldObject != null && dyn(oldObject).metadata.?labels[?'rook-clusterset.io/enabled'].orValue('') == 'true'
       reason: Forbidden
       message: >-
-        the installation of rook-clusterset doesn't name this namespace. Add it to the value namespaces of the chart or to your kustomize
-        overlay, apply the installation again, and then set the label rook-clusterset.io/enabled
+        the installation of rook-clusterset doesn't name this namespace. Add it to the value namespaces of the chart,
+        apply the installation again, and then set the label rook-clusterset.io/enabled
     - expression: "!variables.isDaemon || variables.addresses[1] in ['', variables.addresses[0]]"
       reason: Forbidden
       message: >-
         this daemon would lose its address, because its namespace is enabled and the installation of rook-clusterset doesn't name it. Add
-        the namespace to the value namespaces of the chart or to your kustomize overlay, and apply the installation again. To give up the
+        the namespace to the value namespaces of the chart, and apply the installation again. To give up the
         global IPs instead, set the label rook-clusterset.io/enabled of the namespace to false
 ---
 apiVersion: admissionregistration.k8s.io/v1

@@ -1,7 +1,6 @@
 {{- if include "rook-clusterset.manager" . }}
 # kube-proxy sends the traffic for the external IPs and the LoadBalancer addresses of a Service to its pods, from every namespace and on
-# every node. RBAC can't limit these addresses, so this policy does. Only an installation with ranges uses CEL's functions for addresses,
-# because Kubernetes 1.30 rejects them.
+# every node. RBAC can't limit these addresses, so this policy does.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -37,7 +36,7 @@ spec:
     - name: inAllowedRanges
       expression: {{ include "rook-clusterset.address-in" .Values.range.cidrs }}
     - name: inFallbackRanges
-      expression: {{ include "rook-clusterset.address-in" .Values.fallback.cidrs }}
+      expression: {{ include "rook-clusterset.address-in" (include "rook-clusterset.fallback-ranges" . | fromJsonArray) }}
   validations:
     - expression: >-
         object.spec.?externalIPs.orValue([]).all(a, oldObject != null && a in oldObject.spec.?externalIPs.orValue([]))
@@ -53,7 +52,7 @@ spec:
       reason: Forbidden
       message: >-
         rook-clusterset may only serve addresses in the ranges that its installation allows. Add the range to the value range.cidrs
-        or fallback.cidrs of the chart, or to the kustomize component load-balancer or fallback
+        or fallback.cidrs of the chart
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

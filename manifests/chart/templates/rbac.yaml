@@ -160,14 +160,9 @@ rules:
   - apiGroups: [csi.ceph.io]
     resources: [cephconnections]
     verbs: [get, update]
-  {{- if and .Values.range.cidrs (eq .Values.range.mode "routed") }}
-  # kube-proxy serves the address in the status of a routed Service. policy-services.yaml restricts this write.
-  - apiGroups: [""]
-    resources: [services/status]
-    verbs: [patch]
-  {{- end }}
-  {{- if .Values.fallback.cidrs }}
-  # kube-proxy serves the address in the status of a fallback Service. policy-services.yaml restricts this write.
+  {{- $isRouted := and .Values.range.cidrs (eq .Values.range.mode "routed") }}
+  {{- if or $isRouted (include "rook-clusterset.fallback-ranges" . | fromJsonArray) }}
+  # kube-proxy serves the address in the status of a fallback or routed Service. The policy rook-clusterset-services restricts this write.
   - apiGroups: [""]
     resources: [services/status]
     verbs: [patch]
