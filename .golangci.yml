@@ -260,7 +260,6 @@ linters:
             - github.com/rook-clusterset/rook-clusterset/internal/migration/method$
             - github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster$
             - github.com/rook-clusterset/rook-clusterset/internal/plugin/output$
-            - github.com/rook-clusterset/rook-clusterset/internal/probe$
             - github.com/rook-clusterset/rook-clusterset/internal/health$
             - github.com/rook-clusterset/rook-clusterset/internal/outcome$
             - github.com/rook-clusterset/rook-clusterset/internal/inventory$

@@ -55,9 +55,6 @@ func faults(l lab) []fault {
 		}
 		return change("-A"), change("-D")
 	}
-	setSource := func(source string) func() {
-		return func() { l.in(labWest, "ip", "route", "replace", "242.0.0.0/16", "via", "10.99.0.1", "src", source) }
-	}
 	drop, undoDrop := rule("-d", labMon, "-j", "DROP")
 	dropLarge, undoDropLarge := rule("-m", "length", "--length", "1400:65535", "-j", "DROP")
 	both := []string{"mon=" + labMon, "osd=" + labOSD}
@@ -92,9 +89,6 @@ func faults(l lab) []fault {
 			1,
 			[]probe.Verdict{probe.AdvertisesOther, probe.AdvertisesOther},
 		},
-		{"the source address is not global", setSource(labLocal), setSource(labEgress), both, 0, []probe.Verdict{
-			probe.EgressNotGlobal, probe.EgressNotGlobal, probe.EgressNotGlobal, probe.EgressNotGlobal,
-		}},
 		{
 			"large packets are dropped", dropLarge, undoDropLarge, both, 1,
 			[]probe.Verdict{probe.LargeFramesLost, probe.OK, probe.LargeFramesLost, probe.OK},
@@ -105,9 +99,8 @@ func faults(l lab) []fault {
 
 // check runs the probe in west and compares its result.
 func (f fault) check(t *testing.T, l lab) {
-	args := append([]string{
-		"netns", "exec", labWest, l.program, "probe", "-o", "json", "--timeout", "10s", "--global-cidr", "242.1.0.0/16",
-	}, f.addresses...)
+	args := append([]string{"netns", "exec", labWest, l.program, "probe", "-o", "json", "--timeout", "10s"},
+		f.addresses...)
 	out, err := exec.CommandContext(t.Context(), "ip", args...).Output()
 	code := 0
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok {

@@ -86,7 +86,7 @@ func (p *proof) routeAndProbe(ctx context.Context, pt rig.Point) {
 		var report struct {
 			Items []struct{ Check, Verdict, Found string }
 		}
-		rig.Need(c.CommandJSON(ctx, &report, "", "check"))(pt)
+		rig.Need(c.CommandJSON(ctx, &report, "check"))(pt)
 		results := report.Items
 		problems := map[string]string{}
 		for _, r := range results {
@@ -99,31 +99,18 @@ func (p *proof) routeAndProbe(ctx context.Context, pt rig.Point) {
 		pt.Notef("%s: status is ok for 6 daemons, and of %d checks only encryption warns", c.Name, len(results))
 	}
 
-	unrouted := probePeer(ctx, pt, p.WestCeph, p.EastCeph)
-	require.Zero(pt, unrouted["ok"], "%v", unrouted)
-	pt.Notef("without a route, the verdicts of the probe in west are %v", unrouted)
+	unrouted := p.RunProbe(ctx, pt, 1)
+	require.Contains(pt, unrouted, "problems with the connections from west to the daemons in east")
+	require.Contains(pt, unrouted, "problems with the connections from east to the daemons in west")
 	for _, c := range []*rig.Cluster{p.East, p.West} {
 		require.NoError(pt, p.AddRoute(ctx, c))
 	}
-	for from, to := range map[*rig.CephCluster]*rig.CephCluster{p.WestCeph: p.EastCeph, p.EastCeph: p.WestCeph} {
-		require.Equal(pt, map[string]int{"ok": 12}, probePeer(ctx, pt, from, to))
-		pt.Notef("with a route of %s to %s, the probe in %s reaches both ports of 6 daemons",
-			to.Cluster.Global, to.Node.NodeIP, from.Name)
+	routed := p.RunProbe(ctx, pt, 0)
+	for from, to := range map[string]string{"east": "west", "west": "east"} {
+		require.Contains(pt, routed, from+" can reach the 6 daemons in "+to)
+		require.Contains(pt, routed, from+" can reach its own 6 daemons from every node")
 	}
-}
-
-// probePeer probes the daemons of the peer from a pod, and returns the number of connections with each verdict.
-func probePeer(ctx context.Context, pt rig.Point, c *rig.CephCluster, peer *rig.CephCluster) map[string]int {
-	daemons, _, err := peer.Command(ctx, "", "status", "-o", "json")
-	require.NoError(pt, err)
-	var findings struct{ Items []struct{ Verdict string } }
-	rig.Need(c.CommandJSON(ctx, &findings, daemons, "probe", "--in-cluster", "--status", "-"))(pt)
-	require.Len(pt, findings.Items, 12)
-	verdicts := map[string]int{}
-	for _, f := range findings.Items {
-		verdicts[f.Verdict]++
-	}
-	return verdicts
+	require.NotContains(pt, routed, "still has to be migrated")
 }
 
 // useFromHost uses both Ceph clusters from a network namespace that only has a default route.

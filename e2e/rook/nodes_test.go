@@ -20,7 +20,7 @@ func (p *part) nodesSteps() []rig.Step {
 			p.startEastWithWorker("--migrate-settle=10s")),
 		rig.NewStep("ceph", "a Ceph cluster at ClusterIPs has mons on both nodes, and Rook's budgets",
 			p.createWithBudgets),
-		rig.NewStep("csi", "east gets a guest, and the CSI driver", p.addGuestThatCanProbe),
+		rig.NewStep("csi", "east gets a guest, and the CSI driver", p.addGuestToEast),
 		rig.NewStep("cordon", "it is migrated with moves and rolled back under a pod, and a node is cordoned",
 			p.migrateWithCordon),
 		rig.NewStep("drain", "Rook replaces its mons under a pod, and a drain is attempted", p.replaceWithDrain),
@@ -34,8 +34,8 @@ func (p *part) createWithBudgets(ctx context.Context, pt rig.Point) {
 	requireOnBothNodes(ctx, pt, p.East, rig.CephNamespace, "app=rook-ceph-mon")
 }
 
-func (p *part) addGuestThatCanProbe(ctx context.Context, pt rig.Point) {
-	p.addGuestWithDriver(ctx, pt, p.East, p.Paths.Image)
+func (p *part) addGuestToEast(ctx context.Context, pt rig.Point) {
+	p.addGuestWithDriver(ctx, pt, p.East)
 }
 
 func (p *part) migrateWithCordon(ctx context.Context, pt rig.Point) {
@@ -49,10 +49,6 @@ func (p *part) migrateWithCordon(ctx context.Context, pt rig.Point) {
 	t.RunPages("enable-suspended")
 	t.Run("until kubectl -n rook-ceph get cephaddr -o json | jq -e '.items[0].status.daemons | length == 6'; do " +
 		"sleep 2; done")
-	probed := t.RunPages("probe-nodes")
-	for node := range strings.FieldsSeq(c.Kubectl(ctx, pt, "get", "nodes", "-o", "jsonpath={..metadata.name}")) {
-		require.Regexp(pt, node+` +rook-ceph/osd.0 .* ok`, probed)
-	}
 	t.Run("kubectl rook-clusterset plan -n rook-ceph")
 
 	c.MigrateByMoves(ctx, pt, observer, func() {

@@ -130,8 +130,9 @@ func (p *part) migrateQuickStart(ctx context.Context, pt rig.Point) {
 	t := p.Terminal(ctx, pt)
 	before := daemonRestarts(ctx, pt, p.EastCeph)
 	t.RunPages("quick-start-suspended")
-	pt.Notef("%s", t.RunPages("quick-start-routes"))
-	pt.Notef("%s", t.RunPages("quick-start-nodes"))
+	probed := t.RunPages("quick-start-routes")
+	pt.Notef("%s", probed)
+	require.Equal(pt, 2, strings.Count(probed, "daemons from every node (2 tested)"), "each cluster has a guest")
 	require.Equal(pt, before, daemonRestarts(ctx, pt, p.EastCeph), "the test doesn't restart anything")
 	// One block waits for both migrations.
 	t.Limit = 2 * process.HangTimeout

@@ -100,9 +100,10 @@ func join(
 	return member
 }
 
-// addGateway adds a node to east that is nothing but a gateway.
+// addGateway adds a node to east that is nothing but a gateway. It has our image, because the probe tests every
+// node.
 func (s *clusterset) addGateway(ctx context.Context, pt rig.Point) {
-	n := rig.Need(s.East.Node.AddEmptyWorker(ctx))(pt)
+	n := rig.Need(s.East.Node.AddEmptyWorker(ctx, s.Paths.Image))(pt)
 	require.NoError(pt, s.east.AddNode(ctx, n))
 	require.NoError(pt, s.east.StartGateway(ctx, n))
 	s.gateways = append(s.gateways, n)
@@ -147,6 +148,7 @@ func (s *clusterset) testRoutes(ctx context.Context, pt rig.Point) {
 	pt.Notef("%s", out)
 	require.Contains(pt, out, "west can reach the 6 daemons in east")
 	require.Contains(pt, out, "east can reach the 2 daemons in west")
+	require.Contains(pt, out, "east can reach its own 6 daemons from every node (3 tested)")
 	require.Equal(pt, before, daemonRestarts(ctx, pt, s.EastCeph))
 }
 

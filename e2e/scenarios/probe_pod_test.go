@@ -3,102 +3,169 @@ package scenarios_test
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"net/http"
 	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/watch"
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/clientcmd"
+	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-
-	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin/follow"
 )
 
-// TestProbeInCluster runs `probe --in-cluster` in a namespace that requires the strictest Pod Security Standard.
-func TestProbeInCluster(t *testing.T) {
-	shared.enter(t, 1)
-	const namespace = "probe"
-	k8s := shared.Plane.Client
-	labels := map[string]string{"pod-security.kubernetes.io/enforce": "restricted"}
-	require.NoError(t,
-		k8s.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace, Labels: labels}}))
-	waitUntil(t, "the namespace has its ServiceAccount", func() bool {
-		return k8s.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: "default"},
-			&corev1.ServiceAccount{}) == nil
-	})
-	pods := runPods(t, namespace)
-
-	said, err := shared.Run(t.Context(), "probe", "--in-cluster", "-n", namespace, "-o", "json", "mon=127.0.0.1")
-	require.NoError(t, err)
-	require.Equal(t, 1, said.Code, said.Err)
-	var findings struct {
-		Items []struct{ Daemon, Verdict string }
+// TestProbeOfTwoClusters runs `probe east west` for two namespaces of one API server.
+func TestProbeOfTwoClusters(t *testing.T) {
+	east := routed.newNamespaceWithRange(t, "10.200.41.0/24", true)
+	west := newClusterWithRange(t, routed, "10.200.42.0/24", true)
+	for _, c := range []*cluster{east, west} {
+		c.createCephCluster(func(spec map[string]any) { spec["mon"] = map[string]any{"count": int64(1)} })
+		c.startOperator(withOSDs("0"))
 	}
-	require.NoError(t, json.Unmarshal([]byte(said.Out), &findings), said.Out)
-	require.NotEmpty(t, findings.Items)
-	require.Equal(t, "refused", findings.Items[0].Verdict)
+	for _, c := range []*cluster{east, west} {
+		c.waitForRook()
+		c.waitUntil("the OSD is at its global IP", func() bool { return c.osdsAtGlobalIPs(1) })
+	}
+	p := newProber(t, east, west)
 
-	pod := <-pods
-	require.Empty(t, pod.Spec.Volumes, "the pod has no token for the API server")
-	waitUntil(t, "the pod is deleted", func() bool {
-		return apierrors.IsNotFound(k8s.Get(t.Context(), client.ObjectKeyFromObject(pod), &corev1.Pod{}))
+	east.step("the pods run the program for each route, and are deleted", func(t *testing.T) {
+		out := p.run(t, 1, "east", "west", "-o", "json")
+		var findings struct {
+			Items []struct{ From, To, Daemon, Verdict string }
+		}
+		require.NoError(t, json.NewDecoder(strings.NewReader(out[strings.Index(out, "{"):])).Decode(&findings), out)
+		verdicts := map[string]string{}
+		for _, f := range findings.Items {
+			verdicts[f.From+" to "+f.To] = f.Verdict
+		}
+		require.Equal(t, map[string]string{
+			"east to west": "refused", "west to east": "refused", "east to east": "refused", "west to west": "refused",
+		}, verdicts)
+		east.waitUntil("the pods are deleted", func() bool {
+			pods := &corev1.PodList{}
+			require.NoError(t, p.k8s.List(t.Context(), pods,
+				client.MatchingLabels{"app.kubernetes.io/name": "rook-clusterset-probe"}))
+			return len(pods.Items) == 0
+		})
+	})
+	east.step("two contexts for the same cluster are refused", func(t *testing.T) {
+		require.Contains(t, p.run(t, 2, "east", "west", "-n", east.Namespace), "lead to the same CephCluster")
+	})
+	east.step("Pod Security only rejects the pods on the host network", func(t *testing.T) {
+		west.patch(&corev1.Namespace{}, west.Namespace, map[string]any{"metadata": map[string]any{
+			"labels": map[string]any{"pod-security.kubernetes.io/enforce": "restricted"},
+		}})
+		out := p.run(t, 1, "east", "west")
+		require.Equal(t, 1, strings.Count(out, "violates PodSecurity"), out)
+		require.Contains(t, out, "host namespaces (hostNetwork=true)")
+	})
+	east.step("the Event says why the image can't be pulled", func(t *testing.T) {
+		p.lacksImage.Store(true)
+		require.Contains(t, p.run(t, 2, "east", "west"), "The Event Failed says: Failed to pull image: not found")
 	})
 }
 
-// runPods is the kubelet of a node: it runs the program of each pod of the namespace as a process, and serves its
-// output as the log. The channel has the pods that have ended.
-func runPods(t *testing.T, namespace string) <-chan *corev1.Pod {
-	t.Helper()
-	k8s := shared.Plane.Client
-	program, err := shared.Plane.Program(t.Context())
-	require.NoError(t, err)
-	var output []byte
-	server := httptest.NewTLSServer(
-		http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(output) }))
-	t.Cleanup(server.Close)
-	// The API server reaches a kubelet as it reaches a Service.
-	service := &corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "kubelet"},
-		Spec:       corev1.ServiceSpec{Ports: []corev1.ServicePort{{Port: 10250}}},
-	}
-	require.NoError(t, k8s.Create(t.Context(), service))
-	shared.Plane.Route(types.NamespacedName{Namespace: namespace, Name: "kubelet"}, server.Listener.Addr().String())
-	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "node-of-" + namespace}}
-	// Other scenarios share the API server, and their last mons would wait for a Node that is not Ready.
-	node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}}
-	node.Status.Addresses = []corev1.NodeAddress{{Type: corev1.NodeInternalIP, Address: service.Spec.ClusterIP}}
-	node.Status.DaemonEndpoints.KubeletEndpoint.Port = 10250
-	require.NoError(t, k8s.Create(t.Context(), node))
+// prober runs the command through a proxy for the API server, which acts as the kubelet of the probe's pods.
+type prober struct {
+	k8s                 client.Client
+	program, kubeconfig string
+	lacksImage          atomic.Bool
+}
 
-	ended := make(chan *corev1.Pod, 1)
-	err = follow.Namespace(t.Context(), k8s, namespace,
-		func(ctx context.Context, event watch.EventType, o client.Object) {
-			pod := o.(*corev1.Pod)
-			switch {
-			case event == watch.Deleted:
-			case pod.DeletionTimestamp != nil:
-				_ = k8s.Delete(ctx, pod, client.GracePeriodSeconds(0))
-			case pod.Spec.NodeName == "":
-				_ = k8s.SubResource("binding").Create(ctx, pod,
-					&corev1.Binding{Target: corev1.ObjectReference{Kind: "Node", Name: node.Name}})
-			case pod.Status.Phase == corev1.PodPending:
-				output, _ = exec.CommandContext(ctx, program, pod.Spec.Containers[0].Args...).CombinedOutput()
-				pod.Status.Phase = corev1.PodFailed
-				pod.Status.ContainerStatuses = []corev1.ContainerStatus{{
-					Name: pod.Spec.Containers[0].Name,
-					State: corev1.ContainerState{
-						Terminated: &corev1.ContainerStateTerminated{ExitCode: 1, Reason: "Error"},
-					},
-				}}
-				_ = k8s.Status().Update(ctx, pod)
-				ended <- pod
-			}
-		}, &corev1.PodList{})
+func newProber(t *testing.T, east, west *cluster) *prober {
+	t.Helper()
+	plane := east.World.Plane
+	program, err := plane.Program(t.Context())
 	require.NoError(t, err)
-	return ended
+	p := &prober{k8s: plane.Client, program: program, kubeconfig: filepath.Join(t.TempDir(), "kubeconfig")}
+	admin, err := clientcmd.BuildConfigFromFlags("", plane.Kubeconfig)
+	require.NoError(t, err)
+	host, err := url.Parse(admin.Host)
+	require.NoError(t, err)
+	proxy := httputil.NewSingleHostReverseProxy(host)
+	proxy.Transport, err = rest.TransportFor(admin)
+	require.NoError(t, err)
+
+	mux := http.NewServeMux()
+	mux.Handle("/", proxy)
+	for path, serve := range map[string]func(context.Context, *corev1.Pod) ([]byte, error){"": p.status, "/log": p.log} {
+		mux.HandleFunc("GET /api/v1/namespaces/{ns}/pods/{name}"+path, func(w http.ResponseWriter, r *http.Request) {
+			var body []byte
+			pod := &corev1.Pod{}
+			err := p.k8s.Get(r.Context(), client.ObjectKey{Namespace: r.PathValue("ns"), Name: r.PathValue("name")}, pod)
+			if err == nil {
+				body, err = serve(r.Context(), pod)
+			}
+			if err != nil {
+				t.Errorf("serve %s: %v", r.URL, err)
+			}
+			w.Header().Set("Content-Type", "application/json")
+			_, _ = w.Write(body)
+		})
+	}
+	server := httptest.NewServer(mux)
+	t.Cleanup(server.Close)
+
+	config := clientcmdapi.NewConfig()
+	config.Clusters["proxy"] = &clientcmdapi.Cluster{Server: server.URL}
+	config.Contexts["east"] = &clientcmdapi.Context{Cluster: "proxy", Namespace: east.Namespace}
+	config.Contexts["west"] = &clientcmdapi.Context{Cluster: "proxy", Namespace: west.Namespace}
+	require.NoError(t, clientcmd.WriteToFile(*config, p.kubeconfig))
+	return p
+}
+
+// run asserts the exit code of the command, and returns its output as one line.
+func (p *prober) run(t *testing.T, code int, args ...string) string {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), p.program, append([]string{"probe", "--kubeconfig", p.kubeconfig}, args...)...)
+	out, _ := cmd.CombinedOutput()
+	t.Log(string(out))
+	require.Equal(t, code, cmd.ProcessState.ExitCode())
+	return strings.Join(strings.Fields(string(out)), " ")
+}
+
+// status returns a pod whose container has ended, or one that waits for its image.
+func (p *prober) status(ctx context.Context, pod *corev1.Pod) ([]byte, error) {
+	if len(pod.Spec.Volumes) > 0 {
+		return nil, errors.New("the pod has a token for the API server")
+	}
+	phase, state := corev1.PodFailed, corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 1}}
+	if p.lacksImage.Load() {
+		phase = corev1.PodPending
+		state = corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ImagePullBackOff"}}
+		err := p.k8s.Create(ctx, &corev1.Event{
+			ObjectMeta:     metav1.ObjectMeta{Namespace: pod.Namespace, GenerateName: pod.Name},
+			InvolvedObject: corev1.ObjectReference{Kind: "Pod", Namespace: pod.Namespace, Name: pod.Name},
+			Type:           corev1.EventTypeWarning, Reason: "Failed", Message: "Failed to pull image: not found",
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	pod.APIVersion, pod.Kind = "v1", "Pod"
+	pod.Status = corev1.PodStatus{Phase: phase, ContainerStatuses: []corev1.ContainerStatus{{State: state}}}
+	return json.Marshal(pod)
+}
+
+// log runs the program of a pod. It replaces the global IPs with a closed port on loopback, because they could belong
+// to somebody else in the network of this machine.
+func (p *prober) log(ctx context.Context, pod *corev1.Pod) ([]byte, error) {
+	args := pod.Spec.Containers[0].Args
+	for i, arg := range args {
+		if daemon, _, isAddress := strings.Cut(arg, "="); isAddress && !strings.HasPrefix(arg, "--") {
+			args[i] = daemon + "=127.0.0.1:1"
+		}
+	}
+	// The exit code is that of a failed connection.
+	out, _ := exec.CommandContext(ctx, p.program, args...).CombinedOutput()
+	return out, nil
 }

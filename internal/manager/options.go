@@ -125,12 +125,12 @@ func (o *Options) validate() error {
 	if err := validateRanges(s); err != nil {
 		return err
 	}
-	_, err := ParseRanges(s.GlobalCIDRs)
+	_, err := parseRanges(s.GlobalCIDRs)
 	return err
 }
 
-// ParseRanges parses the values of --global-cidr.
-func ParseRanges(texts []string) (ranges []netip.Prefix, _ error) {
+// parseRanges parses the values of --global-cidr.
+func parseRanges(texts []string) (ranges []netip.Prefix, _ error) {
 	for _, text := range texts {
 		prefix, err := netip.ParsePrefix(text)
 		if err != nil {

@@ -58,7 +58,7 @@ func useTwoSites(t *testing.T, handler http.HandlerFunc) {
 
 func TestEachCommandLogsInWithOIDC(t *testing.T) {
 	for _, args := range []string{
-		"status", "check", "plan", "version", "probe --in-cluster 192.0.2.1",
+		"status", "check", "plan", "version", "probe east west",
 		"gather -f " + filepath.Join(t.TempDir(), "archive.zip"),
 		"connect east west --pool a", "disconnect east west --pool a",
 		"volume status east west", "volume protect east west a", "volume failover east west a",

@@ -2,8 +2,6 @@ package plugin
 
 import (
 	"bytes"
-	"encoding/base64"
-	"encoding/json"
 	"net"
 	"os"
 	"path/filepath"
@@ -14,11 +12,11 @@ import (
 )
 
 // probing runs the command, and returns its exit code and its output.
-func probing(t *testing.T, in string, args ...string) (int, string) {
+func probing(t *testing.T, args ...string) (int, string) {
 	t.Helper()
 	var out, errOut bytes.Buffer
 	all := append([]string{"rook-clusterset", "probe", "--timeout", "1m"}, args...)
-	code := execute(t, "v0", all, strings.NewReader(in), &out, &errOut)
+	code := execute(t, "v0", all, nil, &out, &errOut)
 	return code, out.String() + errOut.String()
 }
 
@@ -32,63 +30,27 @@ func closedPort(t *testing.T) string {
 }
 
 func TestProbeExitCode(t *testing.T) {
-	const newMon = `{"apiVersion": "status.rook-clusterset.io/v1", "daemons": [{"namespace": "rook-ceph", "type": ` +
-		`"osd", "id": "0", "globalIP": ""}]}`
+	// A host outside the clusters has no kubeconfig, or one that it can't use.
+	broken := filepath.Join(t.TempDir(), "kubeconfig")
+	require.NoError(t, os.WriteFile(broken, []byte("{"), 0o600))
+	t.Setenv("KUBECONFIG", broken)
 	for name, c := range map[string]struct {
-		in   string
 		args []string
 		code int
 		says string
 	}{
-		"no target": {
-			"", nil, 2, "specify exactly one of --token-file, --status or a list of addresses",
-		},
-		"two kinds of targets": {
-			newMon,
-			[]string{"--status", "-", "mon=127.0.0.1"},
-			2,
-			"specify exactly one of --token-file, --status or a list of addresses",
-		},
-		"a host name":    {"", []string{"mon=mon.example"}, 2, "isn't an IP address"},
-		"a missing file": {"", []string{"--status", "missing.json"}, 2, "read the list of daemons"},
-		"an invalid range": {
-			"", []string{"--global-cidr", "242.0.0.0", "mon=127.0.0.1:1"}, 2, "is not a range of addresses",
-		},
-		"an unknown format":           {"", []string{"-o", "xml", "mon=127.0.0.1:1"}, 2, "one of json, yaml"},
-		"a daemon without an address": {newMon, []string{"--status", "-"}, 2, "no_address"},
-		"connection refused":          {"", []string{"mon=" + closedPort(t)}, 1, "refused"},
-		"connection refused, as JSON": {"", []string{"-o", "json", "mon=" + closedPort(t)}, 1, `"verdict": "refused"`},
-		"the table contains the remedy": {
-			"", []string{"mon=" + closedPort(t)}, 1, "other cluster that the daemon is running",
-		},
+		"contexts in a broken kubeconfig": {[]string{"east", "west"}, 2, "read the kubeconfig"},
+		"a flag for contexts":             {[]string{"-n", "rook-ceph", "mon=127.0.0.1:1"}, 2, "only applies to two contexts"},
+		"an unknown format":               {[]string{"-o", "xml", "mon=127.0.0.1:1"}, 2, "one of json, yaml"},
+		"a daemon without an address":     {[]string{"osd.0="}, 2, "no_address"},
+		"connection refused":              {[]string{"mon=" + closedPort(t)}, 1, "refused"},
+		"connection refused, as JSON":     {[]string{"-o", "json", "mon=" + closedPort(t)}, 1, `"verdict": "refused"`},
+		"the table contains the remedy":   {[]string{"mon=" + closedPort(t)}, 1, "Service has endpoints"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			code, printed := probing(t, c.in, c.args...)
+			code, printed := probing(t, c.args...)
 			require.Equal(t, c.code, code, printed)
-			require.Contains(t, printed, c.says)
+			require.Contains(t, strings.Join(strings.Fields(printed), " "), c.says)
 		})
-	}
-}
-
-func TestProbeNeverShowsTheKeyOfAToken(t *testing.T) {
-	const key = "AQBzZWNyZXRzZWNyZXRzZWNyZXRzZWNyZXQ="
-	for name, monHost := range map[string]string{
-		"a token as it should be": "127.0.0.1:3300", "a token with a key in the wrong place": key,
-	} {
-		text, err := json.Marshal(
-			map[string]string{"fsid": "c9a1", "client_id": "rbd-mirror-peer", "key": key, "mon_host": monHost})
-		require.NoError(t, err)
-		token := base64.StdEncoding.EncodeToString(text)
-		for _, outputFlags := range []string{"wide", "json"} {
-			t.Run(name+", as "+outputFlags, func(t *testing.T) {
-				file := filepath.Join(t.TempDir(), "token")
-				require.NoError(t, os.WriteFile(file, []byte(token), 0o600))
-				code, printed := probing(t, "", "--token-file", file, "-o", outputFlags)
-				require.NotZero(t, code)
-				require.NotContains(t, printed, key)
-				require.NotContains(t, printed, key[4:20])
-				require.NotContains(t, printed, token[:16])
-			})
-		}
 	}
 }

@@ -82,13 +82,11 @@ func Root(version, program string, others ...*cobra.Command) *cobra.Command {
 			}
 		},
 	}
-	probeCommand := probe.Command(version)
-	probeCommand.AddCommand(connect.ProbePeersCommand(version))
 	commands := []*cobra.Command{
 		status.Command(version),
 		check.Command(version),
 		status.PlanCommand(version),
-		probeCommand,
+		probe.Command(version),
 		versionCommand(version),
 		connect.Command(version),
 		connect.DisconnectCommand(version),

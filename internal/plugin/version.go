@@ -10,7 +10,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/cmdline"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
-	"github.com/rook-clusterset/rook-clusterset/internal/probe"
 )
 
 // versions is the output of the command version. Only the client's is known if the API server does not answer.
@@ -62,12 +61,12 @@ func (v versions) print(out, errOut io.Writer, outputFlags *output.Flags) (err e
 		object := struct {
 			metav1.TypeMeta
 			versions
-		}{metav1.TypeMeta{APIVersion: probe.StatusVersion, Kind: "Version"}, v}
+		}{metav1.TypeMeta{APIVersion: output.APIVersion, Kind: "Version"}, v}
 		if v.Server == cluster.UnknownVersion {
 			object.Server = ""
 		}
 		_, err = outputFlags.Print(out, object,
-			&metav1.Table{Rows: []metav1.TableRow{output.NewRow(probe.StatusVersion+" Version", "", v.Client)}}, false)
+			&metav1.Table{Rows: []metav1.TableRow{output.NewRow(output.APIVersion+" Version", "", v.Client)}}, false)
 	case v.Server == "":
 		fmt.Fprintf(out, "Client Version: %s\n", v.Client)
 	default:

@@ -222,7 +222,7 @@ func TestResultsHaveTheOrderOfTheTargets(t *testing.T) {
 			Target{Daemon: "osd", Want: EntityOSD, Address: good.Addr(), Ports: []uint16{good.Port()}})
 	}
 	targets = append(targets, Target{Daemon: "without"})
-	findings := Run(t.Context(), targets, nil, time.Minute)
+	findings := Run(t.Context(), targets, time.Minute)
 	require.Len(t, findings, len(targets))
 	for _, f := range findings[:len(targets)-1] {
 		require.Equal(t, OK, f.Verdict, f.Description)

@@ -20,7 +20,7 @@ const atOnce = 16
 
 // Run probes every target at each of its ports and returns the findings in the order of the targets. No step of a
 // conversation takes longer than the timeout.
-func Run(ctx context.Context, targets []Target, ranges []netip.Prefix, timeout time.Duration) []Finding {
+func Run(ctx context.Context, targets []Target, timeout time.Duration) []Finding {
 	results := make([][]Conversation, len(targets))
 	var group errgroup.Group
 	group.SetLimit(atOnce)
@@ -37,7 +37,7 @@ func Run(ctx context.Context, targets []Target, ranges []netip.Prefix, timeout t
 	_ = group.Wait()
 	findings := make([][]Finding, len(targets))
 	for i, target := range targets {
-		findings[i] = Judge(target, results[i], ranges)
+		findings[i] = Judge(target, results[i])
 	}
 	return withoutStandbys(targets, findings)
 }

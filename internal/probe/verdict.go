@@ -16,7 +16,6 @@ type Verdict string
 // The verdicts.
 const (
 	OK               Verdict = "ok"
-	EgressNotGlobal  Verdict = "egress_not_global"
 	NotRouted        Verdict = "no_route"
 	ConnRefused      Verdict = "refused"
 	ConnSwallowed    Verdict = "swallowed"
@@ -35,7 +34,6 @@ type Level string
 // The levels.
 const (
 	LevelOK      Level = "ok"
-	LevelWarning Level = "warning"
 	LevelFault   Level = "fault"
 	LevelUnknown Level = "unknown"
 )
@@ -46,11 +44,6 @@ var known = map[Verdict]struct {
 	do    string
 }{
 	OK: {LevelOK, ""},
-	EgressNotGlobal: {
-		LevelWarning,
-		"with Submariner, check the range, its gateway, and the ClusterGlobalEgressIP. With the range " +
-			"provider, the daemons see a node's address, so omit --global-cidr",
-	},
 	NotRouted: {
 		LevelFault,
 		"either the route to the global IPs is missing, or the Service has no endpoints. Run ip route get ADDRESS on " +
@@ -59,16 +52,15 @@ var known = map[Verdict]struct {
 	},
 	ConnRefused: {
 		LevelFault,
-		"check in the other cluster that the daemon is running, and that its Service has endpoints and exports " +
-			"this port",
+		"check that the daemon is running, and that its Service has endpoints and exports this port",
 	},
 	ConnSwallowed: {
 		LevelFault,
-		"look for a firewall or a NetworkPolicy between the clusters, and check in the other cluster that the " +
-			"Service still has this global IP. With the range provider, also check the way back: this cluster " +
+		"look for a firewall or a NetworkPolicy on the way, and check that the daemon's Service still has this " +
+			"global IP. Between two clusters with the range provider, also check the way back: the client's cluster " +
 			"must masquerade its pods to their nodes (with Cilium, the global IPs must be outside " +
-			"ipv4NativeRoutingCIDR), the node networks of both clusters must differ, and the other " +
-			"cluster needs a route to these nodes",
+			"ipv4NativeRoutingCIDR), the node networks of both clusters must differ, and the daemon's " +
+			"cluster needs a route to the client's nodes",
 	},
 	NoResponse: {
 		LevelFault,
@@ -76,7 +68,7 @@ var known = map[Verdict]struct {
 			"running, look for a proxy or load balancer without a backend",
 	},
 	OtherServer: {
-		LevelFault, advice.AddressesOfPeer().After("find the owner of this address in the other cluster"),
+		LevelFault, advice.AddressesOfPeer().After("find the owner of this address in the daemon's cluster"),
 	},
 	WrongDaemon: {
 		LevelFault,
@@ -94,7 +86,7 @@ var known = map[Verdict]struct {
 	NoAddress: {
 		LevelUnknown, "the daemon has no global IP. " + seePeer,
 	},
-	CouldNotBeProbed: {LevelUnknown, "fix the error shown for this address, and probe again"},
+	CouldNotBeProbed: {LevelUnknown, "fix that, and probe again"},
 }
 
 // mdsAdvice names two effects of an unreachable MDS that look like other faults (measured with Ceph 20.2.4).
@@ -103,6 +95,10 @@ const mdsAdvice = `. The mgr of this cluster must reach the MDS too, to import t
 
 // Finding is the result for one port of a daemon.
 type Finding struct {
+	// From is the context of the cluster that made the connection, and To that of the daemon. They are the same for a
+	// connection from the host network of the daemon's own cluster, and empty for one from this machine.
+	From string `json:"from,omitempty"`
+	To   string `json:"to,omitempty"`
 	// Node is the node from which a pod made the connection. It is empty for a connection from this machine.
 	Node       string `json:"node,omitempty"`
 	Daemon     string `json:"daemon"`
@@ -118,9 +114,8 @@ type Finding struct {
 	Do          string  `json:"do,omitempty"`
 }
 
-// Judge returns the findings from the conversations with one daemon. ranges are the global IPs of this cluster. Without
-// them, the address that the daemon sees is not checked.
-func Judge(target Target, conversations []Conversation, ranges []netip.Prefix) []Finding {
+// Judge returns the findings from the conversations with one daemon.
+func Judge(target Target, conversations []Conversation) []Finding {
 	if !target.Address.IsValid() {
 		return []Finding{finding(target, Conversation{Verdict: NoAddress, Problem: "it has no global IP"})}
 	}
@@ -133,30 +128,36 @@ func Judge(target Target, conversations []Conversation, ranges []netip.Prefix) [
 			continue
 		}
 		if result.Verdict == OK || result.Verdict == LargeFramesLost {
-			result = judge(cmp.Or(target.Want, kindAt(result.Endpoint.Port())), result, conversations, ranges)
+			result = judge(cmp.Or(target.Want, kindAt(result.Endpoint.Port())), result, conversations)
 		}
 		findings = append(findings, finding(target, result))
 	}
 	return findings
 }
 
-// NotProbed returns the finding for a node from which no connection could be tried.
+// NotProbed returns the finding for connections that couldn't be tried. The node can be empty.
 func NotProbed(node string, cause error) Finding {
 	f := finding(Target{}, Conversation{Verdict: CouldNotBeProbed, Problem: cause.Error()})
 	f.Node = node
 	return f
 }
 
-// BeforeMigration returns the findings for daemons that don't advertise their global IPs yet. It is then enough that a
-// daemon of the right kind answers there.
-func BeforeMigration(findings []Finding) []Finding {
-	findings = slices.Clone(findings)
-	for i := range findings {
-		if f := &findings[i]; f.Verdict == AdvertisesOther {
-			f.Verdict, f.Level, f.Description, f.Do = OK, LevelOK, "", ""
-		}
+// BeforeMigration returns the finding for a daemon that isn't meant to advertise its global IP yet. It is then enough
+// that a daemon of the right kind answers there.
+func (f Finding) BeforeMigration() Finding {
+	if f.Verdict == AdvertisesOther {
+		f.Verdict, f.Level, f.Description, f.Do = OK, LevelOK, "", ""
 	}
-	return findings
+	return f
+}
+
+// WithRemedy returns the finding with the remedy for its verdict and its daemon.
+func (f Finding) WithRemedy() Finding {
+	f.Do = known[f.Verdict].do
+	if kindOf(f.Daemon) == EntityMDS && f.Level != LevelOK {
+		f.Do += mdsAdvice
+	}
+	return f
 }
 
 // withoutStandbys removes the mgrs that refuse connections, if another mgr of their namespace does not. A standby does
@@ -180,7 +181,7 @@ func withoutStandbys(targets []Target, findings [][]Finding) []Finding {
 	return kept
 }
 
-func judge(want Entity, result Conversation, conversations []Conversation, ranges []netip.Prefix) Conversation {
+func judge(want Entity, result Conversation, conversations []Conversation) Conversation {
 	// A daemon reports the address that it advertises only by msgr v1.
 	var advertised netip.AddrPort
 	v1 := slices.IndexFunc(conversations, func(c Conversation) bool { return c.Verdict == OK && c.Protocol == "v1" })
@@ -196,11 +197,6 @@ func judge(want Entity, result Conversation, conversations []Conversation, range
 		v1 >= 0 && advertised.Addr() != result.Endpoint.Addr():
 		result.Verdict = AdvertisesOther
 		result.Problem = fmt.Sprintf("the daemon advertises %s, not %s", advertised, result.Endpoint)
-	case len(ranges) > 0 &&
-		!slices.ContainsFunc(ranges, func(r netip.Prefix) bool { return r.Contains(result.Seen.Addr()) }):
-		result.Verdict = EgressNotGlobal
-		result.Problem = fmt.Sprintf(
-			"the daemon sees the source address %s, which isn't one of this cluster's global IPs", result.Seen)
 	}
 	return result
 }
@@ -209,11 +205,7 @@ func finding(target Target, result Conversation) Finding {
 	f := Finding{
 		Daemon: target.Daemon, Protocol: result.Protocol,
 		Verdict: result.Verdict, Level: known[result.Verdict].level, Description: result.Problem,
-		Do: known[result.Verdict].do,
-	}
-	if target.Want == EntityMDS && f.Level != LevelOK {
-		f.Do += mdsAdvice
-	}
+	}.WithRemedy()
 	if result.Entity != 0 {
 		f.Entity = result.Entity.String()
 	}
@@ -229,4 +221,4 @@ func finding(target Target, result Conversation) Finding {
 	return f
 }
 
-var seePeer = advice.StatusOfPeer().After("See the status of the other cluster")
+var seePeer = advice.StatusOfPeer().After("See the status of the daemon's cluster")

@@ -38,76 +38,61 @@ func largeLost(h Conversation) Conversation {
 
 func TestVerdicts(t *testing.T) {
 	const v2, v1, osdV2, osdV1 = "242.0.0.10:3300", "242.0.0.10:6789", "242.0.0.10:6800", "242.0.0.10:6801"
-	own, others := netip.MustParsePrefix("242.1.0.0/16"), netip.MustParsePrefix("242.9.0.0/16")
 	for name, c := range map[string]struct {
 		want   Entity
 		result []Conversation
-		ranges []netip.Prefix
 		is     []Verdict
 	}{
 		"a reachable mon": {
 			EntityMon,
 			[]Conversation{answeredV2(v2, EntityMon), answeredV1(v1, v1)},
-			[]netip.Prefix{others, own},
 			[]Verdict{OK, OK},
 		},
-		"the range of this cluster is unknown": {
-			EntityMon, []Conversation{answeredV2(v2, EntityMon)}, nil, []Verdict{OK},
-		},
-		"the probe has a source address outside of its range": {
-			EntityMon, []Conversation{answeredV2(v2, EntityMon)}, []netip.Prefix{others}, []Verdict{EgressNotGlobal},
-		},
 		"a mon answers instead of an OSD": {
-			EntityOSD, []Conversation{answeredV2(osdV2, EntityMon)}, nil, []Verdict{WrongDaemon},
+			EntityOSD, []Conversation{answeredV2(osdV2, EntityMon)}, []Verdict{WrongDaemon},
 		},
 		"an OSD answers at the port of a mon": {
-			0, []Conversation{answeredV2(v2, EntityOSD)}, nil, []Verdict{WrongDaemon},
+			0, []Conversation{answeredV2(v2, EntityOSD)}, []Verdict{WrongDaemon},
 		},
-		"an MDS answers at the port of an OSD": {0, []Conversation{answeredV2(osdV2, EntityMDS)}, nil, []Verdict{OK}},
+		"an MDS answers at the port of an OSD": {0, []Conversation{answeredV2(osdV2, EntityMDS)}, []Verdict{OK}},
 		"any daemon can answer at another port": {
-			0, []Conversation{answeredV2("242.0.0.10:6808", EntityMgr)}, nil, []Verdict{OK},
+			0, []Conversation{answeredV2("242.0.0.10:6808", EntityMgr)}, []Verdict{OK},
 		},
 		"another address is advertised": {
 			EntityOSD,
 			[]Conversation{answeredV2(osdV2, EntityOSD), answeredV1(osdV1, "10.244.0.9:6801")},
-			nil,
 			[]Verdict{AdvertisesOther, AdvertisesOther},
 		},
 		"another port is advertised": {
 			EntityOSD,
 			[]Conversation{answeredV2(osdV2, EntityOSD), answeredV1(osdV1, "242.0.0.10:6803")},
-			nil,
 			[]Verdict{OK, AdvertisesOther},
 		},
-		"no address is advertised": {EntityOSD, []Conversation{answeredV1(osdV1, "")}, nil, []Verdict{AdvertisesOther}},
+		"no address is advertised": {EntityOSD, []Conversation{answeredV1(osdV1, "")}, []Verdict{AdvertisesOther}},
 		"large frames are lost": {
 			EntityMon,
 			[]Conversation{largeLost(answeredV2(v2, EntityMon))},
-			[]netip.Prefix{others},
 			[]Verdict{LargeFramesLost},
 		},
 		"msgr v1 is disabled": {
-			EntityMon, []Conversation{answeredV2(v2, EntityMon), ended(v1, ConnRefused)}, nil, []Verdict{OK},
+			EntityMon, []Conversation{answeredV2(v2, EntityMon), ended(v1, ConnRefused)}, []Verdict{OK},
 		},
 		"msgr v2 is disabled": {
-			EntityMon, []Conversation{ended(v2, ConnRefused), answeredV1(v1, v1)}, nil, []Verdict{ConnRefused, OK},
+			EntityMon, []Conversation{ended(v2, ConnRefused), answeredV1(v1, v1)}, []Verdict{ConnRefused, OK},
 		},
 		"connection refused": {
 			EntityMon,
 			[]Conversation{ended(v2, ConnRefused), ended(v1, ConnRefused)},
-			nil,
 			[]Verdict{ConnRefused, ConnRefused},
 		},
 		"a mgr that does not listen": {
 			EntityMgr,
 			[]Conversation{ended(osdV2, ConnRefused), ended(osdV1, ConnRefused)},
-			nil,
 			[]Verdict{ConnRefused, ConnRefused},
 		},
 		"connection refused for an unknown daemon": {
 			0,
 			[]Conversation{ended(v2, ConnRefused), ended(osdV2, ConnRefused)},
-			nil,
 			[]Verdict{ConnRefused, ConnRefused},
 		},
 		"an OSD answers for an unknown daemon": {
@@ -115,19 +100,16 @@ func TestVerdicts(t *testing.T) {
 			[]Conversation{
 				ended(v2, ConnRefused), ended(v1, ConnRefused), answeredV2(osdV2, EntityOSD), answeredV1(osdV1, osdV1),
 			},
-			nil,
 			[]Verdict{OK, OK},
 		},
 		"a firewall drops packets to one port": {
 			EntityMon,
 			[]Conversation{answeredV2(v2, EntityMon), ended(v1, ConnSwallowed)},
-			nil,
 			[]Verdict{OK, ConnSwallowed},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			findings := Judge(Target{Daemon: "it", Want: c.want, Address: netip.MustParseAddr("242.0.0.10")}, c.result,
-				c.ranges)
+			findings := Judge(Target{Daemon: "it", Want: c.want, Address: netip.MustParseAddr("242.0.0.10")}, c.result)
 			var got []Verdict
 			for _, f := range findings {
 				got = append(got, f.Verdict)
@@ -140,7 +122,7 @@ func TestVerdicts(t *testing.T) {
 }
 
 func TestDaemonWithoutAnAddressIsNotProbed(t *testing.T) {
-	findings := Judge(Target{Daemon: "rook-ceph/osd.3"}, nil, nil)
+	findings := Judge(Target{Daemon: "rook-ceph/osd.3"}, nil)
 	require.Len(t, findings, 1)
 	require.Equal(t, NoAddress, findings[0].Verdict)
 	require.Equal(t, LevelUnknown, findings[0].Level)
@@ -153,7 +135,7 @@ func TestDocumentationHasEachVerdict(t *testing.T) {
 		require.Contains(t, string(page), "| `"+string(verdict)+"` |")
 	}
 	require.Equal(t, len(known),
-		strings.Count(string(page), " | fault | ")+strings.Count(string(page), " | warning | ")+
+		strings.Count(string(page), " | fault | ")+
 			strings.Count(string(page), " | ok | ")+strings.Count(string(page), " | unknown | "))
 }
 
@@ -180,6 +162,6 @@ func TestOnlyAStandbyMgrMayRefuseConnections(t *testing.T) {
 
 func TestUnreachableMDSHasAdviceOnTheMgrAndOnKeys(t *testing.T) {
 	require.Regexp(t, "mgr of this cluster.*could not decrypt ticket info",
-		Judge(Target{Want: EntityMDS}, nil, nil)[0].Do)
-	require.NotContains(t, Judge(Target{Want: EntityOSD}, nil, nil)[0].Do, "MDS")
+		Judge(Target{Daemon: "mds"}, nil)[0].Do)
+	require.NotContains(t, Judge(Target{Daemon: "osd"}, nil)[0].Do, "MDS")
 }

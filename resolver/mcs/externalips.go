@@ -56,7 +56,7 @@ func (e externalIPs) finding() outcome.Outcome {
 			"Globalnet needs Services with external IPs, but the API server doesn't let you create one: %s", e.denied)
 	case e.ciliumReplacesKubeProxy:
 		return outcome.Warn(
-			"Run the probe command in the peer cluster. If it doesn't reach any daemon, run kube-proxy in this "+
+			"Run the probe command for both clusters. If the peer can't reach any daemon, run kube-proxy in this "+
 				"cluster, and set kubeProxyReplacement=false in Cilium.",
 			"Cilium replaces kube-proxy (see ConfigMap cilium-config), so peers may be unable to reach Globalnet's "+
 				"global IPs")

@@ -21,9 +21,9 @@ func (n *Node) AddWorker(ctx context.Context) (*Node, error) {
 	return n.addWorker(ctx, n.options.Images)
 }
 
-// AddEmptyWorker adds a worker that has no images, and a taint that keeps pods away.
-func (n *Node) AddEmptyWorker(ctx context.Context) (*Node, error) {
-	w, err := n.addWorker(ctx, nil)
+// AddEmptyWorker adds a worker that only has the given image archives, and a taint that keeps pods away.
+func (n *Node) AddEmptyWorker(ctx context.Context, images ...string) (*Node, error) {
+	w, err := n.addWorker(ctx, images)
 	if err != nil {
 		return nil, err
 	}

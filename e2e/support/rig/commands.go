@@ -17,10 +17,10 @@ const (
 
 // Command runs a command of rook-clusterset for the namespace, and returns its output and its exit code. The exit codes
 // 1 and 3 report a finding, and are no error.
-func (c *CephCluster) Command(ctx context.Context, in string, args ...string) (out string, code int, err error) {
+func (c *CephCluster) Command(ctx context.Context, args ...string) (out string, code int, err error) {
 	cmd := c.Node.Command(ctx, c.program, append(args, "--kubeconfig="+c.Node.Kubeconfig, "-n", c.Namespace)...)
 	var stderr bytes.Buffer
-	cmd.Stdin, cmd.Stderr = strings.NewReader(in), &stderr
+	cmd.Stderr = &stderr
 	stdout, err := cmd.Output()
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok && len(stdout) > 0 {
 		if code := exit.ExitCode(); code == exitUnhealthy || code == exitInProgress {
@@ -35,8 +35,8 @@ func (c *CephCluster) Command(ctx context.Context, in string, args ...string) (o
 }
 
 // CommandJSON runs a command like command, and decodes its output.
-func (c *CephCluster) CommandJSON(ctx context.Context, into any, in string, args ...string) (code int, err error) {
-	out, code, err := c.Command(ctx, in, append(args, "-o", "json")...)
+func (c *CephCluster) CommandJSON(ctx context.Context, into any, args ...string) (code int, err error) {
+	out, code, err := c.Command(ctx, append(args, "-o", "json")...)
 	if err != nil {
 		return 0, err
 	}
@@ -61,7 +61,7 @@ type DaemonStatus struct{ Service, Deployment, Endpoint, State, Message string }
 
 // Status runs the status command for this Ceph cluster.
 func (c *CephCluster) Status(ctx context.Context) (s Status, err error) {
-	s.ExitCode, err = c.CommandJSON(ctx, &s, "", "status")
+	s.ExitCode, err = c.CommandJSON(ctx, &s, "status")
 	return s, err
 }
 

@@ -21,8 +21,17 @@ var MirrorLabels = map[string]string{"app": "rook-ceph-rbd-mirror"}
 
 // RunConnect runs the command connect for the pool, asserts its exit code, and returns its output as one line.
 func (p *Rig) RunConnect(ctx context.Context, pt Point, wantCode int, flags ...string) string {
+	return p.runForBoth(ctx, pt, wantCode, "connect", append([]string{"--pool", Pool}, flags...))
+}
+
+// RunProbe runs the command probe for both clusters, asserts its exit code, and returns its output as one line.
+func (p *Rig) RunProbe(ctx context.Context, pt Point, wantCode int) string {
+	return p.runForBoth(ctx, pt, wantCode, "probe", nil)
+}
+
+func (p *Rig) runForBoth(ctx context.Context, pt Point, wantCode int, command string, flags []string) string {
 	cmd := exec.CommandContext(ctx, p.Paths.program, append([]string{
-		"connect", "east", "west", "--kubeconfig=" + p.kubeconfig(ctx, pt), "-n", CephNamespace, "--pool", Pool,
+		command, "east", "west", "--kubeconfig=" + p.kubeconfig(ctx, pt), "-n", CephNamespace,
 	}, flags...)...)
 	out, err := cmd.CombinedOutput()
 	if _, hasEnded := errors.AsType[*exec.ExitError](err); !hasEnded {
@@ -31,7 +40,7 @@ func (p *Rig) RunConnect(ctx context.Context, pt Point, wantCode int, flags ...s
 	for line := range strings.Lines(string(out)) {
 		pt.Notef("  | %s", strings.TrimRight(line, "\n"))
 	}
-	require.Equal(pt, wantCode, cmd.ProcessState.ExitCode(), "exit code of connect %v:\n%s", flags, out)
+	require.Equal(pt, wantCode, cmd.ProcessState.ExitCode(), "exit code of %s %v:\n%s", command, flags, out)
 	require.NotRegexp(pt, `AQ[A-Za-z0-9+/]{36}==|eyJ`, string(out), "a key or a token")
 	return OneLine(string(out))
 }

@@ -17,7 +17,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/manager"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
-	"github.com/rook-clusterset/rook-clusterset/internal/probe"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
@@ -122,7 +121,7 @@ func runCommand(cmd *cobra.Command, version string, o options) error {
 	}
 	names := &metav1.Table{}
 	for _, r := range report {
-		names.Rows = append(names.Rows, output.NewRow(probe.StatusVersion+" Check", "", r.Check))
+		names.Rows = append(names.Rows, output.NewRow(output.APIVersion+" Check", "", r.Check))
 	}
 	if _, err := o.output.Print(cmd.OutOrStdout(), output.NewList("CheckList", report), names, false); err != nil {
 		return err

@@ -24,9 +24,7 @@ type connectOptions struct {
 	givenUp                  []string
 	from, image              string
 	dryRun, skipChecks       bool
-	// beforeMigration accepts a daemon that answers at its global IP, but doesn't advertise it yet.
-	beforeMigration bool
-	timeout         time.Duration
+	timeout                  time.Duration
 }
 
 // Command returns the command connect.

@@ -2,25 +2,19 @@ package connect
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
-	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
-	"github.com/rook-clusterset/rook-clusterset/internal/cilium"
 	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/check"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/probe"
-	"github.com/rook-clusterset/rook-clusterset/internal/plugin/status"
-	cephprobe "github.com/rook-clusterset/rook-clusterset/internal/probe"
 )
 
 // checkBoth does what the commands check and probe do, as far as the clusters use rook-clusterset.
@@ -36,8 +30,9 @@ func (o connectOptions) checkBoth(cmd *cobra.Command, first, second site, links 
 	if first.HasOwnAddresses || second.HasOwnAddresses {
 		return o.checkReach(cmd, links)
 	}
+	pods := probe.NewPods(o.version, o.image)
 	for _, sites := range [][2]site{{first, second}, {second, first}} {
-		if err := o.probe(cmd, sites[0], sites[1]); err != nil {
+		if err := pods.Peer(cmd, sites[0].forProbe(), sites[1].forProbe()); err != nil {
 			return output.ErrorAbout(fmt.Errorf("%w. To continue anyway, add --skip-checks", err), sites[0].flags)
 		}
 	}
@@ -100,59 +95,8 @@ func preventsConnect(r check.Result) bool {
 	return r.Verdict == outcome.Failure && r.Check != "health"
 }
 
-// probe connects to the daemons of the peer from the nodes of the mirror daemons, or from any node if none runs yet.
-func (o connectOptions) probe(cmd *cobra.Command, from, to site) error {
-	warnOfReturnPath(cmd, from, to)
-	form, err := status.ReadNamespace(cmd.Context(), to.connection, to.Namespace, nil)
-	if err != nil {
-		return output.ErrorAbout(fmt.Errorf("%s: %w", to.Name, err), to.flags)
-	}
-	encoded, err := json.Marshal(form)
-	if err != nil {
-		return fmt.Errorf("encode the status of %s: %w", to.Name, err)
-	}
-	addresses, err := cephprobe.TargetsOfStatus(encoded)
-	if err != nil {
-		return fmt.Errorf("%s: %w", to.Name, err)
-	}
-	mirrors, err := from.daemonPods(cmd.Context())
-	if err != nil {
-		return err
-	}
-	findings, err := probe.FromPods(cmd.Context(), from.connection, probe.OriginOf(mirrors), o.image, o.version,
-		addresses, output.About(cmd.ErrOrStderr(), from.flags))
-	if err != nil {
-		return fmt.Errorf("%s: %w", from.Name, err)
-	}
-	if o.beforeMigration {
-		findings = cephprobe.BeforeMigration(findings)
-	}
-	if slices.ContainsFunc(findings, func(f cephprobe.Finding) bool { return f.Level != cephprobe.LevelOK }) {
-		if err := probe.Print(output.About(cmd.OutOrStdout(), from.flags), findings, &output.Flags{}); err != nil {
-			return err
-		}
-	}
-	if err := probe.Verdict(findings); err != nil {
-		return fmt.Errorf("from %s to %s, %w", from.Name, to.Name, err)
-	}
-	nodes := sets.New[string]()
-	for _, f := range findings {
-		nodes.Insert(f.Node)
-	}
-	output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s can reach the %d daemons in %s from node %s",
-		from.Name, len(addresses), to.Name, strings.Join(sets.List(nodes), ", ")))
-	return nil
-}
-
-// warnOfReturnPath warns if Cilium keeps the peer from answering the pods of a cluster. The probe would only show that
-// as a timeout. Submariner doesn't depend on Cilium for that, because it translates the addresses itself.
-func warnOfReturnPath(cmd *cobra.Command, from, to site) {
-	// The cilium check reports an error.
-	config, _ := cilium.Read(cmd.Context(), from.Client)
-	if config == nil || !to.snapshot.Cluster.Provider.LacksTunnel {
-		return
-	}
-	if found, isAtRisk := config.ReturnPath(to.member().ranges()); isAtRisk {
-		output.PrintText(cmd.ErrOrStderr(), "WARNING: ", fmt.Sprintf("in %s, %s. %s", from.Name, found.Found, found.Do))
+func (s site) forProbe() probe.Site {
+	return probe.Site{
+		Name: s.Name, Flags: s.flags, Connection: s.connection, Snapshot: s.snapshot, Ranges: s.membership.GlobalCIDRs,
 	}
 }

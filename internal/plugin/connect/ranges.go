@@ -6,6 +6,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/probe"
 )
 
 // Member is a cluster with its global IPs.
@@ -16,17 +17,8 @@ type Member struct {
 	Daemons []inventory.Daemon
 }
 
-func (m Member) ranges() []netip.Prefix {
-	if len(m.Ranges) > 0 {
-		return m.Ranges
-	}
-	var addresses []netip.Prefix
-	for _, d := range m.Daemons {
-		if ip := d.Export.GlobalIP; ip.IsValid() {
-			addresses = append(addresses, netip.PrefixFrom(ip, ip.BitLen()))
-		}
-	}
-	return addresses
+func (m Member) forProbe() probe.Site {
+	return probe.Site{Name: m.Site.Name, Ranges: m.Ranges, Snapshot: inventory.Snapshot{Daemons: m.Daemons}}
 }
 
 // CheckDistinct returns an error if two clusters are the same, or have overlapping ranges or the same ID.
@@ -35,13 +27,8 @@ func CheckDistinct(a, b Member) error {
 		return fmt.Errorf("%s and %s lead to the same Ceph cluster, with the fsid %s. Check that the contexts select "+
 			"two clusters", a.Site.Name, b.Site.Name, a.Site.FSID)
 	}
-	for _, ofA := range a.ranges() {
-		for _, ofB := range b.ranges() {
-			if ofA.Overlaps(ofB) {
-				return fmt.Errorf("the global IPs of %s (%s) and of %s (%s) overlap. Check that the contexts select "+
-					"two clusters, and give each its own range", a.Site.Name, ofA, b.Site.Name, ofB)
-			}
-		}
+	if err := probe.CheckRanges(a.forProbe(), b.forProbe()); err != nil {
+		return err
 	}
 	if a.Site.ID == b.Site.ID {
 		return fmt.Errorf("%s and %s both have the cluster ID %s, so change it in one of them. %s",

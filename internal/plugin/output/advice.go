@@ -38,7 +38,7 @@ func ConnectionFlags(cmd *cobra.Command) advice.Connection {
 			flags = append(flags, "--"+name+"="+text)
 		}
 	}
-	if cmd.Name() == "connect" || cmd.Name() == "peers" {
+	if cmd.Name() == "connect" || cmd.Name() == "probe" {
 		// These commands have two clusters.
 		flags = append(flags, advice.UnknownContext)
 	}

@@ -6,9 +6,10 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-
-	"github.com/rook-clusterset/rook-clusterset/internal/probe"
 )
+
+// APIVersion is the version of what the commands print for programs.
+const APIVersion = "status.rook-clusterset.io/v1"
 
 // NewTable returns a table without rows. The columns after the first ones are only printed with -o wide.
 func NewTable(first int, columns ...string) *metav1.Table {
@@ -33,7 +34,7 @@ type List[T any] struct {
 // NewList returns a list of the kind, such as "CheckList". Its items are never null in JSON.
 func NewList[T any](kind string, items []T) List[T] {
 	return List[T]{
-		TypeMeta: metav1.TypeMeta{APIVersion: probe.StatusVersion, Kind: kind}, Items: append([]T{}, items...),
+		TypeMeta: metav1.TypeMeta{APIVersion: APIVersion, Kind: kind}, Items: append([]T{}, items...),
 	}
 }
 

@@ -7,8 +7,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -32,11 +32,25 @@ const (
 	// endpoint of the webhook.
 	probeName   = "rook-clusterset-probe"
 	podInterval = time.Second
+	// podTimeout limits the life of a pod, including the pull of its image.
+	podTimeout = 3 * time.Minute
 	// removalTimeout bounds the removal of the pod, also when the command is interrupted.
 	removalTimeout = 15 * time.Second
 	// maxOutput limits the output that is read. That for a thousand OSDs is smaller.
 	maxOutput = 8 << 20
 )
+
+// Pods runs the probe in temporary pods.
+type Pods struct {
+	version, image          string
+	stepTimeout, podTimeout time.Duration
+}
+
+// NewPods returns pods with the default time limits. If image is empty, they use that of the installation, or else that
+// of the version.
+func NewPods(version, image string) Pods {
+	return Pods{version: version, image: image, stepTimeout: stepTimeout, podTimeout: podTimeout}
+}
 
 // probePod returns the pod that probes. It has no token, no rights and no privileges, and ends by itself.
 func probePod(namespace, name, image string, args []string, deadline time.Duration) *corev1.Pod {
@@ -74,36 +88,34 @@ func probePod(namespace, name, image string, args []string, deadline time.Durati
 	}
 }
 
-// runPod probes the addresses from one pod. Without a node, the scheduler chooses one.
-func (f probeFlags) runPod(
-	ctx context.Context, connected cluster.Connection, node, version string, addresses []string, errOut io.Writer,
+// run probes the addresses from one pod in the namespace of the connection. It returns at least one finding.
+func (p Pods) run(
+	ctx context.Context, c cluster.Connection, from origin, addresses []string,
 ) ([]cephprobe.Finding, error) {
-	image := cmp.Or(f.image, manager.InstalledImage(connected.Manager, version))
-	args := []string{"probe", "--output=json", "--timeout=" + f.timeout.String()}
-	for _, cidr := range f.globalCIDRs {
-		args = append(args, "--global-cidr="+cidr)
-	}
-	args = append(append(args, "--"), addresses...)
-	pod := probePod(connected.Namespace, probeName+"-"+utilrand.String(5), image, args, f.podTimeout)
-	pod.Spec.HostNetwork = f.origin.HostNetwork
-	if node != "" {
+	image := cmp.Or(p.image, manager.InstalledImage(c.Manager, p.version))
+	args := append([]string{"probe", "--output=json", "--timeout=" + p.stepTimeout.String(), "--"}, addresses...)
+	pod := probePod(c.Namespace, probeName+"-"+utilrand.String(5), image, args, p.podTimeout)
+	pod.Spec.HostNetwork = from.isHostNetwork
+	if from.node != "" {
 		// A node that is cordoned or tainted can still have clients.
-		pod.Spec.NodeName = node
+		pod.Spec.NodeName = from.node
 		pod.Spec.Tolerations = []corev1.Toleration{{Operator: corev1.TolerationOpExists}}
 	}
-	text, err := outputOf(ctx, connected.Clients, pod, f.podTimeout, errOut)
+	text, err := outputOf(ctx, c.Clients, pod, p.podTimeout)
 	if err != nil {
 		return nil, err
 	}
 	var list output.List[cephprobe.Finding]
-	if err := json.Unmarshal(onlyJSON(text), &list); err != nil {
-		return nil, fmt.Errorf("read the result of the pod: it printed %q", text[:min(len(text), 500)])
+	if json.Unmarshal(onlyJSON(text), &list) != nil || len(list.Items) == 0 {
+		return nil, fmt.Errorf("the pod with image %s printed %q instead of a result", image,
+			reason.Foreign(string(text[:min(len(text), 500)])))
 	}
-	found := list.Items
-	for i := range found {
-		found[i].Node = pod.Spec.NodeName
+	for i, f := range list.Items {
+		f.Node = pod.Spec.NodeName
+		// The commands in the pod's remedy lack the contexts of the user.
+		list.Items[i] = f.WithRemedy()
 	}
-	return found, nil
+	return list.Items, nil
 }
 
 // onlyJSON returns the lines of a log that belong to indented JSON. The log of a pod also has the standard error, in
@@ -120,21 +132,40 @@ func onlyJSON(log []byte) []byte {
 
 // outputOf runs a pod until it ends, returns its output, and always deletes it. It sets the node of the pod.
 func outputOf(
-	ctx context.Context, clients kubernetes.Interface, pod *corev1.Pod, timeout time.Duration, errOut io.Writer,
+	ctx context.Context, clients kubernetes.Interface, pod *corev1.Pod, timeout time.Duration,
 ) (text []byte, err error) {
-	name := pod.Namespace + "/" + pod.Name
+	pods := clients.CoreV1().Pods(pod.Namespace)
+	_, err = pods.Create(ctx, pod, metav1.CreateOptions{})
+	if apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsAlreadyExists(err) {
+		// Pod Security and quotas deny the request itself, so there is neither a pod nor an Event.
+		return nil, fmt.Errorf("the API server rejected the pod (%sset-up/connect.md#when-a-pod-doesnt-start): %s",
+			advice.Docs, reason.Foreign(err.Error()))
+	}
 	// The pod can exist although its creation was interrupted.
 	defer func() { err = errors.Join(err, remove(context.WithoutCancel(ctx), clients, pod)) }()
-	if _, err := clients.CoreV1().Pods(pod.Namespace).Create(ctx, pod, metav1.CreateOptions{}); err != nil {
-		return nil, fmt.Errorf("create pod %s: %w", name, err)
+	if err != nil {
+		return nil, fmt.Errorf("create pod %s/%s: %w", pod.Namespace, pod.Name, err)
 	}
-	fmt.Fprintf(errOut, "probing from pod %s with image %s\n", name, pod.Spec.Containers[0].Image)
-	waiting := "its state is unknown"
-	err = wait.PollUntilContextTimeout(ctx, podInterval, timeout, true, func(ctx context.Context) (bool, error) {
+	if err := awaitEnd(ctx, clients, pod, timeout); err != nil {
+		return nil, err
+	}
+	options := &corev1.PodLogOptions{Container: pod.Spec.Containers[0].Name, LimitBytes: new(int64(maxOutput))}
+	if text, err = pods.GetLogs(pod.Name, options).DoRaw(ctx); err != nil {
+		return nil, fmt.Errorf("read what pod %s/%s printed: %w", pod.Namespace, pod.Name, err)
+	}
+	return text, nil
+}
+
+// awaitEnd waits until the probe in a pod has ended, and sets the node of the pod.
+func awaitEnd(ctx context.Context, clients kubernetes.Interface, pod *corev1.Pod, timeout time.Duration) error {
+	name := pod.Namespace + "/" + pod.Name
+	waiting, hasStarted := "its state is unknown", false
+	err := wait.PollUntilContextTimeout(ctx, podInterval, timeout, true, func(ctx context.Context) (bool, error) {
 		found, err := clients.CoreV1().Pods(pod.Namespace).Get(ctx, pod.Name, metav1.GetOptions{})
 		var ended bool
 		if err == nil {
 			pod.Spec.NodeName = found.Spec.NodeName
+			hasStarted = hasStarted || found.Status.Phase == corev1.PodRunning
 			ended, waiting, err = progressOf(found)
 		} else if !apierrors.IsNotFound(err) && !apierrors.IsForbidden(err) {
 			// The API server can recover.
@@ -143,18 +174,19 @@ func outputOf(
 		return ended, err
 	})
 	switch {
+	case err == nil:
+		return nil
 	case ctx.Err() != nil:
-		return nil, fmt.Errorf("wait for pod %s: %w", name, context.Cause(ctx))
+		return fmt.Errorf("wait for pod %s: %w", name, context.Cause(ctx))
 	case wait.Interrupted(err):
-		return nil, fmt.Errorf("pod %s didn't finish within %s: %s", name, timeout, waiting)
-	case err != nil:
-		return nil, fmt.Errorf("pod %s: %w", name, err)
+		err = fmt.Errorf("pod %s didn't finish within %s (%s)", name, timeout, waiting)
+	default:
+		err = fmt.Errorf("pod %s: %w", name, err)
 	}
-	options := &corev1.PodLogOptions{Container: pod.Spec.Containers[0].Name, LimitBytes: new(int64(maxOutput))}
-	if text, err = clients.CoreV1().Pods(pod.Namespace).GetLogs(pod.Name, options).DoRaw(ctx); err != nil {
-		return nil, fmt.Errorf("read what pod %s printed: %w", name, err)
+	if hasStarted {
+		return err
 	}
-	return text, nil
+	return withEvent(ctx, clients, pod, err)
 }
 
 // hopeless are reasons for which a container will never start.
@@ -173,7 +205,7 @@ func progressOf(pod *corev1.Pod) (ended bool, waiting string, err error) {
 		case state.Terminated != nil && pod.Status.Reason == "":
 			return true, "", nil
 		case state.Waiting != nil && state.Waiting.Reason != "":
-			waiting = state.Waiting.Reason + ": " + reason.Foreign(state.Waiting.Message)
+			waiting = strings.TrimSuffix(state.Waiting.Reason+": "+reason.Foreign(state.Waiting.Message), ": ")
 			if slices.Contains(hopeless, state.Waiting.Reason) {
 				return false, waiting, fmt.Errorf("it cannot start (%s). Specify another image with --image or, if "+
 					"the registry needs a login, add a pull secret to the default ServiceAccount", waiting)

@@ -1,7 +1,6 @@
 package probe
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"net/http"
@@ -55,7 +54,7 @@ func TestProgressOfAPodIsReported(t *testing.T) {
 		"the pod is new":       {podIn(corev1.PodPending), false, "its phase is Pending", ""},
 		"no node is available": {unschedulable, false, "0/3 nodes are available", ""},
 		"the image is being pulled": {
-			podIn(corev1.PodPending, waits("ContainerCreating", "")), false, "ContainerCreating: ", "",
+			podIn(corev1.PodPending, waits("ContainerCreating", "")), false, "ContainerCreating", "",
 		},
 		"the first pull of the image has failed": {
 			podIn(corev1.PodPending, waits("ErrImagePull", "timeout")), false, "ErrImagePull: timeout", "",
@@ -95,7 +94,7 @@ func TestPodIsAlwaysDeleted(t *testing.T) {
 	}{
 		"the command is interrupted": {interrupt: true, timeout: time.Minute, says: "context canceled"},
 		"the pod takes too long": {
-			timeout: 10 * time.Millisecond, says: "didn't finish within 10ms: its phase is Pending",
+			timeout: 10 * time.Millisecond, says: "didn't finish within 10ms (its phase is Pending)",
 		},
 		"the result of the creation is unknown": {
 			timeout: time.Minute, refuse: errors.New("connection reset"), says: "connection reset",
@@ -115,7 +114,7 @@ func TestPodIsAlwaysDeleted(t *testing.T) {
 				return true, pod, c.refuse
 			})
 			_, err := outputOf(ctx, clients, probePod("rook-ceph", "rook-clusterset-probe-x", "i", nil, time.Minute),
-				c.timeout, &bytes.Buffer{})
+				c.timeout)
 			require.ErrorContains(t, err, c.says)
 			remaining, err := clients.CoreV1().Pods("").List(t.Context(), metav1.ListOptions{})
 			require.NoError(t, err)
@@ -138,7 +137,7 @@ func TestPodIsDeletedAfterAnInterrupt(t *testing.T) {
 	clients, err := kubernetes.NewForConfig(&rest.Config{Host: server.URL})
 	require.NoError(t, err)
 	_, err = outputOf(ctx, clients, probePod("rook-ceph", "rook-clusterset-probe-x", "i", nil, time.Minute),
-		time.Minute, &bytes.Buffer{})
+		time.Minute)
 	require.ErrorIs(t, err, context.Canceled)
 	require.True(t, deleted.Load())
 }
@@ -149,7 +148,7 @@ func TestPodThatCannotBeDeletedIsReported(t *testing.T) {
 		return true, nil, errors.New("connection refused")
 	})
 	_, err := outputOf(t.Context(), clients, probePod("rook-ceph", "rook-clusterset-probe-x", "i", nil, time.Minute),
-		time.Millisecond, &bytes.Buffer{})
+		time.Millisecond)
 	require.ErrorContains(t, err, "kubectl -n rook-ceph delete pod rook-clusterset-probe-x")
 }
 

@@ -14,7 +14,8 @@ import (
 )
 
 func TestDocumentationShowsTheOutputOfProbe(t *testing.T) {
-	const here, mon, osd = "242.1.255.1", "rook-ceph/mon.a", "rook-ceph/osd.0"
+	const here, mon, osd = "242.1.255.1", "mon", "osd"
+	const other = "the daemon advertises 10.244.0.9:6801"
 	findings := []cephprobe.Finding{
 		{
 			Daemon: mon, Address: "242.0.0.10:3300", Protocol: "v2", Entity: "mon", SeenAs: here, Verdict: cephprobe.OK,
@@ -26,17 +27,17 @@ func TestDocumentationShowsTheOutputOfProbe(t *testing.T) {
 		},
 		{
 			Daemon: osd, Address: "242.0.0.20:6800", Protocol: "v2", Entity: "osd", SeenAs: here,
-			Verdict: cephprobe.AdvertisesOther, Level: cephprobe.LevelFault,
+			Verdict: cephprobe.AdvertisesOther, Level: cephprobe.LevelFault, Description: other,
 		},
 		{
 			Daemon: osd, Address: "242.0.0.20:6801", Protocol: "v1", Advertised: "10.244.0.9:6801", SeenAs: here,
-			Verdict: cephprobe.AdvertisesOther, Level: cephprobe.LevelFault,
+			Verdict: cephprobe.AdvertisesOther, Level: cephprobe.LevelFault, Description: other,
 		},
 	}
 	var out bytes.Buffer
-	require.NoError(t, Print(&out, findings, plugintest.OutputFlags("")))
+	require.NoError(t, printFindings(&out, findings, plugintest.OutputFlags("")))
 	plugintest.CompareText(t, "probe", func(w io.Writer) error {
-		return Print(w, findings, plugintest.OutputFlags(""))
+		return printFindings(w, findings, plugintest.OutputFlags(""))
 	})
 	shown, err := pages.Shown("../../..", "docs/set-up/connect.md")
 	require.NoError(t, err)

@@ -21,7 +21,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
-	"github.com/rook-clusterset/rook-clusterset/internal/probe"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
@@ -119,7 +118,7 @@ func validText(export inventory.Export) string {
 // newStatusForm returns the form with the fields that follow from the diagnoses and the problems of the installation.
 func newStatusForm(now time.Time, diagnoses []health.Diagnosis, problems []string) Form {
 	form := Form{
-		APIVersion: probe.StatusVersion, Kind: "Status", Time: metav1.Time{Time: now.UTC()},
+		APIVersion: output.APIVersion, Kind: "Status", Time: metav1.Time{Time: now.UTC()},
 		Namespaces: []namespaceStatus{}, Daemons: []daemonStatus{}, States: map[string]int{},
 		Problems: append([]string{}, problems...), Warnings: []string{}, PeerTokens: []string{},
 		diagnoses: diagnoses, ofInstallation: problems,

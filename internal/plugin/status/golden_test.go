@@ -19,7 +19,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/plugintest"
-	"github.com/rook-clusterset/rook-clusterset/internal/probe"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/internal/settings"
 )
@@ -181,12 +180,6 @@ func TestREADMEShowsTheOutputOfStatus(t *testing.T) {
 	var out bytes.Buffer
 	require.NoError(t, f.print(&out, plugintest.OutputFlags(""), false))
 	require.Equal(t, shown[0], out.String())
-}
-
-func TestProbeReadsTheJSONOfStatus(t *testing.T) {
-	targets, err := probe.TargetsOfStatus([]byte(printed(t, everyState(t), "json")))
-	require.NoError(t, err)
-	require.Len(t, targets, len(reason.With(reason.State))-2, "a mon that leaves or is being replaced does not answer")
 }
 
 func TestStatusWithoutDaemons(t *testing.T) {
