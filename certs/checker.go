@@ -1,4 +1,4 @@
-// Package certs checks the webhook's serving certificate, so that a rook-clusterset pod only becomes ready once the API
+// Package certs checks the webhook's serving certificate, so that a manager pod only becomes ready once the API
 // server can connect to it over TLS.
 package certs
 

@@ -15,7 +15,7 @@ import (
 )
 
 // Ensurer makes the writes that admission needs immediately, without waiting for the leader to reconcile. Each write is
-// idempotent, so any rook-clusterset pod may make it.
+// idempotent, so any manager pod may make it.
 type Ensurer struct {
 	*keeper.Keeper
 	view     *view.View

@@ -3,7 +3,7 @@
 // a ServiceExport or a LoadBalancer Service, depending on the provider.
 //
 // The Reconciler runs on the leader. It reconciles individual daemons, as well as the state that all daemons of a
-// namespace share. The Ensurer runs in every rook-clusterset pod, and makes the writes that an admission request can't
+// namespace share. The Ensurer runs in every manager pod, and makes the writes that an admission request can't
 // wait for. Start reading at runDaemon and plan.go.
 package exporter
 

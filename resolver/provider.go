@@ -26,7 +26,7 @@ import (
 // call an export, such as a ServiceExport.
 //
 // The exporter decides which daemons need an export and keeps their records, while the Provider makes all the writes
-// that an export involves. It is called concurrently, and from every rook-clusterset pod. A Provider may also implement
+// that an export involves. It is called concurrently, and from every manager pod. A Provider may also implement
 // Verifier and Planner.
 type Provider interface {
 	Exports

@@ -152,7 +152,7 @@ var (
 var (
 	HoldEnded       = define("hold_ended", 0, 0, "cannot wait any longer for its global IP")
 	TooManyHeld     = define("too_many_held", 0, 10, "was not held because too many requests are waiting")
-	ShuttingDown    = define("shutting_down", 0, 1, "was not held because this replica is stopping")
+	ShuttingDown    = define("shutting_down", 0, 1, "was not held because this manager pod is stopping")
 	ClientGone      = define("client_gone", 0, 0, "was cancelled by the client")
 	InternalFault   = define("internal_fault", WarnsWriter, 0, "caused an internal error in rook-clusterset")
 	APIServerSilent = define("api_server_silent", 0, 0,

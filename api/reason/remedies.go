@@ -153,8 +153,8 @@ var remedies = map[Code]remedy{
 			"(" + advice.Docs + "set-up/install.md#name-rooks-namespaces).",
 	},
 	WebhookUnserved: {
-		Unhealthy, "Get the rook-clusterset pods running again (" +
-			advice.Docs + "operate/operations.md#no-replica-runs).",
+		Unhealthy, "Get the manager running again (" +
+			advice.Docs + "operate/operations.md#the-manager-is-down).",
 	},
 	ClusterUnknown:  {Unknown, advice.GetClusters().After("Check the namespace and the name")},
 	ClusterDeleting: {InProgress, seeCluster},

@@ -91,13 +91,13 @@ type CephClusterAddressesStatus struct {
 	// get. New daemons then keep the addresses that Rook gives them.
 	NewAddressesUnreachable bool `json:"newAddressesUnreachable,omitempty"`
 	// AddressesComplete is true if the CephCluster has all its mons and every daemon is healthy. It first becomes true
-	// when Rook has finished a reconcile, and the leader stores it so that later reconciles don't make Ready False.
+	// when Rook has finished a reconcile, and the manager stores it so that later reconciles don't make Ready False.
 	AddressesComplete bool `json:"addressesComplete,omitempty"`
 	// UnreachableMons is set while mons don't answer at their global IPs. A mon stays there until it answers.
 	UnreachableMons *UnreachableMons `json:"unreachableMons,omitempty"`
-	// UnreachableFrom is the node from which the leader found the daemons that have the state daemon_unreachable.
+	// UnreachableFrom is the node from which the manager found the daemons that have the state daemon_unreachable.
 	UnreachableFrom string `json:"unreachableFrom,omitempty"`
-	// Unchecked describes the running mons and OSDs that the leader reaches at none of their addresses, so that it
+	// Unchecked describes the running mons and OSDs that the manager reaches at none of their addresses, so that it
 	// can't tell whether their global IPs work.
 	Unchecked string `json:"unchecked,omitempty"`
 	// Migration is the state of the migration to global IPs.
@@ -127,7 +127,7 @@ const (
 	ConditionPeersUpToDate = "PeersUpToDate"
 )
 
-// DaemonDetails is what the leader stores about a daemon besides its global IP.
+// DaemonDetails is what the manager stores about a daemon besides its global IP.
 type DaemonDetails struct {
 	// Advertised is the address that a mon was created with.
 	Advertised string `json:"advertised,omitempty"`
@@ -166,13 +166,13 @@ type DaemonMigration struct {
 	RetryAt metav1.Time `json:"retryAt,omitzero"`
 }
 
-// AddressChange is a write of the leader that makes admission change the address of a daemon.
+// AddressChange is a write of the manager that makes admission change the address of a daemon.
 type AddressChange struct {
 	// For is the new global IP. It is empty for the pod IP.
 	For string `json:"for,omitempty"`
 	// At is the time of the write.
 	At metav1.Time `json:"at,omitzero"`
-	// Stage is written, marking or marked until the leader has seen that an OSD, MDS or mgr works at the new address.
+	// Stage is written, marking or marked until the manager has seen that an OSD, MDS or mgr works at the new address.
 	Stage string `json:"stage,omitempty"`
 }
 
@@ -198,7 +198,7 @@ type Rejection struct {
 	Time metav1.Time `json:"time,omitzero"`
 }
 
-// UnreachableMons describes the mons that the leader can't connect to at their global IPs.
+// UnreachableMons describes the mons that the manager can't connect to at their global IPs.
 type UnreachableMons struct {
 	// Reason is mons_unreachable, or quorum_endangered if Ceph doesn't report all mons in quorum.
 	Reason reason.Code `json:"reason"`
@@ -224,7 +224,7 @@ type MigrationStatus struct {
 	Remaining int `json:"remaining"`
 }
 
-// RookMemory describes the mon addresses in the memory of Rook's operator. Admission and the leader write single fields
+// RookMemory describes the mon addresses in the memory of Rook's operator. Both pods of the manager write single fields
 // of it.
 type RookMemory struct {
 	// NamespaceUID is the UID of the namespace. With another UID, the other fields are ignored.
@@ -242,7 +242,7 @@ type RookMemory struct {
 	// PeerTokenCorrectSince is since when the peer token has the addresses of the mon list. It is missing if that is
 	// not known.
 	PeerTokenCorrectSince metav1.Time `json:"peerTokenCorrectSince,omitzero"`
-	// ReconcileTook is the duration of the last full reconcile of Rook that the leader observed.
+	// ReconcileTook is the duration of the last full reconcile of Rook that the manager observed.
 	ReconcileTook metav1.Duration `json:"reconcileTook,omitzero"`
 	// MonHost is the progress after a migration that gives all mons other addresses.
 	MonHost MonHost `json:"monHost,omitzero"`
@@ -260,7 +260,7 @@ type MonRestarts struct {
 	Pods []types.UID `json:"pods,omitempty"`
 	// Evicted is the time of the last eviction.
 	Evicted metav1.Time `json:"evicted,omitzero"`
-	// QuorumSince is when the leader first saw all mons in quorum after that.
+	// QuorumSince is when the manager first saw all mons in quorum after that.
 	QuorumSince metav1.Time `json:"quorumSince,omitzero"`
 	// NeedsFinal is true from the first replacement until the final round has ended.
 	NeedsFinal bool `json:"needsFinal,omitempty"`

@@ -33,7 +33,7 @@ const (
 	// has. It is in the namespace of the CephCluster that issued the tokens.
 	PeerTokensName = "rook-clusterset-peer-tokens"
 
-	// AskedAnnotation on the Deployment of a daemon changes with each write of the leader. The write goes
+	// AskedAnnotation on the Deployment of a daemon changes with each write of the manager. The write goes
 	// through admission, which changes the address. With the value AskedAtNextUpdate, only the next update of Rook goes
 	// through admission. Rook's updates remove the annotation.
 	AskedAnnotation   = "rook-clusterset.io/asked"
@@ -41,7 +41,7 @@ const (
 	// AskedForPodIP begins the value of AskedAnnotation if an OSD, MDS or mgr gets its pod IP.
 	AskedForPodIP = "pod-ip"
 
-	// MetadataHashAnnotation on these Services is a hash of the added labels and annotations. It shows the leader when
+	// MetadataHashAnnotation on these Services is a hash of the added labels and annotations. It shows the manager when
 	// they change.
 	MetadataHashAnnotation = "rook-clusterset.io/metadata-hash"
 

@@ -33,13 +33,13 @@ type MonMoveList struct {
 
 // MonMoveSpec names a mon and its addresses.
 type MonMoveSpec struct {
-	// ObjectUID is the UID of this object, which the leader adds after the creation. A MonMove with another UID, for
+	// ObjectUID is the UID of this object, which the manager adds after the creation. A MonMove with another UID, for
 	// example from a backup, has no effect.
 	//
 	// +kubebuilder:validation:MaxLength=64
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="objectUID cannot be changed"
 	ObjectUID string `json:"objectUID,omitempty"`
-	// DeploymentUID is the UID of the Deployment of the mon. The leader gives no other Deployment the new address.
+	// DeploymentUID is the UID of the Deployment of the mon. The manager gives no other Deployment the new address.
 	//
 	// +kubebuilder:validation:MaxLength=64
 	DeploymentUID string `json:"deploymentUID,omitempty"`

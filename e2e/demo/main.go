@@ -48,7 +48,7 @@ func run(playgroundDirectory string, isInside bool) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, s.stop()) }()
-	fmt.Println("Started etcd, kube-apiserver and two replicas of rook-clusterset.")
+	fmt.Println("Started etcd, kube-apiserver and the manager's two pods.")
 	fmt.Println("Rook's operator, Ceph and Submariner Globalnet are stand-ins.")
 	if isPlayground {
 		return play(ctx, s, playgroundDirectory, outside)

@@ -58,7 +58,7 @@ func (p *replicaPods) sync(ctx context.Context) error {
 		if err := replica.Stop(); err != nil {
 			return err
 		}
-		logf("replica %s has stopped", name)
+		logf("manager pod %s has stopped", name)
 	}
 	for _, name := range names {
 		if p.running[name] != nil {
@@ -68,7 +68,7 @@ func (p *replicaPods) sync(ctx context.Context) error {
 			return err
 		}
 		p.running[name] = p.site.Replicas[len(p.site.Replicas)-1]
-		logf("replica %s has started", name)
+		logf("manager pod %s has started", name)
 	}
 	return nil
 }
@@ -77,7 +77,7 @@ func (p *replicaPods) podNames(ctx context.Context) ([]string, error) {
 	pods := &corev1.PodList{}
 	if err := p.site.Plane.Client.List(ctx, pods, client.InNamespace(controlplane.Namespace),
 		client.MatchingLabels{"app.kubernetes.io/name": "rook-clusterset"}); err != nil {
-		return nil, fmt.Errorf("list the pods of rook-clusterset: %w", err)
+		return nil, fmt.Errorf("list the manager's pods: %w", err)
 	}
 	var names []string
 	for i := range pods.Items {

@@ -65,7 +65,7 @@ var foundInFaultyCluster = map[string]string{
 	"policies":              "aren't enforced: rook-clusterset-services",
 	"webhook-configuration": "webhooks for these paths are missing",
 	"webhook-endpoints":     "has no ready endpoints",
-	"leader":                "pod is the leader",
+	"leader":                "no manager pod holds the leader Lease",
 	"labels":                "don't have the",
 	"admission":             "can't call the webhook",
 	"sources":               "is in the range 242.0.128.0/17 of cluster west",

@@ -18,14 +18,14 @@ spec:
         - {protocol: TCP, port: 6789}
         - {protocol: TCP, port: 6800, endPort: 6801}
       from:
-        # The leader connects to the pod IPs and the ClusterIPs of the daemons.
+        # The manager connects to the pod IPs and the ClusterIPs of the daemons.
         - namespaceSelector:
             matchLabels:
               kubernetes.io/metadata.name: rook-clusterset
           podSelector:
             matchLabels:
               app.kubernetes.io/name: rook-clusterset
-        # kube-proxy masquerades every connection to a global IP, so the leader and all other clients then arrive from an address of a
+        # kube-proxy masquerades every connection to a global IP, so the manager and all other clients then arrive from an address of a
         # node. Replace this example with your node network, and add the address that each node has in the pod network.
         - ipBlock:
             cidr: 192.0.2.0/24

@@ -128,7 +128,7 @@ func (s *source) writeMetrics(page *strings.Builder) {
 		"Events are recorded on the CephCluster, and [Messages](messages.md) explains their reasons. The `action` " +
 		"field is `Export`\nor `Migrate`. If the API server denied a write, it is `Write` followed by the kind, " +
 		"such as `WriteService`. The `related`\nfield refers to the daemon's ServiceExport.\n\n## Metrics\n\n" +
-		"In addition to the metrics below, each rook-clusterset pod exposes the standard controller-runtime and Go " +
+		"In addition to the metrics below, each manager pod exposes the standard controller-runtime and Go " +
 		"metrics.\n[Messages](messages.md) explains the values of the `state` and `reason` labels.\n\n" +
 		"| metric and type | meaning and labels |\n|---|---|\n")
 	for _, m := range s.metrics() {

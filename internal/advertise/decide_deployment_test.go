@@ -92,7 +92,7 @@ func TestDecideDeployment(t *testing.T) {
 			facts:  advertise.Input{New: newMon, Cluster: cluster, Export: waiting, HoldEnded: reason.ShuttingDown},
 			action: admit.Refuse, code: reason.ShuttingDown,
 			message: `mon "a" is not ready for its global IP: ` + notValid +
-				`; it was not held because this replica is stopping; Rook will retry`,
+				`; it was not held because this manager pod is stopping; Rook will retry`,
 		},
 		"a new OSD without an export is held": {
 			facts:  advertise.Input{New: newOSD, Cluster: cluster},

@@ -77,7 +77,7 @@ func BalancerProblem(service *corev1.Service) *reason.Reason {
 	if len(ingress) == 0 {
 		remedy := "check the Service's events, and that one of the load balancer's pools contains this address"
 		if IsRouted(service) {
-			remedy = "the rook-clusterset leader assigns this address"
+			remedy = "the manager assigns this address"
 		}
 		return reason.Errorf(reason.LoadBalancerPending, "%s requests %s; %s", name, requested, remedy)
 	}

@@ -19,7 +19,7 @@ func addRangeFlags(f *pflag.FlagSet, s *v1alpha1.ManagerSettings) {
 		"range inside of which a namespace may have the range of the range provider, such as 10.200.0.0/16; by "+
 			"default that provider is off")
 	f.StringVar(&s.RangeMode, "range-mode", s.RangeMode,
-		"who writes the status of the LoadBalancer Services: routed for the leader, or delegated for the load "+
+		"who writes the status of the LoadBalancer Services: routed for the manager, or delegated for the load "+
 			"balancer of the cluster")
 	f.StringVar(&s.LoadBalancerClass, "load-balancer-class", "",
 		"loadBalancerClass in the delegated mode; by default none, which selects the default load balancer")
@@ -32,7 +32,7 @@ func addRangeFlags(f *pflag.FlagSet, s *v1alpha1.ManagerSettings) {
 		"pod network of this cluster, if spec.podCIDRs of the nodes does not have it; the range provider "+
 			"compares its ranges with it")
 	f.StringSliceVar(&s.FallbackCIDRs, "fallback-cidr", nil,
-		"range of Globalnet's global IPs in which the leader serves an address that a daemon has lost, such as "+
+		"range of Globalnet's global IPs in which the manager serves an address that a daemon has lost, such as "+
 			"242.0.0.0/8, which the manifests set; without the flag it serves none")
 }
 

@@ -69,7 +69,7 @@ func PublishedSettings(ctx context.Context, c client.Reader, namespace string) (
 	}
 	text, isPublished := stored.Data[v1alpha1.SettingsKey]
 	if !isPublished {
-		return DefaultSettings(), fmt.Errorf("ConfigMap %s is empty, because no leader has run yet", key)
+		return DefaultSettings(), fmt.Errorf("ConfigMap %s is empty, because the manager has not run yet", key)
 	}
 	settings := DefaultSettings()
 	if err := json.Unmarshal([]byte(text), &settings); err != nil {

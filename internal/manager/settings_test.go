@@ -78,7 +78,7 @@ func TestUnreadableSettingsAreTheDefaultsAndAnError(t *testing.T) {
 		want    string
 	}{
 		"the ConfigMap is missing": {nil, "read ConfigMap tools/rook-clusterset-settings"},
-		"the ConfigMap is empty":   {[]client.Object{settingsConfigMap(nil)}, "no leader has run yet"},
+		"the ConfigMap is empty":   {[]client.Object{settingsConfigMap(nil)}, "the manager has not run yet"},
 		"a value is malformed":     {[]client.Object{settingsConfigMap(malformed)}, "read the key settings.json"},
 	} {
 		t.Run(name, func(t *testing.T) {

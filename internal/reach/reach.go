@@ -48,7 +48,7 @@ func (r Route) Allow() string {
 }
 
 func allow(ports [2]uint16, daemons string) string {
-	return fmt.Sprintf("allow TCP from the rook-clusterset pods to ports %d and %d of the %s",
+	return fmt.Sprintf("allow TCP from the manager's pods to ports %d and %d of the %s",
 		ports[0], ports[1], daemons)
 }
 

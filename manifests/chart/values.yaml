@@ -4,7 +4,7 @@
 # A parent chart can use this value as the condition of the dependency. With false, the chart contains no objects.
 enabled: true
 
-# The pods that give Ceph's daemons their global IPs, with their webhook, CRDs and policies.
+# The manager is the two pods that give Ceph's daemons their global IPs. It comes with a webhook, CRDs and policies.
 manager:
   # With false, the chart only installs the volume agent, and doesn't need cert-manager.
   enabled: true
@@ -70,7 +70,7 @@ image:
 # For example [{name: registry}].
 imagePullSecrets: []
 
-# With one replica, there is no PodDisruptionBudget, because it would block the drain of the node. While the replica restarts, Rook cannot
+# The number of the manager's pods. With one, there is no PodDisruptionBudget, because it would block the drain of the node. While that pod restarts, Rook cannot
 # create mons and OSDs.
 replicas: 2
 
@@ -83,7 +83,7 @@ resources:
   limits:
     memory: 256Mi
 
-# Without a replica, Rook cannot create mons and OSDs, so evict other pods first. With "" or null, the pods have no priority class.
+# Without the manager, Rook cannot create mons and OSDs, so evict other pods first. With "" or null, the pods have no priority class.
 priorityClassName: system-cluster-critical
 nodeSelector:
   kubernetes.io/os: linux
@@ -100,7 +100,7 @@ topologySpreadConstraints:
     labelSelector:
       matchLabels:
         app.kubernetes.io/name: rook-clusterset
-    # Without this, a rolling update also counts the old replicas.
+    # Without this, a rolling update also counts the old pods.
     matchLabelKeys: [pod-template-hash]
   - topologyKey: topology.kubernetes.io/zone
     maxSkew: 1
@@ -140,7 +140,7 @@ fallback:
   # empty list turns fallback Services off instead, because the range provider doesn't need them.
   cidrs: []
 
-# The two MutatingAdmissionPolicies of keep-addresses.yaml. One keeps the addresses of daemons while no replica runs, and the other moves a
+# The two MutatingAdmissionPolicies of keep-addresses.yaml. One keeps the addresses of daemons while the manager is down, and the other moves a
 # mon. The chart contains them if Helm sees that the cluster serves their kind, which is the case since Kubernetes 1.36.
 keepAddresses:
   # Includes both policies even if Helm does not see their kind, as with `helm template`. An older cluster rejects them.
@@ -158,7 +158,7 @@ podAnnotations: {}
 serviceAccount:
   annotations: {}
 
-# Use this if the control plane cannot reach pods. Each replica then needs its own node.
+# Use this if the control plane cannot reach pods. Each manager pod then needs its own node.
 # See https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/set-up/install.md
 hostNetwork: false
 # With hostNetwork, these are ports of the node. The API servers must reach the port webhook.

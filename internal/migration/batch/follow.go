@@ -78,7 +78,7 @@ func osdProblem(in method.Input) string {
 		case d.IsMarked() && (!in.Remains(d) || asked.Stage != "" && asked.For != in.TargetOf(d).IP):
 			return d.Daemon.String() + " now needs a different address"
 		case d.IsMarked() && asked.Stage != inventory.Marked:
-			return "the rook-clusterset leader was interrupted while marking or unmarking the OSDs"
+			return "the manager was interrupted while marking or unmarking the OSDs"
 		case problem.Code != "" && !isStarting && (d.IsMarked() || d.IsUnconfirmed()):
 			return d.Daemon.String() + " " + problem.String()
 		case d.Rollout.Down && roll.IsOverdue(in, d):

@@ -195,9 +195,9 @@ func TestFindings(t *testing.T) {
 		"no replica":          {endpoints(false), outcome.Failure, "no ready endpoints"},
 		"a leader":            {leader("rook-clusterset-1", -2*time.Second), outcome.OK, "rook-clusterset-1"},
 		"the leader is gone": {
-			leader("rook-clusterset-1", -10*time.Minute), outcome.Failure, "pod is the leader",
+			leader("rook-clusterset-1", -10*time.Minute), outcome.Failure, "no manager pod holds the leader Lease",
 		},
-		"the Lease was released": {leader("", 0), outcome.Failure, "pod is the leader"},
+		"the Lease was released": {leader("", 0), outcome.Failure, "no manager pod holds the leader Lease"},
 		"a migration":            {pause(-time.Minute, true, inventory.Snapshot{}), outcome.OK, ""},
 		"a pause without a leader": {
 			pause(-time.Minute, false, inventory.Snapshot{}), outcome.Failure,

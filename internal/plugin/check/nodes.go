@@ -21,14 +21,14 @@ func checkNodes(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	pods := &corev1.PodList{}
 	if err := e.Client.List(ctx, pods, client.InNamespace(e.ManagerNamespace),
 		client.MatchingLabels{"app.kubernetes.io/name": v1alpha1.Name}); err != nil {
-		return outcome.Outcome{}, fmt.Errorf("list the pods of rook-clusterset: %w", err)
+		return outcome.Outcome{}, fmt.Errorf("list the manager's pods: %w", err)
 	}
 	ready := slices.DeleteFunc(pods.Items, func(pod corev1.Pod) bool { return !isServing(pod) })
 	if len(ready) < 2 {
-		return outcome.Pass("not checked, because fewer than two rook-clusterset pods are ready"), nil
+		return outcome.Pass("not checked, because fewer than two manager pods are ready"), nil
 	}
 	if slices.ContainsFunc(ready, func(pod corev1.Pod) bool { return pod.Spec.NodeName != ready[0].Spec.NodeName }) {
-		return outcome.Pass("the rook-clusterset pods run on different nodes"), nil
+		return outcome.Pass("the manager's pods run on different nodes"), nil
 	}
 	nodes := &corev1.NodeList{}
 	if err := e.Client.List(ctx, nodes); err != nil {
@@ -49,11 +49,11 @@ func sharedNodeOutcome(pod corev1.Pod, nodes []corev1.Node) outcome.Outcome {
 		if node.Name != pod.Spec.NodeName && canRun(node, pod) {
 			return outcome.Warn(
 				advice.DeletePod(pod.Namespace, pod.Name).After("Delete one pod, so that it is scheduled again"),
-				"all ready rook-clusterset pods run on node %s, although node %s could run one. If %[1]s fails, Rook "+
+				"all ready manager pods run on node %s, although node %s could run one. If %[1]s fails, Rook "+
 					"can't create mons or OSDs", pod.Spec.NodeName, node.Name)
 		}
 	}
-	return outcome.Pass("the rook-clusterset pods share node %s, because no other node can run them", pod.Spec.NodeName)
+	return outcome.Pass("the manager's pods share node %s, because no other node can run them", pod.Spec.NodeName)
 }
 
 // canRun returns whether the labels and the taints of a node allow the pod. It doesn't look at free resources.

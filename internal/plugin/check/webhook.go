@@ -207,9 +207,9 @@ func leaderOutcome(namespace string, lease coordinationv1.LeaseSpec, now time.Ti
 	if ptr.Deref(lease.HolderIdentity, "") == "" || lease.RenewTime == nil ||
 		now.Sub(lease.RenewTime.Time) > maxRenewal {
 		return outcome.Fail(seeLogs(namespace),
-			"no rook-clusterset pod is the leader, so new daemons aren't exported and addresses aren't updated")
+			"no manager pod holds the leader Lease, so new daemons aren't exported and addresses aren't updated")
 	}
-	return outcome.Pass("the leader is %s", *lease.HolderIdentity)
+	return outcome.Pass("the manager pod %s holds the Lease", *lease.HolderIdentity)
 }
 
 const (

@@ -98,7 +98,7 @@ func (c Connection) ManagerPods(ctx context.Context) ([]corev1.Pod, error) {
 	err := c.List(ctx, pods, client.InNamespace(c.ManagerNamespace),
 		client.MatchingLabels{"app.kubernetes.io/name": v1alpha1.Name})
 	if err != nil {
-		return nil, fmt.Errorf("list the pods of rook-clusterset: %w", err)
+		return nil, fmt.Errorf("list the manager's pods: %w", err)
 	}
 	return pods.Items, nil
 }

@@ -91,7 +91,7 @@ spec:
               addressesComplete:
                 description: |-
                   AddressesComplete is true if the CephCluster has all its mons and every daemon is healthy. It first becomes true
-                  when Rook has finished a reconcile, and the leader stores it so that later reconciles don't make Ready False.
+                  when Rook has finished a reconcile, and the manager stores it so that later reconciles don't make Ready False.
                 type: boolean
               atGlobalIPs:
                 description: AtGlobalIPs is the number of daemons that advertise their
@@ -197,7 +197,7 @@ spec:
                 x-kubernetes-list-type: atomic
               details:
                 additionalProperties:
-                  description: DaemonDetails is what the leader stores about a daemon
+                  description: DaemonDetails is what the manager stores about a daemon
                     besides its global IP.
                   properties:
                     advertised:
@@ -218,8 +218,8 @@ spec:
                           type: string
                         stage:
                           description: Stage is written, marking or marked until the
-                            leader has seen that an OSD, MDS or mgr works at the new
-                            address.
+                            manager has seen that an OSD, MDS or mgr works at the
+                            new address.
                           type: string
                       type: object
                     formerIP:
@@ -403,7 +403,7 @@ spec:
                         type: array
                         x-kubernetes-list-type: atomic
                       quorumSince:
-                        description: QuorumSince is when the leader first saw all
+                        description: QuorumSince is when the manager first saw all
                           mons in quorum after that.
                         format: date-time
                         type: string
@@ -435,7 +435,7 @@ spec:
                     type: string
                   reconcileTook:
                     description: ReconcileTook is the duration of the last full reconcile
-                      of Rook that the leader observed.
+                      of Rook that the manager observed.
                     type: string
                   reloadRequested:
                     description: ReloadRequested is when Rook was last asked to read
@@ -463,7 +463,7 @@ spec:
                 type: integer
               unchecked:
                 description: |-
-                  Unchecked describes the running mons and OSDs that the leader reaches at none of their addresses, so that it
+                  Unchecked describes the running mons and OSDs that the manager reaches at none of their addresses, so that it
                   can't tell whether their global IPs work.
                 type: string
               unhealthy:
@@ -475,7 +475,7 @@ spec:
                 type: object
                 x-kubernetes-map-type: atomic
               unreachableFrom:
-                description: UnreachableFrom is the node from which the leader found
+                description: UnreachableFrom is the node from which the manager found
                   the daemons that have the state daemon_unreachable.
                 type: string
               unreachableMons:

@@ -60,7 +60,7 @@ spec:
             properties:
               deploymentUID:
                 description: DeploymentUID is the UID of the Deployment of the mon.
-                  The leader gives no other Deployment the new address.
+                  The manager gives no other Deployment the new address.
                 maxLength: 64
                 type: string
               from:
@@ -75,7 +75,7 @@ spec:
                 type: string
               objectUID:
                 description: |-
-                  ObjectUID is the UID of this object, which the leader adds after the creation. A MonMove with another UID, for
+                  ObjectUID is the UID of this object, which the manager adds after the creation. A MonMove with another UID, for
                   example from a backup, has no effect.
                 maxLength: 64
                 type: string
