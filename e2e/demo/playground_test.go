@@ -46,12 +46,12 @@ func TestSuggestionsOfThePlayground(t *testing.T) {
 	}{
 		{name: "check", printed: []string{`ok +webhook-endpoints: 2 endpoints`, `namespace demo-new is healthy`}},
 		{
-			name: "migration", reports: "status",
-			printed: []string{`mon-a .* move `, `rook-ceph-mon-c` + inRange, `rook-ceph-osd-2` + inRange},
+			name:    "migration",
+			printed: []string{`mon-a .* move `, `of 6 daemons migrated`, `rook-ceph-mon-c` + inRange, `rook-ceph-osd-2` + inRange},
 		},
-		{name: "rollback", reports: "status", printed: []string{`3 at_cluster_ip`}},
+		{name: "rollback", printed: []string{`3 at_cluster_ip`}},
 		{
-			name: "lost export", reports: "status",
+			name:    "lost export",
 			printed: []string{`service/rook-clusterset-mon-b condition met`, `rook-ceph-mon-b` + atGlobalIP},
 		},
 		{

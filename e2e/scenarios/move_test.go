@@ -1,6 +1,7 @@
 package scenarios_test
 
 import (
+	"context"
 	"maps"
 	"net/netip"
 	"strings"
@@ -15,6 +16,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/process"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin/recorder"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/world"
@@ -47,6 +49,8 @@ func monsMoveThereAndBack(t *testing.T) {
 		migrate(func() {
 			c.label("rollback", "false")
 			c.label("enabled", "true")
+			c.followMigration("migrated")
+			require.ElementsMatch(t, addressesOf(c.Ceph.Monmap()), c.peerToken())
 			c.waitForGlobalIPs(1)
 		})
 		c.waitUntilReady()
@@ -57,9 +61,11 @@ func monsMoveThereAndBack(t *testing.T) {
 		c.label("migrate", "false")
 		c.label("rollback", "true")
 		require.Regexp(t, `(?s)rook-ceph-mon-a .*`+clusterIPs["a"].String()+`.*[Pp]eer`, c.plan())
+		c.requireWaitFails("is suspended")
 		migrate(func() {
 			c.label("migrate", "true")
-			c.waitUntil("all daemons are back", func() bool { return c.monsAreAt(clusterIPs) && c.osdsAtClusterIPs(1) })
+			c.followMigration("rolled back")
+			require.True(t, c.monsAreAt(clusterIPs) && c.osdsAtClusterIPs(1), "all daemons are back")
 		})
 		c.waitUntil("the exports are removed", func() bool { return len(c.exports())+len(c.loadBalancers()) == 0 })
 		c.waitUntil("the condition reports it", func() bool { return strings.HasSuffix(c.ready(), " RolledBack") })
@@ -76,11 +82,45 @@ func monsMoveThereAndBack(t *testing.T) {
 	c.step("plan shows both methods", func(t *testing.T) {
 		require.Regexp(t, `(?s)move \(selected.*about.*replace: about`, c.plan())
 	})
+	c.step("status doesn't wait for a namespace that isn't enabled", func(*testing.T) {
+		c.requireWaitFails("enabled=true label")
+	})
 	c.step("to the global IPs of MCS", toGlobalIPs)
 	c.step("back from MCS", back)
 	c.setRange("10.200.1.0/24")
 	c.step("to the global IPs of the range provider", toGlobalIPs)
 	c.step("back from the range provider", back)
+}
+
+// waitWithStatus runs status --wait, and returns its exit code and its output in one line.
+func (c *cluster) waitWithStatus() (code int, text string) {
+	c.t.Helper()
+	ctx, cancel := context.WithTimeout(c.t.Context(), process.HangTimeout)
+	defer cancel()
+	said, err := c.World.Run(ctx, "status", "-n", c.Namespace, "--wait")
+	require.NoError(c.t, err)
+	c.t.Logf("status --wait:\n%s%s", said.Err, said.Out)
+	return said.Code, strings.Join(strings.Fields(said.Err+said.Out), " ")
+}
+
+// followMigration asserts that status --wait shows the progress of a healthy migration, and only ends after it.
+func (c *cluster) followMigration(verb string) {
+	c.t.Helper()
+	code, text := c.waitWithStatus()
+	require.Zero(c.t, code)
+	require.Regexp(c.t, `[0-3] of 4 daemons `+verb+`, about \d+ minutes? left; rook-ceph-mon-`, text)
+	require.NotRegexp(c.t, "mon_keeps_cluster_ip|not_advertised|persists", text)
+	require.Nil(c.t, c.move())
+	require.False(c.t, c.isPaused())
+	require.True(c.t, c.monsAreAt(c.Ceph.Monmap()))
+}
+
+// requireWaitFails asserts that status --wait exits with 1, and gives this reason.
+func (c *cluster) requireWaitFails(why string) {
+	c.t.Helper()
+	code, text := c.waitWithStatus()
+	require.Equal(c.t, 1, code)
+	require.Contains(c.t, text, why)
 }
 
 // createClusterForMoves creates a cluster with three mons, two mgrs and one OSD.

@@ -92,8 +92,6 @@ func (c Cluster) keepsGlobalIP(d Observed) bool {
 type Goal struct {
 	// UnderWay is the state of the cluster while daemons remain, and Done the last step of its migration.
 	UnderWay, Done reason.Code
-	// Verb follows "3 mons must still".
-	Verb string
 	// ExcludesPeers is why peers cannot use the cluster, or empty.
 	ExcludesPeers reason.Reason
 }
@@ -101,10 +99,10 @@ type Goal struct {
 // Goal returns the words for a migration or for a rollback.
 func (c Cluster) Goal() Goal {
 	if c.WantsGlobalIPs() {
-		return Goal{UnderWay: reason.Migrating, Done: reason.MigrationDone, Verb: "be migrated to global IPs"}
+		return Goal{UnderWay: reason.Migrating, Done: reason.MigrationDone}
 	}
 	return Goal{
-		UnderWay: reason.RollingBack, Done: reason.RollbackDone, Verb: "leave their global IPs",
+		UnderWay: reason.RollingBack, Done: reason.RollbackDone,
 		ExcludesPeers: reason.Reason{Code: reason.RolledBack},
 	}
 }

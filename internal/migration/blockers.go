@@ -106,6 +106,12 @@ func isBusy(in method.Input) bool {
 		})
 }
 
+// HasLastingHealthProblem returns whether Ceph's health blocks the migration for a reason that no restart of a daemon
+// causes, such as the noout flag or a full OSD.
+func HasLastingHealthProblem(in method.Input) bool {
+	return method.Unhealthy(withoutRestarts(in), inventory.Daemon{}).Code != ""
+}
+
 // withoutRestarts returns the input without the health checks that the restart of a daemon causes.
 func withoutRestarts(in method.Input) method.Input {
 	in.List.OutOfQuorum = nil

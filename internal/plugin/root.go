@@ -4,6 +4,7 @@ package plugin
 
 import (
 	"context"
+	"errors"
 	"io"
 	"path/filepath"
 	"strings"
@@ -31,7 +32,9 @@ func Main(ctx context.Context, root *cobra.Command, args []string, in io.Reader,
 		if code == output.ExitInProgress {
 			label = "not finished: "
 		}
-		output.PrintError(errOut, label, err)
+		if !errors.Is(err, output.ErrStillInProgress) {
+			output.PrintError(errOut, label, err)
+		}
 		return code
 	}
 	return 0

@@ -33,6 +33,10 @@ type unhealthyError struct{ error }
 
 type inProgressError struct{ error }
 
+// ErrStillInProgress gives a command the exit code ExitInProgress without a message, because its output has already
+// shown the progress.
+var ErrStillInProgress = InProgress(errors.New("still in progress"))
+
 // ExitCode returns the exit code of a command that has failed with the error.
 func ExitCode(err error) int {
 	if _, found := errors.AsType[inProgressError](err); found {

@@ -67,7 +67,7 @@ func TestSuspendedMigrationOnlyPrintsTheCommandThatResumesIt(t *testing.T) {
 			status := printed(t, newStatusForm(in.Now, []health.Diagnosis{d}, nil), "")
 			require.Equal(t, resume, commandsIn(status), status)
 			examined := cluster.Examined{Input: in, Diagnosis: d, Published: step}
-			require.Len(t, migrationNotes(examined), 1, "only the number of daemons")
+			require.Empty(t, migrationNotes(examined, progressOf(examined)))
 
 			var plan bytes.Buffer
 			require.NoError(t, printPlans(output.About(&plan, plugintest.West), plugintest.OutputFlags(""),

@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -20,6 +21,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/health"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
@@ -57,6 +59,11 @@ type namespaceStatus struct {
 	Findings []health.Finding `json:"findings"`
 	// PeerToken says whether the peer token can be copied. It is nil for a cluster without global IPs.
 	PeerToken *health.Finding `json:"peerToken,omitempty"`
+	// Progress is nil unless a migration or a rollback is under way.
+	Progress *progress `json:"progress,omitempty"`
+
+	// isReported is true once the manager has stored a status, and isSettled if there is nothing left to wait for.
+	isReported, isSettled bool
 }
 
 type daemonStatus struct {
@@ -141,6 +148,13 @@ func newStatusForm(now time.Time, diagnoses []health.Diagnosis, problems []strin
 	return form
 }
 
+// addMigration adds the state of the migration to the namespace with this index, and returns that namespace.
+func (f *Form) addMigration(i int, e cluster.Examined) *namespaceStatus {
+	n := &f.Namespaces[i]
+	n.Progress, n.isReported, n.isSettled = progressOf(e), e.Published != nil, isSettled(e)
+	return n
+}
+
 // cause returns the class of the whole status, and the first reason for it.
 func (f Form) cause() (reason.Class, string) {
 	switch {
@@ -159,11 +173,49 @@ func (f Form) cause() (reason.Class, string) {
 // verdict returns the error that gives the command its exit code.
 func (f Form) verdict() error {
 	class, cause := f.cause()
+	if f.showsFindings && f.isQuiet() {
+		return output.ErrStillInProgress
+	}
 	isPrinted := len(f.ofInstallation) > 0 || len(f.diagnoses) > 0 && !health.Worst(f.diagnoses).IsEmpty()
 	if f.showsFindings && isPrinted {
 		cause = "see the messages above"
 	}
 	return output.ClassError(class, cause)
+}
+
+// isQuiet returns whether migrations are under way, and nothing needs the admin.
+func (f Form) isQuiet() bool {
+	return f.Class == reason.InProgress && !slices.ContainsFunc(f.Namespaces, func(n namespaceStatus) bool {
+		return n.Class != reason.Healthy && !n.Progress.isQuiet()
+	})
+}
+
+// unexplained returns the diagnoses without the states that the progress of a migration shows in plain words.
+func (f Form) unexplained() []health.Diagnosis {
+	diagnoses := slices.Clone(f.diagnoses)
+	for i := range diagnoses {
+		d, p := &diagnoses[i], f.Namespaces[i].Progress
+		if p == nil {
+			continue
+		}
+		d.Findings = slices.DeleteFunc(slices.Clone(d.Findings), func(found health.Finding) bool {
+			return p.isQuiet() || found.Code == reason.Migrating || found.Code == reason.RollingBack
+		})
+		d.Daemons = slices.DeleteFunc(slices.Clone(d.Daemons), func(daemon health.Daemon) bool {
+			return p.states[daemon.Observed.Daemon.Name()] != ""
+		})
+	}
+	return diagnoses
+}
+
+// shownState returns the STATE column of a daemon.
+func (f Form) shownState(d daemonStatus) string {
+	for _, n := range f.Namespaces {
+		if n.Namespace == d.Namespace && n.Progress != nil {
+			return cmp.Or(n.Progress.states[d.Service], d.State)
+		}
+	}
+	return d.State
 }
 
 // warnings returns the warnings that no printed finding quotes.
@@ -190,7 +242,7 @@ func (f Form) show(out, errOut io.Writer, outputFlags *output.Flags, withNamespa
 
 // print starts with what is unhealthy, so that a table of daemons that are ok doesn't hide it.
 func (f Form) print(w io.Writer, outputFlags *output.Flags, withNamespace bool) error {
-	unhealthy, others := findingsOf(f.diagnoses...)
+	unhealthy, others := findingsOf(f.unexplained()...)
 	commands := map[advice.Command]bool{}
 	if outputFlags.ForPeople() && !outputFlags.NoHeaders && len(unhealthy) > 0 {
 		printFindings(w, unhealthy, commands)
@@ -200,15 +252,22 @@ func (f Form) print(w io.Writer, outputFlags *output.Flags, withNamespace bool) 
 		"In mon_host", "Export valid")
 	for _, d := range f.Daemons {
 		table.Rows = append(table.Rows, output.NewRow(daemonKind, d.Namespace, d.Service, d.Service, d.GlobalIP,
-			d.Deployment, d.age(f.Time.Time), d.State, string(d.Class), d.Endpoint, d.Secret, d.conditions))
+			d.Deployment, d.age(f.Time.Time), f.shownState(d), string(d.Class), d.Endpoint, d.Secret, d.conditions))
 	}
 	if more, err := outputFlags.Print(w, f, table, withNamespace); !more {
 		return err
 	}
 	printFindings(w, others, commands)
-	output.PrintText(w, "", f.summary())
-	for _, d := range f.diagnoses {
-		output.PrintText(w, "", d.Summary())
+	if !slices.ContainsFunc(f.Namespaces, func(n namespaceStatus) bool { return n.Progress != nil }) {
+		output.PrintText(w, "", f.summary())
+	}
+	for i, n := range f.Namespaces {
+		if n.Progress != nil {
+			output.PrintText(w, "", n.Progress.String())
+		}
+		if n.Progress == nil || n.Class != reason.InProgress {
+			output.PrintText(w, "", f.diagnoses[i].Summary())
+		}
 	}
 	for _, line := range f.PeerTokens {
 		if !slices.ContainsFunc(f.diagnoses, func(d health.Diagnosis) bool { return isQuoted(d, line) }) {

@@ -135,7 +135,7 @@ func everyState(t *testing.T) Form {
 			f.Daemons[i].Secret = globalIP
 		}
 	}
-	f.Warnings = append(f.Warnings, "rook-ceph: 1 mon must still be migrated to global IPs")
+	f.Warnings = append(f.Warnings, `rook-ceph: mon "a" is waiting for Ceph to be healthy`)
 	f.PeerTokens = append(f.PeerTokens,
 		"Secret rook-ceph/cluster-peer-token-my-cluster can be copied to a peer. It has contained the "+
 			"global IPs of the mons since 2026-03-01T11:00:00Z")

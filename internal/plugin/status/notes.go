@@ -4,38 +4,31 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/internal/health"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster"
-	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// migrationNotes returns the number of daemons to migrate, and what the next one waits for unless the diagnosis already
-// says so.
-func migrationNotes(e cluster.Examined) []string {
-	in, published := e.Input, e.Published
-	plan := migration.MakePlan(in)
-	if !in.Enabled {
+// migrationNotes returns the remedy for a blocked migration. If the diagnosis has found a problem, it returns what the
+// next step waits for, unless the diagnosis already says so.
+func migrationNotes(e cluster.Examined, p *progress) []string {
+	if !e.Enabled || p.isQuiet() {
 		return nil
 	}
-	if len(plan.Daemons) == 0 {
-		if plan.Next.Daemon.ID != "" {
-			return []string{fmt.Sprintf("%s: %s", in.Namespace, nextStep(in, plan, published))}
-		}
+	if p != nil && p.course == blocked {
+		return []string{e.Namespace + ": " + e.Published.Reason.Remedy(e.Namespace, e.Published.Daemon)}
+	}
+	plan := migration.MakePlan(e.Input)
+	hasWork := len(plan.Daemons) > 0 || plan.Next.Daemon.ID != ""
+	if !hasWork || hasFinding(e, plan.Why.Code) {
 		return nil
 	}
-	notes := []string{fmt.Sprintf("%s: %s must still %s", in.Namespace, counted(plan.Count()), in.Cluster.Goal().Verb)}
-	if slices.ContainsFunc(e.Diagnosis.Findings, func(f health.Finding) bool { return f.Code == plan.Why.Code }) {
-		return notes
-	}
-	return append(notes, fmt.Sprintf("%s: %s", in.Namespace, nextStep(in, plan, published)))
+	return []string{e.Namespace + ": " + nextStep(e.Input, plan, e.Published)}
 }
 
 // driftNotes returns whether the move method can repair a mon that has lost its global IP.
@@ -86,22 +79,6 @@ func nextStep(in method.Input, plan migration.Plan, published *v1alpha1.Migratio
 		return plan.Next.Daemon.String() + " " + reason.Settling.Sentence()
 	}
 	return in.Sentence(plan.Next, plan.Why)
-}
-
-// counted lists the numbers of daemons, as in "1 mon and 2 OSDs". It leaves out the types that have none.
-func counted(daemons map[rook.Type]int) string {
-	nouns := map[rook.Type]string{rook.Mon: "mon", rook.OSD: "OSD", rook.MDS: "MDS daemon", rook.Mgr: "mgr"}
-	var texts []string
-	for _, kind := range []rook.Type{rook.Mon, rook.OSD, rook.MDS, rook.Mgr} {
-		if n := daemons[kind]; n > 0 {
-			texts = append(texts, count(n, nouns[kind]))
-		}
-	}
-	if len(texts) < 2 {
-		return strings.Join(texts, "")
-	}
-	last := len(texts) - 1
-	return strings.Join(texts[:last], ", ") + " and " + texts[last]
 }
 
 func count(n int, what string) string {

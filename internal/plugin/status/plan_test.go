@@ -123,25 +123,6 @@ func TestPlanOutput(t *testing.T) {
 	}
 }
 
-func TestStatusReportsTheRemainingMigration(t *testing.T) {
-	in := runningCluster()
-	require.Equal(t, []string{
-		"rook-ceph: 3 mons and 2 OSDs must still be migrated to global IPs",
-		`rook-ceph: mon "a" is next, once the cluster has been healthy for a while`,
-	}, migrationNotes(cluster.Examined{Input: in}))
-	in.Cluster.Settings.MigrationOff = true
-	in.Daemons = in.Daemons[4:]
-	require.Equal(t, []string{
-		"rook-ceph: 1 OSD must still be migrated to global IPs",
-		`rook-ceph: osd "1" isn't being migrated, because the migration is suspended (the namespace has the ` +
-			`rook-clusterset.io/migrate=false label)`,
-	}, migrationNotes(cluster.Examined{Input: in}))
-	in.Daemons = nil
-	require.Empty(t, migrationNotes(cluster.Examined{Input: in}))
-	require.Equal(t, "1 OSD, 2 MDS daemons and 1 mgr",
-		counted(map[rook.Type]int{rook.OSD: 1, rook.MDS: 2, rook.Mgr: 1}))
-}
-
 func TestPlanFailsWithoutAnInstallation(t *testing.T) {
 	mon := plugintest.Mon{Advertised: plugintest.ClusterIP}
 	service := &corev1.Service{

@@ -28,13 +28,17 @@ func Command(version string) *cobra.Command {
 		Long: "Show the global IP and state of each mon and OSD, and what to do about any problems. The command " +
 			"doesn't change anything. Without -n, it shows the current namespace if that has a CephCluster, and " +
 			"otherwise all enabled namespaces.\n" +
+			"During a migration or a rollback, it shows how many daemons are done, and about how long the rest will " +
+			"take.\n" +
 			"The exit code is 0 if the namespace is healthy and the webhook is available, 1 if either is unhealthy, " +
-			"2 if the status is unknown, and 3 while a migration or another change is in progress.",
-		Example: "  " + output.Program + " status -n rook-ceph\n" +
-			"  " + output.Program + " status -A -o wide --watch",
+			"2 if the status is unknown, and 3 while a migration or another change is in progress. With --wait, a " +
+			"migration that is suspended or stays blocked also exits with 1, and 3 means that you interrupted the " +
+			"command.",
+		Example: "  " + output.Program + " status -A -o wide\n" +
+			"  " + output.Program + " status -n rook-ceph --wait",
 	}
 	outputFlags := output.AddFlags(cmd, "")
-	watch := cmd.Flags().BoolP("watch", "w", false, "keep running, and print the status again whenever it changes")
+	wait := cmd.Flags().Bool("wait", false, "show the progress until the namespace is healthy or needs you")
 	return cluster.RunConnected(cmd, version, true, func(cmd *cobra.Command, c cluster.Connection) error {
 		c = c.OrAllNamespaces(cmd.Context())
 		if err := cluster.RequireInstall(cmd.Context(), c); err != nil {
@@ -51,9 +55,12 @@ func Command(version string) *cobra.Command {
 		show := func(form Form) error {
 			return form.show(cmd.OutOrStdout(), cmd.ErrOrStderr(), outputFlags, c.Namespace == "")
 		}
-		if *watch {
-			w := watcher{read: read, show: show, errOut: cmd.ErrOrStderr(), interval: watchInterval}
-			return w.run(cmd.Context())
+		if *wait {
+			return waiter{
+				read:    failingWithAnyRequest(read),
+				renewed: func(ctx context.Context) (time.Time, bool) { return readRenewal(ctx, c) },
+				show:    show, errOut: cmd.ErrOrStderr(), now: time.Now, sleep: sleep,
+			}.run(cmd.Context())
 		}
 		form, err := read(cmd.Context())
 		if err != nil {
@@ -102,20 +109,25 @@ func ReadNamespace(ctx context.Context, c cluster.Connection, namespace string, 
 	form := newStatusForm(time.Now(), cluster.DiagnosesOf(all), problems)
 	for i := range all {
 		e := &all[i]
-		notes := migrationNotes(*e)
-		if note := c.SettingsNote(); note != "" && len(notes) > 0 {
+		n := form.addMigration(i, *e)
+		notes := migrationNotes(*e, n.Progress)
+		if note := c.SettingsNote(); note != "" && (n.Progress != nil || len(notes) > 0) {
 			notes = append(notes, note)
 		}
-		notes = slices.Concat(notes, driftNotes(ctx, c, e.Input), readOldPodNotes(ctx, c, e.Input))
-		form.Warnings = append(form.Warnings, notes...)
+		if !n.Progress.isQuiet() {
+			notes = append(notes, driftNotes(ctx, c, e.Input)...)
+		}
+		form.Warnings = append(form.Warnings, slices.Concat(notes, readOldPodNotes(ctx, c, e.Input))...)
 		// No peer can use the token of a cluster without global IPs.
 		hasGlobalIPs := slices.ContainsFunc(e.Daemons, func(d inventory.Daemon) bool {
 			return d.Daemon.Type == rook.Mon && d.AtGlobalIP()
 		})
 		if hasGlobalIPs && !e.Diagnosis.IsSkipped {
 			token := peerToken(ctx, c, e.Diagnosis)
-			form.Namespaces[i].PeerToken = &token
-			form.PeerTokens = append(form.PeerTokens, token.Message)
+			n.PeerToken = &token
+			if !n.Progress.isQuiet() {
+				form.PeerTokens = append(form.PeerTokens, token.Message)
+			}
 		}
 	}
 	return form, nil
