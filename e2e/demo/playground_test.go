@@ -46,8 +46,10 @@ func TestSuggestionsOfThePlayground(t *testing.T) {
 	}{
 		{name: "check", printed: []string{`ok +webhook-endpoints: 2 endpoints`, `namespace demo-new is healthy`}},
 		{
-			name:    "migration",
-			printed: []string{`mon-a .* move `, `of 6 daemons migrated`, `rook-ceph-mon-c` + inRange, `rook-ceph-osd-2` + inRange},
+			name: "migration",
+			printed: []string{
+				`mon-a .* move `, `of 6 daemons migrated`, `rook-ceph-mon-c` + inRange, `rook-ceph-osd-2` + inRange,
+			},
 		},
 		{name: "rollback", printed: []string{`3 at_cluster_ip`}},
 		{

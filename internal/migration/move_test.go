@@ -471,7 +471,8 @@ func TestMoveThatIsUnderWay(t *testing.T) {
 			reason.MonMoving,
 		},
 		"Rook has replaced the mon": {
-			withMove(restarted, func(in *method.Input) { in.Daemons = in.Daemons[monB:] }), end, "a", reason.MonReplaced,
+			withMove(restarted, func(in *method.Input) { in.Daemons = in.Daemons[monB:] }),
+			end, "a", reason.MonReplaced,
 		},
 	})
 }
@@ -502,9 +503,11 @@ func TestRestartOfTheMgrs(t *testing.T) {
 		in.Daemons = append(in.Daemons, mds)
 	}
 	expect(t, map[string]expectation{
-		"after an ordinary failover":     {withMove(migrated, reconciled(time.Minute)), wait, "", reason.MigrationDone},
-		"Rook has not reconciled":        {withMove(migrated, changing), wait, "", reason.ClusterNotReady},
-		"an MDS waits for the addresses": {withMove(migrated, changing, newMDS), wait, "myfs-a", reason.ClusterNotReady},
+		"after an ordinary failover": {withMove(migrated, reconciled(time.Minute)), wait, "", reason.MigrationDone},
+		"Rook has not reconciled":    {withMove(migrated, changing), wait, "", reason.ClusterNotReady},
+		"an MDS waits for the addresses": {
+			withMove(migrated, changing, newMDS), wait, "myfs-a", reason.ClusterNotReady,
+		},
 		"Rook has reconciled": {
 			withMove(migrated, changing, reconciled(time.Second)), note, "", reason.Settling,
 		},
@@ -526,7 +529,8 @@ func TestRestartOfTheMgrs(t *testing.T) {
 			wait, "b", reason.CephUnhealthy,
 		},
 		"no mgr works": {
-			withMove(migrated, mgrs(time.Hour, time.Hour), unhealthyCluster("MGR_DOWN")), evict, "b", reason.PodRestarts,
+			withMove(migrated, mgrs(time.Hour, time.Hour), unhealthyCluster("MGR_DOWN")),
+			evict, "b", reason.PodRestarts,
 		},
 		"an admin protects the mgr": {withMove(migrated, mgrs(time.Hour, time.Hour), func(in *method.Input) {
 			in.AtPodIPs = []inventory.Daemon{daemon(rook.Mgr, "b", 12)}

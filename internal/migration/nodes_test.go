@@ -46,7 +46,8 @@ func TestOnlyADaemonThatCanStartIsRestarted(t *testing.T) {
 			withMove(restarted, reversed, listedBack, ofMon(monA, cordoned)), wait, "a", reason.MonMoving,
 		},
 		"a move isn't reversed": {
-			withMove(restarted, confirmed, silent("242.0.0.1"), ofMon(monA, cordoned)), wait, "a", reason.MonUnreachable,
+			withMove(restarted, confirmed, silent("242.0.0.1"), ofMon(monA, cordoned)),
+			wait, "a", reason.MonUnreachable,
 		},
 		"a mon isn't stopped": {byReplacement(othersDone, ofMon(monA, cordoned)), wait, "a", reason.CannotStart},
 		"a mon whose node is gone is replaced": {

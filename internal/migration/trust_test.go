@@ -36,7 +36,9 @@ func TestMoveWithoutItsMonMove(t *testing.T) {
 		"a policy rejects the pod of the repeated move": {
 			withMove(restarted, repeated, podRejected), move.DropMove, "a", reason.MoveUnconfirmed,
 		},
-		"the repeated move has failed": {withMove(migrated, inRecord, failed), method.Wait, "a", reason.MoveUnconfirmed},
+		"the repeated move has failed": {
+			withMove(migrated, inRecord, failed), method.Wait, "a", reason.MoveUnconfirmed,
+		},
 		"an admin protects the mon": {
 			withMove(migrated, inRecord, func(in *method.Input) { in.Daemons[monA].Rollout.Skipped = true }),
 			method.Wait, "a", reason.MoveUnconfirmed,

@@ -146,7 +146,9 @@ func TestMigrationThatNeedsTheAdminShowsTheRemedy(t *testing.T) {
 
 func TestReplacedMonAndItsSuccessorCountOnce(t *testing.T) {
 	f := reported(runningCluster(), reason.MonStopped, "rook-ceph-mon-a", func(in *method.Input) {
-		in.Daemons[0].Export.Migration = inventory.Migration{Since: in.Now.Add(-time.Minute), Generation: 1, Newest: "c"}
+		in.Daemons[0].Export.Migration = inventory.Migration{
+			Since: in.Now.Add(-time.Minute), Generation: 1, Newest: "c",
+		}
 		in.Daemons = append(in.Daemons, daemonIn(reason.OK, "d"))
 	})
 	require.Contains(t, shown(t, f), "1 of 5 daemons migrated")

@@ -89,7 +89,8 @@ func TestWaitEnds(t *testing.T) {
 	}{
 		"at once in a healthy cluster": {[]phase{done}, 0, 0, ""},
 		"after a mon was out of quorum, and Ceph has recovered": {
-			[]phase{{form: moving, lasts: 10 * minute}, {form: recovering, lasts: 30 * minute}, done}, 0, 40 * minute, "",
+			[]phase{{form: moving, lasts: 10 * minute}, {form: recovering, lasts: 30 * minute}, done},
+			0, 40 * minute, "",
 		},
 		"only after the manager has reported": {
 			[]phase{{form: reported(healthyCluster(), "", ""), lasts: minute}, done}, 0, minute, "",
@@ -98,8 +99,10 @@ func TestWaitEnds(t *testing.T) {
 			[]phase{{form: healthyBut(rollBack), lasts: minute}, {form: moving}}, 3, interruptAfter, "interrupted",
 		},
 		"not because of an earlier suspension": {[]phase{{form: resumed, lasts: minute}, done}, 0, minute, ""},
-		"only after the peer token is correct": {[]phase{{form: staleToken, lasts: 20 * minute}, done}, 0, 20 * minute, ""},
-		"only after Rook is resumed":           {[]phase{{form: paused, lasts: minute}, done}, 0, minute, ""},
+		"only after the peer token is correct": {
+			[]phase{{form: staleToken, lasts: 20 * minute}, done}, 0, 20 * minute, "",
+		},
+		"only after Rook is resumed": {[]phase{{form: paused, lasts: minute}, done}, 0, minute, ""},
 		"not because of brief problems": {
 			[]phase{
 				{form: firewall, lasts: minute / 2},
@@ -126,8 +129,10 @@ func TestWaitEnds(t *testing.T) {
 		},
 		"if the cluster stays unhealthy": {[]phase{{form: firewall}}, 1, minute, "see the messages above"},
 		"if the migration stays blocked": {[]phase{{form: nodeAway}}, 1, 6 * minute, "blocked"},
-		"if the manager is down":         {[]phase{{form: noWebhook, hasNoLeader: true}}, 1, minute, "no ready endpoints"},
-		"if the manager has no leader":   {[]phase{{form: moving, hasNoLeader: true}}, 1, minute, "leader"},
+		"if the manager is down": {
+			[]phase{{form: noWebhook, hasNoLeader: true}}, 1, minute, "no ready endpoints",
+		},
+		"if the manager has no leader": {[]phase{{form: moving, hasNoLeader: true}}, 1, minute, "leader"},
 		"if the manager never reports": {
 			[]phase{{form: reported(runningCluster(), "", "")}}, 1, 6 * minute, "hasn't reported",
 		},
@@ -150,7 +155,10 @@ func TestWaitEnds(t *testing.T) {
 func TestWaitPrintsEachChangeAndALineEveryMinute(t *testing.T) {
 	lines, _, err := waitThrough(t,
 		phase{form: reported(runningCluster(), reason.Settling, "rook-ceph-mon-a"), lasts: 10 * time.Second},
-		phase{form: reported(runningCluster(), reason.MonMoving, "rook-ceph-mon-b", secondMonMoves), lasts: 90 * time.Second},
+		phase{
+			form:  reported(runningCluster(), reason.MonMoving, "rook-ceph-mon-b", secondMonMoves),
+			lasts: 90 * time.Second,
+		},
 		phase{form: reported(healthyCluster(), reason.MigrationDone, "")})
 	require.NoError(t, err)
 	require.Equal(t, []string{
