@@ -255,7 +255,7 @@ func (p *part) forceStatefulSet(ctx context.Context, pt rig.Point) {
 	out := t.RunPages("forced-failover", withoutTerminal, rig.Edit{Pattern: "east", Text: "gone"})
 	pt.Notef("%s", out)
 	require.Contains(pt, rig.OneLine(out), "shop/data-db-1: skipped: it is released")
-	require.Contains(pt, rig.OneLine(out), "PVC shop/uploads had no copy")
+	require.Regexp(pt, `shop/uploads(, \S+)*: warning: the PVC had no copy`, rig.OneLine(out))
 	require.Equal(pt, "persistentvolumeclaim/data-db-0\n", west.kubectl("get pvc -o name"))
 	west.kubectl("apply -f db.yaml")
 	west.scale(1)

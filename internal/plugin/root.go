@@ -26,7 +26,7 @@ import (
 // Main runs the subcommand of root that args name, and returns the exit code. args start with the name of the program.
 // An error is printed to errOut.
 func Main(ctx context.Context, root *cobra.Command, args []string, in io.Reader, out, errOut io.Writer) int {
-	out, errOut = output.NewTerminal(out), output.NewTerminal(errOut)
+	out, errOut = output.NewTerminals(out, errOut)
 	if err := run(ctx, root, args, in, out, errOut); err != nil {
 		code, label := output.ExitCode(err), "error: "
 		if code == output.ExitInProgress {
@@ -50,6 +50,7 @@ func run(ctx context.Context, root *cobra.Command, args []string, in io.Reader, 
 	root.SetOut(out)
 	root.SetErr(errOut)
 	cmd, err := root.ExecuteContextC(ctx)
+	output.FlushWarnings(errOut)
 	if err != nil && cmd == root && len(args) > 1 && len(root.SuggestionsFor(args[1])) == 0 {
 		// The user may have left out the word volume.
 		volumeCommand, _, _ := root.Find([]string{"volume"})
@@ -78,7 +79,8 @@ func Root(version, program string, others ...*cobra.Command) *cobra.Command {
 			// and the manager sets its own.
 			if cmd.Name() != "manager" {
 				ctrl.SetLogger(logr.Discard())
-				// client-go logs broken connections, which the commands report as errors themselves.
+				// client-go logs broken connections, which the commands report as errors themselves. It would also
+				// repeat a warning of the API server for each request.
 				klog.SetLogger(logr.Discard())
 				cmd.SetOut(output.About(cmd.OutOrStdout(), output.ConnectionFlags(cmd)))
 				cmd.SetErr(output.About(cmd.ErrOrStderr(), output.ConnectionFlags(cmd)))

@@ -42,7 +42,7 @@ func versionCommand(version string) *cobra.Command {
 		if err == nil {
 			pods, listErr := c.ManagerPods(cmd.Context())
 			if listErr != nil {
-				output.PrintText(cmd.ErrOrStderr(), "WARNING: ", cluster.WithRightsAdvice(listErr).Error())
+				output.Warn(cmd.ErrOrStderr(), output.Warning{Text: cluster.WithRightsAdvice(listErr).Error()})
 			}
 			v.Server, v.Images = cluster.RunningVersion(pods)
 			v.Kubernetes = c.Kubernetes.String()
@@ -77,9 +77,11 @@ func (v versions) print(out, errOut io.Writer, outputFlags *output.Flags) (err e
 		fmt.Fprintf(out, "Kubernetes Version: %s\n", v.Kubernetes)
 	}
 	if v.Server != v.Client && v.Server != "" && v.Server != cluster.UnknownVersion {
-		output.PrintText(errOut, "WARNING: ",
-			"The plugin and rook-clusterset in the cluster have different versions, so the results of check and plan "+
-				"may be wrong. Install version "+v.Server+" of the plugin.")
+		output.Warn(errOut, output.Warning{
+			Text: "the plugin and rook-clusterset in the cluster have different versions, so the results of check " +
+				"and plan may be wrong",
+			Remedy: "Install version " + v.Server + " of the plugin.",
+		})
 	}
 	return err
 }

@@ -159,8 +159,7 @@ func (o connectOptions) run(cmd *cobra.Command, contexts []string) error {
 	if err := o.checkPrerequisites(cmd.Context(), cmd.ErrOrStderr(), [2]site{first, second}); err != nil {
 		return err
 	}
-	first.warnOfExternalMons(cmd)
-	second.warnOfExternalMons(cmd)
+	warnOfExternalMons(cmd, first, second)
 	// A wrong name is reported before the checks, which can take minutes.
 	links, err := o.links(cmd, first, second)
 	if err != nil {
@@ -191,7 +190,7 @@ func (o connectOptions) run(cmd *cobra.Command, contexts []string) error {
 	keysErr := keys.apply(cmd.Context(), wait)
 	if err := verifyAndPrint(cmd, links, wait); err != nil {
 		if keysErr != nil {
-			output.PrintText(cmd.ErrOrStderr(), "WARNING: ", keysErr.Error())
+			output.Warn(cmd.ErrOrStderr(), output.Warning{Text: keysErr.Error()})
 		}
 		return err
 	}
@@ -256,10 +255,12 @@ func (o connectOptions) poolLinks(ctx context.Context, name string, first, secon
 // printChanges prints the changes after a word such as "would", and returns the number of links whose token
 // changes.
 func printChanges(cmd *cobra.Command, links []*Link, word string) (changed int) {
+	var warnings []output.Warning
 	for _, l := range links {
-		for _, warning := range l.Warnings {
-			output.PrintText(cmd.ErrOrStderr(), "WARNING: ", warning)
-		}
+		warnings = append(warnings, l.warnings...)
+	}
+	output.Warn(cmd.ErrOrStderr(), warnings...)
+	for _, l := range links {
 		if source := l.Source(); source != "" {
 			output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: this cluster only receives data, so %s doesn't "+
 				"get its key", l, source))

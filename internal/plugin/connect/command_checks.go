@@ -19,13 +19,22 @@ import (
 
 // checkBoth does what the commands check and probe do, as far as the clusters use rook-clusterset.
 func (o connectOptions) checkBoth(cmd *cobra.Command, first, second site, links []*Link) error {
+	var checked []checkedSite
 	for _, s := range []site{first, second} {
 		if s.HasOwnAddresses {
 			continue
 		}
-		if err := o.check(cmd, s); err != nil {
+		report, err := o.check(cmd, s)
+		if err != nil {
 			return output.ErrorAbout(err, s.flags)
 		}
+		checked = append(checked, checkedSite{s, report})
+		if slices.ContainsFunc(report, preventsConnect) {
+			break
+		}
+	}
+	if err := printChecks(cmd, checked); err != nil {
+		return err
 	}
 	if first.HasOwnAddresses || second.HasOwnAddresses {
 		return o.checkReach(cmd, links)
@@ -57,34 +66,69 @@ func (o connectOptions) checkReach(cmd *cobra.Command, links []*Link) error {
 	return nil
 }
 
-// check waits until no check fails. It only prints warnings and unknown results.
-func (o connectOptions) check(cmd *cobra.Command, s site) error {
+// check waits until no check fails or the time is up, and returns the last results.
+func (o connectOptions) check(cmd *cobra.Command, s site) (check.Report, error) {
 	if err := cluster.RequireInstall(cmd.Context(), s.connection); err != nil {
-		return fmt.Errorf("%s: %w", s.Name, err)
+		return nil, fmt.Errorf("%s: %w", s.Name, err)
 	}
 	env := check.NewEnv(s.connection)
 	var report check.Report
-	failed := -1
 	output.WaitFor(cmd, o.timeout, func(ctx context.Context) error {
 		env.Now = time.Now()
 		// Mirroring doesn't need the volume agent, and the agent's checks can't pass until this command has run.
 		report = slices.DeleteFunc(check.Run(ctx, &env), isAboutAgent)
-		failed = slices.IndexFunc(report, preventsConnect)
+		failed := slices.IndexFunc(report, preventsConnect)
 		if failed < 0 {
 			return nil
 		}
 		return output.ErrorAbout(fmt.Errorf("%s: %s: %s", s.Name, report[failed].Check, report[failed].Found), s.flags)
 	})
-	total := len(report)
-	problems := slices.DeleteFunc(report, func(r check.Result) bool { return r.Verdict == outcome.OK })
-	output.PrintText(cmd.OutOrStdout(), "",
-		fmt.Sprintf("%s: %d of %d checks passed", s.Name, total-len(problems), total))
-	check.PrintReport(output.About(cmd.OutOrStdout(), s.flags), problems, &output.Flags{})
-	if failed >= 0 {
-		return output.Unhealthy(fmt.Errorf("a check failed in %s. Fix the problem above, or add --skip-checks to "+
-			"continue anyway", s.Name))
+	return report, nil
+}
+
+// checkedSite is a site with the results of its checks.
+type checkedSite struct {
+	site
+
+	report check.Report
+}
+
+// printChecks prints the results that aren't OK, and returns an error if one of them prevents connecting. The others
+// are warnings, which are often the same in both clusters.
+func printChecks(cmd *cobra.Command, sites []checkedSite) error {
+	var warnings []output.Warning
+	for _, s := range sites {
+		passed := 0
+		for _, r := range s.report {
+			switch {
+			case r.Verdict == outcome.OK:
+				passed++
+			case !preventsConnect(r):
+				warnings = append(warnings, output.Warning{
+					Subject: s.Name, Text: describeResult(r), Remedy: r.Do, Connection: &s.flags,
+				})
+			}
+		}
+		output.PrintText(cmd.OutOrStdout(), "",
+			fmt.Sprintf("%s: %d of %d checks passed", s.Name, passed, len(s.report)))
+	}
+	output.Warn(cmd.ErrOrStderr(), warnings...)
+	for _, s := range sites {
+		failures := slices.DeleteFunc(slices.Clone(s.report), func(r check.Result) bool { return !preventsConnect(r) })
+		if len(failures) > 0 {
+			check.PrintReport(output.About(cmd.OutOrStdout(), s.flags), failures, &output.Flags{})
+			return output.Unhealthy(fmt.Errorf("a check failed in %s. Fix the problem above, or add --skip-checks to "+
+				"continue anyway", s.Name))
+		}
 	}
 	return nil
+}
+
+func describeResult(r check.Result) string {
+	if r.Verdict == outcome.Unknown {
+		return fmt.Sprintf("the result of the %s check is unknown: %s", r.Check, r.Found)
+	}
+	return fmt.Sprintf("the %s check reports: %s", r.Check, r.Found)
 }
 
 func isAboutAgent(r check.Result) bool { return r.Check == check.AgentCheck }

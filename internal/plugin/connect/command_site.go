@@ -75,12 +75,18 @@ func readSite(ctx context.Context, c cluster.Connection, name string) (site, err
 	return s, nil
 }
 
-func (s site) warnOfExternalMons(cmd *cobra.Command) {
-	if s.snapshot.List.External && !s.HasOwnAddresses {
-		output.PrintText(cmd.ErrOrStderr(), "WARNING: ", s.Name+" has external mons, which are in its token but "+
-			"don't have global IPs. A peer that can't reach them falls back to the other mons, so it may take longer "+
-			"to connect")
+func warnOfExternalMons(cmd *cobra.Command, sites ...site) {
+	var warnings []output.Warning
+	for _, s := range sites {
+		if s.snapshot.List.External && !s.HasOwnAddresses {
+			warnings = append(warnings, output.Warning{
+				Subject: s.Name,
+				Text: "the token has external mons, which don't have global IPs. A peer that can't reach them falls " +
+					"back to the other mons, so it may take longer to connect",
+			})
+		}
 	}
+	output.Warn(cmd.ErrOrStderr(), warnings...)
 }
 
 // issue returns the current token. The error is a NotReadyError while the token cannot be copied.

@@ -133,7 +133,7 @@ func TestTokenIsNotIssued(t *testing.T) {
 			func(p *issuerCase) { p.pool = "typo" }, false, "CephBlockPool typo does not exist",
 		},
 		"an unknown ID of this cluster": {
-			func(p *issuerCase) { p.settings = "{}" }, false, "the --cluster-id flag",
+			func(p *issuerCase) { p.settings = "{}" }, false, "ID is unknown",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

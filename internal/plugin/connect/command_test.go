@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
@@ -26,6 +27,37 @@ func TestAStaleTokenDoesNotPreventItsRenewal(t *testing.T) {
 	require.True(t, preventsConnect(result("leader", outcome.Failure)))
 	require.False(t, preventsConnect(result("encryption", outcome.Warning)))
 	require.False(t, preventsConnect(result("health", outcome.Failure)))
+}
+
+func TestConnectMergesTheWarningsOfBothClusters(t *testing.T) {
+	unencrypted := check.Result{Check: "encryption", Outcome: outcome.Warn("Turn it on.", "it is off")}
+	noLeader := check.Result{Check: "leader", Outcome: outcome.Fail("Read the log.", "there is none")}
+	for name, c := range map[string]struct {
+		ofWest    check.Report
+		subjects  string
+		isRefused bool
+	}{
+		"only east has the warning": {subjects: "east"},
+		"both have it":              {ofWest: check.Report{unencrypted}, subjects: "east, west"},
+		"west also has a failure": {
+			ofWest: check.Report{unencrypted, noLeader}, subjects: "east, west", isRefused: true,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var screen bytes.Buffer
+			cmd := &cobra.Command{}
+			cmd.SetOut(&screen)
+			cmd.SetErr(&screen)
+			err := printChecks(cmd, []checkedSite{
+				{site{Site: Site{Name: "east"}}, check.Report{unencrypted}}, {site{Site: Site{Name: "west"}}, c.ofWest},
+			})
+			require.Equal(t, c.isRefused, err != nil, err)
+			require.Equal(t, c.isRefused, strings.Contains(screen.String(), "Read the log."))
+			require.Contains(t, screen.String(),
+				"\n"+c.subjects+": warning: the encryption check reports: it is off. Turn it on.\n")
+			require.Equal(t, 1, strings.Count(screen.String(), "it is off"))
+		})
+	}
 }
 
 func TestConnectPrintsTheContextOfTheClusterWithTheProblem(t *testing.T) {

@@ -148,17 +148,17 @@ func PlanCopies(ctx context.Context, links []*Link, givenUp []string) error {
 	// An import in one cluster also gives the other one a peer.
 	connects := slices.ContainsFunc(links, func(l *Link) bool { return len(l.plan.changes) > 0 })
 	for _, l := range links {
-		err := l.planDeleteDelay(ctx)
+		asked, err := l.importer, l.planDeleteDelay(ctx)
 		if err == nil {
-			err = l.planIdleTimeout(ctx)
+			asked, err = l.issued.Issuer, l.planIdleTimeout(ctx)
 		}
 		if err == nil && connects {
 			err = l.importer.CheckLastCopies(ctx, l.issued.Mirror.Name, &l.issued.Issuer, givenUp)
 		}
 		switch {
 		case err != nil && !connects:
-			// A check of the tokens needs no right to use the toolbox.
-			l.warn("%s: %v", l, err)
+			// A check of the tokens needs no right to use the toolbox. The cause alone is the same in both clusters.
+			l.warn(asked.Name, "Ceph's options for mirroring couldn't be read: %v", errors.Unwrap(err))
 		case errors.Is(err, toolbox.ErrMissing):
 			return notReady("%v", err)
 		case rbd.HasNumber(err, rbd.NotFound):

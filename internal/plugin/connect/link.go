@@ -12,12 +12,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
 )
 
 // Link is the way of one token into the cluster whose mirror daemon uses it. A pool has one for each direction.
 type Link struct {
-	// Warnings say what could not be read, and which risks Apply leaves.
-	Warnings []string
+	// warnings say what could not be read, and which risks Apply leaves.
+	warnings []output.Warning
 
 	issued   Issued
 	importer Site
@@ -50,8 +51,8 @@ func (l *Link) Changes() []string {
 // HasCurrentToken returns whether Apply would at most set the delete delay and the idle timeout.
 func (l *Link) HasCurrentToken() bool { return len(l.plan.changes) == 0 }
 
-func (l *Link) warn(format string, args ...any) {
-	l.Warnings = append(l.Warnings, fmt.Sprintf(format, args...))
+func (l *Link) warn(subject, format string, args ...any) {
+	l.warnings = append(l.warnings, output.Warning{Subject: subject, Text: fmt.Sprintf(format, args...)})
 }
 
 // NewLink reads what the importer has of the token, and plans the changes. It writes nothing. The error is a
@@ -157,7 +158,7 @@ func (l *Link) readStored(ctx context.Context, secretNames []string) (err error)
 	}
 	if err != nil {
 		// Rook imports the Secret of a pool in each reconcile, so Ceph rarely has another token.
-		l.warn("%s: only the Secret is compared, and not the peer in Ceph: %v", l, err)
+		l.warn(l.String(), "only the Secret is compared, and not the peer in Ceph: %v", err)
 	}
 	return nil
 }

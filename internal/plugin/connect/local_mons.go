@@ -34,15 +34,15 @@ func PlanLocalRestarts(ctx context.Context, links []*Link) {
 		site := l.issued.Issuer
 		pods, err := site.podsWithoutMons(ctx, l.issued.Token.mons())
 		if err != nil {
-			l.warn("cannot check that rbd-mirror in %s knows a current mon of %[1]s: %v", site.Name, err)
+			l.warn(site.Name, "cannot check that rbd-mirror knows a current mon of its own cluster: %v", err)
 		}
 		switch {
 		case len(pods) == 0:
 		case changed < 0:
 			for _, pod := range pods {
-				l.warn("rbd-mirror in %s was started with old mon addresses of %[1]s, and can stop mirroring when "+
-					"Rook imports a token again. To restart it, delete pod %s/%s in %[1]s",
-					site.Name, site.Namespace, pod.Name)
+				l.warn(fmt.Sprintf("pod %s/%s in %s", site.Namespace, pod.Name, site.Name),
+					"rbd-mirror was started with old mon addresses of its own cluster, and can stop mirroring when "+
+						"Rook imports a token again. To restart it, delete the pod")
 			}
 		default:
 			p := &pools[changed].plan

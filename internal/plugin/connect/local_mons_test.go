@@ -57,7 +57,7 @@ func TestPlanLocalRestarts(t *testing.T) {
 		{name: "its own renewal restarts the daemon", podsOfWest: []string{gone}, inEast: renewed, inWest: renewed},
 		{
 			name: "no token changes", podsOfWest: []string{gone, gone},
-			warnings: []string{"delete pod rook-ceph/west-0 in west", "delete pod rook-ceph/west-1 in west"},
+			warnings: []string{"pod rook-ceph/west-0 in west", "pod rook-ceph/west-1 in west"},
 		},
 		{
 			name: "one of two pods cannot be read", podsOfWest: []string{"", gone}, inEast: renewed,
@@ -82,7 +82,9 @@ func TestPlanLocalRestarts(t *testing.T) {
 
 			var restarted, warnings, changes []string
 			for _, l := range links {
-				warnings = append(warnings, l.Warnings...)
+				for _, warning := range l.warnings {
+					warnings = append(warnings, warning.String())
+				}
 				changes = append(changes, l.Changes()...)
 				for _, old := range l.plan.restartFirst {
 					for _, pod := range old.pods {

@@ -27,6 +27,8 @@ type Terminal struct {
 	Colours bool
 	// Connection has the flags for the commands that are printed.
 	Connection advice.Connection
+
+	warnings *warningLog
 }
 
 // NewTerminal returns a Terminal that writes to w. If w is a real terminal, it uses its width, and colours.
@@ -39,6 +41,15 @@ func NewTerminal(w io.Writer) Terminal {
 		}
 	}
 	return t
+}
+
+// NewTerminals returns the standard output and the standard error for one run of a command. A warning that one of them
+// has shown isn't printed again on either.
+func NewTerminals(stdout, stderr io.Writer) (out, errOut Terminal) {
+	out, errOut = NewTerminal(stdout), NewTerminal(stderr)
+	out.warnings = &warningLog{}
+	errOut.warnings = out.warnings
+	return out, errOut
 }
 
 var colours = map[rune]int{'✓': 32, '!': 33, '✗': 31}
@@ -71,7 +82,10 @@ func widthOf(w io.Writer) int {
 }
 
 // PrintText prints a label and a message. Each command in the message gets a line of its own.
-func PrintText(w io.Writer, label, text string) {
+func PrintText(w io.Writer, label, text string) { printText(w, label, text, nil) }
+
+// printText prints each command once for each connection, or with the writer's connection if there is none.
+func printText(w io.Writer, label, text string, connections []advice.Connection) {
 	for {
 		before, command, after, found := advice.Cut(text)
 		if !found {
@@ -86,7 +100,12 @@ func PrintText(w io.Writer, label, text string) {
 		if strings.TrimSpace(label+before) != "" {
 			printWrapped(w, label, before)
 		}
-		PrintCommand(w, command)
+		if len(connections) == 0 {
+			PrintCommand(w, command)
+		}
+		for _, to := range connections {
+			PrintCommand(About(w, to), command)
+		}
 		if text == "" {
 			return
 		}

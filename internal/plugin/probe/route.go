@@ -129,7 +129,7 @@ func (r route) warnOfReturnPath(cmd *cobra.Command) {
 		return
 	}
 	if found, isAtRisk := config.ReturnPath(r.to.ranges()); isAtRisk {
-		output.PrintText(output.About(cmd.ErrOrStderr(), r.flags()), "WARNING: ",
-			fmt.Sprintf("in %s, %s. %s", r.from.Name, found.Found, found.Do))
+		output.Warn(output.About(cmd.ErrOrStderr(), r.flags()),
+			output.Warning{Subject: r.from.Name, Text: found.Found, Remedy: found.Do})
 	}
 }

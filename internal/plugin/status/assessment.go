@@ -2,8 +2,8 @@ package status
 
 import (
 	"fmt"
-	"time"
 	"slices"
+	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"

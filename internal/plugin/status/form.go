@@ -228,15 +228,28 @@ func (f Form) warnings() []string {
 	})
 }
 
+// printWarnings prints a warning that several namespaces have only once.
+func (f Form) printWarnings(w io.Writer) {
+	var warnings []output.Warning
+	for _, text := range f.warnings() {
+		warning := output.Warning{Text: text, IsUnlabelled: true}
+		for _, d := range f.diagnoses {
+			if rest, isOfNamespace := strings.CutPrefix(text, d.Namespace+": "); isOfNamespace {
+				warning.Subject, warning.Text = d.Namespace, rest
+			}
+		}
+		warnings = append(warnings, warning)
+	}
+	output.Warn(w, warnings...)
+}
+
 // show prints the problems of the installation first, and the warnings last.
 func (f Form) show(out, errOut io.Writer, outputFlags *output.Flags, withNamespace bool) error {
 	for _, problem := range f.ofInstallation {
 		output.PrintText(errOut, "", problem)
 	}
 	err := f.print(out, outputFlags, withNamespace)
-	for _, warning := range f.warnings() {
-		output.PrintText(errOut, "", warning)
-	}
+	f.printWarnings(errOut)
 	return err
 }
 

@@ -45,11 +45,11 @@ func PlanCommand(version string) *cobra.Command {
 			return cluster.WithRightsAdvice(err)
 		}
 		if note := c.SettingsNote(); note != "" {
-			output.PrintText(cmd.ErrOrStderr(), "WARNING: ", note)
+			output.Warn(cmd.ErrOrStderr(), output.Warning{Text: note})
 		}
 		for i := range all {
 			for _, warning := range all[i].unread {
-				output.PrintText(cmd.ErrOrStderr(), "WARNING: ", warning)
+				output.Warn(cmd.ErrOrStderr(), output.Warning{Text: warning})
 			}
 		}
 		if err := printPlans(cmd.OutOrStdout(), outputFlags, all); err != nil {
@@ -126,7 +126,7 @@ func printPlans(w io.Writer, outputFlags *output.Flags, all []planned) error {
 					cmp.Or(in.Cluster.CephVersion, "version unknown")))
 			printBlockers(w, blockers)
 			for _, warning := range p.warnings {
-				output.PrintText(w, "WARNING: ", warning)
+				output.Warn(w, output.Warning{Subject: in.Namespace, Text: warning})
 			}
 			for _, note := range p.notes {
 				output.PrintText(w, "", note)
@@ -311,9 +311,11 @@ func printMigrationCommands(w io.Writer, in method.Input, enabled bool) {
 func printEffects(w io.Writer, in method.Input, plan migration.Plan) {
 	daemons := plan.Count()
 	if !in.Cluster.WantsGlobalIPs() {
-		output.PrintText(w, "WARNING: ",
-			"This is a rollback. Peers and other clients outside this cluster will lose access, and mirroring from "+
-				"this cluster will stop.")
+		output.Warn(w, output.Warning{
+			Subject: in.Namespace,
+			Text: "this is a rollback. Peers and other clients outside this cluster will lose access, and mirroring " +
+				"from this cluster will stop.",
+		})
 	}
 	if daemons[rook.Mon] > 0 {
 		output.PrintText(w, "Mons: ", plan.Method.Effects+" At the end, each mgr restarts once.")

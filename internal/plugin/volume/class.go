@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
 	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
 )
 
@@ -53,12 +54,14 @@ func (r *runner) warnOfUnsafeClasses(sides []*side) {
 			byClass[s.PV.Spec.StorageClassName] = append(byClass[s.PV.Spec.StorageClassName], s)
 		}
 	}
+	var warnings []output.Warning
 	for _, class := range slices.Sorted(maps.Keys(byClass)) {
-		r.announce("%s", describeUnsafeClass(class, byClass[class]))
+		warnings = append(warnings, describeUnsafeClass(class, byClass[class]))
 	}
+	r.warnOfAll(warnings)
 }
 
-func describeUnsafeClass(class string, sides []*side) string {
+func describeUnsafeClass(class string, sides []*side) output.Warning {
 	volumes, clusters, missing := sets.New[string](), sets.New[string](), sets.New[string]()
 	for _, s := range sides {
 		volumes.Insert(s.owner.label)
@@ -73,13 +76,16 @@ func describeUnsafeClass(class string, sides []*side) string {
 	if class == "" {
 		origin = "without a StorageClass"
 	}
-	sentences := []string{fmt.Sprintf("Warning: these volumes %s lack settings that mirroring needs in %s: %s.",
-		origin, strings.Join(sets.List(clusters), " and "), names)}
+	var sentences []string
 	for _, known := range classRisks {
 		if missing.Has(known.setting) {
 			sentences = append(sentences, known.risk)
 		}
 	}
-	return strings.Join(append(sentences, "You can add these settings to an existing volume without copying "+
-		"its data ("+advice.Docs+"set-up/storage-class.md#convert-an-existing-volume)."), " ")
+	return output.Warning{
+		Text: fmt.Sprintf("these volumes %s lack settings that mirroring needs in %s: %s.",
+			origin, strings.Join(sets.List(clusters), " and "), names),
+		Remedy: strings.Join(append(sentences, "You can add these settings to an existing volume without copying "+
+			"its data ("+advice.Docs+"set-up/storage-class.md#convert-an-existing-volume)."), " "),
+	}
 }

@@ -398,7 +398,13 @@ func (o *volumeOptions) runs(
 				defer printing.Unlock()
 				output.PrintText(terminal, "", line)
 			},
+			Warn: func(warning output.Warning) {
+				printing.Lock()
+				defer printing.Unlock()
+				output.Warn(terminal, warning)
+			},
 		}, contexts)
+		output.FlushWarnings(terminal)
 		if err != nil {
 			return err
 		}
@@ -415,6 +421,7 @@ func holder(cmd *cobra.Command, contexts []string) string {
 }
 
 func (o *volumeOptions) confirm(cmd *cobra.Command, terminal io.Writer, question string) error {
+	output.FlushWarnings(terminal)
 	if o.yes {
 		return nil
 	}
@@ -431,6 +438,7 @@ func (o *volumeOptions) confirm(cmd *cobra.Command, terminal io.Writer, question
 
 // ask implements Options.Ask. Somebody who has added --yes doesn't expect a question, so it fails then.
 func (o *volumeOptions) ask(cmd *cobra.Command, terminal io.Writer, question string) (bool, error) {
+	output.FlushWarnings(terminal)
 	if o.yes {
 		return false, errNoTerminal
 	}

@@ -105,16 +105,23 @@ func printVolumes(w io.Writer, outputFlags *output.Flags, namespace string, repo
 	if err != nil {
 		return err
 	}
+	var warnings []output.Warning
 	for _, v := range volumes {
 		name := v.Claim
 		if namespace == "" {
 			name = v.Namespace + "/" + name
 		}
-		for _, text := range slices.Concat(v.Problems, v.Unknown, v.Warnings) {
+		for _, text := range slices.Concat(v.Problems, v.Unknown) {
 			if more {
 				output.PrintText(w, name+": ", text)
 			}
 		}
+		for _, text := range v.Warnings {
+			warnings = append(warnings, output.Warning{Subject: name, Text: text, IsUnlabelled: true})
+		}
+	}
+	if more {
+		output.Warn(w, warnings...)
 	}
 	notes := slices.Concat(report.Unknown, report.Notes)
 	for _, rehearsal := range report.Rehearsals {

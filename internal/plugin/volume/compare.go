@@ -82,7 +82,7 @@ func compareCopies[V member](ctx context.Context, r *runner, volumes []V, maxRat
 			r.recordVerification(ctx, v)
 		}
 		if err != nil && v.verification.Result == Different {
-			r.say(v, "warning: in the part that was compared, %s of the copy in %s doesn't match the original",
+			r.warnOf(v, "in the part that was compared, %s of the copy in %s doesn't match the original",
 				formatBytes(v.verification.damage(pvc.IsBlock(v.from.PV))), v.to.cluster.Name)
 		}
 		return err

@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
 	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
@@ -52,7 +53,7 @@ func (r *runner) warnOfSharedPods(ctx context.Context, sides []*side) {
 		}
 	}
 	if len(found) > 0 {
-		r.announce("Warning: these pods use several volumes: %s. After a disaster, the data of those volumes can be "+
+		r.warn("these pods use several volumes: %s. After a disaster, the data of those volumes can be "+
 			"from different times, and may not fit together (%s).", strings.Join(found, ", "), severalVolumesPage)
 	}
 }
@@ -85,7 +86,7 @@ func describeTimeSpreads(copies []*takeover) []string {
 			}
 		}
 		if len(older) > 0 {
-			warnings = append(warnings, fmt.Sprintf("Warning: in namespace %s, these volumes have older data than %s: "+
+			warnings = append(warnings, fmt.Sprintf("in namespace %s, these volumes have older data than %s: "+
 				"%s. If one application uses several of them, their data may not fit together (%s).",
 				namespace, newest.owner.key.Name, strings.Join(older, ", "), severalVolumesPage))
 		}
@@ -109,7 +110,7 @@ func (f *forcedFailover) showVerification(t *takeover) {
 	case last == nil:
 		f.say(t, "the copy has never been verified")
 	case last.Result == Different:
-		f.say(t, "warning: when the copy was verified at %s, %s of it didn't match the original. Check the data "+
+		f.warnOf(t, "when the copy was verified at %s, %s of it didn't match the original. Check the data "+
 			"before you use it", last.Time.Format(time.RFC3339), formatBytes(last.damage(pvc.IsBlock(t.PV))))
 	case last.ZeroedBytes > 0:
 		f.say(t, "when it was verified at %s, the only difference was that %s", last.Time.Format(time.RFC3339),
@@ -121,6 +122,7 @@ func (f *forcedFailover) showVerification(t *takeover) {
 
 // warnOfUserIDs warns once for each namespace whose pods would run as another user in the other cluster.
 func warnOfUserIDs[V member](ctx context.Context, r *runner, volumes []V) {
+	var warnings []output.Warning
 	warned := sets.New[string]()
 	for _, member := range volumes {
 		v, name := member.whole(), member.whole().key.Namespace
@@ -132,10 +134,14 @@ func warnOfUserIDs[V member](ctx context.Context, r *runner, volumes []V) {
 		first, _ := v.from.cluster.Namespace(ctx, name)
 		second, _ := v.to.cluster.Namespace(ctx, name)
 		if keys := pvc.DifferentUserIDs(first, second); len(keys) > 0 {
-			r.announce("Warning: the pods in namespace %s run as different users in %s and %s, so they may not be "+
-				"able to open their files after a failover. Copy these annotations of the namespace to the standby "+
-				"cluster: %s (%s).", name, v.from.cluster.Name, v.to.cluster.Name, strings.Join(keys, ", "),
-				advice.Docs+"set-up/openshift.md#user-ids-after-a-failover")
+			warnings = append(warnings, output.Warning{
+				Subject: "namespace " + name,
+				Text: fmt.Sprintf("the pods run as different users in %s and %s, so they may not be able to open "+
+					"their files after a failover", v.from.cluster.Name, v.to.cluster.Name),
+				Remedy: fmt.Sprintf("Copy these annotations of the namespace to the standby cluster: %s (%s).",
+					strings.Join(keys, ", "), advice.Docs+"set-up/openshift.md#user-ids-after-a-failover"),
+			})
 		}
 	}
+	r.warnOfAll(warnings)
 }

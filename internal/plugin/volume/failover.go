@@ -268,7 +268,7 @@ func (f *plannedFailover) showAndConfirm(ctx context.Context, moves []*move) err
 		case v.lacksCopy:
 			risks.Insert(v.label + " stays")
 			v.isSkipped, v.conclusion = true, v.reason.Error()
-			f.say(v, "warning: it stays in %s, because %v", v.from.cluster.Name, v.reason)
+			f.warnOf(v, "it stays in %s, because %v", v.from.cluster.Name, v.reason)
 		default:
 			f.skip(v, "%v", v.reason)
 		}
@@ -454,7 +454,7 @@ func (f *plannedFailover) handToPods(ctx context.Context, m *move) error {
 	f.conclude(m, "primary in %s", m.to.cluster.Name)
 	f.prepareForPods(ctx, m.to)
 	if err := m.from.Reserve(ctx, f.writer(m.from), m.from.unusedAnnotation()); err != nil {
-		f.say(m, "warning: %v", err)
+		f.warnOf(m, "%v", err)
 	}
 	return nil
 }

@@ -72,7 +72,7 @@ func (f *plannedFailover) preparationSteps() []step[*move] {
 // use.
 func (f *plannedFailover) postponeUnproven(_ context.Context, m *move) error {
 	if kind := m.from.unprovenKind(); kind != "" {
-		f.say(m, "warning: %s can only be repaired while it is unused, so up to %s will be copied after the "+
+		f.warnOf(m, "%s can only be repaired while it is unused, so up to %s will be copied after the "+
 			"application has stopped", kind, formatBytes(m.repairSize))
 		m.toRewrite, m.repairSize = nil, 0
 	}

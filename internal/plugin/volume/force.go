@@ -215,7 +215,7 @@ func adviseOnOrder(err error, first *inventory, second string) error {
 // peersIn tells the user whether the lost cluster answers, and returns its volumes by their POOL/NAME.
 func (f *forcedFailover) peersIn(lost *inventory) map[string]*side {
 	if lost.Err == nil || isDenied(lost.Err) {
-		f.announce("Warning: %s still answers. If its Ceph works too, a failover without --force loses no "+
+		f.warn("%s still answers. If its Ceph works too, a failover without --force loses no "+
 			"data. With --force, the volumes become writable in both clusters.", lost.Name)
 	} else {
 		f.announce("%s can't be reached: %v", lost.Name, lost.Err)
@@ -272,7 +272,7 @@ func (t *takeover) findRelease(now time.Time) *pvc.Release {
 func (f *forcedFailover) retireStaying(ctx context.Context, _ []*takeover) error {
 	standbys := filter(f.staying, func(v *volume) bool { return !v.to.image.IsPrimary() })
 	for _, err := range splitErrors(f.retire(ctx, standbys)) {
-		f.announce("Warning: an application may still find the PVC of a released volume: %v", err)
+		f.warn("an application may still find the PVC of a released volume: %v", err)
 	}
 	return nil
 }
@@ -407,11 +407,11 @@ func (f *forcedFailover) showPlan(t *takeover) {
 	t.owner.data = new(t.dataTime)
 	f.say(t, "%s has the data as of %s", t.cluster.Name, t.dataTime)
 	if t.dataTime.ClockAheadSeconds > 0 {
-		f.say(t, "warning: %s", describeClock(t.dataTime, t.cluster.Name))
+		f.warnOf(t, "%s", describeClock(t.dataTime, t.cluster.Name))
 	}
 	for _, name := range t.unfinishedSnapshots {
 		// The promotion removes the mirror snapshots, which are the only sign of that.
-		f.say(t, "warning: its snapshot %s hadn't arrived in full, so it has zeros or mixed data. Don't restore or "+
+		f.warnOf(t, "its snapshot %s hadn't arrived in full, so it has zeros or mixed data. Don't restore or "+
 			"clone that snapshot", reason.Foreign(name))
 	}
 	if t.recovery == nil || t.recovery.Alternative == 0 {
@@ -422,7 +422,7 @@ func (f *forcedFailover) showPlan(t *takeover) {
 		doubt = "an interrupted transfer may have damaged the newest data, so the volume is restored from the " +
 			"previous copy"
 	}
-	f.say(t, "warning: %s. The other state is kept as image %s/%s (%s)",
+	f.warnOf(t, "%s. The other state is kept as image %s/%s (%s)",
 		doubt, t.poolName, t.recovery.AlternativeName(t.imageName, t.image.ID), secondImagePage)
 }
 
@@ -456,11 +456,11 @@ func (f *forcedFailover) showAndConfirm(_ context.Context, takeovers []*takeover
 		return nil
 	}
 	for _, warning := range describeTimeSpreads(copies) {
-		f.announce("%s", warning)
+		f.warn("%s", warning)
 	}
 	// The user may have named the wrong cluster as the lost one, and each pool can have a different peer.
 	if i := slices.IndexFunc(copies, func(t *takeover) bool { return t.image.Report.HasLivePeer() }); i >= 0 {
-		f.announce("Warning: the peer of pool %s was still connected to %s a moment ago. Make sure that "+
+		f.warn("the peer of pool %s was still connected to %s a moment ago. Make sure that "+
 			"it is the cluster that is down.", copies[i].poolName, copies[i].cluster.Name)
 	}
 	return f.confirm(fmt.Sprintf("All later writes are lost. The application must not serve users in the other "+
@@ -535,7 +535,7 @@ func (f *forcedFailover) promoteAll(ctx context.Context, copies []*takeover) err
 		err := f.change(t.side, "unblock the promotion by restarting rbd-mirror",
 			func() error { return t.cephSite().KillRBDMirror(ctx) })
 		if err != nil {
-			f.announce("Warning: %v", err)
+			f.warn("%v", err)
 		}
 	}
 	return <-done

@@ -8,6 +8,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
 )
 
 // This file keeps an application from starting on an empty volume in place of its copy. pvc.Volume.IsHidden says how
@@ -51,7 +52,7 @@ func (s *side) checkHidesNothing(ctx context.Context) error {
 // warnOfImmediateBinding warns once for each StorageClass that would give a PVC from Git an empty volume before the
 // copy has arrived. Either cluster can become the standby.
 func (r *runner) warnOfImmediateBinding(sides []*side) {
-	warnings := map[string]bool{}
+	classes := map[string]bool{}
 	for _, s := range sides {
 		if s.PV == nil || s.cluster.Err != nil || !s.BindsImmediately() {
 			continue
@@ -61,12 +62,17 @@ func (r *runner) warnOfImmediateBinding(sides []*side) {
 			return isFromGit || one.PV != nil && one.IsDisplaced()
 		}
 		if slices.ContainsFunc(s.owner.sides(), isAtRisk) {
-			warnings["StorageClass "+s.PV.Spec.StorageClassName+" in "+s.cluster.Name] = true
+			classes["StorageClass "+s.PV.Spec.StorageClassName+" in "+s.cluster.Name] = true
 		}
 	}
-	for _, class := range slices.Sorted(maps.Keys(warnings)) {
-		r.announce("Warning: %s lacks volumeBindingMode: WaitForFirstConsumer. A PVC that you deploy to both clusters "+
-			"therefore gets an empty volume in the standby cluster, which hides its copy (%s).",
-			class, advice.Docs+"set-up/gitops.md#the-storageclass")
+	var warnings []output.Warning
+	for _, class := range slices.Sorted(maps.Keys(classes)) {
+		warnings = append(warnings, output.Warning{
+			Subject: class,
+			Text: "without volumeBindingMode: WaitForFirstConsumer, a PVC that you deploy to both clusters gets an " +
+				"empty volume in the standby cluster, which hides its copy (" +
+				advice.Docs + "set-up/gitops.md#the-storageclass).",
+		})
 	}
+	r.warnOfAll(warnings)
 }

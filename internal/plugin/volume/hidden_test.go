@@ -169,7 +169,8 @@ func TestPVCThatBothClustersHaveProvisioned(t *testing.T) {
 				inform()
 				report := w.statuses()
 				require.Contains(t, encode(report.Volumes), "the PVC in west has a volume of its own")
-				require.Contains(t, encode(report.Notes), "StorageClass block in west lacks volumeBindingMode")
+				require.Contains(t, encode(report.Notes),
+					"StorageClass block in west: warning: without volumeBindingMode")
 				require.NotContains(t, encode(report.Volumes), `"protected"`)
 
 				w.command().must(rebindWest)

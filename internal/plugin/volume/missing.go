@@ -3,6 +3,7 @@ package volume
 import (
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -13,6 +14,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
 	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
 )
 
@@ -137,7 +139,7 @@ func (r *runner) warnOfMissingCopies(ctx context.Context, lost, survivor *invent
 		}
 		learned, err := pool.learnedRecords(ctx)
 		if err != nil {
-			r.announce("Warning: it is unknown whether %s had PVCs without a copy: %v", lost.Name, err)
+			r.warn("it is unknown whether %s had PVCs without a copy: %v", lost.Name, err)
 		}
 		missing = append(missing, filter(learned.missingClaims(), func(claim *corev1.PersistentVolumeClaim) bool {
 			// The record can be older than the protection.
@@ -149,8 +151,13 @@ func (r *runner) warnOfMissingCopies(ctx context.Context, lost, survivor *invent
 	for _, claim := range filter(missing, r.Selects) {
 		names.Insert(r.Label(client.ObjectKeyFromObject(claim)))
 	}
+	var warnings []output.Warning
 	for _, name := range sets.List(names) {
-		r.announce("Warning: PVC %s had no copy when %s last heard from %s, so the failover can't recover it.",
-			name, survivor.Name, lost.Name)
+		warnings = append(warnings, output.Warning{
+			Subject: name,
+			Text: fmt.Sprintf("the PVC had no copy when %s last heard from %s, so the failover can't recover it.",
+				survivor.Name, lost.Name),
+		})
 	}
+	r.warnOfAll(warnings)
 }

@@ -38,9 +38,9 @@ func TestPVCWithoutACopyIsNamedUntilItOptsOut(t *testing.T) {
 					return c.must(forceWest)
 				}
 				printed := forcedOutput()
-				require.Contains(t, printed, "PVC shop/uploads had no copy")
+				require.Contains(t, printed, "shop/uploads: warning: the PVC had no copy")
 				require.NotContains(t, printed, "elsewhere")
-				require.NotContains(t, printed, "shop/db had no copy")
+				require.NotRegexp(t, "shop/db.*had no copy", printed)
 				states := w.command().everywhere().status()
 				require.Equal(t, Unprotected, states["uploads"].State)
 				require.NotContains(t, states, "elsewhere")
@@ -62,8 +62,7 @@ func TestForceNamesMissingCopiesWhileEastAnswers(t *testing.T) {
 		// East has lost this PVC.
 		w.east.remove(claimNamed("uploads"))
 		printed := w.command().must(forceWest)
-		require.Contains(t, printed, "PVC uploads had no copy")
-		require.Contains(t, printed, "PVC wal had no copy")
+		require.Contains(t, printed, "uploads, wal: warning: the PVC had no copy")
 	})
 }
 

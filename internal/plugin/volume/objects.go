@@ -83,7 +83,7 @@ func (r *runner) writePV(ctx context.Context, s *side, annotations map[string]st
 		return err
 	}
 	if pvc.IsStatic(s.PV) {
-		r.say(s, "warning: its PersistentVolume in %s is static, because the original is static or has a "+
+		r.warnOf(s, "its PersistentVolume in %s is static, because the original is static or has a "+
 			"volumeHandle of an unknown form. Pods can mount it there, but it can't be resized, snapshotted or cloned",
 			s.cluster.Name)
 	}
@@ -146,14 +146,14 @@ func (r *runner) prepareForPods(ctx context.Context, s *side) {
 		err = s.RetryDetach(ctx, r.writer(s), all)
 	}
 	if err != nil {
-		r.say(s, "warning: a pod may have to wait for up to five minutes: %v", err)
+		r.warnOf(s, "a pod may have to wait for up to five minutes: %v", err)
 	}
 	if s.IsLargerThan(s.image.Size) {
 		r.say(s, "note: its image in %s is smaller than its PersistentVolume. Raise the size of the PVC to "+
 			"correct that", s.cluster.Name)
 	}
 	if err := s.Grow(ctx, r.writer(s), s.image.Size); err != nil {
-		r.say(s, "warning: its PVC or PersistentVolume shows a smaller size than its image has: %v", err)
+		r.warnOf(s, "its PVC or PersistentVolume shows a smaller size than its image has: %v", err)
 	}
 }
 

@@ -71,7 +71,7 @@ func TestOwnershipMarksStayInTheirCluster(t *testing.T) {
 }
 
 func TestImmediateBindingIsOnlyAWarningForPVCsFromGit(t *testing.T) {
-	const warning = "StorageClass block in west lacks volumeBindingMode: WaitForFirstConsumer"
+	const warning = "StorageClass block in west: warning: without volumeBindingMode: WaitForFirstConsumer"
 	for name, c := range map[string]struct{ isFromGit, waits, warns bool }{
 		"a PVC from Git":       {true, false, true},
 		"WaitForFirstConsumer": {true, true, false},

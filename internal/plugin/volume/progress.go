@@ -3,9 +3,12 @@ package volume
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
 )
 
 // This file has everything that a command prints while it runs. Apart from routine progress, each line also becomes a
@@ -30,6 +33,37 @@ func (r *runner) say(m member, format string, args ...any) {
 	v, text := m.whole(), fmt.Sprintf(format, args...)
 	v.notes = append(v.notes, text)
 	r.Print(v.label + ": " + text)
+}
+
+// warn warns about the command as a whole.
+func (r *runner) warn(format string, args ...any) {
+	r.warnOfAll([]output.Warning{{Text: fmt.Sprintf(format, args...)}})
+}
+
+// warnOfAll shows warnings whose subjects aren't selected volumes. Those that are alike become one.
+func (r *runner) warnOfAll(warnings []output.Warning) {
+	for _, warning := range output.MergeWarnings(warnings) {
+		if !slices.Contains(r.notes, warning.String()) {
+			r.notes = append(r.notes, warning.String())
+			r.showWarning(warning)
+		}
+	}
+}
+
+// warnOf warns about a volume, even if the progress is summed up. The text must not name the volume.
+func (r *runner) warnOf(m member, format string, args ...any) {
+	v := m.whole()
+	warning := output.Warning{Subject: v.label, Text: fmt.Sprintf(format, args...)}
+	v.notes = append(v.notes, strings.TrimPrefix(warning.String(), v.label+": "))
+	r.showWarning(warning)
+}
+
+func (r *runner) showWarning(warning output.Warning) {
+	if r.Warn == nil {
+		r.Print(warning.String())
+		return
+	}
+	r.Warn(warning)
 }
 
 // progress shows a routine line, whose text is the same for many volumes.

@@ -407,7 +407,7 @@ func (p protector) writePeerObjects(ctx context.Context, t *protectTask) error {
 		return t.to.CheckClaimName()
 	}
 	for _, warning := range t.to.DeploymentWarnings(&t.from.Volume) {
-		p.say(t, "warning: %s", warning)
+		p.warnOf(t, "%s", warning)
 	}
 	p.conclude(t, "protected: %s has a complete copy, and gets a new one every %s", t.to.cluster.Name, t.interval)
 	return nil

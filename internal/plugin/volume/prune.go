@@ -156,7 +156,7 @@ func (p pruner) showAndConfirm(ctx context.Context, volumes []*volume) error {
 		p.say(v, "its PVC in %s was deleted %s. Image %s (%s) will be deleted there, and so will its copy in %s. %s",
 			v.from.cluster.Name, v.release, v.from.spec(), formatBytes(v.from.image.Size), v.to.cluster.Name, deletion)
 		if v.from.IsUnused() {
-			p.say(v, "warning: no pod has been seen using it since it moved to %s, so a deployment tool may have "+
+			p.warnOf(v, "no pod has been seen using it since it moved to %s, so a deployment tool may have "+
 				"deleted its PVC by mistake", v.from.cluster.Name)
 		}
 	}

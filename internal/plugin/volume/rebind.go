@@ -132,7 +132,7 @@ func (b binder) showAndConfirm(ctx context.Context, sides []*side) error {
 			return failureOf(s, err)
 		}
 		if pod != "" {
-			b.say(s, "warning: pod %s uses the present volume, and you will have to delete that pod. What it has "+
+			b.warnOf(s, "pod %s uses the present volume, and you will have to delete that pod. What it has "+
 				"written stays in that volume", pod)
 		}
 	}

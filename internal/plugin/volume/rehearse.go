@@ -114,7 +114,7 @@ func (h rehearser) choose(_ context.Context, trials []*trial) error {
 	for _, v := range h.volumes {
 		if v.lacksCopy && v.from.HasClaim() {
 			v.isSkipped, v.conclusion = true, v.reason.Error()
-			h.say(v, "warning: it has no copy, so neither the rehearsal nor a failover gets its data: %v", v.reason)
+			h.warnOf(v, "it has no copy, so neither the rehearsal nor a failover gets its data: %v", v.reason)
 		}
 	}
 	for _, t := range trials {
@@ -292,12 +292,12 @@ func (h rehearser) writeObjects(ctx context.Context, t *trial) error {
 	}
 	t.data = &rbd.DataTime{Time: t.record.Data}
 	if !wasCloned {
-		h.say(t, "warning: it keeps its clone from an earlier run, with what has been written to it since. That may "+
+		h.warnOf(t, "it keeps its clone from an earlier run, with what has been written to it since. That may "+
 			"not fit together with volumes that are cloned now. For new data, end the rehearsal first")
 	}
 	// Only a known difference is worth a warning here, because nothing depends on a rehearsal.
 	if last, _ := lastVerification(ctx, t.from, t.to); last != nil && last.Result == Different {
-		h.say(t, "warning: the copy differed from its original when it was verified at %s. Run volume verify",
+		h.warnOf(t, "the copy differed from its original when it was verified at %s. Run volume verify",
 			last.Time.Format(time.RFC3339))
 	}
 	h.say(t, "PVC %s/%s in %s has the data as of %s", h.into, s.Claim.Name, s.cluster.Name, t.data)

@@ -2,11 +2,13 @@ package volume
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
 
@@ -14,6 +16,7 @@ import (
 // the script hasn't been tested. The user should learn that now, and not during a disaster. A cluster that doesn't
 // answer is left out, because the command reports that anyway.
 func (r *runner) warnOfUntestedReleases(ctx context.Context, a, b *inventory) {
+	var warnings []output.Warning
 	asked := sets.New[[2]string]()
 	for _, s := range append(a.pools(), b.pools()...) {
 		cluster := [2]string{s.cluster.Name, s.rookNamespace}
@@ -23,15 +26,20 @@ func (r *runner) warnOfUntestedReleases(ctx context.Context, a, b *inventory) {
 		asked.Insert(cluster)
 		releases, err := s.pool().Releases(ctx)
 		if err != nil {
-			r.announce("Warning: the Ceph release in %s is unknown: %v", s.cluster.Name, err)
+			warnings = append(warnings,
+				output.Warning{Subject: s.cluster.Name, Text: fmt.Sprint("the Ceph release is unknown: ", err)})
 		}
 		for _, release := range releases {
 			if !slices.Contains(rbd.TestedReleases, release) {
-				r.announce("Warning: %s runs Ceph %d, and these commands haven't been tested with that release. They "+
-					"depend on internal objects of RBD, so try a planned and a forced failover with a test volume "+
-					"before you rely on them (%s).",
-					s.cluster.Name, release, advice.Docs+"use/failover.md#what-has-been-tested")
+				warnings = append(warnings, output.Warning{
+					Subject: s.cluster.Name,
+					Text:    fmt.Sprintf("these commands haven't been tested with Ceph %d", release),
+					Remedy: "They depend on internal objects of RBD, so try a planned and a forced failover with a " +
+						"test volume before you rely on them (" +
+						advice.Docs + "use/failover.md#what-has-been-tested).",
+				})
 			}
 		}
 	}
+	r.warnOfAll(warnings)
 }

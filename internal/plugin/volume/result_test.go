@@ -223,9 +223,9 @@ func TestUntestedReleaseOfCephIsNamed(t *testing.T) {
 		want     string
 	}{
 		"tested releases":       {[]string{version("18.2.7"), version("20.2.4")}, ""},
-		"a newer release":       {[]string{version("21.2.0"), version("21.2.1")}, "west runs Ceph 21, and"},
-		"only in the toolbox":   {[]string{version("20.2.4"), version("19.2.3")}, "west runs Ceph 19, and"},
-		"a build without a tag": {[]string{"ceph version Development"}, "the Ceph release in west is unknown"},
+		"a newer release":       {[]string{version("21.2.0"), version("21.2.1")}, "tested with Ceph 21"},
+		"only in the toolbox":   {[]string{version("20.2.4"), version("19.2.3")}, "tested with Ceph 19"},
+		"a build without a tag": {[]string{"ceph version Development"}, "west: warning: the Ceph release is unknown"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			withModel(t, func(t *testing.T, w *world) {
@@ -238,7 +238,7 @@ func TestUntestedReleaseOfCephIsNamed(t *testing.T) {
 				require.NoError(t, printVolumes(&statusOutput, &output.Flags{}, "shop", report), "it is only a warning")
 				for _, text := range []string{protectOutput, statusOutput.String()} {
 					if c.want == "" {
-						require.NotContains(t, text, "release")
+						require.NotRegexp(t, "release|tested", text)
 					} else {
 						require.Equal(t, 1, strings.Count(text, c.want), text)
 					}

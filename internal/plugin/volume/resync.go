@@ -195,7 +195,7 @@ func (r resyncer) showAndConfirm(_ context.Context, replacements []*replacement)
 	cluster := replacements[0].to.cluster.Name
 	for _, x := range replacements {
 		if at, tookOver := x.tookOver(); tookOver {
-			r.say(x, "warning: %s took it over by force at %s, so it probably has the newer data. Check --discard",
+			r.warnOf(x, "%s took it over by force at %s, so it probably has the newer data. Check --discard",
 				cluster, at.Format(time.RFC3339))
 		}
 		r.say(x, "%s will discard its image %s (ID %s), including all writes that never reached %s. %s",

@@ -109,7 +109,7 @@ func (r *runner) recordVerification(ctx context.Context, v *volume) {
 		}
 		err := s.pool().SetOmap(ctx, v1alpha1.VerificationsObject, map[string]string{s.imageName: record})
 		if err != nil {
-			r.say(v, "warning: %s still shows an earlier result of the comparison, because the new one couldn't be "+
+			r.warnOf(v, "%s still shows an earlier result of the comparison, because the new one couldn't be "+
 				"stored there: %v", s.cluster.Name, err)
 		}
 	}

@@ -121,7 +121,7 @@ func (c verifier) judge(_ context.Context, v *volume) error {
 			"volume verify with %s",
 			formatBytes(result.damage(isBlock)), v.to.cluster.Name, result.repairFlags(isBlock))
 	case result.ZeroedBytes > 0:
-		c.say(v, "warning: %s", result.describeZeroed())
+		c.warnOf(v, "%s", result.describeZeroed())
 		c.conclude(v, "equal: apart from those ranges, the copy in %s matches the original", v.to.cluster.Name)
 	default:
 		c.conclude(v, "equal: the copy in %s matches the original", v.to.cluster.Name)

@@ -16,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
 	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
@@ -55,6 +56,8 @@ type Options struct {
 	Timeout, Interval time.Duration
 	// Print shows a line of progress. It has to be safe for concurrent use.
 	Print func(line string)
+	// Warn shows a warning. It has to be safe for concurrent use. If it is nil, Print shows the warnings too.
+	Warn func(output.Warning)
 	// Confirm asks the user a question, and returns an error unless the answer is yes.
 	Confirm func(question string) error
 	// Ask asks the user a question that --yes doesn't answer. It returns an error if nobody can be asked.

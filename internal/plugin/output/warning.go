@@ -1,0 +1,152 @@
+package output
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+)
+
+// Warning is a risk that the user should know about, but that doesn't stop the command.
+type Warning struct {
+	// Subject names what the warning is about, such as a cluster, a pool or a PVC. It is empty for a warning about the
+	// whole command.
+	Subject string
+	// Text describes the risk. It doesn't name the subject, so that it is the same for all subjects that have the risk.
+	Text string
+	// Remedy says what to do. It can be empty.
+	Remedy string
+	// Connection selects the subject's cluster in the commands of the warning. If it is nil, the writer's is used.
+	Connection *advice.Connection
+	// IsUnlabelled leaves out the word "warning", for a list that consists of such remarks.
+	IsUnlabelled bool
+}
+
+// String returns the warning as one message.
+func (w Warning) String() string {
+	text := w.Text
+	if w.Remedy != "" {
+		text = strings.TrimSuffix(text, ".") + ". " + w.Remedy
+	}
+	switch {
+	case w.Subject == "" && w.IsUnlabelled:
+		return text
+	case w.Subject == "":
+		return "Warning: " + text
+	case w.IsUnlabelled:
+		return w.Subject + ": " + text
+	}
+	return w.Subject + ": warning: " + text
+}
+
+// sharedWarning is a warning with all the subjects that have it.
+type sharedWarning struct {
+	Warning
+
+	subjects    []string
+	connections []advice.Connection
+	// writer has printed the warning for the first printed subjects. It is nil until then.
+	writer  io.Writer
+	printed int
+}
+
+func (s *sharedWarning) about(subjects []string) Warning {
+	w := s.Warning
+	w.Subject = strings.Join(subjects, ", ")
+	return w
+}
+
+// warningLog has the warnings of one run of a command, in the order in which they occurred.
+type warningLog struct {
+	mu       sync.Mutex
+	warnings []*sharedWarning
+}
+
+func (l *warningLog) add(warnings []Warning) {
+	for _, w := range warnings {
+		isSame := func(s *sharedWarning) bool { return s.Text == w.Text && s.Remedy == w.Remedy }
+		i := slices.IndexFunc(l.warnings, isSame)
+		if i < 0 {
+			i, l.warnings = len(l.warnings), append(l.warnings, &sharedWarning{Warning: w})
+		}
+		shared := l.warnings[i]
+		if w.Subject != "" && !slices.Contains(shared.subjects, w.Subject) {
+			shared.subjects = append(shared.subjects, w.Subject)
+		}
+		isKnown := func(c advice.Connection) bool { return slices.Equal(c.Flags, w.Connection.Flags) }
+		if w.Connection != nil && !slices.ContainsFunc(shared.connections, isKnown) {
+			shared.connections = append(shared.connections, *w.Connection)
+		}
+	}
+}
+
+// hasPrintedRemedy returns whether another warning has shown the remedy. One with a command always counts as new,
+// because the command can be for another cluster.
+func (l *warningLog) hasPrintedRemedy(remedy string) bool {
+	if _, _, _, hasCommand := advice.Cut(remedy); hasCommand || remedy == "" {
+		return false
+	}
+	return slices.ContainsFunc(l.warnings, func(s *sharedWarning) bool { return s.writer != nil && s.Remedy == remedy })
+}
+
+// MergeWarnings returns one warning for those that only differ in their subjects. It names all of those subjects.
+func MergeWarnings(warnings []Warning) (merged []Warning) {
+	var log warningLog
+	log.add(warnings)
+	for _, shared := range log.warnings {
+		merged = append(merged, shared.about(shared.subjects))
+	}
+	return merged
+}
+
+// Warn prints the warnings that the command hasn't printed yet. Every warning of the plugin goes through this function,
+// which is safe for concurrent use.
+//
+// Warnings that only differ in their subjects become one that names them all. If a warning was printed by an earlier
+// call, FlushWarnings names its new subjects. Only the writers of NewTerminals remember earlier calls.
+func Warn(w io.Writer, warnings ...Warning) {
+	log := logOf(w)
+	log.mu.Lock()
+	defer log.mu.Unlock()
+	log.add(warnings)
+	for _, shared := range log.warnings {
+		if shared.writer != nil {
+			continue
+		}
+		warning := shared.about(shared.subjects)
+		if log.hasPrintedRemedy(warning.Remedy) {
+			warning.Remedy = "Follow the advice above."
+		}
+		printText(w, "", warning.String(), shared.connections)
+		shared.writer, shared.printed = w, len(shared.subjects)
+	}
+}
+
+// quoteLength is the number of bytes of a warning that are enough to find it in the output.
+const quoteLength = 40
+
+// FlushWarnings names the subjects that have got a warning since it was printed. It has to be called before the user is
+// asked a question, and when the command ends.
+func FlushWarnings(w io.Writer) {
+	log := logOf(w)
+	log.mu.Lock()
+	defer log.mu.Unlock()
+	for _, shared := range log.warnings {
+		if later := shared.subjects[shared.printed:]; len(later) > 0 {
+			PrintText(shared.writer, "", fmt.Sprintf("The warning %q above also applies to %s.",
+				reason.Shorten(shared.Text, quoteLength), strings.Join(later, ", ")))
+			shared.printed = len(shared.subjects)
+		}
+	}
+}
+
+func logOf(w io.Writer) *warningLog {
+	if t, _ := w.(Terminal); t.warnings != nil {
+		return t.warnings
+	}
+	return &warningLog{}
+}
