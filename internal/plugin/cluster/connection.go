@@ -15,6 +15,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	apiversion "k8s.io/apimachinery/pkg/version"
 	"k8s.io/client-go/kubernetes"
+	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 	_ "k8s.io/client-go/plugin/pkg/client/auth" // A kubeconfig can name an auth-provider, such as oidc.
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -62,7 +63,7 @@ func (c *Flags) Connect(ctx context.Context, version, dnsServer string) (Connect
 	}
 	connected := NewConnection(ctx, api, dnsServer)
 	connected.Config = config
-	connected.Clients = clients
+	connected.Core = clients.CoreV1()
 	connected.Kubernetes = server
 	connected.PluginVersion = version
 	if !c.AllNamespaces {
@@ -101,8 +102,9 @@ func unreachable(host string, err error) error {
 // rook-clusterset there.
 type Connection struct {
 	client.Client
-	Config  *rest.Config
-	Clients kubernetes.Interface
+	Config *rest.Config
+	// Core is for what Client lacks, such as the logs of a pod.
+	Core typedcorev1.CoreV1Interface
 	// Kubernetes is the version of the API server.
 	Kubernetes *apiversion.Info
 	// PluginVersion is the version of this program.

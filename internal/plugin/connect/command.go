@@ -134,9 +134,9 @@ func (o connectOptions) open(ctx context.Context, name, peer, namespace string) 
 	}
 	s.flags = o.FlagsFor(name, peer)
 	s.flags.Read = c.ObjectReader(ctx)
-	stream := toolbox.NewStream(c.Config, c.Clients.CoreV1())
-	s.Exec, s.RBD = stream.Exec, toolbox.NewRBD(stream, c.Clients.CoreV1(), c.Namespace)
-	s.Toolbox = toolbox.NewRunner(s.Exec, c.Clients.CoreV1(), c.Namespace)
+	stream := toolbox.NewStream(c.Config, c.Core)
+	s.Exec, s.RBD = stream.Exec, toolbox.NewRBD(stream, c.Core, c.Namespace)
+	s.Toolbox = toolbox.NewRunner(s.Exec, c.Core, c.Namespace)
 	return s, nil
 }
 

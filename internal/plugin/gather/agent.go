@@ -32,7 +32,7 @@ func gatherAgents(ctx context.Context, c cluster.Connection, a *archive) {
 		gatherAgent(ctx, c, a, agent)
 	}
 	if len(agents) > 0 {
-		events, err := c.Clients.CoreV1().Events("").List(ctx, metav1.ListOptions{FieldSelector: agentEvents})
+		events, err := c.Core.Events("").List(ctx, metav1.ListOptions{FieldSelector: agentEvents})
 		a.addObject("agent/Event", events, err)
 	}
 }
@@ -59,7 +59,7 @@ func gatherAgent(ctx context.Context, c cluster.Connection, a *archive, agent *a
 				options := &corev1.PodLogOptions{
 					Container: container.Name, Previous: isPrevious, LimitBytes: new(int64(maxLog)),
 				}
-				text, err := c.Clients.CoreV1().Pods(pod.Namespace).GetLogs(pod.Name, options).DoRaw(ctx)
+				text, err := c.Core.Pods(pod.Namespace).GetLogs(pod.Name, options).DoRaw(ctx)
 				a.add(directory+pod.Name+"-"+container.Name+suffix, text, err)
 			}
 			addLog(".log", false)

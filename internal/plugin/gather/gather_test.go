@@ -7,6 +7,8 @@ import (
 	"encoding/base64"
 	"io"
 	"maps"
+	"net/http"
+	"net/http/httptest"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -19,7 +21,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/version"
-	"k8s.io/client-go/kubernetes/fake"
+	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
+	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
@@ -31,11 +34,24 @@ import (
 
 const globalIP = plugintest.GlobalIP
 
+// clientsWithoutData answers each request for a log or a list with an empty object.
+func clientsWithoutData(t *testing.T) typedcorev1.CoreV1Interface {
+	t.Helper()
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "application/json")
+		_, _ = io.WriteString(w, "{}")
+	}))
+	t.Cleanup(server.Close)
+	clients, err := typedcorev1.NewForConfig(&rest.Config{Host: server.URL, QPS: -1})
+	require.NoError(t, err)
+	return clients
+}
+
 // gatherFrom runs gather, and returns the name of its file.
 func gatherFrom(t *testing.T, api client.Client, namespace string) (string, error) {
 	t.Helper()
 	c := cluster.NewConnection(t.Context(), api, "")
-	c.Namespace, c.Clients, c.Kubernetes = namespace, fake.NewClientset(), &version.Info{}
+	c.Namespace, c.Core, c.Kubernetes = namespace, clientsWithoutData(t), &version.Info{}
 	file := filepath.Join(t.TempDir(), "report.zip")
 	return file, gatherInto(t.Context(), c, "v1", file)
 }
@@ -154,7 +170,7 @@ func TestGatherWritesNoSecrets(t *testing.T) {
 	secret := plugintest.PeerToken(globalIP)
 	mon := plugintest.Mon{Export: plugintest.Exported(nil), Valid: "True", Advertised: globalIP, Listed: globalIP}
 	c := cluster.NewConnection(t.Context(), mon.Stored(t, secret), "")
-	c.Namespace, c.Clients, c.Kubernetes = "rook-ceph", fake.NewClientset(), &version.Info{}
+	c.Namespace, c.Core, c.Kubernetes = "rook-ceph", clientsWithoutData(t), &version.Info{}
 	var written bytes.Buffer
 	require.NoError(t, writeArchive(t.Context(), c, "v1", &written))
 	archive, err := zip.NewReader(bytes.NewReader(written.Bytes()), int64(written.Len()))

@@ -24,7 +24,7 @@ func gatherLogs(ctx context.Context, c cluster.Connection, a *archive, pods []co
 	for i := range pods {
 		for name, options := range map[string]*corev1.PodLogOptions{".log": {}, "-previous.log": {Previous: true}} {
 			options.LimitBytes = new(int64(maxLog))
-			text, err := c.Clients.CoreV1().Pods(c.ManagerNamespace).GetLogs(pods[i].Name, options).DoRaw(ctx)
+			text, err := c.Core.Pods(c.ManagerNamespace).GetLogs(pods[i].Name, options).DoRaw(ctx)
 			a.add(pods[i].Name+name, withoutOtherNamespaces(text, c.Namespace, enabled), err)
 		}
 	}

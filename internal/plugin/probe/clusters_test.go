@@ -16,7 +16,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/kubernetes/fake"
 	clienttesting "k8s.io/client-go/testing"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
@@ -31,14 +30,14 @@ import (
 type fakeSite struct {
 	Site
 
-	clients           *fake.Clientset
+	core              fakeCore
 	fromHost, fromPod cephprobe.Verdict
 	pods              []*corev1.Pod
 }
 
 func newFakeSite(name, peer, globalIP string) *fakeSite {
 	s := &fakeSite{
-		clients:  fake.NewClientset(node(name+"-1", corev1.ConditionTrue), node(name+"-2", corev1.ConditionTrue)),
+		core:     newFakeCore(node(name+"-1", corev1.ConditionTrue), node(name+"-2", corev1.ConditionTrue)),
 		fromHost: cephprobe.OK, fromPod: cephprobe.OK,
 	}
 	mon := inventory.Daemon{}
@@ -49,14 +48,14 @@ func newFakeSite(name, peer, globalIP string) *fakeSite {
 	mon.Export.GlobalIP = netip.MustParseAddr(globalIP)
 	s.Site = Site{
 		Name: name, Flags: cluster.TwoContexts{}.FlagsFor(name, peer),
-		Connection: cluster.Connection{Clients: s.clients, Namespace: "rook-ceph", Manager: &appsv1.Deployment{}},
+		Connection: cluster.Connection{Core: s.core, Namespace: "rook-ceph", Manager: &appsv1.Deployment{}},
 		Snapshot: inventory.Snapshot{
 			Namespace: "rook-ceph", Enabled: true, Cluster: &inventory.Cluster{UID: types.UID(name)},
 			Daemons: []inventory.Daemon{mon},
 		},
 	}
-	s.clients.PrependReactor("create", "pods", s.finishPod)
-	s.clients.PrependReactor("get", "pods", s.serveLog)
+	s.core.PrependReactor("create", "pods", s.finishPod)
+	s.core.PrependReactor("get", "pods", s.serveLog)
 	return s
 }
 
@@ -77,7 +76,7 @@ func (s *fakeSite) finishPod(action clienttesting.Action) (bool, runtime.Object,
 		pod.Spec.NodeName = s.Name + "-1"
 	}
 	pod.Status = podIn(corev1.PodSucceeded, corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}}).Status
-	return true, pod, s.clients.Tracker().Add(pod)
+	return true, pod, s.core.stored.Add(pod)
 }
 
 // serveLog relies on the routes being tested one after the other, because the action lacks the name of the pod.
@@ -157,12 +156,12 @@ func TestTwoClustersOnlyPassIfEverythingWasTestedAndWorks(t *testing.T) {
 			[]string{"from the nodes of west to its own daemons:", "from node west-2", "status --context=west"},
 		},
 		"a node is down": {
-			func(east, _ *fakeSite) { _ = east.clients.Tracker().Add(node("east-3", corev1.ConditionUnknown)) }, 2,
+			func(east, _ *fakeSite) { _ = east.core.stored.Add(node("east-3", corev1.ConditionUnknown)) }, 2,
 			[]string{"from node east-3 (unknown): the node is not Ready"},
 		},
 		"the nodes can't be listed": {
 			func(east, _ *fakeSite) {
-				east.clients.PrependReactor("list", "nodes", func(clienttesting.Action) (bool, runtime.Object, error) {
+				east.core.PrependReactor("list", "nodes", func(clienttesting.Action) (bool, runtime.Object, error) {
 					return true, nil, errors.New("forbidden")
 				})
 			},
@@ -213,7 +212,7 @@ func TestEachRemedyIsPrintedOnce(t *testing.T) {
 func TestPodsRunWhereTheClientsAre(t *testing.T) {
 	east, west := twoSites()
 	for name, phase := range map[string]corev1.PodPhase{"east-1": corev1.PodFailed, "east-2": corev1.PodRunning} {
-		require.NoError(t, east.clients.Tracker().Add(&corev1.Pod{
+		require.NoError(t, east.core.stored.Add(&corev1.Pod{
 			ObjectMeta: metav1.ObjectMeta{
 				Namespace: "rook-ceph", Name: name, Labels: map[string]string{"app": "rook-ceph-rbd-mirror"},
 			},

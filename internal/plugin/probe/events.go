@@ -8,15 +8,15 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/client-go/kubernetes"
+	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 )
 
 // withEvent adds the Event that says why a pod hasn't started to the error. The user can't describe the pod, because it
 // is deleted at once.
-func withEvent(ctx context.Context, clients kubernetes.Interface, pod *corev1.Pod, err error) error {
-	events, listErr := clients.CoreV1().Events(pod.Namespace).List(ctx,
+func withEvent(ctx context.Context, core typedcorev1.CoreV1Interface, pod *corev1.Pod, err error) error {
+	events, listErr := core.Events(pod.Namespace).List(ctx,
 		metav1.ListOptions{FieldSelector: "involvedObject.kind=Pod,involvedObject.name=" + pod.Name})
 	if listErr != nil {
 		return fmt.Errorf("%w. Its Events couldn't be read: %w", err, listErr)

@@ -12,7 +12,6 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/client-go/kubernetes/fake"
 	clienttesting "k8s.io/client-go/testing"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
@@ -69,13 +68,13 @@ func TestPodThatDoesNotStartIsExplained(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			clients := fake.NewClientset()
-			clients.PrependReactor("list", "events", func(clienttesting.Action) (bool, runtime.Object, error) {
+			core := newFakeCore()
+			core.PrependReactor("list", "events", func(clienttesting.Action) (bool, runtime.Object, error) {
 				return true, &corev1.EventList{Items: c.events}, c.listErr
 			})
 			pod := probePod("rook-ceph", "rook-clusterset-probe-x", "i", nil, time.Minute)
 			pod.Spec.NodeName, pod.Status = c.node, c.pod.Status
-			_, err := outputOf(t.Context(), clients, pod, time.Millisecond)
+			_, err := outputOf(t.Context(), core, pod, time.Millisecond)
 			require.Error(t, err)
 			require.True(t, strings.HasSuffix(err.Error(), c.ending), err)
 		})
@@ -90,13 +89,13 @@ func TestRejectedPodIsExplainedAndNotDeleted(t *testing.T) {
 		"already exists":       apierrors.NewAlreadyExists(pods, "p"),
 	} {
 		t.Run(text, func(t *testing.T) {
-			clients := fake.NewClientset()
-			clients.PrependReactor("create", "pods", func(clienttesting.Action) (bool, runtime.Object, error) {
+			core := newFakeCore()
+			core.PrependReactor("create", "pods", func(clienttesting.Action) (bool, runtime.Object, error) {
 				return true, nil, denial
 			})
-			_, err := outputOf(t.Context(), clients, probePod("rook-ceph", "p", "i", nil, time.Minute), time.Minute)
+			_, err := outputOf(t.Context(), core, probePod("rook-ceph", "p", "i", nil, time.Minute), time.Minute)
 			require.ErrorContains(t, err, text)
-			require.Len(t, clients.Actions(), 1)
+			require.Len(t, core.Actions(), 1)
 		})
 	}
 }

@@ -30,7 +30,7 @@ type origin struct {
 
 // mirrorOrigins returns the nodes and the network of rbd-mirror, or any one node if it doesn't run.
 func mirrorOrigins(ctx context.Context, c cluster.Connection) (origins []origin, _ error) {
-	pods, err := c.Clients.CoreV1().Pods(c.Namespace).List(ctx,
+	pods, err := c.Core.Pods(c.Namespace).List(ctx,
 		metav1.ListOptions{LabelSelector: rook.AppLabel + "=rook-ceph-rbd-mirror"})
 	if err != nil {
 		return nil, fmt.Errorf("list the pods of rbd-mirror: %w", err)
@@ -50,7 +50,7 @@ func mirrorOrigins(ctx context.Context, c cluster.Connection) (origins []origin,
 
 // nodeOrigins returns the host network of each node that can mount a volume.
 func nodeOrigins(ctx context.Context, c cluster.Connection) (origins []origin, _ error) {
-	nodes, err := c.Clients.CoreV1().Nodes().List(ctx,
+	nodes, err := c.Core.Nodes().List(ctx,
 		metav1.ListOptions{LabelSelector: corev1.LabelOSStable + "!=" + string(corev1.Windows)})
 	if err != nil {
 		return nil, fmt.Errorf("list the nodes: %w", err)

@@ -17,7 +17,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	utilrand "k8s.io/apimachinery/pkg/util/rand"
 	"k8s.io/apimachinery/pkg/util/wait"
-	"k8s.io/client-go/kubernetes"
+	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
@@ -101,7 +101,7 @@ func (p Pods) run(
 		pod.Spec.NodeName = from.node
 		pod.Spec.Tolerations = []corev1.Toleration{{Operator: corev1.TolerationOpExists}}
 	}
-	text, err := outputOf(ctx, c.Clients, pod, p.podTimeout)
+	text, err := outputOf(ctx, c.Core, pod, p.podTimeout)
 	if err != nil {
 		return nil, err
 	}
@@ -132,9 +132,9 @@ func onlyJSON(log []byte) []byte {
 
 // outputOf runs a pod until it ends, returns its output, and always deletes it. It sets the node of the pod.
 func outputOf(
-	ctx context.Context, clients kubernetes.Interface, pod *corev1.Pod, timeout time.Duration,
+	ctx context.Context, core typedcorev1.CoreV1Interface, pod *corev1.Pod, timeout time.Duration,
 ) (text []byte, err error) {
-	pods := clients.CoreV1().Pods(pod.Namespace)
+	pods := core.Pods(pod.Namespace)
 	_, err = pods.Create(ctx, pod, metav1.CreateOptions{})
 	if apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsAlreadyExists(err) {
 		// Pod Security and quotas deny the request itself, so there is neither a pod nor an Event.
@@ -142,11 +142,11 @@ func outputOf(
 			advice.Docs, reason.Foreign(err.Error()))
 	}
 	// The pod can exist although its creation was interrupted.
-	defer func() { err = errors.Join(err, remove(context.WithoutCancel(ctx), clients, pod)) }()
+	defer func() { err = errors.Join(err, remove(context.WithoutCancel(ctx), core, pod)) }()
 	if err != nil {
 		return nil, fmt.Errorf("create pod %s/%s: %w", pod.Namespace, pod.Name, err)
 	}
-	if err := awaitEnd(ctx, clients, pod, timeout); err != nil {
+	if err := awaitEnd(ctx, core, pod, timeout); err != nil {
 		return nil, err
 	}
 	options := &corev1.PodLogOptions{Container: pod.Spec.Containers[0].Name, LimitBytes: new(int64(maxOutput))}
@@ -157,11 +157,11 @@ func outputOf(
 }
 
 // awaitEnd waits until the probe in a pod has ended, and sets the node of the pod.
-func awaitEnd(ctx context.Context, clients kubernetes.Interface, pod *corev1.Pod, timeout time.Duration) error {
+func awaitEnd(ctx context.Context, core typedcorev1.CoreV1Interface, pod *corev1.Pod, timeout time.Duration) error {
 	name := pod.Namespace + "/" + pod.Name
 	waiting, hasStarted := "its state is unknown", false
 	err := wait.PollUntilContextTimeout(ctx, podInterval, timeout, true, func(ctx context.Context) (bool, error) {
-		found, err := clients.CoreV1().Pods(pod.Namespace).Get(ctx, pod.Name, metav1.GetOptions{})
+		found, err := core.Pods(pod.Namespace).Get(ctx, pod.Name, metav1.GetOptions{})
 		var ended bool
 		if err == nil {
 			pod.Spec.NodeName = found.Spec.NodeName
@@ -186,7 +186,7 @@ func awaitEnd(ctx context.Context, clients kubernetes.Interface, pod *corev1.Pod
 	if hasStarted {
 		return err
 	}
-	return withEvent(ctx, clients, pod, err)
+	return withEvent(ctx, core, pod, err)
 }
 
 // hopeless are reasons for which a container will never start.
@@ -224,10 +224,10 @@ func progressOf(pod *corev1.Pod) (ended bool, waiting string, err error) {
 	return false, cmp.Or(waiting, "its phase is "+string(pod.Status.Phase)), nil
 }
 
-func remove(ctx context.Context, clients kubernetes.Interface, pod *corev1.Pod) error {
+func remove(ctx context.Context, core typedcorev1.CoreV1Interface, pod *corev1.Pod) error {
 	ctx, cancel := context.WithTimeout(ctx, removalTimeout)
 	defer cancel()
-	err := clients.CoreV1().Pods(pod.Namespace).Delete(ctx, pod.Name, metav1.DeleteOptions{})
+	err := core.Pods(pod.Namespace).Delete(ctx, pod.Name, metav1.DeleteOptions{})
 	if err != nil && !apierrors.IsNotFound(err) {
 		return fmt.Errorf("pod %s/%s couldn't be deleted (%w). Delete it yourself: %s",
 			pod.Namespace, pod.Name, err, advice.DeletePod(pod.Namespace, pod.Name))

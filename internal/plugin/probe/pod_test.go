@@ -14,8 +14,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/client-go/kubernetes"
-	"k8s.io/client-go/kubernetes/fake"
+	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/rest"
 	clienttesting "k8s.io/client-go/testing"
 
@@ -103,20 +102,20 @@ func TestPodIsAlwaysDeleted(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			ctx, interrupt := context.WithCancel(t.Context())
 			defer interrupt()
-			clients := fake.NewClientset()
-			clients.PrependReactor("create", "pods", func(action clienttesting.Action) (bool, runtime.Object, error) {
+			core := newFakeCore()
+			core.PrependReactor("create", "pods", func(action clienttesting.Action) (bool, runtime.Object, error) {
 				pod, _ := action.(clienttesting.CreateAction).GetObject().(*corev1.Pod)
 				pod.Status.Phase = corev1.PodPending
-				require.NoError(t, clients.Tracker().Add(pod))
+				require.NoError(t, core.stored.Add(pod))
 				if c.interrupt {
 					interrupt()
 				}
 				return true, pod, c.refuse
 			})
-			_, err := outputOf(ctx, clients, probePod("rook-ceph", "rook-clusterset-probe-x", "i", nil, time.Minute),
+			_, err := outputOf(ctx, core, probePod("rook-ceph", "rook-clusterset-probe-x", "i", nil, time.Minute),
 				c.timeout)
 			require.ErrorContains(t, err, c.says)
-			remaining, err := clients.CoreV1().Pods("").List(t.Context(), metav1.ListOptions{})
+			remaining, err := core.Pods("").List(t.Context(), metav1.ListOptions{})
 			require.NoError(t, err)
 			require.Empty(t, remaining.Items)
 		})
@@ -134,20 +133,20 @@ func TestPodIsDeletedAfterAnInterrupt(t *testing.T) {
 		_, _ = w.Write([]byte(`{"apiVersion":"v1","kind":"Pod"}`))
 	}))
 	t.Cleanup(server.Close)
-	clients, err := kubernetes.NewForConfig(&rest.Config{Host: server.URL})
+	core, err := typedcorev1.NewForConfig(&rest.Config{Host: server.URL})
 	require.NoError(t, err)
-	_, err = outputOf(ctx, clients, probePod("rook-ceph", "rook-clusterset-probe-x", "i", nil, time.Minute),
+	_, err = outputOf(ctx, core, probePod("rook-ceph", "rook-clusterset-probe-x", "i", nil, time.Minute),
 		time.Minute)
 	require.ErrorIs(t, err, context.Canceled)
 	require.True(t, deleted.Load())
 }
 
 func TestPodThatCannotBeDeletedIsReported(t *testing.T) {
-	clients := fake.NewClientset()
-	clients.PrependReactor("delete", "pods", func(clienttesting.Action) (bool, runtime.Object, error) {
+	core := newFakeCore()
+	core.PrependReactor("delete", "pods", func(clienttesting.Action) (bool, runtime.Object, error) {
 		return true, nil, errors.New("connection refused")
 	})
-	_, err := outputOf(t.Context(), clients, probePod("rook-ceph", "rook-clusterset-probe-x", "i", nil, time.Minute),
+	_, err := outputOf(t.Context(), core, probePod("rook-ceph", "rook-clusterset-probe-x", "i", nil, time.Minute),
 		time.Millisecond)
 	require.ErrorContains(t, err, "kubectl -n rook-ceph delete pod rook-clusterset-probe-x")
 }
