@@ -25,7 +25,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/events"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -115,7 +114,7 @@ func newCluster(t *testing.T) *aCluster {
 				Written: began, TokenCorrectSince: began, MonRestarts: restarted,
 			}.Data()}))
 	objects = append(objects, addresses)
-	c.world = fake.NewClientBuilder().WithScheme(scheme).WithObjects(objects...).
+	c.world = fixture.FastClient(scheme).WithObjects(objects...).
 		WithStatusSubresource(&appsv1.Deployment{}, addresses).
 		WithIndex(&appsv1.Deployment{}, "type", typeOf).WithIndex(&corev1.Service{}, "type", typeOf).
 		WithIndex(kube.Object(mcs.ServiceExport.WithVersion("v1beta1")), "type", typeOf).Build()

@@ -22,10 +22,10 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/yaml"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
 	"github.com/rook-clusterset/rook-clusterset/internal/pvc"
 	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
 )
@@ -135,7 +135,7 @@ func newSite(t testing.TB, name string, poolID int, c ceph) *site {
 	scheme := runtime.NewScheme()
 	require.NoError(t, errors.Join(corev1.AddToScheme(scheme), storagev1.AddToScheme(scheme),
 		v1alpha1.AddToScheme(scheme)))
-	s := &site{ceph: c, t: t, name: name, poolID: poolID, admin: fake.NewClientBuilder().WithScheme(scheme).Build()}
+	s := &site{ceph: c, t: t, name: name, poolID: poolID, admin: fixture.FastClient(scheme).Build()}
 	s.rbd("config pool set pool %s 604800", rbd.DeleteDelayOption)
 	s.addRook()
 	return s
