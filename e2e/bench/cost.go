@@ -17,7 +17,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/world"
 )
 
-// Limits of the cost: growth as a ratio, resident memory in MiB, and memory for unrelated objects in percent.
+// Limits of the cost: the growth of CPU time as a ratio, resident memory in MiB, and the growth of the live heap for
+// unrelated objects in percent.
 const (
 	maxGrowth   = 1.5
 	maxResident = 96
@@ -92,7 +93,7 @@ func costOf(ctx context.Context, osds, unrelated int, settle time.Duration, r *m
 		return cost{}, err
 	}
 	if unrelated > 0 {
-		c.unrelated, err = addUnrelated(ctx, cluster, pair, c.full, unrelated, settle)
+		c.unrelated, err = addUnrelated(ctx, cluster, pair, unrelated)
 	}
 	return c, err
 }

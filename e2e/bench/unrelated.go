@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"strconv"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -14,11 +13,11 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/measure"
 )
 
-// added is the memory before and after unrelated objects of one kind were created.
+// added is the live heap of both replicas, in bytes, before and after unrelated objects of one kind were created.
 type added struct {
 	kind          string
 	count         int
-	before, after []measure.Usage
+	before, after []int64
 }
 
 const (
@@ -28,9 +27,12 @@ const (
 
 // addUnrelated creates objects of each kind, a tenth of them in the namespace of Rook.
 func addUnrelated(
-	ctx context.Context, ceph *measure.Cluster, pair []*controlplane.Replica, before []measure.Usage, count int,
-	settle time.Duration,
+	ctx context.Context, ceph *measure.Cluster, pair []*controlplane.Replica, count int,
 ) ([]added, error) {
+	before, err := measure.LiveHeaps(ctx, pair...)
+	if err != nil {
+		return nil, err
+	}
 	plane, namespaces := ceph.World.Plane, []string{ceph.Namespace}
 	for i := range unrelatedNamespaces {
 		ns := &corev1.Namespace{}
@@ -54,7 +56,10 @@ func addUnrelated(
 		if err != nil {
 			return nil, err
 		}
-		after, err := measure.WaitIdle(ctx, settle, pair...)
+		if _, err := measure.WaitIdle(ctx, 0, pair...); err != nil {
+			return nil, err
+		}
+		after, err := measure.LiveHeaps(ctx, pair...)
 		if err != nil {
 			return nil, err
 		}
@@ -92,17 +97,17 @@ func reportUnrelated(r *measure.Report, c cost) {
 	for _, a := range c.unrelated {
 		row := []string{fmt.Sprintf("%d %s", a.count, a.kind)}
 		for i := range a.before {
-			row = append(row, measure.Mebibytes(a.before[i].Resident)+", "+measure.Mebibytes(a.after[i].Resident))
+			row = append(row, measure.Mebibytes(a.before[i])+", "+measure.Mebibytes(a.after[i]))
 		}
 		rows = append(rows, row)
 	}
-	r.Table(fmt.Sprintf("Resident memory with %d OSDs and unrelated objects", c.osds), rows...)
+	r.Table(fmt.Sprintf("Live heap with %d OSDs and unrelated objects", c.osds), rows...)
 	for _, a := range c.unrelated {
 		grown := max(growth(a, leader), growth(a, other))
-		r.CheckLimit(fmt.Sprintf("additional memory for %d unrelated %s", a.count, a.kind), grown, maxAdded, " %")
+		r.CheckLimit(fmt.Sprintf("growth of the live heap for %d unrelated %s", a.count, a.kind), grown, maxAdded, " %")
 	}
 }
 
 func growth(a added, of int) float64 {
-	return 100 * float64(a.after[of].Resident-a.before[of].Resident) / float64(a.before[of].Resident)
+	return 100 * float64(a.after[of]-a.before[of]) / float64(a.before[of])
 }

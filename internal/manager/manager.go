@@ -108,6 +108,7 @@ func (o *Options) newReplica(ctx context.Context, config *rest.Config) (replica,
 		Cache:                  caches.Options(wanted, o.settings.RookNamespaces, certs.WebhookConfigurationName),
 		Metrics:                metricsserver.Options{BindAddress: o.metricsAddress},
 		HealthProbeBindAddress: o.probeAddress,
+		PprofBindAddress:       o.pprofAddress,
 		WebhookServer: webhook.NewServer(webhook.ServerOptions{
 			Port:    o.webhookPort,
 			CertDir: o.certDir,

@@ -28,6 +28,7 @@ type Options struct {
 	tlsMinVersion  string
 	metricsAddress string
 	probeAddress   string
+	pprofAddress   string
 	logFormat      string
 	logLevel       string
 }
@@ -81,11 +82,13 @@ func (o *Options) AddFlags(f *pflag.FlagSet) {
 	f.StringVar(&o.metricsAddress, "metrics-bind-address", ":8082",
 		"address on which /metrics is served over plain HTTP, without authentication; 0 disables the metrics")
 	f.StringVar(&o.probeAddress, "health-probe-bind-address", ":8081", "address of /healthz and /readyz")
+	f.StringVar(&o.pprofAddress, "pprof-bind-address", "", "address of Go's profiler; by default it is off")
 	f.StringVar(&o.logFormat, "log-format", "json", "format of the log: json or text")
 	f.StringVar(&o.logLevel, "log-level", "info", "minimum log level: debug, info, warn or error")
 	// Only tests and measurements need other values for these.
 	for _, name := range []string{
 		"connect-to-daemons", "hold", "max-held", "migrate-settle", "migrate-slack", "migrate-spread",
+		"pprof-bind-address",
 	} {
 		f.Lookup(name).Hidden = true
 	}

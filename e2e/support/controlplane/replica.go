@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"sync"
 	"syscall"
@@ -39,7 +40,7 @@ type Replica struct {
 	plane   *Plane
 	process *process.Process
 	name    string
-	ports   struct{ webhook, health, metrics int }
+	ports   struct{ webhook, health, metrics, pprof int }
 	// reported is set after EndedReplicas has returned the replica.
 	reported bool
 }
@@ -62,7 +63,7 @@ func (p *Plane) StartReplica(ctx context.Context, name string, args ...string) (
 		return nil, err
 	}
 	r := &Replica{plane: p, name: name}
-	for _, port := range []*int{&r.ports.webhook, &r.ports.health, &r.ports.metrics} {
+	for _, port := range []*int{&r.ports.webhook, &r.ports.health, &r.ports.metrics, &r.ports.pprof} {
 		if *port, err = FreePort(ctx); err != nil {
 			return nil, err
 		}
@@ -76,6 +77,7 @@ func (p *Plane) StartReplica(ctx context.Context, name string, args ...string) (
 		"--webhook-port=" + strconv.Itoa(r.ports.webhook),
 		"--health-probe-bind-address=" + loopback(r.ports.health),
 		"--metrics-bind-address=" + loopback(r.ports.metrics),
+		"--pprof-bind-address=" + loopback(r.ports.pprof),
 		// No network serves the global IPs here.
 		"--connect-to-daemons=false",
 	}, args...)...)
@@ -184,6 +186,21 @@ func (r *Replica) Metrics(ctx context.Context) (string, error) {
 
 // MetricsAddress returns the host and port of the metrics.
 func (r *Replica) MetricsAddress() string { return loopback(r.ports.metrics) }
+
+var heapAlloc = regexp.MustCompile(`(?m)^# HeapAlloc = (\d+)$`)
+
+// CollectGarbage makes the replica run a garbage collection, and returns the bytes on its heap afterwards.
+func (r *Replica) CollectGarbage(ctx context.Context) (int64, error) {
+	profile, err := get(ctx, http.DefaultClient, "http://"+loopback(r.ports.pprof)+"/debug/pprof/heap?gc=1&debug=1")
+	if err != nil {
+		return 0, fmt.Errorf("read the heap profile of replica %s: %w", r.name, err)
+	}
+	found := heapAlloc.FindStringSubmatch(profile)
+	if found == nil {
+		return 0, fmt.Errorf("the heap profile of replica %s has no line that matches %s", r.name, heapAlloc)
+	}
+	return strconv.ParseInt(found[1], 10, 64)
+}
 
 var building sync.Mutex
 

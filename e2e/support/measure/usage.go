@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -112,6 +114,29 @@ func WaitIdle(ctx context.Context, settle time.Duration, replicas ...*controlpla
 		return !time.Now().Before(end), err
 	})
 	return before, err
+}
+
+// heapSamples is how many collections LiveHeaps runs. It takes two to empty a sync.Pool, and a reconcile that happens
+// to run keeps its objects alive during one of them.
+const heapSamples = 5
+
+// LiveHeaps returns how many bytes each replica keeps reachable. Unlike resident memory, that doesn't depend on when
+// the last garbage collection ran, or on how much memory Go has returned to the system since.
+func LiveHeaps(ctx context.Context, replicas ...*controlplane.Replica) ([]int64, error) {
+	lowest := slices.Repeat([]int64{math.MaxInt64}, len(replicas))
+	taken := 0
+	err := Until(ctx, time.Second, func() (bool, error) {
+		for i, replica := range replicas {
+			heap, err := replica.CollectGarbage(ctx)
+			if err != nil {
+				return false, err
+			}
+			lowest[i] = min(lowest[i], heap)
+		}
+		taken++
+		return taken == heapSamples, nil
+	})
+	return lowest, err
 }
 
 func usagesOf(replicas []*controlplane.Replica) ([]Usage, error) {
