@@ -34,10 +34,20 @@ LINTER := $(CACHE)/golangci-lint-$(shell cat $(LINT_MODULE)/go.mod $(LINT_MODULE
 # The linter caches its reports with absolute paths. The exclusions would not match those of another checkout.
 export GOLANGCI_LINT_CACHE := $(CURDIR)/bin/lint-cache
 
-# A line that starts with ##@ is the heading of the targets below it.
-.PHONY: help
+# The targets that `make help` shows.
+MAIN_TARGETS := demo|playground|build|push|generate|clean|lint|format|test|test-all|e2e|site
+
+# A line that starts with ##@ is the heading of the targets below it. The argument is a regular expression for their names.
+list_targets = awk -F ':.*\#\# ' '/^\#\#@ / {heading = "\n" substr($$0, 5) "\n"} \
+  /^[a-z0-9-]+:.*\#\# / && $$1 ~ /^($(1))$$/ {printf "%s  %-18s %s\n", heading, $$1, $$2; heading = ""}' $(MAKEFILE_LIST)
+
+.PHONY: help help-all
 help:
-	@awk -F ':.*## ' '/^##@ / {printf "\n%s\n", substr($$0, 5)} /^[a-z0-9-]+:.*## / {printf "  %-18s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@$(call list_targets,$(MAIN_TARGETS))
+	@printf '\n%s\n' '`make help-all` also lists the long tests, the benchmarks and the release targets.'
+
+help-all:
+	@$(call list_targets,.*)
 
 # With micromamba, the first run need not compile etcd and kube-apiserver. `make test CONDA=` uses the current Kubernetes instead.
 CONDA ?= 1
@@ -95,10 +105,14 @@ clean: ## Remove bin and dist
 ##@ Check the code
 
 .PHONY: lint
-lint: $(LINTER) lint-workflows lint-scripts ## Run all linters, including go vet
+lint: $(LINTER) lint-dependencies lint-workflows lint-scripts ## Run all linters, including go vet
 	$(LINTER) run --allow-serial-runners ./...
 	cd $(CHART_MODULE) && $(LINTER) run --allow-serial-runners ./...
 	go -C $(IMAGE_MODULE) vet ./...
+
+.PHONY: lint-dependencies
+lint-dependencies: ## Check that neither the program nor its tests depend on a heavy library, even indirectly
+	@.ci/lint-dependencies
 
 # actionlint would also use shellcheck and pyflakes if they are installed, so that its result would depend on the machine.
 .PHONY: lint-workflows
@@ -185,13 +199,6 @@ test-upgrade: build ## Upgrade from the last release (or FROM) to this tree whil
 race: ## Run the unit tests with the race detector (gcc)
 	@command -v gcc >/dev/null || { echo "The race detector needs gcc, so the tests are SKIPPED." >&2; exit 77; }
 	CGO_ENABLED=1 go test -short -race $$(go list ./... | grep -v /e2e/)
-
-.PHONY: unit
-unit: ## Run all unit tests with the fuzz seeds, and the benchmark of package advertise
-	go test $$(go list ./... | grep -v /e2e)
-	go -C $(IMAGE_MODULE) test ./...
-	go -C $(CHART_MODULE) test -count=1 ./...
-	go test -run '^$$' -bench . -benchmem ./internal/advertise
 
 .PHONY: fuzz
 fuzz: ## Run each fuzz test for FUZZ_TIME (10s)
