@@ -184,25 +184,14 @@ func TestMonitoringIsWhatThePrometheusOperatorReads(t *testing.T) {
 		found.at(t, "ConfigMap/rook-clusterset-dashboard", "data", "rook-clusterset.json"))
 }
 
-// The Prometheus for user workloads of OpenShift has arbitraryFSAccessThroughSMs.deny.
-func TestTheServiceMonitorNamesSecretsAndNoFile(t *testing.T) {
+func TestTheServiceMonitorScrapesPlainHTTPWithoutCredentials(t *testing.T) {
 	found := rendered(t, `{monitoring: {enabled: true}}`)
 	text, err := yaml.Marshal(found["ServiceMonitor/rook-clusterset"])
 	require.NoError(t, err)
-	require.NotContains(t, string(text), "File:")
 	monitor := &monitoringv1.ServiceMonitor{}
 	require.NoError(t, yaml.UnmarshalStrict(text, monitor))
-	endpoint := monitor.Spec.Endpoints[0]
-	require.NoError(t, endpoint.Authorization.Validate())
-	require.NoError(t, endpoint.TLSConfig.Validate())
-
-	secret := "Secret/" + endpoint.Authorization.Credentials.Name
-	require.Equal(t, "kubernetes.io/service-account-token", found.at(t, secret, "type"))
-	require.Equal(t, "token", endpoint.Authorization.Credentials.Key)
-	account := found.at(t, secret, "metadata", "annotations", "kubernetes.io/service-account.name").(string)
-	require.Contains(t, found, "ServiceAccount/"+account)
-	require.Equal(t, []any{map[string]any{"kind": "ServiceAccount", "namespace": namespace, "name": account}},
-		found.at(t, "ClusterRoleBinding/rook-clusterset-prometheus", "subjects"))
+	require.Equal(t, []monitoringv1.Endpoint{{Port: "metrics", Interval: "30s", HonorLabels: true}},
+		monitor.Spec.Endpoints)
 }
 
 func TestWhereAndHowPodsAreScheduled(t *testing.T) {
