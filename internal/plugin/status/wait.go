@@ -89,7 +89,7 @@ func (w waiter) run(ctx context.Context) error {
 }
 
 var errNoLeader = output.Unhealthy(errors.New("no pod of the manager is the leader, so nothing makes progress. See " +
-	advice.Docs + "operate/operations.md#no-replica-runs"))
+	advice.Docs + "operate/operations.md#the-manager-is-down"))
 
 // heartbeat follows the Lease of the leader. It only looks for changes, so that the clock of this machine may be wrong.
 type heartbeat struct{ renewed, seen time.Time }
