@@ -90,6 +90,8 @@ func TestRights(t *testing.T) {
 		// In the named namespaces, and in that of rook-clusterset.
 		"pods":          {"list", "list"},
 		"pods/eviction": {"create"},
+		// For fallback Services.
+		"services/status": {"patch"},
 
 		"persistentvolumeclaims":                           {"get"},
 		"persistentvolumes":                                {"get"},

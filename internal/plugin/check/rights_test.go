@@ -22,7 +22,9 @@ func TestRightToWriteTheStatusOfServicesIsOnlyExpectedIfItIsUsed(t *testing.T) {
 		"fallback Services":    {v1alpha1.ManagerSettings{FallbackCIDRs: []string{"242.0.0.0/8"}}, true},
 		"no fallback Services": {v1alpha1.ManagerSettings{}, false},
 		"routed":               {v1alpha1.ManagerSettings{RangeCIDRs: ranges}, true},
-		"delegated":            {v1alpha1.ManagerSettings{RangeCIDRs: ranges, RangeMode: v1alpha1.ModeDelegated}, false},
+		"delegated": {
+			v1alpha1.ManagerSettings{RangeCIDRs: ranges, RangeMode: v1alpha1.ModeDelegated}, false,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var rights []authorizationv1.ResourceAttributes
