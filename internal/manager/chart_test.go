@@ -18,6 +18,8 @@ var notOfTheChart = []string{
 	// These have values of their own, because the policies need them too.
 	"rook-namespaces", "range-cidr", "range-mode", "load-balancer-class", "load-balancer-annotation",
 	"load-balancer-traffic-policy", "pod-cidr", "fallback-cidr",
+	// Only tests use these.
+	"connect-to-daemons", "pprof-bind-address",
 }
 
 func TestChartHasEachFlagOfTheManager(t *testing.T) {

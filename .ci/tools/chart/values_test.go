@@ -228,7 +228,8 @@ func TestPodsCanHaveNoPriorityClass(t *testing.T) {
 func TestServiceMonitorAndRulesHaveTheirOwnSwitches(t *testing.T) {
 	for name, kinds := range map[string][]string{
 		"serviceMonitor": {
-			"ServiceMonitor/rook-clusterset", "Role/rook-clusterset-prometheus", "RoleBinding/rook-clusterset-prometheus",
+			"ServiceMonitor/rook-clusterset", "Role/rook-clusterset-prometheus",
+			"RoleBinding/rook-clusterset-prometheus",
 		},
 		"prometheusRule": {"PrometheusRule/rook-clusterset"},
 	} {
