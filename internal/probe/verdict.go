@@ -89,9 +89,9 @@ var known = map[Verdict]struct {
 	CouldNotBeProbed: {LevelUnknown, "fix that, and probe again"},
 }
 
-// mdsAdvice names two effects of an unreachable MDS that look like other faults (measured with Ceph 20.2.4).
-const mdsAdvice = `. The mgr of this cluster must reach the MDS too, to import the peer token. At a pod IP, clients ` +
-	`reach a daemon of this cluster instead, which logs "could not decrypt ticket info" although the keys are correct`
+// mdsAdvice names an effect of an unreachable MDS that looks like another fault (measured with Ceph 20.2.4).
+const mdsAdvice = `. If the MDS advertises a pod IP, a client in another cluster can reach one of its own daemons ` +
+	`instead, which logs "could not decrypt ticket info" although the keys are correct`
 
 // Finding is the result for one port of a daemon.
 type Finding struct {

@@ -160,8 +160,8 @@ func TestOnlyAStandbyMgrMayRefuseConnections(t *testing.T) {
 	}
 }
 
-func TestUnreachableMDSHasAdviceOnTheMgrAndOnKeys(t *testing.T) {
-	require.Regexp(t, "mgr of this cluster.*could not decrypt ticket info",
+func TestUnreachableMDSHasAdviceOnKeys(t *testing.T) {
+	require.Regexp(t, "could not decrypt ticket info",
 		Judge(Target{Daemon: "mds"}, nil)[0].Do)
 	require.NotContains(t, Judge(Target{Daemon: "osd"}, nil)[0].Do, "MDS")
 }
