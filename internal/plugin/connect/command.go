@@ -68,7 +68,8 @@ func Command(version string) *cobra.Command {
 	f.BoolVar(&o.dryRun, "dry-run", false, "compare the tokens and print what would change, without changing anything")
 	f.BoolVar(&o.skipChecks, "skip-checks", false,
 		"skip the checks and the connection test, for example to renew a token while an OSD is down")
-	o.addImage(cmd)
+	f.StringVar(&o.image, "image", "",
+		"image for the probe pods (default: the image of the installed rook-clusterset)")
 	f.DurationVar(&o.timeout, "timeout", 10*time.Minute, "how long to wait for each step")
 	o.addCompletions(cmd)
 	cluster.CompleteWithContexts(cmd, "from")
@@ -80,11 +81,6 @@ func (o *connectOptions) addNamespaces(cmd *cobra.Command) {
 		"namespace of the CephClusters (default: the namespace of each context)")
 	cmd.Flags().StringVar(&o.peerNamespace, "peer-namespace", "",
 		"namespace of the CephCluster in the second cluster, if it's different")
-}
-
-func (o *connectOptions) addImage(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&o.image, "image", "",
-		"image for the probe pods (default: the image of the installed rook-clusterset)")
 }
 
 // addCompletions completes the flags that connect and disconnect share.
