@@ -97,11 +97,13 @@ func newProber(t *testing.T, east, west *cluster) *prober {
 
 	mux := http.NewServeMux()
 	mux.Handle("/", proxy)
-	for path, serve := range map[string]func(context.Context, *corev1.Pod) ([]byte, error){"": p.status, "/log": p.log} {
+	handlers := map[string]func(context.Context, *corev1.Pod) ([]byte, error){"": p.status, "/log": p.log}
+	for path, serve := range handlers {
 		mux.HandleFunc("GET /api/v1/namespaces/{ns}/pods/{name}"+path, func(w http.ResponseWriter, r *http.Request) {
 			var body []byte
 			pod := &corev1.Pod{}
-			err := p.k8s.Get(r.Context(), client.ObjectKey{Namespace: r.PathValue("ns"), Name: r.PathValue("name")}, pod)
+			key := client.ObjectKey{Namespace: r.PathValue("ns"), Name: r.PathValue("name")}
+			err := p.k8s.Get(r.Context(), key, pod)
 			if err == nil {
 				body, err = serve(r.Context(), pod)
 			}
@@ -126,7 +128,8 @@ func newProber(t *testing.T, east, west *cluster) *prober {
 // run asserts the exit code of the command, and returns its output as one line.
 func (p *prober) run(t *testing.T, code int, args ...string) string {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), p.program, append([]string{"probe", "--kubeconfig", p.kubeconfig}, args...)...)
+	args = append([]string{"probe", "--kubeconfig", p.kubeconfig}, args...)
+	cmd := exec.CommandContext(t.Context(), p.program, args...)
 	out, _ := cmd.CombinedOutput()
 	t.Log(string(out))
 	require.Equal(t, code, cmd.ProcessState.ExitCode())

@@ -56,15 +56,15 @@ func TestExamplesContainTheNameOfTheCalledProgram(t *testing.T) {
 // Usage errors have their own exit code, so that a script can distinguish them from an unhealthy cluster.
 func TestUsageErrors(t *testing.T) {
 	for call, want := range map[string]string{
-		"check --foo":                           "unknown flag: --foo: see rook-clusterset check --help",
-		"check rook-ceph":                       `unexpected argument "rook-ceph": see rook-clusterset check --help`,
-		"check --kubeconfig /missing":           "find the cluster: stat /missing: no such file or directory",
-		"status --foo":                          "unknown flag: --foo: see rook-clusterset status --help",
-		"status --kubeconfig /missing":          "find the cluster: stat /missing: no such file or directory",
-		"plan rook-ceph":                        `unexpected argument "rook-ceph": see rook-clusterset plan --help`,
-		"probe --foo":                           "unknown flag: --foo: see rook-clusterset probe --help",
-		"probe east west --kubeconfig /missing": "read the kubeconfig: stat /missing: no such file or directory",
-		"statsu":                                `unknown command "statsu" for "rook-clusterset" Did you mean this? status`,
+		"check --foo":                   "unknown flag: --foo: see rook-clusterset check --help",
+		"check rook-ceph":               `unexpected argument "rook-ceph": see rook-clusterset check --help`,
+		"check --kubeconfig /missing":   "find the cluster: stat /missing: no such file or directory",
+		"status --foo":                  "unknown flag: --foo: see rook-clusterset status --help",
+		"status --kubeconfig /missing":  "find the cluster: stat /missing: no such file or directory",
+		"plan rook-ceph":                `unexpected argument "rook-ceph": see rook-clusterset plan --help`,
+		"probe --foo":                   "unknown flag: --foo: see rook-clusterset probe --help",
+		"probe a --kubeconfig /missing": "read the kubeconfig: stat /missing: no such file or directory",
+		"statsu":                        `unknown command "statsu" for "rook-clusterset" Did you mean this? status`,
 	} {
 		t.Run(call, func(t *testing.T) {
 			var out, errOut bytes.Buffer

@@ -40,7 +40,7 @@ func TestProbeExitCode(t *testing.T) {
 		says string
 	}{
 		"contexts in a broken kubeconfig": {[]string{"east", "west"}, 2, "read the kubeconfig"},
-		"a flag for contexts":             {[]string{"-n", "rook-ceph", "mon=127.0.0.1:1"}, 2, "only applies to two contexts"},
+		"a flag for contexts":             {[]string{"-n", "rook-ceph", "mon=127.0.0.1:1"}, 2, "only applies to two"},
 		"an unknown format":               {[]string{"-o", "xml", "mon=127.0.0.1:1"}, 2, "one of json, yaml"},
 		"a daemon without an address":     {[]string{"osd.0="}, 2, "no_address"},
 		"connection refused":              {[]string{"mon=" + closedPort(t)}, 1, "refused"},

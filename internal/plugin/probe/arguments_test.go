@@ -25,7 +25,7 @@ func TestArgumentsAreEitherContextsOrAddresses(t *testing.T) {
 		"nothing":                                {err: "contexts of two clusters, or a list of addresses"},
 		"one context":                            {args: "east", err: "specify the context of the other cluster"},
 		"three contexts":                         {args: "east west north", err: "two contexts, not 3"},
-		"the same context twice":                 {args: "east east", err: `both contexts are "east"`},
+		"the same context twice":                 {args: strings.Repeat("east ", 2), err: `both contexts are "east"`},
 		"a mix": {
 			args: "192.0.2.3 east", err: `"east" is a context in your kubeconfig, but "192.0.2.3" is an address`,
 		},

@@ -21,17 +21,10 @@ const addressTimeout = 5 * time.Minute
 
 // probeClusters is the form of the command with two contexts.
 func (o options) probeClusters(cmd *cobra.Command, contexts []string) error {
-	namespaces := [2]string{o.namespace, cmp.Or(o.peerNamespace, o.namespace)}
 	var sites [2]Site
 	var err error
 	output.WaitFor(cmd, addressTimeout, func(ctx context.Context) error {
-		for i, name := range contexts {
-			if sites[i], err = o.readSite(ctx, name, contexts[1-i], namespaces[i]); err != nil {
-				err = output.ErrorAbout(fmt.Errorf("%s: %w", name, err), o.FlagsFor(name, contexts[1-i]))
-				return nil
-			}
-		}
-		err = checkSites(sites)
+		sites, err = o.readSites(ctx, contexts)
 		if _, isPending := errors.AsType[pendingError](err); isPending {
 			return err
 		}
@@ -41,6 +34,17 @@ func (o options) probeClusters(cmd *cobra.Command, contexts []string) error {
 		return err
 	}
 	return o.probeSites(cmd, sites)
+}
+
+// readSites reads both clusters, and returns the error of checkSites.
+func (o options) readSites(ctx context.Context, contexts []string) (sites [2]Site, err error) {
+	namespaces := [2]string{o.namespace, cmp.Or(o.peerNamespace, o.namespace)}
+	for i, name := range contexts {
+		if sites[i], err = o.readSite(ctx, name, contexts[1-i], namespaces[i]); err != nil {
+			return sites, output.ErrorAbout(fmt.Errorf("%s: %w", name, err), o.FlagsFor(name, contexts[1-i]))
+		}
+	}
+	return sites, checkSites(sites)
 }
 
 func (o options) readSite(ctx context.Context, name, peer, namespace string) (Site, error) {

@@ -75,7 +75,8 @@ func (s *fakeSite) finishPod(action clienttesting.Action) (bool, runtime.Object,
 	if pod.Spec.NodeName == "" {
 		pod.Spec.NodeName = s.Name + "-1"
 	}
-	pod.Status = podIn(corev1.PodSucceeded, corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}}).Status
+	ended := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}}
+	pod.Status = podIn(corev1.PodSucceeded, ended).Status
 	return true, pod, s.core.stored.Add(pod)
 }
 
@@ -274,8 +275,10 @@ func TestSitesAreCheckedBeforeAnyPodRuns(t *testing.T) {
 			change: func(east, west *fakeSite) { west.mon().Export = east.mon().Export }, code: 1, err: "overlap",
 		},
 		"one range covers the other": {
-			change: func(east, west *fakeSite) { east.Ranges, west.Ranges = []netip.Prefix{narrow}, []netip.Prefix{wide} },
-			code:   1, err: "of east (10.200.1.0/24) and of west (10.200.0.0/16) overlap",
+			change: func(east, west *fakeSite) {
+				east.Ranges, west.Ranges = []netip.Prefix{narrow}, []netip.Prefix{wide}
+			},
+			code: 1, err: "of east (10.200.1.0/24) and of west (10.200.0.0/16) overlap",
 		},
 		"an address is in the peer's range": {
 			change: func(_, west *fakeSite) { west.Ranges = []netip.Prefix{narrow} }, code: 1, err: "overlap",

@@ -36,8 +36,9 @@ func TestPodThatDoesNotStartIsExplained(t *testing.T) {
 		ending  string
 	}{
 		"no node fits": {
-			"", podIn(corev1.PodPending), []corev1.Event{unscheduled}, nil,
-			"The Event FailedScheduling says: 0/3 nodes are available",
+			"", podIn(corev1.PodPending),
+			[]corev1.Event{unscheduled},
+			nil, "The Event FailedScheduling says: 0/3 nodes are available",
 		},
 		"the image can't be pulled": {
 			"n1", podIn(corev1.PodPending, backOff),

@@ -111,7 +111,8 @@ func (r route) success(findings []cephprobe.Finding) string {
 	}
 	count := len(daemonsOf(r.to.Snapshot).addresses)
 	if r.isLocal() {
-		return fmt.Sprintf("%s can reach its own %d daemons from every node (%d tested)", r.from.Name, count, len(nodes))
+		return fmt.Sprintf("%s can reach its own %d daemons from every node (%d tested)",
+			r.from.Name, count, len(nodes))
 	}
 	return fmt.Sprintf("%s can reach the %d daemons in %s from node %s",
 		r.from.Name, count, r.to.Name, strings.Join(sets.List(nodes), ", "))

@@ -36,7 +36,7 @@ import (
 
 func statusOf(t *testing.T, c client.Client, namespace string) Form {
 	t.Helper()
-	form, err := ReadNamespace(t.Context(), cluster.NewConnection(t.Context(), c, ""), namespace, nil)
+	form, err := readNamespace(t.Context(), cluster.NewConnection(t.Context(), c, ""), namespace, nil)
 	require.NoError(t, err)
 	return form
 }

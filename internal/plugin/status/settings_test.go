@@ -52,7 +52,7 @@ func TestCommandsUseThePublishedSettings(t *testing.T) {
 			api := plugintest.InstalledIn(tc.namespace, oldMon.Stored(t, settings, deployment, service))
 			c := cluster.NewConnection(t.Context(), api, "")
 
-			form, err := ReadNamespace(t.Context(), c, "rook-ceph", nil)
+			form, err := readNamespace(t.Context(), c, "rook-ceph", nil)
 			require.NoError(t, err)
 			warnings := strings.Join(form.Warnings, "\n")
 			require.Equal(t, tc.isAssumed, strings.Contains(warnings, assumed), warnings)

@@ -77,7 +77,7 @@ func Command(version string) *cobra.Command {
 func Read(ctx context.Context, c cluster.Connection) (Form, error) {
 	env := check.NewEnv(c)
 	failures, unknown := check.WebhookFailures(ctx, &env)
-	form, err := ReadNamespace(ctx, c, c.Namespace, failures)
+	form, err := readNamespace(ctx, c, c.Namespace, failures)
 	form.Warnings = append(form.Warnings, unknown...)
 	if len(form.Daemons) > 0 {
 		form.Warnings = append(form.Warnings, check.Warnings(ctx, &env, resolver.FallbackCheck)...)
@@ -85,9 +85,9 @@ func Read(ctx context.Context, c cluster.Connection) (Form, error) {
 	return form, err
 }
 
-// ReadNamespace returns the status of a namespace, or of all that are enabled. The problems are added to those that it
+// readNamespace returns the status of a namespace, or of all that are enabled. The problems are added to those that it
 // finds.
-func ReadNamespace(ctx context.Context, c cluster.Connection, namespace string, problems []string) (Form, error) {
+func readNamespace(ctx context.Context, c cluster.Connection, namespace string, problems []string) (Form, error) {
 	env := check.NewEnv(c)
 	env.Namespace = namespace
 	if err := env.DiscoverKinds(); err != nil {
