@@ -112,11 +112,23 @@ func HasLastingHealthProblem(in method.Input) bool {
 	return method.Unhealthy(withoutRestarts(in), inventory.Daemon{}).Code != ""
 }
 
+// IsDownForAnotherCause returns whether the migration waits for a daemon that is down, although it hasn't restarted
+// anything lately. step is what the leader has reported. Recovery alone doesn't count, because it can outlast a
+// restart by far.
+func IsDownForAnotherCause(in method.Input, step reason.Code) bool {
+	isDownInCeph := len(in.List.OutOfQuorum) > 0 || slices.ContainsFunc(in.Health.Checks, isDownCheck)
+	isDown := step == reason.Unavailable || step == reason.MonCountDiffers ||
+		step == reason.CephUnhealthy && isDownInCeph
+	return isDown && !isBusy(in)
+}
+
+func isDownCheck(check string) bool { return strings.HasSuffix(check, "_DOWN") }
+
 // withoutRestarts returns the input without the health checks that the restart of a daemon causes.
 func withoutRestarts(in method.Input) method.Input {
 	in.List.OutOfQuorum = nil
 	in.Health.Checks = slices.DeleteFunc(slices.Clone(in.Health.Checks), func(check string) bool {
-		return strings.HasSuffix(check, "_DOWN") ||
+		return isDownCheck(check) ||
 			slices.Contains([]string{"PG_DEGRADED", "PG_AVAILABILITY", "FS_DEGRADED"}, check)
 	})
 	return in

@@ -70,6 +70,9 @@ var blockingSteps = []reason.Code{
 	reason.MigrationIncomplete, reason.StatusOld, reason.StepFailed,
 }
 
+// podRestart is how long a step can wait for a pod that starts normally.
+const podRestart = 2 * time.Minute
+
 // afterMigration is how long after its last step a migration still explains that the peer token is stale.
 const afterMigration = 15 * time.Minute
 
@@ -134,13 +137,20 @@ func courseOf(e cluster.Examined, plan migration.Plan) course {
 		return suspended
 	case isIdle:
 		return unreported
+	case step == reason.NodeAway && !slices.ContainsFunc(e.Nodes, isAway):
+		// The node is back, and only gets time to catch up.
+		return goingWell
 	case slices.Contains(blockingSteps, step):
+		return blocked
+	case e.Now.Sub(e.Published.Since.Time) >= podRestart && migration.IsDownForAnotherCause(e.Input, step):
 		return blocked
 	case step == reason.CephUnhealthy && migration.HasLastingHealthProblem(e.Input):
 		return blocked
 	}
 	return goingWell
 }
+
+func isAway(node inventory.Node) bool { return !node.IsReady && !node.IsGone }
 
 // isQuiet returns whether the progress says everything that the admin needs to know about the namespace.
 func (p *progress) isQuiet() bool {

@@ -84,7 +84,8 @@ func TestHealthyMigrationOnlyShowsItsProgress(t *testing.T) {
 		},
 		"Ceph recovers from the restart of an OSD": {
 			reported(healthyCluster(), reason.CephUnhealthy, "rook-ceph-osd-1", lastOSDRemains,
-				withHealthChecks("OSD_DOWN", "PG_DEGRADED")),
+				withHealthChecks("OSD_DOWN", "PG_DEGRADED"),
+				func(in *method.Input) { in.Daemons[3].Export.Asked.At = in.Now.Add(-time.Minute) }),
 			"4 of 5 daemons migrated, about 2 minutes left; rook-ceph-osd-1 is waiting for Ceph to be healthy",
 		},
 		"Rook restarts an OSD": {
@@ -124,6 +125,10 @@ func TestMigrationThatNeedsTheAdminShowsTheRemedy(t *testing.T) {
 		"a cordoned node": {reported(runningCluster(), reason.CannotStart, "rook-ceph-mon-a"), "Uncordon the node"},
 		"the noout flag": {
 			reported(runningCluster(), reason.CephUnhealthy, "rook-ceph-mon-a", withHealthChecks("OSDMAP_FLAGS")),
+			"ceph health detail",
+		},
+		"a dead OSD": {
+			reported(runningCluster(), reason.CephUnhealthy, "rook-ceph-mon-a", withHealthChecks("OSD_DOWN")),
 			"ceph health detail",
 		},
 		"a firewall": {reported(runningCluster(), reason.NewAddressUnreachable, "rook-ceph-mon-a"), "firewall"},

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -66,9 +67,11 @@ func (w waiter) run(ctx context.Context) error {
 		if leader.hasStopped(now, renewed, isKnown) && form.Class == reason.InProgress && err == nil {
 			a = assessment{failure: errNoLeader}
 		}
-		if a.failure == nil {
-			clear(since)
-		} else if since[a.patience].IsZero() {
+		// A brief problem is over once the state has a longer patience, but it doesn't reset the time of that state.
+		maps.DeleteFunc(since, func(patience time.Duration, _ time.Time) bool {
+			return a.failure == nil || patience < a.patience
+		})
+		if a.failure != nil && since[a.patience].IsZero() {
 			since[a.patience] = now
 		}
 		hasGivenUp := a.failure != nil && now.Sub(since[a.patience]) >= a.patience

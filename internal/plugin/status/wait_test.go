@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/output"
 )
@@ -73,7 +74,10 @@ func TestWaitEnds(t *testing.T) {
 	moving := reported(runningCluster(), reason.MonMoving, mon, secondMonMoves)
 	recovering := reported(healthyCluster(), reason.CephUnhealthy, "", lastOSDRemains, withHealthChecks("PG_DEGRADED"))
 	firewall := reported(runningCluster(), reason.NewAddressUnreachable, mon)
-	nodeAway := reported(runningCluster(), reason.NodeAway, mon)
+	nodeBack := reported(runningCluster(), reason.NodeAway, mon)
+	nodeAway := reported(runningCluster(), reason.NodeAway, mon,
+		func(in *method.Input) { in.Nodes = append(in.Nodes, inventory.Node{Name: "away"}) })
+	deadOSD := reported(runningCluster(), reason.CephUnhealthy, mon, withHealthChecks("OSD_DOWN", "PG_DEGRADED"))
 	resumed := reported(runningCluster(), reason.MigrationOff, "")
 	noWebhook := newStatusForm(lookedAt, moving.diagnoses, []string{"the webhook has no ready endpoints"})
 	staleToken := healthyBut(func(in *method.Input) { in.RookMemory.TokenCorrectSince = time.Time{} })
@@ -116,7 +120,19 @@ func TestWaitEnds(t *testing.T) {
 			[]phase{{err: refused, lasts: 3 * minute}, {form: noWebhook, lasts: minute / 2}, done},
 			0, 3*minute + minute/2, "",
 		},
-		"not because a node has just returned": {[]phase{{form: nodeAway, lasts: 5 * minute}, done}, 0, 5 * minute, ""},
+		"not because of brief problems around an outage of the API server": {
+			[]phase{
+				{form: noWebhook, lasts: minute / 2},
+				{err: refused, lasts: 3 * minute},
+				{form: noWebhook, lasts: minute / 2},
+				done,
+			},
+			0, 4 * minute, "",
+		},
+		"not because a node reboots and catches up": {
+			[]phase{{form: nodeAway, lasts: 3 * minute}, {form: nodeBack, lasts: 5 * minute}, done}, 0, 8 * minute, "",
+		},
+		"if an OSD is down that the migration hasn't restarted": {[]phase{{form: deadOSD}}, 1, 6 * minute, "blocked"},
 		"if the migration is suspended": {
 			[]phase{{form: reported(runningCluster(), reason.MigrationOff, "", suspend)}}, 1, 0, "suspended",
 		},
