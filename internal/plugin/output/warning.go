@@ -49,9 +49,10 @@ type sharedWarning struct {
 
 	subjects    []string
 	connections []advice.Connection
-	// writer has printed the warning for the first printed subjects. It is nil until then.
-	writer  io.Writer
-	printed int
+	// writer has printed the warning, and is nil until then. The numbers say for how many subjects and connections.
+	writer             io.Writer
+	printed            int
+	printedConnections int
 }
 
 func (s *sharedWarning) about(subjects []string) Warning {
@@ -122,15 +123,16 @@ func Warn(w io.Writer, warnings ...Warning) {
 			warning.Remedy = "Follow the advice above."
 		}
 		printText(w, "", warning.String(), shared.connections)
-		shared.writer, shared.printed = w, len(shared.subjects)
+		shared.writer = w
+		shared.printed, shared.printedConnections = len(shared.subjects), len(shared.connections)
 	}
 }
 
 // quoteLength is the number of bytes of a warning that are enough to find it in the output.
 const quoteLength = 40
 
-// FlushWarnings names the subjects that have got a warning since it was printed. It has to be called before the user is
-// asked a question, and when the command ends.
+// FlushWarnings names the subjects that have got a warning since it was printed, and repeats its command for
+// their clusters. It has to be called before the user is asked a question, and when the command ends.
 func FlushWarnings(w io.Writer) {
 	log := logOf(w)
 	log.mu.Lock()
@@ -141,6 +143,12 @@ func FlushWarnings(w io.Writer) {
 				reason.Shorten(shared.Text, quoteLength), strings.Join(later, ", ")))
 			shared.printed = len(shared.subjects)
 		}
+		if _, command, _, hasCommand := advice.Cut(shared.Remedy); hasCommand {
+			for _, later := range shared.connections[shared.printedConnections:] {
+				PrintCommand(About(shared.writer, later), command)
+			}
+		}
+		shared.printedConnections = len(shared.connections)
 	}
 }
 

@@ -44,6 +44,13 @@ func TestNoWarningIsPrintedTwice(t *testing.T) {
 				"    kubectl rook-clusterset status --context=east -n rook\n" +
 				"    kubectl rook-clusterset status --context=west -n rook\n",
 		},
+		"so does a cluster that follows later": {
+			[][]Warning{{withCommand("east")}, {withCommand("west")}},
+			"east: warning: it is slow. Find out why:\n" +
+				"    kubectl rook-clusterset status --context=east -n rook\n" +
+				"The warning \"it is slow\" above also applies to west.\n" +
+				"    kubectl rook-clusterset status --context=west -n rook\n",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var screen strings.Builder
