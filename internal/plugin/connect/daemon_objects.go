@@ -34,9 +34,9 @@ func (s Site) checkNoDaemonPeers(ctx context.Context) error {
 		names, _, _ := unstructured.NestedStringSlice(daemon.Object, "spec", "peers", "secretNames")
 		if len(names) > 0 {
 			return fmt.Errorf("%s %s in %s lists %s in the deprecated field spec.peers.secretNames. Rook keeps "+
-				"importing the tokens in that list, which would undo this command's changes. Move each name to "+
-				"spec.mirroring.peers.secretNames of the CephBlockPool that its Secret is for, and then run the "+
-				"command again", daemonKind, daemon.GetName(), s.Name, strings.Join(names, ", "))
+				"importing the tokens in that list, which can undo this command's changes. Move each name to "+
+				"spec.mirroring.peers.secretNames of the CephBlockPool that its Secret is for, or remove the name if "+
+				"the Secret is gone. Then run the command again", daemonKind, daemon.GetName(), s.Name, strings.Join(names, ", "))
 		}
 	}
 	return nil
