@@ -90,7 +90,8 @@ image: image-content ## Build bin/rook-clusterset-image.tar, an OCI archive for 
 
 .PHONY: push
 push: ## Build the image, push it to IMAGE, and write manifests that name it to bin/manifests
-	@[ "$(origin IMAGE)" != file ] || { echo "Name your registry, as in: make push IMAGE=registry.example/rook-clusterset" >&2; exit 1; }
+	@[ "$(origin IMAGE)" = "command line" ] && [ -n "$(IMAGE)" ] || { \
+	  echo "Name your registry, as in: make push IMAGE=registry.example/rook-clusterset" >&2; exit 1; }
 	@$(MAKE) image-content
 	@$(PACK) -reference $(DEFAULT_IMAGE) -push "$(IMAGE)" -manifests $(CURDIR)/manifests -manifests-out $(CURDIR)/bin/manifests
 

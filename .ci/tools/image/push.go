@@ -45,7 +45,8 @@ func publish(image v1.Image, reference, target, manifests, out string) error {
 			return err
 		}
 	}
-	fmt.Printf("Pushed %s\nThe manifests in %s name this image.\n", pushed, out)
+	fmt.Printf("Pushed %s\nThe manifests in %s name this image. To select it with Helm, add:\n", pushed, out)
+	fmt.Printf("    --set image.repository=%s --set image.digest=%s\n", tag.Context().Name(), digest)
 	return nil
 }
 
