@@ -159,9 +159,16 @@ OTHER_PACKAGES = $(filter-out %/e2e/scenarios %/e2e/simulate $(if $(NO_REPEATS),
 test: ## Run the unit tests and the main scenarios on a real API server, before each commit
 	@e2e/support/assets/program.sh etcd kube-apiserver controllers cert-manager >/dev/null
 	@e2e/support/assets/skipped.sh
-	@go test -short $(SHORT_PACKAGES)
-	@# test-all runs all scenarios with the other release of Submariner, so CI covers both.
-	go test -short -count=1 -timeout 60m $(if $(NO_REPEATS),-run '^TestNewCluster$$') ./e2e/scenarios -submariner-0.19
+	@$(MAKE) -j 2 main-scenarios unit-tests
+
+# The scenarios mostly wait, so the unit tests run beside them, and use the CPU time that the API server leaves.
+.PHONY: main-scenarios unit-tests
+unit-tests:
+	@nice -n 19 go test -short $(SHORT_PACKAGES)
+
+# test-all runs all scenarios with the other release of Submariner, so CI covers both.
+main-scenarios:
+	@go test -short -count=1 -timeout 60m $(if $(NO_REPEATS),-run '^TestNewCluster$$') ./e2e/scenarios -submariner-0.19
 
 .PHONY: test-all
 test-all: verify test-offline test-packages test-scenarios ## Run all tests that need no real Ceph, before a release
