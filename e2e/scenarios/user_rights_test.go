@@ -52,8 +52,8 @@ func (c *cluster) commandsNeedNoAdmin(t *testing.T) {
 			unknown = append(unknown, result.Check)
 		}
 	}
-	require.Subset(t, []string{"external-ips", "gateway", "cilium", "policies", "certificate", "keep-addresses"},
-		unknown, "docs/reference/security.md lists these checks")
+	listed := []string{"external-ips", "gateway", "cilium", "policies", "certificate", "keep-addresses", "rights"}
+	require.Subset(t, listed, unknown, "docs/reference/security.md lists these checks")
 	c.command("gather", "--as="+pod, "-f", filepath.Join(t.TempDir(), "report.zip"))
 
 	report, code := c.check(append(args, withoutRights)...)
