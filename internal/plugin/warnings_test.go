@@ -25,8 +25,10 @@ func TestOnlyPackageOutputLabelsWarnings(t *testing.T) {
 			return nil
 		}
 		source, err := fs.ReadFile(sources, path)
-		require.False(t, strings.Contains(strings.ToLower(string(source)), `"warning: `),
-			"%s has to use output.Warn, which prints each warning once", path)
+		for line := range strings.Lines(strings.ToLower(string(source))) {
+			require.NotContains(t, line, `"warning: `,
+				"%s has to use output.Warn, which prints each warning once", path)
+		}
 		return err
 	}))
 }

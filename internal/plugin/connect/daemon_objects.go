@@ -36,7 +36,8 @@ func (s Site) checkNoDaemonPeers(ctx context.Context) error {
 			return fmt.Errorf("%s %s in %s lists %s in the deprecated field spec.peers.secretNames. Rook keeps "+
 				"importing the tokens in that list, which can undo this command's changes. Move each name to "+
 				"spec.mirroring.peers.secretNames of the CephBlockPool that its Secret is for, or remove the name if "+
-				"the Secret is gone. Then run the command again", daemonKind, daemon.GetName(), s.Name, strings.Join(names, ", "))
+				"the Secret is gone. Then run the command again",
+				daemonKind, daemon.GetName(), s.Name, strings.Join(names, ", "))
 		}
 	}
 	return nil
