@@ -339,7 +339,7 @@ simulate-broken: ## Disable each guard in turn, and check that the simulation fi
 ##@ Measure
 
 .PHONY: bench
-bench: ## Measure the performance with 100, 300 and 1,000 OSDs, and check its limits (10 minutes)
+bench: ## Measure the performance with 100, 300 and 1,000 OSDs, and check its limits (15 minutes)
 	@go run ./e2e/bench
 
 .PHONY: bench-short
