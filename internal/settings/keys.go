@@ -215,11 +215,6 @@ func enable(kind rook.Type) func(*Namespace, string) error {
 // notForTheManager reads a key that only a NetworkPolicy or the volume agent follows.
 func notForTheManager(*Namespace, string) error { return nil }
 
-// LabelOf returns the label that enables a type, or "" for mons and OSDs, which always get global IPs.
-func LabelOf(kind rook.Type) string {
-	return map[rook.Type]string{rook.MDS: v1alpha1.CephFSLabel, rook.Mgr: v1alpha1.MgrLabel}[kind]
-}
-
 // Names returns the keys of a place without Prefix, for messages.
 func Names(place Place) string {
 	var names []string
