@@ -89,7 +89,7 @@ linters:
             - {pkg: net/http, desc: "a decision is a pure function"}
             - {pkg: log, desc: "a decision returns a reason and logs nothing"}
         decisions:
-          files: ["**/internal/inventory/*.go", "**/internal/settings/*.go", "**/internal/admit/*.go", "**/internal/advertise/*.go", "**/internal/monlist/*.go", "!$test"]
+          files: ["**/internal/inventory/*.go", "**/internal/settings/*.go", "**/internal/admit/*.go", "**/webhook/advertise/*.go", "**/internal/monlist/*.go", "!$test"]
           list-mode: lax
           allow:
             - github.com/rook-clusterset/rook-clusterset/api/
@@ -208,7 +208,7 @@ linters:
           allow:
             - github.com/rook-clusterset/rook-clusterset/api/
             - github.com/rook-clusterset/rook-clusterset/internal/admit$
-            - github.com/rook-clusterset/rook-clusterset/internal/advertise$
+            - github.com/rook-clusterset/rook-clusterset/webhook/advertise$
             - github.com/rook-clusterset/rook-clusterset/internal/inventory$
             - github.com/rook-clusterset/rook-clusterset/internal/settings$
             - github.com/rook-clusterset/rook-clusterset/internal/kube$
@@ -284,7 +284,7 @@ linters:
             - $gostd
             - github.com/spf13/cobra
             - sigs.k8s.io/controller-runtime
-            - github.com/rook-clusterset/rook-clusterset/internal/addaddress$
+            - github.com/rook-clusterset/rook-clusterset/webhook/addaddress$
             - github.com/rook-clusterset/rook-clusterset/internal/agent$
             - github.com/rook-clusterset/rook-clusterset/internal/manager$
             - github.com/rook-clusterset/rook-clusterset/internal/plugin$

@@ -7,10 +7,10 @@ import (
 	"github.com/spf13/cobra"
 	ctrl "sigs.k8s.io/controller-runtime"
 
-	"github.com/rook-clusterset/rook-clusterset/internal/addaddress"
 	"github.com/rook-clusterset/rook-clusterset/internal/agent"
 	"github.com/rook-clusterset/rook-clusterset/internal/manager"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin"
+	"github.com/rook-clusterset/rook-clusterset/webhook/addaddress"
 )
 
 // version is set by the linker when a release is built.

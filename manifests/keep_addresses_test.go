@@ -29,11 +29,11 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	patchtest "github.com/rook-clusterset/rook-clusterset/e2e/support/patch"
 	"github.com/rook-clusterset/rook-clusterset/internal/admit"
-	"github.com/rook-clusterset/rook-clusterset/internal/advertise"
 	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/internal/settings"
+	"github.com/rook-clusterset/rook-clusterset/webhook/advertise"
 )
 
 // rewriter answers the webhook for Deployments like rook-clusterset, if the global IP of each daemon is known.
@@ -140,9 +140,9 @@ type golden struct {
 
 func goldens(t *testing.T) map[string]golden {
 	t.Helper()
-	files, err := filepath.Glob("../internal/advertise/testdata/*.in.yaml")
+	files, err := filepath.Glob("../webhook/advertise/testdata/*.in.yaml")
 	require.NoError(t, err)
-	ofEnabledTypes, err := filepath.Glob("../internal/advertise/testdata/*/*.in.yaml")
+	ofEnabledTypes, err := filepath.Glob("../webhook/advertise/testdata/*/*.in.yaml")
 	require.NoError(t, err)
 	all := map[string]golden{}
 	for _, file := range append(files, ofEnabledTypes...) {
@@ -155,7 +155,7 @@ func goldens(t *testing.T) map[string]golden {
 		require.NoError(t, yaml.Unmarshal(body, g.object))
 		// The API server rejects hostPID together with shareProcessNamespace, which Rook sets with a log collector.
 		g.object.Spec.Template.Spec.HostPID = false
-		all[strings.TrimSuffix(strings.TrimPrefix(file, "../internal/advertise/testdata/"), ".in.yaml")] = g
+		all[strings.TrimSuffix(strings.TrimPrefix(file, "../webhook/advertise/testdata/"), ".in.yaml")] = g
 	}
 	require.NotEmpty(t, all)
 	return all
@@ -164,7 +164,7 @@ func goldens(t *testing.T) map[string]golden {
 // recordedUpdate returns an update as Rook sent it, or as the API server stored it.
 func recordedUpdate(t *testing.T, name string) *appsv1.Deployment {
 	t.Helper()
-	text, err := os.ReadFile("../internal/advertise/testdata/updates/" + name + ".yaml")
+	text, err := os.ReadFile("../webhook/advertise/testdata/updates/" + name + ".yaml")
 	require.NoError(t, err)
 	d := &appsv1.Deployment{}
 	require.NoError(t, yaml.UnmarshalStrict(text, d))

@@ -105,7 +105,7 @@ func (c contender) benchmark(review []byte) func(*testing.B) {
 }
 
 func benchmarkedOSD(t testing.TB) (*appsv1.Deployment, netip.Addr) {
-	ip, d := golden(t, "../internal/advertise/testdata/osd-v1.20.6-node.in.yaml")
+	ip, d := golden(t, "advertise/testdata/osd-v1.20.6-node.in.yaml")
 	return d, netip.MustParseAddr(ip)
 }
 

@@ -35,13 +35,13 @@ func golden(t testing.TB, file string) (string, *appsv1.Deployment) {
 const recordedCluster = "my-cluster"
 
 func TestAdmissionReturnsTheGoldenDeployments(t *testing.T) {
-	files, err := filepath.Glob("../internal/advertise/testdata/*.in.yaml")
+	files, err := filepath.Glob("advertise/testdata/*.in.yaml")
 	require.NoError(t, err)
-	ofEnabledTypes, err := filepath.Glob("../internal/advertise/testdata/*/*.in.yaml")
+	ofEnabledTypes, err := filepath.Glob("advertise/testdata/*/*.in.yaml")
 	require.NoError(t, err)
 	require.NotEmpty(t, ofEnabledTypes)
 	for _, file := range append(files, ofEnabledTypes...) {
-		t.Run(strings.TrimSuffix(strings.TrimPrefix(file, "../internal/advertise/testdata/"), ".in.yaml"),
+		t.Run(strings.TrimSuffix(strings.TrimPrefix(file, "advertise/testdata/"), ".in.yaml"),
 			func(t *testing.T) {
 				ip, incoming := golden(t, file)
 				code, wanted := golden(t, strings.Replace(file, ".in.yaml", ".out.yaml", 1))

@@ -257,7 +257,7 @@ func TestCostOfABody(t *testing.T) {
 }
 
 func TestDeploymentsOfRookHaveTheMinimalCost(t *testing.T) {
-	files, err := filepath.Glob("../internal/advertise/testdata/*.yaml")
+	files, err := filepath.Glob("advertise/testdata/*.yaml")
 	require.NoError(t, err)
 	require.NotEmpty(t, files)
 	for _, file := range files {

@@ -48,7 +48,7 @@ func TestMDSAndMgr(t *testing.T) {
 // createDaemon creates the Deployment of a golden file. The stand-in of Rook creates no MDS, and no sidecar for a mgr.
 func (c *cluster) createDaemon(golden string) *appsv1.Deployment {
 	c.t.Helper()
-	text, err := os.ReadFile("../../internal/advertise/testdata/" + golden + ".in.yaml")
+	text, err := os.ReadFile("../../webhook/advertise/testdata/" + golden + ".in.yaml")
 	require.NoError(c.t, err)
 	d := &appsv1.Deployment{}
 	require.NoError(c.t, yaml.Unmarshal(text, d))

@@ -27,9 +27,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/patch"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin/shapes"
-	"github.com/rook-clusterset/rook-clusterset/internal/advertise"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/webhook"
+	"github.com/rook-clusterset/rook-clusterset/webhook/advertise"
 )
 
 // pathOf returns the webhook path for a write, by the rules of manifests/chart/templates/webhook.yaml. It is empty if

@@ -330,7 +330,7 @@ func (r *replay) askForAddress(osd OSD) {
 
 // createMDS creates the MDS that the scenarios use, because the simulated operator has no file systems.
 func (r *replay) createMDS() {
-	text, err := os.ReadFile("../../../internal/advertise/testdata/cephfs/v1.20.6.in.yaml")
+	text, err := os.ReadFile("../../../webhook/advertise/testdata/cephfs/v1.20.6.in.yaml")
 	require.NoError(r.t, err)
 	mds := &appsv1.Deployment{}
 	require.NoError(r.t, yaml.Unmarshal(text, mds))

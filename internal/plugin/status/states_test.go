@@ -17,13 +17,13 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	leader "github.com/rook-clusterset/rook-clusterset/exporter/status"
 	"github.com/rook-clusterset/rook-clusterset/internal/admit"
-	"github.com/rook-clusterset/rook-clusterset/internal/advertise"
 	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/plugin/plugintest"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/internal/view"
+	"github.com/rook-clusterset/rook-clusterset/webhook/advertise"
 )
 
 const (
@@ -108,7 +108,7 @@ func TestStatusAndAdmissionAgreeInEveryState(t *testing.T) {
 
 func requireSameAnswers(t *testing.T, golden string) {
 	t.Helper()
-	text, err := os.ReadFile("../../advertise/testdata/" + golden + ".in.yaml")
+	text, err := os.ReadFile("../../../webhook/advertise/testdata/" + golden + ".in.yaml")
 	require.NoError(t, err)
 	fromRook := &appsv1.Deployment{}
 	require.NoError(t, yaml.Unmarshal(text, fromRook))

@@ -29,7 +29,7 @@ var unsupported = map[string]*regexp.Regexp{
 // TestShapesMatchTheGoldenFiles compares the shapes with the golden files of package rook. With the same release and
 // settings, both must have the same labels, selector, containers and arguments.
 func TestShapesMatchTheGoldenFiles(t *testing.T) {
-	files, err := filepath.Glob("../../../../internal/advertise/testdata/*.in.yaml")
+	files, err := filepath.Glob("../../../../webhook/advertise/testdata/*.in.yaml")
 	require.NoError(t, err)
 	require.NotEmpty(t, files)
 	for _, file := range files {

@@ -11,7 +11,7 @@ import (
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
 
-	"github.com/rook-clusterset/rook-clusterset/internal/advertise"
+	"github.com/rook-clusterset/rook-clusterset/webhook/advertise"
 )
 
 // The ports that are redirected. A Ceph daemon takes the first free ones from ms_bind_port_min, which is 6800 by

@@ -8,11 +8,11 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/admit"
-	"github.com/rook-clusterset/rook-clusterset/internal/advertise"
 	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/internal/settings"
+	"github.com/rook-clusterset/rook-clusterset/webhook/advertise"
 )
 
 func TestOnlyTheAskedWriteMovesAMon(t *testing.T) {
