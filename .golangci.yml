@@ -105,7 +105,7 @@ linters:
             - {pkg: net/http, desc: "a decision is a pure function"}
             - {pkg: log, desc: "a decision returns a reason and logs nothing"}
         leaves:
-          files: ["**/internal/kube/*.go", "**/internal/gitops/*.go", "**/internal/obstacle/*.go", "**/internal/outcome/*.go", "**/certs/*.go", "!$test"]
+          files: ["**/internal/kube/*.go", "**/internal/gitops/*.go", "**/internal/obstacle/*.go", "**/api/outcome/*.go", "**/certs/*.go", "!$test"]
           list-mode: lax
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "it depends on no other package of the product"}
@@ -115,8 +115,8 @@ linters:
           allow:
             - github.com/rook-clusterset/rook-clusterset/api/
             - github.com/rook-clusterset/rook-clusterset/resolver$
-            - github.com/rook-clusterset/rook-clusterset/internal/outcome$
-            - github.com/rook-clusterset/rook-clusterset/internal/services$
+            - github.com/rook-clusterset/rook-clusterset/api/outcome$
+            - github.com/rook-clusterset/rook-clusterset/resolver/services$
             - github.com/rook-clusterset/rook-clusterset/internal/inventory$
             - github.com/rook-clusterset/rook-clusterset/internal/settings$
             - github.com/rook-clusterset/rook-clusterset/internal/kube$
@@ -125,18 +125,18 @@ linters:
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "a provider neither stores nor admits"}
         range:
-          files: ["**/resolver/iprange/*.go", "**/internal/services/*.go", "!$test"]
+          files: ["**/resolver/iprange/*.go", "**/resolver/services/*.go", "!$test"]
           list-mode: lax
           allow:
             - github.com/rook-clusterset/rook-clusterset/api/
             - github.com/rook-clusterset/rook-clusterset/resolver$
-            - github.com/rook-clusterset/rook-clusterset/internal/outcome$
+            - github.com/rook-clusterset/rook-clusterset/api/outcome$
             - github.com/rook-clusterset/rook-clusterset/internal/inventory$
             - github.com/rook-clusterset/rook-clusterset/internal/settings$
             - github.com/rook-clusterset/rook-clusterset/internal/kube$
             - github.com/rook-clusterset/rook-clusterset/internal/monlist$
             - github.com/rook-clusterset/rook-clusterset/internal/rook$
-            - github.com/rook-clusterset/rook-clusterset/internal/services$
+            - github.com/rook-clusterset/rook-clusterset/resolver/services$
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "a provider neither stores nor admits"}
         store:
@@ -196,7 +196,7 @@ linters:
             - github.com/rook-clusterset/rook-clusterset/internal/report$
             - github.com/rook-clusterset/rook-clusterset/internal/reach$
             - github.com/rook-clusterset/rook-clusterset/internal/migration/
-            - github.com/rook-clusterset/rook-clusterset/internal/services$
+            - github.com/rook-clusterset/rook-clusterset/resolver/services$
             - github.com/rook-clusterset/rook-clusterset/internal/rook$
             - github.com/rook-clusterset/rook-clusterset/internal/store$
             - github.com/rook-clusterset/rook-clusterset/internal/view$
@@ -261,7 +261,7 @@ linters:
             - github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster$
             - github.com/rook-clusterset/rook-clusterset/internal/plugin/output$
             - github.com/rook-clusterset/rook-clusterset/internal/health$
-            - github.com/rook-clusterset/rook-clusterset/internal/outcome$
+            - github.com/rook-clusterset/rook-clusterset/api/outcome$
             - github.com/rook-clusterset/rook-clusterset/internal/inventory$
             - github.com/rook-clusterset/rook-clusterset/internal/settings$
             - github.com/rook-clusterset/rook-clusterset/internal/kube$

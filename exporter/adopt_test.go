@@ -9,7 +9,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
-	"github.com/rook-clusterset/rook-clusterset/internal/services"
+	"github.com/rook-clusterset/rook-clusterset/resolver/services"
 )
 
 // rooksOwner returns the ownerReferences that Rook sets in its own multi-cluster mode.

@@ -19,8 +19,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
-	"github.com/rook-clusterset/rook-clusterset/internal/services"
 	"github.com/rook-clusterset/rook-clusterset/resolver/mcs"
+	"github.com/rook-clusterset/rook-clusterset/resolver/services"
 )
 
 func TestAdmissionCreatesTheSameObjectsAsTheLeader(t *testing.T) {

@@ -14,8 +14,8 @@ import (
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/api/outcome"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin"
-	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 )
 
 // commandsNeedNoAdmin runs the commands in a healthy cluster as users with fewer rights. They use impersonation, so

@@ -13,9 +13,9 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/mcsstandin"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
-	"github.com/rook-clusterset/rook-clusterset/internal/services"
 	mcsprovider "github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 	"github.com/rook-clusterset/rook-clusterset/resolver/mcs/fallback"
+	"github.com/rook-clusterset/rook-clusterset/resolver/services"
 )
 
 // fallbackRanges is --fallback-cidr of the manager.

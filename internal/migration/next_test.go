@@ -21,8 +21,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/replace"
 	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
-	"github.com/rook-clusterset/rook-clusterset/internal/services"
 	"github.com/rook-clusterset/rook-clusterset/internal/settings"
+	"github.com/rook-clusterset/rook-clusterset/resolver/services"
 )
 
 var now = time.Date(2026, 11, 25, 12, 0, 0, 0, time.UTC)

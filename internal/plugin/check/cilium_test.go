@@ -9,9 +9,9 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/yaml"
 
+	"github.com/rook-clusterset/rook-clusterset/api/outcome"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/cilium"
-	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 )
 
 func readExample(t *testing.T, name string) (policy networkingv1.NetworkPolicy) {

@@ -4,9 +4,9 @@ import (
 	"context"
 	"slices"
 
+	"github.com/rook-clusterset/rook-clusterset/api/outcome"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/health"
-	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
 )
 
 var verdictOfClass = map[reason.Class]outcome.Verdict{

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/rook-clusterset/rook-clusterset/internal/outcome"
+	"github.com/rook-clusterset/rook-clusterset/api/outcome"
 )
 
 // checkRelease compares the release of the plugin with that of the installation.

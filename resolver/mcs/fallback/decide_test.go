@@ -12,8 +12,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
-	"github.com/rook-clusterset/rook-clusterset/internal/services"
 	"github.com/rook-clusterset/rook-clusterset/resolver/mcs/fallback"
+	"github.com/rook-clusterset/rook-clusterset/resolver/services"
 )
 
 const namespace = "rook-ceph"
