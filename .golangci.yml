@@ -59,7 +59,7 @@ linters:
       rules:
         # Only a provider knows ServiceExports, Submariner and DNS. One file of the manager selects it.
         providers:
-          files: ["$all", "!$test", "!**/resolver/mcs/*.go", "!**/resolver/mcs/fallback/*.go", "!**/internal/manager/provider.go", "!**/internal/plugin/cluster/installer.go", "!**/internal/fixture/*.go", "!**/internal/plugin/plugintest/*.go", "!**/e2e/**"]
+          files: ["$all", "!$test", "!**/resolver/mcs/*.go", "!**/resolver/mcs/fallback/*.go", "!**/internal/manager/provider.go", "!**/plugin/cluster/installer.go", "!**/internal/fixture/*.go", "!**/plugin/plugintest/*.go", "!**/e2e/**"]
           list-mode: lax
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset/resolver/mcs, desc: use resolver.Provider}
@@ -67,7 +67,7 @@ linters:
             - {pkg: sigs.k8s.io/mcs-api, desc: only resolver/mcs knows the Multi-Cluster Services API}
             - {pkg: golang.org/x/net/dns, desc: only resolver/mcs asks DNS for an address}
             - {pkg: github.com/rook-clusterset/rook-clusterset/internal/fixture, desc: fixture is for tests}
-            - {pkg: github.com/rook-clusterset/rook-clusterset/internal/plugin/plugintest, desc: plugintest is for tests}
+            - {pkg: github.com/rook-clusterset/rook-clusterset/plugin/plugintest, desc: plugintest is for tests}
         api:
           files: ["**/api/*/*.go", "!$test"]
           list-mode: lax
@@ -105,7 +105,7 @@ linters:
             - {pkg: net/http, desc: "a decision is a pure function"}
             - {pkg: log, desc: "a decision returns a reason and logs nothing"}
         leaves:
-          files: ["**/internal/kube/*.go", "**/internal/gitops/*.go", "**/internal/obstacle/*.go", "**/api/outcome/*.go", "**/certs/*.go", "!$test"]
+          files: ["**/internal/kube/*.go", "**/internal/gitops/*.go", "**/dr/obstacle/*.go", "**/api/outcome/*.go", "**/certs/*.go", "!$test"]
           list-mode: lax
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "it depends on no other package of the product"}
@@ -217,22 +217,22 @@ linters:
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "webhook reads and writes through the interfaces that its caller passes"}
         rbd:
-          files: ["**/internal/rbd/*.go", "!$test"]
+          files: ["**/dr/rbd/*.go", "!$test"]
           list-mode: lax
           deny:
             - {pkg: k8s.io, desc: "rbd knows only Ceph"}
             - {pkg: sigs.k8s.io, desc: "rbd knows only Ceph"}
-            - {pkg: github.com/rook-clusterset/rook-clusterset/internal/pvc, desc: "rbd knows only Ceph"}
-            - {pkg: github.com/rook-clusterset/rook-clusterset/internal/plugin, desc: "rbd doesn't depend on a command"}
+            - {pkg: github.com/rook-clusterset/rook-clusterset/dr/pvc, desc: "rbd knows only Ceph"}
+            - {pkg: github.com/rook-clusterset/rook-clusterset/plugin, desc: "rbd doesn't depend on a command"}
         pvc:
-          files: ["**/internal/pvc/*.go", "!$test"]
+          files: ["**/dr/pvc/*.go", "!$test"]
           list-mode: lax
           deny:
-            - {pkg: github.com/rook-clusterset/rook-clusterset/internal/rbd, desc: "pvc knows only Kubernetes"}
-            - {pkg: github.com/rook-clusterset/rook-clusterset/internal/plugin, desc: "pvc doesn't depend on a command"}
+            - {pkg: github.com/rook-clusterset/rook-clusterset/dr/rbd, desc: "pvc knows only Kubernetes"}
+            - {pkg: github.com/rook-clusterset/rook-clusterset/plugin, desc: "pvc doesn't depend on a command"}
             - {pkg: github.com/spf13/cobra, desc: "pvc doesn't depend on a command"}
         commands:
-          files: ["**/internal/plugin/**", "!$test"]
+          files: ["**/plugin/**", "!$test"]
           list-mode: lax
           deny:
             - {pkg: gomodules.xyz/jsonpatch, desc: a command prints changes that another package planned}
@@ -244,7 +244,7 @@ linters:
           allow: [$gostd, golang.org/x/sync/errgroup, github.com/rook-clusterset/rook-clusterset/api/advice]
         # Of the webhook it has the paths, of the manifests the rights, and of the manager and the migration what they would do.
         check:
-          files: ["**/internal/plugin/check/*.go", "!$test"]
+          files: ["**/plugin/check/*.go", "!$test"]
           list-mode: lax
           allow:
             - github.com/rook-clusterset/rook-clusterset/api/
@@ -258,8 +258,8 @@ linters:
             - github.com/rook-clusterset/rook-clusterset/internal/manager$
             - github.com/rook-clusterset/rook-clusterset/internal/migration$
             - github.com/rook-clusterset/rook-clusterset/internal/migration/method$
-            - github.com/rook-clusterset/rook-clusterset/internal/plugin/cluster$
-            - github.com/rook-clusterset/rook-clusterset/internal/plugin/output$
+            - github.com/rook-clusterset/rook-clusterset/plugin/cluster$
+            - github.com/rook-clusterset/rook-clusterset/plugin/output$
             - github.com/rook-clusterset/rook-clusterset/internal/health$
             - github.com/rook-clusterset/rook-clusterset/api/outcome$
             - github.com/rook-clusterset/rook-clusterset/internal/inventory$
@@ -271,12 +271,12 @@ linters:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "check writes nothing"}
         # The manager imports nothing of the plugin, so it never reads a key or uses the toolbox.
         plugin:
-          files: ["$all", "!$test", "!**/main.go", "!**/internal/plugin/**", "!**/internal/agent/*.go", "!**/hack/**", "!**/e2e/**"]
+          files: ["$all", "!$test", "!**/main.go", "!**/plugin/**", "!**/dr/agent/*.go", "!**/hack/**", "!**/e2e/**"]
           list-mode: lax
           deny:
-            - {pkg: github.com/rook-clusterset/rook-clusterset/internal/plugin, desc: only the commands and the volume agent use the code of the plugin}
-            - {pkg: github.com/rook-clusterset/rook-clusterset/internal/agent, desc: the volume agent is a separate program}
-            - {pkg: github.com/rook-clusterset/rook-clusterset/internal/rbd, desc: the manager never holds a Ceph key}
+            - {pkg: github.com/rook-clusterset/rook-clusterset/plugin, desc: only the commands and the volume agent use the code of the plugin}
+            - {pkg: github.com/rook-clusterset/rook-clusterset/dr/agent, desc: the volume agent is a separate program}
+            - {pkg: github.com/rook-clusterset/rook-clusterset/dr/rbd, desc: the manager never holds a Ceph key}
         main:
           files: ["**/main.go", "!**/e2e/**", "!**/.ci/**", "!**/hack/**"]
           list-mode: strict
@@ -285,9 +285,9 @@ linters:
             - github.com/spf13/cobra
             - sigs.k8s.io/controller-runtime
             - github.com/rook-clusterset/rook-clusterset/webhook/addaddress$
-            - github.com/rook-clusterset/rook-clusterset/internal/agent$
+            - github.com/rook-clusterset/rook-clusterset/dr/agent$
             - github.com/rook-clusterset/rook-clusterset/internal/manager$
-            - github.com/rook-clusterset/rook-clusterset/internal/plugin$
+            - github.com/rook-clusterset/rook-clusterset/plugin$
         stand-ins:
           files: ["**/e2e/support/mcsstandin/*.go", "**/e2e/support/metallbstandin/*.go", "**/e2e/support/rookstandin/*.go", "**/e2e/support/rookstandin/*/*.go", "!$test"]
           list-mode: lax

@@ -7,9 +7,9 @@ import (
 	"github.com/spf13/cobra"
 	ctrl "sigs.k8s.io/controller-runtime"
 
-	"github.com/rook-clusterset/rook-clusterset/internal/agent"
+	"github.com/rook-clusterset/rook-clusterset/dr/agent"
 	"github.com/rook-clusterset/rook-clusterset/internal/manager"
-	"github.com/rook-clusterset/rook-clusterset/internal/plugin"
+	"github.com/rook-clusterset/rook-clusterset/plugin"
 	"github.com/rook-clusterset/rook-clusterset/webhook/addaddress"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/rook-clusterset/rook-clusterset/internal/plugin"
+	"github.com/rook-clusterset/rook-clusterset/plugin"
 )
 
 func TestOnlyTheProgramOfTheImageOffersTheManager(t *testing.T) {

@@ -12,10 +12,10 @@ import (
 	"github.com/spf13/pflag"
 	"github.com/stretchr/testify/require"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/agent"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/pages"
-	"github.com/rook-clusterset/rook-clusterset/internal/agent"
 	"github.com/rook-clusterset/rook-clusterset/internal/manager"
-	"github.com/rook-clusterset/rook-clusterset/internal/plugin"
+	"github.com/rook-clusterset/rook-clusterset/plugin"
 )
 
 // ofCI is the name of the blocks that .ci/run runs.

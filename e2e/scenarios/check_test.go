@@ -20,7 +20,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/process"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/world"
-	"github.com/rook-clusterset/rook-clusterset/internal/plugin/check"
+	"github.com/rook-clusterset/rook-clusterset/plugin/check"
 )
 
 // waitForCheck is how long `rook-clusterset check --wait` may take.

@@ -19,12 +19,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/assets"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin"
 	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
-	"github.com/rook-clusterset/rook-clusterset/internal/plugin/connect"
-	"github.com/rook-clusterset/rook-clusterset/internal/rbd"
+	"github.com/rook-clusterset/rook-clusterset/plugin/connect"
 )
 
 // TestConnect gives east the tokens of west, with the Role of the documentation. The test plays Rook and Ceph. The

@@ -15,7 +15,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin"
-	"github.com/rook-clusterset/rook-clusterset/internal/plugin/check"
+	"github.com/rook-clusterset/rook-clusterset/plugin/check"
 )
 
 // denyPolicy denies the writes of rook-clusterset to one resource in one namespace, unless an expression is true.

@@ -20,7 +20,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/install"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/world"
-	"github.com/rook-clusterset/rook-clusterset/internal/plugin/check"
+	"github.com/rook-clusterset/rook-clusterset/plugin/check"
 )
 
 // routedOptions install no CRDs of the MCS API. The allowed ranges contain the networks of the cluster, so that a

@@ -14,11 +14,11 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
-	"github.com/rook-clusterset/rook-clusterset/internal/agent"
+	"github.com/rook-clusterset/rook-clusterset/dr/agent"
 	"github.com/rook-clusterset/rook-clusterset/internal/cmdline"
 	"github.com/rook-clusterset/rook-clusterset/internal/manager"
-	"github.com/rook-clusterset/rook-clusterset/internal/plugin"
 	"github.com/rook-clusterset/rook-clusterset/internal/settings"
+	"github.com/rook-clusterset/rook-clusterset/plugin"
 )
 
 const domain = "rook-clusterset.io/"

@@ -1,0 +1,138 @@
+package agent
+
+import (
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/plugin/volume"
+)
+
+var (
+	stateDesc = prometheus.NewDesc("rook_clusterset_volume_state",
+		"1 for the role and the state that a PVC has, as the volume agent sees them.", []string{
+			"namespace",
+			"persistentvolumeclaim", // the name of the PVC
+			"persistentvolume",      // the name of its PV
+			"role",                  // primary, standby, or none if it isn't mirrored
+			"state",                 // protected, pending, unprotected, problem, unknown or released
+		}, nil)
+	ageDesc = prometheus.NewDesc("rook_clusterset_volume_copy_age_seconds",
+		"Age of the data in the newest complete copy of a PVC.", []string{
+			"namespace",
+			"persistentvolumeclaim", // the name of the PVC
+			"persistentvolume",      // the name of its PV
+		}, nil)
+	intervalDesc = prometheus.NewDesc("rook_clusterset_volume_snapshot_interval_seconds",
+		"Time between two mirror snapshots of a PVC.", []string{
+			"namespace",
+			"persistentvolumeclaim", // the name of the PVC
+			"persistentvolume",      // the name of its PV
+		}, nil)
+	verifiedDesc = prometheus.NewDesc("rook_clusterset_volume_verification_timestamp_seconds",
+		"When the copy of a PVC was last compared with its original.", []string{
+			"namespace",
+			"persistentvolumeclaim", // the name of the PVC
+			"persistentvolume",      // the name of its PV
+		}, nil)
+	differentDesc = prometheus.NewDesc("rook_clusterset_volume_verification_different",
+		"1 if the last comparison has found the copy of a PVC to be damaged, and otherwise 0.", []string{
+			"namespace",
+			"persistentvolumeclaim", // the name of the PVC
+			"persistentvolume",      // the name of its PV
+		}, nil)
+	dueDesc = prometheus.NewDesc("rook_clusterset_volume_verification_due_timestamp_seconds",
+		"When the copy of a PVC is due, or became due, for its next comparison.", []string{
+			"namespace",
+			"persistentvolumeclaim", // the name of the PVC
+			"persistentvolume",      // the name of its PV
+		}, nil)
+	releasedDesc = prometheus.NewDesc("rook_clusterset_volume_released_timestamp_seconds",
+		"When the PVC of a released volume was deleted, if that is known.", []string{
+			"namespace",
+			"persistentvolumeclaim", // the name of the PVC
+			"persistentvolume",      // the name of its PV
+		}, nil)
+	hiddenDesc = prometheus.NewDesc("rook_clusterset_volume_hidden",
+		"1 while another PVC of the same name hides a mirrored volume in this cluster.", []string{
+			"namespace",
+			"persistentvolumeclaim", // the name of the PVC
+			"persistentvolume",      // the name of the hidden PV
+		}, nil)
+	outdatedDesc = prometheus.NewDesc("rook_clusterset_volume_outdated_in_use",
+		"1 while a pod in this cluster uses a volume that the other cluster has taken over by force.", []string{
+			"namespace",
+			"persistentvolumeclaim", // the name of the PVC
+			"persistentvolume",      // the name of its PV
+		}, nil)
+	roundDesc = prometheus.NewDesc("rook_clusterset_agent_last_round_timestamp_seconds",
+		"When the volume agent last finished a round, or 0 before the first one.", []string{}, nil)
+	peerDesc = prometheus.NewDesc("rook_clusterset_agent_peer_up",
+		"1 if the volume agent could read the other cluster's pools in its last round, and otherwise 0.",
+		[]string{}, nil)
+)
+
+// collector exports the last round that has succeeded. It computes each age at the time of the scrape, so the age keeps
+// growing if the rounds stop.
+type collector struct {
+	mu     sync.Mutex
+	report volume.AgentReport
+	ended  time.Time
+}
+
+func (c *collector) set(report volume.AgentReport, ended time.Time) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.report, c.ended = report, ended
+}
+
+// Describe implements prometheus.Collector. It describes nothing, which makes the collector an unchecked one.
+func (c *collector) Describe(chan<- *prometheus.Desc) {}
+
+// Collect implements prometheus.Collector.
+func (c *collector) Collect(metrics chan<- prometheus.Metric) {
+	c.mu.Lock()
+	report, ended := c.report, c.ended
+	c.mu.Unlock()
+	gauge := func(desc *prometheus.Desc, value float64, labels ...string) {
+		metrics <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, value, labels...)
+	}
+	gauge(roundDesc, float64(max(0, ended.Unix())))
+	gauge(peerDesc, asNumber(!ended.IsZero() && report.PeerErr == nil))
+	for _, v := range report.Volumes {
+		labels := []string{v.Namespace, v.Claim, v.PersistentVolume}
+		gauge(stateDesc, 1, v.Namespace, v.Claim, v.PersistentVolume, string(v.Role), string(v.State))
+		if v.IsHidden {
+			gauge(hiddenDesc, 1, labels...)
+		}
+		if v.IsOutdatedInUse {
+			gauge(outdatedDesc, 1, labels...)
+		}
+		if v.Released != nil {
+			if !v.Released.Since.IsZero() {
+				gauge(releasedDesc, float64(v.Released.Since.Unix()), labels...)
+			}
+			continue
+		}
+		if v.Interval != "" {
+			gauge(intervalDesc, rbd.ParseInterval(v.Interval).Duration().Seconds(), labels...)
+		}
+		if v.Copy != nil {
+			gauge(ageDesc, max(0, time.Since(v.Copy.Time).Seconds()), labels...)
+			gauge(dueDesc, float64(v.VerificationDue.Unix()), labels...)
+		}
+		if v.Verification != nil {
+			gauge(verifiedDesc, float64(v.Verification.Time.Unix()), labels...)
+			gauge(differentDesc, asNumber(v.Verification.Result == volume.Different), labels...)
+		}
+	}
+}
+
+func asNumber(isTrue bool) float64 {
+	if isTrue {
+		return 1
+	}
+	return 0
+}

@@ -1,0 +1,96 @@
+package agent
+
+import (
+	"errors"
+	"fmt"
+	"log/slog"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/plugin/volume"
+)
+
+func statusOf(claim string, state volume.State, problems ...string) volume.AgentStatus {
+	return volume.AgentStatus{
+		Status: volume.Status{Namespace: "shop", Claim: claim, State: state, Problems: problems},
+		Role:   volume.StandbyRole, PersistentVolume: "pv-" + claim, ClaimUID: "uid",
+	}
+}
+
+// scrape returns each value by the name of its metric without the prefix, followed by the name of its PVC.
+func scrape(t *testing.T, c *collector) map[string]float64 {
+	t.Helper()
+	registry := prometheus.NewRegistry()
+	require.NoError(t, registry.Register(c))
+	families, err := registry.Gather()
+	require.NoError(t, err)
+	values := map[string]float64{}
+	for _, family := range families {
+		for _, metric := range family.GetMetric() {
+			words := []string{strings.TrimPrefix(family.GetName(), "rook_clusterset_")}
+			for _, label := range metric.GetLabel() {
+				if label.GetName() == "persistentvolumeclaim" || label.GetName() == "state" {
+					words = append(words, label.GetValue())
+				}
+			}
+			values[strings.Join(words, " ")] = metric.GetGauge().GetValue()
+		}
+	}
+	return values
+}
+
+func TestAgeKeepsGrowingWhenTheRoundsStop(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, now := &collector{}, time.Now()
+		require.Equal(t, map[string]float64{"agent_last_round_timestamp_seconds": 0, "agent_peer_up": 0}, scrape(t, c))
+
+		db, old := statusOf("db", volume.Protected), statusOf("old", volume.Released)
+		db.Interval, db.Copy, db.VerificationDue = "5m", &rbd.DataTime{Time: now}, now
+		db.Verification = &volume.Verification{Result: volume.Different, Time: now}
+		db.IsOutdatedInUse, old.IsHidden = true, true
+		old.Released = &pvc.Release{Since: now}
+		c.set(volume.AgentReport{Volumes: []volume.AgentStatus{db, old}, PeerErr: errors.ErrUnsupported}, now)
+		time.Sleep(time.Hour)
+		at := float64(now.Unix())
+		require.Equal(t, map[string]float64{
+			"agent_last_round_timestamp_seconds": at, "agent_peer_up": 0,
+			"volume_state db protected": 1, "volume_copy_age_seconds db": 3600,
+			"volume_snapshot_interval_seconds db": 300, "volume_verification_different db": 1,
+			"volume_verification_timestamp_seconds db": at, "volume_verification_due_timestamp_seconds db": at,
+			"volume_state old released": 1, "volume_released_timestamp_seconds old": at,
+			"volume_outdated_in_use db": 1, "volume_hidden old": 1,
+		}, scrape(t, c))
+	})
+}
+
+func TestEventIsOnlyRepeatedBeforeItExpires(t *testing.T) {
+	n := &notifier{client: fake.NewClientBuilder().Build(), log: slog.New(slog.DiscardHandler)}
+	began := time.Now()
+	for _, step := range []struct {
+		minute int
+		status volume.AgentStatus
+		events int
+	}{
+		{0, statusOf("db", volume.Pending), 0},
+		{1, statusOf("db", volume.Unprotected, "the pool has 1.5Gi free"), 1},
+		{2, statusOf("db", volume.Unprotected, "the pool has 1Gi free"), 1},
+		{3, statusOf("db", volume.Problem, "the namespace is missing"), 2},
+		{52, statusOf("db", volume.Problem, "the namespace is missing"), 2},
+		{54, statusOf("db", volume.Problem, "the namespace is missing"), 3},
+		{200, statusOf("db", volume.Protected), 3},
+	} {
+		n.notify(t.Context(), []volume.AgentStatus{step.status}, began.Add(time.Duration(step.minute)*time.Minute))
+		events := &corev1.EventList{}
+		require.NoError(t, n.client.List(t.Context(), events))
+		require.Len(t, events.Items, step.events, fmt.Sprint("minute ", step.minute))
+	}
+}

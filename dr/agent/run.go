@@ -1,0 +1,119 @@
+package agent
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/http"
+	"os"
+	"path/filepath"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/collectors"
+	"github.com/prometheus/client_golang/prometheus/promhttp"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
+	"github.com/rook-clusterset/rook-clusterset/plugin/volume"
+)
+
+// run serves the metrics and does the agent's work until the context ends.
+func (o *options) run(ctx context.Context, objects client.Client, log *slog.Logger) error {
+	configs, err := os.MkdirTemp("", "ceph")
+	if err != nil {
+		return fmt.Errorf("create a directory for Ceph's configuration: %w", err)
+	}
+	defer func() { _ = os.RemoveAll(configs) }()
+	metrics := &collector{}
+	server, err := serve(ctx, o.address, metrics)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = server.Close() }()
+
+	local := newLocalConnection(filepath.Join(configs, "local"))
+	peer := newPeerConnection(filepath.Join(configs, "peer"))
+	defer local.close()
+	defer peer.close()
+	agent := &volume.Agent{
+		AgentOptions: o.AgentOptions, Client: objects, Print: func(line string) { log.Info(line) },
+		Local: local.caller(), Peer: peer.caller(),
+	}
+	mons := &peerMons{pool: rbd.Pool{Name: o.Pools[0], Call: agent.Local}}
+	events := &notifier{client: objects, log: log}
+
+	var verifying sync.WaitGroup
+	defer verifying.Wait()
+	verifying.Go(func() {
+		repeat(ctx, o.period, func() {
+			for isBusy := true; isBusy && ctx.Err() == nil; {
+				var err error
+				if isBusy, err = agent.VerifyNext(ctx); err != nil {
+					log.Warn("a copy couldn't be verified, or differs", "error", err)
+				}
+			}
+		})
+	})
+	repeat(ctx, o.period, func() {
+		local.configure(readAccess(filepath.Join(o.keysDir, "local")))
+		given, err := readAccess(filepath.Join(o.keysDir, "peer"))
+		if errors.Is(err, os.ErrNotExist) {
+			err = errNoPeerKey
+		}
+		peer.configure(mons.extend(ctx, given), err)
+
+		report, err := agent.Round(ctx)
+		if err != nil {
+			log.Error("the round has failed", "error", err)
+			return
+		}
+		metrics.set(report, time.Now())
+		events.notify(ctx, report.Volumes, time.Now())
+		if report.PeerErr == nil {
+			err = mons.learn(ctx, given, agent.Peer)
+		}
+		if err := errors.Join(report.PeerErr, report.Err, err); err != nil {
+			log.Warn("a part of the round has failed", "error", err)
+		}
+	})
+	return nil
+}
+
+var errNoPeerKey = errors.New("the volume agent has no key for the other cluster. Install the agent in both " +
+	"clusters, and run connect")
+
+// repeat calls a function, and then again after each pause, until the context ends.
+func repeat(ctx context.Context, pause time.Duration, do func()) {
+	for ctx.Err() == nil {
+		do()
+		select {
+		case <-ctx.Done():
+		case <-time.After(pause):
+		}
+	}
+}
+
+// serve starts the HTTP server. /healthz only shows that the process answers, because a restart doesn't help against a
+// Ceph cluster that is down.
+func serve(ctx context.Context, address string, metrics prometheus.Collector) (*http.Server, error) {
+	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", address)
+	if err != nil {
+		return nil, fmt.Errorf("serve the metrics: %w", err)
+	}
+	registry := prometheus.NewRegistry()
+	registry.MustRegister(metrics, collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
+	mux := http.NewServeMux()
+	mux.Handle("/metrics", promhttp.HandlerFor(registry, promhttp.HandlerOpts{ErrorHandling: promhttp.ContinueOnError}))
+	mux.HandleFunc("/healthz", func(http.ResponseWriter, *http.Request) {})
+	server := &http.Server{Handler: mux, ReadHeaderTimeout: requestTimeout}
+	go func() { _ = server.Serve(listener) }()
+	return server, nil
+}
+
+// caller returns the connection with a time limit for each request.
+func (c *connection) caller() rbd.Caller { return toolbox.WithTimeouts(c.call, "Ceph") }

@@ -1,0 +1,180 @@
+package pvc
+
+import (
+	"context"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+)
+
+// A volume is hidden if another PVC has taken its name before the application got to use it. That happens when a
+// deployment tool deletes a standby PVC and creates it again, or creates the PVC before the copy has arrived. Nothing
+// fails then, but the application starts on an empty volume.
+
+const hiddenPage = advice.Docs + "set-up/gitops.md#if-a-new-pvc-hides-a-copy"
+
+// IsUnused returns whether the PersistentVolume has UnusedAnnotation.
+func (v *Volume) IsUnused() bool {
+	return v.PV != nil && v.PV.Annotations[v1alpha1.UnusedAnnotation] != ""
+}
+
+// AwaitsApplication returns whether a protected volume is kept for an application that has yet to use it in this
+// cluster. It is false for a volume that a pod has used here, and for one whose standby has been retired.
+func (v *Volume) AwaitsApplication() bool {
+	return v.HasPV() && v.IsMarked() && (v.IsUnused() || v.isReserved())
+}
+
+// namesake returns the PVC that has the name of the volume's PVC, which can be that PVC itself, or nil.
+func (v *Volume) namesake() *corev1.PersistentVolumeClaim {
+	return v.Cluster.Claims[client.ObjectKeyFromObject(v.Claim)]
+}
+
+// IsHidden returns whether the volume awaits its application, and a PVC that doesn't lead to it has its name. A PVC
+// whose ReplacesAnnotation names the volume doesn't count.
+func (v *Volume) IsHidden() bool {
+	if !v.AwaitsApplication() {
+		return false
+	}
+	other := v.namesake()
+	return other != nil && !isFor(v.PV, other) && other.Annotations[v1alpha1.ReplacesAnnotation] != v.PV.Name
+}
+
+// Hides returns the volume that this volume's PVC hides, or nil.
+func (v *Volume) Hides() *Volume {
+	if !v.HasClaim() {
+		return nil
+	}
+	for i := range v.Cluster.Volumes {
+		if pv := &v.Cluster.Volumes[i]; refersTo(pv, v.Claim) {
+			if other := v.Cluster.VolumeOf(pv); other.IsHidden() {
+				return &other
+			}
+		}
+	}
+	return nil
+}
+
+// IsDisplaced returns whether a PVC for other data keeps the volume from getting its PVC. Unlike IsHidden, it also
+// applies to a volume whose PersistentVolume is only planned. It is false if the name will become free without Rebind,
+// because that PVC is being deleted or is the standby of an earlier volume.
+func (v *Volume) IsDisplaced() bool {
+	other := v.namesake()
+	if other == nil || v.HasClaim() || v.isNameTaken() {
+		return false
+	}
+	return other.DeletionTimestamp == nil && !v.followsStandby(other)
+}
+
+// followsStandby returns whether the volume has no PersistentVolume yet, and the PVC is the standby of another volume.
+func (v *Volume) followsStandby(claim *corev1.PersistentVolumeClaim) bool {
+	return !v.HasPV() && slices.ContainsFunc(v.Cluster.Volumes, func(pv corev1.PersistentVolume) bool {
+		earlier := Volume{PV: &pv}
+		return pv.Name == claim.Spec.VolumeName && (earlier.IsUnused() || earlier.IsRetired())
+	})
+}
+
+// CheckNotHidden returns a refusal for a hidden volume. Its text suits both that volume and the one that hides it.
+func (v *Volume) CheckNotHidden() error {
+	if !v.IsHidden() {
+		return nil
+	}
+	return v.errOtherClaim(v.namesake())
+}
+
+// errOtherClaim returns the refusal for a PVC that has the right name but doesn't lead to the volume.
+func (v *Volume) errOtherClaim(other *corev1.PersistentVolumeClaim) error {
+	const effect = "That binds it to the mirrored volume, and retains the other one"
+	second := "a new, empty volume"
+	if other.Spec.VolumeName != "" {
+		second = "PersistentVolume " + other.Spec.VolumeName
+	}
+	switch {
+	case v.followsStandby(other):
+		return obstacle.Refuse("the PVC of this name in %s still has the copy of an earlier volume, %s. Run volume "+
+			"protect with the name of this PVC, which frees the name if that volume is released",
+			v.Cluster.Name, second)
+	case !v.HasPV():
+		return obstacle.Refuse("the PVC of this name in %s is for other data, in %s. Run volume protect, and then "+
+			"follow its advice", v.Cluster.Name, second)
+	case other.Annotations[v1alpha1.ReplacesAnnotation] == v.PV.Name:
+		return obstacle.Refuse("the PVC of this name in %s has replaced its copy on purpose, so it can't fail over. "+
+			"Run volume unprotect for it", v.Cluster.Name)
+	case v.IsUnused():
+		return obstacle.Refuse("a new PVC in %[1]s hides the mirrored volume, PersistentVolume %[2]s, so the "+
+			"application gets %[3]s there instead of its data. To get the data back, run volume rebind for this PVC "+
+			"in %[1]s. %[4]s. If you have replaced the volume on purpose, annotate the new PVC with %[5]s=%[2]s",
+			v.Cluster.Name, v.PV.Name, second, effect, v1alpha1.ReplacesAnnotation)
+	}
+	// Either volume can be the one with the data, and each can hide the other's copy, so both get the same advice.
+	return obstacle.Refuse("the PVC in %s has a volume of its own, %s, which hides the mirrored volume, "+
+		"PersistentVolume %s. Run volume rebind for this PVC in the cluster where the application hasn't been "+
+		"running. %s (%s)", v.Cluster.Name, second, v.PV.Name, effect, hiddenPage)
+}
+
+// Rival returns the PVC that has the volume's name without leading to it, or nil.
+func (v *Volume) Rival() *corev1.PersistentVolumeClaim {
+	if v.IsClaimed() {
+		return nil
+	}
+	return v.namesake()
+}
+
+// Rebind takes one step towards giving the volume its PVC, and returns a pending error until that PVC is bound. The
+// PersistentVolume must already be reserved for its name, so that the PVC of a tool that is faster also gets it.
+//
+// The only PVC that Rebind deletes is the Rival, whose volume it retains. It returns a refusal if yet another volume
+// gets the name.
+func (v *Volume) Rebind(ctx context.Context, write Writer) error {
+	now, err := v.readClaim(ctx)
+	if err != nil {
+		return err
+	}
+	switch rival := v.namesake(); {
+	case now.DeletionTimestamp != nil:
+		return obstacle.Pending("the other PVC in %s is being deleted. Delete any pod that uses it: the pod that "+
+			"replaces it will get the mirrored volume", v.Cluster.Name)
+	case now.Spec.VolumeName == v.PV.Name && now.Status.Phase == corev1.ClaimBound:
+		return nil
+	case now.Spec.VolumeName == "" || now.Spec.VolumeName == v.PV.Name:
+		if v.Claim = FormerClaim(v.PV); IsStored(now) {
+			v.Claim = now
+		}
+		err = v.WriteClaim(ctx, write)
+	case rival != nil && rival.UID == now.UID:
+		err = v.displace(ctx, write, now)
+	default:
+		return obstacle.Refuse("the PVC in %s was created again, and didn't bind to PersistentVolume %s. Check that "+
+			"its manifest has the size and the StorageClass of that volume, and run this command again",
+			v.Cluster.Name, v.PV.Name)
+	}
+	if err != nil && !apierrors.IsAlreadyExists(err) {
+		return err
+	}
+	return obstacle.Pending("its PVC in %s isn't bound to PersistentVolume %s yet", v.Cluster.Name, v.PV.Name)
+}
+
+// displace deletes the PVC of another volume, and keeps that volume's data.
+func (v *Volume) displace(ctx context.Context, write Writer, other *corev1.PersistentVolumeClaim) error {
+	pv := &corev1.PersistentVolume{}
+	err := v.Cluster.Client.Get(ctx, client.ObjectKey{Name: other.Spec.VolumeName}, pv)
+	if client.IgnoreNotFound(err) != nil {
+		return v.Cluster.unreadable("read PersistentVolume "+other.Spec.VolumeName, err)
+	}
+	if err == nil && pv.Spec.PersistentVolumeReclaimPolicy != corev1.PersistentVolumeReclaimRetain {
+		before := pv.DeepCopy()
+		pv.Spec.PersistentVolumeReclaimPolicy = corev1.PersistentVolumeReclaimRetain
+		err := write("retain PersistentVolume "+pv.Name, func() error {
+			return v.Cluster.Client.Patch(ctx, pv, client.MergeFrom(before), client.FieldOwner(v1alpha1.Manager))
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return write("delete the other PVC", func() error { return v.delete(ctx, other) })
+}

@@ -1,0 +1,97 @@
+package pvc
+
+import (
+	"context"
+	"sync"
+
+	corev1 "k8s.io/api/core/v1"
+	storagev1 "k8s.io/api/storage/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+)
+
+// Inventory holds the client for one cluster, and the storage objects that the cluster had when Read was called.
+type Inventory struct {
+	Name   string
+	Client client.Client
+
+	// Claims only contains the PVCs in the namespace that was passed to Read. It is nil until Read succeeds.
+	Claims  map[types.NamespacedName]*corev1.PersistentVolumeClaim
+	Volumes []corev1.PersistentVolume
+	Classes []storagev1.StorageClass
+	// CannotReadSecrets is true for a client that has no right to look for Secrets, and so shouldn't try.
+	CannotReadSecrets bool
+
+	// namespace is the one that was passed to Read.
+	namespace string
+	// freedNames has the PVCs that Volume.FreeName has taken out of Claims.
+	freedNames sets.Set[types.NamespacedName]
+	// answers caches the results of Once, as one function for each question.
+	answers sync.Map
+}
+
+// Read lists the PersistentVolumes, the StorageClasses, and the PVCs in the namespace. An empty namespace means all
+// namespaces. If that fails or the context ends, Read returns an obstacle.UnreadableError.
+func (i *Inventory) Read(ctx context.Context, namespace string) error {
+	claims, volumes := &corev1.PersistentVolumeClaimList{}, &corev1.PersistentVolumeList{}
+	classes := &storagev1.StorageClassList{}
+	// The client's API discovery ignores the context, so the requests run in a goroutine that can be abandoned.
+	done := make(chan error, 1)
+	go func() {
+		err := i.Client.List(ctx, claims, client.InNamespace(namespace))
+		if err == nil {
+			err = i.Client.List(ctx, volumes)
+		}
+		if err == nil {
+			err = i.Client.List(ctx, classes)
+		}
+		done <- err
+	}()
+	var err error
+	select {
+	case err = <-done:
+	case <-ctx.Done():
+		err = context.Cause(ctx)
+	}
+	if err != nil {
+		return i.unreadable("list the volumes", err)
+	}
+	i.Volumes, i.Classes, i.namespace = volumes.Items, classes.Items, namespace
+	i.Claims = map[types.NamespacedName]*corev1.PersistentVolumeClaim{}
+	for n := range claims.Items {
+		i.Claims[client.ObjectKeyFromObject(&claims.Items[n])] = &claims.Items[n]
+	}
+	return nil
+}
+
+func (i *Inventory) unreadable(action string, err error) error {
+	return obstacle.Unreadable(i.Name, action, err)
+}
+
+// Once calls ask the first time it sees a question for this cluster, and returns the same result or error from then on.
+// This lets many volumes share one request. It is safe for concurrent use, and a question must always be used with the
+// same type T.
+func Once[T any](i *Inventory, question string, ask func() (T, error)) (T, error) {
+	stored, _ := i.answers.LoadOrStore(question, sync.OnceValues(ask))
+	answer, _ := stored.(func() (T, error))
+	return answer()
+}
+
+// Namespace returns a namespace as it was when the first caller asked. It returns an empty object if there is none.
+func (i *Inventory) Namespace(ctx context.Context, name string) (*corev1.Namespace, error) {
+	all, err := Once(i, "namespaces", func() (map[string]*corev1.Namespace, error) {
+		list, byName := &corev1.NamespaceList{}, map[string]*corev1.Namespace{}
+		err := i.Client.List(ctx, list)
+		for n := range list.Items {
+			byName[list.Items[n].Name] = &list.Items[n]
+		}
+		return byName, i.unreadable("list the namespaces", err)
+	})
+	if all[name] == nil {
+		return &corev1.Namespace{}, err
+	}
+	return all[name], nil
+}

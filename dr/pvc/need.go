@@ -1,0 +1,77 @@
+package pvc
+
+import (
+	"errors"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+)
+
+// This file decides which PVCs should have a copy.
+
+// AsksForProtection returns whether the PVC or its namespace has the label that asks for protection, and the PVC needs
+// a copy.
+func AsksForProtection(claim *corev1.PersistentVolumeClaim, namespace *corev1.Namespace) bool {
+	isLabeled := claim.Labels[v1alpha1.ProtectLabel] == "true" || namespace.Labels[v1alpha1.ProtectLabel] == "true"
+	return isLabeled && CheckNeedsCopy(claim) == nil
+}
+
+// AcceptsStandby returns whether the labels of a namespace allow the volume agent to create standby PVCs in it.
+func AcceptsStandby(namespace *corev1.Namespace) bool {
+	return namespace.Labels[v1alpha1.ProtectLabel] == "true" || namespace.Labels[v1alpha1.StandbyLabel] == "true"
+}
+
+// CheckLabels returns a refusal if the ProtectLabel of the PVC or its namespace has a value that means nothing.
+func CheckLabels(claim *corev1.PersistentVolumeClaim, namespace *corev1.Namespace) error {
+	check := func(owner string, labels map[string]string) error {
+		if value, exists := labels[v1alpha1.ProtectLabel]; exists && value != "true" && value != "false" {
+			return obstacle.Refuse("the label %s of %s is %q, but it must be true or false", v1alpha1.ProtectLabel,
+				owner, value)
+		}
+		return nil
+	}
+	return errors.Join(check("the PVC", claim.Labels), check("its namespace", namespace.Labels))
+}
+
+// CheckNeedsCopy returns a refusal for a PVC that has opted out, or that only exists for the duration of one task.
+// Nobody misses such a PVC after a failover.
+func CheckNeedsCopy(claim *corev1.PersistentVolumeClaim) error {
+	owner := ptr.Deref(metav1.GetControllerOf(claim), metav1.OwnerReference{})
+	// A StatefulSet also makes a pod the owner of a PVC, just before it scales down. Unlike the name of an ephemeral
+	// volume, the name of such a PVC ends with the name of the pod.
+	isOfPod := owner.Kind == "Pod" && !strings.HasSuffix(claim.Name, "-"+owner.Name)
+	// Volume populators and Velero create temporary PVCs with these owners.
+	isTemporary := slices.Contains([]string{"PersistentVolumeClaim", "DataUpload", "DataDownload"}, owner.Kind)
+	// VolSync owns its caches, and the clones from which it makes a backup. It also owns the destination of a
+	// replication, which an admin may want to protect.
+	isOfVolSync := strings.HasPrefix(owner.APIVersion, "volsync.backube/") &&
+		claim.Labels[v1alpha1.ProtectLabel] != "true"
+	switch {
+	case claim.Labels[v1alpha1.ProtectLabel] == "false":
+		return obstacle.Refuse("its PVC has opted out with the label %s=false", v1alpha1.ProtectLabel)
+	case IsOfRehearsal(claim.Spec.VolumeName):
+		return obstacle.Refuse("it belongs to a rehearsal")
+	case isOfPod:
+		return obstacle.Refuse("it is an ephemeral volume of pod %s, and no other pod may use such a PVC. To protect "+
+			"the data, give the pod a PVC of its own", owner.Name)
+	case isTemporary || isOfVolSync:
+		return obstacle.Refuse("it is a temporary PVC of %s %s", owner.Kind, owner.Name)
+	}
+	return nil
+}
+
+// CheckFilled returns a refusal for a PVC that a task is still filling with data. In the other cluster, the task would
+// start again and overwrite the copy.
+func CheckFilled(claim *corev1.PersistentVolumeClaim) error {
+	phase := claim.Annotations["cdi.kubevirt.io/storage.pod.phase"]
+	if phase != "" && phase != string(corev1.PodSucceeded) {
+		return obstacle.Refuse("KubeVirt is still importing its data: protect it when that has finished")
+	}
+	return nil
+}

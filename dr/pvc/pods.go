@@ -1,0 +1,83 @@
+package pvc
+
+import (
+	"context"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	storagev1 "k8s.io/api/storage/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+)
+
+// CheckNoPod returns a refusal if one of the pods uses the volume, and a pending error if the only pods that use it are
+// shutting down. Pods that have succeeded or failed don't count.
+func (v *Volume) CheckNoPod(pods []corev1.Pod) (err error) {
+	for _, pod := range pods {
+		switch {
+		case !v.IsUsedBy(pod):
+		case pod.DeletionTimestamp == nil:
+			return obstacle.Refuse("pod %s in %s uses it: stop the application first", pod.Name, v.Cluster.Name)
+		default:
+			err = obstacle.Pending("pod %s in %s is still shutting down", pod.Name, v.Cluster.Name)
+		}
+	}
+	return err
+}
+
+// RunningPod returns the name of a running pod that has the volume's PVC, or "" if there is none. It lists the pods of
+// each namespace only once.
+func (v *Volume) RunningPod(ctx context.Context) (string, error) {
+	pods, err := Once(v.Cluster, "pods in "+v.Claim.Namespace, func() ([]corev1.Pod, error) {
+		list := &corev1.PodList{}
+		err := v.Cluster.Client.List(ctx, list, client.InNamespace(v.Claim.Namespace))
+		return list.Items, v.Cluster.unreadable("list the pods", err)
+	})
+	for _, pod := range pods {
+		if pod.Status.Phase == corev1.PodRunning && v.IsUsedBy(pod) {
+			return pod.Name, nil
+		}
+	}
+	return "", err
+}
+
+// NodesIn returns the names of the nodes that have the volume attached or run a pod that uses it, in ascending order.
+func (v *Volume) NodesIn(pods []corev1.Pod, attachments []storagev1.VolumeAttachment) []string {
+	names := sets.New[string]()
+	for _, pod := range pods {
+		if v.IsUsedBy(pod) && pod.Spec.NodeName != "" {
+			names.Insert(pod.Spec.NodeName)
+		}
+	}
+	for _, a := range v.AttachmentsIn(attachments) {
+		if !IsStuck(a) {
+			names.Insert(a.Spec.NodeName)
+		}
+	}
+	return sets.List(names)
+}
+
+// IsNodeReady returns whether a node exists and is Ready now.
+func (i *Inventory) IsNodeReady(ctx context.Context, name string) (bool, error) {
+	node := &corev1.Node{}
+	err := client.IgnoreNotFound(i.Client.Get(ctx, client.ObjectKey{Name: name}, node))
+	return slices.ContainsFunc(node.Status.Conditions, func(c corev1.NodeCondition) bool {
+		return c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue
+	}), i.unreadable("read node "+name, err)
+}
+
+// IsUsedBy returns whether a pod that hasn't ended has the volume's PVC.
+func (v *Volume) IsUsedBy(pod corev1.Pod) bool {
+	hasEnded := pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed
+	if hasEnded || !v.HasClaim() || pod.Namespace != v.Claim.Namespace {
+		return false
+	}
+	return slices.ContainsFunc(pod.Spec.Volumes, func(mounted corev1.Volume) bool {
+		if mounted.Ephemeral != nil {
+			return pod.Name+"-"+mounted.Name == v.Claim.Name
+		}
+		return mounted.PersistentVolumeClaim != nil && mounted.PersistentVolumeClaim.ClaimName == v.Claim.Name
+	})
+}

@@ -1,0 +1,176 @@
+package pvc
+
+import (
+	"context"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+)
+
+// A volume is released when its PVC is gone in the cluster where it is primary. Its standby is then retired: it loses
+// its PVC, so that no application starts on the abandoned data, and keeps its PersistentVolume.
+
+// noClaimUID is the UID in the claimRef of a retired PersistentVolume that wasn't bound. No PVC has it.
+const noClaimUID types.UID = "00000000-0000-0000-0000-000000000000"
+
+// Release says that the PVC of a volume is gone.
+type Release struct {
+	// Since is when the PVC was deleted. It is zero if that is unknown.
+	Since time.Time `json:"since,omitzero"`
+}
+
+// Annotation returns the value of ReleasedAnnotation.
+func (r Release) Annotation() string {
+	if r.Since.IsZero() {
+		return "unknown"
+	}
+	return r.Since.UTC().Format(time.RFC3339)
+}
+
+// String returns the time in a form that can follow "was deleted".
+func (r Release) String() string {
+	if r.Since.IsZero() {
+		return "at an unknown time"
+	}
+	return "at " + r.Annotation()
+}
+
+// IsRetired returns whether the PersistentVolume has ReleasedAnnotation.
+func (v *Volume) IsRetired() bool { return v.RecordedRelease() != nil }
+
+// RecordedRelease returns what the PersistentVolume's ReleasedAnnotation says, or nil if there is none.
+func (v *Volume) RecordedRelease() *Release {
+	if v.PV == nil || v.PV.Annotations[v1alpha1.ReleasedAnnotation] == "" {
+		return nil
+	}
+	since, _ := time.Parse(time.RFC3339, v.PV.Annotations[v1alpha1.ReleasedAnnotation])
+	return &Release{Since: since}
+}
+
+// IsClaimed returns whether the volume's own PVC exists. Unlike HasClaim, it is false for a successor with the same
+// name that is still waiting for a volume.
+func (v *Volume) IsClaimed() bool {
+	if !v.HasClaim() || v.PV == nil {
+		return false
+	}
+	return v.Claim.Spec.VolumeName == v.PV.Name || v.HasPV() && isFor(v.PV, v.Claim)
+}
+
+// isReserved returns whether the PersistentVolume waits for a PVC that has yet to be created, as it does after a
+// failover that couldn't create one.
+func (v *Volume) isReserved() bool {
+	ref := v.PV.Spec.ClaimRef
+	return v.HasPV() && !v.IsRetired() && ref != nil && ref.UID == ""
+}
+
+// Release returns when the volume has lost its PVC, or nil if it has one, waits for one or is hidden. The volume has to
+// be the primary one. recorded is what has been noted about the volume elsewhere, and can be nil.
+func (v *Volume) Release(recorded *Release, now time.Time) *Release {
+	ref := v.PV.Spec.ClaimRef
+	isUnlisted := v.Cluster.namespace != "" && ref != nil && ref.Namespace != v.Cluster.namespace
+	if v.IsClaimed() || v.isReserved() || v.IsHidden() || isUnlisted {
+		return nil
+	}
+	var status corev1.PersistentVolumeStatus
+	if v.HasPV() {
+		status = v.PV.Status
+	}
+	switch {
+	case status.Phase == corev1.VolumeReleased && status.LastPhaseTransitionTime != nil:
+		return &Release{Since: status.LastPhaseTransitionTime.UTC()}
+	case v.IsRetired():
+		return v.RecordedRelease()
+	case recorded != nil:
+		return recorded
+	case status.Phase == corev1.VolumeBound:
+		// Kubernetes hasn't noticed the deletion yet.
+		return &Release{Since: now.UTC().Truncate(time.Second)}
+	}
+	return &Release{}
+}
+
+// FreeName lets the checks of other volumes assume that Retire has deleted this volume's PVC. It isn't safe for
+// concurrent use.
+func (v *Volume) FreeName() {
+	if !v.IsClaimed() {
+		return
+	}
+	key := client.ObjectKeyFromObject(v.Claim)
+	delete(v.Cluster.Claims, key)
+	v.Cluster.freedNames = v.Cluster.freedNames.Union(sets.New(key))
+}
+
+// MarkReleased records the release on the PersistentVolume, and keeps new PVCs from binding to it.
+func (v *Volume) MarkReleased(ctx context.Context, write Writer, release Release) error {
+	return v.writeReleasedPV(ctx, write, map[string]string{v1alpha1.ReleasedAnnotation: release.Annotation()})
+}
+
+func (v *Volume) writeReleasedPV(ctx context.Context, write Writer, annotations map[string]string) error {
+	if !v.IsClaimed() {
+		v.Claim = FormerClaim(v.PV)
+	}
+	return v.WritePV(ctx, write, annotations)
+}
+
+// Retire does what MarkReleased does, and deletes the PVC. The data stays, because the reclaim policy is Retain. A new
+// PVC of the name no longer hides the volume.
+func (v *Volume) Retire(ctx context.Context, write Writer, release Release) error {
+	isClaimed := v.IsClaimed()
+	annotations := map[string]string{v1alpha1.ReleasedAnnotation: release.Annotation(), v1alpha1.UnusedAnnotation: ""}
+	if err := v.writeReleasedPV(ctx, write, annotations); err != nil {
+		return err
+	}
+	// A PVC that is still waiting comes from the application's manifests, and can't get this volume any more.
+	if !isClaimed || v.Claim.Spec.VolumeName == "" || v.Claim.DeletionTimestamp != nil {
+		return nil
+	}
+	return write("delete the standby PVC", func() error {
+		// The admission policy of the volume agent only lets it delete a PVC with this annotation.
+		before := v.Claim.DeepCopy()
+		metav1.SetMetaDataAnnotation(&v.Claim.ObjectMeta, v1alpha1.ReleasedAnnotation, release.Annotation())
+		patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
+		if err := v.Cluster.Client.Patch(ctx, v.Claim, patch, client.FieldOwner(v1alpha1.Manager)); err != nil {
+			return client.IgnoreNotFound(err)
+		}
+		return v.delete(ctx, v.Claim)
+	})
+}
+
+// CheckClaimGone returns a pending error while a PVC is bound to the volume.
+func (v *Volume) CheckClaimGone(ctx context.Context) error {
+	now, err := v.readClaim(ctx)
+	if err == nil && IsStored(now) && now.Spec.VolumeName == v.PV.Name {
+		return obstacle.Pending("its PVC in %s still exists. If a pod there refers to it, delete that pod",
+			v.Cluster.Name)
+	}
+	return err
+}
+
+// CheckUnchanged reads the PersistentVolume and the PVC again, and returns a pending error if somebody has written,
+// created or deleted one of them since the Inventory was read.
+func (v *Volume) CheckUnchanged(ctx context.Context) error {
+	pv := &corev1.PersistentVolume{}
+	if err := client.IgnoreNotFound(v.Cluster.Client.Get(ctx, client.ObjectKeyFromObject(v.PV), pv)); err != nil {
+		return v.Cluster.unreadable("read its PersistentVolume", err)
+	}
+	claim, err := v.readClaim(ctx)
+	if err != nil {
+		return err
+	}
+	isSameClaim := claim.ResourceVersion == v.Claim.ResourceVersion
+	if !v.HasClaim() {
+		// Another volume can have a PVC of this name.
+		isSameClaim = claim.Spec.VolumeName != v.PV.Name
+	}
+	if pv.ResourceVersion != v.PV.ResourceVersion || !isSameClaim {
+		return obstacle.Pending("its PersistentVolume or its PVC in %s has just been changed", v.Cluster.Name)
+	}
+	return nil
+}

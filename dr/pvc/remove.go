@@ -1,0 +1,110 @@
+package pvc
+
+import (
+	"context"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+)
+
+// DeleteClaim deletes the PVC of a copy, unless it is bound to another volume. It first sets the reclaim policy to
+// Retain, because the driver would otherwise try to delete the image.
+func (v *Volume) DeleteClaim(ctx context.Context, write Writer) error {
+	if v.HasPV() && v.PV.Spec.PersistentVolumeReclaimPolicy != corev1.PersistentVolumeReclaimRetain {
+		if err := v.WritePV(ctx, write, nil); err != nil {
+			return err
+		}
+	}
+	if !v.HasClaim() || v.Claim.Spec.VolumeName != v.PV.Name {
+		return nil
+	}
+	return write("delete the PVC", func() error { return v.delete(ctx, v.Claim) })
+}
+
+// DeletePV deletes the PersistentVolume if it exists. Call DeleteClaim first.
+func (v *Volume) DeletePV(ctx context.Context, write Writer) error {
+	if !v.HasPV() {
+		return nil
+	}
+	return write("delete the PersistentVolume", func() error { return v.delete(ctx, v.PV) })
+}
+
+// delete deletes exactly this object, and not a newer one with the same name.
+func (v *Volume) delete(ctx context.Context, object client.Object) error {
+	uid := object.GetUID()
+	return client.IgnoreNotFound(v.Cluster.Client.Delete(ctx, object, client.Preconditions{UID: &uid}))
+}
+
+// CheckDeleted returns a pending error while the PersistentVolume still exists after DeletePV.
+func (v *Volume) CheckDeleted(ctx context.Context) error {
+	if !v.HasPV() {
+		return nil
+	}
+	now := &corev1.PersistentVolume{}
+	err := v.Cluster.Client.Get(ctx, client.ObjectKeyFromObject(v.PV), now)
+	if err == nil {
+		return obstacle.Pending("PersistentVolume %s in %s still has the finalizers %v",
+			now.Name, v.Cluster.Name, now.Finalizers)
+	}
+	return v.Cluster.unreadable("read its PersistentVolume", client.IgnoreNotFound(err))
+}
+
+// Unmarked says what Unmark has found.
+type Unmarked struct {
+	// HasPV is false if the PersistentVolume doesn't exist, so that there was nothing to do.
+	HasPV bool
+	// KeepsRetain is true if the original reclaim policy was Delete, but the PersistentVolume isn't bound.
+	KeepsRetain bool
+}
+
+// Unmark removes our annotations from the PersistentVolume, and restores its original reclaim policy if that is safe.
+// It returns a pending error if somebody else changes the PersistentVolume at the same moment.
+func (v *Volume) Unmark(ctx context.Context, write Writer) (Unmarked, error) {
+	before := &corev1.PersistentVolume{}
+	err := v.Cluster.Client.Get(ctx, client.ObjectKeyFromObject(v.PV), before)
+	if apierrors.IsNotFound(err) || !v.HasPV() {
+		return Unmarked{}, nil
+	}
+	if err != nil {
+		return Unmarked{}, v.Cluster.unreadable("read its PersistentVolume", err)
+	}
+	claim, err := v.readClaim(ctx)
+	if err != nil {
+		return Unmarked{}, err
+	}
+	pv, policy := before.DeepCopy(), originalPolicy(before)
+	if isBound(pv, claim) {
+		pv.Spec.PersistentVolumeReclaimPolicy = policy
+	}
+	for _, key := range []string{
+		v1alpha1.SnapshotIntervalAnnotation, v1alpha1.ClaimAnnotation, v1alpha1.ReclaimPolicyAnnotation,
+		v1alpha1.ForcedFailoverAnnotation, v1alpha1.DiscardedImageAnnotation, v1alpha1.ReleasedAnnotation,
+		v1alpha1.SourceMetadataAnnotation, v1alpha1.UnusedAnnotation, v1alpha1.DeclaredAnnotation,
+	} {
+		delete(pv.Annotations, key)
+	}
+	result := Unmarked{HasPV: true, KeepsRetain: policy != pv.Spec.PersistentVolumeReclaimPolicy}
+	what := fmt.Sprintf("update the PersistentVolume (reclaim policy %s)", pv.Spec.PersistentVolumeReclaimPolicy)
+	err = write(what, func() error {
+		patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
+		return v.Cluster.Client.Patch(ctx, pv, patch, client.FieldOwner(v1alpha1.Manager))
+	})
+	if apierrors.IsConflict(err) {
+		return result, obstacle.PendingError{Err: err}
+	}
+	return result, err
+}
+
+// isBound returns whether a PersistentVolume and a PVC are bound to each other, and stay so. The reclaim policy Delete
+// would destroy the data of any other PersistentVolume at once.
+func isBound(pv *corev1.PersistentVolume, claim *corev1.PersistentVolumeClaim) bool {
+	ref := pv.Spec.ClaimRef
+	areLinked := IsStored(claim) && claim.Spec.VolumeName == pv.Name && ref != nil && ref.UID == claim.UID
+	areKept := claim.DeletionTimestamp == nil && pv.DeletionTimestamp == nil
+	return areLinked && areKept && pv.Status.Phase == corev1.VolumeBound
+}

@@ -1,0 +1,47 @@
+package pvc
+
+import (
+	"context"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+)
+
+const replicationGroup = "replication.storage.openshift.io"
+
+// CheckUnmanaged returns a refusal if a VolumeReplication or VolumeGroupReplication manages the PVC. csi-addons then
+// promotes and demotes the image, and would undo each of our changes.
+func (v *Volume) CheckUnmanaged(ctx context.Context) error {
+	if !v.HasClaim() {
+		return nil
+	}
+	question := "VolumeReplications in " + v.Claim.Namespace
+	list, err := Once(v.Cluster, question, func() (*unstructured.UnstructuredList, error) {
+		list := &unstructured.UnstructuredList{}
+		list.SetAPIVersion(replicationGroup + "/v1alpha1")
+		list.SetKind("VolumeReplicationList")
+		return list, v.Cluster.Client.List(ctx, list, client.InNamespace(v.Claim.Namespace))
+	})
+	if err != nil && !kube.Absent(err) {
+		return v.Cluster.unreadable("list the VolumeReplications", err)
+	}
+	manager := ""
+	if group := v.Claim.Annotations[replicationGroup+"/volume-group-replication-name"]; group != "" {
+		manager = "VolumeGroupReplication " + group
+	}
+	for _, item := range list.Items {
+		source, _, _ := unstructured.NestedString(item.Object, "spec", "dataSource", "name")
+		if source == v.Claim.Name {
+			manager = "VolumeReplication " + item.GetName()
+		}
+	}
+	if manager != "" {
+		return obstacle.Refuse("%s in %s manages it: change that object instead (%s)",
+			manager, v.Cluster.Name, advice.Docs+"use/volume-replication.md#volumes-that-the-volume-commands-refuse")
+	}
+	return nil
+}

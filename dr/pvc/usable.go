@@ -1,0 +1,172 @@
+package pvc
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	storagev1 "k8s.io/api/storage/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	storagehelpers "k8s.io/component-helpers/storage/volume"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+)
+
+// UnusableError returns a refusal for a PersistentVolume that a pod couldn't use. The format describes the problem, and
+// continues a sentence whose subject is the PersistentVolume. The message explains how to replace the object, because
+// most of its fields are immutable.
+func (v *Volume) UnusableError(format string, args ...any) error {
+	return obstacle.Refuse("PersistentVolume %s in %s %s, so a pod couldn't use the copy. To replace it, set its "+
+		"reclaim policy to Retain, delete it and its PVC, and run this command again",
+		v.PV.Name, v.Cluster.Name, fmt.Sprintf(format, args...))
+}
+
+// modeOf returns a volume mode, or the default of Kubernetes if it isn't set.
+func modeOf(mode *corev1.PersistentVolumeMode) corev1.PersistentVolumeMode {
+	return ptr.Deref(mode, corev1.PersistentVolumeFilesystem)
+}
+
+// fileSystemOf returns the file system type of a volume, or "" for a block device. The driver defaults to ext4.
+func fileSystemOf(pv *corev1.PersistentVolume) string {
+	if modeOf(pv.Spec.VolumeMode) == corev1.PersistentVolumeBlock {
+		return ""
+	}
+	return cmp.Or(pv.Spec.CSI.FSType, "ext4")
+}
+
+// CheckSpec returns a refusal if the spec of the PersistentVolume or the PVC would keep a pod from using the copy.
+// Unless source is nil, it also checks that the PersistentVolume presents the data in the same way as the source's.
+func (v *Volume) CheckSpec(source *Volume) error {
+	csi, mode := v.PV.Spec.CSI, modeOf(v.PV.Spec.VolumeMode)
+	var drivers []string
+	for _, class := range v.Cluster.Classes {
+		if len(PoolsOf(class)) > 0 {
+			drivers = append(drivers, class.Provisioner)
+		}
+	}
+	switch {
+	case len(drivers) > 0 && !slices.Contains(drivers, csi.Driver):
+		return v.UnusableError("names the driver %s, which no StorageClass there has", csi.Driver)
+	case csi.NodeStageSecretRef == nil:
+		return v.UnusableError("has no nodeStageSecretRef")
+	case modeOf(v.Claim.Spec.VolumeMode) != mode:
+		return obstacle.Refuse("its PVC in %s has the volumeMode %s instead of %s. Correct its manifest, and "+
+			"delete that PVC",
+			v.Cluster.Name, modeOf(v.Claim.Spec.VolumeMode), mode)
+	case mode == corev1.PersistentVolumeFilesystem && slices.Contains(v.PV.Spec.AccessModes, corev1.ReadWriteMany):
+		return v.UnusableError("has the access mode ReadWriteMany, which the driver refuses for a file system")
+	case source == nil:
+	case modeOf(source.PV.Spec.VolumeMode) != mode:
+		return v.UnusableError("has the volumeMode %s instead of %s", mode, modeOf(source.PV.Spec.VolumeMode))
+	case fileSystemOf(source.PV) != fileSystemOf(v.PV):
+		return v.UnusableError("has the fsType %s instead of %s", fileSystemOf(v.PV), fileSystemOf(source.PV))
+	case csi.ReadOnly && !source.PV.Spec.CSI.ReadOnly:
+		return v.UnusableError("is read-only")
+	}
+	return nil
+}
+
+// CheckSecret returns a refusal if a Secret that the driver needs for the volume doesn't exist. It only reads the
+// Secret's metadata, and passes if ref is nil or the user isn't allowed to read it. pool is only used in the message.
+func (v *Volume) CheckSecret(ctx context.Context, ref *corev1.SecretReference, pool string) error {
+	if ref == nil || v.Cluster.CannotReadSecrets {
+		return nil
+	}
+	key := client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}
+	isMissing, err := Once(v.Cluster, "lacks Secret "+key.String(), func() (bool, error) {
+		secret := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"}}
+		err := v.Cluster.Client.Get(ctx, key, secret)
+		if apierrors.IsNotFound(err) || apierrors.IsForbidden(err) {
+			return apierrors.IsNotFound(err), nil
+		}
+		return false, v.Cluster.unreadable("look for Secret "+key.String(), err)
+	})
+	switch {
+	case !isMissing:
+		return err
+	case v.HasPV():
+		return v.UnusableError("names Secret %s, which doesn't exist", key)
+	}
+	return obstacle.Refuse("a pod in %s would need Secret %s to use the copy, and it doesn't exist. Create the "+
+		"Secret, or correct the StorageClass for pool %s", v.Cluster.Name, key, pool)
+}
+
+// CheckNodes returns a refusal if no node matches the node affinity of the PersistentVolume. It passes if the user
+// isn't allowed to list nodes.
+func (v *Volume) CheckNodes(ctx context.Context) error {
+	if v.PV.Spec.NodeAffinity == nil {
+		return nil
+	}
+	nodes, err := Once(v.Cluster, "nodes", func() (*corev1.NodeList, error) {
+		nodes := &corev1.NodeList{}
+		return nodes, v.Cluster.Client.List(ctx, nodes)
+	})
+	if apierrors.IsForbidden(err) {
+		return nil
+	}
+	if err != nil {
+		return v.Cluster.unreadable("list the nodes", err)
+	}
+	fits := func(node corev1.Node) bool { return storagehelpers.CheckNodeAffinity(v.PV, node.Labels) == nil }
+	if !slices.ContainsFunc(nodes.Items, fits) {
+		return v.UnusableError("has a nodeAffinity that no node there matches")
+	}
+	return nil
+}
+
+func canResize(class *storagev1.StorageClass, pv *corev1.PersistentVolume) bool {
+	return ptr.Deref(class.AllowVolumeExpansion, false) && pv.Spec.CSI.ControllerExpandSecretRef != nil
+}
+
+// DeploymentWarnings returns the reasons why the application's manifests, which work in the source's cluster, might not
+// work in this volume's cluster.
+func (v *Volume) DeploymentWarnings(source *Volume) (warnings []string) {
+	if source.Claim == nil || v.Claim == nil {
+		return nil
+	}
+	if field := differingField(source.Claim.Spec, v.Claim.Spec); field != "" && source.HasClaim() && v.HasClaim() {
+		warnings = append(warnings, fmt.Sprintf("the PVC in %s has a different %s than in %s, so the same manifest "+
+			"can't be applied to both. If you need that, delete the PVC in %[1]s and run volume protect",
+			v.Cluster.Name, field, source.Cluster.Name))
+	}
+	name := ptr.Deref(v.Claim.Spec.StorageClassName, "")
+	switch original, class := source.Cluster.classNamed(name), v.Cluster.classNamed(name); {
+	case original == nil || v.Cluster.Claims == nil:
+	case class == nil:
+		warnings = append(warnings, fmt.Sprintf("%s has no StorageClass %s. The volume works without it, but can't "+
+			"be resized there, and new PVCs of the application won't get a volume", v.Cluster.Name, name))
+	case canResize(original, source.PV) && !canResize(class, v.PV) && !IsStatic(v.PV):
+		warnings = append(warnings, fmt.Sprintf("it can't be resized in %s, so a manifest with a larger size would be "+
+			"refused there. StorageClass %s needs allowVolumeExpansion, and the PersistentVolume needs "+
+			"spec.csi.controllerExpandSecretRef", v.Cluster.Name, name))
+	}
+	if isFromManifest(source.PV) && !equality.Semantic.DeepEqual(source.PV.Spec.CSI, v.PV.Spec.CSI) {
+		warnings = append(warnings, fmt.Sprintf("its PersistentVolume comes from your own manifests, but needs a "+
+			"different spec.csi in %s. Leave the PersistentVolume out when you deploy there", v.Cluster.Name))
+	}
+	owner := metav1.GetControllerOf(source.Claim)
+	if owner != nil && !slices.Contains([]string{"StatefulSet", "Pod", "DataVolume"}, owner.Kind) {
+		warnings = append(warnings, fmt.Sprintf("the PVC belongs to %s %s, and has no owner in %s. Check that its "+
+			"controller adopts a PVC that already exists", owner.Kind, owner.Name, v.Cluster.Name))
+	}
+	return warnings
+}
+
+// userIDAnnotations are the annotations of a namespace from which OpenShift takes the user, the group and the SELinux
+// level of its pods. It chooses different values for each new namespace.
+var userIDAnnotations = []string{
+	"openshift.io/sa.scc.uid-range", "openshift.io/sa.scc.supplemental-groups", "openshift.io/sa.scc.mcs",
+}
+
+// DifferentUserIDs returns the annotations that make the pods of two namespaces run as different users.
+func DifferentUserIDs(a, b *corev1.Namespace) []string {
+	return slices.DeleteFunc(slices.Clone(userIDAnnotations), func(key string) bool {
+		return a.Annotations[key] == "" || b.Annotations[key] == "" || a.Annotations[key] == b.Annotations[key]
+	})
+}

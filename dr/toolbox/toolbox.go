@@ -1,0 +1,94 @@
+// Package toolbox gives the plugin access to Ceph by running commands in Rook's toolbox pod, which has Ceph's tools and
+// the admin key. NewRunner runs individual commands, and NewRBD runs the script of package rbd.
+package toolbox
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// App is the value of the app label on the toolbox pod. Rook's example manifest and its Helm chart both set it.
+const (
+	App          = "rook-ceph-tools"
+	toolboxLabel = rook.AppLabel + "=" + App
+)
+
+// ErrMissing means that the toolbox pod doesn't exist or isn't ready. The functions that NewRunner and NewRBD return
+// wrap it in their errors.
+var ErrMissing = errors.New("no ready pod with the label " + toolboxLabel +
+	": start Rook's toolbox (deploy/examples/toolbox.yaml)")
+
+// findToolbox returns a toolbox pod in the namespace that is ready.
+func findToolbox(ctx context.Context, core typedcorev1.CoreV1Interface, namespace string) (corev1.Pod, error) {
+	ctx, cancel := context.WithTimeout(ctx, timeoutOf(ctx))
+	defer cancel()
+	pods, err := core.Pods(namespace).List(ctx, metav1.ListOptions{LabelSelector: toolboxLabel})
+	if err != nil {
+		return corev1.Pod{}, fmt.Errorf("find Rook's toolbox: %w", err)
+	}
+	i := slices.IndexFunc(pods.Items, IsReady)
+	if i < 0 {
+		return corev1.Pod{}, fmt.Errorf("namespace %s has %w", namespace, ErrMissing)
+	}
+	return pods.Items[i], nil
+}
+
+// NewRunner returns a function that runs a command in the namespace's toolbox pod, and returns its standard output. The
+// function looks up the pod again for each command.
+func NewRunner(
+	exec Exec, core typedcorev1.CoreV1Interface, namespace string,
+) func(ctx context.Context, stdin []byte, command ...string) ([]byte, error) {
+	return func(ctx context.Context, stdin []byte, command ...string) ([]byte, error) {
+		pod, err := findToolbox(ctx, core, namespace)
+		if err != nil {
+			return nil, err
+		}
+		return exec(ctx, pod, stdin, command...)
+	}
+}
+
+// NewRBD returns an rbd.Caller whose requests share one process in the namespace's toolbox pod. The process starts with
+// the first request, and ends when this program exits. Each request times out after a minute, unless its context sets a
+// different request timeout.
+func NewRBD(stream Stream, core typedcorev1.CoreV1Interface, namespace string) rbd.Caller {
+	session := rbd.NewSession(func(ctx context.Context, stdin io.Reader, stdout io.Writer, command ...string) error {
+		pod, err := findToolbox(ctx, core, namespace)
+		if err != nil {
+			return err
+		}
+		if err := stream(ctx, pod, stdin, stdout, command...); err != nil {
+			return fmt.Errorf("run python3 in pod %s: %w", pod.Name, err)
+		}
+		return nil
+	})
+	return WithTimeouts(session.Call, "the toolbox in namespace "+namespace)
+}
+
+// WithTimeouts makes each request time out after a minute, unless its context sets a different request timeout. The
+// error then wraps context.DeadlineExceeded, and has the name of whoever should have answered.
+func WithTimeouts(call rbd.Caller, name string) rbd.Caller {
+	return func(ctx context.Context, request rbd.Request) (json.RawMessage, error) {
+		late := fmt.Errorf("%s didn't answer within %s: %w", name, timeoutOf(ctx), context.DeadlineExceeded)
+		ctx, cancel := context.WithTimeoutCause(ctx, timeoutOf(ctx), late)
+		defer cancel()
+		return call(ctx, request)
+	}
+}
+
+// IsReady returns whether a pod is ready and isn't being deleted.
+func IsReady(pod corev1.Pod) bool {
+	return pod.DeletionTimestamp == nil && slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
+	})
+}

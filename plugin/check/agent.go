@@ -1,0 +1,294 @@
+package check
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/api/outcome"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
+)
+
+// AgentCheck is the name of all results about the volume agent. A cluster that doesn't use the agent has none.
+const AgentCheck = "volume-agent"
+
+const runConnect = "Install the agent in both clusters, and then run the connect command for its pools (" +
+	advice.Docs + "set-up/connect.md#keys-for-the-volume-agent)."
+
+// agents returns the Deployments of the volume agent in one namespace or, for "", next to any CephCluster.
+func (e *Env) agents(ctx context.Context, namespace string) ([]*appsv1.Deployment, error) {
+	namespaces, err := cluster.Namespaces(ctx, namespace, e.View.ClusterNamespaces)
+	if err != nil {
+		return nil, err
+	}
+	return cluster.Agents(ctx, e.Client, namespaces)
+}
+
+// runWithoutManager is Run for a cluster that has only installed the volume agent.
+func runWithoutManager(ctx context.Context, e *Env) Report {
+	manager := Check{Name: "manager", Run: checkManagerIsNotNeeded}
+	result := Result{Check: manager.Name, Outcome: manager.runTracked(ctx, e)}
+	if result.Verdict != outcome.OK {
+		result.Link = Page + "#" + AgentCheck
+	}
+	return append(Report{result}, checkAgents(ctx, e)...)
+}
+
+func checkManagerIsNotNeeded(ctx context.Context, e *Env) (outcome.Outcome, error) {
+	enabled, err := e.View.EnabledNamespaces(ctx)
+	if err != nil {
+		return outcome.Outcome{}, err
+	}
+	if e.Namespace != "" {
+		enabled = slices.DeleteFunc(enabled, func(name string) bool { return name != e.Namespace })
+	}
+	if len(enabled) > 0 {
+		return outcome.Fail("Install it ("+cluster.InstallPage+").",
+			"namespace %s is enabled for global IPs, but the manager that provides them isn't installed",
+			enabled[0]), nil
+	}
+	return outcome.Pass("the manager isn't installed, and the volume agent doesn't need it"), nil
+}
+
+// checkAgents returns the results for each volume agent. A user who may not look for the agent doesn't get any.
+func checkAgents(ctx context.Context, e *Env) (report Report) {
+	add := func(found outcome.Outcome, err error) {
+		if err != nil {
+			found = unknown(err)
+		}
+		result := Result{Check: AgentCheck, Outcome: found}
+		if found.Verdict != outcome.OK {
+			result.Link = Page + "#" + AgentCheck
+		}
+		report = append(report, result)
+	}
+	agents, err := e.agents(ctx, e.Namespace)
+	var unserved string
+	if err == nil && len(agents) == 0 {
+		unserved, err = e.unservedRequest(ctx)
+	}
+	if err != nil && !apierrors.IsForbidden(err) {
+		add(outcome.Outcome{}, err)
+	}
+	if unserved != "" {
+		add(outcome.Warn("Install the agent in the namespace of the CephCluster ("+advice.Docs+"use/volume-agent.md).",
+			"%s has the label %s=true, but no volume agent is installed to act on it", unserved,
+			v1alpha1.ProtectLabel), nil)
+	}
+	for _, agent := range agents {
+		namespace := agent.Namespace
+		pods, err := cluster.AgentPods(ctx, e.Client, agent)
+		add(agentPodOutcome(namespace, pods), err)
+		user, err := e.findRookObject(ctx, rook.CephClientKind, namespace, v1alpha1.AgentName)
+		add(agentUserOutcome(namespace, user), err)
+		keys, err := e.readAgentKeys(ctx, namespace)
+		add(keys.outcome(namespace), err)
+		if user == nil {
+			continue
+		}
+		// Only the pools that the agent manages have a cap for the mgr. The other pools in its osd caps are data pools.
+		managed := rook.ClientPools(user, "mgr")
+		for _, name := range rook.ClientPools(user, "osd") {
+			pool, err := e.findRookObject(ctx, "CephBlockPool", namespace, name)
+			if slices.Contains(managed, name) {
+				add(agentPoolOutcome(namespace, name, pool, keys), err)
+			} else {
+				add(dataPoolOutcome(namespace, name, pool), err)
+			}
+		}
+	}
+	return report
+}
+
+// unservedRequest names a Namespace or PVC that asks for protection in a cluster without any agent, or returns "".
+func (e *Env) unservedRequest(ctx context.Context) (string, error) {
+	if e.Namespace != "" {
+		elsewhere, err := e.agents(ctx, "")
+		if err != nil {
+			return "", err
+		}
+		if len(elsewhere) > 0 {
+			return "", nil
+		}
+	}
+	asks := client.MatchingLabels{v1alpha1.ProtectLabel: "true"}
+	namespaces := &corev1.NamespaceList{}
+	if err := e.Client.List(ctx, namespaces, asks); err != nil {
+		return "", fmt.Errorf("list the namespaces that ask for protection: %w", err)
+	}
+	if len(namespaces.Items) > 0 {
+		return "namespace " + namespaces.Items[0].Name, nil
+	}
+	claims := &corev1.PersistentVolumeClaimList{}
+	if err := e.Client.List(ctx, claims, asks); err != nil {
+		return "", fmt.Errorf("list the PVCs that ask for protection: %w", err)
+	}
+	if len(claims.Items) > 0 {
+		return "PVC " + client.ObjectKeyFromObject(&claims.Items[0]).String(), nil
+	}
+	return "", nil
+}
+
+// findRookObject returns an object of Rook, or nil if the object or its CRD doesn't exist.
+func (e *Env) findRookObject(ctx context.Context, kind, namespace, name string) (*unstructured.Unstructured, error) {
+	object := kube.Object(schema.GroupVersionKind{Group: rook.CephGroup, Version: rook.CephAPIVersion, Kind: kind})
+	err := e.Client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, object)
+	if apierrors.IsNotFound(err) || meta.IsNoMatchError(err) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read %s %s/%s: %w", kind, namespace, name, err)
+	}
+	return object, nil
+}
+
+func agentPodOutcome(namespace string, pods []corev1.Pod) outcome.Outcome {
+	if len(pods) == 0 {
+		return outcome.Fail(advice.Describe(namespace, "deployment/"+v1alpha1.AgentName).After("Find out why"),
+			"the agent in namespace %s has no pod", namespace)
+	}
+	isReady := func(c corev1.PodCondition) bool {
+		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
+	}
+	for i := range pods {
+		if pods[i].DeletionTimestamp == nil && slices.ContainsFunc(pods[i].Status.Conditions, isReady) {
+			return outcome.Pass("pod %s/%s is ready", namespace, pods[i].Name)
+		}
+	}
+	return outcome.Fail(advice.Describe(namespace, "pod/"+pods[0].Name).After("Read its log, and look at its events"),
+		"pod %s/%s isn't ready", namespace, pods[0].Name)
+}
+
+func agentUserOutcome(namespace string, user *unstructured.Unstructured) outcome.Outcome {
+	name := namespace + "/" + v1alpha1.AgentName
+	switch {
+	case user == nil:
+		return outcome.Fail("Apply the agent's manifest or Helm release again.",
+			"CephClient %s doesn't exist, so the agent has no key for this Ceph cluster", name)
+	case !rook.IsClientReady(user):
+		return outcome.Fail(advice.Describe(namespace, "cephclient/"+v1alpha1.AgentName).
+			After("Check that Rook's operator is running, and look at the events"), "CephClient %s isn't Ready", name)
+	}
+	return outcome.Pass("CephClient %s is Ready", name)
+}
+
+// agentKeys are the objects with which connect has exchanged the read-only keys. Each is nil if it doesn't exist.
+type agentKeys struct {
+	reader *unstructured.Unstructured
+	// secret is also nil if isSecretUnread.
+	secret         *metav1.PartialObjectMetadata
+	isSecretUnread bool
+}
+
+// readAgentKeys only asks for the metadata of the Secret. It's no error if the user may not read Secrets.
+func (e *Env) readAgentKeys(ctx context.Context, namespace string) (keys agentKeys, err error) {
+	if keys.reader, err = e.findRookObject(ctx, rook.CephClientKind, namespace, v1alpha1.AgentReaderName); err != nil {
+		return agentKeys{}, err
+	}
+	if e.SkipsSecrets {
+		keys.isSecretUnread = true
+		return keys, nil
+	}
+	secret := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"}}
+	key := client.ObjectKey{Namespace: namespace, Name: v1alpha1.AgentPeerSecretName}
+	switch err := e.Client.Get(ctx, key, secret); {
+	case err == nil:
+		keys.secret = secret
+	case apierrors.IsForbidden(err):
+		keys.isSecretUnread = true
+	case !apierrors.IsNotFound(err):
+		return agentKeys{}, fmt.Errorf("read Secret %s: %w", key, err)
+	}
+	return keys, nil
+}
+
+func (k agentKeys) outcome(namespace string) outcome.Outcome {
+	secret, reader := namespace+"/"+v1alpha1.AgentPeerSecretName, namespace+"/"+v1alpha1.AgentReaderName
+	switch {
+	case k.secret == nil && !k.isSecretUnread:
+		return outcome.Fail(runConnect, "Secret %s doesn't exist, so the agent can't read the other cluster", secret)
+	case k.reader == nil:
+		return outcome.Fail(runConnect, "CephClient %s doesn't exist, so the other cluster's agent can't read this one",
+			reader)
+	case k.isSecretUnread:
+		return outcome.Pass("connect has created CephClient %s (Secret %s wasn't checked)", reader, secret)
+	}
+	return outcome.Pass("Secret %s and CephClient %s exist", secret, reader)
+}
+
+// agentPoolOutcome checks one of the agent's pools. pool is nil if it doesn't exist.
+func agentPoolOutcome(namespace, name string, pool *unstructured.Unstructured, keys agentKeys) outcome.Outcome {
+	if pool == nil {
+		return outcome.Fail("Create the pool, or correct the agent's list of pools.",
+			"the agent's pool %s isn't a CephBlockPool in namespace %s", name, namespace)
+	}
+	isEnabled, _, _ := unstructured.NestedBool(pool.Object, "spec", "mirroring", "enabled")
+	tokens, _, _ := unstructured.NestedStringSlice(pool.Object, "spec", "mirroring", "peers", "secretNames")
+	// The sender of a one-way mirror has a peer, but no token.
+	peers, _, _ := unstructured.NestedSlice(pool.Object, "status", "mirroringInfo", "peers")
+	switch {
+	case !isEnabled:
+		return outcome.Fail(runConnect, "mirroring isn't enabled for CephBlockPool %s/%s", namespace, name)
+	case len(tokens)+len(peers) == 0:
+		return outcome.Fail(runConnect, "CephBlockPool %s/%s has no mirroring peer", namespace, name)
+	case keys.reader != nil && !slices.Contains(rook.ClientPools(keys.reader, "osd"), name):
+		return outcome.Fail(runConnect, "the other cluster's agent isn't allowed to read CephBlockPool %s/%s",
+			namespace, name)
+	}
+	return outcome.Pass("CephBlockPool %s/%s is mirrored", namespace, name)
+}
+
+// dataPoolOutcome checks one of the agent's data pools, which isn't mirrored itself. pool is nil if it doesn't exist.
+func dataPoolOutcome(namespace, name string, pool *unstructured.Unstructured) outcome.Outcome {
+	if pool == nil {
+		return outcome.Warn("Create the pool, or correct the agent's list of data pools.",
+			"the agent's data pool %s isn't a CephBlockPool in namespace %s", name, namespace)
+	}
+	return outcome.Pass("the data pool %s/%s exists", namespace, name)
+}
+
+// agentRemains returns what check --uninstall reports about the volume agent in a namespace. It leaves out what the
+// user may not read.
+func agentRemains(ctx context.Context, e *Env, namespace string) (report Report) {
+	agents, err := e.agents(ctx, namespace)
+	var keys agentKeys
+	if err == nil && len(agents) == 0 {
+		keys, err = e.readAgentKeys(ctx, namespace)
+	}
+	if err != nil && !apierrors.IsForbidden(err) {
+		return Report{uninstallResult(AgentCheck, unknown(err))}
+	}
+	if len(agents) > 0 {
+		return Report{uninstallResult(AgentCheck, outcome.Warn(
+			"Remove the agent first, unless you want to keep it ("+UninstallPage+"#uninstall-the-volume-agent). "+
+				"Mirroring continues without it, but new PVCs aren't protected and no copy is verified.",
+			"the volume agent is still installed in namespace %s", namespace))}
+	}
+	if keys.reader != nil && v1alpha1.IsManaged(keys.reader.GetLabels()) {
+		report = append(report, uninstallResult("agent-keys", outcome.Warn(
+			advice.DeleteAgentReader(namespace).After("Revoke that key"),
+			"the volume agent in namespace %s is gone, but the other cluster still has a key to read %s", namespace,
+			strings.Join(rook.ClientPools(keys.reader, "osd"), ", "))))
+	}
+	if keys.secret != nil && v1alpha1.IsManaged(keys.secret.Labels) {
+		report = append(report, uninstallResult("agent-keys", outcome.Warn(
+			advice.DeleteAgentSecret(namespace).After("Delete the Secret"),
+			"the volume agent in namespace %s is gone, but Secret %s still has its key for the other cluster",
+			namespace, v1alpha1.AgentPeerSecretName)))
+	}
+	return report
+}

@@ -1,0 +1,166 @@
+// Package check has the command check, which verifies what rook-clusterset needs in a cluster: its prerequisites, the
+// webhook, and the sources of global IPs. It changes nothing. It ends with the diagnosis of the namespaces, and with
+// the volume agent.
+package check
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"k8s.io/apimachinery/pkg/version"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/api/outcome"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/health"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/view"
+	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
+	"github.com/rook-clusterset/rook-clusterset/resolver"
+)
+
+// Env is the cluster to check, with the rights of the user.
+type Env struct {
+	Client    client.Client
+	Installed kube.Installed
+	View      *view.View
+	Resolver  *resolver.Resolver
+	Version   *version.Info
+	// Namespace is the only one to check, or empty.
+	Namespace string
+	// ManagerNamespace is the namespace of the installation.
+	ManagerNamespace string
+	// ReachesDNS is true if the clusterset DNS can be asked, which a workstation cannot do.
+	ReachesDNS bool
+	// SkipsSecrets is true if no check may send a request for a Secret, not even for its metadata.
+	SkipsSecrets bool
+	// Before is true if rook-clusterset is not installed yet.
+	Before bool
+	// Provider is the name of the only provider that the user will use, or empty.
+	Provider string
+	// Settings are those of the leader.
+	Settings v1alpha1.ManagerSettings
+	// SettingsErr is why Settings are only the defaults, or nil.
+	SettingsErr error
+	// Installer and Versions say how rook-clusterset was installed, and in which release.
+	Installer advice.Installer
+	Versions  cluster.Versions
+	Now       time.Time
+	// Diagnose returns the diagnosis of each namespace to check.
+	Diagnose func(context.Context) ([]health.Diagnosis, error)
+
+	// supported returns the enabled namespaces with a supported CephCluster. They are read once for all checks.
+	supported func() ([]inventory.Snapshot, error)
+}
+
+// Check is one requirement.
+type Check struct {
+	// Name is also the anchor of its section in docs/operate/troubleshooting.md.
+	Name string
+	// Before is true if the check also applies before the installation.
+	Before bool
+	// Run returns an error if the result is unknown.
+	Run func(context.Context, *Env) (outcome.Outcome, error)
+}
+
+// Checks returns all checks, each after those that it depends on.
+func Checks(providers *resolver.Resolver) []Check {
+	return slices.Concat([]Check{
+		{"kubernetes", true, checkVersion},
+		{"version", false, checkRelease},
+		{"kinds", true, checkKinds},
+	}, ofProviders(providers), []Check{
+		{CiliumCheck, false, checkCilium},
+		{"encryption", false, checkEncryption},
+		{"rights", false, checkRights},
+		{"policies", false, checkPolicies},
+		{"certificate", false, checkCertificate},
+		{"webhook-configuration", false, checkConfiguration},
+		{"webhook-endpoints", false, checkEndpoints},
+		{"webhook-nodes", false, checkNodes},
+		{"keep-addresses", false, checkKeepAddresses},
+		{"leader", false, checkLeader},
+		{"pause", false, checkPause},
+		{"writes", false, checkWrites},
+		{"labels", false, checkLabels},
+		{"cephfs", false, checkCephFS},
+		{"admission", false, checkAdmission},
+		{"sources", false, checkSources},
+		{"health", false, checkHealth},
+	})
+}
+
+// Result is the finding of a check, with a link to its documentation if there is something to do.
+type Result struct {
+	Check string `json:"check"`
+	outcome.Outcome
+	Link string `json:"link,omitempty"`
+}
+
+// Report has a result for each check.
+type Report []Result
+
+// Page has a section for each check.
+const Page = advice.Docs + "operate/troubleshooting.md"
+
+// Run runs all checks at the same time, or those that apply before the installation. The results for the volume agent
+// come last, if the cluster uses it.
+func Run(ctx context.Context, env *Env) Report {
+	env.supported = sync.OnceValues(func() ([]inventory.Snapshot, error) { return env.readSupported(ctx) })
+	checks := slices.DeleteFunc(Checks(env.Resolver), func(c Check) bool { return env.Before && !c.Before })
+	if err := env.DiscoverKinds(); err != nil {
+		return Report{{Check: "kinds", Outcome: unknown(err), Link: Page + "#kinds"}}
+	}
+	report := make(Report, len(checks))
+	var running sync.WaitGroup
+	for i, check := range checks {
+		running.Go(func() {
+			finding := check.runTracked(ctx, env)
+			report[i] = Result{Check: check.Name, Outcome: finding}
+			if finding.Verdict != outcome.OK || finding.Do != "" {
+				report[i].Link = Page + "#" + check.Name
+			}
+		})
+	}
+	running.Wait()
+	if env.Before {
+		return report
+	}
+	return slices.Concat(report, checkAgents(ctx, env))
+}
+
+// Warnings runs one check for another command, and returns its warning with the remedy, if it has one. The check
+// command reports why a result is unknown.
+func Warnings(ctx context.Context, env *Env, name string) []string {
+	checks := Checks(env.Resolver)
+	i := slices.IndexFunc(checks, func(c Check) bool { return c.Name == name })
+	if i < 0 {
+		return nil
+	}
+	if found := checks[i].runTracked(ctx, env); found.Verdict == outcome.Warning {
+		return []string{found.Found + ". " + found.Do}
+	}
+	return nil
+}
+
+// unknown returns the finding for an error. For a missing right, it replaces the details of the API server by the
+// remedy.
+func unknown(err error) outcome.Outcome {
+	if reason.LacksRight(err) {
+		// The text of a Reason describes a daemon, and not an action.
+		if source, isReason := err.(*reason.Reason); isReason { //nolint:errorlint // A wrapper names the action.
+			err = source.Cause()
+		}
+		action, _, _ := strings.Cut(err.Error(), ":")
+		return outcome.Outcome{
+			Verdict: outcome.Unknown, Found: "you don't have permission to " + action, Do: cluster.AskForRights,
+		}
+	}
+	return outcome.Outcome{Verdict: outcome.Unknown, Found: err.Error()}
+}

@@ -1,0 +1,50 @@
+package connect
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rook-clusterset/rook-clusterset/plugin/output"
+)
+
+// planKeys plans the exchange of the volume agents' keys.
+func (o connectOptions) planKeys(cmd *cobra.Command, first, second site) (exchange keyExchange, err error) {
+	err = waitUntilReady(cmd, o.timeout)(func(ctx context.Context) (err error) {
+		// All pools of a cluster have the same token.
+		var tokens [2]Issued
+		for i, issuer := range []site{first, second} {
+			if tokens[i], err = issuer.issue(ctx, Mirror{Kind: Pool, Name: o.pools[0]}); err != nil {
+				return output.ErrorAbout(err, issuer.flags)
+			}
+		}
+		exchange, err = planKeyExchange(ctx, tokens, o.pools)
+		return err
+	})
+	return exchange, err
+}
+
+// printKeyChanges prints the changes after a word such as "would", and returns whether there are any.
+func printKeyChanges(cmd *cobra.Command, exchange keyExchange, links []*Link, word string) (hasChanges bool) {
+	if exchange.warning != "" {
+		output.Warn(cmd.ErrOrStderr(), output.Warning{Text: exchange.warning})
+	}
+	for _, side := range exchange.sides {
+		for _, change := range side.changes {
+			output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: %s %s", side, word, change))
+			hasChanges = true
+		}
+		if len(side.changes) == 0 {
+			output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: the key for %s is current", side,
+				side.other.site.Name))
+		}
+		if slices.ContainsFunc(links, func(l *Link) bool { return l.Source() == side.site.Name }) {
+			output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: although the mirror is one-way, this agent needs "+
+				"a read-only key for %s to check the free space there and to verify the copies", side,
+				side.other.site.Name))
+		}
+	}
+	return hasChanges
+}

@@ -1,0 +1,146 @@
+package connect
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/api/outcome"
+	"github.com/rook-clusterset/rook-clusterset/plugin/check"
+	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
+	"github.com/rook-clusterset/rook-clusterset/plugin/output"
+	"github.com/rook-clusterset/rook-clusterset/plugin/probe"
+)
+
+// checkBoth does what the commands check and probe do, as far as the clusters use rook-clusterset.
+func (o connectOptions) checkBoth(cmd *cobra.Command, first, second site, links []*Link) error {
+	var checked []checkedSite
+	for _, s := range []site{first, second} {
+		if s.HasOwnAddresses {
+			continue
+		}
+		report, err := o.check(cmd, s)
+		if err != nil {
+			return output.ErrorAbout(err, s.flags)
+		}
+		checked = append(checked, checkedSite{s, report})
+		if slices.ContainsFunc(report, preventsConnect) {
+			break
+		}
+	}
+	if err := printChecks(cmd, checked); err != nil {
+		return err
+	}
+	if first.HasOwnAddresses || second.HasOwnAddresses {
+		return o.checkReach(cmd, links)
+	}
+	pods := probe.NewPods(o.version, o.image)
+	for _, sites := range [][2]site{{first, second}, {second, first}} {
+		if err := pods.Peer(cmd, sites[0].forProbe(), sites[1].forProbe()); err != nil {
+			return output.ErrorAbout(fmt.Errorf("%w. To continue anyway, add --skip-checks", err), sites[0].flags)
+		}
+	}
+	return nil
+}
+
+// checkReach tests the connections from the mirror daemons, because a cluster may lack the image of the probe.
+func (o connectOptions) checkReach(cmd *cobra.Command, links []*Link) error {
+	for _, l := range links {
+		err := waitUntilReady(cmd, o.timeout)(l.CheckReach)
+		if _, isUnreachable := errors.AsType[UnreachableError](err); isUnreachable {
+			return output.Unhealthy(fmt.Errorf("%w. Check the routes and firewalls between the clusters. If these "+
+				"are ClusterIPs or pod IPs, the daemons first need global IPs ("+
+				advice.Docs+"set-up/migration.md). To continue anyway, add --skip-checks", err))
+		}
+		if err != nil {
+			return err
+		}
+		output.PrintText(cmd.OutOrStdout(), "",
+			fmt.Sprintf("%s: the mirror daemon can reach all of its peer's daemons", l))
+	}
+	return nil
+}
+
+// check waits until no check fails or the time is up, and returns the last results.
+func (o connectOptions) check(cmd *cobra.Command, s site) (check.Report, error) {
+	if err := cluster.RequireInstall(cmd.Context(), s.connection); err != nil {
+		return nil, fmt.Errorf("%s: %w", s.Name, err)
+	}
+	env := check.NewEnv(s.connection)
+	var report check.Report
+	output.WaitFor(cmd, o.timeout, func(ctx context.Context) error {
+		env.Now = time.Now()
+		// Mirroring doesn't need the volume agent, and the agent's checks can't pass until this command has run.
+		report = slices.DeleteFunc(check.Run(ctx, &env), isAboutAgent)
+		failed := slices.IndexFunc(report, preventsConnect)
+		if failed < 0 {
+			return nil
+		}
+		return output.ErrorAbout(fmt.Errorf("%s: %s: %s", s.Name, report[failed].Check, report[failed].Found), s.flags)
+	})
+	return report, nil
+}
+
+// checkedSite is a site with the results of its checks.
+type checkedSite struct {
+	site
+
+	report check.Report
+}
+
+// printChecks prints the results that aren't OK, and returns an error if one of them prevents connecting. The others
+// are warnings, which are often the same in both clusters.
+func printChecks(cmd *cobra.Command, sites []checkedSite) error {
+	var warnings []output.Warning
+	for _, s := range sites {
+		passed := 0
+		for _, r := range s.report {
+			switch {
+			case r.Verdict == outcome.OK:
+				passed++
+			case !preventsConnect(r):
+				warnings = append(warnings, output.Warning{
+					Subject: s.Name, Text: describeResult(r), Remedy: r.Do, Connection: &s.flags,
+				})
+			}
+		}
+		output.PrintText(cmd.OutOrStdout(), "",
+			fmt.Sprintf("%s: %d of %d checks passed", s.Name, passed, len(s.report)))
+	}
+	output.Warn(cmd.ErrOrStderr(), warnings...)
+	for _, s := range sites {
+		failures := slices.DeleteFunc(slices.Clone(s.report), func(r check.Result) bool { return !preventsConnect(r) })
+		if len(failures) > 0 {
+			check.PrintReport(output.About(cmd.OutOrStdout(), s.flags), failures, &output.Flags{})
+			return output.Unhealthy(fmt.Errorf("a check failed in %s. Fix the problem above, or add --skip-checks to "+
+				"continue anyway", s.Name))
+		}
+	}
+	return nil
+}
+
+func describeResult(r check.Result) string {
+	if r.Verdict == outcome.Unknown {
+		return fmt.Sprintf("the result of the %s check is unknown: %s", r.Check, r.Found)
+	}
+	return fmt.Sprintf("the %s check reports: %s", r.Check, r.Found)
+}
+
+func isAboutAgent(r check.Result) bool { return r.Check == check.AgentCheck }
+
+// preventsConnect returns whether the result is a failure that has to be solved first. The check health also fails for
+// a stale token, for which connect is the remedy. What else it finds in the daemons stops the token or the probe.
+func preventsConnect(r check.Result) bool {
+	return r.Verdict == outcome.Failure && r.Check != "health"
+}
+
+func (s site) forProbe() probe.Site {
+	return probe.Site{
+		Name: s.Name, Flags: s.flags, Connection: s.connection, Snapshot: s.snapshot, Ranges: s.membership.GlobalCIDRs,
+	}
+}

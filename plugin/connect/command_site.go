@@ -1,0 +1,99 @@
+package connect
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
+	"github.com/rook-clusterset/rook-clusterset/plugin/output"
+	"github.com/rook-clusterset/rook-clusterset/resolver"
+)
+
+// waitUntilReady returns a function that waits for Rook or the leader. When the time is up, the cluster is unhealthy.
+func waitUntilReady(cmd *cobra.Command, timeout time.Duration) Wait {
+	return func(try func(context.Context) error) (err error) {
+		output.WaitFor(cmd, timeout, func(ctx context.Context) error {
+			if err = try(ctx); IsNotReady(err) {
+				return err
+			}
+			return nil
+		})
+		if IsNotReady(err) {
+			return output.Unhealthy(err)
+		}
+		return err
+	}
+}
+
+// site is a namespace with a CephCluster, which issues or imports tokens.
+type site struct {
+	Site
+	connection cluster.Connection
+	snapshot   inventory.Snapshot
+	membership resolver.Membership
+	// flags select this cluster in printed commands.
+	flags advice.Connection
+}
+
+// readSite reads the selected namespace. name is the name of the cluster in messages.
+func readSite(ctx context.Context, c cluster.Connection, name string) (site, error) {
+	input, err := c.ReadCephCluster(ctx, c.Namespace)
+	if err != nil {
+		return site{}, err
+	}
+	s := site{connection: c, snapshot: input.Snapshot, Site: Site{
+		Name: name, Namespace: c.Namespace, Client: c.Client, CephVersion: input.Cluster.CephVersion,
+		HasOwnAddresses: !input.Enabled || input.Cluster.Unsupported().Code != "",
+	}}
+	if s.FSID, err = s.ReadFSID(ctx, input.Cluster.Name); err != nil {
+		return site{}, err
+	}
+	if s.HasOwnAddresses {
+		start, _, _ := strings.Cut(s.FSID, "-")
+		s.ID = "ceph-" + start
+		return s, nil
+	}
+	provider, err := c.Resolver.For(ctx, c.Namespace)
+	if err != nil {
+		return site{}, err
+	}
+	if s.membership, err = provider.Membership(ctx); err != nil {
+		return site{}, err
+	}
+	if s.ID = s.membership.ClusterID; s.ID == "" {
+		// Two peers of a cluster would get the same name.
+		return site{},
+			errors.New("this cluster's ID is unknown, and it is needed to name the Secret. " +
+				c.Installer().SetClusterID())
+	}
+	return s, nil
+}
+
+func warnOfExternalMons(cmd *cobra.Command, sites ...site) {
+	var warnings []output.Warning
+	for _, s := range sites {
+		if s.snapshot.List.External && !s.HasOwnAddresses {
+			warnings = append(warnings, output.Warning{
+				Subject: s.Name,
+				Text: "the token has external mons, which don't have global IPs. A peer that can't reach them falls " +
+					"back to the other mons, so it may take longer to connect",
+			})
+		}
+	}
+	output.Warn(cmd.ErrOrStderr(), warnings...)
+}
+
+// issue returns the current token. The error is a NotReadyError while the token cannot be copied.
+func (s site) issue(ctx context.Context, what Mirror) (Issued, error) {
+	input, err := s.connection.ReadCephCluster(ctx, s.Namespace)
+	if err != nil {
+		return Issued{}, err
+	}
+	return Issue(ctx, s.Site, input.Snapshot, what)
+}

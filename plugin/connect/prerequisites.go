@@ -1,0 +1,121 @@
+package connect
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/plugin/output"
+)
+
+var errPrerequisites = errors.New("the clusters aren't ready for mirroring, so nothing was changed. Make the " +
+	"changes above, and then run this command again. If Helm or a GitOps tool manages a pool, change it there " +
+	"instead, so that the change isn't reverted")
+
+// checkPrerequisites prints everything that the two clusters lack for mirroring, so that the user can fix it in one
+// go. It returns an error if it has printed anything.
+func (o connectOptions) checkPrerequisites(ctx context.Context, w io.Writer, sites [2]site) error {
+	missing, err := o.missingFor(ctx, sites)
+	if err != nil {
+		return err
+	}
+	if len(missing[0])+len(missing[1]) == 0 {
+		return nil
+	}
+	for i, s := range sites {
+		for _, text := range missing[i] {
+			output.PrintText(output.About(w, s.flags), "", text)
+		}
+		// On its own, a missing toolbox is no reason to stop here, because --dry-run can work without one.
+		if s.lacksToolbox(ctx) {
+			output.PrintText(w, "", fmt.Sprintf("Rook's toolbox isn't running in %s. Create it from Rook's "+
+				"deploy/examples/toolbox.yaml, or set toolbox.enabled in the rook-ceph-cluster chart.", s.Name))
+		}
+	}
+	return output.Unhealthy(errPrerequisites)
+}
+
+// missingFor returns a message for each thing that a site lacks to mirror the selected pools.
+func (o connectOptions) missingFor(ctx context.Context, sites [2]site) (missing [2][]string, err error) {
+	var lacksDaemon [2]bool
+	for i, s := range sites {
+		for _, name := range slices.Compact(slices.Sorted(slices.Values(o.pools))) {
+			m := Mirror{Kind: Pool, Name: name}
+			object, err := s.mirrorable(ctx, m)
+			if err != nil {
+				return missing, err
+			}
+			// Rook refuses a pool that enables mirroring without a mode.
+			mode, _, _ := unstructured.NestedString(object.Object, "spec", "mirroring", "mode")
+			if !enablesMirroring(object) || mode == "" {
+				missing[i] = append(missing[i], s.adviseMirroring(m))
+			}
+		}
+		if lacksDaemon[i], err = s.lacksDaemon(ctx); err != nil {
+			return missing, err
+		}
+	}
+	// A mirror that already works can be one-way without --from. NewLink then reports a missing daemon.
+	isNew := len(missing[0])+len(missing[1]) > 0 || lacksDaemon == [2]bool{true, true}
+	for i, s := range sites {
+		// rbd-mirror pulls the data, so the source of a one-way mirror doesn't need it.
+		needsDaemon := isNew && s.Name != o.from
+		if needsDaemon && lacksDaemon[i] {
+			missing[i] = append(missing[i], s.adviseDaemon())
+		}
+	}
+	return missing, nil
+}
+
+// adviseMirroring returns the message for a pool without mirroring. Its patch keeps all other fields.
+// In the mode image, Ceph doesn't mirror an image until somebody asks for it.
+func (s Site) adviseMirroring(m Mirror) string {
+	return advice.MirrorPool(s.Namespace, m.Name).After(fmt.Sprintf("Mirroring isn't set up for %s in %s. Enable "+
+		"it in image mode, which doesn't copy a volume until you protect it", m, s.Name))
+}
+
+func (s Site) adviseDaemon() string {
+	return advice.CreateRBDMirror(s.Namespace).After(fmt.Sprintf("There is no %s in %s. Create one to start the "+
+		"rbd-mirror daemon", daemonKind, s.Name))
+}
+
+// noDaemonError is about a cluster that needs a mirror daemon, and has no object from which Rook would start one.
+type noDaemonError struct{ site Site }
+
+func (e noDaemonError) Error() string { return e.site.adviseDaemon() }
+
+// lacksDaemon returns whether the site is known to have neither a mirror daemon nor the object that creates one.
+func (s Site) lacksDaemon(ctx context.Context) (bool, error) {
+	pods, err := s.daemonPods(ctx)
+	if err != nil {
+		return false, err
+	}
+	if len(pods) > 0 {
+		return false, nil
+	}
+	objects, err := s.daemonObjects(ctx)
+	if apierrors.IsForbidden(err) {
+		return false, nil
+	}
+	if err != nil {
+		return false, err
+	}
+	return len(objects) == 0, nil
+}
+
+// lacksToolbox returns whether the site is known to have no pod of the toolbox.
+func (s Site) lacksToolbox(ctx context.Context) bool {
+	pods := &corev1.PodList{}
+	err := s.Client.List(ctx, pods, client.InNamespace(s.Namespace), client.MatchingLabels{rook.AppLabel: toolbox.App})
+	return err == nil && len(pods.Items) == 0
+}

@@ -1,0 +1,81 @@
+package probe
+
+import (
+	"fmt"
+	"net/netip"
+
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
+)
+
+// Site is a namespace with a CephCluster, in one of the two clusters.
+type Site struct {
+	// Name is that of the context, and Flags select it in printed commands.
+	Name       string
+	Flags      advice.Connection
+	Connection cluster.Connection
+	Snapshot   inventory.Snapshot
+	// Ranges are those of its global IPs, or empty if they are unknown.
+	Ranges []netip.Prefix
+}
+
+// ranges returns the addresses of the daemons if the ranges are unknown.
+func (s Site) ranges() []netip.Prefix {
+	if len(s.Ranges) > 0 {
+		return s.Ranges
+	}
+	var addresses []netip.Prefix
+	for _, d := range s.Snapshot.Daemons {
+		if ip := d.Export.GlobalIP; ip.IsValid() {
+			addresses = append(addresses, netip.PrefixFrom(ip, ip.BitLen()))
+		}
+	}
+	return addresses
+}
+
+// CheckRanges returns an error if the global IPs of two sites overlap. A connection could then reach a daemon in its
+// own cluster, and appear to work.
+func CheckRanges(a, b Site) error {
+	rangesOfB := b.ranges()
+	for _, ofA := range a.ranges() {
+		for _, ofB := range rangesOfB {
+			if ofA.Overlaps(ofB) {
+				return fmt.Errorf("the global IPs of %s (%s) and of %s (%s) overlap. Check that the contexts select "+
+					"two clusters, and give each its own range", a.Name, ofA, b.Name, ofB)
+			}
+		}
+	}
+	return nil
+}
+
+// daemons are those that the clients of a site have to reach.
+type daemons struct {
+	// addresses has an argument of the probe for each daemon that can be tested.
+	addresses []string
+	// unmigrated has the names of those that aren't meant to advertise their global IPs yet.
+	unmigrated map[string]bool
+	// replaced has the names of the mons in a failover, which can't be tested.
+	replaced []string
+}
+
+func daemonsOf(s inventory.Snapshot) daemons {
+	all := daemons{unmigrated: map[string]bool{}}
+	for _, d := range s.Daemons {
+		name := fmt.Sprintf("%s/%s.%s", s.Namespace, d.Daemon.Type, d.Daemon.ID)
+		isOptional := !d.Daemon.Type.IsMonOrOSD() && s.TargetOf(d).Kind != inventory.GlobalIP
+		switch state := s.StateOf(d).Code; {
+		case state == reason.Leaving, s.IsLeftBehind(d), isOptional:
+		case state == reason.MonReplacing:
+			all.replaced = append(all.replaced, name)
+		default:
+			all.addresses = append(all.addresses, name+"="+rook.AddressText(d.Export.GlobalIP))
+			if !d.Address.IsValid() || d.LacksGlobalIP() {
+				all.unmigrated[name] = true
+			}
+		}
+	}
+	return all
+}

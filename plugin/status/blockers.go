@@ -1,0 +1,173 @@
+package status
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/cilium"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
+	"github.com/rook-clusterset/rook-clusterset/plugin/check"
+	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
+	"github.com/rook-clusterset/rook-clusterset/plugin/output"
+	"github.com/rook-clusterset/rook-clusterset/resolver"
+)
+
+// planned is a CephCluster as plan shows it.
+type planned struct {
+	cluster.Examined
+	// usage is how many addresses of the provider the cluster needs, or nil.
+	usage resolver.Usage
+	// acceptsGlobalIPs is true if the namespace isn't enabled yet, and Ceph's public_network isn't known to exclude the
+	// global IPs that it will get.
+	acceptsGlobalIPs bool
+	// outside has the blockers that the objects of the migration don't show.
+	outside []blocker
+	// warnings are the risks that don't keep the migration from finishing, and notes only inform.
+	warnings, notes []string
+	// unread has a warning for each check that the user lacks the rights for.
+	unread []string
+}
+
+// blocker is something that keeps a migration from finishing.
+type blocker struct {
+	Code reason.Code `json:"reason"`
+	// Daemon is the name of the Deployment of the first daemon that would wait, or empty.
+	Daemon  string `json:"daemon,omitempty"`
+	Message string `json:"message"`
+	Remedy  string `json:"remedy,omitempty"`
+	// subject and why are the two parts of a message about a daemon.
+	subject string
+	why     reason.Reason
+}
+
+// readPlanned reads a namespace that has a CephCluster, and everything else that can block its migration.
+func readPlanned(ctx context.Context, c cluster.Connection, namespace string) (planned, error) {
+	input, err := c.ReadCephCluster(ctx, namespace)
+	if err != nil {
+		return planned{}, err
+	}
+	var p planned
+	if p.Examined, err = c.Examine(ctx, input); err != nil {
+		return planned{}, err
+	}
+	provider, err := c.Resolver.For(ctx, namespace)
+	if err != nil {
+		return planned{}, err
+	}
+	if !input.Enabled {
+		membership, err := provider.Membership(ctx)
+		p.acceptsGlobalIPs = err != nil || input.Cluster.AcceptsAny(membership.GlobalCIDRs)
+	}
+	if planner, isLimited := provider.Provider.(resolver.Planner); isLimited {
+		p.usage = planner.Usage(input.Snapshot)
+	}
+	if migration.MakePlan(p.ahead()).Why.Code == input.Cluster.Goal().Done {
+		return p, nil
+	}
+	p.outside = installationBlockers(ctx, c)
+	nodesErr := migration.ReadNodes(ctx, c.View, &p.Input)
+	rejected, podsErr := tryPods(ctx, c, p.ahead())
+	p.outside = append(p.outside, rejected...)
+	ofPools, poolsErr := readPoolWarnings(ctx, c, p.ahead())
+	ofPolicies, policiesErr := readPolicyWarnings(ctx, c, namespace)
+	p.warnings = slices.Concat(ofPools, ofPolicies)
+	p.addCilium(ctx, c)
+	for _, err := range []error{nodesErr, policiesErr, podsErr, poolsErr} {
+		if apierrors.IsForbidden(err) {
+			p.unread = append(p.unread, fmt.Sprintf("The plan may not show everything that blocks it: %v", err))
+		} else if err != nil {
+			return planned{}, err
+		}
+	}
+	return p, nil
+}
+
+// addCilium adds the result of the cilium check if Cilium is installed, because Cilium applies policies differently.
+func (p *planned) addCilium(ctx context.Context, c cluster.Connection) {
+	if config, _ := cilium.Read(ctx, c); config == nil {
+		return
+	}
+	env := check.NewEnv(c)
+	env.Namespace = p.Namespace
+	warnings := check.Warnings(ctx, &env, check.CiliumCheck)
+	if len(warnings) == 0 {
+		p.notes = append(p.notes, "The cluster uses Cilium. See "+cilium.Docs)
+	}
+	p.warnings = append(p.warnings, warnings...)
+}
+
+// installationBlockers reports that rook-clusterset isn't installed or doesn't run.
+func installationBlockers(ctx context.Context, c cluster.Connection) (blockers []blocker) {
+	if state, err := c.ReadInstallation(ctx); err == nil && state.IsUninstalled {
+		return []blocker{{
+			Code: reason.WebhookUnserved, Message: "rook-clusterset isn't installed.",
+			Remedy: "Install it (" + advice.Docs + "set-up/install.md).",
+		}}
+	}
+	failures, _ := check.WebhookFailures(ctx, new(check.NewEnv(c)))
+	for _, failure := range failures {
+		blockers = append(blockers, blocker{Code: reason.WebhookUnserved, Message: failure})
+	}
+	return blockers
+}
+
+// ahead returns the input of the migration as it is once the namespace is enabled.
+func (p planned) ahead() method.Input {
+	if p.Enabled {
+		return p.Input
+	}
+	in := afterEnabling(p.Input)
+	if p.acceptsGlobalIPs {
+		// The placeholder addresses of afterEnabling are outside every public_network.
+		in.Cluster = new(*in.Cluster)
+		in.Cluster.PublicNetwork = ""
+	}
+	return in
+}
+
+// blockers returns everything that would block a step of the migration now.
+func (p planned) blockers() []blocker {
+	in, all := p.ahead(), slices.Clone(p.outside)
+	for _, b := range migration.Blockers(in) {
+		found := blocker{Code: b.Why.Code, Message: in.Sentence(method.Step{Daemon: b.Daemon}, b.Why)}
+		if b.Daemon.ID != "" {
+			found.Daemon = b.Daemon.Name()
+			found.subject = b.Daemon.String()
+			found.why = b.Why
+		}
+		found.Remedy = b.Why.Code.Remedy(in.Namespace, found.Daemon)
+		if cause, isExplained := p.Explained[b.Why.Code]; isExplained {
+			if cause.Found != "" {
+				found = blocker{Code: b.Why.Code, Message: cause.Found}
+			}
+			found.Remedy = cause.Do
+		}
+		all = append(all, found)
+	}
+	if p.usage != nil && p.usage.Shortage() != "" && len(in.Remaining()) > 0 {
+		all = append(all, blocker{Code: reason.RangeFull, Message: p.usage.Shortage()})
+	}
+	// Only the leader connects to the daemons, and sees its own writes fail.
+	step := p.Published
+	if step != nil && p.Enabled && (step.Reason.Is(reason.Probed) || step.Reason == reason.WriteDenied) {
+		all = append(all, blocker{
+			Code: step.Reason, Daemon: step.Daemon, Message: step.Message,
+			Remedy: step.Reason.Remedy(in.Namespace, step.Daemon),
+		})
+	}
+	return all
+}
+
+// finding returns the blocker for printing. Those of many daemons with the same cause then appear once.
+func (b blocker) finding() output.Finding {
+	if b.subject == "" {
+		return output.Finding{Kind: b.Message, Text: b.Message, Remedy: b.Remedy}
+	}
+	return output.Finding{Kind: b.why.String(), Name: b.subject, Text: b.why.String(), Remedy: b.Remedy}
+}

@@ -1,0 +1,49 @@
+package volume
+
+import (
+	"fmt"
+	"sync"
+	"time"
+
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/rest"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
+)
+
+// plainClients returns a client for a context, and the way to the Ceph cluster in each of its namespaces. It sends no
+// request, and needs nothing of rook-clusterset in the cluster. timeout limits each request to the API server.
+func plainClients(
+	contexts cluster.TwoContexts, name string, timeout time.Duration,
+) (client.Client, func(string) rbd.Caller, error) {
+	config, err := contexts.Select(name, "").Config.ClientConfig()
+	if err != nil {
+		return nil, nil, fmt.Errorf("read the context %s: %w", name, err)
+	}
+	config.QPS = -1
+	clients, err := kubernetes.NewForConfig(config)
+	if err != nil {
+		return nil, nil, fmt.Errorf("create the client for %s: %w", name, err)
+	}
+	// The discovery of kinds ignores the context of a request.
+	limited := rest.CopyConfig(config)
+	limited.Timeout = timeout
+	objects, err := client.New(limited, client.Options{Scheme: kube.Scheme()})
+	if err != nil {
+		return nil, nil, fmt.Errorf("create the client for %s: %w", name, err)
+	}
+	stream, callers := toolbox.NewStream(config, clients.CoreV1()), map[string]rbd.Caller{}
+	var mu sync.Mutex
+	return objects, func(namespace string) rbd.Caller {
+		mu.Lock()
+		defer mu.Unlock()
+		if callers[namespace] == nil {
+			callers[namespace] = toolbox.NewRBD(stream, clients.CoreV1(), namespace)
+		}
+		return callers[namespace]
+	}, nil
+}

@@ -1,0 +1,144 @@
+package volume
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/util/duration"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
+	"github.com/rook-clusterset/rook-clusterset/plugin/output"
+)
+
+func statusCommand() *cobra.Command {
+	var o volumeOptions
+	var maxAge time.Duration
+	cmd := &cobra.Command{
+		Use:   "status CONTEXT1 [CONTEXT2 [PVC...]]",
+		Short: "Show which cluster each volume is primary in, and how old its copy is",
+		Long: "Show the mirroring state of PVCs. AGE is the age of the newest complete copy, so it tells you how " +
+			"much data a disaster would lose right now (the actual RPO). VERIFIED says when the copy was last " +
+			"compared with its original. The command also works while one cluster is " +
+			"down or missing from the kubeconfig.\n" +
+			"By default, it lists all PVCs in the namespace that are in a mirrored pool, including unprotected " +
+			"ones. In a namespace that has protected PVCs, it also lists those of other storage, unless they have " +
+			"the label " + v1alpha1.ProtectLabel + "=false. A volume is released if its PVC has been deleted in the " +
+			"cluster where it is primary.\n" +
+			"The exit code is 0 if all volumes are known to be protected or released, 1 if at least one isn't, and 2 " +
+			"if neither cluster responds or no volume is found.",
+		Example: "  " + output.Program + " volume status east west -A",
+	}
+	o.addSelection(cmd)
+	cmd.Flags().DurationVar(&maxAge, "max-age", 0, "report copies that are older than this (default: three snapshot "+
+		"intervals)")
+	outputFlags := output.AddFlags(cmd, "")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		hasOneContext := len(args) == 1
+		if hasOneContext {
+			args = append(args, "the other cluster")
+		}
+		o.all = o.all || len(args) == 2 && o.selector == ""
+		selection, err := o.selection(args)
+		if err != nil {
+			return err
+		}
+		if maxAge < 0 {
+			return fmt.Errorf("--max-age is %s, but it must be a positive duration, such as 15m", maxAge)
+		}
+		second := Cluster{Name: args[1], Err: errors.New("no second context was specified")}
+		if !hasOneContext {
+			second = o.open(args[1])
+		}
+		ctx := toolbox.WithRequestTimeout(cmd.Context(), o.requestTimeout)
+		report, err := Options{Selection: selection}.Status(ctx, o.open(args[0]), second, maxAge)
+		if err != nil {
+			// Exit code 1 is for volumes that were found.
+			return printAllButLast(cmd, err)
+		}
+		return printVolumes(cmd.OutOrStdout(), outputFlags, selection.Namespace, report)
+	}
+	return cmd
+}
+
+// statusList is a StatusReport in the formats for programs.
+type statusList struct {
+	output.List[Status]
+
+	Rehearsals []Rehearsal `json:"rehearsals,omitempty"`
+	Unknown    []string    `json:"unknown,omitempty"`
+	Notes      []string    `json:"notes,omitempty"`
+}
+
+// printVolumes prints the namespace of each volume if namespace is empty.
+func printVolumes(w io.Writer, outputFlags *output.Flags, namespace string, report StatusReport) error {
+	volumes := report.Volumes
+	table, failed := output.NewTable(7, "PVC", "Primary", "Copy", "Age", "Interval", "State", "Verified", "Image"), 0
+	for _, v := range volumes {
+		age := ""
+		if v.AgeSeconds != nil {
+			age = duration.HumanDuration(time.Duration(*v.AgeSeconds) * time.Second)
+			if v.Copy.IsUpperBound {
+				age = ">" + age
+			}
+		}
+		verified := "never"
+		if v.Verification != nil {
+			verified = duration.HumanDuration(max(0, time.Since(v.Verification.Time))) + " ago"
+		}
+		if v.State != Protected && v.State != Released {
+			failed++
+		}
+		table.Rows = append(table.Rows, output.NewRow("v1 PersistentVolumeClaim", v.Namespace, v.Claim,
+			v.Claim, strings.Join(v.Primary, ","), v.CopyIn, age, v.Interval, string(v.State), verified, v.Image))
+	}
+	list := statusList{
+		List: output.NewList("VolumeList", volumes), Rehearsals: report.Rehearsals, Unknown: report.Unknown,
+		Notes: report.Notes,
+	}
+	more, err := outputFlags.Print(w, list, table, namespace == "")
+	if err != nil {
+		return err
+	}
+	var warnings []output.Warning
+	for _, v := range volumes {
+		name := v.Claim
+		if namespace == "" {
+			name = v.Namespace + "/" + name
+		}
+		for _, text := range slices.Concat(v.Problems, v.Unknown) {
+			if more {
+				output.PrintText(w, name+": ", text)
+			}
+		}
+		for _, text := range v.Warnings {
+			warnings = append(warnings, output.Warning{Subject: name, Text: text, IsUnlabelled: true})
+		}
+	}
+	if more {
+		output.Warn(w, warnings...)
+	}
+	notes := slices.Concat(report.Unknown, report.Notes)
+	for _, rehearsal := range report.Rehearsals {
+		notes = append(notes, rehearsal.describe(time.Now()))
+	}
+	for _, note := range notes {
+		if more {
+			output.PrintText(w, "", note)
+		}
+	}
+	switch {
+	case failed > 0 && len(volumes) == 1:
+		return output.Unhealthy(errors.New("the volume may not be protected"))
+	case failed > 0:
+		return output.Unhealthy(fmt.Errorf("%d of %d volumes may not be protected", failed, len(volumes)))
+	case len(report.Unknown) > 0:
+		return output.Unhealthy(errors.New("the list may be incomplete"))
+	}
+	return nil
+}

@@ -1,0 +1,481 @@
+package volume
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/singleflight"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+)
+
+const (
+	lockRenewal = 5 * time.Second
+	// lockValidity is how long a command relies on its lock after a renewal.
+	lockValidity = 20 * time.Second
+	// lockExpiry is how long another command must see no renewal before it removes the lock. Like a Lease, this
+	// doesn't need the clocks of two machines to agree.
+	lockExpiry = 30 * time.Second
+)
+
+// lockEntry is what one command has stored in the ConfigMap VolumeLocksName, under a random key. With all entries in
+// one object, a single update checks and locks any number of volumes.
+type lockEntry struct {
+	Holder   string    `json:"holder"`
+	Since    time.Time `json:"since"`
+	Renewals int       `json:"renewals"`
+	// Images has POOL/NAME for each volume.
+	Images []string `json:"images"`
+	// IsBrief is true for the volume agent and for a rehearsal, which only lock around short writes. A command adds its
+	// own entry beside such a one, which keeps them from locking again, and then waits for it to go.
+	IsBrief bool `json:"isBrief,omitempty"`
+}
+
+// heldError means that another command is at work on some of the images.
+type heldError struct {
+	error
+
+	images []string
+}
+
+func (e heldError) Unwrap() error { return e.error }
+
+// lock is the hold of one command on images of one Ceph cluster.
+type lock struct {
+	cluster   *inventory
+	namespace string
+	// site is the name of the Ceph cluster, which is the same for all users.
+	site string
+	key  string
+	// others has the entries of other commands for the same images, and seen is when they were first read.
+	others map[string]string
+	seen   time.Time
+
+	checks singleflight.Group
+
+	mu         sync.Mutex
+	entry      lockEntry
+	validUntil time.Time
+}
+
+// heldLocks are the locks of a command, one for each Ceph cluster. Its methods also work on nil.
+type heldLocks struct {
+	// verify asks the API servers whether the command still holds the locks.
+	verify func() error
+	// stopRenewing makes the goroutines that renew the locks release them, and renewing waits for that.
+	stopRenewing context.CancelFunc
+	renewing     sync.WaitGroup
+}
+
+// check returns an error unless the command holds its locks.
+func (h *heldLocks) check() error {
+	if h == nil {
+		return errors.New("the command hasn't locked the volume")
+	}
+	return h.verify()
+}
+
+func (h *heldLocks) release() {
+	if h != nil {
+		h.stopRenewing()
+		h.renewing.Wait()
+	}
+}
+
+// lockBothSides returns the step that locks volumes in both clusters.
+func lockBothSides[V member](r *runner) func(context.Context, []V) error {
+	return func(ctx context.Context, volumes []V) error { return r.lock(ctx, bothSides(volumes)) }
+}
+
+// lockSources returns the step that locks volumes only in the cluster where they are primary. That is enough for writes
+// to the primary image, because every command that could get in their way locks that cluster too.
+func lockSources[V member](r *runner) func(context.Context, []V) error {
+	return func(ctx context.Context, volumes []V) error { return r.lock(ctx, sources(volumes)) }
+}
+
+// lockAvailable returns the step that locks the chosen sides of the volumes. It refuses the volumes that another
+// command has locked, and goes on with the rest.
+func lockAvailable[V member](r *runner, sidesOf func([]V) []*side) func(context.Context, []V) error {
+	return func(ctx context.Context, volumes []V) error {
+		var errs []error
+		for len(volumes) > 0 {
+			err := r.lock(ctx, sidesOf(volumes))
+			held, isHeld := errors.AsType[heldError](err)
+			if !isHeld {
+				return errors.Join(append(errs, err)...)
+			}
+			volumes = filter(volumes, func(v V) bool {
+				isTaken := slices.Contains(held.images, v.whole().imageSpec())
+				if isTaken {
+					errs = append(errs, failureOf(v, err))
+				}
+				return !isTaken
+			})
+		}
+		return errors.Join(errs...)
+	}
+}
+
+// unlock returns the step that releases all locks before the command ends.
+func unlock[V member](r *runner) func(context.Context, []V) error {
+	return func(context.Context, []V) error {
+		r.unlock()
+		return nil
+	}
+}
+
+func (r *runner) unlock() {
+	r.locks.release()
+	r.locks = nil
+}
+
+// lock keeps other commands from changing the images until this command ends. If it fails, it holds no lock. If a lock
+// is lost later, the command is cancelled.
+func (r *runner) lock(ctx context.Context, sides []*side) error {
+	if r.DryRun {
+		return nil
+	}
+	locks, err := r.planLocks(ctx, sides)
+	if err != nil {
+		return err
+	}
+	return r.hold(ctx, locks, func(l *lock) error { return l.acquire(ctx, r) })
+}
+
+// hold acquires the locks in their order, and renews them until they are released.
+func (r *runner) hold(ctx context.Context, locks []*lock, acquire func(*lock) error) error {
+	holding, stopRenewing := context.WithCancel(ctx)
+	held := &heldLocks{stopRenewing: stopRenewing}
+	for _, l := range locks {
+		if err := acquire(l); err != nil {
+			// The answer to the write can have been lost.
+			l.release(ctx)
+			held.release()
+			return err
+		}
+		held.renewing.Go(func() {
+			l.keep(holding, r.abort)
+			l.release(holding)
+		})
+	}
+	for _, l := range locks {
+		if err := l.awaitBriefLocks(ctx, r); err != nil {
+			held.release()
+			return err
+		}
+	}
+	held.verify = func() error {
+		for _, l := range locks {
+			if err := l.check(ctx); err != nil {
+				r.abort(err)
+				return err
+			}
+		}
+		return nil
+	}
+	r.locks = held
+	return nil
+}
+
+// planLocks returns a lock for each Ceph cluster. All users get the same order, so one of two commands wins both.
+func (r *runner) planLocks(ctx context.Context, sides []*side) (locks []*lock, err error) {
+	key := rand.Text()
+	for _, s := range sides {
+		isSame := func(l *lock) bool { return l.cluster == s.cluster && l.namespace == s.rookNamespace }
+		if !slices.ContainsFunc(locks, isSame) {
+			pool, err := s.poolInfo(ctx)
+			if err != nil {
+				return nil, err
+			}
+			locks = append(locks, &lock{
+				cluster: s.cluster, namespace: s.rookNamespace, site: pool.Site, key: key,
+				entry: lockEntry{
+					Holder: r.Holder, Since: time.Now().UTC().Truncate(time.Second), IsBrief: r.locksBriefly,
+				},
+			})
+		}
+		l := locks[slices.IndexFunc(locks, isSame)]
+		l.entry.Images = append(l.entry.Images, s.spec())
+	}
+	slices.SortFunc(locks, func(a, b *lock) int { return cmp.Compare(a.site, b.site) })
+	// The locks of a killed command expire at the same time in both clusters.
+	for _, l := range locks {
+		table, err := l.read(ctx)
+		if err != nil {
+			return nil, err
+		}
+		l.others, l.seen = l.conflicts(table.Data), time.Now()
+	}
+	return locks, nil
+}
+
+func decodeLock(text string) (entry lockEntry) {
+	// An entry that can't be decoded locks nothing.
+	_ = json.Unmarshal([]byte(text), &entry)
+	return entry
+}
+
+// conflicts returns the entries of other commands that have one of the images, without the brief ones.
+func (l *lock) conflicts(entries map[string]string) map[string]string {
+	found := l.overlaps(entries)
+	maps.DeleteFunc(found, func(_, text string) bool { return decodeLock(text).IsBrief })
+	return found
+}
+
+// overlaps returns all other entries that have one of the images.
+func (l *lock) overlaps(entries map[string]string) map[string]string {
+	found := map[string]string{}
+	isWanted := func(image string) bool { return slices.Contains(l.entry.Images, image) }
+	for key, text := range entries {
+		if key != l.key && slices.ContainsFunc(decodeLock(text).Images, isWanted) {
+			found[key] = text
+		}
+	}
+	return found
+}
+
+func (l *lock) table() *corev1.ConfigMap {
+	return &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: l.namespace, Name: v1alpha1.VolumeLocksName}}
+}
+
+func (l *lock) read(ctx context.Context) (*corev1.ConfigMap, error) {
+	table := l.table()
+	err := client.IgnoreNotFound(l.cluster.Client.Get(ctx, client.ObjectKeyFromObject(table), table))
+	if table.Data == nil {
+		table.Data = map[string]string{}
+	}
+	return table, l.cluster.unreadable("read ConfigMap "+v1alpha1.VolumeLocksName, err)
+}
+
+// update changes the entries atomically, unless change fails. The ConfigMap goes with its last entry.
+func (l *lock) update(ctx context.Context, change func(entries map[string]string) error) error {
+	for {
+		table, err := l.read(ctx)
+		if err != nil {
+			return err
+		}
+		if err := change(table.Data); err != nil {
+			return err
+		}
+		owner := client.FieldOwner(v1alpha1.Manager)
+		switch {
+		case len(table.Data) == 0 && !pvc.IsStored(table):
+		case len(table.Data) == 0:
+			err = l.cluster.Client.Delete(ctx, table, client.Preconditions{ResourceVersion: &table.ResourceVersion})
+		case pvc.IsStored(table):
+			err = l.cluster.Client.Update(ctx, table, owner)
+		default:
+			err = l.cluster.Client.Create(ctx, table, owner)
+		}
+		wasDeleted := pvc.IsStored(table) && apierrors.IsNotFound(err)
+		if !apierrors.IsConflict(err) && !apierrors.IsAlreadyExists(err) && !wasDeleted {
+			return l.cluster.unreadable("write ConfigMap "+v1alpha1.VolumeLocksName, err)
+		}
+	}
+}
+
+// acquire refuses if another command is at work on one of the images. It waits for the lock of a dead one to expire.
+func (l *lock) acquire(ctx context.Context, r *runner) error {
+	for hasWaited := false; ; hasWaited = true {
+		began := time.Now()
+		err := l.update(ctx, func(entries map[string]string) error {
+			if err := l.removeExpired(entries); err != nil {
+				return err
+			}
+			entries[l.key] = encode(l.entry)
+			return nil
+		})
+		if !obstacle.IsPending(err) {
+			l.validUntil = began.Add(lockValidity)
+			return err
+		}
+		if !hasWaited {
+			r.Print(err.Error())
+		}
+		select {
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		case <-time.After(r.Interval):
+		}
+	}
+}
+
+// awaitBriefLocks waits until the brief locks on the images have been released, or have expired.
+func (l *lock) awaitBriefLocks(ctx context.Context, r *runner) error {
+	if l.entry.IsBrief {
+		return nil
+	}
+	var watch lockWatch
+	for hasWaited := false; ; hasWaited = true {
+		table, err := l.read(ctx)
+		if err != nil {
+			return err
+		}
+		entries := l.overlaps(table.Data)
+		if len(entries) == 0 {
+			return nil
+		}
+		if expired := watch.observe(entries, time.Now()); len(expired) > 0 {
+			err := l.update(ctx, func(entries map[string]string) error {
+				maps.DeleteFunc(entries, func(key, text string) bool { return expired[key] == text })
+				return nil
+			})
+			if err != nil {
+				return err
+			}
+			continue
+		}
+		if !hasWaited {
+			holder := decodeLock(slices.Min(slices.Collect(maps.Values(entries)))).Holder
+			r.Print(fmt.Sprintf("Waiting for a short write in %s (%s).", l.cluster.Name, reason.Foreign(holder)))
+		}
+		if err := sleep(ctx, r.Interval); err != nil {
+			return context.Cause(ctx)
+		}
+	}
+}
+
+// lockWatch knows since when each entry, with its key, has been unchanged.
+type lockWatch map[[2]string]time.Time
+
+// observe takes the current entries, and returns those that have expired.
+func (w *lockWatch) observe(entries map[string]string, now time.Time) map[string]string {
+	seen, expired := lockWatch{}, map[string]string{}
+	for key, text := range entries {
+		since, isKnown := (*w)[[2]string{key, text}]
+		if !isKnown {
+			since = now
+		}
+		if seen[[2]string{key, text}] = since; now.Sub(since) >= lockExpiry {
+			expired[key] = text
+		}
+	}
+	*w = seen
+	return expired
+}
+
+// removeExpired removes the conflicting entries, or returns why they still count.
+func (l *lock) removeExpired(entries map[string]string) error {
+	for key, text := range l.others {
+		if other := decodeLock(text); entries[key] != text {
+			return heldError{obstacle.Refuse("another command was changing the same volumes in %s a moment ago (%s, "+
+				"since %s). Check with that person first, or break the lock (%s)",
+				l.cluster.Name, reason.Foreign(other.Holder), other.Since.Format(time.RFC3339),
+				advice.Docs+"use/failover.md#one-command-at-a-time"), other.Images}
+		}
+	}
+	conflicts := l.conflicts(entries)
+	if len(conflicts) > len(l.others) {
+		l.others, l.seen = conflicts, time.Now()
+	}
+	for key, text := range conflicts {
+		if time.Since(l.seen) < lockExpiry {
+			return obstacle.Pending("Another command has locked these volumes in %s (%s). If it no longer runs, its "+
+				"lock expires within %s.", l.cluster.Name, reason.Foreign(decodeLock(text).Holder), lockExpiry)
+		}
+		delete(entries, key)
+	}
+	return nil
+}
+
+// keep renews the lock until the context ends, and calls stop if it is lost.
+func (l *lock) keep(ctx context.Context, stop context.CancelCauseFunc) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(lockRenewal):
+		}
+		if err := l.renew(ctx); err != nil {
+			if obstacle.IsRefused(err) || !l.isValid() {
+				stop(fmt.Errorf("renew the lock: %w", err))
+				return
+			}
+		}
+	}
+}
+
+// renew changes the entry, if it still exists. Unlike an update, a patch can't lose against the writes of others.
+func (l *lock) renew(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, lockValidity)
+	defer cancel()
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	began, path := time.Now(), "/data/"+l.key
+	l.entry.Renewals++
+	patch := encode([]map[string]string{
+		{"op": "remove", "path": path}, {"op": "add", "path": path, "value": encode(l.entry)},
+	})
+	err := l.cluster.Client.Patch(ctx, l.table(), client.RawPatch(types.JSONPatchType, []byte(patch)),
+		client.FieldOwner(v1alpha1.Manager))
+	if err == nil {
+		l.validUntil = began.Add(lockValidity)
+		return nil
+	}
+	if table, readErr := l.read(ctx); readErr == nil && table.Data[l.key] == "" {
+		return l.lost()
+	}
+	return l.cluster.unreadable("write ConfigMap "+v1alpha1.VolumeLocksName, err)
+}
+
+func (l *lock) isValid() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return time.Now().Before(l.validUntil)
+}
+
+func (l *lock) lost() error {
+	return obstacle.Refuse("this command has lost its lock in %s, so it stops. Check volume status before you run "+
+		"it again", l.cluster.Name)
+}
+
+// check returns an error unless the command still holds the lock. It asks the API server, because the clock of a
+// suspended laptop stands still.
+func (l *lock) check(ctx context.Context) error {
+	// The volumes that are about to write at the same time share one request.
+	_, err, _ := l.checks.Do("", func() (any, error) {
+		table, err := l.read(ctx)
+		if err == nil && table.Data[l.key] == "" {
+			return nil, l.lost()
+		}
+		return nil, err
+	})
+	if err != nil {
+		return err
+	}
+	if !l.isValid() {
+		// Another command can be about to remove it.
+		return l.renew(ctx)
+	}
+	return nil
+}
+
+// release also works after Ctrl-C. If it fails, the lock expires.
+func (l *lock) release(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), lockRenewal)
+	defer cancel()
+	_ = l.update(ctx, func(entries map[string]string) error {
+		if entries[l.key] == "" {
+			return l.lost()
+		}
+		delete(entries, l.key)
+		return nil
+	})
+}

@@ -1,0 +1,45 @@
+package volume
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/plugin/output"
+)
+
+// warnOfUntestedReleases warns once about each Ceph cluster with a mirrored pool that runs a major release with which
+// the script hasn't been tested. The user should learn that now, and not during a disaster. A cluster that doesn't
+// answer is left out, because the command reports that anyway.
+func (r *runner) warnOfUntestedReleases(ctx context.Context, a, b *inventory) {
+	var warnings []output.Warning
+	asked := sets.New[[2]string]()
+	for _, s := range append(a.pools(), b.pools()...) {
+		cluster := [2]string{s.cluster.Name, s.rookNamespace}
+		if info, _ := s.poolInfo(ctx); !info.IsMirrored() || asked.Has(cluster) {
+			continue
+		}
+		asked.Insert(cluster)
+		releases, err := s.pool().Releases(ctx)
+		if err != nil {
+			warnings = append(warnings,
+				output.Warning{Subject: s.cluster.Name, Text: fmt.Sprint("the Ceph release is unknown: ", err)})
+		}
+		for _, release := range releases {
+			if !slices.Contains(rbd.TestedReleases, release) {
+				warnings = append(warnings, output.Warning{
+					Subject: s.cluster.Name,
+					Text:    fmt.Sprintf("these commands haven't been tested with Ceph %d", release),
+					Remedy: "They depend on internal objects of RBD, so try a planned and a forced failover with a " +
+						"test volume before you rely on them (" +
+						advice.Docs + "use/failover.md#what-has-been-tested).",
+				})
+			}
+		}
+	}
+	r.warnOfAll(warnings)
+}
