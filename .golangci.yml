@@ -77,11 +77,11 @@ linters:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "the API depends on no other package"}
             - {pkg: sigs.k8s.io/controller-runtime, desc: "the API has no client"}
         rook:
-          files: ["**/internal/rook/*.go", "**/internal/cephflag/*.go", "!$test"]
+          files: ["**/internal/rook/*.go", "**/internal/rook/cephflag/*.go", "!$test"]
           list-mode: lax
           allow:
             - github.com/rook-clusterset/rook-clusterset/api/reason
-            - github.com/rook-clusterset/rook-clusterset/internal/cephflag$
+            - github.com/rook-clusterset/rook-clusterset/internal/rook/cephflag$
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "rook knows only Rook"}
             - {pkg: sigs.k8s.io/controller-runtime, desc: "a decision is a pure function"}
@@ -89,15 +89,15 @@ linters:
             - {pkg: net/http, desc: "a decision is a pure function"}
             - {pkg: log, desc: "a decision returns a reason and logs nothing"}
         decisions:
-          files: ["**/internal/inventory/*.go", "**/internal/settings/*.go", "**/internal/admit/*.go", "**/webhook/advertise/*.go", "**/internal/monlist/*.go", "!$test"]
+          files: ["**/internal/model/inventory/*.go", "**/internal/model/settings/*.go", "**/internal/model/admit/*.go", "**/webhook/advertise/*.go", "**/internal/model/monlist/*.go", "!$test"]
           list-mode: lax
           allow:
             - github.com/rook-clusterset/rook-clusterset/api/
             - github.com/rook-clusterset/rook-clusterset/internal/rook$
-            - github.com/rook-clusterset/rook-clusterset/internal/cephflag$
-            - github.com/rook-clusterset/rook-clusterset/internal/inventory$
-            - github.com/rook-clusterset/rook-clusterset/internal/settings$
-            - github.com/rook-clusterset/rook-clusterset/internal/admit$
+            - github.com/rook-clusterset/rook-clusterset/internal/rook/cephflag$
+            - github.com/rook-clusterset/rook-clusterset/internal/model/inventory$
+            - github.com/rook-clusterset/rook-clusterset/internal/model/settings$
+            - github.com/rook-clusterset/rook-clusterset/internal/model/admit$
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "a decision is a pure function"}
             - {pkg: sigs.k8s.io/controller-runtime, desc: "a decision is a pure function"}
@@ -105,7 +105,7 @@ linters:
             - {pkg: net/http, desc: "a decision is a pure function"}
             - {pkg: log, desc: "a decision returns a reason and logs nothing"}
         leaves:
-          files: ["**/internal/kube/*.go", "**/internal/gitops/*.go", "**/dr/obstacle/*.go", "**/api/outcome/*.go", "**/certs/*.go", "!$test"]
+          files: ["**/internal/kube/*.go", "**/internal/kube/gitops/*.go", "**/dr/obstacle/*.go", "**/api/outcome/*.go", "**/certs/*.go", "!$test"]
           list-mode: lax
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "it depends on no other package of the product"}
@@ -117,11 +117,11 @@ linters:
             - github.com/rook-clusterset/rook-clusterset/resolver$
             - github.com/rook-clusterset/rook-clusterset/api/outcome$
             - github.com/rook-clusterset/rook-clusterset/resolver/services$
-            - github.com/rook-clusterset/rook-clusterset/internal/inventory$
-            - github.com/rook-clusterset/rook-clusterset/internal/settings$
+            - github.com/rook-clusterset/rook-clusterset/internal/model/inventory$
+            - github.com/rook-clusterset/rook-clusterset/internal/model/settings$
             - github.com/rook-clusterset/rook-clusterset/internal/kube$
             - github.com/rook-clusterset/rook-clusterset/internal/rook$
-            - github.com/rook-clusterset/rook-clusterset/internal/cilium$
+            - github.com/rook-clusterset/rook-clusterset/internal/network/cilium$
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "a provider neither stores nor admits"}
         range:
@@ -131,75 +131,75 @@ linters:
             - github.com/rook-clusterset/rook-clusterset/api/
             - github.com/rook-clusterset/rook-clusterset/resolver$
             - github.com/rook-clusterset/rook-clusterset/api/outcome$
-            - github.com/rook-clusterset/rook-clusterset/internal/inventory$
-            - github.com/rook-clusterset/rook-clusterset/internal/settings$
+            - github.com/rook-clusterset/rook-clusterset/internal/model/inventory$
+            - github.com/rook-clusterset/rook-clusterset/internal/model/settings$
             - github.com/rook-clusterset/rook-clusterset/internal/kube$
-            - github.com/rook-clusterset/rook-clusterset/internal/monlist$
+            - github.com/rook-clusterset/rook-clusterset/internal/model/monlist$
             - github.com/rook-clusterset/rook-clusterset/internal/rook$
             - github.com/rook-clusterset/rook-clusterset/resolver/services$
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "a provider neither stores nor admits"}
         store:
-          files: ["**/internal/store/*.go", "!$test"]
+          files: ["**/internal/state/store/*.go", "!$test"]
           list-mode: lax
           allow:
             - github.com/rook-clusterset/rook-clusterset/api/
-            - github.com/rook-clusterset/rook-clusterset/internal/inventory$
-            - github.com/rook-clusterset/rook-clusterset/internal/settings$
+            - github.com/rook-clusterset/rook-clusterset/internal/model/inventory$
+            - github.com/rook-clusterset/rook-clusterset/internal/model/settings$
             - github.com/rook-clusterset/rook-clusterset/internal/kube$
-            - github.com/rook-clusterset/rook-clusterset/internal/monlist$
+            - github.com/rook-clusterset/rook-clusterset/internal/model/monlist$
             - github.com/rook-clusterset/rook-clusterset/internal/rook$
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "store only keeps the state"}
         view:
-          files: ["**/internal/view/*.go", "!$test"]
+          files: ["**/internal/state/view/*.go", "!$test"]
           list-mode: lax
           allow:
             - github.com/rook-clusterset/rook-clusterset/api/
             - github.com/rook-clusterset/rook-clusterset/resolver$
-            - github.com/rook-clusterset/rook-clusterset/internal/inventory$
-            - github.com/rook-clusterset/rook-clusterset/internal/settings$
+            - github.com/rook-clusterset/rook-clusterset/internal/model/inventory$
+            - github.com/rook-clusterset/rook-clusterset/internal/model/settings$
             - github.com/rook-clusterset/rook-clusterset/internal/kube$
-            - github.com/rook-clusterset/rook-clusterset/internal/monlist$
-            - github.com/rook-clusterset/rook-clusterset/internal/peertoken$
+            - github.com/rook-clusterset/rook-clusterset/internal/model/monlist$
+            - github.com/rook-clusterset/rook-clusterset/internal/state/peertoken$
             - github.com/rook-clusterset/rook-clusterset/internal/rook$
-            - github.com/rook-clusterset/rook-clusterset/internal/store$
+            - github.com/rook-clusterset/rook-clusterset/internal/state/store$
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "view reads objects, and other packages decide"}
         health:
-          files: ["**/internal/health/*.go", "!$test"]
+          files: ["**/internal/state/health/*.go", "!$test"]
           list-mode: lax
           allow:
             - github.com/rook-clusterset/rook-clusterset/api/
-            - github.com/rook-clusterset/rook-clusterset/internal/inventory$
-            - github.com/rook-clusterset/rook-clusterset/internal/settings$
-            - github.com/rook-clusterset/rook-clusterset/internal/monlist$
+            - github.com/rook-clusterset/rook-clusterset/internal/model/inventory$
+            - github.com/rook-clusterset/rook-clusterset/internal/model/settings$
+            - github.com/rook-clusterset/rook-clusterset/internal/model/monlist$
             - github.com/rook-clusterset/rook-clusterset/internal/rook$
-            - github.com/rook-clusterset/rook-clusterset/internal/store$
-            - github.com/rook-clusterset/rook-clusterset/internal/view$
+            - github.com/rook-clusterset/rook-clusterset/internal/state/store$
+            - github.com/rook-clusterset/rook-clusterset/internal/state/view$
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "the diagnosis depends neither on a command nor on a controller"}
             - {pkg: sigs.k8s.io/controller-runtime, desc: "a decision is a pure function"}
         controllers:
-          files: ["**/exporter/*.go", "**/exporter/status/*.go", "**/resolver/mcs/fallback/*.go", "**/internal/migration/*.go", "**/internal/migration/*/*.go", "**/internal/monlist/keeper/*.go", "**/internal/report/*.go", "!$test"]
+          files: ["**/exporter/*.go", "**/exporter/status/*.go", "**/resolver/mcs/fallback/*.go", "**/internal/migration/*.go", "**/internal/migration/*/*.go", "**/internal/state/keeper/*.go", "**/internal/state/report/*.go", "!$test"]
           list-mode: lax
           allow:
             - github.com/rook-clusterset/rook-clusterset/api/
             - github.com/rook-clusterset/rook-clusterset/resolver$
             - github.com/rook-clusterset/rook-clusterset/resolver/mcs$ # The rule providers limits this to its fallback Services.
-            - github.com/rook-clusterset/rook-clusterset/internal/inventory$
-            - github.com/rook-clusterset/rook-clusterset/internal/settings$
+            - github.com/rook-clusterset/rook-clusterset/internal/model/inventory$
+            - github.com/rook-clusterset/rook-clusterset/internal/model/settings$
             - github.com/rook-clusterset/rook-clusterset/internal/kube$
-            - github.com/rook-clusterset/rook-clusterset/internal/monlist$
-            - github.com/rook-clusterset/rook-clusterset/internal/monlist/keeper$
-            - github.com/rook-clusterset/rook-clusterset/internal/health$
-            - github.com/rook-clusterset/rook-clusterset/internal/report$
-            - github.com/rook-clusterset/rook-clusterset/internal/reach$
+            - github.com/rook-clusterset/rook-clusterset/internal/model/monlist$
+            - github.com/rook-clusterset/rook-clusterset/internal/state/keeper$
+            - github.com/rook-clusterset/rook-clusterset/internal/state/health$
+            - github.com/rook-clusterset/rook-clusterset/internal/state/report$
+            - github.com/rook-clusterset/rook-clusterset/internal/network/reach$
             - github.com/rook-clusterset/rook-clusterset/internal/migration/
             - github.com/rook-clusterset/rook-clusterset/resolver/services$
             - github.com/rook-clusterset/rook-clusterset/internal/rook$
-            - github.com/rook-clusterset/rook-clusterset/internal/store$
-            - github.com/rook-clusterset/rook-clusterset/internal/view$
+            - github.com/rook-clusterset/rook-clusterset/internal/state/store$
+            - github.com/rook-clusterset/rook-clusterset/internal/state/view$
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "a controller depends neither on admission nor on another controller"}
         webhook:
@@ -207,12 +207,12 @@ linters:
           list-mode: lax
           allow:
             - github.com/rook-clusterset/rook-clusterset/api/
-            - github.com/rook-clusterset/rook-clusterset/internal/admit$
+            - github.com/rook-clusterset/rook-clusterset/internal/model/admit$
             - github.com/rook-clusterset/rook-clusterset/webhook/advertise$
-            - github.com/rook-clusterset/rook-clusterset/internal/inventory$
-            - github.com/rook-clusterset/rook-clusterset/internal/settings$
+            - github.com/rook-clusterset/rook-clusterset/internal/model/inventory$
+            - github.com/rook-clusterset/rook-clusterset/internal/model/settings$
             - github.com/rook-clusterset/rook-clusterset/internal/kube$
-            - github.com/rook-clusterset/rook-clusterset/internal/monlist$
+            - github.com/rook-clusterset/rook-clusterset/internal/model/monlist$
             - github.com/rook-clusterset/rook-clusterset/internal/rook$
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "webhook reads and writes through the interfaces that its caller passes"}
@@ -238,7 +238,7 @@ linters:
             - {pkg: gomodules.xyz/jsonpatch, desc: a command prints changes that another package planned}
             - {pkg: sigs.k8s.io/controller-runtime/pkg/webhook/admission, desc: webhook decides on requests}
         probe:
-          files: ["**/internal/probe/*.go", "!$test"]
+          files: ["**/internal/network/probe/*.go", "!$test"]
           list-mode: strict
           # It can run in a peer cluster, without access to an API server.
           allow: [$gostd, golang.org/x/sync/errgroup, github.com/rook-clusterset/rook-clusterset/api/advice]
@@ -252,21 +252,21 @@ linters:
             - github.com/rook-clusterset/rook-clusterset/manifests
             - github.com/rook-clusterset/rook-clusterset/resolver$
             - github.com/rook-clusterset/rook-clusterset/webhook
-            - github.com/rook-clusterset/rook-clusterset/internal/caches$
-            - github.com/rook-clusterset/rook-clusterset/internal/cilium$
-            - github.com/rook-clusterset/rook-clusterset/internal/cmdline$
+            - github.com/rook-clusterset/rook-clusterset/internal/state/caches$
+            - github.com/rook-clusterset/rook-clusterset/internal/network/cilium$
+            - github.com/rook-clusterset/rook-clusterset/internal/kube/cmdline$
             - github.com/rook-clusterset/rook-clusterset/internal/manager$
             - github.com/rook-clusterset/rook-clusterset/internal/migration$
             - github.com/rook-clusterset/rook-clusterset/internal/migration/method$
             - github.com/rook-clusterset/rook-clusterset/plugin/cluster$
             - github.com/rook-clusterset/rook-clusterset/plugin/output$
-            - github.com/rook-clusterset/rook-clusterset/internal/health$
+            - github.com/rook-clusterset/rook-clusterset/internal/state/health$
             - github.com/rook-clusterset/rook-clusterset/api/outcome$
-            - github.com/rook-clusterset/rook-clusterset/internal/inventory$
-            - github.com/rook-clusterset/rook-clusterset/internal/settings$
+            - github.com/rook-clusterset/rook-clusterset/internal/model/inventory$
+            - github.com/rook-clusterset/rook-clusterset/internal/model/settings$
             - github.com/rook-clusterset/rook-clusterset/internal/kube$
             - github.com/rook-clusterset/rook-clusterset/internal/rook$
-            - github.com/rook-clusterset/rook-clusterset/internal/view$
+            - github.com/rook-clusterset/rook-clusterset/internal/state/view$
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "check writes nothing"}
         # The manager imports nothing of the plugin, so it never reads a key or uses the toolbox.

@@ -22,7 +22,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/pages"
 	"github.com/rook-clusterset/rook-clusterset/hack/reference"
-	"github.com/rook-clusterset/rook-clusterset/internal/settings"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/settings"
 )
 
 const (

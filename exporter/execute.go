@@ -9,10 +9,10 @@ import (
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
-	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
-	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
-	"github.com/rook-clusterset/rook-clusterset/internal/report"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/monlist"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/state/report"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 

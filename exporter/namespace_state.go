@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
-	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 )
 
 // namespaceState is what the leader remembers about a namespace between reconciles. It is only kept in memory. After a

@@ -9,7 +9,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/internal/gitops"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube/gitops"
 )
 
 // This file is about PVCs that Flux or Argo CD manages. The marks with which such a tool claims an object only apply to

@@ -10,7 +10,7 @@ import (
 	"net/netip"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/world"
-	"github.com/rook-clusterset/rook-clusterset/internal/probe"
+	"github.com/rook-clusterset/rook-clusterset/internal/network/probe"
 )
 
 // legacyAddressSize is the size in bytes of an address in the greeting of Ceph's msgr v1: type, nonce and

@@ -11,7 +11,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/node"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rig"
-	"github.com/rook-clusterset/rook-clusterset/internal/probe"
+	"github.com/rook-clusterset/rook-clusterset/internal/network/probe"
 )
 
 // TestProbeRecognizesEachFault causes faults between the probe and real daemons.

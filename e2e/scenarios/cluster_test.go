@@ -24,7 +24,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/world"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
-	"github.com/rook-clusterset/rook-clusterset/internal/store"
+	"github.com/rook-clusterset/rook-clusterset/internal/state/store"
 )
 
 var globalRange = netip.MustParsePrefix("242.0.0.0/16")

@@ -22,8 +22,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/assets"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin"
-	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 	"github.com/rook-clusterset/rook-clusterset/plugin/connect"
 )
 

@@ -22,7 +22,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/world"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
-	"github.com/rook-clusterset/rook-clusterset/internal/probe"
+	"github.com/rook-clusterset/rook-clusterset/internal/network/probe"
 )
 
 // globalnet is the real or the simulated controller.

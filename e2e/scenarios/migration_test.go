@@ -12,7 +12,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/mcsstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin/recorder"
-	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 )
 
 func TestMigration(t *testing.T) {

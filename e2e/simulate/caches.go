@@ -12,8 +12,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/certs"
-	"github.com/rook-clusterset/rook-clusterset/internal/caches"
-	"github.com/rook-clusterset/rook-clusterset/internal/view"
+	"github.com/rook-clusterset/rook-clusterset/internal/state/caches"
+	"github.com/rook-clusterset/rook-clusterset/internal/state/view"
 	mcsprovider "github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 	"github.com/rook-clusterset/rook-clusterset/resolver/mcs/fallback"
 )

@@ -19,9 +19,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin"
-	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
-	productstore "github.com/rook-clusterset/rook-clusterset/internal/store"
+	productstore "github.com/rook-clusterset/rook-clusterset/internal/state/store"
 )
 
 // finalRounds limits how long the clusters may take to become healthy after the last fault.

@@ -15,7 +15,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/exporter"
 	"github.com/rook-clusterset/rook-clusterset/exporter/status"
-	productstore "github.com/rook-clusterset/rook-clusterset/internal/store"
+	productstore "github.com/rook-clusterset/rook-clusterset/internal/state/store"
 	"github.com/rook-clusterset/rook-clusterset/resolver/mcs/fallback"
 )
 

@@ -16,7 +16,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin"
-	productstore "github.com/rook-clusterset/rook-clusterset/internal/store"
+	productstore "github.com/rook-clusterset/rook-clusterset/internal/state/store"
 )
 
 const movesNamespace = "rook-ceph"

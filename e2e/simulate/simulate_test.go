@@ -15,9 +15,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
-	productstore "github.com/rook-clusterset/rook-clusterset/internal/store"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
+	productstore "github.com/rook-clusterset/rook-clusterset/internal/state/store"
 	mcsprovider "github.com/rook-clusterset/rook-clusterset/resolver/mcs"
 )
 

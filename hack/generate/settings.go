@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"github.com/rook-clusterset/rook-clusterset/internal/settings"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/settings"
 )
 
 // writeSettings writes the table of settings for the policy that checks Namespaces. JSON is also a map in CEL.

@@ -15,9 +15,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/dr/agent"
-	"github.com/rook-clusterset/rook-clusterset/internal/cmdline"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube/cmdline"
 	"github.com/rook-clusterset/rook-clusterset/internal/manager"
-	"github.com/rook-clusterset/rook-clusterset/internal/settings"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/settings"
 	"github.com/rook-clusterset/rook-clusterset/plugin"
 )
 

@@ -9,8 +9,8 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 
-	"github.com/rook-clusterset/rook-clusterset/internal/caches"
-	"github.com/rook-clusterset/rook-clusterset/internal/view"
+	"github.com/rook-clusterset/rook-clusterset/internal/state/caches"
+	"github.com/rook-clusterset/rook-clusterset/internal/state/view"
 )
 
 // otherCaches are those besides the cache of the manager, which has only one selector for each kind.

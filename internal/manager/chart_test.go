@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/pflag"
 	"github.com/stretchr/testify/require"
 
-	"github.com/rook-clusterset/rook-clusterset/internal/cmdline"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube/cmdline"
 )
 
 // The chart has its own values for these flags, or its objects define them.

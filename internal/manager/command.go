@@ -4,7 +4,7 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/client-go/rest"
 
-	"github.com/rook-clusterset/rook-clusterset/internal/cmdline"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube/cmdline"
 )
 
 // Command returns the command manager, which the Deployment of rook-clusterset runs.

@@ -30,9 +30,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/world"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/manager"
-	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/monlist"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
-	"github.com/rook-clusterset/rook-clusterset/internal/store"
+	"github.com/rook-clusterset/rook-clusterset/internal/state/store"
 	"github.com/rook-clusterset/rook-clusterset/manifests"
 )
 

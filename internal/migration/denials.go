@@ -4,9 +4,9 @@ import (
 	"errors"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
-	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
-	"github.com/rook-clusterset/rook-clusterset/internal/report"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/state/report"
 )
 
 // The names under which the view has the denied write of a step, and of the label that pauses Rook.

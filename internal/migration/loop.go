@@ -29,10 +29,10 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
-	"github.com/rook-clusterset/rook-clusterset/internal/monlist/keeper"
-	"github.com/rook-clusterset/rook-clusterset/internal/reach"
-	"github.com/rook-clusterset/rook-clusterset/internal/store"
-	"github.com/rook-clusterset/rook-clusterset/internal/view"
+	"github.com/rook-clusterset/rook-clusterset/internal/network/reach"
+	"github.com/rook-clusterset/rook-clusterset/internal/state/keeper"
+	"github.com/rook-clusterset/rook-clusterset/internal/state/store"
+	"github.com/rook-clusterset/rook-clusterset/internal/state/view"
 )
 
 const (

@@ -9,10 +9,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/move"
-	"github.com/rook-clusterset/rook-clusterset/internal/store"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/state/store"
 )
 
 // withLostMemory returns a cluster in which mon a has its global IP, and whose status has nothing of Rook's memory.

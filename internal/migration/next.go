@@ -5,12 +5,12 @@ import (
 	"slices"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
-	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/batch"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/move"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/replace"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/roll"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 

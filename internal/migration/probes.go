@@ -6,7 +6,7 @@ import (
 	"sync"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
-	"github.com/rook-clusterset/rook-clusterset/internal/reach"
+	"github.com/rook-clusterset/rook-clusterset/internal/network/reach"
 )
 
 // probe connects to the endpoints at the same time.

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
-	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 )
 
 // The mons are at their ClusterIPs already, so no step follows that would wait for the last OSD.

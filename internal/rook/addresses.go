@@ -7,7 +7,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/rook-clusterset/rook-clusterset/internal/cephflag"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook/cephflag"
 )
 
 // AddressText returns the address as text, or "" if it is invalid.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/outcome"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/internal/cilium"
+	"github.com/rook-clusterset/rook-clusterset/internal/network/cilium"
 )
 
 func readExample(t *testing.T, name string) (policy networkingv1.NetworkPolicy) {

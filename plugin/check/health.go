@@ -6,7 +6,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/outcome"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
-	"github.com/rook-clusterset/rook-clusterset/internal/health"
+	"github.com/rook-clusterset/rook-clusterset/internal/state/health"
 )
 
 var verdictOfClass = map[reason.Class]outcome.Verdict{

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/rook-clusterset/rook-clusterset/api/outcome"
-	"github.com/rook-clusterset/rook-clusterset/internal/caches"
+	"github.com/rook-clusterset/rook-clusterset/internal/state/caches"
 	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
 )
 

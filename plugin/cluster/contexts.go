@@ -9,7 +9,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
-	"github.com/rook-clusterset/rook-clusterset/internal/cmdline"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube/cmdline"
 )
 
 // TwoContexts has the flag of a command whose arguments begin with contexts.

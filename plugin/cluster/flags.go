@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/rook-clusterset/rook-clusterset/internal/cmdline"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube/cmdline"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
 

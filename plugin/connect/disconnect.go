@@ -16,7 +16,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
-	"github.com/rook-clusterset/rook-clusterset/internal/peertoken"
+	"github.com/rook-clusterset/rook-clusterset/internal/state/peertoken"
 )
 
 // Removal takes a peer out of a pool in one cluster. It doesn't delete images, but see CheckLastCopies.

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/rook-clusterset/rook-clusterset/internal/peertoken"
+	"github.com/rook-clusterset/rook-clusterset/internal/state/peertoken"
 )
 
 // The fields of a token. Only a peer that Ceph has stored has a site name.

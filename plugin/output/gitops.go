@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
-	"github.com/rook-clusterset/rook-clusterset/internal/gitops"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube/gitops"
 )
 
 // argoCDNamespace is the default namespace of Argo CD, which its marks don't name.

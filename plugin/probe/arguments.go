@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	cephprobe "github.com/rook-clusterset/rook-clusterset/internal/probe"
+	cephprobe "github.com/rook-clusterset/rook-clusterset/internal/network/probe"
 )
 
 // parseArguments returns the targets if all arguments are addresses, and nil if they are two different contexts.

@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
-	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
-	cephprobe "github.com/rook-clusterset/rook-clusterset/internal/probe"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
+	cephprobe "github.com/rook-clusterset/rook-clusterset/internal/network/probe"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
 

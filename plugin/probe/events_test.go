@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	clienttesting "k8s.io/client-go/testing"
 
-	cephprobe "github.com/rook-clusterset/rook-clusterset/internal/probe"
+	cephprobe "github.com/rook-clusterset/rook-clusterset/internal/network/probe"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
 

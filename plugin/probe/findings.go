@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	cephprobe "github.com/rook-clusterset/rook-clusterset/internal/probe"
+	cephprobe "github.com/rook-clusterset/rook-clusterset/internal/network/probe"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
 

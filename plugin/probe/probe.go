@@ -1,5 +1,5 @@
 // Package probe has the command probe, which tests the connections between two clusters from temporary pods, or those
-// to a list of addresses from this machine. The connections themselves are made by internal/probe, which the manager
+// to a list of addresses from this machine. The connections themselves are made by internal/network/probe, which the manager
 // also uses.
 package probe
 
@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	cephprobe "github.com/rook-clusterset/rook-clusterset/internal/probe"
+	cephprobe "github.com/rook-clusterset/rook-clusterset/internal/network/probe"
 	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )

@@ -16,12 +16,12 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	leader "github.com/rook-clusterset/rook-clusterset/exporter/status"
-	"github.com/rook-clusterset/rook-clusterset/internal/admit"
 	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
-	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/admit"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
-	"github.com/rook-clusterset/rook-clusterset/internal/view"
+	"github.com/rook-clusterset/rook-clusterset/internal/state/view"
 	"github.com/rook-clusterset/rook-clusterset/plugin/plugintest"
 	"github.com/rook-clusterset/rook-clusterset/webhook/advertise"
 )

@@ -15,8 +15,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/outcome"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
-	"github.com/rook-clusterset/rook-clusterset/internal/settings"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/settings"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 

@@ -15,7 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/outcome"
-	"github.com/rook-clusterset/rook-clusterset/internal/cilium"
+	"github.com/rook-clusterset/rook-clusterset/internal/network/cilium"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 

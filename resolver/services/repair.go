@@ -13,7 +13,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 )
 
 // Repair undoes what another client has changed in a LoadBalancer Service. The Service stays, so that its daemon keeps

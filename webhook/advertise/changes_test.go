@@ -9,8 +9,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
-	"github.com/rook-clusterset/rook-clusterset/internal/admit"
 	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/admit"
 	"github.com/rook-clusterset/rook-clusterset/webhook/advertise"
 )
 

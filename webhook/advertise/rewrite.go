@@ -10,9 +10,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
-	"github.com/rook-clusterset/rook-clusterset/internal/admit"
-	"github.com/rook-clusterset/rook-clusterset/internal/cephflag"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/admit"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook/cephflag"
 )
 
 // plan returns the changes that make an identified daemon advertise the address. ownAddress is the init container that

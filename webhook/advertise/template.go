@@ -7,9 +7,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 
-	"github.com/rook-clusterset/rook-clusterset/internal/admit"
-	"github.com/rook-clusterset/rook-clusterset/internal/cephflag"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/admit"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook/cephflag"
 )
 
 // differsOnlyInAddress returns whether two pod templates of a daemon are equal apart from what admission adds: the

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
-	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 )
 
 // The health checks and flags with which the restart of an OSD can stop a PG, or leave it degraded. Without a mgr, the

@@ -2,8 +2,8 @@ package method
 
 import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
-	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
-	"github.com/rook-clusterset/rook-clusterset/internal/reach"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/network/reach"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 

@@ -20,13 +20,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
-	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
-	"github.com/rook-clusterset/rook-clusterset/internal/monlist/keeper"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/monlist"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
-	"github.com/rook-clusterset/rook-clusterset/internal/store"
-	"github.com/rook-clusterset/rook-clusterset/internal/view"
+	"github.com/rook-clusterset/rook-clusterset/internal/state/keeper"
+	"github.com/rook-clusterset/rook-clusterset/internal/state/store"
+	"github.com/rook-clusterset/rook-clusterset/internal/state/view"
 )
 
 // StepTimeout limits the time of a step, from reading the input to the last write. A lost Lease ends it earlier.

@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
-	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 )
 
 // afterLoss continues with a mon whose MonMove was lost before a container had confirmed its address. If neither the

@@ -6,10 +6,10 @@ import (
 	"slices"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
-	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
-	"github.com/rook-clusterset/rook-clusterset/internal/monlist"
-	"github.com/rook-clusterset/rook-clusterset/internal/reach"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/network/reach"
 )
 
 // isOut returns whether a mon is known to be out of quorum. Rook's mon check and the Deployment can both be the first

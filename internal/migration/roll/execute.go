@@ -3,8 +3,8 @@ package roll
 import (
 	"context"
 
-	"github.com/rook-clusterset/rook-clusterset/internal/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 )
 
 // storeConfirmed changes only the records of this leader. If they are lost, the next one checks the daemons again.

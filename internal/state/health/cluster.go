@@ -1,0 +1,241 @@
+package health
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// clusterLimit is how long a cluster may wait for Rook, or a migration for its next daemon. The reconcile of a large
+// cluster and the recovery after a restart can each take more than an hour.
+const clusterLimit = 2 * time.Hour
+
+// skipCauses say why a CephCluster is skipped.
+var skipCauses = map[reason.Code]string{
+	reason.ClusterDeleting:    "it is being deleted",
+	reason.ExternalCluster:    "it is external and has no daemons here",
+	reason.NetworkUnsupported: "its network settings don't support global IPs",
+	reason.VersionTooOld:      "its Rook or Ceph version is too old",
+	reason.NoRights:           "rook-clusterset has no permissions in its namespace",
+	reason.SettingInvalid:     "its namespace has an invalid setting",
+	reason.RangeInvalid:       "its namespace has an invalid address range",
+	reason.NoServiceExportKind: "its namespace doesn't use the range provider, and the ServiceExport kind " +
+		"(multicluster.x-k8s.io) isn't installed",
+}
+
+// ofCluster returns the finding for a state of the cluster, with the usual sentence of that state.
+func (e *examination) ofCluster(state reason.Reason) Finding {
+	return e.worded(state, state.Code.Sentence())
+}
+
+// worded returns the finding for a state of the cluster. predicate follows the name of the cluster.
+func (e *examination) worded(state reason.Reason, predicate string) Finding {
+	subject := "namespace " + e.Namespace
+	if e.Cluster != nil {
+		subject = "CephCluster " + e.Namespace + "/" + e.Cluster.Name
+	}
+	message := subject + " " + predicate
+	if state.Detail != "" {
+		message += ": " + state.Detail
+	}
+	return withoutNeedlessRemedy(Finding{
+		Code: state.Code, Class: state.Code.Class(), Message: message, Remedy: state.Code.Remedy(e.Namespace, ""),
+	})
+}
+
+// limited returns the finding of the cluster as an unhealthy one if it should have ended by now.
+func (e *examination) limited(f Finding) Finding {
+	if f.Class != reason.InProgress && f.Class != reason.Unknown {
+		return f
+	}
+	return e.limit(f, string(f.Code), clusterLimit)
+}
+
+// Disabled returns the diagnosis of a namespace that is not enabled and still has exports, without its daemons.
+func Disabled(namespace string, exports int) Diagnosis {
+	f := disabled(namespace, exports)
+	return Diagnosis{Namespace: namespace, Class: f.Class, Findings: []Finding{f}, IsSkipped: true, Token: f}
+}
+
+// Dropped returns the diagnosis of a namespace that has the label that enables it, but that the installation doesn't
+// name.
+func Dropped(namespace string) Diagnosis {
+	f := unnamed(namespace)
+	return Diagnosis{Namespace: namespace, Class: f.Class, Findings: []Finding{f}, IsSkipped: true, Token: f}
+}
+
+func unnamed(namespace string) Finding {
+	code := reason.NoRights
+	return Finding{
+		Code: code, Class: code.Class(), Remedy: code.Remedy(namespace, ""),
+		Message: fmt.Sprintf("rook-clusterset has no permissions in namespace %s, because its installation "+
+			"doesn't name it", namespace),
+	}
+}
+
+func disabled(namespace string, exports int) Finding {
+	code := reason.NamespaceDisabled
+	return Finding{
+		Code: code, Class: code.Class(), Remedy: code.Remedy(namespace, ""),
+		Message: fmt.Sprintf("namespace %s %s (exports: %d)", namespace, code.Sentence(), exports),
+	}
+}
+
+// skipped returns why no daemon of the namespace is managed.
+func (e *examination) skipped() Finding {
+	why := e.SkipReason()
+	f := e.worded(why, "is skipped, because "+cmp.Or(skipCauses[why.Code], "it "+why.Code.Sentence()))
+	exports := len(inventory.Filter(e.Daemons, func(d inventory.Daemon) bool { return d.Export.Managed }))
+	switch {
+	case e.IsUnnamed:
+		return unnamed(e.Namespace)
+	case !e.Enabled && exports > 0:
+		return disabled(e.Namespace, exports)
+	case !e.Enabled && e.ClusterOrSettings().Settings.HasMistake():
+		return e.worded(e.ClusterOrSettings().Settings.Problem(),
+			"is not enabled, and its namespace has an invalid setting")
+	case !e.Enabled:
+		f.Message = fmt.Sprintf("namespace %s doesn't have the %s=true label", e.Namespace, v1alpha1.EnabledLabel)
+	case e.Cluster == nil:
+		f.Message = "no CephCluster was found in namespace " + e.Namespace
+	default:
+		return e.limited(f)
+	}
+	return f
+}
+
+// cluster returns the states of a cluster that is managed.
+func (e *examination) cluster(daemons []Daemon, token Finding) []Finding {
+	findings := e.problems()
+	if migration, isUnderWay := e.migration(daemons, findings); isUnderWay {
+		return append(findings, migration)
+	}
+	if why := e.Cluster.Goal().ExcludesPeers; why.Code != "" {
+		return append(findings, e.ofCluster(why))
+	}
+	// A daemon that is not healthy also explains a missing mon and a token that cannot be used.
+	if !slices.ContainsFunc(daemons, func(d Daemon) bool { return d.Class != reason.Healthy }) {
+		if why := e.WaitForRook(); why.Code != "" {
+			findings = append(findings, e.limited(e.ofCluster(why)))
+		} else if token.Code == reason.PeerTokenStale {
+			findings = append(findings, e.limited(token))
+		}
+	}
+	if len(findings) == 0 {
+		served := e.ofCluster(reason.Reason{Code: reason.Served})
+		served.Message = "CephCluster " + e.Namespace + "/" + e.Cluster.Name + " is supported"
+		return []Finding{served}
+	}
+	return findings
+}
+
+// problems returns the settings and faults that concern the whole cluster.
+func (e *examination) problems() (findings []Finding) {
+	add := func(state reason.Reason, predicate string) {
+		// A metric has one series for each state.
+		isNew := !slices.ContainsFunc(findings, func(f Finding) bool { return f.Code == state.Code })
+		if state.Code != "" && isNew {
+			findings = append(findings, e.limited(e.worded(state, cmp.Or(predicate, state.Code.Sentence()))))
+		}
+	}
+	predicates := map[reason.Reason]string{
+		e.Cluster.NetworkProblem(): "keeps its global IPs, but its network settings prevent new OSDs from getting one",
+		e.Cluster.ReleaseProblem(): "keeps its global IPs, but its version is too old for a migration or rollback",
+		e.Cluster.PortProblem():    "has daemons that can't use global IPs",
+	}
+	for _, problem := range e.ClusterProblems() {
+		add(problem, predicates[problem])
+	}
+	for i := range e.Denied {
+		if _, ofDaemon := e.Denied[i].Daemon(e.Namespace); !ofDaemon {
+			add(e.Denied[i].State(e.Namespace), "")
+		}
+	}
+	findings = slices.Concat(findings, e.monProblems(), e.blockedRook())
+	if detail := e.Reported.Unchecked; detail != "" {
+		// However long this lasts, it says nothing about the daemons.
+		findings = append(findings, e.ofCluster(reason.Reason{Code: reason.AddressUnchecked, Detail: detail}))
+	}
+	add(e.PeerTokenProblem(), "")
+	return findings
+}
+
+// monProblems returns a finding if mons can't be reached at the addresses that they advertise. The objects come first,
+// because they also show the cause.
+func (e *examination) monProblems() []Finding {
+	if f, isEndangered := e.lostQuorum(); isEndangered {
+		return []Finding{f}
+	}
+	return e.unreachableMons()
+}
+
+// lostQuorum reports that too few mons for a quorum still have a Service at their addresses. Ceph can hide that for a
+// long time, because established connections keep working.
+func (e *examination) lostQuorum() (f Finding, isEndangered bool) {
+	if !e.Enabled || e.ClusterOrSettings().Provider.ChoosesAddresses {
+		return Finding{}, false
+	}
+	mons := inventory.Filter(e.Daemons, func(d inventory.Daemon) bool {
+		return d.Daemon.Type == rook.Mon && d.Deployed && !e.IsLeftBehind(d)
+	})
+	var lost []string
+	for _, mon := range mons {
+		isExported := mon.Export.Exists && mon.Address == mon.Export.GlobalIP
+		hasLost := mon.HasDrifted() || mon.Export.HasConfirmed(mon.Address) && !isExported
+		// A mon that is about to move away from its ClusterIP can look drifted.
+		hasService := slices.Contains(mon.ClusterIPs, mon.Address) || mon.HasFallbackFor(mon.Address)
+		if hasLost && !hasService {
+			lost = append(lost, mon.Daemon.String())
+		}
+	}
+	if len(lost) == 0 || 2*(len(mons)-len(lost)) > len(mons) {
+		return Finding{}, false
+	}
+	f = e.ofCluster(*reason.Errorf(reason.QuorumEndangered,
+		"%d of %d have lost their addresses (%s)", len(lost), len(mons), strings.Join(lost, ", ")))
+	f.Remedy = "Don't restart or replace any mon. " + reason.RestoreAddresses
+	return f, true
+}
+
+// unreachableMons returns a finding if the leader has reported mons that don't answer at their global IPs. The leader
+// also connects to the mons of a skipped CephCluster, but not to those of a disabled namespace.
+func (e *examination) unreachableMons() []Finding {
+	reported := e.Reported.UnreachableMons
+	if reported == nil || !e.Enabled {
+		return nil
+	}
+	f := e.ofCluster(reason.Reason{Code: codeOf(reported)})
+	f.Message = reported.Message
+	return []Finding{f}
+}
+
+func codeOf(reported *v1alpha1.UnreachableMons) reason.Code {
+	if reported.Reason == reason.QuorumEndangered {
+		return reason.QuorumEndangered
+	}
+	return reason.MonsUnreachable
+}
+
+// WaitForRook returns what Rook has yet to do in a managed cluster, or an empty Reason. Once the addresses were
+// complete, a reconcile of Rook does not count.
+func (in Input) WaitForRook() reason.Reason {
+	mons := len(inventory.Filter(in.Daemons, func(d inventory.Daemon) bool {
+		return d.Daemon.Type == rook.Mon && d.Deployed
+	}))
+	switch {
+	case mons == 0 || mons < in.Cluster.MonCount:
+		return reason.Reason{
+			Code: reason.MonCountDiffers, Detail: fmt.Sprintf("%d of %d mons exist", mons, in.Cluster.MonCount),
+		}
+	case !in.Reported.AddressesComplete && !in.Cluster.IsReady():
+		return reason.Reason{Code: reason.ClusterNotReady}
+	}
+	return reason.Reason{}
+}

@@ -1,0 +1,122 @@
+package health
+
+import (
+	"slices"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/state/store"
+)
+
+const (
+	// daemonLimit is how long a daemon may wait for its address or its Deployment.
+	daemonLimit = 15 * time.Minute
+	// failoverSlack is how much longer than Rook's own timeout a failover may take. A migration gives up earlier.
+	failoverSlack = 20 * time.Minute
+	// maxTimed limits the number of daemons whose start of a state is stored, because etcd limits the size of the
+	// status.
+	maxTimed = 500
+)
+
+func (e *examination) daemons() []Daemon {
+	daemons := make([]Daemon, len(e.Daemons))
+	for i, d := range e.Daemons {
+		daemons[i] = Daemon{Observed: d, Target: e.TargetOf(d), Finding: withoutNeedlessRemedy(e.daemon(d))}
+	}
+	return daemons
+}
+
+func (e *examination) daemon(d inventory.Daemon) Finding {
+	state := e.StateOf(d)
+	if d.Rollout.PodRejected && d.Rollout.Down && !d.Stopped {
+		// This matters more than anything about its address.
+		state = reason.Reason{Code: reason.PodRejected}
+	}
+	if mons := e.Reported.UnreachableMons; mons != nil && state.Code == reason.OK && d.Daemon.Type == rook.Mon &&
+		slices.Contains(mons.Mons, d.Daemon.ID) {
+		f := ofDaemon(d, reason.Reason{Code: codeOf(mons)})
+		f.Message = "doesn't answer at its global IP"
+		return f
+	}
+	isAtGlobalIP := state.Code == reason.OK || state.Code == reason.DaemonRestarts
+	if isAtGlobalIP && e.Reported.Unhealthy[store.Key(d.Daemon.Name())] == reason.DaemonUnreachable {
+		state = reason.Reason{Code: reason.DaemonUnreachable, Detail: d.Address.String()}
+		if node := e.Reported.UnreachableFrom; node != "" {
+			state.Detail += ", from node " + node
+		}
+	}
+	f := ofDaemon(d, state)
+	limit := daemonLimit
+	switch {
+	case f.Code == reason.HostNetwork && e.TargetOf(d).Kind == inventory.Unmanaged:
+		f.Class = reason.Healthy
+		return f
+	case f.Code == reason.KeepsClusterIP && d.Floating:
+		f.Class = reason.Unhealthy
+		f.Remedy = "A floating mon can't be migrated. Remove it from the CephCluster so that peers can reach all mons."
+		return f
+	case f.Code == reason.KeepsClusterIP && e.IsLeftBehind(d):
+		f.Remedy = reason.MonLeftBehind.Remedy(e.Namespace, d.Daemon.Name())
+	case f.Code == reason.MoveUnconfirmed && e.step().Reason == reason.MonMoving:
+		// The end of a move takes several writes.
+		f.Class = reason.InProgress
+	case f.Code == reason.MonReplacing:
+		limit = e.Failover.Timeout + failoverSlack
+	case f.Class == reason.Healthy, f.Class == reason.Unhealthy:
+		return f
+	case e.waitsForMigration(d):
+		// If the migration is stuck, that is one state of the cluster, and not one of each daemon that waits.
+		return f
+	case hasLostAddress(d, f.Code):
+		f.Class = reason.Unhealthy
+		return f
+	}
+	if len(e.since) >= maxTimed {
+		return f
+	}
+	return e.limit(f, store.Key(d.Daemon.Name()), limit)
+}
+
+func ofDaemon(d inventory.Daemon, state reason.Reason) Finding {
+	return Finding{
+		Code: state.Code, Class: state.Code.Class(), Message: state.String(),
+		Remedy: state.Code.Remedy(d.Daemon.Namespace, d.Daemon.Name()),
+	}
+}
+
+// refusals are the states in which the provider has answered, but without an address.
+var refusals = []reason.Code{
+	reason.ExportNotValid, reason.NoAnswer, reason.GlobalIPNotAllocated, reason.LoadBalancerPending,
+	reason.ExportPostponed,
+}
+
+// hasLostAddress returns whether a running daemon advertises an address that its provider no longer serves. The same
+// states are normal for a new daemon.
+func hasLostAddress(d inventory.Daemon, state reason.Code) bool {
+	return d.Deployed && d.Address.IsValid() && (slices.Contains(refusals, state) || d.FallbackCause() != "")
+}
+
+// skippedDaemons returns the daemons of a cluster that is not managed. They have the class of the cluster, and its
+// finding has the remedy.
+func (e *examination) skippedDaemons(cluster Finding) []Daemon {
+	daemons := make([]Daemon, len(e.Daemons))
+	for i, d := range e.Daemons {
+		state := e.StateOf(d)
+		switch {
+		case state.Code != reason.ExportMissing:
+		case e.Cluster != nil && e.Cluster.HostNetwork != "" && !d.Deployed:
+			state = reason.Reason{Code: reason.HostNetwork}
+		default:
+			// No export is about to be created.
+			state = reason.Reason{Code: cluster.Code}
+		}
+		f := Finding{Code: state.Code, Class: cluster.Class, Message: state.String()}
+		if state.Code.Class() == reason.Healthy {
+			f.Class = reason.Healthy
+		}
+		daemons[i] = Daemon{Observed: d, Target: e.TargetOf(d), Finding: f}
+	}
+	return daemons
+}

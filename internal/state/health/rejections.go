@@ -1,0 +1,82 @@
+package health
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+const (
+	// blockedLimit is how long admission may keep Rook from creating a daemon before that needs an admin.
+	blockedLimit = 5 * time.Minute
+	// burst is the time within which rejections count as one attempt. Until Rook tries again, nobody knows whether
+	// their cause is still there.
+	burst = time.Minute
+	// maxBackoff is the longest time that Rook waits before it repeats a failed reconcile. It repeats the failover of a
+	// mon after the mon timeout.
+	maxBackoff = 1000 * time.Second
+	// attemptTime is how long Rook may take from the start of an attempt to the write that admission rejects.
+	attemptTime = 3 * time.Minute
+)
+
+// Rejections returns those of the stored rejections that still keep Rook from creating a daemon, or nil. One ends when
+// the daemon exists, or when Rook has let the time for its next attempt pass.
+func (in Input) Rejections() (current map[string]v1alpha1.Rejection) {
+	// Without the ServiceExport kind, admission still rejects the new daemons of a cluster that has global IPs.
+	if skip := in.SkipReason().Code; skip != "" && skip != reason.NoServiceExportKind {
+		return nil
+	}
+	for kind, rejection := range in.Reported.Rejected {
+		exists := slices.ContainsFunc(slices.Concat(in.Daemons, in.AtPodIPs), func(d inventory.Daemon) bool {
+			return d.Deployed && d.Daemon.Name() == rejection.Daemon
+		})
+		at := inventory.Past(rejection.Time.Time, in.Now)
+		if exists || in.Now.Sub(at) > in.retryDelay(rook.Type(kind), at)+attemptTime {
+			continue
+		}
+		if current == nil {
+			current = map[string]v1alpha1.Rejection{}
+		}
+		current[kind] = rejection
+	}
+	return current
+}
+
+// retryDelay returns the longest time after a rejection until Rook tries again, if it still needs the daemon.
+func (in Input) retryDelay(kind rook.Type, rejected time.Time) time.Duration {
+	hasAllMons := in.Health.Checked.After(rejected) && in.Health.HasQuorum(in.Now) &&
+		in.Health.Mons >= max(in.Cluster.MonCount, 1)
+	if kind == rook.Mon && hasAllMons {
+		// The lost mon is back. If Rook has another reason to replace it, it tries in each health check.
+		return in.Failover.Interval
+	}
+	return max(maxBackoff, in.Failover.Timeout+in.Failover.Interval)
+}
+
+// blockedRook returns a finding if admission keeps Rook from creating a daemon.
+func (e *examination) blockedRook() []Finding {
+	rejections := e.Rejections()
+	if len(rejections) == 0 {
+		return nil
+	}
+	since := e.start(string(reason.RookBlocked))
+	hasRepeated := false
+	var causes []string
+	for _, kind := range slices.Sorted(maps.Keys(rejections)) {
+		hasRepeated = hasRepeated || rejections[kind].Time.Sub(since) >= burst
+		causes = append(causes, fmt.Sprintf("%s (last attempt at %s)", rejections[kind].Message,
+			rejections[kind].Time.UTC().Format(time.RFC3339)))
+	}
+	f := e.ofCluster(reason.Reason{Code: reason.RookBlocked, Detail: strings.Join(causes, "; ")})
+	if hasRepeated {
+		f = e.limit(f, string(f.Code), blockedLimit)
+	}
+	return []Finding{f}
+}

@@ -1,0 +1,53 @@
+package health
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// token returns whether a peer can use the peer token. The diagnosis reads no Secret, so the token counts as wrong
+// until a write of Rook has shown that it is correct.
+func (e *examination) token() Finding {
+	secret := "Secret " + e.Namespace + "/" + monlist.PeerTokenName(e.Cluster.Name)
+	if why := e.Cluster.Goal().ExcludesPeers; why.Code != "" {
+		return e.ofCluster(why)
+	}
+	if mon, found := inventory.MonWithoutGlobalIP(e.Daemons); found {
+		f := ofDaemon(mon, e.StateOf(mon))
+		if f.Class == reason.Healthy {
+			f = ofDaemon(mon, reason.Reason{Code: reason.PeerTokenStale})
+		}
+		f.Message = fmt.Sprintf("%s contains %s, which isn't at its global IP, so don't copy the Secret to a peer",
+			secret, mon.Daemon)
+		return f
+	}
+	since := e.RookMemory.TokenCorrectSince
+	if e.RookMemory.Stale() || since.IsZero() || e.removesMon() {
+		f := e.ofCluster(reason.Reason{Code: reason.PeerTokenStale})
+		f.Message = secret + " " + reason.PeerTokenStale.Sentence()
+		return f
+	}
+	return Finding{
+		Code: reason.PeerTokenRight, Class: reason.Healthy,
+		Message: fmt.Sprintf("%s can be copied to a peer. It has contained the global IPs of the mons since %s",
+			secret, since.Format(time.RFC3339)),
+	}
+}
+
+// removesMon returns whether the token can still have a mon that Rook has just removed without a successor. Rook's
+// memory is correct then, but the token is only written at the end of the reconcile.
+func (e *examination) removesMon() bool {
+	return !e.Cluster.IsReady() && slices.ContainsFunc(e.Daemons, func(d inventory.Daemon) bool {
+		if d.Daemon.Type != rook.Mon || e.StateOf(d).Code != reason.Leaving {
+			return false
+		}
+		missed := d.Export.OrphanedSince
+		return missed.IsZero() || missed.After(e.RookMemory.TokenCorrectSince) && e.Now.Sub(missed) < daemonLimit
+	})
+}

@@ -1,0 +1,102 @@
+package view
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/resolver"
+)
+
+// Cluster returns the CephCluster that Rook manages in the namespace, or nil.
+func (v *View) Cluster(ctx context.Context, namespace string) (*inventory.Cluster, error) {
+	found, err := oldestCluster(ctx, v.kinds, namespace)
+	if err != nil {
+		return nil, err
+	}
+	if found == nil {
+		return nil, nil
+	}
+	provider, err := v.provider(ctx, namespace)
+	if err != nil {
+		return nil, err
+	}
+	ofMons := []client.ListOption{client.InNamespace(namespace), resolver.OnlyMons}
+	mons, err := listDeployments(ctx, v.from.Cached, ofMons...)
+	if err != nil {
+		return nil, err
+	}
+	services, err := daemonServices(ctx, v.from.Cached, ofMons...)
+	if err != nil {
+		return nil, err
+	}
+	cluster := readCluster(found, provider, mons)
+	if cluster.Settings, err = settingsWith(ctx, v.from.Cached, namespace, found); err != nil {
+		return nil, err
+	}
+	return &cluster, v.addSettings(ctx, &cluster, provider, services, mons)
+}
+
+// LatestCluster returns the CephCluster from the API server, without the version of Rook and without the settings in
+// other objects.
+func (v *View) LatestCluster(ctx context.Context, namespace string) (*inventory.Cluster, error) {
+	found, err := oldestCluster(ctx, kube.Reader{Objects: v.from.Live, Installed: v.kinds.Installed}, namespace)
+	if err != nil {
+		return nil, err
+	}
+	if found == nil {
+		return nil, nil
+	}
+	provider, err := v.provider(ctx, namespace)
+	if err != nil {
+		return nil, err
+	}
+	return new(readCluster(found, provider, nil)), nil
+}
+
+// oldestCluster returns the oldest CephCluster, because Rook rejects a second one in a namespace.
+func oldestCluster(ctx context.Context, reader kube.Reader, namespace string) (*unstructured.Unstructured, error) {
+	found, err := reader.List(ctx, kube.CephCluster, client.InNamespace(namespace))
+	if err != nil {
+		return nil, fmt.Errorf("look for the CephCluster of %s: %w", namespace, err)
+	}
+	if len(found) == 0 {
+		return nil, nil
+	}
+	oldest := slices.MinFunc(found, func(a, b unstructured.Unstructured) int {
+		byAge := a.GetCreationTimestamp().Compare(b.GetCreationTimestamp().Time)
+		return cmp.Or(byAge, strings.Compare(a.GetName(), b.GetName()))
+	})
+	return &oldest, nil
+}
+
+// readCluster reads a CephCluster, and adds the properties of the provider and the version of Rook, which is a label
+// of the Deployments.
+func readCluster(
+	u *unstructured.Unstructured, provider resolver.Selected, deployments []appsv1.Deployment,
+) inventory.Cluster {
+	cluster := inventory.ReadCluster(u)
+	cluster.Provider = provider.Properties()
+	for i := range deployments {
+		version := deployments[i].Labels[rook.RookVersionLabel]
+		if version == "" {
+			continue
+		}
+		cluster.RookVersion = version
+		// During an upgrade of Rook, some Deployments still have the old version. One with a supported version is
+		// enough.
+		if !cluster.RookTooOld() {
+			break
+		}
+	}
+	return cluster
+}

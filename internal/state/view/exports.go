@@ -1,0 +1,110 @@
+package view
+
+import (
+	"context"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/resolver"
+)
+
+// Export returns the export with that name. For a new mon, and for a new daemon without a record, it has the global IP
+// that the sources report now.
+func (v *View) Export(ctx context.Context, namespace, name string) (inventory.Export, error) {
+	kind, id, _ := rook.ParseName(name)
+	daemon := rook.Daemon{Type: kind, ID: id, Namespace: namespace}
+	objects, err := v.Daemon(ctx, daemon)
+	if err != nil {
+		return inventory.Export{}, err
+	}
+	state := objects.Observed(daemon)
+	if kind == rook.Mon || !state.Export.Ready() {
+		state, err = v.withCurrentAddress(ctx, state, resolver.Cached)
+	}
+	return state.Export, err
+}
+
+// export returns the export of a daemon with its record.
+func (v *View) export(ctx context.Context, provider resolver.Selected, daemon rook.Daemon) (resolver.Export, error) {
+	export, err := provider.Get(ctx, daemon.Key(), v.freshness)
+	if err != nil {
+		return resolver.Export{}, err
+	}
+	export.Record, err = v.records.Record(ctx, daemon.Namespace, daemon.Name())
+	return export, err
+}
+
+// exports returns the selected exports of one namespace with their records, by name.
+func (v *View) exports(
+	ctx context.Context, provider resolver.Selected, selected resolver.Selection,
+) (map[string]inventory.Export, error) {
+	namespace := selected.Namespace
+	found, err := provider.List(ctx, selected, v.freshness)
+	if err != nil {
+		return nil, err
+	}
+	exports := make(map[string]inventory.Export, len(found))
+	for service, export := range found {
+		exports[service.Name] = export.Export
+	}
+	err = v.records.WithRecords(ctx, namespace, func(records map[string]inventory.Record) {
+		for name, record := range records {
+			// A mon keeps its address without its export, and a new mon stays new.
+			// Other daemons keep what a fallback Service and the report of a full range need.
+			isKept := record.Advertised.IsValid() || record.New || !selected.OnlyMons
+			if export, exists := exports[name]; exists || isKept {
+				export.Record = record
+				exports[name] = export
+			}
+		}
+	})
+	return exports, err
+}
+
+// managedExports returns the daemons with a managed export of any provider. The namespace is empty for all.
+func (v *View) managedExports(ctx context.Context, namespace string) (sets.Set[types.NamespacedName], error) {
+	managed := sets.New[types.NamespacedName]()
+	for _, provider := range v.resolver.Registered() {
+		exports, err := provider.Exports.List(ctx, resolver.Selection{Namespace: namespace}, v.freshness)
+		for daemon, export := range exports {
+			if export.Managed {
+				managed.Insert(daemon)
+			}
+		}
+		if err != nil {
+			return managed, err
+		}
+	}
+	return managed, nil
+}
+
+// ManagedExports returns the sorted names of the daemons in a namespace that have a managed export.
+func (v *View) ManagedExports(ctx context.Context, namespace string) (names []string, err error) {
+	managed, err := v.managedExports(ctx, namespace)
+	for daemon := range managed {
+		names = append(names, daemon.Name)
+	}
+	slices.Sort(names)
+	return names, err
+}
+
+// DisabledExports returns the number of managed exports in each named namespace that is not enabled. It omits
+// namespaces without any.
+func (v *View) DisabledExports(ctx context.Context) (map[string]int, error) {
+	enabled, err := v.EnabledNamespaces(ctx)
+	if err != nil {
+		return nil, err
+	}
+	managed, err := v.managedExports(ctx, "")
+	exported := map[string]int{}
+	for daemon := range managed {
+		if v.IsNamed(daemon.Namespace) && !slices.Contains(enabled, daemon.Namespace) {
+			exported[daemon.Namespace]++
+		}
+	}
+	return exported, err
+}

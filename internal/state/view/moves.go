@@ -1,0 +1,61 @@
+package view
+
+import (
+	"context"
+	"fmt"
+
+	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// Move returns the move of a mon that is under way in the namespace, or nil.
+func (v *View) Move(ctx context.Context, namespace string) (*inventory.Move, error) {
+	moves, err := v.Moves(ctx, namespace)
+	return moves[inventory.OwnMove], err
+}
+
+// Moves returns the MonMove of a namespace by its author. It has at most one entry.
+func (v *View) Moves(ctx context.Context, namespace string) (map[inventory.MoveAuthor]*inventory.Move, error) {
+	key := types.NamespacedName{Namespace: namespace, Name: v1alpha1.MonMoveName}
+	found, err := v.kinds.Get(ctx, v1alpha1.MonMoveKind.GroupKind(), key)
+	move := inventory.ReadMove(found)
+	if move == nil {
+		return nil, ignoreForbidden(err)
+	}
+	deployment, err := v.Deployment(ctx, namespace, rook.Daemon{Type: rook.Mon, ID: move.Mon}.Name())
+	if err != nil {
+		return nil, err
+	}
+	return map[inventory.MoveAuthor]*inventory.Move{move.Author(deployment): move}, nil
+}
+
+// MoveSupport returns what the installation lacks for a move. It reads the API server. An object that the user of a
+// command may not read counts as installed.
+func (v *View) MoveSupport(ctx context.Context) (inventory.MoveSupport, error) {
+	var support inventory.MoveSupport
+	for _, kind := range []string{"MutatingAdmissionPolicy", "MutatingAdmissionPolicyBinding"} {
+		object := kube.Object(admissionregistrationv1.SchemeGroupVersion.WithKind(kind))
+		switch err := v.from.Live.Get(ctx, types.NamespacedName{Name: v1alpha1.MoveMonName}, object); {
+		case meta.IsNoMatchError(err):
+			return inventory.MoveSupport{IsTooOld: true, Missing: "Kubernetes 1.36 or later"}, nil
+		case apierrors.IsNotFound(err):
+			support.Missing = kind + " " + v1alpha1.MoveMonName + " (" +
+				advice.Docs + "operate/troubleshooting.md#keep-addresses)"
+			return support, nil
+		case err != nil && !apierrors.IsForbidden(err):
+			return support, fmt.Errorf("read %s %s: %w", kind, v1alpha1.MoveMonName, err)
+		}
+	}
+	if _, isInstalled := v.kinds.Installed.InstalledAs(v1alpha1.MonMoveKind.GroupKind()); !isInstalled {
+		support.Missing = "the CRD " + v1alpha1.MonMoveResource + "." + v1alpha1.MonMoveKind.Group
+	}
+	return support, nil
+}

@@ -1,0 +1,78 @@
+package view
+
+import (
+	"context"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/selection"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// Workloads reads pods, and the nodes and volumes that decide where they can run. Only a few decisions need them, so
+// they aren't cached, and every call reads the API server.
+type Workloads struct {
+	live client.Reader
+}
+
+// Pods returns the pods of Rook's daemons with one of these values of rook.AppLabel, sorted by name.
+func (w Workloads) Pods(ctx context.Context, namespace string, apps ...string) ([]inventory.Pod, error) {
+	return w.pods(ctx, namespace, map[string][]string{rook.AppLabel: apps})
+}
+
+// PodIPs returns the IP of the Ready pod of each daemon that has one, by the name of its Deployment. The daemons must
+// be in one namespace, and there must be at least one.
+func (w Workloads) PodIPs(ctx context.Context, daemons []rook.Daemon) (map[string]netip.Addr, error) {
+	apps, ids := sets.New[string](), sets.New[string]()
+	for _, d := range daemons {
+		apps.Insert(d.Type.App())
+		ids.Insert(d.ID)
+	}
+	pods, err := w.pods(ctx, daemons[0].Namespace,
+		map[string][]string{rook.AppLabel: sets.List(apps), rook.DaemonIDLabel: sets.List(ids)})
+	ips := map[string]netip.Addr{}
+	for _, pod := range pods {
+		if !pod.Terminating && !pod.ReadySince.IsZero() {
+			ips[pod.Deployment] = pod.IP
+		}
+	}
+	return ips, err
+}
+
+// pods returns the pods that have one of the values for each label.
+func (w Workloads) pods(ctx context.Context, namespace string, values map[string][]string) ([]inventory.Pod, error) {
+	selector := labels.NewSelector()
+	for label, allowed := range values {
+		requirement, err := labels.NewRequirement(label, selection.In, allowed)
+		if err != nil {
+			return nil, fmt.Errorf("select the pods of %v: %w", allowed, err)
+		}
+		selector = selector.Add(*requirement)
+	}
+	var pods []inventory.Pod
+	read := func(object runtime.Object) runtime.Object {
+		found, _ := object.(*corev1.Pod)
+		if pod, isOfRook := inventory.ReadPod(found); isOfRook {
+			pods = append(pods, pod)
+		}
+		return nil
+	}
+	err := kube.Paged{Reader: w.live, Size: kube.PageSize, Keep: read}.List(ctx, &corev1.PodList{},
+		client.InNamespace(namespace), client.MatchingLabelsSelector{Selector: selector})
+	if err != nil {
+		return nil, fmt.Errorf("list the pods of %s in namespace %s: %w",
+			strings.Join(values[rook.AppLabel], ", "), namespace, err)
+	}
+	slices.SortFunc(pods, func(a, b inventory.Pod) int { return strings.Compare(a.Name, b.Name) })
+	return pods, nil
+}
