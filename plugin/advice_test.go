@@ -76,7 +76,7 @@ func TestNoMessageSpellsOutACommand(t *testing.T) {
 		}
 		return err
 	}
-	for _, directory := range []string{"api/reason", "certs", "exporter", "internal", "resolver", "webhook"} {
+	for _, directory := range []string{"api/reason", "certs", "dr", "exporter", "internal", "plugin", "resolver", "webhook"} {
 		require.NoError(t, filepath.WalkDir("../"+directory, visit))
 	}
 }

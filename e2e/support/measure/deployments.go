@@ -39,7 +39,7 @@ func readTemplates(ctx context.Context) (templates, error) {
 	}
 	var texts [2]string
 	for i, name := range []string{"osd-v1.20.6-node.in.yaml", "mon-v1.20.6-after-reload.in.yaml"} {
-		text, err := os.ReadFile(filepath.Join(root, "internal", "advertise", "testdata", name))
+		text, err := os.ReadFile(filepath.Join(root, "webhook", "advertise", "testdata", name))
 		if err != nil {
 			return templates{}, fmt.Errorf("read the template of a Deployment: %w", err)
 		}
