@@ -12,8 +12,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbdmirror"
 	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
-	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 // Wait calls try until its error is no NotReadyError or the time is up, and returns the last error.
@@ -95,58 +95,16 @@ func recordTokens(ctx context.Context, links []*Link, wait Wait) error {
 	return nil
 }
 
-func (s Site) daemonPods(ctx context.Context) ([]corev1.Pod, error) {
-	pods := &corev1.PodList{}
-	err := s.Client.List(ctx, pods, client.InNamespace(s.Namespace),
-		client.MatchingLabels{rook.AppLabel: daemonApp})
-	if err != nil {
-		return nil, fmt.Errorf("list the pods of rbd-mirror in %s: %w", s.Name, err)
-	}
-	return pods.Items, nil
+func (s Site) rbdMirror() rbdmirror.Daemon {
+	return rbdmirror.Daemon{Cluster: s.Name, Namespace: s.Namespace, Client: s.Client}
 }
 
 func (s Site) restartDaemon(ctx context.Context, wait Wait) error {
-	old, err := s.daemonPods(ctx)
+	old, err := s.rbdMirror().Pods(ctx)
 	if err != nil {
 		return err
 	}
 	return s.restartPods(ctx, old, wait)
-}
-
-// HasRBDMirror returns whether the namespace has a pod of rbd-mirror.
-func (s Site) HasRBDMirror(ctx context.Context) (bool, error) {
-	pods, err := s.daemonPods(ctx)
-	return len(pods) > 0, err
-}
-
-// LastRBDMirrorRestart returns the latest time at which a container of rbd-mirror has started, or will be killed. It is
-// zero if there is none.
-func (s Site) LastRBDMirrorRestart(ctx context.Context) (time.Time, error) {
-	pods, err := s.daemonPods(ctx)
-	times := []time.Time{{}}
-	for _, pod := range pods {
-		if pod.DeletionTimestamp != nil {
-			times = append(times, pod.DeletionTimestamp.UTC())
-		}
-		for _, container := range pod.Status.ContainerStatuses {
-			if running := container.State.Running; running != nil {
-				times = append(times, running.StartedAt.UTC())
-			}
-		}
-	}
-	return slices.MaxFunc(times, time.Time.Compare), err
-}
-
-// KillRBDMirror deletes the pods of rbd-mirror with the shortest grace period, because a daemon that waits for a dead
-// peer does not end by itself.
-func (s Site) KillRBDMirror(ctx context.Context) error {
-	pods, err := s.daemonPods(ctx)
-	for i := range pods {
-		if err := s.Client.Delete(ctx, &pods[i], client.GracePeriodSeconds(1)); client.IgnoreNotFound(err) != nil {
-			return fmt.Errorf("delete pod %s in %s: %w", pods[i].Name, s.Name, err)
-		}
-	}
-	return err
 }
 
 // transferGracePeriod is how long an rbd-mirror that is being evicted gets to finish its transfers.
@@ -174,7 +132,7 @@ func (s Site) restartPods(ctx context.Context, old []corev1.Pod, wait Wait) erro
 		}
 	}
 	return wait(func(ctx context.Context) error {
-		pods, err := s.daemonPods(ctx)
+		pods, err := s.rbdMirror().Pods(ctx)
 		if err != nil {
 			return err
 		}

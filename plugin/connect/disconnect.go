@@ -202,7 +202,7 @@ func (r *Removal) removePeers(ctx context.Context) error {
 
 // restart restarts rbd-mirror, which would otherwise wait for a dead peer, and copy nothing from the next one.
 func (r *Removal) restart(ctx context.Context, wait Wait) error {
-	pods, err := r.setup.site.daemonPods(ctx)
+	pods, err := r.setup.site.rbdMirror().Pods(ctx)
 	if len(pods) == 0 {
 		return err
 	}

@@ -83,7 +83,7 @@ func NewLink(ctx context.Context, issued Issued, importer Site) (*Link, error) {
 
 // checkDaemon returns an error unless the mirror daemon has a pod. It is a NotReadyError if Rook may still start one.
 func (s Site) checkDaemon(ctx context.Context) error {
-	pods, err := s.daemonPods(ctx)
+	pods, err := s.rbdMirror().Pods(ctx)
 	if err != nil {
 		return err
 	}

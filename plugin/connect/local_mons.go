@@ -70,7 +70,7 @@ func issuersWithoutRestart(links []*Link) (found []*Link) {
 // because their spec only refers to a Secret that has changed since. If it cannot read some pods, it returns an error
 // together with the result for the others.
 func (s Site) podsWithoutMons(ctx context.Context, mons []netip.AddrPort) (found []corev1.Pod, err error) {
-	pods, err := s.daemonPods(ctx)
+	pods, err := s.rbdMirror().Pods(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -39,9 +39,8 @@ const (
 	secretPrefix = "cluster-peer-token-"
 	// poolKey has the name of the pool in that Secret.
 	poolKey = "pool"
-	// daemonKind is the kind that creates rbd-mirror, and daemonApp is the label of its pods.
+	// daemonKind is the kind that creates rbd-mirror.
 	daemonKind = "CephRBDMirror"
-	daemonApp  = "rook-ceph-rbd-mirror"
 )
 
 // Mirror is a pool or a RADOS namespace, which has the same name in both clusters.

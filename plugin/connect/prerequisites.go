@@ -96,7 +96,7 @@ func (e noDaemonError) Error() string { return e.site.adviseDaemon() }
 
 // lacksDaemon returns whether the site is known to have neither a mirror daemon nor the object that creates one.
 func (s Site) lacksDaemon(ctx context.Context) (bool, error) {
-	pods, err := s.daemonPods(ctx)
+	pods, err := s.rbdMirror().Pods(ctx)
 	if err != nil {
 		return false, err
 	}

@@ -86,7 +86,7 @@ func (l *Link) CheckReach(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("encode the addresses of %s: %w", l.issued.Issuer.Name, err)
 	}
-	pods, err := l.importer.daemonPods(ctx)
+	pods, err := l.importer.rbdMirror().Pods(ctx)
 	if err != nil {
 		return err
 	}

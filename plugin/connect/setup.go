@@ -165,7 +165,7 @@ func PoolLinks(ctx context.Context, tokens [2]Issued, from string) ([]*Link, err
 		}
 		if from == "" && !listsTokens && len(setups[1-i].listed) > 0 {
 			// A mirror that was set up by hand can be one-way only because this cluster has no daemon.
-			if hasDaemon, err := importer.site.HasRBDMirror(ctx); err == nil && !hasDaemon {
+			if hasDaemon, err := importer.site.rbdMirror().Exists(ctx); err == nil && !hasDaemon {
 				continue
 			}
 		}

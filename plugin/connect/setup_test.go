@@ -262,7 +262,7 @@ func TestDisconnect(t *testing.T) {
 				west.list("by-hand", "cluster-peer-token-east-data")
 			}
 			west.peers = `[{"site_name":"f-east","uuid":"u"}]`
-			require.NoError(t, west.Issuer.KillRBDMirror(t.Context()))
+			require.NoError(t, west.Issuer.rbdMirror().Kill(t.Context()))
 			var peer *Site
 			if c.peer != "" {
 				peer = &newTestSite(t, c.peer).Issuer
@@ -294,7 +294,7 @@ func TestDisconnectEndsAfterAnInterruptionAtEachWrite(t *testing.T) {
 			west.globalMons = west.Token.mons()
 			east.connect(west, "")
 			west.peers = `[{"site_name":"f-east","uuid":"u"}]`
-			require.NoError(t, west.Issuer.KillRBDMirror(t.Context()))
+			require.NoError(t, west.Issuer.rbdMirror().Kill(t.Context()))
 			disconnect := func(site Site) error {
 				r, err := NewRemoval(t.Context(), site, &east.Issuer, "data")
 				require.NoError(t, err)

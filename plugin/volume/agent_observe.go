@@ -144,7 +144,7 @@ func (w *round) readObjects(ctx context.Context) error {
 		return err
 	}
 	var err error
-	w.mirrorRestarted, err = w.pools[0].local.cephSite().LastRBDMirrorRestart(ctx)
+	w.mirrorRestarted, err = w.pools[0].local.rbdMirror().LastRestart(ctx)
 	return err
 }
 

@@ -110,7 +110,7 @@ func (s *side) isForeign(ctx context.Context, err error) bool {
 				return false, nil
 			}
 		}
-		hasDaemon, err := s.cephSite().HasRBDMirror(ctx)
+		hasDaemon, err := s.rbdMirror().Exists(ctx)
 		return isNoNamespace || err == nil && !hasDaemon, nil
 	})
 	return isForeign

@@ -533,7 +533,7 @@ func (f *forcedFailover) promoteAll(ctx context.Context, copies []*takeover) err
 		}
 		restarted.Insert(t.rookNamespace)
 		err := f.change(t.side, "unblock the promotion by restarting rbd-mirror",
-			func() error { return t.cephSite().KillRBDMirror(ctx) })
+			func() error { return t.rbdMirror().Kill(ctx) })
 		if err != nil {
 			f.warn("%v", err)
 		}

@@ -6,7 +6,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
-	"github.com/rook-clusterset/rook-clusterset/plugin/connect"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbdmirror"
 )
 
 const trashPage = advice.Docs + "use/failover.md#recover-a-deleted-image"
@@ -16,9 +16,9 @@ func (s *side) pool() rbd.Pool {
 	return rbd.Pool{Name: s.poolName, Call: s.cluster.RBD(s.rookNamespace)}
 }
 
-// cephSite returns the namespace of the Ceph cluster, for questions about its rbd-mirror pods.
-func (s *side) cephSite() connect.Site {
-	return connect.Site{Name: s.cluster.Name, Namespace: s.rookNamespace, Client: s.cluster.Client}
+// rbdMirror returns the mirror daemon of the side's Ceph cluster.
+func (s *side) rbdMirror() rbdmirror.Daemon {
+	return rbdmirror.Daemon{Cluster: s.cluster.Name, Namespace: s.rookNamespace, Client: s.cluster.Client}
 }
 
 // openName returns the name under which the image can be opened now.
