@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube/cmdline"
 	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
@@ -42,7 +43,7 @@ func versionCommand(version string) *cobra.Command {
 		if err == nil {
 			pods, listErr := c.ManagerPods(cmd.Context())
 			if listErr != nil {
-				output.Warn(cmd.ErrOrStderr(), output.Warning{Text: cluster.WithRightsAdvice(listErr).Error()})
+				output.Warn(cmd.ErrOrStderr(), advice.Warning{Text: cluster.WithRightsAdvice(listErr).Error()})
 			}
 			v.Server, v.Images = cluster.RunningVersion(pods)
 			v.Kubernetes = c.Kubernetes.String()
@@ -77,7 +78,7 @@ func (v versions) print(out, errOut io.Writer, outputFlags *output.Flags) (err e
 		fmt.Fprintf(out, "Kubernetes Version: %s\n", v.Kubernetes)
 	}
 	if v.Server != v.Client && v.Server != "" && v.Server != cluster.UnknownVersion {
-		output.Warn(errOut, output.Warning{
+		output.Warn(errOut, advice.Warning{
 			Text: "the plugin and rook-clusterset in the cluster have different versions, so the results of check " +
 				"and plan may be wrong",
 			Remedy: "Install version " + v.Server + " of the plugin.",

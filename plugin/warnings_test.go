@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/stretchr/testify/require"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 	"github.com/rook-clusterset/rook-clusterset/plugin/plugintest"
 )
@@ -35,8 +36,8 @@ func TestOnlyPackageOutputLabelsWarnings(t *testing.T) {
 
 func TestLaterSubjectsOfAWarningAreNamedBeforeTheError(t *testing.T) {
 	root := Root("", "rook-clusterset", &cobra.Command{Use: "warn", RunE: func(cmd *cobra.Command, _ []string) error {
-		output.Warn(cmd.OutOrStdout(), output.Warning{Subject: "east", Text: "it is slow"})
-		output.Warn(cmd.ErrOrStderr(), output.Warning{Subject: "west", Text: "it is slow"})
+		output.Warn(cmd.OutOrStdout(), advice.Warning{Subject: "east", Text: "it is slow"})
+		output.Warn(cmd.ErrOrStderr(), advice.Warning{Subject: "west", Text: "it is slow"})
 		return io.EOF
 	}})
 	var screen strings.Builder

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
 	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
@@ -186,7 +187,7 @@ func (o connectOptions) run(cmd *cobra.Command, contexts []string) error {
 	keysErr := keys.apply(cmd.Context(), wait)
 	if err := verifyAndPrint(cmd, links, wait); err != nil {
 		if keysErr != nil {
-			output.Warn(cmd.ErrOrStderr(), output.Warning{Text: keysErr.Error()})
+			output.Warn(cmd.ErrOrStderr(), advice.Warning{Text: keysErr.Error()})
 		}
 		return err
 	}
@@ -251,7 +252,7 @@ func (o connectOptions) poolLinks(ctx context.Context, name string, first, secon
 // printChanges prints the changes after a word such as "would", and returns the number of links whose token
 // changes.
 func printChanges(cmd *cobra.Command, links []*Link, word string) (changed int) {
-	var warnings []output.Warning
+	var warnings []advice.Warning
 	for _, l := range links {
 		warnings = append(warnings, l.warnings...)
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
 
@@ -29,7 +30,7 @@ func (o connectOptions) planKeys(cmd *cobra.Command, first, second site) (exchan
 // printKeyChanges prints the changes after a word such as "would", and returns whether there are any.
 func printKeyChanges(cmd *cobra.Command, exchange keyExchange, links []*Link, word string) (hasChanges bool) {
 	if exchange.warning != "" {
-		output.Warn(cmd.ErrOrStderr(), output.Warning{Text: exchange.warning})
+		output.Warn(cmd.ErrOrStderr(), advice.Warning{Text: exchange.warning})
 	}
 	for _, side := range exchange.sides {
 		for _, change := range side.changes {

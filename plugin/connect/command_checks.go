@@ -96,7 +96,7 @@ type checkedSite struct {
 // printChecks prints the results that aren't OK, and returns an error if one of them prevents connecting. The others
 // are warnings, which are often the same in both clusters.
 func printChecks(cmd *cobra.Command, sites []checkedSite) error {
-	var warnings []output.Warning
+	var warnings []advice.Warning
 	for _, s := range sites {
 		passed := 0
 		for _, r := range s.report {
@@ -104,7 +104,7 @@ func printChecks(cmd *cobra.Command, sites []checkedSite) error {
 			case r.Verdict == outcome.OK:
 				passed++
 			case !preventsConnect(r):
-				warnings = append(warnings, output.Warning{
+				warnings = append(warnings, advice.Warning{
 					Subject: s.Name, Text: describeResult(r), Remedy: r.Do, Connection: &s.flags,
 				})
 			}

@@ -76,10 +76,10 @@ func readSite(ctx context.Context, c cluster.Connection, name string) (site, err
 }
 
 func warnOfExternalMons(cmd *cobra.Command, sites ...site) {
-	var warnings []output.Warning
+	var warnings []advice.Warning
 	for _, s := range sites {
 		if s.snapshot.List.External && !s.HasOwnAddresses {
-			warnings = append(warnings, output.Warning{
+			warnings = append(warnings, advice.Warning{
 				Subject: s.Name,
 				Text: "the token has external mons, which don't have global IPs. A peer that can't reach them falls " +
 					"back to the other mons, so it may take longer to connect",

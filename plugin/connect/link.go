@@ -11,14 +11,14 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
 
 // Link is the way of one token into the cluster whose mirror daemon uses it. A pool has one for each direction.
 type Link struct {
 	// warnings say what could not be read, and which risks Apply leaves.
-	warnings []output.Warning
+	warnings []advice.Warning
 
 	issued   Issued
 	importer Site
@@ -52,7 +52,7 @@ func (l *Link) Changes() []string {
 func (l *Link) HasCurrentToken() bool { return len(l.plan.changes) == 0 }
 
 func (l *Link) warn(subject, format string, args ...any) {
-	l.warnings = append(l.warnings, output.Warning{Subject: subject, Text: fmt.Sprintf(format, args...)})
+	l.warnings = append(l.warnings, advice.Warning{Subject: subject, Text: fmt.Sprintf(format, args...)})
 }
 
 // NewLink reads what the importer has of the token, and plans the changes. It writes nothing. The error is a

@@ -11,41 +11,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 )
 
-// Warning is a risk that the user should know about, but that doesn't stop the command.
-type Warning struct {
-	// Subject names what the warning is about, such as a cluster, a pool or a PVC. It is empty for a warning about the
-	// whole command.
-	Subject string
-	// Text describes the risk. It doesn't name the subject, so that it is the same for all subjects that have the risk.
-	Text string
-	// Remedy says what to do. It can be empty.
-	Remedy string
-	// Connection selects the subject's cluster in the commands of the warning. If it is nil, the writer's is used.
-	Connection *advice.Connection
-	// IsUnlabelled leaves out the word "warning", for a list that consists of such remarks.
-	IsUnlabelled bool
-}
-
-// String returns the warning as one message.
-func (w Warning) String() string {
-	text := w.Text
-	if w.Remedy != "" {
-		text = strings.TrimSuffix(text, ".") + ". " + w.Remedy
-	}
-	switch {
-	case w.Subject == "" && w.IsUnlabelled:
-		return text
-	case w.Subject == "":
-		return "Warning: " + text
-	case w.IsUnlabelled:
-		return w.Subject + ": " + text
-	}
-	return w.Subject + ": warning: " + text
-}
-
 // sharedWarning is a warning with all the subjects that have it.
 type sharedWarning struct {
-	Warning
+	advice.Warning
 
 	subjects    []string
 	connections []advice.Connection
@@ -55,7 +23,7 @@ type sharedWarning struct {
 	printedConnections int
 }
 
-func (s *sharedWarning) about(subjects []string) Warning {
+func (s *sharedWarning) about(subjects []string) advice.Warning {
 	w := s.Warning
 	w.Subject = strings.Join(subjects, ", ")
 	return w
@@ -67,9 +35,9 @@ type warningLog struct {
 	warnings []*sharedWarning
 }
 
-func (l *warningLog) add(warnings []Warning) {
+func (l *warningLog) add(warnings []advice.Warning) {
 	for _, w := range warnings {
-		isSame := func(s *sharedWarning) bool { return s.Text == w.Text && s.Remedy == w.Remedy }
+		isSame := func(s *sharedWarning) bool { return s.IsLike(w) }
 		i := slices.IndexFunc(l.warnings, isSame)
 		if i < 0 {
 			i, l.warnings = len(l.warnings), append(l.warnings, &sharedWarning{Warning: w})
@@ -94,22 +62,12 @@ func (l *warningLog) hasPrintedRemedy(remedy string) bool {
 	return slices.ContainsFunc(l.warnings, func(s *sharedWarning) bool { return s.writer != nil && s.Remedy == remedy })
 }
 
-// MergeWarnings returns one warning for those that only differ in their subjects. It names all of those subjects.
-func MergeWarnings(warnings []Warning) (merged []Warning) {
-	var log warningLog
-	log.add(warnings)
-	for _, shared := range log.warnings {
-		merged = append(merged, shared.about(shared.subjects))
-	}
-	return merged
-}
-
 // Warn prints the warnings that the command hasn't printed yet. Every warning of the plugin goes through this function,
 // which is safe for concurrent use.
 //
 // Warnings that only differ in their subjects become one that names them all. If a warning was printed by an earlier
 // call, FlushWarnings names its new subjects. Only the writers of NewTerminals remember earlier calls.
-func Warn(w io.Writer, warnings ...Warning) {
+func Warn(w io.Writer, warnings ...advice.Warning) {
 	log := logOf(w)
 	log.mu.Lock()
 	defer log.mu.Unlock()

@@ -10,42 +10,42 @@ import (
 )
 
 func TestNoWarningIsPrintedTwice(t *testing.T) {
-	slow := func(subject string) Warning { return Warning{Subject: subject, Text: "it is slow"} }
-	withCommand := func(context string) Warning {
-		return Warning{
+	slow := func(subject string) advice.Warning { return advice.Warning{Subject: subject, Text: "it is slow"} }
+	withCommand := func(context string) advice.Warning {
+		return advice.Warning{
 			Subject: context, Text: "it is slow", Remedy: advice.Status("rook").After("Find out why"),
 			Connection: &advice.Connection{Flags: []string{"--context=" + context}},
 		}
 	}
 	for name, c := range map[string]struct {
-		calls [][]Warning
+		calls [][]advice.Warning
 		want  string
 	}{
 		"the same warning in each call": {
-			[][]Warning{{slow("")}, {slow("")}, {slow(""), slow("")}}, "Warning: it is slow\n",
+			[][]advice.Warning{{slow("")}, {slow("")}, {slow(""), slow("")}}, "Warning: it is slow\n",
 		},
-		"the same subject again": {[][]Warning{{slow("a")}, {slow("a")}}, "a: warning: it is slow\n"},
-		"two subjects at once":   {[][]Warning{{slow("a"), slow("b")}}, "a, b: warning: it is slow\n"},
+		"the same subject again": {[][]advice.Warning{{slow("a")}, {slow("a")}}, "a: warning: it is slow\n"},
+		"two subjects at once":   {[][]advice.Warning{{slow("a"), slow("b")}}, "a, b: warning: it is slow\n"},
 		"subjects that follow later": {
-			[][]Warning{{slow("a")}, {slow("b")}, {slow("c")}},
+			[][]advice.Warning{{slow("a")}, {slow("b")}, {slow("c")}},
 			"a: warning: it is slow\nThe warning \"it is slow\" above also applies to b, c.\n",
 		},
 		"different warnings": {
-			[][]Warning{{slow("a"), {Subject: "a", Text: "it is full"}}},
+			[][]advice.Warning{{slow("a"), {Subject: "a", Text: "it is full"}}},
 			"a: warning: it is slow\na: warning: it is full\n",
 		},
 		"different warnings with one remedy": {
-			[][]Warning{{{Text: "a is full", Remedy: "Add disks."}}, {{Text: "b is full", Remedy: "Add disks."}}},
+			[][]advice.Warning{{{Text: "a is full", Remedy: "Add disks."}}, {{Text: "b is full", Remedy: "Add disks."}}},
 			"Warning: a is full. Add disks.\nWarning: b is full. Follow the advice above.\n",
 		},
 		"each cluster gets its own command": {
-			[][]Warning{{withCommand("east"), withCommand("west")}},
+			[][]advice.Warning{{withCommand("east"), withCommand("west")}},
 			"east, west: warning: it is slow. Find out why:\n" +
 				"    kubectl rook-clusterset status --context=east -n rook\n" +
 				"    kubectl rook-clusterset status --context=west -n rook\n",
 		},
 		"so does a cluster that follows later": {
-			[][]Warning{{withCommand("east")}, {withCommand("west")}},
+			[][]advice.Warning{{withCommand("east")}, {withCommand("west")}},
 			"east: warning: it is slow. Find out why:\n" +
 				"    kubectl rook-clusterset status --context=east -n rook\n" +
 				"The warning \"it is slow\" above also applies to west.\n" +

@@ -131,6 +131,6 @@ func (r route) warnOfReturnPath(cmd *cobra.Command) {
 	}
 	if found, isAtRisk := config.ReturnPath(r.to.ranges()); isAtRisk {
 		output.Warn(output.About(cmd.ErrOrStderr(), r.flags()),
-			output.Warning{Subject: r.from.Name, Text: found.Found, Remedy: found.Do})
+			advice.Warning{Subject: r.from.Name, Text: found.Found, Remedy: found.Do})
 	}
 }

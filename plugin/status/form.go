@@ -230,9 +230,9 @@ func (f Form) warnings() []string {
 
 // printWarnings prints a warning that several namespaces have only once.
 func (f Form) printWarnings(w io.Writer) {
-	var warnings []output.Warning
+	var warnings []advice.Warning
 	for _, text := range f.warnings() {
-		warning := output.Warning{Text: text, IsUnlabelled: true}
+		warning := advice.Warning{Text: text, IsUnlabelled: true}
 		for _, d := range f.diagnoses {
 			if rest, isOfNamespace := strings.CutPrefix(text, d.Namespace+": "); isOfNamespace {
 				warning.Subject, warning.Text = d.Namespace, rest

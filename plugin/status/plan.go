@@ -45,11 +45,11 @@ func PlanCommand(version string) *cobra.Command {
 			return cluster.WithRightsAdvice(err)
 		}
 		if note := c.SettingsNote(); note != "" {
-			output.Warn(cmd.ErrOrStderr(), output.Warning{Text: note})
+			output.Warn(cmd.ErrOrStderr(), advice.Warning{Text: note})
 		}
 		for i := range all {
 			for _, warning := range all[i].unread {
-				output.Warn(cmd.ErrOrStderr(), output.Warning{Text: warning})
+				output.Warn(cmd.ErrOrStderr(), advice.Warning{Text: warning})
 			}
 		}
 		if err := printPlans(cmd.OutOrStdout(), outputFlags, all); err != nil {
@@ -126,7 +126,7 @@ func printPlans(w io.Writer, outputFlags *output.Flags, all []planned) error {
 					cmp.Or(in.Cluster.CephVersion, "version unknown")))
 			printBlockers(w, blockers)
 			for _, warning := range p.warnings {
-				output.Warn(w, output.Warning{Subject: in.Namespace, Text: warning})
+				output.Warn(w, advice.Warning{Subject: in.Namespace, Text: warning})
 			}
 			for _, note := range p.notes {
 				output.PrintText(w, "", note)
@@ -311,7 +311,7 @@ func printMigrationCommands(w io.Writer, in method.Input, enabled bool) {
 func printEffects(w io.Writer, in method.Input, plan migration.Plan) {
 	daemons := plan.Count()
 	if !in.Cluster.WantsGlobalIPs() {
-		output.Warn(w, output.Warning{
+		output.Warn(w, advice.Warning{
 			Subject: in.Namespace,
 			Text: "this is a rollback. Peers and other clients outside this cluster will lose access, and mirroring " +
 				"from this cluster will stop.",

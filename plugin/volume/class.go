@@ -10,7 +10,6 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
-	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
 
 // classRisks has the settings that a mirrored volume should have, and what can happen without each one.
@@ -54,14 +53,14 @@ func (r *runner) warnOfUnsafeClasses(sides []*side) {
 			byClass[s.PV.Spec.StorageClassName] = append(byClass[s.PV.Spec.StorageClassName], s)
 		}
 	}
-	var warnings []output.Warning
+	var warnings []advice.Warning
 	for _, class := range slices.Sorted(maps.Keys(byClass)) {
 		warnings = append(warnings, describeUnsafeClass(class, byClass[class]))
 	}
 	r.warnOfAll(warnings)
 }
 
-func describeUnsafeClass(class string, sides []*side) output.Warning {
+func describeUnsafeClass(class string, sides []*side) advice.Warning {
 	volumes, clusters, missing := sets.New[string](), sets.New[string](), sets.New[string]()
 	for _, s := range sides {
 		volumes.Insert(s.owner.label)
@@ -82,7 +81,7 @@ func describeUnsafeClass(class string, sides []*side) output.Warning {
 			sentences = append(sentences, known.risk)
 		}
 	}
-	return output.Warning{
+	return advice.Warning{
 		Text: fmt.Sprintf("these volumes %s lack settings that mirroring needs in %s: %s.",
 			origin, strings.Join(sets.List(clusters), " and "), names),
 		Remedy: strings.Join(append(sentences, "You can add these settings to an existing volume without copying "+

@@ -19,6 +19,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
@@ -398,7 +399,7 @@ func (o *volumeOptions) runs(
 				defer printing.Unlock()
 				output.PrintText(terminal, "", line)
 			},
-			Warn: func(warning output.Warning) {
+			Warn: func(warning advice.Warning) {
 				printing.Lock()
 				defer printing.Unlock()
 				output.Warn(terminal, warning)

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/util/duration"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
@@ -105,7 +106,7 @@ func printVolumes(w io.Writer, outputFlags *output.Flags, namespace string, repo
 	if err != nil {
 		return err
 	}
-	var warnings []output.Warning
+	var warnings []advice.Warning
 	for _, v := range volumes {
 		name := v.Claim
 		if namespace == "" {
@@ -117,7 +118,7 @@ func printVolumes(w io.Writer, outputFlags *output.Flags, namespace string, repo
 			}
 		}
 		for _, text := range v.Warnings {
-			warnings = append(warnings, output.Warning{Subject: name, Text: text, IsUnlabelled: true})
+			warnings = append(warnings, advice.Warning{Subject: name, Text: text, IsUnlabelled: true})
 		}
 	}
 	if more {

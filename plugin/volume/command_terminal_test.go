@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/stretchr/testify/require"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
@@ -32,7 +33,7 @@ func TestVolumeStatusNamesAllVolumesInOneWarning(t *testing.T) {
 func TestAllVolumesWithAWarningAreNamedBeforeTheQuestion(t *testing.T) {
 	var screen strings.Builder
 	terminal, _ := output.NewTerminals(&screen, &screen)
-	r := &runner{Options: Options{Warn: func(warning output.Warning) { output.Warn(terminal, warning) }}}
+	r := &runner{Options: Options{Warn: func(warning advice.Warning) { output.Warn(terminal, warning) }}}
 	for _, name := range []string{"a", "b", "c"} {
 		v := &volume{label: name}
 		r.warnOf(&side{owner: v}, "it stays in east")

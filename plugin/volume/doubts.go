@@ -16,7 +16,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
-	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
 
 // This file has the warnings about data that may not be what the user expects after a disaster.
@@ -122,7 +121,7 @@ func (f *forcedFailover) showVerification(t *takeover) {
 
 // warnOfUserIDs warns once for each namespace whose pods would run as another user in the other cluster.
 func warnOfUserIDs[V member](ctx context.Context, r *runner, volumes []V) {
-	var warnings []output.Warning
+	var warnings []advice.Warning
 	warned := sets.New[string]()
 	for _, member := range volumes {
 		v, name := member.whole(), member.whole().key.Namespace
@@ -134,7 +133,7 @@ func warnOfUserIDs[V member](ctx context.Context, r *runner, volumes []V) {
 		first, _ := v.from.cluster.Namespace(ctx, name)
 		second, _ := v.to.cluster.Namespace(ctx, name)
 		if keys := pvc.DifferentUserIDs(first, second); len(keys) > 0 {
-			warnings = append(warnings, output.Warning{
+			warnings = append(warnings, advice.Warning{
 				Subject: "namespace " + name,
 				Text: fmt.Sprintf("the pods run as different users in %s and %s, so they may not be able to open "+
 					"their files after a failover", v.from.cluster.Name, v.to.cluster.Name),

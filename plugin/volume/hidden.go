@@ -8,7 +8,6 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
 
 // This file keeps an application from starting on an empty volume in place of its copy. pvc.Volume.IsHidden says how
@@ -65,9 +64,9 @@ func (r *runner) warnOfImmediateBinding(sides []*side) {
 			classes["StorageClass "+s.PV.Spec.StorageClassName+" in "+s.cluster.Name] = true
 		}
 	}
-	var warnings []output.Warning
+	var warnings []advice.Warning
 	for _, class := range slices.Sorted(maps.Keys(classes)) {
-		warnings = append(warnings, output.Warning{
+		warnings = append(warnings, advice.Warning{
 			Subject: class,
 			Text: "without volumeBindingMode: WaitForFirstConsumer, a PVC that you deploy to both clusters gets an " +
 				"empty volume in the standby cluster, which hides its copy (" +

@@ -12,10 +12,10 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
-	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
 
 // This file is about the PVCs that have no copy, although others in their namespace have one. After a failover, the
@@ -151,9 +151,9 @@ func (r *runner) warnOfMissingCopies(ctx context.Context, lost, survivor *invent
 	for _, claim := range filter(missing, r.Selects) {
 		names.Insert(r.Label(client.ObjectKeyFromObject(claim)))
 	}
-	var warnings []output.Warning
+	var warnings []advice.Warning
 	for _, name := range sets.List(names) {
-		warnings = append(warnings, output.Warning{
+		warnings = append(warnings, advice.Warning{
 			Subject: name,
 			Text: fmt.Sprintf("the PVC had no copy when %s last heard from %s, so the failover can't recover it.",
 				survivor.Name, lost.Name),

@@ -8,7 +8,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/rook-clusterset/rook-clusterset/plugin/output"
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 )
 
 // This file has everything that a command prints while it runs. Apart from routine progress, each line also becomes a
@@ -37,12 +37,12 @@ func (r *runner) say(m member, format string, args ...any) {
 
 // warn warns about the command as a whole.
 func (r *runner) warn(format string, args ...any) {
-	r.warnOfAll([]output.Warning{{Text: fmt.Sprintf(format, args...)}})
+	r.warnOfAll([]advice.Warning{{Text: fmt.Sprintf(format, args...)}})
 }
 
 // warnOfAll shows warnings whose subjects aren't selected volumes. Those that are alike become one.
-func (r *runner) warnOfAll(warnings []output.Warning) {
-	for _, warning := range output.MergeWarnings(warnings) {
+func (r *runner) warnOfAll(warnings []advice.Warning) {
+	for _, warning := range advice.MergeWarnings(warnings) {
 		if !slices.Contains(r.notes, warning.String()) {
 			r.notes = append(r.notes, warning.String())
 			r.showWarning(warning)
@@ -53,12 +53,12 @@ func (r *runner) warnOfAll(warnings []output.Warning) {
 // warnOf warns about a volume, even if the progress is summed up. The text must not name the volume.
 func (r *runner) warnOf(m member, format string, args ...any) {
 	v := m.whole()
-	warning := output.Warning{Subject: v.label, Text: fmt.Sprintf(format, args...)}
+	warning := advice.Warning{Subject: v.label, Text: fmt.Sprintf(format, args...)}
 	v.notes = append(v.notes, strings.TrimPrefix(warning.String(), v.label+": "))
 	r.showWarning(warning)
 }
 
-func (r *runner) showWarning(warning output.Warning) {
+func (r *runner) showWarning(warning advice.Warning) {
 	if r.Warn == nil {
 		r.Print(warning.String())
 		return

@@ -9,14 +9,13 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
-	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
 
 // warnOfUntestedReleases warns once about each Ceph cluster with a mirrored pool that runs a major release with which
 // the script hasn't been tested. The user should learn that now, and not during a disaster. A cluster that doesn't
 // answer is left out, because the command reports that anyway.
 func (r *runner) warnOfUntestedReleases(ctx context.Context, a, b *inventory) {
-	var warnings []output.Warning
+	var warnings []advice.Warning
 	asked := sets.New[[2]string]()
 	for _, s := range append(a.pools(), b.pools()...) {
 		cluster := [2]string{s.cluster.Name, s.rookNamespace}
@@ -27,11 +26,11 @@ func (r *runner) warnOfUntestedReleases(ctx context.Context, a, b *inventory) {
 		releases, err := s.pool().Releases(ctx)
 		if err != nil {
 			warnings = append(warnings,
-				output.Warning{Subject: s.cluster.Name, Text: fmt.Sprint("the Ceph release is unknown: ", err)})
+				advice.Warning{Subject: s.cluster.Name, Text: fmt.Sprint("the Ceph release is unknown: ", err)})
 		}
 		for _, release := range releases {
 			if !slices.Contains(rbd.TestedReleases, release) {
-				warnings = append(warnings, output.Warning{
+				warnings = append(warnings, advice.Warning{
 					Subject: s.cluster.Name,
 					Text:    fmt.Sprintf("these commands haven't been tested with Ceph %d", release),
 					Remedy: "They depend on internal objects of RBD, so try a planned and a forced failover with a " +

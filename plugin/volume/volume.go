@@ -16,9 +16,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
-	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
 
 // Cluster is one of the two Kubernetes clusters.
@@ -57,7 +57,7 @@ type Options struct {
 	// Print shows a line of progress. It has to be safe for concurrent use.
 	Print func(line string)
 	// Warn shows a warning. It has to be safe for concurrent use. If it is nil, Print shows the warnings too.
-	Warn func(output.Warning)
+	Warn func(advice.Warning)
 	// Confirm asks the user a question, and returns an error unless the answer is yes.
 	Confirm func(question string) error
 	// Ask asks the user a question that --yes doesn't answer. It returns an error if nobody can be asked.
