@@ -127,8 +127,6 @@ func TestCheckUninstall(t *testing.T) {
 				}))
 			}
 			if c.hasMarkedOSD {
-				// The fixture looks for its files from a package directly in internal.
-				t.Chdir("..")
 				osd := fixture.GoldenNamed(t, "osd-v1.20.6-node").In
 				osd.ResourceVersion = ""
 				osd.Annotations = map[string]string{v1alpha1.AskedAnnotation: v1alpha1.AskedAtNextUpdate}
