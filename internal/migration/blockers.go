@@ -25,12 +25,12 @@ func Blockers(in method.Input) []Blocker {
 	if in.Cluster == nil {
 		return nil
 	}
-	in.LooksAhead = true
-	isBusy, remaining := isBusy(in), in.Remaining()
+	in.IncludeLaterSteps = true
+	isBusy, remaining := hasRecentActivity(in), in.Remaining()
 	ignored := []reason.Code{"", reason.Settling, reason.MonHostSpreading, reason.MigrationOff}
 	var blockers []Blocker
-	add := func(d rook.Daemon, why reason.Reason, isOfDaemon bool) {
-		isKnown := !isOfDaemon && slices.ContainsFunc(blockers, func(b Blocker) bool {
+	add := func(d rook.Daemon, why reason.Reason, isPerDaemon bool) {
+		isKnown := !isPerDaemon && slices.ContainsFunc(blockers, func(b Blocker) bool {
 			return b.Why.Code == why.Code && strings.HasPrefix(b.Why.Detail, why.Detail)
 		})
 		if !isKnown && !slices.Contains(ignored, why.Code) {
@@ -39,14 +39,14 @@ func Blockers(in method.Input) []Blocker {
 	}
 	// addLasting adds what every restart waits for, and that no restart causes.
 	addLasting := func(d inventory.Daemon) {
-		for _, check := range []method.Check{method.Skipped, method.StatusOld, method.Unhealthy} {
+		for _, check := range []method.Check{method.ReconcileSkipped, method.StatusOld, method.CephUnhealthy} {
 			add(d.Daemon, check(withoutRestarts(in), d), false)
 		}
 	}
 	if len(remaining) > 0 {
 		add(rook.Daemon{}, in.SkipReason(), false)
 	}
-	change, _ := underWay(in)
+	change, _ := changeUnderWay(in)
 	if mon := change.Daemon; mon.Move != nil && (!mon.Rollout.Available || mon.Address != mon.Move.To) {
 		add(mon.Daemon, method.CannotStart(in, mon), true)
 	}
@@ -58,20 +58,20 @@ func Blockers(in method.Input) []Blocker {
 		isFirst := !isChecked[d.Daemon.Type] || d.Daemon.Type == rook.Mon
 		isChecked[d.Daemon.Type] = !roll.IsRepair(d)
 		for _, p := range in.MethodFor(d.Daemon.Type).Preconditions(in, d) {
-			if !p.IsOfDaemon && !isFirst || isBusy && !p.EndsPause {
+			if !p.IsPerDaemon && !isFirst || isBusy && !p.EndsPause {
 				continue
 			}
 			why := p.Check(in, d)
 			isOwnEffect := why.Code == reason.ClusterNotReady || why.Code == reason.CephUnhealthy
 			if !isBusy || !isOwnEffect {
-				add(d.Daemon, why, p.IsOfDaemon)
+				add(d.Daemon, why, p.IsPerDaemon)
 			}
 		}
 		if isBusy && isFirst && !d.HasDrifted() && !roll.IsRepair(d) {
 			addLasting(d)
 		}
 	}
-	for _, d := range restartedLast(in, remaining) {
+	for _, d := range restartedAfterMons(in, remaining) {
 		add(d.Daemon, method.CannotStart(in, d), true)
 		if len(remaining) == 0 {
 			addLasting(d)
@@ -81,25 +81,25 @@ func Blockers(in method.Input) []Blocker {
 }
 
 // restartedLast returns the mons and mgrs that don't get another address, but restart after the mons have got theirs.
-func restartedLast(in method.Input, remaining []inventory.Daemon) []inventory.Daemon {
+func restartedAfterMons(in method.Input, remaining []inventory.Daemon) []inventory.Daemon {
 	hasMons := slices.ContainsFunc(remaining, func(d inventory.Daemon) bool { return d.Daemon.Type == rook.Mon })
 	return inventory.Filter(slices.Concat(in.Daemons, in.AtPodIPs), func(d inventory.Daemon) bool {
-		isOldMgr := d.Daemon.Type == rook.Mgr && (hasMons || in.AwaitsMonHost() || restartsMgrs(in))
+		isOldMgr := d.Daemon.Type == rook.Mgr && (hasMons || in.AwaitsMonHost() || mgrsNeedRestart(in))
 		isOldMon := d.Daemon.Type == rook.Mon && in.RookMemory.MonRestarts.NeedsFinal
-		return d.Deployed && !in.Remains(d) && !in.IsLeftBehind(d) && (isOldMgr || isOldMon)
+		return d.Deployed && !in.NeedsMigration(d) && !in.IsLeftBehind(d) && (isOldMgr || isOldMon)
 	})
 }
 
 // afterStep is how long Ceph and Rook can show the effects of a restart.
-const afterStep = 5 * time.Minute
+const restartAftermath = 5 * time.Minute
 
 // isBusy returns whether the migration itself can be why daemons are down or Rook is reconciling.
-func isBusy(in method.Input) bool {
-	if _, m := underWay(in); m != nil || in.Cluster.Paused() || in.List.Stale > 0 {
+func hasRecentActivity(in method.Input) bool {
+	if _, m := changeUnderWay(in); m != nil || in.Cluster.Paused() || in.List.Stale > 0 {
 		return true
 	}
 	all := slices.Concat(in.Daemons, in.AtPodIPs)
-	isRecent := func(at time.Time) bool { return in.Now.Sub(in.Noted(at)) < afterStep }
+	isRecent := func(at time.Time) bool { return in.Now.Sub(in.PastOrZero(at)) < restartAftermath }
 	return isRecent(in.RookMemory.MonRestarts.Evicted.Time) || isRecent(in.RookMemory.TokenCorrectSince) ||
 		slices.ContainsFunc(all, func(d inventory.Daemon) bool {
 			return d.IsMarked() || d.IsUnconfirmed() && !roll.IsOverdue(in, d) || isRecent(d.Export.Asked.At)
@@ -109,7 +109,7 @@ func isBusy(in method.Input) bool {
 // HasLastingHealthProblem returns whether Ceph's health blocks the migration for a reason that no restart of a daemon
 // causes, such as the noout flag or a full OSD.
 func HasLastingHealthProblem(in method.Input) bool {
-	return method.Unhealthy(withoutRestarts(in), inventory.Daemon{}).Code != ""
+	return method.CephUnhealthy(withoutRestarts(in), inventory.Daemon{}).Code != ""
 }
 
 // IsDownForAnotherCause returns whether the migration waits for a daemon that is down, although it hasn't restarted
@@ -119,7 +119,7 @@ func IsDownForAnotherCause(in method.Input, step reason.Code) bool {
 	isDownInCeph := len(in.List.OutOfQuorum) > 0 || slices.ContainsFunc(in.Health.Checks, isDownCheck)
 	isDown := step == reason.Unavailable || step == reason.MonCountDiffers ||
 		step == reason.CephUnhealthy && isDownInCeph
-	return isDown && !isBusy(in)
+	return isDown && !hasRecentActivity(in)
 }
 
 func isDownCheck(check string) bool { return strings.HasSuffix(check, "_DOWN") }

@@ -24,17 +24,17 @@ import (
 
 // MonInBudget returns the ID of the mon that the budget has to leave out during the step, or "" if there should be no
 // budget. current is the same for the budget that exists.
-func MonInBudget(in method.Input, step method.Step, current string) string {
+func ExemptMon(in method.Input, step method.Step, current string) string {
 	stopped, isStopped := stoppedMon(in)
 	switch isManaged := in.SkipReason().Code == ""; {
 	case in.Cluster == nil:
 	case restartsMon(step):
 		return step.Daemon.ID
-	case isManaged && in.Move != nil && (isAboutToMove(in) || !isBack(in, in.Move.Mon)):
+	case isManaged && in.Move != nil && (isAboutToMove(in) || !isBackInQuorum(in, in.Move.Mon)):
 		return in.Move.Mon
 	case isManaged && isStopped:
 		return stopped.Daemon.ID
-	case current != "" && !isBack(in, current):
+	case current != "" && !isBackInQuorum(in, current):
 		return current
 	}
 	return ""
@@ -58,7 +58,7 @@ func restartsMon(step method.Step) bool { return step.Restarts() && step.Daemon.
 
 // isBack returns whether a mon, or the one that has replaced it, is in quorum. It ignores all other daemons, because a
 // drain that has evicted them must be able to finish.
-func isBack(in method.Input, id string) bool {
+func isBackInQuorum(in method.Input, id string) bool {
 	mons := in.Mons()
 	if len(mons) == 0 {
 		return true
@@ -69,11 +69,11 @@ func isBack(in method.Input, id string) bool {
 	}
 	// The Deployment shows an eviction only later.
 	changed := in.ChangedAt(mon)
-	if evicted := in.Noted(in.RookMemory.MonRestarts.Evicted.Time); evicted.After(changed) {
+	if evicted := in.PastOrZero(in.RookMemory.MonRestarts.Evicted.Time); evicted.After(changed) {
 		changed = evicted
 	}
 	if method.StatusOld(in, mon).Code != "" {
-		return mon.Rollout.Available && in.Now.Sub(changed) > method.StatusAge
+		return mon.Rollout.Available && in.Now.Sub(changed) > method.MaxStatusAge
 	}
 	isInQuorum := in.Health.HasQuorum(in.Now) || slices.Contains(in.Health.Quorum, mon.Daemon.ID)
 	return mon.Rollout.Available && isInQuorum && in.Health.Checked.After(changed.Add(in.Settings.Settle))
@@ -163,7 +163,7 @@ func (l *loop) setBudget(ctx context.Context, in method.Input, mon string) error
 
 // endBudgetOfDisabled deletes the budget in a namespace that was disabled during a step, once the mon is back. It
 // returns whether the budget remains.
-func (l *loop) endBudgetOfDisabled(ctx context.Context, namespace string) (bool, error) {
+func (l *loop) releaseBudgetOfDisabled(ctx context.Context, namespace string) (bool, error) {
 	if !l.view.IsNamed(namespace) {
 		return false, nil
 	}
@@ -177,6 +177,6 @@ func (l *loop) endBudgetOfDisabled(ctx context.Context, namespace string) (bool,
 	if err != nil {
 		return false, err
 	}
-	mon := MonInBudget(in, method.Step{}, l.budgets[namespace])
+	mon := ExemptMon(in, method.Step{}, l.budgets[namespace])
 	return mon != "", l.setBudget(ctx, in, mon)
 }

@@ -421,7 +421,7 @@ func TestOSDIsMigratedWhileTheStatusCannotBeWritten(t *testing.T) {
 	leader.writer.WriteStatus = func(context.Context, string) error { return errCrashed }
 	in := readLive(t, leader)
 	osd, _ := inventory.Find(in.Daemons, func(d inventory.Daemon) bool { return d.Daemon.Type == rook.OSD })
-	step := method.Step{Action: method.WriteDaemon, Daemon: osd.Daemon}
+	step := method.Step{Action: method.AnnotateDaemon, Daemon: osd.Daemon}
 	require.NoError(t, leader.writer.DryRun(t.Context(), in, step))
 	require.ErrorIs(t, leader.writer.Execute(t.Context(), readLive(t, leader), step), errCrashed, "it is reported")
 	osd, _ = readLive(t, leader).Find(osd.Daemon)
@@ -439,7 +439,7 @@ func TestMoveGoesOnWhileTheStatusCannotBeWritten(t *testing.T) {
 	in := readLive(t, leader)
 	mon := &in.Daemons[slices.IndexFunc(in.Daemons, func(d inventory.Daemon) bool { return d.Daemon.Type == rook.Mon })]
 	mon.Move = &inventory.Move{Mon: mon.Daemon.ID, From: mon.Address, To: globalIP(mon.Daemon.Name())}
-	step := method.Step{Action: method.WriteDaemon, Daemon: mon.Daemon, For: mon.Move.To}
+	step := method.Step{Action: method.AnnotateDaemon, Daemon: mon.Daemon, Address: mon.Move.To}
 	require.NoError(t, leader.writer.Execute(t.Context(), in, step))
 	stored := &appsv1.Deployment{}
 	require.NoError(t, c.world.Get(t.Context(), mon.Daemon.Key(), stored))
@@ -476,7 +476,7 @@ func TestOSDIsNotMarkedAfterAFailedWrite(t *testing.T) {
 	require.NoError(t, err)
 	i := slices.IndexFunc(facts.Daemons, func(d inventory.Daemon) bool { return d.Daemon.Type == rook.OSD })
 	step := method.Step{
-		Action: method.WriteDaemon, Daemon: facts.Daemons[i].Daemon, Migration: inventory.Migration{Failed: 1},
+		Action: method.AnnotateDaemon, Daemon: facts.Daemons[i].Daemon, Migration: inventory.Migration{Failed: 1},
 	}
 	require.ErrorIs(t, leader.writer.Execute(t.Context(), facts, step), errCrashed)
 	facts, err = ReadInput(t.Context(), leader.view, ns, leader.settings, leader.now())
@@ -491,7 +491,7 @@ func TestAWriteWithoutAGlobalIPAsksForThePodIP(t *testing.T) {
 	facts, err := ReadInput(t.Context(), leader.view, ns, leader.settings, leader.now())
 	require.NoError(t, err)
 	osd := facts.Daemons[len(facts.Daemons)-1].Daemon
-	require.NoError(t, leader.writer.Execute(t.Context(), facts, method.Step{Action: method.WriteDaemon, Daemon: osd}))
+	require.NoError(t, leader.writer.Execute(t.Context(), facts, method.Step{Action: method.AnnotateDaemon, Daemon: osd}))
 	stored := &appsv1.Deployment{}
 	require.NoError(t, c.world.Get(t.Context(), client.ObjectKey{Namespace: ns, Name: osd.Name()}, stored))
 	require.Regexp(t, "^"+v1alpha1.AskedForPodIP, stored.Annotations[v1alpha1.AskedAnnotation])
@@ -597,7 +597,7 @@ func TestClusterIsRequeuedUntilItIsMigrated(t *testing.T) {
 // rookReconciles records that Rook has written the addresses of the mons, as the exporter does.
 func (c *aCluster) rookReconciles() {
 	c.t.Helper()
-	patch := fmt.Appendf(nil, `{"status":{"rookMemory":{"peerTokenCorrectSince":%q}}}`, method.Clock(c.at))
+	patch := fmt.Appendf(nil, `{"status":{"rookMemory":{"peerTokenCorrectSince":%q}}}`, method.FormatTime(c.at))
 	object := store.NewObject(inventory.Cluster{Namespace: ns, Name: "my-cluster"})
 	require.NoError(c.t, c.world.Status().Patch(c.t.Context(), object, client.RawPatch(types.MergePatchType, patch)))
 }
@@ -618,6 +618,6 @@ func TestMonIsNotStoppedRightAfterRookWasPaused(t *testing.T) {
 }
 
 func beingReplaced(in method.Input) (inventory.Daemon, bool) {
-	change, m := underWay(in)
+	change, m := changeUnderWay(in)
 	return change.Daemon, m != nil
 }

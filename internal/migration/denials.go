@@ -17,7 +17,7 @@ const (
 
 // noteDenial records the result of a step, and returns the denial that blocks the migration, or nil. A denial stays
 // while the migration waits for the same daemon, for example because Rook reconciles after the pause.
-func (l *loop) noteDenial(in method.Input, step method.Step, why reason.Reason, err error) *inventory.Denial {
+func (l *loop) recordDenial(in method.Input, step method.Step, why reason.Reason, err error) *inventory.Denial {
 	denial, isDenied := errors.AsType[*inventory.Denial](err)
 	switch {
 	case isDenied:
@@ -38,7 +38,7 @@ func (l *loop) waitsForSameDaemon(namespace string, step method.Step) bool {
 
 // notePauseDenial records the result of a write of the pause. For a new denial it creates an event with the command
 // that ends the pause.
-func (l *loop) notePauseDenial(cluster inventory.Cluster, err error) {
+func (l *loop) recordPauseDenial(cluster inventory.Cluster, err error) {
 	denial, isDenied := errors.AsType[*inventory.Denial](err)
 	switch {
 	case err == nil:

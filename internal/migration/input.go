@@ -120,8 +120,8 @@ func needs(in method.Input) (all method.Needs) {
 	}
 	// Nothing begins while a mon is stopped, and a failed read must not keep that mon from being started again.
 	_, isMonStopped := stoppedMon(in)
-	hasWork := slices.ContainsFunc(in.Daemons, in.Remains) || in.RookMemory.MonRestarts.NeedsFinal
-	canBegin := hasWork && !in.IsOff() && !isMonStopped
-	all.Nodes = all.Nodes || canBegin || restartsMgrs(in) || in.AwaitsMonHost()
+	hasWork := slices.ContainsFunc(in.Daemons, in.NeedsMigration) || in.RookMemory.MonRestarts.NeedsFinal
+	canBegin := hasWork && !in.IsBlockedBySettings() && !isMonStopped
+	all.Nodes = all.Nodes || canBegin || mgrsNeedRestart(in) || in.AwaitsMonHost()
 	return all
 }

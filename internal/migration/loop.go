@@ -66,7 +66,7 @@ type loop struct {
 	backoffs map[string]backoff
 	// budgets has the last result of ReadBudget, and checks the last connections, for each namespace.
 	budgets map[string]string
-	checks  map[string]checks
+	checks  map[string]connectionResults
 
 	mu sync.Mutex
 	// published has the last published progress of each namespace.
@@ -90,7 +90,7 @@ func (l *loop) Reconcile(ctx context.Context, namespace string) (ctrl.Result, er
 		delete(l.backoffs, namespace)
 		delete(l.checks, namespace)
 		l.store.ClearDenial(namespace, stepTask)
-		hasBudget, err := l.endBudgetOfDisabled(ctx, namespace)
+		hasBudget, err := l.releaseBudgetOfDisabled(ctx, namespace)
 		if err = errors.Join(err, l.resumeDisabled(ctx, namespace)); err != nil || !hasBudget {
 			return ctrl.Result{}, err
 		}
@@ -100,7 +100,7 @@ func (l *loop) Reconcile(ctx context.Context, namespace string) (ctrl.Result, er
 	if err == nil {
 		// setBudget reports the error. It must not keep a stopped mon from being started.
 		_ = l.readBudget(ctx, namespace)
-		l.connectTo(ctx, &input)
+		l.testConnections(ctx, &input)
 		err = l.step(ctx, input)
 	} else {
 		if input.Cluster != nil {
@@ -113,7 +113,7 @@ func (l *loop) Reconcile(ctx context.Context, namespace string) (ctrl.Result, er
 		return ctrl.Result{}, fmt.Errorf("migrate the cluster in %s: %w", namespace, err)
 	}
 	interval := intervalOf(l.settings)
-	if isFinal(input) && l.budgets[namespace] == "" {
+	if isIdle(input) && l.budgets[namespace] == "" {
 		l.reconciles.SetInterval(namespace, l.now(),
 			max(interval, min(time.Duration(len(input.Daemons))*intervalPerDaemon, time.Minute)))
 		return ctrl.Result{}, nil
@@ -136,7 +136,7 @@ func (l *loop) step(ctx context.Context, input method.Input) error {
 	stepCtx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	budget := l.budgets[input.Namespace]
-	if step.Action != method.Wait || ChangesPause(input, step) || MonInBudget(input, step, budget) != budget {
+	if step.Action != method.Wait || ChangesPause(input, step) || ExemptMon(input, step, budget) != budget {
 		// The cache can be outdated, and Rook may have started a reconcile since.
 		live, err := ReadInput(stepCtx, l.live, input.Namespace, l.settings, l.now())
 		if err != nil {
@@ -156,7 +156,7 @@ func (l *loop) step(ctx context.Context, input method.Input) error {
 		return nil
 	}
 	err := l.try(stepCtx, input, step, isPostponed)
-	denial := l.noteDenial(input, step, why, err)
+	denial := l.recordDenial(input, step, why, err)
 	switch {
 	case denial != nil:
 		l.publishDenial(input, step, *denial)
@@ -172,12 +172,12 @@ func (l *loop) step(ctx context.Context, input method.Input) error {
 	var budgetErr error
 	// A restart that has failed can still have had its effect, which only the next read shows.
 	if mayHaveRestarted := err != nil && denial == nil && restartsMon(step) && !isPostponed; !mayHaveRestarted {
-		budgetErr = l.setBudget(ctx, input, MonInBudget(input, begun, l.budgets[input.Namespace]))
+		budgetErr = l.setBudget(ctx, input, ExemptMon(input, begun, l.budgets[input.Namespace]))
 	}
 	if input.Cluster == nil {
 		return errors.Join(err, budgetErr)
 	}
-	pause := pausesRook(input, step)
+	pause := shouldPauseRook(input, step)
 	switch {
 	case apierrors.IsConflict(err):
 		// The next try has the newer object.
@@ -271,7 +271,7 @@ func newLoop(o Options) *loop {
 		reconciles: kube.NewLimiters(intervalOf(o.Settings)),
 		backoffs:   map[string]backoff{},
 		budgets:    map[string]string{},
-		checks:     map[string]checks{},
+		checks:     map[string]connectionResults{},
 		published:  map[string]progress{},
 	}
 }

@@ -13,7 +13,7 @@ import (
 )
 
 // noteMonHost returns the step that records when Rook has written the new addresses of all mons, if it has.
-func noteMonHost(in method.Input) (method.Step, bool) {
+func storeMonHostStep(in method.Input) (method.Step, bool) {
 	memory := in.RookMemory
 	isWritten := in.List.Stale == 0 && !memory.TokenCorrectSince.IsZero() &&
 		!in.Cluster.Paused() && in.Cluster.IsReady()
@@ -24,7 +24,7 @@ func noteMonHost(in method.Input) (method.Step, bool) {
 			monHost.OldMgrs = append(monHost.OldMgrs, pod.UID)
 		}
 	}
-	return method.Step{Action: method.NoteMonHost, Data: monHost}, in.AwaitsMonHost() && isWritten
+	return method.Step{Action: method.StoreMonHost, Data: monHost}, in.AwaitsMonHost() && isWritten
 }
 
 func isMgr(pod inventory.Pod) bool {
@@ -32,18 +32,18 @@ func isMgr(pod inventory.Pod) bool {
 }
 
 // restartsMgrs returns whether mgrs can still have the old addresses of all mons.
-func restartsMgrs(in method.Input) bool {
+func mgrsNeedRestart(in method.Input) bool {
 	return !in.RookMemory.MonHost.Written.IsZero() && !in.RookMemory.MonHost.MgrsRestarted
 }
 
 // nextMgr returns the next step after all daemons have their addresses. A mgr starts itself again with the mon_host of
 // its container when a module is enabled or it fails over, and then finds no mon (measured with Ceph 20.2.4).
-func nextMgr(in method.Input) (method.Step, reason.Reason) {
+func nextMgrStep(in method.Input) (method.Step, reason.Reason) {
 	monHost := in.RookMemory.MonHost
 	var old []inventory.Pod
 	var starting []string
 	for _, pod := range in.Pods {
-		isSettled := !pod.ReadySince.IsZero() && in.Now.Sub(in.Noted(pod.ReadySince)) >= in.Settings.Settle
+		isSettled := !pod.ReadySince.IsZero() && in.Now.Sub(in.PastOrZero(pod.ReadySince)) >= in.Settings.Settle
 		switch {
 		case !isMgr(pod):
 		case slices.Contains(monHost.OldMgrs, pod.UID) && !pod.Terminating:
@@ -61,11 +61,11 @@ func nextMgr(in method.Input) (method.Step, reason.Reason) {
 	if len(old) == 0 {
 		monHost.OldMgrs = nil
 		monHost.MgrsRestarted = true
-		return method.Step{Action: method.NoteMonHost, Data: monHost}, done(in)
+		return method.Step{Action: method.StoreMonHost, Data: monHost}, finalState(in)
 	}
 	next := old[max(0, slices.IndexFunc(old, func(pod inventory.Pod) bool { return !pod.IsActiveMgr }))]
 	step := method.Step{Daemon: rook.Daemon{Type: rook.Mgr, ID: next.ID, Namespace: in.Namespace}}
-	if why, isBlocked := method.First(in, inventory.Daemon{}, method.Passing(method.Off, method.NotReady)); isBlocked {
+	if why, isBlocked := method.FirstBlocker(in, inventory.Daemon{}, method.Transient(method.BlockedBySettings, method.ClusterNotReady)); isBlocked {
 		return step, why
 	}
 	if len(starting) > 0 {

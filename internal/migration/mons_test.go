@@ -124,7 +124,7 @@ func evictions(t *testing.T, in *method.Input) (mons string) {
 			require.GreaterOrEqual(t, in.Now.Sub(joined), 10*time.Second, "time with a full quorum")
 		}
 		switch step.Action {
-		case method.StopMon, method.WriteDaemon:
+		case method.StopMon, method.AnnotateDaemon:
 			return mons
 		case method.Wait:
 			if why.Code == reason.RollbackDone {
@@ -135,7 +135,7 @@ func evictions(t *testing.T, in *method.Input) (mons string) {
 			in.Pods[step.Daemon.ID[0]-'a'].UID += "+"
 			joined = in.Now.Add(time.Minute)
 			fallthrough
-		case replace.BeginRestarts, replace.NoteRestarts:
+		case replace.BeginRestarts, replace.StoreRestarts:
 			in.RookMemory.MonRestarts = replace.RoundOf(step)
 		default:
 		}

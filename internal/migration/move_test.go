@@ -148,7 +148,7 @@ func podRejected(in *method.Input) { in.Daemons[monA].Rollout.PodRejected = true
 // rejected reverses the move as the leader does if no pod is created.
 func rejected(in *method.Input) {
 	step, _ := migration.Next(*in)
-	reversed := move.Of(step)
+	reversed := move.FromStep(step)
 	reversed.Since = in.Move.Since
 	*in.Move = reversed
 }
@@ -294,7 +294,7 @@ func TestStartOfAMove(t *testing.T) {
 		},
 
 		"a rollback begins with the OSDs": {
-			withMove(migrated, rollback), method.WriteDaemon, "0", reason.PodIPRestored,
+			withMove(migrated, rollback), method.AnnotateDaemon, "0", reason.PodIPRestored,
 		},
 		"a paused rollback": {
 			withMove(migrated, rollback, func(in *method.Input) {
@@ -321,8 +321,8 @@ func TestMoveThatIsUnderWay(t *testing.T) {
 	}
 	notMoved := withPod(inventory.Mover{Exists: true, HasEnded: true})
 	expect(t, map[string]expectation{
-		"the list comes first": {withMove(recorded), move.WriteList, "a", reason.MonMoving},
-		"then the Deployment":  {withMove(listed), method.WriteDaemon, "a", reason.MonMoving},
+		"the list comes first": {withMove(recorded), move.WriteMonList, "a", reason.MonMoving},
+		"then the Deployment":  {withMove(listed), method.AnnotateDaemon, "a", reason.MonMoving},
 		"the record is brand new": {
 			withMove(listed, func(in *method.Input) { in.Move.Since = now }), wait, "a", reason.MonMoving,
 		},
@@ -336,7 +336,7 @@ func TestMoveThatIsUnderWay(t *testing.T) {
 			withMove(listed, unhealthyCluster("PG_DEGRADED")), end, "a", reason.CephUnhealthy,
 		},
 		"Ceph is unhealthy, and the mon still does not answer": {
-			withMove(listed, unhealthyCluster("PG_DEGRADED"), silent("10.96.0.1")), method.WriteDaemon, "a",
+			withMove(listed, unhealthyCluster("PG_DEGRADED"), silent("10.96.0.1")), method.AnnotateDaemon, "a",
 			reason.MonMoving,
 		},
 		"a node is away before the restart of the last mon": {
@@ -368,7 +368,7 @@ func TestMoveThatIsUnderWay(t *testing.T) {
 			withMove(restarted, podRejected, reversed, restartedBack), wait, "a", reason.MonMoving,
 		},
 		"a return does not wait for a drifted mon that is in quorum": {
-			withMove(restarted, reversed, listedBack, lostAddressOfB), method.WriteDaemon, "a", reason.MonMoving,
+			withMove(restarted, reversed, listedBack, lostAddressOfB), method.AnnotateDaemon, "a", reason.MonMoving,
 		},
 		"a return waits for a drifted mon that is out of quorum": {
 			withMove(restarted, reversed, listedBack, lostAddressOfB, out(monB)), wait, "a", reason.MonMoving,
@@ -411,7 +411,7 @@ func TestMoveThatIsUnderWay(t *testing.T) {
 		},
 
 		"the return restores the list at once": {
-			withMove(restarted, reversed, out(monB)), move.WriteList, "a", reason.MonMoving,
+			withMove(restarted, reversed, out(monB)), move.WriteMonList, "a", reason.MonMoving,
 		},
 		"the return restarts no mon that the quorum needs": {
 			withMove(restarted, reversed, listedBack, out(monB)), wait, "a", reason.MonMoving,
@@ -421,7 +421,7 @@ func TestMoveThatIsUnderWay(t *testing.T) {
 		},
 		"the return restarts a mon that is out of quorum": {
 			withMove(restarted, reversed, listedBack, out(monA), quorum("b", "c")),
-			method.WriteDaemon, "a", reason.MonMoving,
+			method.AnnotateDaemon, "a", reason.MonMoving,
 		},
 		"Rook knows no other mon": {
 			withMove(restarted, reversed, listedBack, func(in *method.Input) {
@@ -446,7 +446,7 @@ func TestMoveThatIsUnderWay(t *testing.T) {
 			end, "a", reason.MonUnreachable,
 		},
 		"the return restarts the mon": {
-			withMove(restarted, reversed, listedBack), method.WriteDaemon, "a", reason.MonMoving,
+			withMove(restarted, reversed, listedBack), method.AnnotateDaemon, "a", reason.MonMoving,
 		},
 		"the return is confirmed": {
 			withMove(restarted, reversed, restartedBack, confirmed), end, "a", reason.MonNotMoved,
@@ -478,7 +478,7 @@ func TestMoveThatIsUnderWay(t *testing.T) {
 }
 
 func TestRestartOfTheMgrs(t *testing.T) {
-	const wait, evict, note = method.Wait, method.Evict, method.NoteMonHost
+	const wait, evict, note = method.Wait, method.Evict, method.StoreMonHost
 	changing := func(in *method.Input) { in.RookMemory.MonHost.Changing = true }
 	mgrs := func(createdA, createdB time.Duration) change {
 		return func(in *method.Input) {

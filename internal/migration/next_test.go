@@ -651,13 +651,13 @@ func TestNextStep(t *testing.T) {
 		}), method.StoreProgress, "rook-ceph-mon-d", reason.NotRewritten, "failed=1 retry-at=2026-11-25T12:30:00Z"},
 
 		"the first OSD is written after the last mon": {
-			monsDone(), method.WriteDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, "",
+			monsDone(), method.AnnotateDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, "",
 		},
 		"an OSD with the label do-not-reconcile is skipped": {func() *method.Input {
 			in := monsDone()
 			in.Daemons[osd0].Rollout.Skipped = true
 			return in
-		}(), method.WriteDaemon, "rook-ceph-osd-1", reason.DaemonRestarts, ""},
+		}(), method.AnnotateDaemon, "rook-ceph-osd-1", reason.DaemonRestarts, ""},
 		"the replacement of a disk does not delay a mon": {
 			func() *method.Input {
 				in := healthyCluster()
@@ -670,24 +670,24 @@ func TestNextStep(t *testing.T) {
 			in := monsDone()
 			replaceDisk(&in.Daemons[osd0])
 			return in
-		}(), method.WriteDaemon, "rook-ceph-osd-1", reason.DaemonRestarts, ""},
+		}(), method.AnnotateDaemon, "rook-ceph-osd-1", reason.DaemonRestarts, ""},
 		"a muted check does not delay an OSD": {func() *method.Input {
 			in := monsDone()
 			in.Health.Status, in.Health.Checks = "HEALTH_WARN", []string{"OSD_UNREACHABLE"}
 			return in
-		}(), method.WriteDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, ""},
+		}(), method.AnnotateDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, ""},
 		"an OSD whose address changed is written again": {func() *method.Input {
 			in := monsDone()
 			global(&in.Daemons[osd1])
 			in.Daemons[osd0].Address = addr("242.0.0.77")
 			in.Daemons[osd0].Export.Asked = inventory.Asked{For: addr("242.0.0.77"), At: now.Add(-2 * time.Minute)}
 			return in
-		}(), method.WriteDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, ""},
+		}(), method.AnnotateDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, ""},
 		"an OSD is written again after half an hour if its address did not change": {func() *method.Input {
 			in := monsDone()
 			in.Daemons[osd0].Export.Asked = inventory.Asked{For: addr("242.0.0.10"), At: now.Add(-30 * time.Minute)}
 			return in
-		}(), method.WriteDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, ""},
+		}(), method.AnnotateDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, ""},
 		"an OSD is written if the last writes have a time in the future": {func() *method.Input {
 			in := monsDone()
 			for _, i := range []int{osd0, osd1} {
@@ -696,40 +696,40 @@ func TestNextStep(t *testing.T) {
 				}
 			}
 			return in
-		}(), method.WriteDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, ""},
+		}(), method.AnnotateDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, ""},
 		"two migrated mons do not delay an OSD": {func() *method.Input {
 			in := monsDone()
 			in.Cluster.MonCount = 2
 			return in
-		}(), method.WriteDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, ""},
+		}(), method.AnnotateDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, ""},
 		"an MDS gets its global IP after the OSDs": {
-			withMDS(func(*inventory.Daemon) {}), method.WriteDaemon, "rook-ceph-mds-myfs-a", reason.DaemonRestarts,
+			withMDS(func(*inventory.Daemon) {}), method.AnnotateDaemon, "rook-ceph-mds-myfs-a", reason.DaemonRestarts,
 			"",
 		},
 		"an MDS of a type that is disabled gets its pod IP": {withDisabledMDS(func(d *inventory.Daemon) {
 			global(d)
 			d.Export.Valid = metav1.ConditionFalse
-		}), method.WriteDaemon, "rook-ceph-mds-myfs-a", reason.PodIPRestored, ""},
+		}), method.AnnotateDaemon, "rook-ceph-mds-myfs-a", reason.PodIPRestored, ""},
 		"it does so while the migration is disabled": {func() *method.Input {
 			in := withDisabledMDS(global)
 			in.Cluster.Settings.MigrationOff = true
 			in.Daemons[osd0].Address = netip.Addr{}
 			return in
-		}(), method.WriteDaemon, "rook-ceph-mds-myfs-a", reason.PodIPRestored, ""},
+		}(), method.AnnotateDaemon, "rook-ceph-mds-myfs-a", reason.PodIPRestored, ""},
 		"an MDS with other ports gets its pod IP while Ceph is unhealthy": {func() *method.Input {
 			in := withMDS(global)
 			in.Cluster.MDSPorts, in.Health.Status = "ms_bind_port_min is 7000", "HEALTH_ERR"
 			return in
-		}(), method.WriteDaemon, "rook-ceph-mds-myfs-a", reason.PodIPRestored, ""},
+		}(), method.AnnotateDaemon, "rook-ceph-mds-myfs-a", reason.PodIPRestored, ""},
 		"an MDS that does not start gets its pod IP": {withMDS(func(d *inventory.Daemon) {
 			global(d)
 			d.Export.Asked = inventory.Asked{For: d.Address, At: now.Add(-4 * time.Minute), Stage: inventory.Written}
 			d.Export.Migration.Failed = 1
 			d.Rollout.Available, d.Rollout.Down, d.Rollout.AvailableSince = false, true,
 				now.Add(-4*time.Minute+10*time.Second)
-		}), method.WriteDaemon, "rook-ceph-mds-myfs-a", reason.NotStarted, "failed=2 retry-at=2026-11-25T14:00:00Z"},
+		}), method.AnnotateDaemon, "rook-ceph-mds-myfs-a", reason.NotStarted, "failed=2 retry-at=2026-11-25T14:00:00Z"},
 		"an MDS that is down does not wait for a mon": {
-			stopped(withMDS(neverStarted), func(*inventory.Daemon) {}), method.WriteDaemon, "rook-ceph-mds-myfs-a",
+			stopped(withMDS(neverStarted), func(*inventory.Daemon) {}), method.AnnotateDaemon, "rook-ceph-mds-myfs-a",
 			reason.NotStarted, "failed=1 retry-at=2026-11-25T12:30:00Z",
 		},
 		"an MDS that restarts keeps its global IP": {withMDS(func(d *inventory.Daemon) {
@@ -744,9 +744,9 @@ func TestNextStep(t *testing.T) {
 			unhealthyCluster("FS_DEGRADED")(in)
 			in.Daemons[osd0].Address = netip.Addr{}
 			return in
-		}(), method.WriteDaemon, "rook-ceph-mds-myfs-a", reason.PodIPRestored, ""},
+		}(), method.AnnotateDaemon, "rook-ceph-mds-myfs-a", reason.PodIPRestored, ""},
 		"an MDS whose new export gets no global IP gets its pod IP": {
-			lost(-4*time.Minute, func(e *inventory.Export) { e.Valid = metav1.ConditionFalse }), method.WriteDaemon,
+			lost(-4*time.Minute, func(e *inventory.Export) { e.Valid = metav1.ConditionFalse }), method.AnnotateDaemon,
 			"rook-ceph-mds-myfs-a", reason.PodIPRestored, "",
 		},
 		"an MDS whose new export has no global IP yet keeps its address": {
@@ -754,7 +754,7 @@ func TestNextStep(t *testing.T) {
 			"rook-ceph-mds-myfs-a", reason.ExportNotValid, "",
 		},
 		"an MDS without an export gets its pod IP": {
-			lost(0, func(e *inventory.Export) { *e = inventory.Export{} }), method.WriteDaemon,
+			lost(0, func(e *inventory.Export) { *e = inventory.Export{} }), method.AnnotateDaemon,
 			"rook-ceph-mds-myfs-a", reason.PodIPRestored, "",
 		},
 		"an MDS without its LoadBalancer Service keeps its address": {func() *method.Input {
@@ -771,10 +771,10 @@ func TestNextStep(t *testing.T) {
 		}), method.Wait, "rook-ceph-mds-myfs-a", reason.ExportMissing, ""},
 		"an MDS with an export of another owner gets its pod IP": {
 			lost(-time.Hour, func(e *inventory.Export) { e.Managed, e.GlobalIP = false, addr("242.0.0.12") }),
-			method.WriteDaemon, "rook-ceph-mds-myfs-a", reason.PodIPRestored, "",
+			method.AnnotateDaemon, "rook-ceph-mds-myfs-a", reason.PodIPRestored, "",
 		},
 		"an MDS whose export has another global IP gets its pod IP": {
-			lost(-time.Hour, func(e *inventory.Export) { e.GlobalIP = addr("242.0.0.99") }), method.WriteDaemon,
+			lost(-time.Hour, func(e *inventory.Export) { e.GlobalIP = addr("242.0.0.99") }), method.AnnotateDaemon,
 			"rook-ceph-mds-myfs-a", reason.PodIPRestored, "",
 		},
 		"an MDS keeps its address if the sources disagree": {
@@ -795,20 +795,20 @@ func TestNextStep(t *testing.T) {
 			in.Daemons[osd0].Address = netip.Addr{}
 			slices.Reverse(in.Daemons)
 			return in
-		}(), method.WriteDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, ""},
+		}(), method.AnnotateDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, ""},
 		"an OSD that is blocked does not delay an MDS": {func() *method.Input {
 			in := withMDS(func(*inventory.Daemon) {})
 			in.Daemons[osd0].Address, in.Daemons[osd0].Rollout.Skipped = netip.Addr{}, true
 			return in
-		}(), method.WriteDaemon, "rook-ceph-mds-myfs-a", reason.DaemonRestarts, ""},
+		}(), method.AnnotateDaemon, "rook-ceph-mds-myfs-a", reason.DaemonRestarts, ""},
 		"an MDS that did not start is tried again after the pause": {withMDS(func(d *inventory.Daemon) {
 			d.Export.Asked.At, d.Export.Migration = now.Add(-time.Hour), inventory.Migration{Failed: 1, RetryAt: now}
-		}), method.WriteDaemon, "rook-ceph-mds-myfs-a", reason.DaemonRestarts, "failed=1"},
+		}), method.AnnotateDaemon, "rook-ceph-mds-myfs-a", reason.DaemonRestarts, "failed=1"},
 		"an MDS that did not start does not delay a mgr": {func() *method.Input {
 			in := withMDS(func(d *inventory.Daemon) { d.Export.Migration.RetryAt = now.Add(time.Minute) })
 			in.Daemons = append(in.Daemons, daemon(rook.Mgr, "a", 13))
 			return in
-		}(), method.WriteDaemon, "rook-ceph-mgr-a", reason.DaemonRestarts, ""},
+		}(), method.AnnotateDaemon, "rook-ceph-mgr-a", reason.DaemonRestarts, ""},
 		"the migration is finished": {func() *method.Input {
 			in := monsDone()
 			global(&in.Daemons[osd0])
@@ -832,7 +832,7 @@ func TestNextStep(t *testing.T) {
 				require.Equal(t, c.daemon, step.Daemon.Name())
 			}
 			require.Equal(t, c.move, written(step.Migration))
-			require.Equal(t, c.code == reason.DaemonRestarts, step.For.IsValid(), "it gets a global IP")
+			require.Equal(t, c.code == reason.DaemonRestarts, step.Address.IsValid(), "it gets a global IP")
 		})
 	}
 }
@@ -886,8 +886,8 @@ func (rebuild) Begin(_ method.Input, mon inventory.Daemon) (method.Step, reason.
 	return method.Step{Action: "rebuild", Daemon: mon.Daemon, NeedsPause: true}, reason.Reason{Code: reason.MonStopped}
 }
 
-func (rebuild) Outlook(method.Input, int) method.Outlook {
-	return method.Outlook{Name: "rebuild"}
+func (rebuild) Summary(method.Input, int) method.Summary {
+	return method.Summary{Name: "rebuild"}
 }
 
 func TestAnotherMethodNeedsOnlyItsEntry(t *testing.T) {

@@ -94,7 +94,7 @@ func TestOnlyAnMDSThatNeverWorkedIsTakenBack(t *testing.T) {
 				{Name: "up", IsReady: true}, {Name: "down"}, {Name: "back", IsReady: true, Since: now},
 			}
 			step, _ := migration.Next(*in)
-			require.Equal(t, c.isTakenBack, step.Action == method.WriteDaemon)
+			require.Equal(t, c.isTakenBack, step.Action == method.AnnotateDaemon)
 		})
 	}
 }
@@ -160,7 +160,7 @@ func TestBudgetOfTheMons(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			require.Equal(t, c.want, migration.MonInBudget(*c.in, c.step, c.current))
+			require.Equal(t, c.want, migration.ExemptMon(*c.in, c.step, c.current))
 		})
 	}
 }

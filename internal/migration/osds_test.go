@@ -135,7 +135,7 @@ func TestNextStepForOSDs(t *testing.T) {
 	}
 	repairs := func(despite ...change) testCase {
 		return testCase{
-			changes: append(changes{migrated, ofOSDs("2", lostAddress)}, despite...), action: method.WriteDaemon,
+			changes: append(changes{migrated, ofOSDs("2", lostAddress)}, despite...), action: method.AnnotateDaemon,
 			osds: "2",
 		}
 	}
@@ -143,22 +143,22 @@ func TestNextStepForOSDs(t *testing.T) {
 	rollsBack := func(despite ...change) testCase {
 		return testCase{
 			changes: append(changes{migrated, rollback, cutOff}, despite...), fails: "012345",
-			action: method.WriteDaemon, osds: "2",
+			action: method.AnnotateDaemon, osds: "2",
 		}
 	}
 	for name, c := range map[string]testCase{
-		"the first restarts alone":          {action: method.WriteDaemon, osds: "0"},
-		"one bad address holds up no other": {fails: "0", action: method.WriteDaemon, osds: "1"},
+		"the first restarts alone":          {action: method.AnnotateDaemon, osds: "0"},
+		"one bad address holds up no other": {fails: "0", action: method.AnnotateDaemon, osds: "1"},
 		"a firewall":                        {fails: "012345", osds: "0", code: reason.NewAddressUnreachable},
 		"a NetworkPolicy":                   {unknown: "012345", osds: "0", code: reason.AddressUnchecked},
 		"an OSD that the admin has taken back moves again": {
 			changes: changes{ofOSDs("0", func(d *inventory.Daemon) {
 				d.Export.Asked = inventory.Asked{For: d.Export.GlobalIP, At: now.Add(-10 * time.Minute)}
-			})}, action: method.WriteDaemon, osds: "0",
+			})}, action: method.AnnotateDaemon, osds: "0",
 		},
 		"the admin waives the check": {
 			changes: changes{first, func(in *method.Input) { in.Settings.NoProbes = true }},
-			unknown: "012345", action: method.WriteDaemon, osds: "1",
+			unknown: "012345", action: method.AnnotateDaemon, osds: "1",
 		},
 		"the first is confirmed": {changes: changes{ofOSDs("0", back)}, action: roll.Confirm, osds: "0"},
 		"the first is silent": {
@@ -180,9 +180,9 @@ func TestNextStepForOSDs(t *testing.T) {
 		"not while PGs are degraded": {
 			changes: changes{first, unhealthyCluster("PG_DEGRADED")}, osds: "1", code: reason.CephUnhealthy,
 		},
-		"not with skipUpgradeChecks": {changes: changes{first, skipsChecks}, action: method.WriteDaemon, osds: "1"},
+		"not with skipUpgradeChecks": {changes: changes{first, skipsChecks}, action: method.AnnotateDaemon, osds: "1"},
 		"not with the label": {
-			changes: changes{first, labelled("roll")}, action: method.WriteDaemon, osds: "1",
+			changes: changes{first, labelled("roll")}, action: method.AnnotateDaemon, osds: "1",
 		},
 		"not those that Rook has skipped": {
 			changes: changes{first, ofOSDs("12345", markedSince(5*time.Minute), unmarked)}, osds: "1",
@@ -196,7 +196,7 @@ func TestNextStepForOSDs(t *testing.T) {
 			changes: changes{first, ofOSDs("14", cordoned)}, action: method.MarkOSDs, osds: "235",
 		},
 		"the first one isn't on a cordoned node": {
-			changes: changes{ofOSDs("03", cordoned)}, action: method.WriteDaemon, osds: "1",
+			changes: changes{ofOSDs("03", cordoned)}, action: method.AnnotateDaemon, osds: "1",
 		},
 		"those of a cordoned node are reported": {
 			changes: changes{ofOSDs("0235", global), ofOSDs("14", cordoned)}, osds: "1", code: reason.CannotStart,
@@ -235,7 +235,7 @@ func TestNextStepForOSDs(t *testing.T) {
 				d.Export.Asked = inventory.Asked{At: now.Add(-time.Hour), Stage: inventory.Marked}
 				d.Export.GlobalIP = addr("242.1.0.99")
 				d.Rollout.AtNextUpdate = true
-			})}, action: method.WriteDaemon, osds: "2",
+			})}, action: method.AnnotateDaemon, osds: "2",
 		},
 		"Rook has finished without them": {
 			changes: changes{updating, func(in *method.Input) { in.Cluster.Phase = "Ready" }},
@@ -246,7 +246,7 @@ func TestNextStepForOSDs(t *testing.T) {
 		},
 
 		"the first one returns": {
-			changes: changes{ofOSDs("1", written)}, fails: "1", action: method.WriteDaemon, osds: "1",
+			changes: changes{ofOSDs("1", written)}, fails: "1", action: method.AnnotateDaemon, osds: "1",
 			code: reason.NotStarted,
 		},
 		"those that Rook has restarted don't": {
@@ -276,7 +276,7 @@ func TestNextStepForOSDs(t *testing.T) {
 		})),
 		"a repair doesn't wait for an OSD that the admin has to bring back": {
 			changes: changes{migrated, ofOSDs("2", lostAddress), ofOSDs("4", back)}, fails: "4",
-			action: method.WriteDaemon, osds: "2",
+			action: method.AnnotateDaemon, osds: "2",
 		},
 		"a repair waits for noup": {
 			changes: changes{migrated, ofOSDs("2", lostAddress), withFlags("noup")}, osds: "2",
@@ -395,7 +395,7 @@ func TestMDSThatCannotBeCheckedWaits(t *testing.T) {
 
 func TestMgrThatDoesNotListenHoldsNothingUp(t *testing.T) {
 	for want, state := range map[method.Action]func(*inventory.Daemon){
-		method.WriteDaemon: func(*inventory.Daemon) {}, roll.Confirm: restartedSince(2 * time.Minute),
+		method.AnnotateDaemon: func(*inventory.Daemon) {}, roll.Confirm: restartedSince(2 * time.Minute),
 	} {
 		in := withMDS(func(d *inventory.Daemon) {
 			d.Daemon.Type, d.Daemon.Cluster = rook.Mgr, "my-cluster"

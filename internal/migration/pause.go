@@ -16,14 +16,14 @@ import (
 // a stopped mon, and each removal of a mon triggers two. Rook's health checks, which replace mons and update the
 // status, continue during a pause. After a restart of the operator, they only begin with its first full reconcile, so a
 // pause ends if the status is old.
-func pausesRook(in method.Input, step method.Step) bool {
+func shouldPauseRook(in method.Input, step method.Step) bool {
 	if in.SkipReason().Code != "" || in.Failover.Skipped || method.StatusOld(in, inventory.Daemon{}).Code != "" {
 		return false
 	}
-	if change, m := underWay(in); m != nil {
+	if change, m := changeUnderWay(in); m != nil {
 		return change.PausesRook
 	}
-	if in.IsOff() || in.NeedsReload() {
+	if in.IsBlockedBySettings() || in.NeedsReload() {
 		return false
 	}
 	if in.Cluster.Paused() {
@@ -32,23 +32,23 @@ func pausesRook(in method.Input, step method.Step) bool {
 		isMonNext := len(daemons) > 0 && daemons[0].Daemon.Type == rook.Mon
 		canContinue := isMonNext && blockedBy(in, daemons[0], endsPause).Code == ""
 		if canContinue && step.Action == method.Wait && step.Daemon != daemons[0].Daemon {
-			_, obstacle := laterObstacle(in, daemons)
+			_, obstacle := laterBlocker(in, daemons)
 			canContinue = obstacle.Code == ""
 		}
-		return canContinue && in.Now.Sub(in.Noted(in.Cluster.PausedSince)) < inventory.PauseLimit
+		return canContinue && in.Now.Sub(in.PastOrZero(in.Cluster.PausedSince)) < inventory.PauseLimit
 	}
 	return step.NeedsPause
 }
 
 // ChangesPause returns whether the reconciles of Rook have to be paused or resumed before the step.
 func ChangesPause(in method.Input, step method.Step) bool {
-	return in.Cluster != nil && pausesRook(in, step) != in.Cluster.Paused()
+	return in.Cluster != nil && shouldPauseRook(in, step) != in.Cluster.Paused()
 }
 
 // setPause pauses or resumes the full reconciles of Rook, unless they are so already.
 func (l *loop) setPause(ctx context.Context, cluster inventory.Cluster, pause bool) error {
 	if pause == cluster.Paused() {
-		l.notePauseDenial(cluster, nil)
+		l.recordPauseDenial(cluster, nil)
 		return nil
 	}
 	var value any
@@ -60,7 +60,7 @@ func (l *loop) setPause(ctx context.Context, cluster inventory.Cluster, pause bo
 	fields := map[string]any{"labels": map[string]any{rook.SkipReconcileLabel: value}}
 	err := kube.PatchMetadata(ctx, l.writer.Client, report.ClusterReference(cluster), v1alpha1.Manager, fields)
 	err = inventory.DeniedWrite(rook.CephClusterKind, cluster.Name, err)
-	l.notePauseDenial(cluster, err)
+	l.recordPauseDenial(cluster, err)
 	if err != nil {
 		return fmt.Errorf("set label %s of CephCluster %s/%s: %w",
 			rook.SkipReconcileLabel, cluster.Namespace, cluster.Name, err)

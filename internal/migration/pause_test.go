@@ -66,7 +66,7 @@ func TestPauseOfRooksReconciles(t *testing.T) {
 			in.List.Stale = 1
 		}, false},
 		"ends if the OSDs could not follow the mons": {paused, func(in *method.Input) {
-			in.Daemons[osd1].Export.Migration = in.Failed(inventory.Migration{})
+			in.Daemons[osd1].Export.Migration = in.AfterFailure(inventory.Migration{})
 		}, false},
 		"ends after half an hour": {
 			paused, func(in *method.Input) { in.Cluster.PausedSince = now.Add(-30 * time.Minute) }, false,

@@ -13,20 +13,20 @@ import (
 
 // Plan is the remaining migration of a cluster, and what the next step waits for.
 type Plan struct {
-	Daemons []Planned
+	Daemons []PlannedDaemon
 	// Next is the next step, and Why the reason for it.
 	Next method.Step
 	Why  reason.Reason
 	// Method is the method that the namespace has chosen for its mons, with its estimate. Others are the other ones.
-	Method Method
-	Others []Method
+	Method MonMethod
+	Others []MonMethod
 	// OSDs says how the OSDs restart.
-	OSDs method.Outlook
+	OSDs method.Summary
 }
 
 // Method is one way to give the mons their addresses.
-type Method struct {
-	method.Outlook
+type MonMethod struct {
+	method.Summary
 	// Estimate is the duration of the whole migration, if nothing blocks it.
 	Estimate time.Duration
 	// Reconciles is the number of Rook's full reconciles in that time. Estimate includes them if the duration of one
@@ -35,7 +35,7 @@ type Method struct {
 }
 
 // Planned is a daemon to migrate.
-type Planned struct {
+type PlannedDaemon struct {
 	Daemon rook.Daemon
 	From   netip.Addr
 	// To is the target. A mon that is replaced never gets there, because its successor has another address.
@@ -58,48 +58,48 @@ func MakePlan(in method.Input) Plan {
 	if in.Cluster == nil {
 		return p
 	}
-	change, m := underWay(in)
+	change, m := changeUnderWay(in)
 	if m != nil && change.Daemon.Daemon.ID != "" {
-		current := planned(in, m.Outlook(in, 1), change.Daemon)
+		current := planDaemon(in, m.Summary(in, 1), change.Daemon)
 		current.From = change.From
 		current.To.IP = change.To
 		current.UnderWay = true
 		p.Daemons = append(p.Daemons, current)
 	}
-	outlooks := map[rook.Type]method.Outlook{}
+	summaries := map[rook.Type]method.Summary{}
 	for _, kind := range rook.Types() {
-		outlooks[kind] = in.MethodFor(kind).Outlook(in, 1)
+		summaries[kind] = in.MethodFor(kind).Summary(in, 1)
 	}
 	for _, d := range in.Remaining() {
 		if d.Daemon != change.Daemon.Daemon {
-			p.Daemons = append(p.Daemons, planned(in, outlooks[d.Daemon.Type], d))
+			p.Daemons = append(p.Daemons, planDaemon(in, summaries[d.Daemon.Type], d))
 		}
 	}
 	// The preferred method also says why it does not apply.
-	preferred := slices.IndexFunc(in.Methods, func(m method.Interface) bool { return m.IsFor(rook.OSD) })
-	p.OSDs = in.Methods[preferred].Outlook(in, p.Count()[rook.OSD])
+	preferred := slices.IndexFunc(in.Methods, func(m method.Interface) bool { return m.SupportsType(rook.OSD) })
+	p.OSDs = in.Methods[preferred].Summary(in, p.Count()[rook.OSD])
 	for _, m := range in.Methods {
 		if m == in.MethodFor(rook.Mon) {
 			p.Method = p.estimate(in, m)
-		} else if m.IsFor(rook.Mon) {
+		} else if m.SupportsType(rook.Mon) {
 			p.Others = append(p.Others, p.estimate(in, m))
 		}
 	}
 	return p
 }
 
-func planned(in method.Input, outlook method.Outlook, d inventory.Daemon) Planned {
-	return Planned{
-		Daemon: d.Daemon, From: d.Address, To: in.TargetOf(d), IsReplaced: outlook.Replaces, Method: outlook.Name,
-		BlockedBy: blockedBy(in, d, isOfDaemon),
+func planDaemon(in method.Input, summary method.Summary, d inventory.Daemon) PlannedDaemon {
+	return PlannedDaemon{
+		Daemon: d.Daemon, From: d.Address, To: in.TargetOf(d), IsReplaced: summary.Replaces, Method: summary.Name,
+		BlockedBy: blockedBy(in, d, isPerDaemon),
 	}
 }
 
 // estimate returns the duration of the migration with one method for the mons. After each step, the next waits for a
 // status of the CephCluster.
-func (p Plan) estimate(in method.Input, ofMons method.Interface) Method {
+func (p Plan) estimate(in method.Input, monMethod method.Interface) MonMethod {
 	mons := p.Count()[rook.Mon]
-	m := Method{Outlook: ofMons.Outlook(in, mons)}
+	m := MonMethod{Summary: monMethod.Summary(in, mons)}
 	switch mons {
 	case 0:
 	case in.List.Mons:

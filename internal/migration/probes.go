@@ -25,7 +25,7 @@ func (l *loop) probe(ctx context.Context, endpoints []netip.AddrPort) method.Pro
 }
 
 // connectTo adds the results of the connections that the next step needs.
-func (l *loop) connectTo(ctx context.Context, in *method.Input) {
+func (l *loop) testConnections(ctx context.Context, in *method.Input) {
 	wanted := needs(*in)
 	in.Probes = l.probe(ctx, wanted.Probes)
 	var err error
@@ -47,11 +47,11 @@ func (l *loop) connectTo(ctx context.Context, in *method.Input) {
 			in.Routes[route] = result
 		}
 	}
-	l.checks[in.Namespace] = checks{in.Probes, in.Routes}
+	l.checks[in.Namespace] = connectionResults{in.Probes, in.Routes}
 }
 
 // checks are the results of one round of connections.
-type checks struct {
+type connectionResults struct {
 	probes method.Probes
 	routes map[reach.Route]reach.Result
 }

@@ -57,7 +57,7 @@ func (l *loop) publishAs(in method.Input, step method.Step, why reason.Reason, a
 	if in.Cluster != nil {
 		now.cluster = in.Cluster.Name
 	}
-	if change, m := underWay(in); m != nil {
+	if change, m := changeUnderWay(in); m != nil {
 		now.since = change.Since
 	}
 	l.mu.Lock()
@@ -66,7 +66,7 @@ func (l *loop) publishAs(in method.Input, step method.Step, why reason.Reason, a
 	if same {
 		now.since = before.since
 	}
-	text := in.Sentence(step, why)
+	text := in.Describe(step, why)
 	now.text = text
 	l.published[in.Namespace] = now
 	l.mu.Unlock()
@@ -76,7 +76,7 @@ func (l *loop) publishAs(in method.Input, step method.Step, why reason.Reason, a
 	if !same || hasNews || !maps.Equal(before.remaining, now.remaining) {
 		l.store.SetMigrationStatus(in.Namespace, now.status(text))
 	}
-	if same || quiet(before.code, why.Code) {
+	if same || needsNoEvent(before.code, why.Code) {
 		return
 	}
 	l.log.Info(text, "reason", why.Code, "namespace", in.Namespace)
@@ -85,7 +85,7 @@ func (l *loop) publishAs(in method.Input, step method.Step, why reason.Reason, a
 }
 
 // quiet returns whether a change needs no event: other events report it, or the cluster had no daemons to migrate.
-func quiet(before, code reason.Code) bool {
+func needsNoEvent(before, code reason.Code) bool {
 	wasNeverMigrating := (code == reason.MigrationDone || code == reason.RollbackDone) && !before.Is(reason.Migration)
 	return !code.Is(reason.Migration) || wasNeverMigrating
 }

@@ -262,7 +262,7 @@ func (s *schedule) leader() {
 	}
 	p := s.find(step.Daemon)
 	generation := p.Rollout.Generation
-	if missing := s.missing(p); step.Action == method.StopMon || step.Action == method.WriteDaemon {
+	if missing := s.missing(p); step.Action == method.StopMon || step.Action == method.AnnotateDaemon {
 		if len(missing) > 0 || !p.up {
 			s.wrong = fmt.Sprintf("%s %s while %s are down", step.Action, step.Daemon, missing)
 		}
@@ -272,7 +272,7 @@ func (s *schedule) leader() {
 		s.rook()
 	}
 	s.say("the leader: %s %s (%s)", step.Action, step.Daemon, why.Code)
-	if step.Action != method.WriteDaemon {
+	if step.Action != method.AnnotateDaemon {
 		p.Export.Migration = step.Migration
 	}
 	if p.Rollout.Generation != generation || s.chance(5) {
@@ -286,7 +286,7 @@ func (s *schedule) leader() {
 	case method.StartMon:
 		p.Rollout.Replicas = 1
 		p.Stopped = false
-	case method.WriteDaemon:
+	case method.AnnotateDaemon:
 		p.Address, p.up = p.Export.GlobalIP, false
 		p.Export.Asked = inventory.Asked{For: p.Export.GlobalIP, At: s.now}
 		p.Rollout.Available, p.Rollout.Down, p.Rollout.AvailableSince = false, true, s.now

@@ -31,7 +31,7 @@ func TestMoveWithoutItsMonMove(t *testing.T) {
 		in.Move.From = in.Move.To
 		in.Move.ReturnCause = "its MonMove was lost"
 	}
-	failed := func(in *method.Input) { in.Daemons[monA].Export.Migration = in.Failed(inventory.Migration{}) }
+	failed := func(in *method.Input) { in.Daemons[monA].Export.Migration = in.AfterFailure(inventory.Migration{}) }
 	expect(t, map[string]expectation{
 		"a policy rejects the pod of the repeated move": {
 			withMove(restarted, repeated, podRejected), move.DropMove, "a", reason.MoveUnconfirmed,
@@ -69,7 +69,7 @@ func TestMoveWithoutItsMonMove(t *testing.T) {
 
 func TestRollbackChecksTheMonsBeforeTheFirstOSD(t *testing.T) {
 	expect(t, map[string]expectation{
-		"the mons can move": {withMove(migrated, rollback), method.WriteDaemon, "0", reason.PodIPRestored},
+		"the mons can move": {withMove(migrated, rollback), method.AnnotateDaemon, "0", reason.PodIPRestored},
 		"the policy is missing": {
 			withMove(migrated, rollback, func(in *method.Input) { in.MoveSupport.Missing = "the policy" }),
 			method.Wait, "a", reason.MoveImpossible,
@@ -109,7 +109,7 @@ func TestTimeFromTheFutureStopsNothing(t *testing.T) {
 }
 
 func TestMDSThatIsDownIsNotRestartedWhileAnAdminProtectsIt(t *testing.T) {
-	for isProtected, want := range map[bool]method.Action{false: method.WriteDaemon, true: method.Wait} {
+	for isProtected, want := range map[bool]method.Action{false: method.AnnotateDaemon, true: method.Wait} {
 		step, _ := migration.Next(*withMDS(func(d *inventory.Daemon) {
 			neverStarted(d)
 			d.Rollout.Skipped = isProtected
@@ -128,6 +128,6 @@ func TestProtectedMDSHidesNoOtherThatIsDown(t *testing.T) {
 	other.Rollout.Skipped = false
 	in.Daemons = append(in.Daemons, other)
 	step, _ := migration.Next(*in)
-	require.Equal(t, method.WriteDaemon, step.Action)
+	require.Equal(t, method.AnnotateDaemon, step.Action)
 	require.Equal(t, other.Daemon, step.Daemon)
 }

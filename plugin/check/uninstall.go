@@ -132,9 +132,9 @@ func (r remains) isMoving() bool {
 // steps returns the step of a migration that the leader is still working on. Where no leader continues one, because the
 // namespace is disabled or rook-clusterset is uninstalled, it returns what the step has left behind.
 func (r remains) steps(isUninstalled bool) (report Report) {
-	if step, why := migration.Continued(r.Input); why.Code != "" && !isUninstalled {
+	if step, why := migration.StepUnderWay(r.Input); why.Code != "" && !isUninstalled {
 		return Report{uninstallResult("step", outcome.Fail(advice.Status(r.Namespace).After("Wait for it to finish"),
-			"a step of the migration is under way in namespace %s: %s", r.Namespace, r.Sentence(step, why)))}
+			"a step of the migration is under way in namespace %s: %s", r.Namespace, r.Describe(step, why)))}
 	}
 	if r.RookMemory.MonRestarts.NeedsFinal {
 		report = append(report, uninstallResult("mon-restarts", outcome.Fail(

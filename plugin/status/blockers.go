@@ -135,7 +135,7 @@ func (p planned) ahead() method.Input {
 func (p planned) blockers() []blocker {
 	in, all := p.ahead(), slices.Clone(p.outside)
 	for _, b := range migration.Blockers(in) {
-		found := blocker{Code: b.Why.Code, Message: in.Sentence(method.Step{Daemon: b.Daemon}, b.Why)}
+		found := blocker{Code: b.Why.Code, Message: in.Describe(method.Step{Daemon: b.Daemon}, b.Why)}
 		if b.Daemon.ID != "" {
 			found.Daemon = b.Daemon.Name()
 			found.subject = b.Daemon.String()

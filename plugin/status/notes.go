@@ -72,13 +72,13 @@ func nextStep(in method.Input, plan migration.Plan, published *v1alpha1.Migratio
 	}
 	for _, d := range in.Daemons {
 		if d.Daemon == plan.Next.Daemon && d.Denial != nil {
-			return in.Sentence(plan.Next, in.StateOf(d))
+			return in.Describe(plan.Next, in.StateOf(d))
 		}
 	}
 	if in.Move == nil && plan.Next.Restarts() && plan.Next.Method != nil && plan.Next.Daemon.ID != "" {
 		return plan.Next.Daemon.String() + " " + reason.Settling.Sentence()
 	}
-	return in.Sentence(plan.Next, plan.Why)
+	return in.Describe(plan.Next, plan.Why)
 }
 
 func count(n int, what string) string {

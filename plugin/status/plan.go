@@ -278,7 +278,7 @@ func blockedBy(plan migration.Plan, blockers []blocker) []reason.Code {
 }
 
 // destination returns where a daemon goes, for the table.
-func destination(p migration.Planned) string {
+func destination(p migration.PlannedDaemon) string {
 	switch {
 	case p.IsReplaced:
 		return "a new " + string(p.Daemon.Type)

@@ -58,7 +58,7 @@ func newPlanItem(p *planned, plan migration.Plan, blockers []blocker) planItem {
 	if plan.Next.Daemon.ID != "" {
 		item.NextDaemon = plan.Next.Daemon.Name()
 	}
-	for _, m := range append([]migration.Method{plan.Method}, plan.Others...) {
+	for _, m := range append([]migration.MonMethod{plan.Method}, plan.Others...) {
 		item.Methods = append(item.Methods,
 			methodItem{Name: m.Name, EstimateSeconds: int64(m.Estimate.Seconds()), Obstacle: m.Obstacle.Detail})
 	}

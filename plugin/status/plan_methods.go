@@ -23,7 +23,7 @@ func printMethods(w io.Writer, in method.Input, plan migration.Plan) {
 		return
 	}
 	fmt.Fprintf(w, "Methods for migrating the mons (set by the %s label):\n", v1alpha1.MonMigrationLabel)
-	for _, m := range append([]migration.Method{plan.Method}, plan.Others...) {
+	for _, m := range append([]migration.MonMethod{plan.Method}, plan.Others...) {
 		text := "about " + minutes(m.Estimate) + " for the whole migration"
 		if m.Obstacle.Code != "" {
 			text = "not possible (" + m.Obstacle.Detail + ")"
@@ -42,7 +42,7 @@ func minutes(d time.Duration) string {
 }
 
 // aboutReconciles returns how the full reconciles of Rook count in the estimate.
-func aboutReconciles(in method.Input, m migration.Method) string {
+func aboutReconciles(in method.Input, m migration.MonMethod) string {
 	reconciles := count(m.Reconciles, "full reconcile")
 	switch {
 	case m.Reconciles == 0:
@@ -53,7 +53,7 @@ func aboutReconciles(in method.Input, m migration.Method) string {
 	return fmt.Sprintf(" This includes %s by Rook. The last one took %s.", reconciles, in.RookMemory.ReconcileTook)
 }
 
-func whyChosen(in method.Input, m migration.Method) string {
+func whyChosen(in method.Input, m migration.MonMethod) string {
 	switch {
 	case in.Cluster.Settings.MonMethod == m.Name:
 		return "by the label"

@@ -217,7 +217,7 @@ func countDone(e cluster.Examined, states map[string]string) (done, total int) {
 	mons := 0
 	for _, d := range slices.Concat(e.Daemons, e.AtPodIPs) {
 		name, kind := d.Daemon.Name(), d.Daemon.Type
-		isManaged := kind.IsMonOrOSD() || slices.Contains(e.Cluster.Settings.Types, kind) || e.Remains(d)
+		isManaged := kind.IsMonOrOSD() || slices.Contains(e.Cluster.Settings.Types, kind) || e.NeedsMigration(d)
 		isUnmanaged := e.TargetOf(d).Kind == inventory.Unmanaged
 		if !d.Deployed || !isManaged || isUnmanaged || isCounted[name] {
 			continue

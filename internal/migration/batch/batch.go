@@ -24,13 +24,13 @@ type Method struct{ roll.Method }
 const minOSDs = 3
 
 // IsFor implements method.Interface.
-func (Method) IsFor(kind rook.Type) bool { return kind == rook.OSD }
+func (Method) SupportsType(kind rook.Type) bool { return kind == rook.OSD }
 
 // IsSelected implements method.Interface.
-func (Method) IsSelected(in method.Input) bool { return excludedBy(in) == "" }
+func (Method) IsSelected(in method.Input) bool { return excludingSetting(in) == "" }
 
 // excludedBy returns the setting because of which OSDs restart one at a time, or "".
-func excludedBy(in method.Input) string {
+func excludingSetting(in method.Input) string {
 	switch {
 	case in.Cluster.Settings.OSDMethod != "":
 		return "the namespace has the " + v1alpha1.OSDMigrationLabel + " label"
@@ -53,7 +53,7 @@ func whyRookDoesNotAsk(in method.Input) string {
 // Needs implements method.Interface.
 func (m Method) Needs(in method.Input) method.Needs {
 	routes := in.RoutesTo(inventory.Filter(in.Daemons, inventory.Daemon.IsMarked))
-	if m.IsSelected(in) && len(roll.Due(in)) > 0 {
+	if m.IsSelected(in) && len(roll.Candidates(in)) > 0 {
 		routes = append(routes, in.RoutesTo(firstMigrated(in))...)
 	}
 	return method.Needs{Routes: routes, Nodes: slices.ContainsFunc(in.Daemons, inventory.Daemon.IsMarked)}
@@ -68,20 +68,20 @@ func firstMigrated(in method.Input) []inventory.Daemon {
 }
 
 // isForRook returns whether Rook should restart a daemon. An OSD that has lost its global IP doesn't wait for that.
-func isForRook(d inventory.Daemon) bool { return d.Daemon.Type == rook.OSD && !roll.IsRepair(d) }
+func isBatchable(d inventory.Daemon) bool { return d.Daemon.Type == rook.OSD && !roll.IsRepair(d) }
 
 // Begin implements method.Interface.
 func (m Method) Begin(in method.Input, next inventory.Daemon) (method.Step, reason.Reason) {
 	works := func(d inventory.Daemon) bool { return in.Route(d).Verdict == reach.Works }
-	osds := inventory.Filter(roll.Due(in), func(d inventory.Daemon) bool { return isForRook(d) && works(d) })
-	if !isForRook(next) || !slices.ContainsFunc(firstMigrated(in), works) || whyRookDoesNotAsk(in) != "" {
+	osds := inventory.Filter(roll.Candidates(in), func(d inventory.Daemon) bool { return isBatchable(d) && works(d) })
+	if !isBatchable(next) || !slices.ContainsFunc(firstMigrated(in), works) || whyRookDoesNotAsk(in) != "" {
 		return m.Method.Begin(in, next)
 	}
 	osds = osds[:min(len(osds), method.MaxRoutes)]
-	return method.Step{Action: method.MarkOSDs, Daemons: osds}, marked(osds)
+	return method.Step{Action: method.MarkOSDs, Daemons: osds}, markedReason(osds)
 }
 
-func marked(osds []inventory.Daemon) reason.Reason {
+func markedReason(osds []inventory.Daemon) reason.Reason {
 	return *reason.Errorf(reason.OSDUpdateStarted, "OSDs marked for restart: %d", len(osds))
 }
 

@@ -28,9 +28,9 @@ func (m Method) DryRun(ctx context.Context, w method.Writer, in method.Input, st
 func (m Method) Execute(ctx context.Context, w method.Writer, in method.Input, step method.Step) error {
 	switch step.Action {
 	case method.MarkOSDs:
-		return handOver(ctx, w, in, step.Daemons)
+		return markAndReconcile(ctx, w, in, step.Daemons)
 	case Unmark:
-		return errors.Join(record(ctx, w, in, step.Daemons, inventory.Marking), unmark(ctx, w.Client, step.Daemons),
+		return errors.Join(recordStage(ctx, w, in, step.Daemons, inventory.Marking), unmark(ctx, w.Client, step.Daemons),
 			w.StoreProgress(ctx, in.Namespace))
 	case UnmarkSkipped:
 		return unmark(ctx, w.Client, step.Daemons)
@@ -41,8 +41,8 @@ func (m Method) Execute(ctx context.Context, w method.Writer, in method.Input, s
 
 // handOver marks the OSDs, and starts a reconcile. It stores their records first, so that a new leader checks each OSD
 // that Rook has restarted. If the status cannot be written, this leader still has them.
-func handOver(ctx context.Context, w method.Writer, in method.Input, osds []inventory.Daemon) error {
-	if err := record(ctx, w, in, osds, inventory.Marking); err != nil {
+func markAndReconcile(ctx context.Context, w method.Writer, in method.Input, osds []inventory.Daemon) error {
+	if err := recordStage(ctx, w, in, osds, inventory.Marking); err != nil {
 		return err
 	}
 	storeErr := w.StoreProgress(ctx, in.Namespace)
@@ -52,13 +52,13 @@ func handOver(ctx context.Context, w method.Writer, in method.Input, osds []inve
 	if err := w.Keeper.RequestReconcile(ctx, *in.Cluster); err != nil {
 		return err
 	}
-	return errors.Join(storeErr, record(ctx, w, in, osds, inventory.Marked))
+	return errors.Join(storeErr, recordStage(ctx, w, in, osds, inventory.Marked))
 }
 
-func record(
+func recordStage(
 	ctx context.Context, w method.Writer, in method.Input, osds []inventory.Daemon, stage inventory.Stage,
 ) error {
-	for _, d := range inventory.Filter(osds, in.Remains) {
+	for _, d := range inventory.Filter(osds, in.NeedsMigration) {
 		asked := inventory.Asked{For: in.TargetOf(d).IP, At: in.Timestamp(), Stage: stage}
 		failures := inventory.Migration{Failed: d.Export.Migration.Failed}
 		if err := w.Store.SetMigration(ctx, d.Daemon, failures, asked); err != nil {
@@ -71,7 +71,7 @@ func record(
 // mark restarts nothing. Rook's update restores the label and removes the annotation.
 func mark(ctx context.Context, writer client.Client, osds []inventory.Daemon) error {
 	for _, d := range osds {
-		if err := patch(ctx, writer, d.Daemon, v1alpha1.AskedAtNextUpdate, nil); err != nil {
+		if err := patchMark(ctx, writer, d.Daemon, v1alpha1.AskedAtNextUpdate, nil); err != nil {
 			return err
 		}
 	}
@@ -81,7 +81,7 @@ func mark(ctx context.Context, writer client.Client, osds []inventory.Daemon) er
 // unmark goes on after an error, because each mark that stays lets Rook restart an OSD. It returns the first one.
 func unmark(ctx context.Context, writer client.Client, osds []inventory.Daemon) (first error) {
 	for _, d := range osds {
-		if err := patch(ctx, writer, d.Daemon, nil, rook.OperatorName); first == nil {
+		if err := patchMark(ctx, writer, d.Daemon, nil, rook.OperatorName); first == nil {
 			first = err
 		}
 	}
@@ -89,7 +89,7 @@ func unmark(ctx context.Context, writer client.Client, osds []inventory.Daemon) 
 }
 
 // patch sets the annotation and the label of a mark. nil removes one.
-func patch(ctx context.Context, writer client.Client, osd rook.Daemon, asked, createdBy any) error {
+func patchMark(ctx context.Context, writer client.Client, osd rook.Daemon, asked, createdBy any) error {
 	object := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: osd.Namespace, Name: osd.Name()}}
 	err := kube.PatchMetadata(ctx, writer, object, v1alpha1.Manager, map[string]any{
 		"annotations": map[string]any{v1alpha1.AskedAnnotation: asked},

@@ -42,7 +42,7 @@ func (Method) Continue(in method.Input) (method.Step, reason.Reason) {
 		return method.Step{Action: Unmark, Daemon: stuck[0].Daemon, Daemons: stuck}, method.CannotStart(in, stuck[0])
 	}
 	lastChange := in.LastChange(inventory.Filter(in.OSDs(), func(d inventory.Daemon) bool { return !d.IsMarked() }))
-	since := in.Noted(osds[0].Export.Asked.At)
+	since := in.PastOrZero(osds[0].Export.Asked.At)
 	idle := min(in.Now.Sub(lastChange), in.Now.Sub(since))
 	// The phase is also Ready before the reconcile, while the operator works on another CephCluster.
 	hasEnded := lastChange.After(since) && idle > 2*in.Settings.Settle
@@ -53,19 +53,19 @@ func (Method) Continue(in method.Input) (method.Step, reason.Reason) {
 		return end(Unmark, fmt.Sprintf("Rook hasn't restarted any OSD for %s; check the Rook operator's log",
 			progressTimeout))
 	}
-	return method.Step{}, marked(osds)
+	return method.Step{}, markedReason(osds)
 }
 
 // clusterProblem returns the setting or state of the cluster because of which Rook has to stop, or "".
 func clusterProblem(in method.Input) string {
 	var none inventory.Daemon
-	if why := cmp.Or(in.SkipReason(), method.Off(in, none), method.Skipped(in, none)); why.Code != "" {
+	if why := cmp.Or(in.SkipReason(), method.BlockedBySettings(in, none), method.ReconcileSkipped(in, none)); why.Code != "" {
 		return "it " + why.String()
 	}
 	if in.Health.Status == rook.HealthError {
 		return "Ceph reports " + rook.HealthError
 	}
-	return excludedBy(in)
+	return excludingSetting(in)
 }
 
 // osdProblem returns the state of an OSD because of which Rook has to stop, or "".
@@ -75,7 +75,7 @@ func osdProblem(in method.Input) string {
 		// An OSD that has just started is Ready before it listens.
 		isStarting := !d.IsMarked() && problem.Code == reason.AddressUnchecked && !roll.IsOverdue(in, d)
 		switch {
-		case d.IsMarked() && (!in.Remains(d) || asked.Stage != "" && asked.For != in.TargetOf(d).IP):
+		case d.IsMarked() && (!in.NeedsMigration(d) || asked.Stage != "" && asked.For != in.TargetOf(d).IP):
 			return d.Daemon.String() + " now needs a different address"
 		case d.IsMarked() && asked.Stage != inventory.Marked:
 			return "the manager was interrupted while marking or unmarking the OSDs"

@@ -28,20 +28,20 @@ const (
 	NotServing
 	// TakeBack gives an OSD its pod IP again, because its new address doesn't work. Ceph reports slow requests
 	// meanwhile.
-	TakeBack
+	RevertOSD
 )
 
 // gates has what a restart waits for. None is exempt from the label with which an admin protects a Deployment, or from
 // the check of the nodes.
 var gates = map[Exception][]Precondition{
-	NoException:  slices.Concat(Passing(protected, CannotStart, Mistake, Skipped), Calm),
-	Replacement:  slices.Concat(Passing(protected, CannotStartOnItsNode, Mistake, Skipped), Calm),
-	MonRepair:    Passing(protected, CannotStart, Mistake, Skipped, NotReady, StatusOld),
-	OSDRepair:    Passing(protected, CannotStart, Mistake, clusterSkipped, NotReady, StatusOld, RedundancyAtRisk),
-	CutOff:       Passing(protected, CannotStart, Mistake, clusterSkipped, StatusOld, RedundancyAtRisk),
-	MoveUnderWay: Passing(protected, CannotStart),
-	NotServing:   Passing(protected, CannotStart, clusterSkipped),
-	TakeBack:     Passing(protected, CannotStart, Off, clusterSkipped, StatusOld, healthError, RedundancyAtRisk),
+	NoException:  slices.Concat(Transient(deploymentSkipped, CannotStart, InvalidSetting, ReconcileSkipped), ClusterHealthy),
+	Replacement:  slices.Concat(Transient(deploymentSkipped, CannotStartOnItsNode, InvalidSetting, ReconcileSkipped), ClusterHealthy),
+	MonRepair:    Transient(deploymentSkipped, CannotStart, InvalidSetting, ReconcileSkipped, ClusterNotReady, StatusOld),
+	OSDRepair:    Transient(deploymentSkipped, CannotStart, InvalidSetting, clusterSkipped, ClusterNotReady, StatusOld, RedundancyAtRisk),
+	CutOff:       Transient(deploymentSkipped, CannotStart, InvalidSetting, clusterSkipped, StatusOld, RedundancyAtRisk),
+	MoveUnderWay: Transient(deploymentSkipped, CannotStart),
+	NotServing:   Transient(deploymentSkipped, CannotStart, clusterSkipped),
+	RevertOSD:    Transient(deploymentSkipped, CannotStart, BlockedBySettings, clusterSkipped, StatusOld, healthError, RedundancyAtRisk),
 }
 
 // Gate returns why a step must not stop or restart its daemon now. Each step passes it, whatever its method checks.
@@ -52,13 +52,13 @@ func Gate(in Input, step Step) (reason.Reason, bool) {
 	daemon, _ := inventory.Find(slices.Concat(in.Daemons, in.AtPodIPs), func(d inventory.Daemon) bool {
 		return d.Daemon.Type == step.Daemon.Type && d.Daemon.ID == step.Daemon.ID
 	})
-	return First(in, daemon, gates[step.Exception])
+	return FirstBlocker(in, daemon, gates[step.Exception])
 }
 
 // CannotStart reports a daemon whose new pod would stay Pending. The methods also use it to leave such a daemon until
 // last.
 func CannotStart(_ Input, d inventory.Daemon) reason.Reason {
-	return When(d.Unschedulable.Cause != "", reason.CannotStart, "%s", d.Unschedulable.Cause)
+	return ReasonIf(d.Unschedulable.Cause != "", reason.CannotStart, "%s", d.Unschedulable.Cause)
 }
 
 // CannotStartOnItsNode is CannotStart for a mon that Rook is going to replace. The mon has to start again if that
@@ -71,13 +71,13 @@ func CannotStartOnItsNode(in Input, mon inventory.Daemon) reason.Reason {
 }
 
 func healthError(in Input, _ inventory.Daemon) reason.Reason {
-	return When(in.Health.Status == rook.HealthError, reason.CephUnhealthy, rook.HealthError)
+	return ReasonIf(in.Health.Status == rook.HealthError, reason.CephUnhealthy, rook.HealthError)
 }
 
-func protected(_ Input, d inventory.Daemon) reason.Reason {
-	return When(d.Rollout.Skipped, reason.ReconcileSkipped, "the label is on %s", d.Daemon.Name())
+func deploymentSkipped(_ Input, d inventory.Daemon) reason.Reason {
+	return ReasonIf(d.Rollout.Skipped, reason.ReconcileSkipped, "the label is on %s", d.Daemon.Name())
 }
 
 func clusterSkipped(in Input, _ inventory.Daemon) reason.Reason {
-	return When(in.Failover.Skipped, reason.ReconcileSkipped, "the label is on the CephCluster")
+	return ReasonIf(in.Failover.Skipped, reason.ReconcileSkipped, "the label is on the CephCluster")
 }

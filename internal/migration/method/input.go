@@ -38,8 +38,8 @@ type Input struct {
 	Nodes []inventory.Node
 	Pods  []inventory.Pod
 	// LooksAhead makes the preconditions also report what only blocks a later step.
-	LooksAhead bool
-	Probes     Probes
+	IncludeLaterSteps bool
+	Probes            Probes
 	// Routes has the checks of the other daemons. It is nil in a command, which assumes that all addresses work.
 	Routes map[reach.Route]reach.Result
 	// Methods are all methods. For each type of daemons, the last one is always selected.
@@ -51,10 +51,10 @@ type Input struct {
 const (
 	// StatusAge is the maximum age of the status of a CephCluster, which Rook writes once a minute. It is also the
 	// maximum difference of clocks.
-	StatusAge = rook.MaxHealthAge
+	MaxStatusAge = rook.MaxHealthAge
 	// MaxFailed limits how often a mon is stopped in vain. Each time, the cluster bears one failure less for as long as
 	// the mon is stopped.
-	MaxFailed = 3
+	MaxAttempts = 3
 	// MinMons are so many that one can be down.
 	MinMons = 3
 )
@@ -72,7 +72,7 @@ func (in Input) Mons() []inventory.Daemon {
 }
 
 // Noted returns a stored time, or none if it is in the future.
-func (in Input) Noted(at time.Time) time.Time { return inventory.Past(at, in.Now) }
+func (in Input) PastOrZero(at time.Time) time.Time { return inventory.Past(at, in.Now) }
 
 // NeedsReload returns whether Rook has to read its mon endpoints before the next step. During a pause, it is enough
 // that it has the correct address of one mon besides the next one, because it then reaches the cluster. After a pause,
@@ -84,11 +84,11 @@ func (in Input) NeedsReload() bool {
 
 // AwaitsMonHost returns whether all mons have their new addresses, and Rook has yet to write them for the pods.
 func (in Input) AwaitsMonHost() bool {
-	return in.RookMemory.MonHost.Changing && in.Move == nil && !slices.ContainsFunc(in.Mons(), in.Remains)
+	return in.RookMemory.MonHost.Changing && in.Move == nil && !slices.ContainsFunc(in.Mons(), in.NeedsMigration)
 }
 
 // Clock returns a time as messages have it.
-func Clock(t time.Time) string { return t.UTC().Format(time.RFC3339) }
+func FormatTime(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
 // OSDs returns the OSDs that have a Deployment, also those that a rollback has taken to their pod IPs.
 func (in Input) OSDs() []inventory.Daemon {
@@ -99,7 +99,7 @@ func (in Input) OSDs() []inventory.Daemon {
 // ChangedAt returns when a daemon last started, stopped, or was changed by a step.
 func (in Input) ChangedAt(d inventory.Daemon) time.Time {
 	return slices.MaxFunc([]time.Time{
-		in.Noted(d.Rollout.AvailableSince), in.Noted(d.Export.Asked.At), in.Noted(d.Export.Migration.Since),
+		in.PastOrZero(d.Rollout.AvailableSince), in.PastOrZero(d.Export.Asked.At), in.PastOrZero(d.Export.Migration.Since),
 	}, time.Time.Compare)
 }
 

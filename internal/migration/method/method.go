@@ -18,11 +18,11 @@ import (
 // Interface is one way in which a daemon gets to its target. All methods but DryRun and Execute are pure.
 type Interface interface {
 	// IsFor returns whether the method can handle daemons of the type.
-	IsFor(kind rook.Type) bool
+	SupportsType(kind rook.Type) bool
 	// IsSelected returns whether the namespace uses the method, unless an earlier one in Input.Methods is selected.
 	IsSelected(in Input) bool
 	// Takes returns whether the method brings this daemon to its target. The daemon is not there.
-	Takes(in Input, d inventory.Daemon) bool
+	Handles(in Input, d inventory.Daemon) bool
 	// Rank returns the place of such a daemon in the order of the migration.
 	Rank(in Input, d inventory.Daemon) Rank
 	// Needs returns what has to be read for the next step, besides the snapshot.
@@ -41,7 +41,7 @@ type Interface interface {
 	// UnderWay returns the daemon whose change has begun and not ended.
 	UnderWay(in Input) (Progress, bool)
 	// Outlook describes the method for this number of daemons.
-	Outlook(in Input, daemons int) Outlook
+	Summary(in Input, daemons int) Summary
 	// DryRun returns why a step that restarts a daemon would fail, and Execute does a step.
 	DryRun(ctx context.Context, w Writer, in Input, step Step) error
 	Execute(ctx context.Context, w Writer, in Input, step Step) error
@@ -90,7 +90,7 @@ type Progress struct {
 }
 
 // Outlook is what the command plan says about a method.
-type Outlook struct {
+type Summary struct {
 	// Name is the name of the method, such as v1alpha1.MethodMove.
 	Name string
 	// Replaces is true if a new daemon with another address takes the place of the old one.
@@ -109,16 +109,16 @@ type Outlook struct {
 
 // MethodFor returns the method that the namespace uses for a type of daemons.
 func (in Input) MethodFor(kind rook.Type) Interface {
-	isUsed := func(m Interface) bool { return m.IsFor(kind) && m.IsSelected(in) }
+	isUsed := func(m Interface) bool { return m.SupportsType(kind) && m.IsSelected(in) }
 	return in.Methods[slices.IndexFunc(in.Methods, isUsed)]
 }
 
 // Remains returns whether the migration has to bring a daemon to its target.
-func (in Input) Remains(d inventory.Daemon) bool {
+func (in Input) NeedsMigration(d inventory.Daemon) bool {
 	if in.Cluster == nil || !in.Cluster.Controls(d.Daemon) || in.IsLeftBehind(d) {
 		return false
 	}
-	return in.Cluster.IsOffTarget(d) && in.MethodFor(d.Daemon.Type).Takes(in, d)
+	return in.Cluster.IsOffTarget(d) && in.MethodFor(d.Daemon.Type).Handles(in, d)
 }
 
 // LeavesGlobalIP returns whether the target of a daemon is the address that Rook gives it.
@@ -129,7 +129,7 @@ func (in Input) LeavesGlobalIP(d inventory.Daemon) bool {
 // Remaining returns the daemons to migrate, in their order.
 func (in Input) Remaining() []inventory.Daemon {
 	byRank := map[Rank][]inventory.Daemon{}
-	for _, d := range inventory.Filter(in.Daemons, in.Remains) {
+	for _, d := range inventory.Filter(in.Daemons, in.NeedsMigration) {
 		rank := in.MethodFor(d.Daemon.Type).Rank(in, d)
 		byRank[rank] = append(byRank[rank], d)
 	}

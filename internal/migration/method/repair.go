@@ -21,30 +21,30 @@ var (
 
 // outAfter is the default of mon_osd_down_out_interval. Whatever an OSD that has been down for longer means for the
 // data, the PGs show it.
-const outAfter = 10 * time.Minute
+const downOutInterval = 10 * time.Minute
 
 // RedundancyAtRisk reports only what the restart of an OSD would make worse. It takes the place of Calm for an OSD that
 // clients can't use anyway.
 func RedundancyAtRisk(in Input, osd inventory.Daemon) reason.Reason {
-	var complaints []string
+	var problems []string
 	for _, name := range slices.Concat(in.Health.Checks, in.Health.Flags) {
 		if slices.Contains(redundancyChecks, name) || slices.Contains(recoveryFlags, name) {
-			complaints = append(complaints, name)
+			problems = append(problems, name)
 		}
 	}
 	others := inventory.Filter(in.OSDs(), func(d inventory.Daemon) bool { return d.Daemon != osd.Daemon })
-	isDead := func(d inventory.Daemon) bool {
+	isLongDown := func(d inventory.Daemon) bool {
 		since := in.ChangedAt(d)
-		return d.Rollout.Down && !since.IsZero() && in.Now.Sub(since) > outAfter
+		return d.Rollout.Down && !since.IsZero() && in.Now.Sub(since) > downOutInterval
 	}
-	dead := len(inventory.Filter(others, isDead))
-	if slices.Contains(in.Health.Checks, "OSD_DOWN") && max(in.Health.DownOSDs, 1) > dead {
-		complaints = append(complaints, "OSD_DOWN")
+	longDown := len(inventory.Filter(others, isLongDown))
+	if slices.Contains(in.Health.Checks, "OSD_DOWN") && max(in.Health.DownOSDs, 1) > longDown {
+		problems = append(problems, "OSD_DOWN")
 	}
 	return cmp.Or(
-		When(len(complaints) > 0, reason.CephUnhealthy, "%s", strings.Join(complaints, ", ")),
-		About(others, reason.Unavailable, "", func(d inventory.Daemon) bool {
-			return !d.Rollout.Available && !isDead(d)
+		ReasonIf(len(problems) > 0, reason.CephUnhealthy, "%s", strings.Join(problems, ", ")),
+		ReasonListing(others, reason.Unavailable, "", func(d inventory.Daemon) bool {
+			return !d.Rollout.Available && !isLongDown(d)
 		}),
 		in.settlingAfter(in.OSDs()),
 	)

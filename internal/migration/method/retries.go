@@ -14,16 +14,16 @@ import (
 var RetryDelays = []time.Duration{30 * time.Minute, 2 * time.Hour, 12 * time.Hour}
 
 // Failed returns the record of a daemon whose migration failed.
-func (in Input) Failed(attempt inventory.Migration) inventory.Migration {
+func (in Input) AfterFailure(attempt inventory.Migration) inventory.Migration {
 	delay := RetryDelays[min(attempt.Failed, len(RetryDelays)-1)]
 	return inventory.Migration{Failed: attempt.Failed + 1, RetryAt: in.Now.UTC().Add(delay).Truncate(time.Second)}
 }
 
 // GaveUp returns why no further attempt follows after MaxFailed, with the command that starts the attempts again.
-func (in Input) GaveUp(code reason.Code, mon rook.Daemon) reason.Reason {
+func (in Input) RetriesExhausted(code reason.Code, mon rook.Daemon) reason.Reason {
 	return *reason.Errorf(code,
 		"gave up on %s after %d attempts; see the CephCluster's events for the causes. Once they are "+
-			"fixed: %s", mon, MaxFailed, advice.DeleteAddresses(in.Namespace, in.Cluster.Name))
+			"fixed: %s", mon, MaxAttempts, advice.DeleteAddresses(in.Namespace, in.Cluster.Name))
 }
 
 // RetryAt returns when the next daemon of the type can be migrated. It ignores the records of removed daemons.

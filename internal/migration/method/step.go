@@ -23,9 +23,9 @@ const (
 	// StoreProgress stores the result of the replacement of a mon.
 	StoreProgress Action = "store progress"
 	// WriteDaemon annotates a daemon, so that admission gives it the address Step.For.
-	WriteDaemon Action = "write daemon"
+	AnnotateDaemon Action = "write daemon"
 	// NoteMonHost stores the v1alpha1.MonHost in Step.Data.
-	NoteMonHost Action = "store the progress of the mgrs in"
+	StoreMonHost Action = "store the progress of the mgrs in"
 	// MarkOSDs lets Rook restart Step.Daemons.
 	MarkOSDs Action = "mark the OSDs in"
 	// Evict evicts Step.Pod.
@@ -48,7 +48,7 @@ type Step struct {
 	// Migration is the new progress of the daemon.
 	Migration inventory.Migration
 	// For is the address that WriteDaemon gives, or none for the pod IP.
-	For netip.Addr
+	Address netip.Addr
 	// Pod is the pod that Evict evicts.
 	Pod inventory.Pod
 	// Data is whatever else the author of the step needs to execute it. No other code reads it.
@@ -57,11 +57,11 @@ type Step struct {
 
 // Restarts returns whether the step stops or restarts a daemon, or begins to.
 func (s Step) Restarts() bool {
-	return s.NeedsPause || slices.Contains([]Action{StopMon, WriteDaemon, Evict, MarkOSDs}, s.Action)
+	return s.NeedsPause || slices.Contains([]Action{StopMon, AnnotateDaemon, Evict, MarkOSDs}, s.Action)
 }
 
 // Sentence describes what a step does or waits for.
-func (in Input) Sentence(step Step, why reason.Reason) string {
+func (in Input) Describe(step Step, why reason.Reason) string {
 	if step.Daemon.ID == "" {
 		if in.Cluster == nil {
 			return "namespace " + in.Namespace + " " + why.String()

@@ -51,7 +51,7 @@ func (w Writer) Execute(ctx context.Context, in Input, step Step) error {
 	if !exists {
 		return fmt.Errorf("%s does not exist", step.Daemon)
 	}
-	asked := in.askedBy(step)
+	asked := in.askedAfter(step)
 	if err := w.Store.SetMigration(ctx, step.Daemon, step.Migration, asked); err != nil {
 		return err
 	}
@@ -78,7 +78,7 @@ func (w Writer) Execute(ctx context.Context, in Input, step Step) error {
 	}
 	_, isDenied := errors.AsType[*inventory.Denial](err)
 	isNotStopped := storeErr != nil && step.NeedsPause || isDenied || apierrors.IsConflict(err)
-	if step.Action == WriteDaemon || isNotStopped {
+	if step.Action == AnnotateDaemon || isNotStopped {
 		// Otherwise the daemon would count as written, and the next try would wait. A mon would count as being
 		// replaced, and keep Rook paused.
 		err = errors.Join(err,
@@ -91,7 +91,7 @@ func (w Writer) Execute(ctx context.Context, in Input, step Step) error {
 // that is denied.
 func (w Writer) DryRun(ctx context.Context, in Input, step Step) error {
 	daemon, _ := in.Find(step.Daemon)
-	if err := restart(ctx, client.NewDryRunClient(w.Client), step, daemon, in.askedBy(step)); err != nil {
+	if err := restart(ctx, client.NewDryRunClient(w.Client), step, daemon, in.askedAfter(step)); err != nil {
 		return err
 	}
 	if !step.NeedsPause {
@@ -106,15 +106,15 @@ func (w Writer) StoreProgress(ctx context.Context, namespace string) error {
 }
 
 // askedBy returns the record of the annotation after the step. A mon keeps it until its move ends.
-func (in Input) askedBy(step Step) inventory.Asked {
-	if mon, _ := in.Find(step.Daemon); step.Action != WriteDaemon && mon.Move != nil {
+func (in Input) askedAfter(step Step) inventory.Asked {
+	if mon, _ := in.Find(step.Daemon); step.Action != AnnotateDaemon && mon.Move != nil {
 		return mon.Export.Asked
 	}
-	if step.Action != WriteDaemon {
+	if step.Action != AnnotateDaemon {
 		return inventory.Asked{}
 	}
-	asked := inventory.Asked{For: step.For, At: in.Timestamp()}
-	if step.Daemon.Type != rook.Mon && step.For.IsValid() {
+	asked := inventory.Asked{For: step.Address, At: in.Timestamp()}
+	if step.Daemon.Type != rook.Mon && step.Address.IsValid() {
 		asked.Stage = inventory.Written
 	}
 	return asked
@@ -128,7 +128,7 @@ func restart(
 		return scale(ctx, writer, daemon, 0)
 	}
 
-	if step.Action == WriteDaemon {
+	if step.Action == AnnotateDaemon {
 		return Annotate(ctx, writer, daemon, asked)
 	}
 	return nil
@@ -153,7 +153,7 @@ func Annotate(ctx context.Context, writer client.Client, osd inventory.Daemon, a
 
 // AskedValue returns the value of v1alpha1.AskedAnnotation for a write.
 func AskedValue(asked inventory.Asked) string {
-	return cmp.Or(rook.AddressText(asked.For), v1alpha1.AskedForPodIP) + " " + Clock(asked.At)
+	return cmp.Or(rook.AddressText(asked.For), v1alpha1.AskedForPodIP) + " " + FormatTime(asked.At)
 }
 
 // scale scales the Deployment of a mon. It fails if the Deployment has changed since the decision.

@@ -31,11 +31,11 @@ const (
 	DropMove    method.Action = "drop the move of"
 	ConfirmMove method.Action = "confirm the move of"
 	// WriteList writes the address of a mon that moves into Rook's mon endpoints.
-	WriteList method.Action = "write the mon endpoints for"
+	WriteMonList method.Action = "write the mon endpoints for"
 )
 
 // Of returns the move that a step of this method is about, as it is after the step.
-func Of(step method.Step) inventory.Move {
+func FromStep(step method.Step) inventory.Move {
 	move, _ := step.Data.(inventory.Move)
 	return move
 }
@@ -52,18 +52,18 @@ func executeMove(ctx context.Context, w method.Writer, in method.Input, step met
 		return confirm(ctx, w, in, step, mon)
 	default:
 	}
-	move := Of(step)
+	move := FromStep(step)
 	// A new leader must not take Rook's memory for correct, so this comes first.
 	if step.Action == StartMove {
-		if err := noteChange(ctx, w, in, mon, move.From, !move.IsReturn() && changesAllMons(in, mon)); err != nil {
+		if err := recordStaleAddress(ctx, w, in, mon, move.From, !move.IsReturn() && changesAllMons(in, mon)); err != nil {
 			return err
 		}
 	}
-	if step.Action != WriteList {
+	if step.Action != WriteMonList {
 		if err := writeMove(ctx, w.Client, step); err != nil {
 			return err
 		}
-		publishEarly(ctx, w, in, mon, move.To)
+		publishNotReadyAddress(ctx, w, in, mon, move.To)
 	}
 	return w.Keeper.CorrectLatest(ctx, *in.Cluster)
 }
@@ -71,7 +71,7 @@ func executeMove(ctx context.Context, w method.Writer, in method.Input, step met
 // writeMove creates or reverses the MonMove. It fails if the object has changed since the decision.
 func writeMove(ctx context.Context, writer client.Client, step method.Step) error {
 	if step.Action == ReverseMove {
-		move := Of(step)
+		move := FromStep(step)
 		return patchMove(ctx, writer, step, move.Version, specOf(move))
 	}
 	created, err := createMove(ctx, writer, step)
@@ -83,7 +83,7 @@ func writeMove(ctx context.Context, writer client.Client, step method.Step) erro
 
 func specOf(move inventory.Move) map[string]any {
 	spec := map[string]any{
-		"mon": move.Mon, "from": move.From.String(), "to": move.To.String(), "since": method.Clock(move.Since),
+		"mon": move.Mon, "from": move.From.String(), "to": move.To.String(), "since": method.FormatTime(move.Since),
 		"deploymentUID": string(move.DeploymentUID),
 	}
 	if move.IsReturn() {
@@ -95,15 +95,15 @@ func specOf(move inventory.Move) map[string]any {
 func createMove(ctx context.Context, writer client.Client, step method.Step) (client.Object, error) {
 	object := kube.Named(v1alpha1.MonMoveKind, step.Daemon.Namespace, v1alpha1.MonMoveName)
 	object.SetLabels(v1alpha1.ManagedLabels())
-	object.Object["spec"] = specOf(Of(step))
-	return object, failedTo("create", writer.Create(ctx, object, client.FieldOwner(v1alpha1.Manager)))
+	object.Object["spec"] = specOf(FromStep(step))
+	return object, wrapMoveError("create", writer.Create(ctx, object, client.FieldOwner(v1alpha1.Manager)))
 }
 
 func patchMove(ctx context.Context, writer client.Client, step method.Step, version string, spec map[string]any) error {
 	object := kube.Named(v1alpha1.MonMoveKind, step.Daemon.Namespace, v1alpha1.MonMoveName)
 	// Maps of strings always have a JSON form.
 	patch, _ := json.Marshal(map[string]any{"metadata": map[string]any{"resourceVersion": version}, "spec": spec})
-	return failedTo("write",
+	return wrapMoveError("write",
 		writer.Patch(ctx, object, client.RawPatch(types.MergePatchType, patch), client.FieldOwner(v1alpha1.Manager)))
 }
 
@@ -119,12 +119,12 @@ func dropMove(ctx context.Context, w method.Writer, step method.Step, mon invent
 
 func deleteMove(ctx context.Context, writer client.Client, step method.Step) error {
 	object := kube.Named(v1alpha1.MonMoveKind, step.Daemon.Namespace, v1alpha1.MonMoveName)
-	move := Of(step)
+	move := FromStep(step)
 	err := writer.Delete(ctx, object, client.Preconditions{UID: &move.UID, ResourceVersion: &move.Version})
-	return failedTo("delete", client.IgnoreNotFound(err))
+	return wrapMoveError("delete", client.IgnoreNotFound(err))
 }
 
-func failedTo(verb string, err error) error {
+func wrapMoveError(verb string, err error) error {
 	if err == nil {
 		return nil
 	}
@@ -158,12 +158,12 @@ func confirm(ctx context.Context, w method.Writer, in method.Input, step method.
 func endMove(ctx context.Context, w method.Writer, in method.Input, step method.Step, mon inventory.Daemon) error {
 	if mon.Listed.IsValid() {
 		// Rook can have read its list at any moment of the move.
-		move := Of(step)
+		move := FromStep(step)
 		left := move.From
 		if mon.Address != move.To {
 			left = move.To
 		}
-		if err := noteChange(ctx, w, in, mon, left, false); err != nil {
+		if err := recordStaleAddress(ctx, w, in, mon, left, false); err != nil {
 			return err
 		}
 		if err := confirm(ctx, w, in, step, mon); err != nil {
@@ -187,8 +187,8 @@ func endMove(ctx context.Context, w method.Writer, in method.Input, step method.
 // noteChange records that Rook's memory has an address that a mon has left, so that Rook is made to read its list
 // again. No write of Rook shows that. isOfAll is true if all mons get other
 // addresses.
-func noteChange(
-	ctx context.Context, w method.Writer, in method.Input, mon inventory.Daemon, left netip.Addr, isOfAll bool,
+func recordStaleAddress(
+	ctx context.Context, w method.Writer, in method.Input, mon inventory.Daemon, left netip.Addr, changesAll bool,
 ) error {
 	after := in.RookMemory
 	isNoted := slices.ContainsFunc(after.Mons, func(e monlist.Endpoint) bool { return e.ID == mon.Daemon.ID })
@@ -206,7 +206,7 @@ func noteChange(
 		}
 		after, _ = after.After(write, in.Now)
 	}
-	if isOfAll {
+	if changesAll {
 		after.MonHost = v1alpha1.MonHost{Changing: true}
 	}
 	return w.WriteMemory(ctx, in, after)
@@ -216,7 +216,7 @@ func noteChange(
 // have left. Only the status tells which have, and it can be lost.
 func movedBefore(in method.Input, mon inventory.Daemon) []monlist.Endpoint {
 	var moved []monlist.Endpoint
-	others, _ := others(in, mon)
+	others, _ := otherMons(in, mon)
 	for _, other := range others {
 		left := other.Export.GlobalIP
 		if !other.KeepsClusterIP() && len(other.ClusterIPs) > 0 {
@@ -240,7 +240,7 @@ func changesAllMons(in method.Input, mon inventory.Daemon) bool {
 // publishEarly makes a mon that moves to its ClusterIP an endpoint of Rook's Service before its startup probe has
 // passed. That saves 20 s without a full quorum (measured with Rook 1.20.6), so a failure does not stop the move. Rook
 // undoes the change after its pause. Without a pause, the change would start a reconcile.
-func publishEarly(ctx context.Context, w method.Writer, in method.Input, mon inventory.Daemon, to netip.Addr) {
+func publishNotReadyAddress(ctx context.Context, w method.Writer, in method.Input, mon inventory.Daemon, to netip.Addr) {
 	if !in.Cluster.Paused() || !slices.Contains(mon.ClusterIPs, to) {
 		return
 	}

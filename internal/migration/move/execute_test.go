@@ -35,7 +35,7 @@ func TestRooksServiceIsPublishedEarlyOnlyForAMoveToIt(t *testing.T) {
 			var in method.Input
 			in.Namespace, in.Cluster = "rook-ceph", &inventory.Cluster{PausedSince: tc.pausedSince}
 
-			publishEarly(t.Context(), w, in, mon, tc.to)
+			publishNotReadyAddress(t.Context(), w, in, mon, tc.to)
 
 			require.NoError(t, w.Client.Get(t.Context(), mon.Daemon.Key(), service))
 			require.Equal(t, tc.want, service.Spec.PublishNotReadyAddresses)

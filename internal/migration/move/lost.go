@@ -11,7 +11,7 @@ import (
 
 // afterLoss continues with a mon whose MonMove was lost before a container had confirmed its address. If neither the
 // mon nor its pod shows the address, a new MonMove restarts the mon with the container, as after a failed move.
-func afterLoss(in method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
+func handleLostMove(in method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
 	move := inventory.Move{
 		Mon: mon.Daemon.ID, From: mon.Address, To: mon.Address, Since: in.Timestamp(),
 		ReturnCause: "its MonMove was lost", DeploymentUID: mon.Rollout.UID,
@@ -23,12 +23,12 @@ func afterLoss(in method.Input, mon inventory.Daemon) (method.Step, reason.Reaso
 	}
 	// The annotation can come from a backup, so this is a new step, which an admin can prevent.
 	gate, _ := method.Gate(in, method.Step{Action: method.StopMon, Daemon: mon.Daemon, Exception: method.MonRepair})
-	if why := cmp.Or(method.Off(in, mon), noMove(in, mon), movedInVain(in, mon), gate); why.Code != "" {
+	if why := cmp.Or(method.BlockedBySettings(in, mon), moveImpossible(in, mon), previousMoveFailed(in, mon), gate); why.Code != "" {
 		detail := "its MonMove was lost, and the mon " + why.String()
 		if advertised.IsValid() {
 			detail = fmt.Sprintf("it advertises %s; %s", advertised, detail)
 		}
 		return method.Step{Daemon: mon.Daemon}, reason.Reason{Code: reason.MoveUnconfirmed, Detail: detail}
 	}
-	return moveStep(StartMove, mon, move), moving(move, "")
+	return moveStep(StartMove, mon, move), movingReason(move, "")
 }

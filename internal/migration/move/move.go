@@ -22,7 +22,7 @@ import (
 type Method struct{}
 
 // IsFor implements method.Interface.
-func (Method) IsFor(kind rook.Type) bool { return kind == rook.Mon }
+func (Method) SupportsType(kind rook.Type) bool { return kind == rook.Mon }
 
 // IsSelected implements method.Interface. A move is the default, because Ceph can give one ID to two clients when a mon
 // is added or removed.
@@ -34,13 +34,13 @@ func (Method) IsSelected(in method.Input) bool {
 }
 
 // Takes implements method.Interface.
-func (Method) Takes(method.Input, inventory.Daemon) bool { return true }
+func (Method) Handles(method.Input, inventory.Daemon) bool { return true }
 
 // Rank implements method.Interface.
 func (Method) Rank(in method.Input, mon inventory.Daemon) method.Rank {
 	hasDrifted := mon.HasDrifted() && !in.LeavesGlobalIP(mon)
 	switch {
-	case hasDrifted && (noMove(in, mon).Code != "" || movedInVain(in, mon).Code != ""):
+	case hasDrifted && (moveImpossible(in, mon).Code != "" || previousMoveFailed(in, mon).Code != ""):
 		// The OSDs can have lost their addresses too.
 		return method.RankBlocked
 	case noTarget(in, mon).Code != "":
@@ -53,11 +53,11 @@ func (Method) Rank(in method.Input, mon inventory.Daemon) method.Rank {
 
 // Needs implements method.Interface.
 func (Method) Needs(in method.Input) method.Needs {
-	isDue := isUsed(in) && slices.ContainsFunc(in.Mons(), in.Remains)
+	isDue := isUsed(in) && slices.ContainsFunc(in.Mons(), in.NeedsMigration)
 	hasBegun := in.Move != nil || slices.ContainsFunc(in.Mons(), inventory.Daemon.HasLostMove)
 	needs := method.Needs{MovePolicy: hasBegun || slices.ContainsFunc(in.Mons(), in.Cluster.IsOffTarget)}
 	needs.Nodes = hasBegun
-	canBegin := isDue && !in.IsOff() && noMove(in, inventory.Daemon{}).Code == ""
+	canBegin := isDue && !in.IsBlockedBySettings() && moveImpossible(in, inventory.Daemon{}).Code == ""
 	if hasBegun || canBegin {
 		needs.Probes = endpoints(in)
 	}
@@ -85,7 +85,7 @@ func (Method) Begin(in method.Input, mon inventory.Daemon) (method.Step, reason.
 	if isRepair(in, mon) {
 		step.Exception = method.MonRepair
 	}
-	return step, moving(move, "")
+	return step, movingReason(move, "")
 }
 
 // Continue implements method.Interface.
@@ -101,7 +101,7 @@ func (Method) Continue(in method.Input) (method.Step, reason.Reason) {
 		step = method.Step{Action: DropMove, Daemon: mon, Data: *in.UnfinishedMove}
 		why = reason.Reason{Code: reason.Settling}
 	case hasLost:
-		step, why = afterLoss(in, lost)
+		step, why = handleLostMove(in, lost)
 	}
 	step.Exception = method.MoveUnderWay
 	return step, why
@@ -119,7 +119,7 @@ func (Method) UnderWay(in method.Input) (method.Progress, bool) {
 		return method.Progress{}, false
 	}
 	mon, _ := inventory.Find(in.Daemons, func(d inventory.Daemon) bool { return d.Move != nil })
-	isRecent := in.Now.Sub(in.Noted(in.Move.Since)) < movePause
+	isRecent := in.Now.Sub(in.PastOrZero(in.Move.Since)) < maxPause
 	return method.Progress{
 		Daemon: mon, From: in.Move.From, To: in.Move.To, Since: in.Move.Since,
 		PausesRook: in.Cluster.Paused() && isRecent && !rookKnowsOnly(in, in.Move.Mon),
@@ -127,14 +127,14 @@ func (Method) UnderWay(in method.Input) (method.Progress, bool) {
 }
 
 // Outlook implements method.Interface.
-func (Method) Outlook(in method.Input, daemons int) method.Outlook {
+func (Method) Summary(in method.Input, daemons int) method.Summary {
 	// The longest that a mon took from its restart to a full quorum (measured, Rook 1.20.6).
 	const movingTime = 30 * time.Second
 	duration := time.Duration(daemons) * movingTime
 	if daemons > 0 && daemons == in.List.Mons {
 		duration += in.Settings.Spread
 	}
-	return method.Outlook{
+	return method.Summary{
 		Name:     v1alpha1.MethodMove,
 		Duration: duration, Steps: daemons, AtOnce: 1, Obstacle: moveObstacle(in),
 		Effects: "They restart one at a time and keep their names and data. The other mons keep the quorum, so " +
@@ -157,7 +157,7 @@ func (Method) DryRun(ctx context.Context, w method.Writer, in method.Input, step
 
 // Execute implements method.Interface.
 func (Method) Execute(ctx context.Context, w method.Writer, in method.Input, step method.Step) error {
-	if slices.Contains([]method.Action{StartMove, ReverseMove, EndMove, DropMove, ConfirmMove, WriteList},
+	if slices.Contains([]method.Action{StartMove, ReverseMove, EndMove, DropMove, ConfirmMove, WriteMonList},
 		step.Action) {
 		return executeMove(ctx, w, in, step)
 	}

@@ -21,40 +21,40 @@ const minMonTimeout = 3 * time.Minute
 // The preconditions of a move, in the order in which they are checked.
 var (
 	// whileListed has to pass from the decision for a move until the Deployment of the mon is written.
-	whileListed = method.Passing(
-		method.Off, noMove, noTarget, noQuorum, rookIsBusy, othersOutOfQuorum, othersSettling,
-		othersUnchecked, newAddressSilent, nodeAway, unhealthyWithoutRepair)
+	untilRestart = method.Transient(
+		method.BlockedBySettings, moveImpossible, noTarget, noQuorum, rookIsBusy, othersOutOfQuorum, othersSettling,
+		othersUnchecked, newAddressUnreachable, nodeAway, unhealthyWithoutRepair)
 
-	beforeEach = slices.Concat(
-		method.Lasting(method.Off, noMove, method.OutsideNetwork, movedInVain),
-		method.OfDaemon(method.Blocked, method.CannotStart),
+	beforeAnyMove = slices.Concat(
+		method.Lasting(method.BlockedBySettings, moveImpossible, method.OutsideNetwork, previousMoveFailed),
+		method.PerDaemon(method.DaemonBlocked, method.CannotStart),
 		method.Lasting(noTarget),
-		method.Passing(method.Skipped),
+		method.Transient(method.ReconcileSkipped),
 		method.Lasting(noQuorum),
-		method.Passing(method.FailoverRunning, rookIsBusy, method.StatusOld, othersOutOfQuorum, method.Settling),
+		method.Transient(method.FailoverRunning, rookIsBusy, method.StatusOld, othersOutOfQuorum, method.Settling),
 		method.Lasting(othersUnchecked),
-		method.AfterReconcile(nodeAway, spreading))
+		method.AfterReconcile(nodeAway, monHostSpreading))
 	// beforeRepair has to pass before a mon moves that has lost its address. It does not wait for healthy data, because
 	// the data can be unhealthy for the same reason.
-	beforeRepair = slices.Concat(beforeEach, method.Lasting(newAddressSilent))
-	beforeMove   = slices.Concat(beforeEach,
-		method.Passing(method.MonCount, method.Unreachable, method.Unhealthy, method.Unavailable),
-		method.Lasting(newAddressSilent))
+	beforeRepair = slices.Concat(beforeAnyMove, method.Lasting(newAddressUnreachable))
+	beforeMove   = slices.Concat(beforeAnyMove,
+		method.Transient(method.MonCountDiffers, method.OSDUnreachable, method.CephUnhealthy, method.Unavailable),
+		method.Lasting(newAddressUnreachable))
 )
 
 // noMove returns why no mon of the cluster can move.
-func noMove(in method.Input, _ inventory.Daemon) reason.Reason {
+func moveImpossible(in method.Input, _ inventory.Daemon) reason.Reason {
 	if why := cmp.Or(in.MoveProblem(), moveObstacle(in)); why.Code != "" {
 		return why
 	}
-	return method.When(in.Cluster.Settings.MonMethod == v1alpha1.MethodReplace, reason.MoveImpossible,
+	return method.ReasonIf(in.Cluster.Settings.MonMethod == v1alpha1.MethodReplace, reason.MoveImpossible,
 		"the namespace's %s label doesn't allow it", v1alpha1.MonMigrationLabel)
 }
 
 // nodeAway is method.NodeAway if all mons get other addresses. A mon that no longer answers is of no use to a node.
 func nodeAway(in method.Input, mon inventory.Daemon) reason.Reason {
-	isOfAll := changesAllMons(in, mon) || in.RookMemory.MonHost.Changing
-	if !isOfAll || isSilent(in, mon) {
+	changesAll := changesAllMons(in, mon) || in.RookMemory.MonHost.Changing
+	if !changesAll || isNotAnswering(in, mon) {
 		return reason.Reason{}
 	}
 	return method.NodeAway(in, mon)
@@ -66,7 +66,7 @@ func unhealthyWithoutRepair(in method.Input, mon inventory.Daemon) reason.Reason
 	if isRepair(in, mon) {
 		return reason.Reason{}
 	}
-	return method.Unhealthy(in, mon)
+	return method.CephUnhealthy(in, mon)
 }
 
 // moveObstacle returns why the move method is not possible, whether the namespace has chosen it or not.
@@ -75,7 +75,7 @@ func moveObstacle(in method.Input) reason.Reason {
 	if why == "" && in.MoveSupport.Missing != "" {
 		why = "install " + in.MoveSupport.Missing
 	}
-	return method.When(why != "", reason.MoveImpossible, "%s", why)
+	return method.ReasonIf(why != "", reason.MoveImpossible, "%s", why)
 }
 
 // unmetRequirement returns the lasting property of the cluster that excludes a move, or "". Only these select the other
@@ -111,7 +111,7 @@ func unmetRequirement(in method.Input) string {
 
 // noTarget returns why the mon has no address to move to.
 func noTarget(in method.Input, mon inventory.Daemon) reason.Reason {
-	if why := cmp.Or(method.Blocked(in, mon), method.CannotStart(in, mon)); why.Code != "" {
+	if why := cmp.Or(method.DaemonBlocked(in, mon), method.CannotStart(in, mon)); why.Code != "" {
 		return why
 	}
 	to := in.TargetOf(mon).IP
@@ -119,24 +119,24 @@ func noTarget(in method.Input, mon inventory.Daemon) reason.Reason {
 		return reason.Reason{Code: reason.AddressUnknown, Detail: "no new address is available in the mon's IP family"}
 	}
 	// An OSD can still advertise the address, because it has other ports.
-	return method.About(in.Mons(), reason.UsedByAnother, to.String()+" belongs to ", func(other inventory.Daemon) bool {
+	return method.ReasonListing(in.Mons(), reason.UsedByAnother, to.String()+" belongs to ", func(other inventory.Daemon) bool {
 		// +guard=move-to-free-address
 		return other.Daemon != mon.Daemon && other.Address == to
 	})
 }
 
 // movedInVain blocks all mons after a move has failed: for a while, and after MaxFailed attempts until an admin acts.
-func movedInVain(in method.Input, _ inventory.Daemon) reason.Reason {
+func previousMoveFailed(in method.Input, _ inventory.Daemon) reason.Reason {
 	for _, mon := range in.Mons() {
 		failure := mon.Export.Migration
 		switch {
-		case !in.Remains(mon) && !mon.HasLostMove():
-		case failure.Failed >= method.MaxFailed:
-			return in.GaveUp(reason.MonNotMoved, mon.Daemon)
+		case !in.NeedsMigration(mon) && !mon.HasLostMove():
+		case failure.Failed >= method.MaxAttempts:
+			return in.RetriesExhausted(reason.MonNotMoved, mon.Daemon)
 		case in.IsDelayed(failure.RetryAt):
 			return reason.Reason{Code: reason.MonNotMoved, Detail: fmt.Sprintf(
 				"moving %s will be retried at %s; see the CephCluster's events for the cause",
-				mon.Daemon, method.Clock(failure.RetryAt))}
+				mon.Daemon, method.FormatTime(failure.RetryAt))}
 		}
 	}
 	return reason.Reason{}
@@ -144,23 +144,23 @@ func movedInVain(in method.Input, _ inventory.Daemon) reason.Reason {
 
 // rookIsBusy reports a reconcile of Rook, and the replacement of a mon.
 func rookIsBusy(in method.Input, mon inventory.Daemon) reason.Reason {
-	if why := method.NotReady(in, mon); why.Code != "" {
+	if why := method.ClusterNotReady(in, mon); why.Code != "" {
 		return why
 	}
 	wanted, deployed := in.Cluster.MonCount, len(in.Mons())
 	if deployed != wanted || in.List.Mons != wanted {
-		return method.MonCount(in, mon)
+		return method.MonCountDiffers(in, mon)
 	}
 	if in.Placing {
 		return reason.Reason{Code: reason.ClusterNotReady, Detail: "Rook is looking for a node for a new mon"}
 	}
-	return method.About(in.Mons(), reason.ClusterNotReady, "Rook is replacing ",
+	return method.ReasonListing(in.Mons(), reason.ClusterNotReady, "Rook is replacing ",
 		func(d inventory.Daemon) bool { return d.Stopped })
 }
 
 // spreading waits until the pods have read the mon addresses that Rook last wrote. Each of the following moves then
 // leaves one of them alive, because NeedsReload stops before the last one.
-func spreading(in method.Input, _ inventory.Daemon) reason.Reason {
+func monHostSpreading(in method.Input, _ inventory.Daemon) reason.Reason {
 	memory := in.RookMemory
 	if !memory.Known() || memory.Stale() {
 		return reason.Reason{}
@@ -168,12 +168,12 @@ func spreading(in method.Input, _ inventory.Daemon) reason.Reason {
 	if memory.TokenCorrectSince.IsZero() {
 		return reason.Reason{Code: reason.MonHostSpreading, Detail: "Rook hasn't written the addresses yet"}
 	}
-	until := in.Noted(memory.TokenCorrectSince).Add(in.Settings.Spread)
-	return method.When(in.Now.Before(until), reason.MonHostSpreading, "until %s", method.Clock(until))
+	until := in.PastOrZero(memory.TokenCorrectSince).Add(in.Settings.Spread)
+	return method.ReasonIf(in.Now.Before(until), reason.MonHostSpreading, "until %s", method.FormatTime(until))
 }
 
 // newAddressSilent reports a new address that does not lead to the mon.
-func newAddressSilent(in method.Input, mon inventory.Daemon) reason.Reason {
+func newAddressUnreachable(in method.Input, mon inventory.Daemon) reason.Reason {
 	to := in.TargetOf(mon).IP
 	switch result := in.Probes.Result(mon, to, mon.Address); {
 	case result.Verdict == reach.Works:
@@ -183,6 +183,6 @@ func newAddressSilent(in method.Input, mon inventory.Daemon) reason.Reason {
 	case mon.Rollout.Down:
 		return reason.Reason{Code: reason.Unavailable, Detail: mon.Daemon.String()}
 	default:
-		return unchecked(mon, result)
+		return uncheckedReason(mon, result)
 	}
 }

@@ -14,40 +14,40 @@ import (
 
 // isOut returns whether a mon is known to be out of quorum. Rook's mon check and the Deployment can both be the first
 // to show it.
-func isOut(in method.Input, mon inventory.Daemon) bool {
+func isOutOfQuorum(in method.Input, mon inventory.Daemon) bool {
 	return mon.Rollout.Down || slices.Contains(in.List.OutOfQuorum, mon.Daemon.ID)
 }
 
 // isLost returns whether the other mons and the clients cannot count on a mon. A mon at an address that leads nowhere
 // stays in the quorum through the connections that it opens itself (measured with Ceph 20.2.4).
 func isLost(in method.Input, mon inventory.Daemon) bool {
-	return isOut(in, mon) || isSilent(in, mon)
+	return isOutOfQuorum(in, mon) || isNotAnswering(in, mon)
 }
 
 // isSilent returns whether a mon that does not move fails to answer at its address.
-func isSilent(in method.Input, mon inventory.Daemon) bool {
+func isNotAnswering(in method.Input, mon inventory.Daemon) bool {
 	return mon.Move == nil && in.Probes.Result(mon, mon.Address, mon.Address).Verdict == reach.Fails
 }
 
 // othersUnchecked reports another mon that Ceph has in quorum, but that the leader reaches at none of its addresses.
 // That doesn't make it lost, but a restart needs to know that it isn't.
 func othersUnchecked(in method.Input, mon inventory.Daemon) reason.Reason {
-	all, _ := others(in, mon)
+	all, _ := otherMons(in, mon)
 	for _, other := range all {
 		result := in.Probes.Result(other, other.Address, other.Address)
-		if result.Verdict == reach.Unknown && !isOut(in, other) {
-			return unchecked(other, result)
+		if result.Verdict == reach.Unknown && !isOutOfQuorum(in, other) {
+			return uncheckedReason(other, result)
 		}
 	}
 	return reason.Reason{}
 }
 
-func unchecked(mon inventory.Daemon, result reach.Result) reason.Reason {
+func uncheckedReason(mon inventory.Daemon, result reach.Result) reason.Reason {
 	return *reason.Errorf(reason.AddressUnchecked, "%s, %s; %s", mon.Daemon, result.Problem, reach.AllowMons())
 }
 
 // others returns the other mons, and those of them that are lost.
-func others(in method.Input, mon inventory.Daemon) (all, lost []inventory.Daemon) {
+func otherMons(in method.Input, mon inventory.Daemon) (all, lost []inventory.Daemon) {
 	all = inventory.Filter(in.Mons(), func(other inventory.Daemon) bool { return other.Daemon != mon.Daemon })
 	return all, inventory.Filter(all, func(d inventory.Daemon) bool { return isLost(in, d) })
 }
@@ -61,44 +61,44 @@ func noQuorum(in method.Input, mon inventory.Daemon) reason.Reason {
 		isUnchecked := d.Move == nil && in.Probes.Result(d, d.Address, d.Address).Verdict == reach.Unknown
 		return isLost(in, d) || hasError && isUnchecked
 	}
-	all, _ := others(in, mon)
+	all, _ := otherMons(in, mon)
 	lost := inventory.Filter(all, isGone)
 	// +guard=move-needs-quorum
 	if 2*(len(all)-len(lost)) > len(all)+1 {
 		return reason.Reason{}
 	}
 	// The leader's own node can be at fault, and the recovery of a lost quorum would stop all mons.
-	silent := inventory.Filter(lost, func(d inventory.Daemon) bool { return !isMissedByCeph(in, d) })
+	silent := inventory.Filter(lost, func(d inventory.Daemon) bool { return !isMissingFromQuorum(in, d) })
 	switch hasQuorumWithIt := !isGone(mon) && 2*(len(all)-len(lost)+1) > len(all)+1; {
 	case len(silent) > 0 && !hasError:
 		problem := in.Probes.Result(silent[0], silent[0].Address, silent[0].Address).Problem
 		return *reason.Errorf(reason.MonUnreachable, "%s, %s; Ceph doesn't report it as down",
 			silent[0].Daemon, problem)
 	case hasQuorumWithIt:
-		return aboutLost(lost, reason.CephUnhealthy)
+		return lostMonsReason(lost, reason.CephUnhealthy)
 	}
-	return aboutLost(lost, reason.NoQuorum)
+	return lostMonsReason(lost, reason.NoQuorum)
 }
 
-func isMissedByCeph(in method.Input, mon inventory.Daemon) bool {
-	return isOut(in, mon) || len(in.Health.Quorum) > 0 && !slices.Contains(in.Health.Quorum, mon.Daemon.ID)
+func isMissingFromQuorum(in method.Input, mon inventory.Daemon) bool {
+	return isOutOfQuorum(in, mon) || len(in.Health.Quorum) > 0 && !slices.Contains(in.Health.Quorum, mon.Daemon.ID)
 }
 
 // othersOutOfQuorum reports another mon that is not in quorum. The move of a mon that is lost itself takes nothing from
 // the quorum, so it only needs that the status of Ceph agrees with what is known of the others.
 func othersOutOfQuorum(in method.Input, mon inventory.Daemon) reason.Reason {
-	_, lost := others(in, mon)
+	_, lost := otherMons(in, mon)
 	if !isLost(in, mon) && len(lost) > 0 {
-		return aboutLost(lost, reason.CephUnhealthy)
+		return lostMonsReason(lost, reason.CephUnhealthy)
 	}
 	return unexplainedAbsence(in, mon)
 }
 
 // othersSettling reports another mon that has just started. It is Ready and answers before it is in quorum.
 func othersSettling(in method.Input, mon inventory.Daemon) reason.Reason {
-	all, _ := others(in, mon)
-	return method.About(all, reason.Settling, "recently started: ", func(d inventory.Daemon) bool {
-		return !d.Rollout.Down && !in.Health.Checked.After(in.Noted(d.Rollout.AvailableSince).Add(in.Settings.Settle))
+	all, _ := otherMons(in, mon)
+	return method.ReasonListing(all, reason.Settling, "recently started: ", func(d inventory.Daemon) bool {
+		return !d.Rollout.Down && !in.Health.Checked.After(in.PastOrZero(d.Rollout.AvailableSince).Add(in.Settings.Settle))
 	})
 }
 
@@ -112,12 +112,12 @@ func unexplainedAbsence(in method.Input, next inventory.Daemon) reason.Reason {
 		return reason.Reason{Code: reason.CephUnhealthy, Detail: "the mons aren't answering Rook"}
 	}
 	isExplained := func(mon inventory.Daemon) bool {
-		return isOut(in, mon) || mon.Daemon == next.Daemon && mon.HasDrifted() && isMissedByCeph(in, mon)
+		return isOutOfQuorum(in, mon) || mon.Daemon == next.Daemon && mon.HasDrifted() && isMissingFromQuorum(in, mon)
 	}
 	// Rook's list can still name a mon that has joined again, so the numbers can agree while another mon is missing.
-	missing := method.About(in.Mons(), reason.CephUnhealthy, "MON_DOWN, out of quorum: ",
+	missing := method.ReasonListing(in.Mons(), reason.CephUnhealthy, "MON_DOWN, out of quorum: ",
 		func(mon inventory.Daemon) bool {
-			return isMissedByCeph(in, mon) && !isExplained(mon)
+			return isMissingFromQuorum(in, mon) && !isExplained(mon)
 		})
 	if missing.Code != "" {
 		return missing
@@ -132,21 +132,21 @@ func unexplainedAbsence(in method.Input, next inventory.Daemon) reason.Reason {
 }
 
 // mayRestart returns why the mon that moves must not restart now: all other mons have to be in quorum.
-func mayRestart(in method.Input, mon inventory.Daemon) reason.Reason {
+func restartBlocker(in method.Input, mon inventory.Daemon) reason.Reason {
 	if why := method.CannotStart(in, mon); why.Code != "" {
 		return why
 	}
-	_, lost := others(in, mon)
+	_, lost := otherMons(in, mon)
 	// A drifted mon is in quorum without an answer, and cannot be repaired before this move ends.
-	isOnlyDrifted := len(lost) == 1 && lost[0].HasDrifted() && !isOut(in, lost[0])
+	isOnlyDrifted := len(lost) == 1 && lost[0].HasDrifted() && !isOutOfQuorum(in, lost[0])
 	// +guard=return-needs-all-others
 	if len(lost) > 0 && !isOnlyDrifted {
-		return aboutLost(lost, reason.CephUnhealthy)
+		return lostMonsReason(lost, reason.CephUnhealthy)
 	}
 	if why := unexplainedAbsence(in, mon); why.Code != "" {
 		return why
 	}
-	if why := cmp.Or(othersUnchecked(in, mon), othersUnknown(in, mon)); why.Code != "" {
+	if why := cmp.Or(othersUnchecked(in, mon), onlyKnownMon(in, mon)); why.Code != "" {
 		return why
 	}
 	// A mon that has just come back can be Ready before it is in quorum.
@@ -155,14 +155,14 @@ func mayRestart(in method.Input, mon inventory.Daemon) reason.Reason {
 
 // othersUnknown reports that Rook or the pods may know no mon but the one that moves, because Rook has replaced others
 // during the move. They lose nothing if a mon restarts that is out of quorum.
-func othersUnknown(in method.Input, mon inventory.Daemon) reason.Reason {
-	if isOut(in, mon) {
+func onlyKnownMon(in method.Input, mon inventory.Daemon) reason.Reason {
+	if isOutOfQuorum(in, mon) {
 		return reason.Reason{}
 	}
 	if rookKnowsOnly(in, mon.Daemon.ID) {
 		return reason.Reason{Code: reason.ClusterNotReady, Detail: "Rook has to reload the mon endpoints"}
 	}
-	return spreading(in, mon)
+	return monHostSpreading(in, mon)
 }
 
 // rookKnowsOnly returns whether Rook's memory has an outdated address for each mon besides the one with this ID.
@@ -173,8 +173,8 @@ func rookKnowsOnly(in method.Input, id string) bool {
 	})
 }
 
-func aboutLost(lost []inventory.Daemon, code reason.Code) reason.Reason {
-	return method.About(lost, code, "out of quorum or not answering: ", func(inventory.Daemon) bool {
+func lostMonsReason(lost []inventory.Daemon, code reason.Code) reason.Reason {
+	return method.ReasonListing(lost, code, "out of quorum or not answering: ", func(inventory.Daemon) bool {
 		return true
 	})
 }

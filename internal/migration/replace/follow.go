@@ -11,7 +11,7 @@ import (
 )
 
 // maxUndone limits how often a mon is stopped again after Rook has started it.
-const maxUndone = 3
+const maxRepeatedStops = 3
 
 // follow returns the next step for a mon whose replacement is under way.
 func follow(in method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
@@ -26,23 +26,23 @@ func follow(in method.Input, mon inventory.Daemon) (method.Step, reason.Reason) 
 	case !attempt.RetryAt.IsZero():
 		return giveUp(in, mon)
 	case mon.Rollout.Replicas > 0:
-		return resume(in, mon)
+		return handleRunningMon(in, mon)
 	case quorumLost(in, mon):
-		return restart(in, mon, "another mon failed, so this one is needed for quorum")
-	case in.Now.Before(in.Noted(attempt.Since).Add(replacementTimeout(in))):
+		return startAgain(in, mon, "another mon failed, so this one is needed for quorum")
+	case in.Now.Before(in.PastOrZero(attempt.Since).Add(replacementTimeout(in))):
 		return wait, reason.Reason{
 			Code: reason.MonStopped, Detail: fmt.Sprintf("since %s; Rook starts after %s and has until %s to finish",
-				method.Clock(attempt.Since), in.Failover.Timeout,
-				method.Clock(attempt.Since.Add(replacementTimeout(in)))),
+				method.FormatTime(attempt.Since), in.Failover.Timeout,
+				method.FormatTime(attempt.Since.Add(replacementTimeout(in)))),
 		}
 	}
-	return restart(in, mon, "the mon was stopped at "+method.Clock(attempt.Since))
+	return startAgain(in, mon, "the mon was stopped at "+method.FormatTime(attempt.Since))
 }
 
 // restart starts a mon that was not replaced. The replacement stays under way until the mon runs, so that a new leader
 // does not leave it stopped.
-func restart(in method.Input, mon inventory.Daemon, why string) (method.Step, reason.Reason) {
-	attempt, failed := mon.Export.Migration, in.Failed(mon.Export.Migration)
+func startAgain(in method.Input, mon inventory.Daemon, why string) (method.Step, reason.Reason) {
+	attempt, failed := mon.Export.Migration, in.AfterFailure(mon.Export.Migration)
 	attempt.Failed = failed.Failed
 	attempt.RetryAt = failed.RetryAt
 	return method.Step{Action: method.StartMon, Daemon: mon.Daemon, Migration: attempt},
@@ -54,7 +54,7 @@ func restart(in method.Input, mon inventory.Daemon, why string) (method.Step, re
 func quorumLost(in method.Input, stopped inventory.Daemon) bool {
 	all, up := 0, 0
 	for _, mon := range in.Mons() {
-		if isLater(mon.Daemon.ID, stopped.Export.Migration.Newest) {
+		if isNewer(mon.Daemon.ID, stopped.Export.Migration.Newest) {
 			continue
 		}
 		all++
@@ -68,8 +68,8 @@ func quorumLost(in method.Input, stopped inventory.Daemon) bool {
 // giveUp starts a mon again that was not replaced in time.
 func giveUp(in method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
 	attempt := mon.Export.Migration
-	why := reason.Reason{Code: reason.MonNotReplaced, Detail: "the next attempt is at " + method.Clock(attempt.RetryAt)}
-	if attempt.Failed >= method.MaxFailed {
+	why := reason.Reason{Code: reason.MonNotReplaced, Detail: "the next attempt is at " + method.FormatTime(attempt.RetryAt)}
+	if attempt.Failed >= method.MaxAttempts {
 		why = failedBefore(in, mon)
 	}
 	if mon.Rollout.Replicas == 0 {
@@ -82,22 +82,22 @@ func giveUp(in method.Input, mon inventory.Daemon) (method.Step, reason.Reason) 
 }
 
 // resume continues with a mon that runs during its replacement: it was not stopped yet, or Rook has started it again.
-func resume(in method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
+func handleRunningMon(in method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
 	attempt := mon.Export.Migration
 	undone := mon.Rollout.Generation > attempt.Generation
-	switch off := method.Off(in, mon); {
-	case !in.Remains(mon), in.MethodFor(rook.Mon) != Method{}:
+	switch off := method.BlockedBySettings(in, mon); {
+	case !in.NeedsMigration(mon), in.MethodFor(rook.Mon) != Method{}:
 		// A backup can have restored the progress of an earlier migration, or the admin has chosen the other method.
 		return method.Step{Action: method.StoreProgress, Daemon: mon.Daemon}, reason.Reason{Code: reason.AlreadyRight}
 	case off.Code != "":
 		return method.Step{
 			Action: method.StoreProgress, Daemon: mon.Daemon, Migration: inventory.Migration{Failed: attempt.Failed},
 		}, off
-	case undone && attempt.Undone >= maxUndone:
-		return method.Step{Action: method.StoreProgress, Daemon: mon.Daemon, Migration: in.Failed(attempt)},
+	case undone && attempt.Undone >= maxRepeatedStops:
+		return method.Step{Action: method.StoreProgress, Daemon: mon.Daemon, Migration: in.AfterFailure(attempt)},
 			reason.Reason{Code: reason.MonNotReplaced}
 	}
-	if why, isBlocked := method.First(in, mon, beforeStop); isBlocked {
+	if why, isBlocked := method.FirstBlocker(in, mon, beforeStop); isBlocked {
 		return method.Step{Daemon: mon.Daemon}, why
 	}
 	if !undone {
@@ -106,7 +106,7 @@ func resume(in method.Input, mon inventory.Daemon) (method.Step, reason.Reason) 
 	attempt.Undone++
 	return stop(in, mon, attempt), reason.Reason{
 		Code:   reason.MonStopped,
-		Detail: fmt.Sprintf("stopped again after being scaled back up, retry %d of %d", attempt.Undone, maxUndone),
+		Detail: fmt.Sprintf("stopped again after being scaled back up, retry %d of %d", attempt.Undone, maxRepeatedStops),
 	}
 }
 
@@ -117,12 +117,12 @@ func finish(in method.Input, mon inventory.Daemon) (method.Step, reason.Reason) 
 		return method.Step{Daemon: mon.Daemon},
 			reason.Reason{Code: reason.MonStopped, Detail: "Rook is about to remove the mon"}
 	}
-	if wrong, ok := createdWrong(in, mon); ok {
+	if wrong, ok := createdOffTarget(in, mon); ok {
 		// Otherwise the migration would replace one new mon after the other.
-		return method.Step{Action: method.StoreProgress, Daemon: wrong.Daemon, Migration: in.Failed(attempt)},
+		return method.Step{Action: method.StoreProgress, Daemon: wrong.Daemon, Migration: in.AfterFailure(attempt)},
 			reason.Reason{Code: reason.NotRewritten}
 	}
-	if why, isBlocked := method.First(in, mon, afterMon); isBlocked {
+	if why, isBlocked := method.FirstBlocker(in, mon, afterReplacement); isBlocked {
 		return method.Step{Daemon: mon.Daemon}, why
 	}
 	code := reason.MonReplaced
@@ -134,22 +134,22 @@ func finish(in method.Input, mon inventory.Daemon) (method.Step, reason.Reason) 
 }
 
 // createdWrong returns the new mon if it was not created at its target, unless that is recorded already.
-func createdWrong(in method.Input, after inventory.Daemon) (inventory.Daemon, bool) {
+func createdOffTarget(in method.Input, after inventory.Daemon) (inventory.Daemon, bool) {
 	return inventory.Find(in.Mons(), func(d inventory.Daemon) bool {
-		return isLater(d.Daemon.ID, after.Export.Migration.Newest) && isDue(in, d) &&
+		return isNewer(d.Daemon.ID, after.Export.Migration.Newest) && needsReplacement(in, d) &&
 			d.Export.Migration.RetryAt.IsZero()
 	})
 }
 
 // isDue returns whether this method would replace a mon, whichever method the namespace has selected by now.
-func isDue(in method.Input, mon inventory.Daemon) bool {
-	return in.Cluster.IsOffTarget(mon) && Method{}.Takes(in, mon)
+func needsReplacement(in method.Input, mon inventory.Daemon) bool {
+	return in.Cluster.IsOffTarget(mon) && Method{}.Handles(in, mon)
 }
 
 // successor describes the mon that Rook created last, for messages.
 func successor(in method.Input, gone inventory.Daemon) string {
 	for _, mon := range in.Mons() {
-		if isLater(mon.Daemon.ID, gone.Export.Migration.Newest) {
+		if isNewer(mon.Daemon.ID, gone.Export.Migration.Newest) {
 			return fmt.Sprintf("its replacement is %s at %s", mon.Daemon, mon.Address)
 		}
 	}
@@ -157,12 +157,12 @@ func successor(in method.Input, gone inventory.Daemon) string {
 }
 
 // isLater returns whether Rook created mon a after mon b. It gives each new mon the next letter.
-func isLater(a, b string) bool {
+func isNewer(a, b string) bool {
 	return len(a) > len(b) || len(a) == len(b) && a > b
 }
 
 // migrating returns the mon that is being replaced.
-func migrating(in method.Input) (inventory.Daemon, bool) {
+func monBeingReplaced(in method.Input) (inventory.Daemon, bool) {
 	return inventory.Find(in.Daemons, func(d inventory.Daemon) bool { return d.Export.Migration.UnderWay() })
 }
 
@@ -185,7 +185,7 @@ func stop(in method.Input, mon inventory.Daemon, attempt inventory.Migration) me
 	attempt.RetryAt = time.Time{}
 	attempt.Newest = ""
 	for _, other := range in.Mons() {
-		if isLater(other.Daemon.ID, attempt.Newest) {
+		if isNewer(other.Daemon.ID, attempt.Newest) {
 			attempt.Newest = other.Daemon.ID
 		}
 	}

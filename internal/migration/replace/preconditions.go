@@ -14,15 +14,15 @@ import (
 var (
 	// beforeStop has to pass before a mon is stopped. What needs an admin comes first.
 	beforeStop = slices.Concat(
-		method.Lasting(method.Off, noFailover, noNewGlobalIP, method.OutsideNetwork, failedBefore, replacesEarly),
-		method.OfDaemon(method.Blocked, method.CannotStartOnItsNode), method.Lasting(roundCannotEnd),
-		method.Passing(method.Skipped), afterMon,
+		method.Lasting(method.BlockedBySettings, noFailover, noNewGlobalIP, method.OutsideNetwork, failedBefore, timeoutTooShort),
+		method.PerDaemon(method.DaemonBlocked, method.CannotStartOnItsNode), method.Lasting(otherMonCannotRestart),
+		method.Transient(method.ReconcileSkipped), afterReplacement,
 		method.AfterReconcile(method.NodeAway))
 	// beforeEviction has to pass before a mon restarts. beforeStop includes it.
 	beforeEviction = slices.Concat(
-		method.Passing(method.Off, replacesEarly, method.FailoverRunning, method.MonCount, otherMonsWrong), method.Calm)
+		method.Transient(method.BlockedBySettings, timeoutTooShort, method.FailoverRunning, method.MonCountDiffers, monAddressProblem), method.ClusterHealthy)
 	// afterMon has to pass after a mon was replaced, before the next one is stopped.
-	afterMon = slices.Concat(method.Passing(method.FailoverRunning, method.MonCount, otherMonsWrong), method.Calm)
+	afterReplacement = slices.Concat(method.Transient(method.FailoverRunning, method.MonCountDiffers, monAddressProblem), method.ClusterHealthy)
 )
 
 // noFailover returns why Rook cannot replace a mon.
@@ -40,7 +40,7 @@ func noFailover(in method.Input, _ inventory.Daemon) reason.Reason {
 	case in.Failover.Timeout == 0:
 		why = "spec.healthCheck.daemonHealth.mon.timeout is 0"
 	}
-	return method.When(why != "", reason.NoFailover, "%s", why)
+	return method.ReasonIf(why != "", reason.NoFailover, "%s", why)
 }
 
 // noNewGlobalIP returns why the next mon that Rook creates would not get the global IP that it needs.
@@ -48,24 +48,24 @@ func noNewGlobalIP(in method.Input, mon inventory.Daemon) reason.Reason {
 	if in.LeavesGlobalIP(mon) {
 		return reason.Reason{}
 	}
-	return cmp.Or(method.Restricted(in, mon), method.ProviderProblem(in, mon))
+	return cmp.Or(method.NamespaceRestricted(in, mon), method.ProviderProblem(in, mon))
 }
 
 // failedBefore blocks all mons after Rook has not replaced one: for a while, and after MaxFailed attempts until an
 // admin acts.
 func failedBefore(in method.Input, _ inventory.Daemon) reason.Reason {
 	if mon, gaveUp := inventory.Find(in.Mons(), func(d inventory.Daemon) bool {
-		return isDue(in, d) && d.Export.Migration.Failed >= method.MaxFailed
+		return needsReplacement(in, d) && d.Export.Migration.Failed >= method.MaxAttempts
 	}); gaveUp {
-		return in.GaveUp(reason.MonNotReplaced, mon.Daemon)
+		return in.RetriesExhausted(reason.MonNotReplaced, mon.Daemon)
 	}
 	at := in.RetryAt(rook.Mon)
-	return method.When(in.Now.Before(at), reason.MonNotReplaced, "the next attempt is at %s", method.Clock(at))
+	return method.ReasonIf(in.Now.Before(at), reason.MonNotReplaced, "the next attempt is at %s", method.FormatTime(at))
 }
 
 // otherMonsWrong reports a mon at a global IP that is not healthy, because it may not join the quorum again after a
 // restart. A rollback accepts one that a fallback Service serves, because it is the way out of that state.
-func otherMonsWrong(in method.Input, _ inventory.Daemon) reason.Reason {
+func monAddressProblem(in method.Input, _ inventory.Daemon) reason.Reason {
 	for _, mon := range in.Mons() {
 		isServedUntilItLeaves := in.LeavesGlobalIP(mon) && mon.HasFallbackFor(mon.Address)
 		if state := in.StateOf(mon); !mon.LacksGlobalIP() && state.Code != reason.OK && !isServedUntilItLeaves {
@@ -77,10 +77,10 @@ func otherMonsWrong(in method.Input, _ inventory.Daemon) reason.Reason {
 
 // replacesEarly reports a timeout with which Rook would replace a mon that only restarts. By default it demands 90 s:
 // a restart took up to 54 s (measured with Rook 1.20.6).
-func replacesEarly(in method.Input, _ inventory.Daemon) reason.Reason {
+func timeoutTooShort(in method.Input, _ inventory.Daemon) reason.Reason {
 	least := 3 * in.Settings.Settle
 	isTooShort := !in.Failover.Off && in.Failover.Timeout > 0 && in.Failover.Timeout < least
-	return method.When(isTooShort, reason.NoFailover,
+	return method.ReasonIf(isTooShort, reason.NoFailover,
 		"after %s, Rook would also replace a mon that is only restarting: set "+
 			"spec.healthCheck.daemonHealth.mon.timeout to at least %s", in.Failover.Timeout, least)
 }

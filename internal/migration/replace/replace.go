@@ -20,19 +20,19 @@ import (
 type Method struct{}
 
 // IsFor implements method.Interface.
-func (Method) IsFor(kind rook.Type) bool { return kind == rook.Mon }
+func (Method) SupportsType(kind rook.Type) bool { return kind == rook.Mon }
 
 // IsSelected implements method.Interface.
 func (Method) IsSelected(method.Input) bool { return true }
 
 // Takes implements method.Interface. A mon that has drifted from one global IP to another is only reported.
-func (Method) Takes(in method.Input, mon inventory.Daemon) bool {
+func (Method) Handles(in method.Input, mon inventory.Daemon) bool {
 	return mon.LacksGlobalIP() || in.LeavesGlobalIP(mon)
 }
 
 // Rank implements method.Interface.
 func (Method) Rank(in method.Input, mon inventory.Daemon) method.Rank {
-	if cmp.Or(method.Blocked(in, mon), method.CannotStartOnItsNode(in, mon)).Code != "" {
+	if cmp.Or(method.DaemonBlocked(in, mon), method.CannotStartOnItsNode(in, mon)).Code != "" {
 		return method.RankBlockedMon
 	}
 	return method.RankMon
@@ -57,7 +57,7 @@ func (Method) Continue(in method.Input) (method.Step, reason.Reason) {
 	skipReason := in.SkipReason().Code
 	stopped, isStopped := stoppedMon(in)
 	start := method.Step{Action: method.StartMon, Daemon: stopped.Daemon}
-	switch mon, isUnderWay := migrating(in); {
+	switch mon, isUnderWay := monBeingReplaced(in); {
 	case isStopped && skipReason == reason.ClusterDeleting:
 		// Rook no longer replaces it, and a deletion can hang for long.
 		return start, reason.Reason{Code: reason.MonNotReplaced, Detail: "its CephCluster is being deleted"}
@@ -72,26 +72,26 @@ func (Method) Continue(in method.Input) (method.Step, reason.Reason) {
 
 // UnderWay implements method.Interface. A full reconcile would start the stopped mon.
 func (Method) UnderWay(in method.Input) (method.Progress, bool) {
-	mon, isUnderWay := migrating(in)
+	mon, isUnderWay := monBeingReplaced(in)
 	if !isUnderWay {
 		return method.Progress{}, false
 	}
 	since := mon.Export.Migration.Since
-	isInTime := in.Now.Before(in.Noted(since).Add(replacementTimeout(in)))
+	isInTime := in.Now.Before(in.PastOrZero(since).Add(replacementTimeout(in)))
 	return method.Progress{
-		Daemon: mon, From: mon.Address, Since: since, PausesRook: isInTime && !in.IsOff() && !in.NeedsReload(),
+		Daemon: mon, From: mon.Address, Since: since, PausesRook: isInTime && !in.IsBlockedBySettings() && !in.NeedsReload(),
 	}, true
 }
 
 // Outlook implements method.Interface.
-func (Method) Outlook(in method.Input, daemons int) method.Outlook {
+func (Method) Summary(in method.Input, daemons int) method.Summary {
 	// The longest that Rook took from the creation of a mon to the removal of the old one (measured, Rook 1.20.6).
 	const replacing = 22 * time.Second
-	return method.Outlook{
+	return method.Summary{
 		Name:     v1alpha1.MethodReplace,
 		Replaces: true, Steps: daemons + restartsLeft(in, daemons), AtOnce: 1,
 		Duration: time.Duration(daemons) * (in.Failover.Timeout + in.Failover.Interval + replacing),
-		Obstacle: cmp.Or(noFailover(in, inventory.Daemon{}), replacesEarly(in, inventory.Daemon{})),
+		Obstacle: cmp.Or(noFailover(in, inventory.Daemon{}), timeoutTooShort(in, inventory.Daemon{})),
 		Effects: fmt.Sprintf(
 			"Each mon is stopped, and Rook replaces it after %s (spec.healthCheck.daemonHealth.mon.timeout, or "+
 				"ROOK_MON_OUT_TIMEOUT in the operator). If Rook hasn't done so %s later, the mon is started again. "+
@@ -121,7 +121,7 @@ func (m Method) Execute(ctx context.Context, w method.Writer, in method.Input, s
 			return err
 		}
 		fallthrough
-	case NoteRestarts:
+	case StoreRestarts:
 		after.MonRestarts = RoundOf(step)
 		return w.WriteMemory(ctx, in, after)
 	case method.Evict:

@@ -22,16 +22,16 @@ import (
 const (
 	// BeginRestarts first checks that Step.Daemon can be stopped.
 	BeginRestarts method.Action = "prepare the replacement of"
-	NoteRestarts  method.Action = "store the restarts of the mons for"
+	StoreRestarts method.Action = "store the restarts of the mons for"
 )
 
 const (
 	// blockLifetime is how long a restart protects. A block lasts for about 2000 clients, which an idle Rook starts in
 	// 7 hours.
-	blockLifetime = time.Hour
+	idBlockLifetime = time.Hour
 	// blockDelay is how long the quorum has to be full between two restarts. The mons reserve the next block about 5 s
 	// after one has started.
-	blockDelay = 10 * time.Second
+	idBlockDelay = 10 * time.Second
 )
 
 // RoundOf returns the round of restarts that a step of this method stores. It is zero if the step ends the last round.
@@ -51,7 +51,7 @@ func restartsBefore(in method.Input, next inventory.Daemon) (method.Step, reason
 
 func hasRecentRound(in method.Input) bool {
 	round := in.RookMemory.MonRestarts
-	return !round.IsFinal && in.Now.Sub(in.Noted(round.Since.Time)) < blockLifetime
+	return !round.IsFinal && in.Now.Sub(in.PastOrZero(round.Since.Time)) < idBlockLifetime
 }
 
 // Finish implements method.Interface. It restarts each mon but the newest.
@@ -61,18 +61,18 @@ func (Method) Finish(in method.Input) (method.Step, reason.Reason) {
 	if !round.NeedsFinal || len(mons) < method.MinMons || slices.ContainsFunc(mons, in.Cluster.IsOffTarget) {
 		return method.Step{}, reason.Reason{}
 	}
-	if why, isBlocked := method.First(in, inventory.Daemon{}, beforeEviction); isBlocked {
+	if why, isBlocked := method.FirstBlocker(in, inventory.Daemon{}, beforeEviction); isBlocked {
 		return method.Step{}, why
 	}
 	newest := mons[len(mons)-1].Daemon
 	if !round.IsFinal {
-		return method.Step{Action: NoteRestarts, Daemon: mons[0].Daemon, Data: newRound(in, true)},
+		return method.Step{Action: StoreRestarts, Daemon: mons[0].Daemon, Data: newRound(in, true)},
 			reason.Reason{Code: reason.Settling, Detail: "all mons except the newest have to restart"}
 	}
 	if step, why := continueRound(in, newest); why.Code != "" {
 		return step, why
 	}
-	return method.Step{Action: NoteRestarts}, reason.Reason{Code: reason.Settling}
+	return method.Step{Action: StoreRestarts}, reason.Reason{Code: reason.Settling}
 }
 
 // newRound returns a round that begins now. The caller has checked that all mons are in quorum.
@@ -108,24 +108,24 @@ func continueRound(in method.Input, spared rook.Daemon) (method.Step, reason.Rea
 	}
 
 	// The Deployments show an eviction only later.
-	changed := in.Noted(round.Evicted.Time)
+	changed := in.PastOrZero(round.Evicted.Time)
 	for _, pod := range pods {
 		if pod.Terminating || pod.ReadySince.IsZero() {
 			return step, reason.Reason{Code: reason.Unavailable, Detail: "pod " + pod.Name}
 		}
-		if ready := in.Noted(pod.ReadySince); ready.After(changed) {
+		if ready := in.PastOrZero(pod.ReadySince); ready.After(changed) {
 			changed = ready
 		}
 	}
 	settling := reason.Reason{Code: reason.Settling, Detail: "all mons have to be in quorum for a while"}
 	// A stored time lacks the fraction of its second.
-	delay := min(blockDelay+time.Second, 4*in.Settings.Settle)
-	switch full := in.Noted(round.QuorumSince.Time); {
+	delay := min(idBlockDelay+time.Second, 4*in.Settings.Settle)
+	switch full := in.PastOrZero(round.QuorumSince.Time); {
 	case !in.Health.Checked.After(changed.Add(in.Settings.Settle)):
 		return step, settling
 	case full.IsZero(), full.Before(changed) && changed.Before(in.Now):
 		round.QuorumSince = kube.Time(in.Timestamp())
-		return method.Step{Action: NoteRestarts, Daemon: step.Daemon, Data: round}, settling
+		return method.Step{Action: StoreRestarts, Daemon: step.Daemon, Data: round}, settling
 	case in.Now.Sub(full) < delay:
 		return step, settling
 	case next < 0:
@@ -140,7 +140,7 @@ func continueRound(in method.Input, spared rook.Daemon) (method.Step, reason.Rea
 
 // roundCannotEnd reports another mon that has to restart before this one is replaced, but couldn't start again. The
 // round would otherwise restart the remaining mons every hour.
-func roundCannotEnd(in method.Input, next inventory.Daemon) reason.Reason {
+func otherMonCannotRestart(in method.Input, next inventory.Daemon) reason.Reason {
 	for _, mon := range in.Mons() {
 		isDue := !hasRecentRound(in) || slices.ContainsFunc(in.Pods, func(pod inventory.Pod) bool {
 			return pod.Deployment == mon.Daemon.Name() && slices.Contains(in.RookMemory.MonRestarts.Pods, pod.UID)

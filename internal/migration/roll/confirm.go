@@ -15,11 +15,11 @@ import (
 const Confirm method.Action = "confirm the new addresses in"
 
 // returnTimeout is how long a restarted daemon may take to answer. Rook goes on with the next OSDs after 10 minutes.
-const returnTimeout = 5 * time.Minute
+const restartTimeout = 5 * time.Minute
 
 // IsOverdue returns whether a daemon has had enough time since it stopped or started.
 func IsOverdue(in method.Input, d inventory.Daemon) bool {
-	return in.Now.Sub(in.ChangedAt(d)) > returnTimeout
+	return in.Now.Sub(in.ChangedAt(d)) > restartTimeout
 }
 
 func unconfirmed(in method.Input) []inventory.Daemon {
@@ -34,7 +34,7 @@ func hasSettled(in method.Input, d inventory.Daemon) bool {
 }
 
 // notBack returns why a restarted daemon does not count as working yet, or an empty Reason.
-func notBack(in method.Input, d inventory.Daemon) reason.Reason {
+func notWorkingYet(in method.Input, d inventory.Daemon) reason.Reason {
 	restarts := reason.Reason{Code: reason.DaemonRestarts, Detail: d.Address.String()}
 	result, problem := in.Route(d), method.RouteProblem(in, d)
 	verdict := result.Verdict
@@ -61,7 +61,7 @@ func notBack(in method.Input, d inventory.Daemon) reason.Reason {
 func confirm(in method.Input) (method.Step, reason.Reason) {
 	step := method.Step{Action: Confirm}
 	for _, d := range unconfirmed(in) {
-		switch notBack(in, d).Code {
+		switch notWorkingYet(in, d).Code {
 		case "":
 			step.Daemons = append(step.Daemons, d)
 		case reason.DaemonRestarts:
@@ -79,9 +79,9 @@ func confirm(in method.Input) (method.Step, reason.Reason) {
 // Finish implements method.Interface.
 func (Method) Finish(in method.Input) (wait method.Step, why reason.Reason) {
 	for _, d := range unconfirmed(in) {
-		switch found := notBack(in, d); {
+		switch found := notWorkingYet(in, d); {
 		case found.Code == reason.DaemonUnreachable:
-			found.Detail = reason.Shorten(found.Detail, reason.MaxDetail/4) + "; " + wayBack(in, d)
+			found.Detail = reason.Shorten(found.Detail, reason.MaxDetail/4) + "; " + revertAdvice(in, d)
 			return method.Step{Daemon: d.Daemon}, found
 		case why.Code == "":
 			wait = method.Step{Daemon: d.Daemon}

@@ -14,45 +14,45 @@ import (
 
 var (
 	beforeRestart = slices.Concat(
-		method.OfDaemon(blocked, failedBefore), method.AfterReconcile(notRewritten, paused),
-		method.Passing(method.Skipped),
-		method.Calm)
+		method.PerDaemon(blocked, failedBefore), method.AfterReconcile(notRewritten, rookPaused),
+		method.Transient(method.ReconcileSkipped),
+		method.ClusterHealthy)
 	beforeGlobalIP = slices.Concat(
-		method.Lasting(method.Off, method.Restricted, method.ProviderProblem, method.OutsideNetwork, osdFailedBefore),
+		method.Lasting(method.BlockedBySettings, method.NamespaceRestricted, method.ProviderProblem, method.OutsideNetwork, osdFailedBefore),
 		method.AfterReconcile(monHostUnwritten),
-		beforeRestart, method.OfDaemon(method.RouteProblem), method.Passing(notChecked))
-	beforeRollback = slices.Concat(method.Lasting(method.Off), beforeRestart)
+		beforeRestart, method.PerDaemon(method.RouteProblem), method.Transient(notChecked))
+	beforeRollback = slices.Concat(method.Lasting(method.BlockedBySettings), beforeRestart)
 	// beforeRepair doesn't wait for a healthy cluster, because the clients of the OSD are waiting.
 	beforeRepair = slices.Concat(
-		method.Lasting(method.Off, method.OutsideNetwork), method.OfDaemon(blocked),
-		method.AfterReconcile(notRewritten, paused),
-		method.Passing(method.NotReady, method.StatusOld, method.RedundancyAtRisk),
-		method.OfDaemon(method.RouteProblem), method.Passing(notChecked))
+		method.Lasting(method.BlockedBySettings, method.OutsideNetwork), method.PerDaemon(blocked),
+		method.AfterReconcile(notRewritten, rookPaused),
+		method.Transient(method.ClusterNotReady, method.StatusOld, method.RedundancyAtRisk),
+		method.PerDaemon(method.RouteProblem), method.Transient(notChecked))
 	// beforeCutOff waits neither for a healthy cluster, nor for anything about the address that the OSD leaves.
 	beforeCutOff = slices.Concat(
-		method.Lasting(method.Off), method.OfDaemon(blocked), method.AfterReconcile(notRewritten, paused),
-		method.Passing(method.StatusOld, method.RedundancyAtRisk))
+		method.Lasting(method.BlockedBySettings), method.PerDaemon(blocked), method.AfterReconcile(notRewritten, rookPaused),
+		method.Transient(method.StatusOld, method.RedundancyAtRisk))
 	// beforeDisabling is for an MDS or mgr of a disabled type. It also gets its pod IP if the migration is off.
-	beforeDisabling = slices.Concat(method.Lasting(method.Mistake, method.OldRook), beforeRestart)
+	beforeDisabling = slices.Concat(method.Lasting(method.InvalidSetting, method.UnsupportedRook), beforeRestart)
 )
 
 // blocked returns why this daemon has to wait while the others go on.
 func blocked(in method.Input, d inventory.Daemon) reason.Reason {
-	isDead := IsRepair(d) && d.Rollout.Down && IsOverdue(in, d)
-	return cmp.Or(method.Blocked(in, d), method.CannotStart(in, d), skippedByRook(in, d),
-		method.When(isDead, reason.Unavailable, "%s", d.Daemon))
+	staysDown := IsRepair(d) && d.Rollout.Down && IsOverdue(in, d)
+	return cmp.Or(method.DaemonBlocked(in, d), method.CannotStart(in, d), skippedByRook(in, d),
+		method.ReasonIf(staysDown, reason.Unavailable, "%s", d.Daemon))
 }
 
 // skippedByRook delays an OSD that was marked, and is neither marked nor at its target now. Marking it again at once
 // would keep Rook reconciling.
 func skippedByRook(in method.Input, d inventory.Daemon) reason.Reason {
 	asked := d.Export.Asked
-	retryAt := in.Noted(asked.At).Add(rewriteInterval)
+	retryAt := in.PastOrZero(asked.At).Add(rewriteInterval)
 	wasMarked := asked.Stage == inventory.Marked && asked.For == in.TargetOf(d).IP && !d.IsMarked()
 	// If it has restarted since, Rook has given it the address, and the admin has taken it back.
 	hasRestarted := d.Rollout.AvailableSince.After(asked.At)
-	return method.When(wasMarked && !hasRestarted && in.Now.Before(retryAt), reason.OSDSkipped,
-		"the next attempt is after %s", method.Clock(retryAt))
+	return method.ReasonIf(wasMarked && !hasRestarted && in.Now.Before(retryAt), reason.OSDSkipped,
+		"the next attempt is after %s", method.FormatTime(retryAt))
 }
 
 // failedBefore delays all daemons of a type after one was down at its global IP. The next would probably fail for the
@@ -61,7 +61,7 @@ func failedBefore(in method.Input, d inventory.Daemon) reason.Reason {
 	if d.Daemon.Type == rook.OSD || in.LeavesGlobalIP(d) {
 		return reason.Reason{}
 	}
-	return delayed(in, d.Daemon.Type)
+	return retryDelayed(in, d.Daemon.Type)
 }
 
 // osdFailedBefore is failedBefore for OSDs. It is checked once for all, because there can be thousands.
@@ -69,27 +69,27 @@ func osdFailedBefore(in method.Input, d inventory.Daemon) reason.Reason {
 	if d.Daemon.Type != rook.OSD {
 		return reason.Reason{}
 	}
-	return delayed(in, rook.OSD)
+	return retryDelayed(in, rook.OSD)
 }
 
-func delayed(in method.Input, kind rook.Type) reason.Reason {
+func retryDelayed(in method.Input, kind rook.Type) reason.Reason {
 	at := in.RetryAt(kind)
-	return method.When(in.Now.Before(at), reason.NotStarted, "the next attempt is after %s", method.Clock(at))
+	return method.ReasonIf(in.Now.Before(at), reason.NotStarted, "the next attempt is after %s", method.FormatTime(at))
 }
 
 // paused waits for the reconcile that the end of a pause starts.
-func paused(in method.Input, _ inventory.Daemon) reason.Reason {
-	return method.When(in.Cluster.Paused(), reason.ClusterNotReady, "Rook is being unpaused")
+func rookPaused(in method.Input, _ inventory.Daemon) reason.Reason {
+	return method.ReasonIf(in.Cluster.Paused(), reason.ClusterNotReady, "Rook is being unpaused")
 }
 
 // notChecked reports a daemon that has changed since the leader checked the addresses.
 func notChecked(in method.Input, d inventory.Daemon) reason.Reason {
-	return method.When(in.Route(d).Verdict == reach.NotChecked, reason.Settling, "its address hasn't been checked yet")
+	return method.ReasonIf(in.Route(d).Verdict == reach.NotChecked, reason.Settling, "its address hasn't been checked yet")
 }
 
 // monHostUnwritten lets a daemon wait for the new addresses of the mons, so that it starts with them.
 func monHostUnwritten(in method.Input, _ inventory.Daemon) reason.Reason {
-	return method.When(in.AwaitsMonHost(), reason.ClusterNotReady,
+	return method.ReasonIf(in.AwaitsMonHost(), reason.ClusterNotReady,
 		"Rook has to write the new mon addresses")
 }
 
@@ -101,8 +101,8 @@ func notRewritten(in method.Input, d inventory.Daemon) reason.Reason {
 	if isConfirmed || asked.Stage == inventory.Marking || asked.Stage == inventory.Marked {
 		return reason.Reason{}
 	}
-	return method.When(asked.For == wanted && in.Now.Sub(in.Noted(asked.At)) < rewriteInterval, reason.NotRewritten,
-		"last attempt at %s", method.Clock(asked.At))
+	return method.ReasonIf(asked.For == wanted && in.Now.Sub(in.PastOrZero(asked.At)) < rewriteInterval, reason.NotRewritten,
+		"last attempt at %s", method.FormatTime(asked.At))
 }
 
 // rewriteInterval is the time until such a daemon is annotated or marked again.

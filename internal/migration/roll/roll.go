@@ -20,13 +20,13 @@ import (
 type Method struct{}
 
 // IsFor implements method.Interface.
-func (Method) IsFor(kind rook.Type) bool { return kind != rook.Mon }
+func (Method) SupportsType(kind rook.Type) bool { return kind != rook.Mon }
 
 // IsSelected implements method.Interface.
 func (Method) IsSelected(method.Input) bool { return true }
 
 // Takes implements method.Interface.
-func (Method) Takes(method.Input, inventory.Daemon) bool { return true }
+func (Method) Handles(method.Input, inventory.Daemon) bool { return true }
 
 // Rank implements method.Interface.
 func (Method) Rank(in method.Input, d inventory.Daemon) method.Rank {
@@ -47,12 +47,12 @@ func (Method) Rank(in method.Input, d inventory.Daemon) method.Rank {
 
 // Needs implements method.Interface.
 func (Method) Needs(in method.Input) method.Needs {
-	_, isUnusable := unusable(in)
+	_, isUnusable := findUnusable(in)
 	isDisabled := func(d inventory.Daemon) bool {
-		return in.Remains(d) && in.LeavesGlobalIP(d) && in.Cluster.WantsGlobalIPs()
+		return in.NeedsMigration(d) && in.LeavesGlobalIP(d) && in.Cluster.WantsGlobalIPs()
 	}
 	return method.Needs{
-		Routes: slices.Concat(in.RoutesTo(unconfirmed(in)), in.RoutesTo(Due(in))),
+		Routes: slices.Concat(in.RoutesTo(unconfirmed(in)), in.RoutesTo(Candidates(in))),
 		Nodes:  isUnusable || len(unconfirmed(in)) > 0 || slices.ContainsFunc(in.Daemons, isDisabled),
 	}
 }
@@ -65,14 +65,14 @@ func IsRepair(d inventory.Daemon) bool {
 
 // Due returns the daemons that could restart now if their addresses work. The next one is first. The others follow
 // host by host, so that method.MaxRoutes divides few hosts.
-func Due(in method.Input) []inventory.Daemon {
+func Candidates(in method.Input) []inventory.Daemon {
 	in.Routes = nil
 	remaining := in.Remaining()
 	if len(remaining) == 0 || remaining[0].Daemon.Type == rook.Mon {
 		return nil
 	}
 	next := remaining[0]
-	if _, isBlocked := method.First(in, next, Method{}.Preconditions(in, next)); isBlocked {
+	if _, isBlocked := method.FirstBlocker(in, next, Method{}.Preconditions(in, next)); isBlocked {
 		return nil
 	}
 	slices.SortStableFunc(remaining[1:], func(a, b inventory.Daemon) int {
@@ -104,10 +104,10 @@ func (Method) Begin(in method.Input, d inventory.Daemon) (step method.Step, why 
 		step, why = restorePodIP(in, d)
 	} else {
 		step = method.Step{
-			Action: method.WriteDaemon, Daemon: d.Daemon, For: in.TargetOf(d).IP,
+			Action: method.AnnotateDaemon, Daemon: d.Daemon, Address: in.TargetOf(d).IP,
 			Migration: inventory.Migration{Failed: d.Export.Migration.Failed},
 		}
-		why = reason.Reason{Code: reason.DaemonRestarts, Detail: step.For.String()}
+		why = reason.Reason{Code: reason.DaemonRestarts, Detail: step.Address.String()}
 	}
 	switch {
 	case IsRepair(d) && d.IsCutOff:
@@ -124,12 +124,12 @@ func (Method) Continue(in method.Input) (method.Step, reason.Reason) {
 	if in.SkipReason().Code != "" {
 		return method.Step{}, reason.Reason{}
 	}
-	if d, isUnusable := unusable(in); isUnusable {
+	if d, isUnusable := findUnusable(in); isUnusable {
 		step, why := restorePodIP(in, d)
 		step.Exception = method.NotServing
 		return step, why
 	}
-	if step, why := takeBack(in); why.Code != "" {
+	if step, why := revert(in); why.Code != "" {
 		return step, why
 	}
 	return confirm(in)
@@ -139,8 +139,8 @@ func (Method) Continue(in method.Input) (method.Step, reason.Reason) {
 func (Method) UnderWay(method.Input) (method.Progress, bool) { return method.Progress{}, false }
 
 // Outlook implements method.Interface.
-func (Method) Outlook(_ method.Input, daemons int) method.Outlook {
-	return method.Outlook{
+func (Method) Summary(_ method.Input, daemons int) method.Summary {
+	return method.Summary{
 		Name: v1alpha1.MethodRoll, Steps: daemons, AtOnce: 1,
 		Effects: "They restart one at a time, and each restart waits until no PG is degraded.",
 	}

@@ -17,13 +17,13 @@ import (
 const unusableTimeout = 3 * time.Minute
 
 // unusable returns an MDS or mgr that its own cluster cannot use at its global IP.
-func unusable(in method.Input) (inventory.Daemon, bool) {
+func findUnusable(in method.Input) (inventory.Daemon, bool) {
 	return inventory.Find(in.Daemons, func(d inventory.Daemon) bool {
 		isAtGlobalIP := !d.Daemon.Type.IsMonOrOSD() && d.Address.IsValid() && in.Cluster.Controls(d.Daemon)
 		isLongAgo := func(at time.Time) bool { return in.Now.Sub(at) > unusableTimeout }
 		// A daemon that can't be restarted must not hide the next one.
 		canRestart := !d.Rollout.Skipped && d.Unschedulable.Cause == ""
-		if !isAtGlobalIP || !canRestart || !isLongAgo(in.Noted(d.Export.Asked.At)) {
+		if !isAtGlobalIP || !canRestart || !isLongAgo(in.PastOrZero(d.Export.Asked.At)) {
 			return false
 		}
 		isEnabled := slices.Contains(in.Cluster.Settings.Types, d.Daemon.Type)
@@ -38,7 +38,7 @@ func unusable(in method.Input) (inventory.Daemon, bool) {
 
 // waitsForNode returns whether the pod of a daemon hasn't had a running node for unusableTimeout.
 func waitsForNode(in method.Input, d inventory.Daemon) bool {
-	isRecent := func(at time.Time) bool { return in.Now.Sub(in.Noted(at)) <= unusableTimeout }
+	isRecent := func(at time.Time) bool { return in.Now.Sub(in.PastOrZero(at)) <= unusableTimeout }
 	return slices.ContainsFunc(in.Pods, func(pod inventory.Pod) bool {
 		wasNodeDown := slices.ContainsFunc(in.Nodes, func(n inventory.Node) bool {
 			return n.Name == pod.Node && (!n.IsReady || isRecent(n.Since))
@@ -69,12 +69,12 @@ func isAddressReleased(in method.Input, d inventory.Daemon) bool {
 // restorePodIP returns the step that gives a daemon its pod IP again. An MDS or mgr that didn't start at its global
 // IP is tried again after a delay.
 func restorePodIP(in method.Input, d inventory.Daemon) (method.Step, reason.Reason) {
-	step := method.Step{Action: method.WriteDaemon, Daemon: d.Daemon}
+	step := method.Step{Action: method.AnnotateDaemon, Daemon: d.Daemon}
 	if in.LeavesGlobalIP(d) || isAddressReleased(in, d) {
 		return step, reason.Reason{Code: reason.PodIPRestored}
 	}
-	step.Migration = in.Failed(d.Export.Migration)
+	step.Migration = in.AfterFailure(d.Export.Migration)
 	return step, reason.Reason{
-		Code: reason.NotStarted, Detail: "the next attempt is after " + method.Clock(step.Migration.RetryAt),
+		Code: reason.NotStarted, Detail: "the next attempt is after " + method.FormatTime(step.Migration.RetryAt),
 	}
 }

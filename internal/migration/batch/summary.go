@@ -18,46 +18,46 @@ const (
 )
 
 // Outlook implements method.Interface. It assumes that the failure domain is the host.
-func (m Method) Outlook(in method.Input, daemons int) method.Outlook {
-	forRook := inventory.Filter(in.Daemons, func(d inventory.Daemon) bool {
-		return in.Remains(d) && (isForRook(d) || d.IsMarked())
+func (m Method) Summary(in method.Input, daemons int) method.Summary {
+	batchable := inventory.Filter(in.Daemons, func(d inventory.Daemon) bool {
+		return in.NeedsMigration(d) && (isBatchable(d) || d.IsMarked())
 	})
-	if len(firstMigrated(in)) == 0 && len(forRook) > 0 {
-		forRook = forRook[1:]
+	if len(firstMigrated(in)) == 0 && len(batchable) > 0 {
+		batchable = batchable[1:]
 	}
-	why := cmp.Or(excludedBy(in), whyRookDoesNotAsk(in))
-	if why == "" && len(forRook) == 0 {
+	why := cmp.Or(excludingSetting(in), whyRookDoesNotAsk(in))
+	if why == "" && len(batchable) == 0 {
 		why = "none remain that Rook can restart"
 	}
 	if why != "" {
-		outlook := m.Method.Outlook(in, daemons)
-		outlook.Effects += " The batch method, which restarts them host by host, isn't used: " + why + "."
-		return outlook
+		summary := m.Method.Summary(in, daemons)
+		summary.Effects += " The batch method, which restarts them host by host, isn't used: " + why + "."
+		return summary
 	}
 
 	perHost := map[string]int{}
-	for _, d := range forRook {
+	for _, d := range batchable {
 		perHost[d.Rollout.Host]++
 	}
-	updates := (len(forRook) + method.MaxRoutes - 1) / method.MaxRoutes
-	outlook := method.Outlook{
+	updates := (len(batchable) + method.MaxRoutes - 1) / method.MaxRoutes
+	summary := method.Summary{
 		Name:  v1alpha1.MethodBatch,
-		Steps: daemons - len(forRook) + updates, Duration: time.Duration(updates) * timeToOSDs,
+		Steps: daemons - len(batchable) + updates, Duration: time.Duration(updates) * timeToOSDs,
 	}
 	limit := in.OSDUpdates.Limit()
 	for _, osds := range perHost {
-		outlook.Duration += time.Duration((osds+limit-1)/limit) * timePerHost
-		outlook.AtOnce = max(outlook.AtOnce, min(osds, limit))
+		summary.Duration += time.Duration((osds+limit-1)/limit) * timePerHost
+		summary.AtOnce = max(summary.AtOnce, min(osds, limit))
 	}
 	between := "As in an upgrade, Rook moves on to the next host as soon as Ceph says that its OSDs are ok-to-stop, " +
 		"without waiting for clean PGs."
 	if in.OSDUpdates.WaitsForCleanPGs {
 		between = "Before it moves on to the next host, Rook waits for clean PGs (spec.upgradeOSDRequiresHealthyPGs)."
 	}
-	outlook.Effects = fmt.Sprintf("%s %s To restart each OSD separately instead, select the roll method with the "+
-		"%s=%s label.", describeOrder(outlook.AtOnce, limit), between, v1alpha1.OSDMigrationLabel,
+	summary.Effects = fmt.Sprintf("%s %s To restart each OSD separately instead, select the roll method with the "+
+		"%s=%s label.", describeOrder(summary.AtOnce, limit), between, v1alpha1.OSDMigrationLabel,
 		v1alpha1.MethodRoll)
-	return outlook
+	return summary
 }
 
 // describeOrder says how many OSDs restart together: atOnce if the failure domain is the host, and never more than

@@ -16,43 +16,43 @@ import (
 
 // takeBack returns the step that gives a daemon its pod IP again, because it only answers there. That only undoes a
 // restart that the leader has made itself. Rook restarts many OSDs at once, and only the admin brings those back.
-func takeBack(in method.Input) (method.Step, reason.Reason) {
+func revert(in method.Input) (method.Step, reason.Reason) {
 	for _, d := range unconfirmed(in) {
-		if d.Export.Asked.Stage != inventory.Written || notBack(in, d).Code != reason.DaemonUnreachable {
+		if d.Export.Asked.Stage != inventory.Written || notWorkingYet(in, d).Code != reason.DaemonUnreachable {
 			continue
 		}
-		step := takeBackStep(in, d)
+		step := revertStep(in, d)
 		if _, isBlocked := method.Gate(in, step); !isBlocked {
 			return step, *reason.Errorf(reason.NotStarted, "%s; the next attempt is after %s",
-				in.Route(d).Problem, method.Clock(step.Migration.RetryAt))
+				in.Route(d).Problem, method.FormatTime(step.Migration.RetryAt))
 		}
 	}
 	return method.Step{}, reason.Reason{}
 }
 
-func takeBackStep(in method.Input, d inventory.Daemon) method.Step {
+func revertStep(in method.Input, d inventory.Daemon) method.Step {
 	step := method.Step{
-		Action: method.WriteDaemon, Daemon: d.Daemon, Exception: method.NotServing,
-		Migration: in.Failed(d.Export.Migration),
+		Action: method.AnnotateDaemon, Daemon: d.Daemon, Exception: method.NotServing,
+		Migration: in.AfterFailure(d.Export.Migration),
 	}
 	if d.Daemon.Type == rook.OSD {
-		step.Exception = method.TakeBack
+		step.Exception = method.RevertOSD
 	}
 	return step
 }
 
 // wayBack says how a daemon whose new address doesn't work can get its pod IP again. It only has the command while
 // that is safe to run.
-func wayBack(in method.Input, d inventory.Daemon) string {
-	unsafe, _ := method.Gate(in, takeBackStep(in, d))
+func revertAdvice(in method.Input, d inventory.Daemon) string {
+	unsafe, _ := method.Gate(in, revertStep(in, d))
 	if d.Daemon.Type == rook.OSD {
-		unsafe = cmp.Or(method.Blocked(in, d), method.CannotStart(in, d), method.StatusOld(in, d),
+		unsafe = cmp.Or(method.DaemonBlocked(in, d), method.CannotStart(in, d), method.StatusOld(in, d),
 			method.RedundancyAtRisk(in, d))
 	}
 	if unsafe.Code != "" || d.Daemon.Type != rook.OSD {
 		return "it can't return to its pod IP yet, because it " + unsafe.String()
 	}
-	ids := strings.Join(failedTogether(in, d), ",")
+	ids := strings.Join(revertibleTogether(in, d), ",")
 	return advice.ReturnOSDs(in.Namespace, ids).After(
 		"if you can't repair the network, restart the affected OSDs of its host at their pod IPs")
 }
@@ -60,7 +60,7 @@ func wayBack(in method.Input, d inventory.Daemon) string {
 // failedTogether returns the IDs of the OSDs whose new addresses don't work, and that can be down together with this
 // one. Pools aren't known here, so it assumes that the failure domain is the host, which is Rook's default. With fewer
 // hosts than copies, it has to be the OSD.
-func failedTogether(in method.Input, osd inventory.Daemon) (ids []string) {
+func revertibleTogether(in method.Input, osd inventory.Daemon) (ids []string) {
 	const copies = 3
 	hosts := sets.New[string]()
 	for _, d := range in.OSDs() {
@@ -68,9 +68,9 @@ func failedTogether(in method.Input, osd inventory.Daemon) (ids []string) {
 	}
 	isByHost := len(hosts) >= copies && !hosts.Has("")
 	for _, d := range unconfirmed(in) {
-		isBeside := isByHost && d.Daemon.Type == rook.OSD && d.Rollout.Host == osd.Rollout.Host
-		canRestart := cmp.Or(method.Blocked(in, d), method.CannotStart(in, d)).Code == ""
-		if d.Daemon == osd.Daemon || isBeside && canRestart && in.Route(d).Verdict == reach.Fails {
+		isOnSameHost := isByHost && d.Daemon.Type == rook.OSD && d.Rollout.Host == osd.Rollout.Host
+		canRestart := cmp.Or(method.DaemonBlocked(in, d), method.CannotStart(in, d)).Code == ""
+		if d.Daemon == osd.Daemon || isOnSameHost && canRestart && in.Route(d).Verdict == reach.Fails {
 			ids = append(ids, d.Daemon.ID)
 		}
 	}

@@ -10,11 +10,11 @@ import (
 )
 
 // Calm has the conditions without which no daemon may be stopped.
-var Calm = Passing(NotReady, StatusOld, Unreachable, Unhealthy, Unavailable, Settling)
+var ClusterHealthy = Transient(ClusterNotReady, StatusOld, OSDUnreachable, CephUnhealthy, Unavailable, Settling)
 
 // NotReady reports a reconcile of Rook that runs or has failed.
-func NotReady(in Input, _ inventory.Daemon) reason.Reason {
-	return When(!in.Cluster.IsReady(), reason.ClusterNotReady, "its phase is %s", in.Cluster.Phase)
+func ClusterNotReady(in Input, _ inventory.Daemon) reason.Reason {
+	return ReasonIf(!in.Cluster.IsReady(), reason.ClusterNotReady, "its phase is %s", in.Cluster.Phase)
 }
 
 // StatusOld reports that the health of Ceph is not known.
@@ -22,39 +22,39 @@ func StatusOld(in Input, _ inventory.Daemon) reason.Reason {
 	if in.Health.Checked.IsZero() {
 		return reason.Reason{Code: reason.StatusOld, Detail: "Ceph's health hasn't been reported yet"}
 	}
-	return When(in.Now.Sub(in.Health.Checked).Abs() > StatusAge, reason.StatusOld,
-		"the status was last updated at %s", Clock(in.Health.Checked))
+	return ReasonIf(in.Now.Sub(in.Health.Checked).Abs() > MaxStatusAge, reason.StatusOld,
+		"the status was last updated at %s", FormatTime(in.Health.Checked))
 }
 
 // Unreachable reports what OutsideNetwork does, but from Ceph, because public_network can also be set with ceph config
 // set. An admin can mute the check.
-func Unreachable(in Input, _ inventory.Daemon) reason.Reason {
-	return When(in.Health.Status == rook.HealthError && slices.Contains(in.Health.Checks, rook.OSDUnreachable),
+func OSDUnreachable(in Input, _ inventory.Daemon) reason.Reason {
+	return ReasonIf(in.Health.Status == rook.HealthError && slices.Contains(in.Health.Checks, rook.OSDUnreachable),
 		reason.OutsideNetwork, "Ceph reports %s", rook.OSDUnreachable)
 }
 
 // Unhealthy reports failed health checks with which no daemon may be stopped.
-func Unhealthy(in Input, d inventory.Daemon) reason.Reason {
+func CephUnhealthy(in Input, d inventory.Daemon) reason.Reason {
 	blocking := blockingChecks
 	if d.Daemon.Type == rook.MDS {
 		blocking = slices.Concat(blocking, fileSystemChecks)
 	}
 	isError := in.Health.Status == rook.HealthError
-	var complaints []string
+	var problems []string
 	for _, check := range in.Health.Checks {
 		areOSDsDown := strings.HasPrefix(check, "OSD_") && strings.HasSuffix(check, "_DOWN")
 		if isError || areOSDsDown || slices.Contains(blocking, check) {
-			complaints = append(complaints, check)
+			problems = append(problems, check)
 		}
 	}
-	if i := slices.Index(complaints, "OSDMAP_FLAGS"); i >= 0 && len(in.Health.Flags) > 0 {
-		complaints[i] += " " + strings.Join(in.Health.Flags, ",")
+	if i := slices.Index(problems, "OSDMAP_FLAGS"); i >= 0 && len(in.Health.Flags) > 0 {
+		problems[i] += " " + strings.Join(in.Health.Flags, ",")
 	}
 	for _, mon := range in.List.OutOfQuorum {
-		complaints = append(complaints, "mon "+mon+" is out of quorum")
+		problems = append(problems, "mon "+mon+" is out of quorum")
 	}
-	bad := isError || in.Health.Status == "" || len(complaints) > 0
-	return When(bad, reason.CephUnhealthy, "%s", strings.Join(complaints, ", "))
+	bad := isError || in.Health.Status == "" || len(problems) > 0
+	return ReasonIf(bad, reason.CephUnhealthy, "%s", strings.Join(problems, ", "))
 }
 
 // blockingChecks are names of Ceph's health checks, besides OSD_DOWN and OSD_<CRUSH type>_DOWN. Without a mgr, the mons
@@ -77,21 +77,21 @@ func FailoverRunning(in Input, _ inventory.Daemon) reason.Reason {
 	case in.Placing:
 		return reason.Reason{Code: reason.ClusterNotReady, Detail: "Rook is looking for a node for a new mon"}
 	}
-	return About(in.Daemons, reason.ClusterNotReady, "Rook is about to create ", func(d inventory.Daemon) bool {
+	return ReasonListing(in.Daemons, reason.ClusterNotReady, "Rook is about to create ", func(d inventory.Daemon) bool {
 		return d.Listed.IsValid() && !d.Deployed
 	})
 }
 
 // MonCount reports that there are more or fewer mons than wanted.
-func MonCount(in Input, _ inventory.Daemon) reason.Reason {
+func MonCountDiffers(in Input, _ inventory.Daemon) reason.Reason {
 	wanted, deployed := in.Cluster.MonCount, len(in.Mons())
-	return When(deployed != wanted || in.List.Mons != wanted || in.Health.Mons != wanted, reason.MonCountDiffers,
+	return ReasonIf(deployed != wanted || in.List.Mons != wanted || in.Health.Mons != wanted, reason.MonCountDiffers,
 		"%d wanted, %d deployed, %d listed by Rook, %d in quorum", wanted, deployed, in.List.Mons, in.Health.Mons)
 }
 
 // Unavailable reports the daemons that do not run.
 func Unavailable(in Input, next inventory.Daemon) reason.Reason {
-	return About(in.neighbours(next), reason.Unavailable, "", func(d inventory.Daemon) bool {
+	return ReasonListing(in.neighbours(next), reason.Unavailable, "", func(d inventory.Daemon) bool {
 		return d.Deployed && !in.IsLeftBehind(d) && !d.Rollout.Available && !d.Rollout.Replaced
 	})
 }
@@ -103,8 +103,8 @@ func Settling(in Input, next inventory.Daemon) reason.Reason {
 
 func (in Input) settlingAfter(daemons []inventory.Daemon) reason.Reason {
 	settled := in.LastChange(daemons).Add(in.Settings.Settle)
-	return When(!in.Health.Checked.After(settled), reason.Settling,
-		"waiting for a CephCluster status newer than %s", Clock(settled))
+	return ReasonIf(!in.Health.Checked.After(settled), reason.Settling,
+		"waiting for a CephCluster status newer than %s", FormatTime(settled))
 }
 
 // neighbours returns the daemons that the next one has to wait for. If it leaves its global IP, those that did so
