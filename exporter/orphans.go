@@ -30,7 +30,7 @@ func (p *planner) planOrphan(wanted *inventory.Export, alive bool) {
 		// Rook has deleted the mon's Service, so its global IP may already belong to another daemon.
 		wanted.ForgetAddress()
 	}
-	if inventory.Past(wanted.OrphanedSince, p.in.now).IsZero() {
+	if inventory.IgnoreFuture(wanted.OrphanedSince, p.in.now).IsZero() {
 		wanted.OrphanedSince = p.in.now.UTC().Truncate(time.Second)
 	}
 	grace := p.in.grace

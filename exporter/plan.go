@@ -196,7 +196,7 @@ func (p *planner) retainRefusal() bool {
 		return false
 	}
 	wanted := p.in.export.Export
-	if inventory.Past(wanted.OrphanedSince, p.in.now).IsZero() {
+	if inventory.IgnoreFuture(wanted.OrphanedSince, p.in.now).IsZero() {
 		wanted.OrphanedSince = p.in.now.UTC().Truncate(time.Second)
 	}
 	remaining := creationRetry - p.in.now.Sub(wanted.OrphanedSince)

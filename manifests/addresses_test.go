@@ -96,7 +96,7 @@ func fullStatus(t *testing.T, uid types.UID) v1alpha1.CephClusterAddressesStatus
 	store.AddRecord(&status, "rook-ceph-mon-a", inventory.Record{
 		GlobalIP: ip, Advertised: ip, New: true, Refused: reason.NoAnswer, RefusedDetail: "d", OrphanedSince: at,
 		Migration: inventory.Migration{Since: at, Generation: 1, Newest: "c", Undone: 1, Failed: 1, RetryAt: at},
-		Asked:     inventory.Asked{For: ip, At: at}, FormerIP: ip.Next(), WithdrawnIP: ip.Prev(),
+		Asked:     inventory.AddressChange{For: ip, At: at}, FormerIP: ip.Next(), WithdrawnIP: ip.Prev(),
 	})
 	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&status)
 	require.NoError(t, err)

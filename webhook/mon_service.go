@@ -69,5 +69,5 @@ func (s *monServices) isClusterIP(ctx context.Context, namespace, id string, req
 		return true, nil
 	}
 	isAtGlobalIP := at.IsValid() && at == mon.Export.GlobalIP
-	return monlist.LifeOf(mon, endpoints, id) != monlist.Planned && !isAtGlobalIP, nil
+	return monlist.LifecycleOf(mon, endpoints, id) != monlist.Planned && !isAtGlobalIP, nil
 }

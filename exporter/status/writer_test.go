@@ -243,7 +243,7 @@ func TestDeletionOfTheObjectForgetsOnlyTheFailedAttempts(t *testing.T) {
 			w := newAPIServer(t, "true", cephCluster())
 			records := w.writer.store
 			records.Lead(t.Context())
-			require.NoError(t, records.SetMigration(t.Context(), daemon, c.before, inventory.Asked{}))
+			require.NoError(t, records.SetMigration(t.Context(), daemon, c.before, inventory.AddressChange{}))
 			migration := func() inventory.Migration {
 				w.looks(t)
 				record, err := records.Record(t.Context(), daemon.Namespace, daemon.Name())
@@ -277,7 +277,7 @@ func TestStepsOfAMigrationAreStoredASecondApart(t *testing.T) {
 		for step := 1; step <= 3; step++ {
 			require.NoError(
 				t, w.writer.store.SetMigration(t.Context(), osd, inventory.Migration{Failed: step},
-					inventory.Asked{}))
+					inventory.AddressChange{}))
 			if step == 2 {
 				// A reconcile waits for its turn. After a requeue, frequent writes of the exporter would keep it out.
 				w.looks(t)

@@ -127,7 +127,7 @@ func withMDS(change func(*inventory.Daemon)) *method.Input {
 func neverStarted(d *inventory.Daemon) {
 	global(d)
 	notRunning(d)
-	d.Export.Asked = inventory.Asked{For: d.Address, At: now.Add(-time.Hour), Stage: inventory.Written}
+	d.Export.Asked = inventory.AddressChange{For: d.Address, At: now.Add(-time.Hour), Stage: inventory.Written}
 }
 
 func TestMigrationWaits(t *testing.T) {
@@ -350,7 +350,7 @@ func TestMigrationWaits(t *testing.T) {
 			osd(func(in *method.Input) { in.List.OutOfQuorum = []string{"b"} }), reason.CephUnhealthy, "b",
 		},
 		"OSD, the last write did not change the address": {osd(func(in *method.Input) {
-			in.Daemons[osd0].Export.Asked = inventory.Asked{For: addr("242.0.0.10"), At: now.Add(-time.Minute)}
+			in.Daemons[osd0].Export.Asked = inventory.AddressChange{For: addr("242.0.0.10"), At: now.Add(-time.Minute)}
 			in.Daemons[osd0].Export.Asked.Stage = inventory.Written
 		}), reason.NotRewritten, "11:59"},
 		"MDS, FS_DEGRADED": {mds(unhealthyCluster("FS_DEGRADED")), reason.CephUnhealthy, "FS_DEGRADED"},
@@ -680,18 +680,18 @@ func TestNextStep(t *testing.T) {
 			in := monsDone()
 			global(&in.Daemons[osd1])
 			in.Daemons[osd0].Address = addr("242.0.0.77")
-			in.Daemons[osd0].Export.Asked = inventory.Asked{For: addr("242.0.0.77"), At: now.Add(-2 * time.Minute)}
+			in.Daemons[osd0].Export.Asked = inventory.AddressChange{For: addr("242.0.0.77"), At: now.Add(-2 * time.Minute)}
 			return in
 		}(), method.AnnotateDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, ""},
 		"an OSD is written again after half an hour if its address did not change": {func() *method.Input {
 			in := monsDone()
-			in.Daemons[osd0].Export.Asked = inventory.Asked{For: addr("242.0.0.10"), At: now.Add(-30 * time.Minute)}
+			in.Daemons[osd0].Export.Asked = inventory.AddressChange{For: addr("242.0.0.10"), At: now.Add(-30 * time.Minute)}
 			return in
 		}(), method.AnnotateDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, ""},
 		"an OSD is written if the last writes have a time in the future": {func() *method.Input {
 			in := monsDone()
 			for _, i := range []int{osd0, osd1} {
-				in.Daemons[i].Export.Asked = inventory.Asked{
+				in.Daemons[i].Export.Asked = inventory.AddressChange{
 					For: in.Daemons[i].Export.GlobalIP, At: now.AddDate(100, 0, 0),
 				}
 			}
@@ -723,7 +723,7 @@ func TestNextStep(t *testing.T) {
 		}(), method.AnnotateDaemon, "rook-ceph-mds-myfs-a", reason.PodIPRestored, ""},
 		"an MDS that does not start gets its pod IP": {withMDS(func(d *inventory.Daemon) {
 			global(d)
-			d.Export.Asked = inventory.Asked{For: d.Address, At: now.Add(-4 * time.Minute), Stage: inventory.Written}
+			d.Export.Asked = inventory.AddressChange{For: d.Address, At: now.Add(-4 * time.Minute), Stage: inventory.Written}
 			d.Export.Migration.Failed = 1
 			d.Rollout.Available, d.Rollout.Down, d.Rollout.AvailableSince = false, true,
 				now.Add(-4*time.Minute+10*time.Second)

@@ -87,7 +87,7 @@ func TestOnlyAnMDSThatNeverWorkedIsTakenBack(t *testing.T) {
 			in := withMDS(func(d *inventory.Daemon) {
 				global(d)
 				notRunning(d)
-				d.Export.Asked = inventory.Asked{For: d.Address, At: now.Add(-time.Hour), Stage: c.stage}
+				d.Export.Asked = inventory.AddressChange{For: d.Address, At: now.Add(-time.Hour), Stage: c.stage}
 			})
 			in.Pods = []inventory.Pod{{Deployment: "rook-ceph-mds-myfs-a", Node: c.node}}
 			in.Nodes = []inventory.Node{

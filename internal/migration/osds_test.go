@@ -50,7 +50,7 @@ func markedSince(ago time.Duration) func(*inventory.Daemon) {
 	return func(d *inventory.Daemon) {
 		d.Rollout.AtNextUpdate = true
 		d.Rollout.ForcesUpdate = true
-		d.Export.Asked = inventory.Asked{For: d.Export.GlobalIP, At: now.Add(-ago), Stage: inventory.Marked}
+		d.Export.Asked = inventory.AddressChange{For: d.Export.GlobalIP, At: now.Add(-ago), Stage: inventory.Marked}
 	}
 }
 
@@ -153,7 +153,7 @@ func TestNextStepForOSDs(t *testing.T) {
 		"a NetworkPolicy":                   {unknown: "012345", osds: "0", code: reason.AddressUnchecked},
 		"an OSD that the admin has taken back moves again": {
 			changes: changes{ofOSDs("0", func(d *inventory.Daemon) {
-				d.Export.Asked = inventory.Asked{For: d.Export.GlobalIP, At: now.Add(-10 * time.Minute)}
+				d.Export.Asked = inventory.AddressChange{For: d.Export.GlobalIP, At: now.Add(-10 * time.Minute)}
 			})}, action: method.AnnotateDaemon, osds: "0",
 		},
 		"the admin waives the check": {
@@ -227,12 +227,12 @@ func TestNextStepForOSDs(t *testing.T) {
 		"skipUpgradeChecks comes late": {changes: changes{updating, skipsChecks}, action: batch.Unmark, osds: "235"},
 		"a rollback begins":            {changes: changes{updating, rollback}, action: batch.Unmark, osds: "235"},
 		"the records are lost": {
-			changes: changes{updating, ofOSDs("235", func(d *inventory.Daemon) { d.Export.Asked = inventory.Asked{} })},
+			changes: changes{updating, ofOSDs("235", func(d *inventory.Daemon) { d.Export.Asked = inventory.AddressChange{} })},
 			action:  batch.Unmark, osds: "235",
 		},
 		"an OSD drifts after a cancelled rollback had marked it": {
 			changes: changes{migrated, ofOSDs("2", func(d *inventory.Daemon) {
-				d.Export.Asked = inventory.Asked{At: now.Add(-time.Hour), Stage: inventory.Marked}
+				d.Export.Asked = inventory.AddressChange{At: now.Add(-time.Hour), Stage: inventory.Marked}
 				d.Export.GlobalIP = addr("242.1.0.99")
 				d.Rollout.AtNextUpdate = true
 			})}, action: method.AnnotateDaemon, osds: "2",

@@ -288,7 +288,7 @@ func (s *schedule) leader() {
 		p.Stopped = false
 	case method.AnnotateDaemon:
 		p.Address, p.up = p.Export.GlobalIP, false
-		p.Export.Asked = inventory.Asked{For: p.Export.GlobalIP, At: s.now}
+		p.Export.Asked = inventory.AddressChange{For: p.Export.GlobalIP, At: s.now}
 		p.Rollout.Available, p.Rollout.Down, p.Rollout.AvailableSince = false, true, s.now
 	default:
 		return

@@ -26,5 +26,5 @@ func ChangesFor(d *appsv1.Deployment, ip netip.Addr) (admit.Changes, reason.Code
 	case !ip.IsValid():
 		return nil, reason.AddressUnknown
 	}
-	return plan(daemon, d, ip, corev1.Container{})
+	return rewritePublicAddr(daemon, d, ip, corev1.Container{})
 }

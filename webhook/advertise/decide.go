@@ -31,7 +31,7 @@ type Input struct {
 	// is invalid if the mon is not listed.
 	Listed  netip.Addr
 	InUseBy string
-	// MoveTo is the address in the MonMove of this mon. It is only needed if IsAsked is true.
+	// MoveTo is the address in the MonMove of this mon. It is only needed if RequestsAddressChange is true.
 	MoveTo netip.Addr
 	// OtherClient is true if the client is not Rook. Such a client can restore a daemon, but it creates no new one.
 	OtherClient bool
@@ -53,14 +53,14 @@ func Decide(in Input) admit.Decision {
 		return admit.Allowed(reason.NotRookDaemon)
 	}
 	// +guard=move-needs-record
-	if in.isAskedToMove() {
+	if in.requestsMonMove() {
 		return in.rewriteTo(in.MoveTo, reason.Rewritten)
 	}
-	if in.keepsTemplate() {
+	if in.mustKeepTemplate() {
 		return in.keepTemplate()
 	}
 	if in.Cluster != nil {
-		if skip := in.cluster().Unsupported(); skip.Code != "" {
+		if skip := in.clusterWithVersions().Unsupported(); skip.Code != "" {
 			return admit.Allowed(skip.Code)
 		}
 	}
@@ -69,23 +69,23 @@ func Decide(in Input) admit.Decision {
 	}
 	if in.Cluster != nil {
 		if in.Cluster.TargetOf(in.Observed()).Kind == inventory.PodIP {
-			return in.atPodIP(reason.NotRookDaemon)
+			return in.usePodIP(reason.NotRookDaemon)
 		}
-		if why := in.Cluster.NetworkProblem(); why.Code != "" && in.Daemon.Type != rook.Mon && !in.isRewritten() {
+		if why := in.Cluster.NetworkProblem(); why.Code != "" && in.Daemon.Type != rook.Mon && !in.hasStoredAddress() {
 			return admit.Allowed(why.Code)
 		}
 	}
 	switch {
-	case in.IsAsked() && strings.HasPrefix(in.New.Annotations[v1alpha1.AskedAnnotation], v1alpha1.AskedForPodIP):
-		return in.atPodIP(reason.AlreadyRight)
+	case in.RequestsAddressChange() && strings.HasPrefix(in.New.Annotations[v1alpha1.AskedAnnotation], v1alpha1.AskedForPodIP):
+		return in.usePodIP(reason.AlreadyRight)
 	case in.Stored != nil:
-		return decideUpdate(in)
+		return decideAddressChange(in)
 	case !in.Daemon.Type.IsMonOrOSD():
 		return admit.Allowed(reason.AddressUnknown)
 	case in.OtherClient:
 		return admit.Allowed(reason.NotRookDaemon)
 	}
-	return decideCreation(in)
+	return decideNewDaemon(in)
 }
 
 // Observed returns the daemon as its stored Deployment and its export show it.
@@ -99,15 +99,15 @@ func (in Input) Observed() inventory.Observed {
 
 // cluster adds the versions in the labels of the Deployment, because the status of the CephCluster may not have them
 // yet.
-func (in Input) cluster() inventory.Cluster {
+func (in Input) clusterWithVersions() inventory.Cluster {
 	c := *in.Cluster
 	c.RookVersion = cmp.Or(c.RookVersion, in.New.Labels[rook.RookVersionLabel])
 	c.CephVersion = cmp.Or(c.CephVersion, in.New.Labels[rook.CephVersionLabel])
 	return c
 }
 
-// atPodIP returns the decision to let an OSD, MDS or mgr use its pod IP. unchanged is the reason if it already does.
-func (in Input) atPodIP(unchanged reason.Code) admit.Decision {
+// usePodIP returns the decision to let an OSD, MDS or mgr use its pod IP. unchanged is the reason if it already does.
+func (in Input) usePodIP(unchanged reason.Code) admit.Decision {
 	if _, fixed := rook.Address(in.New); !fixed {
 		return admit.Allowed(unchanged)
 	}
@@ -116,7 +116,7 @@ func (in Input) atPodIP(unchanged reason.Code) admit.Decision {
 
 // rewriteTo returns the decision to give the Deployment the address, or why it is not changed.
 func (in Input) rewriteTo(ip netip.Addr, why reason.Code) admit.Decision {
-	changes, code := plan(in.Daemon, in.New, ip, in.ownAddressOf())
+	changes, code := rewritePublicAddr(in.Daemon, in.New, ip, in.addressInitContainer())
 	switch code {
 	case reason.Rewritten:
 		return admit.Decision{Action: admit.Rewrite, Code: why, Changes: changes}

@@ -10,8 +10,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// IsAsked returns whether the leader or an admin writes an existing daemon so that admission changes its address now.
-func (in Input) IsAsked() bool {
+// RequestsAddressChange returns whether the leader or an admin writes an existing daemon so that admission changes its address now.
+func (in Input) RequestsAddressChange() bool {
 	if in.Stored == nil {
 		return false
 	}
@@ -20,11 +20,11 @@ func (in Input) IsAsked() bool {
 		asked != in.Stored.Annotations[v1alpha1.AskedAnnotation]
 }
 
-// isAskedToMove returns whether the write asks for exactly the address in the MonMove of a mon. No other write changes
+// requestsMonMove returns whether the write asks for exactly the address in the MonMove of a mon. No other write changes
 // the address of a mon, because only the container of a move changes the monmap.
-func (in Input) isAskedToMove() bool {
+func (in Input) requestsMonMove() bool {
 	asked, _, _ := strings.Cut(in.New.Annotations[v1alpha1.AskedAnnotation], " ")
-	return in.Daemon.Type == rook.Mon && in.IsAsked() && in.MoveTo.IsValid() && rook.AddressOrNone(asked) == in.MoveTo
+	return in.Daemon.Type == rook.Mon && in.RequestsAddressChange() && in.MoveTo.IsValid() && rook.AddressOrNone(asked) == in.MoveTo
 }
 
 // DropsNextUpdate returns whether the write removes the value AskedAtNextUpdate from an OSD. Rook does that in an
@@ -44,11 +44,11 @@ func (in Input) MayChangeAddress() bool {
 	// The annotation can be older than the admin's wish that no address changes.
 	isSuspended := in.Cluster != nil && in.Cluster.Settings.MigrationOff
 	isNextUpdate := in.DropsNextUpdate() && in.ByOperator && !isSuspended
-	return in.Daemon.Type != rook.Mon && (in.IsAsked() || isNextUpdate)
+	return in.Daemon.Type != rook.Mon && (in.RequestsAddressChange() || isNextUpdate)
 }
 
-// keepsTemplate returns whether the write must not restart an existing daemon, because no client means it to.
-func (in Input) keepsTemplate() bool {
+// mustKeepTemplate returns whether the write must not restart an existing daemon, because no client means it to.
+func (in Input) mustKeepTemplate() bool {
 	if in.Stored == nil {
 		return false
 	}
@@ -56,7 +56,7 @@ func (in Input) keepsTemplate() bool {
 	// In its own multi-cluster mode, Rook chooses the addresses.
 	isChosenByRook := hasAddress && in.Cluster != nil && in.Cluster.NativeMultiCluster
 	// A mon cannot run without an address, so it has none to keep.
-	repairsMon := hasAddress && in.Daemon.Type == rook.Mon && !in.isRewritten()
+	repairsMon := hasAddress && in.Daemon.Type == rook.Mon && !in.hasStoredAddress()
 	if in.MayChangeAddress() || isChosenByRook || repairsMon {
 		return false
 	}
@@ -72,8 +72,8 @@ func (in Input) keepTemplate() admit.Decision {
 	return admit.Decision{Action: admit.Rewrite, Code: reason.AddressKept, Changes: changes}
 }
 
-// isRewritten returns whether the daemon runs at a fixed address, which an OSD has only from rook-clusterset.
-func (in Input) isRewritten() bool {
+// hasStoredAddress returns whether the daemon runs at a fixed address, which an OSD has only from rook-clusterset.
+func (in Input) hasStoredAddress() bool {
 	if in.Stored == nil {
 		return false
 	}
@@ -88,15 +88,15 @@ func (in Input) keepAddress() admit.Decision {
 	}
 	switch {
 	case in.Daemon.Type != rook.Mon:
-		return in.atPodIP(reason.AlreadyRight)
+		return in.usePodIP(reason.AlreadyRight)
 	case in.Export.Advertised.IsValid():
 		return in.rewriteTo(in.Export.Advertised, reason.AddressKept)
 	}
 	return admit.Allowed(reason.Malformed)
 }
 
-// decideUpdate gives an OSD, MDS or mgr the global IP of its export, in a write that asks for it.
-func decideUpdate(in Input) admit.Decision {
+// decideAddressChange gives an OSD, MDS or mgr the global IP of its export, in a write that asks for it.
+func decideAddressChange(in Input) admit.Decision {
 	otherwise := admit.Allowed(reason.AddressUnknown)
 	switch {
 	case in.Cluster != nil && in.Cluster.Provider.Excludes(in.Export.GlobalIP):
@@ -114,7 +114,7 @@ func decideUpdate(in Input) admit.Decision {
 		// Keep the address that it has.
 		otherwise = d
 	}
-	if in.isRewritten() {
+	if in.hasStoredAddress() {
 		return in.keepAddress()
 	}
 	return otherwise

@@ -13,8 +13,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// decideCreation gives a new daemon its global IP, or waits for it.
-func decideCreation(in Input) admit.Decision {
+// decideNewDaemon gives a new daemon its global IP, or waits for it.
+func decideNewDaemon(in Input) admit.Decision {
 	daemon := in.Daemon
 	switch {
 	case in.Cluster == nil:
@@ -25,9 +25,9 @@ func decideCreation(in Input) admit.Decision {
 		return admit.HoldOrRefuse(daemon, reason.ClusterUnknown,
 			"it belongs to an older or newer CephCluster with this name", in.HoldEnded)
 	case in.Export.Advertised.IsValid():
-		return in.create(in.Export.Advertised, reason.AddressKept)
+		return in.createAt(in.Export.Advertised, reason.AddressKept)
 	case !in.HoldsNewDaemons() && !in.Export.Ready(), in.isDeferred():
-		return in.asWritten()
+		return in.createAtRooksAddress()
 	case in.Export.Exists && !in.Export.Managed:
 		// Waiting would not help, because rook-clusterset never changes an export of another owner.
 		_, obstacle := in.Export.Obstacle(daemon)
@@ -47,7 +47,7 @@ func decideCreation(in Input) admit.Decision {
 			"%s cannot be given its global IP %s: it %s, %s; Rook will retry",
 			daemon, in.Export.GlobalIP, reason.EndpointWrong.Sentence(), in.Listed)}
 	}
-	return in.create(in.Export.GlobalIP, reason.Rewritten)
+	return in.createAt(in.Export.GlobalIP, reason.Rewritten)
 }
 
 // HoldsNewDaemons returns whether a new mon or OSD has to wait for its global IP.
@@ -62,8 +62,8 @@ func (in Input) isDeferred() bool {
 	return in.Cluster.Defers(in.Daemon.Type) && !isListedAtGlobalIP
 }
 
-// asWritten lets Rook create a daemon without a global IP, unless its list has the mon at another address.
-func (in Input) asWritten() admit.Decision {
+// createAtRooksAddress lets Rook create a daemon without a global IP, unless its list has the mon at another address.
+func (in Input) createAtRooksAddress() admit.Decision {
 	if written, _ := rook.Address(in.New); in.Listed.IsValid() && in.Listed != written {
 		return admit.Decision{Action: admit.Refuse, Code: reason.EndpointWrong, Message: fmt.Sprintf(
 			"%s cannot be created at %s: it %s, %s; Rook will retry",
@@ -75,7 +75,7 @@ func (in Input) asWritten() admit.Decision {
 	return admit.Allowed(cmp.Or(in.Cluster.Goal().ExcludesPeers.Code, reason.AddressUnknown))
 }
 
-func (in Input) create(address netip.Addr, why reason.Code) admit.Decision {
+func (in Input) createAt(address netip.Addr, why reason.Code) admit.Decision {
 	d := in.rewriteTo(address, why)
 	// An OSD can take its global IP at a later update. A mon that cannot be rewritten would keep its ClusterIP,
 	// while everything that Rook writes contains its global IP.

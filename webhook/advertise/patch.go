@@ -16,29 +16,29 @@ const (
 	containers     = "/spec/template/spec/containers"
 )
 
-// found is a container and its index in one of these lists.
-type found struct {
+// containerRef is a container and its index in one of these lists.
+type containerRef struct {
 	*corev1.Container
 	list  string
 	index int
 }
 
-func find(pod *corev1.PodSpec, list, name string) (found, bool) {
+func findContainer(pod *corev1.PodSpec, list, name string) (containerRef, bool) {
 	all := pod.Containers
 	if list == initContainers {
 		all = pod.InitContainers
 	}
 	i := slices.IndexFunc(all, func(c corev1.Container) bool { return c.Name == name })
 	if i < 0 {
-		return found{}, false
+		return containerRef{}, false
 	}
-	return found{&all[i], list, i}, true
+	return containerRef{&all[i], list, i}, true
 }
 
-func (c found) path() string { return c.list + "/" + strconv.Itoa(c.index) }
+func (c containerRef) path() string { return c.list + "/" + strconv.Itoa(c.index) }
 
 // setArgs returns the changes for the arguments that differ.
-func (c found) setArgs(args []string) (changes admit.Changes) {
+func (c containerRef) setArgs(args []string) (changes admit.Changes) {
 	path, both := c.path()+"/args/", min(len(c.Args), len(args))
 	for i := range both {
 		if c.Args[i] != args[i] {

@@ -15,14 +15,14 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook/cephflag"
 )
 
-// plan returns the changes that make an identified daemon advertise the address. ownAddress is the init container that
+// rewritePublicAddr returns the changes that make an identified daemon advertise the address. initContainer is the init container that
 // adds the address to the pod of an MDS or mgr. Without an address, these and an OSD get their pod IP again.
-func plan(
-	daemon rook.Daemon, d *appsv1.Deployment, ip netip.Addr, ownAddress corev1.Container,
+func rewritePublicAddr(
+	daemon rook.Daemon, d *appsv1.Deployment, ip netip.Addr, initContainer corev1.Container,
 ) (admit.Changes, reason.Code) {
 	ip = ip.Unmap()
 	pod := &d.Spec.Template.Spec
-	own, ok := find(pod, containers, string(daemon.Type))
+	own, ok := findContainer(pod, containers, string(daemon.Type))
 	if !ok || hasAddressFlags(own.Command) {
 		return nil, reason.Malformed
 	}
@@ -32,11 +32,11 @@ func plan(
 	var changes admit.Changes
 	switch daemon.Type {
 	case rook.Mon:
-		changes, ok = planMon(pod, own, ip.String())
+		changes, ok = rewriteMon(pod, own, ip.String())
 	case rook.OSD:
-		changes, ok = planOSD(own, ip)
+		changes, ok = rewriteOSD(own, ip)
 	case rook.MDS, rook.Mgr:
-		changes, ok = planOwnAddress(pod, own, ip, ownAddress)
+		changes, ok = rewriteMDSOrMgr(pod, own, ip, initContainer)
 	}
 	switch {
 	case !ok:
@@ -47,10 +47,10 @@ func plan(
 	return changes, reason.Rewritten
 }
 
-// planMon sets the address in both containers: one writes it into the store of the mon, the other serves. If only one
+// rewriteMon sets the address in both containers: one writes it into the store of the mon, the other serves. If only one
 // had it, the mon would keep its ClusterIP or never get a rank.
-func planMon(pod *corev1.PodSpec, mon found, ip string) (admit.Changes, bool) {
-	mkfs, ok := find(pod, initContainers, rook.InitMonFSContainer)
+func rewriteMon(pod *corev1.PodSpec, mon containerRef, ip string) (admit.Changes, bool) {
+	mkfs, ok := findContainer(pod, initContainers, rook.InitMonFSContainer)
 	if !ok || hasAddressFlags(mkfs.Command) {
 		return nil, false
 	}
@@ -60,24 +60,24 @@ func planMon(pod *corev1.PodSpec, mon found, ip string) (admit.Changes, bool) {
 			return nil, false
 		}
 	}
-	changes, ok := planContainer(nil, mkfs, cephflag.Setting{Name: rook.PublicAddrFlag, Value: ip})
+	changes, ok := setFlags(nil, mkfs, cephflag.Setting{Name: rook.PublicAddrFlag, Value: ip})
 	if !ok {
 		return nil, false
 	}
-	return planContainer(changes, mon,
+	return setFlags(changes, mon,
 		cephflag.Setting{Name: rook.PublicAddrFlag, Value: ip},
 		// Rook's own value can have a port, and brackets around an IPv6 address.
 		cephflag.Setting{Name: rook.PublicBindAddrFlag, Value: rook.PodIPValue, Keep: true})
 }
 
-func planOSD(osd found, ip netip.Addr) (admit.Changes, bool) {
+func rewriteOSD(osd containerRef, ip netip.Addr) (admit.Changes, bool) {
 	if len(osd.Args) == 0 {
 		return nil, false
 	}
 	if !ip.IsValid() {
 		return osd.setArgs(withoutAddressFlags(osd.Args)), true
 	}
-	return planContainer(nil, osd,
+	return setFlags(nil, osd,
 		cephflag.Setting{Name: rook.PublicAddrFlag, Value: ip.String()},
 		cephflag.Setting{Name: rook.PublicBindAddrFlag, Value: rook.PodIPValue},
 		// Without this flag an OSD would also bind the global IP on the cluster network. Keep a value of the user,
@@ -85,8 +85,8 @@ func planOSD(osd found, ip netip.Addr) (admit.Changes, bool) {
 		cephflag.Setting{Name: rook.ClusterAddrFlag, Value: rook.PodIPValue, Keep: true})
 }
 
-// planContainer adds the change of the container to the changes, if there is one.
-func planContainer(changes admit.Changes, c found, settings ...cephflag.Setting) (admit.Changes, bool) {
+// setFlags adds the change of the container to the changes, if there is one.
+func setFlags(changes admit.Changes, c containerRef, settings ...cephflag.Setting) (admit.Changes, bool) {
 	args := c.Args
 	for _, s := range settings {
 		var ok bool

@@ -16,16 +16,16 @@ import (
 // address flags, the variable that they need, and the init container of an MDS or mgr.
 func differsOnlyInAddress(kind rook.Type, written, stored *corev1.PodTemplateSpec) bool {
 	// If both have the init container, a difference in it is a change that the client wants, such as another image.
-	keepsInitContainer := hasOwnAddress(&written.Spec) && hasOwnAddress(&stored.Spec)
+	keepsInitContainer := hasAddressInitContainer(&written.Spec) && hasAddressInitContainer(&stored.Spec)
 	return equality.Semantic.DeepEqual(withoutAddress(kind, written, keepsInitContainer),
 		withoutAddress(kind, stored, keepsInitContainer))
 }
 
-func hasOwnAddress(pod *corev1.PodSpec) bool {
-	return slices.ContainsFunc(pod.InitContainers, isOwnAddress)
+func hasAddressInitContainer(pod *corev1.PodSpec) bool {
+	return slices.ContainsFunc(pod.InitContainers, isAddressInitContainer)
 }
 
-func isOwnAddress(c corev1.Container) bool { return c.Name == ownAddressContainer }
+func isAddressInitContainer(c corev1.Container) bool { return c.Name == addressContainerName }
 
 func isPodIPEnv(e corev1.EnvVar) bool { return e.Name == rook.PodIPEnv }
 
@@ -33,15 +33,15 @@ func isPodIPEnv(e corev1.EnvVar) bool { return e.Name == rook.PodIPEnv }
 func withoutAddress(kind rook.Type, template *corev1.PodTemplateSpec, keepsInitContainer bool) *corev1.PodTemplateSpec {
 	template = template.DeepCopy()
 	pod := &template.Spec
-	for _, c := range addressContainers(kind, pod) {
+	for _, c := range containersWithAddressFlags(kind, pod) {
 		c.Args = withoutAddressFlags(c.Args)
 		c.Env = slices.DeleteFunc(c.Env, isPodIPEnv)
 	}
-	if own, exists := find(pod, initContainers, ownAddressContainer); exists {
+	if own, exists := findContainer(pod, initContainers, addressContainerName); exists {
 		own.Args = nil
 	}
 	if !keepsInitContainer {
-		pod.InitContainers = slices.DeleteFunc(pod.InitContainers, isOwnAddress)
+		pod.InitContainers = slices.DeleteFunc(pod.InitContainers, isAddressInitContainer)
 	}
 	return template
 }
@@ -53,13 +53,13 @@ func withoutAddressFlags(args []string) []string {
 	return cephflag.Without(args, cephflag.Setting{Name: rook.ClusterAddrFlag, Value: rook.PodIPValue})
 }
 
-// addressContainers returns the containers of Rook that have address flags.
-func addressContainers(kind rook.Type, pod *corev1.PodSpec) []found {
-	var all []found
-	if own, exists := find(pod, containers, string(kind)); exists {
+// containersWithAddressFlags returns the containers of Rook that have address flags.
+func containersWithAddressFlags(kind rook.Type, pod *corev1.PodSpec) []containerRef {
+	var all []containerRef
+	if own, exists := findContainer(pod, containers, string(kind)); exists {
 		all = append(all, own)
 	}
-	if mkfs, exists := find(pod, initContainers, rook.InitMonFSContainer); exists {
+	if mkfs, exists := findContainer(pod, initContainers, rook.InitMonFSContainer); exists {
 		all = append(all, mkfs)
 	}
 	return all
@@ -70,18 +70,18 @@ func addressContainers(kind rook.Type, pod *corev1.PodSpec) []found {
 // would restart the daemon.
 func restoreTemplate(kind rook.Type, written, stored *corev1.PodSpec) admit.Changes {
 	var changes admit.Changes
-	for _, c := range addressContainers(kind, written) {
-		before, _ := find(stored, c.list, c.Name)
+	for _, c := range containersWithAddressFlags(kind, written) {
+		before, _ := findContainer(stored, c.list, c.Name)
 		changes = append(changes, c.setArgs(before.Args)...)
 		changes = append(changes, restoreItem(c.path()+"/env", c.Env, before.Env, isPodIPEnv)...)
 	}
-	own, isWritten := find(written, initContainers, ownAddressContainer)
-	before, isStored := find(stored, initContainers, ownAddressContainer)
+	own, isWritten := findContainer(written, initContainers, addressContainerName)
+	before, isStored := findContainer(stored, initContainers, addressContainerName)
 	if isWritten && isStored {
 		return append(changes, own.setArgs(before.Args)...)
 	}
 	// This comes last, because it changes the indexes of other init containers.
-	return append(changes, restoreItem(initContainers, written.InitContainers, stored.InitContainers, isOwnAddress)...)
+	return append(changes, restoreItem(initContainers, written.InitContainers, stored.InitContainers, isAddressInitContainer)...)
 }
 
 // restoreItem returns the change that adds an item to the written list or removes it, so that the list has it where the

@@ -157,14 +157,14 @@ func TestAnUpdateOfRookKeepsThePodOfAnMDS(t *testing.T) {
 
 func TestOSDDoesNotTakeARecordedAddressOfAFormerRange(t *testing.T) {
 	for inRange, want := range map[string]string{"10.200.1.0/24": "10.200.1.32", "10.200.8.0/24": ""} {
-		atPodIP := osdWith("--foreground")
-		owner := metav1.GetControllerOf(atPodIP)
+		usePodIP := osdWith("--foreground")
+		owner := metav1.GetControllerOf(usePodIP)
 		cluster := &inventory.Cluster{
-			Namespace: atPodIP.Namespace, Name: owner.Name, UID: owner.UID,
+			Namespace: usePodIP.Namespace, Name: owner.Name, UID: owner.UID,
 			Provider: inventory.Provider{ChoosesAddresses: true, Range: netip.MustParsePrefix(inRange)},
 		}
 		address, _ := rook.Address(admitted(advertise.Input{
-			New: asked(atPodIP, "now"), Stored: atPodIP, Cluster: cluster, Export: fixture.ReadyExport("10.200.1.32"),
+			New: asked(usePodIP, "now"), Stored: usePodIP, Cluster: cluster, Export: fixture.ReadyExport("10.200.1.32"),
 		}))
 		require.Equal(t, want, rook.AddressText(address), inRange)
 	}

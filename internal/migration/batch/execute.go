@@ -59,7 +59,7 @@ func recordStage(
 	ctx context.Context, w method.Writer, in method.Input, osds []inventory.Daemon, stage inventory.Stage,
 ) error {
 	for _, d := range inventory.Filter(osds, in.NeedsMigration) {
-		asked := inventory.Asked{For: in.TargetOf(d).IP, At: in.Timestamp(), Stage: stage}
+		asked := inventory.AddressChange{For: in.TargetOf(d).IP, At: in.Timestamp(), Stage: stage}
 		failures := inventory.Migration{Failed: d.Export.Migration.Failed}
 		if err := w.Store.SetMigration(ctx, d.Daemon, failures, asked); err != nil {
 			return err

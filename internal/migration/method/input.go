@@ -72,7 +72,7 @@ func (in Input) Mons() []inventory.Daemon {
 }
 
 // Noted returns a stored time, or none if it is in the future.
-func (in Input) PastOrZero(at time.Time) time.Time { return inventory.Past(at, in.Now) }
+func (in Input) PastOrZero(at time.Time) time.Time { return inventory.IgnoreFuture(at, in.Now) }
 
 // NeedsReload returns whether Rook has to read its mon endpoints before the next step. During a pause, it is enough
 // that it has the correct address of one mon besides the next one, because it then reaches the cluster. After a pause,

@@ -41,5 +41,5 @@ func (in Input) RetryAt(kind rook.Type) time.Time {
 // IsDelayed returns whether the time of the next attempt has yet to come. No leader has stored a time beyond the
 // longest delay, unless its clock was wrong.
 func (in Input) IsDelayed(retryAt time.Time) bool {
-	return in.Now.Before(inventory.Past(retryAt, in.Now.Add(slices.Max(RetryDelays))))
+	return in.Now.Before(inventory.IgnoreFuture(retryAt, in.Now.Add(slices.Max(RetryDelays))))
 }

@@ -106,14 +106,14 @@ func (w Writer) StoreProgress(ctx context.Context, namespace string) error {
 }
 
 // askedBy returns the record of the annotation after the step. A mon keeps it until its move ends.
-func (in Input) askedAfter(step Step) inventory.Asked {
+func (in Input) askedAfter(step Step) inventory.AddressChange {
 	if mon, _ := in.Find(step.Daemon); step.Action != AnnotateDaemon && mon.Move != nil {
 		return mon.Export.Asked
 	}
 	if step.Action != AnnotateDaemon {
-		return inventory.Asked{}
+		return inventory.AddressChange{}
 	}
-	asked := inventory.Asked{For: step.Address, At: in.Timestamp()}
+	asked := inventory.AddressChange{For: step.Address, At: in.Timestamp()}
 	if step.Daemon.Type != rook.Mon && step.Address.IsValid() {
 		asked.Stage = inventory.Written
 	}
@@ -122,7 +122,7 @@ func (in Input) askedAfter(step Step) inventory.Asked {
 
 // restart does the write of a step that stops a mon, or restarts another daemon. Other steps have none.
 func restart(
-	ctx context.Context, writer client.Client, step Step, daemon inventory.Daemon, asked inventory.Asked,
+	ctx context.Context, writer client.Client, step Step, daemon inventory.Daemon, asked inventory.AddressChange,
 ) error {
 	if step.Action == StopMon {
 		return scale(ctx, writer, daemon, 0)
@@ -136,7 +136,7 @@ func restart(
 
 // Annotate changes an annotation of the Deployment of a daemon, so that admission changes its address. It fails if
 // the Deployment has changed since the decision.
-func Annotate(ctx context.Context, writer client.Client, osd inventory.Daemon, asked inventory.Asked) error {
+func Annotate(ctx context.Context, writer client.Client, osd inventory.Daemon, asked inventory.AddressChange) error {
 	object := &appsv1.Deployment{
 		ObjectMeta: metav1.ObjectMeta{Namespace: osd.Daemon.Namespace, Name: osd.Daemon.Name()},
 	}
@@ -152,7 +152,7 @@ func Annotate(ctx context.Context, writer client.Client, osd inventory.Daemon, a
 }
 
 // AskedValue returns the value of v1alpha1.AskedAnnotation for a write.
-func AskedValue(asked inventory.Asked) string {
+func AskedValue(asked inventory.AddressChange) string {
 	return cmp.Or(rook.AddressText(asked.For), v1alpha1.AskedForPodIP) + " " + FormatTime(asked.At)
 }
 

@@ -144,7 +144,7 @@ func confirm(ctx context.Context, w method.Writer, in method.Input, step method.
 				mon.Daemon.Key(), inventory.DeniedWrite("Deployment", mon.Daemon.Name(), err))
 		}
 	}
-	if err := w.Store.SetMigration(ctx, step.Daemon, step.Migration, inventory.Asked{}); err != nil {
+	if err := w.Store.SetMigration(ctx, step.Daemon, step.Migration, inventory.AddressChange{}); err != nil {
 		return err
 	}
 	if err := w.StoreProgress(ctx, in.Namespace); err != nil {

@@ -30,15 +30,15 @@ type Daemon struct {
 
 // LacksGlobalIP returns whether a mon was created with another address than a global IP. One that advertises its
 // recorded global IP never was, whatever the range of global IPs is said to be now.
-func (m Daemon) LacksGlobalIP() bool { return m.KeepsClusterIP() || m.Foreign && !m.AtGlobalIP() }
+func (d Daemon) LacksGlobalIP() bool { return d.KeepsClusterIP() || d.Foreign && !d.AtGlobalIP() }
 
 // SetForeign sets Foreign, given the ranges of global IPs. It is false if they are unknown.
-func (m *Daemon) SetForeign(global []netip.Prefix) {
+func (d *Daemon) SetForeign(global []netip.Prefix) {
 	isGlobal := len(global) == 0 ||
-		slices.ContainsFunc(global, func(r netip.Prefix) bool { return r.Contains(m.Address) })
+		slices.ContainsFunc(global, func(r netip.Prefix) bool { return r.Contains(d.Address) })
 	// A daemon whose Service was lost can still be at its old ClusterIP.
-	m.Foreign = m.Deployed && m.Address.IsValid() && len(m.ClusterIPs) > 0 && !isGlobal &&
-		!slices.Contains(m.ClusterIPs, m.Address)
+	d.Foreign = d.Deployed && d.Address.IsValid() && len(d.ClusterIPs) > 0 && !isGlobal &&
+		!slices.Contains(d.ClusterIPs, d.Address)
 }
 
 // Filter returns the daemons that match.

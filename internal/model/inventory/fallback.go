@@ -12,16 +12,16 @@ import (
 )
 
 // FallbackCause returns why the daemon needs its fallback Service, or "" if it has none or does not need it any more.
-func (m Daemon) FallbackCause() string {
-	if m.Fallback == nil {
+func (d Daemon) FallbackCause() string {
+	if d.Fallback == nil {
 		return ""
 	}
-	return m.Fallback.Annotations[v1alpha1.CauseAnnotation]
+	return d.Fallback.Annotations[v1alpha1.CauseAnnotation]
 }
 
 // HasFallbackFor returns whether a fallback Service leads from the address to the daemon.
-func (m Daemon) HasFallbackFor(address netip.Addr) bool {
-	return m.Fallback != nil && RequestedAddress(m.Fallback) == address && BalancerProblem(m.Fallback) == nil
+func (d Daemon) HasFallbackFor(address netip.Addr) bool {
+	return d.Fallback != nil && RequestedAddress(d.Fallback) == address && BalancerProblem(d.Fallback) == nil
 }
 
 // FallbackState returns the state of a daemon that needs this fallback Service, with the remedy.

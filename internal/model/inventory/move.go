@@ -81,13 +81,13 @@ func (m *Move) Author(deployment *appsv1.Deployment) MoveAuthor {
 // HasLostMove returns whether the Deployment of a mon got its address in a move that no container has confirmed, and
 // whose MonMove is gone. The monmap can still have the old address. The record and the annotation each show that,
 // because the first is lost with the status, and Rook removes the second.
-func (m Observed) HasLostMove() bool {
-	if m.Daemon.Type != rook.Mon || m.Move != nil || !m.Address.IsValid() {
+func (o Observed) HasLostMove() bool {
+	if o.Daemon.Type != rook.Mon || o.Move != nil || !o.Address.IsValid() {
 		return false
 	}
-	address, at, _ := strings.Cut(m.Rollout.Asked, " ")
-	isAnnotated := rook.AddressOrNone(address) == m.Address && !rook.TimeOrNone(at).IsZero()
-	return isAnnotated || m.Export.Asked.For == m.Address
+	address, at, _ := strings.Cut(o.Rollout.Asked, " ")
+	isAnnotated := rook.AddressOrNone(address) == o.Address && !rook.TimeOrNone(at).IsZero()
+	return isAnnotated || o.Export.Asked.For == o.Address
 }
 
 // Of returns the move if it is that of the daemon, and otherwise nil. m can be nil.

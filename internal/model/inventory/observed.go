@@ -42,67 +42,67 @@ type Observed struct {
 
 // ActualAddress returns the address at which the mon answers, or will answer. It returns false if the address is not
 // known yet, and for a floating mon.
-func (m Observed) ActualAddress() (netip.Addr, bool) {
+func (o Observed) ActualAddress() (netip.Addr, bool) {
 	var address netip.Addr
 	switch {
-	case m.Floating:
-	case m.Move != nil:
-		address = m.Move.To
-	case m.Address.IsValid():
-		address = m.Address
-	case m.Export.Advertised.IsValid():
-		address = m.Export.Advertised
-	case !m.Deployed && m.Export.Ready() && m.InUseBy == "":
-		address = m.Export.GlobalIP
+	case o.Floating:
+	case o.Move != nil:
+		address = o.Move.To
+	case o.Address.IsValid():
+		address = o.Address
+	case o.Export.Advertised.IsValid():
+		address = o.Export.Advertised
+	case !o.Deployed && o.Export.Ready() && o.InUseBy == "":
+		address = o.Export.GlobalIP
 	}
 	return address, address.IsValid()
 }
 
 // KeepsClusterIP returns whether the daemon is a mon that was created with its ClusterIP, which is not its global IP.
-func (m Observed) KeepsClusterIP() bool {
-	at, _ := m.ActualAddress()
-	isAtClusterIP := at != m.Export.GlobalIP && slices.Contains(m.ClusterIPs, at)
-	return m.Floating || (m.Daemon.Type == rook.Mon && isAtClusterIP)
+func (o Observed) KeepsClusterIP() bool {
+	at, _ := o.ActualAddress()
+	isAtClusterIP := at != o.Export.GlobalIP && slices.Contains(o.ClusterIPs, at)
+	return o.Floating || (o.Daemon.Type == rook.Mon && isAtClusterIP)
 }
 
 // AtGlobalIP returns whether the daemon advertises its global IP.
-func (m Observed) AtGlobalIP() bool {
-	return m.Deployed && m.Move == nil && m.Address.IsValid() && m.Address == m.Export.GlobalIP
+func (o Observed) AtGlobalIP() bool {
+	return o.Deployed && o.Move == nil && o.Address.IsValid() && o.Address == o.Export.GlobalIP
 }
 
 // AdvertisesGlobalIP returns whether the Deployment has a global IP, given their ranges. It needs no record. If the
 // ranges are unknown, each address counts that is not a ClusterIP of the daemon.
-func (m Observed) AdvertisesGlobalIP(global []netip.Prefix) bool {
-	if !m.Address.IsValid() || m.Rollout.HostNetwork {
+func (o Observed) AdvertisesGlobalIP(global []netip.Prefix) bool {
+	if !o.Address.IsValid() || o.Rollout.HostNetwork {
 		return false
 	}
 	if len(global) > 0 {
-		return slices.ContainsFunc(global, func(r netip.Prefix) bool { return r.Contains(m.Address) })
+		return slices.ContainsFunc(global, func(r netip.Prefix) bool { return r.Contains(o.Address) })
 	}
-	return len(m.ClusterIPs) > 0 && !slices.Contains(m.ClusterIPs, m.Address)
+	return len(o.ClusterIPs) > 0 && !slices.Contains(o.ClusterIPs, o.Address)
 }
 
 // HasNewGlobalIP returns whether the next update of the daemon replaces one global IP by another.
-func (m Observed) HasNewGlobalIP() bool {
-	return m.Daemon.Type != rook.Mon && m.Address.IsValid() && m.Export.Ready() && m.Address != m.Export.GlobalIP
+func (o Observed) HasNewGlobalIP() bool {
+	return o.Daemon.Type != rook.Mon && o.Address.IsValid() && o.Export.Ready() && o.Address != o.Export.GlobalIP
 }
 
 // Obstacle returns why a new mon has no address, in a clause that can follow a colon.
-func (m Observed) Obstacle(d rook.Daemon) string {
-	if m.InUseBy != "" {
-		return InUseMessage(m.Export.GlobalIP, m.InUseBy)
+func (o Observed) Obstacle(d rook.Daemon) string {
+	if o.InUseBy != "" {
+		return InUseMessage(o.Export.GlobalIP, o.InUseBy)
 	}
-	_, why := m.Export.Obstacle(d)
+	_, why := o.Export.Obstacle(d)
 	return why
 }
 
 // AddressLost returns why a new mon no longer has the address that it had before, or nil.
-func (m Observed) AddressLost(before Observed) error {
+func (o Observed) AddressLost(before Observed) error {
 	_, was := before.ActualAddress()
-	if _, known := m.ActualAddress(); known || !was {
+	if _, known := o.ActualAddress(); known || !was {
 		return nil
 	}
-	return errors.New(m.Obstacle(m.Daemon))
+	return errors.New(o.Obstacle(o.Daemon))
 }
 
 // InUseMessage returns the clause which says that another daemon advertises the address.
@@ -111,21 +111,21 @@ func InUseMessage(address netip.Addr, otherDaemon string) string {
 }
 
 // HasDrifted returns whether a daemon advertises a global IP that its export no longer has.
-func (m Observed) HasDrifted() bool {
-	return m.Address.IsValid() && !m.KeepsClusterIP() && m.Export.Ready() && m.Address != m.Export.GlobalIP
+func (o Observed) HasDrifted() bool {
+	return o.Address.IsValid() && !o.KeepsClusterIP() && o.Export.Ready() && o.Address != o.Export.GlobalIP
 }
 
 // IsUnconfirmed returns whether a migration has given an OSD, MDS or mgr its global IP, and has yet to see that it
 // works there.
-func (m Observed) IsUnconfirmed() bool {
-	return m.Export.Asked.Stage != "" && m.AtGlobalIP() && m.Address == m.Export.Asked.For
+func (o Observed) IsUnconfirmed() bool {
+	return o.Export.Asked.Stage != "" && o.AtGlobalIP() && o.Address == o.Export.Asked.For
 }
 
 // IsMarked returns whether a migration has marked an OSD, so that Rook restarts it at its target. The record also
 // shows that, because another admission policy can restore the label. It does not for a drifted OSD: the exporter gives
 // that one the same annotation, and its record can be from a rollback that was cancelled.
-func (m Observed) IsMarked() bool {
-	asked := m.Export.Asked
-	isRecorded := (asked.Stage == Marking || asked.Stage == Marked) && m.Address != asked.For && !m.HasDrifted()
-	return m.Daemon.Type == rook.OSD && m.Rollout.AtNextUpdate && (m.Rollout.ForcesUpdate || isRecorded)
+func (o Observed) IsMarked() bool {
+	asked := o.Export.Asked
+	isRecorded := (asked.Stage == Marking || asked.Stage == Marked) && o.Address != asked.For && !o.HasDrifted()
+	return o.Daemon.Type == rook.OSD && o.Rollout.AtNextUpdate && (o.Rollout.ForcesUpdate || isRecorded)
 }

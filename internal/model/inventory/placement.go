@@ -20,8 +20,8 @@ type Placement struct {
 	NodeSelector map[string]string
 	NodeAffinity *corev1.NodeSelector
 	Tolerations  []corev1.Toleration
-	// ApartBy has the topology keys of a required anti-affinity, by which Rook keeps daemons of one kind apart.
-	ApartBy []string
+	// AntiAffinityKeys has the topology keys of a required anti-affinity, by which Rook keeps daemons of one kind apart.
+	AntiAffinityKeys []string
 	// Claim is the name of the PVC with the store of a mon. Only its PV shows whether the mon can change its node.
 	Claim string
 }
@@ -34,7 +34,7 @@ func readPlacement(labels map[string]string, pod *corev1.PodSpec) Placement {
 	}
 	if affinity := pod.Affinity; affinity != nil && affinity.PodAntiAffinity != nil {
 		for _, term := range affinity.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution {
-			p.ApartBy = append(p.ApartBy, term.TopologyKey)
+			p.AntiAffinityKeys = append(p.AntiAffinityKeys, term.TopologyKey)
 		}
 	}
 	for i := range pod.Volumes {
@@ -49,9 +49,9 @@ func readPlacement(labels map[string]string, pod *corev1.PodSpec) Placement {
 func (p Placement) writeTo(pod *corev1.PodSpec) {
 	pod.NodeSelector = p.NodeSelector
 	pod.Tolerations = p.Tolerations
-	if p.NodeAffinity != nil || len(p.ApartBy) > 0 {
+	if p.NodeAffinity != nil || len(p.AntiAffinityKeys) > 0 {
 		apart := &corev1.PodAntiAffinity{}
-		for _, key := range p.ApartBy {
+		for _, key := range p.AntiAffinityKeys {
 			apart.RequiredDuringSchedulingIgnoredDuringExecution = append(
 				apart.RequiredDuringSchedulingIgnoredDuringExecution, corev1.PodAffinityTerm{TopologyKey: key})
 		}
@@ -96,7 +96,7 @@ func (s Scheduler) Check(d Daemon) Unschedulable {
 	var causes []string
 	for _, node := range s.Nodes {
 		if !node.hasLabels(placement.NodeSelector) || !node.matches(placement.NodeAffinity) ||
-			!node.matches(s.Volumes[placement.Claim]) || s.hasSibling(d, node) {
+			!node.matches(s.Volumes[placement.Claim]) || s.violatesAntiAffinity(d, node) {
 			continue
 		}
 		cause := node.refusal(placement.Tolerations)
@@ -119,10 +119,10 @@ func (s Scheduler) Check(d Daemon) Unschedulable {
 	return result
 }
 
-// hasSibling returns whether the anti-affinity of a daemon rules out a node. The selector of an anti-affinity isn't
+// violatesAntiAffinity returns whether the anti-affinity of a daemon rules out a node. The selector of an anti-affinity isn't
 // read. It counts as selecting the other daemons of the same type and owner, and never rules out the daemon's own node.
-func (s Scheduler) hasSibling(d Daemon, node Node) bool {
-	if len(d.Rollout.Placement.ApartBy) == 0 || len(d.Rollout.Placement.NodeSelector) > 0 {
+func (s Scheduler) violatesAntiAffinity(d Daemon, node Node) bool {
+	if len(d.Rollout.Placement.AntiAffinityKeys) == 0 || len(d.Rollout.Placement.NodeSelector) > 0 {
 		return false
 	}
 	isTaken := false
@@ -136,7 +136,7 @@ func (s Scheduler) hasSibling(d Daemon, node Node) bool {
 		if isOwn || pod.App != d.Daemon.Type.App() || isOfOtherFileSystem || i < 0 {
 			continue
 		}
-		isTaken = isTaken || slices.ContainsFunc(d.Rollout.Placement.ApartBy, func(key string) bool {
+		isTaken = isTaken || slices.ContainsFunc(d.Rollout.Placement.AntiAffinityKeys, func(key string) bool {
 			return node.Labels[key] != "" && node.Labels[key] == s.Nodes[i].Labels[key]
 		})
 	}

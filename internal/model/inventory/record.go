@@ -27,7 +27,7 @@ type Record struct {
 	OrphanedSince time.Time
 	// Migration and Asked are the progress of the migration.
 	Migration Migration
-	Asked     Asked
+	Asked     AddressChange
 }
 
 // SetRefusal records why the provider has no usable address. With nil, it removes the refusal.
@@ -71,9 +71,9 @@ type Migration struct {
 // UnderWay returns whether the replacement has begun and not ended.
 func (m Migration) UnderWay() bool { return !m.Since.IsZero() }
 
-// Asked is the last write of the leader that made admission change the address of a daemon. A mon has it until its move
+// AddressChange is the last write of the leader that made admission change the address of a daemon. A mon has it until its move
 // is confirmed.
-type Asked struct {
+type AddressChange struct {
 	// For is its new global IP, or none for the pod IP.
 	For netip.Addr
 	At  time.Time

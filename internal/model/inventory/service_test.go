@@ -58,7 +58,7 @@ func TestServiceOfAMgrDoesNotWaitForTheLabelOfTheActiveOne(t *testing.T) {
 func TestServiceHasTheLabelsAndAnnotationsOfTheNamespace(t *testing.T) {
 	const labels, annotations = v1alpha1.ServiceLabelsAnnotation, v1alpha1.ServiceAnnotationsAnnotation
 	read := func(ofNamespace map[string]string) settings.Namespace {
-		_, kept := settings.Keep(&metav1.ObjectMeta{Annotations: ofNamespace})
+		_, kept := settings.TrimMetadata(&metav1.ObjectMeta{Annotations: ofNamespace})
 		return settings.Read(&metav1.ObjectMeta{Annotations: kept})
 	}
 	added := read(map[string]string{labels: `{"owner":"storage"}`, annotations: `{"example.com/contact":"a, b"}`})

@@ -10,57 +10,57 @@ import (
 
 // State returns reason.OK for a daemon that advertises its global IP, and that Rook lists there. Otherwise it returns
 // the first problem.
-func (m Daemon) State(target Target) reason.Reason {
-	why := m.Export.NotReadyReason(m.Daemon)
+func (d Daemon) State(target Target) reason.Reason {
+	why := d.Export.NotReadyReason(d.Daemon)
 	switch {
-	case m.Denial != nil:
-		return m.Denial.State(m.Daemon.Namespace)
-	case m.Rollout.HostNetwork:
+	case d.Denial != nil:
+		return d.Denial.State(d.Daemon.Namespace)
+	case d.Rollout.HostNetwork:
 		return reason.Reason{Code: reason.HostNetwork}
-	case m.isOrphaned():
-		if m.Export.OrphanedSince.IsZero() {
+	case d.isOrphaned():
+		if d.Export.OrphanedSince.IsZero() {
 			return reason.Reason{Code: reason.Leaving}
 		}
 		return reason.Reason{
-			Code: reason.Leaving, Detail: "missing since " + m.Export.OrphanedSince.Format(time.RFC3339),
+			Code: reason.Leaving, Detail: "missing since " + d.Export.OrphanedSince.Format(time.RFC3339),
 		}
-	case m.Move != nil:
+	case d.Move != nil:
 		return reason.Reason{
-			Code: reason.MonMoving, Detail: "from " + m.Move.From.String() + " to " + m.Move.To.String(),
+			Code: reason.MonMoving, Detail: "from " + d.Move.From.String() + " to " + d.Move.To.String(),
 		}
-	case m.HasLostMove():
+	case d.HasLostMove():
 		return reason.Reason{Code: reason.MoveUnconfirmed, Detail: "its MonMove was lost"}
-	case target.Kind == ClusterIP && m.KeepsClusterIP():
+	case target.Kind == ClusterIP && d.KeepsClusterIP():
 		return reason.Reason{Code: reason.AtClusterIP}
-	case m.Foreign:
-		return reason.Reason{Code: reason.AddressForeign, Detail: m.Address.String()}
-	case m.KeepsClusterIP():
+	case d.Foreign:
+		return reason.Reason{Code: reason.AddressForeign, Detail: d.Address.String()}
+	case d.KeepsClusterIP():
 		return reason.Reason{Code: reason.KeepsClusterIP}
-	case m.Daemon.Type != rook.Mon && !m.Address.IsValid() && !m.Export.Migration.RetryAt.IsZero():
+	case d.Daemon.Type != rook.Mon && !d.Address.IsValid() && !d.Export.Migration.RetryAt.IsZero():
 		return reason.Reason{
 			Code:   reason.NotStarted,
-			Detail: "the next attempt is after " + m.Export.Migration.RetryAt.Format(time.RFC3339),
+			Detail: "the next attempt is after " + d.Export.Migration.RetryAt.Format(time.RFC3339),
 		}
-	case m.Replacing && (why == nil || !why.Code.Is(reason.Warning)):
+	case d.Replacing && (why == nil || !why.Code.Is(reason.Warning)):
 		return reason.Reason{Code: reason.MonReplacing}
 	case why != nil:
 		return reason.Reason{Code: why.Code, Detail: why.Detail}
-	case m.Daemon.Type == rook.Mon && m.Address.IsValid() && m.Address != m.Export.GlobalIP:
-		return reason.Reason{Code: reason.AddressDrifted, Detail: "the export now has " + m.Export.GlobalIP.String()}
-	case !m.Deployed:
+	case d.Daemon.Type == rook.Mon && d.Address.IsValid() && d.Address != d.Export.GlobalIP:
+		return reason.Reason{Code: reason.AddressDrifted, Detail: "the export now has " + d.Export.GlobalIP.String()}
+	case !d.Deployed:
 		return reason.Reason{Code: reason.NoDeployment}
-	case m.Address != m.Export.GlobalIP:
+	case d.Address != d.Export.GlobalIP:
 		return reason.Reason{
 			Code:   reason.NotAdvertised,
-			Detail: "it advertises " + cmp.Or(rook.AddressText(m.Address), "no explicit address"),
+			Detail: "it advertises " + cmp.Or(rook.AddressText(d.Address), "no explicit address"),
 		}
-	case m.Daemon.Type == rook.Mon && m.Listed != m.Export.GlobalIP:
+	case d.Daemon.Type == rook.Mon && d.Listed != d.Export.GlobalIP:
 		return reason.Reason{
-			Code: reason.EndpointWrong, Detail: "Rook lists " + cmp.Or(rook.AddressText(m.Listed), "no address"),
+			Code: reason.EndpointWrong, Detail: "Rook lists " + cmp.Or(rook.AddressText(d.Listed), "no address"),
 		}
-	case m.FallbackCause() != "":
-		return FallbackState(m.Fallback)
-	case m.IsUnconfirmed() && target.Kind == GlobalIP:
+	case d.FallbackCause() != "":
+		return FallbackState(d.Fallback)
+	case d.IsUnconfirmed() && target.Kind == GlobalIP:
 		return reason.Reason{Code: reason.DaemonRestarts}
 	}
 	return reason.Reason{Code: reason.OK}
@@ -69,10 +69,10 @@ func (m Daemon) State(target Target) reason.Reason {
 // isOrphaned returns whether the export waits for the end of the grace period, because Rook replaced the mon or removed
 // the OSD. An OSD that cannot be created without an address is not orphaned. Rook creates the Service of a mon first,
 // and deletes it with the mon.
-func (m Daemon) isOrphaned() bool {
-	isMonWithoutService := m.Daemon.Type == rook.Mon && len(m.ClusterIPs) == 0
-	missed := !m.Export.OrphanedSince.IsZero() || isMonWithoutService
-	return m.Export.Managed && missed && !m.Deployed && !m.Listed.IsValid() && m.Export.Refused == ""
+func (d Daemon) isOrphaned() bool {
+	isMonWithoutService := d.Daemon.Type == rook.Mon && len(d.ClusterIPs) == 0
+	missed := !d.Export.OrphanedSince.IsZero() || isMonWithoutService
+	return d.Export.Managed && missed && !d.Deployed && !d.Listed.IsValid() && d.Export.Refused == ""
 }
 
 // MonWithoutGlobalIP returns a mon that Rook does not list at its global IP, or that does not advertise it. A peer

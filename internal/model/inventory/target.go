@@ -107,9 +107,9 @@ func (c Cluster) Goal() Goal {
 	}
 }
 
-func (m Observed) clusterIPOfItsFamily() netip.Addr {
-	for _, clusterIP := range m.ClusterIPs {
-		if clusterIP.Is4() == m.Address.Is4() {
+func (o Observed) clusterIPOfItsFamily() netip.Addr {
+	for _, clusterIP := range o.ClusterIPs {
+		if clusterIP.Is4() == o.Address.Is4() {
 			return clusterIP
 		}
 	}

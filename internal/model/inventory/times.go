@@ -6,9 +6,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Past returns a stored time, or none if it is in the future. Such a time comes from a wrong clock or a manual change,
+// IgnoreFuture returns a stored time, or none if it is in the future. Such a time comes from a wrong clock or a manual change,
 // and must not make anything wait. Clocks may differ by rook.MaxHealthAge.
-func Past(at, now time.Time) time.Time {
+func IgnoreFuture(at, now time.Time) time.Time {
 	if at.After(now.Add(rook.MaxHealthAge)) {
 		return time.Time{}
 	}

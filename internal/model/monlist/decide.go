@@ -25,8 +25,8 @@ type Input struct {
 	SkipReason reason.Code
 	// HoldEnded is why the request cannot wait longer.
 	HoldEnded reason.Code
-	// ByHand is true if the client is not Rook. It gets a warning if its write is corrected.
-	ByHand bool
+	// ByOtherClient is true if the client is not Rook. It gets a warning if its write is corrected.
+	ByOtherClient bool
 	// AllowsClusterIPs is true if a new mon need not wait for a global IP.
 	AllowsClusterIPs bool
 	// KeepsClusterIPs is true if a new mon doesn't get its global IP even if that is known.
@@ -53,8 +53,8 @@ func SkipReason(written *corev1.ConfigMap, cluster *inventory.Cluster, mons map[
 	return reason.ExternalCluster
 }
 
-// NamesGlobalIP returns whether the write contains the global IP of a mon.
-func (in Input) NamesGlobalIP() bool {
+// ContainsGlobalIP returns whether the write contains the global IP of a mon.
+func (in Input) ContainsGlobalIP() bool {
 	for id, listed := range Listed(in.New) {
 		if listed == in.Mons[id].Export.GlobalIP {
 			return true
@@ -81,7 +81,7 @@ func Decide(in Input) Decision {
 		return Decision{Decision: admit.Allowed(in.SkipReason)}
 	}
 	entries := in.entries()
-	reachesAny := slices.ContainsFunc(entries, func(e monEntry) bool { return e.isReached })
+	reachesAny := slices.ContainsFunc(entries, func(e monEntry) bool { return e.isReachable })
 	newMons := in.newMons(entries, reachesAny)
 	for _, e := range newMons {
 		if !e.address.IsValid() {
@@ -133,10 +133,10 @@ func (in Input) correct(entries []monEntry) Decision {
 		d.Code = reason.EndpointsCorrected
 		d.Corrected = in.New.DeepCopy()
 		d.Corrected.Data[rook.EndpointsDataKey], d.Corrected.Data[rook.EndpointsCSIKey] = data, csi
-		if in.ByHand {
+		if in.ByOtherClient {
 			d.Code = reason.HandEditCorrected
 		}
-		if in.ByHand && len(wrong) > 0 {
+		if in.ByOtherClient && len(wrong) > 0 {
 			d.Message = reason.Shorten(Format(wrong), reason.MaxDetail) +
 				" was replaced. To restore the list of an earlier cluster, " +
 				"first label the namespace with " + v1alpha1.EnabledLabel + "=false"

@@ -671,7 +671,7 @@ func TestUnverifiedMonsAreReadFromTheAPIServer(t *testing.T) {
 				rook.EndpointsDataKey: c.list, rook.EndpointsMaxMonIDKey: c.maxMonID,
 				rook.EndpointsExternalMons: c.external,
 			}}
-			facts := monlist.Input{New: written, Mons: map[string]inventory.Observed{"a": c.mon}, ByHand: c.byHand}
+			facts := monlist.Input{New: written, Mons: map[string]inventory.Observed{"a": c.mon}, ByOtherClient: c.byHand}
 			require.Equal(t, c.unsure, facts.Unverified())
 		})
 	}

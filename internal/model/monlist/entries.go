@@ -31,8 +31,8 @@ import (
 type monEntry struct {
 	Endpoint
 	// address is the correct address. It is invalid if it is unknown, or if Rook chooses it.
-	address   netip.Addr
-	isReached bool
+	address     netip.Addr
+	isReachable bool
 	// isNew is true for a mon that was never deployed.
 	isNew bool
 }
@@ -43,7 +43,7 @@ func (in Input) entries() []monEntry {
 	entries := make([]monEntry, len(endpoints))
 	for i, e := range endpoints {
 		if e.Addr.Addr() == nodes[e.ID] && len(in.Mons[e.ID].ClusterIPs) == 0 {
-			entries[i] = monEntry{Endpoint: e, isReached: true}
+			entries[i] = monEntry{Endpoint: e, isReachable: true}
 			continue
 		}
 		entries[i] = in.entry(e)
@@ -75,12 +75,12 @@ func (in Input) entry(e Endpoint) monEntry {
 	if !known && mon.Deployed && slices.Contains(mon.ClusterIPs, e.Addr.Addr()) {
 		address, known = Listed(in.Stored)[e.ID]
 	}
-	isPlanned := LifeOf(mon, in.New, e.ID) == Planned
+	isPlanned := LifecycleOf(mon, in.New, e.ID) == Planned
 	isChosenByRook := !known && (!isPlanned || mon.Floating || in.AllowsClusterIPs)
 	if isChosenByRook || isPlanned && in.KeepsClusterIPs || !CanBeDaemon(in.New, e.ID) {
-		return monEntry{Endpoint: e, isReached: true}
+		return monEntry{Endpoint: e, isReachable: true}
 	}
-	return monEntry{Endpoint: e, address: address, isReached: known && address == e.Addr.Addr(), isNew: isPlanned}
+	return monEntry{Endpoint: e, address: address, isReachable: known && address == e.Addr.Addr(), isNew: isPlanned}
 }
 
 // newMons returns the new mons that the write adds and that Rook does not reach. Rook repeats a stored mon if it only
@@ -92,7 +92,7 @@ func (in Input) newMons(entries []monEntry, reachesAny bool) []monEntry {
 		hasService := len(in.Mons[e.ID].ClusterIPs) > 0
 		// +guard=mon-without-service
 		isRepeated := slices.Contains(stored, e.Endpoint) && (reachesAny || !hasService)
-		return !e.isNew || e.isReached || isRepeated
+		return !e.isNew || e.isReachable || isRepeated
 	})
 }
 
@@ -101,7 +101,7 @@ func (in Input) newMons(entries []monEntry, reachesAny bool) []monEntry {
 // first. Admission refuses the mon until Rook has written the list and mon_host again.
 func (in Input) listedAddress(e monEntry, stored netip.Addr) netip.Addr {
 	clusterIPs := in.Mons[e.ID].ClusterIPs
-	if e.isNew && !e.isReached && stored.IsValid() && stored != e.address && len(clusterIPs) > 0 &&
+	if e.isNew && !e.isReachable && stored.IsValid() && stored != e.address && len(clusterIPs) > 0 &&
 		!slices.Contains(clusterIPs, stored) {
 		return clusterIPs[0]
 	}
@@ -117,10 +117,10 @@ const maxUnverified = 16
 func (in Input) Unverified() []string {
 	var ids []string
 	for _, e := range in.entries() {
-		isUnknownByHand := in.ByHand && !e.isReached && !e.address.IsValid()
-		isUnverified := HasHadDeployment(in.New, e.ID) || isUnknownByHand
+		isUnknownFromOtherClient := in.ByOtherClient && !e.isReachable && !e.address.IsValid()
+		isUnverified := HasHadDeployment(in.New, e.ID) || isUnknownFromOtherClient
 		// The leader writes the list a moment after it has begun, reversed or ended a move.
-		canHaveMoved := in.ByHand && in.Mons[e.ID].Deployed && e.address.IsValid() && !e.isReached
+		canHaveMoved := in.ByOtherClient && in.Mons[e.ID].Deployed && e.address.IsValid() && !e.isReachable
 		needsRead := isUnverified && !in.Mons[e.ID].Deployed || canHaveMoved
 		if needsRead && CanBeDaemon(in.New, e.ID) && !slices.Contains(ids, e.ID) && len(ids) < maxUnverified {
 			ids = append(ids, e.ID)

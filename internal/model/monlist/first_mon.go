@@ -35,7 +35,7 @@ func WithFirstMon(
 	var endpoints []Endpoint
 	changed := false
 	for _, e := range (Input{New: stored, Mons: mons}).entries() {
-		if e.isReached {
+		if e.isReachable {
 			return nil
 		}
 		if e.address.IsValid() {

@@ -35,21 +35,21 @@ func monIndex(id string) (int, bool) {
 	return index - 1, true
 }
 
-// Life is how far a mon has come. A mon stores the address of its first start, so only a Planned one can get
+// Lifecycle is how far a mon has come. A mon stores the address of its first start, so only a Planned one can get
 // another address without a move.
-type Life int
+type Lifecycle int
 
 const (
 	// Planned is a mon that never had a Deployment.
-	Planned Life = iota
+	Planned Lifecycle = iota
 	// Deployed is a mon that has a Deployment.
 	Deployed
 	// LostDeployment is a mon that had one. Rook creates it again, with the address in the mon list.
 	LostDeployment
 )
 
-// LifeOf returns how far the mon with this ID has come. The mon list can be nil.
-func LifeOf(mon inventory.Observed, endpoints *corev1.ConfigMap, id string) Life {
+// LifecycleOf returns how far the mon with this ID has come. The mon list can be nil.
+func LifecycleOf(mon inventory.Observed, endpoints *corev1.ConfigMap, id string) Lifecycle {
 	switch {
 	case mon.Deployed:
 		return Deployed
@@ -70,7 +70,7 @@ func LifeOf(mon inventory.Observed, endpoints *corev1.ConfigMap, id string) Life
 func CreatedWith(e inventory.Export, endpoints *corev1.ConfigMap, id string) netip.Addr {
 	listed := Listed(endpoints)[id]
 	isContradicted := e.Advertised.IsValid() && e.Advertised != listed
-	if isContradicted || LifeOf(inventory.Observed{Export: e}, endpoints, id) == Planned {
+	if isContradicted || LifecycleOf(inventory.Observed{Export: e}, endpoints, id) == Planned {
 		return netip.Addr{}
 	}
 	return listed

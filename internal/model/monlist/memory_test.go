@@ -76,7 +76,7 @@ func TestTokenIsStaleWithoutAStoredState(t *testing.T) {
 	of := func(memory v1alpha1.RookMemory) monlist.RookMemory {
 		return monlist.ReadRookMemory(memory, "7", "this namespace")
 	}
-	right := monlist.OperatorWrite{Operator: "rook-ceph", FromMemory: true, NamesGlobalIP: true}
+	right := monlist.OperatorWrite{Operator: "rook-ceph", FromMemory: true, ContainsGlobalIP: true}
 	elsewhere := v1alpha1.RookMemory{
 		Mons: []string{"b=10.96.0.2:6789"}, PeerTokenCorrectSince: metav1.NewTime(fixture.Noon),
 		NamespaceUID: "another namespace",
@@ -89,7 +89,7 @@ func TestTokenIsStaleWithoutAStoredState(t *testing.T) {
 			require.Empty(t, lost.Version)
 			require.Empty(t, lost.Mons)
 			require.Zero(t, lost.TokenCorrectSince)
-			for _, tellsNothing := range []monlist.OperatorWrite{{FromMemory: true}, {NamesGlobalIP: true}} {
+			for _, tellsNothing := range []monlist.OperatorWrite{{FromMemory: true}, {ContainsGlobalIP: true}} {
 				_, news := lost.After(tellsNothing, fixture.Noon)
 				require.Equal(t, name != "the object was deleted", news)
 			}

@@ -42,7 +42,7 @@ func DecideReload(in ReloadInput, now time.Time) (reload bool, requeueAfter time
 	case in.Failover:
 		return false, failoverRetry
 	}
-	if left := reloadInterval - now.Sub(inventory.Past(in.RookMemory.ReloadRequested, now)); left > 0 {
+	if left := reloadInterval - now.Sub(inventory.IgnoreFuture(in.RookMemory.ReloadRequested, now)); left > 0 {
 		return false, max(left, time.Second)
 	}
 	return true, reloadInterval
@@ -54,7 +54,7 @@ func (in ReloadInput) isOperatorRunning(now time.Time) bool {
 	if in.Operator.Known {
 		return in.Operator.Running
 	}
-	return now.Sub(inventory.Past(in.RookMemory.Written, now)) < operatorTimeout
+	return now.Sub(inventory.IgnoreFuture(in.RookMemory.Written, now)) < operatorTimeout
 }
 
 // IsTokenCorrect returns whether Rook has written the peer token since its memory is correct. Rook writes it in each

@@ -103,8 +103,8 @@ type OperatorWrite struct {
 	FromMemory bool
 	// Wrong are the corrected entries, as Rook wrote them.
 	Wrong []Endpoint
-	// NamesGlobalIP is true if the write contains the global IP of a mon.
-	NamesGlobalIP bool
+	// ContainsGlobalIP is true if the write contains the global IP of a mon.
+	ContainsGlobalIP bool
 }
 
 // CanBeInMemory returns the entries that can come from Rook's memory. Rook takes the address of a mon from its Service
@@ -133,16 +133,16 @@ func (r RookMemory) After(w OperatorWrite, now time.Time) (RookMemory, bool) {
 	after.Mons = slices.CompactFunc(reported, func(a, b Endpoint) bool { return a.ID == b.ID })
 	// Without a stored state the peer token counts as wrong, so that the first write that shows all of Rook's memory is
 	// stored.
-	if len(w.Wrong) > 0 || !r.Known() && w.FromMemory && w.NamesGlobalIP {
+	if len(w.Wrong) > 0 || !r.Known() && w.FromMemory && w.ContainsGlobalIP {
 		after.Operator = w.Operator
 		after.TokenCorrectSince = time.Time{}
 		// This time only shows that the operator is running, so it need not be exact.
-		if now.Sub(inventory.Past(r.Written, now)) > writtenGrain {
+		if now.Sub(inventory.IgnoreFuture(r.Written, now)) > writtenResolution {
 			after.Written = now.UTC().Truncate(time.Second)
 		}
 	}
 	return after, !equality.Semantic.DeepEqual(r.Stored, after.Data())
 }
 
-// writtenGrain limits how often the time of a write is stored. Rook writes its list several times in a reconcile.
-const writtenGrain = time.Minute
+// writtenResolution limits how often the time of a write is stored. Rook writes its list several times in a reconcile.
+const writtenResolution = time.Minute

@@ -76,9 +76,9 @@ func (s *Namespace) addMistake(e entry, text string) {
 	s.ServicesInDoubt = s.ServicesInDoubt || e.key == nil || e.key.Place == Annotation
 }
 
-// Keep returns the labels and annotations that Read and AddCluster need, within a bounded size. A value that is too
+// TrimMetadata returns the labels and annotations that Read and AddCluster need, within a bounded size. A value that is too
 // long stays too long.
-func Keep(object metav1.Object) (labels, annotations map[string]string) {
+func TrimMetadata(object metav1.Object) (labels, annotations map[string]string) {
 	kept := map[Place]map[string]string{}
 	for _, e := range entries(object) {
 		if kept[e.place] == nil {

@@ -64,7 +64,7 @@ func TestMistakeNamesTheKeyAndTheRemedy(t *testing.T) {
 			require.Equal(t, settings.Namespace{Mistakes: got.Mistakes, ServicesInDoubt: isUnknown}, got)
 
 			cached := &metav1.ObjectMeta{Name: written.Name}
-			cached.Labels, cached.Annotations = settings.Keep(written)
+			cached.Labels, cached.Annotations = settings.TrimMetadata(written)
 			require.Equal(t, got, settings.Read(cached), "the cache keeps the mistake")
 		})
 	}
@@ -75,7 +75,7 @@ func TestManyUnknownKeysHideNoSetting(t *testing.T) {
 	for i := range 1000 {
 		labels[fmt.Sprint("a", i)] = "x"
 	}
-	kept, _ := settings.Keep(namespace(labels, nil))
+	kept, _ := settings.TrimMetadata(namespace(labels, nil))
 	require.Len(t, kept, 5)
 	require.True(t, settings.Read(&metav1.ObjectMeta{Labels: kept}).Enabled)
 }

@@ -134,7 +134,7 @@ func keepCluster(cluster *unstructured.Unstructured) *unstructured.Unstructured 
 	kept := kube.KeepFields(paths...)(cluster)
 	kept.SetCreationTimestamp(cluster.GetCreationTimestamp())
 	rook.KeepOptions(kept, cluster)
-	ownLabels, ownAnnotations := settings.Keep(cluster)
+	ownLabels, ownAnnotations := settings.TrimMetadata(cluster)
 	kept.SetLabels(ownLabels)
 	kept.SetAnnotations(ownAnnotations)
 	kube.CopyField(kept, cluster, "metadata", "labels", rook.SkipReconcileLabel)
@@ -153,6 +153,6 @@ func trimNamespace(n *corev1.Namespace) *corev1.Namespace {
 	trimmed := &corev1.Namespace{
 		ObjectMeta: metav1.ObjectMeta{Name: n.Name, UID: n.UID, ResourceVersion: n.ResourceVersion},
 	}
-	trimmed.Labels, trimmed.Annotations = settings.Keep(n)
+	trimmed.Labels, trimmed.Annotations = settings.TrimMetadata(n)
 	return trimmed
 }

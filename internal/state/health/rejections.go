@@ -37,7 +37,7 @@ func (in Input) Rejections() (current map[string]v1alpha1.Rejection) {
 		exists := slices.ContainsFunc(slices.Concat(in.Daemons, in.AtPodIPs), func(d inventory.Daemon) bool {
 			return d.Deployed && d.Daemon.Name() == rejection.Daemon
 		})
-		at := inventory.Past(rejection.Time.Time, in.Now)
+		at := inventory.IgnoreFuture(rejection.Time.Time, in.Now)
 		if exists || in.Now.Sub(at) > in.retryDelay(rook.Type(kind), at)+attemptTime {
 			continue
 		}

@@ -97,7 +97,7 @@ func recordOf(globalIP netip.Addr, d v1alpha1.DaemonDetails) inventory.Record {
 			Failed:     d.Migration.Failed,
 			RetryAt:    d.Migration.RetryAt.UTC(),
 		},
-		Asked: inventory.Asked{
+		Asked: inventory.AddressChange{
 			For: rook.AddressOrNone(d.Asked.For), At: d.Asked.At.UTC(), Stage: inventory.Stage(d.Asked.Stage),
 		},
 	}

@@ -52,7 +52,7 @@ func TestRecordRoundTrip(t *testing.T) {
 			true,
 		},
 		"an OSD that will get its address": {
-			"rook-ceph-osd-7", inventory.Record{GlobalIP: ip, Asked: inventory.Asked{For: ip, At: at}}, true,
+			"rook-ceph-osd-7", inventory.Record{GlobalIP: ip, Asked: inventory.AddressChange{For: ip, At: at}}, true,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

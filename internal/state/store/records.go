@@ -49,7 +49,7 @@ func (s *Store) SetRecord(ctx context.Context, daemon rook.Daemon, record invent
 
 // SetMigration sets the progress of the migration of a daemon. Only the leader may call it.
 func (s *Store) SetMigration(
-	ctx context.Context, daemon rook.Daemon, migration inventory.Migration, asked inventory.Asked,
+	ctx context.Context, daemon rook.Daemon, migration inventory.Migration, asked inventory.AddressChange,
 ) error {
 	return s.changeRecord(ctx, daemon, func(r *inventory.Record) {
 		r.Migration = migration
