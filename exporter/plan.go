@@ -10,7 +10,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
-	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/monlist"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
@@ -217,7 +216,7 @@ func (p *planner) needsUpdateMark(wanted inventory.Export) bool {
 	osd := p.in.observed()
 	osd.Export = wanted
 	return p.in.cluster.TargetOf(osd).Kind == inventory.GlobalIP && osd.HasNewGlobalIP() &&
-		p.in.deployment.Annotations[v1alpha1.AskedAnnotation] != v1alpha1.AskedAtNextUpdate
+		!inventory.AddressRequestOf(p.in.deployment).IsForNextUpdate()
 }
 
 // recheckAfterCreation is how soon to look at a newly created export again. An interrupted watch can miss an event, and

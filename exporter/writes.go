@@ -17,8 +17,8 @@ import (
 // which then sets the new address.
 func (e *Ensurer) markForUpdate(ctx context.Context, osd *appsv1.Deployment) error {
 	found := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: osd.Namespace, Name: osd.Name}}
-	err := kube.PatchMetadata(ctx, e.writer, found, v1alpha1.Manager,
-		map[string]any{"annotations": map[string]string{v1alpha1.AskedAnnotation: v1alpha1.AskedAtNextUpdate}})
+	annotations := map[string]string{v1alpha1.AskedAnnotation: inventory.NextUpdateRequest().String()}
+	err := kube.PatchMetadata(ctx, e.writer, found, v1alpha1.Manager, map[string]any{"annotations": annotations})
 	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("annotate Deployment %s/%s: %w",
 			osd.Namespace, osd.Name, inventory.DeniedWrite("Deployment", osd.Name, err))

@@ -17,7 +17,9 @@ import (
 func TestMoveWithoutItsMonMove(t *testing.T) {
 	const address = "242.0.0.1"
 	inRecord := func(in *method.Input) { in.Daemons[monA].Export.Asked.For = addr(address) }
-	annotated := func(in *method.Input) { in.Daemons[monA].Rollout.Asked = address + " 2026-11-25T11:00:00Z" }
+	annotated := func(in *method.Input) {
+		in.Daemons[monA].Rollout.Asked = inventory.ParseAddressRequest(address + " 2026-11-25T11:00:00Z")
+	}
 	suspended := func(in *method.Input) { in.Cluster.Settings.MigrationOff = true }
 	advertises := func(text string) change {
 		return func(in *method.Input) { in.Probes[at(addr(address))] = method.Probe{Advertised: addr(text)} }

@@ -5,12 +5,10 @@ package advertise
 import (
 	"cmp"
 	"net/netip"
-	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
-	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/admit"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
@@ -76,7 +74,7 @@ func Decide(in Input) admit.Decision {
 		}
 	}
 	switch {
-	case in.RequestsAddressChange() && strings.HasPrefix(in.New.Annotations[v1alpha1.AskedAnnotation], v1alpha1.AskedForPodIP):
+	case in.RequestsAddressChange() && inventory.AddressRequestOf(in.New).IsForPodIP():
 		return in.usePodIP(reason.AlreadyRight)
 	case in.Stored != nil:
 		return decideAddressChange(in)

@@ -1,10 +1,7 @@
 package advertise
 
 import (
-	"strings"
-
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
-	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/admit"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
@@ -15,16 +12,18 @@ func (in Input) RequestsAddressChange() bool {
 	if in.Stored == nil {
 		return false
 	}
-	asked := in.New.Annotations[v1alpha1.AskedAnnotation]
-	return asked != "" && asked != v1alpha1.AskedAtNextUpdate &&
-		asked != in.Stored.Annotations[v1alpha1.AskedAnnotation]
+	request := inventory.AddressRequestOf(in.New)
+	isImmediate := !request.IsZero() && !request.IsForNextUpdate()
+	return isImmediate && !request.Equal(inventory.AddressRequestOf(in.Stored))
 }
 
 // requestsMonMove returns whether the write asks for exactly the address in the MonMove of a mon. No other write changes
 // the address of a mon, because only the container of a move changes the monmap.
 func (in Input) requestsMonMove() bool {
-	asked, _, _ := strings.Cut(in.New.Annotations[v1alpha1.AskedAnnotation], " ")
-	return in.Daemon.Type == rook.Mon && in.RequestsAddressChange() && in.MoveTo.IsValid() && rook.AddressOrNone(asked) == in.MoveTo
+	if in.Daemon.Type != rook.Mon || !in.RequestsAddressChange() {
+		return false
+	}
+	return in.MoveTo.IsValid() && inventory.AddressRequestOf(in.New).Address() == in.MoveTo
 }
 
 // DropsNextUpdate returns whether the write removes the value AskedAtNextUpdate from an OSD. Rook does that in an
@@ -34,8 +33,7 @@ func (in Input) DropsNextUpdate() bool {
 	if in.Stored == nil || in.Daemon.Type != rook.OSD {
 		return false
 	}
-	return in.Stored.Annotations[v1alpha1.AskedAnnotation] == v1alpha1.AskedAtNextUpdate &&
-		in.New.Annotations[v1alpha1.AskedAnnotation] == ""
+	return inventory.AddressRequestOf(in.Stored).IsForNextUpdate() && inventory.AddressRequestOf(in.New).IsZero()
 }
 
 // MayChangeAddress returns whether the leader or an admin has asked for the write that gives an existing OSD, MDS or

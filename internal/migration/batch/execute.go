@@ -71,7 +71,7 @@ func recordStage(
 // mark restarts nothing. Rook's update restores the label and removes the annotation.
 func mark(ctx context.Context, writer client.Client, osds []inventory.Daemon) error {
 	for _, d := range osds {
-		if err := patchMark(ctx, writer, d.Daemon, v1alpha1.AskedAtNextUpdate, nil); err != nil {
+		if err := patchMark(ctx, writer, d.Daemon, inventory.NextUpdateRequest().String(), nil); err != nil {
 			return err
 		}
 	}

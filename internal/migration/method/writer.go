@@ -1,7 +1,6 @@
 package method
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -142,18 +141,13 @@ func Annotate(ctx context.Context, writer client.Client, osd inventory.Daemon, a
 	}
 	err := kube.PatchMetadata(ctx, writer, object, v1alpha1.Manager, map[string]any{
 		"resourceVersion": osd.Rollout.Version,
-		"annotations":     map[string]string{v1alpha1.AskedAnnotation: AskedValue(asked)},
+		"annotations":     map[string]string{v1alpha1.AskedAnnotation: asked.Request().String()},
 	})
 	if err != nil {
 		return fmt.Errorf("annotate Deployment %s/%s: %w",
 			object.Namespace, object.Name, inventory.DeniedWrite("Deployment", object.Name, err))
 	}
 	return nil
-}
-
-// AskedValue returns the value of v1alpha1.AskedAnnotation for a write.
-func AskedValue(asked inventory.AddressChange) string {
-	return cmp.Or(rook.AddressText(asked.For), v1alpha1.AskedForPodIP) + " " + FormatTime(asked.At)
 }
 
 // scale scales the Deployment of a mon. It fails if the Deployment has changed since the decision.

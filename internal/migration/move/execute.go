@@ -134,7 +134,7 @@ func wrapMoveError(verb string, err error) error {
 
 // confirm removes the two signs that the move of a mon has begun. That does not restart the mon.
 func confirm(ctx context.Context, w method.Writer, in method.Input, step method.Step, mon inventory.Daemon) error {
-	if mon.Rollout.Asked != "" {
+	if !mon.Rollout.Asked.IsZero() {
 		object := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: in.Namespace, Name: mon.Daemon.Name()}}
 		err := kube.PatchMetadata(ctx, w.Client, object, v1alpha1.Manager, map[string]any{
 			"resourceVersion": mon.Rollout.Version, "annotations": map[string]any{v1alpha1.AskedAnnotation: nil},

@@ -104,7 +104,7 @@ func beforeRestart(in method.Input, mon inventory.Daemon, move inventory.Move) (
 // notWritten reports a mon that was annotated, but whose address admission did not change.
 func notRewritten(in method.Input, mon inventory.Daemon, move inventory.Move) reason.Reason {
 	asked := mon.Export.Asked
-	isAsked := asked.For == move.To && !asked.At.Before(move.Since) && mon.Rollout.Asked == method.AskedValue(asked)
+	isAsked := asked.For == move.To && !asked.At.Before(move.Since) && mon.Rollout.Asked.Equal(asked.Request())
 	return method.ReasonIf(isAsked && in.Now.Sub(in.PastOrZero(asked.At)) < restartInterval, reason.NotRewritten,
 		"last attempt at %s", method.FormatTime(asked.At))
 }

@@ -2,7 +2,6 @@ package inventory
 
 import (
 	"net/netip"
-	"strings"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -85,8 +84,8 @@ func (o Observed) HasLostMove() bool {
 	if o.Daemon.Type != rook.Mon || o.Move != nil || !o.Address.IsValid() {
 		return false
 	}
-	address, at, _ := strings.Cut(o.Rollout.Asked, " ")
-	isAnnotated := rook.AddressOrNone(address) == o.Address && !rook.TimeOrNone(at).IsZero()
+	request := o.Rollout.Asked
+	isAnnotated := request.Address() == o.Address && !request.Time().IsZero()
 	return isAnnotated || o.Export.Asked.For == o.Address
 }
 

@@ -33,7 +33,7 @@ type Rollout struct {
 	// ScaledByMigration is true if rook-clusterset was the last to scale the Deployment.
 	ScaledByMigration bool
 	// Asked is the value of v1alpha1.AskedAnnotation of a mon.
-	Asked string
+	Asked AddressRequest
 	// AtNextUpdate is true if Rook's next update gives an OSD its target. ForcesUpdate is true if the Deployment also
 	// lacks rook.CreatedByLabel, so that the next reconcile makes this update.
 	AtNextUpdate, ForcesUpdate bool
@@ -61,8 +61,8 @@ func ReadRollout(d *appsv1.Deployment) Rollout {
 		Skipped:           skipped,
 		ScaledByMigration: slices.ContainsFunc(d.ManagedFields, isScaledByMigration),
 	}
-	r.Asked = askedOfMon(d)
-	r.AtNextUpdate = d.Annotations[v1alpha1.AskedAnnotation] == v1alpha1.AskedAtNextUpdate
+	r.Asked = addressRequestOfMon(d)
+	r.AtNextUpdate = AddressRequestOf(d).IsForNextUpdate()
 	r.ForcesUpdate = r.AtNextUpdate && d.Labels[rook.CreatedByLabel] == ""
 	r.Host = d.Labels[rook.HostLabel]
 	r.Placement = readPlacement(d.Labels, &d.Spec.Template.Spec)
@@ -79,13 +79,15 @@ func ReadRollout(d *appsv1.Deployment) Rollout {
 	return r
 }
 
-func askedOfMon(d *appsv1.Deployment) string {
-	const maxAsked = 64
-	if asked := d.Annotations[v1alpha1.AskedAnnotation]; d.Labels[rook.AppLabel] == rook.MonApp &&
-		len(asked) <= maxAsked {
-		return asked
+// addressRequestOfMon returns the request on a mon's Deployment, and the zero value for other daemons. It ignores a
+// value that is longer than the leader's, which would only take up memory in the caches.
+func addressRequestOfMon(d *appsv1.Deployment) AddressRequest {
+	const maxLength = 64
+	request := AddressRequestOf(d)
+	if d.Labels[rook.AppLabel] != rook.MonApp || len(request.String()) > maxLength {
+		return AddressRequest{}
 	}
-	return ""
+	return request
 }
 
 // isScaledByMigration returns whether rook-clusterset wrote the subresource scale. The API server removes the entry
@@ -120,14 +122,14 @@ func trimRollout(trimmed, d *appsv1.Deployment) {
 	if isReplaced(d) {
 		trimmed.Annotations = map[string]string{rook.ReplaceAnnotation: ""}
 	}
-	if d.Annotations[v1alpha1.AskedAnnotation] == v1alpha1.AskedAtNextUpdate {
-		metav1.SetMetaDataAnnotation(&trimmed.ObjectMeta, v1alpha1.AskedAnnotation, v1alpha1.AskedAtNextUpdate)
+	if request := AddressRequestOf(d); request.IsForNextUpdate() {
+		metav1.SetMetaDataAnnotation(&trimmed.ObjectMeta, v1alpha1.AskedAnnotation, request.String())
 		if creator := d.Labels[rook.CreatedByLabel]; creator != "" {
 			metav1.SetMetaDataLabel(&trimmed.ObjectMeta, rook.CreatedByLabel, creator)
 		}
 	}
-	if asked := askedOfMon(d); asked != "" {
-		metav1.SetMetaDataAnnotation(&trimmed.ObjectMeta, v1alpha1.AskedAnnotation, asked)
+	if request := addressRequestOfMon(d); !request.IsZero() {
+		metav1.SetMetaDataAnnotation(&trimmed.ObjectMeta, v1alpha1.AskedAnnotation, request.String())
 	}
 	trimmed.Status = appsv1.DeploymentStatus{
 		ObservedGeneration: d.Status.ObservedGeneration,
