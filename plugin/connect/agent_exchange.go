@@ -18,16 +18,16 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// keyExchange gives the volume agent of each cluster a read-only key for the other cluster. The agents reread their
+// KeyExchange gives the volume agent of each cluster a read-only key for the other cluster. The agents reread their
 // keys, so it never restarts anything.
-type keyExchange struct {
+type KeyExchange struct {
 	// sides is empty if no keys are exchanged.
 	sides []*agentSide
-	// warning says why no keys are exchanged. It is empty if the clusters don't use the agent.
-	warning string
+	// Warning says why no keys are exchanged. It is empty if the clusters don't use the agent.
+	Warning string
 }
 
-// agentSide is the part of a keyExchange in one cluster.
+// agentSide is the part of a KeyExchange in one cluster.
 type agentSide struct {
 	site Site
 	// token is the peer token of this cluster, whose mons the other agent gets too.
@@ -38,33 +38,33 @@ type agentSide struct {
 	readable []string
 	// existing are the objects that are kept, and leftovers revokes those that can't be kept.
 	existing  keyObjects
-	leftovers *revocation
+	leftovers *Revocation
 	// changes describes the writes in this cluster.
 	changes []string
 }
 
 func (a *agentSide) String() string { return "Volume agent in " + a.site.Name }
 
-func noExchange(format string, args ...any) keyExchange {
-	return keyExchange{warning: fmt.Sprintf(format, args...)}
+func noExchange(format string, args ...any) KeyExchange {
+	return KeyExchange{Warning: fmt.Sprintf(format, args...)}
 }
 
-// planKeyExchange plans the exchange between the issuers of two pool tokens, without writing anything. connecting are
+// PlanKeyExchange plans the exchange between the issuers of two pool tokens, without writing anything. connecting are
 // the pools that this run connects. The plan is empty if the user may not read CephClients.
-func planKeyExchange(ctx context.Context, tokens [2]Issued, connecting []string) (keyExchange, error) {
+func PlanKeyExchange(ctx context.Context, tokens [2]Issued, connecting []string) (KeyExchange, error) {
 	var agents [2]*unstructured.Unstructured
 	for i, own := range tokens {
 		var err error
 		agents[i], err = own.Issuer.findRookObject(ctx, rook.CephClientKind, v1alpha1.AgentName)
 		if apierrors.IsForbidden(err) {
-			return keyExchange{}, nil
+			return KeyExchange{}, nil
 		}
 		if err != nil {
-			return keyExchange{}, err
+			return KeyExchange{}, err
 		}
 	}
 	if agents[0] == nil && agents[1] == nil {
-		return keyExchange{}, nil
+		return KeyExchange{}, nil
 	}
 	if i := slices.Index(agents[:], nil); i >= 0 {
 		return noExchange("The volume agent is installed in %s but not in %s, so no keys are exchanged for it. It "+
@@ -77,7 +77,7 @@ func planKeyExchange(ctx context.Context, tokens [2]Issued, connecting []string)
 		managed := rook.ClientPools(agents[i], "mgr")
 		shared, err := mirroredBetween(ctx, tokens, managed, connecting)
 		if err != nil {
-			return keyExchange{}, err
+			return KeyExchange{}, err
 		}
 		if len(shared) == 0 {
 			return noExchange("None of the pools of the volume agent in %s is mirrored with %s, so no keys are "+
@@ -94,18 +94,18 @@ func planKeyExchange(ctx context.Context, tokens [2]Issued, connecting []string)
 	for _, side := range sides {
 		obstacle, err := side.readExisting(ctx)
 		if err != nil {
-			return keyExchange{}, err
+			return KeyExchange{}, err
 		}
 		if obstacle != "" {
-			return keyExchange{warning: obstacle}, nil
+			return KeyExchange{Warning: obstacle}, nil
 		}
 	}
 	for _, side := range sides {
 		if err := side.planChanges(ctx); err != nil {
-			return keyExchange{}, err
+			return KeyExchange{}, err
 		}
 	}
-	return keyExchange{sides: sides}, nil
+	return KeyExchange{sides: sides}, nil
 }
 
 // mirroredBetween returns those of the pools that the two clusters mirror in any direction, or are about to.
@@ -163,7 +163,7 @@ func (a *agentSide) readExisting(ctx context.Context) (obstacle string, _ error)
 	// A former peer still has the reader's key, so the new peer needs a new reader.
 	isBeingDeleted := found.reader != nil && found.reader.GetDeletionTimestamp() != nil
 	if hasOtherPeer || isBeingDeleted {
-		a.leftovers = &revocation{site: a.site, own: found}
+		a.leftovers = &Revocation{site: a.site, own: found}
 	} else {
 		a.existing = found
 	}
@@ -242,11 +242,11 @@ func (a *agentSide) outdatedInSecret(key string) string {
 	return ""
 }
 
-// apply makes the changes. Another run continues after an error.
-func (e keyExchange) apply(ctx context.Context, wait Wait) error {
+// Apply makes the changes. Another run continues after an error.
+func (e KeyExchange) Apply(ctx context.Context, wait Wait) error {
 	for _, side := range e.sides {
 		if side.leftovers != nil {
-			if err := side.leftovers.apply(ctx, wait); err != nil {
+			if err := side.leftovers.Apply(ctx, wait); err != nil {
 				return err
 			}
 		}

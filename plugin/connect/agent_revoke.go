@@ -13,9 +13,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// revocation takes pools away from the key that the peer's volume agent has for one cluster. When no pool remains, it
+// Revocation takes pools away from the key that the peer's volume agent has for one cluster. When no pool remains, it
 // deletes that key, and the Secret with the key for the peer.
-type revocation struct {
+type Revocation struct {
 	site Site
 	// own has only the objects that connect has created.
 	own keyObjects
@@ -25,11 +25,11 @@ type revocation struct {
 	lost             []string
 }
 
-func (r *revocation) String() string { return "Volume agent in " + r.site.Name }
+func (r *Revocation) String() string { return "Volume agent in " + r.site.Name }
 
 // planRevocations returns a revocation for each cluster whose keys the removals affect. It doesn't write anything.
-func planRevocations(ctx context.Context, removals []*Removal) ([]*revocation, error) {
-	var revocations []*revocation
+func planRevocations(ctx context.Context, removals []*Removal) ([]*Revocation, error) {
+	var revocations []*Revocation
 	var pools []string
 	for _, removal := range removals {
 		pools = append(pools, removal.pool.Name)
@@ -53,7 +53,7 @@ func planRevocations(ctx context.Context, removals []*Removal) ([]*revocation, e
 // planRevocation returns nil if there is nothing to revoke, or if the user may not read CephClients.
 func planRevocation(
 	ctx context.Context, site Site, isDisconnected func(fsid string) bool, pools []string,
-) (*revocation, error) {
+) (*Revocation, error) {
 	found, err := site.readKeyObjects(ctx)
 	if apierrors.IsForbidden(err) && found.reader == nil {
 		return nil, nil
@@ -66,7 +66,7 @@ func planRevocation(
 	if !exists || !isDisconnected(peer.fsid) {
 		return nil, nil
 	}
-	r := &revocation{
+	r := &Revocation{
 		site: site, own: own, hasForeignReader: found.reader != own.reader, remaining: agentPeer{fsid: peer.fsid},
 	}
 	for _, pool := range peer.pools {
@@ -88,8 +88,8 @@ func planRevocation(
 	return r, nil
 }
 
-// changes describes what apply would write.
-func (r *revocation) changes() (changes []string) {
+// Changes describes what Apply would write.
+func (r *Revocation) Changes() (changes []string) {
 	if len(r.remaining.pools) > 0 {
 		return []string{"revoke the peer's read access to " + strings.Join(r.lost, ", ")}
 	}
@@ -102,8 +102,8 @@ func (r *revocation) changes() (changes []string) {
 	return changes
 }
 
-// apply makes the changes. The Secret comes last, so that it tells the next run about an interrupted one.
-func (r *revocation) apply(ctx context.Context, wait Wait) error {
+// Apply makes the changes. The Secret comes last, so that it tells the next run about an interrupted one.
+func (r *Revocation) Apply(ctx context.Context, wait Wait) error {
 	if len(r.remaining.pools) > 0 {
 		return r.narrow(ctx, wait)
 	}
@@ -121,7 +121,7 @@ func (r *revocation) apply(ctx context.Context, wait Wait) error {
 	return nil
 }
 
-func (r *revocation) narrow(ctx context.Context, wait Wait) error {
+func (r *Revocation) narrow(ctx context.Context, wait Wait) error {
 	if reader := r.own.reader; reader != nil {
 		readable := slices.DeleteFunc(rook.ClientPools(reader, "osd"),
 			func(pool string) bool { return slices.Contains(r.lost, pool) })
@@ -148,7 +148,7 @@ func (r *revocation) narrow(ctx context.Context, wait Wait) error {
 	return nil
 }
 
-func (r *revocation) deleteReader(ctx context.Context, wait Wait) error {
+func (r *Revocation) deleteReader(ctx context.Context, wait Wait) error {
 	const name = v1alpha1.AgentReaderName
 	if r.own.reader != nil {
 		if err := r.site.Client.Delete(ctx, r.own.reader); client.IgnoreNotFound(err) != nil {

@@ -118,8 +118,8 @@ func withRook(sites ...*agentSite) Wait {
 	}
 }
 
-func (s *agentSite) planKeys(peer *agentSite, pools ...string) keyExchange {
-	exchange, err := planKeyExchange(s.t.Context(), [2]Issued{s.Issued, peer.Issued}, pools)
+func (s *agentSite) planKeys(peer *agentSite, pools ...string) KeyExchange {
+	exchange, err := PlanKeyExchange(s.t.Context(), [2]Issued{s.Issued, peer.Issued}, pools)
 	require.NoError(s.t, err)
 	return exchange
 }
@@ -132,11 +132,11 @@ func (s *agentSite) exchange(peer *agentSite, pools ...string) string {
 	}
 	exchange := s.planKeys(peer, pools...)
 	printed, _ := dryRun(exchange)
-	require.NoError(s.t, exchange.apply(s.t.Context(), withRook(s, peer)))
+	require.NoError(s.t, exchange.Apply(s.t.Context(), withRook(s, peer)))
 	return printed
 }
 
-func dryRun(exchange keyExchange) (printed string, err error) {
+func dryRun(exchange KeyExchange) (printed string, err error) {
 	var out bytes.Buffer
 	cmd := &cobra.Command{}
 	cmd.SetOut(&out)
@@ -159,7 +159,7 @@ func (s *agentSite) revoke(peer *Site, wait Wait, pools ...string) error {
 		delete(s.peersOf, pool)
 	}
 	for _, r := range revocations {
-		err = errors.Join(err, r.apply(s.t.Context(), wait))
+		err = errors.Join(err, r.Apply(s.t.Context(), wait))
 	}
 	return err
 }
@@ -275,7 +275,7 @@ func TestConnectExchangesNoKeys(t *testing.T) {
 			c.prepare(east, west)
 			east.writes, west.writes = 0, 0
 			exchange := east.planKeys(west, "data")
-			require.NoError(t, exchange.apply(t.Context(), east.once))
+			require.NoError(t, exchange.Apply(t.Context(), east.once))
 			require.Zero(t, east.writes+west.writes)
 			printed, err := dryRun(exchange)
 			require.NoError(t, err)
@@ -310,7 +310,7 @@ func TestAnOlderCephGetsAKeyThatItCanRead(t *testing.T) {
 	require.Equal(t, "aes", keyType)
 
 	east.key = "AgAA"
-	err := east.planKeys(west, "data").apply(t.Context(), withRook(east, west))
+	err := east.planKeys(west, "data").Apply(t.Context(), withRook(east, west))
 	require.ErrorContains(t, err, "aes256k, which Ceph 19.2.3-0 in west can't read")
 	require.Equal(t, "reader-east-1", string(west.objects().secret.Data["userKey"]))
 }

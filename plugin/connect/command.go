@@ -184,7 +184,7 @@ func (o connectOptions) run(cmd *cobra.Command, contexts []string) error {
 		return err
 	}
 	// Mirroring and the agents' keys don't depend on each other, so a problem with one doesn't hold up the other.
-	keysErr := keys.apply(cmd.Context(), wait)
+	keysErr := keys.Apply(cmd.Context(), wait)
 	if err := verifyAndPrint(cmd, links, wait); err != nil {
 		if keysErr != nil {
 			output.Warn(cmd.ErrOrStderr(), advice.Warning{Text: keysErr.Error()})
@@ -236,9 +236,9 @@ func (o connectOptions) poolLinks(ctx context.Context, name string, first, secon
 		}
 	}
 	links, err := PoolLinks(ctx, tokens, o.from)
-	if missing, isMissing := errors.AsType[noDaemonError](err); isMissing {
+	if missing, isMissing := errors.AsType[NoDaemonError](err); isMissing {
 		flags := first.flags
-		if missing.site.Name == second.Name {
+		if missing.Site.Name == second.Name {
 			flags = second.flags
 		}
 		return nil, output.ErrorAbout(output.Unhealthy(err), flags)
@@ -254,7 +254,7 @@ func (o connectOptions) poolLinks(ctx context.Context, name string, first, secon
 func printChanges(cmd *cobra.Command, links []*Link, word string) (changed int) {
 	var warnings []advice.Warning
 	for _, l := range links {
-		warnings = append(warnings, l.warnings...)
+		warnings = append(warnings, l.Warnings...)
 	}
 	output.Warn(cmd.ErrOrStderr(), warnings...)
 	for _, l := range links {
@@ -274,7 +274,7 @@ func printChanges(cmd *cobra.Command, links []*Link, word string) (changed int) 
 	return changed
 }
 
-func printDryRun(cmd *cobra.Command, links []*Link, keys keyExchange) error {
+func printDryRun(cmd *cobra.Command, links []*Link, keys KeyExchange) error {
 	changed := printChanges(cmd, links, "would")
 	keysChange := printKeyChanges(cmd, keys, links, "would")
 	if changed > 0 {

@@ -12,7 +12,7 @@ import (
 )
 
 // planKeys plans the exchange of the volume agents' keys.
-func (o connectOptions) planKeys(cmd *cobra.Command, first, second site) (exchange keyExchange, err error) {
+func (o connectOptions) planKeys(cmd *cobra.Command, first, second site) (exchange KeyExchange, err error) {
 	err = waitUntilReady(cmd, o.timeout)(func(ctx context.Context) (err error) {
 		// All pools of a cluster have the same token.
 		var tokens [2]Issued
@@ -21,16 +21,16 @@ func (o connectOptions) planKeys(cmd *cobra.Command, first, second site) (exchan
 				return output.ErrorAbout(err, issuer.flags)
 			}
 		}
-		exchange, err = planKeyExchange(ctx, tokens, o.pools)
+		exchange, err = PlanKeyExchange(ctx, tokens, o.pools)
 		return err
 	})
 	return exchange, err
 }
 
 // printKeyChanges prints the changes after a word such as "would", and returns whether there are any.
-func printKeyChanges(cmd *cobra.Command, exchange keyExchange, links []*Link, word string) (hasChanges bool) {
-	if exchange.warning != "" {
-		output.Warn(cmd.ErrOrStderr(), advice.Warning{Text: exchange.warning})
+func printKeyChanges(cmd *cobra.Command, exchange KeyExchange, links []*Link, word string) (hasChanges bool) {
+	if exchange.Warning != "" {
+		output.Warn(cmd.ErrOrStderr(), advice.Warning{Text: exchange.Warning})
 	}
 	for _, side := range exchange.sides {
 		for _, change := range side.changes {

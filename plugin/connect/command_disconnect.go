@@ -110,7 +110,7 @@ func (o connectOptions) disconnect(cmd *cobra.Command, contexts []string) error 
 		}
 	}
 	for _, r := range revocations {
-		for _, change := range r.changes() {
+		for _, change := range r.Changes() {
 			output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: %s %s", r, word, change))
 		}
 	}
@@ -122,7 +122,7 @@ func (o connectOptions) disconnect(cmd *cobra.Command, contexts []string) error 
 		return err
 	}
 	for _, r := range revocations {
-		if err := r.apply(cmd.Context(), wait); err != nil {
+		if err := r.Apply(cmd.Context(), wait); err != nil {
 			return err
 		}
 	}

@@ -17,8 +17,8 @@ import (
 
 // Link is the way of one token into the cluster whose mirror daemon uses it. A pool has one for each direction.
 type Link struct {
-	// warnings say what could not be read, and which risks Apply leaves.
-	warnings []advice.Warning
+	// Warnings say what could not be read, and which risks Apply leaves.
+	Warnings []advice.Warning
 
 	issued   Issued
 	importer Site
@@ -52,7 +52,7 @@ func (l *Link) Changes() []string {
 func (l *Link) HasCurrentToken() bool { return len(l.plan.changes) == 0 }
 
 func (l *Link) warn(subject, format string, args ...any) {
-	l.warnings = append(l.warnings, advice.Warning{Subject: subject, Text: fmt.Sprintf(format, args...)})
+	l.Warnings = append(l.Warnings, advice.Warning{Subject: subject, Text: fmt.Sprintf(format, args...)})
 }
 
 // NewLink reads what the importer has of the token, and plans the changes. It writes nothing. The error is a
@@ -95,7 +95,7 @@ func (s Site) checkDaemon(ctx context.Context) error {
 		return err
 	}
 	if isMissing {
-		return noDaemonError{site: s}
+		return NoDaemonError{Site: s}
 	}
 	return notReady("Rook hasn't started rbd-mirror in %s yet. Check that a %s exists there, and look at its status",
 		s.Name, daemonKind)

@@ -82,7 +82,7 @@ func TestPlanLocalRestarts(t *testing.T) {
 
 			var restarted, warnings, changes []string
 			for _, l := range links {
-				for _, warning := range l.warnings {
+				for _, warning := range l.Warnings {
 					warnings = append(warnings, warning.String())
 				}
 				changes = append(changes, l.Changes()...)

@@ -37,7 +37,7 @@ func (o connectOptions) checkPrerequisites(ctx context.Context, w io.Writer, sit
 			output.PrintText(output.About(w, s.flags), "", text)
 		}
 		// On its own, a missing toolbox is no reason to stop here, because --dry-run can work without one.
-		if s.lacksToolbox(ctx) {
+		if s.LacksToolbox(ctx) {
 			output.PrintText(w, "", fmt.Sprintf("Rook's toolbox isn't running in %s. Create it from Rook's "+
 				"deploy/examples/toolbox.yaml, or set toolbox.enabled in the rook-ceph-cluster chart.", s.Name))
 		}
@@ -89,10 +89,10 @@ func (s Site) adviseDaemon() string {
 		"rbd-mirror daemon", daemonKind, s.Name))
 }
 
-// noDaemonError is about a cluster that needs a mirror daemon, and has no object from which Rook would start one.
-type noDaemonError struct{ site Site }
+// NoDaemonError is about a cluster that needs a mirror daemon, and has no object from which Rook would start one.
+type NoDaemonError struct{ Site Site }
 
-func (e noDaemonError) Error() string { return e.site.adviseDaemon() }
+func (e NoDaemonError) Error() string { return e.Site.adviseDaemon() }
 
 // lacksDaemon returns whether the site is known to have neither a mirror daemon nor the object that creates one.
 func (s Site) lacksDaemon(ctx context.Context) (bool, error) {
@@ -113,8 +113,8 @@ func (s Site) lacksDaemon(ctx context.Context) (bool, error) {
 	return len(objects) == 0, nil
 }
 
-// lacksToolbox returns whether the site is known to have no pod of the toolbox.
-func (s Site) lacksToolbox(ctx context.Context) bool {
+// LacksToolbox returns whether the site is known to have no pod of the toolbox.
+func (s Site) LacksToolbox(ctx context.Context) bool {
 	pods := &corev1.PodList{}
 	err := s.Client.List(ctx, pods, client.InNamespace(s.Namespace), client.MatchingLabels{rook.AppLabel: toolbox.App})
 	return err == nil && len(pods.Items) == 0
