@@ -21,11 +21,23 @@ import (
 // KeyExchange gives the volume agent of each cluster a read-only key for the other cluster. The agents reread their
 // keys, so it never restarts anything.
 type KeyExchange struct {
-	// sides is empty if no keys are exchanged.
-	sides []*agentSide
+	// Agents describes the changes in each of the two clusters. It is empty if no keys are exchanged.
+	Agents []AgentChanges
 	// Warning says why no keys are exchanged. It is empty if the clusters don't use the agent.
 	Warning string
+
+	sides []*agentSide
 }
+
+// AgentChanges describes the part of a KeyExchange in one cluster.
+type AgentChanges struct {
+	// Cluster is the name of the agent's own site, and Peer the name of the site that it gets a key for.
+	Cluster, Peer string
+	// Changes has a phrase for each write, such as "create Secret x". It is empty if the agent's key is current.
+	Changes []string
+}
+
+func (a AgentChanges) String() string { return "Volume agent in " + a.Cluster }
 
 // agentSide is the part of a KeyExchange in one cluster.
 type agentSide struct {
@@ -42,8 +54,6 @@ type agentSide struct {
 	// changes describes the writes in this cluster.
 	changes []string
 }
-
-func (a *agentSide) String() string { return "Volume agent in " + a.site.Name }
 
 func noExchange(format string, args ...any) KeyExchange {
 	return KeyExchange{Warning: fmt.Sprintf(format, args...)}
@@ -100,12 +110,15 @@ func PlanKeyExchange(ctx context.Context, tokens [2]Issued, connecting []string)
 			return KeyExchange{Warning: obstacle}, nil
 		}
 	}
+	exchange := KeyExchange{sides: sides}
 	for _, side := range sides {
 		if err := side.planChanges(ctx); err != nil {
 			return KeyExchange{}, err
 		}
+		exchange.Agents = append(exchange.Agents,
+			AgentChanges{Cluster: side.site.Name, Peer: side.other.site.Name, Changes: side.changes})
 	}
-	return KeyExchange{sides: sides}, nil
+	return exchange, nil
 }
 
 // mirroredBetween returns those of the pools that the two clusters mirror in any direction, or are about to.
@@ -246,7 +259,7 @@ func (a *agentSide) outdatedInSecret(key string) string {
 func (e KeyExchange) Apply(ctx context.Context, wait Wait) error {
 	for _, side := range e.sides {
 		if side.leftovers != nil {
-			if err := side.leftovers.Apply(ctx, wait); err != nil {
+			if err := side.leftovers.apply(ctx, wait); err != nil {
 				return err
 			}
 		}

@@ -102,8 +102,8 @@ func (r *Revocation) Changes() (changes []string) {
 	return changes
 }
 
-// Apply makes the changes. The Secret comes last, so that it tells the next run about an interrupted one.
-func (r *Revocation) Apply(ctx context.Context, wait Wait) error {
+// apply makes the changes. The Secret comes last, so that it tells the next run about an interrupted one.
+func (r *Revocation) apply(ctx context.Context, wait Wait) error {
 	if len(r.remaining.pools) > 0 {
 		return r.narrow(ctx, wait)
 	}

@@ -1,14 +1,12 @@
 package connect
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"strings"
 	"testing"
 
-	"github.com/spf13/cobra"
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -21,7 +19,6 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
-	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
 
 // agentSite is a cluster whose agent has the pools data and logs, and the data pool ec.
@@ -124,32 +121,33 @@ func (s *agentSite) planKeys(peer *agentSite, pools ...string) KeyExchange {
 	return exchange
 }
 
-// exchange connects the pools and exchanges the keys. It returns what the command prints.
+// exchange connects the pools and exchanges the keys. It returns the description of the exchange.
 func (s *agentSite) exchange(peer *agentSite, pools ...string) string {
 	for _, pool := range pools {
 		s.peersOf[pool] = fmt.Sprintf(`{"site_name":"f-%s","direction":"rx-tx"}`, peer.Issuer.Name)
 		peer.peersOf[pool] = fmt.Sprintf(`{"site_name":"f-%s","direction":"rx-tx"}`, s.Issuer.Name)
 	}
 	exchange := s.planKeys(peer, pools...)
-	printed, _ := dryRun(exchange)
 	require.NoError(s.t, exchange.Apply(s.t.Context(), withRook(s, peer)))
-	return printed
+	return describe(exchange)
 }
 
-func dryRun(exchange KeyExchange) (printed string, err error) {
-	var out bytes.Buffer
-	cmd := &cobra.Command{}
-	cmd.SetOut(&out)
-	cmd.SetErr(&out)
-	err = printDryRun(cmd, nil, exchange)
-	return output.OneLine(out.String()), err
+// describe returns the warning and the planned changes as one text.
+func describe(exchange KeyExchange) string {
+	text := exchange.Warning
+	for _, agent := range exchange.Agents {
+		for _, change := range agent.Changes {
+			text += fmt.Sprintf("%s: %s\n", agent, change)
+		}
+	}
+	return text
 }
 
 // revoke disconnects the pools in this cluster. peer is nil if the other cluster is gone.
 func (s *agentSite) revoke(peer *Site, wait Wait, pools ...string) error {
 	var removals []*Removal
 	for _, pool := range pools {
-		removal, err := NewRemoval(s.t.Context(), s.Issuer, peer, pool)
+		removal, err := newRemoval(s.t.Context(), s.Issuer, peer, pool)
 		require.NoError(s.t, err)
 		removals = append(removals, removal)
 	}
@@ -159,7 +157,7 @@ func (s *agentSite) revoke(peer *Site, wait Wait, pools ...string) error {
 		delete(s.peersOf, pool)
 	}
 	for _, r := range revocations {
-		err = errors.Join(err, r.Apply(s.t.Context(), wait))
+		err = errors.Join(err, r.apply(s.t.Context(), wait))
 	}
 	return err
 }
@@ -171,9 +169,8 @@ func (s *agentSite) requireRevoked() {
 
 func TestConnectGivesEachAgentAReadOnlyKeyOfTheOtherCluster(t *testing.T) {
 	east, west := newAgentSite(t, "east"), newAgentSite(t, "west")
-	printed, err := dryRun(east.planKeys(west, "data"))
-	require.Equal(t, output.ExitUnhealthy, output.ExitCode(err))
-	require.Contains(t, printed, "Volume agent in west: would create Secret rook-clusterset-agent-peer")
+	require.Contains(t, describe(east.planKeys(west, "data")),
+		"Volume agent in west: create Secret rook-clusterset-agent-peer")
 	require.Zero(t, east.writes+west.writes)
 
 	east.exchange(west, "data")
@@ -195,10 +192,10 @@ func TestConnectRenewsOnlyWhatHasChanged(t *testing.T) {
 		says   string
 		writes int
 	}{
-		"nothing": {func(_, _ *agentSite) {}, "the key for east is current", 0},
+		"nothing": {func(_, _ *agentSite) {}, "", 0},
 		"the order of the mons": {
 			func(east, _ *agentSite) { east.Token = east.Token.WithMonHost("242.0.0.2:6789,242.0.0.1:6789") },
-			"the key for east is current", 0,
+			"", 0,
 		},
 		"a replaced mon": {
 			func(east, _ *agentSite) { east.Token = east.Token.WithMonHost("242.0.0.1:6789,242.0.0.3:6789") },
@@ -222,13 +219,13 @@ func TestConnectRenewsOnlyWhatHasChanged(t *testing.T) {
 			c.change(east, west)
 			east.writes, west.writes = 0, 0
 
-			printed := east.exchange(west, "data")
-			require.Contains(t, printed, c.says)
-			require.NotContains(t, printed, east.key)
+			described := east.exchange(west, "data")
+			require.Contains(t, described, c.says)
+			require.Equal(t, c.says == "", described == "", described)
+			require.NotContains(t, described, east.key)
 			require.Equal(t, c.writes, east.writes+west.writes)
 			require.Equal(t, east.key, string(west.objects().secret.Data["userKey"]))
-			_, err := dryRun(east.planKeys(west, "data"))
-			require.NoError(t, err)
+			require.Empty(t, describe(east.planKeys(west, "data")))
 		})
 	}
 }
@@ -277,10 +274,9 @@ func TestConnectExchangesNoKeys(t *testing.T) {
 			exchange := east.planKeys(west, "data")
 			require.NoError(t, exchange.Apply(t.Context(), east.once))
 			require.Zero(t, east.writes+west.writes)
-			printed, err := dryRun(exchange)
-			require.NoError(t, err)
-			require.Contains(t, printed, c.warning)
-			require.Equal(t, c.warning == "", printed == "", printed)
+			require.Empty(t, exchange.Agents)
+			require.Contains(t, exchange.Warning, c.warning)
+			require.Equal(t, c.warning == "", exchange.Warning == "", exchange.Warning)
 		})
 	}
 }

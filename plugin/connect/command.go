@@ -179,36 +179,27 @@ func (o connectOptions) run(cmd *cobra.Command, contexts []string) error {
 	}
 	printChanges(cmd, links, "will")
 	printKeyChanges(cmd, keys, links, "will")
-	wait := waitUntilReady(cmd, o.timeout)
-	if err := Apply(cmd.Context(), links, wait); err != nil {
-		return err
-	}
-	// Mirroring and the agents' keys don't depend on each other, so a problem with one doesn't hold up the other.
-	keysErr := keys.Apply(cmd.Context(), wait)
-	if err := verifyAndPrint(cmd, links, wait); err != nil {
-		if keysErr != nil {
-			output.Warn(cmd.ErrOrStderr(), advice.Warning{Text: keysErr.Error()})
+	result, err := Connect(cmd.Context(), links, keys, waitUntilReady(cmd, o.timeout))
+	if err != nil {
+		if result.KeysErr != nil {
+			output.Warn(cmd.ErrOrStderr(), advice.Warning{Text: result.KeysErr.Error()})
 		}
 		return err
 	}
-	return keysErr
+	printResult(cmd, links, result.Unverified)
+	return result.KeysErr
 }
 
-// verifyAndPrint waits until the mirrors work, and prints the result for each link.
-func verifyAndPrint(cmd *cobra.Command, links []*Link, wait Wait) error {
-	unchecked, err := Verify(links, wait)
-	if err != nil {
-		return err
-	}
+// printResult prints for each link whether mirroring is known to work.
+func printResult(cmd *cobra.Command, links, unverified []*Link) {
 	for _, l := range links {
 		result := "Rook reports that mirroring works"
-		if slices.Contains(unchecked, l) {
+		if slices.Contains(unverified, l) {
 			result = "Rook has the token, but mirroring couldn't be verified, because Rook doesn't check it with " +
 				"these settings"
 		}
 		output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: %s", l, result))
 	}
-	return nil
 }
 
 // links returns the link for each token, as soon as all can be copied.
@@ -235,7 +226,7 @@ func (o connectOptions) poolLinks(ctx context.Context, name string, first, secon
 			return nil, output.ErrorAbout(err, issuer.flags)
 		}
 	}
-	links, err := PoolLinks(ctx, tokens, o.from)
+	links, err := PlanPool(ctx, tokens, o.from, o.givenUp)
 	if missing, isMissing := errors.AsType[NoDaemonError](err); isMissing {
 		flags := first.flags
 		if missing.Site.Name == second.Name {
@@ -243,10 +234,7 @@ func (o connectOptions) poolLinks(ctx context.Context, name string, first, secon
 		}
 		return nil, output.ErrorAbout(output.Unhealthy(err), flags)
 	}
-	if err != nil {
-		return nil, err
-	}
-	return links, unhealthyIfLastCopies(PlanCopies(ctx, links, o.givenUp))
+	return links, unhealthyIfLastCopies(err)
 }
 
 // printChanges prints the changes after a word such as "would", and returns the number of links whose token

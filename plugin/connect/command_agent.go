@@ -32,19 +32,17 @@ func printKeyChanges(cmd *cobra.Command, exchange KeyExchange, links []*Link, wo
 	if exchange.Warning != "" {
 		output.Warn(cmd.ErrOrStderr(), advice.Warning{Text: exchange.Warning})
 	}
-	for _, side := range exchange.sides {
-		for _, change := range side.changes {
-			output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: %s %s", side, word, change))
+	for _, agent := range exchange.Agents {
+		for _, change := range agent.Changes {
+			output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: %s %s", agent, word, change))
 			hasChanges = true
 		}
-		if len(side.changes) == 0 {
-			output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: the key for %s is current", side,
-				side.other.site.Name))
+		if len(agent.Changes) == 0 {
+			output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: the key for %s is current", agent, agent.Peer))
 		}
-		if slices.ContainsFunc(links, func(l *Link) bool { return l.Source() == side.site.Name }) {
+		if slices.ContainsFunc(links, func(l *Link) bool { return l.Source() == agent.Cluster }) {
 			output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: although the mirror is one-way, this agent needs "+
-				"a read-only key for %s to check the free space there and to verify the copies", side,
-				side.other.site.Name))
+				"a read-only key for %s to check the free space there and to verify the copies", agent, agent.Peer))
 		}
 	}
 	return hasChanges

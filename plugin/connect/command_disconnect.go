@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -58,48 +57,35 @@ func DisconnectCommand(version string) *cobra.Command {
 	return cmd
 }
 
-func (o connectOptions) removals(ctx context.Context, contexts []string) ([]*Removal, error) {
-	var sites [2]*Site
+// openAll opens the one or two contexts of disconnect.
+func (o connectOptions) openAll(ctx context.Context, contexts []string) ([]Site, error) {
+	namespaces := []string{o.namespace, cmp.Or(o.peerNamespace, o.namespace)}
+	var sites []Site
 	for i, name := range contexts {
-		namespace := []string{o.namespace, cmp.Or(o.peerNamespace, o.namespace)}[i]
-		s, err := o.open(ctx, name, contexts[len(contexts)-1-i], namespace)
+		peer := contexts[len(contexts)-1-i]
+		s, err := o.open(ctx, name, peer, namespaces[i])
 		if err != nil {
 			return nil, err
 		}
-		sites[i] = &s.Site
+		sites = append(sites, s.Site)
 	}
-	var removals []*Removal
-	for _, pool := range slices.Compact(slices.Sorted(slices.Values(o.pools))) {
-		for i := range contexts {
-			r, err := NewRemoval(ctx, *sites[i], sites[1-i], pool)
-			if err != nil {
-				return nil, err
-			}
-			if len(r.Changes()) > 0 {
-				if err := sites[i].CheckLastCopies(ctx, pool, sites[1-i], o.givenUp); err != nil {
-					return nil, unhealthyIfLastCopies(err)
-				}
-			}
-			removals = append(removals, r)
-		}
-	}
-	return removals, nil
+	return sites, nil
 }
 
 func (o connectOptions) disconnect(cmd *cobra.Command, contexts []string) error {
-	removals, err := o.removals(cmd.Context(), contexts)
+	sites, err := o.openAll(cmd.Context(), contexts)
 	if err != nil {
 		return err
 	}
-	revocations, err := planRevocations(cmd.Context(), removals)
+	plan, err := PlanDisconnection(cmd.Context(), sites, o.pools, o.givenUp)
 	if err != nil {
-		return err
+		return unhealthyIfLastCopies(err)
 	}
 	word := "will"
 	if o.dryRun {
 		word = "would"
 	}
-	for _, r := range removals {
+	for _, r := range plan.Removals {
 		for _, change := range r.Changes() {
 			output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: %s %s", r, word, change))
 		}
@@ -109,7 +95,7 @@ func (o connectOptions) disconnect(cmd *cobra.Command, contexts []string) error 
 					"rbd-mirror in this cluster", r))
 		}
 	}
-	for _, r := range revocations {
+	for _, r := range plan.Revocations {
 		for _, change := range r.Changes() {
 			output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: %s %s", r, word, change))
 		}
@@ -117,14 +103,8 @@ func (o connectOptions) disconnect(cmd *cobra.Command, contexts []string) error 
 	if o.dryRun {
 		return nil
 	}
-	wait := waitUntilReady(cmd, o.timeout)
-	if err := Disconnect(cmd.Context(), removals, wait); err != nil {
+	if err := plan.Apply(cmd.Context(), waitUntilReady(cmd, o.timeout)); err != nil {
 		return err
-	}
-	for _, r := range revocations {
-		if err := r.Apply(cmd.Context(), wait); err != nil {
-			return err
-		}
 	}
 	output.PrintText(cmd.OutOrStdout(), "", "Disconnected.")
 	return nil

@@ -77,3 +77,36 @@ func TestConnectPrintsTheContextOfTheClusterWithTheProblem(t *testing.T) {
 	require.Contains(t, out.String(), "check --kubeconfig="+os.DevNull+" --context=north --pre")
 	require.Contains(t, advice.StatusOfPeer().Line(o.FlagsFor("north", "south")), "--context=south")
 }
+
+func TestADryRunFailsOnlyIfAKeyHasToChange(t *testing.T) {
+	west := func(changes ...string) KeyExchange {
+		return KeyExchange{Agents: []AgentChanges{{Cluster: "west", Peer: "east", Changes: changes}}}
+	}
+	for name, c := range map[string]struct {
+		keys        KeyExchange
+		prints      string
+		isUnhealthy bool
+	}{
+		"no agents":     {},
+		"a warning":     {keys: KeyExchange{Warning: "Only east has an agent."}, prints: "Only east has an agent."},
+		"a current key": {keys: west(), prints: "Volume agent in west: the key for east is current"},
+		"a missing key": {
+			keys: west("create Secret a"), prints: "Volume agent in west: would create Secret a", isUnhealthy: true,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var screen bytes.Buffer
+			cmd := &cobra.Command{}
+			cmd.SetOut(&screen)
+			cmd.SetErr(&screen)
+			err := printDryRun(cmd, nil, c.keys)
+			require.Contains(t, screen.String(), c.prints)
+			require.Equal(t, c.prints == "", screen.Len() == 0)
+			if c.isUnhealthy {
+				require.Equal(t, output.ExitUnhealthy, output.ExitCode(err))
+			} else {
+				require.NoError(t, err)
+			}
+		})
+	}
+}

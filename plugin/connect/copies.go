@@ -141,10 +141,10 @@ func claimIn(metadata map[string]string, fallback string) string {
 	return fallback
 }
 
-// PlanCopies adds to the links of one pool the settings that keep Ceph from deleting its copies and from waiting for a
+// planCopies adds to the links of one pool the settings that keep Ceph from deleting its copies and from waiting for a
 // dead connection, and writes nothing. It returns a LastCopiesError if the changes would delete a copy that the user
 // hasn't given up, and a NotReadyError while the toolbox or the pool in Ceph is missing.
-func PlanCopies(ctx context.Context, links []*Link, givenUp []string) error {
+func planCopies(ctx context.Context, links []*Link, givenUp []string) error {
 	// An import in one cluster also gives the other one a peer.
 	connects := slices.ContainsFunc(links, func(l *Link) bool { return len(l.plan.changes) > 0 })
 	for _, l := range links {

@@ -12,9 +12,9 @@ import (
 )
 
 func planWithCopies(east, west *testSite, givenUp ...string) ([]*Link, error) {
-	links, err := PoolLinks(east.t.Context(), [2]Issued{east.Issued, west.Issued}, "")
+	links, err := poolLinks(east.t.Context(), [2]Issued{east.Issued, west.Issued}, "")
 	require.NoError(east.t, err)
-	return links, PlanCopies(east.t.Context(), links, givenUp)
+	return links, planCopies(east.t.Context(), links, givenUp)
 }
 
 func TestConnectRefusesToDeleteALastCopy(t *testing.T) {

@@ -19,6 +19,58 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/state/peertoken"
 )
 
+// Disconnection is the plan to stop mirroring pools to a peer.
+type Disconnection struct {
+	// Removals has an entry for each pool in each site, even if nothing is left to remove there.
+	Removals []*Removal
+	// Revocations has an entry for each site whose volume agent keys are affected.
+	Revocations []*Revocation
+}
+
+// PlanDisconnection plans how to disconnect the pools, without writing anything. sites has both clusters, or only the
+// remaining one if its peer is lost. The error is a LastCopiesError if a pool has a copy that is at risk and that
+// givenUp doesn't name.
+func PlanDisconnection(ctx context.Context, sites []Site, pools, givenUp []string) (Disconnection, error) {
+	var removals []*Removal
+	for _, pool := range slices.Compact(slices.Sorted(slices.Values(pools))) {
+		for i, site := range sites {
+			var peer *Site
+			if len(sites) == 2 {
+				peer = &sites[1-i]
+			}
+			r, err := newRemoval(ctx, site, peer, pool)
+			if err != nil {
+				return Disconnection{}, err
+			}
+			if len(r.Changes()) > 0 {
+				if err := site.CheckLastCopies(ctx, pool, peer, givenUp); err != nil {
+					return Disconnection{}, err
+				}
+			}
+			removals = append(removals, r)
+		}
+	}
+	revocations, err := planRevocations(ctx, removals)
+	if err != nil {
+		return Disconnection{}, err
+	}
+	return Disconnection{Removals: removals, Revocations: revocations}, nil
+}
+
+// Apply removes the peer from the pools, and then revokes the access of the peer's volume agent. After an error or an
+// interruption, it is safe to plan and apply again.
+func (d Disconnection) Apply(ctx context.Context, wait Wait) error {
+	if err := applyRemovals(ctx, d.Removals, wait); err != nil {
+		return err
+	}
+	for _, r := range d.Revocations {
+		if err := r.apply(ctx, wait); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // Removal takes a peer out of a pool in one cluster. It doesn't delete images, but see CheckLastCopies.
 type Removal struct {
 	setup poolSetup
@@ -31,9 +83,9 @@ type Removal struct {
 
 func (r *Removal) String() string { return fmt.Sprintf("%s in %s", r.pool, r.setup.site.Name) }
 
-// NewRemoval reads what the site has of its peer, and writes nothing. peer is nil if that cluster is gone. The pool
+// newRemoval reads what the site has of its peer, and writes nothing. peer is nil if that cluster is gone. The pool
 // must then have no other peer.
-func NewRemoval(ctx context.Context, site Site, peer *Site, pool string) (*Removal, error) {
+func newRemoval(ctx context.Context, site Site, peer *Site, pool string) (*Removal, error) {
 	setup, err := site.readPoolSetup(ctx, pool)
 	if err != nil {
 		return nil, err
@@ -124,9 +176,9 @@ func (r *Removal) Changes() (changes []string) {
 	return changes
 }
 
-// Disconnect makes the changes. Each step ends in both clusters before the next begins, because an import of Rook and a
+// applyRemovals makes the changes. Each step ends in both clusters before the next begins, because an import of Rook and a
 // running mirror daemon each add their own cluster to the peers of the other one.
-func Disconnect(ctx context.Context, removals []*Removal, wait Wait) error {
+func applyRemovals(ctx context.Context, removals []*Removal, wait Wait) error {
 	removals = slices.DeleteFunc(slices.Clone(removals), func(r *Removal) bool { return len(r.Changes()) == 0 })
 	restarted := map[string]bool{}
 	restart := func(r *Removal, ctx context.Context) error {

@@ -153,7 +153,7 @@ func (l *Link) readStored(ctx context.Context, secretNames []string) (err error)
 	l.stored.peer, err = l.peerInCeph(ctx)
 	l.stored.lacksPeer = err == nil && l.stored.peer == nil
 	if err != nil && len(l.stored.copies(l.issued.Token)) == 0 {
-		// PlanCopies reports the missing toolbox.
+		// planCopies reports the missing toolbox.
 		return nil
 	}
 	if err != nil {

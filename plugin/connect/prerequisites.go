@@ -2,9 +2,7 @@ package connect
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -15,41 +13,17 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
-	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
 
-var errPrerequisites = errors.New("the clusters aren't ready for mirroring, so nothing was changed. Make the " +
-	"changes above, and then run this command again. If Helm or a GitOps tool manages a pool, change it there " +
-	"instead, so that the change isn't reverted")
-
-// checkPrerequisites prints everything that the two clusters lack for mirroring, so that the user can fix it in one
-// go. It returns an error if it has printed anything.
-func (o connectOptions) checkPrerequisites(ctx context.Context, w io.Writer, sites [2]site) error {
-	missing, err := o.missingFor(ctx, sites)
-	if err != nil {
-		return err
-	}
-	if len(missing[0])+len(missing[1]) == 0 {
-		return nil
-	}
-	for i, s := range sites {
-		for _, text := range missing[i] {
-			output.PrintText(output.About(w, s.flags), "", text)
-		}
-		// On its own, a missing toolbox is no reason to stop here, because --dry-run can work without one.
-		if s.LacksToolbox(ctx) {
-			output.PrintText(w, "", fmt.Sprintf("Rook's toolbox isn't running in %s. Create it from Rook's "+
-				"deploy/examples/toolbox.yaml, or set toolbox.enabled in the rook-ceph-cluster chart.", s.Name))
-		}
-	}
-	return output.Unhealthy(errPrerequisites)
-}
-
-// missingFor returns a message for each thing that a site lacks to mirror the selected pools.
-func (o connectOptions) missingFor(ctx context.Context, sites [2]site) (missing [2][]string, err error) {
+// MissingPrerequisites returns, for each of the two sites, a message for everything that the site lacks to mirror the
+// pools. Each message contains the command that adds what is missing. from is the name of the only site that sends
+// data, or empty for a two-way mirror.
+func MissingPrerequisites(
+	ctx context.Context, sites [2]Site, pools []string, from string,
+) (missing [2][]string, err error) {
 	var lacksDaemon [2]bool
 	for i, s := range sites {
-		for _, name := range slices.Compact(slices.Sorted(slices.Values(o.pools))) {
+		for _, name := range slices.Compact(slices.Sorted(slices.Values(pools))) {
 			m := Mirror{Kind: Pool, Name: name}
 			object, err := s.mirrorable(ctx, m)
 			if err != nil {
@@ -69,7 +43,7 @@ func (o connectOptions) missingFor(ctx context.Context, sites [2]site) (missing 
 	isNew := len(missing[0])+len(missing[1]) > 0 || lacksDaemon == [2]bool{true, true}
 	for i, s := range sites {
 		// rbd-mirror pulls the data, so the source of a one-way mirror doesn't need it.
-		needsDaemon := isNew && s.Name != o.from
+		needsDaemon := isNew && s.Name != from
 		if needsDaemon && lacksDaemon[i] {
 			missing[i] = append(missing[i], s.adviseDaemon())
 		}

@@ -1,30 +1,22 @@
 package connect
 
 import (
-	"bytes"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-
-	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
 
 func (s *testSite) removeDaemon() {
 	require.NoError(s.t, s.Issuer.Client.DeleteAllOf(s.t.Context(), &corev1.Pod{}, client.InNamespace("rook")))
 }
 
-func TestConnectPrintsAllThatIsMissingAtOnce(t *testing.T) {
-	patch := func(context string) string {
-		return "kubectl --context=" + context + " -n rook patch cephblockpool data --type merge " +
-			`-p '{"spec":{"mirroring":{"enabled":true,"mode":"image"}}}'`
-	}
-	create := func(context string) string {
-		return `echo '{"apiVersion":"ceph.rook.io/v1","kind":"CephRBDMirror","metadata":{"name":"mirror"},` +
-			`"spec":{"count":1}}' | kubectl --context=` + context + " -n rook create -f -"
-	}
+func TestAllMissingPrerequisitesAreFoundAtOnce(t *testing.T) {
+	patch := func(site string) string { return "Mirroring isn't set up for CephBlockPool data in " + site }
+	create := func(site string) string { return "There is no CephRBDMirror in " + site }
 	ordinary := func(s *testSite) {
 		s.patchPool(`{"spec":{"mirroring":null}}`)
 		s.removeDaemon()
@@ -64,33 +56,22 @@ func TestConnectPrintsAllThatIsMissingAtOnce(t *testing.T) {
 			east, west := newTestSite(t, "east"), newTestSite(t, "west")
 			test.east(east)
 			test.west(west)
-			o := connectOptions{pools: []string{"data"}, from: test.from}
-			var out bytes.Buffer
-			err := o.checkPrerequisites(t.Context(), &out, [2]site{
-				{Site: east.Issuer, flags: o.FlagsFor("east", "west")},
-				{Site: west.Issuer, flags: o.FlagsFor("west", "east")},
-			})
-			var commands []string
-			for line := range strings.SplitSeq(out.String(), "\n") {
-				if command, isCommand := strings.CutPrefix(line, "    "); isCommand {
-					commands = append(commands, command)
-				}
+			missing, err := MissingPrerequisites(t.Context(), [2]Site{east.Issuer, west.Issuer}, []string{"data"},
+				test.from)
+			require.NoError(t, err)
+			var firstSentences []string
+			for _, message := range slices.Concat(missing[0], missing[1]) {
+				sentence, _, _ := strings.Cut(message, ". ")
+				firstSentences = append(firstSentences, sentence)
 			}
-			require.Equal(t, test.want, commands)
-			if test.want == nil {
-				require.NoError(t, err)
-				return
-			}
-			require.Equal(t, output.ExitCode(output.Unhealthy(errPrerequisites)), output.ExitCode(err))
-			require.Contains(t, out.String(), "toolbox isn't running in west")
+			require.Equal(t, test.want, firstSentences)
 		})
 	}
 }
 
 func TestConnectExplainsAnEmptyPoolName(t *testing.T) {
 	east, west := newTestSite(t, "east"), newTestSite(t, "west")
-	o := connectOptions{pools: []string{"data", ""}}
-	err := o.checkPrerequisites(t.Context(), &bytes.Buffer{}, [2]site{{Site: east.Issuer}, {Site: west.Issuer}})
+	_, err := MissingPrerequisites(t.Context(), [2]Site{east.Issuer, west.Issuer}, []string{"data", ""}, "")
 	require.EqualError(t, err, "the name of a CephBlockPool is empty: check the list for an extra comma")
 }
 

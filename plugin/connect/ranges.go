@@ -6,7 +6,6 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
-	"github.com/rook-clusterset/rook-clusterset/plugin/probe"
 )
 
 // Member is a cluster with its global IPs.
@@ -17,8 +16,33 @@ type Member struct {
 	Daemons []inventory.Daemon
 }
 
-func (m Member) forProbe() probe.Site {
-	return probe.Site{Name: m.Site.Name, Ranges: m.Ranges, Snapshot: inventory.Snapshot{Daemons: m.Daemons}}
+// ranges returns the ranges of the global IPs, or the single addresses of the daemons if the ranges are unknown.
+func (m Member) ranges() []netip.Prefix {
+	if len(m.Ranges) > 0 {
+		return m.Ranges
+	}
+	var addresses []netip.Prefix
+	for _, d := range m.Daemons {
+		if ip := d.Export.GlobalIP; ip.IsValid() {
+			addresses = append(addresses, netip.PrefixFrom(ip, ip.BitLen()))
+		}
+	}
+	return addresses
+}
+
+// CheckRanges returns an error if the global IPs of two sites overlap. A connection could then reach a daemon in its
+// own cluster, and appear to work.
+func CheckRanges(a, b Member) error {
+	rangesOfB := b.ranges()
+	for _, ofA := range a.ranges() {
+		for _, ofB := range rangesOfB {
+			if ofA.Overlaps(ofB) {
+				return fmt.Errorf("the global IPs of %s (%s) and of %s (%s) overlap. Check that the contexts select "+
+					"two clusters, and give each its own range", a.Site.Name, ofA, b.Site.Name, ofB)
+			}
+		}
+	}
+	return nil
 }
 
 // CheckDistinct returns an error if two clusters are the same, or have overlapping ranges or the same ID.
@@ -27,7 +51,7 @@ func CheckDistinct(a, b Member) error {
 		return fmt.Errorf("%s and %s lead to the same Ceph cluster, with the fsid %s. Check that the contexts select "+
 			"two clusters", a.Site.Name, b.Site.Name, a.Site.FSID)
 	}
-	if err := probe.CheckRanges(a.forProbe(), b.forProbe()); err != nil {
+	if err := CheckRanges(a, b); err != nil {
 		return err
 	}
 	if a.Site.ID == b.Site.ID {

@@ -132,9 +132,9 @@ func (s poolSetup) checkImport(issued Issued) error {
 	return nil
 }
 
-// PoolLinks returns the links of a pool, given the tokens of both clusters. from is the name of the only cluster that
+// poolLinks returns the links of a pool, given the tokens of both clusters. from is the name of the only cluster that
 // sends, or empty. A mirror that exists keeps its direction, and a new one has both without from. It writes nothing.
-func PoolLinks(ctx context.Context, tokens [2]Issued, from string) ([]*Link, error) {
+func poolLinks(ctx context.Context, tokens [2]Issued, from string) ([]*Link, error) {
 	var setups [2]poolSetup
 	var directions [2]sets.Set[string]
 	for i, own := range tokens {

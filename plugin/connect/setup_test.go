@@ -134,7 +134,7 @@ func (s *testSite) secrets() map[string]string {
 func (s *testSite) once(try func(context.Context) error) error { return try(s.t.Context()) }
 
 func (s *testSite) connect(peer *testSite, from string) []*Link {
-	links, err := PoolLinks(s.t.Context(), [2]Issued{s.Issued, peer.Issued}, from)
+	links, err := poolLinks(s.t.Context(), [2]Issued{s.Issued, peer.Issued}, from)
 	require.NoError(s.t, err)
 	require.NoError(s.t, Apply(s.t.Context(), links, s.once))
 	return links
@@ -173,7 +173,7 @@ func TestRefusalsBeforeTheFirstWrite(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			east, west := newTestSite(t, "east"), newTestSite(t, "west")
 			c.prepare(east, west)
-			_, err := PoolLinks(t.Context(), [2]Issued{east.Issued, west.Issued}, c.from)
+			_, err := poolLinks(t.Context(), [2]Issued{east.Issued, west.Issued}, c.from)
 			require.ErrorContains(t, err, c.want)
 		})
 	}
@@ -183,7 +183,7 @@ func TestTokenIsRenewedIfOnlyTheReceiverHasADaemon(t *testing.T) {
 	east, west := newTestSite(t, "east"), newTestSite(t, "west")
 	west.importByHand(east.Token.WithMonHost(oldMons), "")
 	east.removeDaemon()
-	links, err := PoolLinks(t.Context(), [2]Issued{east.Issued, west.Issued}, "")
+	links, err := poolLinks(t.Context(), [2]Issued{east.Issued, west.Issued}, "")
 	require.NoError(t, err)
 	require.Len(t, links, 1)
 	require.Contains(t, links[0].Changes(), "restart rbd-mirror")
@@ -196,7 +196,7 @@ func TestSourceOfAOneWayMirrorGetsNoKey(t *testing.T) {
 			if from == "" {
 				west.importByHand(east.Token.with(keyField, "old"), "rx-only")
 			}
-			links, err := PoolLinks(t.Context(), [2]Issued{east.Issued, west.Issued}, from)
+			links, err := poolLinks(t.Context(), [2]Issued{east.Issued, west.Issued}, from)
 			require.NoError(t, err)
 			require.Len(t, links, 1)
 			require.NoError(t, links[0].write(t.Context()))
@@ -236,7 +236,7 @@ func TestVerifyReports(t *testing.T) {
 func TestTokenIsNotRecordedIfTheOwnerRestoresTheList(t *testing.T) {
 	east, west := newTestSite(t, "east"), newTestSite(t, "west")
 	west.importByHand(east.Token.WithMonHost(oldMons), "")
-	links, err := PoolLinks(t.Context(), [2]Issued{east.Issued, west.Issued}, "")
+	links, err := poolLinks(t.Context(), [2]Issued{east.Issued, west.Issued}, "")
 	require.NoError(t, err)
 	err = Apply(t.Context(), links, func(try func(context.Context) error) error {
 		west.list("by-hand")
@@ -267,11 +267,11 @@ func TestDisconnect(t *testing.T) {
 			if c.peer != "" {
 				peer = &newTestSite(t, c.peer).Issuer
 			}
-			r, err := NewRemoval(t.Context(), west.Issuer, peer, "data")
+			r, err := newRemoval(t.Context(), west.Issuer, peer, "data")
 			require.NoError(t, err)
-			require.NoError(t, Disconnect(t.Context(), []*Removal{r}, west.once))
+			require.NoError(t, applyRemovals(t.Context(), []*Removal{r}, west.once))
 
-			r, err = NewRemoval(t.Context(), west.Issuer, nil, "data")
+			r, err = newRemoval(t.Context(), west.Issuer, nil, "data")
 			require.NoError(t, err)
 			if c.stays {
 				require.Len(t, r.Changes(), 5, "the Secret, the list, Ceph, the record and the restart")
@@ -296,9 +296,9 @@ func TestDisconnectEndsAfterAnInterruptionAtEachWrite(t *testing.T) {
 			west.peers = `[{"site_name":"f-east","uuid":"u"}]`
 			require.NoError(t, west.Issuer.rbdMirror().Kill(t.Context()))
 			disconnect := func(site Site) error {
-				r, err := NewRemoval(t.Context(), site, &east.Issuer, "data")
+				r, err := newRemoval(t.Context(), site, &east.Issuer, "data")
 				require.NoError(t, err)
-				return Disconnect(t.Context(), []*Removal{r}, west.once)
+				return applyRemovals(t.Context(), []*Removal{r}, west.once)
 			}
 
 			// The answer to the last write is lost.
@@ -330,7 +330,7 @@ func TestDisconnectEndsAfterAnInterruptionAtEachWrite(t *testing.T) {
 			require.ErrorIs(t, disconnect(interrupted), errInterrupted)
 
 			require.NoError(t, disconnect(west.Issuer))
-			r, err := NewRemoval(t.Context(), west.Issuer, nil, "data")
+			r, err := newRemoval(t.Context(), west.Issuer, nil, "data")
 			require.NoError(t, err)
 			require.Empty(t, r.Changes())
 			require.Empty(t, west.secrets())
