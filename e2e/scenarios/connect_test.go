@@ -19,12 +19,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/peering"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/assets"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
-	"github.com/rook-clusterset/rook-clusterset/plugin/connect"
 )
 
 // TestConnect gives east the tokens of west, with the Role of the documentation. The test plays Rook and Ceph. The
@@ -32,12 +32,12 @@ import (
 func TestConnect(t *testing.T) {
 	shared.enter(t, 1)
 	east, west := newPeer(t, "east"), newPeer(t, "west")
-	mirrors := []connect.Mirror{{Kind: connect.Pool, Name: "one"}, {Kind: connect.Pool, Name: "two"}}
+	mirrors := []peering.Mirror{{Kind: peering.Pool, Name: "one"}, {Kind: peering.Pool, Name: "two"}}
 	west.issue("242.1.0.1", "first-key")
 	rbdMirror := east.daemon()
 
 	east.step("a new peer is added to the others, and no daemon restarts", func(t *testing.T) {
-		require.NoError(t, connect.Apply(t.Context(), east.links(west, mirrors...), east.wait))
+		require.NoError(t, peering.Apply(t.Context(), east.links(west, mirrors...), east.wait))
 		require.Equal(t, []string{"north", "cluster-peer-token-west-one"}, east.secretNames(mirrors[0]))
 		require.Equal(t, rbdMirror, east.daemon())
 		require.Len(t, west.records(), 2)
@@ -45,7 +45,7 @@ func TestConnect(t *testing.T) {
 	once := func(try func(context.Context) error) error { return try(t.Context()) }
 	east.step("a token is only current when Ceph has it", func(t *testing.T) {
 		for _, m := range mirrors {
-			require.ErrorContains(t, connect.Apply(t.Context(), east.links(west, m), once), "has not imported")
+			require.ErrorContains(t, peering.Apply(t.Context(), east.links(west, m), once), "has not imported")
 		}
 		east.poolPeer = east.token("cluster-peer-token-west-one")
 		east.requireCurrent(west, mirrors)
@@ -54,9 +54,9 @@ func TestConnect(t *testing.T) {
 		east.patchMirror(mirrors[0], `{"spec":{"mirroring":{"peers":null}}}`)
 		east.reportHealthy(mirrors[0], "first")
 		links := east.links(west, mirrors[0])
-		require.NoError(t, connect.Apply(t.Context(), links, east.wait))
+		require.NoError(t, peering.Apply(t.Context(), links, east.wait))
 		var waited []string
-		_, err := connect.Verify(links, func(try func(context.Context) error) error {
+		_, err := peering.Verify(links, func(try func(context.Context) error) error {
 			if err := try(t.Context()); err != nil {
 				waited = append(waited, err.Error())
 				east.reportHealthy(mirrors[0], "second")
@@ -65,7 +65,7 @@ func TestConnect(t *testing.T) {
 		})
 		require.NoError(t, err)
 		require.Contains(t, fmt.Sprint(waited), "hasn't updated the mirroring status")
-		_, err = connect.Verify(east.links(west, mirrors[0]), once)
+		_, err = peering.Verify(east.links(west, mirrors[0]), once)
 		require.ErrorContains(t, err, "hasn't updated the mirroring status", "a run without a change")
 	})
 
@@ -73,18 +73,18 @@ func TestConnect(t *testing.T) {
 	recorded := west.records()
 	east.step("without a toolbox, a renewal writes nothing", func(t *testing.T) {
 		east.hasNoToolbox = true
-		require.ErrorContains(t, connect.Apply(t.Context(), east.links(west, mirrors[0]), east.wait), "no toolbox")
+		require.ErrorContains(t, peering.Apply(t.Context(), east.links(west, mirrors[0]), east.wait), "no toolbox")
 		east.hasNoToolbox = false
 		require.Equal(t, "first-key", east.token("cluster-peer-token-west-one")["key"])
 	})
 	east.step("no daemon restarts before Rook has imported the token", func(t *testing.T) {
-		require.ErrorContains(t, connect.Apply(t.Context(), east.links(west, mirrors...), once), "has not imported")
+		require.ErrorContains(t, peering.Apply(t.Context(), east.links(west, mirrors...), once), "has not imported")
 		require.Equal(t, rbdMirror, east.daemon())
 		require.Equal(t, recorded, west.records(), "the warning stays")
 	})
 	east.step("the next run restarts the daemon once for both pools", func(t *testing.T) {
 		east.poolPeer = east.token("cluster-peer-token-west-one")
-		require.NoError(t, connect.Apply(t.Context(), east.links(west, mirrors...), east.wait))
+		require.NoError(t, peering.Apply(t.Context(), east.links(west, mirrors...), east.wait))
 		require.Len(t, east.restarted, 1)
 		require.NotEqual(t, rbdMirror, east.daemon())
 		for _, record := range west.records() {
@@ -98,8 +98,8 @@ func TestConnect(t *testing.T) {
 			return []byte("242.1.0.1:6789"), nil
 		}
 		links := east.links(west, mirrors[0])
-		connect.PlanLocalRestarts(t.Context(), links)
-		require.ErrorContains(t, connect.Apply(t.Context(), links, once), "rbd-mirror in west has not restarted")
+		peering.PlanLocalRestarts(t.Context(), links)
+		require.ErrorContains(t, peering.Apply(t.Context(), links, once), "rbd-mirror in west has not restarted")
 		east.waitUntil("the evicted pod has ended", func() bool { return west.daemon() == "" })
 		require.Equal(t, "second-key", east.token("cluster-peer-token-west-one")["key"])
 	})
@@ -108,7 +108,7 @@ func TestConnect(t *testing.T) {
 // peer is a namespace with Rook's objects for mirroring, in which the user has only the documented Role.
 type peer struct {
 	*cluster
-	connect.Site
+	peering.Site
 
 	admin client.Client
 	// poolPeer has the fields of the peer in Ceph.
@@ -142,7 +142,7 @@ func newPeer(t *testing.T, name string) *peer {
 	user, err := client.New(rookstandin.ConfigOf(shared.Plane.Config, namespace, "default"),
 		client.Options{Scheme: kube.Scheme()})
 	require.NoError(t, err)
-	p.Site = connect.Site{Name: name, ID: name, Namespace: namespace, Client: user, Toolbox: p.toolbox}
+	p.Site = peering.Site{Name: name, ID: name, Namespace: namespace, Client: user, Toolbox: p.toolbox}
 	// The only request is for the number of transfers that are under way.
 	p.RBD = func(context.Context, rbd.Request) (json.RawMessage, error) { return json.RawMessage("0"), nil }
 	for text := range strings.SplitSeq(string(role)+"\n---\n"+objects, "\n---\n") {
@@ -197,7 +197,7 @@ func (p *peer) wait(try func(context.Context) error) (err error) {
 	p.waitUntil("connect can continue", func() bool {
 		p.restarted = append(p.restarted, p.startDaemon()...)
 		err = try(p.t.Context())
-		return !connect.IsNotReady(err)
+		return !peering.IsNotReady(err)
 	})
 	return err
 }
@@ -213,25 +213,25 @@ func (p *peer) issue(mon, key string) {
 		token))
 }
 
-func (p *peer) issued(m connect.Mirror) connect.Issued {
+func (p *peer) issued(m peering.Mirror) peering.Issued {
 	p.t.Helper()
 	snapshot := inventory.Snapshot{Cluster: &inventory.Cluster{Name: "my-cluster"}}
-	issued, err := connect.Issue(p.t.Context(), p.Site, snapshot, m)
+	issued, err := peering.Issue(p.t.Context(), p.Site, snapshot, m)
 	require.NoError(p.t, err)
 	return issued
 }
 
-func (p *peer) links(issuer *peer, mirrors ...connect.Mirror) (links []*connect.Link) {
+func (p *peer) links(issuer *peer, mirrors ...peering.Mirror) (links []*peering.Link) {
 	p.t.Helper()
 	for _, m := range mirrors {
-		link, err := connect.NewLink(p.t.Context(), issuer.issued(m), p.Site)
+		link, err := peering.NewLink(p.t.Context(), issuer.issued(m), p.Site)
 		require.NoError(p.t, err)
 		links = append(links, link)
 	}
 	return links
 }
 
-func (p *peer) requireCurrent(issuer *peer, mirrors []connect.Mirror) {
+func (p *peer) requireCurrent(issuer *peer, mirrors []peering.Mirror) {
 	p.t.Helper()
 	for _, link := range p.links(issuer, mirrors...) {
 		require.Empty(p.t, link.Changes(), "%s", link)
@@ -261,22 +261,22 @@ func (p *peer) records() map[string]string {
 	return get(p.cluster, "rook-clusterset-peer-tokens", &corev1.ConfigMap{}).Data
 }
 
-func (p *peer) mirror(m connect.Mirror) *unstructured.Unstructured {
+func (p *peer) mirror(m peering.Mirror) *unstructured.Unstructured {
 	return get(p.cluster, m.Name, kube.Object(rookstandin.CephClusterKind.GroupVersion().WithKind(string(m.Kind))))
 }
 
-func (p *peer) secretNames(m connect.Mirror) []string {
+func (p *peer) secretNames(m peering.Mirror) []string {
 	names, _, _ := unstructured.NestedStringSlice(p.mirror(m).Object, "spec", "mirroring", "peers", "secretNames")
 	return names
 }
 
 func mergePatch(text string) client.Patch { return client.RawPatch(types.MergePatchType, []byte(text)) }
 
-func (p *peer) patchMirror(m connect.Mirror, patch string) {
+func (p *peer) patchMirror(m peering.Mirror, patch string) {
 	require.NoError(p.t, p.admin.Patch(p.t.Context(), p.mirror(m), mergePatch(patch)))
 }
 
-func (p *peer) reportHealthy(m connect.Mirror, checked string) {
+func (p *peer) reportHealthy(m peering.Mirror, checked string) {
 	patch := fmt.Sprintf(
 		`{"status":{"phase":"Ready","mirroringStatus":{"lastChecked":%q,"summary":{"health":"OK"}}}}`, checked)
 	require.NoError(p.t, p.admin.Status().Patch(p.t.Context(), p.mirror(m), mergePatch(patch)))

@@ -1,3 +1,5 @@
+// Package connect has the connect and disconnect commands: their flags, the checks that run first, and their output.
+// Everything that plans or changes the peering of two clusters belongs in dr/peering.
 package connect
 
 import (
@@ -11,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/dr/peering"
 	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
 	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
@@ -98,7 +101,7 @@ func (o *connectOptions) addGiveUp(cmd *cobra.Command) {
 
 // unhealthyIfLastCopies gives the refusal the exit code of a finding.
 func unhealthyIfLastCopies(err error) error {
-	if _, isRefused := errors.AsType[LastCopiesError](err); isRefused {
+	if _, isRefused := errors.AsType[peering.LastCopiesError](err); isRefused {
 		return output.Unhealthy(err)
 	}
 	return err
@@ -137,8 +140,8 @@ func (o connectOptions) open(ctx context.Context, name, peer, namespace string) 
 	return s, nil
 }
 
-func (s site) member() Member {
-	return Member{Site: s.Site, Ranges: s.membership.GlobalCIDRs, Daemons: s.snapshot.Daemons}
+func (s site) member() peering.Member {
+	return peering.Member{Site: s.Site, Ranges: s.membership.GlobalCIDRs, Daemons: s.snapshot.Daemons}
 }
 
 func (o connectOptions) run(cmd *cobra.Command, contexts []string) error {
@@ -150,7 +153,7 @@ func (o connectOptions) run(cmd *cobra.Command, contexts []string) error {
 	if err != nil {
 		return err
 	}
-	if err := CheckDistinct(first.member(), second.member()); err != nil {
+	if err := peering.CheckDistinct(first.member(), second.member()); err != nil {
 		return err
 	}
 	if err := o.checkPrerequisites(cmd.Context(), cmd.ErrOrStderr(), [2]site{first, second}); err != nil {
@@ -179,7 +182,7 @@ func (o connectOptions) run(cmd *cobra.Command, contexts []string) error {
 	}
 	printChanges(cmd, links, "will")
 	printKeyChanges(cmd, keys, links, "will")
-	result, err := Connect(cmd.Context(), links, keys, waitUntilReady(cmd, o.timeout))
+	result, err := peering.Connect(cmd.Context(), links, keys, waitUntilReady(cmd, o.timeout))
 	if err != nil {
 		if result.KeysErr != nil {
 			output.Warn(cmd.ErrOrStderr(), advice.Warning{Text: result.KeysErr.Error()})
@@ -191,7 +194,7 @@ func (o connectOptions) run(cmd *cobra.Command, contexts []string) error {
 }
 
 // printResult prints for each link whether mirroring is known to work.
-func printResult(cmd *cobra.Command, links, unverified []*Link) {
+func printResult(cmd *cobra.Command, links, unverified []*peering.Link) {
 	for _, l := range links {
 		result := "Rook reports that mirroring works"
 		if slices.Contains(unverified, l) {
@@ -203,7 +206,7 @@ func printResult(cmd *cobra.Command, links, unverified []*Link) {
 }
 
 // links returns the link for each token, as soon as all can be copied.
-func (o connectOptions) links(cmd *cobra.Command, first, second site) (links []*Link, err error) {
+func (o connectOptions) links(cmd *cobra.Command, first, second site) (links []*peering.Link, err error) {
 	err = waitUntilReady(cmd, o.timeout)(func(ctx context.Context) error {
 		links = nil
 		for _, name := range slices.Compact(slices.Sorted(slices.Values(o.pools))) {
@@ -213,21 +216,21 @@ func (o connectOptions) links(cmd *cobra.Command, first, second site) (links []*
 			}
 			links = append(links, ofPool...)
 		}
-		PlanLocalRestarts(ctx, links)
+		peering.PlanLocalRestarts(ctx, links)
 		return nil
 	})
 	return links, err
 }
 
-func (o connectOptions) poolLinks(ctx context.Context, name string, first, second site) (_ []*Link, err error) {
-	var tokens [2]Issued
+func (o connectOptions) poolLinks(ctx context.Context, name string, first, second site) (_ []*peering.Link, err error) {
+	var tokens [2]peering.Issued
 	for i, issuer := range []site{first, second} {
-		if tokens[i], err = issuer.issue(ctx, Mirror{Kind: Pool, Name: name}); err != nil {
+		if tokens[i], err = issuer.issue(ctx, peering.Mirror{Kind: peering.Pool, Name: name}); err != nil {
 			return nil, output.ErrorAbout(err, issuer.flags)
 		}
 	}
-	links, err := PlanPool(ctx, tokens, o.from, o.givenUp)
-	if missing, isMissing := errors.AsType[NoDaemonError](err); isMissing {
+	links, err := peering.PlanPool(ctx, tokens, o.from, o.givenUp)
+	if missing, isMissing := errors.AsType[peering.NoDaemonError](err); isMissing {
 		flags := first.flags
 		if missing.Site.Name == second.Name {
 			flags = second.flags
@@ -239,7 +242,7 @@ func (o connectOptions) poolLinks(ctx context.Context, name string, first, secon
 
 // printChanges prints the changes after a word such as "would", and returns the number of links whose token
 // changes.
-func printChanges(cmd *cobra.Command, links []*Link, word string) (changed int) {
+func printChanges(cmd *cobra.Command, links []*peering.Link, word string) (changed int) {
 	var warnings []advice.Warning
 	for _, l := range links {
 		warnings = append(warnings, l.Warnings...)
@@ -262,7 +265,7 @@ func printChanges(cmd *cobra.Command, links []*Link, word string) (changed int) 
 	return changed
 }
 
-func printDryRun(cmd *cobra.Command, links []*Link, keys KeyExchange) error {
+func printDryRun(cmd *cobra.Command, links []*peering.Link, keys peering.KeyExchange) error {
 	changed := printChanges(cmd, links, "would")
 	keysChange := printKeyChanges(cmd, keys, links, "would")
 	if changed > 0 {

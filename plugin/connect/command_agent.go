@@ -8,27 +8,28 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/dr/peering"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
 
 // planKeys plans the exchange of the volume agents' keys.
-func (o connectOptions) planKeys(cmd *cobra.Command, first, second site) (exchange KeyExchange, err error) {
+func (o connectOptions) planKeys(cmd *cobra.Command, first, second site) (exchange peering.KeyExchange, err error) {
 	err = waitUntilReady(cmd, o.timeout)(func(ctx context.Context) (err error) {
 		// All pools of a cluster have the same token.
-		var tokens [2]Issued
+		var tokens [2]peering.Issued
 		for i, issuer := range []site{first, second} {
-			if tokens[i], err = issuer.issue(ctx, Mirror{Kind: Pool, Name: o.pools[0]}); err != nil {
+			if tokens[i], err = issuer.issue(ctx, peering.Mirror{Kind: peering.Pool, Name: o.pools[0]}); err != nil {
 				return output.ErrorAbout(err, issuer.flags)
 			}
 		}
-		exchange, err = PlanKeyExchange(ctx, tokens, o.pools)
+		exchange, err = peering.PlanKeyExchange(ctx, tokens, o.pools)
 		return err
 	})
 	return exchange, err
 }
 
 // printKeyChanges prints the changes after a word such as "would", and returns whether there are any.
-func printKeyChanges(cmd *cobra.Command, exchange KeyExchange, links []*Link, word string) (hasChanges bool) {
+func printKeyChanges(cmd *cobra.Command, exchange peering.KeyExchange, links []*peering.Link, word string) (hasChanges bool) {
 	if exchange.Warning != "" {
 		output.Warn(cmd.ErrOrStderr(), advice.Warning{Text: exchange.Warning})
 	}
@@ -40,7 +41,7 @@ func printKeyChanges(cmd *cobra.Command, exchange KeyExchange, links []*Link, wo
 		if len(agent.Changes) == 0 {
 			output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: the key for %s is current", agent, agent.Peer))
 		}
-		if slices.ContainsFunc(links, func(l *Link) bool { return l.Source() == agent.Cluster }) {
+		if slices.ContainsFunc(links, func(l *peering.Link) bool { return l.Source() == agent.Cluster }) {
 			output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: although the mirror is one-way, this agent needs "+
 				"a read-only key for %s to check the free space there and to verify the copies", agent, agent.Peer))
 		}

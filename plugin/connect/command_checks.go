@@ -11,6 +11,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/outcome"
+	"github.com/rook-clusterset/rook-clusterset/dr/peering"
 	"github.com/rook-clusterset/rook-clusterset/plugin/check"
 	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
@@ -18,7 +19,7 @@ import (
 )
 
 // checkBoth does what the commands check and probe do, as far as the clusters use rook-clusterset.
-func (o connectOptions) checkBoth(cmd *cobra.Command, first, second site, links []*Link) error {
+func (o connectOptions) checkBoth(cmd *cobra.Command, first, second site, links []*peering.Link) error {
 	var checked []checkedSite
 	for _, s := range []site{first, second} {
 		if s.HasOwnAddresses {
@@ -49,10 +50,10 @@ func (o connectOptions) checkBoth(cmd *cobra.Command, first, second site, links 
 }
 
 // checkReach tests the connections from the mirror daemons, because a cluster may lack the image of the probe.
-func (o connectOptions) checkReach(cmd *cobra.Command, links []*Link) error {
+func (o connectOptions) checkReach(cmd *cobra.Command, links []*peering.Link) error {
 	for _, l := range links {
 		err := waitUntilReady(cmd, o.timeout)(l.CheckReach)
-		if _, isUnreachable := errors.AsType[UnreachableError](err); isUnreachable {
+		if _, isUnreachable := errors.AsType[peering.UnreachableError](err); isUnreachable {
 			return output.Unhealthy(fmt.Errorf("%w. Check the routes and firewalls between the clusters. If these "+
 				"are ClusterIPs or pod IPs, the daemons first need global IPs ("+
 				advice.Docs+"set-up/migration.md). To continue anyway, add --skip-checks", err))

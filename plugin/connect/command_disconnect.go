@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/peering"
 	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
@@ -58,9 +59,9 @@ func DisconnectCommand(version string) *cobra.Command {
 }
 
 // openAll opens the one or two contexts of disconnect.
-func (o connectOptions) openAll(ctx context.Context, contexts []string) ([]Site, error) {
+func (o connectOptions) openAll(ctx context.Context, contexts []string) ([]peering.Site, error) {
 	namespaces := []string{o.namespace, cmp.Or(o.peerNamespace, o.namespace)}
-	var sites []Site
+	var sites []peering.Site
 	for i, name := range contexts {
 		peer := contexts[len(contexts)-1-i]
 		s, err := o.open(ctx, name, peer, namespaces[i])
@@ -77,7 +78,7 @@ func (o connectOptions) disconnect(cmd *cobra.Command, contexts []string) error 
 	if err != nil {
 		return err
 	}
-	plan, err := PlanDisconnection(cmd.Context(), sites, o.pools, o.givenUp)
+	plan, err := peering.PlanDisconnection(cmd.Context(), sites, o.pools, o.givenUp)
 	if err != nil {
 		return unhealthyIfLastCopies(err)
 	}

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/peering"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
@@ -27,11 +28,11 @@ func TestConnectPrintsAllThatIsMissingAtOnce(t *testing.T) {
 	withOrdinaryPool := func(name, peer string) site {
 		scheme := runtime.NewScheme()
 		require.NoError(t, corev1.AddToScheme(scheme))
-		pool := kube.Object(kube.CephCluster.WithVersion("v1").GroupVersion().WithKind(string(Pool)))
+		pool := kube.Object(kube.CephCluster.WithVersion("v1").GroupVersion().WithKind(string(peering.Pool)))
 		pool.SetNamespace("rook")
 		pool.SetName("data")
 		api := fake.NewClientBuilder().WithScheme(scheme).WithObjects(pool).Build()
-		return site{Site: Site{Name: name, Namespace: "rook", Client: api}, flags: o.FlagsFor(name, peer)}
+		return site{Site: peering.Site{Name: name, Namespace: "rook", Client: api}, flags: o.FlagsFor(name, peer)}
 	}
 
 	var out bytes.Buffer

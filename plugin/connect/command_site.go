@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/dr/peering"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
@@ -16,24 +17,27 @@ import (
 )
 
 // waitUntilReady returns a function that waits for Rook or the leader. When the time is up, the cluster is unhealthy.
-func waitUntilReady(cmd *cobra.Command, timeout time.Duration) Wait {
+func waitUntilReady(cmd *cobra.Command, timeout time.Duration) peering.Wait {
 	return func(try func(context.Context) error) (err error) {
 		output.WaitFor(cmd, timeout, func(ctx context.Context) error {
-			if err = try(ctx); IsNotReady(err) {
+			if err = try(ctx); peering.IsNotReady(err) {
 				return err
 			}
 			return nil
 		})
-		if IsNotReady(err) {
+		if peering.IsNotReady(err) {
 			return output.Unhealthy(err)
 		}
 		return err
 	}
 }
 
+// Site is the former name of peering.Site, which a test of the volume commands still uses.
+type Site = peering.Site
+
 // site is a namespace with a CephCluster, which issues or imports tokens.
 type site struct {
-	Site
+	peering.Site
 	connection cluster.Connection
 	snapshot   inventory.Snapshot
 	membership resolver.Membership
@@ -47,7 +51,7 @@ func readSite(ctx context.Context, c cluster.Connection, name string) (site, err
 	if err != nil {
 		return site{}, err
 	}
-	s := site{connection: c, snapshot: input.Snapshot, Site: Site{
+	s := site{connection: c, snapshot: input.Snapshot, Site: peering.Site{
 		Name: name, Namespace: c.Namespace, Client: c.Client, CephVersion: input.Cluster.CephVersion,
 		HasOwnAddresses: !input.Enabled || input.Cluster.Unsupported().Code != "",
 	}}
@@ -90,10 +94,10 @@ func warnOfExternalMons(cmd *cobra.Command, sites ...site) {
 }
 
 // issue returns the current token. The error is a NotReadyError while the token cannot be copied.
-func (s site) issue(ctx context.Context, what Mirror) (Issued, error) {
+func (s site) issue(ctx context.Context, what peering.Mirror) (peering.Issued, error) {
 	input, err := s.connection.ReadCephCluster(ctx, s.Namespace)
 	if err != nil {
-		return Issued{}, err
+		return peering.Issued{}, err
 	}
-	return Issue(ctx, s.Site, input.Snapshot, what)
+	return peering.Issue(ctx, s.Site, input.Snapshot, what)
 }

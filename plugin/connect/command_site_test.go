@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/peering"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
@@ -32,13 +33,13 @@ type issuerCase struct {
 }
 
 // issue reads the site and its token, as connect does, and records that west has the token.
-func (p issuerCase) issue(t *testing.T) (s site, issued Issued, err error) {
+func (p issuerCase) issue(t *testing.T) (s site, issued peering.Issued, err error) {
 	t.Helper()
 	objects := []client.Object{&corev1.ConfigMap{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "rook-clusterset", Name: v1alpha1.SettingsName},
 		Data:       map[string]string{v1alpha1.SettingsKey: p.settings},
 	}}
-	pool := kube.Object(kube.CephCluster.WithVersion("v1").GroupVersion().WithKind(string(Pool)))
+	pool := kube.Object(kube.CephCluster.WithVersion("v1").GroupVersion().WithKind(string(peering.Pool)))
 	pool.SetNamespace("rook-ceph")
 	pool.SetName("replica-pool")
 	objects = append(objects, pool)
@@ -54,7 +55,7 @@ func (p issuerCase) issue(t *testing.T) (s site, issued Issued, err error) {
 	if s, err = readSite(t.Context(), c, "east"); err != nil {
 		return s, issued, err
 	}
-	if issued, err = s.issue(t.Context(), Mirror{Kind: Pool, Name: p.pool}); err != nil {
+	if issued, err = s.issue(t.Context(), peering.Mirror{Kind: peering.Pool, Name: p.pool}); err != nil {
 		return s, issued, err
 	}
 	return s, issued, issued.Record(t.Context(), "west")
@@ -141,7 +142,7 @@ func TestTokenIsNotIssued(t *testing.T) {
 			c.edit(&p)
 			_, _, err := p.issue(t)
 			require.ErrorContains(t, err, c.says)
-			require.Equal(t, c.waits, IsNotReady(err))
+			require.Equal(t, c.waits, peering.IsNotReady(err))
 		})
 	}
 }

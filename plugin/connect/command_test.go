@@ -14,6 +14,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/outcome"
+	"github.com/rook-clusterset/rook-clusterset/dr/peering"
 	"github.com/rook-clusterset/rook-clusterset/plugin/check"
 	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
@@ -49,7 +50,7 @@ func TestConnectMergesTheWarningsOfBothClusters(t *testing.T) {
 			cmd.SetOut(&screen)
 			cmd.SetErr(&screen)
 			err := printChecks(cmd, []checkedSite{
-				{site{Site: Site{Name: "east"}}, check.Report{unencrypted}}, {site{Site: Site{Name: "west"}}, c.ofWest},
+				{site{Site: peering.Site{Name: "east"}}, check.Report{unencrypted}}, {site{Site: peering.Site{Name: "west"}}, c.ofWest},
 			})
 			require.Equal(t, c.isRefused, err != nil, err)
 			require.Equal(t, c.isRefused, strings.Contains(screen.String(), "Read the log."))
@@ -79,16 +80,16 @@ func TestConnectPrintsTheContextOfTheClusterWithTheProblem(t *testing.T) {
 }
 
 func TestADryRunFailsOnlyIfAKeyHasToChange(t *testing.T) {
-	west := func(changes ...string) KeyExchange {
-		return KeyExchange{Agents: []AgentChanges{{Cluster: "west", Peer: "east", Changes: changes}}}
+	west := func(changes ...string) peering.KeyExchange {
+		return peering.KeyExchange{Agents: []peering.AgentChanges{{Cluster: "west", Peer: "east", Changes: changes}}}
 	}
 	for name, c := range map[string]struct {
-		keys        KeyExchange
+		keys        peering.KeyExchange
 		prints      string
 		isUnhealthy bool
 	}{
 		"no agents":     {},
-		"a warning":     {keys: KeyExchange{Warning: "Only east has an agent."}, prints: "Only east has an agent."},
+		"a warning":     {keys: peering.KeyExchange{Warning: "Only east has an agent."}, prints: "Only east has an agent."},
 		"a current key": {keys: west(), prints: "Volume agent in west: the key for east is current"},
 		"a missing key": {
 			keys: west("create Secret a"), prints: "Volume agent in west: would create Secret a", isUnhealthy: true,

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/dr/peering"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 	cephprobe "github.com/rook-clusterset/rook-clusterset/internal/network/probe"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
@@ -89,7 +90,7 @@ func checkSites(sites [2]Site) error {
 			return output.ErrorAbout(err, s.Flags)
 		}
 	}
-	if err := CheckRanges(a, b); err != nil {
+	if err := peering.CheckRanges(a.member(), b.member()); err != nil {
 		return output.Unhealthy(err)
 	}
 	for _, s := range sites {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/dr/peering"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
@@ -22,33 +23,8 @@ type Site struct {
 	Ranges []netip.Prefix
 }
 
-// ranges returns the addresses of the daemons if the ranges are unknown.
-func (s Site) ranges() []netip.Prefix {
-	if len(s.Ranges) > 0 {
-		return s.Ranges
-	}
-	var addresses []netip.Prefix
-	for _, d := range s.Snapshot.Daemons {
-		if ip := d.Export.GlobalIP; ip.IsValid() {
-			addresses = append(addresses, netip.PrefixFrom(ip, ip.BitLen()))
-		}
-	}
-	return addresses
-}
-
-// CheckRanges returns an error if the global IPs of two sites overlap. A connection could then reach a daemon in its
-// own cluster, and appear to work.
-func CheckRanges(a, b Site) error {
-	rangesOfB := b.ranges()
-	for _, ofA := range a.ranges() {
-		for _, ofB := range rangesOfB {
-			if ofA.Overlaps(ofB) {
-				return fmt.Errorf("the global IPs of %s (%s) and of %s (%s) overlap. Check that the contexts select "+
-					"two clusters, and give each its own range", a.Name, ofA, b.Name, ofB)
-			}
-		}
-	}
-	return nil
+func (s Site) member() peering.Member {
+	return peering.Member{Site: peering.Site{Name: s.Name}, Ranges: s.Ranges, Daemons: s.Snapshot.Daemons}
 }
 
 // daemons are those that the clients of a site have to reach.

@@ -1,0 +1,339 @@
+package peering
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// KeyExchange gives the volume agent of each cluster a read-only key for the other cluster. The agents reread their
+// keys, so it never restarts anything.
+type KeyExchange struct {
+	// Agents describes the changes in each of the two clusters. It is empty if no keys are exchanged.
+	Agents []AgentChanges
+	// Warning says why no keys are exchanged. It is empty if the clusters don't use the agent.
+	Warning string
+
+	sides []*agentSide
+}
+
+// AgentChanges describes the part of a KeyExchange in one cluster.
+type AgentChanges struct {
+	// Cluster is the name of the agent's own site, and Peer the name of the site that it gets a key for.
+	Cluster, Peer string
+	// Changes has a phrase for each write, such as "create Secret x". It is empty if the agent's key is current.
+	Changes []string
+}
+
+func (a AgentChanges) String() string { return "Volume agent in " + a.Cluster }
+
+// agentSide is the part of a KeyExchange in one cluster.
+type agentSide struct {
+	site Site
+	// token is the peer token of this cluster, whose mons the other agent gets too.
+	token Token
+	other *agentSide
+	peer  agentPeer
+	// readable are the pools that the other agent may read, including the data pools.
+	readable []string
+	// existing are the objects that are kept, and leftovers revokes those that can't be kept.
+	existing  keyObjects
+	leftovers *Revocation
+	// changes describes the writes in this cluster.
+	changes []string
+}
+
+func noExchange(format string, args ...any) KeyExchange {
+	return KeyExchange{Warning: fmt.Sprintf(format, args...)}
+}
+
+// PlanKeyExchange plans the exchange between the issuers of two pool tokens, without writing anything. connecting are
+// the pools that this run connects. The plan is empty if the user may not read CephClients.
+func PlanKeyExchange(ctx context.Context, tokens [2]Issued, connecting []string) (KeyExchange, error) {
+	var agents [2]*unstructured.Unstructured
+	for i, own := range tokens {
+		var err error
+		agents[i], err = own.Issuer.findRookObject(ctx, rook.CephClientKind, v1alpha1.AgentName)
+		if apierrors.IsForbidden(err) {
+			return KeyExchange{}, nil
+		}
+		if err != nil {
+			return KeyExchange{}, err
+		}
+	}
+	if agents[0] == nil && agents[1] == nil {
+		return KeyExchange{}, nil
+	}
+	if i := slices.Index(agents[:], nil); i >= 0 {
+		return noExchange("The volume agent is installed in %s but not in %s, so no keys are exchanged for it. It "+
+			"needs its counterpart to protect volumes. Install it in %[2]s too, and then run this command again.",
+			tokens[1-i].Issuer.Name, tokens[i].Issuer.Name), nil
+	}
+	var sides []*agentSide
+	for i, own := range tokens {
+		// Only the pools that the agent manages have a cap for the mgr. The other pools in its osd caps are data pools.
+		managed := rook.ClientPools(agents[i], "mgr")
+		shared, err := mirroredBetween(ctx, tokens, managed, connecting)
+		if err != nil {
+			return KeyExchange{}, err
+		}
+		if len(shared) == 0 {
+			return noExchange("None of the pools of the volume agent in %s is mirrored with %s, so no keys are "+
+				"exchanged for the agents.", own.Issuer.Name, tokens[1-i].Issuer.Name), nil
+		}
+		dataPools := slices.DeleteFunc(rook.ClientPools(agents[i], "osd"),
+			func(pool string) bool { return slices.Contains(managed, pool) })
+		sides = append(sides, &agentSide{
+			site: own.Issuer, token: own.Token, readable: slices.Concat(shared, dataPools),
+			peer: agentPeer{fsid: tokens[1-i].Token.field(fsidField), pools: shared},
+		})
+	}
+	sides[0].other, sides[1].other = sides[1], sides[0]
+	for _, side := range sides {
+		obstacle, err := side.readExisting(ctx)
+		if err != nil {
+			return KeyExchange{}, err
+		}
+		if obstacle != "" {
+			return KeyExchange{Warning: obstacle}, nil
+		}
+	}
+	exchange := KeyExchange{sides: sides}
+	for _, side := range sides {
+		if err := side.planChanges(ctx); err != nil {
+			return KeyExchange{}, err
+		}
+		exchange.Agents = append(exchange.Agents,
+			AgentChanges{Cluster: side.site.Name, Peer: side.other.site.Name, Changes: side.changes})
+	}
+	return exchange, nil
+}
+
+// mirroredBetween returns those of the pools that the two clusters mirror in any direction, or are about to.
+func mirroredBetween(ctx context.Context, tokens [2]Issued, pools, connecting []string) (shared []string, _ error) {
+	for _, pool := range pools {
+		if slices.Contains(connecting, pool) {
+			shared = append(shared, pool)
+			continue
+		}
+		var directions [2]sets.Set[string]
+		for i, own := range tokens {
+			setup, err := own.Issuer.findPoolSetup(ctx, pool)
+			if err != nil {
+				return nil, err
+			}
+			directions[i] = setup.directions(tokens[1-i].Token)
+		}
+		// A two-way token in only one cluster is what remains after the other cluster has disconnected the pool.
+		isTwoWay := len(directions[0]) > 0 && len(directions[1]) > 0
+		isOneWay := directions[0].Has(receiveOnly) || directions[1].Has(receiveOnly)
+		if isTwoWay || isOneWay {
+			shared = append(shared, pool)
+		}
+	}
+	return shared, nil
+}
+
+// readExisting reads the objects of an earlier exchange. If they must be left alone, it returns a message that says so.
+func (a *agentSide) readExisting(ctx context.Context) (obstacle string, _ error) {
+	found, err := a.site.readKeyObjects(ctx)
+	if err != nil {
+		return "", err
+	}
+	if _, foreign := found.withoutForeign(); len(foreign) > 0 {
+		return fmt.Sprintf("%s in %s wasn't created by connect, so it is left alone and no keys are exchanged for the "+
+			"volume agents. If you don't need it, delete it and run this command again.", foreign[0], a.site.Name), nil
+	}
+	earlier, exists := found.peer()
+	hasOtherPeer := exists && earlier.fsid != a.peer.fsid
+	if hasOtherPeer {
+		isOther := func(peer Token) bool { return !isPeer(peer, a.other.token) }
+		for _, pool := range earlier.pools {
+			setup, err := a.site.findPoolSetup(ctx, pool)
+			if err != nil {
+				return "", err
+			}
+			if slices.ContainsFunc(setup.peers, isOther) {
+				return fmt.Sprintf("The volume agent in %s already works with the Ceph cluster %s, which is still "+
+					"connected through pool %s. An agent can only have one peer, so it keeps that one and won't "+
+					"protect any volumes towards %s. To change its peer, disconnect that cluster first.",
+					a.site.Name, earlier.fsid, pool, a.other.site.Name), nil
+			}
+		}
+	}
+	// A former peer still has the reader's key, so the new peer needs a new reader.
+	isBeingDeleted := found.reader != nil && found.reader.GetDeletionTimestamp() != nil
+	if hasOtherPeer || isBeingDeleted {
+		a.leftovers = &Revocation{site: a.site, own: found}
+	} else {
+		a.existing = found
+	}
+	return "", nil
+}
+
+func (a *agentSide) planChanges(ctx context.Context) error {
+	note := func(format string, args ...any) { a.changes = append(a.changes, fmt.Sprintf(format, args...)) }
+	if a.leftovers != nil {
+		note("revoke the keys that are left from an earlier connection")
+	}
+	peerName, readable := a.other.site.Name, strings.Join(a.readable, ", ")
+	switch reader := a.existing.reader; {
+	case reader == nil:
+		note("create CephClient %s, which lets the agent in %s read %s", v1alpha1.AgentReaderName, peerName, readable)
+	case !isReaderCurrent(reader, a.peer, a.readable):
+		note("update CephClient %s, so that the agent in %s can read %s", v1alpha1.AgentReaderName, peerName, readable)
+	}
+	secret := a.existing.secret
+	if secret == nil {
+		note("create Secret %s with a read-only key for %s", v1alpha1.AgentPeerSecretName, peerName)
+		return nil
+	}
+	if a.other.existing.reader == nil {
+		note("renew Secret %s with the new key for %s", secret.Name, peerName)
+		return nil
+	}
+	key, err := a.other.readerKey(ctx)
+	switch {
+	case IsNotReady(err):
+		note("renew Secret %s if necessary, once Rook has provided the key in %s", secret.Name, peerName)
+	case err != nil:
+		return err
+	default:
+		if outdated := a.outdatedInSecret(key); outdated != "" {
+			note("renew Secret %s, which has %s", secret.Name, outdated)
+		}
+	}
+	return nil
+}
+
+// readerKey returns the key of this cluster's reader, or a NotReadyError until Rook has stored it.
+func (a *agentSide) readerKey(ctx context.Context) (string, error) {
+	reader, err := a.site.readyReader(ctx)
+	if err != nil {
+		return "", err
+	}
+	name := rook.ClientSecretName(reader.GetName())
+	secret, err := a.site.findSecret(ctx, name)
+	if err != nil {
+		return "", err
+	}
+	// The Secret of a deleted reader remains until the garbage collector has removed it.
+	if secret == nil || !metav1.IsControlledBy(secret, reader) || len(secret.Data[v1alpha1.AgentKeyKey]) == 0 {
+		return "", notReady("Rook hasn't stored the key of CephClient %s in Secret %s in %s yet", reader.GetName(),
+			name, a.site.Name)
+	}
+	return string(secret.Data[v1alpha1.AgentKeyKey]), nil
+}
+
+// outdatedInSecret returns what is outdated in the existing Secret, such as "an old key", or "".
+func (a *agentSide) outdatedInSecret(key string) string {
+	data := a.existing.secret.Data
+	stored := Token{map[string]any{
+		keyField: string(data[v1alpha1.AgentKeyKey]), monHostField: string(data[v1alpha1.AgentMonHostKey]),
+	}}
+	if outdated := stored.Outdated(a.other.token.with(keyField, key)); outdated != "" {
+		return outdated
+	}
+	if string(data[v1alpha1.AgentUserKey]) != v1alpha1.AgentReaderName {
+		return "the wrong user"
+	}
+	if !a.peer.isRecordedIn(a.existing.secret) {
+		return "an old list of pools"
+	}
+	return ""
+}
+
+// Apply makes the changes. Another run continues after an error.
+func (e KeyExchange) Apply(ctx context.Context, wait Wait) error {
+	for _, side := range e.sides {
+		if side.leftovers != nil {
+			if err := side.leftovers.apply(ctx, wait); err != nil {
+				return err
+			}
+		}
+		if err := side.writeReader(ctx); err != nil {
+			return err
+		}
+	}
+	for _, side := range e.sides {
+		var key string
+		err := wait(func(ctx context.Context) (err error) {
+			key, err = side.other.readerKey(ctx)
+			return err
+		})
+		if err != nil {
+			return err
+		}
+		if isAES256K(key) && !readsAES256K(side.site.CephVersion) {
+			return fmt.Errorf("CephClient %s in %s has a key of the type aes256k, which Ceph %s in %s can't read. "+
+				"Upgrade that Ceph cluster, or change the type of the key ("+
+				advice.Docs+"set-up/connect.md#rotate-a-key)",
+				v1alpha1.AgentReaderName, side.other.site.Name, side.site.CephVersion, side.site.Name)
+		}
+		if err := side.writeSecret(ctx, key); err != nil {
+			return fmt.Errorf("write Secret %s in %s: %w", v1alpha1.AgentPeerSecretName, side.site.Name, err)
+		}
+	}
+	return nil
+}
+
+func (a *agentSide) writeReader(ctx context.Context) error {
+	if reader := a.existing.reader; reader != nil {
+		if isReaderCurrent(reader, a.peer, a.readable) {
+			return nil
+		}
+		return a.site.updateReader(ctx, reader, a.peer, a.readable)
+	}
+	reader := a.site.newRookObject(rook.CephClientKind, v1alpha1.AgentReaderName)
+	reader.SetLabels(v1alpha1.ManagedLabels())
+	a.peer.recordIn(reader)
+	caps := map[string]any{}
+	for daemon, grants := range readerCaps(a.readable) {
+		caps[daemon] = grants
+	}
+	spec := map[string]any{"caps": caps}
+	if readsAES256K(a.site.CephVersion) && !readsAES256K(a.other.site.CephVersion) {
+		// Otherwise this Ceph could choose a type that the peer can't read.
+		spec["security"] = map[string]any{"cephx": map[string]any{"keyType": "aes"}}
+	}
+	reader.Object["spec"] = spec
+	if err := a.site.Client.Create(ctx, reader, client.FieldOwner(v1alpha1.Manager)); err != nil {
+		return fmt.Errorf("create CephClient %s in %s: %w", reader.GetName(), a.site.Name, err)
+	}
+	return nil
+}
+
+func (a *agentSide) writeSecret(ctx context.Context, key string) error {
+	before := a.existing.secret
+	if before != nil && a.outdatedInSecret(key) == "" {
+		return nil
+	}
+	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{
+		Namespace: a.site.Namespace, Name: v1alpha1.AgentPeerSecretName, Labels: v1alpha1.ManagedLabels(),
+	}}
+	if before != nil {
+		secret = before.DeepCopy()
+	}
+	a.peer.recordIn(secret)
+	secret.Data = map[string][]byte{
+		v1alpha1.AgentUserKey:    []byte(v1alpha1.AgentReaderName),
+		v1alpha1.AgentKeyKey:     []byte(key),
+		v1alpha1.AgentMonHostKey: []byte(a.other.token.field(monHostField)),
+	}
+	if before == nil {
+		return a.site.Client.Create(ctx, secret, client.FieldOwner(v1alpha1.Manager))
+	}
+	return a.site.Client.Patch(ctx, secret, client.MergeFrom(before), client.FieldOwner(v1alpha1.Manager))
+}

@@ -1,0 +1,178 @@
+package peering
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+)
+
+// Revocation takes pools away from the key that the peer's volume agent has for one cluster. When no pool remains, it
+// deletes that key, and the Secret with the key for the peer.
+type Revocation struct {
+	site Site
+	// own has only the objects that connect has created.
+	own keyObjects
+	// hasForeignReader is true if the Ceph user belongs to a CephClient that connect hasn't created.
+	hasForeignReader bool
+	remaining        agentPeer
+	lost             []string
+}
+
+func (r *Revocation) String() string { return "Volume agent in " + r.site.Name }
+
+// planRevocations returns a revocation for each cluster whose keys the removals affect. It doesn't write anything.
+func planRevocations(ctx context.Context, removals []*Removal) ([]*Revocation, error) {
+	var revocations []*Revocation
+	var pools []string
+	for _, removal := range removals {
+		pools = append(pools, removal.pool.Name)
+	}
+	for _, removal := range removals {
+		// Each cluster has one removal for each pool.
+		if removal.pool.Name != pools[0] {
+			continue
+		}
+		r, err := planRevocation(ctx, removal.setup.site, removal.isPeer, pools)
+		if err != nil {
+			return nil, err
+		}
+		if r != nil {
+			revocations = append(revocations, r)
+		}
+	}
+	return revocations, nil
+}
+
+// planRevocation returns nil if there is nothing to revoke, or if the user may not read CephClients.
+func planRevocation(
+	ctx context.Context, site Site, isDisconnected func(fsid string) bool, pools []string,
+) (*Revocation, error) {
+	found, err := site.readKeyObjects(ctx)
+	if apierrors.IsForbidden(err) && found.reader == nil {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	own, _ := found.withoutForeign()
+	peer, exists := own.peer()
+	if !exists || !isDisconnected(peer.fsid) {
+		return nil, nil
+	}
+	r := &Revocation{
+		site: site, own: own, hasForeignReader: found.reader != own.reader, remaining: agentPeer{fsid: peer.fsid},
+	}
+	for _, pool := range peer.pools {
+		// A pool that was deleted, or disconnected by other means, must not keep the key alive.
+		setup, err := site.findPoolSetup(ctx, pool)
+		if err != nil {
+			return nil, err
+		}
+		mayHavePeer := len(setup.peers)+len(setup.listed) > 0 || setup.cephErr != nil
+		if mayHavePeer && !slices.Contains(pools, pool) {
+			r.remaining.pools = append(r.remaining.pools, pool)
+		} else {
+			r.lost = append(r.lost, pool)
+		}
+	}
+	if len(r.lost) == 0 && len(r.remaining.pools) > 0 {
+		return nil, nil
+	}
+	return r, nil
+}
+
+// Changes describes what Apply would write.
+func (r *Revocation) Changes() (changes []string) {
+	if len(r.remaining.pools) > 0 {
+		return []string{"revoke the peer's read access to " + strings.Join(r.lost, ", ")}
+	}
+	if r.own.reader != nil {
+		changes = append(changes, "delete CephClient "+v1alpha1.AgentReaderName+", which revokes the peer's key")
+	}
+	if r.own.secret != nil {
+		changes = append(changes, "delete Secret "+v1alpha1.AgentPeerSecretName)
+	}
+	return changes
+}
+
+// apply makes the changes. The Secret comes last, so that it tells the next run about an interrupted one.
+func (r *Revocation) apply(ctx context.Context, wait Wait) error {
+	if len(r.remaining.pools) > 0 {
+		return r.narrow(ctx, wait)
+	}
+	if !r.hasForeignReader {
+		if err := r.deleteReader(ctx, wait); err != nil {
+			return err
+		}
+	}
+	if r.own.secret == nil {
+		return nil
+	}
+	if err := r.site.Client.Delete(ctx, r.own.secret); client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("delete Secret %s in %s: %w", r.own.secret.Name, r.site.Name, err)
+	}
+	return nil
+}
+
+func (r *Revocation) narrow(ctx context.Context, wait Wait) error {
+	if reader := r.own.reader; reader != nil {
+		readable := slices.DeleteFunc(rook.ClientPools(reader, "osd"),
+			func(pool string) bool { return slices.Contains(r.lost, pool) })
+		if err := r.site.updateReader(ctx, reader, r.remaining, readable); err != nil {
+			return err
+		}
+		err := wait(func(ctx context.Context) error {
+			_, err := r.site.readyReader(ctx)
+			return err
+		})
+		if err != nil {
+			return err
+		}
+	}
+	if r.own.secret == nil {
+		return nil
+	}
+	changed := r.own.secret.DeepCopy()
+	r.remaining.recordIn(changed)
+	err := r.site.Client.Patch(ctx, changed, client.MergeFrom(r.own.secret), client.FieldOwner(v1alpha1.Manager))
+	if err != nil {
+		return fmt.Errorf("update Secret %s in %s: %w", changed.Name, r.site.Name, err)
+	}
+	return nil
+}
+
+func (r *Revocation) deleteReader(ctx context.Context, wait Wait) error {
+	const name = v1alpha1.AgentReaderName
+	if r.own.reader != nil {
+		if err := r.site.Client.Delete(ctx, r.own.reader); client.IgnoreNotFound(err) != nil {
+			return fmt.Errorf("delete CephClient %s in %s: %w", name, r.site.Name, err)
+		}
+	}
+	err := wait(func(ctx context.Context) error {
+		reader, err := r.site.findRookObject(ctx, rook.CephClientKind, name)
+		if err != nil {
+			return err
+		}
+		if reader != nil {
+			return notReady("Rook hasn't deleted CephClient %s in %s yet, so its key may still be valid%s", name,
+				r.site.Name, r.site.lastWarning(ctx, Mirror{Kind: rook.CephClientKind, Name: name}))
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	// Rook deletes the key before it removes its finalizer, but the key survives if somebody else removed the
+	// finalizer. The command succeeds if the key is already gone.
+	if _, err := r.site.Toolbox(ctx, nil, "ceph", "auth", "rm", "client."+name); err != nil {
+		return fmt.Errorf("make sure that the key of client.%s is gone in %s: %w", name, r.site.Name, err)
+	}
+	return nil
+}

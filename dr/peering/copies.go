@@ -1,0 +1,195 @@
+package peering
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
+)
+
+const (
+	// defaultDeleteDelay is long enough to notice a mistake that was made before a holiday.
+	defaultDeleteDelay = 7 * 24 * time.Hour
+	deleteDelayChange  = "set " + rbd.DeleteDelayOption + ", so that a deleted copy stays in the trash for 7 days"
+)
+
+// LastCopiesError names the copies that Ceph would delete although they may be all that is left of their volumes.
+type LastCopiesError struct {
+	site, pool string
+	// peer is empty if it is gone.
+	peer string
+	// Names has NAMESPACE/PVC for each copy, or POOL/IMAGE if its PVC is unknown.
+	Names []string
+}
+
+func (e LastCopiesError) Error() string {
+	cause := "The next peer of the pool would make Ceph delete them"
+	if e.peer != "" {
+		cause = e.peer + " doesn't have their originals, so Ceph would delete them"
+	}
+	return fmt.Sprintf("pool %s in %s has copies that haven't been promoted: %s. %s. To keep them, run volume "+
+		"failover --force for exactly these PVCs, with %[2]s as the second context. A copy without a PVC first needs "+
+		"a static PersistentVolume. If you no longer need them, name them with --give-up",
+		e.pool, e.site, reason.Foreign(strings.Join(e.Names, ", ")), cause)
+}
+
+func (s Site) rbdPool(name string) rbd.Pool { return rbd.Pool{Name: name, Call: s.RBD} }
+
+func (s Site) mirroredImages(ctx context.Context, pool string) ([]rbd.MirroredImage, error) {
+	images, err := s.rbdPool(pool).MirroredImages(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("list the mirrored images of pool %s in %s: %w", pool, s.Name, err)
+	}
+	return images, nil
+}
+
+// CheckLastCopies returns a LastCopiesError if the pool has an image that isn't primary, whose original the peer lacks,
+// and that the user hasn't given up. rbd-mirror deletes such an image within a minute of reaching a peer (seen with
+// Ceph 20.2.4). peer is nil if that cluster is gone.
+func (s Site) CheckLastCopies(ctx context.Context, pool string, peer *Site, givenUp []string) error {
+	images, err := s.mirroredImages(ctx, pool)
+	if err != nil {
+		return err
+	}
+	refusal := LastCopiesError{site: s.Name, pool: pool}
+	copies := slices.DeleteFunc(images, func(i rbd.MirroredImage) bool { return i.IsPrimary })
+	if peer != nil && len(copies) > 0 {
+		originals, err := peer.mirroredImages(ctx, pool)
+		if err != nil {
+			return err
+		}
+		refusal.peer = peer.Name
+		copies = slices.DeleteFunc(copies, func(i rbd.MirroredImage) bool {
+			return slices.ContainsFunc(originals, func(o rbd.MirroredImage) bool { return o.GlobalID == i.GlobalID })
+		})
+	}
+	if len(copies) == 0 {
+		return nil
+	}
+	volumes := &corev1.PersistentVolumeList{}
+	// Without the right to list them, the metadata of the image still has a name.
+	_ = s.Client.List(ctx, volumes)
+	specs := map[string][]string{}
+	for _, image := range copies {
+		spec := s.rbdPool(pool).Spec(image)
+		name := claimOf(volumes.Items, pool, image)
+		if name == "" {
+			metadata, _ := s.rbdPool(pool).Metadata(ctx, image,
+				v1alpha1.VolumeMetadataKey, claimNamespaceKey, claimNameKey)
+			name = claimIn(metadata, spec)
+		}
+		specs[name] = append(specs[name], spec)
+	}
+	for name, images := range specs {
+		for _, spec := range images {
+			switch {
+			case slices.Contains(givenUp, spec):
+			case len(images) > 1:
+				// The PVC was deleted and created again, so its name doesn't say which copy the user means.
+				refusal.Names = append(refusal.Names, spec+" of "+name)
+			case !slices.Contains(givenUp, name):
+				refusal.Names = append(refusal.Names, name)
+			}
+		}
+	}
+	if len(refusal.Names) == 0 {
+		return nil
+	}
+	slices.Sort(refusal.Names)
+	return refusal
+}
+
+// claimOf returns NAMESPACE/PVC for the PersistentVolume of an image, or "".
+func claimOf(volumes []corev1.PersistentVolume, pool string, image rbd.MirroredImage) string {
+	for _, pv := range volumes {
+		csi, ref := pv.Spec.CSI, pv.Spec.ClaimRef
+		if csi == nil || ref == nil || csi.VolumeAttributes["pool"] != pool {
+			continue
+		}
+		if csi.VolumeHandle == image.Name || csi.VolumeAttributes["imageName"] == image.Name {
+			return ref.Namespace + "/" + ref.Name
+		}
+	}
+	return ""
+}
+
+// ceph-csi writes these keys into the metadata of an image.
+const (
+	claimNamespaceKey = "csi.storage.k8s.io/pvc/namespace"
+	claimNameKey      = "csi.storage.k8s.io/pvc/name"
+)
+
+// claimIn returns NAMESPACE/PVC from the metadata that volume protect or ceph-csi has written, or else the fallback.
+func claimIn(metadata map[string]string, fallback string) string {
+	var pv corev1.PersistentVolume
+	if json.Unmarshal([]byte(metadata[v1alpha1.VolumeMetadataKey]), &pv) == nil && pv.Spec.ClaimRef != nil {
+		return pv.Spec.ClaimRef.Namespace + "/" + pv.Spec.ClaimRef.Name
+	}
+	if name := metadata[claimNameKey]; name != "" {
+		return metadata[claimNamespaceKey] + "/" + name
+	}
+	return fallback
+}
+
+// planCopies adds to the links of one pool the settings that keep Ceph from deleting its copies and from waiting for a
+// dead connection, and writes nothing. It returns a LastCopiesError if the changes would delete a copy that the user
+// hasn't given up, and a NotReadyError while the toolbox or the pool in Ceph is missing.
+func planCopies(ctx context.Context, links []*Link, givenUp []string) error {
+	// An import in one cluster also gives the other one a peer.
+	connects := slices.ContainsFunc(links, func(l *Link) bool { return len(l.plan.changes) > 0 })
+	for _, l := range links {
+		asked, err := l.importer, l.planDeleteDelay(ctx)
+		if err == nil {
+			asked, err = l.issued.Issuer, l.planIdleTimeout(ctx)
+		}
+		if err == nil && connects {
+			err = l.importer.CheckLastCopies(ctx, l.issued.Mirror.Name, &l.issued.Issuer, givenUp)
+		}
+		switch {
+		case err != nil && !connects:
+			// A check of the tokens needs no right to use the toolbox. The cause alone is the same in both clusters.
+			l.warn(asked.Name, "Ceph's options for mirroring couldn't be read: %v", errors.Unwrap(err))
+		case errors.Is(err, toolbox.ErrMissing):
+			return notReady("%v", err)
+		case rbd.HasNumber(err, rbd.NotFound):
+			// In a new cluster, Rook can start rbd-mirror before it creates the pool.
+			return notReady("%v. Rook may not have created the pool yet. Look at the status of %s there",
+				err, l.issued.Mirror)
+		case err != nil:
+			return err
+		}
+	}
+	return nil
+}
+
+func (l *Link) planDeleteDelay(ctx context.Context) error {
+	delay, err := l.importer.rbdPool(l.issued.Mirror.Name).DeleteDelay(ctx, "")
+	if err != nil {
+		return fmt.Errorf("read %s in %s: %w", rbd.DeleteDelayOption, l.importer.Name, err)
+	}
+	l.plan.setDeleteDelay = !delay.IsSet
+	return nil
+}
+
+// setDeleteDelays has to come before any cluster gets a token.
+func setDeleteDelays(ctx context.Context, links []*Link) error {
+	for _, l := range links {
+		if !l.plan.setDeleteDelay {
+			continue
+		}
+		if err := l.importer.rbdPool(l.issued.Mirror.Name).SetDeleteDelay(ctx, defaultDeleteDelay); err != nil {
+			return fmt.Errorf("%s: set %s: %w", l, rbd.DeleteDelayOption, err)
+		}
+	}
+	return nil
+}

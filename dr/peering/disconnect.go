@@ -1,0 +1,273 @@
+package peering
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
+	"github.com/rook-clusterset/rook-clusterset/internal/state/peertoken"
+)
+
+// Disconnection is the plan to stop mirroring pools to a peer.
+type Disconnection struct {
+	// Removals has an entry for each pool in each site, even if nothing is left to remove there.
+	Removals []*Removal
+	// Revocations has an entry for each site whose volume agent keys are affected.
+	Revocations []*Revocation
+}
+
+// PlanDisconnection plans how to disconnect the pools, without writing anything. sites has both clusters, or only the
+// remaining one if its peer is lost. The error is a LastCopiesError if a pool has a copy that is at risk and that
+// givenUp doesn't name.
+func PlanDisconnection(ctx context.Context, sites []Site, pools, givenUp []string) (Disconnection, error) {
+	var removals []*Removal
+	for _, pool := range slices.Compact(slices.Sorted(slices.Values(pools))) {
+		for i, site := range sites {
+			var peer *Site
+			if len(sites) == 2 {
+				peer = &sites[1-i]
+			}
+			r, err := newRemoval(ctx, site, peer, pool)
+			if err != nil {
+				return Disconnection{}, err
+			}
+			if len(r.Changes()) > 0 {
+				if err := site.CheckLastCopies(ctx, pool, peer, givenUp); err != nil {
+					return Disconnection{}, err
+				}
+			}
+			removals = append(removals, r)
+		}
+	}
+	revocations, err := planRevocations(ctx, removals)
+	if err != nil {
+		return Disconnection{}, err
+	}
+	return Disconnection{Removals: removals, Revocations: revocations}, nil
+}
+
+// Apply removes the peer from the pools, and then revokes the access of the peer's volume agent. After an error or an
+// interruption, it is safe to plan and apply again.
+func (d Disconnection) Apply(ctx context.Context, wait Wait) error {
+	if err := applyRemovals(ctx, d.Removals, wait); err != nil {
+		return err
+	}
+	for _, r := range d.Revocations {
+		if err := r.apply(ctx, wait); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Removal takes a peer out of a pool in one cluster. It doesn't delete images, but see CheckLastCopies.
+type Removal struct {
+	setup poolSetup
+	pool  Mirror
+	// peerNames are the fsid and the site name of the peer. They are empty if it is gone, and then each peer counts.
+	peerNames []string
+	// unlisted are the names that leave secretNames, and records the keys that leave the ConfigMap.
+	unlisted, records []string
+}
+
+func (r *Removal) String() string { return fmt.Sprintf("%s in %s", r.pool, r.setup.site.Name) }
+
+// newRemoval reads what the site has of its peer, and writes nothing. peer is nil if that cluster is gone. The pool
+// must then have no other peer.
+func newRemoval(ctx context.Context, site Site, peer *Site, pool string) (*Removal, error) {
+	setup, err := site.readPoolSetup(ctx, pool)
+	if err != nil {
+		return nil, err
+	}
+	r := &Removal{setup: setup, pool: Mirror{Kind: Pool, Name: pool}}
+	peerID := ""
+	switch {
+	case setup.cephErr != nil:
+		return nil, fmt.Errorf("%s: %w", r, setup.cephErr)
+	case peer != nil:
+		peerID = peer.ID
+		if r.peerNames, err = peer.Toolbox.ownNames(ctx, pool); err != nil {
+			return nil, fmt.Errorf("identify %s. If it is gone, omit its context: %w", peer.Name, err)
+		}
+	case len(setup.peers) > 1 || len(setup.listed) > 1:
+		return nil, fmt.Errorf("%s has several peers: first disconnect the ones that are still running, with both "+
+			"contexts", r)
+	}
+	for _, name := range setup.listed {
+		var token Token
+		if secret := setup.secrets[name]; secret != nil {
+			token, _ = ParseToken(secret.Data[tokenKey])
+		} else if !slices.Contains(setup.missing, name) {
+			return nil, fmt.Errorf("%s lists Secret %s, which you don't have permission to read", r, name)
+		}
+		if r.isPeer(token.field(fsidField)) || slices.Contains(setup.missing, name) {
+			r.unlisted = append(r.unlisted, name)
+		}
+	}
+	records := r.recordsObject()
+	if err := site.Client.Get(ctx, client.ObjectKeyFromObject(records), records); client.IgnoreNotFound(err) != nil {
+		return nil, fmt.Errorf("read ConfigMap %s in %s: %w", records.Name, site.Name, err)
+	}
+	r.records = peertoken.PoolKeys(records, pool, peerID)
+	return r, nil
+}
+
+// ownNames returns the fsid and the site name of the cluster.
+func (run Toolbox) ownNames(ctx context.Context, pool string) ([]string, error) {
+	var names struct {
+		FSID string `json:"fsid"`
+		Site string `json:"site_name"`
+	}
+	if err := run.decode(ctx, &names, "ceph", "fsid", "--format=json"); err != nil {
+		return nil, err
+	}
+	err := run.decode(ctx, &names, "rbd", "mirror", "pool", "info", "--format=json", pool)
+	return []string{names.FSID, cmp.Or(names.Site, names.FSID)}, err
+}
+
+func (r *Removal) isPeer(name string) bool {
+	return len(r.peerNames) == 0 || slices.Contains(r.peerNames, name)
+}
+
+func (r *Removal) recordsObject() *corev1.ConfigMap {
+	return &corev1.ConfigMap{
+		ObjectMeta: metav1.ObjectMeta{Namespace: r.setup.site.Namespace, Name: v1alpha1.PeerTokensName},
+	}
+}
+
+// isOwn returns whether connect has created a Secret, which can be nil. Only a creation sets the type.
+func isOwn(secret *corev1.Secret) bool {
+	return secret != nil && slices.ContainsFunc(secret.ManagedFields, func(entry metav1.ManagedFieldsEntry) bool {
+		return entry.Manager == v1alpha1.Manager && entry.FieldsV1 != nil &&
+			strings.Contains(entry.FieldsV1.String(), "f:type")
+	})
+}
+
+// Changes describes what Disconnect would write. It is empty if nothing of the peer remains.
+func (r *Removal) Changes() (changes []string) {
+	for _, name := range r.unlisted {
+		if isOwn(r.setup.secrets[name]) {
+			changes = append(changes, "delete Secret "+name)
+		}
+		changes = append(changes, "remove "+name+" from secretNames")
+	}
+	for _, peer := range r.setup.peers {
+		if name := peer.field(siteField); r.isPeer(name) {
+			changes = append(changes, "remove the peer "+name+" in Ceph")
+		}
+	}
+	for _, key := range r.records {
+		changes = append(changes, "remove the record "+key)
+	}
+	if len(changes) > 0 {
+		changes = append(changes, "restart rbd-mirror")
+	}
+	return changes
+}
+
+// applyRemovals makes the changes. Each step ends in both clusters before the next begins, because an import of Rook and a
+// running mirror daemon each add their own cluster to the peers of the other one.
+func applyRemovals(ctx context.Context, removals []*Removal, wait Wait) error {
+	removals = slices.DeleteFunc(slices.Clone(removals), func(r *Removal) bool { return len(r.Changes()) == 0 })
+	restarted := map[string]bool{}
+	restart := func(r *Removal, ctx context.Context) error {
+		if restarted[r.setup.site.Name] {
+			return nil
+		}
+		restarted[r.setup.site.Name] = true
+		return r.restart(ctx, wait)
+	}
+	awaitRook := func(r *Removal, _ context.Context) error { return wait(r.checkUnlisted) }
+	for _, step := range []func(*Removal, context.Context) error{
+		(*Removal).unlist, awaitRook, (*Removal).removePeers, restart, (*Removal).removePeers, awaitRook,
+		(*Removal).removeRecords,
+	} {
+		for _, r := range removals {
+			if err := step(r, ctx); err != nil {
+				return fmt.Errorf("disconnect %s: %w", r, err)
+			}
+		}
+	}
+	return nil
+}
+
+func (r *Removal) remaining() []string {
+	return slices.DeleteFunc(slices.Clone(r.setup.listed),
+		func(name string) bool { return slices.Contains(r.unlisted, name) })
+}
+
+// unlist deletes the Secrets first, because the next run finds them only in the list.
+func (r *Removal) unlist(ctx context.Context) error {
+	if len(r.unlisted) == 0 {
+		return nil
+	}
+	for _, name := range r.unlisted {
+		if secret := r.setup.secrets[name]; isOwn(secret) {
+			if err := r.setup.site.Client.Delete(ctx, secret); client.IgnoreNotFound(err) != nil {
+				return fmt.Errorf("delete Secret %s: %w", name, err)
+			}
+		}
+	}
+	return r.setup.site.writeSecretNames(ctx, r.pool, r.setup.listed, r.remaining())
+}
+
+// checkUnlisted returns a NotReadyError while a reconcile of Rook can still import the token.
+func (r *Removal) checkUnlisted(ctx context.Context) error {
+	object, err := r.setup.site.rookObject(ctx, string(Pool), r.pool.Name)
+	if err != nil {
+		return err
+	}
+	if sets.New(secretNamesOf(object)...).HasAny(r.unlisted...) {
+		return fmt.Errorf("another client, such as a GitOps tool, has restored secretNames. %s", leaveSecretNames)
+	}
+	_, err = r.setup.site.reconciled(ctx, r.pool)
+	return err
+}
+
+func (r *Removal) removePeers(ctx context.Context) error {
+	run := r.setup.site.Toolbox
+	peers, err := run.poolPeers(ctx, r.pool.Name)
+	for _, peer := range peers {
+		if !r.isPeer(peer.field(siteField)) {
+			continue
+		}
+		// Ceph also changes each mirror snapshot of each image.
+		_, err := run(toolbox.WithRequestTimeout(ctx, time.Hour), nil, "rbd", "mirror", "pool", "peer", "remove",
+			r.pool.Name, peer.field("uuid"))
+		if err != nil {
+			return err
+		}
+	}
+	return err
+}
+
+// restart restarts rbd-mirror, which would otherwise wait for a dead peer, and copy nothing from the next one.
+func (r *Removal) restart(ctx context.Context, wait Wait) error {
+	pods, err := r.setup.site.rbdMirror().Pods(ctx)
+	if len(pods) == 0 {
+		return err
+	}
+	return r.setup.site.restartPods(ctx, pods, wait)
+}
+
+func (r *Removal) removeRecords(ctx context.Context) error {
+	for _, key := range r.records {
+		patch := client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"data":{%q:null}}`, key))
+		if err := r.setup.site.Client.Patch(ctx, r.recordsObject(), patch,
+			client.FieldOwner(v1alpha1.Manager)); err != nil {
+			return fmt.Errorf("remove the record %s: %w", key, err)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,61 @@
+package peering
+
+import (
+	"context"
+	"fmt"
+	"slices"
+)
+
+// When a gateway between the sites fails over, open connections can be dropped without a reset. rbd-mirror then waits
+// for the peer's OSDs until this option ends the connection, which takes 15 minutes by default. rbd-mirror reads the
+// option from the cluster that it connects to, and only applies a new value to new connections.
+const (
+	idleTimeoutOption  = "ms_connection_idle_timeout"
+	idleTimeoutSeconds = "30"
+)
+
+// configEntry is an entry in the output of ceph config dump.
+type configEntry struct {
+	Section string `json:"section"`
+	Name    string `json:"name"`
+}
+
+// hasIdleTimeout returns whether the configuration database sets the timeout in a section that applies to the user.
+func hasIdleTimeout(entries []configEntry, user string) bool {
+	return slices.ContainsFunc(entries, func(e configEntry) bool {
+		return e.Name == idleTimeoutOption && slices.Contains([]string{user, "client", "global"}, e.Section)
+	})
+}
+
+// peerUser returns the Ceph user as which the importer's rbd-mirror connects to the issuer.
+func (l *Link) peerUser() string { return "client." + l.issued.Token.field(clientIDField) }
+
+func (l *Link) planIdleTimeout(ctx context.Context) error {
+	var entries []configEntry
+	if err := l.issued.Issuer.Toolbox.decode(ctx, &entries, "ceph", "config", "dump", "--format=json"); err != nil {
+		return fmt.Errorf("read %s in %s: %w", idleTimeoutOption, l.issued.Issuer.Name, err)
+	}
+	l.plan.setIdleTimeout = !hasIdleTimeout(entries, l.peerUser())
+	return nil
+}
+
+func (l *Link) idleTimeoutChange() string {
+	return fmt.Sprintf("set %s for %s in %s, so that rbd-mirror drops a dead connection after %s seconds. "+
+		"Connections that are already open keep the old timeout",
+		idleTimeoutOption, l.peerUser(), l.issued.Issuer.Name, idleTimeoutSeconds)
+}
+
+// setIdleTimeouts has to come before any cluster gets a token, so that the first connections have the timeout too.
+func setIdleTimeouts(ctx context.Context, links []*Link) error {
+	for _, l := range links {
+		if !l.plan.setIdleTimeout {
+			continue
+		}
+		_, err := l.issued.Issuer.Toolbox(ctx, nil, "ceph", "config", "set", l.peerUser(), idleTimeoutOption,
+			idleTimeoutSeconds)
+		if err != nil {
+			return fmt.Errorf("set %s in %s: %w", idleTimeoutOption, l.issued.Issuer.Name, err)
+		}
+	}
+	return nil
+}

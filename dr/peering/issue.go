@@ -1,0 +1,136 @@
+package peering
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"net/netip"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/state/peertoken"
+)
+
+// tokenKey has the token in a Secret, and secretType is the type of Rook's Secrets.
+const (
+	tokenKey   = "token"
+	secretType = "kubernetes.io/rook"
+)
+
+// Issued is the current token of a cluster for one pool.
+type Issued struct {
+	Mirror Mirror
+	Issuer Site
+	Token  Token
+	// KeyGeneration is that of the CephCluster when the token was read.
+	KeyGeneration int64
+	// IsOneWay is true if the importer of a pool only receives. The issuer then gets no key of the importer.
+	IsOneWay bool
+	// globalMons are the mons of the token that have global IPs. A peer may not reach the external ones.
+	globalMons []netip.AddrPort
+}
+
+// Issue returns the current token of the CephCluster in the snapshot. The error is a NotReadyError while the token
+// cannot be copied.
+func Issue(ctx context.Context, issuer Site, s inventory.Snapshot, m Mirror) (Issued, error) {
+	if _, err := issuer.rookObject(ctx, string(m.Kind), m.Name); err != nil {
+		return Issued{}, err
+	}
+	if err := issuer.checkGlobalIPs(s); err != nil {
+		return Issued{}, err
+	}
+	cluster, err := issuer.rookObject(ctx, rook.CephClusterKind, s.Cluster.Name)
+	if err != nil {
+		return Issued{}, err
+	}
+	endpoints := &corev1.ConfigMap{}
+	key := client.ObjectKey{Namespace: issuer.Namespace, Name: rook.MonEndpointsName}
+	if err := issuer.Client.Get(ctx, key, endpoints); err != nil {
+		return Issued{}, fmt.Errorf("read the mon endpoints of %s: %w", issuer.Name, err)
+	}
+	key.Name = monlist.PeerTokenName(s.Cluster.Name)
+	secret := &corev1.Secret{}
+	err = issuer.Client.Get(ctx, key, secret)
+	if apierrors.IsNotFound(err) {
+		return Issued{}, notReady("Rook hasn't created Secret %s in %s yet. Rook creates it once the CephCluster is "+
+			"Ready", key, issuer.Name)
+	}
+	if err != nil {
+		return Issued{}, fmt.Errorf("read the peer token of %s: %w", issuer.Name, err)
+	}
+	token, err := currentToken(secret, monlist.ReadStoredMons(endpoints))
+	if err != nil {
+		return Issued{}, fmt.Errorf("Secret %s in %s: %w", key, issuer.Name, err)
+	}
+	return Issued{
+		Mirror: m, Issuer: issuer, Token: token, KeyGeneration: peertoken.KeyGeneration(cluster),
+		globalMons: withoutExternalMons(token.mons(), endpoints),
+	}, nil
+}
+
+// checkGlobalIPs returns an error unless the daemons have the global IPs that rook-clusterset is to give them.
+func (s Site) checkGlobalIPs(snapshot inventory.Snapshot) error {
+	if s.HasOwnAddresses {
+		return nil
+	}
+	if mon, found := inventory.MonWithoutGlobalIP(snapshot.Daemons); found {
+		return notReady("the token of %s cannot be copied yet, because %s is not at its global IP. The status "+
+			"command shows why",
+			s.Name, mon.Daemon)
+	}
+	return nil
+}
+
+func withoutExternalMons(mons []netip.AddrPort, endpoints *corev1.ConfigMap) []netip.AddrPort {
+	ofRook := slices.Collect(maps.Values(monlist.ListedDaemons(endpoints)))
+	return slices.DeleteFunc(mons, func(mon netip.AddrPort) bool { return !slices.Contains(ofRook, mon.Addr()) })
+}
+
+// currentToken returns the token of Rook's Secret, or a NotReadyError unless it has the mons of Rook's mon endpoints.
+func currentToken(secret *corev1.Secret, mons monlist.StoredMons) (Token, error) {
+	token, err := ParseToken(secret.Data[tokenKey])
+	if err != nil {
+		return Token{}, err
+	}
+	if len(mons) == 0 {
+		return Token{}, notReady("ConfigMap %s has no mons to compare it with", rook.MonEndpointsName)
+	}
+	if outdated := token.Outdated(token.WithMonHost(mons.MonHost())); outdated != "" {
+		return Token{}, notReady("the token has %s until Rook reconciles", outdated)
+	}
+	return token, nil
+}
+
+// Secret returns the Secret for the peer, without a namespace.
+func (i Issued) Secret() *corev1.Secret {
+	secret := &corev1.Secret{
+		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"},
+		ObjectMeta: metav1.ObjectMeta{Name: i.Mirror.secretName(i.Issuer.ID)},
+		Type:       secretType,
+		Data:       map[string][]byte{tokenKey: i.Token.encode(), poolKey: []byte(i.Mirror.Name)},
+	}
+	if i.IsOneWay {
+		secret.Data[directionKey] = []byte(receiveOnly)
+	}
+	return secret
+}
+
+// Record stores in the cluster of the issuer that the peer has this token, so that the leader can report its age.
+func (i Issued) Record(ctx context.Context, peerID string) error {
+	if i.Issuer.HasOwnAddresses {
+		// No leader would read it.
+		return nil
+	}
+	record := peertoken.Record{Peer: peerID, Pool: i.Mirror.Name, Mons: i.globalMons, KeyGeneration: i.KeyGeneration}
+	if err := peertoken.Store(ctx, i.Issuer.Client, i.Issuer.Namespace, record); err != nil {
+		return fmt.Errorf("record the token of %s in %s: %w", i.Mirror, i.Issuer.Name, err)
+	}
+	return nil
+}

@@ -1,0 +1,240 @@
+package peering
+
+import (
+	"context"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+)
+
+// Link is the way of one token into the cluster whose mirror daemon uses it. A pool has one for each direction.
+type Link struct {
+	// Warnings say what could not be read, and which risks Apply leaves.
+	Warnings []advice.Warning
+
+	issued   Issued
+	importer Site
+	stored   stored
+	plan     plan
+}
+
+func (l *Link) String() string { return fmt.Sprintf("%s in %s", l.issued.Mirror, l.importer.Name) }
+
+// Source returns the name of the only cluster that sends the images of a pool, or "" if both do.
+func (l *Link) Source() string {
+	if !l.issued.IsOneWay {
+		return ""
+	}
+	return l.issued.Issuer.Name
+}
+
+// Changes describes what Apply would write. It is empty if the importer has the current token.
+func (l *Link) Changes() []string {
+	var settings []string
+	if l.plan.setDeleteDelay {
+		settings = append(settings, deleteDelayChange)
+	}
+	if l.plan.setIdleTimeout {
+		settings = append(settings, l.idleTimeoutChange())
+	}
+	return append(settings, l.plan.changes...)
+}
+
+// HasCurrentToken returns whether Apply would at most set the delete delay and the idle timeout.
+func (l *Link) HasCurrentToken() bool { return len(l.plan.changes) == 0 }
+
+func (l *Link) warn(subject, format string, args ...any) {
+	l.Warnings = append(l.Warnings, advice.Warning{Subject: subject, Text: fmt.Sprintf(format, args...)})
+}
+
+// NewLink reads what the importer has of the token, and plans the changes. It writes nothing. The error is a
+// NotReadyError while Rook starts the mirror daemon.
+func NewLink(ctx context.Context, issued Issued, importer Site) (*Link, error) {
+	l, m := &Link{issued: issued, importer: importer}, issued.Mirror
+	object, err := importer.enabledMirror(ctx, m)
+	if err != nil {
+		return nil, err
+	}
+	if _, err := issued.Issuer.enabledMirror(ctx, m); err != nil {
+		return nil, err
+	}
+	if err := checkKeyType(issued, importer); err != nil {
+		return nil, err
+	}
+	if err := importer.checkDaemon(ctx); err != nil {
+		return nil, err
+	}
+	if err := l.readStored(ctx, secretNamesOf(object)); err != nil {
+		return nil, fmt.Errorf("%s: %w", l, err)
+	}
+	if l.plan, err = makePlan(issued, l.stored); err != nil {
+		return nil, fmt.Errorf("%s: %w", l, err)
+	}
+	return l, nil
+}
+
+// checkDaemon returns an error unless the mirror daemon has a pod. It is a NotReadyError if Rook may still start one.
+func (s Site) checkDaemon(ctx context.Context) error {
+	pods, err := s.rbdMirror().Pods(ctx)
+	if err != nil {
+		return err
+	}
+	if len(pods) > 0 {
+		return nil
+	}
+	isMissing, err := s.lacksDaemon(ctx)
+	if err != nil {
+		return err
+	}
+	if isMissing {
+		return NoDaemonError{Site: s}
+	}
+	return notReady("Rook hasn't started rbd-mirror in %s yet. Check that a %s exists there, and look at its status",
+		s.Name, daemonKind)
+}
+
+// enabledMirror returns the pool, or an error if it does not enable mirroring.
+func (s Site) enabledMirror(ctx context.Context, m Mirror) (*unstructured.Unstructured, error) {
+	object, err := s.mirrorable(ctx, m)
+	if err != nil {
+		return nil, err
+	}
+	if !enablesMirroring(object) {
+		return nil, fmt.Errorf("mirroring isn't enabled for %s in %s. Run this command again to see how to enable it",
+			m, s.Name)
+	}
+	return object, nil
+}
+
+func enablesMirroring(object *unstructured.Unstructured) bool {
+	enabled, _, _ := unstructured.NestedBool(object.Object, "spec", "mirroring", "enabled")
+	return enabled
+}
+
+// mirrorable returns the pool, or an error if Ceph can't mirror it.
+func (s Site) mirrorable(ctx context.Context, m Mirror) (*unstructured.Unstructured, error) {
+	object, err := s.rookObject(ctx, string(m.Kind), m.Name)
+	if err != nil {
+		return nil, err
+	}
+	if chunks, _, _ := unstructured.NestedInt64(object.Object, "spec", "erasureCoded", "dataChunks"); chunks > 0 {
+		return nil,
+			fmt.Errorf("%s in %s is erasure-coded, so Ceph cannot mirror it. If its spec.mirroring.enabled is "+
+				"true, set it to false. Connect the replicated pool that holds the image metadata instead, which the "+
+				"pool parameter of the StorageClass names", m, s.Name)
+	}
+	return object, nil
+}
+
+func (l *Link) readStored(ctx context.Context, secretNames []string) (err error) {
+	l.stored = stored{secretNames: secretNames, secrets: map[string]*corev1.Secret{}}
+	own := l.issued.Secret().Name
+	for _, name := range append([]string{own}, l.stored.secretNames...) {
+		secret := &corev1.Secret{}
+		err := l.importer.Client.Get(ctx, client.ObjectKey{Namespace: l.importer.Namespace, Name: name}, secret)
+		switch {
+		case err == nil:
+			l.stored.secrets[name] = secret
+		case apierrors.IsNotFound(err):
+		case apierrors.IsForbidden(err) && name != own:
+			// The user needs no right to read the keys of other peers.
+		default:
+			return fmt.Errorf("read Secret %s: %w", name, err)
+		}
+	}
+	l.stored.peer, err = l.peerInCeph(ctx)
+	l.stored.lacksPeer = err == nil && l.stored.peer == nil
+	if err != nil && len(l.stored.copies(l.issued.Token)) == 0 {
+		// planCopies reports the missing toolbox.
+		return nil
+	}
+	if err != nil {
+		// Rook imports the Secret of a pool in each reconcile, so Ceph rarely has another token.
+		l.warn(l.String(), "only the Secret is compared, and not the peer in Ceph: %v", err)
+	}
+	return nil
+}
+
+func (l *Link) peerInCeph(ctx context.Context) (*Token, error) {
+	return l.importer.Toolbox.poolPeer(ctx, l.issued.Mirror.Name, l.issued.Token)
+}
+
+// write makes the planned changes, except the restart. The Secret is first, because it remembers a restart that an
+// interrupted run has left.
+func (l *Link) write(ctx context.Context) error {
+	if l.plan.writeSecret || l.plan.restart {
+		if err := l.writeSecret(ctx); err != nil {
+			return fmt.Errorf("write Secret %s: %w", l.issued.Secret().Name, err)
+		}
+	}
+	if l.plan.secretNames != nil {
+		if err := l.importer.writeSecretNames(ctx, l.issued.Mirror, l.stored.secretNames,
+			l.plan.secretNames); err != nil {
+			return fmt.Errorf("write secretNames: %w", err)
+		}
+	}
+	return nil
+}
+
+func (l *Link) writeSecret(ctx context.Context) error {
+	secret := l.issued.Secret()
+	secret.Namespace = l.importer.Namespace
+	before := l.stored.secrets[secret.Name]
+	if before != nil {
+		token := secret.Data[tokenKey]
+		secret = before.DeepCopy()
+		if l.plan.writeSecret {
+			// Other keys stay, such as the direction.
+			secret.Data = withEntry(secret.Data, tokenKey, token)
+		}
+		if l.issued.IsOneWay {
+			secret.Data = withEntry(secret.Data, directionKey, []byte(receiveOnly))
+		}
+	}
+	if l.plan.restart {
+		metav1.SetMetaDataAnnotation(&secret.ObjectMeta, v1alpha1.RestartPendingAnnotation, "true")
+	}
+	if before == nil {
+		return l.importer.Client.Create(ctx, secret, client.FieldOwner(v1alpha1.Manager))
+	}
+	return l.importer.Client.Patch(ctx, secret, client.MergeFrom(before), client.FieldOwner(v1alpha1.Manager))
+}
+
+func withEntry(data map[string][]byte, key string, value []byte) map[string][]byte {
+	if data == nil {
+		data = map[string][]byte{}
+	}
+	data[key] = value
+	return data
+}
+
+// checkImported returns a NotReadyError until Ceph has stored the current token.
+func (l *Link) checkImported(ctx context.Context) error {
+	peer, err := l.peerInCeph(ctx)
+	if err != nil {
+		return fmt.Errorf("%s: %w", l, err)
+	}
+	if peer == nil || peer.Outdated(l.issued.Token) != "" {
+		return notReady("%s: Rook has not imported the token%s", l, l.importer.lastWarning(ctx, l.issued.Mirror))
+	}
+	return nil
+}
+
+// markRestarted removes the note that the daemon has to restart.
+func (l *Link) markRestarted(ctx context.Context) error {
+	secret := l.issued.Secret()
+	secret.Namespace = l.importer.Namespace
+	patch := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:null}}}`, v1alpha1.RestartPendingAnnotation)
+	if err := l.importer.Client.Patch(ctx, secret, client.RawPatch(types.MergePatchType, patch)); err != nil {
+		return fmt.Errorf("%s: write Secret %s: %w", l, secret.Name, err)
+	}
+	return nil
+}

@@ -1,0 +1,84 @@
+package peering
+
+import (
+	"cmp"
+	"fmt"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+)
+
+// mirroredObject has the fields of a CephBlockPool that concern its mirror.
+type mirroredObject struct {
+	metav1.ObjectMeta `json:"metadata"`
+
+	Spec struct {
+		// BlockPoolName is only set for a RADOS namespace.
+		BlockPoolName string `json:"blockPoolName"`
+		Mirroring     struct {
+			Mode string `json:"mode"`
+		} `json:"mirroring"`
+		StatusCheck struct {
+			Mirror struct {
+				Disabled bool `json:"disabled"`
+			} `json:"mirror"`
+		} `json:"statusCheck"`
+	} `json:"spec"`
+	Status struct {
+		Phase              string          `json:"phase"`
+		ObservedGeneration int64           `json:"observedGeneration"`
+		Mirroring          mirroringStatus `json:"mirroringStatus"`
+	} `json:"status"`
+}
+
+// mirroringStatus is the result of Rook's last check.
+type mirroringStatus struct {
+	LastChecked string `json:"lastChecked"`
+	Details     string `json:"details"`
+	Summary     struct {
+		Health       string `json:"health"`
+		DaemonHealth string `json:"daemon_health"`
+		ImageHealth  string `json:"image_health"`
+	} `json:"summary"`
+}
+
+func readMirrored(u *unstructured.Unstructured) (mirroredObject, error) {
+	var o mirroredObject
+	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &o); err != nil {
+		return mirroredObject{}, fmt.Errorf("read %s %s: %w", u.GetKind(), u.GetName(), err)
+	}
+	return o, nil
+}
+
+// isChecked returns whether Rook writes the mirroringStatus. With the mode init-only, it does so for RADOS namespaces.
+func (o mirroredObject) isChecked() bool {
+	return !o.Spec.StatusCheck.Mirror.Disabled && o.Spec.Mirroring.Mode != "init-only"
+}
+
+// reconcileProblem returns why Rook has not applied the spec, or "".
+func (o mirroredObject) reconcileProblem() string {
+	// A status without observedGeneration can't show whether it is outdated.
+	if o.Status.ObservedGeneration != 0 && o.Status.ObservedGeneration < o.Generation {
+		return "Rook hasn't reconciled the change yet"
+	}
+	if o.Status.Phase != "Ready" {
+		return "it isn't ready (phase: " + cmp.Or(o.Status.Phase, "none") + ")"
+	}
+	return ""
+}
+
+// problem returns why the status does not show a working mirror, or "".
+func (s mirroringStatus) problem() string {
+	if s.Details != "" {
+		return "Rook's health check of the mirror failed: " + s.Details
+	}
+	switch s.Summary.Health {
+	case "OK":
+		return ""
+	case "":
+		return "Rook hasn't checked the mirror yet"
+	}
+	return fmt.Sprintf("the mirroring health is %s (daemon: %s, images: %s)",
+		s.Summary.Health, s.Summary.DaemonHealth, s.Summary.ImageHealth)
+}

@@ -1,0 +1,95 @@
+package peering
+
+import (
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/state/peertoken"
+)
+
+// The fields of a token. Only a peer that Ceph has stored has a site name.
+const (
+	fsidField     = "fsid"
+	keyField      = "key"
+	monHostField  = "mon_host"
+	clientIDField = "client_id"
+	siteField     = "site_name"
+)
+
+// Token is a bootstrap peer token, or the part of it that Ceph stores for a peer.
+type Token struct {
+	fields map[string]any
+}
+
+// ParseToken reads a token, which is base64 of a JSON object. Its errors contain no part of the token.
+func ParseToken(text []byte) (Token, error) {
+	decoded, err := base64.StdEncoding.DecodeString(strings.TrimSpace(string(text)))
+	if err != nil {
+		return Token{}, errors.New("the token is not base64")
+	}
+	var t Token
+	if json.Unmarshal(decoded, &t.fields) != nil || t.fields == nil {
+		return Token{}, errors.New("the token is not a JSON object")
+	}
+	return t, nil
+}
+
+// Format implements fmt.Formatter, so that no verb prints the key.
+func (t Token) Format(out fmt.State, _ rune) { fmt.Fprintf(out, "token with the mons %v", t.mons()) }
+
+func (t Token) field(name string) string {
+	text, _ := t.fields[name].(string)
+	return text
+}
+
+// with returns a copy with another value of one field.
+func (t Token) with(name, value string) Token {
+	fields := maps.Clone(t.fields)
+	fields[name] = value
+	return Token{fields}
+}
+
+// WithMonHost returns the token with other mons.
+func (t Token) WithMonHost(monHost string) Token { return t.with(monHostField, monHost) }
+
+func (t Token) encode() []byte {
+	// Values that were decoded from JSON can be encoded again.
+	text, _ := json.Marshal(t.fields)
+	return base64.StdEncoding.AppendEncode(nil, text)
+}
+
+func (t Token) mons() []netip.AddrPort { return peertoken.MonsOf(t.field(monHostField)) }
+
+// Outdated returns what a stored token has that differs from the current one, such as "an old key", or "". The order
+// and the format of the mons do not count.
+func (t Token) Outdated(current Token) string {
+	var found []string
+	if old := monsNotIn(t.mons(), current.mons()); len(old) > 0 {
+		found = append(found, "old mons ("+strings.Join(old, ", ")+")")
+	} else if missing := monsNotIn(current.mons(), t.mons()); len(missing) > 0 {
+		found = append(found, "too few mons (without "+strings.Join(missing, ", ")+")")
+	}
+	if t.field(keyField) != current.field(keyField) {
+		found = append(found, "an old key")
+	}
+	return strings.Join(found, " and ")
+}
+
+// monsNotIn returns the addresses of the mons that the other list does not have at any of their ports. Rook writes one
+// port of a mon, and Ceph both.
+func monsNotIn(mons, other []netip.AddrPort) (addresses []string) {
+	for _, mon := range mons {
+		isShared := func(m netip.AddrPort) bool { return m.Addr() == mon.Addr() && slices.Contains(other, m) }
+		if !slices.ContainsFunc(mons, isShared) {
+			addresses = append(addresses, mon.Addr().String())
+		}
+	}
+	slices.Sort(addresses)
+	return slices.Compact(addresses)
+}
