@@ -12,15 +12,16 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Blocker is something that a step of the migration would have to wait for.
+// Blocker is a problem that a step of the migration would have to wait for.
 type Blocker struct {
-	// Daemon is the first daemon that would wait. It has no ID if the whole cluster is skipped.
+	// Daemon is the first daemon that would have to wait. Its ID is empty if the whole cluster is skipped.
 	Daemon rook.Daemon
 	Why    reason.Reason
 }
 
-// Blockers returns everything that would block any of the remaining steps if it were due now. It leaves out the waits
-// that are a normal part of a migration, and that the admin has suspended it. The input must have its nodes.
+// Blockers returns every problem that would block one of the remaining steps if that step were due now. It leaves out
+// the waits that are a normal part of a migration, and the fact that the admin has suspended it. The caller must have
+// added the nodes to the input with ReadNodes.
 func Blockers(in method.Input) []Blocker {
 	if in.Cluster == nil {
 		return nil
@@ -37,7 +38,7 @@ func Blockers(in method.Input) []Blocker {
 			blockers = append(blockers, Blocker{Daemon: d, Why: why})
 		}
 	}
-	// addLasting adds what every restart waits for, and that no restart causes.
+	// addLasting adds the problems that block every restart, and that can't be the effect of an earlier restart.
 	addLasting := func(d inventory.Daemon) {
 		for _, check := range []method.Check{method.ReconcileSkipped, method.StatusOld, method.CephUnhealthy} {
 			add(d.Daemon, check(withoutRestarts(in), d), false)
@@ -80,7 +81,8 @@ func Blockers(in method.Input) []Blocker {
 	return blockers
 }
 
-// restartedLast returns the mons and mgrs that don't get another address, but restart after the mons have got theirs.
+// restartedAfterMons returns the mons and mgrs that keep their addresses, but still have to restart after the mons have
+// been migrated.
 func restartedAfterMons(in method.Input, remaining []inventory.Daemon) []inventory.Daemon {
 	hasMons := slices.ContainsFunc(remaining, func(d inventory.Daemon) bool { return d.Daemon.Type == rook.Mon })
 	return inventory.Filter(slices.Concat(in.Daemons, in.AtPodIPs), func(d inventory.Daemon) bool {
@@ -90,10 +92,11 @@ func restartedAfterMons(in method.Input, remaining []inventory.Daemon) []invento
 	})
 }
 
-// afterStep is how long Ceph and Rook can show the effects of a restart.
+// restartAftermath is how long the effects of a restart can remain visible in Ceph and Rook.
 const restartAftermath = 5 * time.Minute
 
-// isBusy returns whether the migration itself can be why daemons are down or Rook is reconciling.
+// hasRecentActivity reports whether the migration itself could be the reason why daemons are down or Rook is
+// reconciling.
 func hasRecentActivity(in method.Input) bool {
 	if _, m := changeUnderWay(in); m != nil || in.Cluster.Paused() || in.List.Stale > 0 {
 		return true
@@ -106,15 +109,15 @@ func hasRecentActivity(in method.Input) bool {
 		})
 }
 
-// HasLastingHealthProblem returns whether Ceph's health blocks the migration for a reason that no restart of a daemon
-// causes, such as the noout flag or a full OSD.
+// HasLastingHealthProblem reports whether Ceph's health blocks the migration because of something that restarting a
+// daemon doesn't cause, such as the noout flag or a full OSD.
 func HasLastingHealthProblem(in method.Input) bool {
 	return method.CephUnhealthy(withoutRestarts(in), inventory.Daemon{}).Code != ""
 }
 
-// IsDownForAnotherCause returns whether the migration waits for a daemon that is down, although it hasn't restarted
-// anything lately. step is what the leader has reported. Recovery alone doesn't count, because it can outlast a
-// restart by far.
+// IsDownForAnotherCause reports whether the migration is waiting for a daemon that is down, although it hasn't
+// restarted anything recently. step is the reason that the leader has reported. Data recovery alone doesn't count,
+// because it can continue long after a restart.
 func IsDownForAnotherCause(in method.Input, step reason.Code) bool {
 	isDownInCeph := len(in.List.OutOfQuorum) > 0 || slices.ContainsFunc(in.Health.Checks, isDownCheck)
 	isDown := step == reason.Unavailable || step == reason.MonCountDiffers ||
@@ -124,7 +127,7 @@ func IsDownForAnotherCause(in method.Input, step reason.Code) bool {
 
 func isDownCheck(check string) bool { return strings.HasSuffix(check, "_DOWN") }
 
-// withoutRestarts returns the input without the health checks that the restart of a daemon causes.
+// withoutRestarts returns a copy of the input without the health problems that restarting a daemon causes.
 func withoutRestarts(in method.Input) method.Input {
 	in.List.OutOfQuorum = nil
 	in.Health.Checks = slices.DeleteFunc(slices.Clone(in.Health.Checks), func(check string) bool {

@@ -17,13 +17,13 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Rook's PodDisruptionBudget only counts the pods that exist. While a mon is scaled to 0, or between two of its pods,
-// it therefore lets a drain evict a second mon. So the leader keeps a budget of its own, which allows no eviction of
-// the other mons. It leaves out the mon that is down, because a pod under two budgets can't be evicted at all, and some
-// steps evict that mon.
+// Rook's own PodDisruptionBudget only counts the pods that exist. While a mon is scaled to 0 or between two pods, it
+// would therefore let a drain evict a second mon. The leader closes this gap with a budget of its own, which forbids
+// evicting any of the other mons. The mon that is being restarted is exempt, because some steps evict it, and a pod
+// that is covered by two budgets can't be evicted at all.
 
-// MonInBudget returns the ID of the mon that the budget has to leave out during the step, or "" if there should be no
-// budget. current is the same for the budget that exists.
+// ExemptMon returns the ID of the mon that the leader's budget has to exempt during the step, or "" if there shouldn't
+// be a budget. current is the mon that the existing budget exempts, or "" if there isn't one.
 func ExemptMon(in method.Input, step method.Step, current string) string {
 	stopped, isStopped := stoppedMon(in)
 	switch isManaged := in.SkipReason().Code == ""; {
@@ -40,14 +40,15 @@ func ExemptMon(in method.Input, step method.Step, current string) string {
 	return ""
 }
 
-// stoppedMon returns the mon that a leader has scaled to 0.
+// stoppedMon returns the mon that this or an earlier leader has scaled to 0.
 func stoppedMon(in method.Input) (inventory.Daemon, bool) {
 	return inventory.Find(in.Mons(), func(mon inventory.Daemon) bool {
 		return mon.Stopped && (mon.Rollout.ScaledByMigration || mon.Export.Migration.UnderWay())
 	})
 }
 
-// isAboutToMove returns whether a move is about to restart its mon. A return can wait for long before it does.
+// isAboutToMove reports whether a move is about to restart its mon. A reversed move doesn't count, because it can wait
+// a long time for its restart, and would block drains all the while. in.Move must not be nil.
 func isAboutToMove(in method.Input) bool {
 	return !in.Move.IsReturn() && slices.ContainsFunc(in.Mons(), func(mon inventory.Daemon) bool {
 		return mon.Move != nil && mon.Address != mon.Move.To
@@ -56,8 +57,8 @@ func isAboutToMove(in method.Input) bool {
 
 func restartsMon(step method.Step) bool { return step.Restarts() && step.Daemon.Type == rook.Mon }
 
-// isBack returns whether a mon, or the one that has replaced it, is in quorum. It ignores all other daemons, because a
-// drain that has evicted them must be able to finish.
+// isBackInQuorum reports whether the mon with this ID, or its replacement, has rejoined the quorum. It ignores all
+// other daemons, because a drain that has evicted them must be able to finish.
 func isBackInQuorum(in method.Input, id string) bool {
 	mons := in.Mons()
 	if len(mons) == 0 {
@@ -67,7 +68,7 @@ func isBackInQuorum(in method.Input, id string) bool {
 	if !exists {
 		mon = mons[len(mons)-1]
 	}
-	// The Deployment shows an eviction only later.
+	// It takes a moment for an eviction to show in the Deployment's status.
 	changed := in.ChangedAt(mon)
 	if evicted := in.PastOrZero(in.RookMemory.MonRestarts.Evicted.Time); evicted.After(changed) {
 		changed = evicted
@@ -79,6 +80,7 @@ func isBackInQuorum(in method.Input, id string) bool {
 	return mon.Rollout.Available && isInQuorum && in.Health.Checked.After(changed.Add(in.Settings.Settle))
 }
 
+// newBudget returns a PodDisruptionBudget that forbids evicting any mon except the one with the given ID.
 func newBudget(cluster inventory.Cluster, mon string) *policyv1.PodDisruptionBudget {
 	return &policyv1.PodDisruptionBudget{
 		ObjectMeta: metav1.ObjectMeta{
@@ -97,8 +99,8 @@ func newBudget(cluster inventory.Cluster, mon string) *policyv1.PodDisruptionBud
 	}
 }
 
-// ReadBudget returns the ID of the mon that the leader's PodDisruptionBudget leaves out, or "" if the namespace doesn't
-// have that budget. It returns "unknown" if another client has changed the selector.
+// ReadBudget returns the ID of the mon that the leader's PodDisruptionBudget exempts, or "" if the namespace doesn't
+// have that budget. It returns "unknown" if another client has changed the budget's selector.
 func ReadBudget(ctx context.Context, live client.Reader, namespace string) (string, error) {
 	budget, err := kube.Get(ctx, live, namespace, v1alpha1.MonBudgetName, budgetKind, &policyv1.PodDisruptionBudget{})
 	if err != nil {
@@ -115,7 +117,8 @@ func ReadBudget(ctx context.Context, live client.Reader, namespace string) (stri
 
 const budgetKind = "PodDisruptionBudget"
 
-// readBudget updates l.budgets. Only the leader creates a budget, so there is no request once it has seen none.
+// readBudget refreshes l.budgets for the namespace. Only the leader creates the budget, so once it knows that there
+// isn't one, it doesn't have to ask the API server again.
 func (l *loop) readBudget(ctx context.Context, namespace string) error {
 	if mon, isKnown := l.budgets[namespace]; isKnown && mon == "" {
 		return nil
@@ -129,7 +132,7 @@ func (l *loop) readBudget(ctx context.Context, namespace string) error {
 	return nil
 }
 
-// setBudget makes the budget leave out this mon, or deletes it for "".
+// setBudget replaces the budget with one that exempts the given mon. If mon is "", it only deletes the budget.
 func (l *loop) setBudget(ctx context.Context, in method.Input, mon string) error {
 	current, isKnown := l.budgets[in.Namespace]
 	if !isKnown {
@@ -143,7 +146,8 @@ func (l *loop) setBudget(ctx context.Context, in method.Input, mon string) error
 	}
 	ctx, cancel := context.WithTimeout(ctx, method.StepTimeout)
 	defer cancel()
-	// A request that fails can still have had its effect.
+	// A request that fails may still have taken effect, so the budget counts as unknown until all writes have
+	// succeeded.
 	delete(l.budgets, in.Namespace)
 	var err error
 	if current != "" {
@@ -161,8 +165,8 @@ func (l *loop) setBudget(ctx context.Context, in method.Input, mon string) error
 	return nil
 }
 
-// endBudgetOfDisabled deletes the budget in a namespace that was disabled during a step, once the mon is back. It
-// returns whether the budget remains.
+// releaseBudgetOfDisabled deletes the budget of a namespace that was disabled in the middle of a step, as soon as the
+// mon is back in quorum. It reports whether the budget is still needed.
 func (l *loop) releaseBudgetOfDisabled(ctx context.Context, namespace string) (bool, error) {
 	if !l.view.IsNamed(namespace) {
 		return false, nil

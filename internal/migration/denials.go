@@ -9,14 +9,15 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/state/report"
 )
 
-// The names under which the view has the denied write of a step, and of the label that pauses Rook.
+// The keys under which the store keeps the denied write of a step, and that of the label which pauses Rook.
 const (
 	stepTask  = "migration step"
 	pauseTask = "migration pause"
 )
 
-// noteDenial records the result of a step, and returns the denial that blocks the migration, or nil. A denial stays
-// while the migration waits for the same daemon, for example because Rook reconciles after the pause.
+// recordDenial records whether a step was denied, and returns the denial that blocks the migration, or nil. The denial
+// is kept while the migration merely waits for the same daemon, for example during the reconcile that follows the end
+// of the pause.
 func (l *loop) recordDenial(in method.Input, step method.Step, why reason.Reason, err error) *inventory.Denial {
 	denial, isDenied := errors.AsType[*inventory.Denial](err)
 	switch {
@@ -29,15 +30,15 @@ func (l *loop) recordDenial(in method.Input, step method.Step, why reason.Reason
 	return l.store.Denial(in.Namespace, stepTask)
 }
 
-// waitsForSameDaemon returns whether the last published step was about the daemon of this one.
+// waitsForSameDaemon reports whether the step is about the same daemon as the one that was last published.
 func (l *loop) waitsForSameDaemon(namespace string, step method.Step) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return step.Daemon.ID != "" && l.published[namespace].daemon == step.Daemon.Name()
 }
 
-// notePauseDenial records the result of a write of the pause. For a new denial it creates an event with the command
-// that ends the pause.
+// recordPauseDenial records whether the write that pauses or resumes Rook was denied. For a new denial, it creates an
+// event that contains the command for ending the pause by hand.
 func (l *loop) recordPauseDenial(cluster inventory.Cluster, err error) {
 	denial, isDenied := errors.AsType[*inventory.Denial](err)
 	switch {

@@ -18,7 +18,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/state/view"
 )
 
-// ReadInput reads a namespace.
+// ReadInput reads the input of Next for a namespace, except for the results of the connection tests. If one of the
+// reads that are only made on demand fails, it returns the partial input along with the error.
 func ReadInput(
 	ctx context.Context, v *view.View, namespace string, settings method.Settings, now time.Time,
 ) (method.Input, error) {
@@ -32,11 +33,12 @@ func ReadInput(
 	}
 	snapshot.List.Stale = len(rookMemory.Mons)
 	if !rookMemory.Known() {
-		// The stored state can be lost. Rook can still have the old address of each replaced mon.
+		// The stored state may have been lost, so assume that Rook still has the old address of every mon that is at
+		// its global IP.
 		mons := inventory.Filter(snapshot.Daemons, func(d inventory.Daemon) bool { return d.Daemon.Type == rook.Mon })
 		snapshot.List.Stale = len(inventory.Filter(mons, inventory.Daemon.AtGlobalIP))
 		if snapshot.List.Stale > 0 && !snapshot.ClusterOrSettings().WantsGlobalIPs() {
-			// The others can have moved back.
+			// In a rollback, the other mons may already have moved back, so their addresses can be outdated too.
 			snapshot.List.Stale = len(mons)
 		}
 	}
@@ -52,7 +54,7 @@ func ReadInput(
 		if in.MoveSupport, err = v.MoveSupport(ctx); err != nil {
 			return in, err
 		}
-		// That can select another method.
+		// MoveSupport can change which method is selected, and with it what is needed.
 		wanted = needs(in)
 	}
 	if wanted.Nodes {
@@ -61,8 +63,9 @@ func ReadInput(
 	return in, err
 }
 
-// markCutOff sets IsCutOff of the daemons, given the stored status. A global IP doesn't work if the leader's
-// connections to it fail, if nothing reports that it is served, or if Ceph rejects it because of its public_network.
+// markCutOff sets IsCutOff for each daemon that has to return to its pod IP and whose global IP doesn't work. An
+// address counts as broken if the stored status says that the leader can't connect to it, if neither the export nor a
+// fallback Service serves it, or if Ceph rejects addresses outside its public_network.
 func markCutOff(s inventory.Snapshot, reported v1alpha1.CephClusterAddressesStatus) {
 	isRejectedByCeph := slices.Contains(s.Health.Checks, rook.OSDUnreachable)
 	for i := range s.Daemons {
@@ -76,7 +79,7 @@ func markCutOff(s inventory.Snapshot, reported v1alpha1.CephClusterAddressesStat
 	}
 }
 
-// ReadNodes adds the nodes and the pods to an input, and sets Unschedulable of each daemon.
+// ReadNodes adds the nodes and the daemons' pods to the input, and sets Unschedulable for each daemon.
 func ReadNodes(ctx context.Context, v *view.View, in *method.Input) (err error) {
 	if in.Pods, err = v.Workloads.Pods(ctx, in.Namespace, rook.MonApp, rook.Mgr.App(), rook.MDS.App()); err != nil {
 		return err
@@ -85,7 +88,7 @@ func ReadNodes(ctx context.Context, v *view.View, in *method.Input) (err error) 
 		return err
 	}
 	if len(in.Nodes) == 0 {
-		// The pods run in a way that this API server doesn't show.
+		// Without any nodes, the pods run somewhere that this API server doesn't show, so scheduling can't be checked.
 		return nil
 	}
 	scheduler := inventory.Scheduler{Nodes: in.Nodes, Pods: in.Pods, Volumes: map[string]*corev1.NodeSelector{}}
@@ -104,7 +107,7 @@ func ReadNodes(ctx context.Context, v *view.View, in *method.Input) (err error) 
 	return nil
 }
 
-// needs returns what has to be read for the next step, besides the snapshot.
+// needs combines what all methods need to have read or tested for the next step.
 func needs(in method.Input) (all method.Needs) {
 	if in.SkipReason().Code != "" {
 		return all
@@ -118,7 +121,8 @@ func needs(in method.Input) (all method.Needs) {
 			all.Probes = append(all.Probes, own.Probes...)
 		}
 	}
-	// Nothing begins while a mon is stopped, and a failed read must not keep that mon from being started again.
+	// No new step begins while a mon is stopped, so the nodes aren't needed for one. A failure to read them must not
+	// keep that mon from being started again.
 	_, isMonStopped := stoppedMon(in)
 	hasWork := slices.ContainsFunc(in.Daemons, in.NeedsMigration) || in.RookMemory.MonRestarts.NeedsFinal
 	canBegin := hasWork && !in.IsBlockedBySettings() && !isMonStopped

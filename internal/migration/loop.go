@@ -1,11 +1,9 @@
-// Package migration brings the daemons of a cluster to their targets: step by step, and only while the cluster
-// is healthy.
+// Package migration brings the daemons of a running cluster to their target addresses one step at a time, and holds the
+// control loop, the choice of the next daemon and the safeguards around a step, such as pausing Rook. How a particular
+// daemon gets its address belongs in the packages of the methods: move, replace, batch and roll.
 //
-// It has the loop, the pause of Rook, and the choice of the next daemon. The packages move, replace, batch and roll
-// have the methods.
-//
-// Next decides and is a pure function: no client, clock or log. Its input is stored in objects, so that a new leader
-// continues where the last one ended.
+// Next makes the decision. It is a pure function that doesn't use a client, a clock or a log. Its input comes from
+// objects in the cluster, so a new leader continues where the previous one stopped.
 package migration
 
 import (
@@ -36,18 +34,20 @@ import (
 )
 
 const (
-	// longestInterval and shortestInterval limit the time between two reconciles.
+	// longestInterval and shortestInterval are the bounds of the time between two reconciles during a migration.
 	longestInterval  = 10 * time.Second
 	shortestInterval = 100 * time.Millisecond
-	// intervalPerDaemon makes the interval of a large cluster longer after its migration, because each reconcile reads
-	// all daemons.
+	// intervalPerDaemon lengthens the interval of a large cluster once its migration is complete, because every
+	// reconcile reads all daemons.
 	intervalPerDaemon = 100 * time.Millisecond
-	// timePerDaemon extends the time of a step, because a large cluster is read page by page.
+	// timePerDaemon extends a step's timeout for each daemon and node, because a large cluster is read page by page.
 	timePerDaemon = 10 * time.Millisecond
-	// timePerWrite extends it for each daemon of a step that changes several.
+	// timePerWrite extends the timeout for each daemon that a step with several daemons writes to.
 	timePerWrite = 500 * time.Millisecond
 )
 
+// loop is the controller that migrates the enabled namespaces. It reconciles one namespace at a time, so only the state
+// that the metrics read needs a lock.
 type loop struct {
 	view     *view.View
 	live     *view.View
@@ -60,21 +60,22 @@ type loop struct {
 	settings method.Settings
 
 	now func() time.Time
-	// reconciles limits how often a namespace is read.
+	// reconciles limits how often each namespace is reconciled.
 	reconciles *kube.Limiters
-	// backoffs has the namespaces in which the last step failed during a pause.
+	// backoffs holds the backoff of each namespace whose last step failed while Rook was paused.
 	backoffs map[string]backoff
-	// budgets has the last result of ReadBudget, and checks the last connections, for each namespace.
+	// budgets holds the last result of ReadBudget for each namespace, and has no entry while that is unknown.
 	budgets map[string]string
-	checks  map[string]connectionResults
+	// checks holds the last connection results for each namespace, to count consecutive failures.
+	checks map[string]connectionResults
 
 	mu sync.Mutex
-	// published has the last published progress of each namespace.
+	// published holds the progress that was last published for each namespace. It is guarded by mu.
 	published map[string]progress
 }
 
-// Reconcile implements reconcile.TypedReconciler. It does at most one step, and requeues a cluster whose next step can
-// depend on the clock.
+// Reconcile implements reconcile.TypedReconciler. It executes at most one step, and requeues the namespace as long as a
+// step can become due just because time passes.
 func (l *loop) Reconcile(ctx context.Context, namespace string) (ctrl.Result, error) {
 	if delay := l.reconciles.Take(namespace, l.now()); delay > 0 {
 		return ctrl.Result{RequeueAfter: delay}, nil
@@ -98,13 +99,13 @@ func (l *loop) Reconcile(ctx context.Context, namespace string) (ctrl.Result, er
 	}
 	input, err := ReadInput(ctx, l.view, namespace, l.settings, l.now())
 	if err == nil {
-		// setBudget reports the error. It must not keep a stopped mon from being started.
+		// A failed read must not keep a stopped mon from being started. setBudget reads again and reports the error.
 		_ = l.readBudget(ctx, namespace)
 		l.testConnections(ctx, &input)
 		err = l.step(ctx, input)
 	} else {
 		if input.Cluster != nil {
-			// The status would otherwise show the last step for as long as the read fails.
+			// Otherwise the status would keep showing the previous step for as long as the read fails.
 			l.publish(input, method.Step{}, reason.Reason{Code: reason.StepFailed, Detail: err.Error()})
 		}
 		err = errors.Join(err, l.resumeOverdue(ctx, namespace))
@@ -122,13 +123,13 @@ func (l *loop) Reconcile(ctx context.Context, namespace string) (ctrl.Result, er
 	return ctrl.Result{RequeueAfter: interval}, nil
 }
 
-// intervalOf returns the time between two reconciles during a migration.
+// intervalOf returns the time between two reconciles while a migration is running.
 func intervalOf(s method.Settings) time.Duration {
 	return max(min(s.Settle, longestInterval), shortestInterval)
 }
 
-// step does the next step for a cluster, if there is one. It also begins or ends the pause of Rook's reconciles, and
-// the budget of the mons.
+// step decides on the next step, executes it and publishes the result. It also pauses or resumes Rook's reconciles, and
+// creates or deletes the mons' PodDisruptionBudget.
 func (l *loop) step(ctx context.Context, input method.Input) error {
 	step, why := Next(input)
 	timeout := method.StepTimeout + time.Duration(len(input.Daemons)+len(input.Nodes))*timePerDaemon +
@@ -137,7 +138,8 @@ func (l *loop) step(ctx context.Context, input method.Input) error {
 	defer cancel()
 	budget := l.budgets[input.Namespace]
 	if step.Action != method.Wait || ChangesPause(input, step) || ExemptMon(input, step, budget) != budget {
-		// The cache can be outdated, and Rook may have started a reconcile since.
+		// Decide again from live reads before writing anything. The cache can be outdated, and Rook may have started a
+		// reconcile in the meantime.
 		live, err := ReadInput(stepCtx, l.live, input.Namespace, l.settings, l.now())
 		if err != nil {
 			return errors.Join(err, l.resumeOverdue(ctx, input.Namespace))
@@ -147,8 +149,8 @@ func (l *loop) step(ctx context.Context, input method.Input) error {
 		input = live
 		step, why = Next(input)
 	}
-	// Rook may have begun a reconcile just before its pause, and a drain may have evicted a mon just before the budget.
-	// So the mon is only stopped after the next read.
+	// Rook may start a reconcile just before it is paused, and a drain may evict a mon just before the budget exists.
+	// The restart is therefore postponed to the next reconcile, which reads the cluster with both safeguards in place.
 	lacksPause := step.NeedsPause && ChangesPause(input, step)
 	lacksBudget := restartsMon(step) && budget != step.Daemon.ID
 	isPostponed := lacksPause || lacksBudget
@@ -170,7 +172,7 @@ func (l *loop) step(ctx context.Context, input method.Input) error {
 		begun = method.Step{}
 	}
 	var budgetErr error
-	// A restart that has failed can still have had its effect, which only the next read shows.
+	// A request that failed may still have restarted the mon, so the budget stays as it is until the next read.
 	if mayHaveRestarted := err != nil && denial == nil && restartsMon(step) && !isPostponed; !mayHaveRestarted {
 		budgetErr = l.setBudget(ctx, input, ExemptMon(input, begun, l.budgets[input.Namespace]))
 	}
@@ -180,10 +182,10 @@ func (l *loop) step(ctx context.Context, input method.Input) error {
 	pause := shouldPauseRook(input, step)
 	switch {
 	case apierrors.IsConflict(err):
-		// The next try has the newer object.
+		// The next attempt will read the newer object, so an existing pause can stay, but no new one begins.
 		pause = pause && input.Cluster.Paused()
 	case err != nil, denial != nil:
-		// Rook must not wait for a migration that makes no progress.
+		// Rook must not stay paused for a migration that isn't making progress.
 		pause = false
 		if input.Cluster.Paused() {
 			l.backoffs[input.Namespace] = l.backoffs[input.Namespace].afterFailure(input.Now,
@@ -195,15 +197,15 @@ func (l *loop) step(ctx context.Context, input method.Input) error {
 	return errors.Join(err, budgetErr, l.setPause(ctx, *input.Cluster, pause))
 }
 
-// try does a step, or prepares one that is postponed. It begins with a dry run if the step is postponed, or if it was
-// denied before.
+// try executes a step, or only prepares it if it is postponed. A restart is first tested with a dry run if it is
+// postponed, or if the previous attempt was denied.
 func (l *loop) try(ctx context.Context, input method.Input, step method.Step, isPostponed bool) (err error) {
 	if step.Action == method.Wait {
 		return nil
 	}
 	needsBudget := isPostponed && restartsMon(step)
 	if needsBudget && l.budgets[input.Namespace] != step.Daemon.ID {
-		// The budget for the previous mon would fail the dry run of an eviction.
+		// The budget that exempts the previous mon would make the dry run of this mon's eviction fail.
 		err = l.setBudget(ctx, input, "")
 	}
 	if err == nil && step.Restarts() && step.Method != nil &&
@@ -222,6 +224,7 @@ func (l *loop) try(ctx context.Context, input method.Input, step method.Step, is
 	return nil
 }
 
+// execute hands a step to its method. The only steps without a method are those for the restarts of the mgrs.
 func (l *loop) execute(ctx context.Context, in method.Input, step method.Step) error {
 	if step.Method != nil {
 		return step.Method.Execute(ctx, l.writer, in, step)
@@ -234,23 +237,25 @@ func (l *loop) execute(ctx context.Context, in method.Input, step method.Step) e
 	return l.writer.WriteMemory(ctx, in, after)
 }
 
-// Options are the parts of the controller.
+// Options holds the controller's dependencies.
 type Options struct {
 	View  *view.View
 	Store *store.Store
-	// Writer writes to the API server, and Live reads whole objects from it.
+	// Writer is the client for all writes. Live reads complete objects from the API server, bypassing the cache.
 	Writer   client.Client
 	Live     client.Reader
 	Events   recorder.EventRecorder
 	Log      logr.Logger
 	Settings method.Settings
-	// WriteStatus stores the records of a namespace, and returns once they are stored.
+	// WriteStatus writes the namespace's records to the status of its CephClusterAddresses, and only returns once they
+	// are stored.
 	WriteStatus func(ctx context.Context, namespace string) error
 	Connect     reach.Connect
 	Now         func() time.Time
 }
 
-// NewReconciler returns the reconciler of a namespace, for a caller that has a queue of its own.
+// NewReconciler returns the controller's reconciler, whose requests are namespace names. It is meant for callers with a
+// work queue of their own, such as the simulation.
 func NewReconciler(o Options) reconcile.TypedReconciler[string] { return newLoop(o) }
 
 func newLoop(o Options) *loop {
@@ -276,8 +281,9 @@ func newLoop(o Options) *loop {
 	}
 }
 
-// Setup adds the controller, which runs on the leader. It takes the clients, the log and the clock from the manager.
-// Its rights and their reasons are in manifests/chart/templates/rbac.yaml.
+// Setup adds the controller to the manager, where it only runs on the leader. It fills in the clients, the event
+// recorder, the log and the clock of the options itself. manifests/chart/templates/rbac.yaml lists the permissions that
+// the controller needs, and explains each of them.
 func Setup(mgr ctrl.Manager, o Options) error {
 	o.Writer = mgr.GetClient()
 	o.Live = mgr.GetAPIReader()

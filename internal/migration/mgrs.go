@@ -12,13 +12,14 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// noteMonHost returns the step that records when Rook has written the new addresses of all mons, if it has.
+// storeMonHostStep returns the step which records that Rook has written the new addresses of all mons to mon_host, and
+// whether that step is due.
 func storeMonHostStep(in method.Input) (method.Step, bool) {
 	memory := in.RookMemory
 	isWritten := in.List.Stale == 0 && !memory.TokenCorrectSince.IsZero() &&
 		!in.Cluster.Paused() && in.Cluster.IsReady()
 	monHost := v1alpha1.MonHost{Written: kube.Time(in.Timestamp())}
-	// A time would depend on two clocks.
+	// The old mgr pods are remembered by UID, because comparing timestamps would depend on two different clocks.
 	for _, pod := range in.Pods {
 		if isMgr(pod) {
 			monHost.OldMgrs = append(monHost.OldMgrs, pod.UID)
@@ -31,13 +32,14 @@ func isMgr(pod inventory.Pod) bool {
 	return pod.App == rook.Mgr.App() && pod.Deployment == rook.Daemon{Type: rook.Mgr, ID: pod.ID}.Name()
 }
 
-// restartsMgrs returns whether mgrs can still have the old addresses of all mons.
+// mgrsNeedRestart reports whether a mgr may still be running with the old addresses of all mons.
 func mgrsNeedRestart(in method.Input) bool {
 	return !in.RookMemory.MonHost.Written.IsZero() && !in.RookMemory.MonHost.MgrsRestarted
 }
 
-// nextMgr returns the next step after all daemons have their addresses. A mgr starts itself again with the mon_host of
-// its container when a module is enabled or it fails over, and then finds no mon (measured with Ceph 20.2.4).
+// nextMgrStep returns the next step in restarting the mgr pods that predate the new mon addresses, with the active mgr
+// last. They need new pods because a mgr re-executes itself with its container's original mon_host when it fails over
+// or a module is enabled, and then doesn't find any mon (observed with Ceph 20.2.4).
 func nextMgrStep(in method.Input) (method.Step, reason.Reason) {
 	monHost := in.RookMemory.MonHost
 	var old []inventory.Pod

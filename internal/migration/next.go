@@ -14,8 +14,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Methods returns the ways in which daemons get to their targets. A namespace uses the first one that is for the type
-// of a daemon, and that it selects.
+// Methods returns all migration methods in order of preference. For each type of daemon, a namespace uses the first
+// method that supports the type and is selected.
 func Methods() []method.Interface {
 	return []method.Interface{
 		move.Method{},
@@ -25,7 +25,11 @@ func Methods() []method.Interface {
 	}
 }
 
-// Next returns the next step of a migration, and the reason for it.
+// Next returns the next step of a namespace's migration, and the reason to report for it. If nothing can be done now,
+// the step's action is method.Wait, and the reason says why.
+//
+// A change that is under way always comes first. After that, Next takes the first remaining daemon, and lets its method
+// begin if all preconditions pass.
 func Next(in method.Input) (method.Step, reason.Reason) {
 	if step, why := StepUnderWay(in); why.Code != "" {
 		return step, why
@@ -41,7 +45,7 @@ func Next(in method.Input) (method.Step, reason.Reason) {
 		isRepair := len(daemons) > 0 && roll.IsRepair(daemons[0]) && !isRankedBlocked(in, daemons[0])
 		for _, m := range in.Methods {
 			step, why := m.Finish(in)
-			// A repair only waits for a daemon that is still restarting. Everything else can last.
+			// A repair only waits for a daemon that is still restarting, because any other wait can last indefinitely.
 			isOvertaken := isRepair && why.Code != reason.DaemonRestarts
 			if why.Code != "" && !isOvertaken {
 				step.Method = m
@@ -68,8 +72,8 @@ func Next(in method.Input) (method.Step, reason.Reason) {
 	return applyGate(in, step, why)
 }
 
-// waitsForFinish returns whether the methods finish their work before the next daemon gets its turn. A daemon that
-// leaves its global IP goes first, unless it is blocked.
+// waitsForFinish reports whether the methods have to finish their earlier work before next is migrated. Mons never wait
+// for that. Neither does a daemon that leaves its global IP, unless it is blocked anyway.
 func waitsForFinish(in method.Input, next inventory.Daemon) bool {
 	return next.Daemon.Type != rook.Mon && (!in.LeavesGlobalIP(next) || isRankedBlocked(in, next))
 }
@@ -78,7 +82,8 @@ func isRankedBlocked(in method.Input, d inventory.Daemon) bool {
 	return in.MethodFor(d.Daemon.Type).Rank(in, d) == method.RankBlocked
 }
 
-// gated returns the step, or the wait for method.Gate.
+// applyGate returns the step and its reason if method.Gate allows the step, and otherwise a wait with the gate's
+// reason.
 func applyGate(in method.Input, step method.Step, why reason.Reason) (method.Step, reason.Reason) {
 	if blocker, isBlocked := method.Gate(in, step); isBlocked {
 		return method.Step{Daemon: step.Daemon}, blocker
@@ -86,9 +91,11 @@ func applyGate(in method.Input, step method.Step, why reason.Reason) (method.Ste
 	return step, why
 }
 
-// laterObstacle returns a lasting reason why daemons of another type cannot follow the first one. Its restart would
-// then be in vain. Of those types, it checks each mon and the first of the other daemons. Single daemons that are
-// blocked come last, and hold up no other.
+// laterBlocker returns a daemon of another type than daemons[0] that a lasting problem would block, and that problem.
+// Restarting the first daemon would be pointless if the migration couldn't be completed afterwards.
+//
+// It checks every mon, but only the first daemon of each other type. It skips daemons that are migrated in the opposite
+// direction, and those that are blocked individually, which come last and don't hold up the others.
 func laterBlocker(in method.Input, daemons []inventory.Daemon) (rook.Daemon, reason.Reason) {
 	first := daemons[0]
 	isChecked := map[rook.Type]bool{first.Daemon.Type: true}
@@ -106,8 +113,8 @@ func laterBlocker(in method.Input, daemons []inventory.Daemon) (rook.Daemon, rea
 	return rook.Daemon{}, reason.Reason{}
 }
 
-// Continued returns the step of the first method that has to act on what it has begun, or else the first wait. The
-// reason is empty if no step is under way.
+// StepUnderWay returns the next step of a change that a method has already begun. A method that has something to do
+// takes precedence over one that is only waiting. The reason is empty if no change is under way.
 func StepUnderWay(in method.Input) (wait method.Step, waitsFor reason.Reason) {
 	for _, m := range in.Methods {
 		step, why := m.Continue(in)
@@ -128,7 +135,8 @@ func StepUnderWay(in method.Input) (wait method.Step, waitsFor reason.Reason) {
 	return wait, waitsFor
 }
 
-// underWay returns the change that has begun and not ended, and its method. Without one, the method is nil.
+// changeUnderWay returns the change that has begun but isn't complete, and the method that it belongs to. The method is
+// nil if there is no such change.
 func changeUnderWay(in method.Input) (method.Progress, method.Interface) {
 	if in.Cluster == nil {
 		return method.Progress{}, nil
@@ -141,7 +149,8 @@ func changeUnderWay(in method.Input) (method.Progress, method.Interface) {
 	return method.Progress{}, nil
 }
 
-// blockedBy returns the first of the selected preconditions that blocks a daemon, or an empty Reason.
+// blockedBy returns the reason of the first precondition that blocks the daemon, or an empty Reason. It only evaluates
+// the preconditions that isSelected accepts.
 func blockedBy(in method.Input, d inventory.Daemon, isSelected func(method.Precondition) bool) reason.Reason {
 	all := slices.Clone(in.MethodFor(d.Daemon.Type).Preconditions(in, d))
 	why, _ := method.FirstBlocker(in, d, slices.DeleteFunc(all, func(p method.Precondition) bool { return !isSelected(p) }))
@@ -152,12 +161,12 @@ func isLasting(p method.Precondition) bool   { return p.IsLasting }
 func endsPause(p method.Precondition) bool   { return p.EndsPause }
 func isPerDaemon(p method.Precondition) bool { return p.IsPerDaemon }
 
-// done returns the state after the last step. The migration is only done if each address is the target, also that of a
-// daemon which no method takes.
+// finalState returns the state to report when no steps are left. The migration is only done if every daemon is at its
+// target, including those that no method handles.
 func finalState(in method.Input) reason.Reason {
 	incomplete := method.ReasonListing(in.Daemons, reason.MigrationIncomplete, "", func(d inventory.Daemon) bool {
 		if d.Listed.IsValid() && !d.Address.IsValid() && !d.Export.New {
-			// The mon does not run now, and returns at this address.
+			// This mon isn't running, but it will come back at the address in Rook's list.
 			d.Deployed = true
 			d.Address = d.Listed
 		}
@@ -166,7 +175,7 @@ func finalState(in method.Input) reason.Reason {
 	return cmp.Or(incomplete, reason.Reason{Code: in.Cluster.Goal().Done})
 }
 
-// last returns the next step after all daemons have their addresses.
+// finalStep returns the next step once no daemon needs a new address any more.
 func finalStep(in method.Input) (method.Step, reason.Reason) {
 	switch {
 	case in.AwaitsMonHost():
@@ -179,8 +188,8 @@ func finalStep(in method.Input) (method.Step, reason.Reason) {
 	return method.Step{}, cmp.Or(stillRestarting(in), finalState(in))
 }
 
-// stillRestarting reports the daemons that restart at their pod IPs while the namespace asks for a rollback. A daemon
-// that stays down does not count, because its address is not the cause.
+// stillRestarting reports the daemons that are still restarting at their pod IPs at the end of a rollback. It ignores a
+// daemon that stays down, because the address can't be the cause of that.
 func stillRestarting(in method.Input) reason.Reason {
 	return method.ReasonListing(in.AtPodIPs, reason.Unavailable, "", func(d inventory.Daemon) bool {
 		staysDown := d.Rollout.Replicas == 0 || d.Rollout.Down && roll.IsOverdue(in, d)
@@ -188,8 +197,9 @@ func stillRestarting(in method.Input) reason.Reason {
 	})
 }
 
-// isFinal returns whether no step can follow before an object changes. An MDS or mgr at its global IP can become
-// unusable at any time.
+// isIdle reports whether no step can become due until an object changes, so that the namespace doesn't have to be
+// requeued. That is never true while an MDS or mgr is managed, because it can become unusable at its global IP at any
+// time.
 func isIdle(in method.Input) bool {
 	_, why := Next(in)
 	canFail := slices.ContainsFunc(in.Daemons, func(d inventory.Daemon) bool { return !d.Daemon.Type.IsMonOrOSD() })

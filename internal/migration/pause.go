@@ -12,10 +12,12 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/state/report"
 )
 
-// pausesRook returns whether the full reconciles of Rook have to be paused during the step. They take minutes and start
-// a stopped mon, and each removal of a mon triggers two. Rook's health checks, which replace mons and update the
-// status, continue during a pause. After a restart of the operator, they only begin with its first full reconcile, so a
-// pause ends if the status is old.
+// shouldPauseRook reports whether Rook's full reconciles have to be paused during the step. A full reconcile takes
+// minutes and starts a stopped mon again, and every removal of a mon triggers two of them.
+//
+// Rook's health checks, which replace mons and update the status, keep running during a pause. After a restart of the
+// operator, however, they only start with its first full reconcile. A pause therefore ends when the status becomes
+// outdated.
 func shouldPauseRook(in method.Input, step method.Step) bool {
 	if in.SkipReason().Code != "" || in.Failover.Skipped || method.StatusOld(in, inventory.Daemon{}).Code != "" {
 		return false
@@ -28,7 +30,8 @@ func shouldPauseRook(in method.Input, step method.Step) bool {
 	}
 	if in.Cluster.Paused() {
 		daemons := in.Remaining()
-		// After the last mon, Rook has to write their addresses for the CSI driver and into the peer token.
+		// The pause ends after the last mon, so that Rook writes the new addresses for the CSI driver and into the peer
+		// token.
 		isMonNext := len(daemons) > 0 && daemons[0].Daemon.Type == rook.Mon
 		canContinue := isMonNext && blockedBy(in, daemons[0], endsPause).Code == ""
 		if canContinue && step.Action == method.Wait && step.Daemon != daemons[0].Daemon {
@@ -40,12 +43,13 @@ func shouldPauseRook(in method.Input, step method.Step) bool {
 	return step.NeedsPause
 }
 
-// ChangesPause returns whether the reconciles of Rook have to be paused or resumed before the step.
+// ChangesPause reports whether Rook's reconciles have to be paused or resumed for the step.
 func ChangesPause(in method.Input, step method.Step) bool {
 	return in.Cluster != nil && shouldPauseRook(in, step) != in.Cluster.Paused()
 }
 
-// setPause pauses or resumes the full reconciles of Rook, unless they are so already.
+// setPause pauses or resumes Rook's full reconciles with a label on the CephCluster. It doesn't write anything if the
+// cluster is already in that state.
 func (l *loop) setPause(ctx context.Context, cluster inventory.Cluster, pause bool) error {
 	if pause == cluster.Paused() {
 		l.recordPauseDenial(cluster, nil)
@@ -69,7 +73,7 @@ func (l *loop) setPause(ctx context.Context, cluster inventory.Cluster, pause bo
 	return nil
 }
 
-// resumeDisabled resumes the reconciles of a CephCluster whose namespace was disabled during a migration.
+// resumeDisabled ends the pause of a CephCluster whose namespace was disabled in the middle of a migration.
 func (l *loop) resumeDisabled(ctx context.Context, namespace string) error {
 	cluster, err := l.view.Cluster(ctx, namespace)
 	if err != nil {
@@ -81,8 +85,8 @@ func (l *loop) resumeDisabled(ctx context.Context, namespace string) error {
 	return l.setPause(ctx, *cluster, false)
 }
 
-// resumeOverdue ends a pause at its limit while the input of the migration cannot be read. It needs only the
-// CephCluster.
+// resumeOverdue ends a pause that has reached inventory.PauseLimit. It is called when the migration's input can't be
+// read, and therefore only depends on the CephCluster.
 func (l *loop) resumeOverdue(ctx context.Context, namespace string) error {
 	cluster, err := l.view.LatestCluster(ctx, namespace)
 	if err != nil {

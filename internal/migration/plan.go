@@ -11,47 +11,49 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Plan is the remaining migration of a cluster, and what the next step waits for.
+// Plan describes what is left of a cluster's migration, and what its next step does or waits for.
 type Plan struct {
+	// Daemons lists the daemons that still have to be migrated, in order.
 	Daemons []PlannedDaemon
-	// Next is the next step, and Why the reason for it.
+	// Next and Why are the results of the Next function.
 	Next method.Step
 	Why  reason.Reason
-	// Method is the method that the namespace has chosen for its mons, with its estimate. Others are the other ones.
+	// Method is the method that the namespace uses for its mons, and Others lists the alternatives.
 	Method MonMethod
 	Others []MonMethod
-	// OSDs says how the OSDs restart.
+	// OSDs describes how the OSDs will restart.
 	OSDs method.Summary
 }
 
-// Method is one way to give the mons their addresses.
+// MonMethod describes a method for the mons, and how long the whole migration would take with it.
 type MonMethod struct {
 	method.Summary
-	// Estimate is the duration of the whole migration, if nothing blocks it.
+	// Estimate is the expected duration of the whole migration, provided that nothing blocks it.
 	Estimate time.Duration
-	// Reconciles is the number of Rook's full reconciles in that time. Estimate includes them if the duration of one
-	// was observed.
+	// Reconciles is the number of full reconciles that Rook runs during the migration. Estimate only includes them once
+	// the duration of a reconcile has been observed.
 	Reconciles int
 }
 
-// Planned is a daemon to migrate.
+// PlannedDaemon is a daemon that still has to be migrated.
 type PlannedDaemon struct {
 	Daemon rook.Daemon
 	From   netip.Addr
-	// To is the target. A mon that is replaced never gets there, because its successor has another address.
+	// To is the daemon's target. A mon that is replaced never gets there, because its replacement has an address of its
+	// own.
 	To         inventory.Target
 	IsReplaced bool
 	// Method is the name of the method that migrates the daemon.
 	Method   string
 	UnderWay bool
-	// BlockedBy is why this daemon cannot be migrated, or empty.
+	// BlockedBy explains why this particular daemon can't be migrated. It is empty if the daemon isn't blocked.
 	BlockedBy reason.Reason
 }
 
-// statusInterval is the time between two updates of Ceph's health by Rook.
+// statusInterval is how often Rook updates Ceph's health in the CephCluster's status.
 const statusInterval = time.Minute
 
-// MakePlan returns the remaining migration.
+// MakePlan returns the plan for the rest of the migration. Without a CephCluster, only Next and Why are set.
 func MakePlan(in method.Input) Plan {
 	p := Plan{}
 	p.Next, p.Why = Next(in)
@@ -75,7 +77,7 @@ func MakePlan(in method.Input) Plan {
 			p.Daemons = append(p.Daemons, planDaemon(in, summaries[d.Daemon.Type], d))
 		}
 	}
-	// The preferred method also says why it does not apply.
+	// Ask the preferred method even if it isn't selected, because its summary then explains why not.
 	preferred := slices.IndexFunc(in.Methods, func(m method.Interface) bool { return m.SupportsType(rook.OSD) })
 	p.OSDs = in.Methods[preferred].Summary(in, p.Count()[rook.OSD])
 	for _, m := range in.Methods {
@@ -95,16 +97,16 @@ func planDaemon(in method.Input, summary method.Summary, d inventory.Daemon) Pla
 	}
 }
 
-// estimate returns the duration of the migration with one method for the mons. After each step, the next waits for a
-// status of the CephCluster.
+// estimate returns how long the migration would take with the given method for the mons. It assumes that every step is
+// followed by a wait for a new CephCluster status.
 func (p Plan) estimate(in method.Input, monMethod method.Interface) MonMethod {
 	mons := p.Count()[rook.Mon]
 	m := MonMethod{Summary: monMethod.Summary(in, mons)}
 	switch mons {
 	case 0:
 	case in.List.Mons:
-		// Before the last mon, Rook has to read the addresses of the others. Two reconciles follow each pause,
-		// because the changed peer token starts the second.
+		// There are two pauses, because Rook has to read the other mons' addresses before the last mon. Each pause is
+		// followed by two reconciles, since the first one changes the peer token and that starts the second.
 		m.Reconciles = 4
 	default:
 		m.Reconciles = 2
@@ -115,7 +117,7 @@ func (p Plan) estimate(in method.Input, monMethod method.Interface) MonMethod {
 	return m
 }
 
-// Count returns the number of daemons to migrate.
+// Count returns the number of daemons of each type that still have to be migrated.
 func (p Plan) Count() map[rook.Type]int {
 	counts := map[rook.Type]int{}
 	for _, m := range p.Daemons {

@@ -9,7 +9,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/network/reach"
 )
 
-// probe connects to the endpoints at the same time.
+// probe connects to all endpoints concurrently.
 func (l *loop) probe(ctx context.Context, endpoints []netip.AddrPort) method.Probes {
 	results := make([]method.Probe, len(endpoints))
 	var running sync.WaitGroup
@@ -24,14 +24,15 @@ func (l *loop) probe(ctx context.Context, endpoints []netip.AddrPort) method.Pro
 	return probes
 }
 
-// connectTo adds the results of the connections that the next step needs.
+// testConnections runs the connection tests that the next step needs, and adds their results to the input. It also
+// counts how many times in a row each test has failed.
 func (l *loop) testConnections(ctx context.Context, in *method.Input) {
 	wanted := needs(*in)
 	in.Probes = l.probe(ctx, wanted.Probes)
 	var err error
 	if in.Routes, err = (reach.Checker{Connect: l.connect, PodIPs: l.view.Workloads.PodIPs}).Check(ctx,
 		wanted.Routes); err != nil {
-		// The results report it. Other steps, such as the removal of marks, must go on.
+		// The results carry the error as well. Other steps, such as removing the marks of OSDs, must still go ahead.
 		l.log.Error(err, "Failed to check the addresses of daemons", "namespace", in.Namespace)
 	}
 	before := l.checks[in.Namespace]
@@ -50,7 +51,7 @@ func (l *loop) testConnections(ctx context.Context, in *method.Input) {
 	l.checks[in.Namespace] = connectionResults{in.Probes, in.Routes}
 }
 
-// checks are the results of one round of connections.
+// connectionResults holds the results of one reconcile's connection tests.
 type connectionResults struct {
 	probes method.Probes
 	routes map[reach.Route]reach.Result

@@ -16,7 +16,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/state/report"
 )
 
-// progress is the published progress of a cluster.
+// progress is what was published about a cluster's migration in the status, the metrics and the events.
 type progress struct {
 	cluster   string
 	daemon    string
@@ -27,7 +27,7 @@ type progress struct {
 	remaining map[rook.Type]int
 }
 
-// status returns the progress as CephClusterAddresses has it.
+// status converts the progress to its form in the status of CephClusterAddresses.
 func (p progress) status(message string) v1alpha1.MigrationStatus {
 	status := v1alpha1.MigrationStatus{
 		Reason: p.code, Message: reason.Shorten(message, reason.MaxDetail), Daemon: p.daemon, Since: kube.Time(p.since),
@@ -38,17 +38,18 @@ func (p progress) status(message string) v1alpha1.MigrationStatus {
 	return status
 }
 
-// publish updates the metrics and the status, and creates an event on the CephCluster after a change.
+// publish reports a step in the metrics and the status. If it differs from the previous step, publish also logs it and
+// creates an event on the CephCluster.
 func (l *loop) publish(in method.Input, step method.Step, why reason.Reason) {
 	l.publishAs(in, step, why, "Migrate")
 }
 
-// publishDenial is publish for a step whose write was denied.
+// publishDenial is like publish, for a step whose write the API server has denied.
 func (l *loop) publishDenial(in method.Input, step method.Step, denial inventory.Denial) {
 	l.publishAs(in, step, denial.State(in.Namespace), denial.Action())
 }
 
-// publishAs is publish with the action of the event.
+// publishAs implements publish and publishDenial. action becomes the action of the event.
 func (l *loop) publishAs(in method.Input, step method.Step, why reason.Reason, action string) {
 	now := progress{code: why.Code, action: action, since: in.Now, remaining: MakePlan(in).Count()}
 	if step.Daemon.ID != "" {
@@ -70,7 +71,8 @@ func (l *loop) publishAs(in method.Input, step method.Step, why reason.Reason, a
 	now.text = text
 	l.published[in.Namespace] = now
 	l.mu.Unlock()
-	// Only a move and these waits have details that an admin waits for.
+	// A change of the message alone isn't worth a status write, except during a move and these waits, whose details an
+	// admin follows.
 	waits := []reason.Code{reason.MonHostSpreading, reason.NodeAway, reason.CannotStart, reason.DaemonUnreachable}
 	hasNews := (in.Move != nil || slices.Contains(waits, why.Code)) && before.text != text
 	if !same || hasNews || !maps.Equal(before.remaining, now.remaining) {
@@ -84,7 +86,8 @@ func (l *loop) publishAs(in method.Input, step method.Step, why reason.Reason, a
 		report.ExportReference(*in.Cluster, now.daemon), why.Code, action, text)
 }
 
-// quiet returns whether a change needs no event: other events report it, or the cluster had no daemons to migrate.
+// needsNoEvent reports whether a change of the reason goes without an event. Reasons that don't belong to the migration
+// have events elsewhere, and completion isn't news in a cluster that had nothing to migrate.
 func needsNoEvent(before, code reason.Code) bool {
 	wasNeverMigrating := (code == reason.MigrationDone || code == reason.RollbackDone) && !before.Is(reason.Migration)
 	return !code.Is(reason.Migration) || wasNeverMigrating
@@ -108,12 +111,13 @@ var (
 		}, nil)
 )
 
+// Describe implements prometheus.Collector.
 func (*loop) Describe(descs chan<- *prometheus.Desc) {
 	descs <- stepDesc
 	descs <- remainingDesc
 }
 
-// Collect implements prometheus.Collector. Only the leader has metrics.
+// Collect implements prometheus.Collector. Only the leader publishes progress, so the other pod has no samples.
 func (l *loop) Collect(metrics chan<- prometheus.Metric) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -16,7 +16,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// DryRun implements method.Interface.
+// DryRun tests the writes that mark the OSDs, and leaves other steps to roll.Method.
 func (m Method) DryRun(ctx context.Context, w method.Writer, in method.Input, step method.Step) error {
 	if step.Action == method.MarkOSDs {
 		return mark(ctx, client.NewDryRunClient(w.Client), step.Daemons)
@@ -24,7 +24,7 @@ func (m Method) DryRun(ctx context.Context, w method.Writer, in method.Input, st
 	return m.Method.DryRun(ctx, w, in, step)
 }
 
-// Execute implements method.Interface.
+// Execute adds or removes the marks of OSDs, and leaves other steps to roll.Method.
 func (m Method) Execute(ctx context.Context, w method.Writer, in method.Input, step method.Step) error {
 	switch step.Action {
 	case method.MarkOSDs:
@@ -39,8 +39,9 @@ func (m Method) Execute(ctx context.Context, w method.Writer, in method.Input, s
 	}
 }
 
-// handOver marks the OSDs, and starts a reconcile. It stores their records first, so that a new leader checks each OSD
-// that Rook has restarted. If the status cannot be written, this leader still has them.
+// markAndReconcile marks the OSDs and triggers a reconcile. It stores their records first, so that a new leader
+// verifies every OSD that Rook has restarted. It goes ahead even if the status can't be written, because this leader
+// still has the records in memory.
 func markAndReconcile(ctx context.Context, w method.Writer, in method.Input, osds []inventory.Daemon) error {
 	if err := recordStage(ctx, w, in, osds, inventory.Marking); err != nil {
 		return err
@@ -55,6 +56,7 @@ func markAndReconcile(ctx context.Context, w method.Writer, in method.Input, osd
 	return errors.Join(storeErr, recordStage(ctx, w, in, osds, inventory.Marked))
 }
 
+// recordStage sets the stage in the records of those OSDs that still need to be migrated.
 func recordStage(
 	ctx context.Context, w method.Writer, in method.Input, osds []inventory.Daemon, stage inventory.Stage,
 ) error {
@@ -68,7 +70,8 @@ func recordStage(
 	return nil
 }
 
-// mark restarts nothing. Rook's update restores the label and removes the annotation.
+// mark sets the asked annotation of each OSD, and removes a label so that Rook sees a reason to update the Deployment.
+// This doesn't restart anything by itself. Rook's update restores the label and removes the annotation.
 func mark(ctx context.Context, writer client.Client, osds []inventory.Daemon) error {
 	for _, d := range osds {
 		if err := patchMark(ctx, writer, d.Daemon, inventory.NextUpdateRequest().String(), nil); err != nil {
@@ -78,7 +81,8 @@ func mark(ctx context.Context, writer client.Client, osds []inventory.Daemon) er
 	return nil
 }
 
-// unmark goes on after an error, because each mark that stays lets Rook restart an OSD. It returns the first one.
+// unmark removes the marks, and returns the first error. It continues after an error, because every mark that remains
+// allows Rook to restart an OSD.
 func unmark(ctx context.Context, writer client.Client, osds []inventory.Daemon) (first error) {
 	for _, d := range osds {
 		if err := patchMark(ctx, writer, d.Daemon, nil, rook.OperatorName); first == nil {
@@ -88,7 +92,7 @@ func unmark(ctx context.Context, writer client.Client, osds []inventory.Daemon) 
 	return first
 }
 
-// patch sets the annotation and the label of a mark. nil removes one.
+// patchMark sets the annotation and the label that make up a mark. A nil value removes the key.
 func patchMark(ctx context.Context, writer client.Client, osd rook.Daemon, asked, createdBy any) error {
 	object := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: osd.Namespace, Name: osd.Name()}}
 	err := kube.PatchMetadata(ctx, writer, object, v1alpha1.Manager, map[string]any{

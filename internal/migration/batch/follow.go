@@ -12,19 +12,20 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// The actions that remove the marks of Step.Daemons.
+// The actions that remove the marks from Step.Daemons.
 const (
-	// Unmark lets Rook try again when the cluster is healthy.
+	// Unmark interrupts the update. The OSDs are marked again as soon as the cluster is healthy.
 	Unmark method.Action = "remove the marks of the OSDs in"
-	// UnmarkSkipped keeps their records, which delay the next attempt.
+	// UnmarkSkipped is for OSDs that Rook has skipped. It keeps their records, which delay the next attempt.
 	UnmarkSkipped method.Action = "remove the marks of the OSDs that Rook skips in"
 )
 
-// progressTimeout is the time without a restart after which Rook gives up its own update.
+// progressTimeout is how long the marks stay without any OSD restarting. Rook gives up its own update after the same
+// time.
 const progressTimeout = 20 * time.Minute
 
-// Continue implements method.Interface. Admission gives a marked OSD its address whatever has happened since, so only
-// the removal of the marks stops Rook.
+// Continue watches Rook's update, and removes the marks if anything goes wrong. That is the only way to stop the
+// update, because the webhook gives a marked OSD its new address no matter what has happened since it was marked.
 func (Method) Continue(in method.Input) (method.Step, reason.Reason) {
 	osds := inventory.Filter(in.OSDs(), inventory.Daemon.IsMarked)
 	if len(osds) == 0 || !in.Enabled || in.Cluster == nil {
@@ -36,7 +37,7 @@ func (Method) Continue(in method.Input) (method.Step, reason.Reason) {
 	if cause := cmp.Or(clusterProblem(in), osdProblem(in)); cause != "" {
 		return end(Unmark, cause)
 	}
-	// Rook skips some OSDs of a cordoned node, but it would stop those on PVCs.
+	// Rook skips some of the OSDs on a cordoned node, but it would stop those on PVCs, which couldn't start again.
 	isStuck := func(d inventory.Daemon) bool { return method.CannotStart(in, d).Code != "" }
 	if stuck := inventory.Filter(osds, isStuck); len(stuck) > 0 {
 		return method.Step{Action: Unmark, Daemon: stuck[0].Daemon, Daemons: stuck}, method.CannotStart(in, stuck[0])
@@ -44,7 +45,8 @@ func (Method) Continue(in method.Input) (method.Step, reason.Reason) {
 	lastChange := in.LastChange(inventory.Filter(in.OSDs(), func(d inventory.Daemon) bool { return !d.IsMarked() }))
 	since := in.PastOrZero(osds[0].Export.Asked.At)
 	idle := min(in.Now.Sub(lastChange), in.Now.Sub(since))
-	// The phase is also Ready before the reconcile, while the operator works on another CephCluster.
+	// The Ready phase alone doesn't show that the update has ended. The CephCluster is also Ready before its reconcile,
+	// while the operator is busy with another one.
 	hasEnded := lastChange.After(since) && idle > 2*in.Settings.Settle
 	switch {
 	case in.Cluster.IsReady() && (hasEnded || idle > progressTimeout):
@@ -56,7 +58,7 @@ func (Method) Continue(in method.Input) (method.Step, reason.Reason) {
 	return method.Step{}, markedReason(osds)
 }
 
-// clusterProblem returns the setting or state of the cluster because of which Rook has to stop, or "".
+// clusterProblem describes a setting or state of the cluster that requires stopping Rook's update, or returns "".
 func clusterProblem(in method.Input) string {
 	var none inventory.Daemon
 	if why := cmp.Or(in.SkipReason(), method.BlockedBySettings(in, none), method.ReconcileSkipped(in, none)); why.Code != "" {
@@ -68,11 +70,11 @@ func clusterProblem(in method.Input) string {
 	return excludingSetting(in)
 }
 
-// osdProblem returns the state of an OSD because of which Rook has to stop, or "".
+// osdProblem describes a state of an OSD that requires stopping Rook's update, or returns "".
 func osdProblem(in method.Input) string {
 	for _, d := range in.OSDs() {
 		asked, problem := d.Export.Asked, method.RouteProblem(in, d)
-		// An OSD that has just started is Ready before it listens.
+		// An OSD that has just started is Ready before it accepts connections.
 		isStarting := !d.IsMarked() && problem.Code == reason.AddressUnchecked && !roll.IsOverdue(in, d)
 		switch {
 		case d.IsMarked() && (!in.NeedsMigration(d) || asked.Stage != "" && asked.For != in.TargetOf(d).IP):

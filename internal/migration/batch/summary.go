@@ -10,14 +10,15 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 )
 
-// The longest that Rook took to reach the OSDs in a reconcile, and to restart those of one host (measured with Rook
-// 1.20.6 and Ceph 20.2.4).
+// The longest times that Rook took to get to the OSDs in a reconcile, and to restart the OSDs of one host (measured
+// with Rook 1.20.6 and Ceph 20.2.4).
 const (
 	timeToOSDs  = 150 * time.Second
 	timePerHost = 65 * time.Second
 )
 
-// Outlook implements method.Interface. It assumes that the failure domain is the host.
+// Summary describes how the given number of OSDs will restart, assuming that the failure domain is the host. If they
+// can't restart in batches, it returns the summary of roll.Method with an explanation.
 func (m Method) Summary(in method.Input, daemons int) method.Summary {
 	batchable := inventory.Filter(in.Daemons, func(d inventory.Daemon) bool {
 		return in.NeedsMigration(d) && (isBatchable(d) || d.IsMarked())
@@ -60,8 +61,8 @@ func (m Method) Summary(in method.Input, daemons int) method.Summary {
 	return summary
 }
 
-// describeOrder says how many OSDs restart together: atOnce if the failure domain is the host, and never more than
-// limit.
+// describeOrder explains how many OSDs restart together. That is atOnce if the failure domain is the host, and never
+// more than limit.
 func describeOrder(atOnce, limit int) string {
 	text := "One OSD restarts first, and Rook then restarts the others host by host."
 	if atOnce > 1 {

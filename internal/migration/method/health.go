@@ -9,15 +9,16 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Calm has the conditions without which no daemon may be stopped.
+// ClusterHealthy lists the preconditions that have to pass before a working daemon is stopped.
 var ClusterHealthy = Transient(ClusterNotReady, StatusOld, OSDUnreachable, CephUnhealthy, Unavailable, Settling)
 
-// NotReady reports a reconcile of Rook that runs or has failed.
+// ClusterNotReady blocks a step while the CephCluster isn't Ready, which means that a reconcile is running or has
+// failed.
 func ClusterNotReady(in Input, _ inventory.Daemon) reason.Reason {
 	return ReasonIf(!in.Cluster.IsReady(), reason.ClusterNotReady, "its phase is %s", in.Cluster.Phase)
 }
 
-// StatusOld reports that the health of Ceph is not known.
+// StatusOld blocks a step while Ceph's health is unknown, because Rook hasn't reported it recently.
 func StatusOld(in Input, _ inventory.Daemon) reason.Reason {
 	if in.Health.Checked.IsZero() {
 		return reason.Reason{Code: reason.StatusOld, Detail: "Ceph's health hasn't been reported yet"}
@@ -26,14 +27,16 @@ func StatusOld(in Input, _ inventory.Daemon) reason.Reason {
 		"the status was last updated at %s", FormatTime(in.Health.Checked))
 }
 
-// Unreachable reports what OutsideNetwork does, but from Ceph, because public_network can also be set with ceph config
-// set. An admin can mute the check.
+// OSDUnreachable blocks a step while Ceph reports OSDs outside its public_network. OutsideNetwork looks for the same
+// problem, but can't see a network that was set with "ceph config set". An admin can override this precondition by
+// muting the health check.
 func OSDUnreachable(in Input, _ inventory.Daemon) reason.Reason {
 	return ReasonIf(in.Health.Status == rook.HealthError && slices.Contains(in.Health.Checks, rook.OSDUnreachable),
 		reason.OutsideNetwork, "Ceph reports %s", rook.OSDUnreachable)
 }
 
-// Unhealthy reports failed health checks with which no daemon may be stopped.
+// CephUnhealthy blocks a step while Ceph's health is unknown or HEALTH_ERR, a mon is out of quorum, or a health check
+// fails that makes it unsafe to stop the daemon.
 func CephUnhealthy(in Input, d inventory.Daemon) reason.Reason {
 	blocking := blockingChecks
 	if d.Daemon.Type == rook.MDS {
@@ -57,19 +60,19 @@ func CephUnhealthy(in Input, d inventory.Daemon) reason.Reason {
 	return ReasonIf(bad, reason.CephUnhealthy, "%s", strings.Join(problems, ", "))
 }
 
-// blockingChecks are names of Ceph's health checks, besides OSD_DOWN and OSD_<CRUSH type>_DOWN. Without a mgr, the mons
-// report outdated checks of the data.
+// blockingChecks lists the Ceph health checks that block every ordinary restart, in addition to OSD_DOWN and OSD_<CRUSH
+// type>_DOWN. It includes MGR_DOWN because the checks about the data are outdated without a mgr.
 var blockingChecks = []string{
 	"MON_DOWN", "MGR_DOWN",
 	"OSDMAP_FLAGS", "OSD_FLAGS", "OSD_FULL", "OSD_BACKFILLFULL", "POOL_FULL",
 	"PG_AVAILABILITY", "PG_DEGRADED", "PG_DAMAGED", "PG_RECOVERY_FULL", "PG_BACKFILL_FULL", "OBJECT_UNFOUND",
 }
 
-// fileSystemChecks are those with which no MDS may be stopped, besides blockingChecks.
+// fileSystemChecks lists the additional health checks that block the restart of an MDS.
 var fileSystemChecks = []string{"FS_DEGRADED", "FS_WITH_FAILED_MDS"}
 
-// FailoverRunning reports a mon that Rook is creating, and a full reconcile to come, in which Rook would start a
-// stopped mon.
+// FailoverRunning blocks a step while Rook is creating a mon. It also does so while a full reconcile is still due,
+// because that reconcile would start a stopped mon again.
 func FailoverRunning(in Input, _ inventory.Daemon) reason.Reason {
 	switch {
 	case in.NeedsReload():
@@ -82,21 +85,23 @@ func FailoverRunning(in Input, _ inventory.Daemon) reason.Reason {
 	})
 }
 
-// MonCount reports that there are more or fewer mons than wanted.
+// MonCountDiffers blocks a step while the number of mons that are deployed, listed by Rook or in quorum differs from
+// spec.mon.count.
 func MonCountDiffers(in Input, _ inventory.Daemon) reason.Reason {
 	wanted, deployed := in.Cluster.MonCount, len(in.Mons())
 	return ReasonIf(deployed != wanted || in.List.Mons != wanted || in.Health.Mons != wanted, reason.MonCountDiffers,
 		"%d wanted, %d deployed, %d listed by Rook, %d in quorum", wanted, deployed, in.List.Mons, in.Health.Mons)
 }
 
-// Unavailable reports the daemons that do not run.
+// Unavailable blocks a step while a daemon that should be running isn't available.
 func Unavailable(in Input, next inventory.Daemon) reason.Reason {
 	return ReasonListing(in.neighbours(next), reason.Unavailable, "", func(d inventory.Daemon) bool {
 		return d.Deployed && !in.IsLeftBehind(d) && !d.Rollout.Available && !d.Rollout.Replaced
 	})
 }
 
-// Settling waits until Rook has read the health of Ceph some time after the last change of a daemon.
+// Settling blocks a step until Rook has read Ceph's health at least Settings.Settle after the last change of a daemon.
+// An earlier status may not show the effects of that change yet.
 func Settling(in Input, next inventory.Daemon) reason.Reason {
 	return in.settlingAfter(in.neighbours(next))
 }
@@ -107,8 +112,9 @@ func (in Input) settlingAfter(daemons []inventory.Daemon) reason.Reason {
 		"waiting for a CephCluster status newer than %s", FormatTime(settled))
 }
 
-// neighbours returns the daemons that the next one has to wait for. If it leaves its global IP, those that did so
-// before it can still be restarting.
+// neighbours returns the daemons that have to be up and settled before next restarts. Besides in.Daemons, these are the
+// daemons that may have returned to their pod IPs just before it and can still be restarting: those of the same type,
+// or all of them in a rollback.
 func (in Input) neighbours(next inventory.Daemon) []inventory.Daemon {
 	wentBefore := func(d inventory.Daemon) bool {
 		return d.Daemon.Type == next.Daemon.Type || !in.Cluster.WantsGlobalIPs()

@@ -11,17 +11,19 @@ import (
 )
 
 const (
-	// catchUpTime is how long a node has to be back until its kernel has the monmap. Clients took up to 192 s to find
-	// the one mon that they knew (measured with Linux 6.12).
+	// catchUpTime is how long a node has to be Ready again before its kernel is assumed to have the current monmap.
+	// With Linux 6.12, we measured that clients took up to 192 s to find the one mon that they still knew.
 	catchUpTime = 5 * time.Minute
-	// firstStart is the time after its creation in which a node becomes Ready without having been away.
+	// initialStartup is the time that a new node may take to become Ready. A node that became Ready later than that has
+	// been away.
 	initialStartup = time.Minute
-	// maxNodes limits the names in a message.
+	// maxNodes limits the number of nodes that a message names.
 	maxNodes = 5
 )
 
-// NodeAway keeps the last old address of a mon for the nodes that can have missed the new ones. A client in the kernel
-// knows only the last monmap that it got. Without a mon its I/O goes on at first, and waits hours later.
+// NodeAway holds back the last mon while a node may have missed the new addresses of the others. A kernel client only
+// knows the last monmap that it received, so it needs one mon at an old address to catch up. If it can't reach any mon,
+// its I/O continues at first, but hangs hours later.
 func NodeAway(in Input, _ inventory.Daemon) reason.Reason {
 	if isLastMon := len(inventory.Filter(in.Mons(), in.NeedsMigration)) == 1; !isLastMon && !in.IncludeLaterSteps {
 		return reason.Reason{}

@@ -10,39 +10,41 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 )
 
-// Check returns what blocks the step for a daemon, or an empty Reason.
+// Check returns the reason that blocks the next step for a daemon, or an empty Reason if the check passes.
 type Check func(in Input, d inventory.Daemon) reason.Reason
 
-// Precondition is a check, and how long its failure can last.
+// Precondition is a check, together with what its failure means for the rest of the migration.
 type Precondition struct {
 	Check Check
-	// IsLasting is true if the wait does not end by itself, for example because it needs an admin. No daemon of another
-	// type begins meanwhile.
+	// IsLasting is true if the failure doesn't go away by itself, for example because an admin has to act. While it
+	// lasts, the migration doesn't begin with the daemons of other types either.
 	IsLasting bool
-	// EndsPause is true if Rook must not stay paused during the wait.
+	// EndsPause is true if Rook must not stay paused while the check fails.
 	EndsPause bool
-	// IsOfDaemon is true if it says nothing about the other daemons, so that they need not wait.
+	// IsPerDaemon is true if a failure only concerns this daemon, so that the others don't have to wait.
 	IsPerDaemon bool
 }
 
-// Passing returns preconditions whose failures end by themselves.
+// Transient returns preconditions for checks whose failures go away by themselves, even while Rook is paused.
 func Transient(checks ...Check) []Precondition { return withChecks(Precondition{}, checks) }
 
-// Lasting returns preconditions with IsLasting.
+// Lasting returns preconditions for checks whose failures don't go away by themselves. They end a pause.
 func Lasting(checks ...Check) []Precondition {
 	return withChecks(Precondition{IsLasting: true, EndsPause: true}, checks)
 }
 
-// AfterReconcile returns preconditions whose failures end by themselves, but not while Rook is paused.
+// AfterReconcile returns preconditions for checks whose failures go away by themselves, but which must not keep Rook
+// paused, typically because they wait for its reconcile.
 func AfterReconcile(checks ...Check) []Precondition {
 	return withChecks(Precondition{EndsPause: true}, checks)
 }
 
-// OfDaemon returns lasting preconditions with IsOfDaemon.
+// PerDaemon is like Lasting, for checks whose failures only concern the daemon itself.
 func PerDaemon(checks ...Check) []Precondition {
 	return withChecks(Precondition{IsLasting: true, EndsPause: true, IsPerDaemon: true}, checks)
 }
 
+// withChecks returns a copy of the template for each check.
 func withChecks(template Precondition, checks []Check) (preconditions []Precondition) {
 	for _, check := range checks {
 		template.Check = check
@@ -51,7 +53,8 @@ func withChecks(template Precondition, checks []Check) (preconditions []Precondi
 	return preconditions
 }
 
-// First returns the first reason that blocks the step for a daemon.
+// FirstBlocker evaluates the preconditions in order. It returns the reason of the first one that fails, and whether any
+// did.
 func FirstBlocker(in Input, d inventory.Daemon, preconditions []Precondition) (reason.Reason, bool) {
 	for _, p := range preconditions {
 		if why := p.Check(in, d); why.Code != "" {
@@ -61,7 +64,7 @@ func FirstBlocker(in Input, d inventory.Daemon, preconditions []Precondition) (r
 	return reason.Reason{}, false
 }
 
-// When returns the reason if isBlocked is true, and otherwise an empty one.
+// ReasonIf returns a reason with the code and the formatted detail if isBlocked is true, and an empty Reason otherwise.
 func ReasonIf(isBlocked bool, code reason.Code, format string, args ...any) reason.Reason {
 	if !isBlocked {
 		return reason.Reason{}
@@ -69,7 +72,8 @@ func ReasonIf(isBlocked bool, code reason.Code, format string, args ...any) reas
 	return reason.Reason{Code: code, Detail: fmt.Sprintf(format, args...)}
 }
 
-// About returns the code and the names of the daemons for which the function returns true.
+// ReasonListing returns a reason whose detail is the prefix followed by the names of the matching daemons. It returns
+// an empty Reason if no daemon matches.
 func ReasonListing(
 	daemons []inventory.Daemon, code reason.Code, prefix string, matches func(inventory.Daemon) bool,
 ) reason.Reason {
@@ -80,7 +84,8 @@ func ReasonListing(
 	return ReasonIf(len(names) > 0, code, "%s%s", prefix, strings.Join(names, ", "))
 }
 
-// Off returns why the settings let no step begin. A step that is under way continues.
+// BlockedBySettings blocks every new step if the cluster's network or Rook release is unsupported, a setting is
+// invalid, or the admin has suspended the migration. A change that is already under way continues.
 func BlockedBySettings(in Input, d inventory.Daemon) reason.Reason {
 	return cmp.Or(
 		in.Cluster.NetworkProblem(),
@@ -91,21 +96,25 @@ func BlockedBySettings(in Input, d inventory.Daemon) reason.Reason {
 	)
 }
 
-// IsOff returns whether Off blocks all steps.
+// IsBlockedBySettings reports whether BlockedBySettings keeps new steps from beginning.
 func (in Input) IsBlockedBySettings() bool {
 	return BlockedBySettings(in, inventory.Daemon{}).Code != ""
 }
 
-// Mistake reports a wrong setting. The admin can have meant to prevent the step.
+// InvalidSetting blocks a step while a setting of the namespace is invalid, because the admin may have meant that
+// setting to prevent the step.
 func InvalidSetting(in Input, _ inventory.Daemon) reason.Reason { return in.Cluster.Settings.Problem() }
 
-// OldRook reports a release of Rook whose phase doesn't show whether it is idle.
+// UnsupportedRook blocks a step with a Rook release in which the CephCluster's phase doesn't show whether the operator
+// is idle.
 func UnsupportedRook(in Input, _ inventory.Daemon) reason.Reason { return in.Cluster.ReleaseProblem() }
 
-// ProviderProblem blocks the whole cluster while a new daemon can get no address, or another than the admin means.
+// ProviderProblem blocks the whole cluster while a new daemon would get no global IP, or not the one that the admin
+// intends.
 func ProviderProblem(in Input, _ inventory.Daemon) reason.Reason { return in.ProviderProblem }
 
-// Blocked returns why this daemon cannot be migrated, or an empty Reason: it has no global IP, or must not be changed.
+// DaemonBlocked returns why this particular daemon can't be migrated, or an empty Reason. Either the daemon must not be
+// changed, or it needs a global IP and doesn't have a usable one.
 func DaemonBlocked(in Input, d inventory.Daemon) reason.Reason {
 	switch why := d.Export.NotReadyReason(d.Daemon); {
 	case d.Rollout.HostNetwork:
@@ -127,8 +136,8 @@ func DaemonBlocked(in Input, d inventory.Daemon) reason.Reason {
 	return reason.Reason{}
 }
 
-// Restricted blocks the whole cluster if the MCS implementation refuses one of its exports because of the namespace.
-// Some exports can still be Valid, but that of a new mon would be refused.
+// NamespaceRestricted blocks the whole cluster if the MCS implementation refuses any of its exports because of the
+// namespace. Older exports can still be Valid, but the export of a new mon would be refused too.
 func NamespaceRestricted(in Input, _ inventory.Daemon) reason.Reason {
 	for _, d := range in.Daemons {
 		if why := d.Export.NotReadyReason(d.Daemon); why != nil && why.Code == reason.NamespaceRestricted {
@@ -138,14 +147,16 @@ func NamespaceRestricted(in Input, _ inventory.Daemon) reason.Reason {
 	return reason.Reason{}
 }
 
-// OutsideNetwork reports a setting with which Ceph would be at HEALTH_ERR after the first OSD was migrated.
+// OutsideNetwork blocks a step if the daemon's global IP is outside Ceph's public_network. Ceph would report HEALTH_ERR
+// as soon as the first OSD had been migrated.
 func OutsideNetwork(in Input, d inventory.Daemon) reason.Reason {
 	ip := d.Export.GlobalIP
 	return ReasonIf(ip.IsValid() && !in.LeavesGlobalIP(d) && !in.Cluster.Accepts(ip), reason.OutsideNetwork,
 		"public_network is %s", in.Cluster.PublicNetwork)
 }
 
-// Skipped concerns the whole cluster, because the label on the Deployment of one mon disables the failover of all.
+// ReconcileSkipped blocks the whole cluster while the CephCluster or a mon has Rook's do-not-reconcile label. The label
+// on a single mon's Deployment disables the failover of all mons.
 func ReconcileSkipped(in Input, _ inventory.Daemon) reason.Reason {
 	if in.Failover.Skipped {
 		return reason.Reason{Code: reason.ReconcileSkipped, Detail: "the label is on the CephCluster"}

@@ -10,21 +10,24 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Probe is the result of a connection.
+// Probe is the result of connecting to one endpoint of a mon.
 type Probe struct {
+	// Advertised is the address that the daemon at the endpoint advertises. It is invalid over msgr2,
+	// which doesn't reveal the address before authentication.
 	Advertised netip.Addr
 	Err        error
-	// Failures is the number of connections in a row that have failed.
+	// Failures is the number of consecutive connections that have failed.
 	Failures int
 }
 
-// MinFailures is the number of failed checks in a row after which the leader undoes a change of address.
+// MinFailures is the number of consecutive failed connection tests after which the leader undoes a change of address.
 const MinFailures = 3
 
-// Probes are the results of the leader's connections to mons. They are nil in a command, which assumes that all answer.
+// Probes holds the results of the leader's connections to the mons. It is nil in the plugin's commands, which assume
+// that every mon answers.
 type Probes map[netip.AddrPort]Probe
 
-// Endpoint returns where to connect to a mon at an address. A mon with both protocols is asked by msgr1.
+// Endpoint combines an address with the mon's port. A mon that speaks both protocols is contacted on its msgr1 port.
 func Endpoint(mon inventory.Daemon, address netip.Addr) netip.AddrPort {
 	if mon.Port == 0 {
 		return netip.AddrPortFrom(address, rook.MonPortV2)
@@ -32,7 +35,7 @@ func Endpoint(mon inventory.Daemon, address netip.Addr) netip.AddrPort {
 	return netip.AddrPortFrom(address, mon.Port)
 }
 
-// Addresses returns each address that should lead to a mon.
+// Addresses returns every address that should lead to the mon, sorted and without duplicates.
 func Addresses(mon inventory.Daemon) []netip.Addr {
 	addresses := append([]netip.Addr{mon.Address, mon.Export.GlobalIP}, mon.ClusterIPs...)
 	if mon.Move != nil {
@@ -42,8 +45,9 @@ func Addresses(mon inventory.Daemon) []netip.Addr {
 	return slices.DeleteFunc(slices.Compact(addresses), func(address netip.Addr) bool { return !address.IsValid() })
 }
 
-// Result returns whether an address leads to the mon. advertised is the address that the mon has now. A failed
-// connection only counts against the address if the mon answers at another one.
+// Result returns whether the address leads to the mon, which is expected to advertise the address in advertised. A
+// failed connection only counts against the address if the mon answers at another one. Otherwise the verdict is
+// Unknown, because the mon may be down or the leader's own connections may be blocked.
 func (p Probes) Result(mon inventory.Daemon, address, advertised netip.Addr) reach.Result {
 	if p == nil {
 		return reach.Result{Verdict: reach.Works}

@@ -10,8 +10,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 )
 
-// The health checks and flags with which the restart of an OSD can stop a PG, or leave it degraded. Without a mgr, the
-// state of the PGs is outdated, and Rook reports the check "error" if the mons don't answer.
+// The health checks and OSD flags with which restarting an OSD could make a PG unavailable or leave it degraded.
+// MGR_DOWN is included because the state of the PGs is outdated without a mgr. "error" is the check that Rook reports
+// when the mons don't answer.
 var (
 	redundancyChecks = []string{
 		"error", "MGR_DOWN", "PG_AVAILABILITY", "PG_DEGRADED", "OBJECT_UNFOUND", "PG_RECOVERY_FULL", "PG_BACKFILL_FULL",
@@ -19,12 +20,12 @@ var (
 	recoveryFlags = []string{"noup", "norecover", "nobackfill"}
 )
 
-// outAfter is the default of mon_osd_down_out_interval. Whatever an OSD that has been down for longer means for the
-// data, the PGs show it.
+// downOutInterval is the default of mon_osd_down_out_interval, after which Ceph marks a down OSD out. From then on, the
+// state of the PGs shows whether the data still depends on that OSD.
 const downOutInterval = 10 * time.Minute
 
-// RedundancyAtRisk reports only what the restart of an OSD would make worse. It takes the place of Calm for an OSD that
-// clients can't use anyway.
+// RedundancyAtRisk blocks the restart of an OSD only for problems that the restart would make worse. It is used instead
+// of ClusterHealthy for an OSD that its clients can't use anyway.
 func RedundancyAtRisk(in Input, osd inventory.Daemon) reason.Reason {
 	var problems []string
 	for _, name := range slices.Concat(in.Health.Checks, in.Health.Flags) {

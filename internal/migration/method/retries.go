@@ -10,23 +10,26 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// RetryDelays are the delays after each failed replacement of a mon, or failed start of an MDS at its global IP.
+// RetryDelays holds the delays after the first, the second and each later failed attempt to migrate a daemon.
 var RetryDelays = []time.Duration{30 * time.Minute, 2 * time.Hour, 12 * time.Hour}
 
-// Failed returns the record of a daemon whose migration failed.
+// AfterFailure returns the progress to store after an attempt has failed: one more failure, and the time of the next
+// attempt.
 func (in Input) AfterFailure(attempt inventory.Migration) inventory.Migration {
 	delay := RetryDelays[min(attempt.Failed, len(RetryDelays)-1)]
 	return inventory.Migration{Failed: attempt.Failed + 1, RetryAt: in.Now.UTC().Add(delay).Truncate(time.Second)}
 }
 
-// GaveUp returns why no further attempt follows after MaxFailed, with the command that starts the attempts again.
+// RetriesExhausted returns the reason to report after MaxAttempts failures of a mon. It includes the command with which
+// an admin resets the count.
 func (in Input) RetriesExhausted(code reason.Code, mon rook.Daemon) reason.Reason {
 	return *reason.Errorf(code,
 		"gave up on %s after %d attempts; see the CephCluster's events for the causes. Once they are "+
 			"fixed: %s", mon, MaxAttempts, advice.DeleteAddresses(in.Namespace, in.Cluster.Name))
 }
 
-// RetryAt returns when the next daemon of the type can be migrated. It ignores the records of removed daemons.
+// RetryAt returns the time until which earlier failures delay all daemons of the type, or the zero time if they aren't
+// delayed. It ignores the records of daemons that have been removed.
 func (in Input) RetryAt(kind rook.Type) time.Time {
 	var latest time.Time
 	for _, d := range in.Daemons {
@@ -38,8 +41,8 @@ func (in Input) RetryAt(kind rook.Type) time.Time {
 	return latest
 }
 
-// IsDelayed returns whether the time of the next attempt has yet to come. No leader has stored a time beyond the
-// longest delay, unless its clock was wrong.
+// IsDelayed reports whether the time of the next attempt is still ahead. It ignores a time beyond the longest delay,
+// which can only come from a wrong clock.
 func (in Input) IsDelayed(retryAt time.Time) bool {
 	return in.Now.Before(inventory.IgnoreFuture(retryAt, in.Now.Add(slices.Max(RetryDelays))))
 }

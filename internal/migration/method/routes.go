@@ -7,15 +7,17 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// MaxRoutes limits the daemons that are checked for one step, and so the OSDs that are marked together.
+// MaxRoutes limits the number of daemons whose global IPs are tested for one step, and therefore also the number of
+// OSDs that are marked together.
 const MaxRoutes = 256
 
-// ChecksAddress returns whether the leader connects to an OSD, MDS or mgr before and after its restart.
+// ChecksAddress reports whether the leader tests the global IP of an OSD, MDS or mgr before and after its restart.
 func (in Input) ChecksAddress(d inventory.Daemon) bool {
 	return !in.Settings.NoProbes && !in.LeavesGlobalIP(d)
 }
 
-// RoutesTo returns the routes that have to be checked for the daemons that run.
+// RoutesTo returns the routes to test for the given daemons, at most MaxRoutes. It skips daemons that aren't available,
+// don't have a global IP or don't need a test.
 func (in Input) RoutesTo(daemons []inventory.Daemon) (routes []reach.Route) {
 	for _, d := range daemons {
 		if d.Rollout.Available && d.Export.GlobalIP.IsValid() && in.ChecksAddress(d) && len(routes) < MaxRoutes {
@@ -25,7 +27,8 @@ func (in Input) RoutesTo(daemons []inventory.Daemon) (routes []reach.Route) {
 	return routes
 }
 
-// Route returns whether the global IP of a daemon leads to it. One that needs no check counts as working.
+// Route returns whether the daemon's global IP leads to the daemon. The verdict is NotChecked if the daemon isn't
+// available, and Works if it doesn't need a test.
 func (in Input) Route(d inventory.Daemon) reach.Result {
 	switch {
 	case !d.Rollout.Available:
@@ -36,8 +39,8 @@ func (in Input) Route(d inventory.Daemon) reach.Result {
 	return in.Routes[reach.RouteTo(*in.Cluster, d.Observed)]
 }
 
-// RouteProblem reports a global IP that does not lead to its daemon. Only a mgr doesn't wait if that is unknown,
-// because a standby doesn't listen.
+// RouteProblem blocks a step if the daemon's global IP doesn't lead to it, or if the test was inconclusive. A mgr is
+// exempt from the second case, because a standby mgr doesn't listen.
 func RouteProblem(in Input, d inventory.Daemon) reason.Reason {
 	switch result := in.Route(d); {
 	case result.Verdict == reach.Fails && d.AtGlobalIP():

@@ -28,23 +28,28 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/state/view"
 )
 
-// StepTimeout limits the time of a step, from reading the input to the last write. A lost Lease ends it earlier.
+// StepTimeout limits the duration of a step, from the live read of its input to its last write. A step ends earlier if
+// the leader loses its Lease.
 const StepTimeout = 5 * time.Second
 
-// Writer does the writes that the methods share.
+// Writer performs the writes that the methods have in common.
 type Writer struct {
 	Client client.Client
 	View   *view.View
 	Store  *store.Store
 	Keeper *keeper.Keeper
 	Log    logr.Logger
-	// WriteStatus stores the records of a namespace, and returns once they are stored.
+	// WriteStatus writes the namespace's records to the status of its CephClusterAddresses, and only returns once they
+	// are stored.
 	WriteStatus func(ctx context.Context, namespace string) error
 }
 
-// Execute does a step. It stores the progress first, so that a new leader knows what was begun. Only the first step for
-// a mon depends on that. The Deployments show all other steps, so these are done even if the status cannot be written.
-// They then return the error, except during a move, where it would end the pause of Rook.
+// Execute performs a StopMon, StartMon, AnnotateDaemon or StoreProgress step.
+//
+// It stores the progress before it changes the Deployment, so that a new leader knows what has begun. Only the first
+// step for a mon depends on that record, and is abandoned if the status can't be written. All other steps can be
+// recognized from the Deployments, so they go ahead anyway. They still return the error of the status write, except
+// when a mon is being started or moved, because an error would end Rook's pause in the middle of a move.
 func (w Writer) Execute(ctx context.Context, in Input, step Step) error {
 	daemon, exists := in.Find(step.Daemon)
 	if !exists {
@@ -59,7 +64,7 @@ func (w Writer) Execute(ctx context.Context, in Input, step Step) error {
 		if storeErr != nil {
 			w.Log.Error(storeErr, "Failed to store the progress, starting the mon anyway", "namespace", in.Namespace)
 		}
-		// The write of the status can have used up the time.
+		// The mon gets a timeout of its own, because the status write may have used up the step's.
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), StepTimeout)
 		defer cancel()
 		return scale(ctx, w.Client, daemon, 1)
@@ -78,16 +83,17 @@ func (w Writer) Execute(ctx context.Context, in Input, step Step) error {
 	_, isDenied := errors.AsType[*inventory.Denial](err)
 	isNotStopped := storeErr != nil && step.NeedsPause || isDenied || apierrors.IsConflict(err)
 	if step.Action == AnnotateDaemon || isNotStopped {
-		// Otherwise the daemon would count as written, and the next try would wait. A mon would count as being
-		// replaced, and keep Rook paused.
+		// Restore the previous record. Otherwise the daemon would count as annotated, which delays the next attempt,
+		// and a mon would count as being replaced, which keeps Rook paused.
 		err = errors.Join(err,
 			w.Store.SetMigration(ctx, step.Daemon, daemon.Export.Migration, daemon.Export.Asked))
 	}
 	return err
 }
 
-// DryRun returns why a step that restarts a daemon would fail, and changes no daemon. So Rook is not paused for a step
-// that is denied.
+// DryRun returns the error with which a step that restarts a daemon would fail, without changing the daemon. This
+// avoids pausing Rook for a step that would be denied. If the step needs a pause, DryRun also writes the status,
+// because the step depends on that write.
 func (w Writer) DryRun(ctx context.Context, in Input, step Step) error {
 	daemon, _ := in.Find(step.Daemon)
 	if err := restart(ctx, client.NewDryRunClient(w.Client), step, daemon, in.askedAfter(step)); err != nil {
@@ -99,12 +105,13 @@ func (w Writer) DryRun(ctx context.Context, in Input, step Step) error {
 	return w.StoreProgress(ctx, in.Namespace)
 }
 
-// StoreProgress writes the status. It repeats a conflict, because the cache can be behind the last write.
+// StoreProgress writes the status. It retries after a conflict, because the cache can lag behind the previous write.
 func (w Writer) StoreProgress(ctx context.Context, namespace string) error {
 	return retry.RetryOnConflict(retry.DefaultBackoff, func() error { return w.WriteStatus(ctx, namespace) })
 }
 
-// askedBy returns the record of the annotation after the step. A mon keeps it until its move ends.
+// askedAfter returns what the daemon's record should say about the asked annotation after the step. A mon keeps that
+// part of its record until its move has ended.
 func (in Input) askedAfter(step Step) inventory.AddressChange {
 	if mon, _ := in.Find(step.Daemon); step.Action != AnnotateDaemon && mon.Move != nil {
 		return mon.Export.Asked
@@ -119,7 +126,7 @@ func (in Input) askedAfter(step Step) inventory.AddressChange {
 	return asked
 }
 
-// restart does the write of a step that stops a mon, or restarts another daemon. Other steps have none.
+// restart performs the write that stops a mon or changes a daemon's address. It does nothing for other actions.
 func restart(
 	ctx context.Context, writer client.Client, step Step, daemon inventory.Daemon, asked inventory.AddressChange,
 ) error {
@@ -133,8 +140,8 @@ func restart(
 	return nil
 }
 
-// Annotate changes an annotation of the Deployment of a daemon, so that admission changes its address. It fails if
-// the Deployment has changed since the decision.
+// Annotate sets the asked annotation on the daemon's Deployment, which makes the webhook change the address in the same
+// write. It fails with a conflict if the Deployment has changed since the input was read.
 func Annotate(ctx context.Context, writer client.Client, osd inventory.Daemon, asked inventory.AddressChange) error {
 	object := &appsv1.Deployment{
 		ObjectMeta: metav1.ObjectMeta{Namespace: osd.Daemon.Namespace, Name: osd.Daemon.Name()},
@@ -150,10 +157,12 @@ func Annotate(ctx context.Context, writer client.Client, osd inventory.Daemon, a
 	return nil
 }
 
-// scale scales the Deployment of a mon. It fails if the Deployment has changed since the decision.
+// scale sets the replicas of a mon's Deployment. It fails with a conflict if the Deployment has changed since the input
+// was read.
 //
-// A leader that has lost its record finds a stopped mon by the field manager. The API server records none for an update
-// to 0 replicas, so this uses server-side apply (findings/scale-to-zero-has-no-field-manager.sh).
+// It uses server-side apply because a leader that has lost its records recognizes a mon that it stopped by the field
+// manager, and the API server doesn't record a field manager for an ordinary update to 0 replicas (see
+// findings/scale-to-zero-has-no-field-manager.sh).
 func scale(ctx context.Context, writer client.Client, mon inventory.Daemon, replicas int32) error {
 	meta := metav1.ObjectMeta{Namespace: mon.Daemon.Namespace, Name: mon.Daemon.Name()}
 	body := fmt.Appendf(nil, `{"apiVersion":"autoscaling/v1","kind":"Scale",`+
@@ -169,7 +178,7 @@ func scale(ctx context.Context, writer client.Client, mon inventory.Daemon, repl
 	return nil
 }
 
-// WriteMemory stores what is known of Rook's memory, if that has changed.
+// WriteMemory stores after as the new status.rookMemory, unless it is the same as in the input.
 func (w Writer) WriteMemory(ctx context.Context, in Input, after monlist.RookMemory) error {
 	if equality.Semantic.DeepEqual(after.Data(), in.RookMemory.Data()) {
 		return nil
@@ -179,7 +188,8 @@ func (w Writer) WriteMemory(ctx context.Context, in Input, after monlist.RookMem
 	return inventory.DeniedWrite(v1alpha1.AddressesKind.Kind, in.Cluster.Name, err)
 }
 
-// EvictPod evicts the pod of a daemon, unless another pod has its name by now.
+// EvictPod evicts a daemon's pod. The pod's UID is a precondition, so a newer pod with the same name is never evicted.
+// A pod that is already gone isn't an error.
 func EvictPod(ctx context.Context, writer client.Client, namespace string, pod inventory.Pod) error {
 	meta := metav1.ObjectMeta{Namespace: namespace, Name: pod.Name}
 	eviction := &policyv1.Eviction{

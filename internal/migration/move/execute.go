@@ -21,26 +21,28 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/model/monlist"
 )
 
-// The actions of a move, besides those of package method.
+// The actions of a move, in addition to those of package method.
 const (
-	// StartMove creates the MonMove, ReverseMove turns it back, and EndMove deletes it. Each then does WriteList.
+	// StartMove creates the MonMove, ReverseMove turns it into a return, and EndMove deletes it. Each of them then also
+	// updates Rook's mon endpoints, as WriteMonList does.
 	StartMove   method.Action = "start the move of"
 	ReverseMove method.Action = "reverse the move of"
 	EndMove     method.Action = "end the move of"
-	// DropMove deletes a MonMove and confirms nothing. ConfirmMove ends a move whose MonMove is lost.
+	// DropMove deletes a MonMove without confirming the mon's address. ConfirmMove confirms the address of a mon whose
+	// MonMove was lost.
 	DropMove    method.Action = "drop the move of"
 	ConfirmMove method.Action = "confirm the move of"
-	// WriteList writes the address of a mon that moves into Rook's mon endpoints.
+	// WriteMonList writes the address of the moving mon into Rook's mon endpoints.
 	WriteMonList method.Action = "write the mon endpoints for"
 )
 
-// Of returns the move that a step of this method is about, as it is after the step.
+// FromStep returns the move that a step of this method carries, in the state that it has after the step.
 func FromStep(step method.Step) inventory.Move {
 	move, _ := step.Data.(inventory.Move)
 	return move
 }
 
-// executeMove does a step that writes the MonMove or Rook's list.
+// executeMove performs one of the actions that this package defines.
 func executeMove(ctx context.Context, w method.Writer, in method.Input, step method.Step) error {
 	mon, _ := in.Find(step.Daemon)
 	switch step.Action {
@@ -53,7 +55,7 @@ func executeMove(ctx context.Context, w method.Writer, in method.Input, step met
 	default:
 	}
 	move := FromStep(step)
-	// A new leader must not take Rook's memory for correct, so this comes first.
+	// This has to be stored first, so that a new leader never assumes that Rook's memory is correct.
 	if step.Action == StartMove {
 		if err := recordStaleAddress(ctx, w, in, mon, move.From, !move.IsReturn() && changesAllMons(in, mon)); err != nil {
 			return err
@@ -68,7 +70,8 @@ func executeMove(ctx context.Context, w method.Writer, in method.Input, step met
 	return w.Keeper.CorrectLatest(ctx, *in.Cluster)
 }
 
-// writeMove creates or reverses the MonMove. It fails if the object has changed since the decision.
+// writeMove creates or reverses the MonMove, and fails if the object has changed since the input was read. A new
+// MonMove gets its own UID in a second write, which distinguishes it from a copy that was restored from a backup.
 func writeMove(ctx context.Context, writer client.Client, step method.Step) error {
 	if step.Action == ReverseMove {
 		move := FromStep(step)
@@ -101,13 +104,14 @@ func createMove(ctx context.Context, writer client.Client, step method.Step) (cl
 
 func patchMove(ctx context.Context, writer client.Client, step method.Step, version string, spec map[string]any) error {
 	object := kube.Named(v1alpha1.MonMoveKind, step.Daemon.Namespace, v1alpha1.MonMoveName)
-	// Maps of strings always have a JSON form.
+	// Marshaling can't fail for maps of strings.
 	patch, _ := json.Marshal(map[string]any{"metadata": map[string]any{"resourceVersion": version}, "spec": spec})
 	return wrapMoveError("write",
 		writer.Patch(ctx, object, client.RawPatch(types.MergePatchType, patch), client.FieldOwner(v1alpha1.Manager)))
 }
 
-// dropMove records a failure, if the step has one, and keeps the signs of an unconfirmed move.
+// dropMove deletes the MonMove, after recording the step's failure if it has one. Unlike endMove, it keeps the
+// annotation and the record which show that the move is unconfirmed.
 func dropMove(ctx context.Context, w method.Writer, step method.Step, mon inventory.Daemon) error {
 	if step.Migration.Failed > 0 {
 		if err := w.Store.SetMigration(ctx, step.Daemon, step.Migration, mon.Export.Asked); err != nil {
@@ -124,6 +128,7 @@ func deleteMove(ctx context.Context, writer client.Client, step method.Step) err
 	return wrapMoveError("delete", client.IgnoreNotFound(err))
 }
 
+// wrapMoveError adds context to the error of a write to the MonMove, and turns a denial into an inventory.Denial.
 func wrapMoveError(verb string, err error) error {
 	if err == nil {
 		return nil
@@ -132,7 +137,8 @@ func wrapMoveError(verb string, err error) error {
 		verb, inventory.DeniedWrite(v1alpha1.MonMoveKind.Kind, v1alpha1.MonMoveName, err))
 }
 
-// confirm removes the two signs that the move of a mon has begun. That does not restart the mon.
+// confirm removes the two signs of an unconfirmed move: the Deployment's asked annotation and its counterpart in the
+// mon's record. This doesn't restart the mon.
 func confirm(ctx context.Context, w method.Writer, in method.Input, step method.Step, mon inventory.Daemon) error {
 	if !mon.Rollout.Asked.IsZero() {
 		object := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: in.Namespace, Name: mon.Daemon.Name()}}
@@ -148,16 +154,16 @@ func confirm(ctx context.Context, w method.Writer, in method.Input, step method.
 		return err
 	}
 	if err := w.StoreProgress(ctx, in.Namespace); err != nil {
-		// The pod of the mon still has the report of its container for a new leader.
+		// This isn't fatal, because a new leader can still find the init container's result in the mon's pod.
 		w.Log.Error(err, "Failed to store the end of a move", "namespace", in.Namespace)
 	}
 	return nil
 }
 
-// endMove deletes the MonMove, after it has stored what a new leader needs without it.
+// endMove stores everything that a new leader needs once the MonMove is gone, and then deletes the MonMove.
 func endMove(ctx context.Context, w method.Writer, in method.Input, step method.Step, mon inventory.Daemon) error {
 	if mon.Listed.IsValid() {
-		// Rook can have read its list at any moment of the move.
+		// Rook may have read its list at any point during the move, so it can remember either address.
 		move := FromStep(step)
 		left := move.From
 		if mon.Address != move.To {
@@ -176,17 +182,17 @@ func endMove(ctx context.Context, w method.Writer, in method.Input, step method.
 	if err := w.Keeper.CorrectLatest(ctx, *in.Cluster); err != nil {
 		return err
 	}
-	// Rook is paused, so during the next move the CSI driver would only know one mon that answers. It still has that
-	// one if this fails.
+	// Rook is paused and won't update the CSI driver, which would know only one working mon during the next move. A
+	// failure isn't fatal, because the driver still has that one mon.
 	if err := w.Keeper.CorrectConnection(ctx, in.Namespace); err != nil {
 		w.Log.Error(err, "Failed to give the CSI driver the new address of a mon", "namespace", in.Namespace)
 	}
 	return nil
 }
 
-// noteChange records that Rook's memory has an address that a mon has left, so that Rook is made to read its list
-// again. No write of Rook shows that. isOfAll is true if all mons get other
-// addresses.
+// recordStaleAddress records that Rook still remembers left, the address that the mon is leaving, so that the leader
+// later makes Rook reload its list. The webhook can't notice this, because a move doesn't involve any write by Rook.
+// changesAll is true if all mons get new addresses.
 func recordStaleAddress(
 	ctx context.Context, w method.Writer, in method.Input, mon inventory.Daemon, left netip.Addr, changesAll bool,
 ) error {
@@ -212,8 +218,8 @@ func recordStaleAddress(
 	return w.WriteMemory(ctx, in, after)
 }
 
-// movedBefore returns the other mons that can have moved since Rook read its list, at the addresses that they would
-// have left. Only the status tells which have, and it can be lost.
+// movedBefore returns the other mons that may have moved since Rook last read its list, each with the address that it
+// would have left. It is a conservative guess for when the status, which is the only record of that, has been lost.
 func movedBefore(in method.Input, mon inventory.Daemon) []monlist.Endpoint {
 	var moved []monlist.Endpoint
 	others, _ := otherMons(in, mon)
@@ -230,16 +236,17 @@ func movedBefore(in method.Input, mon inventory.Daemon) []monlist.Endpoint {
 	return moved
 }
 
-// changesAllMons returns whether the step for this mon belongs to a migration of all mons. The repair of a few mons is
-// like an ordinary failover, after which a mgr still knows a living mon.
+// changesAllMons reports whether moving this mon is part of a migration of all mons. Repairing only some of them is
+// like an ordinary failover, after which the mgrs still know a working mon.
 func changesAllMons(in method.Input, mon inventory.Daemon) bool {
 	hasDrifted := mon.HasDrifted() && !in.LeavesGlobalIP(mon)
 	return !hasDrifted || !slices.ContainsFunc(in.Mons(), inventory.Daemon.AtGlobalIP)
 }
 
-// publishEarly makes a mon that moves to its ClusterIP an endpoint of Rook's Service before its startup probe has
-// passed. That saves 20 s without a full quorum (measured with Rook 1.20.6), so a failure does not stop the move. Rook
-// undoes the change after its pause. Without a pause, the change would start a reconcile.
+// publishNotReadyAddress makes a mon that moves to its ClusterIP an endpoint of Rook's Service before its startup probe
+// has passed. This only shortens the time without a full quorum, by 20 s with Rook 1.20.6, so a failure doesn't stop
+// the move. Rook reverts the change after the pause. Outside a pause the Service is left alone, because the change
+// would trigger a reconcile.
 func publishNotReadyAddress(ctx context.Context, w method.Writer, in method.Input, mon inventory.Daemon, to netip.Addr) {
 	if !in.Cluster.Paused() || !slices.Contains(mon.ClusterIPs, to) {
 		return

@@ -17,24 +17,26 @@ import (
 )
 
 const (
-	// policyDelay is how long the API servers may take to see a MonMove, before the new pod is created.
+	// policyDelay is the time that the API servers get to notice a new MonMove before the mon's new pod is created.
 	policyDelay = 2 * time.Second
-	// markedAfter is the time after which the container can only wait with its mark. Without one, it ends within 60 s.
+	// markerDeadline is how long the init container can run without having written its marker file. It gives up within
+	// 60 s if it hasn't, so a container that runs longer has begun the change and is waiting for a quorum.
 	markerDeadline = 75 * time.Second
-	// answerTimeout is how long a Ready mon may take to answer at its new address.
+	// answerTimeout is how long a mon may take to answer at its new address after its pod has become Ready.
 	answerTimeout = time.Minute
-	// restartInterval is the time between two attempts to get a pod that confirms the return of a mon.
+	// restartInterval is the time between two attempts to restart a mon whose address hasn't been changed or confirmed.
 	restartInterval = 2 * time.Minute
-	// podTimeout is how long the old pod of a mon may take to stop, and the new one to be created.
+	// podTimeout is the time allowed for the mon's old pod to stop and its new pod to be created.
 	podTimeout = 90 * time.Second
-	// movePause limits how long a move pauses Rook.
+	// maxPause limits how long a single move keeps Rook paused.
 	maxPause = 10 * time.Minute
 )
 
-// followMove returns the next step for the mon that moves.
+// followMove returns the next step of a move that is under way.
 //
-// A move that fails is a move in the other direction. So every end is confirmed by the container, which is the only one
-// to see the monmap, and the Deployment only gets the old address back when the quorum can spare the mon.
+// A failed move is undone by a second move in the opposite direction, called a return. That way the result is always
+// confirmed by the init container, which is the only party that sees the monmap. It also means that the Deployment only
+// gets its old address back when the quorum can do without the mon.
 func followMove(in method.Input, move inventory.Move) (method.Step, reason.Reason) {
 	mon, _ := inventory.Find(in.Daemons, func(d inventory.Daemon) bool { return move.Of(d.Daemon) != nil })
 	if mon.Daemon.ID == "" {
@@ -66,19 +68,22 @@ func followMove(in method.Input, move inventory.Move) (method.Step, reason.Reaso
 	return afterRestart(in, mon, move)
 }
 
-// isStoppedForRestart returns whether the leader has stopped the mon, to get a new pod. The API server can omit a scale
-// to 0 from the managed fields, so the record has the generation before it.
+// isStoppedForRestart reports whether the leader has scaled the mon to 0 in order to get a new pod. The API server
+// doesn't always record a scale to 0 in the managed fields, so the generation in the mon's record, which was stored
+// just before, serves as a second sign.
 func isStoppedForRestart(mon inventory.Daemon) bool {
 	before := mon.Export.Migration.Generation
 	isByLeader := mon.Rollout.ScaledByMigration || before > 0 && mon.Rollout.Generation == before+1
 	return mon.Stopped && isByLeader && !mon.Rollout.Skipped
 }
 
+// moveStep returns a step for the move that leaves the mon's stored progress unchanged.
 func moveStep(action method.Action, mon inventory.Daemon, move inventory.Move) method.Step {
 	return method.Step{Action: action, Daemon: mon.Daemon, Data: move, Migration: mon.Export.Migration}
 }
 
-// beforeRestart continues a move while the mon is untouched, so that it can end without a restart.
+// beforeRestart continues a move whose mon hasn't restarted yet. At this stage the move can still be cancelled without
+// a restart, and it is cancelled as soon as a precondition fails.
 func beforeRestart(in method.Input, mon inventory.Daemon, move inventory.Move) (method.Step, reason.Reason) {
 	cancel := moveStep(EndMove, mon, move)
 	if !isUsed(in) || mon.Address != move.From || in.TargetOf(mon).IP != move.To {
@@ -101,7 +106,8 @@ func beforeRestart(in method.Input, mon inventory.Daemon, move inventory.Move) (
 	return annotateMon(in, mon, move)
 }
 
-// notWritten reports a mon that was annotated, but whose address admission did not change.
+// notRewritten returns a reason if the Deployment was recently annotated for this move, but the webhook didn't change
+// its address.
 func notRewritten(in method.Input, mon inventory.Daemon, move inventory.Move) reason.Reason {
 	asked := mon.Export.Asked
 	isAsked := asked.For == move.To && !asked.At.Before(move.Since) && mon.Rollout.Asked.Equal(asked.Request())
@@ -109,7 +115,8 @@ func notRewritten(in method.Input, mon inventory.Daemon, move inventory.Move) re
 		"last attempt at %s", method.FormatTime(asked.At))
 }
 
-// writeMon returns the step that gives the Deployment the new address, which restarts the mon.
+// annotateMon returns the step that gives the Deployment the new address and thereby restarts the mon, or a wait if it
+// is too early for that.
 func annotateMon(in method.Input, mon inventory.Daemon, move inventory.Move) (method.Step, reason.Reason) {
 	wait := method.Step{Daemon: mon.Daemon}
 	if why := notRewritten(in, mon, move); why.Code != "" {
@@ -123,7 +130,8 @@ func annotateMon(in method.Input, mon inventory.Daemon, move inventory.Move) (me
 	return step, movingReason(move, "")
 }
 
-// afterRestart continues a move after the Deployment has the new address.
+// afterRestart continues a move once the Deployment has the new address. It follows the new pod until the init
+// container has confirmed the address, the mon answers there, and Rook has seen it in quorum.
 func afterRestart(in method.Input, mon inventory.Daemon, move inventory.Move) (method.Step, reason.Reason) {
 	wait := method.Step{Daemon: mon.Daemon}
 	pod, exists := podOf(in, mon, move)
@@ -149,10 +157,10 @@ func afterRestart(in method.Input, mon inventory.Daemon, move inventory.Move) (m
 		return wait, movingReason(move, "pod "+pod.Name+" is not Ready")
 	}
 	if move.IsReturn() && isUnserved(mon, move.To) {
-		// It may never join there, and its repair is a new move.
+		// The mon may never join the quorum at this address, and repairing it takes a new move.
 		return endReturn(in, mon, move)
 	}
-	// A mon that returns has the address that it had before, whether that works or not.
+	// A return isn't tested, because the mon goes back to its previous address whether that works or not.
 	if result := in.Probes.Result(mon, move.To, move.To); result.Verdict != reach.Works && !move.IsReturn() {
 		return handleUnreachable(in, mon, move, pod, result)
 	}
@@ -166,25 +174,29 @@ func afterRestart(in method.Input, mon inventory.Daemon, move inventory.Move) (m
 	return end, reason.Reason{Code: reason.MonMoved, Detail: fmt.Sprintf("from %s to %s", move.From, move.To)}
 }
 
-// noPodCause is the cause of a return after which the mon needs no confirmation, because no container has run.
+// noPodCause is the cause of a return after the mon's new pod couldn't be created. No init container has run in that
+// case, so the monmap is unchanged and the return doesn't have to be confirmed.
 const noPodCause = "its new pod was not created: see the events of its ReplicaSet"
 
-// withoutPod continues with a mon that has no pod for the new address. Another admission policy can reject every pod
-// with the container, also on the way back. Then only the end of the move lets the mon start.
+// handleMissingPod continues a move whose mon has no pod with the new address. Another admission policy can reject
+// every pod that has the init container, including the pod for the return. The mon can then only start again once the
+// MonMove is gone.
 func handleMissingPod(in method.Input, mon inventory.Daemon, move inventory.Move) (method.Step, reason.Reason) {
 	isOverdue := func(since time.Time) bool { return in.Now.Sub(in.PastOrZero(since)) >= podTimeout }
 	hadPod := slices.ContainsFunc(in.Pods, func(pod inventory.Pod) bool {
 		return pod.Deployment == mon.Daemon.Name() && pod.Mover.Exists
 	})
 	switch {
-	// A pod is also missing for a moment after its deletion, and its container can have changed the monmap.
+	// Keep waiting unless pods are being rejected. A pod is also missing briefly after it has been deleted, and its
+	// init container may have changed the monmap.
 	case hadPod, !mon.Rollout.PodRejected, !isOverdue(move.Since), !isOverdue(mon.Export.Asked.At):
 	case !move.IsReturn():
 		return reverse(in, mon, move, noPodCause)
 	case move.ReturnCause == noPodCause:
 		return endReturn(in, mon, move)
 	case move.From == move.To:
-		// The mon ran without the container after its MonMove was lost. Let it do so again.
+		// This move only had to confirm the address after a MonMove was lost. The mon was running without the init
+		// container before, so let it do that again.
 		drop := moveStep(DropMove, mon, move)
 		drop.Migration = in.AfterFailure(drop.Migration)
 		return drop, reason.Reason{Code: reason.MoveUnconfirmed, Detail: noPodCause}
@@ -192,14 +204,14 @@ func handleMissingPod(in method.Input, mon inventory.Daemon, move inventory.Move
 	return method.Step{Daemon: mon.Daemon}, movingReason(move, "the new pod doesn't exist yet")
 }
 
-// endReturn returns the step that ends a failed move.
+// endReturn returns the step that ends a reversed move and records the failure, which delays the next attempt.
 func endReturn(in method.Input, mon inventory.Daemon, move inventory.Move) (method.Step, reason.Reason) {
 	end := method.Step{Action: EndMove, Daemon: mon.Daemon, Data: move, Migration: in.AfterFailure(mon.Export.Migration)}
 	return end, reason.Reason{Code: reason.MonNotMoved, Detail: fmt.Sprintf(
 		"%s; the move will be retried at %s", move.ReturnCause, method.FormatTime(end.Migration.RetryAt))}
 }
 
-// podOf returns the newest pod of the mon that has the new address.
+// podOf returns the mon's newest pod that has the move's new address and isn't terminating.
 func podOf(in method.Input, mon inventory.Daemon, move inventory.Move) (newest inventory.Pod, exists bool) {
 	for _, pod := range in.Pods {
 		isCurrent := pod.Deployment == mon.Daemon.Name() && pod.Address == move.To && !pod.Terminating
@@ -211,20 +223,23 @@ func podOf(in method.Input, mon inventory.Daemon, move inventory.Move) (newest i
 	return newest, exists
 }
 
-// hasJoined returns whether a status of the CephCluster from after the start of the pod has the mon in quorum.
+// hasJoined reports whether the mon is in quorum according to a CephCluster status that was written well after the pod
+// became Ready.
 func hasJoined(in method.Input, mon inventory.Daemon, pod inventory.Pod) bool {
 	isNewer := in.Health.Checked.After(in.PastOrZero(pod.ReadySince).Add(in.Settings.Settle))
 	return isNewer && !isOutOfQuorum(in, mon) && unexplainedAbsence(in, inventory.Daemon{}).Code == ""
 }
 
-// isUnserved returns whether no Service leads from the address to the mon any more, because its export has another one.
+// isUnserved reports whether the address no longer leads to the mon, because its export has a different address now and
+// no other Service serves this one.
 func isUnserved(mon inventory.Daemon, address netip.Addr) bool {
 	isCurrent := address == mon.Export.GlobalIP || slices.Contains(mon.ClusterIPs, address)
 	return mon.Export.Ready() && !isCurrent && !mon.HasFallbackFor(address)
 }
 
-// notMoved continues after a pod has started the mon at the address that it had. A mon that has lost its old address
-// does not return, but restarts until the container confirms the new one.
+// handleNotMoved continues a move whose pod has started the mon without changing its address. Normally the move is
+// reversed. If it is a return already, or the mon has lost its old address, there is nowhere to go back to, and the mon
+// is restarted until the init container confirms the address.
 func handleNotMoved(
 	in method.Input, mon inventory.Daemon, move inventory.Move, pod inventory.Pod, cause string,
 ) (method.Step, reason.Reason) {
@@ -247,7 +262,8 @@ func handleNotMoved(
 	return method.Step{Daemon: mon.Daemon}, why
 }
 
-// silent continues with a mon that has moved, and does not answer at its new address. The quorum does not show that.
+// handleUnreachable continues a move whose mon has the new address but doesn't answer there, which the quorum doesn't
+// reveal. It reverses the move if the old address still leads to the mon and a restart is safe.
 func handleUnreachable(
 	in method.Input, mon inventory.Daemon, move inventory.Move, pod inventory.Pod, result reach.Result,
 ) (method.Step, reason.Reason) {
@@ -263,7 +279,7 @@ func handleUnreachable(
 			why = uncheckedReason(mon, result)
 		}
 		if isUnserved(mon, move.To) {
-			// The next move takes it to the address that its export has now.
+			// End this move, so that the next one can take the mon to the address that its export has now.
 			return moveStep(EndMove, mon, move), why
 		}
 		return wait, why
@@ -275,7 +291,8 @@ func handleUnreachable(
 	return reverse(in, mon, move, fmt.Sprintf("it did not answer at %s (%s)", move.To, result.Problem))
 }
 
-// turnBack returns the step that reverses a move. It restores Rook's list, and restarts nothing yet.
+// reverse returns the step that turns a move into a return. That step restores Rook's mon list, but doesn't restart the
+// mon yet.
 func reverse(in method.Input, mon inventory.Daemon, move inventory.Move, cause string) (method.Step, reason.Reason) {
 	move.From, move.To = move.To, move.From
 	move.DeploymentUID = mon.Rollout.UID
@@ -284,6 +301,7 @@ func reverse(in method.Input, mon inventory.Daemon, move inventory.Move, cause s
 	return moveStep(ReverseMove, mon, move), reason.Reason{Code: reason.MonNotMoved, Detail: move.ReturnCause}
 }
 
+// movingReason returns the reason to report while a move is making progress. progress may be empty.
 func movingReason(move inventory.Move, progress string) reason.Reason {
 	detail := fmt.Sprintf("from %s to %s", move.From, move.To)
 	if move.IsReturn() {

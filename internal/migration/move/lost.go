@@ -9,8 +9,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 )
 
-// afterLoss continues with a mon whose MonMove was lost before a container had confirmed its address. If neither the
-// mon nor its pod shows the address, a new MonMove restarts the mon with the container, as after a failed move.
+// handleLostMove continues a move whose MonMove disappeared before the init container had confirmed the address. If the
+// mon or its pod shows the expected address, that confirms the move. Otherwise a new MonMove restarts the mon with the
+// init container, in the same way as after a failed move.
 func handleLostMove(in method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
 	move := inventory.Move{
 		Mon: mon.Daemon.ID, From: mon.Address, To: mon.Address, Since: in.Timestamp(),
@@ -21,7 +22,8 @@ func handleLostMove(in method.Input, mon inventory.Daemon) (method.Step, reason.
 	if cmp.Or(advertised, pod.Mover.MovedTo) == mon.Address {
 		return moveStep(ConfirmMove, mon, move), reason.Reason{Code: reason.Settling}
 	}
-	// The annotation can come from a backup, so this is a new step, which an admin can prevent.
+	// The annotation may have been restored from a backup. The restart therefore counts as a new step, which an admin
+	// can prevent.
 	gate, _ := method.Gate(in, method.Step{Action: method.StopMon, Daemon: mon.Daemon, Exception: method.MonRepair})
 	if why := cmp.Or(method.BlockedBySettings(in, mon), moveImpossible(in, mon), previousMoveFailed(in, mon), gate); why.Code != "" {
 		detail := "its MonMove was lost, and the mon " + why.String()

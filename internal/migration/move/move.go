@@ -1,5 +1,6 @@
-// Package move is the method that gives a mon another address in the monmap, and takes it back after a failure. An init
-// container changes the address in the monmap, so the mon keeps its name and its store.
+// Package move implements the migration method that changes a mon's address in the monmap, so that the mon keeps its
+// name and its store, and that reverses the change if it fails. It only holds the leader's part, because the monmap
+// itself is edited by an init container that an admission policy adds to the mon's pod.
 package move
 
 import (
@@ -18,14 +19,14 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Method implements method.Interface.
+// Method migrates mons by moving them. It implements method.Interface.
 type Method struct{}
 
-// IsFor implements method.Interface.
+// SupportsType reports whether the type is a mon.
 func (Method) SupportsType(kind rook.Type) bool { return kind == rook.Mon }
 
-// IsSelected implements method.Interface. A move is the default, because Ceph can give one ID to two clients when a mon
-// is added or removed.
+// IsSelected reports whether the namespace asks for moves, or hasn't chosen a method and meets the requirements of a
+// move. Moving is the default because adding or removing a mon can make Ceph give the same ID to two clients.
 func (Method) IsSelected(in method.Input) bool {
 	if chosen := in.Cluster.Settings.MonMethod; chosen != "" {
 		return chosen == v1alpha1.MethodMove
@@ -33,15 +34,15 @@ func (Method) IsSelected(in method.Input) bool {
 	return unmetRequirement(in) == ""
 }
 
-// Takes implements method.Interface.
+// Handles is always true, because a move can take a mon from any address to any other.
 func (Method) Handles(method.Input, inventory.Daemon) bool { return true }
 
-// Rank implements method.Interface.
+// Rank puts a lost mon first, and a mon that has no address to move to behind the other mons.
 func (Method) Rank(in method.Input, mon inventory.Daemon) method.Rank {
 	hasDrifted := mon.HasDrifted() && !in.LeavesGlobalIP(mon)
 	switch {
 	case hasDrifted && (moveImpossible(in, mon).Code != "" || previousMoveFailed(in, mon).Code != ""):
-		// The OSDs can have lost their addresses too.
+		// This mon can't be repaired now, and must not hold up the OSDs, which may have lost their addresses too.
 		return method.RankBlocked
 	case noTarget(in, mon).Code != "":
 		return method.RankBlockedMon
@@ -51,7 +52,8 @@ func (Method) Rank(in method.Input, mon inventory.Daemon) method.Rank {
 	return method.RankMon
 }
 
-// Needs implements method.Interface.
+// Needs requests connections to all mons while a move is under way or could begin. It also requests the admission
+// policy if a mon is off its target, and both the policy and the pods during a move.
 func (Method) Needs(in method.Input) method.Needs {
 	isDue := isUsed(in) && slices.ContainsFunc(in.Mons(), in.NeedsMigration)
 	hasBegun := in.Move != nil || slices.ContainsFunc(in.Mons(), inventory.Daemon.HasLostMove)
@@ -64,7 +66,7 @@ func (Method) Needs(in method.Input) method.Needs {
 	return needs
 }
 
-// Preconditions implements method.Interface.
+// Preconditions returns the checks before a move. A repair has fewer than an ordinary move.
 func (Method) Preconditions(in method.Input, mon inventory.Daemon) []method.Precondition {
 	if isRepair(in, mon) {
 		return beforeRepair
@@ -72,7 +74,7 @@ func (Method) Preconditions(in method.Input, mon inventory.Daemon) []method.Prec
 	return beforeMove
 }
 
-// Begin implements method.Interface.
+// Begin returns the step that creates the MonMove.
 func (Method) Begin(in method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
 	move := inventory.Move{
 		Mon: mon.Daemon.ID, From: mon.Address, To: in.TargetOf(mon).IP, Since: in.Timestamp(),
@@ -88,7 +90,8 @@ func (Method) Begin(in method.Input, mon inventory.Daemon) (method.Step, reason.
 	return step, movingReason(move, "")
 }
 
-// Continue implements method.Interface.
+// Continue follows the current MonMove. It also deletes a MonMove whose creation was interrupted, and recovers a move
+// whose MonMove was lost.
 func (Method) Continue(in method.Input) (method.Step, reason.Reason) {
 	var step method.Step
 	var why reason.Reason
@@ -107,13 +110,13 @@ func (Method) Continue(in method.Input) (method.Step, reason.Reason) {
 	return step, why
 }
 
-// Finish implements method.Interface.
+// Finish never has anything to do, because a move is complete once its MonMove is deleted.
 func (Method) Finish(method.Input) (method.Step, reason.Reason) {
 	return method.Step{}, reason.Reason{}
 }
 
-// UnderWay implements method.Interface. A reconcile would ask Ceph whether it may stop the other mons, and block the
-// failover of one that is down.
+// UnderWay returns the current move. Rook stays paused for it, because a reconcile would ask Ceph whether it may stop
+// the other mons, and while it waits for that, Rook wouldn't fail over a mon that is down.
 func (Method) UnderWay(in method.Input) (method.Progress, bool) {
 	if in.Move == nil {
 		return method.Progress{}, false
@@ -126,9 +129,9 @@ func (Method) UnderWay(in method.Input) (method.Progress, bool) {
 	}, true
 }
 
-// Outlook implements method.Interface.
+// Summary describes moving the given number of mons.
 func (Method) Summary(in method.Input, daemons int) method.Summary {
-	// The longest that a mon took from its restart to a full quorum (measured, Rook 1.20.6).
+	// The longest time that we measured from the restart of a mon to a full quorum, with Rook 1.20.6.
 	const movingTime = 30 * time.Second
 	duration := time.Duration(daemons) * movingTime
 	if daemons > 0 && daemons == in.List.Mons {
@@ -145,7 +148,7 @@ func (Method) Summary(in method.Input, daemons int) method.Summary {
 	}
 }
 
-// DryRun implements method.Interface.
+// DryRun tests the step's writes, including the creation of the MonMove.
 func (Method) DryRun(ctx context.Context, w method.Writer, in method.Input, step method.Step) error {
 	if step.Action == StartMove {
 		if _, err := createMove(ctx, client.NewDryRunClient(w.Client), step); err != nil {
@@ -155,7 +158,7 @@ func (Method) DryRun(ctx context.Context, w method.Writer, in method.Input, step
 	return w.DryRun(ctx, in, step)
 }
 
-// Execute implements method.Interface.
+// Execute performs the actions of this package itself, and leaves the shared ones to the Writer.
 func (Method) Execute(ctx context.Context, w method.Writer, in method.Input, step method.Step) error {
 	if slices.Contains([]method.Action{StartMove, ReverseMove, EndMove, DropMove, ConfirmMove, WriteMonList},
 		step.Action) {
@@ -164,11 +167,13 @@ func (Method) Execute(ctx context.Context, w method.Writer, in method.Input, ste
 	return w.Execute(ctx, in, step)
 }
 
+// isRepair reports whether moving the mon repairs it, because its address is no longer its own or the mon is lost.
 func isRepair(in method.Input, mon inventory.Daemon) bool { return mon.HasDrifted() || isLost(in, mon) }
 
+// isUsed reports whether the namespace currently uses this method for its mons.
 func isUsed(in method.Input) bool { return in.MethodFor(rook.Mon) == Method{} }
 
-// endpoints returns where the mons are, and where they would move.
+// endpoints returns the endpoints to probe: each mon's current address and every address that it could move to.
 func endpoints(in method.Input) (found []netip.AddrPort) {
 	for _, mon := range in.Mons() {
 		for _, address := range method.Addresses(mon) {

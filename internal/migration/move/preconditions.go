@@ -14,17 +14,19 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// minMonTimeout is the shortest time after which Rook may replace a mon that is out of quorum. A move took up to 54 s
-// (measured with Rook 1.20.6 and Ceph 20.2.4), and one that fails needs a second restart.
+// minMonTimeout is the shortest mon failover timeout with which moves are allowed, so that Rook doesn't replace a mon
+// that is only moving. We measured up to 54 s for a move with Rook 1.20.6 and Ceph 20.2.4, and a failed move needs a
+// second restart.
 const minMonTimeout = 3 * time.Minute
 
-// The preconditions of a move, in the order in which they are checked.
+// The preconditions of a move. Each list is checked in order.
 var (
-	// whileListed has to pass from the decision for a move until the Deployment of the mon is written.
+	// untilRestart has to keep passing from the creation of the MonMove until the mon's Deployment is changed.
 	untilRestart = method.Transient(
 		method.BlockedBySettings, moveImpossible, noTarget, noQuorum, rookIsBusy, othersOutOfQuorum, othersSettling,
 		othersUnchecked, newAddressUnreachable, nodeAway, unhealthyWithoutRepair)
 
+	// beforeAnyMove is the part that repairs and ordinary moves have in common.
 	beforeAnyMove = slices.Concat(
 		method.Lasting(method.BlockedBySettings, moveImpossible, method.OutsideNetwork, previousMoveFailed),
 		method.PerDaemon(method.DaemonBlocked, method.CannotStart),
@@ -34,15 +36,15 @@ var (
 		method.Transient(method.FailoverRunning, rookIsBusy, method.StatusOld, othersOutOfQuorum, method.Settling),
 		method.Lasting(othersUnchecked),
 		method.AfterReconcile(nodeAway, monHostSpreading))
-	// beforeRepair has to pass before a mon moves that has lost its address. It does not wait for healthy data, because
-	// the data can be unhealthy for the same reason.
+	// beforeRepair has to pass before a mon that has lost its address is moved. It doesn't wait for healthy data,
+	// because the OSDs can be suffering from the same cause.
 	beforeRepair = slices.Concat(beforeAnyMove, method.Lasting(newAddressUnreachable))
 	beforeMove   = slices.Concat(beforeAnyMove,
 		method.Transient(method.MonCountDiffers, method.OSDUnreachable, method.CephUnhealthy, method.Unavailable),
 		method.Lasting(newAddressUnreachable))
 )
 
-// noMove returns why no mon of the cluster can move.
+// moveImpossible returns why none of the cluster's mons can be moved, or an empty Reason.
 func moveImpossible(in method.Input, _ inventory.Daemon) reason.Reason {
 	if why := cmp.Or(in.MoveProblem(), moveObstacle(in)); why.Code != "" {
 		return why
@@ -51,7 +53,8 @@ func moveImpossible(in method.Input, _ inventory.Daemon) reason.Reason {
 		"the namespace's %s label doesn't allow it", v1alpha1.MonMigrationLabel)
 }
 
-// nodeAway is method.NodeAway if all mons get other addresses. A mon that no longer answers is of no use to a node.
+// nodeAway applies method.NodeAway, but only if all mons get new addresses. It doesn't hold back a mon that no longer
+// answers, because that mon is of no use to a returning node.
 func nodeAway(in method.Input, mon inventory.Daemon) reason.Reason {
 	changesAll := changesAllMons(in, mon) || in.RookMemory.MonHost.Changing
 	if !changesAll || isNotAnswering(in, mon) {
@@ -60,8 +63,8 @@ func nodeAway(in method.Input, mon inventory.Daemon) reason.Reason {
 	return method.NodeAway(in, mon)
 }
 
-// unhealthyWithoutRepair is method.Unhealthy for a mon that needs no repair. One failed connection is enough to begin a
-// move as a repair, and the mon can answer again before its restart.
+// unhealthyWithoutRepair applies method.CephUnhealthy unless the move is a repair. It is checked until the restart
+// because a single failed connection is enough to begin a move as a repair, and the mon may have recovered since.
 func unhealthyWithoutRepair(in method.Input, mon inventory.Daemon) reason.Reason {
 	if isRepair(in, mon) {
 		return reason.Reason{}
@@ -69,7 +72,7 @@ func unhealthyWithoutRepair(in method.Input, mon inventory.Daemon) reason.Reason
 	return method.CephUnhealthy(in, mon)
 }
 
-// moveObstacle returns why the move method is not possible, whether the namespace has chosen it or not.
+// moveObstacle returns why the move method isn't possible, regardless of whether the namespace has chosen it.
 func moveObstacle(in method.Input) reason.Reason {
 	why := unmetRequirement(in)
 	if why == "" && in.MoveSupport.Missing != "" {
@@ -78,8 +81,9 @@ func moveObstacle(in method.Input) reason.Reason {
 	return method.ReasonIf(why != "", reason.MoveImpossible, "%s", why)
 }
 
-// unmetRequirement returns the lasting property of the cluster that excludes a move, or "". Only these select the other
-// method. For anything else, such as a missing policy or a blocked connection, the migration waits.
+// unmetRequirement describes a permanent property of the cluster that rules out moves, or returns "". Only these
+// properties make the migration fall back to the replace method. For any other problem, such as a missing policy or a
+// blocked connection, it waits.
 func unmetRequirement(in method.Input) string {
 	replacesEarly := !in.Failover.Off && in.Failover.Timeout > 0 && in.Failover.Timeout < minMonTimeout
 	hasOldPort := slices.ContainsFunc(in.Mons(), func(mon inventory.Daemon) bool {
@@ -109,7 +113,7 @@ func unmetRequirement(in method.Input) string {
 	return why
 }
 
-// noTarget returns why the mon has no address to move to.
+// noTarget returns why the mon is blocked or has no usable address to move to, or an empty Reason.
 func noTarget(in method.Input, mon inventory.Daemon) reason.Reason {
 	if why := cmp.Or(method.DaemonBlocked(in, mon), method.CannotStart(in, mon)); why.Code != "" {
 		return why
@@ -118,14 +122,15 @@ func noTarget(in method.Input, mon inventory.Daemon) reason.Reason {
 	if !to.IsValid() || to.Is4() != mon.Address.Is4() {
 		return reason.Reason{Code: reason.AddressUnknown, Detail: "no new address is available in the mon's IP family"}
 	}
-	// An OSD can still advertise the address, because it has other ports.
+	// Only mons are compared. An OSD that still advertises the address does no harm, because it uses different ports.
 	return method.ReasonListing(in.Mons(), reason.UsedByAnother, to.String()+" belongs to ", func(other inventory.Daemon) bool {
 		// +guard=move-to-free-address
 		return other.Daemon != mon.Daemon && other.Address == to
 	})
 }
 
-// movedInVain blocks all mons after a move has failed: for a while, and after MaxFailed attempts until an admin acts.
+// previousMoveFailed blocks all mons after a move has failed. The block ends after a delay, but after
+// method.MaxAttempts failures it stays until an admin lifts it.
 func previousMoveFailed(in method.Input, _ inventory.Daemon) reason.Reason {
 	for _, mon := range in.Mons() {
 		failure := mon.Export.Migration
@@ -142,7 +147,7 @@ func previousMoveFailed(in method.Input, _ inventory.Daemon) reason.Reason {
 	return reason.Reason{}
 }
 
-// rookIsBusy reports a reconcile of Rook, and the replacement of a mon.
+// rookIsBusy blocks a move while Rook is reconciling or replacing a mon.
 func rookIsBusy(in method.Input, mon inventory.Daemon) reason.Reason {
 	if why := method.ClusterNotReady(in, mon); why.Code != "" {
 		return why
@@ -158,8 +163,9 @@ func rookIsBusy(in method.Input, mon inventory.Daemon) reason.Reason {
 		func(d inventory.Daemon) bool { return d.Stopped })
 }
 
-// spreading waits until the pods have read the mon addresses that Rook last wrote. Each of the following moves then
-// leaves one of them alive, because NeedsReload stops before the last one.
+// monHostSpreading blocks a move until the pods have had time to see the mon addresses that Rook wrote last. At least
+// one of those addresses then stays valid through the following moves, because NeedsReload makes Rook write them again
+// before the last mon.
 func monHostSpreading(in method.Input, _ inventory.Daemon) reason.Reason {
 	memory := in.RookMemory
 	if !memory.Known() || memory.Stale() {
@@ -172,7 +178,7 @@ func monHostSpreading(in method.Input, _ inventory.Daemon) reason.Reason {
 	return method.ReasonIf(in.Now.Before(until), reason.MonHostSpreading, "until %s", method.FormatTime(until))
 }
 
-// newAddressSilent reports a new address that does not lead to the mon.
+// newAddressUnreachable blocks a move until a connection has shown that the new address leads to the mon.
 func newAddressUnreachable(in method.Input, mon inventory.Daemon) reason.Reason {
 	to := in.TargetOf(mon).IP
 	switch result := in.Probes.Result(mon, to, mon.Address); {

@@ -12,25 +12,26 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/network/reach"
 )
 
-// isOut returns whether a mon is known to be out of quorum. Rook's mon check and the Deployment can both be the first
-// to show it.
+// isOutOfQuorum reports whether a mon is known to be out of quorum. It looks at both the Deployment and the result of
+// Rook's mon health check, because either can be the first to show it.
 func isOutOfQuorum(in method.Input, mon inventory.Daemon) bool {
 	return mon.Rollout.Down || slices.Contains(in.List.OutOfQuorum, mon.Daemon.ID)
 }
 
-// isLost returns whether the other mons and the clients cannot count on a mon. A mon at an address that leads nowhere
-// stays in the quorum through the connections that it opens itself (measured with Ceph 20.2.4).
+// isLost reports whether the other mons and the clients can't rely on the mon. Being in quorum isn't enough, because a
+// mon whose address leads nowhere stays in quorum through its outgoing connections (observed with Ceph 20.2.4).
 func isLost(in method.Input, mon inventory.Daemon) bool {
 	return isOutOfQuorum(in, mon) || isNotAnswering(in, mon)
 }
 
-// isSilent returns whether a mon that does not move fails to answer at its address.
+// isNotAnswering reports whether connections to the mon's current address fail. It is false for a mon that is being
+// moved.
 func isNotAnswering(in method.Input, mon inventory.Daemon) bool {
 	return mon.Move == nil && in.Probes.Result(mon, mon.Address, mon.Address).Verdict == reach.Fails
 }
 
-// othersUnchecked reports another mon that Ceph has in quorum, but that the leader reaches at none of its addresses.
-// That doesn't make it lost, but a restart needs to know that it isn't.
+// othersUnchecked blocks a restart if another mon seems to be in quorum, but the leader can't reach it at any of its
+// addresses. That doesn't prove that the mon is lost, but a restart requires proof that it isn't.
 func othersUnchecked(in method.Input, mon inventory.Daemon) reason.Reason {
 	all, _ := otherMons(in, mon)
 	for _, other := range all {
@@ -42,20 +43,21 @@ func othersUnchecked(in method.Input, mon inventory.Daemon) reason.Reason {
 	return reason.Reason{}
 }
 
+// uncheckedReason explains that the test of a mon's address was inconclusive, and how to allow the connection.
 func uncheckedReason(mon inventory.Daemon, result reach.Result) reason.Reason {
 	return *reason.Errorf(reason.AddressUnchecked, "%s, %s; %s", mon.Daemon, result.Problem, reach.AllowMons())
 }
 
-// others returns the other mons, and those of them that are lost.
+// otherMons returns all mons except the given one, and the lost ones among them.
 func otherMons(in method.Input, mon inventory.Daemon) (all, lost []inventory.Daemon) {
 	all = inventory.Filter(in.Mons(), func(other inventory.Daemon) bool { return other.Daemon != mon.Daemon })
 	return all, inventory.Filter(all, func(d inventory.Daemon) bool { return isLost(in, d) })
 }
 
-// noQuorum reports that the other mons have no quorum without this one. A move needs theirs, and would cost the last
-// working mon.
+// noQuorum blocks a move if the other mons wouldn't have a quorum without this one. They need a quorum to change the
+// monmap, and the move would take down a mon that may be the last one working.
 func noQuorum(in method.Input, mon inventory.Daemon) reason.Reason {
-	// If the mons aren't answering Rook either, a mon that answers the leader nowhere counts as lost.
+	// If Rook can't reach the mons either, a mon that doesn't answer the leader at any address counts as lost.
 	hasError := slices.Contains(in.Health.Checks, "error")
 	isGone := func(d inventory.Daemon) bool {
 		isUnchecked := d.Move == nil && in.Probes.Result(d, d.Address, d.Address).Verdict == reach.Unknown
@@ -67,7 +69,8 @@ func noQuorum(in method.Input, mon inventory.Daemon) reason.Reason {
 	if 2*(len(all)-len(lost)) > len(all)+1 {
 		return reason.Reason{}
 	}
-	// The leader's own node can be at fault, and the recovery of a lost quorum would stop all mons.
+	// Don't report a lost quorum on the leader's word alone. Its own node may be at fault, and the procedure for
+	// recovering a quorum would stop all mons.
 	silent := inventory.Filter(lost, func(d inventory.Daemon) bool { return !isMissingFromQuorum(in, d) })
 	switch hasQuorumWithIt := !isGone(mon) && 2*(len(all)-len(lost)+1) > len(all)+1; {
 	case len(silent) > 0 && !hasError:
@@ -80,12 +83,13 @@ func noQuorum(in method.Input, mon inventory.Daemon) reason.Reason {
 	return lostMonsReason(lost, reason.NoQuorum)
 }
 
+// isMissingFromQuorum is like isOutOfQuorum, but also consults the quorum in the CephCluster's status.
 func isMissingFromQuorum(in method.Input, mon inventory.Daemon) bool {
 	return isOutOfQuorum(in, mon) || len(in.Health.Quorum) > 0 && !slices.Contains(in.Health.Quorum, mon.Daemon.ID)
 }
 
-// othersOutOfQuorum reports another mon that is not in quorum. The move of a mon that is lost itself takes nothing from
-// the quorum, so it only needs that the status of Ceph agrees with what is known of the others.
+// othersOutOfQuorum blocks a move while another mon is lost or missing from the quorum. Moving a mon that is itself
+// lost doesn't weaken the quorum, so in that case it is enough that every absence in Ceph's status is a known one.
 func othersOutOfQuorum(in method.Input, mon inventory.Daemon) reason.Reason {
 	_, lost := otherMons(in, mon)
 	if !isLost(in, mon) && len(lost) > 0 {
@@ -94,7 +98,8 @@ func othersOutOfQuorum(in method.Input, mon inventory.Daemon) reason.Reason {
 	return unexplainedAbsence(in, mon)
 }
 
-// othersSettling reports another mon that has just started. It is Ready and answers before it is in quorum.
+// othersSettling blocks a move while another mon has only just started, because a mon is Ready and answers connections
+// before it has joined the quorum.
 func othersSettling(in method.Input, mon inventory.Daemon) reason.Reason {
 	all, _ := otherMons(in, mon)
 	return method.ReasonListing(all, reason.Settling, "recently started: ", func(d inventory.Daemon) bool {
@@ -102,8 +107,9 @@ func othersSettling(in method.Input, mon inventory.Daemon) reason.Reason {
 	})
 }
 
-// unexplainedAbsence reports that the quorum in the status of the CephCluster lacks a mon that is not known to be out.
-// The mon that restarts next, if any, may be missing if it has lost its address, because that restart is its repair.
+// unexplainedAbsence returns a reason if the CephCluster's status is unusable, or if its quorum lacks a mon that isn't
+// known to be out. next is the mon that is about to restart, or the zero value. That mon may be missing if it has lost
+// its address, because the restart is what repairs it.
 func unexplainedAbsence(in method.Input, next inventory.Daemon) reason.Reason {
 	if why := method.StatusOld(in, inventory.Daemon{}); why.Code != "" {
 		return why
@@ -114,7 +120,8 @@ func unexplainedAbsence(in method.Input, next inventory.Daemon) reason.Reason {
 	isExplained := func(mon inventory.Daemon) bool {
 		return isOutOfQuorum(in, mon) || mon.Daemon == next.Daemon && mon.HasDrifted() && isMissingFromQuorum(in, mon)
 	}
-	// Rook's list can still name a mon that has joined again, so the numbers can agree while another mon is missing.
+	// Compare the names before the numbers. Rook's list can still name a mon that has rejoined, so the numbers can
+	// match even though a different mon is missing.
 	missing := method.ReasonListing(in.Mons(), reason.CephUnhealthy, "MON_DOWN, out of quorum: ",
 		func(mon inventory.Daemon) bool {
 			return isMissingFromQuorum(in, mon) && !isExplained(mon)
@@ -131,13 +138,15 @@ func unexplainedAbsence(in method.Input, next inventory.Daemon) reason.Reason {
 	}
 }
 
-// mayRestart returns why the mon that moves must not restart now: all other mons have to be in quorum.
+// restartBlocker returns why the moving mon must not be restarted now, or an empty Reason. Above all, the other mons
+// have to be in quorum.
 func restartBlocker(in method.Input, mon inventory.Daemon) reason.Reason {
 	if why := method.CannotStart(in, mon); why.Code != "" {
 		return why
 	}
 	_, lost := otherMons(in, mon)
-	// A drifted mon is in quorum without an answer, and cannot be repaired before this move ends.
+	// Tolerate one drifted mon that is still in quorum. It doesn't answer, but it can't be repaired until this move has
+	// ended.
 	isOnlyDrifted := len(lost) == 1 && lost[0].HasDrifted() && !isOutOfQuorum(in, lost[0])
 	// +guard=return-needs-all-others
 	if len(lost) > 0 && !isOnlyDrifted {
@@ -149,12 +158,12 @@ func restartBlocker(in method.Input, mon inventory.Daemon) reason.Reason {
 	if why := cmp.Or(othersUnchecked(in, mon), onlyKnownMon(in, mon)); why.Code != "" {
 		return why
 	}
-	// A mon that has just come back can be Ready before it is in quorum.
+	// A mon that has just come back can be Ready before it has joined the quorum.
 	return method.Settling(in, mon)
 }
 
-// othersUnknown reports that Rook or the pods may know no mon but the one that moves, because Rook has replaced others
-// during the move. They lose nothing if a mon restarts that is out of quorum.
+// onlyKnownMon blocks a restart while the moving mon may be the only one that Rook or the pods know, which happens if
+// Rook has replaced the others during the move. If the mon is out of quorum anyway, they lose nothing by its restart.
 func onlyKnownMon(in method.Input, mon inventory.Daemon) reason.Reason {
 	if isOutOfQuorum(in, mon) {
 		return reason.Reason{}
@@ -165,7 +174,7 @@ func onlyKnownMon(in method.Input, mon inventory.Daemon) reason.Reason {
 	return monHostSpreading(in, mon)
 }
 
-// rookKnowsOnly returns whether Rook's memory has an outdated address for each mon besides the one with this ID.
+// rookKnowsOnly reports whether Rook remembers an outdated address for every mon except the one with this ID.
 func rookKnowsOnly(in method.Input, id string) bool {
 	return !slices.ContainsFunc(in.Mons(), func(other inventory.Daemon) bool {
 		isOutdated := func(e monlist.Endpoint) bool { return e.ID == other.Daemon.ID }
@@ -173,6 +182,7 @@ func rookKnowsOnly(in method.Input, id string) bool {
 	})
 }
 
+// lostMonsReason returns a reason with the given code that names the lost mons.
 func lostMonsReason(lost []inventory.Daemon, code reason.Code) reason.Reason {
 	return method.ReasonListing(lost, code, "out of quorum or not answering: ", func(inventory.Daemon) bool {
 		return true

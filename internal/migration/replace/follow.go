@@ -10,7 +10,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// maxUndone limits how often a mon is stopped again after Rook has started it.
+// maxRepeatedStops limits how often a mon is stopped again after Rook has started it during its replacement.
 const maxRepeatedStops = 3
 
 // follow returns the next step for a mon whose replacement is under way.
@@ -21,7 +21,7 @@ func follow(in method.Input, mon inventory.Daemon) (method.Step, reason.Reason) 
 	case !mon.Deployed, in.IsLeftBehind(mon):
 		return finish(in, mon)
 	case mon.Rollout.Skipped && mon.Rollout.Replicas == 0:
-		// An admin works on the store of the mon, which a running mon would open too.
+		// The label suggests that an admin is working on the mon's store, which a running mon would open as well.
 		return wait, reason.Reason{Code: reason.ReconcileSkipped, Detail: "the label is on " + mon.Daemon.Name()}
 	case !attempt.RetryAt.IsZero():
 		return giveUp(in, mon)
@@ -39,8 +39,8 @@ func follow(in method.Input, mon inventory.Daemon) (method.Step, reason.Reason) 
 	return startAgain(in, mon, "the mon was stopped at "+method.FormatTime(attempt.Since))
 }
 
-// restart starts a mon that was not replaced. The replacement stays under way until the mon runs, so that a new leader
-// does not leave it stopped.
+// startAgain returns the step that starts a mon which Rook hasn't replaced, and records the failure. The replacement
+// counts as under way until the mon has been scaled up, so that a new leader doesn't leave it stopped.
 func startAgain(in method.Input, mon inventory.Daemon, why string) (method.Step, reason.Reason) {
 	attempt, failed := mon.Export.Migration, in.AfterFailure(mon.Export.Migration)
 	attempt.Failed = failed.Failed
@@ -49,8 +49,8 @@ func startAgain(in method.Input, mon inventory.Daemon, why string) (method.Step,
 		reason.Reason{Code: reason.MonNotReplaced, Detail: why}
 }
 
-// quorumLost returns whether the mons have no quorum without the stopped one. Without a quorum, Rook replaces no mon.
-// Mons that were created since do not count, because they may not have joined.
+// quorumLost reports whether the other mons have lost their quorum while this one is stopped, in which case Rook can't
+// replace it. Mons that were created after the stop aren't counted, because they may not have joined yet.
 func quorumLost(in method.Input, stopped inventory.Daemon) bool {
 	all, up := 0, 0
 	for _, mon := range in.Mons() {
@@ -65,7 +65,8 @@ func quorumLost(in method.Input, stopped inventory.Daemon) bool {
 	return 2*up <= all
 }
 
-// giveUp starts a mon again that was not replaced in time.
+// giveUp ends a replacement whose failure is already recorded. It first makes sure that the mon has been scaled up
+// again.
 func giveUp(in method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
 	attempt := mon.Export.Migration
 	why := reason.Reason{Code: reason.MonNotReplaced, Detail: "the next attempt is at " + method.FormatTime(attempt.RetryAt)}
@@ -81,13 +82,15 @@ func giveUp(in method.Input, mon inventory.Daemon) (method.Step, reason.Reason) 
 	}, why
 }
 
-// resume continues with a mon that runs during its replacement: it was not stopped yet, or Rook has started it again.
+// handleRunningMon continues a replacement whose mon is running, either because it hasn't been stopped yet or because
+// Rook has started it again.
 func handleRunningMon(in method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
 	attempt := mon.Export.Migration
 	undone := mon.Rollout.Generation > attempt.Generation
 	switch off := method.BlockedBySettings(in, mon); {
 	case !in.NeedsMigration(mon), in.MethodFor(rook.Mon) != Method{}:
-		// A backup can have restored the progress of an earlier migration, or the admin has chosen the other method.
+		// Either a backup has restored the progress of an earlier migration, or the admin has switched to the other
+		// method.
 		return method.Step{Action: method.StoreProgress, Daemon: mon.Daemon}, reason.Reason{Code: reason.AlreadyRight}
 	case off.Code != "":
 		return method.Step{
@@ -110,7 +113,7 @@ func handleRunningMon(in method.Input, mon inventory.Daemon) (method.Step, reaso
 	}
 }
 
-// finish ends the replacement when the new mon is in quorum at its target.
+// finish ends the replacement once the old mon is gone and the new one is in quorum at its target.
 func finish(in method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
 	attempt := mon.Export.Migration
 	if mon.Listed.IsValid() {
@@ -118,7 +121,7 @@ func finish(in method.Input, mon inventory.Daemon) (method.Step, reason.Reason) 
 			reason.Reason{Code: reason.MonStopped, Detail: "Rook is about to remove the mon"}
 	}
 	if wrong, ok := createdOffTarget(in, mon); ok {
-		// Otherwise the migration would replace one new mon after the other.
+		// Record a failure. Otherwise the migration would keep replacing one new mon after another.
 		return method.Step{Action: method.StoreProgress, Daemon: wrong.Daemon, Migration: in.AfterFailure(attempt)},
 			reason.Reason{Code: reason.NotRewritten}
 	}
@@ -133,7 +136,8 @@ func finish(in method.Input, mon inventory.Daemon) (method.Step, reason.Reason) 
 		reason.Reason{Code: code, Detail: successor(in, mon)}
 }
 
-// createdWrong returns the new mon if it was not created at its target, unless that is recorded already.
+// createdOffTarget returns a mon that was created during the replacement of after, but not at its target. It skips a
+// mon for which that failure is already recorded.
 func createdOffTarget(in method.Input, after inventory.Daemon) (inventory.Daemon, bool) {
 	return inventory.Find(in.Mons(), func(d inventory.Daemon) bool {
 		return isNewer(d.Daemon.ID, after.Export.Migration.Newest) && needsReplacement(in, d) &&
@@ -141,12 +145,14 @@ func createdOffTarget(in method.Input, after inventory.Daemon) (inventory.Daemon
 	})
 }
 
-// isDue returns whether this method would replace a mon, whichever method the namespace has selected by now.
+// needsReplacement reports whether this method would replace the mon, regardless of which method the namespace
+// currently selects.
 func needsReplacement(in method.Input, mon inventory.Daemon) bool {
 	return in.Cluster.IsOffTarget(mon) && Method{}.Handles(in, mon)
 }
 
-// successor describes the mon that Rook created last, for messages.
+// successor describes the mon that Rook has created in place of gone, for use in messages. It returns "" if there isn't
+// one.
 func successor(in method.Input, gone inventory.Daemon) string {
 	for _, mon := range in.Mons() {
 		if isNewer(mon.Daemon.ID, gone.Export.Migration.Newest) {
@@ -156,29 +162,31 @@ func successor(in method.Input, gone inventory.Daemon) string {
 	return ""
 }
 
-// isLater returns whether Rook created mon a after mon b. It gives each new mon the next letter.
+// isNewer reports whether Rook created the mon with ID a after the one with ID b. Rook assigns the IDs in the order a
+// to z, aa, ab and so on.
 func isNewer(a, b string) bool {
 	return len(a) > len(b) || len(a) == len(b) && a > b
 }
 
-// migrating returns the mon that is being replaced.
+// monBeingReplaced returns the mon whose record shows a replacement that is under way.
 func monBeingReplaced(in method.Input) (inventory.Daemon, bool) {
 	return inventory.Find(in.Daemons, func(d inventory.Daemon) bool { return d.Export.Migration.UnderWay() })
 }
 
-// stoppedMon returns a mon that a leader stopped. If its record was lost with the CephClusterAddresses, only
-// rook-clusterset can start it again.
+// stoppedMon returns a mon that this or an earlier leader has scaled to 0. It doesn't rely on the mon's record, which
+// can be lost with the CephClusterAddresses, because nothing but rook-clusterset would start that mon again.
 func stoppedMon(in method.Input) (inventory.Daemon, bool) {
 	return inventory.Find(in.Mons(), func(mon inventory.Daemon) bool {
 		return mon.Rollout.ScaledByMigration && mon.Rollout.Replicas == 0 && !mon.Rollout.Skipped
 	})
 }
 
+// replacementTimeout returns how long a mon stays stopped before its replacement counts as failed.
 func replacementTimeout(in method.Input) time.Duration {
 	return in.Failover.Timeout + in.Settings.Slack
 }
 
-// stop returns the step that stops a mon, for the first time or again.
+// stop returns the step that stops a mon, whether for the first time or after Rook has started it again.
 func stop(in method.Input, mon inventory.Daemon, attempt inventory.Migration) method.Step {
 	attempt.Since = in.Timestamp()
 	attempt.Generation = mon.Rollout.Generation

@@ -12,20 +12,21 @@ import (
 )
 
 var (
-	// beforeStop has to pass before a mon is stopped. What needs an admin comes first.
+	// beforeStop has to pass before a mon is stopped. The problems that need an admin come first, so that they are the
+	// ones reported.
 	beforeStop = slices.Concat(
 		method.Lasting(method.BlockedBySettings, noFailover, noNewGlobalIP, method.OutsideNetwork, failedBefore, timeoutTooShort),
 		method.PerDaemon(method.DaemonBlocked, method.CannotStartOnItsNode), method.Lasting(otherMonCannotRestart),
 		method.Transient(method.ReconcileSkipped), afterReplacement,
 		method.AfterReconcile(method.NodeAway))
-	// beforeEviction has to pass before a mon restarts. beforeStop includes it.
+	// beforeEviction has to pass before a mon is restarted. beforeStop includes all of these checks.
 	beforeEviction = slices.Concat(
 		method.Transient(method.BlockedBySettings, timeoutTooShort, method.FailoverRunning, method.MonCountDiffers, monAddressProblem), method.ClusterHealthy)
-	// afterMon has to pass after a mon was replaced, before the next one is stopped.
+	// afterReplacement has to pass after a mon has been replaced, and again before the next one is stopped.
 	afterReplacement = slices.Concat(method.Transient(method.FailoverRunning, method.MonCountDiffers, monAddressProblem), method.ClusterHealthy)
 )
 
-// noFailover returns why Rook cannot replace a mon.
+// noFailover returns why Rook can't replace a mon in this cluster, or an empty Reason.
 func noFailover(in method.Input, _ inventory.Daemon) reason.Reason {
 	why := ""
 	switch {
@@ -43,7 +44,8 @@ func noFailover(in method.Input, _ inventory.Daemon) reason.Reason {
 	return method.ReasonIf(why != "", reason.NoFailover, "%s", why)
 }
 
-// noNewGlobalIP returns why the next mon that Rook creates would not get the global IP that it needs.
+// noNewGlobalIP returns why the mon that Rook would create wouldn't get the global IP that it needs, or an empty
+// Reason.
 func noNewGlobalIP(in method.Input, mon inventory.Daemon) reason.Reason {
 	if in.LeavesGlobalIP(mon) {
 		return reason.Reason{}
@@ -51,8 +53,8 @@ func noNewGlobalIP(in method.Input, mon inventory.Daemon) reason.Reason {
 	return cmp.Or(method.NamespaceRestricted(in, mon), method.ProviderProblem(in, mon))
 }
 
-// failedBefore blocks all mons after Rook has not replaced one: for a while, and after MaxFailed attempts until an
-// admin acts.
+// failedBefore blocks all mons after Rook has failed to replace one. The block ends after a delay, but after
+// method.MaxAttempts failures it stays until an admin lifts it.
 func failedBefore(in method.Input, _ inventory.Daemon) reason.Reason {
 	if mon, gaveUp := inventory.Find(in.Mons(), func(d inventory.Daemon) bool {
 		return needsReplacement(in, d) && d.Export.Migration.Failed >= method.MaxAttempts
@@ -63,8 +65,9 @@ func failedBefore(in method.Input, _ inventory.Daemon) reason.Reason {
 	return method.ReasonIf(in.Now.Before(at), reason.MonNotReplaced, "the next attempt is at %s", method.FormatTime(at))
 }
 
-// otherMonsWrong reports a mon at a global IP that is not healthy, because it may not join the quorum again after a
-// restart. A rollback accepts one that a fallback Service serves, because it is the way out of that state.
+// monAddressProblem blocks a step while a mon's global IP has a problem, because that mon may not rejoin the quorum
+// after a restart. A rollback accepts a mon whose address a fallback Service serves, since the rollback is the way out
+// of that state.
 func monAddressProblem(in method.Input, _ inventory.Daemon) reason.Reason {
 	for _, mon := range in.Mons() {
 		isServedUntilItLeaves := in.LeavesGlobalIP(mon) && mon.HasFallbackFor(mon.Address)
@@ -75,8 +78,8 @@ func monAddressProblem(in method.Input, _ inventory.Daemon) reason.Reason {
 	return reason.Reason{}
 }
 
-// replacesEarly reports a timeout with which Rook would replace a mon that only restarts. By default it demands 90 s:
-// a restart took up to 54 s (measured with Rook 1.20.6).
+// timeoutTooShort blocks a step if Rook's failover timeout is so short that Rook would replace a mon that is merely
+// restarting. With the default settings it requires 90 s, as we measured up to 54 s for a restart with Rook 1.20.6.
 func timeoutTooShort(in method.Input, _ inventory.Daemon) reason.Reason {
 	least := 3 * in.Settings.Settle
 	isTooShort := !in.Failover.Off && in.Failover.Timeout > 0 && in.Failover.Timeout < least

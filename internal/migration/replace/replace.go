@@ -1,4 +1,6 @@
-// Package replace is the method that stops a mon, so that Rook's failover replaces it by a new one at its target.
+// Package replace implements the migration method that stops a mon, so that Rook's failover replaces it with a new mon
+// at the target address, and it restarts the other mons to make that safe. It doesn't create the new mon or give it its
+// address, which Rook and the webhook do.
 package replace
 
 import (
@@ -16,21 +18,22 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Method implements method.Interface.
+// Method migrates mons by having Rook replace them. It implements method.Interface.
 type Method struct{}
 
-// IsFor implements method.Interface.
+// SupportsType reports whether the type is a mon.
 func (Method) SupportsType(kind rook.Type) bool { return kind == rook.Mon }
 
-// IsSelected implements method.Interface.
+// IsSelected is always true, because this method is the fallback for mons.
 func (Method) IsSelected(method.Input) bool { return true }
 
-// Takes implements method.Interface. A mon that has drifted from one global IP to another is only reported.
+// Handles reports whether the mon has never had a global IP, or has to leave it. A mon that has drifted from one global
+// IP to another is only reported, not replaced.
 func (Method) Handles(in method.Input, mon inventory.Daemon) bool {
 	return mon.LacksGlobalIP() || in.LeavesGlobalIP(mon)
 }
 
-// Rank implements method.Interface.
+// Rank puts a blocked mon behind the other mons.
 func (Method) Rank(in method.Input, mon inventory.Daemon) method.Rank {
 	if cmp.Or(method.DaemonBlocked(in, mon), method.CannotStartOnItsNode(in, mon)).Code != "" {
 		return method.RankBlockedMon
@@ -38,13 +41,13 @@ func (Method) Rank(in method.Input, mon inventory.Daemon) method.Rank {
 	return method.RankMon
 }
 
-// Needs implements method.Interface.
+// Needs is empty, because this method doesn't need anything beyond the usual input.
 func (Method) Needs(method.Input) method.Needs { return method.Needs{} }
 
-// Preconditions implements method.Interface.
+// Preconditions returns the checks before a mon is stopped.
 func (Method) Preconditions(method.Input, inventory.Daemon) []method.Precondition { return beforeStop }
 
-// Begin implements method.Interface.
+// Begin returns the step that stops the mon, or the next step of the restarts that have to precede it.
 func (Method) Begin(in method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
 	if step, why := restartsBefore(in, mon); why.Code != "" {
 		return step, why
@@ -52,14 +55,15 @@ func (Method) Begin(in method.Input, mon inventory.Daemon) (method.Step, reason.
 	return stop(in, mon, mon.Export.Migration), reason.Reason{Code: reason.MonStopped}
 }
 
-// Continue implements method.Interface.
+// Continue follows the replacement that is under way. It also starts a stopped mon again if its record was lost or its
+// CephCluster is being deleted.
 func (Method) Continue(in method.Input) (method.Step, reason.Reason) {
 	skipReason := in.SkipReason().Code
 	stopped, isStopped := stoppedMon(in)
 	start := method.Step{Action: method.StartMon, Daemon: stopped.Daemon}
 	switch mon, isUnderWay := monBeingReplaced(in); {
 	case isStopped && skipReason == reason.ClusterDeleting:
-		// Rook no longer replaces it, and a deletion can hang for long.
+		// Rook won't replace the mon any more, and the deletion can be blocked for a long time.
 		return start, reason.Reason{Code: reason.MonNotReplaced, Detail: "its CephCluster is being deleted"}
 	case skipReason != "", in.Move != nil:
 	case isUnderWay:
@@ -70,7 +74,8 @@ func (Method) Continue(in method.Input) (method.Step, reason.Reason) {
 	return method.Step{}, reason.Reason{}
 }
 
-// UnderWay implements method.Interface. A full reconcile would start the stopped mon.
+// UnderWay returns the current replacement. Rook stays paused for it, because a full reconcile would start the stopped
+// mon again.
 func (Method) UnderWay(in method.Input) (method.Progress, bool) {
 	mon, isUnderWay := monBeingReplaced(in)
 	if !isUnderWay {
@@ -83,9 +88,9 @@ func (Method) UnderWay(in method.Input) (method.Progress, bool) {
 	}, true
 }
 
-// Outlook implements method.Interface.
+// Summary describes replacing the given number of mons.
 func (Method) Summary(in method.Input, daemons int) method.Summary {
-	// The longest that Rook took from the creation of a mon to the removal of the old one (measured, Rook 1.20.6).
+	// The longest time that we measured from the creation of a mon to the removal of the old one, with Rook 1.20.6.
 	const replacing = 22 * time.Second
 	return method.Summary{
 		Name:     v1alpha1.MethodReplace,
@@ -103,7 +108,7 @@ func (Method) Summary(in method.Input, daemons int) method.Summary {
 	}
 }
 
-// DryRun implements method.Interface.
+// DryRun tests the eviction of a mon's pod, or the write that stops a mon.
 func (Method) DryRun(ctx context.Context, w method.Writer, in method.Input, step method.Step) error {
 	if step.Action == method.Evict {
 		return method.EvictPod(ctx, client.NewDryRunClient(w.Client), in.Namespace, step.Pod)
@@ -111,12 +116,13 @@ func (Method) DryRun(ctx context.Context, w method.Writer, in method.Input, step
 	return w.DryRun(ctx, in, step)
 }
 
-// Execute implements method.Interface.
+// Execute performs a step. Before it evicts or stops a mon, it stores which restarts are done or will be needed, so
+// that a new leader knows about them.
 func (m Method) Execute(ctx context.Context, w method.Writer, in method.Input, step method.Step) error {
 	after := in.RookMemory
 	switch step.Action {
 	case BeginRestarts:
-		// No mon must restart for a replacement that is denied.
+		// Don't restart any mon for a replacement that would be denied.
 		if err := w.DryRun(ctx, in, method.Step{Action: method.StopMon, Daemon: step.Daemon}); err != nil {
 			return err
 		}

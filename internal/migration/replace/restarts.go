@@ -14,33 +14,38 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Each mon counts client IDs in its memory, and gives out those that fit its rank. When a mon is added or removed, it
-// can give out an ID again that another mon has used. An OSD then acknowledges writes without storing them. A mon that
-// restarts gets a block of unused IDs (measured with Ceph 20.2.4, Ceph tracker 63891).
+// This file works around Ceph issue 63891, which we reproduced with Ceph 20.2.4. Each mon keeps a counter of client IDs
+// in memory, and hands out the IDs that match its rank. After a mon has been added or removed, it can therefore hand
+// out an ID that another mon has already used, and an OSD then acknowledges writes without storing them. A mon gets a
+// block of unused IDs when it restarts, so the mons are restarted in one round before the replacements and in another
+// afterwards.
 
-// The actions that store the RoundOf their step.
+// The actions that store the round of restarts which RoundOf returns for their step.
 const (
-	// BeginRestarts first checks that Step.Daemon can be stopped.
+	// BeginRestarts stores a new round, after checking with a dry run that Step.Daemon can be stopped.
 	BeginRestarts method.Action = "prepare the replacement of"
+	// StoreRestarts only stores the round.
 	StoreRestarts method.Action = "store the restarts of the mons for"
 )
 
 const (
-	// blockLifetime is how long a restart protects. A block lasts for about 2000 clients, which an idle Rook starts in
-	// 7 hours.
+	// idBlockLifetime is how long a round of restarts is considered to protect the cluster. A block of IDs lasts for
+	// about 2,000 clients, which an idle Rook starts in 7 hours.
 	idBlockLifetime = time.Hour
-	// blockDelay is how long the quorum has to be full between two restarts. The mons reserve the next block about 5 s
-	// after one has started.
+	// idBlockDelay is how long all mons have to be in quorum between two restarts. The mons reserve the next block of
+	// IDs about 5 s after one of them has started.
 	idBlockDelay = 10 * time.Second
 )
 
-// RoundOf returns the round of restarts that a step of this method stores. It is zero if the step ends the last round.
+// RoundOf returns the round of restarts that a step of this method stores. It is the zero value for the step that ends
+// the final round.
 func RoundOf(step method.Step) v1alpha1.MonRestarts {
 	round, _ := step.Data.(v1alpha1.MonRestarts)
 	return round
 }
 
-// restartsBefore returns the next step of the restarts that precede the replacement of a mon, or an empty Reason.
+// restartsBefore returns the next step of the round that has to precede the replacement of next. The reason is empty
+// once that round is complete.
 func restartsBefore(in method.Input, next inventory.Daemon) (method.Step, reason.Reason) {
 	if !hasRecentRound(in) {
 		return method.Step{Action: BeginRestarts, Daemon: next.Daemon, Data: newRound(in, false)},
@@ -49,15 +54,17 @@ func restartsBefore(in method.Input, next inventory.Daemon) (method.Step, reason
 	return continueRound(in, next.Daemon)
 }
 
+// hasRecentRound reports whether a round has begun recently enough to protect the next replacement.
 func hasRecentRound(in method.Input) bool {
 	round := in.RookMemory.MonRestarts
 	return !round.IsFinal && in.Now.Sub(in.PastOrZero(round.Since.Time)) < idBlockLifetime
 }
 
-// Finish implements method.Interface. It restarts each mon but the newest.
+// Finish runs the final round after the last replacement, which restarts every mon except the newest.
 func (Method) Finish(in method.Input) (method.Step, reason.Reason) {
 	round, mons := in.RookMemory.MonRestarts, in.Mons()
-	// A mon that has lost its address may not join again, and the OSDs must not wait for its repair.
+	// The round waits until all mons are at their targets, because a mon that has lost its address may not rejoin after
+	// a restart. The reason stays empty, so that the OSDs don't have to wait for that mon's repair.
 	if !round.NeedsFinal || len(mons) < method.MinMons || slices.ContainsFunc(mons, in.Cluster.IsOffTarget) {
 		return method.Step{}, reason.Reason{}
 	}
@@ -75,7 +82,7 @@ func (Method) Finish(in method.Input) (method.Step, reason.Reason) {
 	return method.Step{Action: StoreRestarts}, reason.Reason{Code: reason.Settling}
 }
 
-// newRound returns a round that begins now. The caller has checked that all mons are in quorum.
+// newRound returns a round that begins now. The caller must have checked that all mons are in quorum.
 func newRound(in method.Input, isFinal bool) v1alpha1.MonRestarts {
 	before := in.RookMemory.MonRestarts
 	round := v1alpha1.MonRestarts{
@@ -96,7 +103,8 @@ func monPods(in method.Input) []inventory.Pod {
 	})
 }
 
-// continueRound returns the next step until each mon but the spared one has a new pod, and then an empty Reason.
+// continueRound returns the next step of the current round. The reason is empty once every mon except spared has a new
+// pod and the quorum has been stable for long enough.
 func continueRound(in method.Input, spared rook.Daemon) (method.Step, reason.Reason) {
 	round, pods := in.RookMemory.MonRestarts, monPods(in)
 	step := method.Step{Daemon: spared}
@@ -107,7 +115,7 @@ func continueRound(in method.Input, spared rook.Daemon) (method.Step, reason.Rea
 		step.Daemon.ID = pods[next].ID
 	}
 
-	// The Deployments show an eviction only later.
+	// It takes a moment for an eviction to show in the Deployment's status.
 	changed := in.PastOrZero(round.Evicted.Time)
 	for _, pod := range pods {
 		if pod.Terminating || pod.ReadySince.IsZero() {
@@ -118,7 +126,7 @@ func continueRound(in method.Input, spared rook.Daemon) (method.Step, reason.Rea
 		}
 	}
 	settling := reason.Reason{Code: reason.Settling, Detail: "all mons have to be in quorum for a while"}
-	// A stored time lacks the fraction of its second.
+	// The extra second makes up for stored times being truncated to whole seconds.
 	delay := min(idBlockDelay+time.Second, 4*in.Settings.Settle)
 	switch full := in.PastOrZero(round.QuorumSince.Time); {
 	case !in.Health.Checked.After(changed.Add(in.Settings.Settle)):
@@ -138,8 +146,8 @@ func continueRound(in method.Input, spared rook.Daemon) (method.Step, reason.Rea
 		reason.Reason{Code: reason.PodRestarts, Detail: detail}
 }
 
-// roundCannotEnd reports another mon that has to restart before this one is replaced, but couldn't start again. The
-// round would otherwise restart the remaining mons every hour.
+// otherMonCannotRestart blocks a replacement if another mon has to restart first, but couldn't start again. The round
+// could never be completed, and would restart the remaining mons every hour.
 func otherMonCannotRestart(in method.Input, next inventory.Daemon) reason.Reason {
 	for _, mon := range in.Mons() {
 		isDue := !hasRecentRound(in) || slices.ContainsFunc(in.Pods, func(pod inventory.Pod) bool {
@@ -152,7 +160,7 @@ func otherMonCannotRestart(in method.Input, next inventory.Daemon) reason.Reason
 	return reason.Reason{}
 }
 
-// restartsLeft returns the number of restarts around the replacement of so many mons, for an estimate.
+// restartsLeft estimates how many restarts the replacement of the given number of mons still requires.
 func restartsLeft(in method.Input, mons int) int {
 	switch perRound := max(in.List.Mons-1, 0); {
 	case mons == 0:

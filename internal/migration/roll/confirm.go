@@ -11,34 +11,38 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/network/reach"
 )
 
-// Confirm stores that Step.Daemons work at their global IPs. A later failure is only reported.
+// Confirm records that Step.Daemons work at their global IPs. If such an address fails later, the failure is reported,
+// but the migration isn't reverted.
 const Confirm method.Action = "confirm the new addresses in"
 
-// returnTimeout is how long a restarted daemon may take to answer. Rook goes on with the next OSDs after 10 minutes.
+// restartTimeout is how long a restarted daemon may take to answer. It is shorter than the 10 minutes after which Rook
+// would move on to the next OSDs.
 const restartTimeout = 5 * time.Minute
 
-// IsOverdue returns whether a daemon has had enough time since it stopped or started.
+// IsOverdue reports whether more than restartTimeout has passed since the daemon last stopped, started or was changed.
 func IsOverdue(in method.Input, d inventory.Daemon) bool {
 	return in.Now.Sub(in.ChangedAt(d)) > restartTimeout
 }
 
+// unconfirmed returns the daemons that have been given their global IPs, but haven't yet been seen to work there.
 func unconfirmed(in method.Input) []inventory.Daemon {
 	return inventory.Filter(in.Daemons, func(d inventory.Daemon) bool {
 		return d.IsUnconfirmed() && !in.LeavesGlobalIP(d)
 	})
 }
 
-// hasSettled returns whether kube-proxy has had the time to find the new pod.
+// hasSettled reports whether kube-proxy has had enough time to learn about the daemon's new pod.
 func hasSettled(in method.Input, d inventory.Daemon) bool {
 	return in.Now.Sub(in.ChangedAt(d)) >= in.Settings.Settle
 }
 
-// notBack returns why a restarted daemon does not count as working yet, or an empty Reason.
+// notWorkingYet returns why a restarted daemon can't be confirmed yet, or an empty Reason. The code is DaemonRestarts
+// as long as the daemon may simply need more time.
 func notWorkingYet(in method.Input, d inventory.Daemon) reason.Reason {
 	restarts := reason.Reason{Code: reason.DaemonRestarts, Detail: d.Address.String()}
 	result, problem := in.Route(d), method.RouteProblem(in, d)
 	verdict := result.Verdict
-	// A daemon is Ready and answers before it is up.
+	// A daemon is Ready and answers connections before Ceph considers it up.
 	downCheck := strings.ToUpper(string(d.Daemon.Type)) + "_DOWN"
 	isUp := in.Health.Checked.After(in.ChangedAt(d)) && !slices.Contains(in.Health.Checks, downCheck)
 	switch {
@@ -56,8 +60,9 @@ func notWorkingYet(in method.Input, d inventory.Daemon) reason.Reason {
 	return reason.Reason{}
 }
 
-// confirm returns the step for the daemons that work. Those that Rook restarts in one update are confirmed together, so
-// that all are checked until its end.
+// confirm returns the step that confirms the daemons which work at their new addresses, or an empty Reason. The OSDs
+// that Rook restarts in one update are confirmed together, so that all of them keep being tested until the update has
+// ended.
 func confirm(in method.Input) (method.Step, reason.Reason) {
 	step := method.Step{Action: Confirm}
 	for _, d := range unconfirmed(in) {
@@ -76,7 +81,8 @@ func confirm(in method.Input) (method.Step, reason.Reason) {
 	return step, reason.Reason{Code: reason.DaemonRestarts, Detail: first.Address.String()}
 }
 
-// Finish implements method.Interface.
+// Finish waits until every restarted daemon has been confirmed. An unreachable daemon is reported in preference to
+// other waits, together with advice on returning it to its pod IP.
 func (Method) Finish(in method.Input) (wait method.Step, why reason.Reason) {
 	for _, d := range unconfirmed(in) {
 		switch found := notWorkingYet(in, d); {

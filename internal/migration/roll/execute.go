@@ -7,7 +7,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 )
 
-// storeConfirmed changes only the records of this leader. If they are lost, the next one checks the daemons again.
+// storeConfirmed marks the daemons as confirmed in this leader's records, without waiting for a status write. If the
+// change is lost, the next leader simply tests the daemons again.
 func storeConfirmed(ctx context.Context, w method.Writer, daemons []inventory.Daemon) error {
 	for _, d := range daemons {
 		asked := d.Export.Asked

@@ -14,8 +14,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// takeBack returns the step that gives a daemon its pod IP again, because it only answers there. That only undoes a
-// restart that the leader has made itself. Rook restarts many OSDs at once, and only the admin brings those back.
+// revert returns the step that puts a daemon back on its pod IP because it doesn't answer at its new global IP, or an
+// empty Reason. It only undoes restarts that the leader made itself. Rook restarts many OSDs at once, and reverting
+// those is left to the admin.
 func revert(in method.Input) (method.Step, reason.Reason) {
 	for _, d := range unconfirmed(in) {
 		if d.Export.Asked.Stage != inventory.Written || notWorkingYet(in, d).Code != reason.DaemonUnreachable {
@@ -41,8 +42,8 @@ func revertStep(in method.Input, d inventory.Daemon) method.Step {
 	return step
 }
 
-// wayBack says how a daemon whose new address doesn't work can get its pod IP again. It only has the command while
-// that is safe to run.
+// revertAdvice explains how a daemon whose new address doesn't work can return to its pod IP. It only includes the
+// command while that is safe to run.
 func revertAdvice(in method.Input, d inventory.Daemon) string {
 	unsafe, _ := method.Gate(in, revertStep(in, d))
 	if d.Daemon.Type == rook.OSD {
@@ -57,9 +58,9 @@ func revertAdvice(in method.Input, d inventory.Daemon) string {
 		"if you can't repair the network, restart the affected OSDs of its host at their pod IPs")
 }
 
-// failedTogether returns the IDs of the OSDs whose new addresses don't work, and that can be down together with this
-// one. Pools aren't known here, so it assumes that the failure domain is the host, which is Rook's default. With fewer
-// hosts than copies, it has to be the OSD.
+// revertibleTogether returns the IDs of this OSD and of the other unreachable OSDs that can safely be down at the same
+// time. The pools aren't known here, so it assumes Rook's default of host as the failure domain. With fewer hosts than
+// copies the failure domain must be the OSD, and only this OSD is returned.
 func revertibleTogether(in method.Input, osd inventory.Daemon) (ids []string) {
 	const copies = 3
 	hosts := sets.New[string]()

@@ -1,5 +1,6 @@
-// Package roll is the method for OSDs, MDS daemons and mgrs. It annotates a Deployment, so that admission changes its
-// address and the daemon restarts there.
+// Package roll implements the migration method that restarts OSDs, MDS daemons and mgrs one at a time by annotating
+// their Deployments, and that verifies or reverts the new address afterwards. The address itself is changed by the
+// webhook, and restarting several OSDs at once belongs in package batch.
 package roll
 
 import (
@@ -16,19 +17,19 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Method implements method.Interface.
+// Method migrates daemons by restarting them one at a time. It implements method.Interface.
 type Method struct{}
 
-// IsFor implements method.Interface.
+// SupportsType reports whether the type is an OSD, MDS or mgr.
 func (Method) SupportsType(kind rook.Type) bool { return kind != rook.Mon }
 
-// IsSelected implements method.Interface.
+// IsSelected is always true, because this method is the fallback for all daemons except mons.
 func (Method) IsSelected(method.Input) bool { return true }
 
-// Takes implements method.Interface.
+// Handles is always true, because a restart can take these daemons from any address to any other.
 func (Method) Handles(method.Input, inventory.Daemon) bool { return true }
 
-// Rank implements method.Interface.
+// Rank puts repairs first and blocked daemons last.
 func (Method) Rank(in method.Input, d inventory.Daemon) method.Rank {
 	switch {
 	case cmp.Or(blocked(in, d), failedBefore(in, d), method.RouteProblem(in, d)).Code != "":
@@ -45,7 +46,8 @@ func (Method) Rank(in method.Input, d inventory.Daemon) method.Rank {
 	return method.RankMDSOrMgr
 }
 
-// Needs implements method.Interface.
+// Needs requests connection tests for the daemons that have just restarted and for those that could restart next. It
+// also requests the nodes if a daemon may have to return to its pod IP.
 func (Method) Needs(in method.Input) method.Needs {
 	_, isUnusable := findUnusable(in)
 	isDisabled := func(d inventory.Daemon) bool {
@@ -57,14 +59,14 @@ func (Method) Needs(in method.Input) method.Needs {
 	}
 }
 
-// IsRepair returns whether the daemon is an OSD that its clients can't use until it restarts: it advertises a global IP
-// that it has lost, or one that doesn't work and that it has to leave.
+// IsRepair reports whether the daemon is an OSD that its clients can't use until it restarts. Such an OSD advertises
+// either a global IP that it has lost, or one that doesn't work and that it has to leave anyway.
 func IsRepair(d inventory.Daemon) bool {
 	return d.Daemon.Type == rook.OSD && (d.HasDrifted() || d.IsCutOff)
 }
 
-// Due returns the daemons that could restart now if their addresses work. The next one is first. The others follow
-// host by host, so that method.MaxRoutes divides few hosts.
+// Candidates returns the daemons that could restart now, provided that their global IPs work. The next daemon comes
+// first. The others are sorted by host, so that cutting the list at method.MaxRoutes splits as few hosts as possible.
 func Candidates(in method.Input) []inventory.Daemon {
 	in.Routes = nil
 	remaining := in.Remaining()
@@ -83,7 +85,7 @@ func Candidates(in method.Input) []inventory.Daemon {
 	})
 }
 
-// Preconditions implements method.Interface.
+// Preconditions returns the checks before the daemon's restart, which depend on why its address changes.
 func (Method) Preconditions(in method.Input, d inventory.Daemon) []method.Precondition {
 	switch {
 	case IsRepair(d) && d.IsCutOff:
@@ -98,7 +100,7 @@ func (Method) Preconditions(in method.Input, d inventory.Daemon) []method.Precon
 	return beforeRollback
 }
 
-// Begin implements method.Interface.
+// Begin returns the step that annotates the daemon's Deployment with its target address.
 func (Method) Begin(in method.Input, d inventory.Daemon) (step method.Step, why reason.Reason) {
 	if in.LeavesGlobalIP(d) {
 		step, why = restorePodIP(in, d)
@@ -118,8 +120,9 @@ func (Method) Begin(in method.Input, d inventory.Daemon) (step method.Step, why 
 	return step, why
 }
 
-// Continue implements method.Interface. An unusable MDS does not wait for a healthy cluster, because the cluster can be
-// unhealthy without it.
+// Continue returns a daemon whose global IP doesn't work to its pod IP, and confirms the daemons whose new addresses do
+// work. An unusable MDS or mgr doesn't wait for a healthy cluster, because the cluster may not become healthy without
+// it.
 func (Method) Continue(in method.Input) (method.Step, reason.Reason) {
 	if in.SkipReason().Code != "" {
 		return method.Step{}, reason.Reason{}
@@ -135,10 +138,10 @@ func (Method) Continue(in method.Input) (method.Step, reason.Reason) {
 	return confirm(in)
 }
 
-// UnderWay implements method.Interface. One write is the whole change.
+// UnderWay never reports a change, because a single write is all that a daemon needs.
 func (Method) UnderWay(method.Input) (method.Progress, bool) { return method.Progress{}, false }
 
-// Outlook implements method.Interface.
+// Summary describes restarting the given number of daemons one at a time.
 func (Method) Summary(_ method.Input, daemons int) method.Summary {
 	return method.Summary{
 		Name: v1alpha1.MethodRoll, Steps: daemons, AtOnce: 1,
@@ -146,12 +149,12 @@ func (Method) Summary(_ method.Input, daemons int) method.Summary {
 	}
 }
 
-// DryRun implements method.Interface.
+// DryRun tests the write of the annotation.
 func (Method) DryRun(ctx context.Context, w method.Writer, in method.Input, step method.Step) error {
 	return w.DryRun(ctx, in, step)
 }
 
-// Execute implements method.Interface.
+// Execute performs Confirm itself, and leaves the shared actions to the Writer.
 func (Method) Execute(ctx context.Context, w method.Writer, in method.Input, step method.Step) error {
 	if step.Action == Confirm {
 		return storeConfirmed(ctx, w, step.Daemons)

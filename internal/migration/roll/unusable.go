@@ -11,17 +11,17 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 )
 
-// unusableTimeout is how long an MDS or mgr may fail to start at its global IP, or advertise one that a new export does
-// not have. The image of its init container can be unavailable, or a policy can forbid the capability, and a file
-// system without an MDS is worse than one that peers do not reach.
+// unusableTimeout is how long an MDS or mgr may fail to start at its global IP, or advertise an address that its export
+// has lost, before it returns to its pod IP. The start can fail because the init container's image is unavailable or a
+// policy forbids its capability, and a file system without an MDS is worse than one that the peers can't reach.
 const unusableTimeout = 3 * time.Minute
 
-// unusable returns an MDS or mgr that its own cluster cannot use at its global IP.
+// findUnusable returns an MDS or mgr that not even its own cluster can use at its global IP.
 func findUnusable(in method.Input) (inventory.Daemon, bool) {
 	return inventory.Find(in.Daemons, func(d inventory.Daemon) bool {
 		isAtGlobalIP := !d.Daemon.Type.IsMonOrOSD() && d.Address.IsValid() && in.Cluster.Controls(d.Daemon)
 		isLongAgo := func(at time.Time) bool { return in.Now.Sub(at) > unusableTimeout }
-		// A daemon that can't be restarted must not hide the next one.
+		// Skip a daemon that can't be restarted, so that it doesn't hide another one that can.
 		canRestart := !d.Rollout.Skipped && d.Unschedulable.Cause == ""
 		if !isAtGlobalIP || !canRestart || !isLongAgo(in.PastOrZero(d.Export.Asked.At)) {
 			return false
@@ -29,14 +29,14 @@ func findUnusable(in method.Input) (inventory.Daemon, bool) {
 		isEnabled := slices.Contains(in.Cluster.Settings.Types, d.Daemon.Type)
 		hasOtherPorts := isEnabled && in.Cluster.WantsGlobalIPs() && in.Cluster.OtherPorts(d.Daemon.Type) != ""
 		isDownTooLong := d.Rollout.Replicas > 0 && d.Rollout.Down && isLongAgo(d.Rollout.AvailableSince)
-		// The address can only be at fault if the daemon has never worked there, and if its pod had the chance.
+		// The address can only be to blame if the daemon has never worked there, and its pod has had a chance to start.
 		failsToStart := isDownTooLong && (d.IsUnconfirmed() || in.LeavesGlobalIP(d)) && !waitsForNode(in, d)
 		isAddressLost := isAddressReleased(in, d) && isLongAgo(d.Export.Created)
 		return hasOtherPorts || failsToStart || isAddressLost
 	})
 }
 
-// waitsForNode returns whether the pod of a daemon hasn't had a running node for unusableTimeout.
+// waitsForNode reports whether the daemon's pod is unscheduled, or hasn't yet been on a Ready node for unusableTimeout.
 func waitsForNode(in method.Input, d inventory.Daemon) bool {
 	isRecent := func(at time.Time) bool { return in.Now.Sub(in.PastOrZero(at)) <= unusableTimeout }
 	return slices.ContainsFunc(in.Pods, func(pod inventory.Pod) bool {
@@ -47,13 +47,13 @@ func waitsForNode(in method.Input, d inventory.Daemon) bool {
 	})
 }
 
-// isAddressReleased returns whether the global IP that an MDS advertises was released. Then Globalnet does not route it
-// in its own cluster either. While the export is Valid, an address that the sources do not report is not lost: a source
-// can have failed.
+// isAddressReleased reports whether the global IP that an MDS or mgr advertises has been released, in which case
+// Globalnet doesn't route it even within the daemon's own cluster. As long as the export is Valid, an address that the
+// sources don't report isn't considered released, because a source may just have failed.
 func isAddressReleased(in method.Input, d inventory.Daemon) bool {
 	switch export := d.Export; {
 	case in.Cluster.Provider.Range.Contains(d.Address) && slices.Contains(in.Cluster.Settings.Types, d.Daemon.Type):
-		// The provider gives it the same address again.
+		// The provider will give the daemon the same address again.
 		return false
 	case d.HasFallbackFor(d.Address):
 		return false
@@ -66,8 +66,8 @@ func isAddressReleased(in method.Input, d inventory.Daemon) bool {
 	}
 }
 
-// restorePodIP returns the step that gives a daemon its pod IP again. An MDS or mgr that didn't start at its global
-// IP is tried again after a delay.
+// restorePodIP returns the step that puts a daemon back on its pod IP. If the daemon should have a global IP and hasn't
+// simply lost it, the step records a failure, so that the next attempt is delayed.
 func restorePodIP(in method.Input, d inventory.Daemon) (method.Step, reason.Reason) {
 	step := method.Step{Action: method.AnnotateDaemon, Daemon: d.Daemon}
 	if in.LeavesGlobalIP(d) || isAddressReleased(in, d) {
