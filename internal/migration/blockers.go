@@ -27,7 +27,8 @@ func Blockers(in method.Input) []Blocker {
 		return nil
 	}
 	in.IncludeLaterSteps = true
-	isBusy, remaining := hasRecentActivity(in), in.Remaining()
+	isBusy := hasRecentActivity(in)
+	remaining := in.Remaining()
 	ignored := []reason.Code{"", reason.Settling, reason.MonHostSpreading, reason.MigrationOff}
 	var blockers []Blocker
 	add := func(d rook.Daemon, why reason.Reason, isPerDaemon bool) {
@@ -48,8 +49,11 @@ func Blockers(in method.Input) []Blocker {
 		add(rook.Daemon{}, in.SkipReason(), false)
 	}
 	change, _ := changeUnderWay(in)
-	if mon := change.Daemon; mon.Move != nil && (!mon.Rollout.Available || mon.Address != mon.Move.To) {
-		add(mon.Daemon, method.CannotStart(in, mon), true)
+	if mon := change.Daemon; mon.Move != nil {
+		needsNewPod := !mon.Rollout.Available || mon.Address != mon.Move.To
+		if needsNewPod {
+			add(mon.Daemon, method.CannotStart(in, mon), true)
+		}
 	}
 	isChecked := map[rook.Type]bool{}
 	for _, d := range remaining {
@@ -59,7 +63,9 @@ func Blockers(in method.Input) []Blocker {
 		isFirst := !isChecked[d.Daemon.Type] || d.Daemon.Type == rook.Mon
 		isChecked[d.Daemon.Type] = !roll.IsRepair(d)
 		for _, p := range in.MethodFor(d.Daemon.Type).Preconditions(in, d) {
-			if !p.IsPerDaemon && !isFirst || isBusy && !p.EndsPause {
+			isCheckedForType := !p.IsPerDaemon && !isFirst
+			isNormalWait := isBusy && !p.EndsPause
+			if isCheckedForType || isNormalWait {
 				continue
 			}
 			why := p.Check(in, d)
@@ -85,10 +91,12 @@ func Blockers(in method.Input) []Blocker {
 // been migrated.
 func restartedAfterMons(in method.Input, remaining []inventory.Daemon) []inventory.Daemon {
 	hasMons := slices.ContainsFunc(remaining, func(d inventory.Daemon) bool { return d.Daemon.Type == rook.Mon })
+	mgrsWillRestart := func() bool { return hasMons || in.AwaitsMonHost() || mgrsNeedRestart(in) }
 	return inventory.Filter(slices.Concat(in.Daemons, in.AtPodIPs), func(d inventory.Daemon) bool {
-		isOldMgr := d.Daemon.Type == rook.Mgr && (hasMons || in.AwaitsMonHost() || mgrsNeedRestart(in))
+		isOldMgr := d.Daemon.Type == rook.Mgr && mgrsWillRestart()
 		isOldMon := d.Daemon.Type == rook.Mon && in.RookMemory.MonRestarts.NeedsFinal
-		return d.Deployed && !in.NeedsMigration(d) && !in.IsLeftBehind(d) && (isOldMgr || isOldMon)
+		needsRestart := isOldMgr || isOldMon
+		return d.Deployed && !in.NeedsMigration(d) && !in.IsLeftBehind(d) && needsRestart
 	})
 }
 
@@ -105,7 +113,8 @@ func hasRecentActivity(in method.Input) bool {
 	isRecent := func(at time.Time) bool { return in.Now.Sub(in.PastOrZero(at)) < restartAftermath }
 	return isRecent(in.RookMemory.MonRestarts.Evicted.Time) || isRecent(in.RookMemory.TokenCorrectSince) ||
 		slices.ContainsFunc(all, func(d inventory.Daemon) bool {
-			return d.IsMarked() || d.IsUnconfirmed() && !roll.IsOverdue(in, d) || isRecent(d.Export.Asked.At)
+			isRestarting := d.IsUnconfirmed() && !roll.IsOverdue(in, d)
+			return d.IsMarked() || isRestarting || isRecent(d.Export.Asked.At)
 		})
 }
 
@@ -120,8 +129,8 @@ func HasLastingHealthProblem(in method.Input) bool {
 // because it can continue long after a restart.
 func IsDownForAnotherCause(in method.Input, step reason.Code) bool {
 	isDownInCeph := len(in.List.OutOfQuorum) > 0 || slices.ContainsFunc(in.Health.Checks, isDownCheck)
-	isDown := step == reason.Unavailable || step == reason.MonCountDiffers ||
-		step == reason.CephUnhealthy && isDownInCeph
+	isUnhealthyBecauseDown := step == reason.CephUnhealthy && isDownInCeph
+	isDown := step == reason.Unavailable || step == reason.MonCountDiffers || isUnhealthyBecauseDown
 	return isDown && !hasRecentActivity(in)
 }
 

@@ -30,7 +30,7 @@ func ExemptMon(in method.Input, step method.Step, current string) string {
 	case in.Cluster == nil:
 	case restartsMon(step):
 		return step.Daemon.ID
-	case isManaged && in.Move != nil && (isAboutToMove(in) || !isBackInQuorum(in, in.Move.Mon)):
+	case isManaged && in.Move != nil && moveNeedsBudget(in):
 		return in.Move.Mon
 	case isManaged && isStopped:
 		return stopped.Daemon.ID
@@ -43,8 +43,15 @@ func ExemptMon(in method.Input, step method.Step, current string) string {
 // stoppedMon returns the mon that this or an earlier leader has scaled to 0.
 func stoppedMon(in method.Input) (inventory.Daemon, bool) {
 	return inventory.Find(in.Mons(), func(mon inventory.Daemon) bool {
-		return mon.Stopped && (mon.Rollout.ScaledByMigration || mon.Export.Migration.UnderWay())
+		isByLeader := mon.Rollout.ScaledByMigration || mon.Export.Migration.UnderWay()
+		return mon.Stopped && isByLeader
 	})
+}
+
+// moveNeedsBudget reports whether the moving mon is about to restart, or hasn't rejoined the quorum yet. in.Move must
+// not be nil.
+func moveNeedsBudget(in method.Input) bool {
+	return isAboutToMove(in) || !isBackInQuorum(in, in.Move.Mon)
 }
 
 // isAboutToMove reports whether a move is about to restart its mon. A reversed move doesn't count, because it can wait

@@ -491,7 +491,8 @@ func TestAWriteWithoutAGlobalIPAsksForThePodIP(t *testing.T) {
 	facts, err := ReadInput(t.Context(), leader.view, ns, leader.settings, leader.now())
 	require.NoError(t, err)
 	osd := facts.Daemons[len(facts.Daemons)-1].Daemon
-	require.NoError(t, leader.writer.Execute(t.Context(), facts, method.Step{Action: method.AnnotateDaemon, Daemon: osd}))
+	require.NoError(t,
+		leader.writer.Execute(t.Context(), facts, method.Step{Action: method.AnnotateDaemon, Daemon: osd}))
 	stored := &appsv1.Deployment{}
 	require.NoError(t, c.world.Get(t.Context(), client.ObjectKey{Namespace: ns, Name: osd.Name()}, stored))
 	require.Regexp(t, "^"+v1alpha1.AskedForPodIP, stored.Annotations[v1alpha1.AskedAnnotation])

@@ -74,7 +74,8 @@ func markCutOff(s inventory.Snapshot, reported v1alpha1.CephClusterAddressesStat
 			continue
 		}
 		isUnreachable := reported.Unhealthy[store.Key(d.Daemon.Name())] == reason.DaemonUnreachable
-		isLost := (!d.Export.Ready() || d.Export.GlobalIP != d.Address) && !d.HasFallbackFor(d.Address)
+		isExported := d.Export.Ready() && d.Export.GlobalIP == d.Address
+		isLost := !isExported && !d.HasFallbackFor(d.Address)
 		d.IsCutOff = isUnreachable || isLost || isRejectedByCeph
 	}
 }

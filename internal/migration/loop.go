@@ -208,8 +208,7 @@ func (l *loop) try(ctx context.Context, input method.Input, step method.Step, is
 		// The budget that exempts the previous mon would make the dry run of this mon's eviction fail.
 		err = l.setBudget(ctx, input, "")
 	}
-	if err == nil && step.Restarts() && step.Method != nil &&
-		(isPostponed || l.store.Denial(input.Namespace, stepTask) != nil) {
+	if err == nil && l.needsDryRun(input.Namespace, step, isPostponed) {
 		err = step.Method.DryRun(ctx, l.writer, input, step)
 	}
 	if err == nil && needsBudget {
@@ -222,6 +221,13 @@ func (l *loop) try(ctx context.Context, input method.Input, step method.Step, is
 		return fmt.Errorf("%s %s/%s: %w", step.Action, input.Namespace, step.Daemon.Name(), err)
 	}
 	return nil
+}
+
+func (l *loop) needsDryRun(namespace string, step method.Step, isPostponed bool) bool {
+	if !step.Restarts() || step.Method == nil {
+		return false
+	}
+	return isPostponed || l.store.Denial(namespace, stepTask) != nil
 }
 
 // execute hands a step to its method. The only steps without a method are those for the restarts of the mgrs.

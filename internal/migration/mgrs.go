@@ -67,7 +67,8 @@ func nextMgrStep(in method.Input) (method.Step, reason.Reason) {
 	}
 	next := old[max(0, slices.IndexFunc(old, func(pod inventory.Pod) bool { return !pod.IsActiveMgr }))]
 	step := method.Step{Daemon: rook.Daemon{Type: rook.Mgr, ID: next.ID, Namespace: in.Namespace}}
-	if why, isBlocked := method.FirstBlocker(in, inventory.Daemon{}, method.Transient(method.BlockedBySettings, method.ClusterNotReady)); isBlocked {
+	preconditions := method.Transient(method.BlockedBySettings, method.ClusterNotReady)
+	if why, isBlocked := method.FirstBlocker(in, inventory.Daemon{}, preconditions); isBlocked {
 		return step, why
 	}
 	if len(starting) > 0 {

@@ -1,7 +1,6 @@
 package migration
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
@@ -75,7 +74,10 @@ func Next(in method.Input) (method.Step, reason.Reason) {
 // waitsForFinish reports whether the methods have to finish their earlier work before next is migrated. Mons never wait
 // for that. Neither does a daemon that leaves its global IP, unless it is blocked anyway.
 func waitsForFinish(in method.Input, next inventory.Daemon) bool {
-	return next.Daemon.Type != rook.Mon && (!in.LeavesGlobalIP(next) || isRankedBlocked(in, next))
+	if next.Daemon.Type == rook.Mon {
+		return false
+	}
+	return !in.LeavesGlobalIP(next) || isRankedBlocked(in, next)
 }
 
 func isRankedBlocked(in method.Input, d inventory.Daemon) bool {
@@ -122,14 +124,16 @@ func StepUnderWay(in method.Input) (wait method.Step, waitsFor reason.Reason) {
 			if _, isUnderWay := m.UnderWay(in); !isUnderWay {
 				continue
 			}
-			step, why = method.Step{Daemon: step.Daemon}, blocker
+			step = method.Step{Daemon: step.Daemon}
+			why = blocker
 		}
 		if step.Action != method.Wait {
 			step.Method = m
 			return step, why
 		}
 		if waitsFor.Code == "" {
-			wait, waitsFor = step, why
+			wait = step
+			waitsFor = why
 		}
 	}
 	return wait, waitsFor
@@ -153,7 +157,8 @@ func changeUnderWay(in method.Input) (method.Progress, method.Interface) {
 // the preconditions that isSelected accepts.
 func blockedBy(in method.Input, d inventory.Daemon, isSelected func(method.Precondition) bool) reason.Reason {
 	all := slices.Clone(in.MethodFor(d.Daemon.Type).Preconditions(in, d))
-	why, _ := method.FirstBlocker(in, d, slices.DeleteFunc(all, func(p method.Precondition) bool { return !isSelected(p) }))
+	selected := slices.DeleteFunc(all, func(p method.Precondition) bool { return !isSelected(p) })
+	why, _ := method.FirstBlocker(in, d, selected)
 	return why
 }
 
@@ -172,7 +177,10 @@ func finalState(in method.Input) reason.Reason {
 		}
 		return in.Cluster.IsOffTarget(d) && !in.IsLeftBehind(d)
 	})
-	return cmp.Or(incomplete, reason.Reason{Code: in.Cluster.Goal().Done})
+	if incomplete.Code != "" {
+		return incomplete
+	}
+	return reason.Reason{Code: in.Cluster.Goal().Done}
 }
 
 // finalStep returns the next step once no daemon needs a new address any more.
@@ -185,14 +193,18 @@ func finalStep(in method.Input) (method.Step, reason.Reason) {
 	case mgrsNeedRestart(in):
 		return nextMgrStep(in)
 	}
-	return method.Step{}, cmp.Or(stillRestarting(in), finalState(in))
+	if why := stillRestarting(in); why.Code != "" {
+		return method.Step{}, why
+	}
+	return method.Step{}, finalState(in)
 }
 
 // stillRestarting reports the daemons that are still restarting at their pod IPs at the end of a rollback. It ignores a
 // daemon that stays down, because the address can't be the cause of that.
 func stillRestarting(in method.Input) reason.Reason {
 	return method.ReasonListing(in.AtPodIPs, reason.Unavailable, "", func(d inventory.Daemon) bool {
-		staysDown := d.Rollout.Replicas == 0 || d.Rollout.Down && roll.IsOverdue(in, d)
+		isDownTooLong := d.Rollout.Down && roll.IsOverdue(in, d)
+		staysDown := d.Rollout.Replicas == 0 || isDownTooLong
 		return !in.Cluster.WantsGlobalIPs() && !d.Rollout.Available && !staysDown
 	})
 }

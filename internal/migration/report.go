@@ -74,7 +74,8 @@ func (l *loop) publishAs(in method.Input, step method.Step, why reason.Reason, a
 	// A change of the message alone isn't worth a status write, except during a move and these waits, whose details an
 	// admin follows.
 	waits := []reason.Code{reason.MonHostSpreading, reason.NodeAway, reason.CannotStart, reason.DaemonUnreachable}
-	hasNews := (in.Move != nil || slices.Contains(waits, why.Code)) && before.text != text
+	detailsMatter := in.Move != nil || slices.Contains(waits, why.Code)
+	hasNews := detailsMatter && before.text != text
 	if !same || hasNews || !maps.Equal(before.remaining, now.remaining) {
 		l.store.SetMigrationStatus(in.Namespace, now.status(text))
 	}
@@ -89,7 +90,8 @@ func (l *loop) publishAs(in method.Input, step method.Step, why reason.Reason, a
 // needsNoEvent reports whether a change of the reason goes without an event. Reasons that don't belong to the migration
 // have events elsewhere, and completion isn't news in a cluster that had nothing to migrate.
 func needsNoEvent(before, code reason.Code) bool {
-	wasNeverMigrating := (code == reason.MigrationDone || code == reason.RollbackDone) && !before.Is(reason.Migration)
+	isDone := code == reason.MigrationDone || code == reason.RollbackDone
+	wasNeverMigrating := isDone && !before.Is(reason.Migration)
 	return !code.Is(reason.Migration) || wasNeverMigrating
 }
 

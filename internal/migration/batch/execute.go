@@ -30,7 +30,9 @@ func (m Method) Execute(ctx context.Context, w method.Writer, in method.Input, s
 	case method.MarkOSDs:
 		return markAndReconcile(ctx, w, in, step.Daemons)
 	case Unmark:
-		return errors.Join(recordStage(ctx, w, in, step.Daemons, inventory.Marking), unmark(ctx, w.Client, step.Daemons),
+		return errors.Join(
+			recordStage(ctx, w, in, step.Daemons, inventory.Marking),
+			unmark(ctx, w.Client, step.Daemons),
 			w.StoreProgress(ctx, in.Namespace))
 	case UnmarkSkipped:
 		return unmark(ctx, w.Client, step.Daemons)

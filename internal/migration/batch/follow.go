@@ -48,10 +48,12 @@ func (Method) Continue(in method.Input) (method.Step, reason.Reason) {
 	// The Ready phase alone doesn't show that the update has ended. The CephCluster is also Ready before its reconcile,
 	// while the operator is busy with another one.
 	hasEnded := lastChange.After(since) && idle > 2*in.Settings.Settle
+	isStalled := idle > progressTimeout
+	isOver := hasEnded || isStalled
 	switch {
-	case in.Cluster.IsReady() && (hasEnded || idle > progressTimeout):
+	case in.Cluster.IsReady() && isOver:
 		return end(UnmarkSkipped, "Rook skipped these OSDs")
-	case idle > progressTimeout:
+	case isStalled:
 		return end(Unmark, fmt.Sprintf("Rook hasn't restarted any OSD for %s; check the Rook operator's log",
 			progressTimeout))
 	}
@@ -61,7 +63,8 @@ func (Method) Continue(in method.Input) (method.Step, reason.Reason) {
 // clusterProblem describes a setting or state of the cluster that requires stopping Rook's update, or returns "".
 func clusterProblem(in method.Input) string {
 	var none inventory.Daemon
-	if why := cmp.Or(in.SkipReason(), method.BlockedBySettings(in, none), method.ReconcileSkipped(in, none)); why.Code != "" {
+	why := cmp.Or(in.SkipReason(), method.BlockedBySettings(in, none), method.ReconcileSkipped(in, none))
+	if why.Code != "" {
 		return "it " + why.String()
 	}
 	if in.Health.Status == rook.HealthError {
@@ -70,18 +73,28 @@ func clusterProblem(in method.Input) string {
 	return excludingSetting(in)
 }
 
+// hasTargetChanged reports whether a marked OSD no longer needs the address for which it was marked.
+func hasTargetChanged(in method.Input, osd inventory.Daemon) bool {
+	if !in.NeedsMigration(osd) {
+		return true
+	}
+	asked := osd.Export.Asked
+	return asked.Stage != "" && asked.For != in.TargetOf(osd).IP
+}
+
 // osdProblem describes a state of an OSD that requires stopping Rook's update, or returns "".
 func osdProblem(in method.Input) string {
 	for _, d := range in.OSDs() {
-		asked, problem := d.Export.Asked, method.RouteProblem(in, d)
+		problem := method.RouteProblem(in, d)
 		// An OSD that has just started is Ready before it accepts connections.
 		isStarting := !d.IsMarked() && problem.Code == reason.AddressUnchecked && !roll.IsOverdue(in, d)
+		isInUpdate := d.IsMarked() || d.IsUnconfirmed()
 		switch {
-		case d.IsMarked() && (!in.NeedsMigration(d) || asked.Stage != "" && asked.For != in.TargetOf(d).IP):
+		case d.IsMarked() && hasTargetChanged(in, d):
 			return d.Daemon.String() + " now needs a different address"
-		case d.IsMarked() && asked.Stage != inventory.Marked:
+		case d.IsMarked() && d.Export.Asked.Stage != inventory.Marked:
 			return "the manager was interrupted while marking or unmarking the OSDs"
-		case problem.Code != "" && !isStarting && (d.IsMarked() || d.IsUnconfirmed()):
+		case problem.Code != "" && !isStarting && isInUpdate:
 			return d.Daemon.String() + " " + problem.String()
 		case d.Rollout.Down && roll.IsOverdue(in, d):
 			return d.Daemon.String() + " hasn't come back up"

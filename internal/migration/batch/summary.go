@@ -21,7 +21,8 @@ const (
 // can't restart in batches, it returns the summary of roll.Method with an explanation.
 func (m Method) Summary(in method.Input, daemons int) method.Summary {
 	batchable := inventory.Filter(in.Daemons, func(d inventory.Daemon) bool {
-		return in.NeedsMigration(d) && (isBatchable(d) || d.IsMarked())
+		isLeftToRook := isBatchable(d) || d.IsMarked()
+		return in.NeedsMigration(d) && isLeftToRook
 	})
 	if len(firstMigrated(in)) == 0 && len(batchable) > 0 {
 		batchable = batchable[1:]

@@ -38,14 +38,19 @@ const (
 // gates lists the preconditions of a restart for each exception. All of them respect the do-not-reconcile label with
 // which an admin protects a Deployment, and check that the new pod can be scheduled.
 var gates = map[Exception][]Precondition{
-	NoException:  slices.Concat(Transient(deploymentSkipped, CannotStart, InvalidSetting, ReconcileSkipped), ClusterHealthy),
-	Replacement:  slices.Concat(Transient(deploymentSkipped, CannotStartOnItsNode, InvalidSetting, ReconcileSkipped), ClusterHealthy),
-	MonRepair:    Transient(deploymentSkipped, CannotStart, InvalidSetting, ReconcileSkipped, ClusterNotReady, StatusOld),
-	OSDRepair:    Transient(deploymentSkipped, CannotStart, InvalidSetting, clusterSkipped, ClusterNotReady, StatusOld, RedundancyAtRisk),
-	CutOff:       Transient(deploymentSkipped, CannotStart, InvalidSetting, clusterSkipped, StatusOld, RedundancyAtRisk),
+	NoException: slices.Concat(
+		Transient(deploymentSkipped, CannotStart, InvalidSetting, ReconcileSkipped), ClusterHealthy),
+	Replacement: slices.Concat(
+		Transient(deploymentSkipped, CannotStartOnItsNode, InvalidSetting, ReconcileSkipped), ClusterHealthy),
+	MonRepair: Transient(deploymentSkipped, CannotStart, InvalidSetting, ReconcileSkipped, ClusterNotReady, StatusOld),
+	OSDRepair: Transient(
+		deploymentSkipped, CannotStart, InvalidSetting, clusterSkipped, ClusterNotReady, StatusOld, RedundancyAtRisk),
+	CutOff: Transient(
+		deploymentSkipped, CannotStart, InvalidSetting, clusterSkipped, StatusOld, RedundancyAtRisk),
 	MoveUnderWay: Transient(deploymentSkipped, CannotStart),
 	NotServing:   Transient(deploymentSkipped, CannotStart, clusterSkipped),
-	RevertOSD:    Transient(deploymentSkipped, CannotStart, BlockedBySettings, clusterSkipped, StatusOld, healthError, RedundancyAtRisk),
+	RevertOSD: Transient(
+		deploymentSkipped, CannotStart, BlockedBySettings, clusterSkipped, StatusOld, healthError, RedundancyAtRisk),
 }
 
 // Gate returns why the step must not stop or restart its daemon now, and whether there is such a reason. It is the last

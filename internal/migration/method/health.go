@@ -56,8 +56,8 @@ func CephUnhealthy(in Input, d inventory.Daemon) reason.Reason {
 	for _, mon := range in.List.OutOfQuorum {
 		problems = append(problems, "mon "+mon+" is out of quorum")
 	}
-	bad := isError || in.Health.Status == "" || len(problems) > 0
-	return ReasonIf(bad, reason.CephUnhealthy, "%s", strings.Join(problems, ", "))
+	isUnhealthy := isError || in.Health.Status == "" || len(problems) > 0
+	return ReasonIf(isUnhealthy, reason.CephUnhealthy, "%s", strings.Join(problems, ", "))
 }
 
 // blockingChecks lists the Ceph health checks that block every ordinary restart, in addition to OSD_DOWN and OSD_<CRUSH
@@ -88,7 +88,8 @@ func FailoverRunning(in Input, _ inventory.Daemon) reason.Reason {
 // MonCountDiffers blocks a step while the number of mons that are deployed, listed by Rook or in quorum differs from
 // spec.mon.count.
 func MonCountDiffers(in Input, _ inventory.Daemon) reason.Reason {
-	wanted, deployed := in.Cluster.MonCount, len(in.Mons())
+	wanted := in.Cluster.MonCount
+	deployed := len(in.Mons())
 	return ReasonIf(deployed != wanted || in.List.Mons != wanted || in.Health.Mons != wanted, reason.MonCountDiffers,
 		"%d wanted, %d deployed, %d listed by Rook, %d in quorum", wanted, deployed, in.List.Mons, in.Health.Mons)
 }

@@ -86,7 +86,11 @@ func (in Input) PastOrZero(at time.Time) time.Time { return inventory.IgnoreFutu
 // last pause, for example because the operator is busy with another CephCluster. A new pause must not begin until it
 // has.
 func (in Input) NeedsReload() bool {
-	return in.List.Stale > 0 && (!in.Cluster.Paused() || in.List.Mons-in.List.Stale < 2)
+	if in.List.Stale <= 0 {
+		return false
+	}
+	knowsTooFewMons := in.List.Mons-in.List.Stale < 2
+	return !in.Cluster.Paused() || knowsTooFewMons
 }
 
 // AwaitsMonHost reports whether all mons have their new addresses, but Rook hasn't yet written them to mon_host, from
@@ -109,7 +113,9 @@ func (in Input) OSDs() []inventory.Daemon {
 // unknown.
 func (in Input) ChangedAt(d inventory.Daemon) time.Time {
 	return slices.MaxFunc([]time.Time{
-		in.PastOrZero(d.Rollout.AvailableSince), in.PastOrZero(d.Export.Asked.At), in.PastOrZero(d.Export.Migration.Since),
+		in.PastOrZero(d.Rollout.AvailableSince),
+		in.PastOrZero(d.Export.Asked.At),
+		in.PastOrZero(d.Export.Migration.Since),
 	}, time.Time.Compare)
 }
 

@@ -81,7 +81,8 @@ func (w Writer) Execute(ctx context.Context, in Input, step Step) error {
 		return storeErr
 	}
 	_, isDenied := errors.AsType[*inventory.Denial](err)
-	isNotStopped := storeErr != nil && step.NeedsPause || isDenied || apierrors.IsConflict(err)
+	wasAbandoned := storeErr != nil && step.NeedsPause
+	isNotStopped := wasAbandoned || isDenied || apierrors.IsConflict(err)
 	if step.Action == AnnotateDaemon || isNotStopped {
 		// Restore the previous record. Otherwise the daemon would count as annotated, which delays the next attempt,
 		// and a mon would count as being replaced, which keeps Rook paused.
@@ -142,12 +143,12 @@ func restart(
 
 // Annotate sets the asked annotation on the daemon's Deployment, which makes the webhook change the address in the same
 // write. It fails with a conflict if the Deployment has changed since the input was read.
-func Annotate(ctx context.Context, writer client.Client, osd inventory.Daemon, asked inventory.AddressChange) error {
+func Annotate(ctx context.Context, writer client.Client, d inventory.Daemon, asked inventory.AddressChange) error {
 	object := &appsv1.Deployment{
-		ObjectMeta: metav1.ObjectMeta{Namespace: osd.Daemon.Namespace, Name: osd.Daemon.Name()},
+		ObjectMeta: metav1.ObjectMeta{Namespace: d.Daemon.Namespace, Name: d.Daemon.Name()},
 	}
 	err := kube.PatchMetadata(ctx, writer, object, v1alpha1.Manager, map[string]any{
-		"resourceVersion": osd.Rollout.Version,
+		"resourceVersion": d.Rollout.Version,
 		"annotations":     map[string]string{v1alpha1.AskedAnnotation: asked.Request().String()},
 	})
 	if err != nil {

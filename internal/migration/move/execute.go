@@ -1,7 +1,6 @@
 package move
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -57,7 +56,8 @@ func executeMove(ctx context.Context, w method.Writer, in method.Input, step met
 	move := FromStep(step)
 	// This has to be stored first, so that a new leader never assumes that Rook's memory is correct.
 	if step.Action == StartMove {
-		if err := recordStaleAddress(ctx, w, in, mon, move.From, !move.IsReturn() && changesAllMons(in, mon)); err != nil {
+		changesAll := !move.IsReturn() && changesAllMons(in, mon)
+		if err := recordStaleAddress(ctx, w, in, mon, move.From, changesAll); err != nil {
 			return err
 		}
 	}
@@ -203,8 +203,11 @@ func recordStaleAddress(
 		if err != nil {
 			return err
 		}
+		if after.Operator != "" {
+			operator = after.Operator
+		}
 		write := monlist.OperatorWrite{
-			Operator: cmp.Or(after.Operator, operator),
+			Operator: operator,
 			Wrong:    []monlist.Endpoint{{ID: mon.Daemon.ID, Addr: method.Endpoint(mon, left)}},
 		}
 		if !after.Known() {
@@ -228,8 +231,12 @@ func movedBefore(in method.Input, mon inventory.Daemon) []monlist.Endpoint {
 		if !other.KeepsClusterIP() && len(other.ClusterIPs) > 0 {
 			left = other.ClusterIPs[0]
 		}
-		if other.KeepsClusterIP() == in.LeavesGlobalIP(other) && other.Address.IsValid() {
-			at := method.Endpoint(other, cmp.Or(left, other.Address))
+		if !left.IsValid() {
+			left = other.Address
+		}
+		hasTargetKind := other.KeepsClusterIP() == in.LeavesGlobalIP(other)
+		if hasTargetKind && other.Address.IsValid() {
+			at := method.Endpoint(other, left)
 			moved = append(moved, monlist.Endpoint{ID: other.Daemon.ID, Addr: at})
 		}
 	}
@@ -247,7 +254,9 @@ func changesAllMons(in method.Input, mon inventory.Daemon) bool {
 // has passed. This only shortens the time without a full quorum, by 20 s with Rook 1.20.6, so a failure doesn't stop
 // the move. Rook reverts the change after the pause. Outside a pause the Service is left alone, because the change
 // would trigger a reconcile.
-func publishNotReadyAddress(ctx context.Context, w method.Writer, in method.Input, mon inventory.Daemon, to netip.Addr) {
+func publishNotReadyAddress(
+	ctx context.Context, w method.Writer, in method.Input, mon inventory.Daemon, to netip.Addr,
+) {
 	if !in.Cluster.Paused() || !slices.Contains(mon.ClusterIPs, to) {
 		return
 	}

@@ -1,7 +1,6 @@
 package move
 
 import (
-	"cmp"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -43,7 +42,9 @@ func followMove(in method.Input, move inventory.Move) (method.Step, reason.Reaso
 		mon.Daemon = rook.Daemon{Type: rook.Mon, ID: move.Mon, Namespace: in.Namespace}
 	}
 	wait := method.Step{Daemon: mon.Daemon}
-	isRemoved := in.List.Mons > 0 && !mon.Listed.IsValid() && (!mon.Deployed || in.IsLeftBehind(mon))
+	isUnlisted := in.List.Mons > 0 && !mon.Listed.IsValid()
+	isOutOfService := !mon.Deployed || in.IsLeftBehind(mon)
+	isRemoved := isUnlisted && isOutOfService
 	switch {
 	case isRemoved:
 		return method.Step{Action: EndMove, Daemon: mon.Daemon, Data: move},
@@ -73,7 +74,8 @@ func followMove(in method.Input, move inventory.Move) (method.Step, reason.Reaso
 // just before, serves as a second sign.
 func isStoppedForRestart(mon inventory.Daemon) bool {
 	before := mon.Export.Migration.Generation
-	isByLeader := mon.Rollout.ScaledByMigration || before > 0 && mon.Rollout.Generation == before+1
+	isNextGeneration := before > 0 && mon.Rollout.Generation == before+1
+	isByLeader := mon.Rollout.ScaledByMigration || isNextGeneration
 	return mon.Stopped && isByLeader && !mon.Rollout.Skipped
 }
 
@@ -146,8 +148,11 @@ func afterRestart(in method.Input, mon inventory.Daemon, move inventory.Move) (m
 			"pod %s has been waiting since %s; bring the other mons back, or see "+advice.Docs+"operate/recovery.md",
 			pod.Name, method.FormatTime(pod.Mover.Since))}
 	case !pod.Mover.HasEnded && pod.Node == "":
-		return wait, movingReason(move, "pod "+pod.Name+" is waiting for a node: "+
-			cmp.Or(mon.Unschedulable.Cause, "see its events"))
+		cause := mon.Unschedulable.Cause
+		if cause == "" {
+			cause = "see its events"
+		}
+		return wait, movingReason(move, "pod "+pod.Name+" is waiting for a node: "+cause)
 	case !pod.Mover.HasEnded:
 		return wait, movingReason(move, "pod "+pod.Name+" is updating the monmap")
 	case pod.Mover.MovedTo != move.To:
@@ -206,7 +211,9 @@ func handleMissingPod(in method.Input, mon inventory.Daemon, move inventory.Move
 
 // endReturn returns the step that ends a reversed move and records the failure, which delays the next attempt.
 func endReturn(in method.Input, mon inventory.Daemon, move inventory.Move) (method.Step, reason.Reason) {
-	end := method.Step{Action: EndMove, Daemon: mon.Daemon, Data: move, Migration: in.AfterFailure(mon.Export.Migration)}
+	end := method.Step{
+		Action: EndMove, Daemon: mon.Daemon, Data: move, Migration: in.AfterFailure(mon.Export.Migration),
+	}
 	return end, reason.Reason{Code: reason.MonNotMoved, Detail: fmt.Sprintf(
 		"%s; the move will be retried at %s", move.ReturnCause, method.FormatTime(end.Migration.RetryAt))}
 }
@@ -215,7 +222,8 @@ func endReturn(in method.Input, mon inventory.Daemon, move inventory.Move) (meth
 func podOf(in method.Input, mon inventory.Daemon, move inventory.Move) (newest inventory.Pod, exists bool) {
 	for _, pod := range in.Pods {
 		isCurrent := pod.Deployment == mon.Daemon.Name() && pod.Address == move.To && !pod.Terminating
-		if isCurrent && (!exists || pod.Created.After(newest.Created)) {
+		isNewest := !exists || pod.Created.After(newest.Created)
+		if isCurrent && isNewest {
 			newest = pod
 			exists = true
 		}
@@ -269,7 +277,8 @@ func handleUnreachable(
 ) (method.Step, reason.Reason) {
 	wait := method.Step{Daemon: mon.Daemon}
 	isStarting := in.Now.Sub(in.PastOrZero(pod.ReadySince)) < min(answerTimeout, 2*in.Settings.Settle)
-	if isStarting || result.Verdict == reach.Fails && result.Failures < method.MinFailures {
+	hasTooFewFailures := result.Verdict == reach.Fails && result.Failures < method.MinFailures
+	if isStarting || hasTooFewFailures {
 		return wait, movingReason(move, "the mon isn't answering at that address yet")
 	}
 	why := reason.Reason{Code: reason.MonUnreachable, Detail: fmt.Sprintf("%s: %s", move.To, result.Problem)}

@@ -19,13 +19,18 @@ func handleLostMove(in method.Input, mon inventory.Daemon) (method.Step, reason.
 	}
 	pod, _ := podOf(in, mon, move)
 	advertised := in.Probes[method.Endpoint(mon, mon.Address)].Advertised
-	if cmp.Or(advertised, pod.Mover.MovedTo) == mon.Address {
+	observed := advertised
+	if !observed.IsValid() {
+		observed = pod.Mover.MovedTo
+	}
+	if observed == mon.Address {
 		return moveStep(ConfirmMove, mon, move), reason.Reason{Code: reason.Settling}
 	}
 	// The annotation may have been restored from a backup. The restart therefore counts as a new step, which an admin
 	// can prevent.
 	gate, _ := method.Gate(in, method.Step{Action: method.StopMon, Daemon: mon.Daemon, Exception: method.MonRepair})
-	if why := cmp.Or(method.BlockedBySettings(in, mon), moveImpossible(in, mon), previousMoveFailed(in, mon), gate); why.Code != "" {
+	why := cmp.Or(method.BlockedBySettings(in, mon), moveImpossible(in, mon), previousMoveFailed(in, mon), gate)
+	if why.Code != "" {
 		detail := "its MonMove was lost, and the mon " + why.String()
 		if advertised.IsValid() {
 			detail = fmt.Sprintf("it advertises %s; %s", advertised, detail)

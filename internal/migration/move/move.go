@@ -41,7 +41,7 @@ func (Method) Handles(method.Input, inventory.Daemon) bool { return true }
 func (Method) Rank(in method.Input, mon inventory.Daemon) method.Rank {
 	hasDrifted := mon.HasDrifted() && !in.LeavesGlobalIP(mon)
 	switch {
-	case hasDrifted && (moveImpossible(in, mon).Code != "" || previousMoveFailed(in, mon).Code != ""):
+	case hasDrifted && areMovesBlocked(in, mon):
 		// This mon can't be repaired now, and must not hold up the OSDs, which may have lost their addresses too.
 		return method.RankBlocked
 	case noTarget(in, mon).Code != "":
@@ -50,6 +50,11 @@ func (Method) Rank(in method.Input, mon inventory.Daemon) method.Rank {
 		return method.RankLostMon
 	}
 	return method.RankMon
+}
+
+// areMovesBlocked reports whether moves are impossible in this cluster, or are on hold after a failure.
+func areMovesBlocked(in method.Input, mon inventory.Daemon) bool {
+	return moveImpossible(in, mon).Code != "" || previousMoveFailed(in, mon).Code != ""
 }
 
 // Needs requests connections to all mons while a move is under way or could begin. It also requests the admission

@@ -123,7 +123,8 @@ func noTarget(in method.Input, mon inventory.Daemon) reason.Reason {
 		return reason.Reason{Code: reason.AddressUnknown, Detail: "no new address is available in the mon's IP family"}
 	}
 	// Only mons are compared. An OSD that still advertises the address does no harm, because it uses different ports.
-	return method.ReasonListing(in.Mons(), reason.UsedByAnother, to.String()+" belongs to ", func(other inventory.Daemon) bool {
+	prefix := to.String() + " belongs to "
+	return method.ReasonListing(in.Mons(), reason.UsedByAnother, prefix, func(other inventory.Daemon) bool {
 		// +guard=move-to-free-address
 		return other.Daemon != mon.Daemon && other.Address == to
 	})
@@ -152,7 +153,8 @@ func rookIsBusy(in method.Input, mon inventory.Daemon) reason.Reason {
 	if why := method.ClusterNotReady(in, mon); why.Code != "" {
 		return why
 	}
-	wanted, deployed := in.Cluster.MonCount, len(in.Mons())
+	wanted := in.Cluster.MonCount
+	deployed := len(in.Mons())
 	if deployed != wanted || in.List.Mons != wanted {
 		return method.MonCountDiffers(in, mon)
 	}

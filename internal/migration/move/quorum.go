@@ -61,7 +61,8 @@ func noQuorum(in method.Input, mon inventory.Daemon) reason.Reason {
 	hasError := slices.Contains(in.Health.Checks, "error")
 	isGone := func(d inventory.Daemon) bool {
 		isUnchecked := d.Move == nil && in.Probes.Result(d, d.Address, d.Address).Verdict == reach.Unknown
-		return isLost(in, d) || hasError && isUnchecked
+		answersNobody := hasError && isUnchecked
+		return isLost(in, d) || answersNobody
 	}
 	all, _ := otherMons(in, mon)
 	lost := inventory.Filter(all, isGone)
@@ -85,7 +86,8 @@ func noQuorum(in method.Input, mon inventory.Daemon) reason.Reason {
 
 // isMissingFromQuorum is like isOutOfQuorum, but also consults the quorum in the CephCluster's status.
 func isMissingFromQuorum(in method.Input, mon inventory.Daemon) bool {
-	return isOutOfQuorum(in, mon) || len(in.Health.Quorum) > 0 && !slices.Contains(in.Health.Quorum, mon.Daemon.ID)
+	isMissingInStatus := len(in.Health.Quorum) > 0 && !slices.Contains(in.Health.Quorum, mon.Daemon.ID)
+	return isOutOfQuorum(in, mon) || isMissingInStatus
 }
 
 // othersOutOfQuorum blocks a move while another mon is lost or missing from the quorum. Moving a mon that is itself
@@ -103,7 +105,8 @@ func othersOutOfQuorum(in method.Input, mon inventory.Daemon) reason.Reason {
 func othersSettling(in method.Input, mon inventory.Daemon) reason.Reason {
 	all, _ := otherMons(in, mon)
 	return method.ReasonListing(all, reason.Settling, "recently started: ", func(d inventory.Daemon) bool {
-		return !d.Rollout.Down && !in.Health.Checked.After(in.PastOrZero(d.Rollout.AvailableSince).Add(in.Settings.Settle))
+		settled := in.PastOrZero(d.Rollout.AvailableSince).Add(in.Settings.Settle)
+		return !d.Rollout.Down && !in.Health.Checked.After(settled)
 	})
 }
 
@@ -118,7 +121,8 @@ func unexplainedAbsence(in method.Input, next inventory.Daemon) reason.Reason {
 		return reason.Reason{Code: reason.CephUnhealthy, Detail: "the mons aren't answering Rook"}
 	}
 	isExplained := func(mon inventory.Daemon) bool {
-		return isOutOfQuorum(in, mon) || mon.Daemon == next.Daemon && mon.HasDrifted() && isMissingFromQuorum(in, mon)
+		awaitsRepair := mon.Daemon == next.Daemon && mon.HasDrifted() && isMissingFromQuorum(in, mon)
+		return isOutOfQuorum(in, mon) || awaitsRepair
 	}
 	// Compare the names before the numbers. Rook's list can still name a mon that has rejoined, so the numbers can
 	// match even though a different mon is missing.
@@ -129,8 +133,11 @@ func unexplainedAbsence(in method.Input, next inventory.Daemon) reason.Reason {
 	if missing.Code != "" {
 		return missing
 	}
-	all, out := len(in.Mons()), inventory.Filter(in.Mons(), isExplained)
-	if in.Health.Mons >= all-len(out) && (len(out) > 0 || !slices.Contains(in.Health.Checks, "MON_DOWN")) {
+	all := len(in.Mons())
+	out := inventory.Filter(in.Mons(), isExplained)
+	hasAllOthers := in.Health.Mons >= all-len(out)
+	isHealthExplained := len(out) > 0 || !slices.Contains(in.Health.Checks, "MON_DOWN")
+	if hasAllOthers && isHealthExplained {
 		return reason.Reason{}
 	}
 	return reason.Reason{

@@ -42,7 +42,8 @@ func follow(in method.Input, mon inventory.Daemon) (method.Step, reason.Reason) 
 // startAgain returns the step that starts a mon which Rook hasn't replaced, and records the failure. The replacement
 // counts as under way until the mon has been scaled up, so that a new leader doesn't leave it stopped.
 func startAgain(in method.Input, mon inventory.Daemon, why string) (method.Step, reason.Reason) {
-	attempt, failed := mon.Export.Migration, in.AfterFailure(mon.Export.Migration)
+	attempt := mon.Export.Migration
+	failed := in.AfterFailure(attempt)
 	attempt.Failed = failed.Failed
 	attempt.RetryAt = failed.RetryAt
 	return method.Step{Action: method.StartMon, Daemon: mon.Daemon, Migration: attempt},
@@ -52,7 +53,7 @@ func startAgain(in method.Input, mon inventory.Daemon, why string) (method.Step,
 // quorumLost reports whether the other mons have lost their quorum while this one is stopped, in which case Rook can't
 // replace it. Mons that were created after the stop aren't counted, because they may not have joined yet.
 func quorumLost(in method.Input, stopped inventory.Daemon) bool {
-	all, up := 0, 0
+	var all, up int
 	for _, mon := range in.Mons() {
 		if isNewer(mon.Daemon.ID, stopped.Export.Migration.Newest) {
 			continue
@@ -69,7 +70,9 @@ func quorumLost(in method.Input, stopped inventory.Daemon) bool {
 // again.
 func giveUp(in method.Input, mon inventory.Daemon) (method.Step, reason.Reason) {
 	attempt := mon.Export.Migration
-	why := reason.Reason{Code: reason.MonNotReplaced, Detail: "the next attempt is at " + method.FormatTime(attempt.RetryAt)}
+	why := reason.Reason{
+		Code: reason.MonNotReplaced, Detail: "the next attempt is at " + method.FormatTime(attempt.RetryAt),
+	}
 	if attempt.Failed >= method.MaxAttempts {
 		why = failedBefore(in, mon)
 	}
@@ -108,8 +111,9 @@ func handleRunningMon(in method.Input, mon inventory.Daemon) (method.Step, reaso
 	}
 	attempt.Undone++
 	return stop(in, mon, attempt), reason.Reason{
-		Code:   reason.MonStopped,
-		Detail: fmt.Sprintf("stopped again after being scaled back up, retry %d of %d", attempt.Undone, maxRepeatedStops),
+		Code: reason.MonStopped,
+		Detail: fmt.Sprintf("stopped again after being scaled back up, retry %d of %d",
+			attempt.Undone, maxRepeatedStops),
 	}
 }
 
@@ -165,7 +169,10 @@ func successor(in method.Input, gone inventory.Daemon) string {
 // isNewer reports whether Rook created the mon with ID a after the one with ID b. Rook assigns the IDs in the order a
 // to z, aa, ab and so on.
 func isNewer(a, b string) bool {
-	return len(a) > len(b) || len(a) == len(b) && a > b
+	if len(a) != len(b) {
+		return len(a) > len(b)
+	}
+	return a > b
 }
 
 // monBeingReplaced returns the mon whose record shows a replacement that is under way.

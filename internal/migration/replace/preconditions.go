@@ -15,15 +15,20 @@ var (
 	// beforeStop has to pass before a mon is stopped. The problems that need an admin come first, so that they are the
 	// ones reported.
 	beforeStop = slices.Concat(
-		method.Lasting(method.BlockedBySettings, noFailover, noNewGlobalIP, method.OutsideNetwork, failedBefore, timeoutTooShort),
+		method.Lasting(
+			method.BlockedBySettings, noFailover, noNewGlobalIP, method.OutsideNetwork, failedBefore, timeoutTooShort),
 		method.PerDaemon(method.DaemonBlocked, method.CannotStartOnItsNode), method.Lasting(otherMonCannotRestart),
 		method.Transient(method.ReconcileSkipped), afterReplacement,
 		method.AfterReconcile(method.NodeAway))
 	// beforeEviction has to pass before a mon is restarted. beforeStop includes all of these checks.
 	beforeEviction = slices.Concat(
-		method.Transient(method.BlockedBySettings, timeoutTooShort, method.FailoverRunning, method.MonCountDiffers, monAddressProblem), method.ClusterHealthy)
+		method.Transient(method.BlockedBySettings, timeoutTooShort),
+		method.Transient(method.FailoverRunning, method.MonCountDiffers, monAddressProblem),
+		method.ClusterHealthy)
 	// afterReplacement has to pass after a mon has been replaced, and again before the next one is stopped.
-	afterReplacement = slices.Concat(method.Transient(method.FailoverRunning, method.MonCountDiffers, monAddressProblem), method.ClusterHealthy)
+	afterReplacement = slices.Concat(
+		method.Transient(method.FailoverRunning, method.MonCountDiffers, monAddressProblem),
+		method.ClusterHealthy)
 )
 
 // noFailover returns why Rook can't replace a mon in this cluster, or an empty Reason.

@@ -84,7 +84,8 @@ func (Method) UnderWay(in method.Input) (method.Progress, bool) {
 	since := mon.Export.Migration.Since
 	isInTime := in.Now.Before(in.PastOrZero(since).Add(replacementTimeout(in)))
 	return method.Progress{
-		Daemon: mon, From: mon.Address, Since: since, PausesRook: isInTime && !in.IsBlockedBySettings() && !in.NeedsReload(),
+		Daemon: mon, From: mon.Address, Since: since,
+		PausesRook: isInTime && !in.IsBlockedBySettings() && !in.NeedsReload(),
 	}, true
 }
 

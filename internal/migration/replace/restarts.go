@@ -62,7 +62,8 @@ func hasRecentRound(in method.Input) bool {
 
 // Finish runs the final round after the last replacement, which restarts every mon except the newest.
 func (Method) Finish(in method.Input) (method.Step, reason.Reason) {
-	round, mons := in.RookMemory.MonRestarts, in.Mons()
+	round := in.RookMemory.MonRestarts
+	mons := in.Mons()
 	// The round waits until all mons are at their targets, because a mon that has lost its address may not rejoin after
 	// a restart. The reason stays empty, so that the OSDs don't have to wait for that mon's repair.
 	if !round.NeedsFinal || len(mons) < method.MinMons || slices.ContainsFunc(mons, in.Cluster.IsOffTarget) {
@@ -106,7 +107,8 @@ func monPods(in method.Input) []inventory.Pod {
 // continueRound returns the next step of the current round. The reason is empty once every mon except spared has a new
 // pod and the quorum has been stable for long enough.
 func continueRound(in method.Input, spared rook.Daemon) (method.Step, reason.Reason) {
-	round, pods := in.RookMemory.MonRestarts, monPods(in)
+	round := in.RookMemory.MonRestarts
+	pods := monPods(in)
 	step := method.Step{Daemon: spared}
 	next := slices.IndexFunc(pods, func(pod inventory.Pod) bool {
 		return pod.Deployment != spared.Name() && slices.Contains(round.Pods, pod.UID)
@@ -128,13 +130,15 @@ func continueRound(in method.Input, spared rook.Daemon) (method.Step, reason.Rea
 	settling := reason.Reason{Code: reason.Settling, Detail: "all mons have to be in quorum for a while"}
 	// The extra second makes up for stored times being truncated to whole seconds.
 	delay := min(idBlockDelay+time.Second, 4*in.Settings.Settle)
-	switch full := in.PastOrZero(round.QuorumSince.Time); {
+	quorumSince := in.PastOrZero(round.QuorumSince.Time)
+	hasChangedSince := quorumSince.Before(changed) && changed.Before(in.Now)
+	switch {
 	case !in.Health.Checked.After(changed.Add(in.Settings.Settle)):
 		return step, settling
-	case full.IsZero(), full.Before(changed) && changed.Before(in.Now):
+	case quorumSince.IsZero(), hasChangedSince:
 		round.QuorumSince = kube.Time(in.Timestamp())
 		return method.Step{Action: StoreRestarts, Daemon: step.Daemon, Data: round}, settling
-	case in.Now.Sub(full) < delay:
+	case in.Now.Sub(quorumSince) < delay:
 		return step, settling
 	case next < 0:
 		return method.Step{}, reason.Reason{}

@@ -40,15 +40,17 @@ func hasSettled(in method.Input, d inventory.Daemon) bool {
 // as long as the daemon may simply need more time.
 func notWorkingYet(in method.Input, d inventory.Daemon) reason.Reason {
 	restarts := reason.Reason{Code: reason.DaemonRestarts, Detail: d.Address.String()}
-	result, problem := in.Route(d), method.RouteProblem(in, d)
+	result := in.Route(d)
+	problem := method.RouteProblem(in, d)
 	verdict := result.Verdict
 	// A daemon is Ready and answers connections before Ceph considers it up.
 	downCheck := strings.ToUpper(string(d.Daemon.Type)) + "_DOWN"
 	isUp := in.Health.Checked.After(in.ChangedAt(d)) && !slices.Contains(in.Health.Checks, downCheck)
+	isTooEarlyToTell := verdict != reach.Works && !hasSettled(in, d)
 	switch {
 	case !d.Rollout.Available && IsOverdue(in, d):
 		return reason.Reason{Code: reason.Unavailable, Detail: d.Daemon.String()}
-	case verdict == reach.NotChecked, verdict != reach.Works && !hasSettled(in, d):
+	case verdict == reach.NotChecked, isTooEarlyToTell:
 		return restarts
 	case verdict == reach.Fails && result.Failures < method.MinFailures:
 		return restarts

@@ -19,7 +19,9 @@ var (
 		method.Transient(method.ReconcileSkipped),
 		method.ClusterHealthy)
 	beforeGlobalIP = slices.Concat(
-		method.Lasting(method.BlockedBySettings, method.NamespaceRestricted, method.ProviderProblem, method.OutsideNetwork, osdFailedBefore),
+		method.Lasting(
+			method.BlockedBySettings, method.NamespaceRestricted, method.ProviderProblem, method.OutsideNetwork,
+			osdFailedBefore),
 		method.AfterReconcile(monHostUnwritten),
 		beforeRestart, method.PerDaemon(method.RouteProblem), method.Transient(notChecked))
 	beforeRollback = slices.Concat(method.Lasting(method.BlockedBySettings), beforeRestart)
@@ -33,7 +35,8 @@ var (
 	// beforeCutOff is for an OSD that leaves a global IP which doesn't work. It doesn't wait for a healthy cluster, or
 	// for anything that concerns that address.
 	beforeCutOff = slices.Concat(
-		method.Lasting(method.BlockedBySettings), method.PerDaemon(blocked), method.AfterReconcile(notRewritten, rookPaused),
+		method.Lasting(method.BlockedBySettings), method.PerDaemon(blocked),
+		method.AfterReconcile(notRewritten, rookPaused),
 		method.Transient(method.StatusOld, method.RedundancyAtRisk))
 	// beforeDisabling is for an MDS or mgr whose type has been disabled. Such a daemon returns to its pod IP even while
 	// the migration is suspended.
@@ -90,7 +93,8 @@ func rookPaused(in method.Input, _ inventory.Daemon) reason.Reason {
 
 // notChecked blocks the restart of a daemon that has changed since the leader tested the addresses.
 func notChecked(in method.Input, d inventory.Daemon) reason.Reason {
-	return method.ReasonIf(in.Route(d).Verdict == reach.NotChecked, reason.Settling, "its address hasn't been checked yet")
+	return method.ReasonIf(in.Route(d).Verdict == reach.NotChecked, reason.Settling,
+		"its address hasn't been checked yet")
 }
 
 // monHostUnwritten blocks a restart until Rook has written the new mon addresses, so that the daemon's new pod starts
@@ -102,13 +106,15 @@ func monHostUnwritten(in method.Input, _ inventory.Daemon) reason.Reason {
 
 // notRewritten delays a daemon that was recently annotated, but whose address the webhook didn't change.
 func notRewritten(in method.Input, d inventory.Daemon) reason.Reason {
-	asked, wanted := d.Export.Asked, in.TargetOf(d).IP
+	asked := d.Export.Asked
+	wanted := in.TargetOf(d).IP
 	// A confirmed daemon did have the address, so the webhook worked and someone has reverted the change since.
 	isConfirmed := asked.Stage == "" && asked.For.IsValid()
 	if isConfirmed || asked.Stage == inventory.Marking || asked.Stage == inventory.Marked {
 		return reason.Reason{}
 	}
-	return method.ReasonIf(asked.For == wanted && in.Now.Sub(in.PastOrZero(asked.At)) < rewriteInterval, reason.NotRewritten,
+	isRecent := in.Now.Sub(in.PastOrZero(asked.At)) < rewriteInterval
+	return method.ReasonIf(asked.For == wanted && isRecent, reason.NotRewritten,
 		"last attempt at %s", method.FormatTime(asked.At))
 }
 

@@ -71,7 +71,8 @@ func revertibleTogether(in method.Input, osd inventory.Daemon) (ids []string) {
 	for _, d := range unconfirmed(in) {
 		isOnSameHost := isByHost && d.Daemon.Type == rook.OSD && d.Rollout.Host == osd.Rollout.Host
 		canRestart := cmp.Or(method.DaemonBlocked(in, d), method.CannotStart(in, d)).Code == ""
-		if d.Daemon == osd.Daemon || isOnSameHost && canRestart && in.Route(d).Verdict == reach.Fails {
+		canRevertToo := isOnSameHost && canRestart && in.Route(d).Verdict == reach.Fails
+		if d.Daemon == osd.Daemon || canRevertToo {
 			ids = append(ids, d.Daemon.ID)
 		}
 	}

@@ -62,7 +62,8 @@ func (Method) Needs(in method.Input) method.Needs {
 // IsRepair reports whether the daemon is an OSD that its clients can't use until it restarts. Such an OSD advertises
 // either a global IP that it has lost, or one that doesn't work and that it has to leave anyway.
 func IsRepair(d inventory.Daemon) bool {
-	return d.Daemon.Type == rook.OSD && (d.HasDrifted() || d.IsCutOff)
+	hasBrokenAddress := d.HasDrifted() || d.IsCutOff
+	return d.Daemon.Type == rook.OSD && hasBrokenAddress
 }
 
 // Candidates returns the daemons that could restart now, provided that their global IPs work. The next daemon comes

@@ -30,7 +30,8 @@ func findUnusable(in method.Input) (inventory.Daemon, bool) {
 		hasOtherPorts := isEnabled && in.Cluster.WantsGlobalIPs() && in.Cluster.OtherPorts(d.Daemon.Type) != ""
 		isDownTooLong := d.Rollout.Replicas > 0 && d.Rollout.Down && isLongAgo(d.Rollout.AvailableSince)
 		// The address can only be to blame if the daemon has never worked there, and its pod has had a chance to start.
-		failsToStart := isDownTooLong && (d.IsUnconfirmed() || in.LeavesGlobalIP(d)) && !waitsForNode(in, d)
+		isAddressSuspect := d.IsUnconfirmed() || in.LeavesGlobalIP(d)
+		failsToStart := isDownTooLong && isAddressSuspect && !waitsForNode(in, d)
 		isAddressLost := isAddressReleased(in, d) && isLongAgo(d.Export.Created)
 		return hasOtherPorts || failsToStart || isAddressLost
 	})
@@ -41,9 +42,11 @@ func waitsForNode(in method.Input, d inventory.Daemon) bool {
 	isRecent := func(at time.Time) bool { return in.Now.Sub(in.PastOrZero(at)) <= unusableTimeout }
 	return slices.ContainsFunc(in.Pods, func(pod inventory.Pod) bool {
 		wasNodeDown := slices.ContainsFunc(in.Nodes, func(n inventory.Node) bool {
-			return n.Name == pod.Node && (!n.IsReady || isRecent(n.Since))
+			wasDown := !n.IsReady || isRecent(n.Since)
+			return n.Name == pod.Node && wasDown
 		})
-		return pod.Deployment == d.Daemon.Name() && (pod.Node == "" || isRecent(pod.Scheduled) || wasNodeDown)
+		lackedNode := pod.Node == "" || isRecent(pod.Scheduled) || wasNodeDown
+		return pod.Deployment == d.Daemon.Name() && lackedNode
 	})
 }
 
