@@ -680,12 +680,16 @@ func TestNextStep(t *testing.T) {
 			in := monsDone()
 			global(&in.Daemons[osd1])
 			in.Daemons[osd0].Address = addr("242.0.0.77")
-			in.Daemons[osd0].Export.Asked = inventory.AddressChange{For: addr("242.0.0.77"), At: now.Add(-2 * time.Minute)}
+			in.Daemons[osd0].Export.Asked = inventory.AddressChange{
+				For: addr("242.0.0.77"), At: now.Add(-2 * time.Minute),
+			}
 			return in
 		}(), method.AnnotateDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, ""},
 		"an OSD is written again after half an hour if its address did not change": {func() *method.Input {
 			in := monsDone()
-			in.Daemons[osd0].Export.Asked = inventory.AddressChange{For: addr("242.0.0.10"), At: now.Add(-30 * time.Minute)}
+			in.Daemons[osd0].Export.Asked = inventory.AddressChange{
+				For: addr("242.0.0.10"), At: now.Add(-30 * time.Minute),
+			}
 			return in
 		}(), method.AnnotateDaemon, "rook-ceph-osd-0", reason.DaemonRestarts, ""},
 		"an OSD is written if the last writes have a time in the future": {func() *method.Input {
@@ -723,7 +727,9 @@ func TestNextStep(t *testing.T) {
 		}(), method.AnnotateDaemon, "rook-ceph-mds-myfs-a", reason.PodIPRestored, ""},
 		"an MDS that does not start gets its pod IP": {withMDS(func(d *inventory.Daemon) {
 			global(d)
-			d.Export.Asked = inventory.AddressChange{For: d.Address, At: now.Add(-4 * time.Minute), Stage: inventory.Written}
+			d.Export.Asked = inventory.AddressChange{
+				For: d.Address, At: now.Add(-4 * time.Minute), Stage: inventory.Written,
+			}
 			d.Export.Migration.Failed = 1
 			d.Rollout.Available, d.Rollout.Down, d.Rollout.AvailableSince = false, true,
 				now.Add(-4*time.Minute+10*time.Second)

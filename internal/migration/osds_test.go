@@ -227,8 +227,10 @@ func TestNextStepForOSDs(t *testing.T) {
 		"skipUpgradeChecks comes late": {changes: changes{updating, skipsChecks}, action: batch.Unmark, osds: "235"},
 		"a rollback begins":            {changes: changes{updating, rollback}, action: batch.Unmark, osds: "235"},
 		"the records are lost": {
-			changes: changes{updating, ofOSDs("235", func(d *inventory.Daemon) { d.Export.Asked = inventory.AddressChange{} })},
-			action:  batch.Unmark, osds: "235",
+			changes: changes{updating, ofOSDs("235", func(d *inventory.Daemon) {
+				d.Export.Asked = inventory.AddressChange{}
+			})},
+			action: batch.Unmark, osds: "235",
 		},
 		"an OSD drifts after a cancelled rollback had marked it": {
 			changes: changes{migrated, ofOSDs("2", func(d *inventory.Daemon) {
