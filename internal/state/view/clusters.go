@@ -17,7 +17,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// Cluster returns the CephCluster that Rook manages in the namespace, or nil.
+// Cluster returns the CephCluster that Rook manages in the namespace, together with the settings from other objects
+// that affect it. It returns nil if the namespace has no CephCluster.
 func (v *View) Cluster(ctx context.Context, namespace string) (*inventory.Cluster, error) {
 	found, err := oldestCluster(ctx, v.kinds, namespace)
 	if err != nil {
@@ -46,8 +47,8 @@ func (v *View) Cluster(ctx context.Context, namespace string) (*inventory.Cluste
 	return &cluster, v.addSettings(ctx, &cluster, provider, services, mons)
 }
 
-// LatestCluster returns the CephCluster from the API server, without the version of Rook and without the settings in
-// other objects.
+// LatestCluster reads the CephCluster from the API server, and returns nil if there isn't one. Unlike Cluster, it
+// doesn't fill in Rook's version or the settings that come from other objects.
 func (v *View) LatestCluster(ctx context.Context, namespace string) (*inventory.Cluster, error) {
 	found, err := oldestCluster(ctx, kube.Reader{Objects: v.from.Live, Installed: v.kinds.Installed}, namespace)
 	if err != nil {
@@ -63,7 +64,8 @@ func (v *View) LatestCluster(ctx context.Context, namespace string) (*inventory.
 	return new(readCluster(found, provider, nil)), nil
 }
 
-// oldestCluster returns the oldest CephCluster, because Rook rejects a second one in a namespace.
+// oldestCluster returns the oldest CephCluster in the namespace, or nil. That is the one that Rook manages, because
+// Rook rejects any further CephCluster in the same namespace.
 func oldestCluster(ctx context.Context, reader kube.Reader, namespace string) (*unstructured.Unstructured, error) {
 	found, err := reader.List(ctx, kube.CephCluster, client.InNamespace(namespace))
 	if err != nil {
@@ -79,8 +81,8 @@ func oldestCluster(ctx context.Context, reader kube.Reader, namespace string) (*
 	return &oldest, nil
 }
 
-// readCluster reads a CephCluster, and adds the properties of the provider and the version of Rook, which is a label
-// of the Deployments.
+// readCluster converts a CephCluster object. It adds the provider's properties and Rook's version, which it takes from
+// a label on the Deployments.
 func readCluster(
 	u *unstructured.Unstructured, provider resolver.Selected, deployments []appsv1.Deployment,
 ) inventory.Cluster {
@@ -92,8 +94,8 @@ func readCluster(
 			continue
 		}
 		cluster.RookVersion = version
-		// During an upgrade of Rook, some Deployments still have the old version. One with a supported version is
-		// enough.
+		// While Rook is being upgraded, some Deployments still carry the old version, so the first supported version
+		// wins.
 		if !cluster.RookTooOld() {
 			break
 		}

@@ -22,7 +22,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// Daemon returns the objects of a daemon.
+// Daemon returns the Kubernetes objects that belong to a daemon: its Deployment, its Service, its export and, for a mon
+// that is being moved, the MonMove.
 func (v *View) Daemon(ctx context.Context, daemon rook.Daemon) (resolver.Objects, error) {
 	provider, err := v.provider(ctx, daemon.Namespace)
 	if err != nil {
@@ -54,12 +55,12 @@ func (v *View) objects(
 	return o, err
 }
 
-// Deployment returns the Deployment of a daemon, or nil.
+// Deployment returns the Deployment of a daemon, or nil if it doesn't exist.
 func (v *View) Deployment(ctx context.Context, namespace, name string) (*appsv1.Deployment, error) {
 	return kube.Get(ctx, v.from.Cached, namespace, name, "Deployment", &appsv1.Deployment{})
 }
 
-// daemonService returns the Service of a daemon, or nil if there is none or if it is being deleted.
+// daemonService returns the Service of a daemon, or nil if the Service doesn't exist or is being deleted.
 func daemonService(ctx context.Context, from client.Reader, namespace, name string) (*corev1.Service, error) {
 	service, err := kube.Get(ctx, from, namespace, name, "Service", &corev1.Service{})
 	if err != nil {
@@ -71,14 +72,19 @@ func daemonService(ctx context.Context, from client.Reader, namespace, name stri
 	return service, nil
 }
 
-// isDaemonService returns whether a Service is that of a mon or an OSD, and is not being deleted.
+// isDaemonService reports whether the Service is a daemon's ClusterIP Service and isn't being deleted.
 func isDaemonService(service *corev1.Service) bool {
 	kind, _, ok := rook.ParseName(service.Name)
 	app := service.Labels[rook.AppLabel]
-	return ok && service.DeletionTimestamp == nil && (app == rook.FloatingMonApp || app == inventory.ServiceApp(kind))
+	if !ok || service.DeletionTimestamp != nil {
+		return false
+	}
+	return app == rook.FloatingMonApp || app == inventory.ServiceApp(kind)
 }
 
-// Mons returns the state of each mon in the namespace with a Service, a ServiceExport or a Deployment, by ID.
+// Mons returns the state of every mon in the namespace that has a Service, an export or a Deployment, keyed by mon ID.
+// For a mon without a Deployment, it also looks up the address that the mon would start with, and whether another
+// daemon already uses that address.
 func (v *View) Mons(ctx context.Context, namespace string) (map[string]inventory.Observed, error) {
 	daemons, err := v.daemons(ctx, resolver.Selection{Namespace: namespace, OnlyMons: true})
 	if err != nil {
@@ -97,7 +103,8 @@ func (v *View) Mons(ctx context.Context, namespace string) (map[string]inventory
 	return mons, nil
 }
 
-// DeployedMons returns the state of the mons with a Deployment, sorted by ID. Unlike Mons, it asks no sources.
+// DeployedMons returns the state of the mons that have a Deployment, sorted by ID. Unlike Mons, it never asks the
+// provider to resolve an address.
 func (v *View) DeployedMons(ctx context.Context, namespace string) (mons []inventory.Observed, err error) {
 	deployments, err := listDeployments(ctx, v.from.Cached, client.InNamespace(namespace), resolver.OnlyMons)
 	for i := range deployments {
@@ -113,7 +120,7 @@ func (v *View) DeployedMons(ctx context.Context, namespace string) (mons []inven
 	return mons, err
 }
 
-// daemons returns the state of the daemons in one namespace, by name.
+// daemons returns the state of the selected daemons in one namespace, keyed by the name of their objects.
 func (v *View) daemons(ctx context.Context, selected resolver.Selection) (map[string]inventory.Observed, error) {
 	provider, err := v.provider(ctx, selected.Namespace)
 	if err != nil {
@@ -142,7 +149,7 @@ func (v *View) daemons(ctx context.Context, selected resolver.Selection) (map[st
 	return withMove(combine(selected.Namespace, exports, services, deployments), move), nil
 }
 
-// withMove gives the mon its move, which can be nil.
+// withMove attaches the move to the mon that is being moved. It does nothing if move is nil.
 func withMove(daemons map[string]inventory.Observed, move *inventory.Move) map[string]inventory.Observed {
 	if move == nil {
 		return daemons
@@ -155,11 +162,14 @@ func withMove(daemons map[string]inventory.Observed, move *inventory.Move) map[s
 	return daemons
 }
 
+// combine groups exports, Services and Deployments by the daemon that they belong to. The result is keyed by the name
+// that those objects share.
 func combine(
 	namespace string, exports map[string]inventory.Export, services []corev1.Service, deployments []appsv1.Deployment,
 ) map[string]inventory.Observed {
-	names, serviceOf, deploymentOf := sets.KeySet(exports), map[string]*corev1.Service{},
-		map[string]*appsv1.Deployment{}
+	names := sets.KeySet(exports)
+	serviceOf := map[string]*corev1.Service{}
+	deploymentOf := map[string]*appsv1.Deployment{}
 	for i := range services {
 		names.Insert(services[i].Name)
 		serviceOf[services[i].Name] = &services[i]
@@ -183,7 +193,7 @@ func combine(
 	return daemons
 }
 
-// Names returns the sorted names of all daemons in the namespace that have any object.
+// Names returns the sorted names of all daemons in the namespace that have at least one object or a record.
 func (v *View) Names(ctx context.Context, namespace string) ([]string, error) {
 	daemons, err := v.daemons(ctx, resolver.Selection{Namespace: namespace})
 	return slices.Sorted(maps.Keys(daemons)), err
@@ -197,13 +207,13 @@ func listDeployments(ctx context.Context, from client.Reader, opts ...client.Lis
 	return list.Items, nil
 }
 
-// daemonServices returns the ClusterIP Services of daemons, without those that are being deleted.
+// daemonServices returns the daemons' ClusterIP Services, leaving out those that are being deleted.
 func daemonServices(ctx context.Context, from client.Reader, opts ...client.ListOption) ([]corev1.Service, error) {
 	all, err := listServices(ctx, from, opts...)
 	return ofDaemonsOnly(all), err
 }
 
-// listServices returns the Services of daemons, including the LoadBalancer Services.
+// listServices returns all Services that match the options. Unlike daemonServices, it includes LoadBalancer Services.
 func listServices(ctx context.Context, from client.Reader, opts ...client.ListOption) ([]corev1.Service, error) {
 	list := &corev1.ServiceList{}
 	if err := from.List(ctx, list, append(opts, client.UnsafeDisableDeepCopy)...); err != nil {
@@ -216,7 +226,8 @@ func ofDaemonsOnly(all []corev1.Service) []corev1.Service {
 	return slices.DeleteFunc(all, func(s corev1.Service) bool { return !isDaemonService(&s) })
 }
 
-// LatestDaemon returns the state of a daemon from the API server. Use it for decisions that cannot be corrected later.
+// LatestDaemon reads the state of a daemon from the API server instead of the cache. Use it for decisions that can't be
+// corrected later.
 func (v *View) LatestDaemon(ctx context.Context, daemon rook.Daemon) (inventory.Observed, error) {
 	objects, err := v.latestObjects(ctx, daemon)
 	if err != nil {
@@ -230,9 +241,10 @@ func (v *View) LatestDaemon(ctx context.Context, daemon rook.Daemon) (inventory.
 	return state, err
 }
 
-// latestObjects reads the objects of a daemon from the API server, as far as its address depends on them. If exports
-// select pods, only a mon has a Service besides its export, and the address of an OSD does not depend on its
-// Deployment. So a new OSD needs one read.
+// latestObjects reads the objects that a daemon's address depends on from the API server.
+//
+// It saves requests when the provider's exports select pods directly. In that case only mons have a Service in addition
+// to their export, and the address of a new OSD doesn't depend on its Deployment, so a new OSD costs a single read.
 func (v *View) latestObjects(ctx context.Context, daemon rook.Daemon) (resolver.Objects, error) {
 	provider, err := v.provider(ctx, daemon.Namespace)
 	if err != nil {
@@ -255,7 +267,8 @@ func (v *View) latestObjects(ctx context.Context, daemon rook.Daemon) (resolver.
 	return o, err
 }
 
-// OfDaemons selects the Deployments and Services of daemons.
+// OfDaemons is the label selector for the Deployments and Services that belong to Ceph daemons, including the Services
+// that rook-clusterset creates for them.
 var OfDaemons = func() labels.Selector {
 	apps := []string{rook.FloatingMonApp, inventory.ExportApp, inventory.FallbackApp}
 	for _, kind := range rook.Types() {

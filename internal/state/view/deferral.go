@@ -14,8 +14,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// addDeferral sets the fields of a CephCluster that let Rook create daemons at its own addresses before the migration
-// has begun, given the Services and Deployments of at least the mons.
+// addDeferral works out whether the migration is blocked or postponed in a cluster whose mons all still use their
+// ClusterIPs, and sets CannotBegin, IsDeferred and ReplacesMon accordingly. Admission uses these fields to let Rook
+// keep creating daemons with its usual addresses. services and deployments must include those of all mons.
 func (v *View) addDeferral(
 	ctx context.Context, cluster *inventory.Cluster, provider resolver.Provider, services []corev1.Service,
 	deployments []appsv1.Deployment,
@@ -23,7 +24,7 @@ func (v *View) addDeferral(
 	if !cluster.WantsGlobalIPs() || !areAtClusterIPs(services, deployments) {
 		return nil
 	}
-	// The leader reports an error.
+	// The error can be ignored here, because the leader gets the same error and reports it.
 	obstacle, _ := provider.Obstacle(ctx, rook.Daemon{Type: rook.Mon, Namespace: cluster.Namespace}, cluster.Settings)
 	cluster.CannotBegin = obstacle != nil
 
@@ -44,8 +45,8 @@ func (v *View) addDeferral(
 	})
 }
 
-// areAtClusterIPs returns whether there are mons, and each advertises a ClusterIP of its Service. It ignores a mon on
-// the host network, and the stopped Deployment that a failover can leave behind.
+// areAtClusterIPs reports whether there is at least one mon and every mon advertises a ClusterIP of its own
+// Service. It ignores mons on the host network, and the scaled-down Deployment that a mon failover can leave behind.
 func areAtClusterIPs(services []corev1.Service, deployments []appsv1.Deployment) bool {
 	hasMons := false
 	for i := range deployments {
@@ -56,10 +57,10 @@ func areAtClusterIPs(services []corev1.Service, deployments []appsv1.Deployment)
 			continue
 		}
 		address, hasAddress := rook.Address(&deployments[i])
-		hasIt := func(s corev1.Service) bool {
+		servesAddress := func(s corev1.Service) bool {
 			return s.Name == deployments[i].Name && slices.Contains(rook.ClusterIPs(&s), address)
 		}
-		if hasAddress && !slices.ContainsFunc(services, hasIt) {
+		if hasAddress && !slices.ContainsFunc(services, servesAddress) {
 			return false
 		}
 		hasMons = hasMons || hasAddress

@@ -12,17 +12,20 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// latestTimeout limits the time of the API server. After that, the cache is used, because Rook waits.
+// latestTimeout is how long LatestMonEndpoints waits for the API server before it falls back to the cache. It is short
+// because Rook is waiting for the admission response in the meantime.
 const latestTimeout = 1500 * time.Millisecond
 
-// MonEndpoints returns the ConfigMap with the mon addresses from the cache, or nil.
+// MonEndpoints returns the rook-ceph-mon-endpoints ConfigMap from the cache, or nil if it doesn't exist.
 func (v *View) MonEndpoints(ctx context.Context, namespace string) (*corev1.ConfigMap, error) {
 	return kube.Get(ctx, v.from.Cached, namespace, rook.MonEndpointsName, "ConfigMap", &corev1.ConfigMap{})
 }
 
-// LatestMonEndpoints returns the ConfigMap from the API server, because Rook writes it milliseconds before objects that
-// depend on it. If the API server does not answer, it returns the cached one and latest is false. That is good enough
-// for a correction, but not for the creation of a mon.
+// LatestMonEndpoints reads the rook-ceph-mon-endpoints ConfigMap from the API server. The cache isn't fresh enough,
+// because Rook writes the ConfigMap only milliseconds before the objects that depend on it.
+//
+// If the read fails, it returns the cached ConfigMap and sets latest to false. The cached copy is good enough for
+// correcting a mon list, but not for admitting a new mon.
 func (v *View) LatestMonEndpoints(
 	ctx context.Context, namespace string,
 ) (endpoints *corev1.ConfigMap, latest bool, err error) {
@@ -38,7 +41,8 @@ func (v *View) LatestMonEndpoints(
 	return endpoints, false, err
 }
 
-// RookMemory returns the outdated mon addresses in the memory of Rook's operator.
+// RookMemory returns what is known about the copy of the mon list that Rook's operator keeps in memory, in particular
+// which of its addresses are outdated.
 func (v *View) RookMemory(ctx context.Context, namespace string) (monlist.RookMemory, error) {
 	cluster, err := oldestCluster(ctx, v.kinds, namespace)
 	if err != nil {

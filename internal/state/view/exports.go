@@ -12,8 +12,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// Export returns the export with that name. For a new mon, and for a new daemon without a record, it has the global IP
-// that the sources report now.
+// Export returns the export of the daemon whose objects have the given name. For a mon without a Deployment, and for
+// any other new daemon whose export isn't ready yet, the global IP is resolved now instead of being taken from the
+// record.
 func (v *View) Export(ctx context.Context, namespace, name string) (inventory.Export, error) {
 	kind, id, _ := rook.ParseName(name)
 	daemon := rook.Daemon{Type: kind, ID: id, Namespace: namespace}
@@ -28,7 +29,7 @@ func (v *View) Export(ctx context.Context, namespace, name string) (inventory.Ex
 	return state.Export, err
 }
 
-// export returns the export of a daemon with its record.
+// export returns a daemon's export together with the leader's record of that daemon.
 func (v *View) export(ctx context.Context, provider resolver.Selected, daemon rook.Daemon) (resolver.Export, error) {
 	export, err := provider.Get(ctx, daemon.Key(), v.freshness)
 	if err != nil {
@@ -38,7 +39,7 @@ func (v *View) export(ctx context.Context, provider resolver.Selected, daemon ro
 	return export, err
 }
 
-// exports returns the selected exports of one namespace with their records, by name.
+// exports returns the selected exports of one namespace together with their records, keyed by daemon name.
 func (v *View) exports(
 	ctx context.Context, provider resolver.Selected, selected resolver.Selection,
 ) (map[string]inventory.Export, error) {
@@ -53,8 +54,9 @@ func (v *View) exports(
 	}
 	err = v.records.WithRecords(ctx, namespace, func(records map[string]inventory.Record) {
 		for name, record := range records {
-			// A mon keeps its address without its export, and a new mon stays new.
-			// Other daemons keep what a fallback Service and the report of a full range need.
+			// A record can matter even without an export. A mon must keep the address that it advertises, and a new mon
+			// must still count as new. For other daemons, the record is needed to create a fallback Service and to
+			// report that a range is full.
 			isKept := record.Advertised.IsValid() || record.New || !selected.OnlyMons
 			if export, exists := exports[name]; exists || isKept {
 				export.Record = record
@@ -65,7 +67,8 @@ func (v *View) exports(
 	return exports, err
 }
 
-// managedExports returns the daemons with a managed export of any provider. The namespace is empty for all.
+// managedExports returns the daemons that have an export managed by rook-clusterset, across all providers. An empty
+// namespace selects all namespaces.
 func (v *View) managedExports(ctx context.Context, namespace string) (sets.Set[types.NamespacedName], error) {
 	managed := sets.New[types.NamespacedName]()
 	for _, provider := range v.resolver.Registered() {
@@ -82,7 +85,7 @@ func (v *View) managedExports(ctx context.Context, namespace string) (sets.Set[t
 	return managed, nil
 }
 
-// ManagedExports returns the sorted names of the daemons in a namespace that have a managed export.
+// ManagedExports returns the sorted names of the daemons in a namespace whose export is managed by rook-clusterset.
 func (v *View) ManagedExports(ctx context.Context, namespace string) (names []string, err error) {
 	managed, err := v.managedExports(ctx, namespace)
 	for daemon := range managed {
@@ -92,8 +95,8 @@ func (v *View) ManagedExports(ctx context.Context, namespace string) (names []st
 	return names, err
 }
 
-// DisabledExports returns the number of managed exports in each named namespace that is not enabled. It omits
-// namespaces without any.
+// DisabledExports counts the managed exports that remain in namespaces which the installation names but which aren't
+// enabled. The result is keyed by namespace, and omits namespaces that don't have any.
 func (v *View) DisabledExports(ctx context.Context) (map[string]int, error) {
 	enabled, err := v.EnabledNamespaces(ctx)
 	if err != nil {

@@ -13,15 +13,16 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// The indexes of the caches. Without them, the work for one daemon would grow with the number of all daemons.
+// These cache indexes keep the cost of handling one daemon independent of the total number of daemons.
 const (
-	// addressIndex finds the daemons that advertise an address.
+	// addressIndex looks up Deployments by the address that they advertise.
 	addressIndex = "global-ip"
-	// osdIndex finds whether an OSD was prepared.
+	// osdIndex looks up the result of an OSD prepare Job by OSD ID.
 	osdIndex = "osd"
 )
 
-// Index adds the indexes for the built-in kinds. Those of other kinds are added when their CRDs are installed.
+// Index adds the cache indexes for Deployments and Services. Indexes for custom resources are added later, once their
+// CRDs are installed.
 func Index(ctx context.Context, cached client.FieldIndexer) error {
 	return errors.Join(
 		index(ctx, cached, &appsv1.Deployment{}, addressIndex, advertised),
@@ -41,7 +42,8 @@ func index[T client.Object](
 	return nil
 }
 
-// advertised returns the address that a daemon advertises. The owner of the Deployment does not matter.
+// advertised returns the addressIndex key of a Deployment, which is the address that its daemon advertises. It doesn't
+// check who owns the Deployment.
 func advertised(d *appsv1.Deployment) []string {
 	_, code := rook.Identify(d)
 	if address, ok := rook.Address(d); ok && code == "" {

@@ -13,7 +13,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Advertisers returns the daemons of all namespaces that advertise the address.
+// Advertisers returns the daemons that advertise the address, in any namespace that the cache covers.
 func (v *View) Advertisers(ctx context.Context, address netip.Addr) ([]types.NamespacedName, error) {
 	deployments, err := listDeployments(ctx, v.from.Cached, client.MatchingFields{addressIndex: address.String()})
 	var daemons []types.NamespacedName
@@ -23,11 +23,15 @@ func (v *View) Advertisers(ctx context.Context, address netip.Addr) ([]types.Nam
 	return daemons, err
 }
 
-// InUseBy returns the daemon in an enabled namespace that prevents the given daemon from advertising the global IP of
-// its export, or "". Only a move changes the address of a running mon, and the migration checks that itself.
+// InUseBy checks whether another daemon already advertises the global IP that the given daemon is about to take. It
+// returns that daemon as "namespace/name", or "" if there is no conflict. Only enabled namespaces are searched.
+//
+// A mon that has a Deployment is never checked. Only a move changes its address, and the migration does its own check
+// before a move.
 func (v *View) InUseBy(ctx context.Context, state inventory.Observed) (string, error) {
 	wanted := state.Export.GlobalIP
-	keepsAddress := state.Deployed && (state.Daemon.Type == rook.Mon || state.Address == wanted)
+	isMonOrAtAddress := state.Daemon.Type == rook.Mon || state.Address == wanted
+	keepsAddress := state.Deployed && isMonOrAtAddress
 	if !state.Export.Ready() || keepsAddress {
 		return "", nil
 	}
@@ -42,8 +46,9 @@ func (v *View) InUseBy(ctx context.Context, state inventory.Observed) (string, e
 		}
 		// +guard=address-in-other-namespace
 		if kind, _, _ := rook.ParseName(other.Name); kind != rook.Mon && state.Daemon.Type != rook.Mon {
-			// An OSD that lost its global IP to this one gets another at its next update. If two were swapped, neither
-			// has to wait.
+			// If the other daemon's record shows that it has lost this global IP, it gets a new one at its next update
+			// and doesn't count as a conflict. Otherwise, two OSDs whose addresses were swapped would wait for each
+			// other forever.
 			record, err := v.records.Record(ctx, other.Namespace, other.Name)
 			if err != nil {
 				return "", err
@@ -57,8 +62,8 @@ func (v *View) InUseBy(ctx context.Context, state inventory.Observed) (string, e
 	return "", nil
 }
 
-// MonAt returns a mon other than except that advertises the address, that Rook lists there, or that moves away from it.
-// It looks in all enabled namespaces.
+// MonAt searches all enabled namespaces for a mon, other than except, that occupies the address. A mon occupies an
+// address if it advertises it, if Rook's mon list has it there, or if it is being moved away from it.
 func (v *View) MonAt(ctx context.Context, address netip.Addr, except rook.Daemon) (rook.Daemon, bool, error) {
 	advertisers, err := v.Advertisers(ctx, address)
 	if err != nil {
@@ -101,7 +106,8 @@ func (v *View) MonAt(ctx context.Context, address netip.Addr, except rook.Daemon
 	return rook.Daemon{}, false, nil
 }
 
-// enabledAdvertisers returns the daemons of enabled namespaces that advertise the address, or will after a maintenance.
+// enabledAdvertisers returns the daemons in enabled namespaces that advertise the address. It includes a mon that is in
+// maintenance and will advertise the address again afterwards.
 func (v *View) enabledAdvertisers(ctx context.Context, address netip.Addr) ([]types.NamespacedName, error) {
 	daemons, err := v.Advertisers(ctx, address)
 	if err != nil {
@@ -112,19 +118,20 @@ func (v *View) enabledAdvertisers(ctx context.Context, address netip.Addr) ([]ty
 		return nil, err
 	}
 	for _, namespace := range namespaces {
-		sleeping, err := v.sleepingMonAt(ctx, namespace, address)
+		inMaintenance, err := v.sleepingMonAt(ctx, namespace, address)
 		if err != nil {
 			return nil, err
 		}
-		daemons = append(daemons, sleeping...)
+		daemons = append(daemons, inMaintenance...)
 	}
 	return slices.DeleteFunc(daemons, func(daemon types.NamespacedName) bool {
 		return !slices.Contains(namespaces, daemon.Namespace)
 	}), nil
 }
 
-// sleepingMonAt returns the mon that Rook lists at the address, and whose Deployment has no address because it runs
-// sleep instead of the mon.
+// sleepingMonAt returns the mon that Rook's mon list has at the address, if that mon is in maintenance. During
+// maintenance the Deployment runs sleep instead of ceph-mon, so it has no address that the index could find. The result
+// has at most one element.
 func (v *View) sleepingMonAt(
 	ctx context.Context, namespace string, address netip.Addr,
 ) ([]types.NamespacedName, error) {

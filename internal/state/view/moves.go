@@ -16,13 +16,14 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Move returns the move of a mon that is under way in the namespace, or nil.
+// Move returns the mon move that rook-clusterset is carrying out in the namespace, or nil if there isn't one.
 func (v *View) Move(ctx context.Context, namespace string) (*inventory.Move, error) {
 	moves, err := v.Moves(ctx, namespace)
 	return moves[inventory.OwnMove], err
 }
 
-// Moves returns the MonMove of a namespace by its author. It has at most one entry.
+// Moves returns the namespace's MonMove, keyed by who created it. A namespace has at most one MonMove, so the map has
+// at most one entry.
 func (v *View) Moves(ctx context.Context, namespace string) (map[inventory.MoveAuthor]*inventory.Move, error) {
 	key := types.NamespacedName{Namespace: namespace, Name: v1alpha1.MonMoveName}
 	found, err := v.kinds.Get(ctx, v1alpha1.MonMoveKind.GroupKind(), key)
@@ -37,8 +38,8 @@ func (v *View) Moves(ctx context.Context, namespace string) (map[inventory.MoveA
 	return map[inventory.MoveAuthor]*inventory.Move{move.Author(deployment): move}, nil
 }
 
-// MoveSupport returns what the installation lacks for a move. It reads the API server. An object that the user of a
-// command may not read counts as installed.
+// MoveSupport asks the API server whether everything that a mon move needs is installed, and returns what is missing.
+// If the user of a command isn't allowed to read an object, the object is assumed to be installed.
 func (v *View) MoveSupport(ctx context.Context) (inventory.MoveSupport, error) {
 	var support inventory.MoveSupport
 	for _, kind := range []string{"MutatingAdmissionPolicy", "MutatingAdmissionPolicyBinding"} {

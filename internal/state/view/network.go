@@ -1,7 +1,6 @@
 package view
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 
@@ -17,10 +16,12 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
+// isOperator holds the label that marks the Deployment of Rook's operator.
 var isOperator = labels.Set{rook.OperatorLabel: rook.OperatorLabelValue}
 
-// addSettings adds the settings of other objects to a CephCluster, given the Services and Deployments of at least its
-// mons.
+// addSettings completes a CephCluster with the settings that live in other objects: the rook-config-override ConfigMap
+// and the configuration of Rook's operator. If the cluster turns out to be unsupported, it also records whether the
+// mons already have global IPs. services and deployments must include those of all mons.
 func (v *View) addSettings(
 	ctx context.Context, cluster *inventory.Cluster, provider resolver.Selected, services []corev1.Service,
 	deployments []appsv1.Deployment,
@@ -37,8 +38,11 @@ func (v *View) addSettings(
 		}
 	}
 	if v.from.Operators != nil {
-		// Mons on the host network have no Services.
-		namespace := cmp.Or(operatorNamespace(services), operatorNamespaceOfMons(deployments))
+		// Mons on the host network don't have Services, so their Deployments are the second place to look.
+		namespace := operatorNamespace(services)
+		if namespace == "" {
+			namespace = operatorNamespaceOfMons(deployments)
+		}
 		if namespace == "" {
 			namespace, err = v.findOperator(ctx, cluster.Namespace)
 		}
@@ -63,10 +67,11 @@ func (v *View) addSettings(
 			cluster.HasGlobalIPs = true
 		}
 	}
-	// The records also know a mon whose Deployment is lost or stopped, and a global IP that is also a ClusterIP.
+	// The check above misses a mon whose Deployment is lost or stopped, and a global IP that is also a ClusterIP. The
+	// records cover both cases.
 	return v.records.WithRecords(ctx, cluster.Namespace, func(records map[string]inventory.Record) {
 		for _, r := range records {
-			// Only the record of a mon has both.
+			// Only a mon's record has both of these addresses.
 			if r.GlobalIP.IsValid() && r.Advertised.IsValid() {
 				cluster.HasGlobalIPs = true
 			}
@@ -74,7 +79,8 @@ func (v *View) addSettings(
 	})
 }
 
-// operatorNamespaceOfMons returns the namespace of Rook's operator from the label of a mon, or "".
+// operatorNamespaceOfMons returns the namespace of Rook's operator according to the label on a mon Deployment, or "" if
+// there is no such Deployment.
 func operatorNamespaceOfMons(deployments []appsv1.Deployment) string {
 	for i := range deployments {
 		if mon, code := rook.IdentifyManaged(&deployments[i]); code == "" && mon.Type == rook.Mon {
@@ -84,9 +90,11 @@ func operatorNamespaceOfMons(deployments []appsv1.Deployment) string {
 	return ""
 }
 
-// findOperator returns the namespace of the operator if no mon names it, because there is none yet.
-// The result is the namespace of the CephCluster, or the only other enabled namespace with an operator. Other
-// namespaces are ignored, because anyone can label a Deployment there.
+// findOperator searches for the namespace of Rook's operator when there is no mon yet whose labels would name it. It
+// prefers the CephCluster's own namespace. If no operator runs there and exactly one other enabled namespace has one,
+// it returns that namespace.
+//
+// Namespaces that aren't enabled are ignored, because anyone could give a Deployment the operator's label there.
 func (v *View) findOperator(ctx context.Context, namespace string) (string, error) {
 	own, err := operatorIn(ctx, v.from.Operators, namespace)
 	if err != nil {
@@ -115,9 +123,9 @@ func (v *View) findOperator(ctx context.Context, namespace string) (string, erro
 	return namespace, nil
 }
 
-// operatorIn returns the Deployment of Rook's operator in the namespace, or nil. It is called for each request, so it
-// uses a cache, which only has Deployments with Rook's label. visitOperators also finds others, but reads them from the
-// API server.
+// operatorIn returns the Deployment of Rook's operator in the namespace, or nil. It runs for every admission request,
+// so it reads from a cache, which only holds Deployments with the operator's label. visitOperators also finds operators
+// without that label, but has to ask the API server.
 func operatorIn(ctx context.Context, from client.Reader, namespace string) (*appsv1.Deployment, error) {
 	list := &appsv1.DeploymentList{}
 	err := from.List(ctx, list, client.InNamespace(namespace), client.MatchingLabels(isOperator),

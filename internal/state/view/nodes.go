@@ -11,7 +11,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 )
 
-// nodePage is larger than kube.PageSize, because a step has only seconds to read thousands of nodes.
+// nodePage is the page size for listing nodes. It is larger than kube.PageSize, because a migration step only has a few
+// seconds to read what may be thousands of nodes.
 const nodePage = 250
 
 // Nodes returns all nodes.
@@ -29,7 +30,8 @@ func (w Workloads) Nodes(ctx context.Context) ([]inventory.Node, error) {
 	return nodes, nil
 }
 
-// VolumeAffinity returns the nodes that can use the PV of a PVC. It returns nil if all can, or if there is no PV.
+// VolumeAffinity returns the required node affinity of the PV that is bound to a PVC. It returns nil if any node can
+// use the PV, or if the PVC or the PV doesn't exist.
 func (w Workloads) VolumeAffinity(ctx context.Context, namespace, name string) (*corev1.NodeSelector, error) {
 	claim, err := kube.Get(ctx, w.live, namespace, name, "PVC", &corev1.PersistentVolumeClaim{})
 	if err != nil {

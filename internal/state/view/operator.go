@@ -14,8 +14,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// OperatorNamespace returns the namespace of Rook's operator from the labels of the mon Services. It returns "" if
-// there are none, or if they differ.
+// OperatorNamespace returns the namespace of Rook's operator according to the labels on the mon Services. It returns ""
+// if no Service has the label, or if the Services disagree.
 func (v *View) OperatorNamespace(ctx context.Context, namespace string) (string, error) {
 	services, err := daemonServices(ctx, v.from.Cached, client.InNamespace(namespace), resolver.OnlyMons)
 	return operatorNamespace(services), err
@@ -34,8 +34,9 @@ func operatorNamespace(services []corev1.Service) (known string) {
 	return known
 }
 
-// IsOperator returns whether Rook's operator runs under the ServiceAccount. Only Deployments in the namespace of the
-// account count, so that users of another namespace, such as that of the CephCluster, cannot change the result.
+// IsOperator reports whether Rook's operator runs under the ServiceAccount. It only looks at Deployments in the
+// ServiceAccount's own namespace, so that users of another namespace, such as the CephCluster's, can't influence the
+// result.
 func (v *View) IsOperator(ctx context.Context, account types.NamespacedName) (isOperator bool, err error) {
 	switch {
 	case account.Namespace == "":
@@ -43,7 +44,8 @@ func (v *View) IsOperator(ctx context.Context, account types.NamespacedName) (is
 	case account.Name == rook.OperatorAccount:
 		return true, nil
 	}
-	// Any client in the network can ask for any namespace. One list at a time limits the memory that this takes.
+	// Any client that can reach the webhook can trigger this list for any namespace. Running one list at a time limits
+	// how much memory such requests can use.
 	if err := v.listingOperators.Acquire(ctx, 1); err != nil {
 		return false, fmt.Errorf("wait for another list of the Deployments of Rook's operator: %w", err)
 	}
@@ -55,8 +57,8 @@ func (v *View) IsOperator(ctx context.Context, account types.NamespacedName) (is
 	return isOperator, err
 }
 
-// Operator returns the state of Rook's operator in the namespace. It is zero if the namespace is empty, which means
-// that it is unknown.
+// Operator reports whether Rook's operator exists in the namespace and whether it is running. Callers pass an empty
+// namespace if they don't know where the operator is, and then get the zero value.
 func (v *View) Operator(ctx context.Context, namespace string) (operator rook.Operator, err error) {
 	if namespace == "" {
 		return operator, nil
@@ -70,23 +72,23 @@ func (v *View) Operator(ctx context.Context, namespace string) (operator rook.Op
 }
 
 const (
-	// operatorPage is smaller than pageSize, because any client in the network can start a search. maxOperatorPages
-	// limits the responses.
+	// operatorPage and maxOperatorPages limit the size and the number of the responses in one search for the operator.
+	// The page is smaller than kube.PageSize, because any client that can reach the webhook can start a search.
 	operatorPage     = 5
 	maxOperatorPages = 200
 )
 
-// notDaemon omits the mons and OSDs, of which there can be thousands.
+// notDaemon is a label selector that excludes the Deployments of Ceph daemons, of which there can be thousands.
 const notDaemon = "!" + rook.DaemonTypeLabel
 
-// visitOperators calls visit with each Deployment of Rook's operator in the namespace, until it returns true. It reads
-// a few Deployments at a time from the API server, because they can belong to any user.
+// visitOperators calls visit for each Deployment of Rook's operator in the namespace, until visit returns true. It
+// reads from the API server in small pages, because the Deployments can belong to anyone and can be arbitrarily large.
 func visitOperators(
 	ctx context.Context, from client.Reader, namespace string, visit func(*appsv1.Deployment) bool,
 ) error {
 	next := ""
 	for range maxOperatorPages {
-		// Without a ResourceVersion. With "0", the API server ignores the limit.
+		// Don't set ResourceVersion to "0" here, because the API server would then ignore the limit.
 		page := &appsv1.DeploymentList{}
 		err := from.List(ctx, page, &client.ListOptions{
 			Namespace: namespace, Limit: operatorPage, Continue: next,

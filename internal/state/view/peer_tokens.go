@@ -14,7 +14,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/state/peertoken"
 )
 
-// peerTokens returns the result of peertoken.State for a CephCluster and its mon endpoints, which can be nil.
+// peerTokens checks whether the tokens that peers have stored for this CephCluster still match its mons and its key
+// (see peertoken.State). endpoints may be nil. If from is nil, the check is skipped and the result is empty.
 func peerTokens(
 	ctx context.Context, from client.Reader, cluster *unstructured.Unstructured, endpoints *corev1.ConfigMap,
 ) (reason.Reason, error) {

@@ -25,15 +25,16 @@ type Workloads struct {
 	live client.Reader
 }
 
-// Pods returns the pods of Rook's daemons with one of these values of rook.AppLabel, sorted by name.
+// Pods returns the pods of Rook's daemons whose rook.AppLabel has one of the given values, sorted by name.
 func (w Workloads) Pods(ctx context.Context, namespace string, apps ...string) ([]inventory.Pod, error) {
 	return w.pods(ctx, namespace, map[string][]string{rook.AppLabel: apps})
 }
 
-// PodIPs returns the IP of the Ready pod of each daemon that has one, by the name of its Deployment. The daemons must
-// be in one namespace, and there must be at least one.
+// PodIPs returns the IP of each daemon's Ready pod, keyed by Deployment name. Daemons without a Ready pod are omitted.
+// daemons must not be empty, and all of them must be in the same namespace.
 func (w Workloads) PodIPs(ctx context.Context, daemons []rook.Daemon) (map[string]netip.Addr, error) {
-	apps, ids := sets.New[string](), sets.New[string]()
+	apps := sets.New[string]()
+	ids := sets.New[string]()
 	for _, d := range daemons {
 		apps.Insert(d.Type.App())
 		ids.Insert(d.ID)
@@ -49,7 +50,8 @@ func (w Workloads) PodIPs(ctx context.Context, daemons []rook.Daemon) (map[strin
 	return ips, err
 }
 
-// pods returns the pods that have one of the values for each label.
+// pods returns the pods of Rook's daemons that match a set-based selector. values maps each label to its allowed
+// values.
 func (w Workloads) pods(ctx context.Context, namespace string, values map[string][]string) ([]inventory.Pod, error) {
 	selector := labels.NewSelector()
 	for label, allowed := range values {

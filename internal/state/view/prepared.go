@@ -11,13 +11,13 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// IndexPrepared adds the index by which prepared OSDs are found.
+// IndexPrepared adds the index that looks up the result of an OSD prepare Job by OSD ID.
 func IndexPrepared(ctx context.Context, prepared client.FieldIndexer) error {
 	return index(ctx, prepared, &corev1.ConfigMap{}, osdIndex, rook.PreparedOSDs)
 }
 
-// Expected returns whether Rook is about to create the Deployment of a daemon: a prepare Job named the OSD, or the
-// CephCluster owns the Service of the mon.
+// Expected reports whether Rook is about to create a Deployment for the daemon. An OSD is expected once a prepare Job
+// has reported its ID, and a mon once it has a Service that the CephCluster owns.
 func (v *View) Expected(ctx context.Context, daemon rook.Daemon, cluster inventory.Cluster) (bool, error) {
 	if daemon.Type == rook.OSD {
 		return isPrepared(ctx, v.from.Prepared, daemon)
@@ -26,6 +26,7 @@ func (v *View) Expected(ctx context.Context, daemon rook.Daemon, cluster invento
 	return service != nil && inventory.IsMonServiceOf(service, cluster), err
 }
 
+// isPrepared reports whether a prepare Job has reported the OSD. It returns false if from is nil.
 func isPrepared(ctx context.Context, from client.Reader, osd rook.Daemon) (bool, error) {
 	if from == nil {
 		return false, nil

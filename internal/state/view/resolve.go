@@ -13,8 +13,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// CurrentAddress returns the global IP that the provider reports for a daemon now, or why it reports none. With
-// resolver.Live, it makes the checks for a daemon that is about to take the address.
+// CurrentAddress asks the provider for the daemon's global IP, and returns either the address or the reason why there
+// isn't one. With resolver.Live, the provider also runs the stricter checks for a daemon that is about to start using
+// the address.
 func (v *View) CurrentAddress(
 	ctx context.Context, d inventory.Observed, from resolver.Freshness,
 ) (netip.Addr, *reason.Reason) {
@@ -36,10 +37,11 @@ func (v *View) CurrentAddress(
 	return answer.IP, reason.OfSource(err)
 }
 
-// withCurrentAddress returns a daemon that has no Deployment with the global IP that the provider reports now. The
-// recorded one can be outdated, and a mon stores the address of its first start. With resolver.Live, it does the same
-// for a daemon that is about to change its address. A mon that Rook creates again keeps its address. Other daemons are
-// returned as they are.
+// withCurrentAddress replaces the recorded global IP of a daemon that is about to take an address with the one that the
+// provider reports now. The record can be outdated, and a mon permanently stores the address that it first starts with.
+//
+// This applies to a daemon without a Deployment and, with resolver.Live, to one whose address is about to change. A mon
+// whose Deployment Rook is recreating keeps the address that it already had. All other daemons are returned unchanged.
 func (v *View) withCurrentAddress(
 	ctx context.Context, d inventory.Observed, from resolver.Freshness,
 ) (inventory.Observed, error) {
@@ -81,7 +83,8 @@ func (v *View) withCurrentAddress(
 	return d, nil
 }
 
-// withObstacle returns a daemon that has no export with the reason why the provider creates none, if it knows one.
+// withObstacle adds to a daemon without an export the reason why the provider can't create one, if the provider knows
+// it.
 func (v *View) withObstacle(ctx context.Context, d inventory.Observed) (inventory.Observed, error) {
 	provider, err := v.provider(ctx, d.Daemon.Namespace)
 	if err != nil {
@@ -91,9 +94,10 @@ func (v *View) withObstacle(ctx context.Context, d inventory.Observed) (inventor
 	if err != nil {
 		return d, err
 	}
-	// An error only makes the message less exact. The leader reports it.
+	// Ignoring the error only makes the message less precise, and the leader reports the same error.
 	obstacle, _ := provider.Obstacle(ctx, d.Daemon, asked)
-	// Only the leader knows why another provider postpones an export, and the record has that.
+	// A provider that doesn't choose addresses itself can postpone an export for reasons that only the leader knows.
+	// The record already holds that reason, so a nil obstacle must not erase it.
 	if obstacle != nil || provider.Properties().ChoosesAddresses {
 		d.Export.SetRefusal(obstacle)
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/model/settings"
 )
 
-// Settings returns what the admin asks for in a namespace.
+// Settings returns the rook-clusterset settings of a namespace, which the admin makes with labels and annotations.
 func (v *View) Settings(ctx context.Context, namespace string) (settings.Namespace, error) {
 	cluster, err := oldestCluster(ctx, v.kinds, namespace)
 	if err != nil {
@@ -20,7 +20,7 @@ func (v *View) Settings(ctx context.Context, namespace string) (settings.Namespa
 	return settingsWith(ctx, v.from.Cached, namespace, cluster)
 }
 
-// settingsWith is Settings for a caller that has the CephCluster, which can be nil.
+// settingsWith is like Settings, for a caller that has already read the CephCluster. cluster may be nil.
 func settingsWith(
 	ctx context.Context, from client.Reader, namespace string, cluster *unstructured.Unstructured,
 ) (asked settings.Namespace, err error) {

@@ -18,8 +18,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// Snapshot reads a namespace. Its cost grows with the number of daemons there. The manager can only read a
-// namespace that the installation names.
+// Snapshot reads the complete state of a namespace, so its cost grows with the number of daemons there. In the manager,
+// it only works for namespaces that the installation names.
 func (v *View) Snapshot(ctx context.Context, namespace string) (inventory.Snapshot, error) {
 	s := inventory.Snapshot{Namespace: namespace, IsUnnamed: !v.IsNamed(namespace)}
 	var err error
@@ -106,9 +106,10 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (inventory.Snapsh
 		s.Floating = s.Floating || code == reason.FloatingMon
 	}
 	s.Daemons, s.AtPodIPs = inOrder(namespace, daemons, monlist.ListedDaemons(endpoints), s.ClusterOrSettings())
-	// If the ranges cannot be read, the state of each daemon reports that.
+	// The error can be ignored here, because the state of each daemon already reports that the ranges can't be read.
 	membership, _ := provider.Membership(ctx)
-	s.PeerOverlaps, s.PeerRanges = membership.Overlaps(), membership.PeerRanges()
+	s.PeerOverlaps = membership.Overlaps()
+	s.PeerRanges = membership.PeerRanges()
 	fallbacks := map[string]*corev1.Service{}
 	for i := range s.Fallbacks {
 		fallbacks[inventory.DaemonName(s.Fallbacks[i].Name)] = &s.Fallbacks[i]
@@ -121,15 +122,18 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (inventory.Snapsh
 	return s, nil
 }
 
-// inOrder adds the listed addresses, and sorts the daemons. It omits daemons that only have a Service, because they are
-// not created yet or already removed.
+// inOrder adds the addresses from Rook's mon list to the daemons, and sorts the daemons by type and ID. It returns
+// those whose addresses rook-clusterset manages separately from the deployed ones that stay on their pod IPs. A daemon
+// that only has a Service is left out, because Rook hasn't created it yet or has already removed it.
 func inOrder(
 	namespace string, daemons map[string]inventory.Daemon, listed map[string]netip.Addr, cluster inventory.Cluster,
 ) (managed, atPodIPs []inventory.Daemon) {
 	for id, address := range listed {
 		mon := rook.Daemon{Type: rook.Mon, ID: id, Namespace: namespace}
 		state := daemons[mon.Name()]
-		state.Daemon = cmp.Or(state.Daemon, mon)
+		if state.Daemon == (rook.Daemon{}) {
+			state.Daemon = mon
+		}
 		state.Listed = address
 		daemons[mon.Name()] = state
 	}
@@ -148,20 +152,25 @@ func inOrder(
 		if isAtPodIP && d.Deployed {
 			atPodIPs = append(atPodIPs, d)
 		}
-		// An export of another owner is only a problem for a daemon that needs its name.
-		hasExport := d.Export.Managed || d.Export.Exists && len(d.ClusterIPs) > 0
+		// An export that someone else owns only matters if the daemon has a Service, and so needs an export of that
+		// name.
+		isNameTaken := d.Export.Exists && len(d.ClusterIPs) > 0
+		hasExport := d.Export.Managed || isNameTaken
 		hasOnlyService := !hasExport && !d.Deployed && !d.Listed.IsValid()
 		return isAtPodIP || hasOnlyService
 	})
 	return managed, atPodIPs
 }
 
-// addDenials gives each daemon its denied write. It adds an OSD that has no object yet, because its Service was denied.
+// addDenials attaches each denied write to the daemon that it concerns. If the daemon isn't in the map yet, it is
+// added: an OSD whose Service was denied doesn't have any objects.
 func addDenials(namespace string, daemons map[string]inventory.Daemon, denied []inventory.Denial) {
 	for i := range denied {
 		if daemon, ofDaemon := denied[i].Daemon(namespace); ofDaemon {
 			state := daemons[daemon.Name()]
-			state.Daemon = cmp.Or(state.Daemon, daemon)
+			if state.Daemon == (rook.Daemon{}) {
+				state.Daemon = daemon
+			}
 			state.Denial = &denied[i]
 			daemons[daemon.Name()] = state
 		}

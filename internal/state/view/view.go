@@ -1,6 +1,6 @@
-// Package view reads the state of a namespace and its daemons from the objects of Rook, the exports of the provider and
-// the records of the store. All other packages use it, so that they see the same state. It decides nothing and writes
-// nothing.
+// Package view reads the state of a namespace and its daemons by combining Rook's objects, the provider's exports and
+// the store's records, so that the webhook, the controllers and the commands all see the same thing. It only reads:
+// decisions belong in the packages under internal/model or in the caller, and writes in store and keeper.
 package view
 
 import (
@@ -25,43 +25,45 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// Readers are the sources of a View. A command uses the API server for all but Prepared.
+// Readers are the clients that a View reads from. The manager has a separate cache for most of them. A command has no
+// caches, so it leaves Prepared nil and uses the API server for the rest.
 type Readers struct {
-	// Cached reads from the caches with caches.Options.
+	// Cached reads from the main cache, which caches.Options configures.
 	Cached client.Reader
 	// Live reads from the API server, for data that must not be outdated.
 	Live client.Reader
-	// Prepared reads from the cache with caches.PreparedOptions. It can be nil.
+	// Prepared reads the results of OSD prepare Jobs (see caches.PreparedOptions). It may be nil.
 	Prepared client.Reader
-	// Operators reads from the cache with caches.OperatorOptions, and Overrides from that with caches.OverrideOptions.
-	// Both can be nil.
+	// Operators reads the Deployments and settings of Rook's operators (see caches.OperatorOptions), and Overrides
+	// reads the rook-config-override ConfigMaps (see caches.OverrideOptions). Both may be nil.
 	Operators, Overrides client.Reader
-	// PeerTokens reads from the cache with caches.PeerTokenOptions. It can be nil.
+	// PeerTokens reads the records of peer tokens (see caches.PeerTokenOptions). It may be nil.
 	PeerTokens client.Reader
 }
 
-// Options are the parts of a View.
+// Options configure a View.
 type Options struct {
 	Readers
 	Installed kube.Installed
 	Store     *store.Store
 	Resolver  *resolver.Resolver
-	// Namespaces are those that the installation names. The caches don't have the daemons of any other. If it is nil,
-	// every namespace counts as named.
+	// Namespaces lists the namespaces that the installation names. The caches don't hold daemons from any other
+	// namespace. If it is nil, every namespace counts as named.
 	Namespaces []string
-	// ResolvesNewDaemons asks the provider for the global IP of a daemon that is about to take it. Otherwise the record
-	// is used.
+	// ResolvesNewDaemons makes the View ask the provider for the global IP of a daemon that is about to take its
+	// address. If it is false, the View relies on the leader's record.
 	ResolvesNewDaemons bool
 }
 
-// View reads the state of a cluster. What does not exist is nil or zero. An error means that the state is unknown.
-// Returned objects belong to the cache and must not be changed.
+// View reads the state of a Kubernetes cluster. Its methods return nil or a zero value for something that doesn't
+// exist, and an error only if the state is unknown. The objects that they return are shared with the cache and must not
+// be modified.
 type View struct {
 	Workloads Workloads
 
 	records  records
 	resolver *resolver.Resolver
-	// selected is the provider of all reads, or nil if each read selects it.
+	// selected is the provider that With has fixed. If it is nil, every read looks up the namespace's provider.
 	selected *resolver.Selected
 
 	from               Readers
@@ -72,7 +74,7 @@ type View struct {
 	listingOperators   *semaphore.Weighted
 }
 
-// records is the part of store.Store that only reads.
+// records is the read-only part of store.Store.
 type records interface {
 	NamespaceUID(ctx context.Context, namespace string) (types.UID, error)
 	Objects(ctx context.Context, namespace string) ([]store.Object, error)
@@ -96,7 +98,8 @@ func New(o Options) *View {
 	}
 }
 
-// With returns a View for one decision about one namespace, which uses this provider for all reads.
+// With returns a copy of the View that uses the given provider for all reads. Use it for a single decision about one
+// namespace, so that the provider can't change halfway through.
 func (v *View) With(provider resolver.Selected) *View {
 	with := *v
 	with.selected = &provider
@@ -110,13 +113,13 @@ func (v *View) provider(ctx context.Context, namespace string) (resolver.Selecte
 	return v.resolver.For(ctx, namespace)
 }
 
-// Addresses returns the CephClusterAddresses of a namespace.
+// Addresses returns the CephClusterAddresses objects in a namespace, from the cache.
 func (v *View) Addresses(ctx context.Context, namespace string) ([]store.Object, error) {
 	return v.records.Objects(ctx, namespace)
 }
 
-// Uncached returns a View that only reads from the API server, for decisions that cannot be undone. Its objects have
-// the same fields as those in the caches.
+// Uncached returns a copy of the View that bypasses the main cache and reads from the API server, for decisions that
+// can't be undone. It trims objects to the same fields as the cache does.
 func (v *View) Uncached() *View {
 	reader := kube.Paged{Reader: v.from.Live, Size: kube.PageSize, Keep: trimLive}
 	live := *v
@@ -126,13 +129,13 @@ func (v *View) Uncached() *View {
 	return &live
 }
 
-// IsNamed returns whether the installation names the namespace. Only such a namespace can be enabled.
+// IsNamed reports whether the installation lists the namespace, which is a prerequisite for enabling it.
 func (v *View) IsNamed(namespace string) bool {
 	return v.namespaces == nil || slices.Contains(v.namespaces, namespace)
 }
 
-// Enabled returns whether the namespace is named and has the label that enables it. If the cache does not have the
-// label, it asks the API server, because the namespace can have been enabled a moment ago.
+// Enabled reports whether the installation names the namespace and the namespace has the enabled label. If the cached
+// Namespace lacks the label, Enabled checks with the API server, because the label may have been added a moment ago.
 func (v *View) Enabled(ctx context.Context, namespace string) (bool, error) {
 	enabled, err := v.EnabledByCache(ctx, namespace)
 	if err != nil {
@@ -157,8 +160,8 @@ func (v *View) LatestNamespace(ctx context.Context, name string) (*corev1.Namesp
 	return kube.Get(ctx, v.from.Live, "", name, "Namespace", &corev1.Namespace{})
 }
 
-// EnabledByCache returns whether the namespace is enabled according to the cache. It is for the reconciler, which runs
-// again after a change.
+// EnabledByCache is like Enabled, but never asks the API server. That is enough for a reconciler, which runs again when
+// the cache catches up.
 func (v *View) EnabledByCache(ctx context.Context, namespace string) (bool, error) {
 	return v.isEnabled(ctx, v.from.Cached, namespace)
 }
@@ -180,8 +183,8 @@ func (v *View) EnabledNamespaces(ctx context.Context) ([]string, error) {
 	return slices.DeleteFunc(labelled, func(name string) bool { return !v.IsNamed(name) }), err
 }
 
-// DroppedNamespaces returns the sorted names of the namespaces that have the label that enables them, but that the
-// installation doesn't name.
+// DroppedNamespaces returns the sorted names of the namespaces that have the enabled label although the installation
+// doesn't name them.
 func (v *View) DroppedNamespaces(ctx context.Context) ([]string, error) {
 	labelled, err := labelledNamespaces(ctx, v.from.Cached)
 	return slices.DeleteFunc(labelled, v.IsNamed), err
@@ -200,8 +203,9 @@ func labelledNamespaces(ctx context.Context, from client.Reader) (names []string
 	return names, nil
 }
 
-// lacksRoleBinding returns whether a named namespace has lost the RoleBinding of the installation. It returns false if
-// the user of a command may not read that, or doesn't know the installation.
+// lacksRoleBinding reports whether the installation's RoleBinding is missing from a namespace that the installation
+// names. It returns false if a command doesn't know which namespaces are named, or if its user isn't allowed to read
+// the RoleBinding.
 func (v *View) lacksRoleBinding(ctx context.Context, namespace string) (bool, error) {
 	if v.namespaces == nil || !v.IsNamed(namespace) {
 		return false, nil
@@ -210,8 +214,8 @@ func (v *View) lacksRoleBinding(ctx context.Context, namespace string) (bool, er
 	return found == nil && err == nil, ignoreForbidden(err)
 }
 
-// trimLive trims an object from the API server like the caches do. Requests that admission holds keep such objects in
-// memory.
+// trimLive removes the same fields from an object as the caches do. This matters because the webhook keeps such objects
+// in memory for as long as it holds an admission request.
 func trimLive(object runtime.Object) runtime.Object {
 	switch o := object.(type) {
 	case *appsv1.Deployment:
