@@ -1,4 +1,6 @@
-// Package caches limits the caches of the manager to the objects and fields that package view reads.
+// Package caches configures the manager's informer caches so that they only hold the objects and fields that package
+// view reads. It doesn't start the caches, which is the job of internal/manager, and it doesn't interpret their
+// contents.
 package caches
 
 import (
@@ -28,7 +30,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/state/view"
 )
 
-// Kinds returns the kinds whose CRDs can be missing, given those of the provider.
+// Kinds returns the custom resources that the manager watches and whose CRDs may not be installed: CephCluster,
+// rook-clusterset's own kinds, and the given kinds of the provider.
 func Kinds(ofProvider []kube.Kind) []kube.Kind {
 	cephCluster := kube.Kind{
 		GroupKind: kube.CephCluster,
@@ -40,9 +43,11 @@ func Kinds(ofProvider []kube.Kind) []kube.Kind {
 	return slices.Concat([]kube.Kind{cephCluster}, ofProvider, []kube.Kind{store.Kind(), moveKind})
 }
 
-// Options limits the caches to the fields and objects that are read. Reading a kind without an informer is an error,
-// because it would start a watch of all objects. wanted is the result of Kinds. These kinds are cached in all
-// namespaces, because cache.ByObject would need their CRDs at the start.
+// Options configures the main cache. Reading a kind that has no informer is an error, because it would otherwise start
+// a watch on all objects of that kind.
+//
+// wanted is the result of Kinds. Those kinds are cached in all namespaces, because restricting them with cache.ByObject
+// would require their CRDs to exist at startup.
 func Options(wanted []kube.Kind, namespaces []string, webhookConfiguration string) cache.Options {
 	return cache.Options{
 		ReaderFailOnMissingInformer: true,
@@ -72,7 +77,7 @@ func Options(wanted []kube.Kind, namespaces []string, webhookConfiguration strin
 	}
 }
 
-// in returns the value of cache.ByObject.Namespaces.
+// in converts a list of namespaces to the form that cache.ByObject.Namespaces expects.
 func in(namespaces []string) map[string]cache.Config {
 	configs := map[string]cache.Config{}
 	for _, name := range namespaces {
@@ -81,10 +86,11 @@ func in(namespaces []string) map[string]cache.Config {
 	return configs
 }
 
-// named selects objects by their name. RBAC only allows a watch of some names if the watch selects them.
+// named returns a field selector for one object name. An RBAC rule with resourceNames only allows a watch that has such
+// a selector.
 func named(name string) fields.Selector { return fields.OneTermEqualSelector("metadata.name", name) }
 
-// trim returns the transform for a function on one type.
+// trim turns a function on one type into a cache transform. Objects of other types pass through unchanged.
 func trim[T any](what func(T) T) toolscache.TransformFunc {
 	return func(object any) (any, error) {
 		if typed, ok := object.(T); ok {
@@ -94,7 +100,8 @@ func trim[T any](what func(T) T) toolscache.TransformFunc {
 	}
 }
 
-// keep returns the transform for kinds whose CRDs can be missing.
+// keep returns the transform for the wanted custom resources. It drops the fields that aren't read and, except for
+// rook-clusterset's own kinds, limits the size of what remains.
 func keep(wanted []kube.Kind) toolscache.TransformFunc {
 	return trim(func(object *unstructured.Unstructured) *unstructured.Unstructured {
 		i := slices.IndexFunc(wanted, func(k kube.Kind) bool {
@@ -110,7 +117,8 @@ func keep(wanted []kube.Kind) toolscache.TransformFunc {
 	})
 }
 
-// trimDefinition keeps the fields of a CustomResourceDefinition that kube.Watch reads. The schemas are large.
+// trimDefinition keeps only the fields of a CustomResourceDefinition that kube.Watch reads, because the schemas are
+// large.
 func trimDefinition(crd *apiextensionsv1.CustomResourceDefinition) *apiextensionsv1.CustomResourceDefinition {
 	trimmed := &apiextensionsv1.CustomResourceDefinition{}
 	trimmed.Name = crd.Name
@@ -128,7 +136,8 @@ func trimDefinition(crd *apiextensionsv1.CustomResourceDefinition) *apiextension
 	return trimmed
 }
 
-// keepCluster keeps the fields of a CephCluster that a Snapshot needs, and its age.
+// keepCluster keeps the fields of a CephCluster that a Snapshot needs, and the creation time that identifies the oldest
+// CephCluster in a namespace.
 func keepCluster(cluster *unstructured.Unstructured) *unstructured.Unstructured {
 	paths := slices.Concat(inventory.ClusterFields, rook.HealthFields, [][]string{peertoken.KeyGenerationField})
 	kept := kube.KeepFields(paths...)(cluster)

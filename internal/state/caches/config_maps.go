@@ -13,8 +13,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/state/peertoken"
 )
 
-// OperatorOptions limits the cache of the Deployments and the settings of Rook's operators. It has those of all
-// namespaces, because the settings of an operator also apply if the installation doesn't name its namespace.
+// OperatorOptions configures the cache for the Deployments and ConfigMaps of Rook's operators. It covers all
+// namespaces, because an operator's settings apply even if the installation doesn't name the operator's namespace.
 func OperatorOptions() cache.Options {
 	options := configMaps(cache.ByObject{Field: named(rook.OperatorConfigName), Transform: trim(rook.TrimSettings)})
 	options.ByObject[&appsv1.Deployment{}] = cache.ByObject{
@@ -24,22 +24,23 @@ func OperatorOptions() cache.Options {
 	return options
 }
 
-// OverrideOptions limits the cache of the ConfigMaps with which people change the configuration of Ceph.
+// OverrideOptions configures the cache for the rook-config-override ConfigMaps, in which admins change Ceph's
+// configuration.
 func OverrideOptions(namespaces []string) cache.Options {
 	return configMaps(cache.ByObject{
 		Namespaces: in(namespaces), Field: named(rook.OverrideName), Transform: trim(rook.TrimSettings),
 	})
 }
 
-// PeerTokenOptions limits the cache of the ConfigMaps with the records of peer tokens.
+// PeerTokenOptions configures the cache for the ConfigMaps that hold the records of peer tokens.
 func PeerTokenOptions(namespaces []string) cache.Options {
 	return configMaps(cache.ByObject{
 		Namespaces: in(namespaces), Field: named(v1alpha1.PeerTokensName), Transform: trim(peertoken.Trim),
 	})
 }
 
-// PreparedOptions limits the cache of the results of Rook's prepare Jobs. It is a separate cache, because the other one
-// selects ConfigMaps by another selector.
+// PreparedOptions configures the cache for the ConfigMaps in which Rook's OSD prepare Jobs report their results. They
+// need their own cache, because a cache can only have one selector for ConfigMaps.
 func PreparedOptions(namespaces []string) cache.Options {
 	return configMaps(cache.ByObject{
 		Namespaces: in(namespaces),

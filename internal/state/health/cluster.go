@@ -13,11 +13,11 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// clusterLimit is how long a cluster may wait for Rook, or a migration for its next daemon. The reconcile of a large
-// cluster and the recovery after a restart can each take more than an hour.
+// clusterLimit is how long a cluster may wait for Rook, or a migration for its next daemon, before it counts as
+// unhealthy. Reconciling a large cluster and recovering from a restart can each take more than an hour.
 const clusterLimit = 2 * time.Hour
 
-// skipCauses say why a CephCluster is skipped.
+// skipCauses completes the sentence "The CephCluster is skipped, because ..." for each reason.
 var skipCauses = map[reason.Code]string{
 	reason.ClusterDeleting:    "it is being deleted",
 	reason.ExternalCluster:    "it is external and has no daemons here",
@@ -30,12 +30,13 @@ var skipCauses = map[reason.Code]string{
 		"(multicluster.x-k8s.io) isn't installed",
 }
 
-// ofCluster returns the finding for a state of the cluster, with the usual sentence of that state.
+// ofCluster returns the finding for a cluster-wide state, using the standard sentence for that state.
 func (e *examination) ofCluster(state reason.Reason) Finding {
 	return e.worded(state, state.Code.Sentence())
 }
 
-// worded returns the finding for a state of the cluster. predicate follows the name of the cluster.
+// worded returns the finding for a cluster-wide state. predicate is the part of the message that follows the
+// cluster's name.
 func (e *examination) worded(state reason.Reason, predicate string) Finding {
 	subject := "namespace " + e.Namespace
 	if e.Cluster != nil {
@@ -50,7 +51,8 @@ func (e *examination) worded(state reason.Reason, predicate string) Finding {
 	})
 }
 
-// limited returns the finding of the cluster as an unhealthy one if it should have ended by now.
+// limited marks a cluster-wide finding as unhealthy if it has been in progress or unknown for longer than
+// clusterLimit.
 func (e *examination) limited(f Finding) Finding {
 	if f.Class != reason.InProgress && f.Class != reason.Unknown {
 		return f
@@ -58,14 +60,14 @@ func (e *examination) limited(f Finding) Finding {
 	return e.limit(f, string(f.Code), clusterLimit)
 }
 
-// Disabled returns the diagnosis of a namespace that is not enabled and still has exports, without its daemons.
+// Disabled returns the diagnosis of a namespace that still has exports although it isn't enabled. The diagnosis doesn't
+// list the daemons.
 func Disabled(namespace string, exports int) Diagnosis {
 	f := disabled(namespace, exports)
 	return Diagnosis{Namespace: namespace, Class: f.Class, Findings: []Finding{f}, IsSkipped: true, Token: f}
 }
 
-// Dropped returns the diagnosis of a namespace that has the label that enables it, but that the installation doesn't
-// name.
+// Dropped returns the diagnosis of a namespace that has the enabled label although the installation doesn't name it.
 func Dropped(namespace string) Diagnosis {
 	f := unnamed(namespace)
 	return Diagnosis{Namespace: namespace, Class: f.Class, Findings: []Finding{f}, IsSkipped: true, Token: f}
@@ -88,7 +90,7 @@ func disabled(namespace string, exports int) Finding {
 	}
 }
 
-// skipped returns why no daemon of the namespace is managed.
+// skipped returns the finding that explains why rook-clusterset doesn't manage any daemon in the namespace.
 func (e *examination) skipped() Finding {
 	why := e.SkipReason()
 	f := e.worded(why, "is skipped, because "+cmp.Or(skipCauses[why.Code], "it "+why.Code.Sentence()))
@@ -111,7 +113,7 @@ func (e *examination) skipped() Finding {
 	return f
 }
 
-// cluster returns the states of a cluster that is managed.
+// cluster returns the cluster-wide findings for a CephCluster that rook-clusterset manages.
 func (e *examination) cluster(daemons []Daemon, token Finding) []Finding {
 	findings := e.problems()
 	if migration, isUnderWay := e.migration(daemons, findings); isUnderWay {
@@ -120,7 +122,8 @@ func (e *examination) cluster(daemons []Daemon, token Finding) []Finding {
 	if why := e.Cluster.Goal().ExcludesPeers; why.Code != "" {
 		return append(findings, e.ofCluster(why))
 	}
-	// A daemon that is not healthy also explains a missing mon and a token that cannot be used.
+	// An unhealthy daemon already explains a missing mon or an unusable token, so those are only reported if all
+	// daemons are healthy.
 	if !slices.ContainsFunc(daemons, func(d Daemon) bool { return d.Class != reason.Healthy }) {
 		if why := e.WaitForRook(); why.Code != "" {
 			findings = append(findings, e.limited(e.ofCluster(why)))
@@ -136,10 +139,10 @@ func (e *examination) cluster(daemons []Daemon, token Finding) []Finding {
 	return findings
 }
 
-// problems returns the settings and faults that concern the whole cluster.
+// problems returns the findings for wrong settings and faults that affect the whole cluster.
 func (e *examination) problems() (findings []Finding) {
 	add := func(state reason.Reason, predicate string) {
-		// A metric has one series for each state.
+		// Each state may only appear once, because it becomes one series of a metric.
 		isNew := !slices.ContainsFunc(findings, func(f Finding) bool { return f.Code == state.Code })
 		if state.Code != "" && isNew {
 			findings = append(findings, e.limited(e.worded(state, cmp.Or(predicate, state.Code.Sentence()))))
@@ -160,15 +163,15 @@ func (e *examination) problems() (findings []Finding) {
 	}
 	findings = slices.Concat(findings, e.monProblems(), e.blockedRook())
 	if detail := e.Reported.Unchecked; detail != "" {
-		// However long this lasts, it says nothing about the daemons.
+		// This finding has no time limit. A check that can't run doesn't mean that the daemons are unhealthy.
 		findings = append(findings, e.ofCluster(reason.Reason{Code: reason.AddressUnchecked, Detail: detail}))
 	}
 	add(e.PeerTokenProblem(), "")
 	return findings
 }
 
-// monProblems returns a finding if mons can't be reached at the addresses that they advertise. The objects come first,
-// because they also show the cause.
+// monProblems returns a finding if mons can't be reached at the addresses that they advertise. What the Kubernetes
+// objects show takes precedence over the leader's connection tests, because the objects also reveal the cause.
 func (e *examination) monProblems() []Finding {
 	if f, isEndangered := e.lostQuorum(); isEndangered {
 		return []Finding{f}
@@ -176,8 +179,8 @@ func (e *examination) monProblems() []Finding {
 	return e.unreachableMons()
 }
 
-// lostQuorum reports that too few mons for a quorum still have a Service at their addresses. Ceph can hide that for a
-// long time, because established connections keep working.
+// lostQuorum returns a finding if the mons that still have a Service at their address are too few for a quorum. Ceph
+// can look healthy for a long time in that state, because established connections keep working.
 func (e *examination) lostQuorum() (f Finding, isEndangered bool) {
 	if !e.Enabled || e.ClusterOrSettings().Provider.ChoosesAddresses {
 		return Finding{}, false
@@ -188,8 +191,10 @@ func (e *examination) lostQuorum() (f Finding, isEndangered bool) {
 	var lost []string
 	for _, mon := range mons {
 		isExported := mon.Export.Exists && mon.Address == mon.Export.GlobalIP
-		hasLost := mon.HasDrifted() || mon.Export.HasConfirmed(mon.Address) && !isExported
-		// A mon that is about to move away from its ClusterIP can look drifted.
+		hasLostExport := mon.Export.HasConfirmed(mon.Address) && !isExported
+		hasLost := mon.HasDrifted() || hasLostExport
+		// A mon that is about to be moved away from its ClusterIP can look as if it had drifted, but it is still
+		// reachable.
 		hasService := slices.Contains(mon.ClusterIPs, mon.Address) || mon.HasFallbackFor(mon.Address)
 		if hasLost && !hasService {
 			lost = append(lost, mon.Daemon.String())
@@ -223,8 +228,8 @@ func codeOf(reported *v1alpha1.UnreachableMons) reason.Code {
 	return reason.MonsUnreachable
 }
 
-// WaitForRook returns what Rook has yet to do in a managed cluster, or an empty Reason. Once the addresses were
-// complete, a reconcile of Rook does not count.
+// WaitForRook returns what Rook still has to do in a managed cluster, or an empty Reason if there is nothing to wait
+// for. Once all daemons have had their addresses, later reconciles by Rook no longer count as waiting.
 func (in Input) WaitForRook() reason.Reason {
 	mons := len(inventory.Filter(in.Daemons, func(d inventory.Daemon) bool {
 		return d.Daemon.Type == rook.Mon && d.Deployed

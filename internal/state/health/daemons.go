@@ -11,12 +11,13 @@ import (
 )
 
 const (
-	// daemonLimit is how long a daemon may wait for its address or its Deployment.
+	// daemonLimit is how long a daemon may wait for its address or its Deployment before it counts as unhealthy.
 	daemonLimit = 15 * time.Minute
-	// failoverSlack is how much longer than Rook's own timeout a failover may take. A migration gives up earlier.
+	// failoverSlack is how much longer than Rook's own timeout a mon failover may take before it counts as unhealthy. A
+	// migration gives up on the failover before that.
 	failoverSlack = 20 * time.Minute
-	// maxTimed limits the number of daemons whose start of a state is stored, because etcd limits the size of the
-	// status.
+	// maxTimed is the maximum number of daemons for which the status records when their state began, because etcd
+	// limits the size of an object.
 	maxTimed = 500
 )
 
@@ -31,7 +32,7 @@ func (e *examination) daemons() []Daemon {
 func (e *examination) daemon(d inventory.Daemon) Finding {
 	state := e.StateOf(d)
 	if d.Rollout.PodRejected && d.Rollout.Down && !d.Stopped {
-		// This matters more than anything about its address.
+		// A pod that can't be created matters more than any problem with the daemon's address.
 		state = reason.Reason{Code: reason.PodRejected}
 	}
 	if mons := e.Reported.UnreachableMons; mons != nil && state.Code == reason.OK && d.Daemon.Type == rook.Mon &&
@@ -60,14 +61,14 @@ func (e *examination) daemon(d inventory.Daemon) Finding {
 	case f.Code == reason.KeepsClusterIP && e.IsLeftBehind(d):
 		f.Remedy = reason.MonLeftBehind.Remedy(e.Namespace, d.Daemon.Name())
 	case f.Code == reason.MoveUnconfirmed && e.step().Reason == reason.MonMoving:
-		// The end of a move takes several writes.
+		// Finishing a move takes several writes, so this state is normal in between.
 		f.Class = reason.InProgress
 	case f.Code == reason.MonReplacing:
 		limit = e.Failover.Timeout + failoverSlack
 	case f.Class == reason.Healthy, f.Class == reason.Unhealthy:
 		return f
 	case e.waitsForMigration(d):
-		// If the migration is stuck, that is one state of the cluster, and not one of each daemon that waits.
+		// No time limit applies here. A stuck migration is reported once for the cluster, not for every waiting daemon.
 		return f
 	case hasLostAddress(d, f.Code):
 		f.Class = reason.Unhealthy
@@ -95,11 +96,14 @@ var refusals = []reason.Code{
 // hasLostAddress returns whether a running daemon advertises an address that its provider no longer serves. The same
 // states are normal for a new daemon.
 func hasLostAddress(d inventory.Daemon, state reason.Code) bool {
-	return d.Deployed && d.Address.IsValid() && (slices.Contains(refusals, state) || d.FallbackCause() != "")
+	if !d.Deployed || !d.Address.IsValid() {
+		return false
+	}
+	return slices.Contains(refusals, state) || d.FallbackCause() != ""
 }
 
-// skippedDaemons returns the daemons of a cluster that is not managed. They have the class of the cluster, and its
-// finding has the remedy.
+// skippedDaemons returns the findings for the daemons of a skipped cluster. Daemons that aren't healthy inherit the
+// class of the cluster's finding, and the remedy only appears in that finding.
 func (e *examination) skippedDaemons(cluster Finding) []Daemon {
 	daemons := make([]Daemon, len(e.Daemons))
 	for i, d := range e.Daemons {
@@ -109,7 +113,8 @@ func (e *examination) skippedDaemons(cluster Finding) []Daemon {
 		case e.Cluster != nil && e.Cluster.HostNetwork != "" && !d.Deployed:
 			state = reason.Reason{Code: reason.HostNetwork}
 		default:
-			// No export is about to be created.
+			// The export isn't just late. It won't be created while the cluster is skipped, so report that reason
+			// instead.
 			state = reason.Reason{Code: cluster.Code}
 		}
 		f := Finding{Code: state.Code, Class: cluster.Class, Message: state.String()}

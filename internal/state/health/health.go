@@ -1,5 +1,6 @@
-// Package health has the one diagnosis of a namespace that the commands, the conditions and the metrics show. Diagnose
-// is a pure function: no client, no clock, no log.
+// Package health turns the snapshot of a namespace into the single diagnosis that the commands, the status conditions
+// and the metrics all show. Diagnose is a pure function, so clients, clocks and logging belong in its callers, and only
+// ReadInput reads from the cluster.
 package health
 
 import (
@@ -19,8 +20,8 @@ import (
 type Input struct {
 	inventory.Snapshot
 	RookMemory monlist.RookMemory
-	// Reported has what only the leader knows: the step of the migration, whether daemons answer, and since when a
-	// state has lasted.
+	// Reported is the status that the leader last stored. It holds what only the leader knows: the current step of the
+	// migration, whether the daemons answer, and when each state began.
 	Reported v1alpha1.CephClusterAddressesStatus
 	Now      time.Time
 }
@@ -29,9 +30,10 @@ type Input struct {
 type Finding struct {
 	Code  reason.Code  `json:"state"`
 	Class reason.Class `json:"class"`
-	// Message is a sentence for a cluster. For a daemon, it has the words that follow the name.
+	// Message is a whole sentence in a finding about the cluster. In a finding about a daemon, it is the part of the
+	// sentence that follows the daemon's name.
 	Message string `json:"message"`
-	// Remedy is empty if the class is healthy. For a state in progress, it says what to do if that lasts.
+	// Remedy is empty for a healthy finding. For a state that is in progress, it says what to do if the state persists.
 	Remedy string `json:"remedy,omitempty"`
 }
 
@@ -42,13 +44,13 @@ type Daemon struct {
 	Finding
 }
 
-// IsRemoved returns whether only the export of the daemon remains.
+// IsRemoved reports whether the daemon is gone and only its export remains.
 func (d Daemon) IsRemoved() bool { return d.Code == reason.Leaving }
 
-// IsCounted returns whether the daemon is among those whose addresses rook-clusterset manages.
+// IsCounted reports whether the daemon still exists and rook-clusterset manages its address.
 func (d Daemon) IsCounted() bool { return !d.IsRemoved() && d.Target.Kind != inventory.Unmanaged }
 
-// ServesGlobalIP returns whether the daemon should run at a global IP, and does.
+// ServesGlobalIP reports whether the daemon is meant to use a global IP, and is running and healthy at that address.
 func (d Daemon) ServesGlobalIP() bool {
 	runsThere := d.Observed.AtGlobalIP() && !d.Observed.Stopped
 	return d.Target.Kind == inventory.GlobalIP && d.Class == reason.Healthy && runsThere
@@ -61,14 +63,16 @@ type Diagnosis struct {
 	Cluster string
 	// Class is the worst class of Findings and Daemons.
 	Class reason.Class
-	// Findings are the states of the cluster as a whole. There is at least one: reason.Served if nothing else applies.
+	// Findings are the cluster-wide states. There is always at least one, which is reason.Served if nothing else
+	// applies.
 	Findings []Finding
 	Daemons  []Daemon
-	// IsSkipped is true if rook-clusterset manages no daemon. The first finding then has the reason.
+	// IsSkipped is true if rook-clusterset doesn't manage any daemon in the namespace. The first finding says why.
 	IsSkipped bool
 	// Token is reason.PeerTokenRight if a peer can use the peer token, and otherwise why it cannot.
 	Token Finding
-	// Since has the start of each state that must not last. The leader stores it.
+	// Since records when each state with a time limit began. The leader stores it, and passes it to the next diagnosis
+	// in Input.Reported.
 	Since map[string]metav1.Time
 }
 
@@ -101,7 +105,7 @@ func Diagnose(in Input) Diagnosis {
 	return d
 }
 
-// Count returns the number of daemons that count, and how many of them run at their global IPs.
+// Count returns how many daemons rook-clusterset manages (see IsCounted), and how many run at their global IPs.
 func (d Diagnosis) Count() (total, atGlobalIPs int) {
 	for i := range d.Daemons {
 		if d.Daemons[i].IsCounted() {
@@ -114,12 +118,12 @@ func (d Diagnosis) Count() (total, atGlobalIPs int) {
 	return total, atGlobalIPs
 }
 
-// IsEmpty returns whether the namespace has nothing to diagnose, such as that of Rook's operator.
+// IsEmpty reports whether there is nothing to diagnose, as in a namespace that only holds Rook's operator.
 func (d Diagnosis) IsEmpty() bool {
 	if d.Cluster != "" || len(d.Daemons) > 0 {
 		return false
 	}
-	// The diagnoses of Disabled and Dropped don't list what the namespace contains.
+	// Disabled and Dropped return diagnoses without a cluster or daemons, even though the namespace may have them.
 	code := d.Findings[0].Code
 	return code != reason.NamespaceDisabled && code != reason.NoRights
 }
@@ -146,7 +150,7 @@ func Worst(diagnoses []Diagnosis) Diagnosis {
 	return worst
 }
 
-// gravest has the states that stop clients or leave Ceph without its redundancy, with the worst one first.
+// gravest lists the states that block clients or leave Ceph without redundancy, starting with the worst.
 var gravest = []reason.Code{reason.QuorumEndangered, reason.MonsUnreachable, reason.PodRejected, reason.RookBlocked}
 
 // Rank orders findings of the same class. The one with the lowest rank matters most.
@@ -157,10 +161,13 @@ func (f Finding) Rank() int {
 	return len(gravest)
 }
 
-// Cause returns the worst finding. Of those with the same class and rank, it returns the first. For a daemon, the
-// message has its name.
+// Cause returns the worst finding, or the first of several that have the same class and rank. If the finding is about a
+// daemon, the daemon's name is added to the message.
 func (d Diagnosis) Cause() (cause Finding) {
-	isWorse := func(f Finding) bool { return f.Class == d.Class && (cause.Code == "" || f.Rank() < cause.Rank()) }
+	isWorse := func(f Finding) bool {
+		outranksCause := cause.Code == "" || f.Rank() < cause.Rank()
+		return f.Class == d.Class && outranksCause
+	}
 	for _, finding := range d.Findings {
 		if isWorse(finding) {
 			cause = finding
@@ -175,7 +182,7 @@ func (d Diagnosis) Cause() (cause Finding) {
 	return cause
 }
 
-// Advice returns the remedy as it follows the message, or "".
+// Advice returns the remedy in the form in which it is printed after the message, or "" if there is no remedy.
 func (f Finding) Advice() string {
 	if f.Class == reason.InProgress && f.Code != reason.MigrationOff && f.Remedy != "" {
 		return "If this persists: " + f.Remedy
@@ -191,13 +198,14 @@ func (f Finding) String() string {
 	return f.Message + ". " + f.Advice()
 }
 
-// examination is one run of Diagnose.
+// examination holds the input of one call of Diagnose, and collects the start times for Diagnosis.Since.
 type examination struct {
 	Input
 	since map[string]metav1.Time
 }
 
-// start returns since when the state with this key has lasted, and notes that it still does.
+// start returns when the state with this key began, or the current time if the state is new. It also records the key,
+// so that the start time carries over to the next diagnosis.
 func (e *examination) start(key string) time.Time {
 	since := e.Reported.Since[key]
 	if since.IsZero() || since.After(e.Now) {
@@ -207,7 +215,7 @@ func (e *examination) start(key string) time.Time {
 	return since.Time
 }
 
-// limit returns the finding as an unhealthy one if its state has lasted too long.
+// limit marks the finding as unhealthy if the state with this key has lasted longer than the limit.
 func (e *examination) limit(f Finding, key string, limit time.Duration) Finding {
 	if since := e.start(key); e.Now.Sub(since) > limit {
 		f.Class = reason.Unhealthy

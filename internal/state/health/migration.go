@@ -12,8 +12,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// MigrationKey is the key of Diagnosis.Since for a migration. The leader removes it when a daemon was migrated, so the
-// time is that of the last progress.
+// MigrationKey is the key in Diagnosis.Since for a migration. The leader removes the entry whenever a daemon has been
+// migrated, so it holds the time of the last progress.
 const MigrationKey = "migration"
 
 // step returns the step of the migration that the leader has reported. It is empty if there is no report.
@@ -24,7 +24,7 @@ func (e *examination) step() v1alpha1.MigrationStatus {
 	return *e.Reported.Migration
 }
 
-// waitsForMigration returns whether the migration is going to give the daemon its address.
+// waitsForMigration reports whether the daemon is waiting for the migration to change its address.
 func (e *examination) waitsForMigration(d inventory.Daemon) bool {
 	step := e.step().Reason
 	switch {
@@ -41,26 +41,33 @@ func (e *examination) waitsForMigration(d inventory.Daemon) bool {
 	case d.KeepsClusterIP(), !d.Address.IsValid():
 		return true
 	}
-	// No peer reaches it at a former global IP, so it must not wait without a limit.
-	isAtFormerIP := d.HasNewGlobalIP() || d.Daemon.Type == rook.Mon && d.LacksGlobalIP()
+	// Peers can't reach a daemon at a former global IP, so such a daemon only counts as waiting while the migration
+	// isn't suspended.
+	isMonWithoutGlobalIP := d.Daemon.Type == rook.Mon && d.LacksGlobalIP()
+	isAtFormerIP := d.HasNewGlobalIP() || isMonWithoutGlobalIP
 	return isAtFormerIP && step != reason.MigrationOff
 }
 
-// remains returns whether the daemon still has to be migrated. A daemon that has lost its global IP is reported on its
-// own, but also counts during a suspension, so that the admin learns what holds up its repair.
+// remains reports whether the daemon still has to be migrated. A daemon that has lost its global IP has its own
+// finding, but it also counts here while the migration is suspended, so that the admin can see what is holding up the
+// repair.
 func (e *examination) remains(d inventory.Daemon) bool {
 	isSuspended := e.step().Reason == reason.MigrationOff
 	needsRepair := e.Cluster.IsOffTarget(d) && !d.Rollout.HostNetwork && !e.IsLeftBehind(d)
-	return e.waitsForMigration(d) || isSuspended && needsRepair
+	isRepairSuspended := isSuspended && needsRepair
+	return e.waitsForMigration(d) || isRepairSuspended
 }
 
-// migration returns the state of a migration or a rollback that is under way. others are the other findings of the
-// cluster.
+// migration returns the finding for a migration or rollback that is under way. others are the cluster's other findings,
+// which it uses to avoid reporting the same problem twice.
 func (e *examination) migration(daemons []Daemon, others []Finding) (f Finding, isUnderWay bool) {
-	step, monHost := e.step(), e.RookMemory.MonHost
-	restartsMgrs := monHost.Changing || !monHost.Written.IsZero() && !monHost.MgrsRestarted
+	step := e.step()
+	monHost := e.RookMemory.MonHost
+	mgrsHaveOldMonHost := !monHost.Written.IsZero() && !monHost.MgrsRestarted
+	restartsMgrs := monHost.Changing || mgrsHaveOldMonHost
 	waiting := len(inventory.Filter(e.Daemons, e.remains))
-	// Without this, the cluster would count as rolled back.
+	// An incomplete rollback must be reported even if no daemon is waiting, or the cluster would look fully rolled
+	// back.
 	isIncomplete := step.Reason == reason.MigrationIncomplete && !e.Cluster.WantsGlobalIPs()
 	restartsMons := e.RookMemory.MonRestarts.NeedsFinal && step.Reason != reason.MigrationIncomplete &&
 		step.Reason != e.Cluster.Goal().Done
@@ -92,7 +99,9 @@ func (e *examination) migration(daemons []Daemon, others []Finding) (f Finding, 
 		return e.ofCluster(state), true
 	}
 	f = e.ofCluster(stuck)
-	f.Remedy = cmp.Or(step.Reason.Remedy(e.Namespace, step.Daemon), f.Remedy)
+	if remedy := step.Reason.Remedy(e.Namespace, step.Daemon); remedy != "" {
+		f.Remedy = remedy
+	}
 	return f, true
 }
 

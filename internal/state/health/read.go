@@ -9,7 +9,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/state/view"
 )
 
-// ReadInput adds to a snapshot what the leader has stored about its CephCluster.
+// ReadInput builds the input of Diagnose from a snapshot and the status that the leader has stored for its CephCluster.
 func ReadInput(ctx context.Context, v *view.View, snapshot inventory.Snapshot, now time.Time) (Input, error) {
 	in := Input{Snapshot: snapshot, Now: now}
 	if snapshot.Cluster == nil {

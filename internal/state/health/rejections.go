@@ -14,22 +14,23 @@ import (
 )
 
 const (
-	// blockedLimit is how long admission may keep Rook from creating a daemon before that needs an admin.
+	// blockedLimit is how long the webhook may keep Rook from creating a daemon before that counts as unhealthy.
 	blockedLimit = 5 * time.Minute
-	// burst is the time within which rejections count as one attempt. Until Rook tries again, nobody knows whether
-	// their cause is still there.
+	// burst is the period within which several rejections count as a single attempt by Rook. One attempt isn't enough
+	// to call the cluster unhealthy, because only the next one shows whether the cause persists.
 	burst = time.Minute
-	// maxBackoff is the longest time that Rook waits before it repeats a failed reconcile. It repeats the failover of a
-	// mon after the mon timeout.
+	// maxBackoff is the longest that Rook waits before it retries a failed reconcile. A mon failover is retried after
+	// the mon timeout instead.
 	maxBackoff = 1000 * time.Second
-	// attemptTime is how long Rook may take from the start of an attempt to the write that admission rejects.
+	// attemptTime is how long Rook may take from the start of an attempt until the write that the webhook rejects.
 	attemptTime = 3 * time.Minute
 )
 
-// Rejections returns those of the stored rejections that still keep Rook from creating a daemon, or nil. One ends when
-// the daemon exists, or when Rook has let the time for its next attempt pass.
+// Rejections returns the stored rejections that still keep Rook from creating a daemon, keyed by daemon type, or nil. A
+// rejection no longer counts once the daemon exists, or once Rook's next attempt is overdue.
 func (in Input) Rejections() (current map[string]v1alpha1.Rejection) {
-	// Without the ServiceExport kind, admission still rejects the new daemons of a cluster that has global IPs.
+	// A skipped cluster has no rejections, with one exception: if the ServiceExport kind is missing, the webhook still
+	// rejects new daemons in a cluster that has global IPs.
 	if skip := in.SkipReason().Code; skip != "" && skip != reason.NoServiceExportKind {
 		return nil
 	}
@@ -49,12 +50,13 @@ func (in Input) Rejections() (current map[string]v1alpha1.Rejection) {
 	return current
 }
 
-// retryDelay returns the longest time after a rejection until Rook tries again, if it still needs the daemon.
+// retryDelay returns the longest that Rook waits after a rejection before it tries again, if it still needs the daemon.
 func (in Input) retryDelay(kind rook.Type, rejected time.Time) time.Duration {
 	hasAllMons := in.Health.Checked.After(rejected) && in.Health.HasQuorum(in.Now) &&
 		in.Health.Mons >= max(in.Cluster.MonCount, 1)
 	if kind == rook.Mon && hasAllMons {
-		// The lost mon is back. If Rook has another reason to replace it, it tries in each health check.
+		// The lost mon has come back. If Rook still wants to replace it for another reason, it tries at every health
+		// check.
 		return in.Failover.Interval
 	}
 	return max(maxBackoff, in.Failover.Timeout+in.Failover.Interval)

@@ -11,8 +11,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// token returns whether a peer can use the peer token. The diagnosis reads no Secret, so the token counts as wrong
-// until a write of Rook has shown that it is correct.
+// token returns the finding that says whether a peer can use the peer token. The manager can't read Secrets, so the
+// token is assumed to be stale until one of Rook's writes has shown that it is correct.
 func (e *examination) token() Finding {
 	secret := "Secret " + e.Namespace + "/" + monlist.PeerTokenName(e.Cluster.Name)
 	if why := e.Cluster.Goal().ExcludesPeers; why.Code != "" {
@@ -40,14 +40,15 @@ func (e *examination) token() Finding {
 	}
 }
 
-// removesMon returns whether the token can still have a mon that Rook has just removed without a successor. Rook's
-// memory is correct then, but the token is only written at the end of the reconcile.
+// removesMon reports whether the token may still contain a mon that Rook has just removed without replacing it. Rook's
+// in-memory mon list is already correct at that point, but Rook only rewrites the token at the end of the reconcile.
 func (e *examination) removesMon() bool {
 	return !e.Cluster.IsReady() && slices.ContainsFunc(e.Daemons, func(d inventory.Daemon) bool {
 		if d.Daemon.Type != rook.Mon || e.StateOf(d).Code != reason.Leaving {
 			return false
 		}
-		missed := d.Export.OrphanedSince
-		return missed.IsZero() || missed.After(e.RookMemory.TokenCorrectSince) && e.Now.Sub(missed) < daemonLimit
+		orphaned := d.Export.OrphanedSince
+		isRecentlyRemoved := orphaned.After(e.RookMemory.TokenCorrectSince) && e.Now.Sub(orphaned) < daemonLimit
+		return orphaned.IsZero() || isRecentlyRemoved
 	})
 }

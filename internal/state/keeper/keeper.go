@@ -1,5 +1,5 @@
-// Package keeper makes the writes that keep Rook's mon list correct: it stores the first mon, corrects the stored list,
-// and makes Rook read it again. Package monlist decides what to write.
+// Package keeper performs the writes that keep Rook's mon list correct: it stores the first mon, corrects the stored
+// list, and makes Rook's operator reload it. The decisions about what to write belong in package monlist.
 package keeper
 
 import (
@@ -23,12 +23,12 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/state/view"
 )
 
-// Keeper writes the mon list, and what is known of its copy in Rook's memory.
+// Keeper writes the mon list, and records what is known about the copy that Rook's operator keeps in memory.
 type Keeper struct {
 	view   *view.View
 	store  *store.Store
 	writer kube.Writer
-	// live returns objects with all fields, which an update needs.
+	// live reads from the API server. An update needs the complete object, and the cached objects are trimmed.
 	live client.Reader
 }
 
@@ -37,7 +37,7 @@ func New(v *view.View, s *store.Store, writer kube.Writer, live client.Reader) *
 	return &Keeper{view: v, store: s, writer: writer, live: live}
 }
 
-// StoreRookMemory writes what admission has learned of Rook's memory. Every replica may call it.
+// StoreRookMemory stores what the webhook has learned about Rook's in-memory mon list. Any replica may call it.
 func (k *Keeper) StoreRookMemory(
 	ctx context.Context, cluster inventory.Cluster, before, after monlist.RookMemory,
 ) error {
@@ -45,8 +45,8 @@ func (k *Keeper) StoreRookMemory(
 		store.RookMemoryChange{Before: before, After: after, Manager: store.AdmissionManager})
 }
 
-// StoreEndpoints stores the mon endpoints with which Rook can start the first mon of a CephCluster. It writes nothing
-// if they are already correct.
+// StoreEndpoints writes the mon list that Rook needs to start the first mon of a CephCluster. It doesn't write if the
+// stored list is already correct.
 func (k *Keeper) StoreEndpoints(
 	ctx context.Context, cluster inventory.Cluster, mons map[string]inventory.Observed,
 ) error {
@@ -74,8 +74,8 @@ func (k *Keeper) StoreEndpoints(
 	return nil
 }
 
-// Correct corrects the stored mon endpoints. Admission does not see an update of Rook that only repeats a wrong
-// address.
+// Correct fixes wrong addresses in the stored mon list. The webhook can't do that alone, because it doesn't see an
+// update by Rook that merely repeats a wrong address.
 func (k *Keeper) Correct(ctx context.Context, cluster inventory.Cluster) error {
 	cached, err := k.view.MonEndpoints(ctx, cluster.Namespace)
 	if err != nil {
@@ -91,11 +91,11 @@ func (k *Keeper) Correct(ctx context.Context, cluster inventory.Cluster) error {
 	if corrected(cluster, cached, mons) == nil {
 		return nil
 	}
-	// The caches can be behind each other, and lack fields of the object.
+	// Decide again on fresh objects, because the caches can lag behind each other and only hold some of the fields.
 	return k.CorrectLatest(ctx, cluster)
 }
 
-// CorrectLatest is Correct with the objects of the API server.
+// CorrectLatest is like Correct, but reads the mon list and the mons from the API server.
 func (k *Keeper) CorrectLatest(ctx context.Context, cluster inventory.Cluster) error {
 	key := client.ObjectKey{Namespace: cluster.Namespace, Name: rook.MonEndpointsName}
 	endpoints := &corev1.ConfigMap{}
@@ -122,8 +122,8 @@ func (k *Keeper) CorrectLatest(ctx context.Context, cluster inventory.Cluster) e
 	return nil
 }
 
-// CorrectConnection copies the stored mon endpoints into the CephConnection, from which the CSI driver gets its mons.
-// Rook keeps that in the namespace of its operator. Nothing is written if there is none.
+// CorrectConnection copies the stored mon list into the CephConnection, which tells the CSI driver where the mons are.
+// Rook keeps that object in its operator's namespace. If the CephConnection doesn't exist, it isn't created.
 func (k *Keeper) CorrectConnection(ctx context.Context, namespace string) error {
 	operator, err := k.view.OperatorNamespace(ctx, namespace)
 	if err != nil {
@@ -153,7 +153,7 @@ func (k *Keeper) CorrectConnection(ctx context.Context, namespace string) error 
 
 var connectionKind = schema.GroupVersionKind{Group: "csi.ceph.io", Version: "v1", Kind: "CephConnection"}
 
-// corrected returns the mon endpoints with the addresses of the mons, or nil if they are correct.
+// corrected returns a copy of the mon list with the mons' actual addresses, or nil if the list is already correct.
 func corrected(
 	cluster inventory.Cluster, endpoints *corev1.ConfigMap, mons map[string]inventory.Observed,
 ) *corev1.ConfigMap {

@@ -21,19 +21,19 @@ import (
 
 // Outcome is the result of FollowRookMemory.
 type Outcome struct {
-	// RequeueAfter is when to call it again if nothing changes. Zero means never.
+	// RequeueAfter says when to call FollowRookMemory again if nothing changes. Zero means that there is no need to.
 	RequeueAfter time.Duration
-	// IsPostponed is true if a write may still be needed, but was not tried.
+	// IsPostponed is true if a write may still be needed, but wasn't attempted in this call.
 	IsPostponed bool
-	// Code is reason.ReloadRequested, reason.PeerTokenRight, or empty if there is nothing to report. Subject is the
-	// object that it is about.
+	// Code is reason.ReloadRequested or reason.PeerTokenRight, or empty if there is nothing to report. Subject names
+	// the object that the report is about.
 	Code            reason.Code
 	Subject, Detail string
 }
 
-// FollowRookMemory requests a reload while Rook has outdated mon addresses in its memory, and records when the peer
-// token, which Rook writes from this memory, is correct again. reconcileTook is the duration of Rook's last reconcile,
-// or zero. Only the leader may call it.
+// FollowRookMemory makes Rook's operator reload the mon list for as long as its in-memory copy is outdated. Rook
+// generates the peer token from that copy, so FollowRookMemory also records when the token becomes correct again.
+// reconcileTook is the duration of Rook's last reconcile, or zero if it is unknown. Only the leader may call it.
 func (k *Keeper) FollowRookMemory(
 	ctx context.Context, cluster inventory.Cluster, now time.Time, reconcileTook time.Duration,
 ) (Outcome, error) {
@@ -44,7 +44,7 @@ func (k *Keeper) FollowRookMemory(
 	if k.store.IsInstalled() && reconcileTook > 0 && reconcileTook != rookMemory.ReconcileTook {
 		change := store.RookMemoryChange{Before: rookMemory, After: rookMemory}
 		change.After.ReconcileTook = reconcileTook
-		// The next call continues with the stored state.
+		// Only store the duration for now. The next call continues from the updated state.
 		return Outcome{RequeueAfter: time.Second, IsPostponed: true}, k.write(ctx, cluster, change)
 	}
 	if rookMemory.Known() && !rookMemory.Stale() {
@@ -95,7 +95,8 @@ func (k *Keeper) reloadInput(
 	return in, err
 }
 
-// reload makes Rook read its mon endpoints again. It stores the time first, so that a failure is not repeated too soon.
+// reload makes Rook read the mon list again. It stores the time of the request first, so that a failed request isn't
+// retried too soon.
 func (k *Keeper) reload(
 	ctx context.Context, cluster inventory.Cluster, rookMemory monlist.RookMemory, now time.Time,
 ) error {
@@ -107,8 +108,8 @@ func (k *Keeper) reload(
 	return k.RequestReconcile(ctx, cluster)
 }
 
-// followToken records since when the peer token is correct. It reads the CephCluster after the memory, and only writes
-// if the memory has not changed since, because the token could become wrong in between.
+// followToken records the time at which the peer token became correct. The token could become stale again while this
+// runs, so it reads the CephCluster after rookMemory was read, and only writes if rookMemory hasn't changed since.
 func (k *Keeper) followToken(
 	ctx context.Context, cluster inventory.Cluster, rookMemory monlist.RookMemory, now time.Time,
 ) (Outcome, error) {
@@ -136,7 +137,7 @@ func (k *Keeper) followToken(
 		return Outcome{}, err
 	}
 	if _, found := inventory.MonWithoutGlobalIP(snapshot.Daemons); found {
-		// The token has what Rook lists, but a peer cannot use that yet.
+		// The token matches Rook's mon list, but a peer can't use it until every mon has a global IP.
 		return Outcome{}, nil
 	}
 	return Outcome{
@@ -144,7 +145,7 @@ func (k *Keeper) followToken(
 	}, nil
 }
 
-// write makes a change of the leader, as soon as the limit for its writes allows it.
+// write stores a change on behalf of the leader, after waiting for the leader's rate limit.
 func (k *Keeper) write(ctx context.Context, cluster inventory.Cluster, change store.RookMemoryChange) error {
 	if err := k.store.WaitForWrite(ctx, cluster.Namespace); err != nil {
 		return err
@@ -153,8 +154,8 @@ func (k *Keeper) write(ctx context.Context, cluster inventory.Cluster, change st
 	return k.store.WriteRookMemory(ctx, cluster, change)
 }
 
-// RequestReconcile creates and deletes a ConfigMap that the CephCluster controls. Rook reconciles after such a
-// deletion.
+// RequestReconcile makes Rook reconcile the CephCluster. It creates a ConfigMap that the CephCluster controls and
+// deletes it again, because Rook reacts to the deletion of such an object.
 func (k *Keeper) RequestReconcile(ctx context.Context, cluster inventory.Cluster) error {
 	key := cluster.Namespace + "/" + v1alpha1.ReloadName
 	signal := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{
@@ -163,7 +164,7 @@ func (k *Keeper) RequestReconcile(ctx context.Context, cluster inventory.Cluster
 		Labels:          v1alpha1.ManagedLabels(),
 		OwnerReferences: []metav1.OwnerReference{inventory.ControlledBy(cluster)},
 	}}
-	// A leader that stopped in between can have left the ConfigMap.
+	// The ConfigMap already exists if a previous leader stopped between the two writes.
 	if err := k.writer.Create(ctx, signal,
 		client.FieldOwner(v1alpha1.Manager)); client.IgnoreAlreadyExists(err) != nil {
 		return fmt.Errorf("create ConfigMap %s: %w", key, inventory.DeniedWrite("ConfigMap", v1alpha1.ReloadName, err))

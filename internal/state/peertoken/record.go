@@ -1,6 +1,6 @@
-// Package peertoken records which mons and which key the peers of a cluster know, and finds tokens that are about to
-// stop working. The mon addresses in a stored token can become outdated. A record contains no key, so the manager reads
-// no Secret.
+// Package peertoken records which mon addresses and which key generation each peer was given in its bootstrap token,
+// and detects tokens that are about to stop working. It never handles the tokens or keys themselves, so the manager can
+// use it without reading Secrets.
 package peertoken
 
 import (
@@ -24,7 +24,8 @@ type Record struct {
 	Pool string `json:"pool"`
 	// Mons are the addresses and ports in the token. A mon that serves msgr1 and msgr2 has two entries.
 	Mons []netip.AddrPort `json:"mons"`
-	// KeyGeneration is the result of KeyGeneration when the token was copied.
+	// KeyGeneration is the generation of the key at the time when the token was copied (see the KeyGeneration
+	// function).
 	KeyGeneration int64 `json:"keyGeneration,omitempty"`
 }
 
@@ -33,11 +34,12 @@ var invalidInKey = regexp.MustCompile(`[^-._a-zA-Z0-9]`)
 // Key returns the key of the record in the ConfigMap, such as west.pool.replicapool.
 func (r Record) Key() string {
 	key := invalidInKey.ReplaceAllString(r.Peer+".pool."+r.Pool, "-")
-	// The end is the most specific part of a long name, such as the ARN of a cluster.
+	// A name that is too long, such as the ARN of a cluster, is cut at the front, because its end is the most specific
+	// part.
 	return strings.TrimLeft(key[max(0, len(key)-validation.DNS1123SubdomainMaxLength):], ".")
 }
 
-// String returns the token in words that can be the subject of a sentence.
+// String describes the token in a phrase that can be the subject of a sentence.
 func (r Record) String() string {
 	return fmt.Sprintf("the token of pool %s in peer %s", r.Pool, r.Peer)
 }

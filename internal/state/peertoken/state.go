@@ -1,7 +1,6 @@
 package peertoken
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"net/netip"
@@ -14,16 +13,17 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Issuer is the present state of the cluster that issued the tokens.
+// Issuer is the current state of the cluster that issued the tokens.
 type Issuer struct {
 	// Mons are the entries of Rook's mon endpoints.
 	Mons []netip.AddrPort
-	// KeyGeneration is the result of the function KeyGeneration.
+	// KeyGeneration is the current generation of the key (see the KeyGeneration function).
 	KeyGeneration int64
 }
 
-// State returns the first problem of the recorded tokens, or reason.PeersUpToDate. A stale token comes before an
-// invalid record. The State is empty if there is no record, or no mon to compare with. records can be nil.
+// State returns the first problem with the recorded tokens, or reason.PeersUpToDate. A stale token takes precedence
+// over an invalid record. The result is empty if there are no records, or no mons to compare them with. records may be
+// nil.
 func State(records *corev1.ConfigMap, now Issuer) reason.Reason {
 	if records == nil || len(records.Data) == 0 || len(now.Mons) == 0 {
 		return reason.Reason{}
@@ -33,16 +33,23 @@ func State(records *corev1.ConfigMap, now Issuer) reason.Reason {
 	for _, key := range slices.Sorted(maps.Keys(records.Data)) {
 		record, err := parse(records.Data[key])
 		if err != nil {
-			invalid = cmp.Or(invalid, reason.Reason{
-				Code:   reason.PeerRecordInvalid,
-				Detail: fmt.Sprintf("key %s of ConfigMap %s/%s: %v", key, records.Namespace, records.Name, err),
-			})
-		} else if problem := record.Problem(now); problem.Code != "" {
+			if invalid.Code == "" {
+				invalid = reason.Reason{
+					Code:   reason.PeerRecordInvalid,
+					Detail: fmt.Sprintf("key %s of ConfigMap %s/%s: %v", key, records.Namespace, records.Name, err),
+				}
+			}
+			continue
+		}
+		if problem := record.Problem(now); problem.Code != "" {
 			stale = append(stale, problem)
 		}
 	}
 	if len(stale) == 0 {
-		return cmp.Or(invalid, reason.Reason{Code: reason.PeersUpToDate})
+		if invalid.Code != "" {
+			return invalid
+		}
+		return reason.Reason{Code: reason.PeersUpToDate}
 	}
 	first := stale[0]
 	if len(stale) > 1 {
@@ -51,8 +58,8 @@ func State(records *corev1.ConfigMap, now Issuer) reason.Reason {
 	return first
 }
 
-// Problem returns why the token no longer works or is about to stop working, or an empty Reason. A token with two
-// living mons has no problem, because it survives the next failover.
+// Problem returns why the token no longer works or is about to stop working, or an empty Reason. A token that still has
+// the current addresses of two mons is fine, because it survives the next mon failover.
 func (r Record) Problem(now Issuer) reason.Reason {
 	if now.KeyGeneration > r.KeyGeneration {
 		return reason.Reason{
@@ -60,7 +67,8 @@ func (r Record) Problem(now Issuer) reason.Reason {
 			Detail: fmt.Sprintf("%s has key generation %d instead of %d", r, r.KeyGeneration, now.KeyGeneration),
 		}
 	}
-	all, left := sets.New[netip.Addr](), sets.New[netip.Addr]()
+	all := sets.New[netip.Addr]()
+	left := sets.New[netip.Addr]()
 	for _, mon := range r.Mons {
 		all.Insert(mon.Addr())
 		if now.serves(mon) {
@@ -76,17 +84,20 @@ func (r Record) Problem(now Issuer) reason.Reason {
 	return reason.Reason{}
 }
 
-// serves returns whether a mon listens at the address. Rook lists one port, and every mon also serves msgr2.
+// serves reports whether a mon listens at the address. Rook only lists one port for each mon, but every mon also serves
+// the msgr2 port.
 func (i Issuer) serves(address netip.AddrPort) bool {
 	return slices.ContainsFunc(i.Mons, func(mon netip.AddrPort) bool {
-		return mon == address || (mon.Addr() == address.Addr() && address.Port() == msgr2Port)
+		isMsgr2OfMon := mon.Addr() == address.Addr() && address.Port() == msgr2Port
+		return mon == address || isMsgr2OfMon
 	})
 }
 
-// maxRecords limits the records that are read, and so the memory of each replica.
+// maxRecords limits how many records are cached, and with that the memory that each replica needs for them.
 const maxRecords = 256
 
-// Trim keeps the records of the ConfigMap. It empties one that is too long, which State then reports.
+// Trim reduces the ConfigMap to its first maxRecords records for the cache. It blanks a record that is too long, which
+// State then reports as invalid.
 func Trim(records *corev1.ConfigMap) *corev1.ConfigMap {
 	trimmed := &corev1.ConfigMap{ObjectMeta: rook.TrimMeta(records.ObjectMeta), Data: map[string]string{}}
 	keys := slices.Sorted(maps.Keys(records.Data))

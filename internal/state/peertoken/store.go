@@ -16,8 +16,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 )
 
-// Store adds or replaces a record in the namespace of the CephCluster that issued the token. Other records stay. The
-// client needs the rights to create and patch the ConfigMap v1alpha1.PeerTokensName.
+// Store adds or replaces one record in the namespace of the CephCluster that issued the token, and leaves the other
+// records alone. The client needs permission to create and patch the v1alpha1.PeerTokensName ConfigMap.
 func Store(ctx context.Context, c client.Writer, namespace string, r Record) error {
 	value, err := json.Marshal(r)
 	if err != nil {
@@ -44,11 +44,12 @@ func Store(ctx context.Context, c client.Writer, namespace string, r Record) err
 	return nil
 }
 
-// PoolKeys returns the keys of the records for a pool. If peer is not empty, it returns only that of this peer.
+// PoolKeys returns the ConfigMap keys of a pool's records. If peer isn't empty, only that peer's record is considered.
 func PoolKeys(records *corev1.ConfigMap, pool, peer string) (keys []string) {
 	for _, key := range slices.Sorted(maps.Keys(records.Data)) {
 		r, _ := parse(records.Data[key])
-		if r.Pool == pool && (peer == "" || r.Peer == peer) {
+		matchesPeer := peer == "" || r.Peer == peer
+		if r.Pool == pool && matchesPeer {
 			keys = append(keys, key)
 		}
 	}

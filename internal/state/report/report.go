@@ -1,4 +1,5 @@
-// Package report creates the events of rook-clusterset.
+// Package report emits rook-clusterset's Kubernetes events and builds the object references that they need. The reason
+// codes and their wording belong in api/reason, and the callers decide when an event is due.
 package report
 
 import (
@@ -20,10 +21,10 @@ func ClusterReference(cluster inventory.Cluster) *unstructured.Unstructured {
 	return object
 }
 
-// maxEvent is the maximum length of the note of an event.
+// maxEvent is the length to which an event's note is shortened, because the API server rejects longer notes than 1 kB.
 const maxEvent = 1000
 
-// Event creates an event with the severity of the code.
+// Event emits an event about an object. The code determines the event's reason, and whether it is a warning.
 func Event(events recorder.EventRecorder, about, related runtime.Object, code reason.Code, action, text string) {
 	kind := corev1.EventTypeNormal
 	if code.Is(reason.Warning) {
@@ -32,8 +33,9 @@ func Event(events recorder.EventRecorder, about, related runtime.Object, code re
 	events.Eventf(about, related, kind, code.Event(), action, "%s", reason.Shorten(text, maxEvent))
 }
 
-// ExportReference returns the export of a daemon as the related object of an event, or nil if there is no name or no
-// such kind. Without it, events with the same reason on one object would be counted as one.
+// ExportReference returns a reference to a daemon's export, for use as the related object of an event. Without it,
+// events about different daemons would be merged into one series if they have the same reason. It returns nil if name
+// isn't a daemon's name, or if the provider's export kind isn't installed.
 func ExportReference(cluster inventory.Cluster, name string) runtime.Object {
 	kind, id, isDaemon := rook.ParseName(name)
 	provider := cluster.Provider

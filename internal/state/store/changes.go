@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	// batchDelay is how long a change waits for more changes.
+	// batchDelay is how long a reconcile is delayed after a change, so that it covers further changes too.
 	batchDelay = 500 * time.Millisecond
 	// maxBackoff limits the pause after a failed reconcile.
 	maxBackoff = 10 * time.Second
@@ -21,7 +21,7 @@ const (
 type changes struct {
 	mu        sync.Mutex
 	listeners []func(namespace string)
-	// earlier has all namespaces that have changed, for a controller that starts later than another one.
+	// earlier holds every namespace that has changed so far, so that a controller that starts late can catch up.
 	earlier sets.Set[string]
 }
 
@@ -49,7 +49,8 @@ func (s *Store) Notify(namespace string) {
 	}
 }
 
-// Changes returns the source of a controller on the leader that reconciles a namespace after Notify.
+// Changes returns an event source that enqueues a namespace after each Notify. It is meant for controllers that run on
+// the leader, and calls Lead when it starts.
 func (s *Store) Changes() source.TypedSource[string] {
 	return source.TypedFunc[string](
 		func(ctx context.Context, queue workqueue.TypedRateLimitingInterface[string]) error {
@@ -59,7 +60,7 @@ func (s *Store) Changes() source.TypedSource[string] {
 		})
 }
 
-// Backoff returns the rate limiter for the failed reconciles of such a controller.
+// Backoff returns the rate limiter for failed reconciles in a controller that uses Changes.
 func Backoff() workqueue.TypedRateLimiter[string] {
 	return workqueue.NewTypedItemExponentialFailureRateLimiter[string](time.Second, maxBackoff)
 }

@@ -14,7 +14,8 @@ import (
 // Key returns the key of a daemon in the maps of the status: osd-7 for rook-ceph-osd-7.
 func Key(name string) string { return strings.TrimPrefix(name, rook.NamePrefix) }
 
-// usual returns the record of a healthy daemon, of which only the global IP is stored.
+// usual returns the record of a healthy daemon. For such a record, the status only stores the global IP and
+// omits the details.
 func usual(kind rook.Type, address netip.Addr) inventory.Record {
 	if kind == rook.Mon {
 		return inventory.Record{GlobalIP: address, Advertised: address}
@@ -39,12 +40,13 @@ func AddRecord(status *v1alpha1.CephClusterAddressesStatus, name string, r inven
 	status.Details[Key(name)] = detailsOf(r)
 }
 
-// RecordsOf returns the records in a status, by the names of the daemons' objects. It omits what no leader can have
-// written.
+// RecordsOf returns the records in a status, keyed by the names of the daemons' objects. It skips entries with an
+// invalid name or address, which can't have come from a leader.
 func RecordsOf(status v1alpha1.CephClusterAddressesStatus) map[string]inventory.Record {
 	records := make(map[string]inventory.Record, len(status.Daemons)+len(status.Details))
 	for key, address := range status.Daemons {
-		name, ip := rook.NamePrefix+key, rook.AddressOrNone(address)
+		name := rook.NamePrefix + key
+		ip := rook.AddressOrNone(address)
 		if kind, _, isDaemon := rook.ParseName(name); isDaemon && ip.IsValid() {
 			records[name] = usual(kind, ip)
 		}
@@ -108,7 +110,7 @@ func recordOf(globalIP netip.Addr, d v1alpha1.DaemonDetails) inventory.Record {
 	return r
 }
 
-// DeniedWrites returns denials as the status has them.
+// DeniedWrites converts denials to the form in which the status stores them.
 func DeniedWrites(denials []inventory.Denial) (writes []v1alpha1.DeniedWrite) {
 	for _, d := range denials {
 		writes = append(writes,

@@ -13,8 +13,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 )
 
-// Denial returns the denied write of a task of the leader, or nil. A task is any name for work that is repeated until
-// it succeeds. A new leader begins without denials, and finds them again when it repeats the writes.
+// Denial returns the write that the API server denied during one of the leader's tasks, or nil. task is an arbitrary
+// name for work that is retried until it succeeds. A new leader starts without any denials, and rediscovers them when
+// it retries the writes.
 func (s *Store) Denial(namespace, task string) *inventory.Denial {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -24,7 +25,8 @@ func (s *Store) Denial(namespace, task string) *inventory.Denial {
 	return nil
 }
 
-// SetDenial records that a write of a task was denied now. It returns true unless the task had the same denial before.
+// SetDenial records that the API server has just denied one of a task's writes. It returns false if the same denial was
+// already recorded for the task.
 func (s *Store) SetDenial(namespace, task string, denial inventory.Denial, now time.Time) (isNew bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -60,7 +62,8 @@ func (s *Store) ClearDenial(namespace, task string) {
 	s.Notify(namespace)
 }
 
-// Denials returns the denied writes in the namespace with this UID, first those of the whole cluster.
+// Denials returns the denied writes in the namespace with this UID. Those that concern the whole cluster come before
+// those that concern a single daemon.
 func (s *Store) Denials(ctx context.Context, namespace string, uid types.UID) ([]inventory.Denial, error) {
 	all, err := s.unsortedDenials(ctx, namespace, uid)
 	rank := func(d inventory.Denial) int {

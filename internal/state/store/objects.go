@@ -21,12 +21,13 @@ import (
 // maxObjects limits how many objects of a namespace are read from the API server. Usually there is one.
 const maxObjects = 100
 
-// Object is a stored CephClusterAddresses. Its status is empty if the stored one is malformed or was restored.
+// Object is a decoded CephClusterAddresses. Its status is left empty if the stored status is malformed or was restored
+// from a backup.
 type Object struct {
 	v1alpha1.CephClusterAddresses
 	// IsRestored is true if the stored status comes from a backup or from another client.
 	IsRestored bool
-	// stored is the base of a patch.
+	// stored is the object as it was read, which patches are computed against.
 	stored *unstructured.Unstructured
 }
 
@@ -38,7 +39,7 @@ func decodeAll(found []unstructured.Unstructured) []Object {
 	return objects
 }
 
-// Decode converts a CephClusterAddresses as the caches hold it.
+// Decode converts a CephClusterAddresses from the unstructured form in which the caches hold it.
 func Decode(stored *unstructured.Unstructured) Object {
 	o := Object{IsRestored: isRestored(stored), stored: stored}
 	o.ObjectMeta = metav1.ObjectMeta{
@@ -58,7 +59,7 @@ func Decode(stored *unstructured.Unstructured) Object {
 	return o
 }
 
-// convert copies a value to one of another type with the same JSON.
+// convert copies a value into one of another type by encoding it as JSON and decoding it again.
 func convert(from, to any) error {
 	text, err := json.Marshal(from)
 	if err != nil {
@@ -67,8 +68,9 @@ func convert(from, to any) error {
 	return utiljson.Unmarshal(text, to)
 }
 
-// isRestored returns whether the status was written for an earlier object, or by another client. A restore into the
-// existing object keeps its UID. The status has no UID until the leader writes it.
+// isRestored reports whether the status was written for an earlier object or by another client. Comparing UIDs isn't
+// enough, because restoring a backup into the existing object keeps its UID, so the field managers are checked too. A
+// status without a UID is normal until the leader first writes it.
 func isRestored(object *unstructured.Unstructured) bool {
 	uid, _, _ := unstructured.NestedString(object.Object, "status", "objectUID")
 	if uid != "" && uid != string(object.GetUID()) {
@@ -77,10 +79,10 @@ func isRestored(object *unstructured.Unstructured) bool {
 	return slices.ContainsFunc(object.GetManagedFields(), isStateOfOtherClient)
 }
 
-// stateFields are the fields of the status that decisions read. The others only report.
+// stateFields are the status fields that decisions depend on. The remaining fields are purely informational.
 var stateFields = []string{"daemons", "details", "rookMemory", "denied"}
 
-// isStateOfOtherClient returns whether another client than rook-clusterset owns one of stateFields.
+// isStateOfOtherClient reports whether a client other than rook-clusterset owns one of the stateFields.
 func isStateOfOtherClient(entry metav1.ManagedFieldsEntry) bool {
 	if entry.Subresource != "status" || strings.HasPrefix(entry.Manager, v1alpha1.Manager) {
 		return false
@@ -100,7 +102,7 @@ func (s *Store) Objects(ctx context.Context, namespace string) ([]Object, error)
 	return decodeAll(found), err
 }
 
-// LatestObjects returns the CephClusterAddresses of a namespace from the API server, or none if the CRD is not
+// LatestObjects reads the CephClusterAddresses of a namespace from the API server. The result is empty if the CRD isn't
 // installed.
 func (s *Store) LatestObjects(ctx context.Context, namespace string, opts ...client.ListOption) ([]Object, error) {
 	list := &unstructured.UnstructuredList{}
@@ -112,8 +114,8 @@ func (s *Store) LatestObjects(ctx context.Context, namespace string, opts ...cli
 	return decodeAll(list.Items), nil
 }
 
-// NewObject returns the CephClusterAddresses of a CephCluster. It has no owner, because Rook's recovery guide deletes
-// the CephCluster and creates it again.
+// NewObject returns an empty CephClusterAddresses for a CephCluster. It has no owner reference, because it must survive
+// Rook's disaster recovery procedure, which deletes and recreates the CephCluster.
 func NewObject(cluster inventory.Cluster) *unstructured.Unstructured {
 	object := kube.Named(v1alpha1.AddressesKind, cluster.Namespace, cluster.Name)
 	object.SetLabels(v1alpha1.ManagedLabels())
@@ -129,7 +131,7 @@ func (s *Store) Create(ctx context.Context, cluster inventory.Cluster) (Object, 
 	return Decode(created), nil
 }
 
-// SetStatus sets the status of an object as the caches hold it.
+// SetStatus sets the status of a CephClusterAddresses in its unstructured form.
 func SetStatus(object *unstructured.Unstructured, status v1alpha1.CephClusterAddressesStatus) error {
 	var content map[string]any
 	if err := convert(status, &content); err != nil {

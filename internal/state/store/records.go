@@ -17,14 +17,14 @@ import (
 
 // leaderRecords are the leader's records of one namespace, by the names of the daemons' objects.
 type leaderRecords struct {
-	// namespaceUID shows that a namespace was deleted and created again. Then it has other daemons.
+	// namespaceUID reveals when the namespace was deleted and recreated, in which case the records no longer apply.
 	namespaceUID types.UID
-	// objectUID is that of the CephClusterAddresses that the leader last wrote, or empty.
+	// objectUID is the UID of the CephClusterAddresses that the leader last wrote to, or empty.
 	objectUID types.UID
 	byName    map[string]inventory.Record
 }
 
-// storedRecords are the decoded records of the cached objects of one namespace.
+// storedRecords caches the records that were decoded from one namespace's CephClusterAddresses objects.
 type storedRecords struct {
 	from   []objectVersion
 	byName map[string]inventory.Record
@@ -35,8 +35,8 @@ type objectVersion struct {
 	resourceVersion string
 }
 
-// SetRecord sets the record of a daemon except for its migration. An empty record removes everything. Only the leader
-// may call it.
+// SetRecord replaces a daemon's record, but keeps the fields that SetMigration sets. An empty record deletes the whole
+// record, including those fields. Only the leader may call it.
 func (s *Store) SetRecord(ctx context.Context, daemon rook.Daemon, record inventory.Record) error {
 	return s.changeRecord(ctx, daemon, func(r *inventory.Record) {
 		if record != (inventory.Record{}) {
@@ -57,9 +57,9 @@ func (s *Store) SetMigration(
 	})
 }
 
-// NoteObject notes the CephClusterAddresses that stores the records of its namespace. If it replaces another one, the
-// failed attempts of migrations are forgotten, so that an admin can delete it to have them tried again. The leader
-// would otherwise store them again from its memory.
+// NoteObject remembers which CephClusterAddresses stores the records of its namespace. If the object has been
+// recreated, NoteObject forgets the failed migration attempts, so that an admin can delete the object to have them
+// retried. Otherwise the leader would just write them back from memory.
 func (s *Store) NoteObject(object Object) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -88,7 +88,8 @@ func (s *Store) changeRecord(ctx context.Context, daemon rook.Daemon, change fun
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	records, name := s.leaderRecords[daemon.Namespace].byName, daemon.Name()
+	records := s.leaderRecords[daemon.Namespace].byName
+	name := daemon.Name()
 	record := records[name]
 	change(&record)
 	if record == records[name] {
@@ -102,8 +103,8 @@ func (s *Store) changeRecord(ctx context.Context, daemon rook.Daemon, change fun
 	return nil
 }
 
-// loadRecords reads the records of a namespace from the API server, once for each leader: those of the last leader may
-// not be in the cache yet.
+// loadRecords loads a namespace's records into the leader's memory, unless they are already there. It reads from the
+// API server, because the previous leader's last writes may not have reached the cache.
 func (s *Store) loadRecords(ctx context.Context, namespace string) error {
 	cached, err := kube.Get(ctx, s.cached.Objects, "", namespace, "Namespace", &corev1.Namespace{})
 	if err != nil {
@@ -115,7 +116,8 @@ func (s *Store) loadRecords(ctx context.Context, namespace string) error {
 	}
 	isLoaded := func() bool {
 		records, exists := s.leaderRecords[namespace]
-		return exists && (cached == nil || records.namespaceUID == uid)
+		isSameNamespace := cached == nil || records.namespaceUID == uid
+		return exists && isSameNamespace
 	}
 	s.mu.RLock()
 	loaded := isLoaded()
@@ -139,8 +141,8 @@ func (s *Store) loadRecords(ctx context.Context, namespace string) error {
 	return nil
 }
 
-// recordsIn returns the records in the objects. It omits a status that was written for another namespace of this name,
-// which a backup can restore.
+// recordsIn returns the records in the objects. It skips a status that was written for an earlier namespace of the same
+// name, which can happen when a backup is restored.
 func (s *Store) recordsIn(
 	ctx context.Context, namespace string, objects []Object,
 ) (map[string]inventory.Record, error) {

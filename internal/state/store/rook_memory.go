@@ -14,12 +14,14 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/model/monlist"
 )
 
-// AdmissionManager is the field manager of what admission writes into the status.
+// AdmissionManager is the field manager for the webhook's writes to the status.
 const AdmissionManager = v1alpha1.Manager + "-admission"
 
-// RookMemory returns the outdated mon addresses in the memory of Rook's operator. It reads only the object of the named
-// CephCluster, because that of a deleted one can remain. It reads from the API server, because Rook writes its mon list
-// milliseconds before the objects that depend on it. If the API server does not answer, it returns the last result.
+// RookMemory returns what is known about the mon list in the memory of Rook's operator. Only the CephClusterAddresses
+// of the given CephCluster counts, because the object of a deleted CephCluster may still exist.
+//
+// It reads from the API server, because Rook writes its mon list only milliseconds before the objects that depend on
+// it. If that read fails, it returns the last successful result, if there is one.
 func (s *Store) RookMemory(ctx context.Context, namespace, cluster string) (monlist.RookMemory, error) {
 	latest, err := s.latestRookMemory(ctx, namespace, cluster)
 	s.mu.Lock()
@@ -60,11 +62,11 @@ type RookMemoryChange struct {
 	OnlyIfUnchanged bool
 }
 
-// WriteRookMemory writes a change. It creates the CephClusterAddresses if it is missing.
+// WriteRookMemory applies a change to status.rookMemory, and creates the CephClusterAddresses if it is missing.
 func (s *Store) WriteRookMemory(ctx context.Context, cluster inventory.Cluster, change RookMemoryChange) error {
 	err := s.patchRookMemory(ctx, cluster, change)
 	if apierrors.IsNotFound(err) {
-		// Without the CRD, the creation fails too and returns the error.
+		// NotFound can also mean that the CRD is missing. In that case the create fails too, and its error is returned.
 		err = client.IgnoreAlreadyExists(s.writer.Create(ctx, NewObject(cluster), change.Manager))
 		if err == nil {
 			err = s.patchRookMemory(ctx, cluster, change)
@@ -82,7 +84,8 @@ func (s *Store) patchRookMemory(ctx context.Context, cluster inventory.Cluster, 
 	if err := errors.Join(convert(change.Before.Stored, &before), convert(change.After.Data(), &after)); err != nil {
 		return err
 	}
-	stored, updated := NewObject(cluster), NewObject(cluster)
+	stored := NewObject(cluster)
+	updated := NewObject(cluster)
 	stored.Object["status"] = map[string]any{"rookMemory": before}
 	updated.Object["status"] = map[string]any{"rookMemory": after}
 	if change.OnlyIfUnchanged {

@@ -1,5 +1,8 @@
-// Package store keeps the state of rook-clusterset in the status of CephClusterAddresses. The leader has a newer copy
-// of that state in memory. All other replicas, and the commands, read the stored one.
+// Package store persists rook-clusterset's own state in the status of CephClusterAddresses objects. It doesn't read
+// Rook's objects, which package view does, and it doesn't decide what the state should be.
+//
+// The leader works on a copy in memory, which can be ahead of the stored status. The other replicas and the commands
+// read the stored status.
 package store
 
 import (
@@ -17,7 +20,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/model/monlist"
 )
 
-// Options are the parts of a Store.
+// Options configure a Store.
 type Options struct {
 	// Cached reads from the caches, and Live from the API server.
 	Cached, Live client.Reader
@@ -39,7 +42,7 @@ type Store struct {
 	mu sync.RWMutex
 	// leadership is closed when this process stops leading. It is nil if the process never led.
 	leadership <-chan struct{}
-	// The maps have an entry for each namespace.
+	// These maps are keyed by namespace.
 	leaderRecords map[string]leaderRecords
 	storedRecords map[string]storedRecords
 	denials       map[string]map[string]inventory.Denial
@@ -64,8 +67,8 @@ func New(o Options) *Store {
 	}
 }
 
-// Kind returns how the caches watch CephClusterAddresses. They hold unstructured objects, because one status that
-// cannot be decoded would stop a typed informer for all namespaces, and the leader could not overwrite it.
+// Kind describes how the caches watch CephClusterAddresses. They hold unstructured objects, because a single status
+// that can't be decoded would stop a typed informer for all namespaces, and the leader could then never overwrite it.
 func Kind() kube.Kind {
 	return kube.Kind{
 		GroupKind: v1alpha1.AddressesKind.GroupKind(),
@@ -82,8 +85,8 @@ func (s *Store) IsInstalled() bool {
 	return installed
 }
 
-// Lead makes the Store use its own copy of the state until the context ends. Call it first in everything that only the
-// leader runs.
+// Lead switches the Store to the leader's in-memory state until the context ends. Everything that only runs on the
+// leader must call it first.
 func (s *Store) Lead(ctx context.Context) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -101,8 +104,8 @@ func (s *Store) isLeader() bool {
 	}
 }
 
-// WaitForWrite returns when the leader may write the status in the namespace again, or with an error when the context
-// ends first.
+// WaitForWrite blocks until the rate limit allows the leader to write the namespace's status again. It returns an error
+// if the context ends first.
 func (s *Store) WaitForWrite(ctx context.Context, namespace string) error {
 	return s.writes.Wait(ctx, namespace)
 }
