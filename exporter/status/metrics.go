@@ -76,12 +76,12 @@ func (s States) collect(ctx context.Context, metrics chan<- prometheus.Metric) e
 		metrics <- prometheus.MustNewConstMetric(disabledExportsDesc, prometheus.GaugeValue, float64(exports),
 			namespace)
 	}
-	dropped, err := s.View.DroppedNamespaces(ctx)
+	unnamed, err := s.View.UnnamedNamespaces(ctx)
 	if err != nil {
 		return err
 	}
-	for _, namespace := range dropped {
-		Metrics(health.Dropped(namespace), nil, metrics)
+	for _, namespace := range unnamed {
+		Metrics(health.Unnamed(namespace), nil, metrics)
 	}
 	namespaces, err := s.View.EnabledNamespaces(ctx)
 	if err != nil {

@@ -77,12 +77,12 @@ func (c Connection) ExamineAll(ctx context.Context, selected string) ([]Examined
 	if selected != "" {
 		return all, nil
 	}
-	dropped, err := c.View.DroppedNamespaces(ctx)
+	unnamed, err := c.View.UnnamedNamespaces(ctx)
 	if err != nil {
 		return nil, err
 	}
-	for _, namespace := range dropped {
-		d := health.Dropped(namespace)
+	for _, namespace := range unnamed {
+		d := health.Unnamed(namespace)
 		rewrite(&d, c.explain(inventory.Snapshot{Namespace: namespace, IsUnnamed: true}))
 		all = append(all, Examined{Diagnosis: d})
 	}

@@ -31,13 +31,13 @@ var skipCauses = map[reason.Code]string{
 }
 
 // ofCluster returns the finding for a cluster-wide state, using the standard sentence for that state.
-func (e *examination) ofCluster(state reason.Reason) Finding {
-	return e.worded(state, state.Code.Sentence())
+func (e *evaluation) ofCluster(state reason.Reason) Finding {
+	return e.clusterFinding(state, state.Code.Sentence())
 }
 
-// worded returns the finding for a cluster-wide state. predicate is the part of the message that follows the
+// clusterFinding returns the finding for a cluster-wide state. predicate is the part of the message that follows the
 // cluster's name.
-func (e *examination) worded(state reason.Reason, predicate string) Finding {
+func (e *evaluation) clusterFinding(state reason.Reason, predicate string) Finding {
 	subject := "namespace " + e.Namespace
 	if e.Cluster != nil {
 		subject = "CephCluster " + e.Namespace + "/" + e.Cluster.Name
@@ -51,9 +51,9 @@ func (e *examination) worded(state reason.Reason, predicate string) Finding {
 	})
 }
 
-// limited marks a cluster-wide finding as unhealthy if it has been in progress or unknown for longer than
+// withClusterLimit marks a cluster-wide finding as unhealthy if it has been in progress or unknown for longer than
 // clusterLimit.
-func (e *examination) limited(f Finding) Finding {
+func (e *evaluation) withClusterLimit(f Finding) Finding {
 	if f.Class != reason.InProgress && f.Class != reason.Unknown {
 		return f
 	}
@@ -67,8 +67,8 @@ func Disabled(namespace string, exports int) Diagnosis {
 	return Diagnosis{Namespace: namespace, Class: f.Class, Findings: []Finding{f}, IsSkipped: true, Token: f}
 }
 
-// Dropped returns the diagnosis of a namespace that has the enabled label although the installation doesn't name it.
-func Dropped(namespace string) Diagnosis {
+// Unnamed returns the diagnosis of a namespace that has the enabled label although the installation doesn't name it.
+func Unnamed(namespace string) Diagnosis {
 	f := unnamed(namespace)
 	return Diagnosis{Namespace: namespace, Class: f.Class, Findings: []Finding{f}, IsSkipped: true, Token: f}
 }
@@ -91,9 +91,9 @@ func disabled(namespace string, exports int) Finding {
 }
 
 // skipped returns the finding that explains why rook-clusterset doesn't manage any daemon in the namespace.
-func (e *examination) skipped() Finding {
+func (e *evaluation) skipped() Finding {
 	why := e.SkipReason()
-	f := e.worded(why, "is skipped, because "+cmp.Or(skipCauses[why.Code], "it "+why.Code.Sentence()))
+	f := e.clusterFinding(why, "is skipped, because "+cmp.Or(skipCauses[why.Code], "it "+why.Code.Sentence()))
 	exports := len(inventory.Filter(e.Daemons, func(d inventory.Daemon) bool { return d.Export.Managed }))
 	switch {
 	case e.IsUnnamed:
@@ -101,20 +101,20 @@ func (e *examination) skipped() Finding {
 	case !e.Enabled && exports > 0:
 		return disabled(e.Namespace, exports)
 	case !e.Enabled && e.ClusterOrSettings().Settings.HasMistake():
-		return e.worded(e.ClusterOrSettings().Settings.Problem(),
+		return e.clusterFinding(e.ClusterOrSettings().Settings.Problem(),
 			"is not enabled, and its namespace has an invalid setting")
 	case !e.Enabled:
 		f.Message = fmt.Sprintf("namespace %s doesn't have the %s=true label", e.Namespace, v1alpha1.EnabledLabel)
 	case e.Cluster == nil:
 		f.Message = "no CephCluster was found in namespace " + e.Namespace
 	default:
-		return e.limited(f)
+		return e.withClusterLimit(f)
 	}
 	return f
 }
 
 // cluster returns the cluster-wide findings for a CephCluster that rook-clusterset manages.
-func (e *examination) cluster(daemons []Daemon, token Finding) []Finding {
+func (e *evaluation) cluster(daemons []Daemon, token Finding) []Finding {
 	findings := e.problems()
 	if migration, isUnderWay := e.migration(daemons, findings); isUnderWay {
 		return append(findings, migration)
@@ -126,9 +126,9 @@ func (e *examination) cluster(daemons []Daemon, token Finding) []Finding {
 	// daemons are healthy.
 	if !slices.ContainsFunc(daemons, func(d Daemon) bool { return d.Class != reason.Healthy }) {
 		if why := e.WaitForRook(); why.Code != "" {
-			findings = append(findings, e.limited(e.ofCluster(why)))
+			findings = append(findings, e.withClusterLimit(e.ofCluster(why)))
 		} else if token.Code == reason.PeerTokenStale {
-			findings = append(findings, e.limited(token))
+			findings = append(findings, e.withClusterLimit(token))
 		}
 	}
 	if len(findings) == 0 {
@@ -140,12 +140,12 @@ func (e *examination) cluster(daemons []Daemon, token Finding) []Finding {
 }
 
 // problems returns the findings for wrong settings and faults that affect the whole cluster.
-func (e *examination) problems() (findings []Finding) {
+func (e *evaluation) problems() (findings []Finding) {
 	add := func(state reason.Reason, predicate string) {
 		// Each state may only appear once, because it becomes one series of a metric.
 		isNew := !slices.ContainsFunc(findings, func(f Finding) bool { return f.Code == state.Code })
 		if state.Code != "" && isNew {
-			findings = append(findings, e.limited(e.worded(state, cmp.Or(predicate, state.Code.Sentence()))))
+			findings = append(findings, e.withClusterLimit(e.clusterFinding(state, cmp.Or(predicate, state.Code.Sentence()))))
 		}
 	}
 	predicates := map[reason.Reason]string{
@@ -172,7 +172,7 @@ func (e *examination) problems() (findings []Finding) {
 
 // monProblems returns a finding if mons can't be reached at the addresses that they advertise. What the Kubernetes
 // objects show takes precedence over the leader's connection tests, because the objects also reveal the cause.
-func (e *examination) monProblems() []Finding {
+func (e *evaluation) monProblems() []Finding {
 	if f, isEndangered := e.lostQuorum(); isEndangered {
 		return []Finding{f}
 	}
@@ -181,7 +181,7 @@ func (e *examination) monProblems() []Finding {
 
 // lostQuorum returns a finding if the mons that still have a Service at their address are too few for a quorum. Ceph
 // can look healthy for a long time in that state, because established connections keep working.
-func (e *examination) lostQuorum() (f Finding, isEndangered bool) {
+func (e *evaluation) lostQuorum() (f Finding, isEndangered bool) {
 	if !e.Enabled || e.ClusterOrSettings().Provider.ChoosesAddresses {
 		return Finding{}, false
 	}
@@ -211,7 +211,7 @@ func (e *examination) lostQuorum() (f Finding, isEndangered bool) {
 
 // unreachableMons returns a finding if the leader has reported mons that don't answer at their global IPs. The leader
 // also connects to the mons of a skipped CephCluster, but not to those of a disabled namespace.
-func (e *examination) unreachableMons() []Finding {
+func (e *evaluation) unreachableMons() []Finding {
 	reported := e.Reported.UnreachableMons
 	if reported == nil || !e.Enabled {
 		return nil

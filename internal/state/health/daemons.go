@@ -21,7 +21,7 @@ const (
 	maxTimed = 500
 )
 
-func (e *examination) daemons() []Daemon {
+func (e *evaluation) daemons() []Daemon {
 	daemons := make([]Daemon, len(e.Daemons))
 	for i, d := range e.Daemons {
 		daemons[i] = Daemon{Observed: d, Target: e.TargetOf(d), Finding: withoutNeedlessRemedy(e.daemon(d))}
@@ -29,7 +29,7 @@ func (e *examination) daemons() []Daemon {
 	return daemons
 }
 
-func (e *examination) daemon(d inventory.Daemon) Finding {
+func (e *evaluation) daemon(d inventory.Daemon) Finding {
 	state := e.StateOf(d)
 	if d.Rollout.PodRejected && d.Rollout.Down && !d.Stopped {
 		// A pod that can't be created matters more than any problem with the daemon's address.
@@ -104,7 +104,7 @@ func hasLostAddress(d inventory.Daemon, state reason.Code) bool {
 
 // skippedDaemons returns the findings for the daemons of a skipped cluster. Daemons that aren't healthy inherit the
 // class of the cluster's finding, and the remedy only appears in that finding.
-func (e *examination) skippedDaemons(cluster Finding) []Daemon {
+func (e *evaluation) skippedDaemons(cluster Finding) []Daemon {
 	daemons := make([]Daemon, len(e.Daemons))
 	for i, d := range e.Daemons {
 		state := e.StateOf(d)

@@ -78,7 +78,7 @@ type Diagnosis struct {
 
 // Diagnose returns the health of a namespace.
 func Diagnose(in Input) Diagnosis {
-	e := &examination{Input: in, since: map[string]metav1.Time{}}
+	e := &evaluation{Input: in, since: map[string]metav1.Time{}}
 	d := Diagnosis{Namespace: in.Namespace, Class: reason.Healthy, IsSkipped: in.SkipReason().Code != ""}
 	if in.Cluster != nil {
 		d.Cluster = in.Cluster.Name
@@ -123,7 +123,7 @@ func (d Diagnosis) IsEmpty() bool {
 	if d.Cluster != "" || len(d.Daemons) > 0 {
 		return false
 	}
-	// Disabled and Dropped return diagnoses without a cluster or daemons, even though the namespace may have them.
+	// Disabled and Unnamed return diagnoses without a cluster or daemons, even though the namespace may have them.
 	code := d.Findings[0].Code
 	return code != reason.NamespaceDisabled && code != reason.NoRights
 }
@@ -150,15 +150,15 @@ func Worst(diagnoses []Diagnosis) Diagnosis {
 	return worst
 }
 
-// gravest lists the states that block clients or leave Ceph without redundancy, starting with the worst.
-var gravest = []reason.Code{reason.QuorumEndangered, reason.MonsUnreachable, reason.PodRejected, reason.RookBlocked}
+// mostSevere lists the states that block clients or leave Ceph without redundancy, starting with the worst.
+var mostSevere = []reason.Code{reason.QuorumEndangered, reason.MonsUnreachable, reason.PodRejected, reason.RookBlocked}
 
 // Rank orders findings of the same class. The one with the lowest rank matters most.
 func (f Finding) Rank() int {
-	if i := slices.Index(gravest, f.Code); i >= 0 && f.Class == reason.Unhealthy {
+	if i := slices.Index(mostSevere, f.Code); i >= 0 && f.Class == reason.Unhealthy {
 		return i
 	}
-	return len(gravest)
+	return len(mostSevere)
 }
 
 // Cause returns the worst finding, or the first of several that have the same class and rank. If the finding is about a
@@ -198,15 +198,15 @@ func (f Finding) String() string {
 	return f.Message + ". " + f.Advice()
 }
 
-// examination holds the input of one call of Diagnose, and collects the start times for Diagnosis.Since.
-type examination struct {
+// evaluation holds the input of one call of Diagnose, and collects the start times for Diagnosis.Since.
+type evaluation struct {
 	Input
 	since map[string]metav1.Time
 }
 
 // start returns when the state with this key began, or the current time if the state is new. It also records the key,
 // so that the start time carries over to the next diagnosis.
-func (e *examination) start(key string) time.Time {
+func (e *evaluation) start(key string) time.Time {
 	since := e.Reported.Since[key]
 	if since.IsZero() || since.After(e.Now) {
 		since = metav1.NewTime(e.Now.UTC().Truncate(time.Second))
@@ -216,7 +216,7 @@ func (e *examination) start(key string) time.Time {
 }
 
 // limit marks the finding as unhealthy if the state with this key has lasted longer than the limit.
-func (e *examination) limit(f Finding, key string, limit time.Duration) Finding {
+func (e *evaluation) limit(f Finding, key string, limit time.Duration) Finding {
 	if since := e.start(key); e.Now.Sub(since) > limit {
 		f.Class = reason.Unhealthy
 		f.Message += fmt.Sprintf("; unchanged since %s", since.UTC().Format(time.RFC3339))

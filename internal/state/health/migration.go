@@ -17,7 +17,7 @@ import (
 const MigrationKey = "migration"
 
 // step returns the step of the migration that the leader has reported. It is empty if there is no report.
-func (e *examination) step() v1alpha1.MigrationStatus {
+func (e *evaluation) step() v1alpha1.MigrationStatus {
 	if e.Reported.Migration == nil {
 		return v1alpha1.MigrationStatus{}
 	}
@@ -25,7 +25,7 @@ func (e *examination) step() v1alpha1.MigrationStatus {
 }
 
 // waitsForMigration reports whether the daemon is waiting for the migration to change its address.
-func (e *examination) waitsForMigration(d inventory.Daemon) bool {
+func (e *evaluation) waitsForMigration(d inventory.Daemon) bool {
 	step := e.step().Reason
 	switch {
 	case !d.Deployed, d.Rollout.HostNetwork, e.IsLeftBehind(d):
@@ -51,7 +51,7 @@ func (e *examination) waitsForMigration(d inventory.Daemon) bool {
 // remains reports whether the daemon still has to be migrated. A daemon that has lost its global IP has its own
 // finding, but it also counts here while the migration is suspended, so that the admin can see what is holding up the
 // repair.
-func (e *examination) remains(d inventory.Daemon) bool {
+func (e *evaluation) remains(d inventory.Daemon) bool {
 	isSuspended := e.step().Reason == reason.MigrationOff
 	needsRepair := e.Cluster.IsOffTarget(d) && !d.Rollout.HostNetwork && !e.IsLeftBehind(d)
 	isRepairSuspended := isSuspended && needsRepair
@@ -60,7 +60,7 @@ func (e *examination) remains(d inventory.Daemon) bool {
 
 // migration returns the finding for a migration or rollback that is under way. others are the cluster's other findings,
 // which it uses to avoid reporting the same problem twice.
-func (e *examination) migration(daemons []Daemon, others []Finding) (f Finding, isUnderWay bool) {
+func (e *evaluation) migration(daemons []Daemon, others []Finding) (f Finding, isUnderWay bool) {
 	step := e.step()
 	monHost := e.RookMemory.MonHost
 	mgrsHaveOldMonHost := !monHost.Written.IsZero() && !monHost.MgrsRestarted

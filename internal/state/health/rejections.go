@@ -63,7 +63,7 @@ func (in Input) retryDelay(kind rook.Type, rejected time.Time) time.Duration {
 }
 
 // blockedRook returns a finding if admission keeps Rook from creating a daemon.
-func (e *examination) blockedRook() []Finding {
+func (e *evaluation) blockedRook() []Finding {
 	rejections := e.Rejections()
 	if len(rejections) == 0 {
 		return nil

@@ -13,7 +13,7 @@ import (
 
 // token returns the finding that says whether a peer can use the peer token. The manager can't read Secrets, so the
 // token is assumed to be stale until one of Rook's writes has shown that it is correct.
-func (e *examination) token() Finding {
+func (e *evaluation) token() Finding {
 	secret := "Secret " + e.Namespace + "/" + monlist.PeerTokenName(e.Cluster.Name)
 	if why := e.Cluster.Goal().ExcludesPeers; why.Code != "" {
 		return e.ofCluster(why)
@@ -42,7 +42,7 @@ func (e *examination) token() Finding {
 
 // removesMon reports whether the token may still contain a mon that Rook has just removed without replacing it. Rook's
 // in-memory mon list is already correct at that point, but Rook only rewrites the token at the end of the reconcile.
-func (e *examination) removesMon() bool {
+func (e *evaluation) removesMon() bool {
 	return !e.Cluster.IsReady() && slices.ContainsFunc(e.Daemons, func(d inventory.Daemon) bool {
 		if d.Daemon.Type != rook.Mon || e.StateOf(d).Code != reason.Leaving {
 			return false

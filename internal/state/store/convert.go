@@ -14,9 +14,9 @@ import (
 // Key returns the key of a daemon in the maps of the status: osd-7 for rook-ceph-osd-7.
 func Key(name string) string { return strings.TrimPrefix(name, rook.NamePrefix) }
 
-// usual returns the record of a healthy daemon. For such a record, the status only stores the global IP and
+// healthyRecord returns the record of a healthy daemon. For such a record, the status only stores the global IP and
 // omits the details.
-func usual(kind rook.Type, address netip.Addr) inventory.Record {
+func healthyRecord(kind rook.Type, address netip.Addr) inventory.Record {
 	if kind == rook.Mon {
 		return inventory.Record{GlobalIP: address, Advertised: address}
 	}
@@ -31,7 +31,7 @@ func AddRecord(status *v1alpha1.CephClusterAddressesStatus, name string, r inven
 		}
 		status.Daemons[Key(name)] = r.GlobalIP.String()
 	}
-	if kind, _, _ := rook.ParseName(name); r == usual(kind, r.GlobalIP) {
+	if kind, _, _ := rook.ParseName(name); r == healthyRecord(kind, r.GlobalIP) {
 		return
 	}
 	if status.Details == nil {
@@ -48,7 +48,7 @@ func RecordsOf(status v1alpha1.CephClusterAddressesStatus) map[string]inventory.
 		name := rook.NamePrefix + key
 		ip := rook.AddressOrNone(address)
 		if kind, _, isDaemon := rook.ParseName(name); isDaemon && ip.IsValid() {
-			records[name] = usual(kind, ip)
+			records[name] = healthyRecord(kind, ip)
 		}
 	}
 	for key, details := range status.Details {

@@ -210,7 +210,7 @@ func listDeployments(ctx context.Context, from client.Reader, opts ...client.Lis
 // daemonServices returns the daemons' ClusterIP Services, leaving out those that are being deleted.
 func daemonServices(ctx context.Context, from client.Reader, opts ...client.ListOption) ([]corev1.Service, error) {
 	all, err := listServices(ctx, from, opts...)
-	return ofDaemonsOnly(all), err
+	return onlyDaemonServices(all), err
 }
 
 // listServices returns all Services that match the options. Unlike daemonServices, it includes LoadBalancer Services.
@@ -222,7 +222,7 @@ func listServices(ctx context.Context, from client.Reader, opts ...client.ListOp
 	return list.Items, nil
 }
 
-func ofDaemonsOnly(all []corev1.Service) []corev1.Service {
+func onlyDaemonServices(all []corev1.Service) []corev1.Service {
 	return slices.DeleteFunc(all, func(s corev1.Service) bool { return !isDaemonService(&s) })
 }
 

@@ -21,7 +21,7 @@ func (v *View) addDeferral(
 	ctx context.Context, cluster *inventory.Cluster, provider resolver.Provider, services []corev1.Service,
 	deployments []appsv1.Deployment,
 ) error {
-	if !cluster.WantsGlobalIPs() || !areAtClusterIPs(services, deployments) {
+	if !cluster.WantsGlobalIPs() || !allMonsUseClusterIPs(services, deployments) {
 		return nil
 	}
 	// The error can be ignored here, because the leader gets the same error and reports it.
@@ -45,9 +45,9 @@ func (v *View) addDeferral(
 	})
 }
 
-// areAtClusterIPs reports whether there is at least one mon and every mon advertises a ClusterIP of its own
+// allMonsUseClusterIPs reports whether there is at least one mon and every mon advertises a ClusterIP of its own
 // Service. It ignores mons on the host network, and the scaled-down Deployment that a mon failover can leave behind.
-func areAtClusterIPs(services []corev1.Service, deployments []appsv1.Deployment) bool {
+func allMonsUseClusterIPs(services []corev1.Service, deployments []appsv1.Deployment) bool {
 	hasMons := false
 	for i := range deployments {
 		spec := deployments[i].Spec

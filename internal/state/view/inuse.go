@@ -118,7 +118,7 @@ func (v *View) enabledAdvertisers(ctx context.Context, address netip.Addr) ([]ty
 		return nil, err
 	}
 	for _, namespace := range namespaces {
-		inMaintenance, err := v.sleepingMonAt(ctx, namespace, address)
+		inMaintenance, err := v.monInMaintenanceAt(ctx, namespace, address)
 		if err != nil {
 			return nil, err
 		}
@@ -129,10 +129,10 @@ func (v *View) enabledAdvertisers(ctx context.Context, address netip.Addr) ([]ty
 	}), nil
 }
 
-// sleepingMonAt returns the mon that Rook's mon list has at the address, if that mon is in maintenance. During
+// monInMaintenanceAt returns the mon that Rook's mon list has at the address, if that mon is in maintenance. During
 // maintenance the Deployment runs sleep instead of ceph-mon, so it has no address that the index could find. The result
 // has at most one element.
-func (v *View) sleepingMonAt(
+func (v *View) monInMaintenanceAt(
 	ctx context.Context, namespace string, address netip.Addr,
 ) ([]types.NamespacedName, error) {
 	endpoints, err := v.MonEndpoints(ctx, namespace)

@@ -50,7 +50,7 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (inventory.Snapsh
 			s.Fallbacks = append(s.Fallbacks, services[i])
 		}
 	}
-	services = ofDaemonsOnly(services)
+	services = onlyDaemonServices(services)
 	deployments, err := listDeployments(ctx, v.from.Cached, in)
 	if err != nil {
 		return inventory.Snapshot{}, err
@@ -105,7 +105,7 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (inventory.Snapsh
 		s.Placing = s.Placing || code == reason.Canary
 		s.Floating = s.Floating || code == reason.FloatingMon
 	}
-	s.Daemons, s.AtPodIPs = inOrder(namespace, daemons, monlist.ListedDaemons(endpoints), s.ClusterOrSettings())
+	s.Daemons, s.AtPodIPs = sortAndSplit(namespace, daemons, monlist.ListedDaemons(endpoints), s.ClusterOrSettings())
 	// The error can be ignored here, because the state of each daemon already reports that the ranges can't be read.
 	membership, _ := provider.Membership(ctx)
 	s.PeerOverlaps = membership.Overlaps()
@@ -122,10 +122,10 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (inventory.Snapsh
 	return s, nil
 }
 
-// inOrder adds the addresses from Rook's mon list to the daemons, and sorts the daemons by type and ID. It returns
+// sortAndSplit adds the addresses from Rook's mon list to the daemons, and sorts the daemons by type and ID. It returns
 // those whose addresses rook-clusterset manages separately from the deployed ones that stay on their pod IPs. A daemon
 // that only has a Service is left out, because Rook hasn't created it yet or has already removed it.
-func inOrder(
+func sortAndSplit(
 	namespace string, daemons map[string]inventory.Daemon, listed map[string]netip.Addr, cluster inventory.Cluster,
 ) (managed, atPodIPs []inventory.Daemon) {
 	for id, address := range listed {

@@ -183,9 +183,9 @@ func (v *View) EnabledNamespaces(ctx context.Context) ([]string, error) {
 	return slices.DeleteFunc(labelled, func(name string) bool { return !v.IsNamed(name) }), err
 }
 
-// DroppedNamespaces returns the sorted names of the namespaces that have the enabled label although the installation
+// UnnamedNamespaces returns the sorted names of the namespaces that have the enabled label although the installation
 // doesn't name them.
-func (v *View) DroppedNamespaces(ctx context.Context) ([]string, error) {
+func (v *View) UnnamedNamespaces(ctx context.Context) ([]string, error) {
 	labelled, err := labelledNamespaces(ctx, v.from.Cached)
 	return slices.DeleteFunc(labelled, v.IsNamed), err
 }

@@ -701,7 +701,7 @@ func TestOnlyANamedNamespaceIsEnabled(t *testing.T) {
 	enabled, err := v.EnabledNamespaces(t.Context())
 	require.NoError(t, err)
 	require.Equal(t, []string{"restored", namespace}, enabled)
-	dropped, err := v.DroppedNamespaces(t.Context())
+	dropped, err := v.UnnamedNamespaces(t.Context())
 	require.NoError(t, err)
 	require.Equal(t, []string{"dropped"}, dropped)
 
