@@ -1,5 +1,7 @@
-// Package cilium reads the settings of Cilium that matter for global IPs. Their effects were measured with Cilium
-// 1.19.4.
+// Package cilium reads the Cilium settings that affect global IPs, and warns about those that can break connections to
+// a peer. It doesn't test any connection, which packages probe and reach do.
+//
+// The effects of the settings were measured with Cilium 1.19.4.
 package cilium
 
 import (
@@ -23,8 +25,8 @@ const Docs = advice.Docs + "set-up/range.md#cilium"
 // Config has the settings in Cilium's ConfigMap.
 type Config struct {
 	ReplacesKubeProxy bool
-	// Masquerades is true if the IPv4 packets of pods leave the cluster with the address of their node, unless their
-	// destination is in NativeRoutingCIDR. That range is invalid if it isn't set.
+	// Masquerades is true if IPv4 packets from pods leave the cluster with their node's address, unless their
+	// destination is in NativeRoutingCIDR. NativeRoutingCIDR is the zero value if it isn't configured.
 	Masquerades       bool
 	NativeRoutingCIDR netip.Prefix
 }
@@ -54,8 +56,9 @@ func Parse(data map[string]string) Config {
 	}
 }
 
-// ReturnPath warns if pods would connect to one of these ranges of global IPs with their pod IPs. The other cluster
-// can't answer those, unless the pod networks differ and are routed. It returns false if there is nothing to warn of.
+// ReturnPath warns if pods would connect to one of these ranges of global IPs from their pod IPs. The other cluster can
+// only reply to a pod IP if the two pod networks differ and are routed. isAtRisk is false if there is nothing to warn
+// about.
 func (c Config) ReturnPath(ranges []netip.Prefix) (_ outcome.Outcome, isAtRisk bool) {
 	const consequence = "so rbd-mirror connects with its pod IP, to which the other cluster may have no route"
 	for _, r := range ranges {

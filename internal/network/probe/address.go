@@ -7,7 +7,7 @@ import (
 	"net/netip"
 )
 
-// The families of addresses as Linux numbers them, which is how Ceph sends them: entity_addr_t in src/msg/msg_types.h.
+// Ceph sends address families with the numbers that Linux uses (entity_addr_t in src/msg/msg_types.h).
 const (
 	familyNone = 0
 	familyIPv4 = 2
@@ -27,14 +27,16 @@ const typeMsgr2 = 2
 
 var errShort = errors.New("an address is cut off")
 
-// decodeLegacyAddress decodes an entity_addr_t of msgr v1: a type, a nonce, and a sockaddr_storage whose family is in
-// network byte order. The address is invalid if the daemon knows none.
+// decodeLegacyAddress decodes an entity_addr_t in the msgr v1 format, which consists of a type, a nonce, and a
+// sockaddr_storage whose family is in network byte order. It returns the zero value if the daemon sent an empty
+// address.
 func decodeLegacyAddress(b [legacySize]byte) (netip.AddrPort, error) {
 	return decodeSockaddr(binary.BigEndian.Uint16(b[8:]), b[10:])
 }
 
-// decodeAddress reads an entity_addr_t in the form that has been sent since Nautilus (feature MSG_ADDR2): a marker, a
-// version with its length, type, nonce, and a sockaddr of a length of its own whose family is little-endian.
+// decodeAddress decodes an entity_addr_t in the format that Ceph has used since Nautilus (feature MSG_ADDR2). It
+// consists of a marker byte, a header with the version and the length, the type, the nonce, and a length-prefixed
+// sockaddr whose family is little-endian.
 func decodeAddress(b []byte) (netip.AddrPort, error) {
 	const marker, header, fixed = 1, 1 + 1 + 1 + 4, 4 + 4 + 4
 	if len(b) < header+fixed {
@@ -58,7 +60,8 @@ func decodeAddress(b []byte) (netip.AddrPort, error) {
 	return decodeSockaddr(binary.LittleEndian.Uint16(sockaddr), sockaddr[2:length])
 }
 
-// decodeSockaddr decodes the part of a sockaddr after the family: the port, for IPv6 a flow, and the address.
+// decodeSockaddr decodes the part of a sockaddr that follows the family: the port, the flow information if it is IPv6,
+// and the address.
 func decodeSockaddr(family uint16, b []byte) (netip.AddrPort, error) {
 	switch {
 	case family == familyNone:
@@ -74,11 +77,13 @@ func decodeSockaddr(family uint16, b []byte) (netip.AddrPort, error) {
 	}
 }
 
-// appendAddress writes an address as decodeAddress reads it.
+// appendAddress encodes an address in the format that decodeAddress reads.
 func appendAddress(b []byte, address netip.AddrPort) []byte {
-	size, family := uint32(sockaddrSize), uint16(familyIPv4)
+	size := uint32(sockaddrSize)
+	family := uint16(familyIPv4)
 	if address.Addr().Is6() {
-		size, family = sockaddrSizeV6, familyIPv6
+		size = sockaddrSizeV6
+		family = familyIPv6
 	}
 	b = append(b, 1, 1, 1)
 	b = binary.LittleEndian.AppendUint32(b, 4+4+4+size)

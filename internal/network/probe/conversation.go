@@ -13,26 +13,28 @@ import (
 	"time"
 )
 
-// largeFrame is the padding of a frame, in bytes. It is larger than one packet on any path, even with jumbo frames.
+// largeFrame is the padding, in bytes, of the frame that tests for MTU problems. It doesn't fit into one packet on any
+// path, even with jumbo frames.
 const largeFrame = 16 << 10
 
-// Conversation has the results of a connection to one port.
+// Conversation is the result of connecting to one port and starting Ceph's handshake there.
 type Conversation struct {
 	Endpoint netip.AddrPort
-	// Verdict is OK if the daemon answered. Problem is why it did not.
+	// Verdict is OK if the daemon answered. Otherwise Problem describes what went wrong.
 	Verdict Verdict
 	Problem string
 	// Protocol is v1 or v2, or empty.
 	Protocol string
-	// Entity is only known with msgr v2.
+	// Entity is the type of daemon that answered. Only msgr v2 reveals it.
 	Entity Entity
-	// Advertised is only known with msgr v1.
+	// Advertised is the address that the daemon advertises. Only msgr v1 reveals it.
 	Advertised netip.AddrPort
 	// Seen is the address of the client as the daemon sees it.
 	Seen netip.AddrPort
 }
 
-// Converse dials a daemon and speaks Ceph's protocol up to the authentication. No step takes longer than the timeout.
+// Converse connects to a daemon and performs Ceph's handshake up to the point of authentication. The timeout applies to
+// each step separately.
 func Converse(ctx context.Context, endpoint netip.AddrPort, timeout time.Duration) Conversation {
 	dialer := net.Dialer{Timeout: timeout}
 	conn, err := dialer.DialContext(ctx, "tcp", endpoint.String())
@@ -42,7 +44,7 @@ func Converse(ctx context.Context, endpoint netip.AddrPort, timeout time.Duratio
 	return converse(ctx, conn, endpoint, timeout)
 }
 
-// converse speaks Ceph's protocol on a connection, and closes it.
+// converse performs the handshake on an open connection, and then closes the connection.
 func converse(ctx context.Context, conn net.Conn, endpoint netip.AddrPort, timeout time.Duration) Conversation {
 	result := Conversation{Endpoint: endpoint, Verdict: OK}
 	defer func() { _ = conn.Close() }()
@@ -74,7 +76,7 @@ func (c Conversation) ended(verdict Verdict, err error) Conversation {
 // errNotCeph means that the answer is not Ceph's protocol.
 var errNotCeph = errors.New("this is not Ceph")
 
-// ofDial returns the verdict on a failed attempt to connect.
+// ofDial returns the verdict for a connection that couldn't be established.
 func ofDial(ctx context.Context, err error) Verdict {
 	switch {
 	case ctx.Err() != nil:
@@ -88,7 +90,7 @@ func ofDial(ctx context.Context, err error) Verdict {
 	return CouldNotBeProbed
 }
 
-// ofExchange returns the verdict on a conversation that failed after the connection was established.
+// ofExchange returns the verdict for a handshake that failed after the connection was established.
 func ofExchange(ctx context.Context, err error) Verdict {
 	switch {
 	case ctx.Err() != nil:
@@ -103,13 +105,14 @@ func ofExchange(ctx context.Context, err error) Verdict {
 	}
 }
 
-// line is a connection with a time limit for each step.
+// line wraps a connection and applies a timeout to each read and write.
 type line struct {
 	conn    net.Conn
 	timeout time.Duration
 }
 
-// Read implements io.Reader. It fills b, so that a server that sends single bytes cannot extend the time limit.
+// Read implements io.Reader. It always fills b, so that a server can't extend the timeout by sending one byte at a
+// time.
 func (l line) Read(b []byte) (int, error) {
 	if err := l.conn.SetReadDeadline(time.Now().Add(l.timeout)); err != nil {
 		return 0, err
@@ -125,8 +128,8 @@ func (l line) write(b []byte) error {
 	return err
 }
 
-// readBanner reads enough bytes to distinguish the two protocols. Ceph sends first. Other servers may wait for the
-// client, so it then sends a banner to find out what they are.
+// readBanner reads enough bytes to tell msgr v1 from v2. A Ceph daemon speaks first, but other servers may wait for the
+// client. If nothing arrives, readBanner therefore sends a banner of its own to provoke a response.
 func (l line) readBanner() ([]byte, error) {
 	first := make([]byte, len(bannerV2))
 	half := line{conn: l.conn, timeout: l.timeout / 2}
@@ -162,8 +165,8 @@ func (l line) readV1(result *Conversation, first []byte) error {
 	return nil
 }
 
-// exchangeV2 exchanges banners and HELLOs, and sends two AUTH_REQUESTs that the daemon refuses: a small one and a large
-// one.
+// exchangeV2 exchanges banners and HELLO frames, and then sends a small and a large AUTH_REQUEST, both of which the
+// daemon refuses. If it only answers the small one, the network drops full-size packets.
 func (l line) exchangeV2(result *Conversation) error {
 	result.Protocol = "v2"
 	if err := readFeatures(l); err != nil {
@@ -198,7 +201,7 @@ func (l line) exchangeV2(result *Conversation) error {
 	return nil
 }
 
-// sendAuthRequest sends an AUTH_REQUEST with so many bytes of padding, and waits until the daemon refuses it.
+// sendAuthRequest sends an AUTH_REQUEST with the given number of padding bytes, and waits for the daemon to refuse it.
 func (l line) sendAuthRequest(padding int) error {
 	if err := l.write(appendAuthRequest(nil, padding)); err != nil {
 		return err

@@ -20,21 +20,21 @@ const revision1 = 1
 const (
 	preambleSize = 32
 	crcSize      = 4
-	// maxAnswer is more than any answer has to a client without a key.
+	// maxAnswer is larger than any frame that a daemon sends to an unauthenticated client.
 	maxAnswer = 64 << 10
 )
 
 // Tag is the type of a frame: enum class Tag of frames_v2.h.
 type Tag uint8
 
-// The tags of the frames that are sent and answered before a client has shown a key.
+// The tags of the frames that are exchanged before a client has authenticated.
 const (
 	TagHello         Tag = 1
 	TagAuthRequest   Tag = 2
 	TagAuthBadMethod Tag = 3
 )
 
-// Features are those of msgr v2 that a banner names.
+// Features are the msgr v2 feature bits in a banner.
 type Features struct {
 	Supported, Required uint64
 }
@@ -53,7 +53,7 @@ func readFeatures(r io.Reader) error {
 	if err := binary.Read(r, binary.LittleEndian, &length); err != nil {
 		return fmt.Errorf("read the banner of msgr v2: %w", err)
 	}
-	// A later Ceph can send more than the known features.
+	// A later release of Ceph may send more bytes than the two known fields.
 	b := make([]byte, length)
 	if _, err := io.ReadFull(r, b); err != nil {
 		return fmt.Errorf("read the banner of msgr v2: %w", err)
@@ -79,7 +79,9 @@ func readFrame(r io.Reader, want Tag) ([]byte, error) {
 	if _, err := io.ReadFull(r, preamble); err != nil {
 		return nil, err
 	}
-	tag, segments, length := Tag(preamble[0]), preamble[1], binary.LittleEndian.Uint32(preamble[2:])
+	tag := Tag(preamble[0])
+	segments := preamble[1]
+	length := binary.LittleEndian.Uint32(preamble[2:])
 	switch {
 	case binary.LittleEndian.Uint32(preamble[preambleSize-crcSize:]) != checksum(0, preamble[:preambleSize-crcSize]):
 		return nil, fmt.Errorf("%w: the beginning of a frame has a wrong checksum", errNotCeph)
@@ -95,7 +97,8 @@ func readFrame(r io.Reader, want Tag) ([]byte, error) {
 	if _, err := io.ReadFull(r, body); err != nil {
 		return nil, err
 	}
-	payload, crc := body[:length], binary.LittleEndian.Uint32(body[length:])
+	payload := body[:length]
+	crc := binary.LittleEndian.Uint32(body[length:])
 	if crc != checksum(^uint32(0), payload) {
 		return nil, fmt.Errorf("%w: a frame has a wrong checksum", errNotCeph)
 	}
@@ -105,7 +108,8 @@ func readFrame(r io.Reader, want Tag) ([]byte, error) {
 // appendFrame writes a frame of one segment: FrameAssembler::asm_crc_rev1.
 func appendFrame(b []byte, tag Tag, payload []byte) []byte {
 	preamble := make([]byte, preambleSize)
-	preamble[0], preamble[1] = byte(tag), 1
+	preamble[0] = byte(tag)
+	preamble[1] = 1 // The number of segments.
 	//nolint:gosec // The payloads are constant and short.
 	binary.LittleEndian.PutUint32(preamble[2:], uint32(len(payload)))
 	binary.LittleEndian.PutUint16(preamble[6:], 8) // segment_t::DEFAULT_ALIGNMENT
@@ -114,13 +118,13 @@ func appendFrame(b []byte, tag Tag, payload []byte) []byte {
 	return binary.LittleEndian.AppendUint32(b, checksum(^uint32(0), payload))
 }
 
-// checksum is ceph_crc32c: Castagnoli's, without the inversions at both ends that Go's has.
+// checksum computes ceph_crc32c. That is CRC-32C without the inversion that Go applies to the seed and to the result.
 func checksum(seed uint32, b []byte) uint32 { return ^crc32.Update(^seed, castagnoli, b) }
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// Hello is the first message of both ends after the banners: HelloFrame of frames_v2.h. It does not contain the
-// advertised address, which only SERVER_IDENT has, after the authentication.
+// Hello is the first message that each side sends after the banners (HelloFrame in frames_v2.h). It doesn't contain the
+// advertised address, which a daemon only sends in SERVER_IDENT, after authentication.
 type Hello struct {
 	Entity Entity
 	Seen   netip.AddrPort
@@ -142,9 +146,9 @@ func appendHello(b []byte, h Hello) []byte {
 	return appendFrame(b, TagHello, appendAddress([]byte{byte(h.Entity)}, h.Seen))
 }
 
-// appendAuthRequest writes an AUTH_REQUEST frame that no daemon can accept, with padding of so many bytes: of no method
-// (CEPH_AUTH_UNKNOWN) and with no mode that would do. A daemon reads it to its end before it answers AUTH_BAD_METHOD
-// and waits for the next: ProtocolV2::handle_auth_request and _auth_bad_method.
+// appendAuthRequest encodes an AUTH_REQUEST frame with the given number of padding bytes. No daemon can accept it,
+// because its method is CEPH_AUTH_UNKNOWN and it doesn't offer any connection mode. A daemon reads the whole frame,
+// answers with AUTH_BAD_METHOD and waits for another request (ProtocolV2::handle_auth_request and _auth_bad_method).
 func appendAuthRequest(b []byte, padding int) []byte {
 	const method, modes = 0, 0
 	payload := binary.LittleEndian.AppendUint32(nil, method)

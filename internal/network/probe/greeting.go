@@ -12,13 +12,13 @@ import (
 // bannerV1 is CEPH_BANNER of src/include/msgr.h.
 const bannerV1 = "ceph v027"
 
-// greetingSize is how many bytes a daemon sends first by msgr v1.
+// greetingSize is the size, in bytes, of the first message that a daemon sends over msgr v1.
 const greetingSize = len(bannerV1) + 2*legacySize
 
 // Greeting is the first message of a daemon with msgr v1: ProtocolV1::send_server_banner in
 // src/msg/async/ProtocolV1.cc.
 type Greeting struct {
-	// Advertised is the address at which the daemon is known, and the only one for which it serves clients.
+	// Advertised is the address under which the daemon is known. Clients can't use the daemon through any other.
 	Advertised netip.AddrPort
 	Seen       netip.AddrPort
 }
@@ -40,9 +40,11 @@ func DecodeGreeting(b []byte) (Greeting, error) {
 	return Greeting{Advertised: advertised, Seen: seen}, nil
 }
 
-// Advertised returns the address that the Ceph daemon at the endpoint advertises, or an error if none answers within
-// the timeout. The address is invalid for a port of msgr2, where a daemon does not tell it before the authentication.
-// Ceph sends its banner first, so Advertised sends nothing, and the daemon logs nothing.
+// Advertised returns the address that the Ceph daemon at the endpoint advertises, or an error if no daemon answers
+// within the timeout. On a msgr2 port it returns the zero value, because msgr2 only reveals the address after
+// authentication.
+//
+// Ceph sends its banner first, so Advertised doesn't have to send anything, and doesn't show up in the daemon's log.
 func Advertised(ctx context.Context, endpoint netip.AddrPort, timeout time.Duration) (netip.Addr, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
@@ -71,7 +73,8 @@ func readAdvertised(conn io.Reader) (netip.Addr, error) {
 	return greeting.Advertised.Addr(), err
 }
 
-// readBanner fills first, which has the length of bannerV2, and returns whether it begins the banner of msgr v1.
+// readBanner reads into first, which must be as long as bannerV2, and reports whether the bytes are the start of the
+// msgr v1 banner. It returns an error if they don't belong to either protocol.
 func readBanner(conn io.Reader, first []byte) (isV1 bool, err error) {
 	if _, err := io.ReadFull(conn, first); err != nil {
 		return false, fmt.Errorf("wait for the banner of Ceph: %w", err)

@@ -1,10 +1,9 @@
-// Package probe checks from a peer cluster whether the mons and OSDs of this one can be reached at their addresses. It
-// dials each and speaks Ceph's protocol up to the authentication.
+// Package probe tests whether Ceph daemons can be reached at their addresses, typically from a peer cluster, by
+// connecting to each one and performing Ceph's handshake up to authentication. It doesn't talk to Kubernetes, so
+// finding the daemons and choosing where to connect from is up to its callers.
 //
 // The protocol is documented in Ceph's sources: doc/dev/msgr2.rst, src/include/msgr.h, src/msg/msg_types.h and, in
 // src/msg/async, frames_v2.h, frames_v2.cc, ProtocolV1.cc and ProtocolV2.cc.
-//
-// The package does not use Kubernetes.
 package probe
 
 import (
@@ -15,7 +14,7 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// atOnce is how many conversations are held at a time.
+// atOnce is the maximum number of concurrent connections.
 const atOnce = 16
 
 // Run probes every target at each of its ports and returns the findings in the order of the targets. No step of a
@@ -33,7 +32,7 @@ func Run(ctx context.Context, targets []Target, timeout time.Duration) []Finding
 			})
 		}
 	}
-	// Failures are findings, and not errors of the group.
+	// The goroutines never return an error, because a failed connection becomes a finding.
 	_ = group.Wait()
 	findings := make([][]Finding, len(targets))
 	for i, target := range targets {

@@ -7,7 +7,8 @@ import (
 	"strings"
 )
 
-// The ports at which a daemon listens: those of mons in src/include/msgr.h, those of OSDs as Rook's pods have them.
+// The ports that daemons listen on. The mon ports come from src/include/msgr.h, and the OSD ports are the ones that a
+// daemon gets in one of Rook's pods.
 const (
 	portMonV2 = 3300
 	portMonV1 = 6789
@@ -18,9 +19,9 @@ const (
 // Target is a daemon that should be reached.
 type Target struct {
 	Daemon string
-	// Want is the kind of daemon that should answer. 0 is any.
+	// Want is the type of daemon that should answer. Zero accepts any type.
 	Want Entity
-	// Address is invalid for a daemon without one.
+	// Address is the zero value if the daemon has no global IP.
 	Address netip.Addr
 	Ports   []uint16
 }
@@ -36,8 +37,8 @@ func portsOf(kind Entity) []uint16 {
 	}
 }
 
-// ParseTarget reads [NAME=]ADDRESS[:PORT]. The name is mon, osd, mds, mgr, or one such as rook-ceph/mon.a. A daemon
-// without a global IP has a name and no address. An error doesn't repeat the text.
+// ParseTarget parses [NAME=]ADDRESS[:PORT]. NAME is a type (mon, osd, mds or mgr) or a full name such as
+// rook-ceph/mon.a. For a daemon without a global IP, the address after the name is empty. Errors don't quote the text.
 func ParseTarget(text string) (Target, error) {
 	name, address, named := strings.Cut(text, "=")
 	target := Target{Daemon: name}

@@ -1,7 +1,6 @@
 package probe
 
 import (
-	"cmp"
 	"fmt"
 	"net/netip"
 	"path"
@@ -38,7 +37,7 @@ const (
 	LevelUnknown Level = "unknown"
 )
 
-// known has the level of each verdict, and what to do.
+// known maps each verdict to its level and its remedy.
 var known = map[Verdict]struct {
 	level Level
 	do    string
@@ -89,14 +88,16 @@ var known = map[Verdict]struct {
 	CouldNotBeProbed: {LevelUnknown, "fix that, and probe again"},
 }
 
-// mdsAdvice names an effect of an unreachable MDS that looks like another fault (measured with Ceph 20.2.4).
+// mdsAdvice describes a symptom of an unreachable MDS that is easily mistaken for a problem with the keys (measured
+// with Ceph 20.2.4).
 const mdsAdvice = `. If the MDS advertises a pod IP, a client in another cluster can reach one of its own daemons ` +
 	`instead, which logs "could not decrypt ticket info" although the keys are correct`
 
 // Finding is the result for one port of a daemon.
 type Finding struct {
-	// From is the context of the cluster that made the connection, and To that of the daemon. They are the same for a
-	// connection from the host network of the daemon's own cluster, and empty for one from this machine.
+	// From is the kubeconfig context of the cluster that made the connection, and To is the context of the daemon's
+	// cluster. They are equal for a connection from the host network of the daemon's own cluster, and empty for a
+	// connection from this machine.
 	From string `json:"from,omitempty"`
 	To   string `json:"to,omitempty"`
 	// Node is the node from which a pod made the connection. It is empty for a connection from this machine.
@@ -122,13 +123,19 @@ func Judge(target Target, conversations []Conversation) []Finding {
 	answers := slices.ContainsFunc(conversations, func(c Conversation) bool { return c.Verdict == OK })
 	var findings []Finding
 	for _, result := range conversations {
-		// Daemons need not listen for msgr v1, and a daemon of unknown kind listens only at the ports of its own kind.
-		if result.Verdict == ConnRefused && answers &&
-			(target.Want == 0 || result.Endpoint.Port() == portMonV1 || result.Endpoint.Port() == portOSDV1) {
+		// A refused connection can be normal if the daemon answers on another port. Listening for msgr v1 is optional,
+		// and a daemon of unknown type is probed on the ports of all types.
+		isV1Port := result.Endpoint.Port() == portMonV1 || result.Endpoint.Port() == portOSDV1
+		isOptionalPort := target.Want == 0 || isV1Port
+		if result.Verdict == ConnRefused && answers && isOptionalPort {
 			continue
 		}
 		if result.Verdict == OK || result.Verdict == LargeFramesLost {
-			result = judge(cmp.Or(target.Want, kindAt(result.Endpoint.Port())), result, conversations)
+			want := target.Want
+			if want == 0 {
+				want = kindAt(result.Endpoint.Port())
+			}
+			result = judge(want, result, conversations)
 		}
 		findings = append(findings, finding(target, result))
 	}
@@ -146,7 +153,10 @@ func NotProbed(node string, cause error) Finding {
 // that a daemon of the right kind answers there.
 func (f Finding) BeforeMigration() Finding {
 	if f.Verdict == AdvertisesOther {
-		f.Verdict, f.Level, f.Description, f.Do = OK, LevelOK, "", ""
+		f.Verdict = OK
+		f.Level = LevelOK
+		f.Description = ""
+		f.Do = ""
 	}
 	return f
 }
@@ -160,8 +170,8 @@ func (f Finding) WithRemedy() Finding {
 	return f
 }
 
-// withoutStandbys removes the mgrs that refuse connections, if another mgr of their namespace does not. A standby does
-// not listen.
+// withoutStandbys flattens the findings, and drops those of a mgr that refuses all connections while another mgr in its
+// namespace doesn't. Such a mgr is a standby, and standbys don't listen.
 func withoutStandbys(targets []Target, findings [][]Finding) []Finding {
 	refuses := func(i int) bool {
 		return !slices.ContainsFunc(findings[i], func(f Finding) bool { return f.Verdict != ConnRefused })
@@ -181,6 +191,8 @@ func withoutStandbys(targets []Target, findings [][]Finding) []Finding {
 	return kept
 }
 
+// judge changes the verdict of a conversation if the daemon that answered is of the wrong type, or advertises a
+// different address from the one that was dialed.
 func judge(want Entity, result Conversation, conversations []Conversation) Conversation {
 	// A daemon reports the address that it advertises only by msgr v1.
 	var advertised netip.AddrPort

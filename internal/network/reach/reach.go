@@ -1,5 +1,9 @@
-// Package reach checks whether an address leads to an OSD, MDS or mgr. Ceph does not show that: heartbeats use pod
-// IPs, so an OSD that no client reaches is up, and its PGs are clean (measured with Ceph 20.2.4).
+// Package reach lets the leader check whether a global IP really leads to its daemon, by comparing a connection to that
+// address with one to the pod IP. It doesn't implement Ceph's protocol, which is in package probe, and it leaves
+// scheduling and reporting the checks to its callers.
+//
+// Ceph's own health doesn't reveal a broken global IP. Heartbeats use pod IPs, so an OSD that no client can reach is
+// still up, and its PGs are clean (measured with Ceph 20.2.4).
 package reach
 
 import (
@@ -20,12 +24,12 @@ import (
 // Timeout limits each connection.
 const Timeout = 3 * time.Second
 
-// Connect returns nil if a Ceph daemon answers at the endpoint within the timeout, and the address that it advertises.
-// Over msgr2 that is invalid, because a daemon does not tell it before the authentication.
+// Connect dials a Ceph daemon and returns the address that it advertises, or an error if no daemon answers within the
+// timeout. On a msgr2 port the address is the zero value, because msgr2 only reveals it after authentication.
 type Connect func(ctx context.Context, to netip.AddrPort, timeout time.Duration) (advertised netip.Addr, err error)
 
-// From returns a Connect whose errors name the node on which this process runs, because a failure can concern this node
-// alone. An empty node changes nothing.
+// From returns a Connect whose errors name the node that this process runs on, because a failure may only affect that
+// node. If node is empty, the errors are left unchanged.
 func (c Connect) From(node string) Connect {
 	return func(ctx context.Context, to netip.AddrPort, timeout time.Duration) (netip.Addr, error) {
 		advertised, err := c(ctx, to, timeout)
@@ -56,12 +60,12 @@ func allow(ports [2]uint16, daemons string) string {
 type Route struct {
 	Daemon  rook.Daemon
 	Address netip.Addr
-	// Advertised is the address in the Deployment. It is invalid for the pod IP.
+	// Advertised is the address in the daemon's Deployment, or the zero value if the daemon uses its pod IP.
 	Advertised netip.Addr
 	Ports      [2]uint16
 }
 
-// RouteTo returns the route from the global IP of a daemon.
+// RouteTo returns the route that leads from a daemon's global IP to the daemon.
 func RouteTo(cluster inventory.Cluster, d inventory.Observed) Route {
 	r := Route{
 		Daemon: d.Daemon, Address: d.Export.GlobalIP, Advertised: d.Address,
@@ -83,15 +87,17 @@ const (
 	Works
 	// Fails means that the daemon runs and answers at its pod IP, but not at the address.
 	Fails
-	// Unknown means that it answers at neither. It is down, does not listen, or a NetworkPolicy blocks the leader.
+	// Unknown means that the daemon doesn't answer at either address. It may be down or not listening, or a
+	// NetworkPolicy may be blocking the leader.
 	Unknown
 )
 
-// Result is a verdict, and the error at the address.
+// Result is the outcome of checking one route. Problem describes why the verdict isn't Works.
 type Result struct {
 	Verdict Verdict
 	Problem string
-	// IsRefused is true if the verdict is Unknown because the connection was refused, as by a standby mgr.
+	// IsRefused is true if the verdict is Unknown because the connection was refused, which is normal for a standby
+	// mgr.
 	IsRefused bool
 	// Failures is the number of checks in a row that have had the verdict Fails. Only the migration counts them.
 	Failures int
@@ -104,8 +110,9 @@ type Checker struct {
 	PodIPs func(ctx context.Context, daemons []rook.Daemon) (map[string]netip.Addr, error)
 }
 
-// Check checks routes of one namespace, all at the same time. It reads no pod of a daemon that answers at the address
-// that it advertises. If the pods cannot be read, it returns the error, and Unknown for the routes that need them.
+// Check checks routes in one namespace concurrently. It only looks up the pods of daemons that don't answer correctly
+// on the first try, or that don't advertise an address yet. If that lookup fails, it returns the error, and the verdict
+// for those routes is Unknown.
 func (c Checker) Check(ctx context.Context, routes []Route) (map[Route]Result, error) {
 	results := each(routes, func(r Route) Result {
 		if r.Advertised.IsValid() && c.ask(ctx, r.Address, r.Advertised, r.Ports[:]...) == nil {
@@ -135,15 +142,17 @@ func (c Checker) Check(ctx context.Context, routes []Route) (map[Route]Result, e
 	return results, nil
 }
 
-// compare returns Fails only for a port that answers at the pod IP between two failures at the address. A daemon that
-// starts or stops at that moment does not look like this.
+// compare tests each port at the route's address and, if that fails, at the pod IP. The verdict is only Fails if the
+// address fails, the pod IP answers, and the address then fails again. A daemon that happens to be starting or stopping
+// can't produce that sequence.
 func (c Checker) compare(ctx context.Context, r Route, podIP netip.Addr) Result {
 	if !podIP.IsValid() {
 		return Result{Verdict: Unknown, Problem: "the daemon has no Ready pod"}
 	}
 	advertised := r.Advertised
 	if !advertised.IsValid() {
-		// An OSD without an address takes the one that its mon sees, which need not be the first IP of its pod.
+		// An OSD without a configured address advertises the one that its mon sees. That isn't necessarily the pod's
+		// first IP, so ask the daemon.
 		named, _ := c.Connect(ctx, netip.AddrPortFrom(podIP, r.Ports[1]), Timeout)
 		advertised = cmp.Or(named, podIP)
 	}
@@ -158,7 +167,8 @@ func (c Checker) compare(ctx context.Context, r Route, podIP netip.Addr) Result 
 		if err == nil {
 			result.Verdict = Works
 		} else if result.Verdict == Unknown || errors.Is(err, errOtherDaemon) {
-			// Each daemon that listens does so on the first port.
+			// Every daemon that listens at all uses the first port, so a failure on the second port alone is ignored,
+			// unless a different daemon answered there.
 			return Result{Verdict: Unknown, Problem: err.Error(), IsRefused: errors.Is(err, syscall.ECONNREFUSED)}
 		}
 	}
@@ -167,7 +177,8 @@ func (c Checker) compare(ctx context.Context, r Route, podIP netip.Addr) Result 
 
 var errOtherDaemon = errors.New("another daemon answers")
 
-// ask returns an error unless a daemon answers at each port, and names no other address than advertised.
+// ask connects to each port. It returns an error if a port doesn't answer, or if the daemon there names a different
+// address from advertised.
 func (c Checker) ask(ctx context.Context, address, advertised netip.Addr, ports ...uint16) error {
 	for _, port := range ports {
 		named, err := c.Connect(ctx, netip.AddrPortFrom(address, port), Timeout)
