@@ -16,7 +16,7 @@ func AddressText(addr netip.Addr) string {
 	return string(text)
 }
 
-// AddressOrNone parses an address. It returns an invalid one for any other text.
+// AddressOrNone parses an IP address, and returns the zero value if the text isn't one.
 func AddressOrNone(text string) netip.Addr {
 	addr, _ := netip.ParseAddr(text)
 	return addr.Unmap()
@@ -36,7 +36,8 @@ const (
 	PodIPValue = "$(" + PodIPEnv + ")"
 )
 
-// Address returns the address that the daemon's own container advertises.
+// Address returns the value of --public-addr in the daemon's main container. It returns false if the flag is missing or
+// isn't a literal IP address.
 func Address(d *appsv1.Deployment) (netip.Addr, bool) {
 	kind, _, isDaemon := ParseName(d.Name)
 	all := d.Spec.Template.Spec.Containers

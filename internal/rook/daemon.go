@@ -21,7 +21,7 @@ type Daemon struct {
 }
 
 const (
-	// NamePrefix begins the names of the Deployment and the Service of each daemon.
+	// NamePrefix is the common prefix of the names of all daemons' Deployments and Services.
 	NamePrefix   = "rook-ceph-"
 	canarySuffix = "-canary"
 )
@@ -31,7 +31,7 @@ func (d Daemon) Name() string {
 	return NamePrefix + string(d.Type) + "-" + d.ID
 }
 
-// Key returns the namespace and the name of these objects.
+// Key returns the namespace and the name of the daemon's Deployment, Service and export.
 func (d Daemon) Key() types.NamespacedName {
 	return types.NamespacedName{Namespace: d.Namespace, Name: d.Name()}
 }
@@ -51,8 +51,7 @@ func ParseName(name string) (Type, string, bool) {
 	return Type(kind), id, true
 }
 
-// IdentifyManaged returns the daemon of a Deployment that Rook controls. For any other Deployment it returns the
-// reason.
+// IdentifyManaged is like Identify, but also requires a CephCluster or CephFilesystem to control the Deployment.
 func IdentifyManaged(d *appsv1.Deployment) (Daemon, reason.Code) {
 	daemon, code := Identify(d)
 	if code == "" && daemon.Cluster == "" {
@@ -61,14 +60,14 @@ func IdentifyManaged(d *appsv1.Deployment) (Daemon, reason.Code) {
 	return daemon, code
 }
 
-// Identify returns the daemon of the Deployment by the name and the labels that Rook sets. The owner does not matter.
-// For any other Deployment it returns the reason.
+// Identify returns the daemon that a Deployment runs, judging by the name and the labels that Rook sets, regardless of
+// its owner. If the Deployment isn't that of an ordinary daemon, the code says why. Otherwise the code is empty.
 func Identify(d *appsv1.Deployment) (Daemon, reason.Code) {
 	app := d.Labels[AppLabel]
 	if app == FloatingMonApp {
 		return Daemon{}, reason.FloatingMon
 	}
-	// Canaries have this label.
+	// A canary is a temporary Deployment with which Rook finds out where a new mon can be scheduled.
 	_, hasCanaryLabel := d.Labels[CanaryLabel]
 	hasCanaryName := app == MonApp && strings.HasSuffix(d.Name, canarySuffix)
 	if hasCanaryLabel || hasCanaryName {

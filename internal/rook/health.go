@@ -21,11 +21,12 @@ type Health struct {
 	Checked time.Time
 	// Mons is the number of mons that reported their version, which are those in quorum.
 	Mons int
-	// Quorum has the IDs of the mons in quorum. Ceph only names them in the check MON_DOWN, so it is empty without it.
+	// Quorum lists the IDs of the mons in quorum. Ceph only names them in the MON_DOWN health check, so the list is
+	// empty while all mons are up.
 	Quorum []string
-	// DownOSDs is the number in the check OSD_DOWN, or zero.
+	// DownOSDs is the number of OSDs that the OSD_DOWN health check reports, or zero.
 	DownOSDs int
-	// Flags are those in the check OSDMAP_FLAGS, such as noout.
+	// Flags are the OSD flags that the OSDMAP_FLAGS health check reports, such as noout.
 	Flags []string
 }
 
@@ -86,8 +87,8 @@ func ReadHealth(u *unstructured.Unstructured) Health {
 // MaxHealthAge is the age after which the health counts as unknown.
 const MaxHealthAge = 3 * time.Minute
 
-// HasQuorum returns whether all mons are known to be in quorum. Rook reports the check "error" if it gets no answer
-// from them.
+// HasQuorum reports whether all mons are known to be in quorum, which is stricter than Ceph having a quorum. If the
+// mons don't answer at all, Rook reports a health check called "error".
 func (h Health) HasQuorum(now time.Time) bool {
 	return now.Sub(h.Checked) <= MaxHealthAge && !slices.Contains(h.Checks, "MON_DOWN") &&
 		!slices.Contains(h.Checks, "error")

@@ -1,5 +1,6 @@
-// Package rook knows the objects of Rook: their names and labels, the daemons that they stand for, and the network
-// settings of a CephCluster. Its functions are pure: no client, no clock, no log.
+// Package rook describes Rook's objects: their names and labels, the daemons that they represent, and the network
+// settings and health of a CephCluster. Its functions are pure and only capture how Rook behaves, so clients, clocks,
+// logging and rook-clusterset's own decisions belong elsewhere.
 package rook
 
 // The names that Rook uses, from v1.18 to v1.20.
@@ -42,8 +43,8 @@ const (
 	CephVersionLabel = "ceph-version"
 	// HostLabel has the CRUSH host of an OSD.
 	HostLabel = "topology-location-host"
-	// CreatedByLabel has the value OperatorName. No selector has it, and Rook does not read it. If it is missing, Rook
-	// writes the Deployment in its next reconcile (measured with Rook 1.20.6).
+	// CreatedByLabel has the value OperatorName. It isn't part of any selector, and Rook doesn't read it. If the label
+	// is missing, Rook updates the Deployment in its next reconcile (measured with Rook 1.20.6).
 	CreatedByLabel = "app.kubernetes.io/created-by"
 	// MgrRoleLabel has the value MgrRoleActive on the pod of the active mgr.
 	MgrRoleLabel  = "mgr_role"
@@ -51,8 +52,8 @@ const (
 	// SkipReconcileLabel, with any value, makes Rook skip a daemon. On a mon it disables the failover of all mons.
 	SkipReconcileLabel = "ceph.rook.io/do-not-reconcile"
 
-	// ReplaceAnnotation and longer names that begin with it are on the Deployment of an OSD whose disk Rook replaces.
-	// Rook stops the OSD until an admin has changed the disk (rook v1.21 design/ceph/osd-replacement.md).
+	// ReplaceAnnotation, or an annotation whose name starts with it, marks the Deployment of an OSD whose disk is being
+	// replaced. Rook stops the OSD until an admin has swapped the disk (rook v1.21 design/ceph/osd-replacement.md).
 	ReplaceAnnotation = "osd.rook.io/replace"
 
 	// OperatorNamespaceLabel contains the namespace of Rook's operator.
@@ -65,14 +66,14 @@ const (
 	CephClusterKind    = "CephCluster"
 	cephFilesystemKind = "CephFilesystem"
 
-	// OperatorName is the Deployment of Rook's operator, by its manifests and its chart.
+	// OperatorName is the name of the operator's Deployment in both Rook's manifests and its Helm chart.
 	OperatorName = "rook-ceph-operator"
 	// OperatorLabel with the value OperatorLabelValue is on that Deployment.
 	OperatorLabel      = "operator"
 	OperatorLabelValue = "rook"
 	// OperatorConfigName is the ConfigMap with the settings of Rook's operator, in its namespace.
 	OperatorConfigName = "rook-ceph-operator-config"
-	// enforceHostNetwork is a setting there, or a variable of the operator.
+	// enforceHostNetwork is a key in that ConfigMap, and also an environment variable of the operator.
 	enforceHostNetwork = "ROOK_ENFORCE_HOST_NETWORK"
 	// OverrideName is the ConfigMap whose key overrideKey is the ceph.conf of every daemon.
 	OverrideName = "rook-config-override"

@@ -17,8 +17,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 )
 
-// Network describes where the mons and OSDs of a CephCluster listen. Each text names the setting because of which
-// clients cannot reach them through their Services at an IPv4 address. It is empty if there is no such setting.
+// Network describes the settings that affect where a CephCluster's daemons listen. Most fields stand for one obstacle
+// to reaching the daemons through their Services at an IPv4 address. Such a field names the setting that causes the
+// obstacle, for use in messages, and is empty if the obstacle doesn't apply.
 type Network struct {
 	// HostNetwork is set if the daemons use the addresses of their nodes.
 	HostNetwork string
@@ -28,26 +29,26 @@ type Network struct {
 	AddressRanges string
 	// OSDPorts is set if the OSDs do not use the ports 6800 and 6801.
 	OSDPorts string
-	// LowestOSDPort is the value of the setting in OSDPorts, or 0.
+	// LowestOSDPort is the value of the ms_bind_port_min option that OSDPorts names, or 0.
 	LowestOSDPort uint16
-	// MDSPorts and MgrPorts are set if these daemons do not use the ports 6800 and 6801. Only they keep their pod IPs
-	// then.
+	// MDSPorts and MgrPorts are set if these daemons don't use ports 6800 and 6801. In that case the daemons of that
+	// type keep their pod IPs, and the rest of the cluster isn't affected.
 	MDSPorts, MgrPorts string
 	// IPv6 is set if the daemons only listen on IPv6 addresses.
 	IPv6 string
-	// PublicNetwork is Ceph's setting public_network for the mons, or empty. They report an OSD with another address as
-	// OSD_UNREACHABLE, with HEALTH_ERR (ceph v19 src/osd/OSDMap.cc).
+	// PublicNetwork is the value of Ceph's public_network option for the mons, or empty. The mons report an OSD whose
+	// address is outside it as OSD_UNREACHABLE, which causes HEALTH_ERR (ceph v19 src/osd/OSDMap.cc).
 	PublicNetwork string
 }
 
 // Settings are the objects besides the CephCluster that decide where its daemons listen. Missing ones are nil.
 type Settings struct {
-	// Override is the ConfigMap OverrideName beside the CephCluster.
+	// Override is the rook-config-override ConfigMap in the CephCluster's namespace.
 	Override *corev1.ConfigMap
-	// OperatorConfig is the ConfigMap OperatorConfigName beside Operator.
+	// OperatorConfig is the rook-ceph-operator-config ConfigMap in the namespace of the Operator Deployment.
 	OperatorConfig *corev1.ConfigMap
 	Operator       *appsv1.Deployment
-	// Services are those of the daemons. Like pods, they have an address of the first IP family of Kubernetes.
+	// Services are the daemons' Services. They reveal the cluster's primary IP family, which pods use too.
 	Services []corev1.Service
 }
 
@@ -94,7 +95,7 @@ func ReadNetwork(u *unstructured.Unstructured) Network {
 	return n
 }
 
-// Add adds the settings to those of the CephCluster.
+// Add merges the settings from other objects into those that were read from the CephCluster.
 func (n *Network) Add(s Settings) {
 	setFirst(&n.HostNetwork, enforcedHostNetwork(s))
 	if s.Override != nil {
@@ -111,7 +112,8 @@ func (n *Network) Add(s Settings) {
 	}
 }
 
-// Accepts returns whether the mons accept the address of an OSD. A public_network without any range accepts all.
+// Accepts reports whether an OSD's address is inside public_network. If that option doesn't contain a valid range,
+// every address is accepted.
 func (n Network) Accepts(address netip.Addr) bool {
 	ranges := 0
 	for text := range strings.FieldsFuncSeq(n.PublicNetwork, func(r rune) bool {
@@ -128,7 +130,8 @@ func (n Network) Accepts(address netip.Addr) bool {
 	return ranges == 0
 }
 
-// AcceptsAny returns whether the mons accept the addresses of a range, or no range is known.
+// AcceptsAny reports whether public_network contains the first address of at least one of the ranges. It returns true
+// if there are no ranges.
 func (n Network) AcceptsAny(ranges []netip.Prefix) bool {
 	return len(ranges) == 0 || slices.ContainsFunc(ranges, func(r netip.Prefix) bool { return n.Accepts(r.Addr()) })
 }
@@ -152,7 +155,7 @@ func (n Network) Obstacle(ipv6GlobalIPs bool) string {
 	return reason.Shorten(why, reason.MaxDetail)
 }
 
-// option is an option of Ceph, or an annotation of Rook's pods, for the daemons of a section.
+// option is one Ceph configuration option or one annotation for Rook's pods. section says which daemons it applies to.
 type option struct {
 	section, name string
 	// value is a string, or the reference to a key of a Secret.
@@ -172,8 +175,8 @@ func (o option) cephName() string {
 		strings.FieldsFunc(o.name, func(r rune) bool { return unicode.IsSpace(r) || r == '-' || r == '_' }), "_")
 }
 
-// daemons returns the type of daemons that the option is for, or "global". Ceph accepts sections such as osd.3 and
-// osd/class:ssd. Annotations have Rook's kinds of daemons instead of a section.
+// daemons returns the type of daemon that the option applies to, or "global". Ceph's sections can be more specific,
+// such as osd.3 or osd/class:ssd. For an annotation, the section is already one of Rook's daemon types.
 func (o option) daemons() string {
 	daemons := "global"
 	for part := range strings.SplitSeq(o.section, "/") {
@@ -217,9 +220,11 @@ func (o option) effect() effect {
 	}
 	// Mons have fixed ports.
 	hasPorts := slices.Contains([]string{"global", "osd", "mds", "mgr"}, o.daemons())
+	isForAllMons := o.section == "global" || o.section == "mon"
 	switch name := o.cephName(); {
-	case name == "public_network" && (o.section == "global" || o.section == "mon"):
-		// --public-addr of the daemons overrides it, and only the mons compare it with the addresses of OSDs.
+	case name == "public_network" && isForAllMons:
+		// The daemons' --public-addr flag overrides this option. It only matters for the mons, which compare it with
+		// the addresses of the OSDs.
 		return setsPublicNetwork
 	case isEmpty:
 	case name == "ms_bind_port_min" && hasPorts && o.text() != strconv.Itoa(PortV2):
@@ -234,13 +239,13 @@ func (o option) effect() effect {
 	return noEffect
 }
 
-// read adds an option that was found at the source.
+// read records the effect of one option. source says where the option was found, for use in messages.
 func (n *Network) read(o option, source string) {
 	setting := o.name + " in " + source
 	switch o.effect() {
 	case noEffect:
 	case setsPublicNetwork:
-		// The options are in the order of their priority.
+		// Options are read in order of increasing priority, so the last one wins.
 		n.PublicNetwork = o.text()
 	case setsAddresses:
 		if o.cephName() == "cluster_network" {
@@ -273,7 +278,7 @@ func (n *Network) readPorts(o option, setting string) {
 	}
 }
 
-// OtherPorts returns the setting because of which an MDS or mgr does not use the ports 6800 and 6801, or "".
+// OtherPorts returns the setting that makes an MDS or mgr use other ports than 6800 and 6801, or "" if there is none.
 func (n Network) OtherPorts(t Type) string {
 	if t == MDS {
 		return n.MDSPorts
@@ -339,19 +344,21 @@ func overrides(text string) []option {
 // network, or "". Like Rook, it prefers the ConfigMap to the environment (rook v1.20
 // pkg/operator/k8sutil/configmap.go).
 func enforcedHostNetwork(s Settings) string {
-	value, source := "", ""
+	var value, source string
 	if s.Operator != nil {
 		for _, c := range s.Operator.Spec.Template.Spec.Containers {
 			for _, e := range c.Env {
 				if e.Name == enforceHostNetwork {
-					value, source = e.Value, "Deployment "+s.Operator.Namespace+"/"+s.Operator.Name
+					value = e.Value
+					source = "Deployment " + s.Operator.Namespace + "/" + s.Operator.Name
 				}
 			}
 		}
 	}
 	if s.OperatorConfig != nil {
 		if configured, ok := s.OperatorConfig.Data[enforceHostNetwork]; ok {
-			value, source = configured, "ConfigMap "+s.OperatorConfig.Namespace+"/"+s.OperatorConfig.Name
+			value = configured
+			source = "ConfigMap " + s.OperatorConfig.Namespace + "/" + s.OperatorConfig.Name
 		}
 	}
 	if on, err := strconv.ParseBool(value); err != nil || !on {
@@ -360,7 +367,7 @@ func enforcedHostNetwork(s Settings) string {
 	return enforceHostNetwork + " in " + source
 }
 
-// TrimSettings keeps what Add reads of the ConfigMaps in Settings.
+// TrimSettings reduces one of the ConfigMaps in Settings to the data that Network.Add reads.
 func TrimSettings(c *corev1.ConfigMap) *corev1.ConfigMap {
 	trimmed := &corev1.ConfigMap{ObjectMeta: TrimMeta(c.ObjectMeta), Data: maps.Clone(c.Data)}
 	maps.DeleteFunc(trimmed.Data, func(key, value string) bool {
@@ -378,7 +385,7 @@ func TrimSettings(c *corev1.ConfigMap) *corev1.ConfigMap {
 	return trimmed
 }
 
-// TrimOperator keeps what Add reads of the Deployment of Rook's operator.
+// TrimOperator reduces the Deployment of Rook's operator to the fields that Network.Add reads.
 func TrimOperator(d *appsv1.Deployment) *appsv1.Deployment {
 	trimmed := &appsv1.Deployment{ObjectMeta: TrimMeta(d.ObjectMeta, OperatorLabel)}
 	for _, c := range d.Spec.Template.Spec.Containers {
@@ -393,4 +400,9 @@ func TrimOperator(d *appsv1.Deployment) *appsv1.Deployment {
 	return trimmed
 }
 
-func setFirst(field *string, text string) { *field = cmp.Or(*field, text) }
+// setFirst sets the field unless it already has a value.
+func setFirst(field *string, text string) {
+	if *field == "" {
+		*field = text
+	}
+}

@@ -10,9 +10,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// OperatorAccount is the ServiceAccount of Rook's operator, by the manifests and by the chart of every release
-// (rook v1.19 deploy/examples/operator.yaml, deploy/charts/rook-ceph/templates/deployment.yaml). Kustomize and other
-// charts can rename it.
+// OperatorAccount is the name of the operator's ServiceAccount in the manifests and the Helm chart of every Rook
+// release (rook v1.19 deploy/examples/operator.yaml, deploy/charts/rook-ceph/templates/deployment.yaml). Kustomize and
+// other charts can rename it.
 const OperatorAccount = "rook-ceph-system"
 
 // ServiceAccount returns the ServiceAccount with this username, or the zero value for any other user.
@@ -25,8 +25,8 @@ func ServiceAccount(username string) types.NamespacedName {
 	return types.NamespacedName{Namespace: namespace, Name: name}
 }
 
-// RunsOperator returns whether a Deployment runs Rook's operator. Kustomize and other charts can change the name and
-// the labels.
+// RunsOperator reports whether a Deployment runs Rook's operator. It also looks at the command, because Kustomize and
+// other charts can change the name and the labels.
 func RunsOperator(d *appsv1.Deployment) bool {
 	return d.Name == OperatorName || d.Spec.Template.Labels[AppLabel] == OperatorName ||
 		slices.ContainsFunc(d.Spec.Template.Spec.Containers, func(c corev1.Container) bool {
@@ -43,6 +43,6 @@ func AccountOf(d *appsv1.Deployment) types.NamespacedName {
 
 // Operator is the state of the Deployment of Rook's operator.
 type Operator struct {
-	// Known is true if a Deployment with the usual name exists, and Running if one of its pods is ready.
+	// Known is true if a Deployment of the operator was found, and Running is true if one of its pods is ready.
 	Known, Running bool
 }

@@ -5,7 +5,8 @@ import "k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 // OSDUpdates are the settings of a CephCluster for the updates of its OSDs (rook v1.20
 // pkg/operator/ceph/cluster/osd/update.go).
 type OSDUpdates struct {
-	// IgnoresCeph is the field because of which Rook stops an OSD without the consent of ok-to-stop, or empty.
+	// IgnoresCeph names the field that makes Rook stop an OSD even if "ceph osd ok-to-stop" fails. It is empty if no
+	// such field is set.
 	IgnoresCeph string
 	// MaxParallel is spec.storage.osdMaxUpdatesInParallel, or zero.
 	MaxParallel int
@@ -27,7 +28,7 @@ func ReadOSDUpdates(u *unstructured.Unstructured) OSDUpdates {
 	return updates
 }
 
-// Limit returns how many OSDs Rook restarts at once at most.
+// Limit returns the maximum number of OSDs that Rook restarts at the same time.
 func (o OSDUpdates) Limit() int {
 	const defaultLimit = 20
 	if o.MaxParallel <= 0 {

@@ -7,8 +7,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// WithoutCephClusters returns the other owners. If a CephCluster owned an export, the garbage collector would delete
-// the export with it and release the global IP, although Rook can restore a deleted CephCluster with its daemons.
+// WithoutCephClusters returns a copy of the owner references without those to a CephCluster. If a CephCluster owned an
+// export, deleting the CephCluster would garbage-collect the export and release its global IP, even though Rook can
+// restore a deleted CephCluster together with its daemons.
 func WithoutCephClusters(owners []metav1.OwnerReference) []metav1.OwnerReference {
 	return slices.DeleteFunc(slices.Clone(owners), isCephCluster)
 }
@@ -25,5 +26,6 @@ const rooksManager = "rook-ceph-operator"
 // IsRooks returns whether Rook created a Service or ServiceExport in its own multi-cluster mode: a CephCluster owns it,
 // and no other tool manages it (rook v1.19 pkg/operator/k8sutil/service.go).
 func IsRooks(manager string, owners []metav1.OwnerReference) bool {
-	return slices.ContainsFunc(owners, isCephCluster) && (manager == "" || manager == rooksManager)
+	hasOtherManager := manager != "" && manager != rooksManager
+	return slices.ContainsFunc(owners, isCephCluster) && !hasOtherManager
 }

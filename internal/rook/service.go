@@ -10,7 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// The ports of a daemon other than a mon. Ceph uses the ports from 6800 in the network namespace of the pod.
+// The msgr1 and msgr2 ports of every daemon other than a mon. Ceph takes the first free ports from 6800, and each pod
+// has its own network namespace, so the ports are always the same.
 const (
 	PortV1 = 6801
 	PortV2 = 6800
@@ -31,8 +32,7 @@ func ClusterIPs(service *corev1.Service) []netip.Addr {
 	return addrs
 }
 
-// The ports of a mon, by the second and the first version of Ceph's protocol (rook v1.19
-// pkg/operator/ceph/cluster/mon/service.go).
+// The msgr2 and msgr1 ports of a mon (rook v1.19 pkg/operator/ceph/cluster/mon/service.go).
 const (
 	MonPortV2 = 3300
 	MonPortV1 = 6789
@@ -49,9 +49,9 @@ func MonSelector(mon Daemon) map[string]string {
 	}
 }
 
-// MonPort returns the port under which Rook lists the mon of a Service: that of msgr1, or of msgr2 if the mon has no
-// msgr1. It returns zero if the ports or the selector are not Rook's, because such a Service would export something
-// else than a mon.
+// MonPort returns the port that Rook's mon list has for the mon behind a Service. That is the msgr1 port, or the msgr2
+// port if the mon doesn't serve msgr1. It returns zero if the ports or the selector differ from Rook's, because
+// exporting such a Service could expose something other than a mon.
 func MonPort(service *corev1.Service) uint16 {
 	kind, id, ok := ParseName(service.Name)
 	if !ok || kind != Mon || service.Labels[AppLabel] != MonApp {
@@ -62,8 +62,8 @@ func MonPort(service *corev1.Service) uint16 {
 	}
 	port := uint16(0)
 	for _, p := range service.Spec.Ports {
-		isV1 := slices.Contains([]int32{MonPortV1, monPortV1Old}, p.Port) &&
-			(p.TargetPort.IntVal == p.Port || p.TargetPort.IntVal == MonPortV1)
+		hasV1Target := p.TargetPort.IntVal == p.Port || p.TargetPort.IntVal == MonPortV1
+		isV1 := slices.Contains([]int32{MonPortV1, monPortV1Old}, p.Port) && hasV1Target
 		isV2 := p.Port == MonPortV2 && p.TargetPort.IntVal == MonPortV2
 		switch {
 		case p.Protocol != corev1.ProtocolTCP:

@@ -2,10 +2,11 @@ package rook
 
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-// Limits of what the caches keep. Other clients can write texts of any length, and every replica stores them. Longer
-// ones are dropped.
+// These limits bound the memory that the caches use. Other clients can write values of any length, and every replica
+// would store them, so anything beyond the limits is dropped.
 const (
-	// MaxText and MaxEntries are more than Rook and rook-clusterset write.
+	// MaxText is the maximum length of a string in bytes, and MaxEntries is the maximum size of a list or map. Both are
+	// well above anything that Rook or rook-clusterset writes.
 	MaxText    = 4 << 10
 	MaxEntries = 16
 	// maxOwner limits the length of all fields of an owner reference.

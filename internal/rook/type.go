@@ -9,9 +9,9 @@ import (
 // Type is the type of a Ceph daemon as Rook writes it in the label ceph_daemon_type.
 type Type string
 
-// The types that rook-clusterset gives a global IP. A mon differs from the others: it stores the address of its first
-// start, which --public-addr alone does not change. Rook creates its Service, and lists it in the mon endpoints.
-// rook-clusterset creates the Services of the others.
+// The types of daemons that can get a global IP. Mons are special in several ways. A mon stores the address that it
+// first starts with, so changing --public-addr isn't enough to move it. Rook also creates a mon's Service and lists the
+// mon in the mon endpoints, whereas rook-clusterset creates the Services of all other types.
 const (
 	Mon Type = "mon"
 	OSD Type = "osd"
@@ -19,7 +19,7 @@ const (
 	Mgr Type = "mgr"
 )
 
-// traits are the differences between the types, besides those of a mon.
+// traits describes how Rook names, labels and owns the daemons of one type.
 type traits struct {
 	// id matches the IDs that Rook gives to daemons.
 	id *regexp.Regexp
@@ -33,9 +33,10 @@ var traitsOf = map[Type]traits{
 	Mon: {id: regexp.MustCompile(`^[a-z]+$`), owner: CephClusterKind},
 	// An ID is an int32 in Ceph.
 	OSD: {id: regexp.MustCompile(`^(0|[1-9][0-9]{0,8})$`), owner: CephClusterKind, idLabel: OSDIDLabel},
-	// The name of the CephFilesystem, and letters.
+	// An MDS ID is the name of the CephFilesystem followed by a suffix of letters.
 	MDS: {id: regexp.MustCompile(`^.+-[a-z]+$`), owner: cephFilesystemKind, idLabel: string(MDS)},
-	// There are at most five mgrs. Services of Rook have longer names, such as rook-ceph-mgr-dashboard.
+	// There are at most five mgrs, so one letter is enough. That excludes Rook's other Services, such as
+	// rook-ceph-mgr-dashboard.
 	Mgr: {id: regexp.MustCompile(`^[a-z]$`), owner: CephClusterKind, idLabel: string(Mgr)},
 }
 
@@ -51,10 +52,11 @@ func Types() []Type { return slices.Sorted(maps.Keys(traitsOf)) }
 // App returns the value of AppLabel for daemons of the type.
 func (t Type) App() string { return NamePrefix + string(t) }
 
-// IsMonOrOSD returns whether daemons of the type can advertise another address than they bind. An MDS or mgr cannot.
+// IsMonOrOSD reports whether the type is Mon or OSD. These daemons can advertise a different address from the one that
+// they bind to, which an MDS or mgr can't.
 func (t Type) IsMonOrOSD() bool { return t == Mon || t == OSD }
 
-// IsID returns whether Rook gives such an ID to a daemon of the type.
+// IsID reports whether id has the form that Rook uses for daemons of this type.
 func (t Type) IsID(id string) bool {
 	known, ok := traitsOf[t]
 	return ok && known.id.MatchString(id)

@@ -1,4 +1,5 @@
-// Package cephflag reads and sets the flags in the arguments of a Ceph daemon.
+// Package cephflag reads and edits flags in the argument list of a Ceph daemon, following Ceph's parsing rules. It
+// doesn't know what any flag means, and package advertise decides which flags to set.
 package cephflag
 
 import (
@@ -10,16 +11,18 @@ import (
 // Setting is a flag with its value.
 type Setting struct {
 	Name, Value string
-	// Keep keeps the value if the flag is already set.
+	// Keep makes Value a default, which is only used if the flag doesn't have a value yet.
 	Keep bool
 }
 
-// Set returns the arguments with the setting exactly once: at the position of the first occurrence of its flag, or at
-// the end. It returns false if the flag has no value, because then the arguments are malformed.
+// Set returns a copy of the arguments in which the flag appears exactly once. It takes the position of the flag's first
+// occurrence, or goes after the other flags if there is none. Set returns false if the arguments are malformed because
+// an existing occurrence has no value.
 func Set(args []string, s Setting) ([]string, bool) {
 	start, end := flagRegion(args)
 	out := slices.Clone(args[:start])
-	position, kept := -1, ""
+	position := -1
+	kept := ""
 	for i := start; i < end; i++ {
 		if !isFlag(args[i], s.Name) {
 			out = append(out, args[i])
@@ -44,7 +47,8 @@ func Set(args []string, s Setting) ([]string, bool) {
 	return append(out, args[end:]...), true
 }
 
-// Without returns the arguments without a flag. If the setting has a value, the flag stays where it has another one.
+// Without returns a copy of the arguments without the flag. If s.Value isn't empty, it only removes the occurrences
+// that have that value.
 func Without(args []string, s Setting) []string {
 	start, end := flagRegion(args)
 	out := slices.Clone(args[:start])
@@ -90,8 +94,8 @@ func isFlag(arg, name string) bool {
 	return strings.HasPrefix(flag, "--") && strings.ReplaceAll(flag, "_", "-") == name
 }
 
-// valueAt returns the value of the flag at args[i], and the number of arguments that flag and value take. Another flag
-// is not a value.
+// valueAt returns the value of the flag at args[i], and how many arguments the flag and its value occupy. It returns
+// false if the flag is the last argument or is directly followed by another flag.
 func valueAt(args []string, i int) (value string, width int, ok bool) {
 	if _, inline, ok := strings.Cut(args[i], "="); ok {
 		return inline, 1, true
