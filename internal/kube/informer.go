@@ -11,10 +11,13 @@ import (
 	toolscache "k8s.io/client-go/tools/cache"
 )
 
-// An API server that lags behind etcd ends a stream of the current objects after 3 s (k8s.io/apiserver storage/cacher
-// blockTimeout), and client-go repeats the same request without end. So the second request asks for the objects that
-// the API server has, and then watches changes. This is the same as a list at resource version 0, with which informers
-// used to start, but takes less memory.
+// An informer starts by asking the API server to stream the current objects. An API server that lags behind etcd ends
+// that request after 3 seconds (blockTimeout in k8s.io/apiserver storage/cacher), and client-go would repeat it
+// forever.
+//
+// So only the first currentStreams attempts ask for the current state. Later ones accept whatever the API server has,
+// and catch up through the watch. That is equivalent to the list at resource version 0 that informers used to start
+// with, but needs less memory. After maxStreams attempts, the informer falls back to a list.
 const (
 	currentStreams = 1
 	maxStreams     = 2

@@ -37,13 +37,14 @@ func CopyField(to, from *unstructured.Unstructured, path ...string) {
 }
 
 const (
-	// maxText and maxEntries limit texts, lists and maps. Other clients can write longer ones, and every replica stores
-	// them.
+	// maxText limits the length of strings in bytes, and maxEntries limits the size of lists and maps. Other clients
+	// can write much larger values, and every replica would have to store them.
 	maxText    = 4 << 10
 	maxEntries = 64
 )
 
-// Bound removes texts and entries beyond the limits, and returns the object.
+// Bound limits the size of an object in place, and returns it. It blanks strings that are too long, and truncates lists
+// and maps.
 func Bound(object *unstructured.Unstructured) *unstructured.Unstructured {
 	bound(object.Object)
 	return object

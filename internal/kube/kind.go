@@ -1,5 +1,6 @@
-// Package kube has what rook-clusterset needs of Kubernetes beyond controller-runtime: kinds whose CRDs come and go,
-// caches that keep few fields, and limits for reads from the API server.
+// Package kube adds what controller-runtime lacks for this project: kinds whose CRDs can be installed or removed at any
+// time, caches that keep only a few fields, and limits on reads from the API server. It is generic Kubernetes code, so
+// anything that interprets Rook's objects or global IPs belongs elsewhere.
 package kube
 
 import (
@@ -12,23 +13,23 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// Kind is a kind whose CRD can be missing.
+// Kind describes a custom resource whose CRD may not be installed.
 type Kind struct {
 	schema.GroupKind
 	Plural string
-	// Versions are the supported versions, the best first.
+	// Versions are the supported API versions, in order of preference.
 	Versions []string
-	// Needed is true if rook-clusterset does nothing without the kind.
+	// Needed is true if the kind is required. An optional kind is ignored if the manager isn't allowed to read it.
 	Needed bool
-	// Own is true if only rook-clusterset writes the objects, so that they need no limits.
+	// Own is true if only rook-clusterset writes these objects, so the caches don't have to limit their size.
 	Own bool
-	// Keep returns an object with only the fields that are read. The caches store it. It may share parts with the given
-	// object.
+	// Keep reduces an object to the fields that are read, before the caches store it. The result may share data with
+	// the argument.
 	Keep func(*unstructured.Unstructured) *unstructured.Unstructured
-	// About returns the Service that an object is about. If it is nil, the object is about all Services.
+	// About returns the Service that an object describes. If About is nil, a change to an object affects all Services.
 	About   func(metav1.Object) types.NamespacedName
 	Indexes map[string]client.IndexerFunc
-	// Home is the namespace of the project that owns the kind, or empty.
+	// Home is the namespace of the software that owns the kind, such as Submariner's, or empty.
 	Home string
 }
 
@@ -44,7 +45,7 @@ var CephCluster = schema.GroupKind{Group: "ceph.rook.io", Kind: "CephCluster"}
 type Installed interface {
 	// InstalledAs returns the version in which a kind is read, or false if it is not installed.
 	InstalledAs(gk schema.GroupKind) (schema.GroupVersionKind, bool)
-	// Wait returns when the installed kinds are known.
+	// Wait blocks until it is known which kinds are installed.
 	Wait(ctx context.Context) error
 }
 

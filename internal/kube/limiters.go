@@ -16,8 +16,7 @@ type Limiters struct {
 	byKey    map[string]*rate.Limiter
 }
 
-// NewLimiters returns Limiters that allow one event for each key in the interval. With an interval of zero, they allow
-// all.
+// NewLimiters returns Limiters that allow one event per interval for each key. An interval of zero disables the limit.
 func NewLimiters(interval time.Duration) *Limiters {
 	return &Limiters{interval: interval, byKey: map[string]*rate.Limiter{}}
 }

@@ -26,11 +26,12 @@ type Paged struct {
 	client.Reader
 	// Size is the number of objects in one response.
 	Size int
-	// Keep returns the part of an object that stays in memory, or nil for none. If it is nil, all objects are complete.
+	// Keep returns the part of an object to keep in memory, or nil to leave the object out of a list. If Keep is nil,
+	// objects are kept whole.
 	Keep func(runtime.Object) runtime.Object
 }
 
-// Get implements client.Reader. The object has the part that Keep returns.
+// Get implements client.Reader, and reduces the object with Keep.
 func (p Paged) Get(ctx context.Context, key client.ObjectKey, object client.Object, opts ...client.GetOption) error {
 	if err := p.Reader.Get(ctx, key, object, opts...); err != nil {
 		return err
@@ -44,8 +45,8 @@ func (p Paged) Get(ctx context.Context, key client.ObjectKey, object client.Obje
 	return nil
 }
 
-// List implements client.Reader. Too many objects are an error. After an error, the list has the first ones. With the
-// option client.Limit, it reads only that page.
+// List implements client.Reader. It fails if there are more than maxListed objects. After an error, the list holds the
+// objects that were read so far. If the caller passes client.Limit, List reads just that page and doesn't apply Keep.
 func (p Paged) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
 	if (&client.ListOptions{}).ApplyOptions(opts).Limit > 0 {
 		return p.Reader.List(ctx, list, opts...)
@@ -56,7 +57,7 @@ func (p Paged) List(ctx context.Context, list client.ObjectList, opts ...client.
 			object = p.Keep(object)
 		}
 		if object != nil {
-			// The next page overwrites the list.
+			// Copy the object, because the next page is decoded into the same list.
 			items = append(items, object.DeepCopyObject())
 		}
 		return nil
@@ -78,8 +79,9 @@ func (p Paged) List(ctx context.Context, list client.ObjectList, opts ...client.
 		meta.SetList(list, items))
 }
 
-// Retrying repeats a read if the connection to the API server closes during the response. client-go only repeats it
-// before the response begins, and admission rejects a new daemon if a read fails.
+// Retrying is a client.Reader that retries a read if the connection to the API server closes in the middle of the
+// response. client-go only retries before the response has begun, and a failed read makes the webhook reject a new
+// daemon.
 type Retrying struct{ client.Reader }
 
 // Get implements client.Reader.

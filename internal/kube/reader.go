@@ -101,7 +101,7 @@ func Absent(err error) bool {
 	return apierrors.IsNotFound(err) || meta.IsNoMatchError(err) || notCached
 }
 
-// Discovered asks the API server which kinds are installed. It is for commands.
+// Discovered implements Installed through API discovery. The commands use it, because they don't run a Watch.
 type Discovered struct{ Mapper meta.RESTMapper }
 
 // InstalledAs implements Installed, with the version that the API server prefers.
@@ -116,8 +116,8 @@ func (d Discovered) InstalledAs(gk schema.GroupKind) (schema.GroupVersionKind, b
 // Wait implements Installed. It returns at once.
 func (Discovered) Wait(context.Context) error { return nil }
 
-// Conditions returns the conditions in the status of an object of any version, and the fields of them that are read. It
-// does not use a converter with reflection, because it is called for every export at every decision.
+// Conditions returns the status conditions of an object of any version, with only the fields that are needed. It avoids
+// the reflection-based converter, because it runs for every export in every decision.
 func Conditions(object *unstructured.Unstructured) []metav1.Condition {
 	status, _ := object.Object["status"].(map[string]any)
 	reported, _ := status["conditions"].([]any)
@@ -144,15 +144,16 @@ func Latest(conditions []metav1.Condition, conditionType string) *metav1.Conditi
 	var newest *metav1.Condition
 	for i := range conditions {
 		c := &conditions[i]
-		if c.Type == conditionType && (newest == nil || !c.LastTransitionTime.Before(&newest.LastTransitionTime)) {
+		isNewest := newest == nil || !c.LastTransitionTime.Before(&newest.LastTransitionTime)
+		if c.Type == conditionType && isNewest {
 			newest = c
 		}
 	}
 	return newest
 }
 
-// Get reads one object, or returns nil if it does not exist. kind is its name in an error. The object must not be
-// changed.
+// Get reads one object, and returns nil if it doesn't exist. kind is only used in error messages. The result may be
+// shared with a cache, so it must not be modified.
 func Get[T client.Object](
 	ctx context.Context, reader client.Reader, namespace, name, kind string, into T,
 ) (none T, err error) {

@@ -16,30 +16,30 @@ import (
 const (
 	// maxReads limits the reads that run at the same time. Each can need several MiB while it is decoded.
 	maxReads = 8
-	// maxSameReads limits those that ask for the same, so that one large object cannot take all slots. The second one
-	// lets callers pass a read that stalls.
+	// maxSameReads limits the concurrent reads with the same key, so that one large object can't occupy all slots. It
+	// is more than one so that callers can get past a read that has stalled.
 	maxSameReads = 2
-	// readTimeout frees the slot of a read that the API server does not answer, also if callers still wait.
+	// readTimeout frees the slot of a read that the API server doesn't answer, even if callers are still waiting for
+	// it.
 	readTimeout = 30 * time.Second
 )
 
-// Shared limits the reads from the API server that run at the same time, because any client in the network can cause
-// some. Callers that ask for the same while they wait get the result of one read.
+// Shared is a client.Reader that limits the number of concurrent reads from the API server, because any client that can
+// reach the webhook can trigger such reads. Identical requests that are waiting for a slot are merged into one.
 //
-// A caller never gets the result of a read that began before its call, so the result is as recent as that of a read of
-// its own.
+// A caller never joins a read that has already started, so its result is as fresh as if it had made the read itself.
 type Shared struct {
 	reader client.Reader
 	slots  *semaphore.Weighted
 
 	mu sync.Mutex
-	// waiting has the reads that have not begun.
+	// waiting holds the reads that haven't started yet, which callers can still join.
 	waiting map[readKey]*sharedRead
-	// same has an entry for each key with a read that waits or runs.
+	// same has an entry for each key that has a waiting or running read.
 	same map[readKey]*sameReads
 }
 
-// sameReads has the slots of one key, and the number of reads that have or want one.
+// sameReads limits the concurrent reads of one key, and counts the reads that hold or wait for one of its slots.
 type sameReads struct {
 	slots *semaphore.Weighted
 	reads int
@@ -53,7 +53,7 @@ func NewShared(reader client.Reader) *Shared {
 	}
 }
 
-// readKey is equal for reads that ask for the same.
+// readKey identifies a request. Reads with equal keys can be merged.
 type readKey struct {
 	goType                   reflect.Type
 	kind                     schema.GroupVersionKind
@@ -97,7 +97,8 @@ func (s *Shared) List(ctx context.Context, into client.ObjectList, opts ...clien
 
 type readFunc func(context.Context) (runtime.Object, error)
 
-// share waits for a read with the key that has not begun yet, and copies its result.
+// share joins a read with the same key that hasn't started yet, or queues a new one. It waits for the result and copies
+// it to into.
 func (s *Shared) share(ctx context.Context, key readKey, into runtime.Object, isReadOnly bool, read readFunc) error {
 	key.goType = reflect.TypeOf(into)
 	key.kind = into.GetObjectKind().GroupVersionKind()
@@ -144,7 +145,7 @@ func (s *Shared) leave(key readKey, shared *sharedRead) {
 	}
 }
 
-// closeForCallers lets no further caller join the read. The caller holds the mutex.
+// closeForCallers prevents further callers from joining the read. s.mu must be held.
 func (s *Shared) closeForCallers(key readKey, shared *sharedRead) {
 	if s.waiting[key] == shared {
 		delete(s.waiting, key)
@@ -168,7 +169,7 @@ func (s *Shared) run(ctx context.Context, key readKey, shared *sharedRead, read 
 	}
 }
 
-// countRead adds to the number of reads with the key, and returns their slots.
+// countRead adjusts the number of reads with the key by change, and returns the semaphore that they share.
 func (s *Shared) countRead(key readKey, change int) *semaphore.Weighted {
 	s.mu.Lock()
 	defer s.mu.Unlock()

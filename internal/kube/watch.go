@@ -25,10 +25,11 @@ import (
 )
 
 const (
-	// retryPause is for a kind whose informer does not start, because the API server serves a new CRD a moment after it
-	// is established.
+	// retryPause is how long to wait before retrying an informer that failed to start. That can happen because the API
+	// server only serves a new CRD a moment after it is established.
 	retryPause = time.Second
-	// resyncPause is for a kind that may not be read: no event reports a change of RBAC.
+	// resyncPause is how often the kinds are checked even if no CRD changes. It picks up a kind that the manager has
+	// since been allowed to read, because RBAC changes aren't watched.
 	resyncPause = time.Minute
 	// syncTimeout bounds how long a probe waits for caches that have not synced.
 	syncTimeout = 500 * time.Millisecond
@@ -40,8 +41,8 @@ type Watch struct {
 	cache  cache.Cache
 	log    logr.Logger
 	listed chan struct{}
-	// synced stays true, because a CRD that is installed later must not make every replica unready while its objects
-	// are read for the first time.
+	// synced never goes back to false. Otherwise, installing a CRD would make every replica unready until its objects
+	// had been listed.
 	synced atomic.Bool
 	// list requests one object of a kind from the API server.
 	list   func(context.Context, schema.GroupVersionKind) error
@@ -81,8 +82,8 @@ func (k *Watch) InstalledAs(gk schema.GroupKind) (schema.GroupVersionKind, bool)
 	return gvk, ok
 }
 
-// Wait implements Installed. Known kinds are never an error, because callers read the cache after the API server has
-// used up their time.
+// Wait implements Installed. Once the kinds are known, it succeeds even if the context has ended, because callers fall
+// back to the cache after a read from the API server has used up their deadline.
 func (k *Watch) Wait(ctx context.Context) error {
 	select {
 	case <-k.listed:
@@ -113,8 +114,8 @@ func (k *Watch) Ready(req *http.Request) error {
 	return nil
 }
 
-// Subscribe calls the function for each kind whose informer runs, now and later. It calls it again if the version
-// changed or the CRD was installed again, because the informer is a new one.
+// Subscribe calls f for each kind that is being watched, now or later. It calls f again when a kind's version changes
+// or its CRD is reinstalled, because the kind then has a new informer.
 func (k *Watch) Subscribe(f func(schema.GroupVersionKind)) {
 	k.mu.Lock()
 	k.subscribers = append(k.subscribers, f)
@@ -155,14 +156,16 @@ func (k *Watch) Start(ctx context.Context) error {
 		k.mu.Lock()
 		before := k.watched
 		k.watched = watched
-		subscribers, onLoss := slices.Clone(k.subscribers), slices.Clone(k.onLoss)
+		subscribers := slices.Clone(k.subscribers)
+		onLoss := slices.Clone(k.onLoss)
 		k.mu.Unlock()
 		if first {
-			// A subscriber may wait for this channel.
+			// Close the channel before calling the subscribers, because they may block on it.
 			close(k.listed)
 		}
 		for _, kind := range k.wanted {
 			was, is := before[kind.GroupKind], watched[kind.GroupKind]
+			isExpected := kind.Needed || kind.Own
 			switch {
 			case !is.Empty() && is != was:
 				k.log.Info("Kind is watched", "kind", kind.String(), "version", is.Version)
@@ -174,7 +177,7 @@ func (k *Watch) Start(ctx context.Context) error {
 				for _, f := range onLoss {
 					f(kind.GroupKind)
 				}
-			case first && is.Empty() && (kind.Needed || kind.Own):
+			case first && is.Empty() && isExpected:
 				k.log.Info("Waiting for a kind that is not installed", "kind", kind.String())
 			}
 		}
@@ -191,7 +194,8 @@ func (k *Watch) Start(ctx context.Context) error {
 func (k *Watch) follow(
 	ctx context.Context,
 ) (watched map[schema.GroupKind]schema.GroupVersionKind, pause time.Duration) {
-	watched, pause = map[schema.GroupKind]schema.GroupVersionKind{}, k.resync
+	watched = map[schema.GroupKind]schema.GroupVersionKind{}
+	pause = k.resync
 	for _, kind := range k.wanted {
 		was, _ := k.InstalledAs(kind.GroupKind)
 		is, err := k.pick(ctx, kind, was.Version)
@@ -213,9 +217,9 @@ func (k *Watch) follow(
 	return watched, pause
 }
 
-// pick returns the version in which to watch a kind: the current one if it is still served, or else the best one. It
-// returns none if the CRD is not installed. It also returns none for an optional kind that may not be read, because its
-// informer would never sync and block all reads.
+// pick returns the version in which to watch a kind: the one that is already watched if it is still served, and
+// otherwise the most preferred one. The result is empty if the CRD isn't installed. It is also empty for an optional
+// kind that the manager isn't allowed to read, because that informer would never sync and would block all reads.
 func (k *Watch) pick(ctx context.Context, kind Kind, watched string) (schema.GroupVersionKind, error) {
 	crd := &apiextensionsv1.CustomResourceDefinition{}
 	if err := k.cache.Get(ctx, types.NamespacedName{Name: kind.Plural + "." + kind.Group}, crd); err != nil {
@@ -223,7 +227,8 @@ func (k *Watch) pick(ctx context.Context, kind Kind, watched string) (schema.Gro
 	}
 	established := apihelpers.IsCRDConditionTrue(crd, apiextensionsv1.Established)
 	for _, version := range append([]string{watched}, kind.Versions...) {
-		if !apihelpers.HasServedCRDVersion(crd, version) || (!established && version != watched) {
+		isUsable := established || version == watched
+		if !apihelpers.HasServedCRDVersion(crd, version) || !isUsable {
 			continue
 		}
 		gvk := kind.WithVersion(version)

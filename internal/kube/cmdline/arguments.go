@@ -1,4 +1,5 @@
-// Package cmdline has the parts of the command line that the manager and the kubectl plugin share.
+// Package cmdline holds the command-line handling that the manager and the kubectl plugin share, above all the
+// kubeconfig flags. The commands themselves and their own flags belong in the packages that implement them.
 package cmdline
 
 import (

@@ -8,7 +8,8 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 )
 
-// Kubeconfig selects a cluster with the flags of kubectl. Those of k8s.io/cli-runtime would link kustomize.
+// Kubeconfig selects a cluster with the same flags as kubectl. It doesn't use k8s.io/cli-runtime, because that would
+// link Kustomize into the program.
 type Kubeconfig struct {
 	// Config is the kubeconfig with the overrides applied.
 	Config clientcmd.ClientConfig
@@ -18,9 +19,9 @@ type Kubeconfig struct {
 
 // AddKubeconfigFlags adds the connection flags of kubectl, without -n.
 func AddKubeconfigFlags(f *pflag.FlagSet) Kubeconfig {
-	files, overrides := clientcmd.NewDefaultClientConfigLoadingRules(),
-		&clientcmd.ConfigOverrides{ClusterDefaults: clientcmd.ClusterDefaults}
-	// Without this, the default server would hide the ServiceAccount of a pod.
+	files := clientcmd.NewDefaultClientConfigLoadingRules()
+	overrides := &clientcmd.ConfigOverrides{ClusterDefaults: clientcmd.ClusterDefaults}
+	// Without this, the default server address would take precedence over a pod's in-cluster configuration.
 	files.DefaultClientConfig = &clientcmd.DefaultClientConfig
 	names := clientcmd.RecommendedConfigOverrideFlags("")
 	names.ContextOverrideFlags.Namespace.LongName = ""

@@ -1,5 +1,5 @@
-// Package gitops recognizes the labels and annotations with which Flux and Argo CD claim an object. Its functions are
-// pure.
+// Package gitops recognizes the labels and annotations with which Flux and Argo CD claim an object. Its functions only
+// look at the object that they are given, and never read or change the resources of those tools.
 package gitops
 
 import (
