@@ -1,5 +1,5 @@
-// Package certs checks the webhook's serving certificate, so that a manager pod only becomes ready once the API
-// server can connect to it over TLS.
+// Package certs checks the webhook's serving certificate, so that a manager pod only becomes ready once the API server
+// can connect to it over TLS. It doesn't issue or renew certificates, which is left to cert-manager or the admin.
 package certs
 
 import (

@@ -13,7 +13,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/state/view"
 )
 
-// otherCaches are those besides the cache of the manager, which has only one selector for each kind.
+// otherCaches are the caches in addition to the main one. They are needed because a cache can only have one selector
+// for each kind.
 type otherCaches struct {
 	prepared, operators, overrides, peerTokens cache.Cache
 }
@@ -57,8 +58,8 @@ func addCache(ctx context.Context, mgr ctrl.Manager, options cache.Options) (cac
 	return added, nil
 }
 
-// awaited is a cache that has to sync before the manager starts the watch of kinds, without which a replica is not
-// ready.
+// awaited makes controller-runtime treat an additional cache like its own, and wait for it to sync before it starts
+// kube.Watch. A replica therefore isn't ready until all caches have synced.
 type awaited struct{ cache.Cache }
 
 func (c awaited) GetCache() cache.Cache { return c.Cache }

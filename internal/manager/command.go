@@ -7,7 +7,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/kube/cmdline"
 )
 
-// Command returns the command manager, which the Deployment of rook-clusterset runs.
+// Command returns the "manager" command, which rook-clusterset's Deployment runs.
 func Command(version string) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "manager",

@@ -23,13 +23,14 @@ import (
 const (
 	// renewDeadline is the default of controller-runtime. The next leader starts 15 s after the last renewal.
 	renewDeadline = 10 * time.Second
-	// unreadyTime is how long requests can still arrive after readiness fails: three probes of the shipped Deployment,
-	// and the time until every node knows the new endpoints.
+	// unreadyTime is how long admission requests can keep arriving after the readiness check starts to fail. It covers
+	// three probes with the settings of the shipped Deployment, plus the time until every node has the new endpoints.
 	unreadyTime = 20 * time.Second
 )
 
-// newLeader returns the manager of everything that only the leader runs. It ends when it loses the Lease, and then mgr
-// ends too. Before that, mgr answers admission requests until the API server sends them to the other replica.
+// newLeader returns a second controller-runtime manager for everything that only the leader runs. When it loses the
+// Lease, it stops at once, while mgr keeps answering admission requests for unreadyTime. That gives the API server time
+// to switch to the other replica before this one exits.
 func (o *Options) newLeader(mgr ctrl.Manager) (ctrl.Manager, error) {
 	lock, err := leaderelection.NewResourceLock(mgr.GetConfig(), mgr, leaderelection.Options{
 		LeaderElection: true, LeaderElectionID: v1alpha1.LeaseName, LeaderElectionNamespace: o.namespace,
@@ -78,8 +79,9 @@ func (o *Options) newLeader(mgr ctrl.Manager) (ctrl.Manager, error) {
 	return leader, errors.Join(mgr.Add(crmanager.RunnableFunc(lead)), mgr.AddReadyzCheck("leader", ready))
 }
 
-// release lets another replica lead at once, after everything that the leader runs has ended. With
-// LeaderElectionReleaseOnCancel, a leader that lost the Lease would go on until it is released.
+// release gives up the Lease so that another replica can take over immediately. It must only be called after all of the
+// leader's work has stopped. LeaderElectionReleaseOnCancel isn't a substitute, because with that option a leader that
+// has lost the Lease keeps running until its attempt to release it has finished.
 func release(ctx context.Context, lock resourcelock.Interface) error {
 	record, _, err := lock.Get(ctx)
 	if err != nil {

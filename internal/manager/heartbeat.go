@@ -27,14 +27,15 @@ var reachableDesc = prometheus.NewDesc("rook_clusterset_webhook_reachable",
 	"1 if the API server could call the webhook in the heartbeat after the previous scrape, and 0 if not; there is "+
 		"none if the heartbeat failed for another reason.", nil, nil)
 
-// heartbeat tests after each scrape whether the API server can call the webhook. So a replica that is not monitored
-// sends nothing, and a scrape never waits for the API server.
+// heartbeat tests whether the API server can call the webhook, and exposes the result as a metric. The test runs after
+// each scrape, so a replica that isn't monitored doesn't send anything, and a scrape never waits for the API server.
 type heartbeat struct {
-	// send returns nil, webhook.ErrUnreachable, or why there is no result.
+	// send runs the test. It returns nil on success, webhook.ErrUnreachable on failure, and any other error if the test
+	// was inconclusive.
 	send    func(context.Context) error
 	log     logr.Logger
 	scraped chan struct{}
-	// reachable is nil without a result.
+	// reachable is the value of the metric, or nil if there is no conclusive result.
 	reachable atomic.Pointer[float64]
 }
 
@@ -48,7 +49,8 @@ func (o *Options) addHeartbeat(mgr ctrl.Manager) error {
 		if err := webhook.SendHeartbeat(ctx, mgr.GetClient(), o.namespace); err != nil {
 			return err
 		}
-		// The heartbeat has a webhook of its own, and each of the others can be missing or have another CA.
+		// The heartbeat only calls its own entry in the MutatingWebhookConfiguration. Any of the other entries could
+		// still be missing or trust a different CA.
 		if err := checker.CheckPaths(ctx, webhook.Paths()); err != nil {
 			return fmt.Errorf("%w: %w", webhook.ErrUnreachable, err)
 		}
@@ -81,7 +83,7 @@ func (h *heartbeat) beat(ctx context.Context) {
 	defer cancel()
 	switch err := h.send(limited); {
 	case ctx.Err() != nil:
-		// The replica stops.
+		// The replica is shutting down, so the result is meaningless.
 	case err == nil:
 		h.reachable.Store(new(1.0))
 	case errors.Is(err, webhook.ErrUnreachable):

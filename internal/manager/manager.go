@@ -1,5 +1,6 @@
-// Package manager starts the server: it has the flags, and connects the caches, the provider, the controllers and the
-// webhook.
+// Package manager is the entry point of the rook-clusterset pods: it defines their flags, and wires together the
+// caches, the providers, the controllers and the webhook. What those components do belongs in their own packages, so
+// this one doesn't make any decisions about daemons.
 package manager
 
 import (
@@ -37,7 +38,8 @@ import (
 // statusInterval is the minimum time between two writes of one CephClusterAddresses by the leader.
 const statusInterval = time.Second
 
-// Run runs a replica until the context ends. restConfig returns how to reach the API server, and errOut gets the log.
+// Run runs one replica until the context ends. restConfig supplies the connection to the API server, and the log is
+// written to errOut.
 func Run(
 	ctx context.Context, restConfig func() (*rest.Config, error), version string, o Options, errOut io.Writer,
 ) error {
@@ -78,7 +80,7 @@ type replica struct {
 }
 
 func (o *Options) newManager(ctx context.Context, config *rest.Config, version string) (ctrl.Manager, error) {
-	// The API server is near, so compression only costs CPU time.
+	// The API server is in the same cluster, so compression would only cost CPU time.
 	config.DisableCompression = true
 	r, err := o.newReplica(ctx, config)
 	if err != nil {
@@ -101,7 +103,8 @@ func (o *Options) newReplica(ctx context.Context, config *rest.Config) (replica,
 	if err != nil {
 		return replica{}, err
 	}
-	// The caches need the kinds, and the provider needs the caches.
+	// The caches need to know the providers' kinds, but the providers need the caches. A resolver without clients
+	// breaks that cycle.
 	wanted := caches.Kinds(NewResolver(o.Providers, o.settings, resolver.Clients{}).Kinds())
 	mgr, err := ctrl.NewManager(config, ctrl.Options{
 		Scheme:                 kube.Scheme(),

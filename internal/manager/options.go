@@ -17,7 +17,7 @@ import (
 
 // Options are the flags of the manager. Their help texts are the documentation.
 type Options struct {
-	// Providers is the result of the function Providers after AddFlags.
+	// Providers are the providers of global IPs to register. AddFlags sets it to the result of the Providers function.
 	Providers []RegisterFunc
 
 	namespace      string
@@ -78,7 +78,7 @@ func (o *Options) AddFlags(f *pflag.FlagSet) {
 			"none is required")
 	f.StringVar(&o.tlsMinVersion, "tls-min-version", "1.3",
 		"minimum version of TLS: 1.3, or 1.2 for an API server that does not support 1.3")
-	// The volume agent has port 8080, and both can run on the network of the same node.
+	// Avoid port 8080, which the volume agent uses, because both can run on the host network of the same node.
 	f.StringVar(&o.metricsAddress, "metrics-bind-address", ":8082",
 		"address on which /metrics is served over plain HTTP, without authentication; 0 disables the metrics")
 	f.StringVar(&o.probeAddress, "health-probe-bind-address", ":8081", "address of /healthz and /readyz")

@@ -37,7 +37,8 @@ func addProbes(ctx context.Context, mgr ctrl.Manager, installed *kube.Watch, o *
 	)
 }
 
-// logged logs the result of a check when it changes, because the response to the kubelet does not contain the reason.
+// logged wraps a check so that its result is logged whenever it changes, because the response to the kubelet doesn't
+// include the reason.
 func logged(log logr.Logger, name string, check healthz.Checker) healthz.Checker {
 	var mu sync.Mutex
 	last := "not asked yet"

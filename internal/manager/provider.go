@@ -18,10 +18,10 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver/services"
 )
 
-// RegisterFunc returns a provider of global IPs. It must not use the clients yet.
+// RegisterFunc creates a provider of global IPs. It must not call the clients, which may not be usable yet.
 type RegisterFunc func(v1alpha1.ManagerSettings, resolver.Clients) resolver.Registration
 
-// Providers returns the providers in the order in which they can take a namespace. This file is the only place that
+// Providers returns the providers in the order in which they are offered a namespace. This file is the only place that
 // names an implementation.
 func Providers() []RegisterFunc {
 	return []RegisterFunc{
@@ -62,7 +62,8 @@ func (o *Options) addFallback(ctx context.Context, r replica, leader ctrl.Manage
 	return nil
 }
 
-// addServedCache returns resolver.Clients.Served, or nil if the range provider is off.
+// addServedCache adds the cache of LoadBalancer Services that resolver.Clients.Served reads from. It returns nil if the
+// range provider is disabled.
 func (o *Options) addServedCache(ctx context.Context, r replica) (client.Reader, error) {
 	if len(o.settings.RangeCIDRs) == 0 {
 		return nil, nil

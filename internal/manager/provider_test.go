@@ -90,7 +90,9 @@ func (p *ipam) List(
 	exports := map[types.NamespacedName]resolver.Export{}
 	for daemon := range p.leases {
 		isInNamespace := selected.Namespace == "" || selected.Namespace == daemon.Namespace
-		if kind, _, _ := rook.ParseName(daemon.Name); isInNamespace && (kind == rook.Mon || !selected.OnlyMons) {
+		kind, _, _ := rook.ParseName(daemon.Name)
+		isSelectedType := kind == rook.Mon || !selected.OnlyMons
+		if isInNamespace && isSelectedType {
 			exports[daemon] = leased
 		}
 	}

@@ -71,8 +71,9 @@ func validateRanges(s v1alpha1.ManagerSettings) error {
 }
 
 func validateDelegated(s v1alpha1.ManagerSettings) error {
-	if class := s.LoadBalancerClass; class == v1alpha1.RoutedClass ||
-		class != "" && len(content.IsLabelKey(class)) > 0 {
+	class := s.LoadBalancerClass
+	isMalformed := class != "" && len(content.IsLabelKey(class)) > 0
+	if class == v1alpha1.RoutedClass || isMalformed {
 		return fmt.Errorf("--load-balancer-class is %q, but it must be the class of your load balancer, such as "+
 			"example.com/lb", class)
 	}

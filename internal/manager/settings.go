@@ -17,7 +17,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 )
 
-// publishInterval is the time between two checks whether the published settings are still there.
+// publishInterval is how often the leader checks that the published settings are still correct.
 const publishInterval = time.Minute
 
 // publisher writes the settings of the leader into a ConfigMap of the installation, where the commands read them.
@@ -59,8 +59,8 @@ func (p *publisher) publish(ctx context.Context) error {
 	return nil
 }
 
-// PublishedSettings returns the settings that the leader has published in its namespace. With an error, it returns the
-// defaults.
+// PublishedSettings returns the settings that the leader has published in the installation's namespace. If it fails, it
+// returns the defaults along with the error.
 func PublishedSettings(ctx context.Context, c client.Reader, namespace string) (v1alpha1.ManagerSettings, error) {
 	key := client.ObjectKey{Namespace: namespace, Name: v1alpha1.SettingsName}
 	stored := &corev1.ConfigMap{}
@@ -103,8 +103,8 @@ func MigrationSettings(s v1alpha1.ManagerSettings) method.Settings {
 	}
 }
 
-// InstalledImage returns the image in the Deployment of the manager. Other tools can inject containers there. Without
-// our own, it returns the image of this release.
+// InstalledImage returns the image of the manager container in the Deployment. It finds the container by name, because
+// other tools can inject sidecars. If there is no such container, it returns the default image for the version.
 func InstalledImage(deployment *appsv1.Deployment, version string) string {
 	for _, container := range deployment.Spec.Template.Spec.Containers {
 		if container.Name == "manager" {

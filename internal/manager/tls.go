@@ -7,8 +7,8 @@ import (
 	"os"
 )
 
-// clientsOf returns a TLS option that requires a client certificate from the CA in the file. Without a file, none is
-// required. The file is read once, so another CA needs a restart.
+// clientsOf returns a TLS option that requires a client certificate signed by the CA in the file. If file is empty, the
+// option does nothing. The file is only read once, so changing the CA requires a restart.
 func clientsOf(file string) (func(*tls.Config), error) {
 	if file == "" {
 		return func(*tls.Config) {}, nil
@@ -22,7 +22,10 @@ func clientsOf(file string) (func(*tls.Config), error) {
 		return nil, fmt.Errorf("--webhook-client-ca %s has no certificate. The file must contain the CA in "+
 			"PEM format", file)
 	}
-	return func(c *tls.Config) { c.ClientCAs, c.ClientAuth = authorities, tls.RequireAndVerifyClientCert }, nil
+	return func(c *tls.Config) {
+		c.ClientCAs = authorities
+		c.ClientAuth = tls.RequireAndVerifyClientCert
+	}, nil
 }
 
 var tlsVersions = map[string]uint16{"1.2": tls.VersionTLS12, "1.3": tls.VersionTLS13}
