@@ -60,7 +60,9 @@ func Guard(ip netip.Addr, req Request, m Membership) *reason.Reason {
 	for _, peer := range slices.Sorted(maps.Keys(m.PeerCIDRs)) {
 		// Where ranges overlap, the narrower one wins. A peer that announces too large a range must not block this
 		// cluster, but if the peer's range lies within ours, it is our range that is wrong.
-		if r, ok := Within(m.PeerCIDRs[peer], ip); ok && (!inside || r.Bits() > own.Bits()) {
+		r, isInPeerRange := Within(m.PeerCIDRs[peer], ip)
+		peerWins := !inside || r.Bits() > own.Bits()
+		if isInPeerRange && peerWins {
 			return reason.Errorf(reason.OutsideGlobalCIDR,
 				"%s is in the range %s of cluster %s, but this cluster's ID is %s: check --cluster-id",
 				ip, r, peer, cmp.Or(m.ClusterID, "unknown"))
@@ -115,7 +117,8 @@ func Contains(ips []netip.Addr, ip netip.Addr) bool {
 func Within(ranges []netip.Prefix, ip netip.Addr) (netip.Prefix, bool) {
 	var narrowest netip.Prefix
 	for _, r := range Masked(ranges) {
-		if r.Contains(ip) && (!narrowest.IsValid() || r.Bits() > narrowest.Bits()) {
+		isNarrower := !narrowest.IsValid() || r.Bits() > narrowest.Bits()
+		if r.Contains(ip) && isNarrower {
 			narrowest = r
 		}
 	}

@@ -1,9 +1,9 @@
-// Package resolver finds the global IP of a Ceph daemon, which is the address at which other Kubernetes clusters reach
-// the daemon's Service.
+// Package resolver defines how a Ceph daemon gets its global IP, the address at which other Kubernetes clusters reach
+// it, and holds the safety checks that apply to every provider. Anything specific to one provider belongs in the
+// subpackages mcs and iprange, and the exporter decides which daemons need an address.
 //
-// A Provider requests, looks up and releases these addresses. The subpackages mcs and range implement it. The
-// Resolver selects the Provider for a namespace, and Resolve looks up an address with the safety checks that apply to
-// every provider.
+// A Provider requests, looks up and releases the addresses. The Resolver selects the Provider for a namespace, and
+// Resolve looks up an address and checks it.
 package resolver
 
 import (

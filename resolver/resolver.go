@@ -1,7 +1,6 @@
 package resolver
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"net/netip"
@@ -101,7 +100,9 @@ func (r *Resolver) For(ctx context.Context, namespace string) (Selected, error) 
 		if choice.Provider != nil {
 			return Selected{Provider: choice.Provider, Others: r.others[i], ignored: ignored}, nil
 		}
-		ignored = cmp.Or(ignored, choice.Ignored)
+		if ignored == nil {
+			ignored = choice.Ignored
+		}
 	}
 	return Selected{}, fmt.Errorf("no provider takes namespace %s", namespace)
 }
@@ -110,8 +111,13 @@ func (r *Resolver) For(ctx context.Context, namespace string) (Selected, error) 
 // asked for. It returns an empty Reason if there is no problem.
 func (s Selected) Report(ctx context.Context) reason.Reason {
 	problem, err := s.Problem(ctx)
-	if first := cmp.Or(s.ignored, reason.OfSource(err), problem); first != nil {
-		return *first
+	switch unreadable := reason.OfSource(err); {
+	case s.ignored != nil:
+		return *s.ignored
+	case unreadable != nil:
+		return *unreadable
+	case problem != nil:
+		return *problem
 	}
 	return reason.Reason{}
 }

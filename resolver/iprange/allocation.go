@@ -1,7 +1,6 @@
 package iprange
 
 import (
-	"cmp"
 	"net/netip"
 	"slices"
 	"strings"
@@ -40,7 +39,9 @@ func (r layout) addressFor(self daemon, others []daemon, l limits) (netip.Addr, 
 	if own := self.requested(); r.isFor(self.Daemon, own) {
 		takesPrecedence := func(other daemon) bool {
 			isRival := other.requested() == own && !other.isGone
-			return other.advertised == own || isRival && (other.isServed() || !self.isServed())
+			isOnlySelfServed := self.isServed() && !other.isServed()
+			rivalWins := isRival && !isOnlySelfServed
+			return other.advertised == own || rivalWins
 		}
 		if isHeld := !self.isServed() && l.heldBy[own] != ""; !isHeld && !slices.ContainsFunc(others, takesPrecedence) {
 			return own, nil
@@ -65,8 +66,11 @@ func (r layout) addressFor(self daemon, others []daemon, l limits) (netip.Addr, 
 			return address, nil
 		}
 	}
-	if refusal = cmp.Or(refusal, l.problem); refusal != nil {
+	if refusal != nil {
 		return netip.Addr{}, refusal
+	}
+	if l.problem != nil {
+		return netip.Addr{}, l.problem
 	}
 	return netip.Addr{}, r.full(self.Daemon)
 }

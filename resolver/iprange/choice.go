@@ -102,7 +102,8 @@ func choose(w wantedRange, allowed []netip.Prefix, daemons []daemon) choice {
 	for _, d := range daemons {
 		// An unknown address doesn't always come from another provider. It may be the old ClusterIP of a mon whose
 		// Service was deleted.
-		if d.isDeployed && d.advertised.IsValid() && (d.hasOtherExport || !hasServices) {
+		isFromOtherProvider := d.hasOtherExport || !hasServices
+		if d.isDeployed && d.advertised.IsValid() && isFromOtherProvider {
 			return choice{problem: reason.Errorf(reason.RangeInvalid,
 				"%s, but %s advertises %s from another provider. Set the annotation to an empty string, or "+
 					"roll back to ClusterIPs first",
@@ -133,7 +134,8 @@ func (d daemon) usesProvider(w wantedRange, allowed []netip.Prefix) bool {
 		return false
 	}
 	_, isAllowed := resolver.Within(allowed, d.advertised)
-	hasLostService := !d.hasOtherExport && (isAllowed || w.prefix.Contains(d.advertised))
+	isInKnownRange := isAllowed || w.prefix.Contains(d.advertised)
+	hasLostService := !d.hasOtherExport && isInKnownRange
 	return d.requested() == d.advertised || hasLostService
 }
 

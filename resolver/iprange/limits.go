@@ -1,7 +1,6 @@
 package iprange
 
 import (
-	"cmp"
 	"context"
 	"net/netip"
 	"slices"
@@ -67,7 +66,9 @@ func (p *Provider) limits(ctx context.Context, asked settings.Namespace) (limits
 	if err != nil && !p.isInUse {
 		return limits{}, err
 	}
-	problem = cmp.Or(reason.OfSource(err), problem)
+	if unreadable := reason.OfSource(err); unreadable != nil {
+		problem = unreadable
+	}
 	if problem == nil && asked.ServicesInDoubt {
 		problem = new(asked.Problem())
 	}

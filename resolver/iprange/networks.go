@@ -129,12 +129,16 @@ func (p *Provider) usedBy(ctx context.Context, other *corev1.Namespace, mons []d
 // readNetworks returns the cluster's networks, which may be up to a minute old. If reading fails, it returns the last
 // known networks along with the error.
 func (p *Provider) readNetworks(ctx context.Context) (networks, error) {
-	cache, now := &p.networks, p.options.Now()
+	cache := &p.networks
+	now := p.options.Now()
 	cache.mu.Lock()
 	last, isKnown := cache.byNamespace[p.namespace]
 	cache.mu.Unlock()
 	if age := now.Sub(last.at); isKnown && age < networksAge && last.sourceRanges == p.sourceRanges {
-		if age < networksAgeWithProblem || !p.needsRecentNetworks && p.problemWith(last.networks) == nil {
+		if age < networksAgeWithProblem {
+			return last.networks, nil
+		}
+		if !p.needsRecentNetworks && p.problemWith(last.networks) == nil {
 			return last.networks, nil
 		}
 	}

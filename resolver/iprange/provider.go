@@ -1,7 +1,6 @@
 package iprange
 
 import (
-	"cmp"
 	"context"
 	"net/netip"
 	"slices"
@@ -65,8 +64,10 @@ func (p *Provider) Membership(context.Context) (resolver.Membership, error) {
 	m.GlobalCIDRs = []netip.Prefix{p.layout.Prefix}
 	m.Origin.GlobalCIDRs = "namespace " + p.namespace
 	isSeparator := func(r rune) bool { return r == '.' || r == ':' }
-	m.ClusterID = cmp.Or(m.ClusterID, strings.Join(strings.FieldsFunc(p.layout.origin.String(), isSeparator), "-"))
-	m.Origin.ClusterID = cmp.Or(m.Origin.ClusterID, "its range")
+	if m.ClusterID == "" {
+		m.ClusterID = strings.Join(strings.FieldsFunc(p.layout.origin.String(), isSeparator), "-")
+		m.Origin.ClusterID = "its range"
+	}
 	return m, nil
 }
 

@@ -1,6 +1,6 @@
-// Package iprange is the provider for clusters without an implementation of the Multi-Cluster Services API. The
-// admin gives each namespace a range of addresses. The provider picks each daemon's address from that range, and
-// requests it with a Service of type LoadBalancer.
+// Package iprange is the provider that picks each daemon's global IP from a range that the admin gives the namespace,
+// and requests it with a LoadBalancer Service. It is for clusters without the Multi-Cluster Services API, and doesn't
+// set up the routes between clusters, which are the admin's responsibility.
 //
 // On every node, kube-proxy routes the address in the status of such a Service. In routed mode, the leader writes that
 // status itself. In delegated mode, the cluster's load balancer does.
@@ -169,7 +169,8 @@ func (s *Selector) addOtherExports(
 ) error {
 	isUnexplained := func(d daemon) bool {
 		_, isAllowed := resolver.Within(s.options.Allowed, d.advertised)
-		return d.advertised.IsValid() && d.advertised != d.requested() && (isAllowed || w.text != "")
+		canAffectChoice := isAllowed || w.text != ""
+		return d.advertised.IsValid() && d.advertised != d.requested() && canAffectChoice
 	}
 	if !slices.ContainsFunc(daemons, isUnexplained) {
 		return nil

@@ -1,7 +1,6 @@
 package iprange
 
 import (
-	"cmp"
 	"fmt"
 	"strconv"
 
@@ -39,7 +38,8 @@ func (p *Provider) Usage(s inventory.Snapshot) resolver.Usage {
 	mons := 0
 	for _, d := range s.Daemons {
 		isWaiting := d.Export.Refused == reason.RangeFull
-		if !d.Deployed && !isWaiting || s.TargetOf(d).Kind != inventory.GlobalIP {
+		needsAddress := d.Deployed || isWaiting
+		if !needsAddress || s.TargetOf(d).Kind != inventory.GlobalIP {
 			continue
 		}
 		switch d.Daemon.Type {
@@ -54,7 +54,9 @@ func (p *Provider) Usage(s inventory.Snapshot) resolver.Usage {
 		}
 		c.Services++
 	}
-	mons = cmp.Or(s.Cluster.MonCount, mons)
+	if s.Cluster.MonCount != 0 {
+		mons = s.Cluster.MonCount
+	}
 	c.Mons.Needed = uint64(max(mons, 0)) + 1
 	c.Services += mons
 	return c

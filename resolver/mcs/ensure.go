@@ -21,7 +21,8 @@ import (
 //  5. It starts a swap if a new mon has been given an address that another daemon still advertises (swapWithDrifted).
 //  6. It keeps the Service up to date, and reports an export that is stuck (maintain).
 func (p *Provider) Ensure(ctx context.Context, need resolver.Need) (resolver.Result, error) {
-	daemon, leader := need.Daemon, need.Leader
+	daemon := need.Daemon
+	leader := need.Leader
 	if leader == nil {
 		return p.create(ctx, daemon, planService(need.Cluster, daemon, resolver.Objects{}).apply)
 	}

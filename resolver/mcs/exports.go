@@ -155,7 +155,8 @@ func readExport(object *unstructured.Unstructured) resolver.Export {
 	if object == nil || object.GetDeletionTimestamp() != nil {
 		return resolver.Export{}
 	}
-	labels, conditions := object.GetLabels(), kube.Conditions(object)
+	labels := object.GetLabels()
+	conditions := kube.Conditions(object)
 	e := resolver.Export{
 		Export: inventory.Export{
 			Kind: ServiceExport.Kind, Exists: true, Managed: v1alpha1.IsManaged(labels),
@@ -219,7 +220,8 @@ func keepConditions(conditions []metav1.Condition) []any {
 	var kept []any
 	for _, of := range []string{ValidCondition, ReadyCondition, ConflictCondition} {
 		c := kube.Latest(conditions, of)
-		if c != nil && (of == ValidCondition || IsProblem(c)) {
+		isNeeded := of == ValidCondition || IsProblem(c)
+		if c != nil && isNeeded {
 			kept = append(kept, conditionContent(c))
 		}
 	}
@@ -230,8 +232,8 @@ func conditionContent(c *metav1.Condition) map[string]any {
 	content := map[string]any{"type": c.Type, "status": string(c.Status)}
 	if c.Status != metav1.ConditionTrue || c.Type == ConflictCondition {
 		// The reason and the message are only needed if there is a problem.
-		content["reason"], content["message"] = reason.Shorten(c.Reason, maxMessage),
-			reason.Shorten(c.Message, maxMessage)
+		content["reason"] = reason.Shorten(c.Reason, maxMessage)
+		content["message"] = reason.Shorten(c.Message, maxMessage)
 	}
 	return content
 }

@@ -46,7 +46,8 @@ func (p *Provider) checkGateway(ctx context.Context, in resolver.CheckInput) (ou
 	return leases.outcome(in.Now), nil
 }
 
-// submarinerLeases has nil for a Lease that doesn't exist.
+// submarinerLeases holds the Leases of Submariner's gateway and Globalnet controller. A Lease that doesn't exist is
+// nil.
 type submarinerLeases struct {
 	namespace          string
 	gateway, globalnet *coordinationv1.Lease

@@ -79,7 +79,8 @@ func (p *Provider) breakTie(
 		i := slices.IndexFunc(answers, func(a resolver.Answer) bool { return a.IP == ips[0] })
 		// Never give a mon a new address that differs from the GlobalIngressIP, which is the first answer.
 		mayUseLater := !req.Permanent || ips[0] == req.Known
-		if i == 0 || (i > 0 && mayUseLater) {
+		isAcceptableLater := i > 0 && mayUseLater
+		if i == 0 || isAcceptableLater {
 			return answers[i], nil
 		}
 	}

@@ -103,7 +103,8 @@ func (p *Provider) askObjects(
 		{SourceServiceImport, p.serviceImport},
 	} {
 		from := p.cached
-		if req.Latest && (req.Permanent || source.name == SourceGlobalIngressIP) {
+		mustBeFresh := req.Permanent || source.name == SourceGlobalIngressIP
+		if req.Latest && mustBeFresh {
 			from = p.latest
 		}
 		ip, err := source.lookup(ctx, from, req, m)

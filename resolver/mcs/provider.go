@@ -1,5 +1,6 @@
-// Package mcs is the provider for the Multi-Cluster Services (MCS) API, defined in KEP-1645. It requests an address by
-// creating a ServiceExport. It then reads the address from Submariner's objects, from a ServiceImport or from DNS.
+// Package mcs is the provider for the Multi-Cluster Services (MCS) API of KEP-1645: it requests an address by creating
+// a ServiceExport, and reads the result from Submariner's objects, a ServiceImport or DNS. It never picks or routes an
+// address itself, and keeping a lost address reachable belongs in the subpackage fallback.
 //
 // Two components of Submariner matter here. Globalnet allocates a global IP for each exported Service, and Lighthouse
 // implements the MCS API and its DNS. Globalnet reuses a released address immediately, whereas a mon can't easily
@@ -113,8 +114,9 @@ func (*Provider) Obstacle(context.Context, rook.Daemon, settings.Namespace) (*re
 
 // Kinds returns the kinds that a Provider reads when Submariner runs in the given namespace.
 func Kinds(submarinerNamespace string) []kube.Kind {
-	clusters, imports := submarinerClusterKind, importKind
+	clusters := submarinerClusterKind
 	clusters.Home = submarinerNamespace
+	imports := importKind
 	imports.Home = submarinerNamespace
 	imports.About = func(o metav1.Object) types.NamespacedName { return importedService(o, submarinerNamespace) }
 	return []kube.Kind{exportKind, clusters, clusterPropertyKind, ingressIPKind, imports}

@@ -68,7 +68,8 @@ func allocationOf(ctx context.Context, from kube.Reader, daemon rook.Daemon) (al
 // isPending returns whether the MCS implementation has neither allocated an address for the export nor refused to.
 func (a allocation) isPending(export resolver.Export) bool {
 	hasAnswer := a.address.IsValid() || a.hasFailed
-	return !hasAnswer && (export.Valid == "" || export.ValidReason == globalIPUnavailable)
+	awaitsAddress := export.Valid == "" || export.ValidReason == globalIPUnavailable
+	return !hasAnswer && awaitsAddress
 }
 
 // awaitRestoreOrder returns a postponed Result if it is too early to create a daemon's missing export. A daemon that
@@ -96,7 +97,8 @@ func (p *Provider) awaitRestoreOrder(
 		}
 		if conflict != nil {
 			lost.state = stateWithdrawn
-			result.Refusal, result.WithdrawnIP = conflict, leader.Export.WithdrawnIP
+			result.Refusal = conflict
+			result.WithdrawnIP = leader.Export.WithdrawnIP
 		}
 	}
 	if !lost.address.IsValid() {

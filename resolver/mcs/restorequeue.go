@@ -75,7 +75,9 @@ func (q *restoreQueue) wait(daemon rook.Daemon, lost lostAddress, now time.Time)
 	if remaining := restoreSettle - now.Sub(q.changed); remaining > 0 {
 		return remaining
 	}
-	if next, found := q.next(); lost.state == stateReserved || found && next == key {
+	next, found := q.next()
+	isNext := found && next == key
+	if lost.state == stateReserved || isNext {
 		return 0
 	}
 	return restoreInterval
@@ -90,8 +92,10 @@ func (q *restoreQueue) next() (next types.NamespacedName, found bool) {
 			return types.NamespacedName{}, false
 		}
 		// Two daemons may advertise the same address, so break ties by name.
-		if highest.Less(daemon.address) || highest == daemon.address && key.String() < next.String() {
-			next, highest = key, daemon.address
+		winsTie := highest == daemon.address && key.String() < next.String()
+		if highest.Less(daemon.address) || winsTie {
+			next = key
+			highest = daemon.address
 		}
 	}
 	return next, highest.IsValid()

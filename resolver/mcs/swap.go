@@ -47,7 +47,9 @@ func (s *swaps) last(namespace string) swap {
 // includes returns whether the daemon is part of a swap that is in progress.
 func (s *swaps) includes(daemon rook.Daemon, now time.Time) bool {
 	last := s.last(daemon.Namespace)
-	return now.Sub(last.since) < swapTimeout && (daemon.Key() == last.first.Key() || daemon.Key() == last.second.Key())
+	isInProgress := now.Sub(last.since) < swapTimeout
+	isInvolved := daemon.Key() == last.first.Key() || daemon.Key() == last.second.Key()
+	return isInProgress && isInvolved
 }
 
 // swapWithDrifted starts a swap if a new mon has been given an address that a drifted daemon in the same namespace
@@ -85,7 +87,7 @@ func (p *Provider) swapWithDrifted(
 	}
 	advertised, _ := rook.Address(ofDrifted.Deployment)
 	// While a mon is moving, the monmap may contain either of its two addresses.
-	isNeededByMove := ofDrifted.Move != nil && (unused.IP == ofDrifted.Move.From || unused.IP == ofDrifted.Move.To)
+	isNeededByMove := isAddressOfMove(ofDrifted.Move, unused.IP)
 	if advertised != leader.Answer || unused.IP == advertised || isNeededByMove {
 		return none, nil
 	}

@@ -52,9 +52,12 @@ func (p *Provider) withdraw(
 	state := stateReleasing
 	// Only a new export proves that the next one would get this address too. If Globalnet has changed the address of an
 	// older export, restoring in the right order hasn't been tried yet.
-	isNew := !leader.Export.GlobalIP.IsValid() && (!lost.IsValid() || p.restoring.has(daemon))
-	if isNew {
-		result.WithdrawnIP, state = address, stateWithdrawn
+	if !leader.Export.GlobalIP.IsValid() {
+		isNew := !lost.IsValid() || p.restoring.has(daemon)
+		if isNew {
+			result.WithdrawnIP = address
+			state = stateWithdrawn
+		}
 	}
 	if lost.IsValid() {
 		p.restoring.wait(daemon, lostAddress{address: lost, state: state}, leader.Now)
@@ -64,10 +67,19 @@ func (p *Provider) withdraw(
 
 // usesAddress returns whether the daemon runs at the address or could start there.
 func usesAddress(d inventory.Observed, address netip.Addr) bool {
-	if d.Move != nil && (address == d.Move.From || address == d.Move.To) {
+	if isAddressOfMove(d.Move, address) {
 		return true
 	}
-	return address == d.Address || !d.Address.IsValid() && address == d.Export.Advertised
+	wouldStartThere := !d.Address.IsValid() && address == d.Export.Advertised
+	return address == d.Address || wouldStartThere
+}
+
+// isAddressOfMove reports whether a mon is moving from or to the address. move may be nil.
+func isAddressOfMove(move *inventory.Move, address netip.Addr) bool {
+	if move == nil {
+		return false
+	}
+	return address == move.From || address == move.To
 }
 
 // mustWithdraw returns whether a daemon's export has to give up an address because the mon uses it. hasLost is true if

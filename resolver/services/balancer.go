@@ -29,8 +29,8 @@ type Balancer struct {
 	SourceRanges []string
 }
 
-// NewBalancer returns the LoadBalancer Service that leads from an address to a daemon. It takes no node port, except
-// for the health check of the externalTrafficPolicy Local.
+// NewBalancer returns the LoadBalancer Service that routes an address to a daemon. It doesn't allocate node ports,
+// except for the health check that externalTrafficPolicy Local requires.
 func NewBalancer(d rook.Daemon, cluster inventory.Cluster, b Balancer) *corev1.Service {
 	service := NewClusterIP(d, cluster)
 	service.Name = inventory.BalancerName(d)
@@ -45,7 +45,7 @@ func NewBalancer(d rook.Daemon, cluster inventory.Cluster, b Balancer) *corev1.S
 	maps.Copy(annotations, cluster.Settings.Services.Annotations)
 	maps.Copy(annotations, b.Annotations)
 	annotations[v1alpha1.AddressAnnotation] = b.Address.String()
-	// fmt prints maps in the order of their keys.
+	// The hash is stable, because fmt prints maps sorted by key.
 	hash := sha256.Sum256(fmt.Appendf(nil, "%q%q%q", cluster.Settings.Services.Labels, annotations, b.SourceRanges))
 	annotations[v1alpha1.MetadataHashAnnotation] = fmt.Sprintf("%x", hash[:8])
 	service.Annotations = annotations
@@ -61,7 +61,7 @@ func NewBalancer(d rook.Daemon, cluster inventory.Cluster, b Balancer) *corev1.S
 	spec.Type = corev1.ServiceTypeLoadBalancer
 	spec.AllocateLoadBalancerNodePorts = new(false)
 	spec.LoadBalancerSourceRanges = b.SourceRanges
-	// kube-proxy ignores an address of a family in which the Service has no ClusterIP.
+	// kube-proxy ignores a load balancer address unless the Service has a ClusterIP of the same IP family.
 	spec.IPFamilyPolicy = new(corev1.IPFamilyPolicySingleStack)
 	spec.IPFamilies = []corev1.IPFamily{corev1.IPv4Protocol}
 	if b.Address.Is6() {

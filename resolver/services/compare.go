@@ -11,18 +11,18 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/model/settings"
 )
 
-// NeedsUpdate returns whether an existing Service has to be written. A typing error in the settings must not remove the
-// labels or the source ranges that it has.
+// NeedsUpdate reports whether an existing Service has to be updated. It returns false while the namespace's settings
+// may contain a typo, because an update could then remove the Service's labels or source ranges.
 func NeedsUpdate(service, wanted *corev1.Service, asked settings.Namespace) bool {
 	return !asked.ServicesInDoubt && !Satisfies(service, wanted, asked.Services)
 }
 
-// Satisfies returns whether applying the wanted Service would change nothing. The caches have only a hash of the labels
-// and annotations that an admin adds.
+// Satisfies reports whether the Service already matches the wanted one. The labels and annotations that an admin adds
+// are compared by their hash, because the caches don't keep them.
 func Satisfies(service, wanted *corev1.Service, added settings.ServiceMetadata) bool {
 	for key, value := range wanted.Labels {
 		_, isAdded := added.Labels[key]
-		// Policy engines can overwrite ManagedByLabel.
+		// ManagedByLabel isn't compared, because policy engines may overwrite it.
 		if !isAdded && key != v1alpha1.ManagedByLabel && service.Labels[key] != value {
 			return false
 		}

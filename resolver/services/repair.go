@@ -16,16 +16,17 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 )
 
-// Repair undoes what another client has changed in a LoadBalancer Service. The Service stays, so that its daemon keeps
-// the address. Server-side apply would leave the ports that the other client owns.
+// Repair reverts another client's changes to a LoadBalancer Service. It patches the Service instead of recreating it,
+// so that the daemon keeps its address. Server-side apply wouldn't be enough, because it leaves the ports that the
+// other client owns.
 type Repair struct {
 	existing, wanted *corev1.Service
-	// fields names what differs.
+	// fields names the parts of the Service that differ, for use in the event.
 	fields []string
 }
 
-// PlanRepair returns the repair of a Service that leads to other pods or ports than it should, that asks for another
-// address, or that lets other clients in. It returns nil if the Service can be served as it is.
+// PlanRepair returns a Repair if the Service selects the wrong pods, has extra ports, requests the wrong address, or
+// has source ranges that another client has changed. Otherwise it returns nil.
 func PlanRepair(existing, wanted *corev1.Service) *Repair {
 	r := &Repair{existing: existing, wanted: wanted}
 	if inventory.RequestedAddress(existing) != inventory.RequestedAddress(wanted) {
@@ -37,7 +38,7 @@ func PlanRepair(existing, wanted *corev1.Service) *Repair {
 	if slices.ContainsFunc(existing.Spec.Ports, func(port corev1.ServicePort) bool { return !hasPort(wanted, port) }) {
 		r.fields = append(r.fields, "ports")
 	}
-	// With another hash, it is the admin who has changed the source ranges.
+	// If the hash differs too, the admin has changed the settings, which calls for an ordinary update and not a repair.
 	const hash = v1alpha1.MetadataHashAnnotation
 	isByAdmin := existing.Annotations[hash] != "" && existing.Annotations[hash] != wanted.Annotations[hash]
 	if !isByAdmin && !slices.Equal(existing.Spec.LoadBalancerSourceRanges, wanted.Spec.LoadBalancerSourceRanges) {
@@ -51,16 +52,16 @@ func PlanRepair(existing, wanted *corev1.Service) *Repair {
 
 const sourceRangesField = "source ranges"
 
-// Event returns the report of the repair.
+// Event returns the event that reports the repair.
 func (r *Repair) Event() reason.Reason {
 	return *reason.Errorf(reason.ServiceUnexpected,
 		"another client changed the %s of Service %s/%s, and the change was reverted",
 		strings.Join(r.fields, " and the "), r.existing.Namespace, r.existing.Name)
 }
 
-// Repair writes a repair.
+// Repair applies a repair to the Service.
 func (w Writer) Repair(ctx context.Context, r *Repair) error {
-	// The caches omit a long selector.
+	// Compute the patch against the live object, because the caches drop a selector that is too long.
 	stored := &corev1.Service{}
 	key := client.ObjectKeyFromObject(r.existing)
 	if err := w.Live.Get(ctx, key, stored); err != nil {

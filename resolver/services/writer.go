@@ -1,4 +1,5 @@
-// Package services builds and writes the Services that rook-clusterset manages.
+// Package services builds, compares and writes the Services that rook-clusterset manages for Ceph daemons. Deciding
+// which Services should exist, and with which addresses, is up to the providers.
 package services
 
 import (
@@ -28,7 +29,7 @@ type Writer struct {
 	Live client.Reader
 }
 
-// Apply creates or updates a Service. It returns a *reason.Reason if a Service of another owner has the name.
+// Apply creates or updates a Service. It returns a *reason.Reason if someone else's Service already has that name.
 func (w Writer) Apply(ctx context.Context, service *corev1.Service) error {
 	key := client.ObjectKeyFromObject(service)
 	existing := &metav1.PartialObjectMetadata{}
@@ -42,7 +43,7 @@ func (w Writer) Apply(ctx context.Context, service *corev1.Service) error {
 	}
 	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(service)
 	if err == nil {
-		// Server-side apply would also own the empty status.
+		// Drop the empty status, so that server-side apply doesn't take ownership of it.
 		delete(content, "status")
 		applied := client.ApplyConfigurationFromUnstructured(&unstructured.Unstructured{Object: content})
 		err = w.Client.Apply(ctx, applied, client.FieldOwner(v1alpha1.Manager), client.ForceOwnership)
@@ -78,7 +79,8 @@ func (w Writer) Remove(ctx context.Context, service *corev1.Service) error {
 	return nil
 }
 
-// Named returns an object with only the name of the Service, because a write changes its argument.
+// Named returns an object with only the Service's kind and name. Writes use it because the client modifies the object
+// that it is given, and the Service may belong to a cache.
 func Named(service *corev1.Service) client.Object {
 	return kube.Named(Kind, service.Namespace, service.Name)
 }

@@ -1,7 +1,8 @@
 // Package fallback keeps daemons reachable inside their own cluster when the MCS implementation stops serving the
-// global IPs that they advertise. The leader then serves such an address itself: it creates a LoadBalancer Service and
-// writes the address into its status, which makes kube-proxy route it. Peers may still be unable to connect, so the
-// fault continues to be reported.
+// global IPs that they advertise. It doesn't try to get those addresses back, which package mcs does.
+//
+// The leader serves such an address itself: it creates a LoadBalancer Service and writes the address into its status,
+// which makes kube-proxy route it. Peers may still be unable to connect, so the fault continues to be reported.
 package fallback
 
 import (
@@ -190,7 +191,8 @@ func sharePort(a, b *corev1.Service) bool {
 //  6. A missing Service is created if nothing else serves the address, or if the mons are unreachable.
 //  7. An existing Service is repaired and kept up to date. It stays even when Globalnet serves the address again.
 func (d *decider) step(daemon inventory.Daemon) Step {
-	existing, address := daemon.Fallback, advertised(daemon)
+	existing := daemon.Fallback
+	address := advertised(daemon)
 	if existing != nil {
 		if existing.DeletionTimestamp != nil || !v1alpha1.IsManaged(existing.Labels) {
 			return Step{}
@@ -254,7 +256,10 @@ func (d *decider) mayWrite(daemon inventory.Daemon) bool {
 	if !d.ClusterOrSettings().GivesGlobalIPs(daemon.Daemon.Type) && !daemon.Daemon.Type.IsMonOrOSD() {
 		return false
 	}
-	return d.Cluster == nil || !d.Cluster.Provider.ChoosesAddresses && d.Cluster.Unsupported().Code == ""
+	if d.Cluster == nil {
+		return true
+	}
+	return !d.Cluster.Provider.ChoosesAddresses && d.Cluster.Unsupported().Code == ""
 }
 
 // remove returns the step that deletes a Service, or an empty step if service is nil.
