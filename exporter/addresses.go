@@ -1,7 +1,6 @@
 package exporter
 
 import (
-	"cmp"
 	"net/netip"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -28,7 +27,10 @@ func (p *planner) advertised() netip.Addr {
 		return address
 	}
 	// The Deployment has no address because an admin has stopped the mon for maintenance.
-	return cmp.Or(p.in.export.Advertised, p.in.listed)
+	if p.in.export.Advertised.IsValid() {
+		return p.in.export.Advertised
+	}
+	return p.in.listed
 }
 
 // planAddress updates wanted with the daemon's global IP, or with the reason why it doesn't have one.

@@ -63,7 +63,8 @@ func (e *Ensurer) hasMonWithoutAddress(ctx context.Context) (bool, error) {
 			return false, err
 		}
 		for _, mon := range mons {
-			if mon.AdvertisesGlobalIP(nil) && (!mon.Export.Exists || !mon.Export.GlobalIP.IsValid()) {
+			hasExportedAddress := mon.Export.Exists && mon.Export.GlobalIP.IsValid()
+			if mon.AdvertisesGlobalIP(nil) && !hasExportedAddress {
 				return true, nil
 			}
 		}

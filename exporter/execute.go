@@ -142,7 +142,8 @@ func (c clusterReconciler) emit(ctx context.Context, daemon string, n clusterEve
 	var about runtime.Object = report.ClusterReference(c.cluster)
 	related := report.ExportReference(c.cluster, daemon)
 	if c.cluster.Name == "" && related != nil {
-		about, related = related, nil
+		about = related
+		related = nil
 	}
 	report.Event(c.events, about, related, n.code, cmp.Or(n.action, "Export"), cmp.Or(n.summary, n.text()))
 }

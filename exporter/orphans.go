@@ -14,7 +14,8 @@ import (
 // it, which can take a long time. An OSD's Service proves nothing, because rook-clusterset creates it. So an OSD that
 // Rook doesn't create within the grace period is treated as an orphan.
 func (p *planner) alive() bool {
-	isKnownMon := p.in.daemon.Type == rook.Mon && (p.in.listed.IsValid() || p.in.service != nil)
+	isKnownToRook := p.in.listed.IsValid() || p.in.service != nil
+	isKnownMon := p.in.daemon.Type == rook.Mon && isKnownToRook
 	return p.hasOrAwaitsDeployment() || isKnownMon
 }
 

@@ -171,8 +171,7 @@ func (p *planner) plan() {
 
 	wanted := p.in.export.Export
 	wanted.Advertised = p.advertised()
-	wanted.New = p.in.daemon.Type == rook.Mon && !wanted.Advertised.IsValid() &&
-		(wanted.New || !monlist.HasHadDeployment(p.in.endpoints, p.in.daemon.ID))
+	wanted.New = p.isNewMon(wanted)
 	p.planAddress(&wanted)
 	wanted.FormerIP = p.formerIP(wanted)
 	p.planOrphan(&wanted, p.alive())
@@ -185,6 +184,15 @@ func (p *planner) plan() {
 	p.recordAs(wanted)
 	p.step.markForUpdate = p.needsUpdateMark(wanted)
 	p.reportChanges(wanted)
+}
+
+// isNewMon returns whether the daemon is a mon that Rook hasn't created yet. A mon that is recorded as new stays new
+// until it advertises an address.
+func (p *planner) isNewMon(wanted inventory.Export) bool {
+	if p.in.daemon.Type != rook.Mon || wanted.Advertised.IsValid() {
+		return false
+	}
+	return wanted.New || !monlist.HasHadDeployment(p.in.endpoints, p.in.daemon.ID)
 }
 
 // retainRefusal keeps the record of a new OSD that couldn't get an address, for up to creationRetry, and returns
@@ -272,10 +280,12 @@ func (p *planner) exportable() bool {
 		// mons before it can recreate their Services.
 		return true
 	}
+	if p.in.service == nil || rook.MonPort(p.in.service) == 0 {
+		return false
+	}
 	// Only check the owner for a mon without a Deployment. The Service of a running mon may have lost its owner because
 	// the CephCluster was deleted and recreated.
-	return p.in.service != nil && rook.MonPort(p.in.service) != 0 &&
-		(p.in.deployment != nil || inventory.IsMonServiceOf(p.in.service, p.in.cluster))
+	return p.in.deployment != nil || inventory.IsMonServiceOf(p.in.service, p.in.cluster)
 }
 
 // exportName returns the object that represents the daemon's export as "KIND NAMESPACE/NAME", for use in messages.
@@ -315,7 +325,8 @@ func (p *planner) reportChanges(after inventory.Export) {
 			}
 		}
 	}
-	if after.Refused != "" && (after.Refused != before.Refused || after.RefusedDetail != before.RefusedDetail) {
+	refusalChanged := after.Refused != before.Refused || after.RefusedDetail != before.RefusedDetail
+	if after.Refused != "" && refusalChanged {
 		p.report(after.Refused, "%s", strings.TrimSpace(after.RefusedDetail))
 	}
 }
@@ -328,7 +339,8 @@ func (p *planner) requeue(after time.Duration) {
 
 // sooner returns the shorter of two requeue delays, treating zero as never.
 func sooner(a, b time.Duration) time.Duration {
-	if a == 0 || (b != 0 && b < a) {
+	bIsSooner := b != 0 && b < a
+	if a == 0 || bIsSooner {
 		return b
 	}
 	return a

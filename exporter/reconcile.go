@@ -1,10 +1,13 @@
-// Package exporter requests a global IP for each Ceph daemon, and records the address that the daemon gets. A global IP
-// is the address at which other Kubernetes clusters reach the daemon. The object that requests it is called an export:
-// a ServiceExport or a LoadBalancer Service, depending on the provider.
+// Package exporter decides which Ceph daemons need a global IP, has the provider request one, and records the address
+// that each daemon gets. It never changes the address that a daemon advertises or restarts a daemon, which is the job
+// of the webhook and the migration.
+//
+// A global IP is the address at which other Kubernetes clusters reach the daemon. The object that requests it is called
+// an export: a ServiceExport or a LoadBalancer Service, depending on the provider.
 //
 // The Reconciler runs on the leader. It reconciles individual daemons, as well as the state that all daemons of a
-// namespace share. The Ensurer runs in every manager pod, and makes the writes that an admission request can't
-// wait for. Start reading at runDaemon and plan.go.
+// namespace share. The Ensurer runs in every manager pod, and makes the writes that an admission request can't wait
+// for. Start reading at runDaemon and plan.go.
 package exporter
 
 import (

@@ -43,5 +43,6 @@ func (e *Ensurer) StoreRejection(ctx context.Context, daemon rook.Daemon, messag
 // counts even if we can't export it, because that is one of the causes of a rejection.
 func (e *Ensurer) isBeingCreated(ctx context.Context, daemon rook.Daemon) (bool, error) {
 	objects, err := e.view.Daemon(ctx, daemon)
-	return objects.Deployment == nil && (objects.Prepared || objects.Service != nil), err
+	isAnnounced := objects.Prepared || objects.Service != nil
+	return objects.Deployment == nil && isAnnounced, err
 }

@@ -92,7 +92,9 @@ func makeCleanupPlan(in input, advertised bool) step {
 // already found a daemon that advertises it.
 func (in input) usesGlobalIP(advertised bool) bool {
 	at := in.export.GlobalIP
-	if in.move != nil || at.IsValid() && (in.listed == at || advertised) {
+	isListedOrAdvertised := in.listed == at || advertised
+	isInUse := at.IsValid() && isListedOrAdvertised
+	if in.move != nil || isInUse {
 		return true
 	}
 	if in.deployment == nil {

@@ -240,10 +240,12 @@ func configMapRequests(o client.Object) []request {
 		return []request{{Namespace: o.GetNamespace()}}
 	}
 	var requests []request
-	kind, ids := rook.OSD, rook.PreparedOSDs(configMap)
+	kind := rook.OSD
+	ids := rook.PreparedOSDs(configMap)
 	if configMap.Name == rook.MonEndpointsName || configMap.Name == rook.OverrideName {
 		requests = []request{{Namespace: o.GetNamespace()}}
-		kind, ids = rook.Mon, slices.Collect(maps.Keys(monlist.Listed(configMap)))
+		kind = rook.Mon
+		ids = slices.Collect(maps.Keys(monlist.Listed(configMap)))
 	}
 	for _, id := range ids {
 		requests = append(requests, request{Namespace: o.GetNamespace(), Name: rook.Daemon{Type: kind, ID: id}.Name()})

@@ -58,16 +58,19 @@ func (in Input) unreachableMons(before *v1alpha1.UnreachableMons, now time.Time)
 	}
 }
 
-// areNewAddressesUnreachable returns whether no mon has a global IP yet, and the migration or the periodic checks
-// couldn't reach a mon at the one that it will get. The step of the migration isn't enough, because it changes as soon
-// as a daemon is lost, which is when Rook creates a new one.
+// areNewAddressesUnreachable returns whether the migration should count as blocked by the network. That is the case if
+// no mon uses a global IP yet, and either the migration or the periodic checks failed to reach a mon at its future
+// address. The result stays true until all those addresses work. The migration's current step can't be used for this,
+// because it changes as soon as a daemon is lost, and that is exactly when Rook creates a new one.
 func (in Input) areNewAddressesUnreachable(before, after v1alpha1.CephClusterAddressesStatus) bool {
 	fails, works := in.Routes.ofNewMonAddresses()
-	isFound := fails || after.Migration != nil && after.Migration.Reason == reason.NewAddressUnreachable
+	blocksMigration := after.Migration != nil && after.Migration.Reason == reason.NewAddressUnreachable
+	isStillUnreachable := before.NewAddressesUnreachable && !works
+	isUnreachable := fails || blocksMigration || isStillUnreachable
 	hasBegun := slices.ContainsFunc(in.Daemons, func(d inventory.Daemon) bool {
 		return d.Daemon.Type == rook.Mon && d.AtGlobalIP()
 	})
-	return !hasBegun && (isFound || before.NewAddressesUnreachable && !works)
+	return !hasBegun && isUnreachable
 }
 
 func (in Input) fromNode() string {

@@ -1,6 +1,9 @@
-// Package status maintains the status of CephClusterAddresses objects, which holds the record of every daemon and the
-// conditions that GitOps tools wait for. It also tests whether the daemons answer at their global IPs, and exposes
-// their state as metrics. Only the leader writes the status.
+// Package status writes the status of CephClusterAddresses objects, tests whether the daemons answer at their global
+// IPs, and exposes their state as metrics. It only reports: the diagnosis comes from package health, and the exporter
+// and the migration make the changes.
+//
+// The status holds the record of every daemon and the conditions that GitOps tools wait for. This package's controller
+// only runs on the leader.
 package status
 
 import (
@@ -53,7 +56,7 @@ func Decide(in Input, before v1alpha1.CephClusterAddressesStatus, now time.Time)
 		Conditions: own,
 	}
 	if in.skipReason().Code == "" {
-		after.Migration = cmp.Or(in.Migration, before.Migration)
+		after.Migration = in.latestMigration(before)
 	}
 	after.UnreachableMons = in.unreachableMons(before.UnreachableMons, now)
 	after.Unchecked = in.unchecked(before.Unchecked)
@@ -91,6 +94,14 @@ func Decide(in Input, before v1alpha1.CephClusterAddressesStatus, now time.Time)
 	return after
 }
 
+// latestMigration returns the state of the migration, or the stored state if this leader hasn't examined it yet.
+func (in Input) latestMigration(before v1alpha1.CephClusterAddressesStatus) *v1alpha1.MigrationStatus {
+	if in.Migration != nil {
+		return in.Migration
+	}
+	return before.Migration
+}
+
 // healthInput builds the input for the diagnosis, including the findings that the new status is about to report.
 func (in Input) healthInput(before, after v1alpha1.CephClusterAddressesStatus, now time.Time) health.Input {
 	observed := health.Input{Snapshot: in.Snapshot, RookMemory: in.RookMemory, Now: now}
@@ -98,7 +109,7 @@ func (in Input) healthInput(before, after v1alpha1.CephClusterAddressesStatus, n
 		observed.Cluster = nil
 		observed.Daemons = nil
 	}
-	observed.Reported.Migration = cmp.Or(in.Migration, before.Migration)
+	observed.Reported.Migration = in.latestMigration(before)
 	observed.Reported.Unhealthy = in.Routes.unreachable(before.Unhealthy)
 	observed.Reported.Rejected = before.Rejected
 	observed.Reported.Since = maps.Clone(before.Since)

@@ -208,7 +208,8 @@ func (r *Reach) Attempts(namespace string) Attempts {
 // mons remain unreachable until they answer.
 func (a Attempts) unreachable(reported []string) (mons []rook.Daemon) {
 	for mon, failures := range a {
-		if failures.Count >= maxFailures || !failures.Works && slices.Contains(reported, mon.ID) {
+		isStillReported := !failures.Works && slices.Contains(reported, mon.ID)
+		if failures.Count >= maxFailures || isStillReported {
 			mons = append(mons, mon)
 		}
 	}

@@ -103,7 +103,7 @@ func (r Routes) nextRound(snapshot inventory.Snapshot) Routes {
 
 // ofNewMonAddresses returns whether the global IP that a mon will get is unreachable, and whether all of them work.
 func (r Routes) ofNewMonAddresses() (fails, works bool) {
-	mons, working := 0, 0
+	var mons, working int
 	for route, checks := range r {
 		if route.Daemon.Type == rook.Mon {
 			mons++
@@ -122,7 +122,8 @@ func (r Routes) due() (due []reach.Route) {
 	oldestFirst := slices.SortedFunc(maps.Keys(r), func(a, b reach.Route) int { return r[b].Age - r[a].Age })
 	for i, route := range oldestFirst {
 		isDoubtful := r[route].Failures > 0 || r[route].Unanswered > 0
-		if i < routesPerRound || isDoubtful && len(due) < 2*routesPerRound {
+		isRechecked := isDoubtful && len(due) < 2*routesPerRound
+		if i < routesPerRound || isRechecked {
 			due = append(due, route)
 		}
 	}

@@ -103,7 +103,8 @@ func (w *Writer) writeSnapshot(ctx context.Context, snapshot inventory.Snapshot)
 				continue
 			}
 		}
-		if err := w.write(ctx, in, object); err != nil && (isOwn(object) || in.Cluster == nil) {
+		needsRetry := isOwn(object) || in.Cluster == nil
+		if err := w.write(ctx, in, object); err != nil && needsRetry {
 			return err
 		} else if err != nil {
 			// Nothing depends on this object, so the failure isn't worth a retry.
