@@ -96,7 +96,8 @@ func child(t *testing.T, parent any, key string) any {
 			for field, want := range keys {
 				// A key can have a default, such as the protocol of a port.
 				got, isSet := item.(map[string]any)[field]
-				isSelected = isSelected && (!isSet || fmt.Sprint(got) == fmt.Sprint(want))
+				matches := !isSet || fmt.Sprint(got) == fmt.Sprint(want)
+				isSelected = isSelected && matches
 			}
 			if isSelected {
 				return item

@@ -1,4 +1,5 @@
-// Package manifests has the objects that `kubectl apply` installs. `go generate` renders them from the chart.
+// Package manifests embeds the manifests that `kubectl apply` installs, so that the program and its tests can read
+// them. Changes belong in the Helm chart and not in the embedded files, which `go generate` renders from the chart.
 package manifests
 
 import _ "embed"

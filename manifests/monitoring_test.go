@@ -66,7 +66,9 @@ func registeredMetrics(t *testing.T) []string {
 		if err != nil {
 			return err
 		}
-		if entry.IsDir() && (entry.Name() == "e2e" || strings.HasPrefix(entry.Name(), ".") && path != "..") {
+		isHidden := strings.HasPrefix(entry.Name(), ".") && path != ".."
+		isSkipped := entry.Name() == "e2e" || isHidden
+		if entry.IsDir() && isSkipped {
 			return filepath.SkipDir
 		}
 		if filepath.Ext(path) != ".go" || strings.HasSuffix(path, "_test.go") {

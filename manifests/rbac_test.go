@@ -134,8 +134,9 @@ func TestOtherConfigMapsCannotBeChanged(t *testing.T) {
 			continue
 		}
 		for _, verb := range rule.Verbs {
-			require.True(t, slices.Contains([]string{"get", "list", "watch", "create"}, verb) ||
-				verb == "delete" && slices.Equal(rule.ResourceNames, []string{v1alpha1.ReloadName}), rule)
+			readsOrCreates := slices.Contains([]string{"get", "list", "watch", "create"}, verb)
+			deletesReload := verb == "delete" && slices.Equal(rule.ResourceNames, []string{v1alpha1.ReloadName})
+			require.True(t, readsOrCreates || deletesReload, rule)
 		}
 	}
 }

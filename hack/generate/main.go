@@ -1,5 +1,8 @@
-// Command generate writes the manifests that follow from the chart, and the pages that follow from the code. Run it
-// with go generate in the root of the repository.
+// Command generate writes the files that are derived from other sources, such as the manifests from the Helm chart and
+// the reference pages from the code. The content of those pages belongs in package reference, and nothing here is part
+// of the released program.
+//
+// Run it with go generate in the root of the repository.
 package main
 
 import (

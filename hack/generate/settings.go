@@ -16,7 +16,8 @@ func writeSettings() error {
 			"place": string(key.Place), "pattern": "^(" + key.Pattern + ")$", "allowed": key.Allowed,
 		}
 		if key.Removal != nil {
-			table[key.Name]["default"], table[key.Name]["effect"] = key.Removal.Default, key.Removal.Effect
+			table[key.Name]["default"] = key.Removal.Default
+			table[key.Name]["effect"] = key.Removal.Effect
 		}
 	}
 	text, err := json.MarshalIndent(table, "", "  ")

@@ -1,4 +1,5 @@
-// Package reference makes the pages of the documentation that follow from the code.
+// Package reference builds the documentation's reference pages from the code. It only produces their text:
+// hack/generate writes the files, and hand-written pages belong in docs.
 package reference
 
 import (
