@@ -39,7 +39,7 @@ func TestWebhookRequiresAClientCertificate(t *testing.T) {
 	apiServer, file := selfSigned(t)
 	otherClient, _ := selfSigned(t)
 	answered := func(clientCA string, certificates ...tls.Certificate) bool {
-		clients, err := clientsOf(clientCA)
+		clients, err := clientCAOption(clientCA)
 		require.NoError(t, err)
 		server := httptest.NewUnstartedServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 		server.TLS = &tls.Config{MinVersion: tls.VersionTLS13}
@@ -63,10 +63,10 @@ func TestWebhookRequiresAClientCertificate(t *testing.T) {
 }
 
 func TestManagerRejectsAnInvalidClientCA(t *testing.T) {
-	_, err := clientsOf(filepath.Join(t.TempDir(), "missing"))
+	_, err := clientCAOption(filepath.Join(t.TempDir(), "missing"))
 	require.ErrorContains(t, err, "read --webhook-client-ca")
 	empty := filepath.Join(t.TempDir(), "empty")
 	require.NoError(t, os.WriteFile(empty, []byte("no certificate"), 0o600))
-	_, err = clientsOf(empty)
+	_, err = clientCAOption(empty)
 	require.ErrorContains(t, err, "has no certificate")
 }

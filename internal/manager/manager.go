@@ -99,7 +99,7 @@ func (o *Options) newManager(ctx context.Context, config *rest.Config, version s
 }
 
 func (o *Options) newReplica(ctx context.Context, config *rest.Config) (replica, error) {
-	requireClientCA, err := clientsOf(o.clientCA)
+	requireClientCA, err := clientCAOption(o.clientCA)
 	if err != nil {
 		return replica{}, err
 	}

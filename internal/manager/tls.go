@@ -7,9 +7,9 @@ import (
 	"os"
 )
 
-// clientsOf returns a TLS option that requires a client certificate signed by the CA in the file. If file is empty, the
+// clientCAOption returns a TLS option that requires a client certificate signed by the CA in the file. If file is empty, the
 // option does nothing. The file is only read once, so changing the CA requires a restart.
-func clientsOf(file string) (func(*tls.Config), error) {
+func clientCAOption(file string) (func(*tls.Config), error) {
 	if file == "" {
 		return func(*tls.Config) {}, nil
 	}

@@ -39,7 +39,7 @@ func Converse(ctx context.Context, endpoint netip.AddrPort, timeout time.Duratio
 	dialer := net.Dialer{Timeout: timeout}
 	conn, err := dialer.DialContext(ctx, "tcp", endpoint.String())
 	if err != nil {
-		return Conversation{Endpoint: endpoint}.ended(ofDial(ctx, err), err)
+		return Conversation{Endpoint: endpoint}.ended(dialVerdict(ctx, err), err)
 	}
 	return converse(ctx, conn, endpoint, timeout)
 }
@@ -50,19 +50,19 @@ func converse(ctx context.Context, conn net.Conn, endpoint netip.AddrPort, timeo
 	defer func() { _ = conn.Close() }()
 	// Closing the connection ends the current step if the caller cancels.
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
-	line := line{conn: conn, timeout: timeout}
-	first, err := line.readBanner()
+	timed := timedConn{conn: conn, timeout: timeout}
+	first, err := timed.readBanner()
 	switch {
 	case err != nil:
 	case string(first) == bannerV2:
-		err = line.exchangeV2(&result)
+		err = timed.exchangeV2(&result)
 	case bytes.HasPrefix([]byte(bannerV1), first):
-		err = line.readV1(&result, first)
+		err = timed.readV1(&result, first)
 	default:
 		err = fmt.Errorf("%w: it sends %q", errNotCeph, first)
 	}
 	if err != nil {
-		return result.ended(ofExchange(ctx, err), err)
+		return result.ended(handshakeVerdict(ctx, err), err)
 	}
 	return result
 }
@@ -76,8 +76,8 @@ func (c Conversation) ended(verdict Verdict, err error) Conversation {
 // errNotCeph means that the answer is not Ceph's protocol.
 var errNotCeph = errors.New("this is not Ceph")
 
-// ofDial returns the verdict for a connection that couldn't be established.
-func ofDial(ctx context.Context, err error) Verdict {
+// dialVerdict returns the verdict for a connection that couldn't be established.
+func dialVerdict(ctx context.Context, err error) Verdict {
 	switch {
 	case ctx.Err() != nil:
 	case errors.Is(err, syscall.ECONNREFUSED):
@@ -90,8 +90,8 @@ func ofDial(ctx context.Context, err error) Verdict {
 	return CouldNotBeProbed
 }
 
-// ofExchange returns the verdict for a handshake that failed after the connection was established.
-func ofExchange(ctx context.Context, err error) Verdict {
+// handshakeVerdict returns the verdict for a handshake that failed after the connection was established.
+func handshakeVerdict(ctx context.Context, err error) Verdict {
 	switch {
 	case ctx.Err() != nil:
 		return CouldNotBeProbed
@@ -105,37 +105,37 @@ func ofExchange(ctx context.Context, err error) Verdict {
 	}
 }
 
-// line wraps a connection and applies a timeout to each read and write.
-type line struct {
+// timedConn wraps a connection and applies a timeout to each read and write.
+type timedConn struct {
 	conn    net.Conn
 	timeout time.Duration
 }
 
 // Read implements io.Reader. It always fills b, so that a server can't extend the timeout by sending one byte at a
 // time.
-func (l line) Read(b []byte) (int, error) {
-	if err := l.conn.SetReadDeadline(time.Now().Add(l.timeout)); err != nil {
+func (c timedConn) Read(b []byte) (int, error) {
+	if err := c.conn.SetReadDeadline(time.Now().Add(c.timeout)); err != nil {
 		return 0, err
 	}
-	return io.ReadFull(l.conn, b)
+	return io.ReadFull(c.conn, b)
 }
 
-func (l line) write(b []byte) error {
-	if err := l.conn.SetWriteDeadline(time.Now().Add(l.timeout)); err != nil {
+func (c timedConn) write(b []byte) error {
+	if err := c.conn.SetWriteDeadline(time.Now().Add(c.timeout)); err != nil {
 		return err
 	}
-	_, err := l.conn.Write(b)
+	_, err := c.conn.Write(b)
 	return err
 }
 
 // readBanner reads enough bytes to tell msgr v1 from v2. A Ceph daemon speaks first, but other servers may wait for the
 // client. If nothing arrives, readBanner therefore sends a banner of its own to provoke a response.
-func (l line) readBanner() ([]byte, error) {
+func (c timedConn) readBanner() ([]byte, error) {
 	first := make([]byte, len(bannerV2))
-	half := line{conn: l.conn, timeout: l.timeout / 2}
+	half := timedConn{conn: c.conn, timeout: c.timeout / 2}
 	n, err := half.Read(first)
 	if n == 0 && errors.Is(err, os.ErrDeadlineExceeded) {
-		if err := l.write(banner(Features{Supported: revision1, Required: revision1})); err != nil {
+		if err := c.write(banner(Features{Supported: revision1, Required: revision1})); err != nil {
 			return nil, fmt.Errorf("send a banner to a silent server: %w", err)
 		}
 		n, err = half.Read(first)
@@ -149,11 +149,11 @@ func (l line) readBanner() ([]byte, error) {
 	return first, nil
 }
 
-func (l line) readV1(result *Conversation, first []byte) error {
+func (c timedConn) readV1(result *Conversation, first []byte) error {
 	result.Protocol = "v1"
 	all := make([]byte, greetingSize)
 	copy(all, first)
-	if _, err := l.Read(all[len(first):]); err != nil {
+	if _, err := c.Read(all[len(first):]); err != nil {
 		return fmt.Errorf("read the rest of the banner of msgr v1: %w", err)
 	}
 	greeting, err := DecodeGreeting(all)
@@ -167,16 +167,16 @@ func (l line) readV1(result *Conversation, first []byte) error {
 
 // exchangeV2 exchanges banners and HELLO frames, and then sends a small and a large AUTH_REQUEST, both of which the
 // daemon refuses. If it only answers the small one, the network drops full-size packets.
-func (l line) exchangeV2(result *Conversation) error {
+func (c timedConn) exchangeV2(result *Conversation) error {
 	result.Protocol = "v2"
-	if err := readFeatures(l); err != nil {
+	if err := readFeatures(c); err != nil {
 		return err
 	}
 	own := banner(Features{Supported: revision1, Required: revision1})
-	if err := l.write(appendHello(own, Hello{Entity: EntityClient, Seen: result.Endpoint})); err != nil {
+	if err := c.write(appendHello(own, Hello{Entity: EntityClient, Seen: result.Endpoint})); err != nil {
 		return fmt.Errorf("send HELLO: %w", err)
 	}
-	payload, err := readFrame(l, TagHello)
+	payload, err := readFrame(c, TagHello)
 	if err != nil {
 		return fmt.Errorf("read HELLO: %w", err)
 	}
@@ -186,10 +186,10 @@ func (l line) exchangeV2(result *Conversation) error {
 	}
 	result.Entity = hello.Entity
 	result.Seen = hello.Seen
-	if err := l.sendAuthRequest(0); err != nil {
+	if err := c.sendAuthRequest(0); err != nil {
 		return fmt.Errorf("send a small frame: %w", err)
 	}
-	err = l.sendAuthRequest(largeFrame)
+	err = c.sendAuthRequest(largeFrame)
 	if errors.Is(err, os.ErrDeadlineExceeded) {
 		result.Verdict = LargeFramesLost
 		result.Problem = fmt.Sprintf("it answers small frames, but not one of %d bytes", largeFrame)
@@ -202,10 +202,10 @@ func (l line) exchangeV2(result *Conversation) error {
 }
 
 // sendAuthRequest sends an AUTH_REQUEST with the given number of padding bytes, and waits for the daemon to refuse it.
-func (l line) sendAuthRequest(padding int) error {
-	if err := l.write(appendAuthRequest(nil, padding)); err != nil {
+func (c timedConn) sendAuthRequest(padding int) error {
+	if err := c.write(appendAuthRequest(nil, padding)); err != nil {
 		return err
 	}
-	_, err := readFrame(l, TagAuthBadMethod)
+	_, err := readFrame(c, TagAuthBadMethod)
 	return err
 }

@@ -64,7 +64,7 @@ func serve(t *testing.T, handle func(net.Conn)) netip.AddrPort {
 // ceph speaks msgr2 as a daemon does, and drops frames that are longer than the limit in bytes.
 func ceph(entity Entity, limit int) func(net.Conn) {
 	return func(conn net.Conn) {
-		l := line{conn: conn, timeout: time.Minute}
+		l := timedConn{conn: conn, timeout: time.Minute}
 		_ = l.write(banner(Features{Supported: 3}))
 		if _, err := l.Read(make([]byte, len(bannerV2))); err != nil || readFeatures(l) != nil {
 			return
@@ -210,14 +210,14 @@ func TestVerdictOfConnectionErrors(t *testing.T) {
 		{syscall.EACCES, CouldNotBeProbed},
 		{errors.New("else"), CouldNotBeProbed},
 	} {
-		require.Equal(t, c.want, ofDial(t.Context(), &net.OpError{Op: "dial", Err: c.err}), c.err)
+		require.Equal(t, c.want, dialVerdict(t.Context(), &net.OpError{Op: "dial", Err: c.err}), c.err)
 	}
 }
 
 func TestResultsHaveTheOrderOfTheTargets(t *testing.T) {
 	good := serve(t, ceph(EntityOSD, maxAnswer))
 	var targets []Target
-	for range 3 * atOnce {
+	for range 3 * maxConnections {
 		targets = append(targets,
 			Target{Daemon: "osd", Want: EntityOSD, Address: good.Addr(), Ports: []uint16{good.Port()}})
 	}

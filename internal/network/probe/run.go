@@ -14,15 +14,15 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// atOnce is the maximum number of concurrent connections.
-const atOnce = 16
+// maxConnections is the maximum number of concurrent connections.
+const maxConnections = 16
 
 // Run probes every target at each of its ports and returns the findings in the order of the targets. No step of a
 // conversation takes longer than the timeout.
 func Run(ctx context.Context, targets []Target, timeout time.Duration) []Finding {
 	results := make([][]Conversation, len(targets))
 	var group errgroup.Group
-	group.SetLimit(atOnce)
+	group.SetLimit(maxConnections)
 	for i, target := range targets {
 		results[i] = make([]Conversation, len(target.Ports))
 		for j, port := range target.Ports {

@@ -37,8 +37,8 @@ const (
 	LevelUnknown Level = "unknown"
 )
 
-// known maps each verdict to its level and its remedy.
-var known = map[Verdict]struct {
+// verdicts maps each verdict to its level and its remedy.
+var verdicts = map[Verdict]struct {
 	level Level
 	do    string
 }{
@@ -163,7 +163,7 @@ func (f Finding) BeforeMigration() Finding {
 
 // WithRemedy returns the finding with the remedy for its verdict and its daemon.
 func (f Finding) WithRemedy() Finding {
-	f.Do = known[f.Verdict].do
+	f.Do = verdicts[f.Verdict].do
 	if kindOf(f.Daemon) == EntityMDS && f.Level != LevelOK {
 		f.Do += mdsAdvice
 	}
@@ -216,7 +216,7 @@ func judge(want Entity, result Conversation, conversations []Conversation) Conve
 func finding(target Target, result Conversation) Finding {
 	f := Finding{
 		Daemon: target.Daemon, Protocol: result.Protocol,
-		Verdict: result.Verdict, Level: known[result.Verdict].level, Description: result.Problem,
+		Verdict: result.Verdict, Level: verdicts[result.Verdict].level, Description: result.Problem,
 	}.WithRemedy()
 	if result.Entity != 0 {
 		f.Entity = result.Entity.String()

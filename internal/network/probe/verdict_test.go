@@ -131,10 +131,10 @@ func TestDaemonWithoutAnAddressIsNotProbed(t *testing.T) {
 func TestDocumentationHasEachVerdict(t *testing.T) {
 	page, err := os.ReadFile("../../../docs/set-up/connect.md")
 	require.NoError(t, err)
-	for verdict := range known {
+	for verdict := range verdicts {
 		require.Contains(t, string(page), "| `"+string(verdict)+"` |")
 	}
-	require.Equal(t, len(known),
+	require.Equal(t, len(verdicts),
 		strings.Count(string(page), " | fault | ")+
 			strings.Count(string(page), " | ok | ")+strings.Count(string(page), " | unknown | "))
 }

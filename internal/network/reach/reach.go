@@ -115,7 +115,7 @@ type Checker struct {
 // for those routes is Unknown.
 func (c Checker) Check(ctx context.Context, routes []Route) (map[Route]Result, error) {
 	results := each(routes, func(r Route) Result {
-		if r.Advertised.IsValid() && c.ask(ctx, r.Address, r.Advertised, r.Ports[:]...) == nil {
+		if r.Advertised.IsValid() && c.verify(ctx, r.Address, r.Advertised, r.Ports[:]...) == nil {
 			return Result{Verdict: Works}
 		}
 		return Result{}
@@ -158,9 +158,9 @@ func (c Checker) compare(ctx context.Context, r Route, podIP netip.Addr) Result 
 	}
 	result := Result{Verdict: Unknown}
 	for _, port := range r.Ports {
-		err := c.ask(ctx, r.Address, advertised, port)
-		if err != nil && c.ask(ctx, podIP, advertised, port) == nil {
-			if err = c.ask(ctx, r.Address, advertised, port); err != nil {
+		err := c.verify(ctx, r.Address, advertised, port)
+		if err != nil && c.verify(ctx, podIP, advertised, port) == nil {
+			if err = c.verify(ctx, r.Address, advertised, port); err != nil {
 				return Result{Verdict: Fails, Problem: err.Error()}
 			}
 		}
@@ -177,9 +177,9 @@ func (c Checker) compare(ctx context.Context, r Route, podIP netip.Addr) Result 
 
 var errOtherDaemon = errors.New("another daemon answers")
 
-// ask connects to each port. It returns an error if a port doesn't answer, or if the daemon there names a different
+// verify connects to each port. It returns an error if a port doesn't answer, or if the daemon there names a different
 // address from advertised.
-func (c Checker) ask(ctx context.Context, address, advertised netip.Addr, ports ...uint16) error {
+func (c Checker) verify(ctx context.Context, address, advertised netip.Addr, ports ...uint16) error {
 	for _, port := range ports {
 		named, err := c.Connect(ctx, netip.AddrPortFrom(address, port), Timeout)
 		if err != nil {
