@@ -7,8 +7,8 @@ import (
 	"os"
 )
 
-// clientCAOption returns a TLS option that requires a client certificate signed by the CA in the file. If file is empty, the
-// option does nothing. The file is only read once, so changing the CA requires a restart.
+// clientCAOption returns a TLS option that requires a client certificate signed by the CA in the file. If file is
+// empty, the option does nothing. The file is only read once, so changing the CA requires a restart.
 func clientCAOption(file string) (func(*tls.Config), error) {
 	if file == "" {
 		return func(*tls.Config) {}, nil

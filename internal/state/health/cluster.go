@@ -145,7 +145,10 @@ func (e *evaluation) problems() (findings []Finding) {
 		// Each state may only appear once, because it becomes one series of a metric.
 		isNew := !slices.ContainsFunc(findings, func(f Finding) bool { return f.Code == state.Code })
 		if state.Code != "" && isNew {
-			findings = append(findings, e.withClusterLimit(e.clusterFinding(state, cmp.Or(predicate, state.Code.Sentence()))))
+			if predicate == "" {
+				predicate = state.Code.Sentence()
+			}
+			findings = append(findings, e.withClusterLimit(e.clusterFinding(state, predicate)))
 		}
 	}
 	predicates := map[reason.Reason]string{
