@@ -45,6 +45,7 @@ CANNOT_CLONE = (rbd.InvalidArgument, rbd.FunctionNotSupported, TypeError)
 # Only one image is copied at a time, so that the check for free space accounts for the earlier copies.
 copying = threading.Lock()
 caller_is_gone = threading.Event()
+cluster = None
 
 
 class Failure(Exception):
@@ -846,22 +847,32 @@ def serve(request):
         print(json.dumps(answer), flush=True)
 
 
-try:
-    cluster = rados.Rados(rados_id=USER, conffile="")
-    cluster.connect()
-    own_clients.add("client.{}".format(cluster.get_instance_id()))
-except rados.Error as error:
-    print(error, file=sys.stderr)
-    sys.exit(errno.ETIMEDOUT if isinstance(error, rados.TimedOut) else 1)
-# The input ends when the caller goes away. Changes that have already started are allowed to finish.
-serving = []
-for line in sys.stdin:
-    serving = [thread for thread in serving if thread.is_alive()]
-    serving.append(threading.Thread(target=serve, args=(json.loads(line),)))
-    serving[-1].start()
-caller_is_gone.set()
-for thread in serving:
-    thread.join()
-if native_connection:
-    native_connection.rados.rados_shutdown(native_connection.cluster)
-cluster.shutdown()
+def connect():
+    global cluster
+    try:
+        cluster = rados.Rados(rados_id=USER, conffile="")
+        cluster.connect()
+        own_clients.add("client.{}".format(cluster.get_instance_id()))
+    except rados.Error as error:
+        print(error, file=sys.stderr)
+        sys.exit(errno.ETIMEDOUT if isinstance(error, rados.TimedOut) else 1)
+
+
+def main():
+    connect()
+    # The input ends when the caller goes away. Changes that have already started are allowed to finish.
+    serving = []
+    for line in sys.stdin:
+        serving = [thread for thread in serving if thread.is_alive()]
+        serving.append(threading.Thread(target=serve, args=(json.loads(line),)))
+        serving[-1].start()
+    caller_is_gone.set()
+    for thread in serving:
+        thread.join()
+    if native_connection:
+        native_connection.rados.rados_shutdown(native_connection.cluster)
+    cluster.shutdown()
+
+
+if __name__ == "__main__":
+    main()
