@@ -21,12 +21,12 @@ import time
 import rados
 import rbd
 
-DELETE_DELAY = "rbd_mirroring_delete_delay"
-# save writes this metadata key last, so an image that has it holds the whole snapshot.
-SAVED = "rook-clusterset.io/saved-snapshot"
-HEAD = rados.LIBRADOS_SNAP_HEAD
+
+# --- Shared state and limits ------------------------------------------------------------------------------------------
+
 # The toolbox connects as Ceph's admin, and the volume agent names its own user.
 USER = os.environ.get("ROOK_CLUSTERSET_CEPH_USER", "admin")
+HEAD = rados.LIBRADOS_SNAP_HEAD
 # Work that visits every object of an image is split into this many parts. All images share one pool of workers.
 PARTS = 8
 workers = concurrent.futures.ThreadPoolExecutor(32)
@@ -34,16 +34,6 @@ workers = concurrent.futures.ThreadPoolExecutor(32)
 MAX_READ = 1 << 20
 reading = threading.Semaphore(4)
 processes = threading.Semaphore(3)
-# These two sizes are BlockSize in checksums.go, and the most that one compare-and-write covers.
-BLOCK = 4 << 10
-MAX_REWRITE = 256 << 10
-# This limits the memory that the records of another cluster can take.
-MAX_OMAP = 32 << 20
-# Ceph 18 can't clone a mirror snapshot, and its first releases lack the argument clone_format. No release can clone an
-# image without the feature layering.
-CANNOT_CLONE = (rbd.InvalidArgument, rbd.FunctionNotSupported, TypeError)
-# Only one image is copied at a time, so that the check for free space accounts for the earlier copies.
-copying = threading.Lock()
 caller_is_gone = threading.Event()
 cluster = None
 
@@ -83,6 +73,17 @@ def mon_command(prefix, **arguments):
     if code != 0:
         raise Failure("ceph {}: {}".format(prefix, message))
     return json.loads(output)
+
+
+# --- Calls into Ceph's C libraries ------------------------------------------------------------------------------------
+
+native_connection, connecting, own_clients = None, threading.Lock(), set()
+
+
+def check(code, action):
+    if code < 0:
+        raise Failure("{}: {}".format(action, os.strerror(-code)), -code)
+    return code
 
 
 class Native:
@@ -137,21 +138,14 @@ class Native:
         return code != -errno.EILSEQ and check(code, "write to the image") >= 0
 
 
-def check(code, action):
-    if code < 0:
-        raise Failure("{}: {}".format(action, os.strerror(-code)), -code)
-    return code
-
-
-native_connection, connecting, own_clients = None, threading.Lock(), set()
-
-
 def native():
     global native_connection
     with connecting:
         native_connection = native_connection or Native()
         return native_connection
 
+
+# --- The cluster and its pools ----------------------------------------------------------------------------------------
 
 def command(_, *args):
     # rbd exits with an errno, which run passes on to the caller.
@@ -177,161 +171,10 @@ def data_pool_for(pool, wanted):
     return next((name for name in (default, wanted) if name and cluster.pool_exists(name)), "")
 
 
-FEATURES = {"deep-flatten": rbd.RBD_FEATURE_DEEP_FLATTEN, "non-primary": rbd.RBD_FEATURE_NON_PRIMARY,
-            "journaling": rbd.RBD_FEATURE_JOURNALING, "exclusive-lock": rbd.RBD_FEATURE_EXCLUSIVE_LOCK}
-MIRROR_STATES = {rbd.RBD_MIRROR_IMAGE_ENABLED: "enabled", rbd.RBD_MIRROR_IMAGE_DISABLING: "disabling"}
-# These two lists are indexed by the values of librbd's enums.
-SNAPSHOT_STATES = ["primary", "demoted", "non-primary", "demoted"]
-REPORT_STATES = ["unknown", "error", "syncing", "starting_replay", "replaying", "stopping_replay", "stopped"]
+# --- Omaps and plain RADOS objects ------------------------------------------------------------------------------------
 
-
-def mirror_snapshots(image):
-    return [snapshot for snapshot in image.list_snaps() if snapshot.get("mirror")]
-
-
-def describe_snapshot(image, snapshot):
-    mirror = snapshot["mirror"]
-    namespace = {"state": SNAPSHOT_STATES[mirror["state"]], "complete": bool(mirror["complete"])}
-    if mirror["state"] >= rbd.RBD_SNAP_MIRROR_STATE_NON_PRIMARY:
-        namespace.update(primary_mirror_uuid=mirror["primary_mirror_uuid"], primary_snap_id=mirror["primary_snap_id"])
-    return {"id": snapshot["id"], "name": snapshot["name"], "size": snapshot["size"], "namespace": namespace,
-            "timestamp": image.get_snap_timestamp(snapshot["id"]).ctime()}
-
-
-def report_of(pool, image):
-    def describe_site(site):
-        if "state" not in site:
-            return {}
-        return {"state": ("up+" if site["up"] else "down+") + REPORT_STATES[site["state"]],
-                "description": site["description"], "last_update": site["last_update"].strftime("%Y-%m-%d %H:%M:%S")}
-
-    status = image.mirror_image_get_status()
-    names = {peer["mirror_uuid"]: peer["site_name"] for peer in rbd.RBD().mirror_peer_list(pool)}
-    peers = [dict(describe_site(site), site_name=names.get(site["mirror_uuid"], ""))
-             for site in status["remote_statuses"]]
-    return dict(describe_site(status), peer_sites=peers)
-
-
-def report(pool, name):
-    with rbd.Image(pool, name, read_only=True) as image:
-        return report_of(pool, image)
-
-
-def describe_image(pool, image):
-    snapshots = list(image.list_snaps())
-    found = {
-        "id": image.id(), "create_timestamp": image.create_timestamp().ctime(), "size": image.size(),
-        "period": period_of(image), "stripe_count": image.stripe_count(),
-        "features": [name for name, bit in FEATURES.items() if image.features() & bit],
-        "op_features": ["clone-child"] if image.op_features() & rbd.RBD_OPERATION_FEATURE_CLONE_CHILD else [],
-        "snapshots": [describe_snapshot(image, snapshot) for snapshot in snapshots
-                      if snapshot["namespace"] == rbd.RBD_SNAP_NAMESPACE_TYPE_MIRROR],
-        "user_snapshots": [{"id": snapshot["id"], "name": snapshot["name"]} for snapshot in snapshots
-                           if snapshot["namespace"] == rbd.RBD_SNAP_NAMESPACE_TYPE_USER],
-    }
-    if image.data_pool_id() != pool.get_pool_id():
-        found["data_pool"] = cluster.pool_reverse_lookup(image.data_pool_id())
-    try:
-        parent = image.get_parent_image_spec()
-        found["parent"] = {"pool": parent["pool_name"], "image": parent["image_name"]}
-    except rbd.ImageNotFound:
-        pass
-    info = image.mirror_image_get_info()
-    if info["state"] in MIRROR_STATES:
-        by_snapshots = image.mirror_image_get_mode() == rbd.RBD_MIRROR_IMAGE_MODE_SNAPSHOT
-        states = [entry["namespace"]["state"] for entry in found["snapshots"]]
-        # Ceph also derives the primary flag from the newest snapshot, but it reads the snapshots again, so its answer
-        # may not match our list.
-        is_primary = states[-1] == "primary" if states else bool(info["primary"])
-        found["mirroring"] = {"state": MIRROR_STATES[info["state"]], "global_id": info["global_id"],
-                              "mode": "snapshot" if by_snapshots else "journal", "primary": is_primary}
-        if not is_primary:
-            found["report"] = report_of(pool, image)
-    return found
-
-
-def describe(pool, name):
-    # rbd-mirror can remove or replace the image while we read it, so try up to three times.
-    for is_last in (False, False, True):
-        try:
-            image = rbd.Image(pool, name, read_only=True)
-        except rbd.ImageNotFound:
-            return {}
-        with image:
-            try:
-                return describe_image(pool, image)
-            except (rbd.ImageNotFound, rbd.InvalidArgument) as error:
-                if is_last:
-                    raise Failure(str(error))
-
-
-def descendants(pool, name):
-    with rbd.Image(pool, name, read_only=True) as image:
-        return ["/".join(filter(None, (child["pool"], child["pool_namespace"], child["image"])))
-                for child in image.list_descendants() if not child["trash"]]
-
-
-mirror_daemons, listing_daemons = set(), threading.Lock()
-
-
-def clients(pool, name):
-    with rbd.Image(pool, name, read_only=True) as image:
-        watchers = [{"address": entry["addr"], "name": "client.{}".format(entry["id"]), "watch": entry["cookie"]}
-                    for entry in image.watchers_list()]
-    watchers = [watcher for watcher in watchers if watcher["name"] not in own_clients]
-    # Like librbd, we recognize mirror daemons by their watch on the rbd_mirroring object. The bindings can't list the
-    # watchers of an object, so this needs the rados program.
-    with listing_daemons:
-        if any(watcher["name"] not in mirror_daemons for watcher in watchers):
-            mirror_daemons.update(run(["rados", "--pool", pool.name, "listwatchers", "rbd_mirroring"]).split())
-        return [dict(watcher, isMirror=watcher["name"] in mirror_daemons) for watcher in watchers]
-
-
-MIRROR_ACTIONS = {
-    "enable": lambda image: image.mirror_image_enable(rbd.RBD_MIRROR_IMAGE_MODE_SNAPSHOT),
-    "disable": lambda image: image.mirror_image_disable(False),
-    "snapshot": lambda image: image.mirror_image_create_snapshot(),
-    "demote": lambda image: image.mirror_image_demote(),
-    "promote": lambda image: image.mirror_image_promote(False),
-    "resync": lambda image: image.mirror_image_resync(),
-}
-
-
-def mirror(pool, action, name):
-    with rbd.Image(pool, name) as image:
-        MIRROR_ACTIONS[action](image)
-
-
-def schedule(pool, action, name, interval, start_time):
-    request = {"prefix": "rbd mirror snapshot schedule " + action, "level_spec": pool.name + "/" + name,
-               "interval": interval}
-    if start_time:
-        request["start_time"] = start_time
-    code, _, message = cluster.mgr_command(json.dumps(request), b"")
-    if code != 0:
-        raise Failure(message, -code)
-
-
-def value_of(image, key):
-    # metadata_list can return the value of another key (findings/rbd-python-shifts-image-metadata.sh).
-    try:
-        return image.metadata_get(key)
-    except KeyError:
-        return ""
-
-
-def metadata(pool, namespace, name, keys):
-    pool.set_namespace(namespace)
-    with rbd.Image(pool, name, read_only=True) as image:
-        return {key: value_of(image, key) for key in keys}
-
-
-def set_metadata(pool, name, key, value):
-    with rbd.Image(pool, name) as image:
-        if value:
-            image.metadata_set(key, value)
-        elif value_of(image, key):
-            image.metadata_remove(key)
+# This limits the memory that the records of another cluster can take.
+MAX_OMAP = 32 << 20
 
 
 def omap(pool, name, keys):
@@ -388,6 +231,118 @@ def remove_object(pool, name):
         pass
 
 
+# --- Describing and listing images ------------------------------------------------------------------------------------
+
+FEATURES = {"deep-flatten": rbd.RBD_FEATURE_DEEP_FLATTEN, "non-primary": rbd.RBD_FEATURE_NON_PRIMARY,
+            "journaling": rbd.RBD_FEATURE_JOURNALING, "exclusive-lock": rbd.RBD_FEATURE_EXCLUSIVE_LOCK}
+MIRROR_STATES = {rbd.RBD_MIRROR_IMAGE_ENABLED: "enabled", rbd.RBD_MIRROR_IMAGE_DISABLING: "disabling"}
+# These two lists are indexed by the values of librbd's enums.
+SNAPSHOT_STATES = ["primary", "demoted", "non-primary", "demoted"]
+REPORT_STATES = ["unknown", "error", "syncing", "starting_replay", "replaying", "stopping_replay", "stopped"]
+
+
+def describe(pool, name):
+    # rbd-mirror can remove or replace the image while we read it, so try up to three times.
+    for is_last in (False, False, True):
+        try:
+            image = rbd.Image(pool, name, read_only=True)
+        except rbd.ImageNotFound:
+            return {}
+        with image:
+            try:
+                return describe_image(pool, image)
+            except (rbd.ImageNotFound, rbd.InvalidArgument) as error:
+                if is_last:
+                    raise Failure(str(error))
+
+
+def describe_image(pool, image):
+    snapshots = list(image.list_snaps())
+    found = {
+        "id": image.id(), "create_timestamp": image.create_timestamp().ctime(), "size": image.size(),
+        "period": period_of(image), "stripe_count": image.stripe_count(),
+        "features": [name for name, bit in FEATURES.items() if image.features() & bit],
+        "op_features": ["clone-child"] if image.op_features() & rbd.RBD_OPERATION_FEATURE_CLONE_CHILD else [],
+        "snapshots": [describe_snapshot(image, snapshot) for snapshot in snapshots
+                      if snapshot["namespace"] == rbd.RBD_SNAP_NAMESPACE_TYPE_MIRROR],
+        "user_snapshots": [{"id": snapshot["id"], "name": snapshot["name"]} for snapshot in snapshots
+                           if snapshot["namespace"] == rbd.RBD_SNAP_NAMESPACE_TYPE_USER],
+    }
+    if image.data_pool_id() != pool.get_pool_id():
+        found["data_pool"] = cluster.pool_reverse_lookup(image.data_pool_id())
+    try:
+        parent = image.get_parent_image_spec()
+        found["parent"] = {"pool": parent["pool_name"], "image": parent["image_name"]}
+    except rbd.ImageNotFound:
+        pass
+    info = image.mirror_image_get_info()
+    if info["state"] in MIRROR_STATES:
+        by_snapshots = image.mirror_image_get_mode() == rbd.RBD_MIRROR_IMAGE_MODE_SNAPSHOT
+        states = [entry["namespace"]["state"] for entry in found["snapshots"]]
+        # Ceph also derives the primary flag from the newest snapshot, but it reads the snapshots again, so its answer
+        # may not match our list.
+        is_primary = states[-1] == "primary" if states else bool(info["primary"])
+        found["mirroring"] = {"state": MIRROR_STATES[info["state"]], "global_id": info["global_id"],
+                              "mode": "snapshot" if by_snapshots else "journal", "primary": is_primary}
+        if not is_primary:
+            found["report"] = report_of(pool, image)
+    return found
+
+
+def describe_snapshot(image, snapshot):
+    mirror = snapshot["mirror"]
+    namespace = {"state": SNAPSHOT_STATES[mirror["state"]], "complete": bool(mirror["complete"])}
+    if mirror["state"] >= rbd.RBD_SNAP_MIRROR_STATE_NON_PRIMARY:
+        namespace.update(primary_mirror_uuid=mirror["primary_mirror_uuid"], primary_snap_id=mirror["primary_snap_id"])
+    return {"id": snapshot["id"], "name": snapshot["name"], "size": snapshot["size"], "namespace": namespace,
+            "timestamp": image.get_snap_timestamp(snapshot["id"]).ctime()}
+
+
+def mirror_snapshots(image):
+    return [snapshot for snapshot in image.list_snaps() if snapshot.get("mirror")]
+
+
+def report(pool, name):
+    with rbd.Image(pool, name, read_only=True) as image:
+        return report_of(pool, image)
+
+
+def report_of(pool, image):
+    def describe_site(site):
+        if "state" not in site:
+            return {}
+        return {"state": ("up+" if site["up"] else "down+") + REPORT_STATES[site["state"]],
+                "description": site["description"], "last_update": site["last_update"].strftime("%Y-%m-%d %H:%M:%S")}
+
+    status = image.mirror_image_get_status()
+    names = {peer["mirror_uuid"]: peer["site_name"] for peer in rbd.RBD().mirror_peer_list(pool)}
+    peers = [dict(describe_site(site), site_name=names.get(site["mirror_uuid"], ""))
+             for site in status["remote_statuses"]]
+    return dict(describe_site(status), peer_sites=peers)
+
+
+def descendants(pool, name):
+    with rbd.Image(pool, name, read_only=True) as image:
+        return ["/".join(filter(None, (child["pool"], child["pool_namespace"], child["image"])))
+                for child in image.list_descendants() if not child["trash"]]
+
+
+mirror_daemons, listing_daemons = set(), threading.Lock()
+
+
+def clients(pool, name):
+    with rbd.Image(pool, name, read_only=True) as image:
+        watchers = [{"address": entry["addr"], "name": "client.{}".format(entry["id"]), "watch": entry["cookie"]}
+                    for entry in image.watchers_list()]
+    watchers = [watcher for watcher in watchers if watcher["name"] not in own_clients]
+    # Like librbd, we recognize mirror daemons by their watch on the rbd_mirroring object. The bindings can't list the
+    # watchers of an object, so this needs the rados program.
+    with listing_daemons:
+        if any(watcher["name"] not in mirror_daemons for watcher in watchers):
+            mirror_daemons.update(run(["rados", "--pool", pool.name, "listwatchers", "rbd_mirroring"]).split())
+        return [dict(watcher, isMirror=watcher["name"] in mirror_daemons) for watcher in watchers]
+
+
 def images(pool):
     found = []
     for namespace in [""] + rbd.RBD().namespace_list(pool):
@@ -418,6 +373,132 @@ def image_versions(pool):
     return dict(in_parts(mirrored, versions_in))
 
 
+def transfers(_):
+    count = 0
+    for pool_name in cluster.list_pools():
+        with cluster.open_ioctx(pool_name) as pool:
+            try:
+                is_mirrored = rbd.RBD().mirror_mode_get(pool) != rbd.RBD_MIRROR_MODE_DISABLED
+            except rbd.Error:
+                # The pool can't hold images.
+                continue
+            for entry in images(pool) if is_mirrored else []:
+                pool.set_namespace(entry["namespace"])
+                snapshots = [] if entry["isPrimary"] else describe(pool, entry["name"]).get("snapshots")
+                count += bool(snapshots) and not snapshots[-1]["namespace"]["complete"]
+    return count
+
+
+# --- Image metadata ---------------------------------------------------------------------------------------------------
+
+def value_of(image, key):
+    # metadata_list can return the value of another key (findings/rbd-python-shifts-image-metadata.sh).
+    try:
+        return image.metadata_get(key)
+    except KeyError:
+        return ""
+
+
+def metadata(pool, namespace, name, keys):
+    pool.set_namespace(namespace)
+    with rbd.Image(pool, name, read_only=True) as image:
+        return {key: value_of(image, key) for key in keys}
+
+
+def set_metadata(pool, name, key, value):
+    with rbd.Image(pool, name) as image:
+        if value:
+            image.metadata_set(key, value)
+        elif value_of(image, key):
+            image.metadata_remove(key)
+
+
+# --- Mirroring --------------------------------------------------------------------------------------------------------
+
+DELETE_DELAY = "rbd_mirroring_delete_delay"
+MIRROR_ACTIONS = {
+    "enable": lambda image: image.mirror_image_enable(rbd.RBD_MIRROR_IMAGE_MODE_SNAPSHOT),
+    "disable": lambda image: image.mirror_image_disable(False),
+    "snapshot": lambda image: image.mirror_image_create_snapshot(),
+    "demote": lambda image: image.mirror_image_demote(),
+    "promote": lambda image: image.mirror_image_promote(False),
+    "resync": lambda image: image.mirror_image_resync(),
+}
+
+
+def mirror(pool, action, name):
+    with rbd.Image(pool, name) as image:
+        MIRROR_ACTIONS[action](image)
+
+
+def schedule(pool, action, name, interval, start_time):
+    request = {"prefix": "rbd mirror snapshot schedule " + action, "level_spec": pool.name + "/" + name,
+               "interval": interval}
+    if start_time:
+        request["start_time"] = start_time
+    code, _, message = cluster.mgr_command(json.dumps(request), b"")
+    if code != 0:
+        raise Failure(message, -code)
+
+
+def delete_delay(pool, name):
+    if name:
+        with rbd.Image(pool, name, read_only=True) as image:
+            options = list(image.config_list())
+    else:
+        options = list(rbd.RBD().config_list(pool))
+    for option in options:
+        if option["name"] == DELETE_DELAY and option["source"] != rbd.RBD_CONFIG_SOURCE_CONFIG:
+            return {"seconds": int(option["value"]), "isSet": True}
+    # Options that are set for the mirror daemon don't apply to this client, so look them up in the mons' configuration
+    # database, starting with the most specific section.
+    values = {entry["section"]: entry["value"] for entry in mon_command("config dump") if entry["name"] == DELETE_DELAY}
+    for section in ("client.rbd-mirror.a", "client.rbd-mirror", "client", "global"):
+        if section in values:
+            return {"seconds": int(values[section]), "isSet": True}
+    return {"seconds": 0, "isSet": False}
+
+
+# --- Free space -------------------------------------------------------------------------------------------------------
+
+def pool_space(_, name):
+    stats = {entry["name"]: entry["stats"] for entry in mon_command("df")["pools"]}.get(name)
+    if not stats:
+        raise Failure("ceph df doesn't list pool {} yet. Check that a mgr is running, and try again".format(name))
+    quota, limits = mon_command("osd pool get-quota", pool=name), [stats["max_avail"]]
+    if quota["quota_max_bytes"]:
+        limits.append(quota["quota_max_bytes"] - stats["stored"])
+    if quota["quota_max_objects"]:
+        # This is the default size of an image's objects.
+        limits.append((quota["quota_max_objects"] - stats["objects"]) * (4 << 20))
+    return {"dataPool": name, "available": max(0, min(limits))}
+
+
+def free_space(pool, name):
+    with rbd.Image(pool, name, read_only=True) as image:
+        return free_space_of(image)
+
+
+def free_space_of(image):
+    return pool_space(None, cluster.pool_reverse_lookup(image.data_pool_id()))
+
+
+def space(pool, name):
+    with rbd.Image(pool, name, read_only=True) as image:
+        return space_of(image)
+
+
+def space_of(image):
+    extents = []
+    image.diff_iterate(0, image.size(), None, lambda offset, length, exists: extents.append(length), whole_object=True)
+    return dict(free_space_of(image), used=sum(extents))
+
+
+# --- Cloning and removing images --------------------------------------------------------------------------------------
+
+# Ceph 18 can't clone a mirror snapshot, and its first releases lack the argument clone_format. No release can clone an
+# image without the feature layering.
+CANNOT_CLONE = (rbd.InvalidArgument, rbd.FunctionNotSupported, TypeError)
 # A clone gets these features if its parent has them. The others are about mirroring, or are set by librbd itself.
 CLONE_FEATURES = (rbd.RBD_FEATURE_LAYERING | rbd.RBD_FEATURE_EXCLUSIVE_LOCK | rbd.RBD_FEATURE_OBJECT_MAP
                   | rbd.RBD_FEATURE_FAST_DIFF | rbd.RBD_FEATURE_DEEP_FLATTEN)
@@ -444,71 +525,37 @@ def flatten(pool, name):
         image.flatten()
 
 
-def transfers(_):
-    count = 0
-    for pool_name in cluster.list_pools():
-        with cluster.open_ioctx(pool_name) as pool:
-            try:
-                is_mirrored = rbd.RBD().mirror_mode_get(pool) != rbd.RBD_MIRROR_MODE_DISABLED
-            except rbd.Error:
-                # The pool can't hold images.
-                continue
-            for entry in images(pool) if is_mirrored else []:
-                pool.set_namespace(entry["namespace"])
-                snapshots = [] if entry["isPrimary"] else describe(pool, entry["name"]).get("snapshots")
-                count += bool(snapshots) and not snapshots[-1]["namespace"]["complete"]
-    return count
+def remove_image(pool, name, snapshot=None):
+    if snapshot:
+        with contextlib.suppress(rbd.ImageNotFound), rbd.Image(pool, name) as image:
+            image.remove_snap(snapshot)
+    try:
+        rbd.RBD().remove(pool, name)
+    except rbd.ImageNotFound:
+        pass
 
 
-def delete_delay(pool, name):
-    if name:
-        with rbd.Image(pool, name, read_only=True) as image:
-            options = list(image.config_list())
-    else:
-        options = list(rbd.RBD().config_list(pool))
-    for option in options:
-        if option["name"] == DELETE_DELAY and option["source"] != rbd.RBD_CONFIG_SOURCE_CONFIG:
-            return {"seconds": int(option["value"]), "isSet": True}
-    # Options that are set for the mirror daemon don't apply to this client, so look them up in the mons' configuration
-    # database, starting with the most specific section.
-    values = {entry["section"]: entry["value"] for entry in mon_command("config dump") if entry["name"] == DELETE_DELAY}
-    for section in ("client.rbd-mirror.a", "client.rbd-mirror", "client", "global"):
-        if section in values:
-            return {"seconds": int(values[section]), "isSet": True}
-    return {"seconds": 0, "isSet": False}
+# --- The objects of an image ------------------------------------------------------------------------------------------
+
+def period_of(image):
+    """Returns the size of an object set in bytes. With striping, that is the smallest range of whole objects."""
+    return image.stat()["obj_size"] * image.stripe_count()
 
 
-def pool_space(_, name):
-    stats = {entry["name"]: entry["stats"] for entry in mon_command("df")["pools"]}.get(name)
-    if not stats:
-        raise Failure("ceph df doesn't list pool {} yet. Check that a mgr is running, and try again".format(name))
-    quota, limits = mon_command("osd pool get-quota", pool=name), [stats["max_avail"]]
-    if quota["quota_max_bytes"]:
-        limits.append(quota["quota_max_bytes"] - stats["stored"])
-    if quota["quota_max_objects"]:
-        # This is the default size of an image's objects.
-        limits.append((quota["quota_max_objects"] - stats["objects"]) * (4 << 20))
-    return {"dataPool": name, "available": max(0, min(limits))}
+def object_names(image):
+    """Returns a function that lists the names of the objects in an object set."""
+    prefix, width = image.block_name_prefix(), image.stripe_count()
+    return lambda number: ["{}.{:016x}".format(prefix, number * width + column) for column in range(width)]
 
 
-def free_space_of(image):
-    return pool_space(None, cluster.pool_reverse_lookup(image.data_pool_id()))
-
-
-def free_space(pool, name):
+@contextlib.contextmanager
+def opened_at(pool, name, snapshot):
+    """Opens an image at a snapshot, or at its head if the ID is 0. A read-only client doesn't hold up any other."""
+    check_wanted()
     with rbd.Image(pool, name, read_only=True) as image:
-        return free_space_of(image)
-
-
-def space_of(image):
-    extents = []
-    image.diff_iterate(0, image.size(), None, lambda offset, length, exists: extents.append(length), whole_object=True)
-    return dict(free_space_of(image), used=sum(extents))
-
-
-def space(pool, name):
-    with rbd.Image(pool, name, read_only=True) as image:
-        return space_of(image)
+        if snapshot:
+            image.set_snap_by_id(snapshot)
+        yield image
 
 
 def scan(image, visit):
@@ -551,25 +598,11 @@ def changed(pool, name, snapshot):
         return bool(objects_changed_since(image, snapshot))
 
 
-def period_of(image):
-    """Returns the size of an object set in bytes. With striping, that is the smallest range of whole objects."""
-    return image.stat()["obj_size"] * image.stripe_count()
+# --- Verifying and repairing a copy -----------------------------------------------------------------------------------
 
-
-@contextlib.contextmanager
-def opened_at(pool, name, snapshot):
-    """Opens an image at a snapshot, or at its head if the ID is 0. A read-only client doesn't hold up any other."""
-    check_wanted()
-    with rbd.Image(pool, name, read_only=True) as image:
-        if snapshot:
-            image.set_snap_by_id(snapshot)
-        yield image
-
-
-def object_names(image):
-    """Returns a function that lists the names of the objects in an object set."""
-    prefix, width = image.block_name_prefix(), image.stripe_count()
-    return lambda number: ["{}.{:016x}".format(prefix, number * width + column) for column in range(width)]
+# These two sizes are BlockSize in checksums.go, and the most that one compare-and-write covers.
+BLOCK = 4 << 10
+MAX_REWRITE = 256 << 10
 
 
 def object_versions(pool, name, snapshot, first, count):
@@ -650,6 +683,14 @@ def rewrite(pool, name, extents):
                 offset += length
 
 
+# --- Forced failover --------------------------------------------------------------------------------------------------
+
+# save writes this metadata key last, so an image that has it holds the whole snapshot.
+SAVED = "rook-clusterset.io/saved-snapshot"
+# Only one image is copied at a time, so that the check for free space accounts for the earlier copies.
+copying = threading.Lock()
+
+
 def compare(pool, name, complete, incomplete):
     with rbd.Image(pool, name, read_only=True) as image:
         # The mirror daemon writes this object just before it copies data. Its modification time marks the start of the
@@ -677,24 +718,6 @@ def compare(pool, name, complete, incomplete):
         return {fact: True for facts in scan(image, visit) for fact in facts}
 
 
-def saved(pool, name):
-    try:
-        with rbd.Image(pool, name, read_only=True) as image:
-            return json.loads(value_of(image, SAVED) or "null")
-    except rbd.ImageNotFound:
-        return None
-
-
-def remove_image(pool, name, snapshot=None):
-    if snapshot:
-        with contextlib.suppress(rbd.ImageNotFound), rbd.Image(pool, name) as image:
-            image.remove_snap(snapshot)
-    try:
-        rbd.RBD().remove(pool, name)
-    except rbd.ImageNotFound:
-        pass
-
-
 def save(pool, name, target, record):
     snapshot = record["snapshot"]
     remove_image(pool, target)
@@ -719,22 +742,19 @@ def save(pool, name, target, record):
         image.metadata_set(SAVED, json.dumps(record))
 
 
+def saved(pool, name):
+    try:
+        with rbd.Image(pool, name, read_only=True) as image:
+            return json.loads(value_of(image, SAVED) or "null")
+    except rbd.ImageNotFound:
+        return None
+
+
 # librbd and the kernel find an image through the object rbd_id.NAME. Ceph refuses to rename an image that isn't
 # primary, so hide and reveal move only that object. The directory of the pool keeps the name.
 def hide(pool, name, alias):
     pool.write_full("rbd_id." + alias, pool.read("rbd_id." + name))
     pool.remove_object("rbd_id." + name)
-
-
-def reveal(pool, name, alias):
-    try:
-        pointer = pool.read("rbd_id." + alias)
-    except rados.ObjectNotFound:
-        return
-    with rbd.Image(pool, alias, read_only=True) as image:
-        if {"id": image.id(), "name": name} in list(rbd.RBD().list2(pool)):
-            pool.write_full("rbd_id." + name, pointer)
-    pool.remove_object("rbd_id." + alias)
 
 
 def promote_by_force(pool, *args):
@@ -776,20 +796,6 @@ def end_promotion(pool, name):
         pool.execute("rbd_header." + image.id(), "rbd", "set_features", features_and_mask)
 
 
-def replace_snapshots_of(pool, image):
-    # Ceph only takes a mirror snapshot if the pool sends to a peer. Otherwise, keep the newest existing one.
-    sends = any(peer["direction"] != rbd.RBD_MIRROR_PEER_DIRECTION_RX for peer in rbd.RBD().mirror_peer_list(pool))
-    kept = image.mirror_image_create_snapshot() if sends else mirror_snapshots(image)[-1]["id"]
-    for snapshot in mirror_snapshots(image):
-        if snapshot["id"] < kept:
-            image.remove_snap_by_id(snapshot["id"])
-
-
-def replace_snapshots(pool, name):
-    with rbd.Image(pool, name) as image:
-        replace_snapshots_of(pool, image)
-
-
 def restore(pool, name, source_name):
     with rbd.Image(pool, name) as image, rbd.Image(pool, source_name) as source:
         record = json.loads(source.metadata_get(SAVED))
@@ -826,6 +832,33 @@ def restore(pool, name, source_name):
         replace_snapshots_of(pool, image)
         source.metadata_remove(SAVED)
 
+
+def replace_snapshots(pool, name):
+    with rbd.Image(pool, name) as image:
+        replace_snapshots_of(pool, image)
+
+
+def replace_snapshots_of(pool, image):
+    # Ceph only takes a mirror snapshot if the pool sends to a peer. Otherwise, keep the newest existing one.
+    sends = any(peer["direction"] != rbd.RBD_MIRROR_PEER_DIRECTION_RX for peer in rbd.RBD().mirror_peer_list(pool))
+    kept = image.mirror_image_create_snapshot() if sends else mirror_snapshots(image)[-1]["id"]
+    for snapshot in mirror_snapshots(image):
+        if snapshot["id"] < kept:
+            image.remove_snap_by_id(snapshot["id"])
+
+
+def reveal(pool, name, alias):
+    try:
+        pointer = pool.read("rbd_id." + alias)
+    except rados.ObjectNotFound:
+        return
+    with rbd.Image(pool, alias, read_only=True) as image:
+        if {"id": image.id(), "name": name} in list(rbd.RBD().list2(pool)):
+            pool.write_full("rbd_id." + name, pointer)
+    pool.remove_object("rbd_id." + alias)
+
+
+# --- Serving requests -------------------------------------------------------------------------------------------------
 
 OPERATIONS = {function.__name__: function for function in (
     command, pool_id, data_pool_for, describe, report, descendants, clients, mirror, schedule, metadata, set_metadata,
