@@ -25,15 +25,15 @@ import rbd
 # --- Shared state and limits ------------------------------------------------------------------------------------------
 
 # The toolbox connects as Ceph's admin, and the volume agent names its own user.
-USER = os.environ.get("ROOK_CLUSTERSET_CEPH_USER", "admin")
+CEPH_USER = os.environ.get("ROOK_CLUSTERSET_CEPH_USER", "admin")
 HEAD = rados.LIBRADOS_SNAP_HEAD
 # Work that visits every object of an image is split into this many parts. All images share one pool of workers.
-PARTS = 8
+MAX_SHARES = 8
 workers = concurrent.futures.ThreadPoolExecutor(32)
 # The toolbox often has a memory limit, so we limit the size and the number of reads, and the number of child processes.
 MAX_READ = 1 << 20
-reading = threading.Semaphore(4)
-processes = threading.Semaphore(3)
+read_slots = threading.Semaphore(4)
+process_slots = threading.Semaphore(3)
 caller_is_gone = threading.Event()
 cluster = None
 
@@ -44,24 +44,24 @@ class Failure(Exception):
         self.errno = number
 
 
-def check_wanted():
+def fail_if_caller_is_gone():
     if caller_is_gone.is_set():
         raise Failure("the command has ended")
 
 
-def run(command, text=""):
-    with processes:
+def run_program(arguments, stdin=""):
+    with process_slots:
         # The caller may have exited and given up its lock while we waited. A promotion must not start after that.
-        check_wanted()
-        process = subprocess.run(command, input=text.encode(), stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+        fail_if_caller_is_gone()
+        process = subprocess.run(arguments, input=stdin.encode(), stdout=subprocess.PIPE, stderr=subprocess.PIPE)
     if process.returncode != 0:
         raise Failure(process.stderr.decode(errors="replace").strip(), process.returncode)
     return process.stdout.decode()
 
 
-def in_parts(items, work):
+def in_parallel(items, work):
     """Splits the items into shares, calls work for each share in parallel, and joins the lists that it returns."""
-    shares = [items[first::PARTS] for first in range(min(PARTS, len(items)))]
+    shares = [items[first::MAX_SHARES] for first in range(min(MAX_SHARES, len(items)))]
     futures = [workers.submit(work, share) for share in shares]
     # After an error, the caller closes the image, so no worker may still use it.
     concurrent.futures.wait(futures)
@@ -77,16 +77,16 @@ def mon_command(prefix, **arguments):
 
 # --- Calls into Ceph's C libraries ------------------------------------------------------------------------------------
 
-native_connection, connecting, own_clients = None, threading.Lock(), set()
+native_connection, native_connection_lock, own_clients = None, threading.Lock(), set()
 
 
-def check(code, action):
+def check_code(code, action):
     if code < 0:
         raise Failure("{}: {}".format(action, os.strerror(-code)), -code)
     return code
 
 
-class Native:
+class NativeConnection:
     """A second connection, for two functions of Ceph's C libraries that the Python bindings lack."""
 
     def __init__(self):
@@ -94,16 +94,17 @@ class Native:
         self.rados.rados_get_instance_id.restype = ctypes.c_uint64
         self.rbd.rbd_read.restype = self.rbd.rbd_compare_and_write.restype = ctypes.c_ssize_t
         self.cluster = ctypes.c_void_p()
-        check(self.rados.rados_create(ctypes.byref(self.cluster), USER.encode()), "create a connection")
-        check(self.rados.rados_conf_read_file(self.cluster, None), "read ceph.conf")
-        check(self.rados.rados_conf_set(self.cluster, b"rbd_cache", b"false"), "turn off the cache")
-        check(self.rados.rados_connect(self.cluster), "connect")
+        check_code(self.rados.rados_create(ctypes.byref(self.cluster), CEPH_USER.encode()), "create a connection")
+        check_code(self.rados.rados_conf_read_file(self.cluster, None), "read ceph.conf")
+        check_code(self.rados.rados_conf_set(self.cluster, b"rbd_cache", b"false"), "turn off the cache")
+        check_code(self.rados.rados_connect(self.cluster), "connect")
         own_clients.add("client.{}".format(self.rados.rados_get_instance_id(self.cluster)))
 
     @contextlib.contextmanager
     def pool(self, number, snapshot=HEAD):
         handle = ctypes.c_void_p()
-        check(self.rados.rados_ioctx_create2(self.cluster, ctypes.c_int64(number), ctypes.byref(handle)), "open a pool")
+        check_code(self.rados.rados_ioctx_create2(self.cluster, ctypes.c_int64(number), ctypes.byref(handle)),
+                   "open a pool")
         try:
             self.rados.rados_ioctx_snap_set_read(handle, ctypes.c_uint64(snapshot))
             yield handle
@@ -114,7 +115,7 @@ class Native:
     def image(self, pool_number, name):
         handle = ctypes.c_void_p()
         with self.pool(pool_number) as pool:
-            check(self.rbd.rbd_open(pool, name.encode(), ctypes.byref(handle), None), "open the image")
+            check_code(self.rbd.rbd_open(pool, name.encode(), ctypes.byref(handle), None), "open the image")
             try:
                 yield handle
             finally:
@@ -132,29 +133,29 @@ class Native:
         """Writes a piece of an image again with the data that it has. Returns False if another client has changed it
         since the read. The OSD compares and writes in one step, so that client's write is never lost."""
         data, position, size = ctypes.create_string_buffer(length), ctypes.c_uint64(offset), ctypes.c_size_t(length)
-        if check(self.rbd.rbd_read(image, position, size, data), "read the image") != length:
+        if check_code(self.rbd.rbd_read(image, position, size, data), "read the image") != length:
             raise Failure("the image has been shrunk")
         code = self.rbd.rbd_compare_and_write(image, position, size, data, data, ctypes.byref(ctypes.c_uint64()), 0)
-        return code != -errno.EILSEQ and check(code, "write to the image") >= 0
+        return code != -errno.EILSEQ and check_code(code, "write to the image") >= 0
 
 
 def native():
     global native_connection
-    with connecting:
-        native_connection = native_connection or Native()
+    with native_connection_lock:
+        native_connection = native_connection or NativeConnection()
         return native_connection
 
 
 # --- The cluster and its pools ----------------------------------------------------------------------------------------
 
 def command(_, *args):
-    # rbd exits with an errno, which run passes on to the caller.
-    return run(("rbd",) + args)
+    # rbd exits with an errno, which run_program passes on to the caller.
+    return run_program(("rbd",) + args)
 
 
 def versions(_):
     """Returns the versions of the daemons, and that of this pod's own Ceph programs and libraries."""
-    return list(mon_command("versions")["overall"]) + [run(["rbd", "--version"])]
+    return list(mon_command("versions")["overall"]) + [run_program(["rbd", "--version"])]
 
 
 def mons(_):
@@ -166,9 +167,9 @@ def pool_id(pool):
     return pool.get_pool_id()
 
 
-def data_pool_for(pool, wanted):
+def data_pool_for(pool, original):
     default = {option["name"]: option["value"] for option in rbd.RBD().config_list(pool)}["rbd_default_data_pool"]
-    return next((name for name in (default, wanted) if name and cluster.pool_exists(name)), "")
+    return next((name for name in (default, original) if name and cluster.pool_exists(name)), "")
 
 
 # --- Omaps and plain RADOS objects ------------------------------------------------------------------------------------
@@ -243,7 +244,7 @@ REPORT_STATES = ["unknown", "error", "syncing", "starting_replay", "replaying", 
 
 def describe(pool, name):
     # rbd-mirror can remove or replace the image while we read it, so try up to three times.
-    for is_last in (False, False, True):
+    for is_last_attempt in (False, False, True):
         try:
             image = rbd.Image(pool, name, read_only=True)
         except rbd.ImageNotFound:
@@ -252,15 +253,15 @@ def describe(pool, name):
             try:
                 return describe_image(pool, image)
             except (rbd.ImageNotFound, rbd.InvalidArgument) as error:
-                if is_last:
+                if is_last_attempt:
                     raise Failure(str(error))
 
 
 def describe_image(pool, image):
     snapshots = list(image.list_snaps())
-    found = {
+    description = {
         "id": image.id(), "create_timestamp": image.create_timestamp().ctime(), "size": image.size(),
-        "period": period_of(image), "stripe_count": image.stripe_count(),
+        "period": object_set_size(image), "stripe_count": image.stripe_count(),
         "features": [name for name, bit in FEATURES.items() if image.features() & bit],
         "op_features": ["clone-child"] if image.op_features() & rbd.RBD_OPERATION_FEATURE_CLONE_CHILD else [],
         "snapshots": [describe_snapshot(image, snapshot) for snapshot in snapshots
@@ -269,24 +270,24 @@ def describe_image(pool, image):
                            if snapshot["namespace"] == rbd.RBD_SNAP_NAMESPACE_TYPE_USER],
     }
     if image.data_pool_id() != pool.get_pool_id():
-        found["data_pool"] = cluster.pool_reverse_lookup(image.data_pool_id())
+        description["data_pool"] = cluster.pool_reverse_lookup(image.data_pool_id())
     try:
         parent = image.get_parent_image_spec()
-        found["parent"] = {"pool": parent["pool_name"], "image": parent["image_name"]}
+        description["parent"] = {"pool": parent["pool_name"], "image": parent["image_name"]}
     except rbd.ImageNotFound:
         pass
     info = image.mirror_image_get_info()
     if info["state"] in MIRROR_STATES:
-        by_snapshots = image.mirror_image_get_mode() == rbd.RBD_MIRROR_IMAGE_MODE_SNAPSHOT
-        states = [entry["namespace"]["state"] for entry in found["snapshots"]]
+        uses_snapshots = image.mirror_image_get_mode() == rbd.RBD_MIRROR_IMAGE_MODE_SNAPSHOT
+        states = [entry["namespace"]["state"] for entry in description["snapshots"]]
         # Ceph also derives the primary flag from the newest snapshot, but it reads the snapshots again, so its answer
         # may not match our list.
         is_primary = states[-1] == "primary" if states else bool(info["primary"])
-        found["mirroring"] = {"state": MIRROR_STATES[info["state"]], "global_id": info["global_id"],
-                              "mode": "snapshot" if by_snapshots else "journal", "primary": is_primary}
+        description["mirroring"] = {"state": MIRROR_STATES[info["state"]], "global_id": info["global_id"],
+                              "mode": "snapshot" if uses_snapshots else "journal", "primary": is_primary}
         if not is_primary:
-            found["report"] = report_of(pool, image)
-    return found
+            description["report"] = report_of(pool, image)
+    return description
 
 
 def describe_snapshot(image, snapshot):
@@ -327,7 +328,7 @@ def descendants(pool, name):
                 for child in image.list_descendants() if not child["trash"]]
 
 
-mirror_daemons, listing_daemons = set(), threading.Lock()
+mirror_daemons, mirror_daemons_lock = set(), threading.Lock()
 
 
 def clients(pool, name):
@@ -337,9 +338,9 @@ def clients(pool, name):
     watchers = [watcher for watcher in watchers if watcher["name"] not in own_clients]
     # Like librbd, we recognize mirror daemons by their watch on the rbd_mirroring object. The bindings can't list the
     # watchers of an object, so this needs the rados program.
-    with listing_daemons:
+    with mirror_daemons_lock:
         if any(watcher["name"] not in mirror_daemons for watcher in watchers):
-            mirror_daemons.update(run(["rados", "--pool", pool.name, "listwatchers", "rbd_mirroring"]).split())
+            mirror_daemons.update(run_program(["rados", "--pool", pool.name, "listwatchers", "rbd_mirroring"]).split())
         return [dict(watcher, isMirror=watcher["name"] in mirror_daemons) for watcher in watchers]
 
 
@@ -362,15 +363,15 @@ def image_versions(pool):
 
     def versions_in(share):
         found = []
-        with cluster.open_ioctx(pool.name) as own:
+        with cluster.open_ioctx(pool.name) as own_pool:
             for image in share:
                 with contextlib.suppress(rados.ObjectNotFound):
-                    own.stat("rbd_header." + image["id"])
+                    own_pool.stat("rbd_header." + image["id"])
                     state = states["image_" + image["id"]].hex()
-                    found.append((image["name"], "{} {} {}".format(image["id"], own.get_last_version(), state)))
+                    found.append((image["name"], "{} {} {}".format(image["id"], own_pool.get_last_version(), state)))
         return found
 
-    return dict(in_parts(mirrored, versions_in))
+    return dict(in_parallel(mirrored, versions_in))
 
 
 def transfers(_):
@@ -391,7 +392,7 @@ def transfers(_):
 
 # --- Image metadata ---------------------------------------------------------------------------------------------------
 
-def value_of(image, key):
+def metadata_value(image, key):
     # metadata_list can return the value of another key (findings/rbd-python-shifts-image-metadata.sh).
     try:
         return image.metadata_get(key)
@@ -402,20 +403,20 @@ def value_of(image, key):
 def metadata(pool, namespace, name, keys):
     pool.set_namespace(namespace)
     with rbd.Image(pool, name, read_only=True) as image:
-        return {key: value_of(image, key) for key in keys}
+        return {key: metadata_value(image, key) for key in keys}
 
 
 def set_metadata(pool, name, key, value):
     with rbd.Image(pool, name) as image:
         if value:
             image.metadata_set(key, value)
-        elif value_of(image, key):
+        elif metadata_value(image, key):
             image.metadata_remove(key)
 
 
 # --- Mirroring --------------------------------------------------------------------------------------------------------
 
-DELETE_DELAY = "rbd_mirroring_delete_delay"
+DELETE_DELAY_OPTION = "rbd_mirroring_delete_delay"
 MIRROR_ACTIONS = {
     "enable": lambda image: image.mirror_image_enable(rbd.RBD_MIRROR_IMAGE_MODE_SNAPSHOT),
     "disable": lambda image: image.mirror_image_disable(False),
@@ -448,11 +449,12 @@ def delete_delay(pool, name):
     else:
         options = list(rbd.RBD().config_list(pool))
     for option in options:
-        if option["name"] == DELETE_DELAY and option["source"] != rbd.RBD_CONFIG_SOURCE_CONFIG:
+        if option["name"] == DELETE_DELAY_OPTION and option["source"] != rbd.RBD_CONFIG_SOURCE_CONFIG:
             return {"seconds": int(option["value"]), "isSet": True}
     # Options that are set for the mirror daemon don't apply to this client, so look them up in the mons' configuration
     # database, starting with the most specific section.
-    values = {entry["section"]: entry["value"] for entry in mon_command("config dump") if entry["name"] == DELETE_DELAY}
+    values = {entry["section"]: entry["value"] for entry in mon_command("config dump")
+              if entry["name"] == DELETE_DELAY_OPTION}
     for section in ("client.rbd-mirror.a", "client.rbd-mirror", "client", "global"):
         if section in values:
             return {"seconds": int(values[section]), "isSet": True}
@@ -498,7 +500,7 @@ def space_of(image):
 
 # Ceph 18 can't clone a mirror snapshot, and its first releases lack the argument clone_format. No release can clone an
 # image without the feature layering.
-CANNOT_CLONE = (rbd.InvalidArgument, rbd.FunctionNotSupported, TypeError)
+CANNOT_CLONE_ERRORS = (rbd.InvalidArgument, rbd.FunctionNotSupported, TypeError)
 # A clone gets these features if its parent has them. The others are about mirroring, or are set by librbd itself.
 CLONE_FEATURES = (rbd.RBD_FEATURE_LAYERING | rbd.RBD_FEATURE_EXCLUSIVE_LOCK | rbd.RBD_FEATURE_OBJECT_MAP
                   | rbd.RBD_FEATURE_FAST_DIFF | rbd.RBD_FEATURE_DEEP_FLATTEN)
@@ -512,7 +514,7 @@ def clone(pool, name, snapshot, target):
             options["data_pool"] = cluster.pool_reverse_lookup(image.data_pool_id())
     try:
         rbd.RBD().clone(pool, name, snapshot, pool, target, clone_format=2, **options)
-    except CANNOT_CLONE as error:
+    except CANNOT_CLONE_ERRORS as error:
         raise Failure(str(error), errno.EOPNOTSUPP)
     with rbd.Image(pool, target) as image:
         # The keys that begin with conf_ are options of librbd. The others describe the parent.
@@ -537,47 +539,48 @@ def remove_image(pool, name, snapshot=None):
 
 # --- The objects of an image ------------------------------------------------------------------------------------------
 
-def period_of(image):
+def object_set_size(image):
     """Returns the size of an object set in bytes. With striping, that is the smallest range of whole objects."""
     return image.stat()["obj_size"] * image.stripe_count()
 
 
 def object_names(image):
     """Returns a function that lists the names of the objects in an object set."""
-    prefix, width = image.block_name_prefix(), image.stripe_count()
-    return lambda number: ["{}.{:016x}".format(prefix, number * width + column) for column in range(width)]
+    prefix, stripe_count = image.block_name_prefix(), image.stripe_count()
+    return lambda number: ["{}.{:016x}".format(prefix, number * stripe_count + column)
+                           for column in range(stripe_count)]
 
 
 @contextlib.contextmanager
-def opened_at(pool, name, snapshot):
+def open_at_snapshot(pool, name, snapshot):
     """Opens an image at a snapshot, or at its head if the ID is 0. A read-only client doesn't hold up any other."""
-    check_wanted()
+    fail_if_caller_is_gone()
     with rbd.Image(pool, name, read_only=True) as image:
         if snapshot:
             image.set_snap_by_id(snapshot)
         yield image
 
 
-def scan(image, visit):
+def scan_objects(image, visit):
     """Calls visit(number, stat) for each data object of the image, and returns the results that aren't None.
 
     stat(snapshot) returns the version and the modification time that the object has in a snapshot, or None if it
     doesn't exist there. This compares snapshots without reading their data.
     """
-    object_size, width = image.stat()["obj_size"], image.stripe_count()
+    object_size, stripe_count = image.stat()["obj_size"], image.stripe_count()
     size = max([image.size()] + [snapshot["size"] for snapshot in image.list_snaps()])
-    count = -(-size // (object_size * width)) * width
-    prefix, data_pool = image.block_name_prefix(), image.data_pool_id()
+    count = -(-size // (object_size * stripe_count)) * stripe_count
+    prefix, data_pool_id = image.block_name_prefix(), image.data_pool_id()
 
-    def scan_part(numbers):
-        with cluster.open_ioctx2(data_pool) as data:
+    def scan_share(numbers):
+        with cluster.open_ioctx2(data_pool_id) as objects:
             def stat(snapshot):
-                data.set_read(snapshot)
+                objects.set_read(snapshot)
                 try:
-                    _, modified = data.stat("{}.{:016x}".format(prefix, number))
+                    _, modified = objects.stat("{}.{:016x}".format(prefix, number))
                 except rados.ObjectNotFound:
                     return None
-                return data.get_last_version(), time.mktime(modified)
+                return objects.get_last_version(), time.mktime(modified)
 
             results = []
             for number in numbers:
@@ -586,11 +589,11 @@ def scan(image, visit):
                     results.append(result)
             return results
 
-    return in_parts(range(count), scan_part)
+    return in_parallel(range(count), scan_share)
 
 
 def objects_changed_since(image, snapshot):
-    return scan(image, lambda number, stat: number if stat(snapshot) != stat(HEAD) else None)
+    return scan_objects(image, lambda number, stat: number if stat(snapshot) != stat(HEAD) else None)
 
 
 def changed(pool, name, snapshot):
@@ -601,75 +604,76 @@ def changed(pool, name, snapshot):
 # --- Verifying and repairing a copy -----------------------------------------------------------------------------------
 
 # These two sizes are BlockSize in checksums.go, and the most that one compare-and-write covers.
-BLOCK = 4 << 10
+BLOCK_SIZE = 4 << 10
 MAX_REWRITE = 256 << 10
 
 
 def object_versions(pool, name, snapshot, first, count):
-    with opened_at(pool, name, snapshot) as image:
-        names_in, data_pool = object_names(image), image.data_pool_id()
+    with open_at_snapshot(pool, name, snapshot) as image:
+        names_in, data_pool_id = object_names(image), image.data_pool_id()
         # A clone reads the objects that it lacks from its parent.
-        inherited = -(-image.overlap() // period_of(image))
+        inherited_sets = -(-image.overlap() // object_set_size(image))
 
     def versions_in(numbers):
-        with cluster.open_ioctx2(data_pool) as data:
-            data.set_read(snapshot or HEAD)
+        with cluster.open_ioctx2(data_pool_id) as objects:
+            objects.set_read(snapshot or HEAD)
 
             def version(object_name):
                 try:
-                    data.stat(object_name)
+                    objects.stat(object_name)
                 except rados.ObjectNotFound:
                     return "-"
-                return str(data.get_last_version())
+                return str(objects.get_last_version())
 
             found = ((number, [version(object_name) for object_name in names_in(number)]) for number in numbers)
             return [(number, ",".join(versions)) for number, versions in found
-                    if number < inherited or set(versions) != {"-"}]
+                    if number < inherited_sets or set(versions) != {"-"}]
 
-    return dict(in_parts(range(first, first + count), versions_in))
+    return dict(in_parallel(range(first, first + count), versions_in))
 
 
 def checksums(pool, name, snapshot, numbers):
-    with opened_at(pool, name, snapshot) as image:
-        names_in, data_pool = object_names(image), image.data_pool_id()
+    with open_at_snapshot(pool, name, snapshot) as image:
+        names_in, data_pool_id = object_names(image), image.data_pool_id()
 
     def checksums_in(share):
-        with native().pool(data_pool, snapshot or HEAD) as data:
-            found = ((number, [native().checksum(data, each) for each in names_in(number)]) for number in share)
+        with native().pool(data_pool_id, snapshot or HEAD) as objects:
+            found = ((number, [native().checksum(objects, object_name) for object_name in names_in(number)])
+                     for number in share)
             return [(number, ",".join(sums)) for number, sums in found if all(sums)]
 
-    return dict(in_parts(numbers, checksums_in))
+    return dict(in_parallel(numbers, checksums_in))
 
 
 def block_sums(pool, name, snapshot, numbers):
-    with opened_at(pool, name, snapshot) as image:
-        period, size = period_of(image), image.size()
+    with open_at_snapshot(pool, name, snapshot) as image:
+        set_size, size = object_set_size(image), image.size()
 
         def sums_at(offset, length):
-            with reading:
+            with read_slots:
                 data = image.read(offset, length)
-                blocks = (data[start:start + BLOCK] for start in range(0, length, BLOCK))
+                blocks = (data[start:start + BLOCK_SIZE] for start in range(0, length, BLOCK_SIZE))
                 return b"".join(bytes(8) if block == bytes(len(block)) else hashlib.sha256(block).digest()[:8]
                                 for block in blocks)
 
         def sums_of(number):
-            check_wanted()
-            end = min(size, (number + 1) * period)
-            sums = [sums_at(offset, min(MAX_READ, end - offset)) for offset in range(number * period, end, MAX_READ)]
+            fail_if_caller_is_gone()
+            end = min(size, (number + 1) * set_size)
+            sums = [sums_at(offset, min(MAX_READ, end - offset)) for offset in range(number * set_size, end, MAX_READ)]
             return number, base64.b64encode(b"".join(sums)).decode()
 
-        return dict(in_parts(numbers, lambda share: [sums_of(number) for number in share]))
+        return dict(in_parallel(numbers, lambda share: [sums_of(number) for number in share]))
 
 
 def rewrite(pool, name, extents):
     with rbd.Image(pool, name, read_only=True) as image:
-        size, unit = image.size(), image.stripe_unit()
+        size, stripe_unit = image.size(), image.stripe_unit()
 
     def write_back(offset, length):
-        check_wanted()
+        fail_if_caller_is_gone()
         # A block that another client has just written will be transferred anyway.
-        if not native().write_back(image, offset, length) and length > BLOCK:
-            half = -(-length // (2 * BLOCK)) * BLOCK
+        if not native().write_back(image, offset, length) and length > BLOCK_SIZE:
+            half = -(-length // (2 * BLOCK_SIZE)) * BLOCK_SIZE
             write_back(offset, half)
             write_back(offset + half, length - half)
 
@@ -678,7 +682,7 @@ def rewrite(pool, name, extents):
             offset, end = extent["offset"], min(size, extent["offset"] + extent["length"])
             while offset < end:
                 # One compare-and-write can't cross the end of a stripe unit.
-                length = min(MAX_REWRITE, unit - offset % unit, end - offset)
+                length = min(MAX_REWRITE, stripe_unit - offset % stripe_unit, end - offset)
                 write_back(offset, length)
                 offset += length
 
@@ -686,9 +690,9 @@ def rewrite(pool, name, extents):
 # --- Forced failover --------------------------------------------------------------------------------------------------
 
 # save writes this metadata key last, so an image that has it holds the whole snapshot.
-SAVED = "rook-clusterset.io/saved-snapshot"
+SAVED_KEY = "rook-clusterset.io/saved-snapshot"
 # Only one image is copied at a time, so that the check for free space accounts for the earlier copies.
-copying = threading.Lock()
+copy_lock = threading.Lock()
 
 
 def compare(pool, name, complete, incomplete):
@@ -696,9 +700,9 @@ def compare(pool, name, complete, incomplete):
         # The mirror daemon writes this object just before it copies data. Its modification time marks the start of the
         # transfer, and comes from the same clock as the times of the data objects.
         try:
-            began = time.mktime(pool.stat("rbd_mirror_snapshot.{}.{}.0".format(image.id(), incomplete))[1])
+            transfer_start = time.mktime(pool.stat("rbd_mirror_snapshot.{}.{}.0".format(image.id(), incomplete))[1])
         except rados.ObjectNotFound:
-            began = None
+            transfer_start = None
 
         def visit(_, stat):
             old, new = stat(complete), stat(incomplete)
@@ -709,13 +713,13 @@ def compare(pool, name, complete, incomplete):
             if stat(HEAD) != new and stat(incomplete) == new:
                 facts.add("headDiffers")
             if old != new:
-                if new is None or began is None or new[1] == began:
+                if new is None or transfer_start is None or new[1] == transfer_start:
                     facts.add("changedAtUnknownTime")
                 else:
-                    facts.add("changedBeforeCopy" if new[1] < began else "changedDuringCopy")
+                    facts.add("changedBeforeCopy" if new[1] < transfer_start else "changedDuringCopy")
             return facts or None
 
-        return {fact: True for facts in scan(image, visit) for fact in facts}
+        return {fact: True for facts in scan_objects(image, visit) for fact in facts}
 
 
 def save(pool, name, target, record):
@@ -727,25 +731,25 @@ def save(pool, name, target, record):
             options["data_pool"] = cluster.pool_reverse_lookup(image.data_pool_id())
         try:
             rbd.RBD().clone(pool, name, snapshot, pool, target, clone_format=2, **options)
-        except CANNOT_CLONE:
+        except CANNOT_CLONE_ERRORS:
             image.set_snap_by_id(snapshot)
-            with copying:
-                room = space_of(image)
-                if room["used"] > room["available"] * 0.9:
+            with copy_lock:
+                sizes = space_of(image)
+                if sizes["used"] > sizes["available"] * 0.9:
                     raise Failure(
-                        "a copy needs {used} bytes, but pool {dataPool} has only {available} free".format(**room))
+                        "a copy needs {used} bytes, but pool {dataPool} has only {available} free".format(**sizes))
                 image.copy(pool, target, **options)
     with rbd.Image(pool, name, read_only=True) as image:
         if snapshot not in [entry["id"] for entry in image.list_snaps()]:
             raise Failure("rbd-mirror has removed the snapshot in the meantime")
     with rbd.Image(pool, target) as image:
-        image.metadata_set(SAVED, json.dumps(record))
+        image.metadata_set(SAVED_KEY, json.dumps(record))
 
 
 def saved(pool, name):
     try:
         with rbd.Image(pool, name, read_only=True) as image:
-            return json.loads(value_of(image, SAVED) or "null")
+            return json.loads(metadata_value(image, SAVED_KEY) or "null")
     except rbd.ImageNotFound:
         return None
 
@@ -760,7 +764,7 @@ def hide(pool, name, alias):
 def promote_by_force(pool, *args):
     # The only way to stop a promotion is to end its process, so it runs in a process of its own.
     request = {"id": 0, "operation": "promote_or_exit", "pool": pool.name, "args": args}
-    answer = json.loads(run([sys.executable, "-c", globals()["SOURCE"]], json.dumps(request)))
+    answer = json.loads(run_program([sys.executable, "-c", globals()["SOURCE"]], json.dumps(request)))
     if "error" in answer:
         raise Failure(answer["error"]["message"], answer["error"]["errno"])
 
@@ -798,21 +802,22 @@ def end_promotion(pool, name):
 
 def restore(pool, name, source_name):
     with rbd.Image(pool, name) as image, rbd.Image(pool, source_name) as source:
-        record = json.loads(source.metadata_get(SAVED))
-        size, width, period = record["size"], image.stripe_count(), period_of(image)
+        record = json.loads(source.metadata_get(SAVED_KEY))
+        size, stripe_count, set_size = record["size"], image.stripe_count(), object_set_size(image)
         image.resize(size)
         if image.features() & rbd.RBD_FEATURE_OBJECT_MAP:
             # A rollback that was killed leaves an object map that doesn't match the objects.
             image.rebuild_object_map()
-        offsets = range(0, size, period)
+        offsets = range(0, size, set_size)
         if record["snapshot"] in [snapshot["id"] for snapshot in image.list_snaps()]:
             numbers = objects_changed_since(image, record["snapshot"])
-            offsets = sorted({number // width * period for number in numbers if number // width * period < size})
+            offsets = sorted({number // stripe_count * set_size for number in numbers
+                              if number // stripe_count * set_size < size})
 
-        def restore_at(offset):
-            length = min(period, size - offset)
-            available = min(length, max(0, source.size() - offset))
-            data = (source.read(offset, available) if available else b"").ljust(length, b"\0")
+        def restore_set(offset):
+            length = min(set_size, size - offset)
+            saved_length = min(length, max(0, source.size() - offset))
+            data = (source.read(offset, saved_length) if saved_length else b"").ljust(length, b"\0")
             if data == image.read(offset, length):
                 return
             if data == bytes(length):
@@ -820,17 +825,17 @@ def restore(pool, name, source_name):
             else:
                 image.write(data, offset)
 
-        def restore_in(share):
+        def restore_share(share):
             for offset in share:
-                with reading:
-                    restore_at(offset)
+                with read_slots:
+                    restore_set(offset)
             return []
 
-        in_parts(offsets, restore_in)
+        in_parallel(offsets, restore_share)
         image.flush()
         # The older snapshots hold a state that the volume was never in, and a resync would copy them first.
         replace_snapshots_of(pool, image)
-        source.metadata_remove(SAVED)
+        source.metadata_remove(SAVED_KEY)
 
 
 def replace_snapshots(pool, name):
@@ -840,21 +845,22 @@ def replace_snapshots(pool, name):
 
 def replace_snapshots_of(pool, image):
     # Ceph only takes a mirror snapshot if the pool sends to a peer. Otherwise, keep the newest existing one.
-    sends = any(peer["direction"] != rbd.RBD_MIRROR_PEER_DIRECTION_RX for peer in rbd.RBD().mirror_peer_list(pool))
-    kept = image.mirror_image_create_snapshot() if sends else mirror_snapshots(image)[-1]["id"]
+    sends_to_peer = any(peer["direction"] != rbd.RBD_MIRROR_PEER_DIRECTION_RX
+                        for peer in rbd.RBD().mirror_peer_list(pool))
+    kept_id = image.mirror_image_create_snapshot() if sends_to_peer else mirror_snapshots(image)[-1]["id"]
     for snapshot in mirror_snapshots(image):
-        if snapshot["id"] < kept:
+        if snapshot["id"] < kept_id:
             image.remove_snap_by_id(snapshot["id"])
 
 
 def reveal(pool, name, alias):
     try:
-        pointer = pool.read("rbd_id." + alias)
+        encoded_id = pool.read("rbd_id." + alias)
     except rados.ObjectNotFound:
         return
     with rbd.Image(pool, alias, read_only=True) as image:
         if {"id": image.id(), "name": name} in list(rbd.RBD().list2(pool)):
-            pool.write_full("rbd_id." + name, pointer)
+            pool.write_full("rbd_id." + name, encoded_id)
     pool.remove_object("rbd_id." + alias)
 
 
@@ -866,7 +872,7 @@ OPERATIONS = {function.__name__: function for function in (
     reveal, promote_by_force, promote_or_exit, end_promotion, restore, replace_snapshots, remove_image, versions,
     free_space, object_versions, block_sums, transfers, mons, whole_omap, image_versions, flatten, pool_space, clone,
 )}
-answering = threading.Lock()
+output_lock = threading.Lock()
 
 
 def serve(request):
@@ -876,14 +882,14 @@ def serve(request):
             answer["result"] = OPERATIONS[request["operation"]](pool, *(request["args"] or []))
     except Exception as error:
         answer["error"] = {"message": str(error) or repr(error), "errno": getattr(error, "errno", None) or 0}
-    with answering:
+    with output_lock:
         print(json.dumps(answer), flush=True)
 
 
 def connect():
     global cluster
     try:
-        cluster = rados.Rados(rados_id=USER, conffile="")
+        cluster = rados.Rados(rados_id=CEPH_USER, conffile="")
         cluster.connect()
         own_clients.add("client.{}".format(cluster.get_instance_id()))
     except rados.Error as error:
