@@ -36,6 +36,7 @@ read_slots = threading.Semaphore(4)
 process_slots = threading.Semaphore(3)
 caller_is_gone = threading.Event()
 cluster = None
+own_clients = set()
 
 
 class Failure(Exception):
@@ -77,7 +78,8 @@ def mon_command(prefix, **arguments):
 
 # --- Calls into Ceph's C libraries ------------------------------------------------------------------------------------
 
-native_connection, native_connection_lock, own_clients = None, threading.Lock(), set()
+native_connection = None
+native_connection_lock = threading.Lock()
 
 
 def check_code(code, action):
@@ -123,7 +125,10 @@ class NativeConnection:
 
     def checksum(self, pool, name):
         """Lets the OSD compute the checksum of a whole object. Returns None if it doesn't, as for a missing object."""
-        xxhash64, whole, result = 1, ctypes.c_size_t(0), ctypes.create_string_buffer(12)
+        xxhash64 = 1
+        # librados takes a length of 0 to mean the whole object.
+        whole = ctypes.c_size_t(0)
+        result = ctypes.create_string_buffer(12)
         code = self.rados.rados_checksum(pool, name.encode(), xxhash64, bytes(8), ctypes.c_size_t(8), whole,
                                          ctypes.c_uint64(0), whole, result, ctypes.c_size_t(len(result)))
         count, value = struct.unpack("<IQ", result.raw)
@@ -132,17 +137,23 @@ class NativeConnection:
     def write_back(self, image, offset, length):
         """Writes a piece of an image again with the data that it has. Returns False if another client has changed it
         since the read. The OSD compares and writes in one step, so that client's write is never lost."""
-        data, position, size = ctypes.create_string_buffer(length), ctypes.c_uint64(offset), ctypes.c_size_t(length)
+        data = ctypes.create_string_buffer(length)
+        position, size = ctypes.c_uint64(offset), ctypes.c_size_t(length)
         if check_code(self.rbd.rbd_read(image, position, size, data), "read the image") != length:
             raise Failure("the image has been shrunk")
         code = self.rbd.rbd_compare_and_write(image, position, size, data, data, ctypes.byref(ctypes.c_uint64()), 0)
-        return code != -errno.EILSEQ and check_code(code, "write to the image") >= 0
+        has_changed = code == -errno.EILSEQ
+        if has_changed:
+            return False
+        check_code(code, "write to the image")
+        return True
 
 
 def native():
     global native_connection
     with native_connection_lock:
-        native_connection = native_connection or NativeConnection()
+        if native_connection is None:
+            native_connection = NativeConnection()
         return native_connection
 
 
@@ -328,7 +339,8 @@ def descendants(pool, name):
                 for child in image.list_descendants() if not child["trash"]]
 
 
-mirror_daemons, mirror_daemons_lock = set(), threading.Lock()
+mirror_daemons = set()
+mirror_daemons_lock = threading.Lock()
 
 
 def clients(pool, name):
@@ -383,10 +395,13 @@ def transfers(_):
             except rbd.Error:
                 # The pool can't hold images.
                 continue
-            for entry in images(pool) if is_mirrored else []:
+            if not is_mirrored:
+                continue
+            for entry in images(pool):
                 pool.set_namespace(entry["namespace"])
                 snapshots = [] if entry["isPrimary"] else describe(pool, entry["name"]).get("snapshots")
-                count += bool(snapshots) and not snapshots[-1]["namespace"]["complete"]
+                if snapshots and not snapshots[-1]["namespace"]["complete"]:
+                    count += 1
     return count
 
 
@@ -467,7 +482,8 @@ def pool_space(_, name):
     stats = {entry["name"]: entry["stats"] for entry in mon_command("df")["pools"]}.get(name)
     if not stats:
         raise Failure("ceph df doesn't list pool {} yet. Check that a mgr is running, and try again".format(name))
-    quota, limits = mon_command("osd pool get-quota", pool=name), [stats["max_avail"]]
+    quota = mon_command("osd pool get-quota", pool=name)
+    limits = [stats["max_avail"]]
     if quota["quota_max_bytes"]:
         limits.append(quota["quota_max_bytes"] - stats["stored"])
     if quota["quota_max_objects"]:
@@ -539,6 +555,10 @@ def remove_image(pool, name, snapshot=None):
 
 # --- The objects of an image ------------------------------------------------------------------------------------------
 
+def divide_rounding_up(dividend, divisor):
+    return -(-dividend // divisor)
+
+
 def object_set_size(image):
     """Returns the size of an object set in bytes. With striping, that is the smallest range of whole objects."""
     return image.stat()["obj_size"] * image.stripe_count()
@@ -569,7 +589,7 @@ def scan_objects(image, visit):
     """
     object_size, stripe_count = image.stat()["obj_size"], image.stripe_count()
     size = max([image.size()] + [snapshot["size"] for snapshot in image.list_snaps()])
-    count = -(-size // (object_size * stripe_count)) * stripe_count
+    count = divide_rounding_up(size, object_size * stripe_count) * stripe_count
     prefix, data_pool_id = image.block_name_prefix(), image.data_pool_id()
 
     def scan_share(numbers):
@@ -612,7 +632,7 @@ def object_versions(pool, name, snapshot, first, count):
     with open_at_snapshot(pool, name, snapshot) as image:
         names_in, data_pool_id = object_names(image), image.data_pool_id()
         # A clone reads the objects that it lacks from its parent.
-        inherited_sets = -(-image.overlap() // object_set_size(image))
+        inherited_sets = divide_rounding_up(image.overlap(), object_set_size(image))
 
     def versions_in(numbers):
         with cluster.open_ioctx2(data_pool_id) as objects:
@@ -671,9 +691,10 @@ def rewrite(pool, name, extents):
 
     def write_back(offset, length):
         fail_if_caller_is_gone()
+        is_written = native().write_back(image, offset, length)
         # A block that another client has just written will be transferred anyway.
-        if not native().write_back(image, offset, length) and length > BLOCK_SIZE:
-            half = -(-length // (2 * BLOCK_SIZE)) * BLOCK_SIZE
+        if not is_written and length > BLOCK_SIZE:
+            half = divide_rounding_up(length, 2 * BLOCK_SIZE) * BLOCK_SIZE
             write_back(offset, half)
             write_back(offset + half, length - half)
 
@@ -713,7 +734,8 @@ def compare(pool, name, complete, incomplete):
             if stat(HEAD) != new and stat(incomplete) == new:
                 facts.add("headDiffers")
             if old != new:
-                if new is None or transfer_start is None or new[1] == transfer_start:
+                is_time_unknown = new is None or transfer_start is None or new[1] == transfer_start
+                if is_time_unknown:
                     facts.add("changedAtUnknownTime")
                 else:
                     facts.add("changedBeforeCopy" if new[1] < transfer_start else "changedDuringCopy")
@@ -803,7 +825,8 @@ def end_promotion(pool, name):
 def restore(pool, name, source_name):
     with rbd.Image(pool, name) as image, rbd.Image(pool, source_name) as source:
         record = json.loads(source.metadata_get(SAVED_KEY))
-        size, stripe_count, set_size = record["size"], image.stripe_count(), object_set_size(image)
+        size = record["size"]
+        stripe_count, set_size = image.stripe_count(), object_set_size(image)
         image.resize(size)
         if image.features() & rbd.RBD_FEATURE_OBJECT_MAP:
             # A rollback that was killed leaves an object map that doesn't match the objects.
@@ -867,10 +890,16 @@ def reveal(pool, name, alias):
 # --- Serving requests -------------------------------------------------------------------------------------------------
 
 OPERATIONS = {function.__name__: function for function in (
-    command, pool_id, data_pool_for, describe, report, descendants, clients, mirror, schedule, metadata, set_metadata,
-    omap, set_omap, remove_object, images, delete_delay, space, changed, checksums, rewrite, compare, saved, save, hide,
-    reveal, promote_by_force, promote_or_exit, end_promotion, restore, replace_snapshots, remove_image, versions,
-    free_space, object_versions, block_sums, transfers, mons, whole_omap, image_versions, flatten, pool_space, clone,
+    command, versions, mons, pool_id, data_pool_for,
+    omap, whole_omap, set_omap, remove_object,
+    describe, report, descendants, clients, images, image_versions, transfers,
+    metadata, set_metadata,
+    mirror, schedule, delete_delay,
+    pool_space, free_space, space,
+    clone, flatten, remove_image,
+    changed,
+    object_versions, checksums, block_sums, rewrite,
+    compare, save, saved, hide, promote_by_force, promote_or_exit, end_promotion, restore, replace_snapshots, reveal,
 )}
 output_lock = threading.Lock()
 
