@@ -1,8 +1,16 @@
 """Operations on RBD pools and images. They run in Rook's toolbox or in the volume agent, with Ceph's own bindings.
 
 Each line of the standard input is a request, and each line of the standard output is an answer. Requests run
-concurrently, so answers can come in any order. session.go defines the JSON format, and the methods of the Go type Pool
-document the operations. The loader in session.go puts the text of this script in the variable SOURCE.
+concurrently, so answers can come in any order. session.go defines the JSON format. OPERATIONS, at the end of this file,
+lists the functions that a request can name, and the methods of the Go type Pool document their arguments and results.
+The first argument of each operation is an I/O context for the request's pool, which no other request uses.
+
+The docstring of an operation that writes says what it writes, in which order, and what a kill leaves behind. A kill is
+the sudden end of this process, for example because its pod is deleted. If only the caller goes away, the operations
+that have started run to their end, unless they call fail_if_caller_is_gone.
+
+The loader in session.go puts the text of this script in the variable SOURCE, and promote_by_force passes that text to a
+second process as a command-line argument. The script therefore has to be a single ASCII file of less than 128 KiB.
 """
 import base64
 import concurrent.futures
@@ -26,31 +34,39 @@ import rbd
 
 # The toolbox connects as Ceph's admin, and the volume agent names its own user.
 CEPH_USER = os.environ.get("ROOK_CLUSTERSET_CEPH_USER", "admin")
+# HEAD is the snapshot ID with which RADOS reads the current data of an object.
 HEAD = rados.LIBRADOS_SNAP_HEAD
-# Work that visits every object of an image is split into this many parts. All images share one pool of workers.
+# Work that visits every object of an image is split into up to this many shares. All images use the same workers.
 MAX_SHARES = 8
 workers = concurrent.futures.ThreadPoolExecutor(32)
 # The toolbox often has a memory limit, so we limit the size and the number of reads, and the number of child processes.
 MAX_READ = 1 << 20
 read_slots = threading.Semaphore(4)
 process_slots = threading.Semaphore(3)
+# main sets this event when the standard input ends.
 caller_is_gone = threading.Event()
+# connect stores the connection to Ceph here.
 cluster = None
+# These are the names of this script's own connections, in the form client.NUMBER.
 own_clients = set()
 
 
 class Failure(Exception):
+    """An error that is sent to the caller with its message, and with its errno if it has one."""
+
     def __init__(self, message, number=None):
         super().__init__(message)
         self.errno = number
 
 
 def fail_if_caller_is_gone():
+    """Stops an operation whose caller has exited, and so no longer holds its lock on the volume."""
     if caller_is_gone.is_set():
         raise Failure("the command has ended")
 
 
 def run_program(arguments, stdin=""):
+    """Runs a program and returns its output. If the program fails, its exit code becomes the errno of the Failure."""
     with process_slots:
         # The caller may have exited and given up its lock while we waited. A promotion must not start after that.
         fail_if_caller_is_gone()
@@ -70,6 +86,7 @@ def in_parallel(items, work):
 
 
 def mon_command(prefix, **arguments):
+    """Sends a command such as "mon dump" to the mons, and returns its decoded JSON output."""
     code, output, message = cluster.mon_command(json.dumps(dict(arguments, prefix=prefix, format="json")), b"")
     if code != 0:
         raise Failure("ceph {}: {}".format(prefix, message))
@@ -83,6 +100,7 @@ native_connection_lock = threading.Lock()
 
 
 def check_code(code, action):
+    """Returns the result of a C function, or raises a Failure if that result is a negative errno."""
     if code < 0:
         raise Failure("{}: {}".format(action, os.strerror(-code)), -code)
     return code
@@ -124,7 +142,7 @@ class NativeConnection:
                 self.rbd.rbd_close(handle)
 
     def checksum(self, pool, name):
-        """Lets the OSD compute the checksum of a whole object. Returns None if it doesn't, as for a missing object."""
+        """Asks the OSD for the checksum of a whole object. Returns None if that fails, as for a missing object."""
         xxhash64 = 1
         # librados takes a length of 0 to mean the whole object.
         whole = ctypes.c_size_t(0)
@@ -135,8 +153,11 @@ class NativeConnection:
         return "{:x}".format(value) if code >= 0 and count == 1 else None
 
     def write_back(self, image, offset, length):
-        """Writes a piece of an image again with the data that it has. Returns False if another client has changed it
-        since the read. The OSD compares and writes in one step, so that client's write is never lost."""
+        """Overwrites a range of an image with the data that the range already has.
+
+        Returns False, and doesn't write, if another client has changed the range since it was read. The OSD compares
+        and writes in one atomic step, so that client's write is never lost.
+        """
         data = ctypes.create_string_buffer(length)
         position, size = ctypes.c_uint64(offset), ctypes.c_size_t(length)
         if check_code(self.rbd.rbd_read(image, position, size, data), "read the image") != length:
@@ -150,6 +171,7 @@ class NativeConnection:
 
 
 def native():
+    """Returns the NativeConnection. Most requests don't need it, so it is only opened on first use."""
     global native_connection
     with native_connection_lock:
         if native_connection is None:
@@ -160,7 +182,10 @@ def native():
 # --- The cluster and its pools ----------------------------------------------------------------------------------------
 
 def command(_, *args):
-    # rbd exits with an errno, which run_program passes on to the caller.
+    """Runs the rbd program with these arguments, and returns its output. rbd exits with an errno if it fails.
+
+    What this writes depends on the arguments. rbd is a separate process, so it can still finish after a kill.
+    """
     return run_program(("rbd",) + args)
 
 
@@ -200,7 +225,7 @@ def omap(pool, name, keys):
 
 
 def omap_entries(pool, name, prefix):
-    """Yields the keys with a prefix and their values. The OSD limits the size of an answer, so this asks repeatedly."""
+    """Yields the keys that have a prefix, with their values. It reads in pages, because the OSD limits an answer."""
     after = ""
     while True:
         with rados.ReadOpCtx() as operation:
@@ -227,6 +252,10 @@ def whole_omap(pool, name):
 
 
 def set_omap(pool, name, entries):
+    """Sets keys in the omap of an object, and removes the keys whose value is empty.
+
+    All changes are part of one atomic write, so a kill leaves either all of them or none.
+    """
     with rados.WriteOpCtx() as operation:
         for key, value in entries.items():
             if value:
@@ -237,6 +266,7 @@ def set_omap(pool, name, entries):
 
 
 def remove_object(pool, name):
+    """Deletes an object and its omap in one atomic write. It isn't an error if the object doesn't exist."""
     try:
         pool.remove_object(name)
     except rados.ObjectNotFound:
@@ -254,6 +284,7 @@ REPORT_STATES = ["unknown", "error", "syncing", "starting_replay", "replaying", 
 
 
 def describe(pool, name):
+    """Returns the fields of the Go type Image, or an empty result if the image doesn't exist."""
     # rbd-mirror can remove or replace the image while we read it, so try up to three times.
     for is_last_attempt in (False, False, True):
         try:
@@ -339,6 +370,7 @@ def descendants(pool, name):
                 for child in image.list_descendants() if not child["trash"]]
 
 
+# This caches the words in the output of rados listwatchers, which include the client names of the mirror daemons.
 mirror_daemons = set()
 mirror_daemons_lock = threading.Lock()
 
@@ -369,6 +401,7 @@ def images(pool):
 
 
 def image_versions(pool):
+    """Returns a string for each mirrored image that changes whenever its header or its mirroring state does."""
     # librbd keeps the mirroring state of each image in this omap, and its size, features and snapshots in its header.
     states = dict(omap_entries(pool, "rbd_mirroring", "image_"))
     mirrored = [image for image in rbd.RBD().list2(pool) if "image_" + image["id"] in states]
@@ -387,6 +420,7 @@ def image_versions(pool):
 
 
 def transfers(_):
+    """Counts the copies in all pools whose newest mirror snapshot is incomplete."""
     count = 0
     for pool_name in cluster.list_pools():
         with cluster.open_ioctx(pool_name) as pool:
@@ -422,6 +456,10 @@ def metadata(pool, namespace, name, keys):
 
 
 def set_metadata(pool, name, key, value):
+    """Sets one key in the metadata of an image, or removes the key if the value is empty.
+
+    This is a single write to the image's header, so a kill leaves either the old value or the new one.
+    """
     with rbd.Image(pool, name) as image:
         if value:
             image.metadata_set(key, value)
@@ -443,11 +481,24 @@ MIRROR_ACTIONS = {
 
 
 def mirror(pool, action, name):
+    """Calls librbd for one of MIRROR_ACTIONS, as `rbd mirror image ACTION` does.
+
+    enable, snapshot, demote and promote each add a mirror snapshot, and disable removes them all. Two actions make
+    rbd-mirror delete an image later: disable deletes the peer's copy, and resync deletes this image and copies it
+    again.
+
+    librbd needs several writes for most of these actions, so a kill can leave one of them unfinished. For example, the
+    image can stay in the state "disabling", or be primary without being writable (see end_promotion).
+    """
     with rbd.Image(pool, name) as image:
         MIRROR_ACTIONS[action](image)
 
 
 def schedule(pool, action, name, interval, start_time):
+    """Adds or removes one interval in the mirror snapshot schedule of an image, in this cluster only.
+
+    This is a single command that the mgr carries out, so a kill either prevents the change or doesn't affect it.
+    """
     request = {"prefix": "rbd mirror snapshot schedule " + action, "level_spec": pool.name + "/" + name,
                "interval": interval}
     if start_time:
@@ -479,6 +530,7 @@ def delete_delay(pool, name):
 # --- Free space -------------------------------------------------------------------------------------------------------
 
 def pool_space(_, name):
+    """Returns how many more bytes the named pool can store before it is full or reaches one of its quotas."""
     stats = {entry["name"]: entry["stats"] for entry in mon_command("df")["pools"]}.get(name)
     if not stats:
         raise Failure("ceph df doesn't list pool {} yet. Check that a mgr is running, and try again".format(name))
@@ -507,6 +559,7 @@ def space(pool, name):
 
 
 def space_of(image):
+    """Returns the free space in the image's data pool, and the number of bytes that the image has allocated."""
     extents = []
     image.diff_iterate(0, image.size(), None, lambda offset, length, exists: extents.append(length), whole_object=True)
     return dict(free_space_of(image), used=sum(extents))
@@ -523,6 +576,15 @@ CLONE_FEATURES = (rbd.RBD_FEATURE_LAYERING | rbd.RBD_FEATURE_EXCLUSIVE_LOCK | rb
 
 
 def clone(pool, name, snapshot, target):
+    """Creates the image target as a writable clone of the snapshot with this ID. It writes in this order:
+
+    1. It removes any existing image named target.
+    2. It creates the clone, which inherits the metadata of its parent.
+    3. It removes the inherited metadata one key at a time, except for the options of librbd.
+
+    A kill can leave no image named target, or a clone that still has some of its parent's metadata. The parent's data
+    never changes, and another call starts again from the first step.
+    """
     remove_image(pool, target)
     with rbd.Image(pool, name, read_only=True) as image:
         options = {"features": image.features() & CLONE_FEATURES}
@@ -539,11 +601,20 @@ def clone(pool, name, snapshot, target):
 
 
 def flatten(pool, name):
+    """Makes a clone independent. librbd first copies the objects that the clone lacks, and then detaches its parent.
+
+    The data that clients see never changes. A kill can leave a clone that has some of the objects and still depends on
+    its parent, and another call finishes the work.
+    """
     with rbd.Image(pool, name) as image:
         image.flatten()
 
 
 def remove_image(pool, name, snapshot=None):
+    """Removes the named snapshot, if one is given, and then the image. It isn't an error if either is already gone.
+
+    A kill can leave the image without that snapshot, or with only a part of its objects.
+    """
     if snapshot:
         with contextlib.suppress(rbd.ImageNotFound), rbd.Image(pool, name) as image:
             image.remove_snap(snapshot)
@@ -554,18 +625,21 @@ def remove_image(pool, name, snapshot=None):
 
 
 # --- The objects of an image ------------------------------------------------------------------------------------------
+#
+# An image stores its data in numbered RADOS objects, which only exist once they have been written. An object set is the
+# smallest range of the image that consists of whole objects. Unless the image is striped, that is a single object.
 
 def divide_rounding_up(dividend, divisor):
     return -(-dividend // divisor)
 
 
 def object_set_size(image):
-    """Returns the size of an object set in bytes. With striping, that is the smallest range of whole objects."""
+    """Returns the size of an object set in bytes, which the Go type Image calls Period."""
     return image.stat()["obj_size"] * image.stripe_count()
 
 
 def object_names(image):
-    """Returns a function that lists the names of the objects in an object set."""
+    """Returns a function that takes the number of an object set, and lists the names of the objects in that set."""
     prefix, stripe_count = image.block_name_prefix(), image.stripe_count()
     return lambda number: ["{}.{:016x}".format(prefix, number * stripe_count + column)
                            for column in range(stripe_count)]
@@ -573,7 +647,7 @@ def object_names(image):
 
 @contextlib.contextmanager
 def open_at_snapshot(pool, name, snapshot):
-    """Opens an image at a snapshot, or at its head if the ID is 0. A read-only client doesn't hold up any other."""
+    """Opens an image at a snapshot, or at its head if the ID is 0. It is read-only, so it doesn't block a writer."""
     fail_if_caller_is_gone()
     with rbd.Image(pool, name, read_only=True) as image:
         if snapshot:
@@ -613,6 +687,7 @@ def scan_objects(image, visit):
 
 
 def objects_changed_since(image, snapshot):
+    """Returns the numbers of the objects that have been written, created or deleted since the snapshot."""
     return scan_objects(image, lambda number, stat: number if stat(snapshot) != stat(HEAD) else None)
 
 
@@ -623,8 +698,9 @@ def changed(pool, name, snapshot):
 
 # --- Verifying and repairing a copy -----------------------------------------------------------------------------------
 
-# These two sizes are BlockSize in checksums.go, and the most that one compare-and-write covers.
+# This must be equal to BlockSize in checksums.go.
 BLOCK_SIZE = 4 << 10
+# One compare-and-write covers at most this many bytes.
 MAX_REWRITE = 256 << 10
 
 
@@ -666,6 +742,7 @@ def checksums(pool, name, snapshot, numbers):
 
 
 def block_sums(pool, name, snapshot, numbers):
+    """Returns 8 bytes for each block of the object sets: zeros for a block of zeros, or the start of its SHA-256."""
     with open_at_snapshot(pool, name, snapshot) as image:
         set_size, size = object_set_size(image), image.size()
 
@@ -686,6 +763,15 @@ def block_sums(pool, name, snapshot, numbers):
 
 
 def rewrite(pool, name, extents):
+    """Overwrites extents of a primary image with the data that they have, so that the next snapshot transfers them.
+
+    It goes through the extents in the given order, with one compare-and-write for each piece of up to MAX_REWRITE
+    bytes. If another client writes to a piece at the same time, it tries again with each half, down to a single block.
+    The writes allocate space for ranges that were trimmed.
+
+    The data that clients see never changes. After a kill, or if the caller goes away, only some of the extents have
+    been rewritten, so the copy can still differ in the others.
+    """
     with rbd.Image(pool, name, read_only=True) as image:
         size, stripe_unit = image.size(), image.stripe_unit()
 
@@ -709,6 +795,10 @@ def rewrite(pool, name, extents):
 
 
 # --- Forced failover --------------------------------------------------------------------------------------------------
+#
+# A forced promotion rolls a half-copied image back to data that is too old, and deletes the snapshot that has the right
+# data. For such an image, the caller therefore runs compare, save, hide, promote_by_force, restore and reveal, in that
+# order, and finally removes the saved image. docs/decisions/013-restore-a-half-copied-image-in-place.md explains why.
 
 # save writes this metadata key last, so an image that has it holds the whole snapshot.
 SAVED_KEY = "rook-clusterset.io/saved-snapshot"
@@ -717,6 +807,7 @@ copy_lock = threading.Lock()
 
 
 def compare(pool, name, complete, incomplete):
+    """Compares the two snapshots of an interrupted transfer, and returns the true fields of the Go type Comparison."""
     with rbd.Image(pool, name, read_only=True) as image:
         # The mirror daemon writes this object just before it copies data. Its modification time marks the start of the
         # transfer, and comes from the same clock as the times of the data objects.
@@ -745,6 +836,16 @@ def compare(pool, name, complete, incomplete):
 
 
 def save(pool, name, target, record):
+    """Preserves the snapshot that the record names as the image target. It writes in this order:
+
+    1. It removes any existing image named target.
+    2. It clones the snapshot. If Ceph can't clone it, it copies the snapshot instead, unless the copy would take more
+       than nine tenths of the free space.
+    3. It checks that the snapshot still exists, and then stores the record in the target's metadata, under SAVED_KEY.
+
+    The data of the original image never changes. A kill can leave no image named target, or one without the record,
+    which saved and restore don't accept. Another call starts again from the first step.
+    """
     snapshot = record["snapshot"]
     remove_image(pool, target)
     with rbd.Image(pool, name, read_only=True) as image:
@@ -761,6 +862,7 @@ def save(pool, name, target, record):
                     raise Failure(
                         "a copy needs {used} bytes, but pool {dataPool} has only {available} free".format(**sizes))
                 image.copy(pool, target, **options)
+    # A read from a snapshot that has been removed doesn't fail, but returns the wrong data.
     with rbd.Image(pool, name, read_only=True) as image:
         if snapshot not in [entry["id"] for entry in image.list_snaps()]:
             raise Failure("rbd-mirror has removed the snapshot in the meantime")
@@ -769,6 +871,7 @@ def save(pool, name, target, record):
 
 
 def saved(pool, name):
+    """Returns the record that save has stored in an image, or None if the image or the record doesn't exist."""
     try:
         with rbd.Image(pool, name, read_only=True) as image:
             return json.loads(metadata_value(image, SAVED_KEY) or "null")
@@ -776,15 +879,24 @@ def saved(pool, name):
         return None
 
 
-# librbd and the kernel find an image through the object rbd_id.NAME. Ceph refuses to rename an image that isn't
-# primary, so hide and reveal move only that object. The directory of the pool keeps the name.
 def hide(pool, name, alias):
+    """Makes an image available under the alias instead of its name.
+
+    librbd and the kernel find an image through the object rbd_id.NAME. Ceph refuses to rename an image that isn't
+    primary, so this moves only that object, and the directory of the pool keeps the name. It first writes rbd_id.ALIAS,
+    and then removes rbd_id.NAME.
+
+    A kill between the two writes leaves the image available under both names, and another call finishes hiding it.
+    """
     pool.write_full("rbd_id." + alias, pool.read("rbd_id." + name))
     pool.remove_object("rbd_id." + name)
 
 
 def promote_by_force(pool, *args):
-    # The only way to stop a promotion is to end its process, so it runs in a process of its own.
+    """Runs promote_or_exit in a second process, because ending its process is the only way to stop a promotion.
+
+    It writes what promote_or_exit writes. If only this process is killed, the second one continues the promotion.
+    """
     request = {"id": 0, "operation": "promote_or_exit", "pool": pool.name, "args": args}
     answer = json.loads(run_program([sys.executable, "-c", globals()["SOURCE"]], json.dumps(request)))
     if "error" in answer:
@@ -792,6 +904,23 @@ def promote_by_force(pool, *args):
 
 
 def promote_or_exit(pool, name, newest, is_complete):
+    """Promotes an image by force, but ends the whole process if rbd-mirror has received more data in the meantime.
+
+    newest is the ID of the newest mirror snapshot that the caller has seen, and is_complete says whether it was
+    complete. Only promote_by_force may request this operation. All writes are those of librbd's promotion, in this
+    order:
+
+    1. It creates an empty "orphan" snapshot, and waits for rbd-mirror to close the image. Ceph can skip this step if
+       the newest snapshot is a demotion.
+    2. If the image is half-copied, it rolls the image back to the last complete snapshot.
+    3. It creates a primary mirror snapshot, which makes the image primary. It also deletes the two snapshots of an
+       interrupted transfer.
+    4. It removes the non-primary feature, which makes the image writable.
+
+    A kill or an exit before step 3 leaves an image that isn't primary and can have the orphan snapshot. After a kill in
+    step 2, that image is also partly rolled back. Another call promotes it. A kill between steps 3 and 4 leaves a
+    primary image that clients can't write to, which needs end_promotion.
+    """
     expected = (newest, is_complete)
 
     def check_unchanged(image):
@@ -801,6 +930,7 @@ def promote_or_exit(pool, name, newest, is_complete):
         except rbd.ImageNotFound:
             # The promotion has removed a snapshot while they were listed.
             return
+        # A pair is greater if its snapshot is newer, or if the same snapshot has become complete.
         if any(copy > expected for copy in copies):
             print("rbd-mirror has received more data in the meantime", file=sys.stderr, flush=True)
             # The promotion is still waiting for the daemon, so it hasn't rolled the image back yet.
@@ -816,13 +946,31 @@ def promote_or_exit(pool, name, newest, is_complete):
 
 
 def end_promotion(pool, name):
-    # This is the last step of Ceph's own promotion. librbd doesn't offer a way to repeat only that step.
+    """Removes the non-primary feature from an image, which is the last step of Ceph's own promotion.
+
+    librbd doesn't offer a way to repeat only that step, so this changes the image's header directly. That is one atomic
+    write, so a kill leaves the feature either set or removed.
+    """
     with rbd.Image(pool, name, read_only=True) as image:
         features_and_mask = struct.pack("<QQ", 0, rbd.RBD_FEATURE_NON_PRIMARY)
         pool.execute("rbd_header." + image.id(), "rbd", "set_features", features_and_mask)
 
 
 def restore(pool, name, source_name):
+    """Writes the data that save has preserved in the image source_name back into a primary image.
+
+    The image must be hidden, because this would overwrite whatever a client has written. It writes in this order:
+
+    1. It resizes the image to the size in the saved record.
+    2. It rebuilds the object map, if the image has one.
+    3. It overwrites each object set that differs from the saved image, several at a time, and then flushes the writes.
+    4. It replaces the image's mirror snapshots, as replace_snapshots does.
+    5. It removes the record from the saved image, which marks the restore as finished. The caller removes that image.
+
+    A kill before the last step can leave the image with a mix of the saved data and the data from after the promotion,
+    and with its old snapshots. The saved image then still has its data and its record, so another call finishes the
+    restore. After the last step, another call fails before it writes anything.
+    """
     with rbd.Image(pool, name) as image, rbd.Image(pool, source_name) as source:
         record = json.loads(source.metadata_get(SAVED_KEY))
         size = record["size"]
@@ -832,6 +980,7 @@ def restore(pool, name, source_name):
             # A rollback that was killed leaves an object map that doesn't match the objects.
             image.rebuild_object_map()
         offsets = range(0, size, set_size)
+        # A clone keeps its parent's snapshot alive. Objects that haven't changed since then don't need to be read.
         if record["snapshot"] in [snapshot["id"] for snapshot in image.list_snaps()]:
             numbers = objects_changed_since(image, record["snapshot"])
             offsets = sorted({number // stripe_count * set_size for number in numbers
@@ -862,6 +1011,11 @@ def restore(pool, name, source_name):
 
 
 def replace_snapshots(pool, name):
+    """Leaves a primary image with a single mirror snapshot. The image's data doesn't change.
+
+    It first takes a new mirror snapshot, if the pool sends to a peer, and then removes the older mirror snapshots one
+    at a time. A kill can leave some of the older ones, and another call removes them.
+    """
     with rbd.Image(pool, name) as image:
         replace_snapshots_of(pool, image)
 
@@ -877,6 +1031,11 @@ def replace_snapshots_of(pool, image):
 
 
 def reveal(pool, name, alias):
+    """Undoes hide, and doesn't write anything if the alias doesn't exist.
+
+    It first writes rbd_id.NAME, provided that the directory of the pool still lists the hidden image under that name,
+    and then removes rbd_id.ALIAS. A kill between the two writes leaves the image available under both names.
+    """
     try:
         encoded_id = pool.read("rbd_id." + alias)
     except rados.ObjectNotFound:
@@ -889,6 +1048,7 @@ def reveal(pool, name, alias):
 
 # --- Serving requests -------------------------------------------------------------------------------------------------
 
+# Each line has the operations of one section of this file.
 OPERATIONS = {function.__name__: function for function in (
     command, versions, mons, pool_id, data_pool_for,
     omap, whole_omap, set_omap, remove_object,
@@ -905,8 +1065,10 @@ output_lock = threading.Lock()
 
 
 def serve(request):
+    """Runs one request, and prints its result or its error as one line of JSON."""
     answer = {"id": request["id"]}
     try:
+        # A request about the whole cluster doesn't name a pool, and gets an empty context manager in its place.
         with cluster.open_ioctx(request["pool"]) if request["pool"] else contextlib.ExitStack() as pool:
             answer["result"] = OPERATIONS[request["operation"]](pool, *(request["args"] or []))
     except Exception as error:
@@ -916,6 +1078,7 @@ def serve(request):
 
 
 def connect():
+    """Connects to Ceph, or exits with a message on the standard error."""
     global cluster
     try:
         cluster = rados.Rados(rados_id=CEPH_USER, conffile="")
@@ -927,13 +1090,14 @@ def connect():
 
 
 def main():
+    """Serves each request in a thread of its own until the standard input ends, and then waits for those threads."""
     connect()
-    # The input ends when the caller goes away. Changes that have already started are allowed to finish.
     serving = []
     for line in sys.stdin:
         serving = [thread for thread in serving if thread.is_alive()]
         serving.append(threading.Thread(target=serve, args=(json.loads(line),)))
         serving[-1].start()
+    # The input ends when the caller goes away. Changes that have already started are allowed to finish.
     caller_is_gone.set()
     for thread in serving:
         thread.join()
