@@ -146,8 +146,12 @@ type Snapshot struct {
 // "demoted" is used both for a demotion and for its copy.
 func (s Snapshot) IsOwn() bool { return strings.HasPrefix(s.Name, ".mirror.primary.") }
 
+// IsDemotion returns whether the snapshot marks a demotion. It is true both for the snapshot that an image takes when
+// it is demoted, and for the peer's copy of that snapshot, even if the copy is incomplete.
+func (s Snapshot) IsDemotion() bool { return s.Namespace.State == "demoted" }
+
 // IsOwnDemotion returns whether the image took the snapshot when it was demoted.
-func (s Snapshot) IsOwnDemotion() bool { return s.IsOwn() && s.Namespace.State == "demoted" }
+func (s Snapshot) IsOwnDemotion() bool { return s.IsOwn() && s.IsDemotion() }
 
 // IsOrphan returns whether this is the empty snapshot that Ceph creates at the start of a forced promotion.
 func (s Snapshot) IsOrphan() bool { return s.Name != "" && !s.IsOwn() && s.Namespace.PrimaryUUID == "" }
