@@ -13,8 +13,8 @@ const (
 	// maxDescriptionAge limits how long a Catalog relies on a description, because the report of rbd-mirror can change
 	// while the image stays the same.
 	maxDescriptionAge = 5 * time.Minute
-	// maxDescriptions is the number of images that a Catalog opens at the same time.
-	maxDescriptions = 8
+	// maxOpenImages is the number of images that a Catalog opens at the same time.
+	maxOpenImages = 8
 )
 
 // Catalog keeps the descriptions of the mirrored images in a pool's default RADOS namespace. Opening an image takes
@@ -29,13 +29,13 @@ type CatalogEntry struct {
 	Err error
 
 	version string
-	read    time.Time
+	readAt  time.Time
 }
 
 // isCurrent returns false for an image whose next change may not show in its version.
 func (e CatalogEntry) isCurrent(version string, now time.Time) bool {
 	isSettled := e.Image.IsPrimary() || e.Image.Report.State == Replaying
-	return e.version == version && isSettled && !e.Image.IsHidden && now.Sub(e.read) < maxDescriptionAge
+	return e.version == version && isSettled && !e.Image.IsHidden && now.Sub(e.readAt) < maxDescriptionAge
 }
 
 // Entries returns the result of the last successful Update, by the names of the images. The caller must not change it.
@@ -47,14 +47,15 @@ func (c *Catalog) Update(ctx context.Context, p Pool) error {
 	if err != nil {
 		return err
 	}
-	now, entries := time.Now(), maps.Clone(c.entries)
+	now := time.Now()
+	entries := maps.Clone(c.entries)
 	if entries == nil {
 		entries = map[string]CatalogEntry{}
 	}
 	maps.DeleteFunc(entries, func(name string, _ CatalogEntry) bool { return versions[name] == "" })
 	var mu sync.Mutex
 	var group errgroup.Group
-	group.SetLimit(maxDescriptions)
+	group.SetLimit(maxOpenImages)
 	for name, version := range versions {
 		if c.entries[name].isCurrent(version, now) {
 			continue
@@ -63,7 +64,7 @@ func (c *Catalog) Update(ctx context.Context, p Pool) error {
 			image, err := p.Find(ctx, name)
 			mu.Lock()
 			defer mu.Unlock()
-			entries[name] = CatalogEntry{Image: image, Err: err, version: version, read: now}
+			entries[name] = CatalogEntry{Image: image, Err: err, version: version, readAt: now}
 			return nil
 		})
 	}

@@ -66,10 +66,10 @@ const defaultPrefix = "csi-vol-"
 // The driver keeps a RADOS object for each volume, and a directory object that maps the name of a PersistentVolume to
 // its UUID. Ceph doesn't mirror either of them.
 const (
-	recordPrefix = "csi.volume."
-	directory    = "csi.volumes.default"
-	imageKey     = "csi.imagename"
-	volumeKey    = "csi.volname"
+	recordPrefix    = "csi.volume."
+	directoryObject = "csi.volumes.default"
+	imageKey        = "csi.imagename"
+	volumeKey       = "csi.volname"
 )
 
 // CSIRecord is what the driver has stored about a volume. Its fields are empty if the driver doesn't know the volume.
@@ -83,7 +83,8 @@ func (p Pool) CSIRecord(ctx context.Context, h Handle) (CSIRecord, error) {
 
 // WriteCSIRecord registers a volume with the driver. It can be repeated after an interruption.
 func (p Pool) WriteCSIRecord(ctx context.Context, h Handle, record CSIRecord) error {
-	if err := p.SetOmap(ctx, directory, map[string]string{recordPrefix + record.PersistentVolume: h.UUID}); err != nil {
+	entry := map[string]string{recordPrefix + record.PersistentVolume: h.UUID}
+	if err := p.SetOmap(ctx, directoryObject, entry); err != nil {
 		return err
 	}
 	return p.SetOmap(ctx, recordPrefix+h.UUID,
@@ -100,9 +101,9 @@ func (p Pool) RemoveCSIRecord(ctx context.Context, h Handle, persistentVolume, j
 	}
 	key := recordPrefix + persistentVolume
 	for _, pool := range pools {
-		entries, err := pool.Omap(ctx, directory, key)
+		entries, err := pool.Omap(ctx, directoryObject, key)
 		if strings.HasSuffix(entries[key], h.UUID) {
-			err = pool.SetOmap(ctx, directory, map[string]string{key: ""})
+			err = pool.SetOmap(ctx, directoryObject, map[string]string{key: ""})
 		}
 		if err != nil && !HasNumber(err, NotFound) {
 			return err

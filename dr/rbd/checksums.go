@@ -64,13 +64,15 @@ func Differences(offset int64, original, copied []byte) ([]Extent, error) {
 		if !bytes.HasPrefix(copied, sum) {
 			isZero := bytes.Equal(sum, make([]byte, blockSumSize))
 			last := len(extents) - 1
-			if last >= 0 && extents[last].IsZero == isZero && extents[last].Offset+extents[last].Length == offset {
+			followsLast := last >= 0 && extents[last].Offset+extents[last].Length == offset
+			if followsLast && extents[last].IsZero == isZero {
 				extents[last].Length += BlockSize
 			} else {
 				extents = append(extents, Extent{Offset: offset, Length: BlockSize, IsZero: isZero})
 			}
 		}
-		offset, copied = offset+BlockSize, copied[len(sum):]
+		offset += BlockSize
+		copied = copied[len(sum):]
 	}
 	return extents, nil
 }

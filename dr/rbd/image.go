@@ -178,7 +178,8 @@ func (i Image) IsPrimary() bool { return i.IsMirrored() && i.Mirroring.Primary }
 // IsWritable returns whether clients can write to the image. That is true for an ordinary image, and for a primary
 // image whose promotion has finished.
 func (i Image) IsWritable() bool {
-	return i.Exists() && !i.HasReadOnlyFlag() && (i.Mirroring.Primary || !i.IsMirrored())
+	isPrimaryOrUnmirrored := i.Mirroring.Primary || !i.IsMirrored()
+	return i.Exists() && !i.HasReadOnlyFlag() && isPrimaryOrUnmirrored
 }
 
 // Newest returns the newest mirror snapshot, or the zero Snapshot if there is none.
@@ -285,15 +286,16 @@ func (i Image) isReportCurrent() bool {
 func (i Image) DataTime(peer Image) *DataTime {
 	s, exists := i.NewestComplete()
 	original := slices.IndexFunc(peer.Snapshots, func(o Snapshot) bool { return o.ID == s.Namespace.PrimaryID })
-	switch reported := i.Report.Statistics().DataTime; {
+	reported := i.Report.Statistics().DataTime
+	switch {
 	case !exists:
 		return nil
 	case s.IsOwn():
 		return &DataTime{Time: ParseTime(s.Timestamp)}
 	case original >= 0:
-		return notAfter(ParseTime(peer.Snapshots[original].Timestamp), ParseTime(s.Timestamp))
+		return limitToTransferStart(ParseTime(peer.Snapshots[original].Timestamp), ParseTime(s.Timestamp))
 	case reported > 0 && i.isReportCurrent():
-		return notAfter(time.Unix(reported, 0).UTC(), ParseTime(s.Timestamp))
+		return limitToTransferStart(time.Unix(reported, 0).UTC(), ParseTime(s.Timestamp))
 	}
 	return &DataTime{Time: ParseTime(s.Timestamp), IsUpperBound: true}
 }
@@ -301,9 +303,9 @@ func (i Image) DataTime(peer Image) *DataTime {
 // clockTolerance is how far the clocks of two clusters may differ without a remark.
 const clockTolerance = 5 * time.Second
 
-// notAfter limits the time of a snapshot, by the primary's clock, to the time at which its transfer began, by the clock
+// limitToTransferStart limits the time of a snapshot, by the primary's clock, to the time at which its transfer began, by the clock
 // of the copy's cluster. The data can't be newer than that.
-func notAfter(taken, began time.Time) *DataTime {
+func limitToTransferStart(taken, began time.Time) *DataTime {
 	switch ahead := taken.Sub(began); {
 	case ahead > clockTolerance:
 		return &DataTime{Time: began, IsUpperBound: true, ClockAheadSeconds: int64(ahead.Seconds())}

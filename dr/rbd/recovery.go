@@ -28,23 +28,32 @@ type Recovery struct {
 func PlanRecovery(i Image, c Comparison) (Recovery, bool) {
 	complete, _ := i.NewestComplete()
 	incomplete := i.LastCopy()
-	// Either difference shows that snapshots lag behind in this Ceph release. After an earlier attempt to promote,
-	// however, the image's current data can also differ because of a partial rollback.
-	lags := c.ChangedBeforeCopy || c.HeadDiffers && !i.Newest().IsOrphan()
+
+	// After an earlier attempt to promote, the image's current data can also differ because of a partial rollback.
+	transferBypassedSnapshot := c.HeadDiffers && !i.Newest().IsOrphan()
+	// Either difference shows that snapshots lag behind in this Ceph release.
+	snapshotsLag := c.ChangedBeforeCopy || transferBypassedSnapshot
+
 	// Two kinds of change do end up in the incomplete snapshot: shrinking the image, and the data of a user snapshot
 	// that was taken between the two mirror snapshots.
-	isExposed := incomplete.Size < complete.Size ||
-		slices.ContainsFunc(i.UserSnapshots, func(s UserSnapshot) bool {
-			return complete.ID < s.ID && s.ID < incomplete.ID
-		})
-	mayBeTorn := c.ChangedDuringCopy || isExposed && c.ChangedAtUnknownTime
+	wasShrunk := incomplete.Size < complete.Size
+	hasUserSnapshotBetween := slices.ContainsFunc(i.UserSnapshots, func(s UserSnapshot) bool {
+		return complete.ID < s.ID && s.ID < incomplete.ID
+	})
+	transferCanChangeSnapshot := wasShrunk || hasUserSnapshotBetween
+	hasSuspectChange := transferCanChangeSnapshot && c.ChangedAtUnknownTime
+	mayBeTorn := c.ChangedDuringCopy || hasSuspectChange
+
+	changesAreExplained := snapshotsLag || !c.ChangedAtUnknownTime
+	// If nothing else explains why the incomplete snapshot has changed, this Ceph release writes into its snapshots.
+	cephWritesIntoSnapshots := !snapshotsLag && !transferCanChangeSnapshot
 	switch {
-	case !mayBeTorn && (lags || !c.ChangedAtUnknownTime):
+	case !mayBeTorn && changesAreExplained:
 		return Recovery{Snapshot: incomplete.ID, Size: complete.Size}, true
 	case !mayBeTorn:
 		// The data doesn't show how this Ceph release behaves, so assume that it behaves like all known releases.
 		return Recovery{Snapshot: incomplete.ID, Size: complete.Size, Alternative: complete.ID}, true
-	case !lags && !isExposed || complete.IsOwn():
+	case cephWritesIntoSnapshots || complete.IsOwn():
 		return Recovery{Snapshot: complete.ID, Size: complete.Size}, true
 	}
 	older := Recovery{Snapshot: complete.ID, Size: complete.Size, Alternative: incomplete.ID, IsOlder: true}
@@ -98,8 +107,8 @@ type Saved struct {
 
 // Save preserves a snapshot of the image as the image target, replacing any image with that name. It clones the
 // snapshot, or copies it if Ceph can't clone it. It fails if the copy would fill the pool.
-func (p Pool) Save(ctx context.Context, image, target string, what Saved) error {
-	return p.do(ctx, "save", image, target, what)
+func (p Pool) Save(ctx context.Context, image, target string, record Saved) error {
+	return p.do(ctx, "save", image, target, record)
 }
 
 // Saved returns what Save has stored in the image target. It returns nil if Save hasn't finished, and after Restore.

@@ -1,7 +1,6 @@
 package rbd
 
 import (
-	"cmp"
 	"context"
 	_ "embed"
 	"encoding/json"
@@ -105,7 +104,8 @@ func (s *Session) Call(ctx context.Context, request Request) (json.RawMessage, e
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
 	}
-	id, answers := s.lastID.Add(1), make(chan answer, 1)
+	id := s.lastID.Add(1)
+	answers := make(chan answer, 1)
 	line, err := json.Marshal(struct {
 		Request
 
@@ -114,12 +114,15 @@ func (s *Session) Call(ctx context.Context, request Request) (json.RawMessage, e
 	if err != nil {
 		return nil, fmt.Errorf("encode the request %s: %w", request.Operation, err)
 	}
-	p := s.running(ctx)
+	p := s.ensureProcess(ctx)
 	p.waiting.Store(id, answers)
 	defer p.waiting.Delete(id)
-	for requests := p.requests; ; requests = nil {
+	requests := p.requests
+	for {
 		select {
 		case requests <- line:
+			// A nil channel is never ready, so the request is only sent once.
+			requests = nil
 		case a := <-answers:
 			if a.Error != nil {
 				return nil, *a.Error
@@ -133,9 +136,9 @@ func (s *Session) Call(ctx context.Context, request Request) (json.RawMessage, e
 	}
 }
 
-// running returns the current process, and starts one if necessary. The process outlives ctx, because later requests
-// share it.
-func (s *Session) running(ctx context.Context) *process {
+// ensureProcess returns the current process, and starts one if necessary. The process outlives ctx, because later
+// requests share it.
+func (s *Session) ensureProcess(ctx context.Context) *process {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.current != nil && !s.current.hasEnded() {
@@ -149,14 +152,18 @@ func (s *Session) running(ctx context.Context) *process {
 		// Python converts the modification times of objects to the local time zone, which is ambiguous for one hour
 		// when daylight saving time ends. UTC avoids that.
 		err := s.start(lifetime, stdin, stdout, "env", "TZ=UTC", "python3", "-c", loader)
-		_ = stdout.CloseWithError(cmp.Or(err, errEnded))
+		if err == nil {
+			err = errEnded
+		}
+		_ = stdout.CloseWithError(err)
 	}()
 	go p.send(toScript)
 	go func() {
 		defer end()
 		p.err = p.receive(fromScript)
 		close(p.ended)
-		_, _ = stdin.Close(), fromScript.Close()
+		_ = stdin.Close()
+		_ = fromScript.Close()
 	}()
 	s.current = p
 	return p
@@ -177,7 +184,8 @@ var errEnded = errors.New("the script that talks to Ceph has ended without an an
 // fails after the process has exited, which receive reports.
 func (p *process) send(to io.WriteCloser) {
 	defer func() { _ = to.Close() }()
-	for line, _ := json.Marshal(script); ; {
+	line, _ := json.Marshal(script)
+	for {
 		_, _ = to.Write(append(line, '\n'))
 		select {
 		case line = <-p.requests:
@@ -189,7 +197,8 @@ func (p *process) send(to io.WriteCloser) {
 
 // receive passes each answer to the call that is waiting for it. When the output ends, it returns the reason.
 func (p *process) receive(from io.Reader) error {
-	for decoder := json.NewDecoder(from); ; {
+	decoder := json.NewDecoder(from)
+	for {
 		var a answer
 		if err := decoder.Decode(&a); err != nil {
 			return err
