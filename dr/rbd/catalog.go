@@ -10,16 +10,16 @@ import (
 )
 
 const (
-	// maxDescriptionAge limits how long a Catalog relies on a description, because the report of rbd-mirror can change
-	// while the image stays the same.
+	// maxDescriptionAge limits how long a Catalog caches a description, because the status that rbd-mirror reports can
+	// change while the image stays the same.
 	maxDescriptionAge = 5 * time.Minute
 	// maxOpenImages is the number of images that a Catalog opens at the same time.
 	maxOpenImages = 8
 )
 
-// Catalog keeps the descriptions of the mirrored images in a pool's default RADOS namespace. Opening an image takes
-// dozens of requests, so it only describes an image again if its header has changed. The zero value is ready to use,
-// and isn't safe for concurrent use.
+// Catalog caches the descriptions of the mirrored images in a pool's default RADOS namespace. Opening an image takes
+// dozens of requests, so the Catalog normally only describes an image again after its header has changed. The zero
+// value is ready to use. A Catalog isn't safe for concurrent use.
 type Catalog struct{ entries map[string]CatalogEntry }
 
 // CatalogEntry is the result of Pool.Find for one image.
@@ -28,20 +28,24 @@ type CatalogEntry struct {
 	// Err says why this image couldn't be described. Image is then zero.
 	Err error
 
+	// version is the value that the script's image_versions returned just before the image was described.
 	version string
 	readAt  time.Time
 }
 
-// isCurrent returns false for an image whose next change may not show in its version.
+// isCurrent returns whether the cached entry can be used for an image that now has this version. It is always false for
+// a hidden image and for a copy that isn't replaying, because their state can change without a new version.
 func (e CatalogEntry) isCurrent(version string, now time.Time) bool {
 	isSettled := e.Image.IsPrimary() || e.Image.Report.State == Replaying
 	return e.version == version && isSettled && !e.Image.IsHidden && now.Sub(e.readAt) < maxDescriptionAge
 }
 
-// Entries returns the result of the last successful Update, by the names of the images. The caller must not change it.
+// Entries returns the result of the last successful Update, keyed by image name. The caller must not modify the map.
 func (c *Catalog) Entries() map[string]CatalogEntry { return c.entries }
 
-// Update reads the pool. It only fails if the images can't be listed, and then keeps the earlier entries.
+// Update lists the mirrored images of the pool, and describes those whose entries are missing or outdated. An error for
+// a single image goes into that image's entry. If the images can't be listed or the context ends, Update returns an
+// error and keeps the earlier entries.
 func (c *Catalog) Update(ctx context.Context, p Pool) error {
 	versions, err := ask[map[string]string](ctx, p, "image_versions")
 	if err != nil {

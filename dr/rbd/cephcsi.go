@@ -47,8 +47,9 @@ func ImageOf(handle, prefix string) string {
 	return cmp.Or(prefix, defaultPrefix) + parts[3]
 }
 
-// RemoveTemporaryImage deletes the image that the driver has put between a cloned PVC and its source, if it exists.
-// ceph-csi 3.17 keeps that image until it deletes the clone, with one snapshot that has the name of the clone's image.
+// RemoveTemporaryImage deletes the intermediate image of a cloned PVC, if that image exists. ceph-csi 3.17 clones a PVC
+// in two steps, through an image named CLONE-temp, and keeps that image until it deletes the clone. The intermediate
+// image has one snapshot, which is named after the clone's image.
 func (p Pool) RemoveTemporaryImage(ctx context.Context, clone string) error {
 	return p.do(ctx, "remove_image", clone+"-temp", clone)
 }

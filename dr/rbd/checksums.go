@@ -12,7 +12,7 @@ import (
 // object. They read the image at the snapshot with the given ID, or its head if the ID is Head, and none of them
 // watches the image or takes its exclusive lock.
 
-// Head stands for the current data of an image, in place of the ID of a snapshot.
+// Head can be passed instead of a snapshot ID to read the current data of an image.
 const Head = 0
 
 // BlockSize is the size in bytes of the blocks for which BlockSums computes checksums. File systems trim whole blocks
@@ -22,9 +22,10 @@ const BlockSize = 4 << 10
 // blockSumSize is the length of the checksum of a block in bytes.
 const blockSumSize = 8
 
-// ObjectVersions returns the versions of count object sets by their numbers, beginning with first. A version changes
-// with every write, including one that Ceph doesn't list as a difference between two snapshots. Versions can't be
-// compared between clusters. The result omits the sets that read as zeros because none of their objects exists.
+// ObjectVersions returns the versions of count object sets, starting with the set numbered first. The result is keyed
+// by set number, and omits the sets that read as zeros because none of their objects exists. A version changes with
+// every write, even one that Ceph doesn't list as a difference between two snapshots. Versions from different clusters
+// can't be compared.
 func (p Pool) ObjectVersions(
 	ctx context.Context, image string, snapshot uint64, first, count int64,
 ) (map[int64]string, error) {
@@ -52,8 +53,9 @@ type Extent struct {
 	IsZero bool `json:"-"`
 }
 
-// Differences returns the ranges in which a copy differs from its original, given the BlockSums of the object set that
-// begins at the offset. It fails if the two don't have the same, nonzero number of blocks.
+// Differences returns the ranges in which a copy differs from its original. original and copied are the BlockSums of
+// the same object set in the two images, and offset is where that set begins, in bytes. It fails if the set is empty,
+// or has a different number of blocks in the two images.
 func Differences(offset int64, original, copied []byte) ([]Extent, error) {
 	if len(original) == 0 || len(original) != len(copied) {
 		return nil, fmt.Errorf("the images have %d and %d blocks at offset %d",
@@ -77,7 +79,7 @@ func Differences(offset int64, original, copied []byte) ([]Extent, error) {
 	return extents, nil
 }
 
-// Rewrite writes ranges of a primary image again with the data that they have, so that the next mirror snapshot
+// Rewrite overwrites ranges of a primary image with the data that they already have, so that the next mirror snapshot
 // transfers them. It uses compare-and-write, so it never undoes the write of another client. It takes the image's
 // exclusive lock if there is one, and it allocates space for ranges that were trimmed.
 func (p Pool) Rewrite(ctx context.Context, image string, extents []Extent) error {

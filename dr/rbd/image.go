@@ -17,7 +17,8 @@ type Image struct {
 	Created  string   `json:"create_timestamp"`
 	Size     int64    `json:"size"`
 	Features []string `json:"features"`
-	// Period is the size of an object set in bytes, and StripeCount is the number of objects in such a set.
+	// Period is the size in bytes of an object set, which is the smallest range of the image that consists of whole
+	// RADOS objects. StripeCount is the number of objects in a set, and is 1 unless the image is striped.
 	Period      int64 `json:"period"`
 	StripeCount int   `json:"stripe_count"`
 	// OpFeatures contains clone-child as long as the image or one of its snapshots depends on another image.
@@ -32,9 +33,9 @@ type Image struct {
 		Primary  bool   `json:"primary"`
 	} `json:"mirroring"`
 
-	// Snapshots are the mirror snapshots, the newest last.
+	// Snapshots are the mirror snapshots, from the oldest to the newest.
 	Snapshots []Snapshot `json:"snapshots"`
-	// UserSnapshots are the snapshots that rbd snap create has made.
+	// UserSnapshots are the ordinary snapshots.
 	UserSnapshots []UserSnapshot `json:"user_snapshots"`
 	// Report is only set for a mirrored image that isn't primary.
 	Report Report `json:"report"`
@@ -42,7 +43,7 @@ type Image struct {
 	IsHidden bool `json:"-"`
 }
 
-// UserSnapshot is a snapshot that rbd snap create has made.
+// UserSnapshot is an ordinary snapshot, such as one from `rbd snap create`, as opposed to a mirror snapshot.
 type UserSnapshot struct {
 	ID   uint64 `json:"id"`
 	Name string `json:"name"`
@@ -96,7 +97,8 @@ func (r Report) String() string {
 type Statistics struct {
 	// DataTime is the Unix time, in seconds, at which the primary took the newest snapshot that was copied in full.
 	DataTime int64 `json:"local_snapshot_timestamp"`
-	Percent  int   `json:"syncing_percent"`
+	// Percent is the progress of the current transfer.
+	Percent int `json:"syncing_percent"`
 	// State is "idle" between two transfers.
 	State string `json:"replay_state"`
 }
@@ -142,8 +144,8 @@ type Snapshot struct {
 	} `json:"namespace"`
 }
 
-// IsOwn returns whether the image was primary when it took the snapshot. It looks at the name, because the state
-// "demoted" is used both for a demotion and for its copy.
+// IsOwn returns whether the image took the snapshot itself while it was primary, rather than receiving it from the
+// peer. It looks at the name, because the state "demoted" is used both for a demotion and for its copy.
 func (s Snapshot) IsOwn() bool { return strings.HasPrefix(s.Name, ".mirror.primary.") }
 
 // IsDemotion returns whether the snapshot marks a demotion. It is true both for the snapshot that an image takes when
@@ -230,7 +232,8 @@ func (i Image) HasReceived(id uint64) bool {
 }
 
 // UnfinishedUserSnapshots returns the names of a copy's user snapshots whose data may not have arrived. rbd-mirror
-// creates such a snapshot before it transfers the data, which is only there when a later mirror snapshot is complete.
+// creates such a snapshot before it transfers the data, so the snapshot can only be trusted once a later mirror
+// snapshot is complete.
 func (i Image) UnfinishedUserSnapshots() []string {
 	complete, _ := i.NewestComplete()
 	var names []string
@@ -249,8 +252,8 @@ type DataTime struct {
 	// IsUpperBound is true if Time is only the start of the transfer. The data is older than that, by however far
 	// mirroring was lagging behind.
 	IsUpperBound bool `json:"isUpperBound,omitempty"`
-	// ClockAheadSeconds is zero unless the primary's clock is ahead of that of the copy's cluster. The clock is then
-	// ahead by at least this much, and Time is an upper bound.
+	// ClockAheadSeconds is set if the primary's clock is noticeably ahead of the clock in the copy's cluster. The
+	// clocks then differ by at least this much, and Time is an upper bound.
 	ClockAheadSeconds int64 `json:"clockAheadSeconds,omitempty"`
 }
 
@@ -263,8 +266,8 @@ func (t DataTime) String() string {
 	return text
 }
 
-// reportRefresh is how long it takes until a report can be trusted. It leaves a margin over the 10 seconds after which
-// rbd-mirror updates the description.
+// reportRefresh is how long after the start of a transfer a report must have been written to be trusted. rbd-mirror
+// updates the description every 10 seconds, and this leaves a margin.
 const reportRefresh = 15 * time.Second
 
 // isReportCurrent returns whether the report was written after the newest complete transfer had finished. An older
@@ -300,11 +303,12 @@ func (i Image) DataTime(peer Image) *DataTime {
 	return &DataTime{Time: ParseTime(s.Timestamp), IsUpperBound: true}
 }
 
-// clockTolerance is how far the clocks of two clusters may differ without a remark.
+// clockTolerance is how far the primary's clock may be ahead before DataTime reports the difference.
 const clockTolerance = 5 * time.Second
 
-// limitToTransferStart limits the time of a snapshot, by the primary's clock, to the time at which its transfer began, by the clock
-// of the copy's cluster. The data can't be newer than that.
+// limitToTransferStart returns the time of the data in a copied snapshot. taken is when the primary took the snapshot,
+// by its own clock, and began is when the transfer started, by the clock of the copy's cluster. The data can't be newer
+// than the start of its transfer, so a later value of taken means that the primary's clock is ahead.
 func limitToTransferStart(taken, began time.Time) *DataTime {
 	switch ahead := taken.Sub(began); {
 	case ahead > clockTolerance:

@@ -1,9 +1,11 @@
-// Package rbd inspects and changes RBD pools and images, and interprets their mirroring state. It covers the Ceph side
-// of a mirrored volume, and doesn't use the Kubernetes API.
+// Package rbd is the Ceph side of a mirrored volume: it inspects and changes RBD pools and images, and interprets their
+// mirroring state. It doesn't use the Kubernetes API, and leaves it to its callers to decide which operations to run
+// and in which order.
 //
 // The methods of Pool call functions in script.py, which runs in Rook's toolbox or in the volume agent, and uses the
-// Python bindings that come with every Ceph container image. A Session keeps the script running between requests. Image
-// describes the state of one image, and Image.Phase summarizes it.
+// Python bindings that come with every Ceph container image. The script's docstrings say what each operation writes,
+// and what is left if it is killed. A Session keeps the script running between requests. Image describes the state of
+// one image, and Image.Phase summarizes it.
 //
 // An operation that fails in Ceph returns an Error. This package doesn't return the errors of package obstacle: the
 // caller decides whether a failure is a reason to refuse or to wait.
@@ -18,7 +20,8 @@ import (
 	"time"
 )
 
-// Pool is an RBD pool in one Ceph cluster. Its methods return an Error with the number NotFound if it doesn't exist.
+// Pool is an RBD pool in one Ceph cluster. If the pool doesn't exist, its methods return an Error with the number
+// NotFound, unless their comments say otherwise.
 type Pool struct {
 	Name string
 	Call Caller
@@ -62,13 +65,15 @@ func (p Pool) ID(ctx context.Context) (int64, error) {
 	return ask[int64](ctx, p, "pool_id")
 }
 
-// DataPoolFor returns the data pool that rbd-mirror chooses for the copy of an image whose data pool has the given
-// name. It is empty if the copy gets none, so that its data goes into this pool.
+// DataPoolFor predicts which data pool rbd-mirror will choose for the copy of an image. original is the name of the
+// image's data pool in the other cluster. The result is empty if the copy won't have a separate data pool, and so will
+// keep its data in this pool.
 func (p Pool) DataPoolFor(ctx context.Context, original string) (string, error) {
 	return ask[string](ctx, p, "data_pool_for", original)
 }
 
-// Describe returns the image that a client gets when it opens this name, or the zero Image if there is none.
+// Describe returns the image that a client gets when it opens this name. It returns the zero Image if the image or the
+// pool doesn't exist.
 func (p Pool) Describe(ctx context.Context, name string) (Image, error) {
 	i, err := ask[Image](ctx, p, "describe", name)
 	if HasNumber(err, NotFound) {
@@ -126,18 +131,19 @@ func (p Pool) Mirror(ctx context.Context, action, image string) error {
 	return p.do(ctx, "mirror", action, image)
 }
 
-// Omap returns the values of those keys that exist in the omap of a RADOS object, which doesn't have to exist.
+// Omap reads keys from the omap, which is the key-value store of a RADOS object. The result omits the keys that don't
+// exist, and is empty if the object doesn't exist.
 func (p Pool) Omap(ctx context.Context, object string, keys ...string) (map[string]string, error) {
 	return ask[map[string]string](ctx, p, "omap", object, keys)
 }
 
-// WholeOmap returns all keys and values in the omap of a RADOS object, which doesn't have to exist. It fails if they
-// exceed 32 MiB.
+// WholeOmap returns all keys and values in the omap of a RADOS object, or an empty map if the object doesn't exist. It
+// fails if the keys and values exceed 32 MiB.
 func (p Pool) WholeOmap(ctx context.Context, object string) (map[string]string, error) {
 	return ask[map[string]string](ctx, p, "whole_omap", object)
 }
 
-// SetOmap writes keys into the omap of a RADOS object in one step. An empty value removes its key.
+// SetOmap sets keys in the omap of a RADOS object in one atomic write. An empty value removes its key.
 func (p Pool) SetOmap(ctx context.Context, object string, values map[string]string) error {
 	return p.do(ctx, "set_omap", object, values)
 }
@@ -187,7 +193,7 @@ type DeleteDelay struct {
 	IsSet bool `json:"isSet"`
 }
 
-// Duration returns the delay.
+// Duration converts the delay to a time.Duration.
 func (d DeleteDelay) Duration() time.Duration { return time.Duration(d.Seconds) * time.Second }
 
 // DeleteDelay returns the delay that applies to an image, or to the pool if the name is empty. It looks at the image,
@@ -217,12 +223,13 @@ func (p Pool) Space(ctx context.Context, image string) (Space, error) {
 	return ask[Space](ctx, p, "space", image)
 }
 
-// FreeSpace is like Space, but leaves out Used, which is slow to find for a large image.
+// FreeSpace is like Space, but doesn't set Used, which takes a long time to compute for a large image.
 func (p Pool) FreeSpace(ctx context.Context, image string) (Space, error) {
 	return ask[Space](ctx, p, "free_space", image)
 }
 
-// FreeSpaceIn is FreeSpace for an image that doesn't exist yet, and will have its data in the named pool.
+// FreeSpaceIn returns the free space in the named pool. Use it instead of FreeSpace for an image that doesn't exist
+// yet.
 func (p Pool) FreeSpaceIn(ctx context.Context, dataPool string) (Space, error) {
 	return ask[Space](ctx, p, "pool_space", dataPool)
 }

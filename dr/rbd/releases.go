@@ -16,7 +16,8 @@ var TestedReleases = []int{18, 20}
 var versionPattern = regexp.MustCompile(`^ceph version (\d+)\.`)
 
 // Releases returns the major releases of the Ceph cluster's daemons and of the librbd that the script uses, in
-// ascending order. There are several during an upgrade, or if the toolbox has another image than the daemons.
+// ascending order. There can be more than one during an upgrade, or if the toolbox and the daemons use different
+// container images.
 func (p Pool) Releases(ctx context.Context) ([]int, error) {
 	versions, err := ask[[]string](ctx, p, "versions")
 	if err != nil {

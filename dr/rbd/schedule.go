@@ -62,9 +62,9 @@ type Schedule struct {
 	Items     []ScheduleItem `json:"items"`
 }
 
-// CommonStartTime is a start time for schedules. Images with the same interval and start time get their snapshots at
-// the same moment, whereas Ceph 21 spreads out schedules that have no start time. It is in UTC, because the mgr adds an
-// offset instead of subtracting it.
+// CommonStartTime is the start time to give to every schedule. Images with the same interval and start time get their
+// snapshots at the same moment, whereas Ceph 21 spreads out schedules that have no start time. The time is in UTC,
+// because the mgr applies the offset of any other time zone in the wrong direction.
 const CommonStartTime = "1970-01-01T00:00:00+00:00"
 
 // ScheduleItem is one entry of a Schedule. Its StartTime is optional.

@@ -15,8 +15,9 @@ import (
 //go:embed script.py
 var script string
 
-// loader is the program that python3 is started with. It reads the script from the first line of its standard input.
-// Passing the script as an argument would put all of it in the audit log of the API server.
+// loader is the program that python3 is started with. It reads the script from the first line of its standard input. An
+// argument would become part of the URL of the exec request, which would put the whole script in the audit log of the
+// API server.
 const loader = "import json, sys; SOURCE = json.loads(sys.stdin.readline()); exec(SOURCE)"
 
 // Request is one call of an operation of the script.
@@ -89,7 +90,7 @@ type answer struct {
 
 // process is one run of the script.
 type process struct {
-	// ended is closed when the process has ended, and err then says why.
+	// ended is closed when the process has exited. After that, err holds the reason.
 	ended chan struct{}
 	err   error
 
@@ -195,7 +196,8 @@ func (p *process) send(to io.WriteCloser) {
 	}
 }
 
-// receive passes each answer to the call that is waiting for it. When the output ends, it returns the reason.
+// receive passes each answer to the call that is waiting for it, and drops an answer whose call has given up. When the
+// output ends, it returns the reason.
 func (p *process) receive(from io.Reader) error {
 	decoder := json.NewDecoder(from)
 	for {
