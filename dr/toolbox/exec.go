@@ -25,8 +25,8 @@ import (
 // it can't reach a mon or a mgr.
 const commandTimeout = time.Minute
 
-// maxCommand limits how much of a command is quoted in an error, because the command can contain a whole script.
-const maxCommand = 120
+// maxQuotedCommand limits how much of a command is quoted in an error, because the command can contain a whole script.
+const maxQuotedCommand = 120
 
 type timeoutKey struct{}
 
@@ -36,6 +36,7 @@ func WithRequestTimeout(ctx context.Context, timeout time.Duration) context.Cont
 	return context.WithValue(ctx, timeoutKey{}, timeout)
 }
 
+// timeoutOf returns the time limit that WithRequestTimeout has set, or the default.
 func timeoutOf(ctx context.Context) time.Duration {
 	timeout, _ := ctx.Value(timeoutKey{}).(time.Duration)
 	return cmp.Or(timeout, commandTimeout)
@@ -68,8 +69,9 @@ func NewStream(config *rest.Config, core typedcorev1.CoreV1Interface) Stream {
 // the standard error that an error quotes.
 type Exec func(ctx context.Context, pod corev1.Pod, stdin []byte, command ...string) ([]byte, error)
 
-// Exec implements the Exec type. It is meant for short commands, and gives up after a minute unless the context sets a
-// different request timeout.
+// Exec runs a command through the Stream and collects its output, so the method can be used as a value of the type
+// Exec. It is meant for short commands, and gives up after a minute unless the context sets a different request
+// timeout.
 func (s Stream) Exec(ctx context.Context, pod corev1.Pod, stdin []byte, command ...string) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeoutOf(ctx))
 	defer cancel()
@@ -79,13 +81,13 @@ func (s Stream) Exec(ctx context.Context, pod corev1.Pod, stdin []byte, command 
 	}
 	var stdout bytes.Buffer
 	if err := s(ctx, pod, input, &stdout, command...); err != nil {
-		shown := reason.Shorten(strings.Join(command, " "), maxCommand)
+		shown := reason.Shorten(strings.Join(command, " "), maxQuotedCommand)
 		return nil, fmt.Errorf("run %s in pod %s: %w", shown, pod.Name, err)
 	}
 	return stdout.Bytes(), nil
 }
 
-// newExecutor tries WebSockets and then SPDY, as kubectl does.
+// newExecutor returns an executor that tries WebSockets first and falls back to SPDY, as kubectl does.
 func newExecutor(config *rest.Config, request *rest.Request) (remotecommand.Executor, error) {
 	webSocket, err := remotecommand.NewWebSocketExecutor(config, http.MethodGet, request.URL().String())
 	if err != nil {

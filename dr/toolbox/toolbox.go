@@ -1,5 +1,8 @@
-// Package toolbox gives the plugin access to Ceph by running commands in Rook's toolbox pod, which has Ceph's tools and
-// the admin key. NewRunner runs individual commands, and NewRBD runs the script of package rbd.
+// Package toolbox reaches Ceph by running commands in Rook's toolbox pod, which has Ceph's tools and the admin key. It
+// only finds the pod, carries the input and the output, and enforces time limits, so the code that builds Ceph commands
+// or interprets their output belongs elsewhere.
+//
+// NewRunner runs individual commands, and NewRBD runs the script of package rbd.
 package toolbox
 
 import (
@@ -75,12 +78,13 @@ func NewRBD(stream Stream, core typedcorev1.CoreV1Interface, namespace string) r
 	return WithTimeouts(session.Call, "the toolbox in namespace "+namespace)
 }
 
-// WithTimeouts makes each request time out after a minute, unless its context sets a different request timeout. The
-// error then wraps context.DeadlineExceeded, and has the name of whoever should have answered.
+// WithTimeouts returns a Caller whose requests time out after a minute, unless their context sets a different request
+// timeout. The error then wraps context.DeadlineExceeded. name is the subject of its message, such as "the toolbox in
+// namespace rook-ceph".
 func WithTimeouts(call rbd.Caller, name string) rbd.Caller {
 	return func(ctx context.Context, request rbd.Request) (json.RawMessage, error) {
-		late := fmt.Errorf("%s didn't answer within %s: %w", name, timeoutOf(ctx), context.DeadlineExceeded)
-		ctx, cancel := context.WithTimeoutCause(ctx, timeoutOf(ctx), late)
+		errTimeout := fmt.Errorf("%s didn't answer within %s: %w", name, timeoutOf(ctx), context.DeadlineExceeded)
+		ctx, cancel := context.WithTimeoutCause(ctx, timeoutOf(ctx), errTimeout)
 		defer cancel()
 		return call(ctx, request)
 	}
