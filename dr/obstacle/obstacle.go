@@ -1,6 +1,8 @@
-// Package obstacle has the kinds of errors that keep the work on a volume from going on. Callers treat them
-// differently: they report a refusal, wait while something is pending, and consider whether a cluster is down if it was
-// unreadable.
+// Package obstacle defines the three kinds of error that stop an operation on a volume, so that callers can tell them
+// apart. The checks that return these errors, and the code that retries or prints them, belong to the operations.
+//
+// A caller shows a RefusedError to the user, and tries again later after a PendingError. An UnreadableError names the
+// cluster that a request failed in, which helps the caller to decide whether that cluster is down.
 package obstacle
 
 import (
@@ -8,8 +10,8 @@ import (
 	"fmt"
 )
 
-// RefusedError means that the state of a volume doesn't allow an operation, or that the required state didn't come in
-// time.
+// RefusedError means that the state of a volume doesn't allow an operation, or that the volume didn't reach the
+// required state in time. Its message is written for the user.
 type RefusedError struct{ Err error }
 
 func (e RefusedError) Error() string { return e.Err.Error() }
@@ -24,7 +26,8 @@ func IsRefused(err error) bool {
 	return found
 }
 
-// PendingError describes a state that can end by itself, so the caller should check again later.
+// PendingError means that a volume isn't ready for an operation yet, for a reason that can clear up by itself, such as
+// a pod that is shutting down. The caller should check again later.
 type PendingError struct{ Err error }
 
 func (e PendingError) Error() string { return e.Err.Error() }
@@ -49,8 +52,8 @@ type UnreadableError struct {
 func (e UnreadableError) Error() string { return e.Err.Error() }
 func (e UnreadableError) Unwrap() error { return e.Err }
 
-// Unreadable returns an UnreadableError, or nil if err is nil. The action says what has failed, such as "list the
-// pods".
+// Unreadable wraps err in an UnreadableError, or returns nil if err is nil. action says what the caller was trying to
+// do, such as "list the pods".
 func Unreadable(cluster, action string, err error) error {
 	if err == nil {
 		return nil
