@@ -107,7 +107,7 @@ func (v *Volume) CanBind(claim *corev1.PersistentVolumeClaim) bool {
 		return claim.Spec.VolumeName == v.PV.Name && !v.isNameTaken()
 	}
 	return !slices.ContainsFunc(v.Cluster.Volumes, func(other corev1.PersistentVolume) bool {
-		return refersTo(&other, claim) && isFor(&other, claim)
+		return refersTo(&other, claim) && belongTogether(&other, claim)
 	})
 }
 
@@ -139,7 +139,7 @@ func CheckNotHook(claim *corev1.PersistentVolumeClaim) error {
 // CheckClaimName returns a refusal if the PersistentVolume or the PVC can't be written under its name: the name belongs
 // to other data, the object is being deleted, or the name of the PVC is unknown.
 func (v *Volume) CheckClaimName() error {
-	stored := v.namesake()
+	stored := v.claimWithSameName()
 	switch {
 	case v.isNameTaken():
 		return obstacle.Refuse("PersistentVolume %s in %s is for other data: rename or remove it there",
@@ -182,8 +182,8 @@ func (v *Volume) CheckClaimable(ctx context.Context) error {
 	}
 	// The dry run detects a missing namespace, an exhausted quota, and an admission policy that rejects the PVC.
 	err := v.Cluster.Client.Create(ctx, v.Claim.DeepCopy(), client.DryRunAll)
-	isAboutToGo := apierrors.IsAlreadyExists(err) && v.Cluster.freedNames.Has(client.ObjectKeyFromObject(v.Claim))
-	if err != nil && !isAboutToGo {
+	willBeFreed := apierrors.IsAlreadyExists(err) && v.Cluster.freedNames.Has(client.ObjectKeyFromObject(v.Claim))
+	if err != nil && !willBeFreed {
 		return obstacle.Refuse("%s would not accept the PVC: %w", v.Cluster.Name, err)
 	}
 	return nil
@@ -192,25 +192,25 @@ func (v *Volume) CheckClaimable(ctx context.Context) error {
 // readClaim reads the volume's PVC from the API server. If the PVC doesn't exist, it returns an empty object, for which
 // IsStored is false.
 func (v *Volume) readClaim(ctx context.Context) (*corev1.PersistentVolumeClaim, error) {
-	now := &corev1.PersistentVolumeClaim{}
-	err := client.IgnoreNotFound(v.Cluster.Client.Get(ctx, client.ObjectKeyFromObject(v.Claim), now))
-	return now, v.Cluster.unreadable("read its PVC", err)
+	current := &corev1.PersistentVolumeClaim{}
+	err := client.IgnoreNotFound(v.Cluster.Client.Get(ctx, client.ObjectKeyFromObject(v.Claim), current))
+	return current, v.Cluster.unreadable("read its PVC", err)
 }
 
 // CheckStillClaimed reads the PVC again, and returns a refusal if it has been deleted or bound to a different volume.
 // Call it at the end of a failover, which can take a long time: a StatefulSet that doesn't find its PVC silently starts
 // on an empty volume.
 func (v *Volume) CheckStillClaimed(ctx context.Context) error {
-	now, err := v.readClaim(ctx)
+	current, err := v.readClaim(ctx)
 	if err != nil {
 		return err
 	}
-	if !IsStored(now) || now.DeletionTimestamp != nil {
+	if !IsStored(current) || current.DeletionTimestamp != nil {
 		return obstacle.Refuse("its PVC in %s was deleted in the meantime. Before you start the application, "+
 			"run volume rebind for this PVC in %[1]s", v.Cluster.Name)
 	}
-	if now.Spec.VolumeName != v.PV.Name {
-		return v.errOtherClaim(now)
+	if current.Spec.VolumeName != v.PV.Name {
+		return v.errOtherClaim(current)
 	}
 	return nil
 }
@@ -275,13 +275,13 @@ func (v *Volume) patchClaim(ctx context.Context, write Writer, what string, chan
 // altogether, because the API server invents a manager for all fields of an object that doesn't have any entry.
 const onlyVolumeName = `{"f:spec":{"f:volumeName":{}}}`
 
-// isOwnEntry returns whether an entry of managedFields is ours and has fields that we have yet to release.
-func isOwnEntry(entry metav1.ManagedFieldsEntry) bool {
+// hasFieldsToRelease returns whether an entry of managedFields is ours and has fields that we have yet to release.
+func hasFieldsToRelease(entry metav1.ManagedFieldsEntry) bool {
 	return entry.Manager == v1alpha1.Manager && entry.FieldsV1 != nil && entry.FieldsV1.String() != onlyVolumeName
 }
 
 func ownsFields(claim *corev1.PersistentVolumeClaim) bool {
-	return slices.ContainsFunc(claim.ManagedFields, isOwnEntry)
+	return slices.ContainsFunc(claim.ManagedFields, hasFieldsToRelease)
 }
 
 // releaseFields gives up the ownership of the PVC's fields that our writes have taken. Otherwise a server-side apply,
@@ -299,7 +299,7 @@ func (v *Volume) releaseFields(ctx context.Context) error {
 			return err
 		}
 		claim := before.DeepCopy()
-		own := slices.IndexFunc(claim.ManagedFields, isOwnEntry)
+		own := slices.IndexFunc(claim.ManagedFields, hasFieldsToRelease)
 		claim.ManagedFields[own].FieldsV1 = metav1.NewFieldsV1(onlyVolumeName)
 		patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
 		err = v.Cluster.Client.Patch(ctx, claim, patch)

@@ -30,8 +30,8 @@ func (v *Volume) AwaitsApplication() bool {
 	return v.HasPV() && v.IsMarked() && (v.IsUnused() || v.isReserved())
 }
 
-// namesake returns the PVC that has the name of the volume's PVC, which can be that PVC itself, or nil.
-func (v *Volume) namesake() *corev1.PersistentVolumeClaim {
+// claimWithSameName returns the PVC that has the name of the volume's PVC, which can be that PVC itself, or nil.
+func (v *Volume) claimWithSameName() *corev1.PersistentVolumeClaim {
 	return v.Cluster.Claims[client.ObjectKeyFromObject(v.Claim)]
 }
 
@@ -41,8 +41,8 @@ func (v *Volume) IsHidden() bool {
 	if !v.AwaitsApplication() {
 		return false
 	}
-	other := v.namesake()
-	return other != nil && !isFor(v.PV, other) && other.Annotations[v1alpha1.ReplacesAnnotation] != v.PV.Name
+	other := v.claimWithSameName()
+	return other != nil && !belongTogether(v.PV, other) && other.Annotations[v1alpha1.ReplacesAnnotation] != v.PV.Name
 }
 
 // Hides returns the volume that this volume's PVC hides, or nil.
@@ -64,15 +64,15 @@ func (v *Volume) Hides() *Volume {
 // applies to a volume whose PersistentVolume is only planned. It is false if the name will become free without Rebind,
 // because that PVC is being deleted or is the standby of an earlier volume.
 func (v *Volume) IsDisplaced() bool {
-	other := v.namesake()
+	other := v.claimWithSameName()
 	if other == nil || v.HasClaim() || v.isNameTaken() {
 		return false
 	}
-	return other.DeletionTimestamp == nil && !v.followsStandby(other)
+	return other.DeletionTimestamp == nil && !v.isBlockedByStandby(other)
 }
 
-// followsStandby returns whether the volume has no PersistentVolume yet, and the PVC is the standby of another volume.
-func (v *Volume) followsStandby(claim *corev1.PersistentVolumeClaim) bool {
+// isBlockedByStandby returns whether the volume has no PersistentVolume yet, and the PVC is the standby of another volume.
+func (v *Volume) isBlockedByStandby(claim *corev1.PersistentVolumeClaim) bool {
 	return !v.HasPV() && slices.ContainsFunc(v.Cluster.Volumes, func(pv corev1.PersistentVolume) bool {
 		earlier := Volume{PV: &pv}
 		return pv.Name == claim.Spec.VolumeName && (earlier.IsUnused() || earlier.IsRetired())
@@ -84,24 +84,24 @@ func (v *Volume) CheckNotHidden() error {
 	if !v.IsHidden() {
 		return nil
 	}
-	return v.errOtherClaim(v.namesake())
+	return v.errOtherClaim(v.claimWithSameName())
 }
 
 // errOtherClaim returns the refusal for a PVC that has the right name but doesn't lead to the volume.
 func (v *Volume) errOtherClaim(other *corev1.PersistentVolumeClaim) error {
 	const effect = "That binds it to the mirrored volume, and retains the other one"
-	second := "a new, empty volume"
+	otherVolume := "a new, empty volume"
 	if other.Spec.VolumeName != "" {
-		second = "PersistentVolume " + other.Spec.VolumeName
+		otherVolume = "PersistentVolume " + other.Spec.VolumeName
 	}
 	switch {
-	case v.followsStandby(other):
+	case v.isBlockedByStandby(other):
 		return obstacle.Refuse("the PVC of this name in %s still has the copy of an earlier volume, %s. Run volume "+
 			"protect with the name of this PVC, which frees the name if that volume is released",
-			v.Cluster.Name, second)
+			v.Cluster.Name, otherVolume)
 	case !v.HasPV():
 		return obstacle.Refuse("the PVC of this name in %s is for other data, in %s. Run volume protect, and then "+
-			"follow its advice", v.Cluster.Name, second)
+			"follow its advice", v.Cluster.Name, otherVolume)
 	case other.Annotations[v1alpha1.ReplacesAnnotation] == v.PV.Name:
 		return obstacle.Refuse("the PVC of this name in %s has replaced its copy on purpose, so it can't fail over. "+
 			"Run volume unprotect for it", v.Cluster.Name)
@@ -109,12 +109,12 @@ func (v *Volume) errOtherClaim(other *corev1.PersistentVolumeClaim) error {
 		return obstacle.Refuse("a new PVC in %[1]s hides the mirrored volume, PersistentVolume %[2]s, so the "+
 			"application gets %[3]s there instead of its data. To get the data back, run volume rebind for this PVC "+
 			"in %[1]s. %[4]s. If you have replaced the volume on purpose, annotate the new PVC with %[5]s=%[2]s",
-			v.Cluster.Name, v.PV.Name, second, effect, v1alpha1.ReplacesAnnotation)
+			v.Cluster.Name, v.PV.Name, otherVolume, effect, v1alpha1.ReplacesAnnotation)
 	}
 	// Either volume can be the one with the data, and each can hide the other's copy, so both get the same advice.
 	return obstacle.Refuse("the PVC in %s has a volume of its own, %s, which hides the mirrored volume, "+
 		"PersistentVolume %s. Run volume rebind for this PVC in the cluster where the application hasn't been "+
-		"running. %s (%s)", v.Cluster.Name, second, v.PV.Name, effect, hiddenPage)
+		"running. %s (%s)", v.Cluster.Name, otherVolume, v.PV.Name, effect, hiddenPage)
 }
 
 // Rival returns the PVC that has the volume's name without leading to it, or nil.
@@ -122,7 +122,7 @@ func (v *Volume) Rival() *corev1.PersistentVolumeClaim {
 	if v.IsClaimed() {
 		return nil
 	}
-	return v.namesake()
+	return v.claimWithSameName()
 }
 
 // Rebind takes one step towards giving the volume its PVC, and returns a pending error until that PVC is bound. The
@@ -131,23 +131,23 @@ func (v *Volume) Rival() *corev1.PersistentVolumeClaim {
 // The only PVC that Rebind deletes is the Rival, whose volume it retains. It returns a refusal if yet another volume
 // gets the name.
 func (v *Volume) Rebind(ctx context.Context, write Writer) error {
-	now, err := v.readClaim(ctx)
+	current, err := v.readClaim(ctx)
 	if err != nil {
 		return err
 	}
-	switch rival := v.namesake(); {
-	case now.DeletionTimestamp != nil:
+	switch rival := v.claimWithSameName(); {
+	case current.DeletionTimestamp != nil:
 		return obstacle.Pending("the other PVC in %s is being deleted. Delete any pod that uses it: the pod that "+
 			"replaces it will get the mirrored volume", v.Cluster.Name)
-	case now.Spec.VolumeName == v.PV.Name && now.Status.Phase == corev1.ClaimBound:
+	case current.Spec.VolumeName == v.PV.Name && current.Status.Phase == corev1.ClaimBound:
 		return nil
-	case now.Spec.VolumeName == "" || now.Spec.VolumeName == v.PV.Name:
-		if v.Claim = FormerClaim(v.PV); IsStored(now) {
-			v.Claim = now
+	case current.Spec.VolumeName == "" || current.Spec.VolumeName == v.PV.Name:
+		if v.Claim = FormerClaim(v.PV); IsStored(current) {
+			v.Claim = current
 		}
 		err = v.WriteClaim(ctx, write)
-	case rival != nil && rival.UID == now.UID:
-		err = v.displace(ctx, write, now)
+	case rival != nil && rival.UID == current.UID:
+		err = v.deleteRivalClaim(ctx, write, current)
 	default:
 		return obstacle.Refuse("the PVC in %s was created again, and didn't bind to PersistentVolume %s. Check that "+
 			"its manifest has the size and the StorageClass of that volume, and run this command again",
@@ -159,8 +159,8 @@ func (v *Volume) Rebind(ctx context.Context, write Writer) error {
 	return obstacle.Pending("its PVC in %s isn't bound to PersistentVolume %s yet", v.Cluster.Name, v.PV.Name)
 }
 
-// displace deletes the PVC of another volume, and keeps that volume's data.
-func (v *Volume) displace(ctx context.Context, write Writer, other *corev1.PersistentVolumeClaim) error {
+// deleteRivalClaim deletes the PVC of another volume, and keeps that volume's data.
+func (v *Volume) deleteRivalClaim(ctx context.Context, write Writer, other *corev1.PersistentVolumeClaim) error {
 	pv := &corev1.PersistentVolume{}
 	err := v.Cluster.Client.Get(ctx, client.ObjectKey{Name: other.Spec.VolumeName}, pv)
 	if client.IgnoreNotFound(err) != nil {

@@ -30,7 +30,7 @@ type Inventory struct {
 	// freedNames has the PVCs that Volume.FreeName has taken out of Claims.
 	freedNames sets.Set[types.NamespacedName]
 	// answers caches the results of Once, as one function for each question.
-	answers sync.Map
+	results sync.Map
 }
 
 // Read lists the PersistentVolumes, the StorageClasses, and the PVCs in the namespace. An empty namespace means all
@@ -75,7 +75,7 @@ func (i *Inventory) unreadable(action string, err error) error {
 // This lets many volumes share one request. It is safe for concurrent use, and a question must always be used with the
 // same type T.
 func Once[T any](i *Inventory, question string, ask func() (T, error)) (T, error) {
-	stored, _ := i.answers.LoadOrStore(question, sync.OnceValues(ask))
+	stored, _ := i.results.LoadOrStore(question, sync.OnceValues(ask))
 	answer, _ := stored.(func() (T, error))
 	return answer()
 }

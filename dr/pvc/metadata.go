@@ -47,9 +47,9 @@ func (v *Volume) MetadataHashes() string {
 	return encode(metadataHashes{hashesOf(claim.Labels), hashesOf(claim.Annotations)})
 }
 
-// merge returns the own values with the changes that the source has made since it had the hashes in base. It doesn't
+// mergeThreeWay returns the own values with the changes that the source has made since it had the hashes in base. It doesn't
 // change a key for which isLocal returns true.
-func merge(own, source, base map[string]string, isLocal func(key string) bool) map[string]string {
+func mergeThreeWay(own, source, base map[string]string, isLocal func(key string) bool) map[string]string {
 	merged := map[string]string{}
 	maps.Copy(merged, source)
 	for key, value := range own {
@@ -68,17 +68,17 @@ func (v *Volume) mergedMetadata(source *Volume) (labels, annotations map[string]
 	// Without an earlier state, nothing is removed.
 	_ = json.Unmarshal([]byte(v.PV.Annotations[v1alpha1.SourceMetadataAnnotation]), &base)
 	isLocal := func(key string) bool {
-		isOfTool := slices.ContainsFunc(v.Claim.ManagedFields, func(entry metav1.ManagedFieldsEntry) bool {
+		isManagedByTool := slices.ContainsFunc(v.Claim.ManagedFields, func(entry metav1.ManagedFieldsEntry) bool {
 			return entry.Manager != v1alpha1.Manager && entry.FieldsV1 != nil &&
 				strings.Contains(entry.FieldsV1.String(), `"f:`+key+`"`)
 		})
 		hasOwnValue := base.Annotations[key] != hashOf(v.Claim.Annotations[key])
-		return isOfTool && (hasOwnValue || hasAnyPrefix(key, deploymentAnnotations))
+		return isManagedByTool && (hasOwnValue || hasAnyPrefix(key, deploymentAnnotations))
 	}
 	wanted := portableClaim(source.Claim)
-	labels = merge(v.Claim.Labels, wanted.Labels, base.Labels,
+	labels = mergeThreeWay(v.Claim.Labels, wanted.Labels, base.Labels,
 		func(key string) bool { return isOwnershipMark(v.Claim, key) })
-	annotations = merge(v.Claim.Annotations, wanted.Annotations, base.Annotations, isLocal)
+	annotations = mergeThreeWay(v.Claim.Annotations, wanted.Annotations, base.Annotations, isLocal)
 	// A PVC that is about to be deleted has this annotation, and its volume can come back in between.
 	delete(annotations, v1alpha1.ReleasedAnnotation)
 	return labels, annotations

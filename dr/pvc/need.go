@@ -45,22 +45,22 @@ func CheckNeedsCopy(claim *corev1.PersistentVolumeClaim) error {
 	owner := ptr.Deref(metav1.GetControllerOf(claim), metav1.OwnerReference{})
 	// A StatefulSet also makes a pod the owner of a PVC, just before it scales down. Unlike the name of an ephemeral
 	// volume, the name of such a PVC ends with the name of the pod.
-	isOfPod := owner.Kind == "Pod" && !strings.HasSuffix(claim.Name, "-"+owner.Name)
+	isEphemeral := owner.Kind == "Pod" && !strings.HasSuffix(claim.Name, "-"+owner.Name)
 	// Volume populators and Velero create temporary PVCs with these owners.
 	isTemporary := slices.Contains([]string{"PersistentVolumeClaim", "DataUpload", "DataDownload"}, owner.Kind)
 	// VolSync owns its caches, and the clones from which it makes a backup. It also owns the destination of a
 	// replication, which an admin may want to protect.
-	isOfVolSync := strings.HasPrefix(owner.APIVersion, "volsync.backube/") &&
+	isVolSyncTemporary := strings.HasPrefix(owner.APIVersion, "volsync.backube/") &&
 		claim.Labels[v1alpha1.ProtectLabel] != "true"
 	switch {
 	case claim.Labels[v1alpha1.ProtectLabel] == "false":
 		return obstacle.Refuse("its PVC has opted out with the label %s=false", v1alpha1.ProtectLabel)
 	case IsOfRehearsal(claim.Spec.VolumeName):
 		return obstacle.Refuse("it belongs to a rehearsal")
-	case isOfPod:
+	case isEphemeral:
 		return obstacle.Refuse("it is an ephemeral volume of pod %s, and no other pod may use such a PVC. To protect "+
 			"the data, give the pod a PVC of its own", owner.Name)
-	case isTemporary || isOfVolSync:
+	case isTemporary || isVolSyncTemporary:
 		return obstacle.Refuse("it is a temporary PVC of %s %s", owner.Kind, owner.Name)
 	}
 	return nil

@@ -26,9 +26,9 @@ const (
 // isTrackedByLabel returns whether Argo CD has written an object without giving it any other mark than instanceLabel.
 func isTrackedByLabel(object metav1.Object) bool {
 	_, hasOtherMark := gitops.OwnerOf(object)
-	isOfArgo := slices.ContainsFunc(object.GetManagedFields(),
+	isWrittenByArgo := slices.ContainsFunc(object.GetManagedFields(),
 		func(entry metav1.ManagedFieldsEntry) bool { return entry.Manager == argoManager })
-	return isOfArgo && !hasOtherMark && object.GetLabels()[instanceLabel] != ""
+	return isWrittenByArgo && !hasOtherMark && object.GetLabels()[instanceLabel] != ""
 }
 
 // isOwnershipMark returns whether a label or an annotation of the object is a mark of Flux or Argo CD.

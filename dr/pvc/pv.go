@@ -107,11 +107,11 @@ func (v *Volume) Reserve(ctx context.Context, write Writer, annotations map[stri
 	if !v.HasPV() || v.Claim.Namespace == "" {
 		return nil
 	}
-	now, err := v.readClaim(ctx)
+	current, err := v.readClaim(ctx)
 	if err != nil {
 		return err
 	}
-	if !IsStored(now) || now.UID != v.Claim.UID {
+	if !IsStored(current) || current.UID != v.Claim.UID {
 		v.Claim = portableClaim(v.Claim)
 	}
 	annotations = labels.Merge(annotations, map[string]string{v1alpha1.ReleasedAnnotation: ""})

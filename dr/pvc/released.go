@@ -60,7 +60,7 @@ func (v *Volume) IsClaimed() bool {
 	if !v.HasClaim() || v.PV == nil {
 		return false
 	}
-	return v.Claim.Spec.VolumeName == v.PV.Name || v.HasPV() && isFor(v.PV, v.Claim)
+	return v.Claim.Spec.VolumeName == v.PV.Name || v.HasPV() && belongTogether(v.PV, v.Claim)
 }
 
 // isReserved returns whether the PersistentVolume waits for a PVC that has yet to be created, as it does after a
@@ -145,8 +145,8 @@ func (v *Volume) Retire(ctx context.Context, write Writer, release Release) erro
 
 // CheckClaimGone returns a pending error while a PVC is bound to the volume.
 func (v *Volume) CheckClaimGone(ctx context.Context) error {
-	now, err := v.readClaim(ctx)
-	if err == nil && IsStored(now) && now.Spec.VolumeName == v.PV.Name {
+	current, err := v.readClaim(ctx)
+	if err == nil && IsStored(current) && current.Spec.VolumeName == v.PV.Name {
 		return obstacle.Pending("its PVC in %s still exists. If a pod there refers to it, delete that pod",
 			v.Cluster.Name)
 	}

@@ -45,11 +45,11 @@ func (v *Volume) CheckDeleted(ctx context.Context) error {
 	if !v.HasPV() {
 		return nil
 	}
-	now := &corev1.PersistentVolume{}
-	err := v.Cluster.Client.Get(ctx, client.ObjectKeyFromObject(v.PV), now)
+	current := &corev1.PersistentVolume{}
+	err := v.Cluster.Client.Get(ctx, client.ObjectKeyFromObject(v.PV), current)
 	if err == nil {
 		return obstacle.Pending("PersistentVolume %s in %s still has the finalizers %v",
-			now.Name, v.Cluster.Name, now.Finalizers)
+			current.Name, v.Cluster.Name, current.Finalizers)
 	}
 	return v.Cluster.unreadable("read its PersistentVolume", client.IgnoreNotFound(err))
 }
@@ -78,7 +78,7 @@ func (v *Volume) Unmark(ctx context.Context, write Writer) (Unmarked, error) {
 		return Unmarked{}, err
 	}
 	pv, policy := before.DeepCopy(), originalPolicy(before)
-	if isBound(pv, claim) {
+	if staysBound(pv, claim) {
 		pv.Spec.PersistentVolumeReclaimPolicy = policy
 	}
 	for _, key := range []string{
@@ -100,9 +100,9 @@ func (v *Volume) Unmark(ctx context.Context, write Writer) (Unmarked, error) {
 	return result, err
 }
 
-// isBound returns whether a PersistentVolume and a PVC are bound to each other, and stay so. The reclaim policy Delete
+// staysBound returns whether a PersistentVolume and a PVC are bound to each other, and stay so. The reclaim policy Delete
 // would destroy the data of any other PersistentVolume at once.
-func isBound(pv *corev1.PersistentVolume, claim *corev1.PersistentVolumeClaim) bool {
+func staysBound(pv *corev1.PersistentVolume, claim *corev1.PersistentVolumeClaim) bool {
 	ref := pv.Spec.ClaimRef
 	areLinked := IsStored(claim) && claim.Spec.VolumeName == pv.Name && ref != nil && ref.UID == claim.UID
 	areKept := claim.DeletionTimestamp == nil && pv.DeletionTimestamp == nil

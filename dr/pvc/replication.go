@@ -29,19 +29,19 @@ func (v *Volume) CheckUnmanaged(ctx context.Context) error {
 	if err != nil && !kube.Absent(err) {
 		return v.Cluster.unreadable("list the VolumeReplications", err)
 	}
-	manager := ""
+	managedBy := ""
 	if group := v.Claim.Annotations[replicationGroup+"/volume-group-replication-name"]; group != "" {
-		manager = "VolumeGroupReplication " + group
+		managedBy = "VolumeGroupReplication " + group
 	}
 	for _, item := range list.Items {
 		source, _, _ := unstructured.NestedString(item.Object, "spec", "dataSource", "name")
 		if source == v.Claim.Name {
-			manager = "VolumeReplication " + item.GetName()
+			managedBy = "VolumeReplication " + item.GetName()
 		}
 	}
-	if manager != "" {
+	if managedBy != "" {
 		return obstacle.Refuse("%s in %s manages it: change that object instead (%s)",
-			manager, v.Cluster.Name, advice.Docs+"use/volume-replication.md#volumes-that-the-volume-commands-refuse")
+			managedBy, v.Cluster.Name, advice.Docs+"use/volume-replication.md#volumes-that-the-volume-commands-refuse")
 	}
 	return nil
 }

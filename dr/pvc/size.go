@@ -70,15 +70,15 @@ func (v *Volume) Grow(ctx context.Context, write Writer, imageSize int64) error 
 	if !v.HasClaim() {
 		return nil
 	}
-	now, err := v.readClaim(ctx)
-	if err != nil || !IsStored(now) || now.UID != v.Claim.UID {
+	current, err := v.readClaim(ctx)
+	if err != nil || !IsStored(current) || current.UID != v.Claim.UID {
 		return err
 	}
 	request := v.Size().request
-	if request.Cmp(*now.Spec.Resources.Requests.Storage()) <= 0 {
+	if request.Cmp(*current.Spec.Resources.Requests.Storage()) <= 0 {
 		return nil
 	}
-	v.Claim = now
+	v.Claim = current
 	return v.patchClaim(ctx, write, "resize the PVC to "+request.String(), func() { SetRequest(v.Claim, request) })
 }
 

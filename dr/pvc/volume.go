@@ -37,7 +37,7 @@ func (i *Inventory) VolumeOf(pv *corev1.PersistentVolume) Volume {
 	v := Volume{Cluster: i, PV: pv, Claim: FormerClaim(pv)}
 	// Anyone can put the name of somebody else's volume in a PVC, so only the PVC that the PersistentVolume names
 	// counts.
-	if stored := i.Claims[client.ObjectKeyFromObject(v.Claim)]; stored != nil && isFor(pv, stored) {
+	if stored := i.Claims[client.ObjectKeyFromObject(v.Claim)]; stored != nil && belongTogether(pv, stored) {
 		v.Claim = stored
 	}
 	return v
@@ -54,9 +54,9 @@ func (v *Volume) IsMarked() bool {
 	return v.PV != nil && v.PV.Annotations[v1alpha1.SnapshotIntervalAnnotation] != ""
 }
 
-// isFor returns whether a PVC and a PersistentVolume are bound to each other, or are about to be. It assumes that the
+// belongTogether returns whether a PVC and a PersistentVolume are bound to each other, or are about to be. It assumes that the
 // PersistentVolume's claimRef has the name of the PVC.
-func isFor(pv *corev1.PersistentVolume, claim *corev1.PersistentVolumeClaim) bool {
+func belongTogether(pv *corev1.PersistentVolume, claim *corev1.PersistentVolumeClaim) bool {
 	if claim.Spec.VolumeName != "" {
 		return claim.Spec.VolumeName == pv.Name
 	}
