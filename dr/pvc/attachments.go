@@ -2,7 +2,6 @@ package pvc
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	storagev1 "k8s.io/api/storage/v1"
@@ -42,9 +41,10 @@ func (v *Volume) patchStuck(
 	ctx context.Context, write Writer, all []storagev1.VolumeAttachment, what string,
 	change func(*storagev1.VolumeAttachment),
 ) error {
-	for _, before := range slices.DeleteFunc(v.AttachmentsIn(all), func(a storagev1.VolumeAttachment) bool {
-		return !IsStuck(a)
-	}) {
+	for _, before := range v.AttachmentsIn(all) {
+		if !IsStuck(before) {
+			continue
+		}
 		a := before.DeepCopy()
 		change(a)
 		err := write(what, func() error {

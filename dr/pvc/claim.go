@@ -164,7 +164,8 @@ func (v *Volume) CheckClaimName() error {
 // PersistentVolume, because that PVC can be in a namespace that the Inventory hasn't listed.
 func (v *Volume) CheckSameClaim(source *Volume) error {
 	ref := v.PV.Spec.ClaimRef
-	isBound := v.PV.Status.Phase == corev1.VolumeBound || v.HasClaim() && refersTo(v.PV, v.Claim)
+	refersToExistingClaim := v.HasClaim() && refersTo(v.PV, v.Claim)
+	isBound := v.PV.Status.Phase == corev1.VolumeBound || refersToExistingClaim
 	if ref == nil || !isBound || !source.HasClaim() || refersTo(v.PV, source.Claim) {
 		return nil
 	}
@@ -177,8 +178,11 @@ func (v *Volume) CheckSameClaim(source *Volume) error {
 // CheckClaimable returns a refusal if a pod couldn't reach the volume through its PVC even after WritePV and
 // WriteClaim. In addition to CheckClaimName, it tries to create a missing PVC in a server-side dry run.
 func (v *Volume) CheckClaimable(ctx context.Context) error {
-	if err := v.CheckClaimName(); err != nil || v.HasClaim() {
+	if err := v.CheckClaimName(); err != nil {
 		return err
+	}
+	if v.HasClaim() {
+		return nil
 	}
 	// The dry run detects a missing namespace, an exhausted quota, and an admission policy that rejects the PVC.
 	err := v.Cluster.Client.Create(ctx, v.Claim.DeepCopy(), client.DryRunAll)
@@ -220,7 +224,8 @@ func (v *Volume) CheckStillClaimed(ctx context.Context) error {
 func (v *Volume) CheckOneVolumePerClaim(others []*Volume) error {
 	for _, other := range others {
 		isRival := other != v && client.ObjectKeyFromObject(other.Claim) == client.ObjectKeyFromObject(v.Claim)
-		if isRival && (!v.HasClaim() || v.Claim.Spec.VolumeName == "") {
+		isUnbound := !v.HasClaim() || v.Claim.Spec.VolumeName == ""
+		if isRival && isUnbound {
 			return obstacle.Refuse("PersistentVolumes %s and %s in %s are both protected for this PVC, and %[1]s "+
 				"isn't bound. Give it another name in spec.claimRef in both clusters, and then keep it or run "+
 				"volume unprotect",
@@ -292,11 +297,15 @@ func (v *Volume) releaseFields(ctx context.Context) error {
 	}
 	// Conflicts are likely, because Kubernetes updates a new PVC several times while binding it.
 	backoff := retry.DefaultBackoff
-	backoff.Steps, backoff.Factor = 10, 2
+	backoff.Steps = 10
+	backoff.Factor = 2
 	return retry.RetryOnConflict(backoff, func() error {
 		before, err := v.readClaim(ctx)
-		if err != nil || !ownsFields(before) {
+		if err != nil {
 			return err
+		}
+		if !ownsFields(before) {
+			return nil
 		}
 		claim := before.DeepCopy()
 		own := slices.IndexFunc(claim.ManagedFields, hasFieldsToRelease)

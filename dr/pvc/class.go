@@ -66,13 +66,14 @@ const AnyClass = "*"
 // class with the same name as the source's, or else the only one that fits. It returns a refusal if no class fits, or
 // if the user has to choose.
 func (i *Inventory) ClassFor(source *Volume, pool, chosen string) (storagev1.StorageClass, error) {
+	wanted := cmp.Or(chosen, source.PV.Spec.StorageClassName)
 	var fitting []storagev1.StorageClass
 	var names []string
 	for _, class := range i.Classes {
 		if !slices.Contains(PoolsOf(class), pool) || secretOf(class, "node-stage", source) == nil {
 			continue
 		}
-		if chosen == AnyClass || class.Name == cmp.Or(chosen, source.PV.Spec.StorageClassName) {
+		if chosen == AnyClass || class.Name == wanted {
 			return class, nil
 		}
 		fitting = append(fitting, class)
@@ -85,7 +86,7 @@ func (i *Inventory) ClassFor(source *Volume, pool, chosen string) (storagev1.Sto
 	case len(fitting) > 1 || chosen != "":
 		return storagev1.StorageClass{}, obstacle.Refuse("the StorageClasses for pool %s in %s are %s. Choose one "+
 			"with volume protect --storage-class, or create one named %s",
-			pool, i.Name, strings.Join(names, ", "), cmp.Or(chosen, source.PV.Spec.StorageClassName))
+			pool, i.Name, strings.Join(names, ", "), wanted)
 	}
 	return fitting[0], nil
 }

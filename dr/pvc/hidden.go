@@ -27,7 +27,10 @@ func (v *Volume) IsUnused() bool {
 // AwaitsApplication returns whether a protected volume is kept for an application that has yet to use it in this
 // cluster. It is false for a volume that a pod has used here, and for one whose standby has been retired.
 func (v *Volume) AwaitsApplication() bool {
-	return v.HasPV() && v.IsMarked() && (v.IsUnused() || v.isReserved())
+	if !v.HasPV() || !v.IsMarked() {
+		return false
+	}
+	return v.IsUnused() || v.isReserved()
 }
 
 // claimWithSameName returns the PVC that has the name of the volume's PVC, which can be that PVC itself, or nil.
@@ -42,7 +45,11 @@ func (v *Volume) IsHidden() bool {
 		return false
 	}
 	other := v.claimWithSameName()
-	return other != nil && !belongTogether(v.PV, other) && other.Annotations[v1alpha1.ReplacesAnnotation] != v.PV.Name
+	if other == nil || belongTogether(v.PV, other) {
+		return false
+	}
+	isReplacedOnPurpose := other.Annotations[v1alpha1.ReplacesAnnotation] == v.PV.Name
+	return !isReplacedOnPurpose
 }
 
 // Hides returns the volume that this volume's PVC hides, or nil.
@@ -74,8 +81,11 @@ func (v *Volume) IsDisplaced() bool {
 // isBlockedByStandby returns whether the volume has no PersistentVolume yet, and the PVC is the standby of another volume.
 func (v *Volume) isBlockedByStandby(claim *corev1.PersistentVolumeClaim) bool {
 	return !v.HasPV() && slices.ContainsFunc(v.Cluster.Volumes, func(pv corev1.PersistentVolume) bool {
+		if pv.Name != claim.Spec.VolumeName {
+			return false
+		}
 		earlier := Volume{PV: &pv}
-		return pv.Name == claim.Spec.VolumeName && (earlier.IsUnused() || earlier.IsRetired())
+		return earlier.IsUnused() || earlier.IsRetired()
 	})
 }
 
@@ -135,14 +145,16 @@ func (v *Volume) Rebind(ctx context.Context, write Writer) error {
 	if err != nil {
 		return err
 	}
-	switch rival := v.claimWithSameName(); {
+	rival := v.claimWithSameName()
+	switch {
 	case current.DeletionTimestamp != nil:
 		return obstacle.Pending("the other PVC in %s is being deleted. Delete any pod that uses it: the pod that "+
 			"replaces it will get the mirrored volume", v.Cluster.Name)
 	case current.Spec.VolumeName == v.PV.Name && current.Status.Phase == corev1.ClaimBound:
 		return nil
 	case current.Spec.VolumeName == "" || current.Spec.VolumeName == v.PV.Name:
-		if v.Claim = FormerClaim(v.PV); IsStored(current) {
+		v.Claim = FormerClaim(v.PV)
+		if IsStored(current) {
 			v.Claim = current
 		}
 		err = v.WriteClaim(ctx, write)

@@ -36,7 +36,8 @@ type Inventory struct {
 // Read lists the PersistentVolumes, the StorageClasses, and the PVCs in the namespace. An empty namespace means all
 // namespaces. If that fails or the context ends, Read returns an obstacle.UnreadableError.
 func (i *Inventory) Read(ctx context.Context, namespace string) error {
-	claims, volumes := &corev1.PersistentVolumeClaimList{}, &corev1.PersistentVolumeList{}
+	claims := &corev1.PersistentVolumeClaimList{}
+	volumes := &corev1.PersistentVolumeList{}
 	classes := &storagev1.StorageClassList{}
 	// The client's API discovery ignores the context, so the requests run in a goroutine that can be abandoned.
 	done := make(chan error, 1)
@@ -59,7 +60,9 @@ func (i *Inventory) Read(ctx context.Context, namespace string) error {
 	if err != nil {
 		return i.unreadable("list the volumes", err)
 	}
-	i.Volumes, i.Classes, i.namespace = volumes.Items, classes.Items, namespace
+	i.namespace = namespace
+	i.Volumes = volumes.Items
+	i.Classes = classes.Items
 	i.Claims = map[types.NamespacedName]*corev1.PersistentVolumeClaim{}
 	for n := range claims.Items {
 		i.Claims[client.ObjectKeyFromObject(&claims.Items[n])] = &claims.Items[n]
@@ -74,17 +77,18 @@ func (i *Inventory) unreadable(action string, err error) error {
 // Once calls ask the first time it sees a question for this cluster, and returns the same result or error from then on.
 // This lets many volumes share one request. It is safe for concurrent use, and a question must always be used with the
 // same type T.
-func Once[T any](i *Inventory, question string, ask func() (T, error)) (T, error) {
-	stored, _ := i.results.LoadOrStore(question, sync.OnceValues(ask))
-	answer, _ := stored.(func() (T, error))
-	return answer()
+func Once[T any](i *Inventory, key string, fetch func() (T, error)) (T, error) {
+	stored, _ := i.results.LoadOrStore(key, sync.OnceValues(fetch))
+	result, _ := stored.(func() (T, error))
+	return result()
 }
 
 // Namespace returns a namespace as it was when the first caller asked. It returns an empty object if there is none.
 func (i *Inventory) Namespace(ctx context.Context, name string) (*corev1.Namespace, error) {
 	all, err := Once(i, "namespaces", func() (map[string]*corev1.Namespace, error) {
-		list, byName := &corev1.NamespaceList{}, map[string]*corev1.Namespace{}
+		list := &corev1.NamespaceList{}
 		err := i.Client.List(ctx, list)
+		byName := map[string]*corev1.Namespace{}
 		for n := range list.Items {
 			byName[list.Items[n].Name] = &list.Items[n]
 		}

@@ -54,7 +54,9 @@ func mergeThreeWay(own, source, base map[string]string, isLocal func(key string)
 	maps.Copy(merged, source)
 	for key, value := range own {
 		_, isInSource := source[key]
-		if isLocal(key) || !isInSource && base[key] != hashOf(value) {
+		// If the source used to have this key with this value, then the source has removed it.
+		wasSetHere := !isInSource && base[key] != hashOf(value)
+		if isLocal(key) || wasSetHere {
 			merged[key] = value
 		}
 	}
@@ -73,7 +75,8 @@ func (v *Volume) mergedMetadata(source *Volume) (labels, annotations map[string]
 				strings.Contains(entry.FieldsV1.String(), `"f:`+key+`"`)
 		})
 		hasOwnValue := base.Annotations[key] != hashOf(v.Claim.Annotations[key])
-		return isManagedByTool && (hasOwnValue || hasAnyPrefix(key, deploymentAnnotations))
+		isSpecificToCluster := hasOwnValue || hasAnyPrefix(key, deploymentAnnotations)
+		return isManagedByTool && isSpecificToCluster
 	}
 	wanted := portableClaim(source.Claim)
 	labels = mergeThreeWay(v.Claim.Labels, wanted.Labels, base.Labels,

@@ -33,7 +33,10 @@ func isTrackedByLabel(object metav1.Object) bool {
 
 // isOwnershipMark returns whether a label or an annotation of the object is a mark of Flux or Argo CD.
 func isOwnershipMark(object metav1.Object, key string) bool {
-	return gitops.IsOwnershipMark(key) || key == instanceLabel && isTrackedByLabel(object)
+	if gitops.IsOwnershipMark(key) {
+		return true
+	}
+	return key == instanceLabel && isTrackedByLabel(object)
 }
 
 // portableLabels returns the labels of an object that can be copied to another cluster.
@@ -57,7 +60,8 @@ func (v *Volume) GitOpsOwner() (gitops.Owner, bool) {
 // IsDeclared returns whether Flux or Argo CD manages the volume's PVC, or the PersistentVolume has DeclaredAnnotation.
 func (v *Volume) IsDeclared() bool {
 	_, hasOwner := v.GitOpsOwner()
-	return hasOwner || v.PV != nil && v.PV.Annotations[v1alpha1.DeclaredAnnotation] != ""
+	isAnnotated := v.PV != nil && v.PV.Annotations[v1alpha1.DeclaredAnnotation] != ""
+	return hasOwner || isAnnotated
 }
 
 // BindsImmediately returns whether the volume's StorageClass provisions a volume for a new PVC at once, instead of

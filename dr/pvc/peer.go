@@ -56,7 +56,8 @@ func PeerPV(source *Volume, class storagev1.StorageClass, at Copy) *corev1.Persi
 		return pv
 	}
 	csi.VolumeHandle = at.Handle
-	csi.VolumeAttributes["imageName"], csi.VolumeAttributes["journalPool"] = at.Image, at.Pool
+	csi.VolumeAttributes["imageName"] = at.Image
+	csi.VolumeAttributes["journalPool"] = at.Pool
 	csi.ControllerExpandSecretRef = secretOf(class, "controller-expand", source)
 	csi.ControllerPublishSecretRef = secretOf(class, "controller-publish", source)
 	csi.NodeExpandSecretRef = secretOf(class, "node-expand", source)
@@ -75,7 +76,8 @@ func PeerPV(source *Volume, class storagev1.StorageClass, at Copy) *corev1.Persi
 // application's own manifests, so its CSI source is copied unchanged whenever that works in the other cluster.
 func makeStatic(pv, original *corev1.PersistentVolume, image string) {
 	csi, source := pv.Spec.CSI, original.Spec.CSI
-	csi.VolumeHandle, csi.VolumeAttributes["staticVolume"] = image, "true"
+	csi.VolumeHandle = image
+	csi.VolumeAttributes["staticVolume"] = "true"
 	if !IsStatic(original) {
 		return
 	}
@@ -83,7 +85,8 @@ func makeStatic(pv, original *corev1.PersistentVolume, image string) {
 	isSameCeph := csi.Driver == source.Driver &&
 		csi.VolumeAttributes["clusterID"] == source.VolumeAttributes["clusterID"]
 	hasSameSecret := equality.Semantic.DeepEqual(csi.NodeStageSecretRef, source.NodeStageSecretRef)
-	if isSameCeph && (hasSameSecret || isFromManifest(original)) {
+	canKeepSecret := hasSameSecret || isFromManifest(original)
+	if isSameCeph && canKeepSecret {
 		pv.Spec.CSI = source.DeepCopy()
 	}
 }

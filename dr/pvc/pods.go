@@ -63,9 +63,10 @@ func (v *Volume) NodesIn(pods []corev1.Pod, attachments []storagev1.VolumeAttach
 func (i *Inventory) IsNodeReady(ctx context.Context, name string) (bool, error) {
 	node := &corev1.Node{}
 	err := client.IgnoreNotFound(i.Client.Get(ctx, client.ObjectKey{Name: name}, node))
-	return slices.ContainsFunc(node.Status.Conditions, func(c corev1.NodeCondition) bool {
+	isReady := slices.ContainsFunc(node.Status.Conditions, func(c corev1.NodeCondition) bool {
 		return c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue
-	}), i.unreadable("read node "+name, err)
+	})
+	return isReady, i.unreadable("read node "+name, err)
 }
 
 // IsUsedBy returns whether a pod that hasn't ended has the volume's PVC.

@@ -32,7 +32,8 @@ func IsOfRehearsal(volumeName string) bool { return strings.HasPrefix(volumeName
 // RehearsalClaim returns a PVC like the source's in another namespace, which binds to the named PersistentVolume.
 func RehearsalClaim(source *Volume, namespace, volumeName string) *corev1.PersistentVolumeClaim {
 	claim := portableClaim(source.Claim)
-	claim.Namespace, claim.Spec.VolumeName = namespace, volumeName
+	claim.Namespace = namespace
+	claim.Spec.VolumeName = volumeName
 	SetRequest(claim, source.Size().request)
 	maps.DeleteFunc(claim.Annotations, func(key, _ string) bool { return hasAnyPrefix(key, productionAnnotations) })
 	if claim.Annotations[helmNamespaceAnnotation] == source.Claim.Namespace {
@@ -45,7 +46,8 @@ func RehearsalClaim(source *Volume, namespace, volumeName string) *corev1.Persis
 // options from the standby, and the capacity from the source.
 func RehearsalPV(source, standby *Volume, claim *corev1.PersistentVolumeClaim, at Copy) *corev1.PersistentVolume {
 	spec := standby.PV.Spec.DeepCopy()
-	spec.Capacity, spec.ClaimRef = source.PV.Spec.Capacity.DeepCopy(), ReferenceTo(claim)
+	spec.Capacity = source.PV.Spec.Capacity.DeepCopy()
+	spec.ClaimRef = ReferenceTo(claim)
 	// The driver must not delete the image before its record.
 	spec.PersistentVolumeReclaimPolicy = corev1.PersistentVolumeReclaimRetain
 	attributes := map[string]string{}
@@ -54,9 +56,11 @@ func RehearsalPV(source, standby *Volume, claim *corev1.PersistentVolumeClaim, a
 			attributes[key] = value
 		}
 	}
-	spec.CSI.VolumeAttributes, spec.CSI.VolumeHandle = attributes, at.Image
+	spec.CSI.VolumeAttributes = attributes
+	spec.CSI.VolumeHandle = at.Image
 	if at.Handle != "" {
-		attributes["imageName"], spec.CSI.VolumeHandle = at.Image, at.Handle
+		attributes["imageName"] = at.Image
+		spec.CSI.VolumeHandle = at.Handle
 	}
 	return &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: claim.Spec.VolumeName}, Spec: *spec}
 }

@@ -60,7 +60,9 @@ func (v *Volume) IsClaimed() bool {
 	if !v.HasClaim() || v.PV == nil {
 		return false
 	}
-	return v.Claim.Spec.VolumeName == v.PV.Name || v.HasPV() && belongTogether(v.PV, v.Claim)
+	claimNamesVolume := v.Claim.Spec.VolumeName == v.PV.Name
+	isReservedForClaim := v.HasPV() && belongTogether(v.PV, v.Claim)
+	return claimNamesVolume || isReservedForClaim
 }
 
 // isReserved returns whether the PersistentVolume waits for a PVC that has yet to be created, as it does after a
@@ -74,6 +76,7 @@ func (v *Volume) isReserved() bool {
 // be the primary one. recorded is what has been noted about the volume elsewhere, and can be nil.
 func (v *Volume) Release(recorded *Release, now time.Time) *Release {
 	ref := v.PV.Spec.ClaimRef
+	// The Inventory can't tell whether a PVC exists in a namespace that it hasn't listed.
 	isUnlisted := v.Cluster.namespace != "" && ref != nil && ref.Namespace != v.Cluster.namespace
 	if v.IsClaimed() || v.isReserved() || v.IsHidden() || isUnlisted {
 		return nil

@@ -77,7 +77,8 @@ func (v *Volume) Unmark(ctx context.Context, write Writer) (Unmarked, error) {
 	if err != nil {
 		return Unmarked{}, err
 	}
-	pv, policy := before.DeepCopy(), originalPolicy(before)
+	pv := before.DeepCopy()
+	policy := originalPolicy(before)
 	if staysBound(pv, claim) {
 		pv.Spec.PersistentVolumeReclaimPolicy = policy
 	}

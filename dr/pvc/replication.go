@@ -19,8 +19,8 @@ func (v *Volume) CheckUnmanaged(ctx context.Context) error {
 	if !v.HasClaim() {
 		return nil
 	}
-	question := "VolumeReplications in " + v.Claim.Namespace
-	list, err := Once(v.Cluster, question, func() (*unstructured.UnstructuredList, error) {
+	key := "VolumeReplications in " + v.Claim.Namespace
+	list, err := Once(v.Cluster, key, func() (*unstructured.UnstructuredList, error) {
 		list := &unstructured.UnstructuredList{}
 		list.SetAPIVersion(replicationGroup + "/v1alpha1")
 		list.SetKind("VolumeReplicationList")

@@ -29,7 +29,9 @@ func (s Selection) Label(key types.NamespacedName) string {
 // Selects returns whether the PVC is part of the selection. It returns false for nil.
 func (s Selection) Selects(claim *corev1.PersistentVolumeClaim) bool {
 	switch {
-	case claim == nil, s.Namespace != "" && claim.Namespace != s.Namespace:
+	case claim == nil:
+		return false
+	case s.Namespace != "" && claim.Namespace != s.Namespace:
 		return false
 	case len(s.Names) > 0:
 		return slices.Contains(s.Names, claim.Name)

@@ -54,7 +54,8 @@ func (v *Volume) Grow(ctx context.Context, write Writer, imageSize int64) error 
 	if IsStatic(v.PV) || !v.HasPV() {
 		return nil
 	}
-	actual, known := *resource.NewQuantity(imageSize, resource.BinarySI), v.Size()
+	actual := *resource.NewQuantity(imageSize, resource.BinarySI)
+	known := v.Size()
 	if actual.Cmp(known.capacity) > 0 {
 		// The volume was resized after it was last protected, and the new request was lost with the other cluster. A
 		// manifest can't ask for less than the existing PVC, so the request is only raised if it used to equal the
@@ -71,8 +72,11 @@ func (v *Volume) Grow(ctx context.Context, write Writer, imageSize int64) error 
 		return nil
 	}
 	current, err := v.readClaim(ctx)
-	if err != nil || !IsStored(current) || current.UID != v.Claim.UID {
+	if err != nil {
 		return err
+	}
+	if !IsStored(current) || current.UID != v.Claim.UID {
+		return nil
 	}
 	request := v.Size().request
 	if request.Cmp(*current.Spec.Resources.Requests.Storage()) <= 0 {

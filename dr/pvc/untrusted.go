@@ -20,7 +20,8 @@ var knownFileSystems = []string{"", "ext2", "ext3", "ext4", "xfs", "btrfs"}
 // takes everything else from the local StorageClass. imageSize is the size of the local copy in bytes, which limits
 // the capacity. It returns a refusal for names and file systems that no real volume has.
 func Distrust(pv *corev1.PersistentVolume, imageSize int64) (*corev1.PersistentVolume, error) {
-	claim, csi := FormerClaim(pv), pv.Spec.CSI
+	claim := FormerClaim(pv)
+	csi := pv.Spec.CSI
 	problems := slices.Concat(validation.IsDNS1123Subdomain(pv.Name), validation.IsDNS1123Subdomain(claim.Name),
 		validation.IsDNS1123Label(claim.Namespace))
 	switch {

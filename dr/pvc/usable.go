@@ -43,7 +43,8 @@ func fileSystemOf(pv *corev1.PersistentVolume) string {
 // CheckSpec returns a refusal if the spec of the PersistentVolume or the PVC would keep a pod from using the copy.
 // Unless source is nil, it also checks that the PersistentVolume presents the data in the same way as the source's.
 func (v *Volume) CheckSpec(source *Volume) error {
-	csi, mode := v.PV.Spec.CSI, modeOf(v.PV.Spec.VolumeMode)
+	csi := v.PV.Spec.CSI
+	mode := modeOf(v.PV.Spec.VolumeMode)
 	var drivers []string
 	for _, class := range v.Cluster.Classes {
 		if len(PoolsOf(class)) > 0 {
@@ -62,6 +63,7 @@ func (v *Volume) CheckSpec(source *Volume) error {
 	case mode == corev1.PersistentVolumeFilesystem && slices.Contains(v.PV.Spec.AccessModes, corev1.ReadWriteMany):
 		return v.UnusableError("has the access mode ReadWriteMany, which the driver refuses for a file system")
 	case source == nil:
+		// The remaining cases compare the volume with its source.
 	case modeOf(source.PV.Spec.VolumeMode) != mode:
 		return v.UnusableError("has the volumeMode %s instead of %s", mode, modeOf(source.PV.Spec.VolumeMode))
 	case fileSystemOf(source.PV) != fileSystemOf(v.PV):
@@ -136,8 +138,11 @@ func (v *Volume) DeploymentWarnings(source *Volume) (warnings []string) {
 			v.Cluster.Name, field, source.Cluster.Name))
 	}
 	name := ptr.Deref(v.Claim.Spec.StorageClassName, "")
-	switch original, class := source.Cluster.classNamed(name), v.Cluster.classNamed(name); {
+	original := source.Cluster.classNamed(name)
+	class := v.Cluster.classNamed(name)
+	switch {
 	case original == nil || v.Cluster.Claims == nil:
+		// There is nothing to compare if the source lacks the class, or if this cluster hasn't been read.
 	case class == nil:
 		warnings = append(warnings, fmt.Sprintf("%s has no StorageClass %s. The volume works without it, but can't "+
 			"be resized there, and new PVCs of the application won't get a volume", v.Cluster.Name, name))

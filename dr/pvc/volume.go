@@ -61,7 +61,10 @@ func belongTogether(pv *corev1.PersistentVolume, claim *corev1.PersistentVolumeC
 		return claim.Spec.VolumeName == pv.Name
 	}
 	ref := pv.Spec.ClaimRef
-	return ref != nil && (ref.UID == "" || ref.UID == claim.UID)
+	if ref == nil {
+		return false
+	}
+	return ref.UID == "" || ref.UID == claim.UID
 }
 
 // IsStored returns whether an object came from the API server, rather than having been built in memory.
