@@ -12,14 +12,14 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 )
 
-// ListAttachments returns the VolumeAttachments that the cluster has now.
+// ListAttachments reads all VolumeAttachments of the cluster from the API server.
 func (i *Inventory) ListAttachments(ctx context.Context) ([]storagev1.VolumeAttachment, error) {
 	list := &storagev1.VolumeAttachmentList{}
 	err := i.Client.List(ctx, list)
 	return list.Items, i.unreadable("list the VolumeAttachments", err)
 }
 
-// AttachmentsIn returns the VolumeAttachments in all that refer to the volume's PersistentVolume.
+// AttachmentsIn returns those of the given VolumeAttachments that refer to the volume's PersistentVolume.
 func (v *Volume) AttachmentsIn(all []storagev1.VolumeAttachment) (own []storagev1.VolumeAttachment) {
 	for _, a := range all {
 		if v.HasPV() && ptr.Deref(a.Spec.Source.PersistentVolumeName, "") == v.PV.Name {

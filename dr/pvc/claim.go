@@ -40,8 +40,10 @@ func hasAnyPrefix(text string, prefixes []string) bool {
 
 // portableClaim returns the parts of a PVC that its author wrote: the name, labels, annotations and spec. They have to
 // be preserved, because Helm recognizes its PVCs by their labels and annotations, and the API server rejects a manifest
-// whose spec differs from the existing PVC. Owner references are left out: the owners have different UIDs in another
-// cluster, so the garbage collector would delete the PVC there. So are the marks of Flux and Argo CD.
+// whose spec differs from the existing PVC.
+//
+// Owner references are left out, because the owners have different UIDs in another cluster, where the garbage collector
+// would delete the PVC. The labels and annotations with which Flux and Argo CD track the PVC are left out too.
 func portableClaim(claim *corev1.PersistentVolumeClaim) *corev1.PersistentVolumeClaim {
 	labels := portableLabels(claim)
 	claim = claim.DeepCopy()
@@ -160,8 +162,8 @@ func (v *Volume) CheckClaimName() error {
 }
 
 // CheckSameClaim returns a refusal if the volume is bound to a PVC whose namespace or name differs from the source's
-// PVC. The application wouldn't find its data, and would get an empty volume instead. The check relies on the
-// PersistentVolume, because that PVC can be in a namespace that the Inventory hasn't listed.
+// PVC. The application wouldn't find its data, and would get an empty volume instead. The check looks at the
+// PersistentVolume's claimRef, because the PVC can be in a namespace that the Inventory hasn't listed.
 func (v *Volume) CheckSameClaim(source *Volume) error {
 	ref := v.PV.Spec.ClaimRef
 	refersToExistingClaim := v.HasClaim() && refersTo(v.PV, v.Claim)
@@ -276,15 +278,16 @@ func (v *Volume) patchClaim(ctx context.Context, write Writer, what string, chan
 	})
 }
 
-// onlyVolumeName is the only field that we keep owning in the managedFields of a PVC. We can't drop our entry
-// altogether, because the API server invents a manager for all fields of an object that doesn't have any entry.
+// onlyVolumeName is what remains of our entry in the managedFields of a PVC after releaseFields. We can't drop the
+// entry altogether, because the API server invents a manager for all fields of an object that doesn't have any entry.
 const onlyVolumeName = `{"f:spec":{"f:volumeName":{}}}`
 
-// hasFieldsToRelease returns whether an entry of managedFields is ours and has fields that we have yet to release.
+// hasFieldsToRelease returns whether an entry of managedFields is ours, and hasn't been reduced to onlyVolumeName yet.
 func hasFieldsToRelease(entry metav1.ManagedFieldsEntry) bool {
 	return entry.Manager == v1alpha1.Manager && entry.FieldsV1 != nil && entry.FieldsV1.String() != onlyVolumeName
 }
 
+// ownsFields returns whether releaseFields still has work to do for the PVC.
 func ownsFields(claim *corev1.PersistentVolumeClaim) bool {
 	return slices.ContainsFunc(claim.ManagedFields, hasFieldsToRelease)
 }

@@ -62,9 +62,11 @@ func secretOf(class storagev1.StorageClass, purpose string, source *Volume) *cor
 const AnyClass = "*"
 
 // ClassFor returns the StorageClass in this cluster that supplies the driver and the Secrets for a copy of source in
-// the pool. chosen is the name that the user has asked for, AnyClass, or empty. If it is empty, ClassFor takes the
-// class with the same name as the source's, or else the only one that fits. It returns a refusal if no class fits, or
-// if the user has to choose.
+// the pool. A class is suitable if it uses that pool and names a node-stage Secret.
+//
+// chosen is the name that the user has asked for, AnyClass, or empty. If it is empty, ClassFor prefers the class with
+// the same name as the source's, and otherwise takes the only suitable one. It returns a refusal if no class is
+// suitable, or if the user has to choose.
 func (i *Inventory) ClassFor(source *Volume, pool, chosen string) (storagev1.StorageClass, error) {
 	wanted := cmp.Or(chosen, source.PV.Spec.StorageClassName)
 	var fitting []storagev1.StorageClass

@@ -28,8 +28,9 @@ func IsBlock(pv *corev1.PersistentVolume) bool {
 	return modeOf(pv.Spec.VolumeMode) == corev1.PersistentVolumeBlock
 }
 
-// KernelMapOptions returns the options with which the kernel maps the volume. It returns false if the volume uses
-// another mounter. ceph-csi takes them in the form "krbd:notrim,queue_depth=128;nbd:try-netlink", or without a prefix.
+// KernelMapOptions returns the options with which the kernel maps the volume, and false if the volume uses rbd-nbd
+// instead of the kernel's RBD client. ceph-csi reads the options from the mapOptions attribute, which has the form
+// "krbd:notrim,queue_depth=128;nbd:try-netlink". Options without a prefix are for the kernel.
 func KernelMapOptions(pv *corev1.PersistentVolume) ([]string, bool) {
 	attributes := pv.Spec.CSI.VolumeAttributes
 	var options []string

@@ -14,12 +14,14 @@ import (
 )
 
 // A volume is hidden if another PVC has taken its name before the application got to use it. That happens when a
-// deployment tool deletes a standby PVC and creates it again, or creates the PVC before the copy has arrived. Nothing
-// fails then, but the application starts on an empty volume.
+// deployment tool deletes a standby PVC and creates it again, or creates the PVC before the copy has arrived. There is
+// no error in that case, but the application starts on an empty volume. This has nothing to do with the image that a
+// forced failover hides in package rbd.
 
 const hiddenPage = advice.Docs + "set-up/gitops.md#if-a-new-pvc-hides-a-copy"
 
-// IsUnused returns whether the PersistentVolume has UnusedAnnotation.
+// IsUnused returns whether the PersistentVolume has UnusedAnnotation, which means that no pod has been seen using the
+// volume in this cluster since it became a standby.
 func (v *Volume) IsUnused() bool {
 	return v.PV != nil && v.PV.Annotations[v1alpha1.UnusedAnnotation] != ""
 }
@@ -33,13 +35,14 @@ func (v *Volume) AwaitsApplication() bool {
 	return v.IsUnused() || v.isReserved()
 }
 
-// claimWithSameName returns the PVC that has the name of the volume's PVC, which can be that PVC itself, or nil.
+// claimWithSameName returns the PVC in the Inventory that has the namespace and name of v.Claim, or nil if there is
+// none. That can be the volume's own PVC, or the PVC of another volume.
 func (v *Volume) claimWithSameName() *corev1.PersistentVolumeClaim {
 	return v.Cluster.Claims[client.ObjectKeyFromObject(v.Claim)]
 }
 
-// IsHidden returns whether the volume awaits its application, and a PVC that doesn't lead to it has its name. A PVC
-// whose ReplacesAnnotation names the volume doesn't count.
+// IsHidden returns whether the application has yet to use the volume, and the name of the volume's PVC is taken by a
+// PVC that won't bind to it. A PVC whose ReplacesAnnotation names the volume doesn't count.
 func (v *Volume) IsHidden() bool {
 	if !v.AwaitsApplication() {
 		return false
@@ -52,7 +55,7 @@ func (v *Volume) IsHidden() bool {
 	return !isReplacedOnPurpose
 }
 
-// Hides returns the volume that this volume's PVC hides, or nil.
+// Hides returns the other volume whose PVC name this volume's PVC has taken, or nil if it doesn't hide one.
 func (v *Volume) Hides() *Volume {
 	if !v.HasClaim() {
 		return nil
@@ -78,7 +81,8 @@ func (v *Volume) IsDisplaced() bool {
 	return other.DeletionTimestamp == nil && !v.isBlockedByStandby(other)
 }
 
-// isBlockedByStandby returns whether the volume has no PersistentVolume yet, and the PVC is the standby of another volume.
+// isBlockedByStandby returns whether the volume has no PersistentVolume yet, and the given PVC is bound to the unused
+// or retired standby of an earlier volume.
 func (v *Volume) isBlockedByStandby(claim *corev1.PersistentVolumeClaim) bool {
 	return !v.HasPV() && slices.ContainsFunc(v.Cluster.Volumes, func(pv corev1.PersistentVolume) bool {
 		if pv.Name != claim.Spec.VolumeName {
@@ -89,7 +93,8 @@ func (v *Volume) isBlockedByStandby(claim *corev1.PersistentVolumeClaim) bool {
 	})
 }
 
-// CheckNotHidden returns a refusal for a hidden volume. Its text suits both that volume and the one that hides it.
+// CheckNotHidden returns a refusal for a hidden volume. The message is worded so that it can be shown both for the
+// hidden volume and for the volume that hides it.
 func (v *Volume) CheckNotHidden() error {
 	if !v.IsHidden() {
 		return nil
@@ -97,7 +102,7 @@ func (v *Volume) CheckNotHidden() error {
 	return v.errOtherClaim(v.claimWithSameName())
 }
 
-// errOtherClaim returns the refusal for a PVC that has the right name but doesn't lead to the volume.
+// errOtherClaim returns the refusal for a PVC that has the name of the volume's PVC, but belongs to another volume.
 func (v *Volume) errOtherClaim(other *corev1.PersistentVolumeClaim) error {
 	const effect = "That binds it to the mirrored volume, and retains the other one"
 	otherVolume := "a new, empty volume"
@@ -127,7 +132,8 @@ func (v *Volume) errOtherClaim(other *corev1.PersistentVolumeClaim) error {
 		"running. %s (%s)", v.Cluster.Name, otherVolume, v.PV.Name, effect, hiddenPage)
 }
 
-// Rival returns the PVC that has the volume's name without leading to it, or nil.
+// Rival returns the PVC that has taken the name of the volume's PVC but doesn't belong to the volume, or nil if there
+// is none.
 func (v *Volume) Rival() *corev1.PersistentVolumeClaim {
 	if v.IsClaimed() {
 		return nil
@@ -135,11 +141,12 @@ func (v *Volume) Rival() *corev1.PersistentVolumeClaim {
 	return v.claimWithSameName()
 }
 
-// Rebind takes one step towards giving the volume its PVC, and returns a pending error until that PVC is bound. The
-// PersistentVolume must already be reserved for its name, so that the PVC of a tool that is faster also gets it.
+// Rebind takes one step towards giving the volume its PVC, and returns a pending error until that PVC is bound, so call
+// it repeatedly. The PersistentVolume must already be reserved for the name of the PVC. If a deployment tool recreates
+// the PVC before Rebind does, that PVC then binds to the volume too.
 //
-// The only PVC that Rebind deletes is the Rival, whose volume it retains. It returns a refusal if yet another volume
-// gets the name.
+// The only PVC that Rebind deletes is the Rival, whose volume it retains. It returns a refusal if the PVC is recreated
+// and binds to yet another volume.
 func (v *Volume) Rebind(ctx context.Context, write Writer) error {
 	current, err := v.readClaim(ctx)
 	if err != nil {
@@ -171,7 +178,8 @@ func (v *Volume) Rebind(ctx context.Context, write Writer) error {
 	return obstacle.Pending("its PVC in %s isn't bound to PersistentVolume %s yet", v.Cluster.Name, v.PV.Name)
 }
 
-// deleteRivalClaim deletes the PVC of another volume, and keeps that volume's data.
+// deleteRivalClaim deletes the PVC of another volume. It first sets the reclaim policy of that volume to Retain, so
+// that its data is kept.
 func (v *Volume) deleteRivalClaim(ctx context.Context, write Writer, other *corev1.PersistentVolumeClaim) error {
 	pv := &corev1.PersistentVolume{}
 	err := v.Cluster.Client.Get(ctx, client.ObjectKey{Name: other.Spec.VolumeName}, pv)

@@ -22,14 +22,14 @@ type Inventory struct {
 	Claims  map[types.NamespacedName]*corev1.PersistentVolumeClaim
 	Volumes []corev1.PersistentVolume
 	Classes []storagev1.StorageClass
-	// CannotReadSecrets is true for a client that has no right to look for Secrets, and so shouldn't try.
+	// CannotReadSecrets is true if the client isn't allowed to read Secrets, so that CheckSecret doesn't try.
 	CannotReadSecrets bool
 
-	// namespace is the one that was passed to Read.
+	// namespace is the namespace that was passed to Read, and is empty for all namespaces.
 	namespace string
-	// freedNames has the PVCs that Volume.FreeName has taken out of Claims.
+	// freedNames holds the names of the PVCs that Volume.FreeName has removed from Claims.
 	freedNames sets.Set[types.NamespacedName]
-	// answers caches the results of Once, as one function for each question.
+	// results is the cache of Once. It maps each key to a function that returns the cached result.
 	results sync.Map
 }
 
@@ -74,16 +74,17 @@ func (i *Inventory) unreadable(action string, err error) error {
 	return obstacle.Unreadable(i.Name, action, err)
 }
 
-// Once calls ask the first time it sees a question for this cluster, and returns the same result or error from then on.
-// This lets many volumes share one request. It is safe for concurrent use, and a question must always be used with the
-// same type T.
+// Once calls fetch the first time it sees a key for this cluster, and returns the same result or error from then on.
+// This lets many volumes share one request. It is safe for concurrent use, and a key must always be used with the same
+// type T.
 func Once[T any](i *Inventory, key string, fetch func() (T, error)) (T, error) {
 	stored, _ := i.results.LoadOrStore(key, sync.OnceValues(fetch))
 	result, _ := stored.(func() (T, error))
 	return result()
 }
 
-// Namespace returns a namespace as it was when the first caller asked. It returns an empty object if there is none.
+// Namespace returns the named Namespace, or an empty object if it doesn't exist. Only the first call lists the
+// namespaces, so the result can be out of date.
 func (i *Inventory) Namespace(ctx context.Context, name string) (*corev1.Namespace, error) {
 	all, err := Once(i, "namespaces", func() (map[string]*corev1.Namespace, error) {
 		list := &corev1.NamespaceList{}

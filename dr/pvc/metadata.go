@@ -15,14 +15,15 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 )
 
-// This file makes the labels and annotations of a standby PVC follow those of the primary volume's PVC. It is a
-// three-way merge, so that a key which only the standby cluster has added stays.
+// This file keeps the labels and annotations of a standby PVC in sync with those of the primary volume's PVC. It uses a
+// three-way merge, which preserves the keys that were only added in the standby cluster.
 
 // deploymentAnnotations are the prefixes of annotations in which a deployment tool keeps its own state. Their values
 // can differ between two clusters with the same manifests.
 var deploymentAnnotations = []string{corev1.LastAppliedConfigAnnotation, "argocd.argoproj.io/", "meta.helm.sh/"}
 
-// metadataHashes is the value of SourceMetadataAnnotation. It has a hash for each key.
+// metadataHashes is the value of SourceMetadataAnnotation. It maps each label and annotation of the source's PVC to a
+// hash of its value, and is the base of the next merge.
 type metadataHashes struct {
 	Labels      map[string]string `json:"labels,omitempty"`
 	Annotations map[string]string `json:"annotations,omitempty"`
@@ -47,8 +48,10 @@ func (v *Volume) MetadataHashes() string {
 	return encode(metadataHashes{hashesOf(claim.Labels), hashesOf(claim.Annotations)})
 }
 
-// mergeThreeWay returns the own values with the changes that the source has made since it had the hashes in base. It doesn't
-// change a key for which isLocal returns true.
+// mergeThreeWay returns the labels or annotations that a standby PVC should have. own holds its current values, source
+// holds those of the source's PVC, and base holds the hashes of the source's values at the last merge. The source's
+// values win, except for an existing key for which isLocal returns true. A key that the source doesn't have is only
+// removed if the standby still has the value from the last merge.
 func mergeThreeWay(own, source, base map[string]string, isLocal func(key string) bool) map[string]string {
 	merged := map[string]string{}
 	maps.Copy(merged, source)
@@ -67,7 +70,7 @@ func mergeThreeWay(own, source, base map[string]string, isLocal func(key string)
 // that another field manager, such as a deployment tool, has chosen for this cluster.
 func (v *Volume) mergedMetadata(source *Volume) (labels, annotations map[string]string) {
 	var base metadataHashes
-	// Without an earlier state, nothing is removed.
+	// If the annotation is missing or invalid, the base is empty, and the merge doesn't remove any key.
 	_ = json.Unmarshal([]byte(v.PV.Annotations[v1alpha1.SourceMetadataAnnotation]), &base)
 	isLocal := func(key string) bool {
 		isManagedByTool := slices.ContainsFunc(v.Claim.ManagedFields, func(entry metav1.ManagedFieldsEntry) bool {
@@ -82,12 +85,14 @@ func (v *Volume) mergedMetadata(source *Volume) (labels, annotations map[string]
 	labels = mergeThreeWay(v.Claim.Labels, wanted.Labels, base.Labels,
 		func(key string) bool { return isOwnershipMark(v.Claim, key) })
 	annotations = mergeThreeWay(v.Claim.Annotations, wanted.Annotations, base.Annotations, isLocal)
-	// A PVC that is about to be deleted has this annotation, and its volume can come back in between.
+	// Retire sets this annotation just before it deletes the PVC. If that was interrupted and the volume is in use
+	// again, the annotation is out of date.
 	delete(annotations, v1alpha1.ReleasedAnnotation)
 	return labels, annotations
 }
 
-// LacksMetadata returns whether the source's PVC has changes of labels or annotations that this volume's PVC lacks.
+// LacksMetadata returns whether the labels or annotations of the source's PVC have changes that haven't been copied to
+// this volume's PVC yet.
 func (v *Volume) LacksMetadata(source *Volume) bool {
 	if !source.HasClaim() || v.Claim == nil || v.PV == nil {
 		return false

@@ -15,8 +15,8 @@ import (
 
 // This file decides which PVCs should have a copy.
 
-// AsksForProtection returns whether the PVC or its namespace has the label that asks for protection, and the PVC needs
-// a copy.
+// AsksForProtection returns whether the PVC or its namespace has ProtectLabel set to true, and the PVC passes
+// CheckNeedsCopy.
 func AsksForProtection(claim *corev1.PersistentVolumeClaim, namespace *corev1.Namespace) bool {
 	isLabeled := claim.Labels[v1alpha1.ProtectLabel] == "true" || namespace.Labels[v1alpha1.ProtectLabel] == "true"
 	return isLabeled && CheckNeedsCopy(claim) == nil
@@ -27,7 +27,7 @@ func AcceptsStandby(namespace *corev1.Namespace) bool {
 	return namespace.Labels[v1alpha1.ProtectLabel] == "true" || namespace.Labels[v1alpha1.StandbyLabel] == "true"
 }
 
-// CheckLabels returns a refusal if the ProtectLabel of the PVC or its namespace has a value that means nothing.
+// CheckLabels returns a refusal if the PVC or its namespace has a ProtectLabel that is neither true nor false.
 func CheckLabels(claim *corev1.PersistentVolumeClaim, namespace *corev1.Namespace) error {
 	check := func(owner string, labels map[string]string) error {
 		if value, exists := labels[v1alpha1.ProtectLabel]; exists && value != "true" && value != "false" {
@@ -39,8 +39,8 @@ func CheckLabels(claim *corev1.PersistentVolumeClaim, namespace *corev1.Namespac
 	return errors.Join(check("the PVC", claim.Labels), check("its namespace", namespace.Labels))
 }
 
-// CheckNeedsCopy returns a refusal for a PVC that has opted out, or that only exists for the duration of one task.
-// Nobody misses such a PVC after a failover.
+// CheckNeedsCopy returns a refusal for a PVC that has opted out, or that only exists for the duration of one task. An
+// application doesn't need such a PVC after a failover.
 func CheckNeedsCopy(claim *corev1.PersistentVolumeClaim) error {
 	owner := ptr.Deref(metav1.GetControllerOf(claim), metav1.OwnerReference{})
 	// A StatefulSet also makes a pod the owner of a PVC, just before it scales down. Unlike the name of an ephemeral

@@ -12,8 +12,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/kube/gitops"
 )
 
-// This file is about PVCs that Flux or Argo CD manages. The marks with which such a tool claims an object only apply to
-// one cluster: Argo CD prunes an object that has its mark but isn't in its own directory.
+// This file is about PVCs that Flux or Argo CD manages. These tools track their objects with labels and annotations,
+// which we call ownership marks. The marks must not be copied to another cluster, because Argo CD prunes an object that
+// has its mark but isn't among the manifests for that cluster.
 
 const (
 	// argoManager is the field manager of Argo CD's application controller.
@@ -23,7 +24,7 @@ const (
 	instanceLabel = "app.kubernetes.io/instance"
 )
 
-// isTrackedByLabel returns whether Argo CD has written an object without giving it any other mark than instanceLabel.
+// isTrackedByLabel returns whether Argo CD manages the object, and tracks it by instanceLabel alone.
 func isTrackedByLabel(object metav1.Object) bool {
 	_, hasOtherMark := gitops.OwnerOf(object)
 	isWrittenByArgo := slices.ContainsFunc(object.GetManagedFields(),
@@ -46,7 +47,8 @@ func portableLabels(object metav1.Object) map[string]string {
 	return labels
 }
 
-// GitOpsOwner returns what Flux or Argo CD applies the volume's PVC from, and false if neither of them manages it.
+// GitOpsOwner returns the resource of Flux or Argo CD that deploys the volume's PVC, such as an Application. It returns
+// false if the PVC doesn't exist, or if neither tool manages it.
 func (v *Volume) GitOpsOwner() (gitops.Owner, bool) {
 	if !v.HasClaim() {
 		return gitops.Owner{}, false
@@ -58,6 +60,7 @@ func (v *Volume) GitOpsOwner() (gitops.Owner, bool) {
 }
 
 // IsDeclared returns whether Flux or Argo CD manages the volume's PVC, or the PersistentVolume has DeclaredAnnotation.
+// If such a PVC is deleted, it can be recreated at any time.
 func (v *Volume) IsDeclared() bool {
 	_, hasOwner := v.GitOpsOwner()
 	isAnnotated := v.PV != nil && v.PV.Annotations[v1alpha1.DeclaredAnnotation] != ""

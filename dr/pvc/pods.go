@@ -27,8 +27,8 @@ func (v *Volume) CheckNoPod(pods []corev1.Pod) (err error) {
 	return err
 }
 
-// RunningPod returns the name of a running pod that has the volume's PVC, or "" if there is none. It lists the pods of
-// each namespace only once.
+// RunningPod returns the name of a running pod that uses the volume's PVC, or "" if there is none. It lists the pods of
+// each namespace only once, so the result can be out of date.
 func (v *Volume) RunningPod(ctx context.Context) (string, error) {
 	pods, err := Once(v.Cluster, "pods in "+v.Claim.Namespace, func() ([]corev1.Pod, error) {
 		list := &corev1.PodList{}
@@ -59,7 +59,7 @@ func (v *Volume) NodesIn(pods []corev1.Pod, attachments []storagev1.VolumeAttach
 	return sets.List(names)
 }
 
-// IsNodeReady returns whether a node exists and is Ready now.
+// IsNodeReady reads a node from the API server, and returns whether it exists and is Ready.
 func (i *Inventory) IsNodeReady(ctx context.Context, name string) (bool, error) {
 	node := &corev1.Node{}
 	err := client.IgnoreNotFound(i.Client.Get(ctx, client.ObjectKey{Name: name}, node))
@@ -69,7 +69,7 @@ func (i *Inventory) IsNodeReady(ctx context.Context, name string) (bool, error) 
 	return isReady, i.unreadable("read node "+name, err)
 }
 
-// IsUsedBy returns whether a pod that hasn't ended has the volume's PVC.
+// IsUsedBy returns whether the pod refers to the volume's PVC, and has neither succeeded nor failed.
 func (v *Volume) IsUsedBy(pod corev1.Pod) bool {
 	hasEnded := pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed
 	if hasEnded || !v.HasClaim() || pod.Namespace != v.Claim.Namespace {

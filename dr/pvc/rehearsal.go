@@ -22,14 +22,14 @@ var rehearsalAttributes = []string{
 	"staticVolume",
 }
 
-// RehearsalPrefix begins the name of each PersistentVolume of a rehearsal. Unlike a label on the PVC, that name
-// survives when the application's manifest replaces the PVC.
+// RehearsalPrefix is the prefix of the names of a rehearsal's PersistentVolumes. Rehearsals are recognized by that name
+// rather than by a label on the PVC, because the label would be lost when the application's manifest replaces the PVC.
 const RehearsalPrefix = "rook-clusterset-rehearsal-"
 
 // IsOfRehearsal returns whether the PersistentVolume with this name belongs to a rehearsal.
 func IsOfRehearsal(volumeName string) bool { return strings.HasPrefix(volumeName, RehearsalPrefix) }
 
-// RehearsalClaim returns a PVC like the source's in another namespace, which binds to the named PersistentVolume.
+// RehearsalClaim returns a copy of the source's PVC for another namespace, which binds to the named PersistentVolume.
 func RehearsalClaim(source *Volume, namespace, volumeName string) *corev1.PersistentVolumeClaim {
 	claim := portableClaim(source.Claim)
 	claim.Namespace = namespace
@@ -42,13 +42,14 @@ func RehearsalClaim(source *Volume, namespace, volumeName string) *corev1.Persis
 	return claim
 }
 
-// RehearsalPV returns the PersistentVolume for a clone, which the PVC names. It takes the driver, the Secrets and the
-// options from the standby, and the capacity from the source.
+// RehearsalPV returns the PersistentVolume for the clone of a rehearsal. It takes its name from the volumeName of
+// claim, the driver, the Secrets and the options from the standby, and the capacity from the source.
 func RehearsalPV(source, standby *Volume, claim *corev1.PersistentVolumeClaim, at Copy) *corev1.PersistentVolume {
 	spec := standby.PV.Spec.DeepCopy()
 	spec.Capacity = source.PV.Spec.Capacity.DeepCopy()
 	spec.ClaimRef = ReferenceTo(claim)
-	// The driver must not delete the image before its record.
+	// With the policy Delete, the driver would delete the clone along with the PVC, and leave our record of the
+	// rehearsal behind. end-rehearsal removes both.
 	spec.PersistentVolumeReclaimPolicy = corev1.PersistentVolumeReclaimRetain
 	attributes := map[string]string{}
 	for _, key := range rehearsalAttributes {

@@ -42,7 +42,8 @@ func (r Release) String() string {
 	return "at " + r.Annotation()
 }
 
-// IsRetired returns whether the PersistentVolume has ReleasedAnnotation.
+// IsRetired returns whether the volume has been recorded as released, in the ReleasedAnnotation of its
+// PersistentVolume.
 func (v *Volume) IsRetired() bool { return v.RecordedRelease() != nil }
 
 // RecordedRelease returns what the PersistentVolume's ReleasedAnnotation says, or nil if there is none.
@@ -54,7 +55,7 @@ func (v *Volume) RecordedRelease() *Release {
 	return &Release{Since: since}
 }
 
-// IsClaimed returns whether the volume's own PVC exists. Unlike HasClaim, it is false for a successor with the same
+// IsClaimed returns whether the volume's own PVC exists. Unlike HasClaim, it is false for a newer PVC with the same
 // name that is still waiting for a volume.
 func (v *Volume) IsClaimed() bool {
 	if !v.HasClaim() || v.PV == nil {
@@ -72,8 +73,9 @@ func (v *Volume) isReserved() bool {
 	return v.HasPV() && !v.IsRetired() && ref != nil && ref.UID == ""
 }
 
-// Release returns when the volume has lost its PVC, or nil if it has one, waits for one or is hidden. The volume has to
-// be the primary one. recorded is what has been noted about the volume elsewhere, and can be nil.
+// Release returns when the volume's PVC was deleted. It returns nil if the volume has a PVC, is reserved for one or is
+// hidden, or if the PVC's namespace hasn't been listed. Call it on the primary volume. recorded is the release that was
+// stored elsewhere, such as on the standby, and can be nil.
 func (v *Volume) Release(recorded *Release, now time.Time) *Release {
 	ref := v.PV.Spec.ClaimRef
 	// The Inventory can't tell whether a PVC exists in a namespace that it hasn't listed.
@@ -99,8 +101,8 @@ func (v *Volume) Release(recorded *Release, now time.Time) *Release {
 	return &Release{}
 }
 
-// FreeName lets the checks of other volumes assume that Retire has deleted this volume's PVC. It isn't safe for
-// concurrent use.
+// FreeName removes the volume's PVC from the Inventory, without writing to the cluster. The checks of other volumes
+// then behave as if Retire had already deleted that PVC. It isn't safe for concurrent use.
 func (v *Volume) FreeName() {
 	if !v.IsClaimed() {
 		return
@@ -122,15 +124,15 @@ func (v *Volume) writeReleasedPV(ctx context.Context, write Writer, annotations 
 	return v.WritePV(ctx, write, annotations)
 }
 
-// Retire does what MarkReleased does, and deletes the PVC. The data stays, because the reclaim policy is Retain. A new
-// PVC of the name no longer hides the volume.
+// Retire does what MarkReleased does, and deletes the PVC. The data is kept, because the reclaim policy is Retain. It
+// also removes UnusedAnnotation, so that a new PVC with the same name doesn't count as hiding the volume.
 func (v *Volume) Retire(ctx context.Context, write Writer, release Release) error {
 	isClaimed := v.IsClaimed()
 	annotations := map[string]string{v1alpha1.ReleasedAnnotation: release.Annotation(), v1alpha1.UnusedAnnotation: ""}
 	if err := v.writeReleasedPV(ctx, write, annotations); err != nil {
 		return err
 	}
-	// A PVC that is still waiting comes from the application's manifests, and can't get this volume any more.
+	// An unbound PVC is left alone. It comes from the application's manifests, and can't bind to this volume any more.
 	if !isClaimed || v.Claim.Spec.VolumeName == "" || v.Claim.DeletionTimestamp != nil {
 		return nil
 	}

@@ -54,11 +54,12 @@ func (v *Volume) CheckDeleted(ctx context.Context) error {
 	return v.Cluster.unreadable("read its PersistentVolume", client.IgnoreNotFound(err))
 }
 
-// Unmarked says what Unmark has found.
+// Unmarked is the result of Unmark.
 type Unmarked struct {
 	// HasPV is false if the PersistentVolume doesn't exist, so that there was nothing to do.
 	HasPV bool
-	// KeepsRetain is true if the original reclaim policy was Delete, but the PersistentVolume isn't bound.
+	// KeepsRetain is true if the original reclaim policy was Delete, and wasn't restored because the PersistentVolume
+	// isn't bound or is about to lose its PVC.
 	KeepsRetain bool
 }
 
@@ -101,8 +102,8 @@ func (v *Volume) Unmark(ctx context.Context, write Writer) (Unmarked, error) {
 	return result, err
 }
 
-// staysBound returns whether a PersistentVolume and a PVC are bound to each other, and stay so. The reclaim policy Delete
-// would destroy the data of any other PersistentVolume at once.
+// staysBound returns whether a PersistentVolume and a PVC are bound to each other, and neither is being deleted. Only
+// then is it safe to restore the reclaim policy Delete, which would otherwise destroy the data at once.
 func staysBound(pv *corev1.PersistentVolume, claim *corev1.PersistentVolumeClaim) bool {
 	ref := pv.Spec.ClaimRef
 	areLinked := IsStored(claim) && claim.Spec.VolumeName == pv.Name && ref != nil && ref.UID == claim.UID

@@ -56,8 +56,8 @@ func (s Selection) Rank(v *Volume) int {
 	return 2
 }
 
-// MaySelect returns whether it is impossible to tell if the label selector matches a protected volume, because the
-// labels were lost when its PVC was deleted.
+// MaySelect returns whether a protected volume might match the label selector, although Selects can't tell. That is the
+// case if the volume's PVC has been deleted, and the PersistentVolume has no record of the PVC's labels.
 func (s Selection) MaySelect(v *Volume) bool {
 	if !v.IsMarked() || v.HasClaim() || len(s.Names) > 0 {
 		return false

@@ -16,9 +16,10 @@ import (
 // value to mount and mkfs.
 var knownFileSystems = []string{"", "ext2", "ext3", "ext4", "xfs", "btrfs"}
 
-// Distrust reduces a CSI volume that another cluster has described to what the data itself dictates, so that PeerPV
-// takes everything else from the local StorageClass. imageSize is the size of the local copy in bytes, which limits
-// the capacity. It returns a refusal for names and file systems that no real volume has.
+// Distrust sanitizes a CSI PersistentVolume that another cluster has described. The result only keeps the fields that
+// identify and describe the data, so that PeerPV takes the driver, the Secrets and the options from the local
+// StorageClass. imageSize is the size of the local copy in bytes, which limits the capacity. Distrust returns a refusal
+// for an invalid name or an unknown file system.
 func Distrust(pv *corev1.PersistentVolume, imageSize int64) (*corev1.PersistentVolume, error) {
 	claim := FormerClaim(pv)
 	csi := pv.Spec.CSI
@@ -48,7 +49,8 @@ func Distrust(pv *corev1.PersistentVolume, imageSize int64) (*corev1.PersistentV
 	} {
 		safe.Annotations[key] = pv.Annotations[key]
 	}
-	// After a resize, the copy only grows with the next snapshot. The capacity of a static volume is just a number.
+	// After a resize, the copy only grows with the next snapshot. The capacity of a static volume is left alone,
+	// because it doesn't have to match the size of its image.
 	if !IsStatic(pv) && pv.Spec.Capacity.Storage().CmpInt64(imageSize) > 0 {
 		safe.Spec.Capacity = corev1.ResourceList{
 			corev1.ResourceStorage: *resource.NewQuantity(imageSize, resource.BinarySI),

@@ -1,8 +1,10 @@
 // Package pvc manages the Kubernetes side of a mirrored RBD volume in one cluster: its PersistentVolume, its PVC, and
-// the pods and VolumeAttachments that use them. Package rbd covers the Ceph side.
+// the pods and VolumeAttachments that use them. It never talks to Ceph, which is the job of package rbd, and it leaves
+// the order of an operation's steps to its callers.
 //
 // An Inventory holds the objects of a cluster, and a Volume pairs a PersistentVolume with its PVC. Where a function
-// takes a source, that is the same volume in the cluster that the data comes from. All writes go through a Writer.
+// takes a source, that is the same volume in the cluster that the data comes from. A standby is a volume whose image is
+// the read-only copy. All writes go through a Writer.
 //
 // Errors follow package obstacle. A "refusal" is an obstacle.RefusedError, whose message is written for the user, and a
 // "pending error" is an obstacle.PendingError, which can clear up by itself. A failed read is an
@@ -49,13 +51,13 @@ func (v *Volume) HasPV() bool { return v.PV != nil && IsStored(v.PV) }
 // HasClaim returns whether the PVC exists in the cluster, as opposed to only being planned.
 func (v *Volume) HasClaim() bool { return v.Claim != nil && IsStored(v.Claim) }
 
-// IsMarked returns whether the PersistentVolume has the annotation that marks it as protected.
+// IsMarked returns whether the PersistentVolume has SnapshotIntervalAnnotation, which marks it as protected.
 func (v *Volume) IsMarked() bool {
 	return v.PV != nil && v.PV.Annotations[v1alpha1.SnapshotIntervalAnnotation] != ""
 }
 
-// belongTogether returns whether a PVC and a PersistentVolume are bound to each other, or are about to be. It assumes that the
-// PersistentVolume's claimRef has the name of the PVC.
+// belongTogether returns whether a PVC and a PersistentVolume are bound to each other, or are about to be. It assumes
+// that the PersistentVolume's claimRef has the name of the PVC.
 func belongTogether(pv *corev1.PersistentVolume, claim *corev1.PersistentVolumeClaim) bool {
 	if claim.Spec.VolumeName != "" {
 		return claim.Spec.VolumeName == pv.Name
