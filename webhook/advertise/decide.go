@@ -1,9 +1,17 @@
-// Package advertise decides which address the Deployment of a daemon advertises, and writes it into the pod template.
-// Its functions are pure: no client, no clock, no log.
+// Package advertise decides which address a Ceph daemon advertises, and rewrites --public-addr in its Deployment
+// accordingly. It only has pure functions, so reading the cluster, waiting and logging belong in package webhook.
+//
+// Decide is the entry point. The files divide the work like this:
+//
+//   - public_addr.go rewrites --public-addr, --public-bind-addr and --cluster-addr.
+//   - init_container.go adds the init container that an MDS or mgr needs to bind its global IP.
+//   - new_daemon.go decides whether a new mon or OSD gets its global IP, or has to wait for a Valid export.
+//   - existing_daemon.go decides whether an update keeps the daemon's address or changes it.
+//   - template.go keeps an update that only differs in the address from restarting the daemon.
+//   - patch.go builds the JSON patch.
 package advertise
 
 import (
-	"cmp"
 	"net/netip"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -14,35 +22,42 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Input is the input of Decide.
+// Input is everything that Decide needs to know about one write of a Deployment.
 type Input struct {
-	// Daemon is the daemon of New, by IdentifyManaged.
+	// Daemon is the daemon that the Deployment runs, as rook.IdentifyManaged reports it.
 	Daemon rook.Daemon
-	New    *appsv1.Deployment
-	// Stored is the Deployment that New replaces, or nil for a new one. Rook first tries to create a Deployment that
-	// exists, and then updates it. Stored is also set for such a creation.
+	// New is the Deployment as the client sent it.
+	New *appsv1.Deployment
+	// Stored is the Deployment that New would replace, or nil for a new daemon. Rook tries to create a Deployment even
+	// if it exists, and only then updates it, so Stored can also be set for a create request.
 	Stored *appsv1.Deployment
 	// Cluster is nil if the CephCluster is unknown.
 	Cluster *inventory.Cluster
-	Export  inventory.Export
-	// Listed is the address of a mon in the stored mon endpoints, or a lost global IP in Rook's in-memory endpoints. It
-	// is invalid if the mon is not listed.
-	Listed  netip.Addr
+	// Export is the state of the daemon's request for a global IP.
+	Export inventory.Export
+	// Listed is the address under which Rook knows a new mon, and is invalid if Rook doesn't list the mon. It comes
+	// from the stored mon endpoints, unless the write shows that Rook still has a lost global IP in memory.
+	Listed netip.Addr
+	// InUseBy names another daemon that already uses the export's global IP, or is empty.
 	InUseBy string
-	// MoveTo is the address in the MonMove of this mon. It is only needed if RequestsAddressChange is true.
+	// MoveTo is the destination in this mon's MonMove. The caller only has to set it if RequestsAddressChange is true.
 	MoveTo netip.Addr
-	// OtherClient is true if the client is not Rook. Such a client can restore a daemon, but it creates no new one.
+	// OtherClient is true if the request certainly doesn't come from Rook. Such a client may be restoring a backup, but
+	// it isn't creating a new daemon, so its request is never held.
 	OtherClient bool
-	// ByOperator is true if the client is certainly Rook's operator. It is only needed if DropsNextUpdate is true.
+	// ByOperator is true if the request certainly comes from Rook's operator. The caller only has to set it if
+	// DropsNextUpdate is true.
 	ByOperator bool
-	// Image is that of rook-clusterset, for the init container of an MDS or mgr.
+	// Image is the image of rook-clusterset, which the init container of an MDS or mgr runs.
 	Image string
-	// HoldEnded is why the request cannot wait longer, or empty.
+	// HoldEnded says why the request can't wait any longer, and is empty while it can. If it is set, Decide refuses a
+	// request that it would otherwise hold.
 	HoldEnded reason.Code
 }
 
-// Decide decides on the write of a Deployment. It only holds or refuses new mons and OSDs. An existing daemon keeps its
-// address, unless the write asks for another one.
+// Decide returns what to do with the write of a daemon's Deployment: allow it, rewrite it, hold it or refuse it. Only a
+// new mon or OSD is ever held or refused. An existing daemon keeps its address unless the write requests a change,
+// because a new address restarts the daemon and cuts off its clients if it doesn't work.
 func Decide(in Input) admit.Decision {
 	if in.New.Spec.Template.Spec.HostNetwork {
 		return admit.Allowed(reason.HostNetwork)
@@ -69,7 +84,9 @@ func Decide(in Input) admit.Decision {
 		if in.Cluster.TargetOf(in.Observed()).Kind == inventory.PodIP {
 			return in.usePodIP(reason.NotRookDaemon)
 		}
-		if why := in.Cluster.NetworkProblem(); why.Code != "" && in.Daemon.Type != rook.Mon && !in.hasStoredAddress() {
+		isAtPodIP := in.Daemon.Type != rook.Mon && !in.hasStoredAddress()
+		// A daemon that doesn't have a global IP yet must not get one that can't work in this network.
+		if why := in.Cluster.NetworkProblem(); why.Code != "" && isAtPodIP {
 			return admit.Allowed(why.Code)
 		}
 	}
@@ -79,6 +96,7 @@ func Decide(in Input) admit.Decision {
 	case in.Stored != nil:
 		return decideAddressChange(in)
 	case !in.Daemon.Type.IsMonOrOSD():
+		// A new MDS or mgr starts at its pod IP, and the migration gives it its global IP later.
 		return admit.Allowed(reason.AddressUnknown)
 	case in.OtherClient:
 		return admit.Allowed(reason.NotRookDaemon)
@@ -86,7 +104,7 @@ func Decide(in Input) admit.Decision {
 	return decideNewDaemon(in)
 }
 
-// Observed returns the daemon as its stored Deployment and its export show it.
+// Observed returns the state of the daemon before this write, from its stored Deployment and its export.
 func (in Input) Observed() inventory.Observed {
 	d := inventory.Observed{Daemon: in.Daemon, Export: in.Export, Deployed: in.Stored != nil}
 	if d.Deployed {
@@ -95,24 +113,30 @@ func (in Input) Observed() inventory.Observed {
 	return d
 }
 
-// cluster adds the versions in the labels of the Deployment, because the status of the CephCluster may not have them
-// yet.
+// clusterWithVersions returns the cluster, with missing Rook and Ceph versions filled in from the Deployment's labels.
+// The first daemons can be created before the versions are known from anywhere else.
 func (in Input) clusterWithVersions() inventory.Cluster {
 	c := *in.Cluster
-	c.RookVersion = cmp.Or(c.RookVersion, in.New.Labels[rook.RookVersionLabel])
-	c.CephVersion = cmp.Or(c.CephVersion, in.New.Labels[rook.CephVersionLabel])
+	if c.RookVersion == "" {
+		c.RookVersion = in.New.Labels[rook.RookVersionLabel]
+	}
+	if c.CephVersion == "" {
+		c.CephVersion = in.New.Labels[rook.CephVersionLabel]
+	}
 	return c
 }
 
-// usePodIP returns the decision to let an OSD, MDS or mgr use its pod IP. unchanged is the reason if it already does.
+// usePodIP returns the decision that lets an OSD, MDS or mgr advertise its pod IP. If the written Deployment already
+// does that, the write is allowed with the reason unchanged.
 func (in Input) usePodIP(unchanged reason.Code) admit.Decision {
-	if _, fixed := rook.Address(in.New); !fixed {
+	if _, hasAddress := rook.Address(in.New); !hasAddress {
 		return admit.Allowed(unchanged)
 	}
 	return in.rewriteTo(netip.Addr{}, reason.PodIPRestored)
 }
 
-// rewriteTo returns the decision to give the Deployment the address, or why it is not changed.
+// rewriteTo returns the decision that rewrites the Deployment to advertise ip, with why as its reason. If the
+// Deployment needs no change or can't be changed, the decision allows the write and its reason says which is the case.
 func (in Input) rewriteTo(ip netip.Addr, why reason.Code) admit.Decision {
 	changes, code := rewritePublicAddr(in.Daemon, in.New, ip, in.addressInitContainer())
 	switch code {

@@ -7,7 +7,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// RequestsAddressChange returns whether the leader or an admin writes an existing daemon so that admission changes its address now.
+// RequestsAddressChange reports whether this write asks for an existing daemon's address to change right now. The
+// leader or an admin does that by giving v1alpha1.AskedAnnotation a new value.
 func (in Input) RequestsAddressChange() bool {
 	if in.Stored == nil {
 		return false
@@ -17,8 +18,8 @@ func (in Input) RequestsAddressChange() bool {
 	return isImmediate && !request.Equal(inventory.AddressRequestOf(in.Stored))
 }
 
-// requestsMonMove returns whether the write asks for exactly the address in the MonMove of a mon. No other write changes
-// the address of a mon, because only the container of a move changes the monmap.
+// requestsMonMove reports whether the write requests exactly the address in the mon's MonMove. No other write may
+// change a mon's address, because the monmap is only updated by the init container that a MonMove adds.
 func (in Input) requestsMonMove() bool {
 	if in.Daemon.Type != rook.Mon || !in.RequestsAddressChange() {
 		return false
@@ -26,9 +27,9 @@ func (in Input) requestsMonMove() bool {
 	return in.MoveTo.IsValid() && inventory.AddressRequestOf(in.New).Address() == in.MoveTo
 }
 
-// DropsNextUpdate returns whether the write removes the value AskedAtNextUpdate from an OSD. Rook does that in an
-// update that it builds anew, before which it asks Ceph whether the OSD is ok to stop. Its other writes change the
-// stored object, and keep the annotation.
+// DropsNextUpdate reports whether the write removes a next-update request from an OSD. That identifies the update in
+// which Rook rebuilds the Deployment from scratch, after Ceph has confirmed that the OSD is ok-to-stop. Rook's other
+// writes modify the stored object, so they keep the annotation.
 func (in Input) DropsNextUpdate() bool {
 	if in.Stored == nil || in.Daemon.Type != rook.OSD {
 		return false
@@ -36,24 +37,28 @@ func (in Input) DropsNextUpdate() bool {
 	return inventory.AddressRequestOf(in.Stored).IsForNextUpdate() && inventory.AddressRequestOf(in.New).IsZero()
 }
 
-// MayChangeAddress returns whether the leader or an admin has asked for the write that gives an existing OSD, MDS or
-// mgr its target. A restart for any other reason doesn't count, because nothing has checked that the address works.
+// MayChangeAddress reports whether this write may give an existing OSD, MDS or mgr its target address, which requires a
+// request by the leader or an admin. It isn't enough that the daemon restarts anyway, because nothing has then checked
+// that the new address works.
 func (in Input) MayChangeAddress() bool {
-	// The annotation can be older than the admin's wish that no address changes.
+	// The admin may have suspended the migration after the OSD was annotated.
 	isSuspended := in.Cluster != nil && in.Cluster.Settings.MigrationOff
 	isNextUpdate := in.DropsNextUpdate() && in.ByOperator && !isSuspended
-	return in.Daemon.Type != rook.Mon && (in.RequestsAddressChange() || isNextUpdate)
+	isRequested := in.RequestsAddressChange() || isNextUpdate
+	return in.Daemon.Type != rook.Mon && isRequested
 }
 
-// mustKeepTemplate returns whether the write must not restart an existing daemon, because no client means it to.
+// mustKeepTemplate reports whether the stored pod template has to stay exactly as it is. That is the case if the write
+// only differs in the address and nobody has requested that change. Rook's routine updates look like this, because Rook
+// doesn't know about our flags, and they must not restart the daemon.
 func (in Input) mustKeepTemplate() bool {
 	if in.Stored == nil {
 		return false
 	}
 	_, hasAddress := rook.Address(in.New)
-	// In its own multi-cluster mode, Rook chooses the addresses.
+	// With multiClusterService enabled in the CephCluster, Rook chooses the addresses itself.
 	isChosenByRook := hasAddress && in.Cluster != nil && in.Cluster.NativeMultiCluster
-	// A mon cannot run without an address, so it has none to keep.
+	// A mon can't run without an address, so a write that adds the missing one is a repair.
 	repairsMon := hasAddress && in.Daemon.Type == rook.Mon && !in.hasStoredAddress()
 	if in.MayChangeAddress() || isChosenByRook || repairsMon {
 		return false
@@ -61,7 +66,7 @@ func (in Input) mustKeepTemplate() bool {
 	return differsOnlyInAddress(in.Daemon.Type, &in.New.Spec.Template, &in.Stored.Spec.Template)
 }
 
-// keepTemplate returns the decision to store the pod template as it is stored already.
+// keepTemplate returns the decision that restores the stored pod template in the write.
 func (in Input) keepTemplate() admit.Decision {
 	changes := restoreTemplate(in.Daemon.Type, &in.New.Spec.Template.Spec, &in.Stored.Spec.Template.Spec)
 	if len(changes) == 0 {
@@ -70,7 +75,8 @@ func (in Input) keepTemplate() admit.Decision {
 	return admit.Decision{Action: admit.Rewrite, Code: reason.AddressKept, Changes: changes}
 }
 
-// hasStoredAddress returns whether the daemon runs at a fixed address, which an OSD has only from rook-clusterset.
+// hasStoredAddress reports whether the stored Deployment has a literal IP in --public-addr. Rook sets one for every
+// mon, but other daemons only have one after we have rewritten them.
 func (in Input) hasStoredAddress() bool {
 	if in.Stored == nil {
 		return false
@@ -79,7 +85,7 @@ func (in Input) hasStoredAddress() bool {
 	return ok
 }
 
-// keepAddress returns the decision to let an existing daemon restart at the address that it has.
+// keepAddress returns the decision that lets an update through but keeps the daemon at its current address.
 func (in Input) keepAddress() admit.Decision {
 	if stored, ok := rook.Address(in.Stored); ok {
 		return in.rewriteTo(stored, reason.AddressKept)
@@ -88,20 +94,23 @@ func (in Input) keepAddress() admit.Decision {
 	case in.Daemon.Type != rook.Mon:
 		return in.usePodIP(reason.AlreadyRight)
 	case in.Export.Advertised.IsValid():
+		// The mon's Deployment has lost its address, but the leader has recorded it.
 		return in.rewriteTo(in.Export.Advertised, reason.AddressKept)
 	}
 	return admit.Allowed(reason.Malformed)
 }
 
-// decideAddressChange gives an OSD, MDS or mgr the global IP of its export, in a write that asks for it.
+// decideAddressChange gives an existing OSD, MDS or mgr the global IP of its export, in a write that requests the
+// change. If that address isn't usable, the daemon keeps its current one.
 func decideAddressChange(in Input) admit.Decision {
-	otherwise := admit.Allowed(reason.AddressUnknown)
+	unchanged := admit.Allowed(reason.AddressUnknown)
 	switch {
 	case in.Cluster != nil && in.Cluster.Provider.Excludes(in.Export.GlobalIP):
-		// The leader replaces the Service, and the daemon takes its address at a later update.
+		// The address isn't in the namespace's current range. The leader replaces the Service, and the daemon gets the
+		// new address in a later update.
 	case in.Export.Ready() && in.InUseBy != "":
-		// Another daemon uses this global IP, so the OSD keeps its address until the conflict is resolved.
-		otherwise = admit.Decision{
+		// Another daemon uses this global IP, so this one keeps its address until the conflict is resolved.
+		unchanged = admit.Decision{
 			Code: reason.UsedByAnother, Message: inventory.InUseMessage(in.Export.GlobalIP, in.InUseBy),
 		}
 	case in.Export.Ready():
@@ -109,11 +118,11 @@ func decideAddressChange(in Input) admit.Decision {
 		if d.Code != reason.AddressFamilyMismatch {
 			return d
 		}
-		// Keep the address that it has.
-		otherwise = d
+		// The daemon can't bind this IP family, so it keeps its current address.
+		unchanged = d
 	}
 	if in.hasStoredAddress() {
 		return in.keepAddress()
 	}
-	return otherwise
+	return unchanged
 }

@@ -11,18 +11,18 @@ import (
 )
 
 const (
-	// addressContainerName is the init container that adds the global IP of an MDS to its pod.
+	// addressContainerName is the name of the init container that adds the global IP to the pod of an MDS or mgr.
 	addressContainerName = "rook-clusterset-address"
-	// AddAddressCommand is the command that it runs.
+	// AddAddressCommand is the subcommand that this init container runs. Package addaddress implements it.
 	AddAddressCommand = "add-address"
 )
 
-// addressInitContainer returns the init container that adds an address to the pod. It needs one capability, and root to have
-// it.
+// addressInitContainer returns the init container that adds an address to the pod, without its args and resources. It
+// only needs the NET_ADMIN capability, but has to run as root to get it.
 func (in Input) addressInitContainer() corev1.Container {
 	if in.Stored != nil {
 		if stored, ok := findContainer(&in.Stored.Spec.Template.Spec, initContainers, addressContainerName); ok {
-			// Another release of rook-clusterset must not restart the daemon.
+			// Keep the stored image, so that upgrading rook-clusterset doesn't restart the daemon.
 			in.Image = stored.Image
 		}
 	}
@@ -38,8 +38,9 @@ func (in Input) addressInitContainer() corev1.Container {
 	}
 }
 
-// rewriteMDSOrMgr makes a daemon advertise an address that it also binds, so that the pod needs it. Without an address,
-// it restores what Rook writes.
+// rewriteMDSOrMgr sets --public-addr of an MDS or mgr. These daemons bind the address that they advertise, so it also
+// adds the init container that puts ip on the pod's loopback interface. If ip is invalid, it restores Rook's value of
+// the flag and removes the init container. It returns false if the flag can't be set.
 func rewriteMDSOrMgr(
 	pod *corev1.PodSpec, daemon containerRef, ip netip.Addr, initContainer corev1.Container,
 ) (admit.Changes, bool) {
@@ -51,7 +52,7 @@ func rewriteMDSOrMgr(
 	if !ok {
 		return nil, false
 	}
-	// With other resources than those of the daemon, the pod could get another QoS class or request.
+	// Copy the daemon's resources, because different ones could change the pod's QoS class or its total requests.
 	initContainer.Args = []string{AddAddressCommand, value}
 	initContainer.Resources = daemon.Resources
 	existing, exists := findContainer(pod, initContainers, addressContainerName)

@@ -15,28 +15,30 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook/cephflag"
 )
 
-// rewritePublicAddr returns the changes that make an identified daemon advertise the address. initContainer is the init container that
-// adds the address to the pod of an MDS or mgr. Without an address, these and an OSD get their pod IP again.
+// rewritePublicAddr returns the JSON patch that sets --public-addr and the related flags, so that the daemon advertises
+// ip. If ip is invalid, an OSD, MDS or mgr returns to its pod IP. initContainer is only used for an MDS or mgr.
+//
+// The reason is Rewritten if there is a patch. Otherwise it is AlreadyRight, AddressFamilyMismatch or Malformed.
 func rewritePublicAddr(
 	daemon rook.Daemon, d *appsv1.Deployment, ip netip.Addr, initContainer corev1.Container,
 ) (admit.Changes, reason.Code) {
 	ip = ip.Unmap()
 	pod := &d.Spec.Template.Spec
-	own, ok := findContainer(pod, containers, string(daemon.Type))
-	if !ok || hasAddressFlags(own.Command) {
+	container, ok := findContainer(pod, containers, string(daemon.Type))
+	if !ok || hasAddressFlags(container.Command) {
 		return nil, reason.Malformed
 	}
-	if ip.IsValid() && !canBind(own.Args, ip) {
+	if ip.IsValid() && !canBind(container.Args, ip) {
 		return nil, reason.AddressFamilyMismatch
 	}
 	var changes admit.Changes
 	switch daemon.Type {
 	case rook.Mon:
-		changes, ok = rewriteMon(pod, own, ip.String())
+		changes, ok = rewriteMon(pod, container, ip.String())
 	case rook.OSD:
-		changes, ok = rewriteOSD(own, ip)
+		changes, ok = rewriteOSD(container, ip)
 	case rook.MDS, rook.Mgr:
-		changes, ok = rewriteMDSOrMgr(pod, own, ip, initContainer)
+		changes, ok = rewriteMDSOrMgr(pod, container, ip, initContainer)
 	}
 	switch {
 	case !ok:
@@ -47,29 +49,32 @@ func rewritePublicAddr(
 	return changes, reason.Rewritten
 }
 
-// rewriteMon sets the address in both containers: one writes it into the store of the mon, the other serves. If only one
-// had it, the mon would keep its ClusterIP or never get a rank.
+// rewriteMon sets --public-addr in two containers: init-mon-fs, which writes the address into the mon's store, and the
+// mon itself. If only one of them had it, the mon would keep its ClusterIP or never join the quorum. It returns false
+// if the pod isn't in the form that Rook writes.
 func rewriteMon(pod *corev1.PodSpec, mon containerRef, ip string) (admit.Changes, bool) {
-	mkfs, ok := findContainer(pod, initContainers, rook.InitMonFSContainer)
-	if !ok || hasAddressFlags(mkfs.Command) {
+	initMonFS, ok := findContainer(pod, initContainers, rook.InitMonFSContainer)
+	if !ok || hasAddressFlags(initMonFS.Command) {
 		return nil, false
 	}
-	// Without an address, this is not a Deployment of a known Rook release.
-	for _, args := range [][]string{mkfs.Args, mon.Args} {
+	// Every Rook release that we know sets the flag in both containers.
+	for _, args := range [][]string{initMonFS.Args, mon.Args} {
 		if _, ok := cephflag.Value(args, rook.PublicAddrFlag); !ok {
 			return nil, false
 		}
 	}
-	changes, ok := setFlags(nil, mkfs, cephflag.Setting{Name: rook.PublicAddrFlag, Value: ip})
+	changes, ok := setFlags(nil, initMonFS, cephflag.Setting{Name: rook.PublicAddrFlag, Value: ip})
 	if !ok {
 		return nil, false
 	}
 	return setFlags(changes, mon,
 		cephflag.Setting{Name: rook.PublicAddrFlag, Value: ip},
-		// Rook's own value can have a port, and brackets around an IPv6 address.
+		// Rook's container value can have a port, and brackets around an IPv6 address.
 		cephflag.Setting{Name: rook.PublicBindAddrFlag, Value: rook.PodIPValue, Keep: true})
 }
 
+// rewriteOSD makes an OSD advertise ip while it still binds its pod IP. If ip is invalid, it removes the flags again.
+// It returns false if the container isn't in the form that Rook writes.
 func rewriteOSD(osd containerRef, ip netip.Addr) (admit.Changes, bool) {
 	if len(osd.Args) == 0 {
 		return nil, false
@@ -80,12 +85,14 @@ func rewriteOSD(osd containerRef, ip netip.Addr) (admit.Changes, bool) {
 	return setFlags(nil, osd,
 		cephflag.Setting{Name: rook.PublicAddrFlag, Value: ip.String()},
 		cephflag.Setting{Name: rook.PublicBindAddrFlag, Value: rook.PodIPValue},
-		// Without this flag an OSD would also bind the global IP on the cluster network. Keep a value of the user,
-		// whose OSDs can have a separate cluster network.
+		// Without this flag, the OSD would also try to bind the global IP for replication. Keep a value that the user
+		// has set, because the OSDs may have a separate cluster network.
 		cephflag.Setting{Name: rook.ClusterAddrFlag, Value: rook.PodIPValue, Keep: true})
 }
 
-// setFlags adds the change of the container to the changes, if there is one.
+// setFlags appends the operations that set the flags in the container's args to changes. If the args refer to the
+// variable with the pod IP and the container doesn't define it, setFlags adds it. It returns false if a flag can't be
+// set because the args are malformed.
 func setFlags(changes admit.Changes, c containerRef, settings ...cephflag.Setting) (admit.Changes, bool) {
 	args := c.Args
 	for _, s := range settings {
@@ -102,20 +109,20 @@ func setFlags(changes admit.Changes, c containerRef, settings ...cephflag.Settin
 	return changes, true
 }
 
-// canBind returns whether the daemon can bind an address of this IP family. Without the flags, the Ceph configuration
-// decides, which is not known here.
+// canBind reports whether the daemon's flags let it bind an address of ip's family. Without such a flag, the Ceph
+// configuration decides. We can't read that, so we assume that the daemon can.
 func canBind(args []string, ip netip.Addr) bool {
 	name := rook.BindIPv4Flag
 	if ip.Is6() {
 		name = rook.BindIPv6Flag
 	}
 	text, _ := cephflag.Value(args, name)
-	on, err := strconv.ParseBool(text)
-	return err != nil || on
+	isEnabled, err := strconv.ParseBool(text)
+	return err != nil || isEnabled
 }
 
-// hasAddressFlags returns whether a command contains an address flag. It may be a shell script, so the flag cannot be
-// changed there.
+// hasAddressFlags reports whether a container's command, rather than its args, mentions an address flag. The command
+// may be a shell script, so we can't safely change the flag there.
 func hasAddressFlags(command []string) bool {
 	return slices.ContainsFunc(command, func(arg string) bool {
 		arg = strings.ReplaceAll(arg, "_", "-")
