@@ -20,7 +20,7 @@ import (
 // answer is a handler's decision on one request, before it is turned into an admission response.
 type answer struct {
 	code reason.Code
-	// message is the text that the client gets if the request is denied, or the details of a warning.
+	// message says why the request is denied, or has the details of a warning. See also clientMessage.
 	message string
 	refuse  bool
 	// mon is the ID of the new mon for whose sake a write of the mon endpoints is denied.
@@ -47,6 +47,15 @@ func (a answer) action() string {
 	}
 }
 
+// clientMessage returns the message as the client and the log get it. A denial ends with the reassurance that Rook will
+// retry, except for that of the first mon, whose message already explains what Rook does next.
+func (a answer) clientMessage() string {
+	if a.refuse && a.code != reason.FirstMonStored {
+		return a.message + "; Rook will retry"
+	}
+	return a.message
+}
+
 // respond logs and counts an answer, and converts it into an admission response.
 func respond(ctx context.Context, m *metrics, object string, req admission.Request, a answer) admission.Response {
 	// Don't count dry runs. They never block Rook, and the check command sends one that it expects to be denied.
@@ -59,7 +68,7 @@ func respond(ctx context.Context, m *metrics, object string, req admission.Reque
 		log = log.WithValues("held", a.held.Round(time.Millisecond).String())
 	}
 	if a.message != "" {
-		log = log.WithValues("detail", a.message)
+		log = log.WithValues("detail", a.clientMessage())
 	}
 	switch {
 	case a.fault != nil:
@@ -74,7 +83,7 @@ func respond(ctx context.Context, m *metrics, object string, req admission.Reque
 	response := admission.Allowed("")
 	switch {
 	case a.refuse:
-		response = admission.Denied(a.message)
+		response = admission.Denied(a.clientMessage())
 		if after := a.code.RetryAfter(); after > 0 {
 			// client-go, which Rook uses, retries a 503 with a retry delay, and another pod may handle the retry.
 			response.Result.Code = http.StatusServiceUnavailable

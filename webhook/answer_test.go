@@ -24,3 +24,19 @@ func TestNoRefusalMakesAToolDeleteTheObject(t *testing.T) {
 		require.Equal(t, statusCodes[result.Reason], result.Code, code)
 	}
 }
+
+func TestOnlyADenialSaysThatRookWillRetry(t *testing.T) {
+	for name, c := range map[string]struct {
+		answer answer
+		want   string
+	}{
+		"a denied daemon":      {answer{code: reason.ExportMissing, refuse: true}, "the cause; Rook will retry"},
+		"the denied first mon": {answer{code: reason.FirstMonStored, refuse: true}, "the cause"},
+		"an allowed write":     {answer{code: reason.Malformed}, "the cause"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c.answer.message = "the cause"
+			require.Equal(t, c.want, c.answer.clientMessage())
+		})
+	}
+}

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"runtime/debug"
-	"strings"
 
 	admissionv1 "k8s.io/api/admission/v1"
 	"k8s.io/utils/clock"
@@ -63,7 +62,7 @@ func (h handler) storeRejection(ctx context.Context, req admission.Request, a an
 	if isRook, err := h.view.IsOperator(ctx, rook.ServiceAccount(req.UserInfo.Username)); err != nil || !isRook {
 		return err
 	}
-	message := strings.TrimSuffix(a.message, "; Rook will retry")
+	message := a.message
 	if a.fault != nil {
 		// The text of an internal error can quote the request, which any client can forge.
 		message = daemon.String() + " " + a.code.Sentence()
@@ -106,7 +105,7 @@ func answerAfterError(req admission.Request, a answer, err error) answer {
 	a.patch = keepAddressPatch(req)
 	if a.refuse {
 		a.code = faultCode(err)
-		a.message = fmt.Sprintf("%s %s/%s %s (%v); Rook will retry",
+		a.message = fmt.Sprintf("%s %s/%s %s (%v)",
 			req.Kind.Kind, req.Namespace, req.Name, a.code.Sentence(), err)
 	}
 	return a

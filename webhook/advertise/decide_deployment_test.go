@@ -70,47 +70,47 @@ func TestDecideDeployment(t *testing.T) {
 		"a new mon whose export is not Valid is held": {
 			facts:  advertise.Input{New: newMon, Cluster: cluster, Export: waiting},
 			action: admit.Hold, code: reason.ExportNotValid,
-			message: `mon "a" is not ready for its global IP: ` + notValid + `; Rook will retry`,
+			message: `mon "a" is not ready for its global IP: ` + notValid,
 		},
 		"a new mon whose export is not Valid is rejected after the hold": {
 			facts:  advertise.Input{New: newMon, Cluster: cluster, Export: waiting, HoldEnded: reason.HoldEnded},
 			action: admit.Refuse, code: reason.ExportNotValid,
-			message: `mon "a" is not ready for its global IP: ` + notValid + `; Rook will retry`,
+			message: `mon "a" is not ready for its global IP: ` + notValid,
 		},
 		"a new mon whose export is not Valid is rejected in a dry run": {
 			facts:  advertise.Input{New: newMon, Cluster: cluster, Export: waiting, HoldEnded: reason.HoldEnded},
 			action: admit.Refuse, code: reason.ExportNotValid,
-			message: `mon "a" is not ready for its global IP: ` + notValid + `; Rook will retry`,
+			message: `mon "a" is not ready for its global IP: ` + notValid,
 		},
 		"a new mon is rejected if too many requests are held": {
 			facts:  advertise.Input{New: newMon, Cluster: cluster, Export: waiting, HoldEnded: reason.TooManyHeld},
 			action: admit.Refuse, code: reason.TooManyHeld,
 			message: `mon "a" is not ready for its global IP: ` + notValid +
-				`; it was not held because too many requests are waiting; Rook will retry`,
+				`; it was not held because too many requests are waiting`,
 		},
 		"a new mon is rejected by a replica that stops": {
 			facts:  advertise.Input{New: newMon, Cluster: cluster, Export: waiting, HoldEnded: reason.ShuttingDown},
 			action: admit.Refuse, code: reason.ShuttingDown,
 			message: `mon "a" is not ready for its global IP: ` + notValid +
-				`; it was not held because this manager pod is stopping; Rook will retry`,
+				`; it was not held because this manager pod is stopping`,
 		},
 		"a new OSD without an export is held": {
 			facts:  advertise.Input{New: newOSD, Cluster: cluster},
 			action: admit.Hold, code: reason.ExportMissing,
 			message: `osd "0" is not ready for its global IP: it has no export yet (export ` +
-				`rook-ceph/rook-ceph-osd-0); Rook will retry`,
+				`rook-ceph/rook-ceph-osd-0)`,
 		},
 		"a new OSD without an export is rejected after the hold": {
 			facts:  advertise.Input{New: newOSD, Cluster: cluster, HoldEnded: reason.HoldEnded},
 			action: admit.Refuse, code: reason.ExportMissing,
 			message: `osd "0" is not ready for its global IP: it has no export yet (export ` +
-				`rook-ceph/rook-ceph-osd-0); Rook will retry`,
+				`rook-ceph/rook-ceph-osd-0)`,
 		},
 		"a new mon whose address is in use is held": {
 			facts:  advertise.Input{New: newMon, Cluster: cluster, Export: ready, InUseBy: "other/rook-ceph-mon-b"},
 			action: admit.Hold, code: reason.UsedByAnother,
 			message: `mon "a" is not ready for its global IP: it was given the global IP of another daemon, ` +
-				`242.0.0.10, which belongs to other/rook-ceph-mon-b; Rook will retry`,
+				`242.0.0.10, which belongs to other/rook-ceph-mon-b`,
 		},
 		"a new OSD whose address is in use is rejected after the hold": {
 			facts: advertise.Input{
@@ -119,7 +119,7 @@ func TestDecideDeployment(t *testing.T) {
 			},
 			action: admit.Refuse, code: reason.UsedByAnother,
 			message: `osd "0" is not ready for its global IP: it was given the global IP of another daemon, ` +
-				`242.0.0.10, which belongs to other/rook-ceph-mon-b; Rook will retry`,
+				`242.0.0.10, which belongs to other/rook-ceph-mon-b`,
 		},
 		"a mon that was stopped for maintenance restarts with its address": {
 			facts: advertise.Input{
@@ -143,7 +143,7 @@ func TestDecideDeployment(t *testing.T) {
 			},
 			action: admit.Refuse, code: reason.OutsideGlobalCIDR,
 			message: `osd "0" is not ready for its global IP: it was given an address outside ` +
-				`this cluster's known range of global IPs (1.2.3.4 is not in 242.0.0.0/16); Rook will retry`,
+				`this cluster's known range of global IPs (1.2.3.4 is not in 242.0.0.0/16)`,
 		},
 		"a new mon whose export has another owner is rejected at once": {
 			facts: advertise.Input{
@@ -152,17 +152,17 @@ func TestDecideDeployment(t *testing.T) {
 			},
 			action: admit.Refuse, code: reason.ExportForeign,
 			message: `mon "a" is not ready for its global IP: it has an export that rook-clusterset didn't ` +
-				`create and won't change (ServiceExport rook-ceph/rook-ceph-mon-a); Rook will retry`,
+				`create and won't change (ServiceExport rook-ceph/rook-ceph-mon-a)`,
 		},
 		"a new OSD of an unknown CephCluster is held": {
 			facts:  advertise.Input{New: newOSD, Export: osdReady},
 			action: admit.Hold, code: reason.ClusterUnknown,
-			message: `osd "0" is not ready for its global IP: it belongs to an unknown CephCluster; Rook will retry`,
+			message: `osd "0" is not ready for its global IP: it belongs to an unknown CephCluster`,
 		},
 		"a new mon of an unknown CephCluster is rejected after the hold": {
 			facts:  advertise.Input{New: newMon, Export: ready, HoldEnded: reason.HoldEnded},
 			action: admit.Refuse, code: reason.ClusterUnknown,
-			message: `mon "a" is not ready for its global IP: it belongs to an unknown CephCluster; Rook will retry`,
+			message: `mon "a" is not ready for its global IP: it belongs to an unknown CephCluster`,
 		},
 		"a new mon of a recreated CephCluster is held until the cache has it": {
 			facts: advertise.Input{
@@ -170,7 +170,7 @@ func TestDecideDeployment(t *testing.T) {
 			},
 			action: admit.Hold, code: reason.ClusterUnknown,
 			message: `mon "a" is not ready for its global IP: it belongs to an older or newer CephCluster with this ` +
-				`name; Rook will retry`,
+				`name`,
 		},
 		"a new mon that Rook's list has at its global IP is rewritten": {
 			facts: advertise.Input{
@@ -184,7 +184,7 @@ func TestDecideDeployment(t *testing.T) {
 			},
 			action: admit.Refuse, code: reason.EndpointWrong,
 			message: `mon "a" cannot be given its global IP 242.0.0.10: it is listed with a different address in ` +
-				`Rook's mon endpoints, 242.0.0.9; Rook will retry`,
+				`Rook's mon endpoints, 242.0.0.9`,
 		},
 		"a new mon that is not in Rook's list is rewritten, as in a failover before Rook 1.20.5": {
 			facts:  advertise.Input{New: newMon, Cluster: cluster, Export: ready},
@@ -203,13 +203,13 @@ func TestDecideDeployment(t *testing.T) {
 			}), Cluster: cluster, Export: ready},
 			action: admit.Refuse, code: reason.AddressFamilyMismatch,
 			message: `mon "a" cannot be given its global IP 242.0.0.10: its Deployment can't use its global IP, ` +
-				`because it listens on a different IP family; Rook will retry`,
+				`because it listens on a different IP family`,
 		},
 		"a malformed new mon is rejected": {
 			facts:  advertise.Input{New: renamed(monAt("10.96.0.1"), "other"), Cluster: cluster, Export: ready},
 			action: admit.Refuse, code: reason.Malformed,
 			message: `mon "a" cannot be given its global IP 242.0.0.10: its Deployment isn't in the format that ` +
-				`Rook writes; Rook will retry`,
+				`Rook writes`,
 		},
 		"a new OSD that cannot bind its address is allowed": {
 			facts:  advertise.Input{New: osdWith("--ms-bind-ipv4=false"), Cluster: cluster, Export: osdReady},

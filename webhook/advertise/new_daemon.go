@@ -48,7 +48,7 @@ func decideNewDaemon(in Input) admit.Decision {
 		// The mon's Service was recreated after Rook had stored the mon's address. mon_host has the lost address too,
 		// and a mon that starts with it never joins the quorum. Rook stores the new address when it retries.
 		return admit.Decision{Action: admit.Refuse, Code: reason.EndpointWrong, Message: fmt.Sprintf(
-			"%s cannot be given its global IP %s: it %s, %s; Rook will retry",
+			"%s cannot be given its global IP %s: it %s, %s",
 			daemon, in.Export.GlobalIP, reason.EndpointWrong.Sentence(), in.Listed)}
 	}
 	return in.createAt(in.Export.GlobalIP, reason.Rewritten)
@@ -73,7 +73,7 @@ func (in Input) isDeferred() bool {
 func (in Input) createAtRooksAddress() admit.Decision {
 	if written, _ := rook.Address(in.New); in.Listed.IsValid() && in.Listed != written {
 		return admit.Decision{Action: admit.Refuse, Code: reason.EndpointWrong, Message: fmt.Sprintf(
-			"%s cannot be created at %s: it %s, %s; Rook will retry",
+			"%s cannot be created at %s: it %s, %s",
 			in.Daemon, written, reason.EndpointWrong.Sentence(), in.Listed)}
 	}
 	if in.isDeferred() {
@@ -93,7 +93,7 @@ func (in Input) createAt(address netip.Addr, why reason.Code) admit.Decision {
 	// although the mon endpoints and their copies all have its global IP.
 	if in.Daemon.Type == rook.Mon && cannotRewrite {
 		d.Action = admit.Refuse
-		d.Message = fmt.Sprintf("%s cannot be given its global IP %s: its Deployment %s; Rook will retry",
+		d.Message = fmt.Sprintf("%s cannot be given its global IP %s: its Deployment %s",
 			in.Daemon, address, d.Code.Sentence())
 	}
 	return d

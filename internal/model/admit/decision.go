@@ -59,5 +59,5 @@ func HoldOrRefuse(d rook.Daemon, code reason.Code, obstacle string, holdEnded re
 
 // NotReady returns the message that rejects a new daemon. The obstacle is a clause that can follow a colon.
 func NotReady(d rook.Daemon, obstacle string) string {
-	return fmt.Sprintf("%s is not ready for its global IP: %s; Rook will retry", d, obstacle)
+	return fmt.Sprintf("%s is not ready for its global IP: %s", d, obstacle)
 }

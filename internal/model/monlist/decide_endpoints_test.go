@@ -164,7 +164,7 @@ func TestDecideEndpoints(t *testing.T) {
 			mons:   mons{"a": {Export: fixture.WaitingExport(), ClusterIPs: aNew.ClusterIPs}},
 			action: admit.Hold, code: reason.EndpointUnknown,
 			message: `mon "a" is not ready for its global IP: ServiceExport rook-ceph/rook-ceph-mon-a is not Valid ` +
-				`(AwaitingExport: awaiting aggregation on the broker); Rook will retry`,
+				`(AwaitingExport: awaiting aggregation on the broker)`,
 		},
 		"the only mon is allowed without a Service, because Rook creates it after this write": {
 			write: endpointsMap("a=242.0.0.9:6789"), stored: endpointsMap("a=242.0.0.9:6789"),
@@ -256,7 +256,7 @@ func TestDecideEndpoints(t *testing.T) {
 			write: highest(endpointsMap("q=10.99.1.10:6789"), "15"), mons: mons{}, holdEnded: reason.HoldEnded,
 			action: admit.Refuse, code: reason.EndpointUnknown,
 			message: `mon "q" is not ready for its global IP: it has no export yet (export ` +
-				`rook-ceph/rook-ceph-mon-q); Rook will retry`,
+				`rook-ceph/rook-ceph-mon-q)`,
 		},
 
 		// New mons without an address.
@@ -265,20 +265,20 @@ func TestDecideEndpoints(t *testing.T) {
 			mons:   mons{"a": aCreated, "b": bWaiting},
 			action: admit.Hold, code: reason.EndpointUnknown,
 			message: `mon "b" is not ready for its global IP: ServiceExport rook-ceph/rook-ceph-mon-b is not Valid ` +
-				`(AwaitingExport: awaiting aggregation on the broker); Rook will retry`,
+				`(AwaitingExport: awaiting aggregation on the broker)`,
 		},
 		"a new mon without an address is rejected after the hold": {
 			write: endpointsMap("a=242.0.0.1:6789,b=10.96.0.2:6789"), stored: endpointsMap("a=242.0.0.1:6789"),
 			mons: mons{"a": aCreated, "b": bWaiting}, holdEnded: reason.HoldEnded,
 			action: admit.Refuse, code: reason.EndpointUnknown,
 			message: `mon "b" is not ready for its global IP: ServiceExport rook-ceph/rook-ceph-mon-b is not Valid ` +
-				`(AwaitingExport: awaiting aggregation on the broker); Rook will retry`,
+				`(AwaitingExport: awaiting aggregation on the broker)`,
 		},
 		"a new mon without an export is rejected in a dry run": {
 			write: endpointsMap("a=10.96.0.1:6789"), mons: mons{}, holdEnded: reason.HoldEnded,
 			action: admit.Refuse, code: reason.EndpointUnknown,
 			message: `mon "a" is not ready for its global IP: it has no export yet (export ` +
-				`rook-ceph/rook-ceph-mon-a); Rook will retry`,
+				`rook-ceph/rook-ceph-mon-a)`,
 		},
 		"a new mon whose address is in use is held": {
 			write: endpointsMap("a=242.0.0.1:6789,b=10.96.0.2:6789"), stored: endpointsMap("a=242.0.0.1:6789"),
@@ -288,7 +288,7 @@ func TestDecideEndpoints(t *testing.T) {
 			},
 			action: admit.Hold, code: reason.EndpointUnknown,
 			message: `mon "b" is not ready for its global IP: it was given the global IP of another daemon, ` +
-				`242.0.0.2, which belongs to other/rook-ceph-osd-1; Rook will retry`,
+				`242.0.0.2, which belongs to other/rook-ceph-osd-1`,
 		},
 		"new mons are rejected if too many requests are held": {
 			write: endpointsMap("b=10.96.0.2:6789,a=10.96.0.1:6789"), mons: mons{"a": aWaiting, "b": bWaiting},
@@ -296,7 +296,7 @@ func TestDecideEndpoints(t *testing.T) {
 			action:    admit.Refuse, code: reason.TooManyHeld,
 			message: `mon "b" is not ready for its global IP: ServiceExport rook-ceph/rook-ceph-mon-b is not Valid ` +
 				`(AwaitingExport: awaiting aggregation on the broker); it was not held because too many requests are ` +
-				`waiting; Rook will retry`,
+				`waiting`,
 		},
 
 		// All other writes are corrected, and never held or rejected.
@@ -400,7 +400,7 @@ func TestDecideEndpoints(t *testing.T) {
 			holdEnded: reason.HoldEnded,
 			action:    admit.Refuse, code: reason.EndpointUnknown,
 			message: `mon "b" is not ready for its global IP: ServiceExport rook-ceph/rook-ceph-mon-b is not Valid ` +
-				`(AwaitingExport: awaiting aggregation on the broker); Rook will retry`,
+				`(AwaitingExport: awaiting aggregation on the broker)`,
 		},
 		"a malformed list": {
 			write: endpointsMap("garbage"), mons: mons{"a": aNew}, holdEnded: reason.HoldEnded,
