@@ -87,7 +87,8 @@ func (l *limitedListener) add(c *connection) (surplus *connection) {
 			continue
 		}
 		if unused := oldestUnused(open); unused != nil {
-			surplus, most = unused, len(open)
+			surplus = unused
+			most = len(open)
 		}
 	}
 	return surplus

@@ -59,8 +59,12 @@ func (h handler) storeRejection(ctx context.Context, req admission.Request, a an
 	}
 	ctx, cancel := detach(ctx, readTimeout)
 	defer cancel()
-	if isRook, err := h.view.IsOperator(ctx, rook.ServiceAccount(req.UserInfo.Username)); err != nil || !isRook {
+	isRook, err := h.view.IsOperator(ctx, rook.ServiceAccount(req.UserInfo.Username))
+	if err != nil {
 		return err
+	}
+	if !isRook {
+		return nil
 	}
 	message := a.message
 	if a.fault != nil {
@@ -78,7 +82,8 @@ func (h handler) decideOrRecover(ctx context.Context, req admission.Request) (a 
 			err = panicError(ctx, req, cause)
 		}
 	}()
-	if req.SubResource != "" || (req.Operation != admissionv1.Create && req.Operation != admissionv1.Update) {
+	isCreateOrUpdate := req.Operation == admissionv1.Create || req.Operation == admissionv1.Update
+	if req.SubResource != "" || !isCreateOrUpdate {
 		return answer{code: reason.AlreadyRight}, nil
 	}
 	reads, cancel := readContext(ctx)
@@ -143,7 +148,8 @@ type Handlers struct {
 
 // NewHandlers creates a handler for each path that admits Rook's objects.
 func NewHandlers(view View, ensurer Ensurer, global GlobalRange, opts Options) *Handlers {
-	m, changes := registeredMetrics(), newSignals()
+	m := registeredMetrics()
+	changes := newSignals()
 	h := &Handlers{
 		byPath: map[string]handler{}, holds: newHolds(opts, changes, m), changes: changes, sources: opts.Sources,
 	}

@@ -1,7 +1,6 @@
 package webhook
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"net/http"
@@ -39,10 +38,12 @@ type holds struct {
 }
 
 func newHolds(opts Options, s *signals, m *metrics) *holds {
+	if opts.Clock == nil {
+		opts.Clock = clock.RealClock{}
+	}
 	return &holds{
-		limit: opts.Hold, capacity: int64(opts.MaxHeld), signals: s, metrics: m,
-		clock: cmp.Or[clock.Clock](opts.Clock, clock.RealClock{}),
-		used:  map[quotaKey]int64{}, stopping: make(chan struct{}),
+		limit: opts.Hold, capacity: int64(opts.MaxHeld), signals: s, metrics: m, clock: opts.Clock,
+		used: map[quotaKey]int64{}, stopping: make(chan struct{}),
 	}
 }
 

@@ -137,7 +137,8 @@ func (l *limits) reserve(ctx context.Context, body *incomingBody, memory int64) 
 // cost estimates how many bytes of memory it takes to decode a JSON body. That is its length, plus a surcharge if it
 // contains an unusually large number of objects or values.
 func cost(body []byte) int64 {
-	objects, values := countJSON(body, "{"), countJSON(body, ",")
+	objects := countJSON(body, "{")
+	values := countJSON(body, ",")
 	return max(minCost, int64(len(body))+objectCost*max(0, objects-freeObjects)+valueCost*max(0, values-freeValues))
 }
 

@@ -14,14 +14,14 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/webhook/advertise"
 )
 
-// The ports that are redirected. A Ceph daemon takes the first free ones from ms_bind_port_min, which is 6800 by
-// default. A pod has one daemon, so the range is more than large enough.
+// The range of ports that are redirected. A Ceph daemon takes the first free ports from ms_bind_port_min, which is 6800
+// by default. A pod only has one daemon, so this range is more than large enough.
 const (
 	firstCephPort = 6800
 	lastCephPort  = 6899
 )
 
-// AddCommand adds the command to the root command of the program. It is hidden, because no user runs it.
+// AddCommand adds the add-address command to the program's root command. It is hidden, because users never run it.
 func AddCommand(root *cobra.Command) {
 	root.AddCommand(&cobra.Command{
 		Use:    advertise.AddAddressCommand + " IP",
@@ -38,8 +38,9 @@ func AddCommand(root *cobra.Command) {
 	})
 }
 
-// addAddress adds the address to the loopback interface, and redirects TCP connections to Ceph's ports at any other
-// address to it. The container can run again in the same pod, so it replaces what exists.
+// addAddress adds the address to the loopback interface. It also redirects TCP connections that arrive at Ceph's ports
+// on any other address, such as the pod IP, because the daemon only listens on the global IP. The init container can
+// run again in the same pod, so addAddress replaces whatever an earlier run has left.
 func addAddress(ip netip.Addr) error {
 	loopback, err := netlink.LinkByName("lo")
 	if err != nil {
@@ -57,14 +58,14 @@ func addAddress(ip netip.Addr) error {
 		return fmt.Errorf("connect to nftables: %w", err)
 	}
 	table := &nftables.Table{Family: family, Name: "rook-clusterset"}
-	// Only an existing table can be deleted.
+	// Start with an empty table. Deleting a table that doesn't exist is an error, so add it first.
 	rules.AddTable(table)
 	rules.DelTable(table)
 	rules.AddTable(table)
 	incoming := rules.AddChain(natChain(table, "prerouting", nftables.ChainHookPrerouting))
 	rules.AddRule(&nftables.Rule{Table: table, Chain: incoming, Exprs: redirectTo(ip, family)})
-	// A proxy in the pod dials the pod IP. Only connections within the pod use lo, so those to other daemons are not
-	// redirected.
+	// A proxy in the same pod dials the pod IP, so redirect outgoing connections too. Only those within the pod go
+	// through lo, so connections to other daemons aren't affected.
 	local := rules.AddChain(natChain(table, "output", nftables.ChainHookOutput))
 	viaLoopback := []expr.Any{
 		&expr.Meta{Key: expr.MetaKeyOIFTYPE, Register: 1},
@@ -77,8 +78,8 @@ func addAddress(ip netip.Addr) error {
 	return nil
 }
 
-// natPriority lets the redirect come before the rules of a service mesh, which have the usual priority -100. Of chains
-// with the same priority, the one that was added last comes first, and the first that translates a connection decides.
+// natPriority puts the redirect ahead of a service mesh's rules, which have the usual priority of -100. The first chain
+// that translates a connection wins, and among chains with the same priority, that is the one added last.
 const natPriority = -150
 
 func natChain(table *nftables.Table, name string, hook *nftables.ChainHook) *nftables.Chain {
@@ -88,7 +89,7 @@ func natChain(table *nftables.Table, name string, hook *nftables.ChainHook) *nft
 	}
 }
 
-// redirectTo returns the rule that gives TCP connections to Ceph's ports this destination address.
+// redirectTo returns the rule that changes the destination of TCP connections to Ceph's ports to ip.
 func redirectTo(ip netip.Addr, family nftables.TableFamily) []expr.Any {
 	return []expr.Any{
 		&expr.Meta{Key: expr.MetaKeyL4PROTO, Register: 1},

@@ -1,2 +1,4 @@
-// Package addaddress is the command of the init container that gives the pod of a Ceph daemon its global IP.
+// Package addaddress implements the init container that adds the global IP of an MDS or mgr to its pod, so that the
+// daemon can bind that address. It only configures the pod's network: package advertise decides which pods get the
+// container, and with which address.
 package addaddress
