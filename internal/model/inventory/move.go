@@ -6,8 +6,10 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
@@ -31,20 +33,41 @@ func ReadMove(u *unstructured.Unstructured) *Move {
 	if u == nil {
 		return nil
 	}
-	text := func(field string) string {
-		value, _, _ := unstructured.NestedString(u.Object, "spec", field)
-		return value
+	var object v1alpha1.MonMove
+	content := map[string]any{"spec": wellFormedSpec(u)}
+	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(content, &object); err != nil {
+		return nil
 	}
 	m := &Move{
-		Mon: text("mon"), From: rook.AddressOrNone(text("from")), To: rook.AddressOrNone(text("to")),
-		Since: rook.TimeOrNone(text("since")), ReturnCause: text("returnCause"),
-		UID: u.GetUID(), Version: u.GetResourceVersion(),
-		ObjectUID: types.UID(text("objectUID")), DeploymentUID: types.UID(text("deploymentUID")),
+		Mon:           object.Spec.Mon,
+		From:          rook.AddressOrNone(object.Spec.From),
+		To:            rook.AddressOrNone(object.Spec.To),
+		Since:         object.Spec.Since.UTC(),
+		ReturnCause:   object.Spec.ReturnCause,
+		UID:           u.GetUID(),
+		Version:       u.GetResourceVersion(),
+		ObjectUID:     types.UID(object.Spec.ObjectUID),
+		DeploymentUID: types.UID(object.Spec.DeploymentUID),
 	}
 	if !m.From.IsValid() || !m.To.IsValid() {
 		return nil
 	}
 	return m
+}
+
+// wellFormedSpec returns a MonMove's spec without the fields that would make the conversion fail. One malformed field
+// must not hide the move, because the admission policy acts on the object regardless. All fields are strings in JSON.
+func wellFormedSpec(u *unstructured.Unstructured) map[string]any {
+	stored, _ := u.Object["spec"].(map[string]any)
+	spec := map[string]any{}
+	for name, value := range stored {
+		text, isString := value.(string)
+		isInvalidTime := name == "since" && rook.TimeOrNone(text).IsZero()
+		if isString && !isInvalidTime {
+			spec[name] = text
+		}
+	}
+	return spec
 }
 
 // MoveAuthor says whether the leader has made a MonMove.
