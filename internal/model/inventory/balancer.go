@@ -13,22 +13,23 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// The values of rook.AppLabel on the LoadBalancer Services of rook-clusterset. Rook finds its own Services by this
-// label, so they differ from Rook's.
+// The values of rook.AppLabel on our LoadBalancer Services. They differ from Rook's values, because Rook finds its own
+// Services by this label.
 const (
-	// ExportApp is for the Services of the range provider.
+	// ExportApp marks the Services of the range provider.
 	ExportApp = v1alpha1.Manager + "-export"
-	// FallbackApp is for the Services that serve an address which the MCS implementation has lost.
+	// FallbackApp marks the Services that keep serving an address after the MCS implementation has lost it.
 	FallbackApp = v1alpha1.Manager + "-fallback"
 )
 
-// BalancerPrefix begins the name of each LoadBalancer Service of rook-clusterset.
+// BalancerPrefix is the prefix of the names of our LoadBalancer Services.
 const BalancerPrefix = v1alpha1.Manager + "-"
 
 // BalancerName returns the name of the LoadBalancer Service of a daemon, such as rook-clusterset-mon-a.
 func BalancerName(d rook.Daemon) string { return BalancerPrefix + string(d.Type) + "-" + d.ID }
 
-// DaemonName returns the name of the daemon that a LoadBalancer Service belongs to. It returns any other name as it is.
+// DaemonName converts the name of one of our LoadBalancer Services into the name of its daemon's Deployment. It returns
+// any other name unchanged.
 func DaemonName(service string) string {
 	if rest, isBalancer := strings.CutPrefix(service, BalancerPrefix); isBalancer {
 		return rook.NamePrefix + rest
@@ -36,20 +37,22 @@ func DaemonName(service string) string {
 	return service
 }
 
-// DaemonOfBalancer returns the daemon of a LoadBalancer Service that has this value of rook.AppLabel.
+// DaemonOfBalancer returns the daemon that one of our LoadBalancer Services belongs to. It returns false unless the
+// Service has such a name and its rook.AppLabel is app.
 func DaemonOfBalancer(service metav1.Object, app string) (rook.Daemon, bool) {
 	kind, id, isDaemon := rook.ParseName(DaemonName(service.GetName()))
 	daemon := rook.Daemon{Type: kind, ID: id, Namespace: service.GetNamespace()}
 	return daemon, isDaemon && service.GetName() == BalancerName(daemon) && service.GetLabels()[rook.AppLabel] == app
 }
 
-// RequestedAddress returns the address that a LoadBalancer Service of rook-clusterset asks for, or none.
+// RequestedAddress returns the address that one of our LoadBalancer Services requests. The result is invalid if the
+// annotation is missing or malformed.
 func RequestedAddress(service *corev1.Service) netip.Addr {
 	return rook.AddressOrNone(service.Annotations[v1alpha1.AddressAnnotation])
 }
 
-// ServedAddresses returns the addresses in the status of a Service. Any user can write labels, annotations and the
-// spec, but only a load balancer, the leader or an admin can write the status.
+// ServedAddresses returns the addresses in a Service's status. They are more trustworthy than its labels, annotations
+// and spec, which ordinary users can write. Only a load balancer, the leader or an admin can write the status.
 func ServedAddresses(service *corev1.Service) (addresses []netip.Addr) {
 	for _, entry := range service.Status.LoadBalancer.Ingress {
 		if address := rook.AddressOrNone(entry.IP); address.IsValid() {
@@ -59,17 +62,19 @@ func ServedAddresses(service *corev1.Service) (addresses []netip.Addr) {
 	return addresses
 }
 
-// Serves returns whether the status of a Service has the address.
+// Serves reports whether the address is in the Service's status.
 func Serves(service *corev1.Service, address netip.Addr) bool {
 	return slices.Contains(ServedAddresses(service), address)
 }
 
-// IsRouted returns whether the leader writes the status of the Service.
+// IsRouted reports whether the Service is in routed mode, where the leader writes its status instead of a load
+// balancer.
 func IsRouted(service *corev1.Service) bool {
 	return service.Spec.LoadBalancerClass != nil && *service.Spec.LoadBalancerClass == v1alpha1.RoutedClass
 }
 
-// BalancerProblem returns why kube-proxy does not serve exactly the requested address of a Service, or nil.
+// BalancerProblem returns nil if kube-proxy serves exactly the address that the Service requests, and otherwise the
+// reason why it doesn't.
 func BalancerProblem(service *corev1.Service) *reason.Reason {
 	requested := RequestedAddress(service)
 	name := "Service " + service.Namespace + "/" + service.Name
@@ -85,7 +90,7 @@ func BalancerProblem(service *corev1.Service) *reason.Reason {
 	for _, entry := range ingress {
 		switch {
 		case entry.IP == "":
-			// Some load balancers report a name, and the address in another entry.
+			// Some load balancers report a hostname in one entry and the address in another.
 		case rook.AddressOrNone(entry.IP) != requested:
 			return reason.Errorf(reason.LoadBalancerUnsuitable,
 				"%s requests %s but got %s; check that --load-balancer-annotation is the annotation that this load "+
@@ -105,10 +110,10 @@ func BalancerProblem(service *corev1.Service) *reason.Reason {
 	return nil
 }
 
-// BalancerAnnotations are the annotations of a LoadBalancer Service that are read.
+// BalancerAnnotations are the annotations that we read from a LoadBalancer Service.
 var BalancerAnnotations = []string{v1alpha1.AddressAnnotation, v1alpha1.CIDRAnnotation, v1alpha1.CauseAnnotation}
 
-// trimBalancer keeps the fields that are only read of LoadBalancer Services.
+// trimBalancer copies the fields that we only read from LoadBalancer Services into trimmed, and limits their size.
 func trimBalancer(trimmed, s *corev1.Service) {
 	const maxValue = 64
 	for _, key := range BalancerAnnotations {
@@ -123,8 +128,9 @@ func trimBalancer(trimmed, s *corev1.Service) {
 	trimmed.Spec.ExternalTrafficPolicy = s.Spec.ExternalTrafficPolicy
 	trimmed.Spec.AllocateLoadBalancerNodePorts = s.Spec.AllocateLoadBalancerNodePorts
 	trimmed.Spec.LoadBalancerIP = reason.Shorten(s.Spec.LoadBalancerIP, maxValue)
-	for _, text := range s.Spec.LoadBalancerSourceRanges[:min(len(s.Spec.LoadBalancerSourceRanges),
-		MaxSourceRanges+1)] {
+	// Keep one more than the limit, so that a list that is too long still looks too long.
+	ranges := s.Spec.LoadBalancerSourceRanges
+	for _, text := range ranges[:min(len(ranges), MaxSourceRanges+1)] {
 		trimmed.Spec.LoadBalancerSourceRanges = append(trimmed.Spec.LoadBalancerSourceRanges,
 			strings.Clone(reason.Shorten(text, maxValue)))
 	}
@@ -135,5 +141,5 @@ func trimBalancer(trimmed, s *corev1.Service) {
 	}
 }
 
-// MaxSourceRanges limits the entries of v1alpha1.SourceRangesAnnotation.
+// MaxSourceRanges is the maximum number of ranges in v1alpha1.SourceRangesAnnotation.
 const MaxSourceRanges = 32

@@ -15,49 +15,54 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Cluster has the fields of a CephCluster that decisions need.
+// Cluster is a CephCluster, reduced to what our decisions need, together with the settings of its namespace.
 type Cluster struct {
 	Namespace, Name string
 	UID             types.UID
 	rook.Network
-	// HasGlobalIPs is true if a mon was created with a global IP. It is only set if the network or the release of
-	// Rook is not supported.
+	// HasGlobalIPs is true if a mon was created with a global IP. It only matters, and is only set, if the cluster's
+	// network or Rook version is unsupported.
 	HasGlobalIPs bool
-	// Settings are those of the namespace, and Provider is its source of global IPs.
+	// Settings are the labels and annotations of the namespace, and Provider is where its global IPs come from.
 	Settings settings.Namespace
 	Provider Provider
-	// CannotBegin is true if all mons are at their ClusterIPs, and the provider has no address for any of them. Rook
-	// then creates daemons as it did before the namespace was enabled, so that it can still replace a mon.
+	// CannotBegin is true if a migration can't begin, because all mons are at their ClusterIPs and the provider has no
+	// address for any of them. New daemons then keep Rook's addresses, as they did before the namespace was enabled, so
+	// that Rook can still replace a mon.
 	CannotBegin bool
-	// IsDeferred is true if all mons are at their ClusterIPs, and the migration is suspended or has found its addresses
-	// unreachable. ReplacesMon is true if the migration has nevertheless stopped a mon, so that Rook replaces it.
+	// IsDeferred is true if all mons are at their ClusterIPs, and the migration is suspended or has found the new
+	// addresses unreachable. ReplacesMon is true if the migration has nevertheless stopped a mon for Rook to replace.
+	// See Defers for the effect.
 	IsDeferred, ReplacesMon bool
 	// Encrypted is true if the CephCluster enables the encryption of Ceph's traffic.
 	Encrypted bool
-	// NativeMultiCluster is true if Rook itself exports the daemons.
+	// NativeMultiCluster is true if spec.network.multiClusterService is enabled, so that Rook exports the daemons
+	// itself.
 	NativeMultiCluster bool
-	External           bool
+	// External is true if the CephCluster only connects to a Ceph cluster that runs elsewhere.
+	External bool
 
-	// CephVersion is as Rook writes it, for example 18.2.7-0.
+	// CephVersion is the version in the CephCluster's status, such as 18.2.7-0.
 	CephVersion string
 	Phase       string
-	// MonCount is the number of wanted mons, or zero if the CephCluster does not set it.
+	// MonCount is spec.mon.count, or zero if that isn't set.
 	MonCount int
 	Deleting bool
-	// PausedSince is since when a migration has paused the full reconciles of Rook, or zero.
+	// PausedSince is when a migration paused Rook's full reconciles. It is zero if they aren't paused.
 	PausedSince time.Time
-	// RookVersion comes from the label RookVersionLabel of the Deployments, because a CephCluster does not contain it.
+	// RookVersion comes from rook.RookVersionLabel on the Deployments, because the CephCluster doesn't contain it.
 	RookVersion string
 }
 
-// ReadCluster reads a CephCluster. A field that is missing or has the wrong type counts as unset. Network.Add adds the
-// settings in other objects.
+// ReadCluster converts a CephCluster. A field that is missing or has the wrong type counts as unset. The caller has to
+// fill in what comes from other objects, such as the settings and, with Network.Add, the rest of the network
+// configuration.
 func ReadCluster(u *unstructured.Unstructured) Cluster {
-	is := func(path ...string) bool {
+	boolAt := func(path ...string) bool {
 		value, _, _ := unstructured.NestedBool(u.Object, path...)
 		return value
 	}
-	text := func(path ...string) string {
+	stringAt := func(path ...string) string {
 		value, _, _ := unstructured.NestedString(u.Object, path...)
 		return value
 	}
@@ -67,11 +72,11 @@ func ReadCluster(u *unstructured.Unstructured) Cluster {
 		Name:               u.GetName(),
 		UID:                u.GetUID(),
 		Network:            rook.ReadNetwork(u),
-		NativeMultiCluster: is("spec", "network", "multiClusterService", "enabled"),
-		Encrypted:          is("spec", "network", "connections", "encryption", "enabled"),
-		External:           is("spec", "external", "enable"),
-		CephVersion:        text("status", "version", "version"),
-		Phase:              text("status", "phase"),
+		NativeMultiCluster: boolAt("spec", "network", "multiClusterService", "enabled"),
+		Encrypted:          boolAt("spec", "network", "connections", "encryption", "enabled"),
+		External:           boolAt("spec", "external", "enable"),
+		CephVersion:        stringAt("status", "version", "version"),
+		Phase:              stringAt("status", "phase"),
 		MonCount:           int(count),
 		Deleting:           u.GetDeletionTimestamp() != nil,
 	}
@@ -79,10 +84,10 @@ func ReadCluster(u *unstructured.Unstructured) Cluster {
 	return c
 }
 
-// IsReady returns whether the last reconcile of Rook succeeded and no other one is running.
+// IsReady reports whether Rook's last reconcile succeeded and Rook hasn't started another one.
 func (c Cluster) IsReady() bool { return c.Phase == phaseReady }
 
-// NetworkProblem returns the setting that excludes global IPs, or an empty Reason.
+// NetworkProblem returns the network setting that keeps global IPs from working, or an empty Reason.
 func (c Cluster) NetworkProblem() reason.Reason {
 	if why := c.Obstacle(c.Provider.AllowsIPv6); why != "" {
 		return reason.Reason{Code: reason.NetworkUnsupported, Detail: why}
@@ -90,9 +95,10 @@ func (c Cluster) NetworkProblem() reason.Reason {
 	return reason.Reason{}
 }
 
-// Unsupported returns why the cluster is not supported, or an empty Reason. An unknown version counts as supported,
-// because Rook writes the version only after it has inspected the image. A cluster with global IPs stays supported if
-// its network changes or its Rook is too old, because its daemons would otherwise lose their addresses.
+// Unsupported returns why we don't support the cluster, or an empty Reason if we do. An unknown version counts as
+// supported, because Rook only writes the version after it has inspected the image. A cluster that already has global
+// IPs stays supported even with an unsuitable network or an old Rook, because its daemons would otherwise lose their
+// addresses.
 func (c Cluster) Unsupported() reason.Reason {
 	switch {
 	case c.External:
@@ -115,10 +121,10 @@ func (c Cluster) Unsupported() reason.Reason {
 	return reason.Reason{}
 }
 
-// RookTooOld returns true if the CephCluster is managed by a Rook that is not supported.
+// RookTooOld reports whether the Rook that manages the cluster is older than rook.MinRook.
 func (c Cluster) RookTooOld() bool { return rook.OlderThan(c.RookVersion, rook.MinRook) }
 
-// ReleaseProblem reports a release of Rook that is not supported, or returns an empty Reason.
+// ReleaseProblem returns VersionTooOld if Rook is too old, and otherwise an empty Reason.
 func (c Cluster) ReleaseProblem() reason.Reason {
 	if !c.RookTooOld() {
 		return reason.Reason{}
@@ -126,21 +132,22 @@ func (c Cluster) ReleaseProblem() reason.Reason {
 	return *reason.Errorf(reason.VersionTooOld, "Rook %s: upgrade to v%s or later", c.RookVersion, rook.MinRook)
 }
 
-// A migration pauses the full reconciles of a CephCluster with SkipReconcileLabel. Its value has this prefix, and the
-// time of the pause.
+// A migration pauses Rook's full reconciles by setting rook.SkipReconcileLabel on the CephCluster. The value is this
+// prefix followed by the time, which tells our pause apart from an admin's.
 const (
 	pausePrefix = v1alpha1.Manager + "-"
 	pauseTime   = "2006-01-02T150405Z"
 )
 
-// PauseLimit is the maximum duration of a pause, unless a mon is being replaced. After it, Rook reconciles once.
+// PauseLimit is how long a pause may last, unless a mon is being replaced. After that time, the migration lets Rook
+// reconcile once.
 const PauseLimit = 30 * time.Minute
 
-// PauseValue returns the value of SkipReconcileLabel for a pause that begins at this time.
+// PauseValue returns the value of rook.SkipReconcileLabel for a pause that begins at the given time.
 func PauseValue(at time.Time) string { return pausePrefix + at.UTC().Format(pauseTime) }
 
-// readSkipLabel returns since when a migration has paused the reconciles of a CephCluster, or that another client skips
-// them.
+// readSkipLabel interprets rook.SkipReconcileLabel on a CephCluster. If a migration has set the label, it returns when
+// the pause began. If somebody else has, skipped is true.
 func readSkipLabel(cluster *unstructured.Unstructured) (pausedSince time.Time, skipped bool) {
 	value, labelled := cluster.GetLabels()[rook.SkipReconcileLabel]
 	since, paused := strings.CutPrefix(value, pausePrefix)
@@ -150,11 +157,11 @@ func readSkipLabel(cluster *unstructured.Unstructured) (pausedSince time.Time, s
 	return pausedSince, labelled && pausedSince.IsZero()
 }
 
-// Paused returns whether a migration has paused the full reconciles of Rook.
+// Paused reports whether a migration has paused Rook's full reconciles.
 func (c Cluster) Paused() bool { return !c.PausedSince.IsZero() }
 
-// ControlledBy returns an owner reference that makes Rook notice the deletion of the object. It does not block the
-// deletion of the CephCluster, which would need the right to set finalizers of CephClusters.
+// ControlledBy returns an owner reference to the CephCluster, which makes Rook notice when the owned object is deleted.
+// It doesn't set blockOwnerDeletion, because that would require the permission to update the CephCluster's finalizers.
 func ControlledBy(c Cluster) metav1.OwnerReference {
 	return metav1.OwnerReference{
 		APIVersion:         rook.CephGroup + "/" + rook.CephAPIVersion,
@@ -166,17 +173,22 @@ func ControlledBy(c Cluster) metav1.OwnerReference {
 	}
 }
 
-// phaseReady is the phase of a CephCluster after a reconcile.
+// phaseReady is the phase of a CephCluster after a successful reconcile.
 const phaseReady = "Ready"
 
-// Controls returns whether the CephCluster controls the daemon, itself or with a CephFilesystem. A namespace has only
-// one CephCluster.
+// Controls reports whether the daemon belongs to this CephCluster, either directly or through a CephFilesystem. A
+// namespace has only one CephCluster, so every CephFilesystem in it counts.
 func (c Cluster) Controls(d rook.Daemon) bool {
-	return d.Cluster != "" && (d.Cluster == c.Name || d.Type.OwnerKind() != rook.CephClusterKind)
+	if d.Cluster == "" {
+		return false
+	}
+	isOwnedByFilesystem := d.Type.OwnerKind() != rook.CephClusterKind
+	return d.Cluster == c.Name || isOwnedByFilesystem
 }
 
-// PortProblem returns the setting because of which the daemons of an enabled type keep their pod IPs, or an empty
-// Reason. At their global IPs, not even their own cluster would reach them.
+// PortProblem returns the setting that makes the MDS daemons or mgrs listen on unexpected ports, or an empty Reason.
+// Such daemons keep their pod IPs although their type is enabled, because not even their own cluster could reach them
+// at a global IP.
 func (c Cluster) PortProblem() reason.Reason {
 	for _, t := range c.Settings.Types {
 		if c.OtherPorts(t) != "" && c.WantsGlobalIPs() {
@@ -188,7 +200,7 @@ func (c Cluster) PortProblem() reason.Reason {
 	return reason.Reason{}
 }
 
-// SkipReason returns why the whole CephCluster is skipped, or an empty Reason.
+// SkipReason returns why we leave the whole CephCluster alone, or an empty Reason if we manage it.
 func (c Cluster) SkipReason() reason.Reason {
 	if c.Deleting {
 		return reason.Reason{

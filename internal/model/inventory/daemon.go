@@ -9,34 +9,39 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Daemon is a daemon in a Snapshot: what its own objects show, and what only the whole namespace does.
+// Daemon is a daemon in a Snapshot. It extends Observed with the facts that require looking at the whole namespace.
 type Daemon struct {
 	Observed
-	// Listed is the address in Rook's mon endpoints. It is invalid if the daemon is not listed.
+	// Listed is the daemon's address in Rook's mon endpoints. It is invalid if the daemon isn't listed there.
 	Listed netip.Addr
-	// Replacing is true for the mons in a failover: the one that Rook stopped, and the new one.
+	// Replacing is true for both mons of a failover: the stopped one and its replacement.
 	Replacing bool
-	// Foreign is true if the address is neither a ClusterIP of the daemon nor a global IP of this cluster.
+	// Foreign is true if the advertised address is neither one of the daemon's ClusterIPs nor in this cluster's range
+	// of global IPs.
 	Foreign bool
-	// Denial is the write for this daemon that the API server denies, or nil.
+	// Denial is a write for this daemon that the API server keeps denying, or nil.
 	Denial *Denial
-	// Fallback is the Service by which the leader serves the address of the daemon, or nil.
+	// Fallback is the fallback Service through which the leader serves the daemon's address, or nil.
 	Fallback *corev1.Service
-	// Unschedulable is only set in the input of a migration.
+	// Unschedulable says why a new pod of the daemon couldn't be scheduled. It is only set in a migration's input.
 	Unschedulable Unschedulable
-	// IsCutOff is true for a daemon that has to leave a global IP which doesn't work. It is also only set there.
+	// IsCutOff is true if the daemon has to leave a global IP that doesn't work. It is only set in a migration's input.
 	IsCutOff bool
 }
 
-// LacksGlobalIP returns whether a mon was created with another address than a global IP. One that advertises its
-// recorded global IP never was, whatever the range of global IPs is said to be now.
-func (d Daemon) LacksGlobalIP() bool { return d.KeepsClusterIP() || d.Foreign && !d.AtGlobalIP() }
+// LacksGlobalIP reports whether a mon was created with an address that isn't a global IP. It is false for a mon that
+// advertises its recorded global IP, even if that address is outside the range that is configured now.
+func (d Daemon) LacksGlobalIP() bool {
+	isAtForeignAddress := d.Foreign && !d.AtGlobalIP()
+	return d.KeepsClusterIP() || isAtForeignAddress
+}
 
-// SetForeign sets Foreign, given the ranges of global IPs. It is false if they are unknown.
+// SetForeign computes Foreign from the cluster's ranges of global IPs. If the ranges are unknown, no address is
+// foreign.
 func (d *Daemon) SetForeign(global []netip.Prefix) {
 	isGlobal := len(global) == 0 ||
 		slices.ContainsFunc(global, func(r netip.Prefix) bool { return r.Contains(d.Address) })
-	// A daemon whose Service was lost can still be at its old ClusterIP.
+	// Without a Service we can't tell, because the daemon may still be at the ClusterIP of the lost Service.
 	d.Foreign = d.Deployed && d.Address.IsValid() && len(d.ClusterIPs) > 0 && !isGlobal &&
 		!slices.Contains(d.ClusterIPs, d.Address)
 }
@@ -51,15 +56,16 @@ func Filter(daemons []Daemon, matches func(Daemon) bool) (found []Daemon) {
 	return found
 }
 
-// SetReplacing sets Replacing. In a failover, one mon is stopped until the new one is in the quorum and in Rook's mon
-// endpoints.
+// SetReplacing computes Replacing for all daemons. It recognizes a failover by exactly one stopped mon, which stays
+// stopped until its replacement is in the quorum and in Rook's mon endpoints.
 func SetReplacing(daemons []Daemon) {
 	stopped := len(Filter(daemons, func(d Daemon) bool { return d.Daemon.Type == rook.Mon && d.Stopped }))
 	for i := range daemons {
 		d := &daemons[i]
-		// A listed mon that was created before has lost its Deployment, which is no part of the failover.
+		// A mon that has run before and has only lost its Deployment isn't part of the failover.
 		isNew := !d.Deployed && !d.Export.Advertised.IsValid()
-		d.Replacing = stopped == 1 && d.Daemon.Type == rook.Mon && (d.Stopped || isNew || !d.Listed.IsValid())
+		isInvolved := d.Stopped || isNew || !d.Listed.IsValid()
+		d.Replacing = stopped == 1 && d.Daemon.Type == rook.Mon && isInvolved
 	}
 }
 

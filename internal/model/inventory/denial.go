@@ -15,24 +15,24 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Denial is a write of rook-clusterset that the API server denied, for example because of an admission policy or a
-// quota. It is an error.
+// Denial is the error for one of our writes that the API server has denied, for example because of an admission policy
+// or a quota.
 type Denial struct {
-	// Kind and Name are those of the object. The scale of a Deployment has the kind Deployment.
+	// Kind and Name identify the object. A write of a Deployment's scale subresource has the kind Deployment.
 	Kind string
 	Name string
-	// Message is that of the API server.
+	// Message is the API server's message.
 	Message string
-	// Since is when the leader first got a denial of this write, and Last when it got the latest one.
+	// Since is when this write was first denied, and Last is when it was most recently denied.
 	Since time.Time
 	Last  time.Time
 }
 
-// maxDenial limits the message, so that an event has room for the remedy.
+// maxDenial is the maximum length of Message in bytes. It leaves room for the remedy in an event.
 const maxDenial = 500
 
-// DeniedWrite returns a *Denial if the error of a write shows that the write fails until an admin acts. It returns
-// other errors, such as a conflict or a timeout, and nil as they are.
+// DeniedWrite converts the error of a write into a *Denial if the write will keep failing until an admin acts. It
+// returns nil and all other errors, such as conflicts and timeouts, unchanged.
 func DeniedWrite(kind, name string, err error) error {
 	status, fromServer := errors.AsType[*apierrors.StatusError](err)
 	if !fromServer || apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) {
@@ -40,7 +40,7 @@ func DeniedWrite(kind, name string, err error) error {
 	}
 	message := reason.Foreign(status.ErrStatus.Message)
 	isRejected := apierrors.IsBadRequest(err) || apierrors.IsForbidden(err) || apierrors.IsInvalid(err)
-	// A webhook can deny with any code, and one that cannot be called fails the write with an internal error.
+	// A webhook can deny a request with any status code, and an unreachable webhook causes an internal error.
 	isByWebhook := strings.Contains(message, "denied the request") ||
 		strings.Contains(message, "failed calling webhook")
 	if !isRejected && !isByWebhook {
@@ -52,7 +52,7 @@ func DeniedWrite(kind, name string, err error) error {
 // Error implements error.
 func (d *Denial) Error() string { return "the API server denied the write: " + d.Message }
 
-// State returns the denial with its remedy.
+// State returns the denial as the state WriteDenied, whose detail includes the remedy.
 func (d *Denial) State(namespace string) reason.Reason {
 	return reason.Reason{
 		Code:   reason.WriteDenied,
@@ -60,13 +60,13 @@ func (d *Denial) State(namespace string) reason.Reason {
 	}
 }
 
-// Action returns the action of the event. Kubernetes counts events with the same reason and action as one, and keeps
-// the first text.
+// Action returns the action for the denial's event. It includes the kind, because Kubernetes merges events with the
+// same reason and action, and only keeps the first message.
 func (d *Denial) Action() string { return "Write" + d.Kind }
 
-// Remedy returns what an admin can do, without a full stop.
+// Remedy returns what an admin can do about the denial, as a sentence without the final period.
 func (d *Denial) Remedy(namespace string) string {
-	// The API server doesn't say in any other way who has denied a request.
+	// The message is the only place where the API server says what has denied a request.
 	switch {
 	case strings.Contains(d.Message, "is forbidden: User "):
 		return strings.TrimSuffix(reason.NoRights.Remedy(namespace, ""), ".")
@@ -87,12 +87,12 @@ func (d *Denial) Remedy(namespace string) string {
 	return exempt
 }
 
-// isByPolicy returns whether the admission policy rook-clusterset-NAME has denied the write.
+// isByPolicy reports whether our ValidatingAdmissionPolicy rook-clusterset-NAME has denied the write.
 func (d *Denial) isByPolicy(name string) bool {
 	return strings.Contains(d.Message, "ValidatingAdmissionPolicy '"+v1alpha1.Manager+"-"+name+"'")
 }
 
-// Daemon returns the daemon whose object was denied. It returns false for an object of the whole cluster.
+// Daemon returns the daemon that the denied write was for. It returns false if the object belongs to the whole cluster.
 func (d *Denial) Daemon(namespace string) (rook.Daemon, bool) {
 	kind, id, isDaemon := rook.ParseName(DaemonName(d.Name))
 	return rook.Daemon{Type: kind, ID: id, Namespace: namespace},

@@ -11,36 +11,40 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Export is the state of the request for the global IP of a daemon, as the provider reports it, and the record of the
-// daemon.
+// Export is a daemon's request for a global IP: a ServiceExport with the mcs provider, or a LoadBalancer Service with
+// the range provider. It combines what the provider reports with the Record that the leader has stored.
 type Export struct {
-	// Kind is the kind of the object in which the provider stores the request. It is empty if there is no such object.
+	// Kind is the kind of the object that holds the request. It is empty if there is no such object.
 	Kind string
-	// ObjectName is the name of that object, if it differs from that of the daemon.
+	// ObjectName is the name of that object. It is only set if it differs from the daemon's name.
 	ObjectName string
-	// Version is its resourceVersion, if it also has the address. It saves a second read.
+	// Version is the object's resourceVersion. It is only set if the object also holds the address, and saves reading
+	// the object a second time.
 	Version string
+	// Exists is true if the object exists, and Managed is true if rook-clusterset created it.
 	Exists  bool
 	Managed bool
-	// Valid is True if the provider has accepted the request, and empty if it has not answered yet.
+	// Valid is True once the provider has accepted the request, and empty until the provider has answered. For a
+	// ServiceExport, it is the status of the Valid condition.
 	Valid        metav1.ConditionStatus
 	ValidReason  string
 	ValidMessage string
-	// Blocker is set if the provider has a reason of its own for a request that it has not accepted.
+	// Blocker is set if the provider has a more specific reason than ExportNotValid for not accepting the request.
 	Blocker reason.Reason
-	// OtherConditions describes other problems that the provider reports.
+	// OtherConditions describes any other problems that the provider reports.
 	OtherConditions string
 	Created         time.Time
 
 	Record
 }
 
-// Ready returns whether a daemon can take the global IP.
+// Ready reports whether a daemon may be given the global IP. The export has to be ours and Valid, and has to have an
+// address that the leader hasn't refused. The webhook holds a new mon or OSD until this is true.
 func (e Export) Ready() bool {
 	return e.Managed && e.Valid == metav1.ConditionTrue && e.GlobalIP.IsValid() && e.Refused == ""
 }
 
-// Name returns how messages name the export of the daemon.
+// Name returns the export's name for messages, such as "ServiceExport rook-ceph/rook-ceph-mon-a".
 func (e Export) Name(d rook.Daemon) string {
 	return cmp.Or(e.Kind, "export") + " " + d.Namespace + "/" + cmp.Or(e.ObjectName, d.Name())
 }
@@ -51,8 +55,9 @@ func (e Export) NotReadyReason(d rook.Daemon) *reason.Reason {
 		return nil
 	}
 	name := e.Name(d)
-	// A refusal can be older than a problem of the export.
+	// A problem that the provider reports takes precedence over a stored refusal, which may be older.
 	hasProblem := e.Valid != "" && e.Valid != metav1.ConditionTrue
+	isOnlyRefused := e.Refused != "" && !hasProblem
 	switch {
 	case !e.Exists && e.Refused.Is(reason.NoAllocation):
 		return &reason.Reason{Code: e.Refused, Detail: e.RefusedDetail}
@@ -60,7 +65,7 @@ func (e Export) NotReadyReason(d rook.Daemon) *reason.Reason {
 		return &reason.Reason{Code: reason.ExportMissing, Detail: name}
 	case !e.Managed:
 		return &reason.Reason{Code: reason.ExportForeign, Detail: name}
-	case e.Refused == reason.ExportStuck, e.Refused != "" && !hasProblem:
+	case e.Refused == reason.ExportStuck, isOnlyRefused:
 		return &reason.Reason{Code: e.Refused, Detail: e.RefusedDetail}
 	case e.Blocker.Code != "":
 		return &e.Blocker
@@ -70,8 +75,7 @@ func (e Export) NotReadyReason(d rook.Daemon) *reason.Reason {
 	return &reason.Reason{Code: reason.AddressUnknown, Detail: name + " is Valid" + e.OtherProblems()}
 }
 
-// condition returns the reason and the message of a Valid condition that is not True, and the problems in other
-// conditions.
+// condition describes a Valid condition that isn't True, followed by the problems in other conditions.
 func (e Export) condition() string {
 	if e.Valid == "" {
 		return "the Valid condition hasn't been reported yet" + e.OtherProblems()
@@ -79,7 +83,8 @@ func (e Export) condition() string {
 	return JoinReason(e.ValidReason, e.ValidMessage) + e.OtherProblems()
 }
 
-// OtherProblems returns the problems in other conditions as a clause that can follow.
+// OtherProblems returns OtherConditions with a leading semicolon, to append to a message. It is empty if there are no
+// such problems.
 func (e Export) OtherProblems() string {
 	if e.OtherConditions == "" {
 		return ""
@@ -87,15 +92,21 @@ func (e Export) OtherProblems() string {
 	return "; " + e.OtherConditions
 }
 
-// JoinReason returns the reason and the message of a condition as one text.
+// JoinReason combines a condition's reason and message into one text. Either of them may be empty.
 func JoinReason(code, message string) string {
-	if code != "" && message != "" {
+	switch {
+	case code != "" && message != "":
 		return code + ": " + message
+	case code != "":
+		return code
+	case message != "":
+		return message
 	}
-	return cmp.Or(code, message, "no reason given")
+	return "no reason given"
 }
 
-// Obstacle returns why the export is not Ready in a clause that can follow a colon.
+// Obstacle returns why the export isn't Ready, as a code and as a clause for admit.NotReady. Both are empty if the
+// export is Ready.
 func (e Export) Obstacle(d rook.Daemon) (reason.Code, string) {
 	why := e.NotReadyReason(d)
 	switch {

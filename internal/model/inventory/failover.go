@@ -6,20 +6,20 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// Failover contains the settings for the failover of mons (rook v1.20 pkg/operator/ceph/cluster/mon/health.go).
-// Environment variables of the operator, which are not known here, override Timeout and Interval.
+// Failover has the CephCluster's settings for mon failover (rook v1.20 pkg/operator/ceph/cluster/mon/health.go). The
+// operator's environment variables can override Timeout and Interval, but we don't read those.
 type Failover struct {
 	// External is true if some mons run outside of Kubernetes.
 	External bool
 	// Stretch is true for a stretch cluster, which has two sites and an arbiter.
 	Stretch bool
-	// Off is true if the health check of mons is disabled, and with it the failover.
+	// Off is true if the mon health check is disabled, which also disables failover.
 	Off bool
-	// Timeout is how long a mon is out of quorum before Rook replaces it. Zero means never.
+	// Timeout is how long a mon has to be out of quorum before Rook replaces it. Zero means that Rook never does.
 	Timeout time.Duration
 	// Interval is the time between two health checks.
 	Interval time.Duration
-	// Skipped is true if the CephCluster has the label SkipReconcileLabel, and no migration added it.
+	// Skipped is true if somebody other than a migration has set rook.SkipReconcileLabel on the CephCluster.
 	Skipped bool
 }
 
@@ -29,7 +29,7 @@ const (
 	defaultMonInterval = 45 * time.Second
 )
 
-// ReadFailover reads a CephCluster. An invalid duration counts as Rook's default.
+// ReadFailover reads the failover settings from a CephCluster. A missing or invalid duration counts as Rook's default.
 func ReadFailover(u *unstructured.Unstructured) Failover {
 	external, _, _ := unstructured.NestedSlice(u.Object, "spec", "mon", "externalMonIDs")
 	zones, _, _ := unstructured.NestedSlice(u.Object, "spec", "mon", "stretchCluster", "zones")

@@ -11,7 +11,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 )
 
-// FallbackCause returns why the daemon needs its fallback Service, or "" if it has none or does not need it any more.
+// FallbackCause returns why the daemon needs its fallback Service, as a value of v1alpha1.CauseAnnotation. It returns
+// "" if the daemon has no such Service or no longer needs it.
 func (d Daemon) FallbackCause() string {
 	if d.Fallback == nil {
 		return ""
@@ -19,12 +20,12 @@ func (d Daemon) FallbackCause() string {
 	return d.Fallback.Annotations[v1alpha1.CauseAnnotation]
 }
 
-// HasFallbackFor returns whether a fallback Service leads from the address to the daemon.
+// HasFallbackFor reports whether a working fallback Service forwards the address to the daemon.
 func (d Daemon) HasFallbackFor(address netip.Addr) bool {
 	return d.Fallback != nil && RequestedAddress(d.Fallback) == address && BalancerProblem(d.Fallback) == nil
 }
 
-// FallbackState returns the state of a daemon that needs this fallback Service, with the remedy.
+// FallbackState returns the state of a daemon that depends on this fallback Service. Its detail includes the remedy.
 func FallbackState(service *corev1.Service) reason.Reason {
 	address := RequestedAddress(service)
 	detail := fmt.Sprintf("no other Service forwards %s to the daemon: check that Submariner's Globalnet is running",

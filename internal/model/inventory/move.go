@@ -13,22 +13,24 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Move is a MonMove: a mon that changes its address.
+// Move is the parsed form of a MonMove, the object that records that a mon is changing its address.
 type Move struct {
 	// Mon is the ID of the mon.
 	Mon      string
 	From, To netip.Addr
 	Since    time.Time
-	// ReturnCause is why the mon returns to the address that it had, or empty.
+	// ReturnCause is why the mon is going back to its original address. It is empty unless the move has failed.
 	ReturnCause string
-	// UID and Version identify the object.
+	// UID and Version are the MonMove's own UID and resourceVersion.
 	UID     types.UID
 	Version string
-	// ObjectUID and DeploymentUID are the objects for which the leader has made it.
+	// ObjectUID and DeploymentUID are the UIDs of the MonMove and of the mon's Deployment, as the leader wrote them
+	// into the spec. Author compares them with the real ones.
 	ObjectUID, DeploymentUID types.UID
 }
 
-// ReadMove reads a MonMove. It returns nil for nil, and for one whose addresses are none.
+// ReadMove converts a MonMove. It returns nil if u is nil, or if either address is missing or invalid. Any other
+// malformed field counts as unset.
 func ReadMove(u *unstructured.Unstructured) *Move {
 	if u == nil {
 		return nil
@@ -70,20 +72,23 @@ func wellFormedSpec(u *unstructured.Unstructured) map[string]any {
 	return spec
 }
 
-// MoveAuthor says whether the leader has made a MonMove.
+// MoveAuthor says whether the leader created a MonMove.
 type MoveAuthor int
 
-// The authors of a MonMove. Only an OwnMove is followed.
+// The possible authors of a MonMove.
 const (
+	// OwnMove means that the leader created the MonMove. Only such a move is carried out.
 	OwnMove MoveAuthor = iota
-	// UnfinishedMove was created by the leader, and lacks its own UID. Nothing has happened to the mon.
+	// UnfinishedMove means that the leader created the MonMove, but hasn't written the object's UID into its spec yet.
+	// Nothing has happened to the mon so far.
 	UnfinishedMove
-	// ForeignMove comes from a backup or from another client.
+	// ForeignMove means that the MonMove was restored from a backup or created by another client.
 	ForeignMove
 )
 
-// Author returns who has made the MonMove, given the Deployment of its mon, which can be nil. If Rook creates that
-// again during a move, it has the new address already.
+// Author returns who created the MonMove. deployment is the mon's Deployment, or nil if it is missing. A Deployment
+// with a different UID is accepted if it already has the new address, which is the case when Rook recreates it during
+// the move.
 func (m *Move) Author(deployment *appsv1.Deployment) MoveAuthor {
 	isSame := deployment != nil && deployment.UID == m.DeploymentUID
 	switch {
@@ -100,9 +105,11 @@ func (m *Move) Author(deployment *appsv1.Deployment) MoveAuthor {
 	return ForeignMove
 }
 
-// HasLostMove returns whether the Deployment of a mon got its address in a move that no container has confirmed, and
-// whose MonMove is gone. The monmap can still have the old address. The record and the annotation each show that,
-// because the first is lost with the status, and Rook removes the second.
+// HasLostMove reports whether a mon's MonMove disappeared after the Deployment got the new address, but before the init
+// container confirmed the move. The monmap may then still have the old address.
+//
+// It checks both the record and the Deployment's annotation, because either can be gone: the record is lost with the
+// status, and Rook's updates remove the annotation.
 func (o Observed) HasLostMove() bool {
 	if o.Daemon.Type != rook.Mon || o.Move != nil || !o.Address.IsValid() {
 		return false
@@ -112,7 +119,7 @@ func (o Observed) HasLostMove() bool {
 	return isAnnotated || o.Export.Asked.For == o.Address
 }
 
-// Of returns the move if it is that of the daemon, and otherwise nil. m can be nil.
+// Of returns m if it moves the given daemon, and otherwise nil. m may be nil.
 func (m *Move) Of(d rook.Daemon) *Move {
 	if m == nil || d.Type != rook.Mon || d.ID != m.Mon {
 		return nil
@@ -120,7 +127,7 @@ func (m *Move) Of(d rook.Daemon) *Move {
 	return m
 }
 
-// IsReturn returns whether the move has failed, and the mon returns.
+// IsReturn reports whether the move has failed and the mon is going back to its original address.
 func (m *Move) IsReturn() bool { return m.ReturnCause != "" }
 
 // Origin returns the address that the mon had before the move.
@@ -131,10 +138,10 @@ func (m *Move) Origin() netip.Addr {
 	return m.From
 }
 
-// MoveSupport says what the installation lacks for a move. The zero value lacks nothing.
+// MoveSupport says what the installation lacks for moving mons. The zero value means that moves are supported.
 type MoveSupport struct {
-	// IsTooOld is true if Kubernetes has no MutatingAdmissionPolicies.
+	// IsTooOld is true if this version of Kubernetes doesn't serve MutatingAdmissionPolicies.
 	IsTooOld bool
-	// Missing is what an admin has to install, or empty.
+	// Missing names the object that an admin still has to install, or is empty.
 	Missing string
 }

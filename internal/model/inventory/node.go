@@ -7,11 +7,11 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// Node is the state of a node of Kubernetes.
+// Node is a Kubernetes Node, reduced to what a migration needs.
 type Node struct {
 	Name    string
 	Created time.Time
-	// IsReady is the condition Ready, and Since is when that last changed.
+	// IsReady is true if the Ready condition is True, and Since is when that condition last changed.
 	IsReady bool
 	Since   time.Time
 	// IsGone is true if the node is being deleted, or is tainted as out of service.
@@ -21,7 +21,7 @@ type Node struct {
 	Taints     []corev1.Taint
 }
 
-// ReadNode reads a Node.
+// ReadNode converts a Kubernetes Node.
 func ReadNode(node *corev1.Node) Node {
 	isOutOfService := slices.ContainsFunc(node.Spec.Taints, func(taint corev1.Taint) bool {
 		return taint.Key == corev1.TaintNodeOutOfService

@@ -1,5 +1,3 @@
-// Package inventory has what is known about a CephCluster, its daemons and their exports, and the state that follows
-// from it. Its functions are pure: no client, no clock, no log.
 package inventory
 
 import (
@@ -14,34 +12,40 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Observed is what the objects of one daemon show. Admission and the exporter read it without the other daemons.
+// Observed is the state of one daemon according to its own objects: its Deployment, its Service and its export. The
+// webhook and the exporter use it because it can be read without listing the other daemons.
 type Observed struct {
 	Daemon rook.Daemon
 	Export Export
-	// Deployed is true if the daemon has a Deployment. Address is the address that it advertises there.
+	// Deployed is true if the daemon has a Deployment.
 	Deployed bool
-	Address  netip.Addr
-	// Floating is true for a mon that Rook moves between nodes. It has no export.
+	// Address is the IP in the Deployment's --public-addr. It is invalid if the daemon uses its pod IP or has no
+	// Deployment.
+	Address netip.Addr
+	// Floating is true for a mon that Rook moves between nodes. Such a mon has no export.
 	Floating bool
 	// Stopped is true if the Deployment is scaled to 0.
 	Stopped bool
 	// Rollout is the state of the Deployment.
-	Rollout    Rollout
+	Rollout Rollout
+	// ClusterIPs are the addresses of the daemon's Service. The list is empty if there is no Service.
 	ClusterIPs []netip.Addr
-	// Port is the port under which Rook lists the mon (see MonPort), and ServiceOwner the UID of the CephCluster that
-	// owns the Service. Both can be zero.
-	Port         uint16
+	// Port is the port under which Rook lists the mon (see rook.MonPort), or zero.
+	Port uint16
+	// ServiceOwner is the UID of the CephCluster that owns the Service, or empty.
 	ServiceOwner types.UID
-	// InUseBy names the other daemon that uses the global IP of the export, if the sources were asked again.
+	// InUseBy names another daemon that uses the export's global IP. It is only set after a live read, never from the
+	// caches alone.
 	InUseBy string
-	// Move is the move of the mon that is under way, or nil.
+	// Move is this mon's move if one is under way, and otherwise nil.
 	Move *Move
-	// Recorded is the last known global IP of a new daemon, if the sources were asked again.
+	// Recorded is the last global IP that was stored for a new daemon. Like InUseBy, it is only set after a live read,
+	// which may have found a different address or none at all.
 	Recorded netip.Addr
 }
 
-// ActualAddress returns the address at which the mon answers, or will answer. It returns false if the address is not
-// known yet, and for a floating mon.
+// ActualAddress returns the address at which a mon answers, or at which it will answer once it has been created or
+// moved. It returns false if that address isn't known yet, and for a floating mon.
 func (o Observed) ActualAddress() (netip.Addr, bool) {
 	var address netip.Addr
 	switch {
@@ -58,20 +62,23 @@ func (o Observed) ActualAddress() (netip.Addr, bool) {
 	return address, address.IsValid()
 }
 
-// KeepsClusterIP returns whether the daemon is a mon that was created with its ClusterIP, which is not its global IP.
+// KeepsClusterIP reports whether the daemon is a mon that advertises its ClusterIP instead of a global IP. That is
+// always true for a floating mon.
 func (o Observed) KeepsClusterIP() bool {
 	at, _ := o.ActualAddress()
 	isAtClusterIP := at != o.Export.GlobalIP && slices.Contains(o.ClusterIPs, at)
-	return o.Floating || (o.Daemon.Type == rook.Mon && isAtClusterIP)
+	isMonAtClusterIP := o.Daemon.Type == rook.Mon && isAtClusterIP
+	return o.Floating || isMonAtClusterIP
 }
 
-// AtGlobalIP returns whether the daemon advertises its global IP.
+// AtGlobalIP reports whether the daemon advertises the global IP of its export. It is false while a mon is moving.
 func (o Observed) AtGlobalIP() bool {
 	return o.Deployed && o.Move == nil && o.Address.IsValid() && o.Address == o.Export.GlobalIP
 }
 
-// AdvertisesGlobalIP returns whether the Deployment has a global IP, given their ranges. It needs no record. If the
-// ranges are unknown, each address counts that is not a ClusterIP of the daemon.
+// AdvertisesGlobalIP reports whether the Deployment's address is in one of the given ranges of global IPs. Unlike
+// AtGlobalIP, it works without the daemon's record. If the ranges are unknown, any address counts that isn't one of the
+// daemon's ClusterIPs.
 func (o Observed) AdvertisesGlobalIP(global []netip.Prefix) bool {
 	if !o.Address.IsValid() || o.Rollout.HostNetwork {
 		return false
@@ -82,12 +89,12 @@ func (o Observed) AdvertisesGlobalIP(global []netip.Prefix) bool {
 	return len(o.ClusterIPs) > 0 && !slices.Contains(o.ClusterIPs, o.Address)
 }
 
-// HasNewGlobalIP returns whether the next update of the daemon replaces one global IP by another.
+// HasNewGlobalIP reports whether an OSD, MDS or mgr advertises one global IP while its export is ready with another.
 func (o Observed) HasNewGlobalIP() bool {
 	return o.Daemon.Type != rook.Mon && o.Address.IsValid() && o.Export.Ready() && o.Address != o.Export.GlobalIP
 }
 
-// Obstacle returns why a new mon has no address, in a clause that can follow a colon.
+// Obstacle returns why a new mon has no address yet, as a clause for admit.NotReady.
 func (o Observed) Obstacle(d rook.Daemon) string {
 	if o.InUseBy != "" {
 		return InUseMessage(o.Export.GlobalIP, o.InUseBy)
@@ -96,36 +103,41 @@ func (o Observed) Obstacle(d rook.Daemon) string {
 	return why
 }
 
-// AddressLost returns why a new mon no longer has the address that it had before, or nil.
+// AddressLost compares two reads of a new mon. If the mon had an address in the earlier read and now has none, it
+// returns an error that says why. Otherwise it returns nil.
 func (o Observed) AddressLost(before Observed) error {
-	_, was := before.ActualAddress()
-	if _, known := o.ActualAddress(); known || !was {
+	_, wasKnown := before.ActualAddress()
+	if _, isKnown := o.ActualAddress(); isKnown || !wasKnown {
 		return nil
 	}
 	return errors.New(o.Obstacle(o.Daemon))
 }
 
-// InUseMessage returns the clause which says that another daemon advertises the address.
+// InUseMessage returns a clause for admit.NotReady that says that the address belongs to another daemon.
 func InUseMessage(address netip.Addr, otherDaemon string) string {
 	return fmt.Sprintf("it %s, %s, which belongs to %s", reason.UsedByAnother.Sentence(), address, otherDaemon)
 }
 
-// HasDrifted returns whether a daemon advertises a global IP that its export no longer has.
+// HasDrifted reports whether the daemon still advertises an old global IP, although its export now has a different one.
 func (o Observed) HasDrifted() bool {
 	return o.Address.IsValid() && !o.KeepsClusterIP() && o.Export.Ready() && o.Address != o.Export.GlobalIP
 }
 
-// IsUnconfirmed returns whether a migration has given an OSD, MDS or mgr its global IP, and has yet to see that it
-// works there.
+// IsUnconfirmed reports whether a migration has given an OSD, MDS or mgr its global IP, but hasn't yet seen the daemon
+// work at that address.
 func (o Observed) IsUnconfirmed() bool {
 	return o.Export.Asked.Stage != "" && o.AtGlobalIP() && o.Address == o.Export.Asked.For
 }
 
-// IsMarked returns whether a migration has marked an OSD, so that Rook restarts it at its target. The record also
-// shows that, because another admission policy can restore the label. It does not for a drifted OSD: the exporter gives
-// that one the same annotation, and its record can be from a rollback that was cancelled.
+// IsMarked reports whether a migration has marked an OSD for Rook to restart at its target. The mark consists of the
+// next-update annotation and the removal of rook.CreatedByLabel. Somebody else's admission policy can put that label
+// back, so the leader's record counts as well.
 func (o Observed) IsMarked() bool {
-	asked := o.Export.Asked
-	isRecorded := (asked.Stage == Marking || asked.Stage == Marked) && o.Address != asked.For && !o.HasDrifted()
-	return o.Daemon.Type == rook.OSD && o.Rollout.AtNextUpdate && (o.Rollout.ForcesUpdate || isRecorded)
+	change := o.Export.Asked
+	isInMarkingStage := change.Stage == Marking || change.Stage == Marked
+	// The record doesn't count for an OSD whose address has drifted. The exporter gives such an OSD the same
+	// annotation, and its record may be left over from a rollback that was cancelled.
+	isRecorded := isInMarkingStage && o.Address != change.For && !o.HasDrifted()
+	isByMigration := o.Rollout.ForcesUpdate || isRecorded
+	return o.Daemon.Type == rook.OSD && o.Rollout.AtNextUpdate && isByMigration
 }

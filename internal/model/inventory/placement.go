@@ -13,20 +13,22 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Placement has the parts of a pod template that rule out nodes. It leaves out resources and topology spread
-// constraints.
+// Placement has the parts of a pod template that restrict which nodes the pod can run on. It ignores resource requests
+// and topology spread constraints.
 type Placement struct {
 	// NodeSelector is how Rook ties a mon or OSD to the node that has its data.
 	NodeSelector map[string]string
 	NodeAffinity *corev1.NodeSelector
 	Tolerations  []corev1.Toleration
-	// AntiAffinityKeys has the topology keys of a required anti-affinity, by which Rook keeps daemons of one kind apart.
+	// AntiAffinityKeys are the topology keys of the required pod anti-affinity, with which Rook keeps daemons of the
+	// same type apart.
 	AntiAffinityKeys []string
-	// Claim is the name of the PVC with the store of a mon. Only its PV shows whether the mon can change its node.
+	// Claim is the name of the PVC that holds a mon's store. The node affinity of its PV decides whether the mon can
+	// run on another node.
 	Claim string
 }
 
-// readPlacement reads the pod template of a daemon.
+// readPlacement returns the placement in a daemon's pod template. labels are those of the Deployment.
 func readPlacement(labels map[string]string, pod *corev1.PodSpec) Placement {
 	p := Placement{NodeSelector: pod.NodeSelector, Tolerations: pod.Tolerations}
 	if affinity := pod.Affinity; affinity != nil && affinity.NodeAffinity != nil {
@@ -45,7 +47,7 @@ func readPlacement(labels map[string]string, pod *corev1.PodSpec) Placement {
 	return p
 }
 
-// writeTo is the reverse of readPlacement, for the caches.
+// writeTo is the inverse of readPlacement. It fills in the trimmed pod template that the caches keep.
 func (p Placement) writeTo(pod *corev1.PodSpec) {
 	pod.NodeSelector = p.NodeSelector
 	pod.Tolerations = p.Tolerations
@@ -68,28 +70,28 @@ func (p Placement) writeTo(pod *corev1.PodSpec) {
 	}
 }
 
-// Unschedulable says why no node would take a new pod of a daemon. The zero value means that one would, or that the
-// nodes weren't read.
+// Unschedulable says why no node would accept a new pod of a daemon. The zero value means that some node would, or that
+// the nodes weren't read.
 type Unschedulable struct {
 	// Cause is a clause such as "node n1 is cordoned".
 	Cause string
-	// IsNodeGone is true if none of the nodes on which the daemon may run exists and is Ready.
+	// IsNodeGone is true if every node on which the daemon could run is gone or isn't Ready.
 	IsNodeGone bool
 }
 
-// Scheduler predicts whether the daemons of a namespace could start again.
+// Scheduler predicts whether a daemon's pod could be scheduled again after a restart.
 type Scheduler struct {
 	Nodes []Node
-	// Pods are those of the mons, mgrs and MDS daemons.
+	// Pods are the pods of the mons, mgrs and MDS daemons.
 	Pods []Pod
-	// Volumes has the node affinity of the PV of each Placement.Claim that has one.
+	// Volumes maps each Placement.Claim to the node affinity of its PV. PVs without a node affinity are left out.
 	Volumes map[string]*corev1.NodeSelector
 }
 
-// maxCauses limits the number of nodes in Unschedulable.Cause.
+// maxCauses is the maximum number of nodes that Unschedulable.Cause names.
 const maxCauses = 3
 
-// Check returns why no node would take a new pod of the daemon.
+// Check returns why no node would accept a new pod of the daemon, or the zero value if some node would.
 func (s Scheduler) Check(d Daemon) Unschedulable {
 	placement := d.Rollout.Placement
 	result := Unschedulable{IsNodeGone: true}
@@ -103,12 +105,13 @@ func (s Scheduler) Check(d Daemon) Unschedulable {
 		if cause == "" {
 			return Unschedulable{}
 		}
-		result.IsNodeGone = result.IsNodeGone && (node.IsGone || !node.IsReady)
+		isUnavailable := node.IsGone || !node.IsReady
+		result.IsNodeGone = result.IsNodeGone && isUnavailable
 		causes = append(causes, "node "+node.Name+" "+cause)
 	}
 	if len(causes) == 0 {
 		causes = []string{"no node matches its placement"}
-		// A label can have been removed from the node on which it still runs.
+		// The daemon may still be running on a healthy node that has only lost a label.
 		result.IsNodeGone = !slices.ContainsFunc(s.Pods, func(pod Pod) bool {
 			return pod.Deployment == d.Daemon.Name() && slices.ContainsFunc(s.Nodes, func(n Node) bool {
 				return n.Name == pod.Node && n.IsReady && !n.IsGone
@@ -119,8 +122,9 @@ func (s Scheduler) Check(d Daemon) Unschedulable {
 	return result
 }
 
-// violatesAntiAffinity returns whether the anti-affinity of a daemon rules out a node. The selector of an anti-affinity isn't
-// read. It counts as selecting the other daemons of the same type and owner, and never rules out the daemon's own node.
+// violatesAntiAffinity reports whether the daemon's pod anti-affinity rules out the node. We don't read the
+// anti-affinity's selector, but assume that it selects the other daemons of the same type and owner. The node that the
+// daemon already runs on is never ruled out.
 func (s Scheduler) violatesAntiAffinity(d Daemon, node Node) bool {
 	if len(d.Rollout.Placement.AntiAffinityKeys) == 0 || len(d.Rollout.Placement.NodeSelector) > 0 {
 		return false
@@ -152,7 +156,8 @@ func (n Node) hasLabels(labels map[string]string) bool {
 	return true
 }
 
-// matches returns true for a nil selector. Like the scheduler, it ignores a term that is invalid.
+// matches reports whether the node satisfies the selector, which a nil selector always does. Like the Kubernetes
+// scheduler, it ignores invalid terms.
 func (n Node) matches(selector *corev1.NodeSelector) bool {
 	if selector == nil {
 		return true
@@ -162,7 +167,8 @@ func (n Node) matches(selector *corev1.NodeSelector) bool {
 	return matches
 }
 
-// refusal returns why the node takes no new pod with these tolerations, in words that follow its name, or "".
+// refusal returns why the node wouldn't accept a new pod with these tolerations, such as "is cordoned". It returns ""
+// if the node would.
 func (n Node) refusal(tolerations []corev1.Toleration) string {
 	tolerates := func(taint corev1.Taint) bool {
 		return schedulinghelpers.TolerationsTolerateTaint(logr.Discard(), tolerations, &taint, true)

@@ -14,46 +14,48 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook/cephflag"
 )
 
-// Pod is the state of the pod of one of Rook's daemons.
+// Pod is the pod of one of Rook's daemons, reduced to what our decisions need.
 type Pod struct {
 	Name string
 	UID  types.UID
-	// Deployment is the name of its Deployment, App the value of rook.AppLabel, and ID the ID of its daemon.
+	// Deployment is the name of the pod's Deployment, App is the value of rook.AppLabel, and ID is the daemon's ID.
 	Deployment, App, ID string
 	Created             time.Time
-	// Started is the earliest start of a container that runs now, or else Created. A container reads mon_host then.
+	// Started is when the oldest running container started, or Created if none is running. It matters because a
+	// container only reads mon_host when it starts.
 	Started time.Time
-	// Scheduled is when it got its node, or zero.
+	// Scheduled is when the pod was assigned to a node, or zero.
 	Scheduled time.Time
-	// ReadySince is zero if the pod is not Ready.
+	// ReadySince is when the pod became Ready. It is zero if the pod isn't Ready.
 	ReadySince  time.Time
 	Terminating bool
 	// IsActiveMgr is true for the mgr that Rook has labelled as the active one.
 	IsActiveMgr bool
-	// IP is the pod IP, and Node the name of its node.
+	// IP is the pod IP, and Node is the name of the pod's node.
 	IP   netip.Addr
 	Node string
-	// Address is the one in the args of a mon.
+	// Address is the value of --public-addr in a mon's pod. It is invalid for other daemons.
 	Address netip.Addr
 	Mover   Mover
 }
 
-// Mover is the state of the init container that moves a mon.
+// Mover is the state of the init container that changes a mon's address in the monmap during a move.
 type Mover struct {
 	Exists bool
-	// Since is when it began to run. It is zero if it does not run.
+	// Since is when the container started. It is zero unless the container is running.
 	Since time.Time
-	// HasEnded is true if it has let the mon start.
+	// HasEnded is true if the container has exited successfully, which lets the mon start.
 	HasEnded bool
-	// MovedTo is the address that it has read from the quorum's monmap. It is invalid if the mon has not moved.
+	// MovedTo is the mon's new address, as the container read it from the quorum's monmap. It is invalid if the mon
+	// hasn't moved.
 	MovedTo netip.Addr
 }
 
-// movedPrefix begins the termination message of the container if the mon has the address that follows.
+// movedPrefix starts the init container's termination message after a successful move. The mon's address follows it.
 const movedPrefix = "moved "
 
-// ReadPod reads a pod. It returns false for one that has ended, and for one that no Deployment of a Rook cluster in
-// this namespace controls.
+// ReadPod converts the pod of a daemon. It returns false for a pod that has terminated, for a mon canary, and for a pod
+// that doesn't belong to a Deployment of the Rook cluster in its namespace.
 func ReadPod(pod *corev1.Pod) (Pod, bool) {
 	owner := metav1.GetControllerOfNoCopy(pod)
 	hasEnded := pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded
@@ -64,7 +66,7 @@ func ReadPod(pod *corev1.Pod) (Pod, bool) {
 	}
 	p := Pod{
 		Name: pod.Name, UID: pod.UID, App: pod.Labels[rook.AppLabel], ID: pod.Labels[rook.DaemonIDLabel],
-		// A ReplicaSet has the name of its Deployment and a hash.
+		// A ReplicaSet's name is the name of its Deployment followed by a hash.
 		Deployment:  owner.Name[:max(0, strings.LastIndex(owner.Name, "-"))],
 		Created:     pod.CreationTimestamp.UTC(),
 		Terminating: pod.DeletionTimestamp != nil,
@@ -74,8 +76,11 @@ func ReadPod(pod *corev1.Pod) (Pod, bool) {
 		Node:        pod.Spec.NodeName,
 	}
 	for _, status := range pod.Status.ContainerStatuses {
-		if running := status.State.Running; running != nil &&
-			(p.Started.IsZero() || p.Started.After(running.StartedAt.Time)) {
+		running := status.State.Running
+		if running == nil {
+			continue
+		}
+		if p.Started.IsZero() || p.Started.After(running.StartedAt.Time) {
 			p.Started = running.StartedAt.UTC()
 		}
 	}

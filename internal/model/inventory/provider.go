@@ -9,25 +9,27 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Provider has the properties of a source of global IPs on which common decisions depend. No decision reads its name.
+// Provider describes a source of global IPs. Shared code bases its decisions on these properties and never on the name,
+// so that it doesn't have to change for a new provider.
 type Provider struct {
-	// Name is what the status and the commands show.
+	// Name is the provider's name in the status and in the output of the commands.
 	Name string
-	// ExportKind is the kind of the objects that store exports. LacksExportKind is true if its CRD is not installed.
+	// ExportKind is the kind of the objects that hold exports. LacksExportKind is true if its CRD isn't installed.
 	ExportKind      schema.GroupVersionKind
 	LacksExportKind bool
-	// ExportPrefix begins the name of such an object. It is empty if the object has the name of its daemon.
+	// ExportPrefix is the prefix of the names of these objects. It is empty if they have the names of their daemons.
 	ExportPrefix string
 	// AllowsIPv6 is true if a global IP can be an IPv6 address.
 	AllowsIPv6 bool
-	// SelectsPods is true if an export leads to the pods without a ClusterIP Service.
+	// SelectsPods is true if an export selects the daemon's pod itself, and so doesn't need a ClusterIP Service.
 	SelectsPods bool
-	// LacksTunnel is true if the traffic between the clusters is only encrypted if Ceph does that.
+	// LacksTunnel is true if the traffic between the clusters doesn't go through an encrypted tunnel, so that only Ceph
+	// can encrypt it.
 	LacksTunnel bool
-	// ChoosesAddresses is true if the provider takes the addresses from Range. It gives a daemon the address that it
-	// advertises again, and a released address only to a daemon of the same namespace.
+	// ChoosesAddresses is true if the provider picks the addresses from Range itself. Such a provider gives a daemon
+	// back the address that it already advertises, and only reuses a released address within the same namespace.
 	ChoosesAddresses bool
-	// Range is invalid if the namespace has no valid one.
+	// Range is the namespace's range of global IPs. It is invalid if the namespace doesn't have a valid one.
 	Range netip.Prefix
 }
 
@@ -36,8 +38,8 @@ func (p Provider) ExportName(d rook.Daemon) string {
 	return cmp.Or(p.ExportPrefix, rook.NamePrefix) + string(d.Type) + "-" + d.ID
 }
 
-// Excludes returns whether the provider is known not to give out the address. An admin can change the range until the
-// first daemon advertises an address, and the records follow later.
+// Excludes reports whether the address is outside the range that the provider chooses from. A record can have such an
+// address for a moment, because an admin may change the range until the first daemon advertises an address from it.
 func (p Provider) Excludes(address netip.Addr) bool {
 	return p.ChoosesAddresses && !p.Range.Contains(address)
 }

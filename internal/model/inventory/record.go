@@ -7,30 +7,31 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 )
 
-// Record is what the leader stores about a daemon.
+// Record is what the leader stores about a daemon in the status of CephClusterAddresses.
 type Record struct {
-	// GlobalIP is the address that the sources report.
+	// GlobalIP is the address that the provider reports for the daemon.
 	GlobalIP netip.Addr
-	// Advertised is the address of a mon. Only a move changes it, whatever the sources report.
+	// Advertised is the address that a mon has in the monmap. Only a move changes it, whatever the provider reports.
 	Advertised netip.Addr
-	// FormerIP is the address that the daemon still advertises, if the sources once reported it and no longer do.
+	// FormerIP is an address that the provider used to report and that the daemon still advertises.
 	FormerIP netip.Addr
-	// WithdrawnIP is the address of a mon that the last export of this daemon got, and because of which it was deleted.
+	// WithdrawnIP is set if the leader deleted this daemon's export because the export was given a mon's address. It is
+	// that address.
 	WithdrawnIP netip.Addr
-	// New is true for a mon that was observed before it was created. Its letter does not say whether it was, because a
-	// mon with a later letter can be created first.
+	// New is true for a mon that the leader has seen before Rook created its Deployment. The mon's letter isn't enough
+	// to tell whether it is new, because Rook can create a mon with a later letter first.
 	New bool
-	// Refused is why the sources have no usable address.
+	// Refused is why the provider has no usable address for the daemon, and RefusedDetail has the details.
 	Refused       reason.Code
 	RefusedDetail string
-	// OrphanedSince is when the daemon was first missing.
+	// OrphanedSince is when the leader first found the daemon missing. The export's grace period starts then.
 	OrphanedSince time.Time
-	// Migration and Asked are the progress of the migration.
+	// Migration and Asked record how far the migration has come with this daemon.
 	Migration Migration
 	Asked     AddressChange
 }
 
-// SetRefusal records why the provider has no usable address. With nil, it removes the refusal.
+// SetRefusal records why the provider has no usable address. A nil refusal clears it.
 func (r *Record) SetRefusal(refusal *reason.Reason) {
 	if refusal == nil {
 		refusal = &reason.Reason{}
@@ -39,57 +40,59 @@ func (r *Record) SetRefusal(refusal *reason.Reason) {
 	r.RefusedDetail = refusal.Detail
 }
 
-// HasConfirmed returns whether the sources report this address for the daemon, or once did.
+// HasConfirmed reports whether the provider reports this address for the daemon, or used to.
 func (r *Record) HasConfirmed(address netip.Addr) bool {
 	return address.IsValid() && (address == r.GlobalIP || address == r.FormerIP)
 }
 
-// ForgetAddress removes the global IP and its refusal.
+// ForgetAddress clears the global IP, the withdrawn IP and the refusal.
 func (r *Record) ForgetAddress() {
 	r.GlobalIP = netip.Addr{}
 	r.WithdrawnIP = netip.Addr{}
 	r.SetRefusal(nil)
 }
 
-// Migration is the progress of the replacement of a mon. For another daemon, only Failed and RetryAt are used.
+// Migration is the progress of a mon's replacement. Other daemons only use Failed and RetryAt.
 type Migration struct {
 	// Since is when the replacement began, or zero. It is stored just before the mon is stopped.
 	Since time.Time
-	// Generation is the generation of the Deployment before the mon was stopped. If it has not changed, the mon was not
-	// stopped yet.
+	// Generation is the Deployment's generation before the mon was stopped. As long as the Deployment still has this
+	// generation, the mon hasn't been stopped yet.
 	Generation int64
-	// Newest is the ID of the newest mon at that time.
+	// Newest is the ID of the newest mon when the replacement began. A mon with a later ID is the replacement.
 	Newest string
-	// Undone is how often Rook has started the mon again.
+	// Undone counts how often Rook has scaled the stopped mon back up.
 	Undone int
-	// Failed is the number of failed replacements, or of failed starts at a global IP, and RetryAt the time of the next
-	// one.
+	// Failed counts the failed replacements of a mon, or another daemon's failed starts at its global IP. RetryAt is
+	// when the next attempt may begin.
 	Failed  int
 	RetryAt time.Time
 }
 
-// UnderWay returns whether the replacement has begun and not ended.
+// UnderWay reports whether the replacement has begun and hasn't ended yet.
 func (m Migration) UnderWay() bool { return !m.Since.IsZero() }
 
-// AddressChange is the last write of the leader that made admission change the address of a daemon. A mon has it until its move
-// is confirmed.
+// AddressChange records the leader's last request to change a daemon's address. For a mon, it is kept until the move is
+// confirmed.
 type AddressChange struct {
-	// For is its new global IP, or none for the pod IP.
+	// For is the requested address. It is invalid if the daemon returns to its pod IP.
 	For netip.Addr
 	At  time.Time
-	// Stage is empty for a mon, and after the leader has seen that the daemon works at the new address.
+	// Stage is always empty for a mon. For other daemons, it is cleared once the leader has seen the daemon work at the
+	// new address.
 	Stage Stage
 }
 
-// Stage says how an OSD, MDS or mgr gets its address.
+// Stage says how far the address change of an OSD, MDS or mgr has come.
 type Stage string
 
-// The stages.
+// The stages of an address change.
 const (
-	// Written means that the write of the leader restarts the daemon.
+	// Written means that the leader changes the Deployment itself, which restarts the daemon.
 	Written Stage = "written"
-	// Marking means that the leader adds or removes the mark of an OSD. A new leader removes it.
+	// Marking means that the leader is adding or removing an OSD's mark (see Observed.IsMarked). A new leader that
+	// finds this stage removes the mark.
 	Marking Stage = "marking"
-	// Marked means that Rook was asked to restart the OSD.
+	// Marked means that the OSD is marked, and that Rook has been asked to restart it.
 	Marked Stage = "marked"
 )

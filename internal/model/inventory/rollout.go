@@ -1,7 +1,6 @@
 package inventory
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -10,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
@@ -17,43 +17,43 @@ import (
 
 // Rollout is the state of a daemon's Deployment.
 type Rollout struct {
-	// Replicas is the number of wanted pods: 1, or 0 for a stopped daemon.
+	// Replicas is spec.replicas: 1, or 0 for a stopped daemon.
 	Replicas   int32
 	Generation int64
 	Version    string
 	UID        types.UID
 	// Available is true if the pod has the newest template and is ready.
 	Available bool
-	// Down is true if no pod is ready.
+	// Down is true if the Deployment has no available pod.
 	Down bool
-	// AvailableSince is when the condition Available last changed.
+	// AvailableSince is when the Available condition last changed.
 	AvailableSince time.Time
-	// PodRejected is true while the API server rejects the pod that the ReplicaSet creates.
+	// PodRejected is true while the API server rejects the pod that the ReplicaSet tries to create.
 	PodRejected bool
 	// ScaledByMigration is true if rook-clusterset was the last to scale the Deployment.
 	ScaledByMigration bool
-	// Asked is the value of v1alpha1.AskedAnnotation of a mon.
+	// Asked is the address request on a mon's Deployment. It is zero for other daemons.
 	Asked AddressRequest
-	// AtNextUpdate is true if Rook's next update gives an OSD its target. ForcesUpdate is true if the Deployment also
-	// lacks rook.CreatedByLabel, so that the next reconcile makes this update.
+	// AtNextUpdate is true if an OSD is annotated to get its target in Rook's next update. ForcesUpdate is true if
+	// rook.CreatedByLabel has been removed as well, which makes Rook update the Deployment in its next reconcile.
 	AtNextUpdate, ForcesUpdate bool
 	// Host is the CRUSH host of an OSD.
 	Host string
-	// Placement says on which nodes its pod may run.
+	// Placement says which nodes the daemon's pod may run on.
 	Placement Placement
-	// HostNetwork is true if the daemon uses the address of its node, and Skipped if it has the label
-	// SkipReconcileLabel.
+	// HostNetwork is true if the daemon uses its node's address. Skipped is true if the Deployment has
+	// rook.SkipReconcileLabel.
 	HostNetwork, Skipped bool
-	// Replaced is true while Rook replaces the disk of the OSD, which can take days. Then Rook creates its Deployment
-	// again.
+	// Replaced is true while Rook is replacing the OSD's disk, which can take days. Rook recreates the Deployment
+	// afterwards.
 	Replaced bool
 }
 
-// ReadRollout reads the Deployment of a daemon.
+// ReadRollout returns the state of a daemon's Deployment.
 func ReadRollout(d *appsv1.Deployment) Rollout {
 	_, skipped := d.Labels[rook.SkipReconcileLabel]
 	r := Rollout{
-		Replicas:          *cmp.Or(d.Spec.Replicas, new(int32(1))),
+		Replicas:          ptr.Deref(d.Spec.Replicas, 1),
 		Generation:        d.Generation,
 		UID:               d.UID,
 		Version:           d.ResourceVersion,
@@ -66,11 +66,12 @@ func ReadRollout(d *appsv1.Deployment) Rollout {
 	r.ForcesUpdate = r.AtNextUpdate && d.Labels[rook.CreatedByLabel] == ""
 	r.Host = d.Labels[rook.HostLabel]
 	r.Placement = readPlacement(d.Labels, &d.Spec.Template.Spec)
-	r.Replaced = isReplaced(d) && (skipped || r.Replicas == 0)
+	isOutOfService := skipped || r.Replicas == 0
+	r.Replaced = isReplaced(d) && isOutOfService
 	status := d.Status
-	r.Available = r.Replicas > 0 && status.ObservedGeneration >= d.Generation &&
-		status.UpdatedReplicas >= r.Replicas && status.Replicas == status.UpdatedReplicas &&
-		status.AvailableReplicas >= r.Replicas
+	isObserved := status.ObservedGeneration >= d.Generation
+	isRolledOut := status.UpdatedReplicas >= r.Replicas && status.Replicas == status.UpdatedReplicas
+	r.Available = r.Replicas > 0 && isObserved && isRolledOut && status.AvailableReplicas >= r.Replicas
 	r.PodRejected = slices.ContainsFunc(status.Conditions, isReplicaFailure)
 	r.Down = status.AvailableReplicas == 0
 	if i := slices.IndexFunc(status.Conditions, isAvailable); i >= 0 {
@@ -90,13 +91,14 @@ func addressRequestOfMon(d *appsv1.Deployment) AddressRequest {
 	return request
 }
 
-// isScaledByMigration returns whether rook-clusterset wrote the subresource scale. The API server removes the entry
-// when another client scales the Deployment.
+// isScaledByMigration reports whether the entry records our write of the scale subresource. The API server removes that
+// entry when another client scales the Deployment.
 func isScaledByMigration(entry metav1.ManagedFieldsEntry) bool {
 	return entry.Manager == v1alpha1.Manager && entry.Subresource == "scale"
 }
 
-// isReplaced returns whether an admin has requested the replacement of the disk. Older releases of Rook ignore that.
+// isReplaced reports whether an admin has annotated the OSD to have its disk replaced. Older Rook releases ignore the
+// annotation, so it doesn't prove that a replacement is under way.
 func isReplaced(d *appsv1.Deployment) bool {
 	for key := range d.Annotations {
 		if strings.HasPrefix(key, rook.ReplaceAnnotation) {
@@ -112,7 +114,7 @@ func isReplicaFailure(c appsv1.DeploymentCondition) bool {
 	return c.Type == appsv1.DeploymentReplicaFailure && c.Status == corev1.ConditionTrue
 }
 
-// trimRollout keeps what ReadRollout reads.
+// trimRollout copies the fields that ReadRollout needs into trimmed.
 func trimRollout(trimmed, d *appsv1.Deployment) {
 	trimmed.Spec.Replicas = d.Spec.Replicas
 	readPlacement(d.Labels, &d.Spec.Template.Spec).writeTo(&trimmed.Spec.Template.Spec)

@@ -14,65 +14,66 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Snapshot is the state of a namespace.
+// Snapshot is everything that we know about one namespace at one moment. It has nothing to do with Ceph's snapshots.
 type Snapshot struct {
 	Namespace    string
 	NamespaceUID types.UID
 	Enabled      bool
-	// IsUnnamed is true if the installation doesn't name the namespace, which then doesn't count as enabled.
-	// LacksRoleBinding is true if the installation does, but its RoleBinding is missing.
+	// IsUnnamed is true if the namespace isn't among those that the installation lists, in which case it doesn't count
+	// as enabled. LacksRoleBinding is true if it is listed, but our RoleBinding in it is missing.
 	IsUnnamed, LacksRoleBinding bool
 	// Cluster is nil if there is no CephCluster.
 	Cluster *Cluster
-	// NamespaceSettings are for a namespace without a CephCluster. Otherwise read those of the CephCluster.
+	// NamespaceSettings are only meant for a namespace without a CephCluster. Otherwise, use Cluster.Settings.
 	NamespaceSettings settings.Namespace
-	// ProviderProblem is why the provider does not follow the settings of the namespace, or empty.
+	// ProviderProblem is why the provider can't follow the namespace's settings, or empty.
 	ProviderProblem reason.Reason
-	// Health is the health of Ceph, and Failover the settings for the failover of mons.
+	// Health is Ceph's health, and Failover has the settings for mon failover.
 	Health   rook.Health
 	Failover Failover
 	// OSDUpdates says how Rook restarts OSDs.
 	OSDUpdates rook.OSDUpdates
-	// List has the fields of Rook's mon endpoints besides the addresses.
+	// List is what Rook's mon endpoints say apart from the addresses.
 	List MonList
-	// Placing is true while Rook looks for a node for a mon, and Floating if there is a floating mon.
+	// Placing is true while Rook is looking for a node for a mon. Floating is true if the cluster has a floating mon.
 	Placing, Floating bool
-	// Daemons has each daemon with an export, a Deployment, a denied write or an entry in the mon endpoints: first
-	// mons, then OSDs by number.
+	// Daemons has every daemon with an export, a Deployment, a denied write or an entry in the mon endpoints. The mons
+	// come first, and the OSDs are sorted by number.
 	Daemons []Daemon
-	// AtPodIPs has the daemons that are at their pod IPs and should be. Daemons omits them, because they need nothing
-	// of rook-clusterset. One that has just left its global IP can still be restarting.
+	// AtPodIPs has the daemons that are at their pod IPs and should stay there. They aren't in Daemons, because they
+	// don't need anything from us. One that has just left its global IP may still be restarting.
 	AtPodIPs []Daemon
-	// Move is the move of a mon that is under way, or nil.
+	// Move is the mon move that is under way, or nil.
 	Move *Move
-	// UnfinishedMove and ForeignMove are a MonMove that is not followed, or nil.
+	// UnfinishedMove and ForeignMove hold a MonMove that isn't carried out, or are nil. See MoveAuthor.
 	UnfinishedMove, ForeignMove *Move
-	// Fallbacks are the fallback Services, also of daemons that do not exist any more.
+	// Fallbacks are all fallback Services, including those of daemons that no longer exist.
 	Fallbacks []corev1.Service
-	// Denied has the writes of the leader that the API server denies.
+	// Denied has the leader's writes that the API server keeps denying.
 	Denied []Denial
-	// PeerTokens is the state of the tokens that peers have stored. It is empty if none is recorded, and in a
-	// rollback, where no token can be renewed.
+	// PeerTokens is the state of the tokens that peers have stored. It is empty if no token is recorded, and during a
+	// rollback, when tokens can't be renewed.
 	PeerTokens reason.Reason
-	// PeerOverlaps describes the ranges of peers that overlap with the range of this cluster.
+	// PeerOverlaps describes each range of a peer that overlaps this cluster's range.
 	PeerOverlaps []string
-	// PeerRanges are the other ranges of peers.
+	// PeerRanges are the peers' ranges that don't overlap it.
 	PeerRanges []netip.Prefix
 }
 
-// MonList has the fields of Rook's mon endpoints besides the addresses.
+// MonList is what Rook's mon endpoints say apart from the addresses.
 type MonList struct {
-	// Mons is how many they list.
+	// Mons is the number of listed mons.
 	Mons int
 	// OutOfQuorum are the mons that Rook last found out of quorum.
 	OutOfQuorum []string
-	External    bool
-	// Stale is the number of mons that have an outdated address in the memory of Rook. It reads the list in each full
-	// reconcile.
+	// External is true if some of the mons run outside Kubernetes.
+	External bool
+	// Stale is the number of mons for which Rook's operator has an outdated address in memory. The operator only
+	// rereads the list in a full reconcile.
 	Stale int
 }
 
-// SkipReason returns why no daemon of the namespace is managed, or an empty Reason.
+// SkipReason returns why we leave all daemons of the namespace alone, or an empty Reason if we manage them.
 func (s Snapshot) SkipReason() reason.Reason {
 	switch {
 	case s.IsUnnamed:
@@ -85,7 +86,7 @@ func (s Snapshot) SkipReason() reason.Reason {
 	return s.Cluster.SkipReason()
 }
 
-// Unnamed returns the reason for a namespace that the installation doesn't name.
+// Unnamed returns the reason to report for a namespace that the installation doesn't list.
 func Unnamed(namespace string) reason.Reason {
 	return *reason.Errorf(reason.NoRights, "the installation doesn't list namespace %s", namespace)
 }
@@ -105,8 +106,8 @@ func (s Snapshot) PeerTokenProblem() reason.Reason {
 	return s.PeerTokens
 }
 
-// ClusterOrSettings returns the CephCluster. Without one, its daemons can still run, and the result has only the
-// settings of the namespace.
+// ClusterOrSettings returns the CephCluster. If there is none, it returns a Cluster that only has the namespace and its
+// settings, because the daemons can outlive their CephCluster.
 func (s Snapshot) ClusterOrSettings() Cluster {
 	if s.Cluster == nil {
 		return Cluster{Namespace: s.Namespace, Settings: s.NamespaceSettings}
@@ -120,13 +121,14 @@ func (s Snapshot) TargetOf(d Daemon) Target { return s.ClusterOrSettings().Targe
 // StateOf returns the state of a daemon.
 func (s Snapshot) StateOf(d Daemon) reason.Reason { return d.State(s.TargetOf(d)) }
 
-// IsLeftBehind returns whether only the Deployment of a replaced mon remains. Rook removes a mon from the monmap and
-// from its list, and deletes the Deployment last. If that fails, Rook does not retry. Such a mon must not be started.
+// IsLeftBehind reports whether a mon has been replaced but its Deployment still exists. Such a mon must not be started.
+// Rook removes a mon from the monmap and from its list first, and doesn't retry if it then fails to delete the
+// Deployment.
 func (s Snapshot) IsLeftBehind(d Daemon) bool {
 	return d.Daemon.Type == rook.Mon && d.Stopped && s.List.Mons > 0 && !d.Listed.IsValid()
 }
 
-// MoveProblem reports a MonMove that the leader has not made, or returns an empty Reason.
+// MoveProblem returns MoveForeign if there is a MonMove that the leader didn't create, and otherwise an empty Reason.
 func (s Snapshot) MoveProblem() reason.Reason {
 	if s.ForeignMove == nil {
 		return reason.Reason{}
@@ -135,8 +137,8 @@ func (s Snapshot) MoveProblem() reason.Reason {
 		s.ForeignMove.Mon, s.ForeignMove.To)
 }
 
-// ClusterProblems returns the settings and faults that concern a whole CephCluster, for its events and its diagnosis.
-// It needs no daemons.
+// ClusterProblems returns the wrong settings and faults that affect the whole CephCluster, for its events and its
+// diagnosis. It doesn't look at the daemons, so it also works on a Snapshot without them.
 func (s Snapshot) ClusterProblems() []reason.Reason {
 	c := s.ClusterOrSettings()
 	problems := []reason.Reason{
@@ -147,7 +149,7 @@ func (s Snapshot) ClusterProblems() []reason.Reason {
 		problems = append(problems,
 			reason.Reason{Code: reason.PeerCIDROverlaps, Detail: strings.Join(s.PeerOverlaps, "; ")})
 	}
-	// A metric has one series for each code.
+	// Drop empty reasons, and keep only the first of each code, because a metric has one series per code.
 	seen := map[reason.Code]bool{"": true}
 	return slices.DeleteFunc(problems, func(problem reason.Reason) bool {
 		wasSeen := seen[problem.Code]

@@ -8,10 +8,12 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// State returns reason.OK for a daemon that advertises its global IP, and that Rook lists there. Otherwise it returns
-// the first problem.
+// State returns the daemon's state, which status, check and the metrics show. It is reason.OK if the daemon advertises
+// its global IP and, in the case of a mon, Rook lists it there. Otherwise it is the first of the cases below that
+// applies, so their order sets the priority.
 func (d Daemon) State(target Target) reason.Reason {
 	why := d.Export.NotReadyReason(d.Daemon)
+	exportNeedsAdmin := why != nil && why.Code.Is(reason.Warning)
 	switch {
 	case d.Denial != nil:
 		return d.Denial.State(d.Daemon.Namespace)
@@ -41,7 +43,7 @@ func (d Daemon) State(target Target) reason.Reason {
 			Code:   reason.NotStarted,
 			Detail: "the next attempt is after " + d.Export.Migration.RetryAt.Format(time.RFC3339),
 		}
-	case d.Replacing && (why == nil || !why.Code.Is(reason.Warning)):
+	case d.Replacing && !exportNeedsAdmin:
 		return reason.Reason{Code: reason.MonReplacing}
 	case why != nil:
 		return reason.Reason{Code: why.Code, Detail: why.Detail}
@@ -66,17 +68,17 @@ func (d Daemon) State(target Target) reason.Reason {
 	return reason.Reason{Code: reason.OK}
 }
 
-// isOrphaned returns whether the export waits for the end of the grace period, because Rook replaced the mon or removed
-// the OSD. An OSD that cannot be created without an address is not orphaned. Rook creates the Service of a mon first,
-// and deletes it with the mon.
+// isOrphaned reports whether Rook has replaced the mon or removed the OSD, so that its export is only waiting for the
+// grace period to end. A daemon whose address was refused isn't orphaned, because that may be why it can't be created.
 func (d Daemon) isOrphaned() bool {
+	// Rook creates a mon's Service before anything else, and deletes it together with the mon.
 	isMonWithoutService := d.Daemon.Type == rook.Mon && len(d.ClusterIPs) == 0
-	missed := !d.Export.OrphanedSince.IsZero() || isMonWithoutService
-	return d.Export.Managed && missed && !d.Deployed && !d.Listed.IsValid() && d.Export.Refused == ""
+	isMissing := !d.Export.OrphanedSince.IsZero() || isMonWithoutService
+	return d.Export.Managed && isMissing && !d.Deployed && !d.Listed.IsValid() && d.Export.Refused == ""
 }
 
-// MonWithoutGlobalIP returns a mon that Rook does not list at its global IP, or that does not advertise it. A peer
-// cannot use a token with this mon, and the connect command refuses it.
+// MonWithoutGlobalIP returns a listed mon that either isn't listed at its global IP or doesn't advertise it, and false
+// if there is no such mon. A peer can't use a token that contains this mon, so the connect command refuses it.
 func MonWithoutGlobalIP(daemons []Daemon) (Daemon, bool) {
 	for _, d := range daemons {
 		isUsable := d.AtGlobalIP() && d.Listed == d.Address && !d.Foreign

@@ -13,20 +13,23 @@ type TargetKind string
 
 // The kinds of targets.
 const (
+	// GlobalIP is the address of the daemon's export, which peers can reach.
 	GlobalIP TargetKind = "global_ip"
-	// ClusterIP is what Rook gives a mon, and PodIP what it gives any other daemon.
+	// ClusterIP is the address that Rook gives a mon, and PodIP is the one that it gives any other daemon.
 	ClusterIP TargetKind = "cluster_ip"
 	PodIP     TargetKind = "pod_ip"
-	// Unmanaged is for a daemon that may stay on the host network.
+	// Unmanaged is the target of a daemon on the host network that may stay there.
 	Unmanaged TargetKind = "unmanaged"
 )
 
-// Target is where a daemon should be. A migration, a drift, a rollback and a disabled type are all the same case: the
-// daemon advertises another address. A target is no order to act now. Package advertise decides when admission may
-// change an address, and package migration when the leader asks for that.
+// Target is the address that a daemon should advertise. It turns a migration, a drifted address, a rollback and a
+// disabled type of daemon into one case: the daemon isn't at its target.
+//
+// A target doesn't make anything happen by itself. Package migration decides when the leader requests a change, and
+// package advertise decides when the webhook makes it.
 type Target struct {
 	Kind TargetKind
-	// IP is invalid for PodIP and Unmanaged, and while the address is unknown.
+	// IP is the address. It is invalid for PodIP and Unmanaged, and as long as the address is unknown.
 	IP netip.Addr
 }
 
@@ -47,56 +50,60 @@ func (c Cluster) TargetOf(d Observed) Target {
 	return Target{Kind: PodIP}
 }
 
-// IsOffTarget returns whether the Deployment of a daemon has to get another address.
+// IsOffTarget reports whether the daemon's Deployment needs a different address to be at its target.
 func (c Cluster) IsOffTarget(d Daemon) bool {
 	switch target := c.TargetOf(d.Observed); {
 	case !d.Deployed, target.Kind == Unmanaged:
 		return false
 	case target.Kind != GlobalIP:
-		return d.Address.IsValid() && (target.Kind == PodIP || d.Address != target.IP)
+		isUnwanted := target.Kind == PodIP || d.Address != target.IP
+		return d.Address.IsValid() && isUnwanted
 	case d.Daemon.Type == rook.Mon:
-		// A mon at a global IP stays while the provider confirms no other one.
+		// A mon that has a global IP keeps it until the provider has confirmed a different one.
 		return d.LacksGlobalIP() || d.HasDrifted()
 	default:
 		return !target.IP.IsValid() || d.Address != target.IP
 	}
 }
 
-// WantsGlobalIPs returns whether any daemon should have a global IP. It is false during and after a rollback.
+// WantsGlobalIPs reports whether the cluster's daemons should have global IPs. It is false during and after a rollback.
 func (c Cluster) WantsGlobalIPs() bool { return !c.Settings.Rollback }
 
-// HoldsNew returns whether a new mon or OSD has to wait for its global IP.
+// HoldsNew reports whether the webhook holds a new mon or OSD until its global IP is known.
 func (c Cluster) HoldsNew(t rook.Type) bool {
 	return c.WantsGlobalIPs() && !c.CannotBegin && !c.Defers(t)
 }
 
-// Defers returns whether a new mon or OSD keeps the address that Rook gives it, even if its global IP is known. Nothing
-// has shown yet that global IPs work in this cluster, and the migration gives the daemon its address later.
+// Defers reports whether a new mon or OSD keeps the address that Rook gives it, even if its global IP is known. This
+// protects a cluster in which nothing has shown yet that global IPs work, and the migration gives the daemon its global
+// IP later. The exception is a mon that replaces one which the migration has stopped.
 func (c Cluster) Defers(t rook.Type) bool {
 	isReplacement := t == rook.Mon && c.ReplacesMon
 	return c.IsDeferred && !isReplacement
 }
 
-// GivesGlobalIPs returns whether a global IP is the target of a new daemon of the type.
+// GivesGlobalIPs reports whether a global IP is the target of a new daemon of this type.
 func (c Cluster) GivesGlobalIPs(t rook.Type) bool {
 	isEnabled := slices.Contains(c.Settings.Types, t) && c.OtherPorts(t) == ""
-	return c.WantsGlobalIPs() && (t.IsMonOrOSD() || isEnabled)
+	isEligible := t.IsMonOrOSD() || isEnabled
+	return c.WantsGlobalIPs() && isEligible
 }
 
-// keepsGlobalIP returns whether an MDS or mgr keeps its global IP, because a mistake can be why its type is disabled.
+// keepsGlobalIP reports whether an MDS or mgr keeps its global IP although its type isn't enabled. It does while the
+// settings have a mistake, because a mistyped label may be the only reason why the type looks disabled.
 func (c Cluster) keepsGlobalIP(d Observed) bool {
 	return c.Settings.HasMistake() && c.WantsGlobalIPs() && d.Address.IsValid() && c.OtherPorts(d.Daemon.Type) == ""
 }
 
-// Goal has the words for the direction in which the daemons of a cluster go.
+// Goal has the reasons to report for the direction in which a cluster is going: to global IPs, or back from them.
 type Goal struct {
-	// UnderWay is the state of the cluster while daemons remain, and Done the last step of its migration.
+	// UnderWay is the cluster's state while some daemons aren't at their targets. Done is the migration's final step.
 	UnderWay, Done reason.Code
-	// ExcludesPeers is why peers cannot use the cluster, or empty.
+	// ExcludesPeers is why peers can't use a cluster with this goal. It is only set for a rollback.
 	ExcludesPeers reason.Reason
 }
 
-// Goal returns the words for a migration or for a rollback.
+// Goal returns the goal of a migration, or that of a rollback if the namespace asks for one.
 func (c Cluster) Goal() Goal {
 	if c.WantsGlobalIPs() {
 		return Goal{UnderWay: reason.Migrating, Done: reason.MigrationDone}
@@ -107,6 +114,8 @@ func (c Cluster) Goal() Goal {
 	}
 }
 
+// clusterIPOfItsFamily returns the ClusterIP of the same IP family as the advertised address. A dual-stack Service has
+// one of each family.
 func (o Observed) clusterIPOfItsFamily() netip.Addr {
 	for _, clusterIP := range o.ClusterIPs {
 		if clusterIP.Is4() == o.Address.Is4() {

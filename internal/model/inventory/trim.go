@@ -12,7 +12,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// ClusterFields are the paths that ReadCluster reads, besides the metadata.
+// ClusterFields are the paths of the CephCluster's fields that ReadCluster needs, apart from the metadata.
 var ClusterFields = [][]string{
 	{"spec", "network", "provider"},
 	{"spec", "network", "hostNetwork"},
@@ -28,8 +28,9 @@ var ClusterFields = [][]string{
 	{"status", "phase"},
 }
 
-// TrimDeployment keeps the fields of a Deployment that are read: its identity, its rollout and the advertised address.
-// Rook's annotations contain a copy of the whole object, and the args can be of any length.
+// TrimDeployment returns a copy for the caches that only has the fields we read: the Deployment's identity, its rollout
+// and the advertised address. This saves memory, because Rook's annotations contain a copy of the whole object, and the
+// args can be of any length.
 func TrimDeployment(d *appsv1.Deployment) *appsv1.Deployment {
 	trimmed := &appsv1.Deployment{ObjectMeta: rook.TrimMeta(d.ObjectMeta,
 		rook.AppLabel, rook.DaemonTypeLabel, rook.DaemonIDLabel, rook.CanaryLabel, rook.RookVersionLabel,
@@ -45,7 +46,7 @@ func TrimDeployment(d *appsv1.Deployment) *appsv1.Deployment {
 	return trimmed
 }
 
-// TrimService keeps the fields of a Service that are read.
+// TrimService returns a copy for the caches that only has the fields we read, and limits their size.
 func TrimService(s *corev1.Service) *corev1.Service {
 	trimmed := &corev1.Service{ObjectMeta: rook.TrimMeta(s.ObjectMeta, settings.ServiceLabels...)}
 	trimmed.CreationTimestamp = s.CreationTimestamp
