@@ -5,25 +5,26 @@ import (
 	"strings"
 )
 
-// Class says whether a state needs an admin. All commands, conditions and metrics show the same one.
+// Class says whether a state needs an admin's attention. The commands, the conditions and the metrics all show the same
+// class for a state.
 type Class string
 
-// The classes.
+// The classes of states.
 const (
-	// Healthy needs no action.
+	// Healthy means that there is nothing to do.
 	Healthy Class = "healthy"
-	// InProgress ends without an admin, or is paused by one.
+	// InProgress means that the state will end without an admin's help, or that an admin has paused the work.
 	InProgress Class = "in_progress"
-	// Unknown means that the state could not be read.
+	// Unknown means that the state couldn't be read.
 	Unknown Class = "unknown"
-	// Unhealthy needs an admin. It is the only class that fires an alert.
+	// Unhealthy means that an admin has to act. It is the only class that fires an alert.
 	Unhealthy Class = "unhealthy"
 )
 
-// bySeverity has the classes from the best to the worst.
+// bySeverity lists the classes from best to worst.
 var bySeverity = []Class{Healthy, InProgress, Unknown, Unhealthy}
 
-// Worse returns the worse one of two classes.
+// Worse returns the more severe of the two classes.
 func (c Class) Worse(other Class) Class {
 	if slices.Index(bySeverity, other) > slices.Index(bySeverity, c) {
 		return other
@@ -31,18 +32,18 @@ func (c Class) Worse(other Class) Class {
 	return c
 }
 
-// Words returns the class as a sentence has it.
+// Words returns the class for use in a sentence, such as "in progress".
 func (c Class) Words() string { return strings.ReplaceAll(string(c), "_", " ") }
 
 // Event returns the class in CamelCase, for the reason of a condition.
 func (c Class) Event() string { return Code(c).Event() }
 
-// Class returns the class in which a state begins. Package health decides when it has lasted too long. The class is
-// empty for a code that is no state.
+// Class returns the initial class of a state, or "" for a code that isn't a state. Package health makes a state
+// unhealthy if it lasts too long.
 func (c Code) Class() Class { return remedies[c].class }
 
-// Remedy returns what an admin does about the state of a daemon or of a namespace. It is empty for a state that never
-// needs an action. daemon is the name of the Deployment.
+// Remedy returns what an admin can do about the state, with the namespace and the name of the daemon's Deployment
+// filled in. It is empty for a state that never requires any action.
 func (c Code) Remedy(namespace, daemon string) string {
 	return strings.NewReplacer(anyNamespace, namespace, anyDaemon, daemon).Replace(remedies[c].text)
 }

@@ -8,12 +8,12 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 )
 
-// Reason is a code with its details: the state of a daemon, the cause of a wait, or why an address is refused. The zero
-// value means that there is none. A pointer to it is an error.
+// Reason is a Code together with the details of one case, such as a daemon's state, what a migration is waiting for, or
+// why an address was refused. The zero value means that there is nothing to report. *Reason implements error.
 type Reason struct {
 	Code   Code
 	Detail string
-	// lacksRight is true if a source is unreadable because RBAC has denied the request.
+	// lacksRight is true if the code is SourceUnreadable because RBAC denied the request.
 	lacksRight bool
 }
 
@@ -22,20 +22,24 @@ func Errorf(code Code, format string, args ...any) *Reason {
 	return &Reason{Code: code, Detail: fmt.Sprintf(format, args...)}
 }
 
-// OfSource returns the Reason in the error of a source, or else SourceUnreadable. It returns nil for nil.
+// OfSource converts the error from looking up a global IP into a Reason. If the error doesn't already wrap one, the
+// code is SourceUnreadable. It returns nil if err is nil.
 func OfSource(err error) *Reason {
-	if known, ok := errors.AsType[*Reason](err); ok || err == nil {
+	if err == nil {
+		return nil
+	}
+	if known, ok := errors.AsType[*Reason](err); ok {
 		return known
 	}
 	return Unreadable(err)
 }
 
-// Unreadable returns SourceUnreadable with the error as its detail.
+// Unreadable returns a Reason with the code SourceUnreadable and the error's message as its detail.
 func Unreadable(err error) *Reason {
 	return &Reason{Code: SourceUnreadable, Detail: err.Error(), lacksRight: LacksRight(err)}
 }
 
-// LacksRight returns whether RBAC has denied the request that caused the error.
+// LacksRight reports whether the error means that RBAC denied a request.
 func LacksRight(err error) bool {
 	if known, ok := errors.AsType[*Reason](err); ok {
 		return known.lacksRight
@@ -44,11 +48,12 @@ func LacksRight(err error) bool {
 	if !ok || !apierrors.IsForbidden(status) {
 		return false
 	}
-	// Admission uses the same status, and the API server only says in its message who has denied a request.
+	// A denial by an admission plugin has the same status, so only the message tells the two apart.
 	return strings.Contains(status.ErrStatus.Message, "is forbidden: User ")
 }
 
-// Cause returns an error that has only the detail as its message. LacksRight has the same result for it.
+// Cause returns an error whose message is only the detail, without the code's sentence. It wraps the Reason, so
+// LacksRight still works on it.
 func (e Reason) Cause() error { return causeError{&e} }
 
 type causeError struct{ reason *Reason }
@@ -60,7 +65,8 @@ func (e causeError) Unwrap() error { return e.reason }
 // Error implements error.
 func (e *Reason) Error() string { return e.String() }
 
-// String returns the sentence of the code, and the detail in parentheses. These words follow the name of the object.
+// String returns the code's sentence, followed by the detail in parentheses. The caller puts the name of the object in
+// front of it.
 func (e Reason) String() string {
 	if e.Detail == "" {
 		return e.Code.Sentence()
@@ -68,7 +74,8 @@ func (e Reason) String() string {
 	return fmt.Sprintf("%s (%s)", e.Code.Sentence(), e.Detail)
 }
 
-// Shorten limits the text to a number of bytes, without splitting a character.
+// Shorten cuts a text that is longer than maxBytes, without splitting a character, and appends "..." to it. The result
+// can therefore be up to three bytes longer than maxBytes.
 func Shorten(text string, maxBytes int) string {
 	if len(text) <= maxBytes {
 		return text
@@ -76,9 +83,9 @@ func Shorten(text string, maxBytes int) string {
 	return strings.ToValidUTF8(text[:maxBytes], "") + "..."
 }
 
-// MaxDetail limits the length of a detail that is stored, in bytes.
+// MaxDetail is the length in bytes to which a detail is shortened before it is stored.
 const MaxDetail = 1 << 10
 
-// Foreign returns the message of another program as a part of ours. It has no backquotes, because these mark the
-// commands that we print as safe to paste.
+// Foreign prepares another program's message for quoting in one of ours. It replaces backquotes, because we use them to
+// mark commands that are safe to paste (see package advice).
 func Foreign(message string) string { return strings.ReplaceAll(message, "`", "'") }

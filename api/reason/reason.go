@@ -1,5 +1,10 @@
-// Package reason is the table of all reasons. The same code is used in admission responses, log lines, metric labels,
-// events and the output of the commands.
+// Package reason defines the codes with which rook-clusterset explains a decision or a state, in admission responses,
+// logs, metrics, events and the output of the commands. Each code's wording, class and remedy belong here, but the
+// logic that decides when a code applies doesn't.
+//
+// This file defines the codes. The arguments of define are the code, its traits, the seconds after which a denied
+// request may be retried, and its sentence (see meaning.go). remedies.go says what an admin can do about each state.
+// docs/reference/messages.md is generated from both, and uses the comment of each group as a heading.
 package reason
 
 import (
@@ -8,7 +13,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 )
 
-// Code is a stable snake_case name of a reason. An empty Code means that there is none.
+// Code is the stable snake_case name of a reason. The empty Code means that there is nothing to report.
 type Code string
 
 // Decisions on a Deployment.
@@ -25,7 +30,7 @@ var (
 		"can't use its global IP, because it listens on a different IP family")
 	GlobalIPDeferred = define("global_ip_deferred", 0, 0,
 		"keeps the address that Rook gives it, because the migration is suspended or its addresses are unreachable")
-	// Malformed is also for the mon endpoints and their copies.
+	// Malformed is also used for the mon endpoints and their copies.
 	Malformed = define("malformed", WarnsWriter, 0, "isn't in the format that Rook writes")
 )
 
@@ -266,7 +271,8 @@ var (
 	NotRewritten = define("not_rewritten", Migration|Warning, 0, "didn't get its new address from the webhook")
 )
 
-// Event returns the code in CamelCase, for the reason of a Kubernetes event.
+// Event returns the code in CamelCase, as the reason of a Kubernetes event needs it. For example, pod_ip_restored
+// becomes PodIPRestored.
 func (c Code) Event() string {
 	var b strings.Builder
 	for word := range strings.SplitSeq(string(c), "_") {

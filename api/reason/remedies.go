@@ -2,11 +2,12 @@ package reason
 
 import "github.com/rook-clusterset/rook-clusterset/api/advice"
 
-// remedy has the class of a state and what to do about it. For a state that is in progress, the text says what to do
-// if it lasts. Commands in a text must be safe to paste, so one that stops a daemon is only in the documentation.
+// remedy is the class of a state and what an admin can do about it. For a state that is in progress, the text says what
+// to do if it lasts too long. Every command in a text must be safe to paste, so commands that stop a daemon only appear
+// in the documentation.
 type remedy struct {
 	class Class
-	// text can contain NAMESPACE, and DAEMON for the state of a daemon.
+	// text may contain the placeholder NAMESPACE and, for the state of a daemon, DAEMON.
 	text string
 }
 
@@ -16,7 +17,7 @@ const (
 	anyDaemon    = "DAEMON"
 )
 
-// migrateLabel is v1alpha1.MigrateLabel. That package imports this one.
+// migrateLabel repeats v1alpha1.MigrateLabel, because importing that package would create a cycle.
 const migrateLabel = "rook-clusterset.io/migrate"
 
 var (
@@ -36,7 +37,7 @@ const (
 		"(" + advice.Docs + "set-up/connect.md#stale-peer-tokens)."
 )
 
-// remedies has each state of a daemon, of a CephCluster and of a migration.
+// remedies has an entry for every state of a daemon, a CephCluster or a migration.
 var remedies = map[Code]remedy{
 	// States of a daemon.
 	WriteDenied: {
@@ -206,7 +207,7 @@ var remedies = map[Code]remedy{
 			"(" + advice.Docs + "set-up/connect.md#stale-peer-tokens).",
 	},
 
-	// Steps of a migration. An unhealthy step makes the migration stuck at once.
+	// Steps of a migration. If a step is Unhealthy, the migration counts as stuck immediately.
 	MigrationDone: {class: Healthy},
 	RollbackDone:  {class: Healthy},
 	MigrationIncomplete: {
