@@ -1,5 +1,5 @@
-// Package admit has the result of a decision of admission: allow, rewrite, hold or reject, and the JSON patch of a
-// rewrite.
+// Package admit defines the result of an admission decision: allow, rewrite, hold or refuse, and the JSON patch of a
+// rewrite. The decisions themselves belong in the packages advertise and monlist, which share these types.
 package admit
 
 import (
@@ -9,47 +9,52 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Action is what happens to a write.
+// Action is what the webhook does with a write.
 type Action int
 
 // The actions.
 const (
-	// Allow does not change the write.
+	// Allow lets the write through unchanged.
 	Allow Action = iota
-	// Rewrite lets it through corrected.
+	// Rewrite lets the write through with corrections.
 	Rewrite
-	// Hold waits for the input to change.
+	// Hold keeps the request waiting. The webhook decides again when the input changes.
 	Hold
-	// Refuse denies it.
+	// Refuse denies the write.
 	Refuse
-	// StoreAndRefuse stores a corrected object before the refusal, so that Rook reads it when it retries.
+	// StoreAndRefuse stores a corrected object and then denies the write, so that Rook reads that object when it
+	// retries.
 	StoreAndRefuse
 )
 
-// Decision is what happens to a write, and why.
+// Decision is what the webhook does with a write, and why.
 type Decision struct {
 	Action Action
 	Code   reason.Code
-	// Message contains the details. For a refusal, it is the whole message to the client.
+	// Message has the details. For a refusal, it is a whole sentence for the client, to which the webhook adds that
+	// Rook will retry.
 	Message string
+	// Changes is the patch for a Deployment if the action is Rewrite.
 	Changes Changes
 }
 
-// Allowed returns the decision to store a write as it is.
+// Allowed returns the decision to let a write through unchanged.
 func Allowed(code reason.Code) Decision {
 	return Decision{Action: Allow, Code: code}
 }
 
-// HoldOrRefuse holds the request of a new daemon, or refuses it after the hold has ended.
+// HoldOrRefuse returns the decision for a new daemon that has no usable global IP yet. It holds the request while
+// holdEnded is empty, and otherwise refuses it. See NotReady for the form of obstacle.
 func HoldOrRefuse(d rook.Daemon, code reason.Code, obstacle string, holdEnded reason.Code) Decision {
 	decision := Decision{Action: Hold, Code: code, Message: NotReady(d, obstacle)}
 	switch holdEnded {
 	case "":
 		return decision
 	case reason.HoldEnded:
-		// The obstacle is more useful than the fact that the hold has ended.
+		// The request has used up its time. Keep the code, because the obstacle tells the admin more than that fact.
 	default:
-		// This reason is about this replica at this moment, not about the daemon: the client can retry at once.
+		// The wait ended because of this pod's current state, and not because of the daemon. Report that, so that the
+		// client knows that a quick retry can succeed.
 		decision.Code = holdEnded
 		decision.Message = NotReady(d, obstacle+"; it "+holdEnded.Sentence())
 	}
@@ -57,7 +62,7 @@ func HoldOrRefuse(d rook.Daemon, code reason.Code, obstacle string, holdEnded re
 	return decision
 }
 
-// NotReady returns the message that rejects a new daemon. The obstacle is a clause that can follow a colon.
+// NotReady returns the message that refuses a new daemon. obstacle is a clause such as "it has no export yet".
 func NotReady(d rook.Daemon, obstacle string) string {
 	return fmt.Sprintf("%s is not ready for its global IP: %s", d, obstacle)
 }

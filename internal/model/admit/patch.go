@@ -1,7 +1,7 @@
 package admit
 
-// Changes are a JSON patch that makes a Deployment advertise an address. They only change the args and env of the named
-// containers, or add or remove one, so fields of a newer API version are kept.
+// Changes is a JSON patch that makes a Deployment advertise an address. It only touches the args and env of individual
+// containers, or adds or removes a container, so it preserves fields that our Go types don't know.
 type Changes []Operation
 
 // Operation is a step of a JSON patch (RFC 6902).

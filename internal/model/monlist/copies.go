@@ -1,7 +1,6 @@
 package monlist
 
 import (
-	"cmp"
 	"encoding/json"
 	"errors"
 	"maps"
@@ -17,12 +16,13 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// StoredMons are the mons of ConfigMap MonEndpointsName by ID. Rook copies them into other objects from its memory,
-// which can be outdated. The functions below replace such a copy with the stored mons.
+// StoredMons maps the ID of each mon to its address in the stored mon list. Rook copies the addresses into other
+// objects from its memory, which can be outdated. The Update methods replace the addresses in such a copy with the
+// stored ones.
 type StoredMons map[string]netip.AddrPort
 
-// ReadStoredMons returns the mons of the ConfigMap, which may be nil. It returns none if an entry is malformed, because
-// a copy without that mon would be worse than the one that Rook wrote.
+// ReadStoredMons returns the mons in the ConfigMap, which may be nil. It returns nil if any entry is malformed, because
+// a copy that lacks that mon would be worse than the one that Rook wrote.
 func ReadStoredMons(endpoints *corev1.ConfigMap) StoredMons {
 	if endpoints == nil {
 		return nil
@@ -30,14 +30,20 @@ func ReadStoredMons(endpoints *corev1.ConfigMap) StoredMons {
 	return parseStoredMons(endpoints.Data[rook.EndpointsDataKey])
 }
 
-// MonsForCopies is ReadStoredMons, but a new mon that waits at its ClusterIP (see listedAddress) has its global IP, or
-// the last known one. Rook would repeat the ClusterIP in a copy, and admission does not see such an update.
+// MonsForCopies returns the addresses to write into the copies. They are those of ReadStoredMons, except that a new mon
+// which is temporarily listed at its ClusterIP (see listedAddress) gets its current or last known global IP. If a copy
+// had the ClusterIP, Rook's next update would only repeat it, and the API server doesn't send such an update to the
+// webhook.
 func MonsForCopies(endpoints *corev1.ConfigMap, mons map[string]inventory.Observed) StoredMons {
 	stored := ReadStoredMons(endpoints)
 	for id, listed := range stored {
-		mon, entry := mons[id], Input{New: endpoints, Mons: mons}.entry(Endpoint{ID: id, Addr: listed})
-		if global := cmp.Or(mon.Export.GlobalIP, mon.Recorded); entry.isNew && global.IsValid() &&
-			slices.Contains(mon.ClusterIPs, listed.Addr()) {
+		mon := mons[id]
+		entry := Input{New: endpoints, Mons: mons}.entry(Endpoint{ID: id, Addr: listed})
+		global := mon.Export.GlobalIP
+		if !global.IsValid() {
+			global = mon.Recorded
+		}
+		if entry.isNew && global.IsValid() && slices.Contains(mon.ClusterIPs, listed.Addr()) {
 			stored[id] = netip.AddrPortFrom(global, listed.Port())
 		}
 	}
@@ -56,7 +62,7 @@ func parseStoredMons(data string) StoredMons {
 	return mons
 }
 
-// UpdateMonHost updates mon_host in Secret ConfigSecretName and returns whether it changed.
+// UpdateMonHost corrects mon_host in the rook-ceph-config Secret, and reports whether it changed anything.
 func (m StoredMons) UpdateMonHost(secret *corev1.Secret) bool {
 	ids, hosts := monHosts(secret)
 	changed := false
@@ -72,7 +78,7 @@ func (m StoredMons) UpdateMonHost(secret *corev1.Secret) bool {
 	return changed
 }
 
-// MonHost returns a mon_host with all mons.
+// MonHost returns all mons in the format of Ceph's mon_host option.
 func (m StoredMons) MonHost() string {
 	var hosts []string
 	for _, id := range m.ids() {
@@ -81,7 +87,8 @@ func (m StoredMons) MonHost() string {
 	return strings.Join(hosts, ",")
 }
 
-// UpdateEndpointSlice updates the EndpointSlice of the mons for one IP family and returns whether it changed.
+// UpdateEndpointSlice corrects the EndpointSlice that has the mons of one IP family, and reports whether it changed
+// anything.
 func (m StoredMons) UpdateEndpointSlice(s *discoveryv1.EndpointSlice) bool {
 	var written, stored []string
 	for _, e := range s.Endpoints {
@@ -95,13 +102,13 @@ func (m StoredMons) UpdateEndpointSlice(s *discoveryv1.EndpointSlice) bool {
 	if len(m) == 0 || len(s.Endpoints) == 0 || isSameSet(written, stored) {
 		return false
 	}
-	// Rook writes one endpoint. An endpoint without addresses is invalid.
+	// Rook puts all addresses into one endpoint. Drop that if it is empty, because the API server would reject it.
 	s.Endpoints[0].Addresses = stored
 	s.Endpoints = s.Endpoints[:min(1, len(stored))]
 	return true
 }
 
-// UpdateCephConnection updates spec.monitors of a CephConnection and returns whether it changed.
+// UpdateCephConnection corrects spec.monitors of a CephConnection, and reports whether it changed anything.
 func (m StoredMons) UpdateCephConnection(connection *unstructured.Unstructured) bool {
 	written, found, err := unstructured.NestedStringSlice(connection.Object, "spec", "monitors")
 	if err != nil || !found {
@@ -111,11 +118,11 @@ func (m StoredMons) UpdateCephConnection(connection *unstructured.Unstructured) 
 	return changed && unstructured.SetNestedStringSlice(connection.Object, monitors, "spec", "monitors") == nil
 }
 
-// errCSIConfig does not quote the JSON, because an unknown client can send any text.
+// errCSIConfig doesn't quote the malformed JSON, because any client on the network can send any text.
 var errCSIConfig = errors.New(rook.EndpointsCSIKey + " is not a JSON list of CephClusters")
 
-// UpdateCSIConfig returns a csi-cluster-config-json with the stored mons of each CephCluster, and whether it changed.
-// The keys of stored are the namespaces of the CephClusters.
+// UpdateCSIConfig corrects the mons of each CephCluster in a value of csi-cluster-config-json, and reports whether it
+// changed anything. stored is keyed by the namespaces of the CephClusters.
 func UpdateCSIConfig(text string, stored map[string]StoredMons) (updated string, changed bool, err error) {
 	if text == "" {
 		return text, false, nil
@@ -139,8 +146,12 @@ func updateCSIEntry(entry map[string]json.RawMessage, stored map[string]StoredMo
 	if raw, found := entry["monitors"]; !found || json.Unmarshal(raw, &written) != nil {
 		return false
 	}
-	// The entry of a subvolume group or RADOS namespace has its own ID, and the namespace of the CephCluster.
-	namespace := cmp.Or(stringOf(entry["namespace"]), stringOf(entry["clusterID"]))
+	// A CephCluster's clusterID is its namespace. The entry of a subvolume group or a RADOS namespace has its own
+	// clusterID, and names the CephCluster's namespace separately.
+	namespace := stringOf(entry["namespace"])
+	if namespace == "" {
+		namespace = stringOf(entry["clusterID"])
+	}
 	monitors, changed := stored[namespace].monitors(written)
 	if !changed {
 		return false
@@ -150,8 +161,8 @@ func updateCSIEntry(entry map[string]json.RawMessage, stored map[string]StoredMo
 	return err == nil
 }
 
-// monitors returns the endpoints for the CSI drivers, and whether they differ from those that Rook wrote. If the
-// CephCluster requires msgr2, Rook writes its port for mons that are stored with the port of msgr1.
+// monitors returns the endpoints for the CSI drivers, and whether they differ from the written ones. If the CephCluster
+// requires msgr2, Rook writes the msgr2 port even for mons that are stored with the msgr1 port, so we do too.
 func (m StoredMons) monitors(written []string) (monitors []string, changed bool) {
 	hasPort := func(port string) bool {
 		return slices.ContainsFunc(written, func(endpoint string) bool { return strings.HasSuffix(endpoint, port) })
@@ -169,7 +180,7 @@ func (m StoredMons) monitors(written []string) (monitors []string, changed bool)
 
 func (m StoredMons) ids() []string { return slices.Sorted(maps.Keys(m)) }
 
-// isSameSet ignores the order, which is random in what Rook writes.
+// isSameSet compares two lists regardless of their order, because Rook writes the mons in a random order.
 func isSameSet(a, b []string) bool {
 	return slices.Equal(slices.Sorted(slices.Values(a)), slices.Sorted(slices.Values(b)))
 }
@@ -182,7 +193,7 @@ func stringOf(raw json.RawMessage) (text string) {
 // monHostSeparator separates the mons in mon_host: [v2:10.96.0.1:3300,v1:10.96.0.1:6789],[v2:[fd00::2]:3300]
 const monHostSeparator = "],["
 
-// MonHosts returns the address of each mon in Secret ConfigSecretName.
+// MonHosts returns the address of each mon in the rook-ceph-config Secret, by mon ID.
 func MonHosts(secret *corev1.Secret) map[string]netip.Addr {
 	ids, hosts := monHosts(secret)
 	addresses := map[string]netip.Addr{}
@@ -194,10 +205,11 @@ func MonHosts(secret *corev1.Secret) map[string]netip.Addr {
 	return addresses
 }
 
-// monHosts returns the mon IDs and the part of mon_host for each. Rook writes both in the same order. It returns none
-// if the Secret was not written by Rook.
+// monHosts returns the mon IDs and each mon's part of mon_host, which Rook writes in the same order. It returns nil if
+// the Secret isn't in Rook's format.
 func monHosts(secret *corev1.Secret) (ids, hosts []string) {
-	members, monHost := string(secret.Data[rook.MonMembersKey]), string(secret.Data[rook.MonHostKey])
+	members := string(secret.Data[rook.MonMembersKey])
+	monHost := string(secret.Data[rook.MonHostKey])
 	if isTooLong(members) || isTooLong(monHost) {
 		return nil, nil
 	}
@@ -209,7 +221,7 @@ func monHosts(secret *corev1.Secret) (ids, hosts []string) {
 	return ids, hosts
 }
 
-// hostAddress returns the address of v2:10.96.0.1:3300,v1:10.96.0.1:6789
+// hostAddress returns the IP in one mon's part of mon_host, such as "v2:10.96.0.1:3300,v1:10.96.0.1:6789".
 func hostAddress(host string) netip.Addr {
 	first, _, _ := strings.Cut(host, ",")
 	_, endpoint, _ := strings.Cut(first, ":")
@@ -217,7 +229,8 @@ func hostAddress(host string) netip.Addr {
 	return parsed.Addr().Unmap()
 }
 
-// formatMonHost omits msgr1 for a mon that is stored with the port of msgr2, as Rook does.
+// formatMonHost returns one mon's part of mon_host. Like Rook, it leaves out the msgr1 address of a mon that is stored
+// with the msgr2 port.
 func formatMonHost(mon netip.AddrPort) string {
 	host := "v2:" + netip.AddrPortFrom(mon.Addr(), rook.MonPortV2).String()
 	if mon.Port() != rook.MonPortV2 {

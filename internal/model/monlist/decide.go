@@ -15,26 +15,29 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Input is the input of Decide.
+// Input is everything that Decide needs to know about one write of the mon list.
 type Input struct {
+	// New is the ConfigMap as the client sent it.
 	New *corev1.ConfigMap
-	// Stored is the object that New replaces, also if Rook creates an object that exists. It is nil if there is none.
+	// Stored is the ConfigMap that New would replace, or nil. It is also set if Rook tries to create a ConfigMap that
+	// already exists.
 	Stored *corev1.ConfigMap
-	Mons   map[string]inventory.Observed
-	// SkipReason is the result of SkipReason.
+	// Mons has the state of each mon, by ID.
+	Mons map[string]inventory.Observed
+	// SkipReason is the result of the SkipReason function.
 	SkipReason reason.Code
-	// HoldEnded is why the request cannot wait longer.
+	// HoldEnded says why the request can't wait any longer, and is empty while it can.
 	HoldEnded reason.Code
-	// ByOtherClient is true if the client is not Rook. It gets a warning if its write is corrected.
+	// ByOtherClient is true if the client isn't Rook. Such a client gets a warning if its write is corrected.
 	ByOtherClient bool
-	// AllowsClusterIPs is true if a new mon need not wait for a global IP.
+	// AllowsClusterIPs is true if a new mon doesn't have to wait for its global IP.
 	AllowsClusterIPs bool
 	// KeepsClusterIPs is true if a new mon doesn't get its global IP even if that is known.
 	KeepsClusterIPs bool
 }
 
-// SkipReason returns why written mon endpoints are stored as they are, or "". The CephCluster is nil if there is none.
-// The input of the mons are by their IDs.
+// SkipReason returns why a write of the mon list has to be left alone, or "" if it should be checked. cluster is nil if
+// there is no CephCluster, and mons is keyed by ID.
 func SkipReason(written *corev1.ConfigMap, cluster *inventory.Cluster, mons map[string]inventory.Observed) reason.Code {
 	if cluster != nil {
 		return cluster.Unsupported().Code
@@ -42,9 +45,9 @@ func SkipReason(written *corev1.ConfigMap, cluster *inventory.Cluster, mons map[
 	if rook.OwnerCluster(written) != "" {
 		return ""
 	}
-	// The script that imports an external cluster creates them before the CephCluster, and without an owner (rook v1.20
-	// deploy/examples/external/import-external-cluster.sh). They also have no owner after Rook's guide to restore a
-	// deleted CephCluster, but then the mons still run.
+	// The script that imports an external cluster creates the ConfigMap without an owner, before the CephCluster exists
+	// (rook v1.20 deploy/examples/external/import-external-cluster.sh). The ConfigMap also has no owner while an admin
+	// follows Rook's guide to restoring a deleted CephCluster, but in that case the mons are still deployed.
 	for _, mon := range mons {
 		if mon.Deployed {
 			return ""
@@ -53,7 +56,7 @@ func SkipReason(written *corev1.ConfigMap, cluster *inventory.Cluster, mons map[
 	return reason.ExternalCluster
 }
 
-// ContainsGlobalIP returns whether the write contains the global IP of a mon.
+// ContainsGlobalIP reports whether the write lists at least one mon at its global IP.
 func (in Input) ContainsGlobalIP() bool {
 	for id, listed := range Listed(in.New) {
 		if listed == in.Mons[id].Export.GlobalIP {
@@ -63,19 +66,23 @@ func (in Input) ContainsGlobalIP() bool {
 	return false
 }
 
-// Decision is the decision on a write of the mon endpoints.
+// Decision says what to do with a write of the mon list.
 type Decision struct {
 	admit.Decision
-	// Corrected is the corrected write, or nil. It is also nil with StoreAndRefuse, which stores WithFirstMon.
+	// Corrected is the corrected ConfigMap if the action is Rewrite, and otherwise nil. For StoreAndRefuse, the caller
+	// stores the result of WithFirstMon instead.
 	Corrected *corev1.ConfigMap
 	// Wrong are the entries that were corrected, as the client wrote them.
 	Wrong []Endpoint
-	// NewMon is the ID of the mon for whose sake the write is held or refused.
+	// NewMon is the ID of the new mon that causes the write to be held or refused.
 	NewMon string
 }
 
-// Decide decides on a write of the mon endpoints by the table at monEntry. It only holds or refuses a write that adds a
-// new mon, because Rook retries that at once. Every other write must never fail.
+// Decide returns what to do with a write of the mon list. The comment of monEntry has the rules for a single entry.
+//
+// A write that adds a new mon is held until that mon's address is known. If Rook couldn't reach any mon at its written
+// address, the corrected list is stored and the write is refused, so that Rook reloads it. Rook retries these writes
+// immediately. All other writes must never fail, so they are corrected instead.
 func Decide(in Input) Decision {
 	if in.SkipReason != "" {
 		return Decision{Decision: admit.Allowed(in.SkipReason)}
@@ -93,7 +100,8 @@ func Decide(in Input) Decision {
 		}
 	}
 	if len(newMons) > 0 && !reachesAny {
-		// Otherwise Rook would wait for quorum for 20 minutes. After the refusal it reads the stored list.
+		// If we only corrected the write, Rook would wait 20 minutes for a quorum at the addresses in its memory. After
+		// a refusal, it reads the stored list instead.
 		return Decision{
 			Decision: admit.Decision{Action: admit.StoreAndRefuse, Code: reason.FirstMonStored, Message: fmt.Sprintf(
 				"ConfigMap %s/%s %s (mon %q at %s)",
@@ -104,9 +112,11 @@ func Decide(in Input) Decision {
 	return in.correct(entries)
 }
 
-// correct corrects the mon list and the copy of it for CSI. It does not change what it cannot parse, and reports that.
+// correct returns the decision that corrects the mon list and the CSI configuration in the same ConfigMap. It leaves
+// whatever it can't parse unchanged, and reports it as Malformed.
 func (in Input) correct(entries []monEntry) Decision {
-	stored, addresses := Listed(in.Stored), map[string]netip.Addr{}
+	stored := Listed(in.Stored)
+	addresses := map[string]netip.Addr{}
 	var malformed []string
 	for _, e := range entries {
 		if e.address.IsValid() {
@@ -132,7 +142,8 @@ func (in Input) correct(entries []monEntry) Decision {
 		d.Action = admit.Rewrite
 		d.Code = reason.EndpointsCorrected
 		d.Corrected = in.New.DeepCopy()
-		d.Corrected.Data[rook.EndpointsDataKey], d.Corrected.Data[rook.EndpointsCSIKey] = data, csi
+		d.Corrected.Data[rook.EndpointsDataKey] = data
+		d.Corrected.Data[rook.EndpointsCSIKey] = csi
 		if in.ByOtherClient {
 			d.Code = reason.HandEditCorrected
 		}

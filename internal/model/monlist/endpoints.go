@@ -1,5 +1,6 @@
-// Package monlist reads Rook's mon list and its copies, and decides how to correct them and when Rook has to read the
-// list again. Its functions are pure: no client, no clock, no log.
+// Package monlist parses Rook's mon list (the rook-ceph-mon-endpoints ConfigMap) and its copies, and decides how to
+// correct them and when Rook has to reload the list. It only has pure functions, so reading and writing these objects
+// belongs in the webhook and the leader's controllers.
 package monlist
 
 import (
@@ -15,7 +16,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Endpoint is one mon as the mon endpoints list it.
+// Endpoint is one entry of the mon list.
 type Endpoint struct {
 	ID   string
 	Addr netip.AddrPort
@@ -26,15 +27,17 @@ func (e Endpoint) String() string {
 	return e.ID + "=" + e.Addr.String()
 }
 
-// maxEndpoints is the length of a list of some hundred mons.
+// maxEndpoints is the maximum length of a list in bytes, which is enough for several hundred mons.
 const maxEndpoints = 16 << 10
 
-// errTooLong reports a list that Rook cannot have written. Naming each entry would take a thousand times its size.
+// errTooLong is the error for a list that is too long to come from Rook. We don't parse such a list, because an error
+// for each of its entries could take a thousand times as much memory as the list.
 var errTooLong = fmt.Errorf("the mon endpoints are longer than %d characters", maxEndpoints)
 
 func isTooLong(data string) bool { return len(data) > maxEndpoints }
 
-// Parse parses the list in EndpointsDataKey. With an error, it also returns the valid entries.
+// Parse parses the value of rook.EndpointsDataKey. If some entries are malformed, it returns the valid ones together
+// with an error.
 func Parse(data string) ([]Endpoint, error) {
 	if isTooLong(data) {
 		return nil, errTooLong
@@ -55,7 +58,7 @@ func Parse(data string) ([]Endpoint, error) {
 	return endpoints, errors.Join(errs...)
 }
 
-// validEntries returns the entries of the mon endpoints, which may be nil, without the malformed ones.
+// validEntries returns the well-formed entries of the ConfigMap, which may be nil.
 func validEntries(endpoints *corev1.ConfigMap) (valid []Endpoint) {
 	if endpoints != nil {
 		valid, _ = Parse(endpoints.Data[rook.EndpointsDataKey])
@@ -63,8 +66,9 @@ func validEntries(endpoints *corev1.ConfigMap) (valid []Endpoint) {
 	return valid
 }
 
-// Listed returns the address of each mon in Rook's mon endpoints, which may be nil, by mon ID. It omits malformed
-// entries, which admission has already reported. Like Rook, it uses the last of several entries with the same ID.
+// Listed returns the address of each mon in the ConfigMap, by mon ID. The ConfigMap may be nil. Malformed entries are
+// left out, because the webhook has already warned about them. If an ID appears more than once, the last entry wins, as
+// it does in Rook.
 func Listed(endpoints *corev1.ConfigMap) map[string]netip.Addr {
 	listed := map[string]netip.Addr{}
 	for _, e := range validEntries(endpoints) {
@@ -81,17 +85,17 @@ func Addresses(endpoints *corev1.ConfigMap) (addresses []netip.AddrPort) {
 	return addresses
 }
 
-// ListedAt returns another mon than "but" that the mon endpoints list at the address, or "".
-func ListedAt(endpoints *corev1.ConfigMap, address netip.Addr, but string) string {
+// ListedAt returns the ID of a mon other than except that is listed at the address, or "" if there is no such mon.
+func ListedAt(endpoints *corev1.ConfigMap, address netip.Addr, except string) string {
 	for id, listed := range Listed(endpoints) {
-		if id != but && listed == address {
+		if id != except && listed == address {
 			return id
 		}
 	}
 	return ""
 }
 
-// Format writes a list as Rook does.
+// Format returns the list in the format that Rook writes.
 func Format(endpoints []Endpoint) string {
 	texts := make([]string, len(endpoints))
 	for i, e := range endpoints {
@@ -100,8 +104,9 @@ func Format(endpoints []Endpoint) string {
 	return strings.Join(texts, ",")
 }
 
-// Correct replaces the wrong addresses of mons whose actual address is known. It returns the corrected list and the
-// wrong entries as Rook wrote them. Order, ports and malformed entries stay. The error reports the malformed entries.
+// Correct replaces the address of each mon in the list with its actual one, if that is known. It returns the corrected
+// list, and the wrong entries as they were written. The order, the ports and malformed entries are preserved, and the
+// error describes the malformed entries.
 func Correct(data string, actual map[string]netip.Addr) (corrected string, wrong []Endpoint, err error) {
 	valid, err := Parse(data)
 	if len(valid) == 0 {
@@ -120,7 +125,7 @@ func Correct(data string, actual map[string]netip.Addr) (corrected string, wrong
 
 func parseEndpoint(text string) (Endpoint, error) {
 	id, address, ok := strings.Cut(text, "=")
-	// Rook trims nothing, so no mon has an ID with a blank in it.
+	// Rook doesn't trim the entries, so an ID with white space can't be that of a mon.
 	if !ok || id == "" || strings.ContainsFunc(id, unicode.IsSpace) {
 		return Endpoint{}, fmt.Errorf("mon endpoint %q is not of the form ID=IP:PORT", text)
 	}
@@ -131,7 +136,8 @@ func parseEndpoint(text string) (Endpoint, error) {
 	return Endpoint{ID: id, Addr: netip.AddrPortFrom(addr.Addr().Unmap(), addr.Port())}, nil
 }
 
-// Summarize reads the mon endpoints, which may be nil. It does not set Stale, which comes from Memory.
+// Summarize returns what the ConfigMap says apart from the addresses. The ConfigMap may be nil. The caller has to set
+// Stale from the RookMemory.
 func Summarize(endpoints *corev1.ConfigMap) inventory.MonList {
 	if endpoints == nil {
 		return inventory.MonList{}
@@ -146,7 +152,7 @@ func Summarize(endpoints *corev1.ConfigMap) inventory.MonList {
 	return l
 }
 
-// Trim keeps the keys of the mon endpoints that are read.
+// Trim returns a copy of the ConfigMap for the caches, with only the keys that we read.
 func Trim(c *corev1.ConfigMap) *corev1.ConfigMap {
 	data := map[string]string{}
 	for _, key := range []string{

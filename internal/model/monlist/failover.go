@@ -9,23 +9,27 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// FailoverUnderWay returns whether Rook is replacing a mon. The phase of the CephCluster stays Ready during a failover,
-// so the objects have to show it. Rook marks the mon as out of quorum and scales it to 0. It creates the Service of the
-// next letter, lists that mon and creates its Deployment. Last, it removes the old mon's entry, Service and Deployment
-// (rook v1.20 pkg/operator/ceph/cluster/mon/health.go).
+// FailoverUnderWay reports whether Rook is replacing a mon. The CephCluster's phase stays Ready during a failover, so
+// we look for the traces of its steps (rook v1.20 pkg/operator/ceph/cluster/mon/health.go):
+//
+//  1. Rook marks the old mon as out of quorum, and scales it to 0.
+//  2. It creates the Service of the next letter, lists the new mon, and creates its Deployment.
+//  3. It removes the old mon's entry, Service and Deployment.
 func FailoverUnderWay(cluster inventory.Cluster, endpoints *corev1.ConfigMap, mons map[string]inventory.Observed) bool {
 	if endpoints == nil {
 		return false
 	}
 	listed := ListedDaemons(endpoints)
 	for id, m := range mons {
-		// The migration makes Rook read the list when the move has ended.
-		if m.Stopped || m.Move != nil || !listed[id].IsValid() && (m.Deployed || len(m.ClusterIPs) > 0) {
+		hasObjects := m.Deployed || len(m.ClusterIPs) > 0
+		isUnlisted := hasObjects && !listed[id].IsValid()
+		// A move counts too, because the migration makes Rook reload the list itself once the move has ended.
+		if m.Stopped || m.Move != nil || isUnlisted {
 			return true
 		}
 	}
 	for id := range listed {
-		// A floating mon, which keeps its ClusterIP, has a Deployment of another kind.
+		// A floating mon has a different kind of Deployment, so it never counts as deployed.
 		if m := mons[id]; !m.Deployed && !m.Floating {
 			return true
 		}

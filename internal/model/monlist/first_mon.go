@@ -12,13 +12,14 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// disasterProtection is the finalizer of the mon endpoints (rook v1.19 pkg/operator/ceph/cluster/mon/mon.go).
+// disasterProtection is the finalizer that Rook puts on the mon list (rook v1.19 pkg/operator/ceph/cluster/mon/mon.go).
 const disasterProtection = "ceph.rook.io/disaster-protection"
 
-// WithFirstMon returns the mon endpoints with which Rook can start its first mon: the stored ones, which may be nil,
-// with corrected addresses, and the new mons whose Services the CephCluster owns. It returns nil if nothing has to be
-// stored, because Rook reaches a stored mon or no address is known. It uses nothing of the write, because any client in
-// the network can send one.
+// WithFirstMon returns the mon list to store so that Rook can start its first mon. It corrects the addresses in live,
+// which is the stored ConfigMap or nil, and adds the new mons whose Services the CephCluster owns. It returns nil if
+// there is nothing to store, because Rook can already reach a listed mon or because no address is known.
+//
+// It doesn't use anything from the admission request, because any client on the network can send one.
 func WithFirstMon(
 	live *corev1.ConfigMap, cluster inventory.Cluster, mons map[string]inventory.Observed,
 ) *corev1.ConfigMap {
@@ -48,12 +49,13 @@ func WithFirstMon(
 	for _, id := range slices.Sorted(maps.Keys(mons)) {
 		mon := mons[id]
 		if live == nil && mon.Deployed {
-			// A person has to restore the lost list.
+			// The list of a running cluster was lost, and an admin has to restore it.
 			return nil
 		}
 		address, known := mon.ActualAddress()
-		if _, isListed := listed[id]; isListed || mon.Deployed || !known || mon.Port == 0 ||
-			mon.ServiceOwner != cluster.UID {
+		_, isListed := listed[id]
+		hasServiceOfCluster := mon.Port != 0 && mon.ServiceOwner == cluster.UID
+		if isListed || mon.Deployed || !known || !hasServiceOfCluster {
 			continue
 		}
 		endpoints = append(endpoints, Endpoint{ID: id, Addr: netip.AddrPortFrom(address, mon.Port)})
@@ -68,7 +70,7 @@ func WithFirstMon(
 	return stored
 }
 
-// emptyEndpoints returns the mon endpoints that Rook stores before the first mon.
+// emptyEndpoints returns the ConfigMap as Rook stores it before it has any mons.
 func emptyEndpoints(cluster inventory.Cluster) *corev1.ConfigMap {
 	return &corev1.ConfigMap{
 		ObjectMeta: metav1.ObjectMeta{

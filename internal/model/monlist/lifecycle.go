@@ -10,9 +10,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// HasHadDeployment returns whether a mon with this ID ever had a Deployment, according to the mon endpoints, which may
-// be nil. Rook gives each new mon the next letter. It stores the highest letter after it has created the Deployment,
-// and lowers it again if it gives up a new mon.
+// HasHadDeployment reports whether the mon with this ID has ever had a Deployment, according to the ConfigMap, which
+// may be nil. Rook gives each new mon the next letter. It stores the index of the highest letter after it has created
+// that mon's Deployment, and lowers it again if it gives up on the mon.
 func HasHadDeployment(endpoints *corev1.ConfigMap, id string) bool {
 	if endpoints == nil {
 		return false
@@ -22,7 +22,7 @@ func HasHadDeployment(endpoints *corev1.ConfigMap, id string) bool {
 	return err == nil && ok && index <= highest
 }
 
-// monIndex returns the number of a mon: a to z, and then aa.
+// monIndex converts a mon's ID into its index: 0 for a, 25 for z, 26 for aa, and so on.
 func monIndex(id string) (int, bool) {
 	const longest = 6
 	if !rook.Mon.IsID(id) || len(id) > longest {
@@ -35,20 +35,20 @@ func monIndex(id string) (int, bool) {
 	return index - 1, true
 }
 
-// Lifecycle is how far a mon has come. A mon stores the address of its first start, so only a Planned one can get
-// another address without a move.
+// Lifecycle says whether a mon has ever been deployed. A mon stores the address of its first start, so only a Planned
+// mon can be given a different address without a move.
 type Lifecycle int
 
 const (
-	// Planned is a mon that never had a Deployment.
+	// Planned means that the mon has never had a Deployment.
 	Planned Lifecycle = iota
-	// Deployed is a mon that has a Deployment.
+	// Deployed means that the mon has a Deployment.
 	Deployed
-	// LostDeployment is a mon that had one. Rook creates it again, with the address in the mon list.
+	// LostDeployment means that the mon's Deployment was deleted. Rook recreates it with the address in the mon list.
 	LostDeployment
 )
 
-// LifecycleOf returns how far the mon with this ID has come. The mon list can be nil.
+// LifecycleOf returns the Lifecycle of the mon with this ID. The ConfigMap may be nil.
 func LifecycleOf(mon inventory.Observed, endpoints *corev1.ConfigMap, id string) Lifecycle {
 	switch {
 	case mon.Deployed:
@@ -56,8 +56,8 @@ func LifecycleOf(mon inventory.Observed, endpoints *corev1.ConfigMap, id string)
 	case mon.Export.Advertised.IsValid():
 		return LostDeployment
 	case mon.Export.New:
-		// The leader has seen it before its creation. Its letter can mislead, because a mon with a later one can be
-		// created first.
+		// The leader saw this mon before it was created. That is more reliable than its letter, because Rook can create
+		// a mon with a later letter first.
 		return Planned
 	case HasHadDeployment(endpoints, id):
 		return LostDeployment
@@ -65,8 +65,8 @@ func LifecycleOf(mon inventory.Observed, endpoints *corev1.ConfigMap, id string)
 	return Planned
 }
 
-// CreatedWith returns the address that a mon without a Deployment was created with. It returns none for a Planned mon,
-// and if the record and the mon list have different addresses.
+// CreatedWith returns the original address of a mon that has lost its Deployment. The result is invalid for a Planned
+// mon, and if the record and the mon list disagree.
 func CreatedWith(e inventory.Export, endpoints *corev1.ConfigMap, id string) netip.Addr {
 	listed := Listed(endpoints)[id]
 	isContradicted := e.Advertised.IsValid() && e.Advertised != listed

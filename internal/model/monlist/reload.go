@@ -8,11 +8,11 @@ import (
 )
 
 const (
-	// reloadInterval is the minimum time between two reloads. A full reconcile of Rook takes about as long.
+	// reloadInterval is the minimum time between two reloads, which is about how long Rook takes for a full reconcile.
 	reloadInterval = 2 * time.Minute
-	// failoverRetry is the time between two checks whether a failover has ended.
+	// failoverRetry is how often we check whether a failover has ended.
 	failoverRetry = 15 * time.Second
-	// operatorTimeout is how long an operator without the usual Deployment counts as running after a write.
+	// operatorTimeout is how long after its last write an operator counts as running, if we can't find its Deployment.
 	operatorTimeout = 10 * time.Minute
 )
 
@@ -20,22 +20,26 @@ const (
 type ReloadInput struct {
 	Cluster    inventory.Cluster
 	RookMemory RookMemory
-	// Lost is true if a mon has its global IP and the addresses in Rook's memory are not known.
+	// Lost is true if a mon has its global IP, but we have no record of the addresses in Rook's memory.
 	Lost bool
 	// Failover is the result of FailoverUnderWay.
 	Failover bool
 	Operator rook.Operator
 }
 
-// DecideReload returns whether Rook has to read its mon endpoints again, and when to check again (zero means never). A
-// reload is needed while Rook has outdated addresses in its memory. During a failover, a reload would make Rook forget
-// the new mon and scale up the old one. An operator that is not running reads everything when it starts.
+// DecideReload returns whether to make Rook reload the mon list now, and when to decide again. A requeueAfter of zero
+// means that no timer is needed.
+//
+// A reload is needed as long as Rook has outdated addresses in memory. It has to wait during a failover, because it
+// would make Rook forget the new mon and scale the old one back up. An operator that isn't running doesn't need one,
+// because it reads everything when it starts.
 func DecideReload(in ReloadInput, now time.Time) (reload bool, requeueAfter time.Duration) {
+	needsReload := in.RookMemory.Stale() || in.Lost
 	switch {
-	case !in.RookMemory.Stale() && !in.Lost, !in.Cluster.IsReady(), in.Cluster.Paused():
+	case !needsReload, !in.Cluster.IsReady(), in.Cluster.Paused():
 		return false, 0
 	case in.Lost && !in.Operator.Running:
-		// The first reconcile of the operator shows its memory.
+		// Once the operator runs, its first reconcile will show what it has in memory.
 		return false, 0
 	case !in.isOperatorRunning(now):
 		return false, reloadInterval
@@ -48,8 +52,8 @@ func DecideReload(in ReloadInput, now time.Time) (reload bool, requeueAfter time
 	return true, reloadInterval
 }
 
-// isOperatorRunning checks the Deployment of the operator. An operator without the usual Deployment counts as running
-// while it writes.
+// isOperatorRunning reports whether Rook's operator is running, according to its Deployment. If we can't find that
+// Deployment, a recent write of the mon list counts instead.
 func (in ReloadInput) isOperatorRunning(now time.Time) bool {
 	if in.Operator.Known {
 		return in.Operator.Running
@@ -57,9 +61,9 @@ func (in ReloadInput) isOperatorRunning(now time.Time) bool {
 	return now.Sub(inventory.IgnoreFuture(in.RookMemory.Written, now)) < operatorTimeout
 }
 
-// IsTokenCorrect returns whether Rook has written the peer token since its memory is correct. Rook writes it in each
-// full reconcile, after it has read the mon endpoints and before the phase becomes Ready. The caller has to read the
-// cluster after the memory.
+// IsTokenCorrect reports whether Rook has rewritten the peer token since the addresses in its memory became correct.
+// Rook writes the token in every full reconcile, after it has read the mon list and before it sets the phase to Ready.
+// For the result to hold, the caller must read the cluster after the memory.
 func IsTokenCorrect(cluster inventory.Cluster, memory RookMemory) bool {
 	return !memory.Stale() && cluster.IsReady() && !cluster.Deleting
 }

@@ -14,35 +14,36 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 )
 
-// RookMemory contains the outdated mon addresses in the memory of Rook's operator, as far as its writes have shown
-// them.
+// RookMemory describes the mon addresses that Rook's operator has in memory. We can't read that memory, so we infer it
+// from the operator's writes of the mon list.
 type RookMemory struct {
-	// Mons are the entries that were corrected when Rook last wrote its memory.
+	// Mons are the outdated entries, which the webhook had to correct when Rook last wrote the list.
 	Mons []Endpoint
-	// Operator is the namespace of the operator that wrote them, and Written the time.
+	// Operator is the namespace of the operator that wrote them, and Written is when it did.
 	Operator string
 	Written  time.Time
-	// ReloadRequested is when Rook was last requested to read the mon endpoints again.
+	// ReloadRequested is when the leader last asked Rook to reload the mon list.
 	ReloadRequested time.Time
-	// TokenCorrectSince is since when the peer token, which Rook writes from the same memory, is correct. It is zero if
-	// the token is wrong or unknown.
+	// TokenCorrectSince is when the peer token became correct. Rook builds that token from the same memory. It is zero
+	// if the token is wrong, or if we don't know.
 	TokenCorrectSince time.Time
-	// ReconcileTook is the duration of the last full reconcile that the leader observed, or zero.
+	// ReconcileTook is how long the last full reconcile that the leader observed took, or zero.
 	ReconcileTook time.Duration
-	// MonHost is the progress after a migration of all mons.
+	// MonHost tracks the restarts that are needed after all mons have changed their addresses.
 	MonHost v1alpha1.MonHost
-	// MonRestarts is the progress of the restarts around the replacement of mons.
+	// MonRestarts tracks the restarts of mons before and after mons are replaced.
 	MonRestarts v1alpha1.MonRestarts
-	// Version is the resource version of the CephClusterAddresses. It is empty if nothing is stored, because no mon had
-	// to be corrected yet or because the object was lost.
+	// Version is the resourceVersion of the CephClusterAddresses. It is empty if nothing is stored, either because no
+	// entry has needed a correction yet or because the object was lost.
 	Version string
-	// Stored is the data in the status, and namespace the UID of the namespace.
-	Stored    v1alpha1.RookMemory
+	// Stored is the data as it was read from the status.
+	Stored v1alpha1.RookMemory
+	// namespace is the UID of the namespace, which Data stores along with the other fields.
 	namespace types.UID
 }
 
-// ReadRookMemory reads the status of the CephClusterAddresses with that resource version. It ignores data of another
-// namespace, which a backup can restore.
+// ReadRookMemory converts status.rookMemory of the CephClusterAddresses with the given resourceVersion. It ignores data
+// that was written for a namespace with a different UID, which happens when a backup is restored.
 func ReadRookMemory(stored v1alpha1.RookMemory, version string, namespace types.UID) RookMemory {
 	if isEmpty(stored) || stored.NamespaceUID != namespace {
 		return RookMemory{namespace: namespace, Stored: stored}
@@ -63,7 +64,7 @@ func ReadRookMemory(stored v1alpha1.RookMemory, version string, namespace types.
 	}
 }
 
-// Data returns the data that ReadRookMemory reads.
+// Data returns the value to store in status.rookMemory. It is the inverse of ReadRookMemory.
 func (r RookMemory) Data() v1alpha1.RookMemory {
 	toSecond := func(t time.Time) metav1.Time { return metav1.NewTime(t.UTC().Truncate(time.Second)) }
 	data := v1alpha1.RookMemory{
@@ -88,18 +89,18 @@ func isEmpty(data v1alpha1.RookMemory) bool {
 	return equality.Semantic.DeepEqual(data, v1alpha1.RookMemory{})
 }
 
-// Known returns whether a write of Rook has shown its memory. If not, no mon had to be corrected yet, or the stored
-// state is lost.
+// Known reports whether a write by Rook has shown us its memory. If not, either no entry has needed a correction yet,
+// or the stored state was lost.
 func (r RookMemory) Known() bool { return !r.Written.IsZero() }
 
-// Stale returns whether Rook has an outdated address of a mon in its memory.
+// Stale reports whether Rook has an outdated mon address in memory.
 func (r RookMemory) Stale() bool { return len(r.Mons) > 0 }
 
 // OperatorWrite is a write of the mon endpoints by Rook's operator.
 type OperatorWrite struct {
 	// Operator is the namespace of the operator.
 	Operator string
-	// FromMemory is true if Rook wrote its whole memory, and false if it changed a part of the stored object.
+	// FromMemory is true if Rook wrote the whole list from memory, and false if it modified the stored object.
 	FromMemory bool
 	// Wrong are the corrected entries, as Rook wrote them.
 	Wrong []Endpoint
@@ -107,20 +108,21 @@ type OperatorWrite struct {
 	ContainsGlobalIP bool
 }
 
-// CanBeInMemory returns the entries that can come from Rook's memory. Rook takes the address of a mon from its Service
-// or from the stored mon endpoints (live, which may be nil), and can keep an older one. Another client made up the
-// other entries.
+// CanBeInMemory returns those of the written entries that Rook can plausibly have in memory, and drops the ones that
+// another client must have made up. Rook gets a mon's address from its Service or from the stored list, and may keep an
+// entry that it had before. live is the stored ConfigMap, or nil.
 func CanBeInMemory(written, before []Endpoint, live *corev1.ConfigMap, mons map[string]inventory.Observed) []Endpoint {
 	listed := validEntries(live)
 	return slices.DeleteFunc(slices.Clone(written), func(e Endpoint) bool {
 		m := mons[e.ID]
-		isServices := slices.Contains(m.ClusterIPs, e.Addr.Addr()) && (m.Port == 0 || m.Port == e.Addr.Port())
-		return !isServices && !slices.Contains(before, e) && !slices.Contains(listed, e)
+		portMatches := m.Port == 0 || m.Port == e.Addr.Port()
+		isFromService := slices.Contains(m.ClusterIPs, e.Addr.Addr()) && portMatches
+		return !isFromService && !slices.Contains(before, e) && !slices.Contains(listed, e)
 	})
 }
 
-// After returns Rook's memory after a write, and whether it changed. A write that is not from memory does not show the
-// rest of the memory.
+// After returns Rook's memory as it is after the write, and whether the stored data has to be updated. A write that
+// isn't from memory can only add outdated entries, because it says nothing about the others.
 func (r RookMemory) After(w OperatorWrite, now time.Time) (RookMemory, bool) {
 	// Like Rook, use the last of several entries with the same ID.
 	reported := slices.Clone(w.Wrong)
@@ -131,9 +133,10 @@ func (r RookMemory) After(w OperatorWrite, now time.Time) (RookMemory, bool) {
 	slices.SortStableFunc(reported, func(a, b Endpoint) int { return strings.Compare(a.ID, b.ID) })
 	after := r
 	after.Mons = slices.CompactFunc(reported, func(a, b Endpoint) bool { return a.ID == b.ID })
-	// Without a stored state the peer token counts as wrong, so that the first write that shows all of Rook's memory is
-	// stored.
-	if len(w.Wrong) > 0 || !r.Known() && w.FromMemory && w.ContainsGlobalIP {
+	// Without a stored state, the peer token counts as wrong. So record the first write that shows all of Rook's
+	// memory, even if it needed no correction.
+	isFirstFullWrite := !r.Known() && w.FromMemory && w.ContainsGlobalIP
+	if len(w.Wrong) > 0 || isFirstFullWrite {
 		after.Operator = w.Operator
 		after.TokenCorrectSince = time.Time{}
 		// This time only shows that the operator is running, so it need not be exact.
@@ -144,5 +147,6 @@ func (r RookMemory) After(w OperatorWrite, now time.Time) (RookMemory, bool) {
 	return after, !equality.Semantic.DeepEqual(r.Stored, after.Data())
 }
 
-// writtenResolution limits how often the time of a write is stored. Rook writes its list several times in a reconcile.
+// writtenResolution limits how often the time of a write is stored, because Rook writes the list several times in each
+// reconcile.
 const writtenResolution = time.Minute

@@ -1,6 +1,9 @@
-// Package settings answers what the admin has asked for. One table has each label and annotation of a Namespace that
-// rook-clusterset follows, and Read is the only function that interprets them for the manager. The reference and the
-// policy rook-clusterset-namespace-settings are generated from the table. Its functions are pure.
+// Package settings defines the labels and annotations with which admins configure a Namespace, and Read is the only
+// place where the manager interprets them. It only has pure functions that parse and validate, so acting on a setting
+// belongs elsewhere.
+//
+// The reference page and the rook-clusterset-namespace-settings admission policy are generated from the table in this
+// file.
 package settings
 
 import (
@@ -14,10 +17,10 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Prefix begins each key of rook-clusterset.
+// Prefix is the prefix of all of rook-clusterset's labels and annotations.
 const Prefix = "rook-clusterset.io/"
 
-// Place is where a key belongs.
+// Place says whether a key is a label or an annotation.
 type Place string
 
 // The places.
@@ -31,32 +34,34 @@ type Key struct {
 	Name  string
 	Place Place
 	Values
-	// Meaning is the text of the reference.
+	// Meaning describes the key on the reference page.
 	Meaning string
-	// Removal is nil if the key may simply be removed.
+	// Removal is set if removing the key is dangerous, and nil otherwise.
 	Removal *Removal
-	// read stores a value. Its error follows the name of the key, and has the remedy.
+	// read stores the value in s. The message of its error is written to follow the name of the key, and includes the
+	// remedy.
 	read func(s *Namespace, value string) error
 }
 
-// Removal describes a key whose disappearance would restart, strand or expose daemons. Flux removes every key that was
-// set with kubectl, so the policy only lets such a key go if it has its default, or if the namespace is disabled.
+// Removal describes a key whose removal would restart daemons, cut them off or expose them. Flux removes every key that
+// was set with kubectl, without anybody having decided to. The admission policy therefore only allows removing such a
+// key if it has its default value, or if the namespace is disabled.
 //
-// The keys that choose a method of the migration don't need this, because they don't decide whether a daemon moves.
-// Without ignore-nodes, a migration only waits longer.
+// The keys that choose a migration method don't need this protection, because they don't decide whether a daemon moves.
+// Neither does ignore-nodes, because a migration only waits longer without it.
 type Removal struct {
 	// Default is the value that means the same as a missing key.
 	Default string
-	// Effect follows "Removing the key" in the policy's message.
+	// Effect completes the sentence "Removing the key ..." in the policy's message.
 	Effect string
 }
 
 // Values are the values that a key allows.
 type Values struct {
-	// Pattern matches a whole value. It is in RE2 syntax, which Go and CEL share. A pattern can't parse JSON or
-	// addresses, so it finds fewer mistakes in an annotation than the annotation's reader does.
+	// Pattern is a regular expression for the whole value, in the RE2 syntax that Go and CEL share. It can't really
+	// parse JSON or addresses, so it lets through some annotations that are rejected when they are read.
 	Pattern string
-	// Allowed says the same in words that follow "must be".
+	// Allowed describes the same values for people, and is written to follow "must be".
 	Allowed string
 }
 
@@ -81,7 +86,7 @@ var (
 	}
 )
 
-// Keys returns all settings, in the order of the reference.
+// Keys returns all settings, in the order of the reference page.
 func Keys() []Key { return slices.Clone(keys) }
 
 var keys = []Key{
@@ -197,6 +202,7 @@ var keys = []Key{
 	},
 }
 
+// set turns a function that can't fail into a Key's read function.
 func set(store func(s *Namespace, value string)) func(*Namespace, string) error {
 	return func(s *Namespace, value string) error {
 		store(s, value)
@@ -204,6 +210,7 @@ func set(store func(s *Namespace, value string)) func(*Namespace, string) error 
 	}
 }
 
+// enable returns the read function for a label that gives one more type of daemon global IPs.
 func enable(kind rook.Type) func(*Namespace, string) error {
 	return set(func(s *Namespace, value string) {
 		if value == "true" {
@@ -212,10 +219,10 @@ func enable(kind rook.Type) func(*Namespace, string) error {
 	})
 }
 
-// notForTheManager reads a key that only a NetworkPolicy or the volume agent follows.
+// notForTheManager is the read function for a key that only a NetworkPolicy or the volume agent acts on.
 func notForTheManager(*Namespace, string) error { return nil }
 
-// Names returns the keys of a place without Prefix, for messages.
+// Names lists all labels or all annotations for a message, without Prefix and separated by commas.
 func Names(place Place) string {
 	var names []string
 	for _, key := range keys {

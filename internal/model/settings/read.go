@@ -11,34 +11,35 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Namespace is what the admin asks for in one namespace. The zero value has the defaults.
+// Namespace holds the settings of one namespace. The zero value has the defaults.
 type Namespace struct {
 	Enabled bool
 	// Rollback is true if all daemons have to leave their global IPs.
 	Rollback bool
-	// Types get global IPs besides mons and OSDs.
+	// Types are the types of daemons that get global IPs in addition to mons and OSDs.
 	Types []rook.Type
-	// MigrationOff is true if no step of a migration begins.
+	// MigrationOff is true if the admin has suspended the migration, so that no new step may begin.
 	MigrationOff bool
-	// MonMethod is the name of the method for the mons, or empty if the admin has chosen none.
+	// MonMethod is the migration method for the mons, or empty if the admin hasn't chosen one.
 	MonMethod string
 	// OSDMethod is the value of v1alpha1.OSDMigrationLabel, or empty.
 	OSDMethod string
-	// IgnoredNodes are the names of the nodes that no mon waits for.
+	// IgnoredNodes are the names of the nodes that the migration of the mons doesn't wait for.
 	IgnoredNodes []string
 	Services     ServiceMetadata
-	// CIDR and SourceRanges are the texts of their annotations. The provider checks them, because whether a range is
-	// valid depends on the cluster.
+	// CIDR and SourceRanges are the unparsed values of their annotations. The provider validates them, because that
+	// depends on the rest of the cluster.
 	CIDR, SourceRanges string
-	// Mistakes describes each wrong key, value or place, with its remedy. A wrong entry sets no other field. Its
-	// default can be the opposite of what the admin meant. So while there is a mistake, no step of a migration begins,
-	// no daemon loses its global IP, and no Service is opened wider.
+	// Mistakes describes each key that is unknown, has an invalid value or is in the wrong place, together with the
+	// remedy. Such a key leaves its field at the default, which can be the opposite of what the admin meant. So as long
+	// as there is a mistake, no migration step begins, no daemon loses its global IP, and no Service is opened to more
+	// clients.
 	Mistakes []string
-	// ServicesInDoubt is true if a mistake can concern the Services, for example their source ranges.
+	// ServicesInDoubt is true if one of the mistakes may affect the Services, for example their source ranges.
 	ServicesInDoubt bool
 }
 
-// HasMistake returns whether the admin can have meant something else than the fields say.
+// HasMistake reports whether the other fields may differ from what the admin meant.
 func (s Namespace) HasMistake() bool { return len(s.Mistakes) > 0 }
 
 // Problem returns the mistakes as reason.SettingInvalid, or an empty Reason.
@@ -61,7 +62,8 @@ func Read(namespace metav1.Object) Namespace {
 	return s
 }
 
-// AddCluster adds a mistake for each of our keys on the CephCluster, where it has no effect.
+// AddCluster adds a mistake for each of our keys that is set on the CephCluster, because they only work on the
+// Namespace.
 func (s *Namespace) AddCluster(cluster metav1.Object) {
 	for _, e := range entries(cluster) {
 		s.addMistake(e,
@@ -72,12 +74,12 @@ func (s *Namespace) AddCluster(cluster metav1.Object) {
 
 func (s *Namespace) addMistake(e entry, text string) {
 	s.Mistakes = append(s.Mistakes, text)
-	// All settings of the Services are annotations.
+	// All settings for the Services are annotations, and an unknown key may be a mistyped one of them.
 	s.ServicesInDoubt = s.ServicesInDoubt || e.key == nil || e.key.Place == Annotation
 }
 
-// TrimMetadata returns the labels and annotations that Read and AddCluster need, within a bounded size. A value that is too
-// long stays too long.
+// TrimMetadata returns the labels and annotations that Read and AddCluster need, for the caches. It limits their size,
+// but a value that was too long is still too long afterwards, so that Read reports it.
 func TrimMetadata(object metav1.Object) (labels, annotations map[string]string) {
 	kept := map[Place]map[string]string{}
 	for _, e := range entries(object) {
@@ -89,18 +91,18 @@ func TrimMetadata(object metav1.Object) (labels, annotations map[string]string) 
 	return kept[Label], kept[Annotation]
 }
 
-// entry is a label or an annotation with Prefix.
+// entry is one of an object's labels or annotations that starts with Prefix.
 type entry struct {
 	place       Place
 	name, value string
-	// key is nil if the table does not have the name.
+	// key is nil if the name isn't a known setting.
 	key *Key
 }
 
-// maxUnknown limits the unknown keys that are reported at once.
+// maxUnknown is the maximum number of unknown keys that are reported at once.
 const maxUnknown = 4
 
-// entries returns the entries of an object in a fixed order, so that messages do not change with each read.
+// entries returns an object's entries sorted by name, so that messages don't change from one read to the next.
 func entries(object metav1.Object) []entry {
 	var found []entry
 	add := func(place Place, values map[string]string) {
@@ -129,6 +131,7 @@ func entries(object metav1.Object) []entry {
 	})
 }
 
+// readInto stores the entry's value in s, or returns what is wrong with the entry.
 func (e entry) readInto(s *Namespace) error {
 	switch {
 	case e.key == nil:

@@ -16,13 +16,14 @@ import (
 // ServiceMetadata are the labels and annotations that an admin adds to the Services that rook-clusterset creates.
 type ServiceMetadata struct{ Labels, Annotations map[string]string }
 
-// ServiceLabels are the labels that rook-clusterset or Rook sets on a Service. No other one is read.
+// ServiceLabels are the labels that rook-clusterset or Rook sets on a Service. We don't read any others, and admins
+// can't override these.
 var ServiceLabels = []string{
 	rook.AppLabel, rook.ClusterLabel, rook.DaemonTypeLabel, rook.DaemonIDLabel, string(rook.OSD), rook.OSDIDLabel,
 	string(rook.MDS), string(rook.Mgr), v1alpha1.ManagedLabel, v1alpha1.ManagedByLabel, rook.OperatorNamespaceLabel,
 }
 
-// readMetadata returns the JSON object in the text, or nil if the text is empty.
+// readMetadata parses and validates a JSON object of labels or annotations. It returns nil if the text is empty.
 func readMetadata(
 	text string, validate func(map[string]string, *field.Path) field.ErrorList,
 ) (map[string]string, error) {
@@ -36,7 +37,7 @@ func readMetadata(
 	if err := json.Unmarshal([]byte(text), &values); err != nil {
 		return nil, errors.New(`is not a JSON object of strings: write it like {"owner":"storage"}`)
 	}
-	// The keys are sorted, so that the message does not change with each read.
+	// Sort the keys, so that the message doesn't change from one read to the next.
 	for _, key := range slices.Sorted(maps.Keys(values)) {
 		if slices.Contains(ServiceLabels, key) || key == v1alpha1.MetadataHashAnnotation {
 			return nil, fmt.Errorf("has the key %s, which rook-clusterset or Rook sets: remove it", key)
