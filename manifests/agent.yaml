@@ -55,8 +55,8 @@ spec:
           volumes:
             additionalProperties:
               type: string
-            description: Volumes has the name of each copy's PersistentVolume. The
-              key is NAMESPACE/NAME of its PVC.
+            description: Volumes maps the NAMESPACE/NAME of each PVC to the name of
+              the PersistentVolume that holds its copy.
             type: object
         type: object
     served: true

@@ -1,6 +1,9 @@
-// Package advice has the commands that messages recommend. The leader stores messages as text, and does not know how
-// their reader connects to the cluster. So a message has a command between backquotes, and the program that prints the
-// message finds the command again and adds the connection flags.
+// Package advice defines the commands, links and warnings with which messages tell an admin what to do next. It only
+// builds text, so deciding when to give advice and printing it belong to its callers.
+//
+// The leader stores its messages as text, and doesn't know how their reader connects to the cluster. A message
+// therefore has its command in backquotes and without connection flags. The program that prints the message finds the
+// command with Cut, and adds the flags with Command.Line.
 package advice
 
 import (
@@ -22,29 +25,30 @@ const (
 	inToolbox
 )
 
-// Command is a command without connection flags.
+// Command is a shell command that a message recommends, without the flags that select the cluster.
 type Command struct {
 	text  string
 	place place
 }
 
-// String returns the command as a message contains it.
+// String returns the command in backquotes, as it appears in a message.
 func (c Command) String() string { return "`" + c.text + "`" }
 
-// After returns a message that ends with the command.
+// After returns the text, followed by a colon and the command.
 func (c Command) After(text string) string { return text + ": " + c.String() }
 
-// Connection has the flags that select the clusters, each as --name=value.
+// Connection says how the reader of a message connects to the clusters.
 type Connection struct {
+	// Flags select this cluster. Each has the form --name=value.
 	Flags []string
-	// PeerFlags select the other cluster. They are empty if it is unknown.
+	// PeerFlags select the other cluster. They are empty if that cluster is unknown.
 	PeerFlags []string
-	// Read returns the metadata of an object that a command changes, or nil if that is unknown. Read can be nil.
+	// Read returns the metadata of an object that a command changes, or nil if it is unknown. Read itself may be nil.
 	Read func(Object) metav1.Object
 }
 
-// UnknownContext is the flag for a cluster whose context is unknown. The command fails until the user replaces it,
-// instead of running in the wrong cluster.
+// UnknownContext is the placeholder flag for a cluster whose context is unknown. It makes the command fail until the
+// user replaces it, which is safer than running in the wrong cluster.
 const UnknownContext = "--context=CONTEXT_OF_THAT_CLUSTER"
 
 // Line returns the command with its connection flags, for a POSIX shell.
@@ -58,9 +62,10 @@ func (c Command) Line(to Connection) string {
 	case c.place == inPeer:
 		flags = to.PeerFlags
 	}
-	// The flags come early, so that a line that is copied in part still has them. kubectl accepts none before the name
-	// of a plugin, and the flags of subctl belong to its subcommands.
-	words, position := strings.Fields(c.text), 1
+	// Put the flags early, so that a partly copied line still has them. However, kubectl doesn't accept flags before
+	// the name of a plugin, and subctl's flags belong to its subcommands.
+	words := strings.Fields(c.text)
+	position := 1
 	if words[0] == "subctl" || words[1] == "rook-clusterset" {
 		position = 3
 	}
@@ -82,18 +87,20 @@ func quote(word string) string {
 	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 }
 
-// formats are all commands, with %s for their values.
+// formats has every command that define has registered, with %s in place of its values.
 var formats []Command
 
+// define registers a command so that Cut can find it, and returns a function that fills in its values.
 func define(where place, format string) func(values ...any) Command {
 	formats = append(formats, Command{text: format, place: where})
 	return func(values ...any) Command { return Command{text: fmt.Sprintf(format, values...), place: where} }
 }
 
-// anyValue matches neither a flag nor syntax of the shell, because messages also quote the text of other programs.
+// anyValue matches a value in a command. It doesn't match flags or shell syntax, because messages also quote other
+// programs, whose text must not be able to forge a harmful command.
 const anyValue = `\w[\w:,./-]*`
 
-// anyCommand has one group for each format.
+// anyCommand matches any registered command in backquotes. It has one capturing group for each entry of formats.
 var anyCommand = sync.OnceValue(func() *regexp.Regexp {
 	groups := make([]string, len(formats))
 	for i, format := range formats {
@@ -102,8 +109,8 @@ var anyCommand = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile("`(?:" + strings.Join(groups, "|") + ")`")
 })
 
-// Cut returns the first command of a message, and the text around it. It finds only the commands of this package, and
-// none that has lost its end because the message was shortened.
+// Cut splits a message around its first command. It only finds the commands that this package defines, and doesn't find
+// one whose end was cut off when the message was shortened.
 func Cut(message string) (before string, command Command, after string, found bool) {
 	match := anyCommand().FindStringSubmatchIndex(message)
 	if match == nil {

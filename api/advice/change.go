@@ -16,7 +16,8 @@ func (o Object) String() string {
 	return o.Kind + " " + o.Namespace + "/" + o.Name
 }
 
-// Change is the effect of a command on an object that can come from Git.
+// Change is the effect of a command on an object that may be managed in Git. It lets the plugin show what to commit,
+// instead of a command that Flux or Argo CD would undo.
 type Change struct {
 	Object Object
 	// Fields is the part of the manifest that has the same effect as the command.
@@ -28,6 +29,7 @@ type Change struct {
 // Fields is a part of a manifest.
 type Fields = map[string]any
 
+// declaration recognizes a command, and computes its Change from the command's values.
 type declaration struct {
 	command *regexp.Regexp
 	change  func(values []string) Change
@@ -35,14 +37,14 @@ type declaration struct {
 
 var declarations []declaration
 
-// declare defines a command whose effect can also be committed to Git.
+// declare is like define, for a command whose effect can also be committed to Git.
 func declare(format string, change func(values []string) Change) func(values ...any) Command {
 	pattern := strings.ReplaceAll(regexp.QuoteMeta(format), "%s", "("+anyValue+")")
 	declarations = append(declarations, declaration{regexp.MustCompile("^" + pattern + "$"), change})
 	return define(inCluster, format)
 }
 
-// Change returns the effect of the command, and whether that can be committed to Git.
+// Change returns the effect of the command. It returns false if that effect can't be committed to Git.
 func (c Command) Change() (Change, bool) {
 	for _, d := range declarations {
 		if match := d.command.FindStringSubmatch(c.text); match != nil {
@@ -64,7 +66,7 @@ func ofNamespace(name string, metadata Fields) Change {
 func labelNamespace(values []string) Change {
 	name, key, value := values[0], values[1], values[2]
 	change := ofNamespace(name, Fields{"labels": Fields{key: value}})
-	// While a commit is reviewed, the migration would restart more daemons.
+	// Suspending is urgent, because the migration would restart more daemons while the commit is being reviewed.
 	change.IsUrgent = key == migrateLabel && value == "false"
 	return change
 }

@@ -2,18 +2,19 @@ package advice
 
 import "fmt"
 
-// Installer says how rook-clusterset was installed, so that advice can name what the admin really edits. The zero value
-// means that this is unknown.
+// Installer says how rook-clusterset was installed, so that advice can name what the admin actually has to edit. The
+// zero value means that we don't know.
 type Installer struct {
 	// HelmRelease is the name of the Helm release, or empty.
 	HelmRelease string
 	// IsManifests is true if the objects were applied without Helm, for example with kubectl or Argo CD.
 	IsManifests bool
-	// Owner is the object of Flux or Argo CD that applies the installation, or empty. It would undo a change by hand.
+	// Owner names the Flux or Argo CD object that applies the installation, and that would undo a manual change. It is
+	// empty if there is no such object.
 	Owner string
 }
 
-// Setting is the name of a value of the chart.
+// Setting is the name of a value in the Helm chart.
 type Setting string
 
 // The settings that advice can name.
@@ -25,8 +26,8 @@ const (
 	ClusterID      Setting = "flags.cluster-id"
 )
 
-// Reapply returns a sentence that asks to restore the objects of the installation. It has no command, because one
-// without the admin's own settings would reset the image and the flags.
+// Reapply returns a sentence that tells the admin to restore the installation's objects. It doesn't include a command,
+// because one that lacks the admin's own settings would reset the image and the flags.
 func (i Installer) Reapply() string {
 	switch {
 	case i.Owner != "":
@@ -39,7 +40,7 @@ func (i Installer) Reapply() string {
 	return "Apply your installation again, with the same tool and the same settings as before."
 }
 
-// Set returns a sentence that asks to change a setting. The value describes what to set it to.
+// Set returns a sentence that tells the admin to change a setting. value describes the new value in words.
 func (i Installer) Set(s Setting, value string) string {
 	const howToRender = Docs + "set-up/install.md#change-the-defaults"
 	switch {

@@ -1,11 +1,12 @@
-// Package outcome has the result of a check, so that a provider can bring checks of its own.
+// Package outcome defines the result of a check, so that providers can contribute checks without importing the check
+// command. The checks themselves don't belong here.
 package outcome
 
 import (
 	"fmt"
 )
 
-// Verdict is the result of a check.
+// Verdict says whether a check has passed.
 type Verdict string
 
 // The verdicts.
@@ -14,7 +15,7 @@ const (
 	Warning Verdict = "warning"
 	Failure Verdict = "failure"
 	Unknown Verdict = "unknown"
-	// Pending is for a state that is in progress.
+	// Pending means that something is still in progress, so it is too early to tell.
 	Pending Verdict = "pending"
 )
 
@@ -30,12 +31,12 @@ func Pass(format string, args ...any) Outcome {
 	return Outcome{Verdict: OK, Found: fmt.Sprintf(format, args...)}
 }
 
-// Warn returns an outcome that is a risk. do is the remedy.
+// Warn returns an outcome for a risk. do tells the admin what to do about it.
 func Warn(do, format string, args ...any) Outcome {
 	return Outcome{Verdict: Warning, Found: fmt.Sprintf(format, args...), Do: do}
 }
 
-// Fail returns an outcome that is a fault. do is the remedy.
+// Fail returns an outcome for a fault. do tells the admin how to fix it.
 func Fail(do, format string, args ...any) Outcome {
 	return Outcome{Verdict: Failure, Found: fmt.Sprintf(format, args...), Do: do}
 }

@@ -1,7 +1,7 @@
 package v1alpha1
 
-// The labels with which admins declare protection. SnapshotIntervalAnnotation on a PVC or a Namespace sets the
-// interval.
+// The labels with which admins ask for volumes to be protected. SnapshotIntervalAnnotation on a PVC or a Namespace sets
+// how often they are mirrored.
 const (
 	// ProtectLabel with the value "true" on a PVC asks the volume agent to protect it. On a Namespace, it does so for
 	// every PVC in it, and also implies StandbyLabel. The value "false" on a PVC says that it doesn't need a copy.
@@ -15,15 +15,15 @@ const (
 const (
 	// AgentName is the name of the agent's Deployment, ServiceAccount, Service, CephClient and StandbyClaims.
 	AgentName = "rook-clusterset-agent"
-	// AgentReaderName is the CephClient with the read-only key that the agent of the other cluster uses. The command
-	// connect creates it, and disconnect deletes it.
+	// AgentReaderName is the name of the CephClient whose read-only key the other cluster's agent uses. The connect
+	// command creates it, and disconnect deletes it.
 	AgentReaderName = "rook-clusterset-agent-reader"
 	// AgentPeerSecretName is the Secret in which connect stores the read-only key for the other cluster.
 	AgentPeerSecretName = "rook-clusterset-agent-peer"
 )
 
-// The keys of the Secret AgentPeerSecretName. Rook uses the same ones in the Secret of a CephClient and in the Secret
-// rook-ceph-config.
+// The keys of the AgentPeerSecretName Secret. They match the keys that Rook uses in a CephClient's Secret and in the
+// rook-ceph-config Secret.
 const (
 	// AgentUserKey has the name of the Ceph user without the prefix "client.", and AgentKeyKey has its CephX key.
 	AgentUserKey = "userID"

@@ -7,8 +7,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 )
 
-// CephClusterAddresses has the global IPs of the daemons of the CephCluster with the same name. rook-clusterset creates
-// it. An admin can also create it, so that GitOps tools can wait for it.
+// CephClusterAddresses shows the global IPs and the state of the daemons of the CephCluster with the same name.
+// rook-clusterset creates it, but an admin can also create it in advance, so that GitOps tools can wait for it.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:resource:path=cephclusteraddresses,singular=cephclusteraddresses,shortName=cephaddr
@@ -44,22 +44,23 @@ type CephClusterAddressesList struct {
 	Items []CephClusterAddresses `json:"items"`
 }
 
-// CephClusterAddressesStatus has all state of rook-clusterset for one CephCluster. Its maps are atomic, so that each
-// has one entry in managedFields instead of one for each daemon. Their keys are daemons, such as mon-a and osd-7.
+// CephClusterAddressesStatus is everything that rook-clusterset stores about one CephCluster. Its maps are keyed by
+// daemon, such as mon-a or osd-7. They are atomic, so that managedFields has one entry per map instead of one per
+// daemon.
 type CephClusterAddressesStatus struct {
 	// ObservedGeneration is the generation of the object when the status was written.
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
-	// NamespaceUID is the UID of the namespace. A status with another UID, for example from a backup, is ignored.
+	// NamespaceUID is the UID of the namespace. If it doesn't match, for example after a backup was restored, the
+	// status is ignored.
 	NamespaceUID types.UID `json:"namespaceUID,omitempty"`
-	// ObjectUID is the UID of this object. A status with another UID is ignored too.
+	// ObjectUID is the UID of this object. If it doesn't match, the status is ignored too.
 	ObjectUID types.UID `json:"objectUID,omitempty"`
 	// Provider is where the global IPs come from: mcs or range.
 	Provider string `json:"provider,omitempty"`
-	// CIDR is the range that the range provider uses. It differs from the annotation of the namespace if that
-	// has changed while daemons advertise addresses of this range.
+	// CIDR is the range that the range provider uses. It differs from the namespace's annotation if the annotation was
+	// changed while daemons still advertise addresses from this range.
 	CIDR string `json:"cidr,omitempty"`
-	// Total is the number of daemons, without those that were removed, and without mgrs and MDS daemons on the host
-	// network.
+	// Total is the number of daemons, not counting removed ones, or mgrs and MDS daemons on the host network.
 	Total int `json:"total"`
 	// AtGlobalIPs is the number of daemons that advertise their global IPs and are not stopped.
 	AtGlobalIPs int `json:"atGlobalIPs"`
@@ -67,7 +68,7 @@ type CephClusterAddressesStatus struct {
 	//
 	// +mapType=atomic
 	Daemons map[string]string `json:"daemons,omitempty"`
-	// Details has more about each daemon for which its global IP does not say everything.
+	// Details has additional state for the daemons that need more than their global IP to be stored.
 	//
 	// +mapType=atomic
 	Details map[string]DaemonDetails `json:"details,omitempty"`
@@ -75,8 +76,8 @@ type CephClusterAddressesStatus struct {
 	//
 	// +mapType=atomic
 	Unhealthy map[string]reason.Code `json:"unhealthy,omitempty"`
-	// Since has the start of each state that becomes unhealthy if it lasts. A key is a daemon or a state of the
-	// cluster. The key migration has the last progress of a migration.
+	// Since records when each state began that becomes unhealthy if it lasts too long. The keys are daemons or states
+	// of the cluster. The key "migration" has the time at which the migration last made progress.
 	//
 	// +mapType=atomic
 	Since map[string]metav1.Time `json:"since,omitempty"`
@@ -84,28 +85,29 @@ type CephClusterAddressesStatus struct {
 	//
 	// +listType=atomic
 	Denied []DeniedWrite `json:"denied,omitempty"`
-	// Rejected has the last write of Rook that the webhook has rejected, by the type of the daemon that Rook was
-	// creating. An entry is removed when that daemon exists, or when Rook has stopped trying.
+	// Rejected has the last write by Rook that the webhook rejected, for each type of daemon that Rook was creating. An
+	// entry is removed once that daemon exists, or when Rook has stopped trying.
 	Rejected map[string]Rejection `json:"rejected,omitempty"`
-	// NewAddressesUnreachable is true if no mon has a global IP yet, and a mon can't be reached at the one that it will
-	// get. New daemons then keep the addresses that Rook gives them.
+	// NewAddressesUnreachable is true if no mon has a global IP yet, and a mon can't be reached at the global IP that
+	// it would get. New daemons then keep the addresses that Rook gives them.
 	NewAddressesUnreachable bool `json:"newAddressesUnreachable,omitempty"`
 	// AddressesComplete is true if the CephCluster has all its mons and every daemon is healthy. It first becomes true
 	// when Rook has finished a reconcile, and the manager stores it so that later reconciles don't make Ready False.
 	AddressesComplete bool `json:"addressesComplete,omitempty"`
-	// UnreachableMons is set while mons don't answer at their global IPs. A mon stays there until it answers.
+	// UnreachableMons is set while mons don't answer at their global IPs. A mon stays in this list until it answers.
 	UnreachableMons *UnreachableMons `json:"unreachableMons,omitempty"`
-	// UnreachableFrom is the node from which the manager found the daemons that have the state daemon_unreachable.
+	// UnreachableFrom is the node from which the manager failed to reach the daemons in the daemon_unreachable state.
 	UnreachableFrom string `json:"unreachableFrom,omitempty"`
-	// Unchecked describes the running mons and OSDs that the manager reaches at none of their addresses, so that it
-	// can't tell whether their global IPs work.
+	// Unchecked describes the running mons and OSDs that the manager can't reach at any of their addresses. It can't
+	// tell whether the global IPs of these daemons work.
 	Unchecked string `json:"unchecked,omitempty"`
 	// Migration is the state of the migration to global IPs.
 	Migration *MigrationStatus `json:"migration,omitempty"`
-	// RookMemory is what the writes of Rook's operator have shown of the mon addresses in its memory.
+	// RookMemory describes the mon addresses that Rook's operator has in memory, as far as its writes have shown them.
 	RookMemory RookMemory `json:"rookMemory,omitzero"`
-	// Conditions has these types. Ready is True if a peer can use this cluster. Healthy is True if there is nothing to
-	// do or to wait for. PeersUpToDate is False if a token that a peer has stored has to be renewed.
+	// Conditions are Ready, Healthy and PeersUpToDate. Ready is True if a peer can use this cluster. Healthy is True if
+	// there is nothing to do or to wait for. PeersUpToDate is False if a token that a peer has stored has to be
+	// renewed.
 	//
 	// +listType=map
 	// +listMapKey=type
@@ -122,8 +124,9 @@ const (
 	// ConditionHealthy is True if nothing has to be done or waited for. Its reason is the class that the commands and
 	// the metrics show. Ready does not depend on it.
 	ConditionHealthy = "Healthy"
-	// ConditionPeersUpToDate is False if a token that a peer has stored has lost a mon and has at most one left, or
-	// if its key was rotated. It is missing if no token is recorded.
+	// ConditionPeersUpToDate is False if a token that a peer has stored needs to be renewed. That is the case if its
+	// key was rotated, or if one of its mons is gone and at most one remains. The condition is missing if no token is
+	// recorded.
 	ConditionPeersUpToDate = "PeersUpToDate"
 )
 
@@ -140,13 +143,14 @@ type DaemonDetails struct {
 	New bool `json:"new,omitempty"`
 	// Refused is why the address that the provider reports is not used.
 	Refused reason.Code `json:"refused,omitempty"`
-	// RefusedDetail has the details of this reason.
+	// RefusedDetail has the details of the refusal.
 	RefusedDetail string `json:"refusedDetail,omitempty"`
-	// OrphanedSince is when the daemon was first missing.
+	// OrphanedSince is when the manager first found the daemon missing.
 	OrphanedSince metav1.Time `json:"orphanedSince,omitzero"`
-	// Migration is the progress of the replacement of a mon. Another daemon has only failed and retryAt.
+	// Migration is the progress of a mon's replacement. For other daemons, only failed and retryAt are set.
 	Migration DaemonMigration `json:"migration,omitzero"`
-	// Asked is the last attempt to change the address of the daemon. A mon has it until its move is confirmed.
+	// Asked is the manager's last request to change the daemon's address. For a mon, it is kept until the move is
+	// confirmed.
 	Asked AddressChange `json:"asked,omitzero"`
 }
 
@@ -154,25 +158,26 @@ type DaemonDetails struct {
 type DaemonMigration struct {
 	// Since is when the mon was stopped.
 	Since metav1.Time `json:"since,omitzero"`
-	// Generation is the generation of its Deployment before that.
+	// Generation is the generation of the mon's Deployment before the mon was stopped.
 	Generation int64 `json:"generation,omitempty"`
-	// Newest is the ID of the newest mon at that time.
+	// Newest is the ID of the newest mon when this one was stopped.
 	Newest string `json:"newest,omitempty"`
-	// Undone is how often Rook has started the mon again.
+	// Undone counts how often Rook has scaled the stopped mon back up.
 	Undone int `json:"undone,omitempty"`
-	// Failed is how often the migration failed.
+	// Failed counts the failed attempts to migrate the daemon.
 	Failed int `json:"failed,omitempty"`
 	// RetryAt is when the next attempt begins.
 	RetryAt metav1.Time `json:"retryAt,omitzero"`
 }
 
-// AddressChange is a write of the manager that makes admission change the address of a daemon.
+// AddressChange is the manager's request to the webhook to change the address of a daemon.
 type AddressChange struct {
-	// For is the new global IP. It is empty for the pod IP.
+	// For is the requested address. It is empty if the daemon returns to its pod IP.
 	For string `json:"for,omitempty"`
-	// At is the time of the write.
+	// At is when the manager made the request.
 	At metav1.Time `json:"at,omitzero"`
-	// Stage is written, marking or marked until the manager has seen that an OSD, MDS or mgr works at the new address.
+	// Stage is written, marking or marked. It is cleared once the manager has seen the OSD, MDS or mgr work at the new
+	// address.
 	Stage string `json:"stage,omitempty"`
 }
 
@@ -188,11 +193,11 @@ type DeniedWrite struct {
 	Since metav1.Time `json:"since,omitzero"`
 }
 
-// Rejection is a write of Rook that the webhook has rejected.
+// Rejection is a write by Rook that the webhook has rejected.
 type Rejection struct {
 	// Daemon is the name of the Deployment that Rook was about to create.
 	Daemon string `json:"daemon"`
-	// Message is the cause.
+	// Message says why the write was rejected.
 	Message string `json:"message"`
 	// Time is when the write was rejected.
 	Time metav1.Time `json:"time,omitzero"`
@@ -202,7 +207,7 @@ type Rejection struct {
 type UnreachableMons struct {
 	// Reason is mons_unreachable, or quorum_endangered if Ceph doesn't report all mons in quorum.
 	Reason reason.Code `json:"reason"`
-	// Mons are their IDs.
+	// Mons are the IDs of these mons.
 	//
 	// +listType=atomic
 	Mons []string `json:"mons,omitempty"`
@@ -214,7 +219,7 @@ type UnreachableMons struct {
 type MigrationStatus struct {
 	// Reason is what the migration does or waits for, such as mon_stopped, migration_off or migration_done.
 	Reason reason.Code `json:"reason"`
-	// Message is the same for people.
+	// Message describes the reason in a sentence.
 	Message string `json:"message,omitempty"`
 	// Daemon is the Deployment that the current step is about. It is empty if the step is about the whole cluster.
 	Daemon string `json:"daemon,omitempty"`
@@ -224,10 +229,10 @@ type MigrationStatus struct {
 	Remaining int `json:"remaining"`
 }
 
-// RookMemory describes the mon addresses in the memory of Rook's operator. Both pods of the manager write single fields
+// RookMemory describes the mon addresses that Rook's operator has in memory. Both manager pods write individual fields
 // of it.
 type RookMemory struct {
-	// NamespaceUID is the UID of the namespace. With another UID, the other fields are ignored.
+	// NamespaceUID is the UID of the namespace. If it doesn't match, the other fields are ignored.
 	NamespaceUID types.UID `json:"namespaceUID,omitempty"`
 	// Mons are the outdated entries that Rook last wrote, each as ID=IP:PORT.
 	//
@@ -239,18 +244,19 @@ type RookMemory struct {
 	Written metav1.Time `json:"written,omitzero"`
 	// ReloadRequested is when Rook was last asked to read its mon list again.
 	ReloadRequested metav1.Time `json:"reloadRequested,omitzero"`
-	// PeerTokenCorrectSince is since when the peer token has the addresses of the mon list. It is missing if that is
-	// not known.
+	// PeerTokenCorrectSince is when the peer token was first known to contain the addresses in the mon list. It is
+	// missing if the token isn't known to be correct.
 	PeerTokenCorrectSince metav1.Time `json:"peerTokenCorrectSince,omitzero"`
-	// ReconcileTook is the duration of the last full reconcile of Rook that the manager observed.
+	// ReconcileTook is how long Rook took for the last full reconcile that the manager observed.
 	ReconcileTook metav1.Duration `json:"reconcileTook,omitzero"`
-	// MonHost is the progress after a migration that gives all mons other addresses.
+	// MonHost tracks the restarts that are needed after a migration has changed the addresses of all mons.
 	MonHost MonHost `json:"monHost,omitzero"`
-	// MonRestarts is the progress of the restarts before and after the replacement of mons.
+	// MonRestarts tracks the restarts of mons before and after mons are replaced.
 	MonRestarts MonRestarts `json:"monRestarts,omitzero"`
 }
 
-// MonRestarts is a round of restarts of mons. They keep Ceph from giving one ID to two clients when mons are replaced.
+// MonRestarts is one round of mon restarts. These restarts keep Ceph from giving the same ID to two clients when mons
+// are replaced.
 type MonRestarts struct {
 	// Since is when the round began.
 	Since metav1.Time `json:"since,omitzero"`
@@ -260,7 +266,7 @@ type MonRestarts struct {
 	Pods []types.UID `json:"pods,omitempty"`
 	// Evicted is the time of the last eviction.
 	Evicted metav1.Time `json:"evicted,omitzero"`
-	// QuorumSince is when the manager first saw all mons in quorum after that.
+	// QuorumSince is when the manager first saw all mons in quorum after the last eviction.
 	QuorumSince metav1.Time `json:"quorumSince,omitzero"`
 	// NeedsFinal is true from the first replacement until the final round has ended.
 	NeedsFinal bool `json:"needsFinal,omitempty"`
@@ -268,12 +274,13 @@ type MonRestarts struct {
 	IsFinal bool `json:"isFinal,omitempty"`
 }
 
-// MonHost is the progress after a migration that gives all mons other addresses. A container keeps the mon_host of its
-// start, so an older one only finds the mons as long as it stays connected.
+// MonHost tracks the restarts that are needed after a migration has changed the addresses of all mons. A container only
+// reads mon_host when it starts, so an older container can't find the mons again once it loses its connection.
 type MonHost struct {
-	// Changing is true from the first mon until Rook has written the addresses of all into Secret rook-ceph-config.
+	// Changing is true from when the first mon is migrated until Rook has written the new addresses of all mons into
+	// the rook-ceph-config Secret.
 	Changing bool `json:"changing,omitempty"`
-	// Written is when Rook had written them.
+	// Written is when Rook had written all new addresses.
 	Written metav1.Time `json:"written,omitzero"`
 	// OldMgrs has the UIDs of the pods that the mgrs had at that time.
 	//

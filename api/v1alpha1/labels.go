@@ -1,7 +1,7 @@
 package v1alpha1
 
-// The settings that admins make on a Namespace. docs/reference/commands.md has their values and meanings. A Service of
-// the range provider also records its range in CIDRAnnotation.
+// The labels and annotations with which admins configure a Namespace. docs/reference/commands.md explains their values.
+// The range provider also uses CIDRAnnotation to record the range on each of its Services.
 const (
 	EnabledLabel                 = "rook-clusterset.io/enabled"
 	CephFSLabel                  = "rook-clusterset.io/cephfs"
@@ -18,39 +18,44 @@ const (
 	IgnoreNodesAnnotation        = "rook-clusterset.io/ignore-nodes"
 )
 
-// The names that rook-clusterset writes.
+// The labels, annotations and objects that rook-clusterset writes. The comments of the labels and annotations also
+// appear in docs/reference/commands.md.
 const (
-	// ManagedLabel with the value "true" is on every object that rook-clusterset created. It deletes no other objects.
+	// ManagedLabel is set to "true" on every object that rook-clusterset creates. rook-clusterset never deletes an
+	// object that doesn't have this label.
 	ManagedLabel = "rook-clusterset.io/managed"
-	// ManagedByLabel with the value Manager is for other tools. Policy engines can overwrite it.
+	// ManagedByLabel is set to Manager for the benefit of other tools. Policy engines may overwrite it.
 	ManagedByLabel = "app.kubernetes.io/managed-by"
-	// Manager is the value of ManagedByLabel and the one field manager of every write.
+	// Manager is the value of ManagedByLabel, and the field manager of all our writes.
 	Manager = "rook-clusterset"
-	// ReloadName is the ConfigMap whose deletion triggers a reconcile of Rook (rook v1.20 watches the objects that a
-	// CephCluster owns).
+	// ReloadName is the ConfigMap that the leader creates and deletes to make Rook reconcile. That works because Rook
+	// watches the objects that a CephCluster owns (rook v1.20).
 	ReloadName = "rook-clusterset-reload"
-	// PeerTokensName is the ConfigMap in which the connect command records the mon addresses of each token that a peer
-	// has. It is in the namespace of the CephCluster that issued the tokens.
+	// PeerTokensName is the ConfigMap in which the connect command records the mon addresses of each token that it has
+	// given to a peer. It is in the namespace of the CephCluster that issued the tokens.
 	PeerTokensName = "rook-clusterset-peer-tokens"
 
-	// AskedAnnotation on the Deployment of a daemon changes with each write of the manager. The write goes
-	// through admission, which changes the address. With the value AskedAtNextUpdate, only the next update of Rook goes
-	// through admission. Rook's updates remove the annotation.
-	AskedAnnotation   = "rook-clusterset.io/asked"
+	// AskedAnnotation on a daemon's Deployment asks the webhook to change the daemon's address. The address changes in
+	// the write that gives the annotation a new value. With the value AskedAtNextUpdate, it changes in Rook's next
+	// update of the OSD instead. Rook's updates remove the annotation.
+	AskedAnnotation = "rook-clusterset.io/asked"
+	// AskedAtNextUpdate is the value of AskedAnnotation that leaves the change of an OSD's address to Rook's next
+	// update.
 	AskedAtNextUpdate = "next-update"
-	// AskedForPodIP begins the value of AskedAnnotation if an OSD, MDS or mgr gets its pod IP.
+	// AskedForPodIP starts the value of AskedAnnotation if an OSD, MDS or mgr should return to its pod IP.
 	AskedForPodIP = "pod-ip"
 
-	// MetadataHashAnnotation on these Services is a hash of the added labels and annotations. It shows the manager when
-	// they change.
+	// MetadataHashAnnotation on a Service that rook-clusterset creates is a hash of the labels and annotations that the
+	// admin has asked to add. It lets the manager notice when they change.
 	MetadataHashAnnotation = "rook-clusterset.io/metadata-hash"
 
-	// AddressAnnotation on a LoadBalancer Service of rook-clusterset is the address that it asks for.
+	// AddressAnnotation on one of rook-clusterset's LoadBalancer Services is the address that the Service requests.
 	AddressAnnotation = "rook-clusterset.io/address"
-	// CauseAnnotation on a fallback Service is why its daemon needs it: CauseNotServed or CauseMonsUnreachable.
+	// CauseAnnotation on a fallback Service says why the daemon needs that Service: CauseNotServed or
+	// CauseMonsUnreachable.
 	CauseAnnotation = "rook-clusterset.io/cause"
-	// HeartbeatLabel on ConfigMap rook-clusterset-settings marks the dry run that tests whether the API server can call
-	// the webhook. It is never stored.
+	// HeartbeatLabel on the rook-clusterset-settings ConfigMap marks the dry run that tests whether the API server can
+	// call the webhook. It is never stored.
 	HeartbeatLabel = "rook-clusterset.io/heartbeat"
 
 	// AgentPeerAnnotation on the CephClient and the Secret that connect creates for the volume agents has the fsid of
@@ -61,8 +66,9 @@ const (
 	// even after the agent has been uninstalled.
 	AgentPoolsAnnotation = "rook-clusterset.io/peer-pools"
 
-	// RestartPendingAnnotation is on the Secret with the token of a peer from its renewal until the command connect has
-	// restarted the mirror daemon. So the next run continues after an interruption.
+	// RestartPendingAnnotation is set on the Secret with a peer's token from when the connect command renews the token
+	// until it has restarted the mirror daemon. If the command is interrupted in between, its next run does the
+	// restart.
 	RestartPendingAnnotation = "rook-clusterset.io/restart-pending"
 	// SnapshotIntervalAnnotation marks a PersistentVolume as protected. Its value is the time between two mirror
 	// snapshots, which the image keeps when it becomes primary in the other cluster. On a PVC or a Namespace, it asks
@@ -118,9 +124,10 @@ const (
 
 // The values of CauseAnnotation.
 const (
-	// CauseNotServed means that no other Service leads from the address to the daemon.
+	// CauseNotServed means that no other Service forwards the address to the daemon.
 	CauseNotServed = "address_not_served"
-	// CauseMonsUnreachable means that mons did not answer at their global IPs, although Services lead to them.
+	// CauseMonsUnreachable means that mons didn't answer at their global IPs, although Services for these addresses
+	// exist.
 	CauseMonsUnreachable = "mons_unreachable"
 )
 
@@ -140,6 +147,5 @@ func ManagedLabels() map[string]string {
 	return map[string]string{ManagedLabel: managedValue, ManagedByLabel: Manager}
 }
 
-// IsManaged returns whether rook-clusterset manages the object with these labels. It never changes or deletes another
-// one.
+// IsManaged reports whether these labels mark an object as created by rook-clusterset.
 func IsManaged(labels map[string]string) bool { return labels[ManagedLabel] == managedValue }

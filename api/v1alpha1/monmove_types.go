@@ -2,9 +2,9 @@ package v1alpha1
 
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-// MonMove is the record of a mon that moves to another address. rook-clusterset creates it, and deletes it
-// when the move has ended. While it exists, an admission policy adds a container to new pods of this mon, which changes
-// the address in the monmap. A namespace has at most one, so that only one mon moves at a time.
+// MonMove records that a mon is moving to another address. rook-clusterset creates it, and deletes it when the move has
+// ended. While it exists, an admission policy adds an init container to the mon's new pods, which changes the address
+// in the monmap. A namespace has at most one MonMove, so that only one mon moves at a time.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:validation:XValidation:rule="self.metadata.name == 'current'",message="the name must be current"
@@ -33,13 +33,13 @@ type MonMoveList struct {
 
 // MonMoveSpec names a mon and its addresses.
 type MonMoveSpec struct {
-	// ObjectUID is the UID of this object, which the manager adds after the creation. A MonMove with another UID, for
-	// example from a backup, has no effect.
+	// ObjectUID is the UID of this object, which the manager adds right after creating it. A MonMove whose real UID
+	// differs, for example because it was restored from a backup, has no effect.
 	//
 	// +kubebuilder:validation:MaxLength=64
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="objectUID cannot be changed"
 	ObjectUID string `json:"objectUID,omitempty"`
-	// DeploymentUID is the UID of the Deployment of the mon. The manager gives no other Deployment the new address.
+	// DeploymentUID is the UID of the mon's Deployment. The manager only gives the new address to that Deployment.
 	//
 	// +kubebuilder:validation:MaxLength=64
 	DeploymentUID string `json:"deploymentUID,omitempty"`
@@ -48,19 +48,19 @@ type MonMoveSpec struct {
 	// +kubebuilder:validation:Pattern=`^[a-z]{1,6}$`
 	// +kubebuilder:validation:MaxLength=6
 	Mon string `json:"mon"`
-	// From is the IP address that the mon leaves.
+	// From is the IP address that the mon is leaving.
 	//
 	// +kubebuilder:validation:Pattern=`^([0-9]{1,3}([.][0-9]{1,3}){3}|[0-9a-f]{0,4}(:[0-9a-f]{0,4}){2,7})$`
 	// +kubebuilder:validation:MaxLength=39
 	From string `json:"from"`
-	// To is the IP address that the mon takes. Rook's mon endpoints have it from the beginning of the move.
+	// To is the IP address that the mon is moving to. Rook's mon endpoints contain it from the start of the move.
 	//
 	// +kubebuilder:validation:Pattern=`^([0-9]{1,3}([.][0-9]{1,3}){3}|[0-9a-f]{0,4}(:[0-9a-f]{0,4}){2,7})$`
 	// +kubebuilder:validation:MaxLength=39
 	To string `json:"to"`
 	// Since is when the move in this direction began.
 	Since metav1.Time `json:"since"`
-	// ReturnCause is why the mon returns to the address that it had. It is empty unless the move has failed.
+	// ReturnCause is why the mon is going back to its original address. It is empty unless the move has failed.
 	//
 	// +kubebuilder:validation:MaxLength=1024
 	ReturnCause string `json:"returnCause,omitempty"`

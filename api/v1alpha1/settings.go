@@ -4,17 +4,17 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// The leader publishes its ManagerSettings as JSON, in the key SettingsKey of ConfigMap SettingsName in its own
+// The leader publishes its ManagerSettings as JSON, under SettingsKey in the SettingsName ConfigMap in its own
 // namespace.
 const (
 	SettingsName = "rook-clusterset-settings"
 	SettingsKey  = "settings.json"
 )
 
-// ManagerSettings are the flags of the manager that decide what it does with daemons. docs/reference/commands.md
-// explains each flag.
+// ManagerSettings are the manager's flags that affect what it does with daemons. The commands read them so that they
+// reach the same decisions as the manager. docs/reference/commands.md explains each flag.
 type ManagerSettings struct {
-	// RookNamespaces are the namespaces that the installation names. They are empty if they are unknown.
+	// RookNamespaces are the namespaces that the installation lists. The list is empty if they are unknown.
 	RookNamespaces []string `json:"rookNamespaces,omitempty"`
 
 	ClusterID           string          `json:"clusterID,omitempty"`
@@ -49,7 +49,7 @@ const (
 const (
 	// ModeRouted means that the leader writes the status of the LoadBalancer Services.
 	ModeRouted = "routed"
-	// ModeDelegated means that the load balancer of the cluster writes it.
+	// ModeDelegated means that the cluster's own load balancer writes their status.
 	ModeDelegated = "delegated"
 )
 

@@ -12,7 +12,7 @@ type StandbyClaims struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitzero"`
 
-	// Volumes has the name of each copy's PersistentVolume. The key is NAMESPACE/NAME of its PVC.
+	// Volumes maps the NAMESPACE/NAME of each PVC to the name of the PersistentVolume that holds its copy.
 	Volumes map[string]string `json:"volumes,omitempty"`
 }
 

@@ -56,8 +56,8 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          CephClusterAddresses has the global IPs of the daemons of the CephCluster with the same name. rook-clusterset creates
-          it. An admin can also create it, so that GitOps tools can wait for it.
+          CephClusterAddresses shows the global IPs and the state of the daemons of the CephCluster with the same name.
+          rook-clusterset creates it, but an admin can also create it in advance, so that GitOps tools can wait for it.
         properties:
           apiVersion:
             description: |-
@@ -99,13 +99,14 @@ spec:
                 type: integer
               cidr:
                 description: |-
-                  CIDR is the range that the range provider uses. It differs from the annotation of the namespace if that
-                  has changed while daemons advertise addresses of this range.
+                  CIDR is the range that the range provider uses. It differs from the namespace's annotation if the annotation was
+                  changed while daemons still advertise addresses from this range.
                 type: string
               conditions:
                 description: |-
-                  Conditions has these types. Ready is True if a peer can use this cluster. Healthy is True if there is nothing to
-                  do or to wait for. PeersUpToDate is False if a token that a peer has stored has to be renewed.
+                  Conditions are Ready, Healthy and PeersUpToDate. Ready is True if a peer can use this cluster. Healthy is True if
+                  there is nothing to do or to wait for. PeersUpToDate is False if a token that a peer has stored has to be
+                  renewed.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -205,21 +206,22 @@ spec:
                         with.
                       type: string
                     asked:
-                      description: Asked is the last attempt to change the address
-                        of the daemon. A mon has it until its move is confirmed.
+                      description: |-
+                        Asked is the manager's last request to change the daemon's address. For a mon, it is kept until the move is
+                        confirmed.
                       properties:
                         at:
-                          description: At is the time of the write.
+                          description: At is when the manager made the request.
                           format: date-time
                           type: string
                         for:
-                          description: For is the new global IP. It is empty for the
-                            pod IP.
+                          description: For is the requested address. It is empty if
+                            the daemon returns to its pod IP.
                           type: string
                         stage:
-                          description: Stage is written, marking or marked until the
-                            manager has seen that an OSD, MDS or mgr works at the
-                            new address.
+                          description: |-
+                            Stage is written, marking or marked. It is cleared once the manager has seen the OSD, MDS or mgr work at the new
+                            address.
                           type: string
                       type: object
                     formerIP:
@@ -227,20 +229,21 @@ spec:
                         if the provider once reported it and no longer does.
                       type: string
                     migration:
-                      description: Migration is the progress of the replacement of
-                        a mon. Another daemon has only failed and retryAt.
+                      description: Migration is the progress of a mon's replacement.
+                        For other daemons, only failed and retryAt are set.
                       properties:
                         failed:
-                          description: Failed is how often the migration failed.
+                          description: Failed counts the failed attempts to migrate
+                            the daemon.
                           type: integer
                         generation:
-                          description: Generation is the generation of its Deployment
-                            before that.
+                          description: Generation is the generation of the mon's Deployment
+                            before the mon was stopped.
                           format: int64
                           type: integer
                         newest:
-                          description: Newest is the ID of the newest mon at that
-                            time.
+                          description: Newest is the ID of the newest mon when this
+                            one was stopped.
                           type: string
                         retryAt:
                           description: RetryAt is when the next attempt begins.
@@ -251,15 +254,16 @@ spec:
                           format: date-time
                           type: string
                         undone:
-                          description: Undone is how often Rook has started the mon
-                            again.
+                          description: Undone counts how often Rook has scaled the
+                            stopped mon back up.
                           type: integer
                       type: object
                     new:
                       description: New is true for a mon that is not created yet.
                       type: boolean
                     orphanedSince:
-                      description: OrphanedSince is when the daemon was first missing.
+                      description: OrphanedSince is when the manager first found the
+                        daemon missing.
                       format: date-time
                       type: string
                     refused:
@@ -267,7 +271,7 @@ spec:
                         is not used.
                       type: string
                     refusedDetail:
-                      description: RefusedDetail has the details of this reason.
+                      description: RefusedDetail has the details of the refusal.
                       type: string
                     withdrawnIP:
                       description: |-
@@ -275,8 +279,8 @@ spec:
                         deleted, and isn't created again while it would get the same address.
                       type: string
                   type: object
-                description: Details has more about each daemon for which its global
-                  IP does not say everything.
+                description: Details has additional state for the daemons that need
+                  more than their global IP to be stored.
                 type: object
                 x-kubernetes-map-type: atomic
               migration:
@@ -287,7 +291,7 @@ spec:
                       about. It is empty if the step is about the whole cluster.
                     type: string
                   message:
-                    description: Message is the same for people.
+                    description: Message describes the reason in a sentence.
                     type: string
                   reason:
                     description: Reason is what the migration does or waits for, such
@@ -303,17 +307,18 @@ spec:
                     type: string
                 type: object
               namespaceUID:
-                description: NamespaceUID is the UID of the namespace. A status with
-                  another UID, for example from a backup, is ignored.
+                description: |-
+                  NamespaceUID is the UID of the namespace. If it doesn't match, for example after a backup was restored, the
+                  status is ignored.
                 type: string
               newAddressesUnreachable:
                 description: |-
-                  NewAddressesUnreachable is true if no mon has a global IP yet, and a mon can't be reached at the one that it will
-                  get. New daemons then keep the addresses that Rook gives them.
+                  NewAddressesUnreachable is true if no mon has a global IP yet, and a mon can't be reached at the global IP that
+                  it would get. New daemons then keep the addresses that Rook gives them.
                 type: boolean
               objectUID:
-                description: ObjectUID is the UID of this object. A status with another
-                  UID is ignored too.
+                description: ObjectUID is the UID of this object. If it doesn't match,
+                  the status is ignored too.
                 type: string
               observedGeneration:
                 description: ObservedGeneration is the generation of the object when
@@ -325,14 +330,14 @@ spec:
                 type: string
               rejected:
                 additionalProperties:
-                  description: Rejection is a write of Rook that the webhook has rejected.
+                  description: Rejection is a write by Rook that the webhook has rejected.
                   properties:
                     daemon:
                       description: Daemon is the name of the Deployment that Rook
                         was about to create.
                       type: string
                     message:
-                      description: Message is the cause.
+                      description: Message says why the write was rejected.
                       type: string
                     time:
                       description: Time is when the write was rejected.
@@ -340,20 +345,21 @@ spec:
                       type: string
                   type: object
                 description: |-
-                  Rejected has the last write of Rook that the webhook has rejected, by the type of the daemon that Rook was
-                  creating. An entry is removed when that daemon exists, or when Rook has stopped trying.
+                  Rejected has the last write by Rook that the webhook rejected, for each type of daemon that Rook was creating. An
+                  entry is removed once that daemon exists, or when Rook has stopped trying.
                 type: object
               rookMemory:
-                description: RookMemory is what the writes of Rook's operator have
-                  shown of the mon addresses in its memory.
+                description: RookMemory describes the mon addresses that Rook's operator
+                  has in memory, as far as its writes have shown them.
                 properties:
                   monHost:
-                    description: MonHost is the progress after a migration that gives
-                      all mons other addresses.
+                    description: MonHost tracks the restarts that are needed after
+                      a migration has changed the addresses of all mons.
                     properties:
                       changing:
-                        description: Changing is true from the first mon until Rook
-                          has written the addresses of all into Secret rook-ceph-config.
+                        description: |-
+                          Changing is true from when the first mon is migrated until Rook has written the new addresses of all mons into
+                          the rook-ceph-config Secret.
                         type: boolean
                       mgrsRestarted:
                         description: MgrsRestarted is true if none of these pods exists
@@ -371,13 +377,13 @@ spec:
                         type: array
                         x-kubernetes-list-type: atomic
                       written:
-                        description: Written is when Rook had written them.
+                        description: Written is when Rook had written all new addresses.
                         format: date-time
                         type: string
                     type: object
                   monRestarts:
-                    description: MonRestarts is the progress of the restarts before
-                      and after the replacement of mons.
+                    description: MonRestarts tracks the restarts of mons before and
+                      after mons are replaced.
                     properties:
                       evicted:
                         description: Evicted is the time of the last eviction.
@@ -404,7 +410,7 @@ spec:
                         x-kubernetes-list-type: atomic
                       quorumSince:
                         description: QuorumSince is when the manager first saw all
-                          mons in quorum after that.
+                          mons in quorum after the last eviction.
                         format: date-time
                         type: string
                       since:
@@ -420,8 +426,8 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   namespaceUID:
-                    description: NamespaceUID is the UID of the namespace. With another
-                      UID, the other fields are ignored.
+                    description: NamespaceUID is the UID of the namespace. If it doesn't
+                      match, the other fields are ignored.
                     type: string
                   operatorNamespace:
                     description: OperatorNamespace is the namespace of the operator
@@ -429,13 +435,13 @@ spec:
                     type: string
                   peerTokenCorrectSince:
                     description: |-
-                      PeerTokenCorrectSince is since when the peer token has the addresses of the mon list. It is missing if that is
-                      not known.
+                      PeerTokenCorrectSince is when the peer token was first known to contain the addresses in the mon list. It is
+                      missing if the token isn't known to be correct.
                     format: date-time
                     type: string
                   reconcileTook:
-                    description: ReconcileTook is the duration of the last full reconcile
-                      of Rook that the manager observed.
+                    description: ReconcileTook is how long Rook took for the last
+                      full reconcile that the manager observed.
                     type: string
                   reloadRequested:
                     description: ReloadRequested is when Rook was last asked to read
@@ -452,42 +458,41 @@ spec:
                   format: date-time
                   type: string
                 description: |-
-                  Since has the start of each state that becomes unhealthy if it lasts. A key is a daemon or a state of the
-                  cluster. The key migration has the last progress of a migration.
+                  Since records when each state began that becomes unhealthy if it lasts too long. The keys are daemons or states
+                  of the cluster. The key "migration" has the time at which the migration last made progress.
                 type: object
                 x-kubernetes-map-type: atomic
               total:
-                description: |-
-                  Total is the number of daemons, without those that were removed, and without mgrs and MDS daemons on the host
-                  network.
+                description: Total is the number of daemons, not counting removed
+                  ones, or mgrs and MDS daemons on the host network.
                 type: integer
               unchecked:
                 description: |-
-                  Unchecked describes the running mons and OSDs that the manager reaches at none of their addresses, so that it
-                  can't tell whether their global IPs work.
+                  Unchecked describes the running mons and OSDs that the manager can't reach at any of their addresses. It can't
+                  tell whether the global IPs of these daemons work.
                 type: string
               unhealthy:
                 additionalProperties:
-                  description: Code is a stable snake_case name of a reason. An empty
-                    Code means that there is none.
+                  description: Code is the stable snake_case name of a reason. The
+                    empty Code means that there is nothing to report.
                   type: string
                 description: Unhealthy has the state of each daemon that is not healthy.
                 type: object
                 x-kubernetes-map-type: atomic
               unreachableFrom:
-                description: UnreachableFrom is the node from which the manager found
-                  the daemons that have the state daemon_unreachable.
+                description: UnreachableFrom is the node from which the manager failed
+                  to reach the daemons in the daemon_unreachable state.
                 type: string
               unreachableMons:
                 description: UnreachableMons is set while mons don't answer at their
-                  global IPs. A mon stays there until it answers.
+                  global IPs. A mon stays in this list until it answers.
                 properties:
                   message:
                     description: Message names the mons, and the node from which they
                       were checked.
                     type: string
                   mons:
-                    description: Mons are their IDs.
+                    description: Mons are the IDs of these mons.
                     items:
                       type: string
                     type: array

@@ -34,9 +34,9 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          MonMove is the record of a mon that moves to another address. rook-clusterset creates it, and deletes it
-          when the move has ended. While it exists, an admission policy adds a container to new pods of this mon, which changes
-          the address in the monmap. A namespace has at most one, so that only one mon moves at a time.
+          MonMove records that a mon is moving to another address. rook-clusterset creates it, and deletes it when the move has
+          ended. While it exists, an admission policy adds an init container to the mon's new pods, which changes the address
+          in the monmap. A namespace has at most one MonMove, so that only one mon moves at a time.
         properties:
           apiVersion:
             description: |-
@@ -59,12 +59,12 @@ spec:
             description: Spec names the mon and its addresses.
             properties:
               deploymentUID:
-                description: DeploymentUID is the UID of the Deployment of the mon.
-                  The manager gives no other Deployment the new address.
+                description: DeploymentUID is the UID of the mon's Deployment. The
+                  manager only gives the new address to that Deployment.
                 maxLength: 64
                 type: string
               from:
-                description: From is the IP address that the mon leaves.
+                description: From is the IP address that the mon is leaving.
                 maxLength: 39
                 pattern: ^([0-9]{1,3}([.][0-9]{1,3}){3}|[0-9a-f]{0,4}(:[0-9a-f]{0,4}){2,7})$
                 type: string
@@ -75,16 +75,16 @@ spec:
                 type: string
               objectUID:
                 description: |-
-                  ObjectUID is the UID of this object, which the manager adds after the creation. A MonMove with another UID, for
-                  example from a backup, has no effect.
+                  ObjectUID is the UID of this object, which the manager adds right after creating it. A MonMove whose real UID
+                  differs, for example because it was restored from a backup, has no effect.
                 maxLength: 64
                 type: string
                 x-kubernetes-validations:
                 - message: objectUID cannot be changed
                   rule: self == oldSelf
               returnCause:
-                description: ReturnCause is why the mon returns to the address that
-                  it had. It is empty unless the move has failed.
+                description: ReturnCause is why the mon is going back to its original
+                  address. It is empty unless the move has failed.
                 maxLength: 1024
                 type: string
               since:
@@ -92,8 +92,8 @@ spec:
                 format: date-time
                 type: string
               to:
-                description: To is the IP address that the mon takes. Rook's mon endpoints
-                  have it from the beginning of the move.
+                description: To is the IP address that the mon is moving to. Rook's
+                  mon endpoints contain it from the start of the move.
                 maxLength: 39
                 pattern: ^([0-9]{1,3}([.][0-9]{1,3}){3}|[0-9a-f]{0,4}(:[0-9a-f]{0,4}){2,7})$
                 type: string
