@@ -39,7 +39,7 @@ func (d *deployments) decideOrWaitForExport(
 	waiting := d.holds.newHold(req)
 	defer func() { a.held = waiting.end() }()
 	exported := false
-	var notExported error
+	var exportErr error
 	for {
 		waiting.watch()
 		if err := d.refresh(ctx, input.Daemon, &input); err != nil {
@@ -50,8 +50,8 @@ func (d *deployments) decideOrWaitForExport(
 			a.code = decision.Code
 			a.message = decision.Message
 			a.refuse = decision.Action == admit.Refuse
-			if a.refuse && !input.Export.Exists && notExported != nil {
-				a.replaceReason(input.Daemon, notExported)
+			if a.refuse && !input.Export.Exists && exportErr != nil {
+				a.replaceReason(input.Daemon, exportErr)
 			}
 			if decision.Action == admit.Rewrite {
 				a.patch, err = json.Marshal(decision.Changes)
@@ -65,7 +65,7 @@ func (d *deployments) decideOrWaitForExport(
 			// The leader may still create the export while we wait. So a failure is retried after the next change, and
 			// is only reported if the request ends up being denied.
 			if !exported {
-				exported, notExported = d.ensure(ctx, input)
+				exported, exportErr = d.ensure(ctx, input)
 			}
 			input.HoldEnded = waiting.wait(ctx)
 		}

@@ -69,7 +69,7 @@ func rewriteMon(pod *corev1.PodSpec, mon containerRef, ip string) (admit.Changes
 	}
 	return setFlags(changes, mon,
 		cephflag.Setting{Name: rook.PublicAddrFlag, Value: ip},
-		// Rook's container value can have a port, and brackets around an IPv6 address.
+		// Keep Rook's value if there is one, because it can include a port, and brackets around an IPv6 address.
 		cephflag.Setting{Name: rook.PublicBindAddrFlag, Value: rook.PodIPValue, Keep: true})
 }
 

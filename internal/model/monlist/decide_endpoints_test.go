@@ -671,7 +671,8 @@ func TestUnverifiedMonsAreReadFromTheAPIServer(t *testing.T) {
 				rook.EndpointsDataKey: c.list, rook.EndpointsMaxMonIDKey: c.maxMonID,
 				rook.EndpointsExternalMons: c.external,
 			}}
-			facts := monlist.Input{New: written, Mons: map[string]inventory.Observed{"a": c.mon}, ByOtherClient: c.byHand}
+			mons := map[string]inventory.Observed{"a": c.mon}
+			facts := monlist.Input{New: written, Mons: mons, ByOtherClient: c.byHand}
 			require.Equal(t, c.unsure, facts.Unverified())
 		})
 	}
