@@ -42,7 +42,8 @@ func (r *Record) SetRefusal(refusal *reason.Reason) {
 
 // HasConfirmed reports whether the provider reports this address for the daemon, or used to.
 func (r *Record) HasConfirmed(address netip.Addr) bool {
-	return address.IsValid() && (address == r.GlobalIP || address == r.FormerIP)
+	isReported := address == r.GlobalIP || address == r.FormerIP
+	return address.IsValid() && isReported
 }
 
 // ForgetAddress clears the global IP, the withdrawn IP and the refusal.
