@@ -15,6 +15,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
@@ -102,12 +103,12 @@ func PlanKeyExchange(ctx context.Context, tokens [2]Issued, connecting []string)
 	}
 	sides[0].other, sides[1].other = sides[1], sides[0]
 	for _, side := range sides {
-		obstacle, err := side.readExisting(ctx)
+		conflict, err := side.readExisting(ctx)
 		if err != nil {
 			return KeyExchange{}, err
 		}
-		if obstacle != "" {
-			return KeyExchange{Warning: obstacle}, nil
+		if conflict != "" {
+			return KeyExchange{Warning: conflict}, nil
 		}
 	}
 	exchange := KeyExchange{sides: sides}
@@ -147,7 +148,7 @@ func mirroredBetween(ctx context.Context, tokens [2]Issued, pools, connecting []
 }
 
 // readExisting reads the objects of an earlier exchange. If they must be left alone, it returns a message that says so.
-func (a *agentSide) readExisting(ctx context.Context) (obstacle string, _ error) {
+func (a *agentSide) readExisting(ctx context.Context) (conflict string, _ error) {
 	found, err := a.site.readKeyObjects(ctx)
 	if err != nil {
 		return "", err
@@ -206,7 +207,7 @@ func (a *agentSide) planChanges(ctx context.Context) error {
 	}
 	key, err := a.other.readerKey(ctx)
 	switch {
-	case IsNotReady(err):
+	case obstacle.IsPending(err):
 		note("renew Secret %s if necessary, once Rook has provided the key in %s", secret.Name, peerName)
 	case err != nil:
 		return err
@@ -218,7 +219,7 @@ func (a *agentSide) planChanges(ctx context.Context) error {
 	return nil
 }
 
-// readerKey returns the key of this cluster's reader, or a NotReadyError until Rook has stored it.
+// readerKey returns the key of this cluster's reader, or a PendingError until Rook has stored it.
 func (a *agentSide) readerKey(ctx context.Context) (string, error) {
 	reader, err := a.site.readyReader(ctx)
 	if err != nil {
@@ -231,7 +232,7 @@ func (a *agentSide) readerKey(ctx context.Context) (string, error) {
 	}
 	// The Secret of a deleted reader remains until the garbage collector has removed it.
 	if secret == nil || !metav1.IsControlledBy(secret, reader) || len(secret.Data[v1alpha1.AgentKeyKey]) == 0 {
-		return "", notReady("Rook hasn't stored the key of CephClient %s in Secret %s in %s yet", reader.GetName(),
+		return "", obstacle.Pending("Rook hasn't stored the key of CephClient %s in Secret %s in %s yet", reader.GetName(),
 			name, a.site.Name)
 	}
 	return string(secret.Data[v1alpha1.AgentKeyKey]), nil

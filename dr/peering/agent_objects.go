@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
@@ -173,14 +174,14 @@ func (s Site) updateReader(
 	return nil
 }
 
-// readyReader returns the reader, or a NotReadyError until Rook has applied its spec.
+// readyReader returns the reader, or a PendingError until Rook has applied its spec.
 func (s Site) readyReader(ctx context.Context) (*unstructured.Unstructured, error) {
 	reader, err := s.rookObject(ctx, rook.CephClientKind, v1alpha1.AgentReaderName)
 	if err != nil {
 		return nil, err
 	}
 	if !rook.IsClientReady(reader) {
-		return nil, notReady("Rook hasn't reconciled CephClient %s in %s yet%s", reader.GetName(), s.Name,
+		return nil, obstacle.Pending("Rook hasn't reconciled CephClient %s in %s yet%s", reader.GetName(), s.Name,
 			s.lastWarning(ctx, Mirror{Kind: rook.CephClientKind, Name: reader.GetName()}))
 	}
 	return reader, nil

@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
@@ -161,7 +162,7 @@ func (r *Revocation) deleteReader(ctx context.Context, wait Wait) error {
 			return err
 		}
 		if reader != nil {
-			return notReady("Rook hasn't deleted CephClient %s in %s yet, so its key may still be valid%s", name,
+			return obstacle.Pending("Rook hasn't deleted CephClient %s in %s yet, so its key may still be valid%s", name,
 				r.site.Name, r.site.lastWarning(ctx, Mirror{Kind: rook.CephClientKind, Name: name}))
 		}
 		return nil

@@ -11,12 +11,13 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbdmirror"
 	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
 )
 
-// Wait calls try until its error is no NotReadyError or the time is up, and returns the last error.
+// Wait calls try until its error is no PendingError or the time is up, and returns the last error.
 type Wait func(try func(context.Context) error) error
 
 // Apply makes the changes of the links, restarts the mirror daemons whose tokens have changed, and records the tokens.
@@ -25,7 +26,7 @@ func Apply(ctx context.Context, links []*Link, wait Wait) error {
 	renewed := slices.DeleteFunc(slices.Clone(links), func(l *Link) bool { return !l.plan.restart })
 	for _, l := range renewed {
 		// Without a toolbox, the renewal could not end. So that error comes before the first write.
-		if err := l.checkImported(ctx); err != nil && !IsNotReady(err) {
+		if err := l.checkImported(ctx); err != nil && !obstacle.IsPending(err) {
 			return err
 		}
 	}
@@ -140,7 +141,7 @@ func (s Site) restartPods(ctx context.Context, old []corev1.Pod, wait Wait) erro
 			return slices.ContainsFunc(old, func(o corev1.Pod) bool { return o.UID == pod.UID })
 		}
 		if slices.ContainsFunc(pods, isOld) || !slices.ContainsFunc(pods, toolbox.IsReady) {
-			return notReady("rbd-mirror in %s has not restarted", s.Name)
+			return obstacle.Pending("rbd-mirror in %s has not restarted", s.Name)
 		}
 		return nil
 	})

@@ -13,6 +13,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
 )
@@ -143,7 +144,7 @@ func claimIn(metadata map[string]string, fallback string) string {
 
 // planCopies adds to the links of one pool the settings that keep Ceph from deleting its copies and from waiting for a
 // dead connection, and writes nothing. It returns a LastCopiesError if the changes would delete a copy that the user
-// hasn't given up, and a NotReadyError while the toolbox or the pool in Ceph is missing.
+// hasn't given up, and a PendingError while the toolbox or the pool in Ceph is missing.
 func planCopies(ctx context.Context, links []*Link, givenUp []string) error {
 	// An import in one cluster also gives the other one a peer.
 	connects := slices.ContainsFunc(links, func(l *Link) bool { return len(l.plan.changes) > 0 })
@@ -160,10 +161,10 @@ func planCopies(ctx context.Context, links []*Link, givenUp []string) error {
 			// A check of the tokens needs no right to use the toolbox. The cause alone is the same in both clusters.
 			l.warn(asked.Name, "Ceph's options for mirroring couldn't be read: %v", errors.Unwrap(err))
 		case errors.Is(err, toolbox.ErrMissing):
-			return notReady("%v", err)
+			return obstacle.Pending("%v", err)
 		case rbd.HasNumber(err, rbd.NotFound):
 			// In a new cluster, Rook can start rbd-mirror before it creates the pool.
-			return notReady("%v. Rook may not have created the pool yet. Look at the status of %s there",
+			return obstacle.Pending("%v. Rook may not have created the pool yet. Look at the status of %s there",
 				err, l.issued.Mirror)
 		case err != nil:
 			return err

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
 )
@@ -65,7 +66,7 @@ func TestConnectWaitsForAToolboxThatCanShowTheCopies(t *testing.T) {
 	east, west := newTestSite(t, "east"), newTestSite(t, "west")
 	west.Issuer.RBD = func(context.Context, rbd.Request) (json.RawMessage, error) { return nil, toolbox.ErrMissing }
 	_, err := planWithCopies(east, west)
-	require.True(t, IsNotReady(err), err)
+	require.True(t, obstacle.IsPending(err), err)
 }
 
 func TestConnectWaitsUntilRookHasCreatedThePool(t *testing.T) {
@@ -81,7 +82,7 @@ func TestConnectWaitsUntilRookHasCreatedThePool(t *testing.T) {
 			west.Issuer.RBD = func(context.Context, rbd.Request) (json.RawMessage, error) { return nil, c.failure }
 			_, err := planWithCopies(east, west)
 			require.ErrorContains(t, err, "west")
-			require.Equal(t, c.waits, IsNotReady(err), err)
+			require.Equal(t, c.waits, obstacle.IsPending(err), err)
 		})
 	}
 }

@@ -222,7 +222,7 @@ func (r *Removal) unlist(ctx context.Context) error {
 	return r.setup.site.writeSecretNames(ctx, r.pool, r.setup.listed, r.remaining())
 }
 
-// checkUnlisted returns a NotReadyError while a reconcile of Rook can still import the token.
+// checkUnlisted returns a PendingError while a reconcile of Rook can still import the token.
 func (r *Removal) checkUnlisted(ctx context.Context) error {
 	object, err := r.setup.site.rookObject(ctx, string(Pool), r.pool.Name)
 	if err != nil {

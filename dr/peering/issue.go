@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/monlist"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
@@ -37,7 +38,7 @@ type Issued struct {
 	globalMons []netip.AddrPort
 }
 
-// Issue returns the current token of the CephCluster in the snapshot. The error is a NotReadyError while the token
+// Issue returns the current token of the CephCluster in the snapshot. The error is a PendingError while the token
 // cannot be copied.
 func Issue(ctx context.Context, issuer Site, s inventory.Snapshot, m Mirror) (Issued, error) {
 	if _, err := issuer.rookObject(ctx, string(m.Kind), m.Name); err != nil {
@@ -59,7 +60,7 @@ func Issue(ctx context.Context, issuer Site, s inventory.Snapshot, m Mirror) (Is
 	secret := &corev1.Secret{}
 	err = issuer.Client.Get(ctx, key, secret)
 	if apierrors.IsNotFound(err) {
-		return Issued{}, notReady("Rook hasn't created Secret %s in %s yet. Rook creates it once the CephCluster is "+
+		return Issued{}, obstacle.Pending("Rook hasn't created Secret %s in %s yet. Rook creates it once the CephCluster is "+
 			"Ready", key, issuer.Name)
 	}
 	if err != nil {
@@ -81,7 +82,7 @@ func (s Site) checkGlobalIPs(snapshot inventory.Snapshot) error {
 		return nil
 	}
 	if mon, found := inventory.MonWithoutGlobalIP(snapshot.Daemons); found {
-		return notReady("the token of %s cannot be copied yet, because %s is not at its global IP. The status "+
+		return obstacle.Pending("the token of %s cannot be copied yet, because %s is not at its global IP. The status "+
 			"command shows why",
 			s.Name, mon.Daemon)
 	}
@@ -93,17 +94,17 @@ func withoutExternalMons(mons []netip.AddrPort, endpoints *corev1.ConfigMap) []n
 	return slices.DeleteFunc(mons, func(mon netip.AddrPort) bool { return !slices.Contains(ofRook, mon.Addr()) })
 }
 
-// currentToken returns the token of Rook's Secret, or a NotReadyError unless it has the mons of Rook's mon endpoints.
+// currentToken returns the token of Rook's Secret, or a PendingError unless it has the mons of Rook's mon endpoints.
 func currentToken(secret *corev1.Secret, mons monlist.StoredMons) (Token, error) {
 	token, err := ParseToken(secret.Data[tokenKey])
 	if err != nil {
 		return Token{}, err
 	}
 	if len(mons) == 0 {
-		return Token{}, notReady("ConfigMap %s has no mons to compare it with", rook.MonEndpointsName)
+		return Token{}, obstacle.Pending("ConfigMap %s has no mons to compare it with", rook.MonEndpointsName)
 	}
 	if outdated := token.Outdated(token.WithMonHost(mons.MonHost())); outdated != "" {
-		return Token{}, notReady("the token has %s until Rook reconciles", outdated)
+		return Token{}, obstacle.Pending("the token has %s until Rook reconciles", outdated)
 	}
 	return token, nil
 }

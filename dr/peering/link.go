@@ -13,6 +13,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 )
 
 // Link is the way of one token into the cluster whose mirror daemon uses it. A pool has one for each direction.
@@ -56,7 +57,7 @@ func (l *Link) warn(subject, format string, args ...any) {
 }
 
 // NewLink reads what the importer has of the token, and plans the changes. It writes nothing. The error is a
-// NotReadyError while Rook starts the mirror daemon.
+// PendingError while Rook starts the mirror daemon.
 func NewLink(ctx context.Context, issued Issued, importer Site) (*Link, error) {
 	l, m := &Link{issued: issued, importer: importer}, issued.Mirror
 	object, err := importer.enabledMirror(ctx, m)
@@ -81,7 +82,7 @@ func NewLink(ctx context.Context, issued Issued, importer Site) (*Link, error) {
 	return l, nil
 }
 
-// checkDaemon returns an error unless the mirror daemon has a pod. It is a NotReadyError if Rook may still start one.
+// checkDaemon returns an error unless the mirror daemon has a pod. It is a PendingError if Rook may still start one.
 func (s Site) checkDaemon(ctx context.Context) error {
 	pods, err := s.rbdMirror().Pods(ctx)
 	if err != nil {
@@ -97,7 +98,7 @@ func (s Site) checkDaemon(ctx context.Context) error {
 	if isMissing {
 		return NoDaemonError{Site: s}
 	}
-	return notReady("Rook hasn't started rbd-mirror in %s yet. Check that a %s exists there, and look at its status",
+	return obstacle.Pending("Rook hasn't started rbd-mirror in %s yet. Check that a %s exists there, and look at its status",
 		s.Name, daemonKind)
 }
 
@@ -216,14 +217,14 @@ func withEntry(data map[string][]byte, key string, value []byte) map[string][]by
 	return data
 }
 
-// checkImported returns a NotReadyError until Ceph has stored the current token.
+// checkImported returns a PendingError until Ceph has stored the current token.
 func (l *Link) checkImported(ctx context.Context) error {
 	peer, err := l.peerInCeph(ctx)
 	if err != nil {
 		return fmt.Errorf("%s: %w", l, err)
 	}
 	if peer == nil || peer.Outdated(l.issued.Token) != "" {
-		return notReady("%s: Rook has not imported the token%s", l, l.importer.lastWarning(ctx, l.issued.Mirror))
+		return obstacle.Pending("%s: Rook has not imported the token%s", l, l.importer.lastWarning(ctx, l.issued.Mirror))
 	}
 	return nil
 }

@@ -72,17 +72,6 @@ type Site struct {
 	RBD         rbd.Caller
 }
 
-// NotReadyError is an error that Rook or the leader can end without the user.
-type NotReadyError struct{ error }
-
-func notReady(format string, args ...any) error { return NotReadyError{fmt.Errorf(format, args...)} }
-
-// IsNotReady returns whether the error is a NotReadyError.
-func IsNotReady(err error) bool {
-	_, found := errors.AsType[NotReadyError](err)
-	return found
-}
-
 // ReadFSID returns the fsid in the status of a CephCluster. It is empty until Rook has created the Ceph cluster.
 func (s Site) ReadFSID(ctx context.Context, name string) (string, error) {
 	cluster, err := s.rookObject(ctx, rook.CephClusterKind, name)

@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/monlist"
 )
@@ -144,10 +145,10 @@ func TestCurrentTokenHasTheMonsOfTheEndpoints(t *testing.T) {
 	require.Equal(t, poolToken, token)
 
 	_, err = currentToken(secretWith("", poolToken.WithMonHost(oldMons)), mons)
-	require.True(t, IsNotReady(err), "Rook corrects the token of a pool")
+	require.True(t, obstacle.IsPending(err), "Rook corrects the token of a pool")
 
 	_, err = currentToken(secretWith("", poolToken), nil)
-	require.True(t, IsNotReady(err), "a token without mons is never issued")
+	require.True(t, obstacle.IsPending(err), "a token without mons is never issued")
 }
 
 func TestNoVerbPrintsTheKey(t *testing.T) {

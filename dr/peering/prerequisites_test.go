@@ -8,6 +8,8 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 )
 
 func (s *testSite) removeDaemon() {
@@ -80,8 +82,8 @@ func TestConnectOnlyWaitsForADaemonThatRookWillStart(t *testing.T) {
 	west.removeDaemon()
 	err := west.Issuer.checkDaemon(t.Context())
 	require.ErrorContains(t, err, "There is no CephRBDMirror in west")
-	require.False(t, IsNotReady(err))
+	require.False(t, obstacle.IsPending(err))
 
 	west.create(`{apiVersion: ceph.rook.io/v1, kind: CephRBDMirror, metadata: {name: mine}}`)
-	require.True(t, IsNotReady(west.Issuer.checkDaemon(t.Context())))
+	require.True(t, obstacle.IsPending(west.Issuer.checkDaemon(t.Context())))
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
 )
 
@@ -71,7 +72,7 @@ func (i Issued) daemonAddresses(ctx context.Context) (map[string]string, error) 
 
 // CheckReach tests from each pod of the importer's mirror daemon that the issuer accepts the token, and that its
 // daemons answer. Unlike the command probe, this needs no image of rook-clusterset. It returns an UnreachableError if
-// the test fails, and a NotReadyError while no such pod is ready.
+// the test fails, and a PendingError while no such pod is ready.
 func (l *Link) CheckReach(ctx context.Context) error {
 	names, err := l.issued.daemonAddresses(ctx)
 	if err != nil {
@@ -91,7 +92,7 @@ func (l *Link) CheckReach(ctx context.Context) error {
 		return err
 	}
 	if !slices.ContainsFunc(pods, toolbox.IsReady) {
-		return notReady("no pod of rbd-mirror in %s is ready", l.importer.Name)
+		return obstacle.Pending("no pod of rbd-mirror in %s is ready", l.importer.Name)
 	}
 	for _, pod := range pods {
 		if !toolbox.IsReady(pod) {

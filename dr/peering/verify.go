@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
@@ -83,7 +84,7 @@ func (l *Link) lastChecks(ctx context.Context) (map[Mirror]string, error) {
 	return checks, nil
 }
 
-// reconciled returns an object, or a NotReadyError until Rook has applied its spec.
+// reconciled returns an object, or a PendingError until Rook has applied its spec.
 func (s Site) reconciled(ctx context.Context, m Mirror) (mirroredObject, error) {
 	object, err := s.rookObject(ctx, string(m.Kind), m.Name)
 	if err != nil {
@@ -94,12 +95,12 @@ func (s Site) reconciled(ctx context.Context, m Mirror) (mirroredObject, error) 
 		return mirroredObject{}, err
 	}
 	if problem := o.reconcileProblem(); problem != "" {
-		return o, notReady("%s in %s: %s%s", m, s.Name, problem, s.lastWarning(ctx, m))
+		return o, obstacle.Pending("%s in %s: %s%s", m, s.Name, problem, s.lastWarning(ctx, m))
 	}
 	return o, nil
 }
 
-// checkWorks returns a NotReadyError until a check of Rook other than the outdated one shows a working mirror.
+// checkWorks returns a PendingError until a check of Rook other than the outdated one shows a working mirror.
 func (l *Link) checkWorks(ctx context.Context, m Mirror, outdated string) error {
 	if err := l.checkListed(ctx); err != nil {
 		return err
@@ -109,10 +110,10 @@ func (l *Link) checkWorks(ctx context.Context, m Mirror, outdated string) error 
 		return err
 	}
 	if problem := o.Status.Mirroring.problem(); problem != "" {
-		return notReady("%s in %s: %s%s", m, l.importer.Name, problem, l.importer.lastWarning(ctx, m))
+		return obstacle.Pending("%s in %s: %s%s", m, l.importer.Name, problem, l.importer.lastWarning(ctx, m))
 	}
 	if o.Status.Mirroring.LastChecked == outdated {
-		return notReady("%s in %s: Rook hasn't updated the mirroring status yet. By default, it does so every minute",
+		return obstacle.Pending("%s in %s: Rook hasn't updated the mirroring status yet. By default, it does so every minute",
 			m, l.importer.Name)
 	}
 	return nil

@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/peering"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/assets"
@@ -197,7 +198,7 @@ func (p *peer) wait(try func(context.Context) error) (err error) {
 	p.waitUntil("connect can continue", func() bool {
 		p.restarted = append(p.restarted, p.startDaemon()...)
 		err = try(p.t.Context())
-		return !peering.IsNotReady(err)
+		return !obstacle.IsPending(err)
 	})
 	return err
 }

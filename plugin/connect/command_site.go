@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/peering"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
@@ -20,12 +21,12 @@ import (
 func waitUntilReady(cmd *cobra.Command, timeout time.Duration) peering.Wait {
 	return func(try func(context.Context) error) (err error) {
 		output.WaitFor(cmd, timeout, func(ctx context.Context) error {
-			if err = try(ctx); peering.IsNotReady(err) {
+			if err = try(ctx); obstacle.IsPending(err) {
 				return err
 			}
 			return nil
 		})
-		if peering.IsNotReady(err) {
+		if obstacle.IsPending(err) {
 			return output.Unhealthy(err)
 		}
 		return err
@@ -93,7 +94,7 @@ func warnOfExternalMons(cmd *cobra.Command, sites ...site) {
 	output.Warn(cmd.ErrOrStderr(), warnings...)
 }
 
-// issue returns the current token. The error is a NotReadyError while the token cannot be copied.
+// issue returns the current token. The error is a PendingError while the token cannot be copied.
 func (s site) issue(ctx context.Context, what peering.Mirror) (peering.Issued, error) {
 	input, err := s.connection.ReadCephCluster(ctx, s.Namespace)
 	if err != nil {

@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/peering"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
@@ -142,7 +143,7 @@ func TestTokenIsNotIssued(t *testing.T) {
 			c.edit(&p)
 			_, _, err := p.issue(t)
 			require.ErrorContains(t, err, c.says)
-			require.Equal(t, c.waits, peering.IsNotReady(err))
+			require.Equal(t, c.waits, obstacle.IsPending(err))
 		})
 	}
 }
