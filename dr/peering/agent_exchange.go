@@ -16,6 +16,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
@@ -139,7 +140,7 @@ func mirroredBetween(ctx context.Context, tokens [2]Issued, pools, connecting []
 		}
 		// A two-way token in only one cluster is what remains after the other cluster has disconnected the pool.
 		isTwoWay := len(directions[0]) > 0 && len(directions[1]) > 0
-		isOneWay := directions[0].Has(receiveOnly) || directions[1].Has(receiveOnly)
+		isOneWay := directions[0].Has(rbd.OnlyReceives) || directions[1].Has(rbd.OnlyReceives)
 		if isTwoWay || isOneWay {
 			shared = append(shared, pool)
 		}
@@ -160,7 +161,7 @@ func (a *agentSide) readExisting(ctx context.Context) (conflict string, _ error)
 	earlier, exists := found.peer()
 	hasOtherPeer := exists && earlier.fsid != a.peer.fsid
 	if hasOtherPeer {
-		isOther := func(peer Token) bool { return !isPeer(peer, a.other.token) }
+		isOther := func(peer rbd.MirrorPeer) bool { return !isPeer(peer, a.other.token) }
 		for _, pool := range earlier.pools {
 			setup, err := a.site.findPoolSetup(ctx, pool)
 			if err != nil {
@@ -241,9 +242,7 @@ func (a *agentSide) readerKey(ctx context.Context) (string, error) {
 // outdatedInSecret returns what is outdated in the existing Secret, such as "an old key", or "".
 func (a *agentSide) outdatedInSecret(key string) string {
 	data := a.existing.secret.Data
-	stored := Token{map[string]any{
-		keyField: string(data[v1alpha1.AgentKeyKey]), monHostField: string(data[v1alpha1.AgentMonHostKey]),
-	}}
+	stored := partialToken(string(data[v1alpha1.AgentKeyKey]), string(data[v1alpha1.AgentMonHostKey]))
 	if outdated := stored.Outdated(a.other.token.with(keyField, key)); outdated != "" {
 		return outdated
 	}

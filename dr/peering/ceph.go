@@ -4,6 +4,8 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 )
 
 // Toolbox runs a program of Ceph as the admin, and returns its standard output. The arguments go to the audit log of
@@ -28,24 +30,23 @@ func (run Toolbox) poolPeer(ctx context.Context, pool string, token Token) (*Tok
 	if err != nil {
 		return nil, err
 	}
-	for _, stored := range peers {
-		// The name of a site is its fsid, unless an admin has set another one. A peer that only receives has no key.
-		isSameSite := stored.field(siteField) == token.field(fsidField) && stored.field(keyField) != ""
-		if isSameSite || stored.field(keyField) == token.field(keyField) {
-			return &stored, nil
+	for _, peer := range peers {
+		// The site name is the fsid, unless an admin has changed it. A peer that this cluster only sends to has no key,
+		// so it doesn't count as an imported token.
+		isSameSite := peer.Site == token.field(fsidField) && peer.Key != ""
+		hasSameKey := string(peer.Key) == token.field(keyField)
+		if isSameSite || hasSameKey {
+			return new(partialToken(string(peer.Key), peer.MonHost)), nil
 		}
 	}
 	return nil, nil
 }
 
-// poolPeers returns what Ceph has stored about each peer of the pool.
-func (run Toolbox) poolPeers(ctx context.Context, pool string) (peers []Token, err error) {
-	var info struct {
-		Peers []map[string]any `json:"peers"`
+// poolPeers returns the peers that Ceph has stored for the pool, including their keys and mons.
+func (run Toolbox) poolPeers(ctx context.Context, pool string) ([]rbd.MirrorPeer, error) {
+	var info rbd.MirrorPool
+	if err := run.decode(ctx, &info, "rbd", "mirror", "pool", "info", "--all", "--format=json", pool); err != nil {
+		return nil, err
 	}
-	err = run.decode(ctx, &info, "rbd", "mirror", "pool", "info", "--all", "--format=json", pool)
-	for _, fields := range info.Peers {
-		peers = append(peers, Token{fields})
-	}
-	return peers, err
+	return info.Peers, nil
 }

@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
 	"github.com/rook-clusterset/rook-clusterset/internal/state/peertoken"
 )
@@ -125,15 +126,17 @@ func newRemoval(ctx context.Context, site Site, peer *Site, pool string) (*Remov
 
 // ownNames returns the fsid and the site name of the cluster.
 func (run Toolbox) ownNames(ctx context.Context, pool string) ([]string, error) {
-	var names struct {
+	var cluster struct {
 		FSID string `json:"fsid"`
-		Site string `json:"site_name"`
 	}
-	if err := run.decode(ctx, &names, "ceph", "fsid", "--format=json"); err != nil {
+	if err := run.decode(ctx, &cluster, "ceph", "fsid", "--format=json"); err != nil {
 		return nil, err
 	}
-	err := run.decode(ctx, &names, "rbd", "mirror", "pool", "info", "--format=json", pool)
-	return []string{names.FSID, cmp.Or(names.Site, names.FSID)}, err
+	var info rbd.MirrorPool
+	if err := run.decode(ctx, &info, "rbd", "mirror", "pool", "info", "--format=json", pool); err != nil {
+		return nil, err
+	}
+	return []string{cluster.FSID, cmp.Or(info.Site, cluster.FSID)}, nil
 }
 
 func (r *Removal) isPeer(name string) bool {
@@ -163,8 +166,8 @@ func (r *Removal) Changes() (changes []string) {
 		changes = append(changes, "remove "+name+" from secretNames")
 	}
 	for _, peer := range r.setup.peers {
-		if name := peer.field(siteField); r.isPeer(name) {
-			changes = append(changes, "remove the peer "+name+" in Ceph")
+		if r.isPeer(peer.Site) {
+			changes = append(changes, "remove the peer "+peer.Site+" in Ceph")
 		}
 	}
 	for _, key := range r.records {
@@ -239,12 +242,12 @@ func (r *Removal) removePeers(ctx context.Context) error {
 	run := r.setup.site.Toolbox
 	peers, err := run.poolPeers(ctx, r.pool.Name)
 	for _, peer := range peers {
-		if !r.isPeer(peer.field(siteField)) {
+		if !r.isPeer(peer.Site) {
 			continue
 		}
 		// Ceph also changes each mirror snapshot of each image.
 		_, err := run(toolbox.WithRequestTimeout(ctx, time.Hour), nil, "rbd", "mirror", "pool", "peer", "remove",
-			r.pool.Name, peer.field("uuid"))
+			r.pool.Name, peer.UUID)
 		if err != nil {
 			return err
 		}

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/monlist"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
@@ -118,7 +119,7 @@ func (i Issued) Secret() *corev1.Secret {
 		Data:       map[string][]byte{tokenKey: i.Token.encode(), poolKey: []byte(i.Mirror.Name)},
 	}
 	if i.IsOneWay {
-		secret.Data[directionKey] = []byte(receiveOnly)
+		secret.Data[directionKey] = []byte(rbd.OnlyReceives)
 	}
 	return secret
 }

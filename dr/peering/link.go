@@ -14,6 +14,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 )
 
 // Link is the way of one token into the cluster whose mirror daemon uses it. A pool has one for each direction.
@@ -197,7 +198,7 @@ func (l *Link) writeSecret(ctx context.Context) error {
 			secret.Data = withEntry(secret.Data, tokenKey, token)
 		}
 		if l.issued.IsOneWay {
-			secret.Data = withEntry(secret.Data, directionKey, []byte(receiveOnly))
+			secret.Data = withEntry(secret.Data, directionKey, []byte(rbd.OnlyReceives))
 		}
 	}
 	if l.plan.restart {

@@ -7,6 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 )
 
 // stored is what the cluster that imports a token has.
@@ -95,7 +96,7 @@ func (s stored) worksAsItIs(issued Issued) bool {
 	}
 	return !slices.ContainsFunc(copies, func(secret *corev1.Secret) bool {
 		token, _ := copyOf(issued.Token, secret)
-		sendsKeyBack := issued.IsOneWay && string(secret.Data[directionKey]) != receiveOnly
+		sendsKeyBack := issued.IsOneWay && string(secret.Data[directionKey]) != rbd.OnlyReceives
 		return token.Outdated(issued.Token) != "" || sendsKeyBack
 	})
 }
@@ -111,9 +112,9 @@ func (p *plan) planOwnSecret(issued Issued, s stored) error {
 	} else if err := p.compareSecret(issued, secret); err != nil {
 		return err
 	}
-	if secret != nil && issued.IsOneWay && string(secret.Data[directionKey]) != receiveOnly {
+	if secret != nil && issued.IsOneWay && string(secret.Data[directionKey]) != rbd.OnlyReceives {
 		p.writeSecret = true
-		p.note("set the direction of Secret %s to %s", name, receiveOnly)
+		p.note("set the direction of Secret %s to %s", name, rbd.OnlyReceives)
 	}
 	p.compareList(issued, s)
 	return nil

@@ -14,21 +14,20 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apimachinery/pkg/util/version"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
+	"github.com/rook-clusterset/rook-clusterset/internal/state/peertoken"
 )
 
-// directionKey is in the Secret of a pool, and in a peer that Ceph has stored. Without receiveOnly, an import also
-// stores the key of the importer in the cluster of the issuer.
-const (
-	directionKey = "direction"
-	receiveOnly  = "rx-only"
-	sendOnly     = "tx-only"
-)
+// directionKey is the key for the mirror's direction in the Secret of a token. Unless its value is rbd.OnlyReceives,
+// importing the token also stores the importer's own key in the issuer's Ceph cluster.
+const directionKey = "direction"
 
 // poolSetup is what a cluster has set up for the mirror of a pool.
 type poolSetup struct {
@@ -39,7 +38,7 @@ type poolSetup struct {
 	// missing has the listed Secrets that do not exist.
 	missing []string
 	// peers are those in Ceph, or with cephErr those that Rook has reported.
-	peers   []Token
+	peers   []rbd.MirrorPeer
 	cephErr error
 }
 
@@ -64,28 +63,35 @@ func (s Site) readPoolSetup(ctx context.Context, pool string) (poolSetup, error)
 		return poolSetup{}, err
 	}
 	if setup.peers, setup.cephErr = s.Toolbox.poolPeers(ctx, pool); setup.cephErr != nil {
-		reported, _, _ := unstructured.NestedSlice(object.Object, "status", "mirroringInfo", "peers")
-		for _, peer := range reported {
-			fields, _ := peer.(map[string]any)
-			setup.peers = append(setup.peers, Token{fields})
-		}
+		setup.peers = reportedPeers(object)
 	}
 	return setup, nil
+}
+
+// reportedPeers returns the peers in the status of a CephBlockPool. Rook copies them from Ceph, without keys and mons.
+func reportedPeers(pool *unstructured.Unstructured) []rbd.MirrorPeer {
+	fields, _, _ := unstructured.NestedMap(pool.Object, "status", "mirroringInfo")
+	var info rbd.MirrorPool
+	// The CRD's schema ensures that the fields have the right types.
+	_ = runtime.DefaultUnstructuredConverter.FromUnstructured(fields, &info)
+	return info.Peers
 }
 
 var fsidPattern = regexp.MustCompile(`^[0-9a-f-]{36}$`)
 
 // isPeer returns whether a peer in Ceph is the issuer of the token. An admin can name a site, and its key and its mons
 // can have changed since.
-func isPeer(stored, token Token) bool {
-	sharesMon := slices.ContainsFunc(stored.mons(),
-		func(mon netip.AddrPort) bool { return slices.Contains(token.mons(), mon) })
-	if fsidPattern.MatchString(stored.field(siteField)) {
-		// The name is an fsid. A new cluster can have the addresses of a lost one.
-		sharesMon = false
+func isPeer(peer rbd.MirrorPeer, token Token) bool {
+	if peer.Site == token.field(fsidField) || string(peer.Key) == token.field(keyField) {
+		return true
 	}
-	return stored.field(siteField) == token.field(fsidField) || stored.field(keyField) == token.field(keyField) ||
-		sharesMon
+	if fsidPattern.MatchString(peer.Site) {
+		// The name is another cluster's fsid. A shared mon proves nothing then, because a new cluster can reuse the
+		// addresses of a lost one.
+		return false
+	}
+	return slices.ContainsFunc(peertoken.MonsOf(peer.MonHost),
+		func(mon netip.AddrPort) bool { return slices.Contains(token.mons(), mon) })
 }
 
 // directions returns how the cluster has imported the token, in its Secrets and in Ceph.
@@ -99,8 +105,8 @@ func (s poolSetup) directions(token Token) sets.Set[string] {
 		return found
 	}
 	for _, peer := range s.peers {
-		if direction := peer.field(directionKey); isPeer(peer, token) && direction != sendOnly {
-			found.Insert(direction)
+		if isPeer(peer, token) && peer.Direction != rbd.OnlySends {
+			found.Insert(peer.Direction)
 		}
 	}
 	return found
@@ -124,9 +130,9 @@ func (s poolSetup) checkImport(issued Issued) error {
 				issued.Mirror, s.site.Name, name, issued.Issuer.Name, onePeer)
 		}
 	}
-	isIssuer := func(peer Token) bool { return isPeer(peer, issued.Token) }
+	isIssuer := func(peer rbd.MirrorPeer) bool { return isPeer(peer, issued.Token) }
 	if len(s.peers) > 0 && !hasToken && !slices.ContainsFunc(s.peers, isIssuer) {
-		return fmt.Errorf("%s in %s has the peer %q. %s", issued.Mirror, s.site.Name, s.peers[0].field(siteField),
+		return fmt.Errorf("%s in %s has the peer %q. %s", issued.Mirror, s.site.Name, s.peers[0].Site,
 			onePeer)
 	}
 	return nil
@@ -146,7 +152,7 @@ func poolLinks(ctx context.Context, tokens [2]Issued, from string) ([]*Link, err
 	}
 	existing := ""
 	for i := range tokens {
-		if directions[i].Has(receiveOnly) && len(directions[1-i]) == 0 {
+		if directions[i].Has(rbd.OnlyReceives) && len(directions[1-i]) == 0 {
 			existing = tokens[1-i].Issuer.Name
 		}
 	}

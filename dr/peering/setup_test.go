@@ -152,6 +152,10 @@ func TestRefusalsBeforeTheFirstWrite(t *testing.T) {
 		"a third site that only Ceph has": {
 			func(_, west *testSite) { west.peers = `[{"site_name":"f-north"}]` }, "", "only one peer",
 		},
+		"a third site that Rook reports, while Ceph can't be read": {func(_, west *testSite) {
+			west.peers = "no JSON"
+			west.patchPool(`{"status":{"mirroringInfo":{"peers":[{"site_name":"f-north"}]}}}`)
+		}, "", `has the peer "f-north"`},
 		"a listed Secret is missing": {
 			func(east, _ *testSite) { east.list("lost") }, "", "Secret lost, which does not exist",
 		},

@@ -19,7 +19,6 @@ const (
 	keyField      = "key"
 	monHostField  = "mon_host"
 	clientIDField = "client_id"
-	siteField     = "site_name"
 )
 
 // Token is a bootstrap peer token, or the part of it that Ceph stores for a peer.
@@ -38,6 +37,12 @@ func ParseToken(text []byte) (Token, error) {
 		return Token{}, errors.New("the token is not a JSON object")
 	}
 	return t, nil
+}
+
+// partialToken returns a token that only has a key and mons. That is enough to compare a stored key and stored mons
+// with a current token.
+func partialToken(key, monHost string) Token {
+	return Token{map[string]any{keyField: key, monHostField: monHost}}
 }
 
 // Format implements fmt.Formatter, so that no verb prints the key.

@@ -2,6 +2,7 @@ package rbd
 
 import (
 	"context"
+	"fmt"
 	"slices"
 )
 
@@ -15,11 +16,25 @@ type MirrorPool struct {
 
 // MirrorPeer is another cluster that a pool is mirrored to or from.
 type MirrorPeer struct {
+	// UUID identifies the peer in commands such as `rbd mirror pool peer remove`.
+	UUID string `json:"uuid,omitempty"`
+	// Site is the peer's fsid, unless an admin has given the site another name.
 	Site      string `json:"site_name"`
 	Direction string `json:"direction"`
+	// MonHost and Key are what rbd-mirror needs to connect to the peer. Ceph only prints them with --all, and doesn't
+	// have them for a peer that this cluster only sends to.
+	MonHost string   `json:"mon_host,omitempty"`
+	Key     CephXKey `json:"key,omitempty"`
 }
 
+// CephXKey is the secret key of a Ceph user, in base64. Convert it to a string to use it.
+type CephXKey string
+
+// Format implements fmt.Formatter, so that the key stays out of errors and logs even if a whole peer is printed.
+func (CephXKey) Format(out fmt.State, _ rune) { fmt.Fprint(out, "KEY") }
+
 // The values of MirrorPeer.Direction in a one-way mirror, from the point of view of the cluster that lists the peer.
+// Rook accepts the same values in the Secret of a peer token.
 const (
 	OnlySends    = "tx-only"
 	OnlyReceives = "rx-only"
