@@ -63,7 +63,7 @@ func noExchange(format string, args ...any) KeyExchange {
 
 // PlanKeyExchange plans the exchange between the issuers of two pool tokens, without writing anything. connecting are
 // the pools that this run connects. The plan is empty if the user may not read CephClients.
-func PlanKeyExchange(ctx context.Context, tokens [2]Issued, connecting []string) (KeyExchange, error) {
+func PlanKeyExchange(ctx context.Context, tokens [2]IssuedToken, connecting []string) (KeyExchange, error) {
 	var agents [2]*unstructured.Unstructured
 	for i, own := range tokens {
 		var err error
@@ -87,7 +87,7 @@ func PlanKeyExchange(ctx context.Context, tokens [2]Issued, connecting []string)
 	for i, own := range tokens {
 		// Only the pools that the agent manages have a cap for the mgr. The other pools in its osd caps are data pools.
 		managed := rook.ClientPools(agents[i], "mgr")
-		shared, err := mirroredBetween(ctx, tokens, managed, connecting)
+		shared, err := mirroredPoolsAmong(ctx, tokens, managed, connecting)
 		if err != nil {
 			return KeyExchange{}, err
 		}
@@ -124,7 +124,7 @@ func PlanKeyExchange(ctx context.Context, tokens [2]Issued, connecting []string)
 }
 
 // mirroredBetween returns those of the pools that the two clusters mirror in any direction, or are about to.
-func mirroredBetween(ctx context.Context, tokens [2]Issued, pools, connecting []string) (shared []string, _ error) {
+func mirroredPoolsAmong(ctx context.Context, tokens [2]IssuedToken, pools, connecting []string) (shared []string, _ error) {
 	for _, pool := range pools {
 		if slices.Contains(connecting, pool) {
 			shared = append(shared, pool)
@@ -154,7 +154,7 @@ func (a *agentSide) readExisting(ctx context.Context) (conflict string, _ error)
 	if err != nil {
 		return "", err
 	}
-	if _, foreign := found.withoutForeign(); len(foreign) > 0 {
+	if _, foreign := found.splitByCreator(); len(foreign) > 0 {
 		return fmt.Sprintf("%s in %s wasn't created by connect, so it is left alone and no keys are exchanged for the "+
 			"volume agents. If you don't need it, delete it and run this command again.", foreign[0], a.site.Name), nil
 	}
@@ -186,35 +186,35 @@ func (a *agentSide) readExisting(ctx context.Context) (conflict string, _ error)
 }
 
 func (a *agentSide) planChanges(ctx context.Context) error {
-	note := func(format string, args ...any) { a.changes = append(a.changes, fmt.Sprintf(format, args...)) }
+	addChange := func(format string, args ...any) { a.changes = append(a.changes, fmt.Sprintf(format, args...)) }
 	if a.leftovers != nil {
-		note("revoke the keys that are left from an earlier connection")
+		addChange("revoke the keys that are left from an earlier connection")
 	}
 	peerName, readable := a.other.site.Name, strings.Join(a.readable, ", ")
 	switch reader := a.existing.reader; {
 	case reader == nil:
-		note("create CephClient %s, which lets the agent in %s read %s", v1alpha1.AgentReaderName, peerName, readable)
+		addChange("create CephClient %s, which lets the agent in %s read %s", v1alpha1.AgentReaderName, peerName, readable)
 	case !isReaderCurrent(reader, a.peer, a.readable):
-		note("update CephClient %s, so that the agent in %s can read %s", v1alpha1.AgentReaderName, peerName, readable)
+		addChange("update CephClient %s, so that the agent in %s can read %s", v1alpha1.AgentReaderName, peerName, readable)
 	}
 	secret := a.existing.secret
 	if secret == nil {
-		note("create Secret %s with a read-only key for %s", v1alpha1.AgentPeerSecretName, peerName)
+		addChange("create Secret %s with a read-only key for %s", v1alpha1.AgentPeerSecretName, peerName)
 		return nil
 	}
 	if a.other.existing.reader == nil {
-		note("renew Secret %s with the new key for %s", secret.Name, peerName)
+		addChange("renew Secret %s with the new key for %s", secret.Name, peerName)
 		return nil
 	}
 	key, err := a.other.readerKey(ctx)
 	switch {
 	case obstacle.IsPending(err):
-		note("renew Secret %s if necessary, once Rook has provided the key in %s", secret.Name, peerName)
+		addChange("renew Secret %s if necessary, once Rook has provided the key in %s", secret.Name, peerName)
 	case err != nil:
 		return err
 	default:
 		if outdated := a.outdatedInSecret(key); outdated != "" {
-			note("renew Secret %s, which has %s", secret.Name, outdated)
+			addChange("renew Secret %s, which has %s", secret.Name, outdated)
 		}
 	}
 	return nil

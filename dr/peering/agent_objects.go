@@ -34,7 +34,7 @@ type agentPeer struct {
 	pools []string
 }
 
-func peerOf(object metav1.Object) agentPeer {
+func recordedPeer(object metav1.Object) agentPeer {
 	annotations := object.GetAnnotations()
 	return agentPeer{
 		fsid:  annotations[v1alpha1.AgentPeerAnnotation],
@@ -43,7 +43,7 @@ func peerOf(object metav1.Object) agentPeer {
 }
 
 func (p agentPeer) isRecordedIn(object metav1.Object) bool {
-	recorded := peerOf(object)
+	recorded := recordedPeer(object)
 	return recorded.fsid == p.fsid && slices.Equal(recorded.pools, p.pools)
 }
 
@@ -56,7 +56,7 @@ func (p agentPeer) recordIn(object metav1.Object) {
 }
 
 // withoutForeign returns the objects that connect has created, and the kinds and names of the others.
-func (k keyObjects) withoutForeign() (own keyObjects, foreign []string) {
+func (k keyObjects) splitByCreator() (own keyObjects, foreign []string) {
 	own = k
 	if k.reader != nil && !v1alpha1.IsManaged(k.reader.GetLabels()) {
 		own.reader = nil
@@ -74,10 +74,10 @@ func (k keyObjects) withoutForeign() (own keyObjects, foreign []string) {
 func (k keyObjects) peer() (peer agentPeer, exists bool) {
 	var records []agentPeer
 	if k.secret != nil {
-		records = append(records, peerOf(k.secret))
+		records = append(records, recordedPeer(k.secret))
 	}
 	if k.reader != nil {
-		records = append(records, peerOf(k.reader))
+		records = append(records, recordedPeer(k.reader))
 	}
 	for _, record := range records {
 		peer.fsid = record.fsid
@@ -134,7 +134,7 @@ func (s Site) readKeyObjects(ctx context.Context) (k keyObjects, err error) {
 
 // findPoolSetup is like readPoolSetup, but a pool that doesn't exist has an empty setup.
 func (s Site) findPoolSetup(ctx context.Context, pool string) (poolSetup, error) {
-	object, err := s.findRookObject(ctx, string(Pool), pool)
+	object, err := s.findRookObject(ctx, string(PoolKind), pool)
 	if err != nil {
 		return poolSetup{}, err
 	}
@@ -182,7 +182,7 @@ func (s Site) readyReader(ctx context.Context) (*unstructured.Unstructured, erro
 	}
 	if !rook.IsClientReady(reader) {
 		return nil, obstacle.Pending("Rook hasn't reconciled CephClient %s in %s yet%s", reader.GetName(), s.Name,
-			s.lastWarning(ctx, Mirror{Kind: rook.CephClientKind, Name: reader.GetName()}))
+			s.lastWarning(ctx, Resource{Kind: rook.CephClientKind, Name: reader.GetName()}))
 	}
 	return reader, nil
 }

@@ -23,7 +23,7 @@ type Revocation struct {
 	// hasForeignReader is true if the Ceph user belongs to a CephClient that connect hasn't created.
 	hasForeignReader bool
 	remaining        agentPeer
-	lost             []string
+	revokedPools     []string
 }
 
 func (r *Revocation) String() string { return "Volume agent in " + r.site.Name }
@@ -62,7 +62,7 @@ func planRevocation(
 	if err != nil {
 		return nil, err
 	}
-	own, _ := found.withoutForeign()
+	own, _ := found.splitByCreator()
 	peer, exists := own.peer()
 	if !exists || !isDisconnected(peer.fsid) {
 		return nil, nil
@@ -76,14 +76,14 @@ func planRevocation(
 		if err != nil {
 			return nil, err
 		}
-		mayHavePeer := len(setup.peers)+len(setup.listed) > 0 || setup.cephErr != nil
+		mayHavePeer := len(setup.peers)+len(setup.secretNames) > 0 || setup.cephErr != nil
 		if mayHavePeer && !slices.Contains(pools, pool) {
 			r.remaining.pools = append(r.remaining.pools, pool)
 		} else {
-			r.lost = append(r.lost, pool)
+			r.revokedPools = append(r.revokedPools, pool)
 		}
 	}
-	if len(r.lost) == 0 && len(r.remaining.pools) > 0 {
+	if len(r.revokedPools) == 0 && len(r.remaining.pools) > 0 {
 		return nil, nil
 	}
 	return r, nil
@@ -92,7 +92,7 @@ func planRevocation(
 // Changes describes what Apply would write.
 func (r *Revocation) Changes() (changes []string) {
 	if len(r.remaining.pools) > 0 {
-		return []string{"revoke the peer's read access to " + strings.Join(r.lost, ", ")}
+		return []string{"revoke the peer's read access to " + strings.Join(r.revokedPools, ", ")}
 	}
 	if r.own.reader != nil {
 		changes = append(changes, "delete CephClient "+v1alpha1.AgentReaderName+", which revokes the peer's key")
@@ -106,7 +106,7 @@ func (r *Revocation) Changes() (changes []string) {
 // apply makes the changes. The Secret comes last, so that it tells the next run about an interrupted one.
 func (r *Revocation) apply(ctx context.Context, wait Wait) error {
 	if len(r.remaining.pools) > 0 {
-		return r.narrow(ctx, wait)
+		return r.restrictToRemainingPools(ctx, wait)
 	}
 	if !r.hasForeignReader {
 		if err := r.deleteReader(ctx, wait); err != nil {
@@ -122,10 +122,10 @@ func (r *Revocation) apply(ctx context.Context, wait Wait) error {
 	return nil
 }
 
-func (r *Revocation) narrow(ctx context.Context, wait Wait) error {
+func (r *Revocation) restrictToRemainingPools(ctx context.Context, wait Wait) error {
 	if reader := r.own.reader; reader != nil {
 		readable := slices.DeleteFunc(rook.ClientPools(reader, "osd"),
-			func(pool string) bool { return slices.Contains(r.lost, pool) })
+			func(pool string) bool { return slices.Contains(r.revokedPools, pool) })
 		if err := r.site.updateReader(ctx, reader, r.remaining, readable); err != nil {
 			return err
 		}
@@ -163,7 +163,7 @@ func (r *Revocation) deleteReader(ctx context.Context, wait Wait) error {
 		}
 		if reader != nil {
 			return obstacle.Pending("Rook hasn't deleted CephClient %s in %s yet, so its key may still be valid%s", name,
-				r.site.Name, r.site.lastWarning(ctx, Mirror{Kind: rook.CephClientKind, Name: name}))
+				r.site.Name, r.site.lastWarning(ctx, Resource{Kind: rook.CephClientKind, Name: name}))
 		}
 		return nil
 	})

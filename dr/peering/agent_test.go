@@ -116,7 +116,7 @@ func withRook(sites ...*agentSite) Wait {
 }
 
 func (s *agentSite) planKeys(peer *agentSite, pools ...string) KeyExchange {
-	exchange, err := PlanKeyExchange(s.t.Context(), [2]Issued{s.Issued, peer.Issued}, pools)
+	exchange, err := PlanKeyExchange(s.t.Context(), [2]IssuedToken{s.IssuedToken, peer.IssuedToken}, pools)
 	require.NoError(s.t, err)
 	return exchange
 }

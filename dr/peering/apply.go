@@ -36,7 +36,7 @@ func Apply(ctx context.Context, links []*Link, wait Wait) error {
 	if err := setIdleTimeouts(ctx, links); err != nil {
 		return err
 	}
-	if err := restartOldPods(ctx, links, wait); err != nil {
+	if err := restartStalePods(ctx, links, wait); err != nil {
 		return err
 	}
 	for _, l := range links {
@@ -67,7 +67,7 @@ func Apply(ctx context.Context, links []*Link, wait Wait) error {
 
 // restartOldPods makes the restarts of PlanLocalRestarts. They come before the first write, so that an interrupted run
 // does not stop a mirror that works. A daemon whose own token is renewed restarts later, after the import.
-func restartOldPods(ctx context.Context, links []*Link, wait Wait) error {
+func restartStalePods(ctx context.Context, links []*Link, wait Wait) error {
 	for _, l := range links {
 		for _, old := range l.plan.restartFirst {
 			if err := old.site.restartPods(ctx, old.pods, wait); err != nil {
@@ -86,7 +86,7 @@ func recordTokens(ctx context.Context, links []*Link, wait Wait) error {
 				return err
 			}
 		}
-		if err := l.checkListed(ctx); err != nil {
+		if err := l.checkSecretNamesKept(ctx); err != nil {
 			return err
 		}
 		if err := l.issued.Record(ctx, l.importer.ID); err != nil {

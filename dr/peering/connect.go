@@ -19,7 +19,7 @@ import "context"
 // one is two-way. givenUp names the copies that Ceph may delete, as described at Site.CheckLastCopies.
 //
 // The error is a NoDaemonError or a LastCopiesError if the user has to act first.
-func PlanPool(ctx context.Context, tokens [2]Issued, from string, givenUp []string) ([]*Link, error) {
+func PlanPool(ctx context.Context, tokens [2]IssuedToken, from string, givenUp []string) ([]*Link, error) {
 	links, err := poolLinks(ctx, tokens, from)
 	if err != nil {
 		return nil, err

@@ -13,12 +13,12 @@ import (
 )
 
 // daemonObjects returns the CephRBDMirrors in the namespace.
-func (s Site) daemonObjects(ctx context.Context) ([]unstructured.Unstructured, error) {
+func (s Site) cephRBDMirrors(ctx context.Context) ([]unstructured.Unstructured, error) {
 	list := &unstructured.UnstructuredList{}
 	list.SetAPIVersion(rook.CephGroup + "/" + rook.CephAPIVersion)
-	list.SetKind(daemonKind + "List")
+	list.SetKind(rbdMirrorKind + "List")
 	if err := s.Client.List(ctx, list, client.InNamespace(s.Namespace)); err != nil && !kube.Absent(err) {
-		return nil, fmt.Errorf("list the %ss in %s: %w", daemonKind, s.Name, err)
+		return nil, fmt.Errorf("list the %ss in %s: %w", rbdMirrorKind, s.Name, err)
 	}
 	return list.Items, nil
 }
@@ -26,7 +26,7 @@ func (s Site) daemonObjects(ctx context.Context) ([]unstructured.Unstructured, e
 // checkNoDaemonPeers returns an error if a CephRBDMirror lists tokens. Rook 1.20 still imports them in each reconcile,
 // which would replace a renewed token with the old one, or bring back a peer that was disconnected.
 func (s Site) checkNoDaemonPeers(ctx context.Context) error {
-	daemons, err := s.daemonObjects(ctx)
+	daemons, err := s.cephRBDMirrors(ctx)
 	if err != nil {
 		return err
 	}
@@ -37,7 +37,7 @@ func (s Site) checkNoDaemonPeers(ctx context.Context) error {
 				"importing the tokens in that list, which can undo this command's changes. Move each name to "+
 				"spec.mirroring.peers.secretNames of the CephBlockPool that its Secret is for, or remove the name if "+
 				"the Secret is gone. Then run the command again",
-				daemonKind, daemon.GetName(), s.Name, strings.Join(names, ", "))
+				rbdMirrorKind, daemon.GetName(), s.Name, strings.Join(names, ", "))
 		}
 	}
 	return nil

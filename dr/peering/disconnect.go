@@ -75,11 +75,11 @@ func (d Disconnection) Apply(ctx context.Context, wait Wait) error {
 // Removal takes a peer out of a pool in one cluster. It doesn't delete images, but see CheckLastCopies.
 type Removal struct {
 	setup poolSetup
-	pool  Mirror
+	pool  Resource
 	// peerNames are the fsid and the site name of the peer. They are empty if it is gone, and then each peer counts.
 	peerNames []string
 	// unlisted are the names that leave secretNames, and records the keys that leave the ConfigMap.
-	unlisted, records []string
+	removedSecrets, records []string
 }
 
 func (r *Removal) String() string { return fmt.Sprintf("%s in %s", r.pool, r.setup.site.Name) }
@@ -91,21 +91,21 @@ func newRemoval(ctx context.Context, site Site, peer *Site, pool string) (*Remov
 	if err != nil {
 		return nil, err
 	}
-	r := &Removal{setup: setup, pool: Mirror{Kind: Pool, Name: pool}}
+	r := &Removal{setup: setup, pool: Resource{Kind: PoolKind, Name: pool}}
 	peerID := ""
 	switch {
 	case setup.cephErr != nil:
 		return nil, fmt.Errorf("%s: %w", r, setup.cephErr)
 	case peer != nil:
 		peerID = peer.ID
-		if r.peerNames, err = peer.Toolbox.ownNames(ctx, pool); err != nil {
+		if r.peerNames, err = peer.Toolbox.fsidAndSiteName(ctx, pool); err != nil {
 			return nil, fmt.Errorf("identify %s. If it is gone, omit its context: %w", peer.Name, err)
 		}
-	case len(setup.peers) > 1 || len(setup.listed) > 1:
+	case len(setup.peers) > 1 || len(setup.secretNames) > 1:
 		return nil, fmt.Errorf("%s has several peers: first disconnect the ones that are still running, with both "+
 			"contexts", r)
 	}
-	for _, name := range setup.listed {
+	for _, name := range setup.secretNames {
 		var token Token
 		if secret := setup.secrets[name]; secret != nil {
 			token, _ = ParseToken(secret.Data[tokenKey])
@@ -113,7 +113,7 @@ func newRemoval(ctx context.Context, site Site, peer *Site, pool string) (*Remov
 			return nil, fmt.Errorf("%s lists Secret %s, which you don't have permission to read", r, name)
 		}
 		if r.isPeer(token.field(fsidField)) || slices.Contains(setup.missing, name) {
-			r.unlisted = append(r.unlisted, name)
+			r.removedSecrets = append(r.removedSecrets, name)
 		}
 	}
 	records := r.recordsObject()
@@ -125,7 +125,7 @@ func newRemoval(ctx context.Context, site Site, peer *Site, pool string) (*Remov
 }
 
 // ownNames returns the fsid and the site name of the cluster.
-func (run Toolbox) ownNames(ctx context.Context, pool string) ([]string, error) {
+func (run Toolbox) fsidAndSiteName(ctx context.Context, pool string) ([]string, error) {
 	var cluster struct {
 		FSID string `json:"fsid"`
 	}
@@ -150,7 +150,7 @@ func (r *Removal) recordsObject() *corev1.ConfigMap {
 }
 
 // isOwn returns whether connect has created a Secret, which can be nil. Only a creation sets the type.
-func isOwn(secret *corev1.Secret) bool {
+func isCreatedByConnect(secret *corev1.Secret) bool {
 	return secret != nil && slices.ContainsFunc(secret.ManagedFields, func(entry metav1.ManagedFieldsEntry) bool {
 		return entry.Manager == v1alpha1.Manager && entry.FieldsV1 != nil &&
 			strings.Contains(entry.FieldsV1.String(), "f:type")
@@ -159,8 +159,8 @@ func isOwn(secret *corev1.Secret) bool {
 
 // Changes describes what Disconnect would write. It is empty if nothing of the peer remains.
 func (r *Removal) Changes() (changes []string) {
-	for _, name := range r.unlisted {
-		if isOwn(r.setup.secrets[name]) {
+	for _, name := range r.removedSecrets {
+		if isCreatedByConnect(r.setup.secrets[name]) {
 			changes = append(changes, "delete Secret "+name)
 		}
 		changes = append(changes, "remove "+name+" from secretNames")
@@ -191,9 +191,9 @@ func applyRemovals(ctx context.Context, removals []*Removal, wait Wait) error {
 		restarted[r.setup.site.Name] = true
 		return r.restart(ctx, wait)
 	}
-	awaitRook := func(r *Removal, _ context.Context) error { return wait(r.checkUnlisted) }
+	awaitRook := func(r *Removal, _ context.Context) error { return wait(r.checkImportStopped) }
 	for _, step := range []func(*Removal, context.Context) error{
-		(*Removal).unlist, awaitRook, (*Removal).removePeers, restart, (*Removal).removePeers, awaitRook,
+		(*Removal).removeSecrets, awaitRook, (*Removal).removePeers, restart, (*Removal).removePeers, awaitRook,
 		(*Removal).removeRecords,
 	} {
 		for _, r := range removals {
@@ -206,33 +206,33 @@ func applyRemovals(ctx context.Context, removals []*Removal, wait Wait) error {
 }
 
 func (r *Removal) remaining() []string {
-	return slices.DeleteFunc(slices.Clone(r.setup.listed),
-		func(name string) bool { return slices.Contains(r.unlisted, name) })
+	return slices.DeleteFunc(slices.Clone(r.setup.secretNames),
+		func(name string) bool { return slices.Contains(r.removedSecrets, name) })
 }
 
 // unlist deletes the Secrets first, because the next run finds them only in the list.
-func (r *Removal) unlist(ctx context.Context) error {
-	if len(r.unlisted) == 0 {
+func (r *Removal) removeSecrets(ctx context.Context) error {
+	if len(r.removedSecrets) == 0 {
 		return nil
 	}
-	for _, name := range r.unlisted {
-		if secret := r.setup.secrets[name]; isOwn(secret) {
+	for _, name := range r.removedSecrets {
+		if secret := r.setup.secrets[name]; isCreatedByConnect(secret) {
 			if err := r.setup.site.Client.Delete(ctx, secret); client.IgnoreNotFound(err) != nil {
 				return fmt.Errorf("delete Secret %s: %w", name, err)
 			}
 		}
 	}
-	return r.setup.site.writeSecretNames(ctx, r.pool, r.setup.listed, r.remaining())
+	return r.setup.site.writeSecretNames(ctx, r.pool, r.setup.secretNames, r.remaining())
 }
 
 // checkUnlisted returns a PendingError while a reconcile of Rook can still import the token.
-func (r *Removal) checkUnlisted(ctx context.Context) error {
-	object, err := r.setup.site.rookObject(ctx, string(Pool), r.pool.Name)
+func (r *Removal) checkImportStopped(ctx context.Context) error {
+	object, err := r.setup.site.rookObject(ctx, string(PoolKind), r.pool.Name)
 	if err != nil {
 		return err
 	}
-	if sets.New(secretNamesOf(object)...).HasAny(r.unlisted...) {
-		return fmt.Errorf("another client, such as a GitOps tool, has restored secretNames. %s", leaveSecretNames)
+	if sets.New(secretNamesOf(object)...).HasAny(r.removedSecrets...) {
+		return fmt.Errorf("another client, such as a GitOps tool, has restored secretNames. %s", revertedListRemedy)
 	}
 	_, err = r.setup.site.reconciled(ctx, r.pool)
 	return err

@@ -27,8 +27,8 @@ const (
 )
 
 // Issued is the current token of a cluster for one pool.
-type Issued struct {
-	Mirror Mirror
+type IssuedToken struct {
+	Pool   Resource
 	Issuer Site
 	Token  Token
 	// KeyGeneration is that of the CephCluster when the token was read.
@@ -41,38 +41,38 @@ type Issued struct {
 
 // Issue returns the current token of the CephCluster in the snapshot. The error is a PendingError while the token
 // cannot be copied.
-func Issue(ctx context.Context, issuer Site, s inventory.Snapshot, m Mirror) (Issued, error) {
-	if _, err := issuer.rookObject(ctx, string(m.Kind), m.Name); err != nil {
-		return Issued{}, err
+func ReadIssuedToken(ctx context.Context, issuer Site, s inventory.Snapshot, pool Resource) (IssuedToken, error) {
+	if _, err := issuer.rookObject(ctx, string(pool.Kind), pool.Name); err != nil {
+		return IssuedToken{}, err
 	}
 	if err := issuer.checkGlobalIPs(s); err != nil {
-		return Issued{}, err
+		return IssuedToken{}, err
 	}
 	cluster, err := issuer.rookObject(ctx, rook.CephClusterKind, s.Cluster.Name)
 	if err != nil {
-		return Issued{}, err
+		return IssuedToken{}, err
 	}
 	endpoints := &corev1.ConfigMap{}
 	key := client.ObjectKey{Namespace: issuer.Namespace, Name: rook.MonEndpointsName}
 	if err := issuer.Client.Get(ctx, key, endpoints); err != nil {
-		return Issued{}, fmt.Errorf("read the mon endpoints of %s: %w", issuer.Name, err)
+		return IssuedToken{}, fmt.Errorf("read the mon endpoints of %s: %w", issuer.Name, err)
 	}
 	key.Name = monlist.PeerTokenName(s.Cluster.Name)
 	secret := &corev1.Secret{}
 	err = issuer.Client.Get(ctx, key, secret)
 	if apierrors.IsNotFound(err) {
-		return Issued{}, obstacle.Pending("Rook hasn't created Secret %s in %s yet. Rook creates it once the CephCluster is "+
+		return IssuedToken{}, obstacle.Pending("Rook hasn't created Secret %s in %s yet. Rook creates it once the CephCluster is "+
 			"Ready", key, issuer.Name)
 	}
 	if err != nil {
-		return Issued{}, fmt.Errorf("read the peer token of %s: %w", issuer.Name, err)
+		return IssuedToken{}, fmt.Errorf("read the peer token of %s: %w", issuer.Name, err)
 	}
 	token, err := currentToken(secret, monlist.ReadStoredMons(endpoints))
 	if err != nil {
-		return Issued{}, fmt.Errorf("Secret %s in %s: %w", key, issuer.Name, err)
+		return IssuedToken{}, fmt.Errorf("Secret %s in %s: %w", key, issuer.Name, err)
 	}
-	return Issued{
-		Mirror: m, Issuer: issuer, Token: token, KeyGeneration: peertoken.KeyGeneration(cluster),
+	return IssuedToken{
+		Pool: pool, Issuer: issuer, Token: token, KeyGeneration: peertoken.KeyGeneration(cluster),
 		globalMons: withoutExternalMons(token.mons(), endpoints),
 	}, nil
 }
@@ -111,28 +111,28 @@ func currentToken(secret *corev1.Secret, mons monlist.StoredMons) (Token, error)
 }
 
 // Secret returns the Secret for the peer, without a namespace.
-func (i Issued) Secret() *corev1.Secret {
+func (t IssuedToken) Secret() *corev1.Secret {
 	secret := &corev1.Secret{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"},
-		ObjectMeta: metav1.ObjectMeta{Name: i.Mirror.secretName(i.Issuer.ID)},
+		ObjectMeta: metav1.ObjectMeta{Name: t.Pool.secretName(t.Issuer.ID)},
 		Type:       secretType,
-		Data:       map[string][]byte{tokenKey: i.Token.encode(), poolKey: []byte(i.Mirror.Name)},
+		Data:       map[string][]byte{tokenKey: t.Token.encode(), poolKey: []byte(t.Pool.Name)},
 	}
-	if i.IsOneWay {
+	if t.IsOneWay {
 		secret.Data[directionKey] = []byte(rbd.OnlyReceives)
 	}
 	return secret
 }
 
 // Record stores in the cluster of the issuer that the peer has this token, so that the leader can report its age.
-func (i Issued) Record(ctx context.Context, peerID string) error {
-	if i.Issuer.HasOwnAddresses {
+func (t IssuedToken) Record(ctx context.Context, peerID string) error {
+	if t.Issuer.HasOwnAddresses {
 		// No leader would read it.
 		return nil
 	}
-	record := peertoken.Record{Peer: peerID, Pool: i.Mirror.Name, Mons: i.globalMons, KeyGeneration: i.KeyGeneration}
-	if err := peertoken.Store(ctx, i.Issuer.Client, i.Issuer.Namespace, record); err != nil {
-		return fmt.Errorf("record the token of %s in %s: %w", i.Mirror, i.Issuer.Name, err)
+	record := peertoken.Record{Peer: peerID, Pool: t.Pool.Name, Mons: t.globalMons, KeyGeneration: t.KeyGeneration}
+	if err := peertoken.Store(ctx, t.Issuer.Client, t.Issuer.Namespace, record); err != nil {
+		return fmt.Errorf("record the token of %s in %s: %w", t.Pool, t.Issuer.Name, err)
 	}
 	return nil
 }

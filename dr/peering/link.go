@@ -22,13 +22,13 @@ type Link struct {
 	// Warnings say what could not be read, and which risks Apply leaves.
 	Warnings []advice.Warning
 
-	issued   Issued
+	issued   IssuedToken
 	importer Site
-	stored   stored
+	stored   importerState
 	plan     plan
 }
 
-func (l *Link) String() string { return fmt.Sprintf("%s in %s", l.issued.Mirror, l.importer.Name) }
+func (l *Link) String() string { return fmt.Sprintf("%s in %s", l.issued.Pool, l.importer.Name) }
 
 // Source returns the name of the only cluster that sends the images of a pool, or "" if both do.
 func (l *Link) Source() string {
@@ -59,13 +59,13 @@ func (l *Link) warn(subject, format string, args ...any) {
 
 // NewLink reads what the importer has of the token, and plans the changes. It writes nothing. The error is a
 // PendingError while Rook starts the mirror daemon.
-func NewLink(ctx context.Context, issued Issued, importer Site) (*Link, error) {
-	l, m := &Link{issued: issued, importer: importer}, issued.Mirror
-	object, err := importer.enabledMirror(ctx, m)
+func NewLink(ctx context.Context, issued IssuedToken, importer Site) (*Link, error) {
+	l, pool := &Link{issued: issued, importer: importer}, issued.Pool
+	object, err := importer.mirroredPool(ctx, pool)
 	if err != nil {
 		return nil, err
 	}
-	if _, err := issued.Issuer.enabledMirror(ctx, m); err != nil {
+	if _, err := issued.Issuer.mirroredPool(ctx, pool); err != nil {
 		return nil, err
 	}
 	if err := checkKeyType(issued, importer); err != nil {
@@ -100,18 +100,18 @@ func (s Site) checkDaemon(ctx context.Context) error {
 		return NoDaemonError{Site: s}
 	}
 	return obstacle.Pending("Rook hasn't started rbd-mirror in %s yet. Check that a %s exists there, and look at its status",
-		s.Name, daemonKind)
+		s.Name, rbdMirrorKind)
 }
 
 // enabledMirror returns the pool, or an error if it does not enable mirroring.
-func (s Site) enabledMirror(ctx context.Context, m Mirror) (*unstructured.Unstructured, error) {
-	object, err := s.mirrorable(ctx, m)
+func (s Site) mirroredPool(ctx context.Context, pool Resource) (*unstructured.Unstructured, error) {
+	object, err := s.mirrorablePool(ctx, pool)
 	if err != nil {
 		return nil, err
 	}
 	if !enablesMirroring(object) {
 		return nil, fmt.Errorf("mirroring isn't enabled for %s in %s. Run this command again to see how to enable it",
-			m, s.Name)
+			pool, s.Name)
 	}
 	return object, nil
 }
@@ -122,8 +122,8 @@ func enablesMirroring(object *unstructured.Unstructured) bool {
 }
 
 // mirrorable returns the pool, or an error if Ceph can't mirror it.
-func (s Site) mirrorable(ctx context.Context, m Mirror) (*unstructured.Unstructured, error) {
-	object, err := s.rookObject(ctx, string(m.Kind), m.Name)
+func (s Site) mirrorablePool(ctx context.Context, pool Resource) (*unstructured.Unstructured, error) {
+	object, err := s.rookObject(ctx, string(pool.Kind), pool.Name)
 	if err != nil {
 		return nil, err
 	}
@@ -131,13 +131,13 @@ func (s Site) mirrorable(ctx context.Context, m Mirror) (*unstructured.Unstructu
 		return nil,
 			fmt.Errorf("%s in %s is erasure-coded, so Ceph cannot mirror it. If its spec.mirroring.enabled is "+
 				"true, set it to false. Connect the replicated pool that holds the image metadata instead, which the "+
-				"pool parameter of the StorageClass names", m, s.Name)
+				"pool parameter of the StorageClass names", pool, s.Name)
 	}
 	return object, nil
 }
 
 func (l *Link) readStored(ctx context.Context, secretNames []string) (err error) {
-	l.stored = stored{secretNames: secretNames, secrets: map[string]*corev1.Secret{}}
+	l.stored = importerState{secretNames: secretNames, secrets: map[string]*corev1.Secret{}}
 	own := l.issued.Secret().Name
 	for _, name := range append([]string{own}, l.stored.secretNames...) {
 		secret := &corev1.Secret{}
@@ -154,7 +154,7 @@ func (l *Link) readStored(ctx context.Context, secretNames []string) (err error)
 	}
 	l.stored.peer, err = l.peerInCeph(ctx)
 	l.stored.lacksPeer = err == nil && l.stored.peer == nil
-	if err != nil && len(l.stored.copies(l.issued.Token)) == 0 {
+	if err != nil && len(l.stored.secretsOfIssuer(l.issued.Token)) == 0 {
 		// planCopies reports the missing toolbox.
 		return nil
 	}
@@ -166,7 +166,7 @@ func (l *Link) readStored(ctx context.Context, secretNames []string) (err error)
 }
 
 func (l *Link) peerInCeph(ctx context.Context) (*Token, error) {
-	return l.importer.Toolbox.poolPeer(ctx, l.issued.Mirror.Name, l.issued.Token)
+	return l.importer.Toolbox.poolPeer(ctx, l.issued.Pool.Name, l.issued.Token)
 }
 
 // write makes the planned changes, except the restart. The Secret is first, because it remembers a restart that an
@@ -178,7 +178,7 @@ func (l *Link) write(ctx context.Context) error {
 		}
 	}
 	if l.plan.secretNames != nil {
-		if err := l.importer.writeSecretNames(ctx, l.issued.Mirror, l.stored.secretNames,
+		if err := l.importer.writeSecretNames(ctx, l.issued.Pool, l.stored.secretNames,
 			l.plan.secretNames); err != nil {
 			return fmt.Errorf("write secretNames: %w", err)
 		}
@@ -225,7 +225,7 @@ func (l *Link) checkImported(ctx context.Context) error {
 		return fmt.Errorf("%s: %w", l, err)
 	}
 	if peer == nil || peer.Outdated(l.issued.Token) != "" {
-		return obstacle.Pending("%s: Rook has not imported the token%s", l, l.importer.lastWarning(ctx, l.issued.Mirror))
+		return obstacle.Pending("%s: Rook has not imported the token%s", l, l.importer.lastWarning(ctx, l.issued.Pool))
 	}
 	return nil
 }

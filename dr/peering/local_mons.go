@@ -17,7 +17,7 @@ import (
 const monHostVariable = "ROOK_CEPH_MON_HOST"
 
 // oldPods are the pods of rbd-mirror in one cluster that have started with none of the current mons of this cluster.
-type oldPods struct {
+type stalePods struct {
 	site Site
 	pods []corev1.Pod
 }
@@ -46,8 +46,8 @@ func PlanLocalRestarts(ctx context.Context, links []*Link) {
 			}
 		default:
 			p := &pools[changed].plan
-			p.restartFirst = append(p.restartFirst, oldPods{site, pods})
-			p.note("restart rbd-mirror in %s before the import, because it was started with old mon addresses of %[1]s",
+			p.restartFirst = append(p.restartFirst, stalePods{site, pods})
+			p.addChange("restart rbd-mirror in %s before the import, because it was started with old mon addresses of %[1]s",
 				site.Name)
 		}
 	}

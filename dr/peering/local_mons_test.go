@@ -71,9 +71,9 @@ func TestPlanLocalRestarts(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			east, west := siteWith("east", monsOfEast), siteWith("west", c.podsOfWest...)
 			var links []*Link
-			for _, m := range []Mirror{{Pool, "one"}, {Pool, "two"}} {
-				ofWest := Issued{Mirror: m, Issuer: west, Token: poolToken}
-				ofEast := Issued{Mirror: m, Issuer: east, Token: poolToken.WithMonHost(monsOfEast)}
+			for _, m := range []Resource{{PoolKind, "one"}, {PoolKind, "two"}} {
+				ofWest := IssuedToken{Pool: m, Issuer: west, Token: poolToken}
+				ofEast := IssuedToken{Pool: m, Issuer: east, Token: poolToken.WithMonHost(monsOfEast)}
 				links = append(links, &Link{issued: ofWest, importer: east, plan: c.inEast},
 					&Link{issued: ofEast, importer: west, plan: c.inWest})
 			}

@@ -11,7 +11,7 @@ import (
 )
 
 // stored is what the cluster that imports a token has.
-type stored struct {
+type importerState struct {
 	// secretNames is the list in the pool.
 	secretNames []string
 	// secrets has the listed Secrets and the one of the token by name, as far as they exist and the user may read them.
@@ -33,7 +33,7 @@ type plan struct {
 	setIdleTimeout bool
 	restart        bool
 	// restartFirst has the pods, of either cluster, that would stop mirroring after the import.
-	restartFirst []oldPods
+	restartFirst []stalePods
 	// awaitImport is true if the cluster has the token, but Rook has not imported it.
 	awaitImport bool
 	// changes describes the writes for the user, except for the two settings, which don't restart a daemon.
@@ -41,10 +41,10 @@ type plan struct {
 }
 
 // makePlan compares what a cluster has stored with the current token of its peer.
-func makePlan(issued Issued, s stored) (plan, error) {
+func makePlan(issued IssuedToken, s importerState) (plan, error) {
 	var p plan
 	secret := s.secrets[issued.Secret().Name]
-	if !s.worksAsItIs(issued) {
+	if !s.isUpToDate(issued) {
 		if err := p.planOwnSecret(issued, s); err != nil {
 			return plan{}, err
 		}
@@ -53,49 +53,49 @@ func makePlan(issued Issued, s stored) (plan, error) {
 		if outdated := s.peer.Outdated(issued.Token); outdated != "" {
 			// Rook renews the peer of a pool with its next import.
 			p.restart = true
-			p.note("renew the peer in Ceph, which has %s", outdated)
+			p.addChange("renew the peer in Ceph, which has %s", outdated)
 		}
 	}
 	if p.restart {
-		p.note("restart rbd-mirror")
+		p.addChange("restart rbd-mirror")
 	} else if secret != nil && secret.Annotations[v1alpha1.RestartPendingAnnotation] != "" {
 		p.restart = true
-		p.note("restart rbd-mirror, which an earlier run did not finish")
+		p.addChange("restart rbd-mirror, which an earlier run did not finish")
 	}
 	if s.lacksPeer && len(p.changes) == 0 {
 		p.awaitImport = true
-		p.note("wait until Rook imports the token, because Ceph has no such peer")
+		p.addChange("wait until Rook imports the token, because Ceph has no such peer")
 	}
 	return p, nil
 }
 
 // copies returns the Secrets from which Rook imports a token of the same peer.
-func (s stored) copies(current Token) (found []*corev1.Secret) {
+func (s importerState) secretsOfIssuer(current Token) (found []*corev1.Secret) {
 	for _, name := range s.secretNames {
 		found = append(found, s.secrets[name])
 	}
 	return slices.DeleteFunc(found, func(secret *corev1.Secret) bool {
-		_, isCopy := copyOf(current, secret)
-		return !isCopy
+		_, isOfIssuer := tokenOfSameCluster(current, secret)
+		return !isOfIssuer
 	})
 }
 
 // worksAsItIs returns whether the cluster has the current token and no outdated one, whoever has put it there. The
 // lists often belong to Git or to Helm, so they only change if that is necessary.
-func (s stored) worksAsItIs(issued Issued) bool {
-	name, copies := issued.Secret().Name, s.copies(issued.Token)
+func (s importerState) isUpToDate(issued IssuedToken) bool {
+	name, secrets := issued.Secret().Name, s.secretsOfIssuer(issued.Token)
 	isOwn := func(secret *corev1.Secret) bool { return secret.Name == name }
 	switch {
 	case s.peer != nil && s.peer.Outdated(issued.Token) != "":
 		return false
-	case slices.Contains(s.secretNames, name) && !slices.ContainsFunc(copies, isOwn):
+	case slices.Contains(s.secretNames, name) && !slices.ContainsFunc(secrets, isOwn):
 		return false
-	case len(copies) == 0:
+	case len(secrets) == 0:
 		// An admin has imported the token with rbd, or the import in the other cluster has added this peer.
 		return s.peer != nil && s.secrets[name] == nil
 	}
-	return !slices.ContainsFunc(copies, func(secret *corev1.Secret) bool {
-		token, _ := copyOf(issued.Token, secret)
+	return !slices.ContainsFunc(secrets, func(secret *corev1.Secret) bool {
+		token, _ := tokenOfSameCluster(issued.Token, secret)
 		sendsKeyBack := issued.IsOneWay && string(secret.Data[directionKey]) != rbd.OnlyReceives
 		return token.Outdated(issued.Token) != "" || sendsKeyBack
 	})
@@ -103,33 +103,33 @@ func (s stored) worksAsItIs(issued Issued) bool {
 
 // planOwnSecret makes the Secret of connect the only one with a token of the peer. Rook only notices a change in a
 // Secret that has such a name.
-func (p *plan) planOwnSecret(issued Issued, s stored) error {
+func (p *plan) planOwnSecret(issued IssuedToken, s importerState) error {
 	name := issued.Secret().Name
 	secret := s.secrets[name]
 	if secret == nil {
 		p.writeSecret = true
-		p.note("create Secret %s", name)
+		p.addChange("create Secret %s", name)
 	} else if err := p.compareSecret(issued, secret); err != nil {
 		return err
 	}
 	if secret != nil && issued.IsOneWay && string(secret.Data[directionKey]) != rbd.OnlyReceives {
 		p.writeSecret = true
-		p.note("set the direction of Secret %s to %s", name, rbd.OnlyReceives)
+		p.addChange("set the direction of Secret %s to %s", name, rbd.OnlyReceives)
 	}
 	p.compareList(issued, s)
 	return nil
 }
 
-func (p *plan) note(format string, args ...any) {
+func (p *plan) addChange(format string, args ...any) {
 	p.changes = append(p.changes, fmt.Sprintf(format, args...))
 }
 
 // compareSecret plans the renewal of the Secret that has the name of the token.
-func (p *plan) compareSecret(issued Issued, secret *corev1.Secret) error {
+func (p *plan) compareSecret(issued IssuedToken, secret *corev1.Secret) error {
 	token, err := ParseToken(secret.Data[tokenKey])
 	if err != nil {
 		p.writeSecret = true
-		p.note("renew Secret %s, because %v", secret.Name, err)
+		p.addChange("renew Secret %s, because %v", secret.Name, err)
 		return nil // Rook cannot have imported it, so the new token replaces nothing.
 	}
 	if fsid := token.field(fsidField); fsid != issued.Token.field(fsidField) {
@@ -140,28 +140,28 @@ func (p *plan) compareSecret(issued Issued, secret *corev1.Secret) error {
 	if outdated := token.Outdated(issued.Token); outdated != "" {
 		p.writeSecret = true
 		p.restart = true
-		p.note("renew Secret %s, which has %s", secret.Name, outdated)
+		p.addChange("renew Secret %s, which has %s", secret.Name, outdated)
 	}
 	return nil
 }
 
 // compareList plans the new secretNames. Other peers stay. A token of the same peer under another name leaves the list,
 // because Rook would import it again and again, also when it is outdated.
-func (p *plan) compareList(issued Issued, s stored) {
+func (p *plan) compareList(issued IssuedToken, s importerState) {
 	name := issued.Secret().Name
 	var names []string
 	for _, listed := range s.secretNames {
-		token, isCopy := copyOf(issued.Token, s.secrets[listed])
-		if listed == name || !isCopy {
+		token, isOfIssuer := tokenOfSameCluster(issued.Token, s.secrets[listed])
+		if listed == name || !isOfIssuer {
 			names = append(names, listed)
 			continue
 		}
-		p.note("remove %s from secretNames, because it is another token of %s", listed, issued.Issuer.Name)
+		p.addChange("remove %s from secretNames, because it is another token of %s", listed, issued.Issuer.Name)
 		p.restart = p.restart || token.Outdated(issued.Token) != ""
 	}
 	if !slices.Contains(names, name) {
 		names = append(names, name)
-		p.note("add %s to secretNames", name)
+		p.addChange("add %s to secretNames", name)
 	}
 	if !slices.Equal(names, s.secretNames) {
 		p.secretNames = names
@@ -169,7 +169,7 @@ func (p *plan) compareList(issued Issued, s stored) {
 }
 
 // copyOf returns the token of a Secret, which can be nil, and whether it leads to the same peer as the current one.
-func copyOf(current Token, secret *corev1.Secret) (Token, bool) {
+func tokenOfSameCluster(current Token, secret *corev1.Secret) (Token, bool) {
 	if secret == nil {
 		return Token{}, false
 	}

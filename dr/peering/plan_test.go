@@ -24,7 +24,7 @@ const (
 var (
 	poolToken = Token{map[string]any{"fsid": "f-west", "key": testKey, "mon_host": currentMons}}
 
-	ofPool = Issued{Mirror: Mirror{Pool, "data"}, Issuer: Site{Name: "west", ID: "west"}, Token: poolToken}
+	ofPool = IssuedToken{Pool: Resource{PoolKind, "data"}, Issuer: Site{Name: "west", ID: "west"}, Token: poolToken}
 )
 
 func secretWith(name string, token Token) *corev1.Secret {
@@ -32,8 +32,8 @@ func secretWith(name string, token Token) *corev1.Secret {
 }
 
 // listed returns the state of a cluster whose secretNames has these Secrets, and whose Ceph has the token, if any.
-func listed(inCeph *Token, secrets ...*corev1.Secret) stored {
-	s := stored{secrets: map[string]*corev1.Secret{}, peer: inCeph}
+func listed(inCeph *Token, secrets ...*corev1.Secret) importerState {
+	s := importerState{secrets: map[string]*corev1.Secret{}, peer: inCeph}
 	for _, secret := range secrets {
 		s.secretNames = append(s.secretNames, secret.Name)
 		s.secrets[secret.Name] = secret
@@ -50,7 +50,7 @@ func TestPlan(t *testing.T) {
 	notImported := listed(nil, secretWith(pool, poolToken))
 	notImported.lacksPeer = true
 	for name, c := range map[string]struct {
-		stored stored
+		stored importerState
 		want   plan
 		says   string
 	}{
@@ -61,7 +61,7 @@ func TestPlan(t *testing.T) {
 			listed(nil, north), plan{writeSecret: true, secretNames: []string{"north", pool}}, "add " + pool,
 		},
 		"a listed Secret that cannot be read stays": {
-			stored{secretNames: []string{"hidden"}},
+			importerState{secretNames: []string{"hidden"}},
 			plan{writeSecret: true, secretNames: []string{"hidden", pool}},
 			"add " + pool,
 		},
@@ -80,7 +80,7 @@ func TestPlan(t *testing.T) {
 			"which has an old key",
 		},
 		"a deleted Secret hides no old peer": {
-			stored{secretNames: []string{pool}, peer: &oldPool},
+			importerState{secretNames: []string{pool}, peer: &oldPool},
 			plan{writeSecret: true, restart: true},
 			"renew the peer in Ceph",
 		},
@@ -156,8 +156,8 @@ func TestNoVerbPrintsTheKey(t *testing.T) {
 }
 
 func TestCheckDistinct(t *testing.T) {
-	member := func(id, cidr string) Member {
-		return Member{Site: Site{Name: "of-" + id, ID: id}, Ranges: []netip.Prefix{netip.MustParsePrefix(cidr)}}
+	member := func(id, cidr string) SiteAddresses {
+		return SiteAddresses{Site: Site{Name: "of-" + id, ID: id}, Ranges: []netip.Prefix{netip.MustParsePrefix(cidr)}}
 	}
 	east := member("east", "242.0.0.0/16")
 	require.NoError(t, CheckDistinct(east, member("west", "242.1.0.0/16")))
@@ -166,6 +166,6 @@ func TestCheckDistinct(t *testing.T) {
 
 	mon := inventory.Daemon{Observed: inventory.Observed{Deployed: true, Address: netip.MustParseAddr("242.0.0.7")}}
 	mon.Export.GlobalIP = mon.Address
-	require.ErrorContains(t, CheckDistinct(east, Member{Daemons: []inventory.Daemon{mon}}), "(242.0.0.7/32) overlap",
+	require.ErrorContains(t, CheckDistinct(east, SiteAddresses{Daemons: []inventory.Daemon{mon}}), "(242.0.0.7/32) overlap",
 		"without a range, the daemons count")
 }

@@ -24,15 +24,15 @@ func MissingPrerequisites(
 	var lacksDaemon [2]bool
 	for i, s := range sites {
 		for _, name := range slices.Compact(slices.Sorted(slices.Values(pools))) {
-			m := Mirror{Kind: Pool, Name: name}
-			object, err := s.mirrorable(ctx, m)
+			pool := Resource{Kind: PoolKind, Name: name}
+			object, err := s.mirrorablePool(ctx, pool)
 			if err != nil {
 				return missing, err
 			}
 			// Rook refuses a pool that enables mirroring without a mode.
 			mode, _, _ := unstructured.NestedString(object.Object, "spec", "mirroring", "mode")
 			if !enablesMirroring(object) || mode == "" {
-				missing[i] = append(missing[i], s.adviseMirroring(m))
+				missing[i] = append(missing[i], s.adviseMirroring(pool))
 			}
 		}
 		if lacksDaemon[i], err = s.lacksDaemon(ctx); err != nil {
@@ -53,14 +53,14 @@ func MissingPrerequisites(
 
 // adviseMirroring returns the message for a pool without mirroring. Its patch keeps all other fields.
 // In the mode image, Ceph doesn't mirror an image until somebody asks for it.
-func (s Site) adviseMirroring(m Mirror) string {
-	return advice.MirrorPool(s.Namespace, m.Name).After(fmt.Sprintf("Mirroring isn't set up for %s in %s. Enable "+
-		"it in image mode, which doesn't copy a volume until you protect it", m, s.Name))
+func (s Site) adviseMirroring(pool Resource) string {
+	return advice.MirrorPool(s.Namespace, pool.Name).After(fmt.Sprintf("Mirroring isn't set up for %s in %s. Enable "+
+		"it in image mode, which doesn't copy a volume until you protect it", pool, s.Name))
 }
 
 func (s Site) adviseDaemon() string {
 	return advice.CreateRBDMirror(s.Namespace).After(fmt.Sprintf("There is no %s in %s. Create one to start the "+
-		"rbd-mirror daemon", daemonKind, s.Name))
+		"rbd-mirror daemon", rbdMirrorKind, s.Name))
 }
 
 // NoDaemonError is about a cluster that needs a mirror daemon, and has no object from which Rook would start one.
@@ -77,7 +77,7 @@ func (s Site) lacksDaemon(ctx context.Context) (bool, error) {
 	if len(pods) > 0 {
 		return false, nil
 	}
-	objects, err := s.daemonObjects(ctx)
+	objects, err := s.cephRBDMirrors(ctx)
 	if apierrors.IsForbidden(err) {
 		return false, nil
 	}

@@ -47,7 +47,7 @@ type addressList struct {
 }
 
 // daemonAddresses returns the name of each daemon that the importer has to reach, by the address that it advertises.
-func (i Issued) daemonAddresses(ctx context.Context) (map[string]string, error) {
+func (t IssuedToken) daemonAddresses(ctx context.Context) (map[string]string, error) {
 	var found struct {
 		OSDs []struct {
 			ID        int         `json:"osd"`
@@ -55,11 +55,11 @@ func (i Issued) daemonAddresses(ctx context.Context) (map[string]string, error) 
 			Addresses addressList `json:"public_addrs"`
 		} `json:"osds"`
 	}
-	if err := i.Issuer.Toolbox.decode(ctx, &found, "ceph", "osd", "dump", "--format=json"); err != nil {
-		return nil, fmt.Errorf("read the addresses of the daemons in %s: %w", i.Issuer.Name, err)
+	if err := t.Issuer.Toolbox.decode(ctx, &found, "ceph", "osd", "dump", "--format=json"); err != nil {
+		return nil, fmt.Errorf("read the addresses of the daemons in %s: %w", t.Issuer.Name, err)
 	}
 	names := map[string]string{}
-	for _, mon := range i.globalMons {
+	for _, mon := range t.globalMons {
 		names[mon.String()] = "a mon"
 	}
 	for _, osd := range found.OSDs {

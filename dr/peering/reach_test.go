@@ -29,7 +29,7 @@ func TestReachFromTheMirrorDaemon(t *testing.T) {
 				require.NotContains(t, fmt.Sprint(command), "key-east", "the audit log has the arguments")
 				return []byte(c.answer), nil
 			}
-			link, err := NewLink(t.Context(), east.Issued, west.Issuer)
+			link, err := NewLink(t.Context(), east.IssuedToken, west.Issuer)
 			require.NoError(t, err)
 			if err = link.CheckReach(t.Context()); c.want == "" {
 				require.NoError(t, err)

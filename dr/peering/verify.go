@@ -23,7 +23,7 @@ import (
 func Verify(links []*Link, wait Wait) (unchecked []*Link, err error) {
 	// outdated has the time of Rook's last check of each object, which can be older than the changes of this run or of
 	// an earlier one. It is only compared with later checks, because the clocks of the user and of Rook can differ.
-	outdated := map[*Link]map[Mirror]string{}
+	outdated := map[*Link]map[Resource]string{}
 	for _, l := range links {
 		err := wait(func(ctx context.Context) (err error) {
 			outdated[l], err = l.lastChecks(ctx)
@@ -37,14 +37,14 @@ func Verify(links []*Link, wait Wait) (unchecked []*Link, err error) {
 		}
 	}
 	for _, l := range links {
-		for m, checked := range outdated[l] {
-			if err := wait(func(ctx context.Context) error { return l.checkWorks(ctx, m, checked) }); err != nil {
+		for r, checked := range outdated[l] {
+			if err := wait(func(ctx context.Context) error { return l.checkHealthy(ctx, r, checked) }); err != nil {
 				return nil, err
 			}
 		}
 	}
 	for _, l := range links {
-		if err := wait(l.checkListed); err != nil {
+		if err := wait(l.checkSecretNamesKept); err != nil {
 			return nil, err
 		}
 	}
@@ -52,22 +52,22 @@ func Verify(links []*Link, wait Wait) (unchecked []*Link, err error) {
 }
 
 // lastChecks returns the objects of a link whose mirror Rook checks, with the time of its last check.
-func (l *Link) lastChecks(ctx context.Context) (map[Mirror]string, error) {
-	m := l.issued.Mirror
-	o, err := l.importer.reconciled(ctx, m)
+func (l *Link) lastChecks(ctx context.Context) (map[Resource]string, error) {
+	r := l.issued.Pool
+	o, err := l.importer.reconciled(ctx, r)
 	if err != nil {
 		return nil, err
 	}
-	checks := map[Mirror]string{}
+	checks := map[Resource]string{}
 	if o.isChecked() {
-		checks[m] = o.Status.Mirroring.LastChecked
+		checks[r] = o.Status.Mirroring.LastChecked
 	}
 	if o.Spec.StatusCheck.Mirror.Disabled {
 		return checks, nil
 	}
 	list := &unstructured.UnstructuredList{}
 	list.SetAPIVersion(rook.CephGroup + "/" + rook.CephAPIVersion)
-	list.SetKind(string(radosNamespace) + "List")
+	list.SetKind(string(radosNamespaceKind) + "List")
 	if err := l.importer.Client.List(ctx, list, client.InNamespace(l.importer.Namespace)); err != nil &&
 		!meta.IsNoMatchError(err) {
 		return nil, fmt.Errorf("list the RADOS namespaces in %s: %w", l.importer.Name, err)
@@ -77,16 +77,16 @@ func (l *Link) lastChecks(ctx context.Context) (map[Mirror]string, error) {
 		if err != nil {
 			return nil, err
 		}
-		if namespace.Spec.BlockPoolName == m.Name && namespace.Spec.Mirroring.Mode != "" {
-			checks[Mirror{Kind: radosNamespace, Name: namespace.Name}] = namespace.Status.Mirroring.LastChecked
+		if namespace.Spec.BlockPoolName == r.Name && namespace.Spec.Mirroring.Mode != "" {
+			checks[Resource{Kind: radosNamespaceKind, Name: namespace.Name}] = namespace.Status.Mirroring.LastChecked
 		}
 	}
 	return checks, nil
 }
 
 // reconciled returns an object, or a PendingError until Rook has applied its spec.
-func (s Site) reconciled(ctx context.Context, m Mirror) (mirroredObject, error) {
-	object, err := s.rookObject(ctx, string(m.Kind), m.Name)
+func (s Site) reconciled(ctx context.Context, r Resource) (mirroredObject, error) {
+	object, err := s.rookObject(ctx, string(r.Kind), r.Name)
 	if err != nil {
 		return mirroredObject{}, err
 	}
@@ -95,33 +95,33 @@ func (s Site) reconciled(ctx context.Context, m Mirror) (mirroredObject, error) 
 		return mirroredObject{}, err
 	}
 	if problem := o.reconcileProblem(); problem != "" {
-		return o, obstacle.Pending("%s in %s: %s%s", m, s.Name, problem, s.lastWarning(ctx, m))
+		return o, obstacle.Pending("%s in %s: %s%s", r, s.Name, problem, s.lastWarning(ctx, r))
 	}
 	return o, nil
 }
 
 // checkWorks returns a PendingError until a check of Rook other than the outdated one shows a working mirror.
-func (l *Link) checkWorks(ctx context.Context, m Mirror, outdated string) error {
-	if err := l.checkListed(ctx); err != nil {
+func (l *Link) checkHealthy(ctx context.Context, r Resource, outdated string) error {
+	if err := l.checkSecretNamesKept(ctx); err != nil {
 		return err
 	}
-	o, err := l.importer.reconciled(ctx, m)
+	o, err := l.importer.reconciled(ctx, r)
 	if err != nil {
 		return err
 	}
 	if problem := o.Status.Mirroring.problem(); problem != "" {
-		return obstacle.Pending("%s in %s: %s%s", m, l.importer.Name, problem, l.importer.lastWarning(ctx, m))
+		return obstacle.Pending("%s in %s: %s%s", r, l.importer.Name, problem, l.importer.lastWarning(ctx, r))
 	}
 	if o.Status.Mirroring.LastChecked == outdated {
 		return obstacle.Pending("%s in %s: Rook hasn't updated the mirroring status yet. By default, it does so every minute",
-			m, l.importer.Name)
+			r, l.importer.Name)
 	}
 	return nil
 }
 
 // checkListed returns an error if the owner of the pool has undone the write of secretNames.
-func (l *Link) checkListed(ctx context.Context) error {
-	object, err := l.importer.rookObject(ctx, string(Pool), l.issued.Mirror.Name)
+func (l *Link) checkSecretNamesKept(ctx context.Context) error {
+	object, err := l.importer.rookObject(ctx, string(PoolKind), l.issued.Pool.Name)
 	if err != nil {
 		return err
 	}
@@ -131,14 +131,14 @@ func (l *Link) checkListed(ctx context.Context) error {
 	}
 	if !sets.New(secretNamesOf(object)...).Equal(sets.New(wanted...)) {
 		return fmt.Errorf("%s: another client, such as a GitOps tool, has changed secretNames. %s",
-			l, leaveSecretNames)
+			l, revertedListRemedy)
 	}
 	return nil
 }
 
 // checkApplied is checkImported after the writes.
 func (l *Link) checkApplied(ctx context.Context) error {
-	if err := l.checkListed(ctx); err != nil {
+	if err := l.checkSecretNamesKept(ctx); err != nil {
 		return err
 	}
 	return l.checkImported(ctx)
@@ -149,16 +149,16 @@ var encodedText = regexp.MustCompile(`[A-Za-z0-9+/]{38,}=*`)
 
 // lastWarning quotes Rook's newest warning about an object, in a sentence to append to a message that has no final
 // period. It is empty if there is no warning, or if a reconcile has succeeded since.
-func (s Site) lastWarning(ctx context.Context, m Mirror) string {
+func (s Site) lastWarning(ctx context.Context, r Resource) string {
 	events := &corev1.EventList{}
 	err := s.Client.List(ctx, events, client.InNamespace(s.Namespace),
-		client.MatchingFields{"involvedObject.name": m.Name})
+		client.MatchingFields{"involvedObject.name": r.Name})
 	if err != nil {
 		return ". Its events cannot be read: " + err.Error()
 	}
 	var newest corev1.Event
 	for _, event := range events.Items {
-		if event.InvolvedObject.Kind == string(m.Kind) && !lastSeen(event).Before(lastSeen(newest)) {
+		if event.InvolvedObject.Kind == string(r.Kind) && !lastSeen(event).Before(lastSeen(newest)) {
 			newest = event
 		}
 	}

@@ -33,7 +33,7 @@ import (
 func TestConnect(t *testing.T) {
 	shared.enter(t, 1)
 	east, west := newPeer(t, "east"), newPeer(t, "west")
-	mirrors := []peering.Mirror{{Kind: peering.Pool, Name: "one"}, {Kind: peering.Pool, Name: "two"}}
+	mirrors := []peering.Resource{{Kind: peering.PoolKind, Name: "one"}, {Kind: peering.PoolKind, Name: "two"}}
 	west.issue("242.1.0.1", "first-key")
 	rbdMirror := east.daemon()
 
@@ -214,15 +214,15 @@ func (p *peer) issue(mon, key string) {
 		token))
 }
 
-func (p *peer) issued(m peering.Mirror) peering.Issued {
+func (p *peer) issued(m peering.Resource) peering.IssuedToken {
 	p.t.Helper()
 	snapshot := inventory.Snapshot{Cluster: &inventory.Cluster{Name: "my-cluster"}}
-	issued, err := peering.Issue(p.t.Context(), p.Site, snapshot, m)
+	issued, err := peering.ReadIssuedToken(p.t.Context(), p.Site, snapshot, m)
 	require.NoError(p.t, err)
 	return issued
 }
 
-func (p *peer) links(issuer *peer, mirrors ...peering.Mirror) (links []*peering.Link) {
+func (p *peer) links(issuer *peer, mirrors ...peering.Resource) (links []*peering.Link) {
 	p.t.Helper()
 	for _, m := range mirrors {
 		link, err := peering.NewLink(p.t.Context(), issuer.issued(m), p.Site)
@@ -232,7 +232,7 @@ func (p *peer) links(issuer *peer, mirrors ...peering.Mirror) (links []*peering.
 	return links
 }
 
-func (p *peer) requireCurrent(issuer *peer, mirrors []peering.Mirror) {
+func (p *peer) requireCurrent(issuer *peer, mirrors []peering.Resource) {
 	p.t.Helper()
 	for _, link := range p.links(issuer, mirrors...) {
 		require.Empty(p.t, link.Changes(), "%s", link)
@@ -262,22 +262,22 @@ func (p *peer) records() map[string]string {
 	return get(p.cluster, "rook-clusterset-peer-tokens", &corev1.ConfigMap{}).Data
 }
 
-func (p *peer) mirror(m peering.Mirror) *unstructured.Unstructured {
+func (p *peer) mirror(m peering.Resource) *unstructured.Unstructured {
 	return get(p.cluster, m.Name, kube.Object(rookstandin.CephClusterKind.GroupVersion().WithKind(string(m.Kind))))
 }
 
-func (p *peer) secretNames(m peering.Mirror) []string {
+func (p *peer) secretNames(m peering.Resource) []string {
 	names, _, _ := unstructured.NestedStringSlice(p.mirror(m).Object, "spec", "mirroring", "peers", "secretNames")
 	return names
 }
 
 func mergePatch(text string) client.Patch { return client.RawPatch(types.MergePatchType, []byte(text)) }
 
-func (p *peer) patchMirror(m peering.Mirror, patch string) {
+func (p *peer) patchMirror(m peering.Resource, patch string) {
 	require.NoError(p.t, p.admin.Patch(p.t.Context(), p.mirror(m), mergePatch(patch)))
 }
 
-func (p *peer) reportHealthy(m peering.Mirror, checked string) {
+func (p *peer) reportHealthy(m peering.Resource, checked string) {
 	patch := fmt.Sprintf(
 		`{"status":{"phase":"Ready","mirroringStatus":{"lastChecked":%q,"summary":{"health":"OK"}}}}`, checked)
 	require.NoError(p.t, p.admin.Status().Patch(p.t.Context(), p.mirror(m), mergePatch(patch)))

@@ -90,7 +90,7 @@ func checkSites(sites [2]Site) error {
 			return output.ErrorAbout(err, s.Flags)
 		}
 	}
-	if err := peering.CheckRanges(a.member(), b.member()); err != nil {
+	if err := peering.CheckRanges(a.addresses(), b.addresses()); err != nil {
 		return output.Unhealthy(err)
 	}
 	for _, s := range sites {

@@ -129,7 +129,7 @@ func (r route) warnOfReturnPath(cmd *cobra.Command) {
 	if config == nil {
 		return
 	}
-	if found, isAtRisk := config.ReturnPath(r.to.member().GlobalRanges()); isAtRisk {
+	if found, isAtRisk := config.ReturnPath(r.to.addresses().GlobalRanges()); isAtRisk {
 		output.Warn(output.About(cmd.ErrOrStderr(), r.flags()),
 			advice.Warning{Subject: r.from.Name, Text: found.Found, Remedy: found.Do})
 	}

@@ -23,8 +23,8 @@ type Site struct {
 	Ranges []netip.Prefix
 }
 
-func (s Site) member() peering.Member {
-	return peering.Member{Site: peering.Site{Name: s.Name}, Ranges: s.Ranges, Daemons: s.Snapshot.Daemons}
+func (s Site) addresses() peering.SiteAddresses {
+	return peering.SiteAddresses{Site: peering.Site{Name: s.Name}, Ranges: s.Ranges, Daemons: s.Snapshot.Daemons}
 }
 
 // daemons are those that the clients of a site have to reach.

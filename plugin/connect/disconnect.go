@@ -82,13 +82,13 @@ func (o connectOptions) disconnect(cmd *cobra.Command, contexts []string) error 
 	if err != nil {
 		return unhealthyIfLastCopies(err)
 	}
-	word := "will"
+	willOrWould := "will"
 	if o.dryRun {
-		word = "would"
+		willOrWould = "would"
 	}
 	for _, r := range plan.Removals {
 		for _, change := range r.Changes() {
-			output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: %s %s", r, word, change))
+			output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: %s %s", r, willOrWould, change))
 		}
 		if len(r.Changes()) == 0 {
 			output.PrintText(cmd.OutOrStdout(), "",
@@ -98,7 +98,7 @@ func (o connectOptions) disconnect(cmd *cobra.Command, contexts []string) error 
 	}
 	for _, r := range plan.Revocations {
 		for _, change := range r.Changes() {
-			output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: %s %s", r, word, change))
+			output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: %s %s", r, willOrWould, change))
 		}
 	}
 	if o.dryRun {

@@ -9,7 +9,7 @@ import (
 )
 
 // Member is a cluster with its global IPs.
-type Member struct {
+type SiteAddresses struct {
 	Site Site
 	// Ranges are those of its global IPs. If they are unknown, the addresses of the daemons count.
 	Ranges  []netip.Prefix
@@ -17,12 +17,12 @@ type Member struct {
 }
 
 // GlobalRanges returns the ranges of the global IPs, or the single addresses of the daemons if the ranges are unknown.
-func (m Member) GlobalRanges() []netip.Prefix {
-	if len(m.Ranges) > 0 {
-		return m.Ranges
+func (s SiteAddresses) GlobalRanges() []netip.Prefix {
+	if len(s.Ranges) > 0 {
+		return s.Ranges
 	}
 	var addresses []netip.Prefix
-	for _, d := range m.Daemons {
+	for _, d := range s.Daemons {
 		if ip := d.Export.GlobalIP; ip.IsValid() {
 			addresses = append(addresses, netip.PrefixFrom(ip, ip.BitLen()))
 		}
@@ -32,7 +32,7 @@ func (m Member) GlobalRanges() []netip.Prefix {
 
 // CheckRanges returns an error if the global IPs of two sites overlap. A connection could then reach a daemon in its
 // own cluster, and appear to work.
-func CheckRanges(a, b Member) error {
+func CheckRanges(a, b SiteAddresses) error {
 	rangesOfB := b.GlobalRanges()
 	for _, ofA := range a.GlobalRanges() {
 		for _, ofB := range rangesOfB {
@@ -46,7 +46,7 @@ func CheckRanges(a, b Member) error {
 }
 
 // CheckDistinct returns an error if two clusters are the same, or have overlapping ranges or the same ID.
-func CheckDistinct(a, b Member) error {
+func CheckDistinct(a, b SiteAddresses) error {
 	if a.Site.FSID != "" && a.Site.FSID == b.Site.FSID {
 		return fmt.Errorf("%s and %s lead to the same Ceph cluster, with the fsid %s. Check that the contexts select "+
 			"two clusters", a.Site.Name, b.Site.Name, a.Site.FSID)

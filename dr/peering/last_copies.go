@@ -83,11 +83,11 @@ func (s Site) CheckLastCopies(ctx context.Context, pool string, peer *Site, give
 	specs := map[string][]string{}
 	for _, image := range copies {
 		spec := s.rbdPool(pool).Spec(image)
-		name := claimOf(volumes.Items, pool, image)
+		name := claimFromPVs(volumes.Items, pool, image)
 		if name == "" {
 			metadata, _ := s.rbdPool(pool).Metadata(ctx, image,
 				v1alpha1.VolumeMetadataKey, claimNamespaceKey, claimNameKey)
-			name = claimIn(metadata, spec)
+			name = claimFromMetadata(metadata, spec)
 		}
 		specs[name] = append(specs[name], spec)
 	}
@@ -111,7 +111,7 @@ func (s Site) CheckLastCopies(ctx context.Context, pool string, peer *Site, give
 }
 
 // claimOf returns NAMESPACE/PVC for the PersistentVolume of an image, or "".
-func claimOf(volumes []corev1.PersistentVolume, pool string, image rbd.MirroredImage) string {
+func claimFromPVs(volumes []corev1.PersistentVolume, pool string, image rbd.MirroredImage) string {
 	for _, pv := range volumes {
 		csi, ref := pv.Spec.CSI, pv.Spec.ClaimRef
 		if csi == nil || ref == nil || csi.VolumeAttributes["pool"] != pool {
@@ -131,7 +131,7 @@ const (
 )
 
 // claimIn returns NAMESPACE/PVC from the metadata that volume protect or ceph-csi has written, or else the fallback.
-func claimIn(metadata map[string]string, fallback string) string {
+func claimFromMetadata(metadata map[string]string, fallback string) string {
 	var pv corev1.PersistentVolume
 	if json.Unmarshal([]byte(metadata[v1alpha1.VolumeMetadataKey]), &pv) == nil && pv.Spec.ClaimRef != nil {
 		return pv.Spec.ClaimRef.Namespace + "/" + pv.Spec.ClaimRef.Name
@@ -149,23 +149,23 @@ func planCopies(ctx context.Context, links []*Link, givenUp []string) error {
 	// An import in one cluster also gives the other one a peer.
 	connects := slices.ContainsFunc(links, func(l *Link) bool { return len(l.plan.changes) > 0 })
 	for _, l := range links {
-		asked, err := l.importer, l.planDeleteDelay(ctx)
+		failedSite, err := l.importer, l.planDeleteDelay(ctx)
 		if err == nil {
-			asked, err = l.issued.Issuer, l.planIdleTimeout(ctx)
+			failedSite, err = l.issued.Issuer, l.planIdleTimeout(ctx)
 		}
 		if err == nil && connects {
-			err = l.importer.CheckLastCopies(ctx, l.issued.Mirror.Name, &l.issued.Issuer, givenUp)
+			err = l.importer.CheckLastCopies(ctx, l.issued.Pool.Name, &l.issued.Issuer, givenUp)
 		}
 		switch {
 		case err != nil && !connects:
 			// A check of the tokens needs no right to use the toolbox. The cause alone is the same in both clusters.
-			l.warn(asked.Name, "Ceph's options for mirroring couldn't be read: %v", errors.Unwrap(err))
+			l.warn(failedSite.Name, "Ceph's options for mirroring couldn't be read: %v", errors.Unwrap(err))
 		case errors.Is(err, toolbox.ErrMissing):
 			return obstacle.Pending("%v", err)
 		case rbd.HasNumber(err, rbd.NotFound):
 			// In a new cluster, Rook can start rbd-mirror before it creates the pool.
 			return obstacle.Pending("%v. Rook may not have created the pool yet. Look at the status of %s there",
-				err, l.issued.Mirror)
+				err, l.issued.Pool)
 		case err != nil:
 			return err
 		}
@@ -174,7 +174,7 @@ func planCopies(ctx context.Context, links []*Link, givenUp []string) error {
 }
 
 func (l *Link) planDeleteDelay(ctx context.Context) error {
-	delay, err := l.importer.rbdPool(l.issued.Mirror.Name).DeleteDelay(ctx, "")
+	delay, err := l.importer.rbdPool(l.issued.Pool.Name).DeleteDelay(ctx, "")
 	if err != nil {
 		return fmt.Errorf("read %s in %s: %w", rbd.DeleteDelayOption, l.importer.Name, err)
 	}
@@ -188,7 +188,7 @@ func setDeleteDelays(ctx context.Context, links []*Link) error {
 		if !l.plan.setDeleteDelay {
 			continue
 		}
-		if err := l.importer.rbdPool(l.issued.Mirror.Name).SetDeleteDelay(ctx, defaultDeleteDelay); err != nil {
+		if err := l.importer.rbdPool(l.issued.Pool.Name).SetDeleteDelay(ctx, defaultDeleteDelay); err != nil {
 			return fmt.Errorf("%s: set %s: %w", l, rbd.DeleteDelayOption, err)
 		}
 	}

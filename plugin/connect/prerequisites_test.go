@@ -28,7 +28,7 @@ func TestConnectPrintsAllThatIsMissingAtOnce(t *testing.T) {
 	withOrdinaryPool := func(name, peer string) site {
 		scheme := runtime.NewScheme()
 		require.NoError(t, corev1.AddToScheme(scheme))
-		pool := kube.Object(kube.CephCluster.WithVersion("v1").GroupVersion().WithKind(string(peering.Pool)))
+		pool := kube.Object(kube.CephCluster.WithVersion("v1").GroupVersion().WithKind(string(peering.PoolKind)))
 		pool.SetNamespace("rook")
 		pool.SetName("data")
 		api := fake.NewClientBuilder().WithScheme(scheme).WithObjects(pool).Build()

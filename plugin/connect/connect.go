@@ -140,8 +140,8 @@ func (o connectOptions) open(ctx context.Context, name, peer, namespace string) 
 	return s, nil
 }
 
-func (s site) member() peering.Member {
-	return peering.Member{Site: s.Site, Ranges: s.membership.GlobalCIDRs, Daemons: s.snapshot.Daemons}
+func (s site) addresses() peering.SiteAddresses {
+	return peering.SiteAddresses{Site: s.Site, Ranges: s.membership.GlobalCIDRs, Daemons: s.snapshot.Daemons}
 }
 
 func (o connectOptions) run(cmd *cobra.Command, contexts []string) error {
@@ -153,15 +153,15 @@ func (o connectOptions) run(cmd *cobra.Command, contexts []string) error {
 	if err != nil {
 		return err
 	}
-	if err := peering.CheckDistinct(first.member(), second.member()); err != nil {
+	if err := peering.CheckDistinct(first.addresses(), second.addresses()); err != nil {
 		return err
 	}
 	if err := o.checkPrerequisites(cmd.Context(), cmd.ErrOrStderr(), [2]site{first, second}); err != nil {
 		return err
 	}
-	warnOfExternalMons(cmd, first, second)
+	warnAboutExternalMons(cmd, first, second)
 	// A wrong name is reported before the checks, which can take minutes.
-	links, err := o.links(cmd, first, second)
+	links, err := o.planLinks(cmd, first, second)
 	if err != nil {
 		return err
 	}
@@ -169,7 +169,7 @@ func (o connectOptions) run(cmd *cobra.Command, contexts []string) error {
 		if err := o.checkBoth(cmd, first, second, links); err != nil {
 			return err
 		}
-		if links, err = o.links(cmd, first, second); err != nil {
+		if links, err = o.planLinks(cmd, first, second); err != nil {
 			return err
 		}
 	}
@@ -206,11 +206,11 @@ func printResult(cmd *cobra.Command, links, unverified []*peering.Link) {
 }
 
 // links returns the link for each token, as soon as all can be copied.
-func (o connectOptions) links(cmd *cobra.Command, first, second site) (links []*peering.Link, err error) {
+func (o connectOptions) planLinks(cmd *cobra.Command, first, second site) (links []*peering.Link, err error) {
 	err = waitUntilReady(cmd, o.timeout)(func(ctx context.Context) error {
 		links = nil
 		for _, name := range slices.Compact(slices.Sorted(slices.Values(o.pools))) {
-			ofPool, err := o.poolLinks(ctx, name, first, second)
+			ofPool, err := o.planPool(ctx, name, first, second)
 			if err != nil {
 				return err
 			}
@@ -222,10 +222,10 @@ func (o connectOptions) links(cmd *cobra.Command, first, second site) (links []*
 	return links, err
 }
 
-func (o connectOptions) poolLinks(ctx context.Context, name string, first, second site) (_ []*peering.Link, err error) {
-	var tokens [2]peering.Issued
+func (o connectOptions) planPool(ctx context.Context, name string, first, second site) (_ []*peering.Link, err error) {
+	var tokens [2]peering.IssuedToken
 	for i, issuer := range []site{first, second} {
-		if tokens[i], err = issuer.issue(ctx, peering.Mirror{Kind: peering.Pool, Name: name}); err != nil {
+		if tokens[i], err = issuer.readToken(ctx, peering.Resource{Kind: peering.PoolKind, Name: name}); err != nil {
 			return nil, output.ErrorAbout(err, issuer.flags)
 		}
 	}
@@ -242,7 +242,7 @@ func (o connectOptions) poolLinks(ctx context.Context, name string, first, secon
 
 // printChanges prints the changes after a word such as "would", and returns the number of links whose token
 // changes.
-func printChanges(cmd *cobra.Command, links []*peering.Link, word string) (changed int) {
+func printChanges(cmd *cobra.Command, links []*peering.Link, willOrWould string) (changed int) {
 	var warnings []advice.Warning
 	for _, l := range links {
 		warnings = append(warnings, l.Warnings...)
@@ -254,7 +254,7 @@ func printChanges(cmd *cobra.Command, links []*peering.Link, word string) (chang
 				"get its key", l, source))
 		}
 		for _, change := range l.Changes() {
-			output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: %s %s", l, word, change))
+			output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: %s %s", l, willOrWould, change))
 		}
 		if l.HasCurrentToken() {
 			output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: the token is current", l))

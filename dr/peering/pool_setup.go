@@ -33,8 +33,8 @@ const directionKey = "direction"
 type poolSetup struct {
 	site Site
 	// listed has secretNames, and secrets those of them that exist and that the user may read.
-	listed  []string
-	secrets map[string]*corev1.Secret
+	secretNames []string
+	secrets     map[string]*corev1.Secret
 	// missing has the listed Secrets that do not exist.
 	missing []string
 	// peers are those in Ceph, or with cephErr those that Rook has reported.
@@ -43,12 +43,12 @@ type poolSetup struct {
 }
 
 func (s Site) readPoolSetup(ctx context.Context, pool string) (poolSetup, error) {
-	object, err := s.rookObject(ctx, string(Pool), pool)
+	object, err := s.rookObject(ctx, string(PoolKind), pool)
 	if err != nil {
 		return poolSetup{}, err
 	}
-	setup := poolSetup{site: s, listed: secretNamesOf(object), secrets: map[string]*corev1.Secret{}}
-	for _, name := range setup.listed {
+	setup := poolSetup{site: s, secretNames: secretNamesOf(object), secrets: map[string]*corev1.Secret{}}
+	for _, name := range setup.secretNames {
 		secret := &corev1.Secret{}
 		switch err := s.Client.Get(ctx, client.ObjectKey{Namespace: s.Namespace, Name: name}, secret); {
 		case err == nil:
@@ -97,7 +97,7 @@ func isPeer(peer rbd.MirrorPeer, token Token) bool {
 // directions returns how the cluster has imported the token, in its Secrets and in Ceph.
 func (s poolSetup) directions(token Token) sets.Set[string] {
 	found := sets.New[string]()
-	for _, secret := range (stored{secretNames: s.listed, secrets: s.secrets}).copies(token) {
+	for _, secret := range (importerState{secretNames: s.secretNames, secrets: s.secrets}).secretsOfIssuer(token) {
 		found.Insert(string(secret.Data[directionKey]))
 	}
 	if len(found) > 0 {
@@ -113,26 +113,26 @@ func (s poolSetup) directions(token Token) sets.Set[string] {
 }
 
 // checkImport returns why Rook or Ceph would not import the token.
-func (s poolSetup) checkImport(issued Issued) error {
+func (s poolSetup) checkImport(issued IssuedToken) error {
 	const onePeer = "Ceph imports only one peer for a pool: use another pool, or remove that peer with the " +
 		"disconnect command"
 	hasToken := false
-	for _, name := range s.listed {
-		_, isCopy := copyOf(issued.Token, s.secrets[name])
-		hasToken = hasToken || isCopy
+	for _, name := range s.secretNames {
+		_, isOfIssuer := tokenOfSameCluster(issued.Token, s.secrets[name])
+		hasToken = hasToken || isOfIssuer
 		switch {
-		case isCopy, name == issued.Secret().Name:
+		case isOfIssuer, name == issued.Secret().Name:
 		case slices.Contains(s.missing, name):
 			return fmt.Errorf("%s in %s lists Secret %s, which does not exist, and this stops Rook from importing "+
-				"other tokens. Remove it from spec.mirroring.peers.secretNames", issued.Mirror, s.site.Name, name)
+				"other tokens. Remove it from spec.mirroring.peers.secretNames", issued.Pool, s.site.Name, name)
 		default:
 			return fmt.Errorf("%s in %s lists Secret %s, which is not known to be a token of %s. %s",
-				issued.Mirror, s.site.Name, name, issued.Issuer.Name, onePeer)
+				issued.Pool, s.site.Name, name, issued.Issuer.Name, onePeer)
 		}
 	}
 	isIssuer := func(peer rbd.MirrorPeer) bool { return isPeer(peer, issued.Token) }
 	if len(s.peers) > 0 && !hasToken && !slices.ContainsFunc(s.peers, isIssuer) {
-		return fmt.Errorf("%s in %s has the peer %q. %s", issued.Mirror, s.site.Name, s.peers[0].Site,
+		return fmt.Errorf("%s in %s has the peer %q. %s", issued.Pool, s.site.Name, s.peers[0].Site,
 			onePeer)
 	}
 	return nil
@@ -140,12 +140,12 @@ func (s poolSetup) checkImport(issued Issued) error {
 
 // poolLinks returns the links of a pool, given the tokens of both clusters. from is the name of the only cluster that
 // sends, or empty. A mirror that exists keeps its direction, and a new one has both without from. It writes nothing.
-func poolLinks(ctx context.Context, tokens [2]Issued, from string) ([]*Link, error) {
+func poolLinks(ctx context.Context, tokens [2]IssuedToken, from string) ([]*Link, error) {
 	var setups [2]poolSetup
 	var directions [2]sets.Set[string]
 	for i, own := range tokens {
 		var err error
-		if setups[i], err = own.Issuer.readPoolSetup(ctx, own.Mirror.Name); err != nil {
+		if setups[i], err = own.Issuer.readPoolSetup(ctx, own.Pool.Name); err != nil {
 			return nil, err
 		}
 		directions[i] = setups[i].directions(tokens[1-i].Token)
@@ -159,17 +159,17 @@ func poolLinks(ctx context.Context, tokens [2]Issued, from string) ([]*Link, err
 	if from != "" && from != existing && len(directions[0])+len(directions[1]) > 0 {
 		return nil,
 			fmt.Errorf("%s is already mirrored to %s: omit --from for this pool, or disconnect it first",
-				tokens[0].Mirror, from)
+				tokens[0].Pool, from)
 	}
 	from = cmp.Or(from, existing)
 	var links []*Link
 	for i, importer := range setups {
 		// A sender gets one more peer too. That only matters if it imports a token itself.
-		isSender, listsTokens := importer.site.Name == from, len(importer.listed) > 0
+		isSender, listsTokens := importer.site.Name == from, len(importer.secretNames) > 0
 		if isSender && !listsTokens {
 			continue
 		}
-		if from == "" && !listsTokens && len(setups[1-i].listed) > 0 {
+		if from == "" && !listsTokens && len(setups[1-i].secretNames) > 0 {
 			// A mirror that was set up by hand can be one-way only because this cluster has no daemon.
 			if hasDaemon, err := importer.site.rbdMirror().Exists(ctx); err == nil && !hasDaemon {
 				continue
@@ -193,7 +193,7 @@ func poolLinks(ctx context.Context, tokens [2]Issued, from string) ([]*Link, err
 }
 
 // checkKeyType returns an error if the Ceph of the importer cannot read the key of the token.
-func checkKeyType(issued Issued, importer Site) error {
+func checkKeyType(issued IssuedToken, importer Site) error {
 	if !isAES256K(issued.Token.field(keyField)) || readsAES256K(importer.CephVersion) {
 		return nil
 	}

@@ -80,7 +80,7 @@ func readSite(ctx context.Context, c cluster.Connection, name string) (site, err
 	return s, nil
 }
 
-func warnOfExternalMons(cmd *cobra.Command, sites ...site) {
+func warnAboutExternalMons(cmd *cobra.Command, sites ...site) {
 	var warnings []advice.Warning
 	for _, s := range sites {
 		if s.snapshot.List.External && !s.HasOwnAddresses {
@@ -95,10 +95,10 @@ func warnOfExternalMons(cmd *cobra.Command, sites ...site) {
 }
 
 // issue returns the current token. The error is a PendingError while the token cannot be copied.
-func (s site) issue(ctx context.Context, what peering.Mirror) (peering.Issued, error) {
+func (s site) readToken(ctx context.Context, pool peering.Resource) (peering.IssuedToken, error) {
 	input, err := s.connection.ReadCephCluster(ctx, s.Namespace)
 	if err != nil {
-		return peering.Issued{}, err
+		return peering.IssuedToken{}, err
 	}
-	return peering.Issue(ctx, s.Site, input.Snapshot, what)
+	return peering.ReadIssuedToken(ctx, s.Site, input.Snapshot, pool)
 }

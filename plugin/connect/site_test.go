@@ -34,13 +34,13 @@ type issuerCase struct {
 }
 
 // issue reads the site and its token, as connect does, and records that west has the token.
-func (p issuerCase) issue(t *testing.T) (s site, issued peering.Issued, err error) {
+func (p issuerCase) issue(t *testing.T) (s site, issued peering.IssuedToken, err error) {
 	t.Helper()
 	objects := []client.Object{&corev1.ConfigMap{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "rook-clusterset", Name: v1alpha1.SettingsName},
 		Data:       map[string]string{v1alpha1.SettingsKey: p.settings},
 	}}
-	pool := kube.Object(kube.CephCluster.WithVersion("v1").GroupVersion().WithKind(string(peering.Pool)))
+	pool := kube.Object(kube.CephCluster.WithVersion("v1").GroupVersion().WithKind(string(peering.PoolKind)))
 	pool.SetNamespace("rook-ceph")
 	pool.SetName("replica-pool")
 	objects = append(objects, pool)
@@ -56,7 +56,7 @@ func (p issuerCase) issue(t *testing.T) (s site, issued peering.Issued, err erro
 	if s, err = readSite(t.Context(), c, "east"); err != nil {
 		return s, issued, err
 	}
-	if issued, err = s.issue(t.Context(), peering.Mirror{Kind: peering.Pool, Name: p.pool}); err != nil {
+	if issued, err = s.readToken(t.Context(), peering.Resource{Kind: peering.PoolKind, Name: p.pool}); err != nil {
 		return s, issued, err
 	}
 	return s, issued, issued.Record(t.Context(), "west")

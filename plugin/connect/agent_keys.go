@@ -16,9 +16,9 @@ import (
 func (o connectOptions) planKeys(cmd *cobra.Command, first, second site) (exchange peering.KeyExchange, err error) {
 	err = waitUntilReady(cmd, o.timeout)(func(ctx context.Context) (err error) {
 		// All pools of a cluster have the same token.
-		var tokens [2]peering.Issued
+		var tokens [2]peering.IssuedToken
 		for i, issuer := range []site{first, second} {
-			if tokens[i], err = issuer.issue(ctx, peering.Mirror{Kind: peering.Pool, Name: o.pools[0]}); err != nil {
+			if tokens[i], err = issuer.readToken(ctx, peering.Resource{Kind: peering.PoolKind, Name: o.pools[0]}); err != nil {
 				return output.ErrorAbout(err, issuer.flags)
 			}
 		}
@@ -29,13 +29,13 @@ func (o connectOptions) planKeys(cmd *cobra.Command, first, second site) (exchan
 }
 
 // printKeyChanges prints the changes after a word such as "would", and returns whether there are any.
-func printKeyChanges(cmd *cobra.Command, exchange peering.KeyExchange, links []*peering.Link, word string) (hasChanges bool) {
+func printKeyChanges(cmd *cobra.Command, exchange peering.KeyExchange, links []*peering.Link, willOrWould string) (hasChanges bool) {
 	if exchange.Warning != "" {
 		output.Warn(cmd.ErrOrStderr(), advice.Warning{Text: exchange.Warning})
 	}
 	for _, agent := range exchange.Agents {
 		for _, change := range agent.Changes {
-			output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: %s %s", agent, word, change))
+			output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: %s %s", agent, willOrWould, change))
 			hasChanges = true
 		}
 		if len(agent.Changes) == 0 {

@@ -13,7 +13,7 @@ import (
 )
 
 func planWithCopies(east, west *testSite, givenUp ...string) ([]*Link, error) {
-	links, err := poolLinks(east.t.Context(), [2]Issued{east.Issued, west.Issued}, "")
+	links, err := poolLinks(east.t.Context(), [2]IssuedToken{east.IssuedToken, west.IssuedToken}, "")
 	require.NoError(east.t, err)
 	return links, planCopies(east.t.Context(), links, givenUp)
 }

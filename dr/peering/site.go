@@ -24,9 +24,9 @@ type Kind string
 
 // The kinds whose images Ceph mirrors.
 const (
-	Pool Kind = "CephBlockPool"
+	PoolKind Kind = "CephBlockPool"
 	// radosNamespace is mirrored with the token of its pool.
-	radosNamespace Kind = "CephBlockPoolRadosNamespace"
+	radosNamespaceKind Kind = "CephBlockPoolRadosNamespace"
 )
 
 // Rook's names for mirroring (rook v1.20 pkg/operator/ceph).
@@ -37,21 +37,21 @@ const (
 	// poolKey has the name of the pool in that Secret.
 	poolKey = "pool"
 	// daemonKind is the kind that creates rbd-mirror.
-	daemonKind = "CephRBDMirror"
+	rbdMirrorKind = "CephRBDMirror"
 )
 
 // Mirror is a pool or a RADOS namespace, which has the same name in both clusters.
-type Mirror struct {
+type Resource struct {
 	Kind Kind
 	Name string
 }
 
-func (m Mirror) String() string { return string(m.Kind) + " " + m.Name }
+func (r Resource) String() string { return string(r.Kind) + " " + r.Name }
 
 // secretName returns the name that the token of a cluster has in its peer. It differs from the name of Rook's Secret,
 // because the peer can have its own token under that name.
-func (m Mirror) secretName(clusterID string) string {
-	return strings.ReplaceAll(strings.ToLower(secretPrefix+clusterID+"-"+m.Name), "_", "-")
+func (r Resource) secretName(clusterID string) string {
+	return strings.ReplaceAll(strings.ToLower(secretPrefix+clusterID+"-"+r.Name), "_", "-")
 }
 
 // Site is the namespace of a CephCluster in one of the two clusters.
@@ -105,7 +105,7 @@ var secretNamesPath = []string{"spec", "mirroring", "peers", "secretNames"}
 
 // leaveSecretNames is the remedy if a tool reverts our write. Helm, Flux and Argo CD keep a list that their manifest
 // doesn't have, whereas a committed list goes out of date.
-const leaveSecretNames = "Remove spec.mirroring.peers.secretNames from the source manifest, and then run the " +
+const revertedListRemedy = "Remove spec.mirroring.peers.secretNames from the source manifest, and then run the " +
 	"command again. If the list has other peers, connect them again too"
 
 func secretNamesOf(object *unstructured.Unstructured) []string {
@@ -115,9 +115,9 @@ func secretNamesOf(object *unstructured.Unstructured) []string {
 
 // writeSecretNames fails if the list has changed since the plan, because the patch replaces the whole list. A change of
 // the status, which Rook writes every minute, is no obstacle.
-func (s Site) writeSecretNames(ctx context.Context, m Mirror, planned, names []string) error {
+func (s Site) writeSecretNames(ctx context.Context, r Resource, planned, names []string) error {
 	return retry.RetryOnConflict(retry.DefaultRetry, func() error {
-		before, err := s.rookObject(ctx, string(m.Kind), m.Name)
+		before, err := s.rookObject(ctx, string(r.Kind), r.Name)
 		if err != nil {
 			return err
 		}

@@ -24,7 +24,7 @@ import (
 
 // testSite is a cluster with the pool data. peers is the JSON of the peers in its Ceph.
 type testSite struct {
-	Issued
+	IssuedToken
 
 	t     *testing.T
 	peers string
@@ -37,7 +37,7 @@ type testSite struct {
 func newTestSite(t *testing.T, name string) *testSite {
 	t.Helper()
 	s := &testSite{t: t, peers: "[]", images: "[]", delay: "{}"}
-	s.Mirror = Mirror{Pool, "data"}
+	s.Pool = Resource{PoolKind, "data"}
 	s.Token = Token{
 		map[string]any{
 			"fsid": "f-" + name, "key": "key-" + name, "mon_host": fmt.Sprintf("242.0.0.%d", name[0]),
@@ -102,7 +102,7 @@ func (s *testSite) create(manifest string) {
 }
 
 func (s *testSite) patchPool(patch string) {
-	pool, err := s.Issuer.rookObject(s.t.Context(), string(Pool), "data")
+	pool, err := s.Issuer.rookObject(s.t.Context(), string(PoolKind), "data")
 	require.NoError(s.t, err)
 	require.NoError(s.t,
 		s.Issuer.Client.Patch(s.t.Context(), pool, client.RawPatch(types.MergePatchType, []byte(patch))))
@@ -134,7 +134,7 @@ func (s *testSite) secrets() map[string]string {
 func (s *testSite) once(try func(context.Context) error) error { return try(s.t.Context()) }
 
 func (s *testSite) connect(peer *testSite, from string) []*Link {
-	links, err := poolLinks(s.t.Context(), [2]Issued{s.Issued, peer.Issued}, from)
+	links, err := poolLinks(s.t.Context(), [2]IssuedToken{s.IssuedToken, peer.IssuedToken}, from)
 	require.NoError(s.t, err)
 	require.NoError(s.t, Apply(s.t.Context(), links, s.once))
 	return links
@@ -177,7 +177,7 @@ func TestRefusalsBeforeTheFirstWrite(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			east, west := newTestSite(t, "east"), newTestSite(t, "west")
 			c.prepare(east, west)
-			_, err := poolLinks(t.Context(), [2]Issued{east.Issued, west.Issued}, c.from)
+			_, err := poolLinks(t.Context(), [2]IssuedToken{east.IssuedToken, west.IssuedToken}, c.from)
 			require.ErrorContains(t, err, c.want)
 		})
 	}
@@ -187,7 +187,7 @@ func TestTokenIsRenewedIfOnlyTheReceiverHasADaemon(t *testing.T) {
 	east, west := newTestSite(t, "east"), newTestSite(t, "west")
 	west.importByHand(east.Token.WithMonHost(oldMons), "")
 	east.removeDaemon()
-	links, err := poolLinks(t.Context(), [2]Issued{east.Issued, west.Issued}, "")
+	links, err := poolLinks(t.Context(), [2]IssuedToken{east.IssuedToken, west.IssuedToken}, "")
 	require.NoError(t, err)
 	require.Len(t, links, 1)
 	require.Contains(t, links[0].Changes(), "restart rbd-mirror")
@@ -200,7 +200,7 @@ func TestSourceOfAOneWayMirrorGetsNoKey(t *testing.T) {
 			if from == "" {
 				west.importByHand(east.Token.with(keyField, "old"), "rx-only")
 			}
-			links, err := poolLinks(t.Context(), [2]Issued{east.Issued, west.Issued}, from)
+			links, err := poolLinks(t.Context(), [2]IssuedToken{east.IssuedToken, west.IssuedToken}, from)
 			require.NoError(t, err)
 			require.Len(t, links, 1)
 			require.NoError(t, links[0].write(t.Context()))
@@ -240,7 +240,7 @@ func TestVerifyReports(t *testing.T) {
 func TestTokenIsNotRecordedIfTheOwnerRestoresTheList(t *testing.T) {
 	east, west := newTestSite(t, "east"), newTestSite(t, "west")
 	west.importByHand(east.Token.WithMonHost(oldMons), "")
-	links, err := poolLinks(t.Context(), [2]Issued{east.Issued, west.Issued}, "")
+	links, err := poolLinks(t.Context(), [2]IssuedToken{east.IssuedToken, west.IssuedToken}, "")
 	require.NoError(t, err)
 	err = Apply(t.Context(), links, func(try func(context.Context) error) error {
 		west.list("by-hand")
