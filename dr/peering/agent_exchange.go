@@ -20,12 +20,15 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// KeyExchange gives the volume agent of each cluster a read-only key for the other cluster. The agents reread their
-// keys, so it never restarts anything.
+// KeyExchange is the plan to give the volume agent of each cluster a read-only key for the other cluster. The agents
+// reread their keys, so an exchange never restarts anything. The zero value changes nothing.
+//
+// In each cluster, the exchange creates a CephClient called the reader, for which Rook generates a key. It then copies
+// that key into a Secret in the other cluster, where the agent finds it.
 type KeyExchange struct {
 	// Agents describes the changes in each of the two clusters. It is empty if no keys are exchanged.
 	Agents []AgentChanges
-	// Warning says why no keys are exchanged. It is empty if the clusters don't use the agent.
+	// Warning explains why no keys are exchanged. It is empty if they are, or if the clusters don't use the agent.
 	Warning string
 
 	sides []*agentSide
@@ -41,16 +44,16 @@ type AgentChanges struct {
 
 func (a AgentChanges) String() string { return "Volume agent in " + a.Cluster }
 
-// agentSide is the part of a KeyExchange in one cluster.
+// agentSide is the part of a KeyExchange that takes place in one cluster.
 type agentSide struct {
 	site Site
-	// token is the peer token of this cluster, whose mons the other agent gets too.
+	// token is this cluster's peer token. The other agent gets the token's mon addresses along with its key.
 	token Token
 	other *agentSide
 	peer  agentPeer
 	// readable are the pools that the other agent may read, including the data pools.
 	readable []string
-	// existing are the objects that are kept, and leftovers revokes those that can't be kept.
+	// existing has the objects of an earlier exchange that can be reused. If they can't, leftovers deletes them first.
 	existing  keyObjects
 	leftovers *Revocation
 	// changes describes the writes in this cluster.
@@ -61,8 +64,9 @@ func noExchange(format string, args ...any) KeyExchange {
 	return KeyExchange{Warning: fmt.Sprintf(format, args...)}
 }
 
-// PlanKeyExchange plans the exchange between the issuers of two pool tokens, without writing anything. connecting are
-// the pools that this run connects. The plan is empty if the user may not read CephClients.
+// PlanKeyExchange plans the exchange between the issuers of two tokens, without writing anything. connecting names the
+// pools that are about to be connected, which count as mirrored already. The plan is empty if the user isn't allowed to
+// read CephClients.
 func PlanKeyExchange(ctx context.Context, tokens [2]IssuedToken, connecting []string) (KeyExchange, error) {
 	var agents [2]*unstructured.Unstructured
 	for i, own := range tokens {
@@ -123,7 +127,7 @@ func PlanKeyExchange(ctx context.Context, tokens [2]IssuedToken, connecting []st
 	return exchange, nil
 }
 
-// mirroredBetween returns those of the pools that the two clusters mirror in any direction, or are about to.
+// mirroredPoolsAmong returns those of the pools that the two clusters mirror in either direction, or are about to.
 func mirroredPoolsAmong(ctx context.Context, tokens [2]IssuedToken, pools, connecting []string) (shared []string, _ error) {
 	for _, pool := range pools {
 		if slices.Contains(connecting, pool) {
@@ -148,7 +152,8 @@ func mirroredPoolsAmong(ctx context.Context, tokens [2]IssuedToken, pools, conne
 	return shared, nil
 }
 
-// readExisting reads the objects of an earlier exchange. If they must be left alone, it returns a message that says so.
+// readExisting reads the objects of an earlier exchange, and decides whether to reuse or replace them. If they belong
+// to somebody else or to a peer that is still connected, it returns a message that explains the conflict.
 func (a *agentSide) readExisting(ctx context.Context) (conflict string, _ error) {
 	found, err := a.site.readKeyObjects(ctx)
 	if err != nil {
@@ -185,12 +190,14 @@ func (a *agentSide) readExisting(ctx context.Context) (conflict string, _ error)
 	return "", nil
 }
 
+// planChanges describes the writes that Apply is going to make in this cluster.
 func (a *agentSide) planChanges(ctx context.Context) error {
 	addChange := func(format string, args ...any) { a.changes = append(a.changes, fmt.Sprintf(format, args...)) }
 	if a.leftovers != nil {
 		addChange("revoke the keys that are left from an earlier connection")
 	}
-	peerName, readable := a.other.site.Name, strings.Join(a.readable, ", ")
+	peerName := a.other.site.Name
+	readable := strings.Join(a.readable, ", ")
 	switch reader := a.existing.reader; {
 	case reader == nil:
 		addChange("create CephClient %s, which lets the agent in %s read %s", v1alpha1.AgentReaderName, peerName, readable)
@@ -239,7 +246,8 @@ func (a *agentSide) readerKey(ctx context.Context) (string, error) {
 	return string(secret.Data[v1alpha1.AgentKeyKey]), nil
 }
 
-// outdatedInSecret returns what is outdated in the existing Secret, such as "an old key", or "".
+// outdatedInSecret describes what is outdated in the existing Secret, such as "an old key". It returns "" if the Secret
+// is current.
 func (a *agentSide) outdatedInSecret(key string) string {
 	data := a.existing.secret.Data
 	stored := partialToken(string(data[v1alpha1.AgentKeyKey]), string(data[v1alpha1.AgentMonHostKey]))
@@ -255,7 +263,8 @@ func (a *agentSide) outdatedInSecret(key string) string {
 	return ""
 }
 
-// Apply makes the changes. Another run continues after an error.
+// Apply writes the readers in both clusters, waits until Rook has generated their keys, and copies each key to the
+// other cluster. After an error or an interruption, it is safe to plan and apply again.
 func (e KeyExchange) Apply(ctx context.Context, wait Wait) error {
 	for _, side := range e.sides {
 		if side.leftovers != nil {

@@ -19,7 +19,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// keyObjects are what connect creates in one cluster for the volume agents. Each is nil if it doesn't exist.
+// keyObjects are the objects that connect creates in one cluster for the volume agents. A field is nil if its object
+// doesn't exist.
 type keyObjects struct {
 	// reader is the CephClient whose key the other cluster's agent uses.
 	reader *unstructured.Unstructured
@@ -27,7 +28,7 @@ type keyObjects struct {
 	secret *corev1.Secret
 }
 
-// agentPeer is the cluster with which the keys were exchanged.
+// agentPeer identifies the cluster with which keys were exchanged. It is stored in annotations of both keyObjects.
 type agentPeer struct {
 	fsid string
 	// pools are the agent's pools that are mirrored with that cluster, in sorted order and without the data pools.
@@ -55,7 +56,7 @@ func (p agentPeer) recordIn(object metav1.Object) {
 	object.SetAnnotations(annotations)
 }
 
-// withoutForeign returns the objects that connect has created, and the kinds and names of the others.
+// splitByCreator returns the objects that connect has created, and the kinds and names of those that it hasn't.
 func (k keyObjects) splitByCreator() (own keyObjects, foreign []string) {
 	own = k
 	if k.reader != nil && !v1alpha1.IsManaged(k.reader.GetLabels()) {
@@ -123,7 +124,7 @@ func (s Site) findSecret(ctx context.Context, name string) (*corev1.Secret, erro
 	return secret, nil
 }
 
-// readKeyObjects returns what it could read, even together with an error.
+// readKeyObjects reads the reader and the Secret. If reading the Secret fails, it returns the reader with the error.
 func (s Site) readKeyObjects(ctx context.Context) (k keyObjects, err error) {
 	if k.reader, err = s.findRookObject(ctx, rook.CephClientKind, v1alpha1.AgentReaderName); err != nil {
 		return k, err
@@ -159,7 +160,8 @@ func isReaderCurrent(reader *unstructured.Unstructured, peer agentPeer, readable
 	return peer.isRecordedIn(reader) && maps.Equal(caps, readerCaps(readable))
 }
 
-// updateReader changes the pools of the reader. The other fields stay, because an admin rotates the key with them.
+// updateReader changes the pools that the reader has access to. It leaves the other fields alone, because an admin uses
+// them to rotate the key.
 func (s Site) updateReader(
 	ctx context.Context, reader *unstructured.Unstructured, peer agentPeer, readable []string,
 ) error {

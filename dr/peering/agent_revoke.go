@@ -14,16 +14,17 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Revocation takes pools away from the key that the peer's volume agent has for one cluster. When no pool remains, it
-// deletes that key, and the Secret with the key for the peer.
+// Revocation is the plan to take the disconnected pools away from the key that the peer's volume agent has for one
+// cluster. If no pool remains, it deletes that key, as well as the Secret with the local agent's key for the peer.
 type Revocation struct {
 	site Site
 	// own has only the objects that connect has created.
 	own keyObjects
 	// hasForeignReader is true if the Ceph user belongs to a CephClient that connect hasn't created.
 	hasForeignReader bool
-	remaining        agentPeer
-	revokedPools     []string
+	// remaining has the pools that stay connected, and revokedPools those that the peer can no longer read.
+	remaining    agentPeer
+	revokedPools []string
 }
 
 func (r *Revocation) String() string { return "Volume agent in " + r.site.Name }
@@ -51,7 +52,8 @@ func planRevocations(ctx context.Context, removals []*Removal) ([]*Revocation, e
 	return revocations, nil
 }
 
-// planRevocation returns nil if there is nothing to revoke, or if the user may not read CephClients.
+// planRevocation plans the revocation in one cluster. It returns nil if there is nothing to revoke, or if the user
+// isn't allowed to read CephClients.
 func planRevocation(
 	ctx context.Context, site Site, isDisconnected func(fsid string) bool, pools []string,
 ) (*Revocation, error) {
@@ -89,7 +91,7 @@ func planRevocation(
 	return r, nil
 }
 
-// Changes describes what Apply would write.
+// Changes returns a phrase for each change that the revocation would make.
 func (r *Revocation) Changes() (changes []string) {
 	if len(r.remaining.pools) > 0 {
 		return []string{"revoke the peer's read access to " + strings.Join(r.revokedPools, ", ")}
@@ -103,7 +105,8 @@ func (r *Revocation) Changes() (changes []string) {
 	return changes
 }
 
-// apply makes the changes. The Secret comes last, so that it tells the next run about an interrupted one.
+// apply makes the changes. The Secret is changed last, so that the run after an interruption still finds what is left
+// to do.
 func (r *Revocation) apply(ctx context.Context, wait Wait) error {
 	if len(r.remaining.pools) > 0 {
 		return r.restrictToRemainingPools(ctx, wait)
@@ -122,6 +125,7 @@ func (r *Revocation) apply(ctx context.Context, wait Wait) error {
 	return nil
 }
 
+// restrictToRemainingPools removes the revoked pools from the reader's caps, and updates the recorded list of pools.
 func (r *Revocation) restrictToRemainingPools(ctx context.Context, wait Wait) error {
 	if reader := r.own.reader; reader != nil {
 		readable := slices.DeleteFunc(rook.ClientPools(reader, "osd"),
@@ -149,6 +153,7 @@ func (r *Revocation) restrictToRemainingPools(ctx context.Context, wait Wait) er
 	return nil
 }
 
+// deleteReader deletes the CephClient, and only succeeds once its key is gone from Ceph.
 func (r *Revocation) deleteReader(ctx context.Context, wait Wait) error {
 	const name = v1alpha1.AgentReaderName
 	if r.own.reader != nil {

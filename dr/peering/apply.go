@@ -17,15 +17,16 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
 )
 
-// Wait calls try until its error is no PendingError or the time is up, and returns the last error.
+// Wait calls try repeatedly for as long as it returns an obstacle.PendingError, and returns its last result. The caller
+// supplies this function, and so decides on the timeout and on how progress is shown.
 type Wait func(try func(context.Context) error) error
 
-// Apply makes the changes of the links, restarts the mirror daemons whose tokens have changed, and records the tokens.
-// Another run continues after an error.
+// Apply makes the planned changes of the links, restarts the mirror daemons whose tokens have changed, and records the
+// tokens. It is the first step of Connect. After an error or an interruption, it is safe to plan and apply again.
 func Apply(ctx context.Context, links []*Link, wait Wait) error {
 	renewed := slices.DeleteFunc(slices.Clone(links), func(l *Link) bool { return !l.plan.restart })
 	for _, l := range renewed {
-		// Without a toolbox, the renewal could not end. So that error comes before the first write.
+		// A renewal can't be completed without the toolbox, so we try the toolbox before the first write.
 		if err := l.checkImported(ctx); err != nil && !obstacle.IsPending(err) {
 			return err
 		}
@@ -45,13 +46,14 @@ func Apply(ctx context.Context, links []*Link, wait Wait) error {
 		}
 	}
 	for _, l := range renewed {
-		// A daemon that starts with the old mons tries them for five minutes.
+		// The import has to come before the restart. A daemon that starts with the old mons keeps trying them for five
+		// minutes.
 		if err := wait(l.checkApplied); err != nil {
 			return err
 		}
 	}
 	for i, l := range renewed {
-		// One daemon mirrors all pools of its cluster.
+		// One daemon mirrors all the pools of its cluster, so it only has to restart once.
 		hasSameDaemon := func(other *Link) bool { return other.importer.Name == l.importer.Name }
 		if !slices.ContainsFunc(renewed[:i], hasSameDaemon) {
 			if err := l.importer.restartDaemon(ctx, wait); err != nil {
@@ -65,8 +67,9 @@ func Apply(ctx context.Context, links []*Link, wait Wait) error {
 	return recordTokens(ctx, links, wait)
 }
 
-// restartOldPods makes the restarts of PlanLocalRestarts. They come before the first write, so that an interrupted run
-// does not stop a mirror that works. A daemon whose own token is renewed restarts later, after the import.
+// restartStalePods carries out the restarts that PlanLocalRestarts has planned. They come before any token is written,
+// so that an interrupted run doesn't stop a working mirror. A daemon whose own token is renewed restarts later instead,
+// after the import.
 func restartStalePods(ctx context.Context, links []*Link, wait Wait) error {
 	for _, l := range links {
 		for _, old := range l.plan.restartFirst {
@@ -78,7 +81,7 @@ func restartStalePods(ctx context.Context, links []*Link, wait Wait) error {
 	return nil
 }
 
-// recordTokens stores the record of each token in the cluster of its issuer.
+// recordTokens records in each issuer's cluster which token its peer now has.
 func recordTokens(ctx context.Context, links []*Link, wait Wait) error {
 	for _, l := range links {
 		if l.plan.awaitImport {
@@ -122,8 +125,8 @@ func (s Site) gracePeriod(ctx context.Context) *int64 {
 	return new(int64(transferGracePeriod.Seconds()))
 }
 
-// restartPods evicts pods of a mirror daemon, and waits for new ones. A change of the Deployment would restart
-// them twice, because Rook reverts it.
+// restartPods evicts the given rbd-mirror pods, and waits until they are gone and a new one is ready. Changing the
+// Deployment instead would restart them twice, because Rook reverts the change.
 func (s Site) restartPods(ctx context.Context, old []corev1.Pod, wait Wait) error {
 	options := &metav1.DeleteOptions{GracePeriodSeconds: s.gracePeriod(ctx)}
 	for i := range old {

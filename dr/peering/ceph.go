@@ -8,11 +8,11 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 )
 
-// Toolbox runs a program of Ceph as the admin, and returns its standard output. The arguments go to the audit log of
-// the API server, so a key belongs into stdin. An error does not contain the standard output.
+// Toolbox runs a Ceph command as the admin in Rook's toolbox, and returns its standard output. The arguments end up in
+// the API server's audit log, so a key must be passed through stdin. Errors never contain the standard output.
 type Toolbox func(ctx context.Context, stdin []byte, command ...string) ([]byte, error)
 
-// decode runs a command and decodes its output, which can contain keys.
+// decode runs a command and decodes its JSON output. It drops the decoder's error, which could quote a key.
 func (run Toolbox) decode(ctx context.Context, into any, command ...string) error {
 	out, err := run(ctx, nil, command...)
 	if err != nil {
@@ -24,7 +24,8 @@ func (run Toolbox) decode(ctx context.Context, into any, command ...string) erro
 	return nil
 }
 
-// poolPeer returns what Ceph has stored about the peer that a token leads to, or nil if the pool has no such peer.
+// poolPeer returns the key and the mons that Ceph has stored for the token's issuer, or nil if the issuer isn't a peer
+// of the pool.
 func (run Toolbox) poolPeer(ctx context.Context, pool string, token Token) (*Token, error) {
 	peers, err := run.poolPeers(ctx, pool)
 	if err != nil {

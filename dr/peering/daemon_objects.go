@@ -12,7 +12,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// daemonObjects returns the CephRBDMirrors in the namespace.
+// cephRBDMirrors returns the CephRBDMirrors in the site's namespace. A missing CRD isn't an error.
 func (s Site) cephRBDMirrors(ctx context.Context) ([]unstructured.Unstructured, error) {
 	list := &unstructured.UnstructuredList{}
 	list.SetAPIVersion(rook.CephGroup + "/" + rook.CephAPIVersion)

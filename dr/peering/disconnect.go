@@ -72,20 +72,22 @@ func (d Disconnection) Apply(ctx context.Context, wait Wait) error {
 	return nil
 }
 
-// Removal takes a peer out of a pool in one cluster. It doesn't delete images, but see CheckLastCopies.
+// Removal is the plan to remove a peer from one pool in one cluster. It doesn't delete any images, although the pool's
+// next peer can make Ceph do so (see CheckLastCopies).
 type Removal struct {
 	setup poolSetup
 	pool  Resource
-	// peerNames are the fsid and the site name of the peer. They are empty if it is gone, and then each peer counts.
+	// peerNames has the peer's fsid and site name. It is empty if the peer is lost, and then any peer matches.
 	peerNames []string
-	// unlisted are the names that leave secretNames, and records the keys that leave the ConfigMap.
+	// removedSecrets are the names to remove from secretNames. records are the keys to remove from the ConfigMap in
+	// which the issued tokens are recorded.
 	removedSecrets, records []string
 }
 
 func (r *Removal) String() string { return fmt.Sprintf("%s in %s", r.pool, r.setup.site.Name) }
 
-// newRemoval reads what the site has of its peer, and writes nothing. peer is nil if that cluster is gone. The pool
-// must then have no other peer.
+// newRemoval finds everything that the site has stored about its peer for a pool, without writing anything. peer is nil
+// if that cluster is lost. It then can't be identified, so the pool must not have any other peers.
 func newRemoval(ctx context.Context, site Site, peer *Site, pool string) (*Removal, error) {
 	setup, err := site.readPoolSetup(ctx, pool)
 	if err != nil {
@@ -124,7 +126,7 @@ func newRemoval(ctx context.Context, site Site, peer *Site, pool string) (*Remov
 	return r, nil
 }
 
-// ownNames returns the fsid and the site name of the cluster.
+// fsidAndSiteName returns the two names by which a peer can know this cluster.
 func (run Toolbox) fsidAndSiteName(ctx context.Context, pool string) ([]string, error) {
 	var cluster struct {
 		FSID string `json:"fsid"`
@@ -149,7 +151,8 @@ func (r *Removal) recordsObject() *corev1.ConfigMap {
 	}
 }
 
-// isOwn returns whether connect has created a Secret, which can be nil. Only a creation sets the type.
+// isCreatedByConnect returns whether connect created the Secret, which may be nil. connect only sets a Secret's type
+// when it creates the Secret, so the field manager of the type tells us.
 func isCreatedByConnect(secret *corev1.Secret) bool {
 	return secret != nil && slices.ContainsFunc(secret.ManagedFields, func(entry metav1.ManagedFieldsEntry) bool {
 		return entry.Manager == v1alpha1.Manager && entry.FieldsV1 != nil &&
@@ -157,7 +160,7 @@ func isCreatedByConnect(secret *corev1.Secret) bool {
 	})
 }
 
-// Changes describes what Disconnect would write. It is empty if nothing of the peer remains.
+// Changes returns a phrase for each change that the removal would make. It is empty if the peer is already gone.
 func (r *Removal) Changes() (changes []string) {
 	for _, name := range r.removedSecrets {
 		if isCreatedByConnect(r.setup.secrets[name]) {
@@ -179,8 +182,9 @@ func (r *Removal) Changes() (changes []string) {
 	return changes
 }
 
-// applyRemovals makes the changes. Each step ends in both clusters before the next begins, because an import of Rook and a
-// running mirror daemon each add their own cluster to the peers of the other one.
+// applyRemovals carries out the removals. Each step finishes in both clusters before the next one starts, because one
+// cluster could otherwise undo the other's step: both Rook's import and a running rbd-mirror add their own cluster to
+// the other cluster's peers. For the same reason, the peers are removed a second time after the restart.
 func applyRemovals(ctx context.Context, removals []*Removal, wait Wait) error {
 	removals = slices.DeleteFunc(slices.Clone(removals), func(r *Removal) bool { return len(r.Changes()) == 0 })
 	restarted := map[string]bool{}
@@ -210,7 +214,8 @@ func (r *Removal) remaining() []string {
 		func(name string) bool { return slices.Contains(r.removedSecrets, name) })
 }
 
-// unlist deletes the Secrets first, because the next run finds them only in the list.
+// removeSecrets deletes the Secrets that connect created, and then takes the peer's Secrets out of secretNames. In the
+// opposite order, the run after an interruption would no longer find the Secrets.
 func (r *Removal) removeSecrets(ctx context.Context) error {
 	if len(r.removedSecrets) == 0 {
 		return nil
@@ -225,7 +230,8 @@ func (r *Removal) removeSecrets(ctx context.Context) error {
 	return r.setup.site.writeSecretNames(ctx, r.pool, r.setup.secretNames, r.remaining())
 }
 
-// checkUnlisted returns a PendingError while a reconcile of Rook can still import the token.
+// checkImportStopped returns a PendingError until Rook has reconciled the new secretNames. Before that, Rook could
+// still import the removed token.
 func (r *Removal) checkImportStopped(ctx context.Context) error {
 	object, err := r.setup.site.rookObject(ctx, string(PoolKind), r.pool.Name)
 	if err != nil {
@@ -241,25 +247,31 @@ func (r *Removal) checkImportStopped(ctx context.Context) error {
 func (r *Removal) removePeers(ctx context.Context) error {
 	run := r.setup.site.Toolbox
 	peers, err := run.poolPeers(ctx, r.pool.Name)
+	if err != nil {
+		return err
+	}
 	for _, peer := range peers {
 		if !r.isPeer(peer.Site) {
 			continue
 		}
-		// Ceph also changes each mirror snapshot of each image.
+		// This can take a long time, because Ceph also updates every mirror snapshot of every image.
 		_, err := run(toolbox.WithRequestTimeout(ctx, time.Hour), nil, "rbd", "mirror", "pool", "peer", "remove",
 			r.pool.Name, peer.UUID)
 		if err != nil {
 			return err
 		}
 	}
-	return err
+	return nil
 }
 
-// restart restarts rbd-mirror, which would otherwise wait for a dead peer, and copy nothing from the next one.
+// restart restarts rbd-mirror, which would otherwise keep waiting for a dead peer and never copy from the next one.
 func (r *Removal) restart(ctx context.Context, wait Wait) error {
 	pods, err := r.setup.site.rbdMirror().Pods(ctx)
-	if len(pods) == 0 {
+	if err != nil {
 		return err
+	}
+	if len(pods) == 0 {
+		return nil
 	}
 	return r.setup.site.restartPods(ctx, pods, wait)
 }

@@ -8,10 +8,10 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 )
 
-// Member is a cluster with its global IPs.
+// SiteAddresses is a site together with what is known about its global IPs.
 type SiteAddresses struct {
 	Site Site
-	// Ranges are those of its global IPs. If they are unknown, the addresses of the daemons count.
+	// Ranges are the CIDRs from which the site's global IPs come, or empty if they are unknown.
 	Ranges  []netip.Prefix
 	Daemons []inventory.Daemon
 }
@@ -45,7 +45,8 @@ func CheckRanges(a, b SiteAddresses) error {
 	return nil
 }
 
-// CheckDistinct returns an error if two clusters are the same, or have overlapping ranges or the same ID.
+// CheckDistinct returns an error if two sites can't be told apart: they are the same Ceph cluster, their global IPs
+// overlap, or they have the same cluster ID.
 func CheckDistinct(a, b SiteAddresses) error {
 	if a.Site.FSID != "" && a.Site.FSID == b.Site.FSID {
 		return fmt.Errorf("%s and %s lead to the same Ceph cluster, with the fsid %s. Check that the contexts select "+

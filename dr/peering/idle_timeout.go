@@ -30,6 +30,7 @@ func hasIdleTimeout(entries []configEntry, user string) bool {
 // peerUser returns the Ceph user as which the importer's rbd-mirror connects to the issuer.
 func (l *Link) peerUser() string { return "client." + l.issued.Token.field(clientIDField) }
 
+// planIdleTimeout plans to set the idle timeout in the issuer's Ceph cluster, unless an admin has already chosen one.
 func (l *Link) planIdleTimeout(ctx context.Context) error {
 	var entries []configEntry
 	if err := l.issued.Issuer.Toolbox.decode(ctx, &entries, "ceph", "config", "dump", "--format=json"); err != nil {
@@ -45,7 +46,8 @@ func (l *Link) idleTimeoutChange() string {
 		idleTimeoutOption, l.peerUser(), l.issued.Issuer.Name, idleTimeoutSeconds)
 }
 
-// setIdleTimeouts has to come before any cluster gets a token, so that the first connections have the timeout too.
+// setIdleTimeouts sets the planned idle timeouts. It has to run before any cluster gets a token, so that the timeout
+// also applies to the first connections.
 func setIdleTimeouts(ctx context.Context, links []*Link) error {
 	for _, l := range links {
 		if !l.plan.setIdleTimeout {

@@ -20,27 +20,31 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/state/peertoken"
 )
 
-// tokenKey has the token in a Secret, and secretType is the type of Rook's Secrets.
+// tokenKey is the key of the token in a Secret, and secretType is the type that Rook gives its own Secrets.
 const (
 	tokenKey   = "token"
 	secretType = "kubernetes.io/rook"
 )
 
-// Issued is the current token of a cluster for one pool.
+// IssuedToken is a cluster's current peer token, together with the pool that it is going to be imported for. The
+// cluster that the token grants access to is the issuer, and the cluster that receives it is the importer.
 type IssuedToken struct {
 	Pool   Resource
 	Issuer Site
 	Token  Token
-	// KeyGeneration is that of the CephCluster when the token was read.
+	// KeyGeneration is the generation of the token's key, as the CephCluster reported it when the token was read. Rook
+	// increases it with each key rotation.
 	KeyGeneration int64
-	// IsOneWay is true if the importer of a pool only receives. The issuer then gets no key of the importer.
+	// IsOneWay is true if the importer only receives data. In that case, the issuer doesn't get the importer's key.
 	IsOneWay bool
-	// globalMons are the mons of the token that have global IPs. A peer may not reach the external ones.
+	// globalMons are the token's mons without the external ones, which don't have global IPs and may be unreachable for
+	// a peer.
 	globalMons []netip.AddrPort
 }
 
-// Issue returns the current token of the CephCluster in the snapshot. The error is a PendingError while the token
-// cannot be copied.
+// ReadIssuedToken reads the peer token that Rook has created for the CephCluster in the snapshot. It returns an
+// obstacle.PendingError while the token is missing, doesn't list the current mons, or would contain a mon that hasn't
+// moved to its global IP yet.
 func ReadIssuedToken(ctx context.Context, issuer Site, s inventory.Snapshot, pool Resource) (IssuedToken, error) {
 	if _, err := issuer.rookObject(ctx, string(pool.Kind), pool.Name); err != nil {
 		return IssuedToken{}, err
@@ -77,7 +81,7 @@ func ReadIssuedToken(ctx context.Context, issuer Site, s inventory.Snapshot, poo
 	}, nil
 }
 
-// checkGlobalIPs returns an error unless the daemons have the global IPs that rook-clusterset is to give them.
+// checkGlobalIPs returns a PendingError until every mon uses its global IP, unless the site has its own addresses.
 func (s Site) checkGlobalIPs(snapshot inventory.Snapshot) error {
 	if s.HasOwnAddresses {
 		return nil
@@ -95,7 +99,8 @@ func withoutExternalMons(mons []netip.AddrPort, endpoints *corev1.ConfigMap) []n
 	return slices.DeleteFunc(mons, func(mon netip.AddrPort) bool { return !slices.Contains(ofRook, mon.Addr()) })
 }
 
-// currentToken returns the token of Rook's Secret, or a PendingError unless it has the mons of Rook's mon endpoints.
+// currentToken returns the token in Rook's Secret. It returns a PendingError if the token's mons differ from those in
+// Rook's mon endpoints, which is the case until Rook has reconciled a change to the mons.
 func currentToken(secret *corev1.Secret, mons monlist.StoredMons) (Token, error) {
 	token, err := ParseToken(secret.Data[tokenKey])
 	if err != nil {
@@ -110,7 +115,7 @@ func currentToken(secret *corev1.Secret, mons monlist.StoredMons) (Token, error)
 	return token, nil
 }
 
-// Secret returns the Secret for the peer, without a namespace.
+// Secret returns the Secret from which the importer's Rook reads the token. The caller has to set its namespace.
 func (t IssuedToken) Secret() *corev1.Secret {
 	secret := &corev1.Secret{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"},
@@ -124,10 +129,11 @@ func (t IssuedToken) Secret() *corev1.Secret {
 	return secret
 }
 
-// Record stores in the cluster of the issuer that the peer has this token, so that the leader can report its age.
+// Record notes in the issuer's cluster which mons and which key generation the peer has received, so that the manager
+// can warn when the peer's token becomes outdated. The record doesn't contain the key.
 func (t IssuedToken) Record(ctx context.Context, peerID string) error {
 	if t.Issuer.HasOwnAddresses {
-		// No leader would read it.
+		// Only the manager reads the records, and it doesn't look after this cluster.
 		return nil
 	}
 	record := peertoken.Record{Peer: peerID, Pool: t.Pool.Name, Mons: t.globalMons, KeyGeneration: t.KeyGeneration}

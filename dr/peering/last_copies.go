@@ -24,10 +24,11 @@ const (
 	deleteDelayChange  = "set " + rbd.DeleteDelayOption + ", so that a deleted copy stays in the trash for 7 days"
 )
 
-// LastCopiesError names the copies that Ceph would delete although they may be all that is left of their volumes.
+// LastCopiesError means that a change to a pool's peers would make Ceph delete copies that may be all that is left of
+// their volumes.
 type LastCopiesError struct {
 	site, pool string
-	// peer is empty if it is gone.
+	// peer is the name of the other site, or empty if that site is lost.
 	peer string
 	// Names has NAMESPACE/PVC for each copy, or POOL/IMAGE if its PVC is unknown.
 	Names []string
@@ -54,9 +55,11 @@ func (s Site) mirroredImages(ctx context.Context, pool string) ([]rbd.MirroredIm
 	return images, nil
 }
 
-// CheckLastCopies returns a LastCopiesError if the pool has an image that isn't primary, whose original the peer lacks,
-// and that the user hasn't given up. rbd-mirror deletes such an image within a minute of reaching a peer (seen with
-// Ceph 20.2.4). peer is nil if that cluster is gone.
+// CheckLastCopies returns a LastCopiesError if the pool has a non-primary image whose original is missing from the
+// peer. rbd-mirror deletes such an image within a minute of reaching a peer (seen with Ceph 20.2.4).
+//
+// peer is nil if that cluster is lost, in which case every copy is at risk. givenUp names the copies whose loss the
+// user has accepted, each as NAMESPACE/PVC or POOL/IMAGE.
 func (s Site) CheckLastCopies(ctx context.Context, pool string, peer *Site, givenUp []string) error {
 	images, err := s.mirroredImages(ctx, pool)
 	if err != nil {
@@ -78,7 +81,7 @@ func (s Site) CheckLastCopies(ctx context.Context, pool string, peer *Site, give
 		return nil
 	}
 	volumes := &corev1.PersistentVolumeList{}
-	// Without the right to list them, the metadata of the image still has a name.
+	// If the user isn't allowed to list PVs, we can still find the PVC's name in the image's metadata.
 	_ = s.Client.List(ctx, volumes)
 	specs := map[string][]string{}
 	for _, image := range copies {
@@ -110,10 +113,11 @@ func (s Site) CheckLastCopies(ctx context.Context, pool string, peer *Site, give
 	return refusal
 }
 
-// claimOf returns NAMESPACE/PVC for the PersistentVolume of an image, or "".
+// claimFromPVs returns NAMESPACE/PVC for the claim that is bound to the image's PV, or "" if there is no such PV.
 func claimFromPVs(volumes []corev1.PersistentVolume, pool string, image rbd.MirroredImage) string {
 	for _, pv := range volumes {
-		csi, ref := pv.Spec.CSI, pv.Spec.ClaimRef
+		csi := pv.Spec.CSI
+		ref := pv.Spec.ClaimRef
 		if csi == nil || ref == nil || csi.VolumeAttributes["pool"] != pool {
 			continue
 		}
@@ -142,23 +146,26 @@ func claimFromMetadata(metadata map[string]string, fallback string) string {
 	return fallback
 }
 
-// planCopies adds to the links of one pool the settings that keep Ceph from deleting its copies and from waiting for a
-// dead connection, and writes nothing. It returns a LastCopiesError if the changes would delete a copy that the user
-// hasn't given up, and a PendingError while the toolbox or the pool in Ceph is missing.
+// planCopies protects the copies in one pool. It adds the delete delay and the idle timeout to the plans of the links,
+// and returns a LastCopiesError if the changes would delete a copy that the user hasn't given up. It returns a
+// PendingError while the toolbox or the pool in Ceph is missing.
 func planCopies(ctx context.Context, links []*Link, givenUp []string) error {
-	// An import in one cluster also gives the other one a peer.
+	// An import in one cluster also adds a peer to the other one, so a change to either link puts both at risk.
 	connects := slices.ContainsFunc(links, func(l *Link) bool { return len(l.plan.changes) > 0 })
 	for _, l := range links {
-		failedSite, err := l.importer, l.planDeleteDelay(ctx)
+		failedSite := l.importer
+		err := l.planDeleteDelay(ctx)
 		if err == nil {
-			failedSite, err = l.issued.Issuer, l.planIdleTimeout(ctx)
+			failedSite = l.issued.Issuer
+			err = l.planIdleTimeout(ctx)
 		}
 		if err == nil && connects {
 			err = l.importer.CheckLastCopies(ctx, l.issued.Pool.Name, &l.issued.Issuer, givenUp)
 		}
 		switch {
 		case err != nil && !connects:
-			// A check of the tokens needs no right to use the toolbox. The cause alone is the same in both clusters.
+			// Confirming that the tokens are current must work without access to the toolbox. The warning only quotes
+			// the cause, so that it can be merged with the same warning for the other cluster.
 			l.warn(failedSite.Name, "Ceph's options for mirroring couldn't be read: %v", errors.Unwrap(err))
 		case errors.Is(err, toolbox.ErrMissing):
 			return obstacle.Pending("%v", err)
@@ -173,6 +180,7 @@ func planCopies(ctx context.Context, links []*Link, givenUp []string) error {
 	return nil
 }
 
+// planDeleteDelay plans to set the pool's delete delay, unless an admin has already chosen one.
 func (l *Link) planDeleteDelay(ctx context.Context) error {
 	delay, err := l.importer.rbdPool(l.issued.Pool.Name).DeleteDelay(ctx, "")
 	if err != nil {
@@ -182,7 +190,8 @@ func (l *Link) planDeleteDelay(ctx context.Context) error {
 	return nil
 }
 
-// setDeleteDelays has to come before any cluster gets a token.
+// setDeleteDelays sets the planned delete delays. It has to run before any cluster gets a token, because rbd-mirror can
+// start deleting copies as soon as it reaches a peer.
 func setDeleteDelays(ctx context.Context, links []*Link) error {
 	for _, l := range links {
 		if !l.plan.setDeleteDelay {

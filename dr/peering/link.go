@@ -17,9 +17,10 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 )
 
-// Link is the way of one token into the cluster whose mirror daemon uses it. A pool has one for each direction.
+// Link is one direction of a pool's mirror: the issuer's token, the importer whose rbd-mirror uses that token, and the
+// changes that the importer needs. A two-way mirror has two links for each pool.
 type Link struct {
-	// Warnings say what could not be read, and which risks Apply leaves.
+	// Warnings describe what couldn't be read while planning, and which risks remain after Apply.
 	Warnings []advice.Warning
 
 	issued   IssuedToken
@@ -30,7 +31,7 @@ type Link struct {
 
 func (l *Link) String() string { return fmt.Sprintf("%s in %s", l.issued.Pool, l.importer.Name) }
 
-// Source returns the name of the only cluster that sends the images of a pool, or "" if both do.
+// Source returns the name of the site that sends the data of a one-way mirror, or "" for a two-way mirror.
 func (l *Link) Source() string {
 	if !l.issued.IsOneWay {
 		return ""
@@ -38,7 +39,7 @@ func (l *Link) Source() string {
 	return l.issued.Issuer.Name
 }
 
-// Changes describes what Apply would write. It is empty if the importer has the current token.
+// Changes returns a phrase for each change that Apply would make, such as "restart rbd-mirror".
 func (l *Link) Changes() []string {
 	var settings []string
 	if l.plan.setDeleteDelay {
@@ -50,17 +51,19 @@ func (l *Link) Changes() []string {
 	return append(settings, l.plan.changes...)
 }
 
-// HasCurrentToken returns whether Apply would at most set the delete delay and the idle timeout.
+// HasCurrentToken returns whether the importer already uses the current token. Apply may still have to set the delete
+// delay and the idle timeout.
 func (l *Link) HasCurrentToken() bool { return len(l.plan.changes) == 0 }
 
 func (l *Link) warn(subject, format string, args ...any) {
 	l.Warnings = append(l.Warnings, advice.Warning{Subject: subject, Text: fmt.Sprintf(format, args...)})
 }
 
-// NewLink reads what the importer has of the token, and plans the changes. It writes nothing. The error is a
-// PendingError while Rook starts the mirror daemon.
+// NewLink compares what the importer has stored with the issued token and plans the changes, without writing anything.
+// It returns an obstacle.PendingError while Rook is starting rbd-mirror, and a NoDaemonError if Rook never will.
 func NewLink(ctx context.Context, issued IssuedToken, importer Site) (*Link, error) {
-	l, pool := &Link{issued: issued, importer: importer}, issued.Pool
+	l := &Link{issued: issued, importer: importer}
+	pool := issued.Pool
 	object, err := importer.mirroredPool(ctx, pool)
 	if err != nil {
 		return nil, err
@@ -83,7 +86,7 @@ func NewLink(ctx context.Context, issued IssuedToken, importer Site) (*Link, err
 	return l, nil
 }
 
-// checkDaemon returns an error unless the mirror daemon has a pod. It is a PendingError if Rook may still start one.
+// checkDaemon returns an error unless rbd-mirror has a pod. The error is a PendingError if Rook may still start one.
 func (s Site) checkDaemon(ctx context.Context) error {
 	pods, err := s.rbdMirror().Pods(ctx)
 	if err != nil {
@@ -103,7 +106,7 @@ func (s Site) checkDaemon(ctx context.Context) error {
 		s.Name, rbdMirrorKind)
 }
 
-// enabledMirror returns the pool, or an error if it does not enable mirroring.
+// mirroredPool reads a pool, and returns an error unless mirroring is enabled in its spec.
 func (s Site) mirroredPool(ctx context.Context, pool Resource) (*unstructured.Unstructured, error) {
 	object, err := s.mirrorablePool(ctx, pool)
 	if err != nil {
@@ -121,7 +124,7 @@ func enablesMirroring(object *unstructured.Unstructured) bool {
 	return enabled
 }
 
-// mirrorable returns the pool, or an error if Ceph can't mirror it.
+// mirrorablePool reads a pool, and returns an error if it is a kind of pool that Ceph can't mirror.
 func (s Site) mirrorablePool(ctx context.Context, pool Resource) (*unstructured.Unstructured, error) {
 	object, err := s.rookObject(ctx, string(pool.Kind), pool.Name)
 	if err != nil {
@@ -136,6 +139,7 @@ func (s Site) mirrorablePool(ctx context.Context, pool Resource) (*unstructured.
 	return object, nil
 }
 
+// readStored reads the importer's Secrets and its peer in Ceph. If Ceph can't be read, the plan relies on the Secrets.
 func (l *Link) readStored(ctx context.Context, secretNames []string) (err error) {
 	l.stored = importerState{secretNames: secretNames, secrets: map[string]*corev1.Secret{}}
 	own := l.issued.Secret().Name
@@ -147,7 +151,7 @@ func (l *Link) readStored(ctx context.Context, secretNames []string) (err error)
 			l.stored.secrets[name] = secret
 		case apierrors.IsNotFound(err):
 		case apierrors.IsForbidden(err) && name != own:
-			// The user needs no right to read the keys of other peers.
+			// The user doesn't need permission to read the tokens of other peers.
 		default:
 			return fmt.Errorf("read Secret %s: %w", name, err)
 		}
@@ -159,7 +163,7 @@ func (l *Link) readStored(ctx context.Context, secretNames []string) (err error)
 		return nil
 	}
 	if err != nil {
-		// Rook imports the Secret of a pool in each reconcile, so Ceph rarely has another token.
+		// A warning is enough. Rook imports the Secret in every reconcile, so Ceph rarely has a different token.
 		l.warn(l.String(), "only the Secret is compared, and not the peer in Ceph: %v", err)
 	}
 	return nil
@@ -169,8 +173,8 @@ func (l *Link) peerInCeph(ctx context.Context) (*Token, error) {
 	return l.importer.Toolbox.poolPeer(ctx, l.issued.Pool.Name, l.issued.Token)
 }
 
-// write makes the planned changes, except the restart. The Secret is first, because it remembers a restart that an
-// interrupted run has left.
+// write updates the Secret and the pool's secretNames. The Secret comes first, because its annotation tells the next
+// run that rbd-mirror still has to restart if this run is interrupted.
 func (l *Link) write(ctx context.Context) error {
 	if l.plan.writeSecret || l.plan.restart {
 		if err := l.writeSecret(ctx); err != nil {
@@ -194,7 +198,7 @@ func (l *Link) writeSecret(ctx context.Context) error {
 		token := secret.Data[tokenKey]
 		secret = before.DeepCopy()
 		if l.plan.writeSecret {
-			// Other keys stay, such as the direction.
+			// Only the token is replaced, so that other entries such as the direction are preserved.
 			secret.Data = withEntry(secret.Data, tokenKey, token)
 		}
 		if l.issued.IsOneWay {
@@ -218,7 +222,7 @@ func withEntry(data map[string][]byte, key string, value []byte) map[string][]by
 	return data
 }
 
-// checkImported returns a PendingError until Ceph has stored the current token.
+// checkImported returns a PendingError until Rook has imported the current token into Ceph.
 func (l *Link) checkImported(ctx context.Context) error {
 	peer, err := l.peerInCeph(ctx)
 	if err != nil {
@@ -230,7 +234,7 @@ func (l *Link) checkImported(ctx context.Context) error {
 	return nil
 }
 
-// markRestarted removes the note that the daemon has to restart.
+// markRestarted removes the annotation that says that rbd-mirror still has to restart.
 func (l *Link) markRestarted(ctx context.Context) error {
 	secret := l.issued.Secret()
 	secret.Namespace = l.importer.Namespace

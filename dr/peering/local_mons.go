@@ -13,20 +13,22 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/state/peertoken"
 )
 
-// monHostVariable has the mons with which a container of Rook has started.
+// monHostVariable is the environment variable with the mon addresses that were current when a Rook container started.
 const monHostVariable = "ROOK_CEPH_MON_HOST"
 
-// oldPods are the pods of rbd-mirror in one cluster that have started with none of the current mons of this cluster.
+// stalePods are the rbd-mirror pods of one cluster that were started with none of that cluster's current mons.
 type stalePods struct {
 	site Site
 	pods []corev1.Pod
 }
 
-// PlanLocalRestarts adds the restarts without which an import would stop a working mirror. It writes nothing, and adds
-// a warning to a link if it cannot read a pod. A one-way import does not concern the issuer.
+// PlanLocalRestarts extends the plans of the links with the restarts that keep an import from breaking a working
+// mirror. It doesn't write anything. If a pod can't be examined, or no import is planned, it adds a warning to a link
+// instead.
 //
-// An import rewrites the stored token in both clusters. Each rbd-mirror can then connect again, also to its own
-// cluster, with the mons of its start. If all of them are gone, it fails until it restarts (seen with Ceph 18.2.7).
+// A two-way import rewrites the stored token in both clusters. Each rbd-mirror may then reconnect, even to its own
+// cluster, using the mon addresses that it was started with. If all of those mons are gone, it fails until it restarts
+// (seen with Ceph 18.2.7). A one-way import doesn't affect the issuer, so those links are skipped.
 func PlanLocalRestarts(ctx context.Context, links []*Link) {
 	pools := slices.DeleteFunc(slices.Clone(links), func(l *Link) bool { return l.issued.IsOneWay })
 	changed := slices.IndexFunc(pools, func(l *Link) bool { return len(l.plan.changes) > 0 })
@@ -53,7 +55,7 @@ func PlanLocalRestarts(ctx context.Context, links []*Link) {
 	}
 }
 
-// issuersWithoutRestart returns one link for each issuer whose daemon is not restarted by a renewal.
+// issuersWithoutRestart returns one link for each issuer whose rbd-mirror isn't going to restart for a renewal anyway.
 func issuersWithoutRestart(links []*Link) (found []*Link) {
 	for _, l := range links {
 		name := l.issued.Issuer.Name
@@ -66,9 +68,9 @@ func issuersWithoutRestart(links []*Link) (found []*Link) {
 	return found
 }
 
-// podsWithoutMons returns the ready pods of rbd-mirror that have started with none of the mons. It asks the containers,
-// because their spec only refers to a Secret that has changed since. If it cannot read some pods, it returns an error
-// together with the result for the others.
+// podsWithoutMons returns the ready rbd-mirror pods that were started with none of the given mons. It has to ask the
+// running containers, because their spec only refers to a Secret that may have changed since. If some pods can't be
+// examined, it returns an error together with the result for the others.
 func (s Site) podsWithoutMons(ctx context.Context, mons []netip.AddrPort) (found []corev1.Pod, err error) {
 	pods, err := s.rbdMirror().Pods(ctx)
 	if err != nil {

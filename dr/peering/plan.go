@@ -10,19 +10,20 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 )
 
-// stored is what the cluster that imports a token has.
+// importerState is what the importer already has of a token, in Kubernetes and in Ceph.
 type importerState struct {
-	// secretNames is the list in the pool.
+	// secretNames is the pool's spec.mirroring.peers.secretNames.
 	secretNames []string
-	// secrets has the listed Secrets and the one of the token by name, as far as they exist and the user may read them.
+	// secrets has the listed Secrets and the Secret that connect would write, by name. It omits those that don't exist
+	// or that the user may not read.
 	secrets map[string]*corev1.Secret
-	// peer is the peer in Ceph, or nil.
+	// peer has the key and the mons that Ceph has stored for the issuer. It is nil if they are missing or unknown.
 	peer *Token
-	// lacksPeer is true if Ceph has answered that it has no such peer.
+	// lacksPeer is true if Ceph could be read and doesn't have the issuer as a peer.
 	lacksPeer bool
 }
 
-// plan has the writes that give a cluster the current token. It is empty if the cluster has it.
+// plan lists the changes that give the importer the current token. The zero value changes nothing.
 type plan struct {
 	writeSecret bool
 	// secretNames is the new list, or nil if the list stays.
@@ -31,16 +32,17 @@ type plan struct {
 	setDeleteDelay bool
 	// setIdleTimeout is true if nobody has set the idle timeout for the user of the token.
 	setIdleTimeout bool
-	restart        bool
-	// restartFirst has the pods, of either cluster, that would stop mirroring after the import.
+	// restart is true if the importer's rbd-mirror has to restart after the import, to use the new token.
+	restart bool
+	// restartFirst has the pods, in either cluster, that would stop mirroring unless they restart before the import.
 	restartFirst []stalePods
-	// awaitImport is true if the cluster has the token, but Rook has not imported it.
+	// awaitImport is true if the Secret is current, but Rook hasn't imported it yet.
 	awaitImport bool
 	// changes describes the writes for the user, except for the two settings, which don't restart a daemon.
 	changes []string
 }
 
-// makePlan compares what a cluster has stored with the current token of its peer.
+// makePlan compares what the importer has stored with the issuer's current token, and returns the necessary changes.
 func makePlan(issued IssuedToken, s importerState) (plan, error) {
 	var p plan
 	secret := s.secrets[issued.Secret().Name]
@@ -51,7 +53,7 @@ func makePlan(issued IssuedToken, s importerState) (plan, error) {
 	}
 	if s.peer != nil {
 		if outdated := s.peer.Outdated(issued.Token); outdated != "" {
-			// Rook renews the peer of a pool with its next import.
+			// We don't have to write to Ceph, because Rook updates the peer with its next import.
 			p.restart = true
 			p.addChange("renew the peer in Ceph, which has %s", outdated)
 		}
@@ -69,7 +71,7 @@ func makePlan(issued IssuedToken, s importerState) (plan, error) {
 	return p, nil
 }
 
-// copies returns the Secrets from which Rook imports a token of the same peer.
+// secretsOfIssuer returns the listed Secrets that contain a token of the same Ceph cluster as the current token.
 func (s importerState) secretsOfIssuer(current Token) (found []*corev1.Secret) {
 	for _, name := range s.secretNames {
 		found = append(found, s.secrets[name])
@@ -80,10 +82,11 @@ func (s importerState) secretsOfIssuer(current Token) (found []*corev1.Secret) {
 	})
 }
 
-// worksAsItIs returns whether the cluster has the current token and no outdated one, whoever has put it there. The
-// lists often belong to Git or to Helm, so they only change if that is necessary.
+// isUpToDate returns whether the importer has the current token and no outdated one, no matter who put it there.
+// secretNames often belongs to Git or Helm, so we only want to change it when we have to.
 func (s importerState) isUpToDate(issued IssuedToken) bool {
-	name, secrets := issued.Secret().Name, s.secretsOfIssuer(issued.Token)
+	name := issued.Secret().Name
+	secrets := s.secretsOfIssuer(issued.Token)
 	isOwn := func(secret *corev1.Secret) bool { return secret.Name == name }
 	switch {
 	case s.peer != nil && s.peer.Outdated(issued.Token) != "":
@@ -101,8 +104,8 @@ func (s importerState) isUpToDate(issued IssuedToken) bool {
 	})
 }
 
-// planOwnSecret makes the Secret of connect the only one with a token of the peer. Rook only notices a change in a
-// Secret that has such a name.
+// planOwnSecret plans the changes after which connect's own Secret is the only listed one with a token of the issuer.
+// We don't renew an admin's Secret in place, because Rook only notices a change if the name contains secretPrefix.
 func (p *plan) planOwnSecret(issued IssuedToken, s importerState) error {
 	name := issued.Secret().Name
 	secret := s.secrets[name]
@@ -124,13 +127,14 @@ func (p *plan) addChange(format string, args ...any) {
 	p.changes = append(p.changes, fmt.Sprintf(format, args...))
 }
 
-// compareSecret plans the renewal of the Secret that has the name of the token.
+// compareSecret plans the renewal of connect's own Secret, if it is invalid or outdated. It refuses to overwrite the
+// token of a different Ceph cluster.
 func (p *plan) compareSecret(issued IssuedToken, secret *corev1.Secret) error {
 	token, err := ParseToken(secret.Data[tokenKey])
 	if err != nil {
 		p.writeSecret = true
 		p.addChange("renew Secret %s, because %v", secret.Name, err)
-		return nil // Rook cannot have imported it, so the new token replaces nothing.
+		return nil // Rook can't have imported an invalid token, so rbd-mirror doesn't need a restart.
 	}
 	if fsid := token.field(fsidField); fsid != issued.Token.field(fsidField) {
 		return fmt.Errorf("Secret %s has the token of another Ceph cluster, with the fsid %s. If that cluster no "+
@@ -145,8 +149,8 @@ func (p *plan) compareSecret(issued IssuedToken, secret *corev1.Secret) error {
 	return nil
 }
 
-// compareList plans the new secretNames. Other peers stay. A token of the same peer under another name leaves the list,
-// because Rook would import it again and again, also when it is outdated.
+// compareList plans the new secretNames. The Secrets of other peers stay in the list. Other Secrets with a token of the
+// issuer are removed from it, because Rook would keep importing them even after they have become outdated.
 func (p *plan) compareList(issued IssuedToken, s importerState) {
 	name := issued.Secret().Name
 	var names []string
@@ -168,7 +172,8 @@ func (p *plan) compareList(issued IssuedToken, s importerState) {
 	}
 }
 
-// copyOf returns the token of a Secret, which can be nil, and whether it leads to the same peer as the current one.
+// tokenOfSameCluster returns the token in a Secret, and whether it is for the same Ceph cluster as the current token.
+// The Secret may be nil.
 func tokenOfSameCluster(current Token, secret *corev1.Secret) (Token, bool) {
 	if secret == nil {
 		return Token{}, false

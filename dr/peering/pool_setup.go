@@ -2,7 +2,6 @@ package peering
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/base64"
 	"fmt"
@@ -29,15 +28,15 @@ import (
 // importing the token also stores the importer's own key in the issuer's Ceph cluster.
 const directionKey = "direction"
 
-// poolSetup is what a cluster has set up for the mirror of a pool.
+// poolSetup is what one cluster has stored about the peers of a pool, in Kubernetes and in Ceph.
 type poolSetup struct {
 	site Site
-	// listed has secretNames, and secrets those of them that exist and that the user may read.
+	// secretNames is the pool's list of Secrets. secrets has those that exist and that the user may read.
 	secretNames []string
 	secrets     map[string]*corev1.Secret
-	// missing has the listed Secrets that do not exist.
+	// missing has the names of the listed Secrets that don't exist.
 	missing []string
-	// peers are those in Ceph, or with cephErr those that Rook has reported.
+	// peers comes from Ceph. If Ceph couldn't be read, cephErr says why, and peers comes from the pool's status.
 	peers   []rbd.MirrorPeer
 	cephErr error
 }
@@ -79,8 +78,8 @@ func reportedPeers(pool *unstructured.Unstructured) []rbd.MirrorPeer {
 
 var fsidPattern = regexp.MustCompile(`^[0-9a-f-]{36}$`)
 
-// isPeer returns whether a peer in Ceph is the issuer of the token. An admin can name a site, and its key and its mons
-// can have changed since.
+// isPeer returns whether a peer in Ceph is the issuer of the token. No single field is reliable, because an admin can
+// rename a site, and the key and the mons may have changed since the import.
 func isPeer(peer rbd.MirrorPeer, token Token) bool {
 	if peer.Site == token.field(fsidField) || string(peer.Key) == token.field(keyField) {
 		return true
@@ -94,14 +93,15 @@ func isPeer(peer rbd.MirrorPeer, token Token) bool {
 		func(mon netip.AddrPort) bool { return slices.Contains(token.mons(), mon) })
 }
 
-// directions returns how the cluster has imported the token, in its Secrets and in Ceph.
+// directions returns the directions with which the cluster has imported tokens of the given token's issuer. The set is
+// empty if it hasn't imported any, and contains "" for a Secret that doesn't specify a direction.
 func (s poolSetup) directions(token Token) sets.Set[string] {
 	found := sets.New[string]()
 	for _, secret := range (importerState{secretNames: s.secretNames, secrets: s.secrets}).secretsOfIssuer(token) {
 		found.Insert(string(secret.Data[directionKey]))
 	}
 	if len(found) > 0 {
-		// Rook gives Ceph the direction of the Secret in each reconcile.
+		// The Secrets take precedence, because Rook copies their direction to Ceph in every reconcile.
 		return found
 	}
 	for _, peer := range s.peers {
@@ -112,7 +112,8 @@ func (s poolSetup) directions(token Token) sets.Set[string] {
 	return found
 }
 
-// checkImport returns why Rook or Ceph would not import the token.
+// checkImport returns an error if Rook or Ceph wouldn't import the token, because the pool lists a missing Secret or
+// already has a different peer.
 func (s poolSetup) checkImport(issued IssuedToken) error {
 	const onePeer = "Ceph imports only one peer for a pool: use another pool, or remove that peer with the " +
 		"disconnect command"
@@ -138,8 +139,8 @@ func (s poolSetup) checkImport(issued IssuedToken) error {
 	return nil
 }
 
-// poolLinks returns the links of a pool, given the tokens of both clusters. from is the name of the only cluster that
-// sends, or empty. A mirror that exists keeps its direction, and a new one has both without from. It writes nothing.
+// poolLinks decides in which directions a pool is mirrored, and returns a link for each of them. from is the name of
+// the only site that sends data. If it is empty, an existing mirror keeps its direction and a new one is two-way.
 func poolLinks(ctx context.Context, tokens [2]IssuedToken, from string) ([]*Link, error) {
 	var setups [2]poolSetup
 	var directions [2]sets.Set[string]
@@ -150,27 +151,31 @@ func poolLinks(ctx context.Context, tokens [2]IssuedToken, from string) ([]*Link
 		}
 		directions[i] = setups[i].directions(tokens[1-i].Token)
 	}
-	existing := ""
+	existingSender := ""
 	for i := range tokens {
 		if directions[i].Has(rbd.OnlyReceives) && len(directions[1-i]) == 0 {
-			existing = tokens[1-i].Issuer.Name
+			existingSender = tokens[1-i].Issuer.Name
 		}
 	}
-	if from != "" && from != existing && len(directions[0])+len(directions[1]) > 0 {
+	if from != "" && from != existingSender && len(directions[0])+len(directions[1]) > 0 {
 		return nil,
 			fmt.Errorf("%s is already mirrored to %s: omit --from for this pool, or disconnect it first",
 				tokens[0].Pool, from)
 	}
-	from = cmp.Or(from, existing)
+	if from == "" {
+		from = existingSender
+	}
 	var links []*Link
 	for i, importer := range setups {
-		// A sender gets one more peer too. That only matters if it imports a token itself.
-		isSender, listsTokens := importer.site.Name == from, len(importer.secretNames) > 0
+		// The other cluster's import also adds a peer to the sender. That can only cause a conflict if the sender
+		// imports a token of its own.
+		isSender := importer.site.Name == from
+		listsTokens := len(importer.secretNames) > 0
 		if isSender && !listsTokens {
 			continue
 		}
 		if from == "" && !listsTokens && len(setups[1-i].secretNames) > 0 {
-			// A mirror that was set up by hand can be one-way only because this cluster has no daemon.
+			// A mirror that was set up by hand may be one-way simply because this cluster doesn't run rbd-mirror.
 			if hasDaemon, err := importer.site.rbdMirror().Exists(ctx); err == nil && !hasDaemon {
 				continue
 			}
@@ -192,7 +197,7 @@ func poolLinks(ctx context.Context, tokens [2]IssuedToken, from string) ([]*Link
 	return links, nil
 }
 
-// checkKeyType returns an error if the Ceph of the importer cannot read the key of the token.
+// checkKeyType returns an error if the importer's Ceph release is too old for the type of the token's key.
 func checkKeyType(issued IssuedToken, importer Site) error {
 	if !isAES256K(issued.Token.field(keyField)) || readsAES256K(importer.CephVersion) {
 		return nil
@@ -203,13 +208,15 @@ func checkKeyType(issued IssuedToken, importer Site) error {
 		issued.Issuer.Name, importer.CephVersion, importer.Name)
 }
 
-// isAES256K returns whether a CephX key has the type aes256k. A key begins with its type, and that one is 2.
+// isAES256K returns whether a CephX key is of the type aes256k. A key starts with its type in two bytes, and aes256k is
+// type 2.
 func isAES256K(key string) bool {
 	decoded, _ := base64.StdEncoding.DecodeString(key)
 	return bytes.HasPrefix(decoded, []byte{2, 0})
 }
 
-// readsAES256K has the releases that Rook 1.20.6 knows (pkg/daemon/ceph/client/auth.go). An unknown one counts as new.
+// readsAES256K returns whether a Ceph release supports aes256k keys. The first such releases are taken from Rook 1.20.6
+// (pkg/daemon/ceph/client/auth.go). An unknown release is assumed to be new enough.
 func readsAES256K(release string) bool {
 	first := "20.2.4"
 	if strings.HasPrefix(release, "19.") {

@@ -39,7 +39,8 @@ func MissingPrerequisites(
 			return missing, err
 		}
 	}
-	// A mirror that already works can be one-way without --from. NewLink then reports a missing daemon.
+	// An existing mirror can be one-way even if from is empty, so one missing daemon isn't necessarily a problem. If it
+	// turns out to be one, NewLink reports it.
 	isNew := len(missing[0])+len(missing[1]) > 0 || lacksDaemon == [2]bool{true, true}
 	for i, s := range sites {
 		// rbd-mirror pulls the data, so the source of a one-way mirror doesn't need it.
@@ -51,8 +52,8 @@ func MissingPrerequisites(
 	return missing, nil
 }
 
-// adviseMirroring returns the message for a pool without mirroring. Its patch keeps all other fields.
-// In the mode image, Ceph doesn't mirror an image until somebody asks for it.
+// adviseMirroring returns the message for a pool that isn't mirrored yet, with a patch that leaves its other fields
+// alone. We suggest image mode, in which Ceph doesn't mirror an image until somebody enables that.
 func (s Site) adviseMirroring(pool Resource) string {
 	return advice.MirrorPool(s.Namespace, pool.Name).After(fmt.Sprintf("Mirroring isn't set up for %s in %s. Enable "+
 		"it in image mode, which doesn't copy a volume until you protect it", pool, s.Name))
@@ -63,12 +64,13 @@ func (s Site) adviseDaemon() string {
 		"rbd-mirror daemon", rbdMirrorKind, s.Name))
 }
 
-// NoDaemonError is about a cluster that needs a mirror daemon, and has no object from which Rook would start one.
+// NoDaemonError means that a site needs rbd-mirror, but doesn't have a CephRBDMirror from which Rook would start it.
 type NoDaemonError struct{ Site Site }
 
 func (e NoDaemonError) Error() string { return e.Site.adviseDaemon() }
 
-// lacksDaemon returns whether the site is known to have neither a mirror daemon nor the object that creates one.
+// lacksDaemon returns whether the site has neither an rbd-mirror pod nor a CephRBDMirror. It returns false if the user
+// isn't allowed to list CephRBDMirrors.
 func (s Site) lacksDaemon(ctx context.Context) (bool, error) {
 	pods, err := s.rbdMirror().Pods(ctx)
 	if err != nil {
@@ -87,7 +89,8 @@ func (s Site) lacksDaemon(ctx context.Context) (bool, error) {
 	return len(objects) == 0, nil
 }
 
-// LacksToolbox returns whether the site is known to have no pod of the toolbox.
+// LacksToolbox returns whether the site doesn't have a pod of Rook's toolbox. It returns false if the pods can't be
+// listed.
 func (s Site) LacksToolbox(ctx context.Context) bool {
 	pods := &corev1.PodList{}
 	err := s.Client.List(ctx, pods, client.InNamespace(s.Namespace), client.MatchingLabels{rook.AppLabel: toolbox.App})

@@ -17,10 +17,10 @@ import (
 //go:embed reach.py
 var reachScript string
 
-// reachTimeout is enough for a thousand OSDs that don't answer.
+// reachTimeout gives reach.py enough time even if a thousand OSDs don't answer.
 const reachTimeout = 3 * time.Minute
 
-// reachRequest is the input of the script, which has the key.
+// reachRequest is the input of reach.py. It contains the key, so it is passed through stdin.
 type reachRequest struct {
 	FSID    string `json:"fsid"`
 	MonHost string `json:"monHost"`
@@ -30,23 +30,26 @@ type reachRequest struct {
 	Addresses []string `json:"addresses"`
 }
 
+// reachResult is the output of reach.py.
 type reachResult struct {
-	// Login says why the mons didn't accept the token, and Failures why a daemon didn't answer at an address.
+	// Login is the reason why the mons didn't accept the token, or empty. Failures has the error for each address at
+	// which no Ceph daemon answered.
 	Login    string            `json:"login"`
 	Failures map[string]string `json:"failures"`
 }
 
-// UnreachableError means that a mirror daemon couldn't use its peer.
+// UnreachableError means that an rbd-mirror pod couldn't reach its peer's daemons or log in to its peer.
 type UnreachableError struct{ error }
 
-// addressList is the address of a daemon in Ceph's JSON. Clients use the first entry.
+// addressList is the form in which Ceph's JSON output lists the addresses of a daemon. Clients use the first entry.
 type addressList struct {
 	Entries []struct {
 		Address string `json:"addr"`
 	} `json:"addrvec"`
 }
 
-// daemonAddresses returns the name of each daemon that the importer has to reach, by the address that it advertises.
+// daemonAddresses returns the advertised addresses of the mons and running OSDs that the importer has to reach, each
+// with a name for messages.
 func (t IssuedToken) daemonAddresses(ctx context.Context) (map[string]string, error) {
 	var found struct {
 		OSDs []struct {
@@ -70,9 +73,9 @@ func (t IssuedToken) daemonAddresses(ctx context.Context) (map[string]string, er
 	return names, nil
 }
 
-// CheckReach tests from each pod of the importer's mirror daemon that the issuer accepts the token, and that its
-// daemons answer. Unlike the command probe, this needs no image of rook-clusterset. It returns an UnreachableError if
-// the test fails, and a PendingError while no such pod is ready.
+// CheckReach tests, from each ready rbd-mirror pod of the importer, that the issuer's daemons answer and accept the
+// token. Unlike the probe command, it doesn't need the rook-clusterset image. It returns an UnreachableError if the
+// test fails, and an obstacle.PendingError while none of the pods is ready.
 func (l *Link) CheckReach(ctx context.Context) error {
 	names, err := l.issued.daemonAddresses(ctx)
 	if err != nil {
@@ -115,7 +118,7 @@ func (l *Link) CheckReach(ctx context.Context) error {
 	return nil
 }
 
-// problem returns "" if the test has passed.
+// problem describes why the test failed, or returns "" if it passed.
 func (r reachResult) problem(names map[string]string) string {
 	if len(r.Failures) > 0 {
 		first := slices.Min(slices.Collect(maps.Keys(r.Failures)))

@@ -1,4 +1,4 @@
-"""Tests the way to a peer from the pod of a mirror daemon. reach.go describes the input and the output."""
+"""Tests from an rbd-mirror pod whether a peer is reachable. reach.go describes the input and the output."""
 import concurrent.futures
 import json
 import socket

@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// mirroredObject has the fields of a CephBlockPool that concern its mirror.
+// mirroredObject has the fields of a CephBlockPool or a CephBlockPoolRadosNamespace that are about mirroring.
 type mirroredObject struct {
 	metav1.ObjectMeta `json:"metadata"`
 
@@ -32,7 +32,7 @@ type mirroredObject struct {
 	} `json:"status"`
 }
 
-// mirroringStatus is the result of Rook's last check.
+// mirroringStatus is the result of Rook's most recent health check of a mirror.
 type mirroringStatus struct {
 	LastChecked string `json:"lastChecked"`
 	Details     string `json:"details"`
@@ -51,12 +51,13 @@ func readMirrored(u *unstructured.Unstructured) (mirroredObject, error) {
 	return o, nil
 }
 
-// isChecked returns whether Rook writes the mirroringStatus. With the mode init-only, it does so for RADOS namespaces.
+// isChecked returns whether Rook checks the mirror of this pool and writes its mirroringStatus. In init-only mode, Rook
+// only checks the pool's RADOS namespaces.
 func (o mirroredObject) isChecked() bool {
 	return !o.Spec.StatusCheck.Mirror.Disabled && o.Spec.Mirroring.Mode != "init-only"
 }
 
-// reconcileProblem returns why Rook has not applied the spec, or "".
+// reconcileProblem describes why the current spec isn't in effect yet, or returns "" if Rook has applied it.
 func (o mirroredObject) reconcileProblem() string {
 	// A status without observedGeneration can't show whether it is outdated.
 	if o.Status.ObservedGeneration != 0 && o.Status.ObservedGeneration < o.Generation {
@@ -68,7 +69,7 @@ func (o mirroredObject) reconcileProblem() string {
 	return ""
 }
 
-// problem returns why the status does not show a working mirror, or "".
+// problem describes why the mirror isn't known to work, or returns "" if it is healthy.
 func (s mirroringStatus) problem() string {
 	if s.Details != "" {
 		return "Rook's health check of the mirror failed: " + s.Details

@@ -19,28 +19,30 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Kind is the kind of Rook's object that is mirrored.
+// Kind is the kind of one of Rook's custom resources.
 type Kind string
 
-// The kinds whose images Ceph mirrors.
+// These are the kinds whose images Ceph mirrors.
 const (
+	// PoolKind is the kind that lists the Secrets with the tokens of its peers.
 	PoolKind Kind = "CephBlockPool"
-	// radosNamespace is mirrored with the token of its pool.
+	// radosNamespaceKind doesn't have tokens of its own. A RADOS namespace is mirrored with the token of its pool.
 	radosNamespaceKind Kind = "CephBlockPoolRadosNamespace"
 )
 
-// Rook's names for mirroring (rook v1.20 pkg/operator/ceph).
+// These names are defined by Rook (v1.20, pkg/operator/ceph).
 const (
-	// secretPrefix begins the name of a Secret with a token. Rook only notices changes of the Secret if its name
-	// contains that prefix.
+	// secretPrefix starts the name of every Secret in which we store a token. Rook only notices a change to such a
+	// Secret if the name contains this prefix.
 	secretPrefix = "cluster-peer-token-"
-	// poolKey has the name of the pool in that Secret.
+	// poolKey is the key in that Secret whose value is the name of the pool.
 	poolKey = "pool"
-	// daemonKind is the kind that creates rbd-mirror.
+	// rbdMirrorKind is the kind from which Rook creates the rbd-mirror Deployment.
 	rbdMirrorKind = "CephRBDMirror"
 )
 
-// Mirror is a pool or a RADOS namespace, which has the same name in both clusters.
+// Resource identifies one of Rook's custom resources in the namespace of a Site. It is usually a pool, which must have
+// the same name in both clusters.
 type Resource struct {
 	Kind Kind
 	Name string
@@ -48,28 +50,31 @@ type Resource struct {
 
 func (r Resource) String() string { return string(r.Kind) + " " + r.Name }
 
-// secretName returns the name that the token of a cluster has in its peer. It differs from the name of Rook's Secret,
-// because the peer can have its own token under that name.
+// secretName returns the name of the Secret in which a peer stores the given cluster's token for this pool. We can't
+// reuse the name of Rook's Secret, because the peer may keep its own token under that name.
 func (r Resource) secretName(clusterID string) string {
 	return strings.ReplaceAll(strings.ToLower(secretPrefix+clusterID+"-"+r.Name), "_", "-")
 }
 
-// Site is the namespace of a CephCluster in one of the two clusters.
+// Site is one of the two Ceph clusters: the namespace of its CephCluster, and the clients that reach it with the user's
+// permissions.
 type Site struct {
-	// Name is the name in messages, such as the context of the kubeconfig.
+	// Name is what messages call the site. It is usually the name of a kubeconfig context.
 	Name string
-	// ID is the ID of the cluster in the clusterset, and FSID that of its Ceph cluster, which can be empty.
+	// ID is the cluster's ID in the clusterset, which becomes part of the names of Secrets. FSID is the ID of the Ceph
+	// cluster, and is empty until Rook has created that cluster.
 	ID, FSID string
-	// HasOwnAddresses is true if the daemons don't get their addresses from rook-clusterset, which then doesn't have to
-	// be installed.
+	// HasOwnAddresses is true if the daemons don't get their addresses from rook-clusterset, for example because they
+	// use host networking. rook-clusterset doesn't have to be installed in such a cluster.
 	HasOwnAddresses bool
 	Namespace       string
-	// CephVersion is as Rook writes it, or empty.
+	// CephVersion is the release as Rook reports it, such as 20.2.4-0. It is empty if it is unknown.
 	CephVersion string
 	Client      client.Client
-	Exec        toolbox.Exec
-	Toolbox     Toolbox
-	RBD         rbd.Caller
+	// Exec runs a command in any pod, Toolbox runs a Ceph command, and RBD runs the operations of package rbd.
+	Exec    toolbox.Exec
+	Toolbox Toolbox
+	RBD     rbd.Caller
 }
 
 // ReadFSID returns the fsid in the status of a CephCluster. It is empty until Rook has created the Ceph cluster.
@@ -82,7 +87,7 @@ func (s Site) ReadFSID(ctx context.Context, name string) (string, error) {
 	return fsid, nil
 }
 
-// rookObject returns an object of Rook in the namespace.
+// rookObject reads one of Rook's custom resources from the site's namespace. A missing object is an error.
 func (s Site) rookObject(ctx context.Context, kind, name string) (*unstructured.Unstructured, error) {
 	if name == "" {
 		return nil, fmt.Errorf("the name of a %s is empty: check the list for an extra comma", kind)
@@ -103,8 +108,8 @@ func (s Site) rookObject(ctx context.Context, kind, name string) (*unstructured.
 // secretNamesPath is the field of a pool that lists the Secrets of its peers.
 var secretNamesPath = []string{"spec", "mirroring", "peers", "secretNames"}
 
-// leaveSecretNames is the remedy if a tool reverts our write. Helm, Flux and Argo CD keep a list that their manifest
-// doesn't have, whereas a committed list goes out of date.
+// revertedListRemedy is the advice for when another tool reverts our change to secretNames. Helm, Flux and Argo CD
+// leave the list alone if their manifest doesn't have it, whereas a list in Git would become outdated.
 const revertedListRemedy = "Remove spec.mirroring.peers.secretNames from the source manifest, and then run the " +
 	"command again. If the list has other peers, connect them again too"
 
@@ -113,8 +118,9 @@ func secretNamesOf(object *unstructured.Unstructured) []string {
 	return names
 }
 
-// writeSecretNames fails if the list has changed since the plan, because the patch replaces the whole list. A change of
-// the status, which Rook writes every minute, is no obstacle.
+// writeSecretNames replaces the pool's secretNames with names. planned is the list that the plan was based on. The
+// write fails if somebody has changed the list since, because the patch would overwrite that change. Other conflicts
+// are retried, since Rook updates the pool's status every minute.
 func (s Site) writeSecretNames(ctx context.Context, r Resource, planned, names []string) error {
 	return retry.RetryOnConflict(retry.DefaultRetry, func() error {
 		before, err := s.rookObject(ctx, string(r.Kind), r.Name)

@@ -13,7 +13,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/state/peertoken"
 )
 
-// The fields of a token. Only a peer that Ceph has stored has a site name.
+// These are the JSON fields of a token that this package uses.
 const (
 	fsidField     = "fsid"
 	keyField      = "key"
@@ -21,12 +21,13 @@ const (
 	clientIDField = "client_id"
 )
 
-// Token is a bootstrap peer token, or the part of it that Ceph stores for a peer.
+// Token is a bootstrap peer token: the fsid, the mon addresses and the CephX user and key with which rbd-mirror
+// connects to another Ceph cluster. It keeps unknown fields, so that they survive when the token is copied.
 type Token struct {
 	fields map[string]any
 }
 
-// ParseToken reads a token, which is base64 of a JSON object. Its errors contain no part of the token.
+// ParseToken decodes a token, which is a JSON object in base64. Its errors never quote any part of the token.
 func ParseToken(text []byte) (Token, error) {
 	decoded, err := base64.StdEncoding.DecodeString(strings.TrimSpace(string(text)))
 	if err != nil {
@@ -45,7 +46,7 @@ func partialToken(key, monHost string) Token {
 	return Token{map[string]any{keyField: key, monHostField: monHost}}
 }
 
-// Format implements fmt.Formatter, so that no verb prints the key.
+// Format implements fmt.Formatter, so that the key isn't printed with any formatting verb.
 func (t Token) Format(out fmt.State, _ rune) { fmt.Fprintf(out, "token with the mons %v", t.mons()) }
 
 func (t Token) field(name string) string {
@@ -53,14 +54,14 @@ func (t Token) field(name string) string {
 	return text
 }
 
-// with returns a copy with another value of one field.
+// with returns a copy of the token in which one field has a new value.
 func (t Token) with(name, value string) Token {
 	fields := maps.Clone(t.fields)
 	fields[name] = value
 	return Token{fields}
 }
 
-// WithMonHost returns the token with other mons.
+// WithMonHost returns a copy of the token with other mon addresses, given in the format of Ceph's mon_host option.
 func (t Token) WithMonHost(monHost string) Token { return t.with(monHostField, monHost) }
 
 func (t Token) encode() []byte {
@@ -71,8 +72,8 @@ func (t Token) encode() []byte {
 
 func (t Token) mons() []netip.AddrPort { return peertoken.MonsOf(t.field(monHostField)) }
 
-// Outdated returns what a stored token has that differs from the current one, such as "an old key", or "". The order
-// and the format of the mons do not count.
+// Outdated describes how a stored token differs from the current one, in a phrase such as "an old key". It returns ""
+// if both have the same key and the same mons, in any order and format.
 func (t Token) Outdated(current Token) string {
 	var found []string
 	if old := monsNotIn(t.mons(), current.mons()); len(old) > 0 {
@@ -86,8 +87,8 @@ func (t Token) Outdated(current Token) string {
 	return strings.Join(found, " and ")
 }
 
-// monsNotIn returns the addresses of the mons that the other list does not have at any of their ports. Rook writes one
-// port of a mon, and Ceph both.
+// monsNotIn returns the IP addresses of the mons that are missing from the other list. One matching port is enough,
+// because Rook lists only one of a mon's two ports whereas Ceph lists both.
 func monsNotIn(mons, other []netip.AddrPort) (addresses []string) {
 	for _, mon := range mons {
 		isShared := func(m netip.AddrPort) bool { return m.Addr() == mon.Addr() && slices.Contains(other, m) }

@@ -18,11 +18,12 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Verify waits until Rook reports that the mirrors work, also those of the RADOS namespaces of a pool. It returns the
-// links for which Rook checks nothing.
+// Verify waits until Rook reports that the pools of the links and their RADOS namespaces are mirrored. It is the last
+// step of Connect. It returns the links that can't be verified, because Rook doesn't check their health.
 func Verify(links []*Link, wait Wait) (unchecked []*Link, err error) {
-	// outdated has the time of Rook's last check of each object, which can be older than the changes of this run or of
-	// an earlier one. It is only compared with later checks, because the clocks of the user and of Rook can differ.
+	// outdated has the time of Rook's last check of each resource. That check may predate the changes of this run or an
+	// earlier one, so we wait for the time to change. We can't compare it with the current time instead, because the
+	// user's clock may differ from Rook's.
 	outdated := map[*Link]map[Resource]string{}
 	for _, l := range links {
 		err := wait(func(ctx context.Context) (err error) {
@@ -51,7 +52,8 @@ func Verify(links []*Link, wait Wait) (unchecked []*Link, err error) {
 	return unchecked, nil
 }
 
-// lastChecks returns the objects of a link whose mirror Rook checks, with the time of its last check.
+// lastChecks returns the link's pool and RADOS namespaces whose mirrors Rook checks, each with the time of its last
+// check.
 func (l *Link) lastChecks(ctx context.Context) (map[Resource]string, error) {
 	r := l.issued.Pool
 	o, err := l.importer.reconciled(ctx, r)
@@ -84,7 +86,7 @@ func (l *Link) lastChecks(ctx context.Context) (map[Resource]string, error) {
 	return checks, nil
 }
 
-// reconciled returns an object, or a PendingError until Rook has applied its spec.
+// reconciled reads a pool or a RADOS namespace. It returns a PendingError until Rook has applied the current spec.
 func (s Site) reconciled(ctx context.Context, r Resource) (mirroredObject, error) {
 	object, err := s.rookObject(ctx, string(r.Kind), r.Name)
 	if err != nil {
@@ -100,7 +102,7 @@ func (s Site) reconciled(ctx context.Context, r Resource) (mirroredObject, error
 	return o, nil
 }
 
-// checkWorks returns a PendingError until a check of Rook other than the outdated one shows a working mirror.
+// checkHealthy returns a PendingError until Rook reports a working mirror in a check whose time differs from outdated.
 func (l *Link) checkHealthy(ctx context.Context, r Resource, outdated string) error {
 	if err := l.checkSecretNamesKept(ctx); err != nil {
 		return err
@@ -119,7 +121,8 @@ func (l *Link) checkHealthy(ctx context.Context, r Resource, outdated string) er
 	return nil
 }
 
-// checkListed returns an error if the owner of the pool has undone the write of secretNames.
+// checkSecretNamesKept returns an error if another client, such as a GitOps tool, has changed the pool's secretNames
+// from what the plan expects.
 func (l *Link) checkSecretNamesKept(ctx context.Context) error {
 	object, err := l.importer.rookObject(ctx, string(PoolKind), l.issued.Pool.Name)
 	if err != nil {
@@ -136,7 +139,8 @@ func (l *Link) checkSecretNamesKept(ctx context.Context) error {
 	return nil
 }
 
-// checkApplied is checkImported after the writes.
+// checkApplied returns a PendingError until Rook has imported the token that was just written. It fails right away if
+// secretNames was reverted, because the import would then never happen.
 func (l *Link) checkApplied(ctx context.Context) error {
 	if err := l.checkSecretNamesKept(ctx); err != nil {
 		return err
@@ -144,7 +148,7 @@ func (l *Link) checkApplied(ctx context.Context) error {
 	return l.checkImported(ctx)
 }
 
-// encodedText matches a key or a token in a message.
+// encodedText matches base64 that is long enough to be a key or a token, so that it can be removed from a message.
 var encodedText = regexp.MustCompile(`[A-Za-z0-9+/]{38,}=*`)
 
 // lastWarning quotes Rook's newest warning about an object, in a sentence to append to a message that has no final

@@ -28,7 +28,7 @@ func (o connectOptions) planKeys(cmd *cobra.Command, first, second site) (exchan
 	return exchange, err
 }
 
-// printKeyChanges prints the changes after a word such as "would", and returns whether there are any.
+// printKeyChanges prints the planned changes to the agents' keys, and returns whether there are any.
 func printKeyChanges(cmd *cobra.Command, exchange peering.KeyExchange, links []*peering.Link, willOrWould string) (hasChanges bool) {
 	if exchange.Warning != "" {
 		output.Warn(cmd.ErrOrStderr(), advice.Warning{Text: exchange.Warning})

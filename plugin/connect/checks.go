@@ -18,7 +18,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/plugin/probe"
 )
 
-// checkBoth does what the commands check and probe do, as far as the clusters use rook-clusterset.
+// checkBoth runs the checks of the check command in each cluster that uses rook-clusterset, and then tests the
+// connections between the clusters.
 func (o connectOptions) checkBoth(cmd *cobra.Command, first, second site, links []*peering.Link) error {
 	var checked []checkedSite
 	for _, s := range []site{first, second} {
@@ -49,7 +50,8 @@ func (o connectOptions) checkBoth(cmd *cobra.Command, first, second site, links 
 	return nil
 }
 
-// checkReach tests the connections from the mirror daemons, because a cluster may lack the image of the probe.
+// checkReach tests the connections from the rbd-mirror pods. It replaces the probe if a cluster doesn't use
+// rook-clusterset, because the probe's image may not be available there.
 func (o connectOptions) checkReach(cmd *cobra.Command, links []*peering.Link) error {
 	for _, l := range links {
 		err := waitUntilReady(cmd, o.timeout)(l.CheckReach)
@@ -67,7 +69,7 @@ func (o connectOptions) checkReach(cmd *cobra.Command, links []*peering.Link) er
 	return nil
 }
 
-// check waits until no check fails or the time is up, and returns the last results.
+// check repeats the checks until none of them prevents connecting or the timeout expires, and returns the last results.
 func (o connectOptions) check(cmd *cobra.Command, s site) (check.Report, error) {
 	if err := cluster.RequireInstall(cmd.Context(), s.connection); err != nil {
 		return nil, fmt.Errorf("%s: %w", s.Name, err)
@@ -134,8 +136,9 @@ func describeResult(r check.Result) string {
 
 func isAboutAgent(r check.Result) bool { return r.Check == check.AgentCheck }
 
-// preventsConnect returns whether the result is a failure that has to be solved first. The check health also fails for
-// a stale token, for which connect is the remedy. What else it finds in the daemons stops the token or the probe.
+// preventsConnect returns whether the result is a failure that has to be fixed first. The health check is exempt,
+// because it also fails for an outdated token, which is what connect is there to fix. Any other problem that it finds
+// in the daemons also keeps the token from being copied, or makes the probe fail.
 func preventsConnect(r check.Result) bool {
 	return r.Verdict == outcome.Failure && r.Check != "health"
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
 
+// connectOptions has the flags of connect. disconnect uses a subset of them.
 type connectOptions struct {
 	cluster.TwoContexts
 
@@ -31,7 +32,7 @@ type connectOptions struct {
 	timeout                  time.Duration
 }
 
-// Command returns the command connect.
+// Command returns the connect command. version is the release of this program.
 func Command(version string) *cobra.Command {
 	o := connectOptions{version: version}
 	cmd := &cobra.Command{
@@ -99,7 +100,7 @@ func (o *connectOptions) addGiveUp(cmd *cobra.Command) {
 		"let Ceph delete these unpromoted copies, given as NAMESPACE/PVC or POOL/IMAGE")
 }
 
-// unhealthyIfLastCopies gives the refusal the exit code of a finding.
+// unhealthyIfLastCopies gives a LastCopiesError the exit code for a problem in a cluster. Other errors are unchanged.
 func unhealthyIfLastCopies(err error) error {
 	if _, isRefused := errors.AsType[peering.LastCopiesError](err); isRefused {
 		return output.Unhealthy(err)
@@ -119,6 +120,8 @@ func (o connectOptions) validate(contexts []string) error {
 	return nil
 }
 
+// open connects to the kubeconfig context with the given name, and reads its CephCluster. peer is the other context,
+// which printed commands may refer to.
 func (o connectOptions) open(ctx context.Context, name, peer, namespace string) (site, error) {
 	c, err := o.Select(name, namespace).Connect(ctx, o.version, "")
 	if err != nil {
@@ -144,6 +147,7 @@ func (s site) addresses() peering.SiteAddresses {
 	return peering.SiteAddresses{Site: s.Site, Ranges: s.membership.GlobalCIDRs, Daemons: s.snapshot.Daemons}
 }
 
+// run checks both clusters, plans the changes, prints them and, unless this is a dry run, applies them.
 func (o connectOptions) run(cmd *cobra.Command, contexts []string) error {
 	first, err := o.open(cmd.Context(), contexts[0], contexts[1], o.namespace)
 	if err != nil {
@@ -160,7 +164,8 @@ func (o connectOptions) run(cmd *cobra.Command, contexts []string) error {
 		return err
 	}
 	warnAboutExternalMons(cmd, first, second)
-	// A wrong name is reported before the checks, which can take minutes.
+	// Planning first reports mistakes before the checks, which can take minutes. The clusters may change in that time,
+	// so we plan again afterwards.
 	links, err := o.planLinks(cmd, first, second)
 	if err != nil {
 		return err
@@ -205,7 +210,8 @@ func printResult(cmd *cobra.Command, links, unverified []*peering.Link) {
 	}
 }
 
-// links returns the link for each token, as soon as all can be copied.
+// planLinks waits until the tokens of both clusters are ready to be copied, and returns the links of all selected
+// pools.
 func (o connectOptions) planLinks(cmd *cobra.Command, first, second site) (links []*peering.Link, err error) {
 	err = waitUntilReady(cmd, o.timeout)(func(ctx context.Context) error {
 		links = nil
@@ -222,6 +228,7 @@ func (o connectOptions) planLinks(cmd *cobra.Command, first, second site) (links
 	return links, err
 }
 
+// planPool returns the links of one pool. Commands in its errors get the flags of the cluster that they are meant for.
 func (o connectOptions) planPool(ctx context.Context, name string, first, second site) (_ []*peering.Link, err error) {
 	var tokens [2]peering.IssuedToken
 	for i, issuer := range []site{first, second} {
@@ -240,8 +247,7 @@ func (o connectOptions) planPool(ctx context.Context, name string, first, second
 	return links, unhealthyIfLastCopies(err)
 }
 
-// printChanges prints the changes after a word such as "would", and returns the number of links whose token
-// changes.
+// printChanges prints the warnings and the planned changes of the links, and returns how many links need a new token.
 func printChanges(cmd *cobra.Command, links []*peering.Link, willOrWould string) (changed int) {
 	var warnings []advice.Warning
 	for _, l := range links {
@@ -265,6 +271,8 @@ func printChanges(cmd *cobra.Command, links []*peering.Link, willOrWould string)
 	return changed
 }
 
+// printDryRun prints what would change. It returns an error if a token or a key is outdated, so that a script can tell
+// from the exit code.
 func printDryRun(cmd *cobra.Command, links []*peering.Link, keys peering.KeyExchange) error {
 	changed := printChanges(cmd, links, "would")
 	keysChange := printKeyChanges(cmd, keys, links, "would")

@@ -14,7 +14,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
 
-// DisconnectCommand returns the command disconnect.
+// DisconnectCommand returns the disconnect command. version is the release of this program.
 func DisconnectCommand(version string) *cobra.Command {
 	o := connectOptions{version: version}
 	cmd := &cobra.Command{
@@ -34,7 +34,8 @@ func DisconnectCommand(version string) *cobra.Command {
 			"  # Disconnect west after east was lost.\n" +
 			"  " + output.Program + " disconnect west -n rook-ceph --pool replicapool",
 		Args: func(_ *cobra.Command, contexts []string) error {
-			if isOne := len(contexts) == 1 && contexts[0] != ""; !isOne && !cluster.AreTwoContexts(contexts) {
+			isOneContext := len(contexts) == 1 && contexts[0] != ""
+			if !isOneContext && !cluster.AreTwoContexts(contexts) {
 				return cluster.ErrContexts
 			}
 			if len(o.pools) == 0 {

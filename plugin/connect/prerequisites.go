@@ -28,7 +28,7 @@ func (o connectOptions) checkPrerequisites(ctx context.Context, w io.Writer, sit
 		for _, text := range missing[i] {
 			output.PrintText(output.About(w, s.flags), "", text)
 		}
-		// On its own, a missing toolbox is no reason to stop here, because --dry-run can work without one.
+		// On its own, a missing toolbox isn't a reason to stop here, because --dry-run can work without one.
 		if s.LacksToolbox(ctx) {
 			output.PrintText(w, "", fmt.Sprintf("Rook's toolbox isn't running in %s. Create it from Rook's "+
 				"deploy/examples/toolbox.yaml, or set toolbox.enabled in the rook-ceph-cluster chart.", s.Name))

@@ -17,7 +17,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
-// waitUntilReady returns a function that waits for Rook or the leader. When the time is up, the cluster is unhealthy.
+// waitUntilReady returns a function that waits for Rook or the manager while showing what it is waiting for. A state
+// that is still pending after the timeout counts as a problem in the cluster, and gets that exit code.
 func waitUntilReady(cmd *cobra.Command, timeout time.Duration) peering.Wait {
 	return func(try func(context.Context) error) (err error) {
 		output.WaitFor(cmd, timeout, func(ctx context.Context) error {
@@ -36,7 +37,7 @@ func waitUntilReady(cmd *cobra.Command, timeout time.Duration) peering.Wait {
 // Site is the former name of peering.Site, which a test of the volume commands still uses.
 type Site = peering.Site
 
-// site is a namespace with a CephCluster, which issues or imports tokens.
+// site is a peering.Site together with what the commands need to check the cluster and to print commands for it.
 type site struct {
 	peering.Site
 	connection cluster.Connection
@@ -46,7 +47,8 @@ type site struct {
 	flags advice.Connection
 }
 
-// readSite reads the selected namespace. name is the name of the cluster in messages.
+// readSite reads the CephCluster in the connection's namespace, and determines the cluster's ID. name is what messages
+// call the cluster. The caller still has to set the flags and the clients for Ceph.
 func readSite(ctx context.Context, c cluster.Connection, name string) (site, error) {
 	input, err := c.ReadCephCluster(ctx, c.Namespace)
 	if err != nil {
@@ -72,7 +74,7 @@ func readSite(ctx context.Context, c cluster.Connection, name string) (site, err
 		return site{}, err
 	}
 	if s.ID = s.membership.ClusterID; s.ID == "" {
-		// Two peers of a cluster would get the same name.
+		// Without an ID, the Secrets for two different peers of a cluster would get the same name.
 		return site{},
 			errors.New("this cluster's ID is unknown, and it is needed to name the Secret. " +
 				c.Installer().SetClusterID())
@@ -94,7 +96,7 @@ func warnAboutExternalMons(cmd *cobra.Command, sites ...site) {
 	output.Warn(cmd.ErrOrStderr(), warnings...)
 }
 
-// issue returns the current token. The error is a PendingError while the token cannot be copied.
+// readToken reads the site's current peer token. It returns a PendingError while the token isn't ready to be copied.
 func (s site) readToken(ctx context.Context, pool peering.Resource) (peering.IssuedToken, error) {
 	input, err := s.connection.ReadCephCluster(ctx, s.Namespace)
 	if err != nil {
