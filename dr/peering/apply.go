@@ -14,7 +14,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbdmirror"
-	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 // Wait calls try repeatedly for as long as it returns an obstacle.PendingError, and returns its last result. The caller
@@ -143,7 +143,7 @@ func (s Site) restartPods(ctx context.Context, old []corev1.Pod, wait Wait) erro
 		isOld := func(pod corev1.Pod) bool {
 			return slices.ContainsFunc(old, func(o corev1.Pod) bool { return o.UID == pod.UID })
 		}
-		if slices.ContainsFunc(pods, isOld) || !slices.ContainsFunc(pods, toolbox.IsReady) {
+		if slices.ContainsFunc(pods, isOld) || !slices.ContainsFunc(pods, rook.IsPodServing) {
 			return obstacle.Pending("rbd-mirror in %s has not restarted", s.Name)
 		}
 		return nil

@@ -9,7 +9,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/internal/state/peertoken"
 )
 
@@ -78,7 +78,7 @@ func (s Site) podsWithoutMons(ctx context.Context, mons []netip.AddrPort) (found
 	}
 	var errs []error
 	for _, pod := range pods {
-		if !toolbox.IsReady(pod) {
+		if !rook.IsPodServing(pod) {
 			continue
 		}
 		monHost, err := s.Exec(ctx, pod, nil, "printenv", monHostVariable)

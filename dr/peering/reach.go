@@ -12,6 +12,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 //go:embed reach.py
@@ -94,11 +95,11 @@ func (l *Link) CheckReach(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if !slices.ContainsFunc(pods, toolbox.IsReady) {
+	if !slices.ContainsFunc(pods, rook.IsPodServing) {
 		return obstacle.Pending("no pod of rbd-mirror in %s is ready", l.importer.Name)
 	}
 	for _, pod := range pods {
-		if !toolbox.IsReady(pod) {
+		if !rook.IsPodServing(pod) {
 			continue
 		}
 		var result reachResult

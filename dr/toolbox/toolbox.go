@@ -40,7 +40,7 @@ func findToolbox(ctx context.Context, core typedcorev1.CoreV1Interface, namespac
 	if err != nil {
 		return corev1.Pod{}, fmt.Errorf("find Rook's toolbox: %w", err)
 	}
-	i := slices.IndexFunc(pods.Items, IsReady)
+	i := slices.IndexFunc(pods.Items, rook.IsPodServing)
 	if i < 0 {
 		return corev1.Pod{}, fmt.Errorf("namespace %s has %w", namespace, ErrMissing)
 	}
@@ -88,11 +88,4 @@ func WithTimeouts(call rbd.Caller, name string) rbd.Caller {
 		defer cancel()
 		return call(ctx, request)
 	}
-}
-
-// IsReady returns whether a pod is ready and isn't being deleted.
-func IsReady(pod corev1.Pod) bool {
-	return pod.DeletionTimestamp == nil && slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
-	})
 }

@@ -161,11 +161,8 @@ func agentPodOutcome(namespace string, pods []corev1.Pod) outcome.Outcome {
 		return outcome.Fail(advice.Describe(namespace, "deployment/"+v1alpha1.AgentName).After("Find out why"),
 			"the agent in namespace %s has no pod", namespace)
 	}
-	isReady := func(c corev1.PodCondition) bool {
-		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
-	}
 	for i := range pods {
-		if pods[i].DeletionTimestamp == nil && slices.ContainsFunc(pods[i].Status.Conditions, isReady) {
+		if rook.IsPodServing(pods[i]) {
 			return outcome.Pass("pod %s/%s is ready", namespace, pods[i].Name)
 		}
 	}

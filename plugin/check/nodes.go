@@ -14,6 +14,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/outcome"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 // checkNodes reports whether the webhook survives the loss of a node. checkEndpoints reports too few ready pods.
@@ -23,7 +24,7 @@ func checkNodes(ctx context.Context, e *Env) (outcome.Outcome, error) {
 		client.MatchingLabels{"app.kubernetes.io/name": v1alpha1.Name}); err != nil {
 		return outcome.Outcome{}, fmt.Errorf("list the manager's pods: %w", err)
 	}
-	ready := slices.DeleteFunc(pods.Items, func(pod corev1.Pod) bool { return !isServing(pod) })
+	ready := slices.DeleteFunc(pods.Items, func(pod corev1.Pod) bool { return !rook.IsPodServing(pod) })
 	if len(ready) < 2 {
 		return outcome.Pass("not checked, because fewer than two manager pods are ready"), nil
 	}
@@ -35,12 +36,6 @@ func checkNodes(ctx context.Context, e *Env) (outcome.Outcome, error) {
 		return outcome.Outcome{}, fmt.Errorf("list the nodes: %w", err)
 	}
 	return sharedNodeOutcome(ready[0], nodes.Items), nil
-}
-
-func isServing(pod corev1.Pod) bool {
-	return pod.DeletionTimestamp == nil && slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
-	})
 }
 
 // sharedNodeOutcome only warns if moving the pod is possible, because a warning makes check --strict fail.

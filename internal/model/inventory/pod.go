@@ -87,10 +87,8 @@ func ReadPod(pod *corev1.Pod) (Pod, bool) {
 	if p.Started.IsZero() {
 		p.Started = p.Created
 	}
+	p.ReadySince, _ = rook.PodReadySince(pod)
 	for _, condition := range pod.Status.Conditions {
-		if condition.Type == corev1.PodReady && condition.Status == corev1.ConditionTrue {
-			p.ReadySince = condition.LastTransitionTime.UTC()
-		}
 		if condition.Type == corev1.PodScheduled && condition.Status == corev1.ConditionTrue {
 			p.Scheduled = condition.LastTransitionTime.UTC()
 		}
