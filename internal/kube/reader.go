@@ -101,6 +101,15 @@ func Absent(err error) bool {
 	return apierrors.IsNotFound(err) || meta.IsNoMatchError(err) || notCached
 }
 
+// IgnoreForbidden returns nil for a Forbidden error, and any other error unchanged. It is for reads that a command can
+// do without, because its user may only have permissions in one namespace.
+func IgnoreForbidden(err error) error {
+	if apierrors.IsForbidden(err) {
+		return nil
+	}
+	return err
+}
+
 // Discovered implements Installed through API discovery. The commands use it, because they don't run a Watch.
 type Discovered struct{ Mapper meta.RESTMapper }
 

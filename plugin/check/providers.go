@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/rook-clusterset/rook-clusterset/api/outcome"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
@@ -24,7 +25,7 @@ func (e *Env) NeededProviders(ctx context.Context) (*resolver.Resolver, error) {
 	if e.Provider == "" {
 		var err error
 		if needed, err = e.usedProviders(ctx, byDefault); err != nil {
-			return e.Resolver, ignoreForbidden(err)
+			return e.Resolver, kube.IgnoreForbidden(err)
 		}
 	}
 	if needed.Len() == 0 {
@@ -108,7 +109,7 @@ func (e *Env) runIfNeeded(ctx context.Context, provider string, check resolver.C
 		return outcome.Outcome{}, e.SettingsErr
 	}
 	namespaces, err := cluster.Namespaces(ctx, e.Namespace, e.View.EnabledNamespaces)
-	if ignoreForbidden(err) != nil {
+	if kube.IgnoreForbidden(err) != nil {
 		return outcome.Outcome{}, err
 	}
 	return check.Run(ctx, e.checkInput(namespaces))

@@ -11,7 +11,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -76,7 +75,7 @@ func (p *Provider) otherNamespaces(ctx context.Context) (n networks, _ error) {
 	namespaces := &corev1.NamespaceList{}
 	err := p.clients.Cached.List(ctx, namespaces, client.MatchingLabels{v1alpha1.EnabledLabel: "true"},
 		client.UnsafeDisableDeepCopy)
-	if ignoreForbidden(err, p.clients) != nil {
+	if ignoreForbiddenInPlugin(err, p.clients) != nil {
 		return n, fmt.Errorf("list the enabled namespaces: %w", err)
 	}
 	others := slices.DeleteFunc(namespaces.Items, func(n corev1.Namespace) bool {
@@ -123,7 +122,7 @@ func (p *Provider) usedBy(ctx context.Context, other *corev1.Namespace, mons []d
 			used = append(used, network{single(d.requested()), owner})
 		}
 	}
-	return used, ignoreForbidden(err, p.clients)
+	return used, ignoreForbiddenInPlugin(err, p.clients)
 }
 
 // readNetworks returns the cluster's networks, which may be up to a minute old. If reading fails, it returns the last
@@ -149,7 +148,7 @@ func (p *Provider) readNetworks(ctx context.Context) (networks, error) {
 	for _, add := range []func(context.Context, *networks) error{
 		p.addServed, p.addServiceNetworks, p.addNodes, p.addClients,
 	} {
-		if err := ignoreForbidden(add(ctx, &n), p.clients); err != nil {
+		if err := ignoreForbiddenInPlugin(add(ctx, &n), p.clients); err != nil {
 			if isKnown {
 				n = last.networks
 			}
@@ -165,11 +164,11 @@ func (p *Provider) readNetworks(ctx context.Context) (networks, error) {
 	return n, nil
 }
 
-// ignoreForbidden drops a Forbidden error in the kubectl plugin, whose user may lack a permission. In the manager it
-// keeps the error, because the manager must never skip a check.
-func ignoreForbidden(err error, clients resolver.Clients) error {
-	if clients.Writer == nil && apierrors.IsForbidden(err) {
-		return nil
+// ignoreForbiddenInPlugin drops a Forbidden error in the kubectl plugin, whose user may lack a permission. In the
+// manager it keeps the error, because the manager must never skip a check.
+func ignoreForbiddenInPlugin(err error, clients resolver.Clients) error {
+	if clients.Writer == nil {
+		return kube.IgnoreForbidden(err)
 	}
 	return err
 }

@@ -29,7 +29,7 @@ func (v *View) Moves(ctx context.Context, namespace string) (map[inventory.MoveA
 	found, err := v.kinds.Get(ctx, v1alpha1.MonMoveKind.GroupKind(), key)
 	move := inventory.ReadMove(found)
 	if move == nil {
-		return nil, ignoreForbidden(err)
+		return nil, kube.IgnoreForbidden(err)
 	}
 	deployment, err := v.Deployment(ctx, namespace, rook.Daemon{Type: rook.Mon, ID: move.Mon}.Name())
 	if err != nil {

@@ -6,7 +6,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -105,7 +104,7 @@ func (v *View) findOperator(ctx context.Context, namespace string) (string, erro
 	}
 	enabled, err := v.EnabledNamespaces(ctx)
 	if err != nil {
-		return namespace, ignoreForbidden(err)
+		return namespace, kube.IgnoreForbidden(err)
 	}
 	var others []string
 	for _, other := range enabled {
@@ -130,20 +129,11 @@ func operatorIn(ctx context.Context, from client.Reader, namespace string) (*app
 	list := &appsv1.DeploymentList{}
 	err := from.List(ctx, list, client.InNamespace(namespace), client.MatchingLabels(isOperator),
 		client.UnsafeDisableDeepCopy)
-	if ignoreForbidden(err) != nil {
+	if kube.IgnoreForbidden(err) != nil {
 		return nil, fmt.Errorf("list the Deployments of Rook's operator in %s: %w", namespace, err)
 	}
 	if len(list.Items) == 0 {
 		return nil, nil
 	}
 	return &list.Items[0], nil
-}
-
-// ignoreForbidden returns nil if the user lacks rights. A person who runs a command can have rights in one namespace
-// only.
-func ignoreForbidden(err error) error {
-	if apierrors.IsForbidden(err) {
-		return nil
-	}
-	return err
 }

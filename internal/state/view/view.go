@@ -211,7 +211,7 @@ func (v *View) lacksRoleBinding(ctx context.Context, namespace string) (bool, er
 		return false, nil
 	}
 	found, err := kube.Get(ctx, v.from.Cached, namespace, v1alpha1.WriterName, "RoleBinding", &rbacv1.RoleBinding{})
-	return found == nil && err == nil, ignoreForbidden(err)
+	return found == nil && err == nil, kube.IgnoreForbidden(err)
 }
 
 // trimLive removes the same fields from an object as the caches do. This matters because the webhook keeps such objects
