@@ -1,8 +1,11 @@
 package check
 
 import (
+	"bytes"
 	"context"
+	"errors"
 	"fmt"
+	"io"
 	"path"
 	"slices"
 	"strings"
@@ -15,8 +18,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/yaml"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/yaml"
 
 	"github.com/rook-clusterset/rook-clusterset/api/outcome"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -144,15 +147,20 @@ func managerRoles(install []byte) ([]*unstructured.Unstructured, error) {
 
 // objectsOf returns the objects of a manifest.
 func objectsOf(manifest []byte) ([]*unstructured.Unstructured, error) {
+	const bufferSize = 4096
+	decoder := yaml.NewYAMLOrJSONDecoder(bytes.NewReader(manifest), bufferSize)
 	var objects []*unstructured.Unstructured
-	for document := range strings.SplitSeq(string(manifest), "\n---\n") {
+	for {
 		object := &unstructured.Unstructured{}
-		if err := yaml.Unmarshal([]byte(document), &object.Object); err != nil {
+		err := decoder.Decode(&object.Object)
+		if errors.Is(err, io.EOF) {
+			return objects, nil
+		}
+		if err != nil {
 			return nil, fmt.Errorf("read the manifest of this release: %w", err)
 		}
 		objects = append(objects, object)
 	}
-	return objects, nil
 }
 
 func rightsOf(object *unstructured.Unstructured) []authorizationv1.ResourceAttributes {
