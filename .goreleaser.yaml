@@ -60,7 +60,7 @@ nfpms:
     ids: [unix]
     formats: [deb, rpm]
     file_name_template: *name
-    description: &summary Check and show the global IPs of Rook's mons and OSDs
+    description: &summary Disaster recovery between Rook Ceph clusters
     homepage: &home https://github.com/rook-clusterset/rook-clusterset
     maintainer: The rook-clusterset authors <https://github.com/rook-clusterset/rook-clusterset>
     license: Apache-2.0
@@ -84,5 +84,6 @@ krews:
     short_description: *summary
     description: |
       Checks the requirements of rook-clusterset, shows the global IP of each mon
-      and OSD, and tests the connections from a peer cluster.
+      and OSD, and connects two clusters for mirroring. For disaster recovery, it
+      protects, verifies and fails over PVCs.
     url_template: https://github.com/rook-clusterset/rook-clusterset/releases/download/v{{ .Version }}/{{ .ArtifactName }}

@@ -1,4 +1,8 @@
-// Command rook-clusterset gives the mons and OSDs of a Rook Ceph cluster addresses that its peer clusters can dial.
+// Command rook-clusterset connects Rook Ceph clusters for mirroring and disaster recovery. It gives their mons and OSDs
+// addresses that peer clusters can reach, and it protects, verifies and fails over PVCs between those clusters.
+//
+// The same program is the manager (internal/manager), the volume agent (dr/agent) and the kubectl plugin (plugin). Its
+// first argument selects which of them runs.
 package main
 
 import (

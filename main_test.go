@@ -10,6 +10,13 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/plugin"
 )
 
+// controller-runtime only accepts the first logger, so the plugin's hook would discard the manager's logs for good.
+func TestTheManagerDoesNotInheritThePluginsLogger(t *testing.T) {
+	manager, _, err := rootCommand("rook-clusterset").Find([]string{"manager"})
+	require.NoError(t, err)
+	require.NotNil(t, manager.PersistentPreRun)
+}
+
 func TestOnlyTheProgramOfTheImageOffersTheManager(t *testing.T) {
 	for call, offersManager := range map[string]bool{
 		"/usr/local/bin/rook-clusterset --help":            true,

@@ -61,8 +61,10 @@ func run(ctx context.Context, root *cobra.Command, args []string, in io.Reader, 
 	return output.ErrorAbout(err, output.ConnectionFlags(cmd))
 }
 
-// Root returns the root command. program is the name by which the user called it. The other commands
-// aren't part of the plugin, but get the same form of help.
+// Root returns the root command with all of the plugin's commands. program is the name by which the user called it.
+//
+// others are commands that aren't part of the plugin, but that appear in its help and get the same form of help. Unless
+// they have a PersistentPreRun of their own, they also get the plugin's, which discards the logs of libraries.
 func Root(version, program string, others ...*cobra.Command) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "rook-clusterset",
@@ -70,22 +72,11 @@ func Root(version, program string, others ...*cobra.Command) *cobra.Command {
 		Long: "rook-clusterset gives Rook's mons and OSDs global IPs that other Kubernetes\n" +
 			"clusters can reach, even if their pod and service networks overlap. Use these\n" +
 			"commands to check a cluster, connect it to a peer, and fail over PVCs.",
-		Version:       version,
-		Annotations:   map[string]string{cobra.CommandDisplayNameAnnotation: displayName(program)},
-		SilenceUsage:  true,
-		SilenceErrors: true,
-		PersistentPreRun: func(cmd *cobra.Command, _ []string) {
-			// Without a logger controller-runtime prints a stack trace after 30 s. It accepts only the first logger,
-			// and the manager sets its own.
-			if cmd.Name() != "manager" {
-				ctrl.SetLogger(logr.Discard())
-				// client-go logs broken connections, which the commands report as errors themselves. It would also
-				// repeat a warning of the API server for each request.
-				klog.SetLogger(logr.Discard())
-				cmd.SetOut(output.About(cmd.OutOrStdout(), output.ConnectionFlags(cmd)))
-				cmd.SetErr(output.About(cmd.ErrOrStderr(), output.ConnectionFlags(cmd)))
-			}
-		},
+		Version:          version,
+		Annotations:      map[string]string{cobra.CommandDisplayNameAnnotation: displayName(program)},
+		SilenceUsage:     true,
+		SilenceErrors:    true,
+		PersistentPreRun: prepareOutput,
 	}
 	commands := []*cobra.Command{
 		status.Command(version),
@@ -103,6 +94,18 @@ func Root(version, program string, others ...*cobra.Command) *cobra.Command {
 		root.AddCommand(cmd)
 	}
 	return root
+}
+
+// prepareOutput runs before each of the plugin's commands. It silences the logs of libraries, and makes the commands
+// that the plugin suggests repeat the user's connection flags.
+func prepareOutput(cmd *cobra.Command, _ []string) {
+	// Without a logger, controller-runtime prints a stack trace after 30 seconds.
+	ctrl.SetLogger(logr.Discard())
+	// client-go logs broken connections, which the commands report as errors themselves. It would also repeat a warning
+	// of the API server for each request.
+	klog.SetLogger(logr.Discard())
+	cmd.SetOut(output.About(cmd.OutOrStdout(), output.ConnectionFlags(cmd)))
+	cmd.SetErr(output.About(cmd.ErrOrStderr(), output.ConnectionFlags(cmd)))
 }
 
 // kubectl finds a plugin, and the link that completes its arguments, by these prefixes of their names.

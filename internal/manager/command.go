@@ -14,6 +14,9 @@ func Command(version string) *cobra.Command {
 		Short:   "Run the exporter and the admission webhook",
 		Args:    cmdline.NoArguments,
 		Version: version,
+		// Run sets up logging, and controller-runtime only accepts the first logger. This empty hook takes the place of
+		// any that a parent command has, so that the parent can't set another logger first.
+		PersistentPreRun: func(*cobra.Command, []string) {},
 	}
 	kubeconfig := cmdline.AddKubeconfigFlags(cmd.Flags())
 	var options Options
