@@ -1,5 +1,8 @@
-// Package plugin is the kubectl plugin: its root command, and the command version. Each other command has a package
-// below this one. They run with the rights of the user, and the manager imports none of them.
+// Package plugin is the kubectl plugin: it has the root command and the version command, and each other command has a
+// package below this one. Disaster recovery itself belongs in dr, and anything that the manager needs belongs in
+// internal, because neither of them may import the plugin.
+//
+// All of the plugin's commands run with the user's permissions.
 package plugin
 
 import (

@@ -1,6 +1,6 @@
-// Package check has the command check, which verifies what rook-clusterset needs in a cluster: its prerequisites, the
-// webhook, and the sources of global IPs. It changes nothing. It ends with the diagnosis of the namespaces, and with
-// the volume agent.
+// Package check has the check command, which verifies what rook-clusterset needs in a cluster: its prerequisites, the
+// webhook, the sources of global IPs and the volume agent. A check never changes anything, and the diagnosis of
+// individual daemons belongs in internal/state/health, whose result the health check only reports.
 package check
 
 import (

@@ -59,7 +59,9 @@ func (e *Env) usedProviders(ctx context.Context, byDefault string) (sets.Set[str
 		hasDaemons := cluster != nil && cluster.Unsupported().Code == ""
 		// If only another provider is set up, the namespace lacks the setting for that one, and not the default one.
 		isUndecided := provider.Properties().LacksExportKind && len(e.Settings.RangeCIDRs) > 0
-		if name := provider.Properties().Name; !isUndecided && (hasDaemons || name != byDefault) {
+		name := provider.Properties().Name
+		needsProvider := hasDaemons || name != byDefault
+		if needsProvider && !isUndecided {
 			used.Insert(name)
 		}
 	}

@@ -125,7 +125,8 @@ func managedResources(ctx context.Context, e *Env, namespace string) (resources 
 func (r remains) isMoving() bool {
 	return r.Move != nil || slices.ContainsFunc(r.Daemons, func(d inventory.Daemon) bool {
 		differs := d.Listed.IsValid() && d.Address.IsValid() && d.Listed != d.Address
-		return d.HasLostMove() || (differs && len(r.managed) > 0)
+		isHalfMoved := differs && len(r.managed) > 0
+		return d.HasLostMove() || isHalfMoved
 	})
 }
 
@@ -208,7 +209,9 @@ func (r remains) atGlobalIPs() (names []string) {
 		isOfRook := isMonAtClusterIP || d.Rollout.HostNetwork || d.Floating
 		// Without its Deployment, a listed mon comes back at the listed address.
 		comesBack := !d.Deployed && d.Listed.IsValid() && !slices.Contains(d.ClusterIPs, d.Listed)
-		if (d.Address.IsValid() && !isOfRook) || (comesBack && len(r.managed) > 0) {
+		usesOurAddress := d.Address.IsValid() && !isOfRook
+		willUseOurAddress := comesBack && len(r.managed) > 0
+		if usesOurAddress || willUseOurAddress {
 			names = append(names, d.Daemon.Name())
 		}
 	}

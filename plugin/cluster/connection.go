@@ -1,5 +1,6 @@
-// Package cluster connects the commands of the plugin to the cluster that kubectl's flags select, and reads what
-// several of them need: the installation of rook-clusterset, and the state of its namespaces.
+// Package cluster connects the plugin's commands to the cluster that kubectl's flags select, and reads what several of
+// them need, such as the installation of rook-clusterset and the state of its namespaces. Code that only one command
+// uses belongs in that command's package, and formatting belongs in plugin/output.
 package cluster
 
 import (

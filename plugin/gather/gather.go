@@ -1,4 +1,5 @@
-// Package gather has the command gather, which writes an archive for a bug report. It reads no Secrets.
+// Package gather has the gather command, which collects objects, logs and the results of other commands in an archive
+// for a bug report. Secrets don't belong in that archive, so this package never reads them.
 package gather
 
 import (

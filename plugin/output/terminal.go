@@ -1,5 +1,6 @@
-// Package output is what the commands of the plugin show to their user: wrapped text, tables, commands to paste, help
-// and exit codes.
+// Package output formats what the plugin's commands show to their user: wrapped text, tables, warnings, commands to
+// paste, help and exit codes. The decision about what to report belongs in the package of each command, and the text of
+// suggested commands belongs in api/advice.
 package output
 
 import (

@@ -1,4 +1,5 @@
-// Package plugintest has the fake clusters and the comparison with golden files that the tests of the commands share.
+// Package plugintest has what the tests of several commands share: fake clusters, and the comparison of output with
+// golden files. Only tests may import it, and a helper that just one package needs belongs in that package.
 package plugintest
 
 import (

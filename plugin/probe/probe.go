@@ -1,6 +1,6 @@
-// Package probe has the command probe, which tests the connections between two clusters from temporary pods, or those
-// to a list of addresses from this machine. The connections themselves are made by internal/network/probe, which the manager
-// also uses.
+// Package probe has the probe command, which tests the connections between two clusters from temporary pods, or from
+// this machine to a list of addresses. The code that makes the connections belongs in internal/network/probe, because
+// the manager uses it too.
 package probe
 
 import (

@@ -50,7 +50,8 @@ func assess(f Form, readErr error) assessment {
 	for i := range f.Namespaces {
 		a := assessNamespace(f.Namespaces[i], f.diagnoses[i].Cause().Message)
 		all.lines = append(all.lines, a.lines...)
-		if a.failure != nil && (all.failure == nil || a.patience < all.patience) {
+		isMostUrgent := all.failure == nil || a.patience < all.patience
+		if a.failure != nil && isMostUrgent {
 			all.failure, all.patience = a.failure, a.patience
 		}
 	}

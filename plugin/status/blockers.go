@@ -153,15 +153,20 @@ func (p planned) blockers() []blocker {
 	if p.usage != nil && p.usage.Shortage() != "" && len(in.Remaining()) > 0 {
 		all = append(all, blocker{Code: reason.RangeFull, Message: p.usage.Shortage()})
 	}
-	// Only the leader connects to the daemons, and sees its own writes fail.
 	step := p.Published
-	if step != nil && p.Enabled && (step.Reason.Is(reason.Probed) || step.Reason == reason.WriteDenied) {
+	if step != nil && p.Enabled && isOnlyKnownToLeader(step.Reason) {
 		all = append(all, blocker{
 			Code: step.Reason, Daemon: step.Daemon, Message: step.Message,
 			Remedy: step.Reason.Remedy(in.Namespace, step.Daemon),
 		})
 	}
 	return all
+}
+
+// isOnlyKnownToLeader returns whether a command can't find this blocker itself. Only the leader connects to the
+// daemons, and only the leader sees its own writes fail.
+func isOnlyKnownToLeader(code reason.Code) bool {
+	return code.Is(reason.Probed) || code == reason.WriteDenied
 }
 
 // finding returns the blocker for printing. Those of many daemons with the same cause then appear once.

@@ -49,12 +49,14 @@ func findingsOf(diagnoses ...health.Diagnosis) (unhealthy, others []output.Findi
 
 // isExplained returns whether a state of the whole cluster already gives the cause of a daemon's state.
 func isExplained(d health.Diagnosis, ofDaemon health.Finding) bool {
-	isUnmigrated := ofDaemon.Class == reason.InProgress &&
-		(ofDaemon.Code == reason.KeepsClusterIP || ofDaemon.Code == reason.NotAdvertised)
+	hasOldAddress := ofDaemon.Code == reason.KeepsClusterIP || ofDaemon.Code == reason.NotAdvertised
+	isUnmigrated := ofDaemon.Class == reason.InProgress && hasOldAddress
 	// The cluster and a daemon can be denied different writes.
 	isShared := ofDaemon.Code != reason.WriteDenied
 	return slices.ContainsFunc(d.Findings, func(f health.Finding) bool {
-		return isShared && f.Code == ofDaemon.Code || isUnmigrated && f.Code == reason.MigrationOff
+		hasSameCause := isShared && f.Code == ofDaemon.Code
+		preventsMigration := isUnmigrated && f.Code == reason.MigrationOff
+		return hasSameCause || preventsMigration
 	})
 }
 

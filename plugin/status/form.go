@@ -176,7 +176,8 @@ func (f Form) verdict() error {
 	if f.showsFindings && f.isQuiet() {
 		return output.ErrStillInProgress
 	}
-	isPrinted := len(f.ofInstallation) > 0 || len(f.diagnoses) > 0 && !health.Worst(f.diagnoses).IsEmpty()
+	hasNamespaceFinding := len(f.diagnoses) > 0 && !health.Worst(f.diagnoses).IsEmpty()
+	isPrinted := len(f.ofInstallation) > 0 || hasNamespaceFinding
 	if f.showsFindings && isPrinted {
 		cause = "see the messages above"
 	}

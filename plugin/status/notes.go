@@ -66,7 +66,8 @@ func moveNotes(in method.Input) []string {
 func nextStep(in method.Input, plan migration.Plan, published *v1alpha1.MigrationStatus) string {
 	if published != nil && published.Message != "" {
 		isAboutMove := in.Move != nil && published.Daemon == plan.Next.Daemon.Name()
-		if isAboutMove || published.Reason.Is(reason.Probed) && plan.Why.Code != reason.MigrationOff {
+		dependsOnProbe := published.Reason.Is(reason.Probed) && plan.Why.Code != reason.MigrationOff
+		if isAboutMove || dependsOnProbe {
 			return published.Message
 		}
 	}

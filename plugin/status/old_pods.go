@@ -34,7 +34,8 @@ func readOldPodNotes(ctx context.Context, c cluster.Connection, in method.Input)
 // because a rollout restart changes the template, and Rook would restart the daemon again.
 func oldPodNotes(namespace string, pods []inventory.Pod, written time.Time) []string {
 	isStarting := slices.ContainsFunc(pods, func(pod inventory.Pod) bool {
-		return pod.Terminating || pod.ReadySince.IsZero() && !pod.Started.Before(written)
+		isNewAndUnready := pod.ReadySince.IsZero() && !pod.Started.Before(written)
+		return pod.Terminating || isNewAndUnready
 	})
 	var names []string
 	for _, pod := range pods {

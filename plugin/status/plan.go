@@ -268,7 +268,9 @@ func blockedBy(plan migration.Plan, blockers []blocker) []reason.Code {
 	for i, m := range plan.Daemons {
 		// What doesn't concern just one daemon also blocks all that come after it.
 		for _, b := range blockers {
-			if b.Daemon == "" || b.Daemon == m.Daemon.Name() && m.BlockedBy.Code == "" {
+			concernsAllDaemons := b.Daemon == ""
+			isMissingFromPlan := b.Daemon == m.Daemon.Name() && m.BlockedBy.Code == ""
+			if concernsAllDaemons || isMissingFromPlan {
 				earlier = cmp.Or(earlier, b.Code)
 			}
 		}

@@ -131,7 +131,8 @@ func courseOf(e cluster.Examined, plan migration.Plan) course {
 		step = e.Published.Reason
 	}
 	isOver := step == reason.MigrationDone || step == reason.RollbackDone
-	isIdle := step == "" || step == reason.MigrationOff || isOver && len(plan.Daemons) > 0
+	isReportOutdated := isOver && len(plan.Daemons) > 0
+	isIdle := step == "" || step == reason.MigrationOff || isReportOutdated
 	switch {
 	case isIdle && e.Cluster.Settings.MigrationOff:
 		return suspended
@@ -154,7 +155,10 @@ func isAway(node inventory.Node) bool { return !node.IsReady && !node.IsGone }
 
 // isQuiet returns whether the progress says everything that the admin needs to know about the namespace.
 func (p *progress) isQuiet() bool {
-	return p != nil && (p.course == goingWell || p.course == unreported)
+	if p == nil {
+		return false
+	}
+	return p.course == goingWell || p.course == unreported
 }
 
 // isUsual returns whether a daemon is in a state that it has in every migration.

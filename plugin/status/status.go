@@ -1,5 +1,6 @@
-// Package status has the commands status and plan, which show the state of the daemons and the migration that remains.
-// They change nothing.
+// Package status has the status and plan commands, which show the state of the daemons and the remaining steps of a
+// migration without changing anything. Diagnosing a daemon belongs in internal/state/health, and choosing the next step
+// belongs in internal/migration, so that these commands and the manager agree.
 package status
 
 import (
@@ -46,7 +47,8 @@ func Command(version string) *cobra.Command {
 		}
 		read := func(ctx context.Context) (Form, error) {
 			form, err := Read(ctx, c)
-			if err == nil && (!outputFlags.ForPeople() || outputFlags.Format == output.Wide) {
+			showsAllFields := !outputFlags.ForPeople() || outputFlags.Format == output.Wide
+			if err == nil && showsAllFields {
 				addSecrets(ctx, c.Client, form.Daemons)
 			}
 			form.showsFindings = outputFlags.ForPeople() && !outputFlags.NoHeaders
@@ -111,7 +113,8 @@ func readNamespace(ctx context.Context, c cluster.Connection, namespace string, 
 		e := &all[i]
 		n := form.addMigration(i, *e)
 		notes := migrationNotes(*e, n.Progress)
-		if note := c.SettingsNote(); note != "" && (n.Progress != nil || len(notes) > 0) {
+		mentionsMigration := n.Progress != nil || len(notes) > 0
+		if note := c.SettingsNote(); note != "" && mentionsMigration {
 			notes = append(notes, note)
 		}
 		if !n.Progress.isQuiet() {
