@@ -128,7 +128,9 @@ func PlanKeyExchange(ctx context.Context, tokens [2]IssuedToken, connecting []st
 }
 
 // mirroredPoolsAmong returns those of the pools that the two clusters mirror in either direction, or are about to.
-func mirroredPoolsAmong(ctx context.Context, tokens [2]IssuedToken, pools, connecting []string) (shared []string, _ error) {
+func mirroredPoolsAmong(
+	ctx context.Context, tokens [2]IssuedToken, pools, connecting []string,
+) (shared []string, _ error) {
 	for _, pool := range pools {
 		if slices.Contains(connecting, pool) {
 			shared = append(shared, pool)
@@ -200,9 +202,11 @@ func (a *agentSide) planChanges(ctx context.Context) error {
 	readable := strings.Join(a.readable, ", ")
 	switch reader := a.existing.reader; {
 	case reader == nil:
-		addChange("create CephClient %s, which lets the agent in %s read %s", v1alpha1.AgentReaderName, peerName, readable)
+		addChange("create CephClient %s, which lets the agent in %s read %s",
+			v1alpha1.AgentReaderName, peerName, readable)
 	case !isReaderCurrent(reader, a.peer, a.readable):
-		addChange("update CephClient %s, so that the agent in %s can read %s", v1alpha1.AgentReaderName, peerName, readable)
+		addChange("update CephClient %s, so that the agent in %s can read %s",
+			v1alpha1.AgentReaderName, peerName, readable)
 	}
 	secret := a.existing.secret
 	if secret == nil {
@@ -240,8 +244,8 @@ func (a *agentSide) readerKey(ctx context.Context) (string, error) {
 	}
 	// The Secret of a deleted reader remains until the garbage collector has removed it.
 	if secret == nil || !metav1.IsControlledBy(secret, reader) || len(secret.Data[v1alpha1.AgentKeyKey]) == 0 {
-		return "", obstacle.Pending("Rook hasn't stored the key of CephClient %s in Secret %s in %s yet", reader.GetName(),
-			name, a.site.Name)
+		return "", obstacle.Pending("Rook hasn't stored the key of CephClient %s in Secret %s in %s yet",
+			reader.GetName(), name, a.site.Name)
 	}
 	return string(secret.Data[v1alpha1.AgentKeyKey]), nil
 }

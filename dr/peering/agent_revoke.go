@@ -167,8 +167,8 @@ func (r *Revocation) deleteReader(ctx context.Context, wait Wait) error {
 			return err
 		}
 		if reader != nil {
-			return obstacle.Pending("Rook hasn't deleted CephClient %s in %s yet, so its key may still be valid%s", name,
-				r.site.Name, r.site.lastWarning(ctx, Resource{Kind: rook.CephClientKind, Name: name}))
+			return obstacle.Pending("Rook hasn't deleted CephClient %s in %s yet, so its key may still be valid%s",
+				name, r.site.Name, r.site.lastWarning(ctx, Resource{Kind: rook.CephClientKind, Name: name}))
 		}
 		return nil
 	})

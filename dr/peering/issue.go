@@ -65,8 +65,8 @@ func ReadIssuedToken(ctx context.Context, issuer Site, s inventory.Snapshot, poo
 	secret := &corev1.Secret{}
 	err = issuer.Client.Get(ctx, key, secret)
 	if apierrors.IsNotFound(err) {
-		return IssuedToken{}, obstacle.Pending("Rook hasn't created Secret %s in %s yet. Rook creates it once the CephCluster is "+
-			"Ready", key, issuer.Name)
+		return IssuedToken{}, obstacle.Pending("Rook hasn't created Secret %s in %s yet. Rook creates it once the "+
+			"CephCluster is Ready", key, issuer.Name)
 	}
 	if err != nil {
 		return IssuedToken{}, fmt.Errorf("read the peer token of %s: %w", issuer.Name, err)

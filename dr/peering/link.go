@@ -102,8 +102,8 @@ func (s Site) checkDaemon(ctx context.Context) error {
 	if isMissing {
 		return NoDaemonError{Site: s}
 	}
-	return obstacle.Pending("Rook hasn't started rbd-mirror in %s yet. Check that a %s exists there, and look at its status",
-		s.Name, rbdMirrorKind)
+	return obstacle.Pending("Rook hasn't started rbd-mirror in %s yet. Check that a %s exists there, and look at "+
+		"its status", s.Name, rbdMirrorKind)
 }
 
 // mirroredPool reads a pool, and returns an error unless mirroring is enabled in its spec.

@@ -49,8 +49,8 @@ func PlanLocalRestarts(ctx context.Context, links []*Link) {
 		default:
 			p := &pools[changed].plan
 			p.restartFirst = append(p.restartFirst, stalePods{site, pods})
-			p.addChange("restart rbd-mirror in %s before the import, because it was started with old mon addresses of %[1]s",
-				site.Name)
+			p.addChange("restart rbd-mirror in %s before the import, because it was started with old mon "+
+				"addresses of %[1]s", site.Name)
 		}
 	}
 }

@@ -166,6 +166,6 @@ func TestCheckDistinct(t *testing.T) {
 
 	mon := inventory.Daemon{Observed: inventory.Observed{Deployed: true, Address: netip.MustParseAddr("242.0.0.7")}}
 	mon.Export.GlobalIP = mon.Address
-	require.ErrorContains(t, CheckDistinct(east, SiteAddresses{Daemons: []inventory.Daemon{mon}}), "(242.0.0.7/32) overlap",
-		"without a range, the daemons count")
+	require.ErrorContains(t, CheckDistinct(east, SiteAddresses{Daemons: []inventory.Daemon{mon}}),
+		"(242.0.0.7/32) overlap", "without a range, the daemons count")
 }

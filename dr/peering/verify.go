@@ -115,8 +115,8 @@ func (l *Link) checkHealthy(ctx context.Context, r Resource, outdated string) er
 		return obstacle.Pending("%s in %s: %s%s", r, l.importer.Name, problem, l.importer.lastWarning(ctx, r))
 	}
 	if o.Status.Mirroring.LastChecked == outdated {
-		return obstacle.Pending("%s in %s: Rook hasn't updated the mirroring status yet. By default, it does so every minute",
-			r, l.importer.Name)
+		return obstacle.Pending("%s in %s: Rook hasn't updated the mirroring status yet. By default, it does so "+
+			"every minute", r, l.importer.Name)
 	}
 	return nil
 }

@@ -16,9 +16,10 @@ import (
 func (o connectOptions) planKeys(cmd *cobra.Command, first, second site) (exchange peering.KeyExchange, err error) {
 	err = waitUntilReady(cmd, o.timeout)(func(ctx context.Context) (err error) {
 		// All pools of a cluster have the same token.
+		pool := peering.Resource{Kind: peering.PoolKind, Name: o.pools[0]}
 		var tokens [2]peering.IssuedToken
 		for i, issuer := range []site{first, second} {
-			if tokens[i], err = issuer.readToken(ctx, peering.Resource{Kind: peering.PoolKind, Name: o.pools[0]}); err != nil {
+			if tokens[i], err = issuer.readToken(ctx, pool); err != nil {
 				return output.ErrorAbout(err, issuer.flags)
 			}
 		}
@@ -29,7 +30,9 @@ func (o connectOptions) planKeys(cmd *cobra.Command, first, second site) (exchan
 }
 
 // printKeyChanges prints the planned changes to the agents' keys, and returns whether there are any.
-func printKeyChanges(cmd *cobra.Command, exchange peering.KeyExchange, links []*peering.Link, willOrWould string) (hasChanges bool) {
+func printKeyChanges(
+	cmd *cobra.Command, exchange peering.KeyExchange, links []*peering.Link, willOrWould string,
+) (hasChanges bool) {
 	if exchange.Warning != "" {
 		output.Warn(cmd.ErrOrStderr(), advice.Warning{Text: exchange.Warning})
 	}

@@ -50,7 +50,8 @@ func TestConnectMergesTheWarningsOfBothClusters(t *testing.T) {
 			cmd.SetOut(&screen)
 			cmd.SetErr(&screen)
 			err := printChecks(cmd, []checkedSite{
-				{site{Site: peering.Site{Name: "east"}}, check.Report{unencrypted}}, {site{Site: peering.Site{Name: "west"}}, c.ofWest},
+				{site{Site: peering.Site{Name: "east"}}, check.Report{unencrypted}},
+				{site{Site: peering.Site{Name: "west"}}, c.ofWest},
 			})
 			require.Equal(t, c.isRefused, err != nil, err)
 			require.Equal(t, c.isRefused, strings.Contains(screen.String(), "Read the log."))
@@ -89,7 +90,7 @@ func TestADryRunFailsOnlyIfAKeyHasToChange(t *testing.T) {
 		isUnhealthy bool
 	}{
 		"no agents":     {},
-		"a warning":     {keys: peering.KeyExchange{Warning: "Only east has an agent."}, prints: "Only east has an agent."},
+		"a warning":     {keys: peering.KeyExchange{Warning: "Install the agent."}, prints: "Install the agent."},
 		"a current key": {keys: west(), prints: "Volume agent in west: the key for east is current"},
 		"a missing key": {
 			keys: west("create Secret a"), prints: "Volume agent in west: would create Secret a", isUnhealthy: true,
