@@ -95,7 +95,7 @@ func (r *Resolver) For(ctx context.Context, namespace string) (Selected, error) 
 	for i, provider := range r.registered {
 		choice, err := provider.Choose(ctx, namespace, r.others[i])
 		if err != nil {
-			return Selected{}, fmt.Errorf("find the provider of namespace %s: %w", namespace, err)
+			return Selected{}, kube.Failed(err, "find the provider of namespace %s", namespace)
 		}
 		if choice.Provider != nil {
 			return Selected{Provider: choice.Provider, Others: r.others[i], ignored: ignored}, nil

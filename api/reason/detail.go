@@ -15,6 +15,8 @@ type Reason struct {
 	Detail string
 	// lacksRight is true if the code is SourceUnreadable because RBAC denied the request.
 	lacksRight bool
+	// deniedAction is the FailedAction of that request.
+	deniedAction string
 }
 
 // Errorf returns a Reason with a formatted detail.
@@ -36,7 +38,30 @@ func OfSource(err error) *Reason {
 
 // Unreadable returns a Reason with the code SourceUnreadable and the error's message as its detail.
 func Unreadable(err error) *Reason {
-	return &Reason{Code: SourceUnreadable, Detail: err.Error(), lacksRight: LacksRight(err)}
+	unreadable := &Reason{Code: SourceUnreadable, Detail: err.Error(), lacksRight: LacksRight(err)}
+	if unreadable.lacksRight {
+		unreadable.deniedAction = FailedAction(err)
+	}
+	return unreadable
+}
+
+// actionError is an error that knows what the failed request was meant to do.
+type actionError interface {
+	error
+	FailedAction() string
+}
+
+// FailedAction returns what the request that caused the error was meant to do, such as "list the nodes", or "" if the
+// error doesn't say. If several wrapped errors name an action, it returns the outermost one. A Reason only remembers
+// the action if LacksRight is true for it.
+func FailedAction(err error) string {
+	if request, ok := errors.AsType[actionError](err); ok {
+		return request.FailedAction()
+	}
+	if known, ok := errors.AsType[*Reason](err); ok {
+		return known.deniedAction
+	}
+	return ""
 }
 
 // LacksRight reports whether the error means that RBAC denied a request.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"path"
 	"strings"
 	"time"
@@ -59,7 +58,7 @@ func (r Reader) Get(
 		if Absent(err) {
 			return nil, nil
 		}
-		return nil, fmt.Errorf("read %s %s: %w", gk.Kind, path.Join(key.Namespace, key.Name), err)
+		return nil, Failed(err, "read %s %s", gk.Kind, path.Join(key.Namespace, key.Name))
 	}
 	return object, nil
 }
@@ -81,7 +80,7 @@ func (r Reader) List(
 		if Absent(err) {
 			return nil, nil
 		}
-		return nil, fmt.Errorf("list the %ss: %w", strings.TrimSuffix(gk.Kind, "s"), err)
+		return nil, Failed(err, "list the %ss", strings.TrimSuffix(gk.Kind, "s"))
 	}
 	return found.Items, nil
 }
@@ -171,7 +170,7 @@ func Get[T client.Object](
 	case err == nil:
 		return into, nil
 	case !Absent(err):
-		return none, fmt.Errorf("read %s %s: %w", kind, path.Join(namespace, name), err)
+		return none, Failed(err, "read %s %s", kind, path.Join(namespace, name))
 	}
 	return none, nil
 }

@@ -2,7 +2,6 @@ package check
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -128,14 +127,14 @@ func (e *Env) unservedRequest(ctx context.Context) (string, error) {
 	asks := client.MatchingLabels{v1alpha1.ProtectLabel: "true"}
 	namespaces := &corev1.NamespaceList{}
 	if err := e.Client.List(ctx, namespaces, asks); err != nil {
-		return "", fmt.Errorf("list the namespaces that ask for protection: %w", err)
+		return "", kube.Failed(err, "list the namespaces that ask for protection")
 	}
 	if len(namespaces.Items) > 0 {
 		return "namespace " + namespaces.Items[0].Name, nil
 	}
 	claims := &corev1.PersistentVolumeClaimList{}
 	if err := e.Client.List(ctx, claims, asks); err != nil {
-		return "", fmt.Errorf("list the PVCs that ask for protection: %w", err)
+		return "", kube.Failed(err, "list the PVCs that ask for protection")
 	}
 	if len(claims.Items) > 0 {
 		return "PVC " + client.ObjectKeyFromObject(&claims.Items[0]).String(), nil
@@ -151,7 +150,7 @@ func (e *Env) findRookObject(ctx context.Context, kind, namespace, name string) 
 		return nil, nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("read %s %s/%s: %w", kind, namespace, name, err)
+		return nil, kube.Failed(err, "read %s %s/%s", kind, namespace, name)
 	}
 	return object, nil
 }
@@ -208,7 +207,7 @@ func (e *Env) readAgentKeys(ctx context.Context, namespace string) (keys agentKe
 	case apierrors.IsForbidden(err):
 		keys.isSecretUnread = true
 	case !apierrors.IsNotFound(err):
-		return agentKeys{}, fmt.Errorf("read Secret %s: %w", key, err)
+		return agentKeys{}, kube.Failed(err, "read Secret %s", key)
 	}
 	return keys, nil
 }

@@ -89,7 +89,7 @@ func readCephFS(
 		{"SCC rook-ceph", c.Get(ctx, client.ObjectKey{Name: "rook-ceph"}, &f.scc)},
 	} {
 		if read.err != nil && !kube.Absent(read.err) {
-			return nil, fmt.Errorf("read %s: %w", read.what, read.err)
+			return nil, kube.Failed(read.err, "read %s", read.what)
 		}
 	}
 	return f, nil

@@ -6,7 +6,6 @@ package check
 import (
 	"context"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -149,18 +148,15 @@ func Warnings(ctx context.Context, env *Env, name string) []string {
 	return nil
 }
 
-// unknown returns the finding for an error. For a missing right, it replaces the details of the API server by the
-// remedy.
+// unknown returns the outcome of a check that has failed with an error. If the user lacks a permission, the outcome
+// names the denied action and the remedy instead of quoting the API server.
 func unknown(err error) outcome.Outcome {
-	if reason.LacksRight(err) {
-		// The text of a Reason describes a daemon, and not an action.
-		if source, isReason := err.(*reason.Reason); isReason { //nolint:errorlint // A wrapper names the action.
-			err = source.Cause()
-		}
-		action, _, _ := strings.Cut(err.Error(), ":")
-		return outcome.Outcome{
-			Verdict: outcome.Unknown, Found: "you don't have permission to " + action, Do: cluster.AskForRights,
-		}
+	if !reason.LacksRight(err) {
+		return outcome.Outcome{Verdict: outcome.Unknown, Found: err.Error()}
 	}
-	return outcome.Outcome{Verdict: outcome.Unknown, Found: err.Error()}
+	found := err.Error()
+	if action := reason.FailedAction(err); action != "" {
+		found = "you don't have permission to " + action
+	}
+	return outcome.Outcome{Verdict: outcome.Unknown, Found: found, Do: cluster.AskForRights}
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"net/netip"
 	"os"
 	"regexp"
@@ -232,9 +231,8 @@ func TestFindings(t *testing.T) {
 			initContainer("", "ImagePullBackOff"), outcome.Failure, "can't pull the image rook-clusterset:v1",
 		},
 		"a right is missing": {
-			unknown(fmt.Errorf("list the pods of type mds: %w",
-				apierrors.NewForbidden(corev1.Resource("pods"), "",
-					errors.New(`User "manager" cannot list resource "pods"`)))),
+			unknown(kube.Failed(apierrors.NewForbidden(corev1.Resource("pods"), "",
+				errors.New(`User "manager" cannot list resource "pods"`)), "list the pods of type mds")),
 			outcome.Unknown, "you don't have permission to list the pods of type mds",
 		},
 		"the webhook denies an OSD": {
@@ -257,9 +255,9 @@ func TestFindings(t *testing.T) {
 			outcome.Unknown, "you don't have permission to read the sources",
 		},
 		"a provider lacks a right": {
-			unknown(reason.OfSource(fmt.Errorf("list the Clusters: %w", apierrors.NewForbidden(
+			unknown(reason.OfSource(kube.Failed(apierrors.NewForbidden(
 				schema.GroupResource{Group: "submariner.io", Resource: "clusters"}, "",
-				errors.New(`User "dev" cannot list resource "clusters"`))))),
+				errors.New(`User "dev" cannot list resource "clusters"`)), "list the Clusters"))),
 			outcome.Unknown, "you don't have permission to list the Clusters",
 		},
 		"the source fails": {

@@ -80,7 +80,7 @@ func (e *Env) readDaemonPods(ctx context.Context, namespace string) (guardedPods
 		err := e.Client.List(ctx, found, client.InNamespace(namespace), client.MatchingLabels{rook.AppLabel: app},
 			client.Limit(1))
 		if err != nil {
-			return guardedPods{}, fmt.Errorf("list the Deployments of daemons: %w", err)
+			return guardedPods{}, kube.Failed(err, "list the Deployments of daemons")
 		}
 		podLabels := labels.Set{rook.AppLabel: app}
 		if len(found.Items) > 0 {
@@ -94,14 +94,14 @@ func (e *Env) readDaemonPods(ctx context.Context, namespace string) (guardedPods
 func (e *Env) addPolicies(ctx context.Context, pods *guardedPods) error {
 	policies := &networkingv1.NetworkPolicyList{}
 	if err := e.Client.List(ctx, policies, client.InNamespace(pods.namespace)); err != nil {
-		return fmt.Errorf("list the NetworkPolicies of namespace %s: %w", pods.namespace, err)
+		return kube.Failed(err, "list the NetworkPolicies of namespace %s", pods.namespace)
 	}
 	pods.policies = policies.Items
 	ofCilium := &unstructured.UnstructuredList{}
 	ofCilium.SetAPIVersion("cilium.io/v2")
 	ofCilium.SetKind("CiliumNetworkPolicyList")
 	if err := e.Client.List(ctx, ofCilium, client.InNamespace(pods.namespace)); err != nil && !kube.Absent(err) {
-		return fmt.Errorf("list the CiliumNetworkPolicies of namespace %s: %w", pods.namespace, err)
+		return kube.Failed(err, "list the CiliumNetworkPolicies of namespace %s", pods.namespace)
 	}
 	for i := range ofCilium.Items {
 		pods.ciliumPolicies = append(pods.ciliumPolicies, ofCilium.Items[i].GetName())

@@ -182,7 +182,7 @@ func checkLabels(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	}
 	found := &corev1.NamespaceList{}
 	if err := e.Client.List(ctx, found, client.HasLabels{v1alpha1.EnabledLabel}); err != nil {
-		return outcome.Outcome{}, fmt.Errorf("list the namespaces: %w", err)
+		return outcome.Outcome{}, kube.Failed(err, "list the namespaces")
 	}
 	labels := map[string]string{}
 	for i := range found.Items {
@@ -211,7 +211,7 @@ func checkLabels(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	if len(missing) > 0 {
 		mons := &appsv1.DeploymentList{}
 		if err := e.Client.List(ctx, mons, client.MatchingLabels{rook.AppLabel: rook.MonApp}); err != nil {
-			return outcome.Outcome{}, fmt.Errorf("list the Deployments of mons: %w", err)
+			return outcome.Outcome{}, kube.Failed(err, "list the Deployments of mons")
 		}
 		return labelsOutcome(missing, mons.Items), nil
 	}
@@ -238,7 +238,7 @@ func namedOperators(ctx context.Context, e *Env, namespace string) (names []stri
 	services := &corev1.ServiceList{}
 	err = e.Client.List(ctx, services, client.InNamespace(namespace), client.MatchingLabels{rook.AppLabel: rook.MonApp})
 	if err != nil {
-		return nil, fmt.Errorf("list the Services of mons: %w", err)
+		return nil, kube.Failed(err, "list the Services of mons")
 	}
 	for i := range services.Items {
 		service := &services.Items[i]
@@ -255,7 +255,7 @@ func unlabelledOperators(ctx context.Context, e *Env, labels map[string]string) 
 	notDaemon := &client.ListOptions{Raw: &metav1.ListOptions{LabelSelector: "!" + rook.DaemonTypeLabel}}
 	deployments := &appsv1.DeploymentList{}
 	if err := e.Client.List(ctx, deployments, notDaemon); err != nil {
-		return nil, fmt.Errorf("list the Deployments of Rook's operator: %w", err)
+		return nil, kube.Failed(err, "list the Deployments of Rook's operator")
 	}
 	var names []string
 	for i := range deployments.Items {
@@ -341,7 +341,7 @@ func sourceOutcome(d inventory.Daemon, address netip.Addr, refusal *reason.Reaso
 	name, stored := d.Daemon.Namespace+"/"+d.Daemon.Name(), d.Export.GlobalIP
 	switch {
 	case refusal != nil && reason.LacksRight(refusal):
-		return unknown(fmt.Errorf("read the sources of global IPs: %w", refusal))
+		return unknown(kube.Failed(refusal, "read the sources of global IPs"))
 	case refusal != nil:
 		return outcome.Fail(do, "%s %v", name, refusal)
 	case stored.IsValid() && stored != address:

@@ -2,7 +2,6 @@ package check
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"github.com/go-logr/logr"
@@ -14,6 +13,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/outcome"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
@@ -22,7 +22,7 @@ func checkNodes(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	pods := &corev1.PodList{}
 	if err := e.Client.List(ctx, pods, client.InNamespace(e.ManagerNamespace),
 		client.MatchingLabels{"app.kubernetes.io/name": v1alpha1.Name}); err != nil {
-		return outcome.Outcome{}, fmt.Errorf("list the manager's pods: %w", err)
+		return outcome.Outcome{}, kube.Failed(err, "list the manager's pods")
 	}
 	ready := slices.DeleteFunc(pods.Items, func(pod corev1.Pod) bool { return !rook.IsPodServing(pod) })
 	if len(ready) < 2 {
@@ -33,7 +33,7 @@ func checkNodes(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	}
 	nodes := &corev1.NodeList{}
 	if err := e.Client.List(ctx, nodes); err != nil {
-		return outcome.Outcome{}, fmt.Errorf("list the nodes: %w", err)
+		return outcome.Outcome{}, kube.Failed(err, "list the nodes")
 	}
 	return sharedNodeOutcome(ready[0], nodes.Items), nil
 }

@@ -2,7 +2,6 @@ package check
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -10,6 +9,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/outcome"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/manifests"
 )
 
@@ -27,11 +27,11 @@ func checkPolicies(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	}
 	policies := &admissionregistrationv1.ValidatingAdmissionPolicyList{}
 	if err := e.Client.List(ctx, policies); err != nil {
-		return outcome.Outcome{}, fmt.Errorf("list the ValidatingAdmissionPolicies: %w", err)
+		return outcome.Outcome{}, kube.Failed(err, "list the ValidatingAdmissionPolicies")
 	}
 	bindings := &admissionregistrationv1.ValidatingAdmissionPolicyBindingList{}
 	if err := e.Client.List(ctx, bindings); err != nil {
-		return outcome.Outcome{}, fmt.Errorf("list the ValidatingAdmissionPolicyBindings: %w", err)
+		return outcome.Outcome{}, kube.Failed(err, "list the ValidatingAdmissionPolicyBindings")
 	}
 	return e.lacking("policies", policiesOutcome(e.Installer, wanted, policies.Items, bindings.Items)), nil
 }

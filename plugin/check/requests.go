@@ -2,9 +2,9 @@ package check
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/rook-clusterset/rook-clusterset/api/outcome"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/state/caches"
 	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
 )
@@ -14,7 +14,7 @@ import (
 func (e *Env) DiscoverKinds() error {
 	for _, kind := range append(caches.Kinds(e.Resolver.Kinds()), certificateKind) {
 		if _, err := e.Client.RESTMapper().RESTMapping(kind.GroupKind); cluster.IsUnanswered(err) {
-			return fmt.Errorf("ask the API server for the kind %s: %w", kind, err)
+			return kube.Failed(err, "ask the API server for the kind %s", kind)
 		}
 	}
 	return nil

@@ -23,6 +23,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/outcome"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/manifests"
 )
 
@@ -132,7 +133,7 @@ func managerMay(ctx context.Context, e *Env, right authorizationv1.ResourceAttri
 		ResourceAttributes: &right,
 	}}
 	if err := e.Client.Create(ctx, review); err != nil {
-		return false, fmt.Errorf("review the rights of rook-clusterset: %w", err)
+		return false, kube.Failed(err, "review the rights of rook-clusterset")
 	}
 	return review.Status.Allowed, nil
 }

@@ -2,7 +2,6 @@ package check
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -112,7 +111,7 @@ func managedResources(ctx context.Context, e *Env, namespace string) (resources 
 	}
 	services := &corev1.ServiceList{}
 	if err := e.Client.List(ctx, services, managed...); err != nil {
-		return nil, fmt.Errorf("list the managed Services: %w", err)
+		return nil, kube.Failed(err, "list the managed Services")
 	}
 	if len(services.Items) > 0 {
 		resources = append(resources, "services")

@@ -54,7 +54,7 @@ func checkCertificate(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	certificate := kube.Object(schema.GroupVersionKind{Group: "cert-manager.io", Version: "v1", Kind: "Certificate"})
 	if err := e.Client.Get(ctx, client.ObjectKey{Namespace: e.ManagerNamespace, Name: certs.CertificateName},
 		certificate); err != nil {
-		return outcome.Outcome{}, fmt.Errorf("read Certificate %s: %w", certs.CertificateName, err)
+		return outcome.Outcome{}, kube.Failed(err, "read Certificate %s", certs.CertificateName)
 	}
 	return certificateOutcome(certificate, e.Now), nil
 }
@@ -91,8 +91,8 @@ func checkConfiguration(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	found := &admissionregistrationv1.MutatingWebhookConfigurationList{}
 	if err := e.Client.List(ctx, found,
 		client.MatchingFields{"metadata.name": certs.WebhookConfigurationName}); err != nil {
-		return outcome.Outcome{}, fmt.Errorf("read MutatingWebhookConfiguration %s: %w",
-			certs.WebhookConfigurationName, err)
+		return outcome.Outcome{}, kube.Failed(err, "read MutatingWebhookConfiguration %s",
+			certs.WebhookConfigurationName)
 	}
 	if len(found.Items) == 0 {
 		return outcome.Fail(e.Installer.Reapply(),
@@ -139,7 +139,7 @@ func checkKeepAddresses(ctx context.Context, e *Env) (outcome.Outcome, error) {
 			"Kubernetes before 1.36 has no MutatingAdmissionPolicies, so Rook can only update mons and OSDs while " +
 				"rook-clusterset runs"), nil
 	case err != nil:
-		return outcome.Outcome{}, fmt.Errorf("read MutatingAdmissionPolicyBinding %s: %w", keepAddresses, err)
+		return outcome.Outcome{}, kube.Failed(err, "read MutatingAdmissionPolicyBinding %s", keepAddresses)
 	case len(found.Items) == 0:
 		return outcome.Warn(addKeepAddresses(e.Installer),
 			"MutatingAdmissionPolicyBinding %s isn't installed, so Rook can only update mons and OSDs while "+
@@ -166,7 +166,7 @@ func checkEndpoints(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	err := e.Client.List(ctx, found, client.InNamespace(e.ManagerNamespace),
 		client.MatchingLabels{discoveryv1.LabelServiceName: certs.ServiceName})
 	if err != nil {
-		return outcome.Outcome{}, fmt.Errorf("list the endpoints of Service %s: %w", certs.ServiceName, err)
+		return outcome.Outcome{}, kube.Failed(err, "list the endpoints of Service %s", certs.ServiceName)
 	}
 	return endpointsOutcome(e.ManagerNamespace, found.Items), nil
 }
@@ -195,7 +195,7 @@ func checkLeader(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	lease := &coordinationv1.Lease{}
 	if err := e.Client.Get(ctx, client.ObjectKey{Namespace: e.ManagerNamespace, Name: v1alpha1.LeaseName},
 		lease); client.IgnoreNotFound(err) != nil {
-		return outcome.Outcome{}, fmt.Errorf("read Lease %s: %w", v1alpha1.LeaseName, err)
+		return outcome.Outcome{}, kube.Failed(err, "read Lease %s", v1alpha1.LeaseName)
 	}
 	return leaderOutcome(e.ManagerNamespace, lease.Spec, e.Now), nil
 }
@@ -274,7 +274,7 @@ func (e *Env) admissionOutcome(err error) (outcome.Outcome, error) {
 		return outcome.Fail(e.Installer.Reapply(),
 			"the API server doesn't call the webhook: in a dry run, it accepted an OSD without a global IP"), nil
 	case !strings.Contains(err.Error(), deploymentHook):
-		return outcome.Outcome{}, fmt.Errorf("create an OSD as a dry run: %w", err)
+		return outcome.Outcome{}, kube.Failed(err, "create an OSD as a dry run")
 	case strings.Contains(err.Error(), "denied the request"):
 		return outcome.Pass("the webhook works: in a dry run, it rejected an OSD without a global IP"), nil
 	}

@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 )
 
 // Agents returns the Deployments of the volume agent in those of the namespaces that have one.
@@ -23,7 +24,7 @@ func Agents(ctx context.Context, c client.Reader, namespaces []string) ([]*appsv
 			continue
 		}
 		if err != nil {
-			return nil, fmt.Errorf("read Deployment %s/%s: %w", namespace, v1alpha1.AgentName, err)
+			return nil, kube.Failed(err, "read Deployment %s/%s", namespace, v1alpha1.AgentName)
 		}
 		agents = append(agents, agent)
 	}
@@ -39,7 +40,7 @@ func AgentPods(ctx context.Context, c client.Reader, agent *appsv1.Deployment) (
 	pods := &corev1.PodList{}
 	err = c.List(ctx, pods, client.InNamespace(agent.Namespace), client.MatchingLabelsSelector{Selector: selector})
 	if err != nil {
-		return nil, fmt.Errorf("list the pods of the volume agent: %w", err)
+		return nil, kube.Failed(err, "list the pods of the volume agent")
 	}
 	return pods.Items, nil
 }

@@ -2,7 +2,6 @@ package cluster
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 
@@ -46,7 +45,7 @@ func (c Connection) Examine(ctx context.Context, input method.Input) (Examined, 
 		// Without its MonMove, a mon that moves looks like one that has drifted.
 		key := client.ObjectKey{Namespace: input.Namespace, Name: v1alpha1.MonMoveName}
 		if err := c.Get(ctx, key, kube.Object(v1alpha1.MonMoveKind)); apierrors.IsForbidden(err) {
-			return Examined{}, fmt.Errorf("read MonMove %s: %w", key, err)
+			return Examined{}, kube.Failed(err, "read MonMove %s", key)
 		}
 	}
 	return e, nil

@@ -15,6 +15,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/certs"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
 
@@ -52,7 +53,7 @@ type Installation struct {
 // ReadInstallation returns which parts of the installation exist, or an error if that is unknown.
 func (c Connection) ReadInstallation(ctx context.Context) (Installation, error) {
 	if c.unread != nil {
-		return Installation{}, fmt.Errorf("read the installation: %w", c.unread)
+		return Installation{}, kube.Failed(c.unread, "read the installation")
 	}
 	if !c.missing {
 		return Installation{}, nil
@@ -60,7 +61,7 @@ func (c Connection) ReadInstallation(ctx context.Context) (Installation, error) 
 	configurations := &admissionregistrationv1.MutatingWebhookConfigurationList{}
 	err := c.List(ctx, configurations, client.MatchingFields{"metadata.name": certs.WebhookConfigurationName})
 	if err != nil {
-		return Installation{}, WithRightsAdvice(fmt.Errorf("find the installation: %w", err))
+		return Installation{}, WithRightsAdvice(kube.Failed(err, "find the installation"))
 	}
 	return Installation{IsUninstalled: true, HasWebhooks: len(configurations.Items) > 0}, nil
 }
@@ -98,7 +99,7 @@ func (c Connection) ManagerPods(ctx context.Context) ([]corev1.Pod, error) {
 	err := c.List(ctx, pods, client.InNamespace(c.ManagerNamespace),
 		client.MatchingLabels{"app.kubernetes.io/name": v1alpha1.Name})
 	if err != nil {
-		return nil, fmt.Errorf("list the manager's pods: %w", err)
+		return nil, kube.Failed(err, "list the manager's pods")
 	}
 	return pods.Items, nil
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/outcome"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/settings"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
@@ -119,7 +120,7 @@ func explainProblem(
 	}
 	namespace := &corev1.Namespace{}
 	if err := in.Client.Get(ctx, client.ObjectKey{Name: use.Namespace}, namespace); err != nil {
-		return outcome.Outcome{}, fmt.Errorf("read namespace %s: %w", use.Namespace, err)
+		return outcome.Outcome{}, kube.Failed(err, "read namespace %s", use.Namespace)
 	}
 	use.Annotation = settings.Read(namespace).CIDR
 	if found, isDisallowed := use.Disallowed(); isDisallowed && in.SettingsErr == nil {

@@ -2,7 +2,6 @@ package iprange
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"net/netip"
 	"slices"
@@ -172,7 +171,7 @@ func (r reader) balancers(ctx context.Context, kind rook.Type) ([]corev1.Service
 	}
 	list := &corev1.ServiceList{}
 	if err := r.List(ctx, list, r.options(kind, labels)...); err != nil {
-		return nil, fmt.Errorf("list the LoadBalancer Services of daemons: %w", err)
+		return nil, kube.Failed(err, "list the LoadBalancer Services of daemons")
 	}
 	return list.Items, nil
 }
@@ -195,7 +194,7 @@ func (r reader) daemons(ctx context.Context, kinds ...rook.Type) ([]daemon, erro
 		ofRook := r.options(kind, client.MatchingLabels{rook.AppLabel: kind.App()})
 		deployments := &appsv1.DeploymentList{}
 		if err := r.List(ctx, deployments, ofRook...); err != nil {
-			return nil, fmt.Errorf("list the Deployments of daemons: %w", err)
+			return nil, kube.Failed(err, "list the Deployments of daemons")
 		}
 		o.deployments = append(o.deployments, deployments.Items...)
 		if kind != rook.Mon {
@@ -203,7 +202,7 @@ func (r reader) daemons(ctx context.Context, kinds ...rook.Type) ([]daemon, erro
 		}
 		monServices := &corev1.ServiceList{}
 		if err := r.List(ctx, monServices, ofRook...); err != nil {
-			return nil, fmt.Errorf("list the Services of mons: %w", err)
+			return nil, kube.Failed(err, "list the Services of mons")
 		}
 		o.monServices = monServices.Items
 		o.endpoints, err = kube.Get(ctx, r, r.namespace, rook.MonEndpointsName, "ConfigMap", &corev1.ConfigMap{})

@@ -76,7 +76,7 @@ func (p *Provider) otherNamespaces(ctx context.Context) (n networks, _ error) {
 	err := p.clients.Cached.List(ctx, namespaces, client.MatchingLabels{v1alpha1.EnabledLabel: "true"},
 		client.UnsafeDisableDeepCopy)
 	if ignoreForbiddenInPlugin(err, p.clients) != nil {
-		return n, fmt.Errorf("list the enabled namespaces: %w", err)
+		return n, kube.Failed(err, "list the enabled namespaces")
 	}
 	others := slices.DeleteFunc(namespaces.Items, func(n corev1.Namespace) bool {
 		isNamed := p.options.Namespaces == nil || slices.Contains(p.options.Namespaces, n.Name)
@@ -176,7 +176,7 @@ func ignoreForbiddenInPlugin(err error, clients resolver.Clients) error {
 func (p *Provider) addServiceNetworks(ctx context.Context, n *networks) error {
 	cidrs := &networkingv1.ServiceCIDRList{}
 	if err := p.clients.Live.List(ctx, cidrs); err != nil && !kube.Absent(err) {
-		return fmt.Errorf("list the ServiceCIDRs: %w", err)
+		return kube.Failed(err, "list the ServiceCIDRs")
 	}
 	for i := range cidrs.Items {
 		prefixes, _ := resolver.ParseCIDRs(cidrs.Items[i].Spec.CIDRs...)
@@ -219,7 +219,7 @@ func (p *Provider) addNodes(ctx context.Context, n *networks) error {
 	}
 	paged := kube.Paged{Reader: p.clients.Live, Size: kube.PageSize, Keep: add}
 	if err := paged.List(ctx, &corev1.NodeList{}); err != nil {
-		return fmt.Errorf("list the nodes: %w", err)
+		return kube.Failed(err, "list the nodes")
 	}
 	return nil
 }
@@ -244,7 +244,7 @@ func (p *Provider) addClients(ctx context.Context, n *networks) error {
 	}
 	paged := kube.Paged{Reader: p.clients.Live, Size: kube.PageSize, Keep: add}
 	if err := paged.List(ctx, &corev1.PodList{}, client.InNamespace(p.namespace)); err != nil {
-		return fmt.Errorf("list the pods of namespace %s: %w", p.namespace, err)
+		return kube.Failed(err, "list the pods of namespace %s", p.namespace)
 	}
 	return nil
 }

@@ -3,7 +3,6 @@ package iprange
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"net/netip"
 	"slices"
 	"strings"
@@ -57,7 +56,7 @@ func (p *Provider) addServed(ctx context.Context, n *networks) (err error) {
 			client.Limit(maxServed))
 	}
 	if err != nil {
-		return fmt.Errorf("list the LoadBalancer Services of other namespaces: %w", err)
+		return kube.Failed(err, "list the LoadBalancer Services of other namespaces")
 	}
 	// A cache returns objects in varying order. Sort them, so that the message of a problem stays the same.
 	slices.SortFunc(list.Items, func(a, b corev1.Service) int {

@@ -2,20 +2,20 @@ package mcs
 
 import (
 	"context"
-	"fmt"
 	"net/netip"
 	"strings"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/outcome"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
 func (p *Provider) checkClusterset(ctx context.Context, in resolver.CheckInput) (outcome.Outcome, error) {
 	m, err := p.Membership(ctx)
 	if reason.LacksRight(err) {
-		return outcome.Outcome{}, fmt.Errorf("read the objects of the clusterset: %w", err)
+		return outcome.Outcome{}, kube.Failed(err, "read the objects of the clusterset")
 	}
 	if err != nil {
 		return outcome.Fail("Correct this object, or name the range yourself. "+setGlobalRange(in.Installer),

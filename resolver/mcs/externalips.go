@@ -2,7 +2,6 @@ package mcs
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"net/netip"
 	"regexp"
@@ -15,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/outcome"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/network/cilium"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
@@ -123,7 +123,7 @@ func tryExternalIP(ctx context.Context, c client.Client, namespace string, ip ne
 		return "", nil
 	}
 	if err := create(); err != nil {
-		return "", fmt.Errorf("create a Service in namespace %s as a dry run: %w", namespace, err)
+		return "", kube.Failed(err, "create a Service in namespace %s as a dry run", namespace)
 	}
 	return refused.Error(), nil
 }
@@ -141,7 +141,7 @@ func externalIPsGate(ctx context.Context, c client.Client) (string, error) {
 		proxies := &corev1.PodList{}
 		if err := c.List(ctx, proxies, client.InNamespace(systemNamespace), client.MatchingLabels{label: "kube-proxy"},
 			client.Limit(maxRead)); err != nil {
-			return "", fmt.Errorf("list the pods of kube-proxy: %w", err)
+			return "", kube.Failed(err, "list the pods of kube-proxy")
 		}
 		for i := range proxies.Items {
 			for _, container := range proxies.Items[i].Spec.Containers {
@@ -158,14 +158,14 @@ func externalIPsGate(ctx context.Context, c client.Client) (string, error) {
 		config := &corev1.ConfigMap{}
 		if err := c.Get(ctx, client.ObjectKey{Namespace: systemNamespace, Name: name}, config); client.IgnoreNotFound(
 			err) != nil {
-			return "", fmt.Errorf("read ConfigMap %s of kube-proxy: %w", name, err)
+			return "", kube.Failed(err, "read ConfigMap %s of kube-proxy", name)
 		}
 		texts = slices.AppendSeq(texts, maps.Values(config.Data))
 	}
 	// In k3s and RKE2, the node's own process runs kube-proxy, and its flags are in annotations on the Node.
 	nodes := &corev1.NodeList{}
 	if err := c.List(ctx, nodes, client.Limit(maxRead)); err != nil {
-		return "", fmt.Errorf("list the nodes: %w", err)
+		return "", kube.Failed(err, "list the nodes")
 	}
 	for i := range nodes.Items {
 		texts = append(texts, nodes.Items[i].Annotations["k3s.io/node-args"],

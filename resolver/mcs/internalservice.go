@@ -3,7 +3,6 @@ package mcs
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"net/netip"
 	"slices"
 
@@ -11,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
@@ -26,7 +26,7 @@ func (p *Provider) externalIPs(ctx context.Context, req resolver.Request) ([]net
 	err := p.live.List(ctx, internal, client.InNamespace(req.Namespace),
 		client.MatchingLabels{exportedServiceLabel: req.Name}, client.Limit(maxInternalServices))
 	if err != nil {
-		return nil, reason.Unreadable(fmt.Errorf("list the internal Services of Globalnet: %w", err))
+		return nil, reason.Unreadable(kube.Failed(err, "list the internal Services of Globalnet"))
 	}
 	if internal.Continue != "" {
 		return nil, reason.Errorf(reason.SourceUnreadable,
@@ -61,7 +61,7 @@ func UsesExternalIPs(ctx context.Context, c client.Reader, in ...client.ListOpti
 	internal := &corev1.ServiceList{}
 	if err := c.List(ctx, internal,
 		append(in, client.HasLabels{exportedServiceLabel}, client.Limit(maxInternalServices))...); err != nil {
-		return false, fmt.Errorf("list the internal Services of Globalnet: %w", err)
+		return false, kube.Failed(err, "list the internal Services of Globalnet")
 	}
 	return slices.ContainsFunc(internal.Items, func(s corev1.Service) bool { return len(s.Spec.ExternalIPs) > 0 }), nil
 }

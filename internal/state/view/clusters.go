@@ -3,7 +3,6 @@ package view
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -69,7 +68,7 @@ func (v *View) LatestCluster(ctx context.Context, namespace string) (*inventory.
 func oldestCluster(ctx context.Context, reader kube.Reader, namespace string) (*unstructured.Unstructured, error) {
 	found, err := reader.List(ctx, kube.CephCluster, client.InNamespace(namespace))
 	if err != nil {
-		return nil, fmt.Errorf("look for the CephCluster of %s: %w", namespace, err)
+		return nil, kube.Failed(err, "look for the CephCluster of %s", namespace)
 	}
 	if len(found) == 0 {
 		return nil, nil

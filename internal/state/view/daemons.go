@@ -2,7 +2,6 @@ package view
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -202,7 +201,7 @@ func (v *View) Names(ctx context.Context, namespace string) ([]string, error) {
 func listDeployments(ctx context.Context, from client.Reader, opts ...client.ListOption) ([]appsv1.Deployment, error) {
 	list := &appsv1.DeploymentList{}
 	if err := from.List(ctx, list, append(opts, client.UnsafeDisableDeepCopy)...); err != nil {
-		return nil, fmt.Errorf("list the Deployments of daemons: %w", err)
+		return nil, kube.Failed(err, "list the Deployments of daemons")
 	}
 	return list.Items, nil
 }
@@ -217,7 +216,7 @@ func daemonServices(ctx context.Context, from client.Reader, opts ...client.List
 func listServices(ctx context.Context, from client.Reader, opts ...client.ListOption) ([]corev1.Service, error) {
 	list := &corev1.ServiceList{}
 	if err := from.List(ctx, list, append(opts, client.UnsafeDisableDeepCopy)...); err != nil {
-		return nil, fmt.Errorf("list the Services of daemons: %w", err)
+		return nil, kube.Failed(err, "list the Services of daemons")
 	}
 	return list.Items, nil
 }

@@ -2,7 +2,6 @@ package view
 
 import (
 	"context"
-	"fmt"
 
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -52,7 +51,7 @@ func (v *View) MoveSupport(ctx context.Context) (inventory.MoveSupport, error) {
 				advice.Docs + "operate/troubleshooting.md#keep-addresses)"
 			return support, nil
 		case err != nil && !apierrors.IsForbidden(err):
-			return support, fmt.Errorf("read %s %s: %w", kind, v1alpha1.MoveMonName, err)
+			return support, kube.Failed(err, "read %s %s", kind, v1alpha1.MoveMonName)
 		}
 	}
 	if _, isInstalled := v.kinds.Installed.InstalledAs(v1alpha1.MonMoveKind.GroupKind()); !isInstalled {

@@ -2,7 +2,6 @@ package view
 
 import (
 	"context"
-	"fmt"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -130,7 +129,7 @@ func operatorIn(ctx context.Context, from client.Reader, namespace string) (*app
 	err := from.List(ctx, list, client.InNamespace(namespace), client.MatchingLabels(isOperator),
 		client.UnsafeDisableDeepCopy)
 	if kube.IgnoreForbidden(err) != nil {
-		return nil, fmt.Errorf("list the Deployments of Rook's operator in %s: %w", namespace, err)
+		return nil, kube.Failed(err, "list the Deployments of Rook's operator in %s", namespace)
 	}
 	if len(list.Items) == 0 {
 		return nil, nil

@@ -2,7 +2,6 @@ package view
 
 import (
 	"context"
-	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -25,7 +24,7 @@ func (w Workloads) Nodes(ctx context.Context) ([]inventory.Node, error) {
 	}
 	paged := kube.Paged{Reader: w.live, Size: nodePage, Keep: read}
 	if err := paged.List(ctx, &corev1.NodeList{}); err != nil {
-		return nil, fmt.Errorf("list the nodes: %w", err)
+		return nil, kube.Failed(err, "list the nodes")
 	}
 	return nodes, nil
 }

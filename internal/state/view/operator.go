@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
@@ -95,7 +96,7 @@ func visitOperators(
 			Raw: &metav1.ListOptions{LabelSelector: notDaemon},
 		})
 		if err != nil {
-			return fmt.Errorf("list the Deployments of Rook's operator in namespace %s: %w", namespace, err)
+			return kube.Failed(err, "list the Deployments of Rook's operator in namespace %s", namespace)
 		}
 		for i := range page.Items {
 			if rook.RunsOperator(&page.Items[i]) && visit(&page.Items[i]) {

@@ -72,8 +72,8 @@ func (w Workloads) pods(ctx context.Context, namespace string, values map[string
 	err := kube.Paged{Reader: w.live, Size: kube.PageSize, Keep: read}.List(ctx, &corev1.PodList{},
 		client.InNamespace(namespace), client.MatchingLabelsSelector{Selector: selector})
 	if err != nil {
-		return nil, fmt.Errorf("list the pods of %s in namespace %s: %w",
-			strings.Join(values[rook.AppLabel], ", "), namespace, err)
+		return nil, kube.Failed(err, "list the pods of %s in namespace %s",
+			strings.Join(values[rook.AppLabel], ", "), namespace)
 	}
 	slices.SortFunc(pods, func(a, b inventory.Pod) int { return strings.Compare(a.Name, b.Name) })
 	return pods, nil

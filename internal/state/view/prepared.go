@@ -2,11 +2,11 @@ package view
 
 import (
 	"context"
-	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
@@ -35,7 +35,7 @@ func isPrepared(ctx context.Context, from client.Reader, osd rook.Daemon) (bool,
 	err := from.List(ctx, list, client.InNamespace(osd.Namespace), client.MatchingFields{osdIndex: osd.ID},
 		client.UnsafeDisableDeepCopy)
 	if err != nil {
-		return false, fmt.Errorf("look for the prepare of OSD %s/%s: %w", osd.Namespace, osd.ID, err)
+		return false, kube.Failed(err, "look for the prepare of OSD %s/%s", osd.Namespace, osd.ID)
 	}
 	return len(list.Items) > 0, nil
 }

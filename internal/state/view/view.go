@@ -5,7 +5,6 @@ package view
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"golang.org/x/sync/semaphore"
@@ -194,7 +193,7 @@ func labelledNamespaces(ctx context.Context, from client.Reader) (names []string
 	list := &corev1.NamespaceList{}
 	if err := from.List(ctx, list, client.UnsafeDisableDeepCopy,
 		client.MatchingLabels{v1alpha1.EnabledLabel: "true"}); err != nil {
-		return nil, fmt.Errorf("list the enabled namespaces: %w", err)
+		return nil, kube.Failed(err, "list the enabled namespaces")
 	}
 	for i := range list.Items {
 		names = append(names, list.Items[i].Name)
