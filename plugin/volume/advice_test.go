@@ -27,7 +27,7 @@ func TestStatusWithoutAToolboxOnlyListsPVCs(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		c := w.withProtected("a").command()
 		c.before = func(*site, string) error { return toolbox.ErrMissing }
-		report, err := c.Status(t.Context(), w.east.cluster(c), w.west.cluster(c), 0)
+		report, err := ReadStatus(t.Context(), c.Options, w.east.cluster(c), w.west.cluster(c), 0)
 		require.NoError(t, err)
 		require.Len(t, report.Volumes, 1)
 		var printed strings.Builder
@@ -41,7 +41,7 @@ func TestOnlyProtectedVolumesGoToARebuiltCluster(t *testing.T) {
 		w.withProtected("a").withVolumes("never").west.remove(claimNamed("a"), volumeNamed("a"))
 		w.model.edit(func() { clear(w.model.west.images) })
 		c := w.command().everywhere()
-		report := c.Protect(t.Context(), w.east.cluster(c), w.west.cluster(c), ProtectOptions{OnlyProtected: true})
+		report := Protect(t.Context(), c.Options, w.east.cluster(c), w.west.cluster(c), ProtectOptions{OnlyProtected: true})
 		require.NoError(t, report.Err())
 		requireData(t, w.east.read("a"), w.west.read("a"), "the new copy")
 		require.True(t, w.west.has(claimNamed("a")))

@@ -56,7 +56,7 @@ func (a *Agent) lockBriefly(ctx context.Context, r *runner, s *side) error {
 	if err != nil {
 		return err
 	}
-	if err = s.checkSameRole(ctx); err != nil {
+	if err = checkSameRole(ctx, s); err != nil {
 		r.unlock()
 	}
 	return err
@@ -70,7 +70,7 @@ func (a *Agent) observeLocks(entries map[string]string) (expired map[string]stri
 
 // checkSameRole returns a pending error if the image has been replaced, promoted, demoted or hidden since it was read,
 // or if its mirroring has begun or ended.
-func (s *side) checkSameRole(ctx context.Context) error {
+func checkSameRole(ctx context.Context, s *side) error {
 	now, err := s.describe(ctx, s.poolName, s.imageName)
 	if err != nil {
 		return err

@@ -100,25 +100,25 @@ func (a *Agent) observe(ctx context.Context) (*round, error) {
 
 func (p *poolState) readLocal(ctx context.Context) error {
 	var err error
-	if p.own, err = p.local.readRecords(ctx, v1alpha1.RecordsObject); err != nil {
+	if p.own, err = readRecords(ctx, p.local, v1alpha1.RecordsObject); err != nil {
 		return err
 	}
-	if p.kept, err = p.local.readRecords(ctx, v1alpha1.PeerRecordsObject); err != nil {
+	if p.kept, err = readRecords(ctx, p.local, v1alpha1.PeerRecordsObject); err != nil {
 		return err
 	}
 	p.ofPeer = p.kept
-	if p.verifications, err = p.local.readRecords(ctx, v1alpha1.VerificationsObject); err != nil {
+	if p.verifications, err = readRecords(ctx, p.local, v1alpha1.VerificationsObject); err != nil {
 		return err
 	}
 	return p.local.cluster.unreadable("list the images of pool "+p.local.poolName, p.images.Update(ctx, p.local.pool()))
 }
 
 func (p *poolState) readPeer(ctx context.Context, now time.Time) error {
-	published, err := p.peer.readRecords(ctx, v1alpha1.RecordsObject)
+	published, err := readRecords(ctx, p.peer, v1alpha1.RecordsObject)
 	if err != nil {
 		return err
 	}
-	if p.peerVerifications, err = p.peer.readRecords(ctx, v1alpha1.VerificationsObject); err != nil {
+	if p.peerVerifications, err = readRecords(ctx, p.peer, v1alpha1.VerificationsObject); err != nil {
 		return err
 	}
 	if err := p.peerImages.Update(ctx, p.peer.pool()); err != nil {
@@ -188,7 +188,7 @@ func (w *round) addDeletedPVs(ctx context.Context, pool *poolState) error {
 		pv := pool.own.volume(name, entry.Image.Mirroring.GlobalID).decodePV(at.spec())
 		if pv == nil {
 			var err error
-			if pv, err = pool.local.storedPV(ctx, rbd.MirroredImage{Name: name, IsPrimary: true}); err != nil {
+			if pv, err = storedPV(ctx, pool.local, rbd.MirroredImage{Name: name, IsPrimary: true}); err != nil {
 				return err
 			}
 		}

@@ -19,7 +19,7 @@ func (w *round) publish(ctx context.Context, pool *poolState) error {
 	if pool.err != nil {
 		return nil //nolint:nilerr // The round has already reported that it couldn't read the pool.
 	}
-	err := pool.local.storeRecords(ctx, v1alpha1.RecordsObject, pool.own, w.ownRecords(pool))
+	err := storeRecords(ctx, pool.local, v1alpha1.RecordsObject, pool.own, w.ownRecords(pool))
 	if err != nil {
 		return err
 	}
@@ -28,15 +28,15 @@ func (w *round) publish(ctx context.Context, pool *poolState) error {
 	if earlier := pool.own.agent(); earlier.MirrorRestarted.After(heartbeat.MirrorRestarted) {
 		heartbeat.MirrorRestarted = earlier.MirrorRestarted
 	}
-	err = pool.local.storeRecords(ctx, v1alpha1.RecordsObject, nil, records{agentKey: encode(heartbeat)})
+	err = storeRecords(ctx, pool.local, v1alpha1.RecordsObject, nil, records{agentKey: encode(heartbeat)})
 	if err != nil || pool.peerErr != nil {
 		return err
 	}
 	if pool.isPeerAgentAlive(w.now) {
-		err = pool.local.storeRecords(ctx, v1alpha1.PeerRecordsObject, pool.kept.aboutVolumes(),
+		err = storeRecords(ctx, pool.local, v1alpha1.PeerRecordsObject, pool.kept.aboutVolumes(),
 			pool.ofPeer.aboutVolumes())
 	}
-	return errors.Join(err, pool.local.storeRecords(ctx, v1alpha1.VerificationsObject, pool.verifications,
+	return errors.Join(err, storeRecords(ctx, pool.local, v1alpha1.VerificationsObject, pool.verifications,
 		w.newestVerifications(pool)))
 }
 
@@ -96,9 +96,9 @@ func (w *round) newestVerifications(pool *poolState) records {
 	return wanted
 }
 
-// verification returns the record of an image in the omap of VerificationsObject, if it is about the images of the pair
+// findVerification returns the record of an image in the omap of VerificationsObject, if it is about the images of the pair
 // that are known.
-func (r records) verification(image string, p pair) *verificationRecord {
+func findVerification(r records, image string, p pair) *verificationRecord {
 	record := &verificationRecord{}
 	known := filter(p.sides(), func(s *side) bool { return s.image.Exists() })
 	if json.Unmarshal([]byte(r[image]), record) != nil || !record.appliesTo(known) {
@@ -119,7 +119,7 @@ func (p *poolState) lastVerification(t *tended, now time.Time) *verificationReco
 	}
 	var newest *verificationRecord
 	for _, stored := range sources {
-		record := stored.verification(t.from.imageName, t.pair)
+		record := findVerification(stored, t.from.imageName, t.pair)
 		if record != nil && record.Time.Sub(now) < maxClockSkew && (newest == nil || record.Time.After(newest.Time)) {
 			newest = record
 		}

@@ -26,7 +26,7 @@ type refusal struct {
 }
 
 // isInFirstCopy returns whether the sending image is being copied for the first time, and that copy isn't stuck.
-func (p pair) isInFirstCopy(now time.Time) bool {
+func isInFirstCopy(p pair, now time.Time) bool {
 	if !p.from.image.IsPrimary() {
 		return false
 	}
@@ -41,7 +41,7 @@ func (p pair) isInFirstCopy(now time.Time) bool {
 func (w *round) startFirstCopies(ctx context.Context) {
 	var underWay []pair
 	for _, t := range w.volumes {
-		if t.isInFirstCopy(w.now) {
+		if isInFirstCopy(t.pair, w.now) {
 			underWay = append(underWay, t.pair)
 		}
 	}
@@ -77,17 +77,17 @@ func (w *round) start(ctx context.Context, t *tended, underWay []pair) error {
 	if s.image.IsMirrored() {
 		return obstacle.Pending("a command has just protected it")
 	}
-	if err := errors.Join(t.checkSameData(), t.checkMirrorable(ctx)); err != nil {
+	if err := errors.Join(t.checkSameData(), checkMirrorable(ctx, t.pair)); err != nil {
 		return err
 	}
-	if err := s.checkIndependent(ctx); err != nil {
+	if err := checkIndependent(ctx, s); err != nil {
 		return err
 	}
 	if err := checkCopySpace(ctx, underWay, t.pair); err != nil {
 		return err
 	}
 	return w.work(ctx, func(ctx context.Context, p protector) error {
-		if _, err := p.checkNodesReady(ctx, s); err != nil {
+		if _, err := checkNodesReady(ctx, p.runner, s); err != nil {
 			return err
 		}
 		task := &protectTask{volume: t.volume}

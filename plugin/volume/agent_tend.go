@@ -69,7 +69,7 @@ func (w *round) tendUnmirrored(ctx context.Context, t *tended) {
 		t.isIgnored = true
 		return
 	}
-	if err := s.checkHidesNothing(ctx); err != nil {
+	if err := checkHidesNothing(ctx, s); err != nil {
 		t.note(err)
 		return
 	}
@@ -115,7 +115,7 @@ func (w *round) tendPrimary(ctx context.Context, t *tended) {
 	s, globalID := t.from, t.from.image.Mirroring.GlobalID
 	t.status.Role = PrimaryRole
 	t.release = s.Release(t.pool.own.volume(s.imageName, globalID).Released, w.now)
-	outdated := t.checkOutdatedUnused(ctx)
+	outdated := checkOutdatedUnused(ctx, t.pair)
 	t.status.IsOutdatedInUse = obstacle.IsRefused(outdated)
 	if err := errors.Join(outdated, s.checkMirrored(), t.checkAgreement()); err != nil {
 		t.note(err)
@@ -237,7 +237,7 @@ func (w *round) tendStandby(ctx context.Context, t *tended) {
 	}
 	switch hasCopy := w.examineCopy(t, p); {
 	case hasCopy && isCurrent:
-		t.note(w.work(ctx, func(ctx context.Context, r protector) error { return r.followPeer(ctx, p) }))
+		t.note(w.work(ctx, func(ctx context.Context, r protector) error { return followPeer(ctx, r, p) }))
 		// The last step of protect may only have built the objects.
 		t.isWaiting = !s.HasPV()
 	case !s.HasPV():
@@ -246,7 +246,7 @@ func (w *round) tendStandby(ctx context.Context, t *tended) {
 }
 
 // followPeer is the last step of protect, with a source that can't be trusted.
-func (p protector) followPeer(ctx context.Context, sides pair) error {
+func followPeer(ctx context.Context, p protector, sides pair) error {
 	source, s := sides.from, sides.to
 	namespace, err := s.cluster.Namespace(ctx, source.Claim.Namespace)
 	if err != nil {
@@ -262,7 +262,7 @@ func (p protector) followPeer(ctx context.Context, sides pair) error {
 	if err := s.CheckUnmanaged(ctx); err != nil {
 		return err
 	}
-	if err := s.completeFromPeer(ctx, source); err != nil {
+	if err := completeFromPeer(ctx, s, source); err != nil {
 		return err
 	}
 	// A failover creates the PVC that the agent may not create.
@@ -273,22 +273,22 @@ func (p protector) followPeer(ctx context.Context, sides pair) error {
 			return err
 		}
 	}
-	if err := s.checkUsable(ctx, source); err != nil {
+	if err := checkUsable(ctx, s, source); err != nil {
 		return err
 	}
 	if hasClaim {
-		return p.writeObjects(ctx, sides, source.interval())
+		return writeObjects(ctx, p.runner, sides, source.interval())
 	}
 	s.Claim = pvc.PeerClaim(&source.Volume, s.PV)
-	if err := p.writePeerPV(ctx, sides, source.interval()); err != nil || !s.IsDisplaced() {
+	if err := writePeerPV(ctx, p.runner, sides, source.interval()); err != nil || !s.IsDisplaced() {
 		return err
 	}
 	return s.CheckClaimName()
 }
 
 // completeFromPeer is completeFrom for a source from which pvc.Distrust has removed the mount options.
-func (s *side) completeFromPeer(ctx context.Context, source *side) error {
-	if err := s.completeFrom(ctx, source, ""); err != nil || s.HasPV() {
+func completeFromPeer(ctx context.Context, s *side, source *side) error {
+	if err := completeFrom(ctx, s, source, ""); err != nil || s.HasPV() {
 		return err
 	}
 	class, err := s.cluster.ClassFor(&source.Volume, source.poolName, "")

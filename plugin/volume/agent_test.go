@@ -83,7 +83,7 @@ func TestAgentPassesChangesOnInBothDirections(t *testing.T) {
 
 			from.label("a", "app", "a")
 			c := w.command()
-			require.NoError(t, c.Failover(t.Context(), from.cluster(c), to.cluster(c)).Err())
+			require.NoError(t, Failover(t.Context(), c.Options, from.cluster(c), to.cluster(c)).Err())
 			require.Equal(t, size+" of "+size, to.sizes("a"))
 			a.settle()
 		}

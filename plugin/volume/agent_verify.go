@@ -119,11 +119,11 @@ func (c verifier) agentSteps() []step[*volume] {
 	for i, s := range steps {
 		switch s.name {
 		case "check":
-			steps[i].each = func(ctx context.Context, v *volume) error { return v.checkFollowsOwn(ctx) }
+			steps[i].each = func(ctx context.Context, v *volume) error { return checkFollowsOwn(ctx, v.pair) }
 		case "rewrite":
 			steps[i].each = func(ctx context.Context, v *volume) error {
 				for len(v.toRewrite) > 0 {
-					if err := c.writeBriefly(ctx, v, c.rewriteSome); err != nil {
+					if err := c.writeBriefly(ctx, v, rewriteSome); err != nil {
 						return err
 					}
 				}
@@ -131,7 +131,7 @@ func (c verifier) agentSteps() []step[*volume] {
 			}
 		case "take a snapshot":
 			steps[i].each = func(ctx context.Context, v *volume) error {
-				return c.writeBriefly(ctx, v, c.snapshotWhileInUse)
+				return c.writeBriefly(ctx, v, snapshotWhileInUse)
 			}
 		}
 	}
@@ -139,18 +139,18 @@ func (c verifier) agentSteps() []step[*volume] {
 }
 
 // writeBriefly makes one write of a repair if the copy still follows the image, and gives the lock back.
-func (c verifier) writeBriefly(ctx context.Context, v *volume, write func(context.Context, *volume) error) error {
+func (c verifier) writeBriefly(ctx context.Context, v *volume, write func(context.Context, *runner, *volume) error) error {
 	defer c.unlock()
 	if err := errors.Join(v.refresh(ctx), v.checkAgreement()); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, maxLockTime)
 	defer cancel()
-	return write(ctx, v)
+	return write(ctx, c.runner, v)
 }
 
 // checkFollowsOwn reads both images, and refuses a volume unless the second one is a copy that follows the first.
-func (p pair) checkFollowsOwn(ctx context.Context) error {
+func checkFollowsOwn(ctx context.Context, p pair) error {
 	if err := errors.Join(p.to.read(ctx), p.from.read(ctx)); err != nil {
 		return err
 	}

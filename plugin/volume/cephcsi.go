@@ -31,14 +31,14 @@ func handleOf(pv *corev1.PersistentVolume) (rbd.Handle, bool) {
 	return h, isKnown && !pvc.IsStatic(pv)
 }
 
-func (s *side) readCSIRecord(ctx context.Context, h rbd.Handle) (rbd.CSIRecord, error) {
+func readCSIRecord(ctx context.Context, s *side, h rbd.Handle) (rbd.CSIRecord, error) {
 	record, err := s.pool().CSIRecord(ctx, h)
 	return record, s.cluster.unreadable("read the CSI driver's record of it", err)
 }
 
 // checkHandle refuses a PersistentVolume for which the driver would look for the image in the wrong place.
 // source is the same volume in the other cluster, or nil.
-func (s *side) checkHandle(ctx context.Context, source *side) error {
+func checkHandle(ctx context.Context, s *side, source *side) error {
 	h, isKnown := handleOf(s.PV)
 	if !isKnown {
 		if source == nil || pvc.IsStatic(s.PV) {
@@ -58,7 +58,7 @@ func (s *side) checkHandle(ctx context.Context, source *side) error {
 		return s.UnusableError("has a volumeHandle for pool ID %d of %s, but the image is in pool ID %d of %s",
 			h.PoolID, h.ClusterID, poolID, s.rookNamespace)
 	}
-	record, err := s.readCSIRecord(ctx, h)
+	record, err := readCSIRecord(ctx, s, h)
 	if name := record.Image; name != "" && name != s.imageName {
 		return obstacle.Refuse("the CSI driver in %s knows its volumeHandle as image %s/%s. Remove that volume there",
 			s.cluster.Name, s.poolName, name)
@@ -67,12 +67,12 @@ func (s *side) checkHandle(ctx context.Context, source *side) error {
 }
 
 // checkCSIRecord refuses a PersistentVolume whose image the driver can't find until writeCSIRecord has run.
-func (s *side) checkCSIRecord(ctx context.Context) error {
+func checkCSIRecord(ctx context.Context, s *side) error {
 	h, isKnown := handleOf(s.PV)
 	if !isKnown || s.imageName == h.DefaultImage() {
 		return nil
 	}
-	record, err := s.readCSIRecord(ctx, h)
+	record, err := readCSIRecord(ctx, s, h)
 	if err == nil && record.Image == "" {
 		return obstacle.Refuse("the CSI driver in %s has no record of it: run volume protect", s.cluster.Name)
 	}
@@ -81,12 +81,12 @@ func (s *side) checkCSIRecord(ctx context.Context) error {
 
 // writeCSIRecord tells the driver about the volume, unless it already knows it. This has to come before the
 // PersistentVolume: the driver otherwise writes a part of the record itself, which its omap generator can't complete.
-func (r *runner) writeCSIRecord(ctx context.Context, s *side) error {
+func writeCSIRecord(ctx context.Context, r *runner, s *side) error {
 	h, isKnown := handleOf(s.PV)
 	if !isKnown {
 		return nil
 	}
-	record, err := s.readCSIRecord(ctx, h)
+	record, err := readCSIRecord(ctx, s, h)
 	if err != nil || record.Image != "" {
 		return err
 	}
@@ -96,12 +96,12 @@ func (r *runner) writeCSIRecord(ctx context.Context, s *side) error {
 }
 
 // removeCSIRecord undoes writeCSIRecord, or what the driver has written when it provisioned the volume.
-func (r *runner) removeCSIRecord(ctx context.Context, s *side) error {
+func removeCSIRecord(ctx context.Context, r *runner, s *side) error {
 	h, isKnown := handleOf(s.PV)
 	if !isKnown {
 		return nil
 	}
-	record, err := s.readCSIRecord(ctx, h)
+	record, err := readCSIRecord(ctx, s, h)
 	if err != nil {
 		return err
 	}

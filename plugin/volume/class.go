@@ -32,7 +32,7 @@ var classRisks = []struct{ setting, risk string }{
 const maxNamedVolumes = 10
 
 // missingSettings returns the settings of classRisks that a side lacks, as far as it has been read.
-func (s *side) missingSettings() []string {
+func missingSettings(s *side) []string {
 	var missing []string
 	if options, isKernel := pvc.KernelMapOptions(s.PV); isKernel {
 		missing = filter([]string{"notrim", "noshare"}, func(o string) bool { return !slices.Contains(options, o) })
@@ -46,10 +46,10 @@ func (s *side) missingSettings() []string {
 
 // warnOfUnsafeClasses warns once for each StorageClass whose volumes lack one of the settings. It looks at the volumes,
 // because they keep the settings that their class had when they were created.
-func (r *runner) warnOfUnsafeClasses(sides []*side) {
+func warnOfUnsafeClasses(r *runner, sides []*side) {
 	byClass := map[string][]*side{}
 	for _, s := range sides {
-		if s.PV != nil && s.cluster.Err == nil && len(s.missingSettings()) > 0 {
+		if s.PV != nil && s.cluster.Err == nil && len(missingSettings(s)) > 0 {
 			byClass[s.PV.Spec.StorageClassName] = append(byClass[s.PV.Spec.StorageClassName], s)
 		}
 	}
@@ -65,7 +65,7 @@ func describeUnsafeClass(class string, sides []*side) advice.Warning {
 	for _, s := range sides {
 		volumes.Insert(s.owner.label)
 		clusters.Insert(s.cluster.Name)
-		missing.Insert(s.missingSettings()...)
+		missing.Insert(missingSettings(s)...)
 	}
 	names := strings.Join(sets.List(volumes)[:min(volumes.Len(), maxNamedVolumes)], ", ")
 	if more := volumes.Len() - maxNamedVolumes; more > 0 {

@@ -10,7 +10,7 @@ import (
 
 // checkIndependent refuses an image that depends on another image which isn't mirrored, because rbd-mirror would never
 // copy it. The refusal lists what the user has to do.
-func (s *side) checkIndependent(ctx context.Context) error {
+func checkIndependent(ctx context.Context, s *side) error {
 	parent := s.image.Parent
 	if parent == nil && !slices.Contains(s.image.OpFeatures, "clone-child") {
 		return nil
@@ -61,8 +61,8 @@ type flattenError struct{ error }
 func (e flattenError) Unwrap() error { return e.error }
 
 // flatten makes a clone independent of its parent. The application can keep running.
-func (r *runner) flatten(ctx context.Context, s *side) error {
-	if _, err := r.checkNodesReady(ctx, s); err != nil {
+func flatten(ctx context.Context, r *runner, s *side) error {
+	if _, err := checkNodesReady(ctx, r, s); err != nil {
 		return err
 	}
 	ctx = r.forLongRequest(ctx)
@@ -73,5 +73,5 @@ func (r *runner) flatten(ctx context.Context, s *side) error {
 	if err := s.read(ctx); err != nil {
 		return err
 	}
-	return s.checkIndependent(ctx)
+	return checkIndependent(ctx, s)
 }

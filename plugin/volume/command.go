@@ -118,7 +118,7 @@ func protectCommand() *cobra.Command {
 			return Report{}, fmt.Errorf("--interval is %q, but it must be in minutes, hours or days, such as 5m, "+
 				"2h or 1d", interval)
 		}
-		return options.Protect(ctx, o.open(contexts[0]), o.open(contexts[1]), protect), nil
+		return Protect(ctx, options, o.open(contexts[0]), o.open(contexts[1]), protect), nil
 	})
 }
 
@@ -147,7 +147,7 @@ func verifyCommand() *cobra.Command {
 		if verify.FillZeroed && !verify.Repair {
 			return Report{}, errors.New("--fill-zeroed only works together with --repair")
 		}
-		return options.Verify(ctx, o.open(contexts[0]), o.open(contexts[1]), verify), nil
+		return Verify(ctx, options, o.open(contexts[0]), o.open(contexts[1]), verify), nil
 	})
 }
 
@@ -203,9 +203,9 @@ func failoverCommand() *cobra.Command {
 		from, to := o.open(contexts[0]), o.open(contexts[1])
 		options.SkipComparison, options.WaitsForStop = skipComparison, waitsForStop
 		if force {
-			return options.ForceFailover(ctx, from, to), nil
+			return ForceFailover(ctx, options, from, to), nil
 		}
-		return options.Failover(ctx, from, to), nil
+		return Failover(ctx, options, from, to), nil
 	})
 }
 
@@ -235,7 +235,7 @@ func resyncCommand() *cobra.Command {
 			return Report{}, fmt.Errorf("choose which version to discard with --discard %s "+
 				"or --discard %s", contexts[0], contexts[1])
 		}
-		return options.Resync(ctx, o.open(contexts[1-i]), o.open(discard), isPermanent), nil
+		return Resync(ctx, options, o.open(contexts[1-i]), o.open(discard), isPermanent), nil
 	})
 }
 
@@ -253,7 +253,7 @@ func unprotectCommand() *cobra.Command {
 	}
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
 	return o.changes(cmd, func(ctx context.Context, options Options, contexts []string) (Report, error) {
-		return options.Unprotect(ctx, o.open(contexts[0]), o.open(contexts[1])), nil
+		return Unprotect(ctx, options, o.open(contexts[0]), o.open(contexts[1])), nil
 	})
 }
 
@@ -272,7 +272,7 @@ func pruneCommand() *cobra.Command {
 	}
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
 	return o.changes(cmd, func(ctx context.Context, options Options, contexts []string) (Report, error) {
-		return options.Prune(ctx, o.open(contexts[0]), o.open(contexts[1])), nil
+		return Prune(ctx, options, o.open(contexts[0]), o.open(contexts[1])), nil
 	})
 }
 

@@ -33,6 +33,6 @@ func rebindCommand() *cobra.Command {
 		return o.selectionIn(args[:1], args[1:])
 	}
 	return o.runs(cmd, selection, func(ctx context.Context, options Options, contexts []string) (Report, error) {
-		return options.Rebind(ctx, o.open(contexts[0])), nil
+		return Rebind(ctx, options, o.open(contexts[0])), nil
 	})
 }

@@ -45,7 +45,7 @@ func rehearseCommand() *cobra.Command {
 				contexts[1])
 		}
 		options.Interval = rehearsalInterval
-		return options.Rehearse(ctx, o.open(contexts[0]), o.open(contexts[1]), into), nil
+		return Rehearse(ctx, options, o.open(contexts[0]), o.open(contexts[1]), into), nil
 	})
 }
 
@@ -73,6 +73,6 @@ func endRehearsalCommand() *cobra.Command {
 		return pvc.Selection{Namespace: o.namespace}, nil
 	}
 	return o.runs(cmd, selection, func(ctx context.Context, options Options, contexts []string) (Report, error) {
-		return options.EndRehearsal(ctx, o.open(contexts[0])), nil
+		return EndRehearsal(ctx, options, o.open(contexts[0])), nil
 	})
 }

@@ -57,7 +57,7 @@ func statusCommand() *cobra.Command {
 			second = o.open(args[1])
 		}
 		ctx := toolbox.WithRequestTimeout(cmd.Context(), o.requestTimeout)
-		report, err := Options{Selection: selection}.Status(ctx, o.open(args[0]), second, maxAge)
+		report, err := ReadStatus(ctx, Options{Selection: selection}, o.open(args[0]), second, maxAge)
 		if err != nil {
 			// Exit code 1 is for volumes that were found.
 			return printAllButLast(cmd, err)

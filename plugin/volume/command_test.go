@@ -106,50 +106,50 @@ func protect(c *command) error { return protectEvery("")(c) }
 func protectEvery(interval string) action {
 	return func(c *command) error {
 		choices := ProtectOptions{Interval: rbd.ParseInterval(interval)}
-		return c.keep(c.Protect(c.t.Context(), c.east.cluster(c), c.west.cluster(c), choices))
+		return c.keep(Protect(c.t.Context(), c.Options, c.east.cluster(c), c.west.cluster(c), choices))
 	}
 }
 
 func protectFlattened(c *command) error {
-	return c.keep(c.Protect(c.t.Context(), c.east.cluster(c), c.west.cluster(c), ProtectOptions{Flatten: true}))
+	return c.keep(Protect(c.t.Context(), c.Options, c.east.cluster(c), c.west.cluster(c), ProtectOptions{Flatten: true}))
 }
 
 func prune(c *command) error {
-	return c.keep(c.Prune(c.t.Context(), c.west.cluster(c), c.east.cluster(c)))
+	return c.keep(Prune(c.t.Context(), c.Options, c.west.cluster(c), c.east.cluster(c)))
 }
 
 func toWest(c *command) error {
-	return c.keep(c.Failover(c.t.Context(), c.east.cluster(c), c.west.cluster(c)))
+	return c.keep(Failover(c.t.Context(), c.Options, c.east.cluster(c), c.west.cluster(c)))
 }
 
 func toEast(c *command) error {
-	return c.keep(c.Failover(c.t.Context(), c.west.cluster(c), c.east.cluster(c)))
+	return c.keep(Failover(c.t.Context(), c.Options, c.west.cluster(c), c.east.cluster(c)))
 }
 
 func unprotect(c *command) error {
-	return c.keep(c.Unprotect(c.t.Context(), c.east.cluster(c), c.west.cluster(c)))
+	return c.keep(Unprotect(c.t.Context(), c.Options, c.east.cluster(c), c.west.cluster(c)))
 }
 
 func forceWest(c *command) error {
-	return c.keep(c.ForceFailover(c.t.Context(), c.east.cluster(c), c.west.cluster(c)))
+	return c.keep(ForceFailover(c.t.Context(), c.Options, c.east.cluster(c), c.west.cluster(c)))
 }
 
 func forceEast(c *command) error {
-	return c.keep(c.ForceFailover(c.t.Context(), c.west.cluster(c), c.east.cluster(c)))
+	return c.keep(ForceFailover(c.t.Context(), c.Options, c.west.cluster(c), c.east.cluster(c)))
 }
 
 func discardEast(c *command) error {
-	return c.keep(c.Resync(c.t.Context(), c.west.cluster(c), c.east.cluster(c), false))
+	return c.keep(Resync(c.t.Context(), c.Options, c.west.cluster(c), c.east.cluster(c), false))
 }
 
 func discardWest(c *command) error {
-	return c.keep(c.Resync(c.t.Context(), c.east.cluster(c), c.west.cluster(c), false))
+	return c.keep(Resync(c.t.Context(), c.Options, c.east.cluster(c), c.west.cluster(c), false))
 }
 
 // status returns the state of each volume by the name of its PVC.
 func (c *command) status() map[string]Status {
 	c.t.Helper()
-	report, err := c.Status(c.t.Context(), c.east.cluster(c), c.west.cluster(c), 0)
+	report, err := ReadStatus(c.t.Context(), c.Options, c.east.cluster(c), c.west.cluster(c), 0)
 	require.NoError(c.t, err)
 	byName := map[string]Status{}
 	for _, s := range report.Volumes {

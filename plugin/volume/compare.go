@@ -77,9 +77,9 @@ func compareCopies[V member](ctx context.Context, r *runner, volumes []V, maxRat
 		v := member.whole()
 		r.progress(v, "comparing the copy with the original")
 		err := c.compare(ctx, v)
-		v.verification = v.judge(err == nil)
+		v.verification = summarizeComparison(v, err == nil)
 		if v.verification.Result != NotChecked {
-			r.recordVerification(ctx, v)
+			recordVerification(ctx, r, v)
 		}
 		if err != nil && v.verification.Result == Different {
 			r.warnOf(v, "in the part that was compared, %s of the copy in %s doesn't match the original",
@@ -165,15 +165,15 @@ func (c comparer) compareBatch(ctx context.Context, v *volume, b batch) (batchRe
 	}
 	defer c.slots.Release(1)
 	began := time.Now()
-	original, err := v.readReceivedSnapshot(ctx)
+	original, err := readReceivedSnapshot(ctx, v.pair)
 	if err != nil {
 		return batchResult{}, err
 	}
 	before := v.to.image
-	found, readErr := v.readBatch(c.forLongRequest(ctx), original, b)
+	found, readErr := readBatch(c.forLongRequest(ctx), v, original, b)
 	found.time = began
 	// The reads fail if Ceph has removed the snapshot in the meantime, so their error comes second.
-	again, err := v.readReceivedSnapshot(ctx)
+	again, err := readReceivedSnapshot(ctx, v.pair)
 	hasMoved := again.ID != original.ID || !slices.Equal(before.UserSnapshots, v.to.image.UserSnapshots)
 	if err == nil && hasMoved {
 		err = obstacle.Pending("a new snapshot has arrived in %s during each attempt", v.to.cluster.Name)
@@ -192,7 +192,7 @@ func (c comparer) compareBatch(ctx context.Context, v *volume, b batch) (batchRe
 
 // readReceivedSnapshot reads both images, and returns the snapshot of the original that the copy's head should equal.
 // It returns a pending error if there is none at the moment.
-func (p pair) readReceivedSnapshot(ctx context.Context) (rbd.Snapshot, error) {
+func readReceivedSnapshot(ctx context.Context, p pair) (rbd.Snapshot, error) {
 	if err := p.refresh(ctx); err != nil {
 		return rbd.Snapshot{}, err
 	}
@@ -220,7 +220,7 @@ func (p pair) readReceivedSnapshot(ctx context.Context) (rbd.Snapshot, error) {
 }
 
 // readBatch compares a range of the copy's head with a snapshot of the original.
-func (v *volume) readBatch(ctx context.Context, original rbd.Snapshot, b batch) (batchResult, error) {
+func readBatch(ctx context.Context, v *volume, original rbd.Snapshot, b batch) (batchResult, error) {
 	period := v.from.image.Period
 	sets := (original.Size + period - 1) / period
 	found := batchResult{end: min(b.first+b.count, sets), size: original.Size, equal: map[int64][2]string{}}

@@ -44,7 +44,7 @@ type cutPoint struct {
 	isOnlyInModel bool
 }
 
-func takeSnapshot(v *victim) { v.east.snapshot(v.name) }
+func snapshotInEast(v *victim) { v.east.snapshot(v.name) }
 
 func enableMirroring(v *victim) { v.east.rbd("mirror image enable pool/%s snapshot", imageOf(v.name)) }
 
@@ -70,39 +70,39 @@ var onlyLayering = []string{"--image-feature=layering"}
 
 var cutPoints = map[string]cutPoint{
 	"first":   {prepare: writeLost, begin: enableMirroring, isRefused: true},
-	"second":  {history: []string{"A"}, prepare: writeLost, begin: takeSnapshot, isKilled: true},
-	"later":   {history: []string{"A", "B", "C"}, prepare: writeLost, begin: takeSnapshot},
+	"second":  {history: []string{"A"}, prepare: writeLost, begin: snapshotInEast, isKilled: true},
+	"later":   {history: []string{"A", "B", "C"}, prepare: writeLost, begin: snapshotInEast},
 	"between": {history: []string{"A", "B"}, prepare: writeLost, isKilled: true},
 	"planned": {
 		history: []string{"A", "B"}, prepare: writeLost, isKilled: true,
 		begin: func(v *victim) { v.east.rbd("mirror image demote pool/%s", imageOf(v.name)) },
 	},
-	"layering-second": {flags: onlyLayering, history: []string{"A"}, prepare: writeLost, begin: takeSnapshot},
+	"layering-second": {flags: onlyLayering, history: []string{"A"}, prepare: writeLost, begin: snapshotInEast},
 	"layering-planned": {
 		flags: onlyLayering, history: []string{"A", "B"}, prepare: writeLost,
 		begin: func(v *victim) { v.east.rbd("mirror image demote pool/%s", imageOf(v.name)) },
 	},
 	"striped-with-data-pool": {
 		flags:   []string{"--stripe-unit=1024", "--stripe-count=3", "--data-pool=data"},
-		history: []string{"A", "B"}, prepare: writeLost, begin: takeSnapshot,
+		history: []string{"A", "B"}, prepare: writeLost, begin: snapshotInEast,
 	},
 	"tried-with-rbd": {
-		history: []string{"A", "B"}, prepare: writeLost, begin: takeSnapshot,
+		history: []string{"A", "B"}, prepare: writeLost, begin: snapshotInEast,
 		afterCut: leaveOrphan, isOnlyInModel: true,
 	},
 	// The copy hasn't reached the only object that has changed. With fast-diff, it would go there directly.
 	"nothing-written": {
-		flags: onlyLayering, history: []string{"A", "B"}, begin: takeSnapshot,
+		flags: onlyLayering, history: []string{"A", "B"}, begin: snapshotInEast,
 		prepare: func(v *victim) {
 			changes := append(make([]*string, objectCount-1), new("lost"))
 			require.NoError(v.t, v.east.Write(v.t.Context(), imageOf(v.name), changes, false))
 		},
 	},
-	"grown": {history: []string{"A", "B"}, begin: takeSnapshot, prepare: func(v *victim) {
+	"grown": {history: []string{"A", "B"}, begin: snapshotInEast, prepare: func(v *victim) {
 		v.east.rbd("resize pool/%s --size=%dK", imageOf(v.name), 2*objectCount*objectSize>>10)
 		writeLost(v)
 	}},
-	"after-resync": {history: []string{"A"}, begin: takeSnapshot, prepare: func(v *victim) {
+	"after-resync": {history: []string{"A"}, begin: snapshotInEast, prepare: func(v *victim) {
 		v.command(v.name).must(forceWest)
 		v.west.write(v.name, "discarded")
 		v.want = v.east.write(v.name, "kept")
@@ -114,7 +114,7 @@ var cutPoints = map[string]cutPoint{
 		history: []string{"A"}, isRefused: true, prepare: writeLost,
 		begin: func(v *victim) { v.west.rbd("mirror image resync pool/%s", imageOf(v.name)) },
 	},
-	"after-failback": {history: []string{"A"}, begin: takeSnapshot, prepare: func(v *victim) {
+	"after-failback": {history: []string{"A"}, begin: snapshotInEast, prepare: func(v *victim) {
 		v.command(v.name).must(toWest)
 		v.want = v.west.write(v.name, "west")
 		v.command(v.name).must(toEast)
@@ -122,10 +122,10 @@ var cutPoints = map[string]cutPoint{
 		writeLost(v)
 	}},
 	"user-snapshot": {
-		history: []string{"A", "B"}, prepare: writeWithUserSnapshot, begin: takeSnapshot, getsOlder: true,
+		history: []string{"A", "B"}, prepare: writeWithUserSnapshot, begin: snapshotInEast, getsOlder: true,
 	},
 	"user-snapshot-second": {
-		history: []string{"A"}, prepare: writeWithUserSnapshot, begin: takeSnapshot, isRefused: true,
+		history: []string{"A"}, prepare: writeWithUserSnapshot, begin: snapshotInEast, isRefused: true,
 	},
 }
 

@@ -27,7 +27,7 @@ const severalVolumesPage = advice.Docs + "use/failover.md#applications-with-seve
 
 // warnOfSharedPods warns once if a pod uses several of the volumes. Each image is transferred by itself, so their
 // copies can be a whole interval apart.
-func (r *runner) warnOfSharedPods(ctx context.Context, sides []*side) {
+func warnOfSharedPods(ctx context.Context, r *runner, sides []*side) {
 	if len(sides) == 0 {
 		return
 	}

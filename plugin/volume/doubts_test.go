@@ -85,7 +85,7 @@ func TestStaleCopyIsOldAlthoughTheClockOfEastIsAhead(t *testing.T) {
 		w.model.edit(func() { w.model.east.clockAhead = 20 * time.Minute })
 		c := w.withProtected("a").command()
 		time.Sleep(50 * time.Second)
-		report, err := c.Status(t.Context(), w.east.cluster(c), w.west.cluster(c), 20*time.Second)
+		report, err := ReadStatus(t.Context(), c.Options, w.east.cluster(c), w.west.cluster(c), 20*time.Second)
 		require.NoError(t, err)
 		require.Equal(t, Problem, report.Volumes[0].State)
 		require.InDelta(t, 50, *report.Volumes[0].AgeSeconds, 3)
@@ -115,7 +115,7 @@ func TestUnsafeStorageClassIsNamedOnce(t *testing.T) {
 				}
 				run := w.command()
 				protectOutput := run.must(protect)
-				report, err := run.Status(t.Context(), w.east.cluster(run), w.west.cluster(run), 0)
+				report, err := ReadStatus(t.Context(), run.Options, w.east.cluster(run), w.west.cluster(run), 0)
 				require.NoError(t, err)
 				for _, text := range []string{protectOutput, strings.Join(report.Notes, "\n")} {
 					var named []string
@@ -158,7 +158,7 @@ func TestForceNamesAVolumeThatFallsBackToAnOlderSnapshot(t *testing.T) {
 		})
 		strike(w, []*victim{{world: w, name: "b", cutPoint: cutPoint{begin: func(v *victim) {
 			writeWithUserSnapshot(v)
-			takeSnapshot(v)
+			snapshotInEast(v)
 		}}}})
 		require.Contains(t, w.command().must(forceWest), "older data than a: b (by an unknown time)")
 		require.NotEqual(t, w.west.read("a"), w.west.read("b"))

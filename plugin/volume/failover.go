@@ -49,10 +49,10 @@ import (
 //	schedule snapshots     The finished failover.
 
 // Failover makes the selected volumes primary in the cluster to. Both clusters have to work.
-func (o Options) Failover(ctx context.Context, from, to Cluster) Report {
+func Failover(ctx context.Context, o Options, from, to Cluster) Report {
 	prepared, report := preparation{decisions: newDecisions(time.Now())}, Report{}
 	if o.WaitsForStop {
-		prepared, report = o.prepareFailover(ctx, from, to, prepared.decisions)
+		prepared, report = prepareFailover(ctx, o, from, to, prepared.decisions)
 	}
 	isOnlyPrepared := o.WaitsForStop && (o.DryRun || report.Err() != nil)
 	if !isOnlyPrepared {
@@ -108,20 +108,21 @@ func newDecisions(now time.Time) decisions {
 
 func (f *plannedFailover) steps() []step[*move] {
 	repairs := needsRepair[*move]
+	open := func(ctx context.Context, p pair) error { return openPair(ctx, f.runner, p) }
 	return []step[*move]{
 		{name: "lock", all: lockBothSides[*move](f.runner)},
-		{name: "check", all: f.checkAfter(f.openPair)},
+		{name: "check", all: f.checkAfter(open)},
 		{name: "confirm", all: f.showAndConfirm},
 		{name: "retire", all: f.retireStaying, when: func(*move) bool { return len(f.staying) > 0 }},
 		{name: "wait until unused", all: f.awaitSourcesUnused, when: isLeaving},
 		{name: "take a snapshot", each: f.snapshot, when: isLeaving},
-		{name: "wait for the snapshot", each: forWhole[*move](f.checkSnapshot), when: isLeaving},
+		{name: "wait for the snapshot", each: forWhole[*move](f.runner, checkSnapshot), when: isLeaving},
 		{name: "compare", all: f.compare, when: f.isCompared, needsWrites: true},
 		{name: "plan the repair", each: f.planFullRepair, when: f.isCompared, needsWrites: true},
 		{name: "check the space", all: checkRepairSpace[*move], when: repairs},
-		{name: "rewrite", each: forWhole[*move](f.rewrite), when: repairs},
+		{name: "rewrite", each: forWhole[*move](f.runner, rewrite), when: repairs},
 		{name: "take a snapshot", each: f.snapshot, when: repairs},
-		{name: "wait for the snapshot", each: forWhole[*move](f.checkSnapshot), when: repairs},
+		{name: "wait for the snapshot", each: forWhole[*move](f.runner, checkSnapshot), when: repairs},
 		{name: "compare again", all: f.checkHealed, when: repairs},
 		{name: "check again", all: f.awaitSourcesUnused, when: isLeaving},
 		{name: "write the objects", each: f.writePeerObjects},
@@ -147,7 +148,7 @@ type move struct {
 
 // findMoves returns the selected volumes, with what the preparation has found out about their data.
 func (f *plannedFailover) findMoves(ctx context.Context, from, to Cluster, prepared preparation) ([]*move, error) {
-	volumes, err := f.findPairs(ctx, from, to, "", isProtected)
+	volumes, err := findPairs(ctx, f.runner, from, to, "", isProtected)
 	var moves []*move
 	for _, v := range volumes {
 		if earlier := prepared.volumes[v.imageSpec()]; earlier != nil {
@@ -204,12 +205,12 @@ func (f *plannedFailover) chooseReleased(moves []*move) error {
 			f.staying = append(f.staying, m.volume)
 		}
 	}
-	return errors.Join(append(errs, f.leaveReleased(f.staying, len(moves)))...)
+	return errors.Join(append(errs, leaveReleased(f.runner, f.staying, len(moves)))...)
 }
 
 // isMoving decides about a released volume, and asks the user if the time of the release is unknown.
 func (f *plannedFailover) isMoving(v *volume) (bool, error) {
-	if isAlreadyThere := v.to.image.IsPrimary(); f.isSuperseded(v) || isAlreadyThere && f.Released != MoveReleased {
+	if isAlreadyThere := v.to.image.IsPrimary(); isSuperseded(f.runner, v) || isAlreadyThere && f.Released != MoveReleased {
 		return false, nil
 	}
 	choice := chooseForRelease(f.Released, *v.release, f.began)
@@ -231,7 +232,7 @@ func (f *plannedFailover) isMoving(v *volume) (bool, error) {
 }
 
 func (f *plannedFailover) retireStaying(ctx context.Context, _ []*move) error {
-	return f.retire(ctx, filter(f.staying, func(v *volume) bool { return v.from.image.IsPrimary() }))
+	return retire(ctx, f.runner, filter(f.staying, func(v *volume) bool { return v.from.image.IsPrimary() }))
 }
 
 // check refuses a volume that a pod couldn't use after the failover. receivers are all volumes that move.
@@ -255,7 +256,7 @@ func (f *plannedFailover) check(ctx context.Context, m *move, receivers []*pvc.V
 	if err := m.to.CheckClaimable(ctx); err != nil {
 		return err
 	}
-	return m.to.checkUsable(ctx, m.from)
+	return checkUsable(ctx, m.to, m.from)
 }
 
 // showAndConfirm asks once if a whole site moves, if a PVC stays behind, or if nothing will be mirrored back. It
@@ -305,13 +306,13 @@ func (f *plannedFailover) showAndConfirm(ctx context.Context, moves []*move) err
 }
 
 func (f *plannedFailover) awaitSourcesUnused(ctx context.Context, moves []*move) error {
-	return f.awaitUnused(ctx, sources(moves))
+	return awaitUnused(ctx, f.runner, sources(moves))
 }
 
 // snapshot takes a snapshot whose arrival proves that the mirror works. Sending most of the data now also shortens the
 // time in which neither image is primary.
 func (f *plannedFailover) snapshot(ctx context.Context, m *move) error {
-	return f.takeSnapshot(ctx, m.from)
+	return takeSnapshot(ctx, f.runner, m.from)
 }
 
 // compare has no rate limit, because the application is down.
@@ -321,12 +322,12 @@ func (f *plannedFailover) compare(ctx context.Context, moves []*move) error {
 
 // planFullRepair also chooses the zeroed ranges, because the promoted image has to equal the old one byte for byte.
 func (f *plannedFailover) planFullRepair(_ context.Context, m *move) error {
-	f.planRepair(m.volume, true)
+	planRepair(f.runner, m.volume, true)
 	return nil
 }
 
 func (f *plannedFailover) checkHealed(ctx context.Context, moves []*move) error {
-	return f.checkEqual(ctx, moves, (*move).errStillDifferent)
+	return f.checkEqual(ctx, moves, func(m *move) error { return errStillDifferent(m.volume) })
 }
 
 // checkEqual compares the volumes, and returns the refusal for each one whose images differ in any way.
@@ -337,7 +338,7 @@ func (f *plannedFailover) checkEqual(ctx context.Context, moves []*move, refusal
 }
 
 func (f *plannedFailover) writePeerObjects(ctx context.Context, m *move) error {
-	if err := f.writeObjects(ctx, m.pair, m.intervalToKeep(ctx)); err != nil {
+	if err := writeObjects(ctx, f.runner, m.pair, intervalToKeep(ctx, m.pair)); err != nil {
 		return err
 	}
 	if !m.wasPrimary {
@@ -350,7 +351,7 @@ func (f *plannedFailover) writePeerObjects(ctx context.Context, m *move) error {
 // that was given up would make the next promotion look forced.
 func (f *plannedFailover) forgetForcedFailovers(ctx context.Context, p pair) error {
 	for _, s := range p.sides() {
-		if err := f.removeAnnotation(ctx, s, v1alpha1.ForcedFailoverAnnotation); err != nil {
+		if err := removeAnnotation(ctx, f.runner, s, v1alpha1.ForcedFailoverAnnotation); err != nil {
 			return err
 		}
 	}
@@ -363,7 +364,7 @@ func (f *plannedFailover) demote(ctx context.Context, moves []*move) error {
 		if !m.wasPrimary {
 			return nil
 		}
-		return f.mirror(ctx, m.from, "demote the image", "demote")
+		return changeMirroring(ctx, f.runner, m.from, "demote the image", "demote")
 	})
 }
 
@@ -414,7 +415,7 @@ func (f *plannedFailover) checkDemotion(ctx context.Context, m *move) error {
 
 // checkLateWrites refuses demoted images that have data which their copies lack.
 func (f *plannedFailover) checkLateWrites(ctx context.Context, moves []*move) error {
-	err := f.checkNoLateWrites(ctx, sources(moves))
+	err := checkNoLateWrites(ctx, f.runner, sources(moves))
 	if err == nil && !f.SkipComparison {
 		// A client can have come and gone since the comparison, or an earlier run has demoted the image. It can't be
 		// repaired until it is primary again.
@@ -446,13 +447,13 @@ func (f *plannedFailover) promote(ctx context.Context, m *move) error {
 	if err := f.forgetForcedFailovers(ctx, m.pair); err != nil {
 		return err
 	}
-	return f.mirror(ctx, m.to, "promote the image", "promote")
+	return changeMirroring(ctx, f.runner, m.to, "promote the image", "promote")
 }
 
 // handToPods tells the user that the volume is ready, and removes what could delay its pods now or after a failback.
 func (f *plannedFailover) handToPods(ctx context.Context, m *move) error {
 	f.conclude(m, "primary in %s", m.to.cluster.Name)
-	f.prepareForPods(ctx, m.to)
+	prepareForPods(ctx, f.runner, m.to)
 	if err := m.from.Reserve(ctx, f.writer(m.from), m.from.unusedAnnotation()); err != nil {
 		f.warnOf(m, "%v", err)
 	}
@@ -461,7 +462,7 @@ func (f *plannedFailover) handToPods(ctx context.Context, m *move) error {
 
 // schedule gives the image its snapshot schedule, and checks that nobody has deleted its PVC in the meantime.
 func (f *plannedFailover) schedule(ctx context.Context, m *move) error {
-	err := f.ensureSchedule(ctx, m.to, m.interval)
+	err := ensureSchedule(ctx, f.runner, m.to, m.interval)
 	if f.DryRun {
 		return err
 	}

@@ -25,7 +25,7 @@ type preparation struct {
 }
 
 // prepareFailover returns when the application has stopped.
-func (o Options) prepareFailover(ctx context.Context, from, to Cluster, d decisions) (preparation, Report) {
+func prepareFailover(ctx context.Context, o Options, from, to Cluster, d decisions) (preparation, Report) {
 	prepared := preparation{volumes: map[string]*volume{}, decisions: d}
 	report := o.run(ctx, func(ctx context.Context, r *runner) error {
 		f := &plannedFailover{runner: r, decisions: d}
@@ -50,18 +50,18 @@ func (f *plannedFailover) preparationSteps() []step[*move] {
 		{name: "check", all: f.checkAfter(inspect)},
 		{name: "confirm", all: f.showAndConfirm},
 		{name: "lock", all: lockSources[*move](f.runner), when: isLeaving},
-		{name: "take a snapshot", each: forWhole[*move](f.snapshotWhileInUse), when: isLeaving},
+		{name: "take a snapshot", each: forWhole[*move](f.runner, snapshotWhileInUse), when: isLeaving},
 		{name: "unlock", all: unlock[*move](f.runner)},
-		{name: "wait for the snapshot", each: forWhole[*move](f.checkSnapshot), when: isLeaving},
+		{name: "wait for the snapshot", each: forWhole[*move](f.runner, checkSnapshot), when: isLeaving},
 		{name: "compare", all: compare, when: f.isCompared, needsWrites: true},
 		{name: "plan the repair", each: f.planFullRepair, when: f.isCompared, needsWrites: true},
 		{name: "check the space", all: checkRepairSpace[*move], when: repairs},
 		{name: "postpone repairs", each: f.postponeUnproven, when: repairs},
 		{name: "lock", all: lockSources[*move](f.runner), when: repairs},
-		{name: "rewrite", each: forWhole[*move](f.rewrite), when: repairs},
-		{name: "take a snapshot", each: forWhole[*move](f.snapshotWhileInUse), when: repairs},
+		{name: "rewrite", each: forWhole[*move](f.runner, rewrite), when: repairs},
+		{name: "take a snapshot", each: forWhole[*move](f.runner, snapshotWhileInUse), when: repairs},
 		{name: "unlock", all: unlock[*move](f.runner)},
-		{name: "wait for the snapshot", each: forWhole[*move](f.checkSnapshot), when: repairs},
+		{name: "wait for the snapshot", each: forWhole[*move](f.runner, checkSnapshot), when: repairs},
 		{name: "compare again", all: compare, when: repairs},
 		{name: "check the repair", each: f.checkRepaired, when: repairs, needsWrites: true},
 		{name: "wait for the stop", all: f.awaitStop, when: isLeaving, needsWrites: true},
@@ -71,7 +71,7 @@ func (f *plannedFailover) preparationSteps() []step[*move] {
 // postponeUnproven leaves the repair of a volume to the failover if it isn't known to be safe while the volume is in
 // use.
 func (f *plannedFailover) postponeUnproven(_ context.Context, m *move) error {
-	if kind := m.from.unprovenKind(); kind != "" {
+	if kind := unprovenKind(m.from); kind != "" {
 		f.warnOf(m, "%s can only be repaired while it is unused, so up to %s will be copied after the "+
 			"application has stopped", kind, formatBytes(m.repairSize))
 		m.toRewrite, m.repairSize = nil, 0
@@ -81,8 +81,8 @@ func (f *plannedFailover) postponeUnproven(_ context.Context, m *move) error {
 
 // checkRepaired keeps the user from stopping the application for a failover that would refuse the copy.
 func (f *plannedFailover) checkRepaired(_ context.Context, m *move) error {
-	if m.hasFailedToHeal() {
-		return m.errStillDifferent()
+	if hasFailedToHeal(m.volume) {
+		return errStillDifferent(m.volume)
 	}
 	return nil
 }
@@ -98,7 +98,7 @@ func (f *plannedFailover) awaitStop(ctx context.Context, moves []*move) error {
 		return func(m *move) error {
 			found, err := read()
 			if err == nil {
-				err = m.from.checkStopped(ctx, found)
+				err = checkStopped(ctx, m.from, found)
 			}
 			if err != nil && ctx.Err() == nil {
 				// One failed request is no reason to throw away the comparison.
@@ -110,13 +110,13 @@ func (f *plannedFailover) awaitStop(ctx context.Context, moves []*move) error {
 }
 
 // checkStopped returns a pending error while a pod, a node or another client uses the volume.
-func (s *side) checkStopped(ctx context.Context, found users) error {
+func checkStopped(ctx context.Context, s *side, found users) error {
 	if i := slices.IndexFunc(found.pods, s.IsUsedBy); i >= 0 {
 		return obstacle.Pending("pod %s in %s still uses it", found.pods[i].Name, s.cluster.Name)
 	}
 	for _, a := range s.AttachmentsIn(found.attachments) {
 		if !pvc.IsStuck(a) {
-			return s.errAttached(a)
+			return errAttached(s, a)
 		}
 	}
 	return s.checkNoClient(ctx)

@@ -24,7 +24,7 @@ import (
 
 // find returns the selected volumes, sorted by their names, and asks Ceph whether they are protected. Every command
 // starts here, so that none of them overlooks a volume whose PVC or PersistentVolume was deleted.
-func (r *runner) find(ctx context.Context, from, to *inventory) []*volume {
+func find(ctx context.Context, r *runner, from, to *inventory) []*volume {
 	found := match(r.Selection, from, to)
 	_ = forEach(found, func(v *volume) error {
 		if v.protection == undecided {
@@ -33,7 +33,7 @@ func (r *runner) find(ctx context.Context, from, to *inventory) []*volume {
 		v.exemptIfUnneeded()
 		return nil
 	})
-	found = append(found, r.findWithoutPVs(ctx, from, to)...)
+	found = append(found, findWithoutPVs(ctx, r, from, to)...)
 	markMissingCopies(found, from, to)
 	slices.SortStableFunc(found, func(a, b *volume) int { return strings.Compare(a.label, b.label) })
 	r.volumes = found
@@ -58,7 +58,7 @@ func (v *volume) classify(ctx context.Context) (protection, error) {
 		if err := pvc.CheckFilled(s.Claim); err != nil {
 			return otherStorage, err
 		}
-		return s.classifyUnmarked(ctx, v.reason)
+		return classifyUnmarked(ctx, s, v.reason)
 	}
 	// The commands read the image again, and report it then if it is missing or can't be read.
 	if i, _ := s.describe(ctx, s.poolName, s.imageName); i.Phase() == rbd.Unmirrored {
@@ -69,10 +69,10 @@ func (v *volume) classify(ctx context.Context) (protection, error) {
 
 // classifyUnmarked is classify for a volume that protect hasn't handled. unsupported says why protect can't handle the
 // volume, or is nil.
-func (s *side) classifyUnmarked(ctx context.Context, unsupported error) (protection, error) {
+func classifyUnmarked(ctx context.Context, s *side, unsupported error) (protection, error) {
 	switch pool, err := s.poolInfo(ctx); {
-	case s.isForeign(ctx, err):
-		return otherStorage, s.errForeign(ctx, err)
+	case isForeign(ctx, s, err):
+		return otherStorage, errForeign(ctx, s, err)
 	case err != nil:
 		return undecided, err
 	case !pool.IsMirrored():
@@ -98,7 +98,7 @@ var generatedClusterID = regexp.MustCompile(`^[0-9a-f-]{32,36}$`)
 // isForeign returns whether an error from the toolbox only means that the volume is in a Ceph cluster that has nothing
 // to do with mirroring, such as an external one. Such a cluster has no toolbox, no mirror daemon and no protected
 // volume.
-func (s *side) isForeign(ctx context.Context, err error) bool {
+func isForeign(ctx context.Context, s *side, err error) bool {
 	// A user with few permissions may not even look for a toolbox in a namespace that doesn't exist.
 	isNoNamespace := apierrors.IsForbidden(err) && generatedClusterID.MatchString(s.rookNamespace)
 	if !errors.Is(err, toolbox.ErrMissing) && !isNoNamespace {
@@ -117,7 +117,7 @@ func (s *side) isForeign(ctx context.Context, err error) bool {
 }
 
 // errForeign says why a volume for which isForeign is true can't be protected. err is the error from the toolbox.
-func (s *side) errForeign(ctx context.Context, err error) error {
+func errForeign(ctx context.Context, s *side, err error) error {
 	isNamespace, _ := once(s, "is a namespace", func() (bool, error) {
 		err := s.cluster.Client.Get(ctx, client.ObjectKey{Name: s.rookNamespace}, &corev1.Namespace{})
 		return !apierrors.IsNotFound(err), nil
@@ -158,7 +158,7 @@ func (i *inventory) pools() []*side {
 
 // findWithoutPVs returns the selected volumes that have a protected image, but no PersistentVolume in any cluster that
 // answers. That happens if it was deleted, or if protect was interrupted while it waited for the first copy.
-func (r *runner) findWithoutPVs(ctx context.Context, from, to *inventory) []*volume {
+func findWithoutPVs(ctx context.Context, r *runner, from, to *inventory) []*volume {
 	known := sets.New[string]()
 	for _, cluster := range []*inventory{from, to} {
 		for i := range cluster.Volumes {
@@ -180,8 +180,8 @@ func (r *runner) findWithoutPVs(ctx context.Context, from, to *inventory) []*vol
 		}
 	}
 	for _, pool := range append(to.pools(), from.pools()...) {
-		images, err := pool.mirroredImages(ctx)
-		if err != nil && !pool.isForeign(ctx, err) {
+		images, err := mirroredImages(ctx, pool)
+		if err != nil && !isForeign(ctx, pool, err) {
 			addWithoutClaim("pool "+pool.poolName, undecided,
 				fmt.Errorf("it couldn't be searched for volumes without a PersistentVolume: %w", err))
 		}
@@ -191,7 +191,7 @@ func (r *runner) findWithoutPVs(ctx context.Context, from, to *inventory) []*vol
 				continue
 			}
 			known.Insert(spec)
-			switch pv, err := pool.storedPV(ctx, i); {
+			switch pv, err := storedPV(ctx, pool, i); {
 			case err != nil:
 				addWithoutClaim(spec, undecided, err)
 			case pv != nil && r.Selects(pvc.FormerClaim(pv)):
@@ -210,7 +210,7 @@ func (r *runner) findWithoutPVs(ctx context.Context, from, to *inventory) []*vol
 	return found
 }
 
-func (s *side) mirroredImages(ctx context.Context) ([]rbd.MirroredImage, error) {
+func mirroredImages(ctx context.Context, s *side) ([]rbd.MirroredImage, error) {
 	info, err := s.poolInfo(ctx)
 	if err != nil {
 		return nil, err
@@ -224,10 +224,10 @@ func (s *side) mirroredImages(ctx context.Context) ([]rbd.MirroredImage, error) 
 
 // storedPV returns the PersistentVolume that protect has stored in an image of the side's pool, or nil. For a copy, it
 // prefers what the volume agent has learned since.
-func (s *side) storedPV(ctx context.Context, i rbd.MirroredImage) (*corev1.PersistentVolume, error) {
+func storedPV(ctx context.Context, s *side, i rbd.MirroredImage) (*corev1.PersistentVolume, error) {
 	pool := s.pool()
 	if !i.IsPrimary {
-		learned, err := s.learnedRecords(ctx)
+		learned, err := learnedRecords(ctx, s)
 		if err != nil {
 			return nil, err
 		}
@@ -249,7 +249,7 @@ func (s *side) storedPV(ctx context.Context, i rbd.MirroredImage) (*corev1.Persi
 }
 
 // checkNames refuses each name that the user has given for which there is no volume that the command accepts.
-func (r *runner) checkNames(found []*volume, accepts func(*volume) bool) error {
+func checkNames(r *runner, found []*volume, accepts func(*volume) bool) error {
 	var errs []error
 	for _, name := range r.Names {
 		named := filter(found, func(v *volume) bool { return v.key.Name == name })
@@ -266,7 +266,7 @@ func (r *runner) checkNames(found []*volume, accepts func(*volume) bool) error {
 }
 
 // errNothingSelected says that a command has nothing to work on, and why it has passed over each volume.
-func (r *runner) errNothingSelected(found []*volume, what string) error {
+func errNothingSelected(r *runner, found []*volume, what string) error {
 	var errs []error
 	for _, v := range found {
 		errs = append(errs, failureOf(v, v.reason))
@@ -282,19 +282,19 @@ func isProtected(v *volume) bool { return v.protection == protected }
 
 // findPairs returns the selected volumes that a command accepts, with objects for both clusters. It fails for a named
 // volume that isn't accepted, or if Ceph can't say whether a volume is protected. class is as for completeObjects.
-func (r *runner) findPairs(
-	ctx context.Context, a, b Cluster, class string, accepts func(*volume) bool,
+func findPairs(
+	ctx context.Context, r *runner, a, b Cluster, class string, accepts func(*volume) bool,
 ) ([]*volume, error) {
-	from, to := r.readInventories(ctx, a, b)
+	from, to := readInventories(ctx, r, a, b)
 	if err := errors.Join(from.Err, to.Err); err != nil {
 		return nil, err
 	}
-	found := r.find(ctx, from, to)
+	found := find(ctx, r, from, to)
 	accepted := filter(found, func(v *volume) bool { return v.protection != undecided && accepts(v) })
 	for _, v := range accepted {
 		v.accept()
 	}
-	if err := r.checkNames(found, accepts); err != nil {
+	if err := checkNames(r, found, accepts); err != nil {
 		return nil, err
 	}
 	var errs []error
@@ -303,12 +303,12 @@ func (r *runner) findPairs(
 		case v.protection == undecided:
 			errs = append(errs, failureOf(v, v.reason))
 		case accepts(v):
-			errs = append(errs, failureOf(v, v.completeObjects(ctx, class)))
+			errs = append(errs, failureOf(v, completeObjects(ctx, v.pair, class)))
 		}
 	}
 	err := errors.Join(errs...)
 	if len(accepted) == 0 && err == nil {
-		return nil, r.errNothingSelected(found, "protected volume")
+		return nil, errNothingSelected(r, found, "protected volume")
 	}
 	return accepted, err
 }

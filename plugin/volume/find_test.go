@@ -204,12 +204,12 @@ func TestCommandsWithoutTheContextOfEast(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		c := w.withProtected("a").command()
 		east := Cluster{Name: "east", Err: errors.New("the kubeconfig has no such context")}
-		report, err := c.Status(t.Context(), east, w.west.cluster(c), 0)
+		report, err := ReadStatus(t.Context(), c.Options, east, w.west.cluster(c), 0)
 		require.NoError(t, err)
 		require.Equal(t, Unknown, report.Volumes[0].State)
 		require.Equal(t, "west", report.Volumes[0].CopyIn)
-		require.ErrorContains(t, c.Failover(t.Context(), east, w.west.cluster(c)).Err(), "add --force")
-		require.NoError(t, c.ForceFailover(t.Context(), east, w.west.cluster(c)).Err())
+		require.ErrorContains(t, Failover(t.Context(), c.Options, east, w.west.cluster(c)).Err(), "add --force")
+		require.NoError(t, ForceFailover(t.Context(), c.Options, east, w.west.cluster(c)).Err())
 	})
 }
 

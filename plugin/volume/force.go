@@ -86,7 +86,7 @@ const (
 
 // ForceFailover promotes the selected volumes in the cluster to, after the user has seen the time of their data. It
 // only reads from the cluster from, which doesn't have to answer.
-func (o Options) ForceFailover(ctx context.Context, from, to Cluster) Report {
+func ForceFailover(ctx context.Context, o Options, from, to Cluster) Report {
 	return o.run(ctx, func(ctx context.Context, r *runner) error {
 		f := &forcedFailover{runner: r}
 		takeovers, err := f.findTakeovers(ctx, from, to)
@@ -165,16 +165,16 @@ func (f *forcedFailover) findTakeovers(ctx context.Context, from, to Cluster) ([
 	if survivor.Err != nil {
 		return nil, errors.Join(survivor.Err, adviseOnOrder(survivor.Err, <-probed, to.Name))
 	}
-	found := f.find(ctx, newInventory(Cluster{Name: from.Name, Err: errors.New("it counts as down")}), survivor)
+	found := find(ctx, f.runner, newInventory(Cluster{Name: from.Name, Err: errors.New("it counts as down")}), survivor)
 	lost := <-probed
 	peers := f.peersIn(lost)
 
 	var takeovers []*takeover
-	errs := []error{f.checkNames(found, isProtected)}
+	errs := []error{checkNames(f.runner, found, isProtected)}
 	for _, v := range found {
 		switch {
 		case v.protection == protected:
-			err := v.completeObjects(ctx, "")
+			err := completeObjects(ctx, v.pair, "")
 			if err == nil {
 				// A Ceph cluster that doesn't answer must not keep the volumes of the others from being locked.
 				_, err = v.to.poolInfo(ctx)
@@ -191,10 +191,10 @@ func (f *forcedFailover) findTakeovers(ctx context.Context, from, to Cluster) ([
 			f.skip(v, "%v", v.reason)
 		}
 	}
-	f.warnOfMissingCopies(ctx, lost, survivor, found)
+	warnOfMissingCopies(ctx, f.runner, lost, survivor, found)
 	err := errors.Join(errs...)
 	if len(takeovers) == 0 && err == nil {
-		return nil, f.errNothingSelected(found, "protected volume")
+		return nil, errNothingSelected(f.runner, found, "protected volume")
 	}
 	return takeovers, err
 }
@@ -244,13 +244,13 @@ func (f *forcedFailover) chooseReleased(_ context.Context, takeovers []*takeover
 	for _, t := range takeovers {
 		switch v := t.owner; {
 		case v.release == nil:
-		case f.Released == MoveReleased && !f.isSuperseded(v):
+		case f.Released == MoveReleased && !isSuperseded(f.runner, v):
 			f.say(v, "%s, and it gets a new one in %s", v.describeDeletion(), t.cluster.Name)
 		default:
 			f.staying = append(f.staying, v)
 		}
 	}
-	err := f.leaveReleased(f.staying, len(takeovers))
+	err := leaveReleased(f.runner, f.staying, len(takeovers))
 	remaining := filter(takeovers, func(t *takeover) bool { return !slices.Contains(f.staying, t.owner) })
 	for _, t := range remaining {
 		t.claimErr = t.CheckOneVolumePerClaim(objectsOf(destinations(remaining)))
@@ -271,7 +271,7 @@ func (t *takeover) findRelease(now time.Time) *pvc.Release {
 // retireStaying only warns of a failure, which is no reason to leave the other volumes behind.
 func (f *forcedFailover) retireStaying(ctx context.Context, _ []*takeover) error {
 	standbys := filter(f.staying, func(v *volume) bool { return !v.to.image.IsPrimary() })
-	for _, err := range splitErrors(f.retire(ctx, standbys)) {
+	for _, err := range splitErrors(retire(ctx, f.runner, standbys)) {
 		f.warn("an application may still find the PVC of a released volume: %v", err)
 	}
 	return nil
@@ -282,7 +282,7 @@ func (f *forcedFailover) check(ctx context.Context, t *takeover) error {
 	if t.claimErr == nil {
 		t.claimErr = t.CheckClaimable(ctx)
 	}
-	t.usableErr = t.checkUsable(ctx, nil)
+	t.usableErr = checkUsable(ctx, t.side, nil)
 	if err := t.checkPromotable(); err != nil {
 		return err
 	}
@@ -304,12 +304,12 @@ func (t *takeover) checkPromotable() error {
 	}
 	_, hasCompleteData := t.image.NewestComplete()
 	switch {
-	case t.isDiscarded():
+	case isDiscarded(t.side):
 		return obstacle.Refuse("%s has no complete copy, but only the version that volume resync was about to "+
 			"discard. To promote that one anyway, remove the annotation %s from PersistentVolume %s. Ceph will still "+
 			"replace it with a new copy the next time it is demoted",
 			t.cluster.Name, v1alpha1.DiscardedImageAnnotation, t.PV.Name)
-	case t.peer != nil && t.peer.hasOverruled(t.side) && !t.image.LastCopy().IsOwn():
+	case t.peer != nil && hasOverruled(t.peer, t.side) && !t.image.LastCopy().IsOwn():
 		return obstacle.Refuse("the image in %[1]s is a mix of its own version and that of %[2]s, which took the "+
 			"volume over by force. Replace it with volume resync --discard %[1]s", t.cluster.Name, t.peer.cluster.Name)
 	case !hasCompleteData:
@@ -475,9 +475,9 @@ func (f *forcedFailover) recordFailover(ctx context.Context, t *takeover) error 
 		annotations[v1alpha1.ForcedFailoverAnnotation] = encode(t.newRecord(time.Now()))
 		maps.Copy(annotations, t.unusedAnnotation())
 	}
-	t.volumeErr = f.writePV(ctx, t.side, annotations)
+	t.volumeErr = writePV(ctx, f.runner, t.side, annotations)
 	if t.volumeErr == nil && t.usableErr == nil && t.HasPV() {
-		t.volumeErr = f.writeCSIRecord(ctx, t.side)
+		t.volumeErr = writeCSIRecord(ctx, f.runner, t.side)
 	}
 	if t.IsDisplaced() {
 		// The advice depends on the PersistentVolume, which may only just have been written.
@@ -508,7 +508,7 @@ func (f *forcedFailover) saveData(ctx context.Context, t *takeover) error {
 	if t.recovery == nil {
 		return nil
 	}
-	return f.save(f.forLongRequest(ctx), t.side, *t.recovery)
+	return save(f.forLongRequest(ctx), f.runner, t.side, *t.recovery)
 }
 
 // promoteAll promotes the copies, and restarts the mirror daemons if that takes too long. A promotion waits for the
@@ -611,9 +611,9 @@ func (f *forcedFailover) checkIdle(ctx context.Context, t *takeover) error {
 // what that attempt has prepared instead.
 func (f *forcedFailover) hideIfHalfCopied(ctx context.Context, t *takeover) error {
 	if t.recovery != nil {
-		return f.hide(ctx, t.side)
+		return hide(ctx, f.runner, t.side)
 	}
-	return f.endRecovery(ctx, t.side)
+	return endRecovery(ctx, f.runner, t.side)
 }
 
 // finishPromotion makes a primary image writable if its promotion was killed just before the end.
@@ -637,7 +637,7 @@ func (f *forcedFailover) finishPromotion(ctx context.Context, t *takeover) error
 // that changes its snapshots and can change its size.
 func (f *forcedFailover) restoreData(ctx context.Context, t *takeover) error {
 	ctx = f.forLongRequest(ctx)
-	if err := f.restore(ctx, t.side); err != nil {
+	if err := restore(ctx, f.runner, t.side); err != nil {
 		return err
 	}
 	return t.readPromoted(ctx)
@@ -678,12 +678,12 @@ func (f *forcedFailover) handToPods(ctx context.Context, t *takeover) error {
 	if t.usableErr != nil {
 		// The user is told to delete the PersistentVolume, so the next run has to find it in the image. It is missing
 		// there if the mirroring was set up by hand.
-		if err := f.storePVInImage(f.forLongRequest(ctx), t.side); err != nil {
+		if err := storePVInImage(f.forLongRequest(ctx), f.runner, t.side); err != nil {
 			return err
 		}
 	}
 	f.conclude(t, "primary in %s", t.cluster.Name)
-	f.prepareForPods(ctx, t.side)
+	prepareForPods(ctx, f.runner, t.side)
 	if t.claimErr == nil && t.HasClaim() {
 		t.claimErr = t.CheckStillClaimed(ctx)
 	}
@@ -697,5 +697,5 @@ func (f *forcedFailover) schedule(ctx context.Context, t *takeover) error {
 	if wasPrimary := t.plannedFrom == (rbd.Snapshot{}); wasPrimary {
 		every = t.currentInterval(ctx)
 	}
-	return errors.Join(f.ensureSchedule(ctx, t.side, every), t.volumeErr, t.claimErr, t.usableErr)
+	return errors.Join(ensureSchedule(ctx, f.runner, t.side, every), t.volumeErr, t.claimErr, t.usableErr)
 }

@@ -35,7 +35,7 @@ func (v *volume) checkNotHidden() error {
 //
 // If both clusters have created the PVC on their own, either volume can be the one with the application's data. One
 // that a pod uses is accepted then, because it would otherwise have no copy.
-func (s *side) checkHidesNothing(ctx context.Context) error {
+func checkHidesNothing(ctx context.Context, s *side) error {
 	hidden := s.Hides()
 	if hidden == nil {
 		return nil
@@ -50,7 +50,7 @@ func (s *side) checkHidesNothing(ctx context.Context) error {
 
 // warnOfImmediateBinding warns once for each StorageClass that would give a PVC from Git an empty volume before the
 // copy has arrived. Either cluster can become the standby.
-func (r *runner) warnOfImmediateBinding(sides []*side) {
+func warnOfImmediateBinding(r *runner, sides []*side) {
 	classes := map[string]bool{}
 	for _, s := range sides {
 		if s.PV == nil || s.cluster.Err != nil || !s.BindsImmediately() {

@@ -30,7 +30,7 @@ func rebindWest(c *command) error {
 		bind()
 	}
 	bind()
-	return c.keep(c.Rebind(c.t.Context(), c.west.cluster(c)))
+	return c.keep(Rebind(c.t.Context(), c.Options, c.west.cluster(c)))
 }
 
 // replaceClaim deletes the PVC a, and creates it again with the volume "second", as a deployment tool would.
@@ -57,7 +57,7 @@ func (s *site) runPod(claim string) {
 func (w *world) statuses() StatusReport {
 	w.t.Helper()
 	c := w.command()
-	report, err := c.Status(w.t.Context(), w.east.cluster(c), w.west.cluster(c), 24*time.Hour)
+	report, err := ReadStatus(w.t.Context(), c.Options, w.east.cluster(c), w.west.cluster(c), 24*time.Hour)
 	require.NoError(w.t, err)
 	return report
 }
@@ -113,7 +113,7 @@ func TestHiddenVolumeIsReportedUntilItIsBoundAgain(t *testing.T) {
 					inform := func() {
 						_ = protect(w.command())
 						back := w.command()
-						back.Protect(t.Context(), w.west.cluster(back), w.east.cluster(back), ProtectOptions{})
+						Protect(t.Context(), back.Options, w.west.cluster(back), w.east.cluster(back), ProtectOptions{})
 					}
 					var a *agents
 					if informer == "the agents" {

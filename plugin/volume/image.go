@@ -29,8 +29,8 @@ func (s *side) openName() string {
 	return s.imageName
 }
 
-// mirror makes the change that rbd mirror image ACTION makes. what describes it to the user.
-func (r *runner) mirror(ctx context.Context, s *side, what, action string) error {
+// changeMirroring makes the change that rbd mirror image ACTION makes. what describes it to the user.
+func changeMirroring(ctx context.Context, r *runner, s *side, what, action string) error {
 	return r.change(s, what, func() error { return s.pool().Mirror(ctx, action, s.openName()) })
 }
 
@@ -70,7 +70,7 @@ func (s *side) readReport(ctx context.Context) (rbd.Report, error) {
 
 // open reads the image for a command that holds its lock and is about to change it. It undoes a forced failover that
 // was interrupted before its promotion, and refuses one that was interrupted later.
-func (r *runner) open(ctx context.Context, s *side) error {
+func open(ctx context.Context, r *runner, s *side) error {
 	if err := s.CheckUnmanaged(ctx); err != nil {
 		return err
 	}
@@ -85,11 +85,11 @@ func (r *runner) open(ctx context.Context, s *side) error {
 			// The promotion can still be running.
 			return s.checkWritable()
 		}
-		return r.endRecovery(ctx, s)
+		return endRecovery(ctx, r, s)
 	case rbd.Unmirrored, rbd.Unlinked, rbd.FirstCopy, rbd.CompleteCopy, rbd.HalfCopied, rbd.Demoted, rbd.Orphaned:
 		if s.lastForcedFailover() != nil {
 			// There can be a saved image.
-			return r.endRecovery(ctx, s)
+			return endRecovery(ctx, r, s)
 		}
 	case rbd.Absent, rbd.Journaled, rbd.Promoting, rbd.Primary:
 	}

@@ -13,7 +13,7 @@ import (
 func halfCopy(w *world) {
 	w.t.Helper()
 	w.east.write("a", "lost")
-	strike(w, []*victim{{world: w, name: "a", cutPoint: cutPoint{begin: takeSnapshot}}})
+	strike(w, []*victim{{world: w, name: "a", cutPoint: cutPoint{begin: snapshotInEast}}})
 }
 
 // splitBrain makes the volumes primary in both clusters. West has taken over.

@@ -36,7 +36,7 @@ func readInventory(ctx context.Context, cluster Cluster, namespace string) *inve
 }
 
 // readInventories reads both clusters at the same time.
-func (r *runner) readInventories(ctx context.Context, a, b Cluster) (first, second *inventory) {
+func readInventories(ctx context.Context, r *runner, a, b Cluster) (first, second *inventory) {
 	var reading sync.WaitGroup
 	reading.Go(func() { first = readInventory(ctx, a, r.Namespace) })
 	second = readInventory(ctx, b, r.Namespace)

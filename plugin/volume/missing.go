@@ -72,8 +72,8 @@ func markMissingCopies(found []*volume, from, to *inventory) {
 
 // claimsWithoutCopy returns the PVCs of a cluster that need a copy, but whose PersistentVolumes aren't marked as
 // protected. It only looks in the given namespaces, and doesn't ask Ceph.
-func (i *inventory) claimsWithoutCopy(
-	ctx context.Context, namespaces sets.Set[string],
+func claimsWithoutCopy(
+	ctx context.Context, i *inventory, namespaces sets.Set[string],
 ) []*corev1.PersistentVolumeClaim {
 	covered := sets.New[*corev1.PersistentVolumeClaim]()
 	for _, s := range i.markedSides() {
@@ -89,12 +89,12 @@ func (i *inventory) claimsWithoutCopy(
 
 // reportMissingCopies tells the peer which PVCs of a cluster have no copy, so that a forced failover can
 // name them. The volume agent keeps the same records up to date.
-func (r *runner) reportMissingCopies(ctx context.Context, from *inventory) error {
+func reportMissingCopies(ctx context.Context, r *runner, from *inventory) error {
 	if r.DryRun {
 		return nil
 	}
 	_, namespaces := protectedClaims(from)
-	missing := from.claimsWithoutCopy(ctx, namespaces)
+	missing := claimsWithoutCopy(ctx, from, namespaces)
 	pools := map[string]*side{}
 	for _, v := range r.volumes {
 		if v.to.image.IsMirrored() {
@@ -107,10 +107,10 @@ func (r *runner) reportMissingCopies(ctx context.Context, from *inventory) error
 	}
 	var errs []error
 	for _, s := range pools {
-		stored, err := s.learnedRecords(ctx)
+		stored, err := learnedRecords(ctx, s)
 		if err == nil {
 			wanted := stored.withMissingClaims(r.Namespace, missing)
-			err = s.storeRecords(ctx, v1alpha1.PeerRecordsObject, stored, wanted)
+			err = storeRecords(ctx, s, v1alpha1.PeerRecordsObject, stored, wanted)
 		}
 		errs = append(errs, err)
 	}
@@ -119,7 +119,7 @@ func (r *runner) reportMissingCopies(ctx context.Context, from *inventory) error
 
 // warnOfMissingCopies names the selected PVCs of the lost cluster that a forced failover can't bring back. It relies on
 // what the survivor last learned, except for the PVCs that the lost cluster's API server still shows.
-func (r *runner) warnOfMissingCopies(ctx context.Context, lost, survivor *inventory, found []*volume) {
+func warnOfMissingCopies(ctx context.Context, r *runner, lost, survivor *inventory, found []*volume) {
 	images, inUse := sets.New[string](), sets.New[types.NamespacedName]()
 	for _, v := range filter(found, isProtected) {
 		if images.Insert(v.imageSpec()); !v.to.IsRetired() && !v.from.IsRetired() {
@@ -127,7 +127,7 @@ func (r *runner) warnOfMissingCopies(ctx context.Context, lost, survivor *invent
 		}
 	}
 	_, namespaces := protectedClaims(lost, survivor)
-	missing := lost.claimsWithoutCopy(ctx, namespaces)
+	missing := claimsWithoutCopy(ctx, lost, namespaces)
 	for _, s := range lost.markedSides() {
 		if s.IsClaimed() && !images.Has(s.spec()) {
 			missing = append(missing, s.Claim)
@@ -137,7 +137,7 @@ func (r *runner) warnOfMissingCopies(ctx context.Context, lost, survivor *invent
 		if info, _ := pool.poolInfo(ctx); !info.IsMirrored() {
 			continue
 		}
-		learned, err := pool.learnedRecords(ctx)
+		learned, err := learnedRecords(ctx, pool)
 		if err != nil {
 			r.warn("it is unknown whether %s had PVCs without a copy: %v", lost.Name, err)
 		}

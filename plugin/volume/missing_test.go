@@ -147,7 +147,7 @@ func TestNamespacesWithDifferentUserIDsAreReported(t *testing.T) {
 					})
 				}
 				printed, c := w.withVolumes("a", "b").command().must(protect), w.command()
-				report, err := c.Status(t.Context(), w.east.cluster(c), w.west.cluster(c), 0)
+				report, err := ReadStatus(t.Context(), c.Options, w.east.cluster(c), w.west.cluster(c), 0)
 				require.NoError(t, err)
 				for _, text := range []string{printed, encode(report.Notes)} {
 					if isWarned {

@@ -16,14 +16,14 @@ import (
 
 // completeObjects builds the objects that one cluster lacks from those of the other cluster, without writing them.
 // class names the StorageClass for a new PersistentVolume, and can be empty.
-func (p pair) completeObjects(ctx context.Context, class string) error {
+func completeObjects(ctx context.Context, p pair, class string) error {
 	source := *p.from
 	if !p.from.HasPV() && p.to.HasPV() {
 		source = *p.to
 	}
 	for _, s := range p.sides() {
 		if s.cluster.Err == nil {
-			if err := s.completeFrom(ctx, &source, class); err != nil {
+			if err := completeFrom(ctx, s, &source, class); err != nil {
 				return err
 			}
 		}
@@ -31,7 +31,7 @@ func (p pair) completeObjects(ctx context.Context, class string) error {
 	return nil
 }
 
-func (s *side) completeFrom(ctx context.Context, source *side, chosen string) error {
+func completeFrom(ctx context.Context, s *side, source *side, chosen string) error {
 	isNew := !s.HasPV()
 	if isNew {
 		class, err := s.cluster.ClassFor(&source.Volume, source.poolName, chosen)
@@ -70,7 +70,7 @@ func (s *side) completeFrom(ctx context.Context, source *side, chosen string) er
 }
 
 // writePV creates or corrects the PersistentVolume. It registers a new one with the CSI driver first.
-func (r *runner) writePV(ctx context.Context, s *side, annotations map[string]string) error {
+func writePV(ctx context.Context, r *runner, s *side, annotations map[string]string) error {
 	if s.HasPV() {
 		if release := s.Release(nil, time.Now()); release != nil && s.image.IsPrimary() {
 			// A released volume stays released, unless the caller says otherwise.
@@ -79,7 +79,7 @@ func (r *runner) writePV(ctx context.Context, s *side, annotations map[string]st
 		}
 		return s.WritePV(ctx, r.writer(s), annotations)
 	}
-	if err := r.writeCSIRecord(ctx, s); err != nil {
+	if err := writeCSIRecord(ctx, r, s); err != nil {
 		return err
 	}
 	if pvc.IsStatic(s.PV) {
@@ -91,19 +91,19 @@ func (r *runner) writePV(ctx context.Context, s *side, annotations map[string]st
 }
 
 // removeAnnotation removes an annotation from the PersistentVolume. It doesn't write if there is no such annotation.
-func (r *runner) removeAnnotation(ctx context.Context, s *side, key string) error {
+func removeAnnotation(ctx context.Context, r *runner, s *side, key string) error {
 	if !s.HasPV() || s.PV.Annotations[key] == "" {
 		return nil
 	}
-	return r.writePV(ctx, s, map[string]string{key: ""})
+	return writePV(ctx, r, s, map[string]string{key: ""})
 }
 
 // writePeerPV gives the receiving cluster a PersistentVolume with the interval and the size of the source.
-func (r *runner) writePeerPV(ctx context.Context, p pair, every rbd.Interval) error {
+func writePeerPV(ctx context.Context, r *runner, p pair, every rbd.Interval) error {
 	p.to.Minimum = p.from.Size()
 	if p.to.HasPV() {
 		// A PersistentVolume that was restored from a backup has no record in this pool.
-		if err := r.writeCSIRecord(ctx, p.to); err != nil {
+		if err := writeCSIRecord(ctx, r, p.to); err != nil {
 			return err
 		}
 	}
@@ -111,7 +111,7 @@ func (r *runner) writePeerPV(ctx context.Context, p pair, every rbd.Interval) er
 	if !p.to.image.IsPrimary() {
 		maps.Copy(annotations, p.to.unusedAnnotation())
 	}
-	return r.writePV(ctx, p.to, annotations)
+	return writePV(ctx, r, p.to, annotations)
 }
 
 // protectionAnnotations returns the annotations that both PersistentVolumes get for a volume that this side uses.
@@ -128,11 +128,11 @@ func (s *side) protectionAnnotations(every rbd.Interval) map[string]string {
 }
 
 // writeObjects gives the receiving cluster both a PersistentVolume and a PVC.
-func (r *runner) writeObjects(ctx context.Context, p pair, every rbd.Interval) error {
-	if err := r.copyClaimMetadata(ctx, p); err != nil {
+func writeObjects(ctx context.Context, r *runner, p pair, every rbd.Interval) error {
+	if err := copyClaimMetadata(ctx, r, p); err != nil {
 		return err
 	}
-	if err := r.writePeerPV(ctx, p, every); err != nil {
+	if err := writePeerPV(ctx, r, p, every); err != nil {
 		return err
 	}
 	return p.to.WriteClaim(ctx, r.writer(p.to))
@@ -140,7 +140,7 @@ func (r *runner) writeObjects(ctx context.Context, p pair, every rbd.Interval) e
 
 // prepareForPods retries failed detaches and corrects the size after a promotion. The volume is usable without that,
 // so a failure is only a warning.
-func (r *runner) prepareForPods(ctx context.Context, s *side) {
+func prepareForPods(ctx context.Context, r *runner, s *side) {
 	all, err := s.EarlierAttachments(ctx)
 	if err == nil {
 		err = s.RetryDetach(ctx, r.writer(s), all)
@@ -159,7 +159,7 @@ func (r *runner) prepareForPods(ctx context.Context, s *side) {
 
 // copyClaimMetadata copies the labels and annotations of the PVC, unless the application already runs in the receiving
 // cluster.
-func (r *runner) copyClaimMetadata(ctx context.Context, p pair) error {
+func copyClaimMetadata(ctx context.Context, r *runner, p pair) error {
 	if p.to.image.IsPrimary() {
 		return nil
 	}

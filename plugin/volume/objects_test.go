@@ -358,6 +358,6 @@ func TestClassOfAnotherCephClusterNeedsNoRights(t *testing.T) {
 				return nil, apierrors.NewForbidden(corev1.Resource("pods"), "", errors.New("no such right"))
 			}
 		}
-		require.NoError(t, c.Failover(t.Context(), east, w.west.cluster(c)).Err())
+		require.NoError(t, Failover(t.Context(), c.Options, east, w.west.cluster(c)).Err())
 	})
 }

@@ -20,7 +20,7 @@ func (p pair) tookOver() (time.Time, bool) {
 // checkOutdatedUnused refuses a volume if a pod uses the sending image, although a forced failover has moved the volume
 // to the other cluster. A cluster that returns from a disaster starts its pods again, and nothing in Kubernetes or Ceph
 // keeps them from writing.
-func (p pair) checkOutdatedUnused(ctx context.Context) error {
+func checkOutdatedUnused(ctx context.Context, p pair) error {
 	at, tookOver := p.tookOver()
 	if !tookOver || !p.from.image.IsPrimary() || !p.to.image.IsPrimary() {
 		return nil

@@ -55,8 +55,8 @@ func (p pair) refresh(ctx context.Context) error {
 }
 
 // openPair opens both images of a volume, and checks that they are copies of each other.
-func (r *runner) openPair(ctx context.Context, p pair) error {
-	if err := errors.Join(r.open(ctx, p.from), r.open(ctx, p.to)); err != nil {
+func openPair(ctx context.Context, r *runner, p pair) error {
+	if err := errors.Join(open(ctx, r, p.from), open(ctx, r, p.to)); err != nil {
 		return err
 	}
 	return p.checkSameData()
@@ -113,7 +113,7 @@ func (p pair) checkSameData() error {
 func (p pair) checkNotSplit() error {
 	arePrimaries := p.from.image.IsPrimary() && p.to.image.IsPrimary()
 	isReported := p.from.image.Report.IsSplit() || p.to.image.Report.IsSplit()
-	isOverruled := p.from.hasOverruled(p.to) || p.to.hasOverruled(p.from)
+	isOverruled := hasOverruled(p.from, p.to) || hasOverruled(p.to, p.from)
 	if arePrimaries || isReported || isOverruled {
 		return obstacle.Refuse("both clusters have changed it (split-brain): discard one version with volume resync")
 	}
@@ -122,7 +122,7 @@ func (p pair) checkNotSplit() error {
 
 // hasDiverged returns whether the receiving image can have data that the sending one never got.
 func (p pair) hasDiverged() bool {
-	if p.from.hasOverruled(p.to) {
+	if hasOverruled(p.from, p.to) {
 		return true
 	}
 	newest := p.to.image.Newest()

@@ -129,15 +129,15 @@ func (r records) withMissingClaims(namespace string, claims []*corev1.Persistent
 }
 
 // readRecords reads the omap of an object in the side's pool.
-func (s *side) readRecords(ctx context.Context, object string) (records, error) {
+func readRecords(ctx context.Context, s *side, object string) (records, error) {
 	found, err := s.pool().WholeOmap(ctx, object)
 	return found, s.cluster.unreadable("read "+object+" of pool "+s.poolName, err)
 }
 
 // learnedRecords returns what the side's cluster had learned from the other one when the command first asked.
-func (s *side) learnedRecords(ctx context.Context) (records, error) {
+func learnedRecords(ctx context.Context, s *side) (records, error) {
 	return once(s, "learned records of "+s.poolName,
-		func() (records, error) { return s.readRecords(ctx, v1alpha1.PeerRecordsObject) })
+		func() (records, error) { return readRecords(ctx, s, v1alpha1.PeerRecordsObject) })
 }
 
 // maxRecordsWrite keeps one write well below the size that an OSD accepts.
@@ -145,7 +145,7 @@ const maxRecordsWrite = 4 << 20
 
 // storeRecords changes an omap in the side's pool from the stored records to the wanted ones. It doesn't change any
 // volume, so it doesn't need the lock.
-func (s *side) storeRecords(ctx context.Context, object string, stored, wanted records) error {
+func storeRecords(ctx context.Context, s *side, object string, stored, wanted records) error {
 	changes := records{}
 	for key := range stored {
 		changes[key] = ""

@@ -54,7 +54,7 @@ func (s *side) checkReceives(ctx context.Context) error {
 
 // checkPools refuses pools that don't mirror from the first cluster to the second. Ceph sends the data to the pool's
 // peer, no matter which cluster the user has named.
-func (p pair) checkPools(ctx context.Context) error {
+func checkPools(ctx context.Context, p pair) error {
 	sender, err := p.from.readPool(ctx, rbd.OnlyReceives)
 	if err != nil {
 		return err

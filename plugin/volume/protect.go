@@ -54,10 +54,10 @@ type ProtectOptions struct {
 }
 
 // Protect mirrors the selected volumes from one cluster to the other.
-func (o Options) Protect(ctx context.Context, from, to Cluster, choices ProtectOptions) Report {
+func Protect(ctx context.Context, o Options, from, to Cluster, choices ProtectOptions) Report {
 	return o.run(ctx, func(ctx context.Context, r *runner) error {
 		p := protector{r, choices}
-		first, second := p.readInventories(ctx, from, to)
+		first, second := readInventories(ctx, p.runner, from, to)
 		if err := errors.Join(first.Err, second.Err); err != nil {
 			return err
 		}
@@ -66,7 +66,7 @@ func (o Options) Protect(ctx context.Context, from, to Cluster, choices ProtectO
 			return err
 		}
 		runSteps(ctx, r, tasks, p.steps())
-		return r.reportMissingCopies(ctx, first)
+		return reportMissingCopies(ctx, r, first)
 	})
 }
 
@@ -113,7 +113,7 @@ type protectTask struct {
 
 // findTasks returns the selected volumes of the first cluster that are in mirrored pools.
 func (p protector) findTasks(ctx context.Context, from, to *inventory) ([]*protectTask, error) {
-	found := p.find(ctx, from, to)
+	found := find(ctx, p.runner, from, to)
 	accepts := func(v *volume) bool {
 		isCandidate := v.protection == unprotected || v.protection == undecided
 		if isCandidate && p.choices.OnlyProtected && !v.from.IsMarked() {
@@ -134,12 +134,12 @@ func (p protector) findTasks(ctx context.Context, from, to *inventory) ([]*prote
 			p.skip(v, "%v", v.reason)
 		}
 	}
-	if err := p.checkNames(found, accepts); err != nil {
+	if err := checkNames(p.runner, found, accepts); err != nil {
 		return nil, err
 	}
-	p.warnOfUntestedReleases(ctx, from, to)
+	warnOfUntestedReleases(ctx, p.runner, from, to)
 	if len(tasks) == 0 {
-		return nil, p.errNothingSelected(nil, "PVC of "+from.Name+" in a mirrored pool")
+		return nil, errNothingSelected(p.runner, nil, "PVC of "+from.Name+" in a mirrored pool")
 	}
 	return tasks, nil
 }
@@ -155,14 +155,16 @@ func (p protector) planObjects(ctx context.Context, t *protectTask) error {
 		}
 	}
 	if t.protection == unprotected {
-		if err := t.from.checkHidesNothing(ctx); err != nil {
+		if err := checkHidesNothing(ctx, t.from); err != nil {
 			return err
 		}
 	}
-	return t.completeObjects(ctx, p.choices.StorageClass)
+	return completeObjects(ctx, t.pair, p.choices.StorageClass)
 }
 
-func (p protector) read(ctx context.Context, t *protectTask) error { return p.openPair(ctx, t.pair) }
+func (p protector) read(ctx context.Context, t *protectTask) error {
+	return openPair(ctx, p.runner, t.pair)
+}
 
 // retireReleased tells the standbys of released volumes about that, and skips those volumes.
 func (p protector) retireReleased(ctx context.Context, tasks []*protectTask) error {
@@ -179,7 +181,7 @@ func (p protector) retireReleased(ctx context.Context, tasks []*protectTask) err
 	for _, v := range due {
 		v.standby().FreeName()
 	}
-	err := errors.Join(p.retire(ctx, due), forEach(recent, func(v *volume) error {
+	err := errors.Join(retire(ctx, p.runner, due), forEach(recent, func(v *volume) error {
 		return v.standby().MarkReleased(ctx, p.writer(v.standby()), *v.release)
 	}))
 	for _, t := range filter(tasks, func(t *protectTask) bool { return t.release != nil }) {
@@ -204,19 +206,19 @@ func (p protector) check(ctx context.Context, t *protectTask) error {
 			return err
 		}
 	}
-	if err := t.to.checkUsable(ctx, t.from); err != nil {
+	if err := checkUsable(ctx, t.to, t.from); err != nil {
 		return err
 	}
 	if t.onlyClaim {
 		return nil
 	}
-	if err := t.checkMirrorable(ctx); err != nil {
+	if err := checkMirrorable(ctx, t.pair); err != nil {
 		return err
 	}
 	if t.to.image.Exists() {
 		return nil
 	}
-	err := t.from.checkIndependent(ctx)
+	err := checkIndependent(ctx, t.from)
 	if _, isClone := errors.AsType[flattenError](err); isClone && p.choices.Flatten {
 		t.needsFlatten = true
 		return nil
@@ -226,14 +228,14 @@ func (p protector) check(ctx context.Context, t *protectTask) error {
 
 // checkMirrorable refuses a volume that can't be mirrored in this direction. It doesn't look at the objects in the
 // second cluster.
-func (p pair) checkMirrorable(ctx context.Context) error {
+func checkMirrorable(ctx context.Context, p pair) error {
 	if err := errors.Join(p.from.checkSource(), pvc.CheckNotHook(p.from.Claim)); err != nil {
 		return err
 	}
-	if err := p.checkPools(ctx); err != nil {
+	if err := checkPools(ctx, p); err != nil {
 		return err
 	}
-	return errors.Join(p.checkDataPool(ctx), p.checkNotSplit())
+	return errors.Join(checkDataPool(ctx, p), p.checkNotSplit())
 }
 
 // wantsClaim returns false if the first cluster has no PVC for the volume. Only a failover brings it back then. It is
@@ -279,9 +281,9 @@ func (p protector) chooseWork(ctx context.Context, tasks []*protectTask) error {
 		return obstacle.Refuse("these volumes are primary in %s: list that cluster first", tasks[0].to.cluster.Name)
 	}
 	mirrored := filter(remaining, func(t *protectTask) bool { return !t.onlyClaim })
-	p.warnOfUnsafeClasses(bothSides(mirrored))
-	p.warnOfImmediateBinding(bothSides(mirrored))
-	p.warnOfSharedPods(ctx, sources(mirrored))
+	warnOfUnsafeClasses(p.runner, bothSides(mirrored))
+	warnOfImmediateBinding(p.runner, bothSides(mirrored))
+	warnOfSharedPods(ctx, p.runner, sources(mirrored))
 	warnOfUserIDs(ctx, p.runner, mirrored)
 	return nil
 }
@@ -308,12 +310,12 @@ func (p protector) checkSpace(ctx context.Context, tasks []*protectTask) error {
 }
 
 func (p protector) flattenSource(ctx context.Context, t *protectTask) error {
-	return p.flatten(ctx, t.from)
+	return flatten(ctx, p.runner, t.from)
 }
 
 // restoreClaim is all that the command does for a volume that can't be mirrored in the given direction.
 func (p protector) restoreClaim(ctx context.Context, t *protectTask) error {
-	if err := p.writeObjects(ctx, t.pair, t.to.interval()); err != nil {
+	if err := writeObjects(ctx, p.runner, t.pair, t.to.interval()); err != nil {
 		return err
 	}
 	p.conclude(t, "%s has its PVC again. Its mirror and its interval are unchanged, because it can't be mirrored "+
@@ -326,7 +328,7 @@ func (p protector) markSource(ctx context.Context, t *protectTask) error {
 	if err := p.markPV(ctx, t); err != nil {
 		return err
 	}
-	return p.storePVInImage(ctx, t.from)
+	return storePVInImage(ctx, p.runner, t.from)
 }
 
 // markPV is markSource without the write to the image. It also notes that a pod has used the volume since a failover.
@@ -337,7 +339,7 @@ func (p protector) markPV(ctx context.Context, t *protectTask) error {
 	}
 	asked := p.choices.Interval
 	if asked == 0 {
-		if asked, err = t.from.askedInterval(ctx); err != nil {
+		if asked, err = askedInterval(ctx, t.from); err != nil {
 			return err
 		}
 	}
@@ -352,15 +354,15 @@ func (p protector) markPV(ctx context.Context, t *protectTask) error {
 			annotations[v1alpha1.UnusedAnnotation] = ""
 		}
 	}
-	return p.writePV(ctx, t.from, annotations)
+	return writePV(ctx, p.runner, t.from, annotations)
 }
 
 // startMirroring takes the snapshot for which checkCopy waits. Enabling mirroring takes the first one.
 func (p protector) startMirroring(ctx context.Context, t *protectTask) error {
 	if t.from.image.IsMirrored() {
-		return p.takeSnapshot(ctx, t.from)
+		return takeSnapshot(ctx, p.runner, t.from)
 	}
-	if err := p.mirror(ctx, t.from, "enable mirroring", "enable"); err != nil {
+	if err := changeMirroring(ctx, p.runner, t.from, "enable mirroring", "enable"); err != nil {
 		return err
 	}
 	return t.from.read(ctx)
@@ -372,11 +374,11 @@ func (p protector) passOnInterval(ctx context.Context, t *protectTask) error {
 	if !t.to.IsMarked() || !t.to.HasPV() {
 		return nil
 	}
-	return p.writePV(ctx, t.to, intervalAnnotation(t.interval))
+	return writePV(ctx, p.runner, t.to, intervalAnnotation(t.interval))
 }
 
 func (p protector) schedule(ctx context.Context, t *protectTask) error {
-	return p.ensureSchedule(ctx, t.from, t.interval)
+	return ensureSchedule(ctx, p.runner, t.from, t.interval)
 }
 
 // checkCopy returns a pending error until the new snapshot has arrived.
@@ -392,10 +394,10 @@ func (p protector) checkCopy(ctx context.Context, t *protectTask) error {
 }
 
 func (p protector) writePeerObjects(ctx context.Context, t *protectTask) error {
-	if err := p.copyClaimMetadata(ctx, t.pair); err != nil {
+	if err := copyClaimMetadata(ctx, p.runner, t.pair); err != nil {
 		return err
 	}
-	if err := p.writePeerPV(ctx, t.pair, t.interval); err != nil {
+	if err := writePeerPV(ctx, p.runner, t.pair, t.interval); err != nil {
 		return err
 	}
 	if t.wantsClaim() {

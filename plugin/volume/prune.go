@@ -32,9 +32,9 @@ import (
 
 // Prune deletes the selected volumes that are released, after the user has agreed. The order of the clusters doesn't
 // matter.
-func (o Options) Prune(ctx context.Context, a, b Cluster) Report {
+func Prune(ctx context.Context, o Options, a, b Cluster) Report {
 	return o.run(ctx, func(ctx context.Context, r *runner) error {
-		volumes, err := r.findPairs(ctx, a, b, pvc.AnyClass, func(v *volume) bool {
+		volumes, err := findPairs(ctx, r, a, b, pvc.AnyClass, func(v *volume) bool {
 			isMarked := v.protection == protected || v.from.IsMarked() || v.to.IsMarked()
 			return isMarked && (len(r.Names) > 0 || !v.from.IsClaimed() || !v.to.IsClaimed())
 		})
@@ -73,7 +73,7 @@ func (p pruner) steps() []step[*volume] {
 func hasOriginal(v *volume) bool { return v.from.image.Exists() }
 
 // isAlmostPruned returns whether only the PersistentVolume of the original is left.
-func (v *volume) isAlmostPruned() bool {
+func isAlmostPruned(v *volume) bool {
 	return !v.from.image.Exists() && !v.to.image.Exists() && v.from.HasPV() && !v.to.HasPV() && v.from.IsRetired()
 }
 
@@ -82,7 +82,7 @@ func (p pruner) choose(_ context.Context, v *volume) error {
 	if !v.from.HasPV() && !v.from.image.Exists() {
 		v.pair = v.reversed()
 	}
-	if !v.from.image.IsWritable() && !v.isAlmostPruned() || v.checkNotSplit() != nil {
+	if !v.from.image.IsWritable() && !isAlmostPruned(v) || v.checkNotSplit() != nil {
 		return nil //nolint:nilerr // The next step refuses it.
 	}
 	// Unlike pair.findRelease, this also finds a volume whose mirroring an interrupted run has ended.
@@ -100,17 +100,17 @@ func (p pruner) choose(_ context.Context, v *volume) error {
 
 // check refuses a volume whose images disagree, or whose image other images depend on.
 func (p pruner) check(ctx context.Context, v *volume) error {
-	if v.isAlmostPruned() {
+	if isAlmostPruned(v) {
 		return nil
 	}
-	if err := errors.Join(p.unprotector.check(ctx, v), v.from.checkOnlyPV(), v.to.checkOnlyPV()); err != nil {
+	if err := errors.Join(p.unprotector.check(ctx, v), checkOnlyPV(v.from), checkOnlyPV(v.to)); err != nil {
 		return err
 	}
-	return v.from.checkNoDependents(ctx)
+	return checkNoDependents(ctx, v.from)
 }
 
 // checkNoDependents refuses an image that Ceph can't delete because of its snapshots or clones.
-func (s *side) checkNoDependents(ctx context.Context) error {
+func checkNoDependents(ctx context.Context, s *side) error {
 	descendants, err := s.pool().Descendants(ctx, s.imageName)
 	switch {
 	case err != nil:
@@ -127,7 +127,7 @@ func (s *side) checkNoDependents(ctx context.Context) error {
 }
 
 // checkOnlyPV refuses an image that a second PersistentVolume leads to, because its data may still be wanted there.
-func (s *side) checkOnlyPV() error {
+func checkOnlyPV(s *side) error {
 	for i := range s.cluster.Volumes {
 		other := &s.cluster.Volumes[i]
 		if l, _ := locate(other); other != s.PV && l == s.location {
@@ -140,7 +140,7 @@ func (s *side) checkOnlyPV() error {
 
 // checkUnused doesn't wait for long, because nothing should have a released volume open.
 func (p pruner) checkUnused(ctx context.Context, volumes []*volume) error {
-	return p.awaitUnusedFor(ctx, min(p.Timeout, lateClientTimeout), bothSides(volumes))
+	return awaitUnusedFor(ctx, p.runner, min(p.Timeout, lateClientTimeout), bothSides(volumes))
 }
 
 // showAndConfirm shows what is deleted, and asks.
@@ -149,7 +149,7 @@ func (p pruner) showAndConfirm(ctx context.Context, volumes []*volume) error {
 		p.Print(refusal.Error())
 	}
 	for _, v := range volumes {
-		deletion, err := v.to.describeRemoval(ctx)
+		deletion, err := describeRemoval(ctx, v.to)
 		if err != nil {
 			return failureOf(v, err)
 		}
@@ -177,7 +177,7 @@ func (p pruner) checkAgain(ctx context.Context, volumes []*volume) error {
 }
 
 func (p pruner) markOriginal(ctx context.Context, v *volume) error {
-	return p.writePV(ctx, v.from, map[string]string{v1alpha1.ReleasedAnnotation: v.release.Annotation()})
+	return writePV(ctx, p.runner, v.from, map[string]string{v1alpha1.ReleasedAnnotation: v.release.Annotation()})
 }
 
 // deleteOriginal deletes the PersistentVolume last, because it leads the next run to the rest.
@@ -194,7 +194,7 @@ func (p pruner) deleteOriginal(ctx context.Context, v *volume) error {
 			return err
 		}
 	}
-	if err := p.removeCSIRecord(ctx, s); err != nil {
+	if err := removeCSIRecord(ctx, p.runner, s); err != nil {
 		return err
 	}
 	if err := s.DeletePV(ctx, p.writer(s)); err != nil {

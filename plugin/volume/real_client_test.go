@@ -79,7 +79,7 @@ func TestRepairNeverLosesAWriteOfTheKernel(t *testing.T) {
 					}
 				}
 			}
-			err = c.keep(c.Verify(ctx, source, w.west.cluster(c), VerifyOptions{Repair: true}))
+			err = c.keep(Verify(ctx, c.Options, source, w.west.cluster(c), VerifyOptions{Repair: true}))
 			require.Equal(t, strings.HasSuffix(name, "killed"), err != nil, "%s: %v", name, err)
 			require.Equal(t, "0", inKernel("until [ -s /run/code ]; do sleep 1; done; cat /run/code"),
 				"%s: %s", name, inKernel("cat /run/log"))

@@ -28,7 +28,7 @@ import (
 
 // Rebind binds the selected PVCs of a cluster to their protected volumes, after the user has agreed. Unless the PVCs
 // are named, it only considers hidden volumes.
-func (o Options) Rebind(ctx context.Context, c Cluster) Report {
+func Rebind(ctx context.Context, o Options, c Cluster) Report {
 	return o.run(ctx, func(ctx context.Context, r *runner) error {
 		b := binder{r}
 		sides, err := b.findSides(ctx, c)
@@ -143,7 +143,7 @@ func (b binder) reserve(ctx context.Context, s *side) error {
 	if s.IsClaimed() {
 		return nil
 	}
-	return b.writePV(ctx, s, map[string]string{
+	return writePV(ctx, b.runner, s, map[string]string{
 		v1alpha1.UnusedAnnotation: "true", v1alpha1.DeclaredAnnotation: "true", v1alpha1.ReleasedAnnotation: "",
 	})
 }

@@ -23,7 +23,7 @@ func encode(record any) string {
 
 // storePVInImage stores the PersistentVolume in the metadata of its primary image. Ceph mirrors that metadata, so a
 // failover can create the PersistentVolume again.
-func (r *runner) storePVInImage(ctx context.Context, s *side) error {
+func storePVInImage(ctx context.Context, r *runner, s *side) error {
 	return r.change(s, "store the PersistentVolume in the image's metadata", func() error {
 		return s.pool().SetMetadata(ctx, s.imageName, v1alpha1.VolumeMetadataKey, s.Encode())
 	})
@@ -74,7 +74,7 @@ func (s *side) lastForcedFailover() *failoverRecord {
 // hasOverruled returns whether a forced failover has promoted this image after the other image was demoted, and no
 // resync has replaced the other image since. Ceph takes this for a planned failover, so it can let the other image
 // follow and call it a complete copy. But that image can have late writes, or data that never arrived here.
-func (s *side) hasOverruled(other *side) bool {
+func hasOverruled(s *side, other *side) bool {
 	record := s.lastForcedFailover()
 	if record == nil || !record.hasPromoted(s.image) || !other.image.Exists() {
 		return false
@@ -95,7 +95,7 @@ type discardRecord struct {
 }
 
 // isDiscarded returns whether a resync has discarded the image, and the image hasn't received a copy since.
-func (s *side) isDiscarded() bool {
+func isDiscarded(s *side) bool {
 	var record discardRecord
 	err := json.Unmarshal([]byte(s.PV.Annotations[v1alpha1.DiscardedImageAnnotation]), &record)
 	isNewer := func(snapshot rbd.Snapshot) bool { return snapshot.IsCompleteCopy() && snapshot.ID > record.Snapshot }

@@ -13,7 +13,7 @@ import (
 const secondImagePage = advice.Docs + "use/disaster-special-cases.md#if-the-command-keeps-a-second-image"
 
 // save keeps the snapshots that a recovery needs in images of their own, unless an earlier run has done so.
-func (r *runner) save(ctx context.Context, s *side, recovery rbd.Recovery) error {
+func save(ctx context.Context, r *runner, s *side, recovery rbd.Recovery) error {
 	complete, _ := s.image.NewestComplete()
 	keep := func(snapshot uint64, name string) error {
 		saved, err := s.pool().Saved(ctx, name)
@@ -38,7 +38,7 @@ func (r *runner) save(ctx context.Context, s *side, recovery rbd.Recovery) error
 }
 
 // hide keeps pods from opening the image until endRecovery, even if the command is killed.
-func (r *runner) hide(ctx context.Context, s *side) error {
+func hide(ctx context.Context, r *runner, s *side) error {
 	if s.image.IsHidden {
 		return nil
 	}
@@ -51,7 +51,7 @@ func (r *runner) hide(ctx context.Context, s *side) error {
 
 // restore writes the saved data back into a primary image, and ends the recovery. It only writes to a hidden image,
 // because a pod may have written newer data to any other one.
-func (r *runner) restore(ctx context.Context, s *side) error {
+func restore(ctx context.Context, r *runner, s *side) error {
 	savedName := rbd.SavedName(s.imageName)
 	// The script of an interrupted run can still be restoring the image. This check has to come before the saved image
 	// is read, because that script marks it as used when it has finished.
@@ -59,7 +59,7 @@ func (r *runner) restore(ctx context.Context, s *side) error {
 		if err := s.checkNoClient(ctx); err != nil {
 			return err
 		}
-		if err := s.checkSavedExists(ctx); err != nil {
+		if err := checkSavedExists(ctx, s); err != nil {
 			return err
 		}
 	}
@@ -80,12 +80,12 @@ func (r *runner) restore(ctx context.Context, s *side) error {
 			return err
 		}
 	}
-	return r.endRecovery(ctx, s)
+	return endRecovery(ctx, r, s)
 }
 
 // checkSavedExists refuses a hidden image whose saved data somebody else has removed. endRecovery only removes it after
 // it has revealed the image.
-func (s *side) checkSavedExists(ctx context.Context) error {
+func checkSavedExists(ctx context.Context, s *side) error {
 	savedName := rbd.SavedName(s.imageName)
 	saved, err := s.describe(ctx, s.poolName, savedName)
 	if err == nil && !saved.Exists() {
@@ -97,7 +97,7 @@ func (s *side) checkSavedExists(ctx context.Context) error {
 }
 
 // endRecovery reveals the image if it is hidden, and then removes the saved image if there is one.
-func (r *runner) endRecovery(ctx context.Context, s *side) error {
+func endRecovery(ctx context.Context, r *runner, s *side) error {
 	if s.image.IsHidden {
 		err := r.change(s, "allow pods to mount it again", func() error {
 			err := s.pool().Reveal(ctx, s.imageName, rbd.HiddenName(s.imageName))

@@ -25,7 +25,7 @@ import (
 //	                      clone, Ceph removes the snapshot that it has kept for it.
 
 // EndRehearsal removes the volumes of the rehearsal in the selected namespace, after the user has agreed.
-func (o Options) EndRehearsal(ctx context.Context, c Cluster) Report {
+func EndRehearsal(ctx context.Context, o Options, c Cluster) Report {
 	return o.run(ctx, func(ctx context.Context, r *runner) error {
 		e := ender{r}
 		trials, err := e.findTrials(ctx, c)
@@ -62,15 +62,15 @@ func (e ender) findTrials(ctx context.Context, c Cluster) ([]*trial, error) {
 	var trials []*trial
 	// A pool can have been disconnected since the rehearsal began.
 	for _, pool := range cluster.pools() {
-		records, err := pool.rehearsalRecords(ctx)
-		if err != nil && !rbd.HasNumber(err, rbd.NotFound) && !pool.isForeign(ctx, err) {
+		records, err := rehearsalRecords(ctx, pool)
+		if err != nil && !rbd.HasNumber(err, rbd.NotFound) && !isForeign(ctx, pool, err) {
 			return nil, err
 		}
 		for key := range records {
 			if key.Namespace != e.Namespace {
 				continue
 			}
-			s := cluster.throwawaySide(pool.location, key)
+			s := throwawaySide(cluster, pool.location, key)
 			v := &volume{pair: pair{cluster.emptySide(), s}, protection: exempt}
 			v.identify(key, key.Name)
 			trials = append(trials, &trial{volume: v, throwaway: s})
@@ -93,17 +93,17 @@ func (e ender) check(ctx context.Context, t *trial) error {
 	if err := s.read(ctx); err != nil || !s.image.Exists() {
 		return err
 	}
-	if err := s.checkOnlyPV(); err != nil {
+	if err := checkOnlyPV(s); err != nil {
 		return err
 	}
 	if s.image.IsMirrored() {
 		return obstacle.Refuse("somebody has turned on mirroring for its image %s. Turn that off first", s.spec())
 	}
-	return s.checkNoDependents(ctx)
+	return checkNoDependents(ctx, s)
 }
 
 func (e ender) checkUnused(ctx context.Context, trials []*trial) error {
-	return e.awaitUnused(ctx, destinations(trials))
+	return awaitUnused(ctx, e.runner, destinations(trials))
 }
 
 func (e ender) showAndConfirm(_ context.Context, trials []*trial) error {
@@ -137,7 +137,7 @@ func (e ender) deleteClone(ctx context.Context, t *trial) error {
 	if err := e.change(s, "delete the clone", func() error { return s.pool().Remove(ctx, s.imageName) }); err != nil {
 		return err
 	}
-	handle, err := s.cloneHandle(ctx)
+	handle, err := cloneHandle(ctx, s)
 	if err != nil {
 		return err
 	}
@@ -147,7 +147,7 @@ func (e ender) deleteClone(ctx context.Context, t *trial) error {
 	if err != nil {
 		return err
 	}
-	if err := e.writeRehearsalRecord(ctx, s, "remove the record of the rehearsal", nil); err != nil {
+	if err := writeRehearsalRecord(ctx, e.runner, s, "remove the record of the rehearsal", nil); err != nil {
 		return err
 	}
 	e.conclude(t, "removed")

@@ -37,16 +37,16 @@ func cloneID(pool location, key types.NamespacedName) string {
 }
 
 // cloneHandle returns the volumeHandle of a rehearsal's clone.
-func (s *side) cloneHandle(ctx context.Context) (rbd.Handle, error) {
+func cloneHandle(ctx context.Context, s *side) (rbd.Handle, error) {
 	poolID, err := s.poolID(ctx)
 	id := strings.TrimPrefix(s.PV.Name, pvc.RehearsalPrefix)
 	return rbd.Handle{ClusterID: s.rookNamespace, PoolID: poolID, UUID: id}, err
 }
 
 // rehearsalRecords returns the records that the side's pool had when the command first asked, by their PVCs.
-func (s *side) rehearsalRecords(ctx context.Context) (map[types.NamespacedName]rehearsalRecord, error) {
+func rehearsalRecords(ctx context.Context, s *side) (map[types.NamespacedName]rehearsalRecord, error) {
 	return once(s, "rehearsals in "+s.poolName, func() (map[types.NamespacedName]rehearsalRecord, error) {
-		stored, err := s.readRecords(ctx, v1alpha1.RehearsalsObject)
+		stored, err := readRecords(ctx, s, v1alpha1.RehearsalsObject)
 		found := map[types.NamespacedName]rehearsalRecord{}
 		for key, text := range stored {
 			var record rehearsalRecord
@@ -60,7 +60,7 @@ func (s *side) rehearsalRecords(ctx context.Context) (map[types.NamespacedName]r
 }
 
 // writeRehearsalRecord stores the record of a rehearsal's volume, or removes it if it is nil.
-func (r *runner) writeRehearsalRecord(ctx context.Context, s *side, what string, record *rehearsalRecord) error {
+func writeRehearsalRecord(ctx context.Context, r *runner, s *side, what string, record *rehearsalRecord) error {
 	text := ""
 	if record != nil {
 		text = encode(record)
@@ -73,7 +73,7 @@ func (r *runner) writeRehearsalRecord(ctx context.Context, s *side, what string,
 
 // throwawaySide returns the clone for a PVC in a pool, with the objects that the cluster has for it. The cluster's
 // inventory has to cover the namespace of the PVC. If the PersistentVolume doesn't exist, it only has a name.
-func (i *inventory) throwawaySide(pool location, key types.NamespacedName) *side {
+func throwawaySide(i *inventory, pool location, key types.NamespacedName) *side {
 	s, id := i.emptySide(), cloneID(pool, key)
 	s.location, s.isThrowaway = pool, true
 	s.imageName = rbd.Handle{UUID: id}.DefaultImage()
@@ -110,7 +110,7 @@ func (r Rehearsal) describe(now time.Time) string {
 
 // findRehearsals returns the rehearsals that concern the selected namespace. It leaves out a pool that can't be read,
 // because the command reports that anyway.
-func (r *runner) findRehearsals(ctx context.Context, clusters ...*inventory) []Rehearsal {
+func findRehearsals(ctx context.Context, r *runner, clusters ...*inventory) []Rehearsal {
 	found := map[string]Rehearsal{}
 	for _, cluster := range clusters {
 		for _, pool := range cluster.pools() {
@@ -118,7 +118,7 @@ func (r *runner) findRehearsals(ctx context.Context, clusters ...*inventory) []R
 			if _, err := pool.poolInfo(ctx); err != nil {
 				continue
 			}
-			records, _ := pool.rehearsalRecords(ctx)
+			records, _ := rehearsalRecords(ctx, pool)
 			for key, record := range records {
 				if !slices.Contains([]string{"", key.Namespace, record.Source}, r.Namespace) {
 					continue

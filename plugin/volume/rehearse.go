@@ -32,10 +32,10 @@ import (
 
 // Rehearse creates a PVC in the namespace into of the cluster to for each selected volume. The selection has to be
 // limited to one namespace.
-func (o Options) Rehearse(ctx context.Context, from, to Cluster, into string) Report {
+func Rehearse(ctx context.Context, o Options, from, to Cluster, into string) Report {
 	return o.run(ctx, func(ctx context.Context, r *runner) error {
 		r.locksBriefly = true
-		volumes, err := r.findPairs(ctx, from, to, "", isProtected)
+		volumes, err := findPairs(ctx, r, from, to, "", isProtected)
 		if err != nil {
 			return err
 		}
@@ -133,11 +133,11 @@ func (h rehearser) check(ctx context.Context, t *trial) error {
 	if err := errors.Join(t.from.checkMirrored(), t.to.checkMirrored(), t.checkNotSplit()); err != nil {
 		return err
 	}
-	if err := errors.Join(t.from.checkSource(), t.to.checkCanClone(ctx), t.to.checkUsable(ctx, t.from)); err != nil {
+	if err := errors.Join(t.from.checkSource(), checkCanClone(ctx, t.to), checkUsable(ctx, t.to, t.from)); err != nil {
 		return err
 	}
 	key := types.NamespacedName{Namespace: h.into, Name: t.key.Name}
-	records, err := t.to.rehearsalRecords(ctx)
+	records, err := rehearsalRecords(ctx, t.to)
 	if err != nil {
 		return err
 	}
@@ -145,7 +145,7 @@ func (h rehearser) check(ctx context.Context, t *trial) error {
 	if t.record, isKnown = records[key]; !isKnown {
 		t.record = rehearsalRecord{Source: h.Namespace, Began: time.Now().UTC().Truncate(time.Second)}
 	}
-	s := h.target.throwawaySide(t.to.location, key)
+	s := throwawaySide(h.target, t.to.location, key)
 	s.owner, t.throwaway = t.volume, s
 	if h.target.Claims[key] != nil && !s.HasClaim() || t.record.Source != h.Namespace {
 		return obstacle.Refuse("namespace %s in %s already has a PVC of this name, which a rehearsal never changes. "+
@@ -157,7 +157,7 @@ func (h rehearser) check(ctx context.Context, t *trial) error {
 	if !s.HasPV() {
 		at := pvc.Copy{Image: s.imageName}
 		if _, isProvisioned := handleOf(t.to.PV); isProvisioned {
-			handle, err := s.cloneHandle(ctx)
+			handle, err := cloneHandle(ctx, s)
 			if err != nil {
 				return err
 			}
@@ -169,7 +169,7 @@ func (h rehearser) check(ctx context.Context, t *trial) error {
 }
 
 // checkCanClone refuses a Ceph cluster that is too old to clone a mirror snapshot.
-func (s *side) checkCanClone(ctx context.Context) error {
+func checkCanClone(ctx context.Context, s *side) error {
 	// If the release is unknown, the clone shows whether it works.
 	releases, _ := once(s, "releases", func() ([]int, error) { return s.pool().Releases(ctx) })
 	if len(releases) > 0 && releases[0] < rbd.FirstCloningRelease {
@@ -180,7 +180,7 @@ func (s *side) checkCanClone(ctx context.Context) error {
 }
 
 // mirrorWatchers returns the mirror daemons that have the image open.
-func (s *side) mirrorWatchers(ctx context.Context) ([]rbd.Client, error) {
+func mirrorWatchers(ctx context.Context, s *side) ([]rbd.Client, error) {
 	clients, err := s.clients(ctx)
 	return filter(clients, func(c rbd.Client) bool { return c.IsMirror }), err
 }
@@ -188,7 +188,7 @@ func (s *side) mirrorWatchers(ctx context.Context) ([]rbd.Client, error) {
 // noteWatchers returns a pending error until rbd-mirror has the copy open.
 func (h rehearser) noteWatchers(ctx context.Context, t *trial) error {
 	var err error
-	if t.watchers, err = t.to.mirrorWatchers(ctx); err != nil {
+	if t.watchers, err = mirrorWatchers(ctx, t.to); err != nil {
 		return err
 	}
 	if len(t.watchers) == 0 {
@@ -199,7 +199,7 @@ func (h rehearser) noteWatchers(ctx context.Context, t *trial) error {
 
 // checkNodes waits for a node that is away before the command locks, so that it doesn't hold up a failover meanwhile.
 func (h rehearser) checkNodes(ctx context.Context, t *trial) error {
-	_, err := h.checkNodesReady(ctx, t.from)
+	_, err := checkNodesReady(ctx, h.runner, t.from)
 	return err
 }
 
@@ -219,7 +219,7 @@ func (h rehearser) snapshot(ctx context.Context, t *trial) error {
 	if err := t.checkStillMirrored(ctx); err != nil {
 		return err
 	}
-	err := h.snapshotWhileInUse(ctx, t.volume)
+	err := snapshotWhileInUse(ctx, h.runner, t.volume)
 	if obstacle.IsPending(err) {
 		return obstacle.Refuse("%v. Run this command again when it is", err)
 	}
@@ -251,7 +251,7 @@ func (h rehearser) clone(ctx context.Context, t *trial) error {
 	}
 	s := t.throwaway
 	t.record.Data = time.Time{}
-	if err := h.writeRehearsalRecord(ctx, s, "record the rehearsal", &t.record); err != nil {
+	if err := writeRehearsalRecord(ctx, h.runner, s, "record the rehearsal", &t.record); err != nil {
 		return err
 	}
 	snapshot, _ := t.to.image.NewestComplete()
@@ -264,13 +264,13 @@ func (h rehearser) clone(ctx context.Context, t *trial) error {
 	case rbd.HasNumber(err, rbd.Unsupported):
 		refusal := obstacle.Refuse("Ceph in %s can't clone its copy. That needs the image feature layering, and Ceph "+
 			"%d or later", s.cluster.Name, rbd.FirstCloningRelease)
-		return errors.Join(refusal, h.writeRehearsalRecord(ctx, s, "remove the record of the rehearsal", nil))
+		return errors.Join(refusal, writeRehearsalRecord(ctx, h.runner, s, "remove the record of the rehearsal", nil))
 	case err != nil || h.DryRun:
 		return err
 	}
 	// If rbd-mirror opens the image again early in a transfer, it replaces the snapshot of that transfer with one that
 	// already has a part of the new data.
-	watchers, err := t.to.mirrorWatchers(ctx)
+	watchers, err := mirrorWatchers(ctx, t.to)
 	if err != nil {
 		return err
 	}
@@ -279,12 +279,12 @@ func (h rehearser) clone(ctx context.Context, t *trial) error {
 			"Run this command again", s.cluster.Name)
 	}
 	t.record.Data = rbd.ParseTime(t.snapshots[0].Timestamp)
-	return h.writeRehearsalRecord(ctx, s, "record the data's timestamp", &t.record)
+	return writeRehearsalRecord(ctx, h.runner, s, "record the data's timestamp", &t.record)
 }
 
 func (h rehearser) writeObjects(ctx context.Context, t *trial) error {
 	s, wasCloned := t.throwaway, len(t.snapshots) > 0
-	if err := h.writePV(ctx, s, nil); err != nil {
+	if err := writePV(ctx, h.runner, s, nil); err != nil {
 		return err
 	}
 	if err := s.WriteClaim(ctx, h.writer(s)); err != nil || h.DryRun {

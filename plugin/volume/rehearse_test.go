@@ -20,12 +20,12 @@ import (
 )
 
 func rehearse(c *command) error {
-	return c.keep(c.Rehearse(c.t.Context(), c.east.cluster(c), c.west.cluster(c), "trial"))
+	return c.keep(Rehearse(c.t.Context(), c.Options, c.east.cluster(c), c.west.cluster(c), "trial"))
 }
 
 func endRehearsal(c *command) error {
 	c.Namespace = "trial"
-	return c.keep(c.EndRehearsal(c.t.Context(), c.west.cluster(c)))
+	return c.keep(EndRehearsal(c.t.Context(), c.Options, c.west.cluster(c)))
 }
 
 // rehearsedImage returns the image that a pod gets for a PVC of the rehearsal.
@@ -251,7 +251,7 @@ func TestPVCOfARehearsalDoesNotReferToProduction(t *testing.T) {
 		a.settle()
 		require.Len(t, a.ofWest.last.Volumes, 1)
 		c := w.command().everywhere()
-		require.ErrorContains(t, c.Protect(t.Context(), w.west.cluster(c), w.east.cluster(c), ProtectOptions{}).Err(),
+		require.ErrorContains(t, Protect(t.Context(), c.Options, w.west.cluster(c), w.east.cluster(c), ProtectOptions{}).Err(),
 			"primary in east")
 		require.False(t, w.west.imageNamed(w.west.rehearsedImage("a")).IsMirrored())
 	})
@@ -265,7 +265,7 @@ func TestStatusListsARehearsalWithItsAge(t *testing.T) {
 				time.Sleep(10 * time.Minute)
 				c := w.command()
 				c.Namespace = namespace
-				report, err := c.Status(t.Context(), w.east.cluster(c), w.west.cluster(c), 0)
+				report, err := ReadStatus(t.Context(), c.Options, w.east.cluster(c), w.west.cluster(c), 0)
 				require.NoError(t, err)
 				var printed strings.Builder
 				require.NoError(t, printVolumes(&printed, &output.Flags{}, namespace, report), printed.String())

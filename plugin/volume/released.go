@@ -98,7 +98,7 @@ func (v *volume) hasSuccessor() bool {
 
 // isSuperseded returns whether a released volume has lost its name to a volume that is in use, or that was released
 // later. Only one of them can get the PVC, so this one never moves.
-func (r *runner) isSuperseded(v *volume) bool {
+func isSuperseded(r *runner, v *volume) bool {
 	return v.hasSuccessor() || slices.ContainsFunc(r.volumes, func(other *volume) bool {
 		isNamesake := other != v && other.key == v.key && other.protection == protected
 		return isNamesake && (other.release == nil || other.release.Since.After(v.release.Since))
@@ -127,12 +127,12 @@ func (v *volume) describeRelease() string { return "it is released, because " + 
 
 // leaveReleased takes released volumes out of a failover of so many volumes, and names each of them. It refuses the
 // ones that the user has asked for by name, or all of them if nothing else is left.
-func (r *runner) leaveReleased(staying []*volume, total int) error {
+func leaveReleased(r *runner, staying []*volume, total int) error {
 	var errs []error
 	for _, v := range staying {
 		isWanted := len(r.Names) > 0 && r.Released == DecideByTime
 		remedy := "To bring it back, run the failover for it with --released=move"
-		if r.isSuperseded(v) {
+		if isSuperseded(r, v) {
 			isWanted = false
 			// A forced failover only knows the PersistentVolume of one cluster.
 			remedy = "Another volume has taken its name, and its data stays in PersistentVolume " +
@@ -154,18 +154,18 @@ func (r *runner) leaveReleased(staying []*volume, total int) error {
 
 // retire deletes the standby PVCs of released volumes, and waits until they are gone. It leaves those that are still
 // wanted, unless another volume needs the name.
-func (r *runner) retire(ctx context.Context, released []*volume) error {
+func retire(ctx context.Context, r *runner, released []*volume) error {
 	released = filter(released, func(v *volume) bool {
-		return v.standby().HasPV() && (r.isSuperseded(v) || !v.isStandbyWanted())
+		return v.standby().HasPV() && (isSuperseded(r, v) || !v.isStandbyWanted())
 	})
-	if err := forEach(released, func(v *volume) error { return r.retireStandby(ctx, v) }); err != nil || r.DryRun {
+	if err := forEach(released, func(v *volume) error { return retireStandby(ctx, r, v) }); err != nil || r.DryRun {
 		return err
 	}
 	return await(ctx, r, min(r.Timeout, retireTimeout), released,
 		func(v *volume) error { return v.standby().CheckClaimGone(ctx) })
 }
 
-func (r *runner) retireStandby(ctx context.Context, v *volume) error {
+func retireStandby(ctx context.Context, r *runner, v *volume) error {
 	s := v.standby()
 	return s.Retire(ctx, r.writer(s), *v.release)
 }

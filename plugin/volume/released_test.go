@@ -226,7 +226,7 @@ func TestReleasedVolumeDoesNotFailStatus(t *testing.T) {
 		w.withProtected("a").east.deleteClaim("a")
 		time.Sleep(2 * time.Hour)
 		c := w.command()
-		report, err := c.Status(t.Context(), w.east.cluster(c), w.west.cluster(c), 0)
+		report, err := ReadStatus(t.Context(), c.Options, w.east.cluster(c), w.west.cluster(c), 0)
 		require.NoError(t, err)
 		var printed strings.Builder
 		require.NoError(t, printVolumes(&printed, &output.Flags{}, "shop", report))

@@ -14,7 +14,7 @@ import (
 // warnOfUntestedReleases warns once about each Ceph cluster with a mirrored pool that runs a major release with which
 // the script hasn't been tested. The user should learn that now, and not during a disaster. A cluster that doesn't
 // answer is left out, because the command reports that anyway.
-func (r *runner) warnOfUntestedReleases(ctx context.Context, a, b *inventory) {
+func warnOfUntestedReleases(ctx context.Context, r *runner, a, b *inventory) {
 	var warnings []advice.Warning
 	asked := sets.New[[2]string]()
 	for _, s := range append(a.pools(), b.pools()...) {

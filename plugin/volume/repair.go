@@ -25,7 +25,7 @@ func needsRepair[V member](v V) bool { return v.whole().repairSize > 0 }
 
 // planRepair chooses the ranges to write again. Ranges that are zero in the original are only chosen if fillsZeroed is
 // true, because writing them allocates space.
-func (r *runner) planRepair(v *volume, fillsZeroed bool) {
+func planRepair(r *runner, v *volume, fillsZeroed bool) {
 	v.toRepair = filter(v.comparison.differences, func(e rbd.Extent) bool { return fillsZeroed || !e.IsZero })
 	v.toRewrite = v.toRepair
 	// rbd-mirror can transfer a whole object for one changed block.
@@ -68,7 +68,7 @@ func checkRepairSpace[V member](ctx context.Context, volumes []V) error {
 
 // unprovenKind names the kind of a volume that may only be repaired while it is unused, or returns "". The tests only
 // show for plain images that a repair never loses the write of another client.
-func (s *side) unprovenKind() string {
+func unprovenKind(s *side) string {
 	options, isKernel := pvc.KernelMapOptions(s.PV)
 	switch {
 	case s.image.Parent != nil:
@@ -89,9 +89,9 @@ func (s *side) unprovenKind() string {
 
 // rewrite writes the chosen ranges again. It returns a pending error while it has to pause, and then continues where it
 // has stopped.
-func (r *runner) rewrite(ctx context.Context, v *volume) error {
+func rewrite(ctx context.Context, r *runner, v *volume) error {
 	for len(v.toRewrite) > 0 {
-		if err := r.rewriteSome(ctx, v); err != nil || r.DryRun {
+		if err := rewriteSome(ctx, r, v); err != nil || r.DryRun {
 			return err
 		}
 	}
@@ -99,8 +99,8 @@ func (r *runner) rewrite(ctx context.Context, v *volume) error {
 }
 
 // rewriteSome writes the next ranges, up to about maxRewriteBytes.
-func (r *runner) rewriteSome(ctx context.Context, v *volume) error {
-	if err := r.checkRewritable(ctx, v.from); err != nil {
+func rewriteSome(ctx context.Context, r *runner, v *volume) error {
+	if err := checkRewritable(ctx, r, v.from); err != nil {
 		return err
 	}
 	count := 0
@@ -117,9 +117,9 @@ func (r *runner) rewriteSome(ctx context.Context, v *volume) error {
 }
 
 // checkRewritable refuses a volume that is in use and of an unproven kind, and pauses while one of its nodes is away.
-func (r *runner) checkRewritable(ctx context.Context, s *side) error {
-	nodes, err := r.checkNodesReady(ctx, s)
-	kind := s.unprovenKind()
+func checkRewritable(ctx context.Context, r *runner, s *side) error {
+	nodes, err := checkNodesReady(ctx, r, s)
+	kind := unprovenKind(s)
 	if err != nil || kind == "" {
 		return err
 	}
@@ -133,7 +133,7 @@ func (r *runner) checkRewritable(ctx context.Context, s *side) error {
 
 // checkNodesReady returns the nodes that use a volume, and a pending error if one of them isn't Ready. Writing to an
 // image or taking a snapshot of it takes its exclusive lock, and Ceph blocklists a node that doesn't hand it over.
-func (r *runner) checkNodesReady(ctx context.Context, s *side) ([]string, error) {
+func checkNodesReady(ctx context.Context, r *runner, s *side) ([]string, error) {
 	found, err := readUsers(ctx, s.cluster, s.Claim.Namespace)
 	if err != nil {
 		return nil, err
@@ -152,15 +152,15 @@ func (r *runner) checkNodesReady(ctx context.Context, s *side) ([]string, error)
 }
 
 // snapshotWhileInUse takes a mirror snapshot of a volume that a node may be using.
-func (r *runner) snapshotWhileInUse(ctx context.Context, v *volume) error {
-	if _, err := r.checkNodesReady(ctx, v.from); err != nil {
+func snapshotWhileInUse(ctx context.Context, r *runner, v *volume) error {
+	if _, err := checkNodesReady(ctx, r, v.from); err != nil {
 		return err
 	}
-	return r.takeSnapshot(ctx, v.from)
+	return takeSnapshot(ctx, r, v.from)
 }
 
 // checkSnapshot returns a pending error until the snapshot that the command has taken has arrived.
-func (r *runner) checkSnapshot(ctx context.Context, v *volume) error {
+func checkSnapshot(ctx context.Context, r *runner, v *volume) error {
 	if err := errors.Join(v.to.refresh(ctx), v.checkNotSplit()); err != nil {
 		return err
 	}
@@ -172,12 +172,12 @@ func (r *runner) checkSnapshot(ctx context.Context, v *volume) error {
 
 // hasFailedToHeal returns whether the last comparison has found a range that the repair had written. Other ranges can
 // have been damaged or trimmed since.
-func (v *volume) hasFailedToHeal() bool {
+func hasFailedToHeal(v *volume) bool {
 	return sets.New(v.toRepair...).HasAny(v.comparison.differences...)
 }
 
 // errStillDifferent is for a copy that a repair hasn't healed.
-func (v *volume) errStillDifferent() error {
+func errStillDifferent(v *volume) error {
 	return obstacle.Refuse("the copy in %s still differs from its original. Run this command again. If that doesn't "+
 		"help, get a new copy in the toolbox of %[1]s: %s", v.to.cluster.Name, advice.ResyncImage(v.to.spec()))
 }

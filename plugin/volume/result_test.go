@@ -232,7 +232,7 @@ func TestUntestedReleaseOfCephIsNamed(t *testing.T) {
 				w.model.edit(func() { w.model.west.versions = c.versions })
 				protectOutput := w.withVolumes("a", "b").command().must(protect)
 				run := w.command()
-				report, err := run.Status(t.Context(), w.east.cluster(run), w.west.cluster(run), 0)
+				report, err := ReadStatus(t.Context(), run.Options, w.east.cluster(run), w.west.cluster(run), 0)
 				require.NoError(t, err)
 				var statusOutput strings.Builder
 				require.NoError(t, printVolumes(&statusOutput, &output.Flags{}, "shop", report), "it is only a warning")

@@ -38,9 +38,9 @@ import (
 
 // Resync replaces the selected volumes in the cluster discarded by copies from the cluster kept. Ceph keeps a discarded
 // image in the trash for the delete delay. If there is no such delay, Resync refuses unless isPermanent is true.
-func (o Options) Resync(ctx context.Context, kept, discarded Cluster, isPermanent bool) Report {
+func Resync(ctx context.Context, o Options, kept, discarded Cluster, isPermanent bool) Report {
 	return o.run(ctx, func(ctx context.Context, r *runner) error {
-		volumes, err := r.findPairs(ctx, kept, discarded, "", isProtected)
+		volumes, err := findPairs(ctx, r, kept, discarded, "", isProtected)
 		if err != nil {
 			return err
 		}
@@ -89,7 +89,9 @@ type replacement struct {
 	needed int64
 }
 
-func (r resyncer) read(ctx context.Context, x *replacement) error { return r.openPair(ctx, x.pair) }
+func (r resyncer) read(ctx context.Context, x *replacement) error {
+	return openPair(ctx, r.runner, x.pair)
+}
 
 // skipNonPrimaries skips the volumes that aren't primary in the cluster that is kept. It fails if none remains.
 func (r resyncer) skipNonPrimaries(_ context.Context, replacements []*replacement) error {
@@ -115,12 +117,12 @@ func (r resyncer) check(ctx context.Context, x *replacement) error {
 	if x.hasDiverged() {
 		x.discardedID = x.to.image.ID
 	}
-	return errors.Join(x.from.checkMirrored(), x.from.checkWritable(), x.checkPools(ctx))
+	return errors.Join(x.from.checkMirrored(), x.from.checkWritable(), checkPools(ctx, x.pair))
 }
 
 // checkDiscard refuses images that are in use, that couldn't be recovered, or whose replacements wouldn't fit.
 func (r resyncer) checkDiscard(ctx context.Context, replacements []*replacement) error {
-	if err := r.awaitUnused(ctx, destinations(replacements)); err != nil {
+	if err := awaitUnused(ctx, r.runner, destinations(replacements)); err != nil {
 		return err
 	}
 	err := forEach(replacements, func(x *replacement) error {
@@ -227,17 +229,17 @@ func (r resyncer) discard(ctx context.Context, x *replacement) error {
 		record := encode(discardRecord{ImageID: s.image.ID, Snapshot: s.image.Newest().ID})
 		annotations := s.unusedAnnotation()
 		annotations[v1alpha1.DiscardedImageAnnotation] = record
-		if err := r.writePV(ctx, s, annotations); err != nil {
+		if err := writePV(ctx, r.runner, s, annotations); err != nil {
 			return err
 		}
 	}
 	if s.image.IsPrimary() {
-		if err := r.mirror(ctx, s, "demote the image", "demote"); err != nil {
+		if err := changeMirroring(ctx, r.runner, s, "demote the image", "demote"); err != nil {
 			return err
 		}
 	}
 	// A timeout only means that a dead client hasn't confirmed the request. Ceph has stored it by then.
-	if err := r.mirror(ctx, s, "request a resync", "resync"); !rbd.HasNumber(err, rbd.TimedOut) {
+	if err := changeMirroring(ctx, r.runner, s, "request a resync", "resync"); !rbd.HasNumber(err, rbd.TimedOut) {
 		return err
 	}
 	return nil
@@ -247,10 +249,10 @@ func (r resyncer) discard(ctx context.Context, x *replacement) error {
 // old as the failover.
 func (r resyncer) snapshot(ctx context.Context, x *replacement) error {
 	// The forced failover can have been interrupted before it added the schedule.
-	if err := r.ensureSchedule(ctx, x.from, x.intervalToKeep(ctx)); err != nil {
+	if err := ensureSchedule(ctx, r.runner, x.from, intervalToKeep(ctx, x.pair)); err != nil {
 		return err
 	}
-	return r.takeSnapshot(ctx, x.from)
+	return takeSnapshot(ctx, r.runner, x.from)
 }
 
 // checkCopy returns a pending error until a new image has received the snapshot.
@@ -270,13 +272,13 @@ func (r resyncer) checkCopy(ctx context.Context, x *replacement) error {
 // clearRecords removes the annotation and the last verification of the discarded image. It also records that the peer
 // of a forced failover has been replaced, so that hasOverruled doesn't have to rely on the clocks of both clusters.
 func (r resyncer) clearRecords(ctx context.Context, x *replacement) error {
-	err := errors.Join(r.removeAnnotation(ctx, x.to, v1alpha1.DiscardedImageAnnotation),
-		r.forgetVerification(ctx, x.to, x.sides()...), r.forgetVerification(ctx, x.from, x.sides()...))
+	err := errors.Join(removeAnnotation(ctx, r.runner, x.to, v1alpha1.DiscardedImageAnnotation),
+		forgetVerification(ctx, r.runner, x.to, x.sides()...), forgetVerification(ctx, r.runner, x.from, x.sides()...))
 	record := x.from.lastForcedFailover()
 	if record == nil || record.PeerDemoted.IsZero() {
 		return err
 	}
 	record.PeerDemoted = time.Time{}
 	annotations := map[string]string{v1alpha1.ForcedFailoverAnnotation: encode(record)}
-	return errors.Join(err, r.writePV(ctx, x.from, annotations))
+	return errors.Join(err, writePV(ctx, r.runner, x.from, annotations))
 }

@@ -58,7 +58,7 @@ func TestResyncWithoutADelayReusesTheSpace(t *testing.T) {
 		splitBrain(w.withProtected("a"))
 		w.model.edit(func() { w.model.east.delay.Seconds, w.model.east.available = 0, 1 })
 		c := w.command()
-		require.NoError(t, c.Resync(t.Context(), w.west.cluster(c), w.east.cluster(c), true).Err())
+		require.NoError(t, Resync(t.Context(), c.Options, w.west.cluster(c), w.east.cluster(c), true).Err())
 		require.Contains(t, c.output(), "It can't be recovered")
 	})
 }

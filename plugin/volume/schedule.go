@@ -27,7 +27,7 @@ func (s *side) schedule(ctx context.Context) (rbd.Schedule, error) {
 }
 
 // askedInterval returns the interval in the annotation of the PVC or else of its namespace, or zero if there is none.
-func (s *side) askedInterval(ctx context.Context) (rbd.Interval, error) {
+func askedInterval(ctx context.Context, s *side) (rbd.Interval, error) {
 	text, owner := s.Claim.Annotations[v1alpha1.SnapshotIntervalAnnotation], "its PVC"
 	if text == "" {
 		namespace, err := s.cluster.Namespace(ctx, s.Claim.Namespace)
@@ -68,7 +68,7 @@ func (s *side) currentInterval(ctx context.Context) rbd.Interval {
 
 // ensureSchedule makes an interval apply to a primary image. Ceph doesn't mirror schedules, so each promotion needs
 // this too. It only changes the schedule of the image itself.
-func (r *runner) ensureSchedule(ctx context.Context, s *side, every rbd.Interval) error {
+func ensureSchedule(ctx context.Context, r *runner, s *side, every rbd.Interval) error {
 	current, err := s.schedule(ctx)
 	if err != nil {
 		return err
@@ -83,12 +83,12 @@ func (r *runner) ensureSchedule(ctx context.Context, s *side, every rbd.Interval
 	if err != nil {
 		return err
 	}
-	return r.removeSchedules(ctx, s, current, every)
+	return removeSchedules(ctx, r, s, current, every)
 }
 
 // removeSchedules removes the items of the image's own schedule, except for those that have a start time and the
 // interval to keep, which can be zero.
-func (r *runner) removeSchedules(ctx context.Context, s *side, current rbd.Schedule, keep rbd.Interval) error {
+func removeSchedules(ctx context.Context, r *runner, s *side, current rbd.Schedule, keep rbd.Interval) error {
 	for _, item := range current.Items {
 		if current.Image != s.imageName || rbd.ParseInterval(item.Interval) == keep && item.StartTime != "" {
 			continue
@@ -103,7 +103,7 @@ func (r *runner) removeSchedules(ctx context.Context, s *side, current rbd.Sched
 }
 
 // intervalToKeep returns the interval that a volume has in the cluster that it leaves.
-func (p pair) intervalToKeep(ctx context.Context) rbd.Interval {
+func intervalToKeep(ctx context.Context, p pair) rbd.Interval {
 	if !p.from.image.IsPrimary() {
 		return p.to.interval()
 	}

@@ -38,7 +38,7 @@ func checkShares(ctx context.Context, copies []pair, sizeOf func(*side) (int64, 
 		if size, err = sizeOf(p.from); err != nil {
 			return err
 		}
-		if free, err = p.freeSpaceForCopy(ctx); err != nil {
+		if free, err = freeSpaceForCopy(ctx, p); err != nil {
 			return err
 		}
 		total += size
@@ -57,7 +57,7 @@ func checkShares(ctx context.Context, copies []pair, sizeOf func(*side) (int64, 
 }
 
 // freeSpaceForCopy returns the free space of the pool in which the receiving cluster would store the data.
-func (p pair) freeSpaceForCopy(ctx context.Context) (rbd.Space, error) {
+func freeSpaceForCopy(ctx context.Context, p pair) (rbd.Space, error) {
 	s, original := p.to, p.from.image.DataPool
 	return once(s, "free space in "+s.poolName+" for "+original, func() (rbd.Space, error) {
 		dataPool, err := s.pool().DataPoolFor(ctx, original)

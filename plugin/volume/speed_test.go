@@ -57,7 +57,7 @@ func BenchmarkLargeVolume(b *testing.B) {
 	}
 	from, to := w.east, w.west
 	failOver := func(c *command) {
-		require.NoError(b, c.Failover(b.Context(), from.cluster(c), to.cluster(c)).Err(), c.output())
+		require.NoError(b, Failover(b.Context(), c.Options, from.cluster(c), to.cluster(c)).Err(), c.output())
 		from, to = to, from
 	}
 	stop := func(begin func()) {

@@ -78,23 +78,23 @@ type StatusReport struct {
 	Notes []string
 }
 
-// Status returns the state of the selected volumes, and doesn't change anything. It omits PVCs that need no copy,
+// ReadStatus returns the state of the selected volumes, and doesn't change anything. It omits PVCs that need no copy,
 // and those of other storage in namespaces without protected PVCs, unless they are named. A copy is a problem if it is
 // older than maxAge or, if that is zero, than three intervals. Status only fails if neither cluster answers, or if it
 // finds no volume.
-func (o Options) Status(ctx context.Context, a, b Cluster, maxAge time.Duration) (StatusReport, error) {
+func ReadStatus(ctx context.Context, o Options, a, b Cluster, maxAge time.Duration) (StatusReport, error) {
 	var report StatusReport
 	// The notes are printed with the result.
 	o.Print = func(string) {}
 	run := o.run(ctx, func(ctx context.Context, r *runner) error {
-		exams, err := r.findExams(ctx, a, b, maxAge, &report)
+		exams, err := findExams(ctx, r, a, b, maxAge, &report)
 		if err != nil {
 			return err
 		}
 		runSteps(ctx, r, exams, statusSteps())
 		inUse := filter(exams, func(e *exam) bool { return e.protection == protected && e.release == nil })
-		r.warnOfUnsafeClasses(bothSides(inUse))
-		r.warnOfImmediateBinding(bothSides(inUse))
+		warnOfUnsafeClasses(r, bothSides(inUse))
+		warnOfImmediateBinding(r, bothSides(inUse))
 		warnOfUserIDs(ctx, r, inUse)
 		for _, e := range exams {
 			report.Volumes = append(report.Volumes, e.conclude())
@@ -143,18 +143,18 @@ type exam struct {
 }
 
 // findExams also adds to the report what isn't about a single PVC.
-func (r *runner) findExams(
-	ctx context.Context, a, b Cluster, maxAge time.Duration, report *StatusReport,
+func findExams(
+	ctx context.Context, r *runner, a, b Cluster, maxAge time.Duration, report *StatusReport,
 ) ([]*exam, error) {
-	first, second := r.readInventories(ctx, a, b)
+	first, second := readInventories(ctx, r, a, b)
 	if first.Err != nil && second.Err != nil {
 		return nil, errors.Join(first.Err, second.Err)
 	}
-	found := r.find(ctx, first, second)
-	if err := r.checkNames(found, func(*volume) bool { return true }); err != nil {
+	found := find(ctx, r, first, second)
+	if err := checkNames(r, found, func(*volume) bool { return true }); err != nil {
 		return nil, errors.Join(err, first.Err, second.Err)
 	}
-	report.Rehearsals = r.findRehearsals(ctx, first, second)
+	report.Rehearsals = findRehearsals(ctx, r, first, second)
 	var exams []*exam
 	for _, v := range found {
 		if v.protection == undecided && v.key.Namespace == "" {
@@ -169,9 +169,9 @@ func (r *runner) findExams(
 	}
 	runsHere := func(rehearsal Rehearsal) bool { return rehearsal.Namespace == r.Namespace }
 	if len(exams) == 0 && !slices.ContainsFunc(report.Rehearsals, runsHere) {
-		return nil, errors.Join(r.errNothingSelected(found, "PVC in a mirrored pool"), first.Err, second.Err)
+		return nil, errors.Join(errNothingSelected(r, found, "PVC in a mirrored pool"), first.Err, second.Err)
 	}
-	r.warnOfUntestedReleases(ctx, first, second)
+	warnOfUntestedReleases(ctx, r, first, second)
 	return exams, nil
 }
 
@@ -236,10 +236,10 @@ func (e *exam) conclude() Status {
 }
 
 func (e *exam) readSides(ctx context.Context) {
-	e.status.add(e.completeObjects(ctx, ""))
+	e.status.add(completeObjects(ctx, e.pair, ""))
 	isFromRead, isToRead := e.readSide(ctx, e.from), e.readSide(ctx, e.to)
 	e.areBothRead = isFromRead && isToRead
-	if e.areBothRead && (e.lacksOriginal() || e.reversed().lacksOriginal()) {
+	if e.areBothRead && (lacksOriginal(e.pair) || lacksOriginal(e.reversed())) {
 		// A copy can have arrived between the two reads.
 		e.status.add(e.refresh(ctx))
 	}
@@ -247,7 +247,7 @@ func (e *exam) readSides(ctx context.Context) {
 }
 
 // lacksOriginal returns whether the sending image lacks the snapshot of which the receiving image is a copy.
-func (p pair) lacksOriginal() bool {
+func lacksOriginal(p pair) bool {
 	at := p.to.image.DataTime(p.from.image)
 	return !p.to.image.IsPrimary() && at != nil && at.IsUpperBound
 }
@@ -320,8 +320,8 @@ func (e *exam) compareImages(ctx context.Context) {
 		e.isUnrelated = true
 		return
 	}
-	e.status.add(e.checkOutdatedUnused(ctx))
-	e.status.add(e.reversed().checkOutdatedUnused(ctx))
+	e.status.add(checkOutdatedUnused(ctx, e.pair))
+	e.status.add(checkOutdatedUnused(ctx, e.reversed()))
 	e.status.add(e.checkNotSplit())
 	if len(e.status.Primary) == 0 {
 		e.status.addProblem("it is primary in neither cluster: finish with volume failover")
@@ -391,10 +391,10 @@ func (e *exam) checkCopy(ctx context.Context, p pair) {
 	if source.PV == nil || source.cluster.Err != nil {
 		source = nil
 	}
-	if status.add(s.checkUsable(ctx, source)) && s.HasPV() {
-		status.add(s.checkCSIRecord(ctx))
+	if status.add(checkUsable(ctx, s, source)) && s.HasPV() {
+		status.add(checkCSIRecord(ctx, s))
 	}
-	status.add(p.checkDataPool(ctx))
+	status.add(checkDataPool(ctx, p))
 	switch report := s.image.Report; {
 	case report.IsMissing():
 		status.addProblem("rbd-mirror in %s hasn't reported on the copy. For a new copy, that takes about 30 seconds. "+

@@ -107,8 +107,8 @@ func runForEach[V member](ctx context.Context, r *runner, volumes []V, stage []s
 }
 
 // forWhole turns a function for a volume into a step for a command's own data about that volume.
-func forWhole[V member](do func(context.Context, *volume) error) func(context.Context, V) error {
-	return func(ctx context.Context, v V) error { return do(ctx, v.whole()) }
+func forWhole[V member](r *runner, do func(context.Context, *runner, *volume) error) func(context.Context, V) error {
+	return func(ctx context.Context, v V) error { return do(ctx, r, v.whole()) }
 }
 
 // filter returns the items for which keep is true, in a new slice.

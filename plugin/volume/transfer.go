@@ -15,8 +15,8 @@ import (
 
 // takeSnapshot takes a mirror snapshot, which becomes the newest one in s.image. Only the arrival of a new snapshot
 // proves that a mirror works, because Ceph keeps reporting up+replaying after the link is cut.
-func (r *runner) takeSnapshot(ctx context.Context, s *side) error {
-	if err := r.mirror(ctx, s, "take a snapshot", "snapshot"); err != nil {
+func takeSnapshot(ctx context.Context, r *runner, s *side) error {
+	if err := changeMirroring(ctx, r, s, "take a snapshot", "snapshot"); err != nil {
 		return err
 	}
 	return s.refresh(ctx)
@@ -84,14 +84,14 @@ func explainLateTransfers(ctx context.Context, reasons []error) error {
 		for _, s := range late.pair.sides() {
 			if pool := [3]string{s.cluster.Name, s.rookNamespace, s.poolName}; !asked.Has(pool) {
 				asked.Insert(pool)
-				errs = append(errs, s.checkDaemons(ctx))
+				errs = append(errs, checkDaemons(ctx, s))
 			}
 		}
 	}
 	return errors.Join(errs...)
 }
 
-func (s *side) checkDaemons(ctx context.Context) error {
+func checkDaemons(ctx context.Context, s *side) error {
 	callouts, err := s.pool().Callouts(ctx)
 	if len(callouts) == 0 {
 		return s.cluster.unreadable("ask Ceph", err)

@@ -34,9 +34,9 @@ import (
 
 // Unprotect ends the mirroring of the selected volumes, after the user has agreed. The order of the clusters doesn't
 // matter.
-func (o Options) Unprotect(ctx context.Context, a, b Cluster) Report {
+func Unprotect(ctx context.Context, o Options, a, b Cluster) Report {
 	return o.run(ctx, func(ctx context.Context, r *runner) error {
-		volumes, err := r.findPairs(ctx, a, b, pvc.AnyClass, func(v *volume) bool {
+		volumes, err := findPairs(ctx, r, a, b, pvc.AnyClass, func(v *volume) bool {
 			return v.protection == protected || v.from.IsMarked() || v.to.IsMarked()
 		})
 		if err != nil {
@@ -68,7 +68,7 @@ func (u unprotector) steps() []step[*volume] {
 
 // read reads both images, and orders the sides so that from is kept and to is removed.
 func (u unprotector) read(ctx context.Context, v *volume) error {
-	if err := errors.Join(u.open(ctx, v.from), u.open(ctx, v.to)); err != nil {
+	if err := errors.Join(open(ctx, u.runner, v.from), open(ctx, u.runner, v.to)); err != nil {
 		return err
 	}
 	if v.to.image.IsWritable() && !v.from.image.IsWritable() {
@@ -82,7 +82,7 @@ func (u unprotector) check(ctx context.Context, v *volume) error {
 	kept, removed := v.from, v.to
 	switch kept.image.Phase() {
 	case rbd.Primary:
-		return errors.Join(v.checkSameData(), v.checkNotSplit(), v.checkPools(ctx))
+		return errors.Join(v.checkSameData(), v.checkNotSplit(), checkPools(ctx, v.pair))
 	case rbd.Unmirrored:
 		// An interrupted run has already disabled the mirroring.
 		if removed.image.IsWritable() {
@@ -116,7 +116,7 @@ func (u unprotector) checkLabels(ctx context.Context, v *volume) error {
 }
 
 func (u unprotector) awaitCopiesUnused(ctx context.Context, volumes []*volume) error {
-	return u.awaitUnused(ctx, destinations(volumes))
+	return awaitUnused(ctx, u.runner, destinations(volumes))
 }
 
 // checkFollows returns a pending error until the copy has begun to follow its primary after a failover. rbd-mirror
@@ -137,7 +137,7 @@ func (u unprotector) checkFollows(ctx context.Context, v *volume) error {
 // showAndConfirm shows what is removed, and asks.
 func (u unprotector) showAndConfirm(ctx context.Context, volumes []*volume) error {
 	err := forEach(volumes, func(v *volume) error {
-		deletion, err := v.to.describeRemoval(ctx)
+		deletion, err := describeRemoval(ctx, v.to)
 		if err != nil {
 			return err
 		}
@@ -152,7 +152,7 @@ func (u unprotector) showAndConfirm(ctx context.Context, volumes []*volume) erro
 }
 
 // describeRemoval says what becomes of a copy when its mirroring ends now.
-func (s *side) describeRemoval(ctx context.Context) (string, error) {
+func describeRemoval(ctx context.Context, s *side) (string, error) {
 	if !s.image.Exists() {
 		return "Its image there is already gone", nil
 	}
@@ -182,10 +182,10 @@ func (u unprotector) deleteObjects(ctx context.Context, v *volume) error {
 	if err := s.ReleaseAttachments(ctx, u.writer(s)); err != nil {
 		return err
 	}
-	if err := u.removeCSIRecord(ctx, s); err != nil {
+	if err := removeCSIRecord(ctx, u.runner, s); err != nil {
 		return err
 	}
-	if err := errors.Join(u.forgetVerification(ctx, s), u.forgetVerification(ctx, v.from)); err != nil {
+	if err := errors.Join(forgetVerification(ctx, u.runner, s), forgetVerification(ctx, u.runner, v.from)); err != nil {
 		return err
 	}
 	return s.DeletePV(ctx, u.writer(s))
@@ -200,13 +200,13 @@ func (u unprotector) endMirroring(ctx context.Context, v *volume) error {
 		if err != nil {
 			return err
 		}
-		if err := u.removeSchedules(ctx, s, current, 0); err != nil {
+		if err := removeSchedules(ctx, u.runner, s, current, 0); err != nil {
 			return err
 		}
 	}
 	// An interrupted run can leave the state "disabling".
 	if s.image.Mirroring.State != "" {
-		if err := u.mirror(ctx, s, "disable mirroring", "disable"); err != nil {
+		if err := changeMirroring(ctx, u.runner, s, "disable mirroring", "disable"); err != nil {
 			return err
 		}
 	}

@@ -13,7 +13,7 @@ import (
 // checkUsable refuses a volume that a pod couldn't mount, or that it would get in a different form than in the other
 // cluster. Somebody else may have created its PersistentVolume, for example from a backup. source is the volume in the
 // other cluster, or nil if that cluster is down.
-func (s *side) checkUsable(ctx context.Context, source *side) error {
+func checkUsable(ctx context.Context, s *side, source *side) error {
 	var original *pvc.Volume
 	if source != nil {
 		original = &source.Volume
@@ -24,7 +24,7 @@ func (s *side) checkUsable(ctx context.Context, source *side) error {
 	if err := s.CheckSpec(original); err != nil {
 		return err
 	}
-	if err := s.checkHandle(ctx, source); err != nil {
+	if err := checkHandle(ctx, s, source); err != nil {
 		return err
 	}
 	csi := s.PV.Spec.CSI
@@ -38,7 +38,7 @@ func (s *side) checkUsable(ctx context.Context, source *side) error {
 
 // checkDataPool refuses an image with a separate data pool if Ceph would silently store the copy's data in the metadata
 // pool instead. That pool is usually small, and blocks all of its volumes when it is full.
-func (p pair) checkDataPool(ctx context.Context) error {
+func checkDataPool(ctx context.Context, p pair) error {
 	s, original := p.to, p.from.image.DataPool
 	if original == "" {
 		return nil

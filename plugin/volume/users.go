@@ -35,11 +35,11 @@ func readUsers(ctx context.Context, cluster *inventory, namespace string) (users
 
 // awaitUnused refuses volumes that a running pod uses. It waits for pods that are shutting down, for nodes that still
 // have a volume attached, and for other Ceph clients.
-func (r *runner) awaitUnused(ctx context.Context, sides []*side) error {
-	return r.awaitUnusedFor(ctx, r.Timeout, sides)
+func awaitUnused(ctx context.Context, r *runner, sides []*side) error {
+	return awaitUnusedFor(ctx, r, r.Timeout, sides)
 }
 
-func (r *runner) awaitUnusedFor(ctx context.Context, timeout time.Duration, sides []*side) error {
+func awaitUnusedFor(ctx context.Context, r *runner, timeout time.Duration, sides []*side) error {
 	var retried sync.Map
 	return awaitInRounds(ctx, r, timeout, sides, func() func(*side) error {
 		read := map[*inventory]func() (users, error){}
@@ -64,7 +64,7 @@ func (r *runner) awaitUnusedFor(ctx context.Context, timeout time.Duration, side
 					// If this fails, the attacher only takes longer.
 					_ = s.RetryDetach(ctx, r.writer(s), found.attachments)
 				}
-				return s.errAttached(a)
+				return errAttached(s, a)
 			}
 			if !s.image.Exists() {
 				return nil
@@ -74,7 +74,7 @@ func (r *runner) awaitUnusedFor(ctx context.Context, timeout time.Duration, side
 	})
 }
 
-func (s *side) errAttached(a storagev1.VolumeAttachment) error {
+func errAttached(s *side, a storagev1.VolumeAttachment) error {
 	return obstacle.Pending("node %s in %s still has it attached (VolumeAttachment %s)", a.Spec.NodeName,
 		s.cluster.Name, a.Name)
 }
@@ -98,7 +98,7 @@ func (s *side) checkNoClient(ctx context.Context) error {
 // checkNoLateWrites refuses demoted images that have writes which the peer will never get, or a client that can still
 // make some. The kernel doesn't map a demoted image, but it goes on writing to one that it had already mapped (seen
 // with Linux 6.12). That client can be gone again by now, so only the data shows what it did.
-func (r *runner) checkNoLateWrites(ctx context.Context, demoted []*side) error {
+func checkNoLateWrites(ctx context.Context, r *runner, demoted []*side) error {
 	return await(ctx, r, min(r.Timeout, lateClientTimeout), demoted, func(s *side) error {
 		if err := s.checkNoClient(ctx); err != nil {
 			return err

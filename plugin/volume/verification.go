@@ -38,8 +38,8 @@ type Verification struct {
 	ZeroedBytes int64 `json:"zeroedBytes,omitempty"`
 }
 
-// judge sums up the differences that the last comparison has found.
-func (v *volume) judge(isComplete bool) *Verification {
+// summarizeComparison sums up the differences that the last comparison has found.
+func summarizeComparison(v *volume, isComplete bool) *Verification {
 	result := Verification{Result: NotChecked, Time: v.comparison.asOf.UTC().Truncate(time.Second)}
 	for _, extent := range v.comparison.differences {
 		if extent.IsZero {
@@ -92,7 +92,7 @@ type verificationRecord struct {
 
 // recordVerification stores the last result in both clusters. This is the only write that doesn't need the lock,
 // because it doesn't change the volume. A failure is only a warning.
-func (r *runner) recordVerification(ctx context.Context, v *volume) {
+func recordVerification(ctx context.Context, r *runner, v *volume) {
 	if r.DryRun {
 		return
 	}
@@ -116,7 +116,7 @@ func (r *runner) recordVerification(ctx context.Context, v *volume) {
 }
 
 // readVerificationRecord returns the record that the side's cluster has for its image name, or nil.
-func (s *side) readVerificationRecord(ctx context.Context) (*verificationRecord, error) {
+func readVerificationRecord(ctx context.Context, s *side) (*verificationRecord, error) {
 	values, err := s.pool().Omap(ctx, v1alpha1.VerificationsObject, s.imageName)
 	if err != nil {
 		return nil, s.cluster.unreadable("read the result of the last verification", err)
@@ -143,7 +143,7 @@ func lastVerification(ctx context.Context, sides ...*side) (*Verification, error
 	var newest *Verification
 	var errs []error
 	for _, s := range sides {
-		record, err := s.readVerificationRecord(ctx)
+		record, err := readVerificationRecord(ctx, s)
 		errs = append(errs, err)
 		if record != nil && record.appliesTo(sides) && (newest == nil || record.Time.After(newest.Time)) {
 			newest = &record.Verification
@@ -153,8 +153,8 @@ func lastVerification(ctx context.Context, sides ...*side) (*Verification, error
 }
 
 // forgetVerification removes the record in the side's cluster, unless it is about the images of the sides to keep.
-func (r *runner) forgetVerification(ctx context.Context, s *side, keep ...*side) error {
-	record, err := s.readVerificationRecord(ctx)
+func forgetVerification(ctx context.Context, r *runner, s *side, keep ...*side) error {
+	record, err := readVerificationRecord(ctx, s)
 	if err != nil {
 		return err
 	}

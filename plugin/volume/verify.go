@@ -37,9 +37,9 @@ type VerifyOptions struct {
 
 // Verify compares the copies of the selected volumes with their originals. The order of the clusters doesn't matter.
 // A volume only succeeds if all of it was compared, and it isn't damaged in the end.
-func (o Options) Verify(ctx context.Context, a, b Cluster, choices VerifyOptions) Report {
+func Verify(ctx context.Context, o Options, a, b Cluster, choices VerifyOptions) Report {
 	return o.run(ctx, func(ctx context.Context, r *runner) error {
-		volumes, err := r.findPairs(ctx, a, b, pvc.AnyClass, isProtected)
+		volumes, err := findPairs(ctx, r, a, b, pvc.AnyClass, isProtected)
 		for _, v := range r.volumes {
 			v.verification = &Verification{Result: NotChecked}
 			if v.protection == unprotected && !concernsCommand(err) {
@@ -67,10 +67,10 @@ func (c verifier) steps() []step[*volume] {
 		{name: "plan the repair", each: c.plan, when: differs, isIndependent: true},
 		{name: "check the space", all: c.checkSpace, when: repairs, isIndependent: true},
 		{name: "lock", all: lockSources[*volume](c.runner), when: repairs},
-		{name: "rewrite", each: c.rewrite, when: repairs, isIndependent: true},
-		{name: "take a snapshot", each: c.snapshotWhileInUse, when: repairs, isIndependent: true},
+		{name: "rewrite", each: forWhole[*volume](c.runner, rewrite), when: repairs, isIndependent: true},
+		{name: "take a snapshot", each: forWhole[*volume](c.runner, snapshotWhileInUse), when: repairs, isIndependent: true},
 		{name: "unlock", all: unlock[*volume](c.runner)},
-		{name: "wait for the snapshot", each: c.checkSnapshot, when: repairs, needsWrites: true, isIndependent: true},
+		{name: "wait for the snapshot", each: forWhole[*volume](c.runner, checkSnapshot), when: repairs, needsWrites: true, isIndependent: true},
 		{name: "compare again", all: c.compare, when: repairs, needsWrites: true, isIndependent: true},
 		{name: "conclude", each: c.judge, isIndependent: true},
 	}
@@ -99,7 +99,7 @@ func (c verifier) compare(ctx context.Context, volumes []*volume) error {
 
 func (c verifier) plan(_ context.Context, v *volume) error {
 	if c.choices.Repair {
-		c.planRepair(v, c.choices.FillZeroed)
+		planRepair(c.runner, v, c.choices.FillZeroed)
 	}
 	return nil
 }
@@ -114,8 +114,8 @@ func (c verifier) checkSpace(ctx context.Context, volumes []*volume) error {
 func (c verifier) judge(_ context.Context, v *volume) error {
 	result, isBlock := *v.verification, pvc.IsBlock(v.from.PV)
 	switch {
-	case v.hasFailedToHeal() && !c.DryRun:
-		return v.errStillDifferent()
+	case hasFailedToHeal(v) && !c.DryRun:
+		return errStillDifferent(v)
 	case result.Result == Different:
 		return obstacle.Refuse("different: %s of the copy in %s doesn't match the original. To repair the copy, run "+
 			"volume verify with %s",

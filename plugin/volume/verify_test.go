@@ -20,7 +20,7 @@ import (
 
 func verifyWith(choices VerifyOptions) action {
 	return func(c *command) error {
-		return c.keep(c.Verify(c.t.Context(), c.east.cluster(c), c.west.cluster(c), choices))
+		return c.keep(Verify(c.t.Context(), c.Options, c.east.cluster(c), c.west.cluster(c), choices))
 	}
 }
 
