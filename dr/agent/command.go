@@ -1,5 +1,5 @@
 // Package agent is the program of the volume agent's pod. It connects to the Ceph clusters of both sites, runs the
-// rounds and the verifications of volume.Agent, and turns their results into metrics and Events.
+// rounds and the verifications of Agent, and turns their results into metrics and Events.
 package agent
 
 import (
@@ -18,7 +18,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube/cmdline"
-	"github.com/rook-clusterset/rook-clusterset/plugin/volume"
 )
 
 const (
@@ -29,7 +28,7 @@ const (
 )
 
 type options struct {
-	volume.AgentOptions
+	Options
 
 	period             time.Duration
 	verifyRate, copyTo string
@@ -84,7 +83,7 @@ func Command(version string) *cobra.Command {
 	return cmd
 }
 
-// complete checks the flags, and parses those that AgentOptions has in another form.
+// complete checks the flags, and parses those that Options has in another form.
 func (o *options) complete() error {
 	rate, err := resource.ParseQuantity(o.verifyRate)
 	switch {

@@ -16,7 +16,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/plugin/volume"
+	"github.com/rook-clusterset/rook-clusterset/dr/status"
 )
 
 const (
@@ -44,46 +44,46 @@ type sentEvent struct {
 var numbers = regexp.MustCompile(`[0-9.]+`)
 
 // eventMessage returns "" for a volume that needs no Event.
-func eventMessage(status volume.AgentStatus) string {
-	if status.ClaimUID == "" || !slices.Contains([]volume.State{volume.Unprotected, volume.Problem, volume.Unknown},
-		status.State) {
+func eventMessage(v VolumeStatus) string {
+	if v.ClaimUID == "" || !slices.Contains([]status.State{status.Unprotected, status.Problem, status.Unknown},
+		v.State) {
 		return ""
 	}
-	causes := strings.Join(slices.Concat(status.Problems, status.Unknown), "; ")
+	causes := strings.Join(slices.Concat(v.Problems, v.Unknown), "; ")
 	return reason.Shorten("This PVC isn't protected: "+causes, maxEventMessage)
 }
 
 // notify writes the Events that are new or about to expire. One that fails is tried again in the next round.
-func (n *notifier) notify(ctx context.Context, volumes []volume.AgentStatus, now time.Time) {
+func (n *notifier) notify(ctx context.Context, volumes []VolumeStatus, now time.Time) {
 	sent := map[types.UID]sentEvent{}
-	for _, status := range volumes {
-		message := eventMessage(status)
+	for _, v := range volumes {
+		message := eventMessage(v)
 		if message == "" {
 			continue
 		}
-		last, cause := n.sent[status.ClaimUID], numbers.ReplaceAllString(message, "")
+		last, cause := n.sent[v.ClaimUID], numbers.ReplaceAllString(message, "")
 		if last.cause == cause && now.Sub(last.at) < eventRenewal {
-			sent[status.ClaimUID] = last
+			sent[v.ClaimUID] = last
 			continue
 		}
-		n.log.Warn(message, "pvc", status.Namespace+"/"+status.Claim)
-		if err := n.client.Create(ctx, newEvent(status, message, now)); err != nil {
+		n.log.Warn(message, "pvc", v.Namespace+"/"+v.Claim)
+		if err := n.client.Create(ctx, newEvent(v, message, now)); err != nil {
 			n.log.Warn("an Event couldn't be written", "error", err)
 			continue
 		}
-		sent[status.ClaimUID] = sentEvent{cause, now}
+		sent[v.ClaimUID] = sentEvent{cause, now}
 	}
 	n.sent = sent
 }
 
-func newEvent(status volume.AgentStatus, message string, now time.Time) *corev1.Event {
+func newEvent(v VolumeStatus, message string, now time.Time) *corev1.Event {
 	return &corev1.Event{
 		ObjectMeta: metav1.ObjectMeta{
-			Namespace: status.Namespace, Name: fmt.Sprintf("%s.%x", status.ClaimUID, now.UnixNano()),
+			Namespace: v.Namespace, Name: fmt.Sprintf("%s.%x", v.ClaimUID, now.UnixNano()),
 		},
 		InvolvedObject: corev1.ObjectReference{
-			APIVersion: "v1", Kind: "PersistentVolumeClaim", Namespace: status.Namespace, Name: status.Claim,
-			UID: status.ClaimUID,
+			APIVersion: "v1", Kind: "PersistentVolumeClaim", Namespace: v.Namespace, Name: v.Claim,
+			UID: v.ClaimUID,
 		},
 		Type: corev1.EventTypeWarning, Reason: eventReason, Message: message, Count: 1,
 		Source:         corev1.EventSource{Component: v1alpha1.AgentName},

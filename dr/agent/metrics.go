@@ -7,7 +7,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
-	"github.com/rook-clusterset/rook-clusterset/plugin/volume"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
 var (
@@ -78,11 +78,11 @@ var (
 // growing if the rounds stop.
 type collector struct {
 	mu     sync.Mutex
-	report volume.AgentReport
+	report Report
 	ended  time.Time
 }
 
-func (c *collector) set(report volume.AgentReport, ended time.Time) {
+func (c *collector) set(report Report, ended time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.report, c.ended = report, ended

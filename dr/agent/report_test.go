@@ -16,13 +16,14 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
-	"github.com/rook-clusterset/rook-clusterset/plugin/volume"
+	"github.com/rook-clusterset/rook-clusterset/dr/status"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-func statusOf(claim string, state volume.State, problems ...string) volume.AgentStatus {
-	return volume.AgentStatus{
-		Status: volume.Status{Namespace: "shop", Claim: claim, State: state, Problems: problems},
-		Role:   volume.StandbyRole, PersistentVolume: "pv-" + claim, ClaimUID: "uid",
+func statusOf(claim string, state status.State, problems ...string) VolumeStatus {
+	return VolumeStatus{
+		Status: status.Status{Namespace: "shop", Claim: claim, State: state, Problems: problems},
+		Role:   StandbyRole, PersistentVolume: "pv-" + claim, ClaimUID: "uid",
 	}
 }
 
@@ -53,12 +54,12 @@ func TestAgeKeepsGrowingWhenTheRoundsStop(t *testing.T) {
 		c, now := &collector{}, time.Now()
 		require.Equal(t, map[string]float64{"agent_last_round_timestamp_seconds": 0, "agent_peer_up": 0}, scrape(t, c))
 
-		db, old := statusOf("db", volume.Protected), statusOf("old", volume.Released)
+		db, old := statusOf("db", status.Protected), statusOf("old", status.Released)
 		db.Interval, db.Copy, db.VerificationDue = "5m", &rbd.DataTime{Time: now}, now
 		db.Verification = &volume.Verification{Result: volume.Different, Time: now}
 		db.IsOutdatedInUse, old.IsHidden = true, true
 		old.Released = &pvc.Release{Since: now}
-		c.set(volume.AgentReport{Volumes: []volume.AgentStatus{db, old}, PeerErr: errors.ErrUnsupported}, now)
+		c.set(Report{Volumes: []VolumeStatus{db, old}, PeerErr: errors.ErrUnsupported}, now)
 		time.Sleep(time.Hour)
 		at := float64(now.Unix())
 		require.Equal(t, map[string]float64{
@@ -77,18 +78,18 @@ func TestEventIsOnlyRepeatedBeforeItExpires(t *testing.T) {
 	began := time.Now()
 	for _, step := range []struct {
 		minute int
-		status volume.AgentStatus
+		volume VolumeStatus
 		events int
 	}{
-		{0, statusOf("db", volume.Pending), 0},
-		{1, statusOf("db", volume.Unprotected, "the pool has 1.5Gi free"), 1},
-		{2, statusOf("db", volume.Unprotected, "the pool has 1Gi free"), 1},
-		{3, statusOf("db", volume.Problem, "the namespace is missing"), 2},
-		{52, statusOf("db", volume.Problem, "the namespace is missing"), 2},
-		{54, statusOf("db", volume.Problem, "the namespace is missing"), 3},
-		{200, statusOf("db", volume.Protected), 3},
+		{0, statusOf("db", status.Pending), 0},
+		{1, statusOf("db", status.Unprotected, "the pool has 1.5Gi free"), 1},
+		{2, statusOf("db", status.Unprotected, "the pool has 1Gi free"), 1},
+		{3, statusOf("db", status.Problem, "the namespace is missing"), 2},
+		{52, statusOf("db", status.Problem, "the namespace is missing"), 2},
+		{54, statusOf("db", status.Problem, "the namespace is missing"), 3},
+		{200, statusOf("db", status.Protected), 3},
 	} {
-		n.notify(t.Context(), []volume.AgentStatus{step.status}, began.Add(time.Duration(step.minute)*time.Minute))
+		n.notify(t.Context(), []VolumeStatus{step.volume}, began.Add(time.Duration(step.minute)*time.Minute))
 		events := &corev1.EventList{}
 		require.NoError(t, n.client.List(t.Context(), events))
 		require.Len(t, events.Items, step.events, fmt.Sprint("minute ", step.minute))

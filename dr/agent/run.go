@@ -19,7 +19,6 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
-	"github.com/rook-clusterset/rook-clusterset/plugin/volume"
 )
 
 // run serves the metrics and does the agent's work until the context ends.
@@ -40,8 +39,8 @@ func (o *options) run(ctx context.Context, objects client.Client, log *slog.Logg
 	peer := newPeerConnection(filepath.Join(configs, "peer"))
 	defer local.close()
 	defer peer.close()
-	agent := &volume.Agent{
-		AgentOptions: o.AgentOptions, Client: objects, Print: func(line string) { log.Info(line) },
+	agent := &Agent{
+		Options: o.Options, Client: objects, Print: func(line string) { log.Info(line) },
 		Local: local.caller(), Peer: peer.caller(),
 	}
 	mons := &peerMons{pool: rbd.Pool{Name: o.Pools[0], Call: agent.Local}}

@@ -20,9 +20,16 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/dr/failover"
+	"github.com/rook-clusterset/rook-clusterset/dr/protect"
+	"github.com/rook-clusterset/rook-clusterset/dr/prune"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/resync"
 	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
+	"github.com/rook-clusterset/rook-clusterset/dr/unprotect"
+	"github.com/rook-clusterset/rook-clusterset/dr/verify"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
@@ -87,7 +94,7 @@ func Suggest(volume *cobra.Command, word string) error {
 
 func protectCommand() *cobra.Command {
 	var o volumeOptions
-	var protect ProtectOptions
+	var choices protect.Options
 	var interval string
 	cmd := &cobra.Command{
 		Use:   "protect FROM TO [PVC...]",
@@ -104,27 +111,29 @@ func protectCommand() *cobra.Command {
 	}
 	cmd.Flags().StringVar(&interval, "interval", "",
 		"time between snapshots, which determines the RPO; defaults to the annotation of the PVC or its namespace, "+
-			"the volume's current interval, or "+defaultInterval.String())
-	cmd.Flags().StringVar(&protect.StorageClass, "storage-class", "",
+			"the volume's current interval, or "+volume.DefaultInterval.String())
+	cmd.Flags().StringVar(&choices.StorageClass, "storage-class", "",
 		"StorageClass in the second cluster to take the CSI driver and Secrets from, if several use the pool")
-	cmd.Flags().BoolVar(&protect.Flatten, "flatten", false,
+	cmd.Flags().BoolVar(&choices.Flatten, "flatten", false,
 		"give a PVC that is a clone or was restored from a snapshot its own copy of the data, so that it can be "+
 			"mirrored")
-	cmd.Flags().BoolVar(&protect.OnlyProtected, "only-protected", false,
+	cmd.Flags().BoolVar(&choices.OnlyProtected, "only-protected", false,
 		"skip the PVCs that haven't been protected before; use this after you have rebuilt the second cluster")
 	o.CompleteFlag(cmd, "storage-class", cluster.StorageClassNames)
-	return o.changes(cmd, func(ctx context.Context, options Options, contexts []string) (Report, error) {
-		if protect.Interval = rbd.ParseInterval(interval); interval != "" && protect.Interval == 0 {
-			return Report{}, fmt.Errorf("--interval is %q, but it must be in minutes, hours or days, such as 5m, "+
-				"2h or 1d", interval)
-		}
-		return Protect(ctx, options, o.open(contexts[0]), o.open(contexts[1]), protect), nil
-	})
+	return o.withPVCSelection(cmd,
+		func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
+			if choices.Interval = rbd.ParseInterval(interval); interval != "" && choices.Interval == 0 {
+				return volume.Report{},
+					fmt.Errorf("--interval is %q, but it must be in minutes, hours or days, such as 5m, "+
+						"2h or 1d", interval)
+			}
+			return protect.Run(ctx, options, o.open(contexts[0]), o.open(contexts[1]), choices), nil
+		})
 }
 
 func verifyCommand() *cobra.Command {
 	var o volumeOptions
-	var verify VerifyOptions
+	var choices verify.Options
 	cmd := &cobra.Command{
 		Use:   "verify CONTEXT1 CONTEXT2 [PVC...]",
 		Short: "Check that the copies have the right data, and repair them",
@@ -139,16 +148,17 @@ func verifyCommand() *cobra.Command {
 			"for any other error.",
 		Example: "  " + output.Program + " volume verify east west -A --max-rate 100Mi",
 	}
-	cmd.Flags().BoolVar(&verify.Repair, "repair", false, "repair the copies that differ from their originals")
-	cmd.Flags().BoolVar(&verify.FillZeroed, "fill-zeroed", false,
+	cmd.Flags().BoolVar(&choices.Repair, "repair", false, "repair the copies that differ from their originals")
+	cmd.Flags().BoolVar(&choices.FillZeroed, "fill-zeroed", false,
 		"with --repair, also write the ranges that are zero in the original; this allocates trimmed space again")
 	o.addMaxRate(cmd)
-	return o.changes(cmd, func(ctx context.Context, options Options, contexts []string) (Report, error) {
-		if verify.FillZeroed && !verify.Repair {
-			return Report{}, errors.New("--fill-zeroed only works together with --repair")
-		}
-		return Verify(ctx, options, o.open(contexts[0]), o.open(contexts[1]), verify), nil
-	})
+	return o.withPVCSelection(cmd,
+		func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
+			if choices.FillZeroed && !choices.Repair {
+				return volume.Report{}, errors.New("--fill-zeroed only works together with --repair")
+			}
+			return verify.Run(ctx, options, o.open(contexts[0]), o.open(contexts[1]), choices), nil
+		})
 }
 
 func failoverCommand() *cobra.Command {
@@ -186,27 +196,31 @@ func failoverCommand() *cobra.Command {
 	cmd.Flags().StringVar(&released, "released", "",
 		"what to do with volumes whose PVC has been deleted: move or leave")
 	_ = cmd.RegisterFlagCompletionFunc("released",
-		cobra.FixedCompletions([]string{string(MoveReleased), string(LeaveReleased)},
+		cobra.FixedCompletions([]string{string(volume.MoveReleased), string(volume.LeaveReleased)},
 			cobra.ShellCompDirectiveNoFileComp))
 	o.addMaxRate(cmd)
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
-	return o.changes(cmd, func(ctx context.Context, options Options, contexts []string) (Report, error) {
-		options.Released = ReleasedChoice(released)
-		switch {
-		case !slices.Contains([]ReleasedChoice{DecideByTime, MoveReleased, LeaveReleased}, options.Released):
-			return Report{}, fmt.Errorf("--released is %q, but it must be move or leave", released)
-		case force && waitsForStop:
-			return Report{}, errors.New("--wait-for-stop is for a planned failover, so it doesn't work with --force")
-		case options.MaxRate > 0 && !waitsForStop:
-			return Report{}, errors.New("--max-rate only works together with --wait-for-stop")
-		}
-		from, to := o.open(contexts[0]), o.open(contexts[1])
-		options.SkipComparison, options.WaitsForStop = skipComparison, waitsForStop
-		if force {
-			return ForceFailover(ctx, options, from, to), nil
-		}
-		return Failover(ctx, options, from, to), nil
-	})
+	return o.withPVCSelection(cmd,
+		func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
+			options.Released = volume.ReleasedChoice(released)
+			switch {
+			case !slices.Contains(
+				[]volume.ReleasedChoice{volume.DecideByTime, volume.MoveReleased, volume.LeaveReleased},
+				options.Released):
+				return volume.Report{}, fmt.Errorf("--released is %q, but it must be move or leave", released)
+			case force && waitsForStop:
+				return volume.Report{},
+					errors.New("--wait-for-stop is for a planned failover, so it doesn't work with --force")
+			case options.MaxRate > 0 && !waitsForStop:
+				return volume.Report{}, errors.New("--max-rate only works together with --wait-for-stop")
+			}
+			from, to := o.open(contexts[0]), o.open(contexts[1])
+			options.SkipComparison, options.WaitsForStop = skipComparison, waitsForStop
+			if force {
+				return failover.Forced(ctx, options, from, to), nil
+			}
+			return failover.Planned(ctx, options, from, to), nil
+		})
 }
 
 func resyncCommand() *cobra.Command {
@@ -229,14 +243,15 @@ func resyncCommand() *cobra.Command {
 	cluster.CompleteWithContexts(cmd, "discard")
 	cmd.Flags().BoolVar(&isPermanent, "permanently", false, "discard images even if Ceph won't keep them in the trash")
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
-	return o.changes(cmd, func(ctx context.Context, options Options, contexts []string) (Report, error) {
-		i := slices.Index(contexts, discard)
-		if i < 0 {
-			return Report{}, fmt.Errorf("choose which version to discard with --discard %s "+
-				"or --discard %s", contexts[0], contexts[1])
-		}
-		return Resync(ctx, options, o.open(contexts[1-i]), o.open(discard), isPermanent), nil
-	})
+	return o.withPVCSelection(cmd,
+		func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
+			i := slices.Index(contexts, discard)
+			if i < 0 {
+				return volume.Report{}, fmt.Errorf("choose which version to discard with --discard %s "+
+					"or --discard %s", contexts[0], contexts[1])
+			}
+			return resync.Run(ctx, options, o.open(contexts[1-i]), o.open(discard), isPermanent), nil
+		})
 }
 
 func unprotectCommand() *cobra.Command {
@@ -252,9 +267,10 @@ func unprotectCommand() *cobra.Command {
 		Example: "  " + output.Program + " volume unprotect east west -n shop data",
 	}
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
-	return o.changes(cmd, func(ctx context.Context, options Options, contexts []string) (Report, error) {
-		return Unprotect(ctx, options, o.open(contexts[0]), o.open(contexts[1])), nil
-	})
+	return o.withPVCSelection(cmd,
+		func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
+			return unprotect.Run(ctx, options, o.open(contexts[0]), o.open(contexts[1])), nil
+		})
 }
 
 func pruneCommand() *cobra.Command {
@@ -271,9 +287,10 @@ func pruneCommand() *cobra.Command {
 		Example: "  " + output.Program + " volume prune east west -n shop --all",
 	}
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
-	return o.changes(cmd, func(ctx context.Context, options Options, contexts []string) (Report, error) {
-		return Prune(ctx, options, o.open(contexts[0]), o.open(contexts[1])), nil
-	})
+	return o.withPVCSelection(cmd,
+		func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
+			return prune.Run(ctx, options, o.open(contexts[0]), o.open(contexts[1])), nil
+		})
 }
 
 func (o *volumeOptions) addSelection(cmd *cobra.Command) {
@@ -354,19 +371,19 @@ func (o *volumeOptions) selectionIn(contexts, names []string) (s pvc.Selection, 
 	return s, nil
 }
 
-// changes adds the flags and the output that all commands share that change volumes. do only returns an error for a
-// wrong flag.
-func (o *volumeOptions) changes(
-	cmd *cobra.Command, do func(ctx context.Context, options Options, contexts []string) (Report, error),
+// withPVCSelection adds the flags and the output that all commands share that change volumes. do only returns an error
+// for a wrong flag.
+func (o *volumeOptions) withPVCSelection(
+	cmd *cobra.Command, do func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error),
 ) *cobra.Command {
 	o.addSelection(cmd)
-	return o.runs(cmd, o.selection, do)
+	return o.withRunFlags(cmd, o.selection, do)
 }
 
-// runs is changes for a command that selects its volumes in its own way.
-func (o *volumeOptions) runs(
+// withRunFlags is changes for a command that selects its volumes in its own way.
+func (o *volumeOptions) withRunFlags(
 	cmd *cobra.Command, selectionOf func(args []string) (pvc.Selection, error),
-	do func(ctx context.Context, options Options, contexts []string) (Report, error),
+	do func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error),
 ) *cobra.Command {
 	cmd.Flags().BoolVar(&o.dryRun, "dry-run", false, "check the volumes and print what would change, without "+
 		"changing anything")
@@ -389,7 +406,7 @@ func (o *volumeOptions) runs(
 			terminal = cmd.ErrOrStderr()
 		}
 		var printing sync.Mutex
-		report, err := do(toolbox.WithRequestTimeout(cmd.Context(), o.requestTimeout), Options{
+		report, err := do(toolbox.WithRequestTimeout(cmd.Context(), o.requestTimeout), volume.Options{
 			Selection: selection, DryRun: o.dryRun, Timeout: o.timeout, Interval: 2 * time.Second,
 			Verbose: o.verbose, MaxRate: maxRate, Holder: holder(cmd, contexts),
 			Confirm: func(question string) error { return o.confirm(cmd, terminal, question) },
@@ -399,7 +416,7 @@ func (o *volumeOptions) runs(
 				defer printing.Unlock()
 				output.PrintText(terminal, "", line)
 			},
-			Warn: func(warning advice.Warning) {
+			PrintWarning: func(warning advice.Warning) {
 				printing.Lock()
 				defer printing.Unlock()
 				output.Warn(terminal, warning)
@@ -409,7 +426,7 @@ func (o *volumeOptions) runs(
 		if err != nil {
 			return err
 		}
-		return printReport(cmd, format, report)
+		return PrintReport(cmd, format, report)
 	}
 	return cmd
 }
@@ -474,7 +491,7 @@ func prompt(cmd *cobra.Command, terminal io.Writer, text string) (string, error)
 }
 
 // open returns a cluster that counts as down if the kubeconfig lacks its context.
-func (o *volumeOptions) open(name string) (c Cluster) {
+func (o *volumeOptions) open(name string) (c volume.Cluster) {
 	c.Name = name
 	c.Client, c.RBD, c.Err = plainClients(o.TwoContexts, name, o.requestTimeout)
 	return c

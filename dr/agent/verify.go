@@ -1,0 +1,166 @@
+package agent
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/verify"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+// The agent verifies a volume in the cluster where it is primary, because only that one can repair it. The other agent
+// takes the result over in its next round.
+
+const (
+	// verifyRetryDelay is how long a volume waits after a verification that has failed or has found damage.
+	verifyRetryDelay = time.Hour
+	// verifyTimeout is how long a verification waits for a pause between two transfers, or for a snapshot.
+	verifyTimeout = 15 * time.Minute
+	// verifyInterval is the time between two checks during such a wait.
+	verifyInterval = 5 * time.Second
+)
+
+// dueVolume is a volume that should be verified. It shares no object with a round.
+type dueVolume struct {
+	volume.Location
+
+	key   types.NamespacedName
+	pv    *corev1.PersistentVolume
+	claim *corev1.PersistentVolumeClaim
+	since time.Time
+}
+
+// attempt is the last verification of a volume since the agent has started.
+type attempt struct {
+	began, ended time.Time
+	hasFailed    bool
+}
+
+// allows returns whether a volume that is due since the given time may be verified now.
+func (a attempt) allows(since, now time.Time) bool {
+	// A round that has overlapped with the attempt doesn't know its result yet.
+	isNewlyDue := !a.hasFailed && since.After(a.began)
+	return isNewlyDue || now.Sub(a.ended) >= verifyRetryDelay
+}
+
+// queueVerifications hands the volumes that are due to VerifyNext.
+func (w *round) queueVerifications() {
+	var due []dueVolume
+	for _, t := range w.volumes {
+		since := t.status.VerificationDue
+		if last := t.status.Verification; w.Repair && last != nil && last.Result == volume.Different {
+			since = last.Time
+		}
+		if t.isVerifiable && !since.After(w.now) {
+			due = append(due, dueVolume{t.From.Location, t.Key, t.From.PV.DeepCopy(), t.From.Claim.DeepCopy(), since})
+		}
+	}
+	slices.SortStableFunc(due, func(a, b dueVolume) int { return a.since.Compare(b.since) })
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.due = due
+	maps.DeleteFunc(w.attempts, func(_ string, a attempt) bool { return w.now.Sub(a.ended) > verifyRetryDelay })
+}
+
+func (a *Agent) nextDue(now time.Time) (dueVolume, bool) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	for _, v := range a.due {
+		if a.attempts[v.Spec()].allows(v.since, now) {
+			return v, true
+		}
+	}
+	return dueVolume{}, false
+}
+
+// VerifyNext verifies the copy that has been due the longest, and repairs it if the agent may. It returns false if no
+// copy is due. The error says why the copy couldn't be compared, or that it differs.
+func (a *Agent) VerifyNext(ctx context.Context) (bool, error) {
+	began := time.Now()
+	due, isFound := a.nextDue(began)
+	if !isFound {
+		return false, nil
+	}
+	local, peer := a.newClusters()
+	v := &volume.Volume{Pair: volume.Pair{From: local.EmptySide(), To: peer.EmptySide()}}
+	v.Identify(due.key, due.key.String())
+	v.From.Location, v.To.Location = due.Location, due.Location
+	v.From.PV, v.From.Claim = due.pv, due.claim
+
+	options := a.options()
+	options.Timeout, options.Interval, options.MaxRate = verifyTimeout, verifyInterval, a.VerifyRate
+	err := options.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
+		r.Volumes = []*volume.Volume{v}
+		r.LockOnDemand = func(s *volume.Side) error { return a.lockBriefly(ctx, r, s) }
+		// Zeros are only data on a raw block volume.
+		choices := verify.Options{Repair: a.Repair, FillZeroed: pvc.IsBlock(due.pv)}
+		volume.RunSteps(ctx, r, r.Volumes, agentSteps(verify.Verifier{Runner: r, Choices: choices}))
+		return nil
+	}).Err()
+
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.attempts == nil {
+		a.attempts = map[string]attempt{}
+	}
+	a.attempts[due.Spec()] = attempt{began: began, ended: time.Now(), hasFailed: err != nil}
+	return true, err
+}
+
+// agentSteps are the steps of verify, except that each write of a repair has a lock of its own.
+func agentSteps(c verify.Verifier) []volume.Step[*volume.Volume] {
+	steps := slices.DeleteFunc(c.Steps(), func(s volume.Step[*volume.Volume]) bool { return s.Name == "lock" })
+	for i, s := range steps {
+		switch s.Name {
+		case "check":
+			steps[i].Each = func(ctx context.Context, v *volume.Volume) error { return checkFollowsOwn(ctx, v.Pair) }
+		case "rewrite":
+			steps[i].Each = func(ctx context.Context, v *volume.Volume) error {
+				for len(v.ToRewrite) > 0 {
+					if err := writeBriefly(ctx, c, v, verify.RewriteSome); err != nil {
+						return err
+					}
+				}
+				return nil
+			}
+		case "take a snapshot":
+			steps[i].Each = func(ctx context.Context, v *volume.Volume) error {
+				return writeBriefly(ctx, c, v, volume.SnapshotWhileInUse)
+			}
+		}
+	}
+	return steps
+}
+
+// writeBriefly makes one write of a repair if the copy still follows the image, and gives the lock back.
+func writeBriefly(
+	ctx context.Context, c verify.Verifier, v *volume.Volume,
+	write func(context.Context, *volume.Runner, *volume.Volume) error,
+) error {
+	defer c.Unlock()
+	if err := errors.Join(v.Refresh(ctx), v.CheckAgreement()); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, maxLockTime)
+	defer cancel()
+	return write(ctx, c.Runner, v)
+}
+
+// checkFollowsOwn reads both images, and refuses a volume unless the second one is a copy that follows the first.
+func checkFollowsOwn(ctx context.Context, p volume.Pair) error {
+	if err := errors.Join(p.To.ReadImage(ctx), p.From.ReadImage(ctx)); err != nil {
+		return err
+	}
+	if !p.From.Image.IsPrimary() {
+		return obstacle.Refuse("it is no longer primary in %s", p.From.Cluster.Name)
+	}
+	return errors.Join(p.To.CheckMirrored(), p.CheckAgreement())
+}

@@ -1,0 +1,99 @@
+package failover
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/client-go/util/exec"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+// This file has what a planned failover tells the user when it fails.
+
+// errLateClient begins the advice for volumes that a client has written to, or could write to, after their demotion.
+var errLateClient = errors.New("these volumes weren't promoted, because those writes would be lost")
+
+// explainFailure says where the volumes are and what to do next, if the command has failed after it had begun to demote
+// them.
+func (f *plannedFailover) explainFailure(ctx context.Context, moves []*move) error {
+	if f.wayBack == "" || f.DryRun || f.Report().Err() == nil {
+		return nil
+	}
+	f.showPrimaries(ctx, moves)
+	f.Summary.Flush()
+	if f.hasLateWrites {
+		return fmt.Errorf("%w. To keep them, go back: %s. Then stop any client, and fail over again",
+			errLateClient, f.wayBack)
+	}
+	if slices.ContainsFunc(moves, func(m *move) bool { return !m.From.Image.IsPrimary() }) {
+		f.Announce("To continue, run the same command again. To go back, %s.", f.wayBack)
+	}
+	return nil
+}
+
+// describeWayBack says how to take back a failover that is about to begin, without moving volumes that it didn't move.
+func describeWayBack(moves []*move) string {
+	from, to := moves[0].From.Cluster.Name, moves[0].To.Cluster.Name
+	var moving []string
+	for _, m := range moves {
+		if !m.To.Image.IsPrimary() {
+			moving = append(moving, m.Label)
+		}
+	}
+	if len(moving) == len(moves) || len(moving) == 0 {
+		return fmt.Sprintf("run the same command with %s before %s", to, from)
+	}
+	return fmt.Sprintf("run it with %s before %s for %s. The other volumes were already primary in %[1]s",
+		to, from, strings.Join(moving, ", "))
+}
+
+// lastReadTimeout keeps a cluster that is down from delaying the end of a command that has failed.
+const lastReadTimeout = 30 * time.Second
+
+// showPrimaries says where each volume is primary now. It also works after Ctrl-C.
+func (f *plannedFailover) showPrimaries(ctx context.Context, moves []*move) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastReadTimeout)
+	defer cancel()
+	// The last read of an image can be from before its demotion, so an image that can't be read now is forgotten.
+	readAgain := func(s *volume.Side) error {
+		err := s.Refresh(ctx)
+		if err != nil {
+			s.Image = rbd.Image{}
+		}
+		return err
+	}
+	errs := volume.CallConcurrently(volume.MaxParallel, moves, func(m *move) error {
+		return errors.Join(readAgain(m.To), readAgain(m.From))
+	})
+	for i, m := range moves {
+		switch where := m.Primaries(); {
+		case len(where) > 0:
+			f.Conclude(m, "now primary in %s", strings.Join(where, " and "))
+		case errs[i] != nil:
+			f.Say(m, "its state is unknown")
+		default:
+			f.Say(m, "now primary in neither cluster; no data is lost")
+		}
+	}
+}
+
+// seemsDown returns whether an error says that a cluster couldn't be reached, rather than that it has said no.
+func seemsDown(err error, cluster string) bool {
+	unreadable, isUnreadable := errors.AsType[obstacle.UnreadableError](err)
+	if !isUnreadable || unreadable.Cluster != cluster {
+		return false
+	}
+	failure, hasFailed := errors.AsType[rbd.Error](unreadable.Err)
+	exit, hasExited := errors.AsType[exec.CodeExitError](unreadable.Err)
+	hasCephAnswered := hasFailed && failure.Number != rbd.TimedOut || hasExited && exit.Code != rbd.TimedOut
+	hasAPIAnswered := volume.IsDenied(unreadable.Err) || errors.Is(unreadable.Err, toolbox.ErrMissing)
+	return !hasCephAnswered && !hasAPIAnswered && !errors.Is(unreadable.Err, context.Canceled)
+}

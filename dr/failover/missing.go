@@ -1,0 +1,62 @@
+package failover
+
+import (
+	"context"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+// warnOfMissingCopies names the selected PVCs of the lost cluster that a forced failover can't bring back. It relies on
+// what the survivor last learned, except for the PVCs that the lost cluster's API server still shows.
+func warnOfMissingCopies(
+	ctx context.Context, r *volume.Runner, lost, survivor *volume.Inventory, found []*volume.Volume,
+) {
+	images, inUse := sets.New[string](), sets.New[types.NamespacedName]()
+	for _, v := range volume.Filter(found, volume.IsProtected) {
+		if images.Insert(v.ImageSpec()); !v.To.IsRetired() && !v.From.IsRetired() {
+			inUse.Insert(v.Key)
+		}
+	}
+	_, namespaces := volume.ProtectedClaims(lost, survivor)
+	missing := volume.ClaimsWithoutCopy(ctx, lost, namespaces)
+	for _, s := range lost.MarkedSides() {
+		if s.IsClaimed() && !images.Has(s.Spec()) {
+			missing = append(missing, s.Claim)
+		}
+	}
+	for _, pool := range survivor.Pools() {
+		if info, _ := pool.PoolInfo(ctx); !info.IsMirrored() {
+			continue
+		}
+		learned, err := volume.LearnedRecords(ctx, pool)
+		if err != nil {
+			r.Warn("it is unknown whether %s had PVCs without a copy: %v", lost.Name, err)
+		}
+		missing = append(missing,
+			volume.Filter(learned.MissingClaims(), func(claim *corev1.PersistentVolumeClaim) bool {
+				// The record can be older than the protection.
+				key := client.ObjectKeyFromObject(claim)
+				return lost.Claims[key] == nil && !inUse.Has(key)
+			})...)
+	}
+	names := sets.New[string]()
+	for _, claim := range volume.Filter(missing, r.Selects) {
+		names.Insert(r.Label(client.ObjectKeyFromObject(claim)))
+	}
+	var warnings []advice.Warning
+	for _, name := range sets.List(names) {
+		warnings = append(warnings, advice.Warning{
+			Subject: name,
+			Text: fmt.Sprintf("the PVC had no copy when %s last heard from %s, so the failover can't recover it.",
+				survivor.Name, lost.Name),
+		})
+	}
+	r.WarnOfAll(warnings)
+}

@@ -1,0 +1,478 @@
+package failover
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/verify"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+// A planned failover makes the volumes primary in the other cluster without losing any data. It doesn't demote any
+// volume before all of them are unused and have a correct copy, and it doesn't promote any before all demotions have
+// arrived. So the volumes of an application move together.
+//
+// After an interruption, the same command continues, and the command with the clusters swapped goes back. These are the
+// steps, and what an interruption after each one leaves behind:
+//
+//	lock                   An entry in the ConfigMap of locks in each cluster, which expires after 30 seconds.
+//	check                  Nothing, except that it undoes a forced failover that was killed before its promotion. It
+//	                       leaves out the released volumes that stay.
+//	confirm                Nothing.
+//	retire                 The standbys of those released volumes have lost their PVCs.
+//	wait until unused      Nothing, except that a detach that had failed may have been retried.
+//	take a snapshot        One more mirror snapshot. The volume is still primary where it was, and this remains true
+//	wait for the snapshot  until the demotion.
+//	compare                The result of the comparison is recorded in both clusters.
+//	plan the repair        These steps only run if the copy differs. The ranges that differ are written to the primary
+//	check the space        image again, with the same data, and the next snapshot heals the copy.
+//	rewrite
+//	take a snapshot
+//	wait for the snapshot
+//	compare again
+//	check again            Nothing.
+//	write the objects      The PV and the PVC exist in the receiving cluster, with the right size and labels. The
+//	                       records of earlier forced failovers are gone.
+//	demote                 The volume is primary in neither cluster, so no pod can mount it. The demoted image has all
+//	wait for the demotion  data, and this remains true until the promotion.
+//	check for late writes  The result of one more comparison, of the objects that have changed since, is recorded.
+//	promote                The volume is primary in the receiving cluster, and pods can mount it there.
+//	prepare for pods       Its PVC has the size of the image, and the PV that stays behind waits for its next PVC. The
+//	                       user has seen "primary in CLUSTER". Nothing is mirrored back until the next step.
+//	schedule snapshots     The finished failover.
+
+// Planned makes the selected volumes primary in the cluster to. Both clusters have to work.
+func Planned(ctx context.Context, o volume.Options, from, to volume.Cluster) volume.Report {
+	prepared, report := preparation{decisions: newDecisions(time.Now())}, volume.Report{}
+	if o.WaitsForStop {
+		prepared, report = prepareFailover(ctx, o, from, to, prepared.decisions)
+	}
+	isOnlyPrepared := o.WaitsForStop && (o.DryRun || report.Err() != nil)
+	if !isOnlyPrepared {
+		notes := report.Notes
+		report = o.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
+			r.Notes = notes
+			f := &plannedFailover{Runner: r, decisions: prepared.decisions}
+			moves, err := f.findMoves(ctx, from, to, prepared)
+			if err != nil {
+				return err
+			}
+			volume.RunSteps(ctx, r, moves, f.steps())
+			return f.explainFailure(ctx, moves)
+		})
+	}
+	if ctx.Err() == nil && seemsDown(report.Err(), from.Name) {
+		report.Errors = append(report.Errors, fmt.Errorf("a planned failover needs both clusters, and %[1]s doesn't "+
+			"answer. If %[1]s is down, add --force, which loses the writes that haven't reached %[2]s (%[3]s)",
+			from.Name, to.Name, advice.Docs+"use/disaster.md"))
+	} else if ctx.Err() == nil && seemsDown(report.Err(), to.Name) {
+		report.Errors = append(report.Errors, fmt.Errorf("a planned failover needs both clusters, and %[2]s doesn't "+
+			"answer. The cluster that takes over comes second, so if %[2]s is down and %[1]s should take over, run "+
+			"the command with %[2]s before %[1]s, and add --force", from.Name, to.Name))
+	}
+	return report
+}
+
+type plannedFailover struct {
+	*volume.Runner
+	decisions
+
+	// staying are the released volumes that don't move.
+	staying []*volume.Volume
+	// wayBack says how to take the failover back. It is empty until the demotion begins.
+	wayBack string
+	// hasLateWrites is true if a demoted image has data that its copy lacks, or a client that can still write to it.
+	hasLateWrites bool
+}
+
+// decisions are what the user has decided so far. The failover takes them over from its preparation.
+type decisions struct {
+	// began is when the user started the command.
+	began time.Time
+	// confirmed has the risks that the user has agreed to.
+	confirmed sets.Set[string]
+	// answers says for a released volume, by its POOL/NAME, whether the user wants it to move.
+	answers map[string]bool
+}
+
+func newDecisions(now time.Time) decisions {
+	return decisions{began: now, confirmed: sets.New[string](), answers: map[string]bool{}}
+}
+
+func (f *plannedFailover) steps() []volume.Step[*move] {
+	repairs := verify.NeedsRepair[*move]
+	open := func(ctx context.Context, p volume.Pair) error { return volume.OpenPair(ctx, f.Runner, p) }
+	return []volume.Step[*move]{
+		{Name: "lock", All: volume.LockBothSides[*move](f.Runner)},
+		{Name: "check", All: f.checkAfter(open)},
+		{Name: "confirm", All: f.showAndConfirm},
+		{Name: "retire", All: f.retireStaying, When: func(*move) bool { return len(f.staying) > 0 }},
+		{Name: "wait until unused", All: f.awaitSourcesUnused, When: isLeaving},
+		{Name: "take a snapshot", Each: f.snapshot, When: isLeaving},
+		{Name: "wait for the snapshot", Each: volume.ForVolume[*move](f.Runner, volume.CheckSnapshot), When: isLeaving},
+		{Name: "compare", All: f.compare, When: f.isCompared, NeedsWrites: true},
+		{Name: "plan the repair", Each: f.planFullRepair, When: f.isCompared, NeedsWrites: true},
+		{Name: "check the space", All: verify.CheckRepairSpace[*move], When: repairs},
+		{Name: "rewrite", Each: volume.ForVolume[*move](f.Runner, verify.Rewrite), When: repairs},
+		{Name: "take a snapshot", Each: f.snapshot, When: repairs},
+		{Name: "wait for the snapshot", Each: volume.ForVolume[*move](f.Runner, volume.CheckSnapshot), When: repairs},
+		{Name: "compare again", All: f.checkHealed, When: repairs},
+		{Name: "check again", All: f.awaitSourcesUnused, When: isLeaving},
+		{Name: "write the objects", Each: f.writePeerObjects},
+		{Name: "demote", All: f.demote},
+		{Name: "wait for the demotion", Each: f.checkDemotion, NeedsWrites: true},
+		{Name: "check for late writes", All: f.checkLateWrites, When: (*move).isBetweenClusters, NeedsWrites: true},
+		{Name: "promote", Each: f.promote, IsIndependent: true},
+		{Name: "prepare for pods", Each: f.handToPods, NeedsWrites: true, IsIndependent: true},
+		{Name: "schedule snapshots", Each: f.schedule, IsIndependent: true},
+	}
+}
+
+// move is the planned failover of one volume.
+type move struct {
+	*volume.Volume
+
+	// wasPrimary is true if the image was primary in the first cluster when the command began. It is false if an
+	// earlier run has already demoted it.
+	wasPrimary bool
+	// interval is the snapshot interval that the image gets in the receiving cluster.
+	interval rbd.Interval
+}
+
+// findMoves returns the selected volumes, with what the preparation has found out about their data.
+func (f *plannedFailover) findMoves(
+	ctx context.Context, from, to volume.Cluster, prepared preparation,
+) ([]*move, error) {
+	volumes, err := volume.FindPairs(ctx, f.Runner, from, to, "", volume.IsProtected)
+	var moves []*move
+	for _, v := range volumes {
+		if earlier := prepared.volumes[v.ImageSpec()]; earlier != nil {
+			v.Comparison, v.Notes = earlier.Comparison, earlier.Notes
+			// Two Ceph clusters can have images of the same name, which must not share a comparison.
+			delete(prepared.volumes, v.ImageSpec())
+		}
+		moves = append(moves, &move{Volume: v})
+	}
+	return moves, err
+}
+
+func isLeaving(m *move) bool { return m.wasPrimary }
+
+func (f *plannedFailover) isCompared(m *move) bool { return m.wasPrimary && !f.SkipComparison }
+
+// isBetweenClusters returns whether the image has been demoted in the first cluster, and not promoted in the second.
+func (m *move) isBetweenClusters() bool {
+	return m.From.Image.Phase() == rbd.Demoted && !m.To.Image.IsPrimary()
+}
+
+// checkAfter returns the step that reads both images with the given function, and then checks them.
+func (f *plannedFailover) checkAfter(
+	read func(context.Context, volume.Pair) error,
+) func(context.Context, []*move) error {
+	return func(ctx context.Context, moves []*move) error {
+		if err := volume.ForEach(moves, func(m *move) error { return read(ctx, m.Pair) }); err != nil {
+			return err
+		}
+		if err := f.chooseReleased(moves); err != nil {
+			return err
+		}
+		moves = volume.Filter(moves, (*move).IsActive)
+		receivers := volume.ObjectsOf(volume.Destinations(moves))
+		return volume.ForEach(moves, func(m *move) error {
+			m.wasPrimary = m.From.Image.IsPrimary()
+			return f.check(ctx, m, receivers)
+		})
+	}
+}
+
+// chooseReleased leaves out the released volumes that don't move.
+func (f *plannedFailover) chooseReleased(moves []*move) error {
+	for _, m := range moves {
+		m.Release = m.FindRelease(time.Now())
+	}
+	var errs []error
+	for _, m := range volume.Filter(moves, func(m *move) bool { return m.Release != nil }) {
+		isMoving, err := f.isMoving(m.Volume)
+		switch {
+		case err != nil:
+			errs = append(errs, volume.FailureOf(m, err))
+		case isMoving:
+			f.Say(m, "%s, and it gets a new one in %s", m.DescribeDeletion(), m.To.Cluster.Name)
+		default:
+			f.staying = append(f.staying, m.Volume)
+		}
+	}
+	return errors.Join(append(errs, volume.LeaveBehind(f.Runner, f.staying, len(moves)))...)
+}
+
+// isMoving decides about a released volume, and asks the user if the time of the release is unknown.
+func (f *plannedFailover) isMoving(v *volume.Volume) (bool, error) {
+	staysWhereItIs := v.To.Image.IsPrimary() && f.Released != volume.MoveReleased
+	if volume.IsSuperseded(f.Runner, v) || staysWhereItIs {
+		return false, nil
+	}
+	choice := volume.ChooseForRelease(f.Released, *v.Release, f.began)
+	if choice != volume.DecideByTime {
+		return choice == volume.MoveReleased, nil
+	}
+	if answer, isAnswered := f.answers[v.ImageSpec()]; isAnswered {
+		return answer, nil
+	}
+	answer, err := f.Ask(fmt.Sprintf("%s: %s. If that was to stop the application, the volume should move. If the "+
+		"application had given it up before, it should stay. Move it to %s?", v.Label, v.DescribeDeletion(),
+		v.To.Cluster.Name))
+	if err != nil {
+		return false, obstacle.Refuse("%s, so it is unclear whether the application still needs it. Decide with "+
+			"--released=move or --released=leave", v.DescribeDeletion())
+	}
+	f.answers[v.ImageSpec()] = answer
+	return answer, nil
+}
+
+func (f *plannedFailover) retireStaying(ctx context.Context, _ []*move) error {
+	return volume.Retire(ctx, f.Runner,
+		volume.Filter(f.staying, func(v *volume.Volume) bool { return v.From.Image.IsPrimary() }))
+}
+
+// check refuses a volume that a pod couldn't use after the failover. receivers are all volumes that move.
+func (f *plannedFailover) check(ctx context.Context, m *move, receivers []*pvc.Volume) error {
+	if err := errors.Join(m.From.CheckMirrored(), m.To.CheckMirrored(), m.CheckNotSplit()); err != nil {
+		return err
+	}
+	if f.SkipComparison && !m.To.Image.IsPrimary() {
+		last, err := volume.LastVerification(ctx, m.Sides()...)
+		if err != nil {
+			return err
+		}
+		if last != nil && last.Result == volume.Different {
+			return obstacle.Refuse("its copy was found to be damaged at %s. Leave out --skip-comparison, so that the "+
+				"failover repairs it", last.Time.Format(time.RFC3339))
+		}
+	}
+	if err := m.To.CheckOneVolumePerClaim(receivers); err != nil {
+		return err
+	}
+	if err := m.To.CheckClaimable(ctx); err != nil {
+		return err
+	}
+	return volume.CheckUsable(ctx, m.To, m.From)
+}
+
+// showAndConfirm asks once if a whole site moves, if a PVC stays behind, or if nothing will be mirrored back. It
+// doesn't ask again for what the user has confirmed during the preparation.
+func (f *plannedFailover) showAndConfirm(ctx context.Context, moves []*move) error {
+	risks := sets.New[string]()
+	for _, v := range f.Volumes {
+		switch {
+		case v.Protection == volume.Protected || !v.From.HasClaim():
+		case v.LacksCopy:
+			risks.Insert(v.Label + " stays")
+			v.IsSkipped, v.Conclusion = true, v.Reason.Error()
+			f.WarnOf(v, "it stays in %s, because %v", v.From.Cluster.Name, v.Reason)
+		default:
+			f.Skip(v, "%v", v.Reason)
+		}
+	}
+	unconfirmed := volume.Filter(f.staying, func(v *volume.Volume) bool {
+		_, isAnswered := f.answers[v.ImageSpec()]
+		return v.From.Image.IsPrimary() && f.Released == volume.DecideByTime && !isAnswered
+	})
+	for _, v := range unconfirmed {
+		risks.Insert(v.ImageSpec() + " stays")
+	}
+	leaving := volume.Filter(moves, isLeaving)
+	err := volume.ForEach(leaving, func(m *move) error { return m.From.CheckReceives(ctx) })
+	if obstacle.IsRefused(err) {
+		risks.Insert("one-way")
+		f.Announce("The mirror is one-way: after the failover, these volumes won't have a second copy, and you can't " +
+			"fail them back.")
+	} else if err != nil {
+		return err
+	}
+	if isWholeSite := f.Namespace == ""; isWholeSite {
+		for _, m := range leaving {
+			risks.Insert(m.Label + " moves")
+		}
+	}
+	if len(leaving)+len(unconfirmed) == 0 || f.confirmed.IsSuperset(risks) {
+		return nil
+	}
+	f.confirmed.Insert(risks.UnsortedList()...)
+	for _, m := range leaving {
+		f.Say(m, "will move to %s", m.To.Cluster.Name)
+	}
+	return f.RequireConfirmation(fmt.Sprintf("Fail these volumes over to %s?", moves[0].To.Cluster.Name))
+}
+
+func (f *plannedFailover) awaitSourcesUnused(ctx context.Context, moves []*move) error {
+	return volume.AwaitUnused(ctx, f.Runner, volume.Sources(moves))
+}
+
+// snapshot takes a snapshot whose arrival proves that the mirror works. Sending most of the data now also shortens the
+// time in which neither image is primary.
+func (f *plannedFailover) snapshot(ctx context.Context, m *move) error {
+	return volume.TakeSnapshot(ctx, f.Runner, m.From)
+}
+
+// compare has no rate limit, because the application is down.
+func (f *plannedFailover) compare(ctx context.Context, moves []*move) error {
+	return verify.CompareCopies(ctx, f.Runner, moves, 0)
+}
+
+// planFullRepair also chooses the zeroed ranges, because the promoted image has to equal the old one byte for byte.
+func (f *plannedFailover) planFullRepair(_ context.Context, m *move) error {
+	verify.PlanRepair(f.Runner, m.Volume, true)
+	return nil
+}
+
+func (f *plannedFailover) checkHealed(ctx context.Context, moves []*move) error {
+	return f.checkEqual(ctx, moves, func(m *move) error { return verify.ErrStillDifferent(m.Volume) })
+}
+
+// checkEqual compares the volumes, and returns the refusal for each one whose images differ in any way.
+func (f *plannedFailover) checkEqual(ctx context.Context, moves []*move, refusal func(*move) error) error {
+	err := f.compare(ctx, moves)
+	different := volume.Filter(moves, func(m *move) bool { return len(m.Comparison.Differences) > 0 })
+	return errors.Join(err, volume.ForEach(different, refusal))
+}
+
+func (f *plannedFailover) writePeerObjects(ctx context.Context, m *move) error {
+	if err := volume.WriteObjects(ctx, f.Runner, m.Pair, volume.IntervalToKeep(ctx, m.Pair)); err != nil {
+		return err
+	}
+	if !m.wasPrimary {
+		return nil
+	}
+	return f.forgetForcedFailovers(ctx, m.Pair)
+}
+
+// forgetForcedFailovers removes the records of forced failovers from a volume whose images agree. The record of one
+// that was given up would make the next promotion look forced.
+func (f *plannedFailover) forgetForcedFailovers(ctx context.Context, p volume.Pair) error {
+	for _, s := range p.Sides() {
+		if err := volume.RemoveAnnotation(ctx, f.Runner, s, v1alpha1.ForcedFailoverAnnotation); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (f *plannedFailover) demote(ctx context.Context, moves []*move) error {
+	f.wayBack = describeWayBack(moves)
+	return volume.ForEach(moves, func(m *move) error {
+		if !m.wasPrimary {
+			return nil
+		}
+		return volume.ChangeMirroring(ctx, f.Runner, m.From, "demote the image", "demote")
+	})
+}
+
+// checkDemotion reads both images. It returns nil if the receiving image is already primary, or if it has all data and
+// can be promoted.
+func (f *plannedFailover) checkDemotion(ctx context.Context, m *move) error {
+	if m.To.Image.Phase() == rbd.Demoted {
+		// The promotion of an interrupted failover can still be running in the other toolbox.
+		if err := m.From.CheckNoClient(ctx); err != nil {
+			return err
+		}
+	}
+	if err := m.Refresh(ctx); err != nil {
+		return err
+	}
+	if err := m.CheckNotSplit(); err != nil {
+		return err
+	}
+	if m.To.Image.IsPrimary() {
+		return nil
+	}
+	from, to := m.From.Image, m.To.Image
+	switch from.Phase() {
+	case rbd.Restoring, rbd.Promoting, rbd.Primary:
+		return obstacle.Refuse("another client has promoted it in %s again", m.From.Cluster.Name)
+	case rbd.Orphaned, rbd.Hidden:
+		return obstacle.Refuse("a forced promotion has begun in %s: finish it with --force", m.From.Cluster.Name)
+	case rbd.FirstCopy, rbd.CompleteCopy, rbd.HalfCopied:
+		if to.Phase() == rbd.Demoted {
+			// The first cluster was never promoted, so this failover takes back a demotion.
+			return nil
+		}
+	case rbd.Demoted:
+		if to.Phase() != rbd.CompleteCopy || to.Newest().Namespace.PrimaryID != from.Newest().ID {
+			break
+		}
+		// A daemon that still works on the image would delete a snapshot that the other cluster needs, which ends in a
+		// split-brain (seen with Ceph 20.2.4).
+		if to.Report.State != rbd.BothDemoted {
+			return m.AwaitsTransfer(ctx, "has the last snapshot, but hasn't confirmed the demotion yet")
+		}
+		return nil
+	case rbd.Absent, rbd.Unmirrored, rbd.Unlinked, rbd.Journaled:
+		return m.From.CheckMirrored()
+	}
+	return m.AwaitsTransfer(ctx, "hasn't received the last snapshot yet")
+}
+
+// checkLateWrites refuses demoted images that have data which their copies lack.
+func (f *plannedFailover) checkLateWrites(ctx context.Context, moves []*move) error {
+	err := checkNoLateWrites(ctx, f.Runner, volume.Sources(moves))
+	if err == nil && !f.SkipComparison {
+		// A client can have come and gone since the comparison, or an earlier run has demoted the image. It can't be
+		// repaired until it is primary again.
+		err = f.checkEqual(ctx, moves, func(m *move) error {
+			return obstacle.Refuse("the copy in %s lacks some of the writes in %s, although Ceph reports it as "+
+				"complete", m.To.Cluster.Name, m.From.Cluster.Name)
+		})
+	}
+	f.hasLateWrites = obstacle.IsRefused(err)
+	return err
+}
+
+func (f *plannedFailover) promote(ctx context.Context, m *move) error {
+	if !f.DryRun {
+		// The check for late writes can have taken long.
+		if err := f.checkDemotion(ctx, m); err != nil {
+			return err
+		}
+	}
+	if m.To.Image.IsPrimary() {
+		m.interval = m.To.CurrentInterval(ctx)
+		// An earlier promotion can have been killed.
+		if err := m.To.ReadImage(ctx); err != nil {
+			return err
+		}
+		return m.To.CheckWritable()
+	}
+	m.interval = m.To.Interval()
+	if err := f.forgetForcedFailovers(ctx, m.Pair); err != nil {
+		return err
+	}
+	return volume.ChangeMirroring(ctx, f.Runner, m.To, "promote the image", "promote")
+}
+
+// handToPods tells the user that the volume is ready, and removes what could delay its pods now or after a failback.
+func (f *plannedFailover) handToPods(ctx context.Context, m *move) error {
+	f.Conclude(m, "primary in %s", m.To.Cluster.Name)
+	volume.PrepareForPods(ctx, f.Runner, m.To)
+	if err := m.From.Reserve(ctx, f.Writer(m.From), m.From.UnusedAnnotation()); err != nil {
+		f.WarnOf(m, "%v", err)
+	}
+	return nil
+}
+
+// schedule gives the image its snapshot schedule, and checks that nobody has deleted its PVC in the meantime.
+func (f *plannedFailover) schedule(ctx context.Context, m *move) error {
+	err := volume.EnsureSchedule(ctx, f.Runner, m.To, m.interval)
+	if f.DryRun {
+		return err
+	}
+	return errors.Join(err, m.To.CheckStillClaimed(ctx))
+}

@@ -1,0 +1,129 @@
+package failover
+
+import (
+	"context"
+	"slices"
+	"sync"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/verify"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+// With --wait-for-stop, a planned failover does its long work while the application still runs. This preparation makes
+// the checks, compares and repairs the copies, and waits until the user has stopped the application. The ordinary
+// failover in failover.go then starts from the beginning, but only reads the objects that have changed since.
+//
+// The preparation only holds the lock while it writes, and only in the cluster where the volumes are primary, so it
+// never holds up a forced failover. Whenever it is interrupted, the volumes are still primary where they were, and have
+// the same data. It can have taken snapshots, healed copies and recorded the result of the comparison.
+
+// preparation is what the failover takes over from its preparation.
+type preparation struct {
+	// volumes has the volumes by their POOL/NAME.
+	volumes   map[string]*volume.Volume
+	decisions decisions
+}
+
+// prepareFailover returns when the application has stopped.
+func prepareFailover(
+	ctx context.Context, o volume.Options, from, to volume.Cluster, d decisions,
+) (preparation, volume.Report) {
+	prepared := preparation{volumes: map[string]*volume.Volume{}, decisions: d}
+	report := o.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
+		f := &plannedFailover{Runner: r, decisions: d}
+		moves, err := f.findMoves(ctx, from, to, preparation{})
+		if err != nil {
+			return err
+		}
+		volume.RunSteps(ctx, r, moves, f.preparationSteps())
+		for _, m := range moves {
+			prepared.volumes[m.ImageSpec()] = m.Volume
+		}
+		return nil
+	})
+	return prepared, report
+}
+
+func (f *plannedFailover) preparationSteps() []volume.Step[*move] {
+	repairs := verify.NeedsRepair[*move]
+	inspect := func(ctx context.Context, p volume.Pair) error { return p.Inspect(ctx) }
+	compare := func(ctx context.Context, moves []*move) error {
+		return verify.CompareCopies(ctx, f.Runner, moves, f.MaxRate)
+	}
+	return []volume.Step[*move]{
+		{Name: "check", All: f.checkAfter(inspect)},
+		{Name: "confirm", All: f.showAndConfirm},
+		{Name: "lock", All: volume.LockSources[*move](f.Runner), When: isLeaving},
+		{Name: "take a snapshot", Each: volume.ForVolume[*move](f.Runner, volume.SnapshotWhileInUse), When: isLeaving},
+		{Name: "unlock", All: volume.Unlock[*move](f.Runner)},
+		{Name: "wait for the snapshot", Each: volume.ForVolume[*move](f.Runner, volume.CheckSnapshot), When: isLeaving},
+		{Name: "compare", All: compare, When: f.isCompared, NeedsWrites: true},
+		{Name: "plan the repair", Each: f.planFullRepair, When: f.isCompared, NeedsWrites: true},
+		{Name: "check the space", All: verify.CheckRepairSpace[*move], When: repairs},
+		{Name: "postpone repairs", Each: f.postponeUnproven, When: repairs},
+		{Name: "lock", All: volume.LockSources[*move](f.Runner), When: repairs},
+		{Name: "rewrite", Each: volume.ForVolume[*move](f.Runner, verify.Rewrite), When: repairs},
+		{Name: "take a snapshot", Each: volume.ForVolume[*move](f.Runner, volume.SnapshotWhileInUse), When: repairs},
+		{Name: "unlock", All: volume.Unlock[*move](f.Runner)},
+		{Name: "wait for the snapshot", Each: volume.ForVolume[*move](f.Runner, volume.CheckSnapshot), When: repairs},
+		{Name: "compare again", All: compare, When: repairs},
+		{Name: "check the repair", Each: f.checkRepaired, When: repairs, NeedsWrites: true},
+		{Name: "wait for the stop", All: f.awaitStop, When: isLeaving, NeedsWrites: true},
+	}
+}
+
+// postponeUnproven leaves the repair of a volume to the failover if it isn't known to be safe while the volume is in
+// use.
+func (f *plannedFailover) postponeUnproven(_ context.Context, m *move) error {
+	if kind := verify.UnprovenKind(m.From); kind != "" {
+		f.WarnOf(m, "%s can only be repaired while it is unused, so up to %s will be copied after the "+
+			"application has stopped", kind, volume.FormatBytes(m.RepairSize))
+		m.ToRewrite, m.RepairSize = nil, 0
+	}
+	return nil
+}
+
+// checkRepaired keeps the user from stopping the application for a failover that would refuse the copy.
+func (f *plannedFailover) checkRepaired(_ context.Context, m *move) error {
+	if verify.HasFailedToHeal(m.Volume) {
+		return verify.ErrStillDifferent(m.Volume)
+	}
+	return nil
+}
+
+// awaitStop waits until the volumes are unused, apart from a failed detach, which only the failover may retry.
+func (f *plannedFailover) awaitStop(ctx context.Context, moves []*move) error {
+	f.Summary.Flush()
+	cluster := moves[0].From.Cluster
+	f.Announce("You can stop the application in %s now. The failover continues when no pod uses these volumes.",
+		cluster.Name)
+	return volume.AwaitInRounds(ctx, f.Runner, f.Timeout, moves, func() func(*move) error {
+		read := sync.OnceValues(func() (volume.Users, error) { return volume.ReadUsers(ctx, cluster, f.Namespace) })
+		return func(m *move) error {
+			found, err := read()
+			if err == nil {
+				err = checkStopped(ctx, m.From, found)
+			}
+			if err != nil && ctx.Err() == nil {
+				// One failed request is no reason to throw away the comparison.
+				return obstacle.Pending("%v", err)
+			}
+			return err
+		}
+	})
+}
+
+// checkStopped returns a pending error while a pod, a node or another client uses the volume.
+func checkStopped(ctx context.Context, s *volume.Side, found volume.Users) error {
+	if i := slices.IndexFunc(found.Pods, s.IsUsedBy); i >= 0 {
+		return obstacle.Pending("pod %s in %s still uses it", found.Pods[i].Name, s.Cluster.Name)
+	}
+	for _, a := range s.AttachmentsIn(found.Attachments) {
+		if !pvc.IsStuck(a) {
+			return volume.ErrAttached(s, a)
+		}
+	}
+	return s.CheckNoClient(ctx)
+}

@@ -1,0 +1,98 @@
+package failover
+
+import (
+	"context"
+
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+// This file has the writes with which a forced failover recovers a half-copied image. force.go explains their order.
+
+const secondImagePage = advice.Docs + "use/disaster-special-cases.md#if-the-command-keeps-a-second-image"
+
+// save keeps the snapshots that a recovery needs in images of their own, unless an earlier run has done so.
+func save(ctx context.Context, r *volume.Runner, s *volume.Side, recovery rbd.Recovery) error {
+	complete, _ := s.Image.NewestComplete()
+	keep := func(snapshot uint64, name string) error {
+		saved, err := s.Pool().Saved(ctx, name)
+		if err != nil {
+			return s.Cluster.Unreadable("read image "+name, err)
+		}
+		// rbd-mirror can replace the incomplete snapshot when it restarts, so the first saved image counts.
+		if saved != nil && saved.ImageID == s.Image.ID && saved.Complete == complete.ID {
+			return nil
+		}
+		return r.Change(s, "save its data as image "+s.PoolName+"/"+name, func() error {
+			return s.Pool().Save(ctx, s.OpenName(), name,
+				rbd.Saved{ImageID: s.Image.ID, Snapshot: snapshot, Complete: complete.ID, Size: recovery.Size})
+		})
+	}
+	if recovery.Alternative != 0 {
+		if err := keep(recovery.Alternative, recovery.AlternativeName(s.ImageName, s.Image.ID)); err != nil {
+			return err
+		}
+	}
+	return keep(recovery.Snapshot, rbd.SavedName(s.ImageName))
+}
+
+// hide keeps pods from opening the image until EndRecovery, even if the command is killed.
+func hide(ctx context.Context, r *volume.Runner, s *volume.Side) error {
+	if s.Image.IsHidden {
+		return nil
+	}
+	return r.Change(s, "keep pods from mounting it", func() error {
+		err := s.Pool().Hide(ctx, s.ImageName, rbd.HiddenName(s.ImageName))
+		s.Image.IsHidden = err == nil
+		return err
+	})
+}
+
+// restore writes the saved data back into a primary image, and ends the recovery. It only writes to a hidden image,
+// because a pod may have written newer data to any other one.
+func restore(ctx context.Context, r *volume.Runner, s *volume.Side) error {
+	savedName := rbd.SavedName(s.ImageName)
+	// The script of an interrupted run can still be restoring the image. This check has to come before the saved image
+	// is read, because that script marks it as used when it has finished.
+	if s.Image.IsHidden {
+		if err := s.CheckNoClient(ctx); err != nil {
+			return err
+		}
+		if err := checkSavedExists(ctx, s); err != nil {
+			return err
+		}
+	}
+	saved, err := s.Pool().Saved(ctx, savedName)
+	if err != nil {
+		return s.Cluster.Unreadable("read image "+savedName, err)
+	}
+	switch needsData := saved != nil && saved.ImageID == s.Image.ID; {
+	case needsData && !s.Image.IsHidden:
+		return obstacle.Refuse("something else has promoted it in %s after an interrupted run of this command, so it "+
+			"may contain older data than was shown, as well as newer writes. Image %s/%s has the data that was shown. "+
+			"Keep what you need, and then remove that image (%s)",
+			s.Cluster.Name, s.PoolName, savedName, secondImagePage)
+	case needsData:
+		err := r.Change(s, "write the saved data back",
+			func() error { return s.Pool().Restore(ctx, s.OpenName(), savedName) })
+		if err != nil {
+			return err
+		}
+	}
+	return volume.EndRecovery(ctx, r, s)
+}
+
+// checkSavedExists refuses a hidden image whose saved data somebody else has removed. EndRecovery only removes it after
+// it has revealed the image.
+func checkSavedExists(ctx context.Context, s *volume.Side) error {
+	savedName := rbd.SavedName(s.ImageName)
+	saved, err := s.DescribeImage(ctx, s.PoolName, savedName)
+	if err == nil && !saved.Exists() {
+		return obstacle.Refuse("image %[1]s/%[2]s was removed before its data had been written back, so the volume "+
+			"may have older data than was shown, or none. It stays hidden from pods. You can copy what is left from "+
+			"image %[1]s/%[3]s", s.PoolName, savedName, s.OpenName())
+	}
+	return err
+}

@@ -1,0 +1,39 @@
+package protect
+
+import (
+	"context"
+	"errors"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+// reportMissingCopies tells the peer which PVCs of a cluster have no copy, so that a forced failover can
+// name them. The volume agent keeps the same records up to date.
+func reportMissingCopies(ctx context.Context, r *volume.Runner, from *volume.Inventory) error {
+	if r.DryRun {
+		return nil
+	}
+	_, namespaces := volume.ProtectedClaims(from)
+	missing := volume.ClaimsWithoutCopy(ctx, from, namespaces)
+	pools := map[string]*volume.Side{}
+	for _, v := range r.Volumes {
+		if v.To.Image.IsMirrored() {
+			pools[v.To.RookNamespace+"/"+v.To.PoolName] = v.To
+		}
+		// Its first copy hasn't arrived.
+		if v.From.IsMarked() && v.From.IsClaimed() && !v.To.HasPV() {
+			missing = append(missing, v.From.Claim)
+		}
+	}
+	var errs []error
+	for _, s := range pools {
+		stored, err := volume.LearnedRecords(ctx, s)
+		if err == nil {
+			wanted := stored.WithMissingClaims(r.Namespace, missing)
+			err = volume.StoreRecords(ctx, s, v1alpha1.PeerRecordsObject, stored, wanted)
+		}
+		errs = append(errs, err)
+	}
+	return errors.Join(errs...)
+}

@@ -1,0 +1,406 @@
+package protect
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/risk"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+// protect mirrors volumes to the other cluster, and creates their PVs and PVCs there. It checks all volumes before it
+// changes the first one, and a volume that fails doesn't stop the others.
+//
+// Running the command again continues after an interruption. The volume stays usable in the first cluster the whole
+// time. These are the steps, and what an interruption after each one leaves behind:
+//
+//	plan the objects      Nothing.
+//	lock                  An entry in the ConfigMap of locks in each cluster, which expires after 30 seconds.
+//	read                  Nothing, except that it undoes a forced failover that was killed before its promotion.
+//	retire                The standby of each released volume is marked, and may have lost its PVC. No other step
+//	                      follows for those volumes.
+//	check                 Nothing.
+//	choose the work       Nothing. It skips the volumes that are mirrored in the other direction.
+//	check the space       Nothing.
+//	restore the PVC       This is the only step for a volume that can't be mirrored in this direction now, but whose
+//	                      PVC was deleted in the second cluster. That PVC exists again.
+//	flatten               With --flatten, a clone has its own copy of all data.
+//	mark the PV           In the first cluster, the PV has the reclaim policy Retain and our annotations, and the
+//	                      image has a description of the PV in its metadata. Nothing is mirrored yet.
+//	start mirroring       Ceph copies the image once. When that copy has arrived, a forced failover finds it through
+//	                      its metadata, although the second cluster has no objects for it.
+//	pass on the interval  If the second cluster already has a PV for the volume, that PV has the new interval.
+//	schedule snapshots    Ceph keeps the copy up to date.
+//	wait for the copy     The second cluster has a complete copy.
+//	write the objects     The second cluster has the CSI driver's record, the PV and the PVC. They come last, so that
+//	                      a PVC there always has a complete copy behind it.
+
+// Options are the user's choices for Protect. All of them are optional.
+type Options struct {
+	// StorageClass names the class in the second cluster that supplies the driver and the Secrets.
+	StorageClass string
+	// Interval is the time between two snapshots. If it is zero, a volume gets the interval in the annotation of its
+	// PVC or its namespace, or else keeps the one that it has.
+	Interval rbd.Interval
+	// Flatten lets the command make a clone independent of its parent, which Ceph couldn't mirror otherwise.
+	Flatten bool
+	// OnlyProtected leaves out the PVCs that haven't been protected before. It is for a peer that has been rebuilt.
+	OnlyProtected bool
+}
+
+// Run mirrors the selected volumes from one cluster to the other.
+func Run(ctx context.Context, o volume.Options, from, to volume.Cluster, choices Options) volume.Report {
+	return o.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
+		p := Protector{r, choices}
+		first, second := volume.ReadInventories(ctx, p.Runner, from, to)
+		if err := errors.Join(first.Err, second.Err); err != nil {
+			return err
+		}
+		tasks, err := p.findTasks(ctx, first, second)
+		if err != nil {
+			return err
+		}
+		volume.RunSteps(ctx, r, tasks, p.steps())
+		return reportMissingCopies(ctx, r, first)
+	})
+}
+
+type Protector struct {
+	*volume.Runner
+
+	choices Options
+}
+
+func (p Protector) steps() []volume.Step[*Task] {
+	needsOnlyClaim := func(t *Task) bool { return t.onlyClaim }
+	isMirrored := func(t *Task) bool { return !t.onlyClaim }
+	isClone := func(t *Task) bool { return t.needsFlatten }
+	return []volume.Step[*Task]{
+		{Name: "plan the objects", Each: p.planObjects, IsIndependent: true},
+		{Name: "lock", All: volume.LockAvailable(p.Runner, volume.BothSides[*Task]), IsIndependent: true},
+		{Name: "read", Each: p.read, IsIndependent: true},
+		{Name: "retire", All: p.retireReleased, IsIndependent: true},
+		{Name: "check", Each: p.check, IsIndependent: true},
+		{Name: "choose the work", All: p.chooseWork},
+		{Name: "check the space", All: p.checkSpace, When: isMirrored, IsIndependent: true},
+		{Name: "restore the PVC", Each: p.restoreClaim, When: needsOnlyClaim, IsIndependent: true},
+		{Name: "flatten", Each: p.flattenSource, When: isClone, IsIndependent: true},
+		{Name: "mark the PV", Each: p.MarkSource, When: isMirrored, IsIndependent: true},
+		{Name: "start mirroring", Each: p.StartMirroring, When: isMirrored, IsIndependent: true},
+		{Name: "pass on the interval", Each: p.passOnInterval, When: isMirrored, IsIndependent: true},
+		{Name: "schedule snapshots", Each: p.Schedule, When: isMirrored, IsIndependent: true},
+		{Name: "wait for the copy", Each: p.checkCopy, When: isMirrored, NeedsWrites: true, IsIndependent: true},
+		{Name: "write the objects", Each: p.writePeerObjects, When: isMirrored, IsIndependent: true},
+	}
+}
+
+// Task is the protection of one volume.
+type Task struct {
+	*volume.Volume
+
+	// onlyClaim is true if the command only restores the PVC in the second cluster.
+	onlyClaim bool
+	// needsFlatten is true for a clone that the command makes independent.
+	needsFlatten bool
+	// interval is the time between two snapshots that the volume gets.
+	interval rbd.Interval
+}
+
+// findTasks returns the selected volumes of the first cluster that are in mirrored pools.
+func (p Protector) findTasks(ctx context.Context, from, to *volume.Inventory) ([]*Task, error) {
+	found := volume.Find(ctx, p.Runner, from, to)
+	accepts := func(v *volume.Volume) bool {
+		isCandidate := v.Protection == volume.Unprotected || v.Protection == volume.Undecided
+		if isCandidate && p.choices.OnlyProtected && !v.From.IsMarked() {
+			return false
+		}
+		return v.Protection == volume.Protected || isCandidate && v.From.HasClaim()
+	}
+	var tasks []*Task
+	for _, v := range found {
+		switch {
+		case accepts(v):
+			v.Accept()
+			tasks = append(tasks, &Task{Volume: v})
+		case v.From.HasClaim() && len(p.Names) == 0:
+			if v.Protection == volume.Unprotected {
+				v.Reason = obstacle.Refuse("it hasn't been protected before")
+			}
+			p.Skip(v, "%v", v.Reason)
+		}
+	}
+	if err := volume.CheckNames(p.Runner, found, accepts); err != nil {
+		return nil, err
+	}
+	risk.WarnOfUntestedReleases(ctx, p.Runner, from, to)
+	if len(tasks) == 0 {
+		return nil, volume.ErrNothingSelected(p.Runner, nil, "PVC of "+from.Name+" in a mirrored pool")
+	}
+	return tasks, nil
+}
+
+// planObjects builds the objects that the second cluster lacks, without writing them.
+func (p Protector) planObjects(ctx context.Context, t *Task) error {
+	if t.Protection == volume.Undecided {
+		return t.Reason
+	}
+	if t.From.PV != nil {
+		if _, err := volume.Locate(t.From.PV); err != nil {
+			return err
+		}
+	}
+	if t.Protection == volume.Unprotected {
+		if err := volume.CheckHidesNothing(ctx, t.From); err != nil {
+			return err
+		}
+	}
+	return volume.CompleteObjects(ctx, t.Pair, p.choices.StorageClass)
+}
+
+func (p Protector) read(ctx context.Context, t *Task) error {
+	return volume.OpenPair(ctx, p.Runner, t.Pair)
+}
+
+// retireReleased tells the standbys of released volumes about that, and skips those volumes.
+func (p Protector) retireReleased(ctx context.Context, tasks []*Task) error {
+	var due, recent []*volume.Volume
+	for _, t := range tasks {
+		switch t.Release = t.FindRelease(time.Now()); {
+		case t.Release == nil:
+		case t.NeedsRetiring(time.Now()):
+			due = append(due, t.Volume)
+		case t.Standby().HasPV():
+			recent = append(recent, t.Volume)
+		}
+	}
+	for _, v := range due {
+		v.Standby().FreeName()
+	}
+	err := errors.Join(volume.Retire(ctx, p.Runner, due), volume.ForEach(recent, func(v *volume.Volume) error {
+		return v.Standby().MarkReleased(ctx, p.Writer(v.Standby()), *v.Release)
+	}))
+	for _, t := range volume.Filter(tasks, func(t *Task) bool { return t.Release != nil }) {
+		p.Skip(t, "%s", t.DescribeRelease())
+		err = errors.Join(err, volume.FailureOf(t, t.CheckNotHidden()))
+	}
+	return err
+}
+
+// check refuses a volume that Ceph wouldn't mirror or whose copy a pod couldn't use.
+func (p Protector) check(ctx context.Context, t *Task) error {
+	if err := t.From.CheckNotHidden(); err != nil {
+		return err
+	}
+	t.onlyClaim = t.needsOnlyClaim()
+	if t.isReversed() && !t.onlyClaim && len(p.Names) == 0 {
+		// The next step skips it.
+		return nil
+	}
+	if t.wantsClaim() {
+		if err := t.To.CheckClaimable(ctx); err != nil {
+			return err
+		}
+	}
+	if err := volume.CheckUsable(ctx, t.To, t.From); err != nil {
+		return err
+	}
+	if t.onlyClaim {
+		return nil
+	}
+	if err := CheckMirrorable(ctx, t.Pair); err != nil {
+		return err
+	}
+	if t.To.Image.Exists() {
+		return nil
+	}
+	err := CheckIndependent(ctx, t.From)
+	if _, isClone := errors.AsType[flattenError](err); isClone && p.choices.Flatten {
+		t.needsFlatten = true
+		return nil
+	}
+	return err
+}
+
+// CheckMirrorable refuses a volume that can't be mirrored in this direction. It doesn't look at the objects in the
+// second cluster.
+func CheckMirrorable(ctx context.Context, p volume.Pair) error {
+	if err := errors.Join(p.From.CheckSource(), pvc.CheckNotHook(p.From.Claim)); err != nil {
+		return err
+	}
+	if err := volume.CheckPools(ctx, p); err != nil {
+		return err
+	}
+	return errors.Join(volume.CheckDataPool(ctx, p), p.CheckNotSplit())
+}
+
+// wantsClaim returns false if the first cluster has no PVC for the volume. Only a failover brings it back then. It is
+// also false if another PVC has the name in the second cluster: the volume is mirrored all the same, so that rebind has
+// a copy to bind.
+func (t *Task) wantsClaim() bool { return t.From.HasClaim() && !t.To.IsDisplaced() }
+
+func (t *Task) isReversed() bool { return t.To.Image.IsPrimary() && !t.From.Image.IsPrimary() }
+
+// needsOnlyClaim returns whether the second cluster has lost the PVC of a protected volume, and can't receive the
+// volume's data now.
+func (t *Task) needsOnlyClaim() bool {
+	hasLostClaim := t.wantsClaim() && !t.To.HasClaim() && t.To.Image.IsMirrored()
+	canReceive := t.From.Image.IsPrimary() && t.CheckNotSplit() == nil
+	return hasLostClaim && !canReceive
+}
+
+// chooseWork skips the volumes that are mirrored in the other direction, and warns about risks to the
+// others.
+func (p Protector) chooseWork(ctx context.Context, tasks []*Task) error {
+	for _, t := range tasks {
+		if t.isReversed() && !t.onlyClaim {
+			// After a failover, this is routine for many volumes.
+			t.IsSkipped = true
+			t.Conclusion = fmt.Sprintf("it is mirrored from %s to %s", t.To.Cluster.Name, t.From.Cluster.Name)
+			p.Progress(t, "skipped: %s", t.Conclusion)
+		}
+	}
+	remaining := volume.Filter(tasks, (*Task).IsActive)
+	if len(remaining) == 0 {
+		return obstacle.Refuse("these volumes are primary in %s: list that cluster first", tasks[0].To.Cluster.Name)
+	}
+	mirrored := volume.Filter(remaining, func(t *Task) bool { return !t.onlyClaim })
+	risk.WarnOfUnsafeClasses(p.Runner, volume.BothSides(mirrored))
+	risk.WarnOfImmediateBinding(p.Runner, volume.BothSides(mirrored))
+	risk.WarnOfSharedPods(ctx, p.Runner, volume.Sources(mirrored))
+	risk.WarnOfUserIDs(ctx, p.Runner, mirrored)
+	return nil
+}
+
+// checkSpace refuses the first copies and the flattened clones that don't fit beside those that it has already
+// accepted.
+func (p Protector) checkSpace(ctx context.Context, tasks []*Task) error {
+	var copies, clones []volume.Pair
+	var errs []error
+	ctx = p.ForLongRequest(ctx)
+	for _, t := range volume.Filter(tasks, func(t *Task) bool { return !t.To.Image.Exists() }) {
+		err := CheckCopySpace(ctx, copies, t.Pair)
+		if inPlace := (volume.Pair{From: t.From, To: t.From}); err == nil && t.needsFlatten {
+			if err = CheckCopySpace(ctx, clones, inPlace); err == nil {
+				clones = append(clones, inPlace)
+			}
+		}
+		if err == nil {
+			copies = append(copies, t.Pair)
+		}
+		errs = append(errs, volume.FailureOf(t, err))
+	}
+	return errors.Join(errs...)
+}
+
+func (p Protector) flattenSource(ctx context.Context, t *Task) error {
+	return flatten(ctx, p.Runner, t.From)
+}
+
+// restoreClaim is all that the command does for a volume that can't be mirrored in the given direction.
+func (p Protector) restoreClaim(ctx context.Context, t *Task) error {
+	if err := volume.WriteObjects(ctx, p.Runner, t.Pair, t.To.Interval()); err != nil {
+		return err
+	}
+	p.Conclude(t, "%s has its PVC again. Its mirror and its interval are unchanged, because it can't be mirrored "+
+		"from %s now", t.To.Cluster.Name, t.From.Cluster.Name)
+	return t.CheckNotSplit()
+}
+
+// MarkSource chooses the interval, and records the protection on the PersistentVolume and in the image.
+func (p Protector) MarkSource(ctx context.Context, t *Task) error {
+	if err := p.MarkPV(ctx, t); err != nil {
+		return err
+	}
+	return volume.StorePVInImage(ctx, p.Runner, t.From)
+}
+
+// MarkPV is MarkSource without the write to the image. It also notes that a pod has used the volume since a failover.
+func (p Protector) MarkPV(ctx context.Context, t *Task) error {
+	current, err := t.From.Schedule(ctx)
+	if err != nil {
+		return err
+	}
+	asked := p.choices.Interval
+	if asked == 0 {
+		if asked, err = volume.AskedInterval(ctx, t.From); err != nil {
+			return err
+		}
+	}
+	t.interval = cmp.Or(asked, t.From.Interval(current.Interval()))
+	annotations := t.From.ProtectionAnnotations(t.interval)
+	if t.From.IsUnused() {
+		pod, err := t.From.RunningPod(ctx)
+		if err != nil {
+			return err
+		}
+		if pod != "" {
+			annotations[v1alpha1.UnusedAnnotation] = ""
+		}
+	}
+	return volume.WritePV(ctx, p.Runner, t.From, annotations)
+}
+
+// StartMirroring takes the snapshot for which checkCopy waits. Enabling mirroring takes the first one.
+func (p Protector) StartMirroring(ctx context.Context, t *Task) error {
+	if t.From.Image.IsMirrored() {
+		return volume.TakeSnapshot(ctx, p.Runner, t.From)
+	}
+	if err := volume.ChangeMirroring(ctx, p.Runner, t.From, "enable mirroring", "enable"); err != nil {
+		return err
+	}
+	return t.From.ReadImage(ctx)
+}
+
+// passOnInterval updates the interval in the second cluster right away. A disaster can come before the snapshot has
+// arrived, and a forced failover only knows the annotation in that cluster.
+func (p Protector) passOnInterval(ctx context.Context, t *Task) error {
+	if !t.To.IsMarked() || !t.To.HasPV() {
+		return nil
+	}
+	return volume.WritePV(ctx, p.Runner, t.To, volume.IntervalAnnotation(t.interval))
+}
+
+func (p Protector) Schedule(ctx context.Context, t *Task) error {
+	return volume.EnsureSchedule(ctx, p.Runner, t.From, t.interval)
+}
+
+// checkCopy returns a pending error until the new snapshot has arrived.
+func (p Protector) checkCopy(ctx context.Context, t *Task) error {
+	if err := t.To.ReadImage(ctx); err != nil {
+		return err
+	}
+	if !t.HasArrived() {
+		return t.AwaitsTransfer(ctx, "hasn't received the snapshot yet")
+	}
+	t.DataTime = t.To.Image.DataTime(t.From.Image)
+	return nil
+}
+
+func (p Protector) writePeerObjects(ctx context.Context, t *Task) error {
+	if err := volume.CopyClaimMetadata(ctx, p.Runner, t.Pair); err != nil {
+		return err
+	}
+	if err := volume.WritePeerPV(ctx, p.Runner, t.Pair, t.interval); err != nil {
+		return err
+	}
+	if t.wantsClaim() {
+		if err := t.To.WriteClaim(ctx, p.Writer(t.To)); err != nil {
+			return err
+		}
+	}
+	if t.To.IsDisplaced() {
+		return t.To.CheckClaimName()
+	}
+	for _, warning := range t.To.DeploymentWarnings(&t.From.Volume) {
+		p.WarnOf(t, "%s", warning)
+	}
+	p.Conclude(t, "protected: %s has a complete copy, and gets a new one every %s", t.To.Cluster.Name, t.interval)
+	return nil
+}

@@ -1,0 +1,68 @@
+package protect
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+// CheckCopySpace refuses the first copy of a volume if the receiving cluster, with its quota, has no room for it beside
+// the copies that are under way. The pools of a Ceph cluster usually share their OSDs, so their shares add up.
+func CheckCopySpace(ctx context.Context, underWay []volume.Pair, next volume.Pair) error {
+	all := append(
+		volume.Filter(underWay, func(p volume.Pair) bool { return p.To.RookNamespace == next.To.RookNamespace }), next)
+	// Finding the allocated size of a large image is slow, and isn't necessary if even the full size fits.
+	fullSize := func(s *volume.Side) (int64, error) { return s.Image.Size, nil }
+	if err := checkShares(ctx, all, fullSize); !obstacle.IsRefused(err) {
+		return err
+	}
+	return checkShares(ctx, all, func(s *volume.Side) (int64, error) {
+		space, err := volume.Once(s, "space of "+s.Spec(),
+			func() (rbd.Space, error) { return s.Pool().Space(ctx, s.ImageName) })
+		return space.Used, s.Cluster.Unreadable("read the size of the image", err)
+	})
+}
+
+// checkShares refuses the last of the copies unless all of them fit.
+func checkShares(ctx context.Context, copies []volume.Pair, sizeOf func(*volume.Side) (int64, error)) error {
+	var size, total int64
+	var share float64
+	var free rbd.Space
+	for _, p := range copies {
+		var err error
+		if size, err = sizeOf(p.From); err != nil {
+			return err
+		}
+		if free, err = freeSpaceForCopy(ctx, p); err != nil {
+			return err
+		}
+		total += size
+		share += float64(size) / float64(max(1, free.Available))
+	}
+	if share <= volume.MaxSpaceShare && free.Available > 0 {
+		return nil
+	}
+	others := ""
+	if total > size {
+		others = ", of which other new copies need " + volume.FormatBytes(total-size)
+	}
+	return obstacle.Refuse("its data needs %s in %s, but pool %s there has only %s free%s. Add capacity, or raise "+
+		"the pool's quota", volume.FormatBytes(size), copies[len(copies)-1].To.Cluster.Name, free.DataPool,
+		volume.FormatBytes(free.Available), others)
+}
+
+// freeSpaceForCopy returns the free space of the pool in which the receiving cluster would store the data.
+func freeSpaceForCopy(ctx context.Context, p volume.Pair) (rbd.Space, error) {
+	s, original := p.To, p.From.Image.DataPool
+	return volume.Once(s, "free space in "+s.PoolName+" for "+original, func() (rbd.Space, error) {
+		dataPool, err := s.Pool().DataPoolFor(ctx, original)
+		if err != nil {
+			return rbd.Space{}, s.Cluster.Unreadable("look for the data pool", err)
+		}
+		free, err := s.Pool().FreeSpaceIn(ctx, cmp.Or(dataPool, s.PoolName))
+		return free, s.Cluster.Unreadable("read the free space", err)
+	})
+}

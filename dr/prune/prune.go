@@ -1,0 +1,178 @@
+package prune
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/unprotect"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+// prune deletes released volumes in both clusters. It first does what unprotect does, and then deletes the original.
+//
+// Running the command again continues after an interruption. These are the steps, and what an interruption after each
+// one leaves behind:
+//
+//	lock                  An entry in the ConfigMap of locks in each cluster, which expires after 30 seconds.
+//	read                  Nothing, except that it undoes a forced failover that was killed before its promotion.
+//	choose the volumes    Nothing. These steps check that the volume has no PVC and no snapshots, that its images
+//	check                 agree, and that no client has either of them open. They check again after the question,
+//	wait until unused     because the answer can take long.
+//	wait for the mirror
+//	confirm
+//	check again
+//	mark the PV           The original has a PV that no PVC can bind to. It leads the next run to the volume.
+//	delete the objects    The copy has lost its PVC, the driver's record and its PV.
+//	end mirroring         Mirroring is disabled, and rbd-mirror moves the copy to the trash.
+//	wait for the removal  Only the original is left.
+//	delete the original   Its image, the driver's record and its PV are gone, in that order.
+
+// Run deletes the selected volumes that are released, after the user has agreed. The order of the clusters doesn't
+// matter.
+func Run(ctx context.Context, o volume.Options, a, b volume.Cluster) volume.Report {
+	return o.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
+		volumes, err := volume.FindPairs(ctx, r, a, b, pvc.AnyClass, func(v *volume.Volume) bool {
+			isMarked := v.Protection == volume.Protected || v.From.IsMarked() || v.To.IsMarked()
+			return isMarked && (len(r.Names) > 0 || !v.From.IsClaimed() || !v.To.IsClaimed())
+		})
+		if len(r.Names) == 0 && len(volumes) == 0 && obstacle.IsRefused(err) {
+			r.Announce("None of the selected volumes is released.")
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		volume.RunSteps(ctx, r, volumes, pruner{unprotect.Remover{Runner: r}}.steps())
+		return nil
+	})
+}
+
+type pruner struct{ unprotect.Remover }
+
+func (p pruner) steps() []volume.Step[*volume.Volume] {
+	return []volume.Step[*volume.Volume]{
+		{Name: "lock", All: volume.LockBothSides[*volume.Volume](p.Runner)},
+		{Name: "read", Each: p.Read},
+		{Name: "choose the volumes", Each: p.choose, IsIndependent: true},
+		{Name: "check", Each: p.check, IsIndependent: true},
+		{Name: "wait until unused", All: p.checkUnused, IsIndependent: true},
+		{Name: "wait for the mirror", Each: p.CheckFollows, IsIndependent: true},
+		{Name: "confirm", All: p.showAndConfirm},
+		{Name: "check again", All: p.checkAgain},
+		{Name: "mark the PV", Each: p.markOriginal, IsIndependent: true},
+		{Name: "delete the objects", Each: p.DeleteObjects, IsIndependent: true},
+		{Name: "end mirroring", Each: p.EndMirroring, When: hasOriginal, IsIndependent: true},
+		{Name: "wait for the removal", Each: p.CheckRemoved, NeedsWrites: true, IsIndependent: true},
+		{Name: "delete the original", Each: p.deleteOriginal, IsIndependent: true},
+	}
+}
+
+func hasOriginal(v *volume.Volume) bool { return v.From.Image.Exists() }
+
+// isAlmostPruned returns whether only the PersistentVolume of the original is left.
+func isAlmostPruned(v *volume.Volume) bool {
+	return !v.From.Image.Exists() && !v.To.Image.Exists() && v.From.HasPV() && !v.To.HasPV() && v.From.IsRetired()
+}
+
+// choose skips a volume that isn't released, and refuses one that only looks released because it is hidden.
+func (p pruner) choose(_ context.Context, v *volume.Volume) error {
+	if !v.From.HasPV() && !v.From.Image.Exists() {
+		v.Pair = v.Reversed()
+	}
+	if !v.From.Image.IsWritable() && !isAlmostPruned(v) || v.CheckNotSplit() != nil {
+		return nil //nolint:nilerr // The next step refuses it.
+	}
+	// Unlike pair.FindRelease, this also finds a volume whose mirroring an interrupted run has ended.
+	v.Release = v.From.Release(v.To.RecordedRelease(), time.Now())
+	if v.Release != nil || v.From.IsHidden() {
+		return v.CheckNotHidden()
+	}
+	hasNamesake := len(volume.Filter(p.Volumes, func(other *volume.Volume) bool { return other.Key == v.Key })) > 1
+	if len(p.Names) > 0 && !hasNamesake {
+		return obstacle.Refuse("it isn't released, because it still has its PVC in %s", v.From.Cluster.Name)
+	}
+	v.IsSkipped, v.Conclusion = true, "it isn't released"
+	return nil
+}
+
+// check refuses a volume whose images disagree, or whose image other images depend on.
+func (p pruner) check(ctx context.Context, v *volume.Volume) error {
+	if isAlmostPruned(v) {
+		return nil
+	}
+	if err := errors.Join(p.Remover.Check(ctx, v), volume.CheckOnlyPV(v.From), volume.CheckOnlyPV(v.To)); err != nil {
+		return err
+	}
+	return volume.CheckNoDependents(ctx, v.From)
+}
+
+// checkUnused doesn't wait for long, because nothing should have a released volume open.
+func (p pruner) checkUnused(ctx context.Context, volumes []*volume.Volume) error {
+	return volume.AwaitUnusedFor(ctx, p.Runner, min(p.Timeout, volume.LateClientTimeout), volume.BothSides(volumes))
+}
+
+// showAndConfirm shows what is deleted, and asks.
+func (p pruner) showAndConfirm(ctx context.Context, volumes []*volume.Volume) error {
+	for _, refusal := range volume.SplitErrors(p.Report().Err()) {
+		p.Print(refusal.Error())
+	}
+	for _, v := range volumes {
+		deletion, err := unprotect.DescribeRemoval(ctx, v.To)
+		if err != nil {
+			return volume.FailureOf(v, err)
+		}
+		p.Say(v, "its PVC in %s was deleted %s. Image %s (%s) will be deleted there, and so will its copy in %s. %s",
+			v.From.Cluster.Name, v.Release, v.From.Spec(), volume.FormatBytes(v.From.Image.Size), v.To.Cluster.Name,
+			deletion)
+		if v.From.IsUnused() {
+			p.WarnOf(v, "no pod has been seen using it since it moved to %s, so a deployment tool may have "+
+				"deleted its PVC by mistake", v.From.Cluster.Name)
+		}
+	}
+	return p.RequireConfirmation("Delete the data of these volumes in both clusters?")
+}
+
+func (p pruner) checkAgain(ctx context.Context, volumes []*volume.Volume) error {
+	err := volume.ForEach(volumes, func(v *volume.Volume) error {
+		if err := errors.Join(v.From.ReadImage(ctx), v.To.ReadImage(ctx), v.From.CheckUnchanged(ctx)); err != nil {
+			return err
+		}
+		return p.check(ctx, v)
+	})
+	if err != nil {
+		return err
+	}
+	return p.checkUnused(ctx, volumes)
+}
+
+func (p pruner) markOriginal(ctx context.Context, v *volume.Volume) error {
+	return volume.WritePV(ctx, p.Runner, v.From, map[string]string{v1alpha1.ReleasedAnnotation: v.Release.Annotation()})
+}
+
+// deleteOriginal deletes the PersistentVolume last, because it leads the next run to the rest.
+func (p pruner) deleteOriginal(ctx context.Context, v *volume.Volume) error {
+	s := v.From
+	ctx = p.ForLongRequest(ctx)
+	if err := p.Change(s, "delete its image", func() error { return s.Pool().Remove(ctx, s.ImageName) }); err != nil {
+		return err
+	}
+	if _, isProvisioned := volume.HandleOf(s.PV); isProvisioned && s.Claim.Spec.DataSource != nil {
+		err := p.Change(s, "delete the image that the driver cloned it from",
+			func() error { return s.Pool().RemoveTemporaryImage(ctx, s.ImageName) })
+		if err != nil {
+			return err
+		}
+	}
+	if err := volume.RemoveCSIRecord(ctx, p.Runner, s); err != nil {
+		return err
+	}
+	if err := s.DeletePV(ctx, p.Writer(s)); err != nil {
+		return err
+	}
+	p.Conclude(v, "deleted in both clusters")
+	return nil
+}

@@ -1,0 +1,145 @@
+package rehearse
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/duration"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+// rehearsalRecord describes one clone of a rehearsal. It is in the omap of RehearsalsObject, under NAMESPACE/NAME of
+// its PVC, from before the clone is created until everything has been removed. So it outlives the namespace.
+type rehearsalRecord struct {
+	// Source is the namespace of the protected PVC.
+	Source string    `json:"source"`
+	Began  time.Time `json:"began"`
+	// Data is a time before which the clone has all writes. It is zero until the clone is known to be right.
+	Data time.Time `json:"data,omitzero"`
+}
+
+// cloneID returns the UUID from which the names of a PVC's clone and PersistentVolume follow. It is a hash, so two
+// runs at the same time can't lose track of each other's clones, and a forged record can't name another image.
+func cloneID(pool volume.Location, key types.NamespacedName) string {
+	sum := sha256.Sum256([]byte(pool.RookNamespace + "/" + pool.PoolName + "/" + key.String()))
+	return fmt.Sprintf("%x-%x-%x-%x-%x", sum[:4], sum[4:6], sum[6:8], sum[8:10], sum[10:16])
+}
+
+// cloneHandle returns the volumeHandle of a rehearsal's clone.
+func cloneHandle(ctx context.Context, s *volume.Side) (rbd.Handle, error) {
+	poolID, err := s.PoolID(ctx)
+	id := strings.TrimPrefix(s.PV.Name, pvc.RehearsalPrefix)
+	return rbd.Handle{ClusterID: s.RookNamespace, PoolID: poolID, UUID: id}, err
+}
+
+// rehearsalRecords returns the records that the side's pool had when the command first asked, by their PVCs.
+func rehearsalRecords(ctx context.Context, s *volume.Side) (map[types.NamespacedName]rehearsalRecord, error) {
+	return volume.Once(s, "rehearsals in "+s.PoolName, func() (map[types.NamespacedName]rehearsalRecord, error) {
+		stored, err := volume.ReadRecords(ctx, s, v1alpha1.RehearsalsObject)
+		found := map[types.NamespacedName]rehearsalRecord{}
+		for key, text := range stored {
+			var record rehearsalRecord
+			namespace, name, _ := strings.Cut(key, "/")
+			if json.Unmarshal([]byte(text), &record) == nil {
+				found[types.NamespacedName{Namespace: namespace, Name: name}] = record
+			}
+		}
+		return found, err
+	})
+}
+
+// writeRehearsalRecord stores the record of a rehearsal's volume, or removes it if it is nil.
+func writeRehearsalRecord(
+	ctx context.Context, r *volume.Runner, s *volume.Side, what string, record *rehearsalRecord,
+) error {
+	text := ""
+	if record != nil {
+		text = volume.Encode(record)
+	}
+	return r.Change(s, what, func() error {
+		entries := map[string]string{s.Claim.Namespace + "/" + s.Claim.Name: text}
+		return s.Pool().SetOmap(ctx, v1alpha1.RehearsalsObject, entries)
+	})
+}
+
+// throwawaySide returns the clone for a PVC in a pool, with the objects that the cluster has for it. The cluster's
+// inventory has to cover the namespace of the PVC. If the PersistentVolume doesn't exist, it only has a name.
+func throwawaySide(i *volume.Inventory, pool volume.Location, key types.NamespacedName) *volume.Side {
+	s, id := i.EmptySide(), cloneID(pool, key)
+	s.Location, s.IsThrowaway = pool, true
+	s.ImageName = rbd.Handle{UUID: id}.DefaultImage()
+	s.PV, s.Claim = &corev1.PersistentVolume{}, &corev1.PersistentVolumeClaim{}
+	s.PV.Name, s.Claim.Namespace, s.Claim.Name = pvc.RehearsalPrefix+id, key.Namespace, key.Name
+	for n := range i.Volumes {
+		if pv := &i.Volumes[n]; pv.Name == s.PV.Name {
+			s.PV = pv
+		}
+	}
+	if claim := i.Claims[key]; claim != nil && claim.Spec.VolumeName == s.PV.Name {
+		s.Claim = claim
+	}
+	return s
+}
+
+// Rehearsal is a rehearsal that hasn't been ended.
+type Rehearsal struct {
+	// Cluster and Namespace say where it runs, and Source is the namespace whose data it has.
+	Cluster   string `json:"cluster"`
+	Namespace string `json:"namespace"`
+	Source    string `json:"source"`
+	// Began is when its first volume was created.
+	Began time.Time `json:"began"`
+	// Claims are the names of its PVCs, in ascending order.
+	Claims []string `json:"claims"`
+}
+
+func (r Rehearsal) Describe(now time.Time) string {
+	return fmt.Sprintf("A rehearsal of namespace %s has been running in namespace %s of %s for %s, with the PVCs %s. "+
+		"It takes up more space over time, until you run volume end-rehearsal.", r.Source, r.Namespace, r.Cluster,
+		duration.HumanDuration(max(0, now.Sub(r.Began))), strings.Join(r.Claims, ", "))
+}
+
+// List returns the rehearsals that concern the selected namespace. It leaves out a pool that can't be read,
+// because the command reports that anyway.
+func List(ctx context.Context, r *volume.Runner, clusters ...*volume.Inventory) []Rehearsal {
+	found := map[string]Rehearsal{}
+	for _, cluster := range clusters {
+		for _, pool := range cluster.Pools() {
+			// The pool is only read once, so that the command doesn't wait again for a Ceph cluster that is down.
+			if _, err := pool.PoolInfo(ctx); err != nil {
+				continue
+			}
+			records, _ := rehearsalRecords(ctx, pool)
+			for key, record := range records {
+				if !slices.Contains([]string{"", key.Namespace, record.Source}, r.Namespace) {
+					continue
+				}
+				id := cluster.Name + "/" + key.Namespace + "/" + record.Source
+				rehearsal, isKnown := found[id]
+				if !isKnown || record.Began.Before(rehearsal.Began) {
+					rehearsal.Began = record.Began
+				}
+				rehearsal.Cluster, rehearsal.Namespace, rehearsal.Source = cluster.Name, key.Namespace, record.Source
+				rehearsal.Claims = slices.Sorted(slices.Values(append(rehearsal.Claims, key.Name)))
+				found[id] = rehearsal
+			}
+		}
+	}
+	var sorted []Rehearsal
+	for _, id := range slices.Sorted(maps.Keys(found)) {
+		sorted = append(sorted, found[id])
+	}
+	return sorted
+}

@@ -1,0 +1,281 @@
+package resync
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+// resync ends a split-brain. It discards the images in one cluster, and waits until that cluster has new copies of the
+// other cluster's images. It never discards an image that already follows its primary, and it never changes the data
+// in the cluster that is kept.
+//
+// Running the command again continues after an interruption. These are the steps, and what an interruption after each
+// one leaves behind:
+//
+//	lock                An entry in the ConfigMap of locks in each cluster, which expires after 30 seconds.
+//	read                Nothing, except that it undoes a forced failover that was killed before its promotion.
+//	choose the volumes  Nothing. These steps skip the volumes that aren't primary in the cluster that is kept, find
+//	check               the images that have diverged, and check that those are unused, will stay in the trash, and
+//	check the discard   leave enough space. They check again after the question, because the answer can take long.
+//	confirm             A detach that had failed may have been retried.
+//	check again
+//	discard             This step makes three writes. The annotation on the PV comes first, and keeps a forced
+//	                    failover from taking the discarded image for a copy. The demotion then makes the image
+//	                    read-only. After the request for a resync, rbd-mirror moves the image to the trash and copies
+//	                    it again by itself. Until that copy is complete, only the cluster that is kept can run the
+//	                    application.
+//	take a snapshot     The image that is kept has its schedule and a new snapshot.
+//	wait for the copy   The new copy is complete, but the annotations still remain.
+//	clear the records   The finished resync.
+
+// Run replaces the selected volumes in the cluster discarded by copies from the cluster kept. Ceph keeps a discarded
+// image in the trash for the delete delay. If there is no such delay, Resync refuses unless isPermanent is true.
+func Run(ctx context.Context, o volume.Options, kept, discarded volume.Cluster, isPermanent bool) volume.Report {
+	return o.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
+		volumes, err := volume.FindPairs(ctx, r, kept, discarded, "", volume.IsProtected)
+		if err != nil {
+			return err
+		}
+		var replacements []*replacement
+		for _, v := range volumes {
+			replacements = append(replacements, &replacement{Volume: v})
+		}
+		volume.RunSteps(ctx, r, replacements, resyncer{r, isPermanent}.steps())
+		return nil
+	})
+}
+
+type resyncer struct {
+	*volume.Runner
+
+	isPermanent bool
+}
+
+func (r resyncer) steps() []volume.Step[*replacement] {
+	hasDiverged := func(x *replacement) bool { return x.discardedID != "" }
+	return []volume.Step[*replacement]{
+		{Name: "lock", All: volume.LockBothSides[*replacement](r.Runner)},
+		{Name: "read", Each: r.read},
+		{Name: "choose the volumes", All: r.skipNonPrimaries},
+		{Name: "check", Each: r.check},
+		{Name: "check the discard", All: r.checkDiscard, When: hasDiverged},
+		{Name: "confirm", All: r.showAndConfirm, When: hasDiverged},
+		{Name: "check again", All: r.checkDiscard, When: hasDiverged},
+		{Name: "discard", Each: r.discard, When: hasDiverged},
+		{Name: "take a snapshot", Each: r.snapshot, NeedsWrites: true},
+		{Name: "wait for the copy", Each: r.checkCopy, NeedsWrites: true, IsIndependent: true},
+		{Name: "clear the records", Each: r.clearRecords, NeedsWrites: true, IsIndependent: true},
+	}
+}
+
+// replacement is the resync of one volume. Its side from is kept, and its side to is discarded.
+type replacement struct {
+	*volume.Volume
+
+	// discardedID is the ID of the image that is discarded. It is empty if the image hasn't diverged.
+	discardedID string
+	// delay is how long Ceph keeps the discarded image.
+	delay rbd.DeleteDelay
+	// old is the space of the discarded image and its pool, and needed is the size of the new copy in bytes.
+	old    rbd.Space
+	needed int64
+}
+
+func (r resyncer) read(ctx context.Context, x *replacement) error {
+	return volume.OpenPair(ctx, r.Runner, x.Pair)
+}
+
+// skipNonPrimaries skips the volumes that aren't primary in the cluster that is kept. It fails if none remains.
+func (r resyncer) skipNonPrimaries(_ context.Context, replacements []*replacement) error {
+	kept, isSplit := replacements[0].From.Cluster.Name, false
+	for _, x := range replacements {
+		if !x.From.Image.IsPrimary() {
+			r.Skip(x, "it is not primary in %s", kept)
+			isSplit = isSplit || x.CheckNotSplit() != nil
+		}
+	}
+	switch {
+	case slices.ContainsFunc(replacements, (*replacement).IsActive):
+		return nil
+	case isSplit:
+		return obstacle.Refuse("these volumes are not primary in %s, so nothing is discarded. To keep that cluster's "+
+			"versions, first promote them there with volume failover --force", kept)
+	}
+	return obstacle.Refuse("these volumes are not primary in %s, so nothing is discarded: run volume status", kept)
+}
+
+// check refuses a volume that can't be mirrored from the cluster that is kept, and decides whether to discard it.
+func (r resyncer) check(ctx context.Context, x *replacement) error {
+	if x.HasDiverged() {
+		x.discardedID = x.To.Image.ID
+	}
+	return errors.Join(x.From.CheckMirrored(), x.From.CheckWritable(), volume.CheckPools(ctx, x.Pair))
+}
+
+// checkDiscard refuses images that are in use, that couldn't be recovered, or whose replacements wouldn't fit.
+func (r resyncer) checkDiscard(ctx context.Context, replacements []*replacement) error {
+	if err := volume.AwaitUnused(ctx, r.Runner, volume.Destinations(replacements)); err != nil {
+		return err
+	}
+	err := volume.ForEach(replacements, func(x *replacement) error {
+		if err := x.measure(r.ForLongRequest(ctx)); err != nil {
+			return err
+		}
+		if x.delay.Seconds == 0 && !r.isPermanent {
+			return obstacle.Refuse("Ceph in %s would delete its image at once, because %s is 0 for pool %s. Set a "+
+				"delay (%s), or add --permanently", x.To.Cluster.Name, rbd.DeleteDelayOption, x.To.PoolName,
+				volume.TrashPage)
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return checkSpace(replacements, unfinishedResyncs(replacements))
+}
+
+// measure reads the delete delay and the sizes.
+func (x *replacement) measure(ctx context.Context) error {
+	var err error
+	if x.delay, err = x.To.Pool().DeleteDelay(ctx, x.To.OpenName()); err != nil {
+		return x.To.Cluster.Unreadable("read "+rbd.DeleteDelayOption, err)
+	}
+	if x.old, err = x.To.Pool().Space(ctx, x.To.OpenName()); err != nil {
+		return x.To.Cluster.Unreadable("read the free space", err)
+	}
+	kept, err := x.From.Pool().Space(ctx, x.From.OpenName())
+	x.needed = kept.Used
+	return x.From.Cluster.Unreadable("read the size of the image", err)
+}
+
+// unfinishedResyncs returns how many bytes earlier resyncs of other volumes may still take, for each Rook namespace.
+func unfinishedResyncs(replacements []*replacement) map[string]int64 {
+	cluster, sizes := replacements[0].To.Cluster, map[string]int64{}
+	for i := range cluster.Volumes {
+		s, _ := cluster.SideOf(&cluster.Volumes[i])
+		isSelected := slices.ContainsFunc(replacements,
+			func(x *replacement) bool { return x.To.Location == s.Location })
+		if !isSelected && s.PV.Annotations[v1alpha1.DiscardedImageAnnotation] != "" {
+			sizes[s.RookNamespace] += s.PV.Spec.Capacity.Storage().Value()
+		}
+	}
+	return sizes
+}
+
+// checkSpace refuses replacements that would use more than nine tenths of the free space. A full pool blocks the writes
+// to all of its volumes, and those need room in the meantime. The pools of a Ceph cluster usually share their OSDs, so
+// their shares add up.
+func checkSpace(replacements []*replacement, unfinished map[string]int64) error {
+	needed, share := maps.Clone(unfinished), map[string]float64{}
+	for _, x := range replacements {
+		cluster, size := x.To.RookNamespace, x.needed
+		if x.delay.Seconds == 0 {
+			size = max(0, size-x.old.Used)
+		}
+		available := float64(max(1, x.old.Available))
+		needed[cluster] += size
+		share[cluster] += float64(size) / available
+		if share[cluster]+float64(unfinished[cluster])/available > volume.MaxSpaceShare {
+			return obstacle.Refuse("the new copies need at least %s in %s, including those of unfinished resyncs, and "+
+				"pool %s has only %s free. Nothing was discarded (%s)", volume.FormatBytes(needed[cluster]),
+				x.To.Cluster.Name,
+				x.old.DataPool, volume.FormatBytes(x.old.Available),
+				advice.Docs+"use/disaster-special-cases.md#if-the-pool-is-too-small")
+		}
+	}
+	return nil
+}
+
+// showAndConfirm shows what is lost, and asks.
+func (r resyncer) showAndConfirm(_ context.Context, replacements []*replacement) error {
+	cluster := replacements[0].To.Cluster.Name
+	for _, x := range replacements {
+		if at, tookOver := x.TookOver(); tookOver {
+			r.WarnOf(x, "%s took it over by force at %s, so it probably has the newer data. Check --discard",
+				cluster, at.Format(time.RFC3339))
+		}
+		r.Say(x, "%s will discard its image %s (ID %s), including all writes that never reached %s. %s",
+			cluster, x.To.Spec(), x.To.Image.ID, x.From.Cluster.Name, volume.DescribeDeleteDelay(x.delay, time.Now()))
+	}
+	return r.RequireConfirmation("Discard these images in " + cluster + "?")
+}
+
+// discard asks Ceph to replace the image, if the other image is still primary after the question.
+func (r resyncer) discard(ctx context.Context, x *replacement) error {
+	keptID := x.From.Image.ID
+	if err := x.From.ReadImage(ctx); err != nil {
+		return err
+	}
+	if !x.From.Image.IsPrimary() || x.From.Image.ID != keptID {
+		return obstacle.Refuse("it is no longer primary in %s, so it is not discarded", x.From.Cluster.Name)
+	}
+	s := x.To
+	if s.HasPV() {
+		// This has to come before the demotion, whose snapshot looks like recent data to a forced failover.
+		record := volume.Encode(volume.DiscardRecord{ImageID: s.Image.ID, Snapshot: s.Image.Newest().ID})
+		annotations := s.UnusedAnnotation()
+		annotations[v1alpha1.DiscardedImageAnnotation] = record
+		if err := volume.WritePV(ctx, r.Runner, s, annotations); err != nil {
+			return err
+		}
+	}
+	if s.Image.IsPrimary() {
+		if err := volume.ChangeMirroring(ctx, r.Runner, s, "demote the image", "demote"); err != nil {
+			return err
+		}
+	}
+	// A timeout only means that a dead client hasn't confirmed the request. Ceph has stored it by then.
+	err := volume.ChangeMirroring(ctx, r.Runner, s, "request a resync", "resync")
+	if !rbd.HasNumber(err, rbd.TimedOut) {
+		return err
+	}
+	return nil
+}
+
+// snapshot takes the snapshot for which checkCopy waits. Ceph copies the oldest snapshot first, and that one can be as
+// old as the failover.
+func (r resyncer) snapshot(ctx context.Context, x *replacement) error {
+	// The forced failover can have been interrupted before it added the schedule.
+	if err := volume.EnsureSchedule(ctx, r.Runner, x.From, volume.IntervalToKeep(ctx, x.Pair)); err != nil {
+		return err
+	}
+	return volume.TakeSnapshot(ctx, r.Runner, x.From)
+}
+
+// checkCopy returns a pending error until a new image has received the snapshot.
+func (r resyncer) checkCopy(ctx context.Context, x *replacement) error {
+	if err := x.To.ReadImage(ctx); err != nil {
+		return err
+	}
+	// The report can still be that of the old image, and would stop a failover.
+	if i := x.To.Image; i.ID == x.discardedID || !x.HasArrived() || i.Report.State != rbd.Replaying {
+		return x.AwaitsTransfer(ctx, "hasn't confirmed a complete copy yet")
+	}
+	x.DataTime = x.To.Image.DataTime(x.From.Image)
+	r.Conclude(x, "protected: %s has a complete copy", x.To.Cluster.Name)
+	return nil
+}
+
+// clearRecords removes the annotation and the last verification of the discarded image. It also records that the peer
+// of a forced failover has been replaced, so that HasOverruled doesn't have to rely on the clocks of both clusters.
+func (r resyncer) clearRecords(ctx context.Context, x *replacement) error {
+	err := errors.Join(volume.RemoveAnnotation(ctx, r.Runner, x.To, v1alpha1.DiscardedImageAnnotation),
+		volume.ForgetVerification(ctx, r.Runner, x.To, x.Sides()...),
+		volume.ForgetVerification(ctx, r.Runner, x.From, x.Sides()...))
+	record := x.From.LastForcedFailover()
+	if record == nil || record.PeerDemoted.IsZero() {
+		return err
+	}
+	record.PeerDemoted = time.Time{}
+	annotations := map[string]string{v1alpha1.ForcedFailoverAnnotation: volume.Encode(record)}
+	return errors.Join(err, volume.WritePV(ctx, r.Runner, x.From, annotations))
+}

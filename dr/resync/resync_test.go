@@ -1,0 +1,22 @@
+package resync
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+func TestPoolsOfOneCephClusterShareTheirSpace(t *testing.T) {
+	var replacements []*replacement
+	for _, pool := range []string{"first", "second"} {
+		require.NoError(t, checkSpace(replacements, map[string]int64{}))
+		replacements = append(replacements, &replacement{
+			Volume: &volume.Volume{Pair: volume.Pair{To: volume.NewInventory(volume.Cluster{}).EmptySide()}},
+			delay:  rbd.DeleteDelay{Seconds: 1}, old: rbd.Space{DataPool: pool, Available: 100 << 30}, needed: 80 << 30,
+		})
+	}
+	require.ErrorContains(t, checkSpace(replacements, map[string]int64{}), "at least 160Gi")
+}

@@ -1,0 +1,245 @@
+package unprotect
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+// unprotect ends the mirroring of volumes. Each volume stays in the cluster where it is primary, and the other cluster
+// loses its copy with the PVC, the PV and the CSI driver's record. The application can keep running.
+//
+// Running the command again continues after an interruption. These are the steps, and what an interruption after each
+// one leaves behind:
+//
+//	lock                  An entry in the ConfigMap of locks in each cluster, which expires after 30 seconds.
+//	read                  Nothing, except that it undoes a forced failover that was killed before its promotion.
+//	check                 Nothing. These steps check that there is exactly one writable image, that its PVC doesn't
+//	check the labels      ask for protection, that its copy follows it, and that no pod uses the copy. They check
+//	wait until unused     again after the question, because the answer can take long.
+//	wait for the mirror
+//	confirm
+//	check again
+//	delete the objects    The copy has lost its PVC, the driver's record and its PV, in that order. It is still
+//	                      mirrored, and a forced failover would still find it through its metadata.
+//	end mirroring         The schedule is gone, mirroring is disabled, and rbd-mirror moves the copy to the trash.
+//	wait for the removal  The copy and its PV are gone. The remaining PV still has our annotations, which lead the
+//	                      next run to the volume, and the reclaim policy Retain.
+//	unmark the PV         The remaining PV is an ordinary one again.
+
+// Run ends the mirroring of the selected volumes, after the user has agreed. The order of the clusters doesn't
+// matter.
+func Run(ctx context.Context, o volume.Options, a, b volume.Cluster) volume.Report {
+	return o.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
+		volumes, err := volume.FindPairs(ctx, r, a, b, pvc.AnyClass, func(v *volume.Volume) bool {
+			return v.Protection == volume.Protected || v.From.IsMarked() || v.To.IsMarked()
+		})
+		if err != nil {
+			return err
+		}
+		volume.RunSteps(ctx, r, volumes, Remover{r}.steps())
+		return nil
+	})
+}
+
+type Remover struct{ *volume.Runner }
+
+func (u Remover) steps() []volume.Step[*volume.Volume] {
+	return []volume.Step[*volume.Volume]{
+		{Name: "lock", All: volume.LockBothSides[*volume.Volume](u.Runner)},
+		{Name: "read", Each: u.Read},
+		{Name: "check", Each: u.Check},
+		{Name: "check the labels", Each: u.checkLabels},
+		{Name: "wait until unused", All: u.awaitCopiesUnused},
+		{Name: "wait for the mirror", Each: u.CheckFollows},
+		{Name: "confirm", All: u.showAndConfirm},
+		{Name: "check again", All: u.checkAgain},
+		{Name: "delete the objects", Each: u.DeleteObjects},
+		{Name: "end mirroring", Each: u.EndMirroring},
+		{Name: "wait for the removal", Each: u.CheckRemoved, NeedsWrites: true, IsIndependent: true},
+		{Name: "unmark the PV", Each: u.unmark, IsIndependent: true},
+	}
+}
+
+// Read reads both images, and orders the sides so that from is kept and to is removed.
+func (u Remover) Read(ctx context.Context, v *volume.Volume) error {
+	if err := errors.Join(volume.Open(ctx, u.Runner, v.From), volume.Open(ctx, u.Runner, v.To)); err != nil {
+		return err
+	}
+	if v.To.Image.IsWritable() && !v.From.Image.IsWritable() {
+		v.Pair = v.Reversed()
+	}
+	return nil
+}
+
+// Check refuses a volume if removing one side could remove the only good data.
+func (u Remover) Check(ctx context.Context, v *volume.Volume) error {
+	kept, removed := v.From, v.To
+	switch kept.Image.Phase() {
+	case rbd.Primary:
+		return errors.Join(v.CheckSameData(), v.CheckNotSplit(), volume.CheckPools(ctx, v.Pair))
+	case rbd.Unmirrored:
+		// An interrupted run has already disabled the mirroring.
+		if removed.Image.IsWritable() {
+			return obstacle.Refuse("both clusters have a writable image %s, and they aren't copies of each other. "+
+				"Check which one you need, and remove the other one with its PVC and its PersistentVolume", kept.Spec())
+		}
+		return nil
+	case rbd.Journaled:
+		return kept.CheckMirrored()
+	case rbd.Absent, rbd.Unlinked, rbd.FirstCopy, rbd.CompleteCopy, rbd.HalfCopied, rbd.Demoted, rbd.Orphaned,
+		rbd.Hidden, rbd.Restoring, rbd.Promoting:
+	}
+	return obstacle.Refuse("it is primary in neither cluster, so nothing is removed: finish with volume failover")
+}
+
+// checkLabels refuses a volume that the volume agent would protect again.
+func (u Remover) checkLabels(ctx context.Context, v *volume.Volume) error {
+	s := v.From
+	if !s.IsClaimed() {
+		return nil
+	}
+	namespace, err := s.Cluster.Namespace(ctx, s.Claim.Namespace)
+	if err != nil {
+		return err
+	}
+	if pvc.AsksForProtection(s.Claim, namespace) {
+		return obstacle.Refuse("its PVC or its namespace in %s still asks for protection. To opt out, give the PVC "+
+			"the label %s=false, also in the manifest that it comes from", s.Cluster.Name, v1alpha1.ProtectLabel)
+	}
+	return nil
+}
+
+func (u Remover) awaitCopiesUnused(ctx context.Context, volumes []*volume.Volume) error {
+	return volume.AwaitUnused(ctx, u.Runner, volume.Destinations(volumes))
+}
+
+// CheckFollows returns a pending error until the copy has begun to follow its primary after a failover. rbd-mirror
+// would never delete it otherwise (findings/rbd-mirror-keeps-a-demoted-image.sh).
+func (u Remover) CheckFollows(ctx context.Context, v *volume.Volume) error {
+	if !v.From.Image.IsMirrored() {
+		return nil
+	}
+	if err := v.To.ReadImage(ctx); err != nil {
+		return err
+	}
+	if newest := v.To.Image.Newest(); newest.Namespace.State == "demoted" || newest.IsOrphan() {
+		return v.AwaitsTransfer(ctx, "doesn't follow the primary yet")
+	}
+	return nil
+}
+
+// showAndConfirm shows what is removed, and asks.
+func (u Remover) showAndConfirm(ctx context.Context, volumes []*volume.Volume) error {
+	err := volume.ForEach(volumes, func(v *volume.Volume) error {
+		deletion, err := DescribeRemoval(ctx, v.To)
+		if err != nil {
+			return err
+		}
+		u.Say(v, "stays in %s. The copy in %s will be deleted, along with its PVC and PersistentVolume. %s",
+			v.From.Cluster.Name, v.To.Cluster.Name, deletion)
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return u.RequireConfirmation("Remove these copies? The volumes will no longer survive the loss of their cluster.")
+}
+
+// DescribeRemoval says what becomes of a copy when its mirroring ends now.
+func DescribeRemoval(ctx context.Context, s *volume.Side) (string, error) {
+	if !s.Image.Exists() {
+		return "Its image there is already gone", nil
+	}
+	delay, err := s.Pool().DeleteDelay(ctx, s.OpenName())
+	return volume.DescribeDeleteDelay(delay, time.Now()), s.Cluster.Unreadable("read "+rbd.DeleteDelayOption, err)
+}
+
+func (u Remover) checkAgain(ctx context.Context, volumes []*volume.Volume) error {
+	err := volume.ForEach(volumes, func(v *volume.Volume) error {
+		if err := errors.Join(v.From.ReadImage(ctx), v.To.ReadImage(ctx)); err != nil {
+			return err
+		}
+		return u.Check(ctx, v)
+	})
+	if err != nil {
+		return err
+	}
+	return u.awaitCopiesUnused(ctx, volumes)
+}
+
+// DeleteObjects deletes the PersistentVolume last, because it leads the next run to the other objects.
+func (u Remover) DeleteObjects(ctx context.Context, v *volume.Volume) error {
+	s := v.To
+	if err := s.DeleteClaim(ctx, u.Writer(s)); err != nil {
+		return err
+	}
+	if err := s.ReleaseAttachments(ctx, u.Writer(s)); err != nil {
+		return err
+	}
+	if err := volume.RemoveCSIRecord(ctx, u.Runner, s); err != nil {
+		return err
+	}
+	err := errors.Join(volume.ForgetVerification(ctx, u.Runner, s), volume.ForgetVerification(ctx, u.Runner, v.From))
+	if err != nil {
+		return err
+	}
+	return s.DeletePV(ctx, u.Writer(s))
+}
+
+// EndMirroring makes rbd-mirror move the copy to the trash.
+func (u Remover) EndMirroring(ctx context.Context, v *volume.Volume) error {
+	s := v.From
+	// Ceph only finds the schedule of an image that is mirrored.
+	if s.Image.IsMirrored() {
+		current, err := s.Schedule(ctx)
+		if err != nil {
+			return err
+		}
+		if err := volume.RemoveSchedules(ctx, u.Runner, s, current, 0); err != nil {
+			return err
+		}
+	}
+	// An interrupted run can leave the state "disabling".
+	if s.Image.Mirroring.State != "" {
+		if err := volume.ChangeMirroring(ctx, u.Runner, s, "disable mirroring", "disable"); err != nil {
+			return err
+		}
+	}
+	return u.Change(s, "remove the PersistentVolume from the image's metadata",
+		func() error { return s.Pool().SetMetadata(ctx, s.ImageName, v1alpha1.VolumeMetadataKey, "") })
+}
+
+// CheckRemoved returns a pending error while the copy or its PersistentVolume exists.
+func (u Remover) CheckRemoved(ctx context.Context, v *volume.Volume) error {
+	if err := v.To.ReadImage(ctx); err != nil {
+		return err
+	}
+	if v.To.Image.Exists() {
+		return v.AwaitsDaemon("rbd-mirror in %s hasn't removed the copy yet", v.To.Cluster.Name)
+	}
+	return v.To.CheckDeleted(ctx)
+}
+
+func (u Remover) unmark(ctx context.Context, v *volume.Volume) error {
+	s := v.From
+	found, err := s.Unmark(ctx, u.Writer(s))
+	if err != nil {
+		return err
+	}
+	if found.KeepsRetain {
+		u.Say(v, "PersistentVolume %s in %s isn't bound, so it keeps the reclaim policy Retain. With its original "+
+			"policy Delete, its data would be deleted now", s.PV.Name, s.Cluster.Name)
+	}
+	if !found.HasPV {
+		u.Say(v, "%s keeps its image %s, which has no PersistentVolume", s.Cluster.Name, s.Spec())
+	}
+	u.Conclude(v, "no longer protected; it now only exists in %s", s.Cluster.Name)
+	return nil
+}

@@ -1,0 +1,290 @@
+package verify
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/semaphore"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+// Only the data shows whether a copy is right. Ceph calls a copy complete even if rbd-mirror has skipped an object, a
+// zeroed range or a delayed write. This file has the one comparison that verify and the planned failover share.
+//
+// It works while the application runs. Between two transfers, the copy's head equals the snapshot of the primary image
+// that it last received. So the comparison goes through the image in batches, and for each batch it:
+//
+//  1. waits until no transfer is under way,
+//  2. asks both clusters for the versions of the objects, and leaves out those that are known to be equal,
+//  3. lets the OSDs compute the checksums of the other objects,
+//  4. reads the objects whose checksums differ, to find the blocks that differ, and
+//  5. checks that no transfer has begun in the meantime. Otherwise, it repeats the batch.
+
+const (
+	// maxBatches is the number of batches that are read at the same time, for all volumes together.
+	maxBatches = 4
+	// maxBatchBytes limits the data in a batch. A batch has to fit between two transfers.
+	maxBatchBytes = 256 << 20
+	// maxBatchSets limits the object sets in a batch. It matters if most of them don't have to be read.
+	maxBatchSets = 2048
+	// maxAttempts is how often a batch is tried if its requests fail.
+	maxAttempts = 3
+)
+
+// comparer compares several volumes at the same time.
+type comparer struct {
+	*volume.Runner
+
+	// maxRate limits the bytes per second that each cluster reads. Zero means no limit.
+	maxRate int64
+	slots   *semaphore.Weighted
+	meter   *meter
+}
+
+// CompareCopies compares the copy of each volume with its original, and records the result in both clusters. A volume
+// whose copy differs doesn't fail, but gets comparison.differences. A volume that couldn't be compared in full fails.
+func CompareCopies[V volume.Item](ctx context.Context, r *volume.Runner, volumes []V, maxRate int64) error {
+	var total int64
+	for _, s := range volume.Sources(volumes) {
+		total += s.Image.Size
+	}
+	c := comparer{
+		Runner: r, maxRate: maxRate, slots: semaphore.NewWeighted(maxBatches), meter: startMeter(total, r.Print),
+	}
+	defer c.meter.stop()
+	return volume.ForEach(volumes, func(member V) error {
+		v := member.GetVolume()
+		r.Progress(v, "comparing the copy with the original")
+		err := c.compare(ctx, v)
+		v.Verification = summarizeComparison(v, err == nil)
+		if v.Verification.Result != volume.NotChecked {
+			recordVerification(ctx, r, v)
+		}
+		if err != nil && v.Verification.Result == volume.Different {
+			r.WarnOf(v, "in the part that was compared, %s of the copy in %s doesn't match the original",
+				volume.FormatBytes(v.Verification.Damage(pvc.IsBlock(v.From.PV))), v.To.Cluster.Name)
+		}
+		return err
+	})
+}
+
+// compare goes through one volume. It gives up if it can't finish any batch for a whole timeout.
+func (c comparer) compare(ctx context.Context, v *volume.Volume) error {
+	if images := [2]string{v.From.Image.ID, v.To.Image.ID}; v.Comparison.Images != images {
+		v.Comparison = volume.Comparison{Images: images, Equal: map[int64][2]string{}}
+	}
+	v.Comparison.Differences, v.Comparison.AsOf = nil, time.Now()
+	period := v.From.Image.Period
+	if period <= 0 || period != v.To.Image.Period {
+		return obstacle.Refuse("its two images have objects of different sizes, so they can't be compared")
+	}
+	b := batch{maxRead: max(1, min(maxBatchBytes, cmp.Or(c.maxRate, maxBatchBytes))/period)}
+	b.count = min(b.maxRead, maxBatchSets)
+	if len(v.Comparison.Equal) > 0 {
+		// A repeated comparison has little to read.
+		b.count = maxBatchSets
+	}
+	for deadline, failures := time.Now().Add(c.Timeout), 0; ; {
+		found, err := c.compareBatch(ctx, v, b)
+		switch {
+		case err == nil:
+			maps.Copy(v.Comparison.Equal, found.equal)
+			v.Comparison.Differences = append(v.Comparison.Differences, found.differences...)
+			if len(found.differences) > 0 {
+				v.Comparison.AsOf = found.time
+			}
+			c.meter.add(min(found.end*period, found.size) - b.first*period)
+			if found.end*period >= found.size {
+				return nil
+			}
+			b, deadline, failures = b.next(found), time.Now().Add(c.Timeout), 0
+		case !obstacle.IsPending(err):
+			// A comparison can take hours, and one lost connection to a toolbox shouldn't end it.
+			if failures++; obstacle.IsRefused(err) || failures == maxAttempts || volume.Sleep(ctx, c.Interval) != nil {
+				return err
+			}
+		case !time.Now().Before(deadline):
+			return obstacle.Refuse("its data couldn't be compared within --timeout: %v", err)
+		default:
+			// A smaller batch fits between two transfers more easily.
+			b.count = max(1, b.count/2)
+			if err := volume.Sleep(ctx, c.Interval); err != nil {
+				return err
+			}
+		}
+	}
+}
+
+// batch is a range of object sets. It ends early when maxRead of them have to be read.
+type batch struct{ first, count, maxRead int64 }
+
+// batchResult is what a batch has found in the sets before end.
+type batchResult struct {
+	end  int64
+	time time.Time
+	// size is the size of the images in bytes, and read is the number of sets that had to be read.
+	size, read  int64
+	equal       map[int64][2]string
+	differences []rbd.Extent
+}
+
+// next returns the following batch, which is larger if there was little to read.
+func (b batch) next(found batchResult) batch {
+	count := min(b.count, b.maxRead)
+	if found.read <= b.maxRead/2 {
+		count = min(2*b.count, maxBatchSets)
+	}
+	return batch{first: found.end, count: count, maxRead: b.maxRead}
+}
+
+// compareBatch returns a pending error if a transfer gets in its way.
+func (c comparer) compareBatch(ctx context.Context, v *volume.Volume, b batch) (batchResult, error) {
+	if err := c.slots.Acquire(ctx, 1); err != nil {
+		return batchResult{}, err
+	}
+	defer c.slots.Release(1)
+	began := time.Now()
+	original, err := readReceivedSnapshot(ctx, v.Pair)
+	if err != nil {
+		return batchResult{}, err
+	}
+	before := v.To.Image
+	found, readErr := readBatch(c.ForLongRequest(ctx), v, original, b)
+	found.time = began
+	// The reads fail if Ceph has removed the snapshot in the meantime, so their error comes second.
+	again, err := readReceivedSnapshot(ctx, v.Pair)
+	hasMoved := again.ID != original.ID || !slices.Equal(before.UserSnapshots, v.To.Image.UserSnapshots)
+	if err == nil && hasMoved {
+		err = obstacle.Pending("a new snapshot has arrived in %s during each attempt", v.To.Cluster.Name)
+	}
+	if c.maxRate > 0 {
+		// The slot stays taken, so that the other volumes wait too.
+		if err := volume.Sleep(ctx, c.meter.pace(began, found.read*before.Period, c.maxRate)); err != nil {
+			return batchResult{}, err
+		}
+	}
+	if err != nil {
+		return batchResult{}, err
+	}
+	return found, readErr
+}
+
+// readReceivedSnapshot reads both images, and returns the snapshot of the original that the copy's head should equal.
+// It returns a pending error if there is none at the moment.
+func readReceivedSnapshot(ctx context.Context, p volume.Pair) (rbd.Snapshot, error) {
+	if err := p.Refresh(ctx); err != nil {
+		return rbd.Snapshot{}, err
+	}
+	if err := p.CheckNotSplit(); err != nil {
+		return rbd.Snapshot{}, err
+	}
+	copied, name := p.To.Image, p.To.Cluster.Name
+	switch copied.Phase() {
+	case rbd.CompleteCopy:
+	case rbd.FirstCopy, rbd.HalfCopied, rbd.Demoted:
+		return rbd.Snapshot{}, obstacle.Pending("%s is still receiving a snapshot", name)
+	case rbd.Orphaned, rbd.Hidden, rbd.Restoring, rbd.Promoting, rbd.Primary:
+		return rbd.Snapshot{}, obstacle.Refuse("a failover to %s has begun, so its data isn't compared", name)
+	case rbd.Absent, rbd.Unmirrored, rbd.Unlinked, rbd.Journaled:
+		return rbd.Snapshot{}, p.To.CheckMirrored()
+	}
+	for _, s := range p.From.Image.Snapshots {
+		// rbd-mirror resizes the copy and creates user snapshots before it creates the next mirror snapshot.
+		isIdle := s.Size == copied.Size && len(copied.UnfinishedUserSnapshots()) == 0
+		if s.IsOwn() && s.ID == copied.Newest().Namespace.PrimaryID && isIdle {
+			return s, nil
+		}
+	}
+	return rbd.Snapshot{}, obstacle.Pending("%s is about to receive another snapshot", name)
+}
+
+// readBatch compares a range of the copy's head with a snapshot of the original.
+func readBatch(ctx context.Context, v *volume.Volume, original rbd.Snapshot, b batch) (batchResult, error) {
+	period := v.From.Image.Period
+	sets := (original.Size + period - 1) / period
+	found := batchResult{end: min(b.first+b.count, sets), size: original.Size, equal: map[int64][2]string{}}
+	if b.first >= found.end {
+		return found, nil
+	}
+	versions, err := readBoth(v.Pair, original.ID, func(s *volume.Side, snapshot uint64) (map[int64]string, error) {
+		return s.Pool().ObjectVersions(ctx, s.ImageName, snapshot, b.first, found.end-b.first)
+	})
+	if err != nil {
+		return found, err
+	}
+	versionsOf := func(set int64) [2]string { return [2]string{versions[0][set], versions[1][set]} }
+	var unknown []int64
+	for set := b.first; set < found.end; set++ {
+		// A set that is missing in both clusters has no versions, so it is equal too.
+		if now := versionsOf(set); now != [2]string{} && now != v.Comparison.Equal[set] {
+			if unknown = append(unknown, set); int64(len(unknown)) == b.maxRead {
+				found.end = set + 1
+			}
+		}
+	}
+	if found.read = int64(len(unknown)); found.read == 0 {
+		return found, nil
+	}
+
+	sums, err := readBoth(v.Pair, original.ID, func(s *volume.Side, snapshot uint64) (map[int64]string, error) {
+		return s.Pool().Checksums(ctx, s.ImageName, snapshot, unknown)
+	})
+	if err != nil {
+		return found, err
+	}
+	for _, set := range unknown {
+		found.equal[set] = versionsOf(set)
+	}
+	doubtful := volume.Filter(unknown,
+		func(set int64) bool { return sums[0][set] == "" || sums[0][set] != sums[1][set] })
+	if len(doubtful) == 0 {
+		return found, nil
+	}
+
+	blocks, err := readBoth(v.Pair, original.ID, func(s *volume.Side, snapshot uint64) (map[int64][]byte, error) {
+		return s.Pool().BlockSums(ctx, s.ImageName, snapshot, doubtful)
+	})
+	if err != nil {
+		return found, err
+	}
+	for _, set := range doubtful {
+		extents, err := rbd.Differences(set*period, blocks[0][set], blocks[1][set])
+		if err != nil {
+			return found, fmt.Errorf("compare its data: %w", err)
+		}
+		if len(extents) > 0 {
+			delete(found.equal, set)
+			found.differences = append(found.differences, extents...)
+		}
+	}
+	return found, nil
+}
+
+// readBoth reads from a snapshot of the original and from the copy's head at the same time.
+func readBoth[T any](
+	p volume.Pair, original uint64, read func(s *volume.Side, snapshot uint64) (T, error),
+) ([2]T, error) {
+	var results [2]T
+	var errs [2]error
+	var reading sync.WaitGroup
+	for i, snapshot := range []uint64{original, rbd.Head} {
+		reading.Go(func() {
+			s := p.Sides()[i]
+			var err error
+			results[i], err = read(s, snapshot)
+			errs[i] = s.Cluster.Unreadable("read its data", err)
+		})
+	}
+	reading.Wait()
+	return results, errors.Join(errs[:]...)
+}

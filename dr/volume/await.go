@@ -1,0 +1,120 @@
+package volume
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+)
+
+// MaxParallel limits the number of volumes that are worked on at the same time. Most of that work is waiting for the
+// mons, which commit the changes of many images together.
+const MaxParallel = 64
+
+// ForEach calls a function for all volumes concurrently, even if some of the calls fail. Each error is marked with its
+// volume.
+func ForEach[T Item](volumes []T, do func(T) error) error {
+	return errors.Join(CallConcurrently(MaxParallel, volumes, do)...)
+}
+
+// CallConcurrently is ForEach with another limit, and returns the error of each volume by its index.
+func CallConcurrently[T Item](limit int, volumes []T, do func(T) error) []error {
+	errs := make([]error, len(volumes))
+	var group errgroup.Group
+	group.SetLimit(limit)
+	for i, v := range volumes {
+		group.Go(func() error {
+			errs[i] = FailureOf(v, do(v))
+			return nil
+		})
+	}
+	_ = group.Wait()
+	return errs
+}
+
+// Await is ForEach, but calls the function again for each volume for which it returns a pending error. All volumes wait
+// at the same time. A volume that is still pending after the timeout is refused. A dry run doesn't wait.
+func Await[T Item](ctx context.Context, r *Runner, timeout time.Duration, volumes []T, try func(T) error) error {
+	return AwaitInRounds(ctx, r, timeout, volumes, func() func(T) error { return try })
+}
+
+// AwaitInRounds is await with a new function for each round, so that the volumes can share what is read in a round.
+func AwaitInRounds[T Item](
+	ctx context.Context, r *Runner, timeout time.Duration, volumes []T, round func() func(T) error,
+) error {
+	var failed []error
+	show := r.waitPrinter()
+	// The time begins after the first round, in which the volumes can still have other work to do.
+	var deadline time.Time
+	for {
+		// A round can take long, and a volume is only refused for a state that it had after the deadline.
+		isLast := r.DryRun || timeout == 0 || !deadline.IsZero() && !time.Now().Before(deadline)
+		var waiting []T
+		var reasons []error
+		for i, err := range CallConcurrently(MaxParallel, volumes, round()) {
+			if obstacle.IsPending(err) {
+				waiting, reasons = append(waiting, volumes[i]), append(reasons, err)
+			} else {
+				failed = append(failed, err)
+			}
+		}
+		if isLast {
+			show(nil)
+			return errors.Join(append(failed, giveUp(ctx, reasons))...)
+		}
+		if deadline.IsZero() {
+			deadline = time.Now().Add(timeout)
+		}
+		show(reasons)
+		if volumes = waiting; len(volumes) == 0 {
+			return errors.Join(failed...)
+		}
+		if err := Sleep(ctx, r.Interval); err != nil {
+			return errors.Join(append(failed, err)...)
+		}
+	}
+}
+
+// giveUp turns the pending errors of a wait that has timed out into refusals.
+func giveUp(ctx context.Context, reasons []error) error {
+	var errs []error
+	for _, reason := range reasons {
+		failure, _ := errors.AsType[volumeError](reason)
+		errs = append(errs, FailureOf(failure.volume, obstacle.RefusedError{Err: failure.err}))
+	}
+	return errors.Join(append(errs, explainLateTransfers(ctx, reasons))...)
+}
+
+// Sleep returns an error if the context ends first.
+func Sleep(ctx context.Context, d time.Duration) error {
+	select {
+	case <-ctx.Done():
+		return ctx.Err()
+	case <-time.After(d):
+		return nil
+	}
+}
+
+// Repeat calls a function at an interval, until stop is called.
+func Repeat(interval time.Duration, do func()) (stop func()) {
+	done := make(chan struct{})
+	var running sync.WaitGroup
+	running.Go(func() {
+		for ticks := time.Tick(interval); ; {
+			select {
+			case <-ticks:
+				do()
+			case <-done:
+				return
+			}
+		}
+	})
+	return func() {
+		close(done)
+		running.Wait()
+	}
+}

@@ -1,0 +1,47 @@
+package volume
+
+import (
+	"context"
+	"strings"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+)
+
+// CheckNoDependents refuses an image that Ceph can't delete because of its snapshots or clones.
+func CheckNoDependents(ctx context.Context, s *Side) error {
+	descendants, err := s.Pool().Descendants(ctx, s.ImageName)
+	switch {
+	case err != nil:
+		return s.Cluster.Unreadable("list its clones", err)
+	case len(descendants) > 0:
+		return obstacle.Refuse("VolumeSnapshots, clones or a rehearsal in %s still depend on it. Delete them, end the "+
+			"rehearsal, or run rbd flatten for each of these images: %s", s.Cluster.Name,
+			strings.Join(descendants, ", "))
+	case len(s.Image.UserSnapshots) > 0:
+		return obstacle.Refuse("its image in %s has snapshots. Remove those that rbd snap ls shows for %s",
+			s.Cluster.Name, s.Spec())
+	}
+	return nil
+}
+
+// CheckOnlyPV refuses an image that a second PersistentVolume leads to, because its data may still be wanted there.
+func CheckOnlyPV(s *Side) error {
+	for i := range s.Cluster.Volumes {
+		other := &s.Cluster.Volumes[i]
+		if l, _ := Locate(other); other != s.PV && l == s.Location {
+			return obstacle.Refuse("PersistentVolume %s in %s uses the same image. If you no longer need the data, "+
+				"set the reclaim policy of that PersistentVolume to Retain, and delete it", other.Name, s.Cluster.Name)
+		}
+	}
+	return nil
+}
+
+// DescribeDeleteDelay says what becomes of an image that rbd-mirror deletes now.
+func DescribeDeleteDelay(delay rbd.DeleteDelay, now time.Time) string {
+	if delay.Seconds == 0 {
+		return "It can't be recovered"
+	}
+	return "You can recover it from the trash until " + now.Add(delay.Duration()).UTC().Format(time.RFC3339)
+}

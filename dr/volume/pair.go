@@ -1,0 +1,156 @@
+package volume
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+)
+
+// Pair is the two sides of a volume, in the direction in which the command sends its data.
+type Pair struct{ From, To *Side }
+
+func (p Pair) GetVolume() *Volume { return p.From.Owner }
+
+func (p Pair) Sides() []*Side { return []*Side{p.From, p.To} }
+
+func (p Pair) Reversed() Pair { return Pair{p.To, p.From} }
+
+// ImageSpec returns POOL/NAME, or "" if neither side has an image.
+func (p Pair) ImageSpec() string {
+	for _, s := range p.Reversed().Sides() {
+		if s.ImageName != "" {
+			return s.Spec()
+		}
+	}
+	return ""
+}
+
+func Sources[T Item](volumes []T) []*Side {
+	var sides []*Side
+	for _, v := range volumes {
+		sides = append(sides, v.GetVolume().From)
+	}
+	return sides
+}
+
+func Destinations[T Item](volumes []T) []*Side {
+	var sides []*Side
+	for _, v := range volumes {
+		sides = append(sides, v.GetVolume().To)
+	}
+	return sides
+}
+
+func BothSides[T Item](volumes []T) []*Side {
+	return append(Sources(volumes), Destinations(volumes)...)
+}
+
+// Refresh reads both images again. It reads the receiving image first, so that it can't have a snapshot that the read
+// of the sending image lacks.
+func (p Pair) Refresh(ctx context.Context) error {
+	return errors.Join(p.To.Refresh(ctx), p.From.Refresh(ctx))
+}
+
+// OpenPair opens both images of a volume, and checks that they are copies of each other.
+func OpenPair(ctx context.Context, r *Runner, p Pair) error {
+	if err := errors.Join(Open(ctx, r, p.From), Open(ctx, r, p.To)); err != nil {
+		return err
+	}
+	return p.CheckSameData()
+}
+
+// Inspect is OpenPair for a command that doesn't hold the lock. It refuses an interrupted forced failover instead of
+// undoing it.
+func (p Pair) Inspect(ctx context.Context) error {
+	for _, s := range p.Sides() {
+		if err := s.CheckUnmanaged(ctx); err != nil {
+			return err
+		}
+		if err := s.ReadImage(ctx); err != nil {
+			return err
+		}
+		if s.Image.IsHidden {
+			return s.CheckWritable()
+		}
+	}
+	return p.CheckSameData()
+}
+
+// Primaries returns the names of the clusters in which the image is primary.
+func (p Pair) Primaries() []string {
+	names := []string{}
+	for _, s := range p.Sides() {
+		if s.Image.IsPrimary() {
+			names = append(names, s.Cluster.Name)
+		}
+	}
+	return names
+}
+
+// CheckSameData refuses two sides unless one is the copy of the other, or can become it.
+func (p Pair) CheckSameData() error {
+	from, to := p.From.Image, p.To.Image
+	if to.Exists() && to.ID == from.ID {
+		// A single primary image would look like a split-brain, and a resync would discard it.
+		return obstacle.Refuse("%s and %s both lead to the same image: check that the contexts select two Ceph "+
+			"clusters", p.From.Cluster.Name, p.To.Cluster.Name)
+	}
+	// rbd-mirror creates an image before it links it to its primary.
+	isBeingCreated := to.Mirroring.GlobalID == "" && to.HasReadOnlyFlag()
+	isCopy := to.Mirroring.GlobalID != "" && to.Mirroring.GlobalID == from.Mirroring.GlobalID
+	isOtherImage := to.Exists() && !isBeingCreated && !isCopy
+	if p.From.Spec() != p.To.Spec() || isOtherImage {
+		return obstacle.Refuse("%s has other data under this name, in image %s: rename or remove it there",
+			p.To.Cluster.Name, p.To.Spec())
+	}
+	return nil
+}
+
+// CheckNotSplit refuses a volume that has been changed in both clusters.
+func (p Pair) CheckNotSplit() error {
+	arePrimaries := p.From.Image.IsPrimary() && p.To.Image.IsPrimary()
+	isReported := p.From.Image.Report.IsSplit() || p.To.Image.Report.IsSplit()
+	isOverruled := HasOverruled(p.From, p.To) || HasOverruled(p.To, p.From)
+	if arePrimaries || isReported || isOverruled {
+		return obstacle.Refuse("both clusters have changed it (split-brain): discard one version with volume resync")
+	}
+	return nil
+}
+
+// HasDiverged returns whether the receiving image can have data that the sending one never got.
+func (p Pair) HasDiverged() bool {
+	if HasOverruled(p.From, p.To) {
+		return true
+	}
+	newest := p.To.Image.Newest()
+	isOriginal := func(s rbd.Snapshot) bool { return s.ID == newest.Namespace.PrimaryID }
+	if slices.ContainsFunc(p.From.Image.Snapshots, isOriginal) {
+		// The image follows its primary, so a report of a split-brain is that of an image that was discarded before.
+		return false
+	}
+	isHandedOver := newest.IsOwnDemotion() && p.From.Image.HasReceived(newest.ID)
+	return p.To.Image.Report.IsSplit() || newest.IsOrphan() || newest.IsOwn() && !isHandedOver
+}
+
+// CheckAgreement refuses a volume unless the copy follows the primary image, as far as both are known.
+func (p Pair) CheckAgreement() error {
+	if err := errors.Join(p.From.CheckWritable(), p.To.CheckWritable(), p.CheckNotSplit()); err != nil {
+		return err
+	}
+	if !p.From.Image.Exists() || !p.To.Image.Exists() {
+		return nil
+	}
+	switch err := errors.Join(p.From.CheckMirrored(), p.CheckSameData()); {
+	case err != nil:
+		return err
+	case !p.From.Image.IsPrimary():
+		return obstacle.Refuse("it is primary in neither cluster: finish with volume failover")
+	case p.HasDiverged():
+		return obstacle.Refuse("its copy in %s no longer follows it: finish the volume failover or volume resync "+
+			"that has begun", p.To.Cluster.Name)
+	}
+	return nil
+}

@@ -1,0 +1,169 @@
+package volume
+
+import (
+	"context"
+	"encoding/json"
+	"maps"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/validation"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+)
+
+// This file has what one cluster tells the other through the omaps of RecordsObject and PeerRecordsObject. Each value
+// is JSON. Whoever reads a record has to assume that it is wrong, or that it was written to do harm.
+
+// The keys of the records. The first two are followed by the name of an image, and by NAMESPACE/NAME of a PVC.
+const (
+	VolumeKeyPrefix = "volume/"
+	claimKeyPrefix  = "claim/"
+	AgentKey        = "agent"
+)
+
+// Records are the entries of one omap.
+type Records map[string]string
+
+// AgentRecord shows that a cluster has an agent for the pool.
+type AgentRecord struct {
+	// Time changes with each round, which shows that the agent is alive.
+	Time time.Time `json:"time"`
+	// MirrorRestarted is when an rbd-mirror of that cluster last started or was killed.
+	MirrorRestarted time.Time `json:"mirrorRestarted,omitzero"`
+}
+
+// VolumeRecord is what a cluster knows about one of its mirrored images.
+type VolumeRecord struct {
+	GlobalID string `json:"globalID"`
+
+	// PV is the result of pvc.Volume.Encode. It and the next two fields are only set where the image is primary.
+	PV       json.RawMessage `json:"pv,omitempty"`
+	Released *pvc.Release    `json:"released,omitempty"`
+	// ForcedFailover is the value of ForcedFailoverAnnotation.
+	ForcedFailover string `json:"forcedFailover,omitempty"`
+
+	// HasStandby is true if a pod could use the copy after a failover. Otherwise, Problem can say why not.
+	HasStandby bool   `json:"hasStandby,omitempty"`
+	Problem    string `json:"problem,omitempty"`
+}
+
+// claimRecord stands for a PVC that has no copy.
+type claimRecord struct {
+	Labels map[string]string `json:"labels,omitempty"`
+}
+
+// Volume returns the record for an image with this name and global ID, or the zero record.
+func (r Records) Volume(image, globalID string) VolumeRecord {
+	var record VolumeRecord
+	if json.Unmarshal([]byte(r[VolumeKeyPrefix+image]), &record) != nil || record.GlobalID != globalID {
+		return VolumeRecord{}
+	}
+	return record
+}
+
+// Agent returns the zero record if no agent has written the records.
+func (r Records) Agent() AgentRecord {
+	var record AgentRecord
+	_ = json.Unmarshal([]byte(r[AgentKey]), &record)
+	return record
+}
+
+// DecodePV returns the PersistentVolume of the image POOL/NAME, or nil if the record has none for that image.
+func (r VolumeRecord) DecodePV(spec string) *corev1.PersistentVolume {
+	pv := decodePV(string(r.PV), spec)
+	if pv == nil {
+		return nil
+	}
+	metav1.SetMetaDataAnnotation(&pv.ObjectMeta, v1alpha1.ForcedFailoverAnnotation, r.ForcedFailover)
+	delete(pv.Annotations, v1alpha1.ReleasedAnnotation)
+	if r.Released != nil {
+		pv.Annotations[v1alpha1.ReleasedAnnotation] = r.Released.Annotation()
+	}
+	return pv
+}
+
+// AboutVolumes returns the records about images and PVCs.
+func (r Records) AboutVolumes() Records {
+	found := maps.Clone(r)
+	maps.DeleteFunc(found, func(key, _ string) bool {
+		return !strings.HasPrefix(key, VolumeKeyPrefix) && !strings.HasPrefix(key, claimKeyPrefix)
+	})
+	return found
+}
+
+// MissingClaims returns the PVCs that have no copy, with only their names and labels.
+func (r Records) MissingClaims() []*corev1.PersistentVolumeClaim {
+	var claims []*corev1.PersistentVolumeClaim
+	for key, text := range r {
+		path, isClaim := strings.CutPrefix(key, claimKeyPrefix)
+		namespace, name, _ := strings.Cut(path, "/")
+		isValid := len(validation.IsDNS1123Label(namespace))+len(validation.IsDNS1123Subdomain(name)) == 0
+		var record claimRecord
+		if isClaim && isValid && json.Unmarshal([]byte(text), &record) == nil {
+			claims = append(claims, &corev1.PersistentVolumeClaim{
+				ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name, Labels: record.Labels},
+			})
+		}
+	}
+	return claims
+}
+
+// WithMissingClaims returns a copy in which these are the only PVCs without a copy in the namespace, or in all
+// namespaces if it is empty.
+func (r Records) WithMissingClaims(namespace string, claims []*corev1.PersistentVolumeClaim) Records {
+	prefix := claimKeyPrefix
+	if namespace != "" {
+		prefix += namespace + "/"
+	}
+	changed := Records{}
+	maps.Copy(changed, r)
+	maps.DeleteFunc(changed, func(key, _ string) bool { return strings.HasPrefix(key, prefix) })
+	for _, claim := range claims {
+		changed[claimKeyPrefix+claim.Namespace+"/"+claim.Name] = Encode(claimRecord{claim.Labels})
+	}
+	return changed
+}
+
+// ReadRecords reads the omap of an object in the side's pool.
+func ReadRecords(ctx context.Context, s *Side, object string) (Records, error) {
+	found, err := s.Pool().WholeOmap(ctx, object)
+	return found, s.Cluster.Unreadable("read "+object+" of pool "+s.PoolName, err)
+}
+
+// LearnedRecords returns what the side's cluster had learned from the other one when the command first asked.
+func LearnedRecords(ctx context.Context, s *Side) (Records, error) {
+	return Once(s, "learned records of "+s.PoolName,
+		func() (Records, error) { return ReadRecords(ctx, s, v1alpha1.PeerRecordsObject) })
+}
+
+// maxRecordsWrite keeps one write well below the size that an OSD accepts.
+const maxRecordsWrite = 4 << 20
+
+// StoreRecords changes an omap in the side's pool from the stored records to the wanted ones. It doesn't change any
+// volume, so it doesn't need the lock.
+func StoreRecords(ctx context.Context, s *Side, object string, stored, wanted Records) error {
+	changes := Records{}
+	for key := range stored {
+		changes[key] = ""
+	}
+	maps.Copy(changes, wanted)
+	maps.DeleteFunc(changes, func(key, text string) bool { return stored[key] == text })
+	for len(changes) > 0 {
+		batch, size := map[string]string{}, 0
+		for key, text := range changes {
+			batch[key] = text
+			delete(changes, key)
+			if size += len(text); size > maxRecordsWrite {
+				break
+			}
+		}
+		if err := s.Pool().SetOmap(ctx, object, batch); err != nil {
+			return s.Cluster.Unreadable("write "+object+" of pool "+s.PoolName, err)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,119 @@
+package volume
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
+)
+
+// This file has everything that a command prints while it runs. Apart from routine progress, each line also becomes a
+// part of the report.
+
+// summarize switches to a summary of the progress if there are many volumes.
+func (r *Runner) summarize(total int) {
+	if total > manyVolumes && !r.Verbose && !r.DryRun {
+		r.Summary = startSummary(total, r.Print)
+	}
+}
+
+// Announce tells the user something about the command as a whole.
+func (r *Runner) Announce(format string, args ...any) {
+	text := fmt.Sprintf(format, args...)
+	r.Notes = append(r.Notes, text)
+	r.Print(text)
+}
+
+// Say tells the user something about a volume, even if the progress is summed up.
+func (r *Runner) Say(m Item, format string, args ...any) {
+	v, text := m.GetVolume(), fmt.Sprintf(format, args...)
+	v.Notes = append(v.Notes, text)
+	r.Print(v.Label + ": " + text)
+}
+
+// Warn warns about the command as a whole.
+func (r *Runner) Warn(format string, args ...any) {
+	r.WarnOfAll([]advice.Warning{{Text: fmt.Sprintf(format, args...)}})
+}
+
+// WarnOfAll shows warnings whose subjects aren't selected volumes. Those that are alike become one.
+func (r *Runner) WarnOfAll(warnings []advice.Warning) {
+	for _, warning := range advice.MergeWarnings(warnings) {
+		if !slices.Contains(r.Notes, warning.String()) {
+			r.Notes = append(r.Notes, warning.String())
+			r.showWarning(warning)
+		}
+	}
+}
+
+// WarnOf warns about a volume, even if the progress is summed up. The text must not name the volume.
+func (r *Runner) WarnOf(m Item, format string, args ...any) {
+	v := m.GetVolume()
+	warning := advice.Warning{Subject: v.Label, Text: fmt.Sprintf(format, args...)}
+	v.Notes = append(v.Notes, strings.TrimPrefix(warning.String(), v.Label+": "))
+	r.showWarning(warning)
+}
+
+func (r *Runner) showWarning(warning advice.Warning) {
+	if r.PrintWarning == nil {
+		r.Print(warning.String())
+		return
+	}
+	r.PrintWarning(warning)
+}
+
+// Progress shows a routine line, whose text is the same for many volumes.
+func (r *Runner) Progress(m Item, format string, args ...any) {
+	v, text := m.GetVolume(), fmt.Sprintf(format, args...)
+	if r.Summary == nil {
+		r.Print(v.Label + ": " + text)
+		return
+	}
+	r.Summary.add(v.Label, text)
+}
+
+// ongoing turns "create the PVC" into "creating the PVC". It can't handle verbs that double their last letter, such as
+// "set" or "stop".
+func ongoing(action string) string {
+	verb, object, _ := strings.Cut(action, " ")
+	return strings.TrimSuffix(verb, "e") + "ing " + object
+}
+
+// Conclude sets the message of a volume's result. It shows the message at once, because the user can start an
+// application while other volumes are still at work. A dry run has nothing to conclude.
+func (r *Runner) Conclude(m Item, format string, args ...any) {
+	if r.DryRun {
+		return
+	}
+	v := m.GetVolume()
+	v.Conclusion = fmt.Sprintf(format, args...)
+	r.Progress(v, "%s", v.Conclusion)
+}
+
+// Skip leaves a volume out of the remaining steps, and tells the user why.
+func (r *Runner) Skip(m Item, format string, args ...any) {
+	v := m.GetVolume()
+	v.IsSkipped, v.Conclusion = true, fmt.Sprintf(format, args...)
+	r.Print(v.Label + ": skipped: " + v.Conclusion)
+}
+
+// waitPrinter returns a function that shows why volumes are waiting. It shows each reason only once.
+func (r *Runner) waitPrinter() func(reasons []error) {
+	if r.Summary != nil {
+		return r.Summary.setWaiting
+	}
+	printed := sets.New[string]()
+	return func(reasons []error) {
+		for _, err := range reasons {
+			if !printed.Has(err.Error()) {
+				printed.Insert(err.Error())
+				failure, _ := errors.AsType[volumeError](err)
+				r.Print(failure.volume.Label + ": waiting: " + failure.err.Error())
+			}
+		}
+	}
+}

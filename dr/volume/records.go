@@ -1,0 +1,103 @@
+package volume
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+)
+
+// This file has what the commands record about a volume, in annotations of its PersistentVolume and in the metadata of
+// its image.
+
+// Encode returns the JSON of a record. No record has a field that can fail to encode.
+func Encode(record any) string {
+	text, _ := json.Marshal(record)
+	return string(text)
+}
+
+// StorePVInImage stores the PersistentVolume in the metadata of its primary image. Ceph mirrors that metadata, so a
+// failover can create the PersistentVolume again.
+func StorePVInImage(ctx context.Context, r *Runner, s *Side) error {
+	return r.Change(s, "store the PersistentVolume in the image's metadata", func() error {
+		return s.Pool().SetMetadata(ctx, s.ImageName, v1alpha1.VolumeMetadataKey, s.Encode())
+	})
+}
+
+// decodePV returns the PersistentVolume that StorePVInImage has stored in the image POOL/NAME. It returns nil for any
+// other text, and for the PersistentVolume of another image, because a clone inherits the metadata of its parent.
+func decodePV(text, spec string) *corev1.PersistentVolume {
+	pv := &corev1.PersistentVolume{}
+	if json.Unmarshal([]byte(text), pv) != nil {
+		return nil
+	}
+	if l, err := Locate(pv); err != nil || l.Spec() != spec {
+		return nil
+	}
+	pv.ResourceVersion = ""
+	return pv
+}
+
+// FailoverRecord describes a forced failover. It is the value of ForcedFailoverAnnotation.
+type FailoverRecord struct {
+	At time.Time `json:"at"`
+	// ImageID and Snapshot identify the complete copy that was promoted, and Data is the time of its data.
+	ImageID  string       `json:"imageID"`
+	Snapshot uint64       `json:"snapshot"`
+	Data     rbd.DataTime `json:"data"`
+	// UnfinishedSnapshots are the names of the user snapshots whose data hadn't arrived.
+	UnfinishedSnapshots []string `json:"unfinishedSnapshots,omitempty"`
+	// PeerDemoted is when this cluster began to copy the demotion of the peer's image. It is zero if that image was
+	// still primary, and after a resync has replaced it.
+	PeerDemoted time.Time `json:"peerDemoted,omitzero"`
+}
+
+// LastForcedFailover returns the record for the current image, or nil. A resync replaces the image, so an older record
+// no longer applies.
+func (s *Side) LastForcedFailover() *FailoverRecord {
+	if s.PV == nil {
+		return nil
+	}
+	var record FailoverRecord
+	err := json.Unmarshal([]byte(s.PV.Annotations[v1alpha1.ForcedFailoverAnnotation]), &record)
+	if err != nil || record.ImageID != s.Image.ID {
+		return nil
+	}
+	return &record
+}
+
+// HasOverruled returns whether a forced failover has promoted this image after the other image was demoted, and no
+// resync has replaced the other image since. Ceph takes this for a planned failover, so it can let the other image
+// follow and call it a complete copy. But that image can have late writes, or data that never arrived here.
+func HasOverruled(s *Side, other *Side) bool {
+	record := s.LastForcedFailover()
+	if record == nil || !record.hasPromoted(s.Image) || !other.Image.Exists() {
+		return false
+	}
+	return rbd.ParseTime(other.Image.Created).Before(record.PeerDemoted)
+}
+
+// hasPromoted returns false if the forced failover was given up after it had written the record.
+func (f FailoverRecord) hasPromoted(i rbd.Image) bool {
+	return slices.ContainsFunc(i.Snapshots, func(s rbd.Snapshot) bool { return s.IsOwn() && s.ID > f.Snapshot })
+}
+
+// DiscardRecord describes an image that a resync has discarded. It is the value of DiscardedImageAnnotation.
+type DiscardRecord struct {
+	ImageID string `json:"imageID"`
+	// Snapshot is the ID of the image's newest snapshot at that time.
+	Snapshot uint64 `json:"snapshot"`
+}
+
+// IsDiscarded returns whether a resync has discarded the image, and the image hasn't received a copy since.
+func IsDiscarded(s *Side) bool {
+	var record DiscardRecord
+	err := json.Unmarshal([]byte(s.PV.Annotations[v1alpha1.DiscardedImageAnnotation]), &record)
+	isNewer := func(snapshot rbd.Snapshot) bool { return snapshot.IsCompleteCopy() && snapshot.ID > record.Snapshot }
+	return err == nil && record.ImageID == s.Image.ID && !slices.ContainsFunc(s.Image.Snapshots, isNewer)
+}

@@ -1,0 +1,171 @@
+package volume
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+)
+
+// A volume is released when its PVC is gone in the cluster where it is primary. Its images stay mirrored until the user
+// prunes them, but the application has usually moved on, and must not find the old data after a failover.
+
+// ReleasedChoice says what a failover does with released volumes.
+type ReleasedChoice string
+
+// The values of ReleasedChoice.
+const (
+	// DecideByTime lets a planned failover move the volumes whose PVCs were deleted to stop the application. A forced
+	// failover leaves all released volumes behind.
+	DecideByTime  ReleasedChoice = ""
+	MoveReleased  ReleasedChoice = "move"
+	LeaveReleased ReleasedChoice = "leave"
+)
+
+const (
+	// stopWindow is how long before a planned failover the deletion of a PVC counts as a part of stopping the
+	// application.
+	stopWindow = time.Hour
+	// retireTimeout is how long a command waits for Kubernetes to remove a standby PVC.
+	retireTimeout = 30 * time.Second
+)
+
+// ChooseForRelease decides about one volume in a planned failover that began at the given time. It only returns
+// DecideByTime if the user has to be asked.
+func ChooseForRelease(choice ReleasedChoice, release pvc.Release, began time.Time) ReleasedChoice {
+	switch {
+	case choice != DecideByTime:
+		return choice
+	case release.Since.IsZero():
+		return DecideByTime
+	case began.Sub(release.Since) <= stopWindow:
+		return MoveReleased
+	}
+	return LeaveReleased
+}
+
+// FindRelease returns nil unless the volume is released, as far as its images have been read. If no primary image is
+// known, it relies on what the standby was told. A volume in a split-brain is never released, because it is unclear
+// which cluster counts.
+func (p Pair) FindRelease(now time.Time) *pvc.Release {
+	switch primaries := Filter(p.Sides(), func(s *Side) bool { return s.Image.IsPrimary() }); len(primaries) {
+	case 0:
+		if p.From.Image.Exists() && p.To.Image.Exists() {
+			// A planned failover is under way, or the volume isn't mirrored.
+			return nil
+		}
+		if recorded := p.To.RecordedRelease(); recorded != nil {
+			return recorded
+		}
+		return p.From.RecordedRelease()
+	case 1:
+		// A promotion that hasn't finished has to go on, with or without a PVC.
+		if p.CheckNotSplit() == nil && primaries[0].Image.IsWritable() && !primaries[0].Image.IsHidden {
+			return primaries[0].Release(p.Standby().RecordedRelease(), now)
+		}
+	}
+	return nil
+}
+
+// Standby returns the side whose image isn't primary. If no primary image is known, that is the side that could be
+// read.
+func (p Pair) Standby() *Side {
+	if p.To.Image.IsPrimary() || !p.From.Image.IsPrimary() && !p.To.Image.Exists() {
+		return p.From
+	}
+	return p.To
+}
+
+// Original returns the side that isn't the standby.
+func (p Pair) Original() *Side {
+	if p.Standby() == p.To {
+		return p.From
+	}
+	return p.To
+}
+
+// HasSuccessor returns whether another volume's PVC has taken the name in the cluster where the volume is primary.
+func (v *Volume) HasSuccessor() bool {
+	s := v.Original()
+	other := s.Cluster.Claims[v.Key]
+	return other != nil && s.PV != nil && other.Spec.VolumeName != "" && other.Spec.VolumeName != s.PV.Name
+}
+
+// IsSuperseded returns whether a released volume has lost its name to a volume that is in use, or that was released
+// later. Only one of them can get the PVC, so this one never moves.
+func IsSuperseded(r *Runner, v *Volume) bool {
+	return v.HasSuccessor() || slices.ContainsFunc(r.Volumes, func(other *Volume) bool {
+		isNamesake := other != v && other.Key == v.Key && other.Protection == Protected
+		return isNamesake && (other.Release == nil || other.Release.Since.After(v.Release.Since))
+	})
+}
+
+// NeedsRetiring returns whether the standby PVC of a released volume should go without a failover. It stays as long as
+// the deletion could be a part of a planned failover. A deployment in the standby cluster would otherwise recreate the
+// PVC with an empty volume.
+func (v *Volume) NeedsRetiring(now time.Time) bool {
+	isOld := ChooseForRelease(DecideByTime, *v.Release, now) == LeaveReleased
+	return v.HasSuccessor() || isOld && !v.isStandbyWanted()
+}
+
+// isStandbyWanted returns whether the PVC of a released volume can still be deployed in the standby cluster. Retiring
+// the standby would then give the application an empty volume there.
+func (v *Volume) isStandbyWanted() bool {
+	return v.From.IsDeclared() || v.To.IsDeclared() || v.Standby().IsHidden()
+}
+
+func (v *Volume) DescribeDeletion() string {
+	return fmt.Sprintf("its PVC in %s was deleted %s", v.Original().Cluster.Name, v.Release)
+}
+
+func (v *Volume) DescribeRelease() string { return "it is released, because " + v.DescribeDeletion() }
+
+// LeaveBehind takes released volumes out of a failover of so many volumes, and names each of them. It refuses the
+// ones that the user has asked for by name, or all of them if nothing else is left.
+func LeaveBehind(r *Runner, staying []*Volume, total int) error {
+	var errs []error
+	for _, v := range staying {
+		isWanted := len(r.Names) > 0 && r.Released == DecideByTime
+		remedy := "To bring it back, run the failover for it with --released=move"
+		if IsSuperseded(r, v) {
+			isWanted = false
+			// A forced failover only knows the PersistentVolume of one cluster.
+			remedy = "Another volume has taken its name, and its data stays in PersistentVolume " +
+				cmp.Or(v.Standby().PV, v.Original().PV).Name
+		} else {
+			errs = append(errs, FailureOf(v, v.CheckNotHidden()))
+		}
+		if isWanted || len(staying) == total {
+			errs = append(errs, FailureOf(v, obstacle.Refuse("%s. %s", v.DescribeRelease(), remedy)))
+		} else {
+			r.Skip(v, "%s. %s", v.DescribeRelease(), remedy)
+		}
+	}
+	for _, v := range staying {
+		v.Standby().FreeName()
+	}
+	return errors.Join(errs...)
+}
+
+// Retire deletes the standby PVCs of released volumes, and waits until they are gone. It leaves those that are still
+// wanted, unless another volume needs the name.
+func Retire(ctx context.Context, r *Runner, released []*Volume) error {
+	released = Filter(released, func(v *Volume) bool {
+		return v.Standby().HasPV() && (IsSuperseded(r, v) || !v.isStandbyWanted())
+	})
+	if err := ForEach(released, func(v *Volume) error { return retireStandby(ctx, r, v) }); err != nil || r.DryRun {
+		return err
+	}
+	return Await(ctx, r, min(r.Timeout, retireTimeout), released,
+		func(v *Volume) error { return v.Standby().CheckClaimGone(ctx) })
+}
+
+func retireStandby(ctx context.Context, r *Runner, v *Volume) error {
+	s := v.Standby()
+	return s.Retire(ctx, r.Writer(s), *v.Release)
+}

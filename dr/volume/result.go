@@ -1,0 +1,207 @@
+package volume
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+)
+
+// Outcome says how a command has ended for one volume.
+type Outcome string
+
+// The values of Outcome.
+const (
+	// Succeeded means that the volume has passed all steps of the command.
+	Succeeded Outcome = "succeeded"
+	// Planned means that the volume has passed a dry run, so nothing was changed.
+	Planned Outcome = "planned"
+	// Skipped means that the command doesn't apply to the volume.
+	Skipped Outcome = "skipped"
+	// Refused means that the state of the volume doesn't allow a step, or that the required state didn't come in time.
+	Refused Outcome = "refused"
+	// Failed means that a step has ended with any other error, for example because a cluster didn't answer.
+	Failed Outcome = "failed"
+	// Stopped means that the command has ended early for a reason that lies outside of this volume.
+	Stopped Outcome = "stopped"
+)
+
+// Result is what a command has done to one volume.
+type Result struct {
+	// Namespace and Claim identify the PVC. If the PVC is unknown, Claim names the image or the pool instead.
+	Namespace string `json:"namespace"`
+	Claim     string `json:"claim"`
+	// Image is POOL/NAME. It is empty for a PVC that isn't an RBD volume.
+	Image string `json:"image,omitempty"`
+	// Step is the name of the last step that was begun for the volume.
+	Step    string  `json:"step"`
+	Outcome Outcome `json:"outcome"`
+	// DataTime is the time of the data that a forced failover promotes, or of the copy that protect or resync has
+	// waited for. It is nil for the other commands.
+	DataTime *rbd.DataTime `json:"dataTime,omitempty"`
+	// Verification is the result of the comparison that verify or a planned failover has made. For a forced failover,
+	// it is the last recorded result, or nil if there is none.
+	Verification *Verification `json:"verification,omitempty"`
+	// Released is set if the PVC is gone in the cluster where the volume was primary when the command began.
+	Released *pvc.Release `json:"released,omitempty"`
+	// Message explains the outcome. It has one line for each error.
+	Message string `json:"message"`
+	// Notes are the warnings and other remarks about the volume.
+	Notes []string `json:"notes,omitempty"`
+
+	// errs are the errors in Message. Their text begins with the name of the volume.
+	errs []error
+}
+
+// Report is the result of a command that changes volumes.
+type Report struct {
+	// Results are sorted by namespace and name.
+	Results []Result
+	// Notes and Errors concern the command as a whole.
+	Notes  []string
+	Errors []error
+}
+
+// Err returns all errors of the command and its volumes, or nil if there are none.
+func (r Report) Err() error {
+	var errs []error
+	for _, result := range r.Results {
+		errs = append(errs, result.errs...)
+	}
+	return errors.Join(append(errs, r.Errors...)...)
+}
+
+// findStep is the step of a volume with which a command hasn't got further than selecting it.
+const findStep = "find"
+
+// history is what has happened to a volume during a command. Only the goroutine that works on the volume changes it.
+type history struct {
+	// step is the name of the last step that was begun. It is empty unless the command has accepted the volume.
+	step string
+	// remaining is the number of steps that the volume hasn't passed yet.
+	remaining int
+	IsSkipped bool
+	// Conclusion is the last statement about the state of the volume, such as "primary in west".
+	Conclusion   string
+	DataTime     *rbd.DataTime
+	Verification *Verification
+	Notes        []string
+	errs         []error
+}
+
+// Accept marks a volume as one that the command means to work on.
+func (h *history) Accept() { h.step, h.remaining = findStep, 1 }
+
+func (h *history) IsActive() bool { return !h.IsSkipped && len(h.errs) == 0 }
+
+func (h *history) outcome(isDryRun bool) Outcome {
+	switch {
+	case slices.ContainsFunc(h.errs, obstacle.IsRefused):
+		return Refused
+	case len(h.errs) > 0:
+		return Failed
+	case h.IsSkipped || h.step == "":
+		return Skipped
+	case h.remaining > 0:
+		return Stopped
+	case isDryRun:
+		return Planned
+	}
+	return Succeeded
+}
+
+func (v *Volume) result(isDryRun bool) Result {
+	result := Result{
+		Namespace: v.Key.Namespace, Claim: v.Key.Name, Image: v.ImageSpec(), Step: cmp.Or(v.step, findStep),
+		Outcome: v.outcome(isDryRun), DataTime: v.DataTime, Verification: v.Verification, Released: v.Release,
+		Message: v.Conclusion, Notes: slices.Clone(v.Notes),
+	}
+	switch result.Outcome {
+	case Refused, Failed:
+		// An image can be primary although a later step has failed.
+		if v.Conclusion != "" {
+			result.Notes = append(result.Notes, v.Conclusion)
+		}
+		result.Message = errors.Join(v.errs...).Error()
+		for _, err := range v.errs {
+			result.errs = append(result.errs, FailureOf(v, err))
+		}
+	case Stopped:
+		result.Message = cmp.Or(v.Conclusion, "the command ended before it had finished with this volume")
+	case Planned:
+		result.Message = "the checks passed, and nothing was changed"
+	case Skipped:
+		if v.Conclusion == "" && v.Reason != nil {
+			result.Message = v.Reason.Error()
+		}
+		result.Message = cmp.Or(result.Message, "nothing to do")
+	case Succeeded:
+	}
+	return result
+}
+
+// Report returns the results so far.
+func (r *Runner) Report() Report {
+	report := Report{Notes: r.Notes, Errors: r.errs}
+	for _, v := range r.Volumes {
+		report.Results = append(report.Results, v.result(r.DryRun))
+	}
+	return report
+}
+
+// volumeError is an error that only concerns one volume.
+type volumeError struct {
+	volume *Volume
+	err    error
+}
+
+func (e volumeError) Error() string { return e.volume.Label + ": " + e.err.Error() }
+func (e volumeError) Unwrap() error { return e.err }
+
+// FailureOf marks an error with its volume. It returns nil if err is nil.
+func FailureOf(m Item, err error) error {
+	if err == nil {
+		return nil
+	}
+	return volumeError{m.GetVolume(), err}
+}
+
+// SplitErrors undoes errors.Join, at any depth.
+func SplitErrors(err error) []error {
+	if err == nil {
+		return nil
+	}
+	joined, isJoined := err.(interface{ Unwrap() []error })
+	if !isJoined {
+		return []error{err}
+	}
+	var errs []error
+	for _, part := range joined.Unwrap() {
+		errs = append(errs, SplitErrors(part)...)
+	}
+	return errs
+}
+
+// ConcernsCommand returns whether any of the joined errors isn't marked with a volume.
+func ConcernsCommand(err error) bool {
+	return slices.ContainsFunc(SplitErrors(err), func(part error) bool {
+		_, isOfVolume := errors.AsType[volumeError](part)
+		return !isOfVolume
+	})
+}
+
+// RecordError stores each of the joined errors with its volume or with the command. It returns whether one of them
+// concerns the command.
+func (r *Runner) RecordError(err error) bool {
+	for _, part := range SplitErrors(err) {
+		if failure, isOfVolume := errors.AsType[volumeError](part); isOfVolume {
+			failure.volume.errs = append(failure.volume.errs, SplitErrors(failure.err)...)
+		} else {
+			r.errs = append(r.errs, part)
+		}
+	}
+	return ConcernsCommand(err)
+}

@@ -1,0 +1,97 @@
+package volume
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
+)
+
+// Runner holds the state of one run of a command.
+type Runner struct {
+	Options
+
+	// Volumes are all selected volumes, in the order of the report.
+	Volumes []*Volume
+	// Notes and errs concern the command as a whole. Those of a single volume are in its history.
+	Notes []string
+	errs  []error
+
+	// Summary is nil unless there are so many volumes that their progress is summed up.
+	Summary *summary
+	// locks is nil until the command has locked its volumes.
+	locks *heldLocks
+	// LockOnDemand is only set for the volume agent. It locks a volume just before the first write.
+	LockOnDemand func(*Side) error
+	// LocksBriefly is true for a command for whose locks the others wait, instead of refusing.
+	LocksBriefly bool
+	// abort cancels the context of the command.
+	abort context.CancelCauseFunc
+}
+
+// Run runs a command, releases its locks and returns its report.
+func (o Options) Run(ctx context.Context, command func(context.Context, *Runner) error) Report {
+	ctx, abort := context.WithCancelCause(ctx)
+	defer abort(nil)
+	r := &Runner{Options: o, abort: abort}
+	r.RecordError(command(ctx, r))
+	// A step that was cancelled doesn't know why, for example that the lock was lost.
+	if err, cause := r.Report().Err(), context.Cause(ctx); err != nil && cause != nil && !errors.Is(err, cause) {
+		r.RecordError(cause)
+	}
+	r.Summary.stop()
+	r.locks.release()
+	return r.Report()
+}
+
+// Change announces a write to one side of a volume, and makes it unless this is a dry run. Every write goes through
+// this function, so no protected volume is changed without the lock. what starts with a verb, such as "create
+// the PVC", which has to suit ongoing.
+func (r *Runner) Change(s *Side, what string, write func() error) error {
+	if r.DryRun {
+		r.Say(s, "would %s in %s", what, s.Cluster.Name)
+		return nil
+	}
+	if err := r.checkLocked(s); err != nil {
+		return err
+	}
+	r.Progress(s, "%s in %s", ongoing(what), s.Cluster.Name)
+	if err := write(); err != nil {
+		return fmt.Errorf("%s in %s: %w", what, s.Cluster.Name, err)
+	}
+	return nil
+}
+
+func (r *Runner) checkLocked(s *Side) error {
+	if s.IsThrowaway {
+		return nil
+	}
+	if r.locks == nil && r.LockOnDemand != nil {
+		if err := r.LockOnDemand(s); err != nil {
+			return err
+		}
+	}
+	return r.locks.check()
+}
+
+// Writer returns change for one side, in the form that package pvc takes.
+func (r *Runner) Writer(s *Side) pvc.Writer {
+	return func(what string, write func() error) error { return r.Change(s, what, write) }
+}
+
+// RequireConfirmation asks the user a question. A dry run doesn't ask.
+func (r *Runner) RequireConfirmation(question string) error {
+	if r.DryRun {
+		return nil
+	}
+	r.Summary.Flush()
+	return r.Confirm(question)
+}
+
+// ForLongRequest returns a context for a request to Ceph that takes longer the larger the image is. Such a request may
+// take as long as a whole wait.
+func (r *Runner) ForLongRequest(ctx context.Context) context.Context {
+	return toolbox.WithRequestTimeout(ctx, r.Timeout)
+}

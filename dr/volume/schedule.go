@@ -1,0 +1,111 @@
+package volume
+
+import (
+	"context"
+	"slices"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+)
+
+// DefaultInterval is the time in minutes between two snapshots of an image that no schedule covers.
+const DefaultInterval rbd.Interval = 5
+
+func IntervalAnnotation(i rbd.Interval) map[string]string {
+	return map[string]string{v1alpha1.SnapshotIntervalAnnotation: i.String()}
+}
+
+// Schedule returns the schedule that applied to the image when the command first asked.
+func (s *Side) Schedule(ctx context.Context) (rbd.Schedule, error) {
+	schedules, err := Once(s, "schedules", func() ([]rbd.Schedule, error) {
+		all, err := s.Pool().Schedules(ctx)
+		return all, s.Cluster.Unreadable("ask Ceph", err)
+	})
+	return rbd.ScheduleFor(schedules, s.PoolName, s.ImageName), err
+}
+
+// AskedInterval returns the interval in the annotation of the PVC or else of its namespace, or zero if there is none.
+func AskedInterval(ctx context.Context, s *Side) (rbd.Interval, error) {
+	text, owner := s.Claim.Annotations[v1alpha1.SnapshotIntervalAnnotation], "its PVC"
+	if text == "" {
+		namespace, err := s.Cluster.Namespace(ctx, s.Claim.Namespace)
+		if err != nil && !IsDenied(err) {
+			return 0, err
+		}
+		text, owner = namespace.Annotations[v1alpha1.SnapshotIntervalAnnotation], "its namespace"
+	}
+	every := rbd.ParseInterval(text)
+	if text != "" && every == 0 {
+		return 0, obstacle.Refuse("the annotation %s of %s is %q, but it must be in minutes, hours or days, such as "+
+			"5m, 2h or 1d", v1alpha1.SnapshotIntervalAnnotation, owner, reason.Foreign(text))
+	}
+	return every, nil
+}
+
+// PromisedInterval returns the interval that protect has stored on the PersistentVolume, or zero.
+func (s *Side) PromisedInterval() rbd.Interval {
+	return rbd.ParseInterval(s.PV.Annotations[v1alpha1.SnapshotIntervalAnnotation])
+}
+
+// Interval returns the interval that the image should have. That is the shortest of the promised interval and those in
+// the arguments, or the default if there is none.
+func (s *Side) Interval(applied ...rbd.Interval) rbd.Interval {
+	if found := rbd.Shortest(append(applied, s.PromisedInterval())...); found != 0 {
+		return found
+	}
+	return DefaultInterval
+}
+
+// CurrentInterval also considers the image's own schedule. It is for an image that was already primary, because an
+// admin may have chosen a shorter interval for it.
+func (s *Side) CurrentInterval(ctx context.Context) rbd.Interval {
+	// The mgr has the schedules, and its failure is no reason to stop a failover.
+	current, _ := s.Schedule(ctx)
+	return s.Interval(current.Interval())
+}
+
+// EnsureSchedule makes an interval apply to a primary image. Ceph doesn't mirror schedules, so each promotion needs
+// this too. It only changes the schedule of the image itself.
+func EnsureSchedule(ctx context.Context, r *Runner, s *Side, every rbd.Interval) error {
+	current, err := s.Schedule(ctx)
+	if err != nil {
+		return err
+	}
+	lacksStart := func(item rbd.ScheduleItem) bool { return current.Image == s.ImageName && item.StartTime == "" }
+	if current.Interval() == every && !slices.ContainsFunc(current.Items, lacksStart) {
+		return nil
+	}
+	// The new item comes first, so that an interruption doesn't leave the image without a schedule.
+	err = r.Change(s, "schedule a snapshot every "+every.String(),
+		func() error { return s.Pool().Schedule(ctx, "add", s.ImageName, every.String(), rbd.CommonStartTime) })
+	if err != nil {
+		return err
+	}
+	return RemoveSchedules(ctx, r, s, current, every)
+}
+
+// RemoveSchedules removes the items of the image's own schedule, except for those that have a start time and the
+// interval to keep, which can be zero.
+func RemoveSchedules(ctx context.Context, r *Runner, s *Side, current rbd.Schedule, keep rbd.Interval) error {
+	for _, item := range current.Items {
+		if current.Image != s.ImageName || rbd.ParseInterval(item.Interval) == keep && item.StartTime != "" {
+			continue
+		}
+		err := r.Change(s, "remove its "+item.Interval+" snapshot schedule",
+			func() error { return s.Pool().Schedule(ctx, "remove", s.ImageName, item.Interval, item.StartTime) })
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// IntervalToKeep returns the interval that a volume has in the cluster that it leaves.
+func IntervalToKeep(ctx context.Context, p Pair) rbd.Interval {
+	if !p.From.Image.IsPrimary() {
+		return p.To.Interval()
+	}
+	return p.From.CurrentInterval(ctx)
+}

@@ -1,0 +1,117 @@
+package volume
+
+import (
+	"context"
+	"slices"
+)
+
+// Step is one named part of a command. V is the command's own data about a volume. Exactly one of each and all is set.
+//
+// By default, the next step only begins when all volumes have passed this one, and the command ends if any of them
+// fails.
+type Step[V Item] struct {
+	// Name appears in the Result of a volume.
+	Name string
+	// Each does the step for one volume. It is called for many volumes at the same time, and is called again while it
+	// returns a pending error.
+	Each func(context.Context, V) error
+	// All does the step for all volumes together. An error that comes from ForEach, await or FailureOf belongs to one
+	// volume. Any other error ends the command.
+	All func(context.Context, []V) error
+	// When limits the step to some volumes. It is nil for a step that applies to all of them.
+	When func(V) bool
+	// IsIndependent lets the other volumes go on if one fails. If several independent steps with an each function
+	// follow one another, the volumes also don't wait for each other between them.
+	IsIndependent bool
+	// NeedsWrites marks a step that relies on the writes of earlier steps, so a dry run leaves it out.
+	NeedsWrites bool
+}
+
+func (s Step[V]) appliesTo(r *Runner, v V) bool {
+	if s.NeedsWrites && r.DryRun {
+		return false
+	}
+	return s.When == nil || s.When(v)
+}
+
+// RunSteps takes the volumes through the steps of a command. It records each error in the runner, and the progress of
+// each volume in its history. A volume that has failed or was skipped takes no part in later steps.
+func RunSteps[V Item](ctx context.Context, r *Runner, volumes []V, steps []Step[V]) {
+	r.summarize(len(volumes))
+	for _, v := range volumes {
+		v.GetVolume().Accept()
+		v.GetVolume().remaining = len(steps)
+	}
+	for len(steps) > 0 {
+		volumes = Filter(volumes, func(v V) bool { return v.GetVolume().IsActive() })
+		if len(volumes) == 0 {
+			return
+		}
+		stage := steps[:stageLength(steps)]
+		steps = steps[len(stage):]
+		var err error
+		if stage[0].All != nil {
+			err = runForAll(ctx, r, volumes, stage[0])
+		} else {
+			err = runForEach(ctx, r, volumes, stage, len(steps))
+		}
+		endsCommand := r.RecordError(err)
+		if endsCommand || err != nil && !stage[0].IsIndependent {
+			return
+		}
+	}
+}
+
+// stageLength returns how many of the steps a volume can take before it has to wait for the other volumes.
+func stageLength[V Item](steps []Step[V]) int {
+	length := 0
+	for length < len(steps) && steps[length].IsIndependent && steps[length].Each != nil {
+		length++
+	}
+	return max(1, length)
+}
+
+func runForAll[V Item](ctx context.Context, r *Runner, volumes []V, s Step[V]) error {
+	concerned := Filter(volumes, func(v V) bool { return s.appliesTo(r, v) })
+	for _, v := range concerned {
+		v.GetVolume().step = s.Name
+	}
+	var err error
+	if len(concerned) > 0 {
+		err = s.All(ctx, concerned)
+	}
+	if !ConcernsCommand(err) {
+		for _, v := range volumes {
+			v.GetVolume().remaining--
+		}
+	}
+	return err
+}
+
+// runForEach takes each volume through a stage, after which so many later steps remain. A volume that has to wait
+// continues with the step at which it stopped.
+func runForEach[V Item](ctx context.Context, r *Runner, volumes []V, stage []Step[V], later int) error {
+	return Await(ctx, r, r.Timeout, volumes, func(v V) error {
+		for w := v.GetVolume(); w.remaining > later && w.IsActive(); w.remaining-- {
+			s := stage[len(stage)+later-w.remaining]
+			if !s.appliesTo(r, v) {
+				continue
+			}
+			w.step = s.Name
+			if err := s.Each(ctx, v); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// ForVolume turns a function for a volume into a step for a command's own data about that volume.
+func ForVolume[V Item](r *Runner, do func(context.Context, *Runner, *Volume) error) func(context.Context, V) error {
+	return func(ctx context.Context, v V) error { return do(ctx, r, v.GetVolume()) }
+}
+
+// Filter returns the items for which keep is true, in a new slice.
+func Filter[T any](items []T, keep func(T) bool) []T {
+	return slices.DeleteFunc(slices.Clone(items), func(item T) bool { return !keep(item) })
+}

@@ -1,0 +1,135 @@
+package volume
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+)
+
+// VerificationResult says whether a copy has the data of its original.
+type VerificationResult string
+
+// The values of VerificationResult.
+const (
+	// Equal means that all of the copy was compared, and no damage was found.
+	Equal VerificationResult = "equal"
+	// Different means that damage was found, even if only a part of the copy was compared.
+	Different VerificationResult = "different"
+	// NotChecked means that the copy couldn't be compared in full, and no damage was found.
+	NotChecked VerificationResult = "not-checked"
+)
+
+// Verification is the result of comparing a copy with its original.
+type Verification struct {
+	Result VerificationResult `json:"result"`
+	// Time is when the comparison last saw a difference, or else when it began.
+	Time time.Time `json:"time,omitzero"`
+	// DifferentBytes is the size of the ranges in which the copy lacks data that the original has.
+	DifferentBytes int64 `json:"differentBytes,omitempty"`
+	// ZeroedBytes is the size of the ranges that are zero in the original, but not in the copy. On a file system they
+	// are usually trimmed space, so they only count as damage on a raw block volume.
+	ZeroedBytes int64 `json:"zeroedBytes,omitempty"`
+}
+
+// Damage returns the size of the ranges that make the result Different.
+func (v Verification) Damage(isBlock bool) int64 {
+	if isBlock {
+		return v.DifferentBytes + v.ZeroedBytes
+	}
+	return v.DifferentBytes
+}
+
+// RepairFlags returns the flags of verify that repair the damage.
+func (v Verification) RepairFlags(isBlock bool) string {
+	if isBlock && v.ZeroedBytes > 0 {
+		return "--repair --fill-zeroed"
+	}
+	return "--repair"
+}
+
+// DescribeZeroed returns the warning about the trimmed space of a file system.
+func (v Verification) DescribeZeroed() string {
+	return fmt.Sprintf("the copy has old data in %s that the original has zeroed. On a file system, that is usually "+
+		"trimmed space and does no harm (%s)", FormatBytes(v.ZeroedBytes),
+		advice.Docs+"reference/ceph-mirroring.md#zeroed-ranges")
+}
+
+// VerificationRecord is the value for an image in the omap of the object VerificationsObject. Each cluster has it in
+// its own pool, so that it can be read while the other cluster is down. It isn't image metadata, because writing that
+// takes the image's exclusive lock, and can blocklist a node that is briefly away.
+type VerificationRecord struct {
+	Verification
+
+	// Images are the IDs of both images. The record no longer applies when one of them is replaced.
+	Images [2]string `json:"images"`
+}
+
+// readVerificationRecord returns the record that the side's cluster has for its image name, or nil.
+func readVerificationRecord(ctx context.Context, s *Side) (*VerificationRecord, error) {
+	values, err := s.Pool().Omap(ctx, v1alpha1.VerificationsObject, s.ImageName)
+	if err != nil {
+		return nil, s.Cluster.Unreadable("read the result of the last verification", err)
+	}
+	text, exists := values[s.ImageName]
+	if !exists {
+		return nil, nil
+	}
+	record := &VerificationRecord{}
+	// A record that can't be decoded applies to no image.
+	_ = json.Unmarshal([]byte(text), record)
+	return record, nil
+}
+
+// AppliesTo returns whether the record is about the images of all sides.
+func (r *VerificationRecord) AppliesTo(sides []*Side) bool {
+	return !slices.ContainsFunc(sides, func(s *Side) bool { return !slices.Contains(r.Images[:], s.Image.ID) })
+}
+
+// LastVerification returns the newest result that the sides have recorded for their images, or nil. It ignores a side
+// whose image hasn't been read.
+func LastVerification(ctx context.Context, sides ...*Side) (*Verification, error) {
+	sides = Filter(sides, func(s *Side) bool { return s.Image.Exists() })
+	var newest *Verification
+	var errs []error
+	for _, s := range sides {
+		record, err := readVerificationRecord(ctx, s)
+		errs = append(errs, err)
+		if record != nil && record.AppliesTo(sides) && (newest == nil || record.Time.After(newest.Time)) {
+			newest = &record.Verification
+		}
+	}
+	return newest, errors.Join(errs...)
+}
+
+// ForgetVerification removes the record in the side's cluster, unless it is about the images of the sides to keep.
+func ForgetVerification(ctx context.Context, r *Runner, s *Side, keep ...*Side) error {
+	record, err := readVerificationRecord(ctx, s)
+	if err != nil {
+		return err
+	}
+	if record == nil || len(keep) > 0 && record.AppliesTo(keep) {
+		return nil
+	}
+	return r.Change(s, "remove the result of its last verification", func() error {
+		return s.Pool().SetOmap(ctx, v1alpha1.VerificationsObject, map[string]string{s.ImageName: ""})
+	})
+}
+
+// Comparison is what is known about the data of a volume's two images. A later comparison builds on it.
+type Comparison struct {
+	// Images are the IDs of the original and the copy.
+	Images [2]string
+	// Equal has the versions in both clusters at which an object set was found to be equal, by the number of the set.
+	Equal map[int64][2]string
+	// Differences are the ranges in which the last comparison has found the copy to differ, in ascending order.
+	Differences []rbd.Extent
+	// AsOf is when the last comparison has last seen a difference, or else when it began.
+	AsOf time.Time
+}

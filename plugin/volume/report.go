@@ -1,0 +1,49 @@
+package volume
+
+import (
+	"github.com/spf13/cobra"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+	"github.com/rook-clusterset/rook-clusterset/plugin/output"
+)
+
+// resultList is a Report in the formats for programs.
+type resultList struct {
+	output.List[volume.Result]
+
+	Notes  []string `json:"notes,omitempty"`
+	Errors []string `json:"errors,omitempty"`
+}
+
+// PrintReport prints the report if the user has chosen a format for programs. People have already seen its messages
+// and notes while the command ran. It then prints the errors, and returns the last one with the exit code.
+func PrintReport(cmd *cobra.Command, format *output.Flags, report volume.Report) error {
+	if !format.ForPeople() {
+		list := resultList{List: output.NewList("VolumeResultList", report.Results), Notes: report.Notes}
+		for _, err := range report.Errors {
+			list.Errors = append(list.Errors, err.Error())
+		}
+		if _, err := format.Print(cmd.OutOrStdout(), list, nil, false); err != nil {
+			report.Errors = append(report.Errors, err)
+		}
+	}
+	err := report.Err()
+	if err == nil {
+		return nil
+	}
+	last := printAllButLast(cmd, err)
+	if obstacle.IsRefused(err) {
+		return output.Unhealthy(last)
+	}
+	return last
+}
+
+// printAllButLast prints each of the joined errors except the last one, which it returns for the caller to print.
+func printAllButLast(cmd *cobra.Command, err error) error {
+	errs := volume.SplitErrors(err)
+	for _, err := range errs[:len(errs)-1] {
+		output.PrintText(cmd.ErrOrStderr(), "error: ", err.Error())
+	}
+	return errs[len(errs)-1]
+}
