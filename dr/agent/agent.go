@@ -1,10 +1,24 @@
+// Package agent is the volume agent, which keeps the labeled PVCs of one cluster protected and verified, and reports
+// their state as metrics and Events. It only decides when to act: the writes belong in the packages of the operations.
+//
+// An agent can write to its own cluster and its own pools, and it can read the pools of the other cluster. The two
+// agents therefore talk through records in those pools, and each of them does one half of volume protect. A round has
+// four phases, each in a file of its name:
+//
+//	observe  Read the objects and the images of this cluster, and the images and records of the peer.
+//	decide   Choose an action for each volume, such as protecting a PVC. This is a pure function.
+//	act      Start first copies, keep the schedules of primary images current, and apply the peer's records to the
+//	         standby PVs and PVCs. Nothing is changed in a split-brain.
+//	publish  Assess the state of each volume. List the standby PVCs for the admission policy that guards them, write
+//	         this agent's records, and keep a copy of the peer's for a forced failover.
+//
+// Each round starts from what it finds, so a kill at any point leaves nothing to clean up. The agent never promotes,
+// demotes, resyncs or deletes an image. verify.go has the verification, which runs beside the rounds.
 package agent
 
 import (
 	"context"
-	"errors"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -15,20 +29,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
-
-// The volume agent keeps the labeled PVCs of one cluster protected. It can write to its own cluster and its own pools,
-// and it can read the pools of the other cluster. The two agents therefore talk through records in those pools, and
-// each of them runs one half of the steps of protect. A round goes like this:
-//
-//	observe  It reads the objects and the images of its cluster, and the images and records of the peer.
-//	tend     For a primary image, it keeps the PV's annotations and the schedule current. For a copy, it applies the
-//	         peer's record to the standby PV and PVC. It does neither in a split-brain.
-//	start    It begins the first copy of a few PVCs that ask for protection.
-//	publish  It lists the standby PVCs for the admission policy that guards them, writes its own records, and keeps a
-//	         copy of the peer's for a forced failover.
-//
-// Each round starts from what it finds, so a kill at any point leaves nothing to clean up. The agent never promotes,
-// demotes, resyncs or deletes an image. agent_verify.go has the verification, which runs beside the rounds.
 
 // The names of the two clusters in the agent's messages.
 const (
@@ -65,8 +65,9 @@ type Agent struct {
 	pools    map[string]*poolMemory
 	refusals map[string]refusal
 
-	mu    sync.Mutex
 	locks volume.LockWatch
+
+	mu sync.Mutex
 	// due are the volumes that the last round has found due for verification, the most urgent first. attempts has the
 	// last verification of each by its POOL/NAME.
 	due      []dueVolume
@@ -84,8 +85,7 @@ const (
 	NoRole Role = "none"
 )
 
-// VolumeStatus is the state of a volume as the agent of one cluster sees it. Unlike in the command status, a copy that
-// is too old or differs doesn't change the State.
+// VolumeStatus is the state of a volume as the agent of one cluster sees it.
 type VolumeStatus struct {
 	status.Status
 
@@ -112,32 +112,20 @@ type Report struct {
 
 // Round does the agent's work once. It only fails if it can't read its own cluster, and has then changed nothing.
 func (a *Agent) Round(ctx context.Context) (Report, error) {
-	w, err := a.observe(ctx)
+	r, err := a.observe(ctx)
 	if err != nil {
 		return Report{}, err
 	}
-	// One volume at a time keeps each lock short, and the load low.
-	for _, v := range w.volumes {
-		w.tend(ctx, v)
+	for _, v := range r.volumes {
+		v.decision = decide(v.observation, r.now)
+		v.Release = v.release
 	}
-	w.startFirstCopies(ctx)
+	r.act(ctx)
 	if ctx.Err() != nil {
 		// The records would blame the volumes for the shutdown.
 		return Report{}, context.Cause(ctx)
 	}
-	var report Report
-	for _, v := range w.volumes {
-		if status, isShown := w.conclude(v); isShown {
-			report.Volumes = append(report.Volumes, status)
-		}
-	}
-	report.Err = w.guardStandbyClaims(ctx)
-	for _, pool := range w.pools {
-		report.PeerErr = errors.Join(report.PeerErr, pool.peerErr)
-		report.Err = errors.Join(report.Err, pool.err, w.publish(ctx, pool))
-	}
-	w.queueVerifications()
-	return report, nil
+	return r.publish(ctx), nil
 }
 
 // round is what the agent has seen in one round.
@@ -152,19 +140,15 @@ type round struct {
 	mirrorRestarted time.Time
 }
 
-// agentVolume is a volume in a round. Its side from is in the agent's cluster, whichever side is primary.
+// agentVolume is a volume with the results of a round's phases.
 type agentVolume struct {
-	*volume.Volume
+	observation
+	decision
+	assessment
 
-	// pool is nil unless the volume is in one of the agent's pools.
-	pool   *poolState
-	status VolumeStatus
-	// asks is true if the PVC asks for protection, and isWaiting if it still waits for its first copy.
-	asks, isWaiting bool
-	// isIgnored is true for a volume that isn't the agent's business.
-	isIgnored bool
-	// isVerifiable is true if the agent may compare the volume with its copy.
-	isVerifiable bool
+	// actErr is the failure of the action. If a first copy has started or was refused, the round instead updates the
+	// role or the reason in the decision.
+	actErr error
 }
 
 // newClusters returns both clusters without any objects.
@@ -177,28 +161,12 @@ func (a *Agent) newClusters() (local, peer *volume.Inventory) {
 	return local, peer
 }
 
-// fromPeer returns a message that the other agent has written, as this one would say it.
-func fromPeer(message string) string {
-	return strings.NewReplacer(localName, peerName, peerName, localName).Replace(message)
-}
-
-func (w *round) poolOf(s *volume.Side) *poolState {
-	i := slices.IndexFunc(w.pools, func(p *poolState) bool { return p.local.PoolName == s.PoolName })
-	if i < 0 || !s.Cluster.IsReadOnly && s.RookNamespace != w.Namespace {
+// poolOf returns nil for a side that isn't in one of the agent's pools.
+func (r *round) poolOf(s *volume.Side) *poolState {
+	i := slices.IndexFunc(r.pools, func(p *poolState) bool { return p.local.PoolName == s.PoolName })
+	isOfAnotherCeph := !s.Cluster.IsReadOnly && s.RookNamespace != r.Namespace
+	if i < 0 || isOfAnotherCeph {
 		return nil
 	}
-	return w.pools[i]
-}
-
-// newStatus returns the status of a volume about which nothing is known yet.
-func newStatus(v *volume.Volume) VolumeStatus {
-	status := VolumeStatus{
-		Status: status.Status{Namespace: v.Key.Namespace, Claim: v.Key.Name, Image: v.ImageSpec()}, Role: NoRole,
-	}
-	for _, s := range v.Reversed().Sides() {
-		if s.PV != nil {
-			status.PersistentVolume = s.PV.Name
-		}
-	}
-	return status
+	return r.pools[i]
 }

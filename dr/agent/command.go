@@ -1,5 +1,3 @@
-// Package agent is the program of the volume agent's pod. It connects to the Ceph clusters of both sites, runs the
-// rounds and the verifications of Agent, and turns their results into metrics and Events.
 package agent
 
 import (

@@ -1,9 +1,9 @@
 package agent
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -23,6 +24,28 @@ import (
 // peerSilence is how long the records of the other agent count as current after its last heartbeat. Older ones would
 // undo what a command has done in the meantime.
 const peerSilence = 5 * time.Minute
+
+// observation is what a round has read about one volume. Its side From is in the agent's cluster, whichever side is
+// primary.
+type observation struct {
+	*volume.Volume
+
+	// pool is nil unless the volume is in one of the agent's pools. The images are zero then.
+	pool *poolState
+	// namespace is that of the PVC in this cluster.
+	namespace *corev1.Namespace
+	// isPlaceholder is true for a PVC from the application's manifests that waits for the standby of a protected
+	// volume.
+	isPlaceholder bool
+	// readErr and peerReadErr say why the image couldn't be read in this cluster and in the other one.
+	readErr, peerReadErr error
+	// isManagedElsewhere and hidingErr are only set for a PVC that should have a copy, but has none. The first is true
+	// if a VolumeReplication manages the PVC, and the second refuses a PVC that hides a mirrored volume.
+	isManagedElsewhere bool
+	hidingErr          error
+	// outdatedErr refuses a primary image that a pod uses, although the other cluster has taken it over by force.
+	outdatedErr error
+}
 
 // poolMemory is what the agent remembers about a pool between two rounds.
 type poolMemory struct {
@@ -43,9 +66,9 @@ type poolState struct {
 	local, peer *volume.Side
 	// err and peerErr say why the pool couldn't be read in one of the clusters.
 	err, peerErr error
-	// localRecords is what the agent has published, and kept is its copy of what the peer has published.
+	// localRecords are what the agent has published, and cachedPeerRecords its copy of what the peer has published.
 	localRecords, cachedPeerRecords volume.Records
-	// peerRecords is what the peer publishes now. It is kept if the peer doesn't answer.
+	// peerRecords are what the peer publishes now, or the cached ones if the peer doesn't answer.
 	peerRecords volume.Records
 	// verifications and peerVerifications have the omaps of VerificationsObject.
 	verifications, peerVerifications volume.Records
@@ -60,8 +83,8 @@ func (p *poolState) isPeerAgentAlive(now time.Time) bool {
 
 // observe reads both clusters. It doesn't change anything.
 func (a *Agent) observe(ctx context.Context) (*round, error) {
-	w := &round{Agent: a, now: time.Now()}
-	w.local, w.peer = a.newClusters()
+	r := &round{Agent: a, now: time.Now()}
+	r.local, r.peer = a.newClusters()
 	if a.pools == nil {
 		a.pools, a.refusals = map[string]*poolMemory{}, map[string]refusal{}
 	}
@@ -73,30 +96,30 @@ func (a *Agent) observe(ctx context.Context) (*round, error) {
 		at := volume.Location{RookNamespace: a.Namespace, PoolName: name}
 		pool := &poolState{
 			poolMemory: a.pools[name], rejected: map[string]error{},
-			local: &volume.Side{Cluster: w.local, Location: at}, peer: &volume.Side{Cluster: w.peer, Location: at},
+			local: &volume.Side{Cluster: r.local, Location: at}, peer: &volume.Side{Cluster: r.peer, Location: at},
 		}
 		if pool.err = pool.readLocal(ctx); pool.err == nil {
-			pool.peerErr = pool.readPeer(ctx, w.now)
+			pool.peerErr = pool.readPeer(ctx, r.now)
 		}
-		w.pools, errs = append(w.pools, pool), append(errs, pool.err)
+		r.pools, errs = append(r.pools, pool), append(errs, pool.err)
 	}
 	if !slices.Contains(errs, nil) {
 		return nil, errors.Join(errs...)
 	}
 	// The objects come after the images. A failover creates the PVC before it promotes the image, so the volume never
 	// looks released.
-	if err := w.readObjects(ctx); err != nil {
+	if err := r.readObjects(ctx); err != nil {
 		return nil, err
 	}
-	w.peer.Claims = map[types.NamespacedName]*corev1.PersistentVolumeClaim{}
-	for _, pool := range w.pools {
+	r.peer.Claims = map[types.NamespacedName]*corev1.PersistentVolumeClaim{}
+	for _, pool := range r.pools {
 		if pool.err == nil {
-			w.addPeerObjects(pool)
-			pool.err = w.addDeletedPVs(ctx, pool)
+			r.addPeerObjects(pool)
+			pool.err = r.addDeletedPVs(ctx, pool)
 		}
 	}
-	w.findVolumes()
-	return w, nil
+	r.observeVolumes(ctx)
+	return r, nil
 }
 
 func (p *poolState) readLocal(ctx context.Context) error {
@@ -134,24 +157,24 @@ func (p *poolState) readPeer(ctx context.Context, now time.Time) error {
 	return nil
 }
 
-func (w *round) readObjects(ctx context.Context) error {
-	if err := w.local.Read(ctx, ""); err != nil {
+func (r *round) readObjects(ctx context.Context) error {
+	if err := r.local.Read(ctx, ""); err != nil {
 		return err
 	}
 	// Another Ceph cluster can have a pool of the same name.
-	w.local.Classes = volume.Filter(w.local.Classes,
-		func(class storagev1.StorageClass) bool { return class.Parameters["clusterID"] == w.Namespace })
-	if _, err := w.local.Namespace(ctx, w.Namespace); err != nil {
+	r.local.Classes = volume.Filter(r.local.Classes,
+		func(class storagev1.StorageClass) bool { return class.Parameters["clusterID"] == r.Namespace })
+	if _, err := r.local.Namespace(ctx, r.Namespace); err != nil {
 		return err
 	}
 	var err error
-	w.mirrorRestarted, err = w.pools[0].local.RbdMirror().LastRestart(ctx)
+	r.mirrorRestarted, err = r.pools[0].local.RbdMirror().LastRestart(ctx)
 	return err
 }
 
 // addPeerObjects gives the peer's inventory the PersistentVolumes and PVCs that its records describe. It only takes a
 // record for an image that really is mirrored to this pool.
-func (w *round) addPeerObjects(pool *poolState) {
+func (r *round) addPeerObjects(pool *poolState) {
 	for name, entry := range pool.images.Entries() {
 		record := pool.peerRecords.Volume(name, entry.Image.Mirroring.GlobalID)
 		described := record.DecodePV(pool.local.PoolName + "/" + name)
@@ -165,19 +188,19 @@ func (w *round) addPeerObjects(pool *poolState) {
 		}
 		// With a resource version, the objects count as existing.
 		pv.ResourceVersion = "1"
-		w.peer.Volumes = append(w.peer.Volumes, *pv)
+		r.peer.Volumes = append(r.peer.Volumes, *pv)
 		if claim := pvc.FormerClaim(pv); record.Released == nil {
 			claim.ResourceVersion = "1"
-			w.peer.Claims[client.ObjectKeyFromObject(claim)] = claim
+			r.peer.Claims[client.ObjectKeyFromObject(claim)] = claim
 		}
 	}
 }
 
 // addDeletedPVs gives the local inventory the former PersistentVolume of each protected primary image that has none.
-func (w *round) addDeletedPVs(ctx context.Context, pool *poolState) error {
+func (r *round) addDeletedPVs(ctx context.Context, pool *poolState) error {
 	known := sets.New[volume.Location]()
-	for i := range w.local.Volumes {
-		l, _ := volume.Locate(&w.local.Volumes[i])
+	for i := range r.local.Volumes {
+		l, _ := volume.Locate(&r.local.Volumes[i])
 		known.Insert(l)
 	}
 	for name, entry := range pool.images.Entries() {
@@ -195,38 +218,58 @@ func (w *round) addDeletedPVs(ctx context.Context, pool *poolState) error {
 		}
 		if pv != nil {
 			// The metadata can be from the other cluster.
-			pv.Spec.CSI.VolumeAttributes["clusterID"] = w.Namespace
-			w.local.Volumes = append(w.local.Volumes, *pv)
+			pv.Spec.CSI.VolumeAttributes["clusterID"] = r.Namespace
+			r.local.Volumes = append(r.local.Volumes, *pv)
 		}
 	}
 	return nil
 }
 
-// findVolumes pairs the objects of both clusters, and gives each side its image.
-func (w *round) findVolumes() {
-	found := volume.Match(pvc.Selection{}, w.local, w.peer)
+// observeVolumes pairs the objects of both clusters, and reads what the decision about each volume needs.
+func (r *round) observeVolumes(ctx context.Context) {
+	found := volume.Match(pvc.Selection{}, r.local, r.peer)
 	slices.SortStableFunc(found, func(a, b *volume.Volume) int { return strings.Compare(a.Label, b.Label) })
+	names, namespaces := volume.ProtectedClaims(r.local, r.peer)
 	for _, v := range found {
-		t := &agentVolume{Volume: v, status: newStatus(v)}
-		w.volumes = append(w.volumes, t)
-		known := v.From
-		if known.PV == nil {
-			known = v.To
+		v.LacksCopy = namespaces.Has(v.Key.Namespace)
+		o := observation{Volume: v, isPlaceholder: v.From.PV == nil && v.To.PV == nil && names.Has(v.Key)}
+		// readObjects has listed the namespaces, so this can't fail.
+		o.namespace, _ = r.local.Namespace(ctx, v.Key.Namespace)
+		r.addImages(&o)
+		switch isMirrored := v.From.Image.IsMirrored(); {
+		case isMirrored && o.isOurs():
+			o.outdatedErr = volume.CheckOutdatedUnused(ctx, v.Pair)
+		case !isMirrored && o.shouldHaveCopy():
+			o.isManagedElsewhere = obstacle.IsRefused(v.From.CheckUnmanaged(ctx))
+			o.hidingErr = volume.CheckHidesNothing(ctx, v.From)
 		}
-		if v.Reason != nil || w.poolOf(known) == nil {
-			continue
-		}
-		t.pool = w.poolOf(known)
-		at := volume.Location{RookNamespace: w.Namespace, PoolName: known.PoolName, ImageName: known.ImageName}
-		v.From.Location, v.To.Location = at, at
-		v.From.Image = t.pool.images.Entries()[at.ImageName].Image
-		// If the peer doesn't answer, this is the image as it was last seen.
-		v.To.Image = t.pool.peerImages.Entries()[at.ImageName].Image
+		r.volumes = append(r.volumes, &agentVolume{observation: o})
 	}
-	names, namespaces := volume.ProtectedClaims(w.local, w.peer)
-	for _, t := range w.volumes {
-		t.LacksCopy = namespaces.Has(t.Key.Namespace)
-		t.isIgnored = t.From.PV == nil && t.To.PV == nil && names.Has(t.Key)
+}
+
+// addImages gives a volume its pool and its images, if it is in one of the agent's pools.
+func (r *round) addImages(o *observation) {
+	known := o.From
+	if known.PV == nil {
+		known = o.To
 	}
-	maps.DeleteFunc(w.refusals, func(_ string, r refusal) bool { return w.now.Sub(r.at) > time.Hour })
+	if o.Reason != nil {
+		return
+	}
+	if o.pool = r.poolOf(known); o.pool == nil {
+		return
+	}
+	at := volume.Location{RookNamespace: r.Namespace, PoolName: known.PoolName, ImageName: known.ImageName}
+	o.From.Location, o.To.Location = at, at
+	// If the peer doesn't answer, its entry has the image as it was last seen.
+	local, peer := o.pool.images.Entries()[at.ImageName], o.pool.peerImages.Entries()[at.ImageName]
+	o.From.Image, o.To.Image = local.Image, peer.Image
+	o.readErr = cmp.Or(o.pool.err, r.local.Unreadable("ask Ceph", local.Err))
+	o.peerReadErr = cmp.Or(o.pool.peerErr, r.peer.Unreadable("ask Ceph", peer.Err))
+
+	isStandby := local.Image.IsMirrored() && !local.Image.IsPrimary()
+	if isStandby && o.pool.peerErr != nil && !peer.Image.IsPrimary() {
+		// The peer's image was last seen before a failover, so its snapshots say nothing about the copy.
+		o.To.Image = rbd.Image{}
+	}
 }

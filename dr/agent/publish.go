@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"maps"
-	"slices"
 	"strings"
 	"time"
 
@@ -16,35 +15,50 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-// publish writes the agent's records into a pool, and keeps what the peer has published there.
-func (w *round) publish(ctx context.Context, pool *poolState) error {
+// publish tells the admission policy, the other agent and the verification what the round has found, and returns that.
+func (r *round) publish(ctx context.Context) Report {
+	var report Report
+	for _, v := range r.volumes {
+		if v.action != ignore {
+			v.assessment = r.assess(v)
+			report.Volumes = append(report.Volumes, v.status)
+		}
+	}
+	report.Err = r.guardStandbyClaims(ctx)
+	for _, pool := range r.pools {
+		report.PeerErr = errors.Join(report.PeerErr, pool.peerErr)
+		report.Err = errors.Join(report.Err, pool.err, r.writeRecords(ctx, pool))
+	}
+	r.queueVerifications()
+	return report
+}
+
+// writeRecords writes the agent's records into a pool, and keeps what the peer has published there.
+func (r *round) writeRecords(ctx context.Context, pool *poolState) error {
 	if pool.err != nil {
 		return nil //nolint:nilerr // The round has already reported that it couldn't read the pool.
 	}
-	err := volume.StoreRecords(ctx, pool.local, v1alpha1.RecordsObject, pool.localRecords, w.ownRecords(pool))
+	err := volume.StoreRecords(ctx, pool.local, v1alpha1.RecordsObject, pool.localRecords, r.ownRecords(pool))
 	if err != nil {
 		return err
 	}
 	// The heartbeat comes last, so that the peer doesn't take the records from before an outage for current ones.
-	heartbeat := volume.AgentRecord{Time: w.now.UTC(), MirrorRestarted: w.mirrorRestarted}
-	if earlier := pool.localRecords.Agent(); earlier.MirrorRestarted.After(heartbeat.MirrorRestarted) {
-		heartbeat.MirrorRestarted = earlier.MirrorRestarted
-	}
+	heartbeat := volume.AgentRecord{Time: r.now.UTC(), MirrorRestarted: r.localMirrorRestarted(pool)}
 	err = volume.StoreRecords(ctx, pool.local, v1alpha1.RecordsObject, nil,
 		volume.Records{volume.AgentKey: volume.Encode(heartbeat)})
 	if err != nil || pool.peerErr != nil {
 		return err
 	}
-	if pool.isPeerAgentAlive(w.now) {
+	if pool.isPeerAgentAlive(r.now) {
 		err = volume.StoreRecords(ctx, pool.local, v1alpha1.PeerRecordsObject, pool.cachedPeerRecords.AboutVolumes(),
 			pool.peerRecords.AboutVolumes())
 	}
 	return errors.Join(err, volume.StoreRecords(ctx, pool.local, v1alpha1.VerificationsObject, pool.verifications,
-		w.newestVerifications(pool)))
+		r.newestVerifications(pool)))
 }
 
 // ownRecords returns the records that a pool should have, with the heartbeat that it has now.
-func (w *round) ownRecords(pool *poolState) volume.Records {
+func (r *round) ownRecords(pool *poolState) volume.Records {
 	wanted := volume.Records{volume.AgentKey: pool.localRecords[volume.AgentKey]}
 	for name, entry := range pool.images.Entries() {
 		if entry.Err != nil {
@@ -55,45 +69,50 @@ func (w *round) ownRecords(pool *poolState) volume.Records {
 		}
 	}
 	var missing []*corev1.PersistentVolumeClaim
-	for _, t := range w.volumes {
-		if t.isIgnored {
+	for _, v := range r.volumes {
+		if v.action == ignore {
 			continue
 		}
-		if t.pool == pool && t.status.Role != NoRole {
-			wanted[volume.VolumeKeyPrefix+t.From.ImageName] = volume.Encode(t.record())
+		if v.pool == pool && v.role != NoRole {
+			wanted[volume.VolumeKeyPrefix+v.From.ImageName] = volume.Encode(v.record())
 		}
-		isUncopied := t.status.State == status.Unprotected || t.status.Role != StandbyRole && t.isWaiting
-		if isUncopied && t.From.HasClaim() {
-			missing = append(missing, t.From.Claim)
+		awaitsStandby := v.role != StandbyRole && v.isUnfinished
+		if lacksCopy := v.status.State == status.Unprotected || awaitsStandby; lacksCopy && v.From.HasClaim() {
+			missing = append(missing, v.From.Claim)
 		}
 	}
 	return wanted.WithMissingClaims("", missing)
 }
 
 // record returns what the peer should know about a mirrored volume.
-func (t *agentVolume) record() volume.VolumeRecord {
-	s := t.From
+func (v *agentVolume) record() volume.VolumeRecord {
+	s := v.From
 	record := volume.VolumeRecord{GlobalID: s.Image.Mirroring.GlobalID}
-	if t.status.Role == PrimaryRole {
-		record.PV, record.Released = json.RawMessage(s.Encode()), t.Release
+	if v.role == PrimaryRole {
+		record.PV, record.Released = json.RawMessage(s.Encode()), v.Release
 		record.ForcedFailover = s.PV.Annotations[v1alpha1.ForcedFailoverAnnotation]
 		return record
 	}
-	record.Problem = strings.Join(slices.Concat(t.status.Problems, t.status.Unknown), ". ")
+	// The other agent reads the state of the copy itself, so it only needs to know about the objects.
+	var problems []string
+	for _, err := range v.findings {
+		problems = append(problems, err.Error())
+	}
+	record.Problem = strings.Join(problems, ". ")
 	record.HasStandby = record.Problem == "" && s.HasPV() && s.IsMarked() && !s.IsRetired()
 	return record
 }
 
 // newestVerifications returns the pool's results with the newer ones that the other agent has found.
-func (w *round) newestVerifications(pool *poolState) volume.Records {
+func (r *round) newestVerifications(pool *poolState) volume.Records {
 	wanted := volume.Records{}
 	maps.Copy(wanted, pool.verifications)
-	for _, t := range w.volumes {
-		if t.pool != pool || t.status.Role != StandbyRole {
+	for _, v := range r.volumes {
+		if v.pool != pool || v.role != StandbyRole {
 			continue
 		}
-		if record := pool.lastVerification(t, w.now); record != nil {
-			wanted[t.From.ImageName] = volume.Encode(record)
+		if record := pool.lastVerification(v, r.now); record != nil {
+			wanted[v.From.ImageName] = volume.Encode(record)
 		}
 	}
 	return wanted
@@ -115,15 +134,18 @@ const maxClockSkew = time.Hour
 
 // lastVerification returns the newest result for a volume, or nil. Only the standby takes the other agent's word for
 // it, because the primary's agent does the verifying.
-func (p *poolState) lastVerification(t *agentVolume, now time.Time) *volume.VerificationRecord {
+func (p *poolState) lastVerification(v *agentVolume, now time.Time) *volume.VerificationRecord {
 	sources := []volume.Records{p.verifications}
-	if t.status.Role == StandbyRole {
+	if v.role == StandbyRole {
 		sources = append(sources, p.peerVerifications)
 	}
 	var newest *volume.VerificationRecord
 	for _, stored := range sources {
-		record := findVerification(stored, t.From.ImageName, t.Pair)
-		if record != nil && record.Time.Sub(now) < maxClockSkew && (newest == nil || record.Time.After(newest.Time)) {
+		record := findVerification(stored, v.From.ImageName, v.Pair)
+		if record == nil || record.Time.Sub(now) >= maxClockSkew {
+			continue
+		}
+		if newest == nil || record.Time.After(newest.Time) {
 			newest = record
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
@@ -49,16 +50,16 @@ func (o *options) run(ctx context.Context, objects client.Client, log *slog.Logg
 	var verifying sync.WaitGroup
 	defer verifying.Wait()
 	verifying.Go(func() {
-		repeat(ctx, o.period, func() {
+		wait.UntilWithContext(ctx, func(ctx context.Context) {
 			for isBusy := true; isBusy && ctx.Err() == nil; {
 				var err error
 				if isBusy, err = agent.VerifyNext(ctx); err != nil {
 					log.Warn("a copy couldn't be verified, or differs", "error", err)
 				}
 			}
-		})
+		}, o.period)
 	})
-	repeat(ctx, o.period, func() {
+	wait.UntilWithContext(ctx, func(ctx context.Context) {
 		local.configure(readAccess(filepath.Join(o.keysDir, "local")))
 		given, err := readAccess(filepath.Join(o.keysDir, "peer"))
 		if errors.Is(err, os.ErrNotExist) {
@@ -79,23 +80,12 @@ func (o *options) run(ctx context.Context, objects client.Client, log *slog.Logg
 		if err := errors.Join(report.PeerErr, report.Err, err); err != nil {
 			log.Warn("a part of the round has failed", "error", err)
 		}
-	})
+	}, o.period)
 	return nil
 }
 
 var errNoPeerKey = errors.New("the volume agent has no key for the other cluster. Install the agent in both " +
 	"clusters, and run connect")
-
-// repeat calls a function, and then again after each pause, until the context ends.
-func repeat(ctx context.Context, pause time.Duration, do func()) {
-	for ctx.Err() == nil {
-		do()
-		select {
-		case <-ctx.Done():
-		case <-time.After(pause):
-		}
-	}
-}
 
 // serve starts the HTTP server. /healthz only shows that the process answers, because a restart doesn't help against a
 // Ceph cluster that is down.

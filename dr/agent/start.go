@@ -3,6 +3,7 @@ package agent
 import (
 	"context"
 	"errors"
+	"maps"
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
@@ -33,72 +34,59 @@ func isInFirstCopy(p volume.Pair, now time.Time) bool {
 		return false
 	}
 	if p.To.Image.Exists() {
-		return p.To.Image.Phase() == rbd.FirstCopy && p.To.Image.Report.State != "up+error"
+		return p.To.Image.Phase() == rbd.FirstCopy && !p.To.Image.Report.IsError()
 	}
 	snapshots := p.From.Image.Snapshots
 	return len(snapshots) > 0 && now.Sub(rbd.ParseTime(snapshots[0].Timestamp)) < copyStartTimeout
 }
 
-// startFirstCopies protects PVCs that ask for it, as long as only a few first copies are under way.
-func (w *round) startFirstCopies(ctx context.Context) {
+// startFirstCopies protects the PVCs that the round has chosen, as long as only a few first copies are under way.
+func (r *round) startFirstCopies(ctx context.Context) {
+	maps.DeleteFunc(r.refusals, func(_ string, earlier refusal) bool { return r.now.Sub(earlier.at) > time.Hour })
+	// The first copies of other tools load the link too.
 	var underWay []volume.Pair
-	for _, t := range w.volumes {
-		if isInFirstCopy(t.Pair, w.now) {
-			underWay = append(underWay, t.Pair)
+	for _, v := range r.volumes {
+		if isInFirstCopy(v.Pair, r.now) {
+			underWay = append(underWay, v.Pair)
 		}
 	}
-	for _, t := range w.volumes {
-		if !t.isWaiting || t.status.Role != NoRole || t.pool == nil || t.From.Claim.DeletionTimestamp != nil {
+	for _, v := range r.volumes {
+		if v.action != startFirstCopy || v.From.Claim.DeletionTimestamp != nil {
 			continue
 		}
-		if t.Reason = t.pool.peerErr; t.Reason != nil {
+		if v.pool.peerErr != nil {
+			v.unprotected = v.pool.peerErr
 			continue
 		}
-		earlier := w.refusals[t.From.Spec()]
-		if t.Reason = earlier.err; len(underWay) >= w.MaxFirstCopies || w.now.Sub(earlier.at) < retryDelay {
+		earlier := r.refusals[v.From.Spec()]
+		if len(underWay) >= r.MaxFirstCopies || r.now.Sub(earlier.at) < retryDelay {
+			v.unprotected = earlier.err
 			continue
 		}
-		delete(w.refusals, t.From.Spec())
-		t.Reason = nil
-		err := w.start(ctx, t, underWay)
-		if t.From.Image.IsPrimary() {
-			t.status.Role = PrimaryRole
-			underWay = append(underWay, t.Pair)
+		delete(r.refusals, v.From.Spec())
+		err := r.start(ctx, v.Volume, underWay)
+		if v.From.Image.IsPrimary() {
+			v.role = PrimaryRole
+			underWay = append(underWay, v.Pair)
 		} else if err != nil && !obstacle.IsPending(err) {
-			t.Reason, w.refusals[t.From.Spec()] = err, refusal{err, w.now}
+			v.unprotected = err
+			r.refusals[v.From.Spec()] = refusal{err: err, at: r.now}
 		}
 	}
 }
 
-// start runs the steps of protect that concern the first cluster. It doesn't wait for the copy.
-func (w *round) start(ctx context.Context, t *agentVolume, underWay []volume.Pair) error {
-	s := t.From
-	if err := errors.Join(pvc.CheckFilled(s.Claim), s.ReadImage(ctx), t.To.ReadImage(ctx)); err != nil {
+// start does the half of volume protect that concerns the first cluster. It doesn't wait for the copy.
+func (a *Agent) start(ctx context.Context, v *volume.Volume, underWay []volume.Pair) error {
+	if err := errors.Join(pvc.CheckFilled(v.From.Claim), v.From.ReadImage(ctx), v.To.ReadImage(ctx)); err != nil {
 		return err
 	}
-	if s.Image.IsMirrored() {
+	if v.From.Image.IsMirrored() {
 		return obstacle.Pending("a command has just protected it")
 	}
-	if err := errors.Join(t.CheckSameData(), protect.CheckMirrorable(ctx, t.Pair)); err != nil {
+	if err := protect.CheckFirstCopy(ctx, v.Pair, underWay); err != nil {
 		return err
 	}
-	if err := protect.CheckIndependent(ctx, s); err != nil {
-		return err
-	}
-	if err := protect.CheckCopySpace(ctx, underWay, t.Pair); err != nil {
-		return err
-	}
-	return w.work(ctx, func(ctx context.Context, p protect.Protector) error {
-		if _, err := volume.CheckNodesReady(ctx, p.Runner, s); err != nil {
-			return err
-		}
-		task := &protect.Task{Volume: t.Volume}
-		if err := p.MarkSource(ctx, task); err != nil {
-			return err
-		}
-		if err := p.StartMirroring(ctx, task); err != nil {
-			return err
-		}
-		return p.Schedule(ctx, task)
+	return a.withLockOnDemand(ctx, func(ctx context.Context, run *volume.Runner) error {
+		return protect.StartFirstCopy(ctx, run, v)
 	})
 }

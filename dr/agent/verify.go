@@ -52,22 +52,22 @@ func (a attempt) allows(since, now time.Time) bool {
 }
 
 // queueVerifications hands the volumes that are due to VerifyNext.
-func (w *round) queueVerifications() {
+func (r *round) queueVerifications() {
 	var due []dueVolume
-	for _, t := range w.volumes {
+	for _, t := range r.volumes {
 		since := t.status.VerificationDue
-		if last := t.status.Verification; w.Repair && last != nil && last.Result == volume.Different {
+		if last := t.status.Verification; r.Repair && last != nil && last.Result == volume.Different {
 			since = last.Time
 		}
-		if t.isVerifiable && !since.After(w.now) {
+		if t.isVerifiable && !since.After(r.now) {
 			due = append(due, dueVolume{t.From.Location, t.Key, t.From.PV.DeepCopy(), t.From.Claim.DeepCopy(), since})
 		}
 	}
 	slices.SortStableFunc(due, func(a, b dueVolume) int { return a.since.Compare(b.since) })
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.due = due
-	maps.DeleteFunc(w.attempts, func(_ string, a attempt) bool { return w.now.Sub(a.ended) > verifyRetryDelay })
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.due = due
+	maps.DeleteFunc(r.attempts, func(_ string, a attempt) bool { return r.now.Sub(a.ended) > verifyRetryDelay })
 }
 
 func (a *Agent) nextDue(now time.Time) (dueVolume, bool) {
@@ -95,14 +95,16 @@ func (a *Agent) VerifyNext(ctx context.Context) (bool, error) {
 	v.From.Location, v.To.Location = due.Location, due.Location
 	v.From.PV, v.From.Claim = due.pv, due.claim
 
-	options := a.options()
-	options.Timeout, options.Interval, options.MaxRate = verifyTimeout, verifyInterval, a.VerifyRate
+	options := a.runOptions()
+	options.Timeout = verifyTimeout
+	options.Interval = verifyInterval
 	err := options.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
 		r.Volumes = []*volume.Volume{v}
-		r.LockOnDemand = func(s *volume.Side) error { return a.lockBriefly(ctx, r, s) }
+		r.LockOnDemand = func(s *volume.Side) error { return r.TryLock(ctx, s, &a.locks) }
 		// Zeros are only data on a raw block volume.
-		choices := verify.Options{Repair: a.Repair, FillZeroed: pvc.IsBlock(due.pv)}
-		volume.RunSteps(ctx, r, r.Volumes, agentSteps(verify.Verifier{Runner: r, Choices: choices}))
+		choices := verify.Options{Repair: a.Repair, FillZeroed: pvc.IsBlock(due.pv), MaxRate: a.VerifyRate}
+		steps := verify.Steps(r, checkFollowsOwn, choices, verify.LockEachWrite)
+		volume.RunSteps(ctx, r, []*verify.Task{{Volume: v}}, steps)
 		return nil
 	}).Err()
 
@@ -115,52 +117,26 @@ func (a *Agent) VerifyNext(ctx context.Context) (bool, error) {
 	return true, err
 }
 
-// agentSteps are the steps of verify, except that each write of a repair has a lock of its own.
-func agentSteps(c verify.Verifier) []volume.Step[*volume.Volume] {
-	steps := slices.DeleteFunc(c.Steps(), func(s volume.Step[*volume.Volume]) bool { return s.Name == "lock" })
-	for i, s := range steps {
-		switch s.Name {
-		case "check":
-			steps[i].Each = func(ctx context.Context, v *volume.Volume) error { return checkFollowsOwn(ctx, v.Pair) }
-		case "rewrite":
-			steps[i].Each = func(ctx context.Context, v *volume.Volume) error {
-				for len(v.ToRewrite) > 0 {
-					if err := writeBriefly(ctx, c, v, verify.RewriteSome); err != nil {
-						return err
-					}
-				}
-				return nil
-			}
-		case "take a snapshot":
-			steps[i].Each = func(ctx context.Context, v *volume.Volume) error {
-				return writeBriefly(ctx, c, v, volume.SnapshotWhileInUse)
-			}
-		}
-	}
-	return steps
-}
-
-// writeBriefly makes one write of a repair if the copy still follows the image, and gives the lock back.
-func writeBriefly(
-	ctx context.Context, c verify.Verifier, v *volume.Volume,
-	write func(context.Context, *volume.Runner, *volume.Volume) error,
-) error {
-	defer c.Unlock()
-	if err := errors.Join(v.Refresh(ctx), v.CheckAgreement()); err != nil {
-		return err
-	}
-	ctx, cancel := context.WithTimeout(ctx, maxLockTime)
-	defer cancel()
-	return write(ctx, c.Runner, v)
-}
-
 // checkFollowsOwn reads both images, and refuses a volume unless the second one is a copy that follows the first.
-func checkFollowsOwn(ctx context.Context, p volume.Pair) error {
-	if err := errors.Join(p.To.ReadImage(ctx), p.From.ReadImage(ctx)); err != nil {
+func checkFollowsOwn(ctx context.Context, t *verify.Task) error {
+	if err := errors.Join(t.To.ReadImage(ctx), t.From.ReadImage(ctx)); err != nil {
 		return err
 	}
-	if !p.From.Image.IsPrimary() {
-		return obstacle.Refuse("it is no longer primary in %s", p.From.Cluster.Name)
+	if !t.From.Image.IsPrimary() {
+		return obstacle.Refuse("it is no longer primary in %s", t.From.Cluster.Name)
 	}
-	return errors.Join(p.To.CheckMirrored(), p.CheckAgreement())
+	return errors.Join(t.To.CheckMirrored(), t.CheckAgreement())
+}
+
+// verificationDue returns when a copy should be verified next. copied is when the copy was created, and restarted is
+// when the rbd-mirror that writes it last restarted, which can make it skip an object.
+func verificationDue(last *volume.Verification, copied, restarted time.Time, every time.Duration) time.Time {
+	if last == nil {
+		return copied
+	}
+	due := last.Time.Add(every)
+	if restarted.After(last.Time) && restarted.Before(due) {
+		return restarted
+	}
+	return due
 }

@@ -87,9 +87,9 @@ const (
 
 // Forced promotes the selected volumes in the cluster to, after the user has seen the time of their data. It
 // only reads from the cluster from, which doesn't have to answer.
-func Forced(ctx context.Context, o volume.Options, from, to volume.Cluster) volume.Report {
+func Forced(ctx context.Context, o volume.Options, from, to volume.Cluster, choices Options) volume.Report {
 	return o.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
-		f := &forcedFailover{Runner: r}
+		f := &forcedFailover{Runner: r, choices: choices}
 		takeovers, err := f.findTakeovers(ctx, from, to)
 		r.RecordError(err)
 		volume.RunSteps(ctx, r, takeovers, f.steps())
@@ -100,6 +100,7 @@ func Forced(ctx context.Context, o volume.Options, from, to volume.Cluster) volu
 type forcedFailover struct {
 	*volume.Runner
 
+	choices Options
 	// staying are the released volumes that aren't promoted.
 	staying []*volume.Volume
 }
@@ -246,13 +247,13 @@ func (f *forcedFailover) chooseReleased(_ context.Context, takeovers []*takeover
 	for _, t := range takeovers {
 		switch v := t.Owner; {
 		case v.Release == nil:
-		case f.Released == volume.MoveReleased && !volume.IsSuperseded(f.Runner, v):
+		case f.choices.Released == MoveReleased && !volume.IsSuperseded(f.Runner, v):
 			f.Say(v, "%s, and it gets a new one in %s", v.DescribeDeletion(), t.Cluster.Name)
 		default:
 			f.staying = append(f.staying, v)
 		}
 	}
-	err := volume.LeaveBehind(f.Runner, f.staying, len(takeovers))
+	err := leaveBehind(f.Runner, f.choices.Released, f.staying, len(takeovers))
 	remaining := volume.Filter(takeovers, func(t *takeover) bool { return !slices.Contains(f.staying, t.Owner) })
 	for _, t := range remaining {
 		t.claimErr = t.CheckOneVolumePerClaim(volume.ObjectsOf(volume.Destinations(remaining)))
@@ -263,7 +264,7 @@ func (f *forcedFailover) chooseReleased(_ context.Context, takeovers []*takeover
 // findRelease is pair.FindRelease without the image in the other cluster. If that cluster's API server answers, it
 // knows more than the last record.
 func (t *takeover) findRelease(now time.Time) *pvc.Release {
-	isHandedOver := t.Image.LastCopy().Namespace.State == "demoted"
+	isHandedOver := t.Image.LastCopy().IsDemotion()
 	if t.peer != nil && !t.Image.IsPrimary() && !isHandedOver {
 		return t.peer.Release(t.RecordedRelease(), now)
 	}
@@ -498,7 +499,7 @@ func (t *takeover) newRecord(now time.Time) volume.FailoverRecord {
 		At: now.UTC().Truncate(time.Second), ImageID: t.Image.ID, Snapshot: complete.ID, Data: t.dataTime,
 		UnfinishedSnapshots: t.unfinishedSnapshots,
 	}
-	if last := t.Image.LastCopy(); !last.IsOwn() && last.Namespace.State == "demoted" {
+	if last := t.Image.LastCopy(); !last.IsOwn() && last.IsDemotion() {
 		record.PeerDemoted = rbd.ParseTime(last.Timestamp)
 	} else if earlier := t.LastForcedFailover(); earlier != nil && last.IsOwn() {
 		record.PeerDemoted = earlier.PeerDemoted
@@ -667,7 +668,7 @@ func (f *forcedFailover) endSharedHistory(ctx context.Context, t *takeover) erro
 		return nil
 	}
 	isPeersDemotion := func(s rbd.Snapshot) bool {
-		return s.ID == record.Snapshot && s.IsCompleteCopy() && s.Namespace.State == "demoted"
+		return s.ID == record.Snapshot && s.IsCompleteCopy() && s.IsDemotion()
 	}
 	if !slices.ContainsFunc(t.Image.Snapshots, isPeersDemotion) {
 		return nil

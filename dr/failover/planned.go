@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -32,13 +33,10 @@ import (
 //	wait until unused      Nothing, except that a detach that had failed may have been retried.
 //	take a snapshot        One more mirror snapshot. The volume is still primary where it was, and this remains true
 //	wait for the snapshot  until the demotion.
-//	compare                The result of the comparison is recorded in both clusters.
-//	plan the repair        These steps only run if the copy differs. The ranges that differ are written to the primary
-//	check the space        image again, with the same data, and the next snapshot heals the copy.
-//	rewrite
-//	take a snapshot
-//	wait for the snapshot
-//	compare again
+//	compare                These are the steps of verify.Sequence. The result of the comparison is recorded in both
+//	...                    clusters. If the copy differs, those ranges are written to the primary image again, with
+//	compare again          the same data, and the next snapshot heals the copy.
+//	check the repair       Nothing.
 //	check again            Nothing.
 //	write the objects      The PV and the PVC exist in the receiving cluster, with the right size and labels. The
 //	                       records of earlier forced failovers are gone.
@@ -51,17 +49,17 @@ import (
 //	schedule snapshots     The finished failover.
 
 // Planned makes the selected volumes primary in the cluster to. Both clusters have to work.
-func Planned(ctx context.Context, o volume.Options, from, to volume.Cluster) volume.Report {
+func Planned(ctx context.Context, o volume.Options, from, to volume.Cluster, choices Options) volume.Report {
 	prepared, report := preparation{decisions: newDecisions(time.Now())}, volume.Report{}
-	if o.WaitsForStop {
-		prepared, report = prepareFailover(ctx, o, from, to, prepared.decisions)
+	if choices.WaitsForStop {
+		prepared, report = prepareFailover(ctx, o, from, to, choices, prepared.decisions)
 	}
-	isOnlyPrepared := o.WaitsForStop && (o.DryRun || report.Err() != nil)
+	isOnlyPrepared := choices.WaitsForStop && (o.DryRun || report.Err() != nil)
 	if !isOnlyPrepared {
 		notes := report.Notes
 		report = o.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
 			r.Notes = notes
-			f := &plannedFailover{Runner: r, decisions: prepared.decisions}
+			f := &plannedFailover{Runner: r, choices: choices, decisions: prepared.decisions}
 			moves, err := f.findMoves(ctx, from, to, prepared)
 			if err != nil {
 				return err
@@ -86,6 +84,7 @@ type plannedFailover struct {
 	*volume.Runner
 	decisions
 
+	choices Options
 	// staying are the released volumes that don't move.
 	staying []*volume.Volume
 	// wayBack says how to take the failover back. It is empty until the demotion begins.
@@ -109,23 +108,22 @@ func newDecisions(now time.Time) decisions {
 }
 
 func (f *plannedFailover) steps() []volume.Step[*move] {
-	repairs := verify.NeedsRepair[*move]
 	open := func(ctx context.Context, p volume.Pair) error { return volume.OpenPair(ctx, f.Runner, p) }
-	return []volume.Step[*move]{
+	checkSnapshot := volume.ForVolume[*move](f.Runner, volume.CheckSnapshot)
+	// The comparison has no rate limit, because the application is down.
+	repair := verify.Sequence[*move]{
+		Runner: f.Runner, Options: fullRepair(0), Locking: verify.AlreadyLocked, When: f.isCompared,
+	}
+	return slices.Concat([]volume.Step[*move]{
 		{Name: "lock", All: volume.LockBothSides[*move](f.Runner)},
 		{Name: "check", All: f.checkAfter(open)},
 		{Name: "confirm", All: f.showAndConfirm},
 		{Name: "retire", All: f.retireStaying, When: func(*move) bool { return len(f.staying) > 0 }},
 		{Name: "wait until unused", All: f.awaitSourcesUnused, When: isLeaving},
 		{Name: "take a snapshot", Each: f.snapshot, When: isLeaving},
-		{Name: "wait for the snapshot", Each: volume.ForVolume[*move](f.Runner, volume.CheckSnapshot), When: isLeaving},
-		{Name: "compare", All: f.compare, When: f.isCompared, NeedsWrites: true},
-		{Name: "plan the repair", Each: f.planFullRepair, When: f.isCompared, NeedsWrites: true},
-		{Name: "check the space", All: verify.CheckRepairSpace[*move], When: repairs},
-		{Name: "rewrite", Each: volume.ForVolume[*move](f.Runner, verify.Rewrite), When: repairs},
-		{Name: "take a snapshot", Each: f.snapshot, When: repairs},
-		{Name: "wait for the snapshot", Each: volume.ForVolume[*move](f.Runner, volume.CheckSnapshot), When: repairs},
-		{Name: "compare again", All: f.checkHealed, When: repairs},
+		{Name: "wait for the snapshot", Each: checkSnapshot, When: isLeaving},
+	}, repair.Steps(), []volume.Step[*move]{
+		{Name: "check the repair", Each: checkHealed, When: f.isCompared},
 		{Name: "check again", All: f.awaitSourcesUnused, When: isLeaving},
 		{Name: "write the objects", Each: f.writePeerObjects},
 		{Name: "demote", All: f.demote},
@@ -134,12 +132,17 @@ func (f *plannedFailover) steps() []volume.Step[*move] {
 		{Name: "promote", Each: f.promote, IsIndependent: true},
 		{Name: "prepare for pods", Each: f.handToPods, NeedsWrites: true, IsIndependent: true},
 		{Name: "schedule snapshots", Each: f.schedule, IsIndependent: true},
-	}
+	})
+}
+
+// fullRepair also repairs zeroed ranges, because the promoted image has to equal the old one byte for byte.
+func fullRepair(maxRate int64) verify.Options {
+	return verify.Options{Repair: true, FillZeroed: true, MaxRate: maxRate}
 }
 
 // move is the planned failover of one volume.
 type move struct {
-	*volume.Volume
+	*verify.Task
 
 	// wasPrimary is true if the image was primary in the first cluster when the command began. It is false if an
 	// earlier run has already demoted it.
@@ -155,19 +158,24 @@ func (f *plannedFailover) findMoves(
 	volumes, err := volume.FindPairs(ctx, f.Runner, from, to, "", volume.IsProtected)
 	var moves []*move
 	for _, v := range volumes {
+		task := &verify.Task{Volume: v}
 		if earlier := prepared.volumes[v.ImageSpec()]; earlier != nil {
-			v.Comparison, v.Notes = earlier.Comparison, earlier.Notes
+			task.BuildOn(earlier)
+			v.Notes = earlier.Notes
 			// Two Ceph clusters can have images of the same name, which must not share a comparison.
 			delete(prepared.volumes, v.ImageSpec())
 		}
-		moves = append(moves, &move{Volume: v})
+		moves = append(moves, &move{Task: task})
 	}
 	return moves, err
 }
 
 func isLeaving(m *move) bool { return m.wasPrimary }
 
-func (f *plannedFailover) isCompared(m *move) bool { return m.wasPrimary && !f.SkipComparison }
+// isCompared is false in a dry run, which hasn't taken the snapshot that the comparison needs.
+func (f *plannedFailover) isCompared(m *move) bool {
+	return m.wasPrimary && !f.choices.SkipComparison && !f.DryRun
+}
 
 // isBetweenClusters returns whether the image has been demoted in the first cluster, and not promoted in the second.
 func (m *move) isBetweenClusters() bool {
@@ -211,18 +219,18 @@ func (f *plannedFailover) chooseReleased(moves []*move) error {
 			f.staying = append(f.staying, m.Volume)
 		}
 	}
-	return errors.Join(append(errs, volume.LeaveBehind(f.Runner, f.staying, len(moves)))...)
+	return errors.Join(append(errs, leaveBehind(f.Runner, f.choices.Released, f.staying, len(moves)))...)
 }
 
 // isMoving decides about a released volume, and asks the user if the time of the release is unknown.
 func (f *plannedFailover) isMoving(v *volume.Volume) (bool, error) {
-	staysWhereItIs := v.To.Image.IsPrimary() && f.Released != volume.MoveReleased
+	staysWhereItIs := v.To.Image.IsPrimary() && f.choices.Released != MoveReleased
 	if volume.IsSuperseded(f.Runner, v) || staysWhereItIs {
 		return false, nil
 	}
-	choice := volume.ChooseForRelease(f.Released, *v.Release, f.began)
-	if choice != volume.DecideByTime {
-		return choice == volume.MoveReleased, nil
+	choice := chooseForRelease(f.choices.Released, *v.Release, f.began)
+	if choice != DecideByTime {
+		return choice == MoveReleased, nil
 	}
 	if answer, isAnswered := f.answers[v.ImageSpec()]; isAnswered {
 		return answer, nil
@@ -248,7 +256,7 @@ func (f *plannedFailover) check(ctx context.Context, m *move, receivers []*pvc.V
 	if err := errors.Join(m.From.CheckMirrored(), m.To.CheckMirrored(), m.CheckNotSplit()); err != nil {
 		return err
 	}
-	if f.SkipComparison && !m.To.Image.IsPrimary() {
+	if f.choices.SkipComparison && !m.To.Image.IsPrimary() {
 		last, err := volume.LastVerification(ctx, m.Sides()...)
 		if err != nil {
 			return err
@@ -284,7 +292,7 @@ func (f *plannedFailover) showAndConfirm(ctx context.Context, moves []*move) err
 	}
 	unconfirmed := volume.Filter(f.staying, func(v *volume.Volume) bool {
 		_, isAnswered := f.answers[v.ImageSpec()]
-		return v.From.Image.IsPrimary() && f.Released == volume.DecideByTime && !isAnswered
+		return v.From.Image.IsPrimary() && f.choices.Released == DecideByTime && !isAnswered
 	})
 	for _, v := range unconfirmed {
 		risks.Insert(v.ImageSpec() + " stays")
@@ -323,26 +331,12 @@ func (f *plannedFailover) snapshot(ctx context.Context, m *move) error {
 	return volume.TakeSnapshot(ctx, f.Runner, m.From)
 }
 
-// compare has no rate limit, because the application is down.
-func (f *plannedFailover) compare(ctx context.Context, moves []*move) error {
-	return verify.CompareCopies(ctx, f.Runner, moves, 0)
-}
-
-// planFullRepair also chooses the zeroed ranges, because the promoted image has to equal the old one byte for byte.
-func (f *plannedFailover) planFullRepair(_ context.Context, m *move) error {
-	verify.PlanRepair(f.Runner, m.Volume, true)
+// checkHealed refuses a copy that differs in any way after the repair.
+func checkHealed(_ context.Context, m *move) error {
+	if m.Differs() {
+		return m.StillDifferentError()
+	}
 	return nil
-}
-
-func (f *plannedFailover) checkHealed(ctx context.Context, moves []*move) error {
-	return f.checkEqual(ctx, moves, func(m *move) error { return verify.ErrStillDifferent(m.Volume) })
-}
-
-// checkEqual compares the volumes, and returns the refusal for each one whose images differ in any way.
-func (f *plannedFailover) checkEqual(ctx context.Context, moves []*move, refusal func(*move) error) error {
-	err := f.compare(ctx, moves)
-	different := volume.Filter(moves, func(m *move) bool { return len(m.Comparison.Differences) > 0 })
-	return errors.Join(err, volume.ForEach(different, refusal))
 }
 
 func (f *plannedFailover) writePeerObjects(ctx context.Context, m *move) error {
@@ -419,21 +413,6 @@ func (f *plannedFailover) checkDemotion(ctx context.Context, m *move) error {
 		return m.From.CheckMirrored()
 	}
 	return m.AwaitsTransfer(ctx, "hasn't received the last snapshot yet")
-}
-
-// checkLateWrites refuses demoted images that have data which their copies lack.
-func (f *plannedFailover) checkLateWrites(ctx context.Context, moves []*move) error {
-	err := checkNoLateWrites(ctx, f.Runner, volume.Sources(moves))
-	if err == nil && !f.SkipComparison {
-		// A client can have come and gone since the comparison, or an earlier run has demoted the image. It can't be
-		// repaired until it is primary again.
-		err = f.checkEqual(ctx, moves, func(m *move) error {
-			return obstacle.Refuse("the copy in %s lacks some of the writes in %s, although Ceph reports it as "+
-				"complete", m.To.Cluster.Name, m.From.Cluster.Name)
-		})
-	}
-	f.hasLateWrites = obstacle.IsRefused(err)
-	return err
 }
 
 func (f *plannedFailover) promote(ctx context.Context, m *move) error {

@@ -22,24 +22,24 @@ import (
 // preparation is what the failover takes over from its preparation.
 type preparation struct {
 	// volumes has the volumes by their POOL/NAME.
-	volumes   map[string]*volume.Volume
+	volumes   map[string]*verify.Task
 	decisions decisions
 }
 
 // prepareFailover returns when the application has stopped.
 func prepareFailover(
-	ctx context.Context, o volume.Options, from, to volume.Cluster, d decisions,
+	ctx context.Context, o volume.Options, from, to volume.Cluster, choices Options, d decisions,
 ) (preparation, volume.Report) {
-	prepared := preparation{volumes: map[string]*volume.Volume{}, decisions: d}
+	prepared := preparation{volumes: map[string]*verify.Task{}, decisions: d}
 	report := o.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
-		f := &plannedFailover{Runner: r, decisions: d}
+		f := &plannedFailover{Runner: r, choices: choices, decisions: d}
 		moves, err := f.findMoves(ctx, from, to, preparation{})
 		if err != nil {
 			return err
 		}
 		volume.RunSteps(ctx, r, moves, f.preparationSteps())
 		for _, m := range moves {
-			prepared.volumes[m.ImageSpec()] = m.Volume
+			prepared.volumes[m.ImageSpec()] = m.Task
 		}
 		return nil
 	})
@@ -47,48 +47,28 @@ func prepareFailover(
 }
 
 func (f *plannedFailover) preparationSteps() []volume.Step[*move] {
-	repairs := verify.NeedsRepair[*move]
 	inspect := func(ctx context.Context, p volume.Pair) error { return p.Inspect(ctx) }
-	compare := func(ctx context.Context, moves []*move) error {
-		return verify.CompareCopies(ctx, f.Runner, moves, f.MaxRate)
+	repair := verify.Sequence[*move]{
+		Runner: f.Runner, Options: fullRepair(f.choices.MaxRate), Locking: verify.LockForRepair, When: f.isCompared,
+		PostponesUnproven: true,
 	}
-	return []volume.Step[*move]{
+	return slices.Concat([]volume.Step[*move]{
 		{Name: "check", All: f.checkAfter(inspect)},
 		{Name: "confirm", All: f.showAndConfirm},
 		{Name: "lock", All: volume.LockSources[*move](f.Runner), When: isLeaving},
 		{Name: "take a snapshot", Each: volume.ForVolume[*move](f.Runner, volume.SnapshotWhileInUse), When: isLeaving},
 		{Name: "unlock", All: volume.Unlock[*move](f.Runner)},
 		{Name: "wait for the snapshot", Each: volume.ForVolume[*move](f.Runner, volume.CheckSnapshot), When: isLeaving},
-		{Name: "compare", All: compare, When: f.isCompared, NeedsWrites: true},
-		{Name: "plan the repair", Each: f.planFullRepair, When: f.isCompared, NeedsWrites: true},
-		{Name: "check the space", All: verify.CheckRepairSpace[*move], When: repairs},
-		{Name: "postpone repairs", Each: f.postponeUnproven, When: repairs},
-		{Name: "lock", All: volume.LockSources[*move](f.Runner), When: repairs},
-		{Name: "rewrite", Each: volume.ForVolume[*move](f.Runner, verify.Rewrite), When: repairs},
-		{Name: "take a snapshot", Each: volume.ForVolume[*move](f.Runner, volume.SnapshotWhileInUse), When: repairs},
-		{Name: "unlock", All: volume.Unlock[*move](f.Runner)},
-		{Name: "wait for the snapshot", Each: volume.ForVolume[*move](f.Runner, volume.CheckSnapshot), When: repairs},
-		{Name: "compare again", All: compare, When: repairs},
-		{Name: "check the repair", Each: f.checkRepaired, When: repairs, NeedsWrites: true},
+	}, repair.Steps(), []volume.Step[*move]{
+		{Name: "check the repair", Each: f.checkRepaired, When: (*move).IsRepaired},
 		{Name: "wait for the stop", All: f.awaitStop, When: isLeaving, NeedsWrites: true},
-	}
-}
-
-// postponeUnproven leaves the repair of a volume to the failover if it isn't known to be safe while the volume is in
-// use.
-func (f *plannedFailover) postponeUnproven(_ context.Context, m *move) error {
-	if kind := verify.UnprovenKind(m.From); kind != "" {
-		f.WarnOf(m, "%s can only be repaired while it is unused, so up to %s will be copied after the "+
-			"application has stopped", kind, volume.FormatBytes(m.RepairSize))
-		m.ToRewrite, m.RepairSize = nil, 0
-	}
-	return nil
+	})
 }
 
 // checkRepaired keeps the user from stopping the application for a failover that would refuse the copy.
 func (f *plannedFailover) checkRepaired(_ context.Context, m *move) error {
-	if verify.HasFailedToHeal(m.Volume) {
-		return verify.ErrStillDifferent(m.Volume)
+	if m.HasFailedToHeal() {
+		return m.StillDifferentError()
 	}
 	return nil
 }

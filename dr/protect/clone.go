@@ -9,9 +9,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-// CheckIndependent refuses an image that depends on another image which isn't mirrored, because rbd-mirror would never
+// checkIndependent refuses an image that depends on another image which isn't mirrored, because rbd-mirror would never
 // copy it. The refusal lists what the user has to do.
-func CheckIndependent(ctx context.Context, s *volume.Side) error {
+func checkIndependent(ctx context.Context, s *volume.Side) error {
 	parent := s.Image.Parent
 	if parent == nil && !slices.Contains(s.Image.OpFeatures, "clone-child") {
 		return nil
@@ -63,7 +63,7 @@ func (e flattenError) Unwrap() error { return e.error }
 
 // flatten makes a clone independent of its parent. The application can keep running.
 func flatten(ctx context.Context, r *volume.Runner, s *volume.Side) error {
-	if _, err := volume.CheckNodesReady(ctx, r, s); err != nil {
+	if _, err := volume.CheckNodesReady(ctx, s); err != nil {
 		return err
 	}
 	ctx = r.ForLongRequest(ctx)
@@ -74,5 +74,5 @@ func flatten(ctx context.Context, r *volume.Runner, s *volume.Side) error {
 	if err := s.ReadImage(ctx); err != nil {
 		return err
 	}
-	return CheckIndependent(ctx, s)
+	return checkIndependent(ctx, s)
 }

@@ -58,7 +58,7 @@ type Options struct {
 // Run mirrors the selected volumes from one cluster to the other.
 func Run(ctx context.Context, o volume.Options, from, to volume.Cluster, choices Options) volume.Report {
 	return o.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
-		p := Protector{r, choices}
+		p := protector{r, choices}
 		first, second := volume.ReadInventories(ctx, p.Runner, from, to)
 		if err := errors.Join(first.Err, second.Err); err != nil {
 			return err
@@ -72,19 +72,19 @@ func Run(ctx context.Context, o volume.Options, from, to volume.Cluster, choices
 	})
 }
 
-type Protector struct {
+type protector struct {
 	*volume.Runner
 
 	choices Options
 }
 
-func (p Protector) steps() []volume.Step[*Task] {
-	needsOnlyClaim := func(t *Task) bool { return t.onlyClaim }
-	isMirrored := func(t *Task) bool { return !t.onlyClaim }
-	isClone := func(t *Task) bool { return t.needsFlatten }
-	return []volume.Step[*Task]{
+func (p protector) steps() []volume.Step[*task] {
+	needsOnlyClaim := func(t *task) bool { return t.onlyClaim }
+	isMirrored := func(t *task) bool { return !t.onlyClaim }
+	isClone := func(t *task) bool { return t.needsFlatten }
+	return []volume.Step[*task]{
 		{Name: "plan the objects", Each: p.planObjects, IsIndependent: true},
-		{Name: "lock", All: volume.LockAvailable(p.Runner, volume.BothSides[*Task]), IsIndependent: true},
+		{Name: "lock", All: volume.LockAvailable(p.Runner, volume.BothSides[*task]), IsIndependent: true},
 		{Name: "read", Each: p.read, IsIndependent: true},
 		{Name: "retire", All: p.retireReleased, IsIndependent: true},
 		{Name: "check", Each: p.check, IsIndependent: true},
@@ -92,17 +92,17 @@ func (p Protector) steps() []volume.Step[*Task] {
 		{Name: "check the space", All: p.checkSpace, When: isMirrored, IsIndependent: true},
 		{Name: "restore the PVC", Each: p.restoreClaim, When: needsOnlyClaim, IsIndependent: true},
 		{Name: "flatten", Each: p.flattenSource, When: isClone, IsIndependent: true},
-		{Name: "mark the PV", Each: p.MarkSource, When: isMirrored, IsIndependent: true},
-		{Name: "start mirroring", Each: p.StartMirroring, When: isMirrored, IsIndependent: true},
+		{Name: "mark the PV", Each: p.markSource, When: isMirrored, IsIndependent: true},
+		{Name: "start mirroring", Each: p.startMirroring, When: isMirrored, IsIndependent: true},
 		{Name: "pass on the interval", Each: p.passOnInterval, When: isMirrored, IsIndependent: true},
-		{Name: "schedule snapshots", Each: p.Schedule, When: isMirrored, IsIndependent: true},
+		{Name: "schedule snapshots", Each: p.schedule, When: isMirrored, IsIndependent: true},
 		{Name: "wait for the copy", Each: p.checkCopy, When: isMirrored, NeedsWrites: true, IsIndependent: true},
 		{Name: "write the objects", Each: p.writePeerObjects, When: isMirrored, IsIndependent: true},
 	}
 }
 
-// Task is the protection of one volume.
-type Task struct {
+// task is the protection of one volume.
+type task struct {
 	*volume.Volume
 
 	// onlyClaim is true if the command only restores the PVC in the second cluster.
@@ -114,7 +114,7 @@ type Task struct {
 }
 
 // findTasks returns the selected volumes of the first cluster that are in mirrored pools.
-func (p Protector) findTasks(ctx context.Context, from, to *volume.Inventory) ([]*Task, error) {
+func (p protector) findTasks(ctx context.Context, from, to *volume.Inventory) ([]*task, error) {
 	found := volume.Find(ctx, p.Runner, from, to)
 	accepts := func(v *volume.Volume) bool {
 		isCandidate := v.Protection == volume.Unprotected || v.Protection == volume.Undecided
@@ -123,12 +123,12 @@ func (p Protector) findTasks(ctx context.Context, from, to *volume.Inventory) ([
 		}
 		return v.Protection == volume.Protected || isCandidate && v.From.HasClaim()
 	}
-	var tasks []*Task
+	var tasks []*task
 	for _, v := range found {
 		switch {
 		case accepts(v):
 			v.Accept()
-			tasks = append(tasks, &Task{Volume: v})
+			tasks = append(tasks, &task{Volume: v})
 		case v.From.HasClaim() && len(p.Names) == 0:
 			if v.Protection == volume.Unprotected {
 				v.Reason = obstacle.Refuse("it hasn't been protected before")
@@ -147,7 +147,7 @@ func (p Protector) findTasks(ctx context.Context, from, to *volume.Inventory) ([
 }
 
 // planObjects builds the objects that the second cluster lacks, without writing them.
-func (p Protector) planObjects(ctx context.Context, t *Task) error {
+func (p protector) planObjects(ctx context.Context, t *task) error {
 	if t.Protection == volume.Undecided {
 		return t.Reason
 	}
@@ -164,17 +164,17 @@ func (p Protector) planObjects(ctx context.Context, t *Task) error {
 	return volume.CompleteObjects(ctx, t.Pair, p.choices.StorageClass)
 }
 
-func (p Protector) read(ctx context.Context, t *Task) error {
+func (p protector) read(ctx context.Context, t *task) error {
 	return volume.OpenPair(ctx, p.Runner, t.Pair)
 }
 
 // retireReleased tells the standbys of released volumes about that, and skips those volumes.
-func (p Protector) retireReleased(ctx context.Context, tasks []*Task) error {
+func (p protector) retireReleased(ctx context.Context, tasks []*task) error {
 	var due, recent []*volume.Volume
 	for _, t := range tasks {
 		switch t.Release = t.FindRelease(time.Now()); {
 		case t.Release == nil:
-		case t.NeedsRetiring(time.Now()):
+		case t.NeedsRetiring(*t.Release, time.Now()):
 			due = append(due, t.Volume)
 		case t.Standby().HasPV():
 			recent = append(recent, t.Volume)
@@ -186,7 +186,7 @@ func (p Protector) retireReleased(ctx context.Context, tasks []*Task) error {
 	err := errors.Join(volume.Retire(ctx, p.Runner, due), volume.ForEach(recent, func(v *volume.Volume) error {
 		return v.Standby().MarkReleased(ctx, p.Writer(v.Standby()), *v.Release)
 	}))
-	for _, t := range volume.Filter(tasks, func(t *Task) bool { return t.Release != nil }) {
+	for _, t := range volume.Filter(tasks, func(t *task) bool { return t.Release != nil }) {
 		p.Skip(t, "%s", t.DescribeRelease())
 		err = errors.Join(err, volume.FailureOf(t, t.CheckNotHidden()))
 	}
@@ -194,7 +194,7 @@ func (p Protector) retireReleased(ctx context.Context, tasks []*Task) error {
 }
 
 // check refuses a volume that Ceph wouldn't mirror or whose copy a pod couldn't use.
-func (p Protector) check(ctx context.Context, t *Task) error {
+func (p protector) check(ctx context.Context, t *task) error {
 	if err := t.From.CheckNotHidden(); err != nil {
 		return err
 	}
@@ -214,13 +214,13 @@ func (p Protector) check(ctx context.Context, t *Task) error {
 	if t.onlyClaim {
 		return nil
 	}
-	if err := CheckMirrorable(ctx, t.Pair); err != nil {
+	if err := checkMirrorable(ctx, t.Pair); err != nil {
 		return err
 	}
 	if t.To.Image.Exists() {
 		return nil
 	}
-	err := CheckIndependent(ctx, t.From)
+	err := checkIndependent(ctx, t.From)
 	if _, isClone := errors.AsType[flattenError](err); isClone && p.choices.Flatten {
 		t.needsFlatten = true
 		return nil
@@ -228,9 +228,9 @@ func (p Protector) check(ctx context.Context, t *Task) error {
 	return err
 }
 
-// CheckMirrorable refuses a volume that can't be mirrored in this direction. It doesn't look at the objects in the
+// checkMirrorable refuses a volume that can't be mirrored in this direction. It doesn't look at the objects in the
 // second cluster.
-func CheckMirrorable(ctx context.Context, p volume.Pair) error {
+func checkMirrorable(ctx context.Context, p volume.Pair) error {
 	if err := errors.Join(p.From.CheckSource(), pvc.CheckNotHook(p.From.Claim)); err != nil {
 		return err
 	}
@@ -243,13 +243,13 @@ func CheckMirrorable(ctx context.Context, p volume.Pair) error {
 // wantsClaim returns false if the first cluster has no PVC for the volume. Only a failover brings it back then. It is
 // also false if another PVC has the name in the second cluster: the volume is mirrored all the same, so that rebind has
 // a copy to bind.
-func (t *Task) wantsClaim() bool { return t.From.HasClaim() && !t.To.IsDisplaced() }
+func (t *task) wantsClaim() bool { return t.From.HasClaim() && !t.To.IsDisplaced() }
 
-func (t *Task) isReversed() bool { return t.To.Image.IsPrimary() && !t.From.Image.IsPrimary() }
+func (t *task) isReversed() bool { return t.To.Image.IsPrimary() && !t.From.Image.IsPrimary() }
 
 // needsOnlyClaim returns whether the second cluster has lost the PVC of a protected volume, and can't receive the
 // volume's data now.
-func (t *Task) needsOnlyClaim() bool {
+func (t *task) needsOnlyClaim() bool {
 	hasLostClaim := t.wantsClaim() && !t.To.HasClaim() && t.To.Image.IsMirrored()
 	canReceive := t.From.Image.IsPrimary() && t.CheckNotSplit() == nil
 	return hasLostClaim && !canReceive
@@ -257,7 +257,7 @@ func (t *Task) needsOnlyClaim() bool {
 
 // chooseWork skips the volumes that are mirrored in the other direction, and warns about risks to the
 // others.
-func (p Protector) chooseWork(ctx context.Context, tasks []*Task) error {
+func (p protector) chooseWork(ctx context.Context, tasks []*task) error {
 	for _, t := range tasks {
 		if t.isReversed() && !t.onlyClaim {
 			// After a failover, this is routine for many volumes.
@@ -266,11 +266,11 @@ func (p Protector) chooseWork(ctx context.Context, tasks []*Task) error {
 			p.Progress(t, "skipped: %s", t.Conclusion)
 		}
 	}
-	remaining := volume.Filter(tasks, (*Task).IsActive)
+	remaining := volume.Filter(tasks, (*task).IsActive)
 	if len(remaining) == 0 {
 		return obstacle.Refuse("these volumes are primary in %s: list that cluster first", tasks[0].To.Cluster.Name)
 	}
-	mirrored := volume.Filter(remaining, func(t *Task) bool { return !t.onlyClaim })
+	mirrored := volume.Filter(remaining, func(t *task) bool { return !t.onlyClaim })
 	risk.WarnOfUnsafeClasses(p.Runner, volume.BothSides(mirrored))
 	risk.WarnOfImmediateBinding(p.Runner, volume.BothSides(mirrored))
 	risk.WarnOfSharedPods(ctx, p.Runner, volume.Sources(mirrored))
@@ -280,14 +280,14 @@ func (p Protector) chooseWork(ctx context.Context, tasks []*Task) error {
 
 // checkSpace refuses the first copies and the flattened clones that don't fit beside those that it has already
 // accepted.
-func (p Protector) checkSpace(ctx context.Context, tasks []*Task) error {
+func (p protector) checkSpace(ctx context.Context, tasks []*task) error {
 	var copies, clones []volume.Pair
 	var errs []error
 	ctx = p.ForLongRequest(ctx)
-	for _, t := range volume.Filter(tasks, func(t *Task) bool { return !t.To.Image.Exists() }) {
-		err := CheckCopySpace(ctx, copies, t.Pair)
+	for _, t := range volume.Filter(tasks, func(t *task) bool { return !t.To.Image.Exists() }) {
+		err := checkCopySpace(ctx, copies, t.Pair)
 		if inPlace := (volume.Pair{From: t.From, To: t.From}); err == nil && t.needsFlatten {
-			if err = CheckCopySpace(ctx, clones, inPlace); err == nil {
+			if err = checkCopySpace(ctx, clones, inPlace); err == nil {
 				clones = append(clones, inPlace)
 			}
 		}
@@ -299,12 +299,12 @@ func (p Protector) checkSpace(ctx context.Context, tasks []*Task) error {
 	return errors.Join(errs...)
 }
 
-func (p Protector) flattenSource(ctx context.Context, t *Task) error {
+func (p protector) flattenSource(ctx context.Context, t *task) error {
 	return flatten(ctx, p.Runner, t.From)
 }
 
 // restoreClaim is all that the command does for a volume that can't be mirrored in the given direction.
-func (p Protector) restoreClaim(ctx context.Context, t *Task) error {
+func (p protector) restoreClaim(ctx context.Context, t *task) error {
 	if err := volume.WriteObjects(ctx, p.Runner, t.Pair, t.To.Interval()); err != nil {
 		return err
 	}
@@ -313,16 +313,16 @@ func (p Protector) restoreClaim(ctx context.Context, t *Task) error {
 	return t.CheckNotSplit()
 }
 
-// MarkSource chooses the interval, and records the protection on the PersistentVolume and in the image.
-func (p Protector) MarkSource(ctx context.Context, t *Task) error {
-	if err := p.MarkPV(ctx, t); err != nil {
+// markSource chooses the interval, and records the protection on the PersistentVolume and in the image.
+func (p protector) markSource(ctx context.Context, t *task) error {
+	if err := p.markPV(ctx, t); err != nil {
 		return err
 	}
 	return volume.StorePVInImage(ctx, p.Runner, t.From)
 }
 
-// MarkPV is MarkSource without the write to the image. It also notes that a pod has used the volume since a failover.
-func (p Protector) MarkPV(ctx context.Context, t *Task) error {
+// markPV is markSource without the write to the image. It also notes that a pod has used the volume since a failover.
+func (p protector) markPV(ctx context.Context, t *task) error {
 	current, err := t.From.Schedule(ctx)
 	if err != nil {
 		return err
@@ -347,8 +347,8 @@ func (p Protector) MarkPV(ctx context.Context, t *Task) error {
 	return volume.WritePV(ctx, p.Runner, t.From, annotations)
 }
 
-// StartMirroring takes the snapshot for which checkCopy waits. Enabling mirroring takes the first one.
-func (p Protector) StartMirroring(ctx context.Context, t *Task) error {
+// startMirroring takes the snapshot for which checkCopy waits. Enabling mirroring takes the first one.
+func (p protector) startMirroring(ctx context.Context, t *task) error {
 	if t.From.Image.IsMirrored() {
 		return volume.TakeSnapshot(ctx, p.Runner, t.From)
 	}
@@ -360,19 +360,19 @@ func (p Protector) StartMirroring(ctx context.Context, t *Task) error {
 
 // passOnInterval updates the interval in the second cluster right away. A disaster can come before the snapshot has
 // arrived, and a forced failover only knows the annotation in that cluster.
-func (p Protector) passOnInterval(ctx context.Context, t *Task) error {
+func (p protector) passOnInterval(ctx context.Context, t *task) error {
 	if !t.To.IsMarked() || !t.To.HasPV() {
 		return nil
 	}
 	return volume.WritePV(ctx, p.Runner, t.To, volume.IntervalAnnotation(t.interval))
 }
 
-func (p Protector) Schedule(ctx context.Context, t *Task) error {
+func (p protector) schedule(ctx context.Context, t *task) error {
 	return volume.EnsureSchedule(ctx, p.Runner, t.From, t.interval)
 }
 
 // checkCopy returns a pending error until the new snapshot has arrived.
-func (p Protector) checkCopy(ctx context.Context, t *Task) error {
+func (p protector) checkCopy(ctx context.Context, t *task) error {
 	if err := t.To.ReadImage(ctx); err != nil {
 		return err
 	}
@@ -383,7 +383,7 @@ func (p Protector) checkCopy(ctx context.Context, t *Task) error {
 	return nil
 }
 
-func (p Protector) writePeerObjects(ctx context.Context, t *Task) error {
+func (p protector) writePeerObjects(ctx context.Context, t *task) error {
 	if err := volume.CopyClaimMetadata(ctx, p.Runner, t.Pair); err != nil {
 		return err
 	}

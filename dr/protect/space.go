@@ -9,9 +9,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-// CheckCopySpace refuses the first copy of a volume if the receiving cluster, with its quota, has no room for it beside
-// the copies that are under way. The pools of a Ceph cluster usually share their OSDs, so their shares add up.
-func CheckCopySpace(ctx context.Context, underWay []volume.Pair, next volume.Pair) error {
+// checkCopySpace refuses the first copy of a volume if the receiving cluster, with its quota, has no room for it beside
+// the copies that are under way.
+func checkCopySpace(ctx context.Context, underWay []volume.Pair, next volume.Pair) error {
 	all := append(
 		volume.Filter(underWay, func(p volume.Pair) bool { return p.To.RookNamespace == next.To.RookNamespace }), next)
 	// Finding the allocated size of a large image is slow, and isn't necessary if even the full size fits.
@@ -28,8 +28,8 @@ func CheckCopySpace(ctx context.Context, underWay []volume.Pair, next volume.Pai
 
 // checkShares refuses the last of the copies unless all of them fit.
 func checkShares(ctx context.Context, copies []volume.Pair, sizeOf func(*volume.Side) (int64, error)) error {
-	var size, total int64
-	var share float64
+	var demands volume.Demands
+	var size int64
 	var free rbd.Space
 	for _, p := range copies {
 		var err error
@@ -39,14 +39,13 @@ func checkShares(ctx context.Context, copies []volume.Pair, sizeOf func(*volume.
 		if free, err = freeSpaceForCopy(ctx, p); err != nil {
 			return err
 		}
-		total += size
-		share += float64(size) / float64(max(1, free.Available))
+		demands = append(demands, volume.Demand{Size: size, Free: free.Available})
 	}
-	if share <= volume.MaxSpaceShare && free.Available > 0 {
+	if demands.Fit() && free.Available > 0 {
 		return nil
 	}
 	others := ""
-	if total > size {
+	if total := demands.Size(); total > size {
 		others = ", of which other new copies need " + volume.FormatBytes(total-size)
 	}
 	return obstacle.Refuse("its data needs %s in %s, but pool %s there has only %s free%s. Add capacity, or raise "+

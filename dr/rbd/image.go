@@ -318,3 +318,6 @@ func limitToTransferStart(taken, began time.Time) *DataTime {
 	}
 	return &DataTime{Time: taken}
 }
+
+// IsError returns whether the daemon has given up on the image, or had done so before it stopped.
+func (r Report) IsError() bool { return strings.HasSuffix(r.State, "+error") }

@@ -201,7 +201,7 @@ func (h rehearser) noteWatchers(ctx context.Context, t *rehearsedVolume) error {
 
 // checkNodes waits for a node that is away before the command locks, so that it doesn't hold up a failover meanwhile.
 func (h rehearser) checkNodes(ctx context.Context, t *rehearsedVolume) error {
-	_, err := volume.CheckNodesReady(ctx, h.Runner, t.From)
+	_, err := volume.CheckNodesReady(ctx, t.From)
 	return err
 }
 

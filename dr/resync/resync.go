@@ -3,7 +3,6 @@ package resync
 import (
 	"context"
 	"errors"
-	"maps"
 	"slices"
 	"time"
 
@@ -171,24 +170,20 @@ func unfinishedResyncs(replacements []*replacement) map[string]int64 {
 	return sizes
 }
 
-// checkSpace refuses replacements that would use more than nine tenths of the free space. A full pool blocks the writes
-// to all of its volumes, and those need room in the meantime. The pools of a Ceph cluster usually share their OSDs, so
-// their shares add up.
+// checkSpace refuses replacements that don't fit beside the unfinished resyncs.
 func checkSpace(replacements []*replacement, unfinished map[string]int64) error {
-	needed, share := maps.Clone(unfinished), map[string]float64{}
+	byCluster := map[string]volume.Demands{}
 	for _, x := range replacements {
 		cluster, size := x.To.RookNamespace, x.needed
 		if x.delay.Seconds == 0 {
 			size = max(0, size-x.old.Used)
 		}
-		available := float64(max(1, x.old.Available))
-		needed[cluster] += size
-		share[cluster] += float64(size) / available
-		if share[cluster]+float64(unfinished[cluster])/available > volume.MaxSpaceShare {
+		byCluster[cluster] = append(byCluster[cluster], volume.Demand{Size: size, Free: x.old.Available})
+		demands := append(volume.Demands{{Size: unfinished[cluster], Free: x.old.Available}}, byCluster[cluster]...)
+		if !demands.Fit() {
 			return obstacle.Refuse("the new copies need at least %s in %s, including those of unfinished resyncs, and "+
-				"pool %s has only %s free. Nothing was discarded (%s)", volume.FormatBytes(needed[cluster]),
-				x.To.Cluster.Name,
-				x.old.DataPool, volume.FormatBytes(x.old.Available),
+				"pool %s has only %s free. Nothing was discarded (%s)", volume.FormatBytes(demands.Size()),
+				x.To.Cluster.Name, x.old.DataPool, volume.FormatBytes(x.old.Available),
 				advice.Docs+"use/disaster-special-cases.md#if-the-pool-is-too-small")
 		}
 	}

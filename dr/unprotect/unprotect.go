@@ -129,7 +129,7 @@ func (u Remover) CheckFollows(ctx context.Context, v *volume.Volume) error {
 	if err := v.To.ReadImage(ctx); err != nil {
 		return err
 	}
-	if newest := v.To.Image.Newest(); newest.Namespace.State == "demoted" || newest.IsOrphan() {
+	if newest := v.To.Image.Newest(); newest.IsDemotion() || newest.IsOrphan() {
 		return v.AwaitsTransfer(ctx, "doesn't follow the primary yet")
 	}
 	return nil

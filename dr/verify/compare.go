@@ -41,6 +41,18 @@ const (
 	maxAttempts = 3
 )
 
+// comparison is what is known about the data of a volume's two images. A later comparison builds on it.
+type comparison struct {
+	// images are the IDs of the original and the copy.
+	images [2]string
+	// equal has the versions in both clusters at which an object set was found to be equal, by the number of the set.
+	equal map[int64][2]string
+	// differences are the ranges in which the last comparison has found the copy to differ, in ascending order.
+	differences []rbd.Extent
+	// asOf is when the last comparison has last seen a difference, or else when it began.
+	asOf time.Time
+}
+
 // comparer compares several volumes at the same time.
 type comparer struct {
 	*volume.Runner
@@ -53,7 +65,7 @@ type comparer struct {
 
 // CompareCopies compares the copy of each volume with its original, and records the result in both clusters. A volume
 // whose copy differs doesn't fail, but gets comparison.differences. A volume that couldn't be compared in full fails.
-func CompareCopies[V volume.Item](ctx context.Context, r *volume.Runner, volumes []V, maxRate int64) error {
+func CompareCopies[V Item](ctx context.Context, r *volume.Runner, volumes []V, maxRate int64) error {
 	var total int64
 	for _, s := range volume.Sources(volumes) {
 		total += s.Image.Size
@@ -62,46 +74,46 @@ func CompareCopies[V volume.Item](ctx context.Context, r *volume.Runner, volumes
 		Runner: r, maxRate: maxRate, slots: semaphore.NewWeighted(maxBatches), meter: startMeter(total, r.Print),
 	}
 	defer c.meter.stop()
-	return volume.ForEach(volumes, func(member V) error {
-		v := member.GetVolume()
-		r.Progress(v, "comparing the copy with the original")
-		err := c.compare(ctx, v)
-		v.Verification = summarizeComparison(v, err == nil)
-		if v.Verification.Result != volume.NotChecked {
-			recordVerification(ctx, r, v)
+	return volume.ForEach(volumes, func(item V) error {
+		t := item.GetTask()
+		r.Progress(t, "comparing the copy with the original")
+		err := c.compare(ctx, t)
+		t.Verification = summarizeComparison(t, err == nil)
+		if t.Verification.Result != volume.NotChecked {
+			recordVerification(ctx, r, t)
 		}
-		if err != nil && v.Verification.Result == volume.Different {
-			r.WarnOf(v, "in the part that was compared, %s of the copy in %s doesn't match the original",
-				volume.FormatBytes(v.Verification.Damage(pvc.IsBlock(v.From.PV))), v.To.Cluster.Name)
+		if err != nil && t.Verification.Result == volume.Different {
+			r.WarnOf(t, "in the part that was compared, %s of the copy in %s doesn't match the original",
+				volume.FormatBytes(t.Verification.Damage(pvc.IsBlock(t.From.PV))), t.To.Cluster.Name)
 		}
 		return err
 	})
 }
 
 // compare goes through one volume. It gives up if it can't finish any batch for a whole timeout.
-func (c comparer) compare(ctx context.Context, v *volume.Volume) error {
-	if images := [2]string{v.From.Image.ID, v.To.Image.ID}; v.Comparison.Images != images {
-		v.Comparison = volume.Comparison{Images: images, Equal: map[int64][2]string{}}
+func (c comparer) compare(ctx context.Context, t *Task) error {
+	if images := [2]string{t.From.Image.ID, t.To.Image.ID}; t.comparison.images != images {
+		t.comparison = comparison{images: images, equal: map[int64][2]string{}}
 	}
-	v.Comparison.Differences, v.Comparison.AsOf = nil, time.Now()
-	period := v.From.Image.Period
-	if period <= 0 || period != v.To.Image.Period {
+	t.comparison.differences, t.comparison.asOf = nil, time.Now()
+	period := t.From.Image.Period
+	if period <= 0 || period != t.To.Image.Period {
 		return obstacle.Refuse("its two images have objects of different sizes, so they can't be compared")
 	}
 	b := batch{maxRead: max(1, min(maxBatchBytes, cmp.Or(c.maxRate, maxBatchBytes))/period)}
 	b.count = min(b.maxRead, maxBatchSets)
-	if len(v.Comparison.Equal) > 0 {
+	if len(t.comparison.equal) > 0 {
 		// A repeated comparison has little to read.
 		b.count = maxBatchSets
 	}
 	for deadline, failures := time.Now().Add(c.Timeout), 0; ; {
-		found, err := c.compareBatch(ctx, v, b)
+		found, err := c.compareBatch(ctx, t, b)
 		switch {
 		case err == nil:
-			maps.Copy(v.Comparison.Equal, found.equal)
-			v.Comparison.Differences = append(v.Comparison.Differences, found.differences...)
+			maps.Copy(t.comparison.equal, found.equal)
+			t.comparison.differences = append(t.comparison.differences, found.differences...)
 			if len(found.differences) > 0 {
-				v.Comparison.AsOf = found.time
+				t.comparison.asOf = found.time
 			}
 			c.meter.add(min(found.end*period, found.size) - b.first*period)
 			if found.end*period >= found.size {
@@ -148,24 +160,24 @@ func (b batch) next(found batchResult) batch {
 }
 
 // compareBatch returns a pending error if a transfer gets in its way.
-func (c comparer) compareBatch(ctx context.Context, v *volume.Volume, b batch) (batchResult, error) {
+func (c comparer) compareBatch(ctx context.Context, t *Task, b batch) (batchResult, error) {
 	if err := c.slots.Acquire(ctx, 1); err != nil {
 		return batchResult{}, err
 	}
 	defer c.slots.Release(1)
 	began := time.Now()
-	original, err := readReceivedSnapshot(ctx, v.Pair)
+	original, err := readReceivedSnapshot(ctx, t.Pair)
 	if err != nil {
 		return batchResult{}, err
 	}
-	before := v.To.Image
-	found, readErr := readBatch(c.ForLongRequest(ctx), v, original, b)
+	before := t.To.Image
+	found, readErr := readBatch(c.ForLongRequest(ctx), t, original, b)
 	found.time = began
 	// The reads fail if Ceph has removed the snapshot in the meantime, so their error comes second.
-	again, err := readReceivedSnapshot(ctx, v.Pair)
-	hasMoved := again.ID != original.ID || !slices.Equal(before.UserSnapshots, v.To.Image.UserSnapshots)
+	again, err := readReceivedSnapshot(ctx, t.Pair)
+	hasMoved := again.ID != original.ID || !slices.Equal(before.UserSnapshots, t.To.Image.UserSnapshots)
 	if err == nil && hasMoved {
-		err = obstacle.Pending("a new snapshot has arrived in %s during each attempt", v.To.Cluster.Name)
+		err = obstacle.Pending("a new snapshot has arrived in %s during each attempt", t.To.Cluster.Name)
 	}
 	if c.maxRate > 0 {
 		// The slot stays taken, so that the other volumes wait too.
@@ -209,14 +221,14 @@ func readReceivedSnapshot(ctx context.Context, p volume.Pair) (rbd.Snapshot, err
 }
 
 // readBatch compares a range of the copy's head with a snapshot of the original.
-func readBatch(ctx context.Context, v *volume.Volume, original rbd.Snapshot, b batch) (batchResult, error) {
-	period := v.From.Image.Period
+func readBatch(ctx context.Context, t *Task, original rbd.Snapshot, b batch) (batchResult, error) {
+	period := t.From.Image.Period
 	sets := (original.Size + period - 1) / period
 	found := batchResult{end: min(b.first+b.count, sets), size: original.Size, equal: map[int64][2]string{}}
 	if b.first >= found.end {
 		return found, nil
 	}
-	versions, err := readBoth(v.Pair, original.ID, func(s *volume.Side, snapshot uint64) (map[int64]string, error) {
+	versions, err := readBoth(t.Pair, original.ID, func(s *volume.Side, snapshot uint64) (map[int64]string, error) {
 		return s.Pool().ObjectVersions(ctx, s.ImageName, snapshot, b.first, found.end-b.first)
 	})
 	if err != nil {
@@ -226,7 +238,7 @@ func readBatch(ctx context.Context, v *volume.Volume, original rbd.Snapshot, b b
 	var unknown []int64
 	for set := b.first; set < found.end; set++ {
 		// A set that is missing in both clusters has no versions, so it is equal too.
-		if now := versionsOf(set); now != [2]string{} && now != v.Comparison.Equal[set] {
+		if now := versionsOf(set); now != [2]string{} && now != t.comparison.equal[set] {
 			if unknown = append(unknown, set); int64(len(unknown)) == b.maxRead {
 				found.end = set + 1
 			}
@@ -236,7 +248,7 @@ func readBatch(ctx context.Context, v *volume.Volume, original rbd.Snapshot, b b
 		return found, nil
 	}
 
-	sums, err := readBoth(v.Pair, original.ID, func(s *volume.Side, snapshot uint64) (map[int64]string, error) {
+	sums, err := readBoth(t.Pair, original.ID, func(s *volume.Side, snapshot uint64) (map[int64]string, error) {
 		return s.Pool().Checksums(ctx, s.ImageName, snapshot, unknown)
 	})
 	if err != nil {
@@ -251,7 +263,7 @@ func readBatch(ctx context.Context, v *volume.Volume, original rbd.Snapshot, b b
 		return found, nil
 	}
 
-	blocks, err := readBoth(v.Pair, original.ID, func(s *volume.Side, snapshot uint64) (map[int64][]byte, error) {
+	blocks, err := readBoth(t.Pair, original.ID, func(s *volume.Side, snapshot uint64) (map[int64][]byte, error) {
 		return s.Pool().BlockSums(ctx, s.ImageName, snapshot, doubtful)
 	})
 	if err != nil {

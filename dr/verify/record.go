@@ -10,9 +10,9 @@ import (
 )
 
 // summarizeComparison sums up the differences that the last comparison has found.
-func summarizeComparison(v *volume.Volume, isComplete bool) *volume.Verification {
-	result := volume.Verification{Result: volume.NotChecked, Time: v.Comparison.AsOf.UTC().Truncate(time.Second)}
-	for _, extent := range v.Comparison.Differences {
+func summarizeComparison(t *Task, isComplete bool) *volume.Verification {
+	result := volume.Verification{Result: volume.NotChecked, Time: t.comparison.asOf.UTC().Truncate(time.Second)}
+	for _, extent := range t.comparison.differences {
 		if extent.IsZero {
 			result.ZeroedBytes += extent.Length
 		} else {
@@ -20,7 +20,7 @@ func summarizeComparison(v *volume.Volume, isComplete bool) *volume.Verification
 		}
 	}
 	switch {
-	case result.DifferentBytes > 0 || result.ZeroedBytes > 0 && pvc.IsBlock(v.From.PV):
+	case result.DifferentBytes > 0 || result.ZeroedBytes > 0 && pvc.IsBlock(t.From.PV):
 		result.Result = volume.Different
 	case isComplete:
 		result.Result = volume.Equal
@@ -30,24 +30,24 @@ func summarizeComparison(v *volume.Volume, isComplete bool) *volume.Verification
 
 // recordVerification stores the last result in both clusters. This is the only write that doesn't need the lock,
 // because it doesn't change the volume. A failure is only a warning.
-func recordVerification(ctx context.Context, r *volume.Runner, v *volume.Volume) {
+func recordVerification(ctx context.Context, r *volume.Runner, t *Task) {
 	if r.DryRun {
 		return
 	}
 	// Another command can have repaired the copy during a slow comparison. A time in the future is from a wrong clock.
-	last, _ := volume.LastVerification(ctx, v.Sides()...)
-	if last != nil && last.Time.After(v.Verification.Time) && !last.Time.After(time.Now()) {
+	last, _ := volume.LastVerification(ctx, t.Sides()...)
+	if last != nil && last.Time.After(t.Verification.Time) && !last.Time.After(time.Now()) {
 		return
 	}
-	record := volume.Encode(volume.VerificationRecord{Verification: *v.Verification, Images: v.Comparison.Images})
+	record := volume.Encode(volume.VerificationRecord{Verification: *t.Verification, Images: t.comparison.images})
 	// The copy's cluster comes first, because it needs the result in a disaster.
-	for _, s := range v.Reversed().Sides() {
+	for _, s := range t.Reversed().Sides() {
 		if s.Cluster.IsReadOnly {
 			continue
 		}
 		err := s.Pool().SetOmap(ctx, v1alpha1.VerificationsObject, map[string]string{s.ImageName: record})
 		if err != nil {
-			r.WarnOf(v, "%s still shows an earlier result of the comparison, because the new one couldn't be "+
+			r.WarnOf(t, "%s still shows an earlier result of the comparison, because the new one couldn't be "+
 				"stored there: %v", s.Cluster.Name, err)
 		}
 	}

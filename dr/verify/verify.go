@@ -1,39 +1,29 @@
+// Package verify compares copies with their originals and repairs them, for volume verify, the planned failover and
+// the volume agent. Reading the recorded result belongs in package volume, because every command shows it.
+//
+// The command compares while the application runs, and a volume that fails doesn't stop the others. Only a repair locks
+// the volumes, and only in the cluster where they are primary, so the command never holds up a forced failover to the
+// copy. An interruption never harms the data, and the next run starts from the beginning. sequence.go lists the steps.
 package verify
 
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-// verify compares each copy with its original while the application runs, and repairs it on request. A volume that
-// fails doesn't stop the others. Only a repair locks the volumes, and only in the cluster where they are primary, so
-// the command never holds up a forced failover to the copy.
-//
-// An interruption never harms the data, and the next run starts from the beginning. These are the steps, and what an
-// interruption after each one leaves behind:
-//
-//	check                  Nothing.
-//	compare                The result is recorded in both clusters. Without --repair, only the last step follows.
-//	plan the repair        Nothing.
-//	check the space        Nothing.
-//	lock                   An entry in the ConfigMap of locks, which expires after 30 seconds.
-//	rewrite                The primary image has the same data as before. The next snapshot heals the copy, but the
-//	take a snapshot        record shows the damage until the copy has been compared again.
-//	unlock
-//	wait for the snapshot
-//	compare again          The new result is recorded in both clusters.
-//	conclude               The finished verification.
-
-// Options are the user's choices for Verify.
+// Options are the choices for a comparison.
 type Options struct {
 	// Repair heals the copies that differ.
 	Repair bool
 	// FillZeroed lets a repair also write the ranges that are zero in the original, which allocates space.
 	FillZeroed bool
+	// MaxRate limits the bytes per second that each cluster reads. Zero means no limit.
+	MaxRate int64
 }
 
 // Run compares the copies of the selected volumes with their originals. The order of the clusters doesn't matter.
@@ -47,95 +37,64 @@ func Run(ctx context.Context, o volume.Options, a, b volume.Cluster, choices Opt
 				r.Skip(v, "%v", v.Reason)
 			}
 		}
-		if endsCommand := r.RecordError(err); !endsCommand {
-			volume.RunSteps(ctx, r, volumes, Verifier{r, choices}.Steps())
+		if endsCommand := r.RecordError(err); endsCommand {
+			return nil
 		}
+		var tasks []*Task
+		for _, v := range volumes {
+			tasks = append(tasks, &Task{Volume: v})
+		}
+		volume.RunSteps(ctx, r, tasks, Steps(r, findOriginal, choices, LockForRepair))
 		return nil
 	})
 }
 
-type Verifier struct {
-	*volume.Runner
-
-	Choices Options
+// Steps returns the steps of a verification that stands by itself, which end with a refusal for each damaged copy.
+// check comes first. It has to read both images, and to refuse a volume unless its side From is primary.
+func Steps(
+	r *volume.Runner, check func(context.Context, *Task) error, choices Options, locking Locking,
+) []volume.Step[*Task] {
+	sequence := Sequence[*Task]{Runner: r, Options: choices, Locking: locking, IsIndependent: true}
+	conclude := func(_ context.Context, t *Task) error { return concludeVerification(r, t) }
+	return slices.Concat(
+		[]volume.Step[*Task]{{Name: "check", Each: check, IsIndependent: true}},
+		sequence.Steps(),
+		[]volume.Step[*Task]{{Name: "conclude", Each: conclude, IsIndependent: true}},
+	)
 }
 
-func (c Verifier) Steps() []volume.Step[*volume.Volume] {
-	repairs, differs := NeedsRepair[*volume.Volume],
-		func(v *volume.Volume) bool { return len(v.Comparison.Differences) > 0 }
-	return []volume.Step[*volume.Volume]{
-		{Name: "check", Each: c.check, IsIndependent: true},
-		{Name: "compare", All: c.compare, IsIndependent: true},
-		{Name: "plan the repair", Each: c.plan, When: differs, IsIndependent: true},
-		{Name: "check the space", All: c.checkSpace, When: repairs, IsIndependent: true},
-		{Name: "lock", All: volume.LockSources[*volume.Volume](c.Runner), When: repairs},
-		{
-			Name: "rewrite", Each: volume.ForVolume[*volume.Volume](c.Runner, Rewrite), When: repairs,
-			IsIndependent: true,
-		},
-		{
-			Name: "take a snapshot", Each: volume.ForVolume[*volume.Volume](c.Runner, volume.SnapshotWhileInUse),
-			When: repairs, IsIndependent: true,
-		},
-		{Name: "unlock", All: volume.Unlock[*volume.Volume](c.Runner)},
-		{
-			Name: "wait for the snapshot", Each: volume.ForVolume[*volume.Volume](c.Runner, volume.CheckSnapshot),
-			When: repairs, NeedsWrites: true, IsIndependent: true,
-		},
-		{Name: "compare again", All: c.compare, When: repairs, NeedsWrites: true, IsIndependent: true},
-		{Name: "conclude", Each: c.judge, IsIndependent: true},
-	}
-}
-
-// check reads both images, and orders the sides so that from is the original and to is the copy.
-func (c Verifier) check(ctx context.Context, v *volume.Volume) error {
-	if err := v.Inspect(ctx); err != nil {
+// findOriginal reads both images, and orders the sides so that From is the original and To is the copy.
+func findOriginal(ctx context.Context, t *Task) error {
+	if err := t.Inspect(ctx); err != nil {
 		return err
 	}
-	if err := errors.Join(v.From.CheckMirrored(), v.To.CheckMirrored(), v.CheckNotSplit()); err != nil {
+	if err := errors.Join(t.From.CheckMirrored(), t.To.CheckMirrored(), t.CheckNotSplit()); err != nil {
 		return err
 	}
-	if v.To.Image.IsPrimary() {
-		v.Pair = v.Reversed()
+	if t.To.Image.IsPrimary() {
+		t.Pair = t.Reversed()
 	}
-	if !v.From.Image.IsPrimary() {
+	if !t.From.Image.IsPrimary() {
 		return obstacle.Refuse("it is primary in neither cluster: finish with volume failover")
 	}
 	return nil
 }
 
-func (c Verifier) compare(ctx context.Context, volumes []*volume.Volume) error {
-	return CompareCopies(ctx, c.Runner, volumes, c.MaxRate)
-}
-
-func (c Verifier) plan(_ context.Context, v *volume.Volume) error {
-	if c.Choices.Repair {
-		PlanRepair(c.Runner, v, c.Choices.FillZeroed)
-	}
-	return nil
-}
-
-// checkSpace refuses all repairs together, and leaves the other volumes alone.
-func (c Verifier) checkSpace(ctx context.Context, volumes []*volume.Volume) error {
-	err := CheckRepairSpace(ctx, volumes)
-	return volume.ForEach(volumes, func(*volume.Volume) error { return err })
-}
-
-// judge refuses a volume whose copy is damaged.
-func (c Verifier) judge(_ context.Context, v *volume.Volume) error {
-	result, isBlock := *v.Verification, pvc.IsBlock(v.From.PV)
+// concludeVerification refuses a volume whose copy is damaged, and otherwise says that the copy is equal.
+func concludeVerification(r *volume.Runner, t *Task) error {
+	result, isBlock := *t.Verification, pvc.IsBlock(t.From.PV)
 	switch {
-	case HasFailedToHeal(v) && !c.DryRun:
-		return ErrStillDifferent(v)
+	case t.HasFailedToHeal() && !r.DryRun:
+		return t.StillDifferentError()
 	case result.Result == volume.Different:
 		return obstacle.Refuse("different: %s of the copy in %s doesn't match the original. To repair the copy, run "+
 			"volume verify with %s",
-			volume.FormatBytes(result.Damage(isBlock)), v.To.Cluster.Name, result.RepairFlags(isBlock))
+			volume.FormatBytes(result.Damage(isBlock)), t.To.Cluster.Name, result.RepairFlags(isBlock))
 	case result.ZeroedBytes > 0:
-		c.WarnOf(v, "%s", result.DescribeZeroed())
-		c.Conclude(v, "equal: apart from those ranges, the copy in %s matches the original", v.To.Cluster.Name)
+		r.WarnOf(t, "%s", result.DescribeZeroed())
+		r.Conclude(t, "equal: apart from those ranges, the copy in %s matches the original", t.To.Cluster.Name)
 	default:
-		c.Conclude(v, "equal: the copy in %s matches the original", v.To.Cluster.Name)
+		r.Conclude(t, "equal: the copy in %s matches the original", t.To.Cluster.Name)
 	}
 	return nil
 }

@@ -28,16 +28,16 @@ import (
 
 const (
 	lockRenewal = 5 * time.Second
-	// LockValidity is how long a command relies on its lock after a renewal.
-	LockValidity = 20 * time.Second
+	// lockValidity is how long a command relies on its lock after a renewal.
+	lockValidity = 20 * time.Second
 	// lockExpiry is how long another command must see no renewal before it removes the lock. Like a Lease, this
 	// doesn't need the clocks of two machines to agree.
 	lockExpiry = 30 * time.Second
 )
 
-// LockEntry is what one command has stored in the ConfigMap VolumeLocksName, under a random key. With all entries in
+// lockEntry is what one command has stored in the ConfigMap VolumeLocksName, under a random key. With all entries in
 // one object, a single update checks and locks any number of volumes.
-type LockEntry struct {
+type lockEntry struct {
 	Holder   string    `json:"holder"`
 	Since    time.Time `json:"since"`
 	Renewals int       `json:"renewals"`
@@ -57,13 +57,13 @@ type heldError struct {
 
 func (e heldError) Unwrap() error { return e.error }
 
-// Lock is the hold of one command on images of one Ceph cluster.
-type Lock struct {
-	Cluster   *Inventory
-	Namespace string
+// lock is the hold of one command on images of one Ceph cluster.
+type lock struct {
+	cluster   *Inventory
+	namespace string
 	// site is the name of the Ceph cluster, which is the same for all users.
 	site string
-	Key  string
+	key  string
 	// others has the entries of other commands for the same images, and seen is when they were first read.
 	others map[string]string
 	seen   time.Time
@@ -71,8 +71,8 @@ type Lock struct {
 	checks singleflight.Group
 
 	mu         sync.Mutex
-	Entry      LockEntry
-	ValidUntil time.Time
+	entry      lockEntry
+	validUntil time.Time
 }
 
 // heldLocks are the locks of a command, one for each Ceph cluster. Its methods also work on nil.
@@ -156,11 +156,11 @@ func (r *Runner) lock(ctx context.Context, sides []*Side) error {
 	if err != nil {
 		return err
 	}
-	return r.Hold(ctx, locks, func(l *Lock) error { return l.acquire(ctx, r) })
+	return r.hold(ctx, locks, func(l *lock) error { return l.acquire(ctx, r) })
 }
 
-// Hold acquires the locks in their order, and renews them until they are released.
-func (r *Runner) Hold(ctx context.Context, locks []*Lock, acquire func(*Lock) error) error {
+// hold acquires the locks in their order, and renews them until they are released.
+func (r *Runner) hold(ctx context.Context, locks []*lock, acquire func(*lock) error) error {
 	holding, stopRenewing := context.WithCancel(ctx)
 	held := &heldLocks{stopRenewing: stopRenewing}
 	for _, l := range locks {
@@ -195,26 +195,26 @@ func (r *Runner) Hold(ctx context.Context, locks []*Lock, acquire func(*Lock) er
 }
 
 // planLocks returns a lock for each Ceph cluster. All users get the same order, so one of two commands wins both.
-func (r *Runner) planLocks(ctx context.Context, sides []*Side) (locks []*Lock, err error) {
+func (r *Runner) planLocks(ctx context.Context, sides []*Side) (locks []*lock, err error) {
 	key := rand.Text()
 	for _, s := range sides {
-		isSame := func(l *Lock) bool { return l.Cluster == s.Cluster && l.Namespace == s.RookNamespace }
+		isSame := func(l *lock) bool { return l.cluster == s.Cluster && l.namespace == s.RookNamespace }
 		if !slices.ContainsFunc(locks, isSame) {
 			pool, err := s.PoolInfo(ctx)
 			if err != nil {
 				return nil, err
 			}
-			locks = append(locks, &Lock{
-				Cluster: s.Cluster, Namespace: s.RookNamespace, site: pool.Site, Key: key,
-				Entry: LockEntry{
+			locks = append(locks, &lock{
+				cluster: s.Cluster, namespace: s.RookNamespace, site: pool.Site, key: key,
+				entry: lockEntry{
 					Holder: r.Holder, Since: time.Now().UTC().Truncate(time.Second), IsBrief: r.LocksBriefly,
 				},
 			})
 		}
 		l := locks[slices.IndexFunc(locks, isSame)]
-		l.Entry.Images = append(l.Entry.Images, s.Spec())
+		l.entry.Images = append(l.entry.Images, s.Spec())
 	}
-	slices.SortFunc(locks, func(a, b *Lock) int { return cmp.Compare(a.site, b.site) })
+	slices.SortFunc(locks, func(a, b *lock) int { return cmp.Compare(a.site, b.site) })
 	// The locks of a killed command expire at the same time in both clusters.
 	for _, l := range locks {
 		table, err := l.read(ctx)
@@ -226,46 +226,46 @@ func (r *Runner) planLocks(ctx context.Context, sides []*Side) (locks []*Lock, e
 	return locks, nil
 }
 
-func decodeLock(text string) (entry LockEntry) {
+func decodeLock(text string) (entry lockEntry) {
 	// An entry that can't be decoded locks nothing.
 	_ = json.Unmarshal([]byte(text), &entry)
 	return entry
 }
 
 // conflicts returns the entries of other commands that have one of the images, without the brief ones.
-func (l *Lock) conflicts(entries map[string]string) map[string]string {
-	found := l.Overlaps(entries)
+func (l *lock) conflicts(entries map[string]string) map[string]string {
+	found := l.overlaps(entries)
 	maps.DeleteFunc(found, func(_, text string) bool { return decodeLock(text).IsBrief })
 	return found
 }
 
-// Overlaps returns all other entries that have one of the images.
-func (l *Lock) Overlaps(entries map[string]string) map[string]string {
+// overlaps returns all other entries that have one of the images.
+func (l *lock) overlaps(entries map[string]string) map[string]string {
 	found := map[string]string{}
-	isWanted := func(image string) bool { return slices.Contains(l.Entry.Images, image) }
+	isWanted := func(image string) bool { return slices.Contains(l.entry.Images, image) }
 	for key, text := range entries {
-		if key != l.Key && slices.ContainsFunc(decodeLock(text).Images, isWanted) {
+		if key != l.key && slices.ContainsFunc(decodeLock(text).Images, isWanted) {
 			found[key] = text
 		}
 	}
 	return found
 }
 
-func (l *Lock) table() *corev1.ConfigMap {
-	return &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: l.Namespace, Name: v1alpha1.VolumeLocksName}}
+func (l *lock) table() *corev1.ConfigMap {
+	return &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: l.namespace, Name: v1alpha1.VolumeLocksName}}
 }
 
-func (l *Lock) read(ctx context.Context) (*corev1.ConfigMap, error) {
+func (l *lock) read(ctx context.Context) (*corev1.ConfigMap, error) {
 	table := l.table()
-	err := client.IgnoreNotFound(l.Cluster.Client.Get(ctx, client.ObjectKeyFromObject(table), table))
+	err := client.IgnoreNotFound(l.cluster.Client.Get(ctx, client.ObjectKeyFromObject(table), table))
 	if table.Data == nil {
 		table.Data = map[string]string{}
 	}
-	return table, l.Cluster.Unreadable("read ConfigMap "+v1alpha1.VolumeLocksName, err)
+	return table, l.cluster.Unreadable("read ConfigMap "+v1alpha1.VolumeLocksName, err)
 }
 
-// Update changes the entries atomically, unless change fails. The ConfigMap goes with its last entry.
-func (l *Lock) Update(ctx context.Context, change func(entries map[string]string) error) error {
+// update changes the entries atomically, unless change fails. The ConfigMap goes with its last entry.
+func (l *lock) update(ctx context.Context, change func(entries map[string]string) error) error {
 	for {
 		table, err := l.read(ctx)
 		if err != nil {
@@ -278,32 +278,32 @@ func (l *Lock) Update(ctx context.Context, change func(entries map[string]string
 		switch {
 		case len(table.Data) == 0 && !pvc.IsStored(table):
 		case len(table.Data) == 0:
-			err = l.Cluster.Client.Delete(ctx, table, client.Preconditions{ResourceVersion: &table.ResourceVersion})
+			err = l.cluster.Client.Delete(ctx, table, client.Preconditions{ResourceVersion: &table.ResourceVersion})
 		case pvc.IsStored(table):
-			err = l.Cluster.Client.Update(ctx, table, owner)
+			err = l.cluster.Client.Update(ctx, table, owner)
 		default:
-			err = l.Cluster.Client.Create(ctx, table, owner)
+			err = l.cluster.Client.Create(ctx, table, owner)
 		}
 		wasDeleted := pvc.IsStored(table) && apierrors.IsNotFound(err)
 		if !apierrors.IsConflict(err) && !apierrors.IsAlreadyExists(err) && !wasDeleted {
-			return l.Cluster.Unreadable("write ConfigMap "+v1alpha1.VolumeLocksName, err)
+			return l.cluster.Unreadable("write ConfigMap "+v1alpha1.VolumeLocksName, err)
 		}
 	}
 }
 
 // acquire refuses if another command is at work on one of the images. It waits for the lock of a dead one to expire.
-func (l *Lock) acquire(ctx context.Context, r *Runner) error {
+func (l *lock) acquire(ctx context.Context, r *Runner) error {
 	for hasWaited := false; ; hasWaited = true {
 		began := time.Now()
-		err := l.Update(ctx, func(entries map[string]string) error {
+		err := l.update(ctx, func(entries map[string]string) error {
 			if err := l.removeExpired(entries); err != nil {
 				return err
 			}
-			entries[l.Key] = Encode(l.Entry)
+			entries[l.key] = Encode(l.entry)
 			return nil
 		})
 		if !obstacle.IsPending(err) {
-			l.ValidUntil = began.Add(LockValidity)
+			l.validUntil = began.Add(lockValidity)
 			return err
 		}
 		if !hasWaited {
@@ -317,67 +317,13 @@ func (l *Lock) acquire(ctx context.Context, r *Runner) error {
 	}
 }
 
-// awaitBriefLocks waits until the brief locks on the images have been released, or have expired.
-func (l *Lock) awaitBriefLocks(ctx context.Context, r *Runner) error {
-	if l.Entry.IsBrief {
-		return nil
-	}
-	var watch LockWatch
-	for hasWaited := false; ; hasWaited = true {
-		table, err := l.read(ctx)
-		if err != nil {
-			return err
-		}
-		entries := l.Overlaps(table.Data)
-		if len(entries) == 0 {
-			return nil
-		}
-		if expired := watch.Observe(entries, time.Now()); len(expired) > 0 {
-			err := l.Update(ctx, func(entries map[string]string) error {
-				maps.DeleteFunc(entries, func(key, text string) bool { return expired[key] == text })
-				return nil
-			})
-			if err != nil {
-				return err
-			}
-			continue
-		}
-		if !hasWaited {
-			holder := decodeLock(slices.Min(slices.Collect(maps.Values(entries)))).Holder
-			r.Print(fmt.Sprintf("Waiting for a short write in %s (%s).", l.Cluster.Name, reason.Foreign(holder)))
-		}
-		if err := Sleep(ctx, r.Interval); err != nil {
-			return context.Cause(ctx)
-		}
-	}
-}
-
-// LockWatch knows since when each entry, with its key, has been unchanged.
-type LockWatch map[[2]string]time.Time
-
-// Observe takes the current entries, and returns those that have expired.
-func (w *LockWatch) Observe(entries map[string]string, now time.Time) map[string]string {
-	seen, expired := LockWatch{}, map[string]string{}
-	for key, text := range entries {
-		since, isKnown := (*w)[[2]string{key, text}]
-		if !isKnown {
-			since = now
-		}
-		if seen[[2]string{key, text}] = since; now.Sub(since) >= lockExpiry {
-			expired[key] = text
-		}
-	}
-	*w = seen
-	return expired
-}
-
 // removeExpired removes the conflicting entries, or returns why they still count.
-func (l *Lock) removeExpired(entries map[string]string) error {
+func (l *lock) removeExpired(entries map[string]string) error {
 	for key, text := range l.others {
 		if other := decodeLock(text); entries[key] != text {
 			return heldError{obstacle.Refuse("another command was changing the same volumes in %s a moment ago (%s, "+
 				"since %s). Check with that person first, or break the lock (%s)",
-				l.Cluster.Name, reason.Foreign(other.Holder), other.Since.Format(time.RFC3339),
+				l.cluster.Name, reason.Foreign(other.Holder), other.Since.Format(time.RFC3339),
 				advice.Docs+"use/failover.md#one-command-at-a-time"), other.Images}
 		}
 	}
@@ -388,7 +334,7 @@ func (l *Lock) removeExpired(entries map[string]string) error {
 	for key, text := range conflicts {
 		if time.Since(l.seen) < lockExpiry {
 			return obstacle.Pending("Another command has locked these volumes in %s (%s). If it no longer runs, its "+
-				"lock expires within %s.", l.Cluster.Name, reason.Foreign(decodeLock(text).Holder), lockExpiry)
+				"lock expires within %s.", l.cluster.Name, reason.Foreign(decodeLock(text).Holder), lockExpiry)
 		}
 		delete(entries, key)
 	}
@@ -396,7 +342,7 @@ func (l *Lock) removeExpired(entries map[string]string) error {
 }
 
 // keep renews the lock until the context ends, and calls stop if it is lost.
-func (l *Lock) keep(ctx context.Context, stop context.CancelCauseFunc) {
+func (l *lock) keep(ctx context.Context, stop context.CancelCauseFunc) {
 	for {
 		select {
 		case <-ctx.Done():
@@ -413,46 +359,46 @@ func (l *Lock) keep(ctx context.Context, stop context.CancelCauseFunc) {
 }
 
 // renew changes the entry, if it still exists. Unlike an update, a patch can't lose against the writes of others.
-func (l *Lock) renew(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, LockValidity)
+func (l *lock) renew(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, lockValidity)
 	defer cancel()
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	began, path := time.Now(), "/data/"+l.Key
-	l.Entry.Renewals++
+	began, path := time.Now(), "/data/"+l.key
+	l.entry.Renewals++
 	patch := Encode([]map[string]string{
-		{"op": "remove", "path": path}, {"op": "add", "path": path, "value": Encode(l.Entry)},
+		{"op": "remove", "path": path}, {"op": "add", "path": path, "value": Encode(l.entry)},
 	})
-	err := l.Cluster.Client.Patch(ctx, l.table(), client.RawPatch(types.JSONPatchType, []byte(patch)),
+	err := l.cluster.Client.Patch(ctx, l.table(), client.RawPatch(types.JSONPatchType, []byte(patch)),
 		client.FieldOwner(v1alpha1.Manager))
 	if err == nil {
-		l.ValidUntil = began.Add(LockValidity)
+		l.validUntil = began.Add(lockValidity)
 		return nil
 	}
-	if table, readErr := l.read(ctx); readErr == nil && table.Data[l.Key] == "" {
+	if table, readErr := l.read(ctx); readErr == nil && table.Data[l.key] == "" {
 		return l.lost()
 	}
-	return l.Cluster.Unreadable("write ConfigMap "+v1alpha1.VolumeLocksName, err)
+	return l.cluster.Unreadable("write ConfigMap "+v1alpha1.VolumeLocksName, err)
 }
 
-func (l *Lock) isValid() bool {
+func (l *lock) isValid() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return time.Now().Before(l.ValidUntil)
+	return time.Now().Before(l.validUntil)
 }
 
-func (l *Lock) lost() error {
+func (l *lock) lost() error {
 	return obstacle.Refuse("this command has lost its lock in %s, so it stops. Check volume status before you run "+
-		"it again", l.Cluster.Name)
+		"it again", l.cluster.Name)
 }
 
 // check returns an error unless the command still holds the lock. It asks the API server, because the clock of a
 // suspended laptop stands still.
-func (l *Lock) check(ctx context.Context) error {
+func (l *lock) check(ctx context.Context) error {
 	// The volumes that are about to write at the same time share one request.
 	_, err, _ := l.checks.Do("", func() (any, error) {
 		table, err := l.read(ctx)
-		if err == nil && table.Data[l.Key] == "" {
+		if err == nil && table.Data[l.key] == "" {
 			return nil, l.lost()
 		}
 		return nil, err
@@ -468,14 +414,14 @@ func (l *Lock) check(ctx context.Context) error {
 }
 
 // release also works after Ctrl-C. If it fails, the lock expires.
-func (l *Lock) release(ctx context.Context) {
+func (l *lock) release(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), lockRenewal)
 	defer cancel()
-	_ = l.Update(ctx, func(entries map[string]string) error {
-		if entries[l.Key] == "" {
+	_ = l.update(ctx, func(entries map[string]string) error {
+		if entries[l.key] == "" {
 			return l.lost()
 		}
-		delete(entries, l.Key)
+		delete(entries, l.key)
 		return nil
 	})
 }

@@ -76,13 +76,6 @@ func (r *Runner) Progress(m Item, format string, args ...any) {
 	r.Summary.add(v.Label, text)
 }
 
-// ongoing turns "create the PVC" into "creating the PVC". It can't handle verbs that double their last letter, such as
-// "set" or "stop".
-func ongoing(action string) string {
-	verb, object, _ := strings.Cut(action, " ")
-	return strings.TrimSuffix(verb, "e") + "ing " + object
-}
-
 // Conclude sets the message of a volume's result. It shows the message at once, because the user can start an
 // application while other volumes are still at work. A dry run has nothing to conclude.
 func (r *Runner) Conclude(m Item, format string, args ...any) {

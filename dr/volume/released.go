@@ -1,53 +1,24 @@
 package volume
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
 
-	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 )
 
 // A volume is released when its PVC is gone in the cluster where it is primary. Its images stay mirrored until the user
 // prunes them, but the application has usually moved on, and must not find the old data after a failover.
 
-// ReleasedChoice says what a failover does with released volumes.
-type ReleasedChoice string
-
-// The values of ReleasedChoice.
 const (
-	// DecideByTime lets a planned failover move the volumes whose PVCs were deleted to stop the application. A forced
-	// failover leaves all released volumes behind.
-	DecideByTime  ReleasedChoice = ""
-	MoveReleased  ReleasedChoice = "move"
-	LeaveReleased ReleasedChoice = "leave"
-)
-
-const (
-	// stopWindow is how long before a planned failover the deletion of a PVC counts as a part of stopping the
+	// StopWindow is how long before a planned failover the deletion of a PVC counts as a part of stopping the
 	// application.
-	stopWindow = time.Hour
+	StopWindow = time.Hour
 	// retireTimeout is how long a command waits for Kubernetes to remove a standby PVC.
 	retireTimeout = 30 * time.Second
 )
-
-// ChooseForRelease decides about one volume in a planned failover that began at the given time. It only returns
-// DecideByTime if the user has to be asked.
-func ChooseForRelease(choice ReleasedChoice, release pvc.Release, began time.Time) ReleasedChoice {
-	switch {
-	case choice != DecideByTime:
-		return choice
-	case release.Since.IsZero():
-		return DecideByTime
-	case began.Sub(release.Since) <= stopWindow:
-		return MoveReleased
-	}
-	return LeaveReleased
-}
 
 // FindRelease returns nil unless the volume is released, as far as its images have been read. If no primary image is
 // known, it relies on what the standby was told. A volume in a split-brain is never released, because it is unclear
@@ -108,8 +79,8 @@ func IsSuperseded(r *Runner, v *Volume) bool {
 // NeedsRetiring returns whether the standby PVC of a released volume should go without a failover. It stays as long as
 // the deletion could be a part of a planned failover. A deployment in the standby cluster would otherwise recreate the
 // PVC with an empty volume.
-func (v *Volume) NeedsRetiring(now time.Time) bool {
-	isOld := ChooseForRelease(DecideByTime, *v.Release, now) == LeaveReleased
+func (v *Volume) NeedsRetiring(release pvc.Release, now time.Time) bool {
+	isOld := !release.Since.IsZero() && now.Sub(release.Since) > StopWindow
 	return v.HasSuccessor() || isOld && !v.isStandbyWanted()
 }
 
@@ -124,33 +95,6 @@ func (v *Volume) DescribeDeletion() string {
 }
 
 func (v *Volume) DescribeRelease() string { return "it is released, because " + v.DescribeDeletion() }
-
-// LeaveBehind takes released volumes out of a failover of so many volumes, and names each of them. It refuses the
-// ones that the user has asked for by name, or all of them if nothing else is left.
-func LeaveBehind(r *Runner, staying []*Volume, total int) error {
-	var errs []error
-	for _, v := range staying {
-		isWanted := len(r.Names) > 0 && r.Released == DecideByTime
-		remedy := "To bring it back, run the failover for it with --released=move"
-		if IsSuperseded(r, v) {
-			isWanted = false
-			// A forced failover only knows the PersistentVolume of one cluster.
-			remedy = "Another volume has taken its name, and its data stays in PersistentVolume " +
-				cmp.Or(v.Standby().PV, v.Original().PV).Name
-		} else {
-			errs = append(errs, FailureOf(v, v.CheckNotHidden()))
-		}
-		if isWanted || len(staying) == total {
-			errs = append(errs, FailureOf(v, obstacle.Refuse("%s. %s", v.DescribeRelease(), remedy)))
-		} else {
-			r.Skip(v, "%s. %s", v.DescribeRelease(), remedy)
-		}
-	}
-	for _, v := range staying {
-		v.Standby().FreeName()
-	}
-	return errors.Join(errs...)
-}
 
 // Retire deletes the standby PVCs of released volumes, and waits until they are gone. It leaves those that are still
 // wanted, unless another volume needs the name.

@@ -48,7 +48,7 @@ func (o Options) Run(ctx context.Context, command func(context.Context, *Runner)
 
 // Change announces a write to one side of a volume, and makes it unless this is a dry run. Every write goes through
 // this function, so no protected volume is changed without the lock. what starts with a verb, such as "create
-// the PVC", which has to suit ongoing.
+// the PVC".
 func (r *Runner) Change(s *Side, what string, write func() error) error {
 	if r.DryRun {
 		r.Say(s, "would %s in %s", what, s.Cluster.Name)
@@ -57,7 +57,7 @@ func (r *Runner) Change(s *Side, what string, write func() error) error {
 	if err := r.checkLocked(s); err != nil {
 		return err
 	}
-	r.Progress(s, "%s in %s", ongoing(what), s.Cluster.Name)
+	r.Progress(s, "%s: %s", s.Cluster.Name, what)
 	if err := write(); err != nil {
 		return fmt.Errorf("%s in %s: %w", what, s.Cluster.Name, err)
 	}

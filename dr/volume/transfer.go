@@ -52,7 +52,7 @@ func (p Pair) AwaitsTransfer(ctx context.Context, what string) error {
 	if err != nil {
 		return p.AwaitsDaemon("%s. The status in %s couldn't be read: %w", text, p.From.Cluster.Name, err)
 	}
-	if strings.HasSuffix(sent.State, "+error") {
+	if sent.IsError() {
 		text += fmt.Sprintf(". In %s, rbd-mirror reports %s", p.From.Cluster.Name, sent)
 	}
 	if heard, exists := p.PeerReport(ctx, sent); exists && heard.String() != p.To.Image.Report.String() {
@@ -111,7 +111,7 @@ func DescribeClock(at rbd.DataTime, copyIn string) string {
 
 // SnapshotWhileInUse takes a mirror snapshot of a volume that a node may be using.
 func SnapshotWhileInUse(ctx context.Context, r *Runner, v *Volume) error {
-	if _, err := CheckNodesReady(ctx, r, v.From); err != nil {
+	if _, err := CheckNodesReady(ctx, v.From); err != nil {
 		return err
 	}
 	return TakeSnapshot(ctx, r, v.From)

@@ -97,7 +97,7 @@ func (s *Side) CheckNoClient(ctx context.Context) error {
 
 // CheckNodesReady returns the nodes that use a volume, and a pending error if one of them isn't Ready. Writing to an
 // image or taking a snapshot of it takes its exclusive lock, and Ceph blocklists a node that doesn't hand it over.
-func CheckNodesReady(ctx context.Context, r *Runner, s *Side) ([]string, error) {
+func CheckNodesReady(ctx context.Context, s *Side) ([]string, error) {
 	found, err := ReadUsers(ctx, s.Cluster, s.Claim.Namespace)
 	if err != nil {
 		return nil, err

@@ -10,7 +10,6 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 )
 
 // VerificationResult says whether a copy has the data of its original.
@@ -120,16 +119,4 @@ func ForgetVerification(ctx context.Context, r *Runner, s *Side, keep ...*Side) 
 	return r.Change(s, "remove the result of its last verification", func() error {
 		return s.Pool().SetOmap(ctx, v1alpha1.VerificationsObject, map[string]string{s.ImageName: ""})
 	})
-}
-
-// Comparison is what is known about the data of a volume's two images. A later comparison builds on it.
-type Comparison struct {
-	// Images are the IDs of the original and the copy.
-	Images [2]string
-	// Equal has the versions in both clusters at which an object set was found to be equal, by the number of the set.
-	Equal map[int64][2]string
-	// Differences are the ranges in which the last comparison has found the copy to differ, in ascending order.
-	Differences []rbd.Extent
-	// AsOf is when the last comparison has last seen a difference, or else when it began.
-	AsOf time.Time
 }

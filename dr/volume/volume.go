@@ -41,17 +41,6 @@ type Options struct {
 	DryRun bool
 	// Verbose shows the progress of each volume, even if there are many.
 	Verbose bool
-	// SkipComparison lets a planned failover trust Ceph's report that a copy is complete, instead of reading both
-	// images.
-	SkipComparison bool
-	// WaitsForStop lets a planned failover compare the data while the application still runs, and then wait for it to
-	// stop.
-	WaitsForStop bool
-	// Released says what a failover does with released volumes.
-	Released ReleasedChoice
-	// MaxRate limits the bytes per second that each cluster reads for a comparison while the application runs. Zero
-	// means no limit.
-	MaxRate int64
 	// Timeout limits each wait, and Interval is the time between two checks during a wait.
 	Timeout, Interval time.Duration
 	// Print shows a line of progress. It has to be safe for concurrent use.
@@ -98,12 +87,6 @@ type Volume struct {
 	LacksCopy bool
 	// Release is nil unless the command has found that the volume is released.
 	Release *pvc.Release
-
-	Comparison Comparison
-	// ToRepair are the ranges that a repair has chosen, and ToRewrite those of them that it still has to write.
-	ToRepair, ToRewrite []rbd.Extent
-	// RepairSize is the most space in bytes that the repair takes in each cluster, or zero if there is no repair.
-	RepairSize int64
 }
 
 // Identify names the volume, and links both sides to it.

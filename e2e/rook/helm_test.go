@@ -151,7 +151,7 @@ func (p *part) forceRelease(ctx context.Context, pt rig.Point) {
 		"kubectl rook-clusterset volume failover east west -n shop --all --force --yes --kubeconfig cut")
 	pt.Notef("%s", rig.OneLine(out))
 	require.Contains(pt, out, "east can't be reached")
-	require.Contains(pt, rig.OneLine(out), "retrying a failed detach")
+	require.Contains(pt, rig.OneLine(out), "retry a failed detach")
 	inWest.install("192Mi")
 	require.Equal(pt, files, inWest.files("db-0", "/volumes"))
 	inWest.requireUploadsSize(192)

@@ -90,7 +90,8 @@ func TestAgentPassesChangesOnInBothDirections(t *testing.T) {
 
 			from.label("a", "app", "a")
 			c := w.command()
-			require.NoError(t, failover.Planned(t.Context(), c.Options, from.cluster(c), to.cluster(c)).Err())
+			require.NoError(t,
+				failover.Planned(t.Context(), c.Options, from.cluster(c), to.cluster(c), c.choices).Err())
 			require.Equal(t, size+" of "+size, to.sizes("a"))
 			a.settle()
 		}
@@ -149,7 +150,7 @@ func TestAgentReportsAPVCThatItCannotProtectAndGoesOn(t *testing.T) {
 			func(w *world) {
 				w.west.provision("a", "of-west")
 				w.west.label("a", v1alpha1.ProtectLabel, "false")
-			}, status.Problem, "the PVC in the other cluster has a volume of its own",
+			}, status.Problem, "the PVC in this cluster has a volume of its own",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -207,7 +208,7 @@ func TestStandbyIsOnlyCreatedInANamespaceThatAcceptsIt(t *testing.T) {
 		a := w.withVolumes("a").startAgents()
 		w.west.editNamespace(withoutLabels)
 		a.await("a", status.Problem)
-		require.Contains(t, a.ofEast.status("a").Problems[0], "namespace shop in the other cluster doesn't accept")
+		require.Contains(t, a.ofEast.status("a").Problems[0], "namespace shop in this cluster doesn't accept")
 		require.Empty(t, a.ofWest.volumeWrites())
 
 		w.west.editNamespace(func(n *corev1.Namespace) { n.Labels = map[string]string{v1alpha1.StandbyLabel: "true"} })
@@ -337,7 +338,7 @@ func TestRecordsOfADeadAgentDoNotUndoACommand(t *testing.T) {
 		w.east.deleteClaim("a")
 		a.await("a", status.Released)
 		time.Sleep(2 * time.Hour)
-		w.command().withReleased(volume.MoveReleased).must(toEast)
+		w.command().withReleased(failover.MoveReleased).must(toEast)
 		w.command().must(runProtect)
 		for _, agent := range []*testAgent{a.ofWest, w.newAgent(w.west, w.east)} {
 			agent.round()
@@ -442,7 +443,7 @@ func TestAgentKeepsOutOfAFailover(t *testing.T) {
 		time.Sleep(2 * time.Hour)
 		a.await("a", status.Released)
 		a.ofWest.volumeWrites()
-		c := w.command().withReleased(volume.MoveReleased)
+		c := w.command().withReleased(failover.MoveReleased)
 		c.afterWrite = a.round
 		c.must(toWest)
 		require.Empty(t, a.ofWest.volumeWrites())
@@ -459,7 +460,7 @@ func TestAgentDoesNotApplyWhatItReadBeforeAFailover(t *testing.T) {
 		time.Sleep(2 * time.Hour)
 		a.ofEast.round()
 		// The failover runs after the round has read the clusters, just before it locks the volume.
-		failOver := sync.OnceFunc(func() { w.command().withReleased(volume.MoveReleased).must(toWest) })
+		failOver := sync.OnceFunc(func() { w.command().withReleased(failover.MoveReleased).must(toWest) })
 		a.ofWest.Client = interceptor.NewClient(a.ofWest.Client.(client.WithWatch), interceptor.Funcs{
 			Get: func(
 				ctx context.Context, to client.WithWatch, key client.ObjectKey, o client.Object, _ ...client.GetOption,

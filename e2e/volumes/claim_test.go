@@ -13,8 +13,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/failover"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
-	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/controlplane"
 )
 
@@ -45,7 +45,7 @@ func TestPVCInThePeerIsThatOfTheApplication(t *testing.T) {
 					want := get(w.east, claimNamed("a")).Spec
 					w.command().must(runProtect)
 					lose(w)
-					w.command().withReleased(volume.MoveReleased).must(do)
+					w.command().withReleased(failover.MoveReleased).must(do)
 					claim := get(w.west, claimNamed("a"))
 					require.Equal(t, helmAnnotations, claim.Annotations)
 					require.JSONEq(t, encode(want), encode(claim.Spec))

@@ -50,6 +50,8 @@ type command struct {
 
 	*world
 
+	// choices are those of a failover. verify uses their MaxRate too.
+	choices failover.Options
 	// lastWrite is the number of the write after which the command is killed, or zero. Those of the lock don't count.
 	lastWrite int
 	// before is called with the site and the text of each request to its Ceph, and afterWrite after each write.
@@ -88,7 +90,10 @@ func (w *world) command(names ...string) *command {
 
 func (c *command) everywhere() *command { c.Namespace = ""; return c }
 
-func (c *command) withReleased(choice volume.ReleasedChoice) *command { c.Released = choice; return c }
+func (c *command) withReleased(choice failover.ReleasedChoice) *command {
+	c.choices.Released = choice
+	return c
+}
 
 // impatient gives up instead of waiting, and answers no.
 func (c *command) impatient() *command {
@@ -137,11 +142,11 @@ func runPrune(c *command) error {
 }
 
 func toWest(c *command) error {
-	return c.keep(failover.Planned(c.t.Context(), c.Options, c.east.cluster(c), c.west.cluster(c)))
+	return c.keep(failover.Planned(c.t.Context(), c.Options, c.east.cluster(c), c.west.cluster(c), c.choices))
 }
 
 func toEast(c *command) error {
-	return c.keep(failover.Planned(c.t.Context(), c.Options, c.west.cluster(c), c.east.cluster(c)))
+	return c.keep(failover.Planned(c.t.Context(), c.Options, c.west.cluster(c), c.east.cluster(c), c.choices))
 }
 
 func runUnprotect(c *command) error {
@@ -149,11 +154,11 @@ func runUnprotect(c *command) error {
 }
 
 func forceWest(c *command) error {
-	return c.keep(failover.Forced(c.t.Context(), c.Options, c.east.cluster(c), c.west.cluster(c)))
+	return c.keep(failover.Forced(c.t.Context(), c.Options, c.east.cluster(c), c.west.cluster(c), c.choices))
 }
 
 func forceEast(c *command) error {
-	return c.keep(failover.Forced(c.t.Context(), c.Options, c.west.cluster(c), c.east.cluster(c)))
+	return c.keep(failover.Forced(c.t.Context(), c.Options, c.west.cluster(c), c.east.cluster(c), c.choices))
 }
 
 func discardEast(c *command) error {

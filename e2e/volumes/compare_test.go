@@ -60,7 +60,7 @@ func TestDamagedCopyOfADemotedImageIsNotPromoted(t *testing.T) {
 func TestComparisonCanBeSkipped(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		c := w.withProtected("a").command()
-		c.SkipComparison = true
+		c.choices.SkipComparison = true
 		c.before = func(_ *site, text string) error {
 			require.NotContains(t, text, "object_versions")
 			return nil

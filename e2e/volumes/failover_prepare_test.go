@@ -15,7 +15,7 @@ import (
 // stopWhenAsked lets a planned failover wait for the stop, and calls the function when it asks for that.
 func (c *command) stopWhenAsked(stop func()) *command {
 	printLine := c.Print
-	c.WaitsForStop = true
+	c.choices.WaitsForStop = true
 	c.Print = func(line string) {
 		if printLine(line); strings.HasPrefix(line, "You can stop the application") {
 			stop()

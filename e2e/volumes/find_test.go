@@ -194,7 +194,7 @@ func TestDeletedPVCComesBackWhereItWas(t *testing.T) {
 		want := w.withProtected("a").east.read("a")
 		w.east.deleteClaim("a")
 		w.command().must(runProtect)
-		w.command("a").withReleased(volume.MoveReleased).must(toEast)
+		w.command("a").withReleased(failover.MoveReleased).must(toEast)
 		w.east.requireUsable("a", want)
 		w.command().must(runProtect)
 		w.disaster()
@@ -211,8 +211,9 @@ func TestCommandsWithoutTheContextOfEast(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, status.Unknown, report.Volumes[0].State)
 		require.Equal(t, "west", report.Volumes[0].CopyIn)
-		require.ErrorContains(t, failover.Planned(t.Context(), c.Options, east, w.west.cluster(c)).Err(), "add --force")
-		require.NoError(t, failover.Forced(t.Context(), c.Options, east, w.west.cluster(c)).Err())
+		require.ErrorContains(t, failover.Planned(t.Context(), c.Options, east, w.west.cluster(c), c.choices).Err(),
+			"add --force")
+		require.NoError(t, failover.Forced(t.Context(), c.Options, east, w.west.cluster(c), c.choices).Err())
 	})
 }
 
@@ -234,7 +235,7 @@ func TestForceFindsAHiddenImageWithoutObjects(t *testing.T) {
 	withModel(t, func(_ *testing.T, w *world) {
 		want := w.withProtected("a").east.read("a")
 		halfCopy(w)
-		killAfter(w, "promoting the image by force")
+		killAfter(w, "promote the image by force")
 		w.west.remove(claimNamed("a"), volumeNamed("a"))
 		w.command().must(forceWest)
 		w.west.requireUsable("a", want)
@@ -271,7 +272,7 @@ func TestPVCThatIsDeletedDuringAFailoverIsReported(t *testing.T) {
 				c := w.withProtected("a").command().everywhere()
 				c.Confirm = func(string) error { w.west.deleteClaim("a"); return nil }
 				require.ErrorContains(t, do(c), "was deleted in the meantime")
-				w.command().withReleased(volume.MoveReleased).must(do)
+				w.command().withReleased(failover.MoveReleased).must(do)
 				w.west.requireUsable("a", w.east.read("a"))
 			})
 		})

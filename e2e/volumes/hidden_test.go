@@ -11,6 +11,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/agent"
+	"github.com/rook-clusterset/rook-clusterset/dr/failover"
 	"github.com/rook-clusterset/rook-clusterset/dr/protect"
 	"github.com/rook-clusterset/rook-clusterset/dr/rebind"
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
@@ -91,7 +92,7 @@ func TestHiddenVolumeIsReportedUntilItIsBoundAgain(t *testing.T) {
 		},
 		"a standby whose original was pruned to stop the application": {
 			func(w *world, inform func()) { w.east.deleteClaim("a"); inform(); w.west.replaceClaim() },
-			func(c *command) error { return toWest(c.withReleased(volume.MoveReleased)) },
+			func(c *command) error { return toWest(c.withReleased(failover.MoveReleased)) },
 		},
 		"a promoted volume": {
 			func(w *world, inform func()) { w.command().must(toWest); inform(); w.west.replaceClaim() }, nil,
@@ -384,7 +385,7 @@ func TestAgentOnlyGuardsStandbyCopies(t *testing.T) {
 			a.withVolumes("b")
 			a.await("b", status.Protected)
 			a.east.deleteClaim("a")
-			a.command().withReleased(volume.LeaveReleased).must(toWest)
+			a.command().withReleased(failover.LeaveReleased).must(toWest)
 		}, false, false},
 		"unprotect": {func(a *agents) {
 			a.east.label("a", v1alpha1.ProtectLabel, "false")

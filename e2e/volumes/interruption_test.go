@@ -113,7 +113,7 @@ func killAfter(w *world, text string) {
 func TestForceNeverWritesOverAnImageThatSomebodyElsePromoted(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		halfCopy(w.withProtected("a"))
-		killAfter(w, "saving its data")
+		killAfter(w, "save its data")
 		require.NoError(t, w.west.RestartMirror(t.Context()))
 		w.model.edit(func() {
 			i := w.model.west.images[imageOf("a")]
@@ -129,7 +129,7 @@ func TestForceNeverWritesOverAnImageThatSomebodyElsePromoted(t *testing.T) {
 func TestForceDoesNotRevealAnImageWhoseSavedDataIsGone(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		halfCopy(w.withProtected("a"))
-		killAfter(w, "promoting the image by force")
+		killAfter(w, "promote the image by force")
 		w.model.edit(func() { delete(w.model.west.images, savedImageOf("a")) })
 		require.ErrorContains(t, forceWest(w.command()), "was removed before its data had been written back")
 		require.False(t, w.west.isMountable("a"))
@@ -138,7 +138,7 @@ func TestForceDoesNotRevealAnImageWhoseSavedDataIsGone(t *testing.T) {
 
 func TestEastReturnsAfterAnInterruptedForce(t *testing.T) {
 	for name, next := range map[string]action{"force again": forceWest, "planned failover": toWest} {
-		for _, last := range []string{"saving its data", "keeping pods from mounting"} {
+		for _, last := range []string{"save its data", "keep pods from mounting"} {
 			t.Run(name+" after "+last, func(t *testing.T) {
 				withModel(t, func(t *testing.T, w *world) {
 					halfCopy(w.withProtected("a"))
@@ -157,7 +157,7 @@ func TestEastReturnsAfterAnInterruptedForce(t *testing.T) {
 
 func TestResyncAddsTheScheduleThatAnInterruptedForceDidNot(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
-		killAfter(w.withProtected("a"), "promoting the image by force")
+		killAfter(w.withProtected("a"), "promote the image by force")
 		w.command().must(discardEast)
 		require.Equal(t, "5m", w.command().status()["a"].Interval)
 	})
@@ -168,7 +168,7 @@ func TestOtherCommandsLeaveAnUnrestoredImageAlone(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			withModel(t, func(t *testing.T, w *world) {
 				halfCopy(w.withProtected("a"))
-				killAfter(w, "promoting the image by force")
+				killAfter(w, "promote the image by force")
 				w.repair()
 				c := w.command()
 				require.ErrorContains(t, next(c), "its promotion in west hasn't finished")

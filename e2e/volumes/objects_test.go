@@ -17,7 +17,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/failover"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
-	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
 func (s *site) editClass(change func(*storagev1.StorageClass)) {
@@ -178,7 +177,7 @@ func TestForceReportsAVolumeThatNoPodCanMount(t *testing.T) {
 		w.disaster()
 		require.ErrorContains(t, forceWest(w.command()), "for pool ID 1")
 		w.west.remove(claimNamed("a"), volumeNamed("a"))
-		w.command().withReleased(volume.MoveReleased).must(forceWest)
+		w.command().withReleased(failover.MoveReleased).must(forceWest)
 		w.west.requireUsable("a", w.east.read("a"))
 	})
 }
@@ -360,6 +359,6 @@ func TestClassOfAnotherCephClusterNeedsNoRights(t *testing.T) {
 				return nil, apierrors.NewForbidden(corev1.Resource("pods"), "", errors.New("no such right"))
 			}
 		}
-		require.NoError(t, failover.Planned(t.Context(), c.Options, east, w.west.cluster(c)).Err())
+		require.NoError(t, failover.Planned(t.Context(), c.Options, east, w.west.cluster(c), c.choices).Err())
 	})
 }

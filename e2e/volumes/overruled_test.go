@@ -22,7 +22,7 @@ func demoteAndWriteLate(w *world) {
 func followWithLateWrite(w *world) {
 	w.t.Helper()
 	demoteAndWriteLate(w)
-	killAfter(w, "promoting the image by force")
+	killAfter(w, "promote the image by force")
 	w.await("west is primary", func() bool { return w.west.isMountable("a") })
 	w.mirror(w.west, w.east, "a")
 	require.NotEqual(w.t, w.west.read("a"), w.east.read("a"), "Ceph calls this a complete copy")
@@ -94,7 +94,7 @@ func TestForceThatNeverPromotedLeavesNoSplitBrain(t *testing.T) {
 				time.Sleep(time.Minute)
 				w.east.rbd("mirror image demote pool/%s", imageOf("a"))
 				time.Sleep(time.Minute)
-				killAfter(w, "updating the PersistentVolume")
+				killAfter(w, "update the PersistentVolume")
 				require.False(t, w.west.isMountable("a"))
 				for _, do := range next {
 					w.command().must(do)

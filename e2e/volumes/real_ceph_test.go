@@ -96,7 +96,7 @@ func TestForceDuringACopyOfAOneWayMirror(t *testing.T) {
 		w.east.snapshot("a")
 		w.await("the copy has begun", func() bool { return slices.Contains(w.west.read("a"), "lost") })
 		w.disaster()
-		require.Contains(t, w.command().must(forceWest), "writing the saved data back")
+		require.Contains(t, w.command().must(forceWest), "write the saved data back")
 		requireData(t, want, w.west.read("a"), "the volume")
 	})
 }

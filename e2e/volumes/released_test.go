@@ -11,9 +11,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/failover"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
-	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 	plugin "github.com/rook-clusterset/rook-clusterset/plugin/volume"
 )
@@ -104,7 +104,9 @@ func TestFailoverOfAReleasedVolume(t *testing.T) {
 	answer := func(isYes bool) func(*command) {
 		return func(c *command) { c.Ask = func(string) (bool, error) { return isYes, nil } }
 	}
-	choose := func(choice volume.ReleasedChoice) func(*command) { return func(c *command) { c.Released = choice } }
+	choose := func(choice failover.ReleasedChoice) func(*command) {
+		return func(c *command) { c.choices.Released = choice }
+	}
 	for name, c := range map[string]struct {
 		release func(*world)
 		prepare func(*command)
@@ -114,8 +116,8 @@ func TestFailoverOfAReleasedVolume(t *testing.T) {
 	}{
 		"59 minutes ago":          {ago(59 * time.Minute), nil, toWest, "moves"},
 		"61 minutes ago":          {ago(61 * time.Minute), nil, toWest, "stays"},
-		"just now, but left":      {ago(time.Minute), choose(volume.LeaveReleased), toWest, "stays"},
-		"long ago, but asked for": {ago(48 * time.Hour), choose(volume.MoveReleased), toWest, "moves"},
+		"just now, but left":      {ago(time.Minute), choose(failover.LeaveReleased), toWest, "stays"},
+		"long ago, but asked for": {ago(48 * time.Hour), choose(failover.MoveReleased), toWest, "moves"},
 		"long ago, and named": {
 			ago(48 * time.Hour), func(c *command) { c.Names = []string{"a", "old"} }, toWest, "--released=move",
 		},
@@ -134,7 +136,7 @@ func TestFailoverOfAReleasedVolume(t *testing.T) {
 		"forced, while east answers": {ago(time.Minute), nil, forceWest, "stays"},
 		"forced, and asked for": {
 			func(w *world) { w.east.deleteClaim("old"); w.command().must(runProtect); w.disaster() },
-			choose(volume.MoveReleased), forceWest, "moves",
+			choose(failover.MoveReleased), forceWest, "moves",
 		},
 		"forced, after a planned failover has demoted it": {
 			func(w *world) {
@@ -200,7 +202,7 @@ func TestOnlyTheLastVolumeOfANameComesBack(t *testing.T) {
 		w.east.deleteClaimOf("a", "successor")
 		w.command().must(runProtect)
 		w.disaster()
-		w.command().withReleased(volume.MoveReleased).must(forceWest)
+		w.command().withReleased(failover.MoveReleased).must(forceWest)
 		require.Equal(t, volumeNamed("successor").Name, get(w.west, claimNamed("a")).Spec.VolumeName)
 		w.west.requireRetired("a")
 	})
@@ -209,7 +211,7 @@ func TestOnlyTheLastVolumeOfANameComesBack(t *testing.T) {
 func TestFailbackDoesNotBringBackAVolumeThatWasLeft(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		w.withProtected("a", "old").east.deleteClaim("old")
-		w.command().withReleased(volume.LeaveReleased).must(toWest)
+		w.command().withReleased(failover.LeaveReleased).must(toWest)
 		w.command().must(toEast)
 		require.False(t, w.east.has(claimNamed("old")))
 	})
@@ -320,7 +322,7 @@ func TestPruneRefuses(t *testing.T) {
 			"pool/csi-snap-1",
 		},
 		"a split-brain": {
-			func(c *command) { c.world.command().withReleased(volume.MoveReleased).must(forceWest) }, "split-brain",
+			func(c *command) { c.world.command().withReleased(failover.MoveReleased).must(forceWest) }, "split-brain",
 		},
 		"a PVC that comes back during the question": {
 			func(c *command) {

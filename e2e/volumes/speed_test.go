@@ -58,7 +58,8 @@ func BenchmarkLargeVolume(b *testing.B) {
 	}
 	from, to := w.east, w.west
 	failOver := func(c *command) {
-		require.NoError(b, failover.Planned(b.Context(), c.Options, from.cluster(c), to.cluster(c)).Err(), c.output())
+		require.NoError(b, failover.Planned(b.Context(), c.Options, from.cluster(c), to.cluster(c), c.choices).Err(),
+			c.output())
 		from, to = to, from
 	}
 	stop := func(begin func()) {
@@ -78,7 +79,7 @@ func BenchmarkLargeVolume(b *testing.B) {
 	for _, skips := range []bool{false, true} {
 		measure(fmt.Sprint("failover with --skip-comparison=", skips), func(begin func()) {
 			c := w.command()
-			c.SkipComparison = skips
+			c.choices.SkipComparison = skips
 			stop(begin)
 			failOver(c)
 		})

@@ -22,7 +22,9 @@ import (
 
 func verifyWith(choices verify.Options) action {
 	return func(c *command) error {
-		return c.keep(verify.Run(c.t.Context(), c.Options, c.east.cluster(c), c.west.cluster(c), choices))
+		limited := choices
+		limited.MaxRate = c.choices.MaxRate
+		return c.keep(verify.Run(c.t.Context(), c.Options, c.east.cluster(c), c.west.cluster(c), limited))
 	}
 }
 
@@ -213,7 +215,7 @@ func TestVerifyRaisesNoFalseAlarmBesideABusyWriter(t *testing.T) {
 
 			// In every other batch, a whole transfer comes between the look at the snapshots and the reads.
 			c, batches := w.command(name), 0
-			c.MaxRate = objectCount * objectSize / 4
+			c.choices.MaxRate = objectCount * objectSize / 4
 			c.before = func(s *site, text string) error {
 				if s == w.west && strings.HasPrefix(text, "checksums") {
 					batches++
@@ -277,11 +279,11 @@ func TestVerifyNeverCallsEqualWhatItHasNotCompared(t *testing.T) {
 func TestVerifyKeepsToItsRateAndShowsItsProgress(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		c := w.withProtected("a", "b").command()
-		c.MaxRate = 16 << 10
+		c.choices.MaxRate = 16 << 10
 		began := time.Now()
 		require.Regexp(t, `Compared 9\d\dKi of 2Mi, about 5\ds to go`, c.must(runVerify))
 		// Four fifths of the objects exist.
-		require.InDelta(t, 2*objectCount*objectSize*4/5/c.MaxRate, time.Since(began).Seconds(), 3)
+		require.InDelta(t, 2*objectCount*objectSize*4/5/c.choices.MaxRate, time.Since(began).Seconds(), 3)
 	})
 }
 
@@ -300,7 +302,7 @@ func TestKnownDamageIsShownUntilItIsGone(t *testing.T) {
 		}},
 		"a failover may not skip the comparison": {then: func(w *world) {
 			c := w.command()
-			c.SkipComparison = true
+			c.choices.SkipComparison = true
 			require.ErrorContains(w.t, toWest(c), "Leave out --skip-comparison")
 		}},
 		"a forced failover warns, and promotes": {then: func(w *world) {
@@ -411,7 +413,7 @@ func TestSlowVerifyDoesNotRecordDamageThatHasBeenHealedSince(t *testing.T) {
 			withModel(t, func(t *testing.T, w *world) {
 				w.withProtected("a").spoil("a")
 				slow, done := w.command(), make(chan error)
-				slow.MaxRate = objectSize
+				slow.choices.MaxRate = objectSize
 				go func() { done <- runVerify(slow) }()
 				time.Sleep(10 * time.Second)
 				w.command().must(heal)
@@ -434,7 +436,7 @@ func TestVerifyRepeatsABatchWhoseRequestFails(t *testing.T) {
 			withModel(t, func(t *testing.T, w *world) {
 				w.withProtected("a").spoil("a")
 				run, requests := w.command(), 0
-				run.MaxRate = 16 * objectSize
+				run.choices.MaxRate = 16 * objectSize
 				run.before = func(s *site, text string) error {
 					if s != w.west || !strings.HasPrefix(text, "checksums") {
 						return nil

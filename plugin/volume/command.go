@@ -154,6 +154,10 @@ func verifyCommand() *cobra.Command {
 	o.addMaxRate(cmd)
 	return o.withPVCSelection(cmd,
 		func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
+			var err error
+			if choices.MaxRate, err = o.parseMaxRate(); err != nil {
+				return volume.Report{}, err
+			}
 			if choices.FillZeroed && !choices.Repair {
 				return volume.Report{}, errors.New("--fill-zeroed only works together with --repair")
 			}
@@ -163,7 +167,8 @@ func verifyCommand() *cobra.Command {
 
 func failoverCommand() *cobra.Command {
 	var o volumeOptions
-	var force, skipComparison, waitsForStop bool
+	var choices failover.Options
+	var force bool
 	var released string
 	cmd := &cobra.Command{
 		Use:   "failover FROM TO [PVC...]",
@@ -188,38 +193,40 @@ func failoverCommand() *cobra.Command {
 	}
 	cmd.Flags().BoolVar(&force, "force", false, "promote the copies even though the first cluster is down; writes "+
 		"that haven't been mirrored are lost")
-	cmd.Flags().BoolVar(&skipComparison, "skip-comparison", false,
+	cmd.Flags().BoolVar(&choices.SkipComparison, "skip-comparison", false,
 		"don't compare the data first; this is faster for large volumes, but relies on Ceph's report that the copies "+
 			"are complete")
-	cmd.Flags().BoolVar(&waitsForStop, "wait-for-stop", false,
+	cmd.Flags().BoolVar(&choices.WaitsForStop, "wait-for-stop", false,
 		"compare the data while the application is still running, and then wait for you to stop it")
 	cmd.Flags().StringVar(&released, "released", "",
 		"what to do with volumes whose PVC has been deleted: move or leave")
 	_ = cmd.RegisterFlagCompletionFunc("released",
-		cobra.FixedCompletions([]string{string(volume.MoveReleased), string(volume.LeaveReleased)},
+		cobra.FixedCompletions([]string{string(failover.MoveReleased), string(failover.LeaveReleased)},
 			cobra.ShellCompDirectiveNoFileComp))
 	o.addMaxRate(cmd)
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
 	return o.withPVCSelection(cmd,
 		func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
-			options.Released = volume.ReleasedChoice(released)
+			var err error
+			if choices.MaxRate, err = o.parseMaxRate(); err != nil {
+				return volume.Report{}, err
+			}
+			choices.Released = failover.ReleasedChoice(released)
+			known := []failover.ReleasedChoice{failover.DecideByTime, failover.MoveReleased, failover.LeaveReleased}
 			switch {
-			case !slices.Contains(
-				[]volume.ReleasedChoice{volume.DecideByTime, volume.MoveReleased, volume.LeaveReleased},
-				options.Released):
+			case !slices.Contains(known, choices.Released):
 				return volume.Report{}, fmt.Errorf("--released is %q, but it must be move or leave", released)
-			case force && waitsForStop:
+			case force && choices.WaitsForStop:
 				return volume.Report{},
 					errors.New("--wait-for-stop is for a planned failover, so it doesn't work with --force")
-			case options.MaxRate > 0 && !waitsForStop:
+			case choices.MaxRate > 0 && !choices.WaitsForStop:
 				return volume.Report{}, errors.New("--max-rate only works together with --wait-for-stop")
 			}
 			from, to := o.open(contexts[0]), o.open(contexts[1])
-			options.SkipComparison, options.WaitsForStop = skipComparison, waitsForStop
 			if force {
-				return failover.Forced(ctx, options, from, to), nil
+				return failover.Forced(ctx, options, from, to, choices), nil
 			}
-			return failover.Planned(ctx, options, from, to), nil
+			return failover.Planned(ctx, options, from, to, choices), nil
 		})
 }
 
@@ -396,10 +403,6 @@ func (o *volumeOptions) withRunFlags(
 			return err
 		}
 		contexts := args[:min(2, len(args))]
-		maxRate, err := o.parseMaxRate()
-		if err != nil {
-			return err
-		}
 		// A format for programs has the standard output to itself.
 		terminal := cmd.OutOrStdout()
 		if !format.ForPeople() {
@@ -408,7 +411,7 @@ func (o *volumeOptions) withRunFlags(
 		var printing sync.Mutex
 		report, err := do(toolbox.WithRequestTimeout(cmd.Context(), o.requestTimeout), volume.Options{
 			Selection: selection, DryRun: o.dryRun, Timeout: o.timeout, Interval: 2 * time.Second,
-			Verbose: o.verbose, MaxRate: maxRate, Holder: holder(cmd, contexts),
+			Verbose: o.verbose, Holder: holder(cmd, contexts),
 			Confirm: func(question string) error { return o.confirm(cmd, terminal, question) },
 			Ask:     func(question string) (bool, error) { return o.ask(cmd, terminal, question) },
 			Print: func(line string) {

@@ -1,0 +1,163 @@
+package agent
+
+import (
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/status"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+// maxPeerMessage limits the length in bytes of a message from the other agent.
+const maxPeerMessage = 700
+
+// assessment is the state of a volume at the end of a round.
+type assessment struct {
+	status VolumeStatus
+	// findings are the problems and the failed requests of this cluster's side.
+	findings []error
+	// isUnfinished is true while the volume lacks its first copy or its standby objects.
+	isUnfinished bool
+	// isVerifiable is true if the agent may compare the volume with its copy.
+	isVerifiable bool
+}
+
+// assess collects the facts about a volume after the round's work, and lets package status decide its state. It sends
+// no request.
+func (r *round) assess(v *agentVolume) assessment {
+	a := assessment{findings: v.listFindings()}
+	facts := status.Facts{
+		Namespace: v.Key.Namespace, Claim: v.Key.Name, Image: v.ImageSpec(), Release: v.release, IsBlock: v.IsBlock(),
+		IsUnprotected: v.unprotected != nil, Findings: a.findings,
+	}
+	var due time.Time
+	switch original, copied := v.examinedSides(); {
+	case copied == nil:
+		a.isUnfinished = v.awaitsBinding || v.action == startFirstCopy
+	case copied.Image.DataTime(original.Image) == nil:
+		a.isUnfinished = true
+		v.addCopy(&facts, original, copied)
+	default:
+		v.addCopy(&facts, original, copied)
+		if record := v.pool.lastVerification(v, r.now); record != nil {
+			facts.Verification = &record.Verification
+		}
+		due = verificationDue(facts.Verification, rbd.ParseTime(copied.Image.Created), r.copierRestarted(v),
+			r.VerifyInterval)
+		a.isVerifiable = v.role == PrimaryRole && v.pool.peerErr == nil
+		a.isUnfinished = v.role == StandbyRole && !copied.HasPV()
+	}
+	if a.isVerifiable {
+		err := v.checkStandbyConfirmed(r.now)
+		if a.isUnfinished = obstacle.IsPending(err); !a.isUnfinished {
+			facts.Findings = append(slices.Clone(facts.Findings), err)
+		}
+	}
+	facts.IsWaiting = a.isUnfinished
+
+	a.status = VolumeStatus{
+		Status: status.Decide(facts, status.Options{AllowsPending: true, AcceptsEstimatedAge: true}, r.now),
+		Role:   v.role, PersistentVolume: v.volumeName(), VerificationDue: due, IsHidden: v.checkNotHidden() != nil,
+		IsOutdatedInUse: obstacle.IsRefused(v.outdatedErr),
+	}
+	if v.From.HasClaim() {
+		a.status.ClaimUID = v.From.Claim.UID
+	}
+	return a
+}
+
+// listFindings returns the errors of the round for a volume, except for those that only make the work wait for the next
+// round.
+func (v *agentVolume) listFindings() []error {
+	if v.unprotected != nil {
+		return []error{obstacle.RefusedError{Err: v.unprotected}, obstacle.Refuse("%s", volume.OptOutAdvice)}
+	}
+	errs := []error{v.obstacle, v.actErr}
+	if v.action == maintainPrimary {
+		errs = append(errs, pvc.CheckNotHook(v.From.Claim), v.peerReadErr)
+	}
+	errs = append(errs, v.checkNotHidden())
+	return slices.DeleteFunc(volume.SplitErrors(errors.Join(errs...)), obstacle.IsPending)
+}
+
+// checkNotHidden refuses a volume in one of the agent's pools that another PVC hides.
+func (v *agentVolume) checkNotHidden() error {
+	if v.pool == nil {
+		return nil
+	}
+	return v.CheckNotHidden()
+}
+
+// volumeName returns the name of the PersistentVolume in this cluster, or else of that in the other one, or "".
+func (v *agentVolume) volumeName() string {
+	for _, s := range v.Sides() {
+		if s.PV != nil {
+			return s.PV.Name
+		}
+	}
+	return ""
+}
+
+// examinedSides returns nil twice if the state of the copy doesn't matter, because the volume isn't mirrored, is
+// released, or has a more basic problem.
+func (v *agentVolume) examinedSides() (original, copied *volume.Side) {
+	switch {
+	case v.action == maintainPrimary:
+		return v.From, v.To
+	case v.role == StandbyRole && v.obstacle == nil && v.release == nil:
+		return v.To, v.From
+	}
+	return nil, nil
+}
+
+// addCopy adds the copy and its interval to the facts.
+func (v *agentVolume) addCopy(facts *status.Facts, original, copied *volume.Side) {
+	facts.Copies = []status.Copy{{
+		Cluster: copied.Cluster.Name, Image: copied.Image, Original: original.Image,
+		IsLastKnown: copied == v.To && v.pool.peerErr != nil,
+	}}
+	if original.PV != nil {
+		facts.Interval = original.Interval()
+	} else {
+		facts.Interval = copied.Interval()
+	}
+	facts.ExpectedInterval = facts.Interval
+}
+
+// checkStandbyConfirmed passes on what the other agent says about the standby PV and PVC. It returns a pending error
+// while that agent can still be about to create them.
+func (v *agentVolume) checkStandbyConfirmed(now time.Time) error {
+	record := v.pool.peerRecords.Volume(v.From.ImageName, v.From.Image.Mirroring.GlobalID)
+	switch {
+	case record.HasStandby:
+		return nil
+	case record.Problem != "":
+		return obstacle.Refuse(`its data is mirrored, but a pod couldn't use the copy. The other cluster's agent `+
+			`reports: "%s"`, reason.Foreign(reason.Shorten(record.Problem, maxPeerMessage)))
+	case v.pool.isPeerAgentAlive(now) || now.Sub(v.pool.since) < peerSilence:
+		return obstacle.Pending("the other agent hasn't created the standby PVC yet")
+	}
+	return obstacle.Refuse("its data is mirrored, but no volume agent runs in %s to create its standby PVC. Check "+
+		"that the agent there is installed for pool %s", peerName, v.From.PoolName)
+}
+
+// copierRestarted returns when the rbd-mirror that writes a volume's copy last started or was killed.
+func (r *round) copierRestarted(v *agentVolume) time.Time {
+	if v.role == PrimaryRole {
+		return v.pool.peerRecords.Agent().MirrorRestarted
+	}
+	return r.localMirrorRestarted(v.pool)
+}
+
+// localMirrorRestarted also considers the agent's own record, because a pod that has been deleted leaves no trace.
+func (r *round) localMirrorRestarted(pool *poolState) time.Time {
+	if recorded := pool.localRecords.Agent().MirrorRestarted; recorded.After(r.mirrorRestarted) {
+		return recorded
+	}
+	return r.mirrorRestarted
+}

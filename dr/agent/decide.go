@@ -1,0 +1,166 @@
+package agent
+
+import (
+	"errors"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+)
+
+// action is the work that a volume needs in a round.
+type action int
+
+const (
+	// ignore is for a volume that isn't the agent's business. It isn't even reported.
+	ignore action = iota
+	// reportOnly is for a volume that needs no write, or that the agent may not write to now.
+	reportOnly
+	// startFirstCopy protects a PVC, as soon as only a few other first copies are under way.
+	startFirstCopy
+	// maintainPrimary keeps the annotations and the schedule of a primary volume current.
+	maintainPrimary
+	// followPrimary applies the peer's record to the PersistentVolume and the PVC of a copy.
+	followPrimary
+	// markReleased tells the standby of a released volume about that, and retireStandby also deletes its PVC.
+	markReleased
+	retireStandby
+)
+
+// decision is what the agent concludes from its observation of one volume.
+type decision struct {
+	action action
+	role   Role
+	// release is nil unless the volume is released.
+	release *pvc.Release
+	// unprotected says why the agent doesn't protect a PVC that should have a copy.
+	unprotected error
+	// obstacle says why the agent may not work on the volume, or what it couldn't read.
+	obstacle error
+	// awaitsBinding is true for a PVC that should have a copy, but has no PersistentVolume yet.
+	awaitsBinding bool
+}
+
+// decide returns what a volume needs. It sends no request, and changes nothing.
+func decide(v observation, now time.Time) decision {
+	s := v.From
+	switch {
+	case v.isPlaceholder:
+		return decision{action: ignore}
+	case v.readErr != nil && (s.IsMarked() || v.asksForProtection()):
+		return decision{action: reportOnly, role: NoRole, obstacle: v.readErr}
+	case v.readErr != nil:
+		return decision{action: ignore}
+	case !s.Image.IsMirrored():
+		return decideUnmirrored(v)
+	case !v.isOurs():
+		return decision{action: ignore}
+	case s.Image.IsPrimary():
+		return decidePrimary(v, now)
+	}
+	return decideStandby(v, now)
+}
+
+// asksForProtection returns whether the PVC or its namespace has the label that asks for a copy.
+func (v observation) asksForProtection() bool {
+	return v.From.HasClaim() && pvc.AsksForProtection(v.From.Claim, v.namespace)
+}
+
+// isOurs returns false for an image that somebody else mirrors.
+func (v observation) isOurs() bool {
+	isRequestedHere := v.From.Image.IsPrimary() && v.asksForProtection()
+	isAnnouncedByPeer := !v.From.Image.IsPrimary() && v.To.PV != nil
+	return v.From.IsMarked() || isRequestedHere || isAnnouncedByPeer
+}
+
+// shouldHaveCopy returns whether a PVC without a mirrored image asks for a copy, has an invalid label, or would be
+// missed by an application whose other PVCs are protected.
+func (v observation) shouldHaveCopy() bool {
+	s := v.From
+	// A protected volume of another pool is left to the commands, or to another agent.
+	isOfAnotherAgent := v.pool == nil && s.IsMarked()
+	if !s.HasClaim() || pvc.CheckNeedsCopy(s.Claim) != nil || isOfAnotherAgent {
+		return false
+	}
+	return v.asksForProtection() || v.LacksCopy || pvc.CheckLabels(s.Claim, v.namespace) != nil
+}
+
+// decideUnmirrored decides whether to protect a PVC that has no mirrored image, and otherwise says why not.
+func decideUnmirrored(v observation) decision {
+	if !v.shouldHaveCopy() || v.isManagedElsewhere {
+		return decision{action: ignore}
+	}
+	s := v.From
+	d := decision{action: reportOnly, role: NoRole}
+	switch labelErr := pvc.CheckLabels(s.Claim, v.namespace); {
+	case v.hidingErr != nil:
+		d.obstacle = v.hidingErr
+		d.unprotected = v.Reason
+	case labelErr != nil:
+		d.unprotected = labelErr
+	case s.PV == nil:
+		d.awaitsBinding = true
+	case v.Reason != nil:
+		d.unprotected = v.Reason
+	case v.pool == nil:
+		d.unprotected = obstacle.Refuse("its pool %s in namespace %s isn't one of the volume agent's pools",
+			s.PoolName, s.RookNamespace)
+	case !v.asksForProtection():
+		d.unprotected = obstacle.Refuse("other PVCs in its namespace are protected, but this one isn't labeled for "+
+			"protection. Give it or its namespace the label %s=true", v1alpha1.ProtectLabel)
+	default:
+		d.action = startFirstCopy
+	}
+	return d
+}
+
+func decidePrimary(v observation, now time.Time) decision {
+	s := v.From
+	earlier := v.pool.localRecords.Volume(s.ImageName, s.Image.Mirroring.GlobalID)
+	d := decision{
+		action: reportOnly, role: PrimaryRole, release: s.Release(earlier.Released, now),
+		obstacle: errors.Join(v.outdatedErr, s.CheckMirrored(), v.CheckAgreement()),
+	}
+	switch {
+	case d.obstacle != nil || s.IsHidden():
+	case d.release != nil && d.release.Since.IsZero() && !s.HasPV():
+		// The cluster may have lost all of its objects.
+		d.obstacle = obstacle.Refuse("its PVC and its PersistentVolume have both disappeared. Bring them back with " +
+			"volume failover --released=move, or delete the volume with volume prune")
+	case d.release != nil:
+	case !s.HasPV():
+		d.obstacle = obstacle.Refuse("the PVC has lost its PersistentVolume: run volume protect")
+	case !s.IsClaimed():
+		d.obstacle = obstacle.Refuse("it is primary in %s, but has no PVC there: run the failover again", localName)
+	default:
+		d.action = maintainPrimary
+	}
+	return d
+}
+
+func decideStandby(v observation, now time.Time) decision {
+	s, primary := v.From, v.To
+	d := decision{
+		action: reportOnly, role: StandbyRole, release: s.RecordedRelease(),
+		obstacle: errors.Join(s.CheckMirrored(), v.Reversed().CheckAgreement(), v.pool.rejected[s.ImageName]),
+	}
+	// An outdated record would undo what a command has done in the meantime.
+	isRecordCurrent := v.pool.isPeerAgentAlive(now) && primary.PV != nil && primary.Image.IsPrimary()
+	if isRecordCurrent || !s.HasPV() {
+		d.release = primary.RecordedRelease()
+	}
+	switch {
+	case d.obstacle != nil || !isRecordCurrent:
+	case d.release == nil:
+		if hasCompleteCopy := s.Image.DataTime(primary.Image) != nil; hasCompleteCopy {
+			d.action = followPrimary
+		}
+	case !s.IsMarked():
+	case v.NeedsRetiring(*d.release, now):
+		d.action = retireStandby
+	default:
+		d.action = markReleased
+	}
+	return d
+}

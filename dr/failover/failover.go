@@ -1,0 +1,16 @@
+// Package failover makes volumes primary in the other cluster: planned.go does that without losing data while both
+// clusters work, and forced.go promotes the copies after a disaster. Comparing the data belongs in package verify, and
+// ending the split-brain after a forced failover in package resync.
+package failover
+
+// Options are the user's choices for a failover. A forced failover only uses Released.
+type Options struct {
+	// Released says what becomes of released volumes.
+	Released ReleasedChoice
+	// SkipComparison trusts Ceph's report that a copy is complete, instead of reading both images.
+	SkipComparison bool
+	// WaitsForStop compares the data while the application still runs, and then waits for it to stop.
+	WaitsForStop bool
+	// MaxRate limits the bytes per second that each cluster reads while the application runs. Zero means no limit.
+	MaxRate int64
+}

@@ -1,0 +1,64 @@
+package failover
+
+import (
+	"cmp"
+	"errors"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+// ReleasedChoice says what a failover does with released volumes.
+type ReleasedChoice string
+
+// The values of ReleasedChoice.
+const (
+	// DecideByTime lets a planned failover move the volumes whose PVCs were deleted to stop the application. A forced
+	// failover leaves all released volumes behind.
+	DecideByTime  ReleasedChoice = ""
+	MoveReleased  ReleasedChoice = "move"
+	LeaveReleased ReleasedChoice = "leave"
+)
+
+// chooseForRelease decides about one volume in a planned failover that began at the given time. It only returns
+// DecideByTime if the user has to be asked.
+func chooseForRelease(choice ReleasedChoice, release pvc.Release, began time.Time) ReleasedChoice {
+	switch {
+	case choice != DecideByTime:
+		return choice
+	case release.Since.IsZero():
+		return DecideByTime
+	case began.Sub(release.Since) <= volume.StopWindow:
+		return MoveReleased
+	}
+	return LeaveReleased
+}
+
+// leaveBehind takes released volumes out of a failover of so many volumes, and names each of them. It refuses the
+// ones that the user has asked for by name, or all of them if nothing else is left.
+func leaveBehind(r *volume.Runner, choice ReleasedChoice, staying []*volume.Volume, total int) error {
+	var errs []error
+	for _, v := range staying {
+		isWanted := len(r.Names) > 0 && choice == DecideByTime
+		remedy := "To bring it back, run the failover for it with --released=move"
+		if volume.IsSuperseded(r, v) {
+			isWanted = false
+			// A forced failover only knows the PersistentVolume of one cluster.
+			remedy = "Another volume has taken its name, and its data stays in PersistentVolume " +
+				cmp.Or(v.Standby().PV, v.Original().PV).Name
+		} else {
+			errs = append(errs, volume.FailureOf(v, v.CheckNotHidden()))
+		}
+		if isWanted || len(staying) == total {
+			errs = append(errs, volume.FailureOf(v, obstacle.Refuse("%s. %s", v.DescribeRelease(), remedy)))
+		} else {
+			r.Skip(v, "%s. %s", v.DescribeRelease(), remedy)
+		}
+	}
+	for _, v := range staying {
+		v.Standby().FreeName()
+	}
+	return errors.Join(errs...)
+}

@@ -1,0 +1,105 @@
+package protect
+
+import (
+	"context"
+	"errors"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+// This file has the parts of protect that the volume agents run, each in its own cluster. The runner locks on demand.
+
+// CheckFirstCopy refuses a volume that isn't mirrored yet if Ceph wouldn't copy it, or if the copy doesn't fit beside
+// those that are under way. Both images have to be read.
+func CheckFirstCopy(ctx context.Context, p volume.Pair, underWay []volume.Pair) error {
+	if err := errors.Join(p.CheckSameData(), checkMirrorable(ctx, p)); err != nil {
+		return err
+	}
+	if err := checkIndependent(ctx, p.From); err != nil {
+		return err
+	}
+	return checkCopySpace(ctx, underWay, p)
+}
+
+// StartFirstCopy marks a volume, enables its mirroring and schedules its snapshots. It doesn't wait for the copy, and
+// returns a pending error while a node that uses the volume isn't Ready.
+func StartFirstCopy(ctx context.Context, r *volume.Runner, v *volume.Volume) error {
+	if _, err := volume.CheckNodesReady(ctx, v.From); err != nil {
+		return err
+	}
+	p, t := protector{Runner: r}, &task{Volume: v}
+	if err := p.markSource(ctx, t); err != nil {
+		return err
+	}
+	if err := p.startMirroring(ctx, t); err != nil {
+		return err
+	}
+	return p.schedule(ctx, t)
+}
+
+// Maintain corrects the PersistentVolume and the schedule of a primary volume. It never writes to the image, because
+// that can blocklist a node that is briefly away.
+func Maintain(ctx context.Context, r *volume.Runner, v *volume.Volume) error {
+	p, t := protector{Runner: r}, &task{Volume: v}
+	if err := p.markPV(ctx, t); err != nil {
+		return err
+	}
+	return p.schedule(ctx, t)
+}
+
+// FollowPeer creates or updates the standby PersistentVolume and PVC, like the last step of the command. The side From
+// comes from the other agent's record, so it can't be trusted.
+func FollowPeer(ctx context.Context, r *volume.Runner, sides volume.Pair) error {
+	source, s := sides.From, sides.To
+	namespace, err := s.Cluster.Namespace(ctx, source.Claim.Namespace)
+	if err != nil {
+		return err
+	}
+	isAllowed := pvc.AcceptsStandby(namespace)
+	isKnown := s.IsMarked() && client.ObjectKeyFromObject(s.Claim) == client.ObjectKeyFromObject(source.Claim)
+	if !isAllowed && !isKnown {
+		return obstacle.Refuse("namespace %s in %s doesn't accept standby PVCs. Create it there if it is missing, and "+
+			"give it the label %s=true or %s=true", source.Claim.Namespace, s.Cluster.Name, v1alpha1.ProtectLabel,
+			v1alpha1.StandbyLabel)
+	}
+	if err := s.CheckUnmanaged(ctx); err != nil {
+		return err
+	}
+	if err := completeFromPeer(ctx, s, source); err != nil {
+		return err
+	}
+	// A failover creates the PVC that the agent may not create.
+	isBound := s.IsClaimed() && s.Claim.Spec.VolumeName != ""
+	hasClaim := (isAllowed || isBound) && !s.IsDisplaced()
+	if hasClaim {
+		if err := s.CheckClaimable(ctx); err != nil {
+			return err
+		}
+	}
+	if err := volume.CheckUsable(ctx, s, source); err != nil {
+		return err
+	}
+	if hasClaim {
+		return volume.WriteObjects(ctx, r, sides, source.Interval())
+	}
+	s.Claim = pvc.PeerClaim(&source.Volume, s.PV)
+	if err := volume.WritePeerPV(ctx, r, sides, source.Interval()); err != nil || !s.IsDisplaced() {
+		return err
+	}
+	return s.CheckClaimName()
+}
+
+// completeFromPeer is CompleteFrom for a source from which pvc.Distrust has removed the mount options.
+func completeFromPeer(ctx context.Context, s *volume.Side, source *volume.Side) error {
+	if err := volume.CompleteFrom(ctx, s, source, ""); err != nil || s.HasPV() {
+		return err
+	}
+	class, err := s.Cluster.ClassFor(&source.Volume, source.PoolName, "")
+	s.PV.Spec.MountOptions = class.MountOptions
+	return err
+}

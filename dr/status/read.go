@@ -1,0 +1,350 @@
+package status
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/rehearse"
+	"github.com/rook-clusterset/rook-clusterset/dr/risk"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+// Report is the result of the command status.
+type Report struct {
+	// Volumes are sorted by namespace and name.
+	Volumes []Status
+	// Rehearsals are those that take their data from, or run in, the selected namespace.
+	Rehearsals []rehearse.Rehearsal
+	// Unknown says which pools or images couldn't be searched for volumes, so that Volumes may be incomplete.
+	Unknown []string
+	// Notes concern a whole cluster, and don't change the state of any volume.
+	Notes []string
+}
+
+// Read returns the state of the selected volumes, and doesn't change anything. It omits PVCs that need no copy,
+// and those of other storage in namespaces without protected PVCs, unless they are named. A copy is a problem if it is
+// older than maxAge or, if that is zero, than three intervals. Read only fails if neither cluster answers, or if it
+// finds no volume.
+func Read(ctx context.Context, o volume.Options, a, b volume.Cluster, maxAge time.Duration) (Report, error) {
+	var report Report
+	// The notes are printed with the result.
+	o.Print = func(string) {}
+	run := o.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
+		checks, err := findChecks(ctx, r, a, b, &report)
+		if err != nil {
+			return err
+		}
+		volume.RunSteps(ctx, r, checks, steps())
+		inUse := volume.Filter(checks,
+			func(c *check) bool { return c.Protection == volume.Protected && c.Release == nil })
+		risk.WarnOfUnsafeClasses(r, volume.BothSides(inUse))
+		risk.WarnOfImmediateBinding(r, volume.BothSides(inUse))
+		risk.WarnOfUserIDs(ctx, r, inUse)
+		for _, c := range checks {
+			report.Volumes = append(report.Volumes, Decide(c.finish(), Options{MaxAge: maxAge}, time.Now()))
+		}
+		return nil
+	})
+	report.Notes = run.Notes
+	return report, run.Err()
+}
+
+// steps never fail. Each one adds what it finds to the facts, and a failed read only leaves its own part
+// unknown.
+func steps() []volume.Step[*check] {
+	examine := func(name string, do func(*check, context.Context)) volume.Step[*check] {
+		return volume.Step[*check]{
+			Name: name, IsIndependent: true,
+			When: func(c *check) bool {
+				return c.Protection == volume.Protected && !c.isUnrelated && c.Release == nil
+			},
+			Each: func(ctx context.Context, c *check) error {
+				do(c, ctx)
+				return nil
+			},
+		}
+	}
+	return []volume.Step[*check]{
+		examine("read", (*check).readSides),
+		examine("compare the images", (*check).compareImages),
+		examine("check the PVCs", (*check).checkObjects),
+		examine("check the primary", (*check).checkPrimaries),
+		examine("check the copy", (*check).checkCopies),
+		examine("read the last verification", (*check).readVerification),
+	}
+}
+
+// check collects the facts about one volume.
+type check struct {
+	*volume.Volume
+
+	facts Facts
+	// areBothRead is true if both clusters have shown a mirrored image, and isUnrelated if those images aren't copies
+	// of each other.
+	areBothRead, isUnrelated bool
+}
+
+// findChecks also adds to the report what isn't about a single PVC.
+func findChecks(
+	ctx context.Context, r *volume.Runner, a, b volume.Cluster, report *Report,
+) ([]*check, error) {
+	first, second := volume.ReadInventories(ctx, r, a, b)
+	if first.Err != nil && second.Err != nil {
+		return nil, errors.Join(first.Err, second.Err)
+	}
+	found := volume.Find(ctx, r, first, second)
+	if err := volume.CheckNames(r, found, func(*volume.Volume) bool { return true }); err != nil {
+		return nil, errors.Join(err, first.Err, second.Err)
+	}
+	report.Rehearsals = rehearse.List(ctx, r, first, second)
+	var checks []*check
+	for _, v := range found {
+		if v.Protection == volume.Undecided && v.Key.Namespace == "" {
+			report.Unknown = append(report.Unknown, volume.FailureOf(v, v.Reason).Error())
+			continue
+		}
+		isUnrelatedStorage := v.Protection == volume.OtherStorage && !v.LacksCopy
+		isLeftAlone := v.Protection == volume.Exempt || isUnrelatedStorage
+		if !isLeftAlone || len(r.Names) > 0 {
+			checks = append(checks, &check{Volume: v})
+		}
+	}
+	runsHere := func(rehearsal rehearse.Rehearsal) bool { return rehearsal.Namespace == r.Namespace }
+	if len(checks) == 0 && !slices.ContainsFunc(report.Rehearsals, runsHere) {
+		return nil, errors.Join(volume.ErrNothingSelected(r, found, "PVC in a mirrored pool"), first.Err, second.Err)
+	}
+	risk.WarnOfUntestedReleases(ctx, r, first, second)
+	return checks, nil
+}
+
+// add keeps the result of a check or a request. It returns whether err was nil.
+func (c *check) add(err error) bool {
+	c.facts.Findings = append(c.facts.Findings, err)
+	return err == nil
+}
+
+func (c *check) addProblem(format string, args ...any) { c.add(obstacle.Refuse(format, args...)) }
+
+func (c *check) addWarning(format string, args ...any) {
+	c.facts.Warnings = append(c.facts.Warnings, fmt.Sprintf(format, args...))
+}
+
+// finish returns all facts about the volume, including why it is unprotected or released.
+func (c *check) finish() Facts {
+	hidden := cmp.Or(c.From.Hides(), c.To.Hides())
+	switch {
+	case c.Protection == volume.Protected:
+	case hidden != nil:
+		c.addProblem("this is the volume that hides PersistentVolume %s, so it isn't protected", hidden.PV.Name)
+	default:
+		c.add(c.Reason)
+		if c.LacksCopy {
+			c.addWarning("%s", volume.OptOutAdvice)
+		}
+	}
+	switch {
+	case c.Release == nil || c.CheckNotHidden() != nil:
+	case c.HasSuccessor():
+		// Several volumes have this name, and the user must not take another one for the released one.
+		c.addWarning("its earlier volume, PersistentVolume %s, is released, because %s. A failover leaves that "+
+			"volume behind, and volume prune deletes it", c.Original().PV.Name, c.DescribeDeletion())
+	case c.Original().IsUnused():
+		c.addWarning("%s, before a pod was seen using it there. A new PVC would get an empty volume. To get the data "+
+			"back, run volume rebind for this PVC in %s", c.DescribeRelease(), c.Original().Cluster.Name)
+	default:
+		c.addWarning("%s. A failover leaves it behind, and volume prune deletes it", c.DescribeRelease())
+	}
+	facts := c.facts
+	facts.Namespace, facts.Claim = c.Key.Namespace, c.Key.Name
+	facts.Image = c.ImageSpec()
+	facts.Release = c.Release
+	facts.IsUnprotected = c.Protection != volume.Protected && c.Protection != volume.Undecided
+	facts.IsBlock = c.IsBlock()
+	return facts
+}
+
+func (c *check) readSides(ctx context.Context) {
+	c.add(volume.CompleteObjects(ctx, c.Pair, ""))
+	isFromRead, isToRead := c.readSide(ctx, c.From), c.readSide(ctx, c.To)
+	c.areBothRead = isFromRead && isToRead
+	if c.areBothRead && (lacksOriginal(c.Pair) || lacksOriginal(c.Reversed())) {
+		// A copy can have arrived between the two reads.
+		c.add(c.Refresh(ctx))
+	}
+	c.facts.Primary = c.Primaries()
+}
+
+// lacksOriginal returns whether the sending image lacks the snapshot of which the receiving image is a copy.
+func lacksOriginal(p volume.Pair) bool {
+	at := p.To.Image.DataTime(p.From.Image)
+	return !p.To.Image.IsPrimary() && at != nil && at.IsUpperBound
+}
+
+// checkObjects finds out whether the volume is released, and checks its PersistentVolumes and PVCs.
+func (c *check) checkObjects(context.Context) {
+	c.Release = c.FindRelease(time.Now())
+	for _, err := range volume.SplitErrors(c.CheckNotHidden()) {
+		c.add(err)
+	}
+	if c.Release != nil {
+		if s := c.Standby(); s.Cluster.Err == nil && s.IsClaimed() && c.NeedsRetiring(*c.Release, time.Now()) {
+			c.addWarning("an application in %s can still find its standby PVC: run volume protect to delete it",
+				s.Cluster.Name)
+		}
+		return
+	}
+	for _, s := range c.Sides() {
+		if s.Cluster.Err == nil && s.PV != nil {
+			c.checkObjectsOf(s)
+		}
+	}
+}
+
+func (c *check) checkObjectsOf(s *volume.Side) {
+	switch {
+	case !s.HasPV():
+		c.addProblem("%s has no PersistentVolume for it: run volume protect", s.Cluster.Name)
+	case s.PV.Spec.PersistentVolumeReclaimPolicy != corev1.PersistentVolumeReclaimRetain:
+		c.addProblem("deleting the PVC in %s can delete both images: run volume protect", s.Cluster.Name)
+	case s.Claim.Status.Phase == corev1.ClaimLost:
+		c.addProblem("the PVC in %s has lost its PersistentVolume: run volume protect", s.Cluster.Name)
+	case s.IsRetired() && !s.Image.IsPrimary():
+		c.addProblem("%s still considers it released, so a forced failover would leave it behind: run "+
+			"volume protect", s.Cluster.Name)
+	case c.add(s.CheckClaimName()) && !s.HasClaim():
+		warning := fmt.Sprintf("%[1]s has no PVC for it, but a failover to %[1]s creates one", s.Cluster.Name)
+		if ref := s.PV.Spec.ClaimRef; ref == nil || ref.UID != "" {
+			warning += ". If you create the PVC there yourself before the failover, it gets an empty volume. Run " +
+				"volume protect to prevent that"
+		}
+		c.addWarning("%s", warning)
+	}
+}
+
+// readSide reads the image in one cluster. It returns whether it has found a mirrored image.
+func (c *check) readSide(ctx context.Context, s *volume.Side) bool {
+	if !c.add(s.Cluster.Err) || s.PV == nil {
+		return false
+	}
+	// The pool is only read once, so that not every volume waits for a Ceph cluster that is down.
+	if _, err := s.PoolInfo(ctx); !c.add(err) {
+		return false
+	}
+	if !c.add(s.ReadImage(ctx)) {
+		return false
+	}
+	c.add(s.CheckWritable())
+	return c.add(s.CheckMirrored())
+}
+
+// compareImages checks that one image is the primary and the other is its copy.
+func (c *check) compareImages(ctx context.Context) {
+	if !c.areBothRead {
+		return
+	}
+	if !c.add(c.CheckSameData()) {
+		c.isUnrelated = true
+		return
+	}
+	c.add(volume.CheckOutdatedUnused(ctx, c.Pair))
+	c.add(volume.CheckOutdatedUnused(ctx, c.Reversed()))
+	c.add(c.CheckNotSplit())
+	if len(c.facts.Primary) == 0 {
+		c.addProblem("it is primary in neither cluster: finish with volume failover")
+	}
+}
+
+func (c *check) checkPrimaries(ctx context.Context) {
+	for _, direction := range []volume.Pair{c.Pair, c.Reversed()} {
+		if direction.From.Image.IsPrimary() {
+			c.facts.ExpectedInterval = c.checkPrimary(ctx, direction)
+		}
+	}
+}
+
+// checkPrimary checks that snapshots of the sending image are taken and fetched. It returns their interval, or zero.
+func (c *check) checkPrimary(ctx context.Context, p volume.Pair) rbd.Interval {
+	s := p.From
+	if p.To.Image.IsMirrored() && !p.To.Image.IsPrimary() {
+		// The daemon keeps reporting up+replaying in its own cluster, but its report here goes down within a minute.
+		sent, err := s.ReadReport(ctx)
+		if heard, exists := p.PeerReport(ctx, sent); c.add(err) && exists && heard.IsDown() {
+			c.addProblem("no data arrives, because rbd-mirror of %s has lost its connection to %s: run connect, "+
+				"which tests the link. If the link works, rbd-mirror is still waiting for an old connection, so "+
+				"delete its pod in %[1]s and then run volume verify", p.To.Cluster.Name, s.Cluster.Name)
+		}
+	}
+	current, err := s.Schedule(ctx)
+	if !c.add(err) {
+		return 0
+	}
+	applied, promised := current.Interval(), s.PromisedInterval()
+	switch {
+	case applied == 0:
+		c.addProblem("no schedule in %s takes snapshots of it: run volume protect", s.Cluster.Name)
+		return 0
+	case promised != 0 && applied > promised:
+		c.addProblem("%s takes a snapshot every %s, but it was protected with an interval of %s: run volume "+
+			"protect", s.Cluster.Name, applied, promised)
+	}
+	if p.To.HasPV() && p.To.Interval() > applied {
+		c.addWarning("after a forced failover, %s would only take a snapshot every %s: run volume protect",
+			p.To.Cluster.Name, p.To.Interval())
+	}
+	if p.To.LacksMetadata(&s.Volume) {
+		c.addWarning("the PVC in %s lacks some labels or annotations, so -l or Helm may not recognize it after a "+
+			"disaster: run volume protect", p.To.Cluster.Name)
+	}
+	c.add(pvc.CheckNotHook(s.Claim))
+	c.facts.Warnings = append(c.facts.Warnings, p.To.DeploymentWarnings(&s.Volume)...)
+	c.facts.Interval = applied
+	return applied
+}
+
+func (c *check) checkCopies(ctx context.Context) {
+	for _, direction := range []volume.Pair{c.Pair, c.Reversed()} {
+		if s := direction.To; s.Image.IsMirrored() && !s.Image.IsPrimary() {
+			c.checkCopy(ctx, direction)
+			c.facts.ExpectedInterval = s.Interval(c.facts.ExpectedInterval)
+		}
+	}
+}
+
+// checkCopy checks that the receiving image gets its data, and that a pod could use it after a failover.
+func (c *check) checkCopy(ctx context.Context, p volume.Pair) {
+	s, source := p.To, p.From
+	if source.PV == nil || source.Cluster.Err != nil {
+		source = nil
+	}
+	if c.add(volume.CheckUsable(ctx, s, source)) && s.HasPV() {
+		c.add(volume.CheckCSIRecord(ctx, s))
+	}
+	c.add(volume.CheckDataPool(ctx, p))
+	delay, err := volume.Once(s, "delete delay of "+s.PoolName,
+		func() (rbd.DeleteDelay, error) { return s.Pool().DeleteDelay(ctx, "") })
+	if c.add(s.Cluster.Unreadable("read "+rbd.DeleteDelayOption, err)) && delay.Seconds == 0 {
+		risk := fmt.Sprintf("Ceph deletes the copy in %s together with its original, because %s is 0 for pool %s",
+			s.Cluster.Name, rbd.DeleteDelayOption, s.PoolName)
+		if delay.IsSet {
+			c.addWarning("%s", risk)
+		} else {
+			c.addProblem("%s: run connect, which sets it", risk)
+		}
+	}
+	c.facts.Copies = append(c.facts.Copies, Copy{Cluster: s.Cluster.Name, Image: s.Image, Original: p.From.Image})
+}
+
+func (c *check) readVerification(ctx context.Context) {
+	last, err := volume.LastVerification(ctx, c.Sides()...)
+	c.add(err)
+	c.facts.Verification = last
+}
