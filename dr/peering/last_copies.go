@@ -16,6 +16,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
 const (
@@ -121,7 +122,7 @@ func claimFromPVs(volumes []corev1.PersistentVolume, pool string, image rbd.Mirr
 		if csi == nil || ref == nil || csi.VolumeAttributes["pool"] != pool {
 			continue
 		}
-		if csi.VolumeHandle == image.Name || csi.VolumeAttributes["imageName"] == image.Name {
+		if volume.ImageNameOf(&pv) == image.Name {
 			return ref.Namespace + "/" + ref.Name
 		}
 	}

@@ -11,9 +11,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 )
 
-// imageNameOf returns the name of a CSI volume's image, or "" if it is unknown. ceph-csi has only written the attribute
+// ImageNameOf returns the name of a CSI volume's image, or "" if it is unknown. ceph-csi has only written the attribute
 // ImageName since 2020, and nobody can add it to an older PersistentVolume.
-func imageNameOf(pv *corev1.PersistentVolume) string {
+func ImageNameOf(pv *corev1.PersistentVolume) string {
 	csi := pv.Spec.CSI
 	if pvc.IsStatic(pv) {
 		return csi.VolumeHandle
@@ -27,7 +27,7 @@ func imageNameOf(pv *corev1.PersistentVolume) string {
 // HandleOf returns the volumeHandle of a PersistentVolume. It returns false for a static volume, for an unknown format,
 // and for a handle that doesn't belong to the image.
 func HandleOf(pv *corev1.PersistentVolume) (rbd.Handle, bool) {
-	h, isKnown := rbd.ParseHandle(pv.Spec.CSI.VolumeHandle, imageNameOf(pv))
+	h, isKnown := rbd.ParseHandle(pv.Spec.CSI.VolumeHandle, ImageNameOf(pv))
 	return h, isKnown && !pvc.IsStatic(pv)
 }
 

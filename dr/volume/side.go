@@ -89,7 +89,7 @@ func Locate(pv *corev1.PersistentVolume) (Location, error) {
 		return Location{}, obstacle.Refuse("it isn't an RBD volume of ceph-csi")
 	}
 	attributes := csi.VolumeAttributes
-	l := Location{RookNamespace: attributes["clusterID"], PoolName: attributes["pool"], ImageName: imageNameOf(pv)}
+	l := Location{RookNamespace: attributes["clusterID"], PoolName: attributes["pool"], ImageName: ImageNameOf(pv)}
 	switch {
 	case pvc.IsTrue(attributes["encrypted"]):
 		return l, obstacle.Refuse("it is encrypted, and the other cluster wouldn't have its key: see %s",

@@ -9,9 +9,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/peering"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/resync"
-	"github.com/rook-clusterset/rook-clusterset/plugin/connect"
 )
 
 // recoverFromTrash returns the data of the only image in the trash, and until when Ceph keeps it.
@@ -104,8 +104,8 @@ func TestResyncKeepsImagesThatAreStillNeeded(t *testing.T) {
 // The check is in package connect, but only this package has volumes with real Ceph.
 func TestForgottenNamespaceStopsDisconnectAndANewPeer(t *testing.T) {
 	withEachCeph(t, func(t *testing.T, w *world) {
-		siteOf := func(s *site) *connect.Site { return &connect.Site{Name: s.name, Client: s.admin, RBD: s.Call} }
-		check := func(peer *connect.Site, givenUp ...string) error {
+		siteOf := func(s *site) *peering.Site { return &peering.Site{Name: s.name, Client: s.admin, RBD: s.Call} }
+		check := func(peer *peering.Site, givenUp ...string) error {
 			return siteOf(w.west).CheckLastCopies(t.Context(), "pool", peer, givenUp)
 		}
 		w.withProtected("shop/done", "billing/forgotten", "billing/unbound")
@@ -114,8 +114,8 @@ func TestForgottenNamespaceStopsDisconnectAndANewPeer(t *testing.T) {
 		w.east.isDown.Store(true)
 		w.command().must(forceWest)
 		w.west.remove(claimNamed("billing/unbound"), volumeNamed("unbound"))
-		newEast := &connect.Site{Name: "east", RBD: (&model{}).newSite("east").Call}
-		for _, peer := range []*connect.Site{nil, newEast} {
+		newEast := &peering.Site{Name: "east", RBD: (&model{}).newSite("east").Call}
+		for _, peer := range []*peering.Site{nil, newEast} {
 			require.ErrorContains(t, check(peer), "promoted: billing/forgotten, billing/unbound. ")
 			require.ErrorContains(t, check(peer, "billing/unbound"), "promoted: billing/forgotten. ")
 			require.NoError(t, check(peer, "billing/unbound", "pool/"+imageOf("forgotten")))

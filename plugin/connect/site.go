@@ -34,9 +34,6 @@ func waitUntilReady(cmd *cobra.Command, timeout time.Duration) peering.Wait {
 	}
 }
 
-// Site is the former name of peering.Site, which a test of the volume commands still uses.
-type Site = peering.Site
-
 // site is a peering.Site together with what the commands need to check the cluster and to print commands for it.
 type site struct {
 	peering.Site
