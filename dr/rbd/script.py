@@ -401,7 +401,13 @@ def images(pool):
 
 
 def image_versions(pool):
-    """Returns a string for each mirrored image that changes whenever its header or its mirroring state does."""
+    """Returns a string for each mirrored image that changes whenever its header or its mirroring state does.
+
+    It also changes when the number of images that rbd-mirror is replaying does, for example because the daemon has
+    stopped. That takes one request for the whole pool, whereas the report of an image takes several for each.
+    """
+    summary = rbd.RBD().mirror_image_status_summary(pool)
+    replaying = sum(count for state, count in summary if state == rbd.MIRROR_IMAGE_STATUS_STATE_REPLAYING)
     # librbd keeps the mirroring state of each image in this omap, and its size, features and snapshots in its header.
     states = dict(omap_entries(pool, "rbd_mirroring", "image_"))
     mirrored = [image for image in rbd.RBD().list2(pool) if "image_" + image["id"] in states]
@@ -413,7 +419,8 @@ def image_versions(pool):
                 with contextlib.suppress(rados.ObjectNotFound):
                     own_pool.stat("rbd_header." + image["id"])
                     state = states["image_" + image["id"]].hex()
-                    found.append((image["name"], "{} {} {}".format(image["id"], own_pool.get_last_version(), state)))
+                    version = "{} {} {} {}".format(image["id"], own_pool.get_last_version(), state, replaying)
+                    found.append((image["name"], version))
         return found
 
     return dict(in_parallel(mirrored, versions_in))

@@ -539,3 +539,19 @@ func TestAgentStopsARepairWhenThePeerTakesOver(t *testing.T) {
 		require.Empty(t, a.ofEast.volumeWrites())
 	})
 }
+
+func TestAgentsAndStatusAgreeWhileTheMirrorDaemonIsStopped(t *testing.T) {
+	withEachCeph(t, func(t *testing.T, w *world) {
+		a := w.withVolumes("a").startAgents()
+		a.await("a", status.Protected)
+		require.NoError(t, w.west.StopMirror(t.Context()))
+		w.await("status reports a problem", func() bool { return w.command().status()["a"].State == status.Problem })
+		a.round()
+		for _, agent := range []*testAgent{a.ofEast, a.ofWest} {
+			require.Equal(t, status.Problem, agent.status("a").State, "the agent of %s", agent.site.name)
+			require.Contains(t, encode(agent.status("a").Problems), "rbd-mirror")
+		}
+		require.NoError(t, w.west.StartMirror(t.Context()))
+		a.await("a", status.Protected)
+	})
+}

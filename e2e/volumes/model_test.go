@@ -52,6 +52,8 @@ type modelSite struct {
 	clockAhead time.Duration
 	// restarts counts those of the mirror daemon.
 	restarts uint64
+	// isMirrorStopped is true while the site has no mirror daemon.
+	isMirrorStopped bool
 }
 
 type object struct {
@@ -141,6 +143,16 @@ func (s *modelSite) RestartMirror(context.Context) error {
 			i.isOpen, i.Report = false, rbd.Report{State: "down+stopped"}
 		}
 	})
+	return nil
+}
+
+func (s *modelSite) StopMirror(ctx context.Context) error {
+	s.edit(func() { s.isMirrorStopped = true })
+	return s.RestartMirror(ctx)
+}
+
+func (s *modelSite) StartMirror(context.Context) error {
+	s.edit(func() { s.isMirrorStopped = false })
 	return nil
 }
 
@@ -242,6 +254,7 @@ func source(local, remote *modelImage) (start, end rbd.Snapshot, isRelated bool)
 func (s *modelSite) replay(name string) {
 	local, remote := s.images[name], s.peer.images[name]
 	switch {
+	case s.isMirrorStopped:
 	case !remote.IsMirrored() && local != nil && local.IsMirrored() && !local.IsPrimary() && !s.isCut:
 		if local.Newest().Namespace.State != "demoted" {
 			delete(s.images, name)

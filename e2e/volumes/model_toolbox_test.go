@@ -204,10 +204,15 @@ func (s *modelSite) script(ctx context.Context, request rbd.Request) (any, error
 	case "pool_space":
 		return rbd.Space{DataPool: name, Available: s.available}, nil
 	case "image_versions":
-		versions := map[string]string{}
+		versions, replaying := map[string]string{}, 0
+		for _, i := range s.images {
+			if i.Report.State == rbd.Replaying {
+				replaying++
+			}
+		}
 		for name, i := range s.images {
 			if i.IsMirrored() {
-				versions[name] = encode([]any{i.ID, i.Size, i.Features, i.Mirroring, i.Snapshots})
+				versions[name] = encode([]any{i.ID, i.Size, i.Features, i.Mirroring, i.Snapshots, replaying})
 			}
 		}
 		return versions, nil

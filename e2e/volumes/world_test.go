@@ -52,6 +52,8 @@ type ceph interface {
 	// Write changes the objects whose entry isn't nil. A late write ignores that the image is demoted, like the kernel.
 	Write(ctx context.Context, image string, changes []*string, isLate bool) error
 	RestartMirror(ctx context.Context) error
+	StopMirror(ctx context.Context) error
+	StartMirror(ctx context.Context) error
 }
 
 // link is the network between the Ceph clusters.

@@ -196,3 +196,15 @@ func (s *Site) RestartMirror(ctx context.Context) error {
 	_, err := s.Run(ctx, nil, "sh", "-c", `kill -9 "$(cat /run/rbd-mirror.pid)" || true`)
 	return err
 }
+
+// StopMirror ends rbd-mirror as the deletion of its pod does, and keeps it from starting again until StartMirror.
+func (s *Site) StopMirror(ctx context.Context) error {
+	_, err := s.Run(ctx, nil, "sh", "-c", `touch /run/rbd-mirror.stopped; kill "$(cat /run/rbd-mirror.pid)" || true`)
+	return err
+}
+
+// StartMirror undoes StopMirror.
+func (s *Site) StartMirror(ctx context.Context) error {
+	_, err := s.Run(ctx, nil, "rm", "-f", "/run/rbd-mirror.stopped")
+	return err
+}

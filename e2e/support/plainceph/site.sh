@@ -68,6 +68,7 @@ echo ready
 # Like a Deployment, this starts the mirror daemon again when it ends. It copies all images at once, one object of each
 # at a time, so that a test can interrupt many copies together.
 while true; do
+	while [ -e /run/rbd-mirror.stopped ]; do sleep 1; done
 	rbd-mirror --foreground --log-file=/var/log/rbd-mirror --log-to-file=true \
 		--rbd-mirror-concurrent-image-syncs=200 --rbd-concurrent-management-ops=1 \
 		--rbd-mirror-image-state-check-interval=5 --rbd-mirror-pool-replayers-refresh-interval=5 </dev/null >/dev/null 2>&1 &
