@@ -54,229 +54,214 @@ linters:
     - misspell
     - revive
   settings:
-    # Which package may import which.
+    # Which directory may import which. The rules select by path, so layout_test.go checks that their paths exist.
     depguard:
       rules:
-        # Only a provider knows ServiceExports, Submariner and DNS. One file of the manager selects it.
-        providers:
-          files: ["$all", "!$test", "!**/resolver/mcs/*.go", "!**/resolver/mcs/fallback/*.go", "!**/internal/manager/provider.go", "!**/plugin/cluster/installer.go", "!**/internal/fixture/*.go", "!**/plugin/plugintest/*.go", "!**/e2e/**"]
-          list-mode: lax
-          deny:
-            - {pkg: github.com/rook-clusterset/rook-clusterset/resolver/mcs, desc: use resolver.Provider}
-            - {pkg: github.com/rook-clusterset/rook-clusterset/resolver/iprange, desc: use resolver.Provider}
-            - {pkg: sigs.k8s.io/mcs-api, desc: only resolver/mcs knows the Multi-Cluster Services API}
-            - {pkg: golang.org/x/net/dns, desc: only resolver/mcs asks DNS for an address}
-            - {pkg: github.com/rook-clusterset/rook-clusterset/internal/fixture, desc: fixture is for tests}
-            - {pkg: github.com/rook-clusterset/rook-clusterset/plugin/plugintest, desc: plugintest is for tests}
         api:
-          files: ["**/api/*/*.go", "!$test"]
+          files: ["**/api/**", "!$test"]
           list-mode: lax
           allow:
             - github.com/rook-clusterset/rook-clusterset/api/
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "the API depends on no other package"}
             - {pkg: sigs.k8s.io/controller-runtime, desc: "the API has no client"}
+        leaves:
+          files: ["**/internal/kube/**", "**/dr/obstacle/*", "**/certs/*", "!$test"]
+          list-mode: lax
+          deny:
+            - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "it depends on no other package of the product"}
         rook:
-          files: ["**/internal/rook/*.go", "**/internal/rook/cephflag/*.go", "!$test"]
+          files: ["**/internal/rook/**", "!$test"]
           list-mode: lax
           allow:
             - github.com/rook-clusterset/rook-clusterset/api/reason
-            - github.com/rook-clusterset/rook-clusterset/internal/rook/cephflag$
+            - github.com/rook-clusterset/rook-clusterset/internal/rook
           deny:
-            - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "rook knows only Rook"}
+            - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "rook only knows Rook"}
             - {pkg: sigs.k8s.io/controller-runtime, desc: "a decision is a pure function"}
             - {pkg: k8s.io/client-go, desc: "a decision is a pure function"}
             - {pkg: net/http, desc: "a decision is a pure function"}
             - {pkg: log, desc: "a decision returns a reason and logs nothing"}
-        decisions:
-          files: ["**/internal/model/inventory/*.go", "**/internal/model/settings/*.go", "**/internal/model/admit/*.go", "**/webhook/advertise/*.go", "**/internal/model/monlist/*.go", "!$test"]
+        model:
+          files: ["**/internal/model/**", "**/webhook/advertise/*", "!$test"]
           list-mode: lax
           allow:
             - github.com/rook-clusterset/rook-clusterset/api/
-            - github.com/rook-clusterset/rook-clusterset/internal/rook$
-            - github.com/rook-clusterset/rook-clusterset/internal/rook/cephflag$
-            - github.com/rook-clusterset/rook-clusterset/internal/model/inventory$
-            - github.com/rook-clusterset/rook-clusterset/internal/model/settings$
-            - github.com/rook-clusterset/rook-clusterset/internal/model/admit$
+            - github.com/rook-clusterset/rook-clusterset/internal/rook
+            - github.com/rook-clusterset/rook-clusterset/internal/model/
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "a decision is a pure function"}
             - {pkg: sigs.k8s.io/controller-runtime, desc: "a decision is a pure function"}
             - {pkg: k8s.io/client-go, desc: "a decision is a pure function"}
             - {pkg: net/http, desc: "a decision is a pure function"}
             - {pkg: log, desc: "a decision returns a reason and logs nothing"}
-        leaves:
-          files: ["**/internal/kube/*.go", "**/internal/kube/gitops/*.go", "**/dr/obstacle/*.go", "**/api/outcome/*.go", "**/certs/*.go", "!$test"]
-          list-mode: lax
-          deny:
-            - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "it depends on no other package of the product"}
-        resolver:
-          files: ["**/resolver/*.go", "**/resolver/mcs/*.go", "!$test"]
+        state:
+          files: ["**/internal/state/**", "!$test"]
           list-mode: lax
           allow:
             - github.com/rook-clusterset/rook-clusterset/api/
+            - github.com/rook-clusterset/rook-clusterset/internal/kube
+            - github.com/rook-clusterset/rook-clusterset/internal/rook
+            - github.com/rook-clusterset/rook-clusterset/internal/model/
+            - github.com/rook-clusterset/rook-clusterset/internal/state/
             - github.com/rook-clusterset/rook-clusterset/resolver$
-            - github.com/rook-clusterset/rook-clusterset/api/outcome$
-            - github.com/rook-clusterset/rook-clusterset/resolver/services$
-            - github.com/rook-clusterset/rook-clusterset/internal/model/inventory$
-            - github.com/rook-clusterset/rook-clusterset/internal/model/settings$
-            - github.com/rook-clusterset/rook-clusterset/internal/kube$
-            - github.com/rook-clusterset/rook-clusterset/internal/rook$
-            - github.com/rook-clusterset/rook-clusterset/internal/network/cilium$
           deny:
-            - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "a provider neither stores nor admits"}
-        range:
-          files: ["**/resolver/iprange/*.go", "**/resolver/services/*.go", "!$test"]
-          list-mode: lax
-          allow:
-            - github.com/rook-clusterset/rook-clusterset/api/
-            - github.com/rook-clusterset/rook-clusterset/resolver$
-            - github.com/rook-clusterset/rook-clusterset/api/outcome$
-            - github.com/rook-clusterset/rook-clusterset/internal/model/inventory$
-            - github.com/rook-clusterset/rook-clusterset/internal/model/settings$
-            - github.com/rook-clusterset/rook-clusterset/internal/kube$
-            - github.com/rook-clusterset/rook-clusterset/internal/model/monlist$
-            - github.com/rook-clusterset/rook-clusterset/internal/rook$
-            - github.com/rook-clusterset/rook-clusterset/resolver/services$
-          deny:
-            - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "a provider neither stores nor admits"}
-        store:
-          files: ["**/internal/state/store/*.go", "!$test"]
-          list-mode: lax
-          allow:
-            - github.com/rook-clusterset/rook-clusterset/api/
-            - github.com/rook-clusterset/rook-clusterset/internal/model/inventory$
-            - github.com/rook-clusterset/rook-clusterset/internal/model/settings$
-            - github.com/rook-clusterset/rook-clusterset/internal/kube$
-            - github.com/rook-clusterset/rook-clusterset/internal/model/monlist$
-            - github.com/rook-clusterset/rook-clusterset/internal/rook$
-          deny:
-            - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "store only keeps the state"}
-        view:
-          files: ["**/internal/state/view/*.go", "!$test"]
-          list-mode: lax
-          allow:
-            - github.com/rook-clusterset/rook-clusterset/api/
-            - github.com/rook-clusterset/rook-clusterset/resolver$
-            - github.com/rook-clusterset/rook-clusterset/internal/model/inventory$
-            - github.com/rook-clusterset/rook-clusterset/internal/model/settings$
-            - github.com/rook-clusterset/rook-clusterset/internal/kube$
-            - github.com/rook-clusterset/rook-clusterset/internal/model/monlist$
-            - github.com/rook-clusterset/rook-clusterset/internal/state/peertoken$
-            - github.com/rook-clusterset/rook-clusterset/internal/rook$
-            - github.com/rook-clusterset/rook-clusterset/internal/state/store$
-          deny:
-            - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "view reads objects, and other packages decide"}
+            - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "state reads and writes the cluster for the controllers and commands, and depends on neither"}
         health:
-          files: ["**/internal/state/health/*.go", "!$test"]
+          files: ["**/internal/state/health/*", "!$test"]
           list-mode: lax
-          allow:
-            - github.com/rook-clusterset/rook-clusterset/api/
-            - github.com/rook-clusterset/rook-clusterset/internal/model/inventory$
-            - github.com/rook-clusterset/rook-clusterset/internal/model/settings$
-            - github.com/rook-clusterset/rook-clusterset/internal/model/monlist$
-            - github.com/rook-clusterset/rook-clusterset/internal/rook$
-            - github.com/rook-clusterset/rook-clusterset/internal/state/store$
-            - github.com/rook-clusterset/rook-clusterset/internal/state/view$
           deny:
-            - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "the diagnosis depends neither on a command nor on a controller"}
-            - {pkg: sigs.k8s.io/controller-runtime, desc: "a decision is a pure function"}
-        controllers:
-          files: ["**/exporter/*.go", "**/exporter/status/*.go", "**/resolver/mcs/fallback/*.go", "**/internal/migration/*.go", "**/internal/migration/*/*.go", "**/internal/state/keeper/*.go", "**/internal/state/report/*.go", "!$test"]
+            - {pkg: sigs.k8s.io/controller-runtime, desc: "the diagnosis is a pure function"}
+        network:
+          files: ["**/internal/network/**", "!$test"]
           list-mode: lax
           allow:
             - github.com/rook-clusterset/rook-clusterset/api/
+            - github.com/rook-clusterset/rook-clusterset/internal/rook
+            - github.com/rook-clusterset/rook-clusterset/internal/model/
+          deny:
+            - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "network only tests connections"}
+        # It can run in a peer cluster, without access to an API server.
+        probe:
+          files: ["**/internal/network/probe/*", "!$test"]
+          list-mode: strict
+          allow: [$gostd, golang.org/x/sync/errgroup, github.com/rook-clusterset/rook-clusterset/api/advice]
+        resolver:
+          files: ["**/resolver/**", "!**/resolver/mcs/fallback/*", "!$test"]
+          list-mode: lax
+          allow:
+            - github.com/rook-clusterset/rook-clusterset/api/
+            - github.com/rook-clusterset/rook-clusterset/internal/kube
+            - github.com/rook-clusterset/rook-clusterset/internal/rook
+            - github.com/rook-clusterset/rook-clusterset/internal/model/
+            - github.com/rook-clusterset/rook-clusterset/internal/network/cilium
             - github.com/rook-clusterset/rook-clusterset/resolver$
-            - github.com/rook-clusterset/rook-clusterset/resolver/mcs$ # The rule providers limits this to its fallback Services.
-            - github.com/rook-clusterset/rook-clusterset/internal/model/inventory$
-            - github.com/rook-clusterset/rook-clusterset/internal/model/settings$
-            - github.com/rook-clusterset/rook-clusterset/internal/kube$
-            - github.com/rook-clusterset/rook-clusterset/internal/model/monlist$
-            - github.com/rook-clusterset/rook-clusterset/internal/state/keeper$
-            - github.com/rook-clusterset/rook-clusterset/internal/state/health$
-            - github.com/rook-clusterset/rook-clusterset/internal/state/report$
-            - github.com/rook-clusterset/rook-clusterset/internal/network/reach$
+            - github.com/rook-clusterset/rook-clusterset/resolver/services
+          deny:
+            - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "a provider neither stores nor admits"}
+        # Only a provider knows ServiceExports, Submariner and DNS. The manager and the plugin each select it in one file.
+        providers:
+          files: ["$all", "!$test", "!**/resolver/mcs/**", "!**/internal/manager/provider.go", "!**/plugin/cluster/installer.go", "!**/internal/fixture/*", "!**/plugin/plugintest/*", "!**/e2e/**"]
+          list-mode: lax
+          deny:
+            - {pkg: github.com/rook-clusterset/rook-clusterset/resolver/mcs, desc: "use resolver.Provider"}
+            - {pkg: github.com/rook-clusterset/rook-clusterset/resolver/iprange, desc: "use resolver.Provider"}
+            - {pkg: sigs.k8s.io/mcs-api, desc: "only resolver/mcs knows the Multi-Cluster Services API"}
+            - {pkg: golang.org/x/net/dns, desc: "only resolver/mcs asks DNS for an address"}
+            - {pkg: github.com/rook-clusterset/rook-clusterset/internal/fixture, desc: "fixture is for tests"}
+            - {pkg: github.com/rook-clusterset/rook-clusterset/plugin/plugintest, desc: "plugintest is for tests"}
+        controllers:
+          files: ["**/exporter/**", "**/internal/migration/**", "**/resolver/mcs/fallback/*", "!$test"]
+          list-mode: lax
+          allow:
+            - github.com/rook-clusterset/rook-clusterset/api/
+            - github.com/rook-clusterset/rook-clusterset/internal/kube
+            - github.com/rook-clusterset/rook-clusterset/internal/rook
+            - github.com/rook-clusterset/rook-clusterset/internal/model/
+            - github.com/rook-clusterset/rook-clusterset/internal/state/
+            - github.com/rook-clusterset/rook-clusterset/internal/network/reach
             - github.com/rook-clusterset/rook-clusterset/internal/migration/
-            - github.com/rook-clusterset/rook-clusterset/resolver/services$
-            - github.com/rook-clusterset/rook-clusterset/internal/rook$
-            - github.com/rook-clusterset/rook-clusterset/internal/state/store$
-            - github.com/rook-clusterset/rook-clusterset/internal/state/view$
+            - github.com/rook-clusterset/rook-clusterset/resolver
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "a controller depends neither on admission nor on another controller"}
         webhook:
-          files: ["**/webhook/*.go", "!$test"]
+          files: ["**/webhook/**", "!$test"]
           list-mode: lax
           allow:
             - github.com/rook-clusterset/rook-clusterset/api/
-            - github.com/rook-clusterset/rook-clusterset/internal/model/admit$
-            - github.com/rook-clusterset/rook-clusterset/webhook/advertise$
-            - github.com/rook-clusterset/rook-clusterset/internal/model/inventory$
-            - github.com/rook-clusterset/rook-clusterset/internal/model/settings$
-            - github.com/rook-clusterset/rook-clusterset/internal/kube$
-            - github.com/rook-clusterset/rook-clusterset/internal/model/monlist$
-            - github.com/rook-clusterset/rook-clusterset/internal/rook$
+            - github.com/rook-clusterset/rook-clusterset/internal/kube
+            - github.com/rook-clusterset/rook-clusterset/internal/rook
+            - github.com/rook-clusterset/rook-clusterset/internal/model/
+            - github.com/rook-clusterset/rook-clusterset/webhook/advertise
           deny:
-            - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "webhook reads and writes through the interfaces that its caller passes"}
+            - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "the webhook reads and writes through the interfaces that its caller passes"}
+        manager:
+          files: ["**/internal/manager/*", "!$test"]
+          list-mode: lax
+          deny:
+            - {pkg: github.com/rook-clusterset/rook-clusterset/dr/, desc: "the manager never holds a Ceph key"}
+            - {pkg: github.com/rook-clusterset/rook-clusterset/plugin, desc: "the manager doesn't depend on a command"}
+        # This also applies to the tests. Those that need the plugin are in e2e/volumes.
+        dr:
+          files: ["**/dr/**"]
+          list-mode: lax
+          allow:
+            - github.com/rook-clusterset/rook-clusterset/api/
+            - github.com/rook-clusterset/rook-clusterset/internal/kube
+            - github.com/rook-clusterset/rook-clusterset/internal/rook
+            - github.com/rook-clusterset/rook-clusterset/internal/model/
+            - github.com/rook-clusterset/rook-clusterset/dr/
+            - github.com/rook-clusterset/rook-clusterset/internal/state/peertoken
+            - github.com/rook-clusterset/rook-clusterset/internal/fixture
+          deny:
+            - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "dr never imports the plugin, the manager or the webhook"}
+        operations:
+          files: ["**/dr/**", "!**/dr/agent/*"]
+          list-mode: lax
+          deny:
+            - {pkg: github.com/spf13, desc: "flags belong in the plugin"}
+            - {pkg: github.com/rook-clusterset/rook-clusterset/dr/agent, desc: "the agent uses the operations, and not the other way round"}
+        volume:
+          files: ["**/dr/volume/*", "**/dr/toolbox/*", "**/dr/rbdmirror/*", "!$test"]
+          list-mode: lax
+          allow:
+            - github.com/rook-clusterset/rook-clusterset/api/
+            - github.com/rook-clusterset/rook-clusterset/internal/rook
+            - github.com/rook-clusterset/rook-clusterset/dr/obstacle
+            - github.com/rook-clusterset/rook-clusterset/dr/pvc
+            - github.com/rook-clusterset/rook-clusterset/dr/rbd
+            - github.com/rook-clusterset/rook-clusterset/dr/toolbox
+          deny:
+            - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "what the operations share depends on none of them"}
         rbd:
-          files: ["**/dr/rbd/*.go", "!$test"]
+          files: ["**/dr/rbd/*", "!$test"]
           list-mode: lax
+          allow:
+            - github.com/rook-clusterset/rook-clusterset/api/reason
           deny:
-            - {pkg: k8s.io, desc: "rbd knows only Ceph"}
-            - {pkg: sigs.k8s.io, desc: "rbd knows only Ceph"}
-            - {pkg: github.com/rook-clusterset/rook-clusterset/dr/pvc, desc: "rbd knows only Ceph"}
-            - {pkg: github.com/rook-clusterset/rook-clusterset/plugin, desc: "rbd doesn't depend on a command"}
+            - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "rbd only knows Ceph"}
+            - {pkg: k8s.io, desc: "rbd only knows Ceph"}
+            - {pkg: sigs.k8s.io, desc: "rbd only knows Ceph"}
         pvc:
-          files: ["**/dr/pvc/*.go", "!$test"]
+          files: ["**/dr/pvc/*", "!$test"]
           list-mode: lax
+          allow:
+            - github.com/rook-clusterset/rook-clusterset/api/
+            - github.com/rook-clusterset/rook-clusterset/internal/kube
+            - github.com/rook-clusterset/rook-clusterset/dr/obstacle
           deny:
-            - {pkg: github.com/rook-clusterset/rook-clusterset/dr/rbd, desc: "pvc knows only Kubernetes"}
-            - {pkg: github.com/rook-clusterset/rook-clusterset/plugin, desc: "pvc doesn't depend on a command"}
-            - {pkg: github.com/spf13/cobra, desc: "pvc doesn't depend on a command"}
-        commands:
+            - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "pvc only knows Kubernetes"}
+        plugin:
           files: ["**/plugin/**", "!$test"]
           list-mode: lax
           deny:
-            - {pkg: gomodules.xyz/jsonpatch, desc: a command prints changes that another package planned}
-            - {pkg: sigs.k8s.io/controller-runtime/pkg/webhook/admission, desc: webhook decides on requests}
-        probe:
-          files: ["**/internal/network/probe/*.go", "!$test"]
-          list-mode: strict
-          # It can run in a peer cluster, without access to an API server.
-          allow: [$gostd, golang.org/x/sync/errgroup, github.com/rook-clusterset/rook-clusterset/api/advice]
-        # Of the webhook it has the paths, of the manifests the rights, and of the manager and the migration what they would do.
+            - {pkg: gomodules.xyz/jsonpatch, desc: "a command prints changes that another package has planned"}
+            - {pkg: sigs.k8s.io/controller-runtime/pkg/webhook/admission, desc: "the webhook decides on requests"}
+            - {pkg: github.com/rook-clusterset/rook-clusterset/dr/agent, desc: "the volume agent runs in its own pod"}
+        # It takes the paths from the webhook, the rights from the manifests, and their plans from the manager and the migration.
         check:
-          files: ["**/plugin/check/*.go", "!$test"]
+          files: ["**/plugin/check/*", "!$test"]
           list-mode: lax
           allow:
             - github.com/rook-clusterset/rook-clusterset/api/
+            - github.com/rook-clusterset/rook-clusterset/internal/kube
+            - github.com/rook-clusterset/rook-clusterset/internal/rook
+            - github.com/rook-clusterset/rook-clusterset/internal/model/
             - github.com/rook-clusterset/rook-clusterset/certs
             - github.com/rook-clusterset/rook-clusterset/manifests
             - github.com/rook-clusterset/rook-clusterset/resolver$
-            - github.com/rook-clusterset/rook-clusterset/webhook
-            - github.com/rook-clusterset/rook-clusterset/internal/state/caches$
-            - github.com/rook-clusterset/rook-clusterset/internal/network/cilium$
-            - github.com/rook-clusterset/rook-clusterset/internal/kube/cmdline$
-            - github.com/rook-clusterset/rook-clusterset/internal/manager$
+            - github.com/rook-clusterset/rook-clusterset/webhook$
+            - github.com/rook-clusterset/rook-clusterset/internal/manager
             - github.com/rook-clusterset/rook-clusterset/internal/migration$
-            - github.com/rook-clusterset/rook-clusterset/internal/migration/method$
-            - github.com/rook-clusterset/rook-clusterset/plugin/cluster$
-            - github.com/rook-clusterset/rook-clusterset/plugin/output$
-            - github.com/rook-clusterset/rook-clusterset/internal/state/health$
-            - github.com/rook-clusterset/rook-clusterset/api/outcome$
-            - github.com/rook-clusterset/rook-clusterset/internal/model/inventory$
-            - github.com/rook-clusterset/rook-clusterset/internal/model/settings$
-            - github.com/rook-clusterset/rook-clusterset/internal/kube$
-            - github.com/rook-clusterset/rook-clusterset/internal/rook$
-            - github.com/rook-clusterset/rook-clusterset/internal/state/view$
+            - github.com/rook-clusterset/rook-clusterset/internal/migration/method
+            - github.com/rook-clusterset/rook-clusterset/internal/network/cilium
+            - github.com/rook-clusterset/rook-clusterset/internal/state/caches
+            - github.com/rook-clusterset/rook-clusterset/internal/state/health
+            - github.com/rook-clusterset/rook-clusterset/internal/state/view
+            - github.com/rook-clusterset/rook-clusterset/plugin/cluster
+            - github.com/rook-clusterset/rook-clusterset/plugin/output
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "check writes nothing"}
-        # The manager imports nothing of the plugin, so it never reads a key or uses the toolbox.
-        plugin:
-          files: ["$all", "!$test", "!**/main.go", "!**/plugin/**", "!**/dr/agent/*.go", "!**/hack/**", "!**/e2e/**"]
-          list-mode: lax
-          deny:
-            - {pkg: github.com/rook-clusterset/rook-clusterset/plugin, desc: only the commands and the volume agent use the code of the plugin}
-            - {pkg: github.com/rook-clusterset/rook-clusterset/dr/agent, desc: the volume agent is a separate program}
-            - {pkg: github.com/rook-clusterset/rook-clusterset/dr/rbd, desc: the manager never holds a Ceph key}
         main:
           files: ["**/main.go", "!**/e2e/**", "!**/.ci/**", "!**/hack/**"]
           list-mode: strict
@@ -292,6 +277,9 @@ linters:
           files: ["**/e2e/support/mcsstandin/*.go", "**/e2e/support/metallbstandin/*.go", "**/e2e/support/rookstandin/*.go", "**/e2e/support/rookstandin/*/*.go", "!$test"]
           list-mode: lax
           deny:
+            - {pkg: github.com/rook-clusterset/rook-clusterset/dr, desc: simulations must not share code with the product}
+            - {pkg: github.com/rook-clusterset/rook-clusterset/plugin, desc: simulations must not share code with the product}
+            - {pkg: github.com/rook-clusterset/rook-clusterset/webhook, desc: simulations must not share code with the product}
             - {pkg: github.com/rook-clusterset/rook-clusterset/internal, desc: simulations must not share code with the product}
             - {pkg: github.com/rook-clusterset/rook-clusterset/resolver, desc: simulations must not share code with the product}
         stand-in-shapes:
