@@ -1,0 +1,139 @@
+package failover
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+// findTakeovers returns the protected volumes of the surviving cluster, and an error for each one that it has to leave
+// out.
+func (f *forcedFailover) findTakeovers(ctx context.Context, from, to volume.Cluster) ([]*takeover, error) {
+	probed := make(chan *volume.Inventory, 1)
+	go func() {
+		ctx, cancel := context.WithTimeoutCause(ctx, probeTimeout,
+			fmt.Errorf("the API server didn't answer within %s", probeTimeout))
+		defer cancel()
+		probed <- volume.ReadInventory(ctx, from, f.Namespace)
+	}()
+	survivor := volume.ReadInventory(ctx, to, f.Namespace)
+	if survivor.Err != nil {
+		return nil, errors.Join(survivor.Err, adviseOnOrder(survivor.Err, <-probed, to.Name))
+	}
+	found := volume.Find(ctx, f.Runner,
+		volume.NewInventory(volume.Cluster{Name: from.Name, Err: errors.New("it counts as down")}), survivor)
+	lost := <-probed
+	peers := f.peersIn(lost)
+
+	var takeovers []*takeover
+	errs := []error{volume.CheckNames(f.Runner, found, volume.IsProtected)}
+	for _, v := range found {
+		switch {
+		case v.Protection == volume.Protected:
+			err := volume.CompleteObjects(ctx, v.Pair, "")
+			if err == nil {
+				// A Ceph cluster that doesn't answer must not keep the volumes of the others from being locked.
+				_, err = v.To.PoolInfo(ctx)
+			}
+			if err == nil {
+				takeovers = append(takeovers, &takeover{Side: v.To, peer: peers[v.To.Spec()]})
+			}
+			errs = append(errs, volume.FailureOf(v, err))
+		case len(f.Names) > 0:
+			// CheckNames has reported it.
+		case v.Protection == volume.Undecided:
+			errs = append(errs, volume.FailureOf(v, v.Reason))
+		default:
+			f.Skip(v, "%v", v.Reason)
+		}
+	}
+	warnOfMissingCopies(ctx, f.Runner, lost, survivor, found)
+	err := errors.Join(errs...)
+	if len(takeovers) == 0 && err == nil {
+		return nil, volume.ErrNothingSelected(f.Runner, found, "protected volume")
+	}
+	return takeovers, err
+}
+
+// adviseOnOrder reminds the user which cluster comes second, if that one doesn't answer.
+func adviseOnOrder(err error, first *volume.Inventory, second string) error {
+	switch {
+	case !seemsDown(err, second):
+		return nil
+	case first.Err == nil:
+		return fmt.Errorf("%[1]s answers, but %[2]s doesn't. The cluster that has survived comes second, so if %[2]s "+
+			"is down, run the command with %[2]s before %[1]s", first.Name, second)
+	}
+	return fmt.Errorf("the cluster that has survived comes second, but neither %s nor %s answers. Check your "+
+		"kubeconfig and your network", first.Name, second)
+}
+
+// peersIn tells the user whether the lost cluster answers, and returns its volumes by their POOL/NAME.
+func (f *forcedFailover) peersIn(lost *volume.Inventory) map[string]*volume.Side {
+	if lost.Err == nil || volume.IsDenied(lost.Err) {
+		f.Warn("%s still answers. If its Ceph works too, a failover without --force loses no "+
+			"data. With --force, the volumes become writable in both clusters.", lost.Name)
+	} else {
+		f.Announce("%s can't be reached: %v", lost.Name, lost.Err)
+	}
+	peers := map[string]*volume.Side{}
+	for i := range lost.Volumes {
+		if s, err := lost.SideOf(&lost.Volumes[i]); err == nil {
+			peers[s.Spec()] = s
+		}
+	}
+	return peers
+}
+
+func (f *forcedFailover) read(ctx context.Context, t *takeover) error {
+	if err := t.CheckUnmanaged(ctx); err != nil {
+		return err
+	}
+	return t.ReadImage(ctx)
+}
+
+// chooseReleased leaves out the released volumes, unless the user has asked for them.
+func (f *forcedFailover) chooseReleased(_ context.Context, takeovers []*takeover) error {
+	for _, t := range takeovers {
+		t.Owner.Release = t.findRelease(time.Now())
+	}
+	for _, t := range takeovers {
+		switch v := t.Owner; {
+		case v.Release == nil:
+		case f.choices.Released == MoveReleased && !volume.IsSuperseded(f.Runner, v):
+			f.Say(v, "%s, and it gets a new one in %s", v.DescribeDeletion(), t.Cluster.Name)
+		default:
+			f.staying = append(f.staying, v)
+		}
+	}
+	err := leaveBehind(f.Runner, f.choices.Released, f.staying, len(takeovers))
+	remaining := volume.Filter(takeovers, func(t *takeover) bool { return !slices.Contains(f.staying, t.Owner) })
+	for _, t := range remaining {
+		t.claimErr = t.CheckOneVolumePerClaim(volume.ObjectsOf(volume.Destinations(remaining)))
+	}
+	return err
+}
+
+// findRelease is pair.FindRelease without the image in the other cluster. If that cluster's API server answers, it
+// knows more than the last record.
+func (t *takeover) findRelease(now time.Time) *pvc.Release {
+	isHandedOver := t.Image.LastCopy().IsDemotion()
+	if t.peer != nil && !t.Image.IsPrimary() && !isHandedOver {
+		return t.peer.Release(t.RecordedRelease(), now)
+	}
+	return t.Owner.FindRelease(now)
+}
+
+// retireStaying only warns of a failure, which is no reason to leave the other volumes behind.
+func (f *forcedFailover) retireStaying(ctx context.Context, _ []*takeover) error {
+	standbys := volume.Filter(f.staying, func(v *volume.Volume) bool { return !v.To.Image.IsPrimary() })
+	for _, err := range volume.SplitErrors(volume.Retire(ctx, f.Runner, standbys)) {
+		f.Warn("an application may still find the PVC of a released volume: %v", err)
+	}
+	return nil
+}

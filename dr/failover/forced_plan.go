@@ -1,0 +1,205 @@
+package failover
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+// check refuses a volume that has no data to promote.
+func (f *forcedFailover) check(ctx context.Context, t *takeover) error {
+	if t.claimErr == nil {
+		t.claimErr = t.CheckClaimable(ctx)
+	}
+	t.usableErr = volume.CheckUsable(ctx, t.Side, nil)
+	if err := t.checkPromotable(); err != nil {
+		return err
+	}
+	t.Owner.Verification, t.verificationErr = volume.LastVerification(ctx, t.Side)
+	t.readPeer(ctx)
+	return nil
+}
+
+// checkPromotable returns nil for an image that is already primary, or that has consistent data to promote.
+func (t *takeover) checkPromotable() error {
+	switch t.Image.Phase() {
+	case rbd.Absent, rbd.Unmirrored, rbd.Unlinked, rbd.Journaled:
+		// This has the refusal for each of these phases.
+		return t.CheckMirrored()
+	case rbd.Restoring, rbd.Promoting, rbd.Primary:
+		return nil
+	case rbd.FirstCopy, rbd.CompleteCopy, rbd.HalfCopied, rbd.Demoted, rbd.Orphaned, rbd.Hidden:
+		// These are checked below.
+	}
+	_, hasCompleteData := t.Image.NewestComplete()
+	switch {
+	case volume.IsDiscarded(t.Side):
+		return obstacle.Refuse("%s has no complete copy, but only the version that volume resync was about to "+
+			"discard. To promote that one anyway, remove the annotation %s from PersistentVolume %s. Ceph will still "+
+			"replace it with a new copy the next time it is demoted",
+			t.Cluster.Name, v1alpha1.DiscardedImageAnnotation, t.PV.Name)
+	case t.peer != nil && volume.HasOverruled(t.peer, t.Side) && !t.Image.LastCopy().IsOwn():
+		return obstacle.Refuse("the image in %[1]s is a mix of its own version and that of %[2]s, which took the "+
+			"volume over by force. Replace it with volume resync --discard %[1]s", t.Cluster.Name, t.peer.Cluster.Name)
+	case !hasCompleteData:
+		return obstacle.Refuse("%s has no complete copy, so it isn't promoted", t.Cluster.Name)
+	}
+	return nil
+}
+
+// readPeer reads the image in the other cluster, which has the exact time of each snapshot. It forgets the peer if that
+// fails, because Ceph can be down although the API server answers.
+func (t *takeover) readPeer(ctx context.Context) {
+	if t.peer == nil {
+		return
+	}
+	// The pool is only read once, so that not every volume waits for a Ceph cluster that is down.
+	_, err := t.peer.PoolInfo(toolbox.WithRequestTimeout(ctx, peerTimeout))
+	if err != nil || t.peer.ReadImage(ctx) != nil || t.peer.Image.Mirroring.GlobalID != t.Image.Mirroring.GlobalID {
+		t.peer = nil
+	}
+}
+
+// timeOfCopy returns the time of the newest complete copy, which has to exist. After an interrupted run, rbd-mirror no
+// longer reports that time, so it comes from the annotation.
+func (t *takeover) timeOfCopy() rbd.DataTime {
+	var peer rbd.Image
+	if t.peer != nil {
+		peer = t.peer.Image
+	}
+	complete, _ := t.Image.NewestComplete()
+	found := *t.Image.DataTime(peer)
+	if earlier := t.LastForcedFailover(); earlier != nil && earlier.Snapshot == complete.ID && found.IsUpperBound {
+		return earlier.Data
+	}
+	return found
+}
+
+// awaitReports gives rbd-mirror the chance to report the exact time of a copy that has only just arrived. It never
+// fails: without the report the user sees an upper bound, and the next step finds any other error again.
+func (f *forcedFailover) awaitReports(ctx context.Context, takeovers []*takeover) error {
+	_ = volume.Await(ctx, f.Runner, min(f.Timeout, reportTimeout), takeovers, func(t *takeover) error {
+		if !t.expectsReport() {
+			return nil
+		}
+		if err := t.Refresh(ctx); err != nil {
+			return err
+		}
+		if !t.expectsReport() {
+			return nil
+		}
+		return obstacle.Pending("rbd-mirror in %s hasn't reported the time of the newest copy yet", t.Cluster.Name)
+	})
+	return nil
+}
+
+func (t *takeover) expectsReport() bool {
+	isPromotableCopy := !t.Image.IsPrimary() && t.checkPromotable() == nil
+	if !isPromotableCopy || t.Image.Report.State != rbd.Replaying {
+		return false
+	}
+	at := t.timeOfCopy()
+	return at.IsUpperBound && at.ClockAheadSeconds == 0
+}
+
+// plan decides which data a copy gets.
+func (f *forcedFailover) plan(ctx context.Context, t *takeover) error {
+	if err := t.checkPromotable(); err != nil {
+		return err
+	}
+	if t.Image.IsPrimary() {
+		return nil
+	}
+	t.plannedFrom, t.dataTime, t.recovery = t.Image.LastCopy(), t.timeOfCopy(), nil
+	t.unfinishedSnapshots = t.Image.UnfinishedUserSnapshots()
+	// An image that is hidden or orphaned can be half-copied too.
+	if !t.Image.IsHalfCopied() {
+		return nil
+	}
+	complete, _ := t.Image.NewestComplete()
+	comparison, err := t.Pool().Compare(f.ForLongRequest(ctx), t.OpenName(), complete.ID, t.plannedFrom.ID)
+	if err != nil {
+		return t.Cluster.Unreadable("compare its snapshots", err)
+	}
+	recovery, isUsable := rbd.PlanRecovery(t.Image, comparison)
+	if !isUsable {
+		return obstacle.Refuse("%s has no complete copy, because an interrupted transfer overwrote part of the only "+
+			"one. The volume isn't promoted (%s)", t.Cluster.Name, secondImagePage)
+	}
+	t.recovery = &recovery
+	t.dataTime.IsUpperBound = t.dataTime.IsUpperBound || recovery.IsOlder
+	return nil
+}
+
+// showPlan tells the user which data a volume gets.
+func (f *forcedFailover) showPlan(t *takeover) {
+	t.Owner.DataTime = new(t.dataTime)
+	f.Say(t, "%s has the data as of %s", t.Cluster.Name, t.dataTime)
+	if t.dataTime.ClockAheadSeconds > 0 {
+		f.WarnOf(t, "%s", volume.DescribeClock(t.dataTime, t.Cluster.Name))
+	}
+	for _, name := range t.unfinishedSnapshots {
+		// The promotion removes the mirror snapshots, which are the only sign of that.
+		f.WarnOf(t, "its snapshot %s hadn't arrived in full, so it has zeros or mixed data. Don't restore or "+
+			"clone that snapshot", reason.Foreign(name))
+	}
+	if t.recovery == nil || t.recovery.Alternative == 0 {
+		return
+	}
+	doubt := "an interrupted transfer may have changed a part of this data"
+	if t.recovery.IsOlder {
+		doubt = "an interrupted transfer may have damaged the newest data, so the volume is restored from the " +
+			"previous copy"
+	}
+	f.WarnOf(t, "%s. The other state is kept as image %s/%s (%s)",
+		doubt, t.PoolName, t.recovery.AlternativeName(t.ImageName, t.Image.ID), secondImagePage)
+}
+
+// showAndConfirm shows what will happen to each volume. It only asks if there is a copy to promote.
+func (f *forcedFailover) showAndConfirm(_ context.Context, takeovers []*takeover) error {
+	// The user should know before the question which volumes stay behind.
+	for _, refusal := range volume.SplitErrors(f.Report().Err()) {
+		f.Print(refusal.Error())
+	}
+	var copies []*takeover
+	for _, t := range takeovers {
+		switch t.Image.Phase() {
+		case rbd.CompleteCopy, rbd.HalfCopied, rbd.Demoted, rbd.Orphaned, rbd.Hidden:
+			copies = append(copies, t)
+			f.showPlan(t)
+			f.showVerification(t)
+		case rbd.Restoring:
+			// An interrupted run has promoted it.
+			if earlier := t.LastForcedFailover(); earlier != nil {
+				t.dataTime, t.unfinishedSnapshots = earlier.Data, earlier.UnfinishedSnapshots
+				f.showPlan(t)
+			}
+		case rbd.Promoting, rbd.Primary:
+			f.Say(t, "it is already primary in %s and keeps its data. If it was also primary in the other cluster, it "+
+				"lacks everything that was written there in that time", t.Cluster.Name)
+		case rbd.Absent, rbd.Unmirrored, rbd.Unlinked, rbd.Journaled, rbd.FirstCopy:
+			// The plan has refused these.
+		}
+	}
+	if len(copies) == 0 {
+		return nil
+	}
+	for _, warning := range describeTimeSpreads(copies) {
+		f.Warn("%s", warning)
+	}
+	// The user may have named the wrong cluster as the lost one, and each pool can have a different peer.
+	if i := slices.IndexFunc(copies, func(t *takeover) bool { return t.Image.Report.HasLivePeer() }); i >= 0 {
+		f.Warn("the peer of pool %s was still connected to %s a moment ago. Make sure that "+
+			"it is the cluster that is down.", copies[i].PoolName, copies[i].Cluster.Name)
+	}
+	return f.RequireConfirmation(
+		fmt.Sprintf("All later writes are lost. The application must not serve users in the other "+
+			"cluster, even when that cluster returns. Promote these volumes in %s?", copies[0].Cluster.Name))
+}

@@ -1,0 +1,163 @@
+package failover
+
+import (
+	"context"
+	"maps"
+	"time"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+// recordFailover annotates the PersistentVolume, and creates the objects that are missing. It keeps its errors for the
+// last step, because a write that Kubernetes denies is no reason to leave the image behind.
+func (f *forcedFailover) recordFailover(ctx context.Context, t *takeover) error {
+	annotations := map[string]string{v1alpha1.ReleasedAnnotation: ""}
+	if !t.Image.IsPrimary() {
+		annotations[v1alpha1.ForcedFailoverAnnotation] = volume.Encode(t.newRecord(time.Now()))
+		maps.Copy(annotations, t.UnusedAnnotation())
+	}
+	t.volumeErr = volume.WritePV(ctx, f.Runner, t.Side, annotations)
+	if t.volumeErr == nil && t.usableErr == nil && t.HasPV() {
+		t.volumeErr = volume.WriteCSIRecord(ctx, f.Runner, t.Side)
+	}
+	if t.IsDisplaced() {
+		// The advice depends on the PersistentVolume, which may only just have been written.
+		t.claimErr = t.CheckClaimName()
+	}
+	if t.claimErr == nil && (t.HasPV() || f.DryRun) {
+		t.claimErr = t.WriteClaim(ctx, f.Writer(t.Side))
+	}
+	return nil
+}
+
+func (t *takeover) newRecord(now time.Time) volume.FailoverRecord {
+	complete, _ := t.Image.NewestComplete()
+	record := volume.FailoverRecord{
+		At: now.UTC().Truncate(time.Second), ImageID: t.Image.ID, Snapshot: complete.ID, Data: t.dataTime,
+		UnfinishedSnapshots: t.unfinishedSnapshots,
+	}
+	if last := t.Image.LastCopy(); !last.IsOwn() && last.IsDemotion() {
+		record.PeerDemoted = rbd.ParseTime(last.Timestamp)
+	} else if earlier := t.LastForcedFailover(); earlier != nil && last.IsOwn() {
+		record.PeerDemoted = earlier.PeerDemoted
+	}
+	return record
+}
+
+// saveData saves the right data of a half-copied image, before the promotion deletes the snapshot that has it.
+func (f *forcedFailover) saveData(ctx context.Context, t *takeover) error {
+	if t.recovery == nil {
+		return nil
+	}
+	return save(f.ForLongRequest(ctx), f.Runner, t.Side, *t.recovery)
+}
+
+// promoteAll promotes the copies, and restarts the mirror daemons if that takes too long. A promotion waits for the
+// daemon, which can wait for the lost cluster forever. A new daemon doesn't open any image until that cluster answers.
+// Unlike stopping the daemon, restarting it leaves nothing to undo if this command is interrupted.
+func (f *forcedFailover) promoteAll(ctx context.Context, copies []*takeover) error {
+	done := make(chan error, 1)
+	go func() {
+		done <- volume.Await(ctx, f.Runner, f.Timeout, copies, func(t *takeover) error {
+			return f.tryPromotion(f.ForLongRequest(ctx), t)
+		})
+	}()
+	select {
+	case err := <-done:
+		return err
+	case <-time.After(promotionTimeout):
+	}
+	restarted := sets.New[string]()
+	for _, t := range copies {
+		if restarted.Has(t.RookNamespace) {
+			continue
+		}
+		restarted.Insert(t.RookNamespace)
+		err := f.Change(t.Side, "unblock the promotion by restarting rbd-mirror",
+			func() error { return t.RbdMirror().Kill(ctx) })
+		if err != nil {
+			f.Warn("%v", err)
+		}
+	}
+	return <-done
+}
+
+// tryPromotion makes one attempt to promote a copy, and returns a pending error if another attempt can succeed.
+func (f *forcedFailover) tryPromotion(ctx context.Context, t *takeover) error {
+	if err := t.ReadImage(ctx); err != nil {
+		return err
+	}
+	if t.Image.IsPrimary() {
+		return nil
+	}
+	if t.Image.LastCopy() != t.plannedFrom {
+		if err := f.planAgain(ctx, t); err != nil {
+			return err
+		}
+	}
+	if err := f.checkIdle(ctx, t); err != nil {
+		return err
+	}
+	if err := f.hideIfHalfCopied(ctx, t); err != nil {
+		return err
+	}
+	err := f.Change(t.Side, "promote the image by force", func() error {
+		err := t.Pool().PromoteByForce(ctx, t.OpenName(), t.plannedFrom.ID, t.plannedFrom.Namespace.Complete)
+		if err != nil {
+			return obstacle.PendingError{Err: err}
+		}
+		// This is only reported if the command ends before it has told the user that the volume is ready.
+		t.Owner.Conclusion = "promoted in " + t.Cluster.Name + ", but not finished: run the command again"
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return t.ReadImage(ctx)
+}
+
+// planAgain repeats the earlier steps for a copy that has received more data, because the link still works.
+func (f *forcedFailover) planAgain(ctx context.Context, t *takeover) error {
+	t.readPeer(ctx)
+	if err := f.plan(ctx, t); err != nil {
+		return err
+	}
+	f.showPlan(t)
+	if err := f.recordFailover(ctx, t); err != nil {
+		return err
+	}
+	return f.saveData(ctx, t)
+}
+
+// checkIdle returns a pending error while a client could still change the image. Ceph waits for rbd-mirror itself,
+// except if the snapshot that the daemon is copying is a demotion.
+func (f *forcedFailover) checkIdle(ctx context.Context, t *takeover) error {
+	if t.Image.Newest().IsOrphan() {
+		// An earlier promotion can still be running.
+		if err := t.CheckNoClient(ctx); err != nil {
+			return err
+		}
+	}
+	if t.recovery == nil || f.DryRun {
+		return nil
+	}
+	clients, err := t.Clients(ctx)
+	if err == nil && len(clients) > 0 {
+		return obstacle.Pending("rbd-mirror or another client in %s still has its image open", t.Cluster.Name)
+	}
+	return err
+}
+
+// hideIfHalfCopied hides a half-copied image. If the transfer has been completed since an earlier attempt, it undoes
+// what that attempt has prepared instead.
+func (f *forcedFailover) hideIfHalfCopied(ctx context.Context, t *takeover) error {
+	if t.recovery != nil {
+		return hide(ctx, f.Runner, t.Side)
+	}
+	return volume.EndRecovery(ctx, f.Runner, t.Side)
+}
