@@ -11,6 +11,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
 )
@@ -46,4 +47,11 @@ func plainClients(
 		}
 		return callers[namespace]
 	}, nil
+}
+
+// open returns a cluster that counts as down if the kubeconfig lacks its context.
+func (o *volumeOptions) open(name string) (c volume.Cluster) {
+	c.Name = name
+	c.Client, c.RBD, c.Err = plainClients(o.TwoContexts, name, o.requestTimeout)
+	return c
 }

@@ -1,0 +1,43 @@
+package volume
+
+import (
+	"context"
+	"errors"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/rehearse"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
+	"github.com/rook-clusterset/rook-clusterset/plugin/output"
+)
+
+func endRehearsalCommand() *cobra.Command {
+	var o volumeOptions
+	cmd := &cobra.Command{
+		Use:   "end-rehearsal CONTEXT -n NAMESPACE",
+		Short: "Delete the PVCs and clones of a rehearsal",
+		Long: "End the rehearsal in a namespace. After asking for confirmation, the command deletes the PVCs, " +
+			"PersistentVolumes and images that volume rehearse has created for that namespace, and nothing else. " +
+			"Stop the application first.\n" +
+			"The command also works after an interrupted rehearsal, and after the namespace has been deleted.",
+		Example: "  " + output.Program + " volume end-rehearsal west -n shop-rehearsal",
+	}
+	o.AddTo(cmd)
+	cmd.Flags().StringVarP(&o.namespace, "namespace", "n", "", "namespace in which the rehearsal runs")
+	o.CompleteFlag(cmd, "namespace", cluster.NamespaceNames)
+	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
+	o.addRequestTimeout(cmd)
+	selection := func(args []string) (pvc.Selection, error) {
+		if len(args) != 1 || args[0] == "" || o.namespace == "" {
+			return pvc.Selection{}, errors.New("specify the context in which the rehearsal runs, and its " +
+				"namespace with -n")
+		}
+		return pvc.Selection{Namespace: o.namespace}, nil
+	}
+	return o.withRunFlags(cmd, selection,
+		func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
+			return rehearse.End(ctx, options, o.open(contexts[0])), nil
+		})
+}

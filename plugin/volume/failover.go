@@ -1,0 +1,79 @@
+package volume
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/failover"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+	"github.com/rook-clusterset/rook-clusterset/plugin/output"
+)
+
+func failoverCommand() *cobra.Command {
+	var o volumeOptions
+	var choices failover.Options
+	var force bool
+	var released string
+	cmd := &cobra.Command{
+		Use:   "failover FROM TO [PVC...]",
+		Short: "Fail volumes over to the other cluster, or fail them back",
+		Long: "Move volumes from the cluster FROM to the cluster TO. For a failback, swap the two contexts.\n" +
+			"A planned failover doesn't lose any data. Stop the application first: the command refuses to start " +
+			"while a volume is in use or its mirror isn't working. It compares the data in both clusters, sends " +
+			"anything that the copy is missing, and then demotes the volumes in the first cluster and promotes them " +
+			"in the second.\n" +
+			"The comparison can take a long time for large volumes. With --wait-for-stop, you can start the command " +
+			"while the application is still running. It tells you when to stop the application, and then only reads " +
+			"what has changed.\n" +
+			"After a disaster, add --force, which only needs the second cluster. The command shows how old the " +
+			"newest complete copy of each volume is, and asks for confirmation. Everything written after that copy " +
+			"is lost. The first cluster isn't demoted, so keep the application from running there.\n" +
+			"A volume whose PVC has been deleted is released, and stays behind unless you add --released=move. A " +
+			"planned failover moves it anyway if the PVC was deleted in the last hour, because stopping an " +
+			"application can delete its PVCs.",
+		Example: "  " + output.Program + " volume failover east west -n shop --all\n" +
+			"  # Fail over all volumes while east is down.\n" +
+			"  " + output.Program + " volume failover east west -A --force",
+	}
+	cmd.Flags().BoolVar(&force, "force", false, "promote the copies even though the first cluster is down; writes "+
+		"that haven't been mirrored are lost")
+	cmd.Flags().BoolVar(&choices.SkipComparison, "skip-comparison", false,
+		"don't compare the data first; this is faster for large volumes, but relies on Ceph's report that the copies "+
+			"are complete")
+	cmd.Flags().BoolVar(&choices.WaitsForStop, "wait-for-stop", false,
+		"compare the data while the application is still running, and then wait for you to stop it")
+	cmd.Flags().StringVar(&released, "released", "",
+		"what to do with volumes whose PVC has been deleted: move or leave")
+	_ = cmd.RegisterFlagCompletionFunc("released",
+		cobra.FixedCompletions([]string{string(failover.MoveReleased), string(failover.LeaveReleased)},
+			cobra.ShellCompDirectiveNoFileComp))
+	o.addMaxRate(cmd)
+	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
+	return o.withPVCSelection(cmd,
+		func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
+			var err error
+			if choices.MaxRate, err = o.parseMaxRate(); err != nil {
+				return volume.Report{}, err
+			}
+			choices.Released = failover.ReleasedChoice(released)
+			known := []failover.ReleasedChoice{failover.DecideByTime, failover.MoveReleased, failover.LeaveReleased}
+			switch {
+			case !slices.Contains(known, choices.Released):
+				return volume.Report{}, fmt.Errorf("--released is %q, but it must be move or leave", released)
+			case force && choices.WaitsForStop:
+				return volume.Report{},
+					errors.New("--wait-for-stop is for a planned failover, so it doesn't work with --force")
+			case choices.MaxRate > 0 && !choices.WaitsForStop:
+				return volume.Report{}, errors.New("--max-rate only works together with --wait-for-stop")
+			}
+			from, to := o.open(contexts[0]), o.open(contexts[1])
+			if force {
+				return failover.Forced(ctx, options, from, to, choices), nil
+			}
+			return failover.Planned(ctx, options, from, to, choices), nil
+		})
+}

@@ -1,0 +1,31 @@
+package volume
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/prune"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+	"github.com/rook-clusterset/rook-clusterset/plugin/output"
+)
+
+func pruneCommand() *cobra.Command {
+	var o volumeOptions
+	cmd := &cobra.Command{
+		Use:   "prune CONTEXT1 CONTEXT2 [PVC...]",
+		Short: "Delete the volumes whose PVCs have been deleted, in both clusters",
+		Long: "Delete released volumes. A protected volume keeps its data in both clusters when its PVC is deleted, " +
+			"so it takes up space until you run this command.\n" +
+			"The command lists the selected volumes that are released, and asks for confirmation. It then deletes " +
+			"their PersistentVolumes and images. Ceph keeps each copy in the trash until rbd_mirroring_delete_delay " +
+			"has passed. The command needs both clusters, and refuses a volume that is in a split-brain, that a " +
+			"client has open, or that still has VolumeSnapshots.",
+		Example: "  " + output.Program + " volume prune east west -n shop --all",
+	}
+	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
+	return o.withPVCSelection(cmd,
+		func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
+			return prune.Run(ctx, options, o.open(contexts[0]), o.open(contexts[1])), nil
+		})
+}

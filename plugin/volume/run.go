@@ -1,0 +1,82 @@
+package volume
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+	"github.com/rook-clusterset/rook-clusterset/plugin/output"
+)
+
+// withPVCSelection adds the flags and the output that all commands share that change volumes. do only returns an error
+// for a wrong flag.
+func (o *volumeOptions) withPVCSelection(
+	cmd *cobra.Command, do func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error),
+) *cobra.Command {
+	o.addSelection(cmd)
+	return o.withRunFlags(cmd, o.selection, do)
+}
+
+// withRunFlags is changes for a command that selects its volumes in its own way.
+func (o *volumeOptions) withRunFlags(
+	cmd *cobra.Command, selectionOf func(args []string) (pvc.Selection, error),
+	do func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error),
+) *cobra.Command {
+	cmd.Flags().BoolVar(&o.dryRun, "dry-run", false, "check the volumes and print what would change, without "+
+		"changing anything")
+	cmd.Flags().DurationVar(&o.timeout, "timeout", time.Hour, "how long to wait for each step")
+	cmd.Flags().BoolVar(&o.verbose, "verbose", false, "show the progress of each volume, even if there are many")
+	format := output.AddFlagsWithoutTable(cmd)
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		selection, err := selectionOf(args)
+		if err != nil {
+			return err
+		}
+		contexts := args[:min(2, len(args))]
+		// A format for programs has the standard output to itself.
+		terminal := cmd.OutOrStdout()
+		if !format.ForPeople() {
+			terminal = cmd.ErrOrStderr()
+		}
+		var printing sync.Mutex
+		report, err := do(toolbox.WithRequestTimeout(cmd.Context(), o.requestTimeout), volume.Options{
+			Selection: selection, DryRun: o.dryRun, Timeout: o.timeout, Interval: 2 * time.Second,
+			Verbose: o.verbose, Holder: holder(cmd, contexts),
+			Confirm: func(question string) error { return o.confirm(cmd, terminal, question) },
+			Ask:     func(question string) (bool, error) { return o.ask(cmd, terminal, question) },
+			Print: func(line string) {
+				printing.Lock()
+				defer printing.Unlock()
+				output.PrintText(terminal, "", line)
+			},
+			PrintWarning: func(warning advice.Warning) {
+				printing.Lock()
+				defer printing.Unlock()
+				output.Warn(terminal, warning)
+			},
+		}, contexts)
+		output.FlushWarnings(terminal)
+		if err != nil {
+			return err
+		}
+		return PrintReport(cmd, format, report)
+	}
+	return cmd
+}
+
+// holder describes this command to somebody else who finds its lock.
+func holder(cmd *cobra.Command, contexts []string) string {
+	host, _ := os.Hostname()
+	name := cmp.Or(os.Getenv("USER"), os.Getenv("USERNAME"), "somebody")
+	return fmt.Sprintf("volume %s %s, run by %s on %s", cmd.Name(), strings.Join(contexts, " "), name, host)
+}
