@@ -18,6 +18,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
 )
 
 // access is what a client needs to connect to a Ceph cluster.
@@ -210,3 +211,6 @@ func (l *lastLine) Write(text []byte) (int, error) {
 	}
 	return len(text), nil
 }
+
+// caller returns the connection with a time limit for each request.
+func (c *connection) caller() rbd.Caller { return toolbox.WithTimeouts(c.call, "Ceph") }

@@ -19,7 +19,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
-	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
 )
 
 // run serves the metrics and does the agent's work until the context ends.
@@ -103,6 +102,3 @@ func serve(ctx context.Context, address string, metrics prometheus.Collector) (*
 	go func() { _ = server.Serve(listener) }()
 	return server, nil
 }
-
-// caller returns the connection with a time limit for each request.
-func (c *connection) caller() rbd.Caller { return toolbox.WithTimeouts(c.call, "Ceph") }

@@ -114,7 +114,7 @@ func (f *forcedFailover) chooseReleased(_ context.Context, takeovers []*takeover
 	err := leaveBehind(f.Runner, f.choices.Released, f.staying, len(takeovers))
 	remaining := volume.Filter(takeovers, func(t *takeover) bool { return !slices.Contains(f.staying, t.Owner) })
 	for _, t := range remaining {
-		t.claimErr = t.CheckOneVolumePerClaim(volume.ObjectsOf(volume.Destinations(remaining)))
+		t.claimErr = t.CheckOneVolumePerClaim(objectsOf(volume.Destinations(remaining)))
 	}
 	return err
 }

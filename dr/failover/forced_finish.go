@@ -77,7 +77,7 @@ func (f *forcedFailover) handToPods(ctx context.Context, t *takeover) error {
 		}
 	}
 	f.Conclude(t, "primary in %s", t.Cluster.Name)
-	volume.PrepareForPods(ctx, f.Runner, t.Side)
+	prepareForPods(ctx, f.Runner, t.Side)
 	if t.claimErr == nil && t.HasClaim() {
 		t.claimErr = t.CheckStillClaimed(ctx)
 	}

@@ -194,7 +194,7 @@ func (f *plannedFailover) checkAfter(
 			return err
 		}
 		moves = volume.Filter(moves, (*move).IsActive)
-		receivers := volume.ObjectsOf(volume.Destinations(moves))
+		receivers := objectsOf(volume.Destinations(moves))
 		return volume.ForEach(moves, func(m *move) error {
 			m.wasPrimary = m.From.Image.IsPrimary()
 			return f.check(ctx, m, receivers)
@@ -440,7 +440,7 @@ func (f *plannedFailover) promote(ctx context.Context, m *move) error {
 // handToPods tells the user that the volume is ready, and removes what could delay its pods now or after a failback.
 func (f *plannedFailover) handToPods(ctx context.Context, m *move) error {
 	f.Conclude(m, "primary in %s", m.To.Cluster.Name)
-	volume.PrepareForPods(ctx, f.Runner, m.To)
+	prepareForPods(ctx, f.Runner, m.To)
 	if err := m.From.Reserve(ctx, f.Writer(m.From), m.From.UnusedAnnotation()); err != nil {
 		f.WarnOf(m, "%v", err)
 	}

@@ -329,7 +329,7 @@ func (p protector) markPV(ctx context.Context, t *task) error {
 	}
 	asked := p.choices.Interval
 	if asked == 0 {
-		if asked, err = volume.AskedInterval(ctx, t.From); err != nil {
+		if asked, err = askedInterval(ctx, t.From); err != nil {
 			return err
 		}
 	}

@@ -130,32 +130,6 @@ func errForeign(ctx context.Context, s *Side, err error) error {
 		s.RookNamespace, s.Cluster.Name, replicationPage)
 }
 
-// Pools returns a side without an image for each pool that a StorageClass, a protected volume or a rehearsal names.
-func (i *Inventory) Pools() []*Side {
-	var pools []*Side
-	add := func(l Location) {
-		l.ImageName = ""
-		isKnown := slices.ContainsFunc(pools, func(s *Side) bool { return s.Location == l })
-		if !isKnown && l.hasPool() {
-			pools = append(pools, &Side{Cluster: i, Location: l})
-		}
-	}
-	for _, class := range i.Classes {
-		for _, pool := range pvc.PoolsOf(class) {
-			add(Location{RookNamespace: class.Parameters["clusterID"], PoolName: pool})
-		}
-	}
-	for _, s := range i.MarkedSides() {
-		add(s.Location)
-	}
-	for n := range i.Volumes {
-		if l, _ := Locate(&i.Volumes[n]); pvc.IsOfRehearsal(i.Volumes[n].Name) {
-			add(l)
-		}
-	}
-	return pools
-}
-
 // findWithoutPVs returns the selected volumes that have a protected image, but no PersistentVolume in any cluster that
 // answers. That happens if it was deleted, or if protect was interrupted while it waited for the first copy.
 func findWithoutPVs(ctx context.Context, r *Runner, from, to *Inventory) []*Volume {
@@ -277,8 +251,6 @@ func ErrNothingSelected(r *Runner, found []*Volume, what string) error {
 	}
 	return errors.Join(append(errs, obstacle.Refuse("no %s is selected in %s: check -n and -l", what, where))...)
 }
-
-func IsProtected(v *Volume) bool { return v.Protection == Protected }
 
 // FindPairs returns the selected volumes that a command accepts, with objects for both clusters. It fails for a named
 // volume that isn't accepted, or if Ceph can't say whether a volume is protected. class is as for CompleteObjects.

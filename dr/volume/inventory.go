@@ -2,6 +2,7 @@ package volume
 
 import (
 	"context"
+	"slices"
 	"sync"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -56,3 +57,29 @@ func Once[T any](s *Side, question string, ask func() (T, error)) (T, error) {
 }
 
 func IsDenied(err error) bool { return apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err) }
+
+// Pools returns a side without an image for each pool that a StorageClass, a protected volume or a rehearsal names.
+func (i *Inventory) Pools() []*Side {
+	var pools []*Side
+	add := func(l Location) {
+		l.ImageName = ""
+		isKnown := slices.ContainsFunc(pools, func(s *Side) bool { return s.Location == l })
+		if !isKnown && l.hasPool() {
+			pools = append(pools, &Side{Cluster: i, Location: l})
+		}
+	}
+	for _, class := range i.Classes {
+		for _, pool := range pvc.PoolsOf(class) {
+			add(Location{RookNamespace: class.Parameters["clusterID"], PoolName: pool})
+		}
+	}
+	for _, s := range i.MarkedSides() {
+		add(s.Location)
+	}
+	for n := range i.Volumes {
+		if l, _ := Locate(&i.Volumes[n]); pvc.IsOfRehearsal(i.Volumes[n].Name) {
+			add(l)
+		}
+	}
+	return pools
+}

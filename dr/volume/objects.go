@@ -138,25 +138,6 @@ func WriteObjects(ctx context.Context, r *Runner, p Pair, every rbd.Interval) er
 	return p.To.WriteClaim(ctx, r.Writer(p.To))
 }
 
-// PrepareForPods retries failed detaches and corrects the size after a promotion. The volume is usable without that,
-// so a failure is only a warning.
-func PrepareForPods(ctx context.Context, r *Runner, s *Side) {
-	all, err := s.EarlierAttachments(ctx)
-	if err == nil {
-		err = s.RetryDetach(ctx, r.Writer(s), all)
-	}
-	if err != nil {
-		r.WarnOf(s, "a pod may have to wait for up to five minutes: %v", err)
-	}
-	if s.IsLargerThan(s.Image.Size) {
-		r.Say(s, "note: its image in %s is smaller than its PersistentVolume. Raise the size of the PVC to "+
-			"correct that", s.Cluster.Name)
-	}
-	if err := s.Grow(ctx, r.Writer(s), s.Image.Size); err != nil {
-		r.WarnOf(s, "its PVC or PersistentVolume shows a smaller size than its image has: %v", err)
-	}
-}
-
 // CopyClaimMetadata copies the labels and annotations of the PVC, unless the application already runs in the receiving
 // cluster.
 func CopyClaimMetadata(ctx context.Context, r *Runner, p Pair) error {

@@ -4,9 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 )
 
@@ -24,24 +22,6 @@ func (s *Side) Schedule(ctx context.Context) (rbd.Schedule, error) {
 		return all, s.Cluster.Unreadable("ask Ceph", err)
 	})
 	return rbd.ScheduleFor(schedules, s.PoolName, s.ImageName), err
-}
-
-// AskedInterval returns the interval in the annotation of the PVC or else of its namespace, or zero if there is none.
-func AskedInterval(ctx context.Context, s *Side) (rbd.Interval, error) {
-	text, owner := s.Claim.Annotations[v1alpha1.SnapshotIntervalAnnotation], "its PVC"
-	if text == "" {
-		namespace, err := s.Cluster.Namespace(ctx, s.Claim.Namespace)
-		if err != nil && !IsDenied(err) {
-			return 0, err
-		}
-		text, owner = namespace.Annotations[v1alpha1.SnapshotIntervalAnnotation], "its namespace"
-	}
-	every := rbd.ParseInterval(text)
-	if text != "" && every == 0 {
-		return 0, obstacle.Refuse("the annotation %s of %s is %q, but it must be in minutes, hours or days, such as "+
-			"5m, 2h or 1d", v1alpha1.SnapshotIntervalAnnotation, owner, reason.Foreign(text))
-	}
-	return every, nil
 }
 
 // PromisedInterval returns the interval that protect has stored on the PersistentVolume, or zero.

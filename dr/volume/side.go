@@ -50,14 +50,6 @@ func (i *Inventory) EmptySide() *Side {
 	return &Side{Volume: pvc.Volume{Cluster: i.Inventory}, Cluster: i}
 }
 
-func ObjectsOf(sides []*Side) []*pvc.Volume {
-	var objects []*pvc.Volume
-	for _, s := range sides {
-		objects = append(objects, &s.Volume)
-	}
-	return objects
-}
-
 // Location says where the image of a PersistentVolume is.
 type Location struct {
 	// RookNamespace is ceph-csi's clusterID, for which Rook uses the namespace of the CephCluster.

@@ -100,3 +100,5 @@ type Item interface {
 	// GetVolume returns the volume that the member belongs to.
 	GetVolume() *Volume
 }
+
+func IsProtected(v *Volume) bool { return v.Protection == Protected }

@@ -1,0 +1,29 @@
+package protect
+
+import (
+	"context"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+// askedInterval returns the interval in the annotation of the PVC or else of its namespace, or zero if there is none.
+func askedInterval(ctx context.Context, s *volume.Side) (rbd.Interval, error) {
+	text, owner := s.Claim.Annotations[v1alpha1.SnapshotIntervalAnnotation], "its PVC"
+	if text == "" {
+		namespace, err := s.Cluster.Namespace(ctx, s.Claim.Namespace)
+		if err != nil && !volume.IsDenied(err) {
+			return 0, err
+		}
+		text, owner = namespace.Annotations[v1alpha1.SnapshotIntervalAnnotation], "its namespace"
+	}
+	every := rbd.ParseInterval(text)
+	if text != "" && every == 0 {
+		return 0, obstacle.Refuse("the annotation %s of %s is %q, but it must be in minutes, hours or days, such as "+
+			"5m, 2h or 1d", v1alpha1.SnapshotIntervalAnnotation, owner, reason.Foreign(text))
+	}
+	return every, nil
+}
