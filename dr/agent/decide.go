@@ -43,70 +43,70 @@ type decision struct {
 }
 
 // decide returns what a volume needs. It sends no request, and changes nothing.
-func decide(v observation, now time.Time) decision {
-	s := v.From
+func decide(o observation, now time.Time) decision {
+	s := o.From
 	switch {
-	case v.isPlaceholder:
+	case o.isPlaceholder:
 		return decision{action: ignore}
-	case v.readErr != nil && (s.IsMarked() || v.asksForProtection()):
-		return decision{action: reportOnly, role: NoRole, obstacle: v.readErr}
-	case v.readErr != nil:
+	case o.readErr != nil && (s.IsMarked() || o.asksForProtection()):
+		return decision{action: reportOnly, role: NoRole, obstacle: o.readErr}
+	case o.readErr != nil:
 		return decision{action: ignore}
 	case !s.Image.IsMirrored():
-		return decideUnmirrored(v)
-	case !v.isOurs():
+		return decideUnmirrored(o)
+	case !o.isOurs():
 		return decision{action: ignore}
 	case s.Image.IsPrimary():
-		return decidePrimary(v, now)
+		return decidePrimary(o, now)
 	}
-	return decideStandby(v, now)
+	return decideStandby(o, now)
 }
 
 // asksForProtection returns whether the PVC or its namespace has the label that asks for a copy.
-func (v observation) asksForProtection() bool {
-	return v.From.HasClaim() && pvc.AsksForProtection(v.From.Claim, v.namespace)
+func (o observation) asksForProtection() bool {
+	return o.From.HasClaim() && pvc.AsksForProtection(o.From.Claim, o.namespace)
 }
 
 // isOurs returns false for an image that somebody else mirrors.
-func (v observation) isOurs() bool {
-	isRequestedHere := v.From.Image.IsPrimary() && v.asksForProtection()
-	isAnnouncedByPeer := !v.From.Image.IsPrimary() && v.To.PV != nil
-	return v.From.IsMarked() || isRequestedHere || isAnnouncedByPeer
+func (o observation) isOurs() bool {
+	isRequestedHere := o.From.Image.IsPrimary() && o.asksForProtection()
+	isAnnouncedByPeer := !o.From.Image.IsPrimary() && o.To.PV != nil
+	return o.From.IsMarked() || isRequestedHere || isAnnouncedByPeer
 }
 
 // shouldHaveCopy returns whether a PVC without a mirrored image asks for a copy, has an invalid label, or would be
 // missed by an application whose other PVCs are protected.
-func (v observation) shouldHaveCopy() bool {
-	s := v.From
+func (o observation) shouldHaveCopy() bool {
+	s := o.From
 	// A protected volume of another pool is left to the commands, or to another agent.
-	isOfAnotherAgent := v.pool == nil && s.IsMarked()
+	isOfAnotherAgent := o.pool == nil && s.IsMarked()
 	if !s.HasClaim() || pvc.CheckNeedsCopy(s.Claim) != nil || isOfAnotherAgent {
 		return false
 	}
-	return v.asksForProtection() || v.LacksCopy || pvc.CheckLabels(s.Claim, v.namespace) != nil
+	return o.asksForProtection() || o.LacksCopy || pvc.CheckLabels(s.Claim, o.namespace) != nil
 }
 
 // decideUnmirrored decides whether to protect a PVC that has no mirrored image, and otherwise says why not.
-func decideUnmirrored(v observation) decision {
-	if !v.shouldHaveCopy() || v.isManagedElsewhere {
+func decideUnmirrored(o observation) decision {
+	if !o.shouldHaveCopy() || o.isManagedElsewhere {
 		return decision{action: ignore}
 	}
-	s := v.From
+	s := o.From
 	d := decision{action: reportOnly, role: NoRole}
-	switch labelErr := pvc.CheckLabels(s.Claim, v.namespace); {
-	case v.hidingErr != nil:
-		d.obstacle = v.hidingErr
-		d.unprotected = v.Reason
+	switch labelErr := pvc.CheckLabels(s.Claim, o.namespace); {
+	case o.hidingErr != nil:
+		d.obstacle = o.hidingErr
+		d.unprotected = o.Reason
 	case labelErr != nil:
 		d.unprotected = labelErr
 	case s.PV == nil:
 		d.awaitsBinding = true
-	case v.Reason != nil:
-		d.unprotected = v.Reason
-	case v.pool == nil:
+	case o.Reason != nil:
+		d.unprotected = o.Reason
+	case o.pool == nil:
 		d.unprotected = obstacle.Refuse("its pool %s in namespace %s isn't one of the volume agent's pools",
 			s.PoolName, s.RookNamespace)
-	case !v.asksForProtection():
+	case !o.asksForProtection():
 		d.unprotected = obstacle.Refuse("other PVCs in its namespace are protected, but this one isn't labeled for "+
 			"protection. Give it or its namespace the label %s=true", v1alpha1.ProtectLabel)
 	default:
@@ -115,12 +115,12 @@ func decideUnmirrored(v observation) decision {
 	return d
 }
 
-func decidePrimary(v observation, now time.Time) decision {
-	s := v.From
-	earlier := v.pool.localRecords.Volume(s.ImageName, s.Image.Mirroring.GlobalID)
+func decidePrimary(o observation, now time.Time) decision {
+	s := o.From
+	earlier := o.pool.localRecords.Volume(s.ImageName, s.Image.Mirroring.GlobalID)
 	d := decision{
 		action: reportOnly, role: PrimaryRole, release: s.Release(earlier.Released, now),
-		obstacle: errors.Join(v.outdatedErr, s.CheckMirrored(), v.CheckAgreement()),
+		obstacle: errors.Join(o.outdatedErr, s.CheckMirrored(), o.CheckAgreement()),
 	}
 	switch {
 	case d.obstacle != nil || s.IsHidden():
@@ -139,14 +139,14 @@ func decidePrimary(v observation, now time.Time) decision {
 	return d
 }
 
-func decideStandby(v observation, now time.Time) decision {
-	s, primary := v.From, v.To
+func decideStandby(o observation, now time.Time) decision {
+	s, primary := o.From, o.To
 	d := decision{
 		action: reportOnly, role: StandbyRole, release: s.RecordedRelease(),
-		obstacle: errors.Join(s.CheckMirrored(), v.Reversed().CheckAgreement(), v.pool.rejected[s.ImageName]),
+		obstacle: errors.Join(s.CheckMirrored(), o.Reversed().CheckAgreement(), o.pool.rejected[s.ImageName]),
 	}
 	// An outdated record would undo what a command has done in the meantime.
-	isRecordCurrent := v.pool.isPeerAgentAlive(now) && primary.PV != nil && primary.Image.IsPrimary()
+	isRecordCurrent := o.pool.isPeerAgentAlive(now) && primary.PV != nil && primary.Image.IsPrimary()
 	if isRecordCurrent || !s.HasPV() {
 		d.release = primary.RecordedRelease()
 	}
@@ -157,7 +157,7 @@ func decideStandby(v observation, now time.Time) decision {
 			d.action = followPrimary
 		}
 	case !s.IsMarked():
-	case v.NeedsRetiring(*d.release, now):
+	case o.NeedsRetiring(*d.release, now):
 		d.action = retireStandby
 	default:
 		d.action = markReleased

@@ -54,13 +54,13 @@ func (a attempt) allows(since, now time.Time) bool {
 // queueVerifications hands the volumes that are due to VerifyNext.
 func (r *round) queueVerifications() {
 	var due []dueVolume
-	for _, t := range r.volumes {
-		since := t.status.VerificationDue
-		if last := t.status.Verification; r.Repair && last != nil && last.Result == volume.Different {
+	for _, v := range r.volumes {
+		since := v.status.VerificationDue
+		if last := v.status.Verification; r.Repair && last != nil && last.Result == volume.Different {
 			since = last.Time
 		}
-		if t.isVerifiable && !since.After(r.now) {
-			due = append(due, dueVolume{t.From.Location, t.Key, t.From.PV.DeepCopy(), t.From.Claim.DeepCopy(), since})
+		if v.isVerifiable && !since.After(r.now) {
+			due = append(due, dueVolume{v.From.Location, v.Key, v.From.PV.DeepCopy(), v.From.Claim.DeepCopy(), since})
 		}
 	}
 	slices.SortStableFunc(due, func(a, b dueVolume) int { return a.since.Compare(b.since) })

@@ -55,7 +55,7 @@ func (f *forcedFailover) findTakeovers(ctx context.Context, from, to volume.Clus
 	warnOfMissingCopies(ctx, f.Runner, lost, survivor, found)
 	err := errors.Join(errs...)
 	if len(takeovers) == 0 && err == nil {
-		return nil, volume.ErrNothingSelected(f.Runner, found, "protected volume")
+		return nil, volume.NothingSelectedError(f.Runner, found, "protected volume")
 	}
 	return takeovers, err
 }

@@ -143,7 +143,7 @@ func (f *forcedFailover) showPlan(t *takeover) {
 	t.Owner.DataTime = new(t.dataTime)
 	f.Say(t, "%s has the data as of %s", t.Cluster.Name, t.dataTime)
 	if t.dataTime.ClockAheadSeconds > 0 {
-		f.WarnOf(t, "%s", volume.DescribeClock(t.dataTime, t.Cluster.Name))
+		f.WarnOf(t, "%s", volume.DescribeClockSkew(t.dataTime, t.Cluster.Name))
 	}
 	for _, name := range t.unfinishedSnapshots {
 		// The promotion removes the mirror snapshots, which are the only sign of that.

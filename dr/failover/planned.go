@@ -406,13 +406,13 @@ func (f *plannedFailover) checkDemotion(ctx context.Context, m *move) error {
 		// A daemon that still works on the image would delete a snapshot that the other cluster needs, which ends in a
 		// split-brain (seen with Ceph 20.2.4).
 		if to.Report.State != rbd.BothDemoted {
-			return m.AwaitsTransfer(ctx, "has the last snapshot, but hasn't confirmed the demotion yet")
+			return m.TransferPendingError(ctx, "has the last snapshot, but hasn't confirmed the demotion yet")
 		}
 		return nil
 	case rbd.Absent, rbd.Unmirrored, rbd.Unlinked, rbd.Journaled:
 		return m.From.CheckMirrored()
 	}
-	return m.AwaitsTransfer(ctx, "hasn't received the last snapshot yet")
+	return m.TransferPendingError(ctx, "hasn't received the last snapshot yet")
 }
 
 func (f *plannedFailover) promote(ctx context.Context, m *move) error {

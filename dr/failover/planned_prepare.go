@@ -102,7 +102,7 @@ func checkStopped(ctx context.Context, s *volume.Side, found volume.Users) error
 	}
 	for _, a := range s.AttachmentsIn(found.Attachments) {
 		if !pvc.IsStuck(a) {
-			return volume.ErrAttached(s, a)
+			return volume.AttachedError(s, a)
 		}
 	}
 	return s.CheckNoClient(ctx)

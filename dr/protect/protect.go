@@ -141,7 +141,7 @@ func (p protector) findTasks(ctx context.Context, from, to *volume.Inventory) ([
 	}
 	risk.WarnOfUntestedReleases(ctx, p.Runner, from, to)
 	if len(tasks) == 0 {
-		return nil, volume.ErrNothingSelected(p.Runner, nil, "PVC of "+from.Name+" in a mirrored pool")
+		return nil, volume.NothingSelectedError(p.Runner, nil, "PVC of "+from.Name+" in a mirrored pool")
 	}
 	return tasks, nil
 }
@@ -377,7 +377,7 @@ func (p protector) checkCopy(ctx context.Context, t *task) error {
 		return err
 	}
 	if !t.HasArrived() {
-		return t.AwaitsTransfer(ctx, "hasn't received the snapshot yet")
+		return t.TransferPendingError(ctx, "hasn't received the snapshot yet")
 	}
 	t.DataTime = t.To.Image.DataTime(t.From.Image)
 	return nil

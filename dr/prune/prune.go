@@ -112,7 +112,7 @@ func (p pruner) check(ctx context.Context, v *volume.Volume) error {
 
 // checkUnused doesn't wait for long, because nothing should have a released volume open.
 func (p pruner) checkUnused(ctx context.Context, volumes []*volume.Volume) error {
-	return volume.AwaitUnusedFor(ctx, p.Runner, min(p.Timeout, volume.LateClientTimeout), volume.BothSides(volumes))
+	return volume.AwaitUnusedWithin(ctx, p.Runner, min(p.Timeout, volume.LateClientTimeout), volume.BothSides(volumes))
 }
 
 // showAndConfirm shows what is deleted, and asks.

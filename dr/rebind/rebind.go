@@ -93,7 +93,7 @@ func (b binder) findSides(ctx context.Context, c volume.Cluster) ([]*volume.Side
 				"name and -n", c.Name, name, b.Namespace))
 		}
 	}
-	slices.SortFunc(b.Volumes, func(x, y *volume.Volume) int { return strings.Compare(x.Label, y.Label) })
+	slices.SortFunc(b.Volumes, func(v, other *volume.Volume) int { return strings.Compare(v.Label, other.Label) })
 	return chosen, errors.Join(errs...)
 }
 

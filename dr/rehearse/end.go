@@ -26,41 +26,41 @@ import (
 //	                      clone, Ceph removes the snapshot that it has kept for it.
 
 // End removes the volumes of the rehearsal in the selected namespace, after the user has agreed.
-func End(ctx context.Context, o volume.Options, c volume.Cluster) volume.Report {
+func End(ctx context.Context, o volume.Options, cluster volume.Cluster) volume.Report {
 	return o.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
-		e := cleanup{r}
-		trials, err := e.findVolumes(ctx, c)
+		c := cleanup{r}
+		volumes, err := c.findVolumes(ctx, cluster)
 		if err != nil {
 			return err
 		}
-		if len(trials) == 0 {
+		if len(volumes) == 0 {
 			r.Announce("Namespace %s in %s has no rehearsal. To list all rehearsals, run volume status -A.",
-				r.Namespace, c.Name)
+				r.Namespace, cluster.Name)
 		}
-		volume.RunSteps(ctx, r, trials, e.steps())
+		volume.RunSteps(ctx, r, volumes, c.steps())
 		return nil
 	})
 }
 
 type cleanup struct{ *volume.Runner }
 
-func (e cleanup) steps() []volume.Step[*rehearsedVolume] {
+func (c cleanup) steps() []volume.Step[*rehearsedVolume] {
 	return []volume.Step[*rehearsedVolume]{
-		{Name: "check", Each: e.check},
-		{Name: "wait until unused", All: e.checkUnused},
-		{Name: "confirm", All: e.showAndConfirm},
-		{Name: "delete the objects", Each: e.deleteObjects, IsIndependent: true},
-		{Name: "wait for the removal", Each: e.checkRemoved, NeedsWrites: true, IsIndependent: true},
-		{Name: "delete the clone", Each: e.deleteClone, IsIndependent: true},
+		{Name: "check", Each: c.check},
+		{Name: "wait until unused", All: c.checkUnused},
+		{Name: "confirm", All: c.showAndConfirm},
+		{Name: "delete the objects", Each: c.deleteObjects, IsIndependent: true},
+		{Name: "wait for the removal", Each: c.checkRemoved, NeedsWrites: true, IsIndependent: true},
+		{Name: "delete the clone", Each: c.deleteClone, IsIndependent: true},
 	}
 }
 
-func (e cleanup) findVolumes(ctx context.Context, c volume.Cluster) ([]*rehearsedVolume, error) {
-	cluster := volume.ReadInventory(ctx, c, e.Namespace)
+func (c cleanup) findVolumes(ctx context.Context, in volume.Cluster) ([]*rehearsedVolume, error) {
+	cluster := volume.ReadInventory(ctx, in, c.Namespace)
 	if cluster.Err != nil {
 		return nil, cluster.Err
 	}
-	var trials []*rehearsedVolume
+	var volumes []*rehearsedVolume
 	// A pool can have been disconnected since the rehearsal began.
 	for _, pool := range cluster.Pools() {
 		records, err := rehearsalRecords(ctx, pool)
@@ -68,26 +68,26 @@ func (e cleanup) findVolumes(ctx context.Context, c volume.Cluster) ([]*rehearse
 			return nil, err
 		}
 		for key := range records {
-			if key.Namespace != e.Namespace {
+			if key.Namespace != c.Namespace {
 				continue
 			}
 			s := throwawaySide(cluster, pool.Location, key)
 			v := &volume.Volume{Pair: volume.Pair{From: cluster.EmptySide(), To: s}, Protection: volume.Exempt}
 			v.Identify(key, key.Name)
-			trials = append(trials, &rehearsedVolume{Volume: v, throwaway: s})
+			volumes = append(volumes, &rehearsedVolume{Volume: v, throwaway: s})
 		}
 	}
-	slices.SortFunc(trials, func(a, b *rehearsedVolume) int { return strings.Compare(a.Label, b.Label) })
-	for _, t := range trials {
-		e.Volumes = append(e.Volumes, t.Volume)
+	slices.SortFunc(volumes, func(a, b *rehearsedVolume) int { return strings.Compare(a.Label, b.Label) })
+	for _, v := range volumes {
+		c.Volumes = append(c.Volumes, v.Volume)
 	}
-	return trials, nil
+	return volumes, nil
 }
 
 // check refuses a clone that somebody has put to another use, or that other images depend on.
-func (e cleanup) check(ctx context.Context, t *rehearsedVolume) error {
-	s := t.throwaway
-	if to := s.PV.Spec.ClaimRef; to != nil && (to.Namespace != t.Key.Namespace || to.Name != t.Key.Name) {
+func (c cleanup) check(ctx context.Context, v *rehearsedVolume) error {
+	s := v.throwaway
+	if to := s.PV.Spec.ClaimRef; to != nil && (to.Namespace != v.Key.Namespace || to.Name != v.Key.Name) {
 		return obstacle.Refuse("its PersistentVolume %s now belongs to PVC %s/%s. If you no longer need that data, "+
 			"delete that PVC and the PersistentVolume, and run this command again", s.PV.Name, to.Namespace, to.Name)
 	}
@@ -103,54 +103,54 @@ func (e cleanup) check(ctx context.Context, t *rehearsedVolume) error {
 	return volume.CheckNoDependents(ctx, s)
 }
 
-func (e cleanup) checkUnused(ctx context.Context, trials []*rehearsedVolume) error {
-	return volume.AwaitUnused(ctx, e.Runner, volume.Destinations(trials))
+func (c cleanup) checkUnused(ctx context.Context, volumes []*rehearsedVolume) error {
+	return volume.AwaitUnused(ctx, c.Runner, volume.Destinations(volumes))
 }
 
-func (e cleanup) showAndConfirm(_ context.Context, trials []*rehearsedVolume) error {
+func (c cleanup) showAndConfirm(_ context.Context, volumes []*rehearsedVolume) error {
 	var names []string
-	for _, t := range trials {
-		names = append(names, t.Label)
+	for _, v := range volumes {
+		names = append(names, v.Label)
 	}
-	return e.RequireConfirmation(fmt.Sprintf("Delete the rehearsal's PVCs (%s) from namespace %s in %s, along with "+
+	return c.RequireConfirmation(fmt.Sprintf("Delete the rehearsal's PVCs (%s) from namespace %s in %s, along with "+
 		"everything that was written to them?",
-		strings.Join(names, ", "), e.Namespace, trials[0].throwaway.Cluster.Name))
+		strings.Join(names, ", "), c.Namespace, volumes[0].throwaway.Cluster.Name))
 }
 
-func (e cleanup) deleteObjects(ctx context.Context, t *rehearsedVolume) error {
-	s := t.throwaway
-	if err := s.DeleteClaim(ctx, e.Writer(s)); err != nil {
+func (c cleanup) deleteObjects(ctx context.Context, v *rehearsedVolume) error {
+	s := v.throwaway
+	if err := s.DeleteClaim(ctx, c.Writer(s)); err != nil {
 		return err
 	}
-	return s.DeletePV(ctx, e.Writer(s))
+	return s.DeletePV(ctx, c.Writer(s))
 }
 
-func (e cleanup) checkRemoved(ctx context.Context, t *rehearsedVolume) error {
-	if err := t.throwaway.CheckClaimGone(ctx); err != nil {
+func (c cleanup) checkRemoved(ctx context.Context, v *rehearsedVolume) error {
+	if err := v.throwaway.CheckClaimGone(ctx); err != nil {
 		return err
 	}
-	return t.throwaway.CheckDeleted(ctx)
+	return v.throwaway.CheckDeleted(ctx)
 }
 
-func (e cleanup) deleteClone(ctx context.Context, t *rehearsedVolume) error {
-	s := t.throwaway
-	ctx = e.ForLongRequest(ctx)
-	if err := e.Change(s, "delete the clone", func() error { return s.Pool().Remove(ctx, s.ImageName) }); err != nil {
+func (c cleanup) deleteClone(ctx context.Context, v *rehearsedVolume) error {
+	s := v.throwaway
+	ctx = c.ForLongRequest(ctx)
+	if err := c.Change(s, "delete the clone", func() error { return s.Pool().Remove(ctx, s.ImageName) }); err != nil {
 		return err
 	}
 	handle, err := cloneHandle(ctx, s)
 	if err != nil {
 		return err
 	}
-	err = e.Change(s, "unregister it from the CSI driver", func() error {
+	err = c.Change(s, "unregister it from the CSI driver", func() error {
 		return s.Pool().RemoveCSIRecord(ctx, handle, s.PV.Name, "")
 	})
 	if err != nil {
 		return err
 	}
-	if err := writeRehearsalRecord(ctx, e.Runner, s, "remove the record of the rehearsal", nil); err != nil {
+	if err := writeRehearsalRecord(ctx, c.Runner, s, "remove the record of the rehearsal", nil); err != nil {
 		return err
 	}
-	e.Conclude(t, "removed")
+	c.Conclude(v, "removed")
 	return nil
 }

@@ -36,19 +36,19 @@ import (
 func Start(ctx context.Context, o volume.Options, from, to volume.Cluster, into string) volume.Report {
 	return o.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
 		r.LocksBriefly = true
-		volumes, err := volume.FindPairs(ctx, r, from, to, "", volume.IsProtected)
+		selected, err := volume.FindPairs(ctx, r, from, to, "", volume.IsProtected)
 		if err != nil {
 			return err
 		}
-		h := rehearser{Runner: r, into: into, target: volume.ReadInventory(ctx, to, into)}
-		if err := h.checkTarget(ctx, volumes[0].From.Cluster); err != nil {
+		rehearsal := rehearser{Runner: r, into: into, target: volume.ReadInventory(ctx, to, into)}
+		if err := rehearsal.checkTarget(ctx, selected[0].From.Cluster); err != nil {
 			return err
 		}
-		var trials []*rehearsedVolume
-		for _, v := range volumes {
-			trials = append(trials, &rehearsedVolume{Volume: v})
+		var volumes []*rehearsedVolume
+		for _, v := range selected {
+			volumes = append(volumes, &rehearsedVolume{Volume: v})
 		}
-		volume.RunSteps(ctx, r, trials, h.steps())
+		volume.RunSteps(ctx, r, volumes, rehearsal.steps())
 		return nil
 	})
 }
@@ -74,98 +74,98 @@ type rehearsedVolume struct {
 	snapshots []rbd.Snapshot
 }
 
-func (h rehearser) steps() []volume.Step[*rehearsedVolume] {
-	needsClone := func(t *rehearsedVolume) bool { return !t.throwaway.HasPV() }
-	lock, release := volume.LockSources[*rehearsedVolume](h.Runner), volume.Unlock[*rehearsedVolume](h.Runner)
+func (r rehearser) steps() []volume.Step[*rehearsedVolume] {
+	needsClone := func(v *rehearsedVolume) bool { return !v.throwaway.HasPV() }
+	lock, release := volume.LockSources[*rehearsedVolume](r.Runner), volume.Unlock[*rehearsedVolume](r.Runner)
 	return []volume.Step[*rehearsedVolume]{
-		{Name: "read", Each: func(ctx context.Context, t *rehearsedVolume) error { return t.Inspect(ctx) }},
-		{Name: "choose the volumes", All: h.choose},
-		{Name: "check", Each: h.check},
-		{Name: "wait for the mirror", Each: h.noteWatchers, When: needsClone},
-		{Name: "wait for the nodes", Each: h.checkNodes, When: needsClone},
+		{Name: "read", Each: func(ctx context.Context, v *rehearsedVolume) error { return v.Inspect(ctx) }},
+		{Name: "choose the volumes", All: r.choose},
+		{Name: "check", Each: r.check},
+		{Name: "wait for the mirror", Each: r.noteWatchers, When: needsClone},
+		{Name: "wait for the nodes", Each: r.checkNodes, When: needsClone},
 		{Name: "lock", All: lock, When: needsClone},
-		{Name: "take a snapshot", Each: h.snapshot, When: needsClone},
+		{Name: "take a snapshot", Each: r.snapshot, When: needsClone},
 		{Name: "unlock", All: release},
-		{Name: "wait for the snapshot", Each: h.checkFirst, When: needsClone, NeedsWrites: true},
+		{Name: "wait for the snapshot", Each: r.checkFirst, When: needsClone, NeedsWrites: true},
 		{Name: "lock", All: lock, When: needsClone},
-		{Name: "take a snapshot", Each: h.snapshot, When: needsClone},
+		{Name: "take a snapshot", Each: r.snapshot, When: needsClone},
 		{Name: "unlock", All: release},
-		{Name: "clone", Each: h.clone, When: needsClone},
-		{Name: "write the objects", Each: h.writeObjects, IsIndependent: true},
+		{Name: "clone", Each: r.clone, When: needsClone},
+		{Name: "write the objects", Each: r.writeObjects, IsIndependent: true},
 	}
 }
 
 // checkTarget refuses a namespace in which a real failover needs the names of PVCs.
-func (h rehearser) checkTarget(ctx context.Context, source *volume.Inventory) error {
-	if h.target.Err != nil {
-		return h.target.Err
+func (r rehearser) checkTarget(ctx context.Context, source *volume.Inventory) error {
+	if r.target.Err != nil {
+		return r.target.Err
 	}
-	_, inUse := volume.ProtectedClaims(source, h.target)
+	_, inUse := volume.ProtectedClaims(source, r.target)
 	// A user who may not list namespaces does without the check of the labels.
-	namespace, _ := h.target.Namespace(ctx, h.into)
-	if h.into == h.Namespace || inUse.Has(h.into) || pvc.AcceptsStandby(namespace) {
+	namespace, _ := r.target.Namespace(ctx, r.into)
+	if r.into == r.Namespace || inUse.Has(r.into) || pvc.AcceptsStandby(namespace) {
 		return obstacle.Refuse("namespace %s has protected volumes, or is labeled for them. Create a new namespace in "+
-			"%s for the rehearsal, and name it with --into", h.into, h.target.Name)
+			"%s for the rehearsal, and name it with --into", r.into, r.target.Name)
 	}
 	return nil
 }
 
 // choose leaves out what a forced failover would leave out, and names it.
-func (h rehearser) choose(_ context.Context, trials []*rehearsedVolume) error {
-	for _, v := range h.Volumes {
+func (r rehearser) choose(_ context.Context, volumes []*rehearsedVolume) error {
+	for _, v := range r.Volumes {
 		if v.LacksCopy && v.From.HasClaim() {
 			v.IsSkipped, v.Conclusion = true, v.Reason.Error()
-			h.WarnOf(v, "it has no copy, so neither the rehearsal nor a failover gets its data: %v", v.Reason)
+			r.WarnOf(v, "it has no copy, so neither the rehearsal nor a failover gets its data: %v", v.Reason)
 		}
 	}
-	for _, t := range trials {
-		if t.Release = t.FindRelease(time.Now()); t.Release != nil {
-			h.Skip(t, "%s", t.DescribeRelease())
+	for _, v := range volumes {
+		if v.Release = v.FindRelease(time.Now()); v.Release != nil {
+			r.Skip(v, "%s", v.DescribeRelease())
 		}
 	}
-	if !slices.ContainsFunc(trials, (*rehearsedVolume).IsActive) {
+	if !slices.ContainsFunc(volumes, (*rehearsedVolume).IsActive) {
 		return obstacle.Refuse("all selected volumes are released, so there is nothing to rehearse")
 	}
 	return nil
 }
 
 // check refuses a volume that can't be cloned or whose PVC can't be created, and builds its objects.
-func (h rehearser) check(ctx context.Context, t *rehearsedVolume) error {
-	if err := errors.Join(t.From.CheckMirrored(), t.To.CheckMirrored(), t.CheckNotSplit()); err != nil {
+func (r rehearser) check(ctx context.Context, v *rehearsedVolume) error {
+	if err := errors.Join(v.From.CheckMirrored(), v.To.CheckMirrored(), v.CheckNotSplit()); err != nil {
 		return err
 	}
-	err := errors.Join(t.From.CheckSource(), checkCanClone(ctx, t.To), volume.CheckUsable(ctx, t.To, t.From))
+	err := errors.Join(v.From.CheckSource(), checkCanClone(ctx, v.To), volume.CheckUsable(ctx, v.To, v.From))
 	if err != nil {
 		return err
 	}
-	key := types.NamespacedName{Namespace: h.into, Name: t.Key.Name}
-	records, err := rehearsalRecords(ctx, t.To)
+	key := types.NamespacedName{Namespace: r.into, Name: v.Key.Name}
+	records, err := rehearsalRecords(ctx, v.To)
 	if err != nil {
 		return err
 	}
 	var isKnown bool
-	if t.record, isKnown = records[key]; !isKnown {
-		t.record = rehearsalRecord{Source: h.Namespace, Began: time.Now().UTC().Truncate(time.Second)}
+	if v.record, isKnown = records[key]; !isKnown {
+		v.record = rehearsalRecord{Source: r.Namespace, Began: time.Now().UTC().Truncate(time.Second)}
 	}
-	s := throwawaySide(h.target, t.To.Location, key)
-	s.Owner, t.throwaway = t.Volume, s
-	if h.target.Claims[key] != nil && !s.HasClaim() || t.record.Source != h.Namespace {
+	s := throwawaySide(r.target, v.To.Location, key)
+	s.Owner, v.throwaway = v.Volume, s
+	if r.target.Claims[key] != nil && !s.HasClaim() || v.record.Source != r.Namespace {
 		return obstacle.Refuse("namespace %s in %s already has a PVC of this name, which a rehearsal never changes. "+
-			"Choose another namespace with --into", h.into, h.target.Name)
+			"Choose another namespace with --into", r.into, r.target.Name)
 	}
 	if !s.HasClaim() {
-		s.Claim = pvc.RehearsalClaim(&t.From.Volume, h.into, s.PV.Name)
+		s.Claim = pvc.RehearsalClaim(&v.From.Volume, r.into, s.PV.Name)
 	}
 	if !s.HasPV() {
 		at := pvc.Copy{Image: s.ImageName}
-		if _, isProvisioned := volume.HandleOf(t.To.PV); isProvisioned {
+		if _, isProvisioned := volume.HandleOf(v.To.PV); isProvisioned {
 			handle, err := cloneHandle(ctx, s)
 			if err != nil {
 				return err
 			}
 			at.Handle = handle.String()
 		}
-		s.PV = pvc.RehearsalPV(&t.From.Volume, &t.To.Volume, s.Claim, at)
+		s.PV = pvc.RehearsalPV(&v.From.Volume, &v.To.Volume, s.Claim, at)
 	}
 	return s.CheckClaimable(ctx)
 }
@@ -188,58 +188,58 @@ func mirrorWatchers(ctx context.Context, s *volume.Side) ([]rbd.Client, error) {
 }
 
 // noteWatchers returns a pending error until rbd-mirror has the copy open.
-func (h rehearser) noteWatchers(ctx context.Context, t *rehearsedVolume) error {
+func (r rehearser) noteWatchers(ctx context.Context, v *rehearsedVolume) error {
 	var err error
-	if t.watchers, err = mirrorWatchers(ctx, t.To); err != nil {
+	if v.watchers, err = mirrorWatchers(ctx, v.To); err != nil {
 		return err
 	}
-	if len(t.watchers) == 0 {
-		return t.AwaitsTransfer(ctx, "isn't receiving the volume")
+	if len(v.watchers) == 0 {
+		return v.TransferPendingError(ctx, "isn't receiving the volume")
 	}
 	return nil
 }
 
 // checkNodes waits for a node that is away before the command locks, so that it doesn't hold up a failover meanwhile.
-func (h rehearser) checkNodes(ctx context.Context, t *rehearsedVolume) error {
-	_, err := volume.CheckNodesReady(ctx, t.From)
+func (r rehearser) checkNodes(ctx context.Context, v *rehearsedVolume) error {
+	_, err := volume.CheckNodesReady(ctx, v.From)
 	return err
 }
 
 // checkStillMirrored reads both images, and refuses a volume that a failover has moved in the meantime.
-func (t *rehearsedVolume) checkStillMirrored(ctx context.Context) error {
-	if err := t.Refresh(ctx); err != nil {
+func (v *rehearsedVolume) checkStillMirrored(ctx context.Context) error {
+	if err := v.Refresh(ctx); err != nil {
 		return err
 	}
-	if t.To.Image.IsPrimary() || t.To.Image.Newest().IsOrphan() || !t.From.Image.IsPrimary() {
+	if v.To.Image.IsPrimary() || v.To.Image.Newest().IsOrphan() || !v.From.Image.IsPrimary() {
 		return obstacle.Refuse("a failover has begun, so it isn't rehearsed")
 	}
 	return nil
 }
 
 // snapshot never waits, because the command has the lock.
-func (h rehearser) snapshot(ctx context.Context, t *rehearsedVolume) error {
-	if err := t.checkStillMirrored(ctx); err != nil {
+func (r rehearser) snapshot(ctx context.Context, v *rehearsedVolume) error {
+	if err := v.checkStillMirrored(ctx); err != nil {
 		return err
 	}
-	err := volume.SnapshotWhileInUse(ctx, h.Runner, t.Volume)
+	err := volume.SnapshotWhileInUse(ctx, r.Runner, v.Volume)
 	if obstacle.IsPending(err) {
 		return obstacle.Refuse("%v. Run this command again when it is", err)
 	}
-	t.snapshots = append(t.snapshots, t.From.Image.Newest())
+	v.snapshots = append(v.snapshots, v.From.Image.Newest())
 	return err
 }
 
-func (h rehearser) checkFirst(ctx context.Context, t *rehearsedVolume) error {
-	return t.checkReceived(ctx, t.snapshots[0].ID)
+func (r rehearser) checkFirst(ctx context.Context, v *rehearsedVolume) error {
+	return v.checkReceived(ctx, v.snapshots[0].ID)
 }
 
 // checkReceived returns a pending error until the copy has the snapshot with this ID, or a newer one.
-func (t *rehearsedVolume) checkReceived(ctx context.Context, id uint64) error {
-	if err := t.checkStillMirrored(ctx); err != nil {
+func (v *rehearsedVolume) checkReceived(ctx context.Context, id uint64) error {
+	if err := v.checkStillMirrored(ctx); err != nil {
 		return err
 	}
-	if !t.To.Image.HasReceived(id) {
-		return t.AwaitsTransfer(ctx, "hasn't received the snapshot yet")
+	if !v.To.Image.HasReceived(id) {
+		return v.TransferPendingError(ctx, "hasn't received the snapshot yet")
 	}
 	return nil
 }
@@ -247,18 +247,18 @@ func (t *rehearsedVolume) checkReceived(ctx context.Context, id uint64) error {
 // clone waits for the second snapshot, and clones its copy or that of a newer one. An older one won't do, even if it
 // was taken after the first, because the first may never arrive when the mirror is behind
 // (findings/rbd-drops-the-second-newest-mirror-snapshot.sh).
-func (h rehearser) clone(ctx context.Context, t *rehearsedVolume) error {
-	if err := t.checkReceived(ctx, t.snapshots[1].ID); err != nil && !h.DryRun {
+func (r rehearser) clone(ctx context.Context, v *rehearsedVolume) error {
+	if err := v.checkReceived(ctx, v.snapshots[1].ID); err != nil && !r.DryRun {
 		return err
 	}
-	s := t.throwaway
-	t.record.Data = time.Time{}
-	if err := writeRehearsalRecord(ctx, h.Runner, s, "record the rehearsal", &t.record); err != nil {
+	s := v.throwaway
+	v.record.Data = time.Time{}
+	if err := writeRehearsalRecord(ctx, r.Runner, s, "record the rehearsal", &v.record); err != nil {
 		return err
 	}
-	snapshot, _ := t.To.Image.NewestComplete()
-	err := h.Change(s, "clone the copy", func() error {
-		return s.Pool().Clone(ctx, t.To.ImageName, snapshot.ID, s.ImageName)
+	snapshot, _ := v.To.Image.NewestComplete()
+	err := r.Change(s, "clone the copy", func() error {
+		return s.Pool().Clone(ctx, v.To.ImageName, snapshot.ID, s.ImageName)
 	})
 	switch {
 	case rbd.HasNumber(err, rbd.NotFound):
@@ -266,43 +266,43 @@ func (h rehearser) clone(ctx context.Context, t *rehearsedVolume) error {
 	case rbd.HasNumber(err, rbd.Unsupported):
 		refusal := obstacle.Refuse("Ceph in %s can't clone its copy. That needs the image feature layering, and Ceph "+
 			"%d or later", s.Cluster.Name, rbd.FirstCloningRelease)
-		return errors.Join(refusal, writeRehearsalRecord(ctx, h.Runner, s, "remove the record of the rehearsal", nil))
-	case err != nil || h.DryRun:
+		return errors.Join(refusal, writeRehearsalRecord(ctx, r.Runner, s, "remove the record of the rehearsal", nil))
+	case err != nil || r.DryRun:
 		return err
 	}
 	// If rbd-mirror opens the image again early in a transfer, it replaces the snapshot of that transfer with one that
 	// already has a part of the new data.
-	watchers, err := mirrorWatchers(ctx, t.To)
+	watchers, err := mirrorWatchers(ctx, v.To)
 	if err != nil {
 		return err
 	}
-	if !slices.ContainsFunc(watchers, func(c rbd.Client) bool { return slices.Contains(t.watchers, c) }) {
+	if !slices.ContainsFunc(watchers, func(c rbd.Client) bool { return slices.Contains(v.watchers, c) }) {
 		return obstacle.Refuse("rbd-mirror in %s has restarted in the meantime, so the snapshot may be half-copied. "+
 			"Run this command again", s.Cluster.Name)
 	}
-	t.record.Data = rbd.ParseTime(t.snapshots[0].Timestamp)
-	return writeRehearsalRecord(ctx, h.Runner, s, "record the data's timestamp", &t.record)
+	v.record.Data = rbd.ParseTime(v.snapshots[0].Timestamp)
+	return writeRehearsalRecord(ctx, r.Runner, s, "record the data's timestamp", &v.record)
 }
 
-func (h rehearser) writeObjects(ctx context.Context, t *rehearsedVolume) error {
-	s, wasCloned := t.throwaway, len(t.snapshots) > 0
-	if err := volume.WritePV(ctx, h.Runner, s, nil); err != nil {
+func (r rehearser) writeObjects(ctx context.Context, v *rehearsedVolume) error {
+	s, wasCloned := v.throwaway, len(v.snapshots) > 0
+	if err := volume.WritePV(ctx, r.Runner, s, nil); err != nil {
 		return err
 	}
-	if err := s.WriteClaim(ctx, h.Writer(s)); err != nil || h.DryRun {
+	if err := s.WriteClaim(ctx, r.Writer(s)); err != nil || r.DryRun {
 		return err
 	}
-	t.DataTime = &rbd.DataTime{Time: t.record.Data}
+	v.DataTime = &rbd.DataTime{Time: v.record.Data}
 	if !wasCloned {
-		h.WarnOf(t, "it keeps its clone from an earlier run, with what has been written to it since. That may "+
+		r.WarnOf(v, "it keeps its clone from an earlier run, with what has been written to it since. That may "+
 			"not fit together with volumes that are cloned now. For new data, end the rehearsal first")
 	}
 	// Only a known difference is worth a warning here, because nothing depends on a rehearsal.
-	if last, _ := volume.LastVerification(ctx, t.From, t.To); last != nil && last.Result == volume.Different {
-		h.WarnOf(t, "the copy differed from its original when it was verified at %s. Run volume verify",
+	if last, _ := volume.LastVerification(ctx, v.From, v.To); last != nil && last.Result == volume.Different {
+		r.WarnOf(v, "the copy differed from its original when it was verified at %s. Run volume verify",
 			last.Time.Format(time.RFC3339))
 	}
-	h.Say(t, "PVC %s/%s in %s has the data as of %s", h.into, s.Claim.Name, s.Cluster.Name, t.DataTime)
-	t.Conclusion = "ready for the rehearsal"
+	r.Say(v, "PVC %s/%s in %s has the data as of %s", r.into, s.Claim.Name, s.Cluster.Name, v.DataTime)
+	v.Conclusion = "ready for the rehearsal"
 	return nil
 }

@@ -44,11 +44,11 @@ func Run(ctx context.Context, o volume.Options, kept, discarded volume.Cluster, 
 		if err != nil {
 			return err
 		}
-		var replacements []*replacement
+		var tasks []*task
 		for _, v := range volumes {
-			replacements = append(replacements, &replacement{Volume: v})
+			tasks = append(tasks, &task{Volume: v})
 		}
-		volume.RunSteps(ctx, r, replacements, resyncer{r, isPermanent}.steps())
+		volume.RunSteps(ctx, r, tasks, resyncer{r, isPermanent}.steps())
 		return nil
 	})
 }
@@ -59,10 +59,10 @@ type resyncer struct {
 	isPermanent bool
 }
 
-func (r resyncer) steps() []volume.Step[*replacement] {
-	hasDiverged := func(x *replacement) bool { return x.discardedID != "" }
-	return []volume.Step[*replacement]{
-		{Name: "lock", All: volume.LockBothSides[*replacement](r.Runner)},
+func (r resyncer) steps() []volume.Step[*task] {
+	hasDiverged := func(t *task) bool { return t.discardedID != "" }
+	return []volume.Step[*task]{
+		{Name: "lock", All: volume.LockBothSides[*task](r.Runner)},
 		{Name: "read", Each: r.read},
 		{Name: "choose the volumes", All: r.skipNonPrimaries},
 		{Name: "check", Each: r.check},
@@ -76,8 +76,8 @@ func (r resyncer) steps() []volume.Step[*replacement] {
 	}
 }
 
-// replacement is the resync of one volume. Its side from is kept, and its side to is discarded.
-type replacement struct {
+// task is the resync of one volume. Its side from is kept, and its side to is discarded.
+type task struct {
 	*volume.Volume
 
 	// discardedID is the ID of the image that is discarded. It is empty if the image hasn't diverged.
@@ -89,21 +89,21 @@ type replacement struct {
 	needed int64
 }
 
-func (r resyncer) read(ctx context.Context, x *replacement) error {
-	return volume.OpenPair(ctx, r.Runner, x.Pair)
+func (r resyncer) read(ctx context.Context, t *task) error {
+	return volume.OpenPair(ctx, r.Runner, t.Pair)
 }
 
 // skipNonPrimaries skips the volumes that aren't primary in the cluster that is kept. It fails if none remains.
-func (r resyncer) skipNonPrimaries(_ context.Context, replacements []*replacement) error {
-	kept, isSplit := replacements[0].From.Cluster.Name, false
-	for _, x := range replacements {
-		if !x.From.Image.IsPrimary() {
-			r.Skip(x, "it is not primary in %s", kept)
-			isSplit = isSplit || x.CheckNotSplit() != nil
+func (r resyncer) skipNonPrimaries(_ context.Context, tasks []*task) error {
+	kept, isSplit := tasks[0].From.Cluster.Name, false
+	for _, t := range tasks {
+		if !t.From.Image.IsPrimary() {
+			r.Skip(t, "it is not primary in %s", kept)
+			isSplit = isSplit || t.CheckNotSplit() != nil
 		}
 	}
 	switch {
-	case slices.ContainsFunc(replacements, (*replacement).IsActive):
+	case slices.ContainsFunc(tasks, (*task).IsActive):
 		return nil
 	case isSplit:
 		return obstacle.Refuse("these volumes are not primary in %s, so nothing is discarded. To keep that cluster's "+
@@ -113,25 +113,25 @@ func (r resyncer) skipNonPrimaries(_ context.Context, replacements []*replacemen
 }
 
 // check refuses a volume that can't be mirrored from the cluster that is kept, and decides whether to discard it.
-func (r resyncer) check(ctx context.Context, x *replacement) error {
-	if x.HasDiverged() {
-		x.discardedID = x.To.Image.ID
+func (r resyncer) check(ctx context.Context, t *task) error {
+	if t.HasDiverged() {
+		t.discardedID = t.To.Image.ID
 	}
-	return errors.Join(x.From.CheckMirrored(), x.From.CheckWritable(), volume.CheckPools(ctx, x.Pair))
+	return errors.Join(t.From.CheckMirrored(), t.From.CheckWritable(), volume.CheckPools(ctx, t.Pair))
 }
 
-// checkDiscard refuses images that are in use, that couldn't be recovered, or whose replacements wouldn't fit.
-func (r resyncer) checkDiscard(ctx context.Context, replacements []*replacement) error {
-	if err := volume.AwaitUnused(ctx, r.Runner, volume.Destinations(replacements)); err != nil {
+// checkDiscard refuses images that are in use, that couldn't be recovered, or whose new copies wouldn't fit.
+func (r resyncer) checkDiscard(ctx context.Context, tasks []*task) error {
+	if err := volume.AwaitUnused(ctx, r.Runner, volume.Destinations(tasks)); err != nil {
 		return err
 	}
-	err := volume.ForEach(replacements, func(x *replacement) error {
-		if err := x.measure(r.ForLongRequest(ctx)); err != nil {
+	err := volume.ForEach(tasks, func(t *task) error {
+		if err := t.measure(r.ForLongRequest(ctx)); err != nil {
 			return err
 		}
-		if x.delay.Seconds == 0 && !r.isPermanent {
+		if t.delay.Seconds == 0 && !r.isPermanent {
 			return obstacle.Refuse("Ceph in %s would delete its image at once, because %s is 0 for pool %s. Set a "+
-				"delay (%s), or add --permanently", x.To.Cluster.Name, rbd.DeleteDelayOption, x.To.PoolName,
+				"delay (%s), or add --permanently", t.To.Cluster.Name, rbd.DeleteDelayOption, t.To.PoolName,
 				volume.TrashPage)
 		}
 		return nil
@@ -139,30 +139,30 @@ func (r resyncer) checkDiscard(ctx context.Context, replacements []*replacement)
 	if err != nil {
 		return err
 	}
-	return checkSpace(replacements, unfinishedResyncs(replacements))
+	return checkSpace(tasks, unfinishedResyncs(tasks))
 }
 
 // measure reads the delete delay and the sizes.
-func (x *replacement) measure(ctx context.Context) error {
+func (t *task) measure(ctx context.Context) error {
 	var err error
-	if x.delay, err = x.To.Pool().DeleteDelay(ctx, x.To.OpenName()); err != nil {
-		return x.To.Cluster.Unreadable("read "+rbd.DeleteDelayOption, err)
+	if t.delay, err = t.To.Pool().DeleteDelay(ctx, t.To.OpenName()); err != nil {
+		return t.To.Cluster.Unreadable("read "+rbd.DeleteDelayOption, err)
 	}
-	if x.old, err = x.To.Pool().Space(ctx, x.To.OpenName()); err != nil {
-		return x.To.Cluster.Unreadable("read the free space", err)
+	if t.old, err = t.To.Pool().Space(ctx, t.To.OpenName()); err != nil {
+		return t.To.Cluster.Unreadable("read the free space", err)
 	}
-	kept, err := x.From.Pool().Space(ctx, x.From.OpenName())
-	x.needed = kept.Used
-	return x.From.Cluster.Unreadable("read the size of the image", err)
+	kept, err := t.From.Pool().Space(ctx, t.From.OpenName())
+	t.needed = kept.Used
+	return t.From.Cluster.Unreadable("read the size of the image", err)
 }
 
 // unfinishedResyncs returns how many bytes earlier resyncs of other volumes may still take, for each Rook namespace.
-func unfinishedResyncs(replacements []*replacement) map[string]int64 {
-	cluster, sizes := replacements[0].To.Cluster, map[string]int64{}
+func unfinishedResyncs(tasks []*task) map[string]int64 {
+	cluster, sizes := tasks[0].To.Cluster, map[string]int64{}
 	for i := range cluster.Volumes {
 		s, _ := cluster.SideOf(&cluster.Volumes[i])
-		isSelected := slices.ContainsFunc(replacements,
-			func(x *replacement) bool { return x.To.Location == s.Location })
+		isSelected := slices.ContainsFunc(tasks,
+			func(t *task) bool { return t.To.Location == s.Location })
 		if !isSelected && s.PV.Annotations[v1alpha1.DiscardedImageAnnotation] != "" {
 			sizes[s.RookNamespace] += s.PV.Spec.Capacity.Storage().Value()
 		}
@@ -170,20 +170,20 @@ func unfinishedResyncs(replacements []*replacement) map[string]int64 {
 	return sizes
 }
 
-// checkSpace refuses replacements that don't fit beside the unfinished resyncs.
-func checkSpace(replacements []*replacement, unfinished map[string]int64) error {
+// checkSpace refuses new copies that don't fit beside the unfinished resyncs.
+func checkSpace(tasks []*task, unfinished map[string]int64) error {
 	byCluster := map[string]volume.Demands{}
-	for _, x := range replacements {
-		cluster, size := x.To.RookNamespace, x.needed
-		if x.delay.Seconds == 0 {
-			size = max(0, size-x.old.Used)
+	for _, t := range tasks {
+		cluster, size := t.To.RookNamespace, t.needed
+		if t.delay.Seconds == 0 {
+			size = max(0, size-t.old.Used)
 		}
-		byCluster[cluster] = append(byCluster[cluster], volume.Demand{Size: size, Free: x.old.Available})
-		demands := append(volume.Demands{{Size: unfinished[cluster], Free: x.old.Available}}, byCluster[cluster]...)
+		byCluster[cluster] = append(byCluster[cluster], volume.Demand{Size: size, Free: t.old.Available})
+		demands := append(volume.Demands{{Size: unfinished[cluster], Free: t.old.Available}}, byCluster[cluster]...)
 		if !demands.Fit() {
 			return obstacle.Refuse("the new copies need at least %s in %s, including those of unfinished resyncs, and "+
 				"pool %s has only %s free. Nothing was discarded (%s)", volume.FormatBytes(demands.Size()),
-				x.To.Cluster.Name, x.old.DataPool, volume.FormatBytes(x.old.Available),
+				t.To.Cluster.Name, t.old.DataPool, volume.FormatBytes(t.old.Available),
 				advice.Docs+"use/disaster-special-cases.md#if-the-pool-is-too-small")
 		}
 	}
@@ -191,29 +191,29 @@ func checkSpace(replacements []*replacement, unfinished map[string]int64) error 
 }
 
 // showAndConfirm shows what is lost, and asks.
-func (r resyncer) showAndConfirm(_ context.Context, replacements []*replacement) error {
-	cluster := replacements[0].To.Cluster.Name
-	for _, x := range replacements {
-		if at, tookOver := x.TookOver(); tookOver {
-			r.WarnOf(x, "%s took it over by force at %s, so it probably has the newer data. Check --discard",
+func (r resyncer) showAndConfirm(_ context.Context, tasks []*task) error {
+	cluster := tasks[0].To.Cluster.Name
+	for _, t := range tasks {
+		if at, tookOver := t.TookOver(); tookOver {
+			r.WarnOf(t, "%s took it over by force at %s, so it probably has the newer data. Check --discard",
 				cluster, at.Format(time.RFC3339))
 		}
-		r.Say(x, "%s will discard its image %s (ID %s), including all writes that never reached %s. %s",
-			cluster, x.To.Spec(), x.To.Image.ID, x.From.Cluster.Name, volume.DescribeDeleteDelay(x.delay, time.Now()))
+		r.Say(t, "%s will discard its image %s (ID %s), including all writes that never reached %s. %s",
+			cluster, t.To.Spec(), t.To.Image.ID, t.From.Cluster.Name, volume.DescribeTrashRetention(t.delay, time.Now()))
 	}
 	return r.RequireConfirmation("Discard these images in " + cluster + "?")
 }
 
 // discard asks Ceph to replace the image, if the other image is still primary after the question.
-func (r resyncer) discard(ctx context.Context, x *replacement) error {
-	keptID := x.From.Image.ID
-	if err := x.From.ReadImage(ctx); err != nil {
+func (r resyncer) discard(ctx context.Context, t *task) error {
+	keptID := t.From.Image.ID
+	if err := t.From.ReadImage(ctx); err != nil {
 		return err
 	}
-	if !x.From.Image.IsPrimary() || x.From.Image.ID != keptID {
-		return obstacle.Refuse("it is no longer primary in %s, so it is not discarded", x.From.Cluster.Name)
+	if !t.From.Image.IsPrimary() || t.From.Image.ID != keptID {
+		return obstacle.Refuse("it is no longer primary in %s, so it is not discarded", t.From.Cluster.Name)
 	}
-	s := x.To
+	s := t.To
 	if s.HasPV() {
 		// This has to come before the demotion, whose snapshot looks like recent data to a forced failover.
 		record := volume.Encode(volume.DiscardRecord{ImageID: s.Image.ID, Snapshot: s.Image.Newest().ID})
@@ -238,39 +238,39 @@ func (r resyncer) discard(ctx context.Context, x *replacement) error {
 
 // snapshot takes the snapshot for which checkCopy waits. Ceph copies the oldest snapshot first, and that one can be as
 // old as the failover.
-func (r resyncer) snapshot(ctx context.Context, x *replacement) error {
+func (r resyncer) snapshot(ctx context.Context, t *task) error {
 	// The forced failover can have been interrupted before it added the schedule.
-	if err := volume.EnsureSchedule(ctx, r.Runner, x.From, volume.IntervalToKeep(ctx, x.Pair)); err != nil {
+	if err := volume.EnsureSchedule(ctx, r.Runner, t.From, volume.IntervalToKeep(ctx, t.Pair)); err != nil {
 		return err
 	}
-	return volume.TakeSnapshot(ctx, r.Runner, x.From)
+	return volume.TakeSnapshot(ctx, r.Runner, t.From)
 }
 
 // checkCopy returns a pending error until a new image has received the snapshot.
-func (r resyncer) checkCopy(ctx context.Context, x *replacement) error {
-	if err := x.To.ReadImage(ctx); err != nil {
+func (r resyncer) checkCopy(ctx context.Context, t *task) error {
+	if err := t.To.ReadImage(ctx); err != nil {
 		return err
 	}
 	// The report can still be that of the old image, and would stop a failover.
-	if i := x.To.Image; i.ID == x.discardedID || !x.HasArrived() || i.Report.State != rbd.Replaying {
-		return x.AwaitsTransfer(ctx, "hasn't confirmed a complete copy yet")
+	if i := t.To.Image; i.ID == t.discardedID || !t.HasArrived() || i.Report.State != rbd.Replaying {
+		return t.TransferPendingError(ctx, "hasn't confirmed a complete copy yet")
 	}
-	x.DataTime = x.To.Image.DataTime(x.From.Image)
-	r.Conclude(x, "protected: %s has a complete copy", x.To.Cluster.Name)
+	t.DataTime = t.To.Image.DataTime(t.From.Image)
+	r.Conclude(t, "protected: %s has a complete copy", t.To.Cluster.Name)
 	return nil
 }
 
 // clearRecords removes the annotation and the last verification of the discarded image. It also records that the peer
 // of a forced failover has been replaced, so that HasOverruled doesn't have to rely on the clocks of both clusters.
-func (r resyncer) clearRecords(ctx context.Context, x *replacement) error {
-	err := errors.Join(volume.RemoveAnnotation(ctx, r.Runner, x.To, v1alpha1.DiscardedImageAnnotation),
-		volume.ForgetVerification(ctx, r.Runner, x.To, x.Sides()...),
-		volume.ForgetVerification(ctx, r.Runner, x.From, x.Sides()...))
-	record := x.From.LastForcedFailover()
+func (r resyncer) clearRecords(ctx context.Context, t *task) error {
+	err := errors.Join(volume.RemoveAnnotation(ctx, r.Runner, t.To, v1alpha1.DiscardedImageAnnotation),
+		volume.ForgetVerification(ctx, r.Runner, t.To, t.Sides()...),
+		volume.ForgetVerification(ctx, r.Runner, t.From, t.Sides()...))
+	record := t.From.LastForcedFailover()
 	if record == nil || record.PeerDemoted.IsZero() {
 		return err
 	}
 	record.PeerDemoted = time.Time{}
 	annotations := map[string]string{v1alpha1.ForcedFailoverAnnotation: volume.Encode(record)}
-	return errors.Join(err, volume.WritePV(ctx, r.Runner, x.From, annotations))
+	return errors.Join(err, volume.WritePV(ctx, r.Runner, t.From, annotations))
 }

@@ -10,13 +10,13 @@ import (
 )
 
 func TestPoolsOfOneCephClusterShareTheirSpace(t *testing.T) {
-	var replacements []*replacement
+	var tasks []*task
 	for _, pool := range []string{"first", "second"} {
-		require.NoError(t, checkSpace(replacements, map[string]int64{}))
-		replacements = append(replacements, &replacement{
+		require.NoError(t, checkSpace(tasks, map[string]int64{}))
+		tasks = append(tasks, &task{
 			Volume: &volume.Volume{Pair: volume.Pair{To: volume.NewInventory(volume.Cluster{}).EmptySide()}},
 			delay:  rbd.DeleteDelay{Seconds: 1}, old: rbd.Space{DataPool: pool, Available: 100 << 30}, needed: 80 << 30,
 		})
 	}
-	require.ErrorContains(t, checkSpace(replacements, map[string]int64{}), "at least 160Gi")
+	require.ErrorContains(t, checkSpace(tasks, map[string]int64{}), "at least 160Gi")
 }

@@ -53,8 +53,8 @@ func WarnOfSharedPods(ctx context.Context, r *volume.Runner, sides []*volume.Sid
 func WarnOfUserIDs[V volume.Item](ctx context.Context, r *volume.Runner, volumes []V) {
 	var warnings []advice.Warning
 	warned := sets.New[string]()
-	for _, member := range volumes {
-		v, name := member.GetVolume(), member.GetVolume().Key.Namespace
+	for _, item := range volumes {
+		v, name := item.GetVolume(), item.GetVolume().Key.Namespace
 		if warned.Has(name) || v.From.Cluster.Err != nil || v.To.Cluster.Err != nil {
 			continue
 		}

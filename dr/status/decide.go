@@ -139,7 +139,7 @@ func (s *Status) noteData(c Copy) {
 	s.CopyIn = c.Cluster
 	s.Copy = at
 	if at.ClockAheadSeconds > 0 {
-		s.Warnings = append(s.Warnings, volume.DescribeClock(*at, c.Cluster))
+		s.Warnings = append(s.Warnings, volume.DescribeClockSkew(*at, c.Cluster))
 	}
 }
 

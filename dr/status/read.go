@@ -120,7 +120,7 @@ func findChecks(
 	}
 	runsHere := func(rehearsal rehearse.Rehearsal) bool { return rehearsal.Namespace == r.Namespace }
 	if len(checks) == 0 && !slices.ContainsFunc(report.Rehearsals, runsHere) {
-		return nil, errors.Join(volume.ErrNothingSelected(r, found, "PVC in a mirrored pool"), first.Err, second.Err)
+		return nil, errors.Join(volume.NothingSelectedError(r, found, "PVC in a mirrored pool"), first.Err, second.Err)
 	}
 	risk.WarnOfUntestedReleases(ctx, r, first, second)
 	return checks, nil
@@ -332,12 +332,12 @@ func (c *check) checkCopy(ctx context.Context, p volume.Pair) {
 	delay, err := volume.Once(s, "delete delay of "+s.PoolName,
 		func() (rbd.DeleteDelay, error) { return s.Pool().DeleteDelay(ctx, "") })
 	if c.add(s.Cluster.Unreadable("read "+rbd.DeleteDelayOption, err)) && delay.Seconds == 0 {
-		risk := fmt.Sprintf("Ceph deletes the copy in %s together with its original, because %s is 0 for pool %s",
+		danger := fmt.Sprintf("Ceph deletes the copy in %s together with its original, because %s is 0 for pool %s",
 			s.Cluster.Name, rbd.DeleteDelayOption, s.PoolName)
 		if delay.IsSet {
-			c.addWarning("%s", risk)
+			c.addWarning("%s", danger)
 		} else {
-			c.addProblem("%s: run connect, which sets it", risk)
+			c.addProblem("%s: run connect, which sets it", danger)
 		}
 	}
 	c.facts.Copies = append(c.facts.Copies, Copy{Cluster: s.Cluster.Name, Image: s.Image, Original: p.From.Image})

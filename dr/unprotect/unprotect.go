@@ -50,26 +50,26 @@ func Run(ctx context.Context, o volume.Options, a, b volume.Cluster) volume.Repo
 
 type Remover struct{ *volume.Runner }
 
-func (u Remover) steps() []volume.Step[*volume.Volume] {
+func (r Remover) steps() []volume.Step[*volume.Volume] {
 	return []volume.Step[*volume.Volume]{
-		{Name: "lock", All: volume.LockBothSides[*volume.Volume](u.Runner)},
-		{Name: "read", Each: u.Read},
-		{Name: "check", Each: u.Check},
-		{Name: "check the labels", Each: u.checkLabels},
-		{Name: "wait until unused", All: u.awaitCopiesUnused},
-		{Name: "wait for the mirror", Each: u.CheckFollows},
-		{Name: "confirm", All: u.showAndConfirm},
-		{Name: "check again", All: u.checkAgain},
-		{Name: "delete the objects", Each: u.DeleteObjects},
-		{Name: "end mirroring", Each: u.EndMirroring},
-		{Name: "wait for the removal", Each: u.CheckRemoved, NeedsWrites: true, IsIndependent: true},
-		{Name: "unmark the PV", Each: u.unmark, IsIndependent: true},
+		{Name: "lock", All: volume.LockBothSides[*volume.Volume](r.Runner)},
+		{Name: "read", Each: r.Read},
+		{Name: "check", Each: r.Check},
+		{Name: "check the labels", Each: r.checkLabels},
+		{Name: "wait until unused", All: r.awaitCopiesUnused},
+		{Name: "wait for the mirror", Each: r.CheckFollows},
+		{Name: "confirm", All: r.showAndConfirm},
+		{Name: "check again", All: r.checkAgain},
+		{Name: "delete the objects", Each: r.DeleteObjects},
+		{Name: "end mirroring", Each: r.EndMirroring},
+		{Name: "wait for the removal", Each: r.CheckRemoved, NeedsWrites: true, IsIndependent: true},
+		{Name: "unmark the PV", Each: r.unmark, IsIndependent: true},
 	}
 }
 
 // Read reads both images, and orders the sides so that from is kept and to is removed.
-func (u Remover) Read(ctx context.Context, v *volume.Volume) error {
-	if err := errors.Join(volume.Open(ctx, u.Runner, v.From), volume.Open(ctx, u.Runner, v.To)); err != nil {
+func (r Remover) Read(ctx context.Context, v *volume.Volume) error {
+	if err := errors.Join(volume.Open(ctx, r.Runner, v.From), volume.Open(ctx, r.Runner, v.To)); err != nil {
 		return err
 	}
 	if v.To.Image.IsWritable() && !v.From.Image.IsWritable() {
@@ -79,7 +79,7 @@ func (u Remover) Read(ctx context.Context, v *volume.Volume) error {
 }
 
 // Check refuses a volume if removing one side could remove the only good data.
-func (u Remover) Check(ctx context.Context, v *volume.Volume) error {
+func (r Remover) Check(ctx context.Context, v *volume.Volume) error {
 	kept, removed := v.From, v.To
 	switch kept.Image.Phase() {
 	case rbd.Primary:
@@ -100,7 +100,7 @@ func (u Remover) Check(ctx context.Context, v *volume.Volume) error {
 }
 
 // checkLabels refuses a volume that the volume agent would protect again.
-func (u Remover) checkLabels(ctx context.Context, v *volume.Volume) error {
+func (r Remover) checkLabels(ctx context.Context, v *volume.Volume) error {
 	s := v.From
 	if !s.IsClaimed() {
 		return nil
@@ -116,13 +116,13 @@ func (u Remover) checkLabels(ctx context.Context, v *volume.Volume) error {
 	return nil
 }
 
-func (u Remover) awaitCopiesUnused(ctx context.Context, volumes []*volume.Volume) error {
-	return volume.AwaitUnused(ctx, u.Runner, volume.Destinations(volumes))
+func (r Remover) awaitCopiesUnused(ctx context.Context, volumes []*volume.Volume) error {
+	return volume.AwaitUnused(ctx, r.Runner, volume.Destinations(volumes))
 }
 
 // CheckFollows returns a pending error until the copy has begun to follow its primary after a failover. rbd-mirror
 // would never delete it otherwise (findings/rbd-mirror-keeps-a-demoted-image.sh).
-func (u Remover) CheckFollows(ctx context.Context, v *volume.Volume) error {
+func (r Remover) CheckFollows(ctx context.Context, v *volume.Volume) error {
 	if !v.From.Image.IsMirrored() {
 		return nil
 	}
@@ -130,26 +130,26 @@ func (u Remover) CheckFollows(ctx context.Context, v *volume.Volume) error {
 		return err
 	}
 	if newest := v.To.Image.Newest(); newest.IsDemotion() || newest.IsOrphan() {
-		return v.AwaitsTransfer(ctx, "doesn't follow the primary yet")
+		return v.TransferPendingError(ctx, "doesn't follow the primary yet")
 	}
 	return nil
 }
 
 // showAndConfirm shows what is removed, and asks.
-func (u Remover) showAndConfirm(ctx context.Context, volumes []*volume.Volume) error {
+func (r Remover) showAndConfirm(ctx context.Context, volumes []*volume.Volume) error {
 	err := volume.ForEach(volumes, func(v *volume.Volume) error {
 		deletion, err := DescribeRemoval(ctx, v.To)
 		if err != nil {
 			return err
 		}
-		u.Say(v, "stays in %s. The copy in %s will be deleted, along with its PVC and PersistentVolume. %s",
+		r.Say(v, "stays in %s. The copy in %s will be deleted, along with its PVC and PersistentVolume. %s",
 			v.From.Cluster.Name, v.To.Cluster.Name, deletion)
 		return nil
 	})
 	if err != nil {
 		return err
 	}
-	return u.RequireConfirmation("Remove these copies? The volumes will no longer survive the loss of their cluster.")
+	return r.RequireConfirmation("Remove these copies? The volumes will no longer survive the loss of their cluster.")
 }
 
 // DescribeRemoval says what becomes of a copy when its mirroring ends now.
@@ -158,43 +158,43 @@ func DescribeRemoval(ctx context.Context, s *volume.Side) (string, error) {
 		return "Its image there is already gone", nil
 	}
 	delay, err := s.Pool().DeleteDelay(ctx, s.OpenName())
-	return volume.DescribeDeleteDelay(delay, time.Now()), s.Cluster.Unreadable("read "+rbd.DeleteDelayOption, err)
+	return volume.DescribeTrashRetention(delay, time.Now()), s.Cluster.Unreadable("read "+rbd.DeleteDelayOption, err)
 }
 
-func (u Remover) checkAgain(ctx context.Context, volumes []*volume.Volume) error {
+func (r Remover) checkAgain(ctx context.Context, volumes []*volume.Volume) error {
 	err := volume.ForEach(volumes, func(v *volume.Volume) error {
 		if err := errors.Join(v.From.ReadImage(ctx), v.To.ReadImage(ctx)); err != nil {
 			return err
 		}
-		return u.Check(ctx, v)
+		return r.Check(ctx, v)
 	})
 	if err != nil {
 		return err
 	}
-	return u.awaitCopiesUnused(ctx, volumes)
+	return r.awaitCopiesUnused(ctx, volumes)
 }
 
 // DeleteObjects deletes the PersistentVolume last, because it leads the next run to the other objects.
-func (u Remover) DeleteObjects(ctx context.Context, v *volume.Volume) error {
+func (r Remover) DeleteObjects(ctx context.Context, v *volume.Volume) error {
 	s := v.To
-	if err := s.DeleteClaim(ctx, u.Writer(s)); err != nil {
+	if err := s.DeleteClaim(ctx, r.Writer(s)); err != nil {
 		return err
 	}
-	if err := s.ReleaseAttachments(ctx, u.Writer(s)); err != nil {
+	if err := s.ReleaseAttachments(ctx, r.Writer(s)); err != nil {
 		return err
 	}
-	if err := volume.RemoveCSIRecord(ctx, u.Runner, s); err != nil {
+	if err := volume.RemoveCSIRecord(ctx, r.Runner, s); err != nil {
 		return err
 	}
-	err := errors.Join(volume.ForgetVerification(ctx, u.Runner, s), volume.ForgetVerification(ctx, u.Runner, v.From))
+	err := errors.Join(volume.ForgetVerification(ctx, r.Runner, s), volume.ForgetVerification(ctx, r.Runner, v.From))
 	if err != nil {
 		return err
 	}
-	return s.DeletePV(ctx, u.Writer(s))
+	return s.DeletePV(ctx, r.Writer(s))
 }
 
 // EndMirroring makes rbd-mirror move the copy to the trash.
-func (u Remover) EndMirroring(ctx context.Context, v *volume.Volume) error {
+func (r Remover) EndMirroring(ctx context.Context, v *volume.Volume) error {
 	s := v.From
 	// Ceph only finds the schedule of an image that is mirrored.
 	if s.Image.IsMirrored() {
@@ -202,44 +202,44 @@ func (u Remover) EndMirroring(ctx context.Context, v *volume.Volume) error {
 		if err != nil {
 			return err
 		}
-		if err := volume.RemoveSchedules(ctx, u.Runner, s, current, 0); err != nil {
+		if err := volume.RemoveSchedules(ctx, r.Runner, s, current, 0); err != nil {
 			return err
 		}
 	}
 	// An interrupted run can leave the state "disabling".
 	if s.Image.Mirroring.State != "" {
-		if err := volume.ChangeMirroring(ctx, u.Runner, s, "disable mirroring", "disable"); err != nil {
+		if err := volume.ChangeMirroring(ctx, r.Runner, s, "disable mirroring", "disable"); err != nil {
 			return err
 		}
 	}
-	return u.Change(s, "remove the PersistentVolume from the image's metadata",
+	return r.Change(s, "remove the PersistentVolume from the image's metadata",
 		func() error { return s.Pool().SetMetadata(ctx, s.ImageName, v1alpha1.VolumeMetadataKey, "") })
 }
 
 // CheckRemoved returns a pending error while the copy or its PersistentVolume exists.
-func (u Remover) CheckRemoved(ctx context.Context, v *volume.Volume) error {
+func (r Remover) CheckRemoved(ctx context.Context, v *volume.Volume) error {
 	if err := v.To.ReadImage(ctx); err != nil {
 		return err
 	}
 	if v.To.Image.Exists() {
-		return v.AwaitsDaemon("rbd-mirror in %s hasn't removed the copy yet", v.To.Cluster.Name)
+		return v.DaemonPendingError("rbd-mirror in %s hasn't removed the copy yet", v.To.Cluster.Name)
 	}
 	return v.To.CheckDeleted(ctx)
 }
 
-func (u Remover) unmark(ctx context.Context, v *volume.Volume) error {
+func (r Remover) unmark(ctx context.Context, v *volume.Volume) error {
 	s := v.From
-	found, err := s.Unmark(ctx, u.Writer(s))
+	found, err := s.Unmark(ctx, r.Writer(s))
 	if err != nil {
 		return err
 	}
 	if found.KeepsRetain {
-		u.Say(v, "PersistentVolume %s in %s isn't bound, so it keeps the reclaim policy Retain. With its original "+
+		r.Say(v, "PersistentVolume %s in %s isn't bound, so it keeps the reclaim policy Retain. With its original "+
 			"policy Delete, its data would be deleted now", s.PV.Name, s.Cluster.Name)
 	}
 	if !found.HasPV {
-		u.Say(v, "%s keeps its image %s, which has no PersistentVolume", s.Cluster.Name, s.Spec())
+		r.Say(v, "%s keeps its image %s, which has no PersistentVolume", s.Cluster.Name, s.Spec())
 	}
-	u.Conclude(v, "no longer protected; it now only exists in %s", s.Cluster.Name)
+	r.Conclude(v, "no longer protected; it now only exists in %s", s.Cluster.Name)
 	return nil
 }

@@ -38,8 +38,8 @@ func CheckOnlyPV(s *Side) error {
 	return nil
 }
 
-// DescribeDeleteDelay says what becomes of an image that rbd-mirror deletes now.
-func DescribeDeleteDelay(delay rbd.DeleteDelay, now time.Time) string {
+// DescribeTrashRetention says what becomes of an image that rbd-mirror deletes now.
+func DescribeTrashRetention(delay rbd.DeleteDelay, now time.Time) string {
 	if delay.Seconds == 0 {
 		return "It can't be recovered"
 	}

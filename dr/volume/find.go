@@ -42,7 +42,7 @@ func Find(ctx context.Context, r *Runner, from, to *Inventory) []*Volume {
 
 // classify says whether a volume is protected, and if not, why. Our annotation alone doesn't show that, because an
 // admin can have set up or ended the mirroring by hand.
-func (v *Volume) classify(ctx context.Context) (protection, error) {
+func (v *Volume) classify(ctx context.Context) (Protection, error) {
 	isMarked := v.From.IsMarked() || v.To.IsMarked()
 	switch {
 	case isMarked && v.Reason != nil:
@@ -62,17 +62,17 @@ func (v *Volume) classify(ctx context.Context) (protection, error) {
 	}
 	// The commands read the image again, and report it then if it is missing or can't be read.
 	if i, _ := s.DescribeImage(ctx, s.PoolName, s.ImageName); i.Phase() == rbd.Unmirrored {
-		return Unprotected, s.errNotMirrored()
+		return Unprotected, s.notMirroredError()
 	}
 	return Protected, nil
 }
 
 // classifyUnmarked is classify for a volume that protect hasn't handled. unsupported says why protect can't handle the
 // volume, or is nil.
-func classifyUnmarked(ctx context.Context, s *Side, unsupported error) (protection, error) {
+func classifyUnmarked(ctx context.Context, s *Side, unsupported error) (Protection, error) {
 	switch pool, err := s.PoolInfo(ctx); {
 	case IsForeign(ctx, s, err):
-		return OtherStorage, errForeign(ctx, s, err)
+		return OtherStorage, foreignError(ctx, s, err)
 	case err != nil:
 		return Undecided, err
 	case !pool.IsMirrored():
@@ -84,7 +84,7 @@ func classifyUnmarked(ctx context.Context, s *Side, unsupported error) (protecti
 	case err != nil:
 		return Undecided, err
 	case !i.IsMirrored():
-		return Unprotected, s.errNotMirrored()
+		return Unprotected, s.notMirroredError()
 	}
 	if err := s.CheckUnmanaged(ctx); obstacle.IsRefused(err) {
 		return Exempt, err
@@ -116,8 +116,8 @@ func IsForeign(ctx context.Context, s *Side, err error) bool {
 	return isForeign
 }
 
-// errForeign says why a volume for which IsForeign is true can't be protected. err is the error from the toolbox.
-func errForeign(ctx context.Context, s *Side, err error) error {
+// foreignError says why a volume for which IsForeign is true can't be protected. err is the error from the toolbox.
+func foreignError(ctx context.Context, s *Side, err error) error {
 	isNamespace, _ := Once(s, "is a namespace", func() (bool, error) {
 		err := s.Cluster.Client.Get(ctx, client.ObjectKey{Name: s.RookNamespace}, &corev1.Namespace{})
 		return !apierrors.IsNotFound(err), nil
@@ -141,13 +141,13 @@ func findWithoutPVs(ctx context.Context, r *Runner, from, to *Inventory) []*Volu
 		}
 	}
 	var found []*Volume
-	add := func(key types.NamespacedName, label string, state protection, reason error) *Volume {
+	add := func(key types.NamespacedName, label string, state Protection, reason error) *Volume {
 		v := &Volume{Pair: Pair{from.EmptySide(), to.EmptySide()}, Protection: state, Reason: reason}
 		v.Identify(key, label)
 		found = append(found, v)
 		return v
 	}
-	addWithoutClaim := func(label string, state protection, reason error) {
+	addWithoutClaim := func(label string, state Protection, reason error) {
 		// A name that no volume has is an error anyway.
 		if len(r.Names) == 0 {
 			add(types.NamespacedName{Name: label}, label, state, reason)
@@ -239,8 +239,8 @@ func CheckNames(r *Runner, found []*Volume, accepts func(*Volume) bool) error {
 	return errors.Join(errs...)
 }
 
-// ErrNothingSelected says that a command has nothing to work on, and why it has passed over each volume.
-func ErrNothingSelected(r *Runner, found []*Volume, what string) error {
+// NothingSelectedError says that a command has nothing to work on, and why it has passed over each volume.
+func NothingSelectedError(r *Runner, found []*Volume, what string) error {
 	var errs []error
 	for _, v := range found {
 		errs = append(errs, FailureOf(v, v.Reason))
@@ -280,7 +280,7 @@ func FindPairs(
 	}
 	err := errors.Join(errs...)
 	if len(accepted) == 0 && err == nil {
-		return nil, ErrNothingSelected(r, found, "protected volume")
+		return nil, NothingSelectedError(r, found, "protected volume")
 	}
 	return accepted, err
 }

@@ -106,7 +106,7 @@ func (s *Side) CheckMirrored() error {
 		return obstacle.Refuse("its image in %s is a read-only copy that isn't linked to a primary. If it was "+
 			"restored from the trash, make a writable copy of it (%s)", s.Cluster.Name, TrashPage)
 	case rbd.Unmirrored:
-		return s.errNotMirrored()
+		return s.notMirroredError()
 	case rbd.Journaled:
 		return obstacle.Refuse("its image is mirrored with a journal, but these commands only support snapshot " +
 			"mirroring")
@@ -115,7 +115,7 @@ func (s *Side) CheckMirrored() error {
 	}
 }
 
-func (s *Side) errNotMirrored() error {
+func (s *Side) notMirroredError() error {
 	return obstacle.Refuse("its image in %s isn't mirrored. Run volume protect, or wait for the volume agent if you "+
 		"have just labeled the PVC or its namespace", s.Cluster.Name)
 }

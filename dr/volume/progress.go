@@ -29,8 +29,8 @@ func (r *Runner) Announce(format string, args ...any) {
 }
 
 // Say tells the user something about a volume, even if the progress is summed up.
-func (r *Runner) Say(m Item, format string, args ...any) {
-	v, text := m.GetVolume(), fmt.Sprintf(format, args...)
+func (r *Runner) Say(item Item, format string, args ...any) {
+	v, text := item.GetVolume(), fmt.Sprintf(format, args...)
 	v.Notes = append(v.Notes, text)
 	r.Print(v.Label + ": " + text)
 }
@@ -51,8 +51,8 @@ func (r *Runner) WarnOfAll(warnings []advice.Warning) {
 }
 
 // WarnOf warns about a volume, even if the progress is summed up. The text must not name the volume.
-func (r *Runner) WarnOf(m Item, format string, args ...any) {
-	v := m.GetVolume()
+func (r *Runner) WarnOf(item Item, format string, args ...any) {
+	v := item.GetVolume()
 	warning := advice.Warning{Subject: v.Label, Text: fmt.Sprintf(format, args...)}
 	v.Notes = append(v.Notes, strings.TrimPrefix(warning.String(), v.Label+": "))
 	r.showWarning(warning)
@@ -67,8 +67,8 @@ func (r *Runner) showWarning(warning advice.Warning) {
 }
 
 // Progress shows a routine line, whose text is the same for many volumes.
-func (r *Runner) Progress(m Item, format string, args ...any) {
-	v, text := m.GetVolume(), fmt.Sprintf(format, args...)
+func (r *Runner) Progress(item Item, format string, args ...any) {
+	v, text := item.GetVolume(), fmt.Sprintf(format, args...)
 	if r.Summary == nil {
 		r.Print(v.Label + ": " + text)
 		return
@@ -78,18 +78,18 @@ func (r *Runner) Progress(m Item, format string, args ...any) {
 
 // Conclude sets the message of a volume's result. It shows the message at once, because the user can start an
 // application while other volumes are still at work. A dry run has nothing to conclude.
-func (r *Runner) Conclude(m Item, format string, args ...any) {
+func (r *Runner) Conclude(item Item, format string, args ...any) {
 	if r.DryRun {
 		return
 	}
-	v := m.GetVolume()
+	v := item.GetVolume()
 	v.Conclusion = fmt.Sprintf(format, args...)
 	r.Progress(v, "%s", v.Conclusion)
 }
 
 // Skip leaves a volume out of the remaining steps, and tells the user why.
-func (r *Runner) Skip(m Item, format string, args ...any) {
-	v := m.GetVolume()
+func (r *Runner) Skip(item Item, format string, args ...any) {
+	v := item.GetVolume()
 	v.IsSkipped, v.Conclusion = true, fmt.Sprintf(format, args...)
 	r.Print(v.Label + ": skipped: " + v.Conclusion)
 }

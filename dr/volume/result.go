@@ -162,11 +162,11 @@ func (e volumeError) Error() string { return e.volume.Label + ": " + e.err.Error
 func (e volumeError) Unwrap() error { return e.err }
 
 // FailureOf marks an error with its volume. It returns nil if err is nil.
-func FailureOf(m Item, err error) error {
+func FailureOf(item Item, err error) error {
 	if err == nil {
 		return nil
 	}
-	return volumeError{m.GetVolume(), err}
+	return volumeError{item.GetVolume(), err}
 }
 
 // SplitErrors undoes errors.Join, at any depth.

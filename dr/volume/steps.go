@@ -92,12 +92,12 @@ func runForAll[V Item](ctx context.Context, r *Runner, volumes []V, s Step[V]) e
 // continues with the step at which it stopped.
 func runForEach[V Item](ctx context.Context, r *Runner, volumes []V, stage []Step[V], later int) error {
 	return Await(ctx, r, r.Timeout, volumes, func(v V) error {
-		for w := v.GetVolume(); w.remaining > later && w.IsActive(); w.remaining-- {
-			s := stage[len(stage)+later-w.remaining]
+		for h := &v.GetVolume().history; h.remaining > later && h.IsActive(); h.remaining-- {
+			s := stage[len(stage)+later-h.remaining]
 			if !s.appliesTo(r, v) {
 				continue
 			}
-			w.step = s.Name
+			h.step = s.Name
 			if err := s.Each(ctx, v); err != nil {
 				return err
 			}

@@ -36,21 +36,21 @@ type transferError struct {
 
 func (e transferError) Unwrap() error { return e.error }
 
-// AwaitsDaemon returns a pending error for something that rbd-mirror has to do.
-func (p Pair) AwaitsDaemon(format string, args ...any) error {
+// DaemonPendingError returns a pending error for something that rbd-mirror has to do.
+func (p Pair) DaemonPendingError(format string, args ...any) error {
 	return obstacle.PendingError{Err: transferError{fmt.Errorf(format, args...), p}}
 }
 
-// AwaitsTransfer is AwaitsDaemon with what Ceph reports about the image in both clusters. The receiving daemon writes
+// TransferPendingError is DaemonPendingError with what Ceph reports about the image in both clusters. The receiving daemon writes
 // its report into both, but if it can't create the copy, the report only reaches the sending cluster.
-func (p Pair) AwaitsTransfer(ctx context.Context, what string) error {
+func (p Pair) TransferPendingError(ctx context.Context, what string) error {
 	text := fmt.Sprintf("%s %s. Its rbd-mirror reports %s", p.To.Cluster.Name, what, p.To.Image.Report)
 	if p.To.Image.Report.State == "" {
 		text = fmt.Sprintf("%s %s. Its rbd-mirror hasn't reported a status", p.To.Cluster.Name, what)
 	}
 	sent, err := p.From.ReadReport(ctx)
 	if err != nil {
-		return p.AwaitsDaemon("%s. The status in %s couldn't be read: %w", text, p.From.Cluster.Name, err)
+		return p.DaemonPendingError("%s. The status in %s couldn't be read: %w", text, p.From.Cluster.Name, err)
 	}
 	if sent.IsError() {
 		text += fmt.Sprintf(". In %s, rbd-mirror reports %s", p.From.Cluster.Name, sent)
@@ -59,7 +59,7 @@ func (p Pair) AwaitsTransfer(ctx context.Context, what string) error {
 		text += fmt.Sprintf(". The last status that %s received from %s is %s", p.From.Cluster.Name,
 			p.To.Cluster.Name, heard)
 	}
-	return p.AwaitsDaemon("%s", text)
+	return p.DaemonPendingError("%s", text)
 }
 
 // PeerReport returns what the daemon of the receiving cluster has written into the report of the sending one.
@@ -102,8 +102,8 @@ func checkDaemons(ctx context.Context, s *Side) error {
 		reason.Foreign(strings.Join(callouts, "; ")))
 }
 
-// DescribeClock says that the clock of the primary's cluster is ahead of that in the cluster with the copy.
-func DescribeClock(at rbd.DataTime, copyIn string) string {
+// DescribeClockSkew says that the clock of the primary's cluster is ahead of that in the cluster with the copy.
+func DescribeClockSkew(at rbd.DataTime, copyIn string) string {
 	return fmt.Sprintf("the clocks of the two clusters disagree: the other cluster's is at least %s ahead of the one "+
 		"in %s, so only the start of the last transfer is known. Synchronize the clocks of their nodes",
 		duration.HumanDuration(time.Duration(at.ClockAheadSeconds)*time.Second), copyIn)
@@ -123,7 +123,7 @@ func CheckSnapshot(ctx context.Context, r *Runner, v *Volume) error {
 		return err
 	}
 	if hasArrived := r.DryRun || v.HasArrived(); !hasArrived || v.To.Image.Report.State != rbd.Replaying {
-		return v.AwaitsTransfer(ctx, "hasn't confirmed the snapshot yet")
+		return v.TransferPendingError(ctx, "hasn't confirmed the snapshot yet")
 	}
 	return nil
 }

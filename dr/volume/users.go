@@ -36,10 +36,10 @@ func ReadUsers(ctx context.Context, cluster *Inventory, namespace string) (Users
 // AwaitUnused refuses volumes that a running pod uses. It waits for pods that are shutting down, for nodes that still
 // have a volume attached, and for other Ceph clients.
 func AwaitUnused(ctx context.Context, r *Runner, sides []*Side) error {
-	return AwaitUnusedFor(ctx, r, r.Timeout, sides)
+	return AwaitUnusedWithin(ctx, r, r.Timeout, sides)
 }
 
-func AwaitUnusedFor(ctx context.Context, r *Runner, timeout time.Duration, sides []*Side) error {
+func AwaitUnusedWithin(ctx context.Context, r *Runner, timeout time.Duration, sides []*Side) error {
 	var retried sync.Map
 	return AwaitInRounds(ctx, r, timeout, sides, func() func(*Side) error {
 		read := map[*Inventory]func() (Users, error){}
@@ -64,7 +64,7 @@ func AwaitUnusedFor(ctx context.Context, r *Runner, timeout time.Duration, sides
 					// If this fails, the attacher only takes longer.
 					_ = s.RetryDetach(ctx, r.Writer(s), found.Attachments)
 				}
-				return ErrAttached(s, a)
+				return AttachedError(s, a)
 			}
 			if !s.Image.Exists() {
 				return nil
@@ -74,7 +74,7 @@ func AwaitUnusedFor(ctx context.Context, r *Runner, timeout time.Duration, sides
 	})
 }
 
-func ErrAttached(s *Side, a storagev1.VolumeAttachment) error {
+func AttachedError(s *Side, a storagev1.VolumeAttachment) error {
 	return obstacle.Pending("node %s in %s still has it attached (VolumeAttachment %s)", a.Spec.NodeName,
 		s.Cluster.Name, a.Name)
 }

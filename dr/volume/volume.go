@@ -55,12 +55,12 @@ type Options struct {
 	Holder string
 }
 
-// protection says whether the commands are responsible for a volume.
-type protection int
+// Protection says whether the commands are responsible for a volume.
+type Protection int
 
 const (
 	// Undecided means that Ceph hasn't been asked about the volume yet, or hasn't answered.
-	Undecided protection = iota
+	Undecided Protection = iota
 	Protected
 	// Unprotected means that the pool is mirrored, but the volume's image isn't.
 	Unprotected
@@ -79,7 +79,7 @@ type Volume struct {
 	Key   types.NamespacedName
 	Label string
 
-	Protection protection
+	Protection Protection
 	// Reason says why the volume isn't protected, or why that is undecided.
 	Reason error
 	// LacksCopy is true for a PVC that an application would miss after a failover. That is one that could be protected,
