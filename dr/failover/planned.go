@@ -58,7 +58,7 @@ func Planned(ctx context.Context, o volume.Options, from, to volume.Cluster, cho
 	if !isOnlyPrepared {
 		notes := report.Notes
 		report = o.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
-			r.Notes = notes
+			r.InheritNotes(notes)
 			f := &plannedFailover{Runner: r, choices: choices, decisions: prepared.decisions}
 			moves, err := f.findMoves(ctx, from, to, prepared)
 			if err != nil {
@@ -284,7 +284,7 @@ func (f *plannedFailover) showAndConfirm(ctx context.Context, moves []*move) err
 		case v.Protection == volume.Protected || !v.From.HasClaim():
 		case v.LacksCopy:
 			risks.Insert(v.Label + " stays")
-			v.IsSkipped, v.Conclusion = true, v.Reason.Error()
+			v.MarkSkipped(v.Reason.Error())
 			f.WarnOf(v, "it stays in %s, because %v", v.From.Cluster.Name, v.Reason)
 		default:
 			f.Skip(v, "%v", v.Reason)

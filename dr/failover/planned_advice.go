@@ -28,7 +28,7 @@ func (f *plannedFailover) explainFailure(ctx context.Context, moves []*move) err
 		return nil
 	}
 	f.showPrimaries(ctx, moves)
-	f.Summary.Flush()
+	f.FlushProgress()
 	if f.hasLateWrites {
 		return fmt.Errorf("%w. To keep them, go back: %s. Then stop any client, and fail over again",
 			errLateClient, f.wayBack)

@@ -75,7 +75,7 @@ func (f *plannedFailover) checkRepaired(_ context.Context, m *move) error {
 
 // awaitStop waits until the volumes are unused, apart from a failed detach, which only the failover may retry.
 func (f *plannedFailover) awaitStop(ctx context.Context, moves []*move) error {
-	f.Summary.Flush()
+	f.FlushProgress()
 	cluster := moves[0].From.Cluster
 	f.Announce("You can stop the application in %s now. The failover continues when no pod uses these volumes.",
 		cluster.Name)

@@ -261,8 +261,7 @@ func (p protector) chooseWork(ctx context.Context, tasks []*task) error {
 	for _, t := range tasks {
 		if t.isReversed() && !t.onlyClaim {
 			// After a failover, this is routine for many volumes.
-			t.IsSkipped = true
-			t.Conclusion = fmt.Sprintf("it is mirrored from %s to %s", t.To.Cluster.Name, t.From.Cluster.Name)
+			t.MarkSkipped(fmt.Sprintf("it is mirrored from %s to %s", t.To.Cluster.Name, t.From.Cluster.Name))
 			p.Progress(t, "skipped: %s", t.Conclusion)
 		}
 	}

@@ -95,7 +95,7 @@ func (p pruner) choose(_ context.Context, v *volume.Volume) error {
 	if len(p.Names) > 0 && !hasNamesake {
 		return obstacle.Refuse("it isn't released, because it still has its PVC in %s", v.From.Cluster.Name)
 	}
-	v.IsSkipped, v.Conclusion = true, "it isn't released"
+	v.MarkSkipped("it isn't released")
 	return nil
 }
 

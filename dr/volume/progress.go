@@ -17,14 +17,22 @@ import (
 // summarize switches to a summary of the progress if there are many volumes.
 func (r *Runner) summarize(total int) {
 	if total > manyVolumes && !r.Verbose && !r.DryRun {
-		r.Summary = startSummary(total, r.Print)
+		r.summary = startSummary(total, r.Print)
 	}
 }
+
+// FlushProgress prints the progress that has been summed up but not shown yet, so that it appears before the next
+// message. It does nothing if each volume shows its own progress.
+func (r *Runner) FlushProgress() { r.summary.flush() }
+
+// InheritNotes makes this run continue the notes of an earlier run of the same command. They become part of the
+// report without being printed again. Call it before the run has any notes of its own.
+func (r *Runner) InheritNotes(notes []string) { r.notes = notes }
 
 // Announce tells the user something about the command as a whole.
 func (r *Runner) Announce(format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
-	r.Notes = append(r.Notes, text)
+	r.notes = append(r.notes, text)
 	r.Print(text)
 }
 
@@ -43,8 +51,8 @@ func (r *Runner) Warn(format string, args ...any) {
 // WarnOfAll shows warnings whose subjects aren't selected volumes. Those that are alike become one.
 func (r *Runner) WarnOfAll(warnings []advice.Warning) {
 	for _, warning := range advice.MergeWarnings(warnings) {
-		if !slices.Contains(r.Notes, warning.String()) {
-			r.Notes = append(r.Notes, warning.String())
+		if !slices.Contains(r.notes, warning.String()) {
+			r.notes = append(r.notes, warning.String())
 			r.showWarning(warning)
 		}
 	}
@@ -69,11 +77,11 @@ func (r *Runner) showWarning(warning advice.Warning) {
 // Progress shows a routine line, whose text is the same for many volumes.
 func (r *Runner) Progress(item Item, format string, args ...any) {
 	v, text := item.GetVolume(), fmt.Sprintf(format, args...)
-	if r.Summary == nil {
+	if r.summary == nil {
 		r.Print(v.Label + ": " + text)
 		return
 	}
-	r.Summary.add(v.Label, text)
+	r.summary.add(v.Label, text)
 }
 
 // Conclude sets the message of a volume's result. It shows the message at once, because the user can start an
@@ -90,14 +98,14 @@ func (r *Runner) Conclude(item Item, format string, args ...any) {
 // Skip leaves a volume out of the remaining steps, and tells the user why.
 func (r *Runner) Skip(item Item, format string, args ...any) {
 	v := item.GetVolume()
-	v.IsSkipped, v.Conclusion = true, fmt.Sprintf(format, args...)
+	v.MarkSkipped(fmt.Sprintf(format, args...))
 	r.Print(v.Label + ": skipped: " + v.Conclusion)
 }
 
 // waitPrinter returns a function that shows why volumes are waiting. It shows each reason only once.
 func (r *Runner) waitPrinter() func(reasons []error) {
-	if r.Summary != nil {
-		return r.Summary.setWaiting
+	if r.summary != nil {
+		return r.summary.setWaiting
 	}
 	printed := sets.New[string]()
 	return func(reasons []error) {

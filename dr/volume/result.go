@@ -83,7 +83,7 @@ type history struct {
 	step string
 	// remaining is the number of steps that the volume hasn't passed yet.
 	remaining int
-	IsSkipped bool
+	isSkipped bool
 	// Conclusion is the last statement about the state of the volume, such as "primary in west".
 	Conclusion   string
 	DataTime     *rbd.DataTime
@@ -95,7 +95,15 @@ type history struct {
 // Accept marks a volume as one that the command means to work on.
 func (h *history) Accept() { h.step, h.remaining = findStep, 1 }
 
-func (h *history) IsActive() bool { return !h.IsSkipped && len(h.errs) == 0 }
+// MarkSkipped leaves a volume out of the remaining steps, and sets the message of its result. Unlike Runner.Skip, it
+// doesn't print anything.
+func (h *history) MarkSkipped(why string) {
+	h.isSkipped = true
+	h.Conclusion = why
+}
+
+// IsActive returns whether the volume still takes part in the steps, because it hasn't failed or been skipped.
+func (h *history) IsActive() bool { return !h.isSkipped && len(h.errs) == 0 }
 
 func (h *history) outcome(isDryRun bool) Outcome {
 	switch {
@@ -103,7 +111,7 @@ func (h *history) outcome(isDryRun bool) Outcome {
 		return Refused
 	case len(h.errs) > 0:
 		return Failed
-	case h.IsSkipped || h.step == "":
+	case h.isSkipped || h.step == "":
 		return Skipped
 	case h.remaining > 0:
 		return Stopped
@@ -145,7 +153,7 @@ func (v *Volume) result(isDryRun bool) Result {
 
 // Report returns the results so far.
 func (r *Runner) Report() Report {
-	report := Report{Notes: r.Notes, Errors: r.errs}
+	report := Report{Notes: r.notes, Errors: r.errs}
 	for _, v := range r.Volumes {
 		report.Results = append(report.Results, v.result(r.DryRun))
 	}

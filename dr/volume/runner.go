@@ -15,12 +15,12 @@ type Runner struct {
 
 	// Volumes are all selected volumes, in the order of the report.
 	Volumes []*Volume
-	// Notes and errs concern the command as a whole. Those of a single volume are in its history.
-	Notes []string
+	// notes and errs concern the command as a whole. Those of a single volume are in its history.
+	notes []string
 	errs  []error
 
-	// Summary is nil unless there are so many volumes that their progress is summed up.
-	Summary *summary
+	// summary is nil unless there are so many volumes that their progress is summed up.
+	summary *summary
 	// locks is nil until the command has locked its volumes.
 	locks *heldLocks
 	// LockOnDemand is only set for the volume agent. It locks a volume just before the first write.
@@ -41,7 +41,7 @@ func (o Options) Run(ctx context.Context, command func(context.Context, *Runner)
 	if err, cause := r.Report().Err(), context.Cause(ctx); err != nil && cause != nil && !errors.Is(err, cause) {
 		r.RecordError(cause)
 	}
-	r.Summary.stop()
+	r.summary.stop()
 	r.locks.release()
 	return r.Report()
 }
@@ -86,7 +86,7 @@ func (r *Runner) RequireConfirmation(question string) error {
 	if r.DryRun {
 		return nil
 	}
-	r.Summary.Flush()
+	r.FlushProgress()
 	return r.Confirm(question)
 }
 

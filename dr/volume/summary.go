@@ -38,7 +38,7 @@ type summaryLine struct {
 // startSummary returns a summary that prints its numbers regularly. The caller has to call stop.
 func startSummary(total int, printLine func(string)) *summary {
 	s := &summary{print: printLine, total: total}
-	s.stopPrinting = Repeat(summaryInterval, s.Flush)
+	s.stopPrinting = Repeat(summaryInterval, s.flush)
 	return s
 }
 
@@ -46,7 +46,7 @@ func startSummary(total int, printLine func(string)) *summary {
 func (s *summary) stop() {
 	if s != nil {
 		s.stopPrinting()
-		s.Flush()
+		s.flush()
 	}
 }
 
@@ -70,8 +70,8 @@ func (s *summary) setWaiting(reasons []error) {
 	}
 }
 
-// Flush prints the numbers that have changed. It does nothing if s is nil.
-func (s *summary) Flush() {
+// flush prints the numbers that have changed. It does nothing if s is nil.
+func (s *summary) flush() {
 	if s == nil {
 		return
 	}
