@@ -36,8 +36,8 @@ func endRehearsalCommand() *cobra.Command {
 		}
 		return pvc.Selection{Namespace: o.namespace}, nil
 	}
-	return o.withRunFlags(cmd, selection,
-		func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
-			return rehearse.End(ctx, options, o.open(contexts[0])), nil
-		})
+	run := func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
+		return rehearse.End(ctx, options, o.open(contexts[0])), nil
+	}
+	return o.withRunFlags(cmd, selection, run)
 }

@@ -53,27 +53,27 @@ func failoverCommand() *cobra.Command {
 			cobra.ShellCompDirectiveNoFileComp))
 	o.addMaxRate(cmd)
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
-	return o.withPVCSelection(cmd,
-		func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
-			var err error
-			if choices.MaxRate, err = o.parseMaxRate(); err != nil {
-				return volume.Report{}, err
-			}
-			choices.Released = failover.ReleasedChoice(released)
-			known := []failover.ReleasedChoice{failover.DecideByTime, failover.MoveReleased, failover.LeaveReleased}
-			switch {
-			case !slices.Contains(known, choices.Released):
-				return volume.Report{}, fmt.Errorf("--released is %q, but it must be move or leave", released)
-			case force && choices.WaitsForStop:
-				return volume.Report{},
-					errors.New("--wait-for-stop is for a planned failover, so it doesn't work with --force")
-			case choices.MaxRate > 0 && !choices.WaitsForStop:
-				return volume.Report{}, errors.New("--max-rate only works together with --wait-for-stop")
-			}
-			from, to := o.open(contexts[0]), o.open(contexts[1])
-			if force {
-				return failover.Forced(ctx, options, from, to, choices), nil
-			}
-			return failover.Planned(ctx, options, from, to, choices), nil
-		})
+	run := func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
+		var err error
+		if choices.MaxRate, err = o.parseMaxRate(); err != nil {
+			return volume.Report{}, err
+		}
+		choices.Released = failover.ReleasedChoice(released)
+		known := []failover.ReleasedChoice{failover.DecideByTime, failover.MoveReleased, failover.LeaveReleased}
+		switch {
+		case !slices.Contains(known, choices.Released):
+			return volume.Report{}, fmt.Errorf("--released is %q, but it must be move or leave", released)
+		case force && choices.WaitsForStop:
+			return volume.Report{}, errors.New(
+				"--wait-for-stop is for a planned failover, so it doesn't work with --force")
+		case choices.MaxRate > 0 && !choices.WaitsForStop:
+			return volume.Report{}, errors.New("--max-rate only works together with --wait-for-stop")
+		}
+		from, to := o.open(contexts[0]), o.open(contexts[1])
+		if force {
+			return failover.Forced(ctx, options, from, to, choices), nil
+		}
+		return failover.Planned(ctx, options, from, to, choices), nil
+	}
+	return o.withPVCSelection(cmd, run)
 }

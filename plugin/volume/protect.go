@@ -41,13 +41,13 @@ func protectCommand() *cobra.Command {
 	cmd.Flags().BoolVar(&choices.OnlyProtected, "only-protected", false,
 		"skip the PVCs that haven't been protected before; use this after you have rebuilt the second cluster")
 	o.CompleteFlag(cmd, "storage-class", cluster.StorageClassNames)
-	return o.withPVCSelection(cmd,
-		func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
-			if choices.Interval = rbd.ParseInterval(interval); interval != "" && choices.Interval == 0 {
-				return volume.Report{},
-					fmt.Errorf("--interval is %q, but it must be in minutes, hours or days, such as 5m, "+
-						"2h or 1d", interval)
-			}
-			return protect.Run(ctx, options, o.open(contexts[0]), o.open(contexts[1]), choices), nil
-		})
+	run := func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
+		choices.Interval = rbd.ParseInterval(interval)
+		if interval != "" && choices.Interval == 0 {
+			return volume.Report{}, fmt.Errorf(
+				"--interval is %q, but it must be in minutes, hours or days, such as 5m, 2h or 1d", interval)
+		}
+		return protect.Run(ctx, options, o.open(contexts[0]), o.open(contexts[1]), choices), nil
+	}
+	return o.withPVCSelection(cmd, run)
 }

@@ -24,8 +24,8 @@ func pruneCommand() *cobra.Command {
 		Example: "  " + output.Program + " volume prune east west -n shop --all",
 	}
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
-	return o.withPVCSelection(cmd,
-		func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
-			return prune.Run(ctx, options, o.open(contexts[0]), o.open(contexts[1])), nil
-		})
+	run := func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
+		return prune.Run(ctx, options, o.open(contexts[0]), o.open(contexts[1])), nil
+	}
+	return o.withPVCSelection(cmd, run)
 }

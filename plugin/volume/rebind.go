@@ -34,8 +34,8 @@ func rebindCommand() *cobra.Command {
 		}
 		return o.selectionIn(args[:1], args[1:])
 	}
-	return o.withRunFlags(cmd, selection,
-		func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
-			return rebind.Run(ctx, options, o.open(contexts[0])), nil
-		})
+	run := func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
+		return rebind.Run(ctx, options, o.open(contexts[0])), nil
+	}
+	return o.withRunFlags(cmd, selection, run)
 }

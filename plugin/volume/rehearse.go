@@ -37,17 +37,16 @@ func rehearseCommand() *cobra.Command {
 	}
 	cmd.Flags().StringVar(&into, "into", "", "namespace in the second cluster to create the PVCs in")
 	o.CompleteFlag(cmd, "into", cluster.NamespaceNames)
-	return o.withPVCSelection(cmd,
-		func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
-			switch {
-			case options.Namespace == "":
-				return volume.Report{}, errors.New("a rehearsal is for one namespace, so use -n instead of -A")
-			case len(validation.IsDNS1123Label(into)) > 0:
-				return volume.Report{},
-					fmt.Errorf("--into is %q, but it must be the namespace in %s to create the PVCs in", into,
-						contexts[1])
-			}
-			options.Interval = rehearsalInterval
-			return rehearse.Start(ctx, options, o.open(contexts[0]), o.open(contexts[1]), into), nil
-		})
+	run := func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
+		switch {
+		case options.Namespace == "":
+			return volume.Report{}, errors.New("a rehearsal is for one namespace, so use -n instead of -A")
+		case len(validation.IsDNS1123Label(into)) > 0:
+			return volume.Report{}, fmt.Errorf(
+				"--into is %q, but it must be the namespace in %s to create the PVCs in", into, contexts[1])
+		}
+		options.Interval = rehearsalInterval
+		return rehearse.Start(ctx, options, o.open(contexts[0]), o.open(contexts[1]), into), nil
+	}
+	return o.withPVCSelection(cmd, run)
 }

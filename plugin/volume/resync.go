@@ -33,13 +33,13 @@ func resyncCommand() *cobra.Command {
 	cluster.CompleteWithContexts(cmd, "discard")
 	cmd.Flags().BoolVar(&isPermanent, "permanently", false, "discard images even if Ceph won't keep them in the trash")
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
-	return o.withPVCSelection(cmd,
-		func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
-			i := slices.Index(contexts, discard)
-			if i < 0 {
-				return volume.Report{}, fmt.Errorf("choose which version to discard with --discard %s "+
-					"or --discard %s", contexts[0], contexts[1])
-			}
-			return resync.Run(ctx, options, o.open(contexts[1-i]), o.open(discard), isPermanent), nil
-		})
+	run := func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
+		i := slices.Index(contexts, discard)
+		if i < 0 {
+			return volume.Report{}, fmt.Errorf("choose which version to discard with --discard %s "+
+				"or --discard %s", contexts[0], contexts[1])
+		}
+		return resync.Run(ctx, options, o.open(contexts[1-i]), o.open(discard), isPermanent), nil
+	}
+	return o.withPVCSelection(cmd, run)
 }

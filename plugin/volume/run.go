@@ -18,19 +18,20 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
 
+// operation checks the flags of one command and runs it. contexts are the first two arguments, or the only one. It only
+// returns an error for an invalid flag, because all other failures are in the report.
+type operation func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error)
+
 // withPVCSelection adds the flags and the output that all commands share that change volumes. do only returns an error
 // for a wrong flag.
-func (o *volumeOptions) withPVCSelection(
-	cmd *cobra.Command, do func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error),
-) *cobra.Command {
+func (o *volumeOptions) withPVCSelection(cmd *cobra.Command, run operation) *cobra.Command {
 	o.addSelection(cmd)
-	return o.withRunFlags(cmd, o.selection, do)
+	return o.withRunFlags(cmd, o.selection, run)
 }
 
 // withRunFlags is changes for a command that selects its volumes in its own way.
 func (o *volumeOptions) withRunFlags(
-	cmd *cobra.Command, selectionOf func(args []string) (pvc.Selection, error),
-	do func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error),
+	cmd *cobra.Command, selectionOf func(args []string) (pvc.Selection, error), run operation,
 ) *cobra.Command {
 	cmd.Flags().BoolVar(&o.dryRun, "dry-run", false, "check the volumes and print what would change, without "+
 		"changing anything")
@@ -49,7 +50,7 @@ func (o *volumeOptions) withRunFlags(
 			terminal = cmd.ErrOrStderr()
 		}
 		var printing sync.Mutex
-		report, err := do(toolbox.WithRequestTimeout(cmd.Context(), o.requestTimeout), volume.Options{
+		report, err := run(toolbox.WithRequestTimeout(cmd.Context(), o.requestTimeout), volume.Options{
 			Selection: selection, DryRun: o.dryRun, Timeout: o.timeout, Interval: 2 * time.Second,
 			Verbose: o.verbose, Holder: holder(cmd, contexts),
 			Confirm: func(question string) error { return o.confirm(cmd, terminal, question) },

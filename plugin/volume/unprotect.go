@@ -23,8 +23,8 @@ func unprotectCommand() *cobra.Command {
 		Example: "  " + output.Program + " volume unprotect east west -n shop data",
 	}
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
-	return o.withPVCSelection(cmd,
-		func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
-			return unprotect.Run(ctx, options, o.open(contexts[0]), o.open(contexts[1])), nil
-		})
+	run := func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
+		return unprotect.Run(ctx, options, o.open(contexts[0]), o.open(contexts[1])), nil
+	}
+	return o.withPVCSelection(cmd, run)
 }

@@ -32,15 +32,15 @@ func verifyCommand() *cobra.Command {
 	cmd.Flags().BoolVar(&choices.FillZeroed, "fill-zeroed", false,
 		"with --repair, also write the ranges that are zero in the original; this allocates trimmed space again")
 	o.addMaxRate(cmd)
-	return o.withPVCSelection(cmd,
-		func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
-			var err error
-			if choices.MaxRate, err = o.parseMaxRate(); err != nil {
-				return volume.Report{}, err
-			}
-			if choices.FillZeroed && !choices.Repair {
-				return volume.Report{}, errors.New("--fill-zeroed only works together with --repair")
-			}
-			return verify.Run(ctx, options, o.open(contexts[0]), o.open(contexts[1]), choices), nil
-		})
+	run := func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
+		var err error
+		if choices.MaxRate, err = o.parseMaxRate(); err != nil {
+			return volume.Report{}, err
+		}
+		if choices.FillZeroed && !choices.Repair {
+			return volume.Report{}, errors.New("--fill-zeroed only works together with --repair")
+		}
+		return verify.Run(ctx, options, o.open(contexts[0]), o.open(contexts[1]), choices), nil
+	}
+	return o.withPVCSelection(cmd, run)
 }
