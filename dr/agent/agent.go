@@ -153,8 +153,9 @@ type agentVolume struct {
 
 // newClusters returns both clusters without any objects.
 func (a *Agent) newClusters() (local, peer *volume.Inventory) {
-	local = volume.NewInventory(
-		volume.Cluster{Name: localName, Client: a.Client, RBD: func(string) rbd.Caller { return a.Local }})
+	local = volume.NewInventory(volume.Cluster{
+		Name: localName, Client: a.Client, RBD: func(string) rbd.Caller { return a.Local },
+	})
 	local.CannotReadSecrets = true
 	peer = volume.NewInventory(volume.Cluster{Name: peerName, RBD: func(string) rbd.Caller { return a.Peer }})
 	peer.IsReadOnly = true

@@ -54,7 +54,8 @@ func (r *round) assess(v *agentVolume) assessment {
 	}
 	if a.isVerifiable {
 		err := v.checkStandbyConfirmed(r.now)
-		if a.isUnfinished = obstacle.IsPending(err); !a.isUnfinished {
+		a.isUnfinished = obstacle.IsPending(err)
+		if !a.isUnfinished {
 			facts.Findings = append(slices.Clone(facts.Findings), err)
 		}
 	}

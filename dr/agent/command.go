@@ -96,7 +96,8 @@ func (o *options) complete() error {
 	case o.VerifyInterval < time.Minute:
 		return fmt.Errorf("--verify-interval is %s, but it must be at least 1m", o.VerifyInterval)
 	}
-	o.Pools, o.VerifyRate = slices.Compact(slices.Sorted(slices.Values(o.Pools))), rate.Value()
+	o.Pools = slices.Compact(slices.Sorted(slices.Values(o.Pools)))
+	o.VerifyRate = rate.Value()
 	return nil
 }
 

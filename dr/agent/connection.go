@@ -105,7 +105,8 @@ func (c *connection) configure(to access, err error) {
 	if to.user != c.access.user || to.key != c.access.key {
 		c.endSession()
 	}
-	c.access, c.err = to, err
+	c.access = to
+	c.err = err
 }
 
 func (c *connection) writeConfig(to access) error {
@@ -190,7 +191,8 @@ func (c *connection) startProcess(
 	if err != nil {
 		return fmt.Errorf("connect to Ceph: %w", err)
 	}
-	cmd.Cancel, cmd.WaitDelay = input.Close, c.grace
+	cmd.Cancel = input.Close
+	cmd.WaitDelay = c.grace
 	go func() {
 		_, _ = io.Copy(input, stdin)
 		_ = input.Close()

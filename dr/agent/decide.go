@@ -48,9 +48,10 @@ func decide(o observation, now time.Time) decision {
 	switch {
 	case o.isPlaceholder:
 		return decision{action: ignore}
-	case o.readErr != nil && (s.IsMarked() || o.asksForProtection()):
-		return decision{action: reportOnly, role: NoRole, obstacle: o.readErr}
 	case o.readErr != nil:
+		if s.IsMarked() || o.asksForProtection() {
+			return decision{action: reportOnly, role: NoRole, obstacle: o.readErr}
+		}
 		return decision{action: ignore}
 	case !s.Image.IsMirrored():
 		return decideUnmirrored(o)

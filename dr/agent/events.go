@@ -45,8 +45,8 @@ var numbers = regexp.MustCompile(`[0-9.]+`)
 
 // eventMessage returns "" for a volume that needs no Event.
 func eventMessage(v VolumeStatus) string {
-	if v.ClaimUID == "" || !slices.Contains([]status.State{status.Unprotected, status.Problem, status.Unknown},
-		v.State) {
+	needsAttention := slices.Contains([]status.State{status.Unprotected, status.Problem, status.Unknown}, v.State)
+	if v.ClaimUID == "" || !needsAttention {
 		return ""
 	}
 	causes := strings.Join(slices.Concat(v.Problems, v.Unknown), "; ")
@@ -61,7 +61,8 @@ func (n *notifier) notify(ctx context.Context, volumes []VolumeStatus, now time.
 		if message == "" {
 			continue
 		}
-		last, cause := n.sent[v.ClaimUID], numbers.ReplaceAllString(message, "")
+		last := n.sent[v.ClaimUID]
+		cause := numbers.ReplaceAllString(message, "")
 		if last.cause == cause && now.Sub(last.at) < eventRenewal {
 			sent[v.ClaimUID] = last
 			continue

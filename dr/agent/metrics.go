@@ -85,7 +85,8 @@ type collector struct {
 func (c *collector) set(report Report, ended time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.report, c.ended = report, ended
+	c.report = report
+	c.ended = ended
 }
 
 // Describe implements prometheus.Collector. It describes nothing, which makes the collector an unchecked one.
@@ -94,7 +95,8 @@ func (c *collector) Describe(chan<- *prometheus.Desc) {}
 // Collect implements prometheus.Collector.
 func (c *collector) Collect(metrics chan<- prometheus.Metric) {
 	c.mu.Lock()
-	report, ended := c.report, c.ended
+	report := c.report
+	ended := c.ended
 	c.mu.Unlock()
 	gauge := func(desc *prometheus.Desc, value float64, labels ...string) {
 		metrics <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, value, labels...)

@@ -68,6 +68,7 @@ func validAddresses(all []string) []string {
 	return slices.DeleteFunc(slices.Sorted(slices.Values(all)), func(address string) bool {
 		protocol, endpoint, _ := strings.Cut(address, ":")
 		parsed, err := netip.ParseAddrPort(endpoint)
-		return err != nil || parsed.Addr().Zone() != "" || protocol != "v1" && protocol != "v2"
+		isKnownProtocol := protocol == "v1" || protocol == "v2"
+		return err != nil || parsed.Addr().Zone() != "" || !isKnownProtocol
 	})
 }

@@ -86,7 +86,8 @@ func (a *Agent) observe(ctx context.Context) (*round, error) {
 	r := &round{Agent: a, now: time.Now()}
 	r.local, r.peer = a.newClusters()
 	if a.pools == nil {
-		a.pools, a.refusals = map[string]*poolMemory{}, map[string]refusal{}
+		a.pools = map[string]*poolMemory{}
+		a.refusals = map[string]refusal{}
 	}
 	var errs []error
 	for _, name := range a.Pools {
@@ -101,7 +102,8 @@ func (a *Agent) observe(ctx context.Context) (*round, error) {
 		if pool.err = pool.readLocal(ctx); pool.err == nil {
 			pool.peerErr = pool.readPeer(ctx, r.now)
 		}
-		r.pools, errs = append(r.pools, pool), append(errs, pool.err)
+		r.pools = append(r.pools, pool)
+		errs = append(errs, pool.err)
 	}
 	if !slices.Contains(errs, nil) {
 		return nil, errors.Join(errs...)
@@ -153,7 +155,8 @@ func (p *poolState) readPeer(ctx context.Context, now time.Time) error {
 	} else if published[volume.AgentKey] != p.heartbeat {
 		p.heard = now
 	}
-	p.heartbeat, p.peerRecords = published[volume.AgentKey], published
+	p.heartbeat = published[volume.AgentKey]
+	p.peerRecords = published
 	return nil
 }
 

@@ -77,7 +77,8 @@ func (r *round) ownRecords(pool *poolState) volume.Records {
 			wanted[volume.VolumeKeyPrefix+v.From.ImageName] = volume.Encode(v.record())
 		}
 		awaitsStandby := v.role != StandbyRole && v.isUnfinished
-		if lacksCopy := v.status.State == status.Unprotected || awaitsStandby; lacksCopy && v.From.HasClaim() {
+		lacksCopy := v.status.State == status.Unprotected || awaitsStandby
+		if lacksCopy && v.From.HasClaim() {
 			missing = append(missing, v.From.Claim)
 		}
 	}
@@ -89,7 +90,8 @@ func (v *agentVolume) record() volume.VolumeRecord {
 	s := v.From
 	record := volume.VolumeRecord{GlobalID: s.Image.Mirroring.GlobalID}
 	if v.role == PrimaryRole {
-		record.PV, record.Released = json.RawMessage(s.Encode()), v.Release
+		record.PV = json.RawMessage(s.Encode())
+		record.Released = v.Release
 		record.ForcedFailover = s.PV.Annotations[v1alpha1.ForcedFailoverAnnotation]
 		return record
 	}

@@ -25,8 +25,8 @@ func (f *forcedFailover) findTakeovers(ctx context.Context, from, to volume.Clus
 	if survivor.Err != nil {
 		return nil, errors.Join(survivor.Err, adviseOnOrder(survivor.Err, <-probed, to.Name))
 	}
-	found := volume.Find(ctx, f.Runner,
-		volume.NewInventory(volume.Cluster{Name: from.Name, Err: errors.New("it counts as down")}), survivor)
+	assumedDown := volume.NewInventory(volume.Cluster{Name: from.Name, Err: errors.New("it counts as down")})
+	found := volume.Find(ctx, f.Runner, assumedDown, survivor)
 	lost := <-probed
 	peers := f.peersIn(lost)
 

@@ -18,9 +18,11 @@ import (
 func warnOfMissingCopies(
 	ctx context.Context, r *volume.Runner, lost, survivor *volume.Inventory, found []*volume.Volume,
 ) {
-	images, inUse := sets.New[string](), sets.New[types.NamespacedName]()
+	images := sets.New[string]()
+	inUse := sets.New[types.NamespacedName]()
 	for _, v := range volume.Filter(found, volume.IsProtected) {
-		if images.Insert(v.ImageSpec()); !v.To.IsRetired() && !v.From.IsRetired() {
+		images.Insert(v.ImageSpec())
+		if !v.To.IsRetired() && !v.From.IsRetired() {
 			inUse.Insert(v.Key)
 		}
 	}
@@ -39,12 +41,12 @@ func warnOfMissingCopies(
 		if err != nil {
 			r.Warn("it is unknown whether %s had PVCs without a copy: %v", lost.Name, err)
 		}
-		missing = append(missing,
-			volume.Filter(learned.MissingClaims(), func(claim *corev1.PersistentVolumeClaim) bool {
-				// The record can be older than the protection.
-				key := client.ObjectKeyFromObject(claim)
-				return lost.Claims[key] == nil && !inUse.Has(key)
-			})...)
+		stillMissing := volume.Filter(learned.MissingClaims(), func(claim *corev1.PersistentVolumeClaim) bool {
+			// The record can be older than the protection.
+			key := client.ObjectKeyFromObject(claim)
+			return lost.Claims[key] == nil && !inUse.Has(key)
+		})
+		missing = append(missing, stillMissing...)
 	}
 	names := sets.New[string]()
 	for _, claim := range volume.Filter(missing, r.Selects) {

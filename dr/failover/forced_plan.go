@@ -117,7 +117,9 @@ func (f *forcedFailover) plan(ctx context.Context, t *takeover) error {
 	if t.Image.IsPrimary() {
 		return nil
 	}
-	t.plannedFrom, t.dataTime, t.recovery = t.Image.LastCopy(), t.timeOfCopy(), nil
+	t.plannedFrom = t.Image.LastCopy()
+	t.dataTime = t.timeOfCopy()
+	t.recovery = nil
 	t.unfinishedSnapshots = t.Image.UnfinishedUserSnapshots()
 	// An image that is hidden or orphaned can be half-copied too.
 	if !t.Image.IsHalfCopied() {
@@ -178,7 +180,8 @@ func (f *forcedFailover) showAndConfirm(_ context.Context, takeovers []*takeover
 		case rbd.Restoring:
 			// An interrupted run has promoted it.
 			if earlier := t.LastForcedFailover(); earlier != nil {
-				t.dataTime, t.unfinishedSnapshots = earlier.Data, earlier.UnfinishedSnapshots
+				t.dataTime = earlier.Data
+				t.unfinishedSnapshots = earlier.UnfinishedSnapshots
 				f.showPlan(t)
 			}
 		case rbd.Promoting, rbd.Primary:

@@ -29,7 +29,8 @@ func (f *forcedFailover) recordFailover(ctx context.Context, t *takeover) error 
 		// The advice depends on the PersistentVolume, which may only just have been written.
 		t.claimErr = t.CheckClaimName()
 	}
-	if t.claimErr == nil && (t.HasPV() || f.DryRun) {
+	hasVolumeToBind := t.HasPV() || f.DryRun
+	if t.claimErr == nil && hasVolumeToBind {
 		t.claimErr = t.WriteClaim(ctx, f.Writer(t.Side))
 	}
 	return nil

@@ -50,11 +50,13 @@ import (
 
 // Planned makes the selected volumes primary in the cluster to. Both clusters have to work.
 func Planned(ctx context.Context, o volume.Options, from, to volume.Cluster, choices Options) volume.Report {
-	prepared, report := preparation{decisions: newDecisions(time.Now())}, volume.Report{}
+	prepared := preparation{decisions: newDecisions(time.Now())}
+	var report volume.Report
 	if choices.WaitsForStop {
 		prepared, report = prepareFailover(ctx, o, from, to, choices, prepared.decisions)
 	}
-	isOnlyPrepared := choices.WaitsForStop && (o.DryRun || report.Err() != nil)
+	cannotContinue := o.DryRun || report.Err() != nil
+	isOnlyPrepared := choices.WaitsForStop && cannotContinue
 	if !isOnlyPrepared {
 		notes := report.Notes
 		report = o.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
@@ -247,8 +249,8 @@ func (f *plannedFailover) isMoving(v *volume.Volume) (bool, error) {
 }
 
 func (f *plannedFailover) retireStaying(ctx context.Context, _ []*move) error {
-	return volume.Retire(ctx, f.Runner,
-		volume.Filter(f.staying, func(v *volume.Volume) bool { return v.From.Image.IsPrimary() }))
+	primaryInSource := volume.Filter(f.staying, func(v *volume.Volume) bool { return v.From.Image.IsPrimary() })
+	return volume.Retire(ctx, f.Runner, primaryInSource)
 }
 
 // check refuses a volume that a pod couldn't use after the failover. receivers are all volumes that move.

@@ -93,7 +93,9 @@ func seemsDown(err error, cluster string) bool {
 	}
 	failure, hasFailed := errors.AsType[rbd.Error](unreadable.Err)
 	exit, hasExited := errors.AsType[exec.CodeExitError](unreadable.Err)
-	hasCephAnswered := hasFailed && failure.Number != rbd.TimedOut || hasExited && exit.Code != rbd.TimedOut
+	isErrorOfCeph := hasFailed && failure.Number != rbd.TimedOut
+	isExitOfProgram := hasExited && exit.Code != rbd.TimedOut
+	hasCephAnswered := isErrorOfCeph || isExitOfProgram
 	hasAPIAnswered := volume.IsDenied(unreadable.Err) || errors.Is(unreadable.Err, toolbox.ErrMissing)
 	return !hasCephAnswered && !hasAPIAnswered && !errors.Is(unreadable.Err, context.Canceled)
 }

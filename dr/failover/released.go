@@ -1,7 +1,6 @@
 package failover
 
 import (
-	"cmp"
 	"errors"
 	"time"
 
@@ -46,8 +45,11 @@ func leaveBehind(r *volume.Runner, choice ReleasedChoice, staying []*volume.Volu
 		if volume.IsSuperseded(r, v) {
 			isWanted = false
 			// A forced failover only knows the PersistentVolume of one cluster.
-			remedy = "Another volume has taken its name, and its data stays in PersistentVolume " +
-				cmp.Or(v.Standby().PV, v.Original().PV).Name
+			pv := v.Standby().PV
+			if pv == nil {
+				pv = v.Original().PV
+			}
+			remedy = "Another volume has taken its name, and its data stays in PersistentVolume " + pv.Name
 		} else {
 			errs = append(errs, volume.FailureOf(v, v.CheckNotHidden()))
 		}

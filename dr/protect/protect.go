@@ -121,7 +121,8 @@ func (p protector) findTasks(ctx context.Context, from, to *volume.Inventory) ([
 		if isCandidate && p.choices.OnlyProtected && !v.From.IsMarked() {
 			return false
 		}
-		return v.Protection == volume.Protected || isCandidate && v.From.HasClaim()
+		canBeProtected := isCandidate && v.From.HasClaim()
+		return v.Protection == volume.Protected || canBeProtected
 	}
 	var tasks []*task
 	for _, v := range found {

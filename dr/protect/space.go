@@ -12,8 +12,8 @@ import (
 // checkCopySpace refuses the first copy of a volume if the receiving cluster, with its quota, has no room for it beside
 // the copies that are under way.
 func checkCopySpace(ctx context.Context, underWay []volume.Pair, next volume.Pair) error {
-	all := append(
-		volume.Filter(underWay, func(p volume.Pair) bool { return p.To.RookNamespace == next.To.RookNamespace }), next)
+	isToSameCeph := func(p volume.Pair) bool { return p.To.RookNamespace == next.To.RookNamespace }
+	all := append(volume.Filter(underWay, isToSameCeph), next)
 	// Finding the allocated size of a large image is slow, and isn't necessary if even the full size fits.
 	fullSize := func(s *volume.Side) (int64, error) { return s.Image.Size, nil }
 	if err := checkShares(ctx, all, fullSize); !obstacle.IsRefused(err) {
@@ -55,7 +55,8 @@ func checkShares(ctx context.Context, copies []volume.Pair, sizeOf func(*volume.
 
 // freeSpaceForCopy returns the free space of the pool in which the receiving cluster would store the data.
 func freeSpaceForCopy(ctx context.Context, p volume.Pair) (rbd.Space, error) {
-	s, original := p.To, p.From.Image.DataPool
+	s := p.To
+	original := p.From.Image.DataPool
 	return volume.Once(s, "free space in "+s.PoolName+" for "+original, func() (rbd.Space, error) {
 		dataPool, err := s.Pool().DataPoolFor(ctx, original)
 		if err != nil {

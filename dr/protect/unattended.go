@@ -32,7 +32,8 @@ func StartFirstCopy(ctx context.Context, r *volume.Runner, v *volume.Volume) err
 	if _, err := volume.CheckNodesReady(ctx, v.From); err != nil {
 		return err
 	}
-	p, t := protector{Runner: r}, &task{Volume: v}
+	p := protector{Runner: r}
+	t := &task{Volume: v}
 	if err := p.markSource(ctx, t); err != nil {
 		return err
 	}
@@ -45,7 +46,8 @@ func StartFirstCopy(ctx context.Context, r *volume.Runner, v *volume.Volume) err
 // Maintain corrects the PersistentVolume and the schedule of a primary volume. It never writes to the image, because
 // that can blocklist a node that is briefly away.
 func Maintain(ctx context.Context, r *volume.Runner, v *volume.Volume) error {
-	p, t := protector{Runner: r}, &task{Volume: v}
+	p := protector{Runner: r}
+	t := &task{Volume: v}
 	if err := p.markPV(ctx, t); err != nil {
 		return err
 	}
@@ -75,7 +77,8 @@ func FollowPeer(ctx context.Context, r *volume.Runner, sides volume.Pair) error 
 	}
 	// A failover creates the PVC that the agent may not create.
 	isBound := s.IsClaimed() && s.Claim.Spec.VolumeName != ""
-	hasClaim := (isAllowed || isBound) && !s.IsDisplaced()
+	mayHaveClaim := isAllowed || isBound
+	hasClaim := mayHaveClaim && !s.IsDisplaced()
 	if hasClaim {
 		if err := s.CheckClaimable(ctx); err != nil {
 			return err

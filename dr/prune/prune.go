@@ -37,7 +37,10 @@ func Run(ctx context.Context, o volume.Options, a, b volume.Cluster) volume.Repo
 	return o.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
 		volumes, err := volume.FindPairs(ctx, r, a, b, pvc.AnyClass, func(v *volume.Volume) bool {
 			isMarked := v.Protection == volume.Protected || v.From.IsMarked() || v.To.IsMarked()
-			return isMarked && (len(r.Names) > 0 || !v.From.IsClaimed() || !v.To.IsClaimed())
+			if !isMarked {
+				return false
+			}
+			return len(r.Names) > 0 || !v.From.IsClaimed() || !v.To.IsClaimed()
 		})
 		if len(r.Names) == 0 && len(volumes) == 0 && obstacle.IsRefused(err) {
 			r.Announce("None of the selected volumes is released.")
@@ -83,7 +86,8 @@ func (p pruner) choose(_ context.Context, v *volume.Volume) error {
 	if !v.From.HasPV() && !v.From.Image.Exists() {
 		v.Pair = v.Reversed()
 	}
-	if !v.From.Image.IsWritable() && !isAlmostPruned(v) || v.CheckNotSplit() != nil {
+	lacksWritableImage := !v.From.Image.IsWritable() && !isAlmostPruned(v)
+	if lacksWritableImage || v.CheckNotSplit() != nil {
 		return nil //nolint:nilerr // The next step refuses it.
 	}
 	// Unlike pair.FindRelease, this also finds a volume whose mirroring an interrupted run has ended.

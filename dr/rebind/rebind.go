@@ -67,8 +67,8 @@ func (b binder) findSides(ctx context.Context, c volume.Cluster) ([]*volume.Side
 	var errs []error
 	for _, s := range selected {
 		key := client.ObjectKeyFromObject(s.Claim)
-		namesakes := volume.Filter(selected,
-			func(other *volume.Side) bool { return client.ObjectKeyFromObject(other.Claim) == key })
+		hasSameName := func(other *volume.Side) bool { return client.ObjectKeyFromObject(other.Claim) == key }
+		namesakes := volume.Filter(selected, hasSameName)
 		if s != namesakes[0] {
 			continue
 		}
@@ -80,7 +80,8 @@ func (b binder) findSides(ctx context.Context, c volume.Cluster) ([]*volume.Side
 				Protection: volume.Protected,
 			}
 			v.Identify(key, b.Label(key))
-			chosen, b.Volumes = append(chosen, v.To), append(b.Volumes, v)
+			chosen = append(chosen, v.To)
+			b.Volumes = append(b.Volumes, v)
 		default:
 			errs = append(errs, obstacle.Refuse("PersistentVolumes %s and %s in %s are both protected for PVC %s. "+
 				"Give the one that you don't need another name in spec.claimRef, and run this command again",

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -87,7 +89,10 @@ func (c cleanup) findVolumes(ctx context.Context, in volume.Cluster) ([]*rehears
 // check refuses a clone that somebody has put to another use, or that other images depend on.
 func (c cleanup) check(ctx context.Context, v *rehearsedVolume) error {
 	s := v.throwaway
-	if to := s.PV.Spec.ClaimRef; to != nil && (to.Namespace != v.Key.Namespace || to.Name != v.Key.Name) {
+	isOwnClaim := func(ref *corev1.ObjectReference) bool {
+		return ref.Namespace == v.Key.Namespace && ref.Name == v.Key.Name
+	}
+	if to := s.PV.Spec.ClaimRef; to != nil && !isOwnClaim(to) {
 		return obstacle.Refuse("its PersistentVolume %s now belongs to PVC %s/%s. If you no longer need that data, "+
 			"delete that PVC and the PersistentVolume, and run this command again", s.PV.Name, to.Namespace, to.Name)
 	}

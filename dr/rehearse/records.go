@@ -77,11 +77,15 @@ func writeRehearsalRecord(
 // throwawaySide returns the clone for a PVC in a pool, with the objects that the cluster has for it. The cluster's
 // inventory has to cover the namespace of the PVC. If the PersistentVolume doesn't exist, it only has a name.
 func throwawaySide(i *volume.Inventory, pool volume.Location, key types.NamespacedName) *volume.Side {
-	s, id := i.EmptySide(), cloneID(pool, key)
-	s.Location, s.IsThrowaway = pool, true
+	s := i.EmptySide()
+	id := cloneID(pool, key)
+	s.Location = pool
+	s.IsThrowaway = true
 	s.ImageName = rbd.Handle{UUID: id}.DefaultImage()
 	s.PV, s.Claim = &corev1.PersistentVolume{}, &corev1.PersistentVolumeClaim{}
-	s.PV.Name, s.Claim.Namespace, s.Claim.Name = pvc.RehearsalPrefix+id, key.Namespace, key.Name
+	s.PV.Name = pvc.RehearsalPrefix + id
+	s.Claim.Namespace = key.Namespace
+	s.Claim.Name = key.Name
 	for n := range i.Volumes {
 		if pv := &i.Volumes[n]; pv.Name == s.PV.Name {
 			s.PV = pv
@@ -131,7 +135,9 @@ func List(ctx context.Context, r *volume.Runner, clusters ...*volume.Inventory) 
 				if !isKnown || record.Began.Before(rehearsal.Began) {
 					rehearsal.Began = record.Began
 				}
-				rehearsal.Cluster, rehearsal.Namespace, rehearsal.Source = cluster.Name, key.Namespace, record.Source
+				rehearsal.Cluster = cluster.Name
+				rehearsal.Namespace = key.Namespace
+				rehearsal.Source = record.Source
 				rehearsal.Claims = slices.Sorted(slices.Values(append(rehearsal.Claims, key.Name)))
 				found[id] = rehearsal
 			}

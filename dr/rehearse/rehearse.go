@@ -76,7 +76,8 @@ type rehearsedVolume struct {
 
 func (r rehearser) steps() []volume.Step[*rehearsedVolume] {
 	needsClone := func(v *rehearsedVolume) bool { return !v.throwaway.HasPV() }
-	lock, release := volume.LockSources[*rehearsedVolume](r.Runner), volume.Unlock[*rehearsedVolume](r.Runner)
+	lock := volume.LockSources[*rehearsedVolume](r.Runner)
+	release := volume.Unlock[*rehearsedVolume](r.Runner)
 	return []volume.Step[*rehearsedVolume]{
 		{Name: "read", Each: func(ctx context.Context, v *rehearsedVolume) error { return v.Inspect(ctx) }},
 		{Name: "choose the volumes", All: r.choose},
@@ -148,8 +149,11 @@ func (r rehearser) check(ctx context.Context, v *rehearsedVolume) error {
 		v.record = rehearsalRecord{Source: r.Namespace, Began: time.Now().UTC().Truncate(time.Second)}
 	}
 	s := throwawaySide(r.target, v.To.Location, key)
-	s.Owner, v.throwaway = v.Volume, s
-	if r.target.Claims[key] != nil && !s.HasClaim() || v.record.Source != r.Namespace {
+	s.Owner = v.Volume
+	v.throwaway = s
+	isNameTaken := r.target.Claims[key] != nil && !s.HasClaim()
+	isOfOtherRehearsal := v.record.Source != r.Namespace
+	if isNameTaken || isOfOtherRehearsal {
 		return obstacle.Refuse("namespace %s in %s already has a PVC of this name, which a rehearsal never changes. "+
 			"Choose another namespace with --into", r.into, r.target.Name)
 	}
@@ -285,7 +289,8 @@ func (r rehearser) clone(ctx context.Context, v *rehearsedVolume) error {
 }
 
 func (r rehearser) writeObjects(ctx context.Context, v *rehearsedVolume) error {
-	s, wasCloned := v.throwaway, len(v.snapshots) > 0
+	s := v.throwaway
+	wasCloned := len(v.snapshots) > 0
 	if err := volume.WritePV(ctx, r.Runner, s, nil); err != nil {
 		return err
 	}

@@ -95,7 +95,8 @@ func (r resyncer) read(ctx context.Context, t *task) error {
 
 // skipNonPrimaries skips the volumes that aren't primary in the cluster that is kept. It fails if none remains.
 func (r resyncer) skipNonPrimaries(_ context.Context, tasks []*task) error {
-	kept, isSplit := tasks[0].From.Cluster.Name, false
+	kept := tasks[0].From.Cluster.Name
+	isSplit := false
 	for _, t := range tasks {
 		if !t.From.Image.IsPrimary() {
 			r.Skip(t, "it is not primary in %s", kept)
@@ -158,11 +159,11 @@ func (t *task) measure(ctx context.Context) error {
 
 // unfinishedResyncs returns how many bytes earlier resyncs of other volumes may still take, for each Rook namespace.
 func unfinishedResyncs(tasks []*task) map[string]int64 {
-	cluster, sizes := tasks[0].To.Cluster, map[string]int64{}
+	cluster := tasks[0].To.Cluster
+	sizes := map[string]int64{}
 	for i := range cluster.Volumes {
 		s, _ := cluster.SideOf(&cluster.Volumes[i])
-		isSelected := slices.ContainsFunc(tasks,
-			func(t *task) bool { return t.To.Location == s.Location })
+		isSelected := slices.ContainsFunc(tasks, func(t *task) bool { return t.To.Location == s.Location })
 		if !isSelected && s.PV.Annotations[v1alpha1.DiscardedImageAnnotation] != "" {
 			sizes[s.RookNamespace] += s.PV.Spec.Capacity.Storage().Value()
 		}
@@ -174,7 +175,8 @@ func unfinishedResyncs(tasks []*task) map[string]int64 {
 func checkSpace(tasks []*task, unfinished map[string]int64) error {
 	byCluster := map[string]volume.Demands{}
 	for _, t := range tasks {
-		cluster, size := t.To.RookNamespace, t.needed
+		cluster := t.To.RookNamespace
+		size := t.needed
 		if t.delay.Seconds == 0 {
 			size = max(0, size-t.old.Used)
 		}

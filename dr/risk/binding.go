@@ -18,7 +18,8 @@ func WarnOfImmediateBinding(r *volume.Runner, sides []*volume.Side) {
 		}
 		isAtRisk := func(one *volume.Side) bool {
 			_, isFromGit := one.GitOpsOwner()
-			return isFromGit || one.PV != nil && one.IsDisplaced()
+			isDisplaced := one.PV != nil && one.IsDisplaced()
+			return isFromGit || isDisplaced
 		}
 		if slices.ContainsFunc(s.Owner.Sides(), isAtRisk) {
 			classes["StorageClass "+s.PV.Spec.StorageClassName+" in "+s.Cluster.Name] = true

@@ -36,8 +36,8 @@ const maxNamedVolumes = 10
 func missingSettings(s *volume.Side) []string {
 	var missing []string
 	if options, isKernel := pvc.KernelMapOptions(s.PV); isKernel {
-		missing = volume.Filter([]string{"notrim", "noshare"},
-			func(o string) bool { return !slices.Contains(options, o) })
+		isMissing := func(option string) bool { return !slices.Contains(options, option) }
+		missing = volume.Filter([]string{"notrim", "noshare"}, isMissing)
 	}
 	// A copy gets the features of its original with the next snapshot.
 	if s.Image.IsWritable() && !slices.Contains(s.Image.Features, "exclusive-lock") {
@@ -63,7 +63,9 @@ func WarnOfUnsafeClasses(r *volume.Runner, sides []*volume.Side) {
 }
 
 func describeUnsafeClass(class string, sides []*volume.Side) advice.Warning {
-	volumes, clusters, missing := sets.New[string](), sets.New[string](), sets.New[string]()
+	volumes := sets.New[string]()
+	clusters := sets.New[string]()
+	missing := sets.New[string]()
 	for _, s := range sides {
 		volumes.Insert(s.Owner.Label)
 		clusters.Insert(s.Cluster.Name)

@@ -54,7 +54,8 @@ func WarnOfUserIDs[V volume.Item](ctx context.Context, r *volume.Runner, volumes
 	var warnings []advice.Warning
 	warned := sets.New[string]()
 	for _, item := range volumes {
-		v, name := item.GetVolume(), item.GetVolume().Key.Namespace
+		v := item.GetVolume()
+		name := v.Key.Namespace
 		if warned.Has(name) || v.From.Cluster.Err != nil || v.To.Cluster.Err != nil {
 			continue
 		}

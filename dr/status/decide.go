@@ -84,7 +84,8 @@ func Decide(f Facts, o Options, now time.Time) Status {
 	for _, err := range f.Findings {
 		s.add(err)
 	}
-	isPending, isAgeCurrent := f.IsWaiting, true
+	isPending := f.IsWaiting
+	isAgeCurrent := true
 	for _, c := range f.Copies {
 		s.noteData(c)
 		if o.AllowsPending && c.isStarting(now) {
@@ -118,7 +119,8 @@ func Decide(f Facts, o Options, now time.Time) Status {
 
 // isStarting returns whether rbd-mirror doesn't replay the copy yet, but nothing shows that it has stopped or failed.
 func (c Copy) isStarting(now time.Time) bool {
-	report, hasData := c.Image.Report, c.Image.DataTime(c.Original) != nil
+	report := c.Image.Report
+	hasData := c.Image.DataTime(c.Original) != nil
 	if report.IsMissing() {
 		isNew := now.Sub(rbd.ParseTime(c.Image.Created)) < firstReportTimeout
 		return !hasData || isNew

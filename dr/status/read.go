@@ -44,8 +44,8 @@ func Read(ctx context.Context, o volume.Options, a, b volume.Cluster, maxAge tim
 			return err
 		}
 		volume.RunSteps(ctx, r, checks, steps())
-		inUse := volume.Filter(checks,
-			func(c *check) bool { return c.Protection == volume.Protected && c.Release == nil })
+		isInUse := func(c *check) bool { return c.Protection == volume.Protected && c.Release == nil }
+		inUse := volume.Filter(checks, isInUse)
 		risk.WarnOfUnsafeClasses(r, volume.BothSides(inUse))
 		risk.WarnOfImmediateBinding(r, volume.BothSides(inUse))
 		risk.WarnOfUserIDs(ctx, r, inUse)
@@ -94,9 +94,7 @@ type check struct {
 }
 
 // findChecks also adds to the report what isn't about a single PVC.
-func findChecks(
-	ctx context.Context, r *volume.Runner, a, b volume.Cluster, report *Report,
-) ([]*check, error) {
+func findChecks(ctx context.Context, r *volume.Runner, a, b volume.Cluster, report *Report) ([]*check, error) {
 	first, second := volume.ReadInventories(ctx, r, a, b)
 	if first.Err != nil && second.Err != nil {
 		return nil, errors.Join(first.Err, second.Err)
@@ -176,7 +174,8 @@ func (c *check) readSides(ctx context.Context) {
 	c.add(volume.CompleteObjects(ctx, c.Pair, ""))
 	isFromRead, isToRead := c.readSide(ctx, c.From), c.readSide(ctx, c.To)
 	c.areBothRead = isFromRead && isToRead
-	if c.areBothRead && (lacksOriginal(c.Pair) || lacksOriginal(c.Reversed())) {
+	isCopyAhead := func() bool { return lacksOriginal(c.Pair) || lacksOriginal(c.Reversed()) }
+	if c.areBothRead && isCopyAhead() {
 		// A copy can have arrived between the two reads.
 		c.add(c.Refresh(ctx))
 	}

@@ -95,7 +95,8 @@ func (c comparer) compare(ctx context.Context, t *Task) error {
 	if images := [2]string{t.From.Image.ID, t.To.Image.ID}; t.comparison.images != images {
 		t.comparison = comparison{images: images, equal: map[int64][2]string{}}
 	}
-	t.comparison.differences, t.comparison.asOf = nil, time.Now()
+	t.comparison.differences = nil
+	t.comparison.asOf = time.Now()
 	period := t.From.Image.Period
 	if period <= 0 || period != t.To.Image.Period {
 		return obstacle.Refuse("its two images have objects of different sizes, so they can't be compared")
@@ -106,7 +107,9 @@ func (c comparer) compare(ctx context.Context, t *Task) error {
 		// A repeated comparison has little to read.
 		b.count = maxBatchSets
 	}
-	for deadline, failures := time.Now().Add(c.Timeout), 0; ; {
+	deadline := time.Now().Add(c.Timeout)
+	failures := 0
+	for {
 		found, err := c.compareBatch(ctx, t, b)
 		switch {
 		case err == nil:
@@ -119,10 +122,13 @@ func (c comparer) compare(ctx context.Context, t *Task) error {
 			if found.end*period >= found.size {
 				return nil
 			}
-			b, deadline, failures = b.next(found), time.Now().Add(c.Timeout), 0
+			b = b.next(found)
+			deadline = time.Now().Add(c.Timeout)
+			failures = 0
 		case !obstacle.IsPending(err):
 			// A comparison can take hours, and one lost connection to a toolbox shouldn't end it.
-			if failures++; obstacle.IsRefused(err) || failures == maxAttempts || volume.Sleep(ctx, c.Interval) != nil {
+			failures++
+			if obstacle.IsRefused(err) || failures == maxAttempts || volume.Sleep(ctx, c.Interval) != nil {
 				return err
 			}
 		case !time.Now().Before(deadline):
@@ -200,7 +206,8 @@ func readReceivedSnapshot(ctx context.Context, p volume.Pair) (rbd.Snapshot, err
 	if err := p.CheckNotSplit(); err != nil {
 		return rbd.Snapshot{}, err
 	}
-	copied, name := p.To.Image, p.To.Cluster.Name
+	copied := p.To.Image
+	name := p.To.Cluster.Name
 	switch copied.Phase() {
 	case rbd.CompleteCopy:
 	case rbd.FirstCopy, rbd.HalfCopied, rbd.Demoted:
@@ -239,12 +246,14 @@ func readBatch(ctx context.Context, t *Task, original rbd.Snapshot, b batch) (ba
 	for set := b.first; set < found.end; set++ {
 		// A set that is missing in both clusters has no versions, so it is equal too.
 		if now := versionsOf(set); now != [2]string{} && now != t.comparison.equal[set] {
-			if unknown = append(unknown, set); int64(len(unknown)) == b.maxRead {
+			unknown = append(unknown, set)
+			if int64(len(unknown)) == b.maxRead {
 				found.end = set + 1
 			}
 		}
 	}
-	if found.read = int64(len(unknown)); found.read == 0 {
+	found.read = int64(len(unknown))
+	if found.read == 0 {
 		return found, nil
 	}
 
@@ -257,8 +266,8 @@ func readBatch(ctx context.Context, t *Task, original rbd.Snapshot, b batch) (ba
 	for _, set := range unknown {
 		found.equal[set] = versionsOf(set)
 	}
-	doubtful := volume.Filter(unknown,
-		func(set int64) bool { return sums[0][set] == "" || sums[0][set] != sums[1][set] })
+	mayDiffer := func(set int64) bool { return sums[0][set] == "" || sums[0][set] != sums[1][set] }
+	doubtful := volume.Filter(unknown, mayDiffer)
 	if len(doubtful) == 0 {
 		return found, nil
 	}

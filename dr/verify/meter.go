@@ -29,7 +29,8 @@ type meter struct {
 
 // startMeter prints the progress regularly. total is the size of all images in bytes.
 func startMeter(total int64, printLine func(string)) *meter {
-	m, began := &meter{}, time.Now()
+	m := &meter{}
+	began := time.Now()
 	m.stop = volume.Repeat(meterInterval,
 		func() { printLine(describeProgress(m.done.Load(), total, time.Since(began))) })
 	return m

@@ -19,8 +19,9 @@ func summarizeComparison(t *Task, isComplete bool) *volume.Verification {
 			result.DifferentBytes += extent.Length
 		}
 	}
+	lacksZerosOnBlock := result.ZeroedBytes > 0 && pvc.IsBlock(t.From.PV)
 	switch {
-	case result.DifferentBytes > 0 || result.ZeroedBytes > 0 && pvc.IsBlock(t.From.PV):
+	case result.DifferentBytes > 0 || lacksZerosOnBlock:
 		result.Result = volume.Different
 	case isComplete:
 		result.Result = volume.Equal

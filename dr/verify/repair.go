@@ -26,7 +26,8 @@ func planRepair(r *volume.Runner, t *Task, fillsZeroed bool) {
 	t.toRepair = volume.Filter(t.comparison.differences, func(e rbd.Extent) bool { return fillsZeroed || !e.IsZero })
 	t.toRewrite = t.toRepair
 	// rbd-mirror can transfer a whole object for one changed block.
-	period, touched := t.From.Image.Period, sets.New[int64]()
+	period := t.From.Image.Period
+	touched := sets.New[int64]()
 	for _, extent := range t.toRewrite {
 		touched.Insert(extent.Offset / period)
 	}
@@ -86,7 +87,7 @@ func unprovenKind(s *volume.Side) string {
 
 // rewriteSome writes the next ranges, up to about maxRewriteBytes.
 func rewriteSome(ctx context.Context, r *volume.Runner, t *Task) error {
-	if err := checkRewritable(ctx, r, t.From); err != nil {
+	if err := checkRewritable(ctx, t.From); err != nil {
 		return err
 	}
 	count := 0
@@ -103,7 +104,7 @@ func rewriteSome(ctx context.Context, r *volume.Runner, t *Task) error {
 }
 
 // checkRewritable refuses a volume that is in use and of an unproven kind, and pauses while one of its nodes is away.
-func checkRewritable(ctx context.Context, r *volume.Runner, s *volume.Side) error {
+func checkRewritable(ctx context.Context, s *volume.Side) error {
 	nodes, err := volume.CheckNodesReady(ctx, s)
 	kind := unprovenKind(s)
 	if err != nil || kind == "" {

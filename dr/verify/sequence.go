@@ -97,7 +97,8 @@ var writes = []write{
 
 // Steps returns the steps of the sequence.
 func (s Sequence[V]) Steps() []volume.Step[V] {
-	r, isIndependent := s.Runner, s.IsIndependent
+	r := s.Runner
+	isIndependent := s.IsIndependent
 	differs := func(v V) bool { return s.Repair && v.GetTask().Differs() && s.appliesTo(v) }
 	repairs := func(v V) bool { return v.GetTask().IsRepaired() }
 

@@ -82,7 +82,8 @@ func findOriginal(ctx context.Context, t *Task) error {
 
 // concludeVerification refuses a volume whose copy is damaged, and otherwise says that the copy is equal.
 func concludeVerification(r *volume.Runner, t *Task) error {
-	result, isBlock := *t.Verification, pvc.IsBlock(t.From.PV)
+	result := *t.Verification
+	isBlock := pvc.IsBlock(t.From.PV)
 	switch {
 	case t.HasFailedToHeal() && !r.DryRun:
 		return t.StillDifferentError()

@@ -52,12 +52,14 @@ func AwaitInRounds[T Item](
 	var deadline time.Time
 	for {
 		// A round can take long, and a volume is only refused for a state that it had after the deadline.
-		isLast := r.DryRun || timeout == 0 || !deadline.IsZero() && !time.Now().Before(deadline)
+		isOverdue := !deadline.IsZero() && !time.Now().Before(deadline)
+		isLast := r.DryRun || timeout == 0 || isOverdue
 		var waiting []T
 		var reasons []error
 		for i, err := range CallConcurrently(MaxParallel, volumes, round()) {
 			if obstacle.IsPending(err) {
-				waiting, reasons = append(waiting, volumes[i]), append(reasons, err)
+				waiting = append(waiting, volumes[i])
+				reasons = append(reasons, err)
 			} else {
 				failed = append(failed, err)
 			}
@@ -70,7 +72,8 @@ func AwaitInRounds[T Item](
 			deadline = time.Now().Add(timeout)
 		}
 		show(reasons)
-		if volumes = waiting; len(volumes) == 0 {
+		volumes = waiting
+		if len(volumes) == 0 {
 			return errors.Join(failed...)
 		}
 		if err := Sleep(ctx, r.Interval); err != nil {

@@ -109,7 +109,8 @@ type LockWatch struct {
 func (w *LockWatch) observe(entries map[string]string, now time.Time) map[string]string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	seen, expired := map[[2]string]time.Time{}, map[string]string{}
+	seen := map[[2]string]time.Time{}
+	expired := map[string]string{}
 	for key, text := range entries {
 		since, isKnown := w.since[[2]string{key, text}]
 		if !isKnown {

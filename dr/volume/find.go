@@ -111,7 +111,8 @@ func IsForeign(ctx context.Context, s *Side, err error) bool {
 			}
 		}
 		hasDaemon, err := s.RbdMirror().Exists(ctx)
-		return isNoNamespace || err == nil && !hasDaemon, nil
+		lacksDaemon := err == nil && !hasDaemon
+		return isNoNamespace || lacksDaemon, nil
 	})
 	return isForeign
 }

@@ -53,7 +53,8 @@ func (s *Side) Refresh(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if s.Image.IsMirrored() && (!i.IsMirrored() || i.ID != s.Image.ID) {
+	isSameMirroredImage := i.IsMirrored() && i.ID == s.Image.ID
+	if s.Image.IsMirrored() && !isSameMirroredImage {
 		return obstacle.Refuse("something else has removed or replaced its image in %s, or disabled its mirroring. "+
 			"Check volume status", s.Cluster.Name)
 	}

@@ -221,7 +221,8 @@ func (r *Runner) planLocks(ctx context.Context, sides []*Side) (locks []*lock, e
 		if err != nil {
 			return nil, err
 		}
-		l.others, l.seen = l.conflicts(table.Data), time.Now()
+		l.others = l.conflicts(table.Data)
+		l.seen = time.Now()
 	}
 	return locks, nil
 }
@@ -329,7 +330,8 @@ func (l *lock) removeExpired(entries map[string]string) error {
 	}
 	conflicts := l.conflicts(entries)
 	if len(conflicts) > len(l.others) {
-		l.others, l.seen = conflicts, time.Now()
+		l.others = conflicts
+		l.seen = time.Now()
 	}
 	for key, text := range conflicts {
 		if time.Since(l.seen) < lockExpiry {
@@ -364,7 +366,8 @@ func (l *lock) renew(ctx context.Context) error {
 	defer cancel()
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	began, path := time.Now(), "/data/"+l.key
+	began := time.Now()
+	path := "/data/" + l.key
 	l.entry.Renewals++
 	patch := Encode([]map[string]string{
 		{"op": "remove", "path": path}, {"op": "add", "path": path, "value": Encode(l.entry)},

@@ -63,7 +63,8 @@ func markMissingCopies(found []*Volume, from, to *Inventory) {
 		// A PVC from the application's manifests can wait for the standby of a protected volume.
 		isWaiting := v.From.PV == nil && v.To.PV == nil && names.Has(v.Key)
 		isOther := v.Protection == OtherStorage && v.claim() != nil && !isWaiting
-		v.LacksCopy = v.Protection == Unprotected || isOther && namespaces.Has(v.Key.Namespace)
+		isBesideProtected := isOther && namespaces.Has(v.Key.Namespace)
+		v.LacksCopy = v.Protection == Unprotected || isBesideProtected
 	}
 }
 

@@ -11,7 +11,10 @@ import (
 // image.
 func (p Pair) TookOver() (time.Time, bool) {
 	own, other := p.To.LastForcedFailover(), p.From.LastForcedFailover()
-	if own == nil || other != nil && other.At.After(own.At) {
+	if own == nil {
+		return time.Time{}, false
+	}
+	if wasTakenBack := other != nil && other.At.After(own.At); wasTakenBack {
 		return time.Time{}, false
 	}
 	return own.At, true

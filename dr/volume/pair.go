@@ -133,7 +133,8 @@ func (p Pair) HasDiverged() bool {
 		return false
 	}
 	isHandedOver := newest.IsOwnDemotion() && p.From.Image.HasReceived(newest.ID)
-	return p.To.Image.Report.IsSplit() || newest.IsOrphan() || newest.IsOwn() && !isHandedOver
+	hasOwnData := newest.IsOwn() && !isHandedOver
+	return p.To.Image.Report.IsSplit() || newest.IsOrphan() || hasOwnData
 }
 
 // CheckAgreement refuses a volume unless the copy follows the primary image, as far as both are known.

@@ -153,7 +153,8 @@ func StoreRecords(ctx context.Context, s *Side, object string, stored, wanted Re
 	maps.Copy(changes, wanted)
 	maps.DeleteFunc(changes, func(key, text string) bool { return stored[key] == text })
 	for len(changes) > 0 {
-		batch, size := map[string]string{}, 0
+		batch := map[string]string{}
+		size := 0
 		for key, text := range changes {
 			batch[key] = text
 			delete(changes, key)

@@ -38,7 +38,8 @@ func (r *Runner) Announce(format string, args ...any) {
 
 // Say tells the user something about a volume, even if the progress is summed up.
 func (r *Runner) Say(item Item, format string, args ...any) {
-	v, text := item.GetVolume(), fmt.Sprintf(format, args...)
+	v := item.GetVolume()
+	text := fmt.Sprintf(format, args...)
 	v.Notes = append(v.Notes, text)
 	r.Print(v.Label + ": " + text)
 }
@@ -76,7 +77,8 @@ func (r *Runner) showWarning(warning advice.Warning) {
 
 // Progress shows a routine line, whose text is the same for many volumes.
 func (r *Runner) Progress(item Item, format string, args ...any) {
-	v, text := item.GetVolume(), fmt.Sprintf(format, args...)
+	v := item.GetVolume()
+	text := fmt.Sprintf(format, args...)
 	if r.summary == nil {
 		r.Print(v.Label + ": " + text)
 		return

@@ -46,7 +46,8 @@ func (p Pair) FindRelease(now time.Time) *pvc.Release {
 // Standby returns the side whose image isn't primary. If no primary image is known, that is the side that could be
 // read.
 func (p Pair) Standby() *Side {
-	if p.To.Image.IsPrimary() || !p.From.Image.IsPrimary() && !p.To.Image.Exists() {
+	isOnlyCandidate := !p.From.Image.IsPrimary() && !p.To.Image.Exists()
+	if p.To.Image.IsPrimary() || isOnlyCandidate {
 		return p.From
 	}
 	return p.To
@@ -72,7 +73,10 @@ func (v *Volume) HasSuccessor() bool {
 func IsSuperseded(r *Runner, v *Volume) bool {
 	return v.HasSuccessor() || slices.ContainsFunc(r.Volumes, func(other *Volume) bool {
 		isNamesake := other != v && other.Key == v.Key && other.Protection == Protected
-		return isNamesake && (other.Release == nil || other.Release.Since.After(v.Release.Since))
+		if !isNamesake {
+			return false
+		}
+		return other.Release == nil || other.Release.Since.After(v.Release.Since)
 	})
 }
 
@@ -81,7 +85,10 @@ func IsSuperseded(r *Runner, v *Volume) bool {
 // PVC with an empty volume.
 func (v *Volume) NeedsRetiring(release pvc.Release, now time.Time) bool {
 	isOld := !release.Since.IsZero() && now.Sub(release.Since) > StopWindow
-	return v.HasSuccessor() || isOld && !v.isStandbyWanted()
+	if v.HasSuccessor() {
+		return true
+	}
+	return isOld && !v.isStandbyWanted()
 }
 
 // isStandbyWanted returns whether the PVC of a released volume can still be deployed in the standby cluster. Retiring
@@ -100,7 +107,10 @@ func (v *Volume) DescribeRelease() string { return "it is released, because " + 
 // wanted, unless another volume needs the name.
 func Retire(ctx context.Context, r *Runner, released []*Volume) error {
 	released = Filter(released, func(v *Volume) bool {
-		return v.Standby().HasPV() && (IsSuperseded(r, v) || !v.isStandbyWanted())
+		if !v.Standby().HasPV() {
+			return false
+		}
+		return IsSuperseded(r, v) || !v.isStandbyWanted()
 	})
 	if err := ForEach(released, func(v *Volume) error { return retireStandby(ctx, r, v) }); err != nil || r.DryRun {
 		return err

@@ -70,7 +70,9 @@ func EnsureSchedule(ctx context.Context, r *Runner, s *Side, every rbd.Interval)
 // interval to keep, which can be zero.
 func RemoveSchedules(ctx context.Context, r *Runner, s *Side, current rbd.Schedule, keep rbd.Interval) error {
 	for _, item := range current.Items {
-		if current.Image != s.ImageName || rbd.ParseInterval(item.Interval) == keep && item.StartTime != "" {
+		isInherited := current.Image != s.ImageName
+		isKept := rbd.ParseInterval(item.Interval) == keep && item.StartTime != ""
+		if isInherited || isKept {
 			continue
 		}
 		err := r.Change(s, "remove its "+item.Interval+" snapshot schedule",

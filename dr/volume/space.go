@@ -36,9 +36,11 @@ func (d Demands) Size() int64 {
 
 // FormatBytes returns a size for people, such as 4Ki or 1.5Gi.
 func FormatBytes(size int64) string {
-	value, units := float64(size)/(1<<10), []string{"Ki", "Mi", "Gi", "Ti"}
+	value := float64(size) / (1 << 10)
+	units := []string{"Ki", "Mi", "Gi", "Ti"}
 	for value >= 1<<10 && len(units) > 1 {
-		value, units = value/(1<<10), units[1:]
+		value = value / (1 << 10)
+		units = units[1:]
 	}
 	return strings.TrimSuffix(fmt.Sprintf("%.1f", value), ".0") + units[0]
 }

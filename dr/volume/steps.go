@@ -56,7 +56,8 @@ func RunSteps[V Item](ctx context.Context, r *Runner, volumes []V, steps []Step[
 			err = runForEach(ctx, r, volumes, stage, len(steps))
 		}
 		endsCommand := r.RecordError(err)
-		if endsCommand || err != nil && !stage[0].IsIndependent {
+		stopsOthers := err != nil && !stage[0].IsIndependent
+		if endsCommand || stopsOthers {
 			return
 		}
 	}

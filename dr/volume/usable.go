@@ -39,7 +39,8 @@ func CheckUsable(ctx context.Context, s *Side, source *Side) error {
 // CheckDataPool refuses an image with a separate data pool if Ceph would silently store the copy's data in the metadata
 // pool instead. That pool is usually small, and blocks all of its volumes when it is full.
 func CheckDataPool(ctx context.Context, p Pair) error {
-	s, original := p.To, p.From.Image.DataPool
+	s := p.To
+	original := p.From.Image.DataPool
 	if original == "" {
 		return nil
 	}

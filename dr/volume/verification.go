@@ -100,7 +100,10 @@ func LastVerification(ctx context.Context, sides ...*Side) (*Verification, error
 	for _, s := range sides {
 		record, err := readVerificationRecord(ctx, s)
 		errs = append(errs, err)
-		if record != nil && record.AppliesTo(sides) && (newest == nil || record.Time.After(newest.Time)) {
+		if record == nil || !record.AppliesTo(sides) {
+			continue
+		}
+		if newest == nil || record.Time.After(newest.Time) {
 			newest = &record.Verification
 		}
 	}
@@ -113,7 +116,10 @@ func ForgetVerification(ctx context.Context, r *Runner, s *Side, keep ...*Side) 
 	if err != nil {
 		return err
 	}
-	if record == nil || len(keep) > 0 && record.AppliesTo(keep) {
+	if record == nil {
+		return nil
+	}
+	if isKept := len(keep) > 0 && record.AppliesTo(keep); isKept {
 		return nil
 	}
 	return r.Change(s, "remove the result of its last verification", func() error {

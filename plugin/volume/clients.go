@@ -37,7 +37,8 @@ func plainClients(
 	if err != nil {
 		return nil, nil, fmt.Errorf("create the client for %s: %w", name, err)
 	}
-	stream, callers := toolbox.NewStream(config, clients.CoreV1()), map[string]rbd.Caller{}
+	stream := toolbox.NewStream(config, clients.CoreV1())
+	callers := map[string]rbd.Caller{}
 	var mu sync.Mutex
 	return objects, func(namespace string) rbd.Caller {
 		mu.Lock()

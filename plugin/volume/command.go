@@ -1,7 +1,6 @@
 package volume
 
 import (
-	"cmp"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -28,8 +27,10 @@ func Command() *cobra.Command {
 			if len(args) == 0 {
 				return nil
 			}
-			return cmp.Or(Suggest(cmd, args[0]), fmt.Errorf("there is no command %q: see %s --help", args[0],
-				cmd.CommandPath()))
+			if suggestion := Suggest(cmd, args[0]); suggestion != nil {
+				return suggestion
+			}
+			return fmt.Errorf("there is no command %q: see %s --help", args[0], cmd.CommandPath())
 		},
 		RunE:                       func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 		SuggestionsMinimumDistance: 2,

@@ -78,7 +78,8 @@ func (o *volumeOptions) selectionIn(contexts, names []string) (s pvc.Selection, 
 			"such as 2m", o.requestTimeout)
 	}
 	s.Names = names
-	selectsAll := o.all || o.allNamespaces && o.selector == ""
+	selectsWholeCluster := o.allNamespaces && o.selector == ""
+	selectsAll := o.all || selectsWholeCluster
 	ways := slices.DeleteFunc([]bool{len(s.Names) > 0, o.selector != "", selectsAll},
 		func(isUsed bool) bool { return !isUsed })
 	if len(ways) != 1 {

@@ -47,7 +47,8 @@ func statusCommand() *cobra.Command {
 		if hasOneContext {
 			args = append(args, "the other cluster")
 		}
-		o.all = o.all || len(args) == 2 && o.selector == ""
+		hasNoSelection := len(args) == 2 && o.selector == ""
+		o.all = o.all || hasNoSelection
 		selection, err := o.selection(args)
 		if err != nil {
 			return err
@@ -82,7 +83,8 @@ type statusList struct {
 // PrintStatus prints the namespace of each volume if namespace is empty.
 func PrintStatus(w io.Writer, outputFlags *output.Flags, namespace string, report status.Report) error {
 	volumes := report.Volumes
-	table, failed := output.NewTable(7, "PVC", "Primary", "Copy", "Age", "Interval", "State", "Verified", "Image"), 0
+	table := output.NewTable(7, "PVC", "Primary", "Copy", "Age", "Interval", "State", "Verified", "Image")
+	failed := 0
 	for _, v := range volumes {
 		age := ""
 		if v.AgeSeconds != nil {
