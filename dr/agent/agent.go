@@ -51,7 +51,8 @@ type Options struct {
 	Repair bool
 }
 
-// Agent is the volume agent of one cluster. Round and VerifyNext may run at the same time, but each of them only once.
+// Agent is the volume agent of one cluster. Round and VerifyNext may run concurrently with each other, but neither may
+// run concurrently with itself.
 type Agent struct {
 	Options
 
@@ -79,7 +80,9 @@ type Role string
 
 // The values of Role.
 const (
+	// PrimaryRole is for a volume whose image is primary in this cluster.
 	PrimaryRole Role = "primary"
+	// StandbyRole is for a mirrored volume whose image isn't primary in this cluster.
 	StandbyRole Role = "standby"
 	// NoRole is for a PVC that isn't mirrored.
 	NoRole Role = "none"
@@ -122,7 +125,7 @@ func (a *Agent) Round(ctx context.Context) (Report, error) {
 	}
 	r.act(ctx)
 	if ctx.Err() != nil {
-		// The records would blame the volumes for the shutdown.
+		// Don't publish the errors that the shutdown has caused as problems of the volumes.
 		return Report{}, context.Cause(ctx)
 	}
 	return r.publish(ctx), nil

@@ -104,8 +104,8 @@ func (v *agentVolume) volumeName() string {
 	return ""
 }
 
-// examinedSides returns nil twice if the state of the copy doesn't matter, because the volume isn't mirrored, is
-// released, or has a more basic problem.
+// examinedSides returns the sides with the original and the copy. Both are nil if the state of the copy doesn't matter,
+// because the volume isn't mirrored, is released, or has a more basic problem.
 func (v *agentVolume) examinedSides() (original, copied *volume.Side) {
 	switch {
 	case v.action == maintainPrimary:

@@ -47,7 +47,8 @@ func readAccess(dir string) (access, error) {
 	return access{values[v1alpha1.AgentUserKey], values[v1alpha1.AgentKeyKey], values[v1alpha1.AgentMonHostKey]}, nil
 }
 
-// configFormat takes the mons and the directory. The pod's file system is read-only, so Ceph gets no log and no socket.
+// configFormat is the template of ceph.conf, which takes the addresses of the mons and the directory of the keyring.
+// The pod's file system is read-only, so Ceph gets no log file and no admin socket.
 const configFormat = `[global]
 mon_host = %s
 keyring = %s/keyring
@@ -125,7 +126,7 @@ func (c *connection) writeConfig(to access) error {
 	return nil
 }
 
-// endSession needs the mutex.
+// endSession stops the script, if one is running. The caller has to hold c.mu.
 func (c *connection) endSession() {
 	if c.session != nil {
 		c.stop()

@@ -30,7 +30,7 @@ const peerSilence = 5 * time.Minute
 type observation struct {
 	*volume.Volume
 
-	// pool is nil unless the volume is in one of the agent's pools. The images are zero then.
+	// pool is nil if the volume isn't in one of the agent's pools. Its images aren't read then.
 	pool *poolState
 	// namespace is that of the PVC in this cluster.
 	namespace *corev1.Namespace
@@ -108,8 +108,8 @@ func (a *Agent) observe(ctx context.Context) (*round, error) {
 	if !slices.Contains(errs, nil) {
 		return nil, errors.Join(errs...)
 	}
-	// The objects come after the images. A failover creates the PVC before it promotes the image, so the volume never
-	// looks released.
+	// Read the objects after the images. A failover creates the PVC before it promotes the image, so in this order a
+	// volume that is failing over never looks released.
 	if err := r.readObjects(ctx); err != nil {
 		return nil, err
 	}

@@ -1,6 +1,9 @@
-// Package failover makes volumes primary in the other cluster: planned.go does that without losing data while both
-// clusters work, and forced.go promotes the copies after a disaster. Comparing the data belongs in package verify, and
-// ending the split-brain after a forced failover in package resync.
+// Package failover makes volumes primary in the other cluster, either as planned and without losing data, or by force
+// after a disaster. Comparing the data belongs in package verify, and ending the split-brain after a forced failover in
+// package resync.
+//
+// planned.go and forced.go list the steps of the two kinds of failover. The other files start with the name of the kind
+// that they belong to, unless both use them.
 package failover
 
 // Options are the user's choices for a failover. A forced failover only uses Released.

@@ -62,6 +62,9 @@ import (
 //
 //  10. "schedule snapshots" finishes the failover. It also reports the problems that earlier steps have found with the
 //     PV or the PVC, because those never keep an image from being promoted.
+//
+// Step 2 is in forced_find.go and forced_plan.go, steps 3 to 5 are in forced_promote.go, and the rest is in
+// forced_finish.go.
 
 const (
 	// probeTimeout is how long a forced failover tries the API server of the cluster that should be down.
@@ -74,8 +77,8 @@ const (
 	reportTimeout = 50 * time.Second
 )
 
-// Forced promotes the selected volumes in the cluster to, after the user has seen the time of their data. It
-// only reads from the cluster from, which doesn't have to answer.
+// Forced promotes the copies of the selected volumes in the second cluster, after the user has seen how old their data
+// is. It never writes to the first cluster, which doesn't have to answer.
 func Forced(ctx context.Context, o volume.Options, from, to volume.Cluster, choices Options) volume.Report {
 	return o.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
 		f := &forcedFailover{Runner: r, choices: choices}
@@ -94,8 +97,7 @@ type forcedFailover struct {
 	staying []*volume.Volume
 }
 
-// steps are independent if the failure of one volume doesn't stop the others. A dry run leaves out a step that needs
-// the writes of earlier ones.
+// steps returns the steps that are described at the top of this file.
 func (f *forcedFailover) steps() []volume.Step[*takeover] {
 	isCopy := func(t *takeover) bool { return !t.Image.IsPrimary() }
 	// A dry run hasn't promoted the copies.
@@ -122,7 +124,7 @@ func (f *forcedFailover) steps() []volume.Step[*takeover] {
 
 // takeover is the forced promotion of one volume.
 type takeover struct {
-	// side is the volume in the surviving cluster.
+	// Side is the volume in the surviving cluster.
 	*volume.Side
 
 	// peer is the volume in the other cluster if that cluster answers after all, and otherwise nil.

@@ -60,7 +60,8 @@ func (f *forcedFailover) findTakeovers(ctx context.Context, from, to volume.Clus
 	return takeovers, err
 }
 
-// adviseOnOrder reminds the user which cluster comes second, if that one doesn't answer.
+// adviseOnOrder reminds the user that the surviving cluster comes second, if the second cluster doesn't answer.
+// Otherwise, it returns nil.
 func adviseOnOrder(err error, first *volume.Inventory, second string) error {
 	switch {
 	case !seemsDown(err, second):
@@ -119,8 +120,8 @@ func (f *forcedFailover) chooseReleased(_ context.Context, takeovers []*takeover
 	return err
 }
 
-// findRelease is pair.FindRelease without the image in the other cluster. If that cluster's API server answers, it
-// knows more than the last record.
+// findRelease is like volume.Pair.FindRelease, but works without the image in the other cluster. If that cluster's API
+// server answers, its objects are used, because they are more recent than the last record.
 func (t *takeover) findRelease(now time.Time) *pvc.Release {
 	isHandedOver := t.Image.LastCopy().IsDemotion()
 	if t.peer != nil && !t.Image.IsPrimary() && !isHandedOver {
@@ -129,7 +130,8 @@ func (t *takeover) findRelease(now time.Time) *pvc.Release {
 	return t.Owner.FindRelease(now)
 }
 
-// retireStaying only warns of a failure, which is no reason to leave the other volumes behind.
+// retireStaying deletes the standby PVCs of the released volumes that stay behind. A failure is only a warning, because
+// it must not keep the other volumes from being promoted.
 func (f *forcedFailover) retireStaying(ctx context.Context, _ []*takeover) error {
 	standbys := volume.Filter(f.staying, func(v *volume.Volume) bool { return !v.To.Image.IsPrimary() })
 	for _, err := range volume.SplitErrors(volume.Retire(ctx, f.Runner, standbys)) {

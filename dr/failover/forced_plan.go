@@ -31,7 +31,7 @@ func (f *forcedFailover) check(ctx context.Context, t *takeover) error {
 func (t *takeover) checkPromotable() error {
 	switch t.Image.Phase() {
 	case rbd.Absent, rbd.Unmirrored, rbd.Unlinked, rbd.Journaled:
-		// This has the refusal for each of these phases.
+		// CheckMirrored has a refusal for each of these phases.
 		return t.CheckMirrored()
 	case rbd.Restoring, rbd.Promoting, rbd.Primary:
 		return nil
@@ -100,6 +100,8 @@ func (f *forcedFailover) awaitReports(ctx context.Context, takeovers []*takeover
 	return nil
 }
 
+// expectsReport returns whether the next report of rbd-mirror should replace the upper bound for the time of the copy
+// with an exact time.
 func (t *takeover) expectsReport() bool {
 	isPromotableCopy := !t.Image.IsPrimary() && t.checkPromotable() == nil
 	if !isPromotableCopy || t.Image.Report.State != rbd.Replaying {

@@ -9,7 +9,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-// This file has the writes with which a forced failover recovers a half-copied image. force.go explains their order.
+// This file has the writes with which a forced failover recovers a half-copied image. forced.go explains their order.
 
 const secondImagePage = advice.Docs + "use/disaster-special-cases.md#if-the-command-keeps-a-second-image"
 

@@ -7,8 +7,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-// prepareForPods retries failed detaches and corrects the size after a promotion. The volume is usable without that,
-// so a failure is only a warning.
+// prepareForPods retries failed detaches after a promotion, and gives the PersistentVolume and the PVC the size of the
+// image. The volume is usable without that, so a failure is only a warning.
 func prepareForPods(ctx context.Context, r *volume.Runner, s *volume.Side) {
 	all, err := s.EarlierAttachments(ctx)
 	if err == nil {
@@ -26,6 +26,7 @@ func prepareForPods(ctx context.Context, r *volume.Runner, s *volume.Side) {
 	}
 }
 
+// objectsOf returns the PersistentVolume and the PVC of each side, in the form that package pvc takes.
 func objectsOf(sides []*volume.Side) []*pvc.Volume {
 	var objects []*pvc.Volume
 	for _, s := range sides {

@@ -48,7 +48,7 @@ import (
 //	                       user has seen "primary in CLUSTER". Nothing is mirrored back until the next step.
 //	schedule snapshots     The finished failover.
 
-// Planned makes the selected volumes primary in the cluster to. Both clusters have to work.
+// Planned makes the selected volumes primary in the second cluster without losing any data. Both clusters have to work.
 func Planned(ctx context.Context, o volume.Options, from, to volume.Cluster, choices Options) volume.Report {
 	prepared := preparation{decisions: newDecisions(time.Now())}
 	var report volume.Report
@@ -172,9 +172,11 @@ func (f *plannedFailover) findMoves(
 	return moves, err
 }
 
+// isLeaving returns whether the volume still has to be demoted in the first cluster.
 func isLeaving(m *move) bool { return m.wasPrimary }
 
-// isCompared is false in a dry run, which hasn't taken the snapshot that the comparison needs.
+// isCompared returns whether the copy is compared with its original before the demotion. A dry run doesn't compare,
+// because it hasn't taken the snapshot that the comparison needs.
 func (f *plannedFailover) isCompared(m *move) bool {
 	return m.wasPrimary && !f.choices.SkipComparison && !f.DryRun
 }

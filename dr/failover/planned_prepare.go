@@ -13,7 +13,7 @@ import (
 
 // With --wait-for-stop, a planned failover does its long work while the application still runs. This preparation makes
 // the checks, compares and repairs the copies, and waits until the user has stopped the application. The ordinary
-// failover in failover.go then starts from the beginning, but only reads the objects that have changed since.
+// failover in planned.go then starts from the beginning, but only reads the objects that have changed since.
 //
 // The preparation only holds the lock while it writes, and only in the cluster where the volumes are primary, so it
 // never holds up a forced failover. Whenever it is interrupted, the volumes are still primary where they were, and have
@@ -26,7 +26,8 @@ type preparation struct {
 	decisions decisions
 }
 
-// prepareFailover returns when the application has stopped.
+// prepareFailover runs the preparation. Unless it fails or is a dry run, it only returns when the application has
+// stopped.
 func prepareFailover(
 	ctx context.Context, o volume.Options, from, to volume.Cluster, choices Options, d decisions,
 ) (preparation, volume.Report) {

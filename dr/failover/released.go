@@ -16,8 +16,10 @@ type ReleasedChoice string
 const (
 	// DecideByTime lets a planned failover move the volumes whose PVCs were deleted to stop the application. A forced
 	// failover leaves all released volumes behind.
-	DecideByTime  ReleasedChoice = ""
-	MoveReleased  ReleasedChoice = "move"
+	DecideByTime ReleasedChoice = ""
+	// MoveReleased fails released volumes over too, and gives each of them a new PVC.
+	MoveReleased ReleasedChoice = "move"
+	// LeaveReleased leaves all released volumes behind.
 	LeaveReleased ReleasedChoice = "leave"
 )
 
@@ -35,8 +37,9 @@ func chooseForRelease(choice ReleasedChoice, release pvc.Release, began time.Tim
 	return LeaveReleased
 }
 
-// leaveBehind takes released volumes out of a failover of so many volumes, and names each of them. It refuses the
-// ones that the user has asked for by name, or all of them if nothing else is left.
+// leaveBehind skips the released volumes that stay, and tells the user about each of them. total is the number of
+// volumes in the failover. A volume is refused instead if the user has asked for it by name, or if no volume would be
+// left to fail over.
 func leaveBehind(r *volume.Runner, choice ReleasedChoice, staying []*volume.Volume, total int) error {
 	var errs []error
 	for _, v := range staying {

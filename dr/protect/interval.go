@@ -10,7 +10,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-// askedInterval returns the interval in the annotation of the PVC or else of its namespace, or zero if there is none.
+// askedInterval returns the snapshot interval that the annotation of the PVC asks for, or else that of its namespace.
+// It returns zero if neither has the annotation.
 func askedInterval(ctx context.Context, s *volume.Side) (rbd.Interval, error) {
 	text, owner := s.Claim.Annotations[v1alpha1.SnapshotIntervalAnnotation], "its PVC"
 	if text == "" {

@@ -1,3 +1,6 @@
+// Package protect starts to mirror volumes and creates their standby PersistentVolumes and PVCs, for volume protect and
+// the volume agent. Deciding which PVCs the agent protects belongs in package agent, and ending the mirroring in
+// package unprotect.
 package protect
 
 import (
@@ -15,8 +18,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-// protect mirrors volumes to the other cluster, and creates their PVs and PVCs there. It checks all volumes before it
-// changes the first one, and a volume that fails doesn't stop the others.
+// volume protect mirrors volumes to the other cluster, and creates their PVs and PVCs there. It checks all volumes
+// before it changes the first one, and a volume that fails doesn't stop the others.
 //
 // Running the command again continues after an interruption. The volume stays usable in the first cluster the whole
 // time. These are the steps, and what an interruption after each one leaves behind:
@@ -42,7 +45,7 @@ import (
 //	write the objects     The second cluster has the CSI driver's record, the PV and the PVC. They come last, so that
 //	                      a PVC there always has a complete copy behind it.
 
-// Options are the user's choices for Protect. All of them are optional.
+// Options are the user's choices for Run. All of them are optional.
 type Options struct {
 	// StorageClass names the class in the second cluster that supplies the driver and the Secrets.
 	StorageClass string
@@ -169,7 +172,8 @@ func (p protector) read(ctx context.Context, t *task) error {
 	return volume.OpenPair(ctx, p.Runner, t.Pair)
 }
 
-// retireReleased tells the standbys of released volumes about that, and skips those volumes.
+// retireReleased skips the released volumes, after it has marked their standbys as released or, if it is time for that,
+// deleted their standby PVCs.
 func (p protector) retireReleased(ctx context.Context, tasks []*task) error {
 	var due, recent []*volume.Volume
 	for _, t := range tasks {
@@ -241,9 +245,9 @@ func checkMirrorable(ctx context.Context, p volume.Pair) error {
 	return errors.Join(volume.CheckDataPool(ctx, p), p.CheckNotSplit())
 }
 
-// wantsClaim returns false if the first cluster has no PVC for the volume. Only a failover brings it back then. It is
-// also false if another PVC has the name in the second cluster: the volume is mirrored all the same, so that rebind has
-// a copy to bind.
+// wantsClaim returns whether the second cluster should get a standby PVC. It shouldn't if the first cluster has no PVC
+// for the volume, because only a failover brings such a volume back. It also shouldn't if another PVC already has the
+// name there. The volume is still mirrored then, so that volume rebind has a copy to bind.
 func (t *task) wantsClaim() bool { return t.From.HasClaim() && !t.To.IsDisplaced() }
 
 func (t *task) isReversed() bool { return t.To.Image.IsPrimary() && !t.From.Image.IsPrimary() }
@@ -256,8 +260,7 @@ func (t *task) needsOnlyClaim() bool {
 	return hasLostClaim && !canReceive
 }
 
-// chooseWork skips the volumes that are mirrored in the other direction, and warns about risks to the
-// others.
+// chooseWork skips the volumes that are mirrored in the other direction, and warns about risks to the others.
 func (p protector) chooseWork(ctx context.Context, tasks []*task) error {
 	for _, t := range tasks {
 		if t.isReversed() && !t.onlyClaim {
@@ -321,7 +324,8 @@ func (p protector) markSource(ctx context.Context, t *task) error {
 	return volume.StorePVInImage(ctx, p.Runner, t.From)
 }
 
-// markPV is markSource without the write to the image. It also notes that a pod has used the volume since a failover.
+// markPV chooses the interval, and records the protection on the PersistentVolume. It also removes the mark of an
+// unused volume if a pod is now using it.
 func (p protector) markPV(ctx context.Context, t *task) error {
 	current, err := t.From.Schedule(ctx)
 	if err != nil {

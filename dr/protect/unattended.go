@@ -12,7 +12,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-// This file has the parts of protect that the volume agents run, each in its own cluster. The runner locks on demand.
+// This file has the parts of volume protect that the volume agents run, each in its own cluster. They need a runner
+// that has LockOnDemand.
 
 // CheckFirstCopy refuses a volume that isn't mirrored yet if Ceph wouldn't copy it, or if the copy doesn't fit beside
 // those that are under way. Both images have to be read.
@@ -97,7 +98,8 @@ func FollowPeer(ctx context.Context, r *volume.Runner, sides volume.Pair) error 
 	return s.CheckClaimName()
 }
 
-// completeFromPeer is CompleteFrom for a source from which pvc.Distrust has removed the mount options.
+// completeFromPeer is like volume.CompleteFrom, but for a source from which pvc.Distrust has removed the mount options.
+// A new PersistentVolume gets those of its StorageClass instead.
 func completeFromPeer(ctx context.Context, s *volume.Side, source *volume.Side) error {
 	if err := volume.CompleteFrom(ctx, s, source, ""); err != nil || s.HasPV() {
 		return err

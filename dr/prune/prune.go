@@ -1,3 +1,5 @@
+// Package prune deletes released volumes in both clusters, for volume prune. Removing the copy belongs in package
+// unprotect, so this package only adds its own checks and the deletion of the original.
 package prune
 
 import (
@@ -12,7 +14,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-// prune deletes released volumes in both clusters. It first does what unprotect does, and then deletes the original.
+// volume prune first does what volume unprotect does, and then deletes the original.
 //
 // Running the command again continues after an interruption. These are the steps, and what an interruption after each
 // one leaves behind:
@@ -90,7 +92,7 @@ func (p pruner) choose(_ context.Context, v *volume.Volume) error {
 	if lacksWritableImage || v.CheckNotSplit() != nil {
 		return nil //nolint:nilerr // The next step refuses it.
 	}
-	// Unlike pair.FindRelease, this also finds a volume whose mirroring an interrupted run has ended.
+	// Unlike FindRelease, this also finds a volume whose mirroring an interrupted run has ended.
 	v.Release = v.From.Release(v.To.RecordedRelease(), time.Now())
 	if v.Release != nil || v.From.IsHidden() {
 		return v.CheckNotHidden()
@@ -114,7 +116,8 @@ func (p pruner) check(ctx context.Context, v *volume.Volume) error {
 	return volume.CheckNoDependents(ctx, v.From)
 }
 
-// checkUnused doesn't wait for long, because nothing should have a released volume open.
+// checkUnused refuses volumes that are in use. It only waits briefly, because nothing should have a released volume
+// open.
 func (p pruner) checkUnused(ctx context.Context, volumes []*volume.Volume) error {
 	return volume.AwaitUnusedWithin(ctx, p.Runner, min(p.Timeout, volume.LateClientTimeout), volume.BothSides(volumes))
 }
@@ -157,7 +160,8 @@ func (p pruner) markOriginal(ctx context.Context, v *volume.Volume) error {
 	return volume.WritePV(ctx, p.Runner, v.From, map[string]string{v1alpha1.ReleasedAnnotation: v.Release.Annotation()})
 }
 
-// deleteOriginal deletes the PersistentVolume last, because it leads the next run to the rest.
+// deleteOriginal deletes the image, the CSI driver's record and the PersistentVolume. The PersistentVolume goes last,
+// because the next run needs it to find the others after an interruption.
 func (p pruner) deleteOriginal(ctx context.Context, v *volume.Volume) error {
 	s := v.From
 	ctx = p.ForLongRequest(ctx)

@@ -1,3 +1,5 @@
+// Package rebind gives a protected volume its PVC back after another PVC has taken the name, for volume rebind.
+// Detecting such a hidden volume belongs in package pvc, and preventing it in package agent.
 package rebind
 
 import (
@@ -14,8 +16,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-// rebind gives a protected volume its PVC back after another PVC has taken the name. It only needs that one cluster, so
-// it works during a disaster, both before and after the promotion. It never deletes a volume.
+// volume rebind only needs the cluster in which the volume is hidden, so it works during a disaster, both before and
+// after the promotion. It never deletes a volume.
 //
 // Running the command again continues after an interruption. These are the steps, and what an interruption after each
 // one leaves behind:
@@ -98,7 +100,8 @@ func (b binder) findSides(ctx context.Context, c volume.Cluster) ([]*volume.Side
 	return chosen, errors.Join(errs...)
 }
 
-// chooseForRebind returns those of the protected volumes for one PVC name that the user can mean.
+// chooseForRebind returns the volumes that the user most likely means, among the protected volumes that have the same
+// PVC name. Unless the user has named the PVC, only hidden volumes qualify.
 func chooseForRebind(namesakes []*volume.Side, isNamed bool) []*volume.Side {
 	preferences := []func(*volume.Side) bool{(*volume.Side).IsHidden}
 	if isNamed {

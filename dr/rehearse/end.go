@@ -13,8 +13,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-// end-rehearsal removes what rehearse has created in a namespace. It finds that through the records in the pools, so it
-// also works after the namespace has been deleted, and it only needs the cluster of the rehearsal.
+// volume end-rehearsal removes what volume rehearse has created in a namespace. It finds that through the records in
+// the pools, so it also works after the namespace has been deleted, and it only needs the cluster of the rehearsal.
 //
 // Running the command again continues after an interruption. These are the steps, and what an interruption after each
 // one leaves behind:

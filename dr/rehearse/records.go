@@ -109,6 +109,7 @@ type Rehearsal struct {
 	Claims []string `json:"claims"`
 }
 
+// Describe returns the reminder that volume status shows for a rehearsal.
 func (r Rehearsal) Describe(now time.Time) string {
 	return fmt.Sprintf("A rehearsal of namespace %s has been running in namespace %s of %s for %s, with the PVCs %s. "+
 		"It takes up more space over time, until you run volume end-rehearsal.", r.Source, r.Namespace, r.Cluster,

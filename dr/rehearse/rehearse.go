@@ -1,3 +1,5 @@
+// Package rehearse creates, lists and removes the throwaway clones with which users rehearse a disaster. It never
+// promotes a copy, because a real failover belongs in package failover.
 package rehearse
 
 import (
@@ -14,8 +16,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-// rehearse gives an application throwaway PVCs in the standby cluster. Each one is a writable clone of a mirror
-// snapshot of the copy, so it has the data that really is there, and takes no time or space to create.
+// volume rehearse gives an application throwaway PVCs in the standby cluster. Each one is a writable clone of a mirror
+// snapshot of the copy, so it has the data that has really arrived there, and takes no time or space to create.
 //
 // With Ceph 18 and 20, a snapshot of the copy holds the data of the transfer before it, and the first one only holds
 // zeros. So the command takes one snapshot, waits for it, and then takes a second one. The copy of the second snapshot
@@ -31,8 +33,8 @@ import (
 //	clone                  The record, and perhaps a clone that hasn't been checked. The next run replaces that clone.
 //	write the objects      The CSI driver's record, the PV and the PVC, in that order.
 
-// Start creates a PVC in the namespace into of the cluster to for each selected volume. The selection has to be
-// limited to one namespace.
+// Start creates a throwaway PVC in the second cluster for each selected volume. into is the namespace for those PVCs.
+// The selection has to be limited to one namespace.
 func Start(ctx context.Context, o volume.Options, from, to volume.Cluster, into string) volume.Report {
 	return o.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
 		r.LocksBriefly = true
@@ -57,7 +59,7 @@ type rehearser struct {
 	*volume.Runner
 
 	into string
-	// target is the standby cluster, with the PVCs of the namespace into.
+	// target is the standby cluster, with the PVCs of the rehearsal's namespace.
 	target *volume.Inventory
 }
 
@@ -102,7 +104,7 @@ func (r rehearser) checkTarget(ctx context.Context, source *volume.Inventory) er
 		return r.target.Err
 	}
 	_, inUse := volume.ProtectedClaims(source, r.target)
-	// A user who may not list namespaces does without the check of the labels.
+	// If the user may not list namespaces, the labels aren't checked.
 	namespace, _ := r.target.Namespace(ctx, r.into)
 	if r.into == r.Namespace || inUse.Has(r.into) || pvc.AcceptsStandby(namespace) {
 		return obstacle.Refuse("namespace %s has protected volumes, or is labeled for them. Create a new namespace in "+
@@ -220,7 +222,8 @@ func (v *rehearsedVolume) checkStillMirrored(ctx context.Context) error {
 	return nil
 }
 
-// snapshot never waits, because the command has the lock.
+// snapshot takes a mirror snapshot. It refuses the volume instead of waiting for a node, because waiting with the lock
+// would hold up a failover.
 func (r rehearser) snapshot(ctx context.Context, v *rehearsedVolume) error {
 	if err := v.checkStillMirrored(ctx); err != nil {
 		return err

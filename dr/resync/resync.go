@@ -1,3 +1,5 @@
+// Package resync ends a split-brain by discarding one cluster's version of a volume, for volume resync. Detecting a
+// split-brain belongs in package volume, and repairing a copy that still follows its primary in package verify.
 package resync
 
 import (
@@ -13,9 +15,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-// resync ends a split-brain. It discards the images in one cluster, and waits until that cluster has new copies of the
-// other cluster's images. It never discards an image that already follows its primary, and it never changes the data
-// in the cluster that is kept.
+// volume resync discards the images in one cluster, and waits until that cluster has new copies of the other cluster's
+// images. It never discards an image that already follows its primary, and it never changes the data in the cluster
+// that is kept.
 //
 // Running the command again continues after an interruption. These are the steps, and what an interruption after each
 // one leaves behind:
@@ -36,8 +38,9 @@ import (
 //	wait for the copy   The new copy is complete, but the annotations still remain.
 //	clear the records   The finished resync.
 
-// Run replaces the selected volumes in the cluster discarded by copies from the cluster kept. Ceph keeps a discarded
-// image in the trash for the delete delay. If there is no such delay, Resync refuses unless isPermanent is true.
+// Run replaces the selected volumes in the discarded cluster with new copies from the kept cluster. Ceph keeps a
+// discarded image in the trash for the pool's delete delay. If there is no such delay, Run refuses unless isPermanent
+// is true.
 func Run(ctx context.Context, o volume.Options, kept, discarded volume.Cluster, isPermanent bool) volume.Report {
 	return o.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
 		volumes, err := volume.FindPairs(ctx, r, kept, discarded, "", volume.IsProtected)
@@ -76,7 +79,7 @@ func (r resyncer) steps() []volume.Step[*task] {
 	}
 }
 
-// task is the resync of one volume. Its side from is kept, and its side to is discarded.
+// task is the resync of one volume. Its From side is kept, and its To side is discarded.
 type task struct {
 	*volume.Volume
 

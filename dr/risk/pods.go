@@ -15,6 +15,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
+// SeveralVolumesPage is the address of the advice for applications that use several volumes.
 const SeveralVolumesPage = advice.Docs + "use/failover.md#applications-with-several-volumes"
 
 // WarnOfSharedPods warns once if a pod uses several of the volumes. Each image is transferred by itself, so their
@@ -26,7 +27,7 @@ func WarnOfSharedPods(ctx context.Context, r *volume.Runner, sides []*volume.Sid
 	// The volumes that were protected earlier count too.
 	all := slices.Concat(sides, sides[0].Cluster.MarkedSides())
 	pods := &corev1.PodList{}
-	// Without the permission to list pods, there is only no warning.
+	// A user who may not list pods just doesn't get the warning.
 	_ = sides[0].Cluster.Client.List(ctx, pods, client.InNamespace(r.Namespace))
 	var found []string
 	for _, pod := range pods.Items {
@@ -60,7 +61,7 @@ func WarnOfUserIDs[V volume.Item](ctx context.Context, r *volume.Runner, volumes
 			continue
 		}
 		warned.Insert(name)
-		// Without the permission to list namespaces, there is only no warning.
+		// A user who may not list namespaces just doesn't get the warning.
 		first, _ := v.From.Cluster.Namespace(ctx, name)
 		second, _ := v.To.Cluster.Namespace(ctx, name)
 		if keys := pvc.DifferentUserIDs(first, second); len(keys) > 0 {

@@ -18,7 +18,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-// Report is the result of the command status.
+// Report is the result of volume status.
 type Report struct {
 	// Volumes are sorted by namespace and name.
 	Volumes []Status
@@ -58,8 +58,8 @@ func Read(ctx context.Context, o volume.Options, a, b volume.Cluster, maxAge tim
 	return report, run.Err()
 }
 
-// steps never fail. Each one adds what it finds to the facts, and a failed read only leaves its own part
-// unknown.
+// steps returns the steps that examine a volume. They never fail: each one adds what it finds to the facts, and a
+// failed read only leaves its own part unknown.
 func steps() []volume.Step[*check] {
 	examine := func(name string, do func(*check, context.Context)) volume.Step[*check] {
 		return volume.Step[*check]{
@@ -93,7 +93,8 @@ type check struct {
 	areBothRead, isUnrelated bool
 }
 
-// findChecks also adds to the report what isn't about a single PVC.
+// findChecks returns a check for each volume that the command shows. It also adds the rehearsals to the report, and the
+// pools and images that couldn't be searched.
 func findChecks(ctx context.Context, r *volume.Runner, a, b volume.Cluster, report *Report) ([]*check, error) {
 	first, second := volume.ReadInventories(ctx, r, a, b)
 	if first.Err != nil && second.Err != nil {

@@ -1,3 +1,5 @@
+// Package unprotect ends the mirroring of volumes and removes their copies, for volume unprotect and as the first part
+// of volume prune. It never deletes the original, which only package prune does.
 package unprotect
 
 import (
@@ -12,8 +14,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-// unprotect ends the mirroring of volumes. Each volume stays in the cluster where it is primary, and the other cluster
-// loses its copy with the PVC, the PV and the CSI driver's record. The application can keep running.
+// volume unprotect ends the mirroring of volumes. Each volume stays in the cluster where it is primary, and the other
+// cluster loses its copy with the PVC, the PV and the CSI driver's record. The application can keep running.
 //
 // Running the command again continues after an interruption. These are the steps, and what an interruption after each
 // one leaves behind:
@@ -48,6 +50,7 @@ func Run(ctx context.Context, o volume.Options, a, b volume.Cluster) volume.Repo
 	})
 }
 
+// Remover has the steps that remove the copy of a volume. Package prune uses the exported ones too.
 type Remover struct{ *volume.Runner }
 
 func (r Remover) steps() []volume.Step[*volume.Volume] {
@@ -67,7 +70,7 @@ func (r Remover) steps() []volume.Step[*volume.Volume] {
 	}
 }
 
-// Read reads both images, and orders the sides so that from is kept and to is removed.
+// Read reads both images, and orders the sides so that From is kept and To is removed.
 func (r Remover) Read(ctx context.Context, v *volume.Volume) error {
 	if err := errors.Join(volume.Open(ctx, r.Runner, v.From), volume.Open(ctx, r.Runner, v.To)); err != nil {
 		return err
@@ -152,7 +155,7 @@ func (r Remover) showAndConfirm(ctx context.Context, volumes []*volume.Volume) e
 	return r.RequireConfirmation("Remove these copies? The volumes will no longer survive the loss of their cluster.")
 }
 
-// DescribeRemoval says what becomes of a copy when its mirroring ends now.
+// DescribeRemoval returns a sentence, without a period, that says what becomes of a copy if its mirroring ends now.
 func DescribeRemoval(ctx context.Context, s *volume.Side) (string, error) {
 	if !s.Image.Exists() {
 		return "Its image there is already gone", nil
@@ -174,7 +177,8 @@ func (r Remover) checkAgain(ctx context.Context, volumes []*volume.Volume) error
 	return r.awaitCopiesUnused(ctx, volumes)
 }
 
-// DeleteObjects deletes the PersistentVolume last, because it leads the next run to the other objects.
+// DeleteObjects deletes the PVC, the CSI driver's record and the PersistentVolume of the copy, and the results of its
+// verification. The PersistentVolume goes last, because the next run needs it to find the others after an interruption.
 func (r Remover) DeleteObjects(ctx context.Context, v *volume.Volume) error {
 	s := v.To
 	if err := s.DeleteClaim(ctx, r.Writer(s)); err != nil {
@@ -193,7 +197,8 @@ func (r Remover) DeleteObjects(ctx context.Context, v *volume.Volume) error {
 	return s.DeletePV(ctx, r.Writer(s))
 }
 
-// EndMirroring makes rbd-mirror move the copy to the trash.
+// EndMirroring removes the schedule of the original and disables its mirroring, which makes rbd-mirror move the copy to
+// the trash.
 func (r Remover) EndMirroring(ctx context.Context, v *volume.Volume) error {
 	s := v.From
 	// Ceph only finds the schedule of an image that is mirrored.

@@ -63,8 +63,9 @@ type comparer struct {
 	meter   *meter
 }
 
-// CompareCopies compares the copy of each volume with its original, and records the result in both clusters. A volume
-// whose copy differs doesn't fail, but gets comparison.differences. A volume that couldn't be compared in full fails.
+// CompareCopies compares the copy of each volume with its original, and records the result in both clusters. A copy
+// that differs is not an error: check Task.Differs afterwards. A volume fails if it couldn't be compared in full.
+// maxRate limits the bytes per second that each cluster reads, unless it is zero.
 func CompareCopies[V Item](ctx context.Context, r *volume.Runner, volumes []V, maxRate int64) error {
 	var total int64
 	for _, s := range volume.Sources(volumes) {

@@ -13,9 +13,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-// This file has the repair. rbd-mirror only transfers what has been
-// written, so the repair writes the ranges in which the copy differs to the primary image again, with the data that
-// they have there. The next snapshot carries them to the copy, which stays usable the whole time.
+// rbd-mirror only transfers what has been written. To repair a copy, the ranges in which it differs are therefore
+// written to the primary image again, with the data that they already have there. The next snapshot carries them to the
+// copy, which stays usable the whole time.
 
 // maxRewriteBytes is how much a repair writes before it checks the volume's nodes again.
 const maxRewriteBytes = 32 << 20
@@ -64,8 +64,9 @@ func checkRepairSpace[V Item](ctx context.Context, volumes []V) error {
 	return nil
 }
 
-// unprovenKind names the kind of a volume that may only be repaired while it is unused, or returns "". The tests only
-// show for plain images that a repair never loses the write of another client.
+// unprovenKind describes a volume that may only be repaired while it is unused, such as "a clone", and returns "" for
+// any other. Only for plain images have tests shown that a repair never overwrites a concurrent write of the
+// application.
 func unprovenKind(s *volume.Side) string {
 	options, isKernel := pvc.KernelMapOptions(s.PV)
 	switch {

@@ -53,6 +53,7 @@ type Item interface {
 // Locking says how the writes of a repair are locked. Whatever it says, volume.Runner refuses a write without a lock.
 type Locking int
 
+// The values of Locking.
 const (
 	// AlreadyLocked is for a caller that holds the lock during the whole sequence.
 	AlreadyLocked Locking = iota

@@ -21,7 +21,8 @@ func ForEach[T Item](volumes []T, do func(T) error) error {
 	return errors.Join(CallConcurrently(MaxParallel, volumes, do)...)
 }
 
-// CallConcurrently is ForEach with another limit, and returns the error of each volume by its index.
+// CallConcurrently is like ForEach, but makes at most limit calls at a time. The result has one error or nil for each
+// volume, in the same order.
 func CallConcurrently[T Item](limit int, volumes []T, do func(T) error) []error {
 	errs := make([]error, len(volumes))
 	var group errgroup.Group
@@ -42,16 +43,18 @@ func Await[T Item](ctx context.Context, r *Runner, timeout time.Duration, volume
 	return AwaitInRounds(ctx, r, timeout, volumes, func() func(T) error { return try })
 }
 
-// AwaitInRounds is await with a new function for each round, so that the volumes can share what is read in a round.
+// AwaitInRounds is like Await, but calls round at the start of each round to get the function for the volumes. That
+// lets them share a request, such as listing the pods.
 func AwaitInRounds[T Item](
 	ctx context.Context, r *Runner, timeout time.Duration, volumes []T, round func() func(T) error,
 ) error {
 	var failed []error
 	show := r.waitPrinter()
-	// The time begins after the first round, in which the volumes can still have other work to do.
+	// The timeout only starts after the first round, which can include other work than waiting.
 	var deadline time.Time
 	for {
-		// A round can take long, and a volume is only refused for a state that it had after the deadline.
+		// Decide this before the round, which can take long. A volume may only be refused for a state that was read
+		// after the deadline.
 		isOverdue := !deadline.IsZero() && !time.Now().Before(deadline)
 		isLast := r.DryRun || timeout == 0 || isOverdue
 		var waiting []T
@@ -92,7 +95,7 @@ func giveUp(ctx context.Context, reasons []error) error {
 	return errors.Join(append(errs, explainLateTransfers(ctx, reasons))...)
 }
 
-// Sleep returns an error if the context ends first.
+// Sleep waits for the duration. It returns the context's error if the context ends first.
 func Sleep(ctx context.Context, d time.Duration) error {
 	select {
 	case <-ctx.Done():
@@ -102,7 +105,7 @@ func Sleep(ctx context.Context, d time.Duration) error {
 	}
 }
 
-// Repeat calls a function at an interval, until stop is called.
+// Repeat calls a function in the background at an interval. stop ends that, and waits for a call that is still running.
 func Repeat(interval time.Duration, do func()) (stop func()) {
 	done := make(chan struct{})
 	var running sync.WaitGroup

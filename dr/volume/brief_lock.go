@@ -13,15 +13,15 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 )
 
-// The volume agent and a rehearsal only lock a volume around short writes. A command doesn't refuse a volume because of
-// such a brief lock, but waits for it to go.
+// The volume agent and a rehearsal only lock a volume around short writes. A command that finds such a brief lock waits
+// for its release, instead of refusing the volume.
 
 // MaxBriefLockTime limits how long the volume agent holds a lock, and so how long a command has to wait for it.
 const MaxBriefLockTime = time.Minute
 
 // TryLock makes one attempt to get a brief lock for a side whose image has been read. It returns a pending error if a
-// command has locked the volume, or has changed the role of its image since that read. The caller keeps watch between
-// its attempts, so that the lock of a dead command expires.
+// command has locked the volume, or has changed the role of its image since that read. Pass the same LockWatch to every
+// attempt, so that the lock of a killed command can expire.
 func (r *Runner) TryLock(ctx context.Context, s *Side, watch *LockWatch) error {
 	l := &lock{cluster: s.Cluster, namespace: s.RookNamespace, key: rand.Text(), entry: lockEntry{
 		Holder: r.Holder, Since: time.Now().UTC().Truncate(time.Second), Images: []string{s.Spec()}, IsBrief: true,

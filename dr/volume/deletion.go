@@ -26,7 +26,8 @@ func CheckNoDependents(ctx context.Context, s *Side) error {
 	return nil
 }
 
-// CheckOnlyPV refuses an image that a second PersistentVolume leads to, because its data may still be wanted there.
+// CheckOnlyPV refuses an image that a second PersistentVolume refers to, because somebody may still need the data
+// through that one.
 func CheckOnlyPV(s *Side) error {
 	for i := range s.Cluster.Volumes {
 		other := &s.Cluster.Volumes[i]
@@ -38,7 +39,8 @@ func CheckOnlyPV(s *Side) error {
 	return nil
 }
 
-// DescribeTrashRetention says what becomes of an image that rbd-mirror deletes now.
+// DescribeTrashRetention returns a sentence, without a period, that says until when an image can be recovered if
+// rbd-mirror deletes it now.
 func DescribeTrashRetention(delay rbd.DeleteDelay, now time.Time) string {
 	if delay.Seconds == 0 {
 		return "It can't be recovered"

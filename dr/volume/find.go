@@ -40,8 +40,8 @@ func Find(ctx context.Context, r *Runner, from, to *Inventory) []*Volume {
 	return found
 }
 
-// classify says whether a volume is protected, and if not, why. Our annotation alone doesn't show that, because an
-// admin can have set up or ended the mirroring by hand.
+// classify returns whether a volume is protected, and if not, why. The annotation that volume protect sets isn't enough
+// to tell, because an admin may have set up or ended the mirroring by hand.
 func (v *Volume) classify(ctx context.Context) (Protection, error) {
 	isMarked := v.From.IsMarked() || v.To.IsMarked()
 	switch {
@@ -67,8 +67,8 @@ func (v *Volume) classify(ctx context.Context) (Protection, error) {
 	return Protected, nil
 }
 
-// classifyUnmarked is classify for a volume that protect hasn't handled. unsupported says why protect can't handle the
-// volume, or is nil.
+// classifyUnmarked classifies a volume that volume protect hasn't marked. unsupported says why that command can't
+// handle the volume, or is nil.
 func classifyUnmarked(ctx context.Context, s *Side, unsupported error) (Protection, error) {
 	switch pool, err := s.PoolInfo(ctx); {
 	case IsForeign(ctx, s, err):
@@ -149,7 +149,7 @@ func findWithoutPVs(ctx context.Context, r *Runner, from, to *Inventory) []*Volu
 		return v
 	}
 	addWithoutClaim := func(label string, state Protection, reason error) {
-		// A name that no volume has is an error anyway.
+		// If the user has named PVCs, CheckNames already reports those that weren't found.
 		if len(r.Names) == 0 {
 			add(types.NamespacedName{Name: label}, label, state, reason)
 		}
@@ -223,7 +223,8 @@ func StoredPV(ctx context.Context, s *Side, i rbd.MirroredImage) (*corev1.Persis
 	return decodePV(metadata[v1alpha1.VolumeMetadataKey], pool.Spec(i)), nil
 }
 
-// CheckNames refuses each name that the user has given for which there is no volume that the command accepts.
+// CheckNames returns a refusal for each PVC name on the command line that doesn't match a volume which the command
+// accepts.
 func CheckNames(r *Runner, found []*Volume, accepts func(*Volume) bool) error {
 	var errs []error
 	for _, name := range r.Names {
@@ -240,7 +241,8 @@ func CheckNames(r *Runner, found []*Volume, accepts func(*Volume) bool) error {
 	return errors.Join(errs...)
 }
 
-// NothingSelectedError says that a command has nothing to work on, and why it has passed over each volume.
+// NothingSelectedError returns the refusal of a command that has nothing to work on, with the reason why it left out
+// each volume that was found. what names the kind of volume that the command needs, such as "protected volume".
 func NothingSelectedError(r *Runner, found []*Volume, what string) error {
 	var errs []error
 	for _, v := range found {

@@ -7,11 +7,13 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 )
 
-// This file keeps an application from starting on an empty volume in place of its copy. pvc.Volume.IsHidden says how
-// that comes about, rebind.go has the way out, and agent_guard.go prevents it where the agent runs.
+// The checks in this file keep an application from starting on an empty volume instead of its copy. That happens when a
+// new PVC takes the name of a standby PVC (see pvc.Volume.IsHidden). Package rebind repairs it, and the volume agent
+// prevents it (dr/agent/guard.go).
 
-// UnusedAnnotation returns the annotations for the PersistentVolume of an image that is a copy, or is about to become
-// one. There are none if another PVC was there first, because the application may well be using that PVC's volume.
+// UnusedAnnotation returns the annotation that marks a PersistentVolume as unused, for an image that is a copy or is
+// about to become one. The map is empty if another PVC had the name first, because the application may well be using
+// that PVC's volume.
 func (s *Side) UnusedAnnotation() map[string]string {
 	if s.IsDisplaced() {
 		return map[string]string{}

@@ -9,6 +9,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/rbdmirror"
 )
 
+// TrashPage is the address of the instructions for recovering an image from Ceph's trash.
 const TrashPage = advice.Docs + "use/failover.md#recover-a-deleted-image"
 
 // Pool returns the pool of the image.
@@ -21,7 +22,8 @@ func (s *Side) RbdMirror() rbdmirror.Daemon {
 	return rbdmirror.Daemon{Cluster: s.Cluster.Name, Namespace: s.RookNamespace, Client: s.Cluster.Client}
 }
 
-// OpenName returns the name under which the image can be opened now.
+// OpenName returns the name under which the image can be opened now. It differs from ImageName while a forced failover
+// hides the image.
 func (s *Side) OpenName() string {
 	if s.Image.IsHidden {
 		return rbd.HiddenName(s.ImageName)
@@ -29,7 +31,8 @@ func (s *Side) OpenName() string {
 	return s.ImageName
 }
 
-// ChangeMirroring makes the change that rbd mirror image ACTION makes. what describes it to the user.
+// ChangeMirroring does the same as "rbd mirror image ACTION", for an action such as promote or snapshot. what describes
+// the change to the user, as for Runner.Change.
 func ChangeMirroring(ctx context.Context, r *Runner, s *Side, what, action string) error {
 	return r.Change(s, what, func() error { return s.Pool().Mirror(ctx, action, s.OpenName()) })
 }
@@ -40,14 +43,16 @@ func (s *Side) DescribeImage(ctx context.Context, pool, name string) (rbd.Image,
 	return i, s.Cluster.Unreadable("ask Ceph", err)
 }
 
-// ReadImage reads the side's image, even if a forced failover has hidden it. After an error, s.image is zero.
+// ReadImage reads the side's image into s.Image, even if a forced failover has hidden it. After an error, s.Image is
+// zero.
 func (s *Side) ReadImage(ctx context.Context) error {
 	var err error
 	s.Image, err = s.Pool().Find(ctx, s.ImageName)
 	return s.Cluster.Unreadable("ask Ceph", err)
 }
 
-// Refresh is read for an image that has to stay the same mirrored image. After an error, s.image is unchanged.
+// Refresh reads the image again, and refuses a mirrored image that has been removed or replaced, or is no longer
+// mirrored. After an error, s.Image is unchanged.
 func (s *Side) Refresh(ctx context.Context) error {
 	i, err := s.DescribeImage(ctx, s.PoolName, s.OpenName())
 	if err != nil {
@@ -63,7 +68,8 @@ func (s *Side) Refresh(ctx context.Context) error {
 	return nil
 }
 
-// ReadReport reads the mirror status of the image. read omits it for a primary image, where it rarely matters.
+// ReadReport reads the mirror status of the image. ReadImage leaves it out for a primary image, where it rarely
+// matters.
 func (s *Side) ReadReport(ctx context.Context) (rbd.Report, error) {
 	report, err := s.Pool().Report(ctx, s.OpenName())
 	return report, s.Cluster.Unreadable("ask Ceph", err)
@@ -89,7 +95,7 @@ func Open(ctx context.Context, r *Runner, s *Side) error {
 		return EndRecovery(ctx, r, s)
 	case rbd.Unmirrored, rbd.Unlinked, rbd.FirstCopy, rbd.CompleteCopy, rbd.HalfCopied, rbd.Demoted, rbd.Orphaned:
 		if s.LastForcedFailover() != nil {
-			// There can be a saved image.
+			// An interrupted forced failover may have left a saved image behind.
 			return EndRecovery(ctx, r, s)
 		}
 	case rbd.Absent, rbd.Journaled, rbd.Promoting, rbd.Primary:
@@ -147,7 +153,8 @@ func (s *Side) CheckSource() error {
 	return nil
 }
 
-// EndRecovery reveals the image if it is hidden, and then removes the saved image if there is one.
+// EndRecovery cleans up after a forced failover that has recovered a half-copied image, or had begun to. It reveals the
+// image if it is hidden, and then removes the saved image if there is one.
 func EndRecovery(ctx context.Context, r *Runner, s *Side) error {
 	if s.Image.IsHidden {
 		err := r.Change(s, "allow pods to mount it again", func() error {

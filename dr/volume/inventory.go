@@ -16,7 +16,9 @@ import (
 type Inventory struct {
 	*pvc.Inventory
 
+	// RBD returns the connection to the Ceph cluster in one of Rook's namespaces.
 	RBD func(namespace string) rbd.Caller
+	// Err says why the cluster couldn't be read.
 	Err error
 	// IsReadOnly is true for the peer of the volume agent. It has no Client, and its objects come from its records.
 	IsReadOnly bool
@@ -27,7 +29,8 @@ func NewInventory(c Cluster) *Inventory {
 	return &Inventory{Inventory: &pvc.Inventory{Name: c.Name, Client: c.Client}, RBD: c.RBD, Err: c.Err}
 }
 
-// ReadInventory stores an error in its result, because some commands go on without one of the clusters.
+// ReadInventory reads a cluster's objects, with the PVCs of one namespace, or of all if namespace is empty. A failure
+// is stored in Inventory.Err instead of being returned, because some commands continue with only one cluster.
 func ReadInventory(ctx context.Context, cluster Cluster, namespace string) *Inventory {
 	found := NewInventory(cluster)
 	if cluster.Err != nil {
@@ -47,18 +50,23 @@ func ReadInventories(ctx context.Context, r *Runner, a, b Cluster) (first, secon
 	return first, second
 }
 
+// Unreadable wraps the error of a request to this cluster in an obstacle.UnreadableError. action says what was
+// attempted, such as "list the pods". It returns nil if err is nil.
 func (i *Inventory) Unreadable(action string, err error) error {
 	return obstacle.Unreadable(i.Name, action, err)
 }
 
-// Once asks a question about the Ceph cluster of a side only the first time, and then repeats the answer.
+// Once caches a request to the Ceph cluster of a side for as long as its inventory is used. It only calls ask the first
+// time that it sees the question, which is the key of the cache, and returns the same result afterwards.
 func Once[T any](s *Side, question string, ask func() (T, error)) (T, error) {
 	return pvc.Once(s.Cluster.Inventory, s.RookNamespace+": "+question, ask)
 }
 
+// IsDenied returns whether an API server has rejected a request because of the user's credentials or permissions.
 func IsDenied(err error) bool { return apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err) }
 
-// Pools returns a side without an image for each pool that a StorageClass, a protected volume or a rehearsal names.
+// Pools returns the pools that the cluster's StorageClasses, protected volumes and rehearsals refer to, each as a side
+// without an image.
 func (i *Inventory) Pools() []*Side {
 	var pools []*Side
 	add := func(l Location) {

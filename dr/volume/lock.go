@@ -43,8 +43,9 @@ type lockEntry struct {
 	Renewals int       `json:"renewals"`
 	// Images has POOL/NAME for each volume.
 	Images []string `json:"images"`
-	// IsBrief is true for the volume agent and for a rehearsal, which only lock around short writes. A command adds its
-	// own entry beside such a one, which keeps them from locking again, and then waits for it to go.
+	// IsBrief is true for the volume agent and for a rehearsal, which only lock around short writes. A command that
+	// finds a brief entry adds its own, so that the volume can't be locked briefly again, and then waits until the
+	// brief entry is gone.
 	IsBrief bool `json:"isBrief,omitempty"`
 }
 
@@ -57,7 +58,7 @@ type heldError struct {
 
 func (e heldError) Unwrap() error { return e.error }
 
-// lock is the hold of one command on images of one Ceph cluster.
+// lock is one command's lock on some images of one Ceph cluster.
 type lock struct {
 	cluster   *Inventory
 	namespace string
@@ -141,6 +142,7 @@ func Unlock[V Item](r *Runner) func(context.Context, []V) error {
 	}
 }
 
+// Unlock releases all locks of the command, and returns when that is done. It does nothing if there are no locks.
 func (r *Runner) Unlock() {
 	r.locks.release()
 	r.locks = nil
@@ -165,7 +167,7 @@ func (r *Runner) hold(ctx context.Context, locks []*lock, acquire func(*lock) er
 	held := &heldLocks{stopRenewing: stopRenewing}
 	for _, l := range locks {
 		if err := acquire(l); err != nil {
-			// The answer to the write can have been lost.
+			// The entry may have been written even though the request failed.
 			l.release(ctx)
 			held.release()
 			return err
@@ -194,7 +196,8 @@ func (r *Runner) hold(ctx context.Context, locks []*lock, acquire func(*lock) er
 	return nil
 }
 
-// planLocks returns a lock for each Ceph cluster. All users get the same order, so one of two commands wins both.
+// planLocks returns a lock for each Ceph cluster. Every command gets them in the same order, so two commands can't end
+// up with one lock each.
 func (r *Runner) planLocks(ctx context.Context, sides []*Side) (locks []*lock, err error) {
 	key := rand.Text()
 	for _, s := range sides {
@@ -215,7 +218,8 @@ func (r *Runner) planLocks(ctx context.Context, sides []*Side) (locks []*lock, e
 		l.entry.Images = append(l.entry.Images, s.Spec())
 	}
 	slices.SortFunc(locks, func(a, b *lock) int { return cmp.Compare(a.site, b.site) })
-	// The locks of a killed command expire at the same time in both clusters.
+	// Read all locks before waiting for the first, so that those of a killed command expire at the same time in both
+	// clusters.
 	for _, l := range locks {
 		table, err := l.read(ctx)
 		if err != nil {
@@ -265,7 +269,7 @@ func (l *lock) read(ctx context.Context) (*corev1.ConfigMap, error) {
 	return table, l.cluster.Unreadable("read ConfigMap "+v1alpha1.VolumeLocksName, err)
 }
 
-// update changes the entries atomically, unless change fails. The ConfigMap goes with its last entry.
+// update changes the entries atomically, unless change fails. It deletes the ConfigMap when the last entry is removed.
 func (l *lock) update(ctx context.Context, change func(entries map[string]string) error) error {
 	for {
 		table, err := l.read(ctx)
@@ -360,7 +364,8 @@ func (l *lock) keep(ctx context.Context, stop context.CancelCauseFunc) {
 	}
 }
 
-// renew changes the entry, if it still exists. Unlike an update, a patch can't lose against the writes of others.
+// renew updates the lock's entry, and fails if the entry no longer exists. It uses a patch, which unlike an update
+// can't conflict with the writes of other commands.
 func (l *lock) renew(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, lockValidity)
 	defer cancel()
@@ -410,13 +415,13 @@ func (l *lock) check(ctx context.Context) error {
 		return err
 	}
 	if !l.isValid() {
-		// Another command can be about to remove it.
+		// Another command may be about to remove the entry as expired.
 		return l.renew(ctx)
 	}
 	return nil
 }
 
-// release also works after Ctrl-C. If it fails, the lock expires.
+// release removes the lock's entry, even after Ctrl-C. If that fails, the lock expires by itself.
 func (l *lock) release(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), lockRenewal)
 	defer cancel()

@@ -18,6 +18,7 @@ import (
 // This file is about the PVCs that have no copy, although others in their namespace have one. After a failover, the
 // application would silently get an empty volume for each of them.
 
+// OptOutAdvice tells the user how to stop the warnings about a PVC that has no copy.
 const OptOutAdvice = "if it doesn't need a copy, give the PVC the label " + v1alpha1.ProtectLabel + "=false"
 
 // claim returns the PVC that exists in one of the clusters, or nil.
@@ -53,14 +54,14 @@ func ProtectedClaims(clusters ...*Inventory) (sets.Set[types.NamespacedName], se
 	return names, namespaces
 }
 
-// markMissingCopies sets volume.LacksCopy.
+// markMissingCopies sets Volume.LacksCopy.
 func markMissingCopies(found []*Volume, from, to *Inventory) {
 	names, namespaces := ProtectedClaims(from, to)
 	for _, v := range Filter(found, IsProtected) {
 		namespaces.Insert(v.Key.Namespace)
 	}
 	for _, v := range found {
-		// A PVC from the application's manifests can wait for the standby of a protected volume.
+		// A pending PVC from the application's manifests may only be waiting for the standby of a protected volume.
 		isWaiting := v.From.PV == nil && v.To.PV == nil && names.Has(v.Key)
 		isOther := v.Protection == OtherStorage && v.claim() != nil && !isWaiting
 		isBesideProtected := isOther && namespaces.Has(v.Key.Namespace)

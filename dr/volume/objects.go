@@ -31,6 +31,8 @@ func CompleteObjects(ctx context.Context, p Pair, class string) error {
 	return nil
 }
 
+// CompleteFrom builds the PersistentVolume and the PVC that a side lacks from those of source, without writing them.
+// chosen names the StorageClass for a new PersistentVolume, and can be empty.
 func CompleteFrom(ctx context.Context, s *Side, source *Side, chosen string) error {
 	isNew := !s.HasPV()
 	if isNew {
@@ -114,7 +116,8 @@ func WritePeerPV(ctx context.Context, r *Runner, p Pair, every rbd.Interval) err
 	return WritePV(ctx, r, p.To, annotations)
 }
 
-// ProtectionAnnotations returns the annotations that both PersistentVolumes get for a volume that this side uses.
+// ProtectionAnnotations returns the annotations that both PersistentVolumes get when the application uses the volume on
+// this side. An empty value removes an annotation.
 func (s *Side) ProtectionAnnotations(every rbd.Interval) map[string]string {
 	annotations := IntervalAnnotation(every)
 	annotations[v1alpha1.ReleasedAnnotation] = ""

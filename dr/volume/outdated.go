@@ -7,8 +7,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 )
 
-// TookOver returns when a forced failover made the receiving image primary, unless a later one did so for the sending
-// image.
+// TookOver returns when a forced failover made the receiving image primary. It returns false if there was no such
+// failover, or if a later one has promoted the sending image.
 func (p Pair) TookOver() (time.Time, bool) {
 	own, other := p.To.LastForcedFailover(), p.From.LastForcedFailover()
 	if own == nil {

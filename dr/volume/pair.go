@@ -13,10 +13,13 @@ import (
 // Pair is the two sides of a volume, in the direction in which the command sends its data.
 type Pair struct{ From, To *Side }
 
+// GetVolume implements Item.
 func (p Pair) GetVolume() *Volume { return p.From.Owner }
 
+// Sides returns From and To, in that order.
 func (p Pair) Sides() []*Side { return []*Side{p.From, p.To} }
 
+// Reversed returns the pair with From and To swapped.
 func (p Pair) Reversed() Pair { return Pair{p.To, p.From} }
 
 // ImageSpec returns POOL/NAME, or "" if neither side has an image.
@@ -29,6 +32,7 @@ func (p Pair) ImageSpec() string {
 	return ""
 }
 
+// Sources returns the From side of each volume.
 func Sources[T Item](volumes []T) []*Side {
 	var sides []*Side
 	for _, v := range volumes {
@@ -37,6 +41,7 @@ func Sources[T Item](volumes []T) []*Side {
 	return sides
 }
 
+// Destinations returns the To side of each volume.
 func Destinations[T Item](volumes []T) []*Side {
 	var sides []*Side
 	for _, v := range volumes {
@@ -45,6 +50,7 @@ func Destinations[T Item](volumes []T) []*Side {
 	return sides
 }
 
+// BothSides returns the From sides of all volumes, followed by their To sides.
 func BothSides[T Item](volumes []T) []*Side {
 	return append(Sources(volumes), Destinations(volumes)...)
 }
@@ -63,8 +69,8 @@ func OpenPair(ctx context.Context, r *Runner, p Pair) error {
 	return p.CheckSameData()
 }
 
-// Inspect is OpenPair for a command that doesn't hold the lock. It refuses an interrupted forced failover instead of
-// undoing it.
+// Inspect is like OpenPair, but for a command that doesn't hold the lock. It refuses an interrupted forced failover
+// instead of undoing it.
 func (p Pair) Inspect(ctx context.Context) error {
 	for _, s := range p.Sides() {
 		if err := s.CheckUnmanaged(ctx); err != nil {
@@ -129,7 +135,8 @@ func (p Pair) HasDiverged() bool {
 	newest := p.To.Image.Newest()
 	isOriginal := func(s rbd.Snapshot) bool { return s.ID == newest.Namespace.PrimaryID }
 	if slices.ContainsFunc(p.From.Image.Snapshots, isOriginal) {
-		// The image follows its primary, so a report of a split-brain is that of an image that was discarded before.
+		// The image follows its primary. If rbd-mirror still reports a split-brain, that report is about an image that
+		// a resync has discarded.
 		return false
 	}
 	isHandedOver := newest.IsOwnDemotion() && p.From.Image.HasReceived(newest.ID)

@@ -15,14 +15,17 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 )
 
-// This file has what one cluster tells the other through the omaps of RecordsObject and PeerRecordsObject. Each value
-// is JSON. Whoever reads a record has to assume that it is wrong, or that it was written to do harm.
+// The clusters tell each other about their volumes through records in the omaps of two RADOS objects, RecordsObject and
+// PeerRecordsObject. Each value is JSON. Code that reads a record has to assume that it may be wrong or malicious.
 
-// The keys of the records. The first two are followed by the name of an image, and by NAMESPACE/NAME of a PVC.
+// The keys of the records.
 const (
+	// VolumeKeyPrefix, followed by the name of an image, is the key of a VolumeRecord.
 	VolumeKeyPrefix = "volume/"
-	claimKeyPrefix  = "claim/"
-	AgentKey        = "agent"
+	// claimKeyPrefix, followed by NAMESPACE/NAME of a PVC, is the key of a claimRecord.
+	claimKeyPrefix = "claim/"
+	// AgentKey is the key of the AgentRecord.
+	AgentKey = "agent"
 )
 
 // Records are the entries of one omap.
@@ -65,7 +68,7 @@ func (r Records) Volume(image, globalID string) VolumeRecord {
 	return record
 }
 
-// Agent returns the zero record if no agent has written the records.
+// Agent returns the heartbeat of the agent that has written the records, or the zero record if there is none.
 func (r Records) Agent() AgentRecord {
 	var record AgentRecord
 	_ = json.Unmarshal([]byte(r[AgentKey]), &record)
@@ -112,8 +115,8 @@ func (r Records) MissingClaims() []*corev1.PersistentVolumeClaim {
 	return claims
 }
 
-// WithMissingClaims returns a copy in which these are the only PVCs without a copy in the namespace, or in all
-// namespaces if it is empty.
+// WithMissingClaims returns a copy of the records in which claims replace the PVCs that are listed as having no copy.
+// It only replaces those of one namespace, unless namespace is empty.
 func (r Records) WithMissingClaims(namespace string, claims []*corev1.PersistentVolumeClaim) Records {
 	prefix := claimKeyPrefix
 	if namespace != "" {
@@ -134,7 +137,8 @@ func ReadRecords(ctx context.Context, s *Side, object string) (Records, error) {
 	return found, s.Cluster.Unreadable("read "+object+" of pool "+s.PoolName, err)
 }
 
-// LearnedRecords returns what the side's cluster had learned from the other one when the command first asked.
+// LearnedRecords returns the records that the side's cluster has last received from the other cluster. They are only
+// read once for each pool.
 func LearnedRecords(ctx context.Context, s *Side) (Records, error) {
 	return Once(s, "learned records of "+s.PoolName,
 		func() (Records, error) { return ReadRecords(ctx, s, v1alpha1.PeerRecordsObject) })

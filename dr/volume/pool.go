@@ -8,8 +8,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 )
 
-// PoolInfo returns the mirroring mode and the peers of the side's pool.
-// A pool that doesn't exist isn't mirrored.
+// PoolInfo returns the mirroring mode and the peers of the side's pool, which it only reads once. A pool that doesn't
+// exist counts as not mirrored.
 func (s *Side) PoolInfo(ctx context.Context) (rbd.MirrorPool, error) {
 	return Once(s, "info of "+s.PoolName, func() (rbd.MirrorPool, error) {
 		info, err := s.Pool().MirrorInfo(ctx)
@@ -17,6 +17,7 @@ func (s *Side) PoolInfo(ctx context.Context) (rbd.MirrorPool, error) {
 	})
 }
 
+// PoolID returns Ceph's ID of the side's pool, which it only reads once. It refuses a pool that doesn't exist.
 func (s *Side) PoolID(ctx context.Context) (int64, error) {
 	return Once(s, "ID of "+s.PoolName, func() (int64, error) {
 		id, err := s.Pool().ID(ctx)

@@ -49,7 +49,8 @@ func (r *Runner) Warn(format string, args ...any) {
 	r.WarnOfAll([]advice.Warning{{Text: fmt.Sprintf(format, args...)}})
 }
 
-// WarnOfAll shows warnings whose subjects aren't selected volumes. Those that are alike become one.
+// WarnOfAll shows warnings that aren't about one of the selected volumes. It merges similar warnings, and leaves out
+// those that it has already shown.
 func (r *Runner) WarnOfAll(warnings []advice.Warning) {
 	for _, warning := range advice.MergeWarnings(warnings) {
 		if !slices.Contains(r.notes, warning.String()) {
@@ -75,7 +76,8 @@ func (r *Runner) showWarning(warning advice.Warning) {
 	r.PrintWarning(warning)
 }
 
-// Progress shows a routine line, whose text is the same for many volumes.
+// Progress shows a routine line about a volume. If there are many volumes, it only counts those that have reached the
+// same text, so the text must not name the volume.
 func (r *Runner) Progress(item Item, format string, args ...any) {
 	v := item.GetVolume()
 	text := fmt.Sprintf(format, args...)
@@ -86,8 +88,8 @@ func (r *Runner) Progress(item Item, format string, args ...any) {
 	r.summary.add(v.Label, text)
 }
 
-// Conclude sets the message of a volume's result. It shows the message at once, because the user can start an
-// application while other volumes are still at work. A dry run has nothing to conclude.
+// Conclude sets the message of a volume's result. It also shows the message at once, so that the user can start an
+// application while the command is still working on other volumes. It does nothing in a dry run.
 func (r *Runner) Conclude(item Item, format string, args ...any) {
 	if r.DryRun {
 		return

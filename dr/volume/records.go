@@ -71,9 +71,10 @@ func (s *Side) LastForcedFailover() *FailoverRecord {
 	return &record
 }
 
-// HasOverruled returns whether a forced failover has promoted this image after the other image was demoted, and no
-// resync has replaced the other image since. Ceph takes this for a planned failover, so it can let the other image
-// follow and call it a complete copy. But that image can have late writes, or data that never arrived here.
+// HasOverruled returns whether a forced failover has promoted the image of s after the other image was demoted, and no
+// resync has replaced the other image since. To Ceph this looks like a planned failover, so it may let the other image
+// follow and report it as a complete copy. However, that image can contain writes from after its demotion, or data that
+// never reached s.
 func HasOverruled(s *Side, other *Side) bool {
 	record := s.LastForcedFailover()
 	if record == nil || !record.hasPromoted(s.Image) || !other.Image.Exists() {

@@ -20,9 +20,9 @@ const (
 	retireTimeout = 30 * time.Second
 )
 
-// FindRelease returns nil unless the volume is released, as far as its images have been read. If no primary image is
-// known, it relies on what the standby was told. A volume in a split-brain is never released, because it is unclear
-// which cluster counts.
+// FindRelease returns the release of the volume, or nil if it isn't released. It uses the images as they were last read
+// and, if neither is known to be primary, the release that is recorded on the PersistentVolumes. A volume in a
+// split-brain is never released, because it is unclear which cluster's PVC counts.
 func (p Pair) FindRelease(now time.Time) *pvc.Release {
 	switch primaries := Filter(p.Sides(), func(s *Side) bool { return s.Image.IsPrimary() }); len(primaries) {
 	case 0:
@@ -80,9 +80,9 @@ func IsSuperseded(r *Runner, v *Volume) bool {
 	})
 }
 
-// NeedsRetiring returns whether the standby PVC of a released volume should go without a failover. It stays as long as
-// the deletion could be a part of a planned failover. A deployment in the standby cluster would otherwise recreate the
-// PVC with an empty volume.
+// NeedsRetiring returns whether the standby PVC of a released volume should be deleted now, without waiting for a
+// failover. That PVC is kept while the release could still be part of a planned failover, because deploying the
+// application in the standby cluster would otherwise recreate it with an empty volume.
 func (v *Volume) NeedsRetiring(release pvc.Release, now time.Time) bool {
 	isOld := !release.Since.IsZero() && now.Sub(release.Since) > StopWindow
 	if v.HasSuccessor() {
@@ -97,10 +97,12 @@ func (v *Volume) isStandbyWanted() bool {
 	return v.From.IsDeclared() || v.To.IsDeclared() || v.Standby().IsHidden()
 }
 
+// DescribeDeletion returns a clause that says where and when the PVC of a released volume was deleted.
 func (v *Volume) DescribeDeletion() string {
 	return fmt.Sprintf("its PVC in %s was deleted %s", v.Original().Cluster.Name, v.Release)
 }
 
+// DescribeRelease returns a clause that says that the volume is released, and why.
 func (v *Volume) DescribeRelease() string { return "it is released, because " + v.DescribeDeletion() }
 
 // Retire deletes the standby PVCs of released volumes, and waits until they are gone. It leaves those that are still

@@ -74,7 +74,7 @@ func (r Report) Err() error {
 	return errors.Join(append(errs, r.Errors...)...)
 }
 
-// findStep is the step of a volume with which a command hasn't got further than selecting it.
+// findStep is the step that is reported for a volume which the command has selected, but not begun to work on.
 const findStep = "find"
 
 // history is what has happened to a volume during a command. Only the goroutine that works on the volume changes it.
@@ -85,7 +85,8 @@ type history struct {
 	remaining int
 	isSkipped bool
 	// Conclusion is the last statement about the state of the volume, such as "primary in west".
-	Conclusion   string
+	Conclusion string
+	// DataTime, Verification and Notes become the fields of the same names in the Result.
 	DataTime     *rbd.DataTime
 	Verification *Verification
 	Notes        []string
@@ -169,7 +170,8 @@ type volumeError struct {
 func (e volumeError) Error() string { return e.volume.Label + ": " + e.err.Error() }
 func (e volumeError) Unwrap() error { return e.err }
 
-// FailureOf marks an error with its volume. It returns nil if err is nil.
+// FailureOf marks an error as concerning only one volume, so that it appears in that volume's result and starts with
+// its name. It returns nil if err is nil.
 func FailureOf(item Item, err error) error {
 	if err == nil {
 		return nil
@@ -177,7 +179,7 @@ func FailureOf(item Item, err error) error {
 	return volumeError{item.GetVolume(), err}
 }
 
-// SplitErrors undoes errors.Join, at any depth.
+// SplitErrors returns the individual errors that errors.Join has combined, however deeply they are nested.
 func SplitErrors(err error) []error {
 	if err == nil {
 		return nil

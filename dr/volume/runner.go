@@ -9,7 +9,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
 )
 
-// Runner holds the state of one run of a command.
+// Runner holds the state of one run of a command. Steps use it to make their writes and to talk to the user.
 type Runner struct {
 	Options
 
@@ -25,7 +25,8 @@ type Runner struct {
 	locks *heldLocks
 	// LockOnDemand is only set for the volume agent. It locks a volume just before the first write.
 	LockOnDemand func(*Side) error
-	// LocksBriefly is true for a command for whose locks the others wait, instead of refusing.
+	// LocksBriefly is true for a command that only locks around short writes. Other commands then wait for its locks
+	// instead of refusing the volumes.
 	LocksBriefly bool
 	// abort cancels the context of the command.
 	abort context.CancelCauseFunc
@@ -37,7 +38,7 @@ func (o Options) Run(ctx context.Context, command func(context.Context, *Runner)
 	defer abort(nil)
 	r := &Runner{Options: o, abort: abort}
 	r.RecordError(command(ctx, r))
-	// A step that was cancelled doesn't know why, for example that the lock was lost.
+	// A cancelled step only reports the cancellation, so add its cause, such as a lost lock.
 	if err, cause := r.Report().Err(), context.Cause(ctx); err != nil && cause != nil && !errors.Is(err, cause) {
 		r.RecordError(cause)
 	}
@@ -76,12 +77,12 @@ func (r *Runner) checkLocked(s *Side) error {
 	return r.locks.check()
 }
 
-// Writer returns change for one side, in the form that package pvc takes.
+// Writer returns Change for one side, in the form that package pvc takes.
 func (r *Runner) Writer(s *Side) pvc.Writer {
 	return func(what string, write func() error) error { return r.Change(s, what, write) }
 }
 
-// RequireConfirmation asks the user a question. A dry run doesn't ask.
+// RequireConfirmation asks the user a question, and returns an error unless the answer is yes. A dry run doesn't ask.
 func (r *Runner) RequireConfirmation(question string) error {
 	if r.DryRun {
 		return nil

@@ -11,11 +11,13 @@ import (
 // DefaultInterval is the time in minutes between two snapshots of an image that no schedule covers.
 const DefaultInterval rbd.Interval = 5
 
+// IntervalAnnotation returns the annotation that records a snapshot interval on a PersistentVolume.
 func IntervalAnnotation(i rbd.Interval) map[string]string {
 	return map[string]string{v1alpha1.SnapshotIntervalAnnotation: i.String()}
 }
 
-// Schedule returns the schedule that applied to the image when the command first asked.
+// Schedule returns the snapshot schedule that applies to the image. The schedules are only read once, so the result
+// doesn't include the command's own changes.
 func (s *Side) Schedule(ctx context.Context) (rbd.Schedule, error) {
 	schedules, err := Once(s, "schedules", func() ([]rbd.Schedule, error) {
 		all, err := s.Pool().Schedules(ctx)
@@ -38,16 +40,16 @@ func (s *Side) Interval(applied ...rbd.Interval) rbd.Interval {
 	return DefaultInterval
 }
 
-// CurrentInterval also considers the image's own schedule. It is for an image that was already primary, because an
-// admin may have chosen a shorter interval for it.
+// CurrentInterval is like Interval, but also considers the schedule that applies to the image. Use it for an image that
+// was already primary, because an admin may have chosen a shorter interval for it.
 func (s *Side) CurrentInterval(ctx context.Context) rbd.Interval {
 	// The mgr has the schedules, and its failure is no reason to stop a failover.
 	current, _ := s.Schedule(ctx)
 	return s.Interval(current.Interval())
 }
 
-// EnsureSchedule makes an interval apply to a primary image. Ceph doesn't mirror schedules, so each promotion needs
-// this too. It only changes the schedule of the image itself.
+// EnsureSchedule makes Ceph take a snapshot of a primary image at the interval. Ceph doesn't mirror schedules, so this
+// is also needed after each promotion. It only changes the image's own schedule, never that of its pool.
 func EnsureSchedule(ctx context.Context, r *Runner, s *Side, every rbd.Interval) error {
 	current, err := s.Schedule(ctx)
 	if err != nil {
@@ -84,7 +86,8 @@ func RemoveSchedules(ctx context.Context, r *Runner, s *Side, current rbd.Schedu
 	return nil
 }
 
-// IntervalToKeep returns the interval that a volume has in the cluster that it leaves.
+// IntervalToKeep returns the snapshot interval that a volume should keep when it changes clusters: that of the sending
+// image if it is still primary, and otherwise the one that is recorded on the receiving side.
 func IntervalToKeep(ctx context.Context, p Pair) rbd.Interval {
 	if !p.From.Image.IsPrimary() {
 		return p.To.Interval()

@@ -26,6 +26,7 @@ type Side struct {
 	IsThrowaway bool
 }
 
+// GetVolume implements Item.
 func (s *Side) GetVolume() *Volume { return s.Owner }
 
 // SideOf returns the side that a PersistentVolume belongs to. The error says why the commands don't handle it.
@@ -65,7 +66,7 @@ func (l Location) hasPool() bool {
 	return plainName.MatchString(l.RookNamespace) && plainName.MatchString(l.PoolName)
 }
 
-// plainName matches a name that the rbd program takes neither for a flag nor for a path.
+// plainName matches a name that the rbd program can't mistake for a flag or a path.
 var plainName = regexp.MustCompile(`^\w[\w.-]*$`)
 
 const replicationPage = advice.Docs + "use/volume-replication.md"

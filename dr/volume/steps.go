@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// Step is one named part of a command. V is the command's own data about a volume. Exactly one of each and all is set.
+// Step is one named part of a command. V is the command's own data about a volume. Exactly one of Each and All is set.
 //
 // By default, the next step only begins when all volumes have passed this one, and the command ends if any of them
 // fails.
@@ -15,13 +15,13 @@ type Step[V Item] struct {
 	// Each does the step for one volume. It is called for many volumes at the same time, and is called again while it
 	// returns a pending error.
 	Each func(context.Context, V) error
-	// All does the step for all volumes together. An error that comes from ForEach, await or FailureOf belongs to one
+	// All does the step for all volumes together. An error that comes from ForEach, Await or FailureOf belongs to one
 	// volume. Any other error ends the command.
 	All func(context.Context, []V) error
 	// When limits the step to some volumes. It is nil for a step that applies to all of them.
 	When func(V) bool
-	// IsIndependent lets the other volumes go on if one fails. If several independent steps with an each function
-	// follow one another, the volumes also don't wait for each other between them.
+	// IsIndependent lets the other volumes continue if one fails. If several independent steps with an Each function
+	// follow one another, each volume also goes through them at its own pace.
 	IsIndependent bool
 	// NeedsWrites marks a step that relies on the writes of earlier steps, so a dry run leaves it out.
 	NeedsWrites bool
@@ -89,8 +89,8 @@ func runForAll[V Item](ctx context.Context, r *Runner, volumes []V, s Step[V]) e
 	return err
 }
 
-// runForEach takes each volume through a stage, after which so many later steps remain. A volume that has to wait
-// continues with the step at which it stopped.
+// runForEach takes each volume through the steps of a stage. later is the number of steps after that stage. A volume
+// that has to wait continues with the step at which it stopped.
 func runForEach[V Item](ctx context.Context, r *Runner, volumes []V, stage []Step[V], later int) error {
 	return Await(ctx, r, r.Timeout, volumes, func(v V) error {
 		for h := &v.GetVolume().history; h.remaining > later && h.IsActive(); h.remaining-- {
@@ -107,7 +107,7 @@ func runForEach[V Item](ctx context.Context, r *Runner, volumes []V, stage []Ste
 	})
 }
 
-// ForVolume turns a function for a volume into a step for a command's own data about that volume.
+// ForVolume adapts a function that takes a Volume, so that it can be the Each function of a Step[V].
 func ForVolume[V Item](r *Runner, do func(context.Context, *Runner, *Volume) error) func(context.Context, V) error {
 	return func(ctx context.Context, v V) error { return do(ctx, r, v.GetVolume()) }
 }

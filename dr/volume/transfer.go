@@ -15,7 +15,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 )
 
-// TakeSnapshot takes a mirror snapshot, which becomes the newest one in s.image. Only the arrival of a new snapshot
+// TakeSnapshot takes a mirror snapshot, which becomes the newest one in s.Image. Only the arrival of a new snapshot
 // proves that a mirror works, because Ceph keeps reporting up+replaying after the link is cut.
 func TakeSnapshot(ctx context.Context, r *Runner, s *Side) error {
 	if err := ChangeMirroring(ctx, r, s, "take a snapshot", "snapshot"); err != nil {
@@ -36,13 +36,17 @@ type transferError struct {
 
 func (e transferError) Unwrap() error { return e.error }
 
-// DaemonPendingError returns a pending error for something that rbd-mirror has to do.
+// DaemonPendingError returns a pending error for something that rbd-mirror still has to do. If the wait times out, the
+// command adds the problems that the mirror daemons report.
 func (p Pair) DaemonPendingError(format string, args ...any) error {
 	return obstacle.PendingError{Err: transferError{fmt.Errorf(format, args...), p}}
 }
 
-// TransferPendingError is DaemonPendingError with what Ceph reports about the image in both clusters. The receiving daemon writes
-// its report into both, but if it can't create the copy, the report only reaches the sending cluster.
+// TransferPendingError is like DaemonPendingError, but adds what Ceph reports about the image in both clusters. what
+// follows the name of the receiving cluster, such as "hasn't received the snapshot yet".
+//
+// The receiving daemon normally writes its report into both clusters. If it can't create the copy, the report only
+// reaches the sending cluster.
 func (p Pair) TransferPendingError(ctx context.Context, what string) error {
 	text := fmt.Sprintf("%s %s. Its rbd-mirror reports %s", p.To.Cluster.Name, what, p.To.Image.Report)
 	if p.To.Image.Report.State == "" {
@@ -102,14 +106,16 @@ func checkDaemons(ctx context.Context, s *Side) error {
 		reason.Foreign(strings.Join(callouts, "; ")))
 }
 
-// DescribeClockSkew says that the clock of the primary's cluster is ahead of that in the cluster with the copy.
+// DescribeClockSkew returns the warning that the clock in the primary's cluster is ahead of the clock in the cluster
+// named copyIn, which has the copy.
 func DescribeClockSkew(at rbd.DataTime, copyIn string) string {
 	return fmt.Sprintf("the clocks of the two clusters disagree: the other cluster's is at least %s ahead of the one "+
 		"in %s, so only the start of the last transfer is known. Synchronize the clocks of their nodes",
 		duration.HumanDuration(time.Duration(at.ClockAheadSeconds)*time.Second), copyIn)
 }
 
-// SnapshotWhileInUse takes a mirror snapshot of a volume that a node may be using.
+// SnapshotWhileInUse takes a mirror snapshot of a volume that a node may be using. It returns a pending error while
+// such a node isn't Ready, for the reason given at CheckNodesReady.
 func SnapshotWhileInUse(ctx context.Context, r *Runner, v *Volume) error {
 	if _, err := CheckNodesReady(ctx, v.From); err != nil {
 		return err

@@ -24,6 +24,7 @@ type Users struct {
 	Attachments []storagev1.VolumeAttachment
 }
 
+// ReadUsers lists the cluster's VolumeAttachments, and its pods in one namespace, or in all if namespace is empty.
 func ReadUsers(ctx context.Context, cluster *Inventory, namespace string) (Users, error) {
 	pods := &corev1.PodList{}
 	if err := cluster.Client.List(ctx, pods, client.InNamespace(namespace)); err != nil {
@@ -39,6 +40,7 @@ func AwaitUnused(ctx context.Context, r *Runner, sides []*Side) error {
 	return AwaitUnusedWithin(ctx, r, r.Timeout, sides)
 }
 
+// AwaitUnusedWithin is like AwaitUnused, but has its own timeout instead of that of the command.
 func AwaitUnusedWithin(ctx context.Context, r *Runner, timeout time.Duration, sides []*Side) error {
 	var retried sync.Map
 	return AwaitInRounds(ctx, r, timeout, sides, func() func(*Side) error {
@@ -74,11 +76,13 @@ func AwaitUnusedWithin(ctx context.Context, r *Runner, timeout time.Duration, si
 	})
 }
 
+// AttachedError returns the pending error for a volume that is still attached to a node.
 func AttachedError(s *Side, a storagev1.VolumeAttachment) error {
 	return obstacle.Pending("node %s in %s still has it attached (VolumeAttachment %s)", a.Spec.NodeName,
 		s.Cluster.Name, a.Name)
 }
 
+// Clients returns the Ceph clients that have the image open, including the mirror daemons.
 func (s *Side) Clients(ctx context.Context) ([]rbd.Client, error) {
 	clients, err := s.Pool().Clients(ctx, s.OpenName())
 	return clients, s.Cluster.Unreadable("list its clients", err)

@@ -1,13 +1,21 @@
-// Package volume has the volume commands of the plugin, which protect the RBD volumes of PVCs by mirroring and fail
-// them over. They run with the user's own permissions.
+// Package volume has what all operations on mirrored RBD volumes share: it finds a volume in both clusters, locks it,
+// runs the steps of a command and reports the results. The steps of one operation belong in that operation's package,
+// such as protect or failover, requests to Ceph in package rbd, and the rules for PersistentVolumes and PVCs in package
+// pvc.
 //
-// Each command has a file that begins with its list of steps: protect.go, verify.go, failover.go, force.go,
-// rebind.go, resync.go, unprotect.go, prune.go, rehearse.go, rehearsal_end.go and status.go. The steps get everything
-// about images from package rbd, and everything about PersistentVolumes and PVCs from package pvc. They work out what
-// remains to do from the state of the clusters, so an interrupted command can simply be run again. steps.go runs the
-// steps, and result.go turns their outcome into a Report.
+// Steps work out what remains to be done from the state of the clusters, so an interrupted command can simply be run
+// again. These are the files by subject:
 //
-// The volume agent runs some of the same steps unattended, in one cluster. agent.go explains how.
+//	Types                 volume.go, pair.go (both clusters), side.go (one cluster)
+//	Finding volumes       find.go, inventory.go, match.go
+//	Running a command     runner.go, steps.go, await.go
+//	Locking               lock.go, brief_lock.go
+//	Output and results    progress.go, summary.go, result.go
+//	Images and pools      image.go, pool.go, schedule.go, transfer.go, space.go
+//	PVs and PVCs          objects.go, cephcsi.go
+//	Checks                usable.go, users.go, deletion.go, hidden.go, outdated.go
+//	Deleted or uncopied   released.go, missing.go
+//	Stored records        records.go, peer_records.go, verification.go
 package volume
 
 import (
@@ -55,12 +63,14 @@ type Options struct {
 	Holder string
 }
 
-// Protection says whether the commands are responsible for a volume.
+// Protection says whether a volume is mirrored and, if it isn't, whether it should be.
 type Protection int
 
+// The values of Protection.
 const (
 	// Undecided means that Ceph hasn't been asked about the volume yet, or hasn't answered.
 	Undecided Protection = iota
+	// Protected means that the volume is mirrored, whether volume protect or an admin has set that up.
 	Protected
 	// Unprotected means that the pool is mirrored, but the volume's image isn't.
 	Unprotected
@@ -75,15 +85,15 @@ type Volume struct {
 	Pair
 	history
 
-	// Key is the namespace and name of the PVC, and label is the volume's name in messages.
+	// Key is the namespace and name of the PVC, and Label is the volume's name in messages.
 	Key   types.NamespacedName
 	Label string
 
 	Protection Protection
 	// Reason says why the volume isn't protected, or why that is undecided.
 	Reason error
-	// LacksCopy is true for a PVC that an application would miss after a failover. That is one that could be protected,
-	// or one of other storage in a namespace that has protected PVCs.
+	// LacksCopy is true for a PVC that an application would miss after a failover: either it could be protected but
+	// isn't, or it uses other storage in a namespace that has protected PVCs.
 	LacksCopy bool
 	// Release is nil unless the command has found that the volume is released.
 	Release *pvc.Release
@@ -95,10 +105,11 @@ func (v *Volume) Identify(key types.NamespacedName, label string) {
 	v.From.Owner, v.To.Owner = v, v
 }
 
-// Item is a volume, one of its sides, or a command's own data about either.
+// Item is anything that steps can work on: a volume, one of its sides, or an operation's own data about either.
 type Item interface {
-	// GetVolume returns the volume that the member belongs to.
+	// GetVolume returns the volume that the item belongs to.
 	GetVolume() *Volume
 }
 
+// IsProtected returns whether a volume is mirrored. Most commands pass it to FindPairs to choose their volumes.
 func IsProtected(v *Volume) bool { return v.Protection == Protected }

@@ -50,7 +50,8 @@ func plainClients(
 	}, nil
 }
 
-// open returns a cluster that counts as down if the kubeconfig lacks its context.
+// open returns the cluster of a context, without sending a request. If the kubeconfig lacks the context, the cluster
+// has an error and counts as down.
 func (o *volumeOptions) open(name string) (c volume.Cluster) {
 	c.Name = name
 	c.Client, c.RBD, c.Err = plainClients(o.TwoContexts, name, o.requestTimeout)

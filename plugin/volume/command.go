@@ -1,3 +1,5 @@
+// Package volume has the plugin's volume commands, one in each file, with their flags, questions and output. What a
+// command does to the clusters belongs in its package under dr, which the volume agent can use too.
 package volume
 
 import (
@@ -6,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// Command returns the command volume with its subcommands.
+// Command returns the volume command with its subcommands.
 func Command() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "volume COMMAND",

@@ -14,6 +14,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
 
+// confirm implements volume.Options.Confirm. With --yes, it succeeds without asking.
 func (o *volumeOptions) confirm(cmd *cobra.Command, terminal io.Writer, question string) error {
 	output.FlushWarnings(terminal)
 	if o.yes {
@@ -30,7 +31,8 @@ func (o *volumeOptions) confirm(cmd *cobra.Command, terminal io.Writer, question
 	return nil
 }
 
-// ask implements Options.Ask. Somebody who has added --yes doesn't expect a question, so it fails then.
+// ask implements volume.Options.Ask. With --yes, it fails without asking, because the user doesn't expect a question
+// and hasn't answered this one.
 func (o *volumeOptions) ask(cmd *cobra.Command, terminal io.Writer, question string) (bool, error) {
 	output.FlushWarnings(terminal)
 	if o.yes {

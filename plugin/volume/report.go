@@ -8,7 +8,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
 
-// resultList is a Report in the formats for programs.
+// resultList is a volume.Report in the formats for programs, such as JSON.
 type resultList struct {
 	output.List[volume.Result]
 

@@ -22,14 +22,15 @@ import (
 // returns an error for an invalid flag, because all other failures are in the report.
 type operation func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error)
 
-// withPVCSelection adds the flags and the output that all commands share that change volumes. do only returns an error
-// for a wrong flag.
+// withPVCSelection completes a command that takes two contexts and a selection of PVCs. It adds the flags that select
+// PVCs, and everything that withRunFlags adds.
 func (o *volumeOptions) withPVCSelection(cmd *cobra.Command, run operation) *cobra.Command {
 	o.addSelection(cmd)
 	return o.withRunFlags(cmd, o.selection, run)
 }
 
-// withRunFlags is changes for a command that selects its volumes in its own way.
+// withRunFlags completes a command that changes volumes. It adds --dry-run, --timeout, --verbose and the output flags,
+// and makes the command run the operation and print its report. selectionOf turns the arguments into the selected PVCs.
 func (o *volumeOptions) withRunFlags(
 	cmd *cobra.Command, selectionOf func(args []string) (pvc.Selection, error), run operation,
 ) *cobra.Command {
@@ -44,7 +45,7 @@ func (o *volumeOptions) withRunFlags(
 			return err
 		}
 		contexts := args[:min(2, len(args))]
-		// A format for programs has the standard output to itself.
+		// With a format such as JSON, only the report may appear on the standard output.
 		terminal := cmd.OutOrStdout()
 		if !format.ForPeople() {
 			terminal = cmd.ErrOrStderr()

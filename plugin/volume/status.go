@@ -71,7 +71,7 @@ func statusCommand() *cobra.Command {
 	return cmd
 }
 
-// statusList is a StatusReport in the formats for programs.
+// statusList is a status.Report in the formats for programs, such as JSON.
 type statusList struct {
 	output.List[status.Status]
 
@@ -80,7 +80,8 @@ type statusList struct {
 	Notes      []string             `json:"notes,omitempty"`
 }
 
-// PrintStatus prints the namespace of each volume if namespace is empty.
+// PrintStatus prints the result of volume status. namespace is the selected namespace, and if it is empty, each volume
+// is shown with its own. The error has exit code 1 if a volume may not be protected, or if the list may be incomplete.
 func PrintStatus(w io.Writer, outputFlags *output.Flags, namespace string, report status.Report) error {
 	volumes := report.Volumes
 	table := output.NewTable(7, "PVC", "Primary", "Copy", "Age", "Interval", "State", "Verified", "Image")
