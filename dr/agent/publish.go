@@ -65,7 +65,7 @@ func (r *round) ownRecords(pool *poolState) volume.Records {
 			wanted[volume.VolumeKeyPrefix+name] = pool.localRecords[volume.VolumeKeyPrefix+name]
 		} else if err := pool.rejected[name]; err != nil {
 			wanted[volume.VolumeKeyPrefix+name] = volume.Encode(
-				volume.VolumeRecord{GlobalID: entry.Image.Mirroring.GlobalID, Problem: err.Error()})
+				volume.ImageRecord{GlobalID: entry.Image.Mirroring.GlobalID, Problem: err.Error()})
 		}
 	}
 	var missing []*corev1.PersistentVolumeClaim
@@ -86,9 +86,9 @@ func (r *round) ownRecords(pool *poolState) volume.Records {
 }
 
 // record returns what the peer should know about a mirrored volume.
-func (v *agentVolume) record() volume.VolumeRecord {
+func (v *agentVolume) record() volume.ImageRecord {
 	s := v.From
-	record := volume.VolumeRecord{GlobalID: s.Image.Mirroring.GlobalID}
+	record := volume.ImageRecord{GlobalID: s.Image.Mirroring.GlobalID}
 	if v.role == PrimaryRole {
 		record.PV = json.RawMessage(s.Encode())
 		record.Released = v.Release

@@ -204,7 +204,8 @@ func (r resyncer) showAndConfirm(_ context.Context, tasks []*task) error {
 				cluster, at.Format(time.RFC3339))
 		}
 		r.Say(t, "%s will discard its image %s (ID %s), including all writes that never reached %s. %s",
-			cluster, t.To.Spec(), t.To.Image.ID, t.From.Cluster.Name, volume.DescribeTrashRetention(t.delay, time.Now()))
+			cluster, t.To.Spec(), t.To.Image.ID, t.From.Cluster.Name,
+			volume.DescribeTrashRetention(t.delay, time.Now()))
 	}
 	return r.RequireConfirmation("Discard these images in " + cluster + "?")
 }

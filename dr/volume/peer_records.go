@@ -20,7 +20,7 @@ import (
 
 // The keys of the records.
 const (
-	// VolumeKeyPrefix, followed by the name of an image, is the key of a VolumeRecord.
+	// VolumeKeyPrefix, followed by the name of an image, is the key of an ImageRecord.
 	VolumeKeyPrefix = "volume/"
 	// claimKeyPrefix, followed by NAMESPACE/NAME of a PVC, is the key of a claimRecord.
 	claimKeyPrefix = "claim/"
@@ -39,8 +39,8 @@ type AgentRecord struct {
 	MirrorRestarted time.Time `json:"mirrorRestarted,omitzero"`
 }
 
-// VolumeRecord is what a cluster knows about one of its mirrored images.
-type VolumeRecord struct {
+// ImageRecord is what a cluster knows about one of its mirrored images.
+type ImageRecord struct {
 	GlobalID string `json:"globalID"`
 
 	// PV is the result of pvc.Volume.Encode. It and the next two fields are only set where the image is primary.
@@ -60,10 +60,10 @@ type claimRecord struct {
 }
 
 // Volume returns the record for an image with this name and global ID, or the zero record.
-func (r Records) Volume(image, globalID string) VolumeRecord {
-	var record VolumeRecord
+func (r Records) Volume(image, globalID string) ImageRecord {
+	var record ImageRecord
 	if json.Unmarshal([]byte(r[VolumeKeyPrefix+image]), &record) != nil || record.GlobalID != globalID {
-		return VolumeRecord{}
+		return ImageRecord{}
 	}
 	return record
 }
@@ -76,7 +76,7 @@ func (r Records) Agent() AgentRecord {
 }
 
 // DecodePV returns the PersistentVolume of the image POOL/NAME, or nil if the record has none for that image.
-func (r VolumeRecord) DecodePV(spec string) *corev1.PersistentVolume {
+func (r ImageRecord) DecodePV(spec string) *corev1.PersistentVolume {
 	pv := decodePV(string(r.PV), spec)
 	if pv == nil {
 		return nil

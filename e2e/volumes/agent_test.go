@@ -223,7 +223,7 @@ func (a *agents) forge(change func(*corev1.PersistentVolume)) {
 	key := volume.VolumeKeyPrefix + imageOf("a")
 	stored, err := a.east.pool().Omap(a.t.Context(), v1alpha1.RecordsObject, key)
 	require.NoError(a.t, err)
-	var record volume.VolumeRecord
+	var record volume.ImageRecord
 	pv := &corev1.PersistentVolume{}
 	require.NoError(a.t, json.Unmarshal([]byte(stored[key]), &record))
 	require.NoError(a.t, json.Unmarshal(record.PV, pv))
