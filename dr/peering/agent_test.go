@@ -134,13 +134,14 @@ func (s *agentSite) exchange(peer *agentSite, pools ...string) string {
 
 // describe returns the warning and the planned changes as one text.
 func describe(exchange KeyExchange) string {
-	text := exchange.Warning
+	var text strings.Builder
+	text.WriteString(exchange.Warning)
 	for _, agent := range exchange.Agents {
 		for _, change := range agent.Changes {
-			text += fmt.Sprintf("%s: %s\n", agent, change)
+			fmt.Fprintf(&text, "%s: %s\n", agent, change)
 		}
 	}
-	return text
+	return text.String()
 }
 
 // revoke disconnects the pools in this cluster. peer is nil if the other cluster is gone.
