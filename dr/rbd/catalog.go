@@ -20,7 +20,11 @@ const (
 // Catalog caches the descriptions of the mirrored images in a pool's default RADOS namespace. Opening an image takes
 // dozens of requests, so the Catalog normally only describes an image again after its header has changed. The zero
 // value is ready to use. A Catalog isn't safe for concurrent use.
-type Catalog struct{ entries map[string]CatalogEntry }
+type Catalog struct {
+	entries map[string]CatalogEntry
+	// replaying is the number of images that rbd-mirror was replaying at the last update.
+	replaying int
+}
 
 // CatalogEntry is the result of Pool.Find for one image.
 type CatalogEntry struct {
@@ -51,17 +55,25 @@ func (c *Catalog) Update(ctx context.Context, p Pool) error {
 	if err != nil {
 		return err
 	}
+	replaying, err := ask[int](ctx, p, "replaying")
+	if err != nil {
+		return err
+	}
 	now := time.Now()
 	entries := maps.Clone(c.entries)
 	if entries == nil {
 		entries = map[string]CatalogEntry{}
 	}
+	// A report changes without its image, so all copies are read again if rbd-mirror has stopped replaying any.
+	hasStopped := replaying < c.replaying
 	maps.DeleteFunc(entries, func(name string, _ CatalogEntry) bool { return versions[name] == "" })
 	var mu sync.Mutex
 	var group errgroup.Group
 	group.SetLimit(maxOpenImages)
 	for name, version := range versions {
-		if c.entries[name].isCurrent(version, now) {
+		earlier := c.entries[name]
+		hasStaleReport := hasStopped && !earlier.Image.IsPrimary()
+		if earlier.isCurrent(version, now) && !hasStaleReport {
 			continue
 		}
 		group.Go(func() error {
@@ -77,5 +89,6 @@ func (c *Catalog) Update(ctx context.Context, p Pool) error {
 		return context.Cause(ctx)
 	}
 	c.entries = entries
+	c.replaying = replaying
 	return nil
 }

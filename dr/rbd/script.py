@@ -401,13 +401,7 @@ def images(pool):
 
 
 def image_versions(pool):
-    """Returns a string for each mirrored image that changes whenever its header or its mirroring state does.
-
-    It also changes when the number of images that rbd-mirror is replaying does, for example because the daemon has
-    stopped. That takes one request for the whole pool, whereas the report of an image takes several for each.
-    """
-    summary = rbd.RBD().mirror_image_status_summary(pool)
-    replaying = sum(count for state, count in summary if state == rbd.MIRROR_IMAGE_STATUS_STATE_REPLAYING)
+    """Returns a string for each mirrored image that changes whenever its header or its mirroring state does."""
     # librbd keeps the mirroring state of each image in this omap, and its size, features and snapshots in its header.
     states = dict(omap_entries(pool, "rbd_mirroring", "image_"))
     mirrored = [image for image in rbd.RBD().list2(pool) if "image_" + image["id"] in states]
@@ -419,11 +413,17 @@ def image_versions(pool):
                 with contextlib.suppress(rados.ObjectNotFound):
                     own_pool.stat("rbd_header." + image["id"])
                     state = states["image_" + image["id"]].hex()
-                    version = "{} {} {} {}".format(image["id"], own_pool.get_last_version(), state, replaying)
+                    version = "{} {} {}".format(image["id"], own_pool.get_last_version(), state)
                     found.append((image["name"], version))
         return found
 
     return dict(in_parallel(mirrored, versions_in))
+
+
+def replaying(pool):
+    """Counts the images that a running rbd-mirror reports as replaying, with one request for the whole pool."""
+    summary = rbd.RBD().mirror_image_status_summary(pool)
+    return sum(count for state, count in summary if state == rbd.MIRROR_IMAGE_STATUS_STATE_REPLAYING)
 
 
 def transfers(_):
@@ -1059,7 +1059,7 @@ def reveal(pool, name, alias):
 OPERATIONS = {function.__name__: function for function in (
     command, versions, mons, pool_id, data_pool_for,
     omap, whole_omap, set_omap, remove_object,
-    describe, report, descendants, clients, images, image_versions, transfers,
+    describe, report, descendants, clients, images, image_versions, replaying, transfers,
     metadata, set_metadata,
     mirror, schedule, delete_delay,
     pool_space, free_space, space,

@@ -203,16 +203,19 @@ func (s *modelSite) script(ctx context.Context, request rbd.Request) (any, error
 		return s.omaps[name], nil
 	case "pool_space":
 		return rbd.Space{DataPool: name, Available: s.available}, nil
-	case "image_versions":
-		versions, replaying := map[string]string{}, 0
+	case "replaying":
+		replaying := 0
 		for _, i := range s.images {
 			if i.Report.State == rbd.Replaying {
 				replaying++
 			}
 		}
+		return replaying, nil
+	case "image_versions":
+		versions := map[string]string{}
 		for name, i := range s.images {
 			if i.IsMirrored() {
-				versions[name] = encode([]any{i.ID, i.Size, i.Features, i.Mirroring, i.Snapshots, replaying})
+				versions[name] = encode([]any{i.ID, i.Size, i.Features, i.Mirroring, i.Snapshots})
 			}
 		}
 		return versions, nil
