@@ -2,6 +2,7 @@ package agent
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -33,7 +34,7 @@ func (r *round) assess(v *agentVolume) assessment {
 	a := assessment{findings: v.listFindings()}
 	facts := status.Facts{
 		Namespace: v.Key.Namespace, Claim: v.Key.Name, Image: v.ImageSpec(), Release: v.release, IsBlock: v.IsBlock(),
-		IsUnprotected: v.unprotected != nil, Findings: a.findings,
+		IsUnprotected: v.unprotected != nil, Findings: slices.Clone(a.findings),
 	}
 	var due time.Time
 	switch original, copied := v.examinedSides(); {
@@ -56,7 +57,7 @@ func (r *round) assess(v *agentVolume) assessment {
 		err := v.checkStandbyConfirmed(r.now)
 		a.isUnfinished = obstacle.IsPending(err)
 		if !a.isUnfinished {
-			facts.Findings = append(slices.Clone(facts.Findings), err)
+			facts.Findings = append(facts.Findings, err)
 		}
 	}
 	facts.IsWaiting = a.isUnfinished
@@ -80,7 +81,7 @@ func (v *agentVolume) listFindings() []error {
 	}
 	errs := []error{v.obstacle, v.actErr}
 	if v.action == maintainPrimary {
-		errs = append(errs, pvc.CheckNotHook(v.From.Claim), v.peerReadErr)
+		errs = append(errs, pvc.CheckNotHook(v.From.Claim))
 	}
 	errs = append(errs, v.checkNotHidden())
 	return slices.DeleteFunc(volume.SplitErrors(errors.Join(errs...)), obstacle.IsPending)
@@ -116,10 +117,11 @@ func (v *agentVolume) examinedSides() (original, copied *volume.Side) {
 	return nil, nil
 }
 
-// addCopy adds the copy and its interval to the facts.
+// addCopy adds the copy and its interval to the facts, and whether the other cluster could be read.
 func (v *agentVolume) addCopy(facts *status.Facts, original, copied *volume.Side) {
 	facts.Copies = []status.Copy{{
-		Cluster: copied.Cluster.Name, Image: copied.Image, Original: original.Image,
+		Cluster: copied.Cluster.Name, OriginalCluster: original.Cluster.Name, Image: copied.Image,
+		Original: original.Image, IsDisconnected: v.isDisconnected,
 		IsLastKnown: copied == v.To && v.pool.peerErr != nil,
 	}}
 	if original.PV != nil {
@@ -128,19 +130,25 @@ func (v *agentVolume) addCopy(facts *status.Facts, original, copied *volume.Side
 		facts.Interval = copied.Interval()
 	}
 	facts.ExpectedInterval = facts.Interval
+	facts.Findings = append(facts.Findings, v.peerReadErr)
 }
 
 // checkStandbyConfirmed passes on what the other agent says about the standby PV and PVC. It returns a pending error
 // while that agent can still be about to create them.
 func (v *agentVolume) checkStandbyConfirmed(now time.Time) error {
 	record := v.pool.peerRecords.Volume(v.From.ImageName, v.From.Image.Mirroring.GlobalID)
+	// After its own start, this agent needs a while to see the other one's heartbeat change.
+	isPeerSilent := !v.pool.isPeerAgentAlive(now) && now.Sub(v.pool.since) >= peerSilence
 	switch {
+	case record.HasStandby && isPeerSilent:
+		return fmt.Errorf("the volume agent in %s has stopped, so it is unknown whether the standby PVC still exists",
+			peerName)
 	case record.HasStandby:
 		return nil
 	case record.Problem != "":
 		return obstacle.Refuse(`its data is mirrored, but a pod couldn't use the copy. The other cluster's agent `+
 			`reports: "%s"`, reason.Foreign(reason.Shorten(record.Problem, maxPeerMessage)))
-	case v.pool.isPeerAgentAlive(now) || now.Sub(v.pool.since) < peerSilence:
+	case !isPeerSilent:
 		return obstacle.Pending("the other agent hasn't created the standby PVC yet")
 	}
 	return obstacle.Refuse("its data is mirrored, but no volume agent runs in %s to create its standby PVC. Check "+

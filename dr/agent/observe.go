@@ -45,6 +45,8 @@ type observation struct {
 	hidingErr          error
 	// outdatedErr refuses a primary image that a pod uses, although the other cluster has taken it over by force.
 	outdatedErr error
+	// isDisconnected is true if the primary's cluster no longer hears from the rbd-mirror that writes the copy.
+	isDisconnected bool
 }
 
 // poolMemory is what the agent remembers about a pool between two rounds.
@@ -242,6 +244,7 @@ func (r *round) observeVolumes(ctx context.Context) {
 		switch isMirrored := v.From.Image.IsMirrored(); {
 		case isMirrored && o.isOurs():
 			o.outdatedErr = volume.CheckOutdatedUnused(ctx, v.Pair)
+			o.isDisconnected = o.peerReadErr == nil && isDisconnected(ctx, v.Pair)
 		case !isMirrored && o.shouldHaveCopy():
 			o.isManagedElsewhere = obstacle.IsRefused(v.From.CheckUnmanaged(ctx))
 			o.hidingErr = volume.CheckHidesNothing(ctx, v.From)
@@ -275,4 +278,19 @@ func (r *round) addImages(o *observation) {
 		// The peer's image was last seen before a failover, so its snapshots say nothing about the copy.
 		o.To.Image = rbd.Image{}
 	}
+}
+
+// isDisconnected returns whether the cluster with the primary image has lost the rbd-mirror of the other cluster. That
+// concerns all images of a pool, so a round only reads the report of the first one whose copy claims to be replaying.
+func isDisconnected(ctx context.Context, p volume.Pair) bool {
+	if p.To.Image.IsPrimary() {
+		p = p.Reversed()
+	}
+	if !p.From.Image.IsPrimary() || p.To.Image.Report.State != rbd.Replaying {
+		return false
+	}
+	// If the report can't be read, the age of the copy still shows the fault.
+	sent, _ := volume.Once(p.From, "report on pool "+p.From.PoolName,
+		func() (rbd.Report, error) { return p.From.ReadReport(ctx) })
+	return len(sent.Peers) > 0 && !sent.HasLivePeer()
 }

@@ -50,10 +50,13 @@ type Facts struct {
 
 // Copy is an image that isn't primary.
 type Copy struct {
-	// Cluster is the name of its cluster.
-	Cluster string
+	// Cluster is the name of its cluster, and OriginalCluster that of the other one.
+	Cluster, OriginalCluster string
 	// Image is zero if the copy doesn't exist yet, and Original is zero if it couldn't be read.
 	Image, Original rbd.Image
+	// IsDisconnected is true if the original's cluster no longer hears from the copy's rbd-mirror. That daemon keeps
+	// reporting up+replaying in its own cluster, but its report in the other one goes down within a minute.
+	IsDisconnected bool
 	// IsLastKnown is true if the cluster doesn't answer now. The copy then has at least the data that Image shows, but
 	// its present state is unknown.
 	IsLastKnown bool
@@ -147,6 +150,11 @@ func (s *Status) noteData(c Copy) {
 
 // checkMirroring reports a copy that rbd-mirror doesn't replay, or that has no complete data.
 func (s *Status) checkMirroring(c Copy) {
+	if c.IsDisconnected {
+		s.addProblem("no data arrives, because rbd-mirror of %s has lost its connection to %s: run connect, "+
+			"which tests the link. If the link works, rbd-mirror is still waiting for an old connection, so "+
+			"delete its pod in %[1]s and then run volume verify", c.Cluster, c.OriginalCluster)
+	}
 	switch report := c.Image.Report; {
 	case report.IsMissing():
 		s.addProblem("rbd-mirror in %s hasn't reported on the copy. For a new copy, that takes about 30 seconds. "+

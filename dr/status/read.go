@@ -271,18 +271,9 @@ func (c *check) checkPrimaries(ctx context.Context) {
 	}
 }
 
-// checkPrimary checks that snapshots of the sending image are taken and fetched. It returns their interval, or zero.
+// checkPrimary checks that snapshots of the sending image are taken. It returns their interval, or zero.
 func (c *check) checkPrimary(ctx context.Context, p volume.Pair) rbd.Interval {
 	s := p.From
-	if p.To.Image.IsMirrored() && !p.To.Image.IsPrimary() {
-		// The daemon keeps reporting up+replaying in its own cluster, but its report here goes down within a minute.
-		sent, err := s.ReadReport(ctx)
-		if heard, exists := p.PeerReport(ctx, sent); c.add(err) && exists && heard.IsDown() {
-			c.addProblem("no data arrives, because rbd-mirror of %s has lost its connection to %s: run connect, "+
-				"which tests the link. If the link works, rbd-mirror is still waiting for an old connection, so "+
-				"delete its pod in %[1]s and then run volume verify", p.To.Cluster.Name, s.Cluster.Name)
-		}
-	}
 	current, err := s.Schedule(ctx)
 	if !c.add(err) {
 		return 0
@@ -340,7 +331,20 @@ func (c *check) checkCopy(ctx context.Context, p volume.Pair) {
 			c.addProblem("%s: run connect, which sets it", danger)
 		}
 	}
-	c.facts.Copies = append(c.facts.Copies, Copy{Cluster: s.Cluster.Name, Image: s.Image, Original: p.From.Image})
+	c.facts.Copies = append(c.facts.Copies, Copy{
+		Cluster: s.Cluster.Name, OriginalCluster: p.From.Cluster.Name, Image: s.Image, Original: p.From.Image,
+		IsDisconnected: c.isDisconnected(ctx, p),
+	})
+}
+
+// isDisconnected reads what the original's cluster has last heard from the rbd-mirror that writes the copy.
+func (c *check) isDisconnected(ctx context.Context, p volume.Pair) bool {
+	if !p.From.Image.IsPrimary() {
+		return false
+	}
+	sent, err := p.From.ReadReport(ctx)
+	heard, exists := p.PeerReport(ctx, sent)
+	return c.add(err) && exists && heard.IsDown()
 }
 
 func (c *check) readVerification(ctx context.Context) {

@@ -555,3 +555,54 @@ func TestAgentsAndStatusAgreeWhileTheMirrorDaemonIsStopped(t *testing.T) {
 		a.await("a", status.Protected)
 	})
 }
+
+func TestNewVolumeDoesNotMakeTheAgentReadTheOthersAgain(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		a := w.withProtected("old").startAgents()
+		a.await("old", status.Protected)
+		a.ofWest.run.before = func(_ *site, text string) error {
+			if strings.HasPrefix(text, "describe") && strings.Contains(text, imageOf("old")) {
+				t.Errorf("the agent has sent %s", text)
+			}
+			return nil
+		}
+		w.withVolumes("new")
+		a.await("new", status.Protected)
+	})
+}
+
+func TestNoAgentReportsProtectedWhileStatusDoesNot(t *testing.T) {
+	for name, c := range map[string]struct {
+		change     func(*agents)
+		east, west status.State
+	}{
+		"rbd-mirror has lost its link, but the agents haven't": {func(a *agents) {
+			a.ofEast.Peer, a.ofWest.Peer = a.west.Call, a.east.Call
+			require.NoError(a.t, a.link.Cut(a.t.Context()))
+		}, status.Problem, status.Problem},
+		"the primary's cluster is down": {change: (*agents).disaster, west: status.Unknown},
+		"the standby's agent has stopped, and its objects are gone": {change: func(a *agents) {
+			a.ofWest.run.lastWrite = 1
+			a.west.remove(claimNamed("a"), volumeNamed("a"))
+		}, east: status.Unknown},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withModel(t, func(t *testing.T, w *world) {
+				// With this interval, the age of the copy doesn't show the fault for hours.
+				w.withVolumes("a").east.annotate("a", v1alpha1.SnapshotIntervalAnnotation, "1h")
+				a := w.startAgents()
+				a.await("a", status.Protected)
+				c.change(a)
+				for range 12 {
+					a.round()
+				}
+				require.NotEqual(t, status.Protected, w.command().status()["a"].State)
+				for agent, want := range map[*testAgent]status.State{a.ofEast: c.east, a.ofWest: c.west} {
+					if want != "" {
+						require.Equal(t, want, agent.status("a").State, "the agent of %s", agent.site.name)
+					}
+				}
+			})
+		})
+	}
+}

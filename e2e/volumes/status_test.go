@@ -145,7 +145,10 @@ func TestOneSlowReadOnlyLeavesItsOwnVolumeUnknown(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		c := w.withProtected("a", "b").command()
 		c.before = func(s *site, text string) error {
-			time.Sleep(15 * time.Second)
+			// Virtual time stands still while a volume waits for a read that all of them share.
+			if strings.HasPrefix(text, "describe") {
+				time.Sleep(15 * time.Second)
+			}
 			if s == w.west && strings.Contains(text, "describe pool "+imageOf("a")) {
 				return errDown
 			}
