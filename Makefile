@@ -262,7 +262,7 @@ e2e-volumes e2e-volumes-short: export PATH := $(PATH):/usr/sbin:/sbin
 
 e2e-volumes: e2e-volumes-prepare ## Cut the link between two real Ceph clusters, and check the data after the volume commands (root)
 	@e2e/support/assets/debian.sh $(GUEST_PACKAGES)
-	ROOK_CLUSTERSET_CEPH="$(RELEASES)" go test -count=1 -timeout 2h -v ./e2e/volumes
+	ROOK_CLUSTERSET_CEPH="$(RELEASES)" go test -count=1 -parallel 4 -timeout 2h -v ./e2e/volumes
 
 e2e-volumes-short: e2e-volumes-prepare ## Test only a forced failover at the main cut points, a resync, verify and a repair, with Ceph 18
 	ROOK_CLUSTERSET_CEPH=18 go test -count=1 -timeout 30m -v \

@@ -35,6 +35,7 @@ func (s *site) annotate(name, key, value string) {
 }
 
 func TestAgentProtectsALabeledNamespace(t *testing.T) {
+	t.Parallel()
 	withEachCeph(t, func(t *testing.T, w *world) {
 		a := w.withVolumes("a", "cache", "blog/other").startAgents()
 		w.east.label("cache", v1alpha1.ProtectLabel, "false")
@@ -541,6 +542,7 @@ func TestAgentStopsARepairWhenThePeerTakesOver(t *testing.T) {
 }
 
 func TestAgentsAndStatusAgreeWhileTheMirrorDaemonIsStopped(t *testing.T) {
+	t.Parallel()
 	withEachCeph(t, func(t *testing.T, w *world) {
 		a := w.withVolumes("a").startAgents()
 		a.await("a", status.Protected)

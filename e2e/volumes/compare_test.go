@@ -36,6 +36,7 @@ func damageCopy(w *world) content {
 }
 
 func TestPlannedFailoverRepairsACopyThatLacksAnObject(t *testing.T) {
+	t.Parallel()
 	withEachCeph(t, func(t *testing.T, w *world) {
 		want := damageCopy(w)
 		require.Contains(t, w.command().must(toWest), "a: the copy in west differs from its original")

@@ -24,6 +24,7 @@ func TestProtectWarnsOfAPodWithSeveralVolumes(t *testing.T) {
 }
 
 func TestSchedulesHaveAStartTime(t *testing.T) {
+	t.Parallel()
 	withEachCeph(t, func(t *testing.T, w *world) {
 		w.withProtected("a").command().must(protectEvery("1h"))
 		schedules, err := w.east.pool().Schedules(t.Context())
@@ -133,6 +134,7 @@ func TestUnsafeStorageClassIsNamedOnce(t *testing.T) {
 }
 
 func TestProtectGivesAnExistingScheduleAStartTime(t *testing.T) {
+	t.Parallel()
 	withEachCeph(t, func(t *testing.T, w *world) {
 		ctx, pool := t.Context(), w.withProtected("a").east.pool()
 		require.NoError(t, pool.Schedule(ctx, "remove", imageOf("a"), "5m", rbd.CommonStartTime))

@@ -143,6 +143,7 @@ func TestOneRefusedVolumeChangesNoOther(t *testing.T) {
 }
 
 func TestLateClientStopsThePromotionAndKeepsItsWrites(t *testing.T) {
+	t.Parallel()
 	withEachCeph(t, func(t *testing.T, w *world) {
 		w.withProtected("a", "b")
 		c := w.command()
@@ -242,6 +243,7 @@ func TestFailoverChangesAllVolumesAtTheSameTime(t *testing.T) {
 }
 
 func TestForceAfterALateWriteEndsInASplitBrain(t *testing.T) {
+	t.Parallel()
 	withEachCeph(t, func(t *testing.T, w *world) {
 		want := w.withProtected("a").east.read("a")
 		w.east.rbd("mirror image demote pool/%s", imageOf("a"))

@@ -99,6 +99,7 @@ func TestFailoverFindsAVolumeWhoseObjectsAreGone(t *testing.T) {
 }
 
 func TestForceFindsACopyThatOnlyCephHas(t *testing.T) {
+	t.Parallel()
 	withEachCeph(t, func(_ *testing.T, w *world) {
 		want := w.withProtected("db").east.read("db")
 		w.west.remove(claimNamed("db"), volumeNamed("db"))

@@ -44,6 +44,7 @@ func TestForceKeepsBothStatesIfItCannotTell(t *testing.T) {
 
 // A drill, or a network that only separates the admin from east, leaves rbd-mirror at work.
 func TestForceWhileTheLinkWorks(t *testing.T) {
+	t.Parallel()
 	withEachCeph(t, func(t *testing.T, w *world) {
 		w.withVolumes("copying", "begins").command().must(protectEvery("1d"))
 		// states has the data as of each volume by the time of its snapshot.

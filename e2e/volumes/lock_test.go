@@ -22,6 +22,7 @@ func locksOf(s *site) []corev1.ConfigMap {
 }
 
 func TestOnePersonGoesOnAndAnotherGoesBack(t *testing.T) {
+	t.Parallel()
 	withEachCeph(t, func(t *testing.T, w *world) {
 		names := []string{"a", "b", "c", "d"}
 		w.withProtected(names...)

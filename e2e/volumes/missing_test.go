@@ -81,6 +81,7 @@ func (w *world) makeClone(name string) {
 }
 
 func TestBackupToolsPVCsAreSkippedAndARestoredOneIsFlattened(t *testing.T) {
+	t.Parallel()
 	withEachCeph(t, func(t *testing.T, w *world) {
 		w.withVolumes("data", "volsync-data-src", "volsync-src-data-cache", "plain")
 		w.makeClone("data")

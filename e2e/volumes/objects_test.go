@@ -29,6 +29,7 @@ func (s *site) editClass(change func(*storagev1.StorageClass)) {
 }
 
 func TestVolumeInThePeerIsAnOrdinaryOneOfItsDriver(t *testing.T) {
+	t.Parallel()
 	withEachCeph(t, func(t *testing.T, w *world) {
 		// These say how to store new data. The driver would take the copy for an encrypted one.
 		w.west.editClass(func(class *storagev1.StorageClass) {
@@ -210,6 +211,7 @@ func TestClassOfThePeerOnlyNamesTheDriverAndTheSecrets(t *testing.T) {
 }
 
 func TestCopyNeedsAPoolForItsData(t *testing.T) {
+	t.Parallel()
 	withEachCeph(t, func(t *testing.T, w *world) {
 		w.east.provision("a", "a", "--data-pool=data")
 		renameInWest := func(from, to string) {
@@ -296,6 +298,7 @@ func TestPeerThatCannotResizeIsReported(t *testing.T) {
 }
 
 func TestCloneIsRefusedUntilNothingDependsOnItsParent(t *testing.T) {
+	t.Parallel()
 	withEachCeph(t, func(t *testing.T, w *world) {
 		spec := "pool/" + imageOf("a")
 		// step runs commands with real Ceph, and makes their change in the model.

@@ -29,6 +29,7 @@ func followWithLateWrite(w *world) {
 }
 
 func TestImageWithALateWriteThatFollowsThePeerIsNoCopy(t *testing.T) {
+	t.Parallel()
 	withEachCeph(t, func(t *testing.T, w *world) {
 		followWithLateWrite(w)
 		want := w.west.read("a")

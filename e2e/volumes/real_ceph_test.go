@@ -63,6 +63,7 @@ func (c realCeph) Write(ctx context.Context, name string, changes []*string, isL
 }
 
 func TestForceEndsAPromotionThatWasKilledAtItsLastStep(t *testing.T) {
+	t.Parallel()
 	withRealCeph(t, func(t *testing.T, w *world) {
 		w.withProtected("a").command().must(toWest)
 		_, err := w.west.ceph.(realCeph).client(t.Context(), "flag", imageOf("a"), nil)
@@ -74,6 +75,7 @@ func TestForceEndsAPromotionThatWasKilledAtItsLastStep(t *testing.T) {
 }
 
 func TestPlannedFailoverRepairsARangeThatWasTrimmed(t *testing.T) {
+	t.Parallel()
 	withRealCeph(t, func(t *testing.T, w *world) {
 		_, err := w.withProtected("a").east.ceph.(realCeph).client(t.Context(), "trim", imageOf("a"), nil)
 		require.NoError(t, err)
@@ -86,6 +88,7 @@ func TestPlannedFailoverRepairsARangeThatWasTrimmed(t *testing.T) {
 
 // Ceph takes no mirror snapshot in a pool that only receives.
 func TestForceDuringACopyOfAOneWayMirror(t *testing.T) {
+	t.Parallel()
 	withRealCeph(t, func(t *testing.T, w *world) {
 		var pool struct{ Peers []struct{ UUID string } }
 		require.NoError(t, json.Unmarshal(w.west.rbd("mirror pool info pool --format=json"), &pool))
@@ -102,6 +105,7 @@ func TestForceDuringACopyOfAOneWayMirror(t *testing.T) {
 }
 
 func TestDeleteDelayAndFreeSpaceComeFromWhereAnAdminSetsThem(t *testing.T) {
+	t.Parallel()
 	withRealCeph(t, func(t *testing.T, w *world) {
 		pool := w.withVolumes("a").east.pool()
 		run := func(command string) {
@@ -134,6 +138,7 @@ func TestDeleteDelayAndFreeSpaceComeFromWhereAnAdminSetsThem(t *testing.T) {
 }
 
 func TestScriptFindsTheReleaseOfCeph(t *testing.T) {
+	t.Parallel()
 	withRealCeph(t, func(t *testing.T, w *world) {
 		releases, err := w.east.pool().Releases(t.Context())
 		require.NoError(t, err)

@@ -244,6 +244,7 @@ func TestReleasedVolumeDoesNotFailStatus(t *testing.T) {
 }
 
 func TestPruneOnlyDeletesReleasedVolumes(t *testing.T) {
+	t.Parallel()
 	withEachCeph(t, func(t *testing.T, w *world) {
 		w.withProtected("old", "used", "standby-deleted").east.deleteClaim("old")
 		w.west.deleteClaim("standby-deleted")
@@ -270,6 +271,7 @@ func (c *command) declining() *command {
 }
 
 func TestPruneDeletesTheTemporaryImageOfAClonedPVC(t *testing.T) {
+	t.Parallel()
 	withEachCeph(t, func(t *testing.T, w *world) {
 		w.withVolumes("clone").east.editClaim("clone", func(claim *corev1.PersistentVolumeClaim) {
 			claim.Spec.DataSource = &corev1.TypedLocalObjectReference{Kind: "PersistentVolumeClaim", Name: "template"}

@@ -34,6 +34,7 @@ func (w *world) recoverFromTrash(s *site) (content, time.Time) {
 }
 
 func TestDiscardedImageCanBeRecoveredUntilTheTimeShown(t *testing.T) {
+	t.Parallel()
 	withEachCeph(t, func(t *testing.T, w *world) {
 		splitBrain(w.withProtected("a"))
 		discarded, kept := w.east.read("a"), w.west.write("a", "kept")
@@ -103,6 +104,7 @@ func TestResyncKeepsImagesThatAreStillNeeded(t *testing.T) {
 
 // The check is in package connect, but only this package has volumes with real Ceph.
 func TestForgottenNamespaceStopsDisconnectAndANewPeer(t *testing.T) {
+	t.Parallel()
 	withEachCeph(t, func(t *testing.T, w *world) {
 		siteOf := func(s *site) *peering.Site { return &peering.Site{Name: s.name, Client: s.admin, RBD: s.Call} }
 		check := func(peer *peering.Site, givenUp ...string) error {

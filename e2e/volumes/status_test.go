@@ -22,6 +22,7 @@ func (w *world) awaitProtected(name string) status.Status {
 }
 
 func TestNamedIntervalTakesEffectAndSurvivesAFailover(t *testing.T) {
+	t.Parallel()
 	withEachCeph(t, func(t *testing.T, w *world) {
 		for _, s := range []*site{w.east, w.west} {
 			s.rbd("mirror snapshot schedule add --pool=pool 24h")
@@ -60,6 +61,7 @@ func TestFailoverKeepsTheIntervalOfThePool(t *testing.T) {
 }
 
 func TestNothingIsProtectedAfterTheLinkIsCut(t *testing.T) {
+	t.Parallel()
 	withEachCeph(t, func(t *testing.T, w *world) {
 		w.withVolumes("a").command().must(protectEvery("1d"))
 		w.awaitProtected("a")

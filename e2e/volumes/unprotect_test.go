@@ -50,6 +50,7 @@ func requireUnprotected(t *testing.T, kept, removed *site, want content) {
 }
 
 func TestUnprotectKeepsThePrimaryWhoeverCreatedIt(t *testing.T) {
+	t.Parallel()
 	withEachCeph(t, func(t *testing.T, w *world) {
 		want := w.withProtected("a", "b").east.read("a")
 		c := w.command("a")

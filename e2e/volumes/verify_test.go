@@ -207,6 +207,7 @@ func TestVerifyFindsEachKindOfDamageAndRepairsIt(t *testing.T) {
 }
 
 func TestVerifyRaisesNoFalseAlarmBesideABusyWriter(t *testing.T) {
+	t.Parallel()
 	withEachCeph(t, func(t *testing.T, w *world) {
 		for name, flags := range map[string][]string{"fast-diff": nil, "layering": onlyLayering} {
 			w.east.provision(name, name, flags...)
