@@ -76,7 +76,8 @@ func TestNoMessageSpellsOutACommand(t *testing.T) {
 		}
 		return err
 	}
-	for _, directory := range []string{"api/reason", "certs", "dr", "exporter", "internal", "plugin", "resolver", "webhook"} {
+	directories := []string{"api/reason", "certs", "dr", "exporter", "internal", "plugin", "resolver", "webhook"}
+	for _, directory := range directories {
 		require.NoError(t, filepath.WalkDir("../"+directory, visit))
 	}
 }

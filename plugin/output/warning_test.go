@@ -35,7 +35,10 @@ func TestNoWarningIsPrintedTwice(t *testing.T) {
 			"a: warning: it is slow\na: warning: it is full\n",
 		},
 		"different warnings with one remedy": {
-			[][]advice.Warning{{{Text: "a is full", Remedy: "Add disks."}}, {{Text: "b is full", Remedy: "Add disks."}}},
+			[][]advice.Warning{
+				{{Text: "a is full", Remedy: "Add disks."}},
+				{{Text: "b is full", Remedy: "Add disks."}},
+			},
 			"Warning: a is full. Add disks.\nWarning: b is full. Follow the advice above.\n",
 		},
 		"each cluster gets its own command": {
