@@ -18,8 +18,8 @@ import (
 
 const (
 	// exportsAtOnce is how many held OSDs one pod exports concurrently. With API Priority and Fairness, an API server
-	// that serves 600 concurrent requests has 66 seats for all of our pods together. Exporting every held OSD at once
-	// would delay our other requests by up to two seconds, including those for mons.
+	// that serves 600 concurrent requests lets all of our pods together run 66 of them. Exporting every held OSD at
+	// once would delay our other requests by up to two seconds, including those for mons.
 	exportsAtOnce = 16
 	// exportTimeout limits how long an OSD waits for its turn to be exported. It tries again after the next change.
 	exportTimeout = 5 * time.Second
@@ -38,9 +38,10 @@ func (d *deployments) decideOrWaitForExport(
 	a.exists = input.Stored != nil
 	waiting := d.holds.newHold(req)
 	defer func() { a.held = waiting.end() }()
-	exported := false
+	exportHasExisted := false
 	var exportErr error
 	for {
+		// This subscribes to changes before the read, so that the wait below doesn't miss one.
 		waiting.watch()
 		if err := d.refresh(ctx, input.Daemon, &input); err != nil {
 			return a, err
@@ -60,12 +61,15 @@ func (d *deployments) decideOrWaitForExport(
 		}
 		// Don't recreate an export that disappears while we wait. The leader deletes exports to swap two addresses, and
 		// has to recreate them in the right order.
-		exported = exported || input.Export.Exists
-		if input.HoldEnded = waiting.acquire(); input.HoldEnded == "" {
+		exportHasExisted = exportHasExisted || input.Export.Exists
+		// Only so many requests may wait at once. If this one may not, HoldEnded says why, and the next decision is
+		// final.
+		input.HoldEnded = waiting.acquire()
+		if input.HoldEnded == "" {
 			// The leader may still create the export while we wait. So a failure is retried after the next change, and
 			// is only reported if the request ends up being denied.
-			if !exported {
-				exported, exportErr = d.ensure(ctx, input)
+			if !exportHasExisted {
+				exportHasExisted, exportErr = d.ensure(ctx, input)
 			}
 			input.HoldEnded = waiting.wait(ctx)
 		}
@@ -83,6 +87,7 @@ func (d *deployments) ensure(ctx context.Context, input advertise.Input) (export
 		queue, cancel := context.WithTimeout(ctx, exportTimeout)
 		defer cancel()
 		if d.exporting.Acquire(queue, 1) != nil {
+			// Its turn hasn't come in time, so the caller tries again after the next change.
 			return false, nil
 		}
 		defer d.exporting.Release(1)

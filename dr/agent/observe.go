@@ -243,7 +243,7 @@ func (r *round) observeVolumes(ctx context.Context) {
 		r.addImages(&o)
 		switch isMirrored := v.From.Image.IsMirrored(); {
 		case isMirrored && o.isOurs():
-			o.outdatedErr = volume.CheckOutdatedUnused(ctx, v.Pair)
+			o.outdatedErr = volume.CheckNoPodOnOutdatedData(ctx, v.Pair)
 			o.isDisconnected = o.peerReadErr == nil && isDisconnected(ctx, v.Pair)
 		case !isMirrored && o.shouldHaveCopy():
 			o.isManagedElsewhere = obstacle.IsRefused(v.From.CheckUnmanaged(ctx))

@@ -35,7 +35,7 @@ func (f *forcedFailover) findTakeovers(ctx context.Context, from, to volume.Clus
 	for _, v := range found {
 		switch {
 		case v.Protection == volume.Protected:
-			err := volume.CompleteObjects(ctx, v.Pair, "")
+			err := volume.PlanMissingObjects(ctx, v.Pair, "")
 			if err == nil {
 				// A Ceph cluster that doesn't answer must not keep the volumes of the others from being locked.
 				_, err = v.To.PoolInfo(ctx)
@@ -123,7 +123,7 @@ func (f *forcedFailover) chooseReleased(_ context.Context, takeovers []*takeover
 // findRelease is like volume.Pair.FindRelease, but works without the image in the other cluster. If that cluster's API
 // server answers, its objects are used, because they are more recent than the last record.
 func (t *takeover) findRelease(now time.Time) *pvc.Release {
-	isHandedOver := t.Image.LastCopy().IsDemotion()
+	isHandedOver := t.Image.NewestNonOrphan().IsDemotion()
 	if t.peer != nil && !t.Image.IsPrimary() && !isHandedOver {
 		return t.peer.Release(t.RecordedRelease(), now)
 	}

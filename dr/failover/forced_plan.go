@@ -45,7 +45,7 @@ func (t *takeover) checkPromotable() error {
 			"discard. To promote that one anyway, remove the annotation %s from PersistentVolume %s. Ceph will still "+
 			"replace it with a new copy the next time it is demoted",
 			t.Cluster.Name, v1alpha1.DiscardedImageAnnotation, t.PV.Name)
-	case t.peer != nil && volume.HasOverruled(t.peer, t.Side) && !t.Image.LastCopy().IsOwn():
+	case t.peer != nil && volume.HasOverruled(t.peer, t.Side) && !t.Image.NewestNonOrphan().IsOwn():
 		return obstacle.Refuse("the image in %[1]s is a mix of its own version and that of %[2]s, which took the "+
 			"volume over by force. Replace it with volume resync --discard %[1]s", t.Cluster.Name, t.peer.Cluster.Name)
 	case !hasCompleteData:
@@ -119,7 +119,7 @@ func (f *forcedFailover) plan(ctx context.Context, t *takeover) error {
 	if t.Image.IsPrimary() {
 		return nil
 	}
-	t.plannedFrom = t.Image.LastCopy()
+	t.plannedFrom = t.Image.NewestNonOrphan()
 	t.dataTime = t.timeOfCopy()
 	t.recovery = nil
 	t.unfinishedSnapshots = t.Image.UnfinishedUserSnapshots()

@@ -42,7 +42,7 @@ func (t *takeover) newRecord(now time.Time) volume.FailoverRecord {
 		At: now.UTC().Truncate(time.Second), ImageID: t.Image.ID, Snapshot: complete.ID, Data: t.dataTime,
 		UnfinishedSnapshots: t.unfinishedSnapshots,
 	}
-	if last := t.Image.LastCopy(); !last.IsOwn() && last.IsDemotion() {
+	if last := t.Image.NewestNonOrphan(); !last.IsOwn() && last.IsDemotion() {
 		record.PeerDemoted = rbd.ParseTime(last.Timestamp)
 	} else if earlier := t.LastForcedFailover(); earlier != nil && last.IsOwn() {
 		record.PeerDemoted = earlier.PeerDemoted
@@ -96,7 +96,7 @@ func (f *forcedFailover) tryPromotion(ctx context.Context, t *takeover) error {
 	if t.Image.IsPrimary() {
 		return nil
 	}
-	if t.Image.LastCopy() != t.plannedFrom {
+	if t.Image.NewestNonOrphan() != t.plannedFrom {
 		if err := f.planAgain(ctx, t); err != nil {
 			return err
 		}

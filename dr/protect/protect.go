@@ -165,7 +165,7 @@ func (p protector) planObjects(ctx context.Context, t *task) error {
 			return err
 		}
 	}
-	return volume.CompleteObjects(ctx, t.Pair, p.choices.StorageClass)
+	return volume.PlanMissingObjects(ctx, t.Pair, p.choices.StorageClass)
 }
 
 func (p protector) read(ctx context.Context, t *task) error {

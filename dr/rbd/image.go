@@ -122,6 +122,9 @@ func (r Report) IsSplit() bool { return strings.Contains(r.Description, "split-b
 // IsDown returns whether the daemon that wrote the report has lost its connection to this cluster.
 func (r Report) IsDown() bool { return strings.HasPrefix(r.State, "down+") }
 
+// IsError returns whether the daemon has given up on the image, or had done so before it stopped.
+func (r Report) IsError() bool { return strings.HasSuffix(r.State, "+error") }
+
 // HasLivePeer returns whether the rbd-mirror daemon of another cluster is connected to this cluster. Ceph takes up to a
 // minute to notice that a daemon is gone.
 func (r Report) HasLivePeer() bool {
@@ -207,9 +210,9 @@ func (i Image) NewestComplete() (Snapshot, bool) {
 // HasReadOnlyFlag returns whether the image has the non-primary feature, which makes librbd refuse to write to it.
 func (i Image) HasReadOnlyFlag() bool { return slices.Contains(i.Features, "non-primary") }
 
-// LastCopy returns the newest mirror snapshot that isn't an orphan, or the zero Snapshot if there is none. The snapshot
-// can be incomplete, or one of the image's own.
-func (i Image) LastCopy() Snapshot {
+// NewestNonOrphan returns the newest mirror snapshot that isn't an orphan, or the zero Snapshot if there is none. The
+// snapshot can be incomplete, or one of the image's own.
+func (i Image) NewestNonOrphan() Snapshot {
 	for _, s := range slices.Backward(i.Snapshots) {
 		if !s.IsOrphan() {
 			return s
@@ -221,7 +224,7 @@ func (i Image) LastCopy() Snapshot {
 // IsHalfCopied returns whether a transfer has started but not finished, so that the image's data is a mix of two
 // snapshots.
 func (i Image) IsHalfCopied() bool {
-	last := i.LastCopy()
+	last := i.NewestNonOrphan()
 	return last.Name != "" && !last.IsOwn() && !last.Namespace.Complete
 }
 
@@ -272,9 +275,12 @@ const reportRefresh = 15 * time.Second
 
 // isReportCurrent returns whether the report was written after the newest complete transfer had finished. An older
 // report still shows the time of an earlier snapshot.
+//
+// Ceph only records when a transfer began. While one is under way, a report from after its start is also from after the
+// end of the previous one. Otherwise, the report has to say that the daemon is idle, and be recent enough to mean it.
 func (i Image) isReportCurrent() bool {
 	written, _ := time.Parse(time.DateTime, i.Report.LastUpdate)
-	began := ParseTime(i.LastCopy().Timestamp)
+	began := ParseTime(i.NewestNonOrphan().Timestamp)
 	if i.IsHalfCopied() {
 		return written.After(began)
 	}
@@ -318,6 +324,3 @@ func limitToTransferStart(taken, began time.Time) *DataTime {
 	}
 	return &DataTime{Time: taken}
 }
-
-// IsError returns whether the daemon has given up on the image, or had done so before it stopped.
-func (r Report) IsError() bool { return strings.HasSuffix(r.State, "+error") }

@@ -27,7 +27,7 @@ type Recovery struct {
 // unless the interrupted transfer has changed it.
 func PlanRecovery(i Image, c Comparison) (Recovery, bool) {
 	complete, _ := i.NewestComplete()
-	incomplete := i.LastCopy()
+	incomplete := i.NewestNonOrphan()
 
 	// After an earlier attempt to promote, the image's current data can also differ because of a partial rollback.
 	transferBypassedSnapshot := c.HeadDiffers && !i.Newest().IsOrphan()

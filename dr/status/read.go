@@ -30,10 +30,11 @@ type Report struct {
 	Notes []string
 }
 
-// Read returns the state of the selected volumes, and doesn't change anything. It omits PVCs that need no copy,
-// and those of other storage in namespaces without protected PVCs, unless they are named. A copy is a problem if it is
-// older than maxAge or, if that is zero, than three intervals. Read only fails if neither cluster answers, or if it
-// finds no volume.
+// Read returns the state of the selected volumes, and doesn't change anything. Unless the user has named a PVC, Read
+// omits it if it needs no copy, or if it uses other storage and its namespace has no protected PVC.
+//
+// A copy is a problem if it is older than maxAge or, if that is zero, than three intervals. Read only fails if neither
+// cluster answers, or if it finds no volume.
 func Read(ctx context.Context, o volume.Options, a, b volume.Cluster, maxAge time.Duration) (Report, error) {
 	var report Report
 	// The notes are printed with the result.
@@ -125,13 +126,16 @@ func findChecks(ctx context.Context, r *volume.Runner, a, b volume.Cluster, repo
 	return checks, nil
 }
 
-// add keeps the result of a check or a request. It returns whether err was nil.
-func (c *check) add(err error) bool {
-	c.facts.Findings = append(c.facts.Findings, err)
+// add keeps the result of a check or a request, which can be nil, for Decide.
+func (c *check) add(err error) { c.facts.Findings = append(c.facts.Findings, err) }
+
+// passes is add for a result on which later checks depend. It returns whether err is nil.
+func (c *check) passes(err error) bool {
+	c.add(err)
 	return err == nil
 }
 
-func (c *check) addProblem(format string, args ...any) { c.add(obstacle.Refuse(format, args...)) }
+func (c *check) addProblem(format string, args ...any) { c.passes(obstacle.Refuse(format, args...)) }
 
 func (c *check) addWarning(format string, args ...any) {
 	c.facts.Warnings = append(c.facts.Warnings, fmt.Sprintf(format, args...))
@@ -152,6 +156,7 @@ func (c *check) finish() Facts {
 	}
 	switch {
 	case c.Release == nil || c.CheckNotHidden() != nil:
+		// It isn't released, or only looks so because it is hidden, which checkObjects reports.
 	case c.HasSuccessor():
 		// Several volumes have this name, and the user must not take another one for the released one.
 		c.addWarning("its earlier volume, PersistentVolume %s, is released, because %s. A failover leaves that "+
@@ -172,10 +177,10 @@ func (c *check) finish() Facts {
 }
 
 func (c *check) readSides(ctx context.Context) {
-	c.add(volume.CompleteObjects(ctx, c.Pair, ""))
+	c.add(volume.PlanMissingObjects(ctx, c.Pair, ""))
 	isFromRead, isToRead := c.readSide(ctx, c.From), c.readSide(ctx, c.To)
 	c.areBothRead = isFromRead && isToRead
-	isCopyAhead := func() bool { return lacksOriginal(c.Pair) || lacksOriginal(c.Reversed()) }
+	isCopyAhead := func() bool { return hasEstimatedTime(c.Pair) || hasEstimatedTime(c.Reversed()) }
 	if c.areBothRead && isCopyAhead() {
 		// A copy can have arrived between the two reads.
 		c.add(c.Refresh(ctx))
@@ -183,8 +188,9 @@ func (c *check) readSides(ctx context.Context) {
 	c.facts.Primary = c.Primaries()
 }
 
-// lacksOriginal returns whether the sending image lacks the snapshot of which the receiving image is a copy.
-func lacksOriginal(p volume.Pair) bool {
+// hasEstimatedTime returns whether only an upper bound is known for the time of the receiving image's data. That is
+// usually because the sending image was read before it had the snapshot that has been copied.
+func hasEstimatedTime(p volume.Pair) bool {
 	at := p.To.Image.DataTime(p.From.Image)
 	return !p.To.Image.IsPrimary() && at != nil && at.IsUpperBound
 }
@@ -220,7 +226,7 @@ func (c *check) checkObjectsOf(s *volume.Side) {
 	case s.IsRetired() && !s.Image.IsPrimary():
 		c.addProblem("%s still considers it released, so a forced failover would leave it behind: run "+
 			"volume protect", s.Cluster.Name)
-	case c.add(s.CheckClaimName()) && !s.HasClaim():
+	case c.passes(s.CheckClaimName()) && !s.HasClaim():
 		warning := fmt.Sprintf("%[1]s has no PVC for it, but a failover to %[1]s creates one", s.Cluster.Name)
 		if ref := s.PV.Spec.ClaimRef; ref == nil || ref.UID != "" {
 			warning += ". If you create the PVC there yourself before the failover, it gets an empty volume. Run " +
@@ -232,18 +238,18 @@ func (c *check) checkObjectsOf(s *volume.Side) {
 
 // readSide reads the image in one cluster. It returns whether it has found a mirrored image.
 func (c *check) readSide(ctx context.Context, s *volume.Side) bool {
-	if !c.add(s.Cluster.Err) || s.PV == nil {
+	if !c.passes(s.Cluster.Err) || s.PV == nil {
 		return false
 	}
 	// The pool is only read once, so that not every volume waits for a Ceph cluster that is down.
-	if _, err := s.PoolInfo(ctx); !c.add(err) {
+	if _, err := s.PoolInfo(ctx); !c.passes(err) {
 		return false
 	}
-	if !c.add(s.ReadImage(ctx)) {
+	if !c.passes(s.ReadImage(ctx)) {
 		return false
 	}
 	c.add(s.CheckWritable())
-	return c.add(s.CheckMirrored())
+	return c.passes(s.CheckMirrored())
 }
 
 // compareImages checks that one image is the primary and the other is its copy.
@@ -251,12 +257,12 @@ func (c *check) compareImages(ctx context.Context) {
 	if !c.areBothRead {
 		return
 	}
-	if !c.add(c.CheckSameData()) {
+	if !c.passes(c.CheckSameData()) {
 		c.isUnrelated = true
 		return
 	}
-	c.add(volume.CheckOutdatedUnused(ctx, c.Pair))
-	c.add(volume.CheckOutdatedUnused(ctx, c.Reversed()))
+	c.add(volume.CheckNoPodOnOutdatedData(ctx, c.Pair))
+	c.add(volume.CheckNoPodOnOutdatedData(ctx, c.Reversed()))
 	c.add(c.CheckNotSplit())
 	if len(c.facts.Primary) == 0 {
 		c.addProblem("it is primary in neither cluster: finish with volume failover")
@@ -275,7 +281,7 @@ func (c *check) checkPrimaries(ctx context.Context) {
 func (c *check) checkPrimary(ctx context.Context, p volume.Pair) rbd.Interval {
 	s := p.From
 	current, err := s.Schedule(ctx)
-	if !c.add(err) {
+	if !c.passes(err) {
 		return 0
 	}
 	applied, promised := current.Interval(), s.PromisedInterval()
@@ -305,6 +311,7 @@ func (c *check) checkCopies(ctx context.Context) {
 	for _, direction := range []volume.Pair{c.Pair, c.Reversed()} {
 		if s := direction.To; s.Image.IsMirrored() && !s.Image.IsPrimary() {
 			c.checkCopy(ctx, direction)
+			// This is the shorter of the applied interval and the promised one.
 			c.facts.ExpectedInterval = s.Interval(c.facts.ExpectedInterval)
 		}
 	}
@@ -316,16 +323,17 @@ func (c *check) checkCopy(ctx context.Context, p volume.Pair) {
 	if source.PV == nil || source.Cluster.Err != nil {
 		source = nil
 	}
-	if c.add(volume.CheckUsable(ctx, s, source)) && s.HasPV() {
+	if c.passes(volume.CheckUsable(ctx, s, source)) && s.HasPV() {
 		c.add(volume.CheckCSIRecord(ctx, s))
 	}
 	c.add(volume.CheckDataPool(ctx, p))
 	delay, err := volume.Once(s, "delete delay of "+s.PoolName,
 		func() (rbd.DeleteDelay, error) { return s.Pool().DeleteDelay(ctx, "") })
-	if c.add(s.Cluster.Unreadable("read "+rbd.DeleteDelayOption, err)) && delay.Seconds == 0 {
+	if c.passes(s.Cluster.Unreadable("read "+rbd.DeleteDelayOption, err)) && delay.Seconds == 0 {
 		danger := fmt.Sprintf("Ceph deletes the copy in %s together with its original, because %s is 0 for pool %s",
 			s.Cluster.Name, rbd.DeleteDelayOption, s.PoolName)
 		if delay.IsSet {
+			// An admin has chosen 0 on purpose.
 			c.addWarning("%s", danger)
 		} else {
 			c.addProblem("%s: run connect, which sets it", danger)
@@ -344,7 +352,7 @@ func (c *check) isDisconnected(ctx context.Context, p volume.Pair) bool {
 	}
 	sent, err := p.From.ReadReport(ctx)
 	heard, exists := p.PeerReport(ctx, sent)
-	return c.add(err) && exists && heard.IsDown()
+	return c.passes(err) && exists && heard.IsDown()
 }
 
 func (c *check) readVerification(ctx context.Context) {

@@ -256,7 +256,7 @@ func NothingSelectedError(r *Runner, found []*Volume, what string) error {
 }
 
 // FindPairs returns the selected volumes that a command accepts, with objects for both clusters. It fails for a named
-// volume that isn't accepted, or if Ceph can't say whether a volume is protected. class is as for CompleteObjects.
+// volume that isn't accepted, or if Ceph can't say whether a volume is protected. class is as for PlanMissingObjects.
 func FindPairs(
 	ctx context.Context, r *Runner, a, b Cluster, class string, accepts func(*Volume) bool,
 ) ([]*Volume, error) {
@@ -278,7 +278,7 @@ func FindPairs(
 		case v.Protection == Undecided:
 			errs = append(errs, FailureOf(v, v.Reason))
 		case accepts(v):
-			errs = append(errs, FailureOf(v, CompleteObjects(ctx, v.Pair, class)))
+			errs = append(errs, FailureOf(v, PlanMissingObjects(ctx, v.Pair, class)))
 		}
 	}
 	err := errors.Join(errs...)

@@ -14,9 +14,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 )
 
-// CompleteObjects builds the objects that one cluster lacks from those of the other cluster, without writing them.
+// PlanMissingObjects builds the objects that one cluster lacks from those of the other cluster, without writing them.
 // class names the StorageClass for a new PersistentVolume, and can be empty.
-func CompleteObjects(ctx context.Context, p Pair, class string) error {
+func PlanMissingObjects(ctx context.Context, p Pair, class string) error {
 	source := *p.From
 	if !p.From.HasPV() && p.To.HasPV() {
 		source = *p.To

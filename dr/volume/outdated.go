@@ -20,10 +20,10 @@ func (p Pair) TookOver() (time.Time, bool) {
 	return own.At, true
 }
 
-// CheckOutdatedUnused refuses a volume if a pod uses the sending image, although a forced failover has moved the volume
-// to the other cluster. A cluster that returns from a disaster starts its pods again, and nothing in Kubernetes or Ceph
-// keeps them from writing.
-func CheckOutdatedUnused(ctx context.Context, p Pair) error {
+// CheckNoPodOnOutdatedData refuses a volume if a pod uses the sending image, although a forced failover has moved the
+// volume to the other cluster. A cluster that returns from a disaster starts its pods again, and nothing in Kubernetes
+// or Ceph keeps them from writing.
+func CheckNoPodOnOutdatedData(ctx context.Context, p Pair) error {
 	at, tookOver := p.TookOver()
 	if !tookOver || !p.From.Image.IsPrimary() || !p.To.Image.IsPrimary() {
 		return nil

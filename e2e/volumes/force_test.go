@@ -34,7 +34,7 @@ func TestForceKeepsBothStatesIfItCannotTell(t *testing.T) {
 					i.head[n] = i.contents[i.Snapshots[0].ID][n]
 				}
 			}
-			i.contents[i.LastCopy().ID] = i.head
+			i.contents[i.NewestNonOrphan().ID] = i.head
 			kept = rbd.Recovery{Alternative: i.Snapshots[0].ID}.AlternativeName(imageOf("a"), i.ID)
 		})
 		require.Contains(t, w.command().must(forceWest), "The other state is kept as image pool/"+kept)

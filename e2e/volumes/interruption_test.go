@@ -117,7 +117,7 @@ func TestForceNeverWritesOverAnImageThatSomebodyElsePromoted(t *testing.T) {
 		require.NoError(t, w.west.RestartMirror(t.Context()))
 		w.model.edit(func() {
 			i := w.model.west.images[imageOf("a")]
-			require.NoError(t, w.model.west.promoteByForce(t.Context(), i, i.LastCopy()))
+			require.NoError(t, w.model.west.promoteByForce(t.Context(), i, i.NewestNonOrphan()))
 		})
 		want := w.west.write("a", "pod")
 		require.ErrorContains(t, forceWest(w.command()),

@@ -278,7 +278,7 @@ func (s *modelSite) replay(name string) {
 		if s.delay.Seconds > 0 {
 			s.trash = append(s.trash, local)
 		}
-	case local.IsHalfCopied() && remote.contents[local.LastCopy().Namespace.PrimaryID] != nil:
+	case local.IsHalfCopied() && remote.contents[local.NewestNonOrphan().Namespace.PrimaryID] != nil:
 		local.isOpen = true
 		s.copyObjects(local, remote)
 		s.reportProgress(local)
@@ -317,7 +317,7 @@ func (s *modelSite) beginCopy(local, remote *modelImage) {
 // copyObjects writes to the image. The snapshot of the copy already exists, so it keeps the data from before.
 func (s *modelSite) copyObjects(local, remote *modelImage) {
 	start, end, _ := source(local, remote)
-	incomplete := local.LastCopy()
+	incomplete := local.NewestNonOrphan()
 	previous, _ := local.NewestComplete()
 	isUserSnapshotCopied := slices.ContainsFunc(local.UserSnapshots,
 		func(user rbd.UserSnapshot) bool { return user.ID > previous.ID })
@@ -360,7 +360,7 @@ func (s *modelSite) reportProgress(i *modelImage) {
 // promoteByForce holds the lock of the model, except while it waits for the mirror daemon.
 func (s *modelSite) promoteByForce(ctx context.Context, i *modelImage, expected rbd.Snapshot) error {
 	hasChanged := func() bool {
-		last := i.LastCopy()
+		last := i.NewestNonOrphan()
 		return !last.IsOwn() && (last.ID != expected.ID || last.Namespace.Complete != expected.Namespace.Complete)
 	}
 	newest := i.Newest()

@@ -70,6 +70,7 @@ func Decide(in Input) admit.Decision {
 		return in.rewriteTo(in.MoveTo, reason.Rewritten)
 	}
 	if in.mustKeepTemplate() {
+		// Only the address differs, and no change of it was requested, so the daemon must not restart.
 		return in.keepTemplate()
 	}
 	if in.Cluster != nil {
@@ -78,6 +79,7 @@ func Decide(in Input) admit.Decision {
 		}
 	}
 	if in.Stored != nil && !in.MayChangeAddress() {
+		// The rest of the update goes through, but the daemon stays at its address.
 		return in.keepAddress()
 	}
 	if in.Cluster != nil {
@@ -127,23 +129,24 @@ func (in Input) clusterWithVersions() inventory.Cluster {
 }
 
 // usePodIP returns the decision that lets an OSD, MDS or mgr advertise its pod IP. If the written Deployment already
-// does that, the write is allowed with the reason unchanged.
-func (in Input) usePodIP(unchanged reason.Code) admit.Decision {
+// does that, the write is allowed with reasonIfNoChange.
+func (in Input) usePodIP(reasonIfNoChange reason.Code) admit.Decision {
 	if _, hasAddress := rook.Address(in.New); !hasAddress {
-		return admit.Allowed(unchanged)
+		return admit.Allowed(reasonIfNoChange)
 	}
 	return in.rewriteTo(netip.Addr{}, reason.PodIPRestored)
 }
 
-// rewriteTo returns the decision that rewrites the Deployment to advertise ip, with why as its reason. If the
-// Deployment needs no change or can't be changed, the decision allows the write and its reason says which is the case.
+// rewriteTo returns the decision that rewrites the Deployment to advertise ip, with why as its reason. An invalid ip
+// stands for the pod IP. If the Deployment needs no change or can't be changed, the decision allows the write and its
+// reason says which is the case.
 func (in Input) rewriteTo(ip netip.Addr, why reason.Code) admit.Decision {
 	changes, code := rewritePublicAddr(in.Daemon, in.New, ip, in.addressInitContainer())
 	switch code {
 	case reason.Rewritten:
 		return admit.Decision{Action: admit.Rewrite, Code: why, Changes: changes}
 	case reason.AddressFamilyMismatch:
-		return admit.Decision{Code: code, Message: ip.String()}
+		return admit.Decision{Action: admit.Allow, Code: code, Message: ip.String()}
 	}
 	return admit.Allowed(code)
 }

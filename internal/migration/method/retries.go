@@ -21,7 +21,7 @@ func (in Input) AfterFailure(attempt inventory.Migration) inventory.Migration {
 }
 
 // RetriesExhausted returns the reason to report after MaxAttempts failures of a mon. It includes the command with which
-// an admin resets the count.
+// an admin resets the count, by deleting the CephClusterAddresses object that stores it. The leader rebuilds the rest.
 func (in Input) RetriesExhausted(code reason.Code, mon rook.Daemon) reason.Reason {
 	return *reason.Errorf(code,
 		"gave up on %s after %d attempts; see the CephCluster's events for the causes. Once they are "+
@@ -34,7 +34,9 @@ func (in Input) RetryAt(kind rook.Type) time.Time {
 	var latest time.Time
 	for _, d := range in.Daemons {
 		at := d.Export.Migration.RetryAt
-		if d.Daemon.Type == kind && d.Deployed && !in.IsLeftBehind(d) && in.IsDelayed(at) && at.After(latest) {
+		// A mon that Rook has replaced can leave its Deployment behind.
+		isRemoved := !d.Deployed || in.IsLeftBehind(d)
+		if d.Daemon.Type == kind && !isRemoved && in.IsDelayed(at) && at.After(latest) {
 			latest = at
 		}
 	}
@@ -44,5 +46,6 @@ func (in Input) RetryAt(kind rook.Type) time.Time {
 // IsDelayed reports whether the time of the next attempt is still ahead. It ignores a time beyond the longest delay,
 // which can only come from a wrong clock.
 func (in Input) IsDelayed(retryAt time.Time) bool {
-	return in.Now.Before(inventory.IgnoreFuture(retryAt, in.Now.Add(slices.Max(RetryDelays))))
+	latestPlausible := in.Now.Add(slices.Max(RetryDelays))
+	return in.Now.Before(inventory.IgnoreFuture(retryAt, latestPlausible))
 }

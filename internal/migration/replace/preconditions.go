@@ -17,11 +17,14 @@ var (
 	beforeStop = slices.Concat(
 		method.Lasting(
 			method.BlockedBySettings, noFailover, noNewGlobalIP, method.OutsideNetwork, failedBefore, timeoutTooShort),
-		method.PerDaemon(method.DaemonBlocked, method.CannotStartOnItsNode), method.Lasting(otherMonCannotRestart),
-		method.Transient(method.ReconcileSkipped), afterReplacement,
+		method.PerDaemon(method.DaemonBlocked, method.CannotStartOnItsNode),
+		method.Lasting(otherMonCannotRestart),
+		method.Transient(method.ReconcileSkipped),
+		afterReplacement,
 		method.AfterReconcile(method.NodeAway))
-	// beforeEviction has to pass before a mon is restarted. beforeStop includes all of these checks.
-	beforeEviction = slices.Concat(
+	// beforeRestart has to pass before the pod of a mon is evicted (see restarts.go). beforeStop includes all of these
+	// checks.
+	beforeRestart = slices.Concat(
 		method.Transient(method.BlockedBySettings, timeoutTooShort),
 		method.Transient(method.FailoverRunning, method.MonCountDiffers, monAddressProblem),
 		method.ClusterHealthy)
@@ -75,8 +78,12 @@ func failedBefore(in method.Input, _ inventory.Daemon) reason.Reason {
 // of that state.
 func monAddressProblem(in method.Input, _ inventory.Daemon) reason.Reason {
 	for _, mon := range in.Mons() {
+		if mon.LacksGlobalIP() {
+			// This mon has no global IP that could be broken.
+			continue
+		}
 		isServedUntilItLeaves := in.LeavesGlobalIP(mon) && mon.HasFallbackFor(mon.Address)
-		if state := in.StateOf(mon); !mon.LacksGlobalIP() && state.Code != reason.OK && !isServedUntilItLeaves {
+		if state := in.StateOf(mon); state.Code != reason.OK && !isServedUntilItLeaves {
 			return reason.Reason{Code: state.Code, Detail: mon.Daemon.String() + ": " + state.Detail}
 		}
 	}

@@ -69,7 +69,7 @@ func (Method) Finish(in method.Input) (method.Step, reason.Reason) {
 	if !round.NeedsFinal || len(mons) < method.MinMons || slices.ContainsFunc(mons, in.Cluster.IsOffTarget) {
 		return method.Step{}, reason.Reason{}
 	}
-	if why, isBlocked := method.FirstBlocker(in, inventory.Daemon{}, beforeEviction); isBlocked {
+	if why, isBlocked := method.FirstBlocker(in, inventory.Daemon{}, beforeRestart); isBlocked {
 		return method.Step{}, why
 	}
 	newest := mons[len(mons)-1].Daemon
