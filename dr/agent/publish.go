@@ -11,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -45,7 +46,7 @@ func (r *round) writeRecords(ctx context.Context, pool *poolState) error {
 	// The heartbeat comes last, so that the peer doesn't take the records from before an outage for current ones.
 	heartbeat := volume.AgentRecord{Time: r.now.UTC(), MirrorRestarted: r.localMirrorRestarted(pool)}
 	err = volume.StoreRecords(ctx, pool.local, v1alpha1.RecordsObject, nil,
-		volume.Records{volume.AgentKey: volume.Encode(heartbeat)})
+		volume.Records{volume.AgentKey: pvc.Encode(heartbeat)})
 	if err != nil || pool.peerErr != nil {
 		return err
 	}
@@ -64,7 +65,7 @@ func (r *round) ownRecords(pool *poolState) volume.Records {
 		if entry.Err != nil {
 			wanted[volume.VolumeKeyPrefix+name] = pool.localRecords[volume.VolumeKeyPrefix+name]
 		} else if err := pool.rejected[name]; err != nil {
-			wanted[volume.VolumeKeyPrefix+name] = volume.Encode(
+			wanted[volume.VolumeKeyPrefix+name] = pvc.Encode(
 				volume.ImageRecord{GlobalID: entry.Image.Mirroring.GlobalID, Problem: err.Error()})
 		}
 	}
@@ -74,7 +75,7 @@ func (r *round) ownRecords(pool *poolState) volume.Records {
 			continue
 		}
 		if v.pool == pool && v.role != NoRole {
-			wanted[volume.VolumeKeyPrefix+v.From.ImageName] = volume.Encode(v.record())
+			wanted[volume.VolumeKeyPrefix+v.From.ImageName] = pvc.Encode(v.record())
 		}
 		awaitsStandby := v.role != StandbyRole && v.isUnfinished
 		lacksCopy := v.status.State == status.Unprotected || awaitsStandby
@@ -114,7 +115,7 @@ func (r *round) newestVerifications(pool *poolState) volume.Records {
 			continue
 		}
 		if record := pool.lastVerification(v, r.now); record != nil {
-			wanted[v.From.ImageName] = volume.Encode(record)
+			wanted[v.From.ImageName] = pvc.Encode(record)
 		}
 	}
 	return wanted

@@ -9,6 +9,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -18,7 +19,7 @@ import (
 func (f *forcedFailover) recordFailover(ctx context.Context, t *takeover) error {
 	annotations := map[string]string{v1alpha1.ReleasedAnnotation: ""}
 	if !t.Image.IsPrimary() {
-		annotations[v1alpha1.ForcedFailoverAnnotation] = volume.Encode(t.newRecord(time.Now()))
+		annotations[v1alpha1.ForcedFailoverAnnotation] = pvc.Encode(t.newRecord(time.Now()))
 		maps.Copy(annotations, t.UnusedAnnotation())
 	}
 	t.volumeErr = volume.WritePV(ctx, f.Runner, t.Side, annotations)

@@ -45,7 +45,7 @@ func hashesOf(values map[string]string) map[string]string {
 // MetadataHashes returns the value of SourceMetadataAnnotation for the volume's PVC.
 func (v *Volume) MetadataHashes() string {
 	claim := portableClaim(v.Claim)
-	return encode(metadataHashes{hashesOf(claim.Labels), hashesOf(claim.Annotations)})
+	return Encode(metadataHashes{hashesOf(claim.Labels), hashesOf(claim.Annotations)})
 }
 
 // mergeThreeWay returns the labels or annotations that a standby PVC should have. own holds its current values, source

@@ -63,7 +63,7 @@ func (v *Volume) WritePV(ctx context.Context, write Writer, annotations map[stri
 		metav1.SetMetaDataAnnotation(&v.PV.ObjectMeta, v1alpha1.DeclaredAnnotation, "true")
 	}
 	if v.Claim.Namespace != "" {
-		metav1.SetMetaDataAnnotation(&v.PV.ObjectMeta, v1alpha1.ClaimAnnotation, encode(recordOf(v.Claim, size)))
+		metav1.SetMetaDataAnnotation(&v.PV.ObjectMeta, v1alpha1.ClaimAnnotation, Encode(recordOf(v.Claim, size)))
 		v.PV.Spec.ClaimRef = v.claimRef()
 	}
 	if !v.HasPV() {

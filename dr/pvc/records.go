@@ -10,8 +10,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 )
 
-// encode returns a record as JSON. It ignores the error, because the types of all records can be marshaled.
-func encode(record any) string {
+// Encode returns a record as JSON. It ignores the error, because the types of all records can be marshaled.
+func Encode(record any) string {
 	text, _ := json.Marshal(record)
 	return string(text)
 }
@@ -59,7 +59,7 @@ func (v *Volume) Encode() string {
 		record.Annotations[v1alpha1.DeclaredAnnotation] = "true"
 	}
 	if v.IsClaimed() {
-		record.Annotations[v1alpha1.ClaimAnnotation] = encode(recordOf(v.Claim, v.Size()))
+		record.Annotations[v1alpha1.ClaimAnnotation] = Encode(recordOf(v.Claim, v.Size()))
 	}
-	return encode(record)
+	return Encode(record)
 }

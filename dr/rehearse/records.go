@@ -66,7 +66,7 @@ func writeRehearsalRecord(
 ) error {
 	text := ""
 	if record != nil {
-		text = volume.Encode(record)
+		text = pvc.Encode(record)
 	}
 	return r.Change(s, what, func() error {
 		entries := map[string]string{s.Claim.Namespace + "/" + s.Claim.Name: text}

@@ -11,6 +11,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -222,7 +223,7 @@ func (r resyncer) discard(ctx context.Context, t *task) error {
 	s := t.To
 	if s.HasPV() {
 		// This has to come before the demotion, whose snapshot looks like recent data to a forced failover.
-		record := volume.Encode(volume.DiscardRecord{ImageID: s.Image.ID, Snapshot: s.Image.Newest().ID})
+		record := pvc.Encode(volume.DiscardRecord{ImageID: s.Image.ID, Snapshot: s.Image.Newest().ID})
 		annotations := s.UnusedAnnotation()
 		annotations[v1alpha1.DiscardedImageAnnotation] = record
 		if err := volume.WritePV(ctx, r.Runner, s, annotations); err != nil {
@@ -277,6 +278,6 @@ func (r resyncer) clearRecords(ctx context.Context, t *task) error {
 		return err
 	}
 	record.PeerDemoted = time.Time{}
-	annotations := map[string]string{v1alpha1.ForcedFailoverAnnotation: volume.Encode(record)}
+	annotations := map[string]string{v1alpha1.ForcedFailoverAnnotation: pvc.Encode(record)}
 	return errors.Join(err, volume.WritePV(ctx, r.Runner, t.From, annotations))
 }

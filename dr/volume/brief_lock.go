@@ -11,6 +11,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 )
 
 // The volume agent and a rehearsal only lock a volume around short writes. A command that finds such a brief lock waits
@@ -44,7 +45,7 @@ func (l *lock) tryAcquire(ctx context.Context, watch *LockWatch) error {
 		if len(l.overlaps(entries)) > 0 {
 			return obstacle.Pending("a command has locked it")
 		}
-		entries[l.key] = Encode(l.entry)
+		entries[l.key] = pvc.Encode(l.entry)
 		return nil
 	})
 }

@@ -304,7 +304,7 @@ func (l *lock) acquire(ctx context.Context, r *Runner) error {
 			if err := l.removeExpired(entries); err != nil {
 				return err
 			}
-			entries[l.key] = Encode(l.entry)
+			entries[l.key] = pvc.Encode(l.entry)
 			return nil
 		})
 		if !obstacle.IsPending(err) {
@@ -374,8 +374,8 @@ func (l *lock) renew(ctx context.Context) error {
 	began := time.Now()
 	path := "/data/" + l.key
 	l.entry.Renewals++
-	patch := Encode([]map[string]string{
-		{"op": "remove", "path": path}, {"op": "add", "path": path, "value": Encode(l.entry)},
+	patch := pvc.Encode([]map[string]string{
+		{"op": "remove", "path": path}, {"op": "add", "path": path, "value": pvc.Encode(l.entry)},
 	})
 	err := l.cluster.Client.Patch(ctx, l.table(), client.RawPatch(types.JSONPatchType, []byte(patch)),
 		client.FieldOwner(v1alpha1.Manager))

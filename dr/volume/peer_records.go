@@ -126,7 +126,7 @@ func (r Records) WithMissingClaims(namespace string, claims []*corev1.Persistent
 	maps.Copy(changed, r)
 	maps.DeleteFunc(changed, func(key, _ string) bool { return strings.HasPrefix(key, prefix) })
 	for _, claim := range claims {
-		changed[claimKeyPrefix+claim.Namespace+"/"+claim.Name] = Encode(claimRecord{claim.Labels})
+		changed[claimKeyPrefix+claim.Namespace+"/"+claim.Name] = pvc.Encode(claimRecord{claim.Labels})
 	}
 	return changed
 }

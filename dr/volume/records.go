@@ -15,12 +15,6 @@ import (
 // This file has what the commands record about a volume, in annotations of its PersistentVolume and in the metadata of
 // its image.
 
-// Encode returns the JSON of a record. No record has a field that can fail to encode.
-func Encode(record any) string {
-	text, _ := json.Marshal(record)
-	return string(text)
-}
-
 // StorePVInImage stores the PersistentVolume in the metadata of its primary image. Ceph mirrors that metadata, so a
 // failover can create the PersistentVolume again.
 func StorePVInImage(ctx context.Context, r *Runner, s *Side) error {
