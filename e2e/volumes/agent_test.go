@@ -1,9 +1,9 @@
 package volumes
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -15,8 +15,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/failover"
@@ -460,18 +458,7 @@ func TestAgentDoesNotApplyWhatItReadBeforeAFailover(t *testing.T) {
 		w.east.deleteClaim("a")
 		time.Sleep(2 * time.Hour)
 		a.ofEast.round()
-		// The failover runs after the round has read the clusters, just before it locks the volume.
-		failOver := sync.OnceFunc(func() { w.command().withReleased(failover.MoveReleased).must(toWest) })
-		a.ofWest.Client = interceptor.NewClient(a.ofWest.Client.(client.WithWatch), interceptor.Funcs{
-			Get: func(
-				ctx context.Context, to client.WithWatch, key client.ObjectKey, o client.Object, _ ...client.GetOption,
-			) error {
-				if key.Name == v1alpha1.VolumeLocksName {
-					failOver()
-				}
-				return to.Get(ctx, key, o)
-			},
-		})
+		a.ofWest.beforeNextLock(func() { w.command().withReleased(failover.MoveReleased).must(toWest) })
 		a.ofWest.round()
 		require.True(t, w.west.isMountable("a"), "the round has tried to write")
 		w.west.requireUsable("a", w.east.read("a"))
@@ -547,11 +534,13 @@ func TestAgentsAndStatusAgreeWhileTheMirrorDaemonIsStopped(t *testing.T) {
 		a := w.withVolumes("a").startAgents()
 		a.await("a", status.Protected)
 		require.NoError(t, w.west.StopMirror(t.Context()))
-		w.await("status reports a problem", func() bool { return w.command().status()["a"].State == status.Problem })
+		w.await("status shows the report of the copy", func() bool {
+			return strings.Contains(encode(w.command().status()["a"].Problems), "rbd-mirror in west")
+		})
 		a.round()
 		for _, agent := range []*testAgent{a.ofEast, a.ofWest} {
 			require.Equal(t, status.Problem, agent.status("a").State, "the agent of %s", agent.site.name)
-			require.Contains(t, encode(agent.status("a").Problems), "rbd-mirror")
+			require.Contains(t, encode(agent.status("a").Problems), "rbd-mirror in ")
 		}
 		require.NoError(t, w.west.StartMirror(t.Context()))
 		a.await("a", status.Protected)
@@ -607,4 +596,39 @@ func TestNoAgentReportsProtectedWhileStatusDoesNot(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestAgentDoesNotUndoAnIntervalThatACommandHasJustSet(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		a := w.withVolumes("a").startAgents()
+		a.await("a", status.Protected)
+		w.east.rbd("mirror snapshot schedule remove --pool=pool --image=%s", imageOf("a"))
+		a.ofEast.beforeNextLock(func() { w.command().must(protectEvery("1h")) })
+		a.ofEast.round()
+		require.Equal(t, "1h", w.command().status()["a"].Interval)
+	})
+}
+
+func TestAgentLocksEachWriteOfARepairSeparately(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		a := w.withVolumes("a").startAgents()
+		a.ofEast.Repair = true
+		a.await("a", status.Protected)
+		require.NoError(t, w.west.Write(t.Context(), imageOf("a"), []*string{nil, new("damaged")}, true))
+		// locksDuring has the keys of all locks that existed during a request, by its operation.
+		locksDuring := map[string][]string{}
+		a.ofEast.run.before = func(_ *site, text string) error {
+			operation, _, _ := strings.Cut(text, " ")
+			for _, table := range locksOf(w.east) {
+				locksDuring[operation] = slices.AppendSeq(locksDuring[operation], maps.Keys(table.Data))
+			}
+			return nil
+		}
+		require.Equal(t, 1, a.ofEast.verifyAll())
+		requireData(t, w.east.read("a"), w.west.read("a"), "the repaired copy")
+		require.Len(t, locksDuring["rewrite"], 1)
+		require.Len(t, locksDuring["mirror"], 1)
+		require.NotEqual(t, locksDuring["rewrite"], locksDuring["mirror"])
+		require.Empty(t, locksDuring["checksums"], "a command doesn't have to wait for the comparison")
+	})
 }

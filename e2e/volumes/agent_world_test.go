@@ -4,11 +4,14 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"sync"
 	"time"
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/agent"
@@ -153,3 +156,18 @@ func (s *site) editNamespace(change func(*corev1.Namespace)) {
 }
 
 func withoutLabels(namespace *corev1.Namespace) { namespace.Labels = nil }
+
+// beforeNextLock runs a function once, when a round has read the clusters and is about to lock a volume.
+func (a *testAgent) beforeNextLock(do func()) {
+	once := sync.OnceFunc(do)
+	a.Client = interceptor.NewClient(a.Client.(client.WithWatch), interceptor.Funcs{
+		Get: func(
+			ctx context.Context, to client.WithWatch, key client.ObjectKey, o client.Object, _ ...client.GetOption,
+		) error {
+			if key.Name == v1alpha1.VolumeLocksName {
+				once()
+			}
+			return to.Get(ctx, key, o)
+		},
+	})
+}
