@@ -61,7 +61,7 @@ func (f *plannedFailover) preparationSteps() []volume.Step[*move] {
 		{Name: "unlock", All: volume.Unlock[*move](f.Runner)},
 		{Name: "wait for the snapshot", Each: volume.ForVolume[*move](f.Runner, volume.CheckSnapshot), When: isLeaving},
 	}, repair.Steps(), []volume.Step[*move]{
-		{Name: "check the repair", Each: f.checkRepaired, When: (*move).IsRepaired},
+		{Name: "check the repair", Each: f.checkRepaired, When: (*move).NeedsRepair},
 		{Name: "wait for the stop", All: f.awaitStop, When: isLeaving, NeedsWrites: true},
 	})
 }

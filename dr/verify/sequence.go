@@ -40,8 +40,8 @@ func (t *Task) BuildOn(earlier *Task) { t.comparison = earlier.comparison }
 // Differs returns whether the last comparison has found any difference, even one that doesn't count as damage.
 func (t *Task) Differs() bool { return len(t.comparison.differences) > 0 }
 
-// IsRepaired returns whether the sequence has chosen the volume for a repair, and hasn't postponed that.
-func (t *Task) IsRepaired() bool { return t.repairSize > 0 }
+// NeedsRepair returns whether the sequence has chosen the volume for a repair, and hasn't postponed that.
+func (t *Task) NeedsRepair() bool { return t.repairSize > 0 }
 
 // Item is a Task, or a caller's own type that embeds one.
 type Item interface {
@@ -101,7 +101,7 @@ func (s Sequence[V]) Steps() []volume.Step[V] {
 	r := s.Runner
 	isIndependent := s.IsIndependent
 	differs := func(v V) bool { return s.Repair && v.GetTask().Differs() && s.appliesTo(v) }
-	repairs := func(v V) bool { return v.GetTask().IsRepaired() }
+	repairs := func(v V) bool { return v.GetTask().NeedsRepair() }
 
 	steps := []volume.Step[V]{
 		{Name: "compare", All: s.compare, When: s.appliesTo, IsIndependent: isIndependent},
