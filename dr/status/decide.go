@@ -75,7 +75,8 @@ type Options struct {
 }
 
 // Decide returns the status of a volume. volume status, the agent, its metrics and the alerts all get it from here, so
-// they agree on whether a volume is protected.
+// the same facts lead to the same state. The callers don't collect quite the same facts: only the command checks the
+// delete delay and the data pool, and only the primary's agent checks the annotations of the PVC.
 func Decide(f Facts, o Options, now time.Time) Status {
 	s := Status{
 		Namespace: f.Namespace, Claim: f.Claim, Image: f.Image, Primary: append([]string{}, f.Primary...),

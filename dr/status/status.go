@@ -19,7 +19,8 @@ const (
 	Unprotected State = "unprotected"
 	// Released means that the PVC is gone in the cluster where the volume is primary. Both images still exist.
 	Released State = "released"
-	// Pending means that the volume waits for its first copy. Only the volume agent reports this state.
+	// Pending means that the volume waits for its first copy or its standby objects, or for rbd-mirror to begin
+	// replaying it. Only the volume agent reports this state.
 	Pending State = "pending"
 	// Problem means that Status.Problems isn't empty.
 	Problem State = "problem"
