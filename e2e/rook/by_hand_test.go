@@ -27,14 +27,21 @@ func (p *part) terminalOfEast(ctx context.Context, pt rig.Point) rig.Terminal {
 	return t
 }
 
-// waitForIdleRook waits until the CephCluster stays Ready. It is also Ready for a moment between two reconciles, and
-// the second one would wait for the stopped mon instead of replacing it.
+// waitForIdleRook waits until Rook has reconciled the current spec of the CephCluster, and the phase stays Ready. The
+// phase alone is also Ready before Rook has noticed a change, and for a moment between two reconciles. The next
+// reconcile would wait for a stopped mon instead of replacing it.
 func waitForIdleRook(ctx context.Context, pt rig.Point, c *rig.CephCluster) {
 	require.NoError(pt, rig.Until(ctx, func() error {
 		waitForPhaseReady(ctx, pt, c, "cephcluster/my-cluster")
 		time.Sleep(5 * time.Second)
-		phase := c.Kubectl(ctx, pt, "get", "cephcluster/my-cluster", "-o", "jsonpath={.status.phase}")
-		if phase != "Ready" {
+		field := func(path string) string {
+			return c.Kubectl(ctx, pt, "get", "cephcluster/my-cluster", "-o", "jsonpath={"+path+"}")
+		}
+		current, observed := field(".metadata.generation"), field(".status.observedGeneration")
+		if current != observed {
+			return fmt.Errorf("the CephCluster has generation %s, and Rook has reconciled %s", current, observed)
+		}
+		if phase := field(".status.phase"); phase != "Ready" {
 			return fmt.Errorf("the phase of the CephCluster is %s", phase)
 		}
 		return nil
