@@ -128,7 +128,7 @@ func decidePrimary(o observation, now time.Time) decision {
 	case d.release != nil && d.release.Since.IsZero() && !s.HasPV():
 		// The cluster may have lost all of its objects.
 		d.obstacle = obstacle.Refuse("its PVC and its PersistentVolume have both disappeared. Bring them back with " +
-			"volume failover --released=move, or delete the volume with volume prune")
+			"volume rebind, or delete the volume with volume prune")
 	case d.release != nil:
 	case !s.HasPV():
 		d.obstacle = obstacle.Refuse("the PVC has lost its PersistentVolume: run volume protect")

@@ -103,21 +103,45 @@ func (f *forcedFailover) chooseReleased(_ context.Context, takeovers []*takeover
 	for _, t := range takeovers {
 		t.Owner.Release = t.findRelease(time.Now())
 	}
-	for _, t := range takeovers {
-		switch v := t.Owner; {
-		case v.Release == nil:
-		case f.choices.Released == MoveReleased && !volume.IsSuperseded(f.Runner, v):
-			f.Say(v, "%s, and it gets a new one in %s", v.DescribeDeletion(), t.Cluster.Name)
+	var errs []error
+	remaining := slices.Clone(takeovers)
+	for _, t := range volume.Filter(takeovers, func(t *takeover) bool { return t.Owner.Release != nil }) {
+		isMoving, err := f.isMoving(t.Owner)
+		switch {
+		case err != nil:
+			errs = append(errs, volume.FailureOf(t, err))
+		case isMoving:
+			f.Say(t, "%s, and it gets a new one in %s", t.Owner.DescribeDeletion(), t.Cluster.Name)
+			continue
 		default:
-			f.staying = append(f.staying, v)
+			f.staying = append(f.staying, t.Owner)
 		}
+		remaining = slices.DeleteFunc(remaining, func(other *takeover) bool { return other == t })
 	}
-	err := leaveBehind(f.Runner, f.choices.Released, f.staying, len(takeovers))
-	remaining := volume.Filter(takeovers, func(t *takeover) bool { return !slices.Contains(f.staying, t.Owner) })
+	errs = append(errs, leaveBehind(f.Runner, f.choices.Released, f.staying, len(takeovers), f.describeRemedy))
 	for _, t := range remaining {
 		t.claimErr = t.CheckOneVolumePerClaim(objectsOf(volume.Destinations(remaining)))
 	}
-	return err
+	return errors.Join(errs...)
+}
+
+// isMoving decides about a released volume without asking, so that it never holds up the other volumes. One that has
+// lost its name is only promoted if the user names its PersistentVolume, and then needs volume rebind.
+func (f *forcedFailover) isMoving(v *volume.Volume) (bool, error) {
+	choice := f.choices.Released
+	lacksName := volume.IsSuperseded(f.Runner, v) && !f.NamesVolumeOf(v)
+	if lacksName || !isRequested(f.Runner, choice, v) {
+		return false, nil
+	}
+	return true, checkOnlyRequest(f.Runner, choice, v)
+}
+
+func (f *forcedFailover) describeRemedy(v *volume.Volume) string {
+	if volume.IsSuperseded(f.Runner, v) {
+		return fmt.Sprintf("Another volume has taken its name. To get this one instead, run the failover with %s, "+
+			"and then volume rebind %s %[1]s", v.Arguments(), v.To.Cluster.Name)
+	}
+	return describeMove(v)
 }
 
 // findRelease is like volume.Pair.FindRelease, but works without the image in the other cluster. If that cluster's API

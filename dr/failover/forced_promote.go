@@ -26,7 +26,12 @@ func (f *forcedFailover) recordFailover(ctx context.Context, t *takeover) error 
 	if t.volumeErr == nil && t.usableErr == nil && t.HasPV() {
 		t.volumeErr = volume.WriteCSIRecord(ctx, f.Runner, t.Side)
 	}
-	if t.IsDisplaced() {
+	switch {
+	case !t.IsDisplaced():
+	case t.Owner.Release != nil && f.NamesVolumeOf(t.Owner):
+		t.claimErr = obstacle.Refuse("another volume has its PVC in %s. To give the PVC to this one, run volume "+
+			"rebind %[1]s %s", t.Cluster.Name, t.Owner.Arguments())
+	default:
 		// The advice depends on the PersistentVolume, which may only just have been written.
 		t.claimErr = t.CheckClaimName()
 	}

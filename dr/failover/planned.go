@@ -27,7 +27,7 @@ import (
 //
 //	lock                   An entry in the ConfigMap of locks in each cluster, which expires after 30 seconds.
 //	check                  Nothing, except that it undoes a forced failover that was killed before its promotion. It
-//	                       leaves out the released volumes that stay.
+//	                       asks about released volumes, and leaves out those that stay.
 //	confirm                Nothing.
 //	retire                 The standbys of those released volumes have lost their PVCs.
 //	wait until unused      Nothing, except that a detach that had failed may have been retried.
@@ -50,7 +50,7 @@ import (
 
 // Planned makes the selected volumes primary in the second cluster without losing any data. Both clusters have to work.
 func Planned(ctx context.Context, o volume.Options, from, to volume.Cluster, choices Options) volume.Report {
-	prepared := preparation{decisions: newDecisions(time.Now())}
+	prepared := preparation{decisions: newDecisions()}
 	var report volume.Report
 	if choices.WaitsForStop {
 		prepared, report = prepareFailover(ctx, o, from, to, choices, prepared.decisions)
@@ -97,16 +97,14 @@ type plannedFailover struct {
 
 // decisions are what the user has decided so far. The failover takes them over from its preparation.
 type decisions struct {
-	// began is when the user started the command.
-	began time.Time
 	// confirmed has the risks that the user has agreed to.
 	confirmed sets.Set[string]
 	// answers says for a released volume, by its POOL/NAME, whether the user wants it to move.
 	answers map[string]bool
 }
 
-func newDecisions(now time.Time) decisions {
-	return decisions{began: now, confirmed: sets.New[string](), answers: map[string]bool{}}
+func newDecisions() decisions {
+	return decisions{confirmed: sets.New[string](), answers: map[string]bool{}}
 }
 
 func (f *plannedFailover) steps() []volume.Step[*move] {
@@ -206,55 +204,6 @@ func (f *plannedFailover) checkAfter(
 	}
 }
 
-// chooseReleased leaves out the released volumes that don't move.
-func (f *plannedFailover) chooseReleased(moves []*move) error {
-	for _, m := range moves {
-		m.Release = m.FindRelease(time.Now())
-	}
-	var errs []error
-	for _, m := range volume.Filter(moves, func(m *move) bool { return m.Release != nil }) {
-		isMoving, err := f.isMoving(m.Volume)
-		switch {
-		case err != nil:
-			errs = append(errs, volume.FailureOf(m, err))
-		case isMoving:
-			f.Say(m, "%s, and it gets a new one in %s", m.DescribeDeletion(), m.To.Cluster.Name)
-		default:
-			f.staying = append(f.staying, m.Volume)
-		}
-	}
-	return errors.Join(append(errs, leaveBehind(f.Runner, f.choices.Released, f.staying, len(moves)))...)
-}
-
-// isMoving decides about a released volume, and asks the user if the time of the release is unknown.
-func (f *plannedFailover) isMoving(v *volume.Volume) (bool, error) {
-	staysWhereItIs := v.To.Image.IsPrimary() && f.choices.Released != MoveReleased
-	if volume.IsSuperseded(f.Runner, v) || staysWhereItIs {
-		return false, nil
-	}
-	choice := chooseForRelease(f.choices.Released, *v.Release, f.began)
-	if choice != DecideByTime {
-		return choice == MoveReleased, nil
-	}
-	if answer, isAnswered := f.answers[v.ImageSpec()]; isAnswered {
-		return answer, nil
-	}
-	answer, err := f.Ask(fmt.Sprintf("%s: %s. If that was to stop the application, the volume should move. If the "+
-		"application had given it up before, it should stay. Move it to %s?", v.Label, v.DescribeDeletion(),
-		v.To.Cluster.Name))
-	if err != nil {
-		return false, obstacle.Refuse("%s, so it is unclear whether the application still needs it. Decide with "+
-			"--released=move or --released=leave", v.DescribeDeletion())
-	}
-	f.answers[v.ImageSpec()] = answer
-	return answer, nil
-}
-
-func (f *plannedFailover) retireStaying(ctx context.Context, _ []*move) error {
-	primaryInSource := volume.Filter(f.staying, func(v *volume.Volume) bool { return v.From.Image.IsPrimary() })
-	return volume.Retire(ctx, f.Runner, primaryInSource)
-}
-
 // check refuses a volume that a pod couldn't use after the failover. receivers are all volumes that move.
 func (f *plannedFailover) check(ctx context.Context, m *move, receivers []*pvc.Volume) error {
 	if err := errors.Join(m.From.CheckMirrored(), m.To.CheckMirrored(), m.CheckNotSplit()); err != nil {
@@ -269,6 +218,9 @@ func (f *plannedFailover) check(ctx context.Context, m *move, receivers []*pvc.V
 			return obstacle.Refuse("its copy was found to be damaged at %s. Leave out --skip-comparison, so that the "+
 				"failover repairs it", last.Time.Format(time.RFC3339))
 		}
+	}
+	if err := checkNameFree(m); err != nil {
+		return err
 	}
 	if err := m.To.CheckOneVolumePerClaim(receivers); err != nil {
 		return err
@@ -294,13 +246,6 @@ func (f *plannedFailover) showAndConfirm(ctx context.Context, moves []*move) err
 			f.Skip(v, "%v", v.Reason)
 		}
 	}
-	unconfirmed := volume.Filter(f.staying, func(v *volume.Volume) bool {
-		_, isAnswered := f.answers[v.ImageSpec()]
-		return v.From.Image.IsPrimary() && f.choices.Released == DecideByTime && !isAnswered
-	})
-	for _, v := range unconfirmed {
-		risks.Insert(v.ImageSpec() + " stays")
-	}
 	leaving := volume.Filter(moves, isLeaving)
 	err := volume.ForEach(leaving, func(m *move) error { return m.From.CheckReceives(ctx) })
 	if obstacle.IsRefused(err) {
@@ -315,7 +260,7 @@ func (f *plannedFailover) showAndConfirm(ctx context.Context, moves []*move) err
 			risks.Insert(m.Label + " moves")
 		}
 	}
-	if len(leaving)+len(unconfirmed) == 0 || f.confirmed.IsSuperset(risks) {
+	if len(leaving) == 0 || f.confirmed.IsSuperset(risks) {
 		return nil
 	}
 	f.confirmed.Insert(risks.UnsortedList()...)

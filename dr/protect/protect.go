@@ -192,7 +192,7 @@ func (p protector) retireReleased(ctx context.Context, tasks []*task) error {
 		return v.Standby().MarkReleased(ctx, p.Writer(v.Standby()), *v.Release)
 	}))
 	for _, t := range volume.Filter(tasks, func(t *task) bool { return t.Release != nil }) {
-		p.Skip(t, "%s", t.DescribeRelease())
+		p.Skip(t, "%s. %s", t.DescribeRelease(), t.DescribeRebind())
 		err = errors.Join(err, volume.FailureOf(t, t.CheckNotHidden()))
 	}
 	return err

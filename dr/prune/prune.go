@@ -5,6 +5,7 @@ package prune
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -22,8 +23,9 @@ import (
 //	lock                  An entry in the ConfigMap of locks in each cluster, which expires after 30 seconds.
 //	read                  Nothing, except that it undoes a forced failover that was killed before its promotion.
 //	choose the volumes    Nothing. These steps check that the volume has no PVC and no snapshots, that its images
-//	check                 agree, and that no client has either of them open. They check again after the question,
-//	wait until unused     because the answer can take long.
+//	check the names       agree, and that no client has either of them open. They check again after the question,
+//	check                 because the answer can take long.
+//	wait until unused
 //	wait for the mirror
 //	confirm
 //	check again
@@ -63,6 +65,7 @@ func (p pruner) steps() []volume.Step[*volume.Volume] {
 		{Name: "lock", All: volume.LockBothSides[*volume.Volume](p.Runner)},
 		{Name: "read", Each: p.Read},
 		{Name: "choose the volumes", Each: p.choose, IsIndependent: true},
+		{Name: "check the names", All: p.checkNames, IsIndependent: true},
 		{Name: "check", Each: p.check, IsIndependent: true},
 		{Name: "wait until unused", All: p.checkUnused, IsIndependent: true},
 		{Name: "wait for the mirror", Each: p.CheckFollows, IsIndependent: true},
@@ -97,12 +100,26 @@ func (p pruner) choose(_ context.Context, v *volume.Volume) error {
 	if v.Release != nil || v.From.IsHidden() {
 		return v.CheckNotHidden()
 	}
+	// Unlike Namesakes, this also counts a volume whose mirroring an interrupted run has ended.
 	hasNamesake := len(volume.Filter(p.Volumes, func(other *volume.Volume) bool { return other.Key == v.Key })) > 1
-	if len(p.Names) > 0 && !hasNamesake {
+	mayMeanAnother := hasNamesake && !p.NamesVolumeOf(v)
+	if len(p.Names) > 0 && !mayMeanAnother {
 		return obstacle.Refuse("it isn't released, because it still has its PVC in %s", v.From.Cluster.Name)
 	}
 	v.MarkSkipped("it isn't released")
 	return nil
+}
+
+// checkNames refuses released volumes that the user has named by a PVC which several of them have had.
+func (p pruner) checkNames(_ context.Context, volumes []*volume.Volume) error {
+	isReleased := func(v *volume.Volume) bool { return v.Release != nil }
+	return volume.ForEach(volumes, func(v *volume.Volume) error {
+		isNamedByClaim := len(p.Names) > 0 && !p.NamesVolumeOf(v)
+		if isNamedByClaim && slices.ContainsFunc(p.Namesakes(v), isReleased) {
+			return volume.AmbiguousNameError(v)
+		}
+		return nil
+	})
 }
 
 // check refuses a volume whose images disagree, or whose image other images depend on.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -109,8 +110,9 @@ func (v *Volume) errOtherClaim(other *corev1.PersistentVolumeClaim) error {
 	if other.Spec.VolumeName != "" {
 		otherVolume = "PersistentVolume " + other.Spec.VolumeName
 	}
+	hadGivenUpName := v.IsRetired() && !v.IsUnused()
 	switch {
-	case v.isBlockedByStandby(other):
+	case v.isBlockedByStandby(other) || hadGivenUpName:
 		return obstacle.Refuse("the PVC of this name in %s still has the copy of an earlier volume, %s. Run volume "+
 			"protect with the name of this PVC, which frees the name if that volume is released",
 			v.Cluster.Name, otherVolume)
@@ -186,9 +188,15 @@ func (v *Volume) deleteRivalClaim(ctx context.Context, write Writer, other *core
 	if client.IgnoreNotFound(err) != nil {
 		return v.Cluster.unreadable("read PersistentVolume "+other.Spec.VolumeName, err)
 	}
-	if err == nil && pv.Spec.PersistentVolumeReclaimPolicy != corev1.PersistentVolumeReclaimRetain {
-		before := pv.DeepCopy()
-		pv.Spec.PersistentVolumeReclaimPolicy = corev1.PersistentVolumeReclaimRetain
+	before := pv.DeepCopy()
+	pv.Spec.PersistentVolumeReclaimPolicy = corev1.PersistentVolumeReclaimRetain
+	// Otherwise, a protected volume would count as hidden by the PVC that replaces its own.
+	delete(pv.Annotations, v1alpha1.UnusedAnnotation)
+	if ref := pv.Spec.ClaimRef; refersTo(pv, other) && ref.UID == "" {
+		// The next PVC of this name must not bind to it again.
+		ref.UID = noClaimUID
+	}
+	if err == nil && !equality.Semantic.DeepEqual(before, pv) {
 		err := write("retain PersistentVolume "+pv.Name, func() error {
 			return v.Cluster.Client.Patch(ctx, pv, client.MergeFrom(before), client.FieldOwner(v1alpha1.Manager))
 		})

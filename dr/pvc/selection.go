@@ -8,11 +8,15 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
+// VolumePrefix marks a name in Selection.Names as that of a PersistentVolume.
+const VolumePrefix = "pv/"
+
 // Selection selects volumes by their PVCs, which have the same namespace and name in both clusters.
 type Selection struct {
 	// Namespace is empty for all namespaces.
 	Namespace string
-	// Names lists the PVCs by name. If it is empty, Labels selects them instead, and a nil selector matches all PVCs.
+	// Names lists PVCs by name, and PersistentVolumes as pv/NAME. If it is empty, Labels selects the PVCs instead, and
+	// a nil selector matches all of them.
 	Names  []string
 	Labels labels.Selector
 }
@@ -39,6 +43,20 @@ func (s Selection) Selects(claim *corev1.PersistentVolumeClaim) bool {
 	return s.Labels == nil || s.Labels.Matches(labels.Set(claim.Labels))
 }
 
+// SelectsVolume returns whether the volume is part of the selection, through its PVC or its PersistentVolume. The PVC
+// has to be in the selected namespace either way.
+func (s Selection) SelectsVolume(v *Volume) bool {
+	if slices.ContainsFunc(s.Names, v.HasVolumeName) {
+		return Selection{Namespace: s.Namespace}.Selects(v.Claim)
+	}
+	return s.Selects(v.Claim)
+}
+
+// HasVolumeName returns whether an entry of Selection.Names is pv/NAME for the volume's PersistentVolume.
+func (v *Volume) HasVolumeName(name string) bool {
+	return v.PV != nil && name == VolumePrefix+v.PV.Name
+}
+
 // Rank helps to choose between several PersistentVolumes for the same image: the one with the highest rank is most
 // likely the one that the user means. A selected volume whose PVC exists comes first, then a selected volume that is
 // protected, then any selected volume, and then one that isn't selected.
@@ -46,7 +64,7 @@ func (s Selection) Rank(v *Volume) int {
 	switch {
 	case v.PV == nil:
 		return 0
-	case !s.Selects(v.Claim):
+	case !s.SelectsVolume(v):
 		return 1
 	case v.HasClaim():
 		return 4

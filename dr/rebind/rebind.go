@@ -1,14 +1,13 @@
-// Package rebind gives a protected volume its PVC back after another PVC has taken the name, for volume rebind.
-// Detecting such a hidden volume belongs in package pvc, and preventing it in package agent.
+// Package rebind gives a protected volume its PVC back after that was deleted or another PVC has taken the name, for
+// volume rebind. Detecting a released or hidden volume belongs in package pvc, and preventing it in package agent.
 package rebind
 
 import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 
-	"sigs.k8s.io/controller-runtime/pkg/client"
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
@@ -16,8 +15,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-// volume rebind only needs the cluster in which the volume is hidden, so it works during a disaster, both before and
-// after the promotion. It never deletes a volume.
+// volume rebind only needs the cluster that should get the PVC, so it works during a disaster, both before and after
+// the promotion. It never deletes a volume.
 //
 // Running the command again continues after an interruption. These are the steps, and what an interruption after each
 // one leaves behind:
@@ -29,8 +28,8 @@ import (
 //	bind the PVC    This step makes three writes. The other PVC's volume gets the reclaim policy Retain, that PVC is
 //	                deleted, and a PVC for the protected volume is created, unless a tool has been faster.
 
-// Run binds the selected PVCs of a cluster to their protected volumes, after the user has agreed. Unless the PVCs
-// are named, it only considers hidden volumes.
+// Run binds the selected PVCs of a cluster to their protected volumes, after the user has agreed. Unless the user
+// names them, it only considers hidden volumes.
 func Run(ctx context.Context, o volume.Options, c volume.Cluster) volume.Report {
 	return o.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
 		b := binder{r}
@@ -40,7 +39,8 @@ func Run(ctx context.Context, o volume.Options, c volume.Cluster) volume.Report 
 		}
 		if len(sides) == 0 {
 			r.Announce("None of the selected PVCs in %s hides a protected volume. If a copy has no PersistentVolume "+
-				"there yet, run volume protect or the failover first.", c.Name)
+				"there yet, run volume protect or the failover first. To bring a released volume back, name it.",
+				c.Name)
 		}
 		volume.RunSteps(ctx, r, sides, b.steps())
 		return nil
@@ -64,65 +64,71 @@ func (b binder) findSides(ctx context.Context, c volume.Cluster) ([]*volume.Side
 	if cluster.Err != nil {
 		return nil, cluster.Err
 	}
-	selected := volume.Filter(cluster.MarkedSides(), func(s *volume.Side) bool { return b.Selects(s.Claim) })
-	var chosen []*volume.Side
+	unused := volume.NewInventory(volume.Cluster{Name: "the other cluster", Err: errors.New("it isn't needed")})
+	found := volume.Find(ctx, b.Runner, unused, cluster)
+	if err := volume.CheckNames(b.Runner, found, volume.IsProtected); err != nil {
+		return nil, err
+	}
+	var chosen []*volume.Volume
 	var errs []error
-	for _, s := range selected {
-		key := client.ObjectKeyFromObject(s.Claim)
-		hasSameName := func(other *volume.Side) bool { return client.ObjectKeyFromObject(other.Claim) == key }
-		namesakes := volume.Filter(selected, hasSameName)
-		if s != namesakes[0] {
-			continue
+	for _, v := range volume.Filter(found, volume.IsProtected) {
+		isChosen, err := b.choose(v)
+		if isChosen && err == nil {
+			err = volume.PlanMissingObjects(ctx, v.Pair, "")
 		}
-		switch wanted := chooseForRebind(namesakes, len(b.Names) > 0); len(wanted) {
-		case 0:
-		case 1:
-			v := &volume.Volume{
-				Pair:       volume.Pair{From: cluster.EmptySide(), To: wanted[0]},
-				Protection: volume.Protected,
-			}
-			v.Identify(key, b.Label(key))
-			chosen = append(chosen, v.To)
-			b.Volumes = append(b.Volumes, v)
-		default:
-			errs = append(errs, obstacle.Refuse("PersistentVolumes %s and %s in %s are both protected for PVC %s. "+
-				"Give the one that you don't need another name in spec.claimRef, and run this command again",
-				wanted[0].PV.Name, wanted[1].PV.Name, c.Name, key))
+		if isChosen {
+			chosen = append(chosen, v)
+			errs = append(errs, volume.FailureOf(v, err))
 		}
 	}
-	for _, name := range b.Names {
-		if !slices.ContainsFunc(selected, func(s *volume.Side) bool { return s.Claim.Name == name }) {
-			errs = append(errs, obstacle.Refuse("%s has no protected volume for PVC %s in namespace %s: check the "+
-				"name and -n", c.Name, name, b.Namespace))
-		}
-	}
-	slices.SortFunc(b.Volumes, func(v, other *volume.Volume) int { return strings.Compare(v.Label, other.Label) })
-	return chosen, errors.Join(errs...)
+	b.Volumes = chosen
+	return volume.Destinations(chosen), errors.Join(errs...)
 }
 
-// chooseForRebind returns the volumes that the user most likely means, among the protected volumes that have the same
-// PVC name. Unless the user has named the PVC, only hidden volumes qualify.
-func chooseForRebind(namesakes []*volume.Side, isNamed bool) []*volume.Side {
-	preferences := []func(*volume.Side) bool{(*volume.Side).IsHidden}
-	if isNamed {
-		preferences = append(preferences, (*volume.Side).IsClaimed, (*volume.Side).AwaitsApplication,
-			(*volume.Side).HasPV)
+// choose returns whether the user means the volume, and a refusal if they could just as well mean a namesake.
+func (b binder) choose(v *volume.Volume) (bool, error) {
+	if len(b.Names) == 0 && !v.To.IsHidden() {
+		return false, nil
 	}
-	for _, isPreferred := range preferences {
-		if wanted := volume.Filter(namesakes, isPreferred); len(wanted) > 0 {
-			return wanted
+	candidates := append(b.Namesakes(v), v)
+	for _, isPreferred := range []func(*volume.Volume) bool{b.NamesVolumeOf, isWaitingForClaim} {
+		if preferred := volume.Filter(candidates, isPreferred); len(preferred) > 0 {
+			candidates = preferred
+			break
 		}
 	}
-	return nil
+	switch {
+	case !slices.Contains(candidates, v):
+		return false, nil
+	case len(candidates) > 1:
+		return true, volume.AmbiguousNameError(v)
+	}
+	return true, nil
 }
 
-// check refuses a volume that has no data to offer in place of the other PVC's.
+// isWaitingForClaim returns whether the PersistentVolume is being kept for a PVC that it doesn't have, because it is
+// hidden or an interrupted run has reserved it.
+func isWaitingForClaim(v *volume.Volume) bool {
+	isBound := v.To.IsClaimed() && v.To.Claim.Status.Phase == corev1.ClaimBound
+	isWanted := v.To.AwaitsApplication() && !v.To.IsRetired()
+	isUnfinished := isWanted && !isBound
+	return v.To.IsHidden() || isUnfinished
+}
+
+// check refuses a volume that has no data to offer, or that wouldn't keep its PVC.
 func (b binder) check(ctx context.Context, s *volume.Side) error {
 	if err := s.ReadImage(ctx); err != nil {
 		return err
 	}
 	if _, hasCopy := s.Image.NewestComplete(); !s.Image.IsPrimary() && !hasCopy {
 		return obstacle.Refuse("%s has no complete copy of it, so its PVC stays as it is", s.Cluster.Name)
+	}
+	isGivenUp := s.IsRetired() && !s.IsUnused() && !s.IsClaimed()
+	if isGivenUp && !s.Image.IsPrimary() {
+		// The volume would remain released, so the agent or the next command would delete this PVC again.
+		return obstacle.Refuse("it is released, and %s only has its copy. Run this command for the cluster where it "+
+			"is primary, and then volume protect. If that cluster is down, first run volume failover --force with %s",
+			s.Cluster.Name, s.Owner.Arguments())
 	}
 	return nil
 }
@@ -153,9 +159,12 @@ func (b binder) reserve(ctx context.Context, s *volume.Side) error {
 	if s.IsClaimed() {
 		return nil
 	}
-	return volume.WritePV(ctx, b.Runner, s, map[string]string{
-		v1alpha1.UnusedAnnotation: "true", v1alpha1.DeclaredAnnotation: "true", v1alpha1.ReleasedAnnotation: "",
-	})
+	annotations := map[string]string{v1alpha1.UnusedAnnotation: "true", v1alpha1.ReleasedAnnotation: ""}
+	if s.IsHidden() {
+		// Something has deployed a PVC of this name, and may do so again.
+		annotations[v1alpha1.DeclaredAnnotation] = "true"
+	}
+	return volume.WritePV(ctx, b.Runner, s, annotations)
 }
 
 func (b binder) bind(ctx context.Context, s *volume.Side) error {

@@ -123,7 +123,7 @@ func (r rehearser) choose(_ context.Context, volumes []*rehearsedVolume) error {
 	}
 	for _, v := range volumes {
 		if v.Release = v.FindRelease(time.Now()); v.Release != nil {
-			r.Skip(v, "%s", v.DescribeRelease())
+			r.Skip(v, "%s. %s", v.DescribeRelease(), v.DescribeRebind())
 		}
 	}
 	if !slices.ContainsFunc(volumes, (*rehearsedVolume).IsActive) {

@@ -103,7 +103,7 @@ func (r resyncer) skipNonPrimaries(_ context.Context, tasks []*task) error {
 	isSplit := false
 	for _, t := range tasks {
 		if !t.From.Image.IsPrimary() {
-			r.Skip(t, "it is not primary in %s", kept)
+			r.Skip(t, "it is not primary in %s. To keep the version in %[1]s, promote it there first", kept)
 			isSplit = isSplit || t.CheckNotSplit() != nil
 		}
 	}

@@ -22,10 +22,10 @@ const firstReportTimeout = 5 * time.Minute
 
 // Facts are what a command or an agent has found out about one volume.
 type Facts struct {
-	// Namespace, Claim, Image, Primary and Release go into the Status unchanged.
-	Namespace, Claim, Image string
-	Primary                 []string
-	Release                 *pvc.Release
+	// These fields, up to Release, go into the Status unchanged.
+	Namespace, Claim, PersistentVolume, Image string
+	Primary                                   []string
+	Release                                   *pvc.Release
 	// IsUnprotected is true if nobody mirrors the image. Findings then says why.
 	IsUnprotected bool
 	// IsWaiting is true if an agent still has to start the first copy, or to create the standby objects.
@@ -79,8 +79,9 @@ type Options struct {
 // delete delay and the data pool, and only the primary's agent checks the annotations of the PVC.
 func Decide(f Facts, o Options, now time.Time) Status {
 	s := Status{
-		Namespace: f.Namespace, Claim: f.Claim, Image: f.Image, Primary: append([]string{}, f.Primary...),
-		Released: f.Release, Verification: f.Verification, Problems: []string{}, Warnings: slices.Clone(f.Warnings),
+		Namespace: f.Namespace, Claim: f.Claim, PersistentVolume: f.PersistentVolume, Image: f.Image,
+		Primary: append([]string{}, f.Primary...), Released: f.Release, Verification: f.Verification,
+		Problems: []string{}, Warnings: slices.Clone(f.Warnings),
 	}
 	if f.Interval != 0 {
 		s.Interval = f.Interval.String()

@@ -158,17 +158,18 @@ func (c *check) finish() Facts {
 	case c.Release == nil || c.CheckNotHidden() != nil:
 		// It isn't released, or only looks so because it is hidden, which checkObjects reports.
 	case c.HasSuccessor():
-		// Several volumes have this name, and the user must not take another one for the released one.
-		c.addWarning("its earlier volume, PersistentVolume %s, is released, because %s. A failover leaves that "+
-			"volume behind, and volume prune deletes it", c.Original().PV.Name, c.DescribeDeletion())
+		c.addWarning("%s, and another volume has taken its name, so a failover leaves it behind. %s. If you don't "+
+			"need it, volume prune deletes it", c.DescribeRelease(), c.DescribeRebind())
 	case c.Original().IsUnused():
-		c.addWarning("%s, before a pod was seen using it there. A new PVC would get an empty volume. To get the data "+
-			"back, run volume rebind for this PVC in %s", c.DescribeRelease(), c.Original().Cluster.Name)
+		c.addWarning("%s, before a pod was seen using it there. A new PVC would get an empty volume. %s",
+			c.DescribeRelease(), c.DescribeRebind())
 	default:
-		c.addWarning("%s. A failover leaves it behind, and volume prune deletes it", c.DescribeRelease())
+		c.addWarning("%s. A failover only moves it if you name it, answer yes when asked, or add --released=move. "+
+			"%s. If you don't need it, volume prune deletes it", c.DescribeRelease(), c.DescribeRebind())
 	}
 	facts := c.facts
 	facts.Namespace, facts.Claim = c.Key.Namespace, c.Key.Name
+	facts.PersistentVolume = c.VolumeName()
 	facts.Image = c.ImageSpec()
 	facts.Release = c.Release
 	facts.IsUnprotected = c.Protection != volume.Protected && c.Protection != volume.Undecided

@@ -33,6 +33,8 @@ type Status struct {
 	Namespace string `json:"namespace"`
 	Claim     string `json:"claim"`
 	State     State  `json:"state"`
+	// PersistentVolume tells apart volumes whose PVCs have the same name. Only volume status sets it.
+	PersistentVolume string `json:"persistentVolume,omitempty"`
 	// Image is POOL/NAME.
 	Image string `json:"image,omitempty"`
 	// Primary lists the clusters that answer and have a primary image.

@@ -35,6 +35,7 @@ func Find(ctx context.Context, r *Runner, from, to *Inventory) []*Volume {
 	})
 	found = append(found, findWithoutPVs(ctx, r, from, to)...)
 	markMissingCopies(found, from, to)
+	labelNamesakes(found)
 	slices.SortStableFunc(found, func(a, b *Volume) int { return strings.Compare(a.Label, b.Label) })
 	r.Volumes = found
 	return found
@@ -169,7 +170,7 @@ func findWithoutPVs(ctx context.Context, r *Runner, from, to *Inventory) []*Volu
 			switch pv, err := StoredPV(ctx, pool, i); {
 			case err != nil:
 				addWithoutClaim(spec, Undecided, err)
-			case pv != nil && r.Selects(pvc.FormerClaim(pv)):
+			case pv != nil && r.SelectsVolume(&pvc.Volume{PV: pv, Claim: pvc.FormerClaim(pv)}):
 				claim := pvc.FormerClaim(pv)
 				key := client.ObjectKeyFromObject(claim)
 				s := add(key, r.Label(key), Protected, nil).From
@@ -221,24 +222,6 @@ func StoredPV(ctx context.Context, s *Side, i rbd.MirroredImage) (*corev1.Persis
 		return nil, s.Cluster.Unreadable("read its metadata", err)
 	}
 	return decodePV(metadata[v1alpha1.VolumeMetadataKey], pool.Spec(i)), nil
-}
-
-// CheckNames returns a refusal for each PVC name on the command line that doesn't match a volume which the command
-// accepts.
-func CheckNames(r *Runner, found []*Volume, accepts func(*Volume) bool) error {
-	var errs []error
-	for _, name := range r.Names {
-		named := Filter(found, func(v *Volume) bool { return v.Key.Name == name })
-		switch {
-		case slices.ContainsFunc(named, accepts):
-		case len(named) > 0 && named[0].Reason != nil:
-			errs = append(errs, FailureOf(named[0], named[0].Reason))
-		default:
-			errs = append(errs, obstacle.Refuse(
-				"there is no PVC or protected volume %s in namespace %s: check the name and -n", name, r.Namespace))
-		}
-	}
-	return errors.Join(errs...)
 }
 
 // NothingSelectedError returns the refusal of a command that has nothing to work on, with the reason why it left out

@@ -69,7 +69,7 @@ func selected(selection pvc.Selection, all []*Volume) []*Volume {
 	var found []*Volume
 	for _, v := range all {
 		i := slices.IndexFunc(v.Sides(), func(s *Side) bool {
-			return selection.Selects(s.Claim) || selection.MaySelect(&s.Volume)
+			return selection.SelectsVolume(&s.Volume) || selection.MaySelect(&s.Volume)
 		})
 		if i >= 0 && v.isWanted() {
 			key := client.ObjectKeyFromObject(v.Sides()[i].Claim)

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 )
 
 // This file has everything that a command prints while it runs. Apart from routine progress, each line also becomes a
@@ -99,9 +100,15 @@ func (r *Runner) Conclude(item Item, format string, args ...any) {
 	r.Progress(v, "%s", v.Conclusion)
 }
 
-// Skip leaves a volume out of the remaining steps, and tells the user why.
+// Skip leaves a volume out of the remaining steps, and tells the user why. If the user has named the volume, it is
+// refused instead, so that the command fails. The text should therefore say how to go on. Skip looks at the other
+// volumes, so the Each function of a step must not call it.
 func (r *Runner) Skip(item Item, format string, args ...any) {
 	v := item.GetVolume()
+	if r.IsNamed(v) {
+		r.RecordError(FailureOf(v, obstacle.Refuse(format, args...)))
+		return
+	}
 	v.MarkSkipped(fmt.Sprintf(format, args...))
 	r.Print(v.Label + ": skipped: " + v.Conclusion)
 }

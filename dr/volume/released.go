@@ -13,9 +13,9 @@ import (
 // prunes them, but the application has usually moved on, and must not find the old data after a failover.
 
 const (
-	// StopWindow is how long before a planned failover the deletion of a PVC counts as a part of stopping the
-	// application.
-	StopWindow = time.Hour
+	// retirementDelay is how long a released volume keeps its standby PVC, in case its own PVC was deleted to stop the
+	// application for a planned failover. It has no effect on which volumes a failover moves.
+	retirementDelay = time.Hour
 	// retireTimeout is how long a command waits for Kubernetes to remove a standby PVC.
 	retireTimeout = 30 * time.Second
 )
@@ -68,23 +68,18 @@ func (v *Volume) HasSuccessor() bool {
 	return other != nil && s.PV != nil && other.Spec.VolumeName != "" && other.Spec.VolumeName != s.PV.Name
 }
 
-// IsSuperseded returns whether a released volume has lost its name to a volume that is in use, or that was released
-// later. Only one of them can get the PVC, so this one never moves.
+// IsSuperseded returns whether a released volume has lost its name to a volume that is in use. The selected volumes
+// must have their Release set.
 func IsSuperseded(r *Runner, v *Volume) bool {
-	return v.HasSuccessor() || slices.ContainsFunc(r.Volumes, func(other *Volume) bool {
-		isNamesake := other != v && other.Key == v.Key && other.Protection == Protected
-		if !isNamesake {
-			return false
-		}
-		return other.Release == nil || other.Release.Since.After(v.Release.Since)
-	})
+	isInUse := func(other *Volume) bool { return other.Release == nil }
+	return v.HasSuccessor() || slices.ContainsFunc(r.Namesakes(v), isInUse)
 }
 
 // NeedsRetiring returns whether the standby PVC of a released volume should be deleted now, without waiting for a
 // failover. That PVC is kept while the release could still be part of a planned failover, because deploying the
 // application in the standby cluster would otherwise recreate it with an empty volume.
 func (v *Volume) NeedsRetiring(release pvc.Release, now time.Time) bool {
-	isOld := !release.Since.IsZero() && now.Sub(release.Since) > StopWindow
+	isOld := !release.Since.IsZero() && now.Sub(release.Since) > retirementDelay
 	if v.HasSuccessor() {
 		return true
 	}
@@ -105,6 +100,11 @@ func (v *Volume) DescribeDeletion() string {
 // DescribeRelease returns a clause that says that the volume is released, and why.
 func (v *Volume) DescribeRelease() string { return "it is released, because " + v.DescribeDeletion() }
 
+// DescribeRebind returns a sentence, without a period, that says how a released volume gets its PVC back where it was.
+func (v *Volume) DescribeRebind() string {
+	return fmt.Sprintf("To give it its PVC back, run volume rebind %s %s", v.Original().Cluster.Name, v.Arguments())
+}
+
 // Retire deletes the standby PVCs of released volumes, and waits until they are gone. It leaves those that are still
 // wanted, unless another volume needs the name.
 func Retire(ctx context.Context, r *Runner, released []*Volume) error {
@@ -112,7 +112,8 @@ func Retire(ctx context.Context, r *Runner, released []*Volume) error {
 		if !v.Standby().HasPV() {
 			return false
 		}
-		return IsSuperseded(r, v) || !v.isStandbyWanted()
+		isNameNeeded := IsSuperseded(r, v) || slices.ContainsFunc(r.Namesakes(v), (*Volume).IsActive)
+		return isNameNeeded || !v.isStandbyWanted()
 	})
 	if err := ForEach(released, func(v *Volume) error { return retireStandby(ctx, r, v) }); err != nil || r.DryRun {
 		return err

@@ -34,6 +34,8 @@ type Result struct {
 	// Namespace and Claim identify the PVC. If the PVC is unknown, Claim names the image or the pool instead.
 	Namespace string `json:"namespace"`
 	Claim     string `json:"claim"`
+	// PersistentVolume tells apart volumes whose PVCs have the same name. It is empty for a PVC that isn't bound.
+	PersistentVolume string `json:"persistentVolume,omitempty"`
 	// Image is POOL/NAME. It is empty for a PVC that isn't an RBD volume.
 	Image string `json:"image,omitempty"`
 	// Step is the name of the last step that was begun for the volume.
@@ -96,8 +98,10 @@ type history struct {
 // Accept marks a volume as one that the command means to work on.
 func (h *history) Accept() { h.step, h.remaining = findStep, 1 }
 
+func (h *history) isAccepted() bool { return h.step != "" }
+
 // MarkSkipped leaves a volume out of the remaining steps, and sets the message of its result. Unlike Runner.Skip, it
-// doesn't print anything.
+// doesn't print anything, and is only for a volume that the user hasn't asked for by name.
 func (h *history) MarkSkipped(why string) {
 	h.isSkipped = true
 	h.Conclusion = why
@@ -112,7 +116,7 @@ func (h *history) outcome(isDryRun bool) Outcome {
 		return Refused
 	case len(h.errs) > 0:
 		return Failed
-	case h.isSkipped || h.step == "":
+	case h.isSkipped || !h.isAccepted():
 		return Skipped
 	case h.remaining > 0:
 		return Stopped
@@ -124,9 +128,10 @@ func (h *history) outcome(isDryRun bool) Outcome {
 
 func (v *Volume) result(isDryRun bool) Result {
 	result := Result{
-		Namespace: v.Key.Namespace, Claim: v.Key.Name, Image: v.ImageSpec(), Step: cmp.Or(v.step, findStep),
-		Outcome: v.outcome(isDryRun), DataTime: v.DataTime, Verification: v.Verification, Released: v.Release,
-		Message: v.Conclusion, Notes: slices.Clone(v.Notes),
+		Namespace: v.Key.Namespace, Claim: v.Key.Name, PersistentVolume: v.VolumeName(), Image: v.ImageSpec(),
+		Step: cmp.Or(v.step, findStep), Outcome: v.outcome(isDryRun), DataTime: v.DataTime,
+		Verification: v.Verification,
+		Released:     v.Release, Message: v.Conclusion, Notes: slices.Clone(v.Notes),
 	}
 	switch result.Outcome {
 	case Refused, Failed:

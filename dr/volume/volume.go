@@ -7,7 +7,7 @@
 // again. These are the files by subject:
 //
 //	Types                 volume.go, pair.go (both clusters), side.go (one cluster)
-//	Finding volumes       find.go, inventory.go, match.go
+//	Finding volumes       find.go, inventory.go, match.go, names.go
 //	Running a command     runner.go, steps.go, await.go
 //	Locking               lock.go, brief_lock.go
 //	Output and results    progress.go, summary.go, result.go

@@ -206,10 +206,15 @@ func (p *part) fireAlerts(ctx context.Context, pt rig.Point) {
 	require.Contains(pt, t.Run("kubectl rook-clusterset volume verify east west -n shop data-db-0"), "equal")
 
 	// A successor gets the name of the clone at once, so west's agent has to delete a standby PVC.
+	first := east.volumeOf("clone")
 	east.kubectl("delete pvc/clone")
 	t.Run("sed /dataSource/d clone.yaml | " + east.script("apply -f -"))
 	east.waitFor("pvc/clone", ".status.phase", "Bound")
 	shop{t, "west"}.waitFor("pvc/clone", ".spec.volumeName", strings.TrimPrefix(east.volumeOf("clone"), "pv/"))
+
+	pt.Notef("%s", t.RunPages("undo-deletion", rig.Edit{Pattern: "data", Text: first + " --yes"}))
+	require.Equal(pt, first, east.volumeOf("clone"))
+	shop{t, "west"}.waitFor("pvc/clone", ".spec.volumeName", strings.TrimPrefix(first, "pv/"))
 	east.kubectl("delete pvc/clone")
 }
 

@@ -84,7 +84,7 @@ func (g *gitOpsPart) adoptUnlisted(ctx context.Context, pt rig.Point) {
 	west.kubectl("delete pvc/data")
 	g.tool.sync(t, "west")
 	g.tool.waitForError(t, "west", "an empty volume in place of its mirrored copy")
-	pt.Notef("%s", t.Run("kubectl rook-clusterset volume failover east west -n unlisted --all"))
+	pt.Notef("%s", t.Run("kubectl rook-clusterset volume failover east west -n unlisted --all --released=move"))
 	west.declare(1)
 	g.commit(t, "Start the application in west")
 	require.Equal(pt, files, west.files())
@@ -185,7 +185,7 @@ func (g *gitOpsPart) retryRelease(ctx context.Context, pt rig.Point) {
 
 	t.Run(g.tool.script("east", "delete helmrelease/retries"))
 	east.waitUntilStopped()
-	t.Run("kubectl rook-clusterset volume failover east west -n retries --all")
+	t.Run("kubectl rook-clusterset volume failover east west -n retries --all --released=move")
 	// A change of the spec resets the count of retries.
 	release(g.West, "10m")
 	require.Equal(pt, files, west.files())

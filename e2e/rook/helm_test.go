@@ -93,7 +93,7 @@ func (p *part) moveRelease(ctx context.Context, pt rig.Point) {
 	t.Run("kubectl rook-clusterset volume protect east west -n shop --all")
 	files := inEast.write("in-east")
 	inEast.helm("uninstall shop")
-	t.Run("kubectl rook-clusterset volume failover east west -n shop --all")
+	t.Run("kubectl rook-clusterset volume failover east west -n shop --all --released=move")
 	inWest.install("64Mi")
 	require.Equal(pt, files, inWest.files("db-0", "/volumes"))
 
@@ -107,7 +107,7 @@ func (p *part) moveRelease(ctx context.Context, pt rig.Point) {
 
 	files = inWest.write("in-west")
 	inWest.helm("uninstall shop")
-	t.Run("kubectl rook-clusterset volume failover west east -n shop --all")
+	t.Run("kubectl rook-clusterset volume failover west east -n shop --all --released=move")
 	inEast.install("128Mi")
 	require.Equal(pt, files, inEast.files("db-0", "/volumes"))
 	inEast.requireUploadsSize(128)

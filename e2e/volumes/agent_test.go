@@ -383,7 +383,7 @@ func TestAgentThatIsKilledAtAnyWriteNeedsNoHelp(t *testing.T) {
 				w.east.label("a", "tier", "db")
 				w.east.annotate("a", v1alpha1.SnapshotIntervalAnnotation, "1h")
 				w.east.deleteClaim("b")
-				time.Sleep(stopWindow)
+				time.Sleep(retirementDelay)
 				settle()
 				w.west.requireRetired("b")
 

@@ -36,8 +36,8 @@ var (
 	errNoTerminal = errors.New("there is nobody to ask")
 )
 
-// stopWindow is how long before a planned failover the deletion of a PVC counts as a part of stopping the application.
-const stopWindow = time.Hour
+// retirementDelay is how long a released volume keeps its standby PVC.
+const retirementDelay = time.Hour
 
 func encode(value any) string {
 	text, _ := json.Marshal(value)

@@ -12,6 +12,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/failover"
 )
 
 var recordsRelease = flag.Bool("record-release", false, "store what this release writes in testdata/releases")
@@ -110,7 +112,7 @@ func TestFailoverOfWhatAnEarlierReleaseHasProtected(t *testing.T) {
 		name := strings.TrimSuffix(filepath.Base(file), ".yaml")
 		_, protector, _ := strings.Cut(name, "_")
 		for kind, failOver := range map[string]func(*world) string{
-			"planned": func(w *world) string { return w.command().must(toWest) },
+			"planned": func(w *world) string { return w.command().withReleased(failover.LeaveReleased).must(toWest) },
 			"forced":  func(w *world) string { w.disaster(); return w.command().must(forceWest) },
 			"forced, after west has lost the PV and the PVC": func(w *world) string {
 				w.disaster()

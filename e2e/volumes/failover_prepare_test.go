@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/failover"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 )
 
@@ -60,7 +61,7 @@ func TestFailoverOnlyReadsWhatHasChangedSinceItsPreparation(t *testing.T) {
 			}
 			return nil
 		}
-		c.must(toWest)
+		c.withReleased(failover.MoveReleased).must(toWest)
 		require.Regexp(t, `old data in \d+Ki that the original has zeroed`, beforeStop)
 		require.Len(t, c.questions, 1, "it doesn't ask again after the stop")
 		require.Equal(t, []string{"2", "20", "30"}, sets.List(readAfterStop))

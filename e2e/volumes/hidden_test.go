@@ -20,13 +20,16 @@ import (
 
 const rebindAdvice = "run volume rebind for this PVC in west"
 
-// rebindWest also plays Kubernetes, which marks a PVC as bound once it names a PersistentVolume.
-func rebindWest(c *command) error {
+func rebindEast(c *command) error { return rebindIn(c.east, c) }
+func rebindWest(c *command) error { return rebindIn(c.west, c) }
+
+// rebindIn also plays Kubernetes, which marks the PVC a as bound once it names a PersistentVolume.
+func rebindIn(s *site, c *command) error {
 	tool := c.afterWrite
 	bind := func() {
-		if claim := claimNamed("a"); c.west.has(claim) && claim.Spec.VolumeName != "" {
+		if claim := claimNamed("a"); s.has(claim) && claim.Spec.VolumeName != "" {
 			claim.Status.Phase = corev1.ClaimBound
-			require.NoError(c.t, c.west.admin.Status().Update(c.t.Context(), claim))
+			require.NoError(c.t, s.admin.Status().Update(c.t.Context(), claim))
 		}
 	}
 	c.afterWrite = func() {
@@ -36,7 +39,7 @@ func rebindWest(c *command) error {
 		bind()
 	}
 	bind()
-	return c.keep(rebind.Run(c.t.Context(), c.Options, c.west.cluster(c)))
+	return c.keep(rebind.Run(c.t.Context(), c.Options, s.cluster(c)))
 }
 
 // replaceClaim deletes the PVC a, and creates it again with the volume "second", as a deployment tool would.
@@ -130,7 +133,7 @@ func TestHiddenVolumeIsReportedUntilItIsBoundAgain(t *testing.T) {
 					inform()
 					c.hide(w, inform)
 					inform()
-					time.Sleep(2 * stopWindow)
+					time.Sleep(2 * retirementDelay)
 					inform()
 
 					report := w.statuses()
@@ -142,7 +145,7 @@ func TestHiddenVolumeIsReportedUntilItIsBoundAgain(t *testing.T) {
 					}
 					require.False(t, w.west.image("second").IsMirrored())
 					require.True(t, a == nil || a.ofWest.reportsHidden() && !a.ofEast.reportsHidden())
-					require.ErrorContains(t, toWest(w.command()), rebindAdvice)
+					require.ErrorContains(t, toWest(w.command("a")), rebindAdvice)
 					_ = runPrune(w.command())
 					require.True(t, w.east.image("a").Exists() && w.west.image("a").Exists())
 
@@ -183,7 +186,7 @@ func TestPVCThatBothClustersHaveProvisioned(t *testing.T) {
 
 				w.command().must(rebindWest)
 				inform()
-				require.NotContains(t, encode(w.statuses()), "rebind")
+				require.NotContains(t, encode(w.statuses()), "hides")
 				w.disaster()
 				w.command().must(forceWest)
 				w.west.requireUsable("a", want)
@@ -209,7 +212,7 @@ func TestPromotedVolumeThatLosesItsPVCIsNotOfferedForPruning(t *testing.T) {
 		want := w.withProtected("a").east.read("a")
 		w.command().must(toWest)
 		w.west.deleteClaim("a")
-		require.Contains(t, encode(w.statuses()), rebindAdvice)
+		require.Contains(t, encode(w.statuses()), "volume rebind west -n shop "+pvOf("a"))
 		require.NotContains(t, encode(w.statuses()), "prune")
 		w.command("a").must(rebindWest)
 		w.west.requireUsable("a", want)
@@ -310,7 +313,7 @@ func TestRebindChangesNothing(t *testing.T) {
 	}{
 		"without a yes":   {func(_ *world, c *command) { c.impatient() }, "declined"},
 		"in a dry run":    {func(_ *world, c *command) { c.DryRun = true }, ""},
-		"for a wrong PVC": {func(_ *world, c *command) { c.Names = []string{"b"} }, "no protected volume for PVC b"},
+		"for a wrong PVC": {func(_ *world, c *command) { c.Names = []string{"b"} }, "no PVC or protected volume b"},
 		"without a copy": {
 			func(w *world, _ *command) { w.model.edit(func() { delete(w.model.west.images, imageOf("a")) }) },
 			"no complete copy",
@@ -352,8 +355,7 @@ func TestSuccessorOfAPromotedVolumeIsProtected(t *testing.T) {
 				a.settle()
 				a.settle()
 				require.Equal(t, status.Protected, a.ofWest.status("a").State)
-				require.Contains(t, encode(w.statuses()),
-					"its earlier volume, PersistentVolume "+volumeNamed("a").Name)
+				require.Contains(t, encode(w.statuses()), "another volume has taken its name")
 				require.Equal(t, volumeNamed("second").Name, get(w.east, claimNamed("a")).Spec.VolumeName)
 			})
 		})
@@ -372,14 +374,14 @@ func TestAgentOnlyGuardsStandbyCopies(t *testing.T) {
 		"a failover":              {func(a *agents) { a.command().must(toWest) }, true, false},
 		"it is retired": {func(a *agents) {
 			a.east.deleteClaim("a")
-			time.Sleep(2 * stopWindow)
+			time.Sleep(2 * retirementDelay)
 		}, false, false},
 		"a tool has pruned both PVCs long ago": {func(a *agents) {
 			a.east.adoptWithTools("a")
 			a.settle()
 			a.east.deleteClaim("a")
 			a.west.deleteClaim("a")
-			time.Sleep(2 * stopWindow)
+			time.Sleep(2 * retirementDelay)
 		}, false, true},
 		"a failover leaves it behind": {func(a *agents) {
 			a.withVolumes("b")

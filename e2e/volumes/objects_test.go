@@ -267,7 +267,7 @@ func TestSizesFollowInBothDirections(t *testing.T) {
 				w.command().must(discardEast)
 				w.west.resize("a", "3Gi", "3Gi")
 				w.west.deleteClaim("a")
-				w.command().must(toEast)
+				w.command("a").must(toEast)
 				require.Equal(t, "3Gi of 3Gi", w.east.sizes("a"))
 			})
 		})

@@ -10,6 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/failover"
 )
 
 // toolMarks returns the labels and annotations with which Flux and Argo CD claim an object for a site.
@@ -104,7 +106,7 @@ func TestStandbyOfAPVCFromGitIsNotRetired(t *testing.T) {
 	for name, retire := range map[string]func(*world){
 		"by the agent":          func(w *world) { w.startAgents().settle() },
 		"by protect":            func(w *world) { w.command().must(runProtect) },
-		"by a planned failover": func(w *world) { w.command().must(toWest) },
+		"by a planned failover": func(w *world) { w.command().withReleased(failover.LeaveReleased).must(toWest) },
 		"by a forced failover":  func(w *world) { w.command().must(forceWest) },
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -115,7 +117,7 @@ func TestStandbyOfAPVCFromGitIsNotRetired(t *testing.T) {
 				w.east.deleteClaim("a")
 				w.east.deleteClaim("of-east")
 				w.east.deleteClaim("scaled-down")
-				time.Sleep(2 * stopWindow)
+				time.Sleep(2 * retirementDelay)
 				retire(w)
 				for _, name := range []string{"a", "of-east"} {
 					require.Equal(t, volumeNamed(name).Name, get(w.west, claimNamed(name)).Spec.VolumeName)

@@ -62,8 +62,9 @@ func TestRetiredDatabaseInstanceDoesNotComeBack(t *testing.T) {
 			"planned, after the database was deleted": func(w *world) string {
 				w.east.deleteClaim("pg-2")
 				w.east.deleteClaim("pg-3")
-				time.Sleep(10 * time.Minute)
-				return w.command().must(toWest)
+				c := w.command()
+				c.Ask = func(question string) (bool, error) { return !strings.HasPrefix(question, "pg-1:"), nil }
+				return c.must(toWest)
 			},
 		} {
 			t.Run(informer+", "+kind, func(t *testing.T) {
@@ -104,6 +105,7 @@ func TestFailoverOfAReleasedVolume(t *testing.T) {
 	answer := func(isYes bool) func(*command) {
 		return func(c *command) { c.Ask = func(string) (bool, error) { return isYes, nil } }
 	}
+	naming := func(names ...string) func(*command) { return func(c *command) { c.Names = names } }
 	choose := func(choice failover.ReleasedChoice) func(*command) {
 		return func(c *command) { c.choices.Released = choice }
 	}
@@ -114,25 +116,28 @@ func TestFailoverOfAReleasedVolume(t *testing.T) {
 		// want is "moves", "stays", or the text of an error.
 		want string
 	}{
-		"59 minutes ago":          {ago(59 * time.Minute), nil, toWest, "moves"},
-		"61 minutes ago":          {ago(61 * time.Minute), nil, toWest, "stays"},
+		"just now, with --yes":    {ago(time.Minute), nil, toWest, "--released=move or --released=leave"},
+		"long ago, with --yes":    {ago(48 * time.Hour), nil, toWest, "--released=move or --released=leave"},
+		"just now, but unwanted":  {ago(time.Minute), answer(false), toWest, "stays"},
+		"long ago, but wanted":    {ago(48 * time.Hour), answer(true), toWest, "moves"},
 		"just now, but left":      {ago(time.Minute), choose(failover.LeaveReleased), toWest, "stays"},
 		"long ago, but asked for": {ago(48 * time.Hour), choose(failover.MoveReleased), toWest, "moves"},
-		"long ago, and named": {
-			ago(48 * time.Hour), func(c *command) { c.Names = []string{"a", "old"} }, toWest, "--released=move",
+		"named by its PVC":        {ago(48 * time.Hour), naming("a", "old"), toWest, "moves"},
+		"named by its PV":         {ago(48 * time.Hour), naming(pvOf("old")), toWest, "moves"},
+		"named, but left": {
+			ago(time.Minute), func(c *command) { naming("a", "old")(c.withReleased(failover.LeaveReleased)) }, toWest,
+			"To move it, run the failover with -n shop " + pvOf("old"),
 		},
-		"long ago, and the user declines": {
-			ago(48 * time.Hour), func(c *command) { c.Confirm = func(string) error { return errDeclined } }, toWest,
-			"declined",
-		},
-		"at an unknown time, with --yes": {unknown, nil, toWest, "--released=leave"},
-		"at an unknown time, and wanted": {unknown, answer(true), toWest, "moves"},
-		"at an unknown time, unwanted":   {unknown, answer(false), toWest, "stays"},
-		"during a long preparation": {
+		"without its PV, with --yes": {unknown, nil, toWest, "--released=leave"},
+		"without its PV, and wanted": {unknown, answer(true), toWest, "moves"},
+		"without its PV, and named":  {unknown, naming(pvOf("old")), toWest, "moves"},
+		"without its PV, unwanted":   {unknown, answer(false), toWest, "stays"},
+		"while the application is stopped": {
 			func(*world) {},
-			func(c *command) { c.stopWhenAsked(func() { c.east.deleteClaim("old"); time.Sleep(2 * time.Hour) }) },
-			toWest, "moves",
+			func(c *command) { answer(false)(c); c.stopWhenAsked(func() { c.east.deleteClaim("old") }) },
+			toWest, "stays",
 		},
+		"forced, and named":          {ago(time.Minute), naming("a", "old"), forceWest, "moves"},
 		"forced, while east answers": {ago(time.Minute), nil, forceWest, "stays"},
 		"forced, and asked for": {
 			func(w *world) { w.east.deleteClaim("old"); w.command().must(runProtect); w.disaster() },
@@ -142,7 +147,7 @@ func TestFailoverOfAReleasedVolume(t *testing.T) {
 			func(w *world) {
 				w.east.deleteClaim("old")
 				w.command().must(runProtect)
-				killed := w.command()
+				killed := w.command().withReleased(failover.MoveReleased)
 				killed.failRequests("promote")
 				require.Error(w.t, toWest(killed))
 				w.disaster()
@@ -194,20 +199,6 @@ func TestStandbyPVCStaysWhileAPlannedFailoverMayFollow(t *testing.T) {
 	})
 }
 
-func TestOnlyTheLastVolumeOfANameComesBack(t *testing.T) {
-	withModel(t, func(t *testing.T, w *world) {
-		w.withProtected("a").east.deleteClaim("a")
-		w.east.provision("a", "successor")
-		w.command().must(runProtect)
-		w.east.deleteClaimOf("a", "successor")
-		w.command().must(runProtect)
-		w.disaster()
-		w.command().withReleased(failover.MoveReleased).must(forceWest)
-		require.Equal(t, volumeNamed("successor").Name, get(w.west, claimNamed("a")).Spec.VolumeName)
-		w.west.requireRetired("a")
-	})
-}
-
 func TestFailbackDoesNotBringBackAVolumeThatWasLeft(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		w.withProtected("a", "old").east.deleteClaim("old")
@@ -221,7 +212,7 @@ func TestFailoverOfOnlyReleasedVolumesIsNoSuccess(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		w.withProtected("a").east.deleteClaim("a")
 		time.Sleep(2 * time.Hour)
-		require.ErrorContains(t, toWest(w.command()), "--released=move")
+		require.ErrorContains(t, toWest(w.command().withReleased(failover.LeaveReleased)), "--released=move")
 		require.ErrorContains(t, forceWest(w.command()), "--released=move")
 	})
 }

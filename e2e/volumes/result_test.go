@@ -169,15 +169,18 @@ func TestJSONOfAForcedFailover(t *testing.T) {
 		require.Error(t, forceWest(c))
 
 		stdout, stderr, exitCode := printed("json", c.report)
-		values := strings.NewReplacer("TIME", taken, "IMAGE_A", imageOf("a"), "IMAGE_B", imageOf("b"))
+		values := strings.NewReplacer("TIME", taken, "IMAGE_A", imageOf("a"), "IMAGE_B", imageOf("b"),
+			"PV_A", volumeNamed("a").Name, "PV_B", volumeNamed("b").Name)
 		require.JSONEq(t, values.Replace(`{
   "apiVersion": "status.rook-clusterset.io/v1", "kind": "VolumeResultList",
   "items": [{
-    "namespace": "shop", "claim": "a", "image": "pool/IMAGE_A", "step": "schedule snapshots", "outcome": "succeeded",
+    "namespace": "shop", "claim": "a", "persistentVolume": "PV_A", "image": "pool/IMAGE_A",
+    "step": "schedule snapshots", "outcome": "succeeded",
     "dataTime": {"time": "TIME"}, "message": "primary in west",
     "notes": ["west has the data as of TIME", "the copy has never been verified"]
   }, {
-    "namespace": "shop", "claim": "b", "image": "pool/IMAGE_B", "step": "schedule snapshots", "outcome": "failed",
+    "namespace": "shop", "claim": "b", "persistentVolume": "PV_B", "image": "pool/IMAGE_B",
+    "step": "schedule snapshots", "outcome": "failed",
     "dataTime": {"time": "TIME"}, "message": "schedule a snapshot every 5m in west: input/output error",
     "notes": ["west has the data as of TIME", "the copy has never been verified", "primary in west"]
   }],

@@ -32,9 +32,8 @@ func failoverCommand() *cobra.Command {
 			"After a disaster, add --force, which only needs the second cluster. The command shows how old the " +
 			"newest complete copy of each volume is, and asks for confirmation. Everything written after that copy " +
 			"is lost. The first cluster isn't demoted, so keep the application from running there.\n" +
-			"A volume whose PVC has been deleted is released, and stays behind unless you add --released=move. A " +
-			"planned failover moves it anyway if the PVC was deleted in the last hour, because stopping an " +
-			"application can delete its PVCs.",
+			"A volume whose PVC has been deleted is released. It only moves if you name it, answer yes when a " +
+			"planned failover asks about it, or add --released=move. --yes doesn't answer that question.",
 		Example: "  " + output.Program + " volume failover east west -n shop --all\n" +
 			"  # Fail over all volumes while east is down.\n" +
 			"  " + output.Program + " volume failover east west -A --force",
@@ -59,7 +58,7 @@ func failoverCommand() *cobra.Command {
 			return volume.Report{}, err
 		}
 		choices.Released = failover.ReleasedChoice(released)
-		known := []failover.ReleasedChoice{failover.DecideByTime, failover.MoveReleased, failover.LeaveReleased}
+		known := []failover.ReleasedChoice{failover.NoChoice, failover.MoveReleased, failover.LeaveReleased}
 		switch {
 		case !slices.Contains(known, choices.Released):
 			return volume.Report{}, fmt.Errorf("--released is %q, but it must be move or leave", released)

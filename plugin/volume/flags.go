@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -77,7 +78,13 @@ func (o *volumeOptions) selectionIn(contexts, names []string) (s pvc.Selection, 
 		return s, fmt.Errorf("--request-timeout is %s, but it must be a positive duration, "+
 			"such as 2m", o.requestTimeout)
 	}
-	s.Names = names
+	for _, name := range names {
+		// This is how kubectl get -o name prints a PersistentVolume.
+		if volumeName, isVolume := strings.CutPrefix(name, "persistentvolume/"); isVolume {
+			name = pvc.VolumePrefix + volumeName
+		}
+		s.Names = append(s.Names, name)
+	}
 	selectsWholeCluster := o.allNamespaces && o.selector == ""
 	selectsAll := o.all || selectsWholeCluster
 	ways := slices.DeleteFunc([]bool{len(s.Names) > 0, o.selector != "", selectsAll},

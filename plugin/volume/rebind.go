@@ -16,21 +16,24 @@ func rebindCommand() *cobra.Command {
 	var o volumeOptions
 	cmd := &cobra.Command{
 		Use:   "rebind CONTEXT [PVC...]",
-		Short: "Bind a PVC to its mirrored volume again, after a new PVC has hidden that volume",
-		Long: "Give a protected volume its PVC back. If Flux, Argo CD or Helm deletes a standby PVC and creates it " +
-			"again, the new PVC can get an empty volume, which hides the copy from the application.\n" +
-			"After asking for confirmation, the command deletes that PVC, and replaces it with one that is bound to " +
-			"the mirrored volume. The other volume keeps its data, because its reclaim policy is set to Retain. If " +
-			"a pod uses it, the command waits until you have deleted that pod.\n" +
+		Short: "Give a released or hidden volume its PVC back",
+		Long: "Give a protected volume its PVC back. A volume is released if its PVC has been deleted, for example " +
+			"by mistake. It is hidden if Flux, Argo CD or Helm has deleted a standby PVC and created it again " +
+			"with an empty volume. If several volumes have had the same PVC, name the one that you want as pv/NAME.\n" +
+			"If another volume has the PVC now, the command asks for confirmation, deletes that PVC, and replaces it " +
+			"with one that is bound to the mirrored volume. The other volume keeps its data, because its reclaim " +
+			"policy is set to Retain. If a pod uses it, the command waits until you have deleted that pod.\n" +
 			"You don't have to suspend the tool. The command only needs one cluster, so it also works in a disaster, " +
 			"before or after the failover.",
-		Example: "  " + output.Program + " volume rebind west -n shop data",
+		Example: "  " + output.Program + " volume rebind west -n shop data\n" +
+			"  # Choose one of several volumes that have had the same PVC.\n" +
+			"  " + output.Program + " volume rebind east -n shop pv/pvc-0c7d5e1a-4b0e-4d56-9d4b-2f6a1c3e8b70",
 	}
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
 	o.addSelection(cmd)
 	selection := func(args []string) (pvc.Selection, error) {
 		if len(args) == 0 || args[0] == "" {
-			return pvc.Selection{}, errors.New("specify the context of the cluster in which the volume is hidden")
+			return pvc.Selection{}, errors.New("specify the context of the cluster that should get the PVC")
 		}
 		return o.selectionIn(args[:1], args[1:])
 	}

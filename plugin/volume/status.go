@@ -84,7 +84,7 @@ type statusList struct {
 // is shown with its own. The error has exit code 1 if a volume may not be protected, or if the list may be incomplete.
 func PrintStatus(w io.Writer, outputFlags *output.Flags, namespace string, report status.Report) error {
 	volumes := report.Volumes
-	table := output.NewTable(7, "PVC", "Primary", "Copy", "Age", "Interval", "State", "Verified", "Image")
+	table := output.NewTable(7, "PVC", "Primary", "Copy", "Age", "Interval", "State", "Verified", "PV", "Image")
 	failed := 0
 	for _, v := range volumes {
 		age := ""
@@ -102,7 +102,8 @@ func PrintStatus(w io.Writer, outputFlags *output.Flags, namespace string, repor
 			failed++
 		}
 		table.Rows = append(table.Rows, output.NewRow("v1 PersistentVolumeClaim", v.Namespace, v.Claim,
-			v.Claim, strings.Join(v.Primary, ","), v.CopyIn, age, v.Interval, string(v.State), verified, v.Image))
+			v.Claim, strings.Join(v.Primary, ","), v.CopyIn, age, v.Interval, string(v.State), verified,
+			v.PersistentVolume, v.Image))
 	}
 	list := statusList{
 		List: output.NewList("VolumeList", volumes), Rehearsals: report.Rehearsals, Unknown: report.Unknown,
@@ -114,10 +115,7 @@ func PrintStatus(w io.Writer, outputFlags *output.Flags, namespace string, repor
 	}
 	var warnings []advice.Warning
 	for _, v := range volumes {
-		name := v.Claim
-		if namespace == "" {
-			name = v.Namespace + "/" + name
-		}
+		name := labelOf(v, volumes, namespace)
 		for _, text := range slices.Concat(v.Problems, v.Unknown) {
 			if more {
 				output.PrintText(w, name+": ", text)
@@ -148,4 +146,20 @@ func PrintStatus(w io.Writer, outputFlags *output.Flags, namespace string, repor
 		return output.Unhealthy(errors.New("the list may be incomplete"))
 	}
 	return nil
+}
+
+// labelOf returns the name of a volume in messages. It includes the PersistentVolume if another of the volumes has had
+// the same PVC.
+func labelOf(v status.Status, volumes []status.Status, namespace string) string {
+	label := v.Claim
+	if namespace == "" {
+		label = v.Namespace + "/" + label
+	}
+	hasNamesake := slices.ContainsFunc(volumes, func(other status.Status) bool {
+		return other.Namespace == v.Namespace && other.Claim == v.Claim && other.PersistentVolume != v.PersistentVolume
+	})
+	if hasNamesake && v.PersistentVolume != "" {
+		return volume.LabelWithVolume(label, v.PersistentVolume)
+	}
+	return label
 }
