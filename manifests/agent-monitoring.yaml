@@ -915,7 +915,9 @@ spec:
       annotations:
         description: The copy of PVC {{ or $labels.exported_namespace $labels.namespace
           }}/{{ $labels.persistentvolumeclaim }} is more than three snapshot intervals
-          old, so a disaster would lose more data than planned.
+          old, so a disaster would lose more data than planned. Run "kubectl rook-clusterset
+          volume status" to see whether the cause is the snapshot scheduler in Ceph's
+          mgr, rbd-mirror, the link or a slow transfer.
         runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumecopytooold
         summary: The copy of a PVC is too old
       expr: |

@@ -26,6 +26,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbdmirror"
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -141,6 +142,8 @@ type round struct {
 	volumes     []*agentVolume
 	// mirrorRestarted is when an rbd-mirror of this cluster last started or was killed.
 	mirrorRestarted time.Time
+	// mirrorState is what the pods of that rbd-mirror show.
+	mirrorState rbdmirror.State
 }
 
 // agentVolume is a volume with the results of a round's phases.

@@ -10,6 +10,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbdmirror"
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -34,7 +35,7 @@ func (r *round) assess(v *agentVolume) assessment {
 	a := assessment{findings: v.listFindings()}
 	facts := status.Facts{
 		Namespace: v.Key.Namespace, Claim: v.Key.Name, Image: v.ImageSpec(), Release: v.release, IsBlock: v.IsBlock(),
-		IsUnprotected: v.unprotected != nil, Findings: slices.Clone(a.findings),
+		IsUnprotected: v.unprotected != nil, Deletion: v.deletionErr, Findings: slices.Clone(a.findings),
 	}
 	var due time.Time
 	switch original, copied := v.examinedSides(); {
@@ -42,9 +43,9 @@ func (r *round) assess(v *agentVolume) assessment {
 		a.isUnfinished = v.awaitsBinding || v.action == startFirstCopy
 	case copied.Image.DataTime(original.Image) == nil:
 		a.isUnfinished = true
-		v.addCopy(&facts, original, copied)
+		r.addCopy(&facts, v, original, copied)
 	default:
-		v.addCopy(&facts, original, copied)
+		r.addCopy(&facts, v, original, copied)
 		if record := v.pool.lastVerification(v, r.now); record != nil {
 			facts.Verification = &record.Verification
 		}
@@ -118,11 +119,12 @@ func (v *agentVolume) examinedSides() (original, copied *volume.Side) {
 }
 
 // addCopy adds the copy and its interval to the facts, and whether the other cluster could be read.
-func (v *agentVolume) addCopy(facts *status.Facts, original, copied *volume.Side) {
+func (r *round) addCopy(facts *status.Facts, v *agentVolume, original, copied *volume.Side) {
 	facts.Copies = []status.Copy{{
 		Cluster: copied.Cluster.Name, OriginalCluster: original.Cluster.Name, Image: copied.Image,
-		Original: original.Image, IsDisconnected: v.isDisconnected,
-		IsLastKnown: copied == v.To && v.pool.peerErr != nil,
+		Original: original.Image, Daemon: r.copierState(v), IsDisconnected: v.isDisconnected,
+		IsLastKnown:         copied == v.To && v.pool.peerErr != nil,
+		IsOriginalLastKnown: original == v.To && v.pool.peerErr != nil,
 	}}
 	if original.PV != nil {
 		facts.Interval = original.Interval()
@@ -153,6 +155,18 @@ func (v *agentVolume) checkStandbyConfirmed(now time.Time) error {
 	}
 	return obstacle.Refuse("its data is mirrored, but no volume agent runs in %s to create its standby PVC. Check "+
 		"that the agent there is installed for pool %s", peerName, v.From.PoolName)
+}
+
+// copierState returns whether the rbd-mirror that writes a volume's copy runs. The agent can't see the pods of the
+// other cluster, so it only knows that daemon's state while the agent there reports it.
+func (r *round) copierState(v *agentVolume) rbdmirror.State {
+	switch {
+	case v.role != PrimaryRole:
+		return r.mirrorState
+	case v.pool.isPeerAgentAlive(r.now):
+		return v.pool.peerRecords.Agent().MirrorState
+	}
+	return rbdmirror.Unknown
 }
 
 // copierRestarted returns when the rbd-mirror that writes a volume's copy last started or was killed.

@@ -53,6 +53,10 @@ func decide(o observation, now time.Time) decision {
 			return decision{action: reportOnly, role: NoRole, obstacle: o.readErr}
 		}
 		return decision{action: ignore}
+	case o.deletionErr != nil && s.Image.IsMirrored():
+		return decision{action: reportOnly, role: StandbyRole}
+	case o.deletionErr != nil:
+		return decision{action: reportOnly, role: NoRole}
 	case !s.Image.IsMirrored():
 		return decideUnmirrored(o)
 	case !o.isOurs():

@@ -45,6 +45,8 @@ type observation struct {
 	hidingErr          error
 	// outdatedErr refuses a primary image that a pod uses, although the other cluster has taken it over by force.
 	outdatedErr error
+	// deletionErr refuses a protected volume whose image is gone in this cluster, or whose primary image is gone.
+	deletionErr error
 	// isDisconnected is true if the primary's cluster no longer hears from the rbd-mirror that writes the copy.
 	isDisconnected bool
 }
@@ -172,6 +174,7 @@ func (r *round) readObjects(ctx context.Context) error {
 	if _, err := r.local.Namespace(ctx, r.Namespace); err != nil {
 		return err
 	}
+	r.mirrorState = r.pools[0].local.DaemonState(ctx)
 	var err error
 	r.mirrorRestarted, err = r.pools[0].local.RbdMirror().LastRestart(ctx)
 	return err
@@ -241,6 +244,9 @@ func (r *round) observeVolumes(ctx context.Context) {
 		// readObjects has listed the namespaces, so this can't fail.
 		o.namespace, _ = r.local.Namespace(ctx, v.Key.Namespace)
 		r.addImages(&o)
+		if o.mayHaveLostImage() {
+			o.deletionErr = o.checkNotDeleted(ctx)
+		}
 		switch isMirrored := v.From.Image.IsMirrored(); {
 		case isMirrored && o.isOurs():
 			o.outdatedErr = volume.CheckNoPodOnOutdatedData(ctx, v.Pair)
@@ -278,6 +284,39 @@ func (r *round) addImages(o *observation) {
 		// The peer's image was last seen before a failover, so its snapshots say nothing about the copy.
 		o.To.Image = rbd.Image{}
 	}
+}
+
+// mayHaveLostImage returns whether a protected volume lacks a mirrored image here, or its copy lacks the original.
+func (o observation) mayHaveLostImage() bool {
+	s := o.From
+	switch {
+	case o.pool == nil || o.readErr != nil || !s.IsMarked():
+		return false
+	case !s.Image.IsMirrored():
+		return s.HasClaim()
+	}
+	return !s.Image.IsPrimary() && o.peerReadErr == nil && !o.To.Image.Exists()
+}
+
+// checkNotDeleted reads the images, because the catalogs can't tell a deleted image from one that isn't mirrored. It
+// leaves the observation as it is.
+func (o observation) checkNotDeleted(ctx context.Context) error {
+	local, peer := *o.From, *o.To
+	if err := local.ReadImage(ctx); err != nil {
+		return err
+	}
+	read := []*volume.Side{&local}
+	if o.peerReadErr == nil && peer.ReadImage(ctx) == nil {
+		read = append(read, &peer)
+	}
+	if err := volume.CheckNotDeleted(ctx, read...); err != nil {
+		return err
+	}
+	if local.Image.Exists() {
+		return nil
+	}
+	// Only the copy is missing.
+	return local.CheckMirrored()
 }
 
 // isDisconnected returns whether the cluster with the primary image has lost the rbd-mirror of the other cluster. That

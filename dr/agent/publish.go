@@ -44,7 +44,9 @@ func (r *round) writeRecords(ctx context.Context, pool *poolState) error {
 		return err
 	}
 	// The heartbeat comes last, so that the peer doesn't take the records from before an outage for current ones.
-	heartbeat := volume.AgentRecord{Time: r.now.UTC(), MirrorRestarted: r.localMirrorRestarted(pool)}
+	heartbeat := volume.AgentRecord{
+		Time: r.now.UTC(), MirrorRestarted: r.localMirrorRestarted(pool), MirrorState: r.mirrorState,
+	}
 	err = volume.StoreRecords(ctx, pool.local, v1alpha1.RecordsObject, nil,
 		volume.Records{volume.AgentKey: pvc.Encode(heartbeat)})
 	if err != nil || pool.peerErr != nil {

@@ -15,6 +15,9 @@ import (
 
 // check refuses a volume that has no data to promote.
 func (f *forcedFailover) check(ctx context.Context, t *takeover) error {
+	if err := volume.CheckNotDeleted(ctx, t.Side); err != nil {
+		return err
+	}
 	if t.claimErr == nil {
 		t.claimErr = t.CheckClaimable(ctx)
 	}

@@ -206,7 +206,7 @@ func (f *plannedFailover) checkAfter(
 
 // check refuses a volume that a pod couldn't use after the failover. receivers are all volumes that move.
 func (f *plannedFailover) check(ctx context.Context, m *move, receivers []*pvc.Volume) error {
-	if err := errors.Join(m.From.CheckMirrored(), m.To.CheckMirrored(), m.CheckNotSplit()); err != nil {
+	if err := errors.Join(m.CheckBothMirrored(ctx), m.CheckNotSplit()); err != nil {
 		return err
 	}
 	if f.choices.SkipComparison && !m.To.Image.IsPrimary() {

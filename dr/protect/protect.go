@@ -43,7 +43,8 @@ import (
 //	schedule snapshots    Ceph keeps the copy up to date.
 //	wait for the copy     The second cluster has a complete copy.
 //	write the objects     The second cluster has the CSI driver's record, the PV and the PVC. They come last, so that
-//	                      a PVC there always has a complete copy behind it.
+//	                      a PVC there always has a complete copy behind it. A volume whose schedule has missed a
+//	                      snapshot only fails after this step, because a failover needs the objects all the same.
 
 // Options are the user's choices for Run. All of them are optional.
 type Options struct {
@@ -114,6 +115,8 @@ type task struct {
 	needsFlatten bool
 	// interval is the time between two snapshots that the volume gets.
 	interval rbd.Interval
+	// scheduleErr refuses a volume whose schedule had missed a snapshot when the command began.
+	scheduleErr error
 }
 
 // findTasks returns the selected volumes of the first cluster that are in mirrored pools.
@@ -200,6 +203,11 @@ func (p protector) retireReleased(ctx context.Context, tasks []*task) error {
 
 // check refuses a volume that Ceph wouldn't mirror or whose copy a pod couldn't use.
 func (p protector) check(ctx context.Context, t *task) error {
+	if t.Protection == volume.Protected {
+		if err := volume.CheckNotDeleted(ctx, t.Sides()...); err != nil {
+			return err
+		}
+	}
 	if err := t.From.CheckNotHidden(); err != nil {
 		return err
 	}
@@ -354,12 +362,26 @@ func (p protector) markPV(ctx context.Context, t *task) error {
 // startMirroring takes the snapshot for which checkCopy waits. Enabling mirroring takes the first one.
 func (p protector) startMirroring(ctx context.Context, t *task) error {
 	if t.From.Image.IsMirrored() {
-		return volume.TakeSnapshot(ctx, p.Runner, t.From)
+		return p.snapshotIfOnSchedule(ctx, t)
 	}
 	if err := volume.ChangeMirroring(ctx, p.Runner, t.From, "enable mirroring", "enable"); err != nil {
 		return err
 	}
 	return t.From.ReadImage(ctx)
+}
+
+// snapshotIfOnSchedule takes a snapshot, unless the schedule has missed one. A snapshot of the command would then hide
+// the fault from volume status and from the alerts for three intervals, without repairing it.
+func (p protector) snapshotIfOnSchedule(ctx context.Context, t *task) error {
+	current, err := t.From.Schedule(ctx)
+	if err != nil {
+		return err
+	}
+	t.scheduleErr = volume.CheckScheduleKept(t.From.Cluster.Name, t.From.Image, current.Interval(), time.Now())
+	if isOnSchedule := t.scheduleErr == nil; isOnSchedule {
+		return volume.TakeSnapshot(ctx, p.Runner, t.From)
+	}
+	return nil
 }
 
 // passOnInterval updates the interval in the second cluster right away. A disaster can come before the snapshot has
@@ -404,6 +426,9 @@ func (p protector) writePeerObjects(ctx context.Context, t *task) error {
 	}
 	for _, warning := range t.To.DeploymentWarnings(&t.From.Volume) {
 		p.WarnOf(t, "%s", warning)
+	}
+	if t.scheduleErr != nil {
+		return t.scheduleErr
 	}
 	p.Conclude(t, "protected: %s has a complete copy, and gets a new one every %s", t.To.Cluster.Name, t.interval)
 	return nil

@@ -282,6 +282,9 @@ MIRROR_STATES = {rbd.RBD_MIRROR_IMAGE_ENABLED: "enabled", rbd.RBD_MIRROR_IMAGE_D
 SNAPSHOT_STATES = ["primary", "demoted", "non-primary", "demoted"]
 REPORT_STATES = ["unknown", "error", "syncing", "starting_replay", "replaying", "stopping_replay", "stopped"]
 
+# The other entries of the trash are images that librbd is removing or migrating.
+RESTORABLE_SOURCES = ("USER", "MIRRORING")
+
 
 def describe(pool, name):
     """Returns the fields of the Go type Image, or an empty result if the image doesn't exist."""
@@ -398,6 +401,14 @@ def images(pool):
                 found.append({"namespace": namespace, "name": names[image_id], "globalID": info["global_id"],
                               "isPrimary": bool(info["primary"])})
     return found
+
+
+def deletions(pool, name):
+    """Returns the entries of the trash that had this name. It doesn't open any image."""
+    return [{"id": entry["id"], "isCopy": entry["source"] == "MIRRORING",
+             "moved": entry["deletion_time"].strftime("%Y-%m-%dT%H:%M:%SZ"),
+             "expires": entry["deferment_end_time"].strftime("%Y-%m-%dT%H:%M:%SZ")}
+            for entry in rbd.RBD().trash_list(pool) if entry["name"] == name and entry["source"] in RESTORABLE_SOURCES]
 
 
 def image_versions(pool):
@@ -1059,7 +1070,7 @@ def reveal(pool, name, alias):
 OPERATIONS = {function.__name__: function for function in (
     command, versions, mons, pool_id, data_pool_for,
     omap, whole_omap, set_omap, remove_object,
-    describe, report, descendants, clients, images, image_versions, replaying, transfers,
+    describe, report, descendants, clients, images, deletions, image_versions, replaying, transfers,
     metadata, set_metadata,
     mirror, schedule, delete_delay,
     pool_space, free_space, space,

@@ -14,8 +14,12 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// app is the value of rook.AppLabel on the pods of rbd-mirror (Rook 1.20).
-const app = "rook-ceph-rbd-mirror"
+// app is the value of rook.AppLabel on the pods of rbd-mirror, and container is the name of the daemon's container in
+// them (Rook 1.20).
+const (
+	app       = "rook-ceph-rbd-mirror"
+	container = "rbd-mirror"
+)
 
 // Daemon is the rbd-mirror of one Ceph cluster. It can have any number of pods.
 type Daemon struct {
@@ -51,8 +55,8 @@ func (d Daemon) LastRestart(ctx context.Context) (time.Time, error) {
 		if pod.DeletionTimestamp != nil {
 			times = append(times, pod.DeletionTimestamp.UTC())
 		}
-		for _, container := range pod.Status.ContainerStatuses {
-			if running := container.State.Running; running != nil {
+		for _, status := range pod.Status.ContainerStatuses {
+			if running := status.State.Running; running != nil {
 				times = append(times, running.StartedAt.UTC())
 			}
 		}

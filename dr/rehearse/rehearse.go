@@ -134,7 +134,7 @@ func (r rehearser) choose(_ context.Context, volumes []*rehearsedVolume) error {
 
 // check refuses a volume that can't be cloned or whose PVC can't be created, and builds its objects.
 func (r rehearser) check(ctx context.Context, v *rehearsedVolume) error {
-	if err := errors.Join(v.From.CheckMirrored(), v.To.CheckMirrored(), v.CheckNotSplit()); err != nil {
+	if err := errors.Join(v.CheckBothMirrored(ctx), v.CheckNotSplit()); err != nil {
 		return err
 	}
 	err := errors.Join(v.From.CheckSource(), checkCanClone(ctx, v.To), volume.CheckUsable(ctx, v.To, v.From))

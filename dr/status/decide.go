@@ -10,6 +10,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbdmirror"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -30,6 +31,8 @@ type Facts struct {
 	IsUnprotected bool
 	// IsWaiting is true if an agent still has to start the first copy, or to create the standby objects.
 	IsWaiting bool
+	// Deletion is the result of volume.CheckNotDeleted. It comes before all other problems.
+	Deletion error
 
 	// Copies has the copy, or both images if neither is primary. It is empty if no copy was examined.
 	Copies []Copy
@@ -54,12 +57,16 @@ type Copy struct {
 	Cluster, OriginalCluster string
 	// Image is zero if the copy doesn't exist yet, and Original is zero if it couldn't be read.
 	Image, Original rbd.Image
+	// Daemon is what the pods of the rbd-mirror in Cluster show.
+	Daemon rbdmirror.State
 	// IsDisconnected is true if the original's cluster no longer hears from the copy's rbd-mirror. That daemon keeps
 	// reporting up+replaying in its own cluster, but its report in the other one goes down within a minute.
 	IsDisconnected bool
 	// IsLastKnown is true if the cluster doesn't answer now. The copy then has at least the data that Image shows, but
 	// its present state is unknown.
 	IsLastKnown bool
+	// IsOriginalLastKnown is true if the other cluster doesn't answer now, so Original can lack its newest snapshots.
+	IsOriginalLastKnown bool
 }
 
 // Options are the intended differences between the callers of Decide. The zero value is that of volume status.
@@ -86,6 +93,7 @@ func Decide(f Facts, o Options, now time.Time) Status {
 	if f.Interval != 0 {
 		s.Interval = f.Interval.String()
 	}
+	s.add(f.Deletion)
 	for _, err := range f.Findings {
 		s.add(err)
 	}
@@ -101,7 +109,9 @@ func Decide(f Facts, o Options, now time.Time) Status {
 		isAgeCurrent = isAgeCurrent && !c.IsLastKnown
 	}
 	if s.Copy != nil && isAgeCurrent {
-		s.checkAge(now, f.ExpectedInterval, o)
+		if isTooOld := s.checkAge(now, f.ExpectedInterval, o); isTooOld {
+			s.add(explainAge(f, now))
+		}
 	}
 	s.checkVerification(f.IsBlock)
 
@@ -125,13 +135,26 @@ func Decide(f Facts, o Options, now time.Time) Status {
 // isStarting returns whether rbd-mirror doesn't replay the copy yet, but nothing shows that it has stopped or failed.
 func (c Copy) isStarting(now time.Time) bool {
 	report := c.Image.Report
-	hasData := c.Image.DataTime(c.Original) != nil
-	if report.IsMissing() {
-		isNew := now.Sub(rbd.ParseTime(c.Image.Created)) < firstReportTimeout
-		return !hasData || isNew
+	isNew := c.isNew(now)
+	// The original's cluster may not have heard of a new copy yet.
+	c.IsDisconnected = c.IsDisconnected && !isNew
+	if c.describeStop() != "" {
+		return false
 	}
-	isReplaying := hasData && report.State == rbd.Replaying
-	return !isReplaying && !report.IsDown() && !report.IsError()
+	if report.IsMissing() {
+		return isNew
+	}
+	isReplaying := c.Image.DataTime(c.Original) != nil && report.State == rbd.Replaying
+	return !isReplaying && !report.IsError()
+}
+
+// isNew returns whether rbd-mirror can still be about to create the copy, or to write its first report.
+func (c Copy) isNew(now time.Time) bool {
+	began := c.Image.Created
+	if began == "" && len(c.Original.Snapshots) > 0 {
+		began = c.Original.Snapshots[0].Timestamp
+	}
+	return began == "" || now.Sub(rbd.ParseTime(began)) < firstReportTimeout
 }
 
 // noteData sets the time of the copy's data. If neither image is primary, the newer one is the original.
@@ -152,12 +175,9 @@ func (s *Status) noteData(c Copy) {
 
 // checkMirroring reports a copy that rbd-mirror doesn't replay, or that has no complete data.
 func (s *Status) checkMirroring(c Copy) {
-	if c.IsDisconnected {
-		s.addProblem("no data arrives, because rbd-mirror of %s has lost its connection to %s: run connect, "+
-			"which tests the link. If the link works, rbd-mirror is still waiting for an old connection, so "+
-			"delete its pod in %[1]s and then run volume verify", c.Cluster, c.OriginalCluster)
-	}
-	switch report := c.Image.Report; {
+	switch report, stop := c.Image.Report, c.describeStop(); {
+	case stop != "":
+		s.addProblem("%s", stop)
 	case report.IsMissing():
 		s.addProblem("rbd-mirror in %s hasn't reported on the copy. For a new copy, that takes about 30 seconds. "+
 			"Otherwise, check that rbd-mirror is running and can reach the other cluster", c.Cluster)
@@ -169,19 +189,22 @@ func (s *Status) checkMirroring(c Copy) {
 	}
 }
 
-// checkAge sets the age of the copy, and reports a copy that is too old.
-func (s *Status) checkAge(now time.Time, every rbd.Interval, o Options) {
+// checkAge sets the age of the copy. It reports a copy that is too old, and returns whether it has.
+func (s *Status) checkAge(now time.Time, every rbd.Interval, o Options) (isTooOld bool) {
 	age := max(0, now.Sub(s.Copy.Time))
 	s.AgeSeconds = new(int64(age.Seconds()))
 	switch {
 	case o.MaxAge > 0 && age > o.MaxAge:
 		s.addProblem("the copy has the data as of %s, which is older than --max-age (%s)", s.Copy, o.MaxAge)
+		return true
 	case o.MaxAge == 0 && age > staleIntervals*every.Duration():
 		s.addProblem("the copy is %s old, although a new one should arrive every %s",
 			duration.HumanDuration(age), every)
+		return true
 	case s.Copy.IsUpperBound && !o.AcceptsEstimatedAge:
 		s.add(fmt.Errorf("the age of the copy is unknown, because its data is dated %s", s.Copy))
 	}
+	return false
 }
 
 // checkVerification reports the damage that the last comparison has found.

@@ -179,8 +179,12 @@ func (c *check) finish() Facts {
 
 func (c *check) readSides(ctx context.Context) {
 	c.add(volume.PlanMissingObjects(ctx, c.Pair, ""))
-	isFromRead, isToRead := c.readSide(ctx, c.From), c.readSide(ctx, c.To)
-	c.areBothRead = isFromRead && isToRead
+	read := volume.Filter(c.Sides(), func(s *volume.Side) bool { return c.readSide(ctx, s) })
+	if c.facts.Deletion = volume.CheckNotDeleted(ctx, read...); c.facts.Deletion != nil {
+		return
+	}
+	mirrored := volume.Filter(read, func(s *volume.Side) bool { return c.passes(s.CheckMirrored()) })
+	c.areBothRead = len(mirrored) == len(c.Sides())
 	isCopyAhead := func() bool { return hasEstimatedTime(c.Pair) || hasEstimatedTime(c.Reversed()) }
 	if c.areBothRead && isCopyAhead() {
 		// A copy can have arrived between the two reads.
@@ -237,7 +241,7 @@ func (c *check) checkObjectsOf(s *volume.Side) {
 	}
 }
 
-// readSide reads the image in one cluster. It returns whether it has found a mirrored image.
+// readSide reads the image in one cluster. It returns whether Ceph has answered.
 func (c *check) readSide(ctx context.Context, s *volume.Side) bool {
 	if !c.passes(s.Cluster.Err) || s.PV == nil {
 		return false
@@ -250,7 +254,7 @@ func (c *check) readSide(ctx context.Context, s *volume.Side) bool {
 		return false
 	}
 	c.add(s.CheckWritable())
-	return c.passes(s.CheckMirrored())
+	return true
 }
 
 // compareImages checks that one image is the primary and the other is its copy.
@@ -310,10 +314,17 @@ func (c *check) checkPrimary(ctx context.Context, p volume.Pair) rbd.Interval {
 
 func (c *check) checkCopies(ctx context.Context) {
 	for _, direction := range []volume.Pair{c.Pair, c.Reversed()} {
-		if s := direction.To; s.Image.IsMirrored() && !s.Image.IsPrimary() {
+		s := direction.To
+		awaitsFirstCopy := direction.From.Image.IsPrimary() && s.PV != nil && !s.Image.Exists()
+		if s.Image.IsMirrored() && !s.Image.IsPrimary() {
 			c.checkCopy(ctx, direction)
 			// This is the shorter of the applied interval and the promised one.
 			c.facts.ExpectedInterval = s.Interval(c.facts.ExpectedInterval)
+		} else if awaitsFirstCopy {
+			// There is no copy for Decide to examine, but this can be why.
+			if outage := s.DaemonState(ctx).DescribeOutage(s.Cluster.Name); outage != "" {
+				c.addProblem("%s", outage)
+			}
 		}
 	}
 }
@@ -342,7 +353,7 @@ func (c *check) checkCopy(ctx context.Context, p volume.Pair) {
 	}
 	c.facts.Copies = append(c.facts.Copies, Copy{
 		Cluster: s.Cluster.Name, OriginalCluster: p.From.Cluster.Name, Image: s.Image, Original: p.From.Image,
-		IsDisconnected: c.isDisconnected(ctx, p),
+		Daemon: s.DaemonState(ctx), IsDisconnected: c.isDisconnected(ctx, p),
 	})
 }
 

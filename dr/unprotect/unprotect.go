@@ -99,6 +99,9 @@ func (r Remover) Check(ctx context.Context, v *volume.Volume) error {
 	case rbd.Absent, rbd.Unlinked, rbd.FirstCopy, rbd.CompleteCopy, rbd.HalfCopied, rbd.Demoted, rbd.Orphaned,
 		rbd.Hidden, rbd.Restoring, rbd.Promoting:
 	}
+	if err := volume.CheckNotDeleted(ctx, kept, removed); err != nil {
+		return err
+	}
 	return obstacle.Refuse("it is primary in neither cluster, so nothing is removed: finish with volume failover")
 }
 

@@ -68,7 +68,7 @@ func findOriginal(ctx context.Context, t *Task) error {
 	if err := t.Inspect(ctx); err != nil {
 		return err
 	}
-	if err := errors.Join(t.From.CheckMirrored(), t.To.CheckMirrored(), t.CheckNotSplit()); err != nil {
+	if err := errors.Join(t.CheckBothMirrored(ctx), t.CheckNotSplit()); err != nil {
 		return err
 	}
 	if t.To.Image.IsPrimary() {

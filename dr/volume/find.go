@@ -84,6 +84,8 @@ func classifyUnmarked(ctx context.Context, s *Side, unsupported error) (Protecti
 	switch i, err := s.DescribeImage(ctx, s.PoolName, s.ImageName); {
 	case err != nil:
 		return Undecided, err
+	case !i.Exists():
+		return Unprotected, s.noImageError()
 	case !i.IsMirrored():
 		return Unprotected, s.notMirroredError()
 	}

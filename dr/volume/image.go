@@ -107,8 +107,7 @@ func Open(ctx context.Context, r *Runner, s *Side) error {
 func (s *Side) CheckMirrored() error {
 	switch s.Image.Phase() {
 	case rbd.Absent:
-		return obstacle.Refuse("%s has no image %s. If it was deleted recently, it may still be in the trash (%s)",
-			s.Cluster.Name, s.Spec(), TrashPage)
+		return s.noImageError()
 	case rbd.Unlinked:
 		return obstacle.Refuse("its image in %s is a read-only copy that isn't linked to a primary. If it was "+
 			"restored from the trash, make a writable copy of it (%s)", s.Cluster.Name, TrashPage)
@@ -120,6 +119,11 @@ func (s *Side) CheckMirrored() error {
 	default:
 		return nil
 	}
+}
+
+func (s *Side) noImageError() error {
+	return obstacle.Refuse("%s has no image %s. If it was deleted recently, it may still be in the trash (%s)",
+		s.Cluster.Name, s.Spec(), TrashPage)
 }
 
 func (s *Side) notMirroredError() error {

@@ -108,12 +108,22 @@ func (p Pair) CheckSameData() error {
 	// rbd-mirror creates an image before it links it to its primary.
 	isBeingCreated := to.Mirroring.GlobalID == "" && to.HasReadOnlyFlag()
 	isCopy := to.Mirroring.GlobalID != "" && to.Mirroring.GlobalID == from.Mirroring.GlobalID
-	isOtherImage := to.Exists() && !isBeingCreated && !isCopy
+	// If one image of a protected volume is gone, the other has the only data. CheckBothMirrored reports that.
+	isLastImage := !from.Exists() && to.IsMirrored() && (p.From.IsMarked() || p.To.IsMarked())
+	isOtherImage := to.Exists() && !isBeingCreated && !isCopy && !isLastImage
 	if p.From.Spec() != p.To.Spec() || isOtherImage {
 		return obstacle.Refuse("%s has other data under this name, in image %s: rename or remove it there",
 			p.To.Cluster.Name, p.To.Spec())
 	}
 	return nil
+}
+
+// CheckBothMirrored refuses a volume unless both of its images, as they were last read, are mirrored by snapshots.
+func (p Pair) CheckBothMirrored(ctx context.Context) error {
+	if err := CheckNotDeleted(ctx, p.Sides()...); err != nil {
+		return err
+	}
+	return errors.Join(p.From.CheckMirrored(), p.To.CheckMirrored())
 }
 
 // CheckNotSplit refuses a volume that has been changed in both clusters.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbdmirror"
 )
 
 // The clusters tell each other about their volumes through records in the omaps of two RADOS objects, RecordsObject and
@@ -37,6 +38,8 @@ type AgentRecord struct {
 	Time time.Time `json:"time"`
 	// MirrorRestarted is when an rbd-mirror of that cluster last started or was killed.
 	MirrorRestarted time.Time `json:"mirrorRestarted,omitzero"`
+	// MirrorState is what the pods of that rbd-mirror show, which the other agent can't see for itself.
+	MirrorState rbdmirror.State `json:"mirrorState,omitempty"`
 }
 
 // ImageRecord is what a cluster knows about one of its mirrored images.

@@ -3,13 +3,31 @@ package volume
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 )
 
 // DefaultInterval is the time in minutes between two snapshots of an image that no schedule covers.
 const DefaultInterval rbd.Interval = 5
+
+// scheduleTolerance is how late a scheduled snapshot may be. The mgr only looks for new primary images once a minute,
+// and takes a limited number of snapshots at a time.
+const scheduleTolerance = 2 * time.Minute
+
+// CheckScheduleKept refuses a primary image in the named cluster if its schedule has missed a snapshot. The mgr keeps
+// listing a schedule after it has stopped following it. every is the schedule's interval, or zero if there is none.
+func CheckScheduleKept(cluster string, i rbd.Image, every rbd.Interval, now time.Time) error {
+	taken := rbd.ParseTime(i.Newest().Timestamp)
+	if every == 0 || !i.IsPrimary() || now.Sub(taken) <= every.Duration()+scheduleTolerance {
+		return nil
+	}
+	return obstacle.Refuse("%s hasn't taken a snapshot of it since %s, although it should take one every %s. The "+
+		"scheduler in Ceph's mgr takes these snapshots. Unless the schedule has only just changed, restart the mgr "+
+		`with "ceph mgr fail" in the toolbox of %[1]s`, cluster, taken.Format(time.RFC3339), every)
+}
 
 // IntervalAnnotation returns the annotation that records a snapshot interval on a PersistentVolume.
 func IntervalAnnotation(i rbd.Interval) map[string]string {

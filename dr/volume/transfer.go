@@ -42,12 +42,21 @@ func (p Pair) DaemonPendingError(format string, args ...any) error {
 	return obstacle.PendingError{Err: transferError{fmt.Errorf(format, args...), p}}
 }
 
-// TransferPendingError is like DaemonPendingError, but adds what Ceph reports about the image in both clusters. what
-// follows the name of the receiving cluster, such as "hasn't received the snapshot yet".
+// TransferPendingError is like DaemonPendingError, but adds the part that has stopped, or else what Ceph reports about
+// the image in both clusters. what follows the name of the receiving cluster, such as "hasn't received the snapshot
+// yet".
 //
 // The receiving daemon normally writes its report into both clusters. If it can't create the copy, the report only
 // reaches the sending cluster.
 func (p Pair) TransferPendingError(ctx context.Context, what string) error {
+	receiver := Receiver{
+		Cluster: p.To.Cluster.Name, OriginalCluster: p.From.Cluster.Name, Daemon: p.To.DaemonState(ctx),
+		Report: p.To.Image.Report,
+	}
+	if outage := receiver.Daemon.DescribeOutage(receiver.Cluster); outage != "" {
+		// What a daemon reported before it stopped would only mislead.
+		return obstacle.Pending("%s %s. %s", p.To.Cluster.Name, what, outage)
+	}
 	text := fmt.Sprintf("%s %s. Its rbd-mirror reports %s", p.To.Cluster.Name, what, p.To.Image.Report)
 	if p.To.Image.Report.State == "" {
 		text = fmt.Sprintf("%s %s. Its rbd-mirror hasn't reported a status", p.To.Cluster.Name, what)
@@ -56,10 +65,15 @@ func (p Pair) TransferPendingError(ctx context.Context, what string) error {
 	if err != nil {
 		return p.DaemonPendingError("%s. The status in %s couldn't be read: %w", text, p.From.Cluster.Name, err)
 	}
+	heard, isHeard := p.PeerReport(ctx, sent)
+	receiver.IsDisconnected = heard.IsDown() && !heard.IsMissing()
+	if stop := receiver.DescribeStop(); stop != "" {
+		return p.DaemonPendingError("%s %s. %s", p.To.Cluster.Name, what, stop)
+	}
 	if sent.IsError() {
 		text += fmt.Sprintf(". In %s, rbd-mirror reports %s", p.From.Cluster.Name, sent)
 	}
-	if heard, exists := p.PeerReport(ctx, sent); exists && heard.String() != p.To.Image.Report.String() {
+	if isHeard && heard.String() != p.To.Image.Report.String() {
 		text += fmt.Sprintf(". The last status that %s received from %s is %s", p.From.Cluster.Name,
 			p.To.Cluster.Name, heard)
 	}
@@ -90,14 +104,17 @@ func explainLateTransfers(ctx context.Context, reasons []error) error {
 		for _, s := range late.pair.Sides() {
 			if pool := [3]string{s.Cluster.Name, s.RookNamespace, s.PoolName}; !asked.Has(pool) {
 				asked.Insert(pool)
-				errs = append(errs, checkDaemons(ctx, s))
+				errs = append(errs, checkDaemons(ctx, s, s == late.pair.To))
 			}
 		}
 	}
 	return errors.Join(errs...)
 }
 
-func checkDaemons(ctx context.Context, s *Side) error {
+func checkDaemons(ctx context.Context, s *Side, isReceiving bool) error {
+	if outage := s.DaemonState(ctx).DescribeOutage(s.Cluster.Name); isReceiving && outage != "" {
+		return obstacle.Refuse("%s", outage)
+	}
 	callouts, err := s.Pool().Callouts(ctx)
 	if len(callouts) == 0 {
 		return s.Cluster.Unreadable("ask Ceph", err)

@@ -11,10 +11,10 @@
 //	Running a command     runner.go, steps.go, await.go
 //	Locking               lock.go, brief_lock.go
 //	Output and results    progress.go, summary.go, result.go
-//	Images and pools      image.go, pool.go, schedule.go, transfer.go, space.go
+//	Images and pools      image.go, pool.go, schedule.go, transfer.go, receiver.go, space.go
 //	PVs and PVCs          objects.go, cephcsi.go
 //	Checks                usable.go, users.go, deletion.go, hidden.go, outdated.go
-//	Deleted or uncopied   released.go, missing.go
+//	Deleted or uncopied   released.go, missing.go, deleted_image.go
 //	Stored records        records.go, peer_records.go, verification.go
 package volume
 

@@ -127,6 +127,10 @@ func runProtect(c *command) error { return protectEvery("")(c) }
 
 func protectEvery(interval string) action {
 	return func(c *command) error {
+		if c.model != nil {
+			// The command refuses a schedule that has missed a snapshot.
+			c.model.takeDueSnapshots()
+		}
 		choices := protect.Options{Interval: rbd.ParseInterval(interval)}
 		return c.keep(protect.Run(c.t.Context(), c.Options, c.east.cluster(c), c.west.cluster(c), choices))
 	}
@@ -214,7 +218,7 @@ func (c *command) request(s *site, write string, send func() error) error {
 
 var readingOperations = []string{
 	"command", "pool_id", "data_pool_for", "describe", "report", "descendants", "clients", "metadata", "omap", "images",
-	"delete_delay", "space", "changed", "checksums", "compare", "saved", "versions",
+	"deletions", "delete_delay", "space", "changed", "checksums", "compare", "saved", "versions",
 	"free_space", "object_versions", "block_sums", "whole_omap", "image_versions", "pool_space", "replaying",
 }
 

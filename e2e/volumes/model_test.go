@@ -25,6 +25,8 @@ type model struct {
 	cutAt         time.Time
 	// isFixed selects a Ceph that doesn't exist yet, whose snapshots get the data that is copied for them.
 	isFixed bool
+	// isSchedulerStuck keeps takeDueSnapshots from doing anything.
+	isSchedulerStuck bool
 	// counter gives IDs and versions.
 	counter uint64
 }
@@ -36,6 +38,9 @@ type modelSite struct {
 	peer   *modelSite
 	images map[string]*modelImage
 	trash  []*modelImage
+	// removed has the names of the images that an admin has deleted, and deletions the entries of the trash by name.
+	removed   []string
+	deletions map[string][]rbd.Deletion
 	// aliases has the image behind each name of Hide.
 	aliases   map[string]string
 	schedules []rbd.Schedule
@@ -96,6 +101,7 @@ func startModel(t *testing.T, isFixed bool) *model {
 				for _, name := range slices.Sorted(maps.Keys(s.peer.images)) {
 					s.replay(name)
 				}
+				s.followRemovals()
 			}
 			m.mu.Unlock()
 			select {
@@ -110,7 +116,7 @@ func startModel(t *testing.T, isFixed bool) *model {
 func (m *model) newSite(name string) *modelSite {
 	return &modelSite{
 		model: m, name: name, images: map[string]*modelImage{}, aliases: map[string]string{}, available: 1 << 40,
-		omaps: map[string]map[string]string{}, dataPool: "data",
+		omaps: map[string]map[string]string{}, dataPool: "data", deletions: map[string][]rbd.Deletion{},
 		versions: []string{"ceph version 20.2.4 (0a1b2c) tentacle (stable)"},
 	}
 }
@@ -132,6 +138,24 @@ func (m *model) Cut(context.Context) error {
 func (m *model) Repair(context.Context) error {
 	m.edit(func() { m.isSlow, m.isCut = false, false })
 	return nil
+}
+
+// takeDueSnapshots does the work of the mgr's scheduler once. The model doesn't follow schedules by itself, so that a
+// test decides which data arrives.
+func (m *model) takeDueSnapshots() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.isSchedulerStuck {
+		return
+	}
+	for _, s := range []*modelSite{m.east, m.west} {
+		for name, i := range s.images {
+			every := rbd.ScheduleFor(s.schedules, "pool", name).Interval().Duration()
+			if i.IsPrimary() && every > 0 && time.Since(rbd.ParseTime(i.Newest().Timestamp)) > every {
+				s.snapshot(i, "primary", "primary")
+			}
+		}
+	}
 }
 
 func (m *model) next() uint64 { m.counter++; return m.counter }
@@ -265,6 +289,7 @@ func (s *modelSite) replay(name string) {
 		if local != nil && local.isOpen {
 			s.reportProgress(local)
 		}
+	case local == nil && slices.Contains(s.removed, name):
 	case local == nil:
 		local = s.create(name, len(remote.head))
 		local.Mirroring, local.Features = remote.Mirroring, append(slices.Clone(remote.Features), "non-primary")
@@ -287,6 +312,26 @@ func (s *modelSite) replay(name string) {
 	default:
 		s.beginCopy(local, remote)
 	}
+}
+
+// followRemovals moves the copies of the images that the peer has deleted to the trash.
+func (s *modelSite) followRemovals() {
+	if s.isMirrorStopped || s.isCut {
+		return
+	}
+	for _, name := range s.peer.removed {
+		local := s.images[name]
+		if local == nil || local.IsPrimary() {
+			continue
+		}
+		delete(s.images, name)
+		if now := time.Now().UTC(); s.delay.Seconds > 0 {
+			s.trash = append(s.trash, local)
+			s.deletions[name] = append(s.deletions[name],
+				rbd.Deletion{ID: local.ID, IsCopy: true, Moved: now, Expires: now.Add(s.delay.Duration())})
+		}
+	}
+	s.peer.removed = nil
 }
 
 func (s *modelSite) beginCopy(local, remote *modelImage) {

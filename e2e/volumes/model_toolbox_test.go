@@ -169,6 +169,12 @@ func (s *modelSite) change(verb string, i *modelImage, flags map[string]string) 
 	case verb == "resize":
 		size, _ := strconv.Atoi(strings.TrimSuffix(flags["--size"], "K"))
 		i.resize(size << 10 / objectSize)
+	case verb == "rm", verb == "trash mv":
+		delete(s.images, i.name)
+		s.removed = append(s.removed, i.name)
+		if verb == "trash mv" {
+			s.deletions[i.name] = append(s.deletions[i.name], rbd.Deletion{ID: i.ID, Moved: time.Now().UTC()})
+		}
 	case verb == "disable":
 		// rbd-mirror deletes the copy.
 		i.Mirroring, i.Snapshots = rbd.Image{}.Mirroring, nil
@@ -233,6 +239,8 @@ func (s *modelSite) script(ctx context.Context, request rbd.Request) (any, error
 			}
 		}
 		return images, nil
+	case "deletions":
+		return s.deletions[name], nil
 	case "delete_delay":
 		return s.delay, nil
 	case "saved":

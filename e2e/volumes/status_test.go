@@ -71,7 +71,7 @@ func TestNothingIsProtectedAfterTheLinkIsCut(t *testing.T) {
 		})
 		c := w.command()
 		c.Timeout = 5 * time.Second
-		require.ErrorContains(t, runProtect(c), "east received from west is down+replaying")
+		require.ErrorContains(t, runProtect(c), "rbd-mirror in west has lost its connection to east")
 		require.NotContains(t, c.output(), "protected")
 	})
 }

@@ -133,7 +133,7 @@ func TestUnprotectRefuses(t *testing.T) {
 			func(w *world) { w.east.rbd("mirror image demote pool/%s", imageOf("a")) }, "primary in neither",
 		},
 		"the last copy": {
-			func(w *world) { w.model.edit(func() { delete(w.model.east.images, imageOf("a")) }) }, "primary in neither",
+			func(w *world) { w.model.edit(func() { delete(w.model.east.images, imageOf("a")) }) }, "is gone from east",
 		},
 		"a pod waits for the copy": {func(w *world) {
 			w.west.apply(`{apiVersion: v1, kind: Pod, metadata: {name: app, namespace: shop},

@@ -121,7 +121,10 @@ tests:
           - exp_labels: {severity: critical, namespace: shop, persistentvolumeclaim: data}
             exp_annotations: &VolumeCopyTooOld
               summary: The copy of a PVC is too old
-              description: The copy of PVC shop/data is more than three snapshot intervals old, so a disaster would lose more data than planned.
+              description: >-
+                The copy of PVC shop/data is more than three snapshot intervals old, so a disaster would lose more data than planned.
+                Run "kubectl rook-clusterset volume status" to see whether the cause is the snapshot scheduler in Ceph's mgr, rbd-mirror,
+                the link or a slow transfer.
               runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumecopytooold
       - alertname: VolumeCopyTooOld
         eval_time: 1h

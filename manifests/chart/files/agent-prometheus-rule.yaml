@@ -83,7 +83,8 @@ spec:
             summary: The copy of a PVC is too old
             description: >-
               The copy of PVC {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.persistentvolumeclaim }} is more than three
-              snapshot intervals old, so a disaster would lose more data than planned.
+              snapshot intervals old, so a disaster would lose more data than planned. Run "kubectl rook-clusterset volume status" to see
+              whether the cause is the snapshot scheduler in Ceph's mgr, rbd-mirror, the link or a slow transfer.
             runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumecopytooold
         - alert: VolumeCopyDiffers
           # A released volume isn't verified again, so its alert would never resolve. Another volume may also have taken its PVC's name.
