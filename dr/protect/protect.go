@@ -424,7 +424,7 @@ func (p protector) writePeerObjects(ctx context.Context, t *task) error {
 	if t.To.IsDisplaced() {
 		return t.To.CheckClaimName()
 	}
-	for _, warning := range t.To.DeploymentWarnings(&t.From.Volume) {
+	for _, warning := range t.To.DeploymentWarnings(ctx, &t.From.Volume) {
 		p.WarnOf(t, "%s", warning)
 	}
 	if t.scheduleErr != nil {

@@ -3,19 +3,13 @@ package pvc
 import (
 	"cmp"
 	"encoding/json"
-	"os"
 	"slices"
 	"strings"
 
-	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 )
-
-// ParameterPrefix is the prefix of the StorageClass parameters that are meant for the CSI sidecars of Kubernetes rather
-// than for the driver.
-const ParameterPrefix = "csi.storage.k8s.io/"
 
 // PoolsOf returns the pools in which a StorageClass creates RBD images, including its topologyConstrainedPools. It
 // returns nil if the provisioner isn't ceph-csi's RBD driver.
@@ -35,28 +29,6 @@ func PoolsOf(class storagev1.StorageClass) []string {
 	return pools
 }
 
-// secretOf returns the Secret that a StorageClass names for a purpose such as node-stage, or nil if it doesn't name
-// one. Placeholders such as ${pvc.name} are filled in from source, in the same way as the CSI provisioner does it.
-func secretOf(class storagev1.StorageClass, purpose string, source *Volume) *corev1.SecretReference {
-	prefix := ParameterPrefix + purpose + "-secret-"
-	if class.Parameters[prefix+"name"] == "" {
-		prefix = ParameterPrefix + "secret-"
-	}
-	if class.Parameters[prefix+"name"] == "" {
-		return nil
-	}
-	values := map[string]string{
-		"pv.name": source.PV.Name, "pvc.name": source.Claim.Name, "pvc.namespace": source.Claim.Namespace,
-	}
-	for key, value := range source.Claim.Annotations {
-		values["pvc.annotations['"+key+"']"] = value
-	}
-	expand := func(field string) string {
-		return os.Expand(class.Parameters[prefix+field], func(key string) string { return values[key] })
-	}
-	return &corev1.SecretReference{Name: expand("name"), Namespace: expand("namespace")}
-}
-
 // AnyClass makes ClassFor accept any StorageClass for the pool. It is for callers that only have to find the copy, and
 // don't create a PersistentVolume.
 const AnyClass = "*"
@@ -72,7 +44,7 @@ func (i *Inventory) ClassFor(source *Volume, pool, chosen string) (storagev1.Sto
 	var fitting []storagev1.StorageClass
 	var names []string
 	for _, class := range i.Classes {
-		if !slices.Contains(PoolsOf(class), pool) || secretOf(class, "node-stage", source) == nil {
+		if !slices.Contains(PoolsOf(class), pool) || nodeStageSecret.inClass(class, source) == nil {
 			continue
 		}
 		if chosen == AnyClass || class.Name == wanted {

@@ -6,7 +6,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -25,7 +24,7 @@ type Copy struct {
 func PeerPV(source *Volume, class storagev1.StorageClass, at Copy) *corev1.PersistentVolume {
 	spec := source.PV.Spec.DeepCopy()
 	csi := &corev1.CSIPersistentVolumeSource{
-		Driver: class.Provisioner, FSType: spec.CSI.FSType, NodeStageSecretRef: secretOf(class, "node-stage", source),
+		Driver: class.Provisioner, FSType: spec.CSI.FSType,
 		VolumeAttributes: map[string]string{
 			"clusterID": class.Parameters["clusterID"], "pool": at.Pool,
 			"imageFeatures": cmp.Or(spec.CSI.VolumeAttributes["imageFeatures"], "layering"),
@@ -52,20 +51,19 @@ func PeerPV(source *Volume, class storagev1.StorageClass, at Copy) *corev1.Persi
 		},
 	}
 	if at.Handle == "" {
+		// With a controller-publish Secret, ceph-csi 3.17 tries to decode the volumeHandle, and so fails to attach a
+		// static volume. It can't resize, modify or delete such a volume either, so the other Secrets have no use.
+		nodeStageSecret.addTo(pv, nodeStageSecret.inClass(class, source))
 		makeStatic(pv, source.PV, at.Image)
 		return pv
+	}
+	for _, kind := range secretKinds {
+		kind.addTo(pv, kind.inClass(class, source))
 	}
 	csi.VolumeHandle = at.Handle
 	csi.VolumeAttributes["imageName"] = at.Image
 	csi.VolumeAttributes["journalPool"] = at.Pool
-	csi.ControllerExpandSecretRef = secretOf(class, "controller-expand", source)
-	csi.ControllerPublishSecretRef = secretOf(class, "controller-publish", source)
-	csi.NodeExpandSecretRef = secretOf(class, "node-expand", source)
 	pv.Annotations["pv.kubernetes.io/provisioned-by"] = class.Provisioner
-	if secret := secretOf(class, "provisioner", source); secret != nil {
-		pv.Annotations["volume.kubernetes.io/provisioner-deletion-secret-name"] = secret.Name
-		pv.Annotations["volume.kubernetes.io/provisioner-deletion-secret-namespace"] = secret.Namespace
-	}
 	if policy := originalPolicy(source.PV); policy != corev1.PersistentVolumeReclaimRetain {
 		pv.Annotations[v1alpha1.ReclaimPolicyAnnotation] = string(policy)
 	}
@@ -84,9 +82,8 @@ func makeStatic(pv, original *corev1.PersistentVolume, image string) {
 	maps.Copy(pv.Annotations, portableAnnotations(original))
 	isSameCeph := csi.Driver == source.Driver &&
 		csi.VolumeAttributes["clusterID"] == source.VolumeAttributes["clusterID"]
-	hasSameSecret := equality.Semantic.DeepEqual(csi.NodeStageSecretRef, source.NodeStageSecretRef)
-	canKeepSecret := hasSameSecret || isFromManifest(original)
-	if isSameCeph && canKeepSecret {
+	canKeepSecrets := hasOnlySecretsOf(original, pv) || isFromManifest(original)
+	if isSameCeph && canKeepSecrets {
 		pv.Spec.CSI = source.DeepCopy()
 	}
 }

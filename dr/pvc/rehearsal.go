@@ -63,5 +63,9 @@ func RehearsalPV(source, standby *Volume, claim *corev1.PersistentVolumeClaim, a
 		attributes["imageName"] = at.Image
 		spec.CSI.VolumeHandle = at.Handle
 	}
-	return &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: claim.Spec.VolumeName}, Spec: *spec}
+	pv := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: claim.Spec.VolumeName}, Spec: *spec}
+	for _, kind := range secretKinds {
+		kind.addTo(pv, kind.inPV(standby.PV))
+	}
+	return pv
 }

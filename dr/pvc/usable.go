@@ -13,7 +13,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	storagehelpers "k8s.io/component-helpers/storage/volume"
 	"k8s.io/utils/ptr"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 )
@@ -74,31 +73,6 @@ func (v *Volume) CheckSpec(source *Volume) error {
 	return nil
 }
 
-// CheckSecret returns a refusal if a Secret that the driver needs for the volume doesn't exist. It only reads the
-// Secret's metadata, and passes if ref is nil or the user isn't allowed to read it. pool is only used in the message.
-func (v *Volume) CheckSecret(ctx context.Context, ref *corev1.SecretReference, pool string) error {
-	if ref == nil || v.Cluster.CannotReadSecrets {
-		return nil
-	}
-	key := client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}
-	isMissing, err := Once(v.Cluster, "lacks Secret "+key.String(), func() (bool, error) {
-		secret := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"}}
-		err := v.Cluster.Client.Get(ctx, key, secret)
-		if apierrors.IsNotFound(err) || apierrors.IsForbidden(err) {
-			return apierrors.IsNotFound(err), nil
-		}
-		return false, v.Cluster.unreadable("look for Secret "+key.String(), err)
-	})
-	switch {
-	case !isMissing:
-		return err
-	case v.HasPV():
-		return v.UnusableError("names Secret %s, which doesn't exist", key)
-	}
-	return obstacle.Refuse("a pod in %s would need Secret %s to use the copy, and it doesn't exist. Create the "+
-		"Secret, or correct the StorageClass for pool %s", v.Cluster.Name, key, pool)
-}
-
 // CheckNodes returns a refusal if no node matches the node affinity of the PersistentVolume. It passes if the user
 // isn't allowed to list nodes.
 func (v *Volume) CheckNodes(ctx context.Context) error {
@@ -128,8 +102,8 @@ func canResize(class *storagev1.StorageClass, pv *corev1.PersistentVolume) bool 
 
 // DeploymentWarnings returns the reasons why the application's manifests, which work in the source's cluster, might not
 // work in this volume's cluster.
-func (v *Volume) DeploymentWarnings(source *Volume) (warnings []string) {
-	if source.Claim == nil || v.Claim == nil {
+func (v *Volume) DeploymentWarnings(ctx context.Context, source *Volume) (warnings []string) {
+	if source.Claim == nil || v.Claim == nil || v.PV == nil {
 		return nil
 	}
 	if field := differingField(source.Claim.Spec, v.Claim.Spec); field != "" && source.HasClaim() && v.HasClaim() {
@@ -150,6 +124,9 @@ func (v *Volume) DeploymentWarnings(source *Volume) (warnings []string) {
 		warnings = append(warnings, fmt.Sprintf("it can't be resized in %s, so a manifest with a larger size would be "+
 			"refused there. StorageClass %s needs allowVolumeExpansion, and the PersistentVolume needs "+
 			"spec.csi.controllerExpandSecretRef", v.Cluster.Name, name))
+	}
+	if isRead := v.Cluster.Claims != nil; isRead {
+		warnings = slices.Concat(warnings, v.attributesClassWarnings(ctx, source), v.secretWarnings(ctx))
 	}
 	if isFromManifest(source.PV) && !equality.Semantic.DeepEqual(source.PV.Spec.CSI, v.PV.Spec.CSI) {
 		warnings = append(warnings, fmt.Sprintf("its PersistentVolume comes from your own manifests, but needs a "+

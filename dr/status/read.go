@@ -307,7 +307,7 @@ func (c *check) checkPrimary(ctx context.Context, p volume.Pair) rbd.Interval {
 			"disaster: run volume protect", p.To.Cluster.Name)
 	}
 	c.add(pvc.CheckNotHook(s.Claim))
-	c.facts.Warnings = append(c.facts.Warnings, p.To.DeploymentWarnings(&s.Volume)...)
+	c.facts.Warnings = append(c.facts.Warnings, p.To.DeploymentWarnings(ctx, &s.Volume)...)
 	c.facts.Interval = applied
 	return applied
 }

@@ -3,8 +3,6 @@ package volume
 import (
 	"context"
 
-	corev1 "k8s.io/api/core/v1"
-
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
@@ -27,11 +25,8 @@ func CheckUsable(ctx context.Context, s *Side, source *Side) error {
 	if err := checkHandle(ctx, s, source); err != nil {
 		return err
 	}
-	csi := s.PV.Spec.CSI
-	for _, ref := range []*corev1.SecretReference{csi.NodeStageSecretRef, csi.ControllerPublishSecretRef} {
-		if err := s.CheckSecret(ctx, ref, s.PoolName); err != nil {
-			return err
-		}
+	if err := s.CheckSecrets(ctx, s.PoolName); err != nil {
+		return err
 	}
 	return s.CheckNodes(ctx)
 }

@@ -46,7 +46,7 @@ func TestVolumeInThePeerIsAnOrdinaryOneOfItsDriver(t *testing.T) {
 			},
 			NodeStageSecretRef:        &corev1.SecretReference{Name: "node-of-west", Namespace: "rook-west"},
 			ControllerExpandSecretRef: provisioner, ControllerPublishSecretRef: provisioner,
-			NodeExpandSecretRef: provisioner,
+			NodeExpandSecretRef: provisioner, NodePublishSecretRef: provisioner,
 		}, pv.Spec.CSI)
 		require.Subset(t, pv.Annotations, map[string]string{
 			"pv.kubernetes.io/provisioned-by":                       "west.rbd.csi.ceph.com",
