@@ -565,6 +565,11 @@ data:
                               "text": "released",
                               "color": "blue",
                               "index": 5
+                            },
+                            "new-clone": {
+                              "text": "new-clone",
+                              "color": "yellow",
+                              "index": 6
                             }
                           }
                         }

@@ -36,6 +36,7 @@ func (r *round) assess(v *agentVolume) assessment {
 	facts := status.Facts{
 		Namespace: v.Key.Namespace, Claim: v.Key.Name, Image: v.ImageSpec(), Release: v.release, IsBlock: v.IsBlock(),
 		IsUnprotected: v.unprotected != nil, Deletion: v.deletionErr, Findings: slices.Clone(a.findings),
+		IsNewClone: v.IsNewClone(r.now),
 	}
 	var due time.Time
 	switch original, copied := v.examinedSides(); {
@@ -77,6 +78,9 @@ func (r *round) assess(v *agentVolume) assessment {
 // listFindings returns the errors of the round for a volume, except for those that only make the work wait for the next
 // round.
 func (v *agentVolume) listFindings() []error {
+	if volume.OffersOptOut(v.unprotected) {
+		return []error{v.unprotected}
+	}
 	if v.unprotected != nil {
 		return []error{obstacle.RefusedError{Err: v.unprotected}, obstacle.Refuse("%s", volume.OptOutAdvice)}
 	}

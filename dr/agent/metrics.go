@@ -17,7 +17,7 @@ var (
 			"persistentvolumeclaim", // the name of the PVC
 			"persistentvolume",      // the name of its PV
 			"role",                  // primary, standby, or none if it isn't mirrored
-			"state",                 // protected, pending, unprotected, problem, unknown or released
+			"state",                 // protected, pending, new-clone, unprotected, problem, unknown or released
 		}, nil)
 	ageDesc = prometheus.NewDesc("rook_clusterset_volume_copy_age_seconds",
 		"Age of the data in the newest complete copy of a PVC.", []string{

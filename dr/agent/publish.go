@@ -80,7 +80,7 @@ func (r *round) ownRecords(pool *poolState) volume.Records {
 			wanted[volume.VolumeKeyPrefix+v.From.ImageName] = pvc.Encode(v.record())
 		}
 		awaitsStandby := v.role != StandbyRole && v.isUnfinished
-		lacksCopy := v.status.State == status.Unprotected || awaitsStandby
+		lacksCopy := v.status.State == status.Unprotected || v.status.State == status.NewClone || awaitsStandby
 		if lacksCopy && v.From.HasClaim() {
 			missing = append(missing, v.From.Claim)
 		}

@@ -26,6 +26,8 @@ const (
 type refusal struct {
 	err error
 	at  time.Time
+	// image is what the agent read then. A round only reads mirrored images, but has to know whether this is a clone.
+	image rbd.Image
 }
 
 // isInFirstCopy returns whether the sending image is being copied for the first time, and that copy isn't stuck.
@@ -61,6 +63,7 @@ func (r *round) startFirstCopies(ctx context.Context) {
 		earlier := r.refusals[v.From.Spec()]
 		if len(underWay) >= r.MaxFirstCopies || r.now.Sub(earlier.at) < retryDelay {
 			v.unprotected = earlier.err
+			v.From.Image = earlier.image
 			continue
 		}
 		delete(r.refusals, v.From.Spec())
@@ -70,7 +73,7 @@ func (r *round) startFirstCopies(ctx context.Context) {
 			underWay = append(underWay, v.Pair)
 		} else if err != nil && !obstacle.IsPending(err) {
 			v.unprotected = err
-			r.refusals[v.From.Spec()] = refusal{err: err, at: r.now}
+			r.refusals[v.From.Spec()] = refusal{err: err, at: r.now, image: v.From.Image}
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -47,13 +48,28 @@ func checkIndependent(ctx context.Context, s *volume.Side) error {
 		return obstacle.Refuse("it was flattened, but its snapshots still depend on an image that isn't mirrored. %s",
 			strings.Join(remedies, ". "))
 	}
-	remedies = append(remedies, "To give it its own copy of the data, run volume protect with --flatten")
-	err := obstacle.Refuse("it is a clone of %s/%s, which is not mirrored. %s", parent.Pool, parent.Image,
-		strings.Join(remedies, ". "))
-	if len(remedies) == 1 {
+	err := volume.RefuseClone(parent, remedies...)
+	if len(remedies) == 0 {
 		return flattenError{err}
 	}
 	return err
+}
+
+// reasonToSkipClone returns why a new clone can't be protected, or nil if the command shouldn't skip the volume. It
+// never skips a clone that the user has named or wants to flatten, or one that Ceph can mirror along with its parent.
+func (p protector) reasonToSkipClone(ctx context.Context, v *volume.Volume) error {
+	isAskedFor := len(p.Names) > 0 || p.choices.Flatten
+	if isAskedFor || v.Protection != volume.Unprotected || !v.IsNewClone(time.Now()) {
+		return nil
+	}
+	if !v.From.Image.Exists() {
+		// The image hasn't been read, because the command doesn't support this kind of volume at all.
+		return v.Reason
+	}
+	if err := checkIndependent(ctx, v.From); obstacle.IsRefused(err) {
+		return err
+	}
+	return nil
 }
 
 // flattenError is the refusal of a clone that only has to be flattened.

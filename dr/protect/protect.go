@@ -134,6 +134,11 @@ func (p protector) findTasks(ctx context.Context, from, to *volume.Inventory) ([
 	for _, v := range found {
 		switch {
 		case accepts(v):
+			if reason := p.reasonToSkipClone(ctx, v); reason != nil {
+				p.Skip(v, "%v", reason)
+				p.WarnOf(v, "%s", volume.NewCloneNotice)
+				continue
+			}
 			v.Accept()
 			tasks = append(tasks, &task{Volume: v})
 		case v.From.HasClaim() && len(p.Names) == 0:

@@ -2,7 +2,6 @@ package pvc
 
 import (
 	"errors"
-	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -40,18 +39,18 @@ func CheckLabels(claim *corev1.PersistentVolumeClaim, namespace *corev1.Namespac
 }
 
 // CheckNeedsCopy returns a refusal for a PVC that has opted out, or that only exists for the duration of one task. An
-// application doesn't need such a PVC after a failover.
+// application doesn't need such a PVC after a failover. The clones of backup tools pass this check, because they are
+// recognized by their age instead of their owners.
 func CheckNeedsCopy(claim *corev1.PersistentVolumeClaim) error {
 	owner := ptr.Deref(metav1.GetControllerOf(claim), metav1.OwnerReference{})
 	// A StatefulSet also makes a pod the owner of a PVC, just before it scales down. Unlike the name of an ephemeral
 	// volume, the name of such a PVC ends with the name of the pod.
 	isEphemeral := owner.Kind == "Pod" && !strings.HasSuffix(claim.Name, "-"+owner.Name)
-	// Volume populators and Velero create temporary PVCs with these owners.
-	isTemporary := slices.Contains([]string{"PersistentVolumeClaim", "DataUpload", "DataDownload"}, owner.Kind)
-	// VolSync owns its caches, and the clones from which it makes a backup. It also owns the destination of a
-	// replication, which an admin may want to protect.
-	isVolSyncTemporary := strings.HasPrefix(owner.APIVersion, "volsync.backube/") &&
-		claim.Labels[v1alpha1.ProtectLabel] != "true"
+	// Volume populators and Velero's restores fill a PVC with these owners, and then give its volume to another PVC.
+	isTemporary := owner.Kind == "PersistentVolumeClaim" || owner.Kind == "DataDownload"
+	// VolSync owns its caches. It also owns the destination of a replication, which an admin may want to protect.
+	isOfVolSync := strings.HasPrefix(owner.APIVersion, "volsync.backube/")
+	isVolSyncTemporary := isOfVolSync && !IsClone(claim) && claim.Labels[v1alpha1.ProtectLabel] != "true"
 	switch {
 	case claim.Labels[v1alpha1.ProtectLabel] == "false":
 		return obstacle.Refuse("its PVC has opted out with the label %s=false", v1alpha1.ProtectLabel)
@@ -64,6 +63,15 @@ func CheckNeedsCopy(claim *corev1.PersistentVolumeClaim) error {
 		return obstacle.Refuse("it is a temporary PVC of %s %s", owner.Kind, owner.Name)
 	}
 	return nil
+}
+
+// IsClone returns whether a PVC asks for the data of another PVC or of a VolumeSnapshot.
+func IsClone(claim *corev1.PersistentVolumeClaim) bool {
+	kind := ptr.Deref(claim.Spec.DataSource, corev1.TypedLocalObjectReference{}).Kind
+	if ref := claim.Spec.DataSourceRef; ref != nil {
+		kind = ref.Kind
+	}
+	return kind == "PersistentVolumeClaim" || kind == "VolumeSnapshot"
 }
 
 // CheckFilled returns a refusal for a PVC that a task is still filling with data. In the other cluster, the task would

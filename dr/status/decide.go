@@ -29,6 +29,8 @@ type Facts struct {
 	Release                                   *pvc.Release
 	// IsUnprotected is true if nobody mirrors the image. Findings then says why.
 	IsUnprotected bool
+	// IsNewClone is the result of volume.Pair.IsNewClone. It only matters for an unprotected volume.
+	IsNewClone bool
 	// IsWaiting is true if an agent still has to start the first copy, or to create the standby objects.
 	IsWaiting bool
 	// Deletion is the result of volume.CheckNotDeleted. It comes before all other problems.
@@ -116,6 +118,10 @@ func Decide(f Facts, o Options, now time.Time) Status {
 	s.checkVerification(f.IsBlock)
 
 	switch {
+	case f.IsUnprotected && f.IsNewClone:
+		s.State = NewClone
+		s.Warnings = slices.Concat([]string{volume.NewCloneNotice}, s.Problems, s.Warnings)
+		s.Problems = []string{}
 	case f.IsUnprotected:
 		s.State = Unprotected
 	case len(s.Problems) > 0:

@@ -115,7 +115,9 @@ func findChecks(ctx context.Context, r *volume.Runner, a, b volume.Cluster, repo
 		isUnrelatedStorage := v.Protection == volume.OtherStorage && !v.LacksCopy
 		isLeftAlone := v.Protection == volume.Exempt || isUnrelatedStorage
 		if !isLeftAlone || len(r.Names) > 0 {
-			checks = append(checks, &check{Volume: v})
+			// A user who names a clone wants to know whether it is protected, however new it is.
+			isNewClone := len(r.Names) == 0 && v.IsNewClone(time.Now())
+			checks = append(checks, &check{Volume: v, facts: Facts{IsNewClone: isNewClone}})
 		}
 	}
 	runsHere := func(rehearsal rehearse.Rehearsal) bool { return rehearsal.Namespace == r.Namespace }
@@ -150,7 +152,7 @@ func (c *check) finish() Facts {
 		c.addProblem("this is the volume that hides PersistentVolume %s, so it isn't protected", hidden.PV.Name)
 	default:
 		c.add(c.Reason)
-		if c.LacksCopy {
+		if c.LacksCopy && !volume.OffersOptOut(c.Reason) {
 			c.addWarning("%s", volume.OptOutAdvice)
 		}
 	}

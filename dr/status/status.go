@@ -17,6 +17,9 @@ const (
 	Protected State = "protected"
 	// Unprotected means that nobody mirrors the image of the PVC.
 	Unprotected State = "unprotected"
+	// NewClone is the state of an unprotected clone until its PVC has reached the age of volume.CloneGracePeriod. It
+	// doesn't count as a problem, so Status.Warnings says why there is no copy.
+	NewClone State = "new-clone"
 	// Released means that the PVC is gone in the cluster where the volume is primary. Both images still exist.
 	Released State = "released"
 	// Pending means that the volume waits for its first copy or its standby objects, or for rbd-mirror to begin

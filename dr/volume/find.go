@@ -87,6 +87,11 @@ func classifyUnmarked(ctx context.Context, s *Side, unsupported error) (Protecti
 	case !i.Exists():
 		return Unprotected, s.noImageError()
 	case !i.IsMirrored():
+		// IsNewClone needs the image.
+		s.Image = i
+		if i.Parent != nil {
+			return Unprotected, RefuseClone(i.Parent)
+		}
 		return Unprotected, s.notMirroredError()
 	}
 	if err := s.CheckUnmanaged(ctx); obstacle.IsRefused(err) {

@@ -28,7 +28,8 @@ func (p *part) agentSteps() []rig.Step {
 		rig.NewStep("agent", "each cluster gets an agent, which can only read the other one", p.installAgents),
 		rig.NewStep("csi", "each cluster gets a guest, and the CSI driver", p.addGuestsWithDriver),
 		rig.NewStep("follow", "a StatefulSet is scaled up, resized and scaled down", p.followStatefulSet),
-		rig.NewStep("alerts", "a clone, a damaged copy and a missing agent each fire their alert", p.fireAlerts),
+		rig.NewStep("alerts", "a wrong label, a damaged copy and a missing agent fire alerts, but a new clone doesn't",
+			p.fireAlerts),
 		rig.NewStep("mon", "the agent follows a mon of its peer that Rook replaces", p.replacePeerMon),
 		rig.NewStep("disaster", "alerts fire while east is cut off, and the StatefulSet starts in west",
 			p.forceStatefulSet),
@@ -190,8 +191,14 @@ func (p *part) fireAlerts(ctx context.Context, pt rig.Point) {
 		"put", info.Prefix+".0000000000000002", "-", "--offset", "0"))(pt)
 	p.WestCeph.Kubectl(ctx, pt, "delete", "pod", "-l", "app="+rig.MirrorLabels["app"])
 
-	inEast.waitFor(firing("VolumeNotProtected", "clone"))
-	require.Contains(pt, east.kubectl("events --for=pvc/clone"), "--flatten")
+	// The clone is reported before the label is changed, so its alert would fire no later than the other one.
+	inEast.waitFor(inState("clone", "new-clone"))
+	east.kubectl("label --overwrite pvc/template rook-clusterset.io/protect=no")
+	inEast.waitFor(firing("VolumeNotProtected", "template"))
+	require.Contains(pt, east.kubectl("events --for=pvc/template"), "must be true or false")
+	require.Empty(pt, rig.Need(inEast.query(`ALERTS{persistentvolumeclaim="clone", alertstate="firing"}`))(pt))
+	require.NotContains(pt, east.kubectl("events --for=pvc/clone"), "NotProtected")
+	east.kubectl("label --overwrite pvc/template rook-clusterset.io/protect=false")
 	t.RunPages("flatten", rig.Edit{Pattern: "restored", Text: "clone"})
 	inEast.waitFor(inState("clone", "protected") + " unless on (persistentvolumeclaim) ALERTS")
 

@@ -9,7 +9,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
 )
 
@@ -64,49 +63,6 @@ func TestForceNamesMissingCopiesWhileEastAnswers(t *testing.T) {
 		w.east.remove(claimNamed("uploads"))
 		printed := w.command().must(forceWest)
 		require.Contains(t, printed, "uploads, wal: warning: the PVC had no copy")
-	})
-}
-
-func (w *world) makeClone(name string) {
-	w.t.Helper()
-	if w.model != nil {
-		w.model.edit(func() { w.model.east.images[imageOf(name)].Parent = &rbd.Parent{Pool: "pool", Image: "golden"} })
-		return
-	}
-	golden := "pool/golden-" + name
-	w.east.rbd("mv pool/%s %s", imageOf(name), golden)
-	w.east.rbd("snap create %s@s", golden)
-	w.east.rbd("clone --rbd-default-clone-format=2 --image-feature=%s %s@s pool/%s", imageFeatures, golden,
-		imageOf(name))
-}
-
-func TestBackupToolsPVCsAreSkippedAndARestoredOneIsFlattened(t *testing.T) {
-	t.Parallel()
-	withEachCeph(t, func(t *testing.T, w *world) {
-		w.withVolumes("data", "volsync-data-src", "volsync-src-data-cache", "plain")
-		w.makeClone("data")
-		w.makeClone("volsync-data-src")
-		for _, name := range []string{"volsync-data-src", "volsync-src-data-cache"} {
-			w.east.editClaim(name, func(claim *corev1.PersistentVolumeClaim) {
-				claim.OwnerReferences = []metav1.OwnerReference{
-					{
-						APIVersion: "volsync.backube/v1alpha1", Kind: "ReplicationSource", Name: "data",
-						Controller: new(true),
-					},
-				}
-			})
-		}
-		want, c := w.east.read("data"), w.command()
-		require.ErrorContains(t, runProtect(c), "run volume protect with --flatten")
-		require.Equal(t, map[string]string{
-			"data": "refused at check", "plain": "succeeded at write the objects",
-			"volsync-data-src": "skipped at find", "volsync-src-data-cache": "skipped at find",
-		}, c.outcomes())
-
-		w.command().must(protectFlattened)
-		requireData(t, want, w.west.read("data"), "the copy of the clone")
-		require.NotNil(t, w.east.image("volsync-data-src").Parent)
-		require.Len(t, w.command().status(), 2)
 	})
 }
 

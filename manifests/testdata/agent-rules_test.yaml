@@ -63,6 +63,32 @@ tests:
           - exp_labels: {severity: critical, namespace: shop, persistentvolumeclaim: data}
             exp_annotations: *VolumeNotProtected
 
+  - name: a backup tool that always has a new clone of the same name
+    interval: 1m
+    input_series:
+      - {series: 'rook_clusterset_agent_last_round_timestamp_seconds{pod="a"}', values: 1+60x2000}
+      - {series: 'rook_clusterset_volume_state{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a",state="new-clone"}', values: 1x199 stale}
+      - {series: 'rook_clusterset_volume_state{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-2",pod="a",state="new-clone"}', values: _x200 1x199 stale}
+      - {series: 'rook_clusterset_volume_state{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-3",pod="a",state="new-clone"}', values: _x400 1x199 stale}
+    promql_expr_test:
+      - expr: count(last_over_time(ALERTS[10h])) or vector(0)
+        eval_time: 10h
+        exp_samples: [{labels: '{}', value: 0}]
+
+  - name: a clone that stays
+    interval: 1m
+    input_series:
+      - {series: 'rook_clusterset_agent_last_round_timestamp_seconds{pod="a"}', values: 1+60x2000}
+      - {series: 'rook_clusterset_volume_state{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a",state="new-clone"}', values: 1x239 stale}
+      - {series: 'rook_clusterset_volume_state{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a",state="unprotected"}', values: _x240 1x60}
+    alert_rule_test:
+      - {alertname: VolumeNotProtected, eval_time: 4h14m, exp_alerts: []}
+      - alertname: VolumeNotProtected
+        eval_time: 4h15m
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: shop, persistentvolumeclaim: data}
+            exp_annotations: *VolumeNotProtected
+
   - name: a first copy that takes five hours
     interval: 1m
     input_series:

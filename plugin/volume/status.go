@@ -35,7 +35,9 @@ func statusCommand() *cobra.Command {
 			"the label " + v1alpha1.ProtectLabel + "=false. A volume is released if its PVC has been deleted in the " +
 			"cluster where it is primary.\n" +
 			"The exit code is 0 if all volumes are known to be protected or released, 1 if at least one isn't, and 2 " +
-			"if neither cluster responds or no volume is found.",
+			"if neither cluster responds or no volume is found. A clone without a copy has the state new-clone " +
+			"for its first four hours, because it may belong to a backup tool. During that time, it only affects " +
+			"the exit code if you name it.",
 		Example: "  " + output.Program + " volume status east west -A",
 	}
 	o.addSelection(cmd)
@@ -98,7 +100,7 @@ func PrintStatus(w io.Writer, outputFlags *output.Flags, namespace string, repor
 		if v.Verification != nil {
 			verified = duration.HumanDuration(max(0, time.Since(v.Verification.Time))) + " ago"
 		}
-		if v.State != status.Protected && v.State != status.Released {
+		if !slices.Contains([]status.State{status.Protected, status.Released, status.NewClone}, v.State) {
 			failed++
 		}
 		table.Rows = append(table.Rows, output.NewRow("v1 PersistentVolumeClaim", v.Namespace, v.Claim,

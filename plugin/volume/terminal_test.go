@@ -50,6 +50,14 @@ func TestAllVolumesWithAWarningAreNamedBeforeTheQuestion(t *testing.T) {
 		"Continue?\n", screen.String())
 }
 
+func TestVolumeStatusListsANewCloneAndSucceeds(t *testing.T) {
+	var out strings.Builder
+	require.NoError(t, PrintStatus(&out, &output.Flags{}, "shop", status.Report{Volumes: []status.Status{{
+		Namespace: "shop", Claim: "backup", State: status.NewClone, Warnings: []string{"it has no copy"},
+	}}}))
+	require.Regexp(t, `(?m)^backup .* new-clone .*\nbackup: it has no copy$`, out.String())
+}
+
 func TestVolumeStatusOnlySucceedsIfAllAreProtected(t *testing.T) {
 	for _, state := range []status.State{status.Protected, status.Unprotected, status.Problem, status.Unknown} {
 		t.Run(string(state), func(t *testing.T) {

@@ -16,6 +16,7 @@ spec:
       rules:
         - alert: VolumeNotProtected
           # The state pending only counts if the alert is already active, or if the PVC has gone without a first copy for six hours.
+          # The state new-clone doesn't count, because the agent reports a clone as unprotected once it is four hours old.
           expr: |
             group by (namespace, exported_namespace, persistentvolumeclaim) (
               rook_clusterset_volume_state{state=~"unprotected|problem|unknown"}

@@ -1,0 +1,68 @@
+package volume
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+)
+
+// This file is about clones that have no copy. Backup tools create temporary clones all the time, and only its age
+// tells such a clone from a PVC that an admin has restored for good.
+
+// CloneGracePeriod is the age of its PVC at which a clone without a copy becomes a problem.
+const CloneGracePeriod = 4 * time.Hour
+
+// NewCloneNotice explains why a volume for which IsNewClone is true isn't reported as a problem.
+var NewCloneNotice = fmt.Sprintf("it has no copy. Backup tools create temporary clones, so this only counts as a "+
+	"problem once the PVC is %.0f hours old", CloneGracePeriod.Hours())
+
+// IsNewClone returns whether a volume that isn't mirrored is a clone whose PVC is younger than CloneGracePeriod. If the
+// image has been read, it counts as a clone while it has a parent. Otherwise, the data source of the PVC decides.
+//
+// It returns false for a volume that has been protected before, or that hides a mirrored volume.
+func (p Pair) IsNewClone(now time.Time) bool {
+	s := p.From
+	if !s.HasClaim() {
+		s = p.To
+	}
+	if !s.HasClaim() || now.Sub(s.Claim.CreationTimestamp.Time) >= CloneGracePeriod {
+		return false
+	}
+	if p.From.IsMarked() || p.To.IsMarked() || s.Hides() != nil {
+		return false
+	}
+	if s.Image.Exists() {
+		return s.Image.Parent != nil
+	}
+	return pvc.IsClone(s.Claim)
+}
+
+// cloneError is the result of RefuseClone.
+type cloneError struct{ error }
+
+func (e cloneError) Unwrap() error { return e.error }
+
+// RefuseClone returns the refusal of an image that has a parent. It offers to opt out first, because a flattened clone
+// takes space in both clusters and outlives its PVC. preparations are sentences that say what has to be done before the
+// image can be flattened.
+func RefuseClone(parent *rbd.Parent, preparations ...string) error {
+	remedies := slices.Concat(
+		[]string{"If it doesn't need a copy, give the PVC the label " + v1alpha1.ProtectLabel + "=false"},
+		preparations,
+		[]string{"To protect it, run volume protect with --flatten for this PVC, which gives it its own data"})
+	return cloneError{obstacle.Refuse("it is a clone of %s/%s, and Ceph can't mirror a clone without its parent. %s",
+		parent.Pool, parent.Image, strings.Join(remedies, ". "))}
+}
+
+// OffersOptOut returns whether the reason why a PVC has no copy already says what OptOutAdvice says.
+func OffersOptOut(reason error) bool {
+	_, isClone := errors.AsType[cloneError](reason)
+	return isClone
+}
