@@ -117,6 +117,9 @@ const (
 	PeerRecordsObject = "rook-clusterset.peer-records"
 	// RehearsalsObject is a RADOS object in a mirrored pool. Its omap lists what the running rehearsals have created.
 	RehearsalsObject = "rook-clusterset.rehearsals"
+	// DeletionsObject is a RADOS object in a mirrored pool. Its omap has the ID of each image that a command is about
+	// to delete permanently, under the image's name.
+	DeletionsObject = "rook-clusterset.deletions"
 	// VolumeLocksName is the ConfigMap in Rook's namespace through which the volume commands exclude each other. It
 	// only exists while one of them runs, or after one was killed.
 	VolumeLocksName = "rook-clusterset-volume-locks"

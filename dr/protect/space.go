@@ -49,7 +49,8 @@ func checkShares(ctx context.Context, copies []volume.Pair, sizeOf func(*volume.
 		others = ", of which other new copies need " + volume.FormatBytes(total-size)
 	}
 	return obstacle.Refuse("its data needs %s in %s, but pool %s there has only %s free%s. Add capacity, or raise "+
-		"the pool's quota", volume.FormatBytes(size), copies[len(copies)-1].To.Cluster.Name, free.DataPool,
+		"the pool's quota. Discarded copies count as used while they are in the trash, and volume status shows them",
+		volume.FormatBytes(size), copies[len(copies)-1].To.Cluster.Name, free.DataPool,
 		volume.FormatBytes(free.Available), others)
 }
 

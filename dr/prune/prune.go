@@ -32,7 +32,8 @@ import (
 //	mark the PV           The original has a PV that no PVC can bind to. It leads the next run to the volume.
 //	delete the objects    The copy has lost its PVC, the driver's record and its PV.
 //	end mirroring         Mirroring is disabled, and rbd-mirror moves the copy to the trash.
-//	wait for the removal  Only the original is left.
+//	wait for the removal  The copy is in the trash, and its PV is gone.
+//	delete the copy       A copy without a delete delay is gone from the trash.
 //	delete the original   Its image, the driver's record and its PV are gone, in that order.
 
 // Run deletes the selected volumes that are released, after the user has agreed. The order of the clusters doesn't
@@ -75,6 +76,7 @@ func (p pruner) steps() []volume.Step[*volume.Volume] {
 		{Name: "delete the objects", Each: p.DeleteObjects, IsIndependent: true},
 		{Name: "end mirroring", Each: p.EndMirroring, When: hasOriginal, IsIndependent: true},
 		{Name: "wait for the removal", Each: p.CheckRemoved, NeedsWrites: true, IsIndependent: true},
+		{Name: "delete the copy", Each: p.DeleteCopy, IsIndependent: true},
 		{Name: "delete the original", Each: p.deleteOriginal, IsIndependent: true},
 	}
 }
@@ -145,13 +147,12 @@ func (p pruner) showAndConfirm(ctx context.Context, volumes []*volume.Volume) er
 		p.Print(refusal.Error())
 	}
 	for _, v := range volumes {
-		deletion, err := unprotect.DescribeRemoval(ctx, v.To)
-		if err != nil {
+		if err := volume.PlanDeletion(ctx, v.To, false); err != nil {
 			return volume.FailureOf(v, err)
 		}
 		p.Say(v, "its PVC in %s was deleted %s. Image %s (%s) will be deleted there, and so will its copy in %s. %s",
 			v.From.Cluster.Name, v.Release, v.From.Spec(), volume.FormatBytes(v.From.Image.Size), v.To.Cluster.Name,
-			deletion)
+			v.To.Deletion.Describe(time.Now()))
 		if v.From.IsUnused() {
 			p.WarnOf(v, "no pod has been seen using it since it moved to %s, so a deployment tool may have "+
 				"deleted its PVC by mistake", v.From.Cluster.Name)
@@ -198,6 +199,10 @@ func (p pruner) deleteOriginal(ctx context.Context, v *volume.Volume) error {
 	if err := s.DeletePV(ctx, p.Writer(s)); err != nil {
 		return err
 	}
-	p.Conclude(v, "deleted in both clusters")
+	if v.To.Deletion.IsPermanent {
+		p.Conclude(v, "deleted in both clusters")
+	} else {
+		p.Conclude(v, "deleted, but its copy may still take up space in the trash in %s", v.To.Cluster.Name)
+	}
 	return nil
 }

@@ -213,7 +213,7 @@ type Space struct {
 	// Used is the allocated size of an image, without its snapshots.
 	Used int64 `json:"used"`
 	// DataPool is the pool that holds the image's data, and Available is how much more it can store before it is full
-	// or reaches its quota.
+	// or reaches its quota. It comes from the statistics of the OSDs, which are some seconds old.
 	DataPool  string `json:"dataPool"`
 	Available int64  `json:"available"`
 }
@@ -221,6 +221,12 @@ type Space struct {
 // Space returns the size of an image and the free space in the pool that has its data.
 func (p Pool) Space(ctx context.Context, image string) (Space, error) {
 	return ask[Space](ctx, p, "space", image)
+}
+
+// ExactSpace is like Space, but only counts the part of each object that has been written, whereas Space counts whole
+// objects. It has to ask for every object, even if the image has the fast-diff feature.
+func (p Pool) ExactSpace(ctx context.Context, image string) (Space, error) {
+	return ask[Space](ctx, p, "space", image, true)
 }
 
 // FreeSpace is like Space, but doesn't set Used, which takes a long time to compute for a large image.
@@ -250,7 +256,7 @@ func (p Pool) Flatten(ctx context.Context, image string) error {
 	return p.do(ctx, "flatten", image)
 }
 
-// Remove deletes an image, if it exists.
+// Remove deletes an image, if it exists. It doesn't leave the image in the trash, whatever librbd's options say.
 func (p Pool) Remove(ctx context.Context, image string) error {
 	return p.do(ctx, "remove_image", image)
 }

@@ -50,6 +50,7 @@ func (e Error) Error() string { return e.Message }
 // The values of Error.Number that callers act on.
 const (
 	NotFound    = 2
+	Busy        = 16
 	Unsupported = 95
 	TimedOut    = 110
 )

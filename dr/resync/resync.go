@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
@@ -34,14 +35,16 @@ import (
 //	                    failover from taking the discarded image for a copy. The demotion then makes the image
 //	                    read-only. After the request for a resync, rbd-mirror moves the image to the trash and copies
 //	                    it again by itself. Until that copy is complete, only the cluster that is kept can run the
-//	                    application.
+//	                    application. With --permanently, the second and last write records the ID of the image.
+//	delete the image    With --permanently, the image is gone, and rbd-mirror copies it again by itself. If the toolbox
+//	                    dies during this step, it can leave a part of the image, which is no longer mirrored.
 //	take a snapshot     The image that is kept has its schedule and a new snapshot.
 //	wait for the copy   The new copy is complete, but the annotations still remain.
 //	clear the records   The finished resync.
 
 // Run replaces the selected volumes in the discarded cluster with new copies from the kept cluster. Ceph keeps a
-// discarded image in the trash for the pool's delete delay. If there is no such delay, Run refuses unless isPermanent
-// is true.
+// discarded image in the trash for the pool's delete delay. If isPermanent is true, Run deletes the image instead,
+// before the new copy begins. Without a delay, it refuses unless isPermanent is true.
 func Run(ctx context.Context, o volume.Options, kept, discarded volume.Cluster, isPermanent bool) volume.Report {
 	return o.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
 		volumes, err := volume.FindPairs(ctx, r, kept, discarded, "", volume.IsProtected)
@@ -74,6 +77,7 @@ func (r resyncer) steps() []volume.Step[*task] {
 		{Name: "confirm", All: r.showAndConfirm, When: hasDiverged},
 		{Name: "check again", All: r.checkDiscard, When: hasDiverged},
 		{Name: "discard", Each: r.discard, When: hasDiverged},
+		{Name: "delete the image", Each: r.deleteImage},
 		{Name: "take a snapshot", Each: r.snapshot, NeedsWrites: true},
 		{Name: "wait for the copy", Each: r.checkCopy, NeedsWrites: true, IsIndependent: true},
 		{Name: "clear the records", Each: r.clearRecords, NeedsWrites: true, IsIndependent: true},
@@ -86,15 +90,28 @@ type task struct {
 
 	// discardedID is the ID of the image that is discarded. It is empty if the image hasn't diverged.
 	discardedID string
-	// delay is how long Ceph keeps the discarded image.
-	delay rbd.DeleteDelay
+	// isHalfDeleted is true if an earlier run has begun to delete that image.
+	isHalfDeleted bool
 	// old is the space of the discarded image and its pool, and needed is the size of the new copy in bytes.
 	old    rbd.Space
 	needed int64
 }
 
 func (r resyncer) read(ctx context.Context, t *task) error {
-	return volume.OpenPair(ctx, r.Runner, t.Pair)
+	if err := errors.Join(volume.Open(ctx, r.Runner, t.From), volume.Open(ctx, r.Runner, t.To)); err != nil {
+		return err
+	}
+	if i := t.To.Image; i.Exists() && !i.IsMirrored() {
+		id, err := volume.RecordedDeletion(ctx, t.To)
+		if err != nil {
+			return err
+		}
+		t.isHalfDeleted = id == i.ID
+	}
+	if t.isHalfDeleted {
+		return nil
+	}
+	return t.CheckSameData()
 }
 
 // skipNonPrimaries skips the volumes that aren't primary in the cluster that is kept. It fails if none remains.
@@ -119,7 +136,7 @@ func (r resyncer) skipNonPrimaries(_ context.Context, tasks []*task) error {
 
 // check refuses a volume that can't be mirrored from the cluster that is kept, and decides whether to discard it.
 func (r resyncer) check(ctx context.Context, t *task) error {
-	if t.HasDiverged() {
+	if t.HasDiverged() || t.isHalfDeleted {
 		t.discardedID = t.To.Image.ID
 	}
 	return errors.Join(t.From.CheckMirrored(), t.From.CheckWritable(), volume.CheckPools(ctx, t.Pair))
@@ -131,15 +148,13 @@ func (r resyncer) checkDiscard(ctx context.Context, tasks []*task) error {
 		return err
 	}
 	err := volume.ForEach(tasks, func(t *task) error {
-		if err := t.measure(r.ForLongRequest(ctx)); err != nil {
+		if err := volume.PlanDeletion(ctx, t.To, r.isPermanent); err != nil {
 			return err
 		}
-		if t.delay.Seconds == 0 && !r.isPermanent {
-			return obstacle.Refuse("Ceph in %s would delete its image at once, because %s is 0 for pool %s. Set a "+
-				"delay (%s), or add --permanently", t.To.Cluster.Name, rbd.DeleteDelayOption, t.To.PoolName,
-				volume.TrashPage)
+		if err := r.checkDeletion(t); err != nil {
+			return err
 		}
-		return nil
+		return t.measure(r.ForLongRequest(ctx))
 	})
 	if err != nil {
 		return err
@@ -147,16 +162,38 @@ func (r resyncer) checkDiscard(ctx context.Context, tasks []*task) error {
 	return checkSpace(tasks, unfinishedResyncs(tasks))
 }
 
-// measure reads the delete delay and the sizes.
-func (t *task) measure(ctx context.Context) error {
-	var err error
-	if t.delay, err = t.To.Pool().DeleteDelay(ctx, t.To.OpenName()); err != nil {
-		return t.To.Cluster.Unreadable("read "+rbd.DeleteDelayOption, err)
+// checkDeletion refuses an image that can't be deleted, or can't be kept in the trash, as the user has asked.
+func (r resyncer) checkDeletion(t *task) error {
+	s := t.To
+	switch {
+	case r.isPermanent && !s.Deletion.IsPermanent:
+		return obstacle.Refuse("--permanently can't delete its image in %s, because VolumeSnapshots, clones or a "+
+			"rehearsal still depend on it. Delete them, end the rehearsal, or run rbd flatten for each of these "+
+			"images: %s", s.Cluster.Name, strings.Join(s.Deletion.Clones, ", "))
+	case r.isPermanent:
+		return nil
+	case t.isHalfDeleted:
+		return obstacle.Refuse("an earlier run has begun to delete its image in %s. To finish that, add "+
+			"--permanently", s.Cluster.Name)
+	case s.Deletion.Delay.Seconds == 0:
+		return obstacle.Refuse("Ceph in %s could delete its image at once, because %s is 0 for pool %s. Set a "+
+			"delay (%s), or add --permanently", s.Cluster.Name, rbd.DeleteDelayOption, s.PoolName, volume.TrashPage)
 	}
-	if t.old, err = t.To.Pool().Space(ctx, t.To.OpenName()); err != nil {
+	return nil
+}
+
+// measure reads the sizes.
+func (t *task) measure(ctx context.Context) error {
+	spaceOf := rbd.Pool.Space
+	if t.To.Deletion.IsPermanent {
+		// The estimate is too high for a sparse image, so it would promise space that the deletion doesn't free.
+		spaceOf = rbd.Pool.ExactSpace
+	}
+	var err error
+	if t.old, err = spaceOf(t.To.Pool(), ctx, t.To.OpenName()); err != nil {
 		return t.To.Cluster.Unreadable("read the free space", err)
 	}
-	kept, err := t.From.Pool().Space(ctx, t.From.OpenName())
+	kept, err := spaceOf(t.From.Pool(), ctx, t.From.OpenName())
 	t.needed = kept.Used
 	return t.From.Cluster.Unreadable("read the size of the image", err)
 }
@@ -175,13 +212,19 @@ func unfinishedResyncs(tasks []*task) map[string]int64 {
 	return sizes
 }
 
+const smallPoolPage = advice.Docs + "use/disaster-special-cases.md#if-the-pool-is-too-small"
+
 // checkSpace refuses new copies that don't fit beside the unfinished resyncs.
 func checkSpace(tasks []*task, unfinished map[string]int64) error {
 	byCluster := map[string]volume.Demands{}
 	for _, t := range tasks {
+		if t.old.Available == 0 {
+			return obstacle.Refuse("pool %s in %s is full, so it doesn't accept the writes of a resync. Nothing was "+
+				"discarded (%s)", t.old.DataPool, t.To.Cluster.Name, smallPoolPage)
+		}
 		cluster := t.To.RookNamespace
 		size := t.needed
-		if t.delay.Seconds == 0 {
+		if t.To.Deletion.IsPermanent {
 			size = max(0, size-t.old.Used)
 		}
 		byCluster[cluster] = append(byCluster[cluster], volume.Demand{Size: size, Free: t.old.Available})
@@ -189,8 +232,7 @@ func checkSpace(tasks []*task, unfinished map[string]int64) error {
 		if !demands.Fit() {
 			return obstacle.Refuse("the new copies need at least %s in %s, including those of unfinished resyncs, and "+
 				"pool %s has only %s free. Nothing was discarded (%s)", volume.FormatBytes(demands.Size()),
-				t.To.Cluster.Name, t.old.DataPool, volume.FormatBytes(t.old.Available),
-				advice.Docs+"use/disaster-special-cases.md#if-the-pool-is-too-small")
+				t.To.Cluster.Name, t.old.DataPool, volume.FormatBytes(t.old.Available), smallPoolPage)
 		}
 	}
 	return nil
@@ -205,13 +247,13 @@ func (r resyncer) showAndConfirm(_ context.Context, tasks []*task) error {
 				cluster, at.Format(time.RFC3339))
 		}
 		r.Say(t, "%s will discard its image %s (ID %s), including all writes that never reached %s. %s",
-			cluster, t.To.Spec(), t.To.Image.ID, t.From.Cluster.Name,
-			volume.DescribeTrashRetention(t.delay, time.Now()))
+			cluster, t.To.Spec(), t.To.Image.ID, t.From.Cluster.Name, t.To.Deletion.Describe(time.Now()))
 	}
 	return r.RequireConfirmation("Discard these images in " + cluster + "?")
 }
 
-// discard asks Ceph to replace the image, if the other image is still primary after the question.
+// discard asks Ceph to replace the image, if the other image is still primary after the question. It leaves an image
+// that is discarded permanently to deleteImage, because rbd-mirror would begin the new copy beside the old one.
 func (r resyncer) discard(ctx context.Context, t *task) error {
 	keptID := t.From.Image.ID
 	if err := t.From.ReadImage(ctx); err != nil {
@@ -230,6 +272,12 @@ func (r resyncer) discard(ctx context.Context, t *task) error {
 			return err
 		}
 	}
+	if err := volume.RecordDeletion(ctx, r.Runner, s); err != nil {
+		return err
+	}
+	if s.Deletion.IsPermanent {
+		return nil
+	}
 	if s.Image.IsPrimary() {
 		if err := volume.ChangeMirroring(ctx, r.Runner, s, "demote the image", "demote"); err != nil {
 			return err
@@ -241,6 +289,10 @@ func (r resyncer) discard(ctx context.Context, t *task) error {
 		return err
 	}
 	return nil
+}
+
+func (r resyncer) deleteImage(ctx context.Context, t *task) error {
+	return volume.FinishDeletion(ctx, r.Runner, t.To)
 }
 
 // snapshot takes the snapshot for which checkCopy waits. Ceph copies the oldest snapshot first, and that one can be as

@@ -15,7 +15,7 @@ func TestPoolsOfOneCephClusterShareTheirSpace(t *testing.T) {
 		require.NoError(t, checkSpace(tasks, map[string]int64{}))
 		tasks = append(tasks, &task{
 			Volume: &volume.Volume{Pair: volume.Pair{To: volume.NewInventory(volume.Cluster{}).EmptySide()}},
-			delay:  rbd.DeleteDelay{Seconds: 1}, old: rbd.Space{DataPool: pool, Available: 100 << 30}, needed: 80 << 30,
+			old:    rbd.Space{DataPool: pool, Available: 100 << 30}, needed: 80 << 30,
 		})
 	}
 	require.ErrorContains(t, checkSpace(tasks, map[string]int64{}), "at least 160Gi")

@@ -29,10 +29,12 @@ import (
 //	confirm
 //	check again
 //	delete the objects    The copy has lost its PVC, the driver's record and its PV, in that order. It is still
-//	                      mirrored, and a forced failover would still find it through its metadata.
+//	                      mirrored, and a forced failover would still find it through its metadata. If it has no
+//	                      delete delay, its ID has been recorded first.
 //	end mirroring         The schedule is gone, mirroring is disabled, and rbd-mirror moves the copy to the trash.
-//	wait for the removal  The copy and its PV are gone. The remaining PV still has our annotations, which lead the
-//	                      next run to the volume, and the reclaim policy Retain.
+//	wait for the removal  The copy is in the trash, and its PV is gone. The remaining PV still has our annotations,
+//	                      which lead the next run to the volume, and the reclaim policy Retain.
+//	delete the copy       A copy without a delete delay is gone from the trash, and so is the record of its ID.
 //	unmark the PV         The remaining PV is an ordinary one again.
 
 // Run ends the mirroring of the selected volumes, after the user has agreed. The order of the clusters doesn't
@@ -66,6 +68,7 @@ func (r Remover) steps() []volume.Step[*volume.Volume] {
 		{Name: "delete the objects", Each: r.DeleteObjects},
 		{Name: "end mirroring", Each: r.EndMirroring},
 		{Name: "wait for the removal", Each: r.CheckRemoved, NeedsWrites: true, IsIndependent: true},
+		{Name: "delete the copy", Each: r.DeleteCopy, IsIndependent: true},
 		{Name: "unmark the PV", Each: r.unmark, IsIndependent: true},
 	}
 }
@@ -144,27 +147,17 @@ func (r Remover) CheckFollows(ctx context.Context, v *volume.Volume) error {
 // showAndConfirm shows what is removed, and asks.
 func (r Remover) showAndConfirm(ctx context.Context, volumes []*volume.Volume) error {
 	err := volume.ForEach(volumes, func(v *volume.Volume) error {
-		deletion, err := DescribeRemoval(ctx, v.To)
-		if err != nil {
+		if err := volume.PlanDeletion(ctx, v.To, false); err != nil {
 			return err
 		}
 		r.Say(v, "stays in %s. The copy in %s will be deleted, along with its PVC and PersistentVolume. %s",
-			v.From.Cluster.Name, v.To.Cluster.Name, deletion)
+			v.From.Cluster.Name, v.To.Cluster.Name, v.To.Deletion.Describe(time.Now()))
 		return nil
 	})
 	if err != nil {
 		return err
 	}
 	return r.RequireConfirmation("Remove these copies? The volumes will no longer survive the loss of their cluster.")
-}
-
-// DescribeRemoval returns a sentence, without a period, that says what becomes of a copy if its mirroring ends now.
-func DescribeRemoval(ctx context.Context, s *volume.Side) (string, error) {
-	if !s.Image.Exists() {
-		return "Its image there is already gone", nil
-	}
-	delay, err := s.Pool().DeleteDelay(ctx, s.OpenName())
-	return volume.DescribeTrashRetention(delay, time.Now()), s.Cluster.Unreadable("read "+rbd.DeleteDelayOption, err)
 }
 
 func (r Remover) checkAgain(ctx context.Context, volumes []*volume.Volume) error {
@@ -184,6 +177,9 @@ func (r Remover) checkAgain(ctx context.Context, volumes []*volume.Volume) error
 // verification. The PersistentVolume goes last, because the next run needs it to find the others after an interruption.
 func (r Remover) DeleteObjects(ctx context.Context, v *volume.Volume) error {
 	s := v.To
+	if err := volume.RecordDeletion(ctx, r.Runner, s); err != nil {
+		return err
+	}
 	if err := s.DeleteClaim(ctx, r.Writer(s)); err != nil {
 		return err
 	}
@@ -233,6 +229,11 @@ func (r Remover) CheckRemoved(ctx context.Context, v *volume.Volume) error {
 		return v.DaemonPendingError("rbd-mirror in %s hasn't removed the copy yet", v.To.Cluster.Name)
 	}
 	return v.To.CheckDeleted(ctx)
+}
+
+// DeleteCopy deletes a copy without a delete delay from the trash, where it could otherwise wait for older entries.
+func (r Remover) DeleteCopy(ctx context.Context, v *volume.Volume) error {
+	return volume.FinishDeletion(ctx, r.Runner, v.To)
 }
 
 func (r Remover) unmark(ctx context.Context, v *volume.Volume) error {

@@ -3,10 +3,8 @@ package volume
 import (
 	"context"
 	"strings"
-	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
-	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 )
 
 // CheckNoDependents refuses an image that Ceph can't delete because of its snapshots or clones.
@@ -37,13 +35,4 @@ func CheckOnlyPV(s *Side) error {
 		}
 	}
 	return nil
-}
-
-// DescribeTrashRetention returns a sentence, without a period, that says until when an image can be recovered if
-// rbd-mirror deletes it now.
-func DescribeTrashRetention(delay rbd.DeleteDelay, now time.Time) string {
-	if delay.Seconds == 0 {
-		return "It can't be recovered"
-	}
-	return "You can recover it from the trash until " + now.Add(delay.Duration()).UTC().Format(time.RFC3339)
 }

@@ -228,7 +228,7 @@ func StoredPV(ctx context.Context, s *Side, i rbd.MirroredImage) (*corev1.Persis
 	if err != nil && !rbd.HasNumber(err, rbd.NotFound) {
 		return nil, s.Cluster.Unreadable("read its metadata", err)
 	}
-	return decodePV(metadata[v1alpha1.VolumeMetadataKey], pool.Spec(i)), nil
+	return DecodePV(metadata[v1alpha1.VolumeMetadataKey], pool.Spec(i)), nil
 }
 
 // NothingSelectedError returns the refusal of a command that has nothing to work on, with the reason why it left out

@@ -80,7 +80,7 @@ func (r Records) Agent() AgentRecord {
 
 // DecodePV returns the PersistentVolume of the image POOL/NAME, or nil if the record has none for that image.
 func (r ImageRecord) DecodePV(spec string) *corev1.PersistentVolume {
-	pv := decodePV(string(r.PV), spec)
+	pv := DecodePV(string(r.PV), spec)
 	if pv == nil {
 		return nil
 	}

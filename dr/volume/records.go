@@ -23,9 +23,9 @@ func StorePVInImage(ctx context.Context, r *Runner, s *Side) error {
 	})
 }
 
-// decodePV returns the PersistentVolume that StorePVInImage has stored in the image POOL/NAME. It returns nil for any
+// DecodePV returns the PersistentVolume that StorePVInImage has stored in the image POOL/NAME. It returns nil for any
 // other text, and for the PersistentVolume of another image, because a clone inherits the metadata of its parent.
-func decodePV(text, spec string) *corev1.PersistentVolume {
+func DecodePV(text, spec string) *corev1.PersistentVolume {
 	pv := &corev1.PersistentVolume{}
 	if json.Unmarshal([]byte(text), pv) != nil {
 		return nil

@@ -283,7 +283,12 @@ func TestDeletedImageIsNotCalledRecoverableAfterItsDeleteDelay(t *testing.T) {
 	for delay, want := range map[string]string{"0": "It isn't in the trash either", "10": "recover it right away"} {
 		t.Run(delay+" seconds", func(t *testing.T) {
 			withModel(t, func(t *testing.T, w *world) {
-				w.withProtected("a").west.rbd("config pool set pool rbd_mirroring_delete_delay %s", delay)
+				w.withProtected("a", "older")
+				if delay != "0" {
+					// rbd-mirror only keeps an image beyond its delay if an older one is still waiting.
+					w.command("older").must(runUnprotect)
+				}
+				w.west.rbd("config pool set pool rbd_mirroring_delete_delay %s", delay)
 				w.east.rbd("rm pool/%s", imageOf("a"))
 				time.Sleep(time.Minute)
 				require.Contains(t, w.command().status()["a"].Problems[0], want)

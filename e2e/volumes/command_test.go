@@ -169,6 +169,10 @@ func discardEast(c *command) error {
 	return c.keep(resync.Run(c.t.Context(), c.Options, c.west.cluster(c), c.east.cluster(c), false))
 }
 
+func deleteEast(c *command) error {
+	return c.keep(resync.Run(c.t.Context(), c.Options, c.west.cluster(c), c.east.cluster(c), true))
+}
+
 func discardWest(c *command) error {
 	return c.keep(resync.Run(c.t.Context(), c.Options, c.east.cluster(c), c.west.cluster(c), false))
 }
@@ -218,7 +222,7 @@ func (c *command) request(s *site, write string, send func() error) error {
 
 var readingOperations = []string{
 	"command", "pool_id", "data_pool_for", "describe", "report", "descendants", "clients", "metadata", "omap", "images",
-	"deletions", "delete_delay", "space", "changed", "checksums", "compare", "saved", "versions",
+	"deletions", "trash", "delete_delay", "space", "changed", "checksums", "compare", "saved", "versions",
 	"free_space", "object_versions", "block_sums", "whole_omap", "image_versions", "pool_space", "replaying",
 }
 

@@ -41,12 +41,13 @@ func TestEachCommandEndsCorrectlyAfterAnInterruptionAtEachWrite(t *testing.T) {
 		interrupted, again action
 		primary            string
 	}{
-		"protect":             {unprotected, runProtect, runProtect, "east"},
-		"another interval":    {written, protectEvery("1h"), protectEvery("1h"), "east"},
-		"failover":            {written, toWest, toWest, "west"},
-		"failover, then back": {written, toWest, toEast, "east"},
-		"force":               {lost(halfCopy), forceWest, forceWest, "west"},
-		"resync":              {lost(splitBrain), discardEast, discardEast, "west"},
+		"protect":              {unprotected, runProtect, runProtect, "east"},
+		"another interval":     {written, protectEvery("1h"), protectEvery("1h"), "east"},
+		"failover":             {written, toWest, toWest, "west"},
+		"failover, then back":  {written, toWest, toEast, "east"},
+		"force":                {lost(halfCopy), forceWest, forceWest, "west"},
+		"resync":               {lost(splitBrain), discardEast, discardEast, "west"},
+		"resync --permanently": {lost(splitBrain), deleteEast, deleteEast, "west"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			writes := 0

@@ -37,8 +37,10 @@ type modelSite struct {
 	name   string
 	peer   *modelSite
 	images map[string]*modelImage
-	trash  []*modelImage
-	// removed has the names of the images that an admin has deleted, and deletions the entries of the trash by name.
+	// trash is the queue of the mirror daemon. It can have entries whose images are gone.
+	trash []*trashEntry
+	// removed has the names of the images that an admin has deleted, and deletions those that the admin has moved to
+	// the trash, by name.
 	removed   []string
 	deletions map[string][]rbd.Deletion
 	// aliases has the image behind each name of Hide.
@@ -102,6 +104,7 @@ func startModel(t *testing.T, isFixed bool) *model {
 					s.replay(name)
 				}
 				s.followRemovals()
+				s.emptyTrash()
 			}
 			m.mu.Unlock()
 			select {
@@ -281,8 +284,7 @@ func (s *modelSite) replay(name string) {
 	case s.isMirrorStopped:
 	case !remote.IsMirrored() && local != nil && local.IsMirrored() && !local.IsPrimary() && !s.isCut:
 		if local.Newest().Namespace.State != "demoted" {
-			delete(s.images, name)
-			s.trash = append(s.trash, local)
+			s.moveToTrash(local)
 		}
 	case !remote.IsMirrored() || s.direction == rbd.OnlySends:
 	case s.isCut:
@@ -299,10 +301,7 @@ func (s *modelSite) replay(name string) {
 		}
 	case local.IsPrimary() || local.Mirroring.GlobalID != remote.Mirroring.GlobalID:
 	case local.needsResync && remote.IsPrimary():
-		delete(s.images, name)
-		if s.delay.Seconds > 0 {
-			s.trash = append(s.trash, local)
-		}
+		s.moveToTrash(local)
 	case local.IsHalfCopied() && remote.contents[local.NewestNonOrphan().Namespace.PrimaryID] != nil:
 		local.isOpen = true
 		s.copyObjects(local, remote)
@@ -324,12 +323,7 @@ func (s *modelSite) followRemovals() {
 		if local == nil || local.IsPrimary() {
 			continue
 		}
-		delete(s.images, name)
-		if now := time.Now().UTC(); s.delay.Seconds > 0 {
-			s.trash = append(s.trash, local)
-			s.deletions[name] = append(s.deletions[name],
-				rbd.Deletion{ID: local.ID, IsCopy: true, Moved: now, Expires: now.Add(s.delay.Duration())})
-		}
+		s.moveToTrash(local)
 	}
 	s.peer.removed = nil
 }

@@ -240,13 +240,17 @@ func (s *modelSite) script(ctx context.Context, request rbd.Request) (any, error
 		}
 		return images, nil
 	case "deletions":
-		return s.deletions[name], nil
+		return s.deletionsOf(name), nil
 	case "delete_delay":
 		return s.delay, nil
 	case "saved":
 		return cmp.Or(s.open(name), &modelImage{}).saved, nil
 	case "remove_image":
 		delete(s.images, name)
+	case "delete_copy":
+		return nil, s.deleteCopy(name, words[3])
+	case "trash":
+		return s.listTrash(name), nil
 	case "reveal":
 		delete(s.aliases, words[3])
 	case "mirror", "metadata":

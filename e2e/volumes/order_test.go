@@ -52,6 +52,10 @@ func TestOrderOfWrites(t *testing.T) {
 			"east: patch PersistentVolume", "east: mirror demote", "east: mirror resync", "west: mirror snapshot",
 			"east: patch PersistentVolume",
 		}},
+		"resync --permanently": {protectedThen(splitBrain), deleteEast, []string{
+			"east: patch PersistentVolume", "east: set_omap", "east: delete_copy", "east: set_omap",
+			"west: mirror snapshot", "east: patch PersistentVolume",
+		}},
 		"unprotect": {protectedThen(func(*world) {}), runUnprotect, []string{
 			"west: delete PersistentVolumeClaim", "west: set_omap", "west: remove_object",
 			"west: delete PersistentVolume", "east: schedule remove", "east: mirror disable", "east: set_metadata",

@@ -11,7 +11,6 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/dr/peering"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
-	"github.com/rook-clusterset/rook-clusterset/dr/resync"
 )
 
 // recoverFromTrash returns the data of the only image in the trash, and until when Ceph keeps it.
@@ -20,8 +19,8 @@ func (w *world) recoverFromTrash(s *site) (content, time.Time) {
 	if w.model != nil {
 		w.model.edit(func() {
 			m := s.ceph.(*modelSite)
-			require.Len(w.t, m.trash, 1)
-			m.images["recovered"] = m.trash[0]
+			require.Len(w.t, m.listTrash(""), 1)
+			m.images["recovered"] = m.trash[0].image
 		})
 		return s.readImage("recovered"), time.Now().Add(7 * 24 * time.Hour)
 	}
@@ -52,16 +51,6 @@ func TestDiscardedImageCanBeRecoveredUntilTheTimeShown(t *testing.T) {
 		shown, err := time.Parse(time.RFC3339, regexp.MustCompile(`trash until (\S+)`).FindStringSubmatch(output)[1])
 		require.NoError(t, err)
 		require.WithinRange(t, until, shown, shown.Add(hangTimeout))
-	})
-}
-
-func TestResyncWithoutADelayReusesTheSpace(t *testing.T) {
-	withModel(t, func(t *testing.T, w *world) {
-		splitBrain(w.withProtected("a"))
-		w.model.edit(func() { w.model.east.delay.Seconds, w.model.east.available = 0, 1 })
-		c := w.command()
-		require.NoError(t, resync.Run(t.Context(), c.Options, w.west.cluster(c), w.east.cluster(c), true).Err())
-		require.Contains(t, c.output(), "It can't be recovered")
 	})
 }
 

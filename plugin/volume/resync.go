@@ -26,12 +26,13 @@ func resyncCommand() *cobra.Command {
 			"copies are complete. It refuses to discard a volume that is in use, or that isn't primary in the other " +
 			"cluster.\n" +
 			"Ceph keeps the discarded images in the trash until rbd_mirroring_delete_delay has passed, so the pool " +
-			"needs room for both versions.",
+			"needs room for both versions. With --permanently, the command deletes each image before its new copy " +
+			"begins.",
 		Example: "  " + output.Program + " volume resync east west -n shop --all --discard east",
 	}
 	cmd.Flags().StringVar(&discard, "discard", "", "context of the cluster whose version is discarded")
 	cluster.CompleteWithContexts(cmd, "discard")
-	cmd.Flags().BoolVar(&isPermanent, "permanently", false, "discard images even if Ceph won't keep them in the trash")
+	cmd.Flags().BoolVar(&isPermanent, "permanently", false, "delete the images instead of keeping them in the trash")
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
 	run := func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
 		i := slices.Index(contexts, discard)

@@ -1,0 +1,128 @@
+package volume
+
+import (
+	"context"
+	"strings"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+)
+
+// rbd-mirror can take as long to delete an image as the longest delay in its trash, even if the image has no delay. So
+// a copy either goes to the trash and its space counts as used, or the command deletes it. A command that gives up a
+// copy calls PlanDeletion before its question, RecordDeletion before its first write, and then FinishDeletion.
+
+// DeletionPlan says what becomes of a copy that a command gives up.
+type DeletionPlan struct {
+	// ImageID is empty if the image is already gone or in the trash, and the command has nothing to do with it.
+	ImageID string
+	// Delay is how long Ceph would keep the image in the trash.
+	Delay rbd.DeleteDelay
+	// IsPermanent is true if the command deletes the image itself. Only then may its space count as free.
+	IsPermanent bool
+	// Clones has POOL/NAME for each image that stands in the way of a permanent deletion.
+	Clones []string
+}
+
+// Describe returns a sentence, without a period, that says what becomes of the image if it is given up now.
+func (d DeletionPlan) Describe(now time.Time) string {
+	switch {
+	case d.ImageID == "":
+		return "Ceph has already deleted its image there, or moved it to the trash"
+	case d.IsPermanent:
+		return "It can't be recovered"
+	case len(d.Clones) > 0:
+		return "It keeps taking up space in the trash until its clones are gone: " + strings.Join(d.Clones, ", ")
+	}
+	return "It keeps taking up space, and you can recover it from the trash until " +
+		now.Add(d.Delay.Duration()).UTC().Format(time.RFC3339)
+}
+
+// PlanDeletion sets s.Deletion. The deletion is permanent if skipsTrash is true or the image has no delete delay,
+// unless the image has clones. If the image no longer has its name, the plan is to finish what an earlier run began.
+func PlanDeletion(ctx context.Context, s *Side, skipsTrash bool) error {
+	if !s.Image.Exists() {
+		id, err := RecordedDeletion(ctx, s)
+		s.Deletion = DeletionPlan{ImageID: id, IsPermanent: id != ""}
+		return err
+	}
+	delay, err := s.Pool().DeleteDelay(ctx, s.OpenName())
+	if err != nil {
+		return s.Cluster.Unreadable("read "+rbd.DeleteDelayOption, err)
+	}
+	s.Deletion = DeletionPlan{ImageID: s.Image.ID, Delay: delay}
+	if delay.Seconds > 0 && !skipsTrash {
+		return nil
+	}
+	clones, err := s.Pool().Descendants(ctx, s.OpenName())
+	if err != nil {
+		return s.Cluster.Unreadable("list its clones", err)
+	}
+	s.Deletion.Clones = clones
+	s.Deletion.IsPermanent = len(clones) == 0
+	return nil
+}
+
+// RecordedDeletion returns the ID of the image with the side's name that a command was about to delete permanently, or
+// "" if there is none.
+func RecordedDeletion(ctx context.Context, s *Side) (string, error) {
+	records, err := s.Pool().Omap(ctx, v1alpha1.DeletionsObject, s.ImageName)
+	if rbd.HasNumber(err, rbd.NotFound) {
+		return "", nil
+	}
+	return records[s.ImageName], s.Cluster.Unreadable("read "+v1alpha1.DeletionsObject, err)
+}
+
+// RecordDeletion stores the ID of an image whose permanent deletion the user has confirmed, so that the next run can
+// find that image after an interruption. For an image that is to stay in the trash, it removes an earlier record.
+func RecordDeletion(ctx context.Context, r *Runner, s *Side) error {
+	wanted := ""
+	if s.Deletion.IsPermanent {
+		wanted = s.Deletion.ImageID
+	}
+	recorded, err := RecordedDeletion(ctx, s)
+	if err != nil {
+		return err
+	}
+	if recorded == wanted {
+		return nil
+	}
+	return writeDeletionRecord(ctx, r, s, wanted)
+}
+
+func writeDeletionRecord(ctx context.Context, r *Runner, s *Side, id string) error {
+	what := "record which image to delete"
+	if id == "" {
+		what = "remove the record of the deletion"
+	}
+	return r.Change(s, what, func() error {
+		return s.Pool().SetOmap(ctx, v1alpha1.DeletionsObject, map[string]string{s.ImageName: id})
+	})
+}
+
+// FinishDeletion deletes the image that this run has planned to delete permanently, or that an earlier run has left in
+// the trash. It does nothing if there is no such image, and returns a pending error while a client has it open.
+func FinishDeletion(ctx context.Context, r *Runner, s *Side) error {
+	id := s.Deletion.ImageID
+	if !s.Deletion.IsPermanent {
+		var err error
+		if id, err = RecordedDeletion(ctx, s); err != nil {
+			return err
+		}
+		// An image that still has its name may be needed again, so only this run's question can decide about it.
+		if id == "" || id == s.Image.ID {
+			return nil
+		}
+	}
+	err := r.Change(s, "delete the image with the ID "+id,
+		func() error { return s.Pool().DeleteCopy(r.ForLongRequest(ctx), s.ImageName, id) })
+	if rbd.HasNumber(err, rbd.Busy) {
+		return obstacle.Pending("its old image in %s can't be deleted while a client has it open", s.Cluster.Name)
+	}
+	if err != nil {
+		return err
+	}
+	return writeDeletionRecord(ctx, r, s, "")
+}

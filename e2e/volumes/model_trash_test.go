@@ -1,0 +1,76 @@
+package volumes
+
+import (
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+)
+
+type trashEntry struct {
+	// image is nil once somebody else than the mirror daemon has removed it.
+	image          *modelImage
+	moved, expires time.Time
+}
+
+func (s *modelSite) moveToTrash(i *modelImage) {
+	delete(s.images, i.name)
+	s.trash = append(s.trash, &trashEntry{image: i, moved: time.Now(), expires: time.Now().Add(s.delay.Duration())})
+}
+
+// emptyTrash only looks at the first entry, like rbd-mirror. An image with clones goes to the end of the queue.
+func (s *modelSite) emptyTrash() {
+	if s.isMirrorStopped || len(s.trash) == 0 || time.Now().Before(s.trash[0].expires) {
+		return
+	}
+	first := s.trash[0]
+	s.trash = s.trash[1:]
+	if first.image != nil && len(first.image.descendants) > 0 {
+		s.trash = append(s.trash, first)
+	}
+}
+
+func (s *modelSite) listTrash(key string) []rbd.TrashEntry {
+	var entries []rbd.TrashEntry
+	for _, e := range s.trash {
+		if i := e.image; i != nil {
+			entries = append(entries, rbd.TrashEntry{
+				ID: i.ID, Name: i.name, Metadata: i.metadata[key], Moved: e.moved, Expires: e.expires, Bytes: i.Size,
+				IsUpperBound: true, HasClones: len(i.descendants) > 0,
+			})
+		}
+	}
+	return entries
+}
+
+func (s *modelSite) deletionsOf(name string) []rbd.Deletion {
+	found := slices.Clone(s.deletions[name])
+	for _, e := range s.listTrash("") {
+		if e.Name == name {
+			found = append(found, rbd.Deletion{ID: e.ID, IsCopy: true, Moved: e.Moved, Expires: e.Expires})
+		}
+	}
+	return found
+}
+
+var errHasClones = errors.New("other images are clones of it")
+
+func (s *modelSite) deleteCopy(name, id string) error {
+	if i := s.images[name]; i != nil && i.ID == id {
+		if len(i.descendants) > 0 {
+			return errHasClones
+		}
+		delete(s.images, name)
+	}
+	for _, e := range s.trash {
+		if e.image == nil || e.image.ID != id {
+			continue
+		}
+		if len(e.image.descendants) > 0 {
+			return errHasClones
+		}
+		e.image = nil
+	}
+	return nil
+}
