@@ -24,6 +24,8 @@ type Report struct {
 	Volumes []Status
 	// Rehearsals are those that take their data from, or run in, the selected namespace.
 	Rehearsals []rehearse.Rehearsal
+	// Discarded are the former images of the selected volumes that are still in the trash.
+	Discarded []Discarded
 	// Unknown says which pools or images couldn't be searched for volumes, so that Volumes may be incomplete.
 	Unknown []string
 	// Notes concern a whole cluster, and don't change the state of any volume.
@@ -55,7 +57,7 @@ func Read(ctx context.Context, o volume.Options, a, b volume.Cluster, maxAge tim
 		}
 		return nil
 	})
-	report.Notes = run.Notes
+	report.Notes = append(report.Notes, run.Notes...)
 	return report, run.Err()
 }
 
@@ -94,8 +96,8 @@ type check struct {
 	areBothRead, isUnrelated bool
 }
 
-// findChecks returns a check for each volume that the command shows. It also adds the rehearsals to the report, and the
-// pools and images that couldn't be searched.
+// findChecks returns a check for each volume that the command shows. It also adds the rehearsals and the discarded
+// images to the report, and the pools and images that couldn't be searched.
 func findChecks(ctx context.Context, r *volume.Runner, a, b volume.Cluster, report *Report) ([]*check, error) {
 	first, second := volume.ReadInventories(ctx, r, a, b)
 	if first.Err != nil && second.Err != nil {
@@ -106,6 +108,7 @@ func findChecks(ctx context.Context, r *volume.Runner, a, b volume.Cluster, repo
 		return nil, errors.Join(err, first.Err, second.Err)
 	}
 	report.Rehearsals = rehearse.List(ctx, r, first, second)
+	readDiscarded(ctx, r, report, first, second)
 	var checks []*check
 	for _, v := range found {
 		if v.Protection == volume.Undecided && v.Key.Namespace == "" {
@@ -121,7 +124,11 @@ func findChecks(ctx context.Context, r *volume.Runner, a, b volume.Cluster, repo
 		}
 	}
 	runsHere := func(rehearsal rehearse.Rehearsal) bool { return rehearsal.Namespace == r.Namespace }
-	if len(checks) == 0 && !slices.ContainsFunc(report.Rehearsals, runsHere) {
+	// The trash is worth showing after the last volume has been pruned, but must not hide that a selector matches
+	// nothing, or that the volumes may be in a cluster that doesn't answer.
+	selectsAll := r.Labels == nil || r.Labels.Empty()
+	showsTrash := len(report.Discarded) > 0 && selectsAll && first.Err == nil && second.Err == nil
+	if len(checks) == 0 && !showsTrash && !slices.ContainsFunc(report.Rehearsals, runsHere) {
 		return nil, errors.Join(volume.NothingSelectedError(r, found, "PVC in a mirrored pool"), first.Err, second.Err)
 	}
 	risk.WarnOfUntestedReleases(ctx, r, first, second)

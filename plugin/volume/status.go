@@ -78,6 +78,7 @@ type statusList struct {
 	output.List[status.Status]
 
 	Rehearsals []rehearse.Rehearsal `json:"rehearsals,omitempty"`
+	Discarded  []status.Discarded   `json:"discarded,omitempty"`
 	Unknown    []string             `json:"unknown,omitempty"`
 	Notes      []string             `json:"notes,omitempty"`
 }
@@ -109,7 +110,7 @@ func PrintStatus(w io.Writer, outputFlags *output.Flags, namespace string, repor
 	}
 	list := statusList{
 		List: output.NewList("VolumeList", volumes), Rehearsals: report.Rehearsals, Unknown: report.Unknown,
-		Notes: report.Notes,
+		Discarded: report.Discarded, Notes: report.Notes,
 	}
 	more, err := outputFlags.Print(w, list, table, namespace == "")
 	if err != nil {
@@ -130,7 +131,7 @@ func PrintStatus(w io.Writer, outputFlags *output.Flags, namespace string, repor
 	if more {
 		output.Warn(w, warnings...)
 	}
-	notes := slices.Concat(report.Unknown, report.Notes)
+	notes := slices.Concat(report.Unknown, report.Notes, status.DescribeDiscarded(report.Discarded))
 	for _, rehearsal := range report.Rehearsals {
 		notes = append(notes, rehearsal.Describe(time.Now()))
 	}
