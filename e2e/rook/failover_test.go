@@ -92,7 +92,7 @@ func (p *part) surviveDisaster(ctx context.Context, pt rig.Point) {
 	inEast.stop()
 	waitForDetach(ctx, pt, p.East)
 	discarded := p.EastCeph.ImageSum(ctx, pt, p.Data)
-	t.RunPages("no-delete-delay", ofTutorial)
+	t.RunPages("delete-delay", rig.Edit{Pattern: "west", Text: "east"}, rig.Edit{Pattern: "259200", Text: "0"})
 	_, err := t.TryPages("repair-east", withoutTerminal)
 	require.ErrorContains(pt, err, "--permanently")
 	t.RunPages("delete-delay", rig.Edit{Pattern: "west", Text: "east"})
