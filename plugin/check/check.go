@@ -76,6 +76,7 @@ func Checks(providers *resolver.Resolver) []Check {
 		{"kinds", true, checkKinds},
 	}, ofProviders(providers), []Check{
 		{CiliumCheck, false, checkCilium},
+		{"metallb", false, checkMetalLB},
 		{"encryption", false, checkEncryption},
 		{"rights", false, checkRights},
 		{"policies", false, checkPolicies},

@@ -37,6 +37,10 @@ const (
 	LevelUnknown Level = "unknown"
 )
 
+// seeLoadBalancer is for an address that doesn't arrive anywhere, which its own cluster can't notice.
+const seeLoadBalancer = "If a load balancer such as MetalLB assigns the address, check that it also announces it, " +
+	"and that the router has a route to the range (" + advice.Docs + "set-up/range.md#announce-the-addresses)"
+
 // verdicts maps each verdict to its level and its remedy.
 var verdicts = map[Verdict]struct {
 	level Level
@@ -46,7 +50,7 @@ var verdicts = map[Verdict]struct {
 	NotRouted: {
 		LevelFault,
 		"either the route to the global IPs is missing, or the Service has no endpoints. Run ip route get ADDRESS on " +
-			"the node, and check that the daemon's pod is running. " +
+			"the node, and check that the daemon's pod is running. " + seeLoadBalancer + ". " +
 			advice.ShowConnections().After("If you use Submariner, also check the tunnel"),
 	},
 	ConnRefused: {
@@ -59,7 +63,7 @@ var verdicts = map[Verdict]struct {
 			"global IP. Between two clusters with the range provider, also check the way back: the client's cluster " +
 			"must masquerade its pods to their nodes (with Cilium, the global IPs must be outside " +
 			"ipv4NativeRoutingCIDR), the node networks of both clusters must differ, and the daemon's " +
-			"cluster needs a route to the client's nodes",
+			"cluster needs a route to the client's nodes. " + seeLoadBalancer,
 	},
 	NoResponse: {
 		LevelFault,

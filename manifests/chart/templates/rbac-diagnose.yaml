@@ -116,6 +116,10 @@ rules:
     resources: [configmaps]
     resourceNames: [cilium-config, kube-proxy, kube-proxy-config]
     verbs: [get, list]
+  # The check metallb.
+  - apiGroups: [metallb.io]
+    resources: [ipaddresspools, l2advertisements, bgpadvertisements, servicel2statuses]
+    verbs: [list]
   # The check cephfs.
   - apiGroups: [security.openshift.io]
     resources: [securitycontextconstraints]
