@@ -145,6 +145,7 @@ func (g *globalnet) nextGlobalnetStep(key types.NamespacedName, e exportedServic
 	// The GlobalIngressIP has an address only after the internal Service has it (submariner pkg/globalnet/controllers).
 	case wanted && !has:
 		return func(ctx context.Context) { g.allocate(ctx, key, e.ingress) }
+	// Only removeGlobalnet deletes internal Services, so this is the start of Globalnet, not a repair while it runs.
 	case wanted && (e.internal == nil || e.internal.Spec.ExternalIPs[0] != address.String()):
 		return func(ctx context.Context) { g.route(ctx, key, address) }
 	case wanted && allocatedIP(e.ingress) != address.String():

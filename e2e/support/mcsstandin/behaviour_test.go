@@ -12,6 +12,7 @@ import (
 	discoveryv1 "k8s.io/api/discovery/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 	mcsv1alpha1 "sigs.k8s.io/mcs-api/pkg/apis/v1alpha1"
 )
@@ -104,6 +105,38 @@ func TestRestartOfGlobalnet(t *testing.T) {
 			require.Equal(t, []string{c.want}, s.externalIPs(t))
 		})
 	}
+}
+
+func TestGlobalnetOnlyRewritesItsServiceAfterAnUpdateOfTheExportedOne(t *testing.T) {
+	s := newTestStandin(t, Options{}, export("e1"), service("s1"))
+	s.reconcileOnce(t)
+	internal := internalServiceOf(monA)
+	require.NoError(t, s.remove(t.Context(), internal))
+	s.reconcileOnce(t)
+	require.True(t, apierrors.IsNotFound(s.client.Get(t.Context(), client.ObjectKeyFromObject(internal), internal)))
+
+	exported := get(t, s, monA, &corev1.Service{})
+	exported.Annotations = map[string]string{"changed": "true"}
+	require.NoError(t, s.client.Update(t.Context(), exported))
+	s.reconcileOnce(t)
+	require.Equal(t, []string{first, first, first}, s.addresses(t))
+}
+
+func TestGlobalnetOnlyReplacesADeletedGlobalIngressIPWhenItRestarts(t *testing.T) {
+	s := newTestStandin(t, Options{}, export("e1"), service("s1"))
+	s.reconcileOnce(t)
+	ingress := object(GlobalIngressIPKind, monA.Namespace, monA.Name)
+	require.NoError(t, s.remove(t.Context(), ingress))
+	s.reconcileOnce(t)
+	s.reconcileOnce(t)
+	for _, o := range []client.Object{ingress, internalServiceOf(monA)} {
+		require.True(t, apierrors.IsNotFound(s.client.Get(t.Context(), client.ObjectKeyFromObject(o), o)), o.GetName())
+	}
+	require.Equal(t, []string{first}, s.importIPs(t), "Lighthouse keeps the address")
+
+	s.RestartGlobalnet(0)
+	s.reconcileOnce(t)
+	require.Equal(t, []string{first, first, first}, s.addresses(t))
 }
 
 func TestRestartOfLighthouse(t *testing.T) {

@@ -61,7 +61,9 @@ func (s *Standin) SetFreshAddresses(fresh bool) {
 // 18 s. Then each Service gets its previous address. With Submariner 0.19, it gets a new one if its internal Service is
 // missing.
 func (s *Standin) RestartGlobalnet(remaining time.Duration) {
-	s.restart(&s.globalnetBack, remaining, func(r *record) { r.stored, r.restarted = netip.Addr{}, true })
+	s.restart(&s.globalnetBack, remaining, func(r *record) {
+		r.stored, r.restarted, r.abandoned = netip.Addr{}, true, false
+	})
 }
 
 // RestartLighthouse stops the agent for some time, in which no export is Valid. A real restart takes tens of seconds.

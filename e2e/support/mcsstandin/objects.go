@@ -10,6 +10,7 @@ import (
 	discoveryv1 "k8s.io/api/discovery/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/rand"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -127,8 +128,7 @@ func (s *Standin) release(ctx context.Context, key types.NamespacedName) error {
 	if err := s.withdraw(ctx, key); err != nil {
 		return err
 	}
-	service := object(corev1.SchemeGroupVersion.WithKind("Service"), key.Namespace, InternalServiceName(key.Name))
-	if err := s.remove(ctx, service); err != nil {
+	if err := s.remove(ctx, internalServiceOf(key)); err != nil {
 		return err
 	}
 	if err := s.remove(ctx, object(GlobalIngressIPKind, key.Namespace, key.Name)); err != nil {
@@ -139,4 +139,8 @@ func (s *Standin) release(ctx context.Context, key types.NamespacedName) error {
 	delete(s.records, key)
 	s.pool.Free(r.own)
 	return nil
+}
+
+func internalServiceOf(exported types.NamespacedName) *unstructured.Unstructured {
+	return object(corev1.SchemeGroupVersion.WithKind("Service"), exported.Namespace, InternalServiceName(exported.Name))
 }

@@ -117,6 +117,9 @@ func (s *Standin) globalnet(
 			fmt.Sprintf("Error reserving the allocated global IP(s) from the pool: requested IP %s already allocated",
 				r.own)))
 	}
+	if abandoned, err := s.isAbandoned(ctx, r, key); abandoned || err != nil {
+		return 0, err
+	}
 	if wait := s.untilAllocation(r, f); wait > 0 {
 		if err := s.putShape(ctx, globalIngressIP, e); err != nil {
 			return 0, err
@@ -139,17 +142,26 @@ func (s *Standin) globalnet(
 			condition("Valid", metav1.ConditionFalse, exhausted.Reason,
 				"Unable to obtain global IP: "+exhausted.Message))
 	}
-	e.External = r.published
-	if err := s.putShape(ctx, internalService, e); err != nil {
-		return 0, err
+	return 0, s.putAllocation(ctx, r, e, f)
+}
+
+// putAllocation writes the internal Service and the GlobalIngressIP. Like Globalnet, it only writes the internal
+// Service for a new address, after a restart, or after an update of the exported Service, and so doesn't repair it.
+func (s *Standin) putAllocation(ctx context.Context, r *record, e exportedService, f Fault) error {
+	var isUpToDate bool
+	s.locked(func() { isUpToDate = r.stored == r.published && r.copied == e.Service.ResourceVersion })
+	if e.External = r.published; !isUpToDate {
+		if err := s.putShape(ctx, internalService, e); err != nil {
+			return err
+		}
 	}
 	if e.Allocated = r.published; !f.DNSOnly {
 		if err := s.putIngress(ctx, r, e, success); err != nil {
-			return 0, err
+			return err
 		}
 	}
-	s.locked(func() { r.stored = r.published })
-	return 0, nil
+	s.locked(func() { r.stored, r.copied, r.hasIngress = r.published, e.Service.ResourceVersion, !f.DNSOnly })
+	return nil
 }
 
 // publish publishes a Valid export.

@@ -4,9 +4,12 @@ import (
 	"context"
 	"fmt"
 	"net/netip"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -25,6 +28,12 @@ type record struct {
 	allocation []metav1.Condition
 	// stored is the address that the API server has.
 	stored netip.Addr
+	// copied is the version of the exported Service that the internal Service was last written from.
+	copied string
+	// abandoned is set from the deletion of the GlobalIngressIP by another client until Globalnet restarts.
+	abandoned bool
+	// hasIngress is set once the GlobalIngressIP has had an address.
+	hasIngress bool
 	// stale is set if Lighthouse keeps the old address, and restarted until Globalnet has checked the internal Service
 	// after a restart.
 	ready, registered, stale, restarted bool
@@ -76,8 +85,33 @@ func (s *Standin) useClusterIP(r *record, service *corev1.Service) {
 	}
 }
 
-// loseAddress replaces the address if Globalnet 0.19 restarts and does not find the internal Service. Later releases
-// create the Service again with the same address.
+// isAbandoned reports whether another client has deleted the GlobalIngressIP. Globalnet then deletes the internal
+// Service and releases the address, and only allocates another one when it restarts.
+func (s *Standin) isAbandoned(ctx context.Context, r *record, key types.NamespacedName) (bool, error) {
+	var abandoned, isExpected bool
+	s.locked(func() { abandoned, isExpected = r.abandoned, r.stored.IsValid() && r.hasIngress })
+	if abandoned || !isExpected {
+		return abandoned, nil
+	}
+	err := s.client.Get(ctx, key, object(GlobalIngressIPKind, "", ""))
+	if err == nil || meta.IsNoMatchError(err) {
+		return false, nil
+	}
+	if !apierrors.IsNotFound(err) {
+		return false, fmt.Errorf("read GlobalIngressIP %s: %w", key, err)
+	}
+	if err := s.remove(ctx, internalServiceOf(key)); err != nil {
+		return false, err
+	}
+	s.locked(func() {
+		s.pool.Free(r.own)
+		r.own, r.stored, r.abandoned = netip.Addr{}, netip.Addr{}, true
+	})
+	return true, nil
+}
+
+// loseAddress replaces the address if Globalnet 0.19 restarts and does not find it in the internal Service. Later
+// releases write the Service again with the same address.
 func (s *Standin) loseAddress(ctx context.Context, r *record, e exportedService) error {
 	var restarted bool
 	s.locked(func() { restarted = r.restarted })
@@ -85,12 +119,14 @@ func (s *Standin) loseAddress(ctx context.Context, r *record, e exportedService)
 		return nil
 	}
 	key := types.NamespacedName{Namespace: e.Namespace, Name: InternalServiceName(e.Name)}
-	err := s.client.Get(ctx, key, &corev1.Service{})
+	internal := &corev1.Service{}
+	err := s.client.Get(ctx, key, internal)
 	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("read the internal Service of %s/%s: %w", e.Namespace, e.Name, err)
 	}
 	s.locked(func() {
-		if r.restarted = false; err != nil && s.options.Release == V019 {
+		isLost := r.own.IsValid() && !slices.Contains(internal.Spec.ExternalIPs, r.published.String())
+		if r.restarted = false; isLost && s.options.Release == V019 {
 			s.replaceAddress(r)
 		}
 	})

@@ -266,7 +266,13 @@ func (s *Standin) newManager(cfg *rest.Config) (ctrl.Manager, error) {
 	if err != nil {
 		return nil, fmt.Errorf("create the manager of the simulated Submariner: %w", err)
 	}
-	err = ctrl.NewControllerManagedBy(mgr).
+	watches := ctrl.NewControllerManagedBy(mgr)
+	// Some tests don't install Globalnet's CRDs.
+	if _, err := mgr.GetRESTMapper().RESTMapping(GlobalIngressIPKind.GroupKind()); err == nil {
+		watches.WatchesMetadata(object(GlobalIngressIPKind, "", ""), &handler.EnqueueRequestForObject{},
+			builder.WithPredicates(deleted))
+	}
+	err = watches.
 		Named("globalnet").
 		For(&mcsv1alpha1.ServiceExport{}, builder.WithPredicates(s.lineUp(), changed)).
 		Watches(&corev1.Service{}, handler.EnqueueRequestsFromMapFunc(s.mapToExport(mgr.GetClient(), exportOfService))).
@@ -286,6 +292,12 @@ const maxReconciles = 16
 
 // changed ignores updates of the status.
 var changed = predicate.Or(predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{})
+
+// deleted only lets deletions pass.
+var deleted = predicate.Funcs{
+	CreateFunc: func(event.CreateEvent) bool { return false },
+	UpdateFunc: func(event.UpdateEvent) bool { return false },
+}
 
 // mapToExport returns the export of an object if it exists, or if it has a record: a broken watch can miss a deletion.
 func (s *Standin) mapToExport(cached client.Reader, name func(o client.Object) string) handler.MapFunc {
