@@ -27,7 +27,7 @@ import (
 //
 // The exporter decides which daemons need an export and keeps their records, while the Provider makes all the writes
 // that an export involves. It is called concurrently, and from every manager pod. A Provider may also implement
-// Verifier and Planner.
+// Verifier, Inspector and Planner.
 type Provider interface {
 	Exports
 	// Properties returns the facts about this provider that provider-independent code depends on.
@@ -79,6 +79,16 @@ type Verifier interface {
 	Verify(ctx context.Context, answer Answer, req Request) *reason.Reason
 }
 
+// Inspector is implemented by a Provider that can tell whether an address is still served. Its results are only
+// reported: no address, restart or failover depends on them.
+type Inspector interface {
+	// Unserved examines the objects that forward the global IPs to the given daemons of a cluster, all of which
+	// advertise the address of a ready export. It returns what is missing or wrong, keyed by the daemon's name.
+	Unserved(
+		ctx context.Context, cluster inventory.Cluster, daemons []inventory.Daemon,
+	) (map[string]reason.Reason, error)
+}
+
 // Clients are the Kubernetes clients that a Provider uses.
 type Clients struct {
 	// Cached reads from the caches, and Live reads from the API server. In the kubectl plugin, both read from the API
@@ -86,7 +96,10 @@ type Clients struct {
 	Cached, Live client.Reader
 	// Served reads the LoadBalancer Services of all namespaces from a cache. It is nil in the kubectl plugin, which has
 	// no such cache.
-	Served    client.Reader
+	Served client.Reader
+	// Internal reads the Services that the MCS implementation creates for exports from a cache. If it is nil, they are
+	// read from the API server.
+	Internal  client.Reader
 	Writer    kube.Writer
 	Installed kube.Installed
 	// HasIndexes is true if Cached supports MonIndex for Services and Deployments.

@@ -23,6 +23,9 @@ var (
 		"kubectl -n %s annotate deployment -l 'app=rook-ceph-osd,ceph-osd-id in (%s)' "+
 			"--overwrite rook-clusterset.io/asked=pod-ip")
 	UnannotateApp = define(inCluster, "kubectl -n %s annotate service -l app=%s %s-")
+	// TouchService lets the shell choose the value, because only a new one updates the Service.
+	TouchService = define(inCluster,
+		`kubectl -n %s annotate service %s --overwrite rook-clusterset.io/repair=$(date -Iseconds)`)
 
 	DeletePod       = define(inCluster, "kubectl -n %s delete pod %s")
 	DeleteDaemon    = define(inCluster, "kubectl -n %s delete deployment %s")

@@ -82,6 +82,13 @@ var (
 	LoadBalancerUnsuitable = define("load_balancer_unsuitable", State|Warning|Wrong, 0,
 		"didn't get the address that its LoadBalancer Service requests, or got it in a form that the nodes can't "+
 			"serve")
+	ServiceUnexpected = define("service_unexpected", State|Warning, 0, "has a Service with unexpected settings")
+	AllocationLost    = define("allocation_lost", State|Warning, 0,
+		"advertises a global IP that Globalnet no longer reserves for it")
+	InternalServiceDeleted = define("internal_service_deleted", State|Warning, 0,
+		"depends on an internal Service of Globalnet that is being deleted, and so no longer follows its pod")
+	InternalServiceBroken = define("internal_service_broken", State|Warning, 0,
+		"advertises a global IP that Globalnet's internal Service doesn't forward to it")
 	ServedByFallback = define("served_by_fallback", State|Warning, 0,
 		"is only reachable through a fallback Service, which works in this cluster but may not work for peers")
 	NoDeployment   = define("no_deployment", State, 0, "has no Deployment")
@@ -169,10 +176,9 @@ var (
 
 // Events about exports.
 var (
-	Exported          = define("exported", 0, 0, "is exported")
-	ServiceUnexpected = define("service_unexpected", Warning, 0, "has a Service with unexpected settings")
-	AddressResolved   = define("address_resolved", 0, 0, "has a global IP")
-	AddressesSwapped  = define("addresses_swapped", 0, 0,
+	Exported         = define("exported", 0, 0, "is exported")
+	AddressResolved  = define("address_resolved", 0, 0, "has a global IP")
+	AddressesSwapped = define("addresses_swapped", 0, 0,
 		"was given an address that another daemon still advertises, so both are being exported again")
 	FallbackRemoved = define("fallback_removed", Warning, 0,
 		"is unreachable for clients, because another Service took the address and port of its fallback Service")

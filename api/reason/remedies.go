@@ -116,6 +116,25 @@ var remedies = map[Code]remedy{
 			advice.Docs + "set-up/range.md#delegated). If it can't assign the requested address, " +
 			"use routed mode.",
 	},
+	ServiceUnexpected: {
+		Unhealthy, "Don't delete the Service, because that can release its address. The manager corrects the " +
+			"Services that it has created, so check that it is running. Rook corrects the Service of a mon in its " +
+			"next reconcile.",
+	},
+	AllocationLost: {
+		Unhealthy, "Act soon, because Globalnet can give the address to another Service. " + RestoreAddresses,
+	},
+	InternalServiceDeleted: {
+		Unhealthy, "Let the deletion finish, and make Globalnet create the internal Service again with the same " +
+			"address (" + advice.Docs + "operate/recovery.md#repair-globalnets-internal-service). Don't restart " +
+			"Globalnet, which could then assign another address.",
+	},
+	InternalServiceBroken: {
+		Unhealthy, "Don't restart Globalnet, which could then assign another address (" + advice.Docs +
+			"operate/recovery.md#repair-globalnets-internal-service). " +
+			advice.TouchService(anyNamespace, anyDaemon).After("Update the daemon's own Service, so that Globalnet "+
+				"writes the internal Service again with the same address"),
+	},
 	ServedByFallback: {Unhealthy, "Repair Submariner or kube-proxy (" + advice.Docs + "set-up/fallback.md)."},
 	NoDeployment:     {InProgress, readRookLog},
 	KeepsClusterIP:   {InProgress, runPlan},

@@ -35,6 +35,9 @@ const (
 	// given to a peer. It is in the namespace of the CephCluster that issued the tokens.
 	PeerTokensName = "rook-clusterset-peer-tokens"
 
+	// RepairAnnotation on a daemon's Service is set by an admin, to any new value. Globalnet reacts to the update by
+	// writing its internal Service again.
+	RepairAnnotation = "rook-clusterset.io/repair"
 	// AskedAnnotation on a daemon's Deployment asks the webhook to change the daemon's address. The address changes in
 	// the write that gives the annotation a new value. With the value AskedAtNextUpdate, it changes in Rook's next
 	// update of the OSD instead. Rook's updates remove the annotation.

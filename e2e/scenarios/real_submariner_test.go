@@ -53,6 +53,10 @@ func TestRealSubmarinerLostAddresses(t *testing.T) {
 	withRealSubmariner(t, func(w *world.World, s *realSubmariner) { loseAndRestoreAddresses(t, w, s) })
 }
 
+func TestRealSubmarinerBrokenObjects(t *testing.T) {
+	withRealSubmariner(t, func(w *world.World, s *realSubmariner) { breakAndRepairObjects(t, w, s) })
+}
+
 // withRealSubmariner runs a scenario in a network namespace of its own, with the real Globalnet, Lighthouse agent,
 // cert-manager and kube-proxy. Rook and Ceph are simulated. The daemons only answer at their pod IPs, so a connection
 // shows where the rules of kube-proxy lead.

@@ -36,6 +36,8 @@ type Input struct {
 	Attempts Attempts
 	// Routes are the results of connecting to the other daemons, or nil if these checks are disabled.
 	Routes Routes
+	// Unserved is the result of view.View.Unserved.
+	Unserved map[string]reason.Reason
 	// Node is the node from which the connections are made, or empty if it is unknown.
 	Node string
 	// Name and Generation come from the metadata of the CephClusterAddresses object.
@@ -104,7 +106,7 @@ func (in Input) latestMigration(before v1alpha1.CephClusterAddressesStatus) *v1a
 
 // healthInput builds the input for the diagnosis, including the findings that the new status is about to report.
 func (in Input) healthInput(before, after v1alpha1.CephClusterAddressesStatus, now time.Time) health.Input {
-	observed := health.Input{Snapshot: in.Snapshot, RookMemory: in.RookMemory, Now: now}
+	observed := health.Input{Snapshot: in.Snapshot, RookMemory: in.RookMemory, Unserved: in.Unserved, Now: now}
 	if in.Cluster != nil && in.Cluster.Name != in.Name {
 		observed.Cluster = nil
 		observed.Daemons = nil

@@ -58,17 +58,21 @@ func (w *Writer) Reconcile(ctx context.Context, namespace string) (ctrl.Result, 
 	if !w.store.IsInstalled() {
 		return ctrl.Result{RequeueAfter: minDelay}, nil
 	}
-	snapshot, err := w.readAndWrite(ctx, namespace)
-	delay := time.Duration(len(snapshot.Daemons)) * delayPerDaemon
-	w.reconciles.SetInterval(namespace, w.now(), min(max(delay, minDelay), maxDelay))
+	in, err := w.readAndWrite(ctx, namespace)
+	delay := min(max(time.Duration(len(in.Daemons))*delayPerDaemon, minDelay), maxDelay)
+	w.reconciles.SetInterval(namespace, w.now(), delay)
+	if err == nil && len(in.Unserved) > 0 {
+		// The repair of such an object doesn't trigger a reconcile.
+		return ctrl.Result{RequeueAfter: delay}, nil
+	}
 	// A conflict or a deletion means that the object has changed, which triggers another reconcile anyway.
 	if err == nil || apierrors.IsConflict(err) || apierrors.IsNotFound(err) {
 		return ctrl.Result{RequeueAfter: resync}, nil
 	}
-	if w.events != nil && snapshot.Enabled && snapshot.Cluster != nil {
+	if w.events != nil && in.Enabled && in.Cluster != nil {
 		why := reason.Reason{Code: reason.StatusNotStored, Detail: err.Error()}
-		report.Event(w.events, report.ClusterReference(*snapshot.Cluster), nil, why.Code, "Store",
-			"CephCluster "+snapshot.Cluster.Name+" "+why.String())
+		report.Event(w.events, report.ClusterReference(*in.Cluster), nil, why.Code, "Store",
+			"CephCluster "+in.Cluster.Name+" "+why.String())
 	}
 	return ctrl.Result{}, err
 }

@@ -61,26 +61,26 @@ func (w *Writer) Write(ctx context.Context, namespace string) error {
 	return err
 }
 
-// readAndWrite does the work of Write, and also returns the snapshot that it has read.
-func (w *Writer) readAndWrite(ctx context.Context, namespace string) (inventory.Snapshot, error) {
+// readAndWrite does the work of Write, and also returns what it has read.
+func (w *Writer) readAndWrite(ctx context.Context, namespace string) (Input, error) {
 	if err := w.store.WaitForWrite(ctx, namespace); err != nil {
-		return inventory.Snapshot{}, err
+		return Input{}, err
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	snapshot, err := w.view.Snapshot(ctx, namespace)
 	if err != nil {
-		return inventory.Snapshot{}, fmt.Errorf("read namespace %s: %w", namespace, err)
+		return Input{}, fmt.Errorf("read namespace %s: %w", namespace, err)
 	}
-	return snapshot, w.writeSnapshot(ctx, snapshot)
+	in := Input{
+		Snapshot: snapshot, Attempts: w.reach.Attempts(namespace), Routes: w.reach.Routes(namespace),
+		Node: w.reach.Node(), Migration: w.store.MigrationStatus(namespace), Unserved: w.view.Unserved(ctx, snapshot),
+	}
+	return in, w.writeAll(ctx, in)
 }
 
-func (w *Writer) writeSnapshot(ctx context.Context, snapshot inventory.Snapshot) error {
-	in := Input{
-		Snapshot: snapshot, Attempts: w.reach.Attempts(snapshot.Namespace), Routes: w.reach.Routes(snapshot.Namespace),
-		Node: w.reach.Node(), Migration: w.store.MigrationStatus(snapshot.Namespace),
-	}
-	objects, err := w.store.Objects(ctx, snapshot.Namespace)
+func (w *Writer) writeAll(ctx context.Context, in Input) error {
+	objects, err := w.store.Objects(ctx, in.Namespace)
 	if err != nil {
 		return err
 	}

@@ -135,6 +135,9 @@ func (o *Options) newReplica(ctx context.Context, config *rest.Config) (replica,
 	if clients.Served, err = o.addServedCache(ctx, r); err != nil {
 		return replica{}, err
 	}
+	if clients.Internal, err = o.addInternalCache(ctx, r); err != nil {
+		return replica{}, err
+	}
 	r.store = store.New(store.Options{
 		Cached: clients.Cached, Live: clients.Live, Writer: clients.Writer, Installed: r.installed,
 		WriteInterval: statusInterval,

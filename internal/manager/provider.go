@@ -70,3 +70,8 @@ func (o *Options) addServedCache(ctx context.Context, r replica) (client.Reader,
 	}
 	return addCache(ctx, r.mgr, iprange.ServedOptions())
 }
+
+// addInternalCache adds the cache that resolver.Clients.Internal reads from.
+func (o *Options) addInternalCache(ctx context.Context, r replica) (client.Reader, error) {
+	return addCache(ctx, r.mgr, mcs.InternalOptions(o.settings.RookNamespaces))
+}

@@ -42,7 +42,7 @@ func ReadInput(
 			snapshot.List.Stale = len(mons)
 		}
 	}
-	reported, err := health.ReadInput(ctx, v, snapshot, now)
+	reported, err := health.ReadReported(ctx, v, snapshot, now)
 	if err != nil {
 		return method.Input{}, err
 	}

@@ -67,7 +67,8 @@ func casesOfNewMons() (cases []stateCase) {
 			reason.SourcesDisagree, reason.ServiceAddress, reason.OutsideGlobalCIDR,
 			reason.UsedByAnother, reason.RangeFull, reason.LoadBalancerUnsuitable,
 			reason.ServedByFallback, reason.NotStarted, reason.AddressDrifted, reason.ExportWithdrawn,
-			reason.PodRejected,
+			reason.PodRejected, reason.ServiceUnexpected, reason.AllocationLost, reason.InternalServiceBroken,
+			reason.InternalServiceDeleted,
 		},
 	} {
 		for _, state := range states {

@@ -204,7 +204,10 @@ func TestStatusReportsAForeignAddress(t *testing.T) {
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: "rook-ceph", Name: "rook-ceph-mon-a", Labels: map[string]string{rook.AppLabel: rook.MonApp},
 		},
-		Spec: corev1.ServiceSpec{ClusterIP: clusterIP, ClusterIPs: []string{clusterIP}},
+		Spec: corev1.ServiceSpec{
+			ClusterIP: clusterIP, ClusterIPs: []string{clusterIP},
+			Selector: rook.MonSelector(rook.Daemon{ID: "a", Namespace: "rook-ceph"}),
+		},
 	}
 
 	require.Equal(t, string(reason.OK), statusOf(t, moved.Stored(t, service), "").Daemons[0].State,

@@ -37,6 +37,7 @@ type Provider struct {
 
 var _ interface {
 	resolver.Provider
+	resolver.Inspector
 	resolver.Planner
 } = (*Provider)(nil)
 

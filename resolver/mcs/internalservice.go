@@ -3,14 +3,21 @@ package mcs
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
+	"encoding/base32"
 	"net/netip"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
 
@@ -18,9 +25,46 @@ import (
 // the exported Service.
 const exportedServiceLabel = "submariner.io/exportedServiceRef"
 
+// internalServiceName returns the name of the internal Service for an exported Service (submariner 0.19
+// pkg/globalnet/controllers).
+func internalServiceName(exported string) string {
+	const hashLength = 32
+	hash := sha256.Sum256([]byte(exported))
+	return "submariner-" + strings.ToLower(base32.StdEncoding.EncodeToString(hash[:])[:hashLength])
+}
+
+// InternalOptions returns the options for a cache of Globalnet's internal Services in the given namespaces.
+func InternalOptions(namespaces []string) cache.Options {
+	isInternal, err := labels.Parse(exportedServiceLabel)
+	utilruntime.Must(err)
+	in := map[string]cache.Config{}
+	for _, name := range namespaces {
+		in[name] = cache.Config{}
+	}
+	return cache.Options{
+		ReaderFailOnMissingInformer: true,
+		NewInformer:                 kube.NewInformer,
+		ByObject: map[client.Object]cache.ByObject{
+			&corev1.Service{}: {Namespaces: in, Label: isInternal, Transform: trimInternal},
+		},
+	}
+}
+
+func trimInternal(object any) (any, error) {
+	service, isService := object.(*corev1.Service)
+	if !isService {
+		return object, nil
+	}
+	trimmed := inventory.TrimService(service)
+	trimmed.Labels = map[string]string{exportedServiceLabel: service.Labels[exportedServiceLabel]}
+	ips := service.Spec.ExternalIPs
+	trimmed.Spec.ExternalIPs = slices.Clone(ips[:min(len(ips), maxExternalIPs)])
+	return trimmed, nil
+}
+
 // externalIPs returns the external IPs of Globalnet's internal Service for an exported Service. These are the addresses
-// that the network actually routes. The internal Services are rarely needed, so they aren't cached and are read from
-// the API server.
+// that the network actually routes. It reads them from the API server, because a daemon's address depends on the
+// result.
 func (p *Provider) externalIPs(ctx context.Context, req resolver.Request) ([]netip.Addr, *reason.Reason) {
 	internal := &corev1.ServiceList{}
 	err := p.live.List(ctx, internal, client.InNamespace(req.Namespace),
@@ -63,8 +107,10 @@ func UsesExternalIPs(ctx context.Context, c client.Reader, in ...client.ListOpti
 		append(in, client.HasLabels{exportedServiceLabel}, client.Limit(maxInternalServices))...); err != nil {
 		return false, kube.Failed(err, "list the internal Services of Globalnet")
 	}
-	return slices.ContainsFunc(internal.Items, func(s corev1.Service) bool { return len(s.Spec.ExternalIPs) > 0 }), nil
+	return slices.ContainsFunc(internal.Items, hasExternalIP), nil
 }
+
+func hasExternalIP(service corev1.Service) bool { return len(service.Spec.ExternalIPs) > 0 }
 
 // breakTie chooses between sources that disagree, by taking the answer that matches Globalnet's internal Service. They
 // can disagree for a long time, because Lighthouse may lag half an hour behind a new allocation.

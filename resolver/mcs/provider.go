@@ -36,9 +36,11 @@ type Provider struct {
 	// cached reads objects from the caches, and latest reads them from the API server.
 	cached, latest kube.Reader
 	live           client.Reader
-	writer         kube.Writer
-	options        Options
-	services       services.Writer
+	// internal reads Globalnet's internal Services for reports. Decisions read them with live.
+	internal client.Reader
+	writer   kube.Writer
+	options  Options
+	services services.Writer
 
 	// The remaining fields are only used on the leader.
 	pending     pendingExports
@@ -50,6 +52,7 @@ type Provider struct {
 var _ interface {
 	resolver.Provider
 	resolver.Verifier
+	resolver.Inspector
 } = (*Provider)(nil)
 
 // New returns a Provider.
@@ -58,10 +61,14 @@ func New(clients resolver.Clients, options Options) *Provider {
 	if options.LookupDNS == nil {
 		options.LookupDNS = lookupAt(options.DNSServer, (&net.Dialer{}).DialContext)
 	}
+	if clients.Internal == nil {
+		clients.Internal = clients.Live
+	}
 	return &Provider{
 		cached:   kube.Reader{Objects: clients.Cached, Installed: clients.Installed},
 		latest:   kube.Reader{Objects: clients.Live, Installed: clients.Installed},
 		live:     clients.Live,
+		internal: clients.Internal,
 		writer:   clients.Writer,
 		options:  options,
 		services: services.Writer{Client: clients.Writer, Live: clients.Live},

@@ -1,6 +1,7 @@
 package services
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 
@@ -61,4 +62,30 @@ func hasPort(service *corev1.Service, port corev1.ServicePort) bool {
 		return other.Name == port.Name && other.Port == port.Port && other.TargetPort == port.TargetPort &&
 			other.Protocol == port.Protocol
 	})
+}
+
+// Difference says why a Service doesn't forward all traffic that the wanted one would, as a predicate such as "has the
+// wrong selector". It returns "" if the Service does. The names of ports and additional ports don't matter.
+func Difference(service, wanted *corev1.Service) string {
+	if !maps.Equal(service.Spec.Selector, wanted.Spec.Selector) {
+		return "has the wrong selector"
+	}
+	for _, port := range wanted.Spec.Ports {
+		isForwarded := slices.ContainsFunc(service.Spec.Ports, func(other corev1.ServicePort) bool {
+			return other.Port == port.Port && other.TargetPort == port.TargetPort && other.Protocol == port.Protocol
+		})
+		if !isForwarded {
+			return fmt.Sprintf("doesn't forward port %d to the daemon", port.Port)
+		}
+	}
+	return ""
+}
+
+// ByName indexes the Services of one namespace by their names.
+func ByName(all []corev1.Service) map[string]*corev1.Service {
+	byName := make(map[string]*corev1.Service, len(all))
+	for i := range all {
+		byName[all[i].Name] = &all[i]
+	}
+	return byName
 }

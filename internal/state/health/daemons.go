@@ -30,25 +30,7 @@ func (e *evaluation) daemons() []Daemon {
 }
 
 func (e *evaluation) daemon(d inventory.Daemon) Finding {
-	state := e.StateOf(d)
-	if d.Rollout.PodRejected && d.Rollout.Down && !d.Stopped {
-		// A pod that can't be created matters more than any problem with the daemon's address.
-		state = reason.Reason{Code: reason.PodRejected}
-	}
-	if mons := e.Reported.UnreachableMons; mons != nil && state.Code == reason.OK && d.Daemon.Type == rook.Mon &&
-		slices.Contains(mons.Mons, d.Daemon.ID) {
-		f := ofDaemon(d, reason.Reason{Code: codeOf(mons)})
-		f.Message = "doesn't answer at its global IP"
-		return f
-	}
-	isAtGlobalIP := state.Code == reason.OK || state.Code == reason.DaemonRestarts
-	if isAtGlobalIP && e.Reported.Unhealthy[store.Key(d.Daemon.Name())] == reason.DaemonUnreachable {
-		state = reason.Reason{Code: reason.DaemonUnreachable, Detail: d.Address.String()}
-		if node := e.Reported.UnreachableFrom; node != "" {
-			state.Detail += ", from node " + node
-		}
-	}
-	f := ofDaemon(d, state)
+	f := e.addressFinding(d)
 	limit := daemonLimit
 	switch {
 	case f.Code == reason.HostNetwork && e.TargetOf(d).Kind == inventory.Unmanaged:
@@ -78,6 +60,53 @@ func (e *evaluation) daemon(d inventory.Daemon) Finding {
 		return f
 	}
 	return e.limit(f, store.Key(d.Daemon.Name()), limit)
+}
+
+// addressFinding combines the state of a daemon with what the serving objects and the connection tests show.
+func (e *evaluation) addressFinding(d inventory.Daemon) Finding {
+	if d.Rollout.PodRejected && d.Rollout.Down && !d.Stopped {
+		// A pod that can't be created matters more than any problem with the daemon's address.
+		return ofDaemon(d, reason.Reason{Code: reason.PodRejected})
+	}
+	state := e.StateOf(d)
+	isAtGlobalIP := state.Code == reason.OK || state.Code == reason.DaemonRestarts
+	if isAtGlobalIP && e.Reported.Unhealthy[store.Key(d.Daemon.Name())] == reason.DaemonUnreachable {
+		return e.unreachableDaemon(d)
+	}
+	unserved, isUnserved := e.Unserved[d.Daemon.Name()]
+	isBroken := isUnserved && unserved.Code != reason.SourceUnreadable
+	mons := e.Reported.UnreachableMons
+	isUnreachableMon := mons != nil && d.Daemon.Type == rook.Mon && slices.Contains(mons.Mons, d.Daemon.ID)
+	switch {
+	case isBroken && state.Code == reason.ServedByFallback:
+		f := ofDaemon(d, unserved)
+		f.Class = reason.Unhealthy
+		f.Message += ", so it depends on a fallback Service, which may not work for peers"
+		return f
+	case state.Code != reason.OK:
+	case isUnreachableMon && !isBroken:
+		f := ofDaemon(d, reason.Reason{Code: codeOf(mons)})
+		f.Message = "doesn't answer at its global IP"
+		return f
+	case isUnserved:
+		return ofDaemon(d, unserved)
+	}
+	return ofDaemon(d, state)
+}
+
+// unreachableDaemon returns the finding for a daemon that doesn't answer the leader. It keeps its code even if an
+// object shows the cause, because a rollback depends on that code.
+func (e *evaluation) unreachableDaemon(d inventory.Daemon) Finding {
+	state := reason.Reason{Code: reason.DaemonUnreachable, Detail: d.Address.String()}
+	if node := e.Reported.UnreachableFrom; node != "" {
+		state.Detail += ", from node " + node
+	}
+	f := ofDaemon(d, state)
+	if cause := e.Unserved[d.Daemon.Name()]; cause.Code.Class() == reason.Unhealthy {
+		f.Message += ". " + cause.Detail
+		f.Remedy = ofDaemon(d, cause).Remedy
+	}
+	return f
 }
 
 func ofDaemon(d inventory.Daemon, state reason.Reason) Finding {

@@ -23,6 +23,8 @@ type Input struct {
 	// Reported is the status that the leader last stored. It holds what only the leader knows: the current step of the
 	// migration, whether the daemons answer, and when each state began.
 	Reported v1alpha1.CephClusterAddressesStatus
+	// Unserved is the result of view.View.Unserved.
+	Unserved map[string]reason.Reason
 	Now      time.Time
 }
 

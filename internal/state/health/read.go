@@ -9,8 +9,19 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/state/view"
 )
 
-// ReadInput builds the input of Diagnose from a snapshot and the status that the leader has stored for its CephCluster.
+// ReadInput builds the input of Diagnose from a snapshot, the status that the leader has stored for its CephCluster,
+// and the objects that serve its addresses.
 func ReadInput(ctx context.Context, v *view.View, snapshot inventory.Snapshot, now time.Time) (Input, error) {
+	in, err := ReadReported(ctx, v, snapshot, now)
+	if err != nil {
+		return Input{}, err
+	}
+	in.Unserved = v.Unserved(ctx, snapshot)
+	return in, nil
+}
+
+// ReadReported is like ReadInput, but only reads the stored status.
+func ReadReported(ctx context.Context, v *view.View, snapshot inventory.Snapshot, now time.Time) (Input, error) {
 	in := Input{Snapshot: snapshot, Now: now}
 	if snapshot.Cluster == nil {
 		return in, nil

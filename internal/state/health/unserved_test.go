@@ -1,0 +1,53 @@
+package health_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/state/health"
+)
+
+func TestADaemonIsOnlyOKWhileItsAddressIsServed(t *testing.T) {
+	const name, cause = "rook-ceph-mon-a", "Service rook-ceph/submariner-abc is missing"
+	for title, c := range map[string]struct {
+		edit func(*health.Input)
+		want reason.Code
+	}{
+		"nothing else is known": {func(*health.Input) {}, reason.InternalServiceBroken},
+		"a fallback Service serves it": {func(in *health.Input) {
+			in.Daemons[0].Fallback = &corev1.Service{ObjectMeta: metav1.ObjectMeta{
+				Annotations: map[string]string{v1alpha1.CauseAnnotation: "address_not_served"},
+			}}
+		}, reason.InternalServiceBroken},
+		"the mon doesn't answer": {func(in *health.Input) {
+			in.Reported.UnreachableMons = &v1alpha1.UnreachableMons{Mons: []string{"a"}}
+		}, reason.InternalServiceBroken},
+		"a rollback depends on the stored state": {func(in *health.Input) {
+			in.Reported.Unhealthy = map[string]reason.Code{"mon-a": reason.DaemonUnreachable}
+		}, reason.DaemonUnreachable},
+	} {
+		t.Run(title, func(t *testing.T) {
+			mon := inventory.Daemon{Observed: fixture.CreatedMon("242.0.0.1", "10.96.0.1")}
+			mon.Daemon, mon.Listed = fixture.MonA, mon.Address
+			in := health.Input{
+				Snapshot: inventory.Snapshot{
+					Enabled: true, Cluster: &inventory.Cluster{}, Daemons: []inventory.Daemon{mon},
+				},
+				Unserved: map[string]reason.Reason{name: {Code: reason.InternalServiceBroken, Detail: cause}},
+			}
+			c.edit(&in)
+			found := health.Diagnose(in).Daemons[0]
+			require.Equal(t, c.want, found.Code)
+			require.Equal(t, reason.Unhealthy, found.Class)
+			require.Contains(t, found.Message, cause)
+			require.Contains(t, found.Remedy, "annotate service "+name)
+		})
+	}
+}
