@@ -34,7 +34,7 @@ type assessment struct {
 func (r *round) assess(v *agentVolume) assessment {
 	a := assessment{findings: v.listFindings()}
 	facts := status.Facts{
-		Namespace: v.Key.Namespace, Claim: v.Key.Name, Image: v.ImageSpec(), Release: v.release, IsBlock: v.IsBlock(),
+		Namespace: v.Key.Namespace, Claim: v.Key.Name, Image: v.ImageSpec(), Release: v.release,
 		IsUnprotected: v.unprotected != nil, Deletion: v.deletionErr, Findings: slices.Clone(a.findings),
 		IsNewClone: v.IsNewClone(r.now),
 	}

@@ -11,7 +11,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
-	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/verify"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -101,8 +100,7 @@ func (a *Agent) VerifyNext(ctx context.Context) (bool, error) {
 	err := options.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
 		r.Volumes = []*volume.Volume{v}
 		r.LockOnDemand = func(s *volume.Side) error { return r.TryLock(ctx, s, &a.locks) }
-		// Zeros are only data on a raw block volume.
-		choices := verify.Options{Repair: a.Repair, FillZeroed: pvc.IsBlock(due.pv), MaxRate: a.VerifyRate}
+		choices := verify.Options{Repair: a.Repair, MaxRate: a.VerifyRate}
 		steps := verify.Steps(r, checkFollowsOwn, choices, verify.LockEachWrite)
 		volume.RunSteps(ctx, r, []*verify.Task{{Volume: v}}, steps)
 		return nil

@@ -9,7 +9,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/duration"
 
-	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/risk"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -65,10 +64,10 @@ func (f *forcedFailover) showVerification(t *takeover) {
 		f.Say(t, "the copy has never been verified")
 	case last.Result == volume.Different:
 		f.WarnOf(t, "when the copy was verified at %s, %s of it didn't match the original. Check the data "+
-			"before you use it", last.Time.Format(time.RFC3339), volume.FormatBytes(last.Damage(pvc.IsBlock(t.PV))))
-	case last.ZeroedBytes > 0:
+			"before you use it", last.Time.Format(time.RFC3339), volume.FormatBytes(last.DifferentBytes))
+	case last.TrimmedBytes > 0:
 		f.Say(t, "when it was verified at %s, the only difference was that %s", last.Time.Format(time.RFC3339),
-			last.DescribeZeroed())
+			last.DescribeTrimmed())
 	default:
 		f.Say(t, "the copy matched its original when it was verified at %s", last.Time.Format(time.RFC3339))
 	}

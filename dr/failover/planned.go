@@ -135,7 +135,7 @@ func (f *plannedFailover) steps() []volume.Step[*move] {
 	})
 }
 
-// fullRepair also repairs zeroed ranges, because the promoted image has to equal the old one byte for byte.
+// fullRepair also fills trimmed space, because the promoted image has to equal the old one byte for byte.
 func fullRepair(maxRate int64) verify.Options {
 	return verify.Options{Repair: true, FillZeroed: true, MaxRate: maxRate}
 }

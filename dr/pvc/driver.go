@@ -3,6 +3,7 @@ package pvc
 import (
 	"strconv"
 	"strings"
+	"unicode"
 
 	corev1 "k8s.io/api/core/v1"
 )
@@ -28,20 +29,25 @@ func IsBlock(pv *corev1.PersistentVolume) bool {
 	return modeOf(pv.Spec.VolumeMode) == corev1.PersistentVolumeBlock
 }
 
-// KernelMapOptions returns the options with which the kernel maps the volume, and false if the volume uses rbd-nbd
-// instead of the kernel's RBD client. ceph-csi reads the options from the mapOptions attribute, which has the form
-// "krbd:notrim,queue_depth=128;nbd:try-netlink". Options without a prefix are for the kernel.
-func KernelMapOptions(pv *corev1.PersistentVolume) ([]string, bool) {
+// MapOptions returns the options with which a node maps the volume, and false if it uses rbd-nbd instead of the
+// kernel's RBD client. ceph-csi reads the options from the mapOptions attribute, which has the form
+// "krbd:notrim,queue_depth=128;nbd:try-netlink". A section without a prefix is for the kernel, and of several sections
+// for one client, the last one counts.
+func MapOptions(pv *corev1.PersistentVolume) (options []string, isKernel bool) {
 	attributes := pv.Spec.CSI.VolumeAttributes
-	var options []string
+	isKernel = attributes["mounter"] != "rbd-nbd"
+	wanted := "nbd"
+	if isKernel {
+		wanted = "krbd"
+	}
 	for section := range strings.SplitSeq(attributes["mapOptions"], ";") {
 		mounter, list, hasMounter := strings.Cut(section, ":")
 		if !hasMounter {
 			mounter, list = "krbd", section
 		}
-		if strings.EqualFold(strings.TrimSpace(mounter), "krbd") {
-			options = strings.FieldsFunc(list, func(r rune) bool { return r == ',' || r == ' ' })
+		if section != "" && strings.EqualFold(strings.TrimSpace(mounter), wanted) {
+			options = strings.FieldsFunc(list, func(r rune) bool { return r == ',' || unicode.IsSpace(r) })
 		}
 	}
-	return options, attributes["mounter"] != "rbd-nbd"
+	return options, isKernel
 }

@@ -45,32 +45,42 @@ func (p Pool) BlockSums(ctx context.Context, image string, snapshot uint64, sets
 	return ask[map[int64][]byte](ctx, p, "block_sums", image, snapshot, sets)
 }
 
+// Holes returns one byte for each block of the object sets. It is 1 if the OSDs don't store any part of the block,
+// because the block has never been written or has been deallocated, and otherwise 0. Zeros that a client has written
+// are stored like any other data (seen with BlueStore in Ceph 18.2.7 and 20.2.4). An erasure-coded pool doesn't say
+// what it stores, so all of its blocks count as holes.
+func (p Pool) Holes(ctx context.Context, image string, snapshot uint64, sets []int64) (map[int64][]byte, error) {
+	return ask[map[int64][]byte](ctx, p, "holes", image, snapshot, sets)
+}
+
 // Extent is a range of an image, in bytes.
 type Extent struct {
 	Offset int64 `json:"offset"`
 	Length int64 `json:"length"`
-	// IsZero is true if the original only has zeros in this range.
-	IsZero bool `json:"-"`
+	// IsTrimmed is true if trimming the original explains why the copy differs in this range.
+	IsTrimmed bool `json:"-"`
 }
 
 // Differences returns the ranges in which a copy differs from its original. original and copied are the BlockSums of
-// the same object set in the two images, and offset is where that set begins, in bytes. It fails if the set is empty,
-// or has a different number of blocks in the two images.
-func Differences(offset int64, original, copied []byte) ([]Extent, error) {
+// the same object set in the two images, and offset is where that set begins, in bytes. holes are the original's Holes
+// in that set, or nil if none of them may count as trimmed. It fails if the set is empty, or has a different number of
+// blocks in the two images.
+func Differences(offset int64, original, copied, holes []byte) ([]Extent, error) {
 	if len(original) == 0 || len(original) != len(copied) {
 		return nil, fmt.Errorf("the images have %d and %d blocks at offset %d",
 			len(original)/blockSumSize, len(copied)/blockSumSize, offset)
 	}
 	var extents []Extent
-	for sum := range slices.Chunk(original, blockSumSize) {
+	for block, sum := range slices.Collect(slices.Chunk(original, blockSumSize)) {
 		if !bytes.HasPrefix(copied, sum) {
-			isZero := bytes.Equal(sum, make([]byte, blockSumSize))
+			isHole := block < len(holes) && holes[block] == 1
+			isTrimmed := isHole && bytes.Equal(sum, make([]byte, blockSumSize))
 			last := len(extents) - 1
 			followsLast := last >= 0 && extents[last].Offset+extents[last].Length == offset
-			if followsLast && extents[last].IsZero == isZero {
+			if followsLast && extents[last].IsTrimmed == isTrimmed {
 				extents[last].Length += BlockSize
 			} else {
-				extents = append(extents, Extent{Offset: offset, Length: BlockSize, IsZero: isZero})
+				extents = append(extents, Extent{Offset: offset, Length: BlockSize, IsTrimmed: isTrimmed})
 			}
 		}
 		offset += BlockSize

@@ -106,8 +106,30 @@ def check_code(code, action):
     return code
 
 
+# Only the C++ interface of librados, which is stable since Ceph 14, can tell where an object has holes. This is the
+# symbol of int IoCtx::mapext(const std::string& name, uint64_t offset, size_t length, std::map<uint64_t, uint64_t>&).
+MAPEXT = ("_ZN8librados7v14_2_05IoCtx6mapextERKNSt7__cxx1112basic_stringIcSt11char_traitsIcESaIcEEE"
+          "mmRSt3mapImmSt4lessImESaISt4pairIKmmEEE")
+
+
+class CppString(ctypes.Structure):
+    """A std::string of libstdc++, the library that the name of the symbol stands for."""
+    _fields_ = [("text", ctypes.c_char_p), ("length", ctypes.c_size_t), ("capacity", ctypes.c_size_t * 2)]
+
+
+class CppMap(ctypes.Structure):
+    """A std::map of libstdc++, which is a tree of CppMapNodes. If it is empty, first and last point to its header."""
+    _fields_ = [("comparison", ctypes.c_void_p), ("header", ctypes.c_int), ("root", ctypes.c_void_p),
+                ("first", ctypes.c_void_p), ("last", ctypes.c_void_p), ("count", ctypes.c_size_t)]
+
+
+class CppMapNode(ctypes.Structure):
+    _fields_ = [("color", ctypes.c_int), ("parent", ctypes.c_void_p), ("left", ctypes.c_void_p),
+                ("right", ctypes.c_void_p), ("key", ctypes.c_uint64), ("value", ctypes.c_uint64)]
+
+
 class NativeConnection:
-    """A second connection, for two functions of Ceph's C libraries that the Python bindings lack."""
+    """A second connection, for three functions of Ceph's libraries that the Python bindings lack."""
 
     def __init__(self):
         self.rados, self.rbd = ctypes.CDLL("librados.so.2"), ctypes.CDLL("librbd.so.1")
@@ -151,6 +173,30 @@ class NativeConnection:
                                          ctypes.c_uint64(0), whole, result, ctypes.c_size_t(len(result)))
         count, value = struct.unpack("<IQ", result.raw)
         return "{:x}".format(value) if code >= 0 and count == 1 else None
+
+    def stored_extents(self, pool, name, size):
+        """Returns the offset and the length of each range that the OSD stores in the first size bytes of an object.
+
+        The list is empty for a missing object, and in an erasure-coded pool, which doesn't say what it stores.
+        """
+        found = CppMap()
+        found.first = found.last = ctypes.addressof(found) + CppMap.header.offset
+        # An IoCtx only consists of the handle that the C interface uses.
+        code = getattr(self.rados, MAPEXT)(ctypes.byref(pool), ctypes.byref(CppString(name.encode(), len(name))),
+                                           ctypes.c_uint64(0), ctypes.c_size_t(size), ctypes.byref(found))
+        if code in (-errno.ENOENT, -errno.EOPNOTSUPP):
+            return []
+        check_code(code, "list the extents of an object")
+        extents, addresses = [], [found.root]
+        while addresses:
+            address = addresses.pop()
+            if address:
+                node = CppMapNode.from_address(address)
+                extents.append((node.key, node.value))
+                addresses += [node.left, node.right]
+                # This is the delete operator of C++.
+                self.rados._ZdlPv(ctypes.c_void_p(address))
+        return extents
 
     def write_back(self, image, offset, length):
         """Overwrites a range of an image with the data that the range already has.
@@ -873,6 +919,38 @@ def block_sums(pool, name, snapshot, numbers):
         return dict(in_parallel(numbers, lambda share: [sums_of(number) for number in share]))
 
 
+def holes(pool, name, snapshot, numbers):
+    """Returns one byte for each block of the object sets: 0 if the OSDs store any part of the block, and else 1."""
+    with open_at_snapshot(pool, name, snapshot) as image:
+        names_in, data_pool_id = object_names(image), image.data_pool_id()
+        set_size, stripe_unit, stripe_count = object_set_size(image), image.stripe_unit(), image.stripe_count()
+
+    def ranges_in_set(column, offset, length):
+        """Yields the start and the end of the ranges of an object set that an extent of one of its objects holds."""
+        end = offset + length
+        while offset < end:
+            stripe, within_unit = divmod(offset, stripe_unit)
+            start = (stripe * stripe_count + column) * stripe_unit + within_unit
+            size = min(stripe_unit - within_unit, end - offset)
+            yield start, start + size
+            offset += size
+
+    def holes_of(objects, number):
+        blocks = bytearray([1]) * divide_rounding_up(set_size, BLOCK_SIZE)
+        for column, object_name in enumerate(names_in(number)):
+            for extent in native().stored_extents(objects, object_name, set_size // stripe_count):
+                for start, end in ranges_in_set(column, *extent):
+                    first, after_last = start // BLOCK_SIZE, divide_rounding_up(end, BLOCK_SIZE)
+                    blocks[first:after_last] = bytes(after_last - first)
+        return base64.b64encode(blocks).decode()
+
+    def holes_in(share):
+        with native().pool(data_pool_id, snapshot or HEAD) as objects:
+            return [(number, holes_of(objects, number)) for number in share]
+
+    return dict(in_parallel(numbers, holes_in))
+
+
 def rewrite(pool, name, extents):
     """Overwrites extents of a primary image with the data that they have, so that the next snapshot transfers them.
 
@@ -1168,7 +1246,7 @@ OPERATIONS = {function.__name__: function for function in (
     pool_space, free_space, space,
     clone, flatten, remove_image, delete_copy, trash,
     changed,
-    object_versions, checksums, block_sums, rewrite,
+    object_versions, checksums, block_sums, holes, rewrite,
     compare, save, saved, hide, promote_by_force, promote_or_exit, end_promotion, restore, replace_snapshots, reveal,
 )}
 output_lock = threading.Lock()

@@ -35,7 +35,7 @@ const maxNamedVolumes = 10
 // missingSettings returns the settings of classRisks that a side lacks, as far as it has been read.
 func missingSettings(s *volume.Side) []string {
 	var missing []string
-	if options, isKernel := pvc.KernelMapOptions(s.PV); isKernel {
+	if options, isKernel := pvc.MapOptions(s.PV); isKernel {
 		isMissing := func(option string) bool { return !slices.Contains(options, option) }
 		missing = volume.Filter([]string{"notrim", "noshare"}, isMissing)
 	}

@@ -41,10 +41,8 @@ type Facts struct {
 	// Interval is the time between two snapshots that applies to the primary image, or zero if that is unknown.
 	// ExpectedInterval is the time in which a new copy should arrive.
 	Interval, ExpectedInterval rbd.Interval
-	// Verification is the last comparison of the copy with its original, or nil. IsBlock is true for a raw block
-	// volume.
+	// Verification is the last comparison of the copy with its original, or nil.
 	Verification *volume.Verification
-	IsBlock      bool
 
 	// Findings are the errors of the caller's own checks and requests. A refusal counts as a problem, and any other
 	// error as something unknown. They can be nil.
@@ -115,7 +113,7 @@ func Decide(f Facts, o Options, now time.Time) Status {
 			s.add(explainAge(f, now))
 		}
 	}
-	s.checkVerification(f.IsBlock)
+	s.checkVerification()
 
 	switch {
 	case f.IsUnprotected && f.IsNewClone:
@@ -214,15 +212,14 @@ func (s *Status) checkAge(now time.Time, every rbd.Interval, o Options) (isTooOl
 }
 
 // checkVerification reports the damage that the last comparison has found.
-func (s *Status) checkVerification(isBlock bool) {
+func (s *Status) checkVerification() {
 	switch last := s.Verification; {
 	case last == nil:
 	case last.Result == volume.Different:
 		s.addProblem("when the copy was verified at %s, %s of it didn't match the original: run volume verify "+
-			"with %s", last.Time.Format(time.RFC3339), volume.FormatBytes(last.Damage(isBlock)),
-			last.RepairFlags(isBlock))
-	case last.ZeroedBytes > 0:
-		s.Warnings = append(s.Warnings, last.DescribeZeroed())
+			"with --repair", last.Time.Format(time.RFC3339), volume.FormatBytes(last.DifferentBytes))
+	case last.TrimmedBytes > 0:
+		s.Warnings = append(s.Warnings, last.DescribeTrimmed())
 	}
 }
 

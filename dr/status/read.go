@@ -182,7 +182,6 @@ func (c *check) finish() Facts {
 	facts.Image = c.ImageSpec()
 	facts.Release = c.Release
 	facts.IsUnprotected = c.Protection != volume.Protected && c.Protection != volume.Undecided
-	facts.IsBlock = c.IsBlock()
 	return facts
 }
 

@@ -13,7 +13,6 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
-	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -27,7 +26,7 @@ import (
 //  1. waits until no transfer is under way,
 //  2. asks both clusters for the versions of the objects, and leaves out those that are known to be equal,
 //  3. lets the OSDs compute the checksums of the other objects,
-//  4. reads the objects whose checksums differ, to find the blocks that differ, and
+//  4. reads the objects whose checksums differ, to find the blocks that differ and which of those are trimmed, and
 //  5. checks that no transfer has begun in the meantime. Otherwise, it repeats the batch.
 
 const (
@@ -85,7 +84,7 @@ func CompareCopies[V Item](ctx context.Context, r *volume.Runner, volumes []V, m
 		}
 		if err != nil && t.Verification.Result == volume.Different {
 			r.WarnOf(t, "in the part that was compared, %s of the copy in %s doesn't match the original",
-				volume.FormatBytes(t.Verification.Damage(pvc.IsBlock(t.From.PV))), t.To.Cluster.Name)
+				volume.FormatBytes(t.Verification.DifferentBytes), t.To.Cluster.Name)
 		}
 		return err
 	})
@@ -273,23 +272,36 @@ func readBatch(ctx context.Context, t *Task, original rbd.Snapshot, b batch) (ba
 		return found, nil
 	}
 
-	blocks, err := readBoth(t.Pair, original.ID, func(s *volume.Side, snapshot uint64) (map[int64][]byte, error) {
-		return s.Pool().BlockSums(ctx, s.ImageName, snapshot, doubtful)
+	differences, err := readDifferences(ctx, t.Pair, original.ID, doubtful)
+	for _, extent := range differences {
+		delete(found.equal, extent.Offset/period)
+	}
+	found.differences = differences
+	return found, err
+}
+
+// readDifferences reads object sets in both clusters, and returns the ranges in which they differ. No range reaches
+// from one set into the next.
+func readDifferences(ctx context.Context, p volume.Pair, original uint64, sets []int64) ([]rbd.Extent, error) {
+	blocks, err := readBoth(p, original, func(s *volume.Side, snapshot uint64) (map[int64][]byte, error) {
+		return s.Pool().BlockSums(ctx, s.ImageName, snapshot, sets)
 	})
 	if err != nil {
-		return found, err
+		return nil, err
 	}
-	for _, set := range doubtful {
-		extents, err := rbd.Differences(set*period, blocks[0][set], blocks[1][set])
+	trimmable, err := readTrimmable(ctx, p.From, original, sets)
+	if err != nil {
+		return nil, err
+	}
+	var differences []rbd.Extent
+	for _, set := range sets {
+		extents, err := rbd.Differences(set*p.From.Image.Period, blocks[0][set], blocks[1][set], trimmable[set])
 		if err != nil {
-			return found, fmt.Errorf("compare its data: %w", err)
+			return nil, fmt.Errorf("compare its data: %w", err)
 		}
-		if len(extents) > 0 {
-			delete(found.equal, set)
-			found.differences = append(found.differences, extents...)
-		}
+		differences = append(differences, extents...)
 	}
-	return found, nil
+	return differences, nil
 }
 
 // readBoth reads from a snapshot of the original and from the copy's head at the same time.

@@ -13,15 +13,14 @@ import (
 func summarizeComparison(t *Task, isComplete bool) *volume.Verification {
 	result := volume.Verification{Result: volume.NotChecked, Time: t.comparison.asOf.UTC().Truncate(time.Second)}
 	for _, extent := range t.comparison.differences {
-		if extent.IsZero {
-			result.ZeroedBytes += extent.Length
+		if extent.IsTrimmed {
+			result.TrimmedBytes += extent.Length
 		} else {
 			result.DifferentBytes += extent.Length
 		}
 	}
-	lacksZerosOnBlock := result.ZeroedBytes > 0 && pvc.IsBlock(t.From.PV)
 	switch {
-	case result.DifferentBytes > 0 || lacksZerosOnBlock:
+	case result.DifferentBytes > 0:
 		result.Result = volume.Different
 	case isComplete:
 		result.Result = volume.Equal

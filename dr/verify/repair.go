@@ -20,10 +20,11 @@ import (
 // maxRewriteBytes is how much a repair writes before it checks the volume's nodes again.
 const maxRewriteBytes = 32 << 20
 
-// planRepair chooses the ranges to write again. Ranges that are zero in the original are only chosen if fillsZeroed is
-// true, because writing them allocates space.
-func planRepair(r *volume.Runner, t *Task, fillsZeroed bool) {
-	t.toRepair = volume.Filter(t.comparison.differences, func(e rbd.Extent) bool { return fillsZeroed || !e.IsZero })
+// planRepair chooses the ranges to write again. Trimmed space is only chosen if fillsTrimmed is true, because writing
+// it allocates that space again.
+func planRepair(r *volume.Runner, t *Task, fillsTrimmed bool) {
+	isChosen := func(e rbd.Extent) bool { return fillsTrimmed || !e.IsTrimmed }
+	t.toRepair = volume.Filter(t.comparison.differences, isChosen)
 	t.toRewrite = t.toRepair
 	// rbd-mirror can transfer a whole object for one changed block.
 	period := t.From.Image.Period
@@ -36,8 +37,8 @@ func planRepair(r *volume.Runner, t *Task, fillsZeroed bool) {
 		r.Say(t, "the copy in %s differs from its original by %s, although Ceph reports it as complete",
 			t.To.Cluster.Name, volume.FormatBytes(size))
 	}
-	if size := t.Verification.ZeroedBytes; size > 0 && fillsZeroed {
-		r.Say(t, "the copy in %s has old data in %s that the original has zeroed. Writing those zeros allocates that "+
+	if size := t.Verification.TrimmedBytes; size > 0 && fillsTrimmed {
+		r.Say(t, "the copy in %s has old data in %s that the original has freed. Writing zeros there allocates that "+
 			"space in %s again", t.To.Cluster.Name, volume.FormatBytes(size), t.From.Cluster.Name)
 	}
 }
@@ -68,7 +69,7 @@ func checkRepairSpace[V Item](ctx context.Context, volumes []V) error {
 // any other. Only for plain images have tests shown that a repair never overwrites a concurrent write of the
 // application.
 func unprovenKind(s *volume.Side) string {
-	options, isKernel := pvc.KernelMapOptions(s.PV)
+	options, isKernel := pvc.MapOptions(s.PV)
 	switch {
 	case s.Image.Parent != nil:
 		return "a clone"
@@ -122,7 +123,12 @@ func checkRewritable(ctx context.Context, s *volume.Side) error {
 // HasFailedToHeal returns whether the last comparison has found a range that the repair had written. Other ranges can
 // have been damaged or trimmed since.
 func (t *Task) HasFailedToHeal() bool {
-	return sets.New(t.toRepair...).HasAny(t.comparison.differences...)
+	written := sets.New[rbd.Extent]()
+	for _, extent := range t.toRepair {
+		// The original stores what the repair has written, so such a range now counts as damage.
+		written.Insert(extent, rbd.Extent{Offset: extent.Offset, Length: extent.Length})
+	}
+	return written.HasAny(t.comparison.differences...)
 }
 
 // StillDifferentError returns the refusal for a copy that a repair hasn't healed.

@@ -20,7 +20,7 @@ import (
 type Options struct {
 	// Repair heals the copies that differ.
 	Repair bool
-	// FillZeroed lets a repair also write the ranges that are zero in the original, which allocates space.
+	// FillZeroed lets a repair also write zeros into trimmed space, which allocates that space again.
 	FillZeroed bool
 	// MaxRate limits the bytes per second that each cluster reads. Zero means no limit.
 	MaxRate int64
@@ -83,16 +83,14 @@ func findOriginal(ctx context.Context, t *Task) error {
 // concludeVerification refuses a volume whose copy is damaged, and otherwise says that the copy is equal.
 func concludeVerification(r *volume.Runner, t *Task) error {
 	result := *t.Verification
-	isBlock := pvc.IsBlock(t.From.PV)
 	switch {
 	case t.HasFailedToHeal() && !r.DryRun:
 		return t.StillDifferentError()
 	case result.Result == volume.Different:
 		return obstacle.Refuse("different: %s of the copy in %s doesn't match the original. To repair the copy, run "+
-			"volume verify with %s",
-			volume.FormatBytes(result.Damage(isBlock)), t.To.Cluster.Name, result.RepairFlags(isBlock))
-	case result.ZeroedBytes > 0:
-		r.WarnOf(t, "%s", result.DescribeZeroed())
+			"volume verify with --repair", volume.FormatBytes(result.DifferentBytes), t.To.Cluster.Name)
+	case result.TrimmedBytes > 0:
+		r.WarnOf(t, "%s", result.DescribeTrimmed())
 		r.Conclude(t, "equal: apart from those ranges, the copy in %s matches the original", t.To.Cluster.Name)
 	default:
 		r.Conclude(t, "equal: the copy in %s matches the original", t.To.Cluster.Name)

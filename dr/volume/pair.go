@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
-	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 )
 
@@ -172,9 +171,4 @@ func (p Pair) CheckAgreement() error {
 			"that has begun", p.To.Cluster.Name)
 	}
 	return nil
-}
-
-// IsBlock returns whether one of the PersistentVolumes is a raw block volume.
-func (p Pair) IsBlock() bool {
-	return slices.ContainsFunc(p.Sides(), func(s *Side) bool { return s.PV != nil && pvc.IsBlock(s.PV) })
 }

@@ -30,33 +30,17 @@ type Verification struct {
 	Result VerificationResult `json:"result"`
 	// Time is when the comparison last saw a difference, or else when it began.
 	Time time.Time `json:"time,omitzero"`
-	// DifferentBytes is the size of the ranges in which the copy lacks data that the original has.
+	// DifferentBytes is the size of the ranges in which the copy is damaged.
 	DifferentBytes int64 `json:"differentBytes,omitempty"`
-	// ZeroedBytes is the size of the ranges that are zero in the original, but not in the copy. On a file system they
-	// are usually trimmed space, so they only count as damage on a raw block volume.
-	ZeroedBytes int64 `json:"zeroedBytes,omitempty"`
+	// TrimmedBytes is the size of the ranges in which the copy only differs because a file system has trimmed the
+	// original. They aren't damage.
+	TrimmedBytes int64 `json:"trimmedBytes,omitempty"`
 }
 
-// Damage returns the size of the ranges that make the result Different.
-func (v Verification) Damage(isBlock bool) int64 {
-	if isBlock {
-		return v.DifferentBytes + v.ZeroedBytes
-	}
-	return v.DifferentBytes
-}
-
-// RepairFlags returns the flags of verify that repair the damage.
-func (v Verification) RepairFlags(isBlock bool) string {
-	if isBlock && v.ZeroedBytes > 0 {
-		return "--repair --fill-zeroed"
-	}
-	return "--repair"
-}
-
-// DescribeZeroed returns the warning about the trimmed space of a file system.
-func (v Verification) DescribeZeroed() string {
-	return fmt.Sprintf("the copy has old data in %s that the original has zeroed. On a file system, that is usually "+
-		"trimmed space and does no harm (%s)", FormatBytes(v.ZeroedBytes),
+// DescribeTrimmed returns the warning about trimmed space.
+func (v Verification) DescribeTrimmed() string {
+	return fmt.Sprintf("the copy has old data in %s that the original has freed. That is usually space that the file "+
+		"system has trimmed, which no file uses (%s)", FormatBytes(v.TrimmedBytes),
 		advice.Docs+"reference/ceph-mirroring.md#zeroed-ranges")
 }
 
@@ -68,6 +52,26 @@ type VerificationRecord struct {
 
 	// Images are the IDs of both images. The record no longer applies when one of them is replaced.
 	Images [2]string `json:"images"`
+}
+
+// UnmarshalJSON also reads the records of earlier releases. Their zeroedBytes don't tell trimmed space from lost writes
+// of zeros, so they count as damage until the copy is compared again.
+func (r *VerificationRecord) UnmarshalJSON(text []byte) error {
+	type withoutMethods VerificationRecord
+	var stored struct {
+		withoutMethods
+
+		ZeroedBytes int64 `json:"zeroedBytes"`
+	}
+	if err := json.Unmarshal(text, &stored); err != nil {
+		return fmt.Errorf("decode the result of a verification: %w", err)
+	}
+	*r = VerificationRecord(stored.withoutMethods)
+	if stored.ZeroedBytes > 0 {
+		r.Result = Different
+		r.DifferentBytes += stored.ZeroedBytes
+	}
+	return nil
 }
 
 // readVerificationRecord returns the record that the side's cluster has for its image name, or nil.

@@ -44,7 +44,7 @@ func TestFailoverOnlyReadsWhatHasChangedSinceItsPreparation(t *testing.T) {
 			require.Empty(t, append(locksOf(w.east), locksOf(w.west)...), "the wait holds no lock")
 			requireData(t, w.east.read("a"), w.west.read("a"), "the repair comes before the stop")
 			// Each of these changes another object, and only the first one reaches the copy by itself.
-			w.writeDelayed("a")
+			w.writeDelayed("a", "delayed")
 			require.NoError(t, w.east.Write(t.Context(), imageOf("a"), append(make([]*string, 20), new("new")), false))
 			require.NoError(t, w.west.Write(t.Context(), imageOf("a"), append(make([]*string, 30), new("bad")), true))
 			want = w.east.read("a")
@@ -62,7 +62,7 @@ func TestFailoverOnlyReadsWhatHasChangedSinceItsPreparation(t *testing.T) {
 			return nil
 		}
 		c.withReleased(failover.MoveReleased).must(toWest)
-		require.Regexp(t, `old data in \d+Ki that the original has zeroed`, beforeStop)
+		require.Regexp(t, `old data in \d+Ki that the original has freed`, beforeStop)
 		require.Len(t, c.questions, 1, "it doesn't ask again after the stop")
 		require.Equal(t, []string{"2", "20", "30"}, sets.List(readAfterStop))
 		w.west.requireUsable("a", want)

@@ -292,7 +292,7 @@ func (s *modelSite) onImage(ctx context.Context, operation string, i *modelImage
 		return !slices.Equal(i.head, i.contents[args[0].(uint64)]), nil
 	case "free_space":
 		return rbd.Space{DataPool: "pool", Available: s.available}, nil
-	case "object_versions", "checksums", "block_sums":
+	case "object_versions", "checksums", "block_sums", "holes":
 		return i.readObjects(operation, args)
 	case "rewrite":
 		for _, extent := range args[0].([]rbd.Extent) {
@@ -374,6 +374,10 @@ func (i *modelImage) readObjects(operation string, args []any) (any, error) {
 				found[number] = fmt.Sprint(o.version)
 			}
 		case !slices.Contains(args[1].([]int64), n):
+		case operation == "holes" && o.version == 0:
+			found[number] = []byte{1}
+		case operation == "holes":
+			found[number] = []byte{0}
 		case operation == "block_sums" && o.label == "":
 			found[number] = make([]byte, 8)
 		case operation == "block_sums":

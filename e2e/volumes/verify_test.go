@@ -63,17 +63,17 @@ func (w *world) trim(name string) {
 }
 
 // writeDelayed makes a write that lands inside of the snapshot that has already been copied.
-func (w *world) writeDelayed(name string) {
+func (w *world) writeDelayed(name, label string) {
 	w.t.Helper()
 	if w.model != nil {
 		w.model.edit(func() {
 			i := w.model.east.images[imageOf(name)]
-			i.head[2] = w.model.object("delayed")
+			i.head[2] = w.model.object(label)
 			i.contents[i.Newest().ID][2] = i.head[2]
 		})
 		return
 	}
-	changes := []*string{nil, nil, new("delayed")}
+	changes := []*string{nil, nil, &label}
 	_, err := w.east.ceph.(scriptedClient).client(w.t.Context(), "write-delayed", imageOf(name), changes)
 	require.NoError(w.t, err)
 }
@@ -125,7 +125,7 @@ func TestVerifyFindsEachKindOfDamageAndRepairsIt(t *testing.T) {
 		"zeroed-block": {isBlock: true, cause: (*world).trim, want: volume.Different},
 		"trimmed":      {cause: (*world).trim, want: volume.Equal},
 		"delayed-write": {flags: onlyLayering, want: volume.Different, cause: func(w *world, name string) {
-			w.writeDelayed(name)
+			w.writeDelayed(name, "delayed")
 			w.mirror(w.east, w.west, name)
 		}},
 		"striped": {
@@ -187,11 +187,11 @@ func TestVerifyFindsEachKindOfDamageAndRepairsIt(t *testing.T) {
 		}
 
 		c = w.command()
-		require.ErrorContains(t, repair(c), "run volume verify with --repair --fill-zeroed")
-		for name, result := range c.verifications() {
-			require.Equal(t, kinds[name].isBlock, result == volume.Different, "%s: zeroed ranges need the flag", name)
+		c.must(repair)
+		for name := range want {
+			require.Equal(t, name != "trimmed", slices.Equal(w.east.read(name), w.west.read(name)),
+				"%s: only trimmed space stays as it is", name)
 		}
-		require.NotEqual(t, w.east.read("trimmed"), w.west.read("trimmed"), "trimmed space stays free")
 
 		data := map[string]content{}
 		for name := range want {

@@ -30,7 +30,7 @@ func verifyCommand() *cobra.Command {
 	}
 	cmd.Flags().BoolVar(&choices.Repair, "repair", false, "repair the copies that differ from their originals")
 	cmd.Flags().BoolVar(&choices.FillZeroed, "fill-zeroed", false,
-		"with --repair, also write the ranges that are zero in the original; this allocates trimmed space again")
+		"with --repair, also write zeros into space that the file system has trimmed; this allocates it again")
 	o.addMaxRate(cmd)
 	run := func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
 		var err error

@@ -46,13 +46,23 @@ type Pair struct{ East, West *Site }
 
 // Start returns when the sites are peers. release is 18 or 20. The caller has to call Stop, unless Start fails.
 func Start(ctx context.Context, release string) (*Pair, error) {
+	return startPair(ctx, release, "memstore")
+}
+
+// StartWithBlueStore is like Start, but the OSDs use BlueStore on a file of 4 GiB in memory. Unlike the lighter
+// memstore, it knows where an object has holes.
+func StartWithBlueStore(ctx context.Context, release string) (*Pair, error) {
+	return startPair(ctx, release, "bluestore")
+}
+
+func startPair(ctx context.Context, release, store string) (*Pair, error) {
 	dir, err := assets.CephRelease(ctx, release)
 	if err != nil {
 		return nil, err
 	}
 	p := &Pair{East: &Site{address: "192.0.2.1"}, West: &Site{address: "192.0.2.2"}}
 	root := filepath.Join(dir, "ceph-root")
-	err = errors.Join(p.East.start(ctx, root, "east"), p.West.start(ctx, root, "west"))
+	err = errors.Join(p.East.start(ctx, root, "east", store), p.West.start(ctx, root, "west", store))
 	if err == nil {
 		err = p.connect(ctx)
 	}
@@ -63,8 +73,8 @@ func Start(ctx context.Context, release string) (*Pair, error) {
 	return p, nil
 }
 
-func (s *Site) start(ctx context.Context, root, name string) error {
-	cmd := exec.CommandContext(ctx, "bash", "-c", siteScript, "site", root, name, s.address)
+func (s *Site) start(ctx context.Context, root, name, store string) error {
+	cmd := exec.CommandContext(ctx, "bash", "-c", siteScript, "site", root, name, s.address, store)
 	cmd.SysProcAttr = &syscall.SysProcAttr{
 		Cloneflags: syscall.CLONE_NEWNET | syscall.CLONE_NEWPID, Unshareflags: syscall.CLONE_NEWNS,
 		Pdeathsig: syscall.SIGKILL,

@@ -1,15 +1,15 @@
 # Runs as process 1 in new network, mount and PID namespaces, and starts a Ceph cluster with one mon, mgr and OSD.
-# Usage: bash -c "$(cat site.sh)" site ROOT NAME ADDRESS
+# Usage: bash -c "$(cat site.sh)" site ROOT NAME ADDRESS STORE
 set -euo pipefail
-root=$1 name=$2 address=$3
+root=$1 name=$2 address=$3 store=$4
 ip link set lo up
 ip address add "$address/32" dev lo
 mount --bind -o ro "$root" "$root"
 mount -t proc proc "$root/proc"
 mount --bind /dev "$root/dev"
 for directory in etc/ceph var/lib/ceph var/log run tmp; do mount -t tmpfs tmpfs "$root/$directory"; done
-exec chroot "$root" env -i PATH=/usr/sbin:/usr/bin bash -euo pipefail -s "$name" "$address" <<'END'
-name=$1 address=$2 fsid=$(</proc/sys/kernel/random/uuid) uuid=$(</proc/sys/kernel/random/uuid)
+exec chroot "$root" env -i PATH=/usr/sbin:/usr/bin bash -euo pipefail -s "$name" "$address" "$store" <<'END'
+name=$1 address=$2 store=$3 fsid=$(</proc/sys/kernel/random/uuid) uuid=$(</proc/sys/kernel/random/uuid)
 mkdir /var/lib/ceph/{osd,mgr}
 cat >/etc/ceph/ceph.conf <<CONF
 [global]
@@ -24,7 +24,8 @@ mon_allow_pool_size_one = true
 mgr_data = /var/lib/ceph/mgr
 mgr_initial_modules = rbd_support
 osd_data = /var/lib/ceph/osd
-osd_objectstore = memstore
+osd_objectstore = $store
+bluestore_block_size = 4G
 memstore_device_bytes = 17179869184
 osd_pool_default_size = 1
 mgr_pool = false

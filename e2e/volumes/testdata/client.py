@@ -1,7 +1,7 @@
 """A client of an image, for the tests with real Ceph. Each object of the image repeats a short label.
 
-Usage: python3 -c SCRIPT read|write|write-late|write-delayed|write-into-all|flag|trim POOL IMAGE. The labels are a JSON
-list, in which null leaves an object as it is.
+Usage: python3 -c SCRIPT read|write|write-late|write-delayed|write-into-all|flag|trim|zero-and-punch POOL IMAGE. The
+labels are a JSON list, in which null leaves an object as it is.
 """
 import json
 import struct
@@ -12,7 +12,7 @@ import rbd
 
 verb, pool_name, name = sys.argv[1:]
 with rados.Rados(conffile="") as cluster, cluster.open_ioctx(pool_name) as pool, \
-        rbd.Image(pool, name, read_only=verb not in ("write", "trim")) as image:
+        rbd.Image(pool, name, read_only=verb not in ("write", "trim", "zero-and-punch")) as image:
     size = image.stat()["obj_size"]
 
     def encode(label):
@@ -39,9 +39,14 @@ with rados.Rados(conffile="") as cluster, cluster.open_ioctx(pool_name) as pool,
     if verb == "write-late":
         # Like the kernel, this client writes to the objects although the image is no longer primary.
         data_pool.set_self_managed_snap_write([snapshot["id"] for snapshot in image.list_snaps()])
-    if verb == "write-delayed":
+    if verb in ("write-delayed", "zero-and-punch"):
         # A node that was cut off for a while doesn't know the newest snapshot, so its write lands inside of it.
         data_pool.set_self_managed_snap_write([snapshot["id"] for snapshot in image.list_snaps()][:-1])
+    if verb == "zero-and-punch":
+        # The first object gets a delayed write of 4 KiB of zeros, and the image a hole from 64 KiB to 192 KiB.
+        data_pool.write("{}.{:016x}".format(image.block_name_prefix(), 0), bytes(4 << 10), 256 << 10)
+        image.discard(64 << 10, 128 << 10)
+        sys.exit()
     for number, label in enumerate(json.load(sys.stdin)):
         if label is None:
             continue

@@ -1,0 +1,35 @@
+package verify
+
+import (
+	"context"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+// rbd-mirror doesn't transfer that a range has been deallocated, so each fstrim leaves old data in the copy. No file
+// has that data, and repairing it would take the freed space again. A difference is such trimmed space only if trimming
+// can explain it: the volume has a file system that can trim, and the original has a hole there. Every other difference
+// is damage, also if the original has zeros. Only the comparison applies this rule. Everything else reads its result.
+
+// canBeTrimmed returns whether the holes of a volume can be space that a file system has freed. On a raw block volume,
+// the application can rely on reading zeros from them.
+func canBeTrimmed(pv *corev1.PersistentVolume) bool {
+	options, _ := pvc.MapOptions(pv)
+	return !pvc.IsBlock(pv) && !slices.Contains(options, "notrim")
+}
+
+// readTrimmable returns the holes that trimming can have made in these object sets of a snapshot of the original, in
+// the form of rbd.Pool.Holes.
+func readTrimmable(
+	ctx context.Context, original *volume.Side, snapshot uint64, sets []int64,
+) (map[int64][]byte, error) {
+	if !canBeTrimmed(original.PV) {
+		return map[int64][]byte{}, nil
+	}
+	holes, err := original.Pool().Holes(ctx, original.ImageName, snapshot, sets)
+	return holes, original.Cluster.Unreadable("find the holes in its data", err)
+}
