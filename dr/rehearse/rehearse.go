@@ -211,23 +211,9 @@ func (r rehearser) checkNodes(ctx context.Context, v *rehearsedVolume) error {
 	return err
 }
 
-// checkStillMirrored reads both images, and refuses a volume that a failover has moved in the meantime.
-func (v *rehearsedVolume) checkStillMirrored(ctx context.Context) error {
-	if err := v.Refresh(ctx); err != nil {
-		return err
-	}
-	if v.To.Image.IsPrimary() || v.To.Image.Newest().IsOrphan() || !v.From.Image.IsPrimary() {
-		return obstacle.Refuse("a failover has begun, so it isn't rehearsed")
-	}
-	return nil
-}
-
 // snapshot takes a mirror snapshot. It refuses the volume instead of waiting for a node, because waiting with the lock
 // would hold up a failover.
 func (r rehearser) snapshot(ctx context.Context, v *rehearsedVolume) error {
-	if err := v.checkStillMirrored(ctx); err != nil {
-		return err
-	}
 	err := volume.SnapshotWhileInUse(ctx, r.Runner, v.Volume)
 	if obstacle.IsPending(err) {
 		return obstacle.Refuse("%v. Run this command again when it is", err)
@@ -242,7 +228,7 @@ func (r rehearser) checkFirst(ctx context.Context, v *rehearsedVolume) error {
 
 // checkReceived returns a pending error until the copy has the snapshot with this ID, or a newer one.
 func (v *rehearsedVolume) checkReceived(ctx context.Context, id uint64) error {
-	if err := v.checkStillMirrored(ctx); err != nil {
+	if err := v.CheckNotOvertaken(ctx); err != nil {
 		return err
 	}
 	if !v.To.Image.HasReceived(id) {

@@ -2,7 +2,6 @@ package verify
 
 import (
 	"context"
-	"errors"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -112,7 +111,9 @@ func (s Sequence[V]) Steps() []volume.Step[V] {
 		steps = append(steps, volume.Step[V]{Name: "postpone repairs", Each: s.postponeUnproven, When: repairs})
 	}
 	if s.Locking == LockForRepair {
-		steps = append(steps, volume.Step[V]{Name: "lock", All: volume.LockSources[V](r), When: repairs})
+		steps = append(steps, volume.Step[V]{
+			Name: "lock", All: volume.LockSources[V](r), When: repairs, IsIndependent: isIndependent,
+		})
 	}
 	for _, w := range writes {
 		each := func(ctx context.Context, v V) error { return s.runWrite(ctx, v.GetTask(), w) }
@@ -178,7 +179,10 @@ func (s Sequence[V]) writeOnce(ctx context.Context, t *Task, w write) error {
 		return w.do(ctx, s.Runner, t)
 	}
 	defer s.Runner.Unlock()
-	if err := errors.Join(t.Refresh(ctx), t.CheckAgreement()); err != nil {
+	if err := t.CheckNotOvertaken(ctx); err != nil {
+		return err
+	}
+	if err := t.CheckAgreement(); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, volume.MaxBriefLockTime)

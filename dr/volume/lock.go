@@ -100,15 +100,24 @@ func (h *heldLocks) release() {
 	}
 }
 
-// LockBothSides returns the step that locks volumes in both clusters.
+// LockBothSides returns the step that locks volumes in both clusters. It has to come before the step that reads their
+// images, and so does LockAvailable.
 func LockBothSides[V Item](r *Runner) func(context.Context, []V) error {
 	return func(ctx context.Context, volumes []V) error { return r.lock(ctx, BothSides(volumes)) }
 }
 
 // LockSources returns the step that locks volumes only in the cluster where they are primary. That is enough for writes
 // to the primary image, because every command that could get in their way locks that cluster too.
+//
+// The command only knows where a volume is primary because it has read the images without the lock. So the step reads
+// them again once it has the lock, and refuses each volume that a failover has overtaken.
 func LockSources[V Item](r *Runner) func(context.Context, []V) error {
-	return func(ctx context.Context, volumes []V) error { return r.lock(ctx, Sources(volumes)) }
+	return func(ctx context.Context, volumes []V) error {
+		if err := r.lock(ctx, Sources(volumes)); err != nil {
+			return err
+		}
+		return ForEach(volumes, func(v V) error { return v.GetVolume().CheckNotOvertaken(ctx) })
+	}
 }
 
 // LockAvailable returns the step that locks the chosen sides of the volumes. It refuses the volumes that another

@@ -60,6 +60,26 @@ func (p Pair) Refresh(ctx context.Context) error {
 	return errors.Join(p.To.Refresh(ctx), p.From.Refresh(ctx))
 }
 
+// CheckNotOvertaken reads both images again, and refuses a volume that is no longer primary in the side From alone.
+// It is for a command that has read the images without the lock, so that a failover can have come in between.
+func (p Pair) CheckNotOvertaken(ctx context.Context) error {
+	if err := p.Refresh(ctx); err != nil {
+		return err
+	}
+	if err := p.CheckNotSplit(); err != nil {
+		return err
+	}
+	switch {
+	case p.To.Image.IsPrimary():
+		return obstacle.Refuse("a failover has moved it to %s in the meantime. Check volume status before you run "+
+			"this command again", p.To.Cluster.Name)
+	case !p.From.Image.IsPrimary() || p.To.Image.Newest().IsOrphan():
+		return obstacle.Refuse("a failover has begun in the meantime. Check volume status before you run this " +
+			"command again")
+	}
+	return nil
+}
+
 // OpenPair opens both images of a volume, and checks that they are copies of each other.
 func OpenPair(ctx context.Context, r *Runner, p Pair) error {
 	if err := errors.Join(Open(ctx, r, p.From), Open(ctx, r, p.To)); err != nil {

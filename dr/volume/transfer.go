@@ -142,7 +142,14 @@ func SnapshotWhileInUse(ctx context.Context, r *Runner, v *Volume) error {
 
 // CheckSnapshot returns a pending error until the snapshot that the command has taken has arrived.
 func CheckSnapshot(ctx context.Context, r *Runner, v *Volume) error {
-	if err := errors.Join(v.To.Refresh(ctx), v.CheckNotSplit()); err != nil {
+	if err := v.To.Refresh(ctx); err != nil {
+		return err
+	}
+	if v.To.Image.IsPrimary() {
+		// With the last read of the other image, a planned failover would look like a split-brain.
+		return v.CheckNotOvertaken(ctx)
+	}
+	if err := v.CheckNotSplit(); err != nil {
 		return err
 	}
 	if hasArrived := r.DryRun || v.HasArrived(); !hasArrived || v.To.Image.Report.State != rbd.Replaying {
