@@ -50,8 +50,8 @@ func (r *round) assess(v *agentVolume) assessment {
 		if record := v.pool.lastVerification(v, r.now); record != nil {
 			facts.Verification = &record.Verification
 		}
-		due = verificationDue(facts.Verification, rbd.ParseTime(copied.Image.Created), r.copierRestarted(v),
-			r.VerifyInterval)
+		due = verificationDue(facts.Verification, rbd.ParseTime(copied.Image.Created), r.VerifyInterval,
+			r.copierRestarted(v), v.rolledBack)
 		a.isVerifiable = v.role == PrimaryRole && v.pool.peerErr == nil
 		a.isUnfinished = v.role == StandbyRole && !copied.HasPV()
 	}

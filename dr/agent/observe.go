@@ -49,6 +49,8 @@ type observation struct {
 	deletionErr error
 	// isDisconnected is true if the primary's cluster no longer hears from the rbd-mirror that writes the copy.
 	isDisconnected bool
+	// rolledBack is when the agent noticed a rollback of the primary image that no verification has covered, or zero.
+	rolledBack time.Time
 }
 
 // poolMemory is what the agent remembers about a pool between two rounds.
@@ -60,6 +62,8 @@ type poolMemory struct {
 	heard     time.Time
 	// since is when the agent first read the other cluster's pool.
 	since time.Time
+	// rollbackChecks has the last look for a rollback by the name of the image.
+	rollbackChecks map[string]rollbackCheck
 }
 
 // poolState is one pool in both clusters.
@@ -96,7 +100,7 @@ func (a *Agent) observe(ctx context.Context) (*round, error) {
 	var errs []error
 	for _, name := range a.Pools {
 		if a.pools[name] == nil {
-			a.pools[name] = &poolMemory{}
+			a.pools[name] = &poolMemory{rollbackChecks: map[string]rollbackCheck{}}
 		}
 		at := volume.Location{RookNamespace: a.Namespace, PoolName: name}
 		pool := &poolState{
@@ -251,6 +255,7 @@ func (r *round) observeVolumes(ctx context.Context) {
 		case isMirrored && o.isOurs():
 			o.outdatedErr = volume.CheckNoPodOnOutdatedData(ctx, v.Pair)
 			o.isDisconnected = o.peerReadErr == nil && isDisconnected(ctx, v.Pair)
+			o.rolledBack = r.noticeRollback(ctx, o)
 		case !isMirrored && o.shouldHaveCopy():
 			o.isManagedElsewhere = obstacle.IsRefused(v.From.CheckUnmanaged(ctx))
 			o.hidingErr = volume.CheckHidesNothing(ctx, v.From)

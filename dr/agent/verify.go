@@ -126,15 +126,21 @@ func checkFollowsOwn(ctx context.Context, t *verify.Task) error {
 	return errors.Join(t.To.CheckMirrored(), t.CheckAgreement())
 }
 
-// verificationDue returns when a copy should be verified next. copied is when the copy was created, and restarted is
-// when the rbd-mirror that writes it last restarted, which can make it skip an object.
-func verificationDue(last *volume.Verification, copied, restarted time.Time, every time.Duration) time.Time {
+// verificationDue returns when a copy should be verified next. copied is when the copy was created. restarted is when
+// the rbd-mirror that writes it last restarted, which can make it skip an object. rolledBack is zero unless the agent
+// has noticed a rollback that the last verification didn't cover.
+func verificationDue(
+	last *volume.Verification, copied time.Time, every time.Duration, restarted, rolledBack time.Time,
+) time.Time {
 	if last == nil {
 		return copied
 	}
 	due := last.Time.Add(every)
 	if restarted.After(last.Time) && restarted.Before(due) {
-		return restarted
+		due = restarted
+	}
+	if !rolledBack.IsZero() && rolledBack.Before(due) {
+		due = rolledBack
 	}
 	return due
 }

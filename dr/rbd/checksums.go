@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 )
 
 // This file has the operations that compare an image with its copy, and that repair the copy. They divide an image into
@@ -87,6 +88,14 @@ func Differences(offset int64, original, copied, holes []byte) ([]Extent, error)
 		copied = copied[len(sum):]
 	}
 	return extents, nil
+}
+
+// IsRolledBack returns whether the snapshot with this ID shows that the image was rolled back to one of its user
+// snapshots at the time since, or later. Ceph doesn't record a rollback, but it sets the modification time of every
+// object (seen with Ceph 18.2.7 and 20.2.4). So this looks at no more than 256 objects, however large the image is. It
+// misses a rollback if the user snapshot has been removed, or if a client has written to all of those objects since.
+func (p Pool) IsRolledBack(ctx context.Context, image string, snapshot uint64, since time.Time) (bool, error) {
+	return ask[bool](ctx, p, "rolled_back", image, snapshot, since.Unix())
 }
 
 // Rewrite overwrites ranges of a primary image with the data that they already have, so that the next mirror snapshot

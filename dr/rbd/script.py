@@ -859,6 +859,10 @@ def changed(pool, name, snapshot):
 BLOCK_SIZE = 4 << 10
 # One compare-and-write covers at most this many bytes.
 MAX_REWRITE = 256 << 10
+# To notice a rollback, we read the times of this many objects at the start of an image, and of as many that are spread
+# over it. We only compare the data of a few of them.
+ROLLBACK_SAMPLES = 128
+ROLLBACK_CHECKSUMS = 3
 
 
 def object_versions(pool, name, snapshot, first, count):
@@ -949,6 +953,48 @@ def holes(pool, name, snapshot, numbers):
             return [(number, holes_of(objects, number)) for number in share]
 
     return dict(in_parallel(numbers, holes_in))
+
+
+def rolled_back(pool, name, snapshot, since):
+    """Returns whether a sample of the objects in a snapshot shows a rollback at the Unix time since, or later."""
+    with open_at_snapshot(pool, name, snapshot) as image:
+        names_in, data_pool_id = object_names(image), image.data_pool_id()
+        count = divide_rounding_up(image.size(), object_set_size(image))
+        targets = [entry["id"] for entry in image.list_snaps()
+                   if entry["namespace"] == rbd.RBD_SNAP_NAMESPACE_TYPE_USER and entry["id"] < snapshot]
+    # On a volume that is nearly empty, most data is at the start.
+    numbers = set(range(min(count, ROLLBACK_SAMPLES))) | set(range(0, count, count // ROLLBACK_SAMPLES + 1))
+
+    def checksum(object_name, at):
+        with native().pool(data_pool_id, at) as objects:
+            return native().checksum(objects, object_name)
+
+    with cluster.open_ioctx2(data_pool_id) as objects:
+        def modified(object_name, at):
+            objects.set_read(at)
+            try:
+                return time.mktime(objects.stat(object_name)[1])
+            except rados.ObjectNotFound:
+                return None
+
+        # A rollback sets the time of every object, so one older object rules it out.
+        recent = []
+        for object_name in (names_in(number)[0] for number in sorted(numbers)):
+            written = modified(object_name, snapshot)
+            if written is not None and written < since:
+                return False
+            if written is not None:
+                recent.append((written, object_name))
+
+        # A busy application can write to all of them too, but it doesn't bring back the data of a snapshot. The oldest
+        # objects are the least likely to have been overwritten after a rollback. The times are whole seconds, so
+        # among equal ones, prefer those far from the start of the image, where a file system writes first.
+        for written, object_name in sorted(reversed(recent), key=lambda entry: entry[0])[:ROLLBACK_CHECKSUMS]:
+            current = checksum(object_name, snapshot)
+            changed_after = [target for target in targets if modified(object_name, target) not in (None, written)]
+            if current and any(checksum(object_name, target) == current for target in changed_after):
+                return True
+    return False
 
 
 def rewrite(pool, name, extents):
@@ -1246,7 +1292,7 @@ OPERATIONS = {function.__name__: function for function in (
     pool_space, free_space, space,
     clone, flatten, remove_image, delete_copy, trash,
     changed,
-    object_versions, checksums, block_sums, holes, rewrite,
+    object_versions, checksums, block_sums, holes, rolled_back, rewrite,
     compare, save, saved, hide, promote_by_force, promote_or_exit, end_promotion, restore, replace_snapshots, reveal,
 )}
 output_lock = threading.Lock()

@@ -50,6 +50,20 @@ type comparison struct {
 	differences []rbd.Extent
 	// asOf is when the last comparison has last seen a difference, or else when it began.
 	asOf time.Time
+	// dataTime is the time of the snapshot that the last comparison has read first.
+	dataTime time.Time
+}
+
+// add takes over the result of a batch.
+func (c *comparison) add(b batch, found batchResult) {
+	maps.Copy(c.equal, found.equal)
+	c.differences = append(c.differences, found.differences...)
+	if len(found.differences) > 0 {
+		c.asOf = found.time
+	}
+	if b.first == 0 {
+		c.dataTime = found.dataTime
+	}
 }
 
 // comparer compares several volumes at the same time.
@@ -113,11 +127,7 @@ func (c comparer) compare(ctx context.Context, t *Task) error {
 		found, err := c.compareBatch(ctx, t, b)
 		switch {
 		case err == nil:
-			maps.Copy(t.comparison.equal, found.equal)
-			t.comparison.differences = append(t.comparison.differences, found.differences...)
-			if len(found.differences) > 0 {
-				t.comparison.asOf = found.time
-			}
+			t.comparison.add(b, found)
 			c.meter.add(min(found.end*period, found.size) - b.first*period)
 			if found.end*period >= found.size {
 				return nil
@@ -148,8 +158,9 @@ type batch struct{ first, count, maxRead int64 }
 
 // batchResult is what a batch has found in the sets before end.
 type batchResult struct {
-	end  int64
-	time time.Time
+	end int64
+	// time is when the batch began, and dataTime when the original took the snapshot that it has read.
+	time, dataTime time.Time
 	// size is the size of the images in bytes, and read is the number of sets that had to be read.
 	size, read  int64
 	equal       map[int64][2]string
@@ -179,6 +190,7 @@ func (c comparer) compareBatch(ctx context.Context, t *Task, b batch) (batchResu
 	before := t.To.Image
 	found, readErr := readBatch(c.ForLongRequest(ctx), t, original, b)
 	found.time = began
+	found.dataTime = rbd.ParseTime(original.Timestamp)
 	// The reads fail if Ceph has removed the snapshot in the meantime, so their error comes second.
 	again, err := readReceivedSnapshot(ctx, t.Pair)
 	hasMoved := again.ID != original.ID || !slices.Equal(before.UserSnapshots, t.To.Image.UserSnapshots)

@@ -39,7 +39,9 @@ func recordVerification(ctx context.Context, r *volume.Runner, t *Task) {
 	if last != nil && last.Time.After(t.Verification.Time) && !last.Time.After(time.Now()) {
 		return
 	}
-	record := pvc.Encode(volume.VerificationRecord{Verification: *t.Verification, Images: t.comparison.images})
+	record := pvc.Encode(volume.VerificationRecord{
+		Verification: *t.Verification, Images: t.comparison.images, DataTime: t.comparison.dataTime,
+	})
 	// The copy's cluster comes first, because it needs the result in a disaster.
 	for _, s := range t.Reversed().Sides() {
 		if s.Cluster.IsReadOnly {

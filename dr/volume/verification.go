@@ -52,6 +52,9 @@ type VerificationRecord struct {
 
 	// Images are the IDs of both images. The record no longer applies when one of them is replaced.
 	Images [2]string `json:"images"`
+	// DataTime is when the original took the first of the snapshots that were compared. It is zero in the records of
+	// earlier releases.
+	DataTime time.Time `json:"dataTime,omitzero"`
 }
 
 // UnmarshalJSON also reads the records of earlier releases. Their zeroedBytes don't tell trimmed space from lost writes

@@ -294,6 +294,9 @@ func (s *modelSite) onImage(ctx context.Context, operation string, i *modelImage
 		return rbd.Space{DataPool: "pool", Available: s.available}, nil
 	case "object_versions", "checksums", "block_sums", "holes":
 		return i.readObjects(operation, args)
+	case "rolled_back":
+		// The model can't roll an image back.
+		return false, nil
 	case "rewrite":
 		for _, extent := range args[0].([]rbd.Extent) {
 			for number := extent.Offset / objectSize; number < (extent.Offset+extent.Length)/objectSize; number++ {
