@@ -4,6 +4,9 @@ import (
 	"context"
 	"time"
 
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -95,6 +98,8 @@ type forcedFailover struct {
 	choices Options
 	// staying are the released volumes that aren't promoted.
 	staying []*volume.Volume
+	// takenNames are the PVCs that are known to have other data in the lost cluster than the copies of their names.
+	takenNames sets.Set[types.NamespacedName]
 }
 
 // steps returns the steps that are described at the top of this file.

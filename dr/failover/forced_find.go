@@ -52,7 +52,12 @@ func (f *forcedFailover) findTakeovers(ctx context.Context, from, to volume.Clus
 			f.Skip(v, "%v", v.Reason)
 		}
 	}
-	warnOfMissingCopies(ctx, f.Runner, lost, survivor, found)
+	f.takenNames = warnOfMissingCopies(ctx, f.Runner, lost, survivor, found)
+	for _, t := range takeovers {
+		if t.peer != nil && t.peer.HasSuccessor() {
+			f.takenNames.Insert(t.Owner.Key)
+		}
+	}
 	err := errors.Join(errs...)
 	if len(takeovers) == 0 && err == nil {
 		return nil, volume.NothingSelectedError(f.Runner, found, "protected volume")
@@ -129,15 +134,19 @@ func (f *forcedFailover) chooseReleased(_ context.Context, takeovers []*takeover
 // lost its name is only promoted if the user names its PersistentVolume, and then needs volume rebind.
 func (f *forcedFailover) isMoving(v *volume.Volume) (bool, error) {
 	choice := f.choices.Released
-	lacksName := volume.IsSuperseded(f.Runner, v) && !f.NamesVolumeOf(v)
+	lacksName := f.hasLostName(v) && !f.NamesVolumeOf(v)
 	if lacksName || !isRequested(f.Runner, choice, v) {
 		return false, nil
 	}
 	return true, checkOnlyRequest(f.Runner, choice, v)
 }
 
+func (f *forcedFailover) hasLostName(v *volume.Volume) bool {
+	return volume.IsSuperseded(f.Runner, v) || f.takenNames.Has(v.Key)
+}
+
 func (f *forcedFailover) describeRemedy(v *volume.Volume) string {
-	if volume.IsSuperseded(f.Runner, v) {
+	if f.hasLostName(v) {
 		return fmt.Sprintf("Another volume has taken its name. To get this one instead, run the failover with %s, "+
 			"and then volume rebind %s %[1]s", v.Arguments(), v.To.Cluster.Name)
 	}

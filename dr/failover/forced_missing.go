@@ -14,10 +14,11 @@ import (
 )
 
 // warnOfMissingCopies names the selected PVCs of the lost cluster that a forced failover can't bring back. It relies on
-// what the survivor last learned, except for the PVCs that the lost cluster's API server still shows.
+// what the survivor last learned, except for the PVCs that the lost cluster's API server still shows. It returns
+// those PVCs.
 func warnOfMissingCopies(
 	ctx context.Context, r *volume.Runner, lost, survivor *volume.Inventory, found []*volume.Volume,
-) {
+) sets.Set[types.NamespacedName] {
 	images := sets.New[string]()
 	inUse := sets.New[types.NamespacedName]()
 	for _, v := range volume.Filter(found, volume.IsProtected) {
@@ -48,8 +49,10 @@ func warnOfMissingCopies(
 		})
 		missing = append(missing, stillMissing...)
 	}
+	keys := sets.New[types.NamespacedName]()
 	names := sets.New[string]()
 	for _, claim := range volume.Filter(missing, r.Selects) {
+		keys.Insert(client.ObjectKeyFromObject(claim))
 		names.Insert(r.Label(client.ObjectKeyFromObject(claim)))
 	}
 	var warnings []advice.Warning
@@ -61,4 +64,5 @@ func warnOfMissingCopies(
 		})
 	}
 	r.WarnOfAll(warnings)
+	return keys
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -15,6 +16,10 @@ import (
 func (f *plannedFailover) chooseReleased(moves []*move) error {
 	for _, m := range moves {
 		m.Release = m.FindRelease(time.Now())
+		// Elsewhere, a PVC counts until it is gone, because a pod can go on using it. Here, the pods have to stop.
+		if deleted := m.From.Claim.DeletionTimestamp; deleted != nil && m.From.Image.IsPrimary() {
+			m.Release = &pvc.Release{Since: deleted.UTC()}
+		}
 	}
 	var errs []error
 	for _, m := range volume.Filter(moves, func(m *move) bool { return m.Release != nil }) {
@@ -68,21 +73,18 @@ func (f *plannedFailover) askToMove(v *volume.Volume) (bool, error) {
 
 func (f *plannedFailover) describeRemedy(v *volume.Volume) string {
 	if volume.IsSuperseded(f.Runner, v) {
-		return describeTakenName(v)
+		return fmt.Sprintf("Another volume has taken its name, so it can't move. %s. If you don't need it, volume "+
+			"prune deletes it", v.DescribeRebind())
 	}
 	return describeMove(v)
 }
 
-func describeTakenName(v *volume.Volume) string {
-	return fmt.Sprintf("Another volume has taken its name, so it can't move. %s. If you don't need it, volume prune "+
-		"deletes it", v.DescribeRebind())
-}
-
-// checkNameFree refuses a released volume if a namesake that the user hasn't selected has the standby PVC.
+// checkNameFree refuses a released volume if another volume has got its PVC in the receiving cluster.
 func checkNameFree(m *move) error {
 	hasLostName := m.To.IsRetired() && m.To.IsDisplaced() && !m.To.IsHidden()
 	if m.Release != nil && hasLostName {
-		return obstacle.Refuse("%s. %s", m.DescribeRelease(), describeTakenName(m.Volume))
+		return obstacle.Refuse("%s, and another volume has its PVC in %s. To give the PVC to this one, run volume "+
+			"rebind %[2]s %s, and then the failover again", m.DescribeRelease(), m.To.Cluster.Name, m.Arguments())
 	}
 	return nil
 }

@@ -41,8 +41,7 @@ import (
 func Run(ctx context.Context, o volume.Options, a, b volume.Cluster) volume.Report {
 	return o.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
 		volumes, err := volume.FindPairs(ctx, r, a, b, pvc.AnyClass, func(v *volume.Volume) bool {
-			isMarked := v.Protection == volume.Protected || v.From.IsMarked() || v.To.IsMarked()
-			if !isMarked {
+			if !isMarked(v) {
 				return false
 			}
 			return len(r.Names) > 0 || !v.From.IsClaimed() || !v.To.IsClaimed()
@@ -81,6 +80,11 @@ func (p pruner) steps() []volume.Step[*volume.Volume] {
 	}
 }
 
+// isMarked returns whether a volume is protected, or was before an interrupted run ended its mirroring.
+func isMarked(v *volume.Volume) bool {
+	return v.Protection == volume.Protected || v.From.IsMarked() || v.To.IsMarked()
+}
+
 func hasOriginal(v *volume.Volume) bool { return v.From.Image.Exists() }
 
 // isAlmostPruned returns whether only the PersistentVolume of the original is left.
@@ -103,7 +107,9 @@ func (p pruner) choose(_ context.Context, v *volume.Volume) error {
 		return v.CheckNotHidden()
 	}
 	// Unlike Namesakes, this also counts a volume whose mirroring an interrupted run has ended.
-	hasNamesake := len(volume.Filter(p.Volumes, func(other *volume.Volume) bool { return other.Key == v.Key })) > 1
+	hasNamesake := slices.ContainsFunc(p.Volumes, func(other *volume.Volume) bool {
+		return other != v && other.Key == v.Key && isMarked(other)
+	})
 	mayMeanAnother := hasNamesake && !p.NamesVolumeOf(v)
 	if len(p.Names) > 0 && !mayMeanAnother {
 		return obstacle.Refuse("it isn't released, because it still has its PVC in %s", v.From.Cluster.Name)

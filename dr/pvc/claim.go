@@ -229,9 +229,8 @@ func (v *Volume) CheckOneVolumePerClaim(others []*Volume) error {
 		isUnbound := !v.HasClaim() || v.Claim.Spec.VolumeName == ""
 		if isRival && isUnbound {
 			return obstacle.Refuse("PersistentVolumes %s and %s in %s are both protected for this PVC, and %[1]s "+
-				"isn't bound. Give it another name in spec.claimRef in both clusters, and then keep it or run "+
-				"volume unprotect",
-				v.PV.Name, other.PV.Name, v.Cluster.Name)
+				"isn't bound. If it should have the PVC, run volume rebind %[3]s -n %[4]s %[5]s%[1]s",
+				v.PV.Name, other.PV.Name, v.Cluster.Name, v.Claim.Namespace, VolumePrefix)
 		}
 	}
 	return nil

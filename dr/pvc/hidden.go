@@ -131,7 +131,8 @@ func (v *Volume) errOtherClaim(other *corev1.PersistentVolumeClaim) error {
 	// Either volume can be the one with the data, and each can hide the other's copy, so both get the same advice.
 	return obstacle.Refuse("the PVC in %s has a volume of its own, %s, which hides the mirrored volume, "+
 		"PersistentVolume %s. Run volume rebind for this PVC in the cluster where the application hasn't been "+
-		"running. %s (%s)", v.Cluster.Name, otherVolume, v.PV.Name, effect, hiddenPage)
+		"running or, if it has run in both, in the one whose own volume you don't need. %s (%s)", v.Cluster.Name,
+		otherVolume, v.PV.Name, effect, hiddenPage)
 }
 
 // Rival returns the PVC that has taken the name of the volume's PVC but doesn't belong to the volume, or nil if there

@@ -86,7 +86,7 @@ func (v *Volume) claimRef() *corev1.ObjectReference {
 		ref = v.PV.Spec.ClaimRef.DeepCopy()
 	}
 	switch {
-	case v.Claim.Status.Phase == corev1.ClaimLost:
+	case v.Claim.Status.Phase == corev1.ClaimLost && v.Claim.DeletionTimestamp == nil:
 		// Kubernetes only rebinds a PVC in the Lost phase if the PersistentVolume's claimRef has the PVC's UID.
 		ref.UID = v.Claim.UID
 	case v.IsRetired():

@@ -101,6 +101,15 @@ func (v *Volume) Release(recorded *Release, now time.Time) *Release {
 	return &Release{}
 }
 
+// HasSuccessor returns whether the PVC with the name of the volume's own is bound to another PersistentVolume.
+func (v *Volume) HasSuccessor() bool {
+	if v.PV == nil {
+		return false
+	}
+	other := v.claimWithSameName()
+	return other != nil && other.Spec.VolumeName != "" && other.Spec.VolumeName != v.PV.Name
+}
+
 // FreeName removes the volume's PVC from the Inventory, without writing to the cluster. The checks of other volumes
 // then behave as if Retire had already deleted that PVC. It isn't safe for concurrent use.
 func (v *Volume) FreeName() {

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -124,13 +125,22 @@ func (b binder) check(ctx context.Context, s *volume.Side) error {
 		return obstacle.Refuse("%s has no complete copy of it, so its PVC stays as it is", s.Cluster.Name)
 	}
 	isGivenUp := s.IsRetired() && !s.IsUnused() && !s.IsClaimed()
-	if isGivenUp && !s.Image.IsPrimary() {
-		// The volume would remain released, so the agent or the next command would delete this PVC again.
+	// The volume remains released, so its PVC is only useful to make way for a failover.
+	makesWay := s.Rival() != nil && !isLiveStandby(s)
+	if isGivenUp && !s.Image.IsPrimary() && !makesWay {
 		return obstacle.Refuse("it is released, and %s only has its copy. Run this command for the cluster where it "+
 			"is primary, and then volume protect. If that cluster is down, first run volume failover --force with %s",
 			s.Cluster.Name, s.Owner.Arguments())
 	}
 	return nil
+}
+
+// isLiveStandby returns whether the rival PVC is the standby of a volume that is in use in the other cluster. The agent
+// or the next command would give that volume the name back.
+func isLiveStandby(s *volume.Side) bool {
+	return slices.ContainsFunc(s.Cluster.MarkedSides(), func(other *volume.Side) bool {
+		return other.Claim == s.Rival() && other.IsUnused() && !other.IsRetired()
+	})
 }
 
 // showAndConfirm shows which PVCs are replaced, and asks.
@@ -156,12 +166,21 @@ func (b binder) showAndConfirm(ctx context.Context, sides []*volume.Side) error 
 }
 
 func (b binder) reserve(ctx context.Context, s *volume.Side) error {
-	if s.IsClaimed() {
+	if s.Claim.DeletionTimestamp != nil {
+		// A pod keeps the deleted PVC alive. Its successor has to find the volume reserved as soon as it is gone.
+		s.Claim = pvc.FormerClaim(s.PV)
+	}
+	if s.IsClaimed() && s.Claim.Status.Phase == corev1.ClaimBound {
 		return nil
 	}
+	if s.Image.IsPrimary() && s.Release(nil, time.Now()) != nil {
+		b.WarnOf(s, "the other cluster may still take it for released, and give the PVC to another volume in a "+
+			"disaster. Unless the volume agent runs, run volume protect for the PVC next")
+	}
 	annotations := map[string]string{v1alpha1.UnusedAnnotation: "true", v1alpha1.ReleasedAnnotation: ""}
-	if s.IsHidden() {
-		// Something has deployed a PVC of this name, and may do so again.
+	isContestedCopy := s.Rival() != nil && !s.Image.IsPrimary()
+	if isContestedCopy || s.IsHidden() {
+		// Something has deployed a PVC of this name, and may do so again, so the standby PVC has to stay.
 		annotations[v1alpha1.DeclaredAnnotation] = "true"
 	}
 	return volume.WritePV(ctx, b.Runner, s, annotations)

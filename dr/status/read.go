@@ -53,7 +53,7 @@ func Read(ctx context.Context, o volume.Options, a, b volume.Cluster, maxAge tim
 		risk.WarnOfImmediateBinding(r, volume.BothSides(inUse))
 		risk.WarnOfUserIDs(ctx, r, inUse)
 		for _, c := range checks {
-			report.Volumes = append(report.Volumes, Decide(c.finish(), Options{MaxAge: maxAge}, time.Now()))
+			report.Volumes = append(report.Volumes, Decide(c.finish(r), Options{MaxAge: maxAge}, time.Now()))
 		}
 		return nil
 	})
@@ -151,7 +151,7 @@ func (c *check) addWarning(format string, args ...any) {
 }
 
 // finish returns all facts about the volume, including why it is unprotected or released.
-func (c *check) finish() Facts {
+func (c *check) finish(r *volume.Runner) Facts {
 	hidden := cmp.Or(c.From.Hides(), c.To.Hides())
 	switch {
 	case c.Protection == volume.Protected:
@@ -163,18 +163,9 @@ func (c *check) finish() Facts {
 			c.addWarning("%s", volume.OptOutAdvice)
 		}
 	}
-	switch {
-	case c.Release == nil || c.CheckNotHidden() != nil:
-		// It isn't released, or only looks so because it is hidden, which checkObjects reports.
-	case c.HasSuccessor():
-		c.addWarning("%s, and another volume has taken its name, so a failover leaves it behind. %s. If you don't "+
-			"need it, volume prune deletes it", c.DescribeRelease(), c.DescribeRebind())
-	case c.Original().IsUnused():
-		c.addWarning("%s, before a pod was seen using it there. A new PVC would get an empty volume. %s",
-			c.DescribeRelease(), c.DescribeRebind())
-	default:
-		c.addWarning("%s. A failover only moves it if you name it, answer yes when asked, or add --released=move. "+
-			"%s. If you don't need it, volume prune deletes it", c.DescribeRelease(), c.DescribeRebind())
+	// A hidden volume only looks released, and checkObjects reports it.
+	if c.Release != nil && c.CheckNotHidden() == nil {
+		c.addWarning("%s", describeRelease(r, c.Volume))
 	}
 	facts := c.facts
 	facts.Namespace, facts.Claim = c.Key.Namespace, c.Key.Name
@@ -183,6 +174,26 @@ func (c *check) finish() Facts {
 	facts.Release = c.Release
 	facts.IsUnprotected = c.Protection != volume.Protected && c.Protection != volume.Undecided
 	return facts
+}
+
+// describeRelease says what a failover does with a released volume, and what the user can do with it.
+func describeRelease(r *volume.Runner, v *volume.Volume) string {
+	const pruning = "If you don't need it, volume prune deletes it"
+	wayBack := v.DescribeRebind()
+	if v.Original().Cluster.Err != nil {
+		wayBack = fmt.Sprintf("To promote it in %s, run volume failover --force with %s", v.Standby().Cluster.Name,
+			v.Arguments())
+	}
+	switch {
+	case volume.IsSuperseded(r, v):
+		return fmt.Sprintf("%s, and another volume has taken its name, so a failover leaves it behind. %s. %s",
+			v.DescribeRelease(), wayBack, pruning)
+	case v.Original().IsUnused():
+		return fmt.Sprintf("%s, before a pod was seen using it there. A new PVC would get an empty volume. %s",
+			v.DescribeRelease(), wayBack)
+	}
+	return fmt.Sprintf("%s. A failover only moves it if you name it, answer yes when asked, or add --released=move. "+
+		"%s. %s", v.DescribeRelease(), wayBack, pruning)
 }
 
 func (c *check) readSides(ctx context.Context) {

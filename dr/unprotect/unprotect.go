@@ -22,6 +22,7 @@ import (
 //
 //	lock                  An entry in the ConfigMap of locks in each cluster, which expires after 30 seconds.
 //	read                  Nothing, except that it undoes a forced failover that was killed before its promotion.
+//	choose the volumes    Nothing.
 //	check                 Nothing. These steps check that there is exactly one writable image, that its PVC doesn't
 //	check the labels      ask for protection, that its copy follows it, and that no pod uses the copy. They check
 //	wait until unused     again after the question, because the answer can take long.
@@ -59,6 +60,7 @@ func (r Remover) steps() []volume.Step[*volume.Volume] {
 	return []volume.Step[*volume.Volume]{
 		{Name: "lock", All: volume.LockBothSides[*volume.Volume](r.Runner)},
 		{Name: "read", Each: r.Read},
+		{Name: "choose the volumes", All: r.skipEarlierVolumes},
 		{Name: "check", Each: r.Check},
 		{Name: "check the labels", Each: r.checkLabels},
 		{Name: "wait until unused", All: r.awaitCopiesUnused},
@@ -80,6 +82,14 @@ func (r Remover) Read(ctx context.Context, v *volume.Volume) error {
 	}
 	if v.To.Image.IsWritable() && !v.From.Image.IsWritable() {
 		v.Pair = v.Reversed()
+	}
+	return nil
+}
+
+// skipEarlierVolumes leaves out a released volume if the user has named its PVC, and another volume has that PVC now.
+func (r Remover) skipEarlierVolumes(_ context.Context, volumes []*volume.Volume) error {
+	for _, v := range volume.Filter(volumes, func(v *volume.Volume) bool { return len(r.Names) > 0 && !r.IsNamed(v) }) {
+		r.Skip(v, "it is released. To unprotect it, run the command with %s", v.Arguments())
 	}
 	return nil
 }

@@ -67,7 +67,7 @@ func (r *Runner) Namesakes(v *Volume) []*Volume {
 func (r *Runner) NamesVolumeOf(v *Volume) bool { return slices.ContainsFunc(r.Names, v.hasVolumeName) }
 
 // IsNamed returns whether the user has asked for this very volume by name. The name of a PVC doesn't stand for a
-// released volume as long as the command works on one of its namesakes.
+// released volume or an unbound PVC as long as the command works on another volume of that name.
 func (r *Runner) IsNamed(v *Volume) bool {
 	if r.NamesVolumeOf(v) {
 		return true
@@ -79,7 +79,9 @@ func (r *Runner) IsNamed(v *Volume) bool {
 	hasActiveNamesake := slices.ContainsFunc(r.Volumes, func(other *Volume) bool {
 		return other != v && other.Key == v.Key && other.isAccepted() && other.IsActive()
 	})
-	return !isReleased || !hasActiveNamesake
+	hasNoVolume := v.VolumeName() == ""
+	mayMeanAnother := isReleased || hasNoVolume
+	return !mayMeanAnother || !hasActiveNamesake
 }
 
 // AmbiguousNameError returns the refusal for a volume that the command can't tell from its namesakes.
@@ -98,7 +100,7 @@ func CheckNames(r *Runner, found []*Volume, accepts func(*Volume) bool) error {
 		case len(named) > 0 && named[0].Reason != nil:
 			errs = append(errs, FailureOf(named[0], named[0].Reason))
 		case strings.HasPrefix(name, pvc.VolumePrefix):
-			errs = append(errs, obstacle.Refuse("%s isn't the volume of a PVC in namespace %s: check the name, and "+
+			errs = append(errs, obstacle.Refuse("%s isn't a protected volume of namespace %s: check the name, and "+
 				"specify the namespace of its PVC with -n", name, r.Namespace))
 		default:
 			errs = append(errs, obstacle.Refuse(

@@ -62,11 +62,7 @@ func (p Pair) Original() *Side {
 }
 
 // HasSuccessor returns whether another volume's PVC has taken the name in the cluster where the volume is primary.
-func (v *Volume) HasSuccessor() bool {
-	s := v.Original()
-	other := s.Cluster.Claims[v.Key]
-	return other != nil && s.PV != nil && other.Spec.VolumeName != "" && other.Spec.VolumeName != s.PV.Name
-}
+func (v *Volume) HasSuccessor() bool { return v.Original().HasSuccessor() }
 
 // IsSuperseded returns whether a released volume has lost its name to a volume that is in use. The selected volumes
 // must have their Release set.
@@ -105,24 +101,25 @@ func (v *Volume) DescribeRebind() string {
 	return fmt.Sprintf("To give it its PVC back, run volume rebind %s %s", v.Original().Cluster.Name, v.Arguments())
 }
 
-// Retire deletes the standby PVCs of released volumes, and waits until they are gone. It leaves those that are still
-// wanted, unless another volume needs the name.
+// Retire deletes the standby PVCs of released volumes, and waits until they are gone. If a standby PVC is still wanted
+// and no other volume needs its name, Retire only records the release, so that a forced failover knows of it.
 func Retire(ctx context.Context, r *Runner, released []*Volume) error {
-	released = Filter(released, func(v *Volume) bool {
-		if !v.Standby().HasPV() {
-			return false
-		}
+	released = Filter(released, func(v *Volume) bool { return v.Standby().HasPV() })
+	losesClaim := func(v *Volume) bool {
 		isNameNeeded := IsSuperseded(r, v) || slices.ContainsFunc(r.Namesakes(v), (*Volume).IsActive)
 		return isNameNeeded || !v.isStandbyWanted()
+	}
+	retiring := Filter(released, losesClaim)
+	err := ForEach(released, func(v *Volume) error {
+		s := v.Standby()
+		if slices.Contains(retiring, v) {
+			return s.Retire(ctx, r.Writer(s), *v.Release)
+		}
+		return s.MarkReleased(ctx, r.Writer(s), *v.Release)
 	})
-	if err := ForEach(released, func(v *Volume) error { return retireStandby(ctx, r, v) }); err != nil || r.DryRun {
+	if err != nil || r.DryRun {
 		return err
 	}
-	return Await(ctx, r, min(r.Timeout, retireTimeout), released,
+	return Await(ctx, r, min(r.Timeout, retireTimeout), retiring,
 		func(v *Volume) error { return v.Standby().CheckClaimGone(ctx) })
-}
-
-func retireStandby(ctx context.Context, r *Runner, v *Volume) error {
-	s := v.Standby()
-	return s.Retire(ctx, r.Writer(s), *v.Release)
 }

@@ -23,11 +23,16 @@ const rebindAdvice = "run volume rebind for this PVC in west"
 func rebindEast(c *command) error { return rebindIn(c.east, c) }
 func rebindWest(c *command) error { return rebindIn(c.west, c) }
 
-// rebindIn also plays Kubernetes, which marks the PVC a as bound once it names a PersistentVolume.
+// rebindIn also plays Kubernetes, which marks the PVC a as bound once it names a PersistentVolume that isn't
+// reserved for another PVC.
 func rebindIn(s *site, c *command) error {
 	tool := c.afterWrite
 	bind := func() {
 		if claim := claimNamed("a"); s.has(claim) && claim.Spec.VolumeName != "" {
+			pv := get(s, &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: claim.Spec.VolumeName}})
+			if ref := pv.Spec.ClaimRef; ref.UID != "" && ref.UID != claim.UID {
+				return
+			}
 			claim.Status.Phase = corev1.ClaimBound
 			require.NoError(c.t, s.admin.Status().Update(c.t.Context(), claim))
 		}

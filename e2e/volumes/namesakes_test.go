@@ -6,7 +6,9 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/failover"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
@@ -107,7 +109,7 @@ func TestCommandsDoNotGuessBetweenNamesakes(t *testing.T) {
 		"a failback of two released volumes":        {true, []string{"a"}, moving(toEast), ambiguous},
 		"a failover of two released volumes":        {true, []string{"a"}, toWest, ambiguous},
 		"a forced failover of two released volumes": {true, nil, moving(forceWest), ambiguous},
-		"a failover of the one without the standby": {true, []string{pvOf("a")}, toWest, rebindOld},
+		"a failover of the one without the standby": {true, []string{pvOf("a")}, toWest, "volume rebind west"},
 		"rebind of two released volumes":            {true, []string{"a"}, rebindEast, ambiguous},
 		"prune of two released volumes":             {true, []string{"a"}, runPrune, ambiguous},
 	} {
@@ -203,4 +205,106 @@ func TestCommandFailsIfItSkipsANamedVolume(t *testing.T) {
 			})
 		})
 	}
+}
+
+// holdDeletedClaim deletes the PVC a, which stays because of its finalizer until the returned function is called.
+func (s *site) holdDeletedClaim() (free func()) {
+	s.t.Helper()
+	s.editClaim("a", func(claim *corev1.PersistentVolumeClaim) {
+		claim.Finalizers = []string{"kubernetes.io/pvc-protection"}
+	})
+	s.remove(claimNamed("a"))
+	return func() { s.editClaim("a", func(claim *corev1.PersistentVolumeClaim) { claim.Finalizers = nil }) }
+}
+
+func TestRebindReservesTheVolumeBeforeItsDeletedPVCIsGone(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		free := w.withProtected("a").east.holdDeletedClaim()
+		require.ErrorContains(t, rebindEast(w.command("a").impatient()), "Delete any pod that uses it")
+		require.Empty(t, get(w.east, volumeNamed("a")).Spec.ClaimRef.UID, "a new PVC would get an empty volume")
+		free()
+		w.command("a").must(rebindEast)
+		w.east.requireUsable("a", w.west.read("a"))
+	})
+}
+
+func TestFailoverAsksAboutAPVCThatIsBeingDeleted(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		w.withProtected("a").east.holdDeletedClaim()
+		require.ErrorContains(t, toWest(w.command()), "--released=move or --released=leave")
+	})
+}
+
+func TestForcedFailoverDoesNotMistakeAnOldVolumeForItsUnprotectedSuccessor(t *testing.T) {
+	for name, fail := range map[string]func(*world){
+		"east answers": func(*world) {},
+		"east is down": func(
+			w *world,
+		) {
+			w.command("b").must(runProtect)
+			_ = runProtect(w.command(pvOf("a")))
+			w.disaster()
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withModel(t, func(t *testing.T, w *world) {
+				w.withProtected("a", "b").east.deleteClaim("a")
+				w.east.provision("a", "second")
+				fail(w)
+				require.ErrorContains(t, forceWest(w.command("a")), "Another volume has taken its name")
+				require.False(t, w.west.isMountable("a"))
+			})
+		})
+	}
+}
+
+func TestVolumeThatWasLeftBehindStaysReleased(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		w.withProtected("a", "b").west.editVolume("a", func(pv *corev1.PersistentVolume) {
+			pv.Annotations[v1alpha1.DeclaredAnnotation] = "true"
+		})
+		w.east.deleteClaim("a")
+		w.command().withReleased(failover.LeaveReleased).must(toWest)
+		w.disaster()
+		require.Contains(t, w.command().must(forceWest), "a: skipped: it is released")
+	})
+}
+
+func TestAdviceLeadsToAVolumeThatWasLeftBehindByMistake(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		want := w.withProtected("a", "b").east.read("a")
+		w.east.deleteClaim("a")
+		w.command().withReleased(failover.LeaveReleased).must(toWest)
+		w.west.provision("a", "second")
+		require.ErrorContains(t, toWest(w.command(pvOf("a"))), "volume rebind west -n shop "+pvOf("a"))
+		w.command(pvOf("a")).must(rebindWest)
+		w.command(pvOf("a")).must(toWest)
+		w.west.requireUsable("a", want)
+		w.west.requireSecondRetained()
+	})
+}
+
+func TestPendingPVCDoesNotChangeWhatItsNameMeans(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		w.withProtected("a", "b").east.deleteClaim("a")
+		w.east.add(claimNamed("a"))
+		w.east.label("a", "app", "a")
+		w.command("a").must(toWest)
+		w.west.requireUsable("a", w.east.read("a"))
+
+		w.west.deleteClaim("b")
+		pending := claimNamed("b")
+		pending.UID = "of the new PVC"
+		w.west.add(pending)
+		require.ErrorContains(t, runPrune(w.command("b")), "it isn't released")
+	})
+}
+
+func TestUnprotectLeavesAReleasedNamesakeAlone(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		w.withVolumes("a").recreateClaim(w.protectAll)
+		w.command("a").must(runUnprotect)
+		require.False(t, w.east.image("second").IsMirrored())
+		requireData(t, w.east.read("a"), w.west.read("a"), "the copy of the released volume")
+	})
 }
