@@ -76,11 +76,11 @@ func (s State) DescribeOutage(cluster string) string {
 		return fmt.Sprintf("rbd-mirror in %s isn't running, because it has no pod. Check that Rook's namespace there "+
 			"has a CephRBDMirror, and that the Deployment with the label %s isn't scaled to zero", cluster, selector)
 	case Crashing:
-		return fmt.Sprintf("rbd-mirror in %s isn't running, because it has crashed. Read the log of the pod with the "+
-			"label %s there, with kubectl logs --previous", cluster, selector)
+		return fmt.Sprintf("rbd-mirror in %s isn't running, because it has crashed. Read the previous log of the pod "+
+			"with the label %s there", cluster, selector)
 	case NotStarted:
 		return fmt.Sprintf("rbd-mirror in %s isn't running, because its pod hasn't started. Read the Events of the "+
-			"pod with the label %s there, with kubectl describe", cluster, selector)
+			"pod with the label %s there", cluster, selector)
 	case Unknown, Running:
 	}
 	return ""
