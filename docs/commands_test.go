@@ -132,6 +132,7 @@ var unsafeAdvice = map[string]struct {
 		regexp.MustCompile(`label (ns|namespace) [^\n]*rook-clusterset\.io/enabled=true`),
 		[]string{
 			"quick-start.md", "install.md", "migration.md", "tutorial.md", "playground.md", "recovery.md", "README.md",
+			"comparison.md",
 		},
 	},
 	"another group can have a kind with this name, and kubectl then shows nothing": {

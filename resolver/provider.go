@@ -131,8 +131,6 @@ type Export struct {
 	UID             types.UID
 	ResourceVersion string
 	Owners          []metav1.OwnerReference
-	// Manager is the value of the v1alpha1.ManagedByLabel label.
-	Manager string
 }
 
 // Request asks for the global IP of an exported Service.

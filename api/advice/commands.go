@@ -3,15 +3,18 @@ package advice
 // The commands that a message can contain. Each function takes one value for each %s.
 var (
 	Check    = define(inCluster, "kubectl rook-clusterset check -n %s")
-	CheckAll = define(inCluster, "kubectl rook-clusterset check")
 	CheckPre = define(inCluster, "kubectl rook-clusterset check --pre")
 	Plan     = define(inCluster, "kubectl rook-clusterset plan -n %s")
 	Status   = define(inCluster, "kubectl rook-clusterset status -n %s")
 
-	Get          = define(inCluster, "kubectl -n %s get %s")
-	GetClusters  = define(inCluster, "kubectl get cephclusters -A")
-	Describe     = define(inCluster, "kubectl -n %s describe %s")
-	ReadinessLog = define(inCluster, "kubectl -n %s logs -l app.kubernetes.io/name=rook-clusterset | grep readiness")
+	Get         = define(inCluster, "kubectl -n %s get %s")
+	GetClusters = define(inCluster, "kubectl get cephclusters -A")
+	Describe    = define(inCluster, "kubectl -n %s describe %s")
+	// DescribeReplicaSets takes the name of a Deployment. kubectl only matches a prefix if it is a separate argument.
+	DescribeReplicaSets = define(inCluster, "kubectl -n %s describe replicaset %s-")
+	// ReadinessLog needs --tail, because kubectl only prints ten lines of each pod that it finds with a selector.
+	ReadinessLog = define(inCluster,
+		"kubectl -n %s logs -l app.kubernetes.io/name=rook-clusterset --tail=-1 | grep readiness")
 
 	LabelNamespace    = declare("kubectl label namespace %s --overwrite %s=%s", labelNamespace)
 	AnnotateNamespace = declare("kubectl annotate namespace %s --overwrite %s=%s", annotateNamespace)

@@ -48,6 +48,8 @@ var (
 		"has no ServiceExport, because Globalnet would give it the address of a mon")
 	ExportForeign = define("export_foreign", State|Warning, 0,
 		"has an export that rook-clusterset didn't create and won't change")
+	ExportOfRook = define("export_of_rook", State, 0,
+		"has a ServiceExport from Rook's multiClusterService, which rook-clusterset hasn't adopted yet")
 	ExportNotValid      = define("export_not_valid", State, 0, "has a ServiceExport that is not Valid")
 	NamespaceRestricted = define("namespace_restricted", State|Warning|Migration, 0,
 		"is in a namespace that Submariner doesn't export Services from")
@@ -122,6 +124,8 @@ var (
 		"is in a namespace without the label rook-clusterset.io/enabled=true")
 	NamespaceDisabled = define("namespace_disabled", Warning, 0,
 		"is disabled but still has exported daemons, whose addresses rook-clusterset no longer maintains")
+	TakeoverPending = define("takeover_pending", 0, 0,
+		"belongs to a CephCluster that hasn't been taken over from Rook's multiClusterService yet")
 	NoRights           = define("no_rights", Warning, 0, "is in a namespace where rook-clusterset has no permissions")
 	WebhookUnserved    = define("webhook_unserved", 0, 0, "has no ready endpoints, so Rook cannot create mons or OSDs")
 	ClusterUnknown     = define("cephcluster_unknown", 0, 0, "belongs to an unknown CephCluster")

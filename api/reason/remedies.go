@@ -1,6 +1,10 @@
 package reason
 
-import "github.com/rook-clusterset/rook-clusterset/api/advice"
+import (
+	"strings"
+
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
+)
 
 // remedy is the class of a state and what an admin can do about it. For a state that is in progress, the text says what
 // to do if it lasts too long. Every command in a text must be safe to paste, so commands that stop a daemon only appear
@@ -20,8 +24,18 @@ const (
 // migrateLabel repeats v1alpha1.MigrateLabel, because importing that package would create a cycle.
 const migrateLabel = "rook-clusterset.io/migrate"
 
+// alsoRunCheck begins the last sentence of a remedy that recommends the check command. The sentences before it have to
+// help without that command, because check prints them too.
+const alsoRunCheck = " To rule out a problem with the installation, run check"
+
+// WithoutCheck returns a remedy without its advice to run the check command, for printing it in that command.
+func WithoutCheck(remedy string) string {
+	rest, _, _ := strings.Cut(remedy, alsoRunCheck)
+	return rest
+}
+
 var (
-	runCheck   = advice.Check(anyNamespace).After("Run check, and fix the first problem that it reports")
+	runCheck   = advice.Check(anyNamespace).After(alsoRunCheck)
 	runPlan    = advice.Plan(anyNamespace).After("Run plan to see what the migration is waiting for")
 	seeCluster = advice.Describe(anyNamespace, "cephcluster").After("See what Rook is waiting for")
 )
@@ -30,11 +44,23 @@ var (
 const RestoreAddresses = "Restore the lost addresses, which doesn't restart any daemon " +
 	"(" + advice.Docs + "operate/recovery.md#restore-lost-global-ips)."
 
+// TakeoverPage is the URL of the steps that take a cluster over from Rook's multiClusterService.
+const TakeoverPage = advice.Docs + "get-started/comparison.md#change-the-mode"
+
+// SeparateRanges is the remedy for clusters that share a range of global IPs.
+const SeparateRanges = "Give each cluster its own range of global IPs. If daemons already use the range, move them " +
+	"back to ClusterIPs before you change it (" + advice.Docs + "operate/uninstall.md#going-back-to-clusterips)."
+
 const (
-	readRookLog = "Check the Rook operator's log."
-	seeRecovery = "Bring the other mons back. If they are lost, follow " + advice.Docs + "operate/recovery.md."
-	renewToken  = "Run connect again for this peer. If it is no longer a peer, remove its record " +
-		"(" + advice.Docs + "set-up/connect.md#stale-peer-tokens)."
+	readRookLog    = "Check the Rook operator's log."
+	readManagerLog = "Look for errors in the log of the rook-clusterset pods."
+	rookReconciles = "Check that the Rook operator is running and finishes reconciling."
+	seeRecovery    = "Bring the other mons back. If they are lost, follow " + advice.Docs + "operate/recovery.md."
+	removeRecord   = advice.Docs + "set-up/connect.md#remove-the-record-of-a-former-peer"
+	renewToken     = "Run connect again for this peer (" + advice.Docs + "set-up/connect.md#renew-a-token). If it " +
+		"is no longer a peer, remove its record (" + removeRecord + ")."
+	reachMons = "Find out what blocks the global IPs of the mons (" +
+		advice.Docs + "operate/alerts.md#rookclustersetmonsunreachable)."
 )
 
 // remedies has an entry for every state of a daemon, a CephCluster or a migration.
@@ -44,19 +70,23 @@ var remedies = map[Code]remedy{
 		Unhealthy, "Change the policy or permission that denies the write. rook-clusterset retries automatically.",
 	},
 	PodRejected: {
-		Unhealthy, advice.Describe(anyNamespace, "replicaset/"+anyDaemon).After("Find the cause, such as Pod " +
+		Unhealthy, advice.DescribeReplicaSets(anyNamespace, anyDaemon).After("Find the cause, such as Pod " +
 			"Security or a quota, in the events of its ReplicaSet"),
 	},
 	HostNetwork: {
 		Unhealthy, "Move the daemon off the host network (" +
-			advice.Docs + "set-up/requirements.md#networks), or make sure that peers can reach its node.",
+			advice.Docs + "set-up/requirements.md#cephcluster), or make sure that peers can reach its node.",
 	},
-	ExportMissing:   {InProgress, runCheck},
+	ExportMissing:   {InProgress, readManagerLog + runCheck},
 	ExportPostponed: {InProgress, "Check that Submariner's Globalnet is running. " + RestoreAddresses},
 	ExportWithdrawn: {Unhealthy, RestoreAddresses + " Exports then resume automatically."},
 	ExportForeign: {
-		Unhealthy, "If the daemon isn't running and nothing else needs the export, delete the export. " +
-			"rook-clusterset then creates its own.",
+		Unhealthy, "If the daemon doesn't advertise the export's address and nothing else needs the export, delete " +
+			"it, and rook-clusterset creates its own. Otherwise keep the export, because deleting it releases the " +
+			"address.",
+	},
+	ExportOfRook: {
+		InProgress, "Keep the ServiceExport, because deleting it releases the address. " + readManagerLog + runCheck,
 	},
 	ExportNotValid: {
 		InProgress, "Fix the problem that the MCS implementation reports in the conditions of the ServiceExport.",
@@ -66,10 +96,10 @@ var remedies = map[Code]remedy{
 			advice.Docs + "reference/messages.md#namespace_restricted).",
 	},
 	ExportStuck: {
-		Unhealthy, "Install Submariner's version of the ServiceExport CRD, or upgrade Lighthouse. Then restart the " +
-			"Lighthouse agent.",
+		Unhealthy, "Apply Submariner's version of the ServiceExport CRD, or upgrade Lighthouse. Then restart the " +
+			"Lighthouse agent. Don't delete the CRD, because that releases all global IPs.",
 	},
-	AddressUnknown: {InProgress, runCheck},
+	AddressUnknown: {InProgress, readManagerLog + runCheck},
 	NoAnswer: {
 		InProgress, "Check that the MCS implementation is running. If addresses are only looked up in DNS, also " +
 			"check --cluster-id.",
@@ -105,11 +135,12 @@ var remedies = map[Code]remedy{
 	},
 	RangeFull: {
 		Unhealthy, "If the daemon is an OSD, widen the range (" +
-			advice.Docs + "set-up/range.md#grow-the-range).",
+			advice.Docs + "set-up/range.md#grow-the-range). The other types have a fixed number of addresses, so " +
+			"you have to run fewer of them.",
 	},
 	LoadBalancerPending: {
-		InProgress,
-		advice.Check(anyNamespace).After("In delegated mode, read the events of the Service. Otherwise, run check"),
+		InProgress, "In delegated mode, read the events of the Service. In routed mode, look for errors in the log " +
+			"of the rook-clusterset pods." + runCheck,
 	},
 	LoadBalancerUnsuitable: {
 		Unhealthy, "Check your load balancer's annotations and address pool (" +
@@ -135,23 +166,28 @@ var remedies = map[Code]remedy{
 			advice.TouchService(anyNamespace, anyDaemon).After("Update the daemon's own Service, so that Globalnet "+
 				"writes the internal Service again with the same address"),
 	},
-	ServedByFallback: {Unhealthy, "Repair Submariner or kube-proxy (" + advice.Docs + "set-up/fallback.md)."},
-	NoDeployment:     {InProgress, readRookLog},
-	KeepsClusterIP:   {InProgress, runPlan},
-	AddressForeign:   {InProgress, advice.Check(anyNamespace).After("Run check to verify the range of global IPs")},
+	ServedByFallback: {
+		Unhealthy, "Repair Submariner or kube-proxy (" + advice.Docs + "set-up/fallback.md#what-to-do)." + runCheck,
+	},
+	NoDeployment:   {InProgress, readRookLog},
+	KeepsClusterIP: {InProgress, runPlan},
+	AddressForeign: {
+		InProgress, "Verify this cluster's range of global IPs (" + advice.Docs +
+			"operate/troubleshooting.md#clusterset). If it is correct, the migration gives the daemon a global IP.",
+	},
 	NotStarted: {
 		Unhealthy, "Find out why the pod didn't start, or what is blocking its address " +
 			"(" + advice.Docs + "reference/messages.md#not_started).",
 	},
 	DaemonUnreachable: {
 		Unhealthy, "Find out which nodes are affected, and look for a firewall rule there " +
-			"(" + advice.Docs + "reference/messages.md#daemon_unreachable). " + runCheck,
+			"(" + advice.Docs + "reference/messages.md#daemon_unreachable)." + runCheck,
 	},
 	NotAdvertised: {InProgress, runPlan},
-	EndpointWrong: {InProgress, runCheck},
+	EndpointWrong: {InProgress, rookReconciles + runCheck},
 	AddressDrifted: {
 		Unhealthy, "If you use Submariner, restore the old address. Otherwise the mon has to be moved or replaced, " +
-			"which requires a quorum (" + advice.Docs + "operate/recovery.md).",
+			"which requires a quorum (" + advice.Docs + "operate/recovery.md#a-mon-has-lost-its-global-ip).",
 	},
 	MonReplacing: {Healthy, readRookLog},
 	MonMoving:    {InProgress, runPlan},
@@ -165,8 +201,12 @@ var remedies = map[Code]remedy{
 		Unhealthy, advice.Plan(anyNamespace).After("If peers need this CephCluster, run plan to see how to enable it"),
 	},
 	NamespaceDisabled: {
-		Unhealthy, "If Ceph still runs in this namespace, enable the namespace again or finish the rollback " +
-			"(" + advice.Docs + "operate/uninstall.md).",
+		Unhealthy, "If Ceph still runs in this namespace, enable the namespace again. To stop using global IPs, " +
+			"keep it enabled until a rollback is done (" +
+			advice.Docs + "operate/uninstall.md#going-back-to-clusterips).",
+	},
+	TakeoverPending: {
+		Unhealthy, "Enable the namespace first, and only then turn off multiClusterService (" + TakeoverPage + ").",
 	},
 	NoRights: {
 		Unhealthy, "Add NAMESPACE to the namespaces of your rook-clusterset installation, and apply it again " +
@@ -203,14 +243,17 @@ var remedies = map[Code]remedy{
 	MoveForeign: {
 		Unhealthy, "Delete the MonMove named current in namespace NAMESPACE. Mons can't move until you do.",
 	},
-	PeerCIDROverlaps: {Unhealthy, "Give each cluster its own range of global IPs."},
+	PeerCIDROverlaps: {Unhealthy, SeparateRanges},
 	StatusNotStored: {
 		Unhealthy, "The update is retried. If the API server rejects the object as too large or invalid, delete the " +
 			"object so that it is recreated.",
 	},
-	MonsUnreachable:  {Unhealthy, runCheck},
-	RookBlocked:      {InProgress, runCheck},
-	QuorumEndangered: {Unhealthy, "Don't restart any mon. " + runCheck},
+	MonsUnreachable: {Unhealthy, reachMons + runCheck},
+	RookBlocked: {
+		InProgress, "Fix the cause that the message names, and Rook succeeds at its next attempt (" +
+			advice.Docs + "operate/alerts.md#rookclustersetrookblocked)." + runCheck,
+	},
+	QuorumEndangered: {Unhealthy, "Don't restart or replace any mon. " + reachMons + runCheck},
 	PeerTokenRight:   {class: Healthy},
 	PeerTokenStale: {
 		InProgress, "Check that the Rook operator is running and finishes reconciling. Then look for a leftover " +
@@ -223,7 +266,7 @@ var remedies = map[Code]remedy{
 	PeerTokenOutdated: {Unhealthy, renewToken},
 	PeerRecordInvalid: {
 		Unhealthy, "Remove the invalid key from the rook-clusterset-peer-tokens ConfigMap, and run connect again " +
-			"(" + advice.Docs + "set-up/connect.md#stale-peer-tokens).",
+			"(" + removeRecord + ").",
 	},
 
 	// Steps of a migration. If a step is Unhealthy, the migration counts as stuck immediately.
@@ -264,7 +307,7 @@ var remedies = map[Code]remedy{
 		Unhealthy, "Remove the obstacle, or have Rook replace the mons instead (" +
 			advice.Docs + "set-up/migration.md#select-the-method).",
 	},
-	NewAddressUnreachable: {Unhealthy, "Check that no firewall or NetworkPolicy blocks the address. " + runCheck},
+	NewAddressUnreachable: {Unhealthy, "Check that no firewall or NetworkPolicy blocks the address." + runCheck},
 	AddressUnchecked: {
 		Unknown, "Allow these connections (" +
 			advice.Docs + "set-up/migration.md#network-policies).",
@@ -285,13 +328,19 @@ var remedies = map[Code]remedy{
 	OSDUpdateStarted: {InProgress, readRookLog},
 	OSDUpdateStopped: {InProgress, runPlan},
 	NoQuorum:         {Unhealthy, seeRecovery},
-	MonHostSpreading: {InProgress, "Check that the Rook operator is running and finishes reconciling."},
+	MonHostSpreading: {InProgress, rookReconciles},
 	MonMoved:         {InProgress, runPlan},
 	MonNotMoved: {
 		Unhealthy, advice.Describe(anyNamespace, "cephcluster").After("Look for the cause in the events"),
 	},
-	MonWaitsForQuorum: {Unhealthy, seeRecovery},
-	MonUnreachable:    {Unhealthy, runCheck},
+	MonWaitsForQuorum: {
+		Unhealthy, "Don't touch this mon, and bring the other mons back. If they are lost, follow " +
+			advice.Docs + "operate/recovery.md#a-mon-waits-for-a-quorum.",
+	},
+	MonUnreachable: {
+		Unhealthy, "Probe from every node, and look for a firewall rule or a NetworkPolicy that blocks the address (" +
+			advice.Docs + "reference/messages.md#mon_unreachable)." + runCheck,
+	},
 	MoveUnconfirmed: {
 		Unhealthy, "Check that the rook-clusterset-move-mon MutatingAdmissionPolicy is installed, and that the " +
 			"migration isn't suspended (" +
@@ -303,5 +352,8 @@ var remedies = map[Code]remedy{
 		InProgress, "The step is retried. If it keeps failing, check that the API server is healthy and accepts the " +
 			"request.",
 	},
-	NotRewritten: {Unhealthy, runCheck},
+	NotRewritten: {
+		Unhealthy, "Make sure that the API server calls the webhook (" +
+			advice.Docs + "operate/troubleshooting.md#admission). The step is then retried." + runCheck,
+	},
 }

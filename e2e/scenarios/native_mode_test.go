@@ -6,10 +6,12 @@ import (
 	"net"
 	"net/netip"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin"
@@ -18,26 +20,85 @@ import (
 // In its multiClusterService mode, Rook exports the Services itself and resolves their addresses by DNS.
 // rook-clusterset takes such a cluster over when the mode is disabled, and leaves it alone when it is enabled again.
 func TestMultiClusterServiceMode(t *testing.T) {
-	c := shared.newNamespace(t, 1, true)
-	c.createCephCluster(func(spec map[string]any) {
-		spec["network"] = map[string]any{"multiClusterService": map[string]any{"enabled": true, "clusterID": "east"}}
-	})
-	c.startOperator(func(o *rookstandin.Options) { o.Lookup = c.resolve })
-	c.waitForRook()
-	c.waitForGlobalIPs(3)
-	c.requireExports(false)
-	c.waitUntil("an event reports the mode", func() bool { return slices.Contains(c.events(), "NetworkUnsupported") })
+	c := newClusterInRooksMode(t)
 	before := c.daemonAddresses()
+	c.requireTakeoverAdvice("Enable the namespace first", "All addresses stay the same, and no mon stops")
+
+	c.label("enabled", "true")
+	c.waitUntil("an event reports the mode", func() bool { return slices.Contains(c.events(), "NetworkUnsupported") })
+	c.requireTakeoverAdvice("To finish the takeover", "All addresses stay the same, and no mon stops")
+	c.requireExports(false)
+	templates := c.daemonTemplates()
 
 	c.setMultiClusterService(false)
 	c.requireExports(true)
-	c.reconcile()
 	require.Equal(t, before, c.daemonAddresses())
-	c.waitUntil("status reports no fault", func() bool { return c.status().Code == 0 })
+	said, err := c.World.Run(t.Context(), "status", "-n", c.Namespace, "--wait")
+	require.NoError(t, err)
+	require.Zero(t, said.Code, "%+v", said)
+	for name, template := range c.daemonTemplates() {
+		hasRestarted := !equality.Semantic.DeepEqual(templates[name], template)
+		require.Equal(t, strings.Contains(name, "osd"), hasRestarted, "%s has restarted", name)
+	}
 
 	c.setMultiClusterService(true)
 	c.waitForGlobalIPs(3)
 	require.Equal(t, before, c.daemonAddresses())
+}
+
+func TestTakeoverInTheWrongOrderRestoresTheAddresses(t *testing.T) {
+	c := newClusterInRooksMode(t)
+	before := c.daemonAddresses()
+
+	c.setMultiClusterService(false)
+	require.NotEqual(t, before, c.daemonAddresses(), "the OSDs lose their global IPs")
+	c.requireTakeoverAdvice("Keep Rook's ServiceExports", `global IP now: osd "0", osd "1", osd "2".`,
+		"rook-clusterset.io/migrate=false rook-clusterset.io/enabled=true")
+
+	c.label("migrate", "false")
+	c.label("enabled", "true")
+	c.requireExports(true)
+	require.Contains(t, c.plan(), "rook-clusterset.io/migrate=true")
+	c.label("migrate", "true")
+	c.waitForGlobalIPs(3)
+	require.Equal(t, before, c.daemonAddresses())
+}
+
+// newClusterInRooksMode returns a running cluster with multiClusterService, whose namespace isn't enabled.
+func newClusterInRooksMode(t *testing.T) *cluster {
+	t.Helper()
+	c := shared.newNamespace(t, 1, false)
+	c.createCephCluster(func(spec map[string]any) {
+		spec["network"] = map[string]any{"multiClusterService": map[string]any{"enabled": true, "clusterID": "east"}}
+	})
+	c.startOperator(reportsHealth, func(o *rookstandin.Options) { o.Lookup = c.resolve })
+	c.waitForRook()
+	c.waitForGlobalIPs(3)
+	return c
+}
+
+// requireTakeoverAdvice asserts that plan, status and check all print the texts, and no advice that harms a takeover.
+func (c *cluster) requireTakeoverAdvice(texts ...string) {
+	c.t.Helper()
+	for command, code := range map[string]int{"plan": 0, "status": 1, "check": 1} {
+		said, err := c.World.Run(c.t.Context(), command, "-n", c.Namespace)
+		require.NoError(c.t, err)
+		require.Equal(c.t, code, said.Code, "%s: %+v", command, said)
+		out := strings.Join(strings.Fields(said.Out), " ")
+		for _, text := range texts {
+			require.Contains(c.t, out, text, command)
+		}
+		require.NotRegexp(c.t, `[Dd]elete (it|the export)|Remove the unsupported|stops the mons`, out, command)
+	}
+}
+
+// daemonTemplates returns the pod template of each mon and OSD, by the name of its Deployment.
+func (c *cluster) daemonTemplates() map[string]corev1.PodTemplateSpec {
+	templates := map[string]corev1.PodTemplateSpec{}
+	for name := range c.exports() {
+		templates[name] = c.deployment(name).Spec.Template
+	}
+	return templates
 }
 
 // resolve asks the DNS server of the clusterset.

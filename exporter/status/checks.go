@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
@@ -52,7 +51,7 @@ func (in Input) unreachableMons(before *v1alpha1.UnreachableMons, now time.Time)
 		ids = append(ids, mon.ID)
 		names = append(names, name)
 	}
-	state.Detail = in.fromNode() + strings.Join(names, ", ") + advice.CheckAll().After("; find the cause")
+	state.Detail = in.fromNode() + strings.Join(names, ", ")
 	return &v1alpha1.UnreachableMons{
 		Reason: state.Code, Mons: ids, Message: reason.Shorten("CephCluster "+in.Name+" "+state.String(), maxMessage),
 	}

@@ -469,10 +469,9 @@ func TestNamespacesOfRookNeedALabel(t *testing.T) {
 }
 
 func TestAdviceStartsNoMigration(t *testing.T) {
-	mons := []appsv1.Deployment{{ObjectMeta: metav1.ObjectMeta{Namespace: "running"}}}
-	require.Contains(t, labelsOutcome([]string{"new"}, mons).Do,
+	require.Contains(t, labelsOutcome([]string{"new"}, nil).Do,
 		"kubectl label namespace new --overwrite rook-clusterset.io/enabled=true")
-	do := labelsOutcome([]string{"new", "running"}, mons).Do
+	do := labelsOutcome([]string{"new", "running"}, &inventory.Snapshot{Namespace: "running"}).Do
 	require.NotContains(t, do, "kubectl label")
 	require.Contains(t, do, "starts a migration")
 	require.Contains(t, do, "rook-clusterset plan -n running")

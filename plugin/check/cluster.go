@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/netip"
@@ -25,6 +26,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/internal/state/caches"
+	"github.com/rook-clusterset/rook-clusterset/internal/state/health"
 	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
@@ -209,11 +211,8 @@ func checkLabels(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	slices.Sort(missing)
 	missing = slices.Compact(missing)
 	if len(missing) > 0 {
-		mons := &appsv1.DeploymentList{}
-		if err := e.Client.List(ctx, mons, client.MatchingLabels{rook.AppLabel: rook.MonApp}); err != nil {
-			return outcome.Outcome{}, kube.Failed(err, "list the Deployments of mons")
-		}
-		return labelsOutcome(missing, mons.Items), nil
+		running, err := firstRunning(ctx, e, missing)
+		return labelsOutcome(missing, running), err
 	}
 	if disabled == 0 || disabled < len(namespaces) {
 		unverified, err := unlabelledOperators(ctx, e, labels)
@@ -268,24 +267,44 @@ func unlabelledOperators(ctx context.Context, e *Env, labels map[string]string) 
 	return slices.Compact(names), nil
 }
 
-// labelsOutcome reports namespaces without the label. It prints no command that starts the migration of a running
-// cluster.
-func labelsOutcome(missing []string, mons []appsv1.Deployment) outcome.Outcome {
+// firstRunning returns the first of the namespaces in which Ceph runs, or nil. If the user may not read that namespace,
+// the snapshot only has its name.
+func firstRunning(ctx context.Context, e *Env, namespaces []string) (*inventory.Snapshot, error) {
+	mons := &appsv1.DeploymentList{}
+	if err := e.Client.List(ctx, mons, client.MatchingLabels{rook.AppLabel: rook.MonApp}); err != nil {
+		return nil, kube.Failed(err, "list the Deployments of mons")
+	}
+	for i := range mons.Items {
+		if namespace := mons.Items[i].Namespace; slices.Contains(namespaces, namespace) {
+			s, err := e.View.Snapshot(ctx, namespace)
+			s.Namespace = namespace
+			return &s, kube.IgnoreForbidden(err)
+		}
+	}
+	return nil, nil
+}
+
+// labelsOutcome reports namespaces without the label. running is one in which Ceph runs, or nil. It prints no command
+// that starts the migration of a running cluster.
+func labelsOutcome(missing []string, running *inventory.Snapshot) outcome.Outcome {
 	do := "Add the label before you create a CephCluster there:"
 	for _, namespace := range missing {
 		do += " " + advice.LabelNamespace(namespace, v1alpha1.EnabledLabel, "true").String()
 	}
-	if i := slices.IndexFunc(mons, func(d appsv1.Deployment) bool {
-		return slices.Contains(missing, d.Namespace)
-	}); i >= 0 {
-		do = fmt.Sprintf(
-			"Ceph already runs in %s, so adding the label starts a migration, which stops the mons one at a time and "+
-				"restarts every OSD. This command shows the steps and how to start them: %s",
-			mons[i].Namespace, advice.Plan(mons[i].Namespace))
-	}
-	return outcome.Warn(do,
-		"Rook uses these namespaces, but they don't have the label %s=true: %s",
+	found := outcome.Warn(do, "Rook uses these namespaces, but they don't have the label %s=true: %s",
 		v1alpha1.EnabledLabel, strings.Join(missing, ", "))
+	if running == nil {
+		return found
+	}
+	if takeover, isTakeover := running.Takeover(); isTakeover {
+		f := health.OfTakeover(*running.Cluster, takeover)
+		return outcome.Warn(f.Remedy, "%s. %s", found.Found, f.Message)
+	}
+	found.Do = fmt.Sprintf(
+		"Ceph already runs in %s, so adding the label starts a migration, which stops the mons one at a time and "+
+			"restarts every OSD. This command shows the steps and how to start them: %s",
+		running.Namespace, advice.Plan(running.Namespace))
+	return found
 }
 
 // maxAsked limits how many daemons checkSources asks for. The command status reports all of them.
@@ -343,7 +362,8 @@ func sourceOutcome(d inventory.Daemon, address netip.Addr, refusal *reason.Reaso
 	case refusal != nil && reason.LacksRight(refusal):
 		return unknown(kube.Failed(refusal, "read the sources of global IPs"))
 	case refusal != nil:
-		return outcome.Fail(do, "%s %v", name, refusal)
+		remedy := refusal.Code.Remedy(d.Daemon.Namespace, d.Daemon.Name())
+		return outcome.Fail(cmp.Or(remedy, do), "%s %v", name, refusal)
 	case stored.IsValid() && stored != address:
 		return outcome.Fail(do, "%s has the global IP %s, but the sources report %s", name, stored, address)
 	}

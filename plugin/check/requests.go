@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/rook-clusterset/rook-clusterset/api/outcome"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/state/caches"
 	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
@@ -31,5 +32,6 @@ func (c Check) runTracked(ctx context.Context, env *Env) outcome.Outcome {
 	if err != nil {
 		return unknown(err)
 	}
+	found.Do = reason.WithoutCheck(found.Do)
 	return found
 }

@@ -139,7 +139,7 @@ func (r remains) steps(isUninstalled bool) (report Report) {
 	if r.RookMemory.MonRestarts.NeedsFinal {
 		report = append(report, uninstallResult("mon-restarts", outcome.Fail(
 			"Let the migration finish. If you can't, restart each mon except the newest yourself "+
-				"("+advice.Docs+"reference/migration-internals.md#client-ids).",
+				"("+advice.Docs+"reference/migration-internals.md#restart-mons-by-hand).",
 			"mons in namespace %s were replaced, and Ceph can lose writes until the others have restarted",
 			r.Namespace)))
 	}
@@ -228,7 +228,7 @@ func (r remains) dependents(isUninstalled bool) (report Report) {
 	if names := r.atGlobalIPs(); len(names) > 0 {
 		return append(report, uninstallResult("daemons", outcome.Warn(
 			"Move these daemons back to ClusterIPs ("+
-				advice.Docs+"operate/uninstall.md). Until then, keep their ServiceExports and "+
+				UninstallPage+"#going-back-to-clusterips). Until then, keep their ServiceExports and "+
 				"Services. An MDS or a mgr also needs the rook-clusterset image to start.",
 			"these daemons in namespace %s advertise global IPs: %s", r.Namespace, strings.Join(names, ", "))))
 	}

@@ -40,8 +40,8 @@ func assess(f Form, readErr error) assessment {
 	}
 	if class, cause := f.cause(); class == reason.Unhealthy || class == reason.Unknown {
 		a := assessment{lines: []string{"checking again: " + cause}, failure: f.verdict(), patience: shortPatience}
-		notEnabled := []reason.Code{reason.NamespaceNotEnabled, reason.NamespaceDisabled}
-		if len(f.diagnoses) == 1 && slices.Contains(notEnabled, f.diagnoses[0].Findings[0].Code) {
+		needsAdmin := []reason.Code{reason.NamespaceNotEnabled, reason.NamespaceDisabled, reason.TakeoverPending}
+		if len(f.diagnoses) == 1 && slices.Contains(needsAdmin, f.diagnoses[0].Findings[0].Code) {
 			a.patience = 0
 		}
 		return a

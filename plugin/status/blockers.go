@@ -56,6 +56,10 @@ func readPlanned(ctx context.Context, c cluster.Connection, namespace string) (p
 	if p.Examined, err = c.Examine(ctx, input); err != nil {
 		return planned{}, err
 	}
+	if _, isTakeover := p.Takeover(); isTakeover {
+		p.outside = installationBlockers(ctx, c)
+		return p, nil
+	}
 	provider, err := c.Resolver.For(ctx, namespace)
 	if err != nil {
 		return planned{}, err
@@ -131,8 +135,19 @@ func (p planned) ahead() method.Input {
 	return in
 }
 
-// blockers returns everything that would block a step of the migration now.
+// plan returns the rest of the migration. It is empty during a takeover, in which the daemons keep their addresses.
+func (p planned) plan() migration.Plan {
+	if _, isTakeover := p.Takeover(); isTakeover {
+		return migration.Plan{Why: reason.Reason{Code: reason.TakeoverPending}}
+	}
+	return migration.MakePlan(p.ahead())
+}
+
+// blockers returns everything that would block a step of the migration, or of a takeover, now.
 func (p planned) blockers() []blocker {
+	if takeover, isTakeover := p.Takeover(); isTakeover {
+		return p.takeoverBlockers(takeover)
+	}
 	in, all := p.ahead(), slices.Clone(p.outside)
 	for _, b := range migration.Blockers(in) {
 		found := blocker{Code: b.Why.Code, Message: in.Describe(method.Step{Daemon: b.Daemon}, b.Why)}

@@ -56,6 +56,8 @@ func daemonIn(state reason.Code, id string) inventory.Daemon {
 		d.Export = inventory.Export{}
 	case reason.ExportForeign:
 		d.Export.Managed = false
+	case reason.ExportOfRook:
+		d.Export.Managed, d.Export.OfRook = false, true
 	case reason.ExportNotValid:
 		newMon()
 		d.Export.Valid, d.Export.ValidReason, d.Export.ValidMessage = metav1.ConditionFalse, "AwaitingExport",

@@ -59,7 +59,7 @@ func casesOfNewMons() (cases []stateCase) {
 			reason.ExportMissing, reason.ExportNotValid, reason.AddressUnknown, reason.NoAnswer,
 			reason.GlobalIPNotAllocated, reason.LoadBalancerPending, reason.NoDeployment, reason.KeepsClusterIP,
 			reason.AddressForeign, reason.NotAdvertised, reason.EndpointWrong, reason.MonMoving,
-			reason.ExportPostponed,
+			reason.ExportPostponed, reason.ExportOfRook,
 		},
 		{unhealthy, unhealthy}: {
 			reason.WriteDenied, reason.HostNetwork, reason.ExportForeign, reason.NamespaceRestricted,
@@ -151,6 +151,7 @@ func casesOfClusters() []stateCase {
 				in.Daemons[i].Export = inventory.Export{}
 			}
 		}),
+		fault(reason.TakeoverPending, func(in *leader.Input) { useRooksMode(&in.Snapshot) }),
 		fault(reason.NoRights, func(in *leader.Input) { in.LacksRoleBinding = true }),
 		fault(reason.NamespaceDisabled, func(in *leader.Input) { in.Enabled = false }),
 		fault(reason.NetworkUnsupported, func(in *leader.Input) { in.Cluster.Multus = "multus" }),

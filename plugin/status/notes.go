@@ -17,7 +17,7 @@ import (
 // migrationNotes returns the remedy for a blocked migration. If the diagnosis has found a problem, it returns what the
 // next step waits for, unless the diagnosis already says so.
 func migrationNotes(e cluster.Examined, p *progress) []string {
-	if !e.Enabled || p.isQuiet() {
+	if _, isTakeover := e.Takeover(); isTakeover || !e.Enabled || p.isQuiet() {
 		return nil
 	}
 	if p != nil && p.course == blocked {

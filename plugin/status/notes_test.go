@@ -109,8 +109,9 @@ func TestStatusReportsADisabledNamespaceWithExports(t *testing.T) {
 	off.Labels = nil
 	require.NoError(t, c.Update(t.Context(), off))
 	const want = "namespace rook-ceph is disabled but still has exported daemons, whose addresses rook-clusterset no " +
-		"longer maintains (exports: 1). If Ceph still runs in this namespace, enable the namespace again or finish " +
-		"the rollback (" + advice.Docs + "operate/uninstall.md)."
+		"longer maintains (exports: 1). If Ceph still runs in this namespace, enable the namespace again. " +
+		"To stop using global IPs, keep it enabled until a rollback is done (" +
+		advice.Docs + "operate/uninstall.md#going-back-to-clusterips)."
 	for _, asked := range []string{"", "rook-ceph"} {
 		form := statusOf(t, c, asked)
 		require.Equal(t, []string{want}, form.Problems)

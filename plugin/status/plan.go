@@ -35,7 +35,9 @@ func PlanCommand(version string) *cobra.Command {
 			"listed first. That includes a daemon whose pod the API server rejects in a dry run. The command doesn't " +
 			"change anything, and you can run it before you enable the namespace.\n" +
 			"For an enabled namespace, it also shows the problems that status reports. The exit code is 1 if the " +
-			"migration is blocked or the namespace is unhealthy, 2 if its state is unknown, and 0 otherwise.",
+			"migration is blocked or the namespace is unhealthy, 2 if its state is unknown, and 0 otherwise.\n" +
+			"For a cluster that uses Rook's multiClusterService, it shows the next step of the takeover instead, and " +
+			"exits with 0 unless something blocks that step.",
 		Example: "  " + output.Program + " plan -n rook-ceph",
 	}
 	outputFlags := output.AddFlags(cmd, "")
@@ -77,8 +79,8 @@ func readPlans(ctx context.Context, c cluster.Connection) ([]planned, error) {
 	return all, nil
 }
 
-// planVerdict returns the error that gives plan its exit code. A migration that remains and a namespace that is not
-// enabled are what plan is for, so they are no failure.
+// planVerdict returns the error that gives plan its exit code. A migration that remains, a takeover and a namespace
+// that is not enabled are what plan is for, so they are no failure.
 func planVerdict(all []planned) error {
 	var enabled []cluster.Examined
 	for i := range all {
@@ -90,7 +92,9 @@ func planVerdict(all []planned) error {
 		if len(p.blockers()) > 0 {
 			return output.Unhealthy(fmt.Errorf("the migration in namespace %s is blocked", p.Namespace))
 		}
-		if p.Enabled || p.IsUnnamed {
+		_, isTakeover := p.Takeover()
+		isManaged := p.Enabled && !isTakeover
+		if isManaged || p.IsUnnamed {
 			enabled = append(enabled, p.Examined)
 		}
 	}
@@ -111,49 +115,18 @@ func printPlans(w io.Writer, outputFlags *output.Flags, all []planned) error {
 	rows := &metav1.Table{}
 	for i := range all {
 		p := &all[i]
-		in, blockers := p.ahead(), p.blockers()
-		plan := migration.MakePlan(in)
-		table := planTable(plan, blockers)
-		if !outputFlags.ForPeople() {
-			rows.Rows = append(rows.Rows, table.Rows...)
+		takeover, isTakeover := p.Takeover()
+		switch {
+		case !outputFlags.ForPeople():
+			plan, blockers := p.plan(), p.blockers()
+			rows.Rows = append(rows.Rows, planTable(plan, blockers).Rows...)
 			items = append(items, newPlanItem(p, plan, blockers))
-			continue
-		}
-		if !outputFlags.NoHeaders {
-			output.PrintText(w, "",
-				fmt.Sprintf("CephCluster %s/%s, Rook %s, Ceph %s", in.Namespace, in.Cluster.Name,
-					cmp.Or(in.Cluster.RookVersion, "version unknown"),
-					cmp.Or(in.Cluster.CephVersion, "version unknown")))
-			printBlockers(w, blockers)
-			for _, warning := range p.warnings {
-				output.Warn(w, advice.Warning{Subject: in.Namespace, Text: warning})
+		case isTakeover && !outputFlags.NoHeaders:
+			printTakeover(w, p, takeover)
+		default:
+			if err := printMigration(w, outputFlags, p); err != nil {
+				return err
 			}
-			for _, note := range p.notes {
-				output.PrintText(w, "", note)
-			}
-		}
-		if more, err := outputFlags.Print(w, nil, table, false); err != nil {
-			return err
-		} else if !more {
-			continue
-		}
-		if in.IsUnnamed {
-			if len(blockers) == 0 {
-				printDiagnosis(w, p.Diagnosis, blockers)
-			}
-			continue
-		}
-		if p.Enabled {
-			printDiagnosis(w, p.Diagnosis, blockers)
-		}
-		output.PrintText(w, "", outlook(p, plan, blockers))
-		if p.usage != nil {
-			output.PrintText(w, "Addresses: ", p.usage.String())
-		}
-		if len(plan.Daemons) > 0 {
-			printMethods(w, in, plan)
-			printEffects(w, in, plan)
-			printMigrationCommands(w, in, p.Enabled)
 		}
 	}
 	if outputFlags.ForPeople() {
@@ -161,6 +134,50 @@ func printPlans(w io.Writer, outputFlags *output.Flags, all []planned) error {
 	}
 	_, err := outputFlags.Print(w, output.NewList("PlanList", items), rows, false)
 	return err
+}
+
+func printHeading(w io.Writer, c inventory.Cluster) {
+	output.PrintText(w, "", fmt.Sprintf("CephCluster %s/%s, Rook %s, Ceph %s", c.Namespace, c.Name,
+		cmp.Or(c.RookVersion, "version unknown"), cmp.Or(c.CephVersion, "version unknown")))
+}
+
+// printMigration prints the migration of one CephCluster for people.
+func printMigration(w io.Writer, outputFlags *output.Flags, p *planned) error {
+	in, plan, blockers := p.ahead(), p.plan(), p.blockers()
+	if !outputFlags.NoHeaders {
+		printHeading(w, *in.Cluster)
+		printBlockers(w, blockers)
+		for _, warning := range p.warnings {
+			output.Warn(w, advice.Warning{Subject: in.Namespace, Text: warning})
+		}
+		for _, note := range p.notes {
+			output.PrintText(w, "", note)
+		}
+	}
+	if more, err := outputFlags.Print(w, nil, planTable(plan, blockers), false); err != nil {
+		return err
+	} else if !more {
+		return nil
+	}
+	if in.IsUnnamed {
+		if len(blockers) == 0 {
+			printDiagnosis(w, p.Diagnosis, blockers)
+		}
+		return nil
+	}
+	if p.Enabled {
+		printDiagnosis(w, p.Diagnosis, blockers)
+	}
+	output.PrintText(w, "", outlook(p, plan, blockers))
+	if p.usage != nil {
+		output.PrintText(w, "Addresses: ", p.usage.String())
+	}
+	if len(plan.Daemons) > 0 {
+		printMethods(w, in, plan)
+		printEffects(w, in, plan)
+		printMigrationCommands(w, in, p.Enabled)
+	}
+	return nil
 }
 
 // outlook returns what happens next, in sentences.
@@ -192,13 +209,17 @@ func printBlockers(w io.Writer, blockers []blocker) {
 	if len(blockers) == 0 {
 		return
 	}
+	fmt.Fprintln(w, "The migration can't finish until these problems are fixed:")
+	printFindings(w, findingsOfBlockers(blockers), map[advice.Command]bool{})
+	fmt.Fprintln(w)
+}
+
+func findingsOfBlockers(blockers []blocker) []output.Finding {
 	findings := make([]output.Finding, len(blockers))
 	for i, b := range blockers {
 		findings[i] = b.finding()
 	}
-	fmt.Fprintln(w, "The migration can't finish until these problems are fixed:")
-	printFindings(w, findings, map[advice.Command]bool{})
-	fmt.Fprintln(w)
+	return findings
 }
 
 // printDiagnosis prints the diagnosis without what the plan and its blockers already show.

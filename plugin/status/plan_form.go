@@ -53,14 +53,16 @@ func newPlanItem(p *planned, plan migration.Plan, blockers []blocker) planItem {
 		Method: plan.Method.Name, EstimateSeconds: int64(plan.Method.Estimate.Seconds()),
 		OSDMethod: plan.OSDs.Name, OSDsDownAtOnce: plan.OSDs.AtOnce,
 		Daemons: []plannedDaemon{}, Blockers: append([]blocker{}, blockers...), Warnings: p.warnings,
-		Addresses: p.usage,
+		Methods: []methodItem{}, Addresses: p.usage,
 	}
 	if plan.Next.Daemon.ID != "" {
 		item.NextDaemon = plan.Next.Daemon.Name()
 	}
 	for _, m := range append([]migration.MonMethod{plan.Method}, plan.Others...) {
-		item.Methods = append(item.Methods,
-			methodItem{Name: m.Name, EstimateSeconds: int64(m.Estimate.Seconds()), Obstacle: m.Obstacle.Detail})
+		if m.Name != "" {
+			item.Methods = append(item.Methods,
+				methodItem{Name: m.Name, EstimateSeconds: int64(m.Estimate.Seconds()), Obstacle: m.Obstacle.Detail})
+		}
 	}
 	blocked := blockedBy(plan, blockers)
 	for i, m := range plan.Daemons {

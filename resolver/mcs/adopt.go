@@ -28,7 +28,7 @@ func (p *Provider) adopt(ctx context.Context, daemon rook.Daemon, o resolver.Obj
 		}
 	}
 	kind, isInstalled := p.exportVersion()
-	if isInstalled && o.Export.Exists && rook.IsRooks(o.Export.Manager, o.Export.Owners) {
+	if isInstalled && o.Export.OfRook {
 		return true, p.takeOver(ctx, kind, daemon, adoption(o.Export.UID, o.Export.Owners))
 	}
 	return found, nil

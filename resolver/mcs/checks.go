@@ -31,7 +31,7 @@ func setGlobalRange(installer advice.Installer) string {
 func clustersetOutcome(m resolver.Membership, installer advice.Installer) outcome.Outcome {
 	switch overlaps := m.Overlaps(); {
 	case len(overlaps) > 0:
-		return outcome.Fail("Give each cluster its own range, with --globalnet-cidr when it joins the clusterset.",
+		return outcome.Fail(reason.SeparateRanges+" A cluster gets its range from --globalnet-cidr when it joins.",
 			"this cluster shares its range of global IPs with a peer: %s", strings.Join(overlaps, "; "))
 	case len(m.GlobalCIDRs) == 0:
 		return outcome.Warn(

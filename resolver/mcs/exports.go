@@ -160,12 +160,12 @@ func readExport(object *unstructured.Unstructured) resolver.Export {
 	e := resolver.Export{
 		Export: inventory.Export{
 			Kind: ServiceExport.Kind, Exists: true, Managed: v1alpha1.IsManaged(labels),
+			OfRook:  rook.IsRooks(labels[v1alpha1.ManagedByLabel], object.GetOwnerReferences()),
 			Created: object.GetCreationTimestamp().Time,
 		},
 		UID:             object.GetUID(),
 		ResourceVersion: object.GetResourceVersion(),
 		Owners:          object.GetOwnerReferences(),
-		Manager:         labels[v1alpha1.ManagedByLabel],
 	}
 	if valid := kube.Latest(conditions, ValidCondition); valid != nil {
 		e.Valid = valid.Status

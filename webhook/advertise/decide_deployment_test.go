@@ -145,6 +145,15 @@ func TestDecideDeployment(t *testing.T) {
 			message: `osd "0" is not ready for its global IP: it was given an address outside ` +
 				`this cluster's known range of global IPs (1.2.3.4 is not in 242.0.0.0/16)`,
 		},
+		"a new mon waits until Rook's export is adopted": {
+			facts: advertise.Input{
+				New: newMon, Cluster: cluster,
+				Export: fixture.ExportWith(func(e *inventory.Export) { e.Managed, e.OfRook = false, true }),
+			},
+			action: admit.Hold, code: reason.ExportOfRook,
+			message: `mon "a" is not ready for its global IP: it ` + reason.ExportOfRook.Sentence() +
+				" (ServiceExport rook-ceph/rook-ceph-mon-a)",
+		},
 		"a new mon whose export has another owner is rejected at once": {
 			facts: advertise.Input{
 				New: newMon, Cluster: cluster,

@@ -31,8 +31,8 @@ func decideNewDaemon(in Input) admit.Decision {
 		return in.createAt(in.Export.Advertised, reason.AddressKept)
 	case startsWithoutGlobalIP, in.isDeferred():
 		return in.createAtRooksAddress()
-	case in.Export.Exists && !in.Export.Managed:
-		// Waiting wouldn't help, because rook-clusterset never changes an export that somebody else created.
+	case in.Export.Exists && !in.Export.Managed && !in.Export.OfRook:
+		// Waiting wouldn't help, because rook-clusterset only adopts Rook's exports, and never changes any other.
 		_, obstacle := in.Export.Obstacle(daemon)
 		return admit.Decision{
 			Action: admit.Refuse, Code: reason.ExportForeign, Message: admit.NotReady(daemon, obstacle),

@@ -24,6 +24,8 @@ type Export struct {
 	// Exists is true if the object exists, and Managed is true if rook-clusterset created it.
 	Exists  bool
 	Managed bool
+	// OfRook is true if Rook created the object in its multiClusterService mode, and we haven't adopted it yet.
+	OfRook bool
 	// Valid is True once the provider has accepted the request, and empty until the provider has answered. For a
 	// ServiceExport, it is the status of the Valid condition.
 	Valid        metav1.ConditionStatus
@@ -63,6 +65,8 @@ func (e Export) NotReadyReason(d rook.Daemon) *reason.Reason {
 		return &reason.Reason{Code: e.Refused, Detail: e.RefusedDetail}
 	case !e.Exists:
 		return &reason.Reason{Code: reason.ExportMissing, Detail: name}
+	case e.OfRook:
+		return &reason.Reason{Code: reason.ExportOfRook, Detail: name}
 	case !e.Managed:
 		return &reason.Reason{Code: reason.ExportForeign, Detail: name}
 	case e.Refused == reason.ExportStuck, isOnlyRefused:

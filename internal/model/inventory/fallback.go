@@ -31,10 +31,8 @@ func FallbackState(service *corev1.Service) reason.Reason {
 	detail := fmt.Sprintf("no other Service forwards %s to the daemon: check that Submariner's Globalnet is running",
 		address)
 	if service.Annotations[v1alpha1.CauseAnnotation] == v1alpha1.CauseMonsUnreachable {
-		detail = fmt.Sprintf(
-			"mons did not answer at their global IPs. Find the cause: %s. Once it is fixed: %s",
-			advice.Check(service.Namespace),
-			advice.UnannotateApp(service.Namespace, FallbackApp, v1alpha1.CauseAnnotation))
+		detail = advice.UnannotateApp(service.Namespace, FallbackApp, v1alpha1.CauseAnnotation).
+			After("mons did not answer at their global IPs. Once you have fixed the cause")
 	}
 	return reason.Reason{Code: reason.ServedByFallback, Detail: detail}
 }

@@ -95,9 +95,12 @@ func (e *evaluation) skipped() Finding {
 	why := e.SkipReason()
 	f := e.clusterFinding(why, "is skipped, because "+cmp.Or(skipCauses[why.Code], "it "+why.Code.Sentence()))
 	exports := len(inventory.Filter(e.Daemons, func(d inventory.Daemon) bool { return d.Export.Managed }))
+	takeover, isTakeover := e.Takeover()
 	switch {
 	case e.IsUnnamed:
 		return unnamed(e.Namespace)
+	case isTakeover:
+		return OfTakeover(*e.Cluster, takeover)
 	case !e.Enabled && exports > 0:
 		return disabled(e.Namespace, exports)
 	case !e.Enabled && e.ClusterOrSettings().Settings.HasMistake():

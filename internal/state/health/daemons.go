@@ -138,12 +138,12 @@ func (e *evaluation) skippedDaemons(cluster Finding) []Daemon {
 	for i, d := range e.Daemons {
 		state := e.StateOf(d)
 		switch {
-		case state.Code != reason.ExportMissing:
+		case state.Code != reason.ExportMissing && state.Code != reason.ExportOfRook:
 		case e.Cluster != nil && e.Cluster.HostNetwork != "" && !d.Deployed:
 			state = reason.Reason{Code: reason.HostNetwork}
 		default:
-			// The export isn't just late. It won't be created while the cluster is skipped, so report that reason
-			// instead.
+			// The export isn't just late. It won't be created or adopted while the cluster is skipped, so report that
+			// reason instead.
 			state = reason.Reason{Code: cluster.Code}
 		}
 		f := Finding{Code: state.Code, Class: cluster.Class, Message: state.String()}

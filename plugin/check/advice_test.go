@@ -1,0 +1,74 @@
+package check
+
+import (
+	"context"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"io/fs"
+	"net/netip"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/rook-clusterset/rook-clusterset/api/outcome"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
+)
+
+var runsCheck = regexp.MustCompile("(?i)\\brun (the )?`?check\\b|rook-clusterset check")
+
+func TestNoRemedyAnswersCheckWithCheck(t *testing.T) {
+	for _, code := range reason.With(0) {
+		remedy := code.Remedy("rook-ceph", "rook-ceph-mon-a")
+		passOn := Check{Run: func(context.Context, *Env) (outcome.Outcome, error) {
+			return outcome.Fail(remedy, "%s", code.Sentence()), nil
+		}}
+		found := passOn.runTracked(t.Context(), &Env{})
+		require.NotRegexp(t, runsCheck, found.Found+" "+found.Do, code)
+		require.Equal(t, remedy == "", found.Do == "", "%s needs advice that works without check", code)
+	}
+}
+
+// Apart from the remedies, every text that check prints comes from these directories. That includes the messages that
+// the leader stores.
+func TestNoMessageAnswersCheckWithCheck(t *testing.T) {
+	inspect := func(path string, _ fs.DirEntry, err error) error {
+		isSource := strings.HasSuffix(path, ".go") && !strings.HasSuffix(path, "_test.go")
+		if err != nil || !isSource {
+			return err
+		}
+		file, err := parser.ParseFile(token.NewFileSet(), path, nil, 0)
+		require.NoError(t, err)
+		for node := range ast.Preorder(file) {
+			switch node := node.(type) {
+			case *ast.BasicLit:
+				require.NotRegexp(t, runsCheck, node.Value, path)
+			case *ast.SelectorExpr:
+				from, isName := node.X.(*ast.Ident)
+				isAdvice := isName && from.Name == "advice"
+				require.False(t, isAdvice && node.Sel.Name == "Check", "%s recommends check", path)
+			}
+		}
+		return nil
+	}
+	directories := []string{"plugin/check", "plugin/cluster", "exporter", "internal", "resolver", "webhook"}
+	for _, directory := range directories {
+		require.NoError(t, filepath.WalkDir("../../"+directory, inspect))
+	}
+}
+
+func TestRefusedAddressGetsTheRemedyForItsCause(t *testing.T) {
+	found := sourceOutcome(inventory.Daemon{}, netip.Addr{}, &reason.Reason{Code: reason.ServiceAddress})
+	require.Contains(t, found.Do, "Run Submariner with Globalnet")
+}
+
+func TestLabelsCheckGivesTheOrderOfATakeover(t *testing.T) {
+	cluster := inventory.Cluster{Namespace: "running", NativeMultiCluster: true}
+	do := labelsOutcome([]string{"running"}, &inventory.Snapshot{Namespace: "running", Cluster: &cluster}).Do
+	require.Contains(t, do, "Enable the namespace first")
+	require.NotContains(t, do, "stops the mons")
+}

@@ -1,0 +1,130 @@
+package status
+
+import (
+	"bytes"
+	"io"
+	"net/netip"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/state/health"
+	"github.com/rook-clusterset/rook-clusterset/plugin/check"
+	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
+	"github.com/rook-clusterset/rook-clusterset/plugin/output"
+	"github.com/rook-clusterset/rook-clusterset/plugin/plugintest"
+)
+
+// useRooksMode turns the snapshot of a healthy cluster into one whose global IPs come from multiClusterService, and
+// whose namespace isn't enabled.
+func useRooksMode(s *inventory.Snapshot) {
+	s.Enabled, s.Cluster.NativeMultiCluster = false, true
+	for i := range s.Daemons {
+		export := &s.Daemons[i].Export
+		export.Managed, export.OfRook, export.Record = false, true, inventory.Record{}
+	}
+}
+
+func plannedInRooksMode(edit func(*method.Input)) planned {
+	in := healthyCluster()
+	useRooksMode(&in.Snapshot)
+	edit(&in)
+	diagnosis := health.Diagnose(health.Input{Snapshot: in.Snapshot, RookMemory: in.RookMemory, Now: in.Now})
+	return planned{Examined: cluster.Examined{Input: in, Diagnosis: diagnosis}}
+}
+
+func TestAllCommandsGiveTheNextStepOfATakeover(t *testing.T) {
+	const (
+		noChange  = "All addresses stay the same, and no mon stops."
+		enable    = "--overwrite rook-clusterset.io/enabled=true"
+		suspended = "--overwrite rook-clusterset.io/migrate=false rook-clusterset.io/enabled=true"
+	)
+	for name, c := range map[string]struct {
+		edit          func(*method.Input)
+		wants, avoids []string
+		isBlocked     bool
+	}{
+		"before the first step": {
+			edit:  func(*method.Input) {},
+			wants: []string{"Enable the namespace first", "In the other order", noChange, "each OSD once", enable},
+		},
+		"after the first step": {
+			edit:   func(in *method.Input) { in.Enabled = true },
+			wants:  []string{"To finish the takeover", "Keep the namespace enabled", noChange, "each OSD once"},
+			avoids: []string{"kubectl label"},
+		},
+		"the mode was just turned off too early": {
+			edit:  func(in *method.Input) { in.Cluster.NativeMultiCluster = false },
+			wants: []string{"Keep Rook's ServiceExports", noChange, enable},
+		},
+		"an OSD has already lost its global IP": {
+			edit: func(in *method.Input) {
+				in.Cluster.NativeMultiCluster, in.Daemons[3].Address = false, netip.Addr{}
+			},
+			wants:  []string{"Keep Rook's ServiceExports", "no mon stops", `now: osd "0".`, suspended},
+			avoids: []string{noChange},
+		},
+		"Rook hasn't replaced a mon with a ClusterIP yet": {
+			edit:   func(in *method.Input) { in.Daemons[0].Address = in.Daemons[0].ClusterIPs[0] },
+			wants:  []string{"Enable the namespace first", `now: mon "a".`, suspended},
+			avoids: []string{"no mon stops"},
+		},
+		"the namespace has a range": {
+			edit:  func(in *method.Input) { in.Cluster.Provider.Name = v1alpha1.ProviderRange },
+			wants: []string{"only the mcs provider"}, avoids: []string{noChange, "kubectl label"}, isBlocked: true,
+		},
+		"the namespace is set to roll back": {
+			edit:  func(in *method.Input) { in.Enabled, in.Cluster.Settings.Rollback = true, true },
+			wants: []string{"rollback=true"}, avoids: []string{noChange, "To finish"}, isBlocked: true,
+		},
+		"Rook is too old": {
+			edit:  func(in *method.Input) { in.Cluster.RookVersion = "v1.14.12" },
+			wants: []string{"Upgrade to Rook"}, avoids: []string{noChange, "kubectl label"}, isBlocked: true,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := plannedInRooksMode(c.edit)
+			var ofPlan bytes.Buffer
+			require.NoError(t, printPlans(&ofPlan, plugintest.OutputFlags(""), []planned{p}))
+			diagnoses := []health.Diagnosis{p.Diagnosis}
+			ofCheck := check.HealthOutcome(diagnoses)
+			for command, text := range map[string]string{
+				"plan": ofPlan.String(), "status": printed(t, newStatusForm(lookedAt, diagnoses, nil), ""),
+				"check": ofCheck.Found + " " + ofCheck.Do,
+			} {
+				text = output.OneLine(text)
+				for _, want := range append(c.wants, "comparison.md#change-the-mode") {
+					require.Contains(t, text, want, command)
+				}
+				for _, avoided := range append(c.avoids, "delet", "Remove the unsupported") {
+					require.NotContains(t, text, avoided, command)
+				}
+			}
+			require.Equal(t, c.isBlocked, planVerdict([]planned{p}) != nil)
+			require.Empty(t, p.plan().Daemons)
+			require.Empty(t, migrationNotes(p.Examined, nil))
+		})
+	}
+}
+
+func TestTakeoverWaitsForTheWebhook(t *testing.T) {
+	p := plannedInRooksMode(func(*method.Input) {})
+	p.outside = []blocker{{Code: reason.WebhookUnserved, Message: "rook-clusterset isn't installed."}}
+	plugintest.CompareText(t, "plan-takeover", func(w io.Writer) error {
+		return printPlans(w, plugintest.OutputFlags(""), []planned{p})
+	})
+	require.Equal(t, 1, codeOf(planVerdict([]planned{p})))
+}
+
+func TestExportsOfRookAreKeptUntilTheyAreAdopted(t *testing.T) {
+	p := plannedInRooksMode(func(in *method.Input) { in.Enabled, in.Cluster.NativeMultiCluster = true, false })
+	require.Equal(t, reason.InProgress, p.Diagnosis.Class)
+	for _, d := range p.Diagnosis.Daemons {
+		require.Equal(t, reason.ExportOfRook, d.Code)
+		require.Contains(t, d.Remedy, "Keep the ServiceExport")
+	}
+}
