@@ -47,10 +47,11 @@ func TestRook(t *testing.T) {
 		"rollback": (*part).rollbackSteps, "nodes": (*part).nodesSteps, "quick-start": (*part).quickStartSteps,
 		"verify": (*part).verifySteps, "agent": (*part).agentSteps, "rehearsal": (*part).rehearsalSteps,
 		"submariner": (*part).submarinerSteps, "flux": flux.steps, "argocd": argoCD.steps,
+		"takeover": (*part).takeoverSteps,
 	}
 	all := []string{
 		"mcs", "tutorial", "peers", "host-network", "migration", "nodes", "rollback", "osds", "by-hand", "volumes",
-		"consumer", "quick-start", "verify", "agent", "rehearsal", "submariner", "flux", "argocd",
+		"consumer", "quick-start", "verify", "agent", "rehearsal", "submariner", "flux", "argocd", "takeover",
 	}
 	// inputs.sh has the same list.
 	withDriver := []string{
