@@ -426,8 +426,12 @@ mirror_daemons_lock = threading.Lock()
 
 def clients(pool, name):
     with rbd.Image(pool, name, read_only=True) as image:
-        watchers = [{"address": entry["addr"], "name": "client.{}".format(entry["id"]), "watch": entry["cookie"]}
-                    for entry in image.watchers_list()]
+        return clients_of(pool, image)
+
+
+def clients_of(pool, image):
+    watchers = [{"address": entry["addr"], "name": "client.{}".format(entry["id"]), "watch": entry["cookie"]}
+                for entry in image.watchers_list()]
     watchers = [watcher for watcher in watchers if watcher["name"] not in own_clients]
     # Like librbd, we recognize mirror daemons by their watch on the rbd_mirroring object. The bindings can't list the
     # watchers of an object, so this needs the rados program.
@@ -720,6 +724,8 @@ def delete_copy(pool, name, image_id):
        taken, so the space is free before that copy needs it.
     3. It removes the image.
 
+    It fails with EBUSY before the first write if a client other than rbd-mirror has the image open.
+
     A kill can leave an image that isn't mirrored and has lost some of its data, and another call finishes the work.
     """
     has_name = id_of(pool, name) == image_id
@@ -727,6 +733,7 @@ def delete_copy(pool, name, image_id):
         return
     # rbd-mirror may be deleting the same image.
     with contextlib.suppress(rbd.ImageNotFound, rados.ObjectNotFound):
+        fail_if_in_use(pool, image_id)
         detach_copy(pool, image_id)
         with rbd.Image(pool, image_id=image_id) as image:
             remove_user_snapshots(image)
@@ -735,6 +742,13 @@ def delete_copy(pool, name, image_id):
     if has_name and id_of(pool, name) == image_id:
         remove_image(pool, name)
     remove_from_trash(pool, image_id)
+
+
+def fail_if_in_use(pool, image_id):
+    with rbd.Image(pool, image_id=image_id, read_only=True) as image:
+        users = [client["name"] for client in clients_of(pool, image) if not client["isMirror"]]
+    if users:
+        raise Failure("these clients have the image open: " + ", ".join(users), errno.EBUSY)
 
 
 def detach_copy(pool, image_id):

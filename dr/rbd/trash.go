@@ -50,7 +50,8 @@ func (e TrashEntry) DeletedBy(trash []TrashEntry) time.Time {
 // the trash. It never touches an image with another ID, and does nothing if the image is gone. An image that still has
 // the name keeps it until its data is gone, so rbd-mirror can't begin a new copy before that.
 //
-// It fails without a change if the image has clones. The error has the number Busy if a client has the image open.
+// It fails without a change if the image has clones, or if a client other than rbd-mirror has it open. For a client,
+// the error has the number Busy.
 func (p Pool) DeleteCopy(ctx context.Context, name, id string) error {
 	return p.do(ctx, "delete_copy", name, id)
 }

@@ -26,9 +26,11 @@ import (
 //
 //	lock                An entry in the ConfigMap of locks in each cluster, which expires after 30 seconds.
 //	read                Nothing, except that it undoes a forced failover that was killed before its promotion.
-//	choose the volumes  Nothing. These steps skip the volumes that aren't primary in the cluster that is kept, find
-//	check               the images that have diverged, and check that those are unused, will stay in the trash, and
-//	check the discard   leave enough space. They check again after the question, because the answer can take long.
+//	find the images     Nothing. These steps skip the volumes that aren't primary in the cluster that is kept, find
+//	choose the volumes  the images that have diverged, and check that those are unused, will stay in the trash, and
+//	check               leave enough space. They check again after the question, because the answer can take long.
+//	check the discard   With --permanently, the rbd-mirror that makes the new copies also has to be connected.
+//	check the mirror
 //	confirm             A detach that had failed may have been retried.
 //	check again
 //	discard             This step makes three writes. The annotation on the PV comes first, and keeps a forced
@@ -36,8 +38,8 @@ import (
 //	                    read-only. After the request for a resync, rbd-mirror moves the image to the trash and copies
 //	                    it again by itself. Until that copy is complete, only the cluster that is kept can run the
 //	                    application. With --permanently, the second and last write records the ID of the image.
-//	delete the image    With --permanently, the image is gone, and rbd-mirror copies it again by itself. If the toolbox
-//	                    dies during this step, it can leave a part of the image, which is no longer mirrored.
+//	delete the image    With --permanently, the image is gone, and rbd-mirror copies it again by itself. If the
+//	                    toolbox dies during this step, it can leave a part of the image, which is no longer mirrored.
 //	take a snapshot     The image that is kept has its schedule and a new snapshot.
 //	wait for the copy   The new copy is complete, but the annotations still remain.
 //	clear the records   The finished resync.
@@ -71,13 +73,15 @@ func (r resyncer) steps() []volume.Step[*task] {
 	return []volume.Step[*task]{
 		{Name: "lock", All: volume.LockBothSides[*task](r.Runner)},
 		{Name: "read", Each: r.read},
+		{Name: "find the images", Each: r.checkNotDeleted, IsIndependent: true},
 		{Name: "choose the volumes", All: r.skipNonPrimaries},
 		{Name: "check", Each: r.check},
 		{Name: "check the discard", All: r.checkDiscard, When: hasDiverged},
+		{Name: "check the mirror", Each: r.checkReceiver, When: hasDiverged},
 		{Name: "confirm", All: r.showAndConfirm, When: hasDiverged},
 		{Name: "check again", All: r.checkDiscard, When: hasDiverged},
 		{Name: "discard", Each: r.discard, When: hasDiverged},
-		{Name: "delete the image", Each: r.deleteImage},
+		{Name: "delete the image", Each: r.deleteImage, When: hasDiverged},
 		{Name: "take a snapshot", Each: r.snapshot, NeedsWrites: true},
 		{Name: "wait for the copy", Each: r.checkCopy, NeedsWrites: true, IsIndependent: true},
 		{Name: "clear the records", Each: r.clearRecords, NeedsWrites: true, IsIndependent: true},
@@ -106,12 +110,16 @@ func (r resyncer) read(ctx context.Context, t *task) error {
 		if err != nil {
 			return err
 		}
-		t.isHalfDeleted = id == i.ID
+		t.isHalfDeleted = id == i.ID || t.To.IsHalfDeleted()
 	}
 	if t.isHalfDeleted {
 		return nil
 	}
 	return t.CheckSameData()
+}
+
+func (r resyncer) checkNotDeleted(ctx context.Context, t *task) error {
+	return volume.CheckNotDeleted(ctx, t.Sides()...)
 }
 
 // skipNonPrimaries skips the volumes that aren't primary in the cluster that is kept. It fails if none remains.
@@ -139,7 +147,51 @@ func (r resyncer) check(ctx context.Context, t *task) error {
 	if t.HasDiverged() || t.isHalfDeleted {
 		t.discardedID = t.To.Image.ID
 	}
-	return errors.Join(t.From.CheckMirrored(), t.From.CheckWritable(), volume.CheckPools(ctx, t.Pair))
+	return errors.Join(t.From.CheckMirrored(), t.From.CheckWritable(), volume.CheckPools(ctx, t.Pair),
+		r.checkNotInTrash(ctx, t))
+}
+
+const freeSpacePage = advice.Docs + "use/failover.md#free-the-space-in-the-trash"
+
+// checkNotInTrash refuses --permanently if an interrupted run has already moved the discarded image to the trash.
+func (r resyncer) checkNotInTrash(ctx context.Context, t *task) error {
+	if !r.isPermanent || t.discardedID != "" {
+		return nil
+	}
+	entry, isTrashed, err := t.To.FindInTrash(ctx, t.To.DiscardedImageID())
+	if err != nil {
+		return err
+	}
+	if !isTrashed {
+		return nil
+	}
+	return obstacle.Refuse("its old image is already in the trash of pool %s in %s, with the ID %s, and --permanently "+
+		"doesn't delete it there. To free its space, delete it yourself (%s) and run this command again. To keep "+
+		"it, leave out --permanently", t.To.PoolName, t.To.Cluster.Name, entry.ID, freeSpacePage)
+}
+
+// checkReceiver keeps --permanently from deleting an image unless a new copy can come. It refuses if rbd-mirror isn't
+// running, and returns a pending error until the cluster that is kept hears from that daemon, which reports every 30
+// seconds. A half-deleted image has nothing left to lose.
+func (r resyncer) checkReceiver(ctx context.Context, t *task) error {
+	if !r.isPermanent || t.isHalfDeleted {
+		return nil
+	}
+	cluster := t.To.Cluster.Name
+	if outage := t.To.DaemonState(ctx).DescribeOutage(cluster); outage != "" {
+		return obstacle.Refuse("its image in %s isn't deleted, because no new copy could replace it. %s", cluster,
+			outage)
+	}
+	sent, err := t.From.ReadReport(ctx)
+	if err != nil {
+		return err
+	}
+	// A missing report counts too, because an rbd-mirror that starts removes the reports of daemons that are down.
+	if heard, _ := t.PeerReport(ctx, sent); heard.IsMissing() || heard.IsDown() {
+		return obstacle.Pending("its image in %[1]s isn't deleted as long as no new copy could replace it. %[2]s "+
+			"doesn't hear from rbd-mirror in %[1]s: run connect, which tests the link", cluster, t.From.Cluster.Name)
+	}
+	return nil
 }
 
 // checkDiscard refuses images that are in use, that couldn't be recovered, or whose new copies wouldn't fit.
@@ -194,8 +246,12 @@ func (t *task) measure(ctx context.Context) error {
 		return t.To.Cluster.Unreadable("read the free space", err)
 	}
 	kept, err := spaceOf(t.From.Pool(), ctx, t.From.OpenName())
-	t.needed = kept.Used
-	return t.From.Cluster.Unreadable("read the size of the image", err)
+	if err != nil {
+		return t.From.Cluster.Unreadable("read the size of the image", err)
+	}
+	inSnapshots, err := snapshotBytes(ctx, t.From)
+	t.needed = kept.Used + inSnapshots
+	return t.From.Cluster.Unreadable("read the size of the snapshots", err)
 }
 
 // unfinishedResyncs returns how many bytes earlier resyncs of other volumes may still take, for each Rook namespace.
@@ -230,7 +286,7 @@ func checkSpace(tasks []*task, unfinished map[string]int64) error {
 		byCluster[cluster] = append(byCluster[cluster], volume.Demand{Size: size, Free: t.old.Available})
 		demands := append(volume.Demands{{Size: unfinished[cluster], Free: t.old.Available}}, byCluster[cluster]...)
 		if !demands.Fit() {
-			return obstacle.Refuse("the new copies need at least %s in %s, including those of unfinished resyncs, and "+
+			return obstacle.Refuse("the new copies need about %s in %s, including those of unfinished resyncs, and "+
 				"pool %s has only %s free. Nothing was discarded (%s)", volume.FormatBytes(demands.Size()),
 				t.To.Cluster.Name, t.old.DataPool, volume.FormatBytes(t.old.Available), smallPoolPage)
 		}
@@ -252,15 +308,23 @@ func (r resyncer) showAndConfirm(_ context.Context, tasks []*task) error {
 	return r.RequireConfirmation("Discard these images in " + cluster + "?")
 }
 
-// discard asks Ceph to replace the image, if the other image is still primary after the question. It leaves an image
-// that is discarded permanently to deleteImage, because rbd-mirror would begin the new copy beside the old one.
-func (r resyncer) discard(ctx context.Context, t *task) error {
+// checkStillPrimary reads the image that is kept again, and refuses if it is no longer the primary one.
+func (t *task) checkStillPrimary(ctx context.Context) error {
 	keptID := t.From.Image.ID
 	if err := t.From.ReadImage(ctx); err != nil {
 		return err
 	}
 	if !t.From.Image.IsPrimary() || t.From.Image.ID != keptID {
 		return obstacle.Refuse("it is no longer primary in %s, so it is not discarded", t.From.Cluster.Name)
+	}
+	return nil
+}
+
+// discard asks Ceph to replace the image, if the other image is still primary after the question. It leaves an image
+// that is discarded permanently to deleteImage, because rbd-mirror would begin the new copy beside the old one.
+func (r resyncer) discard(ctx context.Context, t *task) error {
+	if err := t.checkStillPrimary(ctx); err != nil {
+		return err
 	}
 	s := t.To
 	if s.HasPV() {
@@ -292,6 +356,13 @@ func (r resyncer) discard(ctx context.Context, t *task) error {
 }
 
 func (r resyncer) deleteImage(ctx context.Context, t *task) error {
+	if !t.To.Deletion.IsPermanent {
+		return nil
+	}
+	// This step can have waited for a client.
+	if err := t.checkStillPrimary(ctx); err != nil {
+		return err
+	}
 	return volume.FinishDeletion(ctx, r.Runner, t.To)
 }
 
@@ -319,12 +390,16 @@ func (r resyncer) checkCopy(ctx context.Context, t *task) error {
 	return nil
 }
 
-// clearRecords removes the annotation and the last verification of the discarded image. It also records that the peer
-// of a forced failover has been replaced, so that HasOverruled doesn't have to rely on the clocks of both clusters.
+// clearRecords removes the last verification, and the records of this and of any abandoned resync. It also records that
+// the peer of a forced failover has been replaced, so that HasOverruled doesn't have to rely on the clocks of both
+// clusters.
 func (r resyncer) clearRecords(ctx context.Context, t *task) error {
-	err := errors.Join(volume.RemoveAnnotation(ctx, r.Runner, t.To, v1alpha1.DiscardedImageAnnotation),
-		volume.ForgetVerification(ctx, r.Runner, t.To, t.Sides()...),
-		volume.ForgetVerification(ctx, r.Runner, t.From, t.Sides()...))
+	var err error
+	for _, s := range t.Reversed().Sides() {
+		err = errors.Join(err, volume.ForgetDeletion(ctx, r.Runner, s),
+			volume.RemoveAnnotation(ctx, r.Runner, s, v1alpha1.DiscardedImageAnnotation),
+			volume.ForgetVerification(ctx, r.Runner, s, t.Sides()...))
+	}
 	record := t.From.LastForcedFailover()
 	if record == nil || record.PeerDemoted.IsZero() {
 		return err

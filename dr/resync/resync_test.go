@@ -18,5 +18,5 @@ func TestPoolsOfOneCephClusterShareTheirSpace(t *testing.T) {
 			old:    rbd.Space{DataPool: pool, Available: 100 << 30}, needed: 80 << 30,
 		})
 	}
-	require.ErrorContains(t, checkSpace(tasks, map[string]int64{}), "at least 160Gi")
+	require.ErrorContains(t, checkSpace(tasks, map[string]int64{}), "about 160Gi")
 }

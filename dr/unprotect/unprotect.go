@@ -70,7 +70,7 @@ func (r Remover) steps() []volume.Step[*volume.Volume] {
 		{Name: "delete the objects", Each: r.DeleteObjects},
 		{Name: "end mirroring", Each: r.EndMirroring},
 		{Name: "wait for the removal", Each: r.CheckRemoved, NeedsWrites: true, IsIndependent: true},
-		{Name: "delete the copy", Each: r.DeleteCopy, IsIndependent: true},
+		{Name: "delete the copy", Each: r.deleteSpareCopy, IsIndependent: true},
 		{Name: "unmark the PV", Each: r.unmark, IsIndependent: true},
 	}
 }
@@ -96,6 +96,9 @@ func (r Remover) skipEarlierVolumes(_ context.Context, volumes []*volume.Volume)
 
 // Check refuses a volume if removing one side could remove the only good data.
 func (r Remover) Check(ctx context.Context, v *volume.Volume) error {
+	if err := v.CheckNotHalfDeleted(); err != nil {
+		return err
+	}
 	kept, removed := v.From, v.To
 	switch kept.Image.Phase() {
 	case rbd.Primary:
@@ -244,6 +247,22 @@ func (r Remover) CheckRemoved(ctx context.Context, v *volume.Volume) error {
 // DeleteCopy deletes a copy without a delete delay from the trash, where it could otherwise wait for older entries.
 func (r Remover) DeleteCopy(ctx context.Context, v *volume.Volume) error {
 	return volume.FinishDeletion(ctx, r.Runner, v.To)
+}
+
+// deleteSpareCopy is like DeleteCopy, but leaves the copy if the original has disappeared since the last check.
+func (r Remover) deleteSpareCopy(ctx context.Context, v *volume.Volume) error {
+	if !v.To.Deletion.IsPermanent {
+		return nil
+	}
+	if err := v.From.ReadImage(ctx); err != nil {
+		return err
+	}
+	if !v.From.Image.Exists() {
+		return obstacle.Refuse("its image in %s has disappeared in the meantime, so the copy isn't deleted. The copy "+
+			"has no delete delay, so recover it from the trash in %s right away (%s)", v.From.Cluster.Name,
+			v.To.Cluster.Name, volume.TrashPage)
+	}
+	return r.DeleteCopy(ctx, v)
 }
 
 func (r Remover) unmark(ctx context.Context, v *volume.Volume) error {

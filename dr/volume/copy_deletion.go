@@ -44,7 +44,7 @@ func (d DeletionPlan) Describe(now time.Time) string {
 // unless the image has clones. If the image no longer has its name, the plan is to finish what an earlier run began.
 func PlanDeletion(ctx context.Context, s *Side, skipsTrash bool) error {
 	if !s.Image.Exists() {
-		id, err := RecordedDeletion(ctx, s)
+		id, err := unfinishedDeletion(ctx, s)
 		s.Deletion = DeletionPlan{ImageID: id, IsPermanent: id != ""}
 		return err
 	}
@@ -63,6 +63,38 @@ func PlanDeletion(ctx context.Context, s *Side, skipsTrash bool) error {
 	s.Deletion.Clones = clones
 	s.Deletion.IsPermanent = len(clones) == 0
 	return nil
+}
+
+// unfinishedDeletion is like RecordedDeletion, but ignores the record if its image is in the trash for another reason:
+// an admin has moved it there, or it has been given a delete delay since.
+func unfinishedDeletion(ctx context.Context, s *Side) (string, error) {
+	id, err := RecordedDeletion(ctx, s)
+	if err != nil {
+		return "", err
+	}
+	entry, isTrashed, err := s.FindInTrash(ctx, id)
+	if err != nil {
+		return "", err
+	}
+	isMeantToStay := !entry.IsCopy || entry.Expires.After(entry.Moved)
+	if isTrashed && isMeantToStay {
+		return "", nil
+	}
+	return id, nil
+}
+
+// FindInTrash returns the entry of the trash that has this ID and had the side's name, and whether there is one.
+func (s *Side) FindInTrash(ctx context.Context, id string) (rbd.Deletion, bool, error) {
+	if id == "" {
+		return rbd.Deletion{}, false, nil
+	}
+	entries, err := s.Pool().Deletions(ctx, s.ImageName)
+	for _, entry := range entries {
+		if entry.ID == id {
+			return entry, true, nil
+		}
+	}
+	return rbd.Deletion{}, false, s.Cluster.Unreadable("read the trash", err)
 }
 
 // RecordedDeletion returns the ID of the image with the side's name that a command was about to delete permanently, or
@@ -102,20 +134,26 @@ func writeDeletionRecord(ctx context.Context, r *Runner, s *Side, id string) err
 	})
 }
 
-// FinishDeletion deletes the image that this run has planned to delete permanently, or that an earlier run has left in
-// the trash. It does nothing if there is no such image, and returns a pending error while a client has it open.
-func FinishDeletion(ctx context.Context, r *Runner, s *Side) error {
-	id := s.Deletion.ImageID
-	if !s.Deletion.IsPermanent {
-		var err error
-		if id, err = RecordedDeletion(ctx, s); err != nil {
-			return err
-		}
-		// An image that still has its name may be needed again, so only this run's question can decide about it.
-		if id == "" || id == s.Image.ID {
-			return nil
-		}
+// ForgetDeletion removes the record of a deletion that an earlier run didn't finish, if there is one.
+func ForgetDeletion(ctx context.Context, r *Runner, s *Side) error {
+	recorded, err := RecordedDeletion(ctx, s)
+	if err != nil {
+		return err
 	}
+	if recorded == "" {
+		return nil
+	}
+	return writeDeletionRecord(ctx, r, s, "")
+}
+
+// FinishDeletion deletes the image that this run has planned to delete permanently, if there is one. The record of an
+// earlier run isn't enough, because its image may be needed again. It returns a pending error while a client has the
+// image open.
+func FinishDeletion(ctx context.Context, r *Runner, s *Side) error {
+	if !s.Deletion.IsPermanent {
+		return nil
+	}
+	id := s.Deletion.ImageID
 	err := r.Change(s, "delete the image with the ID "+id,
 		func() error { return s.Pool().DeleteCopy(r.ForLongRequest(ctx), s.ImageName, id) })
 	if rbd.HasNumber(err, rbd.Busy) {
@@ -125,4 +163,25 @@ func FinishDeletion(ctx context.Context, r *Runner, s *Side) error {
 		return err
 	}
 	return writeDeletionRecord(ctx, r, s, "")
+}
+
+// IsHalfDeleted returns whether a resync has discarded the image, and the image is no longer mirrored. That is what an
+// interruption in the middle of a permanent deletion leaves behind.
+func (s *Side) IsHalfDeleted() bool {
+	return s.Image.Exists() && !s.Image.IsMirrored() && s.DiscardedImageID() == s.Image.ID
+}
+
+func (s *Side) halfDeletedError() error {
+	return obstacle.Refuse("volume resync has begun to delete its image in %s, so don't use that image. To finish, "+
+		"discard it again with volume resync --permanently", s.Cluster.Name)
+}
+
+// CheckNotHalfDeleted refuses a volume that has a half-deleted image beside a mirrored one.
+func (p Pair) CheckNotHalfDeleted() error {
+	for _, direction := range []Pair{p, p.Reversed()} {
+		if direction.From.Image.IsMirrored() && direction.To.IsHalfDeleted() {
+			return direction.To.halfDeletedError()
+		}
+	}
+	return nil
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
@@ -45,7 +46,9 @@ type trashedImage struct {
 // searchTrash says what the trash still has of a volume. The text doesn't end with a period.
 func searchTrash(ctx context.Context, sides []*Side) string {
 	var found []trashedImage
+	var clusters []string
 	for _, s := range sides {
+		clusters = append(clusters, s.Cluster.Name)
 		deletions, err := s.Pool().Deletions(ctx, s.ImageName)
 		if err != nil {
 			return fmt.Sprintf("The data may still be in the trash (%s), which couldn't be read in %s: %v", TrashPage,
@@ -55,17 +58,19 @@ func searchTrash(ctx context.Context, sides []*Side) string {
 			found = append(found, trashedImage{deletion, s.Cluster.Name})
 		}
 	}
+	if len(found) == 0 {
+		return "It isn't in the trash of " + strings.Join(clusters, " or ") + " either"
+	}
 	return describeTrash(found, time.Now())
 }
 
-// describeTrash describes the original and the newest copy among the entries. An earlier copy is left from a resync.
+// describeTrash describes the original and the newest copy among the entries, of which there is at least one. An
+// earlier copy is left from a resync.
 func describeTrash(entries []trashedImage, now time.Time) string {
 	slices.SortFunc(entries, func(a, b trashedImage) int { return b.Moved.Compare(a.Moved) })
 	copies := Filter(entries, func(e trashedImage) bool { return e.IsCopy })
 	originals := Filter(entries, func(e trashedImage) bool { return !e.IsCopy })
 	switch {
-	case len(entries) == 0:
-		return "It isn't in the trash either"
 	case len(originals) == 0:
 		return fmt.Sprintf("%s (%s)", copies[0].describeCopy(now), TrashPage)
 	case len(copies) == 0:
@@ -80,7 +85,7 @@ func (e trashedImage) describeOriginal() string {
 }
 
 func (e trashedImage) describeCopy(now time.Time) string {
-	moved := e.Moved.Format(time.RFC3339)
+	moved := e.Moved.Format(time.RFC3339) + " (if the volume was in use after that, this is an older version)"
 	if e.Expires.Before(now) {
 		return fmt.Sprintf("A copy went to the trash of %s at %s, with the ID %s. Its delete delay has passed, so "+
 			"recover it right away", e.cluster, moved, e.ID)

@@ -63,6 +63,9 @@ func (v *Volume) classify(ctx context.Context) (Protection, error) {
 	}
 	// The commands read the image again, and report it then if it is missing or can't be read.
 	if i, _ := s.DescribeImage(ctx, s.PoolName, s.ImageName); i.Phase() == rbd.Unmirrored {
+		if i.ID == s.DiscardedImageID() {
+			return Unprotected, s.halfDeletedError()
+		}
 		return Unprotected, s.notMirroredError()
 	}
 	return Protected, nil

@@ -105,6 +105,9 @@ func Open(ctx context.Context, r *Runner, s *Side) error {
 
 // CheckMirrored refuses an image that isn't mirrored by snapshots.
 func (s *Side) CheckMirrored() error {
+	if s.IsHalfDeleted() {
+		return s.halfDeletedError()
+	}
 	switch s.Image.Phase() {
 	case rbd.Absent:
 		return s.noImageError()

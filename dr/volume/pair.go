@@ -124,6 +124,9 @@ func (p Pair) CheckSameData() error {
 		return obstacle.Refuse("%s and %s both lead to the same image: check that the contexts select two Ceph "+
 			"clusters", p.From.Cluster.Name, p.To.Cluster.Name)
 	}
+	if err := p.CheckNotHalfDeleted(); err != nil {
+		return err
+	}
 	// rbd-mirror creates an image before it links it to its primary.
 	isBeingCreated := to.Mirroring.GlobalID == "" && to.HasReadOnlyFlag()
 	isCopy := to.Mirroring.GlobalID != "" && to.Mirroring.GlobalID == from.Mirroring.GlobalID
@@ -131,10 +134,19 @@ func (p Pair) CheckSameData() error {
 	isLastImage := !from.Exists() && to.IsMirrored() && (p.From.IsMarked() || p.To.IsMarked())
 	isOtherImage := to.Exists() && !isBeingCreated && !isCopy && !isLastImage
 	if p.From.Spec() != p.To.Spec() || isOtherImage {
-		return obstacle.Refuse("%s has other data under this name, in image %s: rename or remove it there",
-			p.To.Cluster.Name, p.To.Spec())
+		return p.otherDataError()
 	}
 	return nil
+}
+
+func (p Pair) otherDataError() error {
+	if p.To.Image.IsPrimary() {
+		return obstacle.Refuse("%s has other data under this name, in image %s. That image is mirrored and primary, "+
+			"so it may have the only good data. Check which image you need before you change either of them",
+			p.To.Cluster.Name, p.To.Spec())
+	}
+	return obstacle.Refuse("%s has other data under this name, in image %s: rename or remove it there",
+		p.To.Cluster.Name, p.To.Spec())
 }
 
 // CheckBothMirrored refuses a volume unless both of its images, as they were last read, are mirrored by snapshots.

@@ -89,6 +89,15 @@ type DiscardRecord struct {
 	Snapshot uint64 `json:"snapshot"`
 }
 
+// DiscardedImageID returns the ID of the image that an unfinished resync has discarded, or "".
+func (s *Side) DiscardedImageID() string {
+	var record DiscardRecord
+	if s.PV == nil || json.Unmarshal([]byte(s.PV.Annotations[v1alpha1.DiscardedImageAnnotation]), &record) != nil {
+		return ""
+	}
+	return record.ImageID
+}
+
 // IsDiscarded returns whether a resync has discarded the image, and the image hasn't received a copy since.
 func IsDiscarded(s *Side) bool {
 	var record DiscardRecord

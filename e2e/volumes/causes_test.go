@@ -230,7 +230,7 @@ func TestDeletedPrimaryImageComesFirst(t *testing.T) {
 				}
 				for who, do := range map[string]action{
 					"protect": runProtect, "verify": runVerify, "failover": toWest, "unprotect": runUnprotect,
-					"rehearse": runRehearse,
+					"rehearse": runRehearse, "resync": discardWest,
 				} {
 					err := do(w.command())
 					require.Error(t, err, who)
@@ -280,7 +280,9 @@ func TestCopyThatOutlivesItsPrimaryImageCanBePromoted(t *testing.T) {
 }
 
 func TestDeletedImageIsNotCalledRecoverableAfterItsDeleteDelay(t *testing.T) {
-	for delay, want := range map[string]string{"0": "It isn't in the trash either", "10": "recover it right away"} {
+	for delay, want := range map[string]string{
+		"0": "It isn't in the trash of east or west either", "10": "recover it right away",
+	} {
 		t.Run(delay+" seconds", func(t *testing.T) {
 			withModel(t, func(t *testing.T, w *world) {
 				w.withProtected("a", "older")

@@ -101,7 +101,7 @@ func TestOneRefusedVolumeChangesNoOther(t *testing.T) {
 		},
 		"resync with room for only one new copy": {
 			[]step{protected, forced, inModel(func(m *model) { m.east.available = 3 * objectCount * objectSize / 2 })},
-			discardEast, "the new copies need at least 2Mi",
+			discardEast, "the new copies need about 2Mi",
 		},
 		"resync while that of another volume hasn't finished": {
 			[]step{protected, forced, inModel(func(m *model) { m.east.available = 1 << 30 }), func(w *world) {

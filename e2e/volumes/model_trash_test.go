@@ -54,12 +54,20 @@ func (s *modelSite) deletionsOf(name string) []rbd.Deletion {
 	return found
 }
 
-var errHasClones = errors.New("other images are clones of it")
+func (i *modelImage) checkDeletable() error {
+	if i.hasClient {
+		return rbd.Error{Message: "a client has the image open", Number: rbd.Busy}
+	}
+	if len(i.descendants) > 0 {
+		return errors.New("other images are clones of it")
+	}
+	return nil
+}
 
 func (s *modelSite) deleteCopy(name, id string) error {
 	if i := s.images[name]; i != nil && i.ID == id {
-		if len(i.descendants) > 0 {
-			return errHasClones
+		if err := i.checkDeletable(); err != nil {
+			return err
 		}
 		delete(s.images, name)
 	}
@@ -67,8 +75,8 @@ func (s *modelSite) deleteCopy(name, id string) error {
 		if e.image == nil || e.image.ID != id {
 			continue
 		}
-		if len(e.image.descendants) > 0 {
-			return errHasClones
+		if err := e.image.checkDeletable(); err != nil {
+			return err
 		}
 		e.image = nil
 	}

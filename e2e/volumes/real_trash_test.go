@@ -64,8 +64,12 @@ func TestResyncIntoASmallPoolFreesTheSpaceFirst(t *testing.T) {
 
 		// Without rbd-mirror, only the command can have freed the space.
 		w.east.setDeleteDelay(0)
-		require.NoError(t, w.east.StopMirror(t.Context()))
+		w.await("west hears from rbd-mirror in east", func() bool {
+			report, err := w.west.pool().Report(t.Context(), imageOf("large"))
+			return err == nil && report.HasLivePeer()
+		})
 		waiting := w.command("large")
+		waiting.Confirm = func(string) error { return w.east.StopMirror(t.Context()) }
 		waiting.Timeout = 0
 		require.ErrorContains(t, deleteEast(waiting), "hasn't confirmed a complete copy")
 		require.Zero(t, w.east.objectsOf(old))

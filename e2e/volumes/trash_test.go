@@ -72,7 +72,7 @@ func TestUnprotectWithoutADelayDeletesOnlyItsOwnCopy(t *testing.T) {
 		require.Len(t, discarded, 1)
 		require.Equal(t, older, discarded[0].ID)
 		require.WithinDuration(t, time.Now().Add(week), discarded[0].DeletedBy, hangTimeout)
-		require.Contains(t, text, "in the trash of pool pool in west. Ceph will free that space by")
+		require.Contains(t, text, "in the trash of pool "+w.west.pool().Name+" in west. Ceph will free that space by")
 		recovered, _ := w.recoverFromTrash(w.west)
 		requireData(t, inTrash, recovered, "the older entry of the trash")
 	})
@@ -182,7 +182,7 @@ func TestResyncOnlyCountsTheSpaceThatItFrees(t *testing.T) {
 		command action
 		want    string
 	}{
-		"the image stays in the trash": {func(*modelSite) {}, discardEast, "the new copies need at least 1Mi"},
+		"the image stays in the trash": {func(*modelSite) {}, discardEast, "the new copies need about 1Mi"},
 		"the image is deleted":         {func(*modelSite) {}, deleteEast, ""},
 		"the pool is full":             {func(s *modelSite) { s.available = 0 }, deleteEast, "is full"},
 		"the image has a clone": {
@@ -223,8 +223,8 @@ func TestStatusSaysWhenTheSpaceInTheTrashIsFree(t *testing.T) {
 		discarded, text := w.command().discarded()
 		require.Len(t, discarded, 1, "only the copy of this namespace")
 		a := discarded[0]
-		require.Contains(t, text, "A discarded copy takes up to 1Mi in the trash of pool pool in west. Ceph will "+
-			"free that space by "+a.DeletedBy.UTC().Format(time.RFC3339))
+		require.Contains(t, text, "A discarded copy takes up to 1Mi in the trash of pool "+w.west.pool().Name+
+			" in west. Ceph will free that space by "+a.DeletedBy.UTC().Format(time.RFC3339))
 		_, text = w.command().everywhere().discarded()
 		require.Contains(t, text, "2 discarded copies take up to 2Mi")
 
