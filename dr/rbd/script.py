@@ -177,8 +177,11 @@ class NativeConnection:
     def stored_extents(self, pool, name, size):
         """Returns the offset and the length of each range that the OSD stores in the first size bytes of an object.
 
-        The list is empty for a missing object, and in an erasure-coded pool, which doesn't say what it stores.
+        The list is empty for a missing object, and in an erasure-coded pool, which doesn't say what it stores. With
+        a build of librados that lacks the function, the whole object counts as stored.
         """
+        if not hasattr(self.rados, MAPEXT):
+            return [(0, size)]
         found = CppMap()
         found.first = found.last = ctypes.addressof(found) + CppMap.header.offset
         # An IoCtx only consists of the handle that the C interface uses.
