@@ -24,7 +24,8 @@ func (c Copy) describeStop() string {
 // explainAge returns a refusal that names the part which keeps the copy from being newer. It returns nil if another
 // problem already names it, or if the facts don't show one.
 func explainAge(f Facts, now time.Time) error {
-	if len(f.Copies) != 1 || f.Deletion != nil {
+	isDeleted := f.Deletion != nil
+	if len(f.Copies) != 1 || isDeleted {
 		return nil
 	}
 	c := f.Copies[0]

@@ -287,10 +287,11 @@ func firstRunning(ctx context.Context, e *Env, namespaces []string) (*inventory.
 // labelsOutcome reports namespaces without the label. running is one in which Ceph runs, or nil. It prints no command
 // that starts the migration of a running cluster.
 func labelsOutcome(missing []string, running *inventory.Snapshot) outcome.Outcome {
-	do := "Add the label before you create a CephCluster there:"
+	parts := []string{"Add the label before you create a CephCluster there:"}
 	for _, namespace := range missing {
-		do += " " + advice.LabelNamespace(namespace, v1alpha1.EnabledLabel, "true").String()
+		parts = append(parts, advice.LabelNamespace(namespace, v1alpha1.EnabledLabel, "true").String())
 	}
+	do := strings.Join(parts, " ")
 	found := outcome.Warn(do, "Rook uses these namespaces, but they don't have the label %s=true: %s",
 		v1alpha1.EnabledLabel, strings.Join(missing, ", "))
 	if running == nil {
