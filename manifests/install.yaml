@@ -809,7 +809,7 @@ rules:
     verbs: [get, list]
   # The check metallb.
   - apiGroups: [metallb.io]
-    resources: [ipaddresspools, l2advertisements, bgpadvertisements, servicel2statuses]
+    resources: [ipaddresspools, l2advertisements, bgpadvertisements, bgppeers, servicel2statuses]
     verbs: [list]
   # The check cephfs.
   - apiGroups: [security.openshift.io]

@@ -21,7 +21,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// metalLBObject has the fields that the check reads from any of MetalLB's kinds (metallb.io/v1beta1, MetalLB 0.16).
+// metalLBObject has the fields that the check reads from any of MetalLB's kinds (MetalLB 0.16).
 type metalLBObject struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata"`
@@ -31,6 +31,7 @@ type metalLBObject struct {
 		PoolSelectors    []metav1.LabelSelector `json:"ipAddressPoolSelectors"`
 		NodeSelectors    []metav1.LabelSelector `json:"nodeSelectors"`
 		ServiceSelectors []metav1.LabelSelector `json:"serviceSelectors"`
+		Peers            []string               `json:"peers"`
 	} `json:"spec"`
 	// Status is that of a ServiceL2Status.
 	Status struct {
@@ -43,7 +44,7 @@ const l2Advertisement = "L2Advertisement"
 
 // metalLB is what decides whether MetalLB announces an address.
 type metalLB struct {
-	pools, advertisements []metalLBObject
+	pools, advertisements, peers []metalLBObject
 	// l2Statuses only count if hasL2Statuses is true, because older releases don't have that kind.
 	l2Statuses    []metalLBObject
 	hasL2Statuses bool
@@ -126,17 +127,20 @@ func poolOf(service corev1.Service) string {
 }
 
 func readMetalLB(ctx context.Context, c client.Reader) (m metalLB, err error) {
-	if m.pools, _, err = listMetalLB(ctx, c, "IPAddressPool"); err != nil {
+	if m.pools, _, err = listMetalLB(ctx, c, "v1beta1", "IPAddressPool"); err != nil {
 		return metalLB{}, err
 	}
 	for _, kind := range []string{l2Advertisement, "BGPAdvertisement"} {
-		found, _, err := listMetalLB(ctx, c, kind)
+		found, _, err := listMetalLB(ctx, c, "v1beta1", kind)
 		if err != nil {
 			return metalLB{}, err
 		}
 		m.advertisements = append(m.advertisements, found...)
 	}
-	if m.l2Statuses, m.hasL2Statuses, err = listMetalLB(ctx, c, "ServiceL2Status"); err != nil {
+	if m.peers, _, err = listMetalLB(ctx, c, "v1beta2", "BGPPeer"); err != nil {
+		return metalLB{}, err
+	}
+	if m.l2Statuses, m.hasL2Statuses, err = listMetalLB(ctx, c, "v1beta1", "ServiceL2Status"); err != nil {
 		return metalLB{}, err
 	}
 	nodes := &corev1.NodeList{}
@@ -170,9 +174,11 @@ func readSpeakers(ctx context.Context, c client.Reader, pools []metalLBObject) (
 	return speakers, nil
 }
 
-func listMetalLB(ctx context.Context, c client.Reader, kind string) (_ []metalLBObject, isInstalled bool, _ error) {
+func listMetalLB(
+	ctx context.Context, c client.Reader, version, kind string,
+) (_ []metalLBObject, isInstalled bool, _ error) {
 	list := &unstructured.UnstructuredList{}
-	list.SetAPIVersion("metallb.io/v1beta1")
+	list.SetAPIVersion("metallb.io/" + version)
 	list.SetKind(kind + "List")
 	err := c.List(ctx, list)
 	if kube.Absent(err) {

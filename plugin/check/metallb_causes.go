@@ -59,6 +59,13 @@ func (m metalLB) whyUnannounced(service assignedService) unannounced {
 				"match the Services (" + advice.Docs + "set-up/range.md#metallb).",
 		}
 	}
+	if advertisements = slices.DeleteFunc(advertisements, m.lacksPeer); len(advertisements) == 0 {
+		return unannounced{
+			"the BGPAdvertisement of its IPAddressPool " + service.pool + " has no BGPPeer to announce it to",
+			"Create a BGPPeer for your router in MetalLB's namespace, and make sure that any peers that the " +
+				"advertisement lists exist (" + advice.Docs + "set-up/range.md#metallb).",
+		}
+	}
 	if len(service.podNodes) == 0 {
 		// The daemon has no pod, so there is nothing to announce, and Ceph itself reports the daemon.
 		return unannounced{}
@@ -94,6 +101,14 @@ func (m metalLB) advertisementsOf(service assignedService) (found []metalLBObjec
 		}
 	}
 	return found
+}
+
+// lacksPeer returns whether an advertisement is for BGP, and none of the BGPPeers that it is meant for exists.
+func (m metalLB) lacksPeer(a metalLBObject) bool {
+	return a.Kind != l2Advertisement && !slices.ContainsFunc(m.peers, func(peer metalLBObject) bool {
+		isMeant := len(a.Spec.Peers) == 0 || slices.Contains(a.Spec.Peers, peer.Name)
+		return peer.Namespace == a.Namespace && isMeant
+	})
 }
 
 // covers returns whether an advertisement applies to a pool. MetalLB only reads the objects in its own namespace.

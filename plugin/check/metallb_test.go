@@ -45,6 +45,12 @@ kind: ServiceL2Status
 metadata: {name: l2-abcde, namespace: metallb-system}
 status: {serviceName: rook-clusterset-mon-a, serviceNamespace: rook-ceph}
 ---
+{apiVersion: metallb.io/v1beta2, kind: BGPPeer, metadata: {name: router, namespace: metallb-system}}
+---
+apiVersion: metallb.io/v1beta1
+kind: Unused
+metadata: {name: all-pools, namespace: metallb-system}
+---
 {apiVersion: v1, kind: Node, metadata: {name: n1, labels: {first: ""}}, status: {}}
 ---
 {apiVersion: v1, kind: Node, metadata: {name: n2, labels: {second: ""}}, status: {}}
@@ -87,6 +93,15 @@ func TestCausesOfAnAddressThatMetalLBDoesNotAnnounce(t *testing.T) {
 		"another node is excluded":       {edits: []string{"second", excluded, cluster, local}},
 		"no speaker is ready":            {[]string{`"True"`, `"False"`}, "lacks a ready speaker pod"},
 		"its node doesn't run a speaker": {[]string{"{nodeName: n1", "{nodeName: n2", cluster, local}, "n1 lacks"},
+		"BGP has no peer": {
+			[]string{"L2Advertisement", "BGPAdvertisement", "BGPPeer", "Other"}, "no BGPPeer",
+		},
+		"BGP is meant for another peer": {
+			[]string{"L2Advertisement", "BGPAdvertisement", pools, "peers: [switch]"}, "no BGPPeer",
+		},
+		"BGP without a peer doesn't replace layer 2": {
+			[]string{"Unused", "BGPAdvertisement", "BGPPeer", "Other", ownStatus, other}, "ServiceL2Status",
+		},
 		"the speakers ignore the exclusion": {
 			edits: []string{"first", excluded, cluster, local, "args: []", "args: [--ignore-exclude-lb]"},
 		},
