@@ -74,8 +74,9 @@ func (w *Writer) readAndWrite(ctx context.Context, namespace string) (Input, err
 	}
 	in := Input{
 		Snapshot: snapshot, Attempts: w.reach.Attempts(namespace), Routes: w.reach.Routes(namespace),
-		Node: w.reach.Node(), Migration: w.store.MigrationStatus(namespace), Unserved: w.view.Unserved(ctx, snapshot),
+		Node: w.reach.Node(), Migration: w.store.MigrationStatus(namespace),
 	}
+	in.Unserved, _ = w.view.Unserved(ctx, snapshot)
 	return in, w.writeAll(ctx, in)
 }
 

@@ -14,6 +14,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/intstr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
@@ -208,6 +209,7 @@ func TestStatusReportsAForeignAddress(t *testing.T) {
 		Spec: corev1.ServiceSpec{
 			ClusterIP: clusterIP, ClusterIPs: []string{clusterIP},
 			Selector: rook.MonSelector(rook.Daemon{ID: "a", Namespace: "rook-ceph"}),
+			Ports:    []corev1.ServicePort{{Port: rook.MonPortV2, TargetPort: intstr.FromInt32(rook.MonPortV2)}},
 		},
 	}
 

@@ -61,13 +61,16 @@ func (p *Provider) readServingObjects(ctx context.Context, namespace string) (se
 	for i := range ingressIPs {
 		o.ingressIPs[ingressIPs[i].GetName()] = &ingressIPs[i]
 	}
-	isConfigured, err := p.isGlobalnetConfigured(ctx)
-	if err != nil {
-		return servingObjects{}, err
+	if len(ingressIPs) == 0 {
+		isConfigured, err := p.isGlobalnetConfigured(ctx)
+		if err != nil {
+			return servingObjects{}, err
+		}
+		if !isConfigured {
+			return o, nil
+		}
 	}
-	if o.hasGlobalnet = isConfigured || len(ingressIPs) > 0; !o.hasGlobalnet {
-		return o, nil
-	}
+	o.hasGlobalnet = true
 	internal := &corev1.ServiceList{}
 	err = p.internal.List(ctx, internal, in, client.HasLabels{exportedServiceLabel}, client.UnsafeDisableDeepCopy)
 	if err != nil {
@@ -92,8 +95,14 @@ func (p *Provider) isGlobalnetConfigured(ctx context.Context) (bool, error) {
 // fault returns the first object that is missing or wrong for a daemon, or nil. Each object is derived from the ones
 // before it, so this is the one to repair first.
 func (o servingObjects) fault(d inventory.Daemon) *reason.Reason {
-	if service := o.exported[d.Daemon.Name()]; service != nil && !selectsDaemon(service, d.Daemon) {
-		return reason.Errorf(reason.ServiceUnexpected, "Service %s has the wrong selector", d.Daemon.Key())
+	if service := o.exported[d.Daemon.Name()]; service != nil {
+		if !selectsDaemon(service, d.Daemon) {
+			return reason.Errorf(reason.ServiceUnexpected, "Service %s has the wrong selector", d.Daemon.Key())
+		}
+		if d.Daemon.Type == rook.Mon && !forwardsMsgr2(service) {
+			return reason.Errorf(reason.ServiceUnexpected, "Service %s doesn't forward port %d to the mon",
+				d.Daemon.Key(), rook.MonPortV2)
+		}
 	}
 	if !o.hasGlobalnet {
 		return nil
@@ -140,4 +149,13 @@ func (o servingObjects) internalFault(d inventory.Daemon) *reason.Reason {
 func selectsDaemon(service *corev1.Service, d rook.Daemon) bool {
 	idLabel := cmp.Or(d.Type.IDLabel(), string(d.Type))
 	return service.Spec.Selector[rook.AppLabel] == d.Type.App() && service.Spec.Selector[idLabel] == d.ID
+}
+
+// forwardsMsgr2 returns whether a mon's Service forwards the port that Rook gives every mon (rook v1.20
+// pkg/operator/ceph/cluster/mon/service.go). A named target port counts as correct, because only the pod resolves it.
+func forwardsMsgr2(service *corev1.Service) bool {
+	return slices.ContainsFunc(service.Spec.Ports, func(port corev1.ServicePort) bool {
+		reachesMon := port.TargetPort.IntVal == rook.MonPortV2 || port.TargetPort.StrVal != ""
+		return port.Port == rook.MonPortV2 && reachesMon
+	})
 }

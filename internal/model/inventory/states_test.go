@@ -62,7 +62,7 @@ func TestAllStatesOfADaemonAreInTheList(t *testing.T) {
 	// Constants that are no codes, codes of a CephCluster or an event, and the code of a disconnected client.
 	others := []string{
 		"Served", "NoServiceExportKind", "ClusterDeleting", "ClientGone", "FloatingMon", "PeerCIDROverlaps",
-		"ServiceUnexpected", "AddressesSwapped",
+		"AddressesSwapped",
 	}
 	can = slices.DeleteFunc(can, func(name string) bool { return slices.Contains(others, name) })
 	codes := map[string]reason.Code{}

@@ -2,10 +2,13 @@ package health
 
 import (
 	"context"
+	"slices"
 	"time"
 
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/state/store"
 	"github.com/rook-clusterset/rook-clusterset/internal/state/view"
 )
 
@@ -16,8 +19,31 @@ func ReadInput(ctx context.Context, v *view.View, snapshot inventory.Snapshot, n
 	if err != nil {
 		return Input{}, err
 	}
-	in.Unserved = v.Unserved(ctx, snapshot)
+	var isDenied bool
+	if in.Unserved, isDenied = v.Unserved(ctx, snapshot); isDenied {
+		in.Unserved = in.ReportedUnserved()
+	}
 	return in, nil
+}
+
+// unservedCodes are the states that come from the objects that serve an address.
+var unservedCodes = []reason.Code{
+	reason.ServiceUnexpected, reason.AllocationLost, reason.GlobalIPNotAllocated, reason.InternalServiceDeleted,
+	reason.InternalServiceBroken, reason.LoadBalancerUnsuitable,
+}
+
+// ReportedUnserved returns the leader's verdict on the objects that serve the addresses, in the form of Unserved. It is
+// for a user who isn't allowed to read those objects.
+func (in Input) ReportedUnserved() map[string]reason.Reason {
+	faults := map[string]reason.Reason{}
+	for _, d := range in.Daemons {
+		if code := in.Reported.Unhealthy[store.Key(d.Daemon.Name())]; slices.Contains(unservedCodes, code) {
+			faults[d.Daemon.Name()] = reason.Reason{
+				Code: code, Detail: "rook-clusterset has reported this, but you aren't allowed to read the objects",
+			}
+		}
+	}
+	return faults
 }
 
 // ReadReported is like ReadInput, but only reads the stored status.

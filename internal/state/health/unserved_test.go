@@ -51,3 +51,20 @@ func TestADaemonIsOnlyOKWhileItsAddressIsServed(t *testing.T) {
 		})
 	}
 }
+
+func TestTheLeadersVerdictStandsInForObjectsThatTheUserMayNotRead(t *testing.T) {
+	for stored, want := range map[reason.Code]reason.Code{
+		reason.AllocationLost:         reason.AllocationLost,
+		reason.InternalServiceDeleted: reason.InternalServiceDeleted,
+		// The user can see this one, so the stored state is outdated.
+		reason.EndpointWrong: reason.OK,
+	} {
+		mon := inventory.Daemon{Observed: fixture.CreatedMon("242.0.0.1", "10.96.0.1")}
+		mon.Daemon, mon.Listed = fixture.MonA, mon.Address
+		var in health.Input
+		in.Enabled, in.Cluster, in.Daemons = true, &inventory.Cluster{}, []inventory.Daemon{mon}
+		in.Reported.Unhealthy = map[string]reason.Code{"mon-a": stored}
+		in.Unserved = in.ReportedUnserved()
+		require.Equal(t, want, health.Diagnose(in).Daemons[0].Code)
+	}
+}

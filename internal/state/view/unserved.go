@@ -12,21 +12,21 @@ import (
 // resolver.Inspector). It isn't part of the Snapshot, so that no decision can depend on it.
 //
 // It doesn't fail, because the leader has to store its records regardless. If the objects can't be read, each daemon
-// gets reason.SourceUnreadable. If the reader only lacks a permission, nothing is reported.
-func (v *View) Unserved(ctx context.Context, s inventory.Snapshot) map[string]reason.Reason {
+// gets reason.SourceUnreadable. If the reader only lacks a permission, there are no faults and isDenied is true.
+func (v *View) Unserved(ctx context.Context, s inventory.Snapshot) (faults map[string]reason.Reason, isDenied bool) {
 	daemons := inventory.Filter(s.Daemons, func(d inventory.Daemon) bool { return d.AtGlobalIP() && d.Export.Ready() })
 	if s.SkipReason().Code != "" || len(daemons) == 0 {
-		return nil
+		return nil, false
 	}
 	faults, err := v.inspect(ctx, *s.Cluster, daemons)
 	if err == nil || reason.LacksRight(err) {
-		return faults
+		return faults, err != nil
 	}
 	faults = map[string]reason.Reason{}
 	for _, d := range daemons {
 		faults[d.Daemon.Name()] = *reason.Unreadable(err)
 	}
-	return faults
+	return faults, false
 }
 
 func (v *View) inspect(

@@ -66,11 +66,12 @@ func TestObjectsThatServeAnAddress(t *testing.T) {
 	forbidden := apierrors.NewForbidden(corev1.Resource("services"), "", errors.New(`User "guest" cannot list`))
 	for name, c := range map[string]struct {
 		// edits are pairs of an old and a new text.
-		edits             []string
-		withoutSubmariner bool
-		failure           error
-		want              reason.Code
-		detail            string
+		edits              []string
+		withoutSubmariner  bool
+		mayNotListClusters bool
+		failure            error
+		want               reason.Code
+		detail             string
 	}{
 		"all are right":                  {},
 		"another MCS implementation":     {withoutSubmariner: true, edits: []string{internal, "name: other-"}},
@@ -95,6 +96,15 @@ func TestObjectsThatServeAnAddress(t *testing.T) {
 		"it has another external IP": {
 			edits: []string{"[242.0.0.1]", "[242.0.0.2]"}, want: broken, detail: "242.0.0.2",
 		},
+		"the user may not list Submariner's Clusters": {
+			mayNotListClusters: true, edits: []string{internal, "name: other-"}, want: broken,
+		},
+		"the mon's Service has another target port": {
+			edits: []string{"targetPort: 3300", "targetPort: 80"}, want: reason.ServiceUnexpected, detail: "port 3300",
+		},
+		"the mon's Service lacks port 3300": {
+			edits: []string{"3300", "6789"}, want: reason.ServiceUnexpected, detail: "port 3300",
+		},
 		"it has another selector": {edits: []string{"{mon: a", "{mon: b"}, want: broken, detail: "selector"},
 		"it has another target port": {
 			edits: []string{"{targetPort: 3300", "{targetPort: 80"}, want: broken, detail: "port 3300",
@@ -111,6 +121,9 @@ func TestObjectsThatServeAnAddress(t *testing.T) {
 			}
 			api := builder.WithInterceptorFuncs(interceptor.Funcs{
 				List: func(ctx context.Context, w client.WithWatch, l client.ObjectList, o ...client.ListOption) error {
+					if c.mayNotListClusters && l.GetObjectKind().GroupVersionKind().Kind == "ClusterList" {
+						return forbidden
+					}
 					if c.failure != nil {
 						return c.failure
 					}
@@ -120,9 +133,11 @@ func TestObjectsThatServeAnAddress(t *testing.T) {
 			mon := inventory.Daemon{Observed: fixture.CreatedMon("242.0.0.1", "10.96.0.1")}
 			mon.Daemon = fixture.MonA
 			v := fixture.View(view.Readers{Cached: api, Live: api}, submarinerKinds(!c.withoutSubmariner))
-			fault := v.Unserved(t.Context(), inventory.Snapshot{
+			faults, isDenied := v.Unserved(t.Context(), inventory.Snapshot{
 				Enabled: true, Cluster: &inventory.Cluster{Namespace: "rook-ceph"}, Daemons: []inventory.Daemon{mon},
-			})["rook-ceph-mon-a"]
+			})
+			fault := faults["rook-ceph-mon-a"]
+			require.Equal(t, reason.LacksRight(c.failure), isDenied)
 			require.Equal(t, c.want, fault.Code, fault.Detail)
 			require.Contains(t, fault.Detail, c.detail)
 		})
