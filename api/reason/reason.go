@@ -126,6 +126,8 @@ var (
 		"is disabled but still has exported daemons, whose addresses rook-clusterset no longer maintains")
 	TakeoverPending = define("takeover_pending", 0, 0,
 		"belongs to a CephCluster that hasn't been taken over from Rook's multiClusterService yet")
+	RooksMode = define("rooks_mode", 0, 0,
+		"belongs to a CephCluster that uses Rook's multiClusterService, in a namespace that is disabled")
 	NoRights           = define("no_rights", Warning, 0, "is in a namespace where rook-clusterset has no permissions")
 	WebhookUnserved    = define("webhook_unserved", 0, 0, "has no ready endpoints, so Rook cannot create mons or OSDs")
 	ClusterUnknown     = define("cephcluster_unknown", 0, 0, "belongs to an unknown CephCluster")

@@ -83,7 +83,8 @@ var remedies = map[Code]remedy{
 	ExportForeign: {
 		Unhealthy, "If the daemon doesn't advertise the export's address and nothing else needs the export, delete " +
 			"it, and rook-clusterset creates its own. Otherwise keep the export, because deleting it releases the " +
-			"address.",
+			"address, and hand it over: stop the tool that manages it, and add the label " +
+			"rook-clusterset.io/managed=true (" + advice.Docs + "reference/messages.md#export_foreign).",
 	},
 	ExportOfRook: {
 		InProgress, "Keep the ServiceExport, because deleting it releases the address. " + readManagerLog + runCheck,
@@ -158,7 +159,8 @@ var remedies = map[Code]remedy{
 	InternalServiceDeleted: {
 		Unhealthy, "Let the deletion finish, and make Globalnet create the internal Service again with the same " +
 			"address (" + advice.Docs + "operate/recovery.md#repair-globalnets-internal-service). Don't restart " +
-			"Globalnet, which could then assign another address.",
+			"Globalnet, which could then assign another address. Until the repair is done, don't restart the " +
+			"daemon and suspend any migration, because the address wouldn't reach a new pod.",
 	},
 	InternalServiceBroken: {
 		Unhealthy, "Don't restart Globalnet, which could then assign another address (" + advice.Docs +
@@ -208,6 +210,7 @@ var remedies = map[Code]remedy{
 	TakeoverPending: {
 		Unhealthy, "Enable the namespace first, and only then turn off multiClusterService (" + TakeoverPage + ").",
 	},
+	RooksMode: {class: Healthy},
 	NoRights: {
 		Unhealthy, "Add NAMESPACE to the namespaces of your rook-clusterset installation, and apply it again " +
 			"(" + advice.Docs + "set-up/install.md#name-rooks-namespaces).",

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin"
 )
 
@@ -44,6 +45,21 @@ func TestMultiClusterServiceMode(t *testing.T) {
 	c.setMultiClusterService(true)
 	c.waitForGlobalIPs(3)
 	require.Equal(t, before, c.daemonAddresses())
+	c.requireTakeoverAdvice("To stay in Rook's mode instead")
+
+	c.label("enabled", "false")
+	for _, command := range [][]string{{"status"}, {"check", "--uninstall"}} {
+		said, err = c.World.Run(t.Context(), append(command, "-n", c.Namespace)...)
+		require.NoError(t, err)
+		require.Zero(t, said.Code, "%s: %+v", command, said)
+	}
+	said, err = c.World.Run(t.Context(), "check", "-n", c.Namespace)
+	require.NoError(t, err)
+	require.NotContains(t, said.Out, "change-the-mode")
+	said, err = c.World.Run(t.Context(), "status", "-A")
+	require.NoError(t, err)
+	require.NotContains(t, strings.Join(strings.Fields(said.Out), " "),
+		"namespace "+c.Namespace+" "+reason.NamespaceDisabled.Sentence())
 }
 
 func TestTakeoverInTheWrongOrderRestoresTheAddresses(t *testing.T) {

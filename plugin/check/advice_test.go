@@ -7,6 +7,7 @@ import (
 	"go/token"
 	"io/fs"
 	"net/netip"
+	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -16,7 +17,9 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/outcome"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/fixture"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 var runsCheck = regexp.MustCompile("(?i)\\brun (the )?`?check\\b|rook-clusterset check")
@@ -71,4 +74,30 @@ func TestLabelsCheckGivesTheOrderOfATakeover(t *testing.T) {
 	do := labelsOutcome([]string{"running"}, &inventory.Snapshot{Namespace: "running", Cluster: &cluster}).Do
 	require.Contains(t, do, "Enable the namespace first")
 	require.NotContains(t, do, "stops the mons")
+}
+
+func TestThePageOfAFallbackDoesNotSendTheReaderBackToCheck(t *testing.T) {
+	page, err := os.ReadFile("../../docs/set-up/fallback.md")
+	require.NoError(t, err)
+	_, steps, isFound := strings.Cut(string(page), "## What to do")
+	require.True(t, isFound)
+	steps, _, _ = strings.Cut(steps, "\n## ")
+	require.NotRegexp(t, runsCheck, steps)
+}
+
+func TestADeletedInternalServiceForbidsRestarts(t *testing.T) {
+	require.Contains(t, reason.InternalServiceDeleted.Remedy("rook-ceph", "rook-ceph-mon-a"),
+		"don't restart the daemon and suspend any migration")
+}
+
+func TestUninstallKeepsTheExportsThatRookUsesAgain(t *testing.T) {
+	mon := inventory.Daemon{Observed: fixture.CreatedMon("242.0.0.1", "10.96.0.1")}
+	mon.Daemon = fixture.MonA
+	r := remains{managed: []string{"services"}}
+	r.Cluster, r.Daemons = &inventory.Cluster{NativeMultiCluster: true}, []inventory.Daemon{mon}
+	require.Empty(t, r.dependents(false))
+	require.Empty(t, r.dependents(true))
+
+	r.Daemons[0].Daemon.Type = rook.MDS
+	require.Contains(t, r.dependents(false)[0].Do, "Disable the namespace")
 }

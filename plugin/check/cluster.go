@@ -278,7 +278,7 @@ func firstRunning(ctx context.Context, e *Env, namespaces []string) (*inventory.
 		if namespace := mons.Items[i].Namespace; slices.Contains(namespaces, namespace) {
 			s, err := e.View.Snapshot(ctx, namespace)
 			s.Namespace = namespace
-			return &s, kube.IgnoreForbidden(err)
+			return new(e.View.WithLookups(ctx, s)), kube.IgnoreForbidden(err)
 		}
 	}
 	return nil, nil

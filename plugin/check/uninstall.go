@@ -197,6 +197,13 @@ func (r remains) steps(isUninstalled bool) (report Report) {
 	return report
 }
 
+// isHandedBack returns whether Rook's multiClusterService uses the exports of the mons and OSDs. They can still have
+// our labels, but they must not be deleted.
+func (r remains) isHandedBack() bool {
+	c := r.ClusterOrSettings()
+	return c.NativeMultiCluster && c.Provider.Name != v1alpha1.ProviderRange
+}
+
 // atGlobalIPs returns the names of the daemons that advertise another address than Rook gives them. It uses neither
 // records nor ranges, because the uninstallation deletes both.
 func (r remains) atGlobalIPs() (names []string) {
@@ -204,6 +211,10 @@ func (r remains) atGlobalIPs() (names []string) {
 		return nil
 	}
 	for _, d := range r.Daemons {
+		isExportedByRook := d.Daemon.Type == rook.Mon || d.Daemon.Type == rook.OSD
+		if r.isHandedBack() && isExportedByRook {
+			continue
+		}
 		isMonAtClusterIP := d.Daemon.Type == rook.Mon && slices.Contains(d.ClusterIPs, d.Address)
 		isOfRook := isMonAtClusterIP || d.Rollout.HostNetwork || d.Floating
 		// Without its Deployment, a listed mon comes back at the listed address.
@@ -226,16 +237,20 @@ func (r remains) dependents(isUninstalled bool) (report Report) {
 			"Rook's operator or a mgr still has old addresses of the mons in namespace %s", r.Namespace)))
 	}
 	if names := r.atGlobalIPs(); len(names) > 0 {
-		return append(report, uninstallResult("daemons", outcome.Warn(
-			"Move these daemons back to ClusterIPs ("+
-				UninstallPage+"#going-back-to-clusterips). Until then, keep their ServiceExports and "+
-				"Services. An MDS or a mgr also needs the rook-clusterset image to start.",
+		do := "Move these daemons back to ClusterIPs (" + UninstallPage + "#going-back-to-clusterips). Until then, " +
+			"keep their ServiceExports and Services. An MDS or a mgr also needs the rook-clusterset image to start."
+		if r.isHandedBack() {
+			do = "Rook's multiClusterService doesn't export these daemons. Disable the namespace, and wait until " +
+				"Rook has updated them (" + reason.TakeoverPage + "). Until then, they need the rook-clusterset " +
+				"image to start."
+		}
+		return append(report, uninstallResult("daemons", outcome.Warn(do,
 			"these daemons in namespace %s advertise global IPs: %s", r.Namespace, strings.Join(names, ", "))))
 	}
 	if r.isMoving() {
 		return report
 	}
-	if len(r.managed) > 0 {
+	if len(r.managed) > 0 && !r.isHandedBack() {
 		resources := strings.Join(r.managed, ",")
 		do := "Run this check again after the uninstallation. It then prints the command that deletes them."
 		if isUninstalled {

@@ -29,6 +29,7 @@ type Examined struct {
 
 // Examine returns the diagnosis of a namespace that was read.
 func (c Connection) Examine(ctx context.Context, input method.Input) (Examined, error) {
+	input.Snapshot = c.View.WithLookups(ctx, input.Snapshot)
 	in, err := health.ReadInput(ctx, c.View, input.Snapshot, input.Now)
 	if err != nil {
 		return Examined{}, err

@@ -115,6 +115,10 @@ func casesOfRunningDaemons() []stateCase {
 			left.Stopped, left.Listed = true, netip.Addr{}
 			in.Daemons = append(in.Daemons, left)
 		}},
+		{"the admin stays in Rook's mode", reason.RooksMode, healthy, healthy, func(in *leader.Input) {
+			useRooksMode(&in.Snapshot)
+			in.Cluster.Settings.Disabled = true
+		}},
 		{"the mons are external", reason.ExternalCluster, healthy, healthy, func(in *leader.Input) {
 			in.Cluster.External = true
 			in.Daemons = []inventory.Daemon{{Observed: inventory.Observed{Daemon: in.Daemons[0].Daemon}, Listed: other}}

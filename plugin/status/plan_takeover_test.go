@@ -26,6 +26,7 @@ func useRooksMode(s *inventory.Snapshot) {
 	for i := range s.Daemons {
 		export := &s.Daemons[i].Export
 		export.Managed, export.OfRook, export.Record = false, true, inventory.Record{}
+		s.Daemons[i].Lookup.Address = s.Daemons[i].Address
 	}
 }
 
@@ -40,9 +41,11 @@ func plannedInRooksMode(edit func(*method.Input)) planned {
 func TestAllCommandsGiveTheNextStepOfATakeover(t *testing.T) {
 	const (
 		noChange  = "All addresses stay the same, and no mon stops."
+		stay      = "To stay in Rook's mode instead"
 		enable    = "--overwrite rook-clusterset.io/enabled=true"
 		suspended = "--overwrite rook-clusterset.io/migrate=false rook-clusterset.io/enabled=true"
 	)
+	anyStep := []string{noChange, "kubectl label", "To finish"}
 	for name, c := range map[string]struct {
 		edit          func(*method.Input)
 		wants, avoids []string
@@ -50,11 +53,11 @@ func TestAllCommandsGiveTheNextStepOfATakeover(t *testing.T) {
 	}{
 		"before the first step": {
 			edit:  func(*method.Input) {},
-			wants: []string{"Enable the namespace first", "In the other order", noChange, "each OSD once", enable},
+			wants: []string{"Enable the namespace first", "other order", noChange, "each OSD once", stay, enable},
 		},
 		"after the first step": {
 			edit:   func(in *method.Input) { in.Enabled = true },
-			wants:  []string{"To finish the takeover", "Keep the namespace enabled", noChange, "each OSD once"},
+			wants:  []string{"To finish the takeover", "Keep the namespace enabled", noChange, "each OSD once", stay},
 			avoids: []string{"kubectl label"},
 		},
 		"the mode was just turned off too early": {
@@ -74,12 +77,53 @@ func TestAllCommandsGiveTheNextStepOfATakeover(t *testing.T) {
 			avoids: []string{"no mon stops"},
 		},
 		"the namespace has a range": {
-			edit:  func(in *method.Input) { in.Cluster.Provider.Name = v1alpha1.ProviderRange },
-			wants: []string{"only the mcs provider"}, avoids: []string{noChange, "kubectl label"}, isBlocked: true,
+			edit:   func(in *method.Input) { in.Cluster.Provider.Name = v1alpha1.ProviderRange },
+			wants:  []string{"only the mcs provider", "change the provider afterwards"},
+			avoids: []string{noChange, "kubectl label"}, isBlocked: true,
 		},
 		"the namespace is set to roll back": {
 			edit:  func(in *method.Input) { in.Enabled, in.Cluster.Settings.Rollback = true, true },
 			wants: []string{"rollback=true"}, avoids: []string{noChange, "To finish"}, isBlocked: true,
+		},
+		"a mon's export has another address": {
+			edit:  func(in *method.Input) { in.Daemons[1].Lookup.Address = netip.MustParseAddr("242.0.9.9") },
+			wants: []string{`mon "b" advertises`, "242.0.9.9", "Restore"}, avoids: anyStep, isBlocked: true,
+		},
+		"a mon's export is missing": {
+			edit:  func(in *method.Input) { in.Daemons[1].Export = inventory.Export{} },
+			wants: []string{`mon "b"`, "Restore"}, avoids: anyStep, isBlocked: true,
+		},
+		"a mon's export isn't Valid": {
+			edit:  func(in *method.Input) { in.Enabled, in.Daemons[1].Export.Valid = true, "False" },
+			wants: []string{`mon "b"`, "conditions of the ServiceExport"}, avoids: anyStep, isBlocked: true,
+		},
+		"the provider refuses an address": {
+			edit: func(in *method.Input) {
+				in.Daemons[0].Lookup = inventory.Lookup{Refusal: &reason.Reason{Code: reason.ServiceAddress}}
+			},
+			wants: []string{"with Globalnet"}, avoids: anyStep, isBlocked: true,
+		},
+		"Rook has given an OSD its ClusterIP": {
+			edit:  func(in *method.Input) { in.Daemons[3].ClusterIPs = []netip.Addr{in.Daemons[3].Address} },
+			wants: []string{"with Globalnet"}, avoids: anyStep, isBlocked: true,
+		},
+		"the addresses can't be looked up": {
+			edit: func(in *method.Input) {
+				in.Daemons[0].Lookup = inventory.Lookup{Refusal: &reason.Reason{Code: reason.DNSFailed}}
+			},
+			wants: []string{"couldn't be looked up", suspended}, avoids: []string{"no mon stops"},
+		},
+		"they can't be looked up after the first step": {
+			edit:  func(in *method.Input) { in.Enabled, in.Daemons[0].Lookup = true, inventory.Lookup{} },
+			wants: []string{"To finish", "migrate=false"}, avoids: []string{"no mon stops"},
+		},
+		"a peer's range overlaps": {
+			edit:  func(in *method.Input) { in.PeerOverlaps = []string{"west has 242.0.0.0/16"} },
+			wants: []string{"its own range"}, avoids: anyStep, isBlocked: true,
+		},
+		"the RoleBinding is missing after the mode was turned off": {
+			edit:  func(in *method.Input) { in.LacksRoleBinding, in.Cluster.NativeMultiCluster = true, false },
+			wants: []string{"RoleBinding", "to true again"}, avoids: anyStep, isBlocked: true,
 		},
 		"Rook is too old": {
 			edit:  func(in *method.Input) { in.Cluster.RookVersion = "v1.14.12" },
@@ -127,4 +171,21 @@ func TestExportsOfRookAreKeptUntilTheyAreAdopted(t *testing.T) {
 		require.Equal(t, reason.ExportOfRook, d.Code)
 		require.Contains(t, d.Remedy, "Keep the ServiceExport")
 	}
+}
+
+func TestAForeignExportBlocksATakeoverUntilItIsHandedOver(t *testing.T) {
+	p := plannedInRooksMode(func(in *method.Input) { in.Daemons[0].Export.OfRook = false })
+	require.Len(t, p.blockers(), 1)
+	require.Contains(t, p.blockers()[0].Remedy, "add the label "+v1alpha1.ManagedLabel+"=true")
+
+	p.Daemons[0].Export.Managed = v1alpha1.IsManaged(map[string]string{v1alpha1.ManagedLabel: "true"})
+	require.Empty(t, p.blockers())
+}
+
+func TestALeftoverExportIsNoTakeoverWithARange(t *testing.T) {
+	p := plannedInRooksMode(func(in *method.Input) {
+		in.Cluster.NativeMultiCluster, in.Cluster.Provider.Name = false, v1alpha1.ProviderRange
+	})
+	_, isTakeover := p.Takeover()
+	require.False(t, isTakeover)
 }

@@ -27,6 +27,8 @@ type Daemon struct {
 	Unschedulable Unschedulable
 	// IsCutOff is true if the daemon has to leave a global IP that doesn't work. It is only set in a migration's input.
 	IsCutOff bool
+	// Lookup is only set by the commands, and only during a takeover, when the leader doesn't record any address yet.
+	Lookup Lookup
 }
 
 // LacksGlobalIP reports whether a mon was created with an address that isn't a global IP. It is false for a mon that

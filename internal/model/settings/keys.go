@@ -94,7 +94,10 @@ var keys = []Key{
 		Name: v1alpha1.EnabledLabel, Place: Label, Values: boolean,
 		Removal: &Removal{Default: "false", Effect: "would cost the OSDs their global IPs"},
 		Meaning: "With `true`, mons and OSDs get global IPs. A cluster that already runs is migrated.",
-		read:    set(func(s *Namespace, value string) { s.Enabled = value == "true" }),
+		read: set(func(s *Namespace, value string) {
+			s.Enabled = value == "true"
+			s.Disabled = value == "false"
+		}),
 	},
 	{
 		Name: v1alpha1.CephFSLabel, Place: Label, Values: boolean,

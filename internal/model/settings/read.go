@@ -14,6 +14,8 @@ import (
 // Namespace holds the settings of one namespace. The zero value has the defaults.
 type Namespace struct {
 	Enabled bool
+	// Disabled is true if the enabled label is false, as opposed to missing.
+	Disabled bool
 	// Rollback is true if all daemons have to leave their global IPs.
 	Rollback bool
 	// Types are the types of daemons that get global IPs in addition to mons and OSDs.

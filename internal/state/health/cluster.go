@@ -97,6 +97,9 @@ func (e *evaluation) skipped() Finding {
 	exports := len(inventory.Filter(e.Daemons, func(d inventory.Daemon) bool { return d.Export.Managed }))
 	takeover, isTakeover := e.Takeover()
 	switch {
+	case e.StaysInRooksMode():
+		return e.clusterFinding(reason.Reason{Code: reason.RooksMode},
+			"gets its global IPs from Rook's multiClusterService, and is left alone because its namespace is disabled")
 	case e.IsUnnamed:
 		return unnamed(e.Namespace)
 	case isTakeover:

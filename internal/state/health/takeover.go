@@ -16,29 +16,39 @@ import (
 // maxNamedDaemons is the number of daemons that the advice for a takeover names.
 const maxNamedDaemons = 6
 
+// modeSetting is the field of the CephCluster that turns Rook's own mode on.
+const modeSetting = "spec.network.multiClusterService.enabled"
+
+// stayInRooksMode is the advice for an admin who doesn't want a takeover, or has handed the cluster back to Rook.
+const stayInRooksMode = "To stay in Rook's mode instead, leave the setting on, and set the " + v1alpha1.EnabledLabel +
+	" label of the namespace to false."
+
 // OfTakeover returns the finding for the takeover of a CephCluster. Its remedy has the next step, and says what will
 // restart. The command that turns multiClusterService off restarts the OSDs, so only the documentation has it.
 func OfTakeover(c inventory.Cluster, t inventory.Takeover) Finding {
-	const setting = "spec.network.multiClusterService.enabled"
 	subject := "CephCluster " + c.Namespace + "/" + c.Name
 	f := Finding{Code: reason.TakeoverPending, Class: reason.TakeoverPending.Class()}
 	switch {
 	case t.Obstacle.Code != "":
 		f.Message = fmt.Sprintf("%s can't be taken over from Rook's multiClusterService yet: %s", subject,
 			cmp.Or(t.Obstacle.Detail, "it "+t.Obstacle.Code.Sentence()))
-		f.Remedy = t.Obstacle.Code.Remedy(c.Namespace, "") + " Don't begin or continue the takeover before that (" +
-			reason.TakeoverPage + ")."
+		f.Remedy = obstacleRemedy(c, t)
 	case t.Stage == inventory.TakeoverNotStarted:
 		f.Message = subject + " gets its global IPs from Rook's multiClusterService, and rook-clusterset can take " +
 			"them over"
 		f.Remedy = fmt.Sprintf("Enable the namespace first, and only then set %s to false in the CephCluster (%s). "+
-			"In the other order, the OSDs lose their global IPs. %s %s", setting, reason.TakeoverPage,
-			takeoverEffects(t), enableForTakeover(c.Namespace, t))
+			"In the other order, the OSDs lose their global IPs. %s %s %s", modeSetting, reason.TakeoverPage,
+			takeoverEffects(t), stayInRooksMode, enableForTakeover(c.Namespace, t))
 	case t.Stage == inventory.TakeoverHalfway:
 		f.Message = subject + " still gets its global IPs from Rook's multiClusterService, although its namespace " +
 			"is enabled"
 		f.Remedy = fmt.Sprintf("To finish the takeover, set %s to false in the CephCluster (%s). Keep the namespace "+
-			"enabled, or the OSDs lose their global IPs. %s", setting, reason.TakeoverPage, takeoverEffects(t))
+			"enabled when you do, or the OSDs lose their global IPs. %s %s", modeSetting, reason.TakeoverPage,
+			takeoverEffects(t), stayInRooksMode)
+		if !t.IsVerified && !c.Settings.MigrationOff {
+			f.Remedy += " " + advice.LabelNamespace(c.Namespace, v1alpha1.MigrateLabel, "false").
+				After("Before you finish the takeover, suspend the migration")
+		}
 	default:
 		f.Message = subject + " no longer uses Rook's multiClusterService, but its namespace isn't enabled, so each " +
 			"OSD loses its global IP when Rook updates it"
@@ -49,18 +59,46 @@ func OfTakeover(c inventory.Cluster, t inventory.Takeover) Finding {
 	return f
 }
 
+// obstacleRemedy returns what to do about the obstacle of a takeover.
+func obstacleRemedy(c inventory.Cluster, t inventory.Takeover) string {
+	fix := t.Obstacle.Code.Remedy(c.Namespace, t.Daemon)
+	switch code := t.Obstacle.Code; {
+	case code == reason.SettingInvalid && c.Provider.Name == v1alpha1.ProviderRange:
+		fix = "Remove the annotation, and take the cluster over with the mcs provider. You can change the provider " +
+			"afterwards (" + advice.Docs + "set-up/range.md#change-the-range-or-the-provider)."
+	case code == reason.ExportMissing, code == reason.AddressDrifted:
+		fix = "Don't restart the daemon. " + reason.RestoreAddresses
+	}
+	meanwhile := stayInRooksMode
+	if t.Stage == inventory.TakeoverOutOfOrder {
+		meanwhile = "Set " + modeSetting + " to true again for now, so that Rook gives the OSDs their global IPs."
+	}
+	// The fix comes last, because it can end with a command.
+	return fmt.Sprintf("Don't begin or continue the takeover yet (%s). %s To go on with the takeover, fix this "+
+		"first. %s", reason.TakeoverPage, meanwhile, fix)
+}
+
 // takeoverEffects returns which addresses change and which daemons restart in the rest of a takeover.
 func takeoverEffects(t inventory.Takeover) string {
 	byRook := "When you turn the setting off, Rook restarts each OSD once, because it removes the container's ports."
 	if t.Stage == inventory.TakeoverOutOfOrder {
 		byRook = "Rook restarts each OSD once that it hasn't updated yet."
 	}
-	if len(t.Unmigrated) == 0 {
-		return "All addresses stay the same, and no mon stops. " + byRook
-	}
-	kept := "Daemons that advertise a global IP keep it, and no mon stops."
-	if slices.ContainsFunc(t.Unmigrated, func(d rook.Daemon) bool { return d.Type == rook.Mon }) {
+	var kept string
+	switch {
+	case !t.IsVerified:
+		kept = "The addresses of the exports couldn't be looked up from here. A daemon that advertises another " +
+			"address than its export has would be migrated, so keep the migration suspended until plan shows that " +
+			"there is nothing unexpected to do."
+	case len(t.Unmigrated) == 0:
+		kept = "All addresses stay the same, and no mon stops."
+	case slices.ContainsFunc(t.Unmigrated, func(d rook.Daemon) bool { return d.Type == rook.Mon }):
 		kept = "Daemons that advertise a global IP keep it."
+	default:
+		kept = "Daemons that advertise a global IP keep it, and no mon stops."
+	}
+	if len(t.Unmigrated) == 0 {
+		return kept + " " + byRook
 	}
 	var names []string
 	for _, d := range t.Unmigrated[:min(len(t.Unmigrated), maxNamedDaemons)] {
@@ -75,8 +113,8 @@ func takeoverEffects(t inventory.Takeover) string {
 
 // enableForTakeover returns the advice to enable the namespace in a way that doesn't restart any daemon.
 func enableForTakeover(namespace string, t inventory.Takeover) string {
-	if len(t.Unmigrated) > 0 {
-		return advice.EnableSuspended(namespace).After("This command enables the namespace with that migration " +
+	if len(t.Unmigrated) > 0 || !t.IsVerified {
+		return advice.EnableSuspended(namespace).After("This command enables the namespace with the migration " +
 			"suspended, and plan then shows what to do next")
 	}
 	return advice.LabelNamespace(namespace, v1alpha1.EnabledLabel, "true").

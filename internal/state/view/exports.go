@@ -2,6 +2,7 @@ package view
 
 import (
 	"context"
+	"maps"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -96,7 +97,8 @@ func (v *View) ManagedExports(ctx context.Context, namespace string) (names []st
 }
 
 // DisabledExports counts the managed exports that remain in namespaces which the installation names but which aren't
-// enabled. The result is keyed by namespace, and omits namespaces that don't have any.
+// enabled. The result is keyed by namespace, and omits namespaces that don't have any. It also omits those whose
+// CephCluster uses multiClusterService, because Rook then uses the exports.
 func (v *View) DisabledExports(ctx context.Context) (map[string]int, error) {
 	enabled, err := v.EnabledNamespaces(ctx)
 	if err != nil {
@@ -109,5 +111,10 @@ func (v *View) DisabledExports(ctx context.Context) (map[string]int, error) {
 			exported[daemon.Namespace]++
 		}
 	}
+	maps.DeleteFunc(exported, func(namespace string, _ int) bool {
+		// If the CephCluster can't be read, the exports are reported.
+		cluster, _ := oldestCluster(ctx, v.kinds, namespace)
+		return cluster != nil && inventory.ReadCluster(cluster).NativeMultiCluster
+	})
 	return exported, err
 }
