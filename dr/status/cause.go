@@ -24,9 +24,8 @@ func (c Copy) describeStop() string {
 // explainAge returns a refusal that names the part which keeps the copy from being newer. It returns nil if another
 // problem already names it, or if the facts don't show one.
 func explainAge(f Facts, now time.Time) error {
-	isDeleted := f.Deletion != nil
-	if len(f.Copies) != 1 || isDeleted {
-		return nil
+	if len(f.Copies) != 1 || f.Deletion != nil {
+		return nil //nolint:nilerr // Decide has already listed the deletion.
 	}
 	c := f.Copies[0]
 	if c.describeStop() != "" || c.Image.Report.State != rbd.Replaying {
