@@ -112,7 +112,8 @@ const (
 	// can create that again too.
 	VolumeMetadataKey = "rook-clusterset.io/pv"
 	// VerificationsObject is a RADOS object in each mirrored pool. Its omap has the result of the last comparison of
-	// each image with its copy, as JSON, by the name of the image.
+	// each image with its copy, as JSON, by the name of the image. It also has the checkpoints of the volume agent's
+	// unfinished comparisons.
 	VerificationsObject = "rook-clusterset.verifications"
 	// RecordsObject is a RADOS object in each pool of the volume agent. Its omap has what the agent tells the other
 	// cluster about volumes and PVCs. PeerRecordsObject has what this cluster last learned from the other one.

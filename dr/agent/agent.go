@@ -70,8 +70,8 @@ type Agent struct {
 	locks volume.LockWatch
 
 	mu sync.Mutex
-	// due are the volumes that the last round has found due for verification, the most urgent first. attempts has the
-	// last verification of each by its POOL/NAME.
+	// due are the volumes that the last round has found due for verification. attempts has the last turn of each by
+	// its POOL/NAME.
 	due      []dueVolume
 	attempts map[string]attempt
 }

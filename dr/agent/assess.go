@@ -51,7 +51,14 @@ func (r *round) assess(v *agentVolume) assessment {
 			facts.Verification = &record.Verification
 		}
 		due = verificationDue(facts.Verification, rbd.ParseTime(copied.Image.Created), r.VerifyInterval,
-			r.copierRestarted(v), v.rolledBack)
+			r.copierRestarted(v), v.rollback.noticed)
+		if c := v.pool.checkpoint(v.From.ImageName); c != nil {
+			facts.Verifying = &c.VerificationProgress
+			// The damage that an unfinished verification has recorded doesn't put off the rest of it.
+			if c.Began.Before(due) {
+				due = c.Began
+			}
+		}
 		a.isVerifiable = v.role == PrimaryRole && v.pool.peerErr == nil
 		a.isUnfinished = v.role == StandbyRole && !copied.HasPV()
 	}

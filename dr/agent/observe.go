@@ -49,8 +49,8 @@ type observation struct {
 	deletionErr error
 	// isDisconnected is true if the primary's cluster no longer hears from the rbd-mirror that writes the copy.
 	isDisconnected bool
-	// rolledBack is when the agent noticed a rollback of the primary image that no verification has covered, or zero.
-	rolledBack time.Time
+	// rollback says whether the agent has noticed a rollback of the primary image that no verification has covered.
+	rollback rollbackCheck
 }
 
 // poolMemory is what the agent remembers about a pool between two rounds.
@@ -255,7 +255,7 @@ func (r *round) observeVolumes(ctx context.Context) {
 		case isMirrored && o.isOurs():
 			o.outdatedErr = volume.CheckNoPodOnOutdatedData(ctx, v.Pair)
 			o.isDisconnected = o.peerReadErr == nil && isDisconnected(ctx, v.Pair)
-			o.rolledBack = r.noticeRollback(ctx, o)
+			o.rollback = r.noticeRollback(ctx, o)
 		case !isMirrored && o.shouldHaveCopy():
 			o.isManagedElsewhere = obstacle.IsRefused(v.From.CheckUnmanaged(ctx))
 			o.hidingErr = volume.CheckHidesNothing(ctx, v.From)

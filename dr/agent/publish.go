@@ -108,10 +108,12 @@ func (v *agentVolume) record() volume.ImageRecord {
 	return record
 }
 
-// newestVerifications returns the pool's results with the newer ones that the other agent has found.
+// newestVerifications returns the pool's results with the newer ones that the other agent has found, and with the
+// checkpoints that still apply.
 func (r *round) newestVerifications(pool *poolState) volume.Records {
 	wanted := volume.Records{}
 	maps.Copy(wanted, pool.verifications)
+	pool.updateCheckpoints(wanted)
 	for _, v := range r.volumes {
 		if v.pool != pool || v.role != StandbyRole {
 			continue
@@ -147,10 +149,10 @@ func (p *poolState) lastVerification(v *agentVolume, now time.Time) *volume.Veri
 	var newest *volume.VerificationRecord
 	for _, stored := range sources {
 		record := findVerification(stored, v.From.ImageName, v.Pair)
-		if record == nil || record.Time.Sub(now) >= maxClockSkew {
+		if record == nil || record.AsOf().Sub(now) >= maxClockSkew {
 			continue
 		}
-		if newest == nil || record.Time.After(newest.Time) {
+		if newest == nil || !record.AsOf().Before(newest.AsOf()) {
 			newest = record
 		}
 	}

@@ -19,21 +19,18 @@ type rollbackCheck struct {
 	// verified is the time of the data that had last been verified, and snapshot is the ID of the one that was checked.
 	verified time.Time
 	snapshot uint64
-	// noticed is when the agent found a rollback, or zero if it found none.
-	noticed time.Time
+	// noticed is when the agent found a rollback, or zero if it found none. shownAt is the time of the snapshot in
+	// which it found it.
+	noticed, shownAt time.Time
 }
 
-// noticeRollback returns when the agent noticed that a primary image has been rolled back since its last verification,
-// or the zero time.
-func (r *round) noticeRollback(ctx context.Context, o observation) time.Time {
+// noticeRollback checks whether a primary image has been rolled back since its last verification began, even if that
+// one is unfinished.
+func (r *round) noticeRollback(ctx context.Context, o observation) rollbackCheck {
 	s := o.From
-	record := findVerification(o.pool.verifications, s.ImageName, o.Pair)
-	if record == nil || !s.Image.IsPrimary() || len(s.Image.UserSnapshots) == 0 {
-		return time.Time{}
-	}
-	verified := record.DataTime
-	if verified.IsZero() {
-		verified = record.Time
+	verified := o.verifiedDataTime()
+	if verified.IsZero() || !s.Image.IsPrimary() || len(s.Image.UserSnapshots) == 0 {
+		return rollbackCheck{}
 	}
 	check := o.pool.rollbackChecks[s.ImageName]
 	if !check.verified.Equal(verified) {
@@ -42,7 +39,7 @@ func (r *round) noticeRollback(ctx context.Context, o observation) time.Time {
 	received := receivedSnapshot(o.Pair)
 	isUnchecked := received.ID != check.snapshot && rbd.ParseTime(received.Timestamp).After(verified)
 	if !isUnchecked || !check.noticed.IsZero() {
-		return check.noticed
+		return check
 	}
 	check.snapshot = received.ID
 	// After an error, the next snapshot still shows the rollback.
@@ -52,9 +49,25 @@ func (r *round) noticeRollback(ctx context.Context, o observation) time.Time {
 	case isRolledBack:
 		r.Print(o.Label + ": its image has been rolled back, so its copy is due for verification")
 		check.noticed = r.now
+		check.shownAt = rbd.ParseTime(received.Timestamp)
 	}
 	o.pool.rollbackChecks[s.ImageName] = check
-	return check.noticed
+	return check
+}
+
+// verifiedDataTime returns the time of the data with which the last verification began, or zero if there was none.
+func (o observation) verifiedDataTime() time.Time {
+	if c := o.pool.checkpoint(o.From.ImageName); c != nil && !c.DataTime.IsZero() {
+		return c.DataTime
+	}
+	record := findVerification(o.pool.verifications, o.From.ImageName, o.Pair)
+	switch {
+	case record == nil:
+		return time.Time{}
+	case record.DataTime.IsZero():
+		return record.Time
+	}
+	return record.DataTime
 }
 
 // receivedSnapshot returns the snapshot of the side From that has last arrived in full, or the zero Snapshot.

@@ -16,11 +16,16 @@ import (
 )
 
 // The agent verifies a volume in the cluster where it is primary, because only that one can repair it. The other agent
-// takes the result over in its next round.
+// takes the result and the progress over in its next round.
 
 const (
-	// verifyRetryDelay is how long a volume waits after a verification that has failed or has found damage.
+	// verifyTurn is how long a verification runs before the other volumes that are due get their turn.
+	verifyTurn = time.Hour
+	// verifyRetryDelay is how long a volume waits after a verification that has left damage.
 	verifyRetryDelay = time.Hour
+	// verifyResumeDelay is how long a volume waits after an interruption. It doubles with each attempt that gets no
+	// further, up to verifyRetryDelay.
+	verifyResumeDelay = 30 * time.Second
 	// verifyTimeout is how long a verification waits for a pause between two transfers, or for a snapshot.
 	verifyTimeout = 15 * time.Minute
 	// verifyInterval is the time between two checks during such a wait.
@@ -35,95 +40,174 @@ type dueVolume struct {
 	pv    *corev1.PersistentVolume
 	claim *corev1.PersistentVolumeClaim
 	since time.Time
+	// mirrorRestarted is the last restart of the copy's rbd-mirror. rolledBackIn is the time of the snapshot in which
+	// the agent has noticed a rollback, or zero.
+	mirrorRestarted, rolledBackIn time.Time
 }
 
-// attempt is the last verification of a volume since the agent has started.
+// checkUndisturbed refuses a checkpoint from before something that can have damaged any part of the copy.
+func (v dueVolume) checkUndisturbed(c volume.Checkpoint) error {
+	switch {
+	case v.mirrorRestarted.After(c.MirrorRestarted):
+		return obstacle.Refuse("rbd-mirror in %s has restarted, so its verification starts again", peerName)
+	case !c.DataTime.IsZero() && v.rolledBackIn.After(c.DataTime):
+		return obstacle.Refuse("its image has been rolled back, so its verification starts again")
+	}
+	return nil
+}
+
+// attempt is the last turn of a volume since the agent has started.
 type attempt struct {
-	began, ended time.Time
-	hasFailed    bool
+	verify.Outcome
+
+	ended     time.Time
+	hasFailed bool
+	// delay is how long the volume waits for its next turn.
+	delay time.Duration
+}
+
+// next returns the attempt that follows this one.
+func (a attempt) next(outcome verify.Outcome, hasFailed bool, now time.Time) attempt {
+	next := attempt{Outcome: outcome, ended: now, hasFailed: hasFailed}
+	switch {
+	case outcome.IsFinished:
+		next.delay = verifyRetryDelay
+	case !hasFailed:
+	case outcome.HasAdvanced || a.IsFinished:
+		next.delay = verifyResumeDelay
+	default:
+		next.delay = min(max(2*a.delay, verifyResumeDelay), verifyRetryDelay)
+	}
+	return next
 }
 
 // allows returns whether a volume that is due since the given time may be verified now.
 func (a attempt) allows(since, now time.Time) bool {
 	// A round that has overlapped with the attempt doesn't know its result yet.
-	isNewlyDue := !a.hasFailed && since.After(a.began)
-	return isNewlyDue || now.Sub(a.ended) >= verifyRetryDelay
+	isNewlyDue := !a.hasFailed && since.After(a.Began)
+	return isNewlyDue || now.Sub(a.ended) >= a.delay
 }
 
 // queueVerifications hands the volumes that are due to VerifyNext.
 func (r *round) queueVerifications() {
 	var due []dueVolume
+	isDue := map[string]bool{}
 	for _, v := range r.volumes {
 		since := v.status.VerificationDue
 		if last := v.status.Verification; r.Repair && last != nil && last.Result == volume.Different {
 			since = last.Time
 		}
 		if v.isVerifiable && !since.After(r.now) {
-			due = append(due, dueVolume{v.From.Location, v.Key, v.From.PV.DeepCopy(), v.From.Claim.DeepCopy(), since})
+			isDue[v.From.Spec()] = true
+			due = append(due, dueVolume{
+				Location: v.From.Location, key: v.Key, pv: v.From.PV.DeepCopy(), claim: v.From.Claim.DeepCopy(),
+				since: since, mirrorRestarted: r.copierRestarted(v), rolledBackIn: v.rollback.shownAt,
+			})
 		}
 	}
-	slices.SortStableFunc(due, func(a, b dueVolume) int { return a.since.Compare(b.since) })
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.due = due
-	maps.DeleteFunc(r.attempts, func(_ string, a attempt) bool { return r.now.Sub(a.ended) > verifyRetryDelay })
+	maps.DeleteFunc(r.attempts,
+		func(spec string, a attempt) bool { return !isDue[spec] && r.now.Sub(a.ended) > verifyRetryDelay })
 }
 
+// nextDue returns the volume that has waited the longest, since it became due or since its last turn.
 func (a *Agent) nextDue(now time.Time) (dueVolume, bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	for _, v := range a.due {
-		if a.attempts[v.Spec()].allows(v.since, now) {
-			return v, true
-		}
+	allowed := volume.Filter(a.due, func(v dueVolume) bool { return a.attempts[v.Spec()].allows(v.since, now) })
+	if len(allowed) == 0 {
+		return dueVolume{}, false
 	}
-	return dueVolume{}, false
+	waitsSince := func(v dueVolume) time.Time {
+		if ended := a.attempts[v.Spec()].ended; ended.After(v.since) {
+			return ended
+		}
+		return v.since
+	}
+	return slices.MinFunc(allowed, func(v, w dueVolume) int { return waitsSince(v).Compare(waitsSince(w)) }), true
 }
 
-// VerifyNext verifies the copy that has been due the longest, and repairs it if the agent may. It returns false if no
-// copy is due. The error says why the copy couldn't be compared, or that it differs.
+// refreshDue returns what the last round knows about a volume. If it is no longer due, it returns v and false.
+func (a *Agent) refreshDue(v dueVolume) (dueVolume, bool) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	i := slices.IndexFunc(a.due, func(other dueVolume) bool { return other.Location == v.Location })
+	if i < 0 {
+		return v, false
+	}
+	return a.due[i], true
+}
+
+// VerifyNext gives the copy that has waited the longest a turn of up to about an hour, in which it begins or continues
+// its verification, and repairs it if the agent may. It returns false if no copy is due. The error says why the copy
+// couldn't be compared, or that it differs.
 func (a *Agent) VerifyNext(ctx context.Context) (bool, error) {
 	began := time.Now()
-	due, isFound := a.nextDue(began)
-	if !isFound {
+	due, isDue := a.nextDue(began)
+	if !isDue {
 		return false, nil
 	}
-	local, peer := a.newClusters()
-	v := &volume.Volume{Pair: volume.Pair{From: local.EmptySide(), To: peer.EmptySide()}}
-	v.Identify(due.key, due.key.String())
-	v.From.Location, v.To.Location = due.Location, due.Location
-	v.From.PV, v.From.Claim = due.pv, due.claim
-
-	options := a.runOptions()
-	options.Timeout = verifyTimeout
-	options.Interval = verifyInterval
-	err := options.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
-		r.Volumes = []*volume.Volume{v}
-		r.LockOnDemand = func(s *volume.Side) error { return r.TryLock(ctx, s, &a.locks) }
-		choices := verify.Options{Repair: a.Repair, MaxRate: a.VerifyRate}
-		steps := verify.Steps(r, checkFollowsOwn, choices, verify.LockEachWrite)
-		volume.RunSteps(ctx, r, []*verify.Task{{Volume: v}}, steps)
-		return nil
-	}).Err()
+	var outcome verify.Outcome
+	var err error
+	hasAdvanced := false
+	for isDue && err == nil && !outcome.IsFinished && time.Since(began) < verifyTurn {
+		outcome, err = a.verifyPart(ctx, due)
+		hasAdvanced = hasAdvanced || outcome.HasAdvanced
+		due, isDue = a.refreshDue(due)
+	}
+	outcome.HasAdvanced = hasAdvanced
 
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.attempts == nil {
 		a.attempts = map[string]attempt{}
 	}
-	a.attempts[due.Spec()] = attempt{began: began, ended: time.Now(), hasFailed: err != nil}
+	a.attempts[due.Spec()] = a.attempts[due.Spec()].next(outcome, err != nil, time.Now())
 	return true, err
 }
 
+// verifyPart verifies the part of a volume that follows its checkpoint.
+func (a *Agent) verifyPart(ctx context.Context, due dueVolume) (verify.Outcome, error) {
+	local, peer := a.newClusters()
+	v := &volume.Volume{Pair: volume.Pair{From: local.EmptySide(), To: peer.EmptySide()}}
+	v.Identify(due.key, due.key.String())
+	v.From.Location, v.To.Location = due.Location, due.Location
+	v.From.PV, v.From.Claim = due.pv, due.claim
+
+	verification := verify.Resumable{
+		Options: verify.Options{Repair: a.Repair, MaxRate: a.VerifyRate}, MirrorRestarted: due.mirrorRestarted,
+		CheckUndisturbed: func(c volume.Checkpoint) error {
+			due, _ = a.refreshDue(due)
+			return due.checkUndisturbed(c)
+		},
+	}
+	options := a.runOptions()
+	options.Timeout = verifyTimeout
+	options.Interval = verifyInterval
+	var outcome verify.Outcome
+	err := options.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
+		r.Volumes = []*volume.Volume{v}
+		r.LockOnDemand = func(s *volume.Side) error { return r.TryLock(ctx, s, &a.locks) }
+		if err := checkFollowsOwn(ctx, v); err != nil {
+			return volume.FailureOf(v, err)
+		}
+		outcome = verification.Advance(ctx, r, v)
+		return nil
+	}).Err()
+	return outcome, err
+}
+
 // checkFollowsOwn reads both images, and refuses a volume unless the second one is a copy that follows the first.
-func checkFollowsOwn(ctx context.Context, t *verify.Task) error {
-	if err := errors.Join(t.To.ReadImage(ctx), t.From.ReadImage(ctx)); err != nil {
+func checkFollowsOwn(ctx context.Context, v *volume.Volume) error {
+	if err := errors.Join(v.To.ReadImage(ctx), v.From.ReadImage(ctx)); err != nil {
 		return err
 	}
-	if !t.From.Image.IsPrimary() {
-		return obstacle.Refuse("it is no longer primary in %s", t.From.Cluster.Name)
+	if !v.From.Image.IsPrimary() {
+		return obstacle.Refuse("it is no longer primary in %s", v.From.Cluster.Name)
 	}
-	return errors.Join(t.To.CheckMirrored(), t.CheckAgreement())
+	return errors.Join(v.To.CheckMirrored(), v.CheckAgreement())
 }
 
 // verificationDue returns when a copy should be verified next. copied is when the copy was created. restarted is when

@@ -402,5 +402,9 @@ func (f *plannedFailover) schedule(ctx context.Context, m *move) error {
 	if f.DryRun {
 		return err
 	}
+	// The agent in the first cluster may be down until the volume is back, and mustn't continue where it has stopped.
+	if err := volume.ForgetCheckpoint(ctx, f.Runner, m.From); err != nil {
+		f.WarnOf(m, "the volume agent's unfinished verification couldn't be discarded: %v", err)
+	}
 	return errors.Join(err, m.To.CheckStillClaimed(ctx))
 }

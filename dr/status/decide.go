@@ -43,6 +43,8 @@ type Facts struct {
 	Interval, ExpectedInterval rbd.Interval
 	// Verification is the last comparison of the copy with its original, or nil.
 	Verification *volume.Verification
+	// Verifying is the progress of an unfinished comparison, or nil.
+	Verifying *volume.VerificationProgress
 
 	// Findings are the errors of the caller's own checks and requests. A refusal counts as a problem, and any other
 	// error as something unknown. They can be nil.
@@ -88,7 +90,7 @@ func Decide(f Facts, o Options, now time.Time) Status {
 	s := Status{
 		Namespace: f.Namespace, Claim: f.Claim, PersistentVolume: f.PersistentVolume, Image: f.Image,
 		Primary: append([]string{}, f.Primary...), Released: f.Release, Verification: f.Verification,
-		Problems: []string{}, Warnings: slices.Clone(f.Warnings),
+		Verifying: f.Verifying, Problems: []string{}, Warnings: slices.Clone(f.Warnings),
 	}
 	if f.Interval != 0 {
 		s.Interval = f.Interval.String()

@@ -390,4 +390,9 @@ func (c *check) readVerification(ctx context.Context) {
 	last, err := volume.LastVerification(ctx, c.Sides()...)
 	c.add(err)
 	c.facts.Verification = last
+	checkpoint, err := volume.ReadCheckpoint(ctx, c.Pair)
+	c.add(err)
+	if checkpoint != nil {
+		c.facts.Verifying = &checkpoint.VerificationProgress
+	}
 }

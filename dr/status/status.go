@@ -51,6 +51,8 @@ type Status struct {
 	AgeSeconds *int64        `json:"ageSeconds,omitempty"`
 	// Verification is the result of the last comparison of the copy with its original. It is nil if there was none.
 	Verification *volume.Verification `json:"verification,omitempty"`
+	// Verifying says how far the volume agent is with the next comparison. It is nil unless one is unfinished.
+	Verifying *volume.VerificationProgress `json:"verifying,omitempty"`
 	// Released is only set for a released volume.
 	Released *pvc.Release `json:"released,omitempty"`
 	// Problems says why the volume isn't protected, and Unknown says what couldn't be read. Warnings don't change the

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -40,32 +39,6 @@ const (
 	maxAttempts = 3
 )
 
-// comparison is what is known about the data of a volume's two images. A later comparison builds on it.
-type comparison struct {
-	// images are the IDs of the original and the copy.
-	images [2]string
-	// equal has the versions in both clusters at which an object set was found to be equal, by the number of the set.
-	equal map[int64][2]string
-	// differences are the ranges in which the last comparison has found the copy to differ, in ascending order.
-	differences []rbd.Extent
-	// asOf is when the last comparison has last seen a difference, or else when it began.
-	asOf time.Time
-	// dataTime is the time of the snapshot that the last comparison has read first.
-	dataTime time.Time
-}
-
-// add takes over the result of a batch.
-func (c *comparison) add(b batch, found batchResult) {
-	maps.Copy(c.equal, found.equal)
-	c.differences = append(c.differences, found.differences...)
-	if len(found.differences) > 0 {
-		c.asOf = found.time
-	}
-	if b.first == 0 {
-		c.dataTime = found.dataTime
-	}
-}
-
 // comparer compares several volumes at the same time.
 type comparer struct {
 	*volume.Runner
@@ -80,19 +53,22 @@ type comparer struct {
 // that differs is not an error: check Task.Differs afterwards. A volume fails if it couldn't be compared in full.
 // maxRate limits the bytes per second that each cluster reads, unless it is zero.
 func CompareCopies[V Item](ctx context.Context, r *volume.Runner, volumes []V, maxRate int64) error {
-	var total int64
-	for _, s := range volume.Sources(volumes) {
-		total += s.Image.Size
+	var earlier, total int64
+	for _, item := range volumes {
+		t := item.GetTask()
+		earlier += t.start().ComparedBytes
+		total += t.From.Image.Size
 	}
 	c := comparer{
-		Runner: r, maxRate: maxRate, slots: semaphore.NewWeighted(maxBatches), meter: startMeter(total, r.Print),
+		Runner: r, maxRate: maxRate, slots: semaphore.NewWeighted(maxBatches),
+		meter: startMeter(earlier, total, r.Print),
 	}
 	defer c.meter.stop()
 	return volume.ForEach(volumes, func(item V) error {
 		t := item.GetTask()
 		r.Progress(t, "comparing the copy with the original")
 		err := c.compare(ctx, t)
-		t.Verification = summarizeComparison(t, err == nil)
+		t.Verification = t.comparison.summarize()
 		if t.Verification.Result != volume.NotChecked {
 			recordVerification(ctx, r, t)
 		}
@@ -104,13 +80,10 @@ func CompareCopies[V Item](ctx context.Context, r *volume.Runner, volumes []V, m
 	})
 }
 
-// compare goes through one volume. It gives up if it can't finish any batch for a whole timeout.
+// compare goes through one volume, or through the task's part of it. It gives up if it can't finish any batch for a
+// whole timeout.
 func (c comparer) compare(ctx context.Context, t *Task) error {
-	if images := [2]string{t.From.Image.ID, t.To.Image.ID}; t.comparison.images != images {
-		t.comparison = comparison{images: images, equal: map[int64][2]string{}}
-	}
-	t.comparison.differences = nil
-	t.comparison.asOf = time.Now()
+	t.comparison.begin(t.start())
 	period := t.From.Image.Period
 	if period <= 0 || period != t.To.Image.Period {
 		return obstacle.Refuse("its two images have objects of different sizes, so they can't be compared")
@@ -121,15 +94,19 @@ func (c comparer) compare(ctx context.Context, t *Task) error {
 		// A repeated comparison has little to read.
 		b.count = maxBatchSets
 	}
+	b.first = t.comparison.ComparedBytes / period
 	deadline := time.Now().Add(c.Timeout)
 	failures := 0
 	for {
-		found, err := c.compareBatch(ctx, t, b)
+		found, err := c.compareBatch(ctx, t, t.part.limit(b, period))
+		if err == nil {
+			err = t.part.checkCurrent(t.Pair)
+		}
 		switch {
 		case err == nil:
-			t.comparison.add(b, found)
+			t.comparison.add(found, period, t.detail)
 			c.meter.add(min(found.end*period, found.size) - b.first*period)
-			if found.end*period >= found.size {
+			if t.part.endsAt(t.comparison.progress) {
 				return nil
 			}
 			b = b.next(found)

@@ -27,12 +27,13 @@ type meter struct {
 	paidUntil time.Time
 }
 
-// startMeter prints the progress regularly. total is the size of all images in bytes.
-func startMeter(total int64, printLine func(string)) *meter {
+// startMeter prints the progress regularly. total is the size of all images in bytes, and earlier is how much of that
+// had been compared before.
+func startMeter(earlier, total int64, printLine func(string)) *meter {
 	m := &meter{}
 	began := time.Now()
 	m.stop = volume.Repeat(meterInterval,
-		func() { printLine(describeProgress(m.done.Load(), total, time.Since(began))) })
+		func() { printLine(describeProgress(earlier, m.done.Load(), total, time.Since(began))) })
 	return m
 }
 
@@ -50,14 +51,14 @@ func (m *meter) pace(began time.Time, size, rate int64) time.Duration {
 	return time.Until(m.paidUntil)
 }
 
-// describeProgress estimates the remaining time from the speed so far.
-func describeProgress(done, total int64, elapsed time.Duration) string {
+// describeProgress estimates the remaining time from the speed so far. done is what was compared in the elapsed time.
+func describeProgress(earlier, done, total int64, elapsed time.Duration) string {
 	if done <= 0 {
 		return fmt.Sprintf("None of the %s has been compared yet. Volumes can only be read between transfers.",
-			volume.FormatBytes(total))
+			volume.FormatBytes(max(0, total-earlier)))
 	}
-	done = min(done, total)
-	remaining := time.Duration(float64(elapsed) * float64(total-done) / float64(done))
-	return fmt.Sprintf("Compared %s of %s, about %s to go.", volume.FormatBytes(done), volume.FormatBytes(total),
+	sum := min(earlier+done, total)
+	remaining := time.Duration(float64(elapsed) * float64(total-sum) / float64(done))
+	return fmt.Sprintf("Compared %s of %s, about %s to go.", volume.FormatBytes(sum), volume.FormatBytes(total),
 		duration.HumanDuration(remaining))
 }

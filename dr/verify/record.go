@@ -9,20 +9,16 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-// summarizeComparison sums up the differences that the last comparison has found.
-func summarizeComparison(t *Task, isComplete bool) *volume.Verification {
-	result := volume.Verification{Result: volume.NotChecked, Time: t.comparison.asOf.UTC().Truncate(time.Second)}
-	for _, extent := range t.comparison.differences {
-		if extent.IsTrimmed {
-			result.TrimmedBytes += extent.Length
-		} else {
-			result.DifferentBytes += extent.Length
-		}
+// summarize returns the result of a comparison that has come this far.
+func (p progress) summarize() *volume.Verification {
+	result := volume.Verification{
+		Result: volume.NotChecked, Time: p.Began.Truncate(time.Second), DifferentBytes: p.DifferentBytes,
+		TrimmedBytes: p.TrimmedBytes,
 	}
 	switch {
 	case result.DifferentBytes > 0:
 		result.Result = volume.Different
-	case isComplete:
+	case p.isComplete:
 		result.Result = volume.Equal
 	}
 	return &result
@@ -34,20 +30,21 @@ func recordVerification(ctx context.Context, r *volume.Runner, t *Task) {
 	if r.DryRun {
 		return
 	}
+	record := volume.VerificationRecord{
+		Verification: *t.Verification, Images: t.comparison.Images, DataTime: t.comparison.DataTime,
+		DamageSeen: t.comparison.DamageSeen,
+	}
 	// Another command can have repaired the copy during a slow comparison. A time in the future is from a wrong clock.
-	last, _ := volume.LastVerification(ctx, t.Sides()...)
-	if last != nil && last.Time.After(t.Verification.Time) && !last.Time.After(time.Now()) {
+	last, _ := volume.LastVerificationRecord(ctx, t.Sides()...)
+	if last != nil && last.AsOf().After(record.AsOf()) && !last.AsOf().After(time.Now()) {
 		return
 	}
-	record := pvc.Encode(volume.VerificationRecord{
-		Verification: *t.Verification, Images: t.comparison.images, DataTime: t.comparison.dataTime,
-	})
 	// The copy's cluster comes first, because it needs the result in a disaster.
 	for _, s := range t.Reversed().Sides() {
 		if s.Cluster.IsReadOnly {
 			continue
 		}
-		err := s.Pool().SetOmap(ctx, v1alpha1.VerificationsObject, map[string]string{s.ImageName: record})
+		err := s.Pool().SetOmap(ctx, v1alpha1.VerificationsObject, map[string]string{s.ImageName: pvc.Encode(record)})
 		if err != nil {
 			r.WarnOf(t, "%s still shows an earlier result of the comparison, because the new one couldn't be "+
 				"stored there: %v", s.Cluster.Name, err)

@@ -2,6 +2,7 @@ package verify
 
 import (
 	"context"
+	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -23,6 +24,9 @@ type Task struct {
 	*volume.Volume
 
 	comparison comparison
+	detail     detail
+	// part is nil if the task is about the whole volume.
+	part *part
 	// toRepair are the ranges that a repair has chosen, and toRewrite those of them that it still has to write.
 	toRepair, toRewrite []rbd.Extent
 	// repairSize is the most space in bytes that the repair takes in each cluster, or zero if there is no repair.
@@ -36,7 +40,16 @@ func (t *Task) GetTask() *Task { return t }
 // objects that have changed since.
 func (t *Task) BuildOn(earlier *Task) { t.comparison = earlier.comparison }
 
-// Differs returns whether the last comparison has found any difference, even one that doesn't count as damage.
+// start returns the checkpoint from which a comparison continues.
+func (t *Task) start() volume.Checkpoint {
+	if t.part != nil {
+		return t.part.start
+	}
+	return volume.NewCheckpoint(t.Pair, time.Now())
+}
+
+// Differs returns whether the last comparison has found a range to repair. For a planned failover, that is any
+// difference, even one that doesn't count as damage.
 func (t *Task) Differs() bool { return len(t.comparison.differences) > 0 }
 
 // NeedsRepair returns whether the sequence has chosen the volume for a repair, and hasn't postponed that.

@@ -4,6 +4,7 @@
 // The command compares while the application runs, and a volume that fails doesn't stop the others. Only a repair locks
 // the volumes, and only in the cluster where they are primary, so the command never holds up a forced failover to the
 // copy. An interruption never harms the data, and the next run starts from the beginning. sequence.go lists the steps.
+// The volume agent runs them for one part of a volume at a time, so that it can continue: see resume.go.
 package verify
 
 import (
@@ -42,22 +43,19 @@ func Run(ctx context.Context, o volume.Options, a, b volume.Cluster, choices Opt
 		}
 		var tasks []*Task
 		for _, v := range volumes {
-			tasks = append(tasks, &Task{Volume: v})
+			tasks = append(tasks, &Task{Volume: v, detail: choices.detail()})
 		}
-		volume.RunSteps(ctx, r, tasks, Steps(r, findOriginal, choices, LockForRepair))
+		volume.RunSteps(ctx, r, tasks, commandSteps(r, choices))
 		return nil
 	})
 }
 
-// Steps returns the steps of a verification that stands by itself, which end with a refusal for each damaged copy.
-// check comes first. It has to read both images, and to refuse a volume unless its side From is primary.
-func Steps(
-	r *volume.Runner, check func(context.Context, *Task) error, choices Options, locking Locking,
-) []volume.Step[*Task] {
-	sequence := Sequence[*Task]{Runner: r, Options: choices, Locking: locking, IsIndependent: true}
+// commandSteps returns the steps of volume verify, which end with a refusal for each damaged copy.
+func commandSteps(r *volume.Runner, choices Options) []volume.Step[*Task] {
+	sequence := Sequence[*Task]{Runner: r, Options: choices, Locking: LockForRepair, IsIndependent: true}
 	conclude := func(_ context.Context, t *Task) error { return concludeVerification(r, t) }
 	return slices.Concat(
-		[]volume.Step[*Task]{{Name: "check", Each: check, IsIndependent: true}},
+		[]volume.Step[*Task]{{Name: "check", Each: findOriginal, IsIndependent: true}},
 		sequence.Steps(),
 		[]volume.Step[*Task]{{Name: "conclude", Each: conclude, IsIndependent: true}},
 	)

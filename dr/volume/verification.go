@@ -28,7 +28,7 @@ const (
 // Verification is the result of comparing a copy with its original.
 type Verification struct {
 	Result VerificationResult `json:"result"`
-	// Time is when the comparison last saw a difference, or else when it began.
+	// Time is when the comparison began. The result says nothing about what has happened since.
 	Time time.Time `json:"time,omitzero"`
 	// DifferentBytes is the size of the ranges in which the copy is damaged.
 	DifferentBytes int64 `json:"differentBytes,omitempty"`
@@ -55,6 +55,19 @@ type VerificationRecord struct {
 	// DataTime is when the original took the first of the snapshots that were compared. It is zero in the records of
 	// earlier releases.
 	DataTime time.Time `json:"dataTime,omitzero"`
+	// DamageSeen is when the comparison last saw damage, even if that has been repaired since. It is zero if it saw
+	// none, and in the records of earlier releases.
+	DamageSeen time.Time `json:"damageSeen,omitzero"`
+}
+
+// AsOf returns the time that decides which of two records is newer. Damage counts from when it was seen, so that it
+// isn't hidden by another comparison that began later, but had passed the range before it was damaged. If two records
+// have the same time, the one in the primary's cluster is newer, because the volume agent only writes that one.
+func (r *VerificationRecord) AsOf() time.Time {
+	if r.DamageSeen.After(r.Time) {
+		return r.DamageSeen
+	}
+	return r.Time
 }
 
 // UnmarshalJSON also reads the records of earlier releases. Their zeroedBytes don't tell trimmed space from lost writes
@@ -101,8 +114,17 @@ func (r *VerificationRecord) AppliesTo(sides []*Side) bool {
 // LastVerification returns the newest result that the sides have recorded for their images, or nil. It ignores a side
 // whose image hasn't been read.
 func LastVerification(ctx context.Context, sides ...*Side) (*Verification, error) {
+	record, err := LastVerificationRecord(ctx, sides...)
+	if record == nil {
+		return nil, err
+	}
+	return &record.Verification, err
+}
+
+// LastVerificationRecord is like LastVerification, but returns the whole record.
+func LastVerificationRecord(ctx context.Context, sides ...*Side) (*VerificationRecord, error) {
 	sides = Filter(sides, func(s *Side) bool { return s.Image.Exists() })
-	var newest *Verification
+	var newest *VerificationRecord
 	var errs []error
 	for _, s := range sides {
 		record, err := readVerificationRecord(ctx, s)
@@ -110,8 +132,9 @@ func LastVerification(ctx context.Context, sides ...*Side) (*Verification, error
 		if record == nil || !record.AppliesTo(sides) {
 			continue
 		}
-		if newest == nil || record.Time.After(newest.Time) {
-			newest = &record.Verification
+		winsTie := newest != nil && record.AsOf().Equal(newest.AsOf()) && s.Image.IsPrimary()
+		if newest == nil || record.AsOf().After(newest.AsOf()) || winsTie {
+			newest = record
 		}
 	}
 	return newest, errors.Join(errs...)

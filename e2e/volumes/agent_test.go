@@ -466,13 +466,7 @@ func TestAgentDoesNotApplyWhatItReadBeforeAFailover(t *testing.T) {
 }
 
 func TestAgentVerifiesACopyWhenItIsDue(t *testing.T) {
-	restartMirror := func(w *world) {
-		pod := get(w.west, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "rook-west", Name: "mirror"}})
-		pod.Status.ContainerStatuses = []corev1.ContainerStatus{
-			{State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: metav1.Now()}}},
-		}
-		require.NoError(w.t, w.west.admin.Status().Update(w.t.Context(), pod))
-	}
+	restartMirror := (*world).restartMirrorPod
 	for name, c := range map[string]struct {
 		pass    func(*world)
 		repairs bool

@@ -171,3 +171,12 @@ func (a *testAgent) beforeNextLock(do func()) {
 		},
 	})
 }
+
+// restartMirrorPod lets the pod of west's rbd-mirror show that its container has just started.
+func (w *world) restartMirrorPod() {
+	pod := get(w.west, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "rook-west", Name: "mirror"}})
+	pod.Status.ContainerStatuses = []corev1.ContainerStatus{
+		{State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: metav1.Now()}}},
+	}
+	require.NoError(w.t, w.west.admin.Status().Update(w.t.Context(), pod))
+}

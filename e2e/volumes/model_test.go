@@ -87,6 +87,8 @@ type modelImage struct {
 	// dataTime is the time of the newest complete copy, which the daemon reports every 30 s.
 	dataTime int64
 	reported time.Time
+	// rolledBack is the Unix time of a rollback that a test pretends. The model can't roll the data back.
+	rolledBack int64
 }
 
 const modelTick = 500 * time.Millisecond

@@ -295,8 +295,7 @@ func (s *modelSite) onImage(ctx context.Context, operation string, i *modelImage
 	case "object_versions", "checksums", "block_sums", "holes":
 		return i.readObjects(operation, args)
 	case "rolled_back":
-		// The model can't roll an image back.
-		return false, nil
+		return i.rolledBack >= args[1].(int64), nil
 	case "rewrite":
 		for _, extent := range args[0].([]rbd.Extent) {
 			for number := extent.Offset / objectSize; number < (extent.Offset+extent.Length)/objectSize; number++ {

@@ -28,8 +28,8 @@ func statusCommand() *cobra.Command {
 		Short: "Show which cluster each volume is primary in, and how old its copy is",
 		Long: "Show the mirroring state of PVCs. AGE is the age of the newest complete copy, so it tells you how " +
 			"much data a disaster would lose right now (the actual RPO). VERIFIED says when the copy was last " +
-			"compared with its original. The command also works while one cluster is " +
-			"down or missing from the kubeconfig.\n" +
+			"compared with its original, and how far the volume agent is with the next comparison. The command also " +
+			"works while one cluster is down or missing from the kubeconfig.\n" +
 			"By default, it lists all PVCs in the namespace that are in a mirrored pool, including unprotected " +
 			"ones. In a namespace that has protected PVCs, it also lists those of other storage, unless they have " +
 			"the label " + v1alpha1.ProtectLabel + "=false. A volume is released if its PVC has been deleted in the " +
@@ -100,6 +100,9 @@ func PrintStatus(w io.Writer, outputFlags *output.Flags, namespace string, repor
 		verified := "never"
 		if v.Verification != nil {
 			verified = duration.HumanDuration(max(0, time.Since(v.Verification.Time))) + " ago"
+		}
+		if v.Verifying != nil {
+			verified += fmt.Sprintf(" (next: %d%%)", v.Verifying.Percent())
 		}
 		if !slices.Contains([]status.State{status.Protected, status.Released, status.NewClone}, v.State) {
 			failed++

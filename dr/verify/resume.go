@@ -1,0 +1,163 @@
+package verify
+
+import (
+	"context"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+// The volume agent can need days for one volume, so it verifies it in parts. Each part goes through the whole sequence:
+// it is compared, repaired if the agent may, and compared again. Only then does the checkpoint move past it. So the
+// checkpoint doesn't need a list of the damaged ranges, nothing else is remembered from one part to the next, and an
+// interruption loses no more than one part.
+//
+// Damage is recorded as soon as it is found. That a copy is equal is only recorded after the last part, with the time
+// at which the first one began.
+
+// partDuration is the time after which the first comparison of a part begins no further batch.
+const partDuration = time.Minute
+
+// Resumable is a verification that continues from the checkpoint of an earlier one.
+type Resumable struct {
+	Options
+
+	// MirrorRestarted is the last known restart of the copy's rbd-mirror. It goes into a new checkpoint.
+	MirrorRestarted time.Time
+	// CheckUndisturbed refuses a checkpoint if something can have damaged the range before it. The verification then
+	// starts again. It is called after each batch.
+	CheckUndisturbed func(volume.Checkpoint) error
+}
+
+// Outcome is what Resumable.Advance has achieved, even if it has failed.
+type Outcome struct {
+	// Began is when the whole verification began. It is zero if it couldn't begin.
+	Began time.Time
+	// HasAdvanced is true if the checkpoint has moved, and IsFinished if the verification has reached its end.
+	HasAdvanced, IsFinished bool
+}
+
+// Advance verifies the next part of a volume. Both images have to be read, the side From has to be primary, and the
+// runner needs LockOnDemand. Like RunSteps, it records its errors in the runner. A copy that is damaged when the last
+// part ends is refused.
+func (o Resumable) Advance(ctx context.Context, r *volume.Runner, v *volume.Volume) Outcome {
+	start, err := o.findStart(ctx, r, v)
+	if r.RecordError(err); err != nil {
+		return Outcome{}
+	}
+	t := &Task{Volume: v, detail: o.detail(), part: &part{
+		start: start, deadline: time.Now().Add(partDuration), checkUndisturbed: o.CheckUndisturbed,
+	}}
+	sequence := Sequence[*Task]{Runner: r, Options: o.Options, Locking: LockEachWrite, IsIndependent: true}
+	volume.RunSteps(ctx, r, []*Task{t}, sequence.Steps())
+	err = r.Report().Err()
+
+	reached := t.settledProgress(err)
+	outcome := Outcome{
+		Began: start.Began, HasAdvanced: reached.ComparedBytes > start.ComparedBytes, IsFinished: reached.isComplete,
+	}
+	switch {
+	case outcome.IsFinished:
+		r.RecordError(storeCheckpoint(ctx, v.From, ""))
+		if err == nil {
+			r.RecordError(volume.FailureOf(v, concludeVerification(r, t)))
+		}
+	case outcome.HasAdvanced:
+		err := storeCheckpoint(ctx, v.From, pvc.Encode(reached.Checkpoint))
+		outcome.HasAdvanced = err == nil
+		r.RecordError(err)
+	}
+	return outcome
+}
+
+// findStart returns the stored checkpoint if it still applies, and otherwise stores a new one. That keeps the volume
+// due even if the first part records damage.
+func (o Resumable) findStart(ctx context.Context, r *volume.Runner, v *volume.Volume) (volume.Checkpoint, error) {
+	stored, err := volume.ReadCheckpoint(ctx, v.Pair)
+	if err != nil {
+		return volume.Checkpoint{}, err
+	}
+	if stored != nil {
+		disturbance := o.CheckUndisturbed(*stored)
+		if disturbance == nil {
+			return *stored, nil
+		}
+		r.Say(v, "%v", disturbance)
+	}
+	start := volume.NewCheckpoint(v.Pair, time.Now())
+	start.MirrorRestarted = o.MirrorRestarted
+	return start, storeCheckpoint(ctx, v.From, pvc.Encode(start))
+}
+
+// storeCheckpoint removes the checkpoint if text is empty. Like the result, it is written without the lock.
+func storeCheckpoint(ctx context.Context, s *volume.Side, text string) error {
+	err := s.Pool().SetOmap(ctx, v1alpha1.VerificationsObject,
+		map[string]string{volume.CheckpointKeyPrefix + s.ImageName: text})
+	return s.Cluster.Unreadable("store the progress of the verification of "+s.Spec(), err)
+}
+
+// settledProgress returns how far the checkpoint may move after the sequence for a part has ended with this error.
+func (t *Task) settledProgress(err error) progress {
+	unmoved := progress{Checkpoint: t.part.start}
+	hasBegunRepair := t.NeedsRepair()
+	switch {
+	case err == nil:
+		return t.comparison.progress
+	case t.part.checkCurrent(t.Pair) != nil:
+		return unmoved
+	case hasBegunRepair && obstacle.IsRefused(err):
+		// A repair that isn't possible mustn't keep the rest of the volume from being compared.
+		return *t.part.compared
+	case hasBegunRepair || t.Differs():
+		// The next attempt finds the damage again, and repairs it.
+		return unmoved
+	}
+	return t.comparison.progress
+}
+
+// part is the range of a volume that one sequence covers. The methods of a nil part stand for the whole volume.
+type part struct {
+	start volume.Checkpoint
+	// deadline ends the first comparison, and compared is nil until then. The second one covers the same range.
+	deadline time.Time
+	compared *progress
+
+	checkUndisturbed func(volume.Checkpoint) error
+}
+
+// limit shortens a batch that reaches beyond the part. period is the size of an object set in bytes.
+func (p *part) limit(b batch, period int64) batch {
+	if p != nil && p.compared != nil {
+		end := (p.compared.ComparedBytes + period - 1) / period
+		b.count = min(b.count, end-b.first)
+	}
+	return b
+}
+
+// endsAt returns whether a comparison stops here, and remembers where the first one does.
+func (p *part) endsAt(reached progress) bool {
+	switch {
+	case p == nil:
+		return reached.isComplete
+	case p.compared != nil:
+		return reached.isComplete || reached.ComparedBytes >= p.compared.ComparedBytes
+	case reached.isComplete || !time.Now().Before(p.deadline):
+		p.compared = &reached
+		return true
+	}
+	return false
+}
+
+// checkCurrent refuses to go on if the earlier parts no longer count.
+func (p *part) checkCurrent(images volume.Pair) error {
+	if p == nil {
+		return nil
+	}
+	if !p.start.AppliesTo(images) {
+		return obstacle.Refuse("it has been failed over, resynced or shrunk, so its verification starts again")
+	}
+	return p.checkUndisturbed(p.start)
+}
