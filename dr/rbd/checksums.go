@@ -23,16 +23,6 @@ const BlockSize = 4 << 10
 // blockSumSize is the length of the checksum of a block in bytes.
 const blockSumSize = 8
 
-// ObjectVersions returns the versions of count object sets, starting with the set numbered first. The result is keyed
-// by set number, and omits the sets that read as zeros because none of their objects exists. A version changes with
-// every write, even one that Ceph doesn't list as a difference between two snapshots. Versions from different clusters
-// can't be compared.
-func (p Pool) ObjectVersions(
-	ctx context.Context, image string, snapshot uint64, first, count int64,
-) (map[int64]string, error) {
-	return ask[map[int64]string](ctx, p, "object_versions", image, snapshot, first, count)
-}
-
 // Checksums returns a checksum for each of the object sets, which the OSDs compute without sending the data. It omits
 // a set if one of its objects is missing or has no checksum. Equal checksums mean equal data, but the reverse isn't
 // true, because an object that ends in zeros can be stored with different lengths.
@@ -71,9 +61,22 @@ func Differences(offset int64, original, copied, holes []byte) ([]Extent, error)
 		return nil, fmt.Errorf("the images have %d and %d blocks at offset %d",
 			len(original)/blockSumSize, len(copied)/blockSumSize, offset)
 	}
+	differs := func(block int, sum []byte) bool { return !bytes.HasPrefix(copied[block*blockSumSize:], sum) }
+	return extentsWhere(offset, original, holes, differs), nil
+}
+
+// WholeSet is like Differences, for an object set that differs whatever the copy's blocks hold.
+func WholeSet(offset int64, original, holes []byte) ([]Extent, error) {
+	if len(original) == 0 {
+		return nil, fmt.Errorf("the original has no blocks at offset %d", offset)
+	}
+	return extentsWhere(offset, original, holes, func(int, []byte) bool { return true }), nil
+}
+
+func extentsWhere(offset int64, original, holes []byte, differs func(block int, sum []byte) bool) []Extent {
 	var extents []Extent
 	for block, sum := range slices.Collect(slices.Chunk(original, blockSumSize)) {
-		if !bytes.HasPrefix(copied, sum) {
+		if differs(block, sum) {
 			isHole := block < len(holes) && holes[block] == 1
 			isTrimmed := isHole && bytes.Equal(sum, make([]byte, blockSumSize))
 			last := len(extents) - 1
@@ -85,9 +88,8 @@ func Differences(offset int64, original, copied, holes []byte) ([]Extent, error)
 			}
 		}
 		offset += BlockSize
-		copied = copied[len(sum):]
 	}
-	return extents, nil
+	return extents
 }
 
 // IsRolledBack returns whether the snapshot with this ID shows that the image was rolled back to one of its user
@@ -100,13 +102,14 @@ func (p Pool) IsRolledBack(ctx context.Context, image string, snapshot uint64, s
 
 // Rewrite overwrites ranges of a primary image with the data that they already have, so that the next mirror snapshot
 // transfers them. It uses compare-and-write, so it never undoes the write of another client. It takes the image's
-// exclusive lock if there is one, and it allocates space for ranges that were trimmed.
+// exclusive lock if there is one, and it allocates space for ranges that were trimmed. No extent may reach from one
+// object set into the next. It refuses an object that has data although the image's object map lacks it.
 func (p Pool) Rewrite(ctx context.Context, image string, extents []Extent) error {
 	return p.do(ctx, "rewrite", image, extents)
 }
 
 // HasChanged returns whether an image has been written to since the snapshot with this ID. It checks every RADOS object
-// of the image, so it is slow for a large one.
+// that the object maps have, or every possible one if they aren't valid.
 func (p Pool) HasChanged(ctx context.Context, image string, snapshot uint64) (bool, error) {
 	return ask[bool](ctx, p, "changed", image, snapshot)
 }

@@ -89,7 +89,8 @@ type Comparison struct {
 }
 
 // Compare compares the last complete mirror snapshot of an image with the incomplete one, given their IDs. It checks
-// every RADOS object of the image, but doesn't read the data.
+// the RADOS objects that the object maps have, or every possible one if the maps can't be trusted, but doesn't read the
+// data.
 func (p Pool) Compare(ctx context.Context, image string, complete, incomplete uint64) (Comparison, error) {
 	return ask[Comparison](ctx, p, "compare", image, complete, incomplete)
 }

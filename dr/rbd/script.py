@@ -18,8 +18,11 @@ import contextlib
 import ctypes
 import errno
 import hashlib
+import heapq
+import itertools
 import json
 import os
+import re
 import struct
 import subprocess
 import sys
@@ -829,18 +832,89 @@ def open_at_snapshot(pool, name, snapshot):
         yield image
 
 
-def scan_objects(image, visit):
-    """Calls visit(number, stat) for each data object of the image, and returns the results that aren't None.
+def object_count(image, size):
+    """Returns how many objects the image can have at this size."""
+    return divide_rounding_up(size, object_set_size(image)) * image.stripe_count()
+
+
+def without_repeats(ascending):
+    return (number for number, _ in itertools.groupby(ascending))
+
+
+class ObjectMap:
+    """The object map of a snapshot of an image, or of its head if the ID is 0.
+
+    state is "valid", "invalid" or "absent". Clients enter an object in the map before they write to it, and they read
+    zeros for an object that a valid map lacks, whatever the object holds.
+    """
+
+    # The header has its own length, two version bytes, another length and the number of entries. Each entry has two
+    # bits, and is 0 if the object doesn't exist. One of the other values marks the object as unchanged for fast-diff,
+    # but that is wrong after a rollback, so we don't tell them apart.
+    HEADER = struct.Struct("<IBBIQ")
+    ENTRIES_PER_BYTE = 4
+
+    def __init__(self, pool, image, snapshot):
+        self.pool = pool
+        self.name = "rbd_object_map." + image.id() + (".{:016x}".format(snapshot) if snapshot else "")
+        sizes = {entry["id"]: entry["size"] for entry in image.list_snaps()}
+        self.count = object_count(image, sizes.get(snapshot, image.size()))
+        self.state = "absent"
+        if image.features() & rbd.RBD_FEATURE_OBJECT_MAP:
+            self.state = "valid" if self.is_usable(image.id(), snapshot) else "invalid"
+
+    def is_usable(self, image_id, snapshot):
+        try:
+            _, flags = self.pool.execute("rbd_header." + image_id, "rbd", "get_flags",
+                                         struct.pack("<Q", snapshot or HEAD))
+            header = self.pool.read(self.name, self.HEADER.size)
+        except rados.ObjectNotFound:
+            return False
+        if struct.unpack("<Q", flags)[0] & rbd.RBD_FLAG_OBJECT_MAP_INVALID or len(header) < self.HEADER.size:
+            return False
+        length, _, oldest_version, _, entries = self.HEADER.unpack(header)
+        is_known_format = length == self.HEADER.size - 4 and oldest_version == 1
+        return is_known_format and entries >= self.count
+
+    def numbers(self, first=0):
+        """Yields the numbers of the objects that a valid map has, in ascending order from first."""
+        position, end = first // self.ENTRIES_PER_BYTE, divide_rounding_up(self.count, self.ENTRIES_PER_BYTE)
+        # Most callers only want a few objects, and the agent reads the other cluster's map over a slow link.
+        length = 1 << 10
+        while position < end:
+            entries = self.pool.read(self.name, min(length, end - position), self.HEADER.size + position)
+            if not entries:
+                raise Failure("the object map {} ends early. Run the command again".format(self.name))
+            for match in re.finditer(b"[^\\x00]", entries):
+                for index in range(self.ENTRIES_PER_BYTE):
+                    number = (position + match.start()) * self.ENTRIES_PER_BYTE + index
+                    exists = entries[match.start()] >> (6 - 2 * index) & 3
+                    if exists and first <= number < self.count:
+                        yield number
+            position, length = position + len(entries), min(16 * length, MAX_READ)
+
+
+def possible_objects(pool, image, snapshots):
+    """Returns the numbers of the objects that can exist in the image's head or in one of these snapshots."""
+    maps = [ObjectMap(pool, image, snapshot) for snapshot in [0] + snapshots]
+    if all(entry.state == "valid" for entry in maps):
+        return list(without_repeats(heapq.merge(*(entry.numbers() for entry in maps))))
+    return all_objects(image)
+
+
+def all_objects(image):
+    return range(object_count(image, max([image.size()] + [snapshot["size"] for snapshot in image.list_snaps()])))
+
+
+def scan_objects(image, numbers, visit):
+    """Calls visit(number, stat) for these data objects of the image, and returns the results that aren't None.
 
     stat(snapshot) returns the version and the modification time that the object has in a snapshot, or None if it
     doesn't exist there. This compares snapshots without reading their data.
     """
-    object_size, stripe_count = image.stat()["obj_size"], image.stripe_count()
-    size = max([image.size()] + [snapshot["size"] for snapshot in image.list_snaps()])
-    count = divide_rounding_up(size, object_size * stripe_count) * stripe_count
     prefix, data_pool_id = image.block_name_prefix(), image.data_pool_id()
 
-    def scan_share(numbers):
+    def scan_share(share):
         with cluster.open_ioctx2(data_pool_id) as objects:
             def stat(snapshot):
                 objects.set_read(snapshot)
@@ -851,23 +925,24 @@ def scan_objects(image, visit):
                 return objects.get_last_version(), time.mktime(modified)
 
             results = []
-            for number in numbers:
+            for number in share:
                 result = visit(number, stat)
                 if result is not None:
                     results.append(result)
             return results
 
-    return in_parallel(range(count), scan_share)
+    return in_parallel(numbers, scan_share)
 
 
-def objects_changed_since(image, snapshot):
+def objects_changed_since(pool, image, snapshot):
     """Returns the numbers of the objects that have been written, created or deleted since the snapshot."""
-    return scan_objects(image, lambda number, stat: number if stat(snapshot) != stat(HEAD) else None)
+    return scan_objects(image, possible_objects(pool, image, [snapshot]),
+                        lambda number, stat: number if stat(snapshot) != stat(HEAD) else None)
 
 
 def changed(pool, name, snapshot):
     with rbd.Image(pool, name, read_only=True) as image:
-        return bool(objects_changed_since(image, snapshot))
+        return bool(objects_changed_since(pool, image, snapshot))
 
 
 # --- Verifying and repairing a copy -----------------------------------------------------------------------------------
@@ -882,28 +957,63 @@ ROLLBACK_SAMPLES = 128
 ROLLBACK_CHECKSUMS = 3
 
 
-def object_versions(pool, name, snapshot, first, count):
-    with open_at_snapshot(pool, name, snapshot) as image:
-        names_in, data_pool_id = object_names(image), image.data_pool_id()
-        # A clone reads the objects that it lacks from its parent.
-        inherited_sets = divide_rounding_up(image.overlap(), object_set_size(image))
+def inherited_sets(image):
+    """Returns the number of object sets in which a clone reads the objects that it lacks from its parent."""
+    return divide_rounding_up(image.overlap(), object_set_size(image))
 
-    def versions_in(numbers):
+
+def object_map(pool, name):
+    with rbd.Image(pool, name, read_only=True) as image:
+        found, stripe_count = ObjectMap(pool, image, 0), image.stripe_count()
+        if found.state != "valid":
+            return {"state": found.state, "sets": found.count // stripe_count}
+        inherited = inherited_sets(image)
+        own = without_repeats(number // stripe_count for number in found.numbers(inherited * stripe_count))
+        return {"state": found.state, "sets": inherited + sum(1 for _ in own)}
+
+
+def object_versions(pool, name, snapshot, first, limit):
+    """Returns the fields of the Go type Versions, which explains the marks that can stand in place of a version."""
+    with open_at_snapshot(pool, name, snapshot) as image:
+        prefix, data_pool_id, stripe_count = image.block_name_prefix(), image.data_pool_id(), image.stripe_count()
+        inherited, known = inherited_sets(image), ObjectMap(pool, image, snapshot)
+    has_map, count = known.state == "valid", known.count // stripe_count
+
+    # mapped collects the objects that the map has in the sets that we visit.
+    mapped = set()
+
+    def mapped_sets():
+        for number in known.numbers(first * stripe_count):
+            mapped.add(number)
+            yield number // stripe_count
+
+    candidates = range(first, count)
+    if has_map:
+        candidates = without_repeats(heapq.merge(range(first, inherited), mapped_sets()))
+    # Only the start of one more set shows that mapped has all objects of the last one.
+    numbers = list(itertools.islice(candidates, limit + 1))
+    end = numbers.pop() if len(numbers) > limit else count
+
+    def versions_in(share):
         with cluster.open_ioctx2(data_pool_id) as objects:
             objects.set_read(snapshot or HEAD)
 
-            def version(object_name):
+            def version(number):
                 try:
-                    objects.stat(object_name)
+                    objects.stat("{}.{:016x}".format(prefix, number))
                 except rados.ObjectNotFound:
-                    return "-"
-                return str(objects.get_last_version())
+                    if number // stripe_count < inherited:
+                        return "parent"
+                    return "empty" if number in mapped else "-"
+                is_hidden = has_map and number not in mapped
+                return "-" if is_hidden else str(objects.get_last_version())
 
-            found = ((number, [version(object_name) for object_name in names_in(number)]) for number in numbers)
+            found = ((number, [version(number * stripe_count + column) for column in range(stripe_count)])
+                     for number in share)
             return [(number, ",".join(versions)) for number, versions in found
-                    if number < inherited_sets or set(versions) != {"-"}]
+                    if number < inherited or set(versions) != {"-"}]
 
-    return dict(in_parallel(range(first, first + count), versions_in))
+    return {"sets": dict(in_parallel(numbers, versions_in)), "end": end, "hasMap": has_map}
 
 
 def checksums(pool, name, snapshot, numbers):
@@ -1014,6 +1124,24 @@ def rolled_back(pool, name, snapshot, since):
     return False
 
 
+def fail_if_map_hides(pool, image, set_number):
+    """Refuses an object set that has data which the image's object map hides, because any write would reveal it."""
+    known, first = ObjectMap(pool, image, 0), set_number * image.stripe_count()
+    if known.state != "valid":
+        return
+
+    def is_hidden(number, stat):
+        # Clients enter an object in the map before they create it, and delete it before they clear its entry.
+        before = stat(HEAD)
+        is_unmapped = before is not None and next(known.numbers(number), None) != number
+        return number if is_unmapped and stat(HEAD) == before else None
+
+    for number in scan_objects(image, range(first, first + image.stripe_count()), is_hidden):
+        raise Failure("its object map lacks object {}, which has data, so a repair could change what the application "
+                      "reads. Stop the application, rebuild the map with rbd object-map rebuild, and check the data "
+                      "before you run this command again".format(number))
+
+
 def rewrite(pool, name, extents):
     """Overwrites extents of a primary image with the data that they have, so that the next snapshot transfers them.
 
@@ -1026,6 +1154,8 @@ def rewrite(pool, name, extents):
     """
     with rbd.Image(pool, name, read_only=True) as image:
         size, stripe_unit = image.size(), image.stripe_unit()
+        for number in {extent["offset"] // object_set_size(image) for extent in extents}:
+            fail_if_map_hides(pool, image, number)
 
     def write_back(offset, length):
         fail_if_caller_is_gone()
@@ -1084,7 +1214,11 @@ def compare(pool, name, complete, incomplete):
                     facts.add("changedBeforeCopy" if new[1] < transfer_start else "changedDuringCopy")
             return facts or None
 
-        return {fact: True for facts in scan_objects(image, visit) for fact in facts}
+        # A forced promotion adds a snapshot before it rolls the image back, and its kill can leave objects that no map
+        # has.
+        is_untouched = mirror_snapshots(image)[-1]["id"] == incomplete
+        numbers = possible_objects(pool, image, [complete, incomplete]) if is_untouched else all_objects(image)
+        return {fact: True for facts in scan_objects(image, numbers, visit) for fact in facts}
 
 
 def save(pool, name, target, record):
@@ -1233,7 +1367,7 @@ def restore(pool, name, source_name):
         offsets = range(0, size, set_size)
         # A clone keeps its parent's snapshot alive. Objects that haven't changed since then don't need to be read.
         if record["snapshot"] in [snapshot["id"] for snapshot in image.list_snaps()]:
-            numbers = objects_changed_since(image, record["snapshot"])
+            numbers = objects_changed_since(pool, image, record["snapshot"])
             offsets = sorted({number // stripe_count * set_size for number in numbers
                               if number // stripe_count * set_size < size})
 
@@ -1309,7 +1443,7 @@ OPERATIONS = {function.__name__: function for function in (
     pool_space, free_space, space,
     clone, flatten, remove_image, delete_copy, trash,
     changed,
-    object_versions, checksums, block_sums, holes, rolled_back, rewrite,
+    object_map, object_versions, checksums, block_sums, holes, rolled_back, rewrite,
     compare, save, saved, hide, promote_by_force, promote_or_exit, end_promotion, restore, replace_snapshots, reveal,
 )}
 output_lock = threading.Lock()

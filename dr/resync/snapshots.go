@@ -2,6 +2,7 @@ package resync
 
 import (
 	"context"
+	"math"
 	"slices"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
@@ -31,24 +32,43 @@ func snapshotBytes(ctx context.Context, s *volume.Side) (int64, error) {
 	sets := (s.Image.Size + s.Image.Period - 1) / s.Image.Period
 	states := append(copiedSnapshots(s.Image), rbd.Head)
 	var changed int64
-	for first := int64(0); first < sets; first += setsPerRequest {
-		var older map[int64]string
-		for _, id := range states {
-			newer, err := s.Pool().ObjectVersions(ctx, s.OpenName(), id, first, min(setsPerRequest, sets-first))
-			if id != rbd.Head && rbd.HasNumber(err, rbd.NotFound) {
-				// The snapshot has been removed since the image was read.
-				continue
-			}
-			if err != nil {
-				return 0, err
-			}
-			for number, version := range older {
-				if newer[number] != version {
+	for first := int64(0); first < sets; {
+		found, end, err := readVersions(ctx, s, states, first)
+		if err != nil {
+			return 0, err
+		}
+		for i, newer := range found[1:] {
+			for number, version := range found[i].Sets {
+				if number < end && newer.Sets[number] != version {
 					changed++
 				}
 			}
-			older = newer
 		}
+		first = end
 	}
 	return changed * s.Image.Period, nil
+}
+
+// readVersions returns the versions in each of the snapshots that still exist, from the set numbered first. All of
+// them reach at least to the set before end.
+func readVersions(
+	ctx context.Context, s *volume.Side, snapshots []uint64, first int64,
+) (found []rbd.Versions, end int64, err error) {
+	end = math.MaxInt64
+	for _, id := range snapshots {
+		versions, err := s.Pool().ObjectVersions(ctx, s.OpenName(), id, first, setsPerRequest)
+		if id != rbd.Head && rbd.HasNumber(err, rbd.NotFound) {
+			// The snapshot has been removed since the image was read.
+			continue
+		}
+		if err != nil {
+			return nil, 0, err
+		}
+		found = append(found, versions)
+		// A snapshot from before a resize can end earlier.
+		if versions.End > first {
+			end = min(end, versions.End)
+		}
+	}
+	return found, end, nil
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -23,7 +24,8 @@ import (
 // that it last received. So the comparison goes through the image in batches, and for each batch it:
 //
 //  1. waits until no transfer is under way,
-//  2. asks both clusters for the versions of the objects, and leaves out those that are known to be equal,
+//  2. asks both clusters for the versions of the objects that their object maps have, or of all possible objects if
+//     there are no valid maps, and leaves out those that are known to be equal,
 //  3. lets the OSDs compute the checksums of the other objects,
 //  4. reads the objects whose checksums differ, to find the blocks that differ and which of those are trimmed, and
 //  5. checks that no transfer has begun in the meantime. Otherwise, it repeats the batch.
@@ -33,7 +35,7 @@ const (
 	maxBatches = 4
 	// maxBatchBytes limits the data in a batch. A batch has to fit between two transfers.
 	maxBatchBytes = 256 << 20
-	// maxBatchSets limits the object sets in a batch. It matters if most of them don't have to be read.
+	// maxBatchSets limits the object sets that a batch asks for. It matters if most of them don't have to be read.
 	maxBatchSets = 2048
 	// maxAttempts is how often a batch is tried if its requests fail.
 	maxAttempts = 3
@@ -130,8 +132,9 @@ func (c comparer) compare(ctx context.Context, t *Task) error {
 	}
 }
 
-// batch is a range of object sets. It ends early when maxRead of them have to be read.
-type batch struct{ first, count, maxRead int64 }
+// batch is a range of object sets. It ends when a cluster has been asked for count sets, or when maxRead have to be
+// read. The sets that an object map lacks don't count. Unless end is zero, it also ends before the set with that number.
+type batch struct{ first, end, count, maxRead int64 }
 
 // batchResult is what a batch has found in the sets before end.
 type batchResult struct {
@@ -216,52 +219,53 @@ func readReceivedSnapshot(ctx context.Context, p volume.Pair) (rbd.Snapshot, err
 	return rbd.Snapshot{}, obstacle.Pending("%s is about to receive another snapshot", name)
 }
 
-// readBatch compares a range of the copy's head with a snapshot of the original.
+// readBatch compares a range of the copy's head with a snapshot of the original. A demoted original is read at its head
+// instead, because that also has the writes that came after the demotion.
 func readBatch(ctx context.Context, t *Task, original rbd.Snapshot, b batch) (batchResult, error) {
 	period := t.From.Image.Period
 	sets := (original.Size + period - 1) / period
-	found := batchResult{end: min(b.first+b.count, sets), size: original.Size, equal: map[int64][2]string{}}
-	if b.first >= found.end {
+	found := batchResult{end: sets, size: original.Size, equal: map[int64][2]string{}}
+	if b.first >= sets {
 		return found, nil
 	}
-	versions, err := readBoth(t.Pair, original.ID, func(s *volume.Side, snapshot uint64) (map[int64]string, error) {
-		return s.Pool().ObjectVersions(ctx, s.ImageName, snapshot, b.first, found.end-b.first)
+	state := original.ID
+	if t.From.Image.Phase() == rbd.Demoted {
+		state = rbd.Head
+	}
+	versions, err := readBoth(t.Pair, state, func(s *volume.Side, snapshot uint64) (rbd.Versions, error) {
+		return s.Pool().ObjectVersions(ctx, s.ImageName, snapshot, b.first, b.count)
 	})
 	if err != nil {
 		return found, err
 	}
-	versionsOf := func(set int64) [2]string { return [2]string{versions[0][set], versions[1][set]} }
 	var unknown []int64
-	for set := b.first; set < found.end; set++ {
-		// A set that is missing in both clusters has no versions, so it is equal too.
-		if now := versionsOf(set); now != [2]string{} && now != t.comparison.equal[set] {
-			unknown = append(unknown, set)
-			if int64(len(unknown)) == b.maxRead {
-				found.end = set + 1
-			}
-		}
+	unknown, found.end = chooseSets(versions, t.comparison.equal, b)
+	if found.end <= b.first {
+		return found, obstacle.Pending("it is being resized")
 	}
 	found.read = int64(len(unknown))
 	if found.read == 0 {
 		return found, nil
 	}
 
-	sums, err := readBoth(t.Pair, original.ID, func(s *volume.Side, snapshot uint64) (map[int64]string, error) {
+	sums, err := readBoth(t.Pair, state, func(s *volume.Side, snapshot uint64) (map[int64]string, error) {
 		return s.Pool().Checksums(ctx, s.ImageName, snapshot, unknown)
 	})
 	if err != nil {
 		return found, err
 	}
 	for _, set := range unknown {
-		found.equal[set] = versionsOf(set)
+		found.equal[set] = versionsOf(versions, set)
 	}
-	mayDiffer := func(set int64) bool { return sums[0][set] == "" || sums[0][set] != sums[1][set] }
+	mayDiffer := func(set int64) bool {
+		return sums[0][set] == "" || sums[0][set] != sums[1][set] || rbd.MapsDisagree(versions[0], versions[1], set)
+	}
 	doubtful := volume.Filter(unknown, mayDiffer)
 	if len(doubtful) == 0 {
 		return found, nil
 	}
 
-	differences, err := readDifferences(ctx, t.Pair, original.ID, doubtful)
+	differences, err := readDifferences(ctx, t.Pair, state, doubtful, versions)
 	for _, extent := range differences {
 		delete(found.equal, extent.Offset/period)
 	}
@@ -269,9 +273,39 @@ func readBatch(ctx context.Context, t *Task, original rbd.Snapshot, b batch) (ba
 	return found, err
 }
 
+func versionsOf(versions [2]rbd.Versions, set int64) [2]string {
+	return [2]string{versions[0].Sets[set], versions[1].Sets[set]}
+}
+
+// chooseSets returns the object sets that a batch has to read, in ascending order. All other sets before end are equal,
+// because they haven't changed since they were compared, or because neither image has them.
+func chooseSets(versions [2]rbd.Versions, equal map[int64][2]string, b batch) (unknown []int64, end int64) {
+	end = min(versions[0].End, versions[1].End)
+	if b.end > 0 {
+		end = min(end, b.end)
+	}
+	existing := slices.AppendSeq(slices.Collect(maps.Keys(versions[0].Sets)), maps.Keys(versions[1].Sets))
+	slices.Sort(existing)
+	for _, set := range slices.Compact(existing) {
+		if set >= end {
+			break
+		}
+		isKnown := versionsOf(versions, set) == equal[set] && !rbd.MapsDisagree(versions[0], versions[1], set)
+		if isKnown {
+			continue
+		}
+		if unknown = append(unknown, set); int64(len(unknown)) == b.maxRead {
+			return unknown, set + 1
+		}
+	}
+	return unknown, end
+}
+
 // readDifferences reads object sets in both clusters, and returns the ranges in which they differ. No range reaches
 // from one set into the next.
-func readDifferences(ctx context.Context, p volume.Pair, original uint64, sets []int64) ([]rbd.Extent, error) {
+func readDifferences(
+	ctx context.Context, p volume.Pair, original uint64, sets []int64, versions [2]rbd.Versions,
+) ([]rbd.Extent, error) {
 	blocks, err := readBoth(p, original, func(s *volume.Side, snapshot uint64) (map[int64][]byte, error) {
 		return s.Pool().BlockSums(ctx, s.ImageName, snapshot, sets)
 	})
@@ -284,7 +318,13 @@ func readDifferences(ctx context.Context, p volume.Pair, original uint64, sets [
 	}
 	var differences []rbd.Extent
 	for _, set := range sets {
-		extents, err := rbd.Differences(set*p.From.Image.Period, blocks[0][set], blocks[1][set], trimmable[set])
+		offset := set * p.From.Image.Period
+		var extents []rbd.Extent
+		if rbd.MapsDisagree(versions[0], versions[1], set) {
+			extents, err = rbd.WholeSet(offset, blocks[0][set], trimmable[set])
+		} else {
+			extents, err = rbd.Differences(offset, blocks[0][set], blocks[1][set], trimmable[set])
+		}
 		if err != nil {
 			return nil, fmt.Errorf("compare its data: %w", err)
 		}

@@ -131,8 +131,7 @@ type part struct {
 // limit shortens a batch that reaches beyond the part. period is the size of an object set in bytes.
 func (p *part) limit(b batch, period int64) batch {
 	if p != nil && p.compared != nil {
-		end := (p.compared.ComparedBytes + period - 1) / period
-		b.count = min(b.count, end-b.first)
+		b.end = (p.compared.ComparedBytes + period - 1) / period
 	}
 	return b
 }

@@ -5,6 +5,7 @@ import (
 	_ "embed"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/stretchr/testify/require"
@@ -45,7 +46,7 @@ func (s *site) provision(claimName, name string, flags ...string) {
 		"--image-feature": imageFeatures, "--size": fmt.Sprint(objectCount*objectSize>>10, "K"),
 		"--object-size": fmt.Sprint(objectSize>>10, "K"),
 	}
-	for _, flag := range flags {
+	for _, flag := range slices.Concat(s.imageFlags, flags) {
 		name, value, _ := strings.Cut(flag, "=")
 		values[name] = value
 	}

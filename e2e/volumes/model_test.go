@@ -67,6 +67,8 @@ type object struct {
 	label    string
 	version  uint64
 	modified int64
+	// isUnmapped is true if the object map lacks the object, although it exists.
+	isUnmapped bool
 }
 
 type modelImage struct {
@@ -78,6 +80,9 @@ type modelImage struct {
 	metadata    map[string]string
 	saved       *rbd.Saved
 	descendants []string
+	mapState    rbd.MapState
+	// visits counts the objects that clients have asked for the version of.
+	visits int
 	// isOpen is true while the mirror daemon has the image open, and hasClient while another client has.
 	isOpen, hasClient bool
 	needsResync       bool
@@ -225,13 +230,14 @@ func (s *modelSite) Write(_ context.Context, name string, changes []*string, isL
 }
 
 func (m *model) object(label string) object {
-	return object{label, m.next(), time.Now().Unix()}
+	return object{label: label, version: m.next(), modified: time.Now().Unix()}
 }
 
 func (s *modelSite) create(name string, objects int) *modelImage {
 	i := &modelImage{name: name, contents: map[uint64][]object{}, metadata: map[string]string{}}
 	i.ID, i.Created = strconv.FormatUint(s.next(), 10), time.Now().UTC().Format(time.ANSIC)
 	i.Period, i.StripeCount = objectSize, 1
+	i.mapState = rbd.ValidMap
 	i.resize(objects)
 	s.images[name] = i
 	return i
@@ -298,6 +304,9 @@ func (s *modelSite) replay(name string) {
 		local = s.create(name, len(remote.head))
 		local.Mirroring, local.Features = remote.Mirroring, append(slices.Clone(remote.Features), "non-primary")
 		local.Mirroring.Primary = false
+		if remote.mapState == rbd.AbsentMap {
+			local.mapState = rbd.AbsentMap
+		}
 		if remote.DataPool != "" {
 			local.DataPool = s.dataPool
 		}

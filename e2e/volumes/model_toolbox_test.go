@@ -68,6 +68,9 @@ func (s *modelSite) rbd(args []string) (any, error) {
 		if strings.Contains(flags["--image-feature"], "exclusive-lock") {
 			i.Features = []string{"exclusive-lock"}
 		}
+		if features := flags["--image-feature"]; features != "" && !strings.Contains(features, "object-map") {
+			i.mapState = rbd.AbsentMap
+		}
 		return "", nil
 	case name == "":
 		return s.poolCommand(verb, cmp.Or(flags["--image"], "-"), values)
@@ -292,7 +295,11 @@ func (s *modelSite) onImage(ctx context.Context, operation string, i *modelImage
 		return !slices.Equal(i.head, i.contents[args[0].(uint64)]), nil
 	case "free_space":
 		return rbd.Space{DataPool: "pool", Available: s.available}, nil
-	case "object_versions", "checksums", "block_sums", "holes":
+	case "object_map":
+		return i.describeMap(), nil
+	case "object_versions":
+		return i.versions(args[0].(uint64), args[1].(int64), args[2].(int64))
+	case "checksums", "block_sums", "holes":
 		return i.readObjects(operation, args)
 	case "rolled_back":
 		return i.rolledBack >= args[1].(int64), nil
@@ -361,20 +368,13 @@ func (i *modelImage) compare(complete, incomplete uint64) (c rbd.Comparison) {
 
 // readObjects answers the requests of a comparison. Each object is one block.
 func (i *modelImage) readObjects(operation string, args []any) (any, error) {
-	objects := i.head
-	if id := args[0].(uint64); id != rbd.Head {
-		if !slices.ContainsFunc(i.Snapshots, func(s rbd.Snapshot) bool { return s.ID == id }) {
-			return nil, errNoImage
-		}
-		objects = i.contents[id]
+	objects, err := i.objectsAt(args[0].(uint64))
+	if err != nil {
+		return nil, err
 	}
 	found := map[int]any{}
 	for number, o := range objects {
 		switch n := int64(number); {
-		case operation == "object_versions":
-			if first := args[1].(int64); first <= n && n < first+args[2].(int64) && o.version != 0 {
-				found[number] = fmt.Sprint(o.version)
-			}
 		case !slices.Contains(args[1].([]int64), n):
 		case operation == "holes" && o.version == 0:
 			found[number] = []byte{1}

@@ -470,3 +470,17 @@ func TestMemoryOfAVerificationDoesNotGrowWithTheVolume(t *testing.T) {
 		})
 	}
 }
+
+// The comparison after a repair has little to read, and so could reach damage that belongs to the next part.
+func TestAgentRepairsDamageThatBeginsWhereAPartEnds(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		a := w.startSlowAgents(true, "a")
+		for object, label := range w.east.read("a") {
+			if label != "" {
+				w.spoilObjects(object)
+			}
+		}
+		require.Equal(t, volume.Equal, a.finish().Result)
+		requireData(t, w.east.read("a"), w.west.read("a"), "the copy")
+	})
+}

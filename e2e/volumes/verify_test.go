@@ -112,6 +112,16 @@ func (w *world) setNodeReady(status corev1.ConditionStatus) {
 
 func TestVerifyFindsEachKindOfDamageAndRepairsIt(t *testing.T) {
 	t.Parallel()
+	for name, size := range map[string]string{"full": "--size=1024K", "thin": "--size=16384K"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			findAndRepairEachKindOfDamage(t, size)
+		})
+	}
+}
+
+func findAndRepairEachKindOfDamage(t *testing.T, size string) {
+	t.Helper()
 	type damage struct {
 		flags   []string
 		isBlock bool
@@ -143,7 +153,7 @@ func TestVerifyFindsEachKindOfDamageAndRepairsIt(t *testing.T) {
 			isBlock: true, needsRealCeph: true, want: volume.Different,
 			cause: func(w *world, name string) {
 				w.east.rbd("resize --no-progress --allow-shrink pool/%s --size=512K", imageOf(name))
-				w.east.rbd("resize --no-progress pool/%s --size=1M", imageOf(name))
+				w.east.rbd("resize --no-progress pool/%s %s", imageOf(name), size)
 				w.mirror(w.east, w.west, name)
 			},
 		},
@@ -155,6 +165,7 @@ func TestVerifyFindsEachKindOfDamageAndRepairsIt(t *testing.T) {
 		}},
 	}
 	withEachCeph(t, func(t *testing.T, w *world) {
+		w.east.imageFlags = []string{size}
 		// The volume a lacks an object that rbd-mirror has skipped. This restarts the daemon, so it comes first.
 		damageCopy(w)
 		want := map[string]volume.VerificationResult{"a": volume.Different}

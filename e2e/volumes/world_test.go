@@ -85,6 +85,8 @@ type site struct {
 	admin client.WithWatch
 	// isDown makes the API server fail, and with it the toolbox.
 	isDown atomic.Bool
+	// imageFlags are given to rbd create for each volume, unless the volume has the same flag of its own.
+	imageFlags []string
 }
 
 // withModel runs a test in virtual time.

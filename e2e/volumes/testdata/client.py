@@ -1,7 +1,8 @@
 """A client of an image, for the tests with real Ceph. Each object of the image repeats a short label.
 
-Usage: python3 -c SCRIPT read|write|write-late|write-delayed|write-into-all|flag|trim|zero-and-punch POOL IMAGE. The
-labels are a JSON list, in which null leaves an object as it is.
+Usage: python3 -c SCRIPT VERB POOL IMAGE, where VERB is read, read-with-lock, write, write-late, write-delayed,
+write-into-all, flag, trim, zero-and-punch, map, unmap or invalidate-map. The labels are a JSON list, in which null
+leaves an object as it is. For map and unmap, the input is the number of an object.
 """
 import json
 import struct
@@ -12,7 +13,7 @@ import rbd
 
 verb, pool_name, name = sys.argv[1:]
 with rados.Rados(conffile="") as cluster, cluster.open_ioctx(pool_name) as pool, \
-        rbd.Image(pool, name, read_only=verb not in ("write", "trim", "zero-and-punch")) as image:
+        rbd.Image(pool, name, read_only=verb not in ("write", "trim", "zero-and-punch", "read-with-lock")) as image:
     size = image.stat()["obj_size"]
 
     def encode(label):
@@ -24,11 +25,25 @@ with rados.Rados(conffile="") as cluster, cluster.open_ioctx(pool_name) as pool,
         pool.execute("rbd_header." + image.id(), "rbd", "set_features", struct.pack("<QQ", flag, flag))
         sys.exit()
 
+    if verb in ("map", "unmap"):
+        number = json.load(sys.stdin)
+        arguments = struct.pack("<QQBB", number, number + 1, verb == "map", 0)
+        pool.execute("rbd_object_map." + image.id(), "rbd", "object_map_update", arguments)
+        sys.exit()
+
+    if verb == "invalidate-map":
+        flag = rbd.RBD_FLAG_OBJECT_MAP_INVALID
+        pool.execute("rbd_header." + image.id(), "rbd", "set_flags", struct.pack("<QQ", flag, flag))
+        sys.exit()
+
     if verb == "trim":
         image.discard(0, 8 * size)
         sys.exit()
 
-    if verb == "read":
+    if verb in ("read", "read-with-lock"):
+        if verb == "read-with-lock":
+            # Like the kernel, a client that holds the exclusive lock believes the object map.
+            image.lock_acquire(rbd.RBD_LOCK_MODE_EXCLUSIVE)
         data = image.read(0, image.size())
         objects = [data[offset:offset + size] for offset in range(0, len(data), size)]
         labels = [piece[:16].decode(errors="replace").strip(" \0") for piece in objects]
