@@ -52,7 +52,8 @@ func AwaitInRounds[T Item](
 	show := r.waitPrinter()
 	// The timeout only starts after the first round, which can include other work than waiting.
 	var deadline time.Time
-	for {
+	for began := time.Now(); ; {
+		roundBegan := time.Now()
 		// Decide this before the round, which can take long. A volume may only be refused for a state that was read
 		// after the deadline.
 		isOverdue := !deadline.IsZero() && !time.Now().Before(deadline)
@@ -79,10 +80,18 @@ func AwaitInRounds[T Item](
 		if len(volumes) == 0 {
 			return errors.Join(failed...)
 		}
-		if err := Sleep(ctx, r.Interval); err != nil {
+		if err := Sleep(ctx, pause(time.Since(began), time.Since(roundBegan), r.Interval)); err != nil {
 			return errors.Join(append(failed, err)...)
 		}
 	}
+}
+
+// pause returns the time between two rounds of a wait, which is at most the interval. Most waits are over within a
+// second or two, and an application can be down during them, so the pause starts short and grows with the time that
+// has been waited. It isn't shorter than the last round, so that many volumes don't keep the clusters busy.
+func pause(waited, lastRound, interval time.Duration) time.Duration {
+	const shortest = 50 * time.Millisecond
+	return min(interval, max(shortest, waited/8, lastRound))
 }
 
 // giveUp turns the pending errors of a wait that has timed out into refusals.
