@@ -28,6 +28,7 @@ import (
 //	lock                   An entry in the ConfigMap of locks in each cluster, which expires after 30 seconds.
 //	check                  Nothing, except that it undoes a forced failover that was killed before its promotion. It
 //	                       asks about released volumes, and leaves out those that stay.
+//	estimate the downtime  Nothing.
 //	confirm                Nothing.
 //	retire                 The standbys of those released volumes have lost their PVCs.
 //	wait until unused      Nothing, except that a detach that had failed may have been retried.
@@ -35,7 +36,8 @@ import (
 //	wait for the snapshot  until the demotion.
 //	compare                These are the steps of verify.Sequence. The result of the comparison is recorded in both
 //	...                    clusters. If the copy differs, those ranges are written to the primary image again, with
-//	compare again          the same data, and the next snapshot heals the copy.
+//	compare again          the same data, and the next snapshot heals the copy. They are left out for a copy that the
+//	                       preparation has found to be equal.
 //	check the repair       Nothing.
 //	check again            Nothing.
 //	write the objects      The PV and the PVC exist in the receiving cluster, with the right size and labels. The
@@ -43,6 +45,8 @@ import (
 //	demote                 The volume is primary in neither cluster, so no pod can mount it. The demoted image has all
 //	wait for the demotion  data, and this remains true until the promotion.
 //	check for late writes  The result of one more comparison, of the objects that have changed since, is recorded.
+//	go back                Only after a preparation, and if that comparison has found a difference. The volume is
+//	                       primary where it was, and the steps from "wait until unused" are repeated, with the repair.
 //	promote                The volume is primary in the receiving cluster, and pods can mount it there.
 //	prepare for pods       Its PVC has the size of the image, and the PV that stays behind waits for its next PVC. The
 //	                       user has seen "primary in CLUSTER". Nothing is mirrored back until the next step.
@@ -62,11 +66,13 @@ func Planned(ctx context.Context, o volume.Options, from, to volume.Cluster, cho
 		report = o.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
 			r.InheritNotes(notes)
 			f := &plannedFailover{Runner: r, choices: choices, decisions: prepared.decisions}
+			f.downtime.stopped = prepared.stopped
 			moves, err := f.findMoves(ctx, from, to, prepared)
 			if err != nil {
 				return err
 			}
 			volume.RunSteps(ctx, r, moves, f.steps())
+			f.reportDowntime(moves)
 			return f.explainFailure(ctx, moves)
 		})
 	}
@@ -93,6 +99,9 @@ type plannedFailover struct {
 	wayBack string
 	// hasLateWrites is true if a demoted image has data that its copy lacks, or a client that can still write to it.
 	hasLateWrites bool
+	// goesBack is true if the volumes return to the first cluster, to be repaired there and to leave again.
+	goesBack bool
+	downtime downtime
 }
 
 // decisions are what the user has decided so far. The failover takes them over from its preparation.
@@ -109,16 +118,28 @@ func newDecisions() decisions {
 
 func (f *plannedFailover) steps() []volume.Step[*move] {
 	open := func(ctx context.Context, p volume.Pair) error { return volume.OpenPair(ctx, f.Runner, p) }
+	isUnprepared := func(m *move) bool { return isLeaving(m) && !f.choices.WaitsForStop }
+	return slices.Concat([]volume.Step[*move]{
+		{Name: "lock", All: volume.LockBothSides[*move](f.Runner)},
+		{Name: "check", All: f.checkAfter(open)},
+		{Name: "estimate the downtime", All: f.estimateDowntime, When: isUnprepared},
+		{Name: "confirm", All: f.showAndConfirm},
+		{Name: "retire", All: f.retireStaying, When: func(*move) bool { return len(f.staying) > 0 }},
+	}, f.leavingSteps(), f.secondAttempt(), []volume.Step[*move]{
+		{Name: "promote", Each: f.promote, IsIndependent: true},
+		{Name: "prepare for pods", Each: f.handToPods, NeedsWrites: true, IsIndependent: true},
+		{Name: "schedule snapshots", Each: f.schedule, IsIndependent: true},
+	})
+}
+
+// leavingSteps demote the volumes, and make sure that their copies have all data.
+func (f *plannedFailover) leavingSteps() []volume.Step[*move] {
 	checkSnapshot := volume.ForVolume[*move](f.Runner, volume.CheckSnapshot)
 	// The comparison has no rate limit, because the application is down.
 	repair := verify.Sequence[*move]{
 		Runner: f.Runner, Options: fullRepair(0), Locking: verify.AlreadyLocked, When: f.isCompared,
 	}
 	return slices.Concat([]volume.Step[*move]{
-		{Name: "lock", All: volume.LockBothSides[*move](f.Runner)},
-		{Name: "check", All: f.checkAfter(open)},
-		{Name: "confirm", All: f.showAndConfirm},
-		{Name: "retire", All: f.retireStaying, When: func(*move) bool { return len(f.staying) > 0 }},
 		{Name: "wait until unused", All: f.awaitSourcesUnused, When: isLeaving},
 		{Name: "take a snapshot", Each: f.snapshot, When: isLeaving},
 		{Name: "wait for the snapshot", Each: checkSnapshot, When: isLeaving},
@@ -129,9 +150,6 @@ func (f *plannedFailover) steps() []volume.Step[*move] {
 		{Name: "demote", All: f.demote},
 		{Name: "wait for the demotion", Each: f.checkDemotion, NeedsWrites: true},
 		{Name: "check for late writes", All: f.checkLateWrites, When: (*move).isBetweenClusters, NeedsWrites: true},
-		{Name: "promote", Each: f.promote, IsIndependent: true},
-		{Name: "prepare for pods", Each: f.handToPods, NeedsWrites: true, IsIndependent: true},
-		{Name: "schedule snapshots", Each: f.schedule, IsIndependent: true},
 	})
 }
 
@@ -147,8 +165,12 @@ type move struct {
 	// wasPrimary is true if the image was primary in the first cluster when the command began. It is false if an
 	// earlier run has already demoted it.
 	wasPrimary bool
+	// wasEqual is true if the preparation has found the copy to be equal, and nothing has shown otherwise since.
+	wasEqual bool
 	// interval is the snapshot interval that the image gets in the receiving cluster.
 	interval rbd.Interval
+	// promoted is when the user was told that the volume is primary in the receiving cluster.
+	promoted time.Time
 }
 
 // findMoves returns the selected volumes, with what the preparation has found out about their data.
@@ -158,14 +180,15 @@ func (f *plannedFailover) findMoves(
 	volumes, err := volume.FindPairs(ctx, f.Runner, from, to, "", volume.IsProtected)
 	var moves []*move
 	for _, v := range volumes {
-		task := &verify.Task{Volume: v}
+		m := &move{Task: &verify.Task{Volume: v}}
 		if earlier := prepared.volumes[v.ImageSpec()]; earlier != nil {
-			task.BuildOn(earlier)
+			m.BuildOn(earlier)
+			m.wasEqual = earlier.Verification != nil && !earlier.Differs()
 			v.Notes = earlier.Notes
 			// Two Ceph clusters can have images of the same name, which must not share a comparison.
 			delete(prepared.volumes, v.ImageSpec())
 		}
-		moves = append(moves, &move{Task: task})
+		moves = append(moves, m)
 	}
 	return moves, err
 }
@@ -176,7 +199,7 @@ func isLeaving(m *move) bool { return m.wasPrimary }
 // isCompared returns whether the copy is compared with its original before the demotion. A dry run doesn't compare,
 // because it hasn't taken the snapshot that the comparison needs.
 func (f *plannedFailover) isCompared(m *move) bool {
-	return m.wasPrimary && !f.choices.SkipComparison && !f.DryRun
+	return m.wasPrimary && !m.wasEqual && !f.choices.SkipComparison && !f.DryRun
 }
 
 // isBetweenClusters returns whether the image has been demoted in the first cluster, and not promoted in the second.
@@ -389,6 +412,7 @@ func (f *plannedFailover) promote(ctx context.Context, m *move) error {
 // handToPods tells the user that the volume is ready, and removes what could delay its pods now or after a failback.
 func (f *plannedFailover) handToPods(ctx context.Context, m *move) error {
 	f.Conclude(m, "primary in %s", m.To.Cluster.Name)
+	m.promoted = time.Now()
 	prepareForPods(ctx, f.Runner, m.To)
 	if err := m.From.Reserve(ctx, f.Writer(m.From), m.From.UnusedAnnotation()); err != nil {
 		f.WarnOf(m, "%v", err)

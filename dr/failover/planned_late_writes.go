@@ -9,41 +9,83 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-// checkLateWrites refuses demoted images that have data which their copies lack.
+// The kernel doesn't map a demoted image, but it goes on writing to one that it had already mapped (seen with Linux
+// 6.12). That client can be gone again by the time we look, so only the data shows what it did. The comparison after the
+// demotion finds such a write, and every other difference too. After a preparation, it is the only comparison while the
+// application is down.
+
+// checkLateWrites refuses demoted images that have data which their copies lack, or a client that can still write to
+// them. The first time that a prepared failover finds a difference, it makes the volumes go back instead.
 func (f *plannedFailover) checkLateWrites(ctx context.Context, moves []*move) error {
-	err := checkNoLateWrites(ctx, f.Runner, volume.Sources(moves))
-	if err == nil && !f.choices.SkipComparison {
-		err = f.checkDemotedEqual(ctx, moves)
-	}
+	err := f.checkDemotedEqual(ctx, moves)
 	f.hasLateWrites = obstacle.IsRefused(err)
 	return err
 }
 
-// checkDemotedEqual compares the volumes once more, because a client can have come and gone since the comparison, or an
-// earlier run can have demoted the image. A difference can't be repaired until the image is primary again.
 func (f *plannedFailover) checkDemotedEqual(ctx context.Context, moves []*move) error {
+	hasNoClient := func(m *move) error { return m.From.CheckNoClient(ctx) }
+	if err := volume.Await(ctx, f.Runner, min(f.Timeout, volume.LateClientTimeout), moves, hasNoClient); err != nil {
+		return err
+	}
+	if f.choices.SkipComparison {
+		return volume.ForEach(moves, func(m *move) error { return f.checkUnwritten(ctx, m.From) })
+	}
 	err := verify.CompareCopies(ctx, f.Runner, moves, 0)
-	return errors.Join(err, volume.ForEach(volume.Filter(moves, (*move).Differs), func(m *move) error {
+	different := volume.Filter(moves, (*move).Differs)
+	mayGoBack := f.choices.WaitsForStop && !f.goesBack
+	if err == nil && len(different) > 0 && mayGoBack {
+		f.goesBack = true
+		return nil
+	}
+	return errors.Join(err, volume.ForEach(different, func(m *move) error {
+		if err := f.checkUnwritten(ctx, m.From); obstacle.IsRefused(err) {
+			return err
+		}
 		return obstacle.Refuse("the copy in %s lacks some of the writes in %s, although Ceph reports it as complete",
 			m.To.Cluster.Name, m.From.Cluster.Name)
 	}))
 }
 
-// checkNoLateWrites refuses demoted images that have writes which the peer will never get, or a client that can still
-// make some. The kernel doesn't map a demoted image, but it goes on writing to one that it had already mapped (seen
-// with Linux 6.12). That client can be gone again by now, so only the data shows what it did.
-func checkNoLateWrites(ctx context.Context, r *volume.Runner, demoted []*volume.Side) error {
-	return volume.Await(ctx, r, min(r.Timeout, volume.LateClientTimeout), demoted, func(s *volume.Side) error {
-		if err := s.CheckNoClient(ctx); err != nil {
+// checkUnwritten refuses an image that has changed since its demotion.
+func (f *plannedFailover) checkUnwritten(ctx context.Context, s *volume.Side) error {
+	hasChanged, err := s.Pool().HasChanged(f.ForLongRequest(ctx), s.OpenName(), s.Image.Newest().ID)
+	if err != nil {
+		return s.Cluster.Unreadable("compare the image with its last snapshot", err)
+	}
+	if hasChanged {
+		return obstacle.Refuse("a client in %s has written to it after the demotion", s.Cluster.Name)
+	}
+	return nil
+}
+
+// secondAttempt returns the steps for volumes that go back. A demoted image can't be repaired, so they become primary
+// in the first cluster again, and then leave it in the same way as without a preparation.
+func (f *plannedFailover) secondAttempt() []volume.Step[*move] {
+	steps := []volume.Step[*move]{{Name: "go back", All: f.goBack, When: (*move).isBetweenClusters}}
+	steps = append(steps, f.leavingSteps()...)
+	for i, step := range steps {
+		steps[i].When = func(m *move) bool { return f.goesBack && (step.When == nil || step.When(m)) }
+	}
+	return steps
+}
+
+func (f *plannedFailover) goBack(ctx context.Context, moves []*move) error {
+	f.FlushProgress()
+	f.Announce("A copy differs from its original, and it can only be repaired while the original is primary. The "+
+		"volumes go back to %s for that, so the downtime will be longer. Keep the application stopped.",
+		moves[0].From.Cluster.Name)
+	return volume.ForEach(moves, func(m *move) error {
+		// The comparison can have taken long.
+		if err := m.Refresh(ctx); err != nil {
 			return err
 		}
-		hasChanged, err := s.Pool().HasChanged(r.ForLongRequest(ctx), s.OpenName(), s.Image.Newest().ID)
-		if err != nil {
-			return s.Cluster.Unreadable("compare the image with its last snapshot", err)
+		if !m.isBetweenClusters() {
+			return obstacle.Refuse("another client has promoted it in the meantime")
 		}
-		if hasChanged {
-			return obstacle.Refuse("a client in %s has written to it after the demotion", s.Cluster.Name)
+		m.wasPrimary, m.wasEqual = true, false
+		if err := volume.ChangeMirroring(ctx, f.Runner, m.From, "promote the image again", "promote"); err != nil {
+			return err
 		}
-		return nil
+		return m.From.Refresh(ctx)
 	})
 }

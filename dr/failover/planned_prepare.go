@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
@@ -13,17 +14,23 @@ import (
 
 // With --wait-for-stop, a planned failover does its long work while the application still runs. This preparation makes
 // the checks, compares and repairs the copies, and waits until the user has stopped the application. The ordinary
-// failover in planned.go then starts from the beginning, but only reads the objects that have changed since.
+// failover in planned.go then starts from the beginning, but it only compares once, after the demotion, and only
+// reads the objects that have changed since.
 //
 // The preparation only holds the lock while it writes, and only in the cluster where the volumes are primary, so it
 // never holds up a forced failover. Whenever it is interrupted, the volumes are still primary where they were, and have
 // the same data. It can have taken snapshots, healed copies and recorded the result of the comparison.
+
+// stopInterval is the longest time between two checks for the application's stop.
+const stopInterval = 500 * time.Millisecond
 
 // preparation is what the failover takes over from its preparation.
 type preparation struct {
 	// volumes has the volumes by their POOL/NAME.
 	volumes   map[string]*verify.Task
 	decisions decisions
+	// stopped is when the volumes were seen to be unused.
+	stopped time.Time
 }
 
 // prepareFailover runs the preparation. Unless it fails or is a dry run, it only returns when the application has
@@ -39,6 +46,7 @@ func prepareFailover(
 			return err
 		}
 		volume.RunSteps(ctx, r, moves, f.preparationSteps())
+		prepared.stopped = f.downtime.stopped
 		for _, m := range moves {
 			prepared.volumes[m.ImageSpec()] = m.Task
 		}
@@ -57,11 +65,14 @@ func (f *plannedFailover) preparationSteps() []volume.Step[*move] {
 		{Name: "check", All: f.checkAfter(inspect)},
 		{Name: "confirm", All: f.showAndConfirm},
 		{Name: "lock", All: volume.LockSources[*move](f.Runner), When: isLeaving},
+		{Name: "take a snapshot", All: f.downtime.beginTransfer},
 		{Name: "take a snapshot", Each: volume.ForVolume[*move](f.Runner, volume.SnapshotWhileInUse), When: isLeaving},
 		{Name: "unlock", All: volume.Unlock[*move](f.Runner)},
 		{Name: "wait for the snapshot", Each: volume.ForVolume[*move](f.Runner, volume.CheckSnapshot), When: isLeaving},
+		{Name: "wait for the snapshot", All: f.downtime.endTransfer},
 	}, repair.Steps(), []volume.Step[*move]{
 		{Name: "check the repair", Each: f.checkRepaired, When: (*move).NeedsRepair},
+		{Name: "estimate the downtime", All: f.estimateDowntime, When: isLeaving},
 		{Name: "wait for the stop", All: f.awaitStop, When: isLeaving, NeedsWrites: true},
 	})
 }
@@ -80,6 +91,9 @@ func (f *plannedFailover) awaitStop(ctx context.Context, moves []*move) error {
 	cluster := moves[0].From.Cluster
 	f.Announce("You can stop the application in %s now. The failover continues when no pod uses these volumes.",
 		cluster.Name)
+	// However long the user takes, the time until we notice the stop is downtime.
+	f.Interval = min(f.Interval, stopInterval)
+	defer func() { f.downtime.stopped = time.Now() }()
 	return volume.AwaitInRounds(ctx, f.Runner, f.Timeout, moves, func() func(*move) error {
 		read := sync.OnceValues(func() (volume.Users, error) { return volume.ReadUsers(ctx, cluster, f.Namespace) })
 		return func(m *move) error {

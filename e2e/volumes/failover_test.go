@@ -273,7 +273,7 @@ func TestFailedCommandInALiveClusterIsNoReasonForForce(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		c := w.withProtected("a").command()
 		c.before = func(_ *site, text string) error {
-			if strings.Contains(text, "changed ") {
+			if strings.Contains(text, "checksums ") {
 				return exec.CodeExitError{Err: errors.New("out of memory"), Code: 137}
 			}
 			return nil

@@ -1,0 +1,191 @@
+package volumes
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+)
+
+// takeVisits returns how often each cluster has been asked for an object of the image since the last call.
+func (m *model) takeVisits(name string) (visits [2]int) {
+	m.edit(func() {
+		for n, s := range []*modelSite{m.east, m.west} {
+			i := s.images[imageOf(name)]
+			visits[n], i.visits = i.visits, 0
+		}
+	})
+	return visits
+}
+
+func TestPreparedFailoverAsksOnceForEachObjectThatCanExist(t *testing.T) {
+	for name, c := range map[string]struct {
+		features   string
+		isInvalid  bool
+		wantVisits [2]int
+		wantReason string
+	}{
+		"valid maps":     {features: imageFeatures, wantVisits: [2]int{2, 2}, wantReason: "to check 2 objects"},
+		"no maps":        {features: "layering", wantVisits: [2]int{8192, 8192}, wantReason: "lacks the object-map"},
+		"an invalid map": {imageFeatures, true, [2]int{2, 8192}, "its object map in west is invalid"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withModel(t, func(t *testing.T, w *world) {
+				w.east.imageFlags = []string{"--image-feature=" + c.features}
+				w.withThin("a")
+				if c.isInvalid {
+					w.west.changeMap("a", "invalidate-map", 0)
+				}
+				run := w.command()
+				run.stopWhenAsked(func() {
+					require.Contains(t, run.output(), c.wantReason)
+					require.Contains(t, run.output(), "Expect a downtime of about")
+					w.east.writeObject("a", farObject, "last", false)
+					w.model.takeVisits("a")
+					run.failRequests("changed")
+				}).must(toWest)
+				visits := w.model.takeVisits("a")
+				// A cluster whose map is valid can get further in a batch than the other, and is asked again.
+				require.InDelta(t, c.wantVisits[0], visits[0], 4)
+				require.Equal(t, c.wantVisits[1], visits[1])
+				require.Equal(t, "last", w.west.read("a")[farObject])
+			})
+		})
+	}
+}
+
+func TestFailoverEstimatesItsDowntimeAndThenReportsIt(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		w.east.imageFlags = onlyLayering
+		pod := w.withThin("a").runPod("a")
+		// Each object takes 10 ms.
+		slowDown := func(_ *site, text string) error {
+			if words := strings.Fields(text); words[0] == "object_versions" {
+				objects, err := time.ParseDuration(words[len(words)-1] + "0ms")
+				time.Sleep(objects)
+				return err
+			}
+			return nil
+		}
+		dryRun := w.command()
+		dryRun.DryRun, dryRun.before = true, slowDown
+		require.Error(t, toWest(dryRun), "the pod still runs")
+		require.Contains(t, dryRun.output(), "Checking 8192 objects adds about 2m44s to the downtime")
+
+		c := w.command()
+		c.before = slowDown
+		var stopped time.Time
+		c.stopWhenAsked(func() {
+			time.AfterFunc(10*time.Minute-7*time.Second, func() { stopped = time.Now(); w.east.remove(pod) })
+		})
+		require.Regexp(t, `(?s)Expect a downtime of about 1m2[345]s.*The downtime was 1m2[345]s`, c.must(toWest))
+		require.InDelta(t, 84, time.Since(stopped).Seconds(), 1.5)
+	})
+}
+
+func TestFailoverOfASmallVolumeOnlyWaitsForCeph(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		pod := w.withProtected("a").runPod("a")
+		var stopped time.Time
+		w.command().stopWhenAsked(func() {
+			time.AfterFunc(time.Minute+time.Millisecond, func() { stopped = time.Now(); w.east.remove(pod) })
+		}).must(toWest)
+		// The daemon of the model needs two steps for the snapshot, and three for the demotion.
+		require.Less(t, time.Since(stopped), 7*modelTick)
+	})
+}
+
+func TestAllVolumesGoBackIfOneDiffersAfterItsDemotion(t *testing.T) {
+	t.Parallel()
+	causes := map[string]func(c *command, name string){
+		"delayed": func(c *command, name string) { c.writeDelayed(name, "delayed") },
+		"late": func(c *command, name string) {
+			writeLate := sync.OnceFunc(func() { c.east.writeObject(name, unusedObject, "late", true) })
+			c.afterWrite = func() {
+				if !c.east.image(name).IsPrimary() {
+					writeLate()
+				}
+			}
+		},
+		"rolled-back": func(c *command, name string) {
+			if c.model != nil {
+				c.trim(name)
+				return
+			}
+			c.east.rbd("snap rollback --no-progress pool/%s@before", imageOf(name))
+		},
+	}
+	withEachCeph(t, func(t *testing.T, w *world) {
+		w.withThin("healthy", "delayed", "late", "rolled-back")
+		w.east.rbd("snap create pool/%s@before", imageOf("rolled-back"))
+		w.east.writeObject("rolled-back", farObject, "second", false)
+		w.east.writeObject("delayed", 2, "second", false)
+		for name, cause := range causes {
+			c := w.command("healthy", name)
+			output := c.stopWhenAsked(func() { cause(c, name) }).must(toWest)
+			beforeReturn, _, hasReturned := strings.Cut(output, "healthy: east: promote the image again")
+			require.True(t, hasReturned, "%s: %s", name, output)
+			require.NotContains(t, beforeReturn, "west: promote")
+			want := w.east.read(name)
+			require.True(t, name == "rolled-back" || slices.Contains(want, name), name)
+			requireData(t, want, w.west.readAsPod(name), name)
+			w.command("healthy").must(toEast)
+		}
+	})
+}
+
+func TestVolumesOnlyGoBackOnce(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		c := w.withProtected("a").command().stopWhenAsked(func() {})
+		c.afterWrite = func() {
+			if !w.east.image("a").IsPrimary() {
+				w.east.writeObject("a", 1, "late at "+time.Now().String(), true)
+			}
+		}
+		require.ErrorContains(t, toWest(c), "a client in east has written to it after the demotion")
+		require.Equal(t, 1, strings.Count(c.output(), "promote the image again"))
+		require.False(t, w.west.isMountable("a"))
+	})
+}
+
+func TestVolumeThatHasGoneBackIsProtectedIfTheFailoverFails(t *testing.T) {
+	t.Parallel()
+	withEachCeph(t, func(t *testing.T, w *world) {
+		c := w.withProtected("a").command().stopWhenAsked(func() { w.spoil("a") })
+		c.before = func(_ *site, text string) error {
+			if strings.HasPrefix(text, "rewrite") {
+				return errors.New("input/output error")
+			}
+			return nil
+		}
+		require.ErrorContains(t, toWest(c), "input/output error")
+		require.Contains(t, c.output(), "a: now primary in east")
+		require.Equal(t, rbd.Interval(5).String(), w.command().status()["a"].Interval)
+		want := w.east.write("a", "second")
+		w.mirror(w.east, w.west, "a")
+		w.command().must(toWest)
+		requireData(t, want, w.west.read("a"), "west")
+	})
+}
+
+func TestFailoverThatGoesBackEndsCorrectlyAfterAnInterruptionAtEachWrite(t *testing.T) {
+	for write, hasEnded := 1, false; !hasEnded; write++ {
+		withModel(t, func(t *testing.T, w *world) {
+			want := w.withProtected("a", "b").east.read("a")
+			killed := w.command().stopWhenAsked(func() { w.spoil("a") })
+			killed.lastWrite = write
+			_ = toWest(killed)
+			hasEnded = killed.writes < write
+			time.Sleep(time.Minute)
+			w.command().stopWhenAsked(func() {}).must(toWest)
+			w.west.requireUsable("a", want)
+			w.west.requireUsable("b", want)
+		})
+	}
+}
