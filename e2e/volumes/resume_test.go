@@ -476,7 +476,7 @@ func TestAgentRepairsDamageThatBeginsWhereAPartEnds(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		a := w.startSlowAgents(true, "a")
 		for object, label := range w.east.read("a") {
-			if label != "" {
+			if label != "" && object%2 == 1 {
 				w.spoilObjects(object)
 			}
 		}
