@@ -281,10 +281,9 @@ CSI ?=
 SUBMARINER ?=
 GITOPS ?=
 PARTS ?=
-BASELINE ?=
 # CONTROL=1 makes the submariner part repeat its gateway failover with Ceph's default timeout, which takes 17 minutes.
 CONTROL ?=
-ROOK := $(foreach name,ROOK_EXAMPLES ROOK_IMAGE ROOK_PROGRAM CSI SUBMARINER GITOPS BASELINE,$(name)="$(abspath $($(name)))")
+ROOK := $(foreach name,ROOK_EXAMPLES ROOK_IMAGE ROOK_PROGRAM CSI SUBMARINER GITOPS,$(name)="$(abspath $($(name)))")
 
 e2e-rook: PROOF_TIMEOUT := 4h
 e2e-rook: ## Test with the real Rook, CSI driver and Ceph 20 (ROOK_EXAMPLES, ROOK_IMAGE or ROOK_PROGRAM, CSI, SUBMARINER and GITOPS)
@@ -347,10 +346,24 @@ bench: ## Measure the performance with 100, 300 and 1,000 OSDs, and check its li
 bench-short: ## Measure less (5 minutes)
 	@go run ./e2e/bench -short
 
+# The program or the commit with which bench-volumes compares this tree. The limits are meant for this commit, which asks for every
+# possible object of a volume. `make bench-volumes BASELINE=` leaves it out.
+BASELINE ?= 04a2f669
+# A regular expression that selects among the volumes 4GiB, 256GiB, 65536-objects and 2TiB.
+VOLUMES ?=
+# The number of failovers with each program. With 0, it depends on the volume.
+RUNS ?= 0
+# With OUTPUT=1, each line of the plugin's output is shown with its time since the application stopped.
+OUTPUT ?=
+
 .PHONY: bench-volumes
-bench-volumes: ## Compare the volume commands with another build of the plugin (BASELINE, and the inputs of e2e-rook)
-	@[ -x "$(BASELINE)" ] || { echo "Set BASELINE to the path of the program to compare with." >&2; exit 1; }
-	@$(MAKE) e2e-rook PARTS=host-network POINTS=clusters,connect,benchmark
+bench-volumes: export PATH := $(PATH):/usr/sbin:/sbin
+bench-volumes: e2e-volumes-prepare build ## Measure the downtime of a planned failover with real Ceph, and check its limits (root)
+	@e2e/support/assets/program.sh etcd kube-apiserver >/dev/null
+	@baseline="$(abspath $(BASELINE))"; \
+	  if [ -n "$$baseline" ] && [ ! -f "$$baseline" ]; then baseline=$$(e2e/support/assets/earlier.sh "$(BASELINE)")/rook-clusterset; fi; \
+	  go test -count=1 -timeout 2h -v -run '^TestDowntime$$/($(VOLUMES))' ./e2e/volumes -program "$(CURDIR)/bin/rook-clusterset" \
+	    -baseline "$$baseline" -runs $(RUNS) $(if $(OUTPUT),-show-output)
 
 .PHONY: stress
 stress: ## Cause faults and attacks while Rook writes, and check for wrong addresses and failed calls (20 minutes)

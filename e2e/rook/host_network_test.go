@@ -3,7 +3,6 @@ package rook_test
 import (
 	"context"
 	"fmt"
-	"os"
 	"strings"
 
 	"github.com/stretchr/testify/require"
@@ -13,7 +12,7 @@ import (
 
 // hostNetworkSteps uses the plugin between two clusters that have nothing of rook-clusterset.
 func (p *part) hostNetworkSteps() []rig.Step {
-	steps := []rig.Step{
+	return []rig.Step{
 		rig.NewStep("clusters", "two clusters run Rook on the host network", p.createOnHostNetwork),
 		rig.NewStep("connect", "connect mirrors a pool, and leaves tokens that work where they are",
 			p.connectOnHostNetwork),
@@ -21,11 +20,6 @@ func (p *part) hostNetworkSteps() []rig.Step {
 			p.failOverOnHostNetwork),
 		rig.NewStep("agent", "the volume agent protects a PVC without the manager", p.protectWithAgent),
 	}
-	if os.Getenv(baselineVariable) != "" {
-		steps = append(steps,
-			rig.NewStep("benchmark", "50 volumes fail over with this build and with another one", p.measureVolumes))
-	}
-	return steps
 }
 
 // hostNetwork has a single mon and mgr, because two of them can't share the ports of a node.

@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
@@ -223,18 +224,25 @@ func withAPIServerInWest(t *testing.T) *world {
 	if testing.Short() {
 		t.Skip("it starts an API server")
 	}
-	environment, err := controlplane.NewEnvironment(t.Context())
-	require.NoError(t, err)
-	config, err := environment.Start()
-	require.NoError(t, err)
-	t.Cleanup(func() { require.NoError(t, environment.Stop()) })
 	m := startModel(t, false)
 	w := newWorld(t, m.east, m.west, m)
-	w.west.admin, err = client.NewWithWatch(config, client.Options{})
-	require.NoError(t, err)
-	w.west.addRook()
-	w.west.add(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "shop"}})
+	w.west.startAPIServer()
 	return w
+}
+
+// startAPIServer replaces the fake client of a new site with a real API server, and returns its admin's configuration.
+func (s *site) startAPIServer() *rest.Config {
+	s.t.Helper()
+	environment, err := controlplane.NewEnvironment(s.t.Context())
+	require.NoError(s.t, err)
+	config, err := environment.Start()
+	require.NoError(s.t, err)
+	s.t.Cleanup(func() { require.NoError(s.t, environment.Stop()) })
+	s.admin, err = client.NewWithWatch(config, client.Options{})
+	require.NoError(s.t, err)
+	s.addRook()
+	s.add(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "shop"}})
+	return config
 }
 
 func TestAPIServerOfThePeerAcceptsTheManifest(t *testing.T) {

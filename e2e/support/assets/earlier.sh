@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Prints the directory that holds the program and the manifests of an earlier commit, for the upgrade test. The argument names the
-# commit. The default is the last release before HEAD, or a fixed commit as long as there is no such release.
+# Prints the directory that holds the program and the manifests of an earlier commit, for the upgrade test and for bench-volumes.
+# The argument names the commit. The default is the last release before HEAD, or a fixed commit as long as there is no such release.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 cd "$here/../../.."
@@ -19,7 +19,7 @@ if ! commit=$(git rev-parse --verify --quiet "$from^{commit}"); then
 	say "This clone doesn't have the commit $from."
 	exit 1
 fi
-say "the upgrade starts from $from"
+say "the earlier build is that of $from"
 
 dir=$cache/earlier-$commit
 one_at_a_time earlier
