@@ -3,6 +3,7 @@ package failover
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/verify"
@@ -12,7 +13,7 @@ import (
 
 // downtime has the measurements of a failover with a preparation.
 type downtime struct {
-	// transferBegan is when the preparation took its first snapshot, and transfer is how long that took to arrive.
+	// transferBegan is when the preparation took a snapshot, and transfer is how long that took to arrive.
 	transferBegan time.Time
 	transfer      time.Duration
 	// stopped is when the preparation saw that the volumes were unused. It is zero if it didn't wait for that.
@@ -47,12 +48,19 @@ func (f *plannedFailover) estimateDowntime(ctx context.Context, moves []*move) e
 	if !f.choices.WaitsForStop || f.choices.SkipComparison {
 		scanTime *= 2
 	}
+	// The last snapshot and the demotion each need a transfer.
+	transfers := 2
+	if slices.ContainsFunc(moves, (*move).Differs) {
+		// A repair after the stop needs another one, and has a comparison before and after it.
+		transfers++
+		scanTime *= 3
+	}
 	switch transfer := f.downtime.transfer; {
 	case f.choices.WaitsForStop && !f.DryRun:
-		// The last snapshot and the demotion each need a transfer.
-		f.Announce("Expect a downtime of about %s: two transfers of %s each, and %s to check %d objects. It will be "+
-			"longer if the application writes a lot before it stops.", formatDuration(2*transfer+scanTime),
-			formatDuration(transfer), formatDuration(scanTime), scan.Objects)
+		f.Announce("Expect a downtime of about %s: %d transfers of %s each, and %s to check %d objects. It will be "+
+			"longer if the application writes a lot before it stops.",
+			formatDuration(time.Duration(transfers)*transfer+scanTime), transfers, formatDuration(transfer),
+			formatDuration(scanTime), scan.Objects)
 	case isWorthSaying:
 		f.Announce("Checking %d objects adds about %s to the downtime, apart from the time to read and transfer data.",
 			scan.Objects, formatDuration(scanTime))

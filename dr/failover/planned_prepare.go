@@ -61,16 +61,23 @@ func (f *plannedFailover) preparationSteps() []volume.Step[*move] {
 		Runner: f.Runner, Options: fullRepair(f.choices.MaxRate), Locking: verify.LockForRepair, When: f.isCompared,
 		PostponesUnproven: true,
 	}
-	return slices.Concat([]volume.Step[*move]{
-		{Name: "check", All: f.checkAfter(inspect)},
-		{Name: "confirm", All: f.showAndConfirm},
+	transfer := []volume.Step[*move]{
 		{Name: "lock", All: volume.LockSources[*move](f.Runner), When: isLeaving},
 		{Name: "take a snapshot", All: f.downtime.beginTransfer},
 		{Name: "take a snapshot", Each: volume.ForVolume[*move](f.Runner, volume.SnapshotWhileInUse), When: isLeaving},
 		{Name: "unlock", All: volume.Unlock[*move](f.Runner)},
 		{Name: "wait for the snapshot", Each: volume.ForVolume[*move](f.Runner, volume.CheckSnapshot), When: isLeaving},
 		{Name: "wait for the snapshot", All: f.downtime.endTransfer},
-	}, repair.Steps(), []volume.Step[*move]{
+	}
+	steps := slices.Concat([]volume.Step[*move]{
+		{Name: "check", All: f.checkAfter(inspect)},
+		{Name: "confirm", All: f.showAndConfirm},
+	}, transfer)
+	if !f.DryRun {
+		// The first transfer has all writes since the last scheduled snapshot, so only a second one is a fair measure.
+		steps = append(steps, transfer...)
+	}
+	return slices.Concat(steps, repair.Steps(), []volume.Step[*move]{
 		{Name: "check the repair", Each: f.checkRepaired, When: (*move).NeedsRepair},
 		{Name: "estimate the downtime", All: f.estimateDowntime, When: isLeaving},
 		{Name: "wait for the stop", All: f.awaitStop, When: isLeaving, NeedsWrites: true},

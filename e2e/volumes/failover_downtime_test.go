@@ -60,32 +60,56 @@ func TestPreparedFailoverAsksOnceForEachObjectThatCanExist(t *testing.T) {
 	}
 }
 
+// takeTenMillisecondsPerObject slows down the scans of an image that has no object map.
+func takeTenMillisecondsPerObject(_ *site, text string) error {
+	words := strings.Fields(text)
+	if words[0] != "object_versions" {
+		return nil
+	}
+	duration, err := time.ParseDuration(words[len(words)-1] + "0ms")
+	time.Sleep(duration)
+	return err
+}
+
 func TestFailoverEstimatesItsDowntimeAndThenReportsIt(t *testing.T) {
+	for name, c := range map[string]struct {
+		prepare func(*command)
+		want    string
+	}{
+		"an equal copy": {func(*command) {}, "1m2[345]s"},
+		"a repair that has to wait for the stop": {func(c *command) {
+			c.model.edit(func() { c.model.east.images[imageOf("a")].DataPool = "data" })
+			c.spoil("a")
+		}, "4m[789]s"},
+		"a long first transfer": {func(c *command) {
+			require.NoError(c.t, c.link.Slow(c.t.Context()))
+			time.AfterFunc(time.Minute, func() { _ = c.link.Repair(c.t.Context()) })
+		}, "1m2[345]s"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withModel(t, func(t *testing.T, w *world) {
+				w.east.imageFlags = onlyLayering
+				pod := w.withThin("a").runPod("a")
+				run := w.command()
+				run.before = takeTenMillisecondsPerObject
+				c.prepare(run)
+				var stopped time.Time
+				output := run.stopWhenAsked(func() {
+					time.AfterFunc(5*time.Minute, func() { stopped = time.Now(); w.east.remove(pod) })
+				}).must(toWest)
+				require.Regexp(t, "(?s)Expect a downtime of about "+c.want+".*The downtime was "+c.want, output)
+				require.Regexp(t, c.want, time.Since(stopped).Round(time.Second).String())
+			})
+		})
+	}
+}
+
+func TestFailoverWithoutAPreparationSaysWhatMissingObjectMapsCost(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		w.east.imageFlags = onlyLayering
-		pod := w.withThin("a").runPod("a")
-		// Each object takes 10 ms.
-		slowDown := func(_ *site, text string) error {
-			if words := strings.Fields(text); words[0] == "object_versions" {
-				objects, err := time.ParseDuration(words[len(words)-1] + "0ms")
-				time.Sleep(objects)
-				return err
-			}
-			return nil
-		}
-		dryRun := w.command()
-		dryRun.DryRun, dryRun.before = true, slowDown
-		require.Error(t, toWest(dryRun), "the pod still runs")
-		require.Contains(t, dryRun.output(), "Checking 8192 objects adds about 2m44s to the downtime")
-
-		c := w.command()
-		c.before = slowDown
-		var stopped time.Time
-		c.stopWhenAsked(func() {
-			time.AfterFunc(10*time.Minute-7*time.Second, func() { stopped = time.Now(); w.east.remove(pod) })
-		})
-		require.Regexp(t, `(?s)Expect a downtime of about 1m2[345]s.*The downtime was 1m2[345]s`, c.must(toWest))
-		require.InDelta(t, 84, time.Since(stopped).Seconds(), 1.5)
+		c := w.withThin("a").command()
+		c.DryRun, c.before = true, takeTenMillisecondsPerObject
+		require.Regexp(t, `(?s)lacks the object-map feature.*Checking 8192 objects adds about 2m44s`, c.must(toWest))
 	})
 }
 
