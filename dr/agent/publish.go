@@ -136,9 +136,6 @@ func findVerification(r volume.Records, image string, p volume.Pair) *volume.Ver
 	return record
 }
 
-// maxClockSkew is how far in the future the time of a verification may be. A later one would put off the next.
-const maxClockSkew = time.Hour
-
 // lastVerification returns the newest result for a volume, or nil. Only the standby takes the other agent's word for
 // it, because the primary's agent does the verifying.
 func (p *poolState) lastVerification(v *agentVolume, now time.Time) *volume.VerificationRecord {
@@ -149,7 +146,7 @@ func (p *poolState) lastVerification(v *agentVolume, now time.Time) *volume.Veri
 	var newest *volume.VerificationRecord
 	for _, stored := range sources {
 		record := findVerification(stored, v.From.ImageName, v.Pair)
-		if record == nil || record.AsOf().Sub(now) >= maxClockSkew {
+		if record == nil || record.AsOf().Sub(now) >= volume.MaxClockSkew {
 			continue
 		}
 		if newest == nil || !record.AsOf().Before(newest.AsOf()) {

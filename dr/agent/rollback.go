@@ -29,7 +29,7 @@ type rollbackCheck struct {
 func (r *round) noticeRollback(ctx context.Context, o observation) rollbackCheck {
 	s := o.From
 	verified := o.verifiedDataTime()
-	if verified.IsZero() || !s.Image.IsPrimary() || len(s.Image.UserSnapshots) == 0 {
+	if verified.IsZero() || !s.Image.IsPrimary() {
 		return rollbackCheck{}
 	}
 	check := o.pool.rollbackChecks[s.ImageName]
@@ -38,7 +38,8 @@ func (r *round) noticeRollback(ctx context.Context, o observation) rollbackCheck
 	}
 	received := receivedSnapshot(o.Pair)
 	isUnchecked := received.ID != check.snapshot && rbd.ParseTime(received.Timestamp).After(verified)
-	if !isUnchecked || !check.noticed.IsZero() {
+	// A rollback that has been noticed still counts after its user snapshot has been deleted.
+	if !isUnchecked || !check.noticed.IsZero() || len(s.Image.UserSnapshots) == 0 {
 		return check
 	}
 	check.snapshot = received.ID

@@ -72,7 +72,10 @@ func CompareCopies[V Item](ctx context.Context, r *volume.Runner, volumes []V, m
 		err := c.compare(ctx, t)
 		t.Verification = t.comparison.summarize()
 		if t.Verification.Result != volume.NotChecked {
-			recordVerification(ctx, r, t)
+			if recordErr := recordVerification(ctx, r, t); recordErr != nil {
+				t.part.isUnrecorded = true
+				err = errors.Join(err, recordErr)
+			}
 		}
 		if err != nil && t.Verification.Result == volume.Different {
 			r.WarnOf(t, "in the part that was compared, %s of the copy in %s doesn't match the original",

@@ -25,19 +25,22 @@ func (p progress) summarize() *volume.Verification {
 }
 
 // recordVerification stores the last result in both clusters. This is the only write that doesn't need the lock,
-// because it doesn't change the volume. A failure is only a warning.
-func recordVerification(ctx context.Context, r *volume.Runner, t *Task) {
+// because it doesn't change the volume. A failure is only a warning, unless the task is a part: its checkpoint mustn't
+// move without the result.
+func recordVerification(ctx context.Context, r *volume.Runner, t *Task) error {
 	if r.DryRun {
-		return
+		return nil
+	}
+	if err := t.part.checkMayRecord(ctx, t.From); err != nil {
+		return err
 	}
 	record := volume.VerificationRecord{
 		Verification: *t.Verification, Images: t.comparison.Images, DataTime: t.comparison.DataTime,
 		DamageSeen: t.comparison.DamageSeen,
 	}
-	// Another command can have repaired the copy during a slow comparison. A time in the future is from a wrong clock.
 	last, _ := volume.LastVerificationRecord(ctx, t.Sides()...)
-	if last != nil && last.AsOf().After(record.AsOf()) && !last.AsOf().After(time.Now()) {
-		return
+	if last != nil && isOutdated(record, *last, time.Now()) {
+		return nil
 	}
 	// The copy's cluster comes first, because it needs the result in a disaster.
 	for _, s := range t.Reversed().Sides() {
@@ -45,9 +48,25 @@ func recordVerification(ctx context.Context, r *volume.Runner, t *Task) {
 			continue
 		}
 		err := s.Pool().SetOmap(ctx, v1alpha1.VerificationsObject, map[string]string{s.ImageName: pvc.Encode(record)})
+		if err != nil && t.part != nil {
+			return s.Cluster.Unreadable("store the result of the verification of "+s.Spec(), err)
+		}
 		if err != nil {
 			r.WarnOf(t, "%s still shows an earlier result of the comparison, because the new one couldn't be "+
 				"stored there: %v", s.Cluster.Name, err)
 		}
 	}
+	return nil
+}
+
+// isOutdated returns whether the last stored record knows more than a new one. For example, another command can have
+// repaired the copy during a slow comparison.
+func isOutdated(record, last volume.VerificationRecord, now time.Time) bool {
+	lastTime := last.AsOf()
+	if record.Result == volume.Different {
+		// A comparison that began before the damage was seen can already have passed that range.
+		lastTime = last.Time
+	}
+	// A time in the future is from a wrong clock.
+	return lastTime.After(record.AsOf()) && !lastTime.After(now)
 }

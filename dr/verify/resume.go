@@ -1,6 +1,7 @@
 package verify
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -80,8 +81,12 @@ func (o Resumable) findStart(ctx context.Context, r *volume.Runner, v *volume.Vo
 	if err != nil {
 		return volume.Checkpoint{}, err
 	}
+	last, err := volume.LastVerificationRecord(ctx, v.From)
+	if err != nil {
+		return volume.Checkpoint{}, err
+	}
 	if stored != nil {
-		disturbance := o.CheckUndisturbed(*stored)
+		disturbance := cmp.Or(o.CheckUndisturbed(*stored), stored.CheckNoOtherDamage(last))
 		if disturbance == nil {
 			return *stored, nil
 		}
@@ -89,6 +94,9 @@ func (o Resumable) findStart(ctx context.Context, r *volume.Runner, v *volume.Vo
 	}
 	start := volume.NewCheckpoint(v.Pair, time.Now())
 	start.MirrorRestarted = o.MirrorRestarted
+	if last != nil {
+		start.Supersedes = last.Time
+	}
 	return start, storeCheckpoint(ctx, v.From, pvc.Encode(start))
 }
 
@@ -106,7 +114,7 @@ func (t *Task) settledProgress(err error) progress {
 	switch {
 	case err == nil:
 		return t.comparison.progress
-	case t.part.checkCurrent(t.Pair) != nil:
+	case t.part.isUnrecorded || t.part.checkCurrent(t.Pair) != nil:
 		return unmoved
 	case hasBegunRepair && obstacle.IsRefused(err):
 		// A repair that isn't possible mustn't keep the rest of the volume from being compared.
@@ -124,6 +132,8 @@ type part struct {
 	// deadline ends the first comparison, and compared is nil until then. The second one covers the same range.
 	deadline time.Time
 	compared *progress
+	// isUnrecorded is true if a result of the part hasn't been stored.
+	isUnrecorded bool
 
 	checkUndisturbed func(volume.Checkpoint) error
 }
@@ -159,4 +169,16 @@ func (p *part) checkCurrent(images volume.Pair) error {
 		return obstacle.Refuse("it has been failed over, resynced or shrunk, so its verification starts again")
 	}
 	return p.checkUndisturbed(p.start)
+}
+
+// checkMayRecord refuses to replace the record of damage that another verification has found in the meantime.
+func (p *part) checkMayRecord(ctx context.Context, original *volume.Side) error {
+	if p == nil {
+		return nil
+	}
+	last, err := volume.LastVerificationRecord(ctx, original)
+	if err != nil {
+		return err
+	}
+	return p.start.CheckNoOtherDamage(last)
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 )
 
@@ -40,6 +41,8 @@ type Checkpoint struct {
 	// MirrorRestarted is the last restart of the copy's rbd-mirror that was known at the beginning. It is by the clock
 	// of the copy's cluster, so it can't be compared with Began.
 	MirrorRestarted time.Time `json:"mirrorRestarted,omitzero"`
+	// Supersedes is the Time of the result that the original's cluster had at the beginning, or zero if it had none.
+	Supersedes time.Time `json:"supersedes,omitzero"`
 	// The other fields become those of the VerificationRecord. DifferentBytes doesn't include repaired damage.
 	DataTime       time.Time `json:"dataTime,omitzero"`
 	DamageSeen     time.Time `json:"damageSeen,omitzero"`
@@ -55,17 +58,18 @@ func NewCheckpoint(p Pair, now time.Time) Checkpoint {
 	}
 }
 
-// DecodeCheckpoint returns the checkpoint in a value of the omap. It returns nil if there is none, if it doesn't apply
-// to the images, or if another verification has recorded a result since it began. last is the newest result, or nil.
+// DecodeCheckpoint returns the checkpoint in a value of the omap. It returns nil if there is none, if it is
+// impossible, if it doesn't apply to the images, or if another verification has recorded a result since it began. last
+// is the newest result, or nil.
 func DecodeCheckpoint(text string, last *VerificationRecord, p Pair, now time.Time) *Checkpoint {
 	c := &Checkpoint{}
-	if json.Unmarshal([]byte(text), c) != nil || !c.AppliesTo(p) {
+	if json.Unmarshal([]byte(text), c) != nil || !c.isPossible(now) || !c.AppliesTo(p) {
 		return nil
 	}
 	if last == nil {
 		return c
 	}
-	if isOwnResult := last.Time.Equal(c.Began.Truncate(time.Second)); isOwnResult {
+	if c.hasRecorded(last) {
 		// Damage is recorded before the checkpoint moves, and the final result has to replace that record.
 		c.DamageSeen = last.DamageSeen
 		return c
@@ -75,6 +79,30 @@ func DecodeCheckpoint(text string, last *VerificationRecord, p Pair, now time.Ti
 		return nil
 	}
 	return c
+}
+
+// isPossible returns whether an unfinished verification can have stored the checkpoint.
+func (c Checkpoint) isPossible(now time.Time) bool {
+	isInCompared := func(bytes int64) bool { return bytes >= 0 && bytes <= c.ComparedBytes }
+	hasPossibleSizes := c.ComparedBytes < c.TotalBytes && isInCompared(c.DifferentBytes) && isInCompared(c.TrimmedBytes)
+	latest := now.Add(MaxClockSkew)
+	hasPossibleTimes := !c.Began.IsZero() && c.Began.Before(latest) && c.DamageSeen.Before(latest)
+	return hasPossibleSizes && hasPossibleTimes
+}
+
+// hasRecorded returns whether a result is from the checkpoint's own verification.
+func (c Checkpoint) hasRecorded(r *VerificationRecord) bool {
+	return r.Time.Equal(c.Began.Truncate(time.Second))
+}
+
+// CheckNoOtherDamage refuses the checkpoint if another verification has recorded damage since it began, because that
+// damage can lie before the checkpoint. last is the result in the original's cluster, or nil. The times only identify
+// the results, so the clocks don't have to agree.
+func (c Checkpoint) CheckNoOtherDamage(last *VerificationRecord) error {
+	if last == nil || last.Result != Different || c.hasRecorded(last) || last.Time.Equal(c.Supersedes) {
+		return nil
+	}
+	return obstacle.Refuse("another comparison has found damage in its copy, so its verification starts again")
 }
 
 // AppliesTo returns whether the images are still those that were compared, in the same roles. That ends with a resync

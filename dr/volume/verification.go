@@ -25,6 +25,9 @@ const (
 	NotChecked VerificationResult = "not-checked"
 )
 
+// MaxClockSkew is how far in the future the time of a verification may be. A later one would put off the next.
+const MaxClockSkew = time.Hour
+
 // Verification is the result of comparing a copy with its original.
 type Verification struct {
 	Result VerificationResult `json:"result"`

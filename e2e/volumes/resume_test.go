@@ -119,6 +119,20 @@ func (w *world) spoilObjects(objects ...int) {
 	require.NoError(w.t, w.west.Write(w.t.Context(), imageOf("a"), changes, true))
 }
 
+// setField overwrites a field of a value in the omap of VerificationsObject.
+func (s *site) setField(key, field string, value any) {
+	s.t.Helper()
+	stored, err := s.pool().Omap(s.t.Context(), v1alpha1.VerificationsObject, key)
+	require.NoError(s.t, err)
+	var fields map[string]any
+	require.NoError(s.t, json.Unmarshal([]byte(stored[key]), &fields))
+	fields[field] = value
+	text, err := json.Marshal(fields)
+	require.NoError(s.t, err)
+	stored[key] = string(text)
+	require.NoError(s.t, s.pool().SetOmap(s.t.Context(), v1alpha1.VerificationsObject, stored))
+}
+
 // These objects have data. The first lies before the middle of the volume, and the second after it.
 const earlyObject, lateObject = 10, 240
 
@@ -247,8 +261,15 @@ func TestVerificationStartsAgainIfTheComparedPartCanHaveChanged(t *testing.T) {
 			i.Snapshots = i.Snapshots[len(i.Snapshots)-1:]
 		})
 	}
+	corrupt := func(field string, value any) func(*slowAgents) {
+		return func(a *slowAgents) { a.east.setField(volume.CheckpointKeyPrefix+imageOf("a"), field, value) }
+	}
 	for name, happen := range map[string]func(*slowAgents){
-		"rbd-mirror restarts": func(a *slowAgents) { a.restartMirrorPod() },
+		"the checkpoint lies beyond the end":  corrupt("comparedBytes", 1<<40),
+		"the checkpoint has negative damage":  corrupt("differentBytes", -objectSize),
+		"the checkpoint has too much trimmed": corrupt("trimmedBytes", 1<<40),
+		"the checkpoint is from the future":   corrupt("began", "2999-01-01T00:00:00Z"),
+		"rbd-mirror restarts":                 func(a *slowAgents) { a.restartMirrorPod() },
 		"a resync by hand": func(a *slowAgents) {
 			discarded := a.west.image("a").ID
 			a.west.rbd("mirror image resync pool/%s", imageOf("a"))
@@ -333,16 +354,100 @@ func TestRestartThatIsReportedLateMakesTheCopyDueAgain(t *testing.T) {
 }
 
 func TestVerificationDoesNotHideDamageThatACommandHasFoundSince(t *testing.T) {
+	findDamage := func(a *slowAgents) { require.ErrorContains(a.t, runVerify(a.command()), "different") }
+	withClockOffBy := func(offset time.Duration) func(*slowAgents) {
+		return func(a *slowAgents) {
+			findDamage(a)
+			for _, s := range []*site{a.east, a.west} {
+				s.setField(imageOf("a"), "time", time.Now().Add(offset))
+				s.setField(imageOf("a"), "damageSeen", time.Now().Add(offset))
+			}
+			// An agent that may repair would wait for a time that is ahead.
+			a.repairs = false
+			a.restartEast()
+			require.Equal(a.t, 1, a.ofEast.verifyAll())
+			require.Equal(a.t, 2, a.timesRead(earlyObject))
+			time.Sleep(time.Hour)
+			a.repairs = true
+			a.restartEast()
+		}
+	}
+	for name, runCommand := range map[string]func(*slowAgents){
+		"between two parts":           findDamage,
+		"with a clock that is ahead":  withClockOffBy(30 * time.Minute),
+		"with a clock that is behind": withClockOffBy(-30 * time.Minute),
+		"during a part": func(a *slowAgents) {
+			a.settle()
+			once := sync.OnceFunc(func() { findDamage(a) })
+			a.beforeRead = func(object int64) error {
+				if object > lateObject-5 {
+					once()
+				}
+				return nil
+			}
+			_, err := a.ofEast.VerifyNext(a.t.Context())
+			require.ErrorContains(a.t, err, "another comparison has found damage")
+		},
+		"so slowly that the agent finishes first": func(a *slowAgents) {
+			slow, done := a.command(), make(chan error)
+			slow.choices.MaxRate = objectSize / 4
+			go func() { done <- runVerify(slow) }()
+			time.Sleep(time.Minute)
+			a.finish()
+			require.ErrorContains(a.t, <-done, "different")
+			time.Sleep(time.Hour)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withModel(t, func(t *testing.T, w *world) {
+				a := w.startSlowAgents(true, "a")
+				a.loseLinkAt(objectCount / 2)
+				w.spoilObjects(earlyObject, lateObject)
+				runCommand(a)
+				a.settle()
+				_, err := a.ofEast.VerifyNext(t.Context())
+				require.NoError(t, err)
+				a.settle()
+				require.Equal(t, volume.Equal, a.ofEast.status("a").Verification.Result)
+				requireData(t, w.east.read("a"), w.west.read("a"), "the repaired copy")
+			})
+		})
+	}
+}
+
+func TestRollbackStillCountsAfterItsSnapshotHasBeenDeleted(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
-		a := w.startSlowAgents(true, "a")
+		a := w.startSlowAgents(false, "a")
 		a.loseLinkAt(objectCount / 2)
-		w.spoilObjects(earlyObject, lateObject)
-		require.Error(t, runVerify(w.command()))
+		w.east.rbd("snap create pool/%s@before", imageOf("a"))
+		w.model.edit(func() { w.model.east.images[imageOf("a")].rolledBack = time.Now().Unix() })
+		w.mirror(w.east, w.west, "a")
+		w.spoilObjects(earlyObject)
 		a.settle()
+		w.model.edit(func() {
+			w.model.east.images[imageOf("a")].UserSnapshots = nil
+			w.model.west.images[imageOf("a")].UserSnapshots = nil
+		})
+		w.mirror(w.east, w.west, "a")
+		require.Equal(t, volume.Different, a.finish().Result)
+	})
+}
+
+func TestLastPartIsRepeatedIfTheResultCannotBeStored(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		a := w.startSlowAgents(false, "a")
+		call := a.ofEast.Local
+		a.ofEast.Local = func(ctx context.Context, request rbd.Request) (json.RawMessage, error) {
+			if request.Operation == "set_omap" && strings.Contains(fmt.Sprint(request.Args), `"result"`) {
+				return nil, errDown
+			}
+			return call(ctx, request)
+		}
 		_, err := a.ofEast.VerifyNext(t.Context())
-		require.NoError(t, err)
-		require.Equal(t, volume.Equal, w.command().status()["a"].Verification.Result)
-		requireData(t, w.east.read("a"), w.west.read("a"), "the repaired copy")
+		require.ErrorIs(t, err, errDown)
+		a.restartEast()
+		require.Equal(t, volume.Equal, a.finish().Result)
+		require.Equal(t, 1, a.timesRead(earlyObject))
 	})
 }
 
