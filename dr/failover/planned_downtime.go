@@ -11,6 +11,9 @@ import (
 
 // This file has what a planned failover says about the application's downtime. docs/use/failover.md has the formula.
 
+// checksAndPromotion is roughly the part of the downtime that doesn't depend on the volumes' data.
+const checksAndPromotion = time.Second
+
 // downtime has the measurements of a failover with a preparation.
 type downtime struct {
 	// transferBegan is when the preparation took a snapshot, and transfer is how long that took to arrive.
@@ -57,9 +60,10 @@ func (f *plannedFailover) estimateDowntime(ctx context.Context, moves []*move) e
 	}
 	switch transfer := f.downtime.transfer; {
 	case f.choices.WaitsForStop && !f.DryRun:
-		f.Announce("Expect a downtime of about %s: %d transfers of %s each, and %s to check %d objects. It will be "+
-			"longer if the application writes a lot before it stops.",
-			formatDuration(time.Duration(transfers)*transfer+scanTime), transfers, formatDuration(transfer),
+		total := time.Duration(transfers)*transfer + scanTime + checksAndPromotion
+		f.Announce("Expect a downtime of about %s, which includes %d transfers of %s each, and %s to check %d objects. "+
+			"It will be longer if the application writes a lot before it stops.",
+			total.Round(time.Second), transfers, formatDuration(transfer),
 			formatDuration(scanTime), scan.Objects)
 	case isWorthSaying:
 		f.Announce("Checking %d objects adds about %s to the downtime, apart from the time to read and transfer data.",

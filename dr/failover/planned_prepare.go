@@ -22,7 +22,7 @@ import (
 // the same data. It can have taken snapshots, healed copies and recorded the result of the comparison.
 
 // stopInterval is the longest time between two checks for the application's stop.
-const stopInterval = 500 * time.Millisecond
+const stopInterval = 200 * time.Millisecond
 
 // preparation is what the failover takes over from its preparation.
 type preparation struct {

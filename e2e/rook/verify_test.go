@@ -162,7 +162,10 @@ func (p *part) failOverLate(ctx context.Context, pt rig.Point) {
 		until grep -q "You can stop the application" out; do kill -0 $! || { cat out; exit 1; }; sleep 1; done
 		kubectl --context east delete pod app
 		wait $! || { cat out; exit 1; }`})
-	pt.Notef("%s", rig.OneLine(t.Read("out")))
+	out := rig.OneLine(t.Read("out"))
+	pt.Notef("%s", out)
+	require.Regexp(pt, "Expect a downtime of about .* The downtime was", out)
+	require.NotContains(pt, out, "go back", "the kernel's writes and object map have been mirrored correctly")
 	p.WestCeph.CheckImage(ctx, pt, p.Data, p.EastCeph.ImageSum(ctx, pt, p.Data))
 	inWest.start(4)
 	require.Equal(pt, files, inWest.files())

@@ -80,7 +80,7 @@ func TestFailoverEstimatesItsDowntimeAndThenReportsIt(t *testing.T) {
 		"a repair that has to wait for the stop": {func(c *command) {
 			c.model.edit(func() { c.model.east.images[imageOf("a")].DataPool = "data" })
 			c.spoil("a")
-		}, "4m[789]s"},
+		}, "4m([789]|10)s"},
 		"a long first transfer": {func(c *command) {
 			require.NoError(c.t, c.link.Slow(c.t.Context()))
 			time.AfterFunc(time.Minute, func() { _ = c.link.Repair(c.t.Context()) })

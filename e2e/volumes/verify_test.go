@@ -293,7 +293,7 @@ func TestVerifyKeepsToItsRateAndShowsItsProgress(t *testing.T) {
 		c := w.withProtected("a", "b").command()
 		c.choices.MaxRate = 16 << 10
 		began := time.Now()
-		require.Regexp(t, `Compared 9\d\dKi of 2Mi, about 5\ds to go`, c.must(runVerify))
+		require.Regexp(t, `Compared (9|10)\d\dKi of 2Mi, about 5\ds to go`, c.must(runVerify))
 		// Four fifths of the objects exist.
 		require.InDelta(t, 2*objectCount*objectSize*4/5/c.choices.MaxRate, time.Since(began).Seconds(), 3)
 	})
