@@ -2,6 +2,7 @@ package volumes
 
 import (
 	"errors"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -147,18 +148,21 @@ func TestAllVolumesGoBackIfOneDiffersAfterItsDemotion(t *testing.T) {
 	}
 	withEachCeph(t, func(t *testing.T, w *world) {
 		w.withThin("healthy", "delayed", "late", "rolled-back")
+		// Ceph does mirror a rollback to the first snapshot of an image, or to one that arrives with the later write.
+		w.east.rbd("snap create pool/%s@older", imageOf("rolled-back"))
 		w.east.rbd("snap create pool/%s@before", imageOf("rolled-back"))
+		w.mirror(w.east, w.west, "rolled-back")
 		w.east.writeObject("rolled-back", farObject, "second", false)
 		w.east.writeObject("delayed", 2, "second", false)
-		for name, cause := range causes {
+		for _, name := range slices.Sorted(maps.Keys(causes)) {
 			c := w.command("healthy", name)
-			output := c.stopWhenAsked(func() { cause(c, name) }).must(toWest)
-			beforeReturn, _, hasReturned := strings.Cut(output, "healthy: east: promote the image again")
-			require.True(t, hasReturned, "%s: %s", name, output)
-			require.NotContains(t, beforeReturn, "west: promote")
+			output := c.stopWhenAsked(func() { causes[name](c, name) }).must(toWest)
 			want := w.east.read(name)
 			require.True(t, name == "rolled-back" || slices.Contains(want, name), name)
 			requireData(t, want, w.west.readAsPod(name), name)
+			beforeReturn, _, hasReturned := strings.Cut(output, "healthy: east: promote the image again")
+			require.True(t, hasReturned, "%s: %s", name, output)
+			require.NotContains(t, beforeReturn, "west: promote")
 			w.command("healthy").must(toEast)
 		}
 	})
