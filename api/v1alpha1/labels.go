@@ -77,6 +77,10 @@ const (
 	// snapshots, which the image keeps when it becomes primary in the other cluster. On a PVC or a Namespace, it asks
 	// for that interval.
 	SnapshotIntervalAnnotation = "rook-clusterset.io/snapshot-interval"
+	// RecoveryPointsAnnotation on a Namespace makes the volume agent of the same cluster keep earlier states of the
+	// namespace's standby copies. The value is their number and the time between them, such as "24x1h". "0" deletes
+	// them.
+	RecoveryPointsAnnotation = "rook-clusterset.io/recovery-points"
 	// ClaimAnnotation on a protected PersistentVolume has the metadata and the spec of its PVC as JSON, so that a
 	// failover can find the volume and create the PVC again.
 	ClaimAnnotation = "rook-clusterset.io/pvc"
@@ -121,6 +125,9 @@ const (
 	PeerRecordsObject = "rook-clusterset.peer-records"
 	// RehearsalsObject is a RADOS object in a mirrored pool. Its omap lists what the running rehearsals have created.
 	RehearsalsObject = "rook-clusterset.rehearsals"
+	// RecoveryPointsObject is a RADOS object in a mirrored pool. Its omap describes each recovery point as JSON, by the
+	// name of the point's image.
+	RecoveryPointsObject = "rook-clusterset.recovery-points"
 	// DeletionsObject is a RADOS object in a mirrored pool. Its omap has the ID of each image that a command is about
 	// to delete permanently, under the image's name.
 	DeletionsObject = "rook-clusterset.deletions"

@@ -47,11 +47,10 @@ func (r *round) actOn(ctx context.Context, v *agentVolume) error {
 // nothing has changed since the round has read it. It returns a pending error if a command has locked or changed the
 // volume.
 func (a *Agent) withLockOnDemand(ctx context.Context, work func(context.Context, *volume.Runner) error) error {
-	ctx, cancel := context.WithTimeout(ctx, volume.MaxBriefLockTime)
-	defer cancel()
-	return a.runOptions().Run(ctx, func(ctx context.Context, run *volume.Runner) error {
+	return a.withBriefLock(ctx, func(ctx context.Context, run *volume.Runner) error {
+		lock := run.LockOnDemand
 		run.LockOnDemand = func(s *volume.Side) error {
-			if err := run.TryLock(ctx, s, &a.locks); err != nil {
+			if err := lock(s); err != nil {
 				return err
 			}
 			err := s.CheckUnchanged(ctx)
@@ -60,6 +59,16 @@ func (a *Agent) withLockOnDemand(ctx context.Context, work func(context.Context,
 			}
 			return err
 		}
+		return work(ctx, run)
+	})
+}
+
+// withBriefLock is like withLockOnDemand, for work that doesn't depend on the PV or the PVC.
+func (a *Agent) withBriefLock(ctx context.Context, work func(context.Context, *volume.Runner) error) error {
+	ctx, cancel := context.WithTimeout(ctx, volume.MaxBriefLockTime)
+	defer cancel()
+	return a.runOptions().Run(ctx, func(ctx context.Context, run *volume.Runner) error {
+		run.LockOnDemand = func(s *volume.Side) error { return run.TryLock(ctx, s, &a.locks) }
 		return work(ctx, run)
 	}).Err()
 }

@@ -8,16 +8,18 @@
 //	observe  Read the objects and the images of this cluster, and the images and records of the peer.
 //	decide   Choose an action for each volume, such as protecting a PVC. This is a pure function.
 //	act      Start first copies, keep the schedules of primary images current, and apply the peer's records to the
-//	         standby PVs and PVCs. Nothing is changed in a split-brain.
+//	         standby PVs and PVCs. Nothing is changed in a split-brain. Then take and expire recovery points.
 //	publish  Assess the state of each volume. List the standby PVCs for the admission policy that guards them, write
 //	         this agent's records, and keep a copy of the peer's for a forced failover.
 //
 // Each round starts from what it finds, so a kill at any point leaves nothing to clean up. The agent never promotes,
-// demotes, resyncs or deletes an image. verify.go has the verification, which runs beside the rounds.
+// demotes or resyncs an image, and the only images that it deletes are recovery points. verify.go has the verification,
+// which runs beside the rounds.
 package agent
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"sync"
 	"time"
@@ -25,6 +27,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbdmirror"
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
@@ -66,6 +69,7 @@ type Agent struct {
 	// pools and refusals are what Round remembers. refusals has the volumes that it couldn't start, by POOL/NAME.
 	pools    map[string]*poolMemory
 	refusals map[string]refusal
+	keeper   points.Keeper
 
 	locks volume.LockWatch
 
@@ -102,6 +106,8 @@ type VolumeStatus struct {
 	IsHidden, IsOutdatedInUse bool
 	// VerificationDue is when the copy should be verified next. It is zero if there is nothing to verify.
 	VerificationDue time.Time
+	// Points is the state of the volume's recovery points in this cluster.
+	Points points.State
 }
 
 // Report is the result of a round.
@@ -125,11 +131,14 @@ func (a *Agent) Round(ctx context.Context) (Report, error) {
 		v.Release = v.release
 	}
 	r.act(ctx)
+	pointsErr := r.keepPoints(ctx)
 	if ctx.Err() != nil {
 		// Don't publish the errors that the shutdown has caused as problems of the volumes.
 		return Report{}, context.Cause(ctx)
 	}
-	return r.publish(ctx), nil
+	report := r.publish(ctx)
+	report.Err = errors.Join(report.Err, pointsErr)
+	return report, nil
 }
 
 // round is what the agent has seen in one round.
@@ -155,6 +164,7 @@ type agentVolume struct {
 	// actErr is the failure of the action. If a first copy has started or was refused, the round instead updates the
 	// role or the reason in the decision.
 	actErr error
+	points points.State
 }
 
 // newClusters returns both clusters without any objects.

@@ -74,7 +74,7 @@ func (r *round) assess(v *agentVolume) assessment {
 	a.status = VolumeStatus{
 		Status: status.Decide(facts, status.Options{AllowsPending: true, AcceptsEstimatedAge: true}, r.now),
 		Role:   v.role, PersistentVolume: v.volumeName(), VerificationDue: due, IsHidden: v.checkNotHidden() != nil,
-		IsOutdatedInUse: obstacle.IsRefused(v.outdatedErr),
+		IsOutdatedInUse: obstacle.IsRefused(v.outdatedErr), Points: v.points,
 	}
 	if v.From.HasClaim() {
 		a.status.ClaimUID = v.From.Claim.UID

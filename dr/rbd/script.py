@@ -459,6 +459,10 @@ def images(pool):
     return found
 
 
+def image_ids(pool):
+    return {image["name"]: image["id"] for image in rbd.RBD().list2(pool)}
+
+
 def deletions(pool, name):
     """Returns the entries of the trash that had this name. It doesn't open any image."""
     return [describe_deletion(entry) for entry in rbd.RBD().trash_list(pool)
@@ -682,6 +686,43 @@ def clone(pool, name, snapshot, target):
         # The keys that begin with conf_ are options of librbd. The others describe the parent.
         for key in [key for key, _ in image.metadata_list() if not key.startswith("conf_")]:
             image.metadata_remove(key)
+
+
+# This must be equal to KeptSnapshot in kept.go.
+KEPT_SNAPSHOT = "kept"
+# keep gives an image this snapshot for a moment, to clone its head.
+TEMPORARY_SNAPSHOT = "rook-clusterset-temporary"
+
+
+def keep(pool, name, snapshot, target):
+    """Preserves the snapshot with this ID, or the head if it is 0, as the image target. It writes in this order:
+
+    1. It removes any existing image named target.
+    2. For the head, it takes a temporary snapshot.
+    3. It clones the snapshot, as clone does.
+    4. It removes the temporary snapshot, which Ceph keeps out of sight for as long as the clone exists.
+    5. It gives the clone the snapshot KEPT_SNAPSHOT.
+
+    The data of the original image never changes. A kill can leave the temporary snapshot, or an unfinished target.
+    Another call starts again from the first step, and replaces both.
+    """
+    remove_image(pool, target, KEPT_SNAPSHOT)
+    if snapshot:
+        clone(pool, name, snapshot, target)
+    else:
+        with rbd.Image(pool, name) as image:
+            with contextlib.suppress(rbd.ImageNotFound):
+                image.remove_snap(TEMPORARY_SNAPSHOT)
+            image.create_snap(TEMPORARY_SNAPSHOT)
+            try:
+                snapshot = image.snap_get_id(TEMPORARY_SNAPSHOT)
+                clone(pool, name, snapshot, target)
+            finally:
+                image.remove_snap(TEMPORARY_SNAPSHOT)
+    with rbd.Image(pool, target) as image:
+        image.create_snap(KEPT_SNAPSHOT)
+        return {"id": image.id(), "snapshot": image.snap_get_id(KEPT_SNAPSHOT), "parentSnapshot": snapshot,
+                "size": image.size()}
 
 
 def flatten(pool, name):
@@ -1437,11 +1478,11 @@ def reveal(pool, name, alias):
 OPERATIONS = {function.__name__: function for function in (
     command, versions, mons, pool_id, data_pool_for,
     omap, whole_omap, set_omap, remove_object,
-    describe, report, descendants, clients, images, deletions, image_versions, replaying, transfers,
+    describe, report, descendants, clients, images, image_ids, deletions, image_versions, replaying, transfers,
     metadata, set_metadata,
     mirror, schedule, delete_delay,
     pool_space, free_space, space,
-    clone, flatten, remove_image, delete_copy, trash,
+    clone, keep, flatten, remove_image, delete_copy, trash,
     changed,
     object_map, object_versions, checksums, block_sums, holes, rolled_back, rewrite,
     compare, save, saved, hide, promote_by_force, promote_or_exit, end_promotion, restore, replace_snapshots, reveal,

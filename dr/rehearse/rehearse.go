@@ -187,16 +187,10 @@ func checkCanClone(ctx context.Context, s *volume.Side) error {
 	return nil
 }
 
-// mirrorWatchers returns the mirror daemons that have the image open.
-func mirrorWatchers(ctx context.Context, s *volume.Side) ([]rbd.Client, error) {
-	clients, err := s.Clients(ctx)
-	return volume.Filter(clients, func(c rbd.Client) bool { return c.IsMirror }), err
-}
-
 // noteWatchers returns a pending error until rbd-mirror has the copy open.
 func (r rehearser) noteWatchers(ctx context.Context, v *rehearsedVolume) error {
 	var err error
-	if v.watchers, err = mirrorWatchers(ctx, v.To); err != nil {
+	if v.watchers, err = v.To.MirrorWatchers(ctx); err != nil {
 		return err
 	}
 	if len(v.watchers) == 0 {
@@ -265,7 +259,7 @@ func (r rehearser) clone(ctx context.Context, v *rehearsedVolume) error {
 	}
 	// If rbd-mirror opens the image again early in a transfer, it replaces the snapshot of that transfer with one that
 	// already has a part of the new data.
-	watchers, err := mirrorWatchers(ctx, v.To)
+	watchers, err := v.To.MirrorWatchers(ctx)
 	if err != nil {
 		return err
 	}

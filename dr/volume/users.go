@@ -88,6 +88,12 @@ func (s *Side) Clients(ctx context.Context) ([]rbd.Client, error) {
 	return clients, s.Cluster.Unreadable("list its clients", err)
 }
 
+// MirrorWatchers returns the mirror daemons that have the image open.
+func (s *Side) MirrorWatchers(ctx context.Context) ([]rbd.Client, error) {
+	clients, err := s.Clients(ctx)
+	return Filter(clients, func(c rbd.Client) bool { return c.IsMirror }), err
+}
+
 // CheckNoClient returns a pending error while a client other than a mirror daemon has the image open.
 func (s *Side) CheckNoClient(ctx context.Context) error {
 	clients, err := s.Clients(ctx)

@@ -7,12 +7,14 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 )
 
-// objectsAt returns the objects of a mirror snapshot, or of the head.
+// objectsAt returns the objects of a snapshot, or of the head.
 func (i *modelImage) objectsAt(snapshot uint64) ([]object, error) {
 	if snapshot == rbd.Head {
 		return i.head, nil
 	}
-	if !slices.ContainsFunc(i.Snapshots, func(s rbd.Snapshot) bool { return s.ID == snapshot }) {
+	isMirrorSnapshot := slices.ContainsFunc(i.Snapshots, func(s rbd.Snapshot) bool { return s.ID == snapshot })
+	isUserSnapshot := slices.ContainsFunc(i.UserSnapshots, func(s rbd.UserSnapshot) bool { return s.ID == snapshot })
+	if !isMirrorSnapshot && !isUserSnapshot {
 		return nil, errNoImage
 	}
 	return i.contents[snapshot], nil

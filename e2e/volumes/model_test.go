@@ -74,11 +74,13 @@ type object struct {
 type modelImage struct {
 	rbd.Image
 
-	name        string
-	head        []object
-	contents    map[uint64][]object
-	metadata    map[string]string
-	saved       *rbd.Saved
+	name     string
+	head     []object
+	contents map[uint64][]object
+	metadata map[string]string
+	saved    *rbd.Saved
+	// parent is the image of which the model has made this clone, and descendants are the clones that a test pretends.
+	parent      *modelImage
 	descendants []string
 	mapState    rbd.MapState
 	// visits counts the objects that clients have asked for the version of.

@@ -242,6 +242,12 @@ func (s *modelSite) script(ctx context.Context, request rbd.Request) (any, error
 			}
 		}
 		return images, nil
+	case "image_ids":
+		ids := map[string]string{}
+		for name, i := range s.images {
+			ids[name] = i.ID
+		}
+		return ids, nil
 	case "deletions":
 		return s.deletionsOf(name), nil
 	case "delete_delay":
@@ -249,7 +255,7 @@ func (s *modelSite) script(ctx context.Context, request rbd.Request) (any, error
 	case "saved":
 		return cmp.Or(s.open(name), &modelImage{}).saved, nil
 	case "remove_image":
-		delete(s.images, name)
+		return nil, s.removeImage(name)
 	case "delete_copy":
 		return nil, s.deleteCopy(name, words[3])
 	case "trash":
@@ -272,7 +278,7 @@ func (s *modelSite) onImage(ctx context.Context, operation string, i *modelImage
 	case "report":
 		return s.reportOf(i), nil
 	case "descendants":
-		return i.descendants, nil
+		return s.descendantsOf(i), nil
 	case "clients":
 		clients := []rbd.Client{}
 		if i.isOpen {
@@ -316,15 +322,12 @@ func (s *modelSite) onImage(ctx context.Context, operation string, i *modelImage
 		target.saved = new(args[1].(rbd.Saved))
 		target.head = slices.Clone(i.contents[target.saved.Snapshot])
 	case "clone":
-		id := args[0].(uint64)
-		if !slices.ContainsFunc(i.Snapshots, func(s rbd.Snapshot) bool { return s.ID == id }) {
-			return nil, errNoImage
-		}
-		target := s.create(args[1].(string), 0)
-		target.head, target.Parent = slices.Clone(i.contents[id]), &rbd.Parent{Pool: "pool", Image: i.name}
-		target.resize(len(target.head))
+		_, err := s.clone(i, args[0].(uint64), args[1].(string))
+		return nil, err
+	case "keep":
+		return s.keep(i, args[0].(uint64), args[1].(string))
 	case "flatten":
-		i.Parent, i.OpFeatures = nil, nil
+		i.Parent, i.OpFeatures, i.parent = nil, nil, nil
 	case "hide":
 		s.aliases[args[0].(string)] = i.name
 	case "promote_by_force":

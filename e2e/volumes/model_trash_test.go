@@ -26,7 +26,7 @@ func (s *modelSite) emptyTrash() {
 	}
 	first := s.trash[0]
 	s.trash = s.trash[1:]
-	if first.image != nil && len(first.image.descendants) > 0 {
+	if first.image != nil && len(s.descendantsOf(first.image)) > 0 {
 		s.trash = append(s.trash, first)
 	}
 }
@@ -37,7 +37,7 @@ func (s *modelSite) listTrash(key string) []rbd.TrashEntry {
 		if i := e.image; i != nil {
 			entries = append(entries, rbd.TrashEntry{
 				ID: i.ID, Name: i.name, Metadata: i.metadata[key], Moved: e.moved, Expires: e.expires, Bytes: i.Size,
-				IsUpperBound: true, HasClones: len(i.descendants) > 0,
+				IsUpperBound: true, HasClones: len(s.descendantsOf(i)) > 0,
 			})
 		}
 	}
@@ -54,11 +54,11 @@ func (s *modelSite) deletionsOf(name string) []rbd.Deletion {
 	return found
 }
 
-func (i *modelImage) checkDeletable() error {
+func (s *modelSite) checkDeletable(i *modelImage) error {
 	if i.hasClient {
 		return rbd.Error{Message: "a client has the image open", Number: rbd.Busy}
 	}
-	if len(i.descendants) > 0 {
+	if len(s.descendantsOf(i)) > 0 {
 		return errors.New("other images are clones of it")
 	}
 	return nil
@@ -66,7 +66,7 @@ func (i *modelImage) checkDeletable() error {
 
 func (s *modelSite) deleteCopy(name, id string) error {
 	if i := s.images[name]; i != nil && i.ID == id {
-		if err := i.checkDeletable(); err != nil {
+		if err := s.checkDeletable(i); err != nil {
 			return err
 		}
 		delete(s.images, name)
@@ -75,7 +75,7 @@ func (s *modelSite) deleteCopy(name, id string) error {
 		if e.image == nil || e.image.ID != id {
 			continue
 		}
-		if err := e.image.checkDeletable(); err != nil {
+		if err := s.checkDeletable(e.image); err != nil {
 			return err
 		}
 		e.image = nil

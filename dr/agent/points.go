@@ -1,0 +1,48 @@
+package agent
+
+import (
+	"context"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/points"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+// keepPoints takes and expires the recovery points, and notes their state in each volume.
+func (r *round) keepPoints(ctx context.Context) error {
+	var pools []*volume.Side
+	for _, pool := range r.pools {
+		if pool.err == nil {
+			pools = append(pools, pool.local)
+		}
+	}
+	ours := volume.Filter(r.volumes, func(v *agentVolume) bool { return v.pool != nil && v.action != ignore })
+	var volumes []points.Volume
+	for _, v := range ours {
+		volumes = append(volumes, r.describeForPoints(v))
+	}
+	r.keeper.WithLock = r.withBriefLock
+	states, err := r.keeper.Round(ctx, pools, volumes, r.now)
+	for _, v := range ours {
+		v.points = states[v.From.Location]
+	}
+	return err
+}
+
+func (r *round) describeForPoints(v *agentVolume) points.Volume {
+	described := points.Volume{Pair: v.Reversed(), IsStandby: v.role == StandbyRole && v.release == nil}
+	if !described.IsStandby {
+		return described
+	}
+	hasOriginal := v.peerReadErr == nil && v.deletionErr == nil && v.To.Image.IsPrimary()
+	described.IsFollowing = hasOriginal && v.obstacle == nil
+	var last *volume.Verification
+	if record := v.pool.lastVerification(v, r.now); record != nil {
+		last = &record.Verification
+	}
+	described.IsVerified = points.IsVerified(last, rbd.ParseTime(v.From.Image.Created), r.copierRestarted(v))
+	if v.From.PV != nil {
+		described.Interval = v.From.Interval().Duration()
+	}
+	return described
+}
