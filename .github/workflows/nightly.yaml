@@ -41,7 +41,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [mcs, takeover, tutorial, peers, host-network, migration, nodes, rollback, osds, by-hand, volumes, consumer, quick-start, verify, agent, rehearsal]
+        part: [mcs, takeover, tutorial, peers, host-network, migration, nodes, rollback, osds, by-hand, volumes, consumer, quick-start, verify, agent, rehearsal, points]
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     container:

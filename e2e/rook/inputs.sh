@@ -34,7 +34,7 @@ else
 fi
 
 # Without PARTS, all parts run.
-if [[ ,${PARTS:-tutorial}, =~ ,(tutorial|peers|host-network|migration|nodes|quick-start|verify|agent|rehearsal|submariner|flux|argocd), ]]; then
+if [[ ,${PARTS:-tutorial}, =~ ,(tutorial|peers|host-network|migration|nodes|quick-start|verify|agent|rehearsal|submariner|flux|argocd|points), ]]; then
 	"$(dirname "${BASH_SOURCE[0]}")/../support/assets/csi.sh" --check "$CSI" "$ROOK_EXAMPLES"
 fi
 if [[ ,${PARTS:-tutorial}, == *,tutorial,* ]] && ! [[ -x $CSI/snapshot-controller && -d $CSI/snapshot-crds ]]; then

@@ -47,16 +47,17 @@ func TestRook(t *testing.T) {
 		"rollback": (*part).rollbackSteps, "nodes": (*part).nodesSteps, "quick-start": (*part).quickStartSteps,
 		"verify": (*part).verifySteps, "agent": (*part).agentSteps, "rehearsal": (*part).rehearsalSteps,
 		"submariner": (*part).submarinerSteps, "flux": flux.steps, "argocd": argoCD.steps,
-		"takeover": (*part).takeoverSteps,
+		"takeover": (*part).takeoverSteps, "points": (*part).pointsSteps,
 	}
 	all := []string{
 		"mcs", "tutorial", "peers", "host-network", "migration", "nodes", "rollback", "osds", "by-hand", "volumes",
 		"consumer", "quick-start", "verify", "agent", "rehearsal", "submariner", "flux", "argocd", "takeover",
+		"points",
 	}
 	// inputs.sh has the same list.
 	withDriver := []string{
 		"tutorial", "peers", "host-network", "migration", "nodes", "quick-start", "verify", "agent", "rehearsal",
-		"submariner", "flux", "argocd",
+		"submariner", "flux", "argocd", "points",
 	}
 	selected := all
 	if names := os.Getenv(partsVariable); names != "" {
