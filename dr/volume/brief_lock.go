@@ -40,14 +40,19 @@ func (r *Runner) TryLock(ctx context.Context, s *Side, watch *LockWatch) error {
 func (l *lock) tryAcquire(ctx context.Context, watch *LockWatch) error {
 	l.validUntil = time.Now().Add(lockValidity)
 	return l.update(ctx, func(entries map[string]string) error {
-		expired := watch.observe(entries, time.Now())
-		maps.DeleteFunc(entries, func(key, _ string) bool { return expired[key] != "" })
-		if len(l.overlaps(entries)) > 0 {
+		if !l.isFree(entries, watch) {
 			return obstacle.Pending("a command has locked it")
 		}
 		entries[l.key] = pvc.Encode(l.entry)
 		return nil
 	})
+}
+
+// isFree removes the expired entries, and returns whether no other entry has one of the images.
+func (l *lock) isFree(entries map[string]string, watch *LockWatch) bool {
+	expired := watch.observe(entries, time.Now())
+	maps.DeleteFunc(entries, func(key, _ string) bool { return expired[key] != "" })
+	return len(l.overlaps(entries)) == 0
 }
 
 // checkSameRole returns a pending error if the image has been replaced, promoted, demoted or hidden since it was read,

@@ -45,7 +45,7 @@ type lockEntry struct {
 	Images []string `json:"images"`
 	// IsBrief is true for the volume agent and for a rehearsal, which only lock around short writes. A command that
 	// finds a brief entry adds its own, so that the volume can't be locked briefly again, and then waits until the
-	// brief entry is gone.
+	// brief entry is gone. A second brief entry is only added after that, so that the two can't wait for each other.
 	IsBrief bool `json:"isBrief,omitempty"`
 }
 
@@ -307,11 +307,15 @@ func (l *lock) update(ctx context.Context, change func(entries map[string]string
 
 // acquire refuses if another command is at work on one of the images. It waits for the lock of a dead one to expire.
 func (l *lock) acquire(ctx context.Context, r *Runner) error {
+	var watch LockWatch
 	for hasWaited := false; ; hasWaited = true {
 		began := time.Now()
 		err := l.update(ctx, func(entries map[string]string) error {
 			if err := l.removeExpired(entries); err != nil {
 				return err
+			}
+			if l.entry.IsBrief && !l.isFree(entries, &watch) {
+				return obstacle.Pending("Waiting for a short write in %s.", l.cluster.Name)
 			}
 			entries[l.key] = pvc.Encode(l.entry)
 			return nil
