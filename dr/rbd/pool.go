@@ -250,6 +250,11 @@ func (p Pool) Clone(ctx context.Context, image string, snapshot uint64, target s
 	return p.do(ctx, "clone", image, snapshot, target)
 }
 
+// Grow enlarges an image to a size in bytes. It doesn't change an image that is already at least that large.
+func (p Pool) Grow(ctx context.Context, image string, size int64) error {
+	return p.do(ctx, "grow", image, size)
+}
+
 // Flatten copies the data that a clone shares with its parent into the clone. Clients can keep using the image, and it
 // can be repeated after an interruption.
 func (p Pool) Flatten(ctx context.Context, image string) error {

@@ -725,6 +725,13 @@ def keep(pool, name, snapshot, target):
                 "size": image.size()}
 
 
+def grow(pool, name, size):
+    """Enlarges the image to this size in bytes, and never shrinks it. A kill leaves the old size or the new one."""
+    with rbd.Image(pool, name) as image:
+        if image.size() < size:
+            image.resize(size)
+
+
 def flatten(pool, name):
     """Makes a clone independent. librbd first copies the objects that the clone lacks, and then detaches its parent.
 
@@ -1482,7 +1489,7 @@ OPERATIONS = {function.__name__: function for function in (
     metadata, set_metadata,
     mirror, schedule, delete_delay,
     pool_space, free_space, space,
-    clone, keep, flatten, remove_image, delete_copy, trash,
+    clone, keep, grow, flatten, remove_image, delete_copy, trash,
     changed,
     object_map, object_versions, checksums, block_sums, holes, rolled_back, rewrite,
     compare, save, saved, hide, promote_by_force, promote_or_exit, end_promotion, restore, replace_snapshots, reveal,

@@ -28,6 +28,8 @@ type rehearsalRecord struct {
 	Began  time.Time `json:"began"`
 	// Data is a time before which the clone has all writes. It is zero until the clone is known to be right.
 	Data time.Time `json:"data,omitzero"`
+	// Point is the image of the recovery point that was cloned. It is empty for a clone of the copy itself.
+	Point string `json:"point,omitempty"`
 }
 
 // cloneID returns the UUID from which the names of a PVC's clone and PersistentVolume follow. It is a hash, so two

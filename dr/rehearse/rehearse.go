@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -74,10 +75,14 @@ type rehearsedVolume struct {
 	watchers []rbd.Client
 	// snapshots are the ones that the command has taken.
 	snapshots []rbd.Snapshot
+	// point is the recovery point to clone. It is zero in a rehearsal with the newest data.
+	point points.Point
 }
 
+func (v *rehearsedVolume) needsClone() bool { return !v.throwaway.HasPV() }
+
 func (r rehearser) steps() []volume.Step[*rehearsedVolume] {
-	needsClone := func(v *rehearsedVolume) bool { return !v.throwaway.HasPV() }
+	needsClone := (*rehearsedVolume).needsClone
 	lock := volume.LockSources[*rehearsedVolume](r.Runner)
 	release := volume.Unlock[*rehearsedVolume](r.Runner)
 	return []volume.Step[*rehearsedVolume]{
@@ -141,6 +146,12 @@ func (r rehearser) check(ctx context.Context, v *rehearsedVolume) error {
 	if err != nil {
 		return err
 	}
+	return r.planObjects(ctx, v, &v.From.Volume)
+}
+
+// planObjects builds the objects of the clone from those of source. It refuses a volume whose PVC can't be created, or
+// already exists with other data than the user asks for.
+func (r rehearser) planObjects(ctx context.Context, v *rehearsedVolume, source *pvc.Volume) error {
 	key := types.NamespacedName{Namespace: r.into, Name: v.Key.Name}
 	records, err := rehearsalRecords(ctx, v.To)
 	if err != nil {
@@ -159,8 +170,14 @@ func (r rehearser) check(ctx context.Context, v *rehearsedVolume) error {
 		return obstacle.Refuse("namespace %s in %s already has a PVC of this name, which a rehearsal never changes. "+
 			"Choose another namespace with --into", r.into, r.target.Name)
 	}
+	if s.HasPV() && v.record.Point != v.point.Image {
+		return obstacle.Refuse("namespace %s in %s already has a rehearsal of it, with the data as of %s. To get "+
+			"other data, run volume end-rehearsal %[2]s -n %[1]s first, or choose another namespace with --into",
+			r.into, r.target.Name, rbd.DataTime{Time: v.record.Data})
+	}
+	v.record.Point = v.point.Image
 	if !s.HasClaim() {
-		s.Claim = pvc.RehearsalClaim(&v.From.Volume, r.into, s.PV.Name)
+		s.Claim = pvc.RehearsalClaim(source, r.into, s.PV.Name)
 	}
 	if !s.HasPV() {
 		at := pvc.Copy{Image: s.ImageName}
@@ -171,7 +188,7 @@ func (r rehearser) check(ctx context.Context, v *rehearsedVolume) error {
 			}
 			at.Handle = handle.String()
 		}
-		s.PV = pvc.RehearsalPV(&v.From.Volume, &v.To.Volume, s.Claim, at)
+		s.PV = pvc.RehearsalPV(source, &v.To.Volume, s.Claim, at)
 	}
 	return s.CheckClaimable(ctx)
 }
@@ -273,24 +290,32 @@ func (r rehearser) clone(ctx context.Context, v *rehearsedVolume) error {
 
 func (r rehearser) writeObjects(ctx context.Context, v *rehearsedVolume) error {
 	s := v.throwaway
-	wasCloned := len(v.snapshots) > 0
+	wasCloned := v.needsClone()
 	if err := volume.WritePV(ctx, r.Runner, s, nil); err != nil {
 		return err
 	}
 	if err := s.WriteClaim(ctx, r.Writer(s)); err != nil || r.DryRun {
 		return err
 	}
-	v.DataTime = &rbd.DataTime{Time: v.record.Data}
 	if !wasCloned {
 		r.WarnOf(v, "it keeps its clone from an earlier run, with what has been written to it since. That may "+
 			"not fit together with volumes that are cloned now. For new data, end the rehearsal first")
 	}
-	// Only a known difference is worth a warning here, because nothing depends on a rehearsal.
-	if last, _ := volume.LastVerification(ctx, v.From, v.To); last != nil && last.Result == volume.Different {
-		r.WarnOf(v, "the copy differed from its original when it was verified at %s. Run volume verify",
-			last.Time.Format(time.RFC3339))
+	if v.point.IsFinished() {
+		v.DataTime = &v.point.DataTime
+	} else {
+		v.DataTime = &rbd.DataTime{Time: v.record.Data}
+		r.warnOfDamage(ctx, v)
 	}
 	r.Say(v, "PVC %s/%s in %s has the data as of %s", r.into, s.Claim.Name, s.Cluster.Name, v.DataTime)
 	v.Conclusion = "ready for the rehearsal"
 	return nil
+}
+
+// warnOfDamage only warns of a known difference, because nothing depends on a rehearsal.
+func (r rehearser) warnOfDamage(ctx context.Context, v *rehearsedVolume) {
+	if last, _ := volume.LastVerification(ctx, v.From, v.To); last != nil && last.Result == volume.Different {
+		r.WarnOf(v, "the copy differed from its original when it was verified at %s. Run volume verify",
+			last.Time.Format(time.RFC3339))
+	}
 }

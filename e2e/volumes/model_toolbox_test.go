@@ -326,6 +326,8 @@ func (s *modelSite) onImage(ctx context.Context, operation string, i *modelImage
 		return nil, err
 	case "keep":
 		return s.keep(i, args[0].(uint64), args[1].(string))
+	case "grow":
+		i.resize(max(len(i.head), int(args[0].(int64)/objectSize)))
 	case "flatten":
 		i.Parent, i.OpFeatures, i.parent = nil, nil, nil
 	case "hide":

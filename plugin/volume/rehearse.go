@@ -21,7 +21,7 @@ const rehearsalInterval = time.Second / 2
 
 func rehearseCommand() *cobra.Command {
 	var o volumeOptions
-	var into string
+	var into, asOf string
 	cmd := &cobra.Command{
 		Use:   "rehearse FROM TO [PVC...] --into NAMESPACE",
 		Short: "Create throwaway PVCs from the copies, to rehearse a disaster",
@@ -29,13 +29,22 @@ func rehearseCommand() *cobra.Command {
 			"with the same name, labels and size in another namespace of the cluster TO. That PVC is a writable " +
 			"clone of the copy in TO, and the command shows how recent its data is. The application in FROM keeps " +
 			"running, and so does the mirroring.\n" +
+			"With --as-of, each PVC gets the data of the volume's newest recovery point at or before that time " +
+			"instead. That only needs the cluster TO, and also works for a volume that has been deleted. If a " +
+			"volume has no such point, the command doesn't change anything, and lists the times that exist. To try " +
+			"another time, end the rehearsal or use another namespace.\n" +
 			"The namespace must already exist. An application that you start there has real data, so it may send " +
 			"real mail or write to real backups. Keep it from doing so first: see " +
 			advice.Docs + "use/rehearsal.md\n" +
 			"The command needs Ceph 19 or later in TO. Run volume end-rehearsal when you have finished.",
-		Example: "  " + output.Program + " volume rehearse east west -n shop --all --into shop-rehearsal",
+		Example: "  " + output.Program + " volume rehearse east west -n shop --all --into shop-rehearsal\n" +
+			"  # Look at the data from before a mistake.\n" +
+			"  " + output.Program + " volume rehearse east west -n shop --all --into before \\\n" +
+			"    --as-of 2027-01-31T14:00:00Z",
 	}
 	cmd.Flags().StringVar(&into, "into", "", "namespace in the second cluster to create the PVCs in")
+	cmd.Flags().StringVar(&asOf, "as-of", "",
+		"use the newest recovery point at or before this time, such as 2027-01-31T14:00:00Z")
 	o.CompleteFlag(cmd, "into", cluster.NamespaceNames)
 	run := func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
 		switch {
@@ -45,7 +54,14 @@ func rehearseCommand() *cobra.Command {
 			return volume.Report{}, fmt.Errorf(
 				"--into is %q, but it must be the namespace in %s to create the PVCs in", into, contexts[1])
 		}
+		at, err := parseAsOf(asOf)
+		if err != nil {
+			return volume.Report{}, err
+		}
 		options.Interval = rehearsalInterval
+		if !at.IsZero() {
+			return rehearse.StartAsOf(ctx, options, contexts[0], o.open(contexts[1]), into, at), nil
+		}
 		return rehearse.Start(ctx, options, o.open(contexts[0]), o.open(contexts[1]), into), nil
 	}
 	return o.withPVCSelection(cmd, run)

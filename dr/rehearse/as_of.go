@@ -1,0 +1,195 @@
+package rehearse
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/points"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+// volume rehearse --as-of clones recovery points instead of the copies. A point depends neither on the original nor on
+// the state of the copy, so the command never asks the first cluster, and also works if the copy is gone. The
+// clone keeps the volume agent from deleting the point until the rehearsal ends.
+//
+// These are the steps, and what an interruption after each one leaves behind:
+//
+//	lock                A brief lock in the second cluster, which expires. It keeps the points from being deleted, and
+//	                    another run from replacing a clone, until the command ends.
+//	read                Nothing.
+//	choose the points
+//	check
+//	warn
+//	clone               The record, and perhaps a clone that is too small. The next run replaces that clone.
+//	write the objects   The CSI driver's record, the PV and the PVC, in that order.
+
+// StartAsOf is like Start, but gives each PVC the data of the volume's newest recovery point at or before a time. It
+// only needs the name of the first cluster. If a selected volume has no such point, it doesn't change anything.
+func StartAsOf(
+	ctx context.Context, o volume.Options, from string, to volume.Cluster, into string, at time.Time,
+) volume.Report {
+	return o.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
+		r.LocksBriefly = true
+		volumes, err := findInOneCluster(ctx, r, from, to)
+		if err != nil {
+			return err
+		}
+		rehearsal := &pointRehearser{rehearser: rehearser{Runner: r, into: into}, cluster: to, at: at}
+		volume.RunSteps(ctx, r, volumes, rehearsal.steps())
+		return nil
+	})
+}
+
+// findInOneCluster returns the selected volumes that the second cluster knows as protected, including released ones.
+func findInOneCluster(
+	ctx context.Context, r *volume.Runner, from string, to volume.Cluster,
+) ([]*rehearsedVolume, error) {
+	cluster := volume.ReadInventory(ctx, to, r.Namespace)
+	if cluster.Err != nil {
+		return nil, cluster.Err
+	}
+	unasked := volume.NewInventory(volume.Cluster{Name: from, Err: errors.New("it isn't asked")})
+	found := volume.Find(ctx, r, unasked, cluster)
+	if err := volume.CheckNames(r, found, volume.IsProtected); err != nil {
+		return nil, err
+	}
+	var volumes []*rehearsedVolume
+	var errs []error
+	for _, v := range found {
+		switch v.Protection {
+		case volume.Protected:
+			volumes = append(volumes, &rehearsedVolume{Volume: v})
+			errs = append(errs, volume.FailureOf(v, volume.PlanMissingObjects(ctx, v.Pair, "")))
+		case volume.Undecided:
+			errs = append(errs, volume.FailureOf(v, v.Reason))
+		default:
+			r.Skip(v, "%v", v.Reason)
+		}
+	}
+	err := errors.Join(errs...)
+	if len(volumes) == 0 && err == nil {
+		return nil, volume.NothingSelectedError(r, found, "protected volume")
+	}
+	return volumes, err
+}
+
+type pointRehearser struct {
+	rehearser
+
+	// cluster has the points, and at is the value of --as-of.
+	cluster volume.Cluster
+	at      time.Time
+}
+
+func (r *pointRehearser) steps() []volume.Step[*rehearsedVolume] {
+	return []volume.Step[*rehearsedVolume]{
+		{Name: "lock", All: volume.LockAvailable(r.Runner, volume.Destinations[*rehearsedVolume])},
+		{Name: "read", All: r.readTarget},
+		{Name: "choose the points", All: r.choosePoints},
+		{Name: "check", Each: r.checkObjects},
+		{Name: "warn", All: r.warnOfPoints},
+		{Name: "clone", Each: r.clonePoint, When: (*rehearsedVolume).needsClone},
+		{Name: "write the objects", Each: r.writeObjects, IsIndependent: true},
+	}
+}
+
+// readTarget runs with the lock, so that it sees the PVCs of a run that has just finished.
+func (r *pointRehearser) readTarget(ctx context.Context, volumes []*rehearsedVolume) error {
+	r.target = volume.ReadInventory(ctx, r.cluster, r.into)
+	return r.checkTarget(ctx, volumes[0].To.Cluster)
+}
+
+// choosePoints gives each PVC one point, and skips the other volumes that have had the PVC's name.
+func (r *pointRehearser) choosePoints(ctx context.Context, volumes []*rehearsedVolume) error {
+	missing := map[*rehearsedVolume]error{}
+	for _, v := range volumes {
+		all, err := volume.Once(v.To, "recovery points in "+v.To.PoolName,
+			func() (points.List, error) { return points.Read(ctx, v.To) })
+		if err != nil {
+			return err
+		}
+		v.point, missing[v] = all.Of(v.To.ImageName).AsOf(r.at, r.cluster.Name)
+	}
+	var errs []error
+	for _, v := range volumes {
+		best := candidatesFor(v, volumes)
+		switch {
+		case len(best) == 0:
+			errs = append(errs, volume.FailureOf(v, missing[v]))
+		case slices.Contains(best, v) && len(best) > 1:
+			errs = append(errs, volume.FailureOf(v, volume.AmbiguousNameError(v.Volume)))
+		case !slices.Contains(best, v):
+			r.Skip(v, "another volume has had the same PVC, and the rehearsal uses that one. To choose this one, "+
+				"run the command with %s", v.Arguments())
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// candidatesFor returns the volumes that could fill the PVC of v. If that PVC was deleted and created again, the volume
+// that has it now comes first, unless it has no point that is old enough.
+func candidatesFor(v *rehearsedVolume, volumes []*rehearsedVolume) []*rehearsedVolume {
+	withPoint := volume.Filter(volumes, func(other *rehearsedVolume) bool {
+		return other.Key == v.Key && other.point.IsFinished()
+	})
+	current := volume.Filter(withPoint, func(other *rehearsedVolume) bool { return other.To.HasClaim() })
+	if len(current) > 0 {
+		return current
+	}
+	return withPoint
+}
+
+func (r *pointRehearser) checkObjects(ctx context.Context, v *rehearsedVolume) error {
+	if err := volume.CheckUsable(ctx, v.To, nil); err != nil {
+		return err
+	}
+	return r.planObjects(ctx, v, &v.To.Volume)
+}
+
+func (r *pointRehearser) warnOfPoints(_ context.Context, volumes []*rehearsedVolume) error {
+	for _, v := range volumes {
+		if v.point.IsUnverified {
+			r.WarnOf(v, "its recovery point of %s is unverified. The copy may have been damaged at that time, so "+
+				"check the data before you rely on it", v.point.DataTime)
+		}
+		if !v.point.DiscardedFor.IsZero() {
+			r.WarnOf(v, "its recovery point of %s is the state that a failover with --as-of has discarded",
+				v.point.DataTime)
+		}
+	}
+	byTime := func(a, b *rehearsedVolume) int { return a.point.Time.Compare(b.point.Time) }
+	oldest, newest := slices.MinFunc(volumes, byTime), slices.MaxFunc(volumes, byTime)
+	if gap := newest.point.Time.Sub(oldest.point.Time); gap > 0 {
+		r.Warn("the recovery points of %s and %s are %s apart, so the data of the volumes may not fit together.",
+			oldest.Label, newest.Label, gap)
+	}
+	return nil
+}
+
+func (r *pointRehearser) clonePoint(ctx context.Context, v *rehearsedVolume) error {
+	s := v.throwaway
+	v.record.Data = time.Time{}
+	if err := writeRehearsalRecord(ctx, r.Runner, s, "record the rehearsal", &v.record); err != nil {
+		return err
+	}
+	err := r.Change(s, "clone the recovery point of "+v.point.DataTime.String(), func() error {
+		return s.Pool().Clone(ctx, v.point.Image, v.point.Kept.Snapshot, s.ImageName)
+	})
+	if err != nil {
+		return err
+	}
+	// The volume can have grown since the point. The capacity of a static volume says nothing about its image.
+	if capacity := s.PV.Spec.Capacity.Storage(); capacity.Value() > v.point.Kept.Size && !pvc.IsStatic(s.PV) {
+		err := r.Change(s, "grow the clone to "+capacity.String(), func() error {
+			return s.Pool().Grow(ctx, s.ImageName, capacity.Value())
+		})
+		if err != nil {
+			return err
+		}
+	}
+	v.record.Data = v.point.Time
+	return writeRehearsalRecord(ctx, r.Runner, s, "record the data's timestamp", &v.record)
+}
