@@ -101,7 +101,7 @@ func (p Policy) needsPoint(existing List, data time.Time) bool {
 // out of reach, in a split-brain, and where the volume is primary.
 func (p Policy) expired(existing List, isFollowing bool) List {
 	if p.DeletesAll() {
-		return existing
+		return slices.Clone(existing)
 	}
 	expired := volume.Filter(existing, func(point Point) bool { return !point.IsFinished() })
 	if finished := existing.Finished(); p.IsSet && isFollowing && len(finished) > p.Count {
