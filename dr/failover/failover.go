@@ -6,10 +6,14 @@
 // that they belong to, unless both use them.
 package failover
 
-// Options are the user's choices for a failover. A forced failover only uses Released.
+import "time"
+
+// Options are the user's choices for a failover. A forced failover only uses Released and AsOf.
 type Options struct {
 	// Released says what becomes of released volumes.
 	Released ReleasedChoice
+	// AsOf makes a forced failover go back to the newest recovery point at or before that time, unless it is zero.
+	AsOf time.Time
 	// SkipComparison trusts Ceph's report that a copy is complete, instead of reading both images.
 	SkipComparison bool
 	// WaitsForStop compares the data while the application still runs, and then waits for it to stop.

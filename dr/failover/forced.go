@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -68,6 +69,18 @@ import (
 //
 // Step 2 is in forced_find.go and forced_plan.go, steps 3 to 5 are in forced_promote.go, and the rest is in
 // forced_finish.go.
+//
+// With --as-of, nothing changes unless every volume has a recovery point and is unused (forced_as_of_plan.go). Three
+// more steps then come between steps 8 and 9 (forced_as_of.go). They work on a primary image, so they also serve an
+// image that was primary before, such as after a kill or when the user undoes a choice.
+//
+//   - "save the point" clones the point as IMAGE-rook-clusterset-saved. After a kill, the image is primary with its
+//     newest data, and the next forced failover removes the saved image.
+//
+//   - "hide" removes the image's snapshot schedule, which step 10 adds again, and hides the image (Restoring). From now
+//     on, step 7 of any forced failover finishes the work, with or without --as-of.
+//
+//   - "restore the point" is step 7 again. It keeps the image's data as a new point before it overwrites anything.
 
 const (
 	// probeTimeout is how long a forced failover tries the API server of the cluster that should be down.
@@ -88,6 +101,7 @@ func Forced(ctx context.Context, o volume.Options, from, to volume.Cluster, choi
 		takeovers, err := f.findTakeovers(ctx, from, to)
 		r.RecordError(err)
 		volume.RunSteps(ctx, r, takeovers, f.steps())
+		f.showUndo(takeovers)
 		return nil
 	})
 }
@@ -96,6 +110,9 @@ type forcedFailover struct {
 	*volume.Runner
 
 	choices Options
+	// lost is the first cluster, and peers are its volumes by their POOL/NAME if its API server answers.
+	lost  *volume.Inventory
+	peers map[string]*volume.Side
 	// staying are the released volumes that aren't promoted.
 	staying []*volume.Volume
 	// takenNames are the PVCs that are known to have other data in the lost cluster than the copies of their names.
@@ -107,6 +124,8 @@ func (f *forcedFailover) steps() []volume.Step[*takeover] {
 	isCopy := func(t *takeover) bool { return !t.Image.IsPrimary() }
 	// A dry run hasn't promoted the copies.
 	isPromoted := func(t *takeover) bool { return !f.DryRun || t.Image.IsPrimary() }
+	hasPoint := func(t *takeover) bool { return t.rewind != nil }
+	needsRewind := (*takeover).needsRewind
 	return []volume.Step[*takeover]{
 		{Name: "lock", All: volume.LockAvailable(f.Runner, volume.Destinations[*takeover]), IsIndependent: true},
 		{Name: "read", Each: f.read, IsIndependent: true},
@@ -114,7 +133,10 @@ func (f *forcedFailover) steps() []volume.Step[*takeover] {
 		{Name: "check", Each: f.check, IsIndependent: true},
 		{Name: "wait for the time", All: f.awaitReports, IsIndependent: true},
 		{Name: "plan", Each: f.plan, IsIndependent: true},
+		{Name: "choose the point", Each: f.choosePoint, IsIndependent: true},
+		{Name: "check for pods", All: f.awaitUnused, When: hasPoint, IsIndependent: true},
 		{Name: "confirm", All: f.showAndConfirm},
+		{Name: "check for pods again", All: f.awaitUnused, When: hasPoint},
 		{Name: "retire", All: f.retireStaying, IsIndependent: true},
 		{Name: "record", Each: f.recordFailover, IsIndependent: true},
 		{Name: "save the data", Each: f.saveData, IsIndependent: true},
@@ -122,6 +144,9 @@ func (f *forcedFailover) steps() []volume.Step[*takeover] {
 		{Name: "finish the promotion", Each: f.finishPromotion, When: isPromoted, IsIndependent: true},
 		{Name: "restore the data", Each: f.restoreData, When: isPromoted, IsIndependent: true},
 		{Name: "end shared history", Each: f.endSharedHistory, When: isPromoted, IsIndependent: true},
+		{Name: "save the point", Each: f.savePoint, When: needsRewind, IsIndependent: true},
+		{Name: "hide", Each: f.pauseAndHide, When: needsRewind, IsIndependent: true},
+		{Name: "restore the point", Each: f.restoreData, When: needsRewind, NeedsWrites: true, IsIndependent: true},
 		{Name: "prepare for pods", Each: f.handToPods, NeedsWrites: true, IsIndependent: true},
 		{Name: "schedule snapshots", Each: f.schedule, IsIndependent: true},
 	}
@@ -136,7 +161,7 @@ type takeover struct {
 	peer *volume.Side
 	// plannedFrom is the newest snapshot at the time of the plan. It is zero if the image was already primary then.
 	plannedFrom rbd.Snapshot
-	// dataTime is the time of the data that the volume will have.
+	// dataTime is the time of the data that the promotion gives the volume.
 	dataTime rbd.DataTime
 	// recovery says where the right data is. It is nil unless the image is half-copied.
 	recovery *rbd.Recovery
@@ -147,4 +172,16 @@ type takeover struct {
 	verificationErr error
 	// unfinishedSnapshots are the names of the user snapshots whose data hasn't arrived.
 	unfinishedSnapshots []string
+
+	// rewind is nil without --as-of.
+	rewind *rewind
+	// interrupted is the recovery point that an interrupted run was restoring, or nil.
+	interrupted *rbd.SavedPoint
+	// discarded is the point that has the volume's earlier data, once the volume has gone back to another one.
+	discarded *points.Summary
+	// isUnscheduled is true if this run has removed the image's snapshot schedule.
+	isUnscheduled bool
 }
+
+// wasPrimary returns whether the image was already primary at the time of the plan.
+func (t *takeover) wasPrimary() bool { return t.plannedFrom == (rbd.Snapshot{}) }

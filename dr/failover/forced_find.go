@@ -28,7 +28,7 @@ func (f *forcedFailover) findTakeovers(ctx context.Context, from, to volume.Clus
 	assumedDown := volume.NewInventory(volume.Cluster{Name: from.Name, Err: errors.New("it counts as down")})
 	found := volume.Find(ctx, f.Runner, assumedDown, survivor)
 	lost := <-probed
-	peers := f.peersIn(lost)
+	f.lost, f.peers = lost, f.peersIn(lost)
 
 	var takeovers []*takeover
 	errs := []error{volume.CheckNames(f.Runner, found, volume.IsProtected)}
@@ -41,7 +41,7 @@ func (f *forcedFailover) findTakeovers(ctx context.Context, from, to volume.Clus
 				_, err = v.To.PoolInfo(ctx)
 			}
 			if err == nil {
-				takeovers = append(takeovers, &takeover{Side: v.To, peer: peers[v.To.Spec()]})
+				takeovers = append(takeovers, &takeover{Side: v.To, peer: f.peers[v.To.Spec()]})
 			}
 			errs = append(errs, volume.FailureOf(v, err))
 		case len(f.Names) > 0:
@@ -81,11 +81,14 @@ func adviseOnOrder(err error, first *volume.Inventory, second string) error {
 
 // peersIn tells the user whether the lost cluster answers, and returns its volumes by their POOL/NAME.
 func (f *forcedFailover) peersIn(lost *volume.Inventory) map[string]*volume.Side {
-	if lost.Err == nil || volume.IsDenied(lost.Err) {
+	switch answers := lost.Err == nil || volume.IsDenied(lost.Err); {
+	case !answers:
+		f.Announce("%s can't be reached: %v", lost.Name, lost.Err)
+	case !f.usesPoints():
 		f.Warn("%s still answers. If its Ceph works too, a failover without --force loses no "+
 			"data. With --force, the volumes become writable in both clusters.", lost.Name)
-	} else {
-		f.Announce("%s can't be reached: %v", lost.Name, lost.Err)
+	case lost.Err != nil:
+		f.Warn("it is unknown whether pods in %s use the volumes: %v", lost.Name, lost.Err)
 	}
 	peers := map[string]*volume.Side{}
 	for i := range lost.Volumes {

@@ -31,7 +31,7 @@ func (f *forcedFailover) finishPromotion(ctx context.Context, t *takeover) error
 // that changes its snapshots and can change its size.
 func (f *forcedFailover) restoreData(ctx context.Context, t *takeover) error {
 	ctx = f.ForLongRequest(ctx)
-	if err := restore(ctx, f.Runner, t.Side); err != nil {
+	if err := f.restore(ctx, t); err != nil {
 		return err
 	}
 	return t.readPromoted(ctx)
@@ -88,8 +88,13 @@ func (f *forcedFailover) handToPods(ctx context.Context, t *takeover) error {
 func (f *forcedFailover) schedule(ctx context.Context, t *takeover) error {
 	ctx = f.ForLongRequest(ctx)
 	every := t.Interval()
-	if wasPrimary := t.plannedFrom == (rbd.Snapshot{}); wasPrimary {
+	if t.wasPrimary() {
 		every = t.CurrentInterval(ctx)
 	}
-	return errors.Join(volume.EnsureSchedule(ctx, f.Runner, t.Side, every), t.volumeErr, t.claimErr, t.usableErr)
+	ensure := volume.EnsureSchedule
+	if t.isUnscheduled {
+		// EnsureSchedule would still see the schedule that this run has removed.
+		ensure = volume.AddSchedule
+	}
+	return errors.Join(ensure(ctx, f.Runner, t.Side, every), t.volumeErr, t.claimErr, t.usableErr)
 }

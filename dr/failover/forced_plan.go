@@ -16,6 +16,10 @@ import (
 // check refuses a volume that has no data to promote.
 func (f *forcedFailover) check(ctx context.Context, t *takeover) error {
 	if err := volume.CheckNotDeleted(ctx, t.Side); err != nil {
+		if f.usesPoints() {
+			return fmt.Errorf("%w. A failover needs the image, but volume rehearse --as-of can still read its "+
+				"recovery points", err)
+		}
 		return err
 	}
 	if t.claimErr == nil {
@@ -145,10 +149,15 @@ func (f *forcedFailover) plan(ctx context.Context, t *takeover) error {
 	return nil
 }
 
-// showPlan tells the user which data a volume gets.
+// showPlan tells the user which data a volume gets from its promotion.
 func (f *forcedFailover) showPlan(t *takeover) {
-	t.Owner.DataTime = new(t.dataTime)
-	f.Say(t, "%s has the data as of %s", t.Cluster.Name, t.dataTime)
+	if f.usesPoints() {
+		f.Say(t, "the newest data in %s, as of %s, is discarded, and kept as a recovery point", t.Cluster.Name,
+			t.dataTime)
+	} else {
+		t.Owner.DataTime = new(t.dataTime)
+		f.Say(t, "%s has the data as of %s", t.Cluster.Name, t.dataTime)
+	}
 	if t.dataTime.ClockAheadSeconds > 0 {
 		f.WarnOf(t, "%s", volume.DescribeClockSkew(t.dataTime, t.Cluster.Name))
 	}
@@ -169,8 +178,25 @@ func (f *forcedFailover) showPlan(t *takeover) {
 		doubt, t.PoolName, t.recovery.AlternativeName(t.ImageName, t.Image.ID), secondImagePage)
 }
 
+// showInterrupted tells the user which data an interrupted run has chosen for an image that it has promoted.
+func (f *forcedFailover) showInterrupted(t *takeover) {
+	switch earlier := t.LastForcedFailover(); {
+	case t.interrupted != nil:
+		t.Owner.DataTime = new(t.interrupted.Data)
+		f.Say(t, "%s gets the data of the recovery point of %s, which an interrupted run with --as-of has chosen",
+			t.Cluster.Name, t.interrupted.Data)
+	case earlier != nil:
+		t.dataTime = earlier.Data
+		t.unfinishedSnapshots = earlier.UnfinishedSnapshots
+		f.showPlan(t)
+	}
+}
+
 // showAndConfirm shows what will happen to each volume. It only asks if there is a copy to promote.
 func (f *forcedFailover) showAndConfirm(_ context.Context, takeovers []*takeover) error {
+	if f.usesPoints() {
+		return f.confirmRewind(takeovers)
+	}
 	// The user should know before the question which volumes stay behind.
 	for _, refusal := range volume.SplitErrors(f.Report().Err()) {
 		f.Print(refusal.Error())
@@ -183,12 +209,7 @@ func (f *forcedFailover) showAndConfirm(_ context.Context, takeovers []*takeover
 			f.showPlan(t)
 			f.showVerification(t)
 		case rbd.Restoring:
-			// An interrupted run has promoted it.
-			if earlier := t.LastForcedFailover(); earlier != nil {
-				t.dataTime = earlier.Data
-				t.unfinishedSnapshots = earlier.UnfinishedSnapshots
-				f.showPlan(t)
-			}
+			f.showInterrupted(t)
 		case rbd.Promoting, rbd.Primary:
 			f.Say(t, "it is already primary in %s and keeps its data. If it was also primary in the other cluster, it "+
 				"lacks everything that was written there in that time", t.Cluster.Name)

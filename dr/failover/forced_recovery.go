@@ -52,7 +52,8 @@ func hide(ctx context.Context, r *volume.Runner, s *volume.Side) error {
 
 // restore writes the saved data back into a primary image, and ends the recovery. It only writes to a hidden image,
 // because a pod may have written newer data to any other one.
-func restore(ctx context.Context, r *volume.Runner, s *volume.Side) error {
+func (f *forcedFailover) restore(ctx context.Context, t *takeover) error {
+	s := t.Side
 	savedName := rbd.SavedName(s.ImageName)
 	// The script of an interrupted run can still be restoring the image. This check has to come before the saved image
 	// is read, because that script marks it as used when it has finished.
@@ -64,24 +65,42 @@ func restore(ctx context.Context, r *volume.Runner, s *volume.Side) error {
 			return err
 		}
 	}
-	saved, err := s.Pool().Saved(ctx, savedName)
+	saved, err := readSaved(ctx, s)
 	if err != nil {
-		return s.Cluster.Unreadable("read image "+savedName, err)
+		return err
 	}
-	switch needsData := saved != nil && saved.ImageID == s.Image.ID; {
-	case needsData && !s.Image.IsHidden:
+	switch {
+	case saved == nil:
+	case saved.Point != nil && s.Image.IsHidden:
+		err = f.restorePoint(ctx, t, *saved.Point)
+	case saved.Point != nil:
+		// The restore has either ended or not begun, and the point itself still has the data.
+	case !s.Image.IsHidden:
 		return obstacle.Refuse("something else has promoted it in %s after an interrupted run of this command, so it "+
 			"may contain older data than was shown, as well as newer writes. Image %s/%s has the data that was shown. "+
 			"Keep what you need, and then remove that image (%s)",
 			s.Cluster.Name, s.PoolName, savedName, secondImagePage)
-	case needsData:
-		err := r.Change(s, "write the saved data back",
+	default:
+		err = f.Change(s, "write the saved data back",
 			func() error { return s.Pool().Restore(ctx, s.OpenName(), savedName) })
-		if err != nil {
-			return err
-		}
 	}
-	return volume.EndRecovery(ctx, r, s)
+	if err != nil {
+		return err
+	}
+	return volume.EndRecovery(ctx, f.Runner, s)
+}
+
+// readSaved returns the record of the saved image, or nil unless that image has data for the side's present image.
+func readSaved(ctx context.Context, s *volume.Side) (*rbd.Saved, error) {
+	savedName := rbd.SavedName(s.ImageName)
+	saved, err := s.Pool().Saved(ctx, savedName)
+	if err != nil {
+		return nil, s.Cluster.Unreadable("read image "+savedName, err)
+	}
+	if saved != nil && saved.ImageID != s.Image.ID {
+		saved = nil
+	}
+	return saved, nil
 }
 
 // checkSavedExists refuses a hidden image whose saved data somebody else has removed. EndRecovery only removes it after

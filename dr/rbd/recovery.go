@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 )
 
 // Recovery says which snapshot of a half-copied image holds its newest consistent data.
@@ -104,6 +105,23 @@ type Saved struct {
 	Complete uint64 `json:"complete"`
 	// Size is the size to restore, in bytes.
 	Size int64 `json:"size"`
+	// Point is only set if the data comes from a recovery point. Snapshot is then the ID of that point's KeptSnapshot,
+	// and ImageID that of the image to restore.
+	Point *SavedPoint `json:"point,omitempty"`
+}
+
+// SavedPoint has all that is needed to finish going back to a recovery point after an interruption.
+type SavedPoint struct {
+	// Image is the name of the point's image, and Data is the time of its data. ParentSnapshot is as in Kept.
+	Image          string   `json:"image"`
+	Data           DataTime `json:"data"`
+	ParentSnapshot uint64   `json:"parentSnapshot"`
+	// AsOf is the time that the user has asked for.
+	AsOf time.Time `json:"asOf"`
+	// The remaining fields describe the new point that keeps the data which is overwritten.
+	DiscardedImage        string   `json:"discardedImage"`
+	DiscardedData         DataTime `json:"discardedData"`
+	IsDiscardedUnverified bool     `json:"discardedUnverified,omitempty"`
 }
 
 // Save preserves a snapshot of the image as the image target, replacing any image with that name. It clones the
@@ -112,7 +130,8 @@ func (p Pool) Save(ctx context.Context, image, target string, record Saved) erro
 	return p.do(ctx, "save", image, target, record)
 }
 
-// Saved returns what Save has stored in the image target. It returns nil if Save hasn't finished, and after Restore.
+// Saved returns what Save has stored in the image target. It returns nil if Save hasn't finished, and after Restore
+// unless the data comes from a recovery point.
 func (p Pool) Saved(ctx context.Context, target string) (*Saved, error) {
 	return ask[*Saved](ctx, p, "saved", target)
 }
@@ -125,6 +144,8 @@ func (p Pool) ReplaceSnapshots(ctx context.Context, image string) error {
 
 // Restore writes the data that Save has stored in the image source back to a primary image, and then does what
 // ReplaceSnapshots does. It can be repeated after an interruption, but fails if it has already run to the end.
+//
+// For a recovery point, it keeps the snapshots, never shrinks the image, and can always be repeated.
 func (p Pool) Restore(ctx context.Context, image, source string) error {
 	return p.do(ctx, "restore", image, source)
 }

@@ -1389,6 +1389,36 @@ def end_promotion(pool, name):
         make_writable(pool, image.id())
 
 
+def sets_to_compare(pool, image, snapshot):
+    """Returns the offsets of the object sets in which the image can differ from a clone of the snapshot."""
+    size, stripe_count, set_size = image.size(), image.stripe_count(), object_set_size(image)
+    # A clone keeps its parent's snapshot alive, but a resync replaces the whole image.
+    if snapshot not in [entry["id"] for entry in image.list_snaps()]:
+        return range(0, size, set_size)
+    offsets = {number // stripe_count * set_size for number in objects_changed_since(pool, image, snapshot)}
+    return sorted(offset for offset in offsets if offset < size)
+
+
+def differing_set(image, source, offset):
+    """Returns the source's data for an object set, or None if the image has the same. A short source ends in zeros."""
+    length = min(object_set_size(image), image.size() - offset)
+    source_length = min(length, max(0, source.size() - offset))
+    data = (source.read(offset, source_length) if source_length else b"").ljust(length, b"\0")
+    return None if data == image.read(offset, length) else data
+
+
+def has_kept_data(pool, name, source_name, snapshot, parent_snapshot):
+    with rbd.Image(pool, name, read_only=True) as image, open_at_snapshot(pool, source_name, snapshot) as source:
+        if image.size() < source.size():
+            return False
+        for offset in sets_to_compare(pool, image, parent_snapshot):
+            fail_if_caller_is_gone()
+            with read_slots:
+                if differing_set(image, source, offset) is not None:
+                    return False
+        return True
+
+
 def restore(pool, name, source_name):
     """Writes the data that save has preserved in the image source_name back into a primary image.
 
@@ -1403,30 +1433,28 @@ def restore(pool, name, source_name):
     A kill before the last step can leave the image with a mix of the saved data and the data from after the promotion,
     and with its old snapshots. The saved image then still has its data and its record, so another call finishes the
     restore. After the last step, another call fails before it writes anything.
+
+    For a recovery point, it only grows the image and does step 3. The peer may be following the image's snapshots, and
+    rbd-mirror doesn't copy that a range was deallocated, so zeros are then written like any other data.
     """
     with rbd.Image(pool, name) as image, rbd.Image(pool, source_name) as source:
         record = json.loads(source.metadata_get(SAVED_KEY))
-        size = record["size"]
-        stripe_count, set_size = image.stripe_count(), object_set_size(image)
-        image.resize(size)
-        if image.features() & rbd.RBD_FEATURE_OBJECT_MAP:
-            # A rollback that was killed leaves an object map that doesn't match the objects.
-            image.rebuild_object_map()
-        offsets = range(0, size, set_size)
-        # A clone keeps its parent's snapshot alive. Objects that haven't changed since then don't need to be read.
-        if record["snapshot"] in [snapshot["id"] for snapshot in image.list_snaps()]:
-            numbers = objects_changed_since(pool, image, record["snapshot"])
-            offsets = sorted({number // stripe_count * set_size for number in numbers
-                              if number // stripe_count * set_size < size})
+        point = record.get("point")
+        if point:
+            # The PVC already has the image's size.
+            image.resize(max(record["size"], image.size()))
+        else:
+            image.resize(record["size"])
+            if image.features() & rbd.RBD_FEATURE_OBJECT_MAP:
+                # A rollback that was killed leaves an object map that doesn't match the objects.
+                image.rebuild_object_map()
 
         def restore_set(offset):
-            length = min(set_size, size - offset)
-            saved_length = min(length, max(0, source.size() - offset))
-            data = (source.read(offset, saved_length) if saved_length else b"").ljust(length, b"\0")
-            if data == image.read(offset, length):
+            data = differing_set(image, source, offset)
+            if data is None:
                 return
-            if data == bytes(length):
-                image.write_zeroes(offset, length)
+            if data == bytes(len(data)) and not point:
+                image.write_zeroes(offset, len(data))
             else:
                 image.write(data, offset)
 
@@ -1436,8 +1464,11 @@ def restore(pool, name, source_name):
                     restore_set(offset)
             return []
 
-        in_parallel(offsets, restore_share)
+        snapshot = point["parentSnapshot"] if point else record["snapshot"]
+        in_parallel(sets_to_compare(pool, image, snapshot), restore_share)
         image.flush()
+        if point:
+            return
         # The older snapshots hold a state that the volume was never in, and a resync would copy them first.
         replace_snapshots_of(pool, image)
         source.metadata_remove(SAVED_KEY)
@@ -1492,7 +1523,8 @@ OPERATIONS = {function.__name__: function for function in (
     clone, keep, grow, flatten, remove_image, delete_copy, trash,
     changed,
     object_map, object_versions, checksums, block_sums, holes, rolled_back, rewrite,
-    compare, save, saved, hide, promote_by_force, promote_or_exit, end_promotion, restore, replace_snapshots, reveal,
+    compare, save, saved, hide, promote_by_force, promote_or_exit, end_promotion, has_kept_data, restore,
+    replace_snapshots, reveal,
 )}
 output_lock = threading.Lock()
 

@@ -78,12 +78,16 @@ func EnsureSchedule(ctx context.Context, r *Runner, s *Side, every rbd.Interval)
 		return nil
 	}
 	// The new item comes first, so that an interruption doesn't leave the image without a schedule.
-	err = r.Change(s, "schedule a snapshot every "+every.String(),
-		func() error { return s.Pool().Schedule(ctx, "add", s.ImageName, every.String(), rbd.CommonStartTime) })
-	if err != nil {
+	if err := AddSchedule(ctx, r, s, every); err != nil {
 		return err
 	}
 	return RemoveSchedules(ctx, r, s, current, every)
+}
+
+// AddSchedule adds an interval to the image's own schedule, whatever that schedule has.
+func AddSchedule(ctx context.Context, r *Runner, s *Side, every rbd.Interval) error {
+	return r.Change(s, "schedule a snapshot every "+every.String(),
+		func() error { return s.Pool().Schedule(ctx, "add", s.ImageName, every.String(), rbd.CommonStartTime) })
 }
 
 // RemoveSchedules removes the items of the image's own schedule, except for those that have a start time and the

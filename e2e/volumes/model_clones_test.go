@@ -55,3 +55,18 @@ func (s *modelSite) keep(i *modelImage, snapshot uint64, name string) (rbd.Kept,
 	target.UserSnapshots, target.contents[own.ID] = []rbd.UserSnapshot{own}, slices.Clone(target.head)
 	return rbd.Kept{ID: target.ID, Snapshot: own.ID, ParentSnapshot: snapshot, Size: target.Size}, nil
 }
+
+// hasData returns whether the image has these objects, followed by zeros.
+func (i *modelImage) hasData(objects []object) bool {
+	padded := slices.Concat(objects, make([]object, max(0, len(i.head)-len(objects))))
+	return slices.EqualFunc(i.head, padded, func(a, b object) bool { return a.label == b.label })
+}
+
+func (s *modelSite) restorePoint(i *modelImage, objects []object) {
+	i.resize(max(len(i.head), len(objects)))
+	for number, o := range slices.Concat(objects, make([]object, len(i.head)-len(objects))) {
+		if i.head[number].label != o.label {
+			i.head[number] = s.object(o.label)
+		}
+	}
+}

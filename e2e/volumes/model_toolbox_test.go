@@ -321,6 +321,11 @@ func (s *modelSite) onImage(ctx context.Context, operation string, i *modelImage
 		target := s.create(args[0].(string), 0)
 		target.saved = new(args[1].(rbd.Saved))
 		target.head = slices.Clone(i.contents[target.saved.Snapshot])
+		if target.saved.Point != nil {
+			target.parent = i
+		}
+	case "has_kept_data":
+		return i.hasData(s.images[args[0].(string)].contents[args[1].(uint64)]), nil
 	case "clone":
 		_, err := s.clone(i, args[0].(uint64), args[1].(string))
 		return nil, err
@@ -343,6 +348,10 @@ func (s *modelSite) onImage(ctx context.Context, operation string, i *modelImage
 		s.snapshot(i, "primary", "primary")
 	case "restore":
 		source := s.images[args[0].(string)]
+		if source.saved.Point != nil {
+			s.restorePoint(i, source.head)
+			break
+		}
 		i.head, i.Snapshots = slices.Clone(source.head), nil
 		i.resize(int(source.saved.Size / objectSize))
 		s.snapshot(i, "primary", "primary")

@@ -17,7 +17,7 @@ func failoverCommand() *cobra.Command {
 	var o volumeOptions
 	var choices failover.Options
 	var force bool
-	var released string
+	var released, asOf string
 	cmd := &cobra.Command{
 		Use:   "failover FROM TO [PVC...]",
 		Short: "Fail volumes over to the other cluster, or fail them back",
@@ -32,14 +32,22 @@ func failoverCommand() *cobra.Command {
 			"After a disaster, add --force, which only needs the second cluster. The command shows how old the " +
 			"newest complete copy of each volume is, and asks for confirmation. Everything written after that copy " +
 			"is lost. The first cluster isn't demoted, so keep the application from running there.\n" +
+			"If the data itself is wrong, add --force and --as-of to go back to a recovery point in the second " +
+			"cluster. Stop the application in both clusters first. The data that is discarded becomes a recovery " +
+			"point too, and the command prints the time that brings it back. If any of the volumes has no point, " +
+			"none of them is changed.\n" +
 			"A volume whose PVC has been deleted is released. It only moves if you name it, answer yes when a " +
 			"planned failover asks about it, or add --released=move. --yes doesn't answer that question.",
 		Example: "  " + output.Program + " volume failover east west -n shop --all\n" +
 			"  # Fail over all volumes while east is down.\n" +
-			"  " + output.Program + " volume failover east west -A --force",
+			"  " + output.Program + " volume failover east west -A --force\n" +
+			"  # Go back to the data from before a mistake.\n" +
+			"  " + output.Program + " volume failover east west db -n shop --force --as-of 2027-01-31T14:00:00Z",
 	}
 	cmd.Flags().BoolVar(&force, "force", false, "promote the copies even though the first cluster is down; writes "+
 		"that haven't been mirrored are lost")
+	cmd.Flags().StringVar(&asOf, "as-of", "", "with --force, go back to the newest recovery point at or before "+
+		"this time, such as 2027-01-31T14:00:00Z")
 	cmd.Flags().BoolVar(&choices.SkipComparison, "skip-comparison", false,
 		"don't compare the data first; this is faster for large volumes, but relies on Ceph's report that the copies "+
 			"are complete")
@@ -57,11 +65,20 @@ func failoverCommand() *cobra.Command {
 		if choices.MaxRate, err = o.parseMaxRate(); err != nil {
 			return volume.Report{}, err
 		}
+		if choices.AsOf, err = parseAsOf(asOf); err != nil {
+			return volume.Report{}, err
+		}
+		// An unset variable in a script must not promote the very data that the user wants to get rid of.
+		if asOf == "" && cmd.Flags().Changed("as-of") {
+			return volume.Report{}, errors.New("--as-of is empty, but it must be a time such as 2027-01-31T14:00:00Z")
+		}
 		choices.Released = failover.ReleasedChoice(released)
 		known := []failover.ReleasedChoice{failover.NoChoice, failover.MoveReleased, failover.LeaveReleased}
 		switch {
 		case !slices.Contains(known, choices.Released):
 			return volume.Report{}, fmt.Errorf("--released is %q, but it must be move or leave", released)
+		case asOf != "" && !force:
+			return volume.Report{}, errors.New("--as-of discards newer data, so it only works together with --force")
 		case force && choices.WaitsForStop:
 			return volume.Report{}, errors.New(
 				"--wait-for-stop is for a planned failover, so it doesn't work with --force")
