@@ -1850,6 +1850,11 @@ spec:
             "pattern": "^(true|false)$",
             "place": "label"
           },
+          "rook-clusterset.io/recovery-points": {
+            "allowed": "a number of up to 200 and an interval, such as 24x1h, or 0",
+            "pattern": "^(0|(1?[0-9]{1,2}|200)x[1-9][0-9]{0,3}[smhd])$",
+            "place": "annotation"
+          },
           "rook-clusterset.io/rollback": {
             "allowed": "true or false",
             "default": "false",
@@ -1946,7 +1951,7 @@ spec:
       message: the namespace has a wrong annotation of rook-clusterset
       messageExpression: >-
         [string(variables.wrongAnnotations[0])].map(key, 'annotation ' + key + (
-          !(key in variables.keys) ? ' is unknown: use one of the annotations cidr, ignore-nodes, service-annotations, service-labels, snapshot-interval, source-ranges' :
+          !(key in variables.keys) ? ' is unknown: use one of the annotations cidr, ignore-nodes, recovery-points, service-annotations, service-labels, snapshot-interval, source-ranges' :
           variables.keys[key].place != 'annotation' ? ' has no effect there: move it to the ' + variables.keys[key].place + 's' :
           ' must be ' + variables.keys[key].allowed))[0]
 ---

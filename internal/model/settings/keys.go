@@ -203,6 +203,16 @@ var keys = []Key{
 			"agent protects.",
 		read: notForTheManager,
 	},
+	{
+		Name: v1alpha1.RecoveryPointsAnnotation, Place: Annotation,
+		Values: Values{
+			Pattern: `0|(1?[0-9]{1,2}|200)x[1-9][0-9]{0,3}[smhd]`,
+			Allowed: "a number of up to 200 and an interval, such as 24x1h, or 0",
+		},
+		Meaning: "On an application's namespace in the standby cluster, how many recovery points the volume agent " +
+			"keeps for each PVC, and how far apart. 0 deletes them.",
+		read: notForTheManager,
+	},
 }
 
 // set turns a function that can't fail into a Key's read function.
