@@ -10,6 +10,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/unprotect"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -23,13 +24,14 @@ import (
 //	lock                  An entry in the ConfigMap of locks in each cluster, which expires after 30 seconds.
 //	read                  Nothing, except that it undoes a forced failover that was killed before its promotion.
 //	choose the volumes    Nothing. These steps check that the volume has no PVC and no snapshots, that its images
-//	check the names       agree, and that no client has either of them open. They check again after the question,
-//	check                 because the answer can take long.
+//	check the names       agree, and that nothing uses either of them or a recovery point. They check again after the
+//	check                 question, because the answer can take long.
 //	wait until unused
 //	wait for the mirror
 //	confirm
 //	check again
 //	mark the PV           The original has a PV that no PVC can bind to. It leads the next run to the volume.
+//	delete the points     The recovery points are gone in both clusters.
 //	delete the objects    The copy has lost its PVC, the driver's record and its PV.
 //	end mirroring         Mirroring is disabled, and rbd-mirror moves the copy to the trash.
 //	wait for the removal  The copy is in the trash, and its PV is gone.
@@ -72,6 +74,7 @@ func (p pruner) steps() []volume.Step[*volume.Volume] {
 		{Name: "confirm", All: p.showAndConfirm},
 		{Name: "check again", All: p.checkAgain},
 		{Name: "mark the PV", Each: p.markOriginal, IsIndependent: true},
+		{Name: "delete the points", Each: p.DeletePoints, IsIndependent: true},
 		{Name: "delete the objects", Each: p.DeleteObjects, IsIndependent: true},
 		{Name: "end mirroring", Each: p.EndMirroring, When: hasOriginal, IsIndependent: true},
 		{Name: "wait for the removal", Each: p.CheckRemoved, NeedsWrites: true, IsIndependent: true},
@@ -130,15 +133,22 @@ func (p pruner) checkNames(_ context.Context, volumes []*volume.Volume) error {
 	})
 }
 
-// check refuses a volume whose images disagree, or whose image other images depend on.
+// check refuses a volume whose images disagree, or whose image has other clones than unused recovery points.
 func (p pruner) check(ctx context.Context, v *volume.Volume) error {
+	if err := p.CheckPoints(ctx, v); err != nil {
+		return err
+	}
 	if isAlmostPruned(v) {
 		return nil
 	}
 	if err := errors.Join(p.Remover.Check(ctx, v), volume.CheckOnlyPV(v.From), volume.CheckOnlyPV(v.To)); err != nil {
 		return err
 	}
-	return volume.CheckNoDependents(ctx, v.From)
+	found, err := points.ReadOf(ctx, v.From)
+	if err != nil {
+		return err
+	}
+	return volume.CheckNoDependents(ctx, v.From, found.Specs(v.From.PoolName)...)
 }
 
 // checkUnused refuses volumes that are in use. It only waits briefly, because nothing should have a released volume
@@ -153,12 +163,15 @@ func (p pruner) showAndConfirm(ctx context.Context, volumes []*volume.Volume) er
 		p.Print(refusal.Error())
 	}
 	for _, v := range volumes {
-		if err := volume.PlanDeletion(ctx, v.To, false); err != nil {
+		if err := p.PlanDeletion(ctx, v); err != nil {
 			return volume.FailureOf(v, err)
 		}
 		p.Say(v, "its PVC in %s was deleted %s. Image %s (%s) will be deleted there, and so will its copy in %s. %s",
 			v.From.Cluster.Name, v.Release, v.From.Spec(), volume.FormatBytes(v.From.Image.Size), v.To.Cluster.Name,
 			v.To.Deletion.Describe(time.Now()))
+		if err := p.AnnouncePoints(ctx, v); err != nil {
+			return volume.FailureOf(v, err)
+		}
 		if v.From.IsUnused() {
 			p.WarnOf(v, "no pod has been seen using it since it moved to %s, so a deployment tool may have "+
 				"deleted its PVC by mistake", v.From.Cluster.Name)

@@ -835,7 +835,7 @@ def trash(pool, key):
             has_map = image.features() & rbd.RBD_FEATURE_FAST_DIFF and not image.flags()
             return dict(describe_deletion(entry), name=entry["name"], metadata=metadata_value(image, key),
                         bytes=allocated_bytes(image) if has_map else image.size(), isUpperBound=not has_map,
-                        hasClones=bool(list(image.list_children2())))
+                        clones=["{pool}/{image}".format(**child) for child in image.list_children2()])
 
     def describe_share(share):
         found = []

@@ -19,8 +19,8 @@ type TrashEntry struct {
 	// fast-diff map, it is the provisioned size instead, and IsUpperBound is true.
 	Bytes        int64 `json:"bytes"`
 	IsUpperBound bool  `json:"isUpperBound"`
-	// HasClones is true if other images depend on the image, which keeps Ceph from deleting it.
-	HasClones bool `json:"hasClones"`
+	// Clones has POOL/NAME for each direct clone of the image. Ceph can't delete an image that has any.
+	Clones []string `json:"clones"`
 }
 
 // Trash returns the images that rbd-mirror has moved to the pool's trash, each with one key of its metadata. It opens

@@ -12,6 +12,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -38,15 +39,17 @@ import (
 //	                    read-only. After the request for a resync, rbd-mirror moves the image to the trash and copies
 //	                    it again by itself. Until that copy is complete, only the cluster that is kept can run the
 //	                    application. With --permanently, the second and last write records the ID of the image.
-//	delete the image    With --permanently, the image is gone, and rbd-mirror copies it again by itself. If the
-//	                    toolbox dies during this step, it can leave a part of the image, which is no longer mirrored.
+//	delete the image    With --permanently, the recovery points in that cluster are gone, and then the image, which
+//	                    rbd-mirror copies again by itself. If the toolbox dies during this step, it can leave a part of
+//	                    the image, which is no longer mirrored.
 //	take a snapshot     The image that is kept has its schedule and a new snapshot.
 //	wait for the copy   The new copy is complete, but the annotations still remain.
 //	clear the records   The finished resync.
 
 // Run replaces the selected volumes in the discarded cluster with new copies from the kept cluster. Ceph keeps a
-// discarded image in the trash for the pool's delete delay. If isPermanent is true, Run deletes the image instead,
-// before the new copy begins. Without a delay, it refuses unless isPermanent is true.
+// discarded image in the trash for the pool's delete delay, and for as long as recovery points depend on it. If
+// isPermanent is true, Run deletes the points and the image instead, before the new copy begins. Without a delay, it
+// refuses unless isPermanent is true.
 func Run(ctx context.Context, o volume.Options, kept, discarded volume.Cluster, isPermanent bool) volume.Report {
 	return o.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
 		volumes, err := volume.FindPairs(ctx, r, kept, discarded, "", volume.IsProtected)
@@ -99,6 +102,8 @@ type task struct {
 	// old is the space of the discarded image and its pool, and needed is the size of the new copy in bytes.
 	old    rbd.Space
 	needed int64
+	// points are the recovery points of the discarded side.
+	points points.List
 }
 
 func (r resyncer) read(ctx context.Context, t *task) error {
@@ -200,7 +205,7 @@ func (r resyncer) checkDiscard(ctx context.Context, tasks []*task) error {
 		return err
 	}
 	err := volume.ForEach(tasks, func(t *task) error {
-		if err := volume.PlanDeletion(ctx, t.To, r.isPermanent); err != nil {
+		if err := r.planDeletion(ctx, t); err != nil {
 			return err
 		}
 		if err := r.checkDeletion(t); err != nil {
@@ -228,6 +233,8 @@ func (r resyncer) checkDeletion(t *task) error {
 		return obstacle.Refuse("an earlier run has begun to delete its image in %s. To finish that, add "+
 			"--permanently", s.Cluster.Name)
 	case s.Deletion.Delay.Seconds == 0:
+		// Recovery points don't save the discarded writes. Once the delay has passed, Ceph 20.2.4 refuses to restore an
+		// image from the trash, even if clones keep it there.
 		return obstacle.Refuse("Ceph in %s could delete its image at once, because %s is 0 for pool %s. Set a "+
 			"delay (%s), or add --permanently", s.Cluster.Name, rbd.DeleteDelayOption, s.PoolName, volume.TrashPage)
 	}
@@ -295,7 +302,7 @@ func checkSpace(tasks []*task, unfinished map[string]int64) error {
 }
 
 // showAndConfirm shows what is lost, and asks.
-func (r resyncer) showAndConfirm(_ context.Context, tasks []*task) error {
+func (r resyncer) showAndConfirm(ctx context.Context, tasks []*task) error {
 	cluster := tasks[0].To.Cluster.Name
 	for _, t := range tasks {
 		if at, tookOver := t.TookOver(); tookOver {
@@ -304,6 +311,9 @@ func (r resyncer) showAndConfirm(_ context.Context, tasks []*task) error {
 		}
 		r.Say(t, "%s will discard its image %s (ID %s), including all writes that never reached %s. %s",
 			cluster, t.To.Spec(), t.To.Image.ID, t.From.Cluster.Name, t.To.Deletion.Describe(time.Now()))
+		if err := r.announcePoints(ctx, t); err != nil {
+			return volume.FailureOf(t, err)
+		}
 	}
 	return r.RequireConfirmation("Discard these images in " + cluster + "?")
 }
@@ -361,6 +371,9 @@ func (r resyncer) deleteImage(ctx context.Context, t *task) error {
 	}
 	// This step can have waited for a client.
 	if err := t.checkStillPrimary(ctx); err != nil {
+		return err
+	}
+	if err := points.DeleteAll(ctx, r.Runner, t.To); err != nil {
 		return err
 	}
 	return volume.FinishDeletion(ctx, r.Runner, t.To)

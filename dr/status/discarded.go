@@ -12,6 +12,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -41,6 +42,8 @@ type Hold string
 
 // The values of Hold.
 const (
+	// HeldByPoints means that recovery points depend on the image, and it has no other clones.
+	HeldByPoints Hold = "recoveryPoints"
 	// HeldByClones means that other images depend on the image.
 	HeldByClones Hold = "clones"
 	// HeldByMissingPeer means that the pool doesn't receive from a peer, so rbd-mirror doesn't work on it.
@@ -67,16 +70,32 @@ func readDiscarded(ctx context.Context, r *volume.Runner, report *Report, cluste
 				report.Notes = append(report.Notes,
 					cluster.Unreadable("list the trash of pool "+pool.PoolName, err).Error())
 			}
+			pointSpecs, err := readPointSpecs(ctx, pool, trash)
+			if err != nil {
+				report.Notes = append(report.Notes, err.Error())
+			}
 			hasPeer := !obstacle.IsRefused(pool.CheckReceives(ctx))
-			report.Discarded = append(report.Discarded, findDiscarded(r.Selection, pool, trash, hasPeer, time.Now())...)
+			report.Discarded = append(report.Discarded,
+				findDiscarded(r.Selection, pool, trash, pointSpecs, hasPeer, time.Now())...)
 		}
 	}
 }
 
+// readPointSpecs returns POOL/NAME for each recovery point in a pool, if any entry of its trash has clones.
+func readPointSpecs(ctx context.Context, pool *volume.Side, trash []rbd.TrashEntry) ([]string, error) {
+	if !slices.ContainsFunc(trash, func(entry rbd.TrashEntry) bool { return len(entry.Clones) > 0 }) {
+		return nil, nil
+	}
+	all, err := points.Read(ctx, pool)
+	return all.Specs(pool.PoolName), err
+}
+
 // findDiscarded returns the entries of a pool's trash that belonged to the selected PVCs, sorted by their PVCs.
 func findDiscarded(
-	selection pvc.Selection, pool *volume.Side, trash []rbd.TrashEntry, hasPeer bool, now time.Time,
+	selection pvc.Selection, pool *volume.Side, trash []rbd.TrashEntry, pointSpecs []string, hasPeer bool,
+	now time.Time,
 ) []Discarded {
+	isNoPoint := func(clone string) bool { return !slices.Contains(pointSpecs, clone) }
 	var found []Discarded
 	for _, entry := range trash {
 		pv := volume.DecodePV(entry.Metadata, pool.PoolName+"/"+entry.Name)
@@ -89,8 +108,10 @@ func findDiscarded(
 			RecoverableUntil: entry.Expires,
 		}
 		switch deletedBy := entry.DeletedBy(trash); {
-		case entry.HasClones:
+		case slices.ContainsFunc(entry.Clones, isNoPoint):
 			d.HeldBy = HeldByClones
+		case len(entry.Clones) > 0:
+			d.HeldBy = HeldByPoints
 		case !hasPeer:
 			d.HeldBy = HeldByMissingPeer
 		case now.Sub(deletedBy) > deletionMargin:
@@ -169,6 +190,10 @@ const freeSpacePage = advice.Docs + "use/failover.md#free-the-space-in-the-trash
 
 func (t trashTotal) describeEnd() string {
 	switch t.heldBy {
+	case HeldByPoints:
+		return "Ceph can't free that space while recovery points depend on the data. They stay until new points have " +
+			"replaced them, or until the annotation " + v1alpha1.RecoveryPointsAnnotation + " of their namespace in " +
+			t.cluster + ` is "0".`
 	case HeldByClones:
 		return "Ceph can't free that space while VolumeSnapshots, clones or a rehearsal depend on the data."
 	case HeldByMissingPeer:

@@ -24,11 +24,13 @@ import (
 //	read                  Nothing, except that it undoes a forced failover that was killed before its promotion.
 //	choose the volumes    Nothing.
 //	check                 Nothing. These steps check that there is exactly one writable image, that its PVC doesn't
-//	check the labels      ask for protection, that its copy follows it, and that no pod uses the copy. They check
-//	wait until unused     again after the question, because the answer can take long.
+//	check the labels      ask for protection, that its copy follows it, and that nothing uses the copy or a recovery
+//	check the points      point. They check again after the question, because the answer can take long.
+//	wait until unused
 //	wait for the mirror
 //	confirm
 //	check again
+//	delete the points     The recovery points are gone in both clusters. The volume is still protected.
 //	delete the objects    The copy has lost its PVC, the driver's record and its PV, in that order. It is still
 //	                      mirrored, and a forced failover would still find it through its metadata. If it has no
 //	                      delete delay, its ID has been recorded first.
@@ -63,10 +65,12 @@ func (r Remover) steps() []volume.Step[*volume.Volume] {
 		{Name: "choose the volumes", All: r.skipEarlierVolumes},
 		{Name: "check", Each: r.Check},
 		{Name: "check the labels", Each: r.checkLabels},
+		{Name: "check the points", Each: r.CheckPoints},
 		{Name: "wait until unused", All: r.awaitCopiesUnused},
 		{Name: "wait for the mirror", Each: r.CheckFollows},
 		{Name: "confirm", All: r.showAndConfirm},
 		{Name: "check again", All: r.checkAgain},
+		{Name: "delete the points", Each: r.DeletePoints},
 		{Name: "delete the objects", Each: r.DeleteObjects},
 		{Name: "end mirroring", Each: r.EndMirroring},
 		{Name: "wait for the removal", Each: r.CheckRemoved, NeedsWrites: true, IsIndependent: true},
@@ -160,12 +164,12 @@ func (r Remover) CheckFollows(ctx context.Context, v *volume.Volume) error {
 // showAndConfirm shows what is removed, and asks.
 func (r Remover) showAndConfirm(ctx context.Context, volumes []*volume.Volume) error {
 	err := volume.ForEach(volumes, func(v *volume.Volume) error {
-		if err := volume.PlanDeletion(ctx, v.To, false); err != nil {
+		if err := r.PlanDeletion(ctx, v); err != nil {
 			return err
 		}
 		r.Say(v, "stays in %s. The copy in %s will be deleted, along with its PVC and PersistentVolume. %s",
 			v.From.Cluster.Name, v.To.Cluster.Name, v.To.Deletion.Describe(time.Now()))
-		return nil
+		return r.AnnouncePoints(ctx, v)
 	})
 	if err != nil {
 		return err
@@ -178,7 +182,7 @@ func (r Remover) checkAgain(ctx context.Context, volumes []*volume.Volume) error
 		if err := errors.Join(v.From.ReadImage(ctx), v.To.ReadImage(ctx)); err != nil {
 			return err
 		}
-		return r.Check(ctx, v)
+		return errors.Join(r.Check(ctx, v), r.CheckPoints(ctx, v))
 	})
 	if err != nil {
 		return err

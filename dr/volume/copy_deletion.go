@@ -42,7 +42,8 @@ func (d DeletionPlan) Describe(now time.Time) string {
 
 // PlanDeletion sets s.Deletion. The deletion is permanent if skipsTrash is true or the image has no delete delay,
 // unless the image has clones. If the image no longer has its name, the plan is to finish what an earlier run began.
-func PlanDeletion(ctx context.Context, s *Side, skipsTrash bool) error {
+// deletedFirst has POOL/NAME for each clone that doesn't count, because the command deletes it before the image.
+func PlanDeletion(ctx context.Context, s *Side, skipsTrash bool, deletedFirst []string) error {
 	if !s.Image.Exists() {
 		id, err := unfinishedDeletion(ctx, s)
 		s.Deletion = DeletionPlan{ImageID: id, IsPermanent: id != ""}
@@ -56,9 +57,9 @@ func PlanDeletion(ctx context.Context, s *Side, skipsTrash bool) error {
 	if delay.Seconds > 0 && !skipsTrash {
 		return nil
 	}
-	clones, err := s.Pool().Descendants(ctx, s.OpenName())
+	clones, err := remainingClones(ctx, s, deletedFirst)
 	if err != nil {
-		return s.Cluster.Unreadable("list its clones", err)
+		return err
 	}
 	s.Deletion.Clones = clones
 	s.Deletion.IsPermanent = len(clones) == 0

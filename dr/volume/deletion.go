@@ -2,17 +2,19 @@ package volume
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 )
 
-// CheckNoDependents refuses an image that Ceph can't delete because of its snapshots or clones.
-func CheckNoDependents(ctx context.Context, s *Side) error {
-	descendants, err := s.Pool().Descendants(ctx, s.ImageName)
+// CheckNoDependents refuses an image that Ceph can't delete because of its snapshots or clones. deletedFirst is the
+// same as for PlanDeletion.
+func CheckNoDependents(ctx context.Context, s *Side, deletedFirst ...string) error {
+	descendants, err := remainingClones(ctx, s, deletedFirst)
 	switch {
 	case err != nil:
-		return s.Cluster.Unreadable("list its clones", err)
+		return err
 	case len(descendants) > 0:
 		return obstacle.Refuse("VolumeSnapshots, clones or a rehearsal in %s still depend on it. Delete them, end the "+
 			"rehearsal, or run rbd flatten for each of these images: %s", s.Cluster.Name,
@@ -22,6 +24,15 @@ func CheckNoDependents(ctx context.Context, s *Side) error {
 			s.Cluster.Name, s.Spec())
 	}
 	return nil
+}
+
+// remainingClones returns POOL/NAME for each image that depends on the side's image and isn't in deletedFirst.
+func remainingClones(ctx context.Context, s *Side, deletedFirst []string) ([]string, error) {
+	clones, err := s.Pool().Descendants(ctx, s.OpenName())
+	if err != nil {
+		return nil, s.Cluster.Unreadable("list its clones", err)
+	}
+	return Filter(clones, func(clone string) bool { return !slices.Contains(deletedFirst, clone) }), nil
 }
 
 // CheckOnlyPV refuses an image that a second PersistentVolume refers to, because somebody may still need the data

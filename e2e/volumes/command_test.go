@@ -173,6 +173,10 @@ func deleteEast(c *command) error {
 	return c.keep(resync.Run(c.t.Context(), c.Options, c.west.cluster(c), c.east.cluster(c), true))
 }
 
+func deleteWest(c *command) error {
+	return c.keep(resync.Run(c.t.Context(), c.Options, c.east.cluster(c), c.west.cluster(c), true))
+}
+
 func discardWest(c *command) error {
 	return c.keep(resync.Run(c.t.Context(), c.Options, c.east.cluster(c), c.west.cluster(c), false))
 }

@@ -18,6 +18,16 @@ func (s *modelSite) descendantsOf(i *modelImage) []string {
 	return found
 }
 
+func (s *modelSite) childrenOf(i *modelImage) []string {
+	found := slices.Clone(i.descendants)
+	for name, child := range s.images {
+		if child.parent == i {
+			found = append(found, "pool/"+name)
+		}
+	}
+	return found
+}
+
 func (s *modelSite) removeImage(name string) error {
 	if i := s.images[name]; i != nil {
 		if err := s.checkDeletable(i); err != nil {

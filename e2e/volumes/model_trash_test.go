@@ -37,7 +37,7 @@ func (s *modelSite) listTrash(key string) []rbd.TrashEntry {
 		if i := e.image; i != nil {
 			entries = append(entries, rbd.TrashEntry{
 				ID: i.ID, Name: i.name, Metadata: i.metadata[key], Moved: e.moved, Expires: e.expires, Bytes: i.Size,
-				IsUpperBound: true, HasClones: len(s.descendantsOf(i)) > 0,
+				IsUpperBound: true, Clones: s.childrenOf(i),
 			})
 		}
 	}

@@ -26,6 +26,8 @@ func DisconnectCommand(version string) *cobra.Command {
 			"The command doesn't delete any images. However, when you later connect a new peer, Ceph deletes every " +
 			"unpromoted copy whose original doesn't exist in that peer. The command therefore stops if it finds a " +
 			"copy that is at risk. Fail that volume over first, or accept its loss with --give-up.\n" +
+			"Recovery points stay too, but none is taken or expires without a peer. To delete them, run volume " +
+			"unprotect first, or set the annotation rook-clusterset.io/recovery-points of their namespace to 0.\n" +
 			"If you use the volume agent, the peer's agent loses its read access to these pools. When you disconnect " +
 			"the last of the agent's pools, the command revokes the peer's key and deletes the local agent's key for " +
 			"the peer.\n" +

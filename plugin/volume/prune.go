@@ -18,9 +18,10 @@ func pruneCommand() *cobra.Command {
 		Long: "Delete released volumes. A protected volume keeps its data in both clusters when its PVC is deleted, " +
 			"so it takes up space until you run this command.\n" +
 			"The command lists the selected volumes that are released, and asks for confirmation. It then deletes " +
-			"their PersistentVolumes and images. Ceph keeps each copy in the trash until rbd_mirroring_delete_delay " +
-			"has passed. The command needs both clusters, and refuses a volume that is in a split-brain, that a " +
-			"client has open, or that still has VolumeSnapshots.",
+			"their PersistentVolumes, images and recovery points. Ceph keeps each copy in the trash until " +
+			"rbd_mirroring_delete_delay has passed. The command needs both clusters, and refuses a volume that is " +
+			"in a split-brain, that a client has open, that still has VolumeSnapshots, or that has a recovery " +
+			"point in use.",
 		Example: "  " + output.Program + " volume prune east west -n shop --all",
 	}
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")

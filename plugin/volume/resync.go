@@ -26,8 +26,9 @@ func resyncCommand() *cobra.Command {
 			"copies are complete. It refuses to discard a volume that is in use, or that isn't primary in the other " +
 			"cluster.\n" +
 			"Ceph keeps the discarded images in the trash until rbd_mirroring_delete_delay has passed, so the pool " +
-			"needs room for both versions. With --permanently, the command deletes each image before its new copy " +
-			"begins.",
+			"needs room for both versions. The recovery points in that cluster are kept, and a discarded image " +
+			"stays in the trash for as long as any of them depends on it. With --permanently, the command deletes " +
+			"those points and each image before its new copy begins.",
 		Example: "  " + output.Program + " volume resync east west -n shop --all --discard east",
 	}
 	cmd.Flags().StringVar(&discard, "discard", "", "context of the cluster whose version is discarded")

@@ -18,7 +18,8 @@ func unprotectCommand() *cobra.Command {
 		Long: "Stop mirroring PVCs. Each volume stays in the cluster where it is primary. After asking for " +
 			"confirmation, the command deletes the PVC and the PersistentVolume in the other cluster, and Ceph " +
 			"keeps the copy in the trash at least until rbd_mirroring_delete_delay has passed. If that delay is 0, " +
-			"the command deletes the copy.\n" +
+			"the command deletes the copy. It also deletes the volume's recovery points in both clusters, and " +
+			"refuses while one of them is in use.\n" +
 			"If the remaining PersistentVolume is bound to its PVC, it gets its original reclaim policy back. The " +
 			"command refuses a PVC that still asks the volume agent for protection.",
 		Example: "  " + output.Program + " volume unprotect east west -n shop data",
