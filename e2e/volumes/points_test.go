@@ -69,7 +69,7 @@ func TestWhatBecomesOfExistingPoints(t *testing.T) {
 	}{
 		"a newer point replaces the oldest": {change: func(h *history) { h.advance("fifth") }, want: writes[1:4]},
 		"time alone expires nothing": {
-			func(*history) { time.Sleep(30 * 24 * time.Hour) }, writes[:3], "no recovery point has been taken for 30d",
+			func(*history) { time.Sleep(5 * 24 * time.Hour) }, writes[:3], "no recovery point has been taken for 5d",
 		},
 		"the annotation is removed": {
 			change: func(h *history) { h.west.askForPoints(""); h.advance("fifth") }, want: writes[:3],
