@@ -967,6 +967,22 @@ spec:
       for: 15m
       labels:
         severity: warning
+    - alert: VolumeRecoveryPointsNotTaken
+      annotations:
+        description: PVC {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.persistentvolumeclaim
+          }} isn't getting the recovery points that its namespace asks for. The PVC's
+          Events in this cluster say why.
+        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumerecoverypointsnottaken
+        summary: A PVC isn't getting its recovery points
+      expr: |
+        group by (namespace, exported_namespace, persistentvolumeclaim) (
+          rook_clusterset_volume_recovery_points_failing == 1
+          or
+          ALERTS{alertname="VolumeRecoveryPointsNotTaken"} unless on () rook_clusterset_agent_last_round_timestamp_seconds > 0
+        )
+      for: 15m
+      labels:
+        severity: warning
     - alert: VolumeAgentMissing
       annotations:
         description: The volume agent isn't running, can't be scraped, or has stopped

@@ -20,19 +20,26 @@ import (
 )
 
 const (
-	eventReason = "NotProtected"
+	// The reasons of the Events.
+	notProtectedReason = "NotProtected"
+	noPointsReason     = "RecoveryPointsNotTaken"
 	// eventRenewal is the time after which an Event is repeated, because the API server deletes it after an hour.
 	eventRenewal = 50 * time.Minute
 	// maxEventMessage is the length in bytes that the API server accepts, with room for an ellipsis.
 	maxEventMessage = 1000
 )
 
-// notifier gives each PVC that isn't protected an Event with the remedy.
+// notifier gives each PVC that isn't protected, or doesn't get its recovery points, an Event with the remedy.
 type notifier struct {
 	client client.Client
 	log    *slog.Logger
-	// sent has the last Event of each PVC that isn't protected.
-	sent map[types.UID]sentEvent
+	// sent has the last Event about each problem that still exists.
+	sent map[eventKey]sentEvent
+}
+
+type eventKey struct {
+	claim  types.UID
+	reason string
 }
 
 type sentEvent struct {
@@ -43,50 +50,61 @@ type sentEvent struct {
 
 var numbers = regexp.MustCompile(`[0-9.]+`)
 
-// eventMessage returns "" for a volume that needs no Event.
-func eventMessage(v VolumeStatus) string {
-	needsAttention := slices.Contains([]status.State{status.Unprotected, status.Problem, status.Unknown}, v.State)
-	if v.ClaimUID == "" || !needsAttention {
-		return ""
+// notice is the content of an Event.
+type notice struct{ reason, message string }
+
+// noticesFor returns the Events that a volume needs.
+func noticesFor(v VolumeStatus) []notice {
+	if v.ClaimUID == "" {
+		return nil
 	}
-	causes := strings.Join(slices.Concat(v.Problems, v.Unknown), "; ")
-	return reason.Shorten("This PVC isn't protected: "+causes, maxEventMessage)
+	var notices []notice
+	if slices.Contains([]status.State{status.Unprotected, status.Problem, status.Unknown}, v.State) {
+		causes := strings.Join(slices.Concat(v.Problems, v.Unknown), "; ")
+		notices = append(notices, notice{notProtectedReason, "This PVC isn't protected: " + causes})
+	}
+	if err := v.Points.Problem; err != nil {
+		notices = append(notices, notice{noPointsReason, "This PVC isn't getting recovery points: " + err.Error()})
+	}
+	return notices
 }
 
 // notify writes the Events that are new or about to expire. One that fails is tried again in the next round.
 func (n *notifier) notify(ctx context.Context, volumes []VolumeStatus, now time.Time) {
-	sent := map[types.UID]sentEvent{}
+	sent := map[eventKey]sentEvent{}
 	for _, v := range volumes {
-		message := eventMessage(v)
-		if message == "" {
-			continue
+		for _, content := range noticesFor(v) {
+			key := eventKey{v.ClaimUID, content.reason}
+			last := n.sent[key]
+			cause := numbers.ReplaceAllString(content.message, "")
+			if last.cause == cause && now.Sub(last.at) < eventRenewal {
+				sent[key] = last
+				continue
+			}
+			event := newEvent(v, content, now)
+			n.log.Warn(event.Message, "pvc", v.Namespace+"/"+v.Claim)
+			if err := n.client.Create(ctx, event); err != nil {
+				n.log.Warn("an Event couldn't be written", "error", err)
+				continue
+			}
+			sent[key] = sentEvent{cause, now}
 		}
-		last := n.sent[v.ClaimUID]
-		cause := numbers.ReplaceAllString(message, "")
-		if last.cause == cause && now.Sub(last.at) < eventRenewal {
-			sent[v.ClaimUID] = last
-			continue
-		}
-		n.log.Warn(message, "pvc", v.Namespace+"/"+v.Claim)
-		if err := n.client.Create(ctx, newEvent(v, message, now)); err != nil {
-			n.log.Warn("an Event couldn't be written", "error", err)
-			continue
-		}
-		sent[v.ClaimUID] = sentEvent{cause, now}
 	}
 	n.sent = sent
 }
 
-func newEvent(v VolumeStatus, message string, now time.Time) *corev1.Event {
+func newEvent(v VolumeStatus, content notice, now time.Time) *corev1.Event {
 	return &corev1.Event{
 		ObjectMeta: metav1.ObjectMeta{
-			Namespace: v.Namespace, Name: fmt.Sprintf("%s.%x", v.ClaimUID, now.UnixNano()),
+			Namespace: v.Namespace,
+			Name:      fmt.Sprintf("%s.%s.%x", v.ClaimUID, strings.ToLower(content.reason), now.UnixNano()),
 		},
 		InvolvedObject: corev1.ObjectReference{
 			APIVersion: "v1", Kind: "PersistentVolumeClaim", Namespace: v.Namespace, Name: v.Claim,
 			UID: v.ClaimUID,
 		},
-		Type: corev1.EventTypeWarning, Reason: eventReason, Message: message, Count: 1,
+		Type: corev1.EventTypeWarning, Reason: content.reason, Count: 1,
+		Message:        reason.Shorten(content.message, maxEventMessage),
 		Source:         corev1.EventSource{Component: v1alpha1.AgentName},
 		FirstTimestamp: metav1.NewTime(now), LastTimestamp: metav1.NewTime(now),
 	}

@@ -67,6 +67,13 @@ var (
 			"persistentvolumeclaim", // the name of the PVC
 			"persistentvolume",      // the name of its PV
 		}, nil)
+	pointsDesc = prometheus.NewDesc("rook_clusterset_volume_recovery_points_failing",
+		"1 if a PVC doesn't get the recovery points that its namespace in this cluster asks for, and 0 if it does.",
+		[]string{
+			"namespace",
+			"persistentvolumeclaim", // the name of the PVC
+			"persistentvolume",      // the name of its PV
+		}, nil)
 	roundDesc = prometheus.NewDesc("rook_clusterset_agent_last_round_timestamp_seconds",
 		"When the volume agent last finished a round, or 0 before the first one.", []string{}, nil)
 	peerDesc = prometheus.NewDesc("rook_clusterset_agent_peer_up",
@@ -111,6 +118,9 @@ func (c *collector) Collect(metrics chan<- prometheus.Metric) {
 		}
 		if v.IsOutdatedInUse {
 			gauge(outdatedDesc, 1, labels...)
+		}
+		if v.Points.IsRequested {
+			gauge(pointsDesc, asNumber(v.Points.Problem != nil), labels...)
 		}
 		if v.Released != nil {
 			if !v.Released.Since.IsZero() {

@@ -105,6 +105,9 @@ func (v *agentVolume) record() volume.ImageRecord {
 	}
 	record.Problem = strings.Join(problems, ". ")
 	record.HasStandby = record.Problem == "" && s.HasPV() && s.IsMarked() && !s.IsRetired()
+	if v.points.Problem != nil {
+		record.PointsProblem = v.points.Problem.Error()
+	}
 	return record
 }
 

@@ -14,6 +14,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
@@ -58,6 +59,7 @@ func TestAgeKeepsGrowingWhenTheRoundsStop(t *testing.T) {
 		db.Interval, db.Copy, db.VerificationDue = "5m", &rbd.DataTime{Time: now}, now
 		db.Verification = &volume.Verification{Result: volume.Different, Time: now}
 		db.IsOutdatedInUse, old.IsHidden = true, true
+		db.Points = points.State{IsRequested: true, Problem: errors.ErrUnsupported}
 		old.Released = &pvc.Release{Since: now}
 		c.set(Report{Volumes: []VolumeStatus{db, old}, PeerErr: errors.ErrUnsupported}, now)
 		time.Sleep(time.Hour)
@@ -68,7 +70,7 @@ func TestAgeKeepsGrowingWhenTheRoundsStop(t *testing.T) {
 			"volume_snapshot_interval_seconds db": 300, "volume_verification_different db": 1,
 			"volume_verification_timestamp_seconds db": at, "volume_verification_due_timestamp_seconds db": at,
 			"volume_state old released": 1, "volume_released_timestamp_seconds old": at,
-			"volume_outdated_in_use db": 1, "volume_hidden old": 1,
+			"volume_outdated_in_use db": 1, "volume_hidden old": 1, "volume_recovery_points_failing db": 1,
 		}, scrape(t, c))
 	})
 }
@@ -76,6 +78,10 @@ func TestAgeKeepsGrowingWhenTheRoundsStop(t *testing.T) {
 func TestEventIsOnlyRepeatedBeforeItExpires(t *testing.T) {
 	n := &notifier{client: fake.NewClientBuilder().Build(), log: slog.New(slog.DiscardHandler)}
 	began := time.Now()
+	withoutPoints := func(v VolumeStatus) VolumeStatus {
+		v.Points = points.State{IsRequested: true, Problem: errors.ErrUnsupported}
+		return v
+	}
 	for _, step := range []struct {
 		minute int
 		volume VolumeStatus
@@ -88,6 +94,9 @@ func TestEventIsOnlyRepeatedBeforeItExpires(t *testing.T) {
 		{52, statusOf("db", status.Problem, "the namespace is missing"), 2},
 		{54, statusOf("db", status.Problem, "the namespace is missing"), 3},
 		{200, statusOf("db", status.Protected), 3},
+		{201, withoutPoints(statusOf("db", status.Protected)), 4},
+		{202, withoutPoints(statusOf("db", status.Protected)), 4},
+		{300, withoutPoints(statusOf("db", status.Problem, "the namespace is missing")), 6},
 	} {
 		n.notify(t.Context(), []VolumeStatus{step.volume}, began.Add(time.Duration(step.minute)*time.Minute))
 		events := &corev1.EventList{}

@@ -45,6 +45,8 @@ type Facts struct {
 	Verification *volume.Verification
 	// Verifying is the progress of an unfinished comparison, or nil.
 	Verifying *volume.VerificationProgress
+	// RecoveryPoints go into the Status unchanged.
+	RecoveryPoints []Points
 
 	// Findings are the errors of the caller's own checks and requests. A refusal counts as a problem, and any other
 	// error as something unknown. They can be nil.
@@ -90,7 +92,8 @@ func Decide(f Facts, o Options, now time.Time) Status {
 	s := Status{
 		Namespace: f.Namespace, Claim: f.Claim, PersistentVolume: f.PersistentVolume, Image: f.Image,
 		Primary: append([]string{}, f.Primary...), Released: f.Release, Verification: f.Verification,
-		Verifying: f.Verifying, Problems: []string{}, Warnings: slices.Clone(f.Warnings),
+		Verifying: f.Verifying, RecoveryPoints: f.RecoveryPoints, Problems: []string{},
+		Warnings: slices.Clone(f.Warnings),
 	}
 	if f.Interval != 0 {
 		s.Interval = f.Interval.String()

@@ -26,6 +26,9 @@ type Report struct {
 	Rehearsals []rehearse.Rehearsal
 	// Discarded are the former images of the selected volumes that are still in the trash.
 	Discarded []Discarded
+	// OrphanedPoints are the recovery points of the selected namespace that belong to none of the volumes. They are
+	// left out if the user has selected PVCs by name or by label.
+	OrphanedPoints []ImagePoints
 	// Unknown says which pools or images couldn't be searched for volumes, so that Volumes may be incomplete.
 	Unknown []string
 	// Notes concern a whole cluster, and don't change the state of any volume.
@@ -83,6 +86,7 @@ func steps() []volume.Step[*check] {
 		examine("check the primary", (*check).checkPrimaries),
 		examine("check the copy", (*check).checkCopies),
 		examine("read the last verification", (*check).readVerification),
+		examine("check the recovery points", (*check).checkPointsAreTaken),
 	}
 }
 
@@ -96,8 +100,8 @@ type check struct {
 	areBothRead, isUnrelated bool
 }
 
-// findChecks returns a check for each volume that the command shows. It also adds the rehearsals and the discarded
-// images to the report, and the pools and images that couldn't be searched.
+// findChecks returns a check for each volume that the command shows. It also adds the rehearsals, the discarded
+// images and the orphaned points to the report, and the pools and images that couldn't be searched.
 func findChecks(ctx context.Context, r *volume.Runner, a, b volume.Cluster, report *Report) ([]*check, error) {
 	first, second := volume.ReadInventories(ctx, r, a, b)
 	if first.Err != nil && second.Err != nil {
@@ -123,16 +127,27 @@ func findChecks(ctx context.Context, r *volume.Runner, a, b volume.Cluster, repo
 			checks = append(checks, &check{Volume: v, facts: Facts{IsNewClone: isNewClone}})
 		}
 	}
-	runsHere := func(rehearsal rehearse.Rehearsal) bool { return rehearsal.Namespace == r.Namespace }
-	// The trash is worth showing after the last volume has been pruned, but must not hide that a selector matches
-	// nothing, or that the volumes may be in a cluster that doesn't answer.
-	selectsAll := r.Labels == nil || r.Labels.Empty()
-	showsTrash := len(report.Discarded) > 0 && selectsAll && first.Err == nil && second.Err == nil
-	if len(checks) == 0 && !showsTrash && !slices.ContainsFunc(report.Rehearsals, runsHere) {
+	remaining := assignPoints(readPoints(ctx, report, first, second), checks, r.Namespace)
+	if len(r.Names) == 0 && !hasSelector(r) {
+		report.OrphanedPoints = remaining
+	}
+	if len(checks) == 0 && !report.isUsefulWithoutVolumes(r, first.Err == nil && second.Err == nil) {
 		return nil, errors.Join(volume.NothingSelectedError(r, found, "PVC in a mirrored pool"), first.Err, second.Err)
 	}
 	risk.WarnOfUntestedReleases(ctx, r, first, second)
 	return checks, nil
+}
+
+func hasSelector(r *volume.Runner) bool { return r.Labels != nil && !r.Labels.Empty() }
+
+// isUsefulWithoutVolumes returns whether the report has something to show although no volume was found.
+func (report *Report) isUsefulWithoutVolumes(r *volume.Runner, haveBothAnswered bool) bool {
+	runsHere := func(rehearsal rehearse.Rehearsal) bool { return rehearsal.Namespace == r.Namespace }
+	// What still takes up space is worth showing after the last volume is gone, but must not hide that a selector
+	// matches nothing, or that the volumes may be in a cluster that doesn't answer.
+	hasLeftovers := len(report.Discarded) > 0 || len(report.OrphanedPoints) > 0
+	showsLeftovers := hasLeftovers && !hasSelector(r) && haveBothAnswered
+	return showsLeftovers || slices.ContainsFunc(report.Rehearsals, runsHere)
 }
 
 // add keeps the result of a check or a request, which can be nil, for Decide.

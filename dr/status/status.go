@@ -53,6 +53,9 @@ type Status struct {
 	Verification *volume.Verification `json:"verification,omitempty"`
 	// Verifying says how far the volume agent is with the next comparison. It is nil unless one is unfinished.
 	Verifying *volume.VerificationProgress `json:"verifying,omitempty"`
+	// RecoveryPoints has an entry for each cluster that answers and has points of the volume. Only volume status sets
+	// it.
+	RecoveryPoints []Points `json:"recoveryPoints,omitempty"`
 	// Released is only set for a released volume.
 	Released *pvc.Release `json:"released,omitempty"`
 	// Problems says why the volume isn't protected, and Unknown says what couldn't be read. Warnings don't change the

@@ -55,6 +55,8 @@ type ImageRecord struct {
 	// HasStandby is true if a pod could use the copy after a failover. Otherwise, Problem can say why not.
 	HasStandby bool   `json:"hasStandby,omitempty"`
 	Problem    string `json:"problem,omitempty"`
+	// PointsProblem says why the copy doesn't get the recovery points that its Namespace asks for.
+	PointsProblem string `json:"pointsProblem,omitempty"`
 }
 
 // claimRecord stands for a PVC that has no copy.

@@ -277,6 +277,25 @@ tests:
           - exp_labels: {severity: warning, namespace: shop, persistentvolumeclaim: data}
             exp_annotations: *VolumeVerificationOverdue
 
+  - name: recovery points aren't taken, even while the agent is away, until the cause is gone
+    interval: 1m
+    input_series:
+      - {series: 'rook_clusterset_agent_last_round_timestamp_seconds{pod="a"}', values: 1+60x19 stale}
+      - {series: 'rook_clusterset_volume_recovery_points_failing{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a"}', values: 1x19 stale}
+      - {series: 'rook_clusterset_agent_last_round_timestamp_seconds{pod="b"}', values: _x30 1800+60x30}
+      - {series: 'rook_clusterset_volume_recovery_points_failing{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="b"}', values: _x30 0x30}
+    alert_rule_test:
+      - {alertname: VolumeRecoveryPointsNotTaken, eval_time: 14m, exp_alerts: []}
+      - alertname: VolumeRecoveryPointsNotTaken
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: shop, persistentvolumeclaim: data}
+            exp_annotations:
+              summary: A PVC isn't getting its recovery points
+              description: PVC shop/data isn't getting the recovery points that its namespace asks for. The PVC's Events in this cluster say why.
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumerecoverypointsnottaken
+      - {alertname: VolumeRecoveryPointsNotTaken, eval_time: 50m, exp_alerts: []}
+
   - name: OpenShift renames the namespace
     interval: 1m
     input_series:

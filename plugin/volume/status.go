@@ -30,6 +30,7 @@ func statusCommand() *cobra.Command {
 			"much data a disaster would lose right now (the actual RPO). VERIFIED says when the copy was last " +
 			"compared with its original, and how far the volume agent is with the next comparison. The command also " +
 			"works while one cluster is down or missing from the kubeconfig.\n" +
+			"For a volume with recovery points, it shows the oldest and the newest one, and -o json lists them all.\n" +
 			"By default, it lists all PVCs in the namespace that are in a mirrored pool, including unprotected " +
 			"ones. In a namespace that has protected PVCs, it also lists those of other storage, unless they have " +
 			"the label " + v1alpha1.ProtectLabel + "=false. A volume is released if its PVC has been deleted in the " +
@@ -77,10 +78,11 @@ func statusCommand() *cobra.Command {
 type statusList struct {
 	output.List[status.Status]
 
-	Rehearsals []rehearse.Rehearsal `json:"rehearsals,omitempty"`
-	Discarded  []status.Discarded   `json:"discarded,omitempty"`
-	Unknown    []string             `json:"unknown,omitempty"`
-	Notes      []string             `json:"notes,omitempty"`
+	Rehearsals     []rehearse.Rehearsal `json:"rehearsals,omitempty"`
+	Discarded      []status.Discarded   `json:"discarded,omitempty"`
+	OrphanedPoints []status.ImagePoints `json:"orphanedRecoveryPoints,omitempty"`
+	Unknown        []string             `json:"unknown,omitempty"`
+	Notes          []string             `json:"notes,omitempty"`
 }
 
 // PrintStatus prints the result of volume status. namespace is the selected namespace, and if it is empty, each volume
@@ -113,35 +115,14 @@ func PrintStatus(w io.Writer, outputFlags *output.Flags, namespace string, repor
 	}
 	list := statusList{
 		List: output.NewList("VolumeList", volumes), Rehearsals: report.Rehearsals, Unknown: report.Unknown,
-		Discarded: report.Discarded, Notes: report.Notes,
+		Discarded: report.Discarded, OrphanedPoints: report.OrphanedPoints, Notes: report.Notes,
 	}
 	more, err := outputFlags.Print(w, list, table, namespace == "")
 	if err != nil {
 		return err
 	}
-	var warnings []advice.Warning
-	for _, v := range volumes {
-		name := labelOf(v, volumes, namespace)
-		for _, text := range slices.Concat(v.Problems, v.Unknown) {
-			if more {
-				output.PrintText(w, name+": ", text)
-			}
-		}
-		for _, text := range v.Warnings {
-			warnings = append(warnings, advice.Warning{Subject: name, Text: text, IsUnlabelled: true})
-		}
-	}
 	if more {
-		output.Warn(w, warnings...)
-	}
-	notes := slices.Concat(report.Unknown, report.Notes, status.DescribeDiscarded(report.Discarded))
-	for _, rehearsal := range report.Rehearsals {
-		notes = append(notes, rehearsal.Describe(time.Now()))
-	}
-	for _, note := range notes {
-		if more {
-			output.PrintText(w, "", note)
-		}
+		printDetails(w, namespace, report)
 	}
 	switch {
 	case failed > 0 && len(volumes) == 1:
@@ -152,6 +133,34 @@ func PrintStatus(w io.Writer, outputFlags *output.Flags, namespace string, repor
 		return output.Unhealthy(errors.New("the list may be incomplete"))
 	}
 	return nil
+}
+
+// printDetails prints the lines below the table.
+func printDetails(w io.Writer, namespace string, report status.Report) {
+	var warnings []advice.Warning
+	for _, v := range report.Volumes {
+		name := labelOf(v, report.Volumes, namespace)
+		for _, text := range slices.Concat(v.Problems, v.Unknown) {
+			output.PrintText(w, name+": ", text)
+		}
+		for _, points := range v.RecoveryPoints {
+			output.PrintText(w, name+": ", points.String())
+		}
+		for _, text := range v.Warnings {
+			warnings = append(warnings, advice.Warning{Subject: name, Text: text, IsUnlabelled: true})
+		}
+	}
+	output.Warn(w, warnings...)
+	notes := slices.Concat(report.Unknown, report.Notes, status.DescribeDiscarded(report.Discarded))
+	for _, points := range report.OrphanedPoints {
+		notes = append(notes, points.DescribeOrphaned())
+	}
+	for _, rehearsal := range report.Rehearsals {
+		notes = append(notes, rehearsal.Describe(time.Now()))
+	}
+	for _, note := range notes {
+		output.PrintText(w, "", note)
+	}
 }
 
 // labelOf returns the name of a volume in messages. It includes the PersistentVolume if another of the volumes has had

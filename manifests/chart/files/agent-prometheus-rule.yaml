@@ -120,6 +120,21 @@ spec:
               The copy of PVC {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.persistentvolumeclaim }} was due to be
               verified more than a day ago, so damage to it could go unnoticed.
             runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumeverificationoverdue
+        - alert: VolumeRecoveryPointsNotTaken
+          expr: |
+            group by (namespace, exported_namespace, persistentvolumeclaim) (
+              rook_clusterset_volume_recovery_points_failing == 1
+              or
+              ALERTS{alertname="VolumeRecoveryPointsNotTaken"} unless on () rook_clusterset_agent_last_round_timestamp_seconds > 0
+            )
+          for: 15m
+          labels: {severity: warning}
+          annotations:
+            summary: A PVC isn't getting its recovery points
+            description: >-
+              PVC {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.persistentvolumeclaim }} isn't getting the recovery
+              points that its namespace asks for. The PVC's Events in this cluster say why.
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumerecoverypointsnottaken
         - alert: VolumeAgentMissing
           expr: absent(time() - rook_clusterset_agent_last_round_timestamp_seconds < 5 * 60)
           for: 5m
