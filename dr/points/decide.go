@@ -90,11 +90,16 @@ func IsVerified(last *volume.Verification, created, restarted time.Time) bool {
 // needsPoint returns whether a volume with these points should get one for the data of this time. The periods are
 // aligned with the clock, so all volumes with the same schedule get their points from the same snapshots.
 func (p Policy) needsPoint(existing List, data time.Time) bool {
-	finished := existing.Finished()
-	if len(finished) == 0 {
+	regular := existing.regular()
+	if len(regular) == 0 {
 		return true
 	}
-	return data.Truncate(p.Apart).After(finished[len(finished)-1].Time.Truncate(p.Apart))
+	return data.Truncate(p.Apart).After(regular[len(regular)-1].Time.Truncate(p.Apart))
+}
+
+// regular returns the finished points that the agent has taken.
+func (l List) regular() List {
+	return volume.Filter(l.Finished(), func(p Point) bool { return p.DiscardedFor.IsZero() })
 }
 
 // expired returns the points of one volume that should be deleted. isFollowing is false while the original is gone or
@@ -103,11 +108,13 @@ func (p Policy) expired(existing List, isFollowing bool) List {
 	if p.DeletesAll() {
 		return slices.Clone(existing)
 	}
-	expired := volume.Filter(existing, func(point Point) bool { return !point.IsFinished() })
-	if finished := existing.Finished(); p.IsSet && isFollowing && len(finished) > p.Count {
-		expired = append(expired, finished[:len(finished)-p.Count]...)
-	}
-	return expired
+	// The states that failovers have discarded don't count, so that looking for the right point doesn't expire any.
+	regular := existing.regular()
+	isComplete := p.IsSet && isFollowing && len(regular) >= p.Count
+	return volume.Filter(existing, func(point Point) bool {
+		isTooOld := isComplete && point.Time.Before(regular[len(regular)-p.Count].Time)
+		return isTooOld || !point.IsFinished()
+	})
 }
 
 // patience is how long the volumes of a namespace wait for one whose transfer is late.

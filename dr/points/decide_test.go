@@ -3,6 +3,7 @@ package points
 import (
 	"testing"
 	"time"
+	"unicode"
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
@@ -82,6 +83,33 @@ func TestFindCandidate(t *testing.T) {
 			got, exists := findCandidate(i.original, i.copied, i.since)
 			require.Equal(t, !c.want.IsZero(), exists)
 			require.Equal(t, c.want, got.time)
+		})
+	}
+}
+
+func TestDiscardedStatesOnlyExpireWithTheRegularPointsOfTheirTime(t *testing.T) {
+	// Each letter is an hour later than the one before. A capital is a state that a failover has discarded.
+	for name, c := range map[string]struct{ existing, want string }{
+		"they don't count":             {"abCDE", ""},
+		"a newer point":                {"abCDe", "a"},
+		"enough newer points":          {"bCDef", "bCD"},
+		"too few points to expire one": {"Ab", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var existing List
+			for hour, letter := range c.existing {
+				p := Point{Kept: rbd.Kept{ID: "x"}}
+				p.Image, p.Time = string(letter), time.Date(2027, 1, 31, hour, 0, 0, 0, time.UTC)
+				if unicode.IsUpper(letter) {
+					p.DiscardedFor = p.Time
+				}
+				existing = append(existing, p)
+			}
+			got := ""
+			for _, p := range (Policy{IsSet: true, Count: 2, Apart: time.Hour}).expired(existing, true) {
+				got += p.Image
+			}
+			require.Equal(t, c.want, got)
 		})
 	}
 }
