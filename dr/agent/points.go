@@ -36,11 +36,11 @@ func (r *round) describeForPoints(v *agentVolume) points.Volume {
 	}
 	hasOriginal := v.peerReadErr == nil && v.deletionErr == nil && v.To.Image.IsPrimary()
 	described.IsFollowing = hasOriginal && v.obstacle == nil
-	var last *volume.Verification
 	if record := v.pool.lastVerification(v, r.now); record != nil {
-		last = &record.Verification
+		described.Verification = &record.Verification
 	}
-	described.IsVerified = points.IsVerified(last, rbd.ParseTime(v.From.Image.Created), r.copierRestarted(v))
+	described.IsVerified = points.IsVerified(described.Verification, rbd.ParseTime(v.From.Image.Created),
+		r.copierRestarted(v))
 	if v.From.PV != nil {
 		described.Interval = v.From.Interval().Duration()
 	}

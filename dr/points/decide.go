@@ -121,10 +121,11 @@ func (p Policy) expired(existing List, isFollowing bool) List {
 func (p Policy) patience() time.Duration { return min(p.Apart/2, 30*time.Minute) }
 
 // maxAge is the age that a volume's newest point never reaches while all is well. The data of a point is up to two
-// snapshot intervals old when it is taken, and a restart of rbd-mirror costs one more.
+// snapshot intervals old when it is taken, and a restart of rbd-mirror costs one more. A snapshot interval that is too
+// long for the policy is no excuse.
 func (p Policy) maxAge(interval time.Duration) time.Duration {
-	const rounds = 5 * time.Minute
-	return max(p.Apart, interval) + p.patience() + 3*interval + rounds
+	const margin = 15 * time.Minute
+	return p.Apart + p.patience() + 3*min(interval, p.Apart) + margin
 }
 
 // demand is the space that a volume with points may still need. Its points keep the data that it has now, so

@@ -13,6 +13,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -28,8 +29,9 @@ type Volume struct {
 	IsStandby bool
 	// IsFollowing is true if the standby also has a copy that follows its original, and both have just been read.
 	IsFollowing bool
-	// IsVerified is the result of the function of that name.
-	IsVerified bool
+	// Verification is the last result for the copy, or nil. IsVerified is the result of the function of that name.
+	Verification *volume.Verification
+	IsVerified   bool
 	// Interval is the time between two mirror snapshots.
 	Interval time.Duration
 }
@@ -56,8 +58,10 @@ type Keeper struct {
 // memory is what a Keeper remembers about a volume that should get points.
 type memory struct {
 	baseline baseline
-	// requested is when the request was first seen, and ready when the next point could first have been taken.
+	// requested is when the request is known to have begun, and ready when the next point could first have been taken.
 	requested, ready time.Time
+	// equal is the time of the last verification that has been seen to find no damage.
+	equal time.Time
 	// err is why the last attempt has failed, and retry is the time of the next one.
 	err   error
 	retry time.Time
@@ -69,7 +73,9 @@ type subject struct {
 
 	policy    Policy
 	policyErr error
-	points    List
+	// points is empty if readErr is set.
+	points  List
+	readErr error
 	// memory is nil unless the volume should get points.
 	memory *memory
 }
@@ -87,7 +93,7 @@ func (k *Keeper) Round(
 	k.remember(subjects, now)
 	byNamespace := map[string][]*subject{}
 	for _, s := range subjects {
-		if s.memory != nil && s.IsFollowing {
+		if s.memory != nil && s.IsFollowing && s.readErr == nil {
 			s.updateBaseline(ctx)
 			byNamespace[s.To.Owner.Key.Namespace] = append(byNamespace[s.To.Owner.Key.Namespace], s)
 		}
@@ -98,7 +104,7 @@ func (k *Keeper) Round(
 	states := map[volume.Location]State{}
 	var errs []error
 	for _, s := range subjects {
-		errs = append(errs, volume.FailureOf(s.To, k.expire(ctx, s)))
+		errs = append(errs, volume.FailureOf(s.To, errors.Join(k.expire(ctx, s), k.markSuspects(ctx, s))))
 		states[s.To.Location] = s.state(now)
 	}
 	return states, errors.Join(errs...)
@@ -108,10 +114,7 @@ func (k *Keeper) Round(
 func readSubjects(ctx context.Context, pools []*volume.Side, volumes []Volume) ([]*subject, error) {
 	var subjects []*subject
 	for _, pool := range pools {
-		all, err := Read(ctx, pool)
-		if err != nil {
-			return nil, err
-		}
+		all, readErr := Read(ctx, pool)
 		inPool := volume.Filter(volumes, func(v Volume) bool { return v.To.PoolName == pool.PoolName })
 		for _, p := range all {
 			if !slices.ContainsFunc(inPool, func(v Volume) bool { return v.To.ImageName == p.Volume }) {
@@ -119,7 +122,7 @@ func readSubjects(ctx context.Context, pools []*volume.Side, volumes []Volume) (
 			}
 		}
 		for _, v := range inPool {
-			s := &subject{Volume: v, points: all.Of(v.To.ImageName)}
+			s := &subject{Volume: v, points: all.Of(v.To.ImageName), readErr: readErr}
 			namespace, err := pool.Cluster.Namespace(ctx, v.To.Owner.Key.Namespace)
 			if err != nil {
 				return nil, err
@@ -148,7 +151,11 @@ func (k *Keeper) remember(subjects []*subject, now time.Time) {
 			continue
 		}
 		if s.memory = earlier[s.To.Location]; s.memory == nil {
-			s.memory = &memory{requested: now}
+			s.memory = &memory{}
+			// After a restart of the agent, the existing points show how long the request has been open.
+			if earlier != nil || len(s.points) == 0 {
+				s.memory.requested = now
+			}
 		}
 		k.memories[s.To.Location] = s.memory
 	}
@@ -179,7 +186,8 @@ type choice struct {
 }
 
 // chooseTogether returns the points that the volumes of one namespace get in this round. It returns none for a while
-// if another volume needs a point for the same period, but can't get it yet.
+// if another volume with the same snapshot interval needs a point for the same period, but can't get it yet. Waiting
+// for a volume with a longer interval would only move the times of their points apart.
 func chooseTogether(subjects []*subject, now time.Time) []choice {
 	var chosen []choice
 	var late []*subject
@@ -198,7 +206,7 @@ func chooseTogether(subjects []*subject, now time.Time) []choice {
 		}
 	}
 	for _, c := range chosen {
-		isMissing := func(s *subject) bool { return s.policy.needsPoint(s.points, c.time) }
+		isMissing := func(s *subject) bool { return s.Interval == c.Interval && s.policy.needsPoint(s.points, c.time) }
 		hasWaitedEnough := now.Sub(c.memory.ready) >= c.policy.patience()
 		if hasWaitedEnough {
 			return chosen
@@ -253,9 +261,10 @@ func checkSpace(ctx context.Context, chosen []choice, all []*subject) error {
 	}
 	free := slices.MinFunc(demands, func(a, b volume.Demand) int { return cmp.Compare(a.Free, b.Free) }).Free
 	return obstacle.Refuse("no recovery point is taken, because the volumes with points could need %s if they were "+
-		"overwritten, and only %s is free. The existing points are kept. Add capacity, or lower the number in the "+
-		"annotation %s of a namespace, which deletes its oldest points (%s)", volume.FormatBytes(demands.Size()),
-		volume.FormatBytes(free), v1alpha1.RecoveryPointsAnnotation, Page+"#space")
+		"overwritten, which is more than nine tenths of the %s that are free. The existing points are kept. Add "+
+		"capacity, or change the annotation %s of a namespace: a lower number frees the space of its oldest points, "+
+		"and with 0 its volumes no longer count (%s)", volume.FormatBytes(demands.Size()), volume.FormatBytes(free),
+		v1alpha1.RecoveryPointsAnnotation, Page+"#space")
 }
 
 // take returns a pending error if rbd-mirror has opened the image again since the baseline.
@@ -292,7 +301,8 @@ func (k *Keeper) expire(ctx context.Context, s *subject) error {
 	for _, p := range s.policy.expired(s.points, s.IsFollowing) {
 		err := CheckUnused(ctx, s.To, p)
 		if err == nil {
-			err = k.deleteIfUnchanged(ctx, s, p)
+			err = k.changeLocked(ctx, s, p,
+				func(ctx context.Context, r *volume.Runner) error { return Delete(ctx, r, s.To, p) })
 		}
 		if err == nil {
 			s.points = slices.DeleteFunc(s.points, func(other Point) bool { return other.Image == p.Image })
@@ -303,8 +313,41 @@ func (k *Keeper) expire(ctx context.Context, s *subject) error {
 	return nil
 }
 
-// deleteIfUnchanged reads the point again under the lock, because a failover can have finished it in the meantime.
-func (k *Keeper) deleteIfUnchanged(ctx context.Context, s *subject, p Point) error {
+// markSuspects marks the points that can have the damage which a verification has found. Nobody knows when it began, so
+// those are all points since the copy was last equal.
+func (k *Keeper) markSuspects(ctx context.Context, s *subject) error {
+	if s.memory == nil || s.Verification == nil {
+		return nil
+	}
+	if s.Verification.Result != volume.Different {
+		s.memory.equal = s.Verification.Time
+		return nil
+	}
+	for i, p := range s.points {
+		// The verification has read a snapshot from up to one interval before it began.
+		if !p.IsFinished() || p.IsUnverified || p.Time.Before(s.memory.equal.Add(-s.Interval)) {
+			continue
+		}
+		p.IsUnverified = true
+		err := k.changeLocked(ctx, s, p, func(ctx context.Context, r *volume.Runner) error {
+			return r.Change(s.To, "mark the recovery point of "+p.DataTime.String()+" as unverified",
+				func() error { return writeRecord(ctx, s.To, p.Image, pvc.Encode(p)) })
+		})
+		if obstacle.IsPending(err) {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		s.points[i] = p
+	}
+	return nil
+}
+
+// changeLocked locks the volume and then changes a point, unless a command has finished or deleted it in the meantime.
+func (k *Keeper) changeLocked(
+	ctx context.Context, s *subject, p Point, change func(context.Context, *volume.Runner) error,
+) error {
 	if !s.To.Image.Exists() {
 		// The agent only reads mirrored images, and the lock is refused for an image that isn't as it was read.
 		if err := s.To.ReadImage(ctx); err != nil {
@@ -319,10 +362,11 @@ func (k *Keeper) deleteIfUnchanged(ctx context.Context, s *subject, p Point) err
 		if err != nil {
 			return err
 		}
-		if !slices.ContainsFunc(current, func(other Point) bool { return other.Image == p.Image && other.Kept == p.Kept }) {
+		isUnchanged := func(other Point) bool { return other.Image == p.Image && other.Kept == p.Kept }
+		if !slices.ContainsFunc(current, isUnchanged) {
 			return obstacle.Pending("a command has changed its recovery points")
 		}
-		return Delete(ctx, r, s.To, p)
+		return change(ctx, r)
 	})
 }
 
@@ -334,12 +378,22 @@ func (s *subject) state(now time.Time) State {
 	if s.memory == nil {
 		return state
 	}
-	state.IsRequested, state.Problem = true, s.memory.err
+	state.IsRequested = true
 	last := s.memory.requested
 	if count := len(state.Points); count > 0 && state.Points[count-1].Time.After(last) {
 		last = state.Points[count-1].Time
 	}
-	if age := now.Sub(last); state.Problem == nil && age > s.policy.maxAge(s.Interval) {
+	switch age := now.Sub(last); {
+	case s.readErr != nil:
+		state.Problem = s.readErr
+	case s.memory.err != nil:
+		state.Problem = s.memory.err
+	case age <= s.policy.maxAge(s.Interval):
+	case s.Interval > s.policy.Apart:
+		state.Problem = obstacle.Refuse("no recovery point has been taken for %s, because it only gets a mirror "+
+			"snapshot every %s. Shorten its snapshot interval, or ask for points that are further apart",
+			duration.HumanDuration(age), duration.HumanDuration(s.Interval))
+	default:
 		state.Problem = obstacle.Refuse("no recovery point has been taken for %s. A point needs two mirror snapshots "+
 			"in a row that arrive without a restart of rbd-mirror, a shrink or a user snapshot between them",
 			duration.HumanDuration(age))

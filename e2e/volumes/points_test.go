@@ -69,7 +69,15 @@ func TestWhatBecomesOfExistingPoints(t *testing.T) {
 	}{
 		"a newer point replaces the oldest": {change: func(h *history) { h.advance("fifth") }, want: writes[1:4]},
 		"time alone expires nothing": {
-			func(*history) { time.Sleep(5 * 24 * time.Hour) }, writes[:3], "no recovery point has been taken for 5d",
+			func(*history) { time.Sleep(time.Hour) }, writes[:3], "it only gets a mirror snapshot every 24h",
+		},
+		"a new agent knows that points are overdue": {
+			func(h *history) { time.Sleep(time.Hour); h.ofWest = h.newAgent(h.west, h.east) }, writes[:3],
+			"no recovery point has been taken for 6",
+		},
+		"the records can't be read": {
+			func(h *history) { h.ofWest.run.failRequests("image_ids"); h.advance("fifth") },
+			writes[:3], "input/output error",
 		},
 		"the annotation is removed": {
 			change: func(h *history) { h.west.askForPoints(""); h.advance("fifth") }, want: writes[:3],
@@ -279,5 +287,48 @@ func TestAgentSaysThatCeph18TakesNoPoints(t *testing.T) {
 		h.settle()
 		require.ErrorContains(t, h.ofWest.status("a").Points.Problem, "Ceph 19 or later")
 		require.Empty(t, w.west.pointsOf("a"))
+	})
+}
+
+func TestDamageThatIsFoundLaterMarksThePointsSinceTheLastEqual(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		h := w.withPoints("9x1s", "a")
+		h.advance("second")
+		time.Sleep(25 * time.Hour)
+		h.advance("third")
+		w.command().must(runVerify)
+		h.round()
+		w.west.writeObject("a", 3, "spoiled", true)
+		for range 2 {
+			h.note("a", w.mirror(w.east, w.west, "a"))
+			h.round()
+		}
+		require.Error(t, runVerify(w.command()))
+		h.round()
+		require.Equal(t, 4, h.requireExactPoints("a"))
+		require.False(t, w.west.pointsOf("a")[0].IsUnverified)
+	})
+}
+
+func TestVolumesWithDifferentIntervalsGetPointsOfTheSameTime(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		h := w.withPoints("2x1h", "a", "b")
+		w.command("a").must(protectEvery("5m"))
+		w.command("b").must(protectEvery("15m"))
+		for range 28 {
+			time.Sleep(time.Until(time.Now().Truncate(5 * time.Minute).Add(5 * time.Minute)))
+			if time.Now().Minute()%15 == 0 {
+				w.east.snapshot("b")
+			}
+			w.mirror(w.east, w.west, "a")
+			h.round()
+		}
+		for _, name := range h.names {
+			var times []string
+			for _, p := range w.west.pointsOf(name) {
+				times = append(times, p.Time.Format("15:04"))
+			}
+			require.Equal(t, []string{"01:00", "02:00"}, times, name)
+		}
 	})
 }
