@@ -663,6 +663,13 @@ CLONE_FEATURES = (rbd.RBD_FEATURE_LAYERING | rbd.RBD_FEATURE_EXCLUSIVE_LOCK | rb
                   | rbd.RBD_FEATURE_FAST_DIFF | rbd.RBD_FEATURE_DEEP_FLATTEN)
 
 
+def listed_name(pool, image):
+    """Returns the image's name in the directory of the pool. librbd looks a parent up there, so an alias won't do."""
+    key = "id_" + image.id()
+    # The value begins with its length.
+    return dict(omap_entries(pool, "rbd_directory", key))[key][4:].decode()
+
+
 def clone(pool, name, snapshot, target):
     """Creates the image target as a writable clone of the snapshot with this ID. It writes in this order:
 
@@ -675,11 +682,12 @@ def clone(pool, name, snapshot, target):
     """
     remove_image(pool, target)
     with rbd.Image(pool, name, read_only=True) as image:
+        parent = listed_name(pool, image)
         options = {"features": image.features() & CLONE_FEATURES}
         if image.data_pool_id() != pool.get_pool_id():
             options["data_pool"] = cluster.pool_reverse_lookup(image.data_pool_id())
     try:
-        rbd.RBD().clone(pool, name, snapshot, pool, target, clone_format=2, **options)
+        rbd.RBD().clone(pool, parent, snapshot, pool, target, clone_format=2, **options)
     except CANNOT_CLONE_ERRORS as error:
         raise Failure(str(error), errno.EOPNOTSUPP)
     with rbd.Image(pool, target) as image:
@@ -1287,7 +1295,7 @@ def save(pool, name, target, record):
         if image.data_pool_id() != pool.get_pool_id():
             options["data_pool"] = cluster.pool_reverse_lookup(image.data_pool_id())
         try:
-            rbd.RBD().clone(pool, name, snapshot, pool, target, clone_format=2, **options)
+            rbd.RBD().clone(pool, listed_name(pool, image), snapshot, pool, target, clone_format=2, **options)
         except CANNOT_CLONE_ERRORS:
             image.set_snap_by_id(snapshot)
             with copy_lock:
