@@ -250,7 +250,7 @@ func checkSpace(ctx context.Context, chosen []choice, all []*subject) error {
 			continue
 		}
 		space, err := volume.Once(s.To, "space of "+s.To.Spec(),
-			func() (rbd.Space, error) { return s.To.Pool().Space(ctx, s.To.OpenName()) })
+			func() (rbd.Space, error) { return s.To.Pool().FreeSpace(ctx, s.To.OpenName()) })
 		if err != nil {
 			return s.To.Cluster.Unreadable("read the free space", err)
 		}
