@@ -27,7 +27,13 @@ type history struct {
 // a policy such as 3x1s makes a point of every state that has been followed by another.
 func (w *world) withPoints(policy string, names ...string) *history {
 	w.t.Helper()
-	w.withVolumes(names...).command().must(protectEvery("1d"))
+	return w.withVolumes(names...).keepPoints(policy, names...)
+}
+
+// keepPoints is withPoints for volumes that east already has.
+func (w *world) keepPoints(policy string, names ...string) *history {
+	w.t.Helper()
+	w.command().must(protectEvery("1d"))
 	h := &history{agents: w.startAgents(), names: names, data: map[string]map[int64]content{}}
 	for _, name := range names {
 		h.data[name] = map[int64]content{}
@@ -73,11 +79,16 @@ func (h *history) advance(label string) time.Time {
 // pointsOf returns the points of a volume in this site, including unfinished ones.
 func (s *site) pointsOf(name string) points.List {
 	s.t.Helper()
-	side := volume.NewInventory(s.cluster(nil)).EmptySide()
-	side.Location = volume.Location{RookNamespace: "rook-" + s.name, PoolName: "pool", ImageName: imageOf(name)}
-	found, err := points.ReadOf(s.t.Context(), side)
+	found, err := points.ReadOf(s.t.Context(), s.sideOf(name))
 	require.NoError(s.t, err)
 	return found
+}
+
+// sideOf returns where a volume's image is in this site, without reading anything.
+func (s *site) sideOf(name string) *volume.Side {
+	side := volume.NewInventory(s.cluster(nil)).EmptySide()
+	side.Location = volume.Location{RookNamespace: "rook-" + s.name, PoolName: "pool", ImageName: imageOf(name)}
+	return side
 }
 
 // requireExactPoints checks that each point in west has the data of its time, unless it is marked. It returns the

@@ -25,14 +25,19 @@ func withBlueStore(t *testing.T, test func(*testing.T, *world)) {
 	for release := range strings.FieldsSeq(os.Getenv("ROOK_CLUSTERSET_CEPH")) {
 		t.Run("Ceph "+release, func(t *testing.T) {
 			t.Parallel()
-			pair, err := plainceph.StartWithBlueStore(t.Context(), release)
-			require.NoError(t, err)
-			t.Cleanup(pair.Stop)
-			east := realCeph{pair.East, rbd.NewSession(pair.East.Stream)}
-			west := realCeph{pair.West, rbd.NewSession(pair.West.Stream)}
-			test(t, newWorld(t, east, west, pair))
+			test(t, startBlueStore(t, release))
 		})
 	}
+}
+
+func startBlueStore(t testing.TB, release string) *world {
+	t.Helper()
+	pair, err := plainceph.StartWithBlueStore(t.Context(), release)
+	require.NoError(t, err)
+	t.Cleanup(pair.Stop)
+	east := realCeph{pair.East, rbd.NewSession(pair.East.Stream)}
+	west := realCeph{pair.West, rbd.NewSession(pair.West.Stream)}
+	return newWorld(t, east, west, pair)
 }
 
 func TestRepairTellsHolesFromZerosInOneObject(t *testing.T) {
