@@ -75,12 +75,13 @@ import (
 // image that was primary before, such as after a kill or when the user undoes a choice.
 //
 //   - "save the point" clones the point as IMAGE-rook-clusterset-saved. After a kill, the image is primary with its
-//     newest data, and the next forced failover removes the saved image.
+//     newest data, and the next command that changes the volume removes the saved image.
 //
 //   - "hide" removes the image's snapshot schedule, which step 10 adds again, and hides the image (Restoring). From now
-//     on, step 7 of any forced failover finishes the work, with or without --as-of.
+//     on, step 7 of the next run with --as-of finishes the work. A forced failover without it refuses the volume.
 //
 //   - "restore the point" is step 7 again. It keeps the image's data as a new point before it overwrites anything.
+//     Step 10 then also takes a mirror snapshot, for a peer that follows the image.
 
 const (
 	// probeTimeout is how long a forced failover tries the API server of the cluster that should be down.
@@ -135,6 +136,7 @@ func (f *forcedFailover) steps() []volume.Step[*takeover] {
 		{Name: "plan", Each: f.plan, IsIndependent: true},
 		{Name: "choose the point", Each: f.choosePoint, IsIndependent: true},
 		{Name: "check for pods", All: f.awaitUnused, When: hasPoint, IsIndependent: true},
+		{Name: "check the space", All: checkRewindSpace, When: needsRewind},
 		{Name: "confirm", All: f.showAndConfirm},
 		{Name: "check for pods again", All: f.awaitUnused, When: hasPoint},
 		{Name: "retire", All: f.retireStaying, IsIndependent: true},
@@ -175,9 +177,7 @@ type takeover struct {
 
 	// rewind is nil without --as-of.
 	rewind *rewind
-	// interrupted is the recovery point that an interrupted run was restoring, or nil.
-	interrupted *rbd.SavedPoint
-	// discarded is the point that has the volume's earlier data, once the volume has gone back to another one.
+	// discarded is the point that has the first state that this run has overwritten, or nil.
 	discarded *points.Summary
 	// isUnscheduled is true if this run has removed the image's snapshot schedule.
 	isUnscheduled bool

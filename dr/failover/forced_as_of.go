@@ -37,7 +37,11 @@ func (t *takeover) timeOfDiscarded(now time.Time) rbd.DataTime {
 		at = rbd.DataTime{Time: now.UTC().Truncate(time.Second)}
 	}
 	if newest := t.rewind.existing[len(t.rewind.existing)-1]; newest.Time.After(at.Time) {
-		return rbd.DataTime{Time: newest.Time, IsUpperBound: true}
+		at = rbd.DataTime{Time: newest.Time, IsUpperBound: true}
+	}
+	if t.discarded != nil && !at.Time.After(undoTime(*t.discarded)) {
+		// This run has also finished an interrupted one, whose discarded state needs a time of its own.
+		at = rbd.DataTime{Time: undoTime(*t.discarded).Add(time.Second), IsUpperBound: true}
 	}
 	return at
 }
@@ -78,7 +82,9 @@ func (f *forcedFailover) restorePoint(ctx context.Context, t *takeover, saved rb
 	if err != nil {
 		return err
 	}
-	t.discarded = &discarded
+	if t.discarded == nil && !f.DryRun {
+		t.discarded = &discarded
+	}
 	f.recordDataTime(ctx, t, saved.Data)
 	return nil
 }
@@ -96,26 +102,42 @@ func (f *forcedFailover) recordDataTime(ctx context.Context, t *takeover, at rbd
 	}
 }
 
-// showUndo says how to get the discarded data back, if volumes have gone back to a point.
+// sendPoint takes a mirror snapshot of an image that has gone back to a point. A peer that follows the image would
+// otherwise keep the discarded data until the next scheduled snapshot.
+func (f *forcedFailover) sendPoint(ctx context.Context, t *takeover) error {
+	if t.rewind == nil {
+		return nil
+	}
+	pool, err := t.PoolInfo(ctx)
+	if err != nil {
+		return err
+	}
+	// Ceph only takes a mirror snapshot if the pool sends to a peer.
+	if !slices.ContainsFunc(pool.Peers, func(p rbd.MirrorPeer) bool { return p.Direction != rbd.OnlyReceives }) {
+		return nil
+	}
+	return volume.ChangeMirroring(ctx, f.Runner, t.Side, "take a snapshot", "snapshot")
+}
+
+// showUndo says how to get the discarded data back, for each volume that has gone back to a point in this run.
 func (f *forcedFailover) showUndo(takeovers []*takeover) {
-	var discarded []points.Summary
 	for _, t := range takeovers {
 		if t.discarded != nil {
-			discarded = append(discarded, *t.discarded)
+			f.Say(t, "the data that it had in %s is kept as a recovery point, which lacks any writes that never left "+
+				"%s. To get that data back, run the failover with only %s %s",
+				t.Cluster.Name, f.lost.Name, t.Owner.Arguments(), asOfFlags(undoTime(*t.discarded)))
 		}
-	}
-	if len(discarded) > 0 && !f.DryRun {
-		f.Announce("The discarded data is kept as recovery points. To get it back, run the failover for the volumes "+
-			"that went back with --force --as-of %s", undoTime(discarded).Format(time.RFC3339))
 	}
 }
 
-// undoTime returns a value of --as-of that chooses all of these discarded states, of which there is at least one.
-func undoTime(discarded []points.Summary) time.Time {
-	at := slices.MaxFunc(discarded, func(a, b points.Summary) int { return a.Time.Compare(b.Time) }).Time
-	// List.AsOf passes over a state that was discarded for the same value.
-	for slices.ContainsFunc(discarded, func(s points.Summary) bool { return s.DiscardedFor.Equal(at) }) {
-		at = at.Add(time.Second)
+// undoTime returns the value of --as-of that chooses a discarded state.
+func undoTime(discarded points.Summary) time.Time {
+	if discarded.DiscardedFor.Equal(discarded.Time) {
+		// List.AsOf passes over a state that was discarded for the same value.
+		return discarded.Time.Add(time.Second)
 	}
-	return at.UTC()
+	return discarded.Time
 }
+
+// asOfFlags returns the flags of a failover that goes back to a time.
+func asOfFlags(at time.Time) string { return "--force --as-of " + at.UTC().Format(time.RFC3339Nano) }

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -30,16 +31,22 @@ func (f *forcedFailover) usesPoints() bool { return !f.choices.AsOf.IsZero() }
 
 // choosePoint finds out whether an interrupted run was restoring a point, and chooses the point for --as-of.
 func (f *forcedFailover) choosePoint(ctx context.Context, t *takeover) error {
+	var interrupted *rbd.SavedPoint
 	if t.Image.Phase() == rbd.Restoring {
 		saved, err := readSaved(ctx, t.Side)
 		if err != nil {
 			return err
 		}
 		if saved != nil {
-			t.interrupted = saved.Point
+			interrupted = saved.Point
 		}
 	}
 	if !f.usesPoints() {
+		if interrupted != nil {
+			// Finishing it here could leave the application's other volumes with their newest data.
+			return obstacle.Refuse("a failover was interrupted while it took this volume back to a recovery point. "+
+				"To finish it, run that command again for the same volumes, with %s", asOfFlags(interrupted.AsOf))
+		}
 		return nil
 	}
 	all, err := points.ReadOf(ctx, t.Side)
@@ -55,8 +62,8 @@ func (f *forcedFailover) choosePoint(ctx context.Context, t *takeover) error {
 		return err
 	}
 	t.rewind = &rewind{point: point, existing: all.Finished(), isCopyUnverified: t.isUnverifiedCopy(ctx)}
-	if t.interrupted != nil {
-		t.rewind.isRepeated = t.interrupted.Image == point.Image
+	if interrupted != nil {
+		t.rewind.isRepeated = interrupted.Image == point.Image
 		return nil
 	}
 	return f.recognizeRepetition(ctx, t)
@@ -77,19 +84,37 @@ func (t *takeover) isUnverifiedCopy(ctx context.Context) bool {
 // recognizeRepetition keeps a second run of the same command from discarding the point's own data. It compares the
 // data, because an application may have written to the volume since, and then the user does mean to go back again.
 func (f *forcedFailover) recognizeRepetition(ctx context.Context, t *takeover) error {
-	earlier := volume.Filter(t.rewind.existing, func(p points.Point) bool {
+	hasRunBefore := slices.ContainsFunc(t.rewind.existing, func(p points.Point) bool {
 		return p.DiscardedFor.Equal(f.choices.AsOf)
 	})
-	if len(earlier) == 0 || t.Image.Phase() != rbd.Primary {
+	if !hasRunBefore || t.Image.Phase() != rbd.Primary {
 		return nil
 	}
 	point := t.rewind.point
 	isEqual, err := t.Pool().HasKeptData(f.ForLongRequest(ctx), t.ImageName, point.Image, point.Kept)
-	if isEqual {
-		t.rewind.isRepeated = true
-		t.discarded = &earlier[len(earlier)-1].Summary
-	}
+	t.rewind.isRepeated = isEqual
 	return t.Cluster.Unreadable("compare it with its recovery point", err)
+}
+
+// checkRewindSpace refuses to go back if that could fill a pool, which would block the writes to all of its volumes.
+func checkRewindSpace(ctx context.Context, takeovers []*takeover) error {
+	byCeph := map[string]volume.Demands{}
+	for _, t := range takeovers {
+		present, presentErr := t.Pool().Space(ctx, t.OpenName())
+		past, pastErr := t.Pool().Space(ctx, t.rewind.point.Image)
+		if err := errors.Join(presentErr, pastErr); err != nil {
+			return t.Cluster.Unreadable("read the free space", err)
+		}
+		// The restore writes the point's data, and zeros over the rest of the present data, which is kept too.
+		size := min(past.Used+present.Used, max(t.Image.Size, t.rewind.point.Kept.Size))
+		byCeph[t.RookNamespace] = append(byCeph[t.RookNamespace], volume.Demand{Size: size, Free: present.Available})
+		if demands := byCeph[t.RookNamespace]; !demands.Fit() {
+			return obstacle.Refuse("going back can take %s or more in %s, and pool %s has only %s free. Add capacity, "+
+				"or raise the pool's quota", volume.FormatBytes(demands.Size()), t.Cluster.Name, present.DataPool,
+				volume.FormatBytes(present.Available))
+		}
+	}
+	return nil
 }
 
 // awaitUnused refuses the volumes that a pod uses in a cluster that answers. A pending pod counts too, because it would
@@ -150,6 +175,10 @@ func (f *forcedFailover) showRewind(t *takeover) {
 	if point.IsUnverified {
 		f.WarnOf(t, "the copy may have been damaged when this recovery point was taken. Check the data before you "+
 			"use it")
+	}
+	if !point.DiscardedFor.IsZero() {
+		f.WarnOf(t, "this recovery point is the state that a failover with --as-of has discarded, so it has whatever "+
+			"made you go back then. No points are taken in %s while the volume is primary there", t.Cluster.Name)
 	}
 	switch {
 	case t.rewind.isRepeated:

@@ -149,11 +149,15 @@ func (f *forcedFailover) hasLostName(v *volume.Volume) bool {
 }
 
 func (f *forcedFailover) describeRemedy(v *volume.Volume) string {
-	if f.hasLostName(v) {
-		return fmt.Sprintf("Another volume has taken its name. To get this one instead, run the failover with %s, "+
-			"and then volume rebind %s %[1]s", v.Arguments(), v.To.Cluster.Name)
+	flags := ""
+	if f.usesPoints() {
+		flags = " " + asOfFlags(f.choices.AsOf)
 	}
-	return describeMove(v)
+	if f.hasLostName(v) {
+		return fmt.Sprintf("Another volume has taken its name. To get this one instead, run the failover with %s%s, "+
+			"and then volume rebind %s %[1]s", v.Arguments(), flags, v.To.Cluster.Name)
+	}
+	return describeMove(v) + flags
 }
 
 // findRelease is like volume.Pair.FindRelease, but works without the image in the other cluster. If that cluster's API

@@ -96,5 +96,5 @@ func (f *forcedFailover) schedule(ctx context.Context, t *takeover) error {
 		// EnsureSchedule would still see the schedule that this run has removed.
 		ensure = volume.AddSchedule
 	}
-	return errors.Join(ensure(ctx, f.Runner, t.Side, every), t.volumeErr, t.claimErr, t.usableErr)
+	return errors.Join(ensure(ctx, f.Runner, t.Side, every), f.sendPoint(ctx, t), t.volumeErr, t.claimErr, t.usableErr)
 }

@@ -180,12 +180,7 @@ func (f *forcedFailover) showPlan(t *takeover) {
 
 // showInterrupted tells the user which data an interrupted run has chosen for an image that it has promoted.
 func (f *forcedFailover) showInterrupted(t *takeover) {
-	switch earlier := t.LastForcedFailover(); {
-	case t.interrupted != nil:
-		t.Owner.DataTime = new(t.interrupted.Data)
-		f.Say(t, "%s gets the data of the recovery point of %s, which an interrupted run with --as-of has chosen",
-			t.Cluster.Name, t.interrupted.Data)
-	case earlier != nil:
+	if earlier := t.LastForcedFailover(); earlier != nil {
 		t.dataTime = earlier.Data
 		t.unfinishedSnapshots = earlier.UnfinishedSnapshots
 		f.showPlan(t)

@@ -98,9 +98,25 @@ func Open(ctx context.Context, r *Runner, s *Side) error {
 			// An interrupted forced failover may have left a saved image behind.
 			return EndRecovery(ctx, r, s)
 		}
-	case rbd.Absent, rbd.Journaled, rbd.Promoting, rbd.Primary:
+	case rbd.Primary:
+		return removeSavedPoint(ctx, r, s)
+	case rbd.Absent, rbd.Journaled, rbd.Promoting:
 	}
 	return nil
+}
+
+// removeSavedPoint removes the clone of a recovery point that an interrupted failover has left beside a primary image,
+// because it keeps the point from expiring. The saved data of a half-copied image stays, as it may be the only copy.
+func removeSavedPoint(ctx context.Context, r *Runner, s *Side) error {
+	savedName := rbd.SavedName(s.ImageName)
+	saved, err := s.Pool().Saved(ctx, savedName)
+	if err != nil {
+		return s.Cluster.Unreadable("read image "+savedName, err)
+	}
+	if saved == nil || saved.Point == nil {
+		return nil
+	}
+	return EndRecovery(ctx, r, s)
 }
 
 // CheckMirrored refuses an image that isn't mirrored by snapshots.

@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/failover"
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -25,14 +26,34 @@ func forceWestAsOf(at time.Time) action {
 	}
 }
 
-// undoOf returns the command that the output of a failover with --as-of suggests.
+// undoOf returns the commands that the output of a failover with --as-of suggests.
 func undoOf(t *testing.T, output string) action {
 	t.Helper()
-	found := regexp.MustCompile(`with --force --as-of (\S+)`).FindStringSubmatch(output)
-	require.NotNil(t, found, output)
-	at, err := time.Parse(time.RFC3339, found[1])
-	require.NoError(t, err)
-	return forceWestAsOf(at)
+	found := regexp.MustCompile(`with only -n shop (\S+) --force --as-of (\S+)`).FindAllStringSubmatch(output, -1)
+	require.NotEmpty(t, found, output)
+	return func(c *command) error {
+		for _, advice := range found {
+			at, err := time.Parse(time.RFC3339, advice[2])
+			require.NoError(t, err)
+			c.Names = []string{advice[1]}
+			if err := forceWestAsOf(at)(c); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+}
+
+// killAfter runs a command, and kills it after the write with this description.
+func (w *world) killAfter(write string, do action) {
+	w.t.Helper()
+	killed := w.command()
+	killed.afterWrite = func() {
+		if slices.Contains(killed.written, write) {
+			killed.lastWrite = 1
+		}
+	}
+	require.ErrorIs(w.t, do(killed), errKilled)
 }
 
 // damage describes volumes whose good data has been overwritten in both clusters. The data is that of the volume a.
@@ -133,7 +154,8 @@ func TestGoingBackEndsCorrectlyAfterAnInterruptionAtEachWrite(t *testing.T) {
 					require.False(t, w.west.imageNamed(savedImageOf("a")).Exists(), about)
 					require.Len(t, w.model.west.schedules[0].Items, 1, about)
 					require.Len(t, w.west.discardedPointsOf("a"), 1, about)
-					w.command().must(undoOf(t, output))
+					// The second run has no advice if the first one had already written the data back.
+					w.command().must(forceWestAsOf(time.Now().Add(time.Second)))
 					requireData(t, d.bad, w.west.read("a"), "the undo "+about)
 				})
 			}
@@ -141,23 +163,72 @@ func TestGoingBackEndsCorrectlyAfterAnInterruptionAtEachWrite(t *testing.T) {
 	}
 }
 
-func TestForceWithoutATimeFinishesGoingBack(t *testing.T) {
+func TestForceWithoutATimeRefusesToFinishGoingBack(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
-		d, killed := w.withDamage("a"), w.command()
+		d := w.withDamage("a")
 		w.command().must(toWest)
-		killed.afterWrite = func() {
-			if slices.Contains(killed.written, "west: hide") {
-				killed.lastWrite = 1
-			}
-		}
-		require.ErrorIs(t, forceWestAsOf(d.before)(killed), errKilled)
-		require.False(t, w.west.isMountable("a"))
+		w.killAfter("west: hide", forceWestAsOf(d.before))
 		require.Empty(t, w.model.west.schedules[0].Items, "a schedule would mirror a mix of two states")
-		output := w.command().must(forceWest)
-		require.Contains(t, output, "recovery point of "+d.before.Format(time.RFC3339))
+		require.ErrorContains(t, forceWest(w.command()), "with --force --as-of "+d.before.Format(time.RFC3339))
+		require.False(t, w.west.isMountable("a"))
+		output := w.command().must(forceWestAsOf(d.before))
 		requireData(t, d.good, w.west.read("a"), output)
 		w.command().must(undoOf(t, output))
 		requireData(t, d.bad, w.west.read("a"), "the undo")
+	})
+}
+
+func TestUndoAfterAnInterruptionAndAnotherTimeBringsTheOriginalDataBack(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		_, good, bad := w.withMistake("a")
+		w.command().must(toWest)
+		original := w.west.write("a", "in west")
+		w.killAfter("west: hide", forceWestAsOf(bad.time))
+		output := w.command().must(forceWestAsOf(good.time))
+		require.NotContains(t, output, "has discarded, so")
+		require.Contains(t, output, "lacks any writes that never left east")
+		undo := w.command()
+		undo.Confirm = func(string) error {
+			require.Contains(t, undo.output(), "No points are taken in west while the volume is primary there")
+			return nil
+		}
+		undo.must(undoOf(t, output))
+		requireData(t, original, w.west.read("a"), output)
+	})
+}
+
+func TestOtherCommandsRemoveTheCloneOfAPointThatAKillHasLeft(t *testing.T) {
+	for _, write := range []string{"west: save", "west: reveal"} {
+		withModel(t, func(t *testing.T, w *world) {
+			d := w.withDamage("a")
+			w.killAfter(write, forceWestAsOf(d.before))
+			require.True(t, w.west.imageNamed(savedImageOf("a")).Exists(), write)
+			w.command().must(discardEast)
+			require.False(t, w.west.imageNamed(savedImageOf("a")).Exists(), write)
+		})
+	}
+}
+
+func TestAFollowingClusterGetsThePointAtOnce(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		d := w.withDamage("a")
+		w.command().must(toWest)
+		w.command().must(forceWestAsOf(d.before))
+		time.Sleep(10 * time.Minute)
+		d.round()
+		requireData(t, d.good, w.east.read("a"), "east")
+	})
+}
+
+func TestAReleasedVolumeIsAdvisedToGoBackToo(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		d := w.withDamage("a", "b")
+		w.east.deleteClaim("a")
+		d.round()
+		output := w.command().must(forceWestAsOf(d.before))
+		require.Contains(t, output, "--released=move --force --as-of "+d.before.Format(time.RFC3339))
+		w.command("a").withReleased(failover.MoveReleased).must(forceWestAsOf(d.before))
+		requireData(t, d.good, w.west.read("a"), "the released volume")
 	})
 }
 
@@ -165,11 +236,13 @@ func TestGoingBackAgainKeepsWhatWasWrittenSince(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		d := w.withDamage("a", "b")
 		w.command().must(forceWestAsOf(d.before))
-		written := w.west.write("a", "since")
+		time.Sleep(time.Hour)
+		written, unchanged := w.west.write("a", "since"), w.west.read("b")
 		output := w.command().must(forceWestAsOf(d.before))
 		requireData(t, d.good, w.west.read("a"), output)
 		output = w.command().must(undoOf(t, output))
 		requireData(t, written, w.west.read("a"), output)
+		requireData(t, unchanged, w.west.read("b"), output)
 		w.command().must(undoOf(t, output))
 		requireData(t, d.good, w.west.read("a"), "the undo of the undo")
 	})
@@ -227,6 +300,9 @@ func TestGoingBackChangesNoVolumeUnlessItCanChangeAll(t *testing.T) {
 			c.Confirm = func(string) error { c.east.runPod("b"); return nil }
 		}, "b: pod of-b in east uses it"},
 		"the user declines": {func(c *command) { c.impatient() }, errDeclined.Error()},
+		"the pool only has room for a": {func(c *command) {
+			c.model.edit(func() { c.model.west.available = 3 * objectCount * objectSize / 2 })
+		}, "going back can take"},
 		"its points are too new": {func(c *command) {
 			found := c.west.pointsOf("b")
 			c.model.edit(func() {
