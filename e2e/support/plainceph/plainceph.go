@@ -218,3 +218,10 @@ func (s *Site) StartMirror(ctx context.Context) error {
 	_, err := s.Run(ctx, nil, "rm", "-f", "/run/rbd-mirror.stopped")
 	return err
 }
+
+// UseDefaultConcurrency restarts rbd-mirror, which then copies as many images and objects at a time as in production.
+func (s *Site) UseDefaultConcurrency(ctx context.Context) error {
+	_, err := s.Run(ctx, nil, "sh", "-c",
+		`touch /run/rbd-mirror.default-concurrency; kill "$(cat /run/rbd-mirror.pid)"`)
+	return err
+}

@@ -70,8 +70,9 @@ echo ready
 # at a time, so that a test can interrupt many copies together.
 while true; do
 	while [ -e /run/rbd-mirror.stopped ]; do sleep 1; done
-	rbd-mirror --foreground --log-file=/var/log/rbd-mirror --log-to-file=true \
-		--rbd-mirror-concurrent-image-syncs=200 --rbd-concurrent-management-ops=1 \
+	concurrency=(--rbd-mirror-concurrent-image-syncs=200 --rbd-concurrent-management-ops=1)
+	if [ -e /run/rbd-mirror.default-concurrency ]; then concurrency=(); fi
+	rbd-mirror --foreground --log-file=/var/log/rbd-mirror --log-to-file=true "${concurrency[@]}" \
 		--rbd-mirror-image-state-check-interval=5 --rbd-mirror-pool-replayers-refresh-interval=5 </dev/null >/dev/null 2>&1 &
 	echo $! >/run/rbd-mirror.pid
 	wait $! || true
