@@ -61,8 +61,8 @@ func (f *plannedFailover) estimateDowntime(ctx context.Context, moves []*move) e
 	switch transfer := f.downtime.transfer; {
 	case f.choices.WaitsForStop && !f.DryRun:
 		total := time.Duration(transfers)*transfer + scanTime + checksAndPromotion
-		f.Announce("Expect a downtime of about %s, which includes %d transfers of %s each, and %s to check %d objects. "+
-			"It will be longer if the application writes a lot before it stops.",
+		f.Announce("Expect a downtime of about %s, which includes %d transfers of %s each, and %s to check %d "+
+			"objects. It will be longer if the application writes a lot before it stops.",
 			total.Round(time.Second), transfers, formatDuration(transfer),
 			formatDuration(scanTime), scan.Objects)
 	case isWorthSaying:

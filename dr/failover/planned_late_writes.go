@@ -10,9 +10,9 @@ import (
 )
 
 // The kernel doesn't map a demoted image, but it goes on writing to one that it had already mapped (seen with Linux
-// 6.12). That client can be gone again by the time we look, so only the data shows what it did. The comparison after the
-// demotion finds such a write, and every other difference too. After a preparation, it is the only comparison while the
-// application is down.
+// 6.12). That client can be gone again by the time we look, so only the data shows what it did. The comparison after
+// the demotion finds such a write, and every other difference too. After a preparation, it is the only comparison while
+// the application is down.
 
 // checkLateWrites refuses demoted images that have data which their copies lack, or a client that can still write to
 // them. The first time that a prepared failover finds a difference, it makes the volumes go back instead.

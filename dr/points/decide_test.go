@@ -1,6 +1,7 @@
 package points
 
 import (
+	"strings"
 	"testing"
 	"time"
 	"unicode"
@@ -59,11 +60,15 @@ func TestFindCandidate(t *testing.T) {
 		"the other clock is ahead": {
 			func(i *images) { i.original.Snapshots[0] = snapshot(10, 0, 600) }, noon.Add(6 * time.Minute),
 		},
-		"the volume has shrunk":           {change: func(i *images) { i.copied.Snapshots[0].Size = 7 }},
-		"the agent didn't see its start":  {change: func(i *images) { i.since.newest = i.copied.Snapshots[0] }},
-		"the snapshot before is gone":     {change: func(i *images) { i.original.Snapshots = i.original.Snapshots[1:] }},
+		"the volume has shrunk":          {change: func(i *images) { i.copied.Snapshots[0].Size = 7 }},
+		"the agent didn't see its start": {change: func(i *images) { i.since.newest = i.copied.Snapshots[0] }},
+		"the snapshot before is gone": {change: func(i *images) {
+			i.original.Snapshots = i.original.Snapshots[1:]
+		}},
 		"the one before was never copied": {change: func(i *images) { i.since.newest = snapshot(50, 15, 1) }},
-		"the transfer is under way":       {change: func(i *images) { i.copied.Snapshots[0].Namespace.Complete = false }},
+		"the transfer is under way": {change: func(i *images) {
+			i.copied.Snapshots[0].Namespace.Complete = false
+		}},
 		"a user snapshot lies between": {change: func(i *images) {
 			i.original.UserSnapshots = []rbd.UserSnapshot{{ID: 15, Name: "s"}}
 		}},
@@ -105,11 +110,11 @@ func TestDiscardedStatesOnlyExpireWithTheRegularPointsOfTheirTime(t *testing.T) 
 				}
 				existing = append(existing, p)
 			}
-			got := ""
+			var got []string
 			for _, p := range (Policy{IsSet: true, Count: 2, Apart: time.Hour}).expired(existing, true) {
-				got += p.Image
+				got = append(got, p.Image)
 			}
-			require.Equal(t, c.want, got)
+			require.Equal(t, c.want, strings.Join(got, ""))
 		})
 	}
 }

@@ -40,7 +40,7 @@ import (
 //	                    it again by itself. Until that copy is complete, only the cluster that is kept can run the
 //	                    application. With --permanently, the second and last write records the ID of the image.
 //	delete the image    With --permanently, the recovery points in that cluster are gone, and then the image, which
-//	                    rbd-mirror copies again by itself. If the toolbox dies during this step, it can leave a part of
+//	                    rbd-mirror copies again by itself. A toolbox that dies in this step can leave a part of
 //	                    the image, which is no longer mirrored.
 //	take a snapshot     The image that is kept has its schedule and a new snapshot.
 //	wait for the copy   The new copy is complete, but the annotations still remain.

@@ -136,7 +136,7 @@ func (c comparer) compare(ctx context.Context, t *Task) error {
 }
 
 // batch is a range of object sets. It ends when a cluster has been asked for count sets, or when maxRead have to be
-// read. The sets that an object map lacks don't count. Unless end is zero, it also ends before the set with that number.
+// read. The sets that an object map lacks don't count. Unless end is zero, it also ends before that set.
 type batch struct{ first, end, count, maxRead int64 }
 
 // batchResult is what a batch has found in the sets before end.
