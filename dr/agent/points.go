@@ -11,15 +11,21 @@ import (
 // keepPoints takes and expires the recovery points, and notes their state in each volume.
 func (r *round) keepPoints(ctx context.Context) error {
 	var pools []*volume.Side
+	peerImages := map[*poolState][]rbd.Image{}
 	for _, pool := range r.pools {
 		if pool.err == nil {
 			pools = append(pools, pool.local)
+		}
+		for _, entry := range pool.peerImages.Entries() {
+			peerImages[pool] = append(peerImages[pool], entry.Image)
 		}
 	}
 	ours := volume.Filter(r.volumes, func(v *agentVolume) bool { return v.pool != nil && v.action != ignore })
 	var volumes []points.Volume
 	for _, v := range ours {
-		volumes = append(volumes, r.describeForPoints(v))
+		described := r.describeForPoints(v)
+		described.PeerImages = peerImages[v.pool]
+		volumes = append(volumes, described)
 	}
 	r.keeper.WithLock = r.withBriefLock
 	states, err := r.keeper.Round(ctx, pools, volumes, r.now)

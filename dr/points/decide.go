@@ -44,7 +44,7 @@ type candidate struct {
 // findCandidate returns the copy's newest complete snapshot, if it is certain which data that snapshot holds.
 //
 // rbd-mirror creates a snapshot before it writes the data of the transfer, so the snapshot has the data of the transfer
-// before. The original keeps the snapshot of that earlier transfer until it takes the next one, and so knows its time.
+// before. The original's snapshot of that earlier transfer has its time.
 func findCandidate(original, copied rbd.Image, since baseline) (candidate, bool) {
 	s, exists := copied.NewestComplete()
 	at := slices.IndexFunc(original.Snapshots, func(o rbd.Snapshot) bool { return o.ID == s.Namespace.PrimaryID })

@@ -32,6 +32,8 @@ type Volume struct {
 	// Verification is the last result for the copy, or nil. IsVerified is the result of the function of that name.
 	Verification *volume.Verification
 	IsVerified   bool
+	// PeerImages are all mirrored images in the original's pool.
+	PeerImages []rbd.Image
 	// Interval is the time between two mirror snapshots.
 	Interval time.Duration
 }
@@ -57,7 +59,8 @@ type Keeper struct {
 
 // memory is what a Keeper remembers about a volume that should get points.
 type memory struct {
-	baseline baseline
+	baseline   baseline
+	succession succession
 	// requested is when the request is known to have begun, and ready when the next point could first have been taken.
 	requested, ready time.Time
 	// equal is the time of the last verification that has been seen to find no damage.
@@ -95,6 +98,7 @@ func (k *Keeper) Round(
 	for _, s := range subjects {
 		if s.memory != nil && s.IsFollowing && s.readErr == nil {
 			s.updateBaseline(ctx)
+			s.memory.succession = s.memory.succession.advance(s.From.Image, s.PeerImages)
 			byNamespace[s.To.Owner.Key.Namespace] = append(byNamespace[s.To.Owner.Key.Namespace], s)
 		}
 	}
@@ -192,7 +196,7 @@ func chooseTogether(subjects []*subject, now time.Time) []choice {
 	var chosen []choice
 	var late []*subject
 	for _, s := range subjects {
-		next, exists := findCandidate(s.From.Image, s.To.Image, s.memory.baseline)
+		next, exists := findCandidate(s.memory.succession.complete(s.From.Image), s.To.Image, s.memory.baseline)
 		hasBaseline := s.memory.baseline.imageID != ""
 		switch {
 		case now.Before(s.memory.retry):

@@ -3,6 +3,7 @@
 package volumes
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -294,4 +295,37 @@ func TestAgentReportsThatCeph18CannotKeepPoints(t *testing.T) {
 	require.Empty(t, h.west.rbd("trash ls --all pool"))
 	require.Empty(t, h.west.run("rados --pool pool listomapkeys %s", v1alpha1.RecoveryPointsObject))
 	requireData(t, h.east.read("a"), h.west.read("a"), "the copy")
+}
+
+// Ceph can remove that snapshot by itself, if a transfer ends while the new snapshot is still being created.
+func TestPointIsTakenIfTheOriginalLosesItsPreviousSnapshotAtOnce(t *testing.T) {
+	t.Parallel()
+	withRealCeph(t, func(t *testing.T, w *world) {
+		if strings.HasSuffix(t.Name(), "/Ceph_18") {
+			t.Skip("Ceph 18 can't clone a mirror snapshot")
+		}
+		h := w.withPoints("9x1s", "a", "b")
+		for _, label := range []string{"second", "third"} {
+			for _, name := range h.names {
+				w.east.write(name, label)
+				h.note(name, w.mirror(w.east, w.west, name))
+				require.NoError(t, w.east.removeOlderSnapshots(name))
+			}
+			h.round()
+		}
+		for _, name := range h.names {
+			require.Equal(t, 2, h.requireExactPoints(name))
+		}
+	})
+}
+
+// removeOlderSnapshots leaves a primary image with the mirror snapshot that has just arrived in the peer.
+func (s *site) removeOlderSnapshots(name string) error {
+	snapshots := s.image(name).Snapshots
+	var errs []error
+	for _, older := range snapshots[:len(snapshots)-1] {
+		_, err := s.ceph.(realCeph).client(s.t.Context(), "remove-snapshot", imageOf(name), older.ID)
+		errs = append(errs, err)
+	}
+	return errors.Join(errs...)
 }

@@ -1,8 +1,9 @@
 """A client of an image, for the tests with real Ceph. Each object of the image repeats a short label.
 
 Usage: python3 -c SCRIPT VERB POOL IMAGE, where VERB is read, read-with-lock, write, write-late, write-delayed,
-write-into-all, flag, trim, zero-and-punch, map, unmap or invalidate-map. The labels are a JSON list, in which null
-leaves an object as it is. For map and unmap, the input is the number of an object.
+write-into-all, flag, trim, zero-and-punch, map, unmap, invalidate-map or remove-snapshot. The labels are a JSON list,
+in which null leaves an object as it is. For map and unmap, the input is the number of an object, and for
+remove-snapshot it is the ID of a snapshot.
 """
 import json
 import struct
@@ -13,7 +14,8 @@ import rbd
 
 verb, pool_name, name = sys.argv[1:]
 with rados.Rados(conffile="") as cluster, cluster.open_ioctx(pool_name) as pool, \
-        rbd.Image(pool, name, read_only=verb not in ("write", "trim", "zero-and-punch", "read-with-lock")) as image:
+        rbd.Image(pool, name, read_only=verb not in ("write", "trim", "zero-and-punch", "read-with-lock",
+                                                         "remove-snapshot")) as image:
     size = image.stat()["obj_size"]
 
     def encode(label):
@@ -34,6 +36,10 @@ with rados.Rados(conffile="") as cluster, cluster.open_ioctx(pool_name) as pool,
     if verb == "invalidate-map":
         flag = rbd.RBD_FLAG_OBJECT_MAP_INVALID
         pool.execute("rbd_header." + image.id(), "rbd", "set_flags", struct.pack("<QQ", flag, flag))
+        sys.exit()
+
+    if verb == "remove-snapshot":
+        image.remove_snap_by_id(json.load(sys.stdin))
         sys.exit()
 
     if verb == "trim":

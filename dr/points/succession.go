@@ -1,0 +1,68 @@
+package points
+
+import (
+	"slices"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+)
+
+// A point has the time of the original's snapshot before the one that the copy has received last. The original usually
+// keeps that snapshot until it takes the next one. However, it can be gone at once if the transfer is quick (8 of 25
+// times with Ceph 20.2.4 on a busy machine, while a kernel client was writing). The agent has seen it in an earlier
+// round, and only has to rule out that another snapshot has come and gone since. Ceph numbers the snapshots of a data
+// pool consecutively, so that is certain if all IDs in between belong to other images.
+
+// succession follows the mirror snapshots of an original.
+type succession struct {
+	imageID string
+	// newest is the newest snapshot that has been seen. previous is the one directly before it, or zero if that isn't
+	// certain.
+	previous, newest rbd.Snapshot
+	// The IDs after that of newest, up to and including explained, are known to belong to other images.
+	explained uint64
+}
+
+// advance takes over a new state of the original. others are the images of the same cluster and pool.
+func (s succession) advance(original rbd.Image, others []rbd.Image) succession {
+	if s.imageID != original.ID {
+		s = succession{imageID: original.ID}
+	}
+	taken := sets.New[uint64]()
+	for _, other := range others {
+		if other.ID == original.ID || other.DataPool != original.DataPool {
+			continue
+		}
+		for _, snapshot := range other.Snapshots {
+			taken.Insert(snapshot.ID)
+		}
+	}
+	explain := func() {
+		for taken.Has(s.explained + 1) {
+			s.explained++
+		}
+	}
+	for _, snapshot := range original.Snapshots {
+		if snapshot.ID <= s.newest.ID {
+			continue
+		}
+		explain()
+		s.previous = rbd.Snapshot{}
+		if s.explained+1 == snapshot.ID {
+			s.previous = s.newest
+		}
+		s.newest, s.explained = snapshot, snapshot.ID
+	}
+	explain()
+	return s
+}
+
+// complete returns the original with the snapshot before its newest one, if Ceph has removed that and it is known.
+func (s succession) complete(original rbd.Image) rbd.Image {
+	isAlone := len(original.Snapshots) == 1 && original.Newest().ID == s.newest.ID
+	if isAlone && s.previous.ID != 0 {
+		original.Snapshots = slices.Concat([]rbd.Snapshot{s.previous}, original.Snapshots)
+	}
+	return original
+}
