@@ -112,12 +112,12 @@ func (w *world) setNodeReady(status corev1.ConditionStatus) {
 
 func TestVerifyFindsEachKindOfDamageAndRepairsIt(t *testing.T) {
 	t.Parallel()
-	for name, size := range map[string]string{"full": "--size=1024K", "thin": "--size=16384K"} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			findAndRepairEachKindOfDamage(t, size)
-		})
-	}
+	findAndRepairEachKindOfDamage(t, "--size=1024K")
+}
+
+func TestVerifyFindsEachKindOfDamageInAThinVolume(t *testing.T) {
+	t.Parallel()
+	findAndRepairEachKindOfDamage(t, "--size=16384K")
 }
 
 func findAndRepairEachKindOfDamage(t *testing.T, size string) {
