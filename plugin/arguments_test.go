@@ -38,6 +38,7 @@ func TestVolumeCommandsRejectWrongArguments(t *testing.T) {
 		"volume failover east west -A --force --wait-for-stop": "doesn't work with --force",
 		"volume failover a b -A --as-of 2027-01-31T14:00:00Z":  "together with --force",
 		"volume failover east west -A --force --as-of 14:00":   "a time with its zone",
+		"volume rehearse east west --all --into x --as-of=":    "--as-of is empty",
 		"volume failover east west -A --force --as-of=":        "--as-of is empty",
 		"volume resync east west data":                         "--discard east or --discard west",
 		"volume failover east west data -A":                    "PVC names, -l, --all or -A",

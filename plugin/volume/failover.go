@@ -17,7 +17,7 @@ func failoverCommand() *cobra.Command {
 	var o volumeOptions
 	var choices failover.Options
 	var force bool
-	var released, asOf string
+	var released string
 	cmd := &cobra.Command{
 		Use:   "failover FROM TO [PVC...]",
 		Short: "Fail volumes over to the other cluster, or fail them back",
@@ -27,8 +27,9 @@ func failoverCommand() *cobra.Command {
 			"anything that the copy is missing, and then demotes the volumes in the first cluster and promotes them " +
 			"in the second.\n" +
 			"The comparison can take a long time for large volumes. With --wait-for-stop, you can start the command " +
-			"while the application is still running. It tells you when to stop the application, and then only reads " +
-			"what has changed.\n" +
+			"while the application is still running. It estimates the downtime, tells you when to stop the " +
+			"application, and then only reads what has changed. If a copy differs by then, the volumes go back to " +
+			"the first cluster for a repair, and fail over a second time.\n" +
 			"After a disaster, add --force, which only needs the second cluster. The command shows how old the " +
 			"newest complete copy of each volume is, and asks for confirmation. Everything written after that copy " +
 			"is lost. The first cluster isn't demoted, so keep the application from running there.\n" +
@@ -46,7 +47,7 @@ func failoverCommand() *cobra.Command {
 	}
 	cmd.Flags().BoolVar(&force, "force", false, "promote the copies even though the first cluster is down; writes "+
 		"that haven't been mirrored are lost")
-	cmd.Flags().StringVar(&asOf, "as-of", "", "with --force, go back to the newest recovery point at or before "+
+	cmd.Flags().String("as-of", "", "with --force, go back to the newest recovery point at or before "+
 		"this time, such as 2027-01-31T14:00:00Z")
 	cmd.Flags().BoolVar(&choices.SkipComparison, "skip-comparison", false,
 		"don't compare the data first; this is faster for large volumes, but relies on Ceph's report that the copies "+
@@ -65,19 +66,15 @@ func failoverCommand() *cobra.Command {
 		if choices.MaxRate, err = o.parseMaxRate(); err != nil {
 			return volume.Report{}, err
 		}
-		if choices.AsOf, err = parseAsOf(asOf); err != nil {
+		if choices.AsOf, err = parseAsOf(cmd); err != nil {
 			return volume.Report{}, err
-		}
-		// An unset variable in a script must not promote the very data that the user wants to get rid of.
-		if asOf == "" && cmd.Flags().Changed("as-of") {
-			return volume.Report{}, errors.New("--as-of is empty, but it must be a time such as 2027-01-31T14:00:00Z")
 		}
 		choices.Released = failover.ReleasedChoice(released)
 		known := []failover.ReleasedChoice{failover.NoChoice, failover.MoveReleased, failover.LeaveReleased}
 		switch {
 		case !slices.Contains(known, choices.Released):
 			return volume.Report{}, fmt.Errorf("--released is %q, but it must be move or leave", released)
-		case asOf != "" && !force:
+		case !choices.AsOf.IsZero() && !force:
 			return volume.Report{}, errors.New("--as-of discards newer data, so it only works together with --force")
 		case force && choices.WaitsForStop:
 			return volume.Report{}, errors.New(

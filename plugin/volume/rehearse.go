@@ -21,7 +21,7 @@ const rehearsalInterval = time.Second / 2
 
 func rehearseCommand() *cobra.Command {
 	var o volumeOptions
-	var into, asOf string
+	var into string
 	cmd := &cobra.Command{
 		Use:   "rehearse FROM TO [PVC...] --into NAMESPACE",
 		Short: "Create throwaway PVCs from the copies, to rehearse a disaster",
@@ -30,7 +30,7 @@ func rehearseCommand() *cobra.Command {
 			"clone of the copy in TO, and the command shows how recent its data is. The application in FROM keeps " +
 			"running, and so does the mirroring.\n" +
 			"With --as-of, each PVC gets the data of the volume's newest recovery point at or before that time " +
-			"instead. That only needs the cluster TO, and also works for a volume that has been deleted. If a " +
+			"instead. That only needs the cluster TO, and also works if the original has been deleted. If a " +
 			"volume has no such point, the command doesn't change anything, and lists the times that exist. To try " +
 			"another time, end the rehearsal or use another namespace.\n" +
 			"The namespace must already exist. An application that you start there has real data, so it may send " +
@@ -43,7 +43,7 @@ func rehearseCommand() *cobra.Command {
 			"    --as-of 2027-01-31T14:00:00Z",
 	}
 	cmd.Flags().StringVar(&into, "into", "", "namespace in the second cluster to create the PVCs in")
-	cmd.Flags().StringVar(&asOf, "as-of", "",
+	cmd.Flags().String("as-of", "",
 		"use the newest recovery point at or before this time, such as 2027-01-31T14:00:00Z")
 	o.CompleteFlag(cmd, "into", cluster.NamespaceNames)
 	run := func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
@@ -54,7 +54,7 @@ func rehearseCommand() *cobra.Command {
 			return volume.Report{}, fmt.Errorf(
 				"--into is %q, but it must be the namespace in %s to create the PVCs in", into, contexts[1])
 		}
-		at, err := parseAsOf(asOf)
+		at, err := parseAsOf(cmd)
 		if err != nil {
 			return volume.Report{}, err
 		}
