@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
@@ -14,9 +13,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
-
-// maxPeerMessage limits the length in bytes of a message from the other agent.
-const maxPeerMessage = 700
 
 // assessment is the state of a volume at the end of a round.
 type assessment struct {
@@ -160,7 +156,7 @@ func (v *agentVolume) checkStandbyConfirmed(now time.Time) error {
 		return nil
 	case record.Problem != "":
 		return obstacle.Refuse(`its data is mirrored, but a pod couldn't use the copy. The other cluster's agent `+
-			`reports: "%s"`, reason.Foreign(reason.Shorten(record.Problem, maxPeerMessage)))
+			`reports: "%s"`, volume.QuoteAgent(record.Problem))
 	case !isPeerSilent:
 		return obstacle.Pending("the other agent hasn't created the standby PVC yet")
 	}

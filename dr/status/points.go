@@ -7,19 +7,14 @@ import (
 	"slices"
 	"time"
 
-	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-const (
-	// agentSilence is the age of its heartbeat at which an agent counts as stopped, as in the alert VolumeAgentMissing.
-	agentSilence = 10 * time.Minute
-	// maxAgentMessage limits the length in bytes of a message from an agent's record.
-	maxAgentMessage = 700
-)
+// agentSilence is the age of its heartbeat at which an agent counts as stopped, as in the alert VolumeAgentMissing.
+const agentSilence = 10 * time.Minute
 
 // Points are the finished recovery points that one cluster has of a volume.
 type Points struct {
@@ -152,7 +147,6 @@ func (c *check) checkAgentTakesPoints(ctx context.Context, s *volume.Side) {
 		c.addWarning("no recovery points are taken, because no volume agent is running in %s for pool %s",
 			s.Cluster.Name, s.PoolName)
 	case problem != "":
-		c.addWarning(`the volume agent in %s reports: "%s"`, s.Cluster.Name,
-			reason.Foreign(reason.Shorten(problem, maxAgentMessage)))
+		c.addWarning(`the volume agent in %s reports: "%s"`, s.Cluster.Name, volume.QuoteAgent(problem))
 	}
 }

@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbdmirror"
@@ -57,6 +58,12 @@ type ImageRecord struct {
 	Problem    string `json:"problem,omitempty"`
 	// PointsProblem says why the copy doesn't get the recovery points that its Namespace asks for.
 	PointsProblem string `json:"pointsProblem,omitempty"`
+}
+
+// QuoteAgent makes a message from an agent's record safe to show, and limits its length.
+func QuoteAgent(message string) string {
+	const maxBytes = 700
+	return reason.Foreign(reason.Shorten(message, maxBytes))
 }
 
 // claimRecord stands for a PVC that has no copy.
