@@ -13,9 +13,17 @@ import (
 )
 
 const apiIntroduction = "# API reference\n\n<!-- Made from the types in api/v1alpha1 by `go generate`. -->\n\n" +
-	"This page lists the fields of rook-clusterset's custom resources. See [Status](status.md) for how to " +
+	"This page lists the fields of rook-clusterset's custom resources. See " +
+	"[Status](../operate/troubleshooting.md#read-the-status) for how to " +
 	"interpret them, and the\n[reference](commands.md) for labels and annotations. In a field path, `[]` " +
-	"stands for any item of a list, and `*` for any\nkey of a map.\n"
+	"stands for any item of a list, and `*` for any\nkey of a map. The status fields that the manager " +
+	"only keeps for its own use are left out. `kubectl explain` describes them.\n"
+
+// privateFields are the paths of the fields in which the leader keeps its working state for the next leader.
+var privateFields = []string{
+	"status.addressesComplete", "status.details", "status.namespaceUID", "status.newAddressesUnreachable",
+	"status.objectUID", "status.rookMemory", "status.since",
+}
 
 // API returns docs/reference/api.md, given the root of the repository. It reads the CRDs that controller-gen makes from
 // api/, so the page shows what the API server validates.
@@ -71,6 +79,9 @@ func writeObject(page *strings.Builder, path string, object *apiextensionsv1.JSO
 	page.WriteString("| field | type | meaning |\n|---|---|---|\n")
 	var nested strings.Builder
 	for _, name := range slices.Sorted(maps.Keys(object.Properties)) {
+		if slices.Contains(privateFields, path+"."+name) {
+			continue
+		}
 		field := object.Properties[name]
 		prefix, suffix, element := unwrap(&field)
 		kind := element.Type

@@ -10,13 +10,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
-
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/dr/agent"
-	"github.com/rook-clusterset/rook-clusterset/internal/kube/cmdline"
 	"github.com/rook-clusterset/rook-clusterset/internal/manager"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/settings"
 	"github.com/rook-clusterset/rook-clusterset/plugin"
@@ -31,62 +27,11 @@ func Page(root string) (string, error) {
 	page.WriteString("# Reference\n\n<!-- Made from the code by `go generate`. -->\n\n" +
 		"This page lists the commands, flags, labels, annotations and metrics of rook-clusterset. To look up an " +
 		"error, an event or\na state, see [Messages](messages.md).\n")
-	writeCommands(&page)
+	page.WriteString(Commands(plugin.Root("", "rook-clusterset", manager.Command(""), agent.Command(""))))
 	writeSettings(&page)
 	s.writeNames(&page)
 	s.writeMetrics(&page)
 	return page.String(), s.err
-}
-
-func writeCommands(page *strings.Builder) {
-	program := plugin.Root("", "rook-clusterset", manager.Command(""), agent.Command(""))
-	page.WriteString("\n## Commands and flags\n\n" +
-		"Run a command as `kubectl rook-clusterset COMMAND`, and put any flags after the command name. All " +
-		"commands also accept\nmost of kubectl's connection flags, such as `--context`. Run `kubectl options` to " +
-		"list them.\n")
-	kubectl := pflag.NewFlagSet("", pflag.ContinueOnError)
-	cmdline.AddKubeconfigFlags(kubectl)
-	writeSubcommands(page, program, kubectl)
-}
-
-// writeSubcommands writes a section for each command below the parent, with the flags that kubectl does not have.
-func writeSubcommands(page *strings.Builder, parent *cobra.Command, kubectl *pflag.FlagSet) {
-	for _, command := range parent.Commands() {
-		if !command.IsAvailableCommand() {
-			continue
-		}
-		_, name, _ := strings.Cut(command.CommandPath(), " ")
-		fmt.Fprintf(page, "\n### %s\n\n%s\n", name, sentence(command))
-		if command.HasAvailableSubCommands() {
-			writeSubcommands(page, command, kubectl)
-			continue
-		}
-		page.WriteString("\n| flag | default | meaning |\n|---|---|---|\n")
-		command.Flags().VisitAll(func(f *pflag.Flag) {
-			if kubectl.Lookup(f.Name) == nil && !f.Hidden {
-				writeFlag(page, f)
-			}
-		})
-	}
-}
-
-func sentence(command *cobra.Command) string {
-	if command.Long != "" {
-		return command.Long
-	}
-	return command.Short + "."
-}
-
-func writeFlag(page *strings.Builder, f *pflag.Flag) {
-	name := "`--" + f.Name + "`"
-	if f.Shorthand != "" {
-		name = "`-" + f.Shorthand + "`, " + name
-	}
-	value := "`" + f.DefValue + "`"
-	if slices.Contains([]string{"", "[]", "false", "0s"}, f.DefValue) {
-		value = ""
-	}
-	fmt.Fprintf(page, "| %s | %s | %s |\n", name, value, cell(f.Usage))
 }
 
 func cell(text string) string {
@@ -99,7 +44,7 @@ func writeSettings(page *strings.Builder) {
 		"server rejects\nunknown keys, invalid values, and a label that should be an annotation or vice versa. " +
 		"Mistakes that were made before you\ninstalled rook-clusterset are reported as " +
 		"[`setting_invalid`](messages.md#setting_invalid).\n\n" +
-		"Some settings [can't simply be removed](../set-up/install.md#what-belongs-in-git), unless the namespace has " +
+		"Some settings [can't simply be removed](../set-up/gitops.md#what-belongs-in-git), unless the namespace has " +
 		"`enabled=false`.\nTo turn one of them off, give it the value in the last column.\n\n" +
 		"| name | type and values | meaning | instead of removing it |\n|---|---|---|---|\n")
 	for _, key := range settings.Keys() {
@@ -168,16 +113,16 @@ func Messages(root, old string) (string, error) {
 	for _, g := range s.reasons() {
 		fmt.Fprintf(page, "\n## %s\n\n", g.title)
 		hasClasses := slices.ContainsFunc(g.codes, func(code reason.Code) bool { return code.Class() != "" })
-		// The names share a column, because they cannot wrap and would leave no room for the remedy.
+		// The names share a column, because they cannot wrap and would leave no room for the explanation.
 		names := "code and event"
 		if hasClasses {
-			names = "code, event and [class](status.md#classes)"
+			names = "code, event and [class](../operate/troubleshooting.md#classes)"
 		}
-		fmt.Fprintf(page, "| %s | message | cause and remedy |\n|---|---|---|\n", names)
+		fmt.Fprintf(page, "| %s | message | explanation |\n|---|---|---|\n", names)
 		for _, code := range g.codes {
 			why := explained[string(code)]
 			s.require(strings.TrimSpace(why) != "",
-				"messages.md: add the cause and the remedy in the last column of %s: | <a id=%q></a> | … |",
+				"messages.md: add an explanation in the last column of %s: | <a id=%q></a> | … |",
 				code, code)
 			fmt.Fprintf(page, "| <a id=\"%s\"></a>`%s`<br>`%s`", code, code, code.Event())
 			if code.Class() != "" {
