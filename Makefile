@@ -219,7 +219,7 @@ fuzz: ## Run each fuzz test for FUZZ_TIME (10s)
 
 ##@ Test with real Ceph, Rook or Submariner
 
-# `make e2e POINTS=clusters,ceph,lose-globalnet` runs only these points of docs/reference/testing.md.
+# `make e2e POINTS=clusters,ceph,lose-globalnet` runs only these points of e2e/README.md.
 POINTS ?=
 # With KEEP=1, the clusters run until Ctrl-C, after the last point or after a failure.
 KEEP ?=
@@ -273,7 +273,7 @@ e2e-volumes-prepare:
 	@[ "$$(id -u)" = 0 ] || { echo "this test needs root for network namespaces and mounts" >&2; exit 1; }
 	@e2e/support/assets/debian.sh
 
-# A release of Rook, its CSI driver, and the parts of docs/reference/testing.md that run. The tests run in another directory, so they get absolute paths.
+# A release of Rook, its CSI driver, and the parts of e2e/README.md that run. The tests run in another directory, so they get absolute paths.
 ROOK_EXAMPLES ?=
 ROOK_IMAGE ?=
 ROOK_PROGRAM ?=
@@ -301,7 +301,7 @@ e2e-submariner: export PATH := $(PATH):/usr/sbin:/sbin
 e2e-submariner: ## Lose and restore global IPs with the real Submariner (root, GLOBALNET, LIGHTHOUSE_AGENT, SUBMARINER_CRDS)
 	@[ "$$(id -u)" = 0 ] || { echo "this test needs root for network namespaces and iptables" >&2; exit 1; }
 	@[ -x "$(GLOBALNET)" ] && [ -x "$(LIGHTHOUSE_AGENT)" ] && [ -d "$(SUBMARINER_CRDS)" ] || { \
-	  echo "Set GLOBALNET, LIGHTHOUSE_AGENT and SUBMARINER_CRDS. See docs/reference/testing.md#with-the-real-submariner." >&2; exit 1; }
+	  echo "Set GLOBALNET, LIGHTHOUSE_AGENT and SUBMARINER_CRDS. See e2e/README.md#with-the-real-submariner." >&2; exit 1; }
 	@e2e/support/assets/debian.sh
 	SUBMARINER_GLOBALNET="$(abspath $(GLOBALNET))" SUBMARINER_AGENT="$(abspath $(LIGHTHOUSE_AGENT))" \
 	  SUBMARINER_CRDS="$(abspath $(SUBMARINER_CRDS))" go test -count=1 -timeout 60m -v -run '^TestRealSubmariner' ./e2e/scenarios

@@ -131,8 +131,8 @@ var unsafeAdvice = map[string]struct {
 	"the label starts a migration": {
 		regexp.MustCompile(`label (ns|namespace) [^\n]*rook-clusterset\.io/enabled=true`),
 		[]string{
-			"quick-start.md", "install.md", "migration.md", "tutorial.md", "playground.md", "recovery.md", "README.md",
-			"comparison.md",
+			"quick-start.md", "install.md", "migration.md", "how-it-works.md", "recovery.md", "README.md",
+			"submariner.md",
 		},
 	},
 	"another group can have a kind with this name, and kubectl then shows nothing": {

@@ -67,7 +67,7 @@ func TestTheReadmeOfTheEndToEndTestsNamesEachSuite(t *testing.T) {
 }
 
 // developerPages are not for users. They can name tests.
-var developerPages = []string{"design.md", "reference/testing.md"}
+var developerPages = []string{"design.md"}
 
 func TestPagesForUsersAreWrittenForUsers(t *testing.T) {
 	unclear := regexp.MustCompile(
@@ -97,7 +97,7 @@ func TestExamplesAreYAML(t *testing.T) {
 	require.NotZero(t, found)
 }
 
-// TestPagesNameTheTestedVersions keeps the images and manifests of the tutorial at the versions that the tests use.
+// TestPagesNameTheTestedVersions keeps the images and manifests in the pages at the versions that the tests use.
 func TestPagesNameTheTestedVersions(t *testing.T) {
 	certManager := regexp.MustCompile(`cert-manager/cert-manager (v[\d.]+)`).FindStringSubmatch(
 		read(t, filepath.Join(root, "go.mod")))[1]

@@ -408,7 +408,7 @@ data:
             "id": 7,
             "type": "table",
             "title": "PVCs",
-            "description": "Each PVC that has a copy or should have one. See https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#metrics",
+            "description": "Each PVC that has a copy or should have one. See https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#metrics",
             "datasource": {
               "type": "prometheus",
               "uid": "${datasource}"
@@ -862,7 +862,7 @@ spec:
         description: PVC {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.persistentvolumeclaim
           }} may not survive the loss of its cluster. Its Events and `kubectl rook-clusterset
           volume status` show why.
-        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumenotprotected
+        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumenotprotected
         summary: A PVC that should be protected isn't
       expr: |
         group by (namespace, exported_namespace, persistentvolumeclaim) (
@@ -888,7 +888,7 @@ spec:
           }} in this cluster isn't bound to its mirrored volume, so the application
           gets an empty volume here instead of its data. `kubectl rook-clusterset volume
           rebind` corrects that, and retains the other volume.
-        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumehiddenbynewpvc
+        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumehiddenbynewpvc
         summary: A new PVC hides a mirrored volume
       expr: |
         group by (namespace, exported_namespace, persistentvolumeclaim) (
@@ -905,7 +905,7 @@ spec:
           $labels.namespace }}/{{ $labels.persistentvolumeclaim }}, although the other
           cluster has taken it over by force. A resync discards whatever the pod writes.
           Stop the application here.
-        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumeoutdatedinuse
+        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumeoutdatedinuse
         summary: An application runs on outdated data after a disaster
       expr: |
         group by (namespace, exported_namespace, persistentvolumeclaim) (
@@ -923,7 +923,7 @@ spec:
           old, so a disaster would lose more data than planned. Run "kubectl rook-clusterset
           volume status" to see whether the cause is the snapshot scheduler in Ceph's
           mgr, rbd-mirror, the link or a slow transfer.
-        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumecopytooold
+        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumecopytooold
         summary: The copy of a PVC is too old
       expr: |
         group by (namespace, exported_namespace, persistentvolumeclaim) (
@@ -939,7 +939,7 @@ spec:
         description: The last verification found that the copy of PVC {{ or $labels.exported_namespace
           $labels.namespace }}/{{ $labels.persistentvolumeclaim }} differs from the
           original. Repair it while both clusters work.
-        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumecopydiffers
+        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumecopydiffers
         summary: The copy of a PVC has wrong data
       expr: |
         group by (namespace, exported_namespace, persistentvolumeclaim) (
@@ -956,7 +956,7 @@ spec:
         description: The copy of PVC {{ or $labels.exported_namespace $labels.namespace
           }}/{{ $labels.persistentvolumeclaim }} was due to be verified more than a
           day ago, so damage to it could go unnoticed.
-        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumeverificationoverdue
+        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumeverificationoverdue
         summary: The verification of a copy is overdue
       expr: |
         group by (namespace, exported_namespace, persistentvolumeclaim) (
@@ -972,7 +972,7 @@ spec:
         description: PVC {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.persistentvolumeclaim
           }} isn't getting the recovery points that its namespace asks for. The PVC's
           Events in this cluster say why.
-        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumerecoverypointsnottaken
+        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumerecoverypointsnottaken
         summary: A PVC isn't getting its recovery points
       expr: |
         group by (namespace, exported_namespace, persistentvolumeclaim) (
@@ -988,7 +988,7 @@ spec:
         description: The volume agent isn't running, can't be scraped, or has stopped
           completing its rounds. Ceph keeps mirroring, but new PVCs aren't protected,
           and the other volume alerts of this cluster can't be trusted.
-        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumeagentmissing
+        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumeagentmissing
         summary: The volume agent isn't working
       expr: absent(time() - rook_clusterset_agent_last_round_timestamp_seconds < 5 *
         60)

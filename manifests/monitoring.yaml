@@ -70,7 +70,7 @@ spec:
         description: Prometheus cannot scrape any pod of the manager. If none runs,
           Rook cannot create mons and OSDs. Without the policy rook-clusterset-keep-addresses,
           it cannot update them either. Running daemons are not affected.
-        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmanagerunhealthy
+        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetmanagerunhealthy
         summary: The manager of rook-clusterset is down
       expr: absent(up{job="rook-clusterset-metrics"} == 1)
       for: 5m
@@ -82,7 +82,7 @@ spec:
         description: Unless only the heartbeat is blocked, Rook cannot create mons and
           OSDs, or creates them without global IPs. Running daemons are not affected.
           Run `kubectl rook-clusterset check`.
-        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmanagerunhealthy
+        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetmanagerunhealthy
         summary: The heartbeat doesn't reach the webhook of rook-clusterset
       expr: min(min_over_time(rook_clusterset_webhook_reachable[2m])) == 0 or (count(up{job="rook-clusterset-metrics"}
         == 1) unless count(rook_clusterset_webhook_reachable))
@@ -94,7 +94,7 @@ spec:
       annotations:
         description: New mons are not exported, so Rook cannot create them. Migration
           and cleanup stop. Running daemons are not affected.
-        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmanagerunhealthy
+        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetmanagerunhealthy
         summary: No pod of the manager is the leader
       expr: sum(leader_election_master_status{name="rook-clusterset-exporter"}) == 0
       for: 5m
@@ -106,7 +106,7 @@ spec:
         description: After that, the API server cannot call the webhook, and Rook cannot
           create mons and OSDs. Without the policy rook-clusterset-keep-addresses, it
           cannot update them either.
-        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmanagerunhealthy
+        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetmanagerunhealthy
         summary: The certificate of rook-clusterset expires in less than two weeks
       expr: min(rook_clusterset_certificate_expiry_timestamp_seconds) - time() < 14
         * 86400
@@ -122,7 +122,7 @@ spec:
           $labels.namespace }}: {{ if eq $labels.cause "quorum_endangered" }}the mons
           can lose their quorum {{- else }}peers cannot use the mons, which still have
           their quorum{{ end }}.'
-        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmonsunreachable
+        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetmonsunreachable
         summary: Mons do not answer at their global IPs
       expr: max by (namespace, exported_namespace, cluster, cause) (label_replace( rook_clusterset_cluster_state{state="quorum_endangered"}
         or (rook_clusterset_cluster_state{state="mons_unreachable"} unless on (namespace,
@@ -136,7 +136,7 @@ spec:
       annotations:
         description: Peers cannot reach {{ $labels.daemon }} in {{ or $labels.exported_namespace
           $labels.namespace }}, or reach another daemon at its address.
-        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmonsunreachable
+        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetmonsunreachable
         summary: A mon advertises another global IP than its ServiceExport has
       expr: max by (namespace, exported_namespace, daemon) (rook_clusterset_daemon_state{class="unhealthy",state="address_drifted"})
       for: 5m
@@ -148,7 +148,7 @@ spec:
         description: A mon of {{ $labels.cluster }} in {{ or $labels.exported_namespace
           $labels.namespace }} can be down or unreachable. Run `kubectl rook-clusterset
           status -n {{ or $labels.exported_namespace $labels.namespace }}`.
-        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmonsunreachable
+        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetmonsunreachable
         summary: A mon cannot move to its new address
       expr: count by (namespace, exported_namespace, cluster) (rook_clusterset_migration_step_timestamp_seconds{reason=~"mon_unreachable|mon_waits_for_quorum|move_unconfirmed|no_quorum"})
         > 0
@@ -161,7 +161,7 @@ spec:
         description: '{{ $labels.cluster }} in {{ or $labels.exported_namespace $labels.namespace
           }}: {{ $labels.cause }}. Run `kubectl rook-clusterset status -n {{ or $labels.exported_namespace
           $labels.namespace }}`.'
-        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetclusterunhealthy
+        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetclusterunhealthy
         summary: A CephCluster or its namespace has a problem with global IPs
       expr: max by (namespace, exported_namespace, cluster, cause) (label_replace(rook_clusterset_cluster_state{class="unhealthy",
         state!~"migration_stuck|mons_unreachable|quorum_endangered|peer_token_outdated|rook_blocked"},
@@ -174,7 +174,7 @@ spec:
         description: 'Unhealthy daemons in {{ or $labels.exported_namespace $labels.namespace
           }}: {{ $value }}. Peers may be unable to reach them. Run `kubectl rook-clusterset
           status -n {{ or $labels.exported_namespace $labels.namespace }}`.'
-        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetclusterunhealthy
+        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetclusterunhealthy
         summary: Daemons have a problem with their global IPs
       expr: count by (namespace, exported_namespace) (max by (namespace, exported_namespace,
         daemon) (rook_clusterset_daemon_state{class="unhealthy",state!="address_drifted"}))
@@ -188,7 +188,7 @@ spec:
         description: The migration or rollback of {{ $labels.cluster }} in {{ or $labels.exported_namespace
           $labels.namespace }} is stuck. Run `kubectl rook-clusterset status -n {{ or
           $labels.exported_namespace $labels.namespace }}`.
-        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetclusterunhealthy
+        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetclusterunhealthy
         summary: The migration of a CephCluster does not continue
       expr: max by (namespace, exported_namespace, cluster) (rook_clusterset_cluster_state{class="unhealthy",state="migration_stuck"})
         unless on (namespace, exported_namespace) (rook_clusterset_daemon_state{class="unhealthy"}
@@ -204,7 +204,7 @@ spec:
           $labels.namespace }} has an old key, or at most one mon that still exists.
           Mirroring can stop when the mirror daemon of the peer restarts. Run `kubectl
           rook-clusterset connect` again.
-        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetpeertokenoutdated
+        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetpeertokenoutdated
         summary: A peer has an outdated token, so mirroring is at risk
       expr: max by (namespace, exported_namespace, cluster, reason) (rook_clusterset_condition{type="PeersUpToDate",reason!="PeerRecordInvalid"})
         == 0
@@ -215,7 +215,7 @@ spec:
       annotations:
         description: '{{ or $labels.exported_namespace $labels.namespace }} has {{ $value
           }} ServiceExports. The addresses of their daemons are no longer updated.'
-        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetexportsindisablednamespace
+        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetexportsindisablednamespace
         summary: Mons or OSDs are exported in a disabled namespace
       expr: max by (namespace, exported_namespace) (rook_clusterset_exports_in_disabled_namespace)
         > 0
@@ -230,7 +230,7 @@ spec:
           {{ or $labels.exported_namespace $labels.namespace }}. Run `kubectl rook-clusterset
           status -n {{ or $labels.exported_namespace $labels.namespace }}` to see the
           cause.
-        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetrookblocked
+        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetrookblocked
         summary: rook-clusterset keeps Rook from creating a mon or an OSD
       expr: max by (namespace, exported_namespace, cluster) (rook_clusterset_cluster_state{class="unhealthy",state="rook_blocked"})
       for: 1m
@@ -241,7 +241,7 @@ spec:
       annotations:
         description: 'The webhook repeatedly rejects new mons or OSDs: {{ $labels.reason
           }}.'
-        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetrookblocked
+        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetrookblocked
         summary: Rook cannot create a mon or OSD
       expr: sum by (reason) (increase(rook_clusterset_admissions_total{action="refused",
         reason!~"shutting_down|too_many_held|client_gone|internal_fault|first_mon_stored"}[30m]))
@@ -257,7 +257,7 @@ spec:
       annotations:
         description: An object ({{ $labels.object }}) was stored without changes, or
           was rejected.
-        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetinternalerror
+        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetinternalerror
         summary: rook-clusterset had an internal error during admission
       expr: sum by (object) (increase(rook_clusterset_admissions_total{reason="internal_fault"}[15m]))
         > 0
@@ -754,7 +754,7 @@ data:
             "id": 26,
             "type": "table",
             "title": "Conditions",
-            "description": "The conditions of each CephClusterAddresses that are True or False. See https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/reference/status.md",
+            "description": "The conditions of each CephClusterAddresses that are True or False. See https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/troubleshooting.md#read-the-status",
             "datasource": {
               "type": "prometheus",
               "uid": "${datasource}"

@@ -32,8 +32,11 @@ var (
 	histogramSuffix = regexp.MustCompile(`_(bucket|sum|count)$`)
 )
 
-// runbooks has the prefix of the manager's and the agent's files in the chart, and the page that explains their alerts.
-var runbooks = map[string]string{"": "operate/alerts.md", "agent-": "use/volume-monitoring.md"}
+// runbookPage explains all alerts.
+const runbookPage = "operate/monitoring.md"
+
+// runbooks has the prefix of the manager's and the agent's files in the chart, and their heading in runbookPage.
+var runbooks = map[string]string{"": "Alerts for global IPs", "agent-": "Alerts for volumes"}
 
 // alertRules returns the spec of a PrometheusRule, which is a valid rule file, and its alerts.
 func alertRules(t *testing.T, prefix string) (text []byte, alerts []map[string]any) {
@@ -196,15 +199,17 @@ func TestAlertsAndDashboardUseExactlyTheRegisteredMetrics(t *testing.T) {
 }
 
 func TestEachAlertHasARunbookAndATest(t *testing.T) {
-	for prefix, runbook := range runbooks {
-		t.Run(prefix+"rules", func(t *testing.T) { testRunbooks(t, prefix, runbook) })
+	for prefix, heading := range runbooks {
+		t.Run(prefix+"rules", func(t *testing.T) { testRunbooks(t, prefix, heading) })
 	}
 }
 
-func testRunbooks(t *testing.T, prefix, runbook string) {
+func testRunbooks(t *testing.T, prefix, heading string) {
 	t.Helper()
-	page, err := os.ReadFile("../docs/" + runbook)
+	page, err := os.ReadFile("../docs/" + runbookPage)
 	require.NoError(t, err)
+	_, text, _ := strings.Cut(string(page), "\n## "+heading+"\n")
+	text, _, _ = strings.Cut(text, "\n## ")
 	testCases, err := os.ReadFile("testdata/" + prefix + "rules_test.yaml")
 	require.NoError(t, err)
 	var named []string
@@ -212,22 +217,22 @@ func testRunbooks(t *testing.T, prefix, runbook string) {
 	for _, alert := range alerts {
 		name := alert["alert"].(string)
 		named = append(named, name)
-		require.Contains(t, string(page), "\n### "+name+"\n")
+		require.Contains(t, text, "\n### "+name+"\n")
 		require.Contains(t, string(testCases), "- alertname: "+name+"\n", "no test case in which the alert fires")
 		require.Contains(t, []any{"critical", "warning"}, alert["labels"].(map[string]any)["severity"], name)
 		if cause, isFixed := alert["labels"].(map[string]any)["cause"].(string); isFixed {
-			_, section, _ := strings.Cut(string(page), "\n### "+name+"\n")
+			_, section, _ := strings.Cut(text, "\n### "+name+"\n")
 			section, _, _ = strings.Cut(section, "\n### ")
 			require.Contains(t, section, "`"+cause+"`", "the runbook of %s doesn't explain a cause", name)
 		}
 		annotations := alert["annotations"].(map[string]any)
 		require.Equal(t,
-			"https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/"+runbook+"#"+strings.ToLower(name),
+			"https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/"+runbookPage+"#"+strings.ToLower(name),
 			annotations["runbook_url"])
 		require.NotEmpty(t, annotations["summary"], name)
 		require.NotEmpty(t, annotations["description"], name)
 	}
-	for _, section := range regexp.MustCompile(`(?m)^### (\w+)$`).FindAllStringSubmatch(string(page), -1) {
+	for _, section := range regexp.MustCompile(`(?m)^### (\w+)$`).FindAllStringSubmatch(text, -1) {
 		require.Contains(t, named, section[1], "the runbook has no alert")
 	}
 }

@@ -74,7 +74,8 @@ func Root(version, program string, others ...*cobra.Command) *cobra.Command {
 		Short: "Connect Rook Ceph clusters for mirroring and disaster recovery",
 		Long: "rook-clusterset gives Rook's mons and OSDs global IPs that other Kubernetes\n" +
 			"clusters can reach, even if their pod and service networks overlap. Use these\n" +
-			"commands to check a cluster, connect it to a peer, and fail over PVCs.",
+			"commands to check a cluster, connect it to a peer, and protect and fail over\n" +
+			"PVCs for disaster recovery.",
 		Version:          version,
 		Annotations:      map[string]string{cobra.CommandDisplayNameAnnotation: displayName(program)},
 		SilenceUsage:     true,

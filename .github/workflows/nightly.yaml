@@ -41,7 +41,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [mcs, takeover, tutorial, peers, host-network, migration, nodes, rollback, osds, by-hand, volumes, consumer, quick-start, verify, agent, rehearsal, points]
+        part: [mcs, takeover, failover, peers, host-network, migration, nodes, rollback, osds, by-hand, volumes, consumer, quick-start, verify, agent, rehearsal, points, cephfs]
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     container:

@@ -45,11 +45,11 @@ const RestoreAddresses = "Restore the lost addresses, which doesn't restart any 
 	"(" + advice.Docs + "operate/recovery.md#restore-lost-global-ips)."
 
 // TakeoverPage is the URL of the steps that take a cluster over from Rook's multiClusterService.
-const TakeoverPage = advice.Docs + "get-started/comparison.md#change-the-mode"
+const TakeoverPage = advice.Docs + "set-up/submariner.md#take-over-from-rooks-multiclusterservice"
 
 // SeparateRanges is the remedy for clusters that share a range of global IPs.
 const SeparateRanges = "Give each cluster its own range of global IPs. If daemons already use the range, move them " +
-	"back to ClusterIPs before you change it (" + advice.Docs + "operate/uninstall.md#going-back-to-clusterips)."
+	"back to ClusterIPs before you change it (" + advice.Docs + "operate/operations.md#going-back-to-clusterips)."
 
 const (
 	readRookLog    = "Check the Rook operator's log."
@@ -60,7 +60,7 @@ const (
 	renewToken     = "Run connect again for this peer (" + advice.Docs + "set-up/connect.md#renew-a-token). If it " +
 		"is no longer a peer, remove its record (" + removeRecord + ")."
 	reachMons = "Find out what blocks the global IPs of the mons (" +
-		advice.Docs + "operate/alerts.md#rookclustersetmonsunreachable)."
+		advice.Docs + "operate/monitoring.md#rookclustersetmonsunreachable)."
 )
 
 // remedies has an entry for every state of a daemon, a CephCluster or a migration.
@@ -75,7 +75,7 @@ var remedies = map[Code]remedy{
 	},
 	HostNetwork: {
 		Unhealthy, "Move the daemon off the host network (" +
-			advice.Docs + "set-up/requirements.md#cephcluster), or make sure that peers can reach its node.",
+			advice.Docs + "set-up/install.md#cephcluster-settings), or make sure that peers can reach its node.",
 	},
 	ExportMissing:   {InProgress, readManagerLog + runCheck},
 	ExportPostponed: {InProgress, "Check that Submariner's Globalnet is running. " + RestoreAddresses},
@@ -145,7 +145,7 @@ var remedies = map[Code]remedy{
 	},
 	LoadBalancerUnsuitable: {
 		Unhealthy, "Check your load balancer's annotations and address pool (" +
-			advice.Docs + "set-up/range.md#delegated). If it can't assign the requested address, " +
+			advice.Docs + "set-up/range.md#use-a-load-balancer). If it can't assign the requested address, " +
 			"use routed mode.",
 	},
 	ServiceUnexpected: {
@@ -169,7 +169,8 @@ var remedies = map[Code]remedy{
 				"writes the internal Service again with the same address"),
 	},
 	ServedByFallback: {
-		Unhealthy, "Repair Submariner or kube-proxy (" + advice.Docs + "set-up/fallback.md#what-to-do)." + runCheck,
+		Unhealthy, "Repair Submariner or kube-proxy (" + advice.Docs +
+			"set-up/submariner.md#if-a-daemon-depends-on-a-fallback-service)." + runCheck,
 	},
 	NoDeployment:   {InProgress, readRookLog},
 	KeepsClusterIP: {InProgress, runPlan},
@@ -205,7 +206,7 @@ var remedies = map[Code]remedy{
 	NamespaceDisabled: {
 		Unhealthy, "If Ceph still runs in this namespace, enable the namespace again. To stop using global IPs, " +
 			"keep it enabled until a rollback is done (" +
-			advice.Docs + "operate/uninstall.md#going-back-to-clusterips).",
+			advice.Docs + "operate/operations.md#going-back-to-clusterips).",
 	},
 	TakeoverPending: {
 		Unhealthy, "Enable the namespace first, and only then turn off multiClusterService (" + TakeoverPage + ").",
@@ -223,13 +224,13 @@ var remedies = map[Code]remedy{
 	ClusterDeleting: {InProgress, seeCluster},
 	NetworkUnsupported: {
 		Unhealthy, "Remove the unsupported setting from the CephCluster (" +
-			advice.Docs + "set-up/requirements.md#cephcluster).",
+			advice.Docs + "set-up/install.md#cephcluster-settings).",
 	},
 	ExternalCluster: {class: Healthy},
 	VersionTooOld:   {Unhealthy, "Upgrade to Rook 1.18.9 and Ceph 17.2.6 or later."},
 	NoServiceExportKind: {
 		Unhealthy, "For the range provider, annotate namespace NAMESPACE with a range " +
-			"(" + advice.Docs + "set-up/range.md#enable-it). For the mcs provider, install Submariner.",
+			"(" + advice.Docs + "set-up/range.md#enable-the-provider). For the mcs provider, install Submariner.",
 	},
 	SettingInvalid: {
 		Unhealthy, "Correct the label or annotation. The migration won't start another step until you do.",
@@ -254,7 +255,7 @@ var remedies = map[Code]remedy{
 	MonsUnreachable: {Unhealthy, reachMons + runCheck},
 	RookBlocked: {
 		InProgress, "Fix the cause that the message names, and Rook succeeds at its next attempt (" +
-			advice.Docs + "operate/alerts.md#rookclustersetrookblocked)." + runCheck,
+			advice.Docs + "operate/monitoring.md#rookclustersetrookblocked)." + runCheck,
 	},
 	QuorumEndangered: {Unhealthy, "Don't restart or replace any mon. " + reachMons + runCheck},
 	PeerTokenRight:   {class: Healthy},
@@ -347,7 +348,7 @@ var remedies = map[Code]remedy{
 	MoveUnconfirmed: {
 		Unhealthy, "Check that the rook-clusterset-move-mon MutatingAdmissionPolicy is installed, and that the " +
 			"migration isn't suspended (" +
-			advice.Docs + "reference/migration-internals.md#if-the-monmove-is-lost-or-restored).",
+			advice.Docs + "set-up/migration.md#if-the-monmove-is-lost-or-restored).",
 	},
 	DaemonRestarts: {InProgress, runPlan},
 	PodIPRestored:  {InProgress, runPlan},

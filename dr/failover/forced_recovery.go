@@ -11,7 +11,7 @@ import (
 
 // This file has the writes with which a forced failover recovers a half-copied image. forced.go explains their order.
 
-const secondImagePage = advice.Docs + "use/disaster-special-cases.md#if-the-command-keeps-a-second-image"
+const secondImagePage = advice.Docs + "use/disaster.md#if-the-command-keeps-a-second-image"
 
 // save keeps the snapshots that a recovery needs in images of their own, unless an earlier run has done so.
 func save(ctx context.Context, r *volume.Runner, s *volume.Side, recovery rbd.Recovery) error {

@@ -204,7 +204,8 @@ func checkKeyType(issued IssuedToken, importer Site) error {
 	}
 	return fmt.Errorf("the token of %[1]s has a key of the type aes256k, which Ceph %[2]s in %[3]s cannot read. "+
 		"Upgrade it to 19.2.6, 20.2.4 or later. Or set spec.security.cephx.rbdMirrorPeer.keyType to aes in the "+
-		"CephCluster of %[1]s, and rotate that key ("+advice.Docs+"set-up/connect.md#what-connect-refuses)",
+		"CephCluster of %[1]s, and rotate that key ("+advice.Docs+
+		"set-up/connect.md#a-peer-with-an-older-ceph-version)",
 		issued.Issuer.Name, importer.CephVersion, importer.Name)
 }
 

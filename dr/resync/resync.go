@@ -156,7 +156,7 @@ func (r resyncer) check(ctx context.Context, t *task) error {
 		r.checkNotInTrash(ctx, t))
 }
 
-const freeSpacePage = advice.Docs + "use/failover.md#free-the-space-in-the-trash"
+const freeSpacePage = advice.Docs + "use/protect.md#free-the-space-in-the-trash"
 
 // checkNotInTrash refuses --permanently if an interrupted run has already moved the discarded image to the trash.
 func (r resyncer) checkNotInTrash(ctx context.Context, t *task) error {
@@ -275,7 +275,7 @@ func unfinishedResyncs(tasks []*task) map[string]int64 {
 	return sizes
 }
 
-const smallPoolPage = advice.Docs + "use/disaster-special-cases.md#if-the-pool-is-too-small"
+const smallPoolPage = advice.Docs + "use/disaster.md#if-the-pool-is-too-small"
 
 // checkSpace refuses new copies that don't fit beside the unfinished resyncs.
 func checkSpace(tasks []*task, unfinished map[string]int64) error {

@@ -16,7 +16,7 @@ import (
 )
 
 // SeveralVolumesPage is the address of the advice for applications that use several volumes.
-const SeveralVolumesPage = advice.Docs + "use/failover.md#applications-with-several-volumes"
+const SeveralVolumesPage = advice.Docs + "use/protect.md#applications-with-several-volumes"
 
 // WarnOfSharedPods warns once if a pod uses several of the volumes. Each image is transferred by itself, so their
 // copies can be a whole interval apart.
@@ -70,7 +70,7 @@ func WarnOfUserIDs[V volume.Item](ctx context.Context, r *volume.Runner, volumes
 				Text: fmt.Sprintf("the pods run as different users in %s and %s, so they may not be able to open "+
 					"their files after a failover", v.From.Cluster.Name, v.To.Cluster.Name),
 				Remedy: fmt.Sprintf("Copy these annotations of the namespace to the standby cluster: %s (%s).",
-					strings.Join(keys, ", "), advice.Docs+"set-up/openshift.md#user-ids-after-a-failover"),
+					strings.Join(keys, ", "), advice.Docs+"set-up/install.md#user-ids-after-a-failover"),
 			})
 		}
 	}

@@ -36,7 +36,7 @@ func WarnOfUntestedReleases(ctx context.Context, r *volume.Runner, a, b *volume.
 					Text:    fmt.Sprintf("these commands haven't been tested with Ceph %d", release),
 					Remedy: "They depend on internal objects of RBD, so try a planned and a forced failover with a " +
 						"test volume before you rely on them (" +
-						advice.Docs + "use/failover.md#what-has-been-tested).",
+						advice.Docs + "use/protect.md#ceph-releases).",
 				})
 			}
 		}

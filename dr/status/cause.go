@@ -48,7 +48,7 @@ func explainAge(f Facts, now time.Time) error {
 	case c.Image.IsHalfCopied():
 		return obstacle.Refuse("the transfer is too slow: %s is still receiving the snapshot of %s, and its "+
 			"rbd-mirror reports %s. The volume needs more bandwidth or a longer interval (%s)",
-			c.Cluster, taken.Format(time.RFC3339), c.Image.Report, advice.Docs+"use/failover.md#choose-the-rpo")
+			c.Cluster, taken.Format(time.RFC3339), c.Image.Report, advice.Docs+"use/protect.md#choose-the-rpo")
 	}
 	return obstacle.Refuse("rbd-mirror in %s hasn't begun to copy the snapshot of %s, so it may not reach all daemons "+
 		"of %s: run connect, which tests the link", c.Cluster, taken.Format(time.RFC3339), c.OriginalCluster)

@@ -71,7 +71,7 @@ func (l Location) hasPool() bool {
 // plainName matches a name that the rbd program can't mistake for a flag or a path.
 var plainName = regexp.MustCompile(`^\w[\w.-]*$`)
 
-const replicationPage = advice.Docs + "use/volume-replication.md"
+const replicationPage = advice.Docs + "use/protect.md#volumes-that-cant-be-protected"
 
 // Locate returns the location of a PersistentVolume's image, or a refusal if the commands don't handle the volume.
 func Locate(pv *corev1.PersistentVolume) (Location, error) {
@@ -79,7 +79,7 @@ func Locate(pv *corev1.PersistentVolume) (Location, error) {
 	switch {
 	case csi != nil && strings.HasSuffix(csi.Driver, "cephfs.csi.ceph.com"):
 		return Location{}, obstacle.Refuse("it is a CephFS volume, which these commands can't protect. Use VolSync "+
-			"for it (%s)", advice.Docs+"use/cephfs.md#cephfs-pvcs")
+			"for it (%s)", advice.Docs+"use/protect.md#cephfs-pvcs")
 	case csi == nil || !strings.HasSuffix(csi.Driver, pvc.RBDDriver):
 		return Location{}, obstacle.Refuse("it isn't an RBD volume of ceph-csi")
 	}

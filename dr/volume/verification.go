@@ -44,7 +44,7 @@ type Verification struct {
 func (v Verification) DescribeTrimmed() string {
 	return fmt.Sprintf("the copy has old data in %s that the original has freed. That is usually space that the file "+
 		"system has trimmed, which no file uses (%s)", FormatBytes(v.TrimmedBytes),
-		advice.Docs+"reference/ceph-mirroring.md#zeroed-ranges")
+		advice.Docs+"reference/ceph-mirroring.md#zeroed-ranges-keep-their-old-data")
 }
 
 // VerificationRecord is the value for an image in the omap of the object VerificationsObject. Each cluster has it in

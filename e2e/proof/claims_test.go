@@ -12,11 +12,11 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rig"
 )
 
-// imageFeatures are those of the tutorial's StorageClass.
+// imageFeatures are those of the quick start's StorageClass.
 const imageFeatures = "layering,exclusive-lock,object-map,fast-diff,deep-flatten"
 
-// provisionedVolume is the PersistentVolume that ceph-csi 3.17 writes for the tutorial's StorageClass. Its handle has
-// the length of the cluster ID, that ID, the ID of the pool and the UUID of the image.
+// provisionedVolume is the PersistentVolume that ceph-csi 3.17 writes for the quick start's StorageClass. Its handle
+// has the length of the cluster ID, that ID, the ID of the pool and the UUID of the image.
 const provisionedVolume = `
 apiVersion: v1
 kind: PersistentVolume

@@ -17,7 +17,7 @@ func (p *proof) mirrorImage(ctx context.Context, pt rig.Point) {
 	east, west := p.EastCeph, p.WestCeph
 	require.NotEqual(pt, poolID(ctx, pt, east), poolID(ctx, pt, west))
 	t := p.Terminal(ctx, pt)
-	t.RunPages("storage-class")
+	p.ApplyStorageClass(t)
 	for _, c := range []*rig.CephCluster{east, west} {
 		// The real Rook creates these for the CSI driver.
 		c.Kubectl(ctx, pt, "create", "secret", "generic", "rook-csi-rbd-node")
@@ -37,7 +37,7 @@ func (p *proof) mirrorImage(ctx context.Context, pt rig.Point) {
 	east.Kubectl(ctx, pt, "delete", "deployment/rook-ceph-tools")
 }
 
-// forceAndResync promotes the copy in east by force, writes to it, and discards it again. The test of the tutorial does
+// forceAndResync promotes the copy in east by force, writes to it, and discards it again. The real-Rook suite does
 // so with Ceph 20, whose output differs.
 func (p *proof) forceAndResync(ctx context.Context, pt rig.Point) {
 	east, d, t := p.EastCeph, p.Data, p.Terminal(ctx, pt)

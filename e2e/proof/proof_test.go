@@ -1,5 +1,5 @@
 // Package proof_test tests rook-clusterset with real Ceph and a simulated Rook, in two Kubernetes clusters with the
-// same pod and service networks. Only global IPs are routed between them. docs/reference/testing.md describes the test.
+// same pod and service networks. Only global IPs are routed between them. e2e/README.md describes the test.
 package proof_test
 
 import (

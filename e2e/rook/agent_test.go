@@ -19,12 +19,11 @@ import (
 //go:embed testdata/stateful-set.yaml
 var statefulSet string
 
-// agentSteps runs the blocks of docs/use/volume-agent.md with a StatefulSet, and gives the alerts to a real Prometheus.
+// agentSteps runs the blocks of docs/use/protect.md with a StatefulSet, and gives the alerts to a real Prometheus.
 func (p *part) agentSteps() []rig.Step {
 	return []rig.Step{
-		rig.NewStep("clusters", "steps 1 to 4 route the ranges, and install Rook and rook-clusterset",
-			p.installTutorial),
-		rig.NewStep("connect", "steps 5 to 7 create and connect the Ceph clusters", p.connectTutorial),
+		rig.NewStep("clusters", "two clusters have routes, Rook and rook-clusterset", p.installOnRoutedSites),
+		rig.NewStep("connect", "the quick start creates and connects two Ceph clusters", p.connectNewClusters),
 		rig.NewStep("agent", "each cluster gets an agent, which can only read the other one", p.installAgents),
 		rig.NewStep("csi", "each cluster gets a guest, and the CSI driver", p.addGuestsWithDriver),
 		rig.NewStep("follow", "a StatefulSet is scaled up, resized and scaled down", p.followStatefulSet),
@@ -56,7 +55,7 @@ func inAgent(context string) string {
 		`bash -c 'CEPH_CONF=$(echo /tmp/ceph*/peer/ceph.conf) CEPH_ARGS=--id=$(cat /etc/agent/peer/userID) "$@"' - `
 }
 
-// startAgents installs the agents for the pool of the tutorial with shorter rounds, and exchanges their keys.
+// startAgents installs the agents for the pool of the quick start with shorter rounds, and exchanges their keys.
 func (p *part) startAgents(t rig.Terminal) {
 	t.Run(`sed -i 's/--period=30s/--period=10s/; s/replicapool/mirrored/g' manifests/agent.yaml`)
 	t.Run(`sed -i 's|quay.io/ceph/ceph:.*|` + node.CephImage + `|' manifests/agent.yaml`)
@@ -127,7 +126,6 @@ func killAgent(t rig.Terminal, context string) {
 func (p *part) followStatefulSet(ctx context.Context, pt rig.Point) {
 	t := p.Terminal(ctx, pt)
 	east, west := shop{t, "east"}, shop{t, "west"}
-	t.RunPages("storage-class")
 	t.RunPages("label-namespace", rig.Edit{Pattern: "5m", Text: "1m"})
 	t.Write("db.yaml", statefulSet)
 	east.kubectl("apply -f db.yaml")

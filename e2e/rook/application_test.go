@@ -11,7 +11,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rig"
 )
 
-// application is the pod of the tutorial in one cluster. At each start, it adds a line to /data/log and prints that
+// application is the pod of the quick start in one cluster. At each start, it adds a line to /data/log and prints that
 // file. The test writes further files through it.
 type application struct {
 	terminal rig.Terminal
@@ -26,10 +26,10 @@ func (a application) run(script string) string {
 	return strings.TrimSpace(a.kubectl("exec", "app", "--", "sh", "-ec", script))
 }
 
-// start starts the pod with the commands of the tutorial, and calls checkStart.
+// start starts the pod with the commands of the quick start, and calls checkStart.
 func (a application) start(number int) {
 	began := time.Now()
-	a.terminal.RunPages("app-in-west", rig.Edit{Pattern: "west", Text: a.cluster.ID})
+	a.terminal.RunPages("app-in-west", inDefaultNamespace, rig.Edit{Pattern: "west", Text: a.cluster.ID})
 	a.terminal.Pt.Notef("the pod in %s is Ready after %.0fs", a.cluster.ID, time.Since(began).Seconds())
 	a.checkStart(number)
 }

@@ -43,7 +43,7 @@ func (p *part) startProviderAndConsumer(ctx context.Context, pt rig.Point) {
 func (p *part) followPageOnHost(ctx context.Context, pt rig.Point) {
 	t, host := p.Terminal(ctx, pt), p.Paths.Name(rig.HostID)
 	createVolumesPool(ctx, pt, p.EastCeph, "osd")
-	// The page begins where step 7 of the tutorial ends.
+	// The page begins where step 3 of the quick start ends.
 	require.NoError(pt, rig.Until(ctx, func() error {
 		_, err := t.Try("kubectl rook-clusterset status --context east -n " + rig.CephNamespace)
 		return err

@@ -56,10 +56,14 @@ spec:
       containers: [{name: manager, args: [--leader-elect=false]}]
 `
 
+func (p *part) importDriver(ctx context.Context, pt rig.Point, c *rig.Cluster) {
+	require.NoError(pt, c.Node.ImportImages(ctx, rig.Need(filepath.Glob(filepath.Join(p.Paths.CSI, "*.tar")))(pt)...))
+}
+
 // startDriver lets the CSI operator deploy the RBD driver of Rook's manifests. Without a guest, the driver provisions,
 // resizes and deletes volumes, but can't mount them.
 func (p *part) startDriver(ctx context.Context, pt rig.Point, c *rig.Cluster) {
-	require.NoError(pt, c.Node.ImportImages(ctx, rig.Need(filepath.Glob(filepath.Join(p.Paths.CSI, "*.tar")))(pt)...))
+	p.importDriver(ctx, pt, c)
 	for _, args := range [][]string{
 		// Each driver costs a pod on the guest.
 		{"delete", "driver/rook-ceph.cephfs.csi.ceph.com"},
@@ -86,9 +90,18 @@ func addGuest(ctx context.Context, pt rig.Point, c *rig.Cluster, images ...strin
 }
 
 func (p *part) addGuestWithDriver(ctx context.Context, pt rig.Point, c *rig.Cluster, images ...string) {
-	addGuest(ctx, pt, c, append(images, filepath.Join(p.Paths.CSI, "cephcsi.tar"),
-		filepath.Join(p.Paths.CSI, "csi-node-driver-registrar.tar"))...)
+	addGuest(ctx, pt, c, append(images, p.nodePluginImages()...)...)
 	p.startDriver(ctx, pt, c)
+	waitForNodePlugin(ctx, pt, c)
+}
+
+func (p *part) nodePluginImages() []string {
+	return []string{
+		filepath.Join(p.Paths.CSI, "cephcsi.tar"), filepath.Join(p.Paths.CSI, "csi-node-driver-registrar.tar"),
+	}
+}
+
+func waitForNodePlugin(ctx context.Context, pt rig.Point, c *rig.Cluster) {
 	// The pod of the node plugin is Ready long before the plugin answers.
 	require.NoError(pt, rig.Until(ctx, func() error {
 		var csiNode storagev1.CSINode

@@ -14,35 +14,52 @@ import (
 // withoutTerminal answers the questions of the commands.
 var withoutTerminal = rig.Edit{Pattern: ` -A\b`, Text: " -A --yes"}
 
-// ofTutorial renames the pool in docs/use/disaster.md, which uses the name from the quick start.
-var ofTutorial = rig.Edit{Pattern: "replicapool", Text: "mirrored"}
+// inDefaultNamespace moves the application of the quick start to the namespace that the other pages assume.
+var inDefaultNamespace = rig.Edit{Pattern: " -n dr-demo"}
 
 // swapped exchanges the names of the clusters.
 var swapped = []rig.Edit{
 	{Pattern: "east", Text: "EAST"}, {Pattern: "west", Text: "east"}, {Pattern: "EAST", Text: "west"},
 }
 
+// failoverSteps runs the blocks of docs/get-started/quick-start.md, docs/use/failover.md and docs/use/disaster.md.
+func (p *part) failoverSteps() []rig.Step {
+	return []rig.Step{
+		rig.NewStep("clusters", "two clusters have routes, Rook and rook-clusterset", p.installOnRoutedSites),
+		rig.NewStep("connect", "the quick start creates and connects two Ceph clusters", p.connectNewClusters),
+		rig.NewStep("csi", "each cluster gets a guest, and the CSI driver", p.addGuestsWithDriver),
+		rig.NewStep("failover", "the volume of a pod is protected, fails over, and returns to east",
+			p.failOverAndBack),
+		rig.NewStep("disaster", "west takes over after a disaster, and east is repaired and takes the volume back",
+			p.surviveDisaster),
+		rig.NewStep("late-write", "the volume grows, and a write after its demotion isn't lost", p.resizeAndWriteLate),
+		rig.NewStep("helm-failover", "a Helm release moves to west, is resized and restored there, and returns",
+			p.moveRelease),
+		rig.NewStep("helm-disaster", "the release starts in west while east is cut off", p.forceRelease),
+		rig.NewStep("helm-remove", "after unprotect, deleting the release leaves nothing behind", p.removeRelease),
+	}
+}
+
 func (p *part) failOverAndBack(ctx context.Context, pt rig.Point) {
 	t := p.Terminal(ctx, pt)
 	inEast, inWest := application{t, p.East}, application{t, p.West}
-	t.RunPages("storage-class")
-	t.RunPages("first-app")
+	t.RunPages("first-app", inDefaultNamespace)
 	inEast.checkStart(1)
 	p.Data = p.East.VolumeOf(ctx, pt, "data")
 	inEast.write("before-protect")
-	require.NotContains(pt, t.RunPages("first-protect"), "warning")
+	require.NotContains(pt, t.RunPages("first-protect", inDefaultNamespace), "warning")
 	t.RunPages("protect")
 	inEast.write("after-protect")
 	files := inEast.files()
 	_, err := t.TryPages("planned-failover")
 	require.ErrorContains(pt, err, "pod app in east uses it")
 
-	t.RunPages("first-failover")
+	t.RunPages("first-failover", inDefaultNamespace)
 	inWest.start(2)
 	require.Equal(pt, files, inWest.files())
 	inWest.write("in-west")
 	files = inWest.files()
-	t.RunPages("first-failover", swapped...)
+	t.RunPages("first-failover", append(swapped, inDefaultNamespace)...)
 	inEast.start(3)
 	require.Equal(pt, files, inEast.files())
 	pt.Notef("a pod has found all files in west, and again in east")
@@ -57,7 +74,7 @@ func (p *part) surviveDisaster(ctx context.Context, pt rig.Point) {
 	t := p.Terminal(ctx, pt)
 	router := t.On(p.routerOf(p.East))
 	inEast, inWest := application{t, p.East}, application{t, p.West}
-	t.Run("kubectl --context west apply -f app.yaml")
+	t.Run("kubectl --context west apply -f examples/quick-start/app.yaml")
 	// Only the test takes snapshots, so that it knows their data.
 	t.Run("kubectl rook-clusterset volume protect east west data --interval 1d")
 	inEast.write("newest")

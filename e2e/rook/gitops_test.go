@@ -33,15 +33,17 @@ var exampleApps = []string{"shop", "blog"}
 func (tool gitOpsTool) steps(p *part) []rig.Step {
 	g := &gitOpsPart{part: p, tool: tool, files: map[string]string{}}
 	steps := []rig.Step{
-		rig.NewStep("clusters", "two clusters have routes, cert-manager, Rook and the tool", g.startClusters),
+		rig.NewStep("clusters", "two clusters have routes, cert-manager and the tool", g.startClusters),
+		rig.NewStep("rook", "the tool installs Rook's operator from its Helm chart", g.installOperator),
 	}
 	if tool.name == flux.name {
 		steps = append(steps, rig.NewStep("substitution",
 			"the plain manifests survive Flux's substitution of variables", g.substituteVariables))
 	}
 	steps = append(steps,
-		rig.NewStep("install", "the tool installs the example, and Ceph gets global IPs", g.install),
-		rig.NewStep("csi", "each cluster gets a guest, and the CSI driver", p.addGuestsWithDriver),
+		rig.NewStep("install", "the tool installs the example and Rook's cluster chart, and Ceph gets global IPs",
+			g.install),
+		rig.NewStep("csi", "each cluster gets a guest, and the CSI driver from its chart", g.installDriver),
 		rig.NewStep("protect", "west's PVCs are bound to the copies, and the tool has nothing left to do", g.protect),
 		rig.NewStep("settings", "the Namespace keeps a setting that a commit removes", g.removeSetting),
 		rig.NewStep("failover", "the applications move to west and back, with their files", g.failOverAndBack),
@@ -64,8 +66,8 @@ func (g *gitOpsPart) inRepository(ctx context.Context, pt rig.Point) rig.Termina
 	return t
 }
 
-// createRepositories puts the example and our manifests into Git. It only replaces the URLs and the registry, as a user
-// has to.
+// createRepositories puts the example, our manifests and Rook's charts into Git. It only replaces the URLs and the
+// registry, as a user has to.
 const createRepositories = `
 git config --global user.name Admin
 git config --global user.email admin@example.com
@@ -76,16 +78,17 @@ find clusters -name '*.yaml' -exec sed -i -e 's|registry.example/|ghcr.io/rook-c
   -e 's|https://github.com/rook-clusterset/|http://` + gitAddress + `/|' {} +
 mkdir product
 cp -r manifests product/
-for clone in clusters:clusters product:rook-clusterset; do
+for clone in clusters:clusters product:rook-clusterset charts:rook; do
   origin=$PWD/git/${clone#*:}.git
   git init --bare $origin
   (cd ${clone%:*}; git init; git remote add origin $origin; git add .; git commit -m Begin; git push)
 done`
 
 func (g *gitOpsPart) startClusters(ctx context.Context, pt rig.Point) {
-	g.startTutorialSites(ctx, pt)
+	g.startEmptySites(ctx, pt)
 	t := g.Terminal(ctx, pt)
 	require.NoError(pt, os.CopyFS(filepath.Join(t.Dir, "clusters"), os.DirFS(rig.ModuleRoot+"/examples/gitops")))
+	t.Run("cp -rL " + gitOpsInput("charts") + " charts")
 	t.Run(createRepositories)
 	for _, c := range g.Clusters() {
 		require.NoError(pt, c.Node.TagImage(ctx, node.CephImage, "quay.io/ceph/ceph:v20.2.4"))
@@ -110,6 +113,9 @@ func (g *gitOpsPart) install(ctx context.Context, pt rig.Point) {
 	t := g.inRepository(ctx, pt)
 	// The example is for a Ceph cluster that already runs. Here, its pool has to wait until there are three hosts.
 	t.Run("git rm --cached infrastructure/pool.yaml; git commit -m 'Wait for Ceph'; git push")
+	const class = "infrastructure/storage-class.yaml"
+	t.Write(class, withChartParameters(pt, t.Read(class)))
+	t.Run("git commit -am \"Add the parameters of Rook's chart\"; git push")
 	if g.tool.name == flux.name {
 		t.RunPages("gitops-flux")
 	} else {
@@ -122,7 +128,7 @@ func (g *gitOpsPart) install(ctx context.Context, pt rig.Point) {
 	g.EastCeph, g.WestCeph = newRookCluster(ctx, pt, g.East, 3), newRookCluster(ctx, pt, g.West, 3)
 	all := []*rig.CephCluster{g.EastCeph, g.WestCeph}
 	for _, c := range all {
-		apply(ctx, pt, c, withSpec(ctx, pt, c, oneNodePatch(ctx, pt, c), ordinaryCluster))
+		g.installChart(ctx, pt, c.Cluster, "rook-ceph-cluster", clusterValues(ctx, pt, c))
 	}
 	for _, c := range all {
 		waitForCreation(ctx, pt, c)

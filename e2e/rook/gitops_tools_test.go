@@ -36,6 +36,8 @@ type gitOpsTool struct {
 	list, settled string
 	// application is a format for the object that deploys a directory, given their common name and the site.
 	application string
+	// release is a format for the object that installs one of Rook's charts, given its name and its values as JSON.
+	release string
 }
 
 var flux = gitOpsTool{
@@ -57,6 +59,24 @@ spec:
   prune: true
   force: true
 `,
+	release: `
+apiVersion: source.toolkit.fluxcd.io/v1
+kind: GitRepository
+metadata: {name: rook, namespace: flux-system}
+spec: {url: "http://` + gitAddress + `/rook.git", ref: {branch: main}, interval: 1h}
+---
+apiVersion: helm.toolkit.fluxcd.io/v2
+kind: HelmRelease
+metadata: {name: %[1]s, namespace: flux-system}
+spec:
+  chart: {spec: {sourceRef: {kind: GitRepository, name: rook}, chart: ./%[1]s}}
+  releaseName: %[1]s
+  targetNamespace: rook-ceph
+  interval: 10m
+  timeout: 20m
+  driftDetection: {mode: enabled}
+  values: %[2]s
+`,
 }
 
 var argoCD = gitOpsTool{
@@ -74,6 +94,20 @@ spec:
   source: {repoURL: "http://` + gitAddress + `/clusters.git", targetRevision: main, path: cases/%[1]s/%[2]s}
   destination: {server: "https://kubernetes.default.svc", namespace: %[1]s}
   syncPolicy: {automated: {prune: true, selfHeal: true}}
+`,
+	release: `
+apiVersion: argoproj.io/v1alpha1
+kind: Application
+metadata: {name: %[1]s, namespace: argocd}
+spec:
+  project: default
+  source:
+    repoURL: "http://` + gitAddress + `/rook.git"
+    targetRevision: main
+    path: %[1]s
+    helm: {valuesObject: %[2]s}
+  destination: {server: "https://kubernetes.default.svc", namespace: rook-ceph}
+  syncPolicy: {automated: {prune: true, selfHeal: true}, retry: {limit: -1}}
 `,
 }
 

@@ -85,7 +85,6 @@ func startSnapshotController(ctx context.Context, pt rig.Point, c *rig.Cluster) 
 func (p *part) moveRelease(ctx context.Context, pt rig.Point) {
 	t := p.Terminal(ctx, pt)
 	inEast, inWest := release{t, p.East}, release{t, p.West}
-	t.RunPages("storage-class")
 	t.Run("for c in east west; do kubectl --context $c delete pod app --ignore-not-found; " +
 		"kubectl --context $c create namespace shop; done")
 	startSnapshotController(ctx, pt, p.West)

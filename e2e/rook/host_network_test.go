@@ -26,7 +26,7 @@ func (p *part) hostNetworkSteps() []rig.Step {
 const hostNetwork = `{network: {provider: host}, mon: {count: 1}, mgr: {count: 1}}`
 
 func (p *part) createOnHostNetwork(ctx context.Context, pt rig.Point) {
-	p.StartSites(ctx, pt, tutorialSites)
+	p.StartSites(ctx, pt, routedSites)
 	require.NoError(pt, p.createRouterPair(ctx))
 	require.NoError(pt, rig.RunIP(ctx,
 		fmt.Sprintf("-n %s route add 192.168.2.0/24 via 172.16.0.2", p.routerOf(p.East)),
@@ -39,7 +39,6 @@ func (p *part) createOnHostNetwork(ctx context.Context, pt rig.Point) {
 		p.startDriver(ctx, pt, c.Cluster)
 		require.NotContains(pt, c.Kubectl(ctx, pt, "get", "crds,namespaces", "-o", "name"), "rook-clusterset")
 	}
-	p.Terminal(ctx, pt).RunPages("storage-class")
 }
 
 // renameToken lists the Secret of connect under another name, as if an admin had copied the token.
@@ -76,7 +75,8 @@ func (p *part) failOverOnHostNetwork(ctx context.Context, pt rig.Point) {
 	t := p.Terminal(ctx, pt)
 	t.Write("claim.yaml", waitingClaim)
 	// The driver in west only finds an image with this prefix through its records.
-	t.Run(`sed 's/{name: mirrored}/{name: late}/; s/^parameters:/&\n  volumeNamePrefix: shop-/' class.yaml >late.yaml
+	t.Run(`sed 's/name: mirrored/name: late/; s/^parameters:/&\n  volumeNamePrefix: shop-/' ` +
+		rig.StorageClassFile + ` >late.yaml
 kubectl --context east apply -f late.yaml -f claim.yaml
 echo 'volumeBindingMode: WaitForFirstConsumer' >>late.yaml
 kubectl --context west apply -f late.yaml -f claim.yaml`)

@@ -5,11 +5,11 @@ set -euo pipefail
 fail() {
 	cat >&2 <<-TEXT
 		$1
-		make e2e-rook needs a release of Rook 1.20, which this repository does not contain:
+		make e2e-rook needs a release of Rook 1.20 or later, which this repository does not contain:
 		  ROOK_EXAMPLES=PATH   the directory deploy/examples of the release, and one of
 		  ROOK_IMAGE=PATH      an archive of its image, as \`docker save\` writes it, with the name that operator.yaml uses
 		  ROOK_PROGRAM=PATH    its static program, which is /usr/local/bin/rook in the image
-		See docs/reference/testing.md#with-the-real-rook.
+		See e2e/README.md#with-the-real-rook.
 	TEXT
 	exit 1
 }
@@ -34,19 +34,19 @@ else
 fi
 
 # Without PARTS, all parts run.
-if [[ ,${PARTS:-tutorial}, =~ ,(tutorial|peers|host-network|migration|nodes|quick-start|verify|agent|rehearsal|submariner|flux|argocd|points), ]]; then
+if [[ ,${PARTS:-failover}, =~ ,(failover|peers|host-network|migration|nodes|quick-start|verify|agent|rehearsal|submariner|flux|argocd|points), ]]; then
 	"$(dirname "${BASH_SOURCE[0]}")/../support/assets/csi.sh" --check "$CSI" "$ROOK_EXAMPLES"
 fi
-if [[ ,${PARTS:-tutorial}, == *,tutorial,* ]] && ! [[ -x $CSI/snapshot-controller && -d $CSI/snapshot-crds ]]; then
-	echo "CSI: for VolumeSnapshots, the part tutorial also needs the program $CSI/snapshot-controller, and the CRDs of" \
-		"the same release in the directory $CSI/snapshot-crds. See docs/reference/testing.md#with-the-real-rook." >&2
+if [[ ,${PARTS:-failover}, == *,failover,* ]] && ! [[ -x $CSI/snapshot-controller && -d $CSI/snapshot-crds ]]; then
+	echo "CSI: for VolumeSnapshots, the failover part also needs the program $CSI/snapshot-controller, and the CRDs of" \
+		"the same release in the directory $CSI/snapshot-crds. See e2e/README.md#with-the-real-rook." >&2
 	exit 1
 fi
 if [[ ,${PARTS:-submariner}, == *,submariner,* ]]; then
 	for input in submariner-gateway submariner-route-agent submariner-globalnet lighthouse-agent crds; do
 		[ -x "$SUBMARINER/$input" ] && continue
 		echo "SUBMARINER: the submariner part needs a directory with Submariner's programs and CRDs, but $SUBMARINER/$input" \
-			"is missing. See docs/reference/testing.md#with-the-real-rook." >&2
+			"is missing. See e2e/README.md#with-the-real-rook." >&2
 		exit 1
 	done
 fi
@@ -54,10 +54,11 @@ require_gitops() { # PART INPUT...
 	[[ ,${PARTS:-$1}, == *,$1,* ]] || return 0
 	for input in "${@:2}"; do
 		[ -x "$GITOPS/$input" ] && continue
-		echo "GITOPS: the $1 part needs a directory with the programs and CRDs of that tool, but $GITOPS/$input is" \
-			"missing. See docs/reference/testing.md#with-the-real-rook." >&2
+		echo "GITOPS: the $1 part needs a directory with the programs and CRDs of that tool and with Rook's charts, but" \
+			"$GITOPS/$input is missing. See e2e/README.md#with-the-real-rook." >&2
 		exit 1
 	done
 }
-require_gitops flux source-controller kustomize-controller helm-controller crds
-require_gitops argocd argocd git-verify-wrapper.sh kustomize redis-server crds
+charts=(charts/{rook-ceph,rook-ceph-cluster,ceph-csi-drivers})
+require_gitops flux source-controller kustomize-controller helm-controller crds "${charts[@]}"
+require_gitops argocd argocd git-verify-wrapper.sh kustomize redis-server crds "${charts[@]}"

@@ -32,22 +32,13 @@ func startKernelClient(ctx context.Context, pt rig.Point, c *rig.CephCluster, t 
 	t.RunPages("host-key")
 	t.RunPages("host-cephfs-key")
 	t.Run("mkfs.ext4 -q ext4.img 128M; in_east rbd import --no-progress - volumes/kernel <ext4.img")
-	mons := func(port string) string {
-		return strings.Join(regexp.MustCompile(`[0-9.]+:`+port).FindAllString(t.Read("ceph.conf"), -1), ",")
-	}
-	login := func(user string) string {
-		key := rig.KeyLine.FindStringSubmatch(t.Read("ceph.client." + user + ".keyring"))
-		require.NotNil(pt, key, "the keyring of %s has no key", user)
-		return "name=" + user + ",secret=" + key[1]
-	}
-
 	k := kernelClient{Guest: c.Guest}
 	k.mountAll = strings.Join([]string{
 		"mkdir -p /rbd /cephfs",
 		fmt.Sprintf("echo %s %s,ms_mode=prefer-crc volumes kernel - >/sys/bus/rbd/add_single_major",
-			mons("3300"), login("host1")),
+			monsOfHost(t, "3300"), loginOfHost(t, "host1")),
 		"mount -t ext4 /dev/rbd0 /rbd",
-		fmt.Sprintf("mount -t ceph %s:/ /cephfs -o %s", mons("6789"), login("host1-files")),
+		fmt.Sprintf("mount -t ceph %s:/ /cephfs -o %s", monsOfHost(t, "6789"), loginOfHost(t, "host1-files")),
 	}, "; ")
 	rig.Need(k.Run(ctx, k.mountAll))(pt)
 	for _, dir := range mountPoints {
@@ -56,6 +47,18 @@ func startKernelClient(ctx context.Context, pt rig.Point, c *rig.CephCluster, t 
 	pt.Notef("Linux %s accepts the keys of the page, and writes to RBD and CephFS",
 		rig.Need(k.Run(ctx, "uname -r"))(pt))
 	return k
+}
+
+// monsOfHost returns the mons with this port from the ceph.conf that the documentation creates for a host.
+func monsOfHost(t rig.Terminal, port string) string {
+	return strings.Join(regexp.MustCompile(`[0-9.]+:`+port).FindAllString(t.Read("ceph.conf"), -1), ",")
+}
+
+// loginOfHost returns the kernel's options for one of the users that the documentation creates for a host.
+func loginOfHost(t rig.Terminal, user string) string {
+	key := rig.KeyLine.FindStringSubmatch(t.Read("ceph.client." + user + ".keyring"))
+	require.NotNil(t.Pt, key, "the keyring of %s has no key", user)
+	return "name=" + user + ",secret=" + key[1]
 }
 
 // checkMons waits until all clients in the kernel know the mons. Their writes alone do not show that, because they

@@ -17,6 +17,7 @@ func (p *part) mcsSteps() []rig.Step {
 		rig.NewStep("peer-access", "a pod in west reads and writes in east at global IPs", p.useEastFromWest),
 		rig.NewStep("replace-mon", "Rook replaces a mon while a client in west continues", p.ReplaceMon),
 		rig.NewStep("restart-rook", "a restart of the operator restarts no daemon", p.restartOperatorInEast),
+		rig.NewStep("replace-disk", "an OSD keeps its global IP when Rook replaces its disk in place", p.replaceDisk),
 	}
 }
 

@@ -86,7 +86,7 @@ func (p *part) migrateUnderPods(ctx context.Context, pt rig.Point) {
 	require.NoError(pt, realceph.CreateImage(ctx, c.Shell, d.Pool, d.Image, rig.ImageSize))
 	before := rig.Need(realceph.MonDump(ctx, c.Shell))(pt)
 	kernel := startKernelClient(ctx, pt, c, t)
-	t.RunPages("storage-class", onlyIn(p.East), rig.Edit{Pattern: "pool: mirrored", Text: "pool: volumes"})
+	p.ApplyStorageClass(t, rig.Edit{Pattern: "pool: mirrored", Text: "pool: volumes"})
 	writers := &writingPods{Cluster: p.East}
 	writers.add(ctx, pt, "from-the-start")
 	observer := c.ObserveMigration(pt)

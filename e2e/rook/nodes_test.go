@@ -41,7 +41,7 @@ func (p *part) addGuestToEast(ctx context.Context, pt rig.Point) {
 func (p *part) migrateWithCordon(ctx context.Context, pt rig.Point) {
 	c, t := p.EastCeph, p.terminalOfEast(ctx, pt)
 	before := rig.Need(realceph.MonDump(ctx, c.Shell))(pt)
-	t.RunPages("storage-class", onlyIn(p.East), rig.Edit{Pattern: "pool: mirrored", Text: "pool: volumes"})
+	p.ApplyStorageClass(t, rig.Edit{Pattern: "pool: mirrored", Text: "pool: volumes"})
 	writers := &writingPods{Cluster: p.East}
 	writers.add(ctx, pt, "move")
 	observer := c.ObserveMigration(pt)

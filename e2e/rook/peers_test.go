@@ -12,9 +12,8 @@ import (
 // peersSteps has the checks of two connected clusters that don't need a pod with a volume, and therefore no guest.
 func (p *part) peersSteps() []rig.Step {
 	return []rig.Step{
-		rig.NewStep("clusters", "steps 1 to 4 route the ranges, and install Rook and rook-clusterset",
-			p.installTutorial),
-		rig.NewStep("connect", "steps 5 to 7 create and connect the Ceph clusters", p.connectTutorial),
+		rig.NewStep("clusters", "two clusters have routes, Rook and rook-clusterset", p.installOnRoutedSites),
+		rig.NewStep("connect", "the quick start creates and connects two Ceph clusters", p.connectNewClusters),
 		rig.NewStep("protect", "the CSI driver provisions a volume, and it is protected", p.protectData),
 		rig.NewStep("replace-east", "east is lost for good, and a new cluster takes a volume back", p.replaceEast),
 		rig.NewStep("disconnect", "the clusters are disconnected, and both keep their images", p.disconnect),
@@ -24,7 +23,6 @@ func (p *part) peersSteps() []rig.Step {
 func (p *part) protectData(ctx context.Context, pt rig.Point) {
 	t := p.Terminal(ctx, pt)
 	p.startDriver(ctx, pt, p.East)
-	t.RunPages("storage-class")
 	p.East.RequestClaims(ctx, pt, "data")
 	p.Data = p.East.VolumeOf(ctx, pt, "data")
 	p.EastCeph.WriteRandom(ctx, pt, p.Data, 0)
@@ -48,24 +46,23 @@ func (p *part) replaceEast(ctx context.Context, pt rig.Point) {
 	require.Regexp(pt, `data +<none> +west +>?\d`, err.Error())
 	_, err = t.TryPages("planned-failover")
 	require.ErrorContains(pt, err, "--force")
-	_, err = t.TryPages("remove-east", ofTutorial)
+	_, err = t.TryPages("remove-east")
 	require.ErrorContains(pt, err, "default/data")
 	t.RunPages("forced-failover", withoutTerminal)
 	p.WestCeph.CheckImage(ctx, pt, p.Data, sum)
-	t.RunPages("remove-east", ofTutorial)
+	t.RunPages("remove-east")
 
-	p.East = rig.Need(p.StartSite(ctx, tutorialSites[0]))(pt)
+	p.East = rig.Need(p.StartSite(ctx, routedSites[0]))(pt)
 	require.NoError(pt, rig.AttachNode(ctx, p.routerOf(p.East), p.East))
 	// The new cluster has other credentials.
 	t = p.Terminal(ctx, pt)
 	t.On(p.routerOf(p.East)).RunPages("routes-east", rig.Edit{Pattern: "route add", Text: "route replace"})
 	require.NoError(pt, p.East.InstallCertManager(ctx))
 	p.installRook(ctx, pt, p.East)
-	t.RunPages("install-routed", localImage, onlyIn(p.East), rig.Edit{Pattern: `kubectl --context west .*`, Text: ""})
+	t.RunPages("install-routed", localImage, onlyIn(p.East))
 	p.EastCeph = newRookCluster(ctx, pt, p.East, 3)
 	createFromPage(t, "{}", p.EastCeph)
-	t.RunPages("storage-class")
-	t.RunPages("connect-new-east", ofTutorial)
+	t.RunPages("connect-new-east")
 	waitForCreation(ctx, pt, p.EastCeph)
 	t.RunPages("return-to-east", withoutTerminal)
 	p.EastCeph.CheckImage(ctx, pt, p.Data, sum)

@@ -29,9 +29,8 @@ type mistake struct {
 func (p *part) pointsSteps() []rig.Step {
 	m := &mistake{part: p}
 	return []rig.Step{
-		rig.NewStep("clusters", "steps 1 to 4 route the ranges, and install Rook and rook-clusterset",
-			p.installTutorial),
-		rig.NewStep("connect", "steps 5 to 7 create and connect the Ceph clusters", p.connectTutorial),
+		rig.NewStep("clusters", "two clusters have routes, Rook and rook-clusterset", p.installOnRoutedSites),
+		rig.NewStep("connect", "the quick start creates and connects two Ceph clusters", p.connectNewClusters),
 		rig.NewStep("agent", "each cluster gets an agent",
 			func(ctx context.Context, pt rig.Point) { p.startAgents(p.Terminal(ctx, pt)) }),
 		rig.NewStep("csi", "each cluster gets a guest with PostgreSQL, and the CSI driver", p.addGuestsForDatabase),
@@ -93,12 +92,11 @@ func (m *mistake) asOf() rig.Edit {
 
 func (m *mistake) keepPoints(ctx context.Context, pt rig.Point) {
 	t := m.Terminal(ctx, pt)
-	t.RunPages("storage-class")
 	t.RunPages("label-namespace", rig.Edit{Pattern: "5m", Text: "1m"})
 	t.RunPages("points-annotate", rig.Edit{Pattern: "24x1h", Text: "24x1m"})
 	t.Write("app.yaml", postgreSQL)
 	t.Run(`for c in east west; do
-		sed 's/{name: mirrored}/{name: xfs}/; s/ext4/xfs/' class.yaml | kubectl --context $c apply -f -
+		sed 's/name: mirrored/name: xfs/; s/ext4/xfs/' ` + rig.StorageClassFile + ` | kubectl --context $c apply -f -
 	done
 	kubectl --context east -n shop apply -f app.yaml`)
 	inEast := database{t, "east", "shop"}

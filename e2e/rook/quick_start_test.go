@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"strings"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -26,11 +25,13 @@ spec: {storageClassName: rook-ceph-block, accessModes: [ReadWriteOnce], resource
 `
 
 // ordinaryCluster has the fields of a CephCluster without encryption or mirroring. The kernel of a guest needs the
-// key type. A migration mostly waits for Rook's health checks, so they run more often than by default.
+// key type. A migration mostly waits for Rook's health checks, so they run more often than by default. Rook's
+// examples and its chart require msgr2 since 1.21.
 const ordinaryCluster = `{mon: {count: 3}, security: {cephx: {csi: {keyType: aes}}},
+  network: {connections: {requireMsgr2: true}},
   healthCheck: {daemonHealth: {mon: {interval: 15s}, status: {interval: 15s}}}}`
 
-// mirroringParameters are those that the quick start asks for in the StorageClass.
+// mirroringParameters are those that docs/use/protect.md asks for in the StorageClass.
 const mirroringParameters = `
   imageFeatures: layering,exclusive-lock,object-map,fast-diff,deep-flatten
   mapOptions: krbd:notrim,noshare
@@ -61,16 +62,15 @@ var localImage = rig.Edit{Pattern: `registry\.example/rook-clusterset`, Text: "g
 // quickStartSteps creates what the quick start assumes, and then runs its blocks.
 func (p *part) quickStartSteps() []rig.Step {
 	return []rig.Step{
-		rig.NewStep("clusters", "two clusters have routes, cert-manager and Rook", p.startTutorialSites),
+		rig.NewStep("clusters", "two clusters have routes, cert-manager and Rook", p.startRoutedSites),
 		rig.NewStep("ceph", "each has a Ceph cluster at ClusterIPs, and Rook's example pool", p.createOrdinaryClusters),
 		rig.NewStep("csi", "each cluster gets a guest, and the CSI driver", p.addGuestsForProbes),
 		rig.NewStep("app", "an application in east writes to a PVC", p.startMyApp),
-		rig.NewStep("install", "step 1 installs the chart and shows the plans", p.installQuickStart),
-		rig.NewStep("migrate", "steps 2 and 3 test the new addresses, and migrate west and then east",
-			p.migrateQuickStart),
-		rig.NewStep("mirror", "step 4 mirrors the pool, and installs the agents and the alerts", p.mirrorQuickStart),
-		rig.NewStep("protect", "step 5 protects the namespace, and Prometheus sees that", p.protectQuickStart),
-		rig.NewStep("rehearse", "step 6 starts the application in west, with all its data", p.rehearseQuickStart),
+		rig.NewStep("install", "step 2 installs the chart, and the new addresses work", p.installQuickStart),
+		rig.NewStep("migrate", "step 3 migrates west and then east", p.migrateQuickStart),
+		rig.NewStep("rehearse", "steps 4 to 6 start the example in west, with its data", p.rehearseQuickStart),
+		rig.NewStep("existing-pool", "the agent protects the application from before, and Prometheus sees that",
+			p.protectExistingPool),
 		rig.NewStep("transcript", "the commands in the README's transcript move the application", p.runTranscript),
 	}
 }
@@ -116,24 +116,18 @@ func (p *part) startMyApp(ctx context.Context, pt rig.Point) {
 }
 
 func (p *part) installQuickStart(ctx context.Context, pt rig.Point) {
-	for _, c := range []*rig.CephCluster{p.EastCeph, p.WestCeph} {
-		apply(ctx, pt, c, fmt.Sprintf(monitoringKind, "ServiceMonitor", "servicemonitors"))
-		apply(ctx, pt, c, fmt.Sprintf(monitoringKind, "PrometheusRule", "prometheusrules"))
-	}
 	t := p.Terminal(ctx, pt)
 	before := daemonRestarts(ctx, pt, p.EastCeph)
-	pt.Notef("%s", t.RunPages("quick-start-install", localImage))
-	require.Equal(pt, before, daemonRestarts(ctx, pt, p.EastCeph), "the first step doesn't restart anything")
+	t.RunPages("install-routed", localImage)
+	probed := t.RunPages("quick-start-routes")
+	pt.Notef("%s", probed)
+	require.Equal(pt, 2, strings.Count(probed, "daemons from every node (2 tested)"), "each cluster has a guest")
+	pt.Notef("%s", t.RunPages("quick-start-plan"))
+	require.Equal(pt, before, daemonRestarts(ctx, pt, p.EastCeph), "nothing restarts before the migration")
 }
 
 func (p *part) migrateQuickStart(ctx context.Context, pt rig.Point) {
 	t := p.Terminal(ctx, pt)
-	before := daemonRestarts(ctx, pt, p.EastCeph)
-	t.RunPages("quick-start-suspended")
-	probed := t.RunPages("quick-start-routes")
-	pt.Notef("%s", probed)
-	require.Equal(pt, 2, strings.Count(probed, "daemons from every node (2 tested)"), "each cluster has a guest")
-	require.Equal(pt, before, daemonRestarts(ctx, pt, p.EastCeph), "the test doesn't restart anything")
 	// One block waits for both migrations.
 	t.Limit = 2 * process.HangTimeout
 	all := []*rig.CephCluster{p.EastCeph, p.WestCeph}
@@ -152,22 +146,37 @@ func (p *part) migrateQuickStart(ctx context.Context, pt rig.Point) {
 	writeInMyApp(ctx, pt, p.East, "after-the-migration")
 }
 
-func (p *part) mirrorQuickStart(ctx context.Context, pt rig.Point) {
+func (p *part) rehearseQuickStart(ctx context.Context, pt rig.Point) {
 	t := p.Terminal(ctx, pt)
-	t.RunPages("quick-start-mirror")
-	t.RunPages("quick-start-agent", localImage)
-	pt.Notef("%s", t.RunPages("quick-start-connect"))
+	t.RunPages("create-pool")
+	pt.Notef("%s", t.RunPages("connect"))
+	t.RunPages("first-app")
+	pt.Notef("%s", t.RunPages("first-protect"))
+	pt.Notef("%s", t.RunPages("quick-start-rehearse"))
+	inEast := t.Run("kubectl --context east -n dr-demo exec app -- cat /data/log")
+	inWest := t.Run("kubectl --context west -n dr-rehearsal exec app -- cat /data/log")
+	require.Equal(pt, 1, strings.Count(inEast, "\n"), "the rehearsal doesn't change the original")
+	require.Equal(pt, 2, strings.Count(inWest, "\n"))
+	require.Contains(pt, inWest, inEast)
+	pt.Notef("%s", t.RunPages("quick-start-end",
+		rig.Edit{Pattern: "end-rehearsal west", Text: "end-rehearsal west --yes"}))
 }
 
-func (p *part) protectQuickStart(ctx context.Context, pt rig.Point) {
+// protectExistingPool follows the links at the end of the quick start. The agents then look after two pools.
+func (p *part) protectExistingPool(ctx context.Context, pt rig.Point) {
+	for _, c := range []*rig.CephCluster{p.EastCeph, p.WestCeph} {
+		apply(ctx, pt, c, fmt.Sprintf(monitoringKind, "ServiceMonitor", "servicemonitors"))
+		apply(ctx, pt, c, fmt.Sprintf(monitoringKind, "PrometheusRule", "prometheusrules"))
+	}
 	t := p.Terminal(ctx, pt)
-	t.RunPages("quick-start-protect")
-	require.NoError(pt, rig.Until(ctx, func() error {
-		time.Sleep(10 * time.Second)
-		_, err := t.TryPages("quick-start-status")
-		return err
-	}))
-	pt.Notef("%s", t.RunPages("quick-start-status"))
+	t.RunPages("mirror-existing-pool", rig.Edit{Pattern: "mirrored", Text: "replicapool"})
+	bothPools := rig.Edit{Pattern: "mirrored", Text: "mirrored,replicapool"}
+	t.RunPages("install-agent-chart", localImage, bothPools,
+		rig.Edit{Pattern: "--wait", Text: "--wait --set monitoring.enabled=true"})
+	pt.Notef("%s", t.RunPages("connect-agents", bothPools))
+	t.RunPages("label-namespace")
+	waitUntilProtected(t, "-n shop")
+	pt.Notef("%s", t.RunPages("agent-status"))
 
 	const get = "kubectl --context west -n rook-ceph get "
 	address := t.Run(get + "service rook-clusterset-agent -o jsonpath={.spec.clusterIP}")
@@ -176,16 +185,14 @@ func (p *part) protectQuickStart(ctx context.Context, pt rig.Point) {
 	inWest.waitFor(inState("data", "protected"))
 	inWest.waitFor("absent(ALERTS)")
 	writeInMyApp(ctx, pt, p.East, "after-protect")
-}
 
-func (p *part) rehearseQuickStart(ctx context.Context, pt rig.Point) {
-	t := p.Terminal(ctx, pt)
 	files := runInMyApp(ctx, pt, p.East, "shop", checksums)
 	require.Len(pt, strings.Split(files, "\n"), 3, "files in east")
-	pt.Notef("%s", t.RunPages("quick-start-rehearse"))
+	t.RunPages("rehearsal-namespace")
+	t.RunPages("rehearse")
+	t.Run("kubectl --context west -n shop-rehearsal apply -f my-app.yaml")
+	require.NoError(pt, p.West.WaitForRollout(ctx, "shop-rehearsal", "deployment/my-app"))
 	require.Equal(pt, files, runInMyApp(ctx, pt, p.West, "shop-rehearsal", checksums))
-	pt.Notef("%s", t.RunPages("quick-start-end",
-		rig.Edit{Pattern: "end-rehearsal west", Text: "end-rehearsal west --yes"}))
 }
 
 // runTranscript prints what the README shows, for a PVC that the agent doesn't protect.

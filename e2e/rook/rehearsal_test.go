@@ -18,12 +18,12 @@ import (
 //go:embed testdata/postgresql.yaml
 var postgreSQL string
 
-// rehearsalSteps runs the blocks of docs/use/rehearsal.md and docs/use/disaster-without-plugin.md with a real database.
+// rehearsalSteps runs the rehearsal of docs/use/failover.md and the rescue pod of docs/use/disaster.md with a real
+// database.
 func (p *part) rehearsalSteps() []rig.Step {
 	return []rig.Step{
-		rig.NewStep("clusters", "steps 1 to 4 route the ranges, and install Rook and rook-clusterset",
-			p.installTutorial),
-		rig.NewStep("connect", "steps 5 to 7 create and connect the Ceph clusters", p.connectTutorial),
+		rig.NewStep("clusters", "two clusters have routes, Rook and rook-clusterset", p.installOnRoutedSites),
+		rig.NewStep("connect", "the quick start creates and connects two Ceph clusters", p.connectNewClusters),
 		rig.NewStep("csi", "each cluster gets a guest with PostgreSQL, and the CSI driver", p.addGuestsForDatabase),
 		rig.NewStep("database", "PostgreSQL commits rows on XFS in east, beside a raw volume", p.startDatabase),
 		rig.NewStep("rehearse", "a second database starts in west, while the first one goes on", p.rehearse),
@@ -108,10 +108,9 @@ func timeShown(pt rig.Point, output string) time.Time {
 
 func (p *part) startDatabase(ctx context.Context, pt rig.Point) {
 	t := p.Terminal(ctx, pt)
-	t.RunPages("storage-class")
 	t.Write("app.yaml", postgreSQL)
 	t.Run(`for c in east west; do
-		sed 's/{name: mirrored}/{name: xfs}/; s/ext4/xfs/' class.yaml | kubectl --context $c apply -f -
+		sed 's/name: mirrored/name: xfs/; s/ext4/xfs/' ` + rig.StorageClassFile + ` | kubectl --context $c apply -f -
 		kubectl --context $c create namespace shop
 	done
 	kubectl --context east -n shop apply -f app.yaml`)
@@ -157,6 +156,8 @@ func (p *part) rehearse(ctx context.Context, pt rig.Point) {
 func (p *part) forceWithoutPlugin(ctx context.Context, pt rig.Point) {
 	t := p.Terminal(ctx, pt)
 	inEast, inWest := database{t, "east", "shop"}, database{t, "west", "shop"}
+	// A reader downloads this file.
+	t.Run("cp examples/rescue-template.yaml .")
 	// For some seconds after each transfer, west only knows an upper bound for the time of its data.
 	eventually(t, "kubectl rook-clusterset volume failover gone west -A --force --dry-run | "+
 		"grep 'data-db-0: west has the data as of [0-9]'")

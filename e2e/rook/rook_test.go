@@ -1,5 +1,5 @@
 // Package rook_test tests rook-clusterset with the real Rook operator, the CSI driver and Ceph 20.
-// docs/reference/testing.md describes its parts and the inputs that they need.
+// e2e/README.md describes its parts and the inputs that they need.
 package rook_test
 
 import (
@@ -41,22 +41,22 @@ func TestRook(t *testing.T) {
 		t.Skip("needs root and a release of Rook: run make e2e-rook")
 	}
 	parts := map[string]func(*part) []rig.Step{
-		"mcs": (*part).mcsSteps, "tutorial": (*part).tutorialSteps, "peers": (*part).peersSteps,
+		"mcs": (*part).mcsSteps, "failover": (*part).failoverSteps, "peers": (*part).peersSteps,
 		"migration": (*part).migrationSteps, "volumes": (*part).volumesSteps, "consumer": (*part).consumerSteps,
 		"osds": (*part).osdSteps, "by-hand": (*part).byHandSteps, "host-network": (*part).hostNetworkSteps,
 		"rollback": (*part).rollbackSteps, "nodes": (*part).nodesSteps, "quick-start": (*part).quickStartSteps,
 		"verify": (*part).verifySteps, "agent": (*part).agentSteps, "rehearsal": (*part).rehearsalSteps,
 		"submariner": (*part).submarinerSteps, "flux": flux.steps, "argocd": argoCD.steps,
-		"takeover": (*part).takeoverSteps, "points": (*part).pointsSteps,
+		"takeover": (*part).takeoverSteps, "points": (*part).pointsSteps, "cephfs": (*part).cephFSSteps,
 	}
 	all := []string{
-		"mcs", "tutorial", "peers", "host-network", "migration", "nodes", "rollback", "osds", "by-hand", "volumes",
+		"mcs", "failover", "peers", "host-network", "migration", "nodes", "rollback", "osds", "by-hand", "volumes",
 		"consumer", "quick-start", "verify", "agent", "rehearsal", "submariner", "flux", "argocd", "takeover",
-		"points",
+		"points", "cephfs",
 	}
 	// inputs.sh has the same list.
 	withDriver := []string{
-		"tutorial", "peers", "host-network", "migration", "nodes", "quick-start", "verify", "agent", "rehearsal",
+		"failover", "peers", "host-network", "migration", "nodes", "quick-start", "verify", "agent", "rehearsal",
 		"submariner", "flux", "argocd", "points",
 	}
 	selected := all
@@ -116,15 +116,15 @@ func nameImages(ctx context.Context, c *rig.Cluster) error {
 	return nil
 }
 
-// installRook installs Rook's operator and its toolbox in the clusters, with the commands of the tutorial.
+// installRook installs Rook's operator and its toolbox in the clusters, from Rook's own manifests.
 func (p *part) installRook(ctx context.Context, pt rig.Point, clusters ...*rig.Cluster) {
 	for _, c := range clusters {
 		require.NoError(pt, nameImages(ctx, c))
-	}
-	p.Terminal(ctx, pt).RunPages("install-rook", onlyIn(clusters...),
-		rig.Edit{Pattern: `rook=https://\S+`, Text: `rook=$` + rig.ExamplesVariable})
-	for _, c := range clusters {
 		for _, args := range [][]string{
+			{"create", "-f", example("crds.yaml"), "-f", example("common.yaml"), "-f", example("csi-operator.yaml")},
+			{"wait", "crd", "--all", "--for=condition=Established", untilHang},
+			{"create", "-f", example("operator.yaml"), "-f", example("toolbox.yaml")},
+			{"rollout", "status", rig.OperatorDeployment, untilHang},
 			// Rook needs the CRDs of the CSI operator, but not its pod. startDriver starts that.
 			{"scale", "deployment/ceph-csi-controller-manager", "--replicas=0"},
 			{"patch", "configmap/rook-ceph-operator-config", "-p", `{"data":{"ROOK_CEPH_ALLOW_LOOP_DEVICES":"true"}}`},
@@ -151,7 +151,7 @@ func (p *part) startEast(flags ...string) func(context.Context, rig.Point) {
 	}
 }
 
-// onlyIn limits the loops of the tutorial to the clusters.
+// onlyIn limits the loops of the quick start to the clusters.
 func onlyIn(clusters ...*rig.Cluster) rig.Edit {
 	var ids []string
 	for _, c := range clusters {

@@ -7,7 +7,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rig"
 )
 
-// createRouterPair gives each cluster a router, and links both, as in the tutorial. It adds no route.
+// createRouterPair gives each cluster a router, and links both, as in the quick start. It adds no route.
 func (p *part) createRouterPair(ctx context.Context) error {
 	link := []string{
 		fmt.Sprintf("-n %s link add wan type veth peer name wan netns %s", p.routerOf(p.East), p.routerOf(p.West)),

@@ -59,9 +59,10 @@ func (p *part) submarinerSteps() []rig.Step {
 	steps := []rig.Step{
 		rig.NewStep("clusters", "Submariner connects two clusters with the same networks, and east has two gateways",
 			s.start),
-		rig.NewStep("install", "the README's commands install rook-clusterset with fallback Services", s.install),
+		rig.NewStep("install", "the README's commands install rook-clusterset in west", s.install),
 		rig.NewStep("ceph", "east has a Ceph cluster at ClusterIPs, and west a new one at global IPs", s.createCeph),
-		rig.NewStep("routes", "the new addresses work from the peer before anything restarts", s.testRoutes),
+		rig.NewStep("routes", "the quick start installs it in east, and tests the addresses without a restart",
+			s.testRoutes),
 		rig.NewStep("migrate", "east is migrated", s.migrate),
 		rig.NewStep("mirror", "a volume is mirrored through the tunnel, and the bytes are equal", s.mirror),
 		rig.NewStep("failover", "mirroring resumes after east's active gateway has died", s.loseActiveGateway),
@@ -122,7 +123,7 @@ func (s *clusterset) awaitTunnel(ctx context.Context, pt rig.Point) {
 }
 
 func (s *clusterset) install(ctx context.Context, pt rig.Point) {
-	s.Terminal(ctx, pt).RunPages("install-with-submariner")
+	s.Terminal(ctx, pt).RunPages("install-with-submariner", onlyIn(s.West))
 }
 
 func (s *clusterset) createCeph(ctx context.Context, pt rig.Point) {
@@ -143,7 +144,8 @@ func (s *clusterset) createCeph(ctx context.Context, pt rig.Point) {
 func (s *clusterset) testRoutes(ctx context.Context, pt rig.Point) {
 	t := s.Terminal(ctx, pt)
 	before := daemonRestarts(ctx, pt, s.EastCeph)
-	t.RunPages("quick-start-suspended", onlyIn(s.East))
+	addHelm(t)
+	t.RunPages("install-submariner", localImage, onlyIn(s.East))
 	out := t.RunPages("quick-start-routes")
 	pt.Notef("%s", out)
 	require.Contains(pt, out, "west can reach the 6 daemons in east")
@@ -167,7 +169,7 @@ func (s *clusterset) mirror(ctx context.Context, pt rig.Point) {
 	}
 	s.startDriver(ctx, pt, s.West)
 	pt.Notef("%s", t.RunPages("connect"))
-	t.RunPages("storage-class")
+	s.ApplyStorageClass(t)
 	s.West.RequestClaims(ctx, pt, "data")
 	s.Data = s.West.VolumeOf(ctx, pt, "data")
 	sum := s.WestCeph.WriteRandom(ctx, pt, s.Data, 0)

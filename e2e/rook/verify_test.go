@@ -11,12 +11,11 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rig"
 )
 
-// verifySteps runs the blocks of docs/set-up/storage-class.md and docs/use/verify.md with a pod.
+// verifySteps runs the blocks of docs/use/protect.md that convert, verify and repair a volume, with a pod.
 func (p *part) verifySteps() []rig.Step {
 	return []rig.Step{
-		rig.NewStep("clusters", "steps 1 to 4 route the ranges, and install Rook and rook-clusterset",
-			p.installTutorial),
-		rig.NewStep("connect", "steps 5 to 7 create and connect the Ceph clusters", p.connectTutorial),
+		rig.NewStep("clusters", "two clusters have routes, Rook and rook-clusterset", p.installOnRoutedSites),
+		rig.NewStep("connect", "the quick start creates and connects two Ceph clusters", p.connectNewClusters),
 		rig.NewStep("csi", "each cluster gets a guest, and the CSI driver", p.addGuestsWithDriver),
 		rig.NewStep("convert", "a volume of Rook's example class gets the recommended settings", p.convertVolume),
 		rig.NewStep("node-outage", "a snapshot during an outage of the node only blocks the protected volume",
@@ -26,7 +25,7 @@ func (p *part) verifySteps() []rig.Step {
 	}
 }
 
-// asRooksExample gives the StorageClass of the tutorial the parameters of Rook's example.
+// asRooksExample gives the StorageClass of the quick start the parameters of Rook's example.
 var asRooksExample = []rig.Edit{
 	{Pattern: `imageFeatures: .*`, Text: "imageFeatures: layering"}, {Pattern: `mapOptions: .*`, Text: ""},
 }
@@ -34,8 +33,8 @@ var asRooksExample = []rig.Edit{
 func (p *part) convertVolume(ctx context.Context, pt rig.Point) {
 	t := p.Terminal(ctx, pt)
 	inEast := application{t, p.East}
-	t.RunPages("storage-class", asRooksExample...)
-	t.RunPages("first-app")
+	p.ApplyStorageClass(t, asRooksExample...)
+	t.RunPages("first-app", inDefaultNamespace)
 	p.Data = p.East.VolumeOf(ctx, pt, "data")
 	inEast.write("before-conversion")
 	files := inEast.files()
@@ -45,8 +44,7 @@ func (p *part) convertVolume(ctx context.Context, pt rig.Point) {
 		require.Contains(pt, out, setting)
 	}
 
-	t.Run("for c in east west; do kubectl --context $c delete storageclass mirrored; done")
-	t.RunPages("storage-class")
+	p.ApplyStorageClass(t)
 	inEast.stop()
 	waitForDetach(ctx, pt, p.East)
 	t.RunPages("convert-look-up")
@@ -89,7 +87,7 @@ spec:
 func (p *part) surviveNodeOutage(ctx context.Context, pt rig.Point) {
 	t := p.Terminal(ctx, pt)
 	inEast := application{t, p.East}
-	t.RunPages("storage-class", append(asRooksExample, rig.Edit{Pattern: "name: mirrored", Text: "name: plain"})...)
+	p.ApplyStorageClass(t, append(asRooksExample, rig.Edit{Pattern: "name: mirrored", Text: "name: plain"})...)
 	rig.Need(p.East.Node.Kubectl(ctx, []byte(neighbour), "apply", "-f", "-"))(pt)
 	inEast.kubectl("wait", "pod/neighbour", "--for=condition=Ready", "--timeout=10m")
 	writeIn := func(pod string) error {

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -28,7 +27,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 )
 
-// TestConnect gives east the tokens of west, with the Role of the documentation. The test plays Rook and Ceph. The
+// TestConnect gives east the tokens of west, with the Role in examples/rbac. The test plays Rook and Ceph. The
 // proof runs the whole command with real Ceph.
 func TestConnect(t *testing.T) {
 	shared.enter(t, 1)
@@ -136,9 +135,8 @@ func newPeer(t *testing.T, name string) *peer {
 	p := &peer{cluster: newCluster(t, shared.World, namespace, false), admin: shared.Plane.Client}
 	root, err := assets.ModuleRoot(t.Context())
 	require.NoError(t, err)
-	page, err := os.ReadFile(filepath.Join(root, "docs", "set-up", "connect.md"))
+	role, err := os.ReadFile(filepath.Join(root, "examples", "rbac", "connect.yaml"))
 	require.NoError(t, err)
-	role := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindSubmatch(page)[1]
 	objects := strings.ReplaceAll(peerObjects, "SPEC", "{mirroring: {enabled: true, peers: {secretNames: [north]}}}")
 	user, err := client.New(rookstandin.ConfigOf(shared.Plane.Config, namespace, "default"),
 		client.Options{Scheme: kube.Scheme()})

@@ -46,16 +46,18 @@ func TestInstallation(t *testing.T) {
 	u.createRookDeployment()
 	u.startOperator(reportsHealth)
 
-	u.step("the tutorial creates a cluster with global IPs", func(t *testing.T) {
-		// Both clusters of the tutorial are this one, so each command also runs on its own result.
+	u.step("the quick start creates a cluster with global IPs", func(t *testing.T) {
+		// Both clusters of the quick start are this one, so each command also runs on its own result.
 		u.run("for c in east west; do kubectl config set-context $c --cluster=plane --user=plane; done")
 		u.runReplicasOnceInstalled()
-		u.runPages("install-submariner")
+		u.runPages("install-with-submariner")
+		u.label("enabled", "true")
 		u.runPages("create-ceph")
 		u.runPages("global-ips")
 		u.waitForGlobalIPs(3)
-		u.requireDocumentedOutput("docs/get-started/tutorial.md",
-			u.run("kubectl rook-clusterset check -n rook-ceph; kubectl rook-clusterset status -n rook-ceph"))
+		u.requireDocumentedOutput("docs/get-started/quick-start.md",
+			u.run("kubectl rook-clusterset status -n rook-ceph"))
+		u.run("kubectl rook-clusterset check -n rook-ceph --wait=" + waitForCheck)
 		u.requireDocumentedMetrics()
 	})
 	u.step("the other commands run", func(*testing.T) {
@@ -190,7 +192,8 @@ func newUser(c *cluster) user {
 	require.NoError(c.t, os.Symlink("../manifests", filepath.Join(u.home, "bin", "manifests")))
 	for name, target := range map[string]string{
 		"kubectl": kubectl, "kubectl-rook_clusterset": program, "rook-clusterset": program,
-		"manifests": filepath.Join(root, "manifests"), "helm": filepath.Join(helm, "helm"),
+		"manifests": filepath.Join(root, "manifests"), "examples": filepath.Join(root, "examples"),
+		"helm": filepath.Join(helm, "helm"),
 	} {
 		require.NoError(c.t, os.Symlink(target, filepath.Join(u.home, name)))
 	}

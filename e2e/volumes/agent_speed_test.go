@@ -20,8 +20,8 @@ import (
 )
 
 // BenchmarkManyVolumes measures a round of the agent beside volume status -A, with 200 protected volumes. The CPU time
-// is that of this process and of the scripts in both Ceph clusters, without Ceph's daemons. docs/reference/testing.md
-// has the command and the results.
+// is that of this process and of the scripts in both Ceph clusters, without Ceph's daemons. e2e/README.md
+// has the command.
 func BenchmarkManyVolumes(b *testing.B) {
 	release := os.Getenv("ROOK_CLUSTERSET_CEPH")
 	if len(strings.Fields(release)) != 1 {

@@ -53,7 +53,7 @@ var downtimeCases = []downtimeCase{
 	{name: "2TiB", size: "2T", objectSize: "4M", runs: 3, referenceRuns: 3, limit: 2, isTooLargeForBaseline: true},
 }
 
-// TestDowntime is make bench-volumes, which docs/reference/testing.md describes. It isn't a Go benchmark, because it
+// TestDowntime is make bench-volumes, which e2e/README.md describes. It isn't a Go benchmark, because it
 // compares two programs and has limits.
 func TestDowntime(t *testing.T) {
 	if *measuredProgram == "" {

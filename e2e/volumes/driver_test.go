@@ -18,7 +18,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 )
 
-// imageFeatures are those of the tutorial's StorageClass.
+// imageFeatures are those of the quick start's StorageClass.
 const imageFeatures = "layering,exclusive-lock,object-map,fast-diff,deep-flatten"
 
 //go:embed testdata/persistentvolume.yaml

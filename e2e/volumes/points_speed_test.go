@@ -27,7 +27,7 @@ var changeAllScript string
 type change struct{ seed, offset, length int }
 
 // BenchmarkTransferWithPoints compares a transfer of 20 volumes that have 24 points each with the same transfer in a
-// second pair of clusters without points. docs/reference/testing.md has the command and the results.
+// second pair of clusters without points. e2e/README.md has the command.
 func BenchmarkTransferWithPoints(b *testing.B) {
 	requireRelease(b, "20")
 	const volumeCount, pointCount, maxRatio = 20, 24, 1.2

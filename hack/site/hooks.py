@@ -34,15 +34,15 @@ parser = MarkdownIt("commonmark").enable(["table", "strikethrough"])
 
 
 def on_config(config):
-    """Builds the navigation from the index: each heading is a section, and each table row starts with a page."""
+    """Builds the navigation from the index: each heading is a section, and each list item starts with a page."""
     config["nav"] = [{"Home": INDEX}]
     section = []
     for line in (DOCS / INDEX).read_text(encoding="utf-8").splitlines():
         if line.startswith("## "):
             section = []
             config["nav"].append({line.removeprefix("## "): section})
-        elif row := re.match(r"\| \[([^]]+)\]\(([\w/-]+\.md)\)", line):
-            section.append({row[1].strip("*"): row[2]})
+        elif item := re.match(r"\* \[([^]]+)\]\(([\w/-]+\.md)\)", line):
+            section.append({item[1]: item[2]})
     config["nav"] = [entry for entry in config["nav"] if all(entry.values())]
     return config
 
@@ -60,7 +60,7 @@ def on_nav(nav, config, files):
     listed = {page.file.src_uri for page in nav.pages}
     for file in files.documentation_pages():
         if file.src_uri not in listed:
-            log.warning("docs/%s is not in the navigation: add a row for it to docs/%s", file.src_uri, INDEX)
+            log.warning("docs/%s is not in the navigation: add an item for it to docs/%s", file.src_uri, INDEX)
     return nav
 
 

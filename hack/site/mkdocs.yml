@@ -1,6 +1,6 @@
 # The documentation site. `make site` builds it. hooks.py takes the navigation from docs/README.md.
 site_name: rook-clusterset
-site_description: Global IPs for the Ceph daemons of Rook, so that clusters with overlapping networks can mirror
+site_description: Mirroring and disaster recovery between Rook Ceph clusters, even if their networks overlap
 site_url: https://rook-clusterset.github.io/rook-clusterset/
 repo_url: https://github.com/rook-clusterset/rook-clusterset
 repo_name: rook-clusterset

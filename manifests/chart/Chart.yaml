@@ -1,6 +1,6 @@
 apiVersion: v2
 name: rook-clusterset
-description: Gives the mons and OSDs of Rook global IPs in a clusterset
+description: Disaster recovery between Rook Ceph clusters, with global IPs for their mons and OSDs
 type: application
 # `make generate` writes both versions from the file VERSION.
 version: 0.1.0
@@ -10,7 +10,7 @@ home: https://github.com/rook-clusterset/rook-clusterset
 icon: https://raw.githubusercontent.com/rook-clusterset/rook-clusterset/main/manifests/chart/icon.svg
 sources:
   - https://github.com/rook-clusterset/rook-clusterset
-keywords: [rook, ceph, multicluster, submariner]
+keywords: [rook, ceph, disaster-recovery, multicluster, submariner]
 maintainers:
   - name: The rook-clusterset authors
     url: https://github.com/rook-clusterset/rook-clusterset

@@ -10,7 +10,7 @@ manager:
   enabled: true
 
 # The volume agent keeps the PVCs of labelled namespaces mirrored to another cluster. It doesn't need global IPs.
-# See https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-agent.md
+# See https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/protect.md#install-the-volume-agent
 agent:
   # The mirrored RBD pools, for example [replicapool]. Without a pool, the agent is off.
   pools: []
@@ -132,7 +132,7 @@ range:
   podCIDRs: []
 
 # With Submariner, fallback Services keep a daemon reachable inside this cluster if Globalnet no longer serves its address.
-# See https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/set-up/fallback.md
+# See https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/set-up/submariner.md#fallback-services
 fallback:
   # With false, there are no fallback Services, whatever cidrs says.
   enabled: true
@@ -180,7 +180,7 @@ networkPolicy:
 
 # ServiceMonitor, PrometheusRule and dashboard, for the manager and for the volume agent. The first two need the CRDs of the Prometheus
 # operator.
-# See https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md
+# See https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md
 monitoring:
   enabled: false
   # With {enabled: true} or {enabled: false}, one of them is installed or omitted, whatever monitoring.enabled says.

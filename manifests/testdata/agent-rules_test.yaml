@@ -44,7 +44,7 @@ tests:
             exp_annotations: &VolumeNotProtected
               summary: A PVC that should be protected isn't
               description: PVC shop/data may not survive the loss of its cluster. Its Events and `kubectl rook-clusterset volume status` show why.
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumenotprotected
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumenotprotected
       - {alertname: VolumeNotProtected, eval_time: 30m, exp_alerts: []}
 
   - name: changes between bad states don't reset the timer
@@ -151,7 +151,7 @@ tests:
                 The copy of PVC shop/data is more than three snapshot intervals old, so a disaster would lose more data than planned.
                 Run "kubectl rook-clusterset volume status" to see whether the cause is the snapshot scheduler in Ceph's mgr, rbd-mirror,
                 the link or a slow transfer.
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumecopytooold
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumecopytooold
       - alertname: VolumeCopyTooOld
         eval_time: 1h
         exp_alerts:
@@ -205,7 +205,7 @@ tests:
             exp_annotations: &VolumeCopyDiffers
               summary: The copy of a PVC has wrong data
               description: The last verification found that the copy of PVC shop/data differs from the original. Repair it while both clusters work.
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumecopydiffers
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumecopydiffers
       - alertname: VolumeVerificationOverdue
         eval_time: 91m
         exp_alerts:
@@ -213,7 +213,7 @@ tests:
             exp_annotations: &VolumeVerificationOverdue
               summary: The verification of a copy is overdue
               description: The copy of PVC shop/data was due to be verified more than a day ago, so damage to it could go unnoticed.
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumeverificationoverdue
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumeverificationoverdue
       - alertname: VolumeNotProtected
         eval_time: 94m
         exp_alerts:
@@ -293,7 +293,7 @@ tests:
             exp_annotations:
               summary: A PVC isn't getting its recovery points
               description: PVC shop/data isn't getting the recovery points that its namespace asks for. The PVC's Events in this cluster say why.
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumerecoverypointsnottaken
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumerecoverypointsnottaken
       - {alertname: VolumeRecoveryPointsNotTaken, eval_time: 50m, exp_alerts: []}
 
   - name: OpenShift renames the namespace
@@ -321,7 +321,7 @@ tests:
             exp_annotations: &VolumeAgentMissing
               summary: The volume agent isn't working
               description: The volume agent isn't running, can't be scraped, or has stopped completing its rounds. Ceph keeps mirroring, but new PVCs aren't protected, and the other volume alerts of this cluster can't be trusted.
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumeagentmissing
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumeagentmissing
 
   - name: the agent's rounds stop
     interval: 1m
@@ -362,7 +362,7 @@ tests:
               description: >-
                 PVC shop/data in this cluster isn't bound to its mirrored volume, so the application gets an empty volume here instead of its data.
                 `kubectl rook-clusterset volume rebind` corrects that, and retains the other volume.
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumehiddenbynewpvc
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumehiddenbynewpvc
       - {alertname: VolumeHiddenByNewPVC, eval_time: 10m, exp_alerts: []}
 
   - name: a pod on the old primary until it has stopped
@@ -381,5 +381,5 @@ tests:
               description: >-
                 A pod in this cluster uses PVC shop/data, although the other cluster has taken it over by force. A resync discards whatever the pod
                 writes. Stop the application here.
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumeoutdatedinuse
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumeoutdatedinuse
       - {alertname: VolumeOutdatedInUse, eval_time: 10m, exp_alerts: []}

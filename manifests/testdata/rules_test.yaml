@@ -39,7 +39,7 @@ tests:
             exp_annotations:
               summary: The manager of rook-clusterset is down
               description: Prometheus cannot scrape any pod of the manager. If none runs, Rook cannot create mons and OSDs. Without the policy rook-clusterset-keep-addresses, it cannot update them either. Running daemons are not affected.
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmanagerunhealthy
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetmanagerunhealthy
     promql_expr_test:
       - {expr: 'ALERTS{cause="webhook_unreachable"}', eval_time: 60m, exp_samples: []}
 
@@ -68,7 +68,7 @@ tests:
             exp_annotations:
               summary: The heartbeat doesn't reach the webhook of rook-clusterset
               description: 'Unless only the heartbeat is blocked, Rook cannot create mons and OSDs, or creates them without global IPs. Running daemons are not affected. Run `kubectl rook-clusterset check`.'
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmanagerunhealthy
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetmanagerunhealthy
       - alertname: RookClustersetManagerUnhealthy
         eval_time: 38m
         exp_alerts:
@@ -76,7 +76,7 @@ tests:
             exp_annotations:
               summary: The heartbeat doesn't reach the webhook of rook-clusterset
               description: 'Unless only the heartbeat is blocked, Rook cannot create mons and OSDs, or creates them without global IPs. Running daemons are not affected. Run `kubectl rook-clusterset check`.'
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmanagerunhealthy
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetmanagerunhealthy
       - {alertname: RookClustersetManagerUnhealthy, eval_time: 45m, exp_alerts: []}
 
   - name: the API server denies the heartbeat
@@ -116,7 +116,7 @@ tests:
             exp_annotations:
               summary: No pod of the manager is the leader
               description: New mons are not exported, so Rook cannot create them. Migration and cleanup stop. Running daemons are not affected.
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmanagerunhealthy
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetmanagerunhealthy
 
   - name: one of two certificates expires in two weeks
     interval: 5m
@@ -134,7 +134,7 @@ tests:
             exp_annotations:
               summary: The certificate of rook-clusterset expires in less than two weeks
               description: After that, the API server cannot call the webhook, and Rook cannot create mons and OSDs. Without the policy rook-clusterset-keep-addresses, it cannot update them either.
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmanagerunhealthy
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetmanagerunhealthy
 
   - name: both replicas report a drifted mon, which does not answer
     interval: 1m
@@ -153,7 +153,7 @@ tests:
             exp_annotations:
               summary: A mon advertises another global IP than its ServiceExport has
               description: 'Peers cannot reach rook-ceph-mon-a in rook-ceph, or reach another daemon at its address.'
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmonsunreachable
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetmonsunreachable
     promql_expr_test:
       - expr: count by (alertname, cause) (ALERTS)
         eval_time: 20m
@@ -186,7 +186,7 @@ tests:
             exp_annotations:
               summary: Daemons have a problem with their global IPs
               description: 'Unhealthy daemons in rook-ceph: 2. Peers may be unable to reach them. Run `kubectl rook-clusterset status -n rook-ceph`.'
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetclusterunhealthy
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetclusterunhealthy
     promql_expr_test:
       - expr: count by (alertname, cause) (ALERTS)
         eval_time: 50m
@@ -206,7 +206,7 @@ tests:
             exp_annotations:
               summary: Daemons have a problem with their global IPs
               description: 'Unhealthy daemons in openshift-storage: 1. Peers may be unable to reach them. Run `kubectl rook-clusterset status -n openshift-storage`.'
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetclusterunhealthy
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetclusterunhealthy
 
   - name: the network stops to serve the global IPs of two clusters, one of which loses its quorum
     interval: 1m
@@ -223,12 +223,12 @@ tests:
             exp_annotations:
               summary: Mons do not answer at their global IPs
               description: 'CephCluster one in rook-ceph: peers cannot use the mons, which still have their quorum.'
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmonsunreachable
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetmonsunreachable
           - exp_labels: {severity: critical, namespace: rook-two, cluster: two, cause: quorum_endangered}
             exp_annotations:
               summary: Mons do not answer at their global IPs
               description: 'CephCluster two in rook-two: the mons can lose their quorum.'
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmonsunreachable
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetmonsunreachable
 
   - name: an invalid range blocks daemons and the migration
     interval: 1m
@@ -248,7 +248,7 @@ tests:
             exp_annotations:
               summary: A CephCluster or its namespace has a problem with global IPs
               description: 'one in rook-ceph: range_invalid. Run `kubectl rook-clusterset status -n rook-ceph`.'
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetclusterunhealthy
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetclusterunhealthy
     promql_expr_test:
       - expr: count by (alertname, cause) (ALERTS)
         eval_time: 50m
@@ -298,12 +298,12 @@ tests:
             exp_annotations:
               summary: A peer has an outdated token, so mirroring is at risk
               description: 'A token of one in rook-ceph has an old key, or at most one mon that still exists. Mirroring can stop when the mirror daemon of the peer restarts. Run `kubectl rook-clusterset connect` again.'
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetpeertokenoutdated
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetpeertokenoutdated
           - exp_labels: {severity: warning, namespace: rook-two, cluster: one, reason: PeerTokenOutdated}
             exp_annotations:
               summary: A peer has an outdated token, so mirroring is at risk
               description: 'A token of one in rook-two has an old key, or at most one mon that still exists. Mirroring can stop when the mirror daemon of the peer restarts. Run `kubectl rook-clusterset connect` again.'
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetpeertokenoutdated
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetpeertokenoutdated
 
   - name: ServiceExports in a disabled namespace
     interval: 1m
@@ -319,7 +319,7 @@ tests:
             exp_annotations:
               summary: Mons or OSDs are exported in a disabled namespace
               description: 'rook-old has 6 ServiceExports. The addresses of their daemons are no longer updated.'
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetexportsindisablednamespace
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetexportsindisablednamespace
 
   - name: a migration makes progress, is paused, and gets stuck
     interval: 1m
@@ -339,7 +339,7 @@ tests:
             exp_annotations:
               summary: The migration of a CephCluster does not continue
               description: 'The migration or rollback of one in rook-ceph is stuck. Run `kubectl rook-clusterset status -n rook-ceph`.'
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetclusterunhealthy
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetclusterunhealthy
     promql_expr_test:
       - expr: count by (alertname, cause) (ALERTS)
         eval_time: 30m
@@ -398,12 +398,12 @@ tests:
             exp_annotations:
               summary: Rook cannot create a mon or OSD
               description: 'The webhook repeatedly rejects new mons or OSDs: export_not_valid.'
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetrookblocked
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetrookblocked
           - exp_labels: {severity: warning, cause: repeated_rejections, reason: too_many_held}
             exp_annotations:
               summary: Rook cannot create a mon or OSD
               description: 'The webhook repeatedly rejects new mons or OSDs: too_many_held.'
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetrookblocked
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetrookblocked
       - alertname: RookClustersetInternalError
         eval_time: 2h
         exp_alerts:
@@ -411,7 +411,7 @@ tests:
             exp_annotations:
               summary: rook-clusterset had an internal error during admission
               description: An object (ceph-config) was stored without changes, or was rejected.
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetinternalerror
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetinternalerror
 
   - name: the mon endpoints are rejected, but no cluster reports it
     interval: 1m
@@ -439,7 +439,7 @@ tests:
             exp_annotations:
               summary: rook-clusterset keeps Rook from creating a mon or an OSD
               description: Rook can't repair or grow CephCluster one in rook-ceph. Run `kubectl rook-clusterset status -n rook-ceph` to see the cause.
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetrookblocked
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetrookblocked
     promql_expr_test:
       - expr: count by (alertname, cause) (count_over_time(ALERTS{alertstate="firing"}[2h]))
         eval_time: 2h
@@ -487,6 +487,6 @@ tests:
             exp_annotations:
               summary: A mon cannot move to its new address
               description: A mon of one in rook-ceph can be down or unreachable. Run `kubectl rook-clusterset status -n rook-ceph`.
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmonsunreachable
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetmonsunreachable
       - {alertname: RookClustersetMonsUnreachable, eval_time: 9m, exp_alerts: *stuck}
       - {alertname: RookClustersetMonsUnreachable, eval_time: 10m, exp_alerts: []}

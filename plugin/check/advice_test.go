@@ -77,9 +77,9 @@ func TestLabelsCheckGivesTheOrderOfATakeover(t *testing.T) {
 }
 
 func TestThePageOfAFallbackDoesNotSendTheReaderBackToCheck(t *testing.T) {
-	page, err := os.ReadFile("../../docs/set-up/fallback.md")
+	page, err := os.ReadFile("../../docs/set-up/submariner.md")
 	require.NoError(t, err)
-	_, steps, isFound := strings.Cut(string(page), "## What to do")
+	_, steps, isFound := strings.Cut(string(page), "### If a daemon depends on a fallback Service")
 	require.True(t, isFound)
 	steps, _, _ = strings.Cut(steps, "\n## ")
 	require.NotRegexp(t, runsCheck, steps)

@@ -84,7 +84,8 @@ func checkAgents(ctx context.Context, e *Env) (report Report) {
 		add(outcome.Outcome{}, err)
 	}
 	if unserved != "" {
-		add(outcome.Warn("Install the agent in the namespace of the CephCluster ("+advice.Docs+"use/volume-agent.md).",
+		add(outcome.Warn("Install the agent in the namespace of the CephCluster ("+
+			advice.Docs+"use/protect.md#install-the-volume-agent).",
 			"%s has the label %s=true, but no volume agent is installed to act on it", unserved,
 			v1alpha1.ProtectLabel), nil)
 	}

@@ -52,8 +52,10 @@ import (
 func TestEachCheckHasASectionInItsOrder(t *testing.T) {
 	text, err := os.ReadFile("../../docs/operate/troubleshooting.md")
 	require.NoError(t, err)
+	_, details, _ := strings.Cut(string(text), "\n## The checks in detail\n")
+	details, _, _ = strings.Cut(details, "\n## ")
 	var sections, names []string
-	for _, match := range regexp.MustCompile(`(?m)^## (.+)$`).FindAllStringSubmatch(string(text), -1) {
+	for _, match := range regexp.MustCompile(`(?m)^### (.+)$`).FindAllStringSubmatch(details, -1) {
 		sections = append(sections, match[1])
 	}
 	balancer := iprange.Register(v1alpha1.ManagerSettings{}, resolver.Clients{})

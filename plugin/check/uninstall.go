@@ -23,7 +23,7 @@ import (
 )
 
 // UninstallPage describes the results of Uninstall.
-const UninstallPage = advice.Docs + "operate/uninstall.md"
+const UninstallPage = advice.Docs + "operate/operations.md"
 
 // Uninstall returns the state that only rook-clusterset ends, and the daemons that still need it. After the
 // uninstallation, the remedies are the commands that clean up.
@@ -139,7 +139,7 @@ func (r remains) steps(isUninstalled bool) (report Report) {
 	if r.RookMemory.MonRestarts.NeedsFinal {
 		report = append(report, uninstallResult("mon-restarts", outcome.Fail(
 			"Let the migration finish. If you can't, restart each mon except the newest yourself "+
-				"("+advice.Docs+"reference/migration-internals.md#restart-mons-by-hand).",
+				"("+advice.Docs+"set-up/migration.md#restart-mons-by-hand).",
 			"mons in namespace %s were replaced, and Ceph can lose writes until the others have restarted",
 			r.Namespace)))
 	}

@@ -26,7 +26,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
 
-// Form is the status in JSON and YAML. docs/reference/status.md documents the stable fields.
+// Form is the status in JSON and YAML. docs/operate/troubleshooting.md#read-the-status documents the stable fields.
 type Form struct {
 	APIVersion string      `json:"apiVersion"`
 	Kind       string      `json:"kind"`

@@ -112,7 +112,7 @@ func TestStatusReportsADisabledNamespaceWithExports(t *testing.T) {
 	const want = "namespace rook-ceph is disabled but still has exported daemons, whose addresses rook-clusterset no " +
 		"longer maintains (exports: 1). If Ceph still runs in this namespace, enable the namespace again. " +
 		"To stop using global IPs, keep it enabled until a rollback is done (" +
-		advice.Docs + "operate/uninstall.md#going-back-to-clusterips)."
+		advice.Docs + "operate/operations.md#going-back-to-clusterips)."
 	for _, asked := range []string{"", "rook-ceph"} {
 		form := statusOf(t, c, asked)
 		require.Equal(t, []string{want}, form.Problems)

@@ -141,7 +141,7 @@ func TestAllCommandsGiveTheNextStepOfATakeover(t *testing.T) {
 				"check": ofCheck.Found + " " + ofCheck.Do,
 			} {
 				text = output.OneLine(text)
-				for _, want := range append(c.wants, "comparison.md#change-the-mode") {
+				for _, want := range append(c.wants, "submariner.md#take-over-from-rooks-multiclusterservice") {
 					require.Contains(t, text, want, command)
 				}
 				for _, avoided := range append(c.avoids, "delet", "Remove the unsupported") {

@@ -35,7 +35,7 @@ func rehearseCommand() *cobra.Command {
 			"another time, end the rehearsal or use another namespace.\n" +
 			"The namespace must already exist. An application that you start there has real data, so it may send " +
 			"real mail or write to real backups. Keep it from doing so first: see " +
-			advice.Docs + "use/rehearsal.md\n" +
+			advice.Docs + "use/failover.md#rehearse-a-disaster\n" +
 			"The command needs Ceph 19 or later in TO. Run volume end-rehearsal when you have finished.",
 		Example: "  " + output.Program + " volume rehearse east west -n shop --all --into shop-rehearsal\n" +
 			"  # Look at the data from before a mistake.\n" +

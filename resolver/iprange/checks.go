@@ -40,7 +40,7 @@ func (u RangeUse) Missing() (_ outcome.Outcome, isMissing bool) {
 	}
 	return outcome.Fail(
 		fmt.Sprintf("Annotate the namespace with %s, and give it a range inside %s that no other cluster uses ("+
-			advice.Docs+"set-up/range.md#enable-it). If Ceph already runs in an enabled namespace, this "+
+			advice.Docs+"set-up/range.md#enable-the-provider). If Ceph already runs in an enabled namespace, this "+
 			"starts the migration, which restarts its mons and OSDs.",
 			v1alpha1.CIDRAnnotation, resolver.Joined(u.Allowed)),
 		"namespace %s has no range of global IPs yet", u.Namespace), true

@@ -63,7 +63,8 @@ func fallbackOutcome(global []netip.Prefix, options Options, installer advice.In
 	}
 	do := installer.Set(advice.FallbackRanges, resolver.Joined(global))
 	if len(allowed) == 0 {
-		return outcome.Warn("Turn them on, which doesn't restart Ceph ("+advice.Docs+"set-up/fallback.md). "+do+
+		return outcome.Warn("Turn them on, which doesn't restart Ceph ("+
+			advice.Docs+"set-up/submariner.md#fallback-services). "+do+
 			" Also remove the value fallback.enabled=false if you have set it.",
 			"fallback Services are off, so a daemon that loses its global IP is unreachable even inside this cluster")
 	}

@@ -74,10 +74,11 @@ func build(files []file, arch, reference string) (v1.Image, error) {
 			Env:        []string{"PATH=/" + path.Dir(programPath)},
 			WorkingDir: "/",
 			Labels: map[string]string{
-				"org.opencontainers.image.title":    "rook-clusterset",
-				"org.opencontainers.image.licenses": "Apache-2.0",
-				"org.opencontainers.image.source":   "https://github.com/rook-clusterset/rook-clusterset",
-				"org.opencontainers.image.version":  reference[strings.LastIndexByte(reference, ':')+1:],
+				"org.opencontainers.image.title":       "rook-clusterset",
+				"org.opencontainers.image.description": "Disaster recovery between Rook Ceph clusters",
+				"org.opencontainers.image.licenses":    "Apache-2.0",
+				"org.opencontainers.image.source":      "https://github.com/rook-clusterset/rook-clusterset",
+				"org.opencontainers.image.version":     reference[strings.LastIndexByte(reference, ':')+1:],
 			},
 		},
 	})

@@ -1,4 +1,4 @@
-# The application that the quick start assumes.
+# An application that already runs when its cluster is migrated.
 apiVersion: apps/v1
 kind: Deployment
 metadata: {name: my-app}

@@ -14,7 +14,7 @@ fail() {
 		This part needs the CSI driver of Rook's release, which this repository doesn't contain. Set CSI=PATH to a directory that has,
 		for each of the following names, either the image as NAME.tar (as \`docker save\` writes it) or its program as NAME:
 		  ${names[*]}
-		See docs/reference/testing.md#with-the-real-rook.
+		See e2e/README.md#with-the-real-rook.
 	TEXT
 	exit 1
 }

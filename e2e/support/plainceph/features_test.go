@@ -13,7 +13,7 @@ import (
 )
 
 // BenchmarkSnapshotOfAnIdleImage measures what it costs to mirror 4 KiB of new data in an image of 256 GiB that has
-// 256 MiB of data. docs/reference/testing.md has the command and the results.
+// 256 MiB of data. e2e/README.md has the command.
 func BenchmarkSnapshotOfAnIdleImage(b *testing.B) {
 	releases := strings.Fields(os.Getenv("ROOK_CLUSTERSET_CEPH"))
 	if len(releases) == 0 {

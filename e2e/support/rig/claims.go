@@ -3,6 +3,7 @@ package rig
 import (
 	"context"
 	"fmt"
+	"regexp"
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
@@ -16,7 +17,22 @@ metadata: {name: %s}
 spec: {storageClassName: mirrored, accessModes: [ReadWriteOnce], resources: {requests: {storage: %dMi}}}
 `
 
-// RequestClaims creates small PVCs with the StorageClass of the tutorial.
+// StorageClassFile is the path of the quick start's StorageClass in a terminal.
+const StorageClassFile = "examples/quick-start/mirroring/storage-class.yaml"
+
+// ApplyStorageClass creates the StorageClass of the quick start in each cluster, or replaces it. Each edit must match.
+func (p *Rig) ApplyStorageClass(t Terminal, edits ...Edit) {
+	class := t.Read(StorageClassFile)
+	for _, e := range edits {
+		require.Regexp(t.Pt, e.Pattern, class)
+		class = regexp.MustCompile(e.Pattern).ReplaceAllLiteralString(class, e.Text)
+	}
+	for _, c := range p.Clusters() {
+		Need(c.Node.Kubectl(t.Ctx, []byte(class), "replace", "--force", "-f", "-"))(t.Pt)
+	}
+}
+
+// RequestClaims creates small PVCs with the StorageClass of the quick start.
 func (c *Cluster) RequestClaims(ctx context.Context, pt Point, names ...string) {
 	var manifest []byte
 	for _, name := range names {

@@ -45,8 +45,15 @@ func (r *Report) run(t *testing.T, name, text string, proof func(p Point)) bool 
 	t.Helper()
 	fmt.Printf("\n== %s: %s\n", name, text)
 	started, result := time.Now(), "FAILED"
-	ok := t.Run(name, func(t *testing.T) { proof(Point{T: t, Report: r}) })
-	if ok {
+	var isSkipped bool
+	ok := t.Run(name, func(t *testing.T) {
+		defer func() { isSkipped = t.Skipped() }()
+		proof(Point{T: t, Report: r})
+	})
+	switch {
+	case isSkipped:
+		result = "skipped"
+	case ok:
 		result = "passed"
 	}
 	r.add(row{name, text, result, time.Since(started)})

@@ -1,5 +1,5 @@
 // Package rig is what the suites proof and rook share. It starts Kubernetes clusters with real nodes, runs a test as a
-// list of named points, and checks the Ceph clusters in them. docs/reference/testing.md describes both suites.
+// list of named points, and checks the Ceph clusters in them. e2e/README.md describes both suites.
 package rig
 
 import (

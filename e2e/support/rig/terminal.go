@@ -43,7 +43,9 @@ type Edit struct{ Pattern, Text string }
 func (p *Rig) Terminal(ctx context.Context, pt Point) Terminal {
 	dir := filepath.Join(p.Paths.root, "terminal")
 	if _, err := os.Stat(dir); err != nil {
-		require.NoError(pt, os.CopyFS(filepath.Join(dir, "manifests"), os.DirFS(ModuleRoot+"/manifests")))
+		for _, name := range []string{"manifests", "examples"} {
+			require.NoError(pt, os.CopyFS(filepath.Join(dir, name), os.DirFS(filepath.Join(ModuleRoot, name))))
+		}
 		// The nodes have the image under its default name, so the shipped manifests stand for those of `make push`.
 		require.NoError(pt, os.Mkdir(filepath.Join(dir, "bin"), 0o700))
 		require.NoError(pt, os.Symlink("../manifests", filepath.Join(dir, "bin", "manifests")))

@@ -1,4 +1,4 @@
-# docs/use/volume-monitoring.md has the runbook of each alert. The rules expect the metrics of one cluster.
+# docs/operate/monitoring.md has the runbook of each alert. The rules expect the metrics of one cluster.
 #
 # An agent has no volume metrics while it is down, or before its first round. So that this neither resolves an alert nor resets its timer,
 # each rule about a PVC ends with a term that keeps its current alerts until an agent reports again. The rules also drop the labels of the
@@ -39,7 +39,7 @@ spec:
             description: >-
               PVC {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.persistentvolumeclaim }} may not survive the loss of
               its cluster. Its Events and `kubectl rook-clusterset volume status` show why.
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumenotprotected
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumenotprotected
         - alert: VolumeHiddenByNewPVC
           expr: |
             group by (namespace, exported_namespace, persistentvolumeclaim) (
@@ -55,7 +55,7 @@ spec:
               PVC {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.persistentvolumeclaim }} in this cluster isn't bound to
               its mirrored volume, so the application gets an empty volume here instead of its data. `kubectl rook-clusterset volume rebind`
               corrects that, and retains the other volume.
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumehiddenbynewpvc
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumehiddenbynewpvc
         - alert: VolumeOutdatedInUse
           expr: |
             group by (namespace, exported_namespace, persistentvolumeclaim) (
@@ -70,7 +70,7 @@ spec:
             description: >-
               A pod in this cluster uses PVC {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.persistentvolumeclaim }},
               although the other cluster has taken it over by force. A resync discards whatever the pod writes. Stop the application here.
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumeoutdatedinuse
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumeoutdatedinuse
         - alert: VolumeCopyTooOld
           expr: |
             group by (namespace, exported_namespace, persistentvolumeclaim) (
@@ -86,7 +86,7 @@ spec:
               The copy of PVC {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.persistentvolumeclaim }} is more than three
               snapshot intervals old, so a disaster would lose more data than planned. Run "kubectl rook-clusterset volume status" to see
               whether the cause is the snapshot scheduler in Ceph's mgr, rbd-mirror, the link or a slow transfer.
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumecopytooold
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumecopytooold
         - alert: VolumeCopyDiffers
           # A released volume isn't verified again, so its alert would never resolve. Another volume may also have taken its PVC's name.
           expr: |
@@ -104,7 +104,7 @@ spec:
               The last verification found that the copy of PVC
               {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.persistentvolumeclaim }} differs from the original. Repair it
               while both clusters work.
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumecopydiffers
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumecopydiffers
         - alert: VolumeVerificationOverdue
           expr: |
             group by (namespace, exported_namespace, persistentvolumeclaim) (
@@ -119,7 +119,7 @@ spec:
             description: >-
               The copy of PVC {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.persistentvolumeclaim }} was due to be
               verified more than a day ago, so damage to it could go unnoticed.
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumeverificationoverdue
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumeverificationoverdue
         - alert: VolumeRecoveryPointsNotTaken
           expr: |
             group by (namespace, exported_namespace, persistentvolumeclaim) (
@@ -134,7 +134,7 @@ spec:
             description: >-
               PVC {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.persistentvolumeclaim }} isn't getting the recovery
               points that its namespace asks for. The PVC's Events in this cluster say why.
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumerecoverypointsnottaken
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumerecoverypointsnottaken
         - alert: VolumeAgentMissing
           expr: absent(time() - rook_clusterset_agent_last_round_timestamp_seconds < 5 * 60)
           for: 5m
@@ -144,4 +144,4 @@ spec:
             description: >-
               The volume agent isn't running, can't be scraped, or has stopped completing its rounds. Ceph keeps mirroring, but new PVCs
               aren't protected, and the other volume alerts of this cluster can't be trusted.
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/volume-monitoring.md#volumeagentmissing
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumeagentmissing

@@ -1,4 +1,4 @@
-# docs/operate/alerts.md has the runbook of each alert. Critical alerts mean that a daemon cannot be reached, or that Rook cannot create one.
+# docs/operate/monitoring.md has the runbook of each alert. Critical alerts mean that a daemon cannot be reached, or that Rook cannot create one.
 #
 # Problems that an admin answers in the same way share an alert, and its label cause tells them apart. Each cause has a rule with its own
 # delay and severity. No two rules of an alert may produce the same cause, because they would then write the same series.
@@ -24,7 +24,7 @@ spec:
           annotations:
             summary: The manager of rook-clusterset is down
             description: Prometheus cannot scrape any pod of the manager. If none runs, Rook cannot create mons and OSDs. Without the policy rook-clusterset-keep-addresses, it cannot update them either. Running daemons are not affected.
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmanagerunhealthy
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetmanagerunhealthy
         - alert: RookClustersetManagerUnhealthy
           # With the range, the alert also fires if only some calls fail. It also fires if no heartbeat has a result, because an outage would then go unnoticed.
           expr: >-
@@ -37,7 +37,7 @@ spec:
             description: >-
               Unless only the heartbeat is blocked, Rook cannot create mons and OSDs, or creates them without global IPs. Running daemons are not affected.
               Run `kubectl rook-clusterset check`.
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmanagerunhealthy
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetmanagerunhealthy
         - alert: RookClustersetManagerUnhealthy
           expr: sum(leader_election_master_status{name="rook-clusterset-exporter"}) == 0
           for: 5m
@@ -45,7 +45,7 @@ spec:
           annotations:
             summary: No pod of the manager is the leader
             description: New mons are not exported, so Rook cannot create them. Migration and cleanup stop. Running daemons are not affected.
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmanagerunhealthy
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetmanagerunhealthy
         - alert: RookClustersetManagerUnhealthy
           # cert-manager renews the certificate 30 days before it expires.
           expr: min(rook_clusterset_certificate_expiry_timestamp_seconds) - time() < 14 * 86400
@@ -54,7 +54,7 @@ spec:
           annotations:
             summary: The certificate of rook-clusterset expires in less than two weeks
             description: After that, the API server cannot call the webhook, and Rook cannot create mons and OSDs. Without the policy rook-clusterset-keep-addresses, it cannot update them either.
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmanagerunhealthy
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetmanagerunhealthy
     - name: rook-clusterset-daemons
       rules:
         - alert: RookClustersetMonsUnreachable
@@ -73,7 +73,7 @@ spec:
               CephCluster {{ $labels.cluster }} in {{ or $labels.exported_namespace $labels.namespace }}:
               {{ if eq $labels.cause "quorum_endangered" }}the mons can lose their quorum
               {{- else }}peers cannot use the mons, which still have their quorum{{ end }}.
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmonsunreachable
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetmonsunreachable
         - alert: RookClustersetMonsUnreachable
           expr: max by (namespace, exported_namespace, daemon) (rook_clusterset_daemon_state{class="unhealthy",state="address_drifted"})
           for: 5m
@@ -81,7 +81,7 @@ spec:
           annotations:
             summary: A mon advertises another global IP than its ServiceExport has
             description: 'Peers cannot reach {{ $labels.daemon }} in {{ or $labels.exported_namespace $labels.namespace }}, or reach another daemon at its address.'
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmonsunreachable
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetmonsunreachable
         - alert: RookClustersetMonsUnreachable
           # The reason is no label, because a move can alternate between these.
           expr: >-
@@ -92,7 +92,7 @@ spec:
           annotations:
             summary: A mon cannot move to its new address
             description: 'A mon of {{ $labels.cluster }} in {{ or $labels.exported_namespace $labels.namespace }} can be down or unreachable. Run `kubectl rook-clusterset status -n {{ or $labels.exported_namespace $labels.namespace }}`.'
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetmonsunreachable
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetmonsunreachable
         - alert: RookClustersetClusterUnhealthy
           # The cause is the state. The excluded states have rules of their own.
           expr: >-
@@ -106,7 +106,7 @@ spec:
             description: >-
               {{ $labels.cluster }} in {{ or $labels.exported_namespace $labels.namespace }}: {{ $labels.cause }}.
               Run `kubectl rook-clusterset status -n {{ or $labels.exported_namespace $labels.namespace }}`.
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetclusterunhealthy
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetclusterunhealthy
         - alert: RookClustersetClusterUnhealthy
           # There is one alert for a namespace, because one cause often concerns many daemons, and their states can alternate.
           expr: >-
@@ -121,7 +121,7 @@ spec:
             description: >-
               Unhealthy daemons in {{ or $labels.exported_namespace $labels.namespace }}: {{ $value }}. Peers may be unable to reach them.
               Run `kubectl rook-clusterset status -n {{ or $labels.exported_namespace $labels.namespace }}`.
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetclusterunhealthy
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetclusterunhealthy
         - alert: RookClustersetClusterUnhealthy
           expr: >-
             max by (namespace, exported_namespace, cluster) (rook_clusterset_cluster_state{class="unhealthy",state="migration_stuck"})
@@ -135,7 +135,7 @@ spec:
             description: >-
               The migration or rollback of {{ $labels.cluster }} in {{ or $labels.exported_namespace $labels.namespace }} is stuck.
               Run `kubectl rook-clusterset status -n {{ or $labels.exported_namespace $labels.namespace }}`.
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetclusterunhealthy
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetclusterunhealthy
         - alert: RookClustersetPeerTokenOutdated
           expr: >-
             max by (namespace, exported_namespace, cluster, reason)
@@ -148,7 +148,7 @@ spec:
               A token of {{ $labels.cluster }} in {{ or $labels.exported_namespace $labels.namespace }}
               has an old key, or at most one mon that still exists.
               Mirroring can stop when the mirror daemon of the peer restarts. Run `kubectl rook-clusterset connect` again.
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetpeertokenoutdated
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetpeertokenoutdated
         - alert: RookClustersetExportsInDisabledNamespace
           expr: max by (namespace, exported_namespace) (rook_clusterset_exports_in_disabled_namespace) > 0
           for: 1h
@@ -156,7 +156,7 @@ spec:
           annotations:
             summary: Mons or OSDs are exported in a disabled namespace
             description: '{{ or $labels.exported_namespace $labels.namespace }} has {{ $value }} ServiceExports. The addresses of their daemons are no longer updated.'
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetexportsindisablednamespace
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetexportsindisablednamespace
     - name: rook-clusterset-admission
       rules:
         - alert: RookClustersetRookBlocked
@@ -169,7 +169,7 @@ spec:
             description: >-
               Rook can't repair or grow CephCluster {{ $labels.cluster }} in {{ or $labels.exported_namespace $labels.namespace }}.
               Run `kubectl rook-clusterset status -n {{ or $labels.exported_namespace $labels.namespace }}` to see the cause.
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetrookblocked
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetrookblocked
         - alert: RookClustersetRookBlocked
           # The excluded reasons concern one replica or client and not the daemon, are part of creating a cluster, or have an alert of their own.
           # One burst of too_many_held is normal.
@@ -184,11 +184,11 @@ spec:
           annotations:
             summary: Rook cannot create a mon or OSD
             description: 'The webhook repeatedly rejects new mons or OSDs: {{ $labels.reason }}.'
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetrookblocked
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetrookblocked
         - alert: RookClustersetInternalError
           expr: sum by (object) (increase(rook_clusterset_admissions_total{reason="internal_fault"}[15m])) > 0
           labels: {severity: warning}
           annotations:
             summary: rook-clusterset had an internal error during admission
             description: 'An object ({{ $labels.object }}) was stored without changes, or was rejected.'
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/alerts.md#rookclustersetinternalerror
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#rookclustersetinternalerror

@@ -1,0 +1,115 @@
+package rook_test
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"os"
+	"strings"
+
+	"github.com/stretchr/testify/require"
+	storagev1 "k8s.io/api/storage/v1"
+	"sigs.k8s.io/yaml"
+
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/node"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/rig"
+)
+
+// operatorValues does for the rook-ceph chart what installRook and csiOperatorPatch do for Rook's manifests.
+const operatorValues = `
+allowLoopDevices: true
+ceph-csi-operator:
+  controllerManager:
+    manager: {args: [--leader-elect=false]}
+    podSecurityContext: {runAsUser: 65532}
+`
+
+// driverValues does for the ceph-csi-drivers chart what driverPatch does. The driver's image has no logrotate.
+const driverValues = `
+operatorConfig:
+  namespace: rook-ceph
+  driverSpecDefaults:
+    imageSet: {name: rook-csi-operator-image-set-configmap}
+    log: {rotation: {enabled: false}}
+drivers:
+  cephfs: {enabled: false}
+  nfs: {enabled: false}
+  nvmeof: {enabled: false}
+  rbd:
+    name: ` + rbdDriver + `
+    log: {rotation: {enabled: false}}
+    nodePlugin:
+      tolerations: [{key: ` + node.GuestLabel + `, operator: Exists}]
+      affinity:
+        nodeAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            nodeSelectorTerms: [{matchExpressions: [{key: ` + node.GuestLabel + `, operator: Exists}]}]
+`
+
+// smallChartCluster makes the CephCluster of the rook-ceph-cluster chart fit on two cores, and turns off what the
+// test's Ceph image lacks. The network settings stay those of the chart.
+const smallChartCluster = `{cephVersion: null, mgr: {count: 1},
+  dashboard: {enabled: false}, logCollector: {enabled: false}, monitoring: null,
+  healthCheck: {daemonHealth: {mon: {interval: 15s}, status: {interval: 15s}}},
+  resources: {mon: &small {requests: {cpu: 10m}}, mgr: *small, osd: *small, prepareosd: *small, cmd-reporter: *small}}`
+
+// clusterValues returns the values of the rook-ceph-cluster chart. The pool comes from the example repository.
+func clusterValues(ctx context.Context, pt rig.Point, c *rig.CephCluster) string {
+	var cluster struct{ Spec json.RawMessage }
+	manifest := withSpec(ctx, pt, c, oneNodePatch(ctx, pt, c), smallChartCluster)
+	require.NoError(pt, yaml.Unmarshal([]byte(manifest), &cluster))
+	return `
+toolbox: {enabled: true}
+monitoring: {metricsDisabled: true}
+cephBlockPools: []
+cephFileSystems: []
+cephObjectStores: []
+cephClusterSpec: ` + string(cluster.Spec)
+}
+
+// withChartParameters adds the parameters of the chart's default StorageClass that a StorageClass doesn't have. Since
+// Rook 1.21, they include a Secret that each node needs to mount a volume.
+func withChartParameters(pt rig.Point, manifest string) string {
+	var class storagev1.StorageClass
+	require.NoError(pt, yaml.Unmarshal([]byte(manifest), &class))
+	var defaults struct {
+		CephBlockPools []struct{ StorageClass storagev1.StorageClass }
+	}
+	values := string(rig.Need(os.ReadFile(gitOpsInput("charts/rook-ceph-cluster/values.yaml")))(pt))
+	values = strings.ReplaceAll(values, "{{ .Release.Namespace }}", rig.CephNamespace)
+	require.NoError(pt, yaml.Unmarshal([]byte(values), &defaults))
+	require.NotEmpty(pt, defaults.CephBlockPools)
+
+	parameters := defaults.CephBlockPools[0].StorageClass.Parameters
+	require.NotEmpty(pt, parameters)
+	maps.Copy(parameters, class.Parameters)
+	class.Parameters = parameters
+	return string(rig.Need(yaml.Marshal(class))(pt))
+}
+
+// installChart lets the tool install one of Rook's charts, and correct its drift from then on.
+func (g *gitOpsPart) installChart(ctx context.Context, pt rig.Point, c *rig.Cluster, chart, values string) {
+	release := fmt.Appendf(nil, g.tool.release, chart, rig.Need(yaml.YAMLToJSON([]byte(values)))(pt))
+	rig.Need(c.Node.Kubectl(ctx, release, "apply", "-f", "-"))(pt)
+}
+
+func (g *gitOpsPart) installOperator(ctx context.Context, pt rig.Point) {
+	for _, c := range g.Clusters() {
+		require.NoError(pt, nameImages(ctx, c))
+		g.importDriver(ctx, pt, c)
+		rig.Need(c.Node.Kubectl(ctx, nil, "create", "namespace", rig.CephNamespace))(pt)
+		g.installChart(ctx, pt, c, "rook-ceph", operatorValues)
+	}
+	g.tool.waitUntilSettled(g.Terminal(ctx, pt))
+}
+
+func (g *gitOpsPart) installDriver(ctx context.Context, pt rig.Point) {
+	for _, c := range g.Clusters() {
+		g.installChart(ctx, pt, c, "ceph-csi-drivers", driverValues)
+		addGuest(ctx, pt, c, g.nodePluginImages()...)
+	}
+	for _, c := range g.Clusters() {
+		waitForNodePlugin(ctx, pt, c)
+	}
+}
