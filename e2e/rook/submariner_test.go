@@ -131,9 +131,9 @@ func (s *clusterset) createCeph(ctx context.Context, pt rig.Point) {
 	s.WestCeph = newRookCluster(ctx, pt, s.West, 1)
 	s.WestCeph.Label(ctx, pt, rig.EnabledLabel)
 	for _, c := range []*rig.CephCluster{s.EastCeph, s.WestCeph} {
-		// West only has one mon and one OSD, to spare the machine.
-		spec := fmt.Sprintf(`{mon: {count: %d}, cephConfig: {global: {osd_pool_default_size: "%[1]d"}}, %s}`,
-			c.OSDs, fastStatus)
+		// West only has one mon and one OSD, to spare the machine. Like a new cluster of Rook 1.21, it requires msgr2.
+		spec := fmt.Sprintf(`{mon: {count: %d}, cephConfig: {global: {osd_pool_default_size: "%[1]d"}}, %s,
+  network: {connections: {requireMsgr2: %t}}}`, c.OSDs, fastStatus, c == s.WestCeph)
 		apply(ctx, pt, c, withSpec(ctx, pt, c, oneNodePatch(ctx, pt, c), spec))
 	}
 	for _, c := range []*rig.CephCluster{s.EastCeph, s.WestCeph} {

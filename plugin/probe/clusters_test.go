@@ -256,6 +256,32 @@ func TestRemovedAndOptionalDaemonsAreLeftOut(t *testing.T) {
 	require.Equal(t, []string{"rook-ceph/mon.a=10.200.1.1", "rook-ceph/osd.0="}, daemonsOf(east.Snapshot).addresses)
 }
 
+func TestOnlyWhatClientsUseIsProbed(t *testing.T) {
+	replacedOSD := func(replicas int32) func(*inventory.Daemon) {
+		return func(d *inventory.Daemon) {
+			d.Daemon.Type = rook.OSD
+			d.Daemon.ID = "0"
+			d.Rollout = inventory.Rollout{Replaced: true, Replicas: replicas}
+		}
+	}
+	for name, c := range map[string]struct {
+		change func(*inventory.Daemon)
+		want   []string
+	}{
+		"a mon with both ports":   {func(d *inventory.Daemon) { d.Port = 6789 }, []string{"ceph/mon.a=242.0.0.1"}},
+		"a mon with only msgr2":   {func(d *inventory.Daemon) { d.Port = 3300 }, []string{"ceph/mon.a=242.0.0.1:3300"}},
+		"an OSD that is draining": {replacedOSD(1), []string{"ceph/osd.0=242.0.0.1"}},
+		"an OSD without its disk": {replacedOSD(0), nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			site := newFakeSite("east", "west", "242.0.0.1")
+			site.Snapshot.Namespace = "ceph"
+			c.change(site.mon())
+			require.Equal(t, c.want, daemonsOf(site.Snapshot).addresses)
+		})
+	}
+}
+
 func TestSitesAreCheckedBeforeAnyPodRuns(t *testing.T) {
 	wide, narrow := netip.MustParsePrefix("10.200.0.0/16"), netip.MustParsePrefix("10.200.1.0/24")
 	for name, c := range map[string]struct {

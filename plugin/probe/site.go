@@ -42,16 +42,27 @@ func daemonsOf(s inventory.Snapshot) daemons {
 	for _, d := range s.Daemons {
 		name := fmt.Sprintf("%s/%s.%s", s.Namespace, d.Daemon.Type, d.Daemon.ID)
 		isOptional := !d.Daemon.Type.IsMonOrOSD() && s.TargetOf(d).Kind != inventory.GlobalIP
+		// Rook has moved all data off such an OSD, so no client connects to it.
+		awaitsDisk := d.Rollout.Replaced && d.Rollout.Replicas == 0
 		switch state := s.StateOf(d).Code; {
-		case state == reason.Leaving, s.IsLeftBehind(d), isOptional:
+		case state == reason.Leaving, s.IsLeftBehind(d), isOptional, awaitsDisk:
 		case state == reason.MonReplacing:
 			all.replaced = append(all.replaced, name)
 		default:
-			all.addresses = append(all.addresses, name+"="+rook.AddressText(d.Export.GlobalIP))
+			all.addresses = append(all.addresses, name+"="+addressOf(d))
 			if !d.Address.IsValid() || d.LacksGlobalIP() {
 				all.unmigrated[name] = true
 			}
 		}
 	}
 	return all
+}
+
+// addressOf returns the daemon's global IP as an argument of the probe. It adds the port for a mon that only serves
+// msgr2. Rook's Service then lacks the msgr1 port, so with Globalnet nothing would answer there, not even a refusal.
+func addressOf(d inventory.Daemon) string {
+	if d.Export.GlobalIP.IsValid() && d.Port == rook.MonPortV2 {
+		return netip.AddrPortFrom(d.Export.GlobalIP, d.Port).String()
+	}
+	return rook.AddressText(d.Export.GlobalIP)
 }
