@@ -497,6 +497,11 @@ func TestRestartOfTheMgrs(t *testing.T) {
 			}
 		}
 	}
+	withoutDisk := func(in *method.Input) {
+		osd := daemon(rook.OSD, "7", 13)
+		replaceDisk(&osd)
+		in.Daemons = append(in.Daemons, osd)
+	}
 	newMDS := func(in *method.Input) {
 		in.Cluster.Settings.Types = []rook.Type{rook.MDS}
 		mds := daemon(rook.MDS, "myfs-a", 12)
@@ -510,6 +515,9 @@ func TestRestartOfTheMgrs(t *testing.T) {
 		},
 		"Rook has reconciled": {
 			withMove(migrated, changing, reconciled(time.Second)), note, "", reason.Settling,
+		},
+		"an OSD that waits for a new disk doesn't hold them up": {
+			withMove(migrated, mgrs(time.Hour, time.Hour), withoutDisk), evict, "b", reason.PodRestarts,
 		},
 		"the standby comes first": {
 			withMove(migrated, mgrs(time.Hour, time.Hour)), evict, "b", reason.PodRestarts,

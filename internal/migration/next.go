@@ -57,6 +57,13 @@ func Next(in method.Input) (method.Step, reason.Reason) {
 		return applyGate(in, step, why)
 	}
 	next := daemons[0]
+	if next.Daemon.Type == rook.OSD && isRankedBlocked(in, next) && mgrsNeedRestart(in) {
+		// An OSD can wait for days, for example for a new disk. The mgrs must not keep the old mon addresses that long.
+		step, why := nextMgrStep(in)
+		if step, why = applyGate(in, step, why); step.Action != method.Wait {
+			return step, why
+		}
+	}
 	m := in.MethodFor(next.Daemon.Type)
 	if why, isBlocked := method.FirstBlocker(in, next, m.Preconditions(in, next)); isBlocked {
 		return method.Step{Daemon: next.Daemon}, why

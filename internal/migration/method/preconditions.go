@@ -122,7 +122,7 @@ func DaemonBlocked(in Input, d inventory.Daemon) reason.Reason {
 	case d.Rollout.Replaced:
 		return reason.Reason{
 			Code:   reason.Unavailable,
-			Detail: "Rook is replacing the OSD's disk, and will recreate the OSD with its global IP",
+			Detail: "Rook is replacing the OSD's disk, and will recreate the OSD at its new address",
 		}
 	case d.Rollout.Skipped:
 		return reason.Reason{Code: reason.ReconcileSkipped, Detail: "the label is on " + d.Daemon.Name()}
