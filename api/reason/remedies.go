@@ -283,7 +283,12 @@ var remedies = map[Code]remedy{
 	MigrationOff: {
 		InProgress, advice.LabelNamespace(anyNamespace, migrateLabel, "true").After("To resume the migration"),
 	},
-	NoFailover:       {Unhealthy, "Change the setting that keeps Rook from replacing mons."},
+	NoFailover: {Unhealthy, "Change the setting that keeps Rook from replacing mons."},
+	LegacyClients: {
+		Unhealthy, "Drain each node that has had a volume mounted since before msgr2 was required. Then confirm the " +
+			"replacement by giving the namespace the rook-clusterset.io/mon-migration=replace label (" +
+			advice.Docs + "set-up/migration.md#clients-that-still-use-msgr1).",
+	},
 	ReconcileSkipped: {InProgress, "Remove the label when your maintenance is finished."},
 	ClusterNotReady: {
 		InProgress, seeCluster + " Rook also waits while Ceph says that an OSD isn't ok-to-stop, for example because " +

@@ -55,6 +55,30 @@ func TestMethodWithoutALabel(t *testing.T) {
 	}
 }
 
+func TestMonsOnlyLoseMsgr1AfterAConfirmation(t *testing.T) {
+	for name, c := range map[string]struct {
+		port          uint16
+		requiresMsgr2 bool
+		label         string
+		want          reason.Code
+	}{
+		"the new mon would lack the port": {port: 6789, requiresMsgr2: true, want: reason.LegacyClients},
+		"the admin has confirmed":         {port: 6789, requiresMsgr2: true, label: "replace", want: reason.MonStopped},
+		"the mons never had the port":     {port: 3300, requiresMsgr2: true, want: reason.MonStopped},
+		"the new mon gets the port too":   {port: 6789, want: reason.MonStopped},
+	} {
+		t.Run(name, func(t *testing.T) {
+			_, why := migration.Next(*withMove(func(in *method.Input) {
+				in.Cluster.Settings.MonMethod = c.label
+				in.Cluster.RequiresMsgr2 = c.requiresMsgr2
+				in.MoveSupport.IsTooOld = true
+				everyMon(in, func(mon *inventory.Daemon) { mon.Port = c.port })
+			}))
+			require.Equal(t, c.want, why.Code, why)
+		})
+	}
+}
+
 func TestLastMonWaitsForNodes(t *testing.T) {
 	old := now.Add(-24 * time.Hour)
 	back := func(ago time.Duration) inventory.Node {

@@ -249,7 +249,7 @@ var (
 		reason.StepFailed, reason.CannotStart, reason.OSDSkipped,
 	}
 	stepsThatNeedAnAdmin = []reason.Code{
-		reason.NoFailover, reason.OutsideNetwork, reason.MonNotReplaced, reason.MoveImpossible,
+		reason.NoFailover, reason.LegacyClients, reason.OutsideNetwork, reason.MonNotReplaced, reason.MoveImpossible,
 		reason.NewAddressUnreachable, reason.NoQuorum, reason.MonNotMoved,
 		reason.MonWaitsForQuorum,
 		reason.MonUnreachable, reason.MoveUnconfirmed, reason.NotRewritten,

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
@@ -16,7 +17,8 @@ var (
 	// ones reported.
 	beforeStop = slices.Concat(
 		method.Lasting(
-			method.BlockedBySettings, noFailover, noNewGlobalIP, method.OutsideNetwork, failedBefore, timeoutTooShort),
+			method.BlockedBySettings, noFailover, noNewGlobalIP, method.OutsideNetwork, failedBefore, timeoutTooShort,
+			closesMsgr1),
 		method.PerDaemon(method.DaemonBlocked, method.CannotStartOnItsNode),
 		method.Lasting(otherMonCannotRestart),
 		method.Transient(method.ReconcileSkipped),
@@ -50,6 +52,16 @@ func noFailover(in method.Input, _ inventory.Daemon) reason.Reason {
 		why = "spec.healthCheck.daemonHealth.mon.timeout is 0"
 	}
 	return method.ReasonIf(why != "", reason.NoFailover, "%s", why)
+}
+
+// closesMsgr1 blocks the replacement of a mon that still serves msgr1 if its successor wouldn't, as after an upgrade to
+// the chart of Rook 1.21. A kernel client keeps the protocol that it mounted with, so it would be left without any mon.
+// We can't see the clients, so an admin confirms that there are none by selecting this method explicitly.
+func closesMsgr1(in method.Input, mon inventory.Daemon) reason.Reason {
+	servesMsgr1 := mon.Port != 0 && mon.Port != rook.MonPortV2
+	isConfirmed := in.Cluster.Settings.MonMethod == v1alpha1.MethodReplace
+	return method.ReasonIf(in.Cluster.RequiresMsgr2 && servesMsgr1 && !isConfirmed, reason.LegacyClients,
+		"spec.network.connections of the CephCluster requires msgr2, so a new mon wouldn't listen on port %d", mon.Port)
 }
 
 // noNewGlobalIP returns why the mon that Rook would create wouldn't get the global IP that it needs, or an empty

@@ -36,6 +36,9 @@ type Cluster struct {
 	IsDeferred, ReplacesMon bool
 	// Encrypted is true if the CephCluster enables the encryption of Ceph's traffic.
 	Encrypted bool
+	// RequiresMsgr2 is true if Rook creates new mons without the msgr1 port. Encryption and compression imply that too
+	// (rook v1.20 ClusterSpec.RequireMsgr2). Existing mons keep their ports.
+	RequiresMsgr2 bool
 	// NativeMultiCluster is true if spec.network.multiClusterService is enabled, so that Rook exports the daemons
 	// itself.
 	NativeMultiCluster bool
@@ -74,11 +77,14 @@ func ReadCluster(u *unstructured.Unstructured) Cluster {
 		Network:            rook.ReadNetwork(u),
 		NativeMultiCluster: boolAt("spec", "network", "multiClusterService", "enabled"),
 		Encrypted:          boolAt("spec", "network", "connections", "encryption", "enabled"),
-		External:           boolAt("spec", "external", "enable"),
-		CephVersion:        stringAt("status", "version", "version"),
-		Phase:              stringAt("status", "phase"),
-		MonCount:           int(count),
-		Deleting:           u.GetDeletionTimestamp() != nil,
+		RequiresMsgr2: boolAt("spec", "network", "connections", "requireMsgr2") ||
+			boolAt("spec", "network", "connections", "encryption", "enabled") ||
+			boolAt("spec", "network", "connections", "compression", "enabled"),
+		External:    boolAt("spec", "external", "enable"),
+		CephVersion: stringAt("status", "version", "version"),
+		Phase:       stringAt("status", "phase"),
+		MonCount:    int(count),
+		Deleting:    u.GetDeletionTimestamp() != nil,
 	}
 	c.PausedSince, _ = readSkipLabel(u)
 	return c

@@ -61,11 +61,16 @@ status: {phase: Ready, version: {version: 18.2.7-0, image: x}}
 		`spec: {external: {enable: true}}`: func(c *inventory.Cluster) {
 			c.External = true
 		},
-		`spec: {network: {connections: {requireMsgr2: true}}}`: func(*inventory.Cluster) {},
+		`spec: {network: {connections: {requireMsgr2: true}}}`: func(c *inventory.Cluster) {
+			c.RequiresMsgr2 = true
+		},
 		`spec: {network: {connections: {encryption: {enabled: true}}}}`: func(c *inventory.Cluster) {
 			c.Encrypted = true
+			c.RequiresMsgr2 = true
 		},
-		`spec: {network: {connections: {compression: {enabled: true}}}}`: func(*inventory.Cluster) {},
+		`spec: {network: {connections: {compression: {enabled: true}}}}`: func(c *inventory.Cluster) {
+			c.RequiresMsgr2 = true
+		},
 	} {
 		var want inventory.Cluster
 		change(&want)

@@ -21,6 +21,8 @@ var ClusterFields = [][]string{
 	{"spec", "network", "ipFamily"},
 	{"spec", "network", "dualStack"},
 	{"spec", "network", "connections", "encryption", "enabled"},
+	{"spec", "network", "connections", "compression", "enabled"},
+	{"spec", "network", "connections", "requireMsgr2"},
 	{"spec", "network", "multiClusterService", "enabled"},
 	{"spec", "external", "enable"},
 	{"spec", "mon", "count"},

@@ -157,7 +157,10 @@ func TestTrimmedCephClusterGivesTheSameFacts(t *testing.T) {
 			"mon":      map[string]any{"count": int64(5)},
 			"network": map[string]any{
 				"provider": "host", "hostNetwork": true,
-				"connections":   map[string]any{"encryption": map[string]any{"enabled": true}},
+				"connections": map[string]any{
+					"encryption": map[string]any{"enabled": true}, "compression": map[string]any{"enabled": true},
+					"requireMsgr2": true,
+				},
 				"addressRanges": map[string]any{"public": []any{"192.168.0.0/24"}, "cluster": []any{"192.168.1.0/24"}},
 				"ipFamily":      "IPv6", "dualStack": true, "multiClusterService": map[string]any{"enabled": true},
 			},
