@@ -14,7 +14,7 @@ import (
 
 const apiIntroduction = "# API reference\n\n<!-- Made from the types in api/v1alpha1 by `go generate`. -->\n\n" +
 	"This page lists the fields of rook-clusterset's custom resources. See " +
-	"[Status](../operate/troubleshooting.md#read-the-status) for how to " +
+	"[Troubleshooting](../operate/troubleshooting.md#cephclusteraddresses) for how to " +
 	"interpret them, and the\n[reference](commands.md) for labels and annotations. In a field path, `[]` " +
 	"stands for any item of a list, and `*` for any\nkey of a map. The status fields that the manager " +
 	"only keeps for its own use are left out. `kubectl explain` describes them.\n"
