@@ -51,6 +51,9 @@ func (f *cephFSPart) start(ctx context.Context, pt rig.Point) {
 func (f *cephFSPart) createCeph(ctx context.Context, pt rig.Point) {
 	f.createOnThreeHosts(ctx, pt, 3, fastStatus, "network: {connections: {requireMsgr2: true}}",
 		"security: {cephx: {csi: {keyType: aes}}}")
+	// Rook's examples and its chart have a standby MDS.
+	f.EastCeph.Kubectl(ctx, pt, "patch", "cephfilesystem/files", "--type=merge", "-p",
+		`{"spec":{"metadataServer":{"activeStandby":true}}}`)
 	f.EastCeph.CheckAddresses(ctx, pt)
 	f.waitForAddresses(ctx, pt, false)
 	f.monsAndOSDs = f.restartsOfMonsAndOSDs(ctx, pt)
@@ -82,7 +85,7 @@ func (f *cephFSPart) mountLocally(ctx context.Context, pt rig.Point) {
 
 func (f *cephFSPart) requirePeerCannotMount(ctx context.Context, pt rig.Point) {
 	_, err := f.West.Guest.Run(ctx, f.mount)
-	require.ErrorContains(pt, err, "on /cephfs failed")
+	require.ErrorContains(pt, err, "mount(2) system call failed")
 }
 
 // startWriter lets the guest of a cluster append to a file that has the cluster's name.
@@ -119,7 +122,12 @@ func (f *cephFSPart) useFromPeer(ctx context.Context, pt rig.Point) {
 
 	active := f.waitForAddresses(ctx, pt, true)
 	f.EastCeph.Kubectl(ctx, pt, "delete", "pod", "-l", "mds="+active)
-	require.NotEqual(pt, active, f.waitForAddresses(ctx, pt, true), "the standby has taken over")
+	require.NoError(pt, rig.Until(ctx, func() error {
+		if f.waitForAddresses(ctx, pt, true) == active {
+			return fmt.Errorf("the standby hasn't taken over from mds.%s", active)
+		}
+		return nil
+	}))
 	f.peerSum = rig.Need(west.Run(ctx, fmt.Sprintf(write, "from-west")))(pt)
 	rig.Need(east.Run(ctx, stopWriter(ctx, pt, f.West)))(pt)
 
@@ -155,19 +163,21 @@ func (f *cephFSPart) waitForAddresses(ctx context.Context, pt rig.Point, isGloba
 	require.NoError(pt, rig.Until(ctx, func() error {
 		time.Sleep(3 * time.Second)
 		var fs struct {
-			Standbys    []mapEntry
 			Filesystems []struct {
 				MDSMap struct{ Info map[string]mapEntry }
 			}
 		}
 		dump("fs", &fs)
 		require.Len(pt, fs.Filesystems, 1)
-		ranks := slices.Collect(maps.Values(fs.Filesystems[0].MDSMap.Info))
-		if len(ranks) != 1 || ranks[0].State != "up:active" || len(fs.Standbys) != 1 {
-			return fmt.Errorf("the file system has the ranks %v and the standbys %v", ranks, fs.Standbys)
+		byState := map[string]mapEntry{}
+		for _, mds := range fs.Filesystems[0].MDSMap.Info {
+			byState[mds.State] = mds
 		}
-		active = ranks[0].Name
-		for _, mds := range append(ranks, fs.Standbys...) {
+		active = byState["up:active"].Name
+		if active == "" || byState["up:standby-replay"].Name == "" {
+			return fmt.Errorf("the file system only has these daemons: %v", byState)
+		}
+		for _, mds := range byState {
 			if err := f.checkAddress(ctx, "mds", mds, isGlobal); err != nil {
 				return err
 			}
