@@ -61,7 +61,6 @@ func clusterValues(ctx context.Context, pt rig.Point, c *rig.CephCluster) string
 	require.NoError(pt, yaml.Unmarshal([]byte(manifest), &cluster))
 	return `
 toolbox: {enabled: true}
-monitoring: {metricsDisabled: true}
 cephBlockPools: []
 cephFileSystems: []
 cephObjectStores: []

@@ -107,7 +107,8 @@ spec:
     path: %[1]s
     helm: {valuesObject: %[2]s}
   destination: {server: "https://kubernetes.default.svc", namespace: rook-ceph}
-  syncPolicy: {automated: {prune: true, selfHeal: true}, retry: {limit: -1}}
+  # The CRDs of the CSI operator are too large for a client-side apply.
+  syncPolicy: {automated: {prune: true, selfHeal: true}, retry: {limit: -1}, syncOptions: [ServerSideApply=true]}
 `,
 }
 
