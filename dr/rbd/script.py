@@ -552,10 +552,25 @@ def set_metadata(pool, name, key, value):
 # --- Mirroring --------------------------------------------------------------------------------------------------------
 
 DELETE_DELAY_OPTION = "rbd_mirroring_delete_delay"
+# How many seconds before and after each full minute are left to the mgr's snapshot schedules.
+SCHEDULE_MARGIN = 3
+
+
+def take_snapshot(image):
+    """Takes a mirror snapshot, after waiting for up to twice SCHEDULE_MARGIN seconds.
+
+    librbd expects one mirror snapshot of an image at a time, and all schedules are due on a full minute. The clock is
+    that of a node in the Ceph cluster, so it agrees with the mgr's. A mgr that runs late isn't covered.
+    """
+    since_margin_began = (time.time() + SCHEDULE_MARGIN) % 60
+    time.sleep(max(0, 2 * SCHEDULE_MARGIN - since_margin_began))
+    image.mirror_image_create_snapshot()
+
+
 MIRROR_ACTIONS = {
     "enable": lambda image: image.mirror_image_enable(rbd.RBD_MIRROR_IMAGE_MODE_SNAPSHOT),
     "disable": lambda image: image.mirror_image_disable(False),
-    "snapshot": lambda image: image.mirror_image_create_snapshot(),
+    "snapshot": take_snapshot,
     "demote": lambda image: image.mirror_image_demote(),
     "promote": lambda image: image.mirror_image_promote(False),
     "resync": lambda image: image.mirror_image_resync(),
