@@ -87,6 +87,16 @@ func withChartParameters(pt rig.Point, manifest string) string {
 	return string(rig.Need(yaml.Marshal(class))(pt))
 }
 
+// muteKeyWarnings silences Ceph's warnings about the aes keys of the chart's default values. Argo CD reports a
+// CephCluster with any warning as degraded.
+func muteKeyWarnings(ctx context.Context, pt rig.Point, c *rig.CephCluster) {
+	for _, code := range []string{
+		"AUTH_INSECURE_CLIENT_KEY_TYPE", "AUTH_INSECURE_KEYS_ALLOWED", "AUTH_INSECURE_KEYS_CREATABLE",
+	} {
+		rig.Need(c.Shell.Run(ctx, nil, "ceph", "health", "mute", code, "--sticky"))(pt)
+	}
+}
+
 // installChart lets the tool install one of Rook's charts, and correct its drift from then on.
 func (g *gitOpsPart) installChart(ctx context.Context, pt rig.Point, c *rig.Cluster, chart, values string) {
 	release := fmt.Appendf(nil, g.tool.release, chart, rig.Need(yaml.YAMLToJSON([]byte(values)))(pt))
@@ -100,7 +110,13 @@ func (g *gitOpsPart) installOperator(ctx context.Context, pt rig.Point) {
 		rig.Need(c.Node.Kubectl(ctx, nil, "create", "namespace", rig.CephNamespace))(pt)
 		g.installChart(ctx, pt, c, "rook-ceph", operatorValues)
 	}
-	g.tool.waitUntilSettled(g.Terminal(ctx, pt))
+	t := g.Terminal(ctx, pt)
+	for _, c := range g.Clusters() {
+		eventually(t, "kubectl --context "+c.ID+" -n rook-ceph rollout status "+rig.OperatorDeployment)
+		// Argo CD can report a new release as degraded until it looks at it again.
+		g.tool.sync(t, c.ID)
+	}
+	g.tool.waitUntilSettled(t)
 }
 
 func (g *gitOpsPart) installDriver(ctx context.Context, pt rig.Point) {

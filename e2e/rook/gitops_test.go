@@ -132,6 +132,7 @@ func (g *gitOpsPart) install(ctx context.Context, pt rig.Point) {
 	}
 	for _, c := range all {
 		waitForCreation(ctx, pt, c)
+		muteKeyWarnings(ctx, pt, c)
 		spreadOverThreeHosts(ctx, pt, c)
 		c.CheckAddresses(ctx, pt)
 	}
