@@ -132,7 +132,7 @@ func TestCachesKeepOnlyTheFieldsOfCustomResourcesThatAreRead(t *testing.T) {
 			"metadata.creationTimestamp", "metadata.labels.ceph.rook.io/do-not-reconcile",
 			"spec.annotations.osd.k8s.v1.cni.cncf.io/networks", "spec.cephConfig.global.cluster_network",
 			"spec.external.enable",
-			"spec.healthCheck.daemonHealth.mon.timeout", "spec.mon.count",
+			"spec.healthCheck.daemonHealth.mon.timeout", "spec.mon.count", "spec.network.connections.requireMsgr2",
 			"spec.network.ipFamily", "spec.network.provider", "status.ceph.details.MON_DOWN.severity",
 			"status.ceph.health",
 			"status.ceph.lastChecked", "status.ceph.versions.mon.v", "status.phase", "status.version.version",
