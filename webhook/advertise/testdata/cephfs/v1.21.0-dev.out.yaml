@@ -1,0 +1,247 @@
+# reason: rewritten
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  annotations:
+    banzaicloud.com/last-applied: <last-applied, 2216 bytes>
+  labels:
+    app: rook-ceph-mds
+    app.kubernetes.io/component: cephfilesystems.ceph.rook.io
+    app.kubernetes.io/created-by: rook-ceph-operator
+    app.kubernetes.io/instance: files-a
+    app.kubernetes.io/managed-by: rook-ceph-operator
+    app.kubernetes.io/name: ceph-mds
+    app.kubernetes.io/part-of: files
+    ceph-version: 20.2.4-0
+    ceph_daemon_id: files-a
+    ceph_daemon_type: mds
+    mds: files-a
+    rook-version: v1.21.0
+    rook.io/operator-namespace: rook-ceph
+    rook_cluster: rook-ceph
+    rook_file_system: files
+  name: rook-ceph-mds-files-a
+  namespace: rook-ceph
+  ownerReferences:
+  - apiVersion: ceph.rook.io/v1
+    blockOwnerDeletion: true
+    controller: true
+    kind: CephFilesystem
+    name: files
+    uid: 9314b542-8ba3-4a48-90c0-b846e1dca6ca
+spec:
+  replicas: 1
+  selector:
+    matchLabels:
+      app: rook-ceph-mds
+      ceph_daemon_id: files-a
+      mds: files-a
+      rook_cluster: rook-ceph
+      rook_file_system: files
+  strategy:
+    type: Recreate
+  template:
+    metadata:
+      annotations:
+        cephx-key-identifier: "1671"
+      labels:
+        app: rook-ceph-mds
+        app.kubernetes.io/component: cephfilesystems.ceph.rook.io
+        app.kubernetes.io/created-by: rook-ceph-operator
+        app.kubernetes.io/instance: files-a
+        app.kubernetes.io/managed-by: rook-ceph-operator
+        app.kubernetes.io/name: ceph-mds
+        app.kubernetes.io/part-of: files
+        ceph_daemon_id: files-a
+        ceph_daemon_type: mds
+        mds: files-a
+        rook.io/operator-namespace: rook-ceph
+        rook_cluster: rook-ceph
+        rook_file_system: files
+      name: rook-ceph-mds-files-a
+      namespace: rook-ceph
+    spec:
+      affinity: {}
+      containers:
+      - args:
+        - --fsid=ce14e86a-f080-4e34-9e12-dcbb8c24de2f
+        - --keyring=/etc/ceph/keyring-store/keyring
+        - --default-log-to-stderr=true
+        - --default-err-to-stderr=true
+        - --default-mon-cluster-log-to-stderr=true
+        - '--default-log-stderr-prefix=debug '
+        - --default-log-to-file=false
+        - --default-mon-cluster-log-to-file=false
+        - --mon-host=$(ROOK_CEPH_MON_HOST)
+        - --mon-initial-members=$(ROOK_CEPH_MON_INITIAL_MEMBERS)
+        - --id=files-a
+        - --setuser=ceph
+        - --setgroup=ceph
+        - --foreground
+        - --public-addr=242.0.0.10
+        command:
+        - ceph-mds
+        env:
+        - name: CONTAINER_IMAGE
+          value: quay.io/ceph/ceph:v20.2.4
+        - name: POD_NAME
+          valueFrom:
+            fieldRef:
+              fieldPath: metadata.name
+        - name: POD_NAMESPACE
+          valueFrom:
+            fieldRef:
+              fieldPath: metadata.namespace
+        - name: NODE_NAME
+          valueFrom:
+            fieldRef:
+              fieldPath: spec.nodeName
+        - name: POD_MEMORY_LIMIT
+          valueFrom:
+            resourceFieldRef:
+              divisor: "0"
+              resource: limits.memory
+        - name: POD_MEMORY_REQUEST
+          valueFrom:
+            resourceFieldRef:
+              divisor: "0"
+              resource: requests.memory
+        - name: POD_CPU_LIMIT
+          valueFrom:
+            resourceFieldRef:
+              divisor: "1"
+              resource: limits.cpu
+        - name: POD_CPU_REQUEST
+          valueFrom:
+            resourceFieldRef:
+              divisor: "0"
+              resource: requests.cpu
+        - name: CEPH_USE_RANDOM_NONCE
+          value: "true"
+        - name: ROOK_MSGR2
+          value: msgr2_true_encryption_false_compression_false
+        - name: ROOK_CEPH_MON_HOST
+          valueFrom:
+            secretKeyRef:
+              key: mon_host
+              name: rook-ceph-config
+        - name: ROOK_CEPH_MON_INITIAL_MEMBERS
+          valueFrom:
+            secretKeyRef:
+              key: mon_initial_members
+              name: rook-ceph-config
+        - name: ROOK_POD_IP
+          valueFrom:
+            fieldRef:
+              fieldPath: status.podIP
+        image: quay.io/ceph/ceph:v20.2.4
+        imagePullPolicy: IfNotPresent
+        name: mds
+        resources: {}
+        securityContext:
+          capabilities:
+            drop:
+            - NET_RAW
+          privileged: false
+        volumeMounts:
+        - mountPath: /etc/ceph
+          name: rook-config-override
+          readOnly: true
+        - mountPath: /run/ceph
+          name: ceph-daemons-sock-dir
+        - mountPath: /etc/ceph/keyring-store/
+          name: rook-ceph-mds-files-a-keyring
+          readOnly: true
+        - mountPath: /var/log/ceph
+          name: rook-ceph-log
+        - mountPath: /var/lib/ceph/crash
+          name: rook-ceph-crash
+        - mountPath: /var/lib/ceph/mds/ceph-files-a
+          name: ceph-daemon-data
+        workingDir: /var/log/ceph
+      initContainers:
+      - args:
+        - --verbose
+        - --recursive
+        - ceph:ceph
+        - /var/log/ceph
+        - /var/lib/ceph/crash
+        - /run/ceph
+        - /var/lib/ceph/mds/ceph-files-a
+        command:
+        - chown
+        image: quay.io/ceph/ceph:v20.2.4
+        imagePullPolicy: IfNotPresent
+        name: chown-container-data-dir
+        resources: {}
+        securityContext:
+          capabilities:
+            drop:
+            - NET_RAW
+          privileged: false
+        volumeMounts:
+        - mountPath: /etc/ceph
+          name: rook-config-override
+          readOnly: true
+        - mountPath: /run/ceph
+          name: ceph-daemons-sock-dir
+        - mountPath: /etc/ceph/keyring-store/
+          name: rook-ceph-mds-files-a-keyring
+          readOnly: true
+        - mountPath: /var/log/ceph
+          name: rook-ceph-log
+        - mountPath: /var/lib/ceph/crash
+          name: rook-ceph-crash
+        - mountPath: /var/lib/ceph/mds/ceph-files-a
+          name: ceph-daemon-data
+      - args:
+        - add-address
+        - 242.0.0.10
+        image: registry.example.net/rook-clusterset:v1
+        imagePullPolicy: IfNotPresent
+        name: rook-clusterset-address
+        resources: {}
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            add:
+            - NET_ADMIN
+            drop:
+            - ALL
+          readOnlyRootFilesystem: true
+          runAsNonRoot: false
+          runAsUser: 0
+      restartPolicy: Always
+      securityContext: {}
+      serviceAccountName: rook-ceph-default
+      tolerations:
+      - effect: NoExecute
+        key: node.kubernetes.io/unreachable
+        operator: Exists
+        tolerationSeconds: 5
+      volumes:
+      - name: rook-config-override
+        projected:
+          sources:
+          - configMap:
+              items:
+              - key: config
+                mode: 292
+                path: ceph.conf
+              name: rook-config-override
+      - name: rook-ceph-mds-files-a-keyring
+        secret:
+          secretName: rook-ceph-mds-files-a-keyring
+      - hostPath:
+          path: /var/lib/rook/exporter
+          type: DirectoryOrCreate
+        name: ceph-daemons-sock-dir
+      - hostPath:
+          path: /var/lib/rook/rook-ceph/log
+        name: rook-ceph-log
+      - hostPath:
+          path: /var/lib/rook/rook-ceph/crash
+        name: rook-ceph-crash
+      - emptyDir: {}
+        name: ceph-daemon-data
+status: {}
