@@ -31,7 +31,9 @@ metadata:
     name: my-cluster
     uid: 23ce7c78-4e60-4bf7-9b81-366ae75efcd9
 spec:
+  progressDeadlineSeconds: 600
   replicas: 1
+  revisionHistoryLimit: 10
   selector:
     matchLabels:
       app: rook-ceph-mon
@@ -63,6 +65,7 @@ spec:
       name: rook-ceph-mon-b
       namespace: rook-ceph
     spec:
+      affinity: {}
       containers:
       - args:
         - --fsid=ce14e86a-f080-4e34-9e12-dcbb8c24de2f
@@ -91,14 +94,17 @@ spec:
         - name: POD_NAME
           valueFrom:
             fieldRef:
+              apiVersion: v1
               fieldPath: metadata.name
         - name: POD_NAMESPACE
           valueFrom:
             fieldRef:
+              apiVersion: v1
               fieldPath: metadata.namespace
         - name: NODE_NAME
           valueFrom:
             fieldRef:
+              apiVersion: v1
               fieldPath: spec.nodeName
         - name: POD_MEMORY_LIMIT
           valueFrom:
@@ -137,6 +143,7 @@ spec:
         - name: ROOK_POD_IP
           valueFrom:
             fieldRef:
+              apiVersion: v1
               fieldPath: status.podIP
         image: quay.io/ceph/ceph:v20.2.4
         imagePullPolicy: IfNotPresent
@@ -162,7 +169,10 @@ spec:
           failureThreshold: 6
           initialDelaySeconds: 10
           periodSeconds: 10
+          successThreshold: 1
           timeoutSeconds: 5
+        terminationMessagePath: /dev/termination-log
+        terminationMessagePolicy: File
         volumeMounts:
         - mountPath: /etc/ceph
           name: rook-config-override
@@ -179,6 +189,7 @@ spec:
         - mountPath: /var/lib/ceph/mon/ceph-b
           name: ceph-daemon-data
         workingDir: /var/log/ceph
+      dnsPolicy: ClusterFirst
       initContainers:
       - args:
         - --verbose
@@ -199,6 +210,8 @@ spec:
             drop:
             - NET_RAW
           privileged: false
+        terminationMessagePath: /dev/termination-log
+        terminationMessagePolicy: File
         volumeMounts:
         - mountPath: /etc/ceph
           name: rook-config-override
@@ -238,14 +251,17 @@ spec:
         - name: POD_NAME
           valueFrom:
             fieldRef:
+              apiVersion: v1
               fieldPath: metadata.name
         - name: POD_NAMESPACE
           valueFrom:
             fieldRef:
+              apiVersion: v1
               fieldPath: metadata.namespace
         - name: NODE_NAME
           valueFrom:
             fieldRef:
+              apiVersion: v1
               fieldPath: spec.nodeName
         - name: POD_MEMORY_LIMIT
           valueFrom:
@@ -290,6 +306,8 @@ spec:
             drop:
             - NET_RAW
           privileged: false
+        terminationMessagePath: /dev/termination-log
+        terminationMessagePolicy: File
         volumeMounts:
         - mountPath: /etc/ceph
           name: rook-config-override
@@ -305,12 +323,18 @@ spec:
           name: rook-ceph-crash
         - mountPath: /var/lib/ceph/mon/ceph-b
           name: ceph-daemon-data
+      nodeSelector:
+        kubernetes.io/hostname: node-0
       restartPolicy: Always
+      schedulerName: default-scheduler
       securityContext: {}
+      serviceAccount: rook-ceph-default
       serviceAccountName: rook-ceph-default
+      terminationGracePeriodSeconds: 30
       volumes:
       - name: rook-config-override
         projected:
+          defaultMode: 420
           sources:
           - configMap:
               items:
@@ -320,6 +344,7 @@ spec:
               name: rook-config-override
       - name: rook-ceph-mons-keyring
         secret:
+          defaultMode: 420
           secretName: rook-ceph-mons-keyring
       - hostPath:
           path: /var/lib/rook/exporter
@@ -327,7 +352,13 @@ spec:
         name: ceph-daemons-sock-dir
       - hostPath:
           path: /var/lib/rook/rook-ceph/log
+          type: ''
         name: rook-ceph-log
       - hostPath:
           path: /var/lib/rook/rook-ceph/crash
+          type: ''
         name: rook-ceph-crash
+      - hostPath:
+          path: /var/lib/rook/mon-b/data
+          type: ''
+        name: ceph-daemon-data

@@ -38,7 +38,9 @@ metadata:
     name: my-cluster
     uid: 23ce7c78-4e60-4bf7-9b81-366ae75efcd9
 spec:
+  progressDeadlineSeconds: 600
   replicas: 1
+  revisionHistoryLimit: 10
   selector:
     matchLabels:
       app: rook-ceph-osd
@@ -106,10 +108,12 @@ spec:
         - name: ROOK_PRIVATE_IP
           valueFrom:
             fieldRef:
+              apiVersion: v1
               fieldPath: status.podIP
         - name: ROOK_PUBLIC_IP
           valueFrom:
             fieldRef:
+              apiVersion: v1
               fieldPath: status.podIP
         - name: POD_NAMESPACE
           value: rook-ceph
@@ -125,6 +129,7 @@ spec:
         - name: NODE_NAME
           valueFrom:
             fieldRef:
+              apiVersion: v1
               fieldPath: spec.nodeName
         - name: ROOK_CRUSHMAP_ROOT
           value: default
@@ -143,6 +148,7 @@ spec:
         - name: POD_NAME
           valueFrom:
             fieldRef:
+              apiVersion: v1
               fieldPath: metadata.name
         - name: POD_MEMORY_LIMIT
           valueFrom:
@@ -190,6 +196,7 @@ spec:
         - name: ROOK_POD_IP
           valueFrom:
             fieldRef:
+              apiVersion: v1
               fieldPath: status.podIP
         - name: ROOK_MSGR2
           value: msgr2_true_encryption_false_compression_false
@@ -219,7 +226,10 @@ spec:
           failureThreshold: 720
           initialDelaySeconds: 10
           periodSeconds: 10
+          successThreshold: 1
           timeoutSeconds: 5
+        terminationMessagePath: /dev/termination-log
+        terminationMessagePolicy: File
         volumeMounts:
         - mountPath: /var/lib/rook
           name: rook-data
@@ -239,6 +249,7 @@ spec:
         - mountPath: /var/lib/ceph/osd/ceph-0
           name: activate-osd
         workingDir: /var/log/ceph
+      dnsPolicy: ClusterFirst
       initContainers:
       - command:
         - /bin/bash
@@ -286,6 +297,8 @@ spec:
             - NET_RAW
           privileged: true
           runAsUser: 0
+        terminationMessagePath: /dev/termination-log
+        terminationMessagePolicy: File
         volumeMounts:
         - mountPath: /var/lib/ceph/osd/ceph-0
           name: activate-osd
@@ -315,6 +328,8 @@ spec:
             - NET_RAW
           privileged: true
           runAsUser: 0
+        terminationMessagePath: /dev/termination-log
+        terminationMessagePolicy: File
         volumeMounts:
         - mountPath: /var/lib/ceph/osd/ceph-0
           name: activate-osd
@@ -348,6 +363,8 @@ spec:
             - NET_RAW
           privileged: true
           runAsUser: 0
+        terminationMessagePath: /dev/termination-log
+        terminationMessagePolicy: File
         volumeMounts:
         - mountPath: /etc/ceph
           name: rook-config-override
@@ -377,6 +394,8 @@ spec:
           privileged: true
           readOnlyRootFilesystem: false
           runAsUser: 0
+        terminationMessagePath: /dev/termination-log
+        terminationMessagePolicy: File
         volumeMounts:
         - mountPath: /var/lib/rook
           name: rook-data
@@ -398,14 +417,19 @@ spec:
       nodeSelector:
         kubernetes.io/hostname: node-0
       restartPolicy: Always
+      schedulerName: default-scheduler
       securityContext: {}
+      serviceAccount: rook-ceph-osd
       serviceAccountName: rook-ceph-osd
+      terminationGracePeriodSeconds: 30
       volumes:
       - hostPath:
           path: /var/lib/rook
+          type: ''
         name: rook-data
       - name: rook-config-override
         projected:
+          defaultMode: 420
           sources:
           - configMap:
               items:
@@ -419,15 +443,19 @@ spec:
         name: ceph-daemons-sock-dir
       - hostPath:
           path: /var/lib/rook/rook-ceph/log
+          type: ''
         name: rook-ceph-log
       - hostPath:
           path: /var/lib/rook/rook-ceph/crash
+          type: ''
         name: rook-ceph-crash
       - hostPath:
           path: /dev
+          type: ''
         name: devices
       - hostPath:
           path: /run/udev
+          type: ''
         name: run-udev
       - hostPath:
           path: /var/lib/rook/rook-ceph/ce14e86a-f080-4e34-9e12-dcbb8c24de2f_7541cbe6-5144-4d9b-89cf-7a9a41955e3d
@@ -435,7 +463,9 @@ spec:
         name: activate-osd
       - name: rook-ceph-admin-keyring
         secret:
+          defaultMode: 420
           secretName: rook-ceph-admin-keyring
       - hostPath:
           path: /run/udev
+          type: ''
         name: udev

@@ -38,7 +38,9 @@ metadata:
     name: my-cluster
     uid: 23ce7c78-4e60-4bf7-9b81-366ae75efcd9
 spec:
+  progressDeadlineSeconds: 600
   replicas: 1
+  revisionHistoryLimit: 10
   selector:
     matchLabels:
       app: rook-ceph-osd
@@ -109,10 +111,12 @@ spec:
         - name: ROOK_PRIVATE_IP
           valueFrom:
             fieldRef:
+              apiVersion: v1
               fieldPath: status.podIP
         - name: ROOK_PUBLIC_IP
           valueFrom:
             fieldRef:
+              apiVersion: v1
               fieldPath: status.podIP
         - name: POD_NAMESPACE
           value: rook-ceph
@@ -128,6 +132,7 @@ spec:
         - name: NODE_NAME
           valueFrom:
             fieldRef:
+              apiVersion: v1
               fieldPath: spec.nodeName
         - name: ROOK_CRUSHMAP_ROOT
           value: default
@@ -146,6 +151,7 @@ spec:
         - name: POD_NAME
           valueFrom:
             fieldRef:
+              apiVersion: v1
               fieldPath: metadata.name
         - name: POD_MEMORY_LIMIT
           valueFrom:
@@ -193,6 +199,7 @@ spec:
         - name: ROOK_POD_IP
           valueFrom:
             fieldRef:
+              apiVersion: v1
               fieldPath: status.podIP
         - name: ROOK_MSGR2
           value: msgr2_true_encryption_false_compression_false
@@ -222,7 +229,10 @@ spec:
           failureThreshold: 720
           initialDelaySeconds: 10
           periodSeconds: 10
+          successThreshold: 1
           timeoutSeconds: 5
+        terminationMessagePath: /dev/termination-log
+        terminationMessagePolicy: File
         volumeMounts:
         - mountPath: /var/lib/rook
           name: rook-data
@@ -242,6 +252,7 @@ spec:
         - mountPath: /var/lib/ceph/osd/ceph-0
           name: activate-osd
         workingDir: /var/log/ceph
+      dnsPolicy: ClusterFirst
       initContainers:
       - command:
         - /bin/bash
@@ -289,6 +300,8 @@ spec:
             - NET_RAW
           privileged: true
           runAsUser: 0
+        terminationMessagePath: /dev/termination-log
+        terminationMessagePolicy: File
         volumeMounts:
         - mountPath: /var/lib/ceph/osd/ceph-0
           name: activate-osd
@@ -318,6 +331,8 @@ spec:
             - NET_RAW
           privileged: true
           runAsUser: 0
+        terminationMessagePath: /dev/termination-log
+        terminationMessagePolicy: File
         volumeMounts:
         - mountPath: /var/lib/ceph/osd/ceph-0
           name: activate-osd
@@ -351,6 +366,8 @@ spec:
             - NET_RAW
           privileged: true
           runAsUser: 0
+        terminationMessagePath: /dev/termination-log
+        terminationMessagePolicy: File
         volumeMounts:
         - mountPath: /etc/ceph
           name: rook-config-override
@@ -380,6 +397,8 @@ spec:
           privileged: true
           readOnlyRootFilesystem: false
           runAsUser: 0
+        terminationMessagePath: /dev/termination-log
+        terminationMessagePolicy: File
         volumeMounts:
         - mountPath: /var/lib/rook
           name: rook-data
@@ -401,14 +420,19 @@ spec:
       nodeSelector:
         kubernetes.io/hostname: node-0
       restartPolicy: Always
+      schedulerName: default-scheduler
       securityContext: {}
+      serviceAccount: rook-ceph-osd
       serviceAccountName: rook-ceph-osd
+      terminationGracePeriodSeconds: 30
       volumes:
       - hostPath:
           path: /var/lib/rook
+          type: ""
         name: rook-data
       - name: rook-config-override
         projected:
+          defaultMode: 420
           sources:
           - configMap:
               items:
@@ -422,15 +446,19 @@ spec:
         name: ceph-daemons-sock-dir
       - hostPath:
           path: /var/lib/rook/rook-ceph/log
+          type: ""
         name: rook-ceph-log
       - hostPath:
           path: /var/lib/rook/rook-ceph/crash
+          type: ""
         name: rook-ceph-crash
       - hostPath:
           path: /dev
+          type: ""
         name: devices
       - hostPath:
           path: /run/udev
+          type: ""
         name: run-udev
       - hostPath:
           path: /var/lib/rook/rook-ceph/ce14e86a-f080-4e34-9e12-dcbb8c24de2f_7541cbe6-5144-4d9b-89cf-7a9a41955e3d
@@ -438,8 +466,10 @@ spec:
         name: activate-osd
       - name: rook-ceph-admin-keyring
         secret:
+          defaultMode: 420
           secretName: rook-ceph-admin-keyring
       - hostPath:
           path: /run/udev
+          type: ""
         name: udev
 status: {}

@@ -30,7 +30,9 @@ metadata:
     name: files
     uid: 9314b542-8ba3-4a48-90c0-b846e1dca6ca
 spec:
+  progressDeadlineSeconds: 600
   replicas: 1
+  revisionHistoryLimit: 10
   selector:
     matchLabels:
       app: rook-ceph-mds
@@ -87,14 +89,17 @@ spec:
         - name: POD_NAME
           valueFrom:
             fieldRef:
+              apiVersion: v1
               fieldPath: metadata.name
         - name: POD_NAMESPACE
           valueFrom:
             fieldRef:
+              apiVersion: v1
               fieldPath: metadata.namespace
         - name: NODE_NAME
           valueFrom:
             fieldRef:
+              apiVersion: v1
               fieldPath: spec.nodeName
         - name: POD_MEMORY_LIMIT
           valueFrom:
@@ -133,6 +138,7 @@ spec:
         - name: ROOK_POD_IP
           valueFrom:
             fieldRef:
+              apiVersion: v1
               fieldPath: status.podIP
         image: quay.io/ceph/ceph:v20.2.4
         imagePullPolicy: IfNotPresent
@@ -143,6 +149,8 @@ spec:
             drop:
             - NET_RAW
           privileged: false
+        terminationMessagePath: /dev/termination-log
+        terminationMessagePolicy: File
         volumeMounts:
         - mountPath: /etc/ceph
           name: rook-config-override
@@ -159,6 +167,7 @@ spec:
         - mountPath: /var/lib/ceph/mds/ceph-files-a
           name: ceph-daemon-data
         workingDir: /var/log/ceph
+      dnsPolicy: ClusterFirst
       initContainers:
       - args:
         - --verbose
@@ -179,6 +188,8 @@ spec:
             drop:
             - NET_RAW
           privileged: false
+        terminationMessagePath: /dev/termination-log
+        terminationMessagePolicy: File
         volumeMounts:
         - mountPath: /etc/ceph
           name: rook-config-override
@@ -212,8 +223,11 @@ spec:
           runAsNonRoot: false
           runAsUser: 0
       restartPolicy: Always
+      schedulerName: default-scheduler
       securityContext: {}
+      serviceAccount: rook-ceph-default
       serviceAccountName: rook-ceph-default
+      terminationGracePeriodSeconds: 30
       tolerations:
       - effect: NoExecute
         key: node.kubernetes.io/unreachable
@@ -222,6 +236,7 @@ spec:
       volumes:
       - name: rook-config-override
         projected:
+          defaultMode: 420
           sources:
           - configMap:
               items:
@@ -231,6 +246,7 @@ spec:
               name: rook-config-override
       - name: rook-ceph-mds-files-a-keyring
         secret:
+          defaultMode: 420
           secretName: rook-ceph-mds-files-a-keyring
       - hostPath:
           path: /var/lib/rook/exporter
@@ -238,9 +254,11 @@ spec:
         name: ceph-daemons-sock-dir
       - hostPath:
           path: /var/lib/rook/rook-ceph/log
+          type: ""
         name: rook-ceph-log
       - hostPath:
           path: /var/lib/rook/rook-ceph/crash
+          type: ""
         name: rook-ceph-crash
       - emptyDir: {}
         name: ceph-daemon-data

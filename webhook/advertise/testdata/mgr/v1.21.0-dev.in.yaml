@@ -31,7 +31,9 @@ metadata:
     name: my-cluster
     uid: 23ce7c78-4e60-4bf7-9b81-366ae75efcd9
 spec:
+  progressDeadlineSeconds: 600
   replicas: 1
+  revisionHistoryLimit: 10
   selector:
     matchLabels:
       app: rook-ceph-mgr
@@ -92,14 +94,17 @@ spec:
         - name: POD_NAME
           valueFrom:
             fieldRef:
+              apiVersion: v1
               fieldPath: metadata.name
         - name: POD_NAMESPACE
           valueFrom:
             fieldRef:
+              apiVersion: v1
               fieldPath: metadata.namespace
         - name: NODE_NAME
           valueFrom:
             fieldRef:
+              apiVersion: v1
               fieldPath: spec.nodeName
         - name: POD_MEMORY_LIMIT
           valueFrom:
@@ -146,6 +151,7 @@ spec:
         - name: ROOK_POD_IP
           valueFrom:
             fieldRef:
+              apiVersion: v1
               fieldPath: status.podIP
         image: quay.io/ceph/ceph:v20.2.4
         imagePullPolicy: IfNotPresent
@@ -177,7 +183,10 @@ spec:
           failureThreshold: 6
           initialDelaySeconds: 10
           periodSeconds: 10
+          successThreshold: 1
           timeoutSeconds: 5
+        terminationMessagePath: /dev/termination-log
+        terminationMessagePolicy: File
         volumeMounts:
         - mountPath: /etc/ceph
           name: rook-config-override
@@ -194,6 +203,7 @@ spec:
         - mountPath: /var/lib/ceph/mgr/ceph-a
           name: ceph-daemon-data
         workingDir: /var/log/ceph
+      dnsPolicy: ClusterFirst
       initContainers:
       - args:
         - --verbose
@@ -214,6 +224,8 @@ spec:
             drop:
             - NET_RAW
           privileged: false
+        terminationMessagePath: /dev/termination-log
+        terminationMessagePolicy: File
         volumeMounts:
         - mountPath: /etc/ceph
           name: rook-config-override
@@ -230,8 +242,11 @@ spec:
         - mountPath: /var/lib/ceph/mgr/ceph-a
           name: ceph-daemon-data
       restartPolicy: Always
+      schedulerName: default-scheduler
       securityContext: {}
+      serviceAccount: rook-ceph-mgr
       serviceAccountName: rook-ceph-mgr
+      terminationGracePeriodSeconds: 30
       tolerations:
       - effect: NoExecute
         key: node.kubernetes.io/unreachable
@@ -240,6 +255,7 @@ spec:
       volumes:
       - name: rook-config-override
         projected:
+          defaultMode: 420
           sources:
           - configMap:
               items:
@@ -249,6 +265,7 @@ spec:
               name: rook-config-override
       - name: rook-ceph-mgr-a-keyring
         secret:
+          defaultMode: 420
           secretName: rook-ceph-mgr-a-keyring
       - hostPath:
           path: /var/lib/rook/exporter
@@ -256,9 +273,11 @@ spec:
         name: ceph-daemons-sock-dir
       - hostPath:
           path: /var/lib/rook/rook-ceph/log
+          type: ''
         name: rook-ceph-log
       - hostPath:
           path: /var/lib/rook/rook-ceph/crash
+          type: ''
         name: rook-ceph-crash
       - emptyDir: {}
         name: ceph-daemon-data
