@@ -285,7 +285,7 @@ var remedies = map[Code]remedy{
 	},
 	NoFailover: {Unhealthy, "Change the setting that keeps Rook from replacing mons."},
 	LegacyClients: {
-		Unhealthy, "Drain each node that has had a volume mounted since before msgr2 was required. Then confirm the " +
+		Unhealthy, "One at a time, drain the nodes that mounted volumes before msgr2 was required. Then confirm the " +
 			"replacement by giving the namespace the rook-clusterset.io/mon-migration=replace label (" +
 			advice.Docs + "set-up/migration.md#clients-that-still-use-msgr1).",
 	},
