@@ -301,7 +301,7 @@ func (s *clusterset) blockRook(ctx context.Context, pt rig.Point) {
 
 // report returns the output of a command of the plugin without its line breaks.
 func report(ctx context.Context, pt rig.Point, c *rig.CephCluster, command string) string {
-	out, _, err := c.Command(ctx, "", command)
+	out, _, err := c.Command(ctx, command)
 	require.NoError(pt, err)
 	return strings.Join(strings.Fields(out), " ")
 }
