@@ -39,6 +39,8 @@ func (p *part) createExportedCluster(ctx context.Context, pt rig.Point) {
 	c.CheckAddresses(ctx, pt)
 	c.CheckUse(ctx, pt)
 	require.NoError(pt, rig.Until(ctx, func() error { return c.CheckHealthy(ctx) }))
+	// More reconciles can follow the first one, and would wait for a mon that a later point stops.
+	waitForIdleRook(ctx, pt, c)
 }
 
 func (p *part) useEastFromWest(ctx context.Context, pt rig.Point) {
