@@ -47,7 +47,7 @@ func (p *part) failOverAndBack(ctx context.Context, pt rig.Point) {
 	inEast.checkStart(1)
 	p.Data = p.East.VolumeOf(ctx, pt, "data")
 	inEast.write("before-protect")
-	require.NotContains(pt, t.RunPages("first-protect", inDefaultNamespace), "warning")
+	require.NotRegexp(pt, anyWarning, t.RunPages("first-protect", inDefaultNamespace))
 	t.RunPages("protect")
 	inEast.write("after-protect")
 	files := inEast.files()

@@ -198,7 +198,7 @@ func (g *gitOpsPart) protect(ctx context.Context, pt rig.Point) {
 	waitUntilProtected(t, "-A")
 	status := t.RunPages("gitops-status")
 	pt.Notef("%s", status)
-	require.NotContains(pt, status, "Warning")
+	require.NotRegexp(pt, anyWarning, status)
 	g.tool.sync(t, "east", "west")
 	g.tool.waitUntilSettled(t)
 

@@ -32,6 +32,9 @@ const csiVariable = "CSI"
 // partsVariable selects parts by their names, separated by commas. All run if it is empty.
 const partsVariable = "ROOK_CLUSTERSET_PARTS"
 
+// anyWarning matches a warning of the plugin, which either starts a line or follows the name of a PVC.
+const anyWarning = "[Ww]arning:"
+
 // part is the state of one part of the test. Its methods are the points.
 type part struct{ *rig.Rig }
 

@@ -57,7 +57,7 @@ func (p *part) convertVolume(ctx context.Context, pt rig.Point) {
 		t.RunPages("convert-replace")
 		t.RunPages("convert-lock")
 	}
-	require.NotContains(pt, t.RunPages("convert-protect"), "Warning")
+	require.NotRegexp(pt, anyWarning, t.RunPages("convert-protect"))
 
 	for _, c := range []*rig.CephCluster{p.EastCeph, p.WestCeph} {
 		require.Contains(pt, rig.Need(c.Shell.Run(ctx, nil, "rbd", "info", p.Data.Spec()))(pt), "exclusive-lock", c.ID)
