@@ -285,7 +285,8 @@ PARTS ?=
 CONTROL ?=
 ROOK := $(foreach name,ROOK_EXAMPLES ROOK_IMAGE ROOK_PROGRAM CSI SUBMARINER GITOPS,$(name)="$(abspath $($(name)))")
 
-e2e-rook: PROOF_TIMEOUT := 4h
+# All parts together take about nine hours.
+e2e-rook: PROOF_TIMEOUT := 14h
 e2e-rook: ## Test with the real Rook, CSI driver and Ceph 20 (ROOK_EXAMPLES, ROOK_IMAGE or ROOK_PROGRAM, CSI, SUBMARINER and GITOPS)
 	@$(ROOK) PARTS=$(PARTS) e2e/rook/inputs.sh
 	@$(MAKE) e2e-prepare CEPH=20 PACKAGES="$(GUEST_PACKAGES) jq ipset"
