@@ -119,11 +119,13 @@ func (p Pods) run(
 }
 
 // onlyJSON returns the lines of a log that belong to indented JSON. The log of a pod also has the standard error, in
-// any order, and the probe prints a line there if a connection fails.
+// any order. The probe prints a line there if a connection fails, and controller-runtime prints a warning that begins
+// with a bracket if a busy node takes more than 30 seconds to initialize the program.
 func onlyJSON(log []byte) []byte {
 	var kept []byte
 	for line := range bytes.Lines(log) {
-		if text := bytes.TrimSpace(line); len(text) > 0 && bytes.ContainsAny(text[:1], `[]{}"`) {
+		// Apart from punctuation, a line of the result is empty or begins with a string.
+		if text := bytes.TrimLeft(line, "[]{}, \t\r\n"); len(text) == 0 || text[0] == '"' {
 			kept = append(kept, line...)
 		}
 	}

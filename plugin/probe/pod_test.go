@@ -170,6 +170,8 @@ func TestResultIsFoundInALogWithErrors(t *testing.T) {
 		"the error follows":   result + failed,
 		"the error is first":  failed + result,
 		"the error is within": result[:8] + failed + result[8:],
+
+		"a library warns about a slow start": "[controller-runtime] log.SetLogger(...) was never called\n" + result,
 	} {
 		t.Run(name, func(t *testing.T) { require.JSONEq(t, result, string(onlyJSON([]byte(log)))) })
 	}
