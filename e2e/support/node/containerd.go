@@ -31,6 +31,8 @@ disabled_plugins = ["io.containerd.internal.v1.opt", "io.containerd.nri.v1.nri",
   # Without the capability CAP_SYS_RESOURCE, which root may lack in a container or a virtual machine, runc cannot do it.
   restrict_oom_score_adj = true
   netns_mounts_under_state_dir = true
+  # No test reads the statistics of containers. By default, they are collected every second, which keeps a guest busy.
+  stats_collect_period = "24h"
   [plugins."io.containerd.cri.v1.runtime".cni]
     bin_dirs = ["{{.CNIPlugins}}"]
     conf_dir = "{{.Dir}}/cni"
