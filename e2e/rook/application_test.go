@@ -38,13 +38,7 @@ func (a application) start(number int) {
 // the image as the StorageClass says.
 func (a application) checkStart(number int) {
 	ctx, pt := a.terminal.Ctx, a.terminal.Pt
-	var log string
-	require.NoError(pt, rig.Until(ctx, func() error {
-		if log = a.kubectl("logs", "app"); log == "" {
-			return fmt.Errorf("the pod in %s hasn't printed its file", a.cluster.ID)
-		}
-		return nil
-	}))
+	log := a.kubectl("logs", "app")
 	require.Equal(pt, number, strings.Count(log, "\n"), "lines in the file of the pod:\n%s", log)
 	require.Equal(pt, "0", rig.Need(a.cluster.Guest.Run(ctx, "cat /sys/block/rbd0/queue/write_zeroes_max_bytes"))(pt),
 		"with notrim, the kernel writes zeros as data")
