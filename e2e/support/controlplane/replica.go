@@ -72,12 +72,15 @@ func (p *Plane) StartReplica(ctx context.Context, name string, args ...string) (
 	if err != nil {
 		return nil, err
 	}
+	// A program that is already built can be an earlier version without this flag. The benchmarks build their own.
+	if os.Getenv(programVariable) == "" {
+		args = append([]string{"--pprof-bind-address=" + loopback(r.ports.pprof)}, args...)
+	}
 	r.process, err = p.processes.Start(p.dir, name, binary, env, append([]string{
 		"manager", "--kubeconfig=" + kubeconfig, "--cert-dir=" + certs, "--log-format=text",
 		"--webhook-port=" + strconv.Itoa(r.ports.webhook),
 		"--health-probe-bind-address=" + loopback(r.ports.health),
 		"--metrics-bind-address=" + loopback(r.ports.metrics),
-		"--pprof-bind-address=" + loopback(r.ports.pprof),
 		// No network serves the global IPs here.
 		"--connect-to-daemons=false",
 	}, args...)...)
