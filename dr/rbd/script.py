@@ -13,6 +13,7 @@ The loader in session.go puts the text of this script in the variable SOURCE, an
 second process as a command-line argument. The script therefore has to be a single ASCII file of less than 128 KiB.
 """
 import base64
+import calendar
 import concurrent.futures
 import contextlib
 import ctypes
@@ -425,6 +426,8 @@ def descendants(pool, name):
                 for child in image.list_descendants() if not child["trash"]]
 
 
+# The kernel numbers its watches from here (CEPH_LINGER_ID_START), whereas librbd uses memory addresses.
+FIRST_KERNEL_WATCH = 0xffff << 48
 # This caches the words in the output of rados listwatchers, which include the client names of the mirror daemons.
 mirror_daemons = set()
 mirror_daemons_lock = threading.Lock()
@@ -442,7 +445,7 @@ def clients_of(pool, image):
     # Like librbd, we recognize mirror daemons by their watch on the rbd_mirroring object. The bindings can't list the
     # watchers of an object, so this needs the rados program.
     with mirror_daemons_lock:
-        if any(watcher["name"] not in mirror_daemons for watcher in watchers):
+        if any(watcher["watch"] < FIRST_KERNEL_WATCH and watcher["name"] not in mirror_daemons for watcher in watchers):
             mirror_daemons.update(run_program(["rados", "--pool", pool.name, "listwatchers", "rbd_mirroring"]).split())
         return [dict(watcher, isMirror=watcher["name"] in mirror_daemons) for watcher in watchers]
 
@@ -552,28 +555,87 @@ def set_metadata(pool, name, key, value):
 # --- Mirroring --------------------------------------------------------------------------------------------------------
 
 DELETE_DELAY_OPTION = "rbd_mirroring_delete_delay"
-# How many seconds before and after each full minute are left to the mgr's snapshot schedules.
-SCHEDULE_MARGIN = 3
+# An image is left to the mgr from this many seconds before a scheduled snapshot, so that ours has time to finish.
+SCHEDULE_LEAD = 10
+# A mgr that is this many seconds late counts as stopped. Both times together must stay well below a minute, which is
+# the shortest interval and also the timeout of a request.
+SCHEDULE_GRACE = 30
 
 
-def take_snapshot(image):
-    """Takes a mirror snapshot, after waiting for up to twice SCHEDULE_MARGIN seconds.
+def schedule_of(pool, image):
+    """Returns the items of the most specific schedule that the mgr has stored in the pool for this image.
 
-    librbd expects one mirror snapshot of an image at a time, and all schedules are due on a full minute. The clock is
-    that of a node in the Ceph cluster, so it agrees with the mgr's. A mgr that runs late isn't covered.
+    This works without a mgr. It doesn't find a schedule for the whole cluster, which neither we nor Rook create.
     """
-    since_margin_began = (time.time() + SCHEDULE_MARGIN) % 60
-    time.sleep(max(0, 2 * SCHEDULE_MARGIN - since_margin_began))
-    image.mirror_image_create_snapshot()
+    levels = [str(pool.get_pool_id()) + suffix for suffix in ("//" + image.id(), "/", "")]
+    stored = omap(pool, "rbd_mirror_snapshot_schedule", levels)
+    return next((json.loads(stored[level]) for level in levels if level in stored), [])
+
+
+def last_due(item, now):
+    """Returns the last Unix time, up to now, at which the mgr of Ceph 18 to 20 runs an item of a schedule."""
+    period = int(item["interval"][:-1]) * {"m": 60, "h": 3600, "d": 86400}[item["interval"][-1]]
+    start = 0
+    clock = re.search(r"(\d\d):(\d\d):\d\d(?:([+-])(\d\d):(\d\d))?", item.get("start_time") or "")
+    if clock:
+        hours, minutes, sign, zone_hours, zone_minutes = clock.groups("0")
+        zone = (int(zone_hours) * 3600 + int(zone_minutes) * 60) * (-1 if sign == "-" else 1)
+        # The mgr adds the offset of the time zone, where it should subtract it.
+        start = int(hours) * 3600 + int(minutes) * 60 + zone % 86400
+    return now - (now - start) % period
+
+
+def has_mgr_finished(pool, image, due):
+    """Returns whether the image has the snapshot that was due, and no client that could be the mgr has it open."""
+    try:
+        times = [image.get_snap_timestamp(snapshot["id"]) for snapshot in mirror_snapshots(image)]
+    except rbd.ImageNotFound:
+        # A snapshot was removed while they were listed.
+        return False
+    # The timestamp comes from an OSD, whose clock can be slightly behind the mgr's.
+    if all(calendar.timegm(taken.utctimetuple()) < due - 1 for taken in times):
+        return False
+    return all(client["isMirror"] or client["watch"] >= FIRST_KERNEL_WATCH for client in clients_of(pool, image))
+
+
+def yield_to_schedule(pool, image):
+    """Waits until a scheduled snapshot that is imminent or in progress has finished. Returns whether it has waited.
+
+    librbd expects one mirror snapshot of an image at a time, and has no lock for that. Our clock is that of a node in
+    the Ceph cluster, so it agrees with the mgr's.
+    """
+    soon = int(time.time()) + SCHEDULE_LEAD
+    due = max((last_due(item, soon) for item in schedule_of(pool, image)), default=0)
+    has_waited = False
+    while time.time() < due + SCHEDULE_GRACE and not has_mgr_finished(pool, image, due):
+        time.sleep(0.5)
+        fail_if_caller_is_gone()
+        has_waited = True
+    return has_waited
+
+
+def take_snapshot(pool, image):
+    yield_to_schedule(pool, image)
+    return image.mirror_image_create_snapshot()
+
+
+def demote(pool, image):
+    # The caller has checked that the image is unused, but that was before the wait.
+    if yield_to_schedule(pool, image):
+        for client in clients_of(pool, image):
+            if not client["isMirror"]:
+                raise Failure("{name} at {address} has opened the image in the meantime. Run the command again when "
+                              "nothing uses the volume".format(**client), errno.EBUSY)
+    image.mirror_image_demote()
 
 
 MIRROR_ACTIONS = {
-    "enable": lambda image: image.mirror_image_enable(rbd.RBD_MIRROR_IMAGE_MODE_SNAPSHOT),
-    "disable": lambda image: image.mirror_image_disable(False),
+    "enable": lambda _, image: image.mirror_image_enable(rbd.RBD_MIRROR_IMAGE_MODE_SNAPSHOT),
+    "disable": lambda _, image: image.mirror_image_disable(False),
     "snapshot": take_snapshot,
-    "demote": lambda image: image.mirror_image_demote(),
-    "promote": lambda image: image.mirror_image_promote(False),
-    "resync": lambda image: image.mirror_image_resync(),
+    "demote": demote,
+    "promote": lambda _, image: image.mirror_image_promote(False),
+    "resync": lambda _, image: image.mirror_image_resync(),
 }
 
 
@@ -588,7 +650,7 @@ def mirror(pool, action, name):
     image can stay in the state "disabling", or be primary without being writable (see end_promotion).
     """
     with rbd.Image(pool, name) as image:
-        MIRROR_ACTIONS[action](image)
+        MIRROR_ACTIONS[action](pool, image)
 
 
 def schedule(pool, action, name, interval, start_time):
@@ -1511,7 +1573,7 @@ def replace_snapshots_of(pool, image):
     # Ceph only takes a mirror snapshot if the pool sends to a peer. Otherwise, keep the newest existing one.
     sends_to_peer = any(peer["direction"] != rbd.RBD_MIRROR_PEER_DIRECTION_RX
                         for peer in rbd.RBD().mirror_peer_list(pool))
-    kept_id = image.mirror_image_create_snapshot() if sends_to_peer else mirror_snapshots(image)[-1]["id"]
+    kept_id = take_snapshot(pool, image) if sends_to_peer else mirror_snapshots(image)[-1]["id"]
     for snapshot in mirror_snapshots(image):
         if snapshot["id"] < kept_id:
             image.remove_snap_by_id(snapshot["id"])

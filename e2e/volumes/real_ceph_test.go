@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -135,26 +134,6 @@ func TestDeleteDelayAndFreeSpaceComeFromWhereAnAdminSetsThem(t *testing.T) {
 		require.NoError(t, err)
 		require.InDelta(t, objectCount*objectSize*4/5, space.Used, objectSize)
 		require.InDelta(t, 10_000_000, space.Available, 2*objectCount*objectSize)
-	})
-}
-
-func TestSnapshotLeavesTheFullMinuteToTheSchedules(t *testing.T) {
-	t.Parallel()
-	withRealCeph(t, func(t *testing.T, w *world) {
-		// This image has no schedule, so its only snapshots are those of the test.
-		w.east.rbd("create pool/unscheduled --size=4M")
-		pool := w.east.pool()
-		require.NoError(t, pool.Mirror(t.Context(), "enable", "unscheduled"))
-		fullMinute := time.Now().Add(time.Minute + time.Second).Truncate(time.Minute)
-		time.Sleep(time.Until(fullMinute.Add(-time.Second)))
-
-		require.NoError(t, pool.Mirror(t.Context(), "snapshot", "unscheduled"))
-
-		var snapshots []rbd.Snapshot
-		require.NoError(t, json.Unmarshal(w.east.run("rbd snap ls --all --format=json pool/unscheduled"), &snapshots))
-		taken, err := time.Parse(time.ANSIC, snapshots[len(snapshots)-1].Timestamp)
-		require.NoError(t, err)
-		require.GreaterOrEqual(t, taken.Sub(fullMinute), 3*time.Second)
 	})
 }
 
