@@ -39,6 +39,7 @@ import (
 //	compare again          the same data, and the next snapshot heals the copy. They are left out for a copy that the
 //	                       preparation has found to be equal.
 //	check the repair       Nothing.
+//	wait for the schedule  Nothing.
 //	check again            Nothing.
 //	write the objects      The PV and the PVC exist in the receiving cluster, with the right size and labels. The
 //	                       records of earlier forced failovers are gone.
@@ -145,6 +146,7 @@ func (f *plannedFailover) leavingSteps() []volume.Step[*move] {
 		{Name: "wait for the snapshot", Each: checkSnapshot, When: isLeaving},
 	}, repair.Steps(), []volume.Step[*move]{
 		{Name: "check the repair", Each: checkHealed, When: f.isCompared},
+		{Name: "wait for the schedule", Each: awaitSchedule, When: isLeaving, NeedsWrites: true},
 		{Name: "check again", All: f.awaitSourcesUnused, When: isLeaving},
 		{Name: "write the objects", Each: f.writePeerObjects},
 		{Name: "demote", All: f.demote},
@@ -301,6 +303,12 @@ func (f *plannedFailover) awaitSourcesUnused(ctx context.Context, moves []*move)
 // time in which neither image is primary.
 func (f *plannedFailover) snapshot(ctx context.Context, m *move) error {
 	return volume.TakeSnapshot(ctx, f.Runner, m.From)
+}
+
+// awaitSchedule lets a scheduled snapshot finish. A snapshot or a demotion would wait for it anyway, but by then the
+// checks that precede them would be outdated, and the wait would count as part of a transfer.
+func awaitSchedule(ctx context.Context, m *move) error {
+	return m.From.Cluster.Unreadable("ask Ceph", m.From.Pool().AwaitSchedule(ctx, m.From.OpenName()))
 }
 
 // checkHealed refuses a copy that differs in any way after the repair.

@@ -63,6 +63,7 @@ func (f *plannedFailover) preparationSteps() []volume.Step[*move] {
 	}
 	transfer := []volume.Step[*move]{
 		{Name: "lock", All: volume.LockSources[*move](f.Runner), When: isLeaving},
+		{Name: "wait for the schedule", Each: awaitSchedule, When: isLeaving, NeedsWrites: true},
 		{Name: "take a snapshot", All: f.downtime.beginTransfer},
 		{Name: "take a snapshot", Each: volume.ForVolume[*move](f.Runner, volume.SnapshotWhileInUse), When: isLeaving},
 		{Name: "unlock", All: volume.Unlock[*move](f.Runner)},

@@ -128,8 +128,8 @@ func (p Pool) Clients(ctx context.Context, image string) ([]Client, error) {
 // Mirror does what `rbd mirror image ACTION` does. The action is enable, disable, snapshot, demote, promote or resync,
 // and enable selects snapshot mirroring.
 //
-// snapshot and demote first wait for a scheduled snapshot that is imminent or in progress, for at most 40 seconds. If a
-// client has the image open after such a wait, demote fails with Busy.
+// snapshot and demote first wait as AwaitSchedule does. If a client has the image open after such a wait, demote
+// fails with Busy.
 func (p Pool) Mirror(ctx context.Context, action, image string) error {
 	return p.do(ctx, "mirror", action, image)
 }

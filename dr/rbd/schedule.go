@@ -103,6 +103,12 @@ func (p Pool) Schedule(ctx context.Context, action, image, interval, startTime s
 	return p.do(ctx, "schedule", action, image, interval, startTime)
 }
 
+// AwaitSchedule waits for a scheduled snapshot of the image that is in progress or due within 10 seconds. It stops
+// waiting, without an error, 30 seconds after the snapshot was due.
+func (p Pool) AwaitSchedule(ctx context.Context, image string) error {
+	return p.do(ctx, "await_schedule", image)
+}
+
 // Schedules returns the mirror snapshot schedules of the whole Ceph cluster. It needs a working mgr.
 func (p Pool) Schedules(ctx context.Context) ([]Schedule, error) {
 	return query[[]Schedule](ctx, p, "mirror", "snapshot", "schedule", "ls", "--recursive")

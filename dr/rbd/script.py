@@ -614,6 +614,12 @@ def yield_to_schedule(pool, image):
     return has_waited
 
 
+def await_schedule(pool, name):
+    # Only an image that is open for writing learns about new snapshots.
+    with rbd.Image(pool, name) as image:
+        yield_to_schedule(pool, image)
+
+
 def take_snapshot(pool, image):
     yield_to_schedule(pool, image)
     return image.mirror_image_create_snapshot()
@@ -1603,7 +1609,7 @@ OPERATIONS = {function.__name__: function for function in (
     omap, whole_omap, set_omap, remove_object,
     describe, report, descendants, clients, images, image_ids, deletions, image_versions, replaying, transfers,
     metadata, set_metadata,
-    mirror, schedule, delete_delay,
+    await_schedule, mirror, schedule, delete_delay,
     pool_space, free_space, space,
     clone, keep, grow, flatten, remove_image, delete_copy, trash,
     changed,

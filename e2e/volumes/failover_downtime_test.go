@@ -82,6 +82,19 @@ func TestFailoverEstimatesItsDowntimeAndThenReportsIt(t *testing.T) {
 			c.model.edit(func() { c.model.east.images[imageOf("a")].DataPool = "data" })
 			c.spoil("a")
 		}, "4m([789]|10)s"},
+		"a scheduled snapshot during the second transfer": {func(c *command) {
+			snapshots, wait := 0, sync.OnceFunc(func() { time.Sleep(15 * time.Second) })
+			c.before = func(s *site, text string) error {
+				isSnapshot := strings.HasPrefix(text, "mirror snapshot")
+				if (isSnapshot || strings.HasPrefix(text, "await_schedule")) && snapshots == 1 {
+					wait()
+				}
+				if isSnapshot {
+					snapshots++
+				}
+				return takeTenMillisecondsPerObject(s, text)
+			}
+		}, "1m2[345]s"},
 		"a long first transfer": {func(c *command) {
 			require.NoError(c.t, c.link.Slow(c.t.Context()))
 			time.AfterFunc(time.Minute, func() { _ = c.link.Repair(c.t.Context()) })

@@ -188,6 +188,20 @@ func TestClientThatStaysAfterTheDemotionStopsThePromotion(t *testing.T) {
 	})
 }
 
+func TestClientThatAppearsDuringAScheduledSnapshotStopsAllDemotions(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		c := w.withProtected("a", "b").command()
+		c.before = func(_ *site, text string) error {
+			if strings.HasPrefix(text, "await_schedule") {
+				w.model.edit(func() { w.model.east.images[imageOf("b")].hasClient = true })
+			}
+			return nil
+		}
+		require.ErrorContains(t, toWest(c), "client.77")
+		require.True(t, w.east.isMountable("a") && w.east.isMountable("b"))
+	})
+}
+
 func TestMirrorThatOnlyReportsReplayingDemotesNothing(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		w.withProtected("a")

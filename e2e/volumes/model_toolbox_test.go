@@ -279,6 +279,8 @@ func (s *modelSite) onImage(ctx context.Context, operation string, i *modelImage
 		return s.reportOf(i), nil
 	case "descendants":
 		return s.descendantsOf(i), nil
+	case "await_schedule":
+		return nil, nil
 	case "clients":
 		clients := []rbd.Client{}
 		if i.isOpen {
