@@ -85,7 +85,7 @@ func TestFailoverEstimatesItsDowntimeAndThenReportsIt(t *testing.T) {
 		"a scheduled snapshot during the second transfer": {func(c *command) {
 			snapshots, wait := 0, sync.OnceFunc(func() { time.Sleep(15 * time.Second) })
 			c.before = func(s *site, text string) error {
-				isSnapshot := strings.HasPrefix(text, "mirror snapshot")
+				isSnapshot := strings.HasPrefix(text, "mirror") && strings.Contains(text, " snapshot ")
 				if (isSnapshot || strings.HasPrefix(text, "await_schedule")) && snapshots == 1 {
 					wait()
 				}
