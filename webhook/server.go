@@ -21,10 +21,11 @@ import (
 )
 
 const (
-	// headerTimeout limits the time for the TLS handshake and for reading a request's header.
-	headerTimeout = 10 * time.Second
-	// idleTimeout matches controller-runtime's server. API servers close their idle connections after the same time.
-	idleTimeout = 90 * time.Second
+	// idleTimeout is how long a connection may wait for a request. It exceeds the 90 s for which an API server keeps an
+	// unused connection, because a call fails without a retry if we close the connection just as it is sent. The same
+	// limit applies to the first request, since a busy API server opens connections that it only uses later. Clients
+	// that stall can't exhaust the server in that time, because limitedListener closes their connections to make room.
+	idleTimeout = 2 * time.Minute
 	// maxHeader limits the memory used by a request whose header never ends. An API server only sends a few hundred
 	// bytes, and possibly a token.
 	maxHeader = 8 << 10
@@ -80,22 +81,8 @@ func (s *limitedServer) Start(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("listen for admission requests: %w", err)
 	}
-	httpServer := &http.Server{
-		Handler:           s.WebhookMux(),
-		TLSConfig:         config,
-		ReadHeaderTimeout: headerTimeout,
-		IdleTimeout:       idleTimeout,
-		MaxHeaderBytes:    maxHeader,
-		// Only allow HTTP/1.1, which is what API servers use to call a webhook's Service. With HTTP/2, a single
-		// connection could carry any number of requests.
-		Protocols: new(http.Protocols),
-		// Log at debug level, because any client on the network could flood the log with failed handshakes.
-		ErrorLog: slog.NewLogLogger(logr.ToSlogHandler(log), slog.LevelDebug),
-	}
-	httpServer.Protocols.SetHTTP1(true)
+	httpServer := newHTTPServer(s.WebhookMux(), config, log)
 	limited := limitConnections(listener, connectionLimitsFor(s.options.MaxHeld))
-	httpServer.ConnContext = withConnection
-	httpServer.ConnState = trackState
 	s.listening.Store(true)
 	log.Info("Serving admission requests", "port", s.options.Port)
 
@@ -112,6 +99,25 @@ func (s *limitedServer) Start(ctx context.Context) error {
 		log.Error(err, "Failed to answer all requests before the stop")
 	}
 	return nil
+}
+
+func newHTTPServer(handler http.Handler, config *tls.Config, log logr.Logger) *http.Server {
+	httpServer := &http.Server{
+		Handler:           handler,
+		TLSConfig:         config,
+		ReadHeaderTimeout: idleTimeout,
+		IdleTimeout:       idleTimeout,
+		MaxHeaderBytes:    maxHeader,
+		// Only allow HTTP/1.1, which is what API servers use to call a webhook's Service. With HTTP/2, a single
+		// connection could carry any number of requests.
+		Protocols: new(http.Protocols),
+		// Log at debug level, because any client on the network could flood the log with failed handshakes.
+		ErrorLog: slog.NewLogLogger(logr.ToSlogHandler(log), slog.LevelDebug),
+	}
+	httpServer.Protocols.SetHTTP1(true)
+	httpServer.ConnContext = withConnection
+	httpServer.ConnState = trackState
+	return httpServer
 }
 
 // tlsConfig returns a TLS configuration that reloads the certificate from disk until the context is done.
