@@ -340,7 +340,7 @@ simulate-broken: ## Disable each guard in turn, and check that the simulation fi
 ##@ Measure
 
 .PHONY: bench
-bench: ## Measure the performance with 100, 300 and 1,000 OSDs, and check its limits (15 minutes)
+bench: ## Measure the performance with 100, 300 and 1,000 OSDs, and check its limits (15 to 25 minutes)
 	@go run ./e2e/bench
 
 .PHONY: bench-short
@@ -367,7 +367,7 @@ bench-volumes: e2e-volumes-prepare build ## Measure the downtime of a planned fa
 	    -baseline "$$baseline" -runs $(RUNS) $(if $(OUTPUT),-show-output)
 
 .PHONY: stress
-stress: ## Cause faults and attacks while Rook writes, and check for wrong addresses and failed calls (20 minutes)
+stress: ## Cause faults and attacks while Rook writes, and check for wrong addresses and failed calls (20 to 25 minutes)
 	@GOGC=400 go run ./e2e/stress
 
 .PHONY: stress-short
