@@ -68,8 +68,7 @@ func stallAndIdle(ctx context.Context, e *environment) (string, error) {
 	return fmt.Sprintf("%d were opened to %d replicas, which closed %d", opened.Load(), len(pods), closed.Load()), err
 }
 
-// dialIdle returns a connection on which one request was answered. A replica keeps such a connection for longer than
-// one without a request.
+// dialIdle returns a connection on which one request was answered.
 func dialIdle(ctx context.Context, to string) (net.Conn, error) {
 	conn, err := dialTLS(ctx, to)
 	if err != nil {
