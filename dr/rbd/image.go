@@ -35,6 +35,9 @@ type Image struct {
 
 	// Snapshots are the mirror snapshots, from the oldest to the newest.
 	Snapshots []Snapshot `json:"snapshots"`
+	// IsUnlinked is true for a primary image whose newest mirror snapshot isn't linked to any peer. Ceph removes the
+	// links when the pool loses its peer, and a new peer is only linked to the snapshots that are taken afterwards.
+	IsUnlinked bool `json:"unlinked,omitempty"`
 	// UserSnapshots are the ordinary snapshots.
 	UserSnapshots []UserSnapshot `json:"user_snapshots"`
 	// Report is only set for a mirrored image that isn't primary.

@@ -385,6 +385,9 @@ def describe_image(pool, image):
                               "mode": "snapshot" if uses_snapshots else "journal", "primary": is_primary}
         if not is_primary:
             description["report"] = report_of(pool, image)
+        elif states:
+            links = [snapshot["mirror"]["mirror_peer_uuids"] for snapshot in snapshots if snapshot.get("mirror")]
+            description["unlinked"] = not links[-1]
     return description
 
 

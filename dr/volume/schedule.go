@@ -19,9 +19,12 @@ const scheduleTolerance = 2 * time.Minute
 
 // CheckScheduleKept refuses a primary image in the named cluster if its schedule has missed a snapshot. The mgr keeps
 // listing a schedule after it has stopped following it. every is the schedule's interval, or zero if there is none.
+//
+// Ceph can't take snapshots while the pool has no peer, so the age of an unlinked snapshot says nothing about the mgr.
 func CheckScheduleKept(cluster string, i rbd.Image, every rbd.Interval, now time.Time) error {
+	isScheduled := every != 0 && i.IsPrimary() && !i.IsUnlinked
 	taken := rbd.ParseTime(i.Newest().Timestamp)
-	if every == 0 || !i.IsPrimary() || now.Sub(taken) <= every.Duration()+scheduleTolerance {
+	if !isScheduled || now.Sub(taken) <= every.Duration()+scheduleTolerance {
 		return nil
 	}
 	return obstacle.Refuse("%s hasn't taken a snapshot of it since %s, although it should take one every %s. The "+

@@ -188,6 +188,22 @@ func TestProtectDoesNotPromiseAnIntervalThatWasMissed(t *testing.T) {
 	})
 }
 
+func TestProtectDoesNotBlameTheMgrForTheTimeWithoutAPeer(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		want := w.withProtected("a").east.write("a", "while the peer is rebuilt")
+		w.model.edit(func() {
+			w.model.isSchedulerStuck = true
+			w.model.east.images[imageOf("a")].IsUnlinked = true
+		})
+		time.Sleep(25 * time.Minute)
+		problems := encode(w.command().status()["a"].Problems)
+		require.Contains(t, problems, "should arrive every 5m")
+		require.NotContains(t, problems, "mgr")
+		require.Contains(t, w.command().must(runProtect), "gets a new one every 5m")
+		requireData(t, want, w.west.read("a"), "the copy")
+	})
+}
+
 func TestProtectRepairsAScheduleThatWasRemoved(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		w.withProtected("a").east.rbd("mirror snapshot schedule remove --pool=pool --image=%s", imageOf("a"))

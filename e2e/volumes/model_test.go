@@ -256,6 +256,7 @@ func (s *modelSite) snapshot(i *modelImage, kind, state string) *rbd.Snapshot {
 	taken.Namespace.State = state
 	taken.Namespace.Complete = true
 	i.Snapshots = append(i.Snapshots, taken)
+	i.IsUnlinked = false
 	i.contents[taken.ID] = slices.Clone(i.head)
 	return &i.Snapshots[len(i.Snapshots)-1]
 }

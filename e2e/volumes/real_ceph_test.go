@@ -11,10 +11,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/plainceph"
 )
 
@@ -101,6 +103,29 @@ func TestForceDuringACopyOfAOneWayMirror(t *testing.T) {
 		w.disaster()
 		require.Contains(t, w.command().must(forceWest), "write the saved data back")
 		requireData(t, want, w.west.read("a"), "the volume")
+	})
+}
+
+func TestScheduleOnlyCountsFromTheFirstSnapshotForANewPeer(t *testing.T) {
+	t.Parallel()
+	withRealCeph(t, func(t *testing.T, w *world) {
+		checkInAnHour := func() error {
+			return volume.CheckScheduleKept("east", w.east.image("a"), volume.DefaultInterval, time.Now().Add(time.Hour))
+		}
+		w.withProtected("a")
+		require.ErrorContains(t, checkInAnHour(), "ceph mgr fail", "with the first peer")
+
+		// A running rbd-mirror would register west as a peer again.
+		require.NoError(t, w.west.StopMirror(t.Context()))
+		w.east.rbd("mirror snapshot schedule remove --pool=pool --image=%s", imageOf("a"))
+		var pool struct{ Peers []struct{ UUID string } }
+		require.NoError(t, json.Unmarshal(w.east.rbd("mirror pool info pool --format=json"), &pool))
+		w.east.rbd("mirror pool peer remove pool %s", pool.Peers[0].UUID)
+		w.east.rbd("mirror pool peer add pool client.mirror@north")
+		require.NoError(t, checkInAnHour(), "before the first snapshot for the new peer")
+
+		w.east.snapshot("a")
+		require.ErrorContains(t, checkInAnHour(), "ceph mgr fail", "after it")
 	})
 }
 
