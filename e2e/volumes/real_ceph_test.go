@@ -110,7 +110,8 @@ func TestScheduleOnlyCountsFromTheFirstSnapshotForANewPeer(t *testing.T) {
 	t.Parallel()
 	withRealCeph(t, func(t *testing.T, w *world) {
 		checkInAnHour := func() error {
-			return volume.CheckScheduleKept("east", w.east.image("a"), volume.DefaultInterval, time.Now().Add(time.Hour))
+			later := time.Now().Add(time.Hour)
+			return volume.CheckScheduleKept("east", w.east.image("a"), volume.DefaultInterval, later)
 		}
 		w.withProtected("a")
 		require.ErrorContains(t, checkInAnHour(), "ceph mgr fail", "with the first peer")
