@@ -115,6 +115,7 @@ func TestInstallation(t *testing.T) {
 		webhooksDeleted := u.deletion(&admissionregistrationv1.MutatingWebhookConfigurationList{},
 			client.MatchingFields{"metadata.name": "rook-clusterset"})
 		managerDeleted := u.deletion(&appsv1.DeploymentList{}, client.InNamespace(controlplane.Namespace))
+		u.stopReplicas()
 		u.runPages("helm-uninstall")
 		require.Less(t, webhooksDeleted(), managerDeleted())
 		u.runPages("helm-namespace")
@@ -256,6 +257,8 @@ func (u user) runReplicasOnceInstalled() {
 	}()
 }
 
+// stopReplicas has to precede every uninstallation. The replicas are processes, so they would outlive their Deployment,
+// lose the Lease together with their ServiceAccount, and exit with an error.
 func (u user) stopReplicas() {
 	u.t.Helper()
 	for _, replica := range u.World.Replicas {
