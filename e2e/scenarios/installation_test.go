@@ -257,8 +257,8 @@ func (u user) runReplicasOnceInstalled() {
 	}()
 }
 
-// stopReplicas has to precede every uninstallation. The replicas are processes, so they would outlive their Deployment,
-// lose the Lease together with their ServiceAccount, and exit with an error.
+// stopReplicas stops the replicas, which are processes and don't end with their Deployment. Call it before you
+// uninstall: once the ServiceAccount is gone, the leader can't renew its Lease and exits with an error.
 func (u user) stopReplicas() {
 	u.t.Helper()
 	for _, replica := range u.World.Replicas {
