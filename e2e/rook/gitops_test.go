@@ -231,13 +231,11 @@ func (g *gitOpsPart) removeSetting(ctx context.Context, pt rig.Point) {
 	require.Equal(pt, "false", t.Run("kubectl --context east "+migrate))
 
 	// An urgent change survives, although the tool's own objects come from Git too.
-	inWest := []rig.Edit{
-		{Pattern: "kubectl", Text: "kubectl --context west"}, {Pattern: " rook ", Text: " rook-namespace "},
-	}
+	inWest := rig.Edit{Pattern: "kubectl", Text: "kubectl --context west"}
 	if g.tool.name == flux.name {
-		t.RunPages("suspend-flux", inWest...)
+		t.RunPages("suspend-flux", inWest)
 	} else {
-		t.RunPages("suspend-argocd", inWest...)
+		t.RunPages("suspend-argocd", inWest)
 	}
 	t.Run("kubectl --context west label namespace rook-ceph --overwrite rook-clusterset.io/migrate=false")
 	for range 3 {
