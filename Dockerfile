@@ -10,6 +10,10 @@ RUN CGO_ENABLED=0 GOOS=$TARGETOS GOARCH=$TARGETARCH go build -trimpath \
 RUN hack/notices $TARGETOS/$TARGETARCH >/THIRD_PARTY_NOTICES
 
 FROM scratch
+LABEL org.opencontainers.image.title="rook-clusterset" \
+      org.opencontainers.image.description="Disaster recovery between Rook Ceph clusters" \
+      org.opencontainers.image.licenses="Apache-2.0" \
+      org.opencontainers.image.source="https://github.com/rook-clusterset/rook-clusterset"
 COPY LICENSE /LICENSE
 COPY --from=build /THIRD_PARTY_NOTICES /THIRD_PARTY_NOTICES
 COPY --from=build /rook-clusterset /usr/local/bin/rook-clusterset
