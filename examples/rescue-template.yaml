@@ -1,4 +1,4 @@
-# A temporary pod that runs the kubectl plugin in the cluster that has survived a disaster, with the permissions that a forced failover needs.
+# A temporary pod that runs the kubectl plugin in the cluster that has survived a disaster, with the permissions for a forced failover and a rebind.
 # Fill in the two images before you apply it, and delete these objects afterwards. The steps are in
 # https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/disaster.md#fail-over-without-the-plugin
 apiVersion: v1
@@ -14,7 +14,7 @@ rules:
     verbs: [get, list, create, patch, delete]
   - apiGroups: [""]
     resources: [persistentvolumes]
-    verbs: [list, create, patch]
+    verbs: [get, list, create, patch]
   - apiGroups: [storage.k8s.io]
     resources: [storageclasses]
     verbs: [list]

@@ -22,6 +22,7 @@ func (p *part) verifySteps() []rig.Step {
 			p.surviveNodeOutage),
 		rig.NewStep("repair", "a damaged copy is found and repaired while the pod runs", p.repairCopy),
 		rig.NewStep("failover", "a failover waits for the pod to stop, and the pod starts in west", p.failOverLate),
+		rig.NewStep("rebind", "the rescue pod gives a recreated PVC its data back", p.rebindWithoutPlugin),
 	}
 }
 
@@ -166,5 +167,25 @@ func (p *part) failOverLate(ctx context.Context, pt rig.Point) {
 	require.NotContains(pt, out, "go back", "the kernel's writes and object map have been mirrored correctly")
 	p.WestCeph.CheckImage(ctx, pt, p.Data, p.EastCeph.ImageSum(ctx, pt, p.Data))
 	inWest.start(4)
+	require.Equal(pt, files, inWest.files())
+}
+
+// rebindWithoutPlugin shows that the permissions of the rescue pod cover the command that a forced failover can ask
+// for.
+func (p *part) rebindWithoutPlugin(ctx context.Context, pt rig.Point) {
+	t := p.Terminal(ctx, pt)
+	inWest := application{t, p.West}
+	files := inWest.files()
+	original := inWest.kubectl("get", "pvc/data", "-o", "jsonpath={.spec.volumeName}")
+	inWest.stop()
+	inWest.kubectl("delete", "pvc/data")
+	t.Run("kubectl --context west apply -f examples/quick-start/pvc.yaml")
+	inWest.kubectl("wait", "pvc/data", "--for=jsonpath={.status.phase}=Bound", untilHang)
+	require.NotEqual(pt, original, inWest.kubectl("get", "pvc/data", "-o", "jsonpath={.spec.volumeName}"))
+
+	t.Run("cp examples/rescue-template.yaml .")
+	pt.Notef("%s", t.RunPages("rescue", rig.Edit{Pattern: "exec -it", Text: "exec"},
+		rig.Edit{Pattern: "volume failover .*", Text: "volume rebind west -n default data --yes"}))
+	inWest.start(5)
 	require.Equal(pt, files, inWest.files())
 }
