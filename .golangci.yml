@@ -181,9 +181,9 @@ linters:
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset/dr/, desc: "the manager never holds a Ceph key"}
             - {pkg: github.com/rook-clusterset/rook-clusterset/plugin, desc: "the manager doesn't depend on a command"}
-        # This also applies to the tests. Those that need the plugin are in e2e/volumes.
+        # This also applies to the tests, except for those in dr/drtest, which check the plugin's output too.
         dr:
-          files: ["**/dr/**"]
+          files: ["**/dr/**", "!**/dr/drtest/*"]
           list-mode: lax
           allow:
             - github.com/rook-clusterset/rook-clusterset/api/
@@ -196,7 +196,7 @@ linters:
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "dr never imports the plugin, the manager or the webhook"}
         operations:
-          files: ["**/dr/**", "!**/dr/agent/*"]
+          files: ["**/dr/**", "!**/dr/agent/*", "!**/dr/drtest/*"]
           list-mode: lax
           deny:
             - {pkg: github.com/spf13, desc: "flags belong in the plugin"}
@@ -437,10 +437,10 @@ linters:
       - path: ^e2e/
         linters: [containedctx]
       # Logs only contain some events.
-      - path: ^e2e/
+      - path: (^e2e/|^dr/drtest/)
         linters: [exhaustive]
-      # The demo and the scenarios write to the terminal.
-      - path: (^e2e/|^\.ci/)
+      # The demo, the scenarios and the benchmarks write to the terminal.
+      - path: (^e2e/|^dr/drtest/|^\.ci/)
         linters: [forbidigo]
       # After an error, admission allows most writes with a warning. Rook also continues after some errors.
       - path: (^webhook/mon_copies\.go$|^e2e/support/rookstandin/operator\.go$)

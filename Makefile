@@ -150,8 +150,7 @@ vulnerabilities: ## Search the dependencies for known vulnerabilities (VULNERABI
 # .ci/run sets NO_REPEATS=1, because it also runs test-packages and test-scenarios. test then keeps only one of the main scenarios, and
 # leaves the packages that have more tests without -short to test-packages, which leaves out the packages that test has run.
 NO_REPEATS ?=
-# e2e/volumes is among them, because it uses a model of Ceph unless e2e-volumes runs it.
-PRODUCT_PACKAGES = $(shell GOWORK=off go list ./... | grep -v /e2e/; GOWORK=off go list ./e2e/volumes)
+PRODUCT_PACKAGES = $(shell GOWORK=off go list ./... | grep -v /e2e/)
 LONG_PACKAGES = $(shell GOWORK=off go list $(sort $(dir $(addprefix ./,$(shell git grep -lF 'testing.Short()' -- '*_test.go')))))
 SHORT_PACKAGES = $(filter-out $(if $(NO_REPEATS),$(LONG_PACKAGES)),$(PRODUCT_PACKAGES))
 OTHER_PACKAGES = $(filter-out %/e2e/scenarios %/e2e/simulate $(if $(NO_REPEATS),$(SHORT_PACKAGES)),$(shell GOWORK=off go list ./...))
@@ -262,12 +261,12 @@ e2e-volumes e2e-volumes-short: export PATH := $(PATH):/usr/sbin:/sbin
 
 e2e-volumes: e2e-volumes-prepare ## Cut the link between two real Ceph clusters, and check the data after the volume commands (root)
 	@e2e/support/assets/debian.sh $(GUEST_PACKAGES)
-	ROOK_CLUSTERSET_CEPH="$(RELEASES)" go test -count=1 -parallel 4 -timeout 2h -v ./e2e/volumes
+	ROOK_CLUSTERSET_CEPH="$(RELEASES)" go test -count=1 -parallel 4 -timeout 2h -v ./dr/drtest
 
 e2e-volumes-short: e2e-volumes-prepare ## Test only a forced failover at the main cut points, a resync, verify and a repair, with Ceph 18
 	ROOK_CLUSTERSET_CEPH=18 go test -count=1 -timeout 30m -v \
 	  -run '^(TestVolumeHasTheDataOfTheTimeShown|TestVerifyFindsEachKindOfDamageAndRepairsIt|TestFailoverOnlyReadsWhatHasChangedSinceItsPreparation)$$/^Ceph' \
-	  ./e2e/volumes -main-cut-points
+	  ./dr/drtest -main-cut-points
 
 e2e-volumes-prepare:
 	@[ "$$(id -u)" = 0 ] || { echo "this test needs root for network namespaces and mounts" >&2; exit 1; }
@@ -363,7 +362,7 @@ bench-volumes: e2e-volumes-prepare build ## Measure the downtime of a planned fa
 	@e2e/support/assets/program.sh etcd kube-apiserver >/dev/null
 	@baseline="$(abspath $(BASELINE))"; \
 	  if [ -n "$$baseline" ] && [ ! -f "$$baseline" ]; then baseline=$$(e2e/support/assets/earlier.sh "$(BASELINE)")/rook-clusterset; fi; \
-	  go test -count=1 -timeout 2h -v -run '^TestDowntime$$/($(VOLUMES))' ./e2e/volumes -program "$(CURDIR)/bin/rook-clusterset" \
+	  go test -count=1 -timeout 2h -v -run '^TestDowntime$$/($(VOLUMES))' ./dr/drtest -program "$(CURDIR)/bin/rook-clusterset" \
 	    -baseline "$$baseline" -runs $(RUNS) $(if $(OUTPUT),-show-output)
 
 .PHONY: stress

@@ -1,0 +1,199 @@
+package drtest
+
+import (
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/failover"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+)
+
+// stopWhenAsked lets a planned failover wait for the stop, and calls the function when it asks for that.
+func (c *command) stopWhenAsked(stop func()) *command {
+	printLine := c.Print
+	c.choices.WaitsForStop = true
+	c.Print = func(line string) {
+		if printLine(line); strings.HasPrefix(line, "You can stop the application") {
+			stop()
+		}
+	}
+	return c
+}
+
+func TestFailoverOnlyReadsWhatHasChangedSinceItsPreparation(t *testing.T) {
+	t.Parallel()
+	withEachCeph(t, func(t *testing.T, w *world) {
+		w.east.provision("a", "a", onlyLayering...)
+		w.east.write("a", "first")
+		w.command().must(protectEvery("1d"))
+		pod := w.runPod("a")
+		w.trim("a")
+
+		c := w.command().everywhere()
+		var want content
+		var beforeStop string
+		var mu sync.Mutex
+		readAfterStop := sets.New[string]()
+		c.stopWhenAsked(func() {
+			beforeStop = c.output()
+			require.Empty(t, append(locksOf(w.east), locksOf(w.west)...), "the wait holds no lock")
+			requireData(t, w.east.read("a"), w.west.read("a"), "the repair comes before the stop")
+			// Each of these changes another object, and only the first one reaches the copy by itself.
+			w.writeDelayed("a", "delayed")
+			require.NoError(t, w.east.Write(t.Context(), imageOf("a"), append(make([]*string, 20), new("new")), false))
+			require.NoError(t, w.west.Write(t.Context(), imageOf("a"), append(make([]*string, 30), new("bad")), true))
+			want = w.east.read("a")
+			// helm uninstall also deletes the PVC.
+			w.east.remove(pod)
+			w.east.deleteClaim("a")
+		})
+		c.before = func(_ *site, text string) error {
+			_, list, isRead := strings.Cut(text, "[")
+			if isRead && beforeStop != "" && strings.HasPrefix(text, "checksums") {
+				mu.Lock()
+				defer mu.Unlock()
+				readAfterStop.Insert(strings.Fields(strings.TrimSuffix(list, "]"))...)
+			}
+			return nil
+		}
+		c.withReleased(failover.MoveReleased).must(toWest)
+		require.Regexp(t, `old data in \d+Ki that the original has freed`, beforeStop)
+		require.Len(t, c.questions, 1, "it doesn't ask again after the stop")
+		require.Equal(t, []string{"2", "20", "30"}, sets.List(readAfterStop))
+		w.west.requireUsable("a", want)
+	})
+}
+
+func TestPreparationFindsProblemsWhileTheApplicationStillRuns(t *testing.T) {
+	for name, c := range map[string]struct {
+		prepare func(*world)
+		want    string
+	}{
+		"the link is down": {func(w *world) { require.NoError(w.t, w.link.Cut(w.t.Context())) }, "hasn't confirmed"},
+		"west has another PVC": {
+			func(w *world) { w.west.deleteClaim("a"); w.west.provision("a", "other") }, "hides the mirrored volume",
+		},
+		"the zeros wouldn't fit": {func(w *world) {
+			w.trim("a")
+			w.model.edit(func() { w.model.east.available = 100 })
+		}, "has only"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withModel(t, func(t *testing.T, w *world) {
+				w.withProtected("a").runPod("a")
+				c.prepare(w)
+				run := w.command().stopWhenAsked(func() { t.Error("the application shouldn't be stopped") })
+				require.ErrorContains(t, toWest(run), c.want)
+				require.True(t, w.east.isMountable("a"))
+			})
+		})
+	}
+}
+
+func TestFailoverAfterThePreparation(t *testing.T) {
+	for name, c := range map[string]struct {
+		before, meanwhile func(*world)
+		want              string
+		questions         int
+	}{
+		"the application never stops": {meanwhile: func(w *world) {
+			w.east.apply(`{apiVersion: v1, kind: Pod, metadata: {name: other, namespace: shop},
+  spec: {volumes: [{name: v, persistentVolumeClaim: {claimName: a}}]}}`)
+		}, want: "pod other in east still uses it"},
+		"somebody forces a failover":  {meanwhile: func(w *world) { w.command().must(forceWest) }, want: "split-brain"},
+		"a new PVC would stay behind": {meanwhile: func(w *world) { w.withVolumes("new") }, questions: 1},
+		"the copy is replaced by a damaged one": {meanwhile: func(w *world) {
+			old := w.west.image("a").ID
+			w.west.rbd("mirror image resync pool/%s", imageOf("a"))
+			w.await("the new copy is complete", func() bool {
+				return w.west.image("a").ID != old && w.west.image("a").Phase() == rbd.CompleteCopy
+			})
+			w.spoil("a")
+		}},
+		"an unproven kind is repaired after the stop": {
+			before: func(w *world) {
+				w.model.edit(func() { w.model.east.images[imageOf("a")].StripeCount = 2 })
+				w.spoil("a")
+			},
+			meanwhile: func(w *world) { require.NotEqual(w.t, w.east.read("a"), w.west.read("a")) },
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withModel(t, func(t *testing.T, w *world) {
+				pod := w.withProtected("a").runPod("a")
+				if c.before != nil {
+					c.before(w)
+				}
+				run := w.command().stopWhenAsked(func() { c.meanwhile(w); w.east.remove(pod) })
+				if c.want != "" {
+					require.ErrorContains(t, toWest(run), c.want)
+					require.True(t, w.east.isMountable("a"))
+					return
+				}
+				run.must(toWest)
+				require.Len(t, run.questions, c.questions)
+				w.west.requireUsable("a", w.east.read("a"))
+			})
+		})
+	}
+}
+
+func TestFailoverRefusesARangeThatWasZeroedAfterItsComparison(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		c := w.withProtected("a").command()
+		c.before = func(s *site, text string) error {
+			if s == w.west && strings.HasPrefix(text, "checksums") {
+				w.model.edit(func() { clear(w.model.east.images[imageOf("a")].head[:8]) })
+			}
+			return nil
+		}
+		require.ErrorContains(t, toWest(c), "lacks some of the writes in east")
+		require.False(t, w.west.image("a").IsPrimary())
+	})
+}
+
+func TestWaitingForALastClientDoesNotHoldUpAForcedFailover(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		w.withProtected("a")
+		w.model.edit(func() { w.model.east.images[imageOf("a")].hasClient = true })
+		done := make(chan error)
+		go func() { done <- toWest(w.command().stopWhenAsked(func() {})) }()
+		time.Sleep(2 * time.Minute)
+		err := forceWest(w.command())
+		require.Error(t, <-done)
+		require.NoError(t, err)
+	})
+}
+
+func TestWaitingForTheStopSurvivesAShortOutageOfTheAPI(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		pod := w.withProtected("a").runPod("a")
+		w.command().stopWhenAsked(func() {
+			w.east.isDown.Store(true)
+			time.AfterFunc(10*time.Second, func() {
+				w.east.isDown.Store(false)
+				w.east.remove(pod)
+			})
+		}).must(toWest)
+	})
+}
+
+func TestApplicationIsNotStoppedForACopyThatTheRepairHasNotHealed(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		w.withProtected("a").runPod("a")
+		c := w.command().stopWhenAsked(func() {})
+		c.before = func(s *site, text string) error {
+			if s == w.west && strings.HasPrefix(text, "object_versions") {
+				return w.west.Write(t.Context(), imageOf("a"), []*string{nil, new("spoiled")}, true)
+			}
+			return nil
+		}
+		require.ErrorContains(t, toWest(c), "still differs")
+		require.NotContains(t, c.output(), "You can stop the application")
+	})
+}

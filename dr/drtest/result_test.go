@@ -1,0 +1,256 @@
+package drtest
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/stretchr/testify/require"
+	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/status"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+	"github.com/rook-clusterset/rook-clusterset/plugin/output"
+	plugin "github.com/rook-clusterset/rook-clusterset/plugin/volume"
+)
+
+// outcomes returns "OUTCOME at STEP" for each volume of the last action.
+func (c *command) outcomes() map[string]string {
+	found := map[string]string{}
+	for _, result := range c.report.Results {
+		found[result.Claim] = string(result.Outcome) + " at " + result.Step
+		require.NotEmpty(c.t, result.Message, result.Claim)
+	}
+	return found
+}
+
+// failRequests makes the requests to Ceph fail that have this text.
+func (c *command) failRequests(text string) {
+	c.before = func(_ *site, request string) error {
+		if strings.Contains(request, text) {
+			return rbd.Error{Message: "input/output error"}
+		}
+		return nil
+	}
+}
+
+// Each case has the protected volumes a and b.
+func TestEachVolumeHasAResult(t *testing.T) {
+	const podWithB = `{apiVersion: v1, kind: Pod, metadata: {name: app, namespace: shop},
+  spec: {volumes: [{name: v, persistentVolumeClaim: {claimName: b}}]}}`
+	both := func(outcome string) map[string]string { return map[string]string{"a": outcome, "b": outcome} }
+	for name, c := range map[string]struct {
+		prepare  func(*command)
+		command  action
+		want     map[string]string
+		exitCode int
+	}{
+		"protect":            {command: runProtect, want: both("succeeded at write the objects")},
+		"a planned failover": {command: toWest, want: both("succeeded at schedule snapshots")},
+		"a forced failover":  {command: forceWest, want: both("succeeded at schedule snapshots")},
+		"unprotect":          {command: runUnprotect, want: both("succeeded at unmark the PV")},
+		"a dry run": {
+			prepare: func(c *command) { c.DryRun = true }, command: forceWest,
+			want: both("planned at schedule snapshots"),
+		},
+		"a resync of one split volume": {
+			prepare: func(c *command) { c.world.command("a").must(forceWest) }, command: discardEast,
+			want: map[string]string{"a": "succeeded at clear the records", "b": "skipped at choose the volumes"},
+		},
+		"a failover leaves an unprotected PVC behind": {
+			prepare: func(c *command) { c.withVolumes("new") }, command: toWest,
+			want: labels.Merge(both("succeeded at schedule snapshots"), map[string]string{"new": "skipped at find"}),
+		},
+		"the user says no": {
+			prepare: func(c *command) { c.Confirm = func(string) error { return errDeclined } }, command: forceWest,
+			want: both("stopped at confirm"), exitCode: output.ExitUnknown,
+		},
+		"a pod stops the whole planned failover": {
+			prepare: func(c *command) { c.east.apply(podWithB) }, command: toWest,
+			want:     map[string]string{"a": "stopped at wait until unused", "b": "refused at wait until unused"},
+			exitCode: output.ExitUnhealthy,
+		},
+		"a failed demotion keeps the others from being promoted": {
+			prepare: func(c *command) { c.failRequests("demote " + imageOf("b")) }, command: toWest,
+			want: map[string]string{"a": "stopped at demote", "b": "failed at demote"}, exitCode: output.ExitUnknown,
+		},
+		"a failed promotion doesn't stop the others": {
+			prepare: func(c *command) { c.failRequests("promote " + imageOf("a")) }, command: toWest,
+			want:     map[string]string{"a": "failed at promote", "b": "succeeded at schedule snapshots"},
+			exitCode: output.ExitUnknown,
+		},
+		"a forced failover goes on after a failure": {
+			prepare: func(c *command) { c.failRequests("describe pool " + imageOf("a")) }, command: forceWest,
+			want:     map[string]string{"a": "failed at read", "b": "succeeded at schedule snapshots"},
+			exitCode: output.ExitUnknown,
+		},
+		"a mistyped name stops the other volumes": {
+			prepare: func(c *command) { c.Names = []string{"a", "b", "typo"} }, command: toWest,
+			want: both("stopped at find"), exitCode: output.ExitUnhealthy,
+		},
+		"another client demotes an image after its forced promotion": {
+			prepare: func(c *command) {
+				c.before = func(_ *site, text string) error {
+					if strings.Contains(text, "saved pool "+savedImageOf("a")) {
+						c.west.rbd("mirror image demote pool/%s", imageOf("a"))
+					}
+					return nil
+				}
+			},
+			command:  forceWest,
+			want:     map[string]string{"a": "refused at restore the data", "b": "succeeded at schedule snapshots"},
+			exitCode: output.ExitUnhealthy,
+		},
+		"unprotect keeps the policy Retain if another volume fails": {
+			prepare: func(c *command) { c.failRequests("disable " + imageOf("a")) }, command: runUnprotect,
+			want:     map[string]string{"a": "failed at end mirroring", "b": "stopped at end mirroring"},
+			exitCode: output.ExitUnknown,
+		},
+		"slow writes don't shorten the wait for the copy": {
+			prepare: func(c *command) {
+				c.Timeout = 90 * time.Second
+				c.east.write("a", "second")
+				require.NoError(c.t, c.link.Slow(c.t.Context()))
+				c.before = func(_ *site, text string) error {
+					if strings.HasPrefix(text, "set_metadata") {
+						time.Sleep(50 * time.Second)
+					}
+					return nil
+				}
+			},
+			command: runProtect, want: both("succeeded at write the objects"),
+		},
+		"no copy arrives in time": {
+			prepare: func(c *command) { require.NoError(c.t, c.link.Cut(c.t.Context())) }, command: runProtect,
+			want: both("refused at wait for the copy"), exitCode: output.ExitUnhealthy,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withModel(t, func(t *testing.T, w *world) {
+				run := w.withProtected("a", "b").command()
+				if c.prepare != nil {
+					c.prepare(run)
+				}
+				_ = c.command(run)
+				require.Equal(t, c.want, run.outcomes(), run.output())
+				_, _, exitCode := printed("", run.report)
+				require.Equal(t, c.exitCode, exitCode)
+			})
+		})
+	}
+}
+
+// printed returns what a command prints at its end, including the error that the caller prints, and its exit code.
+func printed(format string, report volume.Report) (stdout, stderr string, exitCode int) {
+	var out, errs strings.Builder
+	cmd := &cobra.Command{}
+	cmd.SetOut(&out)
+	cmd.SetErr(&errs)
+	if err := plugin.PrintReport(cmd, &output.Flags{Format: format}, report); err != nil {
+		output.PrintError(&errs, "error: ", err)
+		exitCode = output.ExitCode(err)
+	}
+	return out.String(), errs.String(), exitCode
+}
+
+func TestJSONOfAForcedFailover(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		w.withVolumes("a", "b").east.resize("a", "1Mi", "1Mi")
+		w.east.resize("b", "1Mi", "1Mi")
+		w.command().must(runProtect)
+		taken := rbd.ParseTime(w.east.image("a").Newest().Timestamp).Format(time.RFC3339)
+		time.Sleep(time.Minute)
+		w.disaster()
+		time.Sleep(time.Minute)
+		c := w.command("a", "b", "typo")
+		c.failRequests("schedule pool add " + imageOf("b"))
+		require.Error(t, forceWest(c))
+
+		stdout, stderr, exitCode := printed("json", c.report)
+		values := strings.NewReplacer("TIME", taken, "IMAGE_A", imageOf("a"), "IMAGE_B", imageOf("b"),
+			"PV_A", volumeNamed("a").Name, "PV_B", volumeNamed("b").Name)
+		require.JSONEq(t, values.Replace(`{
+  "apiVersion": "status.rook-clusterset.io/v1", "kind": "VolumeResultList",
+  "items": [{
+    "namespace": "shop", "claim": "a", "persistentVolume": "PV_A", "image": "pool/IMAGE_A",
+    "step": "schedule snapshots", "outcome": "succeeded",
+    "dataTime": {"time": "TIME"}, "message": "primary in west",
+    "notes": ["west has the data as of TIME", "the copy has never been verified"]
+  }, {
+    "namespace": "shop", "claim": "b", "persistentVolume": "PV_B", "image": "pool/IMAGE_B",
+    "step": "schedule snapshots", "outcome": "failed",
+    "dataTime": {"time": "TIME"}, "message": "schedule a snapshot every 5m in west: input/output error",
+    "notes": ["west has the data as of TIME", "the copy has never been verified", "primary in west"]
+  }],
+  "notes": ["east can't be reached: list the volumes in east: no route to host"],
+  "errors": ["there is no PVC or protected volume typo in namespace shop: check the name and -n"]
+}`), stdout)
+		require.Equal(t, "error: b: schedule a snapshot every 5m in west: input/output error\n"+
+			"error: there is no PVC or protected volume typo in namespace shop: check the name and -n\n", stderr)
+		require.Equal(t, output.ExitUnhealthy, exitCode)
+	})
+}
+
+func TestSlowRestoreDoesNotDelayOtherVolumes(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		halfCopy(w.withProtected("a", "b"))
+		c, meanwhile := w.command(), ""
+		c.before = func(_ *site, text string) error {
+			if strings.HasPrefix(text, "restore ") {
+				time.Sleep(time.Hour)
+				meanwhile = c.output()
+			}
+			return nil
+		}
+		c.must(forceWest)
+		require.Contains(t, meanwhile, "b: primary in west")
+	})
+}
+
+func TestLongFirstCopyDoesNotDelayOtherVolumes(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		w.withVolumes("large", "small").east.rbd("resize pool/%s --size=4K", imageOf("small"))
+		require.NoError(t, w.link.Slow(t.Context()))
+		c := w.command()
+		c.Timeout = 30 * time.Second
+		require.Error(t, runProtect(c))
+		require.Equal(t, map[string]string{
+			"large": "refused at wait for the copy", "small": "succeeded at write the objects",
+		}, c.outcomes())
+	})
+}
+
+func TestUntestedReleaseOfCephIsNamed(t *testing.T) {
+	version := func(number string) string { return "ceph version " + number + " (0a1b2c) name (stable)" }
+	for name, c := range map[string]struct {
+		versions []string
+		want     string
+	}{
+		"tested releases":       {[]string{version("18.2.7"), version("20.2.4")}, ""},
+		"a newer release":       {[]string{version("21.2.0"), version("21.2.1")}, "tested with Ceph 21"},
+		"only in the toolbox":   {[]string{version("20.2.4"), version("19.2.3")}, "tested with Ceph 19"},
+		"a build without a tag": {[]string{"ceph version Development"}, "west: warning: the Ceph release is unknown"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withModel(t, func(t *testing.T, w *world) {
+				w.model.edit(func() { w.model.west.versions = c.versions })
+				protectOutput := w.withVolumes("a", "b").command().must(runProtect)
+				run := w.command()
+				report, err := status.Read(t.Context(), run.Options, w.east.cluster(run), w.west.cluster(run), 0)
+				require.NoError(t, err)
+				var statusOutput strings.Builder
+				require.NoError(t, plugin.PrintStatus(&statusOutput, &output.Flags{}, "shop", report),
+					"it is only a warning")
+				for _, text := range []string{protectOutput, statusOutput.String()} {
+					if c.want == "" {
+						require.NotRegexp(t, "release|tested", text)
+					} else {
+						require.Equal(t, 1, strings.Count(text, c.want), text)
+					}
+				}
+			})
+		})
+	}
+}
