@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/protect"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -20,23 +21,23 @@ func (r *round) actOn(ctx context.Context, v *agentVolume) error {
 	s := v.From
 	switch v.action {
 	case maintainPrimary:
-		return r.withLockOnDemand(ctx, func(ctx context.Context, run *volume.Runner) error {
+		return r.withLockOnDemand(ctx, func(ctx context.Context, runner *run.Runner) error {
 			if err := s.CheckUnmanaged(ctx); err != nil {
 				return err
 			}
-			return protect.Maintain(ctx, run, v.Volume)
+			return protect.Maintain(ctx, runner, v.Volume)
 		})
 	case followPrimary:
-		return r.withLockOnDemand(ctx, func(ctx context.Context, run *volume.Runner) error {
-			return protect.FollowPeer(ctx, run, v.Reversed())
+		return r.withLockOnDemand(ctx, func(ctx context.Context, runner *run.Runner) error {
+			return protect.FollowPeer(ctx, runner, v.Reversed())
 		})
 	case markReleased:
-		return r.withLockOnDemand(ctx, func(ctx context.Context, run *volume.Runner) error {
-			return s.MarkReleased(ctx, run.Writer(s), *v.release)
+		return r.withLockOnDemand(ctx, func(ctx context.Context, runner *run.Runner) error {
+			return s.MarkReleased(ctx, runner.Writer(s), *v.release)
 		})
 	case retireStandby:
-		return r.withLockOnDemand(ctx, func(ctx context.Context, run *volume.Runner) error {
-			return s.Retire(ctx, run.Writer(s), *v.release)
+		return r.withLockOnDemand(ctx, func(ctx context.Context, runner *run.Runner) error {
+			return s.Retire(ctx, runner.Writer(s), *v.release)
 		})
 	default:
 		return nil
@@ -46,33 +47,35 @@ func (r *round) actOn(ctx context.Context, v *agentVolume) error {
 // withLockOnDemand does some work on a volume. It only locks the volume if that work writes, and then checks that
 // nothing has changed since the round has read it. It returns a pending error if a command has locked or changed the
 // volume.
-func (a *Agent) withLockOnDemand(ctx context.Context, work func(context.Context, *volume.Runner) error) error {
-	return a.withBriefLock(ctx, func(ctx context.Context, run *volume.Runner) error {
-		lock := run.LockOnDemand
-		run.LockOnDemand = func(s *volume.Side) error {
-			if err := lock(s); err != nil {
+func (a *Agent) withLockOnDemand(ctx context.Context, work func(context.Context, *run.Runner) error) error {
+	return a.withBriefLock(ctx, func(ctx context.Context, runner *run.Runner) error {
+		lock := runner.LockOnDemand
+		runner.LockOnDemand = func(ctx context.Context, s *volume.Side) error {
+			if err := lock(ctx, s); err != nil {
 				return err
 			}
 			err := s.CheckUnchanged(ctx)
 			if err != nil {
-				run.Unlock()
+				runner.Unlock()
 			}
 			return err
 		}
-		return work(ctx, run)
+		return work(ctx, runner)
 	})
 }
 
 // withBriefLock is like withLockOnDemand, for work that doesn't depend on the PV or the PVC.
-func (a *Agent) withBriefLock(ctx context.Context, work func(context.Context, *volume.Runner) error) error {
-	ctx, cancel := context.WithTimeout(ctx, volume.MaxBriefLockTime)
+func (a *Agent) withBriefLock(ctx context.Context, work func(context.Context, *run.Runner) error) error {
+	ctx, cancel := context.WithTimeout(ctx, run.MaxBriefLockTime)
 	defer cancel()
-	return a.runOptions().Run(ctx, func(ctx context.Context, run *volume.Runner) error {
-		run.LockOnDemand = func(s *volume.Side) error { return run.TryLock(ctx, s, &a.locks) }
-		return work(ctx, run)
+	return a.runOptions().Run(ctx, func(ctx context.Context, runner *run.Runner) error {
+		runner.LockOnDemand = func(ctx context.Context, s *volume.Side) error {
+			return runner.TryLock(ctx, s, &a.locks)
+		}
+		return work(ctx, runner)
 	}).Err()
 }
 
-func (a *Agent) runOptions() volume.Options {
-	return volume.Options{Print: a.Print, Holder: "the volume agent"}
+func (a *Agent) runOptions() run.Options {
+	return run.Options{Print: a.Print, Holder: "the volume agent"}
 }

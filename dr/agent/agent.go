@@ -30,6 +30,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbdmirror"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -71,7 +72,7 @@ type Agent struct {
 	refusals map[string]refusal
 	keeper   points.Keeper
 
-	locks volume.LockWatch
+	locks run.LockWatch
 
 	mu sync.Mutex
 	// due are the volumes that the last round has found due for verification. attempts has the last turn of each by

@@ -10,6 +10,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbdmirror"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -145,7 +146,7 @@ func (r *round) addCopy(facts *status.Facts, v *agentVolume, original, copied *v
 // checkStandbyConfirmed passes on what the other agent says about the standby PV and PVC. It returns a pending error
 // while that agent can still be about to create them.
 func (v *agentVolume) checkStandbyConfirmed(now time.Time) error {
-	record := v.pool.peerRecords.Volume(v.From.ImageName, v.From.Image.Mirroring.GlobalID)
+	record := records.ImageIn(v.pool.peerRecords, v.From.ImageName, v.From.Image.Mirroring.GlobalID)
 	// After its own start, this agent needs a while to see the other one's heartbeat change.
 	isPeerSilent := !v.pool.isPeerAgentAlive(now) && now.Sub(v.pool.since) >= peerSilence
 	switch {
@@ -156,7 +157,7 @@ func (v *agentVolume) checkStandbyConfirmed(now time.Time) error {
 		return nil
 	case record.Problem != "":
 		return obstacle.Refuse(`its data is mirrored, but a pod couldn't use the copy. The other cluster's agent `+
-			`reports: "%s"`, volume.QuoteAgent(record.Problem))
+			`reports: "%s"`, records.QuoteAgent(record.Problem))
 	case !isPeerSilent:
 		return obstacle.Pending("the other agent hasn't created the standby PVC yet")
 	}
@@ -171,7 +172,7 @@ func (r *round) copierState(v *agentVolume) rbdmirror.State {
 	case v.role != PrimaryRole:
 		return r.mirrorState
 	case v.pool.isPeerAgentAlive(r.now):
-		return v.pool.peerRecords.Agent().MirrorState
+		return records.Heartbeats.Lookup(v.pool.peerRecords, "").MirrorState
 	}
 	return rbdmirror.Unknown
 }
@@ -179,14 +180,14 @@ func (r *round) copierState(v *agentVolume) rbdmirror.State {
 // copierRestarted returns when the rbd-mirror that writes a volume's copy last started or was killed.
 func (r *round) copierRestarted(v *agentVolume) time.Time {
 	if v.role == PrimaryRole {
-		return v.pool.peerRecords.Agent().MirrorRestarted
+		return records.Heartbeats.Lookup(v.pool.peerRecords, "").MirrorRestarted
 	}
 	return r.localMirrorRestarted(v.pool)
 }
 
 // localMirrorRestarted also considers the agent's own record, because a pod that has been deleted leaves no trace.
 func (r *round) localMirrorRestarted(pool *poolState) time.Time {
-	if recorded := pool.localRecords.Agent().MirrorRestarted; recorded.After(r.mirrorRestarted) {
+	if recorded := records.Heartbeats.Lookup(pool.localRecords, "").MirrorRestarted; recorded.After(r.mirrorRestarted) {
 		return recorded
 	}
 	return r.mirrorRestarted

@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
 func TestReadAccess(t *testing.T) {
@@ -113,12 +114,13 @@ func TestErrorOfTheScriptHasNoKey(t *testing.T) {
 
 func TestMonsOfThePeerSurviveARestart(t *testing.T) {
 	stored := map[string]string{}
-	pool := rbd.Pool{Call: func(_ context.Context, request rbd.Request) (json.RawMessage, error) {
+	call := func(_ context.Context, request rbd.Request) (json.RawMessage, error) {
 		if request.Operation == "set_omap" {
 			stored = request.Args[1].(map[string]string)
 		}
 		return json.Marshal(stored)
-	}}
+	}
+	pool := volume.NewInventory(volume.Cluster{RBD: func(string) rbd.Caller { return call }}).EmptySide()
 	peer := func(context.Context, rbd.Request) (json.RawMessage, error) {
 		return json.Marshal([]string{"v2:10.0.0.4:3300", "v2:[fd00::4]:3300", "v2:not an address"})
 	}

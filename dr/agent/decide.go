@@ -7,6 +7,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
 )
 
 // action is the work that a volume needs in a round.
@@ -122,7 +123,7 @@ func decideUnmirrored(o observation) decision {
 
 func decidePrimary(o observation, now time.Time) decision {
 	s := o.From
-	earlier := o.pool.localRecords.Volume(s.ImageName, s.Image.Mirroring.GlobalID)
+	earlier := records.ImageIn(o.pool.localRecords, s.ImageName, s.Image.Mirroring.GlobalID)
 	d := decision{
 		action: reportOnly, role: PrimaryRole, release: s.Release(earlier.Released, now),
 		obstacle: errors.Join(o.outdatedErr, s.CheckMirrored(), o.CheckAgreement()),

@@ -2,41 +2,30 @@ package agent
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"net/netip"
 	"slices"
 	"strings"
 
-	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
-
-// monsKey is the key of monsRecord in the omap of PeerRecordsObject.
-const monsKey = "mons"
-
-// monsRecord has the addresses that the peer's mons had when the agent last asked them.
-type monsRecord struct {
-	// Given is the mon_host in the Secret at that time. The record no longer applies when connect has changed that.
-	Given     string   `json:"given"`
-	Addresses []string `json:"addresses"`
-}
 
 // peerMons follows the mons of the other cluster. Rook replaces a mon that fails with one at a new address, so after
 // some months none of the addresses that connect has stored may be left. The record is kept in the agent's own pool,
 // so that it survives a restart.
 type peerMons struct {
-	pool   rbd.Pool
-	record *monsRecord
+	pool   *volume.Side
+	record *records.Mons
 }
 
 // extend adds the known addresses to those that connect has stored.
 func (m *peerMons) extend(ctx context.Context, given access) access {
 	if m.record == nil {
 		// If the pool can't be read, the round fails anyway.
-		if values, err := m.pool.Omap(ctx, v1alpha1.PeerRecordsObject, monsKey); err == nil {
-			m.record = &monsRecord{}
-			_ = json.Unmarshal([]byte(values[monsKey]), m.record)
+		if stored, _, err := records.PeerMons.Get(ctx, m.pool, ""); err == nil {
+			m.record = &stored
 		}
 	}
 	if m.record != nil && m.record.Given == given.monHost {
@@ -51,12 +40,11 @@ func (m *peerMons) learn(ctx context.Context, given access, peer rbd.Caller) err
 	if err != nil {
 		return fmt.Errorf("list the mons of the other cluster: %w", err)
 	}
-	record := monsRecord{Given: given.monHost, Addresses: validAddresses(addresses)}
+	record := records.Mons{Given: given.monHost, Addresses: validAddresses(addresses)}
 	if m.record != nil && m.record.Given == record.Given && slices.Equal(m.record.Addresses, record.Addresses) {
 		return nil
 	}
-	text, _ := json.Marshal(record)
-	if err := m.pool.SetOmap(ctx, v1alpha1.PeerRecordsObject, map[string]string{monsKey: string(text)}); err != nil {
+	if err := records.PeerMons.Put(ctx, m.pool, "", record); err != nil {
 		return fmt.Errorf("store the mons of the other cluster: %w", err)
 	}
 	m.record = &record

@@ -15,9 +15,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -75,11 +77,11 @@ type poolState struct {
 	// err and peerErr say why the pool couldn't be read in one of the clusters.
 	err, peerErr error
 	// localRecords are what the agent has published, and cachedPeerRecords its copy of what the peer has published.
-	localRecords, cachedPeerRecords volume.Records
+	localRecords, cachedPeerRecords records.Omap
 	// peerRecords are what the peer publishes now, or the cached ones if the peer doesn't answer.
-	peerRecords volume.Records
+	peerRecords records.Omap
 	// verifications and peerVerifications have the omaps of VerificationsObject.
-	verifications, peerVerifications volume.Records
+	verifications, peerVerifications records.Omap
 	// rejected says why a record of the peer can't be used, by the name of its image.
 	rejected map[string]error
 }
@@ -134,25 +136,25 @@ func (a *Agent) observe(ctx context.Context) (*round, error) {
 
 func (p *poolState) readLocal(ctx context.Context) error {
 	var err error
-	if p.localRecords, err = volume.ReadRecords(ctx, p.local, v1alpha1.RecordsObject); err != nil {
+	if p.localRecords, err = records.ReadOmap(ctx, p.local, v1alpha1.RecordsObject); err != nil {
 		return err
 	}
-	if p.cachedPeerRecords, err = volume.ReadRecords(ctx, p.local, v1alpha1.PeerRecordsObject); err != nil {
+	if p.cachedPeerRecords, err = records.ReadOmap(ctx, p.local, v1alpha1.PeerRecordsObject); err != nil {
 		return err
 	}
 	p.peerRecords = p.cachedPeerRecords
-	if p.verifications, err = volume.ReadRecords(ctx, p.local, v1alpha1.VerificationsObject); err != nil {
+	if p.verifications, err = records.ReadOmap(ctx, p.local, v1alpha1.VerificationsObject); err != nil {
 		return err
 	}
 	return p.local.Cluster.Unreadable("list the images of pool "+p.local.PoolName, p.images.Update(ctx, p.local.Pool()))
 }
 
 func (p *poolState) readPeer(ctx context.Context, now time.Time) error {
-	published, err := volume.ReadRecords(ctx, p.peer, v1alpha1.RecordsObject)
+	published, err := records.ReadOmap(ctx, p.peer, v1alpha1.RecordsObject)
 	if err != nil {
 		return err
 	}
-	if p.peerVerifications, err = volume.ReadRecords(ctx, p.peer, v1alpha1.VerificationsObject); err != nil {
+	if p.peerVerifications, err = records.ReadOmap(ctx, p.peer, v1alpha1.VerificationsObject); err != nil {
 		return err
 	}
 	if err := p.peerImages.Update(ctx, p.peer.Pool()); err != nil {
@@ -160,10 +162,10 @@ func (p *poolState) readPeer(ctx context.Context, now time.Time) error {
 	}
 	if p.since.IsZero() {
 		p.since = now
-	} else if published[volume.AgentKey] != p.heartbeat {
+	} else if published[records.Heartbeats.Prefix] != p.heartbeat {
 		p.heard = now
 	}
-	p.heartbeat = published[volume.AgentKey]
+	p.heartbeat = published[records.Heartbeats.Prefix]
 	p.peerRecords = published
 	return nil
 }
@@ -178,7 +180,7 @@ func (r *round) readObjects(ctx context.Context) error {
 	if _, err := r.local.Namespace(ctx, r.Namespace); err != nil {
 		return err
 	}
-	r.mirrorState = r.pools[0].local.DaemonState(ctx)
+	r.mirrorState = observe.DaemonState(ctx, r.pools[0].local)
 	var err error
 	r.mirrorRestarted, err = r.pools[0].local.RbdMirror().LastRestart(ctx)
 	return err
@@ -188,7 +190,7 @@ func (r *round) readObjects(ctx context.Context) error {
 // record for an image that really is mirrored to this pool.
 func (r *round) addPeerObjects(pool *poolState) {
 	for name, entry := range pool.images.Entries() {
-		record := pool.peerRecords.Volume(name, entry.Image.Mirroring.GlobalID)
+		record := records.ImageIn(pool.peerRecords, name, entry.Image.Mirroring.GlobalID)
 		described := record.DecodePV(pool.local.PoolName + "/" + name)
 		if described == nil || !entry.Image.IsMirrored() {
 			continue
@@ -221,10 +223,10 @@ func (r *round) addDeletedPVs(ctx context.Context, pool *poolState) error {
 		if known.Has(at) || !entry.Image.IsPrimary() {
 			continue
 		}
-		pv := pool.localRecords.Volume(name, entry.Image.Mirroring.GlobalID).DecodePV(at.Spec())
+		pv := records.ImageIn(pool.localRecords, name, entry.Image.Mirroring.GlobalID).DecodePV(at.Spec())
 		if pv == nil {
 			var err error
-			if pv, err = volume.StoredPV(ctx, pool.local, rbd.MirroredImage{Name: name, IsPrimary: true}); err != nil {
+			if pv, err = observe.StoredPV(ctx, pool.local, rbd.MirroredImage{Name: name, IsPrimary: true}); err != nil {
 				return err
 			}
 		}
@@ -253,12 +255,12 @@ func (r *round) observeVolumes(ctx context.Context) {
 		}
 		switch isMirrored := v.From.Image.IsMirrored(); {
 		case isMirrored && o.isOurs():
-			o.outdatedErr = volume.CheckNoPodOnOutdatedData(ctx, v.Pair)
+			o.outdatedErr = observe.CheckNoPodOnOutdatedData(ctx, v.Pair)
 			o.isDisconnected = o.peerReadErr == nil && isDisconnected(ctx, v.Pair)
 			o.rollback = r.noticeRollback(ctx, o)
 		case !isMirrored && o.shouldHaveCopy():
 			o.isManagedElsewhere = obstacle.IsRefused(v.From.CheckUnmanaged(ctx))
-			o.hidingErr = volume.CheckHidesNothing(ctx, v.From)
+			o.hidingErr = observe.CheckHidesNothing(ctx, v.From)
 		}
 		r.volumes = append(r.volumes, &agentVolume{observation: o})
 	}
@@ -307,14 +309,14 @@ func (o observation) mayHaveLostImage() bool {
 // leaves the observation as it is.
 func (o observation) checkNotDeleted(ctx context.Context) error {
 	local, peer := *o.From, *o.To
-	if err := local.ReadImage(ctx); err != nil {
+	if err := observe.ReadImage(ctx, &local); err != nil {
 		return err
 	}
 	read := []*volume.Side{&local}
-	if o.peerReadErr == nil && peer.ReadImage(ctx) == nil {
+	if o.peerReadErr == nil && observe.ReadImage(ctx, &peer) == nil {
 		read = append(read, &peer)
 	}
-	if err := volume.CheckNotDeleted(ctx, read...); err != nil {
+	if err := observe.CheckNotDeleted(ctx, read...); err != nil {
 		return err
 	}
 	if local.Image.Exists() {
@@ -334,7 +336,7 @@ func isDisconnected(ctx context.Context, p volume.Pair) bool {
 		return false
 	}
 	// If the report can't be read, the age of the copy still shows the fault.
-	sent, _ := volume.Once(p.From, "report on pool "+p.From.PoolName,
-		func() (rbd.Report, error) { return p.From.ReadReport(ctx) })
+	sent, _ := observe.Once(p.From, "report on pool "+p.From.PoolName,
+		func() (rbd.Report, error) { return observe.ReadReport(ctx, p.From) })
 	return len(sent.Peers) > 0 && !sent.HasLivePeer()
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -39,36 +40,37 @@ func (r *round) writeRecords(ctx context.Context, pool *poolState) error {
 	if pool.err != nil {
 		return nil //nolint:nilerr // The round has already reported that it couldn't read the pool.
 	}
-	err := volume.StoreRecords(ctx, pool.local, v1alpha1.RecordsObject, pool.localRecords, r.ownRecords(pool))
+	err := records.UpdateOmap(ctx, pool.local, v1alpha1.RecordsObject, pool.localRecords, r.ownRecords(pool))
 	if err != nil {
 		return err
 	}
 	// The heartbeat comes last, so that the peer doesn't take the records from before an outage for current ones.
-	heartbeat := volume.AgentRecord{
+	heartbeat := records.Heartbeat{
 		Time: r.now.UTC(), MirrorRestarted: r.localMirrorRestarted(pool), MirrorState: r.mirrorState,
 	}
-	err = volume.StoreRecords(ctx, pool.local, v1alpha1.RecordsObject, nil,
-		volume.Records{volume.AgentKey: pvc.Encode(heartbeat)})
+	err = records.UpdateOmap(ctx, pool.local, v1alpha1.RecordsObject, nil,
+		records.Omap{records.Heartbeats.Prefix: pvc.Encode(heartbeat)})
 	if err != nil || pool.peerErr != nil {
 		return err
 	}
 	if pool.isPeerAgentAlive(r.now) {
-		err = volume.StoreRecords(ctx, pool.local, v1alpha1.PeerRecordsObject, pool.cachedPeerRecords.AboutVolumes(),
-			pool.peerRecords.AboutVolumes())
+		err = records.UpdateOmap(ctx, pool.local, v1alpha1.PeerRecordsObject,
+			records.AboutVolumes(pool.cachedPeerRecords),
+			records.AboutVolumes(pool.peerRecords))
 	}
-	return errors.Join(err, volume.StoreRecords(ctx, pool.local, v1alpha1.VerificationsObject, pool.verifications,
+	return errors.Join(err, records.UpdateOmap(ctx, pool.local, v1alpha1.VerificationsObject, pool.verifications,
 		r.newestVerifications(pool)))
 }
 
 // ownRecords returns the records that a pool should have, with the heartbeat that it has now.
-func (r *round) ownRecords(pool *poolState) volume.Records {
-	wanted := volume.Records{volume.AgentKey: pool.localRecords[volume.AgentKey]}
+func (r *round) ownRecords(pool *poolState) records.Omap {
+	wanted := records.Omap{records.Heartbeats.Prefix: pool.localRecords[records.Heartbeats.Prefix]}
 	for name, entry := range pool.images.Entries() {
 		if entry.Err != nil {
-			wanted[volume.VolumeKeyPrefix+name] = pool.localRecords[volume.VolumeKeyPrefix+name]
+			wanted[records.Images.Prefix+name] = pool.localRecords[records.Images.Prefix+name]
 		} else if err := pool.rejected[name]; err != nil {
-			wanted[volume.VolumeKeyPrefix+name] = pvc.Encode(
-				volume.ImageRecord{GlobalID: entry.Image.Mirroring.GlobalID, Problem: err.Error()})
+			wanted[records.Images.Prefix+name] = pvc.Encode(
+				records.Image{GlobalID: entry.Image.Mirroring.GlobalID, Problem: err.Error()})
 		}
 	}
 	var missing []*corev1.PersistentVolumeClaim
@@ -77,7 +79,7 @@ func (r *round) ownRecords(pool *poolState) volume.Records {
 			continue
 		}
 		if v.pool == pool && v.role != NoRole {
-			wanted[volume.VolumeKeyPrefix+v.From.ImageName] = pvc.Encode(v.record())
+			wanted[records.Images.Prefix+v.From.ImageName] = pvc.Encode(v.record())
 		}
 		awaitsStandby := v.role != StandbyRole && v.isUnfinished
 		lacksCopy := v.status.State == status.Unprotected || v.status.State == status.NewClone || awaitsStandby
@@ -85,13 +87,13 @@ func (r *round) ownRecords(pool *poolState) volume.Records {
 			missing = append(missing, v.From.Claim)
 		}
 	}
-	return wanted.WithMissingClaims("", missing)
+	return records.WithMissingClaims(wanted, "", missing)
 }
 
 // record returns what the peer should know about a mirrored volume.
-func (v *agentVolume) record() volume.ImageRecord {
+func (v *agentVolume) record() records.Image {
 	s := v.From
-	record := volume.ImageRecord{GlobalID: s.Image.Mirroring.GlobalID}
+	record := records.Image{GlobalID: s.Image.Mirroring.GlobalID}
 	if v.role == PrimaryRole {
 		record.PV = json.RawMessage(s.Encode())
 		record.Released = v.Release
@@ -113,8 +115,8 @@ func (v *agentVolume) record() volume.ImageRecord {
 
 // newestVerifications returns the pool's results with the newer ones that the other agent has found, and with the
 // checkpoints that still apply.
-func (r *round) newestVerifications(pool *poolState) volume.Records {
-	wanted := volume.Records{}
+func (r *round) newestVerifications(pool *poolState) records.Omap {
+	wanted := records.Omap{}
 	maps.Copy(wanted, pool.verifications)
 	pool.updateCheckpoints(wanted)
 	for _, v := range r.volumes {
@@ -130,8 +132,8 @@ func (r *round) newestVerifications(pool *poolState) volume.Records {
 
 // findVerification returns the record of an image in the omap of VerificationsObject, if it is about the images of the
 // pair that are known.
-func findVerification(r volume.Records, image string, p volume.Pair) *volume.VerificationRecord {
-	record := &volume.VerificationRecord{}
+func findVerification(r records.Omap, image string, p volume.Pair) *records.Verification {
+	record := &records.Verification{}
 	known := volume.Filter(p.Sides(), func(s *volume.Side) bool { return s.Image.Exists() })
 	if json.Unmarshal([]byte(r[image]), record) != nil || !record.AppliesTo(known) {
 		return nil
@@ -141,15 +143,15 @@ func findVerification(r volume.Records, image string, p volume.Pair) *volume.Ver
 
 // lastVerification returns the newest result for a volume, or nil. Only the standby takes the other agent's word for
 // it, because the primary's agent does the verifying.
-func (p *poolState) lastVerification(v *agentVolume, now time.Time) *volume.VerificationRecord {
-	sources := []volume.Records{p.verifications}
+func (p *poolState) lastVerification(v *agentVolume, now time.Time) *records.Verification {
+	sources := []records.Omap{p.verifications}
 	if v.role == StandbyRole {
 		sources = append(sources, p.peerVerifications)
 	}
-	var newest *volume.VerificationRecord
+	var newest *records.Verification
 	for _, stored := range sources {
 		record := findVerification(stored, v.From.ImageName, v.Pair)
-		if record == nil || record.AsOf().Sub(now) >= volume.MaxClockSkew {
+		if record == nil || record.AsOf().Sub(now) >= records.MaxClockSkew {
 			continue
 		}
 		if newest == nil || !record.AsOf().Before(newest.AsOf()) {

@@ -18,7 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
 // run serves the metrics and does the agent's work until the context ends.
@@ -43,7 +43,8 @@ func (o *options) run(ctx context.Context, objects client.Client, log *slog.Logg
 		Options: o.Options, Client: objects, Print: func(line string) { log.Info(line) },
 		Local: local.caller(), Peer: peer.caller(),
 	}
-	mons := &peerMons{pool: rbd.Pool{Name: o.Pools[0], Call: agent.Local}}
+	cluster, _ := agent.newClusters()
+	mons := &peerMons{pool: &volume.Side{Cluster: cluster, Location: volume.Location{PoolName: o.Pools[0]}}}
 	events := &notifier{client: objects, log: log}
 
 	var verifying sync.WaitGroup

@@ -6,10 +6,12 @@ import (
 	"maps"
 	"time"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/protect"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -80,7 +82,8 @@ func (r *round) startFirstCopies(ctx context.Context) {
 
 // start does the half of volume protect that concerns the first cluster. It doesn't wait for the copy.
 func (a *Agent) start(ctx context.Context, v *volume.Volume, underWay []volume.Pair) error {
-	if err := errors.Join(pvc.CheckFilled(v.From.Claim), v.From.ReadImage(ctx), v.To.ReadImage(ctx)); err != nil {
+	if err := errors.Join(pvc.CheckFilled(v.From.Claim), observe.ReadImage(ctx, v.From),
+		observe.ReadImage(ctx, v.To)); err != nil {
 		return err
 	}
 	if v.From.Image.IsMirrored() {
@@ -89,7 +92,7 @@ func (a *Agent) start(ctx context.Context, v *volume.Volume, underWay []volume.P
 	if err := protect.CheckFirstCopy(ctx, v.Pair, underWay); err != nil {
 		return err
 	}
-	return a.withLockOnDemand(ctx, func(ctx context.Context, run *volume.Runner) error {
-		return protect.StartFirstCopy(ctx, run, v)
+	return a.withLockOnDemand(ctx, func(ctx context.Context, runner *run.Runner) error {
+		return protect.StartFirstCopy(ctx, runner, v)
 	})
 }

@@ -10,7 +10,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/verify"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -46,7 +49,7 @@ type dueVolume struct {
 }
 
 // checkUndisturbed refuses a checkpoint from before something that can have damaged any part of the copy.
-func (v dueVolume) checkUndisturbed(c volume.Checkpoint) error {
+func (v dueVolume) checkUndisturbed(c records.Checkpoint) error {
 	switch {
 	case v.mirrorRestarted.After(c.MirrorRestarted):
 		return obstacle.Refuse("rbd-mirror in %s has restarted, so its verification starts again", peerName)
@@ -178,7 +181,7 @@ func (a *Agent) verifyPart(ctx context.Context, due dueVolume) (verify.Outcome, 
 
 	verification := verify.Resumable{
 		Options: verify.Options{Repair: a.Repair, MaxRate: a.VerifyRate}, MirrorRestarted: due.mirrorRestarted,
-		CheckUndisturbed: func(c volume.Checkpoint) error {
+		CheckUndisturbed: func(c records.Checkpoint) error {
 			due, _ = a.refreshDue(due)
 			return due.checkUndisturbed(c)
 		},
@@ -187,9 +190,9 @@ func (a *Agent) verifyPart(ctx context.Context, due dueVolume) (verify.Outcome, 
 	options.Timeout = verifyTimeout
 	options.Interval = verifyInterval
 	var outcome verify.Outcome
-	err := options.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
+	err := options.Run(ctx, func(ctx context.Context, r *run.Runner) error {
 		r.Volumes = []*volume.Volume{v}
-		r.LockOnDemand = func(s *volume.Side) error { return r.TryLock(ctx, s, &a.locks) }
+		r.LockOnDemand = func(ctx context.Context, s *volume.Side) error { return r.TryLock(ctx, s, &a.locks) }
 		if err := checkFollowsOwn(ctx, v); err != nil {
 			return volume.FailureOf(v, err)
 		}
@@ -201,7 +204,7 @@ func (a *Agent) verifyPart(ctx context.Context, due dueVolume) (verify.Outcome, 
 
 // checkFollowsOwn reads both images, and refuses a volume unless the second one is a copy that follows the first.
 func checkFollowsOwn(ctx context.Context, v *volume.Volume) error {
-	if err := errors.Join(v.To.ReadImage(ctx), v.From.ReadImage(ctx)); err != nil {
+	if err := errors.Join(observe.ReadImage(ctx, v.To), observe.ReadImage(ctx, v.From)); err != nil {
 		return err
 	}
 	if !v.From.Image.IsPrimary() {

@@ -19,6 +19,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/failover"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -219,10 +220,10 @@ func TestStandbyIsOnlyCreatedInANamespaceThatAcceptsIt(t *testing.T) {
 // forge changes the PersistentVolume in east's record of the volume a, and lets west read it as a current record.
 func (a *agents) forge(change func(*corev1.PersistentVolume)) {
 	a.t.Helper()
-	key := volume.VolumeKeyPrefix + imageOf("a")
+	key := records.Images.Prefix + imageOf("a")
 	stored, err := a.east.pool().Omap(a.t.Context(), v1alpha1.RecordsObject, key)
 	require.NoError(a.t, err)
-	var record volume.ImageRecord
+	var record records.Image
 	pv := &corev1.PersistentVolume{}
 	require.NoError(a.t, json.Unmarshal([]byte(stored[key]), &record))
 	require.NoError(a.t, json.Unmarshal(record.PV, pv))
@@ -231,8 +232,8 @@ func (a *agents) forge(change func(*corev1.PersistentVolume)) {
 	for range 2 {
 		require.NoError(a.t, a.east.pool().SetOmap(a.t.Context(), v1alpha1.RecordsObject,
 			map[string]string{
-				key:             encode(record),
-				volume.AgentKey: encode(volume.AgentRecord{Time: time.Now()}),
+				key:                       encode(record),
+				records.Heartbeats.Prefix: encode(records.Heartbeat{Time: time.Now()}),
 			}))
 		a.ofWest.round()
 		time.Sleep(a.period)

@@ -22,6 +22,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/resync"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
 	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
 	"github.com/rook-clusterset/rook-clusterset/dr/unprotect"
@@ -46,7 +47,7 @@ func encode(value any) string {
 
 // command is one run of a command, with its output.
 type command struct {
-	volume.Options
+	run.Options
 
 	*world
 
@@ -65,13 +66,13 @@ type command struct {
 	printed   strings.Builder
 	questions []string
 	// report is the result of the last action.
-	report volume.Report
+	report run.Report
 }
 
 // command selects the named PVCs of the namespace shop, or all of them.
 func (w *world) command(names ...string) *command {
 	c := &command{world: w}
-	c.Options = volume.Options{
+	c.Options = run.Options{
 		Selection: pvc.Selection{Namespace: "shop", Names: names}, Timeout: hangTimeout, Interval: 2 * time.Second,
 		Holder: "a test",
 		Confirm: func(question string) error {
@@ -116,7 +117,7 @@ func (c *command) must(do action) string {
 }
 
 // keep stores the report of the command, and returns its errors.
-func (c *command) keep(report volume.Report) error {
+func (c *command) keep(report run.Report) error {
 	c.report = report
 	return report.Err()
 }

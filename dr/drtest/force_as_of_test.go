@@ -14,6 +14,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/failover"
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -79,7 +80,7 @@ func (w *world) withDamage(names ...string) *damage {
 
 func (s *site) discardedPointsOf(name string) points.List {
 	s.t.Helper()
-	return volume.Filter(s.pointsOf(name), func(p points.Point) bool { return !p.DiscardedFor.IsZero() })
+	return volume.Filter(s.pointsOf(name), func(p records.Point) bool { return !p.DiscardedFor.IsZero() })
 }
 
 func TestGoingBackSurvivesAResyncAndAFailback(t *testing.T) {

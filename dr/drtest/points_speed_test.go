@@ -16,6 +16,8 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/plainceph"
 )
@@ -114,11 +116,11 @@ func (s *site) takePoint(name string) {
 	side.IsThrowaway = true
 	owner := &volume.Volume{Pair: volume.Pair{From: side.Cluster.EmptySide(), To: side}}
 	owner.Identify(types.NamespacedName{Namespace: "shop", Name: name}, side.Spec())
-	summary := points.Summary{
+	summary := records.PointSummary{
 		Image: points.ImageName(side.ImageName, time.Now()), DataTime: rbd.DataTime{Time: time.Now()},
 	}
-	options := volume.Options{Print: func(string) {}}
-	report := options.Run(s.t.Context(), func(ctx context.Context, r *volume.Runner) error {
+	options := run.Options{Print: func(string) {}}
+	report := options.Run(s.t.Context(), func(ctx context.Context, r *run.Runner) error {
 		_, err := points.Take(ctx, r, side, snapshot.ID, summary)
 		return err
 	})

@@ -10,8 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
-	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 	plugin "github.com/rook-clusterset/rook-clusterset/plugin/volume"
 )
@@ -143,7 +143,7 @@ func TestEachVolumeHasAResult(t *testing.T) {
 }
 
 // printed returns what a command prints at its end, including the error that the caller prints, and its exit code.
-func printed(format string, report volume.Report) (stdout, stderr string, exitCode int) {
+func printed(format string, report run.Report) (stdout, stderr string, exitCode int) {
 	var out, errs strings.Builder
 	cmd := &cobra.Command{}
 	cmd.SetOut(&out)

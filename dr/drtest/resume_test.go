@@ -16,6 +16,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
@@ -103,7 +104,7 @@ func (a *slowAgents) timesRead(object int64) int {
 // checkpoints returns the stored checkpoint of the volume a, if there is one.
 func (s *site) checkpoints() []string {
 	s.t.Helper()
-	key := volume.CheckpointKeyPrefix + imageOf("a")
+	key := records.Checkpoints.Prefix + imageOf("a")
 	stored, err := s.pool().Omap(s.t.Context(), v1alpha1.VerificationsObject, key)
 	require.NoError(s.t, err)
 	return volume.Filter([]string{stored[key]}, func(text string) bool { return text != "" })
@@ -262,7 +263,7 @@ func TestVerificationStartsAgainIfTheComparedPartCanHaveChanged(t *testing.T) {
 		})
 	}
 	corrupt := func(field string, value any) func(*slowAgents) {
-		return func(a *slowAgents) { a.east.setField(volume.CheckpointKeyPrefix+imageOf("a"), field, value) }
+		return func(a *slowAgents) { a.east.setField(records.Checkpoints.Prefix+imageOf("a"), field, value) }
 	}
 	for name, happen := range map[string]func(*slowAgents){
 		"the checkpoint lies beyond the end":  corrupt("comparedBytes", 1<<40),

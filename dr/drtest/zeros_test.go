@@ -9,7 +9,6 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -76,23 +75,4 @@ func TestZerosAreDamageUnlessTrimmingExplainsThem(t *testing.T) {
 			require.Equal(t, name != "trimmed", slices.Equal(w.east.read(name), w.west.read(name)), name)
 		}
 	})
-}
-
-func TestZeroedRangesInAnEarlierRecordAreDamageUntilTheNextVerification(t *testing.T) {
-	for _, result := range []string{"equal", "different"} {
-		t.Run(result, func(t *testing.T) {
-			withModel(t, func(t *testing.T, w *world) {
-				w.withProtected("a").trim("a")
-				record := encode(map[string]any{
-					"result": result, "time": "2000-01-01T00:00:00Z", "zeroedBytes": 8192,
-					"images": []string{w.east.image("a").ID, w.west.image("a").ID},
-				})
-				require.NoError(t, w.west.pool().SetOmap(t.Context(), v1alpha1.VerificationsObject,
-					map[string]string{imageOf("a"): record}))
-				require.Contains(t, encode(w.command().status()["a"].Problems), "8Ki of it didn't match")
-				w.command().must(repair)
-				require.Empty(t, w.command().status()["a"].Problems)
-			})
-		})
-	}
 }

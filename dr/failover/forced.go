@@ -7,8 +7,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -96,19 +97,19 @@ const (
 
 // Forced promotes the copies of the selected volumes in the second cluster, after the user has seen how old their data
 // is. It never writes to the first cluster, which doesn't have to answer.
-func Forced(ctx context.Context, o volume.Options, from, to volume.Cluster, choices Options) volume.Report {
-	return o.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
+func Forced(ctx context.Context, o run.Options, from, to volume.Cluster, choices Options) run.Report {
+	return o.Run(ctx, func(ctx context.Context, r *run.Runner) error {
 		f := &forcedFailover{Runner: r, choices: choices}
 		takeovers, err := f.findTakeovers(ctx, from, to)
 		r.RecordError(err)
-		volume.RunSteps(ctx, r, takeovers, f.steps())
+		run.Steps(ctx, r, takeovers, f.steps())
 		f.showUndo(takeovers)
 		return nil
 	})
 }
 
 type forcedFailover struct {
-	*volume.Runner
+	*run.Runner
 
 	choices Options
 	// lost is the first cluster, and peers are its volumes by their POOL/NAME if its API server answers.
@@ -121,14 +122,14 @@ type forcedFailover struct {
 }
 
 // steps returns the steps that are described at the top of this file.
-func (f *forcedFailover) steps() []volume.Step[*takeover] {
+func (f *forcedFailover) steps() []run.Step[*takeover] {
 	isCopy := func(t *takeover) bool { return !t.Image.IsPrimary() }
 	// A dry run hasn't promoted the copies.
 	isPromoted := func(t *takeover) bool { return !f.DryRun || t.Image.IsPrimary() }
 	hasPoint := func(t *takeover) bool { return t.rewind != nil }
 	needsRewind := (*takeover).needsRewind
-	return []volume.Step[*takeover]{
-		{Name: "lock", All: volume.LockAvailable(f.Runner, volume.Destinations[*takeover]), IsIndependent: true},
+	return []run.Step[*takeover]{
+		{Name: "lock", All: run.LockAvailable(f.Runner, volume.Destinations[*takeover]), IsIndependent: true},
 		{Name: "read", Each: f.read, IsIndependent: true},
 		{Name: "choose the volumes", All: f.chooseReleased, IsIndependent: true},
 		{Name: "check", Each: f.check, IsIndependent: true},
@@ -178,7 +179,7 @@ type takeover struct {
 	// rewind is nil without --as-of.
 	rewind *rewind
 	// discarded is the point that has the first state that this run has overwritten, or nil.
-	discarded *points.Summary
+	discarded *records.PointSummary
 	// isUnscheduled is true if this run has removed the image's snapshot schedule.
 	isUnscheduled bool
 }

@@ -6,9 +6,12 @@ import (
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/change"
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -25,7 +28,7 @@ func (f *forcedFailover) savePoint(ctx context.Context, t *takeover) error {
 			IsDiscardedUnverified: t.rewind.isCopyUnverified,
 		},
 	}
-	return f.Change(t.Side, "clone the recovery point as image "+t.PoolName+"/"+savedName,
+	return f.Change(ctx, t.Side, "clone the recovery point as image "+t.PoolName+"/"+savedName,
 		func() error { return t.Pool().Save(f.ForLongRequest(ctx), point.Image, savedName, record) })
 }
 
@@ -49,11 +52,11 @@ func (t *takeover) timeOfDiscarded(now time.Time) rbd.DataTime {
 // pauseAndHide keeps the mix of two states that the image is about to have from being mirrored or mounted. The schedule
 // comes first, because the mgr can't find a hidden image by its name.
 func (f *forcedFailover) pauseAndHide(ctx context.Context, t *takeover) error {
-	current, err := t.Schedule(ctx)
+	current, err := observe.Schedule(ctx, t.Side)
 	if err != nil {
 		return err
 	}
-	if err := volume.RemoveSchedules(ctx, f.Runner, t.Side, current, 0); err != nil {
+	if err := change.RemoveSchedules(ctx, f.Runner, t.Side, current, 0); err != nil {
 		return err
 	}
 	t.isUnscheduled = current.Image == t.ImageName
@@ -66,18 +69,18 @@ func (f *forcedFailover) restorePoint(ctx context.Context, t *takeover, saved rb
 	if err != nil {
 		return err
 	}
-	discarded := points.Summary{
+	discarded := records.PointSummary{
 		Image: saved.DiscardedImage, DataTime: saved.DiscardedData, DiscardedFor: saved.AsOf,
 		IsUnverified: saved.IsDiscardedUnverified,
 	}
 	// Once that point is finished, an interrupted run may have begun to overwrite the image.
-	isKept := slices.ContainsFunc(existing.Finished(), func(p points.Point) bool { return p.Image == discarded.Image })
+	isKept := slices.ContainsFunc(existing.Finished(), func(p records.Point) bool { return p.Image == discarded.Image })
 	if !isKept {
 		if _, err := points.Take(ctx, f.Runner, t.Side, rbd.Head, discarded); err != nil {
 			return err
 		}
 	}
-	err = f.Change(t.Side, "write the data as of "+saved.Data.String()+" back",
+	err = f.Change(ctx, t.Side, "write the data as of "+saved.Data.String()+" back",
 		func() error { return t.Pool().Restore(ctx, t.OpenName(), rbd.SavedName(t.ImageName)) })
 	if err != nil {
 		return err
@@ -97,7 +100,7 @@ func (f *forcedFailover) recordDataTime(ctx context.Context, t *takeover, at rbd
 	}
 	record.Data = at
 	if t.volumeErr == nil {
-		t.volumeErr = volume.WritePV(ctx, f.Runner, t.Side,
+		t.volumeErr = change.WritePV(ctx, f.Runner, t.Side,
 			map[string]string{v1alpha1.ForcedFailoverAnnotation: pvc.Encode(record)})
 	}
 }
@@ -108,7 +111,7 @@ func (f *forcedFailover) sendPoint(ctx context.Context, t *takeover) error {
 	if t.rewind == nil {
 		return nil
 	}
-	pool, err := t.PoolInfo(ctx)
+	pool, err := observe.PoolInfo(ctx, t.Side)
 	if err != nil {
 		return err
 	}
@@ -116,7 +119,7 @@ func (f *forcedFailover) sendPoint(ctx context.Context, t *takeover) error {
 	if !slices.ContainsFunc(pool.Peers, func(p rbd.MirrorPeer) bool { return p.Direction != rbd.OnlyReceives }) {
 		return nil
 	}
-	return volume.ChangeMirroring(ctx, f.Runner, t.Side, "take a snapshot", "snapshot")
+	return change.Mirroring(ctx, f.Runner, t.Side, "take a snapshot", "snapshot")
 }
 
 // showUndo says how to get the discarded data back, for each volume that has gone back to a point in this run.
@@ -131,7 +134,7 @@ func (f *forcedFailover) showUndo(takeovers []*takeover) {
 }
 
 // undoTime returns the value of --as-of that chooses a discarded state.
-func undoTime(discarded points.Summary) time.Time {
+func undoTime(discarded records.PointSummary) time.Time {
 	if discarded.DiscardedFor.Equal(discarded.Time) {
 		// List.AsOf passes over a state that was discarded for the same value.
 		return discarded.Time.Add(time.Second)

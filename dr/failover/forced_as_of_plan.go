@@ -8,9 +8,12 @@ import (
 	"sync"
 	"time"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -19,7 +22,7 @@ import (
 // rewind is the way of one volume back to a recovery point.
 type rewind struct {
 	// point is the one that the volume gets, and existing are all finished points of the volume.
-	point    points.Point
+	point    records.Point
 	existing points.List
 	// isRepeated is true if an earlier run has given the image this point, or has come so far that restoreData does.
 	isRepeated bool
@@ -58,7 +61,7 @@ func (f *forcedFailover) choosePoint(ctx context.Context, t *takeover) error {
 		return err
 	}
 	// Without the mgr, pauseAndHide would fail after the promotion.
-	if _, err := t.Schedule(ctx); err != nil {
+	if _, err := observe.Schedule(ctx, t.Side); err != nil {
 		return err
 	}
 	t.rewind = &rewind{point: point, existing: all.Finished(), isCopyUnverified: t.isUnverifiedCopy(ctx)}
@@ -74,7 +77,7 @@ func (t *takeover) isUnverifiedCopy(ctx context.Context) bool {
 	if t.wasPrimary() {
 		return false
 	}
-	restarted, err := volume.Once(t.Side, "last restart",
+	restarted, err := observe.Once(t.Side, "last restart",
 		func() (time.Time, error) { return t.RbdMirror().LastRestart(ctx) })
 	mayBeTorn := t.recovery != nil && t.recovery.Alternative != 0
 	isVerified := points.IsVerified(t.Owner.Verification, rbd.ParseTime(t.Image.Created), restarted)
@@ -84,7 +87,7 @@ func (t *takeover) isUnverifiedCopy(ctx context.Context) bool {
 // recognizeRepetition keeps a second run of the same command from discarding the point's own data. It compares the
 // data, because an application may have written to the volume since, and then the user does mean to go back again.
 func (f *forcedFailover) recognizeRepetition(ctx context.Context, t *takeover) error {
-	hasRunBefore := slices.ContainsFunc(t.rewind.existing, func(p points.Point) bool {
+	hasRunBefore := slices.ContainsFunc(t.rewind.existing, func(p records.Point) bool {
 		return p.DiscardedFor.Equal(f.choices.AsOf)
 	})
 	if !hasRunBefore || t.Image.Phase() != rbd.Primary {
@@ -124,8 +127,11 @@ func (f *forcedFailover) awaitUnused(ctx context.Context, takeovers []*takeover)
 	for _, t := range takeovers {
 		sides = append(sides, t.Side)
 	}
-	inPeer := volume.AwaitInRounds(ctx, f.Runner, f.Timeout, sides, func() func(*volume.Side) error {
-		readUsers := sync.OnceValues(func() (volume.Users, error) { return volume.ReadUsers(ctx, f.lost, f.Namespace) })
+	inPeer := run.AwaitInRounds(ctx, f.Runner, f.Timeout, sides, func() func(*volume.Side) error {
+		readUsers := sync.OnceValues(func() (observe.Users,
+			error) {
+			return observe.ReadUsers(ctx, f.lost, f.Namespace)
+		})
 		return func(s *volume.Side) error {
 			peer := f.peers[s.Spec()]
 			if peer == nil {
@@ -138,7 +144,7 @@ func (f *forcedFailover) awaitUnused(ctx context.Context, takeovers []*takeover)
 			return peer.CheckNoPod(users.Pods)
 		}
 	})
-	return errors.Join(inPeer, volume.AwaitUnused(ctx, f.Runner, sides))
+	return errors.Join(inPeer, run.AwaitUnused(ctx, f.Runner, sides))
 }
 
 // confirmRewind shows what each volume gets and loses, and asks. Unlike after a disaster, one volume that can't take

@@ -7,7 +7,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/change"
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -19,26 +22,26 @@ func (f *forcedFailover) findTakeovers(ctx context.Context, from, to volume.Clus
 		ctx, cancel := context.WithTimeoutCause(ctx, probeTimeout,
 			fmt.Errorf("the API server didn't answer within %s", probeTimeout))
 		defer cancel()
-		probed <- volume.ReadInventory(ctx, from, f.Namespace)
+		probed <- observe.ReadInventory(ctx, from, f.Namespace)
 	}()
-	survivor := volume.ReadInventory(ctx, to, f.Namespace)
+	survivor := observe.ReadInventory(ctx, to, f.Namespace)
 	if survivor.Err != nil {
 		return nil, errors.Join(survivor.Err, adviseOnOrder(survivor.Err, <-probed, to.Name))
 	}
 	assumedDown := volume.NewInventory(volume.Cluster{Name: from.Name, Err: errors.New("it counts as down")})
-	found := volume.Find(ctx, f.Runner, assumedDown, survivor)
+	found := run.Find(ctx, f.Runner, assumedDown, survivor)
 	lost := <-probed
 	f.lost, f.peers = lost, f.peersIn(lost)
 
 	var takeovers []*takeover
-	errs := []error{volume.CheckNames(f.Runner, found, volume.IsProtected)}
+	errs := []error{run.CheckNames(f.Runner, found, volume.IsProtected)}
 	for _, v := range found {
 		switch {
 		case v.Protection == volume.Protected:
-			err := volume.PlanMissingObjects(ctx, v.Pair, "")
+			err := observe.PlanMissingObjects(ctx, v.Pair, "")
 			if err == nil {
 				// A Ceph cluster that doesn't answer must not keep the volumes of the others from being locked.
-				_, err = v.To.PoolInfo(ctx)
+				_, err = observe.PoolInfo(ctx, v.To)
 			}
 			if err == nil {
 				takeovers = append(takeovers, &takeover{Side: v.To, peer: f.peers[v.To.Spec()]})
@@ -60,7 +63,7 @@ func (f *forcedFailover) findTakeovers(ctx context.Context, from, to volume.Clus
 	}
 	err := errors.Join(errs...)
 	if len(takeovers) == 0 && err == nil {
-		return nil, volume.NothingSelectedError(f.Runner, found, "protected volume")
+		return nil, run.NothingSelectedError(f.Runner, found, "protected volume")
 	}
 	return takeovers, err
 }
@@ -103,7 +106,7 @@ func (f *forcedFailover) read(ctx context.Context, t *takeover) error {
 	if err := t.CheckUnmanaged(ctx); err != nil {
 		return err
 	}
-	return t.ReadImage(ctx)
+	return observe.ReadImage(ctx, t.Side)
 }
 
 // chooseReleased leaves out the released volumes, unless the user has asked for them.
@@ -145,7 +148,7 @@ func (f *forcedFailover) isMoving(v *volume.Volume) (bool, error) {
 }
 
 func (f *forcedFailover) hasLostName(v *volume.Volume) bool {
-	return volume.IsSuperseded(f.Runner, v) || f.takenNames.Has(v.Key)
+	return run.IsSuperseded(f.Runner, v) || f.takenNames.Has(v.Key)
 }
 
 func (f *forcedFailover) describeRemedy(v *volume.Volume) string {
@@ -174,7 +177,7 @@ func (t *takeover) findRelease(now time.Time) *pvc.Release {
 // it must not keep the other volumes from being promoted.
 func (f *forcedFailover) retireStaying(ctx context.Context, _ []*takeover) error {
 	standbys := volume.Filter(f.staying, func(v *volume.Volume) bool { return !v.To.Image.IsPrimary() })
-	for _, err := range volume.SplitErrors(volume.Retire(ctx, f.Runner, standbys)) {
+	for _, err := range volume.SplitErrors(change.Retire(ctx, f.Runner, standbys)) {
 		f.Warn("an application may still find the PVC of a released volume: %v", err)
 	}
 	return nil

@@ -5,9 +5,10 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/change"
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
-	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
 // finishPromotion makes a primary image writable if its promotion was killed just before the end.
@@ -20,10 +21,10 @@ func (f *forcedFailover) finishPromotion(ctx context.Context, t *takeover) error
 		return nil
 	}
 	// The promotion can also still be running.
-	if err := t.CheckNoClient(ctx); err != nil {
+	if err := observe.CheckNoClient(ctx, t.Side); err != nil {
 		return err
 	}
-	return f.Change(t.Side, "finish an interrupted promotion",
+	return f.Change(ctx, t.Side, "finish an interrupted promotion",
 		func() error { return t.Pool().EndPromotion(ctx, t.OpenName()) })
 }
 
@@ -39,7 +40,7 @@ func (f *forcedFailover) restoreData(ctx context.Context, t *takeover) error {
 
 // readPromoted reads an image that has been promoted, and refuses it if it is no longer primary.
 func (t *takeover) readPromoted(ctx context.Context) error {
-	if err := t.ReadImage(ctx); err != nil {
+	if err := observe.ReadImage(ctx, t.Side); err != nil {
 		return err
 	}
 	if !t.Image.IsPrimary() {
@@ -63,7 +64,7 @@ func (f *forcedFailover) endSharedHistory(ctx context.Context, t *takeover) erro
 	if !slices.ContainsFunc(t.Image.Snapshots, isPeersDemotion) {
 		return nil
 	}
-	return f.Change(t.Side, "end the history that it shares with the other cluster",
+	return f.Change(ctx, t.Side, "end the history that it shares with the other cluster",
 		func() error { return t.Pool().ReplaceSnapshots(f.ForLongRequest(ctx), t.OpenName()) })
 }
 
@@ -72,7 +73,7 @@ func (f *forcedFailover) handToPods(ctx context.Context, t *takeover) error {
 	if t.usableErr != nil {
 		// The user is told to delete the PersistentVolume, so the next run has to find it in the image. It is missing
 		// there if the mirroring was set up by hand.
-		if err := volume.StorePVInImage(f.ForLongRequest(ctx), f.Runner, t.Side); err != nil {
+		if err := change.StorePVInImage(f.ForLongRequest(ctx), f.Runner, t.Side); err != nil {
 			return err
 		}
 	}
@@ -89,12 +90,12 @@ func (f *forcedFailover) schedule(ctx context.Context, t *takeover) error {
 	ctx = f.ForLongRequest(ctx)
 	every := t.Interval()
 	if t.wasPrimary() {
-		every = t.CurrentInterval(ctx)
+		every = observe.CurrentInterval(ctx, t.Side)
 	}
-	ensure := volume.EnsureSchedule
+	ensure := change.EnsureSchedule
 	if t.isUnscheduled {
 		// EnsureSchedule would still see the schedule that this run has removed.
-		ensure = volume.AddSchedule
+		ensure = change.AddSchedule
 	}
 	return errors.Join(ensure(ctx, f.Runner, t.Side, every), f.sendPoint(ctx, t), t.volumeErr, t.claimErr, t.usableErr)
 }

@@ -10,6 +10,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -17,7 +20,7 @@ import (
 // what the survivor last learned, except for the PVCs that the lost cluster's API server still shows. It returns
 // those PVCs.
 func warnOfMissingCopies(
-	ctx context.Context, r *volume.Runner, lost, survivor *volume.Inventory, found []*volume.Volume,
+	ctx context.Context, r *run.Runner, lost, survivor *volume.Inventory, found []*volume.Volume,
 ) sets.Set[types.NamespacedName] {
 	images := sets.New[string]()
 	inUse := sets.New[types.NamespacedName]()
@@ -28,21 +31,21 @@ func warnOfMissingCopies(
 		}
 	}
 	_, namespaces := volume.ProtectedClaims(lost, survivor)
-	missing := volume.ClaimsWithoutCopy(ctx, lost, namespaces)
+	missing := observe.ClaimsWithoutCopy(ctx, lost, namespaces)
 	for _, s := range lost.MarkedSides() {
 		if s.IsClaimed() && !images.Has(s.Spec()) {
 			missing = append(missing, s.Claim)
 		}
 	}
 	for _, pool := range survivor.Pools() {
-		if info, _ := pool.PoolInfo(ctx); !info.IsMirrored() {
+		if info, _ := observe.PoolInfo(ctx, pool); !info.IsMirrored() {
 			continue
 		}
-		learned, err := volume.LearnedRecords(ctx, pool)
+		learned, err := observe.Omap(ctx, pool, records.PeerImages.Object)
 		if err != nil {
 			r.Warn("it is unknown whether %s had PVCs without a copy: %v", lost.Name, err)
 		}
-		stillMissing := volume.Filter(learned.MissingClaims(), func(claim *corev1.PersistentVolumeClaim) bool {
+		stillMissing := volume.Filter(records.MissingClaimsIn(learned), func(claim *corev1.PersistentVolumeClaim) bool {
 			// The record can be older than the protection.
 			key := client.ObjectKeyFromObject(claim)
 			return lost.Claims[key] == nil && !inUse.Has(key)

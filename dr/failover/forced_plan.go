@@ -7,15 +7,18 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
 // check refuses a volume that has no data to promote.
 func (f *forcedFailover) check(ctx context.Context, t *takeover) error {
-	if err := volume.CheckNotDeleted(ctx, t.Side); err != nil {
+	if err := observe.CheckNotDeleted(ctx, t.Side); err != nil {
 		if f.usesPoints() {
 			return fmt.Errorf("%w. A failover needs the image, but volume rehearse --as-of can still read its "+
 				"recovery points", err)
@@ -25,11 +28,11 @@ func (f *forcedFailover) check(ctx context.Context, t *takeover) error {
 	if t.claimErr == nil {
 		t.claimErr = t.CheckClaimable(ctx)
 	}
-	t.usableErr = volume.CheckUsable(ctx, t.Side, nil)
+	t.usableErr = observe.CheckUsable(ctx, t.Side, nil)
 	if err := t.checkPromotable(); err != nil {
 		return err
 	}
-	t.Owner.Verification, t.verificationErr = volume.LastVerification(ctx, t.Side)
+	t.Owner.Verification, t.verificationErr = records.LastVerification(ctx, t.Side)
 	t.readPeer(ctx)
 	return nil
 }
@@ -68,8 +71,9 @@ func (t *takeover) readPeer(ctx context.Context) {
 		return
 	}
 	// The pool is only read once, so that not every volume waits for a Ceph cluster that is down.
-	_, err := t.peer.PoolInfo(toolbox.WithRequestTimeout(ctx, peerTimeout))
-	if err != nil || t.peer.ReadImage(ctx) != nil || t.peer.Image.Mirroring.GlobalID != t.Image.Mirroring.GlobalID {
+	_, err := observe.PoolInfo(toolbox.WithRequestTimeout(ctx, peerTimeout), t.peer)
+	if err != nil || observe.ReadImage(ctx, t.peer) != nil ||
+		t.peer.Image.Mirroring.GlobalID != t.Image.Mirroring.GlobalID {
 		t.peer = nil
 	}
 }
@@ -92,11 +96,11 @@ func (t *takeover) timeOfCopy() rbd.DataTime {
 // awaitReports gives rbd-mirror the chance to report the exact time of a copy that has only just arrived. It never
 // fails: without the report the user sees an upper bound, and the next step finds any other error again.
 func (f *forcedFailover) awaitReports(ctx context.Context, takeovers []*takeover) error {
-	_ = volume.Await(ctx, f.Runner, min(f.Timeout, reportTimeout), takeovers, func(t *takeover) error {
+	_ = run.Await(ctx, f.Runner, min(f.Timeout, reportTimeout), takeovers, func(t *takeover) error {
 		if !t.expectsReport() {
 			return nil
 		}
-		if err := t.Refresh(ctx); err != nil {
+		if err := observe.Refresh(ctx, t.Side); err != nil {
 			return err
 		}
 		if !t.expectsReport() {

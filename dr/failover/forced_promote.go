@@ -8,9 +8,12 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/change"
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -22,9 +25,9 @@ func (f *forcedFailover) recordFailover(ctx context.Context, t *takeover) error 
 		annotations[v1alpha1.ForcedFailoverAnnotation] = pvc.Encode(t.newRecord(time.Now()))
 		maps.Copy(annotations, t.UnusedAnnotation())
 	}
-	t.volumeErr = volume.WritePV(ctx, f.Runner, t.Side, annotations)
+	t.volumeErr = change.WritePV(ctx, f.Runner, t.Side, annotations)
 	if t.volumeErr == nil && t.usableErr == nil && t.HasPV() {
-		t.volumeErr = volume.WriteCSIRecord(ctx, f.Runner, t.Side)
+		t.volumeErr = change.WriteCSIRecord(ctx, f.Runner, t.Side)
 	}
 	switch {
 	case !t.IsDisplaced():
@@ -70,7 +73,7 @@ func (f *forcedFailover) saveData(ctx context.Context, t *takeover) error {
 func (f *forcedFailover) promoteAll(ctx context.Context, copies []*takeover) error {
 	done := make(chan error, 1)
 	go func() {
-		done <- volume.Await(ctx, f.Runner, f.Timeout, copies, func(t *takeover) error {
+		done <- run.Await(ctx, f.Runner, f.Timeout, copies, func(t *takeover) error {
 			return f.tryPromotion(f.ForLongRequest(ctx), t)
 		})
 	}()
@@ -85,7 +88,7 @@ func (f *forcedFailover) promoteAll(ctx context.Context, copies []*takeover) err
 			continue
 		}
 		restarted.Insert(t.RookNamespace)
-		err := f.Change(t.Side, "unblock the promotion by restarting rbd-mirror",
+		err := f.Change(ctx, t.Side, "unblock the promotion by restarting rbd-mirror",
 			func() error { return t.RbdMirror().Kill(ctx) })
 		if err != nil {
 			f.Warn("%v", err)
@@ -96,7 +99,7 @@ func (f *forcedFailover) promoteAll(ctx context.Context, copies []*takeover) err
 
 // tryPromotion makes one attempt to promote a copy, and returns a pending error if another attempt can succeed.
 func (f *forcedFailover) tryPromotion(ctx context.Context, t *takeover) error {
-	if err := t.ReadImage(ctx); err != nil {
+	if err := observe.ReadImage(ctx, t.Side); err != nil {
 		return err
 	}
 	if t.Image.IsPrimary() {
@@ -113,7 +116,7 @@ func (f *forcedFailover) tryPromotion(ctx context.Context, t *takeover) error {
 	if err := f.hideIfHalfCopied(ctx, t); err != nil {
 		return err
 	}
-	err := f.Change(t.Side, "promote the image by force", func() error {
+	err := f.Change(ctx, t.Side, "promote the image by force", func() error {
 		err := t.Pool().PromoteByForce(ctx, t.OpenName(), t.plannedFrom.ID, t.plannedFrom.Namespace.Complete)
 		if err != nil {
 			return obstacle.PendingError{Err: err}
@@ -125,7 +128,7 @@ func (f *forcedFailover) tryPromotion(ctx context.Context, t *takeover) error {
 	if err != nil {
 		return err
 	}
-	return t.ReadImage(ctx)
+	return observe.ReadImage(ctx, t.Side)
 }
 
 // planAgain repeats the earlier steps for a copy that has received more data, because the link still works.
@@ -146,14 +149,14 @@ func (f *forcedFailover) planAgain(ctx context.Context, t *takeover) error {
 func (f *forcedFailover) checkIdle(ctx context.Context, t *takeover) error {
 	if t.Image.Newest().IsOrphan() {
 		// An earlier promotion can still be running.
-		if err := t.CheckNoClient(ctx); err != nil {
+		if err := observe.CheckNoClient(ctx, t.Side); err != nil {
 			return err
 		}
 	}
 	if t.recovery == nil || f.DryRun {
 		return nil
 	}
-	clients, err := t.Clients(ctx)
+	clients, err := observe.Clients(ctx, t.Side)
 	if err == nil && len(clients) > 0 {
 		return obstacle.Pending("rbd-mirror or another client in %s still has its image open", t.Cluster.Name)
 	}
@@ -166,5 +169,5 @@ func (f *forcedFailover) hideIfHalfCopied(ctx context.Context, t *takeover) erro
 	if t.recovery != nil {
 		return hide(ctx, f.Runner, t.Side)
 	}
-	return volume.EndRecovery(ctx, f.Runner, t.Side)
+	return change.EndRecovery(ctx, f.Runner, t.Side)
 }

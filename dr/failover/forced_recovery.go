@@ -4,8 +4,11 @@ import (
 	"context"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/dr/change"
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -14,7 +17,7 @@ import (
 const secondImagePage = advice.Docs + "use/disaster.md#if-the-command-keeps-a-second-image"
 
 // save keeps the snapshots that a recovery needs in images of their own, unless an earlier run has done so.
-func save(ctx context.Context, r *volume.Runner, s *volume.Side, recovery rbd.Recovery) error {
+func save(ctx context.Context, r *run.Runner, s *volume.Side, recovery rbd.Recovery) error {
 	complete, _ := s.Image.NewestComplete()
 	keep := func(snapshot uint64, name string) error {
 		saved, err := s.Pool().Saved(ctx, name)
@@ -25,7 +28,7 @@ func save(ctx context.Context, r *volume.Runner, s *volume.Side, recovery rbd.Re
 		if saved != nil && saved.ImageID == s.Image.ID && saved.Complete == complete.ID {
 			return nil
 		}
-		return r.Change(s, "save its data as image "+s.PoolName+"/"+name, func() error {
+		return r.Change(ctx, s, "save its data as image "+s.PoolName+"/"+name, func() error {
 			return s.Pool().Save(ctx, s.OpenName(), name,
 				rbd.Saved{ImageID: s.Image.ID, Snapshot: snapshot, Complete: complete.ID, Size: recovery.Size})
 		})
@@ -39,11 +42,11 @@ func save(ctx context.Context, r *volume.Runner, s *volume.Side, recovery rbd.Re
 }
 
 // hide keeps pods from opening the image until EndRecovery, even if the command is killed.
-func hide(ctx context.Context, r *volume.Runner, s *volume.Side) error {
+func hide(ctx context.Context, r *run.Runner, s *volume.Side) error {
 	if s.Image.IsHidden {
 		return nil
 	}
-	return r.Change(s, "keep pods from mounting it", func() error {
+	return r.Change(ctx, s, "keep pods from mounting it", func() error {
 		err := s.Pool().Hide(ctx, s.ImageName, rbd.HiddenName(s.ImageName))
 		s.Image.IsHidden = err == nil
 		return err
@@ -58,7 +61,7 @@ func (f *forcedFailover) restore(ctx context.Context, t *takeover) error {
 	// The script of an interrupted run can still be restoring the image. This check has to come before the saved image
 	// is read, because that script marks it as used when it has finished.
 	if s.Image.IsHidden {
-		if err := s.CheckNoClient(ctx); err != nil {
+		if err := observe.CheckNoClient(ctx, s); err != nil {
 			return err
 		}
 		if err := checkSavedExists(ctx, s); err != nil {
@@ -81,13 +84,13 @@ func (f *forcedFailover) restore(ctx context.Context, t *takeover) error {
 			"Keep what you need, and then remove that image (%s)",
 			s.Cluster.Name, s.PoolName, savedName, secondImagePage)
 	default:
-		err = f.Change(s, "write the saved data back",
+		err = f.Change(ctx, s, "write the saved data back",
 			func() error { return s.Pool().Restore(ctx, s.OpenName(), savedName) })
 	}
 	if err != nil {
 		return err
 	}
-	return volume.EndRecovery(ctx, f.Runner, s)
+	return change.EndRecovery(ctx, f.Runner, s)
 }
 
 // readSaved returns the record of the saved image, or nil unless that image has data for the side's present image.
@@ -107,7 +110,7 @@ func readSaved(ctx context.Context, s *volume.Side) (*rbd.Saved, error) {
 // it has revealed the image.
 func checkSavedExists(ctx context.Context, s *volume.Side) error {
 	savedName := rbd.SavedName(s.ImageName)
-	saved, err := s.DescribeImage(ctx, s.PoolName, savedName)
+	saved, err := observe.DescribeImage(ctx, s, s.PoolName, savedName)
 	if err == nil && !saved.Exists() {
 		return obstacle.Refuse("image %[1]s/%[2]s was removed before its data had been written back, so the volume "+
 			"may have older data than was shown, or none. It stays hidden from pods. You can copy what is left from "+

@@ -4,12 +4,13 @@ import (
 	"context"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
 // prepareForPods retries failed detaches after a promotion, and gives the PersistentVolume and the PVC the size of the
 // image. The volume is usable without that, so a failure is only a warning.
-func prepareForPods(ctx context.Context, r *volume.Runner, s *volume.Side) {
+func prepareForPods(ctx context.Context, r *run.Runner, s *volume.Side) {
 	all, err := s.EarlierAttachments(ctx)
 	if err == nil {
 		err = s.RetryDetach(ctx, r.Writer(s), all)

@@ -11,9 +11,13 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/change"
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/verify"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -54,9 +58,9 @@ import (
 //	schedule snapshots     The finished failover.
 
 // Planned makes the selected volumes primary in the second cluster without losing any data. Both clusters have to work.
-func Planned(ctx context.Context, o volume.Options, from, to volume.Cluster, choices Options) volume.Report {
+func Planned(ctx context.Context, o run.Options, from, to volume.Cluster, choices Options) run.Report {
 	prepared := preparation{decisions: newDecisions()}
-	var report volume.Report
+	var report run.Report
 	if choices.WaitsForStop {
 		prepared, report = prepareFailover(ctx, o, from, to, choices, prepared.decisions)
 	}
@@ -64,7 +68,7 @@ func Planned(ctx context.Context, o volume.Options, from, to volume.Cluster, cho
 	isOnlyPrepared := choices.WaitsForStop && cannotContinue
 	if !isOnlyPrepared {
 		notes := report.Notes
-		report = o.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
+		report = o.Run(ctx, func(ctx context.Context, r *run.Runner) error {
 			r.InheritNotes(notes)
 			f := &plannedFailover{Runner: r, choices: choices, decisions: prepared.decisions}
 			f.downtime.stopped = prepared.stopped
@@ -72,7 +76,7 @@ func Planned(ctx context.Context, o volume.Options, from, to volume.Cluster, cho
 			if err != nil {
 				return err
 			}
-			volume.RunSteps(ctx, r, moves, f.steps())
+			run.Steps(ctx, r, moves, f.steps())
 			f.reportDowntime(moves)
 			return f.explainFailure(ctx, moves)
 		})
@@ -90,7 +94,7 @@ func Planned(ctx context.Context, o volume.Options, from, to volume.Cluster, cho
 }
 
 type plannedFailover struct {
-	*volume.Runner
+	*run.Runner
 	decisions
 
 	choices Options
@@ -117,16 +121,16 @@ func newDecisions() decisions {
 	return decisions{confirmed: sets.New[string](), answers: map[string]bool{}}
 }
 
-func (f *plannedFailover) steps() []volume.Step[*move] {
-	open := func(ctx context.Context, p volume.Pair) error { return volume.OpenPair(ctx, f.Runner, p) }
+func (f *plannedFailover) steps() []run.Step[*move] {
+	open := func(ctx context.Context, p volume.Pair) error { return change.OpenPair(ctx, f.Runner, p) }
 	isUnprepared := func(m *move) bool { return isLeaving(m) && !f.choices.WaitsForStop }
-	return slices.Concat([]volume.Step[*move]{
-		{Name: "lock", All: volume.LockBothSides[*move](f.Runner)},
+	return slices.Concat([]run.Step[*move]{
+		{Name: "lock", All: run.LockBothSides[*move](f.Runner)},
 		{Name: "check", All: f.checkAfter(open)},
 		{Name: "estimate the downtime", All: f.estimateDowntime, When: isUnprepared},
 		{Name: "confirm", All: f.showAndConfirm},
 		{Name: "retire", All: f.retireStaying, When: func(*move) bool { return len(f.staying) > 0 }},
-	}, f.leavingSteps(), f.secondAttempt(), []volume.Step[*move]{
+	}, f.leavingSteps(), f.secondAttempt(), []run.Step[*move]{
 		{Name: "promote", Each: f.promote, IsIndependent: true},
 		{Name: "prepare for pods", Each: f.handToPods, NeedsWrites: true, IsIndependent: true},
 		{Name: "schedule snapshots", Each: f.schedule, IsIndependent: true},
@@ -134,17 +138,17 @@ func (f *plannedFailover) steps() []volume.Step[*move] {
 }
 
 // leavingSteps demote the volumes, and make sure that their copies have all data.
-func (f *plannedFailover) leavingSteps() []volume.Step[*move] {
-	checkSnapshot := volume.ForVolume[*move](f.Runner, volume.CheckSnapshot)
+func (f *plannedFailover) leavingSteps() []run.Step[*move] {
+	checkSnapshot := run.ForVolume[*move](f.Runner, run.CheckSnapshot)
 	// The comparison has no rate limit, because the application is down.
 	repair := verify.Sequence[*move]{
 		Runner: f.Runner, Options: fullRepair(0), Locking: verify.AlreadyLocked, When: f.isCompared,
 	}
-	return slices.Concat([]volume.Step[*move]{
+	return slices.Concat([]run.Step[*move]{
 		{Name: "wait until unused", All: f.awaitSourcesUnused, When: isLeaving},
 		{Name: "take a snapshot", Each: f.snapshot, When: isLeaving},
 		{Name: "wait for the snapshot", Each: checkSnapshot, When: isLeaving},
-	}, repair.Steps(), []volume.Step[*move]{
+	}, repair.Steps(), []run.Step[*move]{
 		{Name: "check the repair", Each: checkHealed, When: f.isCompared},
 		{Name: "wait for the schedule", Each: awaitSchedule, When: isLeaving, NeedsWrites: true},
 		{Name: "check again", All: f.awaitSourcesUnused, When: isLeaving},
@@ -179,7 +183,7 @@ type move struct {
 func (f *plannedFailover) findMoves(
 	ctx context.Context, from, to volume.Cluster, prepared preparation,
 ) ([]*move, error) {
-	volumes, err := volume.FindPairs(ctx, f.Runner, from, to, "", volume.IsProtected)
+	volumes, err := run.FindPairs(ctx, f.Runner, from, to, "", volume.IsProtected)
 	var moves []*move
 	for _, v := range volumes {
 		m := &move{Task: &verify.Task{Volume: v}}
@@ -231,11 +235,11 @@ func (f *plannedFailover) checkAfter(
 
 // check refuses a volume that a pod couldn't use after the failover. receivers are all volumes that move.
 func (f *plannedFailover) check(ctx context.Context, m *move, receivers []*pvc.Volume) error {
-	if err := errors.Join(m.CheckBothMirrored(ctx), m.CheckNotSplit()); err != nil {
+	if err := errors.Join(observe.CheckBothMirrored(ctx, m.Pair), m.CheckNotSplit()); err != nil {
 		return err
 	}
 	if f.choices.SkipComparison && !m.To.Image.IsPrimary() {
-		last, err := volume.LastVerification(ctx, m.Sides()...)
+		last, err := records.LastVerification(ctx, m.Sides()...)
 		if err != nil {
 			return err
 		}
@@ -253,7 +257,7 @@ func (f *plannedFailover) check(ctx context.Context, m *move, receivers []*pvc.V
 	if err := m.To.CheckClaimable(ctx); err != nil {
 		return err
 	}
-	return volume.CheckUsable(ctx, m.To, m.From)
+	return observe.CheckUsable(ctx, m.To, m.From)
 }
 
 // showAndConfirm asks once if a whole site moves, if a PVC stays behind, or if nothing will be mirrored back. It
@@ -272,7 +276,7 @@ func (f *plannedFailover) showAndConfirm(ctx context.Context, moves []*move) err
 		}
 	}
 	leaving := volume.Filter(moves, isLeaving)
-	err := volume.ForEach(leaving, func(m *move) error { return m.From.CheckReceives(ctx) })
+	err := volume.ForEach(leaving, func(m *move) error { return observe.CheckReceives(ctx, m.From) })
 	if obstacle.IsRefused(err) {
 		risks.Insert("one-way")
 		f.Announce("The mirror is one-way: after the failover, these volumes won't have a second copy, and you can't " +
@@ -296,13 +300,13 @@ func (f *plannedFailover) showAndConfirm(ctx context.Context, moves []*move) err
 }
 
 func (f *plannedFailover) awaitSourcesUnused(ctx context.Context, moves []*move) error {
-	return volume.AwaitUnused(ctx, f.Runner, volume.Sources(moves))
+	return run.AwaitUnused(ctx, f.Runner, volume.Sources(moves))
 }
 
 // snapshot takes a snapshot whose arrival proves that the mirror works. Sending most of the data now also shortens the
 // time in which neither image is primary.
 func (f *plannedFailover) snapshot(ctx context.Context, m *move) error {
-	return volume.TakeSnapshot(ctx, f.Runner, m.From)
+	return change.TakeSnapshot(ctx, f.Runner, m.From)
 }
 
 // awaitSchedule lets a scheduled snapshot finish. A snapshot or a demotion would wait for it anyway, but by then the
@@ -320,7 +324,7 @@ func checkHealed(_ context.Context, m *move) error {
 }
 
 func (f *plannedFailover) writePeerObjects(ctx context.Context, m *move) error {
-	if err := volume.WriteObjects(ctx, f.Runner, m.Pair, volume.IntervalToKeep(ctx, m.Pair)); err != nil {
+	if err := change.WriteObjects(ctx, f.Runner, m.Pair, observe.IntervalToKeep(ctx, m.Pair)); err != nil {
 		return err
 	}
 	if !m.wasPrimary {
@@ -333,7 +337,7 @@ func (f *plannedFailover) writePeerObjects(ctx context.Context, m *move) error {
 // that was given up would make the next promotion look forced.
 func (f *plannedFailover) forgetForcedFailovers(ctx context.Context, p volume.Pair) error {
 	for _, s := range p.Sides() {
-		if err := volume.RemoveAnnotation(ctx, f.Runner, s, v1alpha1.ForcedFailoverAnnotation); err != nil {
+		if err := change.RemoveAnnotation(ctx, f.Runner, s, v1alpha1.ForcedFailoverAnnotation); err != nil {
 			return err
 		}
 	}
@@ -346,7 +350,7 @@ func (f *plannedFailover) demote(ctx context.Context, moves []*move) error {
 		if !m.wasPrimary {
 			return nil
 		}
-		return volume.ChangeMirroring(ctx, f.Runner, m.From, "demote the image", "demote")
+		return change.Mirroring(ctx, f.Runner, m.From, "demote the image", "demote")
 	})
 }
 
@@ -355,11 +359,11 @@ func (f *plannedFailover) demote(ctx context.Context, moves []*move) error {
 func (f *plannedFailover) checkDemotion(ctx context.Context, m *move) error {
 	if m.To.Image.Phase() == rbd.Demoted {
 		// The promotion of an interrupted failover can still be running in the other toolbox.
-		if err := m.From.CheckNoClient(ctx); err != nil {
+		if err := observe.CheckNoClient(ctx, m.From); err != nil {
 			return err
 		}
 	}
-	if err := m.Refresh(ctx); err != nil {
+	if err := observe.RefreshPair(ctx, m.Pair); err != nil {
 		return err
 	}
 	if err := m.CheckNotSplit(); err != nil {
@@ -386,13 +390,14 @@ func (f *plannedFailover) checkDemotion(ctx context.Context, m *move) error {
 		// A daemon that still works on the image would delete a snapshot that the other cluster needs, which ends in a
 		// split-brain (seen with Ceph 20.2.4).
 		if to.Report.State != rbd.BothDemoted {
-			return m.TransferPendingError(ctx, "has the last snapshot, but hasn't confirmed the demotion yet")
+			return observe.TransferPendingError(ctx, m.Pair, "has the last snapshot, but hasn't confirmed the "+
+				"demotion yet")
 		}
 		return nil
 	case rbd.Absent, rbd.Unmirrored, rbd.Unlinked, rbd.Journaled:
 		return m.From.CheckMirrored()
 	}
-	return m.TransferPendingError(ctx, "hasn't received the last snapshot yet")
+	return observe.TransferPendingError(ctx, m.Pair, "hasn't received the last snapshot yet")
 }
 
 func (f *plannedFailover) promote(ctx context.Context, m *move) error {
@@ -403,9 +408,9 @@ func (f *plannedFailover) promote(ctx context.Context, m *move) error {
 		}
 	}
 	if m.To.Image.IsPrimary() {
-		m.interval = m.To.CurrentInterval(ctx)
+		m.interval = observe.CurrentInterval(ctx, m.To)
 		// An earlier promotion can have been killed.
-		if err := m.To.ReadImage(ctx); err != nil {
+		if err := observe.ReadImage(ctx, m.To); err != nil {
 			return err
 		}
 		return m.To.CheckWritable()
@@ -414,7 +419,7 @@ func (f *plannedFailover) promote(ctx context.Context, m *move) error {
 	if err := f.forgetForcedFailovers(ctx, m.Pair); err != nil {
 		return err
 	}
-	return volume.ChangeMirroring(ctx, f.Runner, m.To, "promote the image", "promote")
+	return change.Mirroring(ctx, f.Runner, m.To, "promote the image", "promote")
 }
 
 // handToPods tells the user that the volume is ready, and removes what could delay its pods now or after a failback.
@@ -430,12 +435,12 @@ func (f *plannedFailover) handToPods(ctx context.Context, m *move) error {
 
 // schedule gives the image its snapshot schedule, and checks that nobody has deleted its PVC in the meantime.
 func (f *plannedFailover) schedule(ctx context.Context, m *move) error {
-	err := volume.EnsureSchedule(ctx, f.Runner, m.To, m.interval)
+	err := change.EnsureSchedule(ctx, f.Runner, m.To, m.interval)
 	if f.DryRun {
 		return err
 	}
 	// The agent in the first cluster may be down until the volume is back, and mustn't continue where it has stopped.
-	if err := volume.ForgetCheckpoint(ctx, f.Runner, m.From); err != nil {
+	if err := change.ForgetCheckpoint(ctx, f.Runner, m.From); err != nil {
 		f.WarnOf(m, "the volume agent's unfinished verification couldn't be discarded: %v", err)
 	}
 	return errors.Join(err, m.To.CheckStillClaimed(ctx))

@@ -10,6 +10,7 @@ import (
 
 	"k8s.io/client-go/util/exec"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
@@ -64,7 +65,7 @@ func (f *plannedFailover) showPrimaries(ctx context.Context, moves []*move) {
 	defer cancel()
 	// The last read of an image can be from before its demotion, so an image that can't be read now is forgotten.
 	readAgain := func(s *volume.Side) error {
-		err := s.Refresh(ctx)
+		err := observe.Refresh(ctx, s)
 		if err != nil {
 			s.Image = rbd.Image{}
 		}

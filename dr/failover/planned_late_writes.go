@@ -4,7 +4,10 @@ import (
 	"context"
 	"errors"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/change"
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/verify"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -23,8 +26,8 @@ func (f *plannedFailover) checkLateWrites(ctx context.Context, moves []*move) er
 }
 
 func (f *plannedFailover) checkDemotedEqual(ctx context.Context, moves []*move) error {
-	hasNoClient := func(m *move) error { return m.From.CheckNoClient(ctx) }
-	if err := volume.Await(ctx, f.Runner, min(f.Timeout, volume.LateClientTimeout), moves, hasNoClient); err != nil {
+	hasNoClient := func(m *move) error { return observe.CheckNoClient(ctx, m.From) }
+	if err := run.Await(ctx, f.Runner, min(f.Timeout, run.LateClientTimeout), moves, hasNoClient); err != nil {
 		return err
 	}
 	if f.choices.SkipComparison {
@@ -60,8 +63,8 @@ func (f *plannedFailover) checkUnwritten(ctx context.Context, s *volume.Side) er
 
 // secondAttempt returns the steps for volumes that go back. A demoted image can't be repaired, so they become primary
 // in the first cluster again, and then leave it in the same way as without a preparation.
-func (f *plannedFailover) secondAttempt() []volume.Step[*move] {
-	steps := []volume.Step[*move]{{Name: "go back", All: f.goBack, When: (*move).isBetweenClusters}}
+func (f *plannedFailover) secondAttempt() []run.Step[*move] {
+	steps := []run.Step[*move]{{Name: "go back", All: f.goBack, When: (*move).isBetweenClusters}}
 	steps = append(steps, f.leavingSteps()...)
 	for i, step := range steps {
 		steps[i].When = func(m *move) bool { return f.goesBack && (step.When == nil || step.When(m)) }
@@ -76,16 +79,16 @@ func (f *plannedFailover) goBack(ctx context.Context, moves []*move) error {
 		moves[0].From.Cluster.Name)
 	return volume.ForEach(moves, func(m *move) error {
 		// The comparison can have taken long.
-		if err := m.Refresh(ctx); err != nil {
+		if err := observe.RefreshPair(ctx, m.Pair); err != nil {
 			return err
 		}
 		if !m.isBetweenClusters() {
 			return obstacle.Refuse("another client has promoted it in the meantime")
 		}
 		m.wasPrimary, m.wasEqual = true, false
-		if err := volume.ChangeMirroring(ctx, f.Runner, m.From, "promote the image again", "promote"); err != nil {
+		if err := change.Mirroring(ctx, f.Runner, m.From, "promote the image again", "promote"); err != nil {
 			return err
 		}
-		return m.From.Refresh(ctx)
+		return observe.Refresh(ctx, m.From)
 	})
 }

@@ -6,8 +6,11 @@ import (
 	"sync"
 	"time"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/change"
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/verify"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -36,16 +39,16 @@ type preparation struct {
 // prepareFailover runs the preparation. Unless it fails or is a dry run, it only returns when the application has
 // stopped.
 func prepareFailover(
-	ctx context.Context, o volume.Options, from, to volume.Cluster, choices Options, d decisions,
-) (preparation, volume.Report) {
+	ctx context.Context, o run.Options, from, to volume.Cluster, choices Options, d decisions,
+) (preparation, run.Report) {
 	prepared := preparation{volumes: map[string]*verify.Task{}, decisions: d}
-	report := o.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
+	report := o.Run(ctx, func(ctx context.Context, r *run.Runner) error {
 		f := &plannedFailover{Runner: r, choices: choices, decisions: d}
 		moves, err := f.findMoves(ctx, from, to, preparation{})
 		if err != nil {
 			return err
 		}
-		volume.RunSteps(ctx, r, moves, f.preparationSteps())
+		run.Steps(ctx, r, moves, f.preparationSteps())
 		prepared.stopped = f.downtime.stopped
 		for _, m := range moves {
 			prepared.volumes[m.ImageSpec()] = m.Task
@@ -55,22 +58,22 @@ func prepareFailover(
 	return prepared, report
 }
 
-func (f *plannedFailover) preparationSteps() []volume.Step[*move] {
-	inspect := func(ctx context.Context, p volume.Pair) error { return p.Inspect(ctx) }
+func (f *plannedFailover) preparationSteps() []run.Step[*move] {
+	inspect := func(ctx context.Context, p volume.Pair) error { return observe.ReadPair(ctx, p) }
 	repair := verify.Sequence[*move]{
 		Runner: f.Runner, Options: fullRepair(f.choices.MaxRate), Locking: verify.LockForRepair, When: f.isCompared,
 		PostponesUnproven: true,
 	}
-	transfer := []volume.Step[*move]{
-		{Name: "lock", All: volume.LockSources[*move](f.Runner), When: isLeaving},
+	transfer := []run.Step[*move]{
+		{Name: "lock", All: run.LockSources[*move](f.Runner), When: isLeaving},
 		{Name: "wait for the schedule", Each: awaitSchedule, When: isLeaving, NeedsWrites: true},
 		{Name: "take a snapshot", All: f.downtime.beginTransfer},
-		{Name: "take a snapshot", Each: volume.ForVolume[*move](f.Runner, volume.SnapshotWhileInUse), When: isLeaving},
-		{Name: "unlock", All: volume.Unlock[*move](f.Runner)},
-		{Name: "wait for the snapshot", Each: volume.ForVolume[*move](f.Runner, volume.CheckSnapshot), When: isLeaving},
+		{Name: "take a snapshot", Each: run.ForVolume[*move](f.Runner, change.SnapshotWhileInUse), When: isLeaving},
+		{Name: "unlock", All: run.Unlock[*move](f.Runner)},
+		{Name: "wait for the snapshot", Each: run.ForVolume[*move](f.Runner, run.CheckSnapshot), When: isLeaving},
 		{Name: "wait for the snapshot", All: f.downtime.endTransfer},
 	}
-	steps := slices.Concat([]volume.Step[*move]{
+	steps := slices.Concat([]run.Step[*move]{
 		{Name: "check", All: f.checkAfter(inspect)},
 		{Name: "confirm", All: f.showAndConfirm},
 	}, transfer)
@@ -78,7 +81,7 @@ func (f *plannedFailover) preparationSteps() []volume.Step[*move] {
 		// The first transfer has all writes since the last scheduled snapshot, so only a second one is a fair measure.
 		steps = append(steps, transfer...)
 	}
-	return slices.Concat(steps, repair.Steps(), []volume.Step[*move]{
+	return slices.Concat(steps, repair.Steps(), []run.Step[*move]{
 		{Name: "check the repair", Each: f.checkRepaired, When: (*move).NeedsRepair},
 		{Name: "estimate the downtime", All: f.estimateDowntime, When: isLeaving},
 		{Name: "wait for the stop", All: f.awaitStop, When: isLeaving, NeedsWrites: true},
@@ -102,8 +105,8 @@ func (f *plannedFailover) awaitStop(ctx context.Context, moves []*move) error {
 	// However long the user takes, the time until we notice the stop is downtime.
 	f.Interval = min(f.Interval, stopInterval)
 	defer func() { f.downtime.stopped = time.Now() }()
-	return volume.AwaitInRounds(ctx, f.Runner, f.Timeout, moves, func() func(*move) error {
-		read := sync.OnceValues(func() (volume.Users, error) { return volume.ReadUsers(ctx, cluster, f.Namespace) })
+	return run.AwaitInRounds(ctx, f.Runner, f.Timeout, moves, func() func(*move) error {
+		read := sync.OnceValues(func() (observe.Users, error) { return observe.ReadUsers(ctx, cluster, f.Namespace) })
 		return func(m *move) error {
 			found, err := read()
 			if err == nil {
@@ -119,14 +122,14 @@ func (f *plannedFailover) awaitStop(ctx context.Context, moves []*move) error {
 }
 
 // checkStopped returns a pending error while a pod, a node or another client uses the volume.
-func checkStopped(ctx context.Context, s *volume.Side, found volume.Users) error {
+func checkStopped(ctx context.Context, s *volume.Side, found observe.Users) error {
 	if i := slices.IndexFunc(found.Pods, s.IsUsedBy); i >= 0 {
 		return obstacle.Pending("pod %s in %s still uses it", found.Pods[i].Name, s.Cluster.Name)
 	}
 	for _, a := range s.AttachmentsIn(found.Attachments) {
 		if !pvc.IsStuck(a) {
-			return volume.AttachedError(s, a)
+			return run.AttachedError(s, a)
 		}
 	}
-	return s.CheckNoClient(ctx)
+	return observe.CheckNoClient(ctx, s)
 }

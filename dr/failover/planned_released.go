@@ -7,8 +7,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/change"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -41,7 +43,7 @@ func (f *plannedFailover) chooseReleased(moves []*move) error {
 func (f *plannedFailover) isMoving(v *volume.Volume) (bool, error) {
 	choice := f.choices.Released
 	switch {
-	case volume.IsSuperseded(f.Runner, v):
+	case run.IsSuperseded(f.Runner, v):
 		return false, nil
 	case isRequested(f.Runner, choice, v):
 		return true, checkOnlyRequest(f.Runner, choice, v)
@@ -72,7 +74,7 @@ func (f *plannedFailover) askToMove(v *volume.Volume) (bool, error) {
 }
 
 func (f *plannedFailover) describeRemedy(v *volume.Volume) string {
-	if volume.IsSuperseded(f.Runner, v) {
+	if run.IsSuperseded(f.Runner, v) {
 		return fmt.Sprintf("Another volume has taken its name, so it can't move. %s. If you don't need it, volume "+
 			"prune deletes it", v.DescribeRebind())
 	}
@@ -91,5 +93,5 @@ func checkNameFree(m *move) error {
 
 func (f *plannedFailover) retireStaying(ctx context.Context, _ []*move) error {
 	primaryInSource := volume.Filter(f.staying, func(v *volume.Volume) bool { return v.From.Image.IsPrimary() })
-	return volume.Retire(ctx, f.Runner, primaryInSource)
+	return change.Retire(ctx, f.Runner, primaryInSource)
 }

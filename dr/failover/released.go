@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -27,17 +28,17 @@ const (
 )
 
 // isRequested returns whether the command line asks for a released volume to move.
-func isRequested(r *volume.Runner, choice ReleasedChoice, v *volume.Volume) bool {
+func isRequested(r *run.Runner, choice ReleasedChoice, v *volume.Volume) bool {
 	if choice != NoChoice {
 		return choice == MoveReleased
 	}
-	isNamedByClaim := slices.Contains(r.Names, v.Key.Name) && !volume.IsSuperseded(r, v)
+	isNamedByClaim := slices.Contains(r.Names, v.Key.Name) && !run.IsSuperseded(r, v)
 	return isNamedByClaim || r.NamesVolumeOf(v)
 }
 
 // checkOnlyRequest refuses a requested volume if one of its released namesakes is requested too. Only one of them can
 // get the PVC.
-func checkOnlyRequest(r *volume.Runner, choice ReleasedChoice, v *volume.Volume) error {
+func checkOnlyRequest(r *run.Runner, choice ReleasedChoice, v *volume.Volume) error {
 	isRival := func(other *volume.Volume) bool { return other.Release != nil && isRequested(r, choice, other) }
 	if slices.ContainsFunc(r.Namesakes(v), isRival) {
 		return volume.AmbiguousNameError(v)
@@ -49,12 +50,12 @@ func checkOnlyRequest(r *volume.Runner, choice ReleasedChoice, v *volume.Volume)
 // volumes in the failover. A volume is refused instead if the user has asked for it, or if no volume would be left to
 // fail over. describeRemedy says how a volume can move after all.
 func leaveBehind(
-	r *volume.Runner, choice ReleasedChoice, staying []*volume.Volume, total int,
+	r *run.Runner, choice ReleasedChoice, staying []*volume.Volume, total int,
 	describeRemedy func(*volume.Volume) string,
 ) error {
 	var errs []error
 	for _, v := range staying {
-		if !volume.IsSuperseded(r, v) {
+		if !run.IsSuperseded(r, v) {
 			errs = append(errs, volume.FailureOf(v, v.CheckNotHidden()))
 		}
 		if isRequested(r, choice, v) || r.IsNamed(v) || len(staying) == total {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -99,7 +100,7 @@ func (p Policy) needsPoint(existing List, data time.Time) bool {
 
 // regular returns the finished points that the agent has taken.
 func (l List) regular() List {
-	return volume.Filter(l.Finished(), func(p Point) bool { return p.DiscardedFor.IsZero() })
+	return volume.Filter(l.Finished(), func(p records.Point) bool { return p.DiscardedFor.IsZero() })
 }
 
 // expired returns the points of one volume that should be deleted. isFollowing is false while the original is gone or
@@ -111,7 +112,7 @@ func (p Policy) expired(existing List, isFollowing bool) List {
 	// The states that failovers have discarded don't count, so that looking for the right point doesn't expire any.
 	regular := existing.regular()
 	isComplete := p.IsSet && isFollowing && len(regular) >= p.Count
-	return volume.Filter(existing, func(point Point) bool {
+	return volume.Filter(existing, func(point records.Point) bool {
 		isTooOld := isComplete && point.Time.Before(regular[len(regular)-p.Count].Time)
 		return isTooOld || !point.IsFinished()
 	})

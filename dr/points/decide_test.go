@@ -11,6 +11,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
 )
 
 func TestPolicyOf(t *testing.T) {
@@ -103,7 +104,7 @@ func TestDiscardedStatesOnlyExpireWithTheRegularPointsOfTheirTime(t *testing.T) 
 		t.Run(name, func(t *testing.T) {
 			var existing List
 			for hour, letter := range c.existing {
-				p := Point{Kept: rbd.Kept{ID: "x"}}
+				p := records.Point{Kept: rbd.Kept{ID: "x"}}
 				p.Image, p.Time = string(letter), time.Date(2027, 1, 31, hour, 0, 0, 0, time.UTC)
 				if unicode.IsUpper(letter) {
 					p.DiscardedFor = p.Time

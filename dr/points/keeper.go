@@ -12,9 +12,11 @@ import (
 	"k8s.io/apimachinery/pkg/util/duration"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
-	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -41,7 +43,7 @@ type Volume struct {
 // State is the result of a round for one volume.
 type State struct {
 	// Points are the finished points, from the oldest to the newest.
-	Points []Summary
+	Points []records.PointSummary
 	// IsRequested is true if the volume's Namespace asks for points in this cluster, or tries to.
 	IsRequested bool
 	// Problem says why those points aren't being taken.
@@ -52,7 +54,7 @@ type State struct {
 // and remembers nothing else that matters. It isn't safe for concurrent use.
 type Keeper struct {
 	// WithLock runs work with a runner that locks a volume before its first write.
-	WithLock func(ctx context.Context, work func(context.Context, *volume.Runner) error) error
+	WithLock func(ctx context.Context, work func(context.Context, *run.Runner) error) error
 
 	memories map[volume.Location]*memory
 }
@@ -138,7 +140,7 @@ func readSubjects(ctx context.Context, pools []*volume.Side, volumes []Volume) (
 	return subjects, nil
 }
 
-func formerVolume(pool *volume.Side, p Point) Volume {
+func formerVolume(pool *volume.Side, p records.Point) Volume {
 	v := &volume.Volume{Pair: volume.Pair{From: pool.Cluster.EmptySide(), To: pool.Cluster.EmptySide()}}
 	v.To.Location = pool.Location
 	v.To.ImageName = p.Volume
@@ -173,11 +175,11 @@ func (s *subject) updateBaseline(ctx context.Context) {
 	}
 	s.memory.baseline = baseline{}
 	// The image is read after its watchers, so that they were there before any later snapshot.
-	watchers, err := s.To.MirrorWatchers(ctx)
+	watchers, err := observe.MirrorWatchers(ctx, s.To)
 	if err != nil || len(watchers) == 0 {
 		return
 	}
-	i, err := s.To.DescribeImage(ctx, s.To.PoolName, s.To.ImageName)
+	i, err := observe.DescribeImage(ctx, s.To, s.To.PoolName, s.To.ImageName)
 	if complete, _ := i.NewestComplete(); err == nil && complete.IsCompleteCopy() {
 		s.memory.baseline = baseline{imageID: i.ID, newest: i.Newest(), watchers: watchers, wasVerified: s.IsVerified}
 	}
@@ -253,7 +255,7 @@ func checkSpace(ctx context.Context, chosen []choice, all []*subject) error {
 		if hasPoints := len(s.points) > 0 || isChosen; !hasPoints || !s.To.Image.Exists() {
 			continue
 		}
-		space, err := volume.Once(s.To, "space of "+s.To.Spec(),
+		space, err := observe.Once(s.To, "space of "+s.To.Spec(),
 			func() (rbd.Space, error) { return s.To.Pool().FreeSpace(ctx, s.To.OpenName()) })
 		if err != nil {
 			return s.To.Cluster.Unreadable("read the free space", err)
@@ -273,7 +275,7 @@ func checkSpace(ctx context.Context, chosen []choice, all []*subject) error {
 
 // take returns a pending error if rbd-mirror has opened the image again since the baseline.
 func (k *Keeper) take(ctx context.Context, c choice, now time.Time) error {
-	watchers, err := c.To.MirrorWatchers(ctx)
+	watchers, err := observe.MirrorWatchers(ctx, c.To)
 	if err != nil {
 		return err
 	}
@@ -283,13 +285,13 @@ func (k *Keeper) take(ctx context.Context, c choice, now time.Time) error {
 		c.updateBaseline(ctx)
 		return obstacle.Pending("rbd-mirror has restarted")
 	}
-	releases, err := volume.Once(c.To, "releases", func() ([]int, error) { return c.To.Pool().Releases(ctx) })
+	releases, err := observe.Once(c.To, "releases", func() ([]int, error) { return c.To.Pool().Releases(ctx) })
 	if err != nil {
 		return c.To.Cluster.Unreadable("ask for the release of Ceph", err)
 	}
 	isUnknownRelease := slices.ContainsFunc(releases, func(release int) bool { return release > lastLaggingRelease })
-	return k.WithLock(ctx, func(ctx context.Context, r *volume.Runner) error {
-		p, err := Take(ctx, r, c.To, c.snapshot, Summary{
+	return k.WithLock(ctx, func(ctx context.Context, r *run.Runner) error {
+		p, err := Take(ctx, r, c.To, c.snapshot, records.PointSummary{
 			Image: ImageName(c.To.ImageName, now), DataTime: rbd.DataTime{Time: c.time},
 			IsUnverified: !c.IsVerified || isUnknownRelease,
 		})
@@ -306,10 +308,10 @@ func (k *Keeper) expire(ctx context.Context, s *subject) error {
 		err := CheckUnused(ctx, s.To, p)
 		if err == nil {
 			err = k.changeLocked(ctx, s, p,
-				func(ctx context.Context, r *volume.Runner) error { return Delete(ctx, r, s.To, p) })
+				func(ctx context.Context, r *run.Runner) error { return Delete(ctx, r, s.To, p) })
 		}
 		if err == nil {
-			s.points = slices.DeleteFunc(s.points, func(other Point) bool { return other.Image == p.Image })
+			s.points = slices.DeleteFunc(s.points, func(other records.Point) bool { return other.Image == p.Image })
 		} else if !obstacle.IsRefused(err) && !obstacle.IsPending(err) {
 			return err
 		}
@@ -333,9 +335,9 @@ func (k *Keeper) markSuspects(ctx context.Context, s *subject) error {
 			continue
 		}
 		p.IsUnverified = true
-		err := k.changeLocked(ctx, s, p, func(ctx context.Context, r *volume.Runner) error {
-			return r.Change(s.To, "mark the recovery point of "+p.DataTime.String()+" as unverified",
-				func() error { return writeRecord(ctx, s.To, p.Image, pvc.Encode(p)) })
+		err := k.changeLocked(ctx, s, p, func(ctx context.Context, r *run.Runner) error {
+			return r.Change(ctx, s.To, "mark the recovery point of "+p.DataTime.String()+" as unverified",
+				func() error { return records.Points.Put(ctx, s.To, p.Image, p) })
 		})
 		if obstacle.IsPending(err) {
 			return nil
@@ -350,23 +352,23 @@ func (k *Keeper) markSuspects(ctx context.Context, s *subject) error {
 
 // changeLocked locks the volume and then changes a point, unless a command has finished or deleted it in the meantime.
 func (k *Keeper) changeLocked(
-	ctx context.Context, s *subject, p Point, change func(context.Context, *volume.Runner) error,
+	ctx context.Context, s *subject, p records.Point, change func(context.Context, *run.Runner) error,
 ) error {
 	if !s.To.Image.Exists() {
 		// The agent only reads mirrored images, and the lock is refused for an image that isn't as it was read.
-		if err := s.To.ReadImage(ctx); err != nil {
+		if err := observe.ReadImage(ctx, s.To); err != nil {
 			return err
 		}
 	}
-	return k.WithLock(ctx, func(ctx context.Context, r *volume.Runner) error {
-		if err := r.LockOnDemand(s.To); err != nil {
+	return k.WithLock(ctx, func(ctx context.Context, r *run.Runner) error {
+		if err := r.LockOnDemand(ctx, s.To); err != nil {
 			return err
 		}
 		current, err := ReadOf(ctx, s.To)
 		if err != nil {
 			return err
 		}
-		isUnchanged := func(other Point) bool { return other.Image == p.Image && other.Kept == p.Kept }
+		isUnchanged := func(other records.Point) bool { return other.Image == p.Image && other.Kept == p.Kept }
 		if !slices.ContainsFunc(current, isUnchanged) {
 			return obstacle.Pending("a command has changed its recovery points")
 		}

@@ -7,7 +7,6 @@
 package points
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -15,53 +14,11 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
-	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
 )
 
 // Page is the address of the documentation of recovery points.
 const Page = advice.Docs + "use/recovery-points.md"
-
-// Summary is what a user needs to know about a recovery point.
-type Summary struct {
-	// Image is the name of the image that holds the point. It is in the same pool as the volume.
-	Image string `json:"image"`
-	// DataTime is when the volume had the point's data. It is only an upper bound for a discarded state.
-	rbd.DataTime
-	// IsUnverified is true if the copy may have been damaged when it had this data, because rbd-mirror had restarted
-	// since the last verification, or that verification had found damage.
-	IsUnverified bool `json:"unverified,omitempty"`
-	// DiscardedFor is only set for the state that a failover has discarded. It is the value of that command's --as-of.
-	DiscardedFor time.Time `json:"discardedFor,omitzero"`
-}
-
-// String returns the time of the point for a message, with its marks.
-func (s Summary) String() string {
-	var marks []string
-	if !s.DiscardedFor.IsZero() {
-		marks = append(marks, "discarded by a failover")
-	}
-	if s.IsUnverified {
-		marks = append(marks, "unverified")
-	}
-	if len(marks) == 0 {
-		return s.DataTime.String()
-	}
-	return fmt.Sprintf("%s (%s)", s.DataTime, strings.Join(marks, ", "))
-}
-
-// Point is the record of a recovery point.
-type Point struct {
-	Summary
-
-	// Volume is the name of the volume's image, and Namespace is that of its PVC when the point was taken.
-	Volume    string `json:"volume"`
-	Namespace string `json:"namespace"`
-	// Kept is zero while the image is being created or deleted. Such a point is unfinished, and has no usable data.
-	Kept rbd.Kept `json:"kept,omitzero"`
-}
-
-// IsFinished returns whether the point's data can be used.
-func (p Point) IsFinished() bool { return p.Kept.ID != "" }
 
 // nameInfix and a time follow the name of the volume's image in the name of each point.
 const nameInfix = "-point-"
@@ -72,23 +29,23 @@ func ImageName(volume string, taken time.Time) string {
 }
 
 // List is a list of points, from the oldest to the newest.
-type List []Point
+type List []records.Point
 
 // Of returns the points of the volume with this image name, including unfinished ones.
 func (l List) Of(volume string) List {
-	return slices.DeleteFunc(slices.Clone(l), func(p Point) bool { return p.Volume != volume })
+	return slices.DeleteFunc(slices.Clone(l), func(p records.Point) bool { return p.Volume != volume })
 }
 
 // Finished returns the points whose data can be used.
 func (l List) Finished() List {
-	return slices.DeleteFunc(slices.Clone(l), func(p Point) bool { return !p.IsFinished() })
+	return slices.DeleteFunc(slices.Clone(l), func(p records.Point) bool { return !p.IsFinished() })
 }
 
 // Summaries describes the finished points.
-func (l List) Summaries() []Summary {
-	var summaries []Summary
+func (l List) Summaries() []records.PointSummary {
+	var summaries []records.PointSummary
 	for _, p := range l.Finished() {
-		summaries = append(summaries, p.Summary)
+		summaries = append(summaries, p.PointSummary)
 	}
 	return summaries
 }
@@ -96,7 +53,7 @@ func (l List) Summaries() []Summary {
 // AsOf returns the newest finished point at or before a time, from the list of one volume. It passes over a state that
 // a failover to that same time has discarded, so repeating a command gives the same result. If there is no such point,
 // it returns a refusal that lists the times. cluster is the name of the cluster that has the list.
-func (l List) AsOf(at time.Time, cluster string) (Point, error) {
+func (l List) AsOf(at time.Time, cluster string) (records.Point, error) {
 	var times []string
 	for _, p := range slices.Backward(l.Finished()) {
 		if !p.Time.After(at) && !p.DiscardedFor.Equal(at) {
@@ -105,10 +62,11 @@ func (l List) AsOf(at time.Time, cluster string) (Point, error) {
 		times = append(times, p.String())
 	}
 	if len(times) == 0 {
-		return Point{}, obstacle.Refuse("it has no recovery points in %s. The volume agent only keeps them if the "+
-			"namespace there has the annotation %s (%s)", cluster, v1alpha1.RecoveryPointsAnnotation, Page)
+		return records.Point{}, obstacle.Refuse("it has no recovery points in %s. The volume agent only keeps them if "+
+			"the namespace there has the annotation %s (%s)", cluster, v1alpha1.RecoveryPointsAnnotation, Page)
 	}
 	slices.Reverse(times)
-	return Point{}, obstacle.Refuse("it has no recovery point at or before %s. %s has points for these times: %s",
+	return records.Point{}, obstacle.Refuse("it has no recovery point at or before %s. %s has points for these times: "+
+		"%s",
 		at.UTC().Format(time.RFC3339), cluster, strings.Join(times, ", "))
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -45,14 +46,14 @@ func ReadUnused(ctx context.Context, s *volume.Side) (List, error) {
 }
 
 // AnnounceDeletion tells the user that these points of the side's volume will be deleted, if there are any.
-func AnnounceDeletion(r *volume.Runner, s *volume.Side, l List) {
+func AnnounceDeletion(r *run.Runner, s *volume.Side, l List) {
 	if len(l) > 0 {
 		r.Say(s, "its %s in %s will be deleted too, and can't be recovered", l.Describe(), s.Cluster.Name)
 	}
 }
 
 // DeleteAll deletes the points of the side's volume, beginning with the oldest.
-func DeleteAll(ctx context.Context, r *volume.Runner, s *volume.Side) error {
+func DeleteAll(ctx context.Context, r *run.Runner, s *volume.Side) error {
 	found, err := ReadOf(ctx, s)
 	if err != nil {
 		return err

@@ -3,14 +3,13 @@ package points
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"slices"
 	"strings"
 
-	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
-	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -21,23 +20,23 @@ import (
 // Read returns the points of all volumes in the side's pool. A point whose image somebody has removed or replaced is
 // unfinished.
 func Read(ctx context.Context, pool *volume.Side) (List, error) {
-	records, err := volume.ReadRecords(ctx, pool, v1alpha1.RecoveryPointsObject)
-	if err != nil || len(records) == 0 {
+	stored, err := records.Points.List(ctx, pool)
+	if err != nil || len(stored) == 0 {
 		return nil, err
 	}
 	ids, err := pool.Pool().ImageIDs(ctx)
 	if err != nil {
 		return nil, pool.Cluster.Unreadable("list the images of pool "+pool.PoolName, err)
 	}
-	return decode(records, ids), nil
+	return withImages(stored, ids), nil
 }
 
-// decode leaves out a record that names an image which can't be a point, or which isn't the one that we have created.
-func decode(records volume.Records, ids map[string]string) List {
+// withImages leaves out a record that names an image which can't be a point, or which isn't the one that we have
+// created.
+func withImages(stored map[string]records.Point, ids map[string]string) List {
 	var all List
-	for name, text := range records {
-		var p Point
-		if json.Unmarshal([]byte(text), &p) != nil || p.Image != name || !strings.HasPrefix(name, p.Volume+nameInfix) {
+	for name, p := range stored {
+		if p.Image != name || !strings.HasPrefix(name, p.Volume+nameInfix) {
 			continue
 		}
 		switch id := ids[name]; {
@@ -48,7 +47,7 @@ func decode(records volume.Records, ids map[string]string) List {
 		}
 		all = append(all, p)
 	}
-	slices.SortFunc(all, func(a, b Point) int {
+	slices.SortFunc(all, func(a, b records.Point) int {
 		return cmp.Or(a.Time.Compare(b.Time), strings.Compare(a.Image, b.Image))
 	})
 	return all
@@ -60,24 +59,21 @@ func ReadOf(ctx context.Context, s *volume.Side) (List, error) {
 	return all.Of(s.ImageName), err
 }
 
-// writeRecord removes the record if text is empty.
-func writeRecord(ctx context.Context, s *volume.Side, image, text string) error {
-	return s.Pool().SetOmap(ctx, v1alpha1.RecoveryPointsObject, map[string]string{image: text})
-}
-
 // Take keeps a snapshot of the side's image as a point, and returns the point. The snapshot can be rbd.Head if the
 // image is primary. A second call with the same name in the summary replaces the point.
-func Take(ctx context.Context, r *volume.Runner, s *volume.Side, snapshot uint64, summary Summary) (Point, error) {
-	p := Point{Summary: summary, Volume: s.ImageName, Namespace: s.Owner.Key.Namespace}
-	err := r.Change(s, "keep the data as of "+p.DataTime.String()+" as a recovery point", func() error {
-		err := writeRecord(ctx, s, p.Image, pvc.Encode(p))
+func Take(
+	ctx context.Context, r *run.Runner, s *volume.Side, snapshot uint64, summary records.PointSummary,
+) (records.Point, error) {
+	p := records.Point{PointSummary: summary, Volume: s.ImageName, Namespace: s.Owner.Key.Namespace}
+	err := r.Change(ctx, s, "keep the data as of "+p.DataTime.String()+" as a recovery point", func() error {
+		err := records.Points.Put(ctx, s, p.Image, p)
 		if err != nil {
 			return err
 		}
 		if p.Kept, err = s.Pool().Keep(ctx, s.OpenName(), snapshot, p.Image); err != nil {
 			return err
 		}
-		return writeRecord(ctx, s, p.Image, pvc.Encode(p))
+		return records.Points.Put(ctx, s, p.Image, p)
 	})
 	if rbd.HasNumber(err, rbd.Unsupported) {
 		return p, obstacle.Refuse("Ceph in %s can't clone its copy. Recovery points need the image feature layering, "+
@@ -87,7 +83,7 @@ func Take(ctx context.Context, r *volume.Runner, s *volume.Side, snapshot uint64
 }
 
 // CheckUnused refuses a point of which a rehearsal or anything else has a clone, or that a client has open.
-func CheckUnused(ctx context.Context, s *volume.Side, p Point) error {
+func CheckUnused(ctx context.Context, s *volume.Side, p records.Point) error {
 	clones, err := s.Pool().Descendants(ctx, p.Image)
 	if rbd.HasNumber(err, rbd.NotFound) {
 		return nil
@@ -108,23 +104,23 @@ func CheckUnused(ctx context.Context, s *volume.Side, p Point) error {
 }
 
 // Delete removes a point of the side's volume, unless CheckUnused refuses it.
-func Delete(ctx context.Context, r *volume.Runner, s *volume.Side, p Point) error {
+func Delete(ctx context.Context, r *run.Runner, s *volume.Side, p records.Point) error {
 	what := "delete the recovery point of " + p.DataTime.String()
 	if !p.IsFinished() {
 		what = "remove what is left of the recovery point of " + p.DataTime.String()
 	}
-	return r.Change(s, what, func() error {
+	return r.Change(ctx, s, what, func() error {
 		// Only now is the lock certain to be held.
 		if err := CheckUnused(ctx, s, p); err != nil {
 			return err
 		}
 		p.Kept = rbd.Kept{}
-		if err := writeRecord(ctx, s, p.Image, pvc.Encode(p)); err != nil {
+		if err := records.Points.Put(ctx, s, p.Image, p); err != nil {
 			return err
 		}
 		if err := s.Pool().RemoveKept(ctx, p.Image); err != nil {
 			return err
 		}
-		return writeRecord(ctx, s, p.Image, "")
+		return records.Points.Delete(ctx, s, p.Image)
 	})
 }

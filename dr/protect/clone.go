@@ -6,7 +6,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -18,7 +20,7 @@ func checkIndependent(ctx context.Context, s *volume.Side) error {
 		return nil
 	}
 	if parent != nil {
-		found, err := s.DescribeImage(ctx, parent.Pool, parent.Image)
+		found, err := observe.DescribeImage(ctx, s, parent.Pool, parent.Image)
 		if err != nil {
 			return err
 		}
@@ -78,16 +80,16 @@ type flattenError struct{ error }
 func (e flattenError) Unwrap() error { return e.error }
 
 // flatten makes a clone independent of its parent. The application can keep running.
-func flatten(ctx context.Context, r *volume.Runner, s *volume.Side) error {
-	if _, err := volume.CheckNodesReady(ctx, s); err != nil {
+func flatten(ctx context.Context, r *run.Runner, s *volume.Side) error {
+	if _, err := observe.CheckNodesReady(ctx, s); err != nil {
 		return err
 	}
 	ctx = r.ForLongRequest(ctx)
-	err := r.Change(s, "flatten its image", func() error { return s.Pool().Flatten(ctx, s.ImageName) })
+	err := r.Change(ctx, s, "flatten its image", func() error { return s.Pool().Flatten(ctx, s.ImageName) })
 	if err != nil || r.DryRun {
 		return err
 	}
-	if err := s.ReadImage(ctx); err != nil {
+	if err := observe.ReadImage(ctx, s); err != nil {
 		return err
 	}
 	return checkIndependent(ctx, s)

@@ -11,10 +11,13 @@ import (
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/change"
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/risk"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -60,10 +63,10 @@ type Options struct {
 }
 
 // Run mirrors the selected volumes from one cluster to the other.
-func Run(ctx context.Context, o volume.Options, from, to volume.Cluster, choices Options) volume.Report {
-	return o.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
+func Run(ctx context.Context, o run.Options, from, to volume.Cluster, choices Options) run.Report {
+	return o.Run(ctx, func(ctx context.Context, r *run.Runner) error {
 		p := protector{r, choices}
-		first, second := volume.ReadInventories(ctx, p.Runner, from, to)
+		first, second := run.ReadInventories(ctx, p.Runner, from, to)
 		if err := errors.Join(first.Err, second.Err); err != nil {
 			return err
 		}
@@ -71,24 +74,24 @@ func Run(ctx context.Context, o volume.Options, from, to volume.Cluster, choices
 		if err != nil {
 			return err
 		}
-		volume.RunSteps(ctx, r, tasks, p.steps())
+		run.Steps(ctx, r, tasks, p.steps())
 		return reportMissingCopies(ctx, r, first)
 	})
 }
 
 type protector struct {
-	*volume.Runner
+	*run.Runner
 
 	choices Options
 }
 
-func (p protector) steps() []volume.Step[*task] {
+func (p protector) steps() []run.Step[*task] {
 	needsOnlyClaim := func(t *task) bool { return t.onlyClaim }
 	isMirrored := func(t *task) bool { return !t.onlyClaim }
 	isClone := func(t *task) bool { return t.needsFlatten }
-	return []volume.Step[*task]{
+	return []run.Step[*task]{
 		{Name: "plan the objects", Each: p.planObjects, IsIndependent: true},
-		{Name: "lock", All: volume.LockAvailable(p.Runner, volume.BothSides[*task]), IsIndependent: true},
+		{Name: "lock", All: run.LockAvailable(p.Runner, volume.BothSides[*task]), IsIndependent: true},
 		{Name: "read", Each: p.read, IsIndependent: true},
 		{Name: "retire", All: p.retireReleased, IsIndependent: true},
 		{Name: "check", Each: p.check, IsIndependent: true},
@@ -121,7 +124,7 @@ type task struct {
 
 // findTasks returns the selected volumes of the first cluster that are in mirrored pools.
 func (p protector) findTasks(ctx context.Context, from, to *volume.Inventory) ([]*task, error) {
-	found := volume.Find(ctx, p.Runner, from, to)
+	found := run.Find(ctx, p.Runner, from, to)
 	accepts := func(v *volume.Volume) bool {
 		isCandidate := v.Protection == volume.Unprotected || v.Protection == volume.Undecided
 		if isCandidate && p.choices.OnlyProtected && !v.From.IsMarked() {
@@ -148,12 +151,12 @@ func (p protector) findTasks(ctx context.Context, from, to *volume.Inventory) ([
 			p.Skip(v, "%v", v.Reason)
 		}
 	}
-	if err := volume.CheckNames(p.Runner, found, accepts); err != nil {
+	if err := run.CheckNames(p.Runner, found, accepts); err != nil {
 		return nil, err
 	}
 	risk.WarnOfUntestedReleases(ctx, p.Runner, from, to)
 	if len(tasks) == 0 {
-		return nil, volume.NothingSelectedError(p.Runner, nil, "PVC of "+from.Name+" in a mirrored pool")
+		return nil, run.NothingSelectedError(p.Runner, nil, "PVC of "+from.Name+" in a mirrored pool")
 	}
 	return tasks, nil
 }
@@ -169,15 +172,15 @@ func (p protector) planObjects(ctx context.Context, t *task) error {
 		}
 	}
 	if t.Protection == volume.Unprotected {
-		if err := volume.CheckHidesNothing(ctx, t.From); err != nil {
+		if err := observe.CheckHidesNothing(ctx, t.From); err != nil {
 			return err
 		}
 	}
-	return volume.PlanMissingObjects(ctx, t.Pair, p.choices.StorageClass)
+	return observe.PlanMissingObjects(ctx, t.Pair, p.choices.StorageClass)
 }
 
 func (p protector) read(ctx context.Context, t *task) error {
-	return volume.OpenPair(ctx, p.Runner, t.Pair)
+	return change.OpenPair(ctx, p.Runner, t.Pair)
 }
 
 // retireReleased skips the released volumes, after it has marked their standbys as released or, if it is time for that,
@@ -196,7 +199,7 @@ func (p protector) retireReleased(ctx context.Context, tasks []*task) error {
 	for _, v := range due {
 		v.Standby().FreeName()
 	}
-	err := errors.Join(volume.Retire(ctx, p.Runner, due), volume.ForEach(recent, func(v *volume.Volume) error {
+	err := errors.Join(change.Retire(ctx, p.Runner, due), volume.ForEach(recent, func(v *volume.Volume) error {
 		return v.Standby().MarkReleased(ctx, p.Writer(v.Standby()), *v.Release)
 	}))
 	for _, t := range volume.Filter(tasks, func(t *task) bool { return t.Release != nil }) {
@@ -209,7 +212,7 @@ func (p protector) retireReleased(ctx context.Context, tasks []*task) error {
 // check refuses a volume that Ceph wouldn't mirror or whose copy a pod couldn't use.
 func (p protector) check(ctx context.Context, t *task) error {
 	if t.Protection == volume.Protected {
-		if err := volume.CheckNotDeleted(ctx, t.Sides()...); err != nil {
+		if err := observe.CheckNotDeleted(ctx, t.Sides()...); err != nil {
 			return err
 		}
 	}
@@ -226,7 +229,7 @@ func (p protector) check(ctx context.Context, t *task) error {
 			return err
 		}
 	}
-	if err := volume.CheckUsable(ctx, t.To, t.From); err != nil {
+	if err := observe.CheckUsable(ctx, t.To, t.From); err != nil {
 		return err
 	}
 	if t.onlyClaim {
@@ -252,10 +255,10 @@ func checkMirrorable(ctx context.Context, p volume.Pair) error {
 	if err := errors.Join(p.From.CheckSource(), pvc.CheckNotHook(p.From.Claim)); err != nil {
 		return err
 	}
-	if err := volume.CheckPools(ctx, p); err != nil {
+	if err := observe.CheckPools(ctx, p); err != nil {
 		return err
 	}
-	return errors.Join(volume.CheckDataPool(ctx, p), p.CheckNotSplit())
+	return errors.Join(observe.CheckDataPool(ctx, p), p.CheckNotSplit())
 }
 
 // wantsClaim returns whether the second cluster should get a standby PVC. It shouldn't if the first cluster has no PVC
@@ -321,7 +324,7 @@ func (p protector) flattenSource(ctx context.Context, t *task) error {
 
 // restoreClaim is all that the command does for a volume that can't be mirrored in the given direction.
 func (p protector) restoreClaim(ctx context.Context, t *task) error {
-	if err := volume.WriteObjects(ctx, p.Runner, t.Pair, t.To.Interval()); err != nil {
+	if err := change.WriteObjects(ctx, p.Runner, t.Pair, t.To.Interval()); err != nil {
 		return err
 	}
 	p.Conclude(t, "%s has its PVC again. Its mirror and its interval are unchanged, because it can't be mirrored "+
@@ -334,13 +337,13 @@ func (p protector) markSource(ctx context.Context, t *task) error {
 	if err := p.markPV(ctx, t); err != nil {
 		return err
 	}
-	return volume.StorePVInImage(ctx, p.Runner, t.From)
+	return change.StorePVInImage(ctx, p.Runner, t.From)
 }
 
 // markPV chooses the interval, and records the protection on the PersistentVolume. It also removes the mark of an
 // unused volume if a pod is now using it.
 func (p protector) markPV(ctx context.Context, t *task) error {
-	current, err := t.From.Schedule(ctx)
+	current, err := observe.Schedule(ctx, t.From)
 	if err != nil {
 		return err
 	}
@@ -361,7 +364,7 @@ func (p protector) markPV(ctx context.Context, t *task) error {
 			annotations[v1alpha1.UnusedAnnotation] = ""
 		}
 	}
-	return volume.WritePV(ctx, p.Runner, t.From, annotations)
+	return change.WritePV(ctx, p.Runner, t.From, annotations)
 }
 
 // startMirroring takes the snapshot for which checkCopy waits. Enabling mirroring takes the first one.
@@ -369,22 +372,22 @@ func (p protector) startMirroring(ctx context.Context, t *task) error {
 	if t.From.Image.IsMirrored() {
 		return p.snapshotIfOnSchedule(ctx, t)
 	}
-	if err := volume.ChangeMirroring(ctx, p.Runner, t.From, "enable mirroring", "enable"); err != nil {
+	if err := change.Mirroring(ctx, p.Runner, t.From, "enable mirroring", "enable"); err != nil {
 		return err
 	}
-	return t.From.ReadImage(ctx)
+	return observe.ReadImage(ctx, t.From)
 }
 
 // snapshotIfOnSchedule takes a snapshot, unless the schedule has missed one. A snapshot of the command would then hide
 // the fault from volume status and from the alerts for three intervals, without repairing it.
 func (p protector) snapshotIfOnSchedule(ctx context.Context, t *task) error {
-	current, err := t.From.Schedule(ctx)
+	current, err := observe.Schedule(ctx, t.From)
 	if err != nil {
 		return err
 	}
 	t.scheduleErr = volume.CheckScheduleKept(t.From.Cluster.Name, t.From.Image, current.Interval(), time.Now())
 	if isOnSchedule := t.scheduleErr == nil; isOnSchedule {
-		return volume.TakeSnapshot(ctx, p.Runner, t.From)
+		return change.TakeSnapshot(ctx, p.Runner, t.From)
 	}
 	return nil
 }
@@ -395,30 +398,30 @@ func (p protector) passOnInterval(ctx context.Context, t *task) error {
 	if !t.To.IsMarked() || !t.To.HasPV() {
 		return nil
 	}
-	return volume.WritePV(ctx, p.Runner, t.To, volume.IntervalAnnotation(t.interval))
+	return change.WritePV(ctx, p.Runner, t.To, volume.IntervalAnnotation(t.interval))
 }
 
 func (p protector) schedule(ctx context.Context, t *task) error {
-	return volume.EnsureSchedule(ctx, p.Runner, t.From, t.interval)
+	return change.EnsureSchedule(ctx, p.Runner, t.From, t.interval)
 }
 
 // checkCopy returns a pending error until the new snapshot has arrived.
 func (p protector) checkCopy(ctx context.Context, t *task) error {
-	if err := t.To.ReadImage(ctx); err != nil {
+	if err := observe.ReadImage(ctx, t.To); err != nil {
 		return err
 	}
 	if !t.HasArrived() {
-		return t.TransferPendingError(ctx, "hasn't received the snapshot yet")
+		return observe.TransferPendingError(ctx, t.Pair, "hasn't received the snapshot yet")
 	}
 	t.DataTime = t.To.Image.DataTime(t.From.Image)
 	return nil
 }
 
 func (p protector) writePeerObjects(ctx context.Context, t *task) error {
-	if err := volume.CopyClaimMetadata(ctx, p.Runner, t.Pair); err != nil {
+	if err := change.CopyClaimMetadata(ctx, p.Runner, t.Pair); err != nil {
 		return err
 	}
-	if err := volume.WritePeerPV(ctx, p.Runner, t.Pair, t.interval); err != nil {
+	if err := change.WritePeerPV(ctx, p.Runner, t.Pair, t.interval); err != nil {
 		return err
 	}
 	if t.wantsClaim() {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -20,7 +21,7 @@ func checkCopySpace(ctx context.Context, underWay []volume.Pair, next volume.Pai
 		return err
 	}
 	return checkShares(ctx, all, func(s *volume.Side) (int64, error) {
-		space, err := volume.Once(s, "space of "+s.Spec(),
+		space, err := observe.Once(s, "space of "+s.Spec(),
 			func() (rbd.Space, error) { return s.Pool().Space(ctx, s.ImageName) })
 		return space.Used, s.Cluster.Unreadable("read the size of the image", err)
 	})
@@ -58,7 +59,7 @@ func checkShares(ctx context.Context, copies []volume.Pair, sizeOf func(*volume.
 func freeSpaceForCopy(ctx context.Context, p volume.Pair) (rbd.Space, error) {
 	s := p.To
 	original := p.From.Image.DataPool
-	return volume.Once(s, "free space in "+s.PoolName+" for "+original, func() (rbd.Space, error) {
+	return observe.Once(s, "free space in "+s.PoolName+" for "+original, func() (rbd.Space, error) {
 		dataPool, err := s.Pool().DataPoolFor(ctx, original)
 		if err != nil {
 			return rbd.Space{}, s.Cluster.Unreadable("look for the data pool", err)

@@ -7,8 +7,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/change"
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -29,8 +32,8 @@ func CheckFirstCopy(ctx context.Context, p volume.Pair, underWay []volume.Pair) 
 
 // StartFirstCopy marks a volume, enables its mirroring and schedules its snapshots. It doesn't wait for the copy, and
 // returns a pending error while a node that uses the volume isn't Ready.
-func StartFirstCopy(ctx context.Context, r *volume.Runner, v *volume.Volume) error {
-	if _, err := volume.CheckNodesReady(ctx, v.From); err != nil {
+func StartFirstCopy(ctx context.Context, r *run.Runner, v *volume.Volume) error {
+	if _, err := observe.CheckNodesReady(ctx, v.From); err != nil {
 		return err
 	}
 	p := protector{Runner: r}
@@ -46,7 +49,7 @@ func StartFirstCopy(ctx context.Context, r *volume.Runner, v *volume.Volume) err
 
 // Maintain corrects the PersistentVolume and the schedule of a primary volume. It never writes to the image, because
 // that can blocklist a node that is briefly away.
-func Maintain(ctx context.Context, r *volume.Runner, v *volume.Volume) error {
+func Maintain(ctx context.Context, r *run.Runner, v *volume.Volume) error {
 	p := protector{Runner: r}
 	t := &task{Volume: v}
 	if err := p.markPV(ctx, t); err != nil {
@@ -57,7 +60,7 @@ func Maintain(ctx context.Context, r *volume.Runner, v *volume.Volume) error {
 
 // FollowPeer creates or updates the standby PersistentVolume and PVC, like the last step of the command. The side From
 // comes from the other agent's record, so it can't be trusted.
-func FollowPeer(ctx context.Context, r *volume.Runner, sides volume.Pair) error {
+func FollowPeer(ctx context.Context, r *run.Runner, sides volume.Pair) error {
 	source, s := sides.From, sides.To
 	namespace, err := s.Cluster.Namespace(ctx, source.Claim.Namespace)
 	if err != nil {
@@ -85,14 +88,14 @@ func FollowPeer(ctx context.Context, r *volume.Runner, sides volume.Pair) error 
 			return err
 		}
 	}
-	if err := volume.CheckUsable(ctx, s, source); err != nil {
+	if err := observe.CheckUsable(ctx, s, source); err != nil {
 		return err
 	}
 	if hasClaim {
-		return volume.WriteObjects(ctx, r, sides, source.Interval())
+		return change.WriteObjects(ctx, r, sides, source.Interval())
 	}
 	s.Claim = pvc.PeerClaim(&source.Volume, s.PV)
-	if err := volume.WritePeerPV(ctx, r, sides, source.Interval()); err != nil || !s.IsDisplaced() {
+	if err := change.WritePeerPV(ctx, r, sides, source.Interval()); err != nil || !s.IsDisplaced() {
 		return err
 	}
 	return s.CheckClaimName()
@@ -101,7 +104,7 @@ func FollowPeer(ctx context.Context, r *volume.Runner, sides volume.Pair) error 
 // completeFromPeer is like volume.CompleteFrom, but for a source from which pvc.Distrust has removed the mount options.
 // A new PersistentVolume gets those of its StorageClass instead.
 func completeFromPeer(ctx context.Context, s *volume.Side, source *volume.Side) error {
-	if err := volume.CompleteFrom(ctx, s, source, ""); err != nil || s.HasPV() {
+	if err := observe.CompleteFrom(ctx, s, source, ""); err != nil || s.HasPV() {
 		return err
 	}
 	class, err := s.Cluster.ClassFor(&source.Volume, source.PoolName, "")

@@ -9,9 +9,12 @@ import (
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/change"
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/unprotect"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -40,9 +43,9 @@ import (
 
 // Run deletes the selected volumes that are released, after the user has agreed. The order of the clusters doesn't
 // matter.
-func Run(ctx context.Context, o volume.Options, a, b volume.Cluster) volume.Report {
-	return o.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
-		volumes, err := volume.FindPairs(ctx, r, a, b, pvc.AnyClass, func(v *volume.Volume) bool {
+func Run(ctx context.Context, o run.Options, a, b volume.Cluster) run.Report {
+	return o.Run(ctx, func(ctx context.Context, r *run.Runner) error {
+		volumes, err := run.FindPairs(ctx, r, a, b, pvc.AnyClass, func(v *volume.Volume) bool {
 			if !isMarked(v) {
 				return false
 			}
@@ -55,16 +58,16 @@ func Run(ctx context.Context, o volume.Options, a, b volume.Cluster) volume.Repo
 		if err != nil {
 			return err
 		}
-		volume.RunSteps(ctx, r, volumes, pruner{unprotect.Remover{Runner: r}}.steps())
+		run.Steps(ctx, r, volumes, pruner{unprotect.Remover{Runner: r}}.steps())
 		return nil
 	})
 }
 
 type pruner struct{ unprotect.Remover }
 
-func (p pruner) steps() []volume.Step[*volume.Volume] {
-	return []volume.Step[*volume.Volume]{
-		{Name: "lock", All: volume.LockBothSides[*volume.Volume](p.Runner)},
+func (p pruner) steps() []run.Step[*volume.Volume] {
+	return []run.Step[*volume.Volume]{
+		{Name: "lock", All: run.LockBothSides[*volume.Volume](p.Runner)},
 		{Name: "read", Each: p.Read},
 		{Name: "choose the volumes", Each: p.choose, IsIndependent: true},
 		{Name: "check the names", All: p.checkNames, IsIndependent: true},
@@ -148,13 +151,13 @@ func (p pruner) check(ctx context.Context, v *volume.Volume) error {
 	if err != nil {
 		return err
 	}
-	return volume.CheckNoDependents(ctx, v.From, found.Specs(v.From.PoolName)...)
+	return observe.CheckNoDependents(ctx, v.From, found.Specs(v.From.PoolName)...)
 }
 
 // checkUnused refuses volumes that are in use. It only waits briefly, because nothing should have a released volume
 // open.
 func (p pruner) checkUnused(ctx context.Context, volumes []*volume.Volume) error {
-	return volume.AwaitUnusedWithin(ctx, p.Runner, min(p.Timeout, volume.LateClientTimeout), volume.BothSides(volumes))
+	return run.AwaitUnusedWithin(ctx, p.Runner, min(p.Timeout, run.LateClientTimeout), volume.BothSides(volumes))
 }
 
 // showAndConfirm shows what is deleted, and asks.
@@ -182,7 +185,8 @@ func (p pruner) showAndConfirm(ctx context.Context, volumes []*volume.Volume) er
 
 func (p pruner) checkAgain(ctx context.Context, volumes []*volume.Volume) error {
 	err := volume.ForEach(volumes, func(v *volume.Volume) error {
-		if err := errors.Join(v.From.ReadImage(ctx), v.To.ReadImage(ctx), v.From.CheckUnchanged(ctx)); err != nil {
+		if err := errors.Join(observe.ReadImage(ctx, v.From), observe.ReadImage(ctx, v.To),
+			v.From.CheckUnchanged(ctx)); err != nil {
 			return err
 		}
 		return p.check(ctx, v)
@@ -194,7 +198,7 @@ func (p pruner) checkAgain(ctx context.Context, volumes []*volume.Volume) error 
 }
 
 func (p pruner) markOriginal(ctx context.Context, v *volume.Volume) error {
-	return volume.WritePV(ctx, p.Runner, v.From, map[string]string{v1alpha1.ReleasedAnnotation: v.Release.Annotation()})
+	return change.WritePV(ctx, p.Runner, v.From, map[string]string{v1alpha1.ReleasedAnnotation: v.Release.Annotation()})
 }
 
 // deleteOriginal deletes the image, the CSI driver's record and the PersistentVolume. The PersistentVolume goes last,
@@ -202,17 +206,18 @@ func (p pruner) markOriginal(ctx context.Context, v *volume.Volume) error {
 func (p pruner) deleteOriginal(ctx context.Context, v *volume.Volume) error {
 	s := v.From
 	ctx = p.ForLongRequest(ctx)
-	if err := p.Change(s, "delete its image", func() error { return s.Pool().Remove(ctx, s.ImageName) }); err != nil {
+	if err := p.Change(ctx, s, "delete its image",
+		func() error { return s.Pool().Remove(ctx, s.ImageName) }); err != nil {
 		return err
 	}
 	if _, isProvisioned := volume.HandleOf(s.PV); isProvisioned && s.Claim.Spec.DataSource != nil {
-		err := p.Change(s, "delete the image that the driver cloned it from",
+		err := p.Change(ctx, s, "delete the image that the driver cloned it from",
 			func() error { return s.Pool().RemoveTemporaryImage(ctx, s.ImageName) })
 		if err != nil {
 			return err
 		}
 	}
-	if err := volume.RemoveCSIRecord(ctx, p.Runner, s); err != nil {
+	if err := change.RemoveCSIRecord(ctx, p.Runner, s); err != nil {
 		return err
 	}
 	if err := s.DeletePV(ctx, p.Writer(s)); err != nil {

@@ -47,7 +47,7 @@ func (v *Volume) patchStuck(
 		}
 		a := before.DeepCopy()
 		change(a)
-		err := write(what, func() error {
+		err := write(ctx, what, func() error {
 			patch := client.MergeFrom(&before)
 			return client.IgnoreNotFound(v.Cluster.Client.Patch(ctx, a, patch, client.FieldOwner(v1alpha1.Manager)))
 		})

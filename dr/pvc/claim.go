@@ -241,7 +241,7 @@ func (v *Volume) CheckOneVolumePerClaim(others []*Volume) error {
 func (v *Volume) WriteClaim(ctx context.Context, write Writer) error {
 	if !v.HasClaim() {
 		SetRequest(v.Claim, v.Size().request)
-		return write("create the PVC", func() error {
+		return write(ctx, "create the PVC", func() error {
 			if err := v.Cluster.Client.Create(ctx, v.Claim, client.FieldOwner(v1alpha1.Manager)); err != nil {
 				return err
 			}
@@ -258,7 +258,7 @@ func (v *Volume) WriteClaim(ctx context.Context, write Writer) error {
 		return v.errOtherClaim(v.Claim)
 	}
 	if ownsFields(v.Claim) {
-		return write("hand the PVC over to the application", func() error { return v.releaseFields(ctx) })
+		return write(ctx, "hand the PVC over to the application", func() error { return v.releaseFields(ctx) })
 	}
 	return nil
 }
@@ -268,7 +268,7 @@ func (v *Volume) WriteClaim(ctx context.Context, write Writer) error {
 func (v *Volume) patchClaim(ctx context.Context, write Writer, what string, change func()) error {
 	before := v.Claim.DeepCopy()
 	change()
-	return write(what, func() error {
+	return write(ctx, what, func() error {
 		err := v.Cluster.Client.Patch(ctx, v.Claim, client.MergeFrom(before), client.FieldOwner(v1alpha1.Manager))
 		if err != nil {
 			return err

@@ -198,12 +198,12 @@ func (v *Volume) deleteRivalClaim(ctx context.Context, write Writer, other *core
 		ref.UID = noClaimUID
 	}
 	if err == nil && !equality.Semantic.DeepEqual(before, pv) {
-		err := write("retain PersistentVolume "+pv.Name, func() error {
+		err := write(ctx, "retain PersistentVolume "+pv.Name, func() error {
 			return v.Cluster.Client.Patch(ctx, pv, client.MergeFrom(before), client.FieldOwner(v1alpha1.Manager))
 		})
 		if err != nil {
 			return err
 		}
 	}
-	return write("delete the other PVC", func() error { return v.delete(ctx, other) })
+	return write(ctx, "delete the other PVC", func() error { return v.delete(ctx, other) })
 }

@@ -67,14 +67,14 @@ func (v *Volume) WritePV(ctx context.Context, write Writer, annotations map[stri
 		v.PV.Spec.ClaimRef = v.claimRef()
 	}
 	if !v.HasPV() {
-		return write("create the PersistentVolume (reclaim policy Retain)", func() error {
+		return write(ctx, "create the PersistentVolume (reclaim policy Retain)", func() error {
 			return v.Cluster.Client.Create(ctx, v.PV, client.FieldOwner(v1alpha1.Manager))
 		})
 	}
 	if equality.Semantic.DeepEqual(before, v.PV) {
 		return nil
 	}
-	return write("update the PersistentVolume (reclaim policy Retain)", func() error {
+	return write(ctx, "update the PersistentVolume (reclaim policy Retain)", func() error {
 		return v.Cluster.Client.Patch(ctx, v.PV, client.MergeFrom(before), client.FieldOwner(v1alpha1.Manager))
 	})
 }

@@ -145,7 +145,7 @@ func (v *Volume) Retire(ctx context.Context, write Writer, release Release) erro
 	if !isClaimed || v.Claim.Spec.VolumeName == "" || v.Claim.DeletionTimestamp != nil {
 		return nil
 	}
-	return write("delete the standby PVC", func() error {
+	return write(ctx, "delete the standby PVC", func() error {
 		// The admission policy of the volume agent only lets it delete a PVC with this annotation.
 		before := v.Claim.DeepCopy()
 		metav1.SetMetaDataAnnotation(&v.Claim.ObjectMeta, v1alpha1.ReleasedAnnotation, release.Annotation())

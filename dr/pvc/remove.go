@@ -23,7 +23,7 @@ func (v *Volume) DeleteClaim(ctx context.Context, write Writer) error {
 	if !v.HasClaim() || v.Claim.Spec.VolumeName != v.PV.Name {
 		return nil
 	}
-	return write("delete the PVC", func() error { return v.delete(ctx, v.Claim) })
+	return write(ctx, "delete the PVC", func() error { return v.delete(ctx, v.Claim) })
 }
 
 // DeletePV deletes the PersistentVolume if it exists. Call DeleteClaim first.
@@ -31,7 +31,7 @@ func (v *Volume) DeletePV(ctx context.Context, write Writer) error {
 	if !v.HasPV() {
 		return nil
 	}
-	return write("delete the PersistentVolume", func() error { return v.delete(ctx, v.PV) })
+	return write(ctx, "delete the PersistentVolume", func() error { return v.delete(ctx, v.PV) })
 }
 
 // delete deletes exactly this object, and not a newer one with the same name.
@@ -92,7 +92,7 @@ func (v *Volume) Unmark(ctx context.Context, write Writer) (Unmarked, error) {
 	}
 	result := Unmarked{HasPV: true, KeepsRetain: policy != pv.Spec.PersistentVolumeReclaimPolicy}
 	what := fmt.Sprintf("update the PersistentVolume (reclaim policy %s)", pv.Spec.PersistentVolumeReclaimPolicy)
-	err = write(what, func() error {
+	err = write(ctx, what, func() error {
 		patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
 		return v.Cluster.Client.Patch(ctx, pv, patch, client.FieldOwner(v1alpha1.Manager))
 	})

@@ -12,6 +12,8 @@
 package pvc
 
 import (
+	"context"
+
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -31,7 +33,7 @@ type Volume struct {
 
 // Writer wraps each write to a cluster, so that the caller can report it, or skip it in a dry run. what describes the
 // write, such as "create the PVC".
-type Writer func(what string, write func() error) error
+type Writer func(ctx context.Context, what string, write func() error) error
 
 // VolumeOf pairs a PersistentVolume with its PVC. If the PVC doesn't exist or belongs to another volume, Claim is
 // reconstructed with FormerClaim.

@@ -11,8 +11,11 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/change"
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -31,8 +34,8 @@ import (
 
 // Run binds the selected PVCs of a cluster to their protected volumes, after the user has agreed. Unless the user
 // names them, it only considers hidden volumes.
-func Run(ctx context.Context, o volume.Options, c volume.Cluster) volume.Report {
-	return o.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
+func Run(ctx context.Context, o run.Options, c volume.Cluster) run.Report {
+	return o.Run(ctx, func(ctx context.Context, r *run.Runner) error {
 		b := binder{r}
 		sides, err := b.findSides(ctx, c)
 		if err != nil {
@@ -43,16 +46,16 @@ func Run(ctx context.Context, o volume.Options, c volume.Cluster) volume.Report 
 				"there yet, run volume protect or the failover first. To bring a released volume back, name it.",
 				c.Name)
 		}
-		volume.RunSteps(ctx, r, sides, b.steps())
+		run.Steps(ctx, r, sides, b.steps())
 		return nil
 	})
 }
 
-type binder struct{ *volume.Runner }
+type binder struct{ *run.Runner }
 
-func (b binder) steps() []volume.Step[*volume.Side] {
-	return []volume.Step[*volume.Side]{
-		{Name: "lock", All: volume.LockAvailable(b.Runner, volume.Destinations[*volume.Side]), IsIndependent: true},
+func (b binder) steps() []run.Step[*volume.Side] {
+	return []run.Step[*volume.Side]{
+		{Name: "lock", All: run.LockAvailable(b.Runner, volume.Destinations[*volume.Side]), IsIndependent: true},
 		{Name: "check", Each: b.check, IsIndependent: true},
 		{Name: "confirm", All: b.showAndConfirm, When: func(s *volume.Side) bool { return s.Rival() != nil }},
 		{Name: "reserve the PV", Each: b.reserve, IsIndependent: true},
@@ -61,13 +64,13 @@ func (b binder) steps() []volume.Step[*volume.Side] {
 }
 
 func (b binder) findSides(ctx context.Context, c volume.Cluster) ([]*volume.Side, error) {
-	cluster := volume.ReadInventory(ctx, c, b.Namespace)
+	cluster := observe.ReadInventory(ctx, c, b.Namespace)
 	if cluster.Err != nil {
 		return nil, cluster.Err
 	}
 	unused := volume.NewInventory(volume.Cluster{Name: "the other cluster", Err: errors.New("it isn't needed")})
-	found := volume.Find(ctx, b.Runner, unused, cluster)
-	if err := volume.CheckNames(b.Runner, found, volume.IsProtected); err != nil {
+	found := run.Find(ctx, b.Runner, unused, cluster)
+	if err := run.CheckNames(b.Runner, found, volume.IsProtected); err != nil {
 		return nil, err
 	}
 	var chosen []*volume.Volume
@@ -75,7 +78,7 @@ func (b binder) findSides(ctx context.Context, c volume.Cluster) ([]*volume.Side
 	for _, v := range volume.Filter(found, volume.IsProtected) {
 		isChosen, err := b.choose(v)
 		if isChosen && err == nil {
-			err = volume.PlanMissingObjects(ctx, v.Pair, "")
+			err = observe.PlanMissingObjects(ctx, v.Pair, "")
 		}
 		if isChosen {
 			chosen = append(chosen, v)
@@ -118,7 +121,7 @@ func isWaitingForClaim(v *volume.Volume) bool {
 
 // check refuses a volume that has no data to offer, or that wouldn't keep its PVC.
 func (b binder) check(ctx context.Context, s *volume.Side) error {
-	if err := s.ReadImage(ctx); err != nil {
+	if err := observe.ReadImage(ctx, s); err != nil {
 		return err
 	}
 	if _, hasCopy := s.Image.NewestComplete(); !s.Image.IsPrimary() && !hasCopy {
@@ -183,7 +186,7 @@ func (b binder) reserve(ctx context.Context, s *volume.Side) error {
 		// Something has deployed a PVC of this name, and may do so again, so the standby PVC has to stay.
 		annotations[v1alpha1.DeclaredAnnotation] = "true"
 	}
-	return volume.WritePV(ctx, b.Runner, s, annotations)
+	return change.WritePV(ctx, b.Runner, s, annotations)
 }
 
 func (b binder) bind(ctx context.Context, s *volume.Side) error {

@@ -6,8 +6,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -29,31 +31,31 @@ import (
 // StartAsOf is like Start, but gives each PVC the data of the volume's newest recovery point at or before a time. It
 // only needs the name of the first cluster. If a selected volume has no such point, it doesn't change anything.
 func StartAsOf(
-	ctx context.Context, o volume.Options, from string, to volume.Cluster, into string, at time.Time,
-) volume.Report {
-	return o.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
+	ctx context.Context, o run.Options, from string, to volume.Cluster, into string, at time.Time,
+) run.Report {
+	return o.Run(ctx, func(ctx context.Context, r *run.Runner) error {
 		r.LocksBriefly = true
 		volumes, err := findInOneCluster(ctx, r, from, to)
 		if err != nil {
 			return err
 		}
 		rehearsal := &pointRehearser{rehearser: rehearser{Runner: r, into: into}, cluster: to, at: at}
-		volume.RunSteps(ctx, r, volumes, rehearsal.steps())
+		run.Steps(ctx, r, volumes, rehearsal.steps())
 		return nil
 	})
 }
 
 // findInOneCluster returns the selected volumes that the second cluster knows as protected, including released ones.
 func findInOneCluster(
-	ctx context.Context, r *volume.Runner, from string, to volume.Cluster,
+	ctx context.Context, r *run.Runner, from string, to volume.Cluster,
 ) ([]*rehearsedVolume, error) {
-	cluster := volume.ReadInventory(ctx, to, r.Namespace)
+	cluster := observe.ReadInventory(ctx, to, r.Namespace)
 	if cluster.Err != nil {
 		return nil, cluster.Err
 	}
 	unasked := volume.NewInventory(volume.Cluster{Name: from, Err: errors.New("it isn't asked")})
-	found := volume.Find(ctx, r, unasked, cluster)
-	if err := volume.CheckNames(r, found, volume.IsProtected); err != nil {
+	found := run.Find(ctx, r, unasked, cluster)
+	if err := run.CheckNames(r, found, volume.IsProtected); err != nil {
 		return nil, err
 	}
 	var volumes []*rehearsedVolume
@@ -62,7 +64,7 @@ func findInOneCluster(
 		switch v.Protection {
 		case volume.Protected:
 			volumes = append(volumes, &rehearsedVolume{Volume: v})
-			errs = append(errs, volume.FailureOf(v, volume.PlanMissingObjects(ctx, v.Pair, "")))
+			errs = append(errs, volume.FailureOf(v, observe.PlanMissingObjects(ctx, v.Pair, "")))
 		case volume.Undecided:
 			errs = append(errs, volume.FailureOf(v, v.Reason))
 		default:
@@ -71,7 +73,7 @@ func findInOneCluster(
 	}
 	err := errors.Join(errs...)
 	if len(volumes) == 0 && err == nil {
-		return nil, volume.NothingSelectedError(r, found, "protected volume")
+		return nil, run.NothingSelectedError(r, found, "protected volume")
 	}
 	return volumes, err
 }
@@ -84,9 +86,9 @@ type pointRehearser struct {
 	at      time.Time
 }
 
-func (r *pointRehearser) steps() []volume.Step[*rehearsedVolume] {
-	return []volume.Step[*rehearsedVolume]{
-		{Name: "lock", All: volume.LockAvailable(r.Runner, volume.Destinations[*rehearsedVolume])},
+func (r *pointRehearser) steps() []run.Step[*rehearsedVolume] {
+	return []run.Step[*rehearsedVolume]{
+		{Name: "lock", All: run.LockAvailable(r.Runner, volume.Destinations[*rehearsedVolume])},
 		{Name: "read", All: r.readTarget},
 		{Name: "choose the points", All: r.choosePoints},
 		{Name: "check", Each: r.checkObjects},
@@ -98,7 +100,7 @@ func (r *pointRehearser) steps() []volume.Step[*rehearsedVolume] {
 
 // readTarget runs with the lock, so that it sees the PVCs of a run that has just finished.
 func (r *pointRehearser) readTarget(ctx context.Context, volumes []*rehearsedVolume) error {
-	r.target = volume.ReadInventory(ctx, r.cluster, r.into)
+	r.target = observe.ReadInventory(ctx, r.cluster, r.into)
 	return r.checkTarget(ctx, volumes[0].To.Cluster)
 }
 
@@ -106,7 +108,7 @@ func (r *pointRehearser) readTarget(ctx context.Context, volumes []*rehearsedVol
 func (r *pointRehearser) choosePoints(ctx context.Context, volumes []*rehearsedVolume) error {
 	missing := map[*rehearsedVolume]error{}
 	for _, v := range volumes {
-		all, err := volume.Once(v.To, "recovery points in "+v.To.PoolName,
+		all, err := observe.Once(v.To, "recovery points in "+v.To.PoolName,
 			func() (points.List, error) { return points.Read(ctx, v.To) })
 		if err != nil {
 			return err
@@ -143,7 +145,7 @@ func candidatesFor(v *rehearsedVolume, volumes []*rehearsedVolume) []*rehearsedV
 }
 
 func (r *pointRehearser) checkObjects(ctx context.Context, v *rehearsedVolume) error {
-	if err := volume.CheckUsable(ctx, v.To, nil); err != nil {
+	if err := observe.CheckUsable(ctx, v.To, nil); err != nil {
 		return err
 	}
 	return r.planObjects(ctx, v, &v.To.Volume)
@@ -175,7 +177,7 @@ func (r *pointRehearser) clonePoint(ctx context.Context, v *rehearsedVolume) err
 	if err := writeRehearsalRecord(ctx, r.Runner, s, "record the rehearsal", &v.record); err != nil {
 		return err
 	}
-	err := r.Change(s, "clone the recovery point of "+v.point.DataTime.String(), func() error {
+	err := r.Change(ctx, s, "clone the recovery point of "+v.point.DataTime.String(), func() error {
 		return s.Pool().Clone(ctx, v.point.Image, v.point.Kept.Snapshot, s.ImageName)
 	})
 	if err != nil {
@@ -183,7 +185,7 @@ func (r *pointRehearser) clonePoint(ctx context.Context, v *rehearsedVolume) err
 	}
 	// The volume can have grown since the point. The capacity of a static volume says nothing about its image.
 	if capacity := s.PV.Spec.Capacity.Storage(); capacity.Value() > v.point.Kept.Size && !pvc.IsStatic(s.PV) {
-		err := r.Change(s, "grow the clone to "+capacity.String(), func() error {
+		err := r.Change(ctx, s, "grow the clone to "+capacity.String(), func() error {
 			return s.Pool().Grow(ctx, s.ImageName, capacity.Value())
 		})
 		if err != nil {

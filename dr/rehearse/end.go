@@ -8,8 +8,10 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -28,8 +30,8 @@ import (
 //	                      clone, Ceph removes the snapshot that it has kept for it.
 
 // End removes the volumes of the rehearsal in the selected namespace, after the user has agreed.
-func End(ctx context.Context, o volume.Options, cluster volume.Cluster) volume.Report {
-	return o.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
+func End(ctx context.Context, o run.Options, cluster volume.Cluster) run.Report {
+	return o.Run(ctx, func(ctx context.Context, r *run.Runner) error {
 		c := cleanup{r}
 		volumes, err := c.findVolumes(ctx, cluster)
 		if err != nil {
@@ -39,15 +41,15 @@ func End(ctx context.Context, o volume.Options, cluster volume.Cluster) volume.R
 			r.Announce("Namespace %s in %s has no rehearsal. To list all rehearsals, run volume status -A.",
 				r.Namespace, cluster.Name)
 		}
-		volume.RunSteps(ctx, r, volumes, c.steps())
+		run.Steps(ctx, r, volumes, c.steps())
 		return nil
 	})
 }
 
-type cleanup struct{ *volume.Runner }
+type cleanup struct{ *run.Runner }
 
-func (c cleanup) steps() []volume.Step[*rehearsedVolume] {
-	return []volume.Step[*rehearsedVolume]{
+func (c cleanup) steps() []run.Step[*rehearsedVolume] {
+	return []run.Step[*rehearsedVolume]{
 		{Name: "check", Each: c.check},
 		{Name: "wait until unused", All: c.checkUnused},
 		{Name: "confirm", All: c.showAndConfirm},
@@ -58,18 +60,18 @@ func (c cleanup) steps() []volume.Step[*rehearsedVolume] {
 }
 
 func (c cleanup) findVolumes(ctx context.Context, in volume.Cluster) ([]*rehearsedVolume, error) {
-	cluster := volume.ReadInventory(ctx, in, c.Namespace)
+	cluster := observe.ReadInventory(ctx, in, c.Namespace)
 	if cluster.Err != nil {
 		return nil, cluster.Err
 	}
 	var volumes []*rehearsedVolume
 	// A pool can have been disconnected since the rehearsal began.
 	for _, pool := range cluster.Pools() {
-		records, err := rehearsalRecords(ctx, pool)
-		if err != nil && !rbd.HasNumber(err, rbd.NotFound) && !volume.IsForeign(ctx, pool, err) {
+		stored, err := rehearsalRecords(ctx, pool)
+		if err != nil && !rbd.HasNumber(err, rbd.NotFound) && !observe.IsForeign(ctx, pool, err) {
 			return nil, err
 		}
-		for key := range records {
+		for key := range stored {
 			if key.Namespace != c.Namespace {
 				continue
 			}
@@ -96,7 +98,7 @@ func (c cleanup) check(ctx context.Context, v *rehearsedVolume) error {
 		return obstacle.Refuse("its PersistentVolume %s now belongs to PVC %s/%s. If you no longer need that data, "+
 			"delete that PVC and the PersistentVolume, and run this command again", s.PV.Name, to.Namespace, to.Name)
 	}
-	if err := s.ReadImage(ctx); err != nil || !s.Image.Exists() {
+	if err := observe.ReadImage(ctx, s); err != nil || !s.Image.Exists() {
 		return err
 	}
 	if err := volume.CheckOnlyPV(s); err != nil {
@@ -105,11 +107,11 @@ func (c cleanup) check(ctx context.Context, v *rehearsedVolume) error {
 	if s.Image.IsMirrored() {
 		return obstacle.Refuse("somebody has turned on mirroring for its image %s. Turn that off first", s.Spec())
 	}
-	return volume.CheckNoDependents(ctx, s)
+	return observe.CheckNoDependents(ctx, s)
 }
 
 func (c cleanup) checkUnused(ctx context.Context, volumes []*rehearsedVolume) error {
-	return volume.AwaitUnused(ctx, c.Runner, volume.Destinations(volumes))
+	return run.AwaitUnused(ctx, c.Runner, volume.Destinations(volumes))
 }
 
 func (c cleanup) showAndConfirm(_ context.Context, volumes []*rehearsedVolume) error {
@@ -140,14 +142,15 @@ func (c cleanup) checkRemoved(ctx context.Context, v *rehearsedVolume) error {
 func (c cleanup) deleteClone(ctx context.Context, v *rehearsedVolume) error {
 	s := v.throwaway
 	ctx = c.ForLongRequest(ctx)
-	if err := c.Change(s, "delete the clone", func() error { return s.Pool().Remove(ctx, s.ImageName) }); err != nil {
+	if err := c.Change(ctx, s, "delete the clone",
+		func() error { return s.Pool().Remove(ctx, s.ImageName) }); err != nil {
 		return err
 	}
 	handle, err := cloneHandle(ctx, s)
 	if err != nil {
 		return err
 	}
-	err = c.Change(s, "unregister it from the CSI driver", func() error {
+	err = c.Change(ctx, s, "unregister it from the CSI driver", func() error {
 		return s.Pool().RemoveCSIRecord(ctx, handle, s.PV.Name, "")
 	})
 	if err != nil {

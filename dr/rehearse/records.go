@@ -3,7 +3,6 @@ package rehearse
 import (
 	"context"
 	"crypto/sha256"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -14,23 +13,13 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/duration"
 
-	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
-
-// rehearsalRecord describes one clone of a rehearsal. It is in the omap of RehearsalsObject, under NAMESPACE/NAME of
-// its PVC, from before the clone is created until everything has been removed. So it outlives the namespace.
-type rehearsalRecord struct {
-	// Source is the namespace of the protected PVC.
-	Source string    `json:"source"`
-	Began  time.Time `json:"began"`
-	// Data is a time before which the clone has all writes. It is zero until the clone is known to be right.
-	Data time.Time `json:"data,omitzero"`
-	// Point is the image of the recovery point that was cloned. It is empty for a clone of the copy itself.
-	Point string `json:"point,omitempty"`
-}
 
 // cloneID returns the UUID from which the names of a PVC's clone and PersistentVolume follow. It is a hash, so two
 // runs at the same time can't lose track of each other's clones, and a forged record can't name another image.
@@ -41,22 +30,19 @@ func cloneID(pool volume.Location, key types.NamespacedName) string {
 
 // cloneHandle returns the volumeHandle of a rehearsal's clone.
 func cloneHandle(ctx context.Context, s *volume.Side) (rbd.Handle, error) {
-	poolID, err := s.PoolID(ctx)
+	poolID, err := observe.PoolID(ctx, s)
 	id := strings.TrimPrefix(s.PV.Name, pvc.RehearsalPrefix)
 	return rbd.Handle{ClusterID: s.RookNamespace, PoolID: poolID, UUID: id}, err
 }
 
 // rehearsalRecords returns the records that the side's pool had when the command first asked, by their PVCs.
-func rehearsalRecords(ctx context.Context, s *volume.Side) (map[types.NamespacedName]rehearsalRecord, error) {
-	return volume.Once(s, "rehearsals in "+s.PoolName, func() (map[types.NamespacedName]rehearsalRecord, error) {
-		stored, err := volume.ReadRecords(ctx, s, v1alpha1.RehearsalsObject)
-		found := map[types.NamespacedName]rehearsalRecord{}
-		for key, text := range stored {
-			var record rehearsalRecord
+func rehearsalRecords(ctx context.Context, s *volume.Side) (map[types.NamespacedName]records.Rehearsal, error) {
+	return observe.Once(s, "rehearsals in "+s.PoolName, func() (map[types.NamespacedName]records.Rehearsal, error) {
+		stored, err := records.Rehearsals.List(ctx, s)
+		found := map[types.NamespacedName]records.Rehearsal{}
+		for key, record := range stored {
 			namespace, name, _ := strings.Cut(key, "/")
-			if json.Unmarshal([]byte(text), &record) == nil {
-				found[types.NamespacedName{Namespace: namespace, Name: name}] = record
-			}
+			found[types.NamespacedName{Namespace: namespace, Name: name}] = record
 		}
 		return found, err
 	})
@@ -64,15 +50,14 @@ func rehearsalRecords(ctx context.Context, s *volume.Side) (map[types.Namespaced
 
 // writeRehearsalRecord stores the record of a rehearsal's volume, or removes it if it is nil.
 func writeRehearsalRecord(
-	ctx context.Context, r *volume.Runner, s *volume.Side, what string, record *rehearsalRecord,
+	ctx context.Context, r *run.Runner, s *volume.Side, what string, record *records.Rehearsal,
 ) error {
-	text := ""
-	if record != nil {
-		text = pvc.Encode(record)
-	}
-	return r.Change(s, what, func() error {
-		entries := map[string]string{s.Claim.Namespace + "/" + s.Claim.Name: text}
-		return s.Pool().SetOmap(ctx, v1alpha1.RehearsalsObject, entries)
+	key := s.Claim.Namespace + "/" + s.Claim.Name
+	return r.Change(ctx, s, what, func() error {
+		if record == nil {
+			return records.Rehearsals.Delete(ctx, s, key)
+		}
+		return records.Rehearsals.Put(ctx, s, key, *record)
 	})
 }
 
@@ -120,16 +105,16 @@ func (r Rehearsal) Describe(now time.Time) string {
 
 // List returns the rehearsals that concern the selected namespace. It leaves out a pool that can't be read,
 // because the command reports that anyway.
-func List(ctx context.Context, r *volume.Runner, clusters ...*volume.Inventory) []Rehearsal {
+func List(ctx context.Context, r *run.Runner, clusters ...*volume.Inventory) []Rehearsal {
 	found := map[string]Rehearsal{}
 	for _, cluster := range clusters {
 		for _, pool := range cluster.Pools() {
 			// The pool is only read once, so that the command doesn't wait again for a Ceph cluster that is down.
-			if _, err := pool.PoolInfo(ctx); err != nil {
+			if _, err := observe.PoolInfo(ctx, pool); err != nil {
 				continue
 			}
-			records, _ := rehearsalRecords(ctx, pool)
-			for key, record := range records {
+			stored, _ := rehearsalRecords(ctx, pool)
+			for key, record := range stored {
 				if !slices.Contains([]string{"", key.Namespace, record.Source}, r.Namespace) {
 					continue
 				}

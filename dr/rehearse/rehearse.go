@@ -10,10 +10,13 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/change"
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
-	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -36,14 +39,14 @@ import (
 
 // Start creates a throwaway PVC in the second cluster for each selected volume. into is the namespace for those PVCs.
 // The selection has to be limited to one namespace.
-func Start(ctx context.Context, o volume.Options, from, to volume.Cluster, into string) volume.Report {
-	return o.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
+func Start(ctx context.Context, o run.Options, from, to volume.Cluster, into string) run.Report {
+	return o.Run(ctx, func(ctx context.Context, r *run.Runner) error {
 		r.LocksBriefly = true
-		selected, err := volume.FindPairs(ctx, r, from, to, "", volume.IsProtected)
+		selected, err := run.FindPairs(ctx, r, from, to, "", volume.IsProtected)
 		if err != nil {
 			return err
 		}
-		rehearsal := rehearser{Runner: r, into: into, target: volume.ReadInventory(ctx, to, into)}
+		rehearsal := rehearser{Runner: r, into: into, target: observe.ReadInventory(ctx, to, into)}
 		if err := rehearsal.checkTarget(ctx, selected[0].From.Cluster); err != nil {
 			return err
 		}
@@ -51,13 +54,13 @@ func Start(ctx context.Context, o volume.Options, from, to volume.Cluster, into 
 		for _, v := range selected {
 			volumes = append(volumes, &rehearsedVolume{Volume: v})
 		}
-		volume.RunSteps(ctx, r, volumes, rehearsal.steps())
+		run.Steps(ctx, r, volumes, rehearsal.steps())
 		return nil
 	})
 }
 
 type rehearser struct {
-	*volume.Runner
+	*run.Runner
 
 	into string
 	// target is the standby cluster, with the PVCs of the rehearsal's namespace.
@@ -70,23 +73,28 @@ type rehearsedVolume struct {
 
 	// throwaway is the clone with its objects.
 	throwaway *volume.Side
-	record    rehearsalRecord
+	record    records.Rehearsal
 	// watchers are the mirror daemons that had the copy open before the first snapshot.
 	watchers []rbd.Client
 	// snapshots are the ones that the command has taken.
 	snapshots []rbd.Snapshot
 	// point is the recovery point to clone. It is zero in a rehearsal with the newest data.
-	point points.Point
+	point records.Point
 }
 
 func (v *rehearsedVolume) needsClone() bool { return !v.throwaway.HasPV() }
 
-func (r rehearser) steps() []volume.Step[*rehearsedVolume] {
+func (r rehearser) steps() []run.Step[*rehearsedVolume] {
 	needsClone := (*rehearsedVolume).needsClone
-	lock := volume.LockSources[*rehearsedVolume](r.Runner)
-	release := volume.Unlock[*rehearsedVolume](r.Runner)
-	return []volume.Step[*rehearsedVolume]{
-		{Name: "read", Each: func(ctx context.Context, v *rehearsedVolume) error { return v.Inspect(ctx) }},
+	lock := run.LockSources[*rehearsedVolume](r.Runner)
+	release := run.Unlock[*rehearsedVolume](r.Runner)
+	return []run.Step[*rehearsedVolume]{
+		{
+			Name: "read", Each: func(ctx context.Context,
+				v *rehearsedVolume) error {
+				return observe.ReadPair(ctx, v.Pair)
+			},
+		},
 		{Name: "choose the volumes", All: r.choose},
 		{Name: "check", Each: r.check},
 		{Name: "wait for the mirror", Each: r.noteWatchers, When: needsClone},
@@ -139,10 +147,10 @@ func (r rehearser) choose(_ context.Context, volumes []*rehearsedVolume) error {
 
 // check refuses a volume that can't be cloned or whose PVC can't be created, and builds its objects.
 func (r rehearser) check(ctx context.Context, v *rehearsedVolume) error {
-	if err := errors.Join(v.CheckBothMirrored(ctx), v.CheckNotSplit()); err != nil {
+	if err := errors.Join(observe.CheckBothMirrored(ctx, v.Pair), v.CheckNotSplit()); err != nil {
 		return err
 	}
-	err := errors.Join(v.From.CheckSource(), checkCanClone(ctx, v.To), volume.CheckUsable(ctx, v.To, v.From))
+	err := errors.Join(v.From.CheckSource(), checkCanClone(ctx, v.To), observe.CheckUsable(ctx, v.To, v.From))
 	if err != nil {
 		return err
 	}
@@ -153,13 +161,13 @@ func (r rehearser) check(ctx context.Context, v *rehearsedVolume) error {
 // already exists with other data than the user asks for.
 func (r rehearser) planObjects(ctx context.Context, v *rehearsedVolume, source *pvc.Volume) error {
 	key := types.NamespacedName{Namespace: r.into, Name: v.Key.Name}
-	records, err := rehearsalRecords(ctx, v.To)
+	stored, err := rehearsalRecords(ctx, v.To)
 	if err != nil {
 		return err
 	}
 	var isKnown bool
-	if v.record, isKnown = records[key]; !isKnown {
-		v.record = rehearsalRecord{Source: r.Namespace, Began: time.Now().UTC().Truncate(time.Second)}
+	if v.record, isKnown = stored[key]; !isKnown {
+		v.record = records.Rehearsal{Source: r.Namespace, Began: time.Now().UTC().Truncate(time.Second)}
 	}
 	s := throwawaySide(r.target, v.To.Location, key)
 	s.Owner = v.Volume
@@ -196,7 +204,7 @@ func (r rehearser) planObjects(ctx context.Context, v *rehearsedVolume, source *
 // checkCanClone refuses a Ceph cluster that is too old to clone a mirror snapshot.
 func checkCanClone(ctx context.Context, s *volume.Side) error {
 	// If the release is unknown, the clone shows whether it works.
-	releases, _ := volume.Once(s, "releases", func() ([]int, error) { return s.Pool().Releases(ctx) })
+	releases, _ := observe.Once(s, "releases", func() ([]int, error) { return s.Pool().Releases(ctx) })
 	if len(releases) > 0 && releases[0] < rbd.FirstCloningRelease {
 		return obstacle.Refuse("%s or its toolbox runs Ceph %d, which can't clone a mirror snapshot. A rehearsal "+
 			"needs Ceph %d or later there", s.Cluster.Name, releases[0], rbd.FirstCloningRelease)
@@ -207,25 +215,25 @@ func checkCanClone(ctx context.Context, s *volume.Side) error {
 // noteWatchers returns a pending error until rbd-mirror has the copy open.
 func (r rehearser) noteWatchers(ctx context.Context, v *rehearsedVolume) error {
 	var err error
-	if v.watchers, err = v.To.MirrorWatchers(ctx); err != nil {
+	if v.watchers, err = observe.MirrorWatchers(ctx, v.To); err != nil {
 		return err
 	}
 	if len(v.watchers) == 0 {
-		return v.TransferPendingError(ctx, "isn't receiving the volume")
+		return observe.TransferPendingError(ctx, v.Pair, "isn't receiving the volume")
 	}
 	return nil
 }
 
 // checkNodes waits for a node that is away before the command locks, so that it doesn't hold up a failover meanwhile.
 func (r rehearser) checkNodes(ctx context.Context, v *rehearsedVolume) error {
-	_, err := volume.CheckNodesReady(ctx, v.From)
+	_, err := observe.CheckNodesReady(ctx, v.From)
 	return err
 }
 
 // snapshot takes a mirror snapshot. It refuses the volume instead of waiting for a node, because waiting with the lock
 // would hold up a failover.
 func (r rehearser) snapshot(ctx context.Context, v *rehearsedVolume) error {
-	err := volume.SnapshotWhileInUse(ctx, r.Runner, v.Volume)
+	err := change.SnapshotWhileInUse(ctx, r.Runner, v.Volume)
 	if obstacle.IsPending(err) {
 		return obstacle.Refuse("%v. Run this command again when it is", err)
 	}
@@ -239,11 +247,11 @@ func (r rehearser) checkFirst(ctx context.Context, v *rehearsedVolume) error {
 
 // checkReceived returns a pending error until the copy has the snapshot with this ID, or a newer one.
 func (v *rehearsedVolume) checkReceived(ctx context.Context, id uint64) error {
-	if err := v.CheckNotOvertaken(ctx); err != nil {
+	if err := observe.CheckNotOvertaken(ctx, v.Pair); err != nil {
 		return err
 	}
 	if !v.To.Image.HasReceived(id) {
-		return v.TransferPendingError(ctx, "hasn't received the snapshot yet")
+		return observe.TransferPendingError(ctx, v.Pair, "hasn't received the snapshot yet")
 	}
 	return nil
 }
@@ -261,7 +269,7 @@ func (r rehearser) clone(ctx context.Context, v *rehearsedVolume) error {
 		return err
 	}
 	snapshot, _ := v.To.Image.NewestComplete()
-	err := r.Change(s, "clone the copy", func() error {
+	err := r.Change(ctx, s, "clone the copy", func() error {
 		return s.Pool().Clone(ctx, v.To.ImageName, snapshot.ID, s.ImageName)
 	})
 	switch {
@@ -276,7 +284,7 @@ func (r rehearser) clone(ctx context.Context, v *rehearsedVolume) error {
 	}
 	// If rbd-mirror opens the image again early in a transfer, it replaces the snapshot of that transfer with one that
 	// already has a part of the new data.
-	watchers, err := v.To.MirrorWatchers(ctx)
+	watchers, err := observe.MirrorWatchers(ctx, v.To)
 	if err != nil {
 		return err
 	}
@@ -291,7 +299,7 @@ func (r rehearser) clone(ctx context.Context, v *rehearsedVolume) error {
 func (r rehearser) writeObjects(ctx context.Context, v *rehearsedVolume) error {
 	s := v.throwaway
 	wasCloned := v.needsClone()
-	if err := volume.WritePV(ctx, r.Runner, s, nil); err != nil {
+	if err := change.WritePV(ctx, r.Runner, s, nil); err != nil {
 		return err
 	}
 	if err := s.WriteClaim(ctx, r.Writer(s)); err != nil || r.DryRun {
@@ -314,7 +322,7 @@ func (r rehearser) writeObjects(ctx context.Context, v *rehearsedVolume) error {
 
 // warnOfDamage only warns of a known difference, because nothing depends on a rehearsal.
 func (r rehearser) warnOfDamage(ctx context.Context, v *rehearsedVolume) {
-	if last, _ := volume.LastVerification(ctx, v.From, v.To); last != nil && last.Result == volume.Different {
+	if last, _ := records.LastVerification(ctx, v.From, v.To); last != nil && last.Result == volume.Different {
 		r.WarnOf(v, "the copy differed from its original when it was verified at %s. Run volume verify",
 			last.Time.Format(time.RFC3339))
 	}

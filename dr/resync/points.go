@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -18,12 +19,12 @@ func (r resyncer) planDeletion(ctx context.Context, t *task) error {
 		if t.points, err = points.ReadOf(ctx, t.To); err != nil {
 			return err
 		}
-		return volume.PlanDeletion(ctx, t.To, false, nil)
+		return observe.PlanDeletion(ctx, t.To, false, nil)
 	}
 	if t.points, err = points.ReadUnused(ctx, t.To); err != nil {
 		return err
 	}
-	return volume.PlanDeletion(ctx, t.To, true, t.points.Specs(t.To.PoolName))
+	return observe.PlanDeletion(ctx, t.To, true, t.points.Specs(t.To.PoolName))
 }
 
 // announcePoints says what becomes of the recovery points of the discarded side, and of the space that they hold.

@@ -11,10 +11,13 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/change"
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -50,9 +53,9 @@ import (
 // discarded image in the trash for the pool's delete delay, and for as long as recovery points depend on it. If
 // isPermanent is true, Run deletes the points and the image instead, before the new copy begins. Without a delay, it
 // refuses unless isPermanent is true.
-func Run(ctx context.Context, o volume.Options, kept, discarded volume.Cluster, isPermanent bool) volume.Report {
-	return o.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
-		volumes, err := volume.FindPairs(ctx, r, kept, discarded, "", volume.IsProtected)
+func Run(ctx context.Context, o run.Options, kept, discarded volume.Cluster, isPermanent bool) run.Report {
+	return o.Run(ctx, func(ctx context.Context, r *run.Runner) error {
+		volumes, err := run.FindPairs(ctx, r, kept, discarded, "", volume.IsProtected)
 		if err != nil {
 			return err
 		}
@@ -60,21 +63,21 @@ func Run(ctx context.Context, o volume.Options, kept, discarded volume.Cluster, 
 		for _, v := range volumes {
 			tasks = append(tasks, &task{Volume: v})
 		}
-		volume.RunSteps(ctx, r, tasks, resyncer{r, isPermanent}.steps())
+		run.Steps(ctx, r, tasks, resyncer{r, isPermanent}.steps())
 		return nil
 	})
 }
 
 type resyncer struct {
-	*volume.Runner
+	*run.Runner
 
 	isPermanent bool
 }
 
-func (r resyncer) steps() []volume.Step[*task] {
+func (r resyncer) steps() []run.Step[*task] {
 	hasDiverged := func(t *task) bool { return t.discardedID != "" }
-	return []volume.Step[*task]{
-		{Name: "lock", All: volume.LockBothSides[*task](r.Runner)},
+	return []run.Step[*task]{
+		{Name: "lock", All: run.LockBothSides[*task](r.Runner)},
 		{Name: "read", Each: r.read},
 		{Name: "find the images", Each: r.checkNotDeleted, IsIndependent: true},
 		{Name: "choose the volumes", All: r.skipNonPrimaries},
@@ -107,11 +110,11 @@ type task struct {
 }
 
 func (r resyncer) read(ctx context.Context, t *task) error {
-	if err := errors.Join(volume.Open(ctx, r.Runner, t.From), volume.Open(ctx, r.Runner, t.To)); err != nil {
+	if err := errors.Join(change.Open(ctx, r.Runner, t.From), change.Open(ctx, r.Runner, t.To)); err != nil {
 		return err
 	}
 	if i := t.To.Image; i.Exists() && !i.IsMirrored() {
-		id, err := volume.RecordedDeletion(ctx, t.To)
+		id, err := observe.RecordedDeletion(ctx, t.To)
 		if err != nil {
 			return err
 		}
@@ -124,7 +127,7 @@ func (r resyncer) read(ctx context.Context, t *task) error {
 }
 
 func (r resyncer) checkNotDeleted(ctx context.Context, t *task) error {
-	return volume.CheckNotDeleted(ctx, t.Sides()...)
+	return observe.CheckNotDeleted(ctx, t.Sides()...)
 }
 
 // skipNonPrimaries skips the volumes that aren't primary in the cluster that is kept. It fails if none remains.
@@ -152,7 +155,7 @@ func (r resyncer) check(ctx context.Context, t *task) error {
 	if t.HasDiverged() || t.isHalfDeleted {
 		t.discardedID = t.To.Image.ID
 	}
-	return errors.Join(t.From.CheckMirrored(), t.From.CheckWritable(), volume.CheckPools(ctx, t.Pair),
+	return errors.Join(t.From.CheckMirrored(), t.From.CheckWritable(), observe.CheckPools(ctx, t.Pair),
 		r.checkNotInTrash(ctx, t))
 }
 
@@ -163,7 +166,7 @@ func (r resyncer) checkNotInTrash(ctx context.Context, t *task) error {
 	if !r.isPermanent || t.discardedID != "" {
 		return nil
 	}
-	entry, isTrashed, err := t.To.FindInTrash(ctx, t.To.DiscardedImageID())
+	entry, isTrashed, err := observe.FindInTrash(ctx, t.To, t.To.DiscardedImageID())
 	if err != nil {
 		return err
 	}
@@ -183,16 +186,16 @@ func (r resyncer) checkReceiver(ctx context.Context, t *task) error {
 		return nil
 	}
 	cluster := t.To.Cluster.Name
-	if outage := t.To.DaemonState(ctx).DescribeOutage(cluster); outage != "" {
+	if outage := observe.DaemonState(ctx, t.To).DescribeOutage(cluster); outage != "" {
 		return obstacle.Refuse("its image in %s isn't deleted, because no new copy could replace it. %s", cluster,
 			outage)
 	}
-	sent, err := t.From.ReadReport(ctx)
+	sent, err := observe.ReadReport(ctx, t.From)
 	if err != nil {
 		return err
 	}
 	// A missing report counts too, because an rbd-mirror that starts removes the reports of daemons that are down.
-	if heard, _ := t.PeerReport(ctx, sent); heard.IsMissing() || heard.IsDown() {
+	if heard, _ := observe.PeerReport(ctx, t.Pair, sent); heard.IsMissing() || heard.IsDown() {
 		return obstacle.Pending("its image in %[1]s isn't deleted as long as no new copy could replace it. %[2]s "+
 			"doesn't hear from rbd-mirror in %[1]s: run connect, which tests the link", cluster, t.From.Cluster.Name)
 	}
@@ -201,7 +204,7 @@ func (r resyncer) checkReceiver(ctx context.Context, t *task) error {
 
 // checkDiscard refuses images that are in use, that couldn't be recovered, or whose new copies wouldn't fit.
 func (r resyncer) checkDiscard(ctx context.Context, tasks []*task) error {
-	if err := volume.AwaitUnused(ctx, r.Runner, volume.Destinations(tasks)); err != nil {
+	if err := run.AwaitUnused(ctx, r.Runner, volume.Destinations(tasks)); err != nil {
 		return err
 	}
 	err := volume.ForEach(tasks, func(t *task) error {
@@ -321,7 +324,7 @@ func (r resyncer) showAndConfirm(ctx context.Context, tasks []*task) error {
 // checkStillPrimary reads the image that is kept again, and refuses if it is no longer the primary one.
 func (t *task) checkStillPrimary(ctx context.Context) error {
 	keptID := t.From.Image.ID
-	if err := t.From.ReadImage(ctx); err != nil {
+	if err := observe.ReadImage(ctx, t.From); err != nil {
 		return err
 	}
 	if !t.From.Image.IsPrimary() || t.From.Image.ID != keptID {
@@ -342,23 +345,23 @@ func (r resyncer) discard(ctx context.Context, t *task) error {
 		record := pvc.Encode(volume.DiscardRecord{ImageID: s.Image.ID, Snapshot: s.Image.Newest().ID})
 		annotations := s.UnusedAnnotation()
 		annotations[v1alpha1.DiscardedImageAnnotation] = record
-		if err := volume.WritePV(ctx, r.Runner, s, annotations); err != nil {
+		if err := change.WritePV(ctx, r.Runner, s, annotations); err != nil {
 			return err
 		}
 	}
-	if err := volume.RecordDeletion(ctx, r.Runner, s); err != nil {
+	if err := change.RecordDeletion(ctx, r.Runner, s); err != nil {
 		return err
 	}
 	if s.Deletion.IsPermanent {
 		return nil
 	}
 	if s.Image.IsPrimary() {
-		if err := volume.ChangeMirroring(ctx, r.Runner, s, "demote the image", "demote"); err != nil {
+		if err := change.Mirroring(ctx, r.Runner, s, "demote the image", "demote"); err != nil {
 			return err
 		}
 	}
 	// A timeout only means that a dead client hasn't confirmed the request. Ceph has stored it by then.
-	err := volume.ChangeMirroring(ctx, r.Runner, s, "request a resync", "resync")
+	err := change.Mirroring(ctx, r.Runner, s, "request a resync", "resync")
 	if !rbd.HasNumber(err, rbd.TimedOut) {
 		return err
 	}
@@ -376,27 +379,27 @@ func (r resyncer) deleteImage(ctx context.Context, t *task) error {
 	if err := points.DeleteAll(ctx, r.Runner, t.To); err != nil {
 		return err
 	}
-	return volume.FinishDeletion(ctx, r.Runner, t.To)
+	return change.FinishDeletion(ctx, r.Runner, t.To)
 }
 
 // snapshot takes the snapshot for which checkCopy waits. Ceph copies the oldest snapshot first, and that one can be as
 // old as the failover.
 func (r resyncer) snapshot(ctx context.Context, t *task) error {
 	// The forced failover can have been interrupted before it added the schedule.
-	if err := volume.EnsureSchedule(ctx, r.Runner, t.From, volume.IntervalToKeep(ctx, t.Pair)); err != nil {
+	if err := change.EnsureSchedule(ctx, r.Runner, t.From, observe.IntervalToKeep(ctx, t.Pair)); err != nil {
 		return err
 	}
-	return volume.TakeSnapshot(ctx, r.Runner, t.From)
+	return change.TakeSnapshot(ctx, r.Runner, t.From)
 }
 
 // checkCopy returns a pending error until a new image has received the snapshot.
 func (r resyncer) checkCopy(ctx context.Context, t *task) error {
-	if err := t.To.ReadImage(ctx); err != nil {
+	if err := observe.ReadImage(ctx, t.To); err != nil {
 		return err
 	}
 	// The report can still be that of the old image, and would stop a failover.
 	if i := t.To.Image; i.ID == t.discardedID || !t.HasArrived() || i.Report.State != rbd.Replaying {
-		return t.TransferPendingError(ctx, "hasn't confirmed a complete copy yet")
+		return observe.TransferPendingError(ctx, t.Pair, "hasn't confirmed a complete copy yet")
 	}
 	t.DataTime = t.To.Image.DataTime(t.From.Image)
 	r.Conclude(t, "protected: %s has a complete copy", t.To.Cluster.Name)
@@ -409,9 +412,9 @@ func (r resyncer) checkCopy(ctx context.Context, t *task) error {
 func (r resyncer) clearRecords(ctx context.Context, t *task) error {
 	var err error
 	for _, s := range t.Reversed().Sides() {
-		err = errors.Join(err, volume.ForgetDeletion(ctx, r.Runner, s),
-			volume.RemoveAnnotation(ctx, r.Runner, s, v1alpha1.DiscardedImageAnnotation),
-			volume.ForgetVerification(ctx, r.Runner, s, t.Sides()...))
+		err = errors.Join(err, change.ForgetDeletion(ctx, r.Runner, s),
+			change.RemoveAnnotation(ctx, r.Runner, s, v1alpha1.DiscardedImageAnnotation),
+			change.ForgetVerification(ctx, r.Runner, s, t.Sides()...))
 	}
 	record := t.From.LastForcedFailover()
 	if record == nil || record.PeerDemoted.IsZero() {
@@ -419,5 +422,5 @@ func (r resyncer) clearRecords(ctx context.Context, t *task) error {
 	}
 	record.PeerDemoted = time.Time{}
 	annotations := map[string]string{v1alpha1.ForcedFailoverAnnotation: pvc.Encode(record)}
-	return errors.Join(err, volume.WritePV(ctx, r.Runner, t.From, annotations))
+	return errors.Join(err, change.WritePV(ctx, r.Runner, t.From, annotations))
 }

@@ -5,12 +5,13 @@ import (
 	"slices"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
 // WarnOfImmediateBinding warns once for each StorageClass that would give a PVC from Git an empty volume before the
 // copy has arrived. Either cluster can become the standby.
-func WarnOfImmediateBinding(r *volume.Runner, sides []*volume.Side) {
+func WarnOfImmediateBinding(r *run.Runner, sides []*volume.Side) {
 	classes := map[string]bool{}
 	for _, s := range sides {
 		if s.PV == nil || s.Cluster.Err != nil || !s.BindsImmediately() {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -48,7 +49,7 @@ func missingSettings(s *volume.Side) []string {
 
 // WarnOfUnsafeClasses warns once for each StorageClass whose volumes lack one of the settings. It looks at the volumes,
 // because they keep the settings that their class had when they were created.
-func WarnOfUnsafeClasses(r *volume.Runner, sides []*volume.Side) {
+func WarnOfUnsafeClasses(r *run.Runner, sides []*volume.Side) {
 	byClass := map[string][]*volume.Side{}
 	for _, s := range sides {
 		if s.PV != nil && s.Cluster.Err == nil && len(missingSettings(s)) > 0 {

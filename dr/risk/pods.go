@@ -12,6 +12,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -20,7 +21,7 @@ const SeveralVolumesPage = advice.Docs + "use/protect.md#applications-with-sever
 
 // WarnOfSharedPods warns once if a pod uses several of the volumes. Each image is transferred by itself, so their
 // copies can be a whole interval apart.
-func WarnOfSharedPods(ctx context.Context, r *volume.Runner, sides []*volume.Side) {
+func WarnOfSharedPods(ctx context.Context, r *run.Runner, sides []*volume.Side) {
 	if len(sides) == 0 {
 		return
 	}
@@ -51,7 +52,7 @@ func WarnOfSharedPods(ctx context.Context, r *volume.Runner, sides []*volume.Sid
 }
 
 // WarnOfUserIDs warns once for each namespace whose pods would run as another user in the other cluster.
-func WarnOfUserIDs[V volume.Item](ctx context.Context, r *volume.Runner, volumes []V) {
+func WarnOfUserIDs[V volume.Item](ctx context.Context, r *run.Runner, volumes []V) {
 	var warnings []advice.Warning
 	warned := sets.New[string]()
 	for _, item := range volumes {

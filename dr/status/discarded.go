@@ -11,10 +11,13 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -58,11 +61,11 @@ const deletionMargin = 10 * time.Minute
 
 // readDiscarded adds the discarded images of the selected namespace and PVCs to the report. It leaves out a pool that
 // doesn't answer, because the command reports that anyway.
-func readDiscarded(ctx context.Context, r *volume.Runner, report *Report, clusters ...*volume.Inventory) {
+func readDiscarded(ctx context.Context, r *run.Runner, report *Report, clusters ...*volume.Inventory) {
 	for _, cluster := range clusters {
 		for _, pool := range cluster.Pools() {
 			// The pool is only read once, so that the command doesn't wait again for a Ceph cluster that is down.
-			if _, err := pool.PoolInfo(ctx); err != nil {
+			if _, err := observe.PoolInfo(ctx, pool); err != nil {
 				continue
 			}
 			trash, err := pool.Pool().Trash(ctx, v1alpha1.VolumeMetadataKey)
@@ -74,7 +77,7 @@ func readDiscarded(ctx context.Context, r *volume.Runner, report *Report, cluste
 			if err != nil {
 				report.Notes = append(report.Notes, err.Error())
 			}
-			hasPeer := !obstacle.IsRefused(pool.CheckReceives(ctx))
+			hasPeer := !obstacle.IsRefused(observe.CheckReceives(ctx, pool))
 			report.Discarded = append(report.Discarded,
 				findDiscarded(r.Selection, pool, trash, pointSpecs, hasPeer, time.Now())...)
 		}
@@ -98,7 +101,7 @@ func findDiscarded(
 	isNoPoint := func(clone string) bool { return !slices.Contains(pointSpecs, clone) }
 	var found []Discarded
 	for _, entry := range trash {
-		pv := volume.DecodePV(entry.Metadata, pool.PoolName+"/"+entry.Name)
+		pv := records.DecodePV(entry.Metadata, pool.PoolName+"/"+entry.Name)
 		if pv == nil || !wasSelected(selection, pv) {
 			continue
 		}

@@ -8,8 +8,10 @@ import (
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -20,7 +22,7 @@ const agentSilence = 10 * time.Minute
 type Points struct {
 	Cluster string `json:"cluster"`
 	// List is sorted from the oldest to the newest point, and is never empty.
-	List []points.Summary `json:"points"`
+	List []records.PointSummary `json:"points"`
 }
 
 // String names the oldest and the newest point.
@@ -53,7 +55,7 @@ func readPoints(ctx context.Context, report *Report, clusters ...*volume.Invento
 	var found []ImagePoints
 	for _, cluster := range clusters {
 		for _, pool := range cluster.Pools() {
-			if _, err := pool.PoolInfo(ctx); err != nil {
+			if _, err := observe.PoolInfo(ctx, pool); err != nil {
 				continue
 			}
 			list, err := points.Read(ctx, pool)
@@ -137,16 +139,15 @@ func asksForPoints(ctx context.Context, s *volume.Side, name string) bool {
 
 // checkAgentTakesPoints passes on what the agent in the copy's cluster has published.
 func (c *check) checkAgentTakesPoints(ctx context.Context, s *volume.Side) {
-	records, err := volume.Once(s, "agent's records of "+s.PoolName,
-		func() (volume.Records, error) { return volume.ReadRecords(ctx, s, v1alpha1.RecordsObject) })
-	problem := records.Volume(s.ImageName, s.Image.Mirroring.GlobalID).PointsProblem
+	stored, err := observe.Omap(ctx, s, records.Images.Object)
+	problem := records.ImageIn(stored, s.ImageName, s.Image.Mirroring.GlobalID).PointsProblem
 	switch {
 	case err != nil:
 		c.addWarning("it is unknown whether recovery points are being taken: %s", err)
-	case time.Since(records.Agent().Time) > agentSilence:
+	case time.Since(records.Heartbeats.Lookup(stored, "").Time) > agentSilence:
 		c.addWarning("no recovery points are taken, because no volume agent is running in %s for pool %s",
 			s.Cluster.Name, s.PoolName)
 	case problem != "":
-		c.addWarning(`the volume agent in %s reports: "%s"`, s.Cluster.Name, volume.QuoteAgent(problem))
+		c.addWarning(`the volume agent in %s reports: "%s"`, s.Cluster.Name, records.QuoteAgent(problem))
 	}
 }

@@ -10,11 +10,14 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/rehearse"
 	"github.com/rook-clusterset/rook-clusterset/dr/risk"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -40,16 +43,16 @@ type Report struct {
 //
 // A copy is a problem if it is older than maxAge or, if that is zero, than three intervals. Read only fails if neither
 // cluster answers, or if it finds no volume.
-func Read(ctx context.Context, o volume.Options, a, b volume.Cluster, maxAge time.Duration) (Report, error) {
+func Read(ctx context.Context, o run.Options, a, b volume.Cluster, maxAge time.Duration) (Report, error) {
 	var report Report
 	// The notes are printed with the result.
 	o.Print = func(string) {}
-	run := o.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
+	run := o.Run(ctx, func(ctx context.Context, r *run.Runner) error {
 		checks, err := findChecks(ctx, r, a, b, &report)
 		if err != nil {
 			return err
 		}
-		volume.RunSteps(ctx, r, checks, steps())
+		run.Steps(ctx, r, checks, steps())
 		isInUse := func(c *check) bool { return c.Protection == volume.Protected && c.Release == nil }
 		inUse := volume.Filter(checks, isInUse)
 		risk.WarnOfUnsafeClasses(r, volume.BothSides(inUse))
@@ -66,9 +69,9 @@ func Read(ctx context.Context, o volume.Options, a, b volume.Cluster, maxAge tim
 
 // steps returns the steps that examine a volume. They never fail: each one adds what it finds to the facts, and a
 // failed read only leaves its own part unknown.
-func steps() []volume.Step[*check] {
-	examine := func(name string, do func(*check, context.Context)) volume.Step[*check] {
-		return volume.Step[*check]{
+func steps() []run.Step[*check] {
+	examine := func(name string, do func(*check, context.Context)) run.Step[*check] {
+		return run.Step[*check]{
 			Name: name, IsIndependent: true,
 			When: func(c *check) bool {
 				return c.Protection == volume.Protected && !c.isUnrelated && c.Release == nil
@@ -79,7 +82,7 @@ func steps() []volume.Step[*check] {
 			},
 		}
 	}
-	return []volume.Step[*check]{
+	return []run.Step[*check]{
 		examine("read", (*check).readSides),
 		examine("compare the images", (*check).compareImages),
 		examine("check the PVCs", (*check).checkObjects),
@@ -102,13 +105,13 @@ type check struct {
 
 // findChecks returns a check for each volume that the command shows. It also adds the rehearsals, the discarded
 // images and the orphaned points to the report, and the pools and images that couldn't be searched.
-func findChecks(ctx context.Context, r *volume.Runner, a, b volume.Cluster, report *Report) ([]*check, error) {
-	first, second := volume.ReadInventories(ctx, r, a, b)
+func findChecks(ctx context.Context, r *run.Runner, a, b volume.Cluster, report *Report) ([]*check, error) {
+	first, second := run.ReadInventories(ctx, r, a, b)
 	if first.Err != nil && second.Err != nil {
 		return nil, errors.Join(first.Err, second.Err)
 	}
-	found := volume.Find(ctx, r, first, second)
-	if err := volume.CheckNames(r, found, func(*volume.Volume) bool { return true }); err != nil {
+	found := run.Find(ctx, r, first, second)
+	if err := run.CheckNames(r, found, func(*volume.Volume) bool { return true }); err != nil {
 		return nil, errors.Join(err, first.Err, second.Err)
 	}
 	report.Rehearsals = rehearse.List(ctx, r, first, second)
@@ -132,16 +135,16 @@ func findChecks(ctx context.Context, r *volume.Runner, a, b volume.Cluster, repo
 		report.OrphanedPoints = remaining
 	}
 	if len(checks) == 0 && !report.isUsefulWithoutVolumes(r, first.Err == nil && second.Err == nil) {
-		return nil, errors.Join(volume.NothingSelectedError(r, found, "PVC in a mirrored pool"), first.Err, second.Err)
+		return nil, errors.Join(run.NothingSelectedError(r, found, "PVC in a mirrored pool"), first.Err, second.Err)
 	}
 	risk.WarnOfUntestedReleases(ctx, r, first, second)
 	return checks, nil
 }
 
-func hasSelector(r *volume.Runner) bool { return r.Labels != nil && !r.Labels.Empty() }
+func hasSelector(r *run.Runner) bool { return r.Labels != nil && !r.Labels.Empty() }
 
 // isUsefulWithoutVolumes returns whether the report has something to show although no volume was found.
-func (report *Report) isUsefulWithoutVolumes(r *volume.Runner, haveBothAnswered bool) bool {
+func (report *Report) isUsefulWithoutVolumes(r *run.Runner, haveBothAnswered bool) bool {
 	runsHere := func(rehearsal rehearse.Rehearsal) bool { return rehearsal.Namespace == r.Namespace }
 	// What still takes up space is worth showing after the last volume is gone, but must not hide that a selector
 	// matches nothing, or that the volumes may be in a cluster that doesn't answer.
@@ -166,7 +169,7 @@ func (c *check) addWarning(format string, args ...any) {
 }
 
 // finish returns all facts about the volume, including why it is unprotected or released.
-func (c *check) finish(r *volume.Runner) Facts {
+func (c *check) finish(r *run.Runner) Facts {
 	hidden := cmp.Or(c.From.Hides(), c.To.Hides())
 	switch {
 	case c.Protection == volume.Protected:
@@ -192,7 +195,7 @@ func (c *check) finish(r *volume.Runner) Facts {
 }
 
 // describeRelease says what a failover does with a released volume, and what the user can do with it.
-func describeRelease(r *volume.Runner, v *volume.Volume) string {
+func describeRelease(r *run.Runner, v *volume.Volume) string {
 	const pruning = "If you don't need it, volume prune deletes it"
 	wayBack := v.DescribeRebind()
 	if v.Original().Cluster.Err != nil {
@@ -200,7 +203,7 @@ func describeRelease(r *volume.Runner, v *volume.Volume) string {
 			v.Arguments())
 	}
 	switch {
-	case volume.IsSuperseded(r, v):
+	case run.IsSuperseded(r, v):
 		return fmt.Sprintf("%s, and another volume has taken its name, so a failover leaves it behind. %s. %s",
 			v.DescribeRelease(), wayBack, pruning)
 	case v.Original().IsUnused():
@@ -212,9 +215,9 @@ func describeRelease(r *volume.Runner, v *volume.Volume) string {
 }
 
 func (c *check) readSides(ctx context.Context) {
-	c.add(volume.PlanMissingObjects(ctx, c.Pair, ""))
+	c.add(observe.PlanMissingObjects(ctx, c.Pair, ""))
 	read := volume.Filter(c.Sides(), func(s *volume.Side) bool { return c.readSide(ctx, s) })
-	if c.facts.Deletion = volume.CheckNotDeleted(ctx, read...); c.facts.Deletion != nil {
+	if c.facts.Deletion = observe.CheckNotDeleted(ctx, read...); c.facts.Deletion != nil {
 		return
 	}
 	mirrored := volume.Filter(read, func(s *volume.Side) bool { return c.passes(s.CheckMirrored()) })
@@ -222,7 +225,7 @@ func (c *check) readSides(ctx context.Context) {
 	isCopyAhead := func() bool { return hasEstimatedTime(c.Pair) || hasEstimatedTime(c.Reversed()) }
 	if c.areBothRead && isCopyAhead() {
 		// A copy can have arrived between the two reads.
-		c.add(c.Refresh(ctx))
+		c.add(observe.RefreshPair(ctx, c.Pair))
 	}
 	c.facts.Primary = c.Primaries()
 }
@@ -281,10 +284,10 @@ func (c *check) readSide(ctx context.Context, s *volume.Side) bool {
 		return false
 	}
 	// The pool is only read once, so that not every volume waits for a Ceph cluster that is down.
-	if _, err := s.PoolInfo(ctx); !c.passes(err) {
+	if _, err := observe.PoolInfo(ctx, s); !c.passes(err) {
 		return false
 	}
-	if !c.passes(s.ReadImage(ctx)) {
+	if !c.passes(observe.ReadImage(ctx, s)) {
 		return false
 	}
 	c.add(s.CheckWritable())
@@ -300,8 +303,8 @@ func (c *check) compareImages(ctx context.Context) {
 		c.isUnrelated = true
 		return
 	}
-	c.add(volume.CheckNoPodOnOutdatedData(ctx, c.Pair))
-	c.add(volume.CheckNoPodOnOutdatedData(ctx, c.Reversed()))
+	c.add(observe.CheckNoPodOnOutdatedData(ctx, c.Pair))
+	c.add(observe.CheckNoPodOnOutdatedData(ctx, c.Reversed()))
 	c.add(c.CheckNotSplit())
 	if len(c.facts.Primary) == 0 {
 		c.addProblem("it is primary in neither cluster: finish with volume failover")
@@ -319,7 +322,7 @@ func (c *check) checkPrimaries(ctx context.Context) {
 // checkPrimary checks that snapshots of the sending image are taken. It returns their interval, or zero.
 func (c *check) checkPrimary(ctx context.Context, p volume.Pair) rbd.Interval {
 	s := p.From
-	current, err := s.Schedule(ctx)
+	current, err := observe.Schedule(ctx, s)
 	if !c.passes(err) {
 		return 0
 	}
@@ -356,7 +359,7 @@ func (c *check) checkCopies(ctx context.Context) {
 			c.facts.ExpectedInterval = s.Interval(c.facts.ExpectedInterval)
 		} else if awaitsFirstCopy {
 			// There is no copy for Decide to examine, but this can be why.
-			if outage := s.DaemonState(ctx).DescribeOutage(s.Cluster.Name); outage != "" {
+			if outage := observe.DaemonState(ctx, s).DescribeOutage(s.Cluster.Name); outage != "" {
 				c.addProblem("%s", outage)
 			}
 		}
@@ -369,11 +372,11 @@ func (c *check) checkCopy(ctx context.Context, p volume.Pair) {
 	if source.PV == nil || source.Cluster.Err != nil {
 		source = nil
 	}
-	if c.passes(volume.CheckUsable(ctx, s, source)) && s.HasPV() {
-		c.add(volume.CheckCSIRecord(ctx, s))
+	if c.passes(observe.CheckUsable(ctx, s, source)) && s.HasPV() {
+		c.add(observe.CheckCSIRecord(ctx, s))
 	}
-	c.add(volume.CheckDataPool(ctx, p))
-	delay, err := volume.Once(s, "delete delay of "+s.PoolName,
+	c.add(observe.CheckDataPool(ctx, p))
+	delay, err := observe.Once(s, "delete delay of "+s.PoolName,
 		func() (rbd.DeleteDelay, error) { return s.Pool().DeleteDelay(ctx, "") })
 	if c.passes(s.Cluster.Unreadable("read "+rbd.DeleteDelayOption, err)) && delay.Seconds == 0 {
 		danger := fmt.Sprintf("Ceph deletes the copy in %s together with its original, because %s is 0 for pool %s",
@@ -387,7 +390,7 @@ func (c *check) checkCopy(ctx context.Context, p volume.Pair) {
 	}
 	c.facts.Copies = append(c.facts.Copies, Copy{
 		Cluster: s.Cluster.Name, OriginalCluster: p.From.Cluster.Name, Image: s.Image, Original: p.From.Image,
-		Daemon: s.DaemonState(ctx), IsDisconnected: c.isDisconnected(ctx, p),
+		Daemon: observe.DaemonState(ctx, s), IsDisconnected: c.isDisconnected(ctx, p),
 	})
 }
 
@@ -396,16 +399,16 @@ func (c *check) isDisconnected(ctx context.Context, p volume.Pair) bool {
 	if !p.From.Image.IsPrimary() {
 		return false
 	}
-	sent, err := p.From.ReadReport(ctx)
-	heard, exists := p.PeerReport(ctx, sent)
+	sent, err := observe.ReadReport(ctx, p.From)
+	heard, exists := observe.PeerReport(ctx, p, sent)
 	return c.passes(err) && exists && heard.IsDown()
 }
 
 func (c *check) readVerification(ctx context.Context) {
-	last, err := volume.LastVerification(ctx, c.Sides()...)
+	last, err := records.LastVerification(ctx, c.Sides()...)
 	c.add(err)
 	c.facts.Verification = last
-	checkpoint, err := volume.ReadCheckpoint(ctx, c.Pair)
+	checkpoint, err := records.ReadCheckpoint(ctx, c.Pair)
 	c.add(err)
 	if checkpoint != nil {
 		c.facts.Verifying = &checkpoint.VerificationProgress

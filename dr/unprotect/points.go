@@ -3,6 +3,7 @@ package unprotect
 import (
 	"context"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -24,7 +25,7 @@ func (r Remover) PlanDeletion(ctx context.Context, v *volume.Volume) error {
 	if err != nil {
 		return err
 	}
-	return volume.PlanDeletion(ctx, v.To, false, found.Specs(v.To.PoolName))
+	return observe.PlanDeletion(ctx, v.To, false, found.Specs(v.To.PoolName))
 }
 
 // AnnouncePoints names the recovery points that DeletePoints will delete.

@@ -8,9 +8,12 @@ import (
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/change"
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -42,25 +45,25 @@ import (
 
 // Run ends the mirroring of the selected volumes, after the user has agreed. The order of the clusters doesn't
 // matter.
-func Run(ctx context.Context, o volume.Options, a, b volume.Cluster) volume.Report {
-	return o.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
-		volumes, err := volume.FindPairs(ctx, r, a, b, pvc.AnyClass, func(v *volume.Volume) bool {
+func Run(ctx context.Context, o run.Options, a, b volume.Cluster) run.Report {
+	return o.Run(ctx, func(ctx context.Context, r *run.Runner) error {
+		volumes, err := run.FindPairs(ctx, r, a, b, pvc.AnyClass, func(v *volume.Volume) bool {
 			return v.Protection == volume.Protected || v.From.IsMarked() || v.To.IsMarked()
 		})
 		if err != nil {
 			return err
 		}
-		volume.RunSteps(ctx, r, volumes, Remover{r}.steps())
+		run.Steps(ctx, r, volumes, Remover{r}.steps())
 		return nil
 	})
 }
 
 // Remover has the steps that remove the copy of a volume. Package prune uses the exported ones too.
-type Remover struct{ *volume.Runner }
+type Remover struct{ *run.Runner }
 
-func (r Remover) steps() []volume.Step[*volume.Volume] {
-	return []volume.Step[*volume.Volume]{
-		{Name: "lock", All: volume.LockBothSides[*volume.Volume](r.Runner)},
+func (r Remover) steps() []run.Step[*volume.Volume] {
+	return []run.Step[*volume.Volume]{
+		{Name: "lock", All: run.LockBothSides[*volume.Volume](r.Runner)},
 		{Name: "read", Each: r.Read},
 		{Name: "choose the volumes", All: r.skipEarlierVolumes},
 		{Name: "check", Each: r.Check},
@@ -81,7 +84,7 @@ func (r Remover) steps() []volume.Step[*volume.Volume] {
 
 // Read reads both images, and orders the sides so that From is kept and To is removed.
 func (r Remover) Read(ctx context.Context, v *volume.Volume) error {
-	if err := errors.Join(volume.Open(ctx, r.Runner, v.From), volume.Open(ctx, r.Runner, v.To)); err != nil {
+	if err := errors.Join(change.Open(ctx, r.Runner, v.From), change.Open(ctx, r.Runner, v.To)); err != nil {
 		return err
 	}
 	if v.To.Image.IsWritable() && !v.From.Image.IsWritable() {
@@ -106,7 +109,7 @@ func (r Remover) Check(ctx context.Context, v *volume.Volume) error {
 	kept, removed := v.From, v.To
 	switch kept.Image.Phase() {
 	case rbd.Primary:
-		return errors.Join(v.CheckSameData(), v.CheckNotSplit(), volume.CheckPools(ctx, v.Pair))
+		return errors.Join(v.CheckSameData(), v.CheckNotSplit(), observe.CheckPools(ctx, v.Pair))
 	case rbd.Unmirrored:
 		// An interrupted run has already disabled the mirroring.
 		if removed.Image.IsWritable() {
@@ -119,7 +122,7 @@ func (r Remover) Check(ctx context.Context, v *volume.Volume) error {
 	case rbd.Absent, rbd.Unlinked, rbd.FirstCopy, rbd.CompleteCopy, rbd.HalfCopied, rbd.Demoted, rbd.Orphaned,
 		rbd.Hidden, rbd.Restoring, rbd.Promoting:
 	}
-	if err := volume.CheckNotDeleted(ctx, kept, removed); err != nil {
+	if err := observe.CheckNotDeleted(ctx, kept, removed); err != nil {
 		return err
 	}
 	return obstacle.Refuse("it is primary in neither cluster, so nothing is removed: finish with volume failover")
@@ -143,7 +146,7 @@ func (r Remover) checkLabels(ctx context.Context, v *volume.Volume) error {
 }
 
 func (r Remover) awaitCopiesUnused(ctx context.Context, volumes []*volume.Volume) error {
-	return volume.AwaitUnused(ctx, r.Runner, volume.Destinations(volumes))
+	return run.AwaitUnused(ctx, r.Runner, volume.Destinations(volumes))
 }
 
 // CheckFollows returns a pending error until the copy has begun to follow its primary after a failover. rbd-mirror
@@ -152,11 +155,11 @@ func (r Remover) CheckFollows(ctx context.Context, v *volume.Volume) error {
 	if !v.From.Image.IsMirrored() {
 		return nil
 	}
-	if err := v.To.ReadImage(ctx); err != nil {
+	if err := observe.ReadImage(ctx, v.To); err != nil {
 		return err
 	}
 	if newest := v.To.Image.Newest(); newest.IsDemotion() || newest.IsOrphan() {
-		return v.TransferPendingError(ctx, "doesn't follow the primary yet")
+		return observe.TransferPendingError(ctx, v.Pair, "doesn't follow the primary yet")
 	}
 	return nil
 }
@@ -179,7 +182,7 @@ func (r Remover) showAndConfirm(ctx context.Context, volumes []*volume.Volume) e
 
 func (r Remover) checkAgain(ctx context.Context, volumes []*volume.Volume) error {
 	err := volume.ForEach(volumes, func(v *volume.Volume) error {
-		if err := errors.Join(v.From.ReadImage(ctx), v.To.ReadImage(ctx)); err != nil {
+		if err := errors.Join(observe.ReadImage(ctx, v.From), observe.ReadImage(ctx, v.To)); err != nil {
 			return err
 		}
 		return errors.Join(r.Check(ctx, v), r.CheckPoints(ctx, v))
@@ -194,7 +197,7 @@ func (r Remover) checkAgain(ctx context.Context, volumes []*volume.Volume) error
 // verification. The PersistentVolume goes last, because the next run needs it to find the others after an interruption.
 func (r Remover) DeleteObjects(ctx context.Context, v *volume.Volume) error {
 	s := v.To
-	if err := volume.RecordDeletion(ctx, r.Runner, s); err != nil {
+	if err := change.RecordDeletion(ctx, r.Runner, s); err != nil {
 		return err
 	}
 	if err := s.DeleteClaim(ctx, r.Writer(s)); err != nil {
@@ -203,10 +206,10 @@ func (r Remover) DeleteObjects(ctx context.Context, v *volume.Volume) error {
 	if err := s.ReleaseAttachments(ctx, r.Writer(s)); err != nil {
 		return err
 	}
-	if err := volume.RemoveCSIRecord(ctx, r.Runner, s); err != nil {
+	if err := change.RemoveCSIRecord(ctx, r.Runner, s); err != nil {
 		return err
 	}
-	err := errors.Join(volume.ForgetVerification(ctx, r.Runner, s), volume.ForgetVerification(ctx, r.Runner, v.From))
+	err := errors.Join(change.ForgetVerification(ctx, r.Runner, s), change.ForgetVerification(ctx, r.Runner, v.From))
 	if err != nil {
 		return err
 	}
@@ -219,38 +222,38 @@ func (r Remover) EndMirroring(ctx context.Context, v *volume.Volume) error {
 	s := v.From
 	// Ceph only finds the schedule of an image that is mirrored.
 	if s.Image.IsMirrored() {
-		current, err := s.Schedule(ctx)
+		current, err := observe.Schedule(ctx, s)
 		if err != nil {
 			return err
 		}
-		if err := volume.RemoveSchedules(ctx, r.Runner, s, current, 0); err != nil {
+		if err := change.RemoveSchedules(ctx, r.Runner, s, current, 0); err != nil {
 			return err
 		}
 	}
 	// An interrupted run can leave the state "disabling".
 	if s.Image.Mirroring.State != "" {
-		if err := volume.ChangeMirroring(ctx, r.Runner, s, "disable mirroring", "disable"); err != nil {
+		if err := change.Mirroring(ctx, r.Runner, s, "disable mirroring", "disable"); err != nil {
 			return err
 		}
 	}
-	return r.Change(s, "remove the PersistentVolume from the image's metadata",
+	return r.Change(ctx, s, "remove the PersistentVolume from the image's metadata",
 		func() error { return s.Pool().SetMetadata(ctx, s.ImageName, v1alpha1.VolumeMetadataKey, "") })
 }
 
 // CheckRemoved returns a pending error while the copy or its PersistentVolume exists.
 func (r Remover) CheckRemoved(ctx context.Context, v *volume.Volume) error {
-	if err := v.To.ReadImage(ctx); err != nil {
+	if err := observe.ReadImage(ctx, v.To); err != nil {
 		return err
 	}
 	if v.To.Image.Exists() {
-		return v.DaemonPendingError("rbd-mirror in %s hasn't removed the copy yet", v.To.Cluster.Name)
+		return observe.DaemonPendingError(v.Pair, "rbd-mirror in %s hasn't removed the copy yet", v.To.Cluster.Name)
 	}
 	return v.To.CheckDeleted(ctx)
 }
 
 // DeleteCopy deletes a copy without a delete delay from the trash, where it could otherwise wait for older entries.
 func (r Remover) DeleteCopy(ctx context.Context, v *volume.Volume) error {
-	return volume.FinishDeletion(ctx, r.Runner, v.To)
+	return change.FinishDeletion(ctx, r.Runner, v.To)
 }
 
 // deleteSpareCopy is like DeleteCopy, but leaves the copy if the original has disappeared since the last check.
@@ -258,7 +261,7 @@ func (r Remover) deleteSpareCopy(ctx context.Context, v *volume.Volume) error {
 	if !v.To.Deletion.IsPermanent {
 		return nil
 	}
-	if err := v.From.ReadImage(ctx); err != nil {
+	if err := observe.ReadImage(ctx, v.From); err != nil {
 		return err
 	}
 	if !v.From.Image.Exists() {

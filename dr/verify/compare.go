@@ -12,8 +12,10 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -43,7 +45,7 @@ const (
 
 // comparer compares several volumes at the same time.
 type comparer struct {
-	*volume.Runner
+	*run.Runner
 
 	// maxRate limits the bytes per second that each cluster reads. Zero means no limit.
 	maxRate int64
@@ -54,7 +56,7 @@ type comparer struct {
 // CompareCopies compares the copy of each volume with its original, and records the result in both clusters. A copy
 // that differs is not an error: check Task.Differs afterwards. A volume fails if it couldn't be compared in full.
 // maxRate limits the bytes per second that each cluster reads, unless it is zero.
-func CompareCopies[V Item](ctx context.Context, r *volume.Runner, volumes []V, maxRate int64) error {
+func CompareCopies[V Item](ctx context.Context, r *run.Runner, volumes []V, maxRate int64) error {
 	var earlier, total int64
 	for _, item := range volumes {
 		t := item.GetTask()
@@ -120,7 +122,7 @@ func (c comparer) compare(ctx context.Context, t *Task) error {
 		case !obstacle.IsPending(err):
 			// A comparison can take hours, and one lost connection to a toolbox shouldn't end it.
 			failures++
-			if obstacle.IsRefused(err) || failures == maxAttempts || volume.Sleep(ctx, c.Interval) != nil {
+			if obstacle.IsRefused(err) || failures == maxAttempts || run.Sleep(ctx, c.Interval) != nil {
 				return err
 			}
 		case !time.Now().Before(deadline):
@@ -128,7 +130,7 @@ func (c comparer) compare(ctx context.Context, t *Task) error {
 		default:
 			// A smaller batch fits between two transfers more easily.
 			b.count = max(1, b.count/2)
-			if err := volume.Sleep(ctx, c.Interval); err != nil {
+			if err := run.Sleep(ctx, c.Interval); err != nil {
 				return err
 			}
 		}
@@ -182,7 +184,7 @@ func (c comparer) compareBatch(ctx context.Context, t *Task, b batch) (batchResu
 	}
 	if c.maxRate > 0 {
 		// The slot stays taken, so that the other volumes wait too.
-		if err := volume.Sleep(ctx, c.meter.pace(began, found.read*before.Period, c.maxRate)); err != nil {
+		if err := run.Sleep(ctx, c.meter.pace(began, found.read*before.Period, c.maxRate)); err != nil {
 			return batchResult{}, err
 		}
 	}
@@ -195,7 +197,7 @@ func (c comparer) compareBatch(ctx context.Context, t *Task, b batch) (batchResu
 // readReceivedSnapshot reads both images, and returns the snapshot of the original that the copy's head should equal.
 // It returns a pending error if there is none at the moment.
 func readReceivedSnapshot(ctx context.Context, p volume.Pair) (rbd.Snapshot, error) {
-	if err := p.Refresh(ctx); err != nil {
+	if err := observe.RefreshPair(ctx, p); err != nil {
 		return rbd.Snapshot{}, err
 	}
 	if err := p.CheckNotSplit(); err != nil {

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
-	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
 )
 
 // detail says what a comparison remembers besides its progress. Those details grow with the data that it has read.
@@ -33,7 +33,7 @@ func (o Options) detail() detail {
 
 // progress is how far a comparison has come, and the sum of what it has found.
 type progress struct {
-	volume.Checkpoint
+	records.Checkpoint
 
 	// isComplete is true if the comparison has reached the end of the images.
 	isComplete bool
@@ -50,7 +50,7 @@ type comparison struct {
 }
 
 // begin prepares for another comparison, which continues from a checkpoint.
-func (c *comparison) begin(start volume.Checkpoint) {
+func (c *comparison) begin(start records.Checkpoint) {
 	if c.Images != start.Images {
 		*c = comparison{equal: map[int64][2]string{}}
 	}

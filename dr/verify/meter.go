@@ -8,6 +8,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/duration"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -32,7 +33,7 @@ type meter struct {
 func startMeter(earlier, total int64, printLine func(string)) *meter {
 	m := &meter{}
 	began := time.Now()
-	m.stop = volume.Repeat(meterInterval,
+	m.stop = run.Repeat(meterInterval,
 		func() { printLine(describeProgress(earlier, m.done.Load(), total, time.Since(began))) })
 	return m
 }

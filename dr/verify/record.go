@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -27,18 +27,18 @@ func (p progress) summarize() *volume.Verification {
 // recordVerification stores the last result in both clusters. This is the only write that doesn't need the lock,
 // because it doesn't change the volume. A failure is only a warning, unless the task is a part: its checkpoint mustn't
 // move without the result.
-func recordVerification(ctx context.Context, r *volume.Runner, t *Task) error {
+func recordVerification(ctx context.Context, r *run.Runner, t *Task) error {
 	if r.DryRun {
 		return nil
 	}
 	if err := t.part.checkMayRecord(ctx, t.From); err != nil {
 		return err
 	}
-	record := volume.VerificationRecord{
+	record := records.Verification{
 		Verification: *t.Verification, Images: t.comparison.Images, DataTime: t.comparison.DataTime,
 		DamageSeen: t.comparison.DamageSeen,
 	}
-	last, _ := volume.LastVerificationRecord(ctx, t.Sides()...)
+	last, _ := records.ReadVerification(ctx, t.Sides()...)
 	if last != nil && isOutdated(record, *last, time.Now()) {
 		return nil
 	}
@@ -47,7 +47,7 @@ func recordVerification(ctx context.Context, r *volume.Runner, t *Task) error {
 		if s.Cluster.IsReadOnly {
 			continue
 		}
-		err := s.Pool().SetOmap(ctx, v1alpha1.VerificationsObject, map[string]string{s.ImageName: pvc.Encode(record)})
+		err := records.Verifications.Put(ctx, s, s.ImageName, record)
 		if err != nil && t.part != nil {
 			return s.Cluster.Unreadable("store the result of the verification of "+s.Spec(), err)
 		}
@@ -61,7 +61,7 @@ func recordVerification(ctx context.Context, r *volume.Runner, t *Task) error {
 
 // isOutdated returns whether the last stored record knows more than a new one. For example, another command can have
 // repaired the copy during a slow comparison.
-func isOutdated(record, last volume.VerificationRecord, now time.Time) bool {
+func isOutdated(record, last records.Verification, now time.Time) bool {
 	lastTime := last.AsOf()
 	if record.Result == volume.Different {
 		// A comparison that began before the damage was seen can already have passed that range.

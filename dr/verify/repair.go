@@ -7,9 +7,11 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -22,7 +24,7 @@ const maxRewriteBytes = 32 << 20
 
 // planRepair chooses the ranges to write again. Trimmed space is only chosen if fillsTrimmed is true, because writing
 // it allocates that space again.
-func planRepair(r *volume.Runner, t *Task, fillsTrimmed bool) {
+func planRepair(r *run.Runner, t *Task, fillsTrimmed bool) {
 	isChosen := func(e rbd.Extent) bool { return fillsTrimmed || !e.IsTrimmed }
 	t.toRepair = volume.Filter(t.comparison.differences, isChosen)
 	t.toRewrite = t.toRepair
@@ -88,7 +90,7 @@ func unprovenKind(s *volume.Side) string {
 }
 
 // rewriteSome writes the next ranges, up to about maxRewriteBytes.
-func rewriteSome(ctx context.Context, r *volume.Runner, t *Task) error {
+func rewriteSome(ctx context.Context, r *run.Runner, t *Task) error {
 	if err := checkRewritable(ctx, t.From); err != nil {
 		return err
 	}
@@ -96,7 +98,7 @@ func rewriteSome(ctx context.Context, r *volume.Runner, t *Task) error {
 	for size := int64(0); count < len(t.toRewrite) && size < maxRewriteBytes; count++ {
 		size += t.toRewrite[count].Length
 	}
-	err := r.Change(t.From, "mark the mismatched ranges for another transfer", func() error {
+	err := r.Change(ctx, t.From, "mark the mismatched ranges for another transfer", func() error {
 		return t.From.Pool().Rewrite(r.ForLongRequest(ctx), t.From.ImageName, t.toRewrite[:count])
 	})
 	if err == nil {
@@ -107,12 +109,12 @@ func rewriteSome(ctx context.Context, r *volume.Runner, t *Task) error {
 
 // checkRewritable refuses a volume that is in use and of an unproven kind, and pauses while one of its nodes is away.
 func checkRewritable(ctx context.Context, s *volume.Side) error {
-	nodes, err := volume.CheckNodesReady(ctx, s)
+	nodes, err := observe.CheckNodesReady(ctx, s)
 	kind := unprovenKind(s)
 	if err != nil || kind == "" {
 		return err
 	}
-	err = s.CheckNoClient(ctx)
+	err = observe.CheckNoClient(ctx, s)
 	if len(nodes) > 0 || obstacle.IsPending(err) {
 		return obstacle.Refuse("it is in use in %s, and %s can only be repaired while it is unused. Stop the "+
 			"application, and run this command again", s.Cluster.Name, kind)

@@ -5,9 +5,9 @@ import (
 	"context"
 	"time"
 
-	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
-	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -30,7 +30,7 @@ type Resumable struct {
 	MirrorRestarted time.Time
 	// CheckUndisturbed refuses a checkpoint if something can have damaged the range before it. The verification then
 	// starts again. It is called after each batch.
-	CheckUndisturbed func(volume.Checkpoint) error
+	CheckUndisturbed func(records.Checkpoint) error
 }
 
 // Outcome is what Resumable.Advance has achieved, even if it has failed.
@@ -42,9 +42,9 @@ type Outcome struct {
 }
 
 // Advance verifies the next part of a volume. Both images have to be read, the side From has to be primary, and the
-// runner needs LockOnDemand. Like RunSteps, it records its errors in the runner. A copy that is damaged when the last
+// runner needs LockOnDemand. Like Steps, it records its errors in the runner. A copy that is damaged when the last
 // part ends is refused.
-func (o Resumable) Advance(ctx context.Context, r *volume.Runner, v *volume.Volume) Outcome {
+func (o Resumable) Advance(ctx context.Context, r *run.Runner, v *volume.Volume) Outcome {
 	start, err := o.findStart(ctx, r, v)
 	if r.RecordError(err); err != nil {
 		return Outcome{}
@@ -53,7 +53,7 @@ func (o Resumable) Advance(ctx context.Context, r *volume.Runner, v *volume.Volu
 		start: start, deadline: time.Now().Add(partDuration), checkUndisturbed: o.CheckUndisturbed,
 	}}
 	sequence := Sequence[*Task]{Runner: r, Options: o.Options, Locking: LockEachWrite, IsIndependent: true}
-	volume.RunSteps(ctx, r, []*Task{t}, sequence.Steps())
+	run.Steps(ctx, r, []*Task{t}, sequence.Steps())
 	err = r.Report().Err()
 
 	reached := t.settledProgress(err)
@@ -62,12 +62,13 @@ func (o Resumable) Advance(ctx context.Context, r *volume.Runner, v *volume.Volu
 	}
 	switch {
 	case outcome.IsFinished:
-		r.RecordError(storeCheckpoint(ctx, v.From, ""))
+		r.RecordError(v.From.Cluster.Unreadable("remove the progress of the verification of "+v.From.Spec(),
+			records.Checkpoints.Delete(ctx, v.From, v.From.ImageName)))
 		if err == nil {
 			r.RecordError(volume.FailureOf(v, concludeVerification(r, t)))
 		}
 	case outcome.HasAdvanced:
-		err := storeCheckpoint(ctx, v.From, pvc.Encode(reached.Checkpoint))
+		err := storeCheckpoint(ctx, v.From, reached.Checkpoint)
 		outcome.HasAdvanced = err == nil
 		r.RecordError(err)
 	}
@@ -76,14 +77,14 @@ func (o Resumable) Advance(ctx context.Context, r *volume.Runner, v *volume.Volu
 
 // findStart returns the stored checkpoint if it still applies, and otherwise stores a new one. That keeps the volume
 // due even if the first part records damage.
-func (o Resumable) findStart(ctx context.Context, r *volume.Runner, v *volume.Volume) (volume.Checkpoint, error) {
-	stored, err := volume.ReadCheckpoint(ctx, v.Pair)
+func (o Resumable) findStart(ctx context.Context, r *run.Runner, v *volume.Volume) (records.Checkpoint, error) {
+	stored, err := records.ReadCheckpoint(ctx, v.Pair)
 	if err != nil {
-		return volume.Checkpoint{}, err
+		return records.Checkpoint{}, err
 	}
-	last, err := volume.LastVerificationRecord(ctx, v.From)
+	last, err := records.ReadVerification(ctx, v.From)
 	if err != nil {
-		return volume.Checkpoint{}, err
+		return records.Checkpoint{}, err
 	}
 	if stored != nil {
 		disturbance := cmp.Or(o.CheckUndisturbed(*stored), stored.CheckNoOtherDamage(last))
@@ -92,18 +93,17 @@ func (o Resumable) findStart(ctx context.Context, r *volume.Runner, v *volume.Vo
 		}
 		r.Say(v, "%v", disturbance)
 	}
-	start := volume.NewCheckpoint(v.Pair, time.Now())
+	start := records.NewCheckpoint(v.Pair, time.Now())
 	start.MirrorRestarted = o.MirrorRestarted
 	if last != nil {
 		start.Supersedes = last.Time
 	}
-	return start, storeCheckpoint(ctx, v.From, pvc.Encode(start))
+	return start, storeCheckpoint(ctx, v.From, start)
 }
 
-// storeCheckpoint removes the checkpoint if text is empty. Like the result, it is written without the lock.
-func storeCheckpoint(ctx context.Context, s *volume.Side, text string) error {
-	err := s.Pool().SetOmap(ctx, v1alpha1.VerificationsObject,
-		map[string]string{volume.CheckpointKeyPrefix + s.ImageName: text})
+// storeCheckpoint writes without the lock, like recordVerification.
+func storeCheckpoint(ctx context.Context, s *volume.Side, c records.Checkpoint) error {
+	err := records.Checkpoints.Put(ctx, s, s.ImageName, c)
 	return s.Cluster.Unreadable("store the progress of the verification of "+s.Spec(), err)
 }
 
@@ -128,14 +128,14 @@ func (t *Task) settledProgress(err error) progress {
 
 // part is the range of a volume that one sequence covers. The methods of a nil part stand for the whole volume.
 type part struct {
-	start volume.Checkpoint
+	start records.Checkpoint
 	// deadline ends the first comparison, and compared is nil until then. The second one covers the same range.
 	deadline time.Time
 	compared *progress
 	// isUnrecorded is true if a result of the part hasn't been stored.
 	isUnrecorded bool
 
-	checkUndisturbed func(volume.Checkpoint) error
+	checkUndisturbed func(records.Checkpoint) error
 }
 
 // limit shortens a batch that reaches beyond the part. period is the size of an object set in bytes.
@@ -176,7 +176,7 @@ func (p *part) checkMayRecord(ctx context.Context, original *volume.Side) error 
 	if p == nil {
 		return nil
 	}
-	last, err := volume.LastVerificationRecord(ctx, original)
+	last, err := records.ReadVerification(ctx, original)
 	if err != nil {
 		return err
 	}

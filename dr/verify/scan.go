@@ -7,6 +7,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -29,7 +30,7 @@ type Scan struct {
 }
 
 // PlanScan reads the object maps of the volumes, and tells the user about each one that is absent or invalid.
-func PlanScan[V Item](ctx context.Context, r *volume.Runner, volumes []V) (Scan, error) {
+func PlanScan[V Item](ctx context.Context, r *run.Runner, volumes []V) (Scan, error) {
 	var scan Scan
 	var mu sync.Mutex
 	err := volume.ForEach(volumes, func(item V) error {
@@ -54,7 +55,7 @@ func PlanScan[V Item](ctx context.Context, r *volume.Runner, volumes []V) (Scan,
 	return scan, err
 }
 
-func explainMaps(r *volume.Runner, t *Task, found [2]rbd.ObjectMap) {
+func explainMaps(r *run.Runner, t *Task, found [2]rbd.ObjectMap) {
 	const consequence = "so all of its possible objects have to be checked, even in space that was never used"
 	if found[0].State == rbd.AbsentMap || found[1].State == rbd.AbsentMap {
 		r.Progress(t, "its image lacks the object-map feature, %s", consequence)

@@ -4,7 +4,11 @@ import (
 	"context"
 	"time"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/change"
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -41,11 +45,11 @@ func (t *Task) GetTask() *Task { return t }
 func (t *Task) BuildOn(earlier *Task) { t.comparison = earlier.comparison }
 
 // start returns the checkpoint from which a comparison continues.
-func (t *Task) start() volume.Checkpoint {
+func (t *Task) start() records.Checkpoint {
 	if t.part != nil {
 		return t.part.start
 	}
-	return volume.NewCheckpoint(t.Pair, time.Now())
+	return records.NewCheckpoint(t.Pair, time.Now())
 }
 
 // Differs returns whether the last comparison has found a range to repair. For a planned failover, that is any
@@ -81,7 +85,7 @@ const (
 type Sequence[V Item] struct {
 	Options
 
-	Runner  *volume.Runner
+	Runner  *run.Runner
 	Locking Locking
 	// When limits the sequence to some volumes. It is nil if the sequence applies to all of them.
 	When func(V) bool
@@ -95,7 +99,7 @@ type Sequence[V Item] struct {
 // write is a step of a repair that changes the primary image.
 type write struct {
 	name string
-	do   func(context.Context, *volume.Runner, *Task) error
+	do   func(context.Context, *run.Runner, *Task) error
 	// hasMore says whether do has to be called again. It is nil for a step that only writes once.
 	hasMore func(*Task) bool
 }
@@ -103,41 +107,41 @@ type write struct {
 // writes are all writes of a repair, in their order. Steps locks each of them in the same way.
 var writes = []write{
 	{name: "rewrite", do: rewriteSome, hasMore: func(t *Task) bool { return len(t.toRewrite) > 0 }},
-	{name: "take a snapshot", do: func(ctx context.Context, r *volume.Runner, t *Task) error {
-		return volume.SnapshotWhileInUse(ctx, r, t.Volume)
+	{name: "take a snapshot", do: func(ctx context.Context, r *run.Runner, t *Task) error {
+		return change.SnapshotWhileInUse(ctx, r, t.Volume)
 	}},
 }
 
 // Steps returns the steps of the sequence.
-func (s Sequence[V]) Steps() []volume.Step[V] {
+func (s Sequence[V]) Steps() []run.Step[V] {
 	r := s.Runner
 	isIndependent := s.IsIndependent
 	differs := func(v V) bool { return s.Repair && v.GetTask().Differs() && s.appliesTo(v) }
 	repairs := func(v V) bool { return v.GetTask().NeedsRepair() }
 
-	steps := []volume.Step[V]{
+	steps := []run.Step[V]{
 		{Name: "compare", All: s.compare, When: s.appliesTo, IsIndependent: isIndependent},
 		{Name: "plan the repair", Each: s.plan, When: differs, IsIndependent: isIndependent},
 		{Name: "check the space", All: s.checkSpace, When: repairs, IsIndependent: isIndependent},
 	}
 	if s.PostponesUnproven {
-		steps = append(steps, volume.Step[V]{Name: "postpone repairs", Each: s.postponeUnproven, When: repairs})
+		steps = append(steps, run.Step[V]{Name: "postpone repairs", Each: s.postponeUnproven, When: repairs})
 	}
 	if s.Locking == LockForRepair {
-		steps = append(steps, volume.Step[V]{
-			Name: "lock", All: volume.LockSources[V](r), When: repairs, IsIndependent: isIndependent,
+		steps = append(steps, run.Step[V]{
+			Name: "lock", All: run.LockSources[V](r), When: repairs, IsIndependent: isIndependent,
 		})
 	}
 	for _, w := range writes {
 		each := func(ctx context.Context, v V) error { return s.runWrite(ctx, v.GetTask(), w) }
-		steps = append(steps, volume.Step[V]{Name: w.name, Each: each, When: repairs, IsIndependent: isIndependent})
+		steps = append(steps, run.Step[V]{Name: w.name, Each: each, When: repairs, IsIndependent: isIndependent})
 	}
 	if s.Locking == LockForRepair {
-		steps = append(steps, volume.Step[V]{Name: "unlock", All: volume.Unlock[V](r)})
+		steps = append(steps, run.Step[V]{Name: "unlock", All: run.Unlock[V](r)})
 	}
-	return append(steps, []volume.Step[V]{
+	return append(steps, []run.Step[V]{
 		{
-			Name: "wait for the snapshot", Each: volume.ForVolume[V](r, volume.CheckSnapshot), When: repairs,
+			Name: "wait for the snapshot", Each: run.ForVolume[V](r, run.CheckSnapshot), When: repairs,
 			NeedsWrites: true, IsIndependent: isIndependent,
 		},
 		{Name: "compare again", All: s.compare, When: repairs, NeedsWrites: true, IsIndependent: isIndependent},
@@ -192,13 +196,13 @@ func (s Sequence[V]) writeOnce(ctx context.Context, t *Task, w write) error {
 		return w.do(ctx, s.Runner, t)
 	}
 	defer s.Runner.Unlock()
-	if err := t.CheckNotOvertaken(ctx); err != nil {
+	if err := observe.CheckNotOvertaken(ctx, t.Pair); err != nil {
 		return err
 	}
 	if err := t.CheckAgreement(); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, volume.MaxBriefLockTime)
+	ctx, cancel := context.WithTimeout(ctx, run.MaxBriefLockTime)
 	defer cancel()
 	return w.do(ctx, s.Runner, t)
 }

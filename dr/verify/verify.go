@@ -12,8 +12,10 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -29,9 +31,9 @@ type Options struct {
 
 // Run compares the copies of the selected volumes with their originals. The order of the clusters doesn't matter.
 // A volume only succeeds if all of it was compared, and it isn't damaged in the end.
-func Run(ctx context.Context, o volume.Options, a, b volume.Cluster, choices Options) volume.Report {
-	return o.Run(ctx, func(ctx context.Context, r *volume.Runner) error {
-		volumes, err := volume.FindPairs(ctx, r, a, b, pvc.AnyClass, volume.IsProtected)
+func Run(ctx context.Context, o run.Options, a, b volume.Cluster, choices Options) run.Report {
+	return o.Run(ctx, func(ctx context.Context, r *run.Runner) error {
+		volumes, err := run.FindPairs(ctx, r, a, b, pvc.AnyClass, volume.IsProtected)
 		for _, v := range r.Volumes {
 			v.Verification = &volume.Verification{Result: volume.NotChecked}
 			if v.Protection == volume.Unprotected && !volume.ConcernsCommand(err) {
@@ -45,28 +47,28 @@ func Run(ctx context.Context, o volume.Options, a, b volume.Cluster, choices Opt
 		for _, v := range volumes {
 			tasks = append(tasks, &Task{Volume: v, detail: choices.detail()})
 		}
-		volume.RunSteps(ctx, r, tasks, commandSteps(r, choices))
+		run.Steps(ctx, r, tasks, commandSteps(r, choices))
 		return nil
 	})
 }
 
 // commandSteps returns the steps of volume verify, which end with a refusal for each damaged copy.
-func commandSteps(r *volume.Runner, choices Options) []volume.Step[*Task] {
+func commandSteps(r *run.Runner, choices Options) []run.Step[*Task] {
 	sequence := Sequence[*Task]{Runner: r, Options: choices, Locking: LockForRepair, IsIndependent: true}
 	conclude := func(_ context.Context, t *Task) error { return concludeVerification(r, t) }
 	return slices.Concat(
-		[]volume.Step[*Task]{{Name: "check", Each: findOriginal, IsIndependent: true}},
+		[]run.Step[*Task]{{Name: "check", Each: findOriginal, IsIndependent: true}},
 		sequence.Steps(),
-		[]volume.Step[*Task]{{Name: "conclude", Each: conclude, IsIndependent: true}},
+		[]run.Step[*Task]{{Name: "conclude", Each: conclude, IsIndependent: true}},
 	)
 }
 
 // findOriginal reads both images, and orders the sides so that From is the original and To is the copy.
 func findOriginal(ctx context.Context, t *Task) error {
-	if err := t.Inspect(ctx); err != nil {
+	if err := observe.ReadPair(ctx, t.Pair); err != nil {
 		return err
 	}
-	if err := errors.Join(t.CheckBothMirrored(ctx), t.CheckNotSplit()); err != nil {
+	if err := errors.Join(observe.CheckBothMirrored(ctx, t.Pair), t.CheckNotSplit()); err != nil {
 		return err
 	}
 	if t.To.Image.IsPrimary() {
@@ -79,7 +81,7 @@ func findOriginal(ctx context.Context, t *Task) error {
 }
 
 // concludeVerification refuses a volume whose copy is damaged, and otherwise says that the copy is equal.
-func concludeVerification(r *volume.Runner, t *Task) error {
+func concludeVerification(r *run.Runner, t *Task) error {
 	result := *t.Verification
 	switch {
 	case t.HasFailedToHeal() && !r.DryRun:

@@ -1,38 +1,62 @@
 package volume
 
 import (
-	"context"
-	"slices"
 	"strings"
+	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 )
 
-// CheckNoDependents refuses an image that Ceph can't delete because of its snapshots or clones. deletedFirst is the
-// same as for PlanDeletion.
-func CheckNoDependents(ctx context.Context, s *Side, deletedFirst ...string) error {
-	descendants, err := remainingClones(ctx, s, deletedFirst)
-	switch {
-	case err != nil:
-		return err
-	case len(descendants) > 0:
-		return obstacle.Refuse("VolumeSnapshots, clones or a rehearsal in %s still depend on it. Delete them, end the "+
-			"rehearsal, or run rbd flatten for each of these images: %s", s.Cluster.Name,
-			strings.Join(descendants, ", "))
-	case len(s.Image.UserSnapshots) > 0:
-		return obstacle.Refuse("its image in %s has snapshots. Remove those that rbd snap ls shows for %s",
-			s.Cluster.Name, s.Spec())
-	}
-	return nil
+// rbd-mirror can take as long to delete an image as the longest delay in its trash, even if the image has no delay. So
+// a copy either goes to the trash and its space counts as used, or the command deletes it. A command that gives up a
+// copy calls PlanDeletion before its question, RecordDeletion before its first write, and then FinishDeletion.
+
+// DeletionPlan says what becomes of a copy that a command gives up.
+type DeletionPlan struct {
+	// ImageID is empty if the image is already gone or in the trash, and the command has nothing to do with it.
+	ImageID string
+	// Delay is how long Ceph would keep the image in the trash.
+	Delay rbd.DeleteDelay
+	// IsPermanent is true if the command deletes the image itself. Only then may its space count as free.
+	IsPermanent bool
+	// Clones has POOL/NAME for each image that stands in the way of a permanent deletion.
+	Clones []string
 }
 
-// remainingClones returns POOL/NAME for each image that depends on the side's image and isn't in deletedFirst.
-func remainingClones(ctx context.Context, s *Side, deletedFirst []string) ([]string, error) {
-	clones, err := s.Pool().Descendants(ctx, s.OpenName())
-	if err != nil {
-		return nil, s.Cluster.Unreadable("list its clones", err)
+// Describe returns a sentence, without a period, that says what becomes of the image if it is given up now.
+func (d DeletionPlan) Describe(now time.Time) string {
+	switch {
+	case d.ImageID == "":
+		return "Ceph has already deleted its image there, or moved it to the trash"
+	case d.IsPermanent:
+		return "It can't be recovered"
+	case len(d.Clones) > 0:
+		return "It keeps taking up space in the trash until its clones are gone: " + strings.Join(d.Clones, ", ")
 	}
-	return Filter(clones, func(clone string) bool { return !slices.Contains(deletedFirst, clone) }), nil
+	return "It keeps taking up space, and you can recover it from the trash until " +
+		now.Add(d.Delay.Duration()).UTC().Format(time.RFC3339)
+}
+
+// IsHalfDeleted returns whether a resync has discarded the image, and the image is no longer mirrored. That is what an
+// interruption in the middle of a permanent deletion leaves behind.
+func (s *Side) IsHalfDeleted() bool {
+	return s.Image.Exists() && !s.Image.IsMirrored() && s.DiscardedImageID() == s.Image.ID
+}
+
+func (s *Side) HalfDeletedError() error {
+	return obstacle.Refuse("volume resync has begun to delete its image in %s, so don't use that image. To finish, "+
+		"discard it again with volume resync --permanently", s.Cluster.Name)
+}
+
+// CheckNotHalfDeleted refuses a volume that has a half-deleted image beside a mirrored one.
+func (p Pair) CheckNotHalfDeleted() error {
+	for _, direction := range []Pair{p, p.Reversed()} {
+		if direction.From.Image.IsMirrored() && direction.To.IsHalfDeleted() {
+			return direction.To.HalfDeletedError()
+		}
+	}
+	return nil
 }
 
 // CheckOnlyPV refuses an image that a second PersistentVolume refers to, because somebody may still need the data

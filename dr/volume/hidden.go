@@ -1,7 +1,6 @@
 package volume
 
 import (
-	"context"
 	"errors"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -28,21 +27,4 @@ func (v *Volume) CheckNotHidden() error {
 		return nil
 	}
 	return errors.Join(v.From.CheckNotHidden(), v.To.CheckNotHidden())
-}
-
-// CheckHidesNothing refuses a volume that hides another one, so that it isn't protected in that volume's place.
-//
-// If both clusters have created the PVC on their own, either volume can be the one with the application's data. One
-// that a pod uses is accepted then, because it would otherwise have no copy.
-func CheckHidesNothing(ctx context.Context, s *Side) error {
-	hidden := s.Hides()
-	if hidden == nil {
-		return nil
-	}
-	if !hidden.IsUnused() {
-		if pod, err := s.RunningPod(ctx); err != nil || pod != "" {
-			return err
-		}
-	}
-	return hidden.CheckNotHidden()
 }

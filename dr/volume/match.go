@@ -30,7 +30,7 @@ func Match(selection pvc.Selection, from, to *Inventory) []*Volume {
 			if err != nil {
 				v := add(s)
 				v.Protection, v.Reason = OtherStorage, err
-				if s.hasPool() {
+				if s.HasPool() {
 					// The reason only matters if the pool is mirrored.
 					v.Protection = Undecided
 				}

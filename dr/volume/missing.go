@@ -1,17 +1,12 @@
 package volume
 
 import (
-	"context"
-	"maps"
-	"slices"
-
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 )
 
@@ -31,8 +26,8 @@ func (p Pair) claim() *corev1.PersistentVolumeClaim {
 	return nil
 }
 
-// exemptIfUnneeded exempts a PVC that has opted out or is temporary. Opting out never ends a protection that has begun.
-func (v *Volume) exemptIfUnneeded() {
+// ExemptIfUnneeded exempts a PVC that has opted out or is temporary. Opting out never ends a protection that has begun.
+func (v *Volume) ExemptIfUnneeded() {
 	if v.Protection == Protected || v.From.IsMarked() || v.To.IsMarked() || v.claim() == nil {
 		return
 	}
@@ -54,8 +49,8 @@ func ProtectedClaims(clusters ...*Inventory) (sets.Set[types.NamespacedName], se
 	return names, namespaces
 }
 
-// markMissingCopies sets Volume.LacksCopy.
-func markMissingCopies(found []*Volume, from, to *Inventory) {
+// MarkMissingCopies sets Volume.LacksCopy.
+func MarkMissingCopies(found []*Volume, from, to *Inventory) {
 	names, namespaces := ProtectedClaims(from, to)
 	for _, v := range Filter(found, IsProtected) {
 		namespaces.Insert(v.Key.Namespace)
@@ -67,21 +62,4 @@ func markMissingCopies(found []*Volume, from, to *Inventory) {
 		isBesideProtected := isOther && namespaces.Has(v.Key.Namespace)
 		v.LacksCopy = v.Protection == Unprotected || isBesideProtected
 	}
-}
-
-// ClaimsWithoutCopy returns the PVCs of a cluster that need a copy, but whose PersistentVolumes aren't marked as
-// protected. It only looks in the given namespaces, and doesn't ask Ceph.
-func ClaimsWithoutCopy(
-	ctx context.Context, i *Inventory, namespaces sets.Set[string],
-) []*corev1.PersistentVolumeClaim {
-	covered := sets.New[*corev1.PersistentVolumeClaim]()
-	for _, s := range i.MarkedSides() {
-		covered.Insert(s.Claim)
-	}
-	return Filter(slices.Collect(maps.Values(i.Claims)), func(claim *corev1.PersistentVolumeClaim) bool {
-		if covered.Has(claim) || !namespaces.Has(claim.Namespace) || pvc.CheckNeedsCopy(claim) != nil {
-			return false
-		}
-		return !obstacle.IsRefused((&pvc.Volume{Cluster: i.Inventory, Claim: claim}).CheckUnmanaged(ctx))
-	})
 }

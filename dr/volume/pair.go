@@ -1,7 +1,6 @@
 package volume
 
 import (
-	"context"
 	"errors"
 	"slices"
 
@@ -54,57 +53,6 @@ func BothSides[T Item](volumes []T) []*Side {
 	return append(Sources(volumes), Destinations(volumes)...)
 }
 
-// Refresh reads both images again. It reads the receiving image first, so that it can't have a snapshot that the read
-// of the sending image lacks.
-func (p Pair) Refresh(ctx context.Context) error {
-	return errors.Join(p.To.Refresh(ctx), p.From.Refresh(ctx))
-}
-
-// CheckNotOvertaken reads both images again, and refuses a volume that is no longer primary in the side From alone.
-// It is for a command that has read the images without the lock, so that a failover can have come in between.
-func (p Pair) CheckNotOvertaken(ctx context.Context) error {
-	if err := p.Refresh(ctx); err != nil {
-		return err
-	}
-	if err := p.CheckNotSplit(); err != nil {
-		return err
-	}
-	switch {
-	case p.To.Image.IsPrimary():
-		return obstacle.Refuse("a failover has moved it to %s in the meantime. Check volume status before you run "+
-			"this command again", p.To.Cluster.Name)
-	case !p.From.Image.IsPrimary() || p.To.Image.Newest().IsOrphan():
-		return obstacle.Refuse("a failover has begun in the meantime. Check volume status before you run this " +
-			"command again")
-	}
-	return nil
-}
-
-// OpenPair opens both images of a volume, and checks that they are copies of each other.
-func OpenPair(ctx context.Context, r *Runner, p Pair) error {
-	if err := errors.Join(Open(ctx, r, p.From), Open(ctx, r, p.To)); err != nil {
-		return err
-	}
-	return p.CheckSameData()
-}
-
-// Inspect is like OpenPair, but for a command that doesn't hold the lock. It refuses an interrupted forced failover
-// instead of undoing it.
-func (p Pair) Inspect(ctx context.Context) error {
-	for _, s := range p.Sides() {
-		if err := s.CheckUnmanaged(ctx); err != nil {
-			return err
-		}
-		if err := s.ReadImage(ctx); err != nil {
-			return err
-		}
-		if s.Image.IsHidden {
-			return s.CheckWritable()
-		}
-	}
-	return p.CheckSameData()
-}
-
 // Primaries returns the names of the clusters in which the image is primary.
 func (p Pair) Primaries() []string {
 	names := []string{}
@@ -147,14 +95,6 @@ func (p Pair) otherDataError() error {
 	}
 	return obstacle.Refuse("%s has other data under this name, in image %s: rename or remove it there",
 		p.To.Cluster.Name, p.To.Spec())
-}
-
-// CheckBothMirrored refuses a volume unless both of its images, as they were last read, are mirrored by snapshots.
-func (p Pair) CheckBothMirrored(ctx context.Context) error {
-	if err := CheckNotDeleted(ctx, p.Sides()...); err != nil {
-		return err
-	}
-	return errors.Join(p.From.CheckMirrored(), p.To.CheckMirrored())
 }
 
 // CheckNotSplit refuses a volume that has been changed in both clusters.

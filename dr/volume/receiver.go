@@ -1,16 +1,11 @@
 package volume
 
 import (
-	"context"
 	"fmt"
-	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbdmirror"
 )
-
-// daemonStateLifetime is how long the volumes of a command share one reading of rbd-mirror's pods.
-const daemonStateLifetime = 10 * time.Second
 
 // Receiver is what is known about the rbd-mirror that writes a copy. volume status, the volume agent and the commands
 // that wait for a transfer all use it, so that they name the same cause when no data arrives.
@@ -49,16 +44,4 @@ func (r Receiver) DescribeStop() string {
 			"volume verify", r.Cluster, r.OriginalCluster)
 	}
 	return ""
-}
-
-// DaemonState returns whether rbd-mirror runs in the side's cluster. That is unknown for the peer of the volume agent,
-// and if the pods can't be listed. The state only explains what Ceph shows, so such a failure isn't an error.
-func (s *Side) DaemonState(ctx context.Context) rbdmirror.State {
-	if s.Cluster.IsReadOnly || s.Cluster.Err != nil {
-		return rbdmirror.Unknown
-	}
-	period := time.Now().Truncate(daemonStateLifetime).Format(time.RFC3339)
-	state, _ := Once(s, "state of rbd-mirror at "+period,
-		func() (rbdmirror.State, error) { return s.RbdMirror().State(ctx) })
-	return state
 }

@@ -1,8 +1,6 @@
 package volume
 
 import (
-	"context"
-	"slices"
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -37,16 +35,6 @@ func IntervalAnnotation(i rbd.Interval) map[string]string {
 	return map[string]string{v1alpha1.SnapshotIntervalAnnotation: i.String()}
 }
 
-// Schedule returns the snapshot schedule that applies to the image. The schedules are only read once, so the result
-// doesn't include the command's own changes.
-func (s *Side) Schedule(ctx context.Context) (rbd.Schedule, error) {
-	schedules, err := Once(s, "schedules", func() ([]rbd.Schedule, error) {
-		all, err := s.Pool().Schedules(ctx)
-		return all, s.Cluster.Unreadable("ask Ceph", err)
-	})
-	return rbd.ScheduleFor(schedules, s.PoolName, s.ImageName), err
-}
-
 // PromisedInterval returns the interval that protect has stored on the PersistentVolume, or zero.
 func (s *Side) PromisedInterval() rbd.Interval {
 	return rbd.ParseInterval(s.PV.Annotations[v1alpha1.SnapshotIntervalAnnotation])
@@ -59,63 +47,4 @@ func (s *Side) Interval(applied ...rbd.Interval) rbd.Interval {
 		return found
 	}
 	return DefaultInterval
-}
-
-// CurrentInterval is like Interval, but also considers the schedule that applies to the image. Use it for an image that
-// was already primary, because an admin may have chosen a shorter interval for it.
-func (s *Side) CurrentInterval(ctx context.Context) rbd.Interval {
-	// The mgr has the schedules, and its failure is no reason to stop a failover.
-	current, _ := s.Schedule(ctx)
-	return s.Interval(current.Interval())
-}
-
-// EnsureSchedule makes Ceph take a snapshot of a primary image at the interval. Ceph doesn't mirror schedules, so this
-// is also needed after each promotion. It only changes the image's own schedule, never that of its pool.
-func EnsureSchedule(ctx context.Context, r *Runner, s *Side, every rbd.Interval) error {
-	current, err := s.Schedule(ctx)
-	if err != nil {
-		return err
-	}
-	lacksStart := func(item rbd.ScheduleItem) bool { return current.Image == s.ImageName && item.StartTime == "" }
-	if current.Interval() == every && !slices.ContainsFunc(current.Items, lacksStart) {
-		return nil
-	}
-	// The new item comes first, so that an interruption doesn't leave the image without a schedule.
-	if err := AddSchedule(ctx, r, s, every); err != nil {
-		return err
-	}
-	return RemoveSchedules(ctx, r, s, current, every)
-}
-
-// AddSchedule adds an interval to the image's own schedule, whatever that schedule has.
-func AddSchedule(ctx context.Context, r *Runner, s *Side, every rbd.Interval) error {
-	return r.Change(s, "schedule a snapshot every "+every.String(),
-		func() error { return s.Pool().Schedule(ctx, "add", s.ImageName, every.String(), rbd.CommonStartTime) })
-}
-
-// RemoveSchedules removes the items of the image's own schedule, except for those that have a start time and the
-// interval to keep, which can be zero.
-func RemoveSchedules(ctx context.Context, r *Runner, s *Side, current rbd.Schedule, keep rbd.Interval) error {
-	for _, item := range current.Items {
-		isInherited := current.Image != s.ImageName
-		isKept := rbd.ParseInterval(item.Interval) == keep && item.StartTime != ""
-		if isInherited || isKept {
-			continue
-		}
-		err := r.Change(s, "remove its "+item.Interval+" snapshot schedule",
-			func() error { return s.Pool().Schedule(ctx, "remove", s.ImageName, item.Interval, item.StartTime) })
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// IntervalToKeep returns the snapshot interval that a volume should keep when it changes clusters: that of the sending
-// image if it is still primary, and otherwise the one that is recorded on the receiving side.
-func IntervalToKeep(ctx context.Context, p Pair) rbd.Interval {
-	if !p.From.Image.IsPrimary() {
-		return p.To.Interval()
-	}
-	return p.From.CurrentInterval(ctx)
 }

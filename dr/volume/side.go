@@ -63,15 +63,15 @@ type Location struct {
 // Spec returns POOL/NAME.
 func (l Location) Spec() string { return l.PoolName + "/" + l.ImageName }
 
-// hasPool returns whether the location names a pool that Ceph can be asked about.
-func (l Location) hasPool() bool {
+// HasPool returns whether the location names a pool that Ceph can be asked about.
+func (l Location) HasPool() bool {
 	return plainName.MatchString(l.RookNamespace) && plainName.MatchString(l.PoolName)
 }
 
 // plainName matches a name that the rbd program can't mistake for a flag or a path.
 var plainName = regexp.MustCompile(`^\w[\w.-]*$`)
 
-const replicationPage = advice.Docs + "use/protect.md#volumes-that-cant-be-protected"
+const UnsupportedPage = advice.Docs + "use/protect.md#volumes-that-cant-be-protected"
 
 // Locate returns the location of a PersistentVolume's image, or a refusal if the commands don't handle the volume.
 func Locate(pv *corev1.PersistentVolume) (Location, error) {
@@ -88,10 +88,10 @@ func Locate(pv *corev1.PersistentVolume) (Location, error) {
 	switch {
 	case pvc.IsTrue(attributes["encrypted"]):
 		return l, obstacle.Refuse("it is encrypted, and the other cluster wouldn't have its key: see %s",
-			replicationPage)
+			UnsupportedPage)
 	case attributes["radosNamespace"] != "":
-		return l, obstacle.Refuse("its image is in a RADOS namespace: see %s", replicationPage)
-	case !l.hasPool() || !plainName.MatchString(l.ImageName):
+		return l, obstacle.Refuse("its image is in a RADOS namespace: see %s", UnsupportedPage)
+	case !l.HasPool() || !plainName.MatchString(l.ImageName):
 		return l, obstacle.Refuse("PersistentVolume %s needs a valid clusterID, pool and imageName in "+
 			"spec.csi.volumeAttributes", pv.Name)
 	}

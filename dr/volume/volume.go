@@ -1,30 +1,14 @@
-// Package volume has what all operations on mirrored RBD volumes share: it finds a volume in both clusters, locks it,
-// runs the steps of a command and reports the results. The steps of one operation belong in that operation's package,
-// such as protect or failover, requests to Ceph in package rbd, and the rules for PersistentVolumes and PVCs in package
-// pvc.
+// Package volume describes a mirrored RBD volume in both of its clusters, and has the rules that follow from that
+// description. Nothing in it sends a request: package observe fills in the values, and package change writes.
 //
-// Steps work out what remains to be done from the state of the clusters, so an interrupted command can simply be run
-// again. These are the files by subject:
-//
-//	Types                 volume.go, pair.go (both clusters), side.go (one cluster)
-//	Finding volumes       find.go, inventory.go, match.go, names.go
-//	Running a command     runner.go, steps.go, await.go
-//	Locking               lock.go, brief_lock.go
-//	Output and results    progress.go, summary.go, result.go
-//	Images and pools      image.go, pool.go, schedule.go, transfer.go, receiver.go, space.go
-//	PVs and PVCs          objects.go, cephcsi.go
-//	Checks                usable.go, users.go, deletion.go, hidden.go, outdated.go
-//	Deleted or uncopied   released.go, missing.go, deleted_image.go
-//	Stored records        records.go, peer_records.go, verification.go
+// An Inventory has the objects of one cluster. A Side is a volume in one cluster, with its PersistentVolume, its PVC
+// and its image as they were last read. A Pair has both sides, and a Volume is a pair that the user has selected.
 package volume
 
 import (
-	"time"
-
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 )
@@ -39,28 +23,6 @@ type Cluster struct {
 	// Err says why there is no client, for example because the kubeconfig lacks the context. Such a cluster counts as
 	// down.
 	Err error
-}
-
-// Options are the settings that all commands share.
-type Options struct {
-	pvc.Selection
-
-	// DryRun runs the checks and prints the writes without making them.
-	DryRun bool
-	// Verbose shows the progress of each volume, even if there are many.
-	Verbose bool
-	// Timeout limits each wait, and Interval is the time between two checks during a wait.
-	Timeout, Interval time.Duration
-	// Print shows a line of progress. It has to be safe for concurrent use.
-	Print func(line string)
-	// PrintWarning shows a warning. It has to be safe for concurrent use. If it is nil, Print shows the warnings too.
-	PrintWarning func(advice.Warning)
-	// Confirm asks the user a question, and returns an error unless the answer is yes.
-	Confirm func(question string) error
-	// Ask asks the user a question that --yes doesn't answer. It returns an error if nobody can be asked.
-	Ask func(question string) (isYes bool, err error)
-	// Holder describes this command to other people who run into its lock.
-	Holder string
 }
 
 // Protection says whether a volume is mirrored and, if it isn't, whether it should be.
@@ -83,7 +45,7 @@ const (
 // Volume is a volume that the user has selected, with its side in each cluster and what the command has done to it.
 type Volume struct {
 	Pair
-	history
+	History
 
 	// Key is the namespace and name of the PVC, and Label is the volume's name in messages.
 	Key   types.NamespacedName

@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/dr/points"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rig"
 )
 
@@ -74,12 +74,12 @@ func (m *mistake) awaitPointAfter(ctx context.Context, pt rig.Point, at time.Tim
 }
 
 // points returns the records in west's pool, by the names of their images, which begin with the oldest of each volume.
-func (m *mistake) points(ctx context.Context, pt rig.Point) []points.Point {
+func (m *mistake) points(ctx context.Context, pt rig.Point) []records.Point {
 	const script = `for key in $(rados -p mirrored listomapkeys $1); do rados -p mirrored getomapval $1 $key - ; done`
 	out, _ := m.WestCeph.Shell.Run(ctx, nil, "sh", "-c", script, "-", v1alpha1.RecoveryPointsObject)
-	var found []points.Point
+	var found []records.Point
 	for decoder := json.NewDecoder(strings.NewReader(out)); decoder.More(); {
-		var p points.Point
+		var p records.Point
 		require.NoError(pt, decoder.Decode(&p), out)
 		found = append(found, p)
 	}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rehearse"
-	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
@@ -36,7 +36,7 @@ func endRehearsalCommand() *cobra.Command {
 		}
 		return pvc.Selection{Namespace: o.namespace}, nil
 	}
-	run := func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
+	run := func(ctx context.Context, options run.Options, contexts []string) (run.Report, error) {
 		return rehearse.End(ctx, options, o.open(contexts[0])), nil
 	}
 	return o.withRunFlags(cmd, selection, run)

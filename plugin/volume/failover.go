@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/failover"
-	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
 
@@ -61,26 +61,26 @@ func failoverCommand() *cobra.Command {
 			cobra.ShellCompDirectiveNoFileComp))
 	o.addMaxRate(cmd)
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
-	run := func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
+	run := func(ctx context.Context, options run.Options, contexts []string) (run.Report, error) {
 		var err error
 		if choices.MaxRate, err = o.parseMaxRate(); err != nil {
-			return volume.Report{}, err
+			return run.Report{}, err
 		}
 		if choices.AsOf, err = parseAsOf(cmd); err != nil {
-			return volume.Report{}, err
+			return run.Report{}, err
 		}
 		choices.Released = failover.ReleasedChoice(released)
 		known := []failover.ReleasedChoice{failover.NoChoice, failover.MoveReleased, failover.LeaveReleased}
 		switch {
 		case !slices.Contains(known, choices.Released):
-			return volume.Report{}, fmt.Errorf("--released is %q, but it must be move or leave", released)
+			return run.Report{}, fmt.Errorf("--released is %q, but it must be move or leave", released)
 		case !choices.AsOf.IsZero() && !force:
-			return volume.Report{}, errors.New("--as-of discards newer data, so it only works together with --force")
+			return run.Report{}, errors.New("--as-of discards newer data, so it only works together with --force")
 		case force && choices.WaitsForStop:
-			return volume.Report{}, errors.New(
+			return run.Report{}, errors.New(
 				"--wait-for-stop is for a planned failover, so it doesn't work with --force")
 		case choices.MaxRate > 0 && !choices.WaitsForStop:
-			return volume.Report{}, errors.New("--max-rate only works together with --wait-for-stop")
+			return run.Report{}, errors.New("--max-rate only works together with --wait-for-stop")
 		}
 		from, to := o.open(contexts[0]), o.open(contexts[1])
 		if force {

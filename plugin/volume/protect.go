@@ -8,6 +8,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/dr/protect"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
@@ -43,10 +44,10 @@ func protectCommand() *cobra.Command {
 	cmd.Flags().BoolVar(&choices.OnlyProtected, "only-protected", false,
 		"skip the PVCs that haven't been protected before; use this after you have rebuilt the second cluster")
 	o.CompleteFlag(cmd, "storage-class", cluster.StorageClassNames)
-	run := func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
+	run := func(ctx context.Context, options run.Options, contexts []string) (run.Report, error) {
 		choices.Interval = rbd.ParseInterval(interval)
 		if interval != "" && choices.Interval == 0 {
-			return volume.Report{}, fmt.Errorf(
+			return run.Report{}, fmt.Errorf(
 				"--interval is %q, but it must be in minutes, hours or days, such as 5m, 2h or 1d", interval)
 		}
 		return protect.Run(ctx, options, o.open(contexts[0]), o.open(contexts[1]), choices), nil

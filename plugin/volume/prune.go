@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/prune"
-	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
 
@@ -25,7 +25,7 @@ func pruneCommand() *cobra.Command {
 		Example: "  " + output.Program + " volume prune east west -n shop --all",
 	}
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
-	run := func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
+	run := func(ctx context.Context, options run.Options, contexts []string) (run.Report, error) {
 		return prune.Run(ctx, options, o.open(contexts[0]), o.open(contexts[1])), nil
 	}
 	return o.withPVCSelection(cmd, run)

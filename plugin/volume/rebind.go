@@ -8,7 +8,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rebind"
-	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
 
@@ -37,7 +37,7 @@ func rebindCommand() *cobra.Command {
 		}
 		return o.selectionIn(args[:1], args[1:])
 	}
-	run := func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
+	run := func(ctx context.Context, options run.Options, contexts []string) (run.Report, error) {
 		return rebind.Run(ctx, options, o.open(contexts[0])), nil
 	}
 	return o.withRunFlags(cmd, selection, run)

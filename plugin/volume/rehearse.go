@@ -11,7 +11,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/rehearse"
-	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
@@ -46,17 +46,17 @@ func rehearseCommand() *cobra.Command {
 	cmd.Flags().String("as-of", "",
 		"use the newest recovery point at or before this time, such as 2027-01-31T14:00:00Z")
 	o.CompleteFlag(cmd, "into", cluster.NamespaceNames)
-	run := func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
+	run := func(ctx context.Context, options run.Options, contexts []string) (run.Report, error) {
 		switch {
 		case options.Namespace == "":
-			return volume.Report{}, errors.New("a rehearsal is for one namespace, so use -n instead of -A")
+			return run.Report{}, errors.New("a rehearsal is for one namespace, so use -n instead of -A")
 		case len(validation.IsDNS1123Label(into)) > 0:
-			return volume.Report{}, fmt.Errorf(
+			return run.Report{}, fmt.Errorf(
 				"--into is %q, but it must be the namespace in %s to create the PVCs in", into, contexts[1])
 		}
 		at, err := parseAsOf(cmd)
 		if err != nil {
-			return volume.Report{}, err
+			return run.Report{}, err
 		}
 		options.Interval = rehearsalInterval
 		if !at.IsZero() {

@@ -4,13 +4,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
 
 // resultList is a volume.Report in the formats for programs, such as JSON.
 type resultList struct {
-	output.List[volume.Result]
+	output.List[run.Result]
 
 	Notes  []string `json:"notes,omitempty"`
 	Errors []string `json:"errors,omitempty"`
@@ -18,7 +19,7 @@ type resultList struct {
 
 // PrintReport prints the report if the user has chosen a format for programs. People have already seen its messages
 // and notes while the command ran. It then prints the errors, and returns the last one with the exit code.
-func PrintReport(cmd *cobra.Command, format *output.Flags, report volume.Report) error {
+func PrintReport(cmd *cobra.Command, format *output.Flags, report run.Report) error {
 	if !format.ForPeople() {
 		list := resultList{List: output.NewList("VolumeResultList", report.Results), Notes: report.Notes}
 		for _, err := range report.Errors {

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/resync"
-	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
@@ -35,10 +35,10 @@ func resyncCommand() *cobra.Command {
 	cluster.CompleteWithContexts(cmd, "discard")
 	cmd.Flags().BoolVar(&isPermanent, "permanently", false, "delete the images instead of keeping them in the trash")
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
-	run := func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
+	run := func(ctx context.Context, options run.Options, contexts []string) (run.Report, error) {
 		i := slices.Index(contexts, discard)
 		if i < 0 {
-			return volume.Report{}, fmt.Errorf("choose which version to discard with --discard %s "+
+			return run.Report{}, fmt.Errorf("choose which version to discard with --discard %s "+
 				"or --discard %s", contexts[0], contexts[1])
 		}
 		return resync.Run(ctx, options, o.open(contexts[1-i]), o.open(discard), isPermanent), nil

@@ -13,26 +13,26 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
-	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
 
 // operation checks the flags of one command and runs it. contexts are the first two arguments, or the only one. It only
 // returns an error for an invalid flag, because all other failures are in the report.
-type operation func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error)
+type operation func(ctx context.Context, options run.Options, contexts []string) (run.Report, error)
 
 // withPVCSelection completes a command that takes two contexts and a selection of PVCs. It adds the flags that select
 // PVCs, and everything that withRunFlags adds.
-func (o *volumeOptions) withPVCSelection(cmd *cobra.Command, run operation) *cobra.Command {
+func (o *volumeOptions) withPVCSelection(cmd *cobra.Command, do operation) *cobra.Command {
 	o.addSelection(cmd)
-	return o.withRunFlags(cmd, o.selection, run)
+	return o.withRunFlags(cmd, o.selection, do)
 }
 
 // withRunFlags completes a command that changes volumes. It adds --dry-run, --timeout, --verbose and the output flags,
 // and makes the command run the operation and print its report. selectionOf turns the arguments into the selected PVCs.
 func (o *volumeOptions) withRunFlags(
-	cmd *cobra.Command, selectionOf func(args []string) (pvc.Selection, error), run operation,
+	cmd *cobra.Command, selectionOf func(args []string) (pvc.Selection, error), do operation,
 ) *cobra.Command {
 	cmd.Flags().BoolVar(&o.dryRun, "dry-run", false, "check the volumes and print what would change, without "+
 		"changing anything")
@@ -51,7 +51,7 @@ func (o *volumeOptions) withRunFlags(
 			terminal = cmd.ErrOrStderr()
 		}
 		var printing sync.Mutex
-		report, err := run(toolbox.WithRequestTimeout(cmd.Context(), o.requestTimeout), volume.Options{
+		report, err := do(toolbox.WithRequestTimeout(cmd.Context(), o.requestTimeout), run.Options{
 			Selection: selection, DryRun: o.dryRun, Timeout: o.timeout, Interval: 2 * time.Second,
 			Verbose: o.verbose, Holder: holder(cmd, contexts),
 			Confirm: func(question string) error { return o.confirm(cmd, terminal, question) },

@@ -14,6 +14,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/rehearse"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
 	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -64,7 +65,7 @@ func statusCommand() *cobra.Command {
 			second = o.open(args[1])
 		}
 		ctx := toolbox.WithRequestTimeout(cmd.Context(), o.requestTimeout)
-		report, err := status.Read(ctx, volume.Options{Selection: selection}, o.open(args[0]), second, maxAge)
+		report, err := status.Read(ctx, run.Options{Selection: selection}, o.open(args[0]), second, maxAge)
 		if err != nil {
 			// Exit code 1 is for volumes that were found.
 			return printAllButLast(cmd, err)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
@@ -35,7 +36,7 @@ func TestVolumeStatusNamesAllVolumesInOneWarning(t *testing.T) {
 func TestAllVolumesWithAWarningAreNamedBeforeTheQuestion(t *testing.T) {
 	var screen strings.Builder
 	terminal, _ := output.NewTerminals(&screen, &screen)
-	r := &volume.Runner{Options: volume.Options{PrintWarning: func(
+	r := &run.Runner{Options: run.Options{PrintWarning: func(
 		warning advice.Warning,
 	) {
 		output.Warn(terminal, warning)

@@ -6,8 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/verify"
-	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
 
@@ -32,13 +32,13 @@ func verifyCommand() *cobra.Command {
 	cmd.Flags().BoolVar(&choices.FillZeroed, "fill-zeroed", false,
 		"with --repair, also write zeros into space that the file system has trimmed; this allocates it again")
 	o.addMaxRate(cmd)
-	run := func(ctx context.Context, options volume.Options, contexts []string) (volume.Report, error) {
+	run := func(ctx context.Context, options run.Options, contexts []string) (run.Report, error) {
 		var err error
 		if choices.MaxRate, err = o.parseMaxRate(); err != nil {
-			return volume.Report{}, err
+			return run.Report{}, err
 		}
 		if choices.FillZeroed && !choices.Repair {
-			return volume.Report{}, errors.New("--fill-zeroed only works together with --repair")
+			return run.Report{}, errors.New("--fill-zeroed only works together with --repair")
 		}
 		return verify.Run(ctx, options, o.open(contexts[0]), o.open(contexts[1]), choices), nil
 	}

@@ -1,4 +1,4 @@
-package volume
+package observe
 
 import (
 	"context"
@@ -6,12 +6,13 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
 // CheckUsable refuses a volume that a pod couldn't mount, or that it would get in a different form than in the other
 // cluster. Somebody else may have created its PersistentVolume, for example from a backup. source is the volume in the
 // other cluster, or nil if that cluster is down.
-func CheckUsable(ctx context.Context, s *Side, source *Side) error {
+func CheckUsable(ctx context.Context, s *volume.Side, source *volume.Side) error {
 	var original *pvc.Volume
 	if source != nil {
 		original = &source.Volume
@@ -33,7 +34,7 @@ func CheckUsable(ctx context.Context, s *Side, source *Side) error {
 
 // CheckDataPool refuses an image with a separate data pool if Ceph would silently store the copy's data in the metadata
 // pool instead. That pool is usually small, and blocks all of its volumes when it is full.
-func CheckDataPool(ctx context.Context, p Pair) error {
+func CheckDataPool(ctx context.Context, p volume.Pair) error {
 	s := p.To
 	original := p.From.Image.DataPool
 	if original == "" {

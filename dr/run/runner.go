@@ -1,12 +1,15 @@
-package volume
+package run
 
 import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
 // Runner holds the state of one run of a command. Steps use it to make their writes and to talk to the user.
@@ -14,7 +17,7 @@ type Runner struct {
 	Options
 
 	// Volumes are all selected volumes, in the order of the report.
-	Volumes []*Volume
+	Volumes []*volume.Volume
 	// notes and errs concern the command as a whole. Those of a single volume are in its history.
 	notes []string
 	errs  []error
@@ -24,7 +27,7 @@ type Runner struct {
 	// locks is nil until the command has locked its volumes.
 	locks *heldLocks
 	// LockOnDemand is only set for the volume agent. It locks a volume just before the first write.
-	LockOnDemand func(*Side) error
+	LockOnDemand func(context.Context, *volume.Side) error
 	// LocksBriefly is true for a command that only locks around short writes. Other commands then wait for its locks
 	// instead of refusing the volumes.
 	LocksBriefly bool
@@ -50,12 +53,12 @@ func (o Options) Run(ctx context.Context, command func(context.Context, *Runner)
 // Change announces a write to one side of a volume, and makes it unless this is a dry run. Every write goes through
 // this function, so no protected volume is changed without the lock. what starts with a verb, such as "create
 // the PVC".
-func (r *Runner) Change(s *Side, what string, write func() error) error {
+func (r *Runner) Change(ctx context.Context, s *volume.Side, what string, write func() error) error {
 	if r.DryRun {
 		r.Say(s, "would %s in %s", what, s.Cluster.Name)
 		return nil
 	}
-	if err := r.checkLocked(s); err != nil {
+	if err := r.checkLocked(ctx, s); err != nil {
 		return err
 	}
 	r.Progress(s, "%s: %s", s.Cluster.Name, what)
@@ -65,21 +68,21 @@ func (r *Runner) Change(s *Side, what string, write func() error) error {
 	return nil
 }
 
-func (r *Runner) checkLocked(s *Side) error {
+func (r *Runner) checkLocked(ctx context.Context, s *volume.Side) error {
 	if s.IsThrowaway {
 		return nil
 	}
 	if r.locks == nil && r.LockOnDemand != nil {
-		if err := r.LockOnDemand(s); err != nil {
+		if err := r.LockOnDemand(ctx, s); err != nil {
 			return err
 		}
 	}
-	return r.locks.check()
+	return r.locks.check(ctx)
 }
 
 // Writer returns Change for one side, in the form that package pvc takes.
-func (r *Runner) Writer(s *Side) pvc.Writer {
-	return func(what string, write func() error) error { return r.Change(s, what, write) }
+func (r *Runner) Writer(s *volume.Side) pvc.Writer {
+	return func(ctx context.Context, what string, write func() error) error { return r.Change(ctx, s, what, write) }
 }
 
 // RequireConfirmation asks the user a question, and returns an error unless the answer is yes. A dry run doesn't ask.
@@ -95,4 +98,26 @@ func (r *Runner) RequireConfirmation(question string) error {
 // take as long as a whole wait.
 func (r *Runner) ForLongRequest(ctx context.Context) context.Context {
 	return toolbox.WithRequestTimeout(ctx, r.Timeout)
+}
+
+// Options are the settings that all commands share.
+type Options struct {
+	pvc.Selection
+
+	// DryRun runs the checks and prints the writes without making them.
+	DryRun bool
+	// Verbose shows the progress of each volume, even if there are many.
+	Verbose bool
+	// Timeout limits each wait, and Interval is the time between two checks during a wait.
+	Timeout, Interval time.Duration
+	// Print shows a line of progress. It has to be safe for concurrent use.
+	Print func(line string)
+	// PrintWarning shows a warning. It has to be safe for concurrent use. If it is nil, Print shows the warnings too.
+	PrintWarning func(advice.Warning)
+	// Confirm asks the user a question, and returns an error unless the answer is yes.
+	Confirm func(question string) error
+	// Ask asks the user a question that --yes doesn't answer. It returns an error if nobody can be asked.
+	Ask func(question string) (isYes bool, err error)
+	// Holder describes this command to other people who run into its lock.
+	Holder string
 }

@@ -1,4 +1,4 @@
-package volume
+package run
 
 import (
 	"cmp"
@@ -22,8 +22,10 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
 const (
@@ -60,7 +62,7 @@ func (e heldError) Unwrap() error { return e.error }
 
 // lock is one command's lock on some images of one Ceph cluster.
 type lock struct {
-	cluster   *Inventory
+	cluster   *volume.Inventory
 	namespace string
 	// site is the name of the Ceph cluster, which is the same for all users.
 	site string
@@ -79,18 +81,18 @@ type lock struct {
 // heldLocks are the locks of a command, one for each Ceph cluster. Its methods also work on nil.
 type heldLocks struct {
 	// verify asks the API servers whether the command still holds the locks.
-	verify func() error
+	verify func(context.Context) error
 	// stopRenewing makes the goroutines that renew the locks release them, and renewing waits for that.
 	stopRenewing context.CancelFunc
 	renewing     sync.WaitGroup
 }
 
 // check returns an error unless the command holds its locks.
-func (h *heldLocks) check() error {
+func (h *heldLocks) check(ctx context.Context) error {
 	if h == nil {
 		return errors.New("the command hasn't locked the volume")
 	}
-	return h.verify()
+	return h.verify(ctx)
 }
 
 func (h *heldLocks) release() {
@@ -102,8 +104,8 @@ func (h *heldLocks) release() {
 
 // LockBothSides returns the step that locks volumes in both clusters. It has to come before the step that reads their
 // images, and so does LockAvailable.
-func LockBothSides[V Item](r *Runner) func(context.Context, []V) error {
-	return func(ctx context.Context, volumes []V) error { return r.lock(ctx, BothSides(volumes)) }
+func LockBothSides[V volume.Item](r *Runner) func(context.Context, []V) error {
+	return func(ctx context.Context, volumes []V) error { return r.lock(ctx, volume.BothSides(volumes)) }
 }
 
 // LockSources returns the step that locks volumes only in the cluster where they are primary. That is enough for writes
@@ -111,18 +113,18 @@ func LockBothSides[V Item](r *Runner) func(context.Context, []V) error {
 //
 // The command only knows where a volume is primary because it has read the images without the lock. So the step reads
 // them again once it has the lock, and refuses each volume that a failover has overtaken.
-func LockSources[V Item](r *Runner) func(context.Context, []V) error {
+func LockSources[V volume.Item](r *Runner) func(context.Context, []V) error {
 	return func(ctx context.Context, volumes []V) error {
-		if err := r.lock(ctx, Sources(volumes)); err != nil {
+		if err := r.lock(ctx, volume.Sources(volumes)); err != nil {
 			return err
 		}
-		return ForEach(volumes, func(v V) error { return v.GetVolume().CheckNotOvertaken(ctx) })
+		return volume.ForEach(volumes, func(v V) error { return observe.CheckNotOvertaken(ctx, v.GetVolume().Pair) })
 	}
 }
 
 // LockAvailable returns the step that locks the chosen sides of the volumes. It refuses the volumes that another
 // command has locked, and goes on with the rest.
-func LockAvailable[V Item](r *Runner, sidesOf func([]V) []*Side) func(context.Context, []V) error {
+func LockAvailable[V volume.Item](r *Runner, sidesOf func([]V) []*volume.Side) func(context.Context, []V) error {
 	return func(ctx context.Context, volumes []V) error {
 		var errs []error
 		for len(volumes) > 0 {
@@ -131,10 +133,10 @@ func LockAvailable[V Item](r *Runner, sidesOf func([]V) []*Side) func(context.Co
 			if !isHeld {
 				return errors.Join(append(errs, err)...)
 			}
-			volumes = Filter(volumes, func(v V) bool {
+			volumes = volume.Filter(volumes, func(v V) bool {
 				isTaken := slices.Contains(held.images, v.GetVolume().ImageSpec())
 				if isTaken {
-					errs = append(errs, FailureOf(v, err))
+					errs = append(errs, volume.FailureOf(v, err))
 				}
 				return !isTaken
 			})
@@ -144,7 +146,7 @@ func LockAvailable[V Item](r *Runner, sidesOf func([]V) []*Side) func(context.Co
 }
 
 // Unlock returns the step that releases all locks before the command ends.
-func Unlock[V Item](r *Runner) func(context.Context, []V) error {
+func Unlock[V volume.Item](r *Runner) func(context.Context, []V) error {
 	return func(context.Context, []V) error {
 		r.Unlock()
 		return nil
@@ -159,7 +161,7 @@ func (r *Runner) Unlock() {
 
 // lock keeps other commands from changing the images until this command ends. If it fails, it holds no lock. If a lock
 // is lost later, the command is cancelled.
-func (r *Runner) lock(ctx context.Context, sides []*Side) error {
+func (r *Runner) lock(ctx context.Context, sides []*volume.Side) error {
 	if r.DryRun {
 		return nil
 	}
@@ -192,7 +194,7 @@ func (r *Runner) hold(ctx context.Context, locks []*lock, acquire func(*lock) er
 			return err
 		}
 	}
-	held.verify = func() error {
+	held.verify = func(ctx context.Context) error {
 		for _, l := range locks {
 			if err := l.check(ctx); err != nil {
 				r.abort(err)
@@ -207,12 +209,12 @@ func (r *Runner) hold(ctx context.Context, locks []*lock, acquire func(*lock) er
 
 // planLocks returns a lock for each Ceph cluster. Every command gets them in the same order, so two commands can't end
 // up with one lock each.
-func (r *Runner) planLocks(ctx context.Context, sides []*Side) (locks []*lock, err error) {
+func (r *Runner) planLocks(ctx context.Context, sides []*volume.Side) (locks []*lock, err error) {
 	key := rand.Text()
 	for _, s := range sides {
 		isSame := func(l *lock) bool { return l.cluster == s.Cluster && l.namespace == s.RookNamespace }
 		if !slices.ContainsFunc(locks, isSame) {
-			pool, err := s.PoolInfo(ctx)
+			pool, err := observe.PoolInfo(ctx, s)
 			if err != nil {
 				return nil, err
 			}

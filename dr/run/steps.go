@@ -1,15 +1,16 @@
-package volume
+package run
 
 import (
 	"context"
-	"slices"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
 // Step is one named part of a command. V is the command's own data about a volume. Exactly one of Each and All is set.
 //
 // By default, the next step only begins when all volumes have passed this one, and the command ends if any of them
 // fails.
-type Step[V Item] struct {
+type Step[V volume.Item] struct {
 	// Name appears in the Result of a volume.
 	Name string
 	// Each does the step for one volume. It is called for many volumes at the same time, and is called again while it
@@ -34,16 +35,16 @@ func (s Step[V]) appliesTo(r *Runner, v V) bool {
 	return s.When == nil || s.When(v)
 }
 
-// RunSteps takes the volumes through the steps of a command. It records each error in the runner, and the progress of
+// Steps takes the volumes through the steps of a command. It records each error in the runner, and the progress of
 // each volume in its history. A volume that has failed or was skipped takes no part in later steps.
-func RunSteps[V Item](ctx context.Context, r *Runner, volumes []V, steps []Step[V]) {
+func Steps[V volume.Item](ctx context.Context, r *Runner, volumes []V, steps []Step[V]) {
 	r.summarize(len(volumes))
 	for _, v := range volumes {
 		v.GetVolume().Accept()
-		v.GetVolume().remaining = len(steps)
+		v.GetVolume().RemainingSteps = len(steps)
 	}
 	for len(steps) > 0 {
-		volumes = Filter(volumes, func(v V) bool { return v.GetVolume().IsActive() })
+		volumes = volume.Filter(volumes, func(v V) bool { return v.GetVolume().IsActive() })
 		if len(volumes) == 0 {
 			return
 		}
@@ -64,7 +65,7 @@ func RunSteps[V Item](ctx context.Context, r *Runner, volumes []V, steps []Step[
 }
 
 // stageLength returns how many of the steps a volume can take before it has to wait for the other volumes.
-func stageLength[V Item](steps []Step[V]) int {
+func stageLength[V volume.Item](steps []Step[V]) int {
 	length := 0
 	for length < len(steps) && steps[length].IsIndependent && steps[length].Each != nil {
 		length++
@@ -72,18 +73,18 @@ func stageLength[V Item](steps []Step[V]) int {
 	return max(1, length)
 }
 
-func runForAll[V Item](ctx context.Context, r *Runner, volumes []V, s Step[V]) error {
-	concerned := Filter(volumes, func(v V) bool { return s.appliesTo(r, v) })
+func runForAll[V volume.Item](ctx context.Context, r *Runner, volumes []V, s Step[V]) error {
+	concerned := volume.Filter(volumes, func(v V) bool { return s.appliesTo(r, v) })
 	for _, v := range concerned {
-		v.GetVolume().step = s.Name
+		v.GetVolume().Step = s.Name
 	}
 	var err error
 	if len(concerned) > 0 {
 		err = s.All(ctx, concerned)
 	}
-	if !ConcernsCommand(err) {
+	if !volume.ConcernsCommand(err) {
 		for _, v := range volumes {
-			v.GetVolume().remaining--
+			v.GetVolume().RemainingSteps--
 		}
 	}
 	return err
@@ -91,14 +92,14 @@ func runForAll[V Item](ctx context.Context, r *Runner, volumes []V, s Step[V]) e
 
 // runForEach takes each volume through the steps of a stage. later is the number of steps after that stage. A volume
 // that has to wait continues with the step at which it stopped.
-func runForEach[V Item](ctx context.Context, r *Runner, volumes []V, stage []Step[V], later int) error {
+func runForEach[V volume.Item](ctx context.Context, r *Runner, volumes []V, stage []Step[V], later int) error {
 	return Await(ctx, r, r.Timeout, volumes, func(v V) error {
-		for h := &v.GetVolume().history; h.remaining > later && h.IsActive(); h.remaining-- {
-			s := stage[len(stage)+later-h.remaining]
+		for h := &v.GetVolume().History; h.RemainingSteps > later && h.IsActive(); h.RemainingSteps-- {
+			s := stage[len(stage)+later-h.RemainingSteps]
 			if !s.appliesTo(r, v) {
 				continue
 			}
-			h.step = s.Name
+			h.Step = s.Name
 			if err := s.Each(ctx, v); err != nil {
 				return err
 			}
@@ -108,11 +109,8 @@ func runForEach[V Item](ctx context.Context, r *Runner, volumes []V, stage []Ste
 }
 
 // ForVolume adapts a function that takes a Volume, so that it can be the Each function of a Step[V].
-func ForVolume[V Item](r *Runner, do func(context.Context, *Runner, *Volume) error) func(context.Context, V) error {
+func ForVolume[V volume.Item](
+	r *Runner, do func(context.Context, *Runner, *volume.Volume) error,
+) func(context.Context, V) error {
 	return func(ctx context.Context, v V) error { return do(ctx, r, v.GetVolume()) }
-}
-
-// Filter returns the items for which keep is true, in a new slice.
-func Filter[T any](items []T, keep func(T) bool) []T {
-	return slices.DeleteFunc(slices.Clone(items), func(item T) bool { return !keep(item) })
 }

@@ -1,4 +1,4 @@
-package volume
+package run
 
 import (
 	"cmp"
@@ -8,6 +8,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
 // Outcome says how a command has ended for one volume.
@@ -46,7 +47,7 @@ type Result struct {
 	DataTime *rbd.DataTime `json:"dataTime,omitempty"`
 	// Verification is the result of the comparison that verify or a planned failover has made. For a forced failover,
 	// it is the last recorded result, or nil if there is none.
-	Verification *Verification `json:"verification,omitempty"`
+	Verification *volume.Verification `json:"verification,omitempty"`
 	// Released is set if the PVC is gone in the cluster where the volume was primary when the command began.
 	Released *pvc.Release `json:"released,omitempty"`
 	// Message explains the outcome. It has one line for each error.
@@ -76,49 +77,15 @@ func (r Report) Err() error {
 	return errors.Join(append(errs, r.Errors...)...)
 }
 
-// findStep is the step that is reported for a volume which the command has selected, but not begun to work on.
-const findStep = "find"
-
-// history is what has happened to a volume during a command. Only the goroutine that works on the volume changes it.
-type history struct {
-	// step is the name of the last step that was begun. It is empty unless the command has accepted the volume.
-	step string
-	// remaining is the number of steps that the volume hasn't passed yet.
-	remaining int
-	isSkipped bool
-	// Conclusion is the last statement about the state of the volume, such as "primary in west".
-	Conclusion string
-	// DataTime, Verification and Notes become the fields of the same names in the Result.
-	DataTime     *rbd.DataTime
-	Verification *Verification
-	Notes        []string
-	errs         []error
-}
-
-// Accept marks a volume as one that the command means to work on.
-func (h *history) Accept() { h.step, h.remaining = findStep, 1 }
-
-func (h *history) isAccepted() bool { return h.step != "" }
-
-// MarkSkipped leaves a volume out of the remaining steps, and sets the message of its result. Unlike Runner.Skip, it
-// doesn't print anything, and is only for a volume that the user hasn't asked for by name.
-func (h *history) MarkSkipped(why string) {
-	h.isSkipped = true
-	h.Conclusion = why
-}
-
-// IsActive returns whether the volume still takes part in the steps, because it hasn't failed or been skipped.
-func (h *history) IsActive() bool { return !h.isSkipped && len(h.errs) == 0 }
-
-func (h *history) outcome(isDryRun bool) Outcome {
+func outcomeOf(h *volume.History, isDryRun bool) Outcome {
 	switch {
-	case slices.ContainsFunc(h.errs, obstacle.IsRefused):
+	case slices.ContainsFunc(h.Errors, obstacle.IsRefused):
 		return Refused
-	case len(h.errs) > 0:
+	case len(h.Errors) > 0:
 		return Failed
-	case h.isSkipped || !h.isAccepted():
+	case h.IsSkipped || !h.IsAccepted():
 		return Skipped
-	case h.remaining > 0:
+	case h.RemainingSteps > 0:
 		return Stopped
 	case isDryRun:
 		return Planned
@@ -126,10 +93,10 @@ func (h *history) outcome(isDryRun bool) Outcome {
 	return Succeeded
 }
 
-func (v *Volume) result(isDryRun bool) Result {
+func resultOf(v *volume.Volume, isDryRun bool) Result {
 	result := Result{
 		Namespace: v.Key.Namespace, Claim: v.Key.Name, PersistentVolume: v.VolumeName(), Image: v.ImageSpec(),
-		Step: cmp.Or(v.step, findStep), Outcome: v.outcome(isDryRun), DataTime: v.DataTime,
+		Step: cmp.Or(v.Step, volume.FindStep), Outcome: outcomeOf(&v.History, isDryRun), DataTime: v.DataTime,
 		Verification: v.Verification,
 		Released:     v.Release, Message: v.Conclusion, Notes: slices.Clone(v.Notes),
 	}
@@ -139,9 +106,9 @@ func (v *Volume) result(isDryRun bool) Result {
 		if v.Conclusion != "" {
 			result.Notes = append(result.Notes, v.Conclusion)
 		}
-		result.Message = errors.Join(v.errs...).Error()
-		for _, err := range v.errs {
-			result.errs = append(result.errs, FailureOf(v, err))
+		result.Message = errors.Join(v.Errors...).Error()
+		for _, err := range v.Errors {
+			result.errs = append(result.errs, volume.FailureOf(v, err))
 		}
 	case Stopped:
 		result.Message = cmp.Or(v.Conclusion, "the command ended before it had finished with this volume")
@@ -161,62 +128,20 @@ func (v *Volume) result(isDryRun bool) Result {
 func (r *Runner) Report() Report {
 	report := Report{Notes: r.notes, Errors: r.errs}
 	for _, v := range r.Volumes {
-		report.Results = append(report.Results, v.result(r.DryRun))
+		report.Results = append(report.Results, resultOf(v, r.DryRun))
 	}
 	return report
-}
-
-// volumeError is an error that only concerns one volume.
-type volumeError struct {
-	volume *Volume
-	err    error
-}
-
-func (e volumeError) Error() string { return e.volume.Label + ": " + e.err.Error() }
-func (e volumeError) Unwrap() error { return e.err }
-
-// FailureOf marks an error as concerning only one volume, so that it appears in that volume's result and starts with
-// its name. It returns nil if err is nil.
-func FailureOf(item Item, err error) error {
-	if err == nil {
-		return nil
-	}
-	return volumeError{item.GetVolume(), err}
-}
-
-// SplitErrors returns the individual errors that errors.Join has combined, however deeply they are nested.
-func SplitErrors(err error) []error {
-	if err == nil {
-		return nil
-	}
-	joined, isJoined := err.(interface{ Unwrap() []error })
-	if !isJoined {
-		return []error{err}
-	}
-	var errs []error
-	for _, part := range joined.Unwrap() {
-		errs = append(errs, SplitErrors(part)...)
-	}
-	return errs
-}
-
-// ConcernsCommand returns whether any of the joined errors isn't marked with a volume.
-func ConcernsCommand(err error) bool {
-	return slices.ContainsFunc(SplitErrors(err), func(part error) bool {
-		_, isOfVolume := errors.AsType[volumeError](part)
-		return !isOfVolume
-	})
 }
 
 // RecordError stores each of the joined errors with its volume or with the command. It returns whether one of them
 // concerns the command.
 func (r *Runner) RecordError(err error) bool {
-	for _, part := range SplitErrors(err) {
-		if failure, isOfVolume := errors.AsType[volumeError](part); isOfVolume {
-			failure.volume.errs = append(failure.volume.errs, SplitErrors(failure.err)...)
+	for _, part := range volume.SplitErrors(err) {
+		if failure, isOfVolume := errors.AsType[volume.Failure](part); isOfVolume {
+			failure.Volume.Errors = append(failure.Volume.Errors, volume.SplitErrors(failure.Err)...)
 		} else {
 			r.errs = append(r.errs, part)
 		}
 	}
-	return ConcernsCommand(err)
+	return volume.ConcernsCommand(err)
 }

@@ -1,7 +1,8 @@
-package volume
+package observe
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,14 +10,15 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
 // CheckNotDeleted refuses a protected volume whose primary image is gone, and says how to get its data back. The sides
 // are those whose images could be read, so with only one of them it refuses any missing image. It only sends requests
 // if it refuses.
-func CheckNotDeleted(ctx context.Context, sides ...*Side) error {
-	missing := Filter(sides, func(s *Side) bool { return !s.Image.Exists() })
-	copies := Filter(sides, func(s *Side) bool {
+func CheckNotDeleted(ctx context.Context, sides ...*volume.Side) error {
+	missing := volume.Filter(sides, func(s *volume.Side) bool { return !s.Image.Exists() })
+	copies := volume.Filter(sides, func(s *volume.Side) bool {
 		return s.Image.Phase() == rbd.CompleteCopy || s.Image.Phase() == rbd.HalfCopied
 	})
 	switch {
@@ -44,14 +46,15 @@ type trashedImage struct {
 }
 
 // searchTrash says what the trash still has of a volume. The text doesn't end with a period.
-func searchTrash(ctx context.Context, sides []*Side) string {
+func searchTrash(ctx context.Context, sides []*volume.Side) string {
 	var found []trashedImage
 	var clusters []string
 	for _, s := range sides {
 		clusters = append(clusters, s.Cluster.Name)
 		deletions, err := s.Pool().Deletions(ctx, s.ImageName)
 		if err != nil {
-			return fmt.Sprintf("The data may still be in the trash (%s), which couldn't be read in %s: %v", TrashPage,
+			return fmt.Sprintf("The data may still be in the trash (%s), which couldn't be read in %s: %v",
+				volume.TrashPage,
 				s.Cluster.Name, err)
 		}
 		for _, deletion := range deletions {
@@ -68,15 +71,15 @@ func searchTrash(ctx context.Context, sides []*Side) string {
 // earlier copy is left from a resync.
 func describeTrash(entries []trashedImage, now time.Time) string {
 	slices.SortFunc(entries, func(a, b trashedImage) int { return b.Moved.Compare(a.Moved) })
-	copies := Filter(entries, func(e trashedImage) bool { return e.IsCopy })
-	originals := Filter(entries, func(e trashedImage) bool { return !e.IsCopy })
+	copies := volume.Filter(entries, func(e trashedImage) bool { return e.IsCopy })
+	originals := volume.Filter(entries, func(e trashedImage) bool { return !e.IsCopy })
 	switch {
 	case len(originals) == 0:
-		return fmt.Sprintf("%s (%s)", copies[0].describeCopy(now), TrashPage)
+		return fmt.Sprintf("%s (%s)", copies[0].describeCopy(now), volume.TrashPage)
 	case len(copies) == 0:
-		return fmt.Sprintf("%s (%s)", originals[0].describeOriginal(), TrashPage)
+		return fmt.Sprintf("%s (%s)", originals[0].describeOriginal(), volume.TrashPage)
 	}
-	return fmt.Sprintf("%s. %s (%s)", originals[0].describeOriginal(), copies[0].describeCopy(now), TrashPage)
+	return fmt.Sprintf("%s. %s (%s)", originals[0].describeOriginal(), copies[0].describeCopy(now), volume.TrashPage)
 }
 
 func (e trashedImage) describeOriginal() string {
@@ -92,4 +95,12 @@ func (e trashedImage) describeCopy(now time.Time) string {
 	}
 	return fmt.Sprintf("A copy went to the trash of %s at %s, with the ID %s, and you can recover it until %s",
 		e.cluster, moved, e.ID, e.Expires.Format(time.RFC3339))
+}
+
+// CheckBothMirrored refuses a volume unless both of its images, as they were last read, are mirrored by snapshots.
+func CheckBothMirrored(ctx context.Context, p volume.Pair) error {
+	if err := CheckNotDeleted(ctx, p.Sides()...); err != nil {
+		return err
+	}
+	return errors.Join(p.From.CheckMirrored(), p.To.CheckMirrored())
 }

@@ -1,4 +1,4 @@
-package volume
+package run
 
 import (
 	"context"
@@ -10,8 +10,10 @@ import (
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
 // The volume agent and a rehearsal only lock a volume around short writes. A command that finds such a brief lock waits
@@ -23,7 +25,7 @@ const MaxBriefLockTime = time.Minute
 // TryLock makes one attempt to get a brief lock for a side whose image has been read. It returns a pending error if a
 // command has locked the volume, or has changed the role of its image since that read. Pass the same LockWatch to every
 // attempt, so that the lock of a killed command can expire.
-func (r *Runner) TryLock(ctx context.Context, s *Side, watch *LockWatch) error {
+func (r *Runner) TryLock(ctx context.Context, s *volume.Side, watch *LockWatch) error {
 	l := &lock{cluster: s.Cluster, namespace: s.RookNamespace, key: rand.Text(), entry: lockEntry{
 		Holder: r.Holder, Since: time.Now().UTC().Truncate(time.Second), Images: []string{s.Spec()}, IsBrief: true,
 	}}
@@ -57,8 +59,8 @@ func (l *lock) isFree(entries map[string]string, watch *LockWatch) bool {
 
 // checkSameRole returns a pending error if the image has been replaced, promoted, demoted or hidden since it was read,
 // or if its mirroring has begun or ended.
-func checkSameRole(ctx context.Context, s *Side) error {
-	now, err := s.DescribeImage(ctx, s.PoolName, s.ImageName)
+func checkSameRole(ctx context.Context, s *volume.Side) error {
+	now, err := observe.DescribeImage(ctx, s, s.PoolName, s.ImageName)
 	if err != nil {
 		return err
 	}

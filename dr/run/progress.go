@@ -1,4 +1,4 @@
-package volume
+package run
 
 import (
 	"errors"
@@ -10,6 +10,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
 // This file has everything that a command prints while it runs. Apart from routine progress, each line also becomes a
@@ -38,7 +39,7 @@ func (r *Runner) Announce(format string, args ...any) {
 }
 
 // Say tells the user something about a volume, even if the progress is summed up.
-func (r *Runner) Say(item Item, format string, args ...any) {
+func (r *Runner) Say(item volume.Item, format string, args ...any) {
 	v := item.GetVolume()
 	text := fmt.Sprintf(format, args...)
 	v.Notes = append(v.Notes, text)
@@ -62,7 +63,7 @@ func (r *Runner) WarnOfAll(warnings []advice.Warning) {
 }
 
 // WarnOf warns about a volume, even if the progress is summed up. The text must not name the volume.
-func (r *Runner) WarnOf(item Item, format string, args ...any) {
+func (r *Runner) WarnOf(item volume.Item, format string, args ...any) {
 	v := item.GetVolume()
 	warning := advice.Warning{Subject: v.Label, Text: fmt.Sprintf(format, args...)}
 	v.Notes = append(v.Notes, strings.TrimPrefix(warning.String(), v.Label+": "))
@@ -79,7 +80,7 @@ func (r *Runner) showWarning(warning advice.Warning) {
 
 // Progress shows a routine line about a volume. If there are many volumes, it only counts those that have reached the
 // same text, so the text must not name the volume.
-func (r *Runner) Progress(item Item, format string, args ...any) {
+func (r *Runner) Progress(item volume.Item, format string, args ...any) {
 	v := item.GetVolume()
 	text := fmt.Sprintf(format, args...)
 	if r.summary == nil {
@@ -91,7 +92,7 @@ func (r *Runner) Progress(item Item, format string, args ...any) {
 
 // Conclude sets the message of a volume's result. It also shows the message at once, so that the user can start an
 // application while the command is still working on other volumes. It does nothing in a dry run.
-func (r *Runner) Conclude(item Item, format string, args ...any) {
+func (r *Runner) Conclude(item volume.Item, format string, args ...any) {
 	if r.DryRun {
 		return
 	}
@@ -103,10 +104,10 @@ func (r *Runner) Conclude(item Item, format string, args ...any) {
 // Skip leaves a volume out of the remaining steps, and tells the user why. If the user has named the volume, it is
 // refused instead, so that the command fails. The text should therefore say how to go on. Skip looks at the other
 // volumes, so the Each function of a step must not call it.
-func (r *Runner) Skip(item Item, format string, args ...any) {
+func (r *Runner) Skip(item volume.Item, format string, args ...any) {
 	v := item.GetVolume()
 	if r.IsNamed(v) {
-		r.RecordError(FailureOf(v, obstacle.Refuse(format, args...)))
+		r.RecordError(volume.FailureOf(v, obstacle.Refuse(format, args...)))
 		return
 	}
 	v.MarkSkipped(fmt.Sprintf(format, args...))
@@ -123,8 +124,8 @@ func (r *Runner) waitPrinter() func(reasons []error) {
 		for _, err := range reasons {
 			if !printed.Has(err.Error()) {
 				printed.Insert(err.Error())
-				failure, _ := errors.AsType[volumeError](err)
-				r.Print(failure.volume.Label + ": waiting: " + failure.err.Error())
+				failure, _ := errors.AsType[volume.Failure](err)
+				r.Print(failure.Volume.Label + ": waiting: " + failure.Err.Error())
 			}
 		}
 	}

@@ -1,41 +1,13 @@
 package volume
 
 import (
-	"context"
 	"encoding/json"
 	"slices"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
-
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 )
-
-// This file has what the commands record about a volume, in annotations of its PersistentVolume and in the metadata of
-// its image.
-
-// StorePVInImage stores the PersistentVolume in the metadata of its primary image. Ceph mirrors that metadata, so a
-// failover can create the PersistentVolume again.
-func StorePVInImage(ctx context.Context, r *Runner, s *Side) error {
-	return r.Change(s, "store the PersistentVolume in the image's metadata", func() error {
-		return s.Pool().SetMetadata(ctx, s.ImageName, v1alpha1.VolumeMetadataKey, s.Encode())
-	})
-}
-
-// DecodePV returns the PersistentVolume that StorePVInImage has stored in the image POOL/NAME. It returns nil for any
-// other text, and for the PersistentVolume of another image, because a clone inherits the metadata of its parent.
-func DecodePV(text, spec string) *corev1.PersistentVolume {
-	pv := &corev1.PersistentVolume{}
-	if json.Unmarshal([]byte(text), pv) != nil {
-		return nil
-	}
-	if l, err := Locate(pv); err != nil || l.Spec() != spec {
-		return nil
-	}
-	pv.ResourceVersion = ""
-	return pv
-}
 
 // FailoverRecord describes a forced failover. It is the value of ForcedFailoverAnnotation.
 type FailoverRecord struct {

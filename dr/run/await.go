@@ -1,4 +1,4 @@
-package volume
+package run
 
 import (
 	"context"
@@ -6,46 +6,21 @@ import (
 	"sync"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
-
-// MaxParallel limits the number of volumes that are worked on at the same time. Most of that work is waiting for the
-// mons, which commit the changes of many images together.
-const MaxParallel = 64
-
-// ForEach calls a function for all volumes concurrently, even if some of the calls fail. Each error is marked with its
-// volume.
-func ForEach[T Item](volumes []T, do func(T) error) error {
-	return errors.Join(CallConcurrently(MaxParallel, volumes, do)...)
-}
-
-// CallConcurrently is like ForEach, but makes at most limit calls at a time. The result has one error or nil for each
-// volume, in the same order.
-func CallConcurrently[T Item](limit int, volumes []T, do func(T) error) []error {
-	errs := make([]error, len(volumes))
-	var group errgroup.Group
-	group.SetLimit(limit)
-	for i, v := range volumes {
-		group.Go(func() error {
-			errs[i] = FailureOf(v, do(v))
-			return nil
-		})
-	}
-	_ = group.Wait()
-	return errs
-}
 
 // Await is ForEach, but calls the function again for each volume for which it returns a pending error. All volumes wait
 // at the same time. A volume that is still pending after the timeout is refused. A dry run doesn't wait.
-func Await[T Item](ctx context.Context, r *Runner, timeout time.Duration, volumes []T, try func(T) error) error {
+func Await[T volume.Item](ctx context.Context, r *Runner, timeout time.Duration, volumes []T, try func(T) error) error {
 	return AwaitInRounds(ctx, r, timeout, volumes, func() func(T) error { return try })
 }
 
 // AwaitInRounds is like Await, but calls round at the start of each round to get the function for the volumes. That
 // lets them share a request, such as listing the pods.
-func AwaitInRounds[T Item](
+func AwaitInRounds[T volume.Item](
 	ctx context.Context, r *Runner, timeout time.Duration, volumes []T, round func() func(T) error,
 ) error {
 	var failed []error
@@ -60,7 +35,7 @@ func AwaitInRounds[T Item](
 		isLast := r.DryRun || timeout == 0 || isOverdue
 		var waiting []T
 		var reasons []error
-		for i, err := range CallConcurrently(MaxParallel, volumes, round()) {
+		for i, err := range volume.CallConcurrently(volume.MaxParallel, volumes, round()) {
 			if obstacle.IsPending(err) {
 				waiting = append(waiting, volumes[i])
 				reasons = append(reasons, err)
@@ -98,10 +73,10 @@ func pause(waited, lastRound, interval time.Duration) time.Duration {
 func giveUp(ctx context.Context, reasons []error) error {
 	var errs []error
 	for _, reason := range reasons {
-		failure, _ := errors.AsType[volumeError](reason)
-		errs = append(errs, FailureOf(failure.volume, obstacle.RefusedError{Err: failure.err}))
+		failure, _ := errors.AsType[volume.Failure](reason)
+		errs = append(errs, volume.FailureOf(failure.Volume, obstacle.RefusedError{Err: failure.Err}))
 	}
-	return errors.Join(append(errs, explainLateTransfers(ctx, reasons))...)
+	return errors.Join(append(errs, observe.ExplainLateTransfers(ctx, reasons))...)
 }
 
 // Sleep waits for the duration. It returns the context's error if the context ends first.
@@ -132,4 +107,22 @@ func Repeat(interval time.Duration, do func()) (stop func()) {
 		close(done)
 		running.Wait()
 	}
+}
+
+// CheckSnapshot returns a pending error until the snapshot that the command has taken has arrived.
+func CheckSnapshot(ctx context.Context, r *Runner, v *volume.Volume) error {
+	if err := observe.Refresh(ctx, v.To); err != nil {
+		return err
+	}
+	if v.To.Image.IsPrimary() {
+		// With the last read of the other image, a planned failover would look like a split-brain.
+		return observe.CheckNotOvertaken(ctx, v.Pair)
+	}
+	if err := v.CheckNotSplit(); err != nil {
+		return err
+	}
+	if hasArrived := r.DryRun || v.HasArrived(); !hasArrived || v.To.Image.Report.State != rbd.Replaying {
+		return observe.TransferPendingError(ctx, v.Pair, "hasn't confirmed the snapshot yet")
+	}
+	return nil
 }

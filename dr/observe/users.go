@@ -1,0 +1,111 @@
+package observe
+
+import (
+	"context"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	storagev1 "k8s.io/api/storage/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+// CheckHidesNothing refuses a volume that hides another one, so that it isn't protected in that volume's place.
+//
+// If both clusters have created the PVC on their own, either volume can be the one with the application's data. One
+// that a pod uses is accepted then, because it would otherwise have no copy.
+func CheckHidesNothing(ctx context.Context, s *volume.Side) error {
+	hidden := s.Hides()
+	if hidden == nil {
+		return nil
+	}
+	if !hidden.IsUnused() {
+		if pod, err := s.RunningPod(ctx); err != nil || pod != "" {
+			return err
+		}
+	}
+	return hidden.CheckNotHidden()
+}
+
+// CheckNoPodOnOutdatedData refuses a volume if a pod uses the sending image, although a forced failover has moved the
+// volume to the other cluster. A cluster that returns from a disaster starts its pods again, and nothing in Kubernetes
+// or Ceph keeps them from writing.
+func CheckNoPodOnOutdatedData(ctx context.Context, p volume.Pair) error {
+	at, tookOver := p.TookOver()
+	if !tookOver || !p.From.Image.IsPrimary() || !p.To.Image.IsPrimary() {
+		return nil
+	}
+	pod, err := p.From.RunningPod(ctx)
+	if pod == "" {
+		return err
+	}
+	how := ""
+	if owner, isFromGit := p.From.GitOpsOwner(); isFromGit {
+		how = " with a commit, because " + owner.String() + " would undo any other change"
+	}
+	return obstacle.Refuse("pod %[1]s in %[2]s runs on outdated data, because %[3]s took the volume over by force at "+
+		"%[4]s. A resync discards whatever that pod writes. Stop the application in %[2]s%[5]s",
+		pod, p.From.Cluster.Name, p.To.Cluster.Name, at.Format(time.RFC3339), how)
+}
+
+// Users are the objects of a cluster that can use a volume.
+type Users struct {
+	Pods        []corev1.Pod
+	Attachments []storagev1.VolumeAttachment
+}
+
+// ReadUsers lists the cluster's VolumeAttachments, and its pods in one namespace, or in all if namespace is empty.
+func ReadUsers(ctx context.Context, cluster *volume.Inventory, namespace string) (Users, error) {
+	pods := &corev1.PodList{}
+	if err := cluster.Client.List(ctx, pods, client.InNamespace(namespace)); err != nil {
+		return Users{}, cluster.Unreadable("list the pods", err)
+	}
+	attachments, err := cluster.ListAttachments(ctx)
+	return Users{pods.Items, attachments}, err
+}
+
+// Clients returns the Ceph clients that have the image open, including the mirror daemons.
+func Clients(ctx context.Context, s *volume.Side) ([]rbd.Client, error) {
+	clients, err := s.Pool().Clients(ctx, s.OpenName())
+	return clients, s.Cluster.Unreadable("list its clients", err)
+}
+
+// MirrorWatchers returns the mirror daemons that have the image open.
+func MirrorWatchers(ctx context.Context, s *volume.Side) ([]rbd.Client, error) {
+	clients, err := Clients(ctx, s)
+	return volume.Filter(clients, func(c rbd.Client) bool { return c.IsMirror }), err
+}
+
+// CheckNoClient returns a pending error while a client other than a mirror daemon has the image open.
+func CheckNoClient(ctx context.Context, s *volume.Side) error {
+	clients, err := Clients(ctx, s)
+	for _, c := range clients {
+		if !c.IsMirror {
+			return obstacle.Pending("%s at %s still has its image open in %s", c.Name, c.Address, s.Cluster.Name)
+		}
+	}
+	return err
+}
+
+// CheckNodesReady returns the nodes that use a volume, and a pending error if one of them isn't Ready. Writing to an
+// image or taking a snapshot of it takes its exclusive lock, and Ceph blocklists a node that doesn't hand it over.
+func CheckNodesReady(ctx context.Context, s *volume.Side) ([]string, error) {
+	found, err := ReadUsers(ctx, s.Cluster, s.Claim.Namespace)
+	if err != nil {
+		return nil, err
+	}
+	nodes := s.NodesIn(found.Pods, found.Attachments)
+	for _, node := range nodes {
+		isReady, err := s.Cluster.IsNodeReady(ctx, node)
+		if err != nil {
+			return nil, err
+		}
+		if !isReady {
+			return nil, obstacle.Pending("node %s in %s uses it and isn't Ready", node, s.Cluster.Name)
+		}
+	}
+	return nodes, nil
+}

@@ -1,0 +1,122 @@
+package records
+
+import (
+	"encoding/json"
+	"maps"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/validation"
+
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbdmirror"
+)
+
+// Heartbeat shows that a cluster has a volume agent for the pool.
+type Heartbeat struct {
+	// Time changes with each round, which shows that the agent is alive.
+	Time time.Time `json:"time"`
+	// MirrorRestarted is when an rbd-mirror of that cluster last started or was killed.
+	MirrorRestarted time.Time `json:"mirrorRestarted,omitzero"`
+	// MirrorState is what the pods of that rbd-mirror show, which the other agent can't see for itself.
+	MirrorState rbdmirror.State `json:"mirrorState,omitempty"`
+}
+
+// Image is what the volume agent of a cluster knows about one of its mirrored images.
+type Image struct {
+	GlobalID string `json:"globalID"`
+
+	// PV is the result of pvc.Volume.Encode. It and the next two fields are only set where the image is primary.
+	PV       json.RawMessage `json:"pv,omitempty"`
+	Released *pvc.Release    `json:"released,omitempty"`
+	// ForcedFailover is the value of ForcedFailoverAnnotation.
+	ForcedFailover string `json:"forcedFailover,omitempty"`
+
+	// HasStandby is true if a pod could use the copy after a failover. Otherwise, Problem can say why not.
+	HasStandby bool   `json:"hasStandby,omitempty"`
+	Problem    string `json:"problem,omitempty"`
+	// PointsProblem says why the copy doesn't get the recovery points that its Namespace asks for.
+	PointsProblem string `json:"pointsProblem,omitempty"`
+}
+
+// ImageIn returns the record for the image with this name and global ID from the omap of Images or PeerImages, or the
+// zero record.
+func ImageIn(stored Omap, name, globalID string) Image {
+	if record := Images.Lookup(stored, name); record.GlobalID == globalID {
+		return record
+	}
+	return Image{}
+}
+
+// DecodePV returns the PersistentVolume of the image POOL/NAME, or nil if the record has none for that image.
+func (r Image) DecodePV(spec string) *corev1.PersistentVolume {
+	pv := DecodePV(string(r.PV), spec)
+	if pv == nil {
+		return nil
+	}
+	metav1.SetMetaDataAnnotation(&pv.ObjectMeta, v1alpha1.ForcedFailoverAnnotation, r.ForcedFailover)
+	delete(pv.Annotations, v1alpha1.ReleasedAnnotation)
+	if r.Released != nil {
+		pv.Annotations[v1alpha1.ReleasedAnnotation] = r.Released.Annotation()
+	}
+	return pv
+}
+
+// QuoteAgent makes a message from an agent's record safe to show, and limits its length.
+func QuoteAgent(message string) string {
+	const maxBytes = 700
+	return reason.Foreign(reason.Shorten(message, maxBytes))
+}
+
+// Claim stands for a PVC that has no copy.
+type Claim struct {
+	Labels map[string]string `json:"labels,omitempty"`
+}
+
+// MissingClaimsIn returns the PVCs in the omap of MissingClaims or PeerMissingClaims, with only their names and labels.
+func MissingClaimsIn(stored Omap) []*corev1.PersistentVolumeClaim {
+	var claims []*corev1.PersistentVolumeClaim
+	for key, record := range MissingClaims.All(stored) {
+		namespace, name, _ := strings.Cut(key, "/")
+		if len(validation.IsDNS1123Label(namespace))+len(validation.IsDNS1123Subdomain(name)) == 0 {
+			claims = append(claims, &corev1.PersistentVolumeClaim{
+				ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name, Labels: record.Labels},
+			})
+		}
+	}
+	return claims
+}
+
+// WithMissingClaims returns a copy of an omap in which claims replace the PVCs that are listed as having no copy. It
+// only replaces those of one namespace, unless namespace is empty.
+func WithMissingClaims(stored Omap, namespace string, claims []*corev1.PersistentVolumeClaim) Omap {
+	prefix := MissingClaims.Prefix
+	if namespace != "" {
+		prefix += namespace + "/"
+	}
+	changed := Omap{}
+	maps.Copy(changed, stored)
+	maps.DeleteFunc(changed, func(key, _ string) bool { return strings.HasPrefix(key, prefix) })
+	for _, claim := range claims {
+		MissingClaims.Set(changed, claim.Namespace+"/"+claim.Name, Claim{claim.Labels})
+	}
+	return changed
+}
+
+// AboutVolumes returns the part of an agent's omap that its peer keeps a copy of.
+func AboutVolumes(stored Omap) Omap {
+	found := Images.Part(stored)
+	maps.Copy(found, MissingClaims.Part(stored))
+	return found
+}
+
+// Mons has the addresses that the peer's mons had when the agent last asked them.
+type Mons struct {
+	// Given is the mon_host in the Secret at that time. The record no longer applies when connect has changed that.
+	Given     string   `json:"given"`
+	Addresses []string `json:"addresses"`
+}

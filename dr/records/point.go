@@ -1,0 +1,51 @@
+package records
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+)
+
+// PointSummary is what a user needs to know about a recovery point.
+type PointSummary struct {
+	// Image is the name of the image that holds the point. It is in the same pool as the volume.
+	Image string `json:"image"`
+	// DataTime is when the volume had the point's data. It is only an upper bound for a discarded state.
+	rbd.DataTime
+	// IsUnverified is true if the copy may have been damaged when it had this data, because rbd-mirror had restarted
+	// since the last verification, or that verification had found damage.
+	IsUnverified bool `json:"unverified,omitempty"`
+	// DiscardedFor is only set for the state that a failover has discarded. It is the value of that command's --as-of.
+	DiscardedFor time.Time `json:"discardedFor,omitzero"`
+}
+
+// String returns the time of the point for a message, with its marks.
+func (s PointSummary) String() string {
+	var marks []string
+	if !s.DiscardedFor.IsZero() {
+		marks = append(marks, "discarded by a failover")
+	}
+	if s.IsUnverified {
+		marks = append(marks, "unverified")
+	}
+	if len(marks) == 0 {
+		return s.DataTime.String()
+	}
+	return fmt.Sprintf("%s (%s)", s.DataTime, strings.Join(marks, ", "))
+}
+
+// Point is the record of a recovery point.
+type Point struct {
+	PointSummary
+
+	// Volume is the name of the volume's image, and Namespace is that of its PVC when the point was taken.
+	Volume    string `json:"volume"`
+	Namespace string `json:"namespace"`
+	// Kept is zero while the image is being created or deleted. Such a point is unfinished, and has no usable data.
+	Kept rbd.Kept `json:"kept,omitzero"`
+}
+
+// IsFinished returns whether the point's data can be used.
+func (p Point) IsFinished() bool { return p.Kept.ID != "" }
