@@ -99,7 +99,7 @@ func TestRepairNeverLosesAWriteOfTheKernel(t *testing.T) {
 // killScript kills the process of package rbd, which has just begun a request.
 func (c realCeph) killScript(t *testing.T) {
 	time.Sleep(100 * time.Millisecond)
-	_, err := c.Run(t.Context(), nil, "sh", "-c", `kill -9 $(pgrep -f "[e]xec.SOURCE")`)
+	_, err := c.Run(t.Context(), nil, "sh", "-c", `kill -9 $(pgrep -f "[o]ps/loader.py")`)
 	require.NoError(t, err)
 }
 

@@ -2,10 +2,11 @@
 // mirroring state. It doesn't use the Kubernetes API, and leaves it to its callers to decide which operations to run
 // and in which order.
 //
-// The methods of Pool call functions in script.py, which runs in Rook's toolbox or in the volume agent, and uses the
-// Python bindings that come with every Ceph container image. The script's docstrings say what each operation writes,
-// and what is left if it is killed. A Session keeps the script running between requests. Image describes the state of
-// one image, and Image.Phase summarizes it.
+// The methods of Pool call a Python script, which runs in Rook's toolbox or in the volume agent, and uses the bindings
+// that come with every Ceph container image. The script consists of the modules in the ops directory, and
+// ops/operations.py lists its operations. Their docstrings say what each operation writes, and what is left if it is
+// killed. A Session keeps the script running between requests. Image describes the state of one image, and Image.Phase
+// summarizes it.
 //
 // An operation that fails in Ceph returns an Error. This package doesn't return the errors of package obstacle: the
 // caller decides whether a failure is a reason to refuse or to wait.

@@ -2,7 +2,6 @@ package rbd
 
 import (
 	"context"
-	_ "embed"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -11,14 +10,6 @@ import (
 	"sync"
 	"sync/atomic"
 )
-
-//go:embed script.py
-var script string
-
-// loader is the program that python3 is started with. It reads the script from the first line of its standard input. An
-// argument would become part of the URL of the exec request, which would put the whole script in the audit log of the
-// API server.
-const loader = "import json, sys; SOURCE = json.loads(sys.stdin.readline()); exec(SOURCE)"
 
 // Request is one call of an operation of the script.
 type Request struct {
@@ -153,7 +144,7 @@ func (s *Session) ensureProcess(ctx context.Context) *process {
 	go func() {
 		// Python converts the modification times of objects to the local time zone, which is ambiguous for one hour
 		// when daylight saving time ends. UTC avoids that.
-		err := s.start(lifetime, stdin, stdout, "env", "TZ=UTC", "python3", "-c", loader)
+		err := s.start(lifetime, stdin, stdout, "env", "TZ=UTC", "python3", "-c", bootstrap)
 		if err == nil {
 			err = errEnded
 		}
@@ -186,7 +177,7 @@ var errEnded = errors.New("the script that talks to Ceph has ended without an an
 // fails after the process has exited, which receive reports.
 func (p *process) send(to io.WriteCloser) {
 	defer func() { _ = to.Close() }()
-	line, _ := json.Marshal(script)
+	line := encodeProgram()
 	for {
 		_, _ = to.Write(append(line, '\n'))
 		select {

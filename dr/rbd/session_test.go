@@ -6,13 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
-	"unicode"
 
 	"github.com/stretchr/testify/require"
 )
@@ -24,7 +22,7 @@ func fakeScript(starts *atomic.Int32) Start {
 	return func(_ context.Context, stdin io.Reader, stdout io.Writer, _ ...string) error {
 		starts.Add(1)
 		decoder := json.NewDecoder(stdin)
-		for err := decoder.Decode(new(string)); err == nil; {
+		for err := decoder.Decode(new(program)); err == nil; {
 			var request struct {
 				ID              int
 				Operation, Pool string
@@ -80,16 +78,4 @@ func TestSession(t *testing.T) {
 			require.EqualValues(t, wantStarts+1, starts.Load(), "the next request starts another process")
 		}
 	})
-}
-
-// A forced promotion passes the script to a second process as an argument. Linux limits the length of an argument, and
-// an older Python can't encode anything but ASCII in a container that has no locale.
-func TestTheScriptFitsIntoOneArgument(t *testing.T) {
-	const maxArgument = 128 << 10
-	require.Less(t, len(script), maxArgument)
-
-	isNotASCII := func(r rune) bool { return r > unicode.MaxASCII }
-	for line := range strings.Lines(script) {
-		require.False(t, strings.ContainsFunc(line, isNotASCII), "this line isn't ASCII: %s", line)
-	}
 }

@@ -1,0 +1,60 @@
+"""How operations run: the way they fail, and the threads and child processes that they share.
+
+All requests are served by one process, so the limits in this module apply to all running operations together.
+"""
+import concurrent.futures
+import json
+import subprocess
+import sys
+import threading
+
+from __main__ import PROGRAM
+
+# Work that visits every object of an image is split into up to this many shares. All images use the same workers.
+MAX_SHARES = 8
+workers = concurrent.futures.ThreadPoolExecutor(32)
+# The toolbox often has a memory limit, so we limit the size and the number of reads, and the number of child processes.
+MAX_READ = 1 << 20
+read_slots = threading.Semaphore(4)
+process_slots = threading.Semaphore(3)
+# server.main sets this event when the standard input ends.
+caller_is_gone = threading.Event()
+
+
+class Failure(Exception):
+    """An error that is sent to the caller with its message, and with its errno if it has one."""
+
+    def __init__(self, message, number=None):
+        super().__init__(message)
+        self.errno = number
+
+
+def fail_if_caller_is_gone():
+    """Stops an operation whose caller has exited, and so no longer holds its lock on the volume."""
+    if caller_is_gone.is_set():
+        raise Failure("the command has ended")
+
+
+def run_program(arguments, stdin=""):
+    """Runs a program and returns its output. If the program fails, its exit code becomes the errno of the Failure."""
+    with process_slots:
+        # The caller may have exited and given up its lock while we waited. A promotion must not start after that.
+        fail_if_caller_is_gone()
+        process = subprocess.run(arguments, input=stdin.encode(), stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+    if process.returncode != 0:
+        raise Failure(process.stderr.decode(errors="replace").strip(), process.returncode)
+    return process.stdout.decode()
+
+
+def run_in_second_process(request):
+    """Starts these modules again in a child process, lets it serve one request, and returns its output."""
+    return run_program([sys.executable, "-c", PROGRAM["bootstrap"]], json.dumps(PROGRAM) + "\n" + json.dumps(request))
+
+
+def in_parallel(items, work):
+    """Splits the items into shares, calls work for each share in parallel, and joins the lists that it returns."""
+    shares = [items[first::MAX_SHARES] for first in range(min(MAX_SHARES, len(items)))]
+    futures = [workers.submit(work, share) for share in shares]
+    # After an error, the caller closes the image, so no worker may still use it.
+    concurrent.futures.wait(futures)
+    return [result for future in futures for result in future.result()]

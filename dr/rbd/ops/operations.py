@@ -1,0 +1,35 @@
+"""The table of all operations on RBD pools and images that a request can name.
+
+The operations run in Rook's toolbox or in the volume agent, with Ceph's own bindings. The methods of the Go type Pool
+document their arguments and results. The first argument of each operation is an I/O context for the request's pool,
+which no other request uses.
+
+The docstring of an operation that writes says what it writes, in which order, and what a kill leaves behind. A kill is
+the sudden end of this process, for example because its pod is deleted. If only the caller goes away, the operations
+that have started run to their end, unless they call fail_if_caller_is_gone.
+"""
+from ops import clones, failover, images, mirroring, objects, omaps, pools, removal, verify
+
+OPERATIONS = {function.__name__: function for function in (
+    pools.command, pools.versions, pools.mons, pools.pool_id, pools.data_pool_for, pools.pool_space, pools.free_space,
+    pools.space,
+
+    omaps.omap, omaps.whole_omap, omaps.set_omap, omaps.remove_object,
+
+    images.describe, images.report, images.descendants, images.clients, images.images, images.image_ids,
+    images.deletions, images.image_versions, images.replaying, images.transfers, images.metadata, images.set_metadata,
+
+    mirroring.await_schedule, mirroring.mirror, mirroring.schedule, mirroring.delete_delay,
+
+    clones.clone, clones.keep, clones.grow, clones.flatten,
+
+    removal.remove_image, removal.delete_copy, removal.trash,
+
+    objects.changed,
+
+    verify.object_map, verify.object_versions, verify.checksums, verify.block_sums, verify.holes, verify.rolled_back,
+    verify.rewrite,
+
+    failover.compare, failover.save, failover.saved, failover.hide, failover.promote_by_force, failover.promote_or_exit,
+    failover.end_promotion, failover.has_kept_data, failover.restore, failover.replace_snapshots, failover.reveal,
+)}

@@ -1,0 +1,78 @@
+"""Questions about the Ceph cluster and its pools, such as the versions, the mons and the free space.
+
+This module also runs the rbd program, for the tasks that don't have an operation of their own.
+"""
+import rbd
+
+from ops import connection
+from ops.connection import mon_command
+from ops.execution import Failure, run_program
+
+
+def command(_, *args):
+    """Runs the rbd program with these arguments, and returns its output. rbd exits with an errno if it fails.
+
+    What this writes depends on the arguments. rbd is a separate process, so it can still finish after a kill.
+    """
+    return run_program(("rbd",) + args)
+
+
+def versions(_):
+    """Returns the versions of the daemons, and that of this pod's own Ceph programs and libraries."""
+    return list(mon_command("versions")["overall"]) + [run_program(["rbd", "--version"])]
+
+
+def mons(_):
+    return ["{type}:{addr}".format(**address)
+            for mon in mon_command("mon dump")["mons"] for address in mon["public_addrs"]["addrvec"]]
+
+
+def pool_id(pool):
+    return pool.get_pool_id()
+
+
+def data_pool_for(pool, original):
+    default = {option["name"]: option["value"] for option in rbd.RBD().config_list(pool)}["rbd_default_data_pool"]
+    return next((name for name in (default, original) if name and connection.cluster.pool_exists(name)), "")
+
+
+def pool_space(_, name):
+    """Returns how many more bytes the named pool can store before it is full or reaches one of its quotas."""
+    stats = {entry["name"]: entry["stats"] for entry in mon_command("df")["pools"]}.get(name)
+    if not stats:
+        raise Failure("ceph df doesn't list pool {} yet. Check that a mgr is running, and try again".format(name))
+    quota = mon_command("osd pool get-quota", pool=name)
+    limits = [stats["max_avail"]]
+    if quota["quota_max_bytes"]:
+        limits.append(quota["quota_max_bytes"] - stats["stored"])
+    if quota["quota_max_objects"]:
+        # This is the default size of an image's objects.
+        limits.append((quota["quota_max_objects"] - stats["objects"]) * (4 << 20))
+    return {"dataPool": name, "available": max(0, min(limits))}
+
+
+def free_space(pool, name):
+    with rbd.Image(pool, name, read_only=True) as image:
+        return free_space_of(image)
+
+
+def free_space_of(image):
+    return pool_space(None, connection.cluster.pool_reverse_lookup(image.data_pool_id()))
+
+
+def space(pool, name, is_exact=False):
+    with rbd.Image(pool, name, read_only=True) as image:
+        return space_of(image, is_exact)
+
+
+def space_of(image, is_exact=False):
+    """Returns the free space in the image's data pool, and the number of bytes that the image has allocated."""
+    return dict(free_space_of(image), used=allocated_bytes(image, is_exact))
+
+
+def allocated_bytes(image, is_exact=False):
+    """Unless is_exact is true, each object counts with its full size, which fast-diff knows without asking for it."""
+    extents = []
+    image.diff_iterate(0, image.size(), None, lambda offset, length, exists: extents.append(length),
+                       whole_object=not is_exact)
+    return sum(extents)
