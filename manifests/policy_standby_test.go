@@ -11,7 +11,7 @@ import (
 )
 
 // The API server has seen the agent installed and removed before, which a policy with a ConfigMap wouldn't survive.
-func TestPolicyKeepsANewPVCFromHidingAStandbyCopy(t *testing.T) {
+func TestPolicyKeepsANewPVCFromShadowingAStandbyCopy(t *testing.T) {
 	admin, agent := installAgent(t)
 	guarded, other := newNamespace(t, admin, nil), newNamespace(t, admin, nil)
 	create := func(change func(*corev1.PersistentVolumeClaim)) error {

@@ -102,9 +102,9 @@ type VolumeStatus struct {
 	// PersistentVolume is empty for a PVC that isn't bound, and ClaimUID if this cluster has no PVC for the volume.
 	PersistentVolume string
 	ClaimUID         types.UID
-	// IsHidden is true if another PVC in this cluster hides the volume. IsOutdatedInUse is true if a pod in this
+	// IsShadowed is true if another PVC in this cluster shadows the volume. IsOutdatedInUse is true if a pod in this
 	// cluster uses the volume, although the other cluster has taken it over by force. Problems describes both.
-	IsHidden, IsOutdatedInUse bool
+	IsShadowed, IsOutdatedInUse bool
 	// VerificationDue is when the copy should be verified next. It is zero if there is nothing to verify.
 	VerificationDue time.Time
 	// Points is the state of the volume's recovery points in this cluster.

@@ -70,7 +70,7 @@ func (r *round) assess(v *agentVolume) assessment {
 
 	a.status = VolumeStatus{
 		Status: status.Decide(facts, status.Options{AllowsPending: true, AcceptsEstimatedAge: true}, r.now),
-		Role:   v.role, PersistentVolume: v.volumeName(), VerificationDue: due, IsHidden: v.checkNotHidden() != nil,
+		Role:   v.role, PersistentVolume: v.volumeName(), VerificationDue: due, IsShadowed: v.checkNotShadowed() != nil,
 		IsOutdatedInUse: obstacle.IsRefused(v.outdatedErr), Points: v.points,
 	}
 	if v.From.HasClaim() {
@@ -92,16 +92,16 @@ func (v *agentVolume) listFindings() []error {
 	if v.action == maintainPrimary {
 		errs = append(errs, pvc.CheckNotHook(v.From.Claim))
 	}
-	errs = append(errs, v.checkNotHidden())
+	errs = append(errs, v.checkNotShadowed())
 	return slices.DeleteFunc(volume.SplitErrors(errors.Join(errs...)), obstacle.IsPending)
 }
 
-// checkNotHidden refuses a volume in one of the agent's pools that another PVC hides.
-func (v *agentVolume) checkNotHidden() error {
+// checkNotShadowed refuses a volume in one of the agent's pools that another PVC shadows.
+func (v *agentVolume) checkNotShadowed() error {
 	if v.pool == nil {
 		return nil
 	}
-	return v.CheckNotHidden()
+	return v.CheckNotShadowed()
 }
 
 // volumeName returns the name of the PersistentVolume in this cluster, or else of that in the other one, or "".

@@ -100,8 +100,8 @@ func decideUnmirrored(o observation) decision {
 	s := o.From
 	d := decision{action: reportOnly, role: NoRole}
 	switch labelErr := pvc.CheckLabels(s.Claim, o.namespace); {
-	case o.hidingErr != nil:
-		d.obstacle = o.hidingErr
+	case o.shadowingErr != nil:
+		d.obstacle = o.shadowingErr
 		d.unprotected = o.Reason
 	case labelErr != nil:
 		d.unprotected = labelErr
@@ -129,7 +129,7 @@ func decidePrimary(o observation, now time.Time) decision {
 		obstacle: errors.Join(o.outdatedErr, s.CheckMirrored(), o.CheckAgreement()),
 	}
 	switch {
-	case d.obstacle != nil || s.IsHidden():
+	case d.obstacle != nil || s.Binding() == pvc.Shadowed:
 	case d.release != nil && d.release.Since.IsZero() && !s.HasPV():
 		// The cluster may have lost all of its objects.
 		d.obstacle = obstacle.Refuse("its PVC and its PersistentVolume have both disappeared. Bring them back with " +
@@ -137,7 +137,7 @@ func decidePrimary(o observation, now time.Time) decision {
 	case d.release != nil:
 	case !s.HasPV():
 		d.obstacle = obstacle.Refuse("the PVC has lost its PersistentVolume: run volume protect")
-	case !s.IsClaimed():
+	case s.Binding() != pvc.Claimed:
 		d.obstacle = obstacle.Refuse("it is primary in %s, but has no PVC there: run the failover again", localName)
 	default:
 		d.action = maintainPrimary

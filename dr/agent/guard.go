@@ -33,7 +33,7 @@ func (r *round) standbyClaims() map[string]string {
 	return claims
 }
 
-// isGuarded returns whether a new PVC of the volume's name would hide a standby copy.
+// isGuarded returns whether a new PVC of the volume's name would shadow a standby copy.
 func (v *agentVolume) isGuarded() bool {
 	switch s := v.From; {
 	case v.pool == nil || s.Image.IsPrimary():

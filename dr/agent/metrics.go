@@ -55,11 +55,11 @@ var (
 			"persistentvolumeclaim", // the name of the PVC
 			"persistentvolume",      // the name of its PV
 		}, nil)
-	hiddenDesc = prometheus.NewDesc("rook_clusterset_volume_hidden",
-		"1 while another PVC of the same name hides a mirrored volume in this cluster.", []string{
+	shadowedDesc = prometheus.NewDesc("rook_clusterset_volume_shadowed",
+		"1 while another PVC of the same name shadows a mirrored volume in this cluster.", []string{
 			"namespace",
 			"persistentvolumeclaim", // the name of the PVC
-			"persistentvolume",      // the name of the hidden PV
+			"persistentvolume",      // the name of the shadowed PV
 		}, nil)
 	outdatedDesc = prometheus.NewDesc("rook_clusterset_volume_outdated_in_use",
 		"1 while a pod in this cluster uses a volume that the other cluster has taken over by force.", []string{
@@ -113,8 +113,8 @@ func (c *collector) Collect(metrics chan<- prometheus.Metric) {
 	for _, v := range report.Volumes {
 		labels := []string{v.Namespace, v.Claim, v.PersistentVolume}
 		gauge(stateDesc, 1, v.Namespace, v.Claim, v.PersistentVolume, string(v.Role), string(v.State))
-		if v.IsHidden {
-			gauge(hiddenDesc, 1, labels...)
+		if v.IsShadowed {
+			gauge(shadowedDesc, 1, labels...)
 		}
 		if v.IsOutdatedInUse {
 			gauge(outdatedDesc, 1, labels...)

@@ -41,10 +41,10 @@ type observation struct {
 	isPlaceholder bool
 	// readErr and peerReadErr say why the image couldn't be read in this cluster and in the other one.
 	readErr, peerReadErr error
-	// isManagedElsewhere and hidingErr are only set for a PVC that should have a copy, but has none. The first is true
-	// if a VolumeReplication manages the PVC, and the second refuses a PVC that hides a mirrored volume.
+	// isManagedElsewhere and shadowingErr are only set for a PVC that should have a copy, but has none. The first is
+	// true if a VolumeReplication manages the PVC, and the second refuses a PVC that shadows a mirrored volume.
 	isManagedElsewhere bool
-	hidingErr          error
+	shadowingErr       error
 	// outdatedErr refuses a primary image that a pod uses, although the other cluster has taken it over by force.
 	outdatedErr error
 	// deletionErr refuses a protected volume whose image is gone in this cluster, or whose primary image is gone.
@@ -260,7 +260,7 @@ func (r *round) observeVolumes(ctx context.Context) {
 			o.rollback = r.noticeRollback(ctx, o)
 		case !isMirrored && o.shouldHaveCopy():
 			o.isManagedElsewhere = obstacle.IsRefused(v.From.CheckUnmanaged(ctx))
-			o.hidingErr = observe.CheckHidesNothing(ctx, v.From)
+			o.shadowingErr = observe.CheckShadowsNothing(ctx, v.From)
 		}
 		r.volumes = append(r.volumes, &agentVolume{observation: o})
 	}

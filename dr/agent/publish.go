@@ -106,7 +106,7 @@ func (v *agentVolume) record() records.Image {
 		problems = append(problems, err.Error())
 	}
 	record.Problem = strings.Join(problems, ". ")
-	record.HasStandby = record.Problem == "" && s.HasPV() && s.IsMarked() && !s.IsRetired()
+	record.HasStandby = record.Problem == "" && s.HasPV() && s.IsMarked() && !s.IsMarkedReleased()
 	if v.points.Problem != nil {
 		record.PointsProblem = v.points.Problem.Error()
 	}

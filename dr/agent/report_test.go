@@ -58,7 +58,7 @@ func TestAgeKeepsGrowingWhenTheRoundsStop(t *testing.T) {
 		db, old := statusOf("db", status.Protected), statusOf("old", status.Released)
 		db.Interval, db.Copy, db.VerificationDue = "5m", &rbd.DataTime{Time: now}, now
 		db.Verification = &volume.Verification{Result: volume.Different, Time: now}
-		db.IsOutdatedInUse, old.IsHidden = true, true
+		db.IsOutdatedInUse, old.IsShadowed = true, true
 		db.Points = points.State{IsRequested: true, Problem: errors.ErrUnsupported}
 		old.Released = &pvc.Release{Since: now}
 		c.set(Report{Volumes: []VolumeStatus{db, old}, PeerErr: errors.ErrUnsupported}, now)
@@ -70,7 +70,7 @@ func TestAgeKeepsGrowingWhenTheRoundsStop(t *testing.T) {
 			"volume_snapshot_interval_seconds db": 300, "volume_verification_different db": 1,
 			"volume_verification_timestamp_seconds db": at, "volume_verification_due_timestamp_seconds db": at,
 			"volume_state old released": 1, "volume_released_timestamp_seconds old": at,
-			"volume_outdated_in_use db": 1, "volume_hidden old": 1, "volume_recovery_points_failing db": 1,
+			"volume_outdated_in_use db": 1, "volume_shadowed old": 1, "volume_recovery_points_failing db": 1,
 		}, scrape(t, c))
 	})
 }

@@ -148,7 +148,7 @@ func TestPVCThatStopsWaitingDuringProtectIsNoSuccess(t *testing.T) {
 		c.afterWrite = sync.OnceFunc(func() {
 			w.west.editClaim("a", func(claim *corev1.PersistentVolumeClaim) { claim.Spec.VolumeName = "empty" })
 		})
-		require.ErrorContains(t, runProtect(c), "hides the mirrored volume")
+		require.ErrorContains(t, runProtect(c), "shadows the mirrored volume")
 	})
 }
 

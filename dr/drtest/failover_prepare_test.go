@@ -76,7 +76,7 @@ func TestPreparationFindsProblemsWhileTheApplicationStillRuns(t *testing.T) {
 	}{
 		"the link is down": {func(w *world) { require.NoError(w.t, w.link.Cut(w.t.Context())) }, "hasn't confirmed"},
 		"west has another PVC": {
-			func(w *world) { w.west.deleteClaim("a"); w.west.provision("a", "other") }, "hides the mirrored volume",
+			func(w *world) { w.west.deleteClaim("a"); w.west.provision("a", "other") }, "shadows the mirrored volume",
 		},
 		"the zeros wouldn't fit": {func(w *world) {
 			w.trim("a")

@@ -114,7 +114,7 @@ func TestCopyWhosePVCWasCreatedAgain(t *testing.T) {
 		want := w.withProtected("logs", "data").east.read("logs")
 		w.west.deleteClaim("logs")
 		w.west.provision("logs", "new-and-empty")
-		advice := "logs: a new PVC in west hides the mirrored volume, PersistentVolume " + volumeNamed("logs").Name
+		advice := "logs: a new PVC in west shadows the mirrored volume, PersistentVolume " + volumeNamed("logs").Name
 
 		planned := w.command()
 		require.ErrorContains(t, toWest(planned), advice)

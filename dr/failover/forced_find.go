@@ -57,7 +57,7 @@ func (f *forcedFailover) findTakeovers(ctx context.Context, from, to volume.Clus
 	}
 	f.takenNames = warnOfMissingCopies(ctx, f.Runner, lost, survivor, found)
 	for _, t := range takeovers {
-		if t.peer != nil && t.peer.HasSuccessor() {
+		if t.peer != nil && t.peer.Binding() == pvc.Replaced {
 			f.takenNames.Insert(t.Owner.Key)
 		}
 	}

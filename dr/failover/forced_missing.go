@@ -11,6 +11,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -26,14 +27,14 @@ func warnOfMissingCopies(
 	inUse := sets.New[types.NamespacedName]()
 	for _, v := range volume.Filter(found, volume.IsProtected) {
 		images.Insert(v.ImageSpec())
-		if !v.To.IsRetired() && !v.From.IsRetired() {
+		if !v.To.IsMarkedReleased() && !v.From.IsMarkedReleased() {
 			inUse.Insert(v.Key)
 		}
 	}
 	_, namespaces := volume.ProtectedClaims(lost, survivor)
 	missing := observe.ClaimsWithoutCopy(ctx, lost, namespaces)
 	for _, s := range lost.MarkedSides() {
-		if s.IsClaimed() && !images.Has(s.Spec()) {
+		if s.Binding() == pvc.Claimed && !images.Has(s.Spec()) {
 			missing = append(missing, s.Claim)
 		}
 	}

@@ -83,7 +83,7 @@ func (f *plannedFailover) describeRemedy(v *volume.Volume) string {
 
 // checkNameFree refuses a released volume if another volume has got its PVC in the receiving cluster.
 func checkNameFree(m *move) error {
-	hasLostName := m.To.IsRetired() && m.To.IsDisplaced() && !m.To.IsHidden()
+	hasLostName := m.To.IsMarkedReleased() && m.To.IsDisplaced() && m.To.Binding() != pvc.Shadowed
 	if m.Release != nil && hasLostName {
 		return obstacle.Refuse("%s, and another volume has its PVC in %s. To give the PVC to this one, run volume "+
 			"rebind %[2]s %s, and then the failover again", m.DescribeRelease(), m.To.Cluster.Name, m.Arguments())

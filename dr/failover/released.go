@@ -56,7 +56,7 @@ func leaveBehind(
 	var errs []error
 	for _, v := range staying {
 		if !run.IsSuperseded(r, v) {
-			errs = append(errs, volume.FailureOf(v, v.CheckNotHidden()))
+			errs = append(errs, volume.FailureOf(v, v.CheckNotShadowed()))
 		}
 		if isRequested(r, choice, v) || r.IsNamed(v) || len(staying) == total {
 			errs = append(errs, volume.FailureOf(v, obstacle.Refuse("%s. %s", v.DescribeRelease(), describeRemedy(v))))

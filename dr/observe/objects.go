@@ -54,7 +54,7 @@ func CompleteFrom(ctx context.Context, s *volume.Side, source *volume.Side, chos
 		}
 		s.PV = pvc.PeerPV(&source.Volume, class, at)
 		maps.Copy(s.PV.Annotations, volume.IntervalAnnotation(source.Interval()))
-		if source.IsRetired() && !source.IsClaimed() {
+		if source.IsMarkedReleased() && source.Binding() != pvc.Claimed {
 			s.PV.Annotations[v1alpha1.ReleasedAnnotation] = source.RecordedRelease().Annotation()
 		}
 	}

@@ -13,21 +13,21 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-// CheckHidesNothing refuses a volume that hides another one, so that it isn't protected in that volume's place.
+// CheckShadowsNothing refuses a volume that shadows another one, so that it isn't protected in that volume's place.
 //
 // If both clusters have created the PVC on their own, either volume can be the one with the application's data. One
 // that a pod uses is accepted then, because it would otherwise have no copy.
-func CheckHidesNothing(ctx context.Context, s *volume.Side) error {
-	hidden := s.Hides()
-	if hidden == nil {
+func CheckShadowsNothing(ctx context.Context, s *volume.Side) error {
+	shadowed := s.Shadows()
+	if shadowed == nil {
 		return nil
 	}
-	if !hidden.IsUnused() {
+	if !shadowed.IsUnused() {
 		if pod, err := s.RunningPod(ctx); err != nil || pod != "" {
 			return err
 		}
 	}
-	return hidden.CheckNotHidden()
+	return shadowed.CheckNotShadowed()
 }
 
 // CheckNoPodOnOutdatedData refuses a volume if a pod uses the sending image, although a forced failover has moved the

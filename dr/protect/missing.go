@@ -6,6 +6,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -25,7 +26,7 @@ func reportMissingCopies(ctx context.Context, r *run.Runner, from *volume.Invent
 			pools[v.To.RookNamespace+"/"+v.To.PoolName] = v.To
 		}
 		// Its first copy hasn't arrived.
-		if v.From.IsMarked() && v.From.IsClaimed() && !v.To.HasPV() {
+		if v.From.IsMarked() && v.From.Binding() == pvc.Claimed && !v.To.HasPV() {
 			missing = append(missing, v.From.Claim)
 		}
 	}

@@ -172,7 +172,7 @@ func (p protector) planObjects(ctx context.Context, t *task) error {
 		}
 	}
 	if t.Protection == volume.Unprotected {
-		if err := observe.CheckHidesNothing(ctx, t.From); err != nil {
+		if err := observe.CheckShadowsNothing(ctx, t.From); err != nil {
 			return err
 		}
 	}
@@ -204,7 +204,7 @@ func (p protector) retireReleased(ctx context.Context, tasks []*task) error {
 	}))
 	for _, t := range volume.Filter(tasks, func(t *task) bool { return t.Release != nil }) {
 		p.Skip(t, "%s. %s", t.DescribeRelease(), t.DescribeRebind())
-		err = errors.Join(err, volume.FailureOf(t, t.CheckNotHidden()))
+		err = errors.Join(err, volume.FailureOf(t, t.CheckNotShadowed()))
 	}
 	return err
 }
@@ -216,7 +216,7 @@ func (p protector) check(ctx context.Context, t *task) error {
 			return err
 		}
 	}
-	if err := t.From.CheckNotHidden(); err != nil {
+	if err := t.From.CheckNotShadowed(); err != nil {
 		return err
 	}
 	t.onlyClaim = t.needsOnlyClaim()

@@ -80,7 +80,7 @@ func FollowPeer(ctx context.Context, r *run.Runner, sides volume.Pair) error {
 		return err
 	}
 	// A failover creates the PVC that the agent may not create.
-	isBound := s.IsClaimed() && s.Claim.Spec.VolumeName != ""
+	isBound := s.Binding() == pvc.Claimed && s.Claim.Spec.VolumeName != ""
 	mayHaveClaim := isAllowed || isBound
 	hasClaim := mayHaveClaim && !s.IsDisplaced()
 	if hasClaim {

@@ -49,7 +49,7 @@ func Run(ctx context.Context, o run.Options, a, b volume.Cluster) run.Report {
 			if !isMarked(v) {
 				return false
 			}
-			return len(r.Names) > 0 || !v.From.IsClaimed() || !v.To.IsClaimed()
+			return len(r.Names) > 0 || v.From.Binding() != pvc.Claimed || v.To.Binding() != pvc.Claimed
 		})
 		if len(r.Names) == 0 && len(volumes) == 0 && obstacle.IsRefused(err) {
 			r.Announce("None of the selected volumes is released.")
@@ -95,10 +95,11 @@ func hasOriginal(v *volume.Volume) bool { return v.From.Image.Exists() }
 
 // isAlmostPruned returns whether only the PersistentVolume of the original is left.
 func isAlmostPruned(v *volume.Volume) bool {
-	return !v.From.Image.Exists() && !v.To.Image.Exists() && v.From.HasPV() && !v.To.HasPV() && v.From.IsRetired()
+	return !v.From.Image.Exists() && !v.To.Image.Exists() && v.From.HasPV() && !v.To.HasPV() &&
+		v.From.IsMarkedReleased()
 }
 
-// choose skips a volume that isn't released, and refuses one that only looks released because it is hidden.
+// choose skips a volume that isn't released, and refuses one that only looks released because it is shadowed.
 func (p pruner) choose(_ context.Context, v *volume.Volume) error {
 	if !v.From.HasPV() && !v.From.Image.Exists() {
 		v.Pair = v.Reversed()
@@ -109,8 +110,8 @@ func (p pruner) choose(_ context.Context, v *volume.Volume) error {
 	}
 	// Unlike FindRelease, this also finds a volume whose mirroring an interrupted run has ended.
 	v.Release = v.From.Release(v.To.RecordedRelease(), time.Now())
-	if v.Release != nil || v.From.IsHidden() {
-		return v.CheckNotHidden()
+	if v.Release != nil || v.From.Binding() == pvc.Shadowed {
+		return v.CheckNotShadowed()
 	}
 	// Unlike Namesakes, this also counts a volume whose mirroring an interrupted run has ended.
 	hasNamesake := slices.ContainsFunc(p.Volumes, func(other *volume.Volume) bool {

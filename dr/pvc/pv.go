@@ -89,7 +89,7 @@ func (v *Volume) claimRef() *corev1.ObjectReference {
 	case v.Claim.Status.Phase == corev1.ClaimLost && v.Claim.DeletionTimestamp == nil:
 		// Kubernetes only rebinds a PVC in the Lost phase if the PersistentVolume's claimRef has the PVC's UID.
 		ref.UID = v.Claim.UID
-	case v.IsRetired():
+	case v.IsMarkedReleased():
 		// Without a UID, the next PVC of this name would get the data of its predecessor.
 		if ref.UID == "" {
 			ref.UID = noClaimUID

@@ -58,7 +58,7 @@ func (v *Volume) Encode() string {
 	if v.IsDeclared() {
 		record.Annotations[v1alpha1.DeclaredAnnotation] = "true"
 	}
-	if v.IsClaimed() {
+	if v.Binding() == Claimed {
 		record.Annotations[v1alpha1.ClaimAnnotation] = Encode(recordOf(v.Claim, v.Size()))
 	}
 	return Encode(record)

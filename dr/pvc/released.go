@@ -42,9 +42,9 @@ func (r Release) String() string {
 	return "at " + r.Annotation()
 }
 
-// IsRetired returns whether the volume has been recorded as released, in the ReleasedAnnotation of its
-// PersistentVolume.
-func (v *Volume) IsRetired() bool { return v.RecordedRelease() != nil }
+// IsMarkedReleased returns whether the PersistentVolume has ReleasedAnnotation. A standby gets that mark while it still
+// has its PVC, so the mark is independent of the Binding.
+func (v *Volume) IsMarkedReleased() bool { return v.RecordedRelease() != nil }
 
 // RecordedRelease returns what the PersistentVolume's ReleasedAnnotation says, or nil if there is none.
 func (v *Volume) RecordedRelease() *Release {
@@ -55,32 +55,19 @@ func (v *Volume) RecordedRelease() *Release {
 	return &Release{Since: since}
 }
 
-// IsClaimed returns whether the volume's own PVC exists. Unlike HasClaim, it is false for a newer PVC with the same
-// name that is still waiting for a volume.
-func (v *Volume) IsClaimed() bool {
-	if !v.HasClaim() || v.PV == nil {
-		return false
-	}
-	claimNamesVolume := v.Claim.Spec.VolumeName == v.PV.Name
-	isReservedForClaim := v.HasPV() && belongTogether(v.PV, v.Claim)
-	return claimNamesVolume || isReservedForClaim
-}
-
-// isReserved returns whether the PersistentVolume waits for a PVC that has yet to be created, as it does after a
-// failover that couldn't create one.
-func (v *Volume) isReserved() bool {
-	ref := v.PV.Spec.ClaimRef
-	return v.HasPV() && !v.IsRetired() && ref != nil && ref.UID == ""
-}
-
 // Release returns when the volume's PVC was deleted. It returns nil if the volume has a PVC, is reserved for one or is
-// hidden, or if the PVC's namespace hasn't been listed. Call it on the primary volume. recorded is the release that was
-// stored elsewhere, such as on the standby, and can be nil.
+// shadowed, or if the PVC's namespace hasn't been listed. Call it on the primary volume. recorded is the release that
+// was stored elsewhere, such as on the standby, and can be nil.
 func (v *Volume) Release(recorded *Release, now time.Time) *Release {
+	switch v.Binding() {
+	case NoVolume, Claimed, Shadowed, Reserved:
+		return nil
+	case Replaced, Released:
+	}
 	ref := v.PV.Spec.ClaimRef
 	// The Inventory can't tell whether a PVC exists in a namespace that it hasn't listed.
 	isUnlisted := v.Cluster.namespace != "" && ref != nil && ref.Namespace != v.Cluster.namespace
-	if v.IsClaimed() || v.isReserved() || v.IsHidden() || isUnlisted {
+	if isUnlisted {
 		return nil
 	}
 	var status corev1.PersistentVolumeStatus
@@ -90,7 +77,7 @@ func (v *Volume) Release(recorded *Release, now time.Time) *Release {
 	switch {
 	case status.Phase == corev1.VolumeReleased && status.LastPhaseTransitionTime != nil:
 		return &Release{Since: status.LastPhaseTransitionTime.UTC()}
-	case v.IsRetired():
+	case v.IsMarkedReleased():
 		return v.RecordedRelease()
 	case recorded != nil:
 		return recorded
@@ -101,19 +88,10 @@ func (v *Volume) Release(recorded *Release, now time.Time) *Release {
 	return &Release{}
 }
 
-// HasSuccessor returns whether the PVC with the name of the volume's own is bound to another PersistentVolume.
-func (v *Volume) HasSuccessor() bool {
-	if v.PV == nil {
-		return false
-	}
-	other := v.claimWithSameName()
-	return other != nil && other.Spec.VolumeName != "" && other.Spec.VolumeName != v.PV.Name
-}
-
 // FreeName removes the volume's PVC from the Inventory, without writing to the cluster. The checks of other volumes
 // then behave as if Retire had already deleted that PVC. It isn't safe for concurrent use.
 func (v *Volume) FreeName() {
-	if !v.IsClaimed() {
+	if v.Binding() != Claimed {
 		return
 	}
 	key := client.ObjectKeyFromObject(v.Claim)
@@ -127,16 +105,16 @@ func (v *Volume) MarkReleased(ctx context.Context, write Writer, release Release
 }
 
 func (v *Volume) writeReleasedPV(ctx context.Context, write Writer, annotations map[string]string) error {
-	if !v.IsClaimed() {
+	if v.Binding() != Claimed {
 		v.Claim = FormerClaim(v.PV)
 	}
 	return v.WritePV(ctx, write, annotations)
 }
 
 // Retire does what MarkReleased does, and deletes the PVC. The data is kept, because the reclaim policy is Retain. It
-// also removes UnusedAnnotation, so that a new PVC with the same name doesn't count as hiding the volume.
+// also removes UnusedAnnotation, so that a new PVC with the same name doesn't count as shadowing the volume.
 func (v *Volume) Retire(ctx context.Context, write Writer, release Release) error {
-	isClaimed := v.IsClaimed()
+	isClaimed := v.Binding() == Claimed
 	annotations := map[string]string{v1alpha1.ReleasedAnnotation: release.Annotation(), v1alpha1.UnusedAnnotation: ""}
 	if err := v.writeReleasedPV(ctx, write, annotations); err != nil {
 		return err

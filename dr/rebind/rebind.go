@@ -1,5 +1,5 @@
 // Package rebind gives a protected volume its PVC back after that was deleted or another PVC has taken the name, for
-// volume rebind. Detecting a released or hidden volume belongs in package pvc, and preventing it in package agent.
+// volume rebind. Detecting a released or shadowed volume belongs in package pvc, and preventing it in package agent.
 package rebind
 
 import (
@@ -33,7 +33,7 @@ import (
 //	                deleted, and a PVC for the protected volume is created, unless a tool has been faster.
 
 // Run binds the selected PVCs of a cluster to their protected volumes, after the user has agreed. Unless the user
-// names them, it only considers hidden volumes.
+// names them, it only considers shadowed volumes.
 func Run(ctx context.Context, o run.Options, c volume.Cluster) run.Report {
 	return o.Run(ctx, func(ctx context.Context, r *run.Runner) error {
 		b := binder{r}
@@ -42,7 +42,7 @@ func Run(ctx context.Context, o run.Options, c volume.Cluster) run.Report {
 			return err
 		}
 		if len(sides) == 0 {
-			r.Announce("None of the selected PVCs in %s hides a protected volume. If a copy has no PersistentVolume "+
+			r.Announce("None of the selected PVCs in %s shadows a protected volume. If a copy has no PersistentVolume "+
 				"there yet, run volume protect or the failover first. To bring a released volume back, name it.",
 				c.Name)
 		}
@@ -91,7 +91,7 @@ func (b binder) findSides(ctx context.Context, c volume.Cluster) ([]*volume.Side
 
 // choose returns whether the user means the volume, and a refusal if they could just as well mean a namesake.
 func (b binder) choose(v *volume.Volume) (bool, error) {
-	if len(b.Names) == 0 && !v.To.IsHidden() {
+	if len(b.Names) == 0 && v.To.Binding() != pvc.Shadowed {
 		return false, nil
 	}
 	candidates := append(b.Namesakes(v), v)
@@ -111,12 +111,12 @@ func (b binder) choose(v *volume.Volume) (bool, error) {
 }
 
 // isWaitingForClaim returns whether the PersistentVolume is being kept for a PVC that it doesn't have, because it is
-// hidden or an interrupted run has reserved it.
+// shadowed or an interrupted run has reserved it.
 func isWaitingForClaim(v *volume.Volume) bool {
-	isBound := v.To.IsClaimed() && v.To.Claim.Status.Phase == corev1.ClaimBound
-	isWanted := v.To.AwaitsApplication() && !v.To.IsRetired()
+	isBound := v.To.Binding() == pvc.Claimed && v.To.Claim.Status.Phase == corev1.ClaimBound
+	isWanted := v.To.AwaitsApplication() && !v.To.IsMarkedReleased()
 	isUnfinished := isWanted && !isBound
-	return v.To.IsHidden() || isUnfinished
+	return v.To.Binding() == pvc.Shadowed || isUnfinished
 }
 
 // check refuses a volume that has no data to offer, or that wouldn't keep its PVC.
@@ -127,7 +127,7 @@ func (b binder) check(ctx context.Context, s *volume.Side) error {
 	if _, hasCopy := s.Image.NewestComplete(); !s.Image.IsPrimary() && !hasCopy {
 		return obstacle.Refuse("%s has no complete copy of it, so its PVC stays as it is", s.Cluster.Name)
 	}
-	isGivenUp := s.IsRetired() && !s.IsUnused() && !s.IsClaimed()
+	isGivenUp := s.IsMarkedReleased() && !s.IsUnused() && s.Binding() != pvc.Claimed
 	// The volume remains released, so its PVC is only useful to make way for a failover.
 	makesWay := s.Rival() != nil && !isLiveStandby(s)
 	if isGivenUp && !s.Image.IsPrimary() && !makesWay {
@@ -142,7 +142,7 @@ func (b binder) check(ctx context.Context, s *volume.Side) error {
 // or the next command would give that volume the name back.
 func isLiveStandby(s *volume.Side) bool {
 	return slices.ContainsFunc(s.Cluster.MarkedSides(), func(other *volume.Side) bool {
-		return other.Claim == s.Rival() && other.IsUnused() && !other.IsRetired()
+		return other.Claim == s.Rival() && other.IsUnused() && !other.IsMarkedReleased()
 	})
 }
 
@@ -173,7 +173,7 @@ func (b binder) reserve(ctx context.Context, s *volume.Side) error {
 		// A pod keeps the deleted PVC alive. Its successor has to find the volume reserved as soon as it is gone.
 		s.Claim = pvc.FormerClaim(s.PV)
 	}
-	if s.IsClaimed() && s.Claim.Status.Phase == corev1.ClaimBound {
+	if s.Binding() == pvc.Claimed && s.Claim.Status.Phase == corev1.ClaimBound {
 		return nil
 	}
 	if s.Image.IsPrimary() && s.Release(nil, time.Now()) != nil {
@@ -182,7 +182,7 @@ func (b binder) reserve(ctx context.Context, s *volume.Side) error {
 	}
 	annotations := map[string]string{v1alpha1.UnusedAnnotation: "true", v1alpha1.ReleasedAnnotation: ""}
 	isContestedCopy := s.Rival() != nil && !s.Image.IsPrimary()
-	if isContestedCopy || s.IsHidden() {
+	if isContestedCopy || s.Binding() == pvc.Shadowed {
 		// Something has deployed a PVC of this name, and may do so again, so the standby PVC has to stay.
 		annotations[v1alpha1.DeclaredAnnotation] = "true"
 	}

@@ -31,7 +31,7 @@ func WarnOfImmediateBinding(r *run.Runner, sides []*volume.Side) {
 		warnings = append(warnings, advice.Warning{
 			Subject: class,
 			Text: "without volumeBindingMode: WaitForFirstConsumer, a PVC that you deploy to both clusters gets an " +
-				"empty volume in the standby cluster, which hides its copy (" +
+				"empty volume in the standby cluster, which shadows its copy (" +
 				advice.Docs + "set-up/gitops.md#the-storageclass).",
 		})
 	}

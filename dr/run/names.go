@@ -66,5 +66,5 @@ func CheckNames(r *Runner, found []*volume.Volume, accepts func(*volume.Volume) 
 // must have their Release set.
 func IsSuperseded(r *Runner, v *volume.Volume) bool {
 	isInUse := func(other *volume.Volume) bool { return other.Release == nil }
-	return v.HasSuccessor() || slices.ContainsFunc(r.Namesakes(v), isInUse)
+	return v.Original().Binding() == pvc.Replaced || slices.ContainsFunc(r.Namesakes(v), isInUse)
 }

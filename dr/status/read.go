@@ -170,19 +170,19 @@ func (c *check) addWarning(format string, args ...any) {
 
 // finish returns all facts about the volume, including why it is unprotected or released.
 func (c *check) finish(r *run.Runner) Facts {
-	hidden := cmp.Or(c.From.Hides(), c.To.Hides())
+	shadowed := cmp.Or(c.From.Shadows(), c.To.Shadows())
 	switch {
 	case c.Protection == volume.Protected:
-	case hidden != nil:
-		c.addProblem("this is the volume that hides PersistentVolume %s, so it isn't protected", hidden.PV.Name)
+	case shadowed != nil:
+		c.addProblem("this is the volume that shadows PersistentVolume %s, so it isn't protected", shadowed.PV.Name)
 	default:
 		c.add(c.Reason)
 		if c.LacksCopy && !volume.OffersOptOut(c.Reason) {
 			c.addWarning("%s", volume.OptOutAdvice)
 		}
 	}
-	// A hidden volume only looks released, and checkObjects reports it.
-	if c.Release != nil && c.CheckNotHidden() == nil {
+	// A shadowed volume only looks released, and checkObjects reports it.
+	if c.Release != nil && c.CheckNotShadowed() == nil {
 		c.addWarning("%s", describeRelease(r, c.Volume))
 	}
 	facts := c.facts
@@ -240,11 +240,12 @@ func hasEstimatedTime(p volume.Pair) bool {
 // checkObjects finds out whether the volume is released, and checks its PersistentVolumes and PVCs.
 func (c *check) checkObjects(context.Context) {
 	c.Release = c.FindRelease(time.Now())
-	for _, err := range volume.SplitErrors(c.CheckNotHidden()) {
+	for _, err := range volume.SplitErrors(c.CheckNotShadowed()) {
 		c.add(err)
 	}
 	if c.Release != nil {
-		if s := c.Standby(); s.Cluster.Err == nil && s.IsClaimed() && c.NeedsRetiring(*c.Release, time.Now()) {
+		if s := c.Standby(); s.Cluster.Err == nil && s.Binding() == pvc.Claimed &&
+			c.NeedsRetiring(*c.Release, time.Now()) {
 			c.addWarning("an application in %s can still find its standby PVC: run volume protect to delete it",
 				s.Cluster.Name)
 		}
@@ -265,7 +266,7 @@ func (c *check) checkObjectsOf(s *volume.Side) {
 		c.addProblem("deleting the PVC in %s can delete both images: run volume protect", s.Cluster.Name)
 	case s.Claim.Status.Phase == corev1.ClaimLost:
 		c.addProblem("the PVC in %s has lost its PersistentVolume: run volume protect", s.Cluster.Name)
-	case s.IsRetired() && !s.Image.IsPrimary():
+	case s.IsMarkedReleased() && !s.Image.IsPrimary():
 		c.addProblem("%s still considers it released, so a forced failover would leave it behind: run "+
 			"volume protect", s.Cluster.Name)
 	case c.passes(s.CheckClaimName()) && !s.HasClaim():

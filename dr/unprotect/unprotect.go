@@ -131,7 +131,7 @@ func (r Remover) Check(ctx context.Context, v *volume.Volume) error {
 // checkLabels refuses a volume that the volume agent would protect again.
 func (r Remover) checkLabels(ctx context.Context, v *volume.Volume) error {
 	s := v.From
-	if !s.IsClaimed() {
+	if s.Binding() != pvc.Claimed {
 		return nil
 	}
 	namespace, err := s.Cluster.Namespace(ctx, s.Claim.Namespace)

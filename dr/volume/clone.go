@@ -26,7 +26,7 @@ var NewCloneNotice = fmt.Sprintf("it has no copy. Backup tools create temporary 
 // IsNewClone returns whether a volume that isn't mirrored is a clone whose PVC is younger than CloneGracePeriod. If the
 // image has been read, it counts as a clone while it has a parent. Otherwise, the data source of the PVC decides.
 //
-// It returns false for a volume that has been protected before, or that hides a mirrored volume.
+// It returns false for a volume that has been protected before, or that shadows a mirrored volume.
 func (p Pair) IsNewClone(now time.Time) bool {
 	s := p.From
 	if !s.HasClaim() {
@@ -35,7 +35,7 @@ func (p Pair) IsNewClone(now time.Time) bool {
 	if !s.HasClaim() || now.Sub(s.Claim.CreationTimestamp.Time) >= CloneGracePeriod {
 		return false
 	}
-	if p.From.IsMarked() || p.To.IsMarked() || s.Hides() != nil {
+	if p.From.IsMarked() || p.To.IsMarked() || s.Shadows() != nil {
 		return false
 	}
 	if s.Image.Exists() {

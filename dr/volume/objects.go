@@ -2,6 +2,7 @@ package volume
 
 import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 )
 
@@ -13,7 +14,7 @@ func (s *Side) ProtectionAnnotations(every rbd.Interval) map[string]string {
 	if s.IsDeclared() {
 		annotations[v1alpha1.DeclaredAnnotation] = "true"
 	}
-	if s.IsClaimed() {
+	if s.Binding() == pvc.Claimed {
 		annotations[v1alpha1.SourceMetadataAnnotation] = s.MetadataHashes()
 	}
 	return annotations

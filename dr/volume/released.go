@@ -55,15 +55,12 @@ func (p Pair) Original() *Side {
 	return p.To
 }
 
-// HasSuccessor returns whether another volume's PVC has taken the name in the cluster where the volume is primary.
-func (v *Volume) HasSuccessor() bool { return v.Original().HasSuccessor() }
-
 // NeedsRetiring returns whether the standby PVC of a released volume should be deleted now, without waiting for a
 // failover. That PVC is kept while the release could still be part of a planned failover, because deploying the
 // application in the standby cluster would otherwise recreate it with an empty volume.
 func (v *Volume) NeedsRetiring(release pvc.Release, now time.Time) bool {
 	isOld := !release.Since.IsZero() && now.Sub(release.Since) > retirementDelay
-	if v.HasSuccessor() {
+	if v.Original().Binding() == pvc.Replaced {
 		return true
 	}
 	return isOld && !v.IsStandbyWanted()
@@ -72,7 +69,7 @@ func (v *Volume) NeedsRetiring(release pvc.Release, now time.Time) bool {
 // IsStandbyWanted returns whether the PVC of a released volume can still be deployed in the standby cluster. Retiring
 // the standby would then give the application an empty volume there.
 func (v *Volume) IsStandbyWanted() bool {
-	return v.From.IsDeclared() || v.To.IsDeclared() || v.Standby().IsHidden()
+	return v.From.IsDeclared() || v.To.IsDeclared() || v.Standby().Binding() == pvc.Shadowed
 }
 
 // DescribeDeletion returns a clause that says where and when the PVC of a released volume was deleted.

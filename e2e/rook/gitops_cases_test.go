@@ -93,13 +93,13 @@ func (g *gitOpsPart) adoptUnlisted(ctx context.Context, pt rig.Point) {
 	g.commit(t, "Stop the application in west")
 }
 
-func (g *gitOpsPart) rebindHidden(ctx context.Context, pt rig.Point) {
+func (g *gitOpsPart) rebindShadowed(ctx context.Context, pt rig.Point) {
 	t := g.inRepository(ctx, pt)
 	inWest := scrapeAgent(g.West, g.Terminal(ctx, pt))
-	const alert = `ALERTS{alertname="VolumeHiddenByNewPVC", namespace="hidden"}`
-	const status = "kubectl rook-clusterset volume status east west -n hidden"
-	rebind := []rig.Edit{{Pattern: "shop data", Text: "hidden data --yes"}}
-	requireHidden := func(text string) {
+	const alert = `ALERTS{alertname="VolumeShadowedByNewPVC", namespace="shadowed"}`
+	const status = "kubectl rook-clusterset volume status east west -n shadowed"
+	rebind := []rig.Edit{{Pattern: "shop data", Text: "shadowed data --yes"}}
+	requireShadowed := func(text string) {
 		inWest.waitFor(strings.Replace(alert, "}", `, alertstate="firing"}`, 1))
 		_, err := t.Try(status)
 		require.Error(pt, err)
@@ -112,33 +112,33 @@ func (g *gitOpsPart) rebindHidden(ctx context.Context, pt rig.Point) {
 	}
 
 	// One commit adds the PVC to both clusters, and each provisions a volume.
-	east, west := newCase(t, "hidden")
+	east, west := newCase(t, "shadowed")
 	east.declare(1)
 	west.declare(0)
-	g.deployCase(t, "hidden")
+	g.deployCase(t, "shadowed")
 	files := east.write("first")
-	requireHidden("the PVC in west has a volume of its own")
+	requireShadowed("the PVC in west has a volume of its own")
 	own := west.volume()
 	pt.Notef("%s", t.RunPages("gitops-rebind", rebind...))
 	require.Equal(pt, east.volume(), west.volume())
 	require.Contains(pt, west.volumes(), own)
-	waitUntilProtected(t, "-n hidden")
+	waitUntilProtected(t, "-n shadowed")
 	inWest.waitFor("absent(" + alert + ")")
-	pt.Notef("%s", t.Run("kubectl rook-clusterset volume prune east west -n hidden --all --yes"))
+	pt.Notef("%s", t.Run("kubectl rook-clusterset volume prune east west -n shadowed --all --yes"))
 	require.Equal(pt, []string{east.volume()}, west.volumes())
 
 	// After a forced failover, the PVC is replaced before the application has started.
-	t.Run("kubectl rook-clusterset volume protect east west -n hidden data")
-	t.Run("kubectl rook-clusterset volume failover gone west -n hidden data --force --yes")
+	t.Run("kubectl rook-clusterset volume protect east west -n shadowed data")
+	t.Run("kubectl rook-clusterset volume failover gone west -n shadowed data --force --yes")
 	eventually(t, "list=$(kubectl --context west -n rook-ceph get standbyclaims -o yaml)\n"+
-		`[[ $list != *" hidden/data: "* ]]`)
+		`[[ $list != *" shadowed/data: "* ]]`)
 	west.kubectl("delete pvc/data")
 	east.declare(0)
 	west.declare(1)
 	g.commit(t, "Move the application to west")
 	require.NotEqual(pt, files, west.write("on-the-empty-volume"))
 	second := west.volume()
-	requireHidden("a new PVC in west hides the mirrored volume")
+	requireShadowed("a new PVC in west shadows the mirrored volume")
 
 	// The command waits until the user has deleted the pod.
 	t.Run("(until " + west.script("get pvc/data -o yaml") + " | grep deletionTimestamp; do sleep 1; done; " +

@@ -50,7 +50,8 @@ func (tool gitOpsTool) steps(p *part) []rig.Step {
 		rig.NewStep("disaster", "the applications start in west while east is cut off", g.force),
 		rig.NewStep("return", "east's tool restarts the applications, which status and an alert report", g.returnEast),
 		rig.NewStep("unlisted", "a standby PVC that west's Git doesn't list survives, and is adopted", g.adoptUnlisted),
-		rig.NewStep("hidden", "rebind brings a hidden volume back while the tool recreates its PVC", g.rebindHidden))
+		rig.NewStep("shadowed", "rebind brings a shadowed volume back while the tool recreates its PVC",
+			g.rebindShadowed))
 	if tool.name == flux.name {
 		steps = append(steps,
 			rig.NewStep("retries", "a HelmRelease that retries in west doesn't get an empty volume", g.retryRelease),

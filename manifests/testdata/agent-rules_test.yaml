@@ -346,24 +346,24 @@ tests:
           - exp_labels: {severity: critical}
             exp_annotations: *VolumeAgentMissing
 
-  - name: a hidden volume until it is bound again
+  - name: a shadowed volume until it is bound again
     interval: 1m
     input_series:
       - {series: 'rook_clusterset_agent_last_round_timestamp_seconds{pod="a"}', values: 1+60x2000}
-      - {series: 'rook_clusterset_volume_hidden{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a"}', values: 1x9 stale}
+      - {series: 'rook_clusterset_volume_shadowed{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a"}', values: 1x9 stale}
     alert_rule_test:
-      - {alertname: VolumeHiddenByNewPVC, eval_time: 0m, exp_alerts: []}
-      - alertname: VolumeHiddenByNewPVC
+      - {alertname: VolumeShadowedByNewPVC, eval_time: 0m, exp_alerts: []}
+      - alertname: VolumeShadowedByNewPVC
         eval_time: 1m
         exp_alerts:
           - exp_labels: {severity: critical, namespace: shop, persistentvolumeclaim: data}
             exp_annotations:
-              summary: A new PVC hides a mirrored volume
+              summary: A new PVC shadows a mirrored volume
               description: >-
                 PVC shop/data in this cluster isn't bound to its mirrored volume, so the application gets an empty volume here instead of its data.
                 `kubectl rook-clusterset volume rebind` corrects that, and retains the other volume.
-              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumehiddenbynewpvc
-      - {alertname: VolumeHiddenByNewPVC, eval_time: 10m, exp_alerts: []}
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumeshadowedbynewpvc
+      - {alertname: VolumeShadowedByNewPVC, eval_time: 10m, exp_alerts: []}
 
   - name: a pod on the old primary until it has stopped
     interval: 1m

@@ -16,9 +16,9 @@ func rebindCommand() *cobra.Command {
 	var o volumeOptions
 	cmd := &cobra.Command{
 		Use:   "rebind CONTEXT [PVC...]",
-		Short: "Give a released or hidden volume its PVC back",
+		Short: "Give a released or shadowed volume its PVC back",
 		Long: "Give a protected volume its PVC back. A volume is released if its PVC has been deleted, for example " +
-			"by mistake. It is hidden if Flux, Argo CD or Helm has deleted a standby PVC and created it again " +
+			"by mistake. It is shadowed if Flux, Argo CD or Helm has deleted a standby PVC and created it again " +
 			"with an empty volume. If several volumes have had the same PVC, name the one that you want as pv/NAME.\n" +
 			"If another volume has the PVC now, the command asks for confirmation, deletes that PVC, and replaces it " +
 			"with one that is bound to the mirrored volume. The other volume keeps its data, because its reclaim " +

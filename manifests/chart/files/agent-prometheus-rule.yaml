@@ -40,22 +40,22 @@ spec:
               PVC {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.persistentvolumeclaim }} may not survive the loss of
               its cluster. Its Events and `kubectl rook-clusterset volume status` show why.
             runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumenotprotected
-        - alert: VolumeHiddenByNewPVC
+        - alert: VolumeShadowedByNewPVC
           expr: |
             group by (namespace, exported_namespace, persistentvolumeclaim) (
-              rook_clusterset_volume_hidden
+              rook_clusterset_volume_shadowed
               or
-              ALERTS{alertname="VolumeHiddenByNewPVC"} unless on () rook_clusterset_agent_last_round_timestamp_seconds > 0
+              ALERTS{alertname="VolumeShadowedByNewPVC"} unless on () rook_clusterset_agent_last_round_timestamp_seconds > 0
             )
           for: 1m
           labels: {severity: critical}
           annotations:
-            summary: A new PVC hides a mirrored volume
+            summary: A new PVC shadows a mirrored volume
             description: >-
               PVC {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.persistentvolumeclaim }} in this cluster isn't bound to
               its mirrored volume, so the application gets an empty volume here instead of its data. `kubectl rook-clusterset volume rebind`
               corrects that, and retains the other volume.
-            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumehiddenbynewpvc
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumeshadowedbynewpvc
         - alert: VolumeOutdatedInUse
           expr: |
             group by (namespace, exported_namespace, persistentvolumeclaim) (

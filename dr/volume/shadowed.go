@@ -4,10 +4,11 @@ import (
 	"errors"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 )
 
 // The checks in this file keep an application from starting on an empty volume instead of its copy. That happens when a
-// new PVC takes the name of a standby PVC (see pvc.Volume.IsHidden). Package rebind repairs it, and the volume agent
+// new PVC takes the name of a standby PVC (see pvc.Shadowed). Package rebind repairs it, and the volume agent
 // prevents it (dr/agent/guard.go).
 
 // UnusedAnnotation returns the annotation that marks a PersistentVolume as unused, for an image that is a copy or is
@@ -20,11 +21,11 @@ func (s *Side) UnusedAnnotation() map[string]string {
 	return map[string]string{v1alpha1.UnusedAnnotation: "true"}
 }
 
-// CheckNotHidden refuses a volume that another PVC hides in one of the clusters. A released volume that has a successor
-// is exempt, because the application has given it up.
-func (v *Volume) CheckNotHidden() error {
-	if v.Release != nil && v.HasSuccessor() {
+// CheckNotShadowed refuses a volume that another PVC shadows in one of the clusters. A released volume that has a
+// successor is exempt, because the application has given it up.
+func (v *Volume) CheckNotShadowed() error {
+	if v.Release != nil && v.Original().Binding() == pvc.Replaced {
 		return nil
 	}
-	return errors.Join(v.From.CheckNotHidden(), v.To.CheckNotHidden())
+	return errors.Join(v.From.CheckNotShadowed(), v.To.CheckNotShadowed())
 }

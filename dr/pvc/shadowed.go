@@ -14,12 +14,11 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 )
 
-// A volume is hidden if another PVC has taken its name before the application got to use it. That happens when a
+// A volume is shadowed if another PVC has taken its name before the application got to use it. That happens when a
 // deployment tool deletes a standby PVC and creates it again, or creates the PVC before the copy has arrived. There is
-// no error in that case, but the application starts on an empty volume. This has nothing to do with the image that a
-// forced failover hides in package rbd.
+// no error in that case, but the application starts on an empty volume.
 
-const hiddenPage = advice.Docs + "set-up/gitops.md#if-a-new-pvc-hides-a-copy"
+const shadowedPage = advice.Docs + "set-up/gitops.md#if-a-new-pvc-shadows-a-copy"
 
 // IsUnused returns whether the PersistentVolume has UnusedAnnotation, which means that no pod has been seen using the
 // volume in this cluster since it became a standby.
@@ -36,34 +35,14 @@ func (v *Volume) AwaitsApplication() bool {
 	return v.IsUnused() || v.isReserved()
 }
 
-// claimWithSameName returns the PVC in the Inventory that has the namespace and name of v.Claim, or nil if there is
-// none. That can be the volume's own PVC, or the PVC of another volume.
-func (v *Volume) claimWithSameName() *corev1.PersistentVolumeClaim {
-	return v.Cluster.Claims[client.ObjectKeyFromObject(v.Claim)]
-}
-
-// IsHidden returns whether the application has yet to use the volume, and the name of the volume's PVC is taken by a
-// PVC that won't bind to it. A PVC whose ReplacesAnnotation names the volume doesn't count.
-func (v *Volume) IsHidden() bool {
-	if !v.AwaitsApplication() {
-		return false
-	}
-	other := v.claimWithSameName()
-	if other == nil || belongTogether(v.PV, other) {
-		return false
-	}
-	isReplacedOnPurpose := other.Annotations[v1alpha1.ReplacesAnnotation] == v.PV.Name
-	return !isReplacedOnPurpose
-}
-
-// Hides returns the other volume whose PVC name this volume's PVC has taken, or nil if it doesn't hide one.
-func (v *Volume) Hides() *Volume {
+// Shadows returns the other volume whose PVC name this volume's PVC has taken, or nil if it doesn't shadow one.
+func (v *Volume) Shadows() *Volume {
 	if !v.HasClaim() {
 		return nil
 	}
 	for i := range v.Cluster.Volumes {
 		if pv := &v.Cluster.Volumes[i]; refersTo(pv, v.Claim) {
-			if other := v.Cluster.VolumeOf(pv); other.IsHidden() {
+			if other := v.Cluster.VolumeOf(pv); other.Binding() == Shadowed {
 				return &other
 			}
 		}
@@ -71,7 +50,7 @@ func (v *Volume) Hides() *Volume {
 	return nil
 }
 
-// IsDisplaced returns whether a PVC for other data keeps the volume from getting its PVC. Unlike IsHidden, it also
+// IsDisplaced returns whether a PVC for other data keeps the volume from getting its PVC. Unlike Shadowed, it also
 // applies to a volume whose PersistentVolume is only planned. It is false if the name will become free without Rebind,
 // because that PVC is being deleted or is the standby of an earlier volume.
 func (v *Volume) IsDisplaced() bool {
@@ -90,14 +69,14 @@ func (v *Volume) isBlockedByStandby(claim *corev1.PersistentVolumeClaim) bool {
 			return false
 		}
 		earlier := Volume{PV: &pv}
-		return earlier.IsUnused() || earlier.IsRetired()
+		return earlier.IsUnused() || earlier.IsMarkedReleased()
 	})
 }
 
-// CheckNotHidden returns a refusal for a hidden volume. The message is worded so that it can be shown both for the
-// hidden volume and for the volume that hides it.
-func (v *Volume) CheckNotHidden() error {
-	if !v.IsHidden() {
+// CheckNotShadowed returns a refusal for a shadowed volume. The message is worded so that it can be shown both for the
+// shadowed volume and for the volume that shadows it.
+func (v *Volume) CheckNotShadowed() error {
+	if v.Binding() != Shadowed {
 		return nil
 	}
 	return v.errOtherClaim(v.claimWithSameName())
@@ -110,7 +89,7 @@ func (v *Volume) errOtherClaim(other *corev1.PersistentVolumeClaim) error {
 	if other.Spec.VolumeName != "" {
 		otherVolume = "PersistentVolume " + other.Spec.VolumeName
 	}
-	hadGivenUpName := v.IsRetired() && !v.IsUnused()
+	hadGivenUpName := v.IsMarkedReleased() && !v.IsUnused()
 	switch {
 	case v.isBlockedByStandby(other) || hadGivenUpName:
 		return obstacle.Refuse("the PVC of this name in %s still has the copy of an earlier volume, %s. Run volume "+
@@ -123,22 +102,22 @@ func (v *Volume) errOtherClaim(other *corev1.PersistentVolumeClaim) error {
 		return obstacle.Refuse("the PVC of this name in %s has replaced its copy on purpose, so it can't fail over. "+
 			"Run volume unprotect for it", v.Cluster.Name)
 	case v.IsUnused():
-		return obstacle.Refuse("a new PVC in %[1]s hides the mirrored volume, PersistentVolume %[2]s, so the "+
+		return obstacle.Refuse("a new PVC in %[1]s shadows the mirrored volume, PersistentVolume %[2]s, so the "+
 			"application gets %[3]s there instead of its data. To get the data back, run volume rebind for this PVC "+
 			"in %[1]s. %[4]s. If you have replaced the volume on purpose, annotate the new PVC with %[5]s=%[2]s",
 			v.Cluster.Name, v.PV.Name, otherVolume, effect, v1alpha1.ReplacesAnnotation)
 	}
-	// Either volume can be the one with the data, and each can hide the other's copy, so both get the same advice.
-	return obstacle.Refuse("the PVC in %s has a volume of its own, %s, which hides the mirrored volume, "+
+	// Either volume can be the one with the data, and each can shadow the other's copy, so both get the same advice.
+	return obstacle.Refuse("the PVC in %s has a volume of its own, %s, which shadows the mirrored volume, "+
 		"PersistentVolume %s. Run volume rebind for this PVC in the cluster where the application hasn't been "+
 		"running or, if it has run in both, in the one whose own volume you don't need. %s (%s)", v.Cluster.Name,
-		otherVolume, v.PV.Name, effect, hiddenPage)
+		otherVolume, v.PV.Name, effect, shadowedPage)
 }
 
 // Rival returns the PVC that has taken the name of the volume's PVC but doesn't belong to the volume, or nil if there
 // is none.
 func (v *Volume) Rival() *corev1.PersistentVolumeClaim {
-	if v.IsClaimed() {
+	if v.Binding() == Claimed {
 		return nil
 	}
 	return v.claimWithSameName()
@@ -191,7 +170,7 @@ func (v *Volume) deleteRivalClaim(ctx context.Context, write Writer, other *core
 	}
 	before := pv.DeepCopy()
 	pv.Spec.PersistentVolumeReclaimPolicy = corev1.PersistentVolumeReclaimRetain
-	// Otherwise, a protected volume would count as hidden by the PVC that replaces its own.
+	// Otherwise, a protected volume would count as shadowed by the PVC that replaces its own.
 	delete(pv.Annotations, v1alpha1.UnusedAnnotation)
 	if ref := pv.Spec.ClaimRef; refersTo(pv, other) && ref.UID == "" {
 		// The next PVC of this name must not bind to it again.

@@ -76,11 +76,11 @@ func (w *world) statuses() status.Report {
 	return report
 }
 
-func (a *testAgent) reportsHidden() bool {
-	return len(volume.Filter(a.last.Volumes, func(s agent.VolumeStatus) bool { return s.IsHidden })) > 0
+func (a *testAgent) reportsShadowed() bool {
+	return len(volume.Filter(a.last.Volumes, func(s agent.VolumeStatus) bool { return s.IsShadowed })) > 0
 }
 
-// requireSecondRetained requires that the volume which had hidden the other one can't be deleted with its PVC.
+// requireSecondRetained requires that the volume which had shadowed the other one can't be deleted with its PVC.
 func (s *site) requireSecondRetained() {
 	s.t.Helper()
 	require.Equal(s.t, corev1.PersistentVolumeReclaimRetain,
@@ -88,9 +88,9 @@ func (s *site) requireSecondRetained() {
 	require.True(s.t, s.image("second").Exists())
 }
 
-func TestHiddenVolumeIsReportedUntilItIsBoundAgain(t *testing.T) {
+func TestShadowedVolumeIsReportedUntilItIsBoundAgain(t *testing.T) {
 	for name, c := range map[string]struct {
-		hide func(w *world, inform func())
+		shadow func(w *world, inform func())
 		// finish is what the admin still has to run after rebind.
 		finish action
 	}{
@@ -136,7 +136,7 @@ func TestHiddenVolumeIsReportedUntilItIsBoundAgain(t *testing.T) {
 						inform = a.settle
 					}
 					inform()
-					c.hide(w, inform)
+					c.shadow(w, inform)
 					inform()
 					time.Sleep(2 * retirementDelay)
 					inform()
@@ -149,7 +149,7 @@ func TestHiddenVolumeIsReportedUntilItIsBoundAgain(t *testing.T) {
 							v)
 					}
 					require.False(t, w.west.image("second").IsMirrored())
-					require.True(t, a == nil || a.ofWest.reportsHidden() && !a.ofEast.reportsHidden())
+					require.True(t, a == nil || a.ofWest.reportsShadowed() && !a.ofEast.reportsShadowed())
 					require.ErrorContains(t, toWest(w.command("a")), rebindAdvice)
 					_ = runPrune(w.command())
 					require.True(t, w.east.image("a").Exists() && w.west.image("a").Exists())
@@ -164,7 +164,7 @@ func TestHiddenVolumeIsReportedUntilItIsBoundAgain(t *testing.T) {
 					w.west.requireSecondRetained()
 					inform()
 					require.Contains(t, encode(w.statuses().Volumes), `"state":"protected"`)
-					require.True(t, a == nil || !a.ofWest.reportsHidden())
+					require.True(t, a == nil || !a.ofWest.reportsShadowed())
 				})
 			})
 		}
@@ -191,7 +191,7 @@ func TestPVCThatBothClustersHaveProvisioned(t *testing.T) {
 
 				w.command().must(rebindWest)
 				inform()
-				require.NotContains(t, encode(w.statuses()), "hides")
+				require.NotContains(t, encode(w.statuses()), "shadows")
 				w.disaster()
 				w.command().must(forceWest)
 				w.west.requireUsable("a", want)
@@ -225,7 +225,7 @@ func TestPromotedVolumeThatLosesItsPVCIsNotOfferedForPruning(t *testing.T) {
 }
 
 // The empty volume of the standby cluster can be the first to be mirrored.
-func TestVolumeThatAPodUsesIsMirroredAlthoughItHidesACopy(t *testing.T) {
+func TestVolumeThatAPodUsesIsMirroredAlthoughItShadowsACopy(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		w.west.provision("a", "second")
 		a := w.startAgents()

@@ -1,0 +1,82 @@
+package pvc
+
+import (
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+)
+
+// Binding says what has become of the name of a volume's PVC in one cluster. A volume has exactly one at a time:
+//
+//	                                     The volume is kept for its PVC    It isn't
+//	The volume's own PVC has the name    Claimed                           Claimed
+//	No PVC has the name                  Reserved                          Released
+//	Another volume's PVC has the name    Shadowed                          Replaced
+//
+// The marks on the PersistentVolume (IsUnused, IsDeclared and IsMarkedReleased) say what has happened earlier, and
+// are independent of it.
+type Binding int
+
+const (
+	// NoVolume means that the cluster has no PersistentVolume for the volume, and none has been planned.
+	NoVolume Binding = iota
+	// Claimed means that the volume's own PVC exists. Kubernetes may not have bound the two yet.
+	Claimed
+	// Shadowed means that the application has yet to use the volume, and a PVC that won't bind to it has taken the
+	// name. The application would start on that PVC without any error. A PVC whose ReplacesAnnotation names the volume
+	// doesn't shadow it.
+	Shadowed
+	// Reserved means that the PersistentVolume waits for its PVC to be created, as it does after a failover that
+	// couldn't create one.
+	Reserved
+	// Replaced means that the volume's PVC is gone, and its successor is bound to another PersistentVolume.
+	Replaced
+	// Released means that the volume's PVC is gone, and a new one wouldn't bind to it.
+	Released
+)
+
+// Binding returns the state of the name of the volume's PVC. The first case that applies decides.
+func (v *Volume) Binding() Binding {
+	if v.PV == nil {
+		return NoVolume
+	}
+	other := v.claimWithSameName()
+	switch {
+	case v.hasOwnClaim():
+		return Claimed
+	case other != nil && v.isShadowedBy(other):
+		return Shadowed
+	case v.isReserved():
+		return Reserved
+	case other != nil && other.Spec.VolumeName != "" && other.Spec.VolumeName != v.PV.Name:
+		return Replaced
+	}
+	return Released
+}
+
+// hasOwnClaim is like HasClaim, but is false for a newer PVC with the same name that is still waiting for a volume.
+func (v *Volume) hasOwnClaim() bool {
+	if !v.HasClaim() {
+		return false
+	}
+	claimNamesVolume := v.Claim.Spec.VolumeName == v.PV.Name
+	isReservedForClaim := v.HasPV() && belongTogether(v.PV, v.Claim)
+	return claimNamesVolume || isReservedForClaim
+}
+
+func (v *Volume) isShadowedBy(other *corev1.PersistentVolumeClaim) bool {
+	isReplacedOnPurpose := other.Annotations[v1alpha1.ReplacesAnnotation] == v.PV.Name
+	return v.AwaitsApplication() && !belongTogether(v.PV, other) && !isReplacedOnPurpose
+}
+
+func (v *Volume) isReserved() bool {
+	ref := v.PV.Spec.ClaimRef
+	return v.HasPV() && !v.IsMarkedReleased() && ref != nil && ref.UID == ""
+}
+
+// claimWithSameName returns the PVC in the Inventory that has the namespace and name of v.Claim, or nil if there is
+// none. That can be the volume's own PVC, or the PVC of another volume.
+func (v *Volume) claimWithSameName() *corev1.PersistentVolumeClaim {
+	return v.Cluster.Claims[client.ObjectKeyFromObject(v.Claim)]
+}
