@@ -15,6 +15,8 @@ const (
 const (
 	// AgentName is the name of the agent's Deployment, ServiceAccount, Service, CephClient and StandbyClaims.
 	AgentName = "rook-clusterset-agent"
+	// GuardPolicyName is the name of the ValidatingAdmissionPolicy that reads StandbyClaims, and of its binding.
+	GuardPolicyName = "rook-clusterset-standby-claims"
 	// AgentReaderName is the name of the CephClient whose read-only key the other cluster's agent uses. The connect
 	// command creates it, and disconnect deletes it.
 	AgentReaderName = "rook-clusterset-agent-reader"

@@ -3,15 +3,22 @@ package agent
 import (
 	"context"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/protect"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
+	"github.com/rook-clusterset/rook-clusterset/dr/status"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
 // act does the work that the round has decided on. One volume at a time keeps each lock short, and the load low.
 func (r *round) act(ctx context.Context) {
 	for _, v := range r.volumes {
-		v.actErr = r.actOn(ctx, v)
+		switch err := r.actOn(ctx, v); {
+		case obstacle.IsPending(err):
+			r.work[v.ImageSpec()] = status.Work{IsPostponed: true}
+		case err != nil:
+			r.work[v.ImageSpec()] = status.Work{Err: err}
+		}
 	}
 	r.startFirstCopies(ctx)
 }
@@ -33,11 +40,11 @@ func (r *round) actOn(ctx context.Context, v *agentVolume) error {
 		})
 	case markReleased:
 		return r.withLockOnDemand(ctx, func(ctx context.Context, runner *run.Runner) error {
-			return s.MarkReleased(ctx, runner.Writer(s), *v.release)
+			return s.MarkReleased(ctx, runner.Writer(s), *v.Release)
 		})
 	case retireStandby:
 		return r.withLockOnDemand(ctx, func(ctx context.Context, runner *run.Runner) error {
-			return s.Retire(ctx, runner.Writer(s), *v.release)
+			return s.Retire(ctx, runner.Writer(s), *v.Release)
 		})
 	default:
 		return nil
@@ -47,13 +54,14 @@ func (r *round) actOn(ctx context.Context, v *agentVolume) error {
 // withLockOnDemand does some work on a volume. It only locks the volume if that work writes, and then checks that
 // nothing has changed since the round has read it. It returns a pending error if a command has locked or changed the
 // volume.
-func (a *Agent) withLockOnDemand(ctx context.Context, work func(context.Context, *run.Runner) error) error {
-	return a.withBriefLock(ctx, func(ctx context.Context, runner *run.Runner) error {
+func (r *round) withLockOnDemand(ctx context.Context, work func(context.Context, *run.Runner) error) error {
+	return r.withBriefLock(ctx, func(ctx context.Context, runner *run.Runner) error {
 		lock := runner.LockOnDemand
 		runner.LockOnDemand = func(ctx context.Context, s *volume.Side) error {
 			if err := lock(ctx, s); err != nil {
 				return err
 			}
+			r.hasWritten = true
 			err := s.CheckUnchanged(ctx)
 			if err != nil {
 				runner.Unlock()

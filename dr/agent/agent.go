@@ -3,14 +3,15 @@
 //
 // An agent can write to its own cluster and its own pools, and it can read the pools of the other cluster. The two
 // agents therefore talk through records in those pools, and each of them does one half of volume protect. A round has
-// four phases, each in a file of its name:
+// five phases. The first is in package observe, and each of the others is in a file of its name:
 //
-//	observe  Read the objects and the images of this cluster, and the images and records of the peer.
+//	read     Read the objects and the images of this cluster, and the images and records of the peer.
 //	decide   Choose an action for each volume, such as protecting a PVC. This is a pure function.
 //	act      Start first copies, keep the schedules of primary images current, and apply the peer's records to the
-//	         standby PVs and PVCs. Nothing is changed in a split-brain. Then take and expire recovery points.
-//	publish  Assess the state of each volume. List the standby PVCs for the admission policy that guards them, write
-//	         this agent's records, and keep a copy of the peer's for a forced failover.
+//	         standby PVs and PVCs. Nothing is changed in a split-brain. After a write, read everything again.
+//	assess   List the standby PVCs for the admission policy that guards them, and let package status judge each volume.
+//	         Then take and expire recovery points.
+//	publish  Write this agent's records, and keep a copy of the peer's for a forced failover.
 //
 // Each round starts from what it finds, so a kill at any point leaves nothing to clean up. The agent never promotes,
 // demotes or resyncs an image, and the only images that it deletes are recovery points. verify.go has the verification,
@@ -20,16 +21,15 @@ package agent
 import (
 	"context"
 	"errors"
-	"slices"
 	"sync"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
-	"github.com/rook-clusterset/rook-clusterset/dr/rbdmirror"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -67,10 +67,12 @@ type Agent struct {
 	// Print logs a line. It has to be safe for concurrent use.
 	Print func(line string)
 
-	// pools and refusals are what Round remembers. refusals has the volumes that it couldn't start, by POOL/NAME.
-	pools    map[string]*poolMemory
-	refusals map[string]refusal
-	keeper   points.Keeper
+	// These fields are what Round remembers. refusals has the volumes that it couldn't start, and rollbackChecks the
+	// last look for a rollback, both by POOL/NAME.
+	watcher        observe.Watcher
+	refusals       map[string]refusal
+	rollbackChecks map[string]rollbackCheck
+	keeper         points.Keeper
 
 	locks run.LockWatch
 
@@ -99,9 +101,8 @@ type VolumeStatus struct {
 	status.Status
 
 	Role Role
-	// PersistentVolume is empty for a PVC that isn't bound, and ClaimUID if this cluster has no PVC for the volume.
-	PersistentVolume string
-	ClaimUID         types.UID
+	// ClaimUID is empty if this cluster has no PVC for the volume.
+	ClaimUID types.UID
 	// IsShadowed is true if another PVC in this cluster shadows the volume. IsOutdatedInUse is true if a pod in this
 	// cluster uses the volume, although the other cluster has taken it over by force. Problems describes both.
 	IsShadowed, IsOutdatedInUse bool
@@ -121,51 +122,77 @@ type Report struct {
 	Err error
 }
 
-// Round does the agent's work once. It only fails if it can't read its own cluster, and has then changed nothing.
+// Round does the agent's work once. It only fails if it can't read its own cluster.
 func (a *Agent) Round(ctx context.Context) (Report, error) {
-	r, err := a.observe(ctx)
+	r, err := a.read(ctx)
 	if err != nil {
 		return Report{}, err
 	}
-	for _, v := range r.volumes {
-		v.decision = decide(v.observation, r.now)
-		v.Release = v.release
-	}
 	r.act(ctx)
+	if r.hasWritten {
+		// The status has to show what the writes have achieved, and not what was wrong before them.
+		done := r.work
+		if r, err = a.read(ctx); err != nil {
+			return Report{}, err
+		}
+		r.work = done
+	}
+	guardErr := r.guardStandbyClaims(ctx)
+	r.assess(ctx)
 	pointsErr := r.keepPoints(ctx)
 	if ctx.Err() != nil {
 		// Don't publish the errors that the shutdown has caused as problems of the volumes.
 		return Report{}, context.Cause(ctx)
 	}
 	report := r.publish(ctx)
-	report.Err = errors.Join(report.Err, pointsErr)
+	report.Err = errors.Join(guardErr, report.Err, pointsErr)
 	return report, nil
 }
 
-// round is what the agent has seen in one round.
+// round is what the agent has seen and done in one round.
 type round struct {
 	*Agent
-
-	now         time.Time
-	local, peer *volume.Inventory
-	pools       []*poolState
-	volumes     []*agentVolume
-	// mirrorRestarted is when an rbd-mirror of this cluster last started or was killed.
-	mirrorRestarted time.Time
-	// mirrorState is what the pods of that rbd-mirror show.
-	mirrorState rbdmirror.State
+	reading *observe.Reading
+	now     time.Time
+	// volumes are those that the agent reports.
+	volumes []*agentVolume
+	// work has the result of each action, by the POOL/NAME of its volume.
+	work map[string]status.Work
+	// hasWritten is true if an action has attempted a write, so that the reading is outdated.
+	hasWritten bool
 }
 
-// agentVolume is a volume with the results of a round's phases.
+// agentVolume is a volume with the results of a round's phases. Its side From is in the agent's cluster, whichever side
+// is primary.
 type agentVolume struct {
-	observation
+	*volume.Volume
+	// pool is nil if the volume isn't in one of the agent's pools. Its images aren't read then.
+	pool *observe.Pool
 	decision
-	assessment
+	// seen, rollback and status are set by assess.
+	seen     *observe.Observation
+	rollback rollbackCheck
+	status   VolumeStatus
+}
 
-	// actErr is the failure of the action. If a first copy has started or was refused, the round instead updates the
-	// role or the reason in the decision.
-	actErr error
-	points points.State
+// read reads both clusters, and decides what each volume needs. It doesn't change anything.
+func (a *Agent) read(ctx context.Context) (*round, error) {
+	if a.refusals == nil {
+		a.watcher = observe.Watcher{Namespace: a.Namespace, Pools: a.Pools}
+		a.refusals = map[string]refusal{}
+		a.rollbackChecks = map[string]rollbackCheck{}
+	}
+	local, peer := a.newClusters()
+	reading, err := a.watcher.Read(ctx, local, peer)
+	if err != nil {
+		return nil, err
+	}
+	r := &round{Agent: a, reading: reading, now: reading.Time, work: map[string]status.Work{}}
+	for _, v := range volume.Filter(reading.Volumes, isReported) {
+		pool := reading.PoolOf(v.From)
+		r.volumes = append(r.volumes, &agentVolume{Volume: v, pool: pool, decision: decide(v, pool, r.now)})
+	}
+	return r, nil
 }
 
 // newClusters returns both clusters without any objects.
@@ -177,14 +204,4 @@ func (a *Agent) newClusters() (local, peer *volume.Inventory) {
 	peer = volume.NewInventory(volume.Cluster{Name: peerName, RBD: func(string) rbd.Caller { return a.Peer }})
 	peer.IsReadOnly = true
 	return local, peer
-}
-
-// poolOf returns nil for a side that isn't in one of the agent's pools.
-func (r *round) poolOf(s *volume.Side) *poolState {
-	i := slices.IndexFunc(r.pools, func(p *poolState) bool { return p.local.PoolName == s.PoolName })
-	isOfAnotherCeph := !s.Cluster.IsReadOnly && s.RookNamespace != r.Namespace
-	if i < 0 || isOfAnotherCeph {
-		return nil
-	}
-	return r.pools[i]
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
 const (
@@ -61,6 +62,9 @@ func noticesFor(v VolumeStatus) []notice {
 	var notices []notice
 	if slices.Contains([]status.State{status.Unprotected, status.Problem, status.Unknown}, v.State) {
 		causes := strings.Join(slices.Concat(v.Problems, v.Unknown), "; ")
+		if slices.Contains(v.Warnings, volume.OptOutAdvice) {
+			causes += "; " + volume.OptOutAdvice
+		}
 		notices = append(notices, notice{notProtectedReason, "This PVC isn't protected: " + causes})
 	}
 	if err := v.Points.Problem; err != nil {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -18,23 +19,25 @@ import (
 // one. The next round or a failover creates the PVC again, and the tool adopts it.
 
 // standbyClaims returns the value of StandbyClaims.Volumes.
-func (r *round) standbyClaims() map[string]string {
+func (r *round) standbyClaims(ctx context.Context) map[string]string {
 	claims := map[string]string{}
 	for _, v := range r.volumes {
 		key := v.Key.String()
-		if !v.isGuarded() {
+		// The reading has listed the namespaces, so this can't fail.
+		namespace, _ := r.reading.Local.Namespace(ctx, v.Key.Namespace)
+		if !v.isGuarded(namespace) {
 			continue
 		}
 		// A successor takes precedence over the released volume whose name it is about to get.
 		if claims[key] == "" || v.Release == nil {
-			claims[key] = v.volumeName()
+			claims[key] = v.VolumeName()
 		}
 	}
 	return claims
 }
 
 // isGuarded returns whether a new PVC of the volume's name would shadow a standby copy.
-func (v *agentVolume) isGuarded() bool {
+func (v *agentVolume) isGuarded(namespace *corev1.Namespace) bool {
 	switch s := v.From; {
 	case v.pool == nil || s.Image.IsPrimary():
 		return false
@@ -42,12 +45,13 @@ func (v *agentVolume) isGuarded() bool {
 		return s.AwaitsApplication()
 	}
 	// The first copy is under way. Without the label, the other cluster could block PVCs in any namespace.
-	return v.role == StandbyRole && v.Release == nil && pvc.AcceptsStandby(v.namespace)
+	return v.role == StandbyRole && v.Release == nil && pvc.AcceptsStandby(namespace)
 }
 
-// guardStandbyClaims brings the StandbyClaims object up to date, and creates it if it is missing.
+// guardStandbyClaims brings the StandbyClaims object up to date, and creates it if it is missing. A failure
+// also goes into the heartbeats, so that the volumes which the list lacks become a problem.
 func (r *round) guardStandbyClaims(ctx context.Context) error {
-	wanted := r.standbyClaims()
+	wanted := r.standbyClaims(ctx)
 	list := &v1alpha1.StandbyClaims{
 		ObjectMeta: metav1.ObjectMeta{Namespace: r.Namespace, Name: v1alpha1.AgentName},
 	}
@@ -60,8 +64,12 @@ func (r *round) guardStandbyClaims(ctx context.Context) error {
 		list.Volumes = wanted
 		err = r.Client.Update(ctx, list, client.FieldOwner(v1alpha1.Manager))
 	}
-	if err != nil {
-		return fmt.Errorf("list the standby PVCs in StandbyClaims %s: %w", client.ObjectKeyFromObject(list), err)
+	if err == nil {
+		return nil
 	}
-	return nil
+	err = fmt.Errorf("list the standby PVCs in StandbyClaims %s: %w", client.ObjectKeyFromObject(list), err)
+	for _, pool := range r.reading.Pools {
+		pool.Heartbeat.GuardProblem = err.Error()
+	}
+	return err
 }

@@ -74,6 +74,11 @@ var (
 			"persistentvolumeclaim", // the name of the PVC
 			"persistentvolume",      // the name of its PV
 		}, nil)
+	notCheckedDesc = prometheus.NewDesc("rook_clusterset_volumes_not_checked",
+		"Number of volumes whose state doesn't cover a subject, because the volume agents aren't able to check it.",
+		[]string{
+			"subject", // secrets, nodes, guard, restarts or objects
+		}, nil)
 	roundDesc = prometheus.NewDesc("rook_clusterset_agent_last_round_timestamp_seconds",
 		"When the volume agent last finished a round, or 0 before the first one.", []string{}, nil)
 	peerDesc = prometheus.NewDesc("rook_clusterset_agent_peer_up",
@@ -110,6 +115,16 @@ func (c *collector) Collect(metrics chan<- prometheus.Metric) {
 	}
 	gauge(roundDesc, float64(max(0, ended.Unix())))
 	gauge(peerDesc, asNumber(!ended.IsZero() && report.PeerErr == nil))
+	notChecked := map[volume.Subject]float64{}
+	for _, v := range report.Volumes {
+		for _, unchecked := range v.NotChecked {
+			notChecked[unchecked.Subject]++
+		}
+	}
+	for subject, count := range notChecked {
+		gauge(notCheckedDesc, count, string(subject))
+	}
+
 	for _, v := range report.Volumes {
 		labels := []string{v.Namespace, v.Claim, v.PersistentVolume}
 		gauge(stateDesc, 1, v.Namespace, v.Claim, v.PersistentVolume, string(v.Role), string(v.State))
@@ -133,6 +148,8 @@ func (c *collector) Collect(metrics chan<- prometheus.Metric) {
 		}
 		if v.Copy != nil {
 			gauge(ageDesc, max(0, time.Since(v.Copy.Time).Seconds()), labels...)
+		}
+		if !v.VerificationDue.IsZero() {
 			gauge(dueDesc, float64(v.VerificationDue.Unix()), labels...)
 		}
 		if v.Verification != nil {

@@ -3,50 +3,50 @@ package agent
 import (
 	"context"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-// keepPoints takes and expires the recovery points, and notes their state in each volume.
+// keepPoints takes and expires the recovery points, and notes their state in each volume's status.
 func (r *round) keepPoints(ctx context.Context) error {
 	var pools []*volume.Side
-	peerImages := map[*poolState][]rbd.Image{}
-	for _, pool := range r.pools {
-		if pool.err == nil {
-			pools = append(pools, pool.local)
+	peerImages := map[*observe.Pool][]rbd.Image{}
+	for _, pool := range r.reading.Pools {
+		if pool.Err == nil {
+			pools = append(pools, pool.Local)
 		}
-		for _, entry := range pool.peerImages.Entries() {
+		for _, entry := range pool.PeerImages() {
 			peerImages[pool] = append(peerImages[pool], entry.Image)
 		}
 	}
-	ours := volume.Filter(r.volumes, func(v *agentVolume) bool { return v.pool != nil && v.action != ignore })
+	ours := volume.Filter(r.volumes, func(v *agentVolume) bool { return v.pool != nil })
 	var volumes []points.Volume
 	for _, v := range ours {
-		described := r.describeForPoints(v)
+		described := v.describeForPoints()
 		described.PeerImages = peerImages[v.pool]
 		volumes = append(volumes, described)
 	}
+
 	r.keeper.WithLock = r.withBriefLock
 	states, err := r.keeper.Round(ctx, pools, volumes, r.now)
 	for _, v := range ours {
-		v.points = states[v.From.Location]
+		v.status.Points = states[v.From.Location]
 	}
 	return err
 }
 
-func (r *round) describeForPoints(v *agentVolume) points.Volume {
-	described := points.Volume{Pair: v.Reversed(), IsStandby: v.role == StandbyRole && v.release == nil}
+func (v *agentVolume) describeForPoints() points.Volume {
+	described := points.Volume{Pair: v.Reversed(), IsStandby: v.role == StandbyRole && v.Release == nil}
 	if !described.IsStandby {
 		return described
 	}
-	hasOriginal := v.peerReadErr == nil && v.deletionErr == nil && v.To.Image.IsPrimary()
-	described.IsFollowing = hasOriginal && v.obstacle == nil
-	if record := v.pool.lastVerification(v, r.now); record != nil {
-		described.Verification = &record.Verification
-	}
+	hasOriginal := v.seen.Sites[1].IsRead && v.To.Image.IsPrimary()
+	described.IsFollowing = hasOriginal && v.isSettled && v.pool.Rejected[v.From.ImageName] == nil
+	described.Verification = v.lastVerification()
 	described.IsVerified = points.IsVerified(described.Verification, rbd.ParseTime(v.From.Image.Created),
-		r.copierRestarted(v))
+		v.standby().MirrorRestarted)
 	if v.From.PV != nil {
 		described.Interval = v.From.Interval().Duration()
 	}

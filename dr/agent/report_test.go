@@ -23,8 +23,10 @@ import (
 
 func statusOf(claim string, state status.State, problems ...string) VolumeStatus {
 	return VolumeStatus{
-		Status: status.Status{Namespace: "shop", Claim: claim, State: state, Problems: problems},
-		Role:   StandbyRole, PersistentVolume: "pv-" + claim, ClaimUID: "uid",
+		Status: status.Status{
+			Namespace: "shop", Claim: claim, PersistentVolume: "pv-" + claim, State: state, Problems: problems,
+		},
+		Role: StandbyRole, ClaimUID: "uid",
 	}
 }
 
@@ -60,12 +62,13 @@ func TestAgeKeepsGrowingWhenTheRoundsStop(t *testing.T) {
 		db.Verification = &volume.Verification{Result: volume.Different, Time: now}
 		db.IsOutdatedInUse, old.IsShadowed = true, true
 		db.Points = points.State{IsRequested: true, Problem: errors.ErrUnsupported}
+		db.NotChecked = []volume.Unchecked{{Subject: volume.Secrets, Cluster: localName}}
 		old.Released = &pvc.Release{Since: now}
 		c.set(Report{Volumes: []VolumeStatus{db, old}, PeerErr: errors.ErrUnsupported}, now)
 		time.Sleep(time.Hour)
 		at := float64(now.Unix())
 		require.Equal(t, map[string]float64{
-			"agent_last_round_timestamp_seconds": at, "agent_peer_up": 0,
+			"agent_last_round_timestamp_seconds": at, "agent_peer_up": 0, "volumes_not_checked": 1,
 			"volume_state db protected": 1, "volume_copy_age_seconds db": 3600,
 			"volume_snapshot_interval_seconds db": 300, "volume_verification_different db": 1,
 			"volume_verification_timestamp_seconds db": at, "volume_verification_due_timestamp_seconds db": at,

@@ -26,17 +26,17 @@ type rollbackCheck struct {
 
 // noticeRollback checks whether a primary image has been rolled back since its last verification began, even if that
 // one is unfinished.
-func (r *round) noticeRollback(ctx context.Context, o observation) rollbackCheck {
-	s := o.From
-	verified := o.verifiedDataTime()
+func (r *round) noticeRollback(ctx context.Context, v *agentVolume) rollbackCheck {
+	s := v.From
+	verified := v.verifiedDataTime()
 	if verified.IsZero() || !s.Image.IsPrimary() {
 		return rollbackCheck{}
 	}
-	check := o.pool.rollbackChecks[s.ImageName]
+	check := r.rollbackChecks[s.Spec()]
 	if !check.verified.Equal(verified) {
 		check = rollbackCheck{verified: verified}
 	}
-	received := receivedSnapshot(o.Pair)
+	received := receivedSnapshot(v.Pair)
 	isUnchecked := received.ID != check.snapshot && rbd.ParseTime(received.Timestamp).After(verified)
 	// A rollback that has been noticed still counts after its user snapshot has been deleted.
 	if !isUnchecked || !check.noticed.IsZero() || len(s.Image.UserSnapshots) == 0 {
@@ -46,29 +46,25 @@ func (r *round) noticeRollback(ctx context.Context, o observation) rollbackCheck
 	// After an error, the next snapshot still shows the rollback.
 	switch isRolledBack, err := s.Pool().IsRolledBack(ctx, s.ImageName, received.ID, verified); {
 	case err != nil:
-		r.Print(fmt.Sprintf("%s: couldn't check whether its image has been rolled back: %v", o.Label, err))
+		r.Print(fmt.Sprintf("%s: couldn't check whether its image has been rolled back: %v", v.Label, err))
 	case isRolledBack:
-		r.Print(o.Label + ": its image has been rolled back, so its copy is due for verification")
+		r.Print(v.Label + ": its image has been rolled back, so its copy is due for verification")
 		check.noticed = r.now
 		check.shownAt = rbd.ParseTime(received.Timestamp)
 	}
-	o.pool.rollbackChecks[s.ImageName] = check
+	r.rollbackChecks[s.Spec()] = check
 	return check
 }
 
 // verifiedDataTime returns the time of the data with which the last verification began, or zero if there was none.
-func (o observation) verifiedDataTime() time.Time {
-	if c := o.pool.checkpoint(o.From.ImageName); c != nil && !c.DataTime.IsZero() {
+func (v *agentVolume) verifiedDataTime() time.Time {
+	if c := v.seen.Checkpoint; c != nil && !c.DataTime.IsZero() {
 		return c.DataTime
 	}
-	record := findVerification(o.pool.verifications, o.From.ImageName, o.Pair)
-	switch {
-	case record == nil:
-		return time.Time{}
-	case record.DataTime.IsZero():
-		return record.Time
+	if record := v.seen.LastVerification; record != nil {
+		return record.DataTime
 	}
-	return record.DataTime
+	return time.Time{}
 }
 
 // receivedSnapshot returns the snapshot of the side From that has last arrived in full, or the zero Snapshot.

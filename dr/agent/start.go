@@ -9,9 +9,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/protect"
-	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
+	"github.com/rook-clusterset/rook-clusterset/dr/status"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -49,7 +49,7 @@ func (r *round) startFirstCopies(ctx context.Context) {
 	maps.DeleteFunc(r.refusals, func(_ string, earlier refusal) bool { return r.now.Sub(earlier.at) > time.Hour })
 	// The first copies of other tools load the link too.
 	var underWay []volume.Pair
-	for _, v := range r.volumes {
+	for _, v := range r.reading.Volumes {
 		if isInFirstCopy(v.Pair, r.now) {
 			underWay = append(underWay, v.Pair)
 		}
@@ -58,31 +58,27 @@ func (r *round) startFirstCopies(ctx context.Context) {
 		if v.action != startFirstCopy || v.From.Claim.DeletionTimestamp != nil {
 			continue
 		}
-		if v.pool.peerErr != nil {
-			v.unprotected = v.pool.peerErr
+		spec := v.ImageSpec()
+		if err := errors.Join(v.pool.PeerErr, observe.CheckShadowsNothing(ctx, v.From)); err != nil {
+			r.work[spec] = status.Work{Err: err}
 			continue
 		}
-		earlier := r.refusals[v.From.Spec()]
-		if len(underWay) >= r.MaxFirstCopies || r.now.Sub(earlier.at) < retryDelay {
-			v.unprotected = earlier.err
-			v.From.Image = earlier.image
+		if len(underWay) >= r.MaxFirstCopies || r.now.Sub(r.refusals[spec].at) < retryDelay {
 			continue
 		}
-		delete(r.refusals, v.From.Spec())
+		delete(r.refusals, spec)
 		err := r.start(ctx, v.Volume, underWay)
 		if v.From.Image.IsPrimary() {
-			v.role = PrimaryRole
 			underWay = append(underWay, v.Pair)
 		} else if err != nil && !obstacle.IsPending(err) {
-			v.unprotected = err
-			r.refusals[v.From.Spec()] = refusal{err: err, at: r.now, image: v.From.Image}
+			r.refusals[spec] = refusal{err: err, at: r.now, image: v.From.Image}
 		}
 	}
 }
 
 // start does the half of volume protect that concerns the first cluster. It doesn't wait for the copy.
-func (a *Agent) start(ctx context.Context, v *volume.Volume, underWay []volume.Pair) error {
-	if err := errors.Join(pvc.CheckFilled(v.From.Claim), observe.ReadImage(ctx, v.From),
+func (r *round) start(ctx context.Context, v *volume.Volume, underWay []volume.Pair) error {
+	if err := errors.Join(observe.ReadImage(ctx, v.From),
 		observe.ReadImage(ctx, v.To)); err != nil {
 		return err
 	}
@@ -92,7 +88,7 @@ func (a *Agent) start(ctx context.Context, v *volume.Volume, underWay []volume.P
 	if err := protect.CheckFirstCopy(ctx, v.Pair, underWay); err != nil {
 		return err
 	}
-	return a.withLockOnDemand(ctx, func(ctx context.Context, runner *run.Runner) error {
+	return r.withLockOnDemand(ctx, func(ctx context.Context, runner *run.Runner) error {
 		return protect.StartFirstCopy(ctx, runner, v)
 	})
 }

@@ -97,14 +97,20 @@ func (r *round) queueVerifications() {
 	isDue := map[string]bool{}
 	for _, v := range r.volumes {
 		since := v.status.VerificationDue
-		if last := v.status.Verification; r.Repair && last != nil && last.Result == volume.Different {
-			since = last.Time
+		if last := v.lastVerification(); last != nil && last.Result == volume.Different {
+			if last.Time.After(r.now) {
+				// It was written with a wrong clock, and only a new result replaces it.
+				since = time.Time{}
+			} else if r.Repair {
+				since = last.Time
+			}
 		}
-		if v.isVerifiable && !since.After(r.now) {
+		isVerifiable := v.action == maintainPrimary && v.hasCompleteCopy() && v.pool.PeerErr == nil
+		if isVerifiable && !since.After(r.now) {
 			isDue[v.From.Spec()] = true
 			due = append(due, dueVolume{
 				Location: v.From.Location, key: v.Key, pv: v.From.PV.DeepCopy(), claim: v.From.Claim.DeepCopy(),
-				since: since, mirrorRestarted: r.copierRestarted(v), rolledBackIn: v.rollback.shownAt,
+				since: since, mirrorRestarted: v.standby().MirrorRestarted, rolledBackIn: v.rollback.shownAt,
 			})
 		}
 	}
@@ -213,10 +219,10 @@ func checkFollowsOwn(ctx context.Context, v *volume.Volume) error {
 	return errors.Join(v.To.CheckMirrored(), v.CheckAgreement())
 }
 
-// verificationDue returns when a copy should be verified next. copied is when the copy was created. restarted is when
+// nextVerification returns when a copy should be verified next. copied is when the copy was created. restarted is when
 // the rbd-mirror that writes it last restarted, which can make it skip an object. rolledBack is zero unless the agent
 // has noticed a rollback that the last verification didn't cover.
-func verificationDue(
+func nextVerification(
 	last *volume.Verification, copied time.Time, every time.Duration, restarted, rolledBack time.Time,
 ) time.Time {
 	if last == nil {

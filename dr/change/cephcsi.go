@@ -17,7 +17,11 @@ func WriteCSIRecord(ctx context.Context, r *run.Runner, s *volume.Side) error {
 	if !isKnown {
 		return nil
 	}
-	record, err := observe.CSIRecord(ctx, s, h)
+	// The checks have usually found the record already, but the command itself can have written it since.
+	record, err := observe.EarlierCSIRecord(ctx, s, h)
+	if record.Image == "" {
+		record, err = observe.CSIRecord(ctx, s, h)
+	}
 	if err != nil || record.Image != "" {
 		return err
 	}

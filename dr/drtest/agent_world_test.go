@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -44,7 +45,7 @@ func (w *world) startAgents() *agents {
 	for _, s := range []*site{w.east, w.west} {
 		s.add(&corev1.Namespace{
 			ObjectMeta: metav1.ObjectMeta{Name: "shop", Labels: map[string]string{v1alpha1.ProtectLabel: "true"}},
-		})
+		}, guardPolicy(), s.guardBinding())
 	}
 	a := &agents{world: w, period: 30 * time.Second}
 	if w.model == nil {
@@ -179,4 +180,21 @@ func (w *world) restartMirrorPod() {
 		{State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: metav1.Now()}}},
 	}
 	require.NoError(w.t, w.west.admin.Status().Update(w.t.Context(), pod))
+}
+
+// guardPolicy and guardBinding have the fields of the agent's manifests that the status reads.
+func guardPolicy() *admissionregistrationv1.ValidatingAdmissionPolicy {
+	return &admissionregistrationv1.ValidatingAdmissionPolicy{
+		ObjectMeta: metav1.ObjectMeta{Name: v1alpha1.GuardPolicyName},
+	}
+}
+
+func (s *site) guardBinding() *admissionregistrationv1.ValidatingAdmissionPolicyBinding {
+	return &admissionregistrationv1.ValidatingAdmissionPolicyBinding{
+		ObjectMeta: metav1.ObjectMeta{Name: v1alpha1.GuardPolicyName},
+		Spec: admissionregistrationv1.ValidatingAdmissionPolicyBindingSpec{
+			ParamRef:          &admissionregistrationv1.ParamRef{Namespace: "rook-" + s.name, Name: v1alpha1.AgentName},
+			ValidationActions: []admissionregistrationv1.ValidationAction{admissionregistrationv1.Deny},
+		},
+	}
 }

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -138,7 +139,7 @@ func newSite(t testing.TB, name string, poolID int, c ceph) *site {
 	// The fake client adds kinds to its scheme.
 	scheme := runtime.NewScheme()
 	require.NoError(t, errors.Join(corev1.AddToScheme(scheme), storagev1.AddToScheme(scheme),
-		v1alpha1.AddToScheme(scheme)))
+		admissionregistrationv1.AddToScheme(scheme), v1alpha1.AddToScheme(scheme)))
 	s := &site{ceph: c, t: t, name: name, poolID: poolID, admin: fixture.FastClient(scheme).Build()}
 	s.rbd("config pool set pool %s 604800", rbd.DeleteDelayOption)
 	s.addRook()

@@ -267,7 +267,7 @@ func (f *plannedFailover) showAndConfirm(ctx context.Context, moves []*move) err
 	for _, v := range f.Volumes {
 		switch {
 		case v.Protection == volume.Protected || !v.From.HasClaim():
-		case v.LacksCopy:
+		case v.LacksCopy():
 			risks.Insert(v.Label + " stays")
 			v.MarkSkipped(v.Reason.Error())
 			f.WarnOf(v, "it stays in %s, because %v", v.From.Cluster.Name, v.Reason)

@@ -2,6 +2,7 @@ package observe
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -13,19 +14,65 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-// ClaimsWithoutCopy returns the PVCs of a cluster that need a copy, but whose PersistentVolumes aren't marked as
-// protected. It only looks in the given namespaces, and doesn't ask Ceph.
+// readNeed returns the reasons for and against a copy of a PVC. protected are the namespaces that have protected PVCs.
+//
+// If the namespaces can't be listed, only the labels of the PVC count. CheckNamespaces says whether that is the case.
+func readNeed(
+	ctx context.Context, i *volume.Inventory, claim *corev1.PersistentVolumeClaim, protected sets.Set[string],
+) volume.Need {
+	namespace, _ := i.Namespace(ctx, claim.Namespace)
+	need := volume.Need{
+		IsRequested: pvc.IsRequested(claim, namespace), LabelErr: pvc.CheckLabels(claim, namespace),
+		HasProtectedNeighbor: protected.Has(claim.Namespace) && pvc.CheckNeedsCopy(claim) == nil,
+	}
+	if !need.IsRequired() {
+		return need
+	}
+	if err := (&pvc.Volume{Cluster: i.Inventory, Claim: claim}).CheckUnmanaged(ctx); obstacle.IsRefused(err) {
+		need.ManagedErr = err
+	}
+	return need
+}
+
+// CheckNamespaces returns why the labels of a cluster's namespaces are unknown, so that PVCs which ask for protection
+// may have been overlooked. It returns nil for a cluster that doesn't answer at all.
+func CheckNamespaces(ctx context.Context, i *volume.Inventory) error {
+	if i.Claims == nil {
+		return nil
+	}
+	if _, err := i.Namespace(ctx, ""); err != nil {
+		return fmt.Errorf("it is unknown which namespaces ask for protection, so some PVCs may not be listed: %w", err)
+	}
+	return nil
+}
+
+// readNeeds sets the Need of each volume, and exempts those that don't need a copy. The volumes must be classified.
+func readNeeds(ctx context.Context, found []*volume.Volume, from, to *volume.Inventory) {
+	names, namespaces := volume.ProtectedClaims(from, to)
+	for _, v := range volume.Filter(found, volume.IsProtected) {
+		namespaces.Insert(v.Key.Namespace)
+	}
+	for _, v := range found {
+		s := v.ClaimedSide()
+		// A pending PVC from the application's manifests may only be waiting for the standby of a protected volume.
+		isPlaceholder := v.From.PV == nil && v.To.PV == nil && names.Has(v.Key)
+		if s != nil && !s.Cluster.IsReadOnly && !isPlaceholder {
+			v.Need = readNeed(ctx, s.Cluster, s.Claim, namespaces)
+		}
+		v.ExemptIfUnneeded()
+	}
+}
+
+// ClaimsWithoutCopy returns the PVCs of a cluster that are required to have a copy, but whose PersistentVolumes aren't
+// marked as protected. protected are the namespaces that have protected PVCs. It doesn't ask Ceph.
 func ClaimsWithoutCopy(
-	ctx context.Context, i *volume.Inventory, namespaces sets.Set[string],
+	ctx context.Context, i *volume.Inventory, protected sets.Set[string],
 ) []*corev1.PersistentVolumeClaim {
 	covered := sets.New[*corev1.PersistentVolumeClaim]()
 	for _, s := range i.MarkedSides() {
 		covered.Insert(s.Claim)
 	}
 	return volume.Filter(slices.Collect(maps.Values(i.Claims)), func(claim *corev1.PersistentVolumeClaim) bool {
-		if covered.Has(claim) || !namespaces.Has(claim.Namespace) || pvc.CheckNeedsCopy(claim) != nil {
-			return false
-		}
-		return !obstacle.IsRefused((&pvc.Volume{Cluster: i.Inventory, Claim: claim}).CheckUnmanaged(ctx))
+		return !covered.Has(claim) && readNeed(ctx, i, claim, protected).IsRequired()
 	})
 }

@@ -116,3 +116,8 @@ func IntervalToKeep(ctx context.Context, p volume.Pair) rbd.Interval {
 	}
 	return CurrentInterval(ctx, p.From)
 }
+
+// LastRestart returns when the rbd-mirror of the side's cluster last started or was killed, which it only reads once.
+func LastRestart(ctx context.Context, s *volume.Side) (time.Time, error) {
+	return Once(s, "last restart", func() (time.Time, error) { return s.RbdMirror().LastRestart(ctx) })
+}

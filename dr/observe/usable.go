@@ -3,55 +3,57 @@ package observe
 import (
 	"context"
 
-	"github.com/rook-clusterset/rook-clusterset/api/advice"
-	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
-	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-// CheckUsable refuses a volume that a pod couldn't mount, or that it would get in a different form than in the other
-// cluster. Somebody else may have created its PersistentVolume, for example from a backup. source is the volume in the
-// other cluster, or nil if that cluster is down.
+// CheckUsable reads the surroundings of a side, and returns the result of volume.Side.CheckUsable.
 func CheckUsable(ctx context.Context, s *volume.Side, source *volume.Side) error {
-	var original *pvc.Volume
-	if source != nil {
-		original = &source.Volume
-		if err := s.CheckSameClaim(&source.Volume); err != nil {
-			return err
-		}
-	}
-	if err := s.CheckSpec(original); err != nil {
-		return err
-	}
-	if err := checkHandle(ctx, s, source); err != nil {
-		return err
-	}
-	if err := s.CheckSecrets(ctx, s.PoolName); err != nil {
-		return err
-	}
-	return s.CheckNodes(ctx)
+	return s.CheckUsable(source, surroundings(ctx, s))
 }
 
-// CheckDataPool refuses an image with a separate data pool if Ceph would silently store the copy's data in the metadata
-// pool instead. That pool is usually small, and blocks all of its volumes when it is full.
+// surroundings only reads each fact once.
+func surroundings(ctx context.Context, s *volume.Side) volume.Surroundings {
+	var found volume.Surroundings
+	if h, isKnown := volume.HandleOf(s.PV); isKnown {
+		if found.PoolID, found.Err = PoolID(ctx, s); found.Err != nil {
+			return found
+		}
+		if found.CSIRecord, found.Err = EarlierCSIRecord(ctx, s, h); found.Err != nil {
+			return found
+		}
+	}
+	found.Dependencies, found.Err = s.ReadDependencies(ctx)
+	return found
+}
+
+// CSIRecord reads the CSI driver's record of a volume in the side's pool.
+func CSIRecord(ctx context.Context, s *volume.Side, h rbd.Handle) (rbd.CSIRecord, error) {
+	record, err := s.Pool().CSIRecord(ctx, h)
+	return record, s.Cluster.Unreadable("read the CSI driver's record of it", err)
+}
+
+// EarlierCSIRecord is like CSIRecord, but only reads the record once.
+func EarlierCSIRecord(ctx context.Context, s *volume.Side, h rbd.Handle) (rbd.CSIRecord, error) {
+	return Once(s, "CSI record of "+s.PoolName+"/"+h.UUID,
+		func() (rbd.CSIRecord, error) { return CSIRecord(ctx, s, h) })
+}
+
+// CheckDataPool asks the receiving cluster for its choice, and returns the result of volume.Pair.CheckDataPool.
 func CheckDataPool(ctx context.Context, p volume.Pair) error {
-	s := p.To
-	original := p.From.Image.DataPool
+	chosen, err := dataPoolForCopy(ctx, p)
+	if err != nil {
+		return err
+	}
+	return p.CheckDataPool(chosen)
+}
+
+func dataPoolForCopy(ctx context.Context, p volume.Pair) (string, error) {
+	s, original := p.To, p.From.Image.DataPool
 	if original == "" {
-		return nil
+		return "", nil
 	}
 	chosen, err := Once(s, "data pool in "+s.PoolName+" for "+original,
 		func() (string, error) { return s.Pool().DataPoolFor(ctx, original) })
-	switch {
-	case err != nil:
-		return s.Cluster.Unreadable("look for pool "+original, err)
-	case chosen == "":
-		return obstacle.Refuse("its data is in pool %[1]s, which %[2]s lacks, so Ceph would store the copy in pool "+
-			"%[3]s. Create pool %[1]s in %[2]s, or name another one in the option rbd_default_data_pool of "+
-			"pool %[3]s there", original, s.Cluster.Name, s.PoolName)
-	case chosen != s.PoolName && s.Image.IsMirrored() && !s.Image.IsPrimary() && s.Image.DataPool == "":
-		return obstacle.Refuse("its copy in %s has its data in pool %s instead of %s. To copy it again, run this in "+
-			"the toolbox of %[1]s: %[4]s", s.Cluster.Name, s.PoolName, chosen, advice.ResyncImage(s.Spec()))
-	}
-	return nil
+	return chosen, s.Cluster.Unreadable("look for pool "+original, err)
 }

@@ -2,7 +2,6 @@ package observe
 
 import (
 	"context"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
@@ -28,27 +27,6 @@ func CheckShadowsNothing(ctx context.Context, s *volume.Side) error {
 		}
 	}
 	return shadowed.CheckNotShadowed()
-}
-
-// CheckNoPodOnOutdatedData refuses a volume if a pod uses the sending image, although a forced failover has moved the
-// volume to the other cluster. A cluster that returns from a disaster starts its pods again, and nothing in Kubernetes
-// or Ceph keeps them from writing.
-func CheckNoPodOnOutdatedData(ctx context.Context, p volume.Pair) error {
-	at, tookOver := p.TookOver()
-	if !tookOver || !p.From.Image.IsPrimary() || !p.To.Image.IsPrimary() {
-		return nil
-	}
-	pod, err := p.From.RunningPod(ctx)
-	if pod == "" {
-		return err
-	}
-	how := ""
-	if owner, isFromGit := p.From.GitOpsOwner(); isFromGit {
-		how = " with a commit, because " + owner.String() + " would undo any other change"
-	}
-	return obstacle.Refuse("pod %[1]s in %[2]s runs on outdated data, because %[3]s took the volume over by force at "+
-		"%[4]s. A resync discards whatever that pod writes. Stop the application in %[2]s%[5]s",
-		pod, p.From.Cluster.Name, p.To.Cluster.Name, at.Format(time.RFC3339), how)
 }
 
 // Users are the objects of a cluster that can use a volume.

@@ -5,6 +5,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 )
 
 // Binding says what has become of the name of a volume's PVC in one cluster. A volume has exactly one at a time:
@@ -21,7 +22,7 @@ type Binding int
 const (
 	// NoVolume means that the cluster has no PersistentVolume for the volume, and none has been planned.
 	NoVolume Binding = iota
-	// Claimed means that the volume's own PVC exists. Kubernetes may not have bound the two yet.
+	// Claimed means that the volume's own PVC exists. Kubernetes may not have bound the two yet: see CheckBindable.
 	Claimed
 	// Shadowed means that the application has yet to use the volume, and a PVC that won't bind to it has taken the
 	// name. The application would start on that PVC without any error. A PVC whose ReplacesAnnotation names the volume
@@ -79,4 +80,17 @@ func (v *Volume) isReserved() bool {
 // none. That can be the volume's own PVC, or the PVC of another volume.
 func (v *Volume) claimWithSameName() *corev1.PersistentVolumeClaim {
 	return v.Cluster.Claims[client.ObjectKeyFromObject(v.Claim)]
+}
+
+// CheckBindable returns a refusal if a PVC asks for the volume by name, but Kubernetes will never bind the two, because
+// the claimRef of the PersistentVolume still has the UID of an earlier PVC. WritePV corrects that.
+func (v *Volume) CheckBindable() error {
+	if !v.HasPV() || !v.hasOwnClaim() {
+		return nil
+	}
+	if ref := v.PV.Spec.ClaimRef; ref != nil && ref.UID != "" && ref.UID != v.Claim.UID {
+		return obstacle.Refuse("the PVC in %s can't bind, because the claimRef of PersistentVolume %s still refers to "+
+			"an earlier PVC: run volume protect", v.Cluster.Name, v.PV.Name)
+	}
+	return nil
 }

@@ -22,7 +22,7 @@ type Inventory struct {
 	Claims  map[types.NamespacedName]*corev1.PersistentVolumeClaim
 	Volumes []corev1.PersistentVolume
 	Classes []storagev1.StorageClass
-	// CannotReadSecrets is true if the client isn't allowed to read Secrets, so that CheckSecrets doesn't try.
+	// CannotReadSecrets is true if the client isn't allowed to read Secrets, so that no function tries to.
 	CannotReadSecrets bool
 
 	// namespace is the namespace that was passed to Read, and is empty for all namespaces.

@@ -83,3 +83,10 @@ func CheckFilled(claim *corev1.PersistentVolumeClaim) error {
 	}
 	return nil
 }
+
+// IsRequested returns whether somebody has asked for a copy of the PVC. A label with an invalid value counts as an
+// attempt to do so, unless the PVC doesn't pass CheckNeedsCopy.
+func IsRequested(claim *corev1.PersistentVolumeClaim, namespace *corev1.Namespace) bool {
+	hasInvalidLabel := CheckLabels(claim, namespace) != nil && CheckNeedsCopy(claim) == nil
+	return hasInvalidLabel || AsksForProtection(claim, namespace)
+}

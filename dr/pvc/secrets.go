@@ -2,6 +2,7 @@ package pvc
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -109,7 +110,7 @@ func (k secretKind) templates(class storagev1.StorageClass) (name, namespace str
 }
 
 // inClass returns the Secret of this kind that a StorageClass names for a copy of source, or nil. It fills in
-// placeholders such as ${pvc.name}. One without a value stays as it is, so that CheckSecrets refuses it.
+// placeholders such as ${pvc.name}. One without a value stays as it is, so that checkSecrets refuses it.
 func (k secretKind) inClass(class storagev1.StorageClass, source *Volume) *corev1.SecretReference {
 	name, namespace := k.templates(class)
 	if name == "" {
@@ -144,25 +145,20 @@ func isValidSecret(ref *corev1.SecretReference) bool {
 	return len(validation.IsDNS1123Subdomain(ref.Name))+len(validation.IsDNS1123Label(ref.Namespace)) == 0
 }
 
-// CheckSecrets returns a refusal if a Secret that a pod needs to mount the volume doesn't exist, or if the StorageClass
+// checkSecrets returns a refusal if one of the missing Secrets is needed to mount the volume, or if the StorageClass
 // would give a new PersistentVolume a Secret with an invalid name. pool is only used in the messages.
-func (v *Volume) CheckSecrets(ctx context.Context, pool string) error {
+func (v *Volume) checkSecrets(missing []corev1.SecretReference, pool string) error {
 	for _, kind := range secretKinds {
-		ref := kind.inPV(v.PV)
-		if ref != nil && !v.HasPV() && !isValidSecret(ref) {
+		switch ref := kind.inPV(v.PV); {
+		case ref == nil:
+		case !v.HasPV() && !isValidSecret(ref):
 			return obstacle.Refuse("the StorageClass for pool %s in %s gives it the %s Secret %q in namespace %q, "+
 				"which isn't a valid name. Correct the StorageClass, or give the PVC the annotation that it refers to",
 				pool, v.Cluster.Name, kind.purpose, ref.Name, ref.Namespace)
-		}
-		if !kind.isForMounting {
-			continue
-		}
-		switch isMissing, err := v.Cluster.lacksSecret(ctx, ref); {
-		case err != nil:
-			return err
-		case isMissing && v.HasPV():
+		case !kind.isForMounting || !slices.Contains(missing, *ref):
+		case v.HasPV():
 			return v.UnusableError("names Secret %s/%s, which doesn't exist", ref.Namespace, ref.Name)
-		case isMissing:
+		default:
 			return obstacle.Refuse("a pod in %s would need Secret %s/%s to use the copy, and it doesn't exist. "+
 				"Create the Secret, or correct the StorageClass for pool %s",
 				v.Cluster.Name, ref.Namespace, ref.Name, pool)
@@ -179,6 +175,7 @@ func (v *Volume) secretWarnings(ctx context.Context) (warnings []string) {
 		}
 		ref := kind.inPV(v.PV)
 		switch isMissing, err := v.Cluster.lacksSecret(ctx, ref); {
+		case errors.Is(err, errMayNotRead):
 		case err != nil:
 			warnings = append(warnings, err.Error())
 		case isMissing:
@@ -190,18 +187,27 @@ func (v *Volume) secretWarnings(ctx context.Context) (warnings []string) {
 	return warnings
 }
 
-// lacksSecret returns whether a Secret is known to be missing. It only reads the Secret's metadata, and returns false
-// if ref is nil or the user isn't allowed to read it.
+// errMayNotRead means that the user isn't allowed to read an object.
+var errMayNotRead = errors.New("the permission is missing")
+
+// lacksSecret returns whether a Secret is missing, and false if ref is nil. It only reads the Secret's metadata, and
+// only once. The error can be errMayNotRead.
 func (i *Inventory) lacksSecret(ctx context.Context, ref *corev1.SecretReference) (bool, error) {
-	if ref == nil || i.CannotReadSecrets {
+	if ref == nil {
 		return false, nil
+	}
+	if i.CannotReadSecrets {
+		return false, errMayNotRead
 	}
 	key := client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}
 	return Once(i, "lacks Secret "+key.String(), func() (bool, error) {
 		secret := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"}}
 		err := i.Client.Get(ctx, key, secret)
-		if apierrors.IsNotFound(err) || apierrors.IsForbidden(err) {
-			return apierrors.IsNotFound(err), nil
+		switch {
+		case apierrors.IsNotFound(err):
+			return true, nil
+		case apierrors.IsForbidden(err):
+			return false, errMayNotRead
 		}
 		return false, i.unreadable("look for Secret "+key.String(), err)
 	})

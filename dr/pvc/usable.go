@@ -9,9 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	storagehelpers "k8s.io/component-helpers/storage/volume"
 	"k8s.io/utils/ptr"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
@@ -69,29 +67,6 @@ func (v *Volume) CheckSpec(source *Volume) error {
 		return v.UnusableError("has the fsType %s instead of %s", fileSystemOf(v.PV), fileSystemOf(source.PV))
 	case csi.ReadOnly && !source.PV.Spec.CSI.ReadOnly:
 		return v.UnusableError("is read-only")
-	}
-	return nil
-}
-
-// CheckNodes returns a refusal if no node matches the node affinity of the PersistentVolume. It passes if the user
-// isn't allowed to list nodes.
-func (v *Volume) CheckNodes(ctx context.Context) error {
-	if v.PV.Spec.NodeAffinity == nil {
-		return nil
-	}
-	nodes, err := Once(v.Cluster, "nodes", func() (*corev1.NodeList, error) {
-		nodes := &corev1.NodeList{}
-		return nodes, v.Cluster.Client.List(ctx, nodes)
-	})
-	if apierrors.IsForbidden(err) {
-		return nil
-	}
-	if err != nil {
-		return v.Cluster.unreadable("list the nodes", err)
-	}
-	fits := func(node corev1.Node) bool { return storagehelpers.CheckNodeAffinity(v.PV, node.Labels) == nil }
-	if !slices.ContainsFunc(nodes.Items, fits) {
-		return v.UnusableError("has a nodeAffinity that no node there matches")
 	}
 	return nil
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbdmirror"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
 // Heartbeat shows that a cluster has a volume agent for the pool.
@@ -24,6 +25,8 @@ type Heartbeat struct {
 	MirrorRestarted time.Time `json:"mirrorRestarted,omitzero"`
 	// MirrorState is what the pods of that rbd-mirror show, which the other agent can't see for itself.
 	MirrorState rbdmirror.State `json:"mirrorState,omitempty"`
+	// GuardProblem says why the agent couldn't bring its StandbyClaims up to date in that round.
+	GuardProblem string `json:"guardProblem,omitempty"`
 }
 
 // Image is what the volume agent of a cluster knows about one of its mirrored images.
@@ -36,9 +39,13 @@ type Image struct {
 	// ForcedFailover is the value of ForcedFailoverAnnotation.
 	ForcedFailover string `json:"forcedFailover,omitempty"`
 
-	// HasStandby is true if a pod could use the copy after a failover. Otherwise, Problem can say why not.
-	HasStandby bool   `json:"hasStandby,omitempty"`
-	Problem    string `json:"problem,omitempty"`
+	// HasStandby is true if a pod could use the copy after a failover.
+	HasStandby bool `json:"hasStandby,omitempty"`
+	// Problem has the faults in this cluster that the other agent can't see for itself, and NotChecked what this agent
+	// couldn't check there. Neither is ever about the state of the images, which the other agent reads itself, and
+	// which can have changed by then.
+	Problem    string           `json:"problem,omitempty"`
+	NotChecked []volume.Subject `json:"notChecked,omitempty"`
 	// PointsProblem says why the copy doesn't get the recovery points that its Namespace asks for.
 	PointsProblem string `json:"pointsProblem,omitempty"`
 }

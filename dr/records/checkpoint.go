@@ -122,3 +122,17 @@ func ReadCheckpoint(ctx context.Context, p volume.Pair) (*Checkpoint, error) {
 	}
 	return ValidCheckpoint(stored, last, p, time.Now()), nil
 }
+
+// VerificationsIn returns the last result and the valid checkpoint of a volume, each of which can be nil. stored has
+// the omap of Verifications for each side whose pool could be read. The checkpoint comes from the cluster where the
+// volume is primary, or from the other agent's copy of it if that cluster couldn't be read.
+func VerificationsIn(stored map[*volume.Side]Omap, p volume.Pair, now time.Time) (*Verification, *Checkpoint) {
+	last := NewestVerification(p.Sides(),
+		func(s *volume.Side) Verification { return Verifications.Lookup(stored[s], s.ImageName) }, now)
+	for _, s := range []*volume.Side{p.Original(), p.Standby()} {
+		if omap, isRead := stored[s]; isRead && s.Image.Exists() {
+			return last, ValidCheckpoint(Checkpoints.Lookup(omap, s.ImageName), last, p, now)
+		}
+	}
+	return last, nil
+}

@@ -42,17 +42,28 @@ func (r *Verification) AppliesTo(sides []*volume.Side) bool {
 
 // NewestVerification returns the newest record that applies to the images of the sides, or nil. stored returns what the
 // pool of a side has. A side whose image hasn't been read is ignored.
-func NewestVerification(sides []*volume.Side, stored func(*volume.Side) Verification) *Verification {
+//
+// A record from the future was written with a wrong clock, so it must neither hide damage nor outlast a repair. It only
+// counts if there is no other record, or if it is about damage and in the primary's cluster, where each verification
+// replaces it. That a copy is equal doesn't count at all if it is more than MaxClockSkew ahead.
+func NewestVerification(sides []*volume.Side, stored func(*volume.Side) Verification, now time.Time) *Verification {
 	sides = volume.Filter(sides, func(s *volume.Side) bool { return s.Image.Exists() })
 	var newest *Verification
+	var newestTime time.Time
 	for _, s := range sides {
 		record := stored(s)
-		if !record.AppliesTo(sides) {
+		isDamage := record.Result == volume.Different
+		isImplausible := !isDamage && record.AsOf().Sub(now) >= MaxClockSkew
+		if !record.AppliesTo(sides) || isImplausible {
 			continue
 		}
-		winsTie := newest != nil && record.AsOf().Equal(newest.AsOf()) && s.Image.IsPrimary()
-		if newest == nil || record.AsOf().After(newest.AsOf()) || winsTie {
-			newest = &record
+		at := record.AsOf()
+		if keepsItsTime := isDamage && s.Image.IsPrimary(); at.After(now) && !keepsItsTime {
+			at = time.Time{}
+		}
+		winsTie := at.Equal(newestTime) && s.Image.IsPrimary()
+		if newest == nil || at.After(newestTime) || winsTie {
+			newest, newestTime = &record, at
 		}
 	}
 	return newest
@@ -65,7 +76,7 @@ func ReadVerification(ctx context.Context, sides ...*volume.Side) (*Verification
 		record, _, err := Verifications.Get(ctx, s, s.ImageName)
 		errs = append(errs, err)
 		return record
-	})
+	}, time.Now())
 	return newest, errors.Join(errs...)
 }
 

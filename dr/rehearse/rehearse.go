@@ -129,7 +129,7 @@ func (r rehearser) checkTarget(ctx context.Context, source *volume.Inventory) er
 // choose leaves out what a forced failover would leave out, and names it.
 func (r rehearser) choose(_ context.Context, volumes []*rehearsedVolume) error {
 	for _, v := range r.Volumes {
-		if v.LacksCopy && v.From.HasClaim() {
+		if v.LacksCopy() && v.From.HasClaim() {
 			v.MarkSkipped(v.Reason.Error())
 			r.WarnOf(v, "it has no copy, so neither the rehearsal nor a failover gets its data: %v", v.Reason)
 		}

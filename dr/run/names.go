@@ -12,12 +12,7 @@ import (
 )
 
 // Namesakes returns the other selected volumes that are protected and have the same PVC name.
-func (r *Runner) Namesakes(v *volume.Volume) []*volume.Volume {
-	return volume.Filter(r.Volumes, func(other *volume.Volume) bool {
-		return other != v && other.Key == v.Key &&
-			volume.IsProtected(other)
-	})
-}
+func (r *Runner) Namesakes(v *volume.Volume) []*volume.Volume { return v.Namesakes(r.Volumes) }
 
 // NamesVolumeOf returns whether the user has named the volume by its PersistentVolume.
 func (r *Runner) NamesVolumeOf(v *volume.Volume) bool {
@@ -62,9 +57,5 @@ func CheckNames(r *Runner, found []*volume.Volume, accepts func(*volume.Volume) 
 	return errors.Join(errs...)
 }
 
-// IsSuperseded returns whether a released volume has lost its name to a volume that is in use. The selected volumes
-// must have their Release set.
-func IsSuperseded(r *Runner, v *volume.Volume) bool {
-	isInUse := func(other *volume.Volume) bool { return other.Release == nil }
-	return v.Original().Binding() == pvc.Replaced || slices.ContainsFunc(r.Namesakes(v), isInUse)
-}
+// IsSuperseded returns whether a released volume has lost its name to one of the selected volumes.
+func IsSuperseded(r *Runner, v *volume.Volume) bool { return v.IsSuperseded(r.Volumes) }

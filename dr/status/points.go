@@ -5,7 +5,8 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"time"
+
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
@@ -14,9 +15,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
-
-// agentSilence is the age of its heartbeat at which an agent counts as stopped, as in the alert VolumeAgentMissing.
-const agentSilence = 10 * time.Minute
 
 // Points are the finished recovery points that one cluster has of a volume.
 type Points struct {
@@ -83,17 +81,17 @@ func groupByImage(pool *volume.Side, list points.List) []ImagePoints {
 	return groups
 }
 
-// assignPoints gives each check its points. It returns the remaining ones of a namespace, or of all namespaces if
+// assignPoints gives each volume its points. It returns the remaining ones of a namespace, or of all namespaces if
 // namespace is empty.
-func assignPoints(all []ImagePoints, checks []*check, namespace string) []ImagePoints {
-	byImage := map[string]*check{}
-	for _, c := range checks {
-		byImage[c.ImageSpec()] = c
+func assignPoints(all []ImagePoints, volumes []Status, namespace string) []ImagePoints {
+	byImage := map[string]*Status{}
+	for i := range volumes {
+		byImage[volumes[i].Image] = &volumes[i]
 	}
 	var remaining []ImagePoints
 	for _, p := range all {
-		if c := byImage[p.Image]; c != nil {
-			c.facts.RecoveryPoints = append(c.facts.RecoveryPoints, p.Points)
+		if s := byImage[p.Image]; s != nil {
+			s.RecoveryPoints = append(s.RecoveryPoints, p.Points)
 		} else if namespace == "" || p.Namespace == namespace {
 			remaining = append(remaining, p)
 		}
@@ -101,53 +99,35 @@ func assignPoints(all []ImagePoints, checks []*check, namespace string) []ImageP
 	return remaining
 }
 
-// checkPointsAreTaken warns if a Namespace asks for recovery points that the volume doesn't get.
-func (c *check) checkPointsAreTaken(ctx context.Context) {
-	for _, p := range []volume.Pair{c.Pair, c.Reversed()} {
-		if p.To.Image.IsMirrored() && !p.To.Image.IsPrimary() {
-			c.checkPointsOfCopy(ctx, p)
-		}
-	}
-}
-
-func (c *check) checkPointsOfCopy(ctx context.Context, p volume.Pair) {
-	standby, err := p.To.Cluster.Namespace(ctx, c.Key.Namespace)
-	if err != nil {
-		// The command doesn't require the permission to list namespaces.
+// checkPoints warns if a Namespace asks for recovery points that the copy in its cluster doesn't get.
+func checkPoints(v *verdict, d observe.Direction) {
+	s, agent := d.Here, d.Here.Agent
+	if !s.HasCopy() || s.Namespace == nil {
 		return
 	}
-	switch policy, err := points.PolicyOf(standby); {
+	switch policy, err := points.PolicyOf(s.Namespace); {
 	case err != nil:
-		c.addWarning("in %s, %s", p.To.Cluster.Name, err)
-	case policy.Count > 0:
-		c.checkAgentTakesPoints(ctx, p.To)
-	case !policy.IsSet && p.From.Image.IsPrimary() && asksForPoints(ctx, p.From, c.Key.Namespace):
-		c.addWarning("no recovery points are taken, because namespace %s only has the annotation %s in %s, where the "+
-			"volume is primary. Add the annotation in %s too", c.Key.Namespace, v1alpha1.RecoveryPointsAnnotation,
-			p.From.Cluster.Name, p.To.Cluster.Name)
+		v.addWarning("in %s, %s", s.Cluster.Name, err)
+	case !policy.IsSet && d.There.Image.IsPrimary() && asksForPoints(d.There.Namespace):
+		v.addWarning("no recovery points are taken, because namespace %s only has the annotation %s in %s, where the "+
+			"volume is primary. Add the annotation in %s too", v.seen.Key.Namespace, v1alpha1.RecoveryPointsAnnotation,
+			d.There.Cluster.Name, s.Cluster.Name)
+	case policy.Count == 0:
+	case agent.Err != nil:
+		v.addWarning("it is unknown whether recovery points are being taken: %s", agent.Err)
+	case agent.IsSilent:
+		v.addWarning("no recovery points are taken, because no volume agent is running in %s for pool %s",
+			s.Cluster.Name, s.PoolName)
+	case agent.Record.PointsProblem != "":
+		v.addWarning(`the volume agent in %s reports: "%s"`, s.Cluster.Name,
+			records.QuoteAgent(agent.Record.PointsProblem))
 	}
 }
 
-func asksForPoints(ctx context.Context, s *volume.Side, name string) bool {
-	namespace, err := s.Cluster.Namespace(ctx, name)
-	if err != nil {
+func asksForPoints(namespace *corev1.Namespace) bool {
+	if namespace == nil {
 		return false
 	}
 	policy, err := points.PolicyOf(namespace)
 	return err == nil && policy.Count > 0
-}
-
-// checkAgentTakesPoints passes on what the agent in the copy's cluster has published.
-func (c *check) checkAgentTakesPoints(ctx context.Context, s *volume.Side) {
-	stored, err := observe.Omap(ctx, s, records.Images.Object)
-	problem := records.ImageIn(stored, s.ImageName, s.Image.Mirroring.GlobalID).PointsProblem
-	switch {
-	case err != nil:
-		c.addWarning("it is unknown whether recovery points are being taken: %s", err)
-	case time.Since(records.Heartbeats.Lookup(stored, "").Time) > agentSilence:
-		c.addWarning("no recovery points are taken, because no volume agent is running in %s for pool %s",
-			s.Cluster.Name, s.PoolName)
-	case problem != "":
-		c.addWarning(`the volume agent in %s reports: "%s"`, s.Cluster.Name, records.QuoteAgent(problem))
-	}
 }

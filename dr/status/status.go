@@ -1,5 +1,6 @@
-// Package status decides whether a volume is protected, with one pure function for volume status and the volume agent,
-// and collects the facts for the command. It never changes anything, and the plugin prints its result.
+// Package status decides whether a volume is protected. Decide applies one list of pure checks to what package observe
+// has read, for volume status and for the volume agent. Read puts the report of the command together, and the plugin
+// prints it. Nothing in this package changes anything.
 package status
 
 import (
@@ -36,7 +37,7 @@ type Status struct {
 	Namespace string `json:"namespace"`
 	Claim     string `json:"claim"`
 	State     State  `json:"state"`
-	// PersistentVolume tells apart volumes whose PVCs have the same name. Only volume status sets it.
+	// PersistentVolume tells apart volumes whose PVCs have the same name.
 	PersistentVolume string `json:"persistentVolume,omitempty"`
 	// Image is POOL/NAME.
 	Image string `json:"image,omitempty"`
@@ -63,4 +64,16 @@ type Status struct {
 	Problems []string `json:"problems"`
 	Unknown  []string `json:"unknown,omitempty"`
 	Warnings []string `json:"warnings,omitempty"`
+	// NotChecked lists what the reader had no permission or no means to check. That doesn't change the state either.
+	NotChecked []volume.Unchecked `json:"notChecked,omitempty"`
+	// Own is only set for the volume agent.
+	Own OwnCluster `json:"-"`
+}
+
+// OwnCluster is the part of a Status that only the agent of one cluster can find out, and tells the other agent.
+type OwnCluster struct {
+	// Findings are the problems and the failed requests that concern this cluster alone.
+	Findings []string
+	// HasStandby is true if the cluster has the objects with which a pod could use a copy.
+	HasStandby bool
 }

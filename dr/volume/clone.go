@@ -35,7 +35,7 @@ func (p Pair) IsNewClone(now time.Time) bool {
 	if !s.HasClaim() || now.Sub(s.Claim.CreationTimestamp.Time) >= CloneGracePeriod {
 		return false
 	}
-	if p.From.IsMarked() || p.To.IsMarked() || s.Shadows() != nil {
+	if p.IsMarked() || s.Shadows() != nil {
 		return false
 	}
 	if s.Image.Exists() {

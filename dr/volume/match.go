@@ -82,5 +82,5 @@ func selected(selection pvc.Selection, all []*Volume) []*Volume {
 
 // isWanted returns whether the volume has a PVC or has been protected, in either cluster.
 func (v *Volume) isWanted() bool {
-	return v.From.HasClaim() || v.To.HasClaim() || v.From.IsMarked() || v.To.IsMarked()
+	return v.From.HasClaim() || v.To.HasClaim() || v.IsMarked()
 }

@@ -1,7 +1,6 @@
 package volume
 
 import (
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -10,31 +9,11 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 )
 
-// This file is about the PVCs that have no copy, although others in their namespace have one. After a failover, the
-// application would silently get an empty volume for each of them.
+// This file decides which PVCs an application would miss after a failover, when it would silently get an empty volume
+// for each of them. volume status, the volume agent and both failovers use the same rule.
 
 // OptOutAdvice tells the user how to stop the warnings about a PVC that has no copy.
 const OptOutAdvice = "if it doesn't need a copy, give the PVC the label " + v1alpha1.ProtectLabel + "=false"
-
-// claim returns the PVC that exists in one of the clusters, or nil.
-func (p Pair) claim() *corev1.PersistentVolumeClaim {
-	for _, s := range p.Sides() {
-		if s.HasClaim() {
-			return s.Claim
-		}
-	}
-	return nil
-}
-
-// ExemptIfUnneeded exempts a PVC that has opted out or is temporary. Opting out never ends a protection that has begun.
-func (v *Volume) ExemptIfUnneeded() {
-	if v.Protection == Protected || v.From.IsMarked() || v.To.IsMarked() || v.claim() == nil {
-		return
-	}
-	if err := pvc.CheckNeedsCopy(v.claim()); err != nil {
-		v.Protection, v.Reason = Exempt, err
-	}
-}
 
 // ProtectedClaims returns the names of the PVCs for which one of the clusters has a protected PersistentVolume, and
 // their namespaces.
@@ -49,17 +28,60 @@ func ProtectedClaims(clusters ...*Inventory) (sets.Set[types.NamespacedName], se
 	return names, namespaces
 }
 
-// MarkMissingCopies sets Volume.LacksCopy.
-func MarkMissingCopies(found []*Volume, from, to *Inventory) {
-	names, namespaces := ProtectedClaims(from, to)
-	for _, v := range Filter(found, IsProtected) {
-		namespaces.Insert(v.Key.Namespace)
+// Need is the reasons for and against a copy of a PVC.
+type Need struct {
+	// IsRequested is the result of pvc.IsRequested, and LabelErr that of pvc.CheckLabels.
+	IsRequested bool
+	LabelErr    error
+	// HasProtectedNeighbor is true if the PVC passes pvc.CheckNeedsCopy, and its namespace has protected PVCs.
+	HasProtectedNeighbor bool
+	// ManagedErr refuses a PVC that another tool mirrors. It is only set if there is a reason for a copy.
+	ManagedErr error
+}
+
+// IsRequired returns whether the PVC has to be either protected or reported. That another tool manages it is no excuse
+// if it asks for protection, because whoever has labeled it relies on our failover and our alerts.
+func (n Need) IsRequired() bool {
+	isBesideProtected := n.HasProtectedNeighbor && n.ManagedErr == nil
+	return n.IsRequested || isBesideProtected
+}
+
+// ClaimedSide returns the first side whose PVC exists, or nil.
+func (p Pair) ClaimedSide() *Side {
+	for _, s := range p.Sides() {
+		if s.HasClaim() {
+			return s
+		}
 	}
-	for _, v := range found {
-		// A pending PVC from the application's manifests may only be waiting for the standby of a protected volume.
-		isWaiting := v.From.PV == nil && v.To.PV == nil && names.Has(v.Key)
-		isOther := v.Protection == OtherStorage && v.claim() != nil && !isWaiting
-		isBesideProtected := isOther && namespaces.Has(v.Key.Namespace)
-		v.LacksCopy = v.Protection == Unprotected || isBesideProtected
+	return nil
+}
+
+// IsMarked returns whether the volume has been protected, in either cluster.
+func (p Pair) IsMarked() bool { return p.From.IsMarked() || p.To.IsMarked() }
+
+// ExemptIfUnneeded exempts a PVC that has opted out, is temporary, or is mirrored by another tool. None of that ends a
+// protection that has begun.
+func (v *Volume) ExemptIfUnneeded() {
+	s := v.ClaimedSide()
+	if v.Protection == Protected || v.IsMarked() || s == nil {
+		return
 	}
+	if err := pvc.CheckNeedsCopy(s.Claim); err != nil {
+		v.Protection, v.Reason = Exempt, err
+	} else if v.Need.ManagedErr != nil {
+		v.Protection, v.Reason = Exempt, v.Need.ManagedErr
+	}
+}
+
+// LacksCopy returns whether the volume is known to have no copy, although it is required to have one or is in a
+// mirrored pool.
+func (v *Volume) LacksCopy() bool {
+	switch v.Protection {
+	case Unprotected:
+		return true
+	case OtherStorage, Exempt:
+		return v.Need.IsRequired()
+	case Undecided, Protected:
+	}
+	return false
 }

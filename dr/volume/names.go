@@ -2,6 +2,7 @@ package volume
 
 import (
 	"fmt"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/types"
 
@@ -58,4 +59,16 @@ func LabelWithVolume(label, volumeName string) string {
 func AmbiguousNameError(v *Volume) error {
 	return obstacle.Refuse("several volumes have had this PVC. To choose this one, run the command with %s. volume "+
 		"status shows when each PVC was deleted", v.Arguments())
+}
+
+// Namesakes returns the other protected volumes among all that have the same PVC name.
+func (v *Volume) Namesakes(all []*Volume) []*Volume {
+	return Filter(all, func(other *Volume) bool { return other != v && other.Key == v.Key && IsProtected(other) })
+}
+
+// IsSuperseded returns whether a released volume has lost its name to a volume that is in use. All of the volumes must
+// have their Release set.
+func (v *Volume) IsSuperseded(all []*Volume) bool {
+	isInUse := func(other *Volume) bool { return other.Release == nil }
+	return v.Original().Binding() == pvc.Replaced || slices.ContainsFunc(v.Namesakes(all), isInUse)
 }

@@ -79,7 +79,7 @@ func (p Pair) CheckSameData() error {
 	isBeingCreated := to.Mirroring.GlobalID == "" && to.HasReadOnlyFlag()
 	isCopy := to.Mirroring.GlobalID != "" && to.Mirroring.GlobalID == from.Mirroring.GlobalID
 	// If one image of a protected volume is gone, the other has the only data. CheckBothMirrored reports that.
-	isLastImage := !from.Exists() && to.IsMirrored() && (p.From.IsMarked() || p.To.IsMarked())
+	isLastImage := !from.Exists() && to.IsMirrored() && p.IsMarked()
 	isOtherImage := to.Exists() && !isBeingCreated && !isCopy && !isLastImage
 	if p.From.Spec() != p.To.Spec() || isOtherImage {
 		return p.otherDataError()

@@ -21,10 +21,13 @@ func (s *Side) UnusedAnnotation() map[string]string {
 	return map[string]string{v1alpha1.UnusedAnnotation: "true"}
 }
 
-// CheckNotShadowed refuses a volume that another PVC shadows in one of the clusters. A released volume that has a
-// successor is exempt, because the application has given it up.
+// IsGivenUp returns whether the volume is released, and the application has moved on to a new volume of the same name.
+// A new PVC doesn't shadow such a volume.
+func (v *Volume) IsGivenUp() bool { return v.Release != nil && v.Original().Binding() == pvc.Replaced }
+
+// CheckNotShadowed refuses a volume that another PVC shadows in one of the clusters.
 func (v *Volume) CheckNotShadowed() error {
-	if v.Release != nil && v.Original().Binding() == pvc.Replaced {
+	if v.IsGivenUp() {
 		return nil
 	}
 	return errors.Join(v.From.CheckNotShadowed(), v.To.CheckNotShadowed())

@@ -54,9 +54,8 @@ type Volume struct {
 	Protection Protection
 	// Reason says why the volume isn't protected, or why that is undecided.
 	Reason error
-	// LacksCopy is true for a PVC that an application would miss after a failover: either it could be protected but
-	// isn't, or it uses other storage in a namespace that has protected PVCs.
-	LacksCopy bool
+	// Need is zero if neither cluster has a PVC for the volume.
+	Need Need
 	// Release is nil unless the command has found that the volume is released.
 	Release *pvc.Release
 }

@@ -33,7 +33,8 @@ func statusCommand() *cobra.Command {
 			"works while one cluster is down or missing from the kubeconfig.\n" +
 			"For a volume with recovery points, it shows the oldest and the newest one, and -o json lists them all.\n" +
 			"By default, it lists all PVCs in the namespace that are in a mirrored pool, including unprotected " +
-			"ones. In a namespace that has protected PVCs, it also lists those of other storage, unless they have " +
+			"ones. It also lists the PVCs of other storage that ask for protection, or whose namespace has protected " +
+			"PVCs, unless they have " +
 			"the label " + v1alpha1.ProtectLabel + "=false. A volume is released if its PVC has been deleted in the " +
 			"cluster where it is primary.\n" +
 			"The exit code is 0 if all volumes are known to be protected or released, 1 if at least one isn't, and 2 " +
@@ -103,6 +104,9 @@ func PrintStatus(w io.Writer, outputFlags *output.Flags, namespace string, repor
 		verified := "never"
 		if v.Verification != nil {
 			verified = duration.HumanDuration(max(0, time.Since(v.Verification.Time))) + " ago"
+			if v.Verification.Result == volume.Outdated {
+				verified += " (outdated)"
+			}
 		}
 		if v.Verifying != nil {
 			verified += fmt.Sprintf(" (next: %d%%)", v.Verifying.Percent())
@@ -149,6 +153,9 @@ func printDetails(w io.Writer, namespace string, report status.Report) {
 		}
 		for _, text := range v.Warnings {
 			warnings = append(warnings, advice.Warning{Subject: name, Text: text, IsUnlabelled: true})
+		}
+		for _, unchecked := range v.NotChecked {
+			warnings = append(warnings, advice.Warning{Subject: name, Text: unchecked.String(), IsUnlabelled: true})
 		}
 	}
 	output.Warn(w, warnings...)
