@@ -51,7 +51,8 @@ import (
 //	wait for the demotion  data, and this remains true until the promotion.
 //	check for late writes  The result of one more comparison, of the objects that have changed since, is recorded.
 //	go back                Only after a preparation, and if that comparison has found a difference. The volume is
-//	                       primary where it was, and the steps from "wait until unused" are repeated, with the repair.
+//	                       primary where it was. The loop in failOver then repeats the steps from "wait until unused",
+//	                       this time with the repair. The volumes only go back once.
 //	promote                The volume is primary in the receiving cluster, and pods can mount it there.
 //	prepare for pods       Its PVC has the size of the image, and the PV that stays behind waits for its next PVC. The
 //	                       user has seen "primary in CLUSTER". Nothing is mirrored back until the next step.
@@ -76,7 +77,7 @@ func Planned(ctx context.Context, o run.Options, from, to volume.Cluster, choice
 			if err != nil {
 				return err
 			}
-			run.Steps(ctx, r, moves, f.steps())
+			f.failOver(ctx, moves)
 			f.reportDowntime(moves)
 			return f.explainFailure(ctx, moves)
 		})
@@ -104,9 +105,10 @@ type plannedFailover struct {
 	wayBack string
 	// hasLateWrites is true if a demoted image has data that its copy lacks, or a client that can still write to it.
 	hasLateWrites bool
-	// goesBack is true if the volumes return to the first cluster, to be repaired there and to leave again.
-	goesBack bool
-	downtime downtime
+	// mustGoBack is true if the volumes have to return to the first cluster, to be repaired there and to leave again.
+	// hasGoneBack keeps that from happening twice.
+	mustGoBack, hasGoneBack bool
+	downtime                downtime
 }
 
 // decisions are what the user has decided so far. The failover takes them over from its preparation.
@@ -121,20 +123,42 @@ func newDecisions() decisions {
 	return decisions{confirmed: sets.New[string](), answers: map[string]bool{}}
 }
 
-func (f *plannedFailover) steps() []run.Step[*move] {
+// failOver takes the volumes through the steps that are described at the top of this file.
+func (f *plannedFailover) failOver(ctx context.Context, moves []*move) {
+	course := run.Begin(f.Runner, moves)
+	if !course.Continue(ctx, f.checkingSteps()) {
+		return
+	}
+	for {
+		if !course.Continue(ctx, f.leavingSteps()) {
+			return
+		}
+		if !f.mustGoBack {
+			break
+		}
+		f.mustGoBack, f.hasGoneBack = false, true
+		if !course.Continue(ctx, []run.Step[*move]{{Name: "go back", All: f.goBack, When: (*move).isBetweenClusters}}) {
+			return
+		}
+	}
+	course.Finish(ctx, []run.Step[*move]{
+		{Name: "promote", Each: f.promote, IsIndependent: true},
+		{Name: "prepare for pods", Each: f.handToPods, NeedsWrites: true, IsIndependent: true},
+		{Name: "schedule snapshots", Each: f.schedule, IsIndependent: true},
+	})
+}
+
+// checkingSteps lock the volumes, and settle which of them move.
+func (f *plannedFailover) checkingSteps() []run.Step[*move] {
 	open := func(ctx context.Context, p volume.Pair) error { return change.OpenPair(ctx, f.Runner, p) }
 	isUnprepared := func(m *move) bool { return isLeaving(m) && !f.choices.WaitsForStop }
-	return slices.Concat([]run.Step[*move]{
+	return []run.Step[*move]{
 		{Name: "lock", All: run.LockBothSides[*move](f.Runner)},
 		{Name: "check", All: f.checkAfter(open)},
 		{Name: "estimate the downtime", All: f.estimateDowntime, When: isUnprepared},
 		{Name: "confirm", All: f.showAndConfirm},
 		{Name: "retire", All: f.retireStaying, When: func(*move) bool { return len(f.staying) > 0 }},
-	}, f.leavingSteps(), f.secondAttempt(), []run.Step[*move]{
-		{Name: "promote", Each: f.promote, IsIndependent: true},
-		{Name: "prepare for pods", Each: f.handToPods, NeedsWrites: true, IsIndependent: true},
-		{Name: "schedule snapshots", Each: f.schedule, IsIndependent: true},
-	})
+	}
 }
 
 // leavingSteps demote the volumes, and make sure that their copies have all data.

@@ -35,9 +35,9 @@ func (f *plannedFailover) checkDemotedEqual(ctx context.Context, moves []*move) 
 	}
 	err := verify.CompareCopies(ctx, f.Runner, moves, 0)
 	different := volume.Filter(moves, (*move).Differs)
-	mayGoBack := f.choices.WaitsForStop && !f.goesBack
+	mayGoBack := f.choices.WaitsForStop && !f.hasGoneBack
 	if err == nil && len(different) > 0 && mayGoBack {
-		f.goesBack = true
+		f.mustGoBack = true
 		return nil
 	}
 	return errors.Join(err, volume.ForEach(different, func(m *move) error {
@@ -61,17 +61,8 @@ func (f *plannedFailover) checkUnwritten(ctx context.Context, s *volume.Side) er
 	return nil
 }
 
-// secondAttempt returns the steps for volumes that go back. A demoted image can't be repaired, so they become primary
-// in the first cluster again, and then leave it in the same way as without a preparation.
-func (f *plannedFailover) secondAttempt() []run.Step[*move] {
-	steps := []run.Step[*move]{{Name: "go back", All: f.goBack, When: (*move).isBetweenClusters}}
-	steps = append(steps, f.leavingSteps()...)
-	for i, step := range steps {
-		steps[i].When = func(m *move) bool { return f.goesBack && (step.When == nil || step.When(m)) }
-	}
-	return steps
-}
-
+// goBack makes the volumes primary in the first cluster again, because a demoted image can't be repaired. They then
+// leave that cluster in the same way as without a preparation.
 func (f *plannedFailover) goBack(ctx context.Context, moves []*move) error {
 	f.FlushProgress()
 	f.Announce("A copy differs from its original, and it can only be repaired while the original is primary. The "+

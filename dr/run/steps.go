@@ -38,30 +38,55 @@ func (s Step[V]) appliesTo(r *Runner, v V) bool {
 // Steps takes the volumes through the steps of a command. It records each error in the runner, and the progress of
 // each volume in its history. A volume that has failed or was skipped takes no part in later steps.
 func Steps[V volume.Item](ctx context.Context, r *Runner, volumes []V, steps []Step[V]) {
+	Begin(r, volumes).Finish(ctx, steps)
+}
+
+// Course is Steps in several parts, for a command that only learns on the way which steps come next.
+type Course[V volume.Item] struct {
+	runner  *Runner
+	volumes []V
+}
+
+// Begin accepts the volumes. They count as stopped until they have passed the steps that are given to Finish.
+func Begin[V volume.Item](r *Runner, volumes []V) Course[V] {
 	r.summarize(len(volumes))
 	for _, v := range volumes {
 		v.GetVolume().Accept()
-		v.GetVolume().RemainingSteps = len(steps)
+	}
+	return Course[V]{runner: r, volumes: volumes}
+}
+
+// Continue takes the volumes through steps that aren't the last ones. If it returns false, the command has to end.
+func (c Course[V]) Continue(ctx context.Context, steps []Step[V]) bool { return c.take(ctx, steps, 1) }
+
+// Finish takes the volumes through the last steps of the command.
+func (c Course[V]) Finish(ctx context.Context, steps []Step[V]) { c.take(ctx, steps, 0) }
+
+// take returns whether the command may go on. later is the number of steps that are known to follow the given ones.
+func (c Course[V]) take(ctx context.Context, steps []Step[V], later int) bool {
+	for _, v := range c.volumes {
+		v.GetVolume().RemainingSteps = len(steps) + later
 	}
 	for len(steps) > 0 {
-		volumes = volume.Filter(volumes, func(v V) bool { return v.GetVolume().IsActive() })
+		volumes := volume.Filter(c.volumes, func(v V) bool { return v.GetVolume().IsActive() })
 		if len(volumes) == 0 {
-			return
+			return false
 		}
 		stage := steps[:stageLength(steps)]
 		steps = steps[len(stage):]
 		var err error
 		if stage[0].All != nil {
-			err = runForAll(ctx, r, volumes, stage[0])
+			err = runForAll(ctx, c.runner, volumes, stage[0])
 		} else {
-			err = runForEach(ctx, r, volumes, stage, len(steps))
+			err = runForEach(ctx, c.runner, volumes, stage, len(steps)+later)
 		}
-		endsCommand := r.RecordError(err)
+		endsCommand := c.runner.RecordError(err)
 		stopsOthers := err != nil && !stage[0].IsIndependent
 		if endsCommand || stopsOthers {
-			return
+			return false
 		}
 	}
+	return true
 }
 
 // stageLength returns how many of the steps a volume can take before it has to wait for the other volumes.
