@@ -42,7 +42,8 @@ import (
 //     kill, the volume's own image is still unchanged. The next run only reuses a saved image that was finished.
 //
 //  5. "promote" makes the image primary. It restarts rbd-mirror if the promotions take more than 20 seconds. If more
-//     data has arrived in the meantime, it first repeats the plan and steps 3 and 4, and shows the new time.
+//     data has arrived in the meantime, the loop in promoteAll first repeats the plan and steps 3 and 4, and shows the
+//     new time.
 //     After a kill, a complete copy has the right data, and pods can mount it (Primary).
 //     A half-copied image is hidden and has the wrong data (Restoring). Pods can't mount it, and the other commands
 //     refuse it. The saved image is now the only copy of its data, so nobody may delete that image.

@@ -67,49 +67,69 @@ func (f *forcedFailover) saveData(ctx context.Context, t *takeover) error {
 	return save(f.ForLongRequest(ctx), f.Runner, t.Side, *t.recovery)
 }
 
-// promoteAll promotes the copies, and restarts the mirror daemons if that takes too long. A promotion waits for the
-// daemon, which can wait for the lost cluster forever. A new daemon doesn't open any image until that cluster answers.
-// Unlike stopping the daemon, restarting it leaves nothing to undo if this command is interrupted.
+// promoteAll promotes the copies in a loop, because a link that still works can deliver more data at any time. Ceph is
+// only asked to promote the snapshot of the plan, and if the copy has moved on, the next round plans again. run.Await
+// starts another round for each copy whose round has ended with a pending error.
 func (f *forcedFailover) promoteAll(ctx context.Context, copies []*takeover) error {
-	done := make(chan error, 1)
-	go func() {
-		done <- run.Await(ctx, f.Runner, f.Timeout, copies, func(t *takeover) error {
-			return f.tryPromotion(f.ForLongRequest(ctx), t)
-		})
-	}()
-	select {
-	case err := <-done:
-		return err
-	case <-time.After(promotionTimeout):
-	}
-	restarted := sets.New[string]()
-	for _, t := range copies {
-		if restarted.Has(t.RookNamespace) {
-			continue
-		}
-		restarted.Insert(t.RookNamespace)
-		err := f.Change(ctx, t.Side, "unblock the promotion by restarting rbd-mirror",
-			func() error { return t.RbdMirror().Kill(ctx) })
-		if err != nil {
-			f.Warn("%v", err)
-		}
-	}
-	return <-done
-}
-
-// tryPromotion makes one attempt to promote a copy, and returns a pending error if another attempt can succeed.
-func (f *forcedFailover) tryPromotion(ctx context.Context, t *takeover) error {
-	if err := observe.ReadImage(ctx, t.Side); err != nil {
-		return err
-	}
-	if t.Image.IsPrimary() {
-		return nil
-	}
-	if t.Image.NewestNonOrphan() != t.plannedFrom {
-		if err := f.planAgain(ctx, t); err != nil {
+	stop := f.unblockAfterTimeout(ctx, copies)
+	defer stop()
+	return run.Await(ctx, f.Runner, f.Timeout, copies, func(t *takeover) error {
+		ctx := f.ForLongRequest(ctx)
+		if err := observe.ReadImage(ctx, t.Side); err != nil {
 			return err
 		}
+		if t.Image.IsPrimary() {
+			return nil
+		}
+		if hasMoreData := t.Image.NewestNonOrphan() != t.plannedFrom; hasMoreData {
+			t.readPeer(ctx)
+			if err := f.plan(ctx, t); err != nil {
+				return err
+			}
+			f.showPlan(t)
+			if err := f.recordFailover(ctx, t); err != nil {
+				return err
+			}
+			if err := f.saveData(ctx, t); err != nil {
+				return err
+			}
+		}
+		return f.promoteAsPlanned(ctx, t)
+	})
+}
+
+// unblockAfterTimeout restarts the mirror daemons unless stop is called within promotionTimeout. stop waits for a
+// restart that has begun.
+//
+// A promotion waits for the daemon, which can wait for the lost cluster forever. A new daemon doesn't open any image
+// until that cluster answers. Unlike stopping the daemon, restarting it leaves nothing to undo if this command is
+// interrupted.
+func (f *forcedFailover) unblockAfterTimeout(ctx context.Context, copies []*takeover) (stop func()) {
+	done := make(chan struct{})
+	timer := time.AfterFunc(promotionTimeout, func() {
+		defer close(done)
+		restarted := sets.New[string]()
+		for _, t := range copies {
+			if restarted.Has(t.RookNamespace) {
+				continue
+			}
+			restarted.Insert(t.RookNamespace)
+			err := f.Change(ctx, t.Side, "unblock the promotion by restarting rbd-mirror",
+				func() error { return t.RbdMirror().Kill(ctx) })
+			if err != nil {
+				f.Warn("%v", err)
+			}
+		}
+	})
+	return func() {
+		if !timer.Stop() {
+			<-done
+		}
 	}
+}
+
+// promoteAsPlanned makes one attempt to promote a copy, and returns a pending error if another attempt can succeed.
+func (f *forcedFailover) promoteAsPlanned(ctx context.Context, t *takeover) error {
 	if err := f.checkIdle(ctx, t); err != nil {
 		return err
 	}
@@ -129,19 +149,6 @@ func (f *forcedFailover) tryPromotion(ctx context.Context, t *takeover) error {
 		return err
 	}
 	return observe.ReadImage(ctx, t.Side)
-}
-
-// planAgain repeats the earlier steps for a copy that has received more data, because the link still works.
-func (f *forcedFailover) planAgain(ctx context.Context, t *takeover) error {
-	t.readPeer(ctx)
-	if err := f.plan(ctx, t); err != nil {
-		return err
-	}
-	f.showPlan(t)
-	if err := f.recordFailover(ctx, t); err != nil {
-		return err
-	}
-	return f.saveData(ctx, t)
 }
 
 // checkIdle returns a pending error while a client could still change the image. Ceph waits for rbd-mirror itself,
