@@ -201,6 +201,11 @@ linters:
           deny:
             - {pkg: github.com/spf13, desc: "flags belong in the plugin"}
             - {pkg: github.com/rook-clusterset/rook-clusterset/dr/agent, desc: "the agent uses the operations, and not the other way round"}
+        failover:
+          files: ["**/dr/failover/*"]
+          list-mode: lax
+          deny:
+            - {pkg: github.com/rook-clusterset/rook-clusterset/dr/points, desc: "going back to a recovery point belongs in dr/restore"}
         volume:
           files: ["**/dr/volume/*", "**/dr/toolbox/*", "**/dr/rbdmirror/*", "!$test"]
           list-mode: lax

@@ -61,6 +61,18 @@ func removeSavedPoint(ctx context.Context, r *run.Runner, s *volume.Side) error 
 	return EndRecovery(ctx, r, s)
 }
 
+// Hide keeps pods from opening the image until EndRecovery, even if the command is killed.
+func Hide(ctx context.Context, r *run.Runner, s *volume.Side) error {
+	if s.Image.IsHidden {
+		return nil
+	}
+	return r.Change(ctx, s, "keep pods from mounting it", func() error {
+		err := s.Pool().Hide(ctx, s.ImageName, rbd.HiddenName(s.ImageName))
+		s.Image.IsHidden = err == nil
+		return err
+	})
+}
+
 // EndRecovery cleans up after a forced failover that has recovered a half-copied image, or had begun to. It reveals the
 // image if it is hidden, and then removes the saved image if there is one.
 func EndRecovery(ctx context.Context, r *run.Runner, s *volume.Side) error {

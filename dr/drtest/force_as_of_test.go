@@ -15,6 +15,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/failover"
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
+	"github.com/rook-clusterset/rook-clusterset/dr/restore"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -22,8 +23,8 @@ func forceWestAsOf(at time.Time) action {
 	return func(c *command) error {
 		// Points are named after the time, which stands still in the model.
 		time.Sleep(time.Millisecond)
-		c.choices.AsOf = at
-		return forceWest(c)
+		choices := restore.Options{AsOf: at, Released: c.choices.Released}
+		return c.keep(restore.Run(c.t.Context(), c.Options, c.east.cluster(c), c.west.cluster(c), choices))
 	}
 }
 

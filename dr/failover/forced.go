@@ -2,13 +2,14 @@ package failover
 
 import (
 	"context"
+	"errors"
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
-	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -70,20 +71,10 @@ import (
 //     PV or the PVC, because those never keep an image from being promoted.
 //
 // Step 2 is in forced_find.go and forced_plan.go, steps 3 to 5 are in forced_promote.go, and the rest is in
-// forced_finish.go.
+// forced_finish.go. forced_recovery.go has what steps 4 and 7 do with a half-copied image.
 //
-// With --as-of, nothing changes unless every volume has a recovery point and is unused (forced_as_of_plan.go). Three
-// more steps then come between steps 8 and 9 (forced_as_of.go). They work on a primary image, so they also serve an
-// image that was primary before, such as after a kill or when the user undoes a choice.
-//
-//   - "save the point" clones the point as IMAGE-rook-clusterset-saved. After a kill, the image is primary with its
-//     newest data, and the next command that changes the volume removes the saved image.
-//
-//   - "hide" removes the image's snapshot schedule, which step 10 adds again, and hides the image (Restoring). From now
-//     on, step 7 of the next run with --as-of finishes the work. A forced failover without it refuses the volume.
-//
-//   - "restore the point" is step 7 again. It keeps the image's data as a new point before it overwrites anything.
-//     Step 10 then also takes a mirror snapshot, for a peer that follows the image.
+// Package restore uses most of these steps too, and also hides an image while it overwrites it. Step 2 refuses an image
+// that it has left hidden.
 
 const (
 	// probeTimeout is how long a forced failover tries the API server of the cluster that should be down.
@@ -100,73 +91,112 @@ const (
 // is. It never writes to the first cluster, which doesn't have to answer.
 func Forced(ctx context.Context, o run.Options, from, to volume.Cluster, choices Options) run.Report {
 	return o.Run(ctx, func(ctx context.Context, r *run.Runner) error {
-		f := &forcedFailover{Runner: r, choices: choices}
-		takeovers, err := f.findTakeovers(ctx, from, to)
+		p := &Promoter{Runner: r, Released: choices.Released}
+		p.Wording = Wording{WarnOfAnswer: p.warnOfAnswer, ShowData: p.showData}
+		takeovers, err := p.Find(ctx, from, to)
 		r.RecordError(err)
-		run.Steps(ctx, r, takeovers, f.steps())
-		f.showUndo(takeovers)
+		run.Steps(ctx, r, takeovers, p.steps())
 		return nil
 	})
 }
 
-type forcedFailover struct {
+// steps returns the steps that are described at the top of this file.
+func (p *Promoter) steps() []run.Step[*Takeover] {
+	return slices.Concat(
+		p.SelectionSteps(),
+		[]run.Step[*Takeover]{{Name: "check", Each: checkNotDeleted, IsIndependent: true}},
+		p.PlanningSteps(),
+		[]run.Step[*Takeover]{
+			{Name: "choose the point", Each: refuseInterruptedRestore, IsIndependent: true},
+			{Name: "confirm", All: p.showAndConfirm},
+		},
+		p.PromotionSteps(),
+		[]run.Step[*Takeover]{
+			{Name: "prepare for pods", Each: p.HandToPods, NeedsWrites: true, IsIndependent: true},
+			{Name: "schedule snapshots", Each: p.schedule, IsIndependent: true},
+		},
+	)
+}
+
+// SelectionSteps lock the volumes, read their images, and leave out the released volumes that stay behind.
+func (p *Promoter) SelectionSteps() []run.Step[*Takeover] {
+	return []run.Step[*Takeover]{
+		{Name: "lock", All: run.LockAvailable(p.Runner, volume.Destinations[*Takeover]), IsIndependent: true},
+		{Name: "read", Each: p.read, IsIndependent: true},
+		{Name: "choose the volumes", All: p.chooseReleased, IsIndependent: true},
+	}
+}
+
+// PlanningSteps decide which data each copy gets, and refuse the volumes that have none. They only read.
+func (p *Promoter) PlanningSteps() []run.Step[*Takeover] {
+	return []run.Step[*Takeover]{
+		{Name: "check", Each: p.check, IsIndependent: true},
+		{Name: "wait for the time", All: p.awaitReports, IsIndependent: true},
+		{Name: "plan", Each: p.plan, IsIndependent: true},
+	}
+}
+
+// PromotionSteps make each image primary with the planned data, so the user must have agreed by then. An image that has
+// an InterruptedRestore stays hidden.
+func (p *Promoter) PromotionSteps() []run.Step[*Takeover] {
+	isCopy := func(t *Takeover) bool { return !t.Image.IsPrimary() }
+	// A dry run hasn't promoted the copies.
+	isPromoted := func(t *Takeover) bool { return !p.DryRun || t.Image.IsPrimary() }
+	mayReveal := func(t *Takeover) bool { return isPromoted(t) && t.InterruptedRestore == nil }
+	return []run.Step[*Takeover]{
+		{Name: "retire", All: p.retireStaying, IsIndependent: true},
+		{Name: "record", Each: p.recordFailover, IsIndependent: true},
+		{Name: "save the data", Each: p.saveData, IsIndependent: true},
+		{Name: "promote", All: p.promoteAll, When: isCopy, IsIndependent: true},
+		{Name: "finish the promotion", Each: p.finishPromotion, When: isPromoted, IsIndependent: true},
+		{Name: "restore the data", Each: p.restoreData, When: mayReveal, IsIndependent: true},
+		{Name: "end shared history", Each: p.endSharedHistory, When: isPromoted, IsIndependent: true},
+	}
+}
+
+// Promoter has the steps that promote copies by force. Forced and package restore both make their commands from them.
+type Promoter struct {
 	*run.Runner
 
-	choices Options
-	// lost is the first cluster, and peers are its volumes by their POOL/NAME if its API server answers.
-	lost  *volume.Inventory
-	peers map[string]*volume.Side
+	// Released says what becomes of released volumes.
+	Released ReleasedChoice
+	Wording  Wording
+	// Lost is the first cluster. Find sets it.
+	Lost *volume.Inventory
+
 	// staying are the released volumes that aren't promoted.
 	staying []*volume.Volume
 	// takenNames are the PVCs that are known to have other data in the lost cluster than the copies of their names.
 	takenNames sets.Set[types.NamespacedName]
 }
 
-// steps returns the steps that are described at the top of this file.
-func (f *forcedFailover) steps() []run.Step[*takeover] {
-	isCopy := func(t *takeover) bool { return !t.Image.IsPrimary() }
-	// A dry run hasn't promoted the copies.
-	isPromoted := func(t *takeover) bool { return !f.DryRun || t.Image.IsPrimary() }
-	hasPoint := func(t *takeover) bool { return t.rewind != nil }
-	needsRewind := (*takeover).needsRewind
-	return []run.Step[*takeover]{
-		{Name: "lock", All: run.LockAvailable(f.Runner, volume.Destinations[*takeover]), IsIndependent: true},
-		{Name: "read", Each: f.read, IsIndependent: true},
-		{Name: "choose the volumes", All: f.chooseReleased, IsIndependent: true},
-		{Name: "check", Each: f.check, IsIndependent: true},
-		{Name: "wait for the time", All: f.awaitReports, IsIndependent: true},
-		{Name: "plan", Each: f.plan, IsIndependent: true},
-		{Name: "choose the point", Each: f.choosePoint, IsIndependent: true},
-		{Name: "check for pods", All: f.awaitUnused, When: hasPoint, IsIndependent: true},
-		{Name: "check the space", All: checkRewindSpace, When: needsRewind},
-		{Name: "confirm", All: f.showAndConfirm},
-		{Name: "check for pods again", All: f.awaitUnused, When: hasPoint},
-		{Name: "retire", All: f.retireStaying, IsIndependent: true},
-		{Name: "record", Each: f.recordFailover, IsIndependent: true},
-		{Name: "save the data", Each: f.saveData, IsIndependent: true},
-		{Name: "promote", All: f.promoteAll, When: isCopy, IsIndependent: true},
-		{Name: "finish the promotion", Each: f.finishPromotion, When: isPromoted, IsIndependent: true},
-		{Name: "restore the data", Each: f.restoreData, When: isPromoted, IsIndependent: true},
-		{Name: "end shared history", Each: f.endSharedHistory, When: isPromoted, IsIndependent: true},
-		{Name: "save the point", Each: f.savePoint, When: needsRewind, IsIndependent: true},
-		{Name: "hide", Each: f.pauseAndHide, When: needsRewind, IsIndependent: true},
-		{Name: "restore the point", Each: f.restoreData, When: needsRewind, NeedsWrites: true, IsIndependent: true},
-		{Name: "prepare for pods", Each: f.handToPods, NeedsWrites: true, IsIndependent: true},
-		{Name: "schedule snapshots", Each: f.schedule, IsIndependent: true},
-	}
+// Wording has the messages that depend on what the command promotes the copies for. It doesn't change what the steps
+// do.
+type Wording struct {
+	// WarnOfAnswer is called if the API server of the lost cluster answers, even if it denies the request.
+	WarnOfAnswer func(lost *volume.Inventory)
+	// ShowData tells the user the DataTime of a copy, and what becomes of that data.
+	ShowData func(*Takeover)
+	// Flags are added to the advice on how to move a released volume.
+	Flags string
 }
 
-// takeover is the forced promotion of one volume.
-type takeover struct {
+// Takeover is the forced promotion of one volume.
+type Takeover struct {
 	// Side is the volume in the surviving cluster.
 	*volume.Side
 
-	// peer is the volume in the other cluster if that cluster answers after all, and otherwise nil.
-	peer *volume.Side
+	// Peer is the volume in the other cluster if that cluster answers after all, and otherwise nil. The step "check"
+	// also sets it to nil if only the API server answers, and not Ceph.
+	Peer *volume.Side
+	// DataTime is the time of the data that the promotion gives the volume.
+	DataTime rbd.DataTime
+	// InterruptedRestore is what package restore was writing to the image when it was interrupted, or nil.
+	// ReadInterruptedRestore sets it.
+	InterruptedRestore *rbd.SavedPoint
+
 	// plannedFrom is the newest snapshot at the time of the plan. It is zero if the image was already primary then.
 	plannedFrom rbd.Snapshot
-	// dataTime is the time of the data that the promotion gives the volume.
-	dataTime rbd.DataTime
 	// recovery says where the right data is. It is nil unless the image is half-copied.
 	recovery *rbd.Recovery
 	// claimErr says why no pod can get the volume through its PVC, usableErr why no pod can mount it, and volumeErr why
@@ -176,14 +206,13 @@ type takeover struct {
 	verificationErr error
 	// unfinishedSnapshots are the names of the user snapshots whose data hasn't arrived.
 	unfinishedSnapshots []string
-
-	// rewind is nil without --as-of.
-	rewind *rewind
-	// discarded is the point that has the first state that this run has overwritten, or nil.
-	discarded *records.PointSummary
-	// isUnscheduled is true if this run has removed the image's snapshot schedule.
-	isUnscheduled bool
 }
 
-// wasPrimary returns whether the image was already primary at the time of the plan.
-func (t *takeover) wasPrimary() bool { return t.plannedFrom == (rbd.Snapshot{}) }
+// WasPrimary returns whether the image was already primary at the time of the plan.
+func (t *Takeover) WasPrimary() bool { return t.plannedFrom == (rbd.Snapshot{}) }
+
+// MayBeTorn returns whether an interrupted transfer has left it uncertain which snapshot has the right data.
+func (t *Takeover) MayBeTorn() bool { return t.recovery != nil && t.recovery.Alternative != 0 }
+
+// DeferredErr returns the problems with the PersistentVolume and the PVC, which the last step has to report.
+func (t *Takeover) DeferredErr() error { return errors.Join(t.volumeErr, t.claimErr, t.usableErr) }

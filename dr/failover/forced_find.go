@@ -14,27 +14,28 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-// findTakeovers returns the protected volumes of the surviving cluster, and an error for each one that it has to leave
+// Find returns the protected volumes of the surviving cluster, and an error for each one that it has to leave
 // out.
-func (f *forcedFailover) findTakeovers(ctx context.Context, from, to volume.Cluster) ([]*takeover, error) {
+func (p *Promoter) Find(ctx context.Context, from, to volume.Cluster) ([]*Takeover, error) {
 	probed := make(chan *volume.Inventory, 1)
 	go func() {
 		ctx, cancel := context.WithTimeoutCause(ctx, probeTimeout,
 			fmt.Errorf("the API server didn't answer within %s", probeTimeout))
 		defer cancel()
-		probed <- observe.ReadInventory(ctx, from, f.Namespace)
+		probed <- observe.ReadInventory(ctx, from, p.Namespace)
 	}()
-	survivor := observe.ReadInventory(ctx, to, f.Namespace)
+	survivor := observe.ReadInventory(ctx, to, p.Namespace)
 	if survivor.Err != nil {
 		return nil, errors.Join(survivor.Err, adviseOnOrder(survivor.Err, <-probed, to.Name))
 	}
 	assumedDown := volume.NewInventory(volume.Cluster{Name: from.Name, Err: errors.New("it counts as down")})
-	found := run.Find(ctx, f.Runner, assumedDown, survivor)
+	found := run.Find(ctx, p.Runner, assumedDown, survivor)
 	lost := <-probed
-	f.lost, f.peers = lost, f.peersIn(lost)
+	p.Lost = lost
+	peers := p.peersIn(lost)
 
-	var takeovers []*takeover
-	errs := []error{run.CheckNames(f.Runner, found, volume.IsProtected)}
+	var takeovers []*Takeover
+	errs := []error{run.CheckNames(p.Runner, found, volume.IsProtected)}
 	for _, v := range found {
 		switch {
 		case v.Protection == volume.Protected:
@@ -44,26 +45,26 @@ func (f *forcedFailover) findTakeovers(ctx context.Context, from, to volume.Clus
 				_, err = observe.PoolInfo(ctx, v.To)
 			}
 			if err == nil {
-				takeovers = append(takeovers, &takeover{Side: v.To, peer: f.peers[v.To.Spec()]})
+				takeovers = append(takeovers, &Takeover{Side: v.To, Peer: peers[v.To.Spec()]})
 			}
 			errs = append(errs, volume.FailureOf(v, err))
-		case len(f.Names) > 0:
+		case len(p.Names) > 0:
 			// CheckNames has reported it.
 		case v.Protection == volume.Undecided:
 			errs = append(errs, volume.FailureOf(v, v.Reason))
 		default:
-			f.Skip(v, "%v", v.Reason)
+			p.Skip(v, "%v", v.Reason)
 		}
 	}
-	f.takenNames = warnOfMissingCopies(ctx, f.Runner, lost, survivor, found)
+	p.takenNames = warnOfMissingCopies(ctx, p.Runner, lost, survivor, found)
 	for _, t := range takeovers {
-		if t.peer != nil && t.peer.Binding() == pvc.Replaced {
-			f.takenNames.Insert(t.Owner.Key)
+		if t.Peer != nil && t.Peer.Binding() == pvc.Replaced {
+			p.takenNames.Insert(t.Owner.Key)
 		}
 	}
 	err := errors.Join(errs...)
 	if len(takeovers) == 0 && err == nil {
-		return nil, run.NothingSelectedError(f.Runner, found, "protected volume")
+		return nil, run.NothingSelectedError(p.Runner, found, "protected volume")
 	}
 	return takeovers, err
 }
@@ -83,15 +84,11 @@ func adviseOnOrder(err error, first *volume.Inventory, second string) error {
 }
 
 // peersIn tells the user whether the lost cluster answers, and returns its volumes by their POOL/NAME.
-func (f *forcedFailover) peersIn(lost *volume.Inventory) map[string]*volume.Side {
-	switch answers := lost.Err == nil || volume.IsDenied(lost.Err); {
-	case !answers:
-		f.Announce("%s can't be reached: %v", lost.Name, lost.Err)
-	case !f.usesPoints():
-		f.Warn("%s still answers. If its Ceph works too, a failover without --force loses no "+
-			"data. With --force, the volumes become writable in both clusters.", lost.Name)
-	case lost.Err != nil:
-		f.Warn("it is unknown whether pods in %s use the volumes: %v", lost.Name, lost.Err)
+func (p *Promoter) peersIn(lost *volume.Inventory) map[string]*volume.Side {
+	if answers := lost.Err == nil || volume.IsDenied(lost.Err); answers {
+		p.Wording.WarnOfAnswer(lost)
+	} else {
+		p.Announce("%s can't be reached: %v", lost.Name, lost.Err)
 	}
 	peers := map[string]*volume.Side{}
 	for i := range lost.Volumes {
@@ -102,7 +99,12 @@ func (f *forcedFailover) peersIn(lost *volume.Inventory) map[string]*volume.Side
 	return peers
 }
 
-func (f *forcedFailover) read(ctx context.Context, t *takeover) error {
+func (p *Promoter) warnOfAnswer(lost *volume.Inventory) {
+	p.Warn("%s still answers. If its Ceph works too, a failover without --force loses no "+
+		"data. With --force, the volumes become writable in both clusters.", lost.Name)
+}
+
+func (p *Promoter) read(ctx context.Context, t *Takeover) error {
 	if err := t.CheckUnmanaged(ctx); err != nil {
 		return err
 	}
@@ -110,26 +112,26 @@ func (f *forcedFailover) read(ctx context.Context, t *takeover) error {
 }
 
 // chooseReleased leaves out the released volumes, unless the user has asked for them.
-func (f *forcedFailover) chooseReleased(_ context.Context, takeovers []*takeover) error {
+func (p *Promoter) chooseReleased(_ context.Context, takeovers []*Takeover) error {
 	for _, t := range takeovers {
 		t.Owner.Release = t.findRelease(time.Now())
 	}
 	var errs []error
 	remaining := slices.Clone(takeovers)
-	for _, t := range volume.Filter(takeovers, func(t *takeover) bool { return t.Owner.Release != nil }) {
-		isMoving, err := f.isMoving(t.Owner)
+	for _, t := range volume.Filter(takeovers, func(t *Takeover) bool { return t.Owner.Release != nil }) {
+		isMoving, err := p.isMoving(t.Owner)
 		switch {
 		case err != nil:
 			errs = append(errs, volume.FailureOf(t, err))
 		case isMoving:
-			f.Say(t, "%s, and it gets a new one in %s", t.Owner.DescribeDeletion(), t.Cluster.Name)
+			p.Say(t, "%s, and it gets a new one in %s", t.Owner.DescribeDeletion(), t.Cluster.Name)
 			continue
 		default:
-			f.staying = append(f.staying, t.Owner)
+			p.staying = append(p.staying, t.Owner)
 		}
-		remaining = slices.DeleteFunc(remaining, func(other *takeover) bool { return other == t })
+		remaining = slices.DeleteFunc(remaining, func(other *Takeover) bool { return other == t })
 	}
-	errs = append(errs, leaveBehind(f.Runner, f.choices.Released, f.staying, len(takeovers), f.describeRemedy))
+	errs = append(errs, leaveBehind(p.Runner, p.Released, p.staying, len(takeovers), p.describeRemedy))
 	for _, t := range remaining {
 		t.claimErr = t.CheckOneVolumePerClaim(objectsOf(volume.Destinations(remaining)))
 	}
@@ -138,25 +140,25 @@ func (f *forcedFailover) chooseReleased(_ context.Context, takeovers []*takeover
 
 // isMoving decides about a released volume without asking, so that it never holds up the other volumes. One that has
 // lost its name is only promoted if the user names its PersistentVolume, and then needs volume rebind.
-func (f *forcedFailover) isMoving(v *volume.Volume) (bool, error) {
-	choice := f.choices.Released
-	lacksName := f.hasLostName(v) && !f.NamesVolumeOf(v)
-	if lacksName || !isRequested(f.Runner, choice, v) {
+func (p *Promoter) isMoving(v *volume.Volume) (bool, error) {
+	choice := p.Released
+	lacksName := p.hasLostName(v) && !p.NamesVolumeOf(v)
+	if lacksName || !isRequested(p.Runner, choice, v) {
 		return false, nil
 	}
-	return true, checkOnlyRequest(f.Runner, choice, v)
+	return true, checkOnlyRequest(p.Runner, choice, v)
 }
 
-func (f *forcedFailover) hasLostName(v *volume.Volume) bool {
-	return run.IsSuperseded(f.Runner, v) || f.takenNames.Has(v.Key)
+func (p *Promoter) hasLostName(v *volume.Volume) bool {
+	return run.IsSuperseded(p.Runner, v) || p.takenNames.Has(v.Key)
 }
 
-func (f *forcedFailover) describeRemedy(v *volume.Volume) string {
+func (p *Promoter) describeRemedy(v *volume.Volume) string {
 	flags := ""
-	if f.usesPoints() {
-		flags = " " + asOfFlags(f.choices.AsOf)
+	if p.Wording.Flags != "" {
+		flags = " " + p.Wording.Flags
 	}
-	if f.hasLostName(v) {
+	if p.hasLostName(v) {
 		return fmt.Sprintf("Another volume has taken its name. To get this one instead, run the failover with %s%s, "+
 			"and then volume rebind %s %[1]s", v.Arguments(), flags, v.To.Cluster.Name)
 	}
@@ -165,20 +167,20 @@ func (f *forcedFailover) describeRemedy(v *volume.Volume) string {
 
 // findRelease is like volume.Pair.FindRelease, but works without the image in the other cluster. If that cluster's API
 // server answers, its objects are used, because they are more recent than the last record.
-func (t *takeover) findRelease(now time.Time) *pvc.Release {
+func (t *Takeover) findRelease(now time.Time) *pvc.Release {
 	isHandedOver := t.Image.NewestNonOrphan().IsDemotion()
-	if t.peer != nil && !t.Image.IsPrimary() && !isHandedOver {
-		return t.peer.Release(t.RecordedRelease(), now)
+	if t.Peer != nil && !t.Image.IsPrimary() && !isHandedOver {
+		return t.Peer.Release(t.RecordedRelease(), now)
 	}
 	return t.Owner.FindRelease(now)
 }
 
 // retireStaying deletes the standby PVCs of the released volumes that stay behind. A failure is only a warning, because
 // it must not keep the other volumes from being promoted.
-func (f *forcedFailover) retireStaying(ctx context.Context, _ []*takeover) error {
-	standbys := volume.Filter(f.staying, func(v *volume.Volume) bool { return !v.To.Image.IsPrimary() })
-	for _, err := range volume.SplitErrors(change.Retire(ctx, f.Runner, standbys)) {
-		f.Warn("an application may still find the PVC of a released volume: %v", err)
+func (p *Promoter) retireStaying(ctx context.Context, _ []*Takeover) error {
+	standbys := volume.Filter(p.staying, func(v *volume.Volume) bool { return !v.To.Image.IsPrimary() })
+	for _, err := range volume.SplitErrors(change.Retire(ctx, p.Runner, standbys)) {
+		p.Warn("an application may still find the PVC of a released volume: %v", err)
 	}
 	return nil
 }

@@ -16,15 +16,12 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
+func checkNotDeleted(ctx context.Context, t *Takeover) error {
+	return observe.CheckNotDeleted(ctx, t.Side)
+}
+
 // check refuses a volume that has no data to promote.
-func (f *forcedFailover) check(ctx context.Context, t *takeover) error {
-	if err := observe.CheckNotDeleted(ctx, t.Side); err != nil {
-		if f.usesPoints() {
-			return fmt.Errorf("%w. A failover needs the image, but volume rehearse --as-of can still read its "+
-				"recovery points", err)
-		}
-		return err
-	}
+func (p *Promoter) check(ctx context.Context, t *Takeover) error {
 	if t.claimErr == nil {
 		t.claimErr = t.CheckClaimable(ctx)
 	}
@@ -38,7 +35,7 @@ func (f *forcedFailover) check(ctx context.Context, t *takeover) error {
 }
 
 // checkPromotable returns nil for an image that is already primary, or that has consistent data to promote.
-func (t *takeover) checkPromotable() error {
+func (t *Takeover) checkPromotable() error {
 	switch t.Image.Phase() {
 	case rbd.Absent, rbd.Unmirrored, rbd.Unlinked, rbd.Journaled:
 		// CheckMirrored has a refusal for each of these phases.
@@ -55,9 +52,9 @@ func (t *takeover) checkPromotable() error {
 			"discard. To promote that one anyway, remove the annotation %s from PersistentVolume %s. Ceph will still "+
 			"replace it with a new copy the next time it is demoted",
 			t.Cluster.Name, v1alpha1.DiscardedImageAnnotation, t.PV.Name)
-	case t.peer != nil && volume.HasOverruled(t.peer, t.Side) && !t.Image.NewestNonOrphan().IsOwn():
+	case t.Peer != nil && volume.HasOverruled(t.Peer, t.Side) && !t.Image.NewestNonOrphan().IsOwn():
 		return obstacle.Refuse("the image in %[1]s is a mix of its own version and that of %[2]s, which took the "+
-			"volume over by force. Replace it with volume resync --discard %[1]s", t.Cluster.Name, t.peer.Cluster.Name)
+			"volume over by force. Replace it with volume resync --discard %[1]s", t.Cluster.Name, t.Peer.Cluster.Name)
 	case !hasCompleteData:
 		return obstacle.Refuse("%s has no complete copy, so it isn't promoted", t.Cluster.Name)
 	}
@@ -66,24 +63,24 @@ func (t *takeover) checkPromotable() error {
 
 // readPeer reads the image in the other cluster, which has the exact time of each snapshot. It forgets the peer if that
 // fails, because Ceph can be down although the API server answers.
-func (t *takeover) readPeer(ctx context.Context) {
-	if t.peer == nil {
+func (t *Takeover) readPeer(ctx context.Context) {
+	if t.Peer == nil {
 		return
 	}
 	// The pool is only read once, so that not every volume waits for a Ceph cluster that is down.
-	_, err := observe.PoolInfo(toolbox.WithRequestTimeout(ctx, peerTimeout), t.peer)
-	if err != nil || observe.ReadImage(ctx, t.peer) != nil ||
-		t.peer.Image.Mirroring.GlobalID != t.Image.Mirroring.GlobalID {
-		t.peer = nil
+	_, err := observe.PoolInfo(toolbox.WithRequestTimeout(ctx, peerTimeout), t.Peer)
+	if err != nil || observe.ReadImage(ctx, t.Peer) != nil ||
+		t.Peer.Image.Mirroring.GlobalID != t.Image.Mirroring.GlobalID {
+		t.Peer = nil
 	}
 }
 
 // timeOfCopy returns the time of the newest complete copy, which has to exist. After an interrupted run, rbd-mirror no
 // longer reports that time, so it comes from the annotation.
-func (t *takeover) timeOfCopy() rbd.DataTime {
+func (t *Takeover) timeOfCopy() rbd.DataTime {
 	var peer rbd.Image
-	if t.peer != nil {
-		peer = t.peer.Image
+	if t.Peer != nil {
+		peer = t.Peer.Image
 	}
 	complete, _ := t.Image.NewestComplete()
 	found := *t.Image.DataTime(peer)
@@ -95,8 +92,8 @@ func (t *takeover) timeOfCopy() rbd.DataTime {
 
 // awaitReports gives rbd-mirror the chance to report the exact time of a copy that has only just arrived. It never
 // fails: without the report the user sees an upper bound, and the next step finds any other error again.
-func (f *forcedFailover) awaitReports(ctx context.Context, takeovers []*takeover) error {
-	_ = run.Await(ctx, f.Runner, min(f.Timeout, reportTimeout), takeovers, func(t *takeover) error {
+func (p *Promoter) awaitReports(ctx context.Context, takeovers []*Takeover) error {
+	_ = run.Await(ctx, p.Runner, min(p.Timeout, reportTimeout), takeovers, func(t *Takeover) error {
 		if !t.expectsReport() {
 			return nil
 		}
@@ -113,7 +110,7 @@ func (f *forcedFailover) awaitReports(ctx context.Context, takeovers []*takeover
 
 // expectsReport returns whether the next report of rbd-mirror should replace the upper bound for the time of the copy
 // with an exact time.
-func (t *takeover) expectsReport() bool {
+func (t *Takeover) expectsReport() bool {
 	isPromotableCopy := !t.Image.IsPrimary() && t.checkPromotable() == nil
 	if !isPromotableCopy || t.Image.Report.State != rbd.Replaying {
 		return false
@@ -123,7 +120,7 @@ func (t *takeover) expectsReport() bool {
 }
 
 // plan decides which data a copy gets.
-func (f *forcedFailover) plan(ctx context.Context, t *takeover) error {
+func (p *Promoter) plan(ctx context.Context, t *Takeover) error {
 	if err := t.checkPromotable(); err != nil {
 		return err
 	}
@@ -131,7 +128,7 @@ func (f *forcedFailover) plan(ctx context.Context, t *takeover) error {
 		return nil
 	}
 	t.plannedFrom = t.Image.NewestNonOrphan()
-	t.dataTime = t.timeOfCopy()
+	t.DataTime = t.timeOfCopy()
 	t.recovery = nil
 	t.unfinishedSnapshots = t.Image.UnfinishedUserSnapshots()
 	// An image that is hidden or orphaned can be half-copied too.
@@ -139,7 +136,7 @@ func (f *forcedFailover) plan(ctx context.Context, t *takeover) error {
 		return nil
 	}
 	complete, _ := t.Image.NewestComplete()
-	comparison, err := t.Pool().Compare(f.ForLongRequest(ctx), t.OpenName(), complete.ID, t.plannedFrom.ID)
+	comparison, err := t.Pool().Compare(p.ForLongRequest(ctx), t.OpenName(), complete.ID, t.plannedFrom.ID)
 	if err != nil {
 		return t.Cluster.Unreadable("compare its snapshots", err)
 	}
@@ -149,28 +146,28 @@ func (f *forcedFailover) plan(ctx context.Context, t *takeover) error {
 			"one. The volume isn't promoted (%s)", t.Cluster.Name, secondImagePage)
 	}
 	t.recovery = &recovery
-	t.dataTime.IsUpperBound = t.dataTime.IsUpperBound || recovery.IsOlder
+	t.DataTime.IsUpperBound = t.DataTime.IsUpperBound || recovery.IsOlder
 	return nil
 }
 
-// showPlan tells the user which data a volume gets from its promotion.
-func (f *forcedFailover) showPlan(t *takeover) {
-	if f.usesPoints() {
-		f.Say(t, "the newest data in %s, as of %s, is discarded, and kept as a recovery point", t.Cluster.Name,
-			t.dataTime)
-	} else {
-		t.Owner.DataTime = new(t.dataTime)
-		f.Say(t, "%s has the data as of %s", t.Cluster.Name, t.dataTime)
-	}
-	if t.dataTime.ClockAheadSeconds > 0 {
-		f.WarnOf(t, "%s", volume.DescribeClockSkew(t.dataTime, t.Cluster.Name))
+// showData tells the user which data a volume gets from its promotion.
+func (p *Promoter) showData(t *Takeover) {
+	t.Owner.DataTime = new(t.DataTime)
+	p.Say(t, "%s has the data as of %s", t.Cluster.Name, t.DataTime)
+}
+
+// ShowPlan tells the user the time of a copy's data, and warns of any doubts about that data.
+func (p *Promoter) ShowPlan(t *Takeover) {
+	p.Wording.ShowData(t)
+	if t.DataTime.ClockAheadSeconds > 0 {
+		p.WarnOf(t, "%s", volume.DescribeClockSkew(t.DataTime, t.Cluster.Name))
 	}
 	for _, name := range t.unfinishedSnapshots {
 		// The promotion removes the mirror snapshots, which are the only sign of that.
-		f.WarnOf(t, "its snapshot %s hadn't arrived in full, so it has zeros or mixed data. Don't restore or "+
+		p.WarnOf(t, "its snapshot %s hadn't arrived in full, so it has zeros or mixed data. Don't restore or "+
 			"clone that snapshot", reason.Foreign(name))
 	}
-	if t.recovery == nil || t.recovery.Alternative == 0 {
+	if !t.MayBeTorn() {
 		return
 	}
 	doubt := "an interrupted transfer may have changed a part of this data"
@@ -178,39 +175,36 @@ func (f *forcedFailover) showPlan(t *takeover) {
 		doubt = "an interrupted transfer may have damaged the newest data, so the volume is restored from the " +
 			"previous copy"
 	}
-	f.WarnOf(t, "%s. The other state is kept as image %s/%s (%s)",
+	p.WarnOf(t, "%s. The other state is kept as image %s/%s (%s)",
 		doubt, t.PoolName, t.recovery.AlternativeName(t.ImageName, t.Image.ID), secondImagePage)
 }
 
 // showInterrupted tells the user which data an interrupted run has chosen for an image that it has promoted.
-func (f *forcedFailover) showInterrupted(t *takeover) {
+func (p *Promoter) showInterrupted(t *Takeover) {
 	if earlier := t.LastForcedFailover(); earlier != nil {
-		t.dataTime = earlier.Data
+		t.DataTime = earlier.Data
 		t.unfinishedSnapshots = earlier.UnfinishedSnapshots
-		f.showPlan(t)
+		p.ShowPlan(t)
 	}
 }
 
 // showAndConfirm shows what will happen to each volume. It only asks if there is a copy to promote.
-func (f *forcedFailover) showAndConfirm(_ context.Context, takeovers []*takeover) error {
-	if f.usesPoints() {
-		return f.confirmRewind(takeovers)
-	}
+func (p *Promoter) showAndConfirm(_ context.Context, takeovers []*Takeover) error {
 	// The user should know before the question which volumes stay behind.
-	for _, refusal := range volume.SplitErrors(f.Report().Err()) {
-		f.Print(refusal.Error())
+	for _, refusal := range volume.SplitErrors(p.Report().Err()) {
+		p.Print(refusal.Error())
 	}
-	var copies []*takeover
+	var copies []*Takeover
 	for _, t := range takeovers {
 		switch t.Image.Phase() {
 		case rbd.CompleteCopy, rbd.HalfCopied, rbd.Demoted, rbd.Orphaned, rbd.Hidden:
 			copies = append(copies, t)
-			f.showPlan(t)
-			f.showVerification(t)
+			p.ShowPlan(t)
+			p.showVerification(t)
 		case rbd.Restoring:
-			f.showInterrupted(t)
+			p.showInterrupted(t)
 		case rbd.Promoting, rbd.Primary:
-			f.Say(t, "it is already primary in %s and keeps its data. If it was also primary in the other cluster, it "+
+			p.Say(t, "it is already primary in %s and keeps its data. If it was also primary in the other cluster, it "+
 				"lacks everything that was written there in that time", t.Cluster.Name)
 		case rbd.Absent, rbd.Unmirrored, rbd.Unlinked, rbd.Journaled, rbd.FirstCopy:
 			// The plan has refused these.
@@ -219,15 +213,15 @@ func (f *forcedFailover) showAndConfirm(_ context.Context, takeovers []*takeover
 	if len(copies) == 0 {
 		return nil
 	}
-	for _, warning := range describeTimeSpreads(copies) {
-		f.Warn("%s", warning)
+	for _, warning := range DescribeTimeSpreads(copies) {
+		p.Warn("%s", warning)
 	}
 	// The user may have named the wrong cluster as the lost one, and each pool can have a different peer.
-	if i := slices.IndexFunc(copies, func(t *takeover) bool { return t.Image.Report.HasLivePeer() }); i >= 0 {
-		f.Warn("the peer of pool %s was still connected to %s a moment ago. Make sure that "+
+	if i := slices.IndexFunc(copies, func(t *Takeover) bool { return t.Image.Report.HasLivePeer() }); i >= 0 {
+		p.Warn("the peer of pool %s was still connected to %s a moment ago. Make sure that "+
 			"it is the cluster that is down.", copies[i].PoolName, copies[i].Cluster.Name)
 	}
-	return f.RequireConfirmation(
+	return p.RequireConfirmation(
 		fmt.Sprintf("All later writes are lost. The application must not serve users in the other "+
 			"cluster, even when that cluster returns. Promote these volumes in %s?", copies[0].Cluster.Name))
 }

@@ -41,56 +41,57 @@ func save(ctx context.Context, r *run.Runner, s *volume.Side, recovery rbd.Recov
 	return keep(recovery.Snapshot, rbd.SavedName(s.ImageName))
 }
 
-// hide keeps pods from opening the image until EndRecovery, even if the command is killed.
-func hide(ctx context.Context, r *run.Runner, s *volume.Side) error {
-	if s.Image.IsHidden {
-		return nil
-	}
-	return r.Change(ctx, s, "keep pods from mounting it", func() error {
-		err := s.Pool().Hide(ctx, s.ImageName, rbd.HiddenName(s.ImageName))
-		s.Image.IsHidden = err == nil
-		return err
+// restoreData writes the saved data back into a primary image, and ends the recovery. It only writes to a hidden image,
+// because a pod may have written newer data to any other one.
+func (p *Promoter) restoreData(ctx context.Context, t *Takeover) error {
+	savedName := rbd.SavedName(t.ImageName)
+	return p.RevealAfter(ctx, t, func(ctx context.Context, saved rbd.Saved) error {
+		switch {
+		case saved.Point != nil && t.Image.IsHidden:
+			return interruptedRestoreError(*saved.Point)
+		case saved.Point != nil:
+			// Package restore has left this image behind before or after its work, so it is only removed.
+			return nil
+		case !t.Image.IsHidden:
+			return obstacle.Refuse("something else has promoted it in %s after an interrupted run of this command, so "+
+				"it may contain older data than was shown, as well as newer writes. Image %s/%s has the data that was "+
+				"shown. Keep what you need, and then remove that image (%s)",
+				t.Cluster.Name, t.PoolName, savedName, secondImagePage)
+		}
+		return p.Change(ctx, t.Side, "write the saved data back",
+			func() error { return t.Pool().Restore(ctx, t.OpenName(), savedName) })
 	})
 }
 
-// restore writes the saved data back into a primary image, and ends the recovery. It only writes to a hidden image,
-// because a pod may have written newer data to any other one.
-func (f *forcedFailover) restore(ctx context.Context, t *takeover) error {
-	s := t.Side
-	savedName := rbd.SavedName(s.ImageName)
+// RevealAfter calls writeBack if the saved image still has data for the volume's primary image. It then reveals the
+// image, removes the saved one, and reads the image again, because its snapshots and its size can have changed.
+func (p *Promoter) RevealAfter(
+	ctx context.Context, t *Takeover, writeBack func(context.Context, rbd.Saved) error,
+) error {
+	ctx = p.ForLongRequest(ctx)
 	// The script of an interrupted run can still be restoring the image. This check has to come before the saved image
 	// is read, because that script marks it as used when it has finished.
-	if s.Image.IsHidden {
-		if err := observe.CheckNoClient(ctx, s); err != nil {
+	if t.Image.IsHidden {
+		if err := observe.CheckNoClient(ctx, t.Side); err != nil {
 			return err
 		}
-		if err := checkSavedExists(ctx, s); err != nil {
+		if err := checkSavedExists(ctx, t.Side); err != nil {
 			return err
 		}
 	}
-	saved, err := readSaved(ctx, s)
+	saved, err := readSaved(ctx, t.Side)
 	if err != nil {
 		return err
 	}
-	switch {
-	case saved == nil:
-	case saved.Point != nil && s.Image.IsHidden:
-		err = f.restorePoint(ctx, t, *saved.Point)
-	case saved.Point != nil:
-		// The restore has either ended or not begun, and the point itself still has the data.
-	case !s.Image.IsHidden:
-		return obstacle.Refuse("something else has promoted it in %s after an interrupted run of this command, so it "+
-			"may contain older data than was shown, as well as newer writes. Image %s/%s has the data that was shown. "+
-			"Keep what you need, and then remove that image (%s)",
-			s.Cluster.Name, s.PoolName, savedName, secondImagePage)
-	default:
-		err = f.Change(ctx, s, "write the saved data back",
-			func() error { return s.Pool().Restore(ctx, s.OpenName(), savedName) })
+	if saved != nil {
+		if err := writeBack(ctx, *saved); err != nil {
+			return err
+		}
 	}
-	if err != nil {
+	if err := change.EndRecovery(ctx, p.Runner, t.Side); err != nil {
 		return err
 	}
-	return change.EndRecovery(ctx, f.Runner, s)
+	return t.readPromoted(ctx)
 }
 
 // readSaved returns the record of the saved image, or nil unless that image has data for the side's present image.

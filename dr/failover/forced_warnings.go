@@ -18,30 +18,30 @@ import (
 // maxTimeSpread is how far the snapshots of one schedule can be apart. The mgr takes ten of them at a time.
 const maxTimeSpread = 5 * time.Second
 
-// describeTimeSpreads returns a warning for each namespace whose volumes have data from different times. The lost
+// DescribeTimeSpreads returns a warning for each namespace whose volumes have data from different times. The lost
 // cluster's pods are unknown, so any volumes of one namespace can belong together.
-func describeTimeSpreads(copies []*takeover) []string {
-	byNamespace := map[string][]*takeover{}
+func DescribeTimeSpreads(copies []*Takeover) []string {
+	byNamespace := map[string][]*Takeover{}
 	for _, t := range copies {
 		byNamespace[t.Owner.Key.Namespace] = append(byNamespace[t.Owner.Key.Namespace], t)
 	}
 	// Ceph doesn't know the time of the snapshot that a volume falls back to.
-	knownTime := func(t *takeover) time.Time {
+	knownTime := func(t *Takeover) time.Time {
 		if t.recovery != nil && t.recovery.IsOlder {
 			return time.Time{}
 		}
-		return t.dataTime.Time
+		return t.DataTime.Time
 	}
 	var warnings []string
 	for _, namespace := range slices.Sorted(maps.Keys(byNamespace)) {
 		group := byNamespace[namespace]
-		slices.SortStableFunc(group, func(a, b *takeover) int { return knownTime(a).Compare(knownTime(b)) })
+		slices.SortStableFunc(group, func(a, b *Takeover) int { return knownTime(a).Compare(knownTime(b)) })
 		newest := group[len(group)-1]
 		var older []string
 		for _, t := range group[:len(group)-1] {
 			if knownTime(t).IsZero() {
 				older = append(older, t.Owner.Key.Name+" (by an unknown time)")
-			} else if behind := newest.dataTime.Time.Sub(t.dataTime.Time); behind > maxTimeSpread {
+			} else if behind := newest.DataTime.Time.Sub(t.DataTime.Time); behind > maxTimeSpread {
 				older = append(older, fmt.Sprintf("%s (by %s)", t.Owner.Key.Name, duration.HumanDuration(behind)))
 			}
 		}
@@ -55,20 +55,20 @@ func describeTimeSpreads(copies []*takeover) []string {
 }
 
 // showVerification says when the copy was last verified, and warns of known damage.
-func (f *forcedFailover) showVerification(t *takeover) {
+func (p *Promoter) showVerification(t *Takeover) {
 	last := t.Owner.Verification
 	switch {
 	case t.verificationErr != nil:
-		f.Say(t, "it is unknown whether the copy has been verified: %v", t.verificationErr)
+		p.Say(t, "it is unknown whether the copy has been verified: %v", t.verificationErr)
 	case last == nil:
-		f.Say(t, "the copy has never been verified")
+		p.Say(t, "the copy has never been verified")
 	case last.Result == volume.Different:
-		f.WarnOf(t, "when the copy was verified at %s, %s of it didn't match the original. Check the data "+
+		p.WarnOf(t, "when the copy was verified at %s, %s of it didn't match the original. Check the data "+
 			"before you use it", last.Time.Format(time.RFC3339), volume.FormatBytes(last.DifferentBytes))
 	case last.TrimmedBytes > 0:
-		f.Say(t, "when it was verified at %s, the only difference was that %s", last.Time.Format(time.RFC3339),
+		p.Say(t, "when it was verified at %s, the only difference was that %s", last.Time.Format(time.RFC3339),
 			last.DescribeTrimmed())
 	default:
-		f.Say(t, "the copy matched its original when it was verified at %s", last.Time.Format(time.RFC3339))
+		p.Say(t, "the copy matched its original when it was verified at %s", last.Time.Format(time.RFC3339))
 	}
 }

@@ -3,7 +3,7 @@
 //
 // A point is a clone of one of the copy's mirror snapshots, so it only takes the space of the data that has changed
 // since. The volume agent takes and expires points through a Keeper. Using a point belongs in packages rehearse and
-// failover.
+// restore.
 package points
 
 import (

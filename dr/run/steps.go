@@ -139,3 +139,28 @@ func ForVolume[V volume.Item](
 ) func(context.Context, V) error {
 	return func(ctx context.Context, v V) error { return do(ctx, r, v.GetVolume()) }
 }
+
+// Adapt lets a command use the steps of another one. part returns the other command's data about a volume.
+func Adapt[V, P volume.Item](steps []Step[P], part func(V) P) []Step[V] {
+	var adapted []Step[V]
+	for _, s := range steps {
+		a := Step[V]{Name: s.Name, IsIndependent: s.IsIndependent, NeedsWrites: s.NeedsWrites}
+		if s.Each != nil {
+			a.Each = func(ctx context.Context, v V) error { return s.Each(ctx, part(v)) }
+		}
+		if s.All != nil {
+			a.All = func(ctx context.Context, volumes []V) error {
+				var parts []P
+				for _, v := range volumes {
+					parts = append(parts, part(v))
+				}
+				return s.All(ctx, parts)
+			}
+		}
+		if s.When != nil {
+			a.When = func(v V) bool { return s.When(part(v)) }
+		}
+		adapted = append(adapted, a)
+	}
+	return adapted
+}

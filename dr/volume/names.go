@@ -3,6 +3,7 @@ package volume
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 
@@ -28,6 +29,9 @@ func (v *Volume) VolumeName() string {
 func (v *Volume) Arguments() string {
 	return fmt.Sprintf("-n %s %s%s", v.Key.Namespace, pvc.VolumePrefix, v.VolumeName())
 }
+
+// AsOfFlags returns the flags of a failover that goes back to a time.
+func AsOfFlags(at time.Time) string { return "--force --as-of " + at.UTC().Format(time.RFC3339Nano) }
 
 // IsCalled returns whether a name on the command line matches the PVC or one of the PersistentVolumes.
 func (v *Volume) IsCalled(name string) bool { return name == v.Key.Name || v.HasVolumeName(name) }

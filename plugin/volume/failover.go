@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/failover"
+	"github.com/rook-clusterset/rook-clusterset/dr/restore"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
@@ -66,7 +67,8 @@ func failoverCommand() *cobra.Command {
 		if choices.MaxRate, err = o.parseMaxRate(); err != nil {
 			return run.Report{}, err
 		}
-		if choices.AsOf, err = parseAsOf(cmd); err != nil {
+		asOf, err := parseAsOf(cmd)
+		if err != nil {
 			return run.Report{}, err
 		}
 		choices.Released = failover.ReleasedChoice(released)
@@ -74,7 +76,7 @@ func failoverCommand() *cobra.Command {
 		switch {
 		case !slices.Contains(known, choices.Released):
 			return run.Report{}, fmt.Errorf("--released is %q, but it must be move or leave", released)
-		case !choices.AsOf.IsZero() && !force:
+		case !asOf.IsZero() && !force:
 			return run.Report{}, errors.New("--as-of discards newer data, so it only works together with --force")
 		case force && choices.WaitsForStop:
 			return run.Report{}, errors.New(
@@ -83,6 +85,9 @@ func failoverCommand() *cobra.Command {
 			return run.Report{}, errors.New("--max-rate only works together with --wait-for-stop")
 		}
 		from, to := o.open(contexts[0]), o.open(contexts[1])
+		if !asOf.IsZero() {
+			return restore.Run(ctx, options, from, to, restore.Options{AsOf: asOf, Released: choices.Released}), nil
+		}
 		if force {
 			return failover.Forced(ctx, options, from, to, choices), nil
 		}

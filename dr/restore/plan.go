@@ -1,0 +1,189 @@
+package restore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/failover"
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/points"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+// This file has the steps that choose the recovery points and ask the user.
+
+func checkNotDeleted(ctx context.Context, t *task) error {
+	if err := observe.CheckNotDeleted(ctx, t.Side); err != nil {
+		return fmt.Errorf("%w. A failover needs the image, but volume rehearse --as-of can still read its "+
+			"recovery points", err)
+	}
+	return nil
+}
+
+// choosePoint finds out whether an interrupted run was restoring a point, and chooses the point for --as-of.
+func (r restorer) choosePoint(ctx context.Context, t *task) error {
+	if err := t.ReadInterruptedRestore(ctx); err != nil {
+		return err
+	}
+	all, err := points.ReadOf(ctx, t.Side)
+	if err != nil {
+		return err
+	}
+	point, err := all.AsOf(r.asOf, t.Cluster.Name)
+	if err != nil {
+		return err
+	}
+	// Without the mgr, pauseAndHide would fail after the promotion.
+	if _, err := observe.Schedule(ctx, t.Side); err != nil {
+		return err
+	}
+	t.point = point
+	t.existing = all.Finished()
+	t.isCopyUnverified = t.isUnverifiedCopy(ctx)
+	if t.wasInterrupted() {
+		t.isRepeated = t.InterruptedRestore.Image == point.Image
+		return nil
+	}
+	return r.recognizeRepetition(ctx, t)
+}
+
+// isUnverifiedCopy applies the rule for the agent's points to the data that the promotion gives a copy.
+func (t *task) isUnverifiedCopy(ctx context.Context) bool {
+	if t.WasPrimary() {
+		return false
+	}
+	restarted, err := observe.Once(t.Side, "last restart",
+		func() (time.Time, error) { return t.RbdMirror().LastRestart(ctx) })
+	isVerified := points.IsVerified(t.Owner.Verification, rbd.ParseTime(t.Image.Created), restarted)
+	return err != nil || t.MayBeTorn() || !isVerified
+}
+
+// recognizeRepetition keeps a second run of the same command from discarding the point's own data. It compares the
+// data, because an application may have written to the volume since, and then the user does mean to go back again.
+func (r restorer) recognizeRepetition(ctx context.Context, t *task) error {
+	hasRunBefore := slices.ContainsFunc(t.existing, func(p records.Point) bool {
+		return p.DiscardedFor.Equal(r.asOf)
+	})
+	if !hasRunBefore || t.Image.Phase() != rbd.Primary {
+		return nil
+	}
+	point := t.point
+	isEqual, err := t.Pool().HasKeptData(r.ForLongRequest(ctx), t.ImageName, point.Image, point.Kept)
+	t.isRepeated = isEqual
+	return t.Cluster.Unreadable("compare it with its recovery point", err)
+}
+
+// checkSpace refuses to go back if that could fill a pool, which would block the writes to all of its volumes.
+func checkSpace(ctx context.Context, tasks []*task) error {
+	byCeph := map[string]volume.Demands{}
+	for _, t := range tasks {
+		present, presentErr := t.Pool().Space(ctx, t.OpenName())
+		past, pastErr := t.Pool().Space(ctx, t.point.Image)
+		if err := errors.Join(presentErr, pastErr); err != nil {
+			return t.Cluster.Unreadable("read the free space", err)
+		}
+		// The restore writes the point's data, and zeros over the rest of the present data, which is kept too.
+		size := min(past.Used+present.Used, max(t.Image.Size, t.point.Kept.Size))
+		byCeph[t.RookNamespace] = append(byCeph[t.RookNamespace], volume.Demand{Size: size, Free: present.Available})
+		if demands := byCeph[t.RookNamespace]; !demands.Fit() {
+			return obstacle.Refuse("going back can take %s or more in %s, and pool %s has only %s free. Add capacity, "+
+				"or raise the pool's quota", volume.FormatBytes(demands.Size()), t.Cluster.Name, present.DataPool,
+				volume.FormatBytes(present.Available))
+		}
+	}
+	return nil
+}
+
+// awaitUnused refuses the volumes that a pod uses in a cluster that answers. A pending pod counts too, because it would
+// mount the image as soon as that is primary.
+func (r restorer) awaitUnused(ctx context.Context, tasks []*task) error {
+	inPeer := run.AwaitInRounds(ctx, r.Runner, r.Timeout, tasks, func() func(*task) error {
+		readUsers := sync.OnceValues(func() (observe.Users, error) {
+			return observe.ReadUsers(ctx, r.Lost, r.Namespace)
+		})
+		return func(t *task) error {
+			if t.peerObjects == nil {
+				return nil
+			}
+			users, err := readUsers()
+			if err != nil {
+				return err
+			}
+			return t.peerObjects.CheckNoPod(users.Pods)
+		}
+	})
+	var sides []*volume.Side
+	for _, t := range tasks {
+		sides = append(sides, t.Side)
+	}
+	return errors.Join(inPeer, run.AwaitUnused(ctx, r.Runner, sides))
+}
+
+// confirm shows what each volume gets and loses, and asks. Unlike after a disaster, one volume that can't take
+// part stops them all, because an application shouldn't end up with some of its volumes in the past.
+func (r restorer) confirm(_ context.Context, tasks []*task) error {
+	if r.Report().Err() != nil {
+		return errors.New("nothing was changed, because --as-of only goes ahead if it can for all selected volumes")
+	}
+	var asPlanned []*failover.Takeover
+	for _, t := range tasks {
+		r.showPoint(t)
+		asPlanned = append(asPlanned, &failover.Takeover{Side: t.Side, DataTime: t.point.DataTime})
+	}
+	if !slices.ContainsFunc(tasks, (*task).needsRestore) {
+		return nil
+	}
+	for _, warning := range failover.DescribeTimeSpreads(asPlanned) {
+		r.Warn("%s", warning)
+	}
+	mayBePrimaryInPeer := func(t *task) bool { return t.Peer == nil || t.Peer.Image.IsPrimary() }
+	if slices.ContainsFunc(tasks, mayBePrimaryInPeer) {
+		r.Warn("volumes that are primary in %[1]s stay writable there, so keep the application from running in "+
+			"%[1]s. They need volume resync afterwards, which discards the data in %[1]s, including any writes that "+
+			"haven't been mirrored.", r.Lost.Name)
+	}
+	return r.RequireConfirmation(fmt.Sprintf("The volumes lose everything that was written after their recovery "+
+		"points. Go back to these points in %s?", tasks[0].Cluster.Name))
+}
+
+func (r restorer) showPoint(t *task) {
+	point := t.point
+	t.Owner.DataTime = new(point.DataTime)
+	r.Say(t, "%s gets the data of the recovery point of %s", t.Cluster.Name, point)
+	if point.IsUnverified {
+		r.WarnOf(t, "the copy may have been damaged when this recovery point was taken. Check the data before you "+
+			"use it")
+	}
+	if !point.DiscardedFor.IsZero() {
+		r.WarnOf(t, "this recovery point is the state that a failover with --as-of has discarded, so it has whatever "+
+			"made you go back then. No points are taken in %s while the volume is primary there", t.Cluster.Name)
+	}
+	switch {
+	case t.isRepeated:
+		r.Say(t, "an earlier run has already discarded the later data, so nothing more is discarded")
+	case t.Image.IsPrimary():
+		r.Say(t, "its present data in %s is discarded, and kept as a recovery point", t.Cluster.Name)
+	default:
+		r.ShowPlan(t.Takeover)
+	}
+}
+
+// showDiscardedCopy tells the user that the data from a copy's promotion isn't what the volume ends up with.
+func (r restorer) showDiscardedCopy(t *failover.Takeover) {
+	r.Say(t, "the newest data in %s, as of %s, is discarded, and kept as a recovery point", t.Cluster.Name, t.DataTime)
+}
+
+// warnOfDenial warns if the first cluster answers, but doesn't let the user see its objects.
+func (r restorer) warnOfDenial(lost *volume.Inventory) {
+	if lost.Err != nil {
+		r.Warn("it is unknown whether pods in %s use the volumes: %v", lost.Name, lost.Err)
+	}
+}
