@@ -64,7 +64,7 @@ func (r *round) withLockOnDemand(ctx context.Context, work func(context.Context,
 			r.hasWritten = true
 			err := s.CheckUnchanged(ctx)
 			if err != nil {
-				runner.Unlock()
+				runner.Unlock(ctx)
 			}
 			return err
 		}

@@ -1,6 +1,7 @@
 package drtest
 
 import (
+	"context"
 	"errors"
 	"strings"
 	"sync"
@@ -11,6 +12,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/failover"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 )
 
@@ -112,4 +114,42 @@ func TestCommandStopsWithoutItsLock(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestLocksOfAKilledCommandExpireTogether(t *testing.T) {
+	for name, isBrief := range map[string]bool{"ordinary locks": false, "brief locks": true} {
+		t.Run(name, func(t *testing.T) {
+			withModel(t, func(t *testing.T, w *world) {
+				c := w.withProtected("a").command()
+				entry := encode(map[string]any{"images": []string{"pool/" + imageOf("a")}, "isBrief": isBrief})
+				for _, s := range []*site{w.east, w.west} {
+					table := &corev1.ConfigMap{Data: map[string]string{"killed": entry}}
+					table.Namespace, table.Name = "rook-"+s.name, v1alpha1.VolumeLocksName
+					require.NoError(t, s.admin.Create(t.Context(), table))
+				}
+				began := time.Now()
+				var waited time.Duration
+				c.Confirm = func(string) error { waited = time.Since(began); return errors.New("no") }
+				require.Error(t, toWest(c.everywhere()))
+				require.GreaterOrEqual(t, waited, 30*time.Second)
+				require.Less(t, waited, time.Minute)
+				require.Empty(t, append(locksOf(w.east), locksOf(w.west)...))
+			})
+		})
+	}
+}
+
+func TestLocksAreReleasedAfterCtrlC(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		c := w.withProtected("a").command().everywhere()
+		ctx, cancel := context.WithCancel(t.Context())
+		c.Confirm = func(string) error {
+			require.Len(t, append(locksOf(w.east), locksOf(w.west)...), 2)
+			cancel()
+			return ctx.Err()
+		}
+		report := failover.Planned(ctx, c.Options, w.east.cluster(c), w.west.cluster(c), c.choices)
+		require.ErrorIs(t, report.Err(), context.Canceled)
+		require.Empty(t, append(locksOf(w.east), locksOf(w.west)...))
+	})
 }

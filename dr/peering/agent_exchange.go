@@ -282,7 +282,7 @@ func (e KeyExchange) Apply(ctx context.Context, wait Wait) error {
 	}
 	for _, side := range e.sides {
 		var key string
-		err := wait(func(ctx context.Context) (err error) {
+		err := wait(ctx, func(ctx context.Context) (err error) {
 			key, err = side.other.readerKey(ctx)
 			return err
 		})

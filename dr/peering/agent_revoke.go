@@ -133,7 +133,7 @@ func (r *Revocation) restrictToRemainingPools(ctx context.Context, wait Wait) er
 		if err := r.site.updateReader(ctx, reader, r.remaining, readable); err != nil {
 			return err
 		}
-		err := wait(func(ctx context.Context) error {
+		err := wait(ctx, func(ctx context.Context) error {
 			_, err := r.site.readyReader(ctx)
 			return err
 		})
@@ -161,7 +161,7 @@ func (r *Revocation) deleteReader(ctx context.Context, wait Wait) error {
 			return fmt.Errorf("delete CephClient %s in %s: %w", name, r.site.Name, err)
 		}
 	}
-	err := wait(func(ctx context.Context) error {
+	err := wait(ctx, func(ctx context.Context) error {
 		reader, err := r.site.findRookObject(ctx, rook.CephClientKind, name)
 		if err != nil {
 			return err

@@ -107,11 +107,11 @@ func (s *agentSite) uninstallAgent() {
 func (s *agentSite) readablePools() []string { return rook.ClientPools(s.objects().reader, "osd") }
 
 func withRook(sites ...*agentSite) Wait {
-	return func(try func(context.Context) error) error {
+	return func(ctx context.Context, try func(context.Context) error) error {
 		for _, s := range sites {
 			s.reconcile()
 		}
-		return sites[0].once(try)
+		return sites[0].once(ctx, try)
 	}
 }
 

@@ -19,7 +19,7 @@ import (
 
 // Wait calls try repeatedly for as long as it returns an obstacle.PendingError, and returns its last result. The caller
 // supplies this function, and so decides on the timeout and on how progress is shown.
-type Wait func(try func(context.Context) error) error
+type Wait func(ctx context.Context, try func(context.Context) error) error
 
 // Apply makes the planned changes of the links, restarts the mirror daemons whose tokens have changed, and records the
 // tokens. It is the first step of Connect. After an error or an interruption, it is safe to plan and apply again.
@@ -48,7 +48,7 @@ func Apply(ctx context.Context, links []*Link, wait Wait) error {
 	for _, l := range renewed {
 		// The import has to come before the restart. A daemon that starts with the old mons keeps trying them for five
 		// minutes.
-		if err := wait(l.checkApplied); err != nil {
+		if err := wait(ctx, l.checkApplied); err != nil {
 			return err
 		}
 	}
@@ -85,7 +85,7 @@ func restartStalePods(ctx context.Context, links []*Link, wait Wait) error {
 func recordTokens(ctx context.Context, links []*Link, wait Wait) error {
 	for _, l := range links {
 		if l.plan.awaitImport {
-			if err := wait(l.checkApplied); err != nil {
+			if err := wait(ctx, l.checkApplied); err != nil {
 				return err
 			}
 		}
@@ -135,7 +135,7 @@ func (s Site) restartPods(ctx context.Context, old []corev1.Pod, wait Wait) erro
 			return fmt.Errorf("evict pod %s in %s: %w", old[i].Name, s.Name, err)
 		}
 	}
-	return wait(func(ctx context.Context) error {
+	return wait(ctx, func(ctx context.Context) error {
 		pods, err := s.rbdMirror().Pods(ctx)
 		if err != nil {
 			return err

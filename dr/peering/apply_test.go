@@ -39,7 +39,7 @@ func TestRestartLetsTransfersFinish(t *testing.T) {
 					},
 				}).Build(),
 			}
-			doNotWait := func(func(context.Context) error) error { return nil }
+			doNotWait := func(context.Context, func(context.Context) error) error { return nil }
 			require.NoError(t, s.restartPods(t.Context(), make([]corev1.Pod, 1), doNotWait))
 			require.Len(t, evictions, 1)
 			require.Equal(t, c.want, evictions[0].DeleteOptions.GracePeriodSeconds)

@@ -43,6 +43,6 @@ func Connect(ctx context.Context, links []*Link, keys KeyExchange, wait Wait) (r
 	}
 	// Mirroring and the agents' keys don't depend on each other, so a problem with one doesn't hold up the other.
 	result.KeysErr = keys.Apply(ctx, wait)
-	result.Unverified, err = Verify(links, wait)
+	result.Unverified, err = Verify(ctx, links, wait)
 	return result, err
 }

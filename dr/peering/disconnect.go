@@ -195,7 +195,7 @@ func applyRemovals(ctx context.Context, removals []*Removal, wait Wait) error {
 		restarted[r.setup.site.Name] = true
 		return r.restart(ctx, wait)
 	}
-	awaitRook := func(r *Removal, _ context.Context) error { return wait(r.checkImportStopped) }
+	awaitRook := func(r *Removal, ctx context.Context) error { return wait(ctx, r.checkImportStopped) }
 	for _, step := range []func(*Removal, context.Context) error{
 		(*Removal).removeSecrets, awaitRook, (*Removal).removePeers, restart, (*Removal).removePeers, awaitRook,
 		(*Removal).removeRecords,

@@ -131,7 +131,7 @@ func (s *testSite) secrets() map[string]string {
 	return found
 }
 
-func (s *testSite) once(try func(context.Context) error) error { return try(s.t.Context()) }
+func (s *testSite) once(ctx context.Context, try func(context.Context) error) error { return try(ctx) }
 
 func (s *testSite) connect(peer *testSite, from string) []*Link {
 	links, err := poolLinks(s.t.Context(), [2]IssuedToken{s.IssuedToken, peer.IssuedToken}, from)
@@ -231,7 +231,7 @@ func TestVerifyReports(t *testing.T) {
 			east, west := newTestSite(t, "east"), newTestSite(t, "west")
 			links := east.connect(west, "")
 			c.change(west)
-			_, err := Verify(links, east.once)
+			_, err := Verify(t.Context(), links, east.once)
 			require.ErrorContains(t, err, c.want)
 		})
 	}
@@ -242,9 +242,9 @@ func TestTokenIsNotRecordedIfTheOwnerRestoresTheList(t *testing.T) {
 	west.importByHand(east.Token.WithMonHost(oldMons), "")
 	links, err := poolLinks(t.Context(), [2]IssuedToken{east.IssuedToken, west.IssuedToken}, "")
 	require.NoError(t, err)
-	err = Apply(t.Context(), links, func(try func(context.Context) error) error {
+	err = Apply(t.Context(), links, func(ctx context.Context, try func(context.Context) error) error {
 		west.list("by-hand")
-		return try(t.Context())
+		return try(ctx)
 	})
 	require.ErrorContains(t, err, "GitOps")
 	records := &corev1.ConfigMapList{}

@@ -20,13 +20,13 @@ import (
 
 // Verify waits until Rook reports that the pools of the links and their RADOS namespaces are mirrored. It is the last
 // step of Connect. It returns the links that can't be verified, because Rook doesn't check their health.
-func Verify(links []*Link, wait Wait) (unchecked []*Link, err error) {
+func Verify(ctx context.Context, links []*Link, wait Wait) (unchecked []*Link, err error) {
 	// outdated has the time of Rook's last check of each resource. That check may predate the changes of this run or an
 	// earlier one, so we wait for the time to change. We can't compare it with the current time instead, because the
 	// user's clock may differ from Rook's.
 	outdated := map[*Link]map[Resource]string{}
 	for _, l := range links {
-		err := wait(func(ctx context.Context) (err error) {
+		err := wait(ctx, func(ctx context.Context) (err error) {
 			outdated[l], err = l.lastChecks(ctx)
 			return err
 		})
@@ -39,13 +39,16 @@ func Verify(links []*Link, wait Wait) (unchecked []*Link, err error) {
 	}
 	for _, l := range links {
 		for r, checked := range outdated[l] {
-			if err := wait(func(ctx context.Context) error { return l.checkHealthy(ctx, r, checked) }); err != nil {
+			if err := wait(ctx, func(ctx context.Context) error {
+				return l.checkHealthy(ctx, r,
+					checked)
+			}); err != nil {
 				return nil, err
 			}
 		}
 	}
 	for _, l := range links {
-		if err := wait(l.checkSecretNamesKept); err != nil {
+		if err := wait(ctx, l.checkSecretNamesKept); err != nil {
 			return nil, err
 		}
 	}

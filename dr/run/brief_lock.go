@@ -3,16 +3,11 @@ package run
 import (
 	"context"
 	"crypto/rand"
-	"fmt"
-	"maps"
-	"slices"
-	"sync"
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
-	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -34,27 +29,23 @@ func (r *Runner) TryLock(ctx context.Context, s *volume.Side, watch *LockWatch) 
 	}
 	err := checkSameRole(ctx, s)
 	if err != nil {
-		r.Unlock()
+		r.Unlock(ctx)
 	}
 	return err
 }
 
+// tryAcquire also removes the expired entries for other images, which would otherwise stay until somebody locks those.
 func (l *lock) tryAcquire(ctx context.Context, watch *LockWatch) error {
-	l.validUntil = time.Now().Add(lockValidity)
 	return l.update(ctx, func(entries map[string]string) error {
-		if !l.isFree(entries, watch) {
+		for _, key := range watch.expired(entries) {
+			delete(entries, key)
+		}
+		if len(l.overlaps(entries)) > 0 {
 			return obstacle.Pending("a command has locked it")
 		}
-		entries[l.key] = pvc.Encode(l.entry)
+		l.addTo(entries)
 		return nil
 	})
-}
-
-// isFree removes the expired entries, and returns whether no other entry has one of the images.
-func (l *lock) isFree(entries map[string]string, watch *LockWatch) bool {
-	expired := watch.observe(entries, time.Now())
-	maps.DeleteFunc(entries, func(key, _ string) bool { return expired[key] != "" })
-	return len(l.overlaps(entries)) == 0
 }
 
 // checkSameRole returns a pending error if the image has been replaced, promoted, demoted or hidden since it was read,
@@ -75,60 +66,11 @@ func (l *lock) awaitBriefLocks(ctx context.Context, r *Runner) error {
 	if l.entry.IsBrief {
 		return nil
 	}
-	var watch LockWatch
-	for hasWaited := false; ; hasWaited = true {
-		table, err := l.read(ctx)
-		if err != nil {
-			return err
+	return l.updateWhenReady(ctx, r, func(entries map[string]string) error {
+		if others := l.observe(entries); len(others) > 0 {
+			return obstacle.Pending("Waiting for a short write in %s (%s).",
+				l.cluster.Name, reason.Foreign(others[0].Holder))
 		}
-		entries := l.overlaps(table.Data)
-		if len(entries) == 0 {
-			return nil
-		}
-		if expired := watch.observe(entries, time.Now()); len(expired) > 0 {
-			err := l.update(ctx, func(entries map[string]string) error {
-				maps.DeleteFunc(entries, func(key, text string) bool { return expired[key] == text })
-				return nil
-			})
-			if err != nil {
-				return err
-			}
-			continue
-		}
-		if !hasWaited {
-			holder := decodeLock(slices.Min(slices.Collect(maps.Values(entries)))).Holder
-			r.Print(fmt.Sprintf("Waiting for a short write in %s (%s).", l.cluster.Name, reason.Foreign(holder)))
-		}
-		if err := Sleep(ctx, r.Interval); err != nil {
-			return context.Cause(ctx)
-		}
-	}
-}
-
-// LockWatch finds the locks that have expired, because nobody has renewed them. The zero value is ready to use, and is
-// safe for concurrent use.
-type LockWatch struct {
-	mu sync.Mutex
-	// since says when each entry was first seen, by its key and its text.
-	since map[[2]string]time.Time
-}
-
-// observe takes the current entries, and returns those that have expired.
-func (w *LockWatch) observe(entries map[string]string, now time.Time) map[string]string {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	seen := map[[2]string]time.Time{}
-	expired := map[string]string{}
-	for key, text := range entries {
-		since, isKnown := w.since[[2]string{key, text}]
-		if !isKnown {
-			since = now
-		}
-		seen[[2]string{key, text}] = since
-		if now.Sub(since) >= lockExpiry {
-			expired[key] = text
-		}
-	}
-	w.since = seen
-	return expired
+		return nil
+	})
 }

@@ -67,9 +67,10 @@ type lock struct {
 	// site is the name of the Ceph cluster, which is the same for all users.
 	site string
 	key  string
-	// others has the entries of other commands for the same images, and seen is when they were first read.
+	// others has the entries of other commands for the same images, as they were last read, and watch knows their age.
+	// The goroutine that renews the lock doesn't use either of them.
 	others map[string]string
-	seen   time.Time
+	watch  LockWatch
 
 	checks singleflight.Group
 
@@ -80,9 +81,10 @@ type lock struct {
 
 // heldLocks are the locks of a command, one for each Ceph cluster. Its methods also work on nil.
 type heldLocks struct {
-	// verify asks the API servers whether the command still holds the locks.
-	verify func(context.Context) error
-	// stopRenewing makes the goroutines that renew the locks release them, and renewing waits for that.
+	locks []*lock
+	// abort cancels the command when it has lost a lock.
+	abort context.CancelCauseFunc
+	// stopRenewing ends the goroutines that renew the locks, and renewing waits for that.
 	stopRenewing context.CancelFunc
 	renewing     sync.WaitGroup
 }
@@ -92,14 +94,27 @@ func (h *heldLocks) check(ctx context.Context) error {
 	if h == nil {
 		return errors.New("the command hasn't locked the volume")
 	}
-	return h.verify(ctx)
+	for _, l := range h.locks {
+		if err := l.check(ctx); err != nil {
+			h.abort(err)
+			return err
+		}
+	}
+	return nil
 }
 
-func (h *heldLocks) release() {
-	if h != nil {
-		h.stopRenewing()
-		h.renewing.Wait()
+// release releases all locks at the same time, so that a cluster that is down doesn't delay the other one.
+func (h *heldLocks) release(ctx context.Context) {
+	if h == nil {
+		return
 	}
+	h.stopRenewing()
+	h.renewing.Wait()
+	var releasing sync.WaitGroup
+	for _, l := range h.locks {
+		releasing.Go(func() { l.release(ctx) })
+	}
+	releasing.Wait()
 }
 
 // LockBothSides returns the step that locks volumes in both clusters. It has to come before the step that reads their
@@ -147,15 +162,16 @@ func LockAvailable[V volume.Item](r *Runner, sidesOf func([]V) []*volume.Side) f
 
 // Unlock returns the step that releases all locks before the command ends.
 func Unlock[V volume.Item](r *Runner) func(context.Context, []V) error {
-	return func(context.Context, []V) error {
-		r.Unlock()
+	return func(ctx context.Context, _ []V) error {
+		r.Unlock(ctx)
 		return nil
 	}
 }
 
-// Unlock releases all locks of the command, and returns when that is done. It does nothing if there are no locks.
-func (r *Runner) Unlock() {
-	r.locks.release()
+// Unlock releases all locks of the command, even if the context has been cancelled, and returns when that is done. It
+// does nothing if there are no locks.
+func (r *Runner) Unlock(ctx context.Context) {
+	r.locks.release(ctx)
 	r.locks = nil
 }
 
@@ -175,33 +191,21 @@ func (r *Runner) lock(ctx context.Context, sides []*volume.Side) error {
 // hold acquires the locks in their order, and renews them until they are released.
 func (r *Runner) hold(ctx context.Context, locks []*lock, acquire func(*lock) error) error {
 	holding, stopRenewing := context.WithCancel(ctx)
-	held := &heldLocks{stopRenewing: stopRenewing}
+	held := &heldLocks{abort: r.abort, stopRenewing: stopRenewing}
 	for _, l := range locks {
+		// The entry may be written even if the request fails, so it has to be released in either case.
+		held.locks = append(held.locks, l)
 		if err := acquire(l); err != nil {
-			// The entry may have been written even though the request failed.
-			l.release(ctx)
-			held.release()
+			held.release(ctx)
 			return err
 		}
-		held.renewing.Go(func() {
-			l.keep(holding, r.abort)
-			l.release(holding)
-		})
+		held.renewing.Go(func() { l.keep(holding, r.abort) })
 	}
 	for _, l := range locks {
 		if err := l.awaitBriefLocks(ctx, r); err != nil {
-			held.release()
+			held.release(ctx)
 			return err
 		}
-	}
-	held.verify = func(ctx context.Context) error {
-		for _, l := range locks {
-			if err := l.check(ctx); err != nil {
-				r.abort(err)
-				return err
-			}
-		}
-		return nil
 	}
 	r.locks = held
 	return nil
@@ -236,8 +240,7 @@ func (r *Runner) planLocks(ctx context.Context, sides []*volume.Side) (locks []*
 		if err != nil {
 			return nil, err
 		}
-		l.others = l.conflicts(table.Data)
-		l.seen = time.Now()
+		l.observe(table.Data)
 	}
 	return locks, nil
 }
@@ -248,11 +251,20 @@ func decodeLock(text string) (entry lockEntry) {
 	return entry
 }
 
-// conflicts returns the entries of other commands that have one of the images, without the brief ones.
-func (l *lock) conflicts(entries map[string]string) map[string]string {
-	found := l.overlaps(entries)
-	maps.DeleteFunc(found, func(_, text string) bool { return decodeLock(text).IsBrief })
-	return found
+// observe takes the entries that have just been read, and removes those for the same images that have expired. It
+// returns the remaining ones for these images, in a stable order.
+//
+// Entries for other images stay, because a command that is waiting for one of them would take its removal as a sign
+// that its holder is alive.
+func (l *lock) observe(entries map[string]string) (remaining []lockEntry) {
+	l.others = l.overlaps(entries)
+	for _, key := range l.watch.expired(l.others) {
+		delete(entries, key)
+	}
+	for _, text := range slices.Sorted(maps.Values(l.overlaps(entries))) {
+		remaining = append(remaining, decodeLock(text))
+	}
+	return remaining
 }
 
 // overlaps returns all other entries that have one of the images.
@@ -280,19 +292,21 @@ func (l *lock) read(ctx context.Context) (*corev1.ConfigMap, error) {
 	return table, l.cluster.Unreadable("read ConfigMap "+v1alpha1.VolumeLocksName, err)
 }
 
-// update changes the entries atomically, unless change fails. It deletes the ConfigMap when the last entry is removed.
+// update changes the entries atomically, unless change fails or leaves them as they are. It deletes the ConfigMap when
+// the last entry is removed.
 func (l *lock) update(ctx context.Context, change func(entries map[string]string) error) error {
 	for {
 		table, err := l.read(ctx)
 		if err != nil {
 			return err
 		}
+		before := maps.Clone(table.Data)
 		if err := change(table.Data); err != nil {
 			return err
 		}
 		owner := client.FieldOwner(v1alpha1.Manager)
 		switch {
-		case len(table.Data) == 0 && !pvc.IsStored(table):
+		case maps.Equal(before, table.Data):
 		case len(table.Data) == 0:
 			err = l.cluster.Client.Delete(ctx, table, client.Preconditions{ResourceVersion: &table.ResourceVersion})
 		case pvc.IsStored(table):
@@ -307,59 +321,61 @@ func (l *lock) update(ctx context.Context, change func(entries map[string]string
 	}
 }
 
-// acquire refuses if another command is at work on one of the images. It waits for the lock of a dead one to expire.
-func (l *lock) acquire(ctx context.Context, r *Runner) error {
-	var watch LockWatch
+// updateWhenReady repeats update while change returns a pending error, and prints the first of these errors.
+func (l *lock) updateWhenReady(ctx context.Context, r *Runner, change func(entries map[string]string) error) error {
 	for hasWaited := false; ; hasWaited = true {
-		began := time.Now()
-		err := l.update(ctx, func(entries map[string]string) error {
-			if err := l.removeExpired(entries); err != nil {
-				return err
-			}
-			if l.entry.IsBrief && !l.isFree(entries, &watch) {
-				return obstacle.Pending("Waiting for a short write in %s.", l.cluster.Name)
-			}
-			entries[l.key] = pvc.Encode(l.entry)
-			return nil
-		})
+		err := l.update(ctx, change)
 		if !obstacle.IsPending(err) {
-			l.validUntil = began.Add(lockValidity)
 			return err
 		}
 		if !hasWaited {
 			r.Print(err.Error())
 		}
-		select {
-		case <-ctx.Done():
+		if err := Sleep(ctx, r.Interval); err != nil {
 			return context.Cause(ctx)
-		case <-time.After(r.Interval):
 		}
 	}
 }
 
-// removeExpired removes the conflicting entries, or returns why they still count.
-func (l *lock) removeExpired(entries map[string]string) error {
+// acquire refuses if another command is at work on one of the images. It waits for the lock of a dead one to expire.
+func (l *lock) acquire(ctx context.Context, r *Runner) error {
+	return l.updateWhenReady(ctx, r, func(entries map[string]string) error {
+		if err := l.checkNoLiveCommand(entries); err != nil {
+			return err
+		}
+		others := l.observe(entries)
+		for _, other := range others {
+			if !other.IsBrief {
+				return obstacle.Pending("Another command has locked these volumes in %s (%s). If it no longer runs, "+
+					"its lock expires within %s.", l.cluster.Name, reason.Foreign(other.Holder), lockExpiry)
+			}
+		}
+		if l.entry.IsBrief && len(others) > 0 {
+			return obstacle.Pending("Waiting for a short write in %s.", l.cluster.Name)
+		}
+		l.addTo(entries)
+		return nil
+	})
+}
+
+// checkNoLiveCommand returns a heldError if another command has renewed or released its lock on one of the images since
+// the last read. Brief locks don't count.
+func (l *lock) checkNoLiveCommand(entries map[string]string) error {
 	for key, text := range l.others {
-		if other := decodeLock(text); entries[key] != text {
+		if other := decodeLock(text); !other.IsBrief && entries[key] != text {
 			return heldError{obstacle.Refuse("another command was changing the same volumes in %s a moment ago (%s, "+
 				"since %s). Check with that person first, or break the lock (%s)",
 				l.cluster.Name, reason.Foreign(other.Holder), other.Since.Format(time.RFC3339),
 				advice.Docs+"use/failover.md#one-command-at-a-time"), other.Images}
 		}
 	}
-	conflicts := l.conflicts(entries)
-	if len(conflicts) > len(l.others) {
-		l.others = conflicts
-		l.seen = time.Now()
-	}
-	for key, text := range conflicts {
-		if time.Since(l.seen) < lockExpiry {
-			return obstacle.Pending("Another command has locked these volumes in %s (%s). If it no longer runs, its "+
-				"lock expires within %s.", l.cluster.Name, reason.Foreign(decodeLock(text).Holder), lockExpiry)
-		}
-		delete(entries, key)
-	}
 	return nil
+}
+
+// addTo adds the lock's entry. Its validity begins before the write, and so before anybody else can see the entry.
+func (l *lock) addTo(entries map[string]string) {
+	entries[l.key] = pvc.Encode(l.entry)
+	l.validUntil = time.Now().Add(lockValidity)
 }
 
 // keep renews the lock until the context ends, and calls stop if it is lost.
@@ -441,9 +457,6 @@ func (l *lock) release(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), lockRenewal)
 	defer cancel()
 	_ = l.update(ctx, func(entries map[string]string) error {
-		if entries[l.key] == "" {
-			return l.lost()
-		}
 		delete(entries, l.key)
 		return nil
 	})

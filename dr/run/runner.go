@@ -46,7 +46,7 @@ func (o Options) Run(ctx context.Context, command func(context.Context, *Runner)
 		r.RecordError(cause)
 	}
 	r.summary.stop()
-	r.locks.release()
+	r.Unlock(ctx)
 	return r.Report()
 }
 

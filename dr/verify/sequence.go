@@ -195,7 +195,7 @@ func (s Sequence[V]) writeOnce(ctx context.Context, t *Task, w write) error {
 	if s.Locking != LockEachWrite {
 		return w.do(ctx, s.Runner, t)
 	}
-	defer s.Runner.Unlock()
+	defer s.Runner.Unlock(ctx)
 	if err := observe.CheckNotOvertaken(ctx, t.Pair); err != nil {
 		return err
 	}

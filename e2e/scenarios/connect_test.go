@@ -42,7 +42,7 @@ func TestConnect(t *testing.T) {
 		require.Equal(t, rbdMirror, east.daemon())
 		require.Len(t, west.records(), 2)
 	})
-	once := func(try func(context.Context) error) error { return try(t.Context()) }
+	once := func(ctx context.Context, try func(context.Context) error) error { return try(ctx) }
 	east.step("a token is only current when Ceph has it", func(t *testing.T) {
 		for _, m := range mirrors {
 			require.ErrorContains(t, peering.Apply(t.Context(), east.links(west, m), once), "has not imported")
@@ -56,16 +56,16 @@ func TestConnect(t *testing.T) {
 		links := east.links(west, mirrors[0])
 		require.NoError(t, peering.Apply(t.Context(), links, east.wait))
 		var waited []string
-		_, err := peering.Verify(links, func(try func(context.Context) error) error {
-			if err := try(t.Context()); err != nil {
+		_, err := peering.Verify(t.Context(), links, func(ctx context.Context, try func(context.Context) error) error {
+			if err := try(ctx); err != nil {
 				waited = append(waited, err.Error())
 				east.reportHealthy(mirrors[0], "second")
 			}
-			return try(t.Context())
+			return try(ctx)
 		})
 		require.NoError(t, err)
 		require.Contains(t, fmt.Sprint(waited), "hasn't updated the mirroring status")
-		_, err = peering.Verify(east.links(west, mirrors[0]), once)
+		_, err = peering.Verify(t.Context(), east.links(west, mirrors[0]), once)
 		require.ErrorContains(t, err, "hasn't updated the mirroring status", "a run without a change")
 	})
 
@@ -192,10 +192,10 @@ func (p *peer) daemon() types.UID {
 	return pods.Items[0].UID
 }
 
-func (p *peer) wait(try func(context.Context) error) (err error) {
+func (p *peer) wait(ctx context.Context, try func(context.Context) error) (err error) {
 	p.waitUntil("connect can continue", func() bool {
 		p.restarted = append(p.restarted, p.startDaemon()...)
-		err = try(p.t.Context())
+		err = try(ctx)
 		return !obstacle.IsPending(err)
 	})
 	return err

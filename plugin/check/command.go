@@ -105,7 +105,7 @@ func runCommand(cmd *cobra.Command, version string, o options) error {
 	env.Before = o.before
 	env.Provider = o.provider
 	var report Report
-	output.WaitFor(cmd, o.wait, func(ctx context.Context) error {
+	output.WaitFor(cmd.Context(), cmd.ErrOrStderr(), o.wait, func(ctx context.Context) error {
 		env.Now = time.Now()
 		report = run(ctx, &env)
 		for _, r := range report {

@@ -14,7 +14,7 @@ import (
 
 // planKeys plans the exchange of the volume agents' keys.
 func (o connectOptions) planKeys(cmd *cobra.Command, first, second site) (exchange peering.KeyExchange, err error) {
-	err = waitUntilReady(cmd, o.timeout)(func(ctx context.Context) (err error) {
+	err = waitUntilReady(cmd, o.timeout)(cmd.Context(), func(ctx context.Context) (err error) {
 		// All pools of a cluster have the same token.
 		pool := peering.Resource{Kind: peering.PoolKind, Name: o.pools[0]}
 		var tokens [2]peering.IssuedToken

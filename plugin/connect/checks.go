@@ -54,7 +54,7 @@ func (o connectOptions) checkBoth(cmd *cobra.Command, first, second site, links 
 // rook-clusterset, because the probe's image may not be available there.
 func (o connectOptions) checkReach(cmd *cobra.Command, links []*peering.Link) error {
 	for _, l := range links {
-		err := waitUntilReady(cmd, o.timeout)(l.CheckReach)
+		err := waitUntilReady(cmd, o.timeout)(cmd.Context(), l.CheckReach)
 		if _, isUnreachable := errors.AsType[peering.UnreachableError](err); isUnreachable {
 			return output.Unhealthy(fmt.Errorf("%w. Check the routes and firewalls between the clusters. If these "+
 				"are ClusterIPs or pod IPs, the daemons first need global IPs ("+
@@ -76,7 +76,7 @@ func (o connectOptions) check(cmd *cobra.Command, s site) (check.Report, error) 
 	}
 	env := check.NewEnv(s.connection)
 	var report check.Report
-	output.WaitFor(cmd, o.timeout, func(ctx context.Context) error {
+	output.WaitFor(cmd.Context(), cmd.ErrOrStderr(), o.timeout, func(ctx context.Context) error {
 		env.Now = time.Now()
 		// Mirroring doesn't need the volume agent, and the agent's checks can't pass until this command has run.
 		report = slices.DeleteFunc(check.Run(ctx, &env), isAboutAgent)

@@ -213,7 +213,7 @@ func printResult(cmd *cobra.Command, links, unverified []*peering.Link) {
 // planLinks waits until the tokens of both clusters are ready to be copied, and returns the links of all selected
 // pools.
 func (o connectOptions) planLinks(cmd *cobra.Command, first, second site) (links []*peering.Link, err error) {
-	err = waitUntilReady(cmd, o.timeout)(func(ctx context.Context) error {
+	err = waitUntilReady(cmd, o.timeout)(cmd.Context(), func(ctx context.Context) error {
 		links = nil
 		for _, name := range slices.Compact(slices.Sorted(slices.Values(o.pools))) {
 			ofPool, err := o.planPool(ctx, name, first, second)

@@ -20,8 +20,8 @@ import (
 // waitUntilReady returns a function that waits for Rook or the manager while showing what it is waiting for. A state
 // that is still pending after the timeout counts as a problem in the cluster, and gets that exit code.
 func waitUntilReady(cmd *cobra.Command, timeout time.Duration) peering.Wait {
-	return func(try func(context.Context) error) (err error) {
-		output.WaitFor(cmd, timeout, func(ctx context.Context) error {
+	return func(ctx context.Context, try func(context.Context) error) (err error) {
+		output.WaitFor(ctx, cmd.ErrOrStderr(), timeout, func(ctx context.Context) error {
 			if err = try(ctx); obstacle.IsPending(err) {
 				return err
 			}

@@ -2,9 +2,9 @@ package output
 
 import (
 	"context"
+	"io"
 	"time"
 
-	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/util/wait"
 )
 
@@ -12,13 +12,13 @@ import (
 const waitInterval = 2 * time.Second
 
 // WaitFor tries until nothing is missing, and at least once. It prints what it waits for.
-func WaitFor(cmd *cobra.Command, timeout time.Duration, try func(context.Context) (missing error)) {
+func WaitFor(ctx context.Context, w io.Writer, timeout time.Duration, try func(context.Context) (missing error)) {
 	deadline, printed := time.Now().Add(timeout), ""
-	_ = wait.PollUntilContextCancel(cmd.Context(), waitInterval, true, func(ctx context.Context) (bool, error) {
+	_ = wait.PollUntilContextCancel(ctx, waitInterval, true, func(ctx context.Context) (bool, error) {
 		missing := try(ctx)
 		isOver := missing == nil || !time.Now().Before(deadline)
 		if !isOver && missing.Error() != printed {
-			PrintError(cmd.ErrOrStderr(), "waiting: ", missing)
+			PrintError(w, "waiting: ", missing)
 			printed = missing.Error()
 		}
 		return isOver, nil

@@ -24,7 +24,7 @@ const addressTimeout = 5 * time.Minute
 func (o options) probeClusters(cmd *cobra.Command, contexts []string) error {
 	var sites [2]Site
 	var err error
-	output.WaitFor(cmd, addressTimeout, func(ctx context.Context) error {
+	output.WaitFor(cmd.Context(), cmd.ErrOrStderr(), addressTimeout, func(ctx context.Context) error {
 		sites, err = o.readSites(ctx, contexts)
 		if _, isPending := errors.AsType[pendingError](err); isPending {
 			return err
