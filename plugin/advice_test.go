@@ -24,7 +24,7 @@ import (
 func TestEachPrintedCommandIsOneLineWithTheContext(t *testing.T) {
 	var all bytes.Buffer
 	for _, code := range reason.With(0) {
-		output.PrintText(output.Terminal{Writer: &all, Width: 20, Connection: plugintest.West}, "",
+		output.PrintDiagnosis(output.Terminal{Writer: &all, Width: 20, Connection: plugintest.West}, "",
 			code.Remedy("rook-ceph", "rook-ceph-mon-a"))
 	}
 	require.Contains(t, all.String(), "subctl")
@@ -113,7 +113,7 @@ func TestCommandsRepeatTheConnectionFlagsWithoutSecrets(t *testing.T) {
 func TestCommandsInStoredMessages(t *testing.T) {
 	printed := func(message string) string {
 		var out bytes.Buffer
-		output.PrintText(output.About(&out, advice.Connection{Flags: plugintest.West.Flags}), "", message)
+		output.PrintDiagnosis(output.About(&out, advice.Connection{Flags: plugintest.West.Flags}), "", message)
 		return out.String()
 	}
 	for message, want := range map[string]string{

@@ -90,7 +90,7 @@ func TestAdviceIsNotUndoneByAGitOpsTool(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			var out bytes.Buffer
-			output.PrintText(outputFor(t, c.labels, &out), "", c.command.After("Do this"))
+			output.PrintDiagnosis(outputFor(t, c.labels, &out), "", c.command.After("Do this"))
 			var commands []string
 			for line := range bytes.Lines(out.Bytes()) {
 				if plugintest.StartOfCommand.Match(line) {
@@ -118,7 +118,7 @@ func TestAdviceInJSONSaysWhatToCommit(t *testing.T) {
 	var out bytes.Buffer
 	result := marks{"remedy": advice.LabelNamespace("rook-ceph", v1alpha1.MigrateLabel, "true").After("Resume")}
 	_, err := plugintest.OutputFlags("json").
-		Print(outputFor(t, fluxMarks("helm", "apps", "rook"), &out), result, &metav1.Table{}, false)
+		PrintDiagnosis(outputFor(t, fluxMarks("helm", "apps", "rook"), &out), result, &metav1.Table{}, false)
 	require.NoError(t, err)
 	require.NoError(t, json.Unmarshal(out.Bytes(), &result))
 	require.Equal(t, "Resume: Flux HelmRelease apps/rook manages Namespace rook-ceph, so commit this to the "+

@@ -1,12 +1,13 @@
 // Package advice defines the commands, links and warnings with which messages tell an admin what to do next. It only
 // builds text, so deciding when to give advice and printing it belong to its callers.
 //
-// The leader stores its messages as text, and doesn't know how their reader connects to the cluster. A message
-// therefore has its command in backquotes and without connection flags. The program that prints the message finds the
-// command with Cut, and adds the flags with Command.Line.
+// A command is a value, which travels in an Error or a Warning to the program that prints it. That program adds the
+// connection flags with Command.Line. Only the manager's diagnoses and checks have their commands as text, because the
+// leader stores them in a status. Cut is for those messages alone.
 package advice
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -29,10 +30,28 @@ const (
 type Command struct {
 	text  string
 	place place
+	// line is the command with its flags, once For has chosen them.
+	line string
+	// isPlain is true if all values in the command match anyValue.
+	isPlain bool
 }
 
 // String returns the command in backquotes, as it appears in a message.
-func (c Command) String() string { return "`" + c.text + "`" }
+func (c Command) String() string { return "`" + cmp.Or(c.line, c.text) + "`" }
+
+// IsSafeToPaste returns false if one of the command's values could be a flag or shell syntax, which is possible for a
+// name that comes from a peer. It also returns false for the zero value.
+func (c Command) IsSafeToPaste() bool { return c.isPlain }
+
+// For returns the command for one particular cluster. It has that cluster's flags wherever it appears, even in the text
+// of a message.
+func (c Command) For(cluster Connection) Command {
+	if len(cluster.Flags) == 0 {
+		cluster.Flags = []string{UnknownContext}
+	}
+	c.line = c.Line(cluster)
+	return c
+}
 
 // After returns the text, followed by a colon and the command.
 func (c Command) After(text string) string { return text + ": " + c.String() }
@@ -53,6 +72,9 @@ const UnknownContext = "--context=CONTEXT_OF_THAT_CLUSTER"
 
 // Line returns the command with its connection flags, for a POSIX shell.
 func (c Command) Line(to Connection) string {
+	if c.line != "" {
+		return c.line
+	}
 	flags := to.Flags
 	switch {
 	case c.place == inToolbox:
@@ -93,12 +115,17 @@ var formats []Command
 // define registers a command so that Cut can find it, and returns a function that fills in its values.
 func define(where place, format string) func(values ...any) Command {
 	formats = append(formats, Command{text: format, place: where})
-	return func(values ...any) Command { return Command{text: fmt.Sprintf(format, values...), place: where} }
+	return func(values ...any) Command {
+		isOdd := func(value any) bool { return !plainValue.MatchString(fmt.Sprint(value)) }
+		return Command{text: fmt.Sprintf(format, values...), place: where, isPlain: !slices.ContainsFunc(values, isOdd)}
+	}
 }
 
 // anyValue matches a value in a command. It doesn't match flags or shell syntax, because messages also quote other
 // programs, whose text must not be able to forge a harmful command.
 const anyValue = `\w[\w:,./-]*`
+
+var plainValue = regexp.MustCompile("^" + anyValue + "$")
 
 // anyCommand matches any registered command in backquotes. It has one capturing group for each entry of formats.
 var anyCommand = sync.OnceValue(func() *regexp.Regexp {
@@ -109,8 +136,9 @@ var anyCommand = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile("`(?:" + strings.Join(groups, "|") + ")`")
 })
 
-// Cut splits a message around its first command. It only finds the commands that this package defines, and doesn't find
-// one whose end was cut off when the message was shortened.
+// Cut splits a message of the manager's diagnoses or checks around its first command. Don't use it for any other text,
+// least of all for text that quotes a peer. It only finds the commands that this package defines, and doesn't find one
+// whose end was cut off when the message was shortened.
 func Cut(message string) (before string, command Command, after string, found bool) {
 	match := anyCommand().FindStringSubmatchIndex(message)
 	if match == nil {
@@ -118,8 +146,17 @@ func Cut(message string) (before string, command Command, after string, found bo
 	}
 	for i, format := range formats {
 		if start, end := match[2*i+2], match[2*i+3]; start >= 0 {
-			command = Command{text: message[start:end], place: format.place}
+			command = Command{text: message[start:end], place: format.place, isPlain: true}
 		}
 	}
 	return message[:match[0]], command, message[match[1]:], true
+}
+
+// CutAll returns all commands that Cut finds in a message.
+func CutAll(message string) []Command {
+	_, command, after, found := Cut(message)
+	if !found {
+		return nil
+	}
+	return append([]Command{command}, CutAll(after)...)
 }

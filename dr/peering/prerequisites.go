@@ -15,12 +15,12 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// MissingPrerequisites returns, for each of the two sites, a message for everything that the site lacks to mirror the
-// pools. Each message contains the command that adds what is missing. from is the name of the only site that sends
+// MissingPrerequisites returns, for each of the two sites, an error for everything that the site lacks to mirror the
+// pools. Each error carries the command that adds what is missing. from is the name of the only site that sends
 // data, or empty for a two-way mirror.
 func MissingPrerequisites(
 	ctx context.Context, sites [2]Site, pools []string, from string,
-) (missing [2][]string, err error) {
+) (missing [2][]advice.Error, err error) {
 	var lacksDaemon [2]bool
 	for i, s := range sites {
 		for _, name := range slices.Compact(slices.Sorted(slices.Values(pools))) {
@@ -52,22 +52,30 @@ func MissingPrerequisites(
 	return missing, nil
 }
 
-// adviseMirroring returns the message for a pool that isn't mirrored yet, with a patch that leaves its other fields
+// adviseMirroring returns the error for a pool that isn't mirrored yet, with a patch that leaves its other fields
 // alone. We suggest image mode, in which Ceph doesn't mirror an image until somebody enables that.
-func (s Site) adviseMirroring(pool Resource) string {
-	return advice.MirrorPool(s.Namespace, pool.Name).After(fmt.Sprintf("Mirroring isn't set up for %s in %s. Enable "+
-		"it in image mode, which doesn't copy a volume until you protect it", pool, s.Name))
+func (s Site) adviseMirroring(pool Resource) advice.Error {
+	return advice.Error{
+		//nolint:staticcheck // The message is printed on its own, as whole sentences.
+		Err: fmt.Errorf("Mirroring isn't set up for %s in %s. Enable it in image mode, which doesn't copy a volume "+
+			"until you protect it", pool, s.Name),
+		Command: advice.MirrorPool(s.Namespace, pool.Name),
+	}
 }
 
-func (s Site) adviseDaemon() string {
-	return advice.CreateRBDMirror(s.Namespace).After(fmt.Sprintf("There is no %s in %s. Create one to start the "+
-		"rbd-mirror daemon", rbdMirrorKind, s.Name))
+func (s Site) adviseDaemon() advice.Error {
+	return advice.Error{
+		//nolint:staticcheck // The message is printed on its own, as whole sentences.
+		Err:     fmt.Errorf("There is no %s in %s. Create one to start the rbd-mirror daemon", rbdMirrorKind, s.Name),
+		Command: advice.CreateRBDMirror(s.Namespace),
+	}
 }
 
 // NoDaemonError means that a site needs rbd-mirror, but doesn't have a CephRBDMirror from which Rook would start it.
 type NoDaemonError struct{ Site Site }
 
-func (e NoDaemonError) Error() string { return e.Site.adviseDaemon() }
+func (e NoDaemonError) Error() string { return e.Unwrap().Error() }
+func (e NoDaemonError) Unwrap() error { return e.Site.adviseDaemon() }
 
 // lacksDaemon returns whether the site has neither an rbd-mirror pod nor a CephRBDMirror. It returns false if the user
 // isn't allowed to list CephRBDMirrors.

@@ -63,7 +63,7 @@ func TestAllMissingPrerequisitesAreFoundAtOnce(t *testing.T) {
 			require.NoError(t, err)
 			var firstSentences []string
 			for _, message := range slices.Concat(missing[0], missing[1]) {
-				sentence, _, _ := strings.Cut(message, ". ")
+				sentence, _, _ := strings.Cut(message.Error(), ". ")
 				firstSentences = append(firstSentences, sentence)
 			}
 			require.Equal(t, test.want, firstSentences)

@@ -46,6 +46,14 @@ func (r *Runner) Say(item volume.Item, format string, args ...any) {
 	r.Print(v.Label + ": " + text)
 }
 
+// Advise is like Say, but ends the text with a colon and a command for the cluster of that side. Volumes that get the
+// same advice share it, so the text must not name the volume.
+func (r *Runner) Advise(s *volume.Side, command advice.Command, format string, args ...any) {
+	r.warnOf(s.GetVolume(), advice.Warning{
+		Text: fmt.Sprintf(format, args...), Command: command.For(s.Cluster.Connection), IsUnlabelled: true,
+	})
+}
+
 // Warn warns about the command as a whole.
 func (r *Runner) Warn(format string, args ...any) {
 	r.WarnOfAll([]advice.Warning{{Text: fmt.Sprintf(format, args...)}})
@@ -64,8 +72,11 @@ func (r *Runner) WarnOfAll(warnings []advice.Warning) {
 
 // WarnOf warns about a volume, even if the progress is summed up. The text must not name the volume.
 func (r *Runner) WarnOf(item volume.Item, format string, args ...any) {
-	v := item.GetVolume()
-	warning := advice.Warning{Subject: v.Label, Text: fmt.Sprintf(format, args...)}
+	r.warnOf(item.GetVolume(), advice.Warning{Text: fmt.Sprintf(format, args...)})
+}
+
+func (r *Runner) warnOf(v *volume.Volume, warning advice.Warning) {
+	warning.Subject = v.Label
 	v.Notes = append(v.Notes, strings.TrimPrefix(warning.String(), v.Label+": "))
 	r.showWarning(warning)
 }

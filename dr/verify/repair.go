@@ -135,6 +135,9 @@ func (t *Task) HasFailedToHeal() bool {
 
 // StillDifferentError returns the refusal for a copy that a repair hasn't healed.
 func (t *Task) StillDifferentError() error {
-	return obstacle.Refuse("the copy in %s still differs from its original. Run this command again. If that doesn't "+
-		"help, get a new copy in the toolbox of %[1]s: %s", t.To.Cluster.Name, advice.ResyncImage(t.To.Spec()))
+	return advice.Error{
+		Err: obstacle.Refuse("the copy in %s still differs from its original. Run this command again. If that "+
+			"doesn't help, get a new copy in the toolbox of %[1]s", t.To.Cluster.Name),
+		Command: advice.ResyncImage(t.To.Spec()),
+	}
 }

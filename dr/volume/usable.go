@@ -81,8 +81,11 @@ func (p Pair) CheckDataPool(chosen string) error {
 			"%[3]s. Create pool %[1]s in %[2]s, or name another one in the option rbd_default_data_pool of "+
 			"pool %[3]s there", original, s.Cluster.Name, s.PoolName)
 	case chosen != s.PoolName && s.Image.IsMirrored() && !s.Image.IsPrimary() && s.Image.DataPool == "":
-		return obstacle.Refuse("its copy in %s has its data in pool %s instead of %s. To copy it again, run this in "+
-			"the toolbox of %[1]s: %[4]s", s.Cluster.Name, s.PoolName, chosen, advice.ResyncImage(s.Spec()))
+		return advice.Error{
+			Err: obstacle.Refuse("its copy in %s has its data in pool %s instead of %s. To copy it again, run this "+
+				"in the toolbox of %[1]s", s.Cluster.Name, s.PoolName, chosen),
+			Command: advice.ResyncImage(s.Spec()),
+		}
 	}
 	return nil
 }

@@ -49,7 +49,7 @@ func PrintReport(w io.Writer, report Report, outputFlags *output.Flags) {
 		}
 		indent := strings.Repeat(" ", utf8.RuneCountInString(mark))
 		for _, r := range results {
-			output.PrintText(w, mark, r.Check+": "+r.Found)
+			output.PrintDiagnosis(w, mark, r.Check+": "+r.Found)
 			if r.Do == "" || outputFlags.NoHeaders {
 				continue
 			}
@@ -58,7 +58,7 @@ func PrintReport(w io.Writer, report Report, outputFlags *output.Flags) {
 				continue
 			}
 			advisedBy[r.Do] = r.Check
-			output.PrintText(w, indent+"→ ", r.Do)
+			output.PrintDiagnosis(w, indent+"→ ", r.Do)
 		}
 	}
 	hasAdvice := len(advisedBy) > 0 || len(report.with(outcome.OK)) < len(report)

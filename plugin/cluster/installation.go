@@ -81,9 +81,11 @@ func RequireInstall(ctx context.Context, c Connection) error {
 	if !state.IsUninstalled || state.HasWebhooks {
 		return nil
 	}
-	return output.Unhealthy(errors.New(advice.CheckPre().After("rook-clusterset isn't installed in this cluster. " +
-		"To install it with Helm or with plain manifests, see " + InstallPage +
-		" and first check the prerequisites")))
+	return output.Unhealthy(advice.Error{
+		Err: errors.New("rook-clusterset isn't installed in this cluster. To install it with Helm or with plain " +
+			"manifests, see " + InstallPage + " and first check the prerequisites"),
+		Command: advice.CheckPre(),
+	})
 }
 
 // InstallPage describes each way to install. A command would choose one for the user, and objects that were applied

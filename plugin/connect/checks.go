@@ -84,7 +84,8 @@ func (o connectOptions) check(cmd *cobra.Command, s site) (check.Report, error) 
 		if failed < 0 {
 			return nil
 		}
-		return output.ErrorAbout(fmt.Errorf("%s: %s: %s", s.Name, report[failed].Check, report[failed].Found), s.flags)
+		err := fmt.Errorf("%s: %s: %s", s.Name, report[failed].Check, report[failed].Found)
+		return output.ErrorAbout(output.DiagnosisError(err), s.flags)
 	})
 	return report, nil
 }
@@ -115,7 +116,7 @@ func printChecks(cmd *cobra.Command, sites []checkedSite) error {
 		output.PrintText(cmd.OutOrStdout(), "",
 			fmt.Sprintf("%s: %d of %d checks passed", s.Name, passed, len(s.report)))
 	}
-	output.Warn(cmd.ErrOrStderr(), warnings...)
+	output.WarnOfDiagnosis(cmd.ErrOrStderr(), warnings...)
 	for _, s := range sites {
 		failures := slices.DeleteFunc(slices.Clone(s.report), func(r check.Result) bool { return !preventsConnect(r) })
 		if len(failures) > 0 {

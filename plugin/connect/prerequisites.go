@@ -25,8 +25,8 @@ func (o connectOptions) checkPrerequisites(ctx context.Context, w io.Writer, sit
 		return nil
 	}
 	for i, s := range sites {
-		for _, text := range missing[i] {
-			output.PrintText(output.About(w, s.flags), "", text)
+		for _, err := range missing[i] {
+			output.PrintError(output.About(w, s.flags), "", err)
 		}
 		// On its own, a missing toolbox isn't a reason to stop here, because --dry-run can work without one.
 		if s.LacksToolbox(ctx) {

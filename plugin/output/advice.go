@@ -79,7 +79,7 @@ func printLine(w io.Writer, command advice.Command) {
 	fmt.Fprintln(w, "    "+command.Line(connectionOf(w)))
 }
 
-// withConnection returns JSON in which each command has the connection flags.
+// withConnection returns the JSON of a diagnosis, in which each command has the connection flags.
 func withConnection(encoded []byte, to advice.Connection) []byte {
 	var result []byte
 	for rest := string(encoded); rest != ""; {
@@ -115,10 +115,26 @@ func ErrorAbout(err error, to advice.Connection) error {
 	return clusterError{error: err, connection: to}
 }
 
-// PrintError prints a label and an error. If the error comes from ErrorAbout, its commands select that cluster.
+// diagnosisError is an error whose message has its commands as text.
+type diagnosisError struct{ error }
+
+func (e diagnosisError) Unwrap() error              { return e.error }
+func (e diagnosisError) Commands() []advice.Command { return advice.CutAll(e.Error()) }
+
+// DiagnosisError marks an error that quotes the manager's diagnoses or checks, so that PrintError prints it as
+// PrintDiagnosis would. It returns nil if err is nil.
+func DiagnosisError(err error) error {
+	if err == nil {
+		return nil
+	}
+	return diagnosisError{err}
+}
+
+// PrintError prints a label and an error. Each command that the error carries gets a line of its own. If the error
+// comes from ErrorAbout, its commands select that cluster.
 func PrintError(w io.Writer, label string, err error) {
 	if known, found := errors.AsType[clusterError](err); found {
 		w = About(w, known.connection)
 	}
-	PrintText(w, label, err.Error())
+	printText(w, label, err.Error(), advice.CommandsOf(err), nil)
 }

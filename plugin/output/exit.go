@@ -3,6 +3,7 @@ package output
 import (
 	"errors"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 )
 
@@ -31,7 +32,11 @@ const (
 
 type unhealthyError struct{ error }
 
+func (e unhealthyError) Commands() []advice.Command { return advice.CommandsOf(e.error) }
+
 type inProgressError struct{ error }
+
+func (e inProgressError) Commands() []advice.Command { return advice.CommandsOf(e.error) }
 
 // ErrStillInProgress gives a command the exit code ExitInProgress without a message, because its output has already
 // shown the progress.

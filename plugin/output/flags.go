@@ -88,6 +88,19 @@ func (o *Flags) printer(withNamespace bool) (printers.ResourcePrinter, error) {
 
 // Print prints a table for people, or an object for programs. It returns true if more text for people can follow.
 func (o *Flags) Print(w io.Writer, object any, t *metav1.Table, withNamespace bool) (more bool, err error) {
+	return o.print(w, object, t, withNamespace, func(encoded []byte) []byte { return encoded })
+}
+
+// PrintDiagnosis is like Print for an object with the messages of the manager's diagnoses or checks. It adds the
+// connection flags to their commands.
+func (o *Flags) PrintDiagnosis(w io.Writer, object any, t *metav1.Table, withNamespace bool) (more bool, err error) {
+	addFlags := func(encoded []byte) []byte { return withConnection(encoded, connectionOf(w)) }
+	return o.print(w, object, t, withNamespace, addFlags)
+}
+
+func (o *Flags) print(
+	w io.Writer, object any, t *metav1.Table, withNamespace bool, rewrite func(encoded []byte) []byte,
+) (more bool, err error) {
 	printer, err := o.printer(withNamespace)
 	if err != nil {
 		return false, err
@@ -105,7 +118,7 @@ func (o *Flags) Print(w io.Writer, object any, t *metav1.Table, withNamespace bo
 		if err != nil {
 			return false, fmt.Errorf("encode the output: %w", err)
 		}
-		objects = []runtime.Object{&runtime.Unknown{Raw: withConnection(text, connectionOf(w))}}
+		objects = []runtime.Object{&runtime.Unknown{Raw: rewrite(text)}}
 	}
 	for _, object := range objects {
 		if err := printer.PrintObj(object, w); err != nil {

@@ -82,13 +82,34 @@ func widthOf(w io.Writer) int {
 	return MaxWidth
 }
 
-// PrintText prints a label and a message. Each command in the message gets a line of its own.
-func PrintText(w io.Writer, label, text string) { printText(w, label, text, nil) }
+// PrintText prints a label and a message. Nothing in the message is treated as a command.
+func PrintText(w io.Writer, label, text string) { printWrapped(w, label, text) }
 
-// printText prints each command once for each connection, or with the writer's connection if there is none.
-func printText(w io.Writer, label, text string, connections []advice.Connection) {
+// PrintDiagnosis is like PrintText for a message of the manager's diagnoses or checks, which have their commands as
+// text. Each command gets a line of its own.
+func PrintDiagnosis(w io.Writer, label, text string) {
+	printText(w, label, text, advice.CutAll(text), nil)
+}
+
+// cutAtFirst splits a text around the first of the commands that it contains. It ignores unsafe commands.
+func cutAtFirst(
+	text string, commands []advice.Command,
+) (before string, first advice.Command, after string, found bool) {
+	before = text
+	for _, command := range commands {
+		head, tail, isInText := strings.Cut(text, command.String())
+		if isInText && command.IsSafeToPaste() && len(head) < len(before) {
+			before, first, after, found = head, command, tail, true
+		}
+	}
+	return before, first, after, found
+}
+
+// printText prints a text in which the given commands get lines of their own. It prints each command once for each
+// connection, or with the writer's connection if there is none.
+func printText(w io.Writer, label, text string, commands []advice.Command, connections []advice.Connection) {
 	for {
-		before, command, after, found := advice.Cut(text)
+		before, command, after, found := cutAtFirst(text, commands)
 		if !found {
 			printWrapped(w, label, text)
 			return
@@ -165,9 +186,9 @@ func PrintFindings(w io.Writer, findings []Finding) {
 		if len(names) > 0 {
 			text = strings.TrimSuffix(text, ".") + ". The same applies to " + strings.Join(names, ", ")
 		}
-		PrintText(w, "", text)
+		PrintDiagnosis(w, "", text)
 		if f.Remedy != "" {
-			PrintText(w, "  ", f.Remedy)
+			PrintDiagnosis(w, "  ", f.Remedy)
 		}
 	}
 }

@@ -15,6 +15,8 @@ import (
 type sharedWarning struct {
 	advice.Warning
 
+	// isDiagnosis is true if the text and the remedy have their commands as text.
+	isDiagnosis bool
 	subjects    []string
 	connections []advice.Connection
 	// writer has printed the warning, and is nil until then. The numbers say for how many subjects and connections.
@@ -29,18 +31,29 @@ func (s *sharedWarning) about(subjects []string) advice.Warning {
 	return w
 }
 
+// commandsIn returns the warning's commands. part is the part of its message in which a diagnosis may have them.
+func (s *sharedWarning) commandsIn(part string) []advice.Command {
+	switch {
+	case s.Command.IsSafeToPaste():
+		return []advice.Command{s.Command}
+	case s.isDiagnosis:
+		return advice.CutAll(part)
+	}
+	return nil
+}
+
 // warningLog has the warnings of one run of a command, in the order in which they occurred.
 type warningLog struct {
 	mu       sync.Mutex
 	warnings []*sharedWarning
 }
 
-func (l *warningLog) add(warnings []advice.Warning) {
+func (l *warningLog) add(warnings []advice.Warning, isDiagnosis bool) {
 	for _, w := range warnings {
 		isSame := func(s *sharedWarning) bool { return s.IsLike(w) }
 		i := slices.IndexFunc(l.warnings, isSame)
 		if i < 0 {
-			i, l.warnings = len(l.warnings), append(l.warnings, &sharedWarning{Warning: w})
+			i, l.warnings = len(l.warnings), append(l.warnings, &sharedWarning{Warning: w, isDiagnosis: isDiagnosis})
 		}
 		shared := l.warnings[i]
 		if w.Subject != "" && !slices.Contains(shared.subjects, w.Subject) {
@@ -55,32 +68,38 @@ func (l *warningLog) add(warnings []advice.Warning) {
 
 // hasPrintedRemedy returns whether another warning has shown the remedy. One with a command always counts as new,
 // because the command can be for another cluster.
-func (l *warningLog) hasPrintedRemedy(remedy string) bool {
-	if _, _, _, hasCommand := advice.Cut(remedy); hasCommand || remedy == "" {
+func (l *warningLog) hasPrintedRemedy(warning *sharedWarning) bool {
+	remedy := warning.Remedy
+	if len(warning.commandsIn(remedy)) > 0 || remedy == "" {
 		return false
 	}
 	return slices.ContainsFunc(l.warnings, func(s *sharedWarning) bool { return s.writer != nil && s.Remedy == remedy })
 }
 
-// Warn prints the warnings that the command hasn't printed yet. Every warning of the plugin goes through this function,
-// which is safe for concurrent use.
+// Warn prints the warnings that the command hasn't printed yet. Every warning of the plugin goes through this function
+// or WarnOfDiagnosis, which are safe for concurrent use.
 //
 // Warnings that only differ in their subjects become one that names them all. If a warning was printed by an earlier
 // call, FlushWarnings names its new subjects. Only the writers of NewTerminals remember earlier calls.
-func Warn(w io.Writer, warnings ...advice.Warning) {
+func Warn(w io.Writer, warnings ...advice.Warning) { warn(w, warnings, false) }
+
+// WarnOfDiagnosis is like Warn for warnings from the manager's diagnoses or checks, which have their commands as text.
+func WarnOfDiagnosis(w io.Writer, warnings ...advice.Warning) { warn(w, warnings, true) }
+
+func warn(w io.Writer, warnings []advice.Warning, isDiagnosis bool) {
 	log := logOf(w)
 	log.mu.Lock()
 	defer log.mu.Unlock()
-	log.add(warnings)
+	log.add(warnings, isDiagnosis)
 	for _, shared := range log.warnings {
 		if shared.writer != nil {
 			continue
 		}
 		warning := shared.about(shared.subjects)
-		if log.hasPrintedRemedy(warning.Remedy) {
+		if log.hasPrintedRemedy(shared) {
 			warning.Remedy = "Follow the advice above."
 		}
-		printText(w, "", warning.String(), shared.connections)
+		printText(w, "", warning.String(), shared.commandsIn(warning.String()), shared.connections)
 		shared.writer = w
 		shared.printed, shared.printedConnections = len(shared.subjects), len(shared.connections)
 	}
@@ -101,9 +120,9 @@ func FlushWarnings(w io.Writer) {
 				reason.Shorten(shared.Text, quoteLength), strings.Join(later, ", ")))
 			shared.printed = len(shared.subjects)
 		}
-		if _, command, _, hasCommand := advice.Cut(shared.Remedy); hasCommand {
+		if commands := shared.commandsIn(shared.Remedy); len(commands) > 0 {
 			for _, later := range shared.connections[shared.printedConnections:] {
-				PrintCommand(About(shared.writer, later), command)
+				PrintCommand(About(shared.writer, later), commands[0])
 			}
 		}
 		shared.printedConnections = len(shared.connections)

@@ -13,7 +13,7 @@ func TestNoWarningIsPrintedTwice(t *testing.T) {
 	slow := func(subject string) advice.Warning { return advice.Warning{Subject: subject, Text: "it is slow"} }
 	withCommand := func(context string) advice.Warning {
 		return advice.Warning{
-			Subject: context, Text: "it is slow", Remedy: advice.Status("rook").After("Find out why"),
+			Subject: context, Text: "it is slow", Remedy: "Find out why", Command: advice.Status("rook"),
 			Connection: &advice.Connection{Flags: []string{"--context=" + context}},
 		}
 	}

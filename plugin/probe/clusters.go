@@ -27,7 +27,7 @@ func (o options) probeClusters(cmd *cobra.Command, contexts []string) error {
 	output.WaitFor(cmd.Context(), cmd.ErrOrStderr(), addressTimeout, func(ctx context.Context) error {
 		sites, err = o.readSites(ctx, contexts)
 		if _, isPending := errors.AsType[pendingError](err); isPending {
-			return err
+			return output.DiagnosisError(err)
 		}
 		return nil
 	})

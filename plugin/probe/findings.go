@@ -48,7 +48,7 @@ func printFindings(w io.Writer, findings []cephprobe.Finding, outputFlags *outpu
 		}
 		problems = append(problems, output.Finding{Kind: kind, Name: name, Text: text})
 	}
-	if more, err := outputFlags.Print(w, output.NewList("ProbeList", findings), table, false); !more {
+	if more, err := outputFlags.PrintDiagnosis(w, output.NewList("ProbeList", findings), table, false); !more {
 		return err
 	}
 	output.PrintFindings(w, problems)

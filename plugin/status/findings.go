@@ -84,7 +84,7 @@ func printFindings(w io.Writer, findings []output.Finding, printed map[advice.Co
 	}
 	for _, remedy := range remedies {
 		output.PrintFindings(w, byRemedy[remedy])
-		output.PrintText(w, "  ", withoutRepeats(remedy, printed))
+		output.PrintDiagnosis(w, "  ", withoutRepeats(remedy, printed))
 	}
 	// These come last, so that the remedy of another finding doesn't seem to be theirs.
 	output.PrintFindings(w, byRemedy[""])

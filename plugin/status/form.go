@@ -241,13 +241,13 @@ func (f Form) printWarnings(w io.Writer) {
 		}
 		warnings = append(warnings, warning)
 	}
-	output.Warn(w, warnings...)
+	output.WarnOfDiagnosis(w, warnings...)
 }
 
 // show prints the problems of the installation first, and the warnings last.
 func (f Form) show(out, errOut io.Writer, outputFlags *output.Flags, withNamespace bool) error {
 	for _, problem := range f.ofInstallation {
-		output.PrintText(errOut, "", problem)
+		output.PrintDiagnosis(errOut, "", problem)
 	}
 	err := f.print(out, outputFlags, withNamespace)
 	f.printWarnings(errOut)
@@ -268,24 +268,24 @@ func (f Form) print(w io.Writer, outputFlags *output.Flags, withNamespace bool) 
 		table.Rows = append(table.Rows, output.NewRow(daemonKind, d.Namespace, d.Service, d.Service, d.GlobalIP,
 			d.Deployment, d.age(f.Time.Time), f.shownState(d), string(d.Class), d.Endpoint, d.Secret, d.conditions))
 	}
-	if more, err := outputFlags.Print(w, f, table, withNamespace); !more {
+	if more, err := outputFlags.PrintDiagnosis(w, f, table, withNamespace); !more {
 		return err
 	}
 	printFindings(w, others, commands)
 	if !slices.ContainsFunc(f.Namespaces, func(n namespaceStatus) bool { return n.Progress != nil }) {
-		output.PrintText(w, "", f.summary())
+		output.PrintDiagnosis(w, "", f.summary())
 	}
 	for i, n := range f.Namespaces {
 		if n.Progress != nil {
-			output.PrintText(w, "", n.Progress.String())
+			output.PrintDiagnosis(w, "", n.Progress.String())
 		}
 		if n.Progress == nil || n.Class != reason.InProgress {
-			output.PrintText(w, "", f.diagnoses[i].Summary())
+			output.PrintDiagnosis(w, "", f.diagnoses[i].Summary())
 		}
 	}
 	for _, line := range f.PeerTokens {
 		if !slices.ContainsFunc(f.diagnoses, func(d health.Diagnosis) bool { return isQuoted(d, line) }) {
-			output.PrintText(w, "", line)
+			output.PrintDiagnosis(w, "", line)
 		}
 	}
 	return nil

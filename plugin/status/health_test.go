@@ -134,7 +134,7 @@ func (m moment) requireClassInCommands(t *testing.T) {
 	require.Equal(t, m.want, form.Class, "status: %s", m.Diagnosis.Cause())
 	require.Equal(t, exitCodes[m.want], codeOf(form.verdict()))
 	var shown bytes.Buffer
-	output.PrintText(output.About(&shown, plugintest.West), "", remedy)
+	output.PrintDiagnosis(output.About(&shown, plugintest.West), "", remedy)
 	require.Contains(t, output.OneLine(printed(t, form, "")), output.OneLine(shown.String()))
 
 	report := check.Report{{Check: "health", Outcome: check.HealthOutcome(diagnoses)}}

@@ -47,11 +47,11 @@ func PlanCommand(version string) *cobra.Command {
 			return cluster.WithRightsAdvice(err)
 		}
 		if note := c.SettingsNote(); note != "" {
-			output.Warn(cmd.ErrOrStderr(), advice.Warning{Text: note})
+			output.WarnOfDiagnosis(cmd.ErrOrStderr(), advice.Warning{Text: note})
 		}
 		for i := range all {
 			for _, warning := range all[i].unread {
-				output.Warn(cmd.ErrOrStderr(), advice.Warning{Text: warning})
+				output.WarnOfDiagnosis(cmd.ErrOrStderr(), advice.Warning{Text: warning})
 			}
 		}
 		if err := printPlans(cmd.OutOrStdout(), outputFlags, all); err != nil {
@@ -132,7 +132,7 @@ func printPlans(w io.Writer, outputFlags *output.Flags, all []planned) error {
 	if outputFlags.ForPeople() {
 		return nil
 	}
-	_, err := outputFlags.Print(w, output.NewList("PlanList", items), rows, false)
+	_, err := outputFlags.PrintDiagnosis(w, output.NewList("PlanList", items), rows, false)
 	return err
 }
 
@@ -148,13 +148,13 @@ func printMigration(w io.Writer, outputFlags *output.Flags, p *planned) error {
 		printHeading(w, *in.Cluster)
 		printBlockers(w, blockers)
 		for _, warning := range p.warnings {
-			output.Warn(w, advice.Warning{Subject: in.Namespace, Text: warning})
+			output.WarnOfDiagnosis(w, advice.Warning{Subject: in.Namespace, Text: warning})
 		}
 		for _, note := range p.notes {
-			output.PrintText(w, "", note)
+			output.PrintDiagnosis(w, "", note)
 		}
 	}
-	if more, err := outputFlags.Print(w, nil, planTable(plan, blockers), false); err != nil {
+	if more, err := outputFlags.PrintDiagnosis(w, nil, planTable(plan, blockers), false); err != nil {
 		return err
 	} else if !more {
 		return nil
@@ -168,7 +168,7 @@ func printMigration(w io.Writer, outputFlags *output.Flags, p *planned) error {
 	if p.Enabled {
 		printDiagnosis(w, p.Diagnosis, blockers)
 	}
-	output.PrintText(w, "", outlook(p, plan, blockers))
+	output.PrintDiagnosis(w, "", outlook(p, plan, blockers))
 	if p.usage != nil {
 		output.PrintText(w, "Addresses: ", p.usage.String())
 	}
@@ -247,7 +247,7 @@ func printDiagnosis(w io.Writer, d health.Diagnosis, blockers []blocker) {
 		}
 	}
 	printFindings(w, findings, map[advice.Command]bool{})
-	output.PrintText(w, "", d.Summary())
+	output.PrintDiagnosis(w, "", d.Summary())
 }
 
 // afterEnabling returns the input as they will be after the namespace is enabled and all Services are exported.
@@ -334,7 +334,7 @@ func printMigrationCommands(w io.Writer, in method.Input, enabled bool) {
 func printEffects(w io.Writer, in method.Input, plan migration.Plan) {
 	daemons := plan.Count()
 	if !in.Cluster.WantsGlobalIPs() {
-		output.Warn(w, advice.Warning{
+		output.WarnOfDiagnosis(w, advice.Warning{
 			Subject: in.Namespace,
 			Text: "this is a rollback. Peers and other clients outside this cluster will lose access, and mirroring " +
 				"from this cluster will stop.",

@@ -39,7 +39,7 @@ func printTakeover(w io.Writer, p *planned, t inventory.Takeover) {
 	}
 	if t.Obstacle.Code == "" {
 		f := health.OfTakeover(*p.Cluster, t)
-		output.PrintText(w, "", f.Message+".")
-		output.PrintText(w, "", f.Remedy)
+		output.PrintDiagnosis(w, "", f.Message+".")
+		output.PrintDiagnosis(w, "", f.Remedy)
 	}
 }

@@ -44,7 +44,7 @@ func PrintReport(cmd *cobra.Command, format *output.Flags, report run.Report) er
 func printAllButLast(cmd *cobra.Command, err error) error {
 	errs := volume.SplitErrors(err)
 	for _, err := range errs[:len(errs)-1] {
-		output.PrintText(cmd.ErrOrStderr(), "error: ", err.Error())
+		output.PrintError(cmd.ErrOrStderr(), "error: ", err)
 	}
 	return errs[len(errs)-1]
 }
