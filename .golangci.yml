@@ -206,8 +206,19 @@ linters:
           list-mode: lax
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset/dr/points, desc: "going back to a recovery point belongs in dr/restore"}
+        values:
+          files: ["**/dr/volume/*"]
+          list-mode: lax
+          deny:
+            - {pkg: context, desc: "package volume never sends a request"}
+        readers:
+          files: ["**/dr/volume/*", "**/dr/records/*", "**/dr/observe/*"]
+          list-mode: lax
+          deny:
+            - {pkg: github.com/rook-clusterset/rook-clusterset/dr/run, desc: "reading a volume doesn't need a command"}
+            - {pkg: github.com/rook-clusterset/rook-clusterset/dr/change, desc: "reading a volume doesn't change it"}
         volume:
-          files: ["**/dr/volume/*", "**/dr/toolbox/*", "**/dr/rbdmirror/*", "!$test"]
+          files: ["**/dr/volume/*", "**/dr/records/*", "**/dr/observe/*", "**/dr/run/*", "**/dr/change/*", "**/dr/toolbox/*", "**/dr/rbdmirror/*", "!$test"]
           list-mode: lax
           allow:
             - github.com/rook-clusterset/rook-clusterset/api/
@@ -216,6 +227,11 @@ linters:
             - github.com/rook-clusterset/rook-clusterset/dr/pvc
             - github.com/rook-clusterset/rook-clusterset/dr/rbd
             - github.com/rook-clusterset/rook-clusterset/dr/toolbox
+            - github.com/rook-clusterset/rook-clusterset/dr/volume
+            - github.com/rook-clusterset/rook-clusterset/dr/records
+            - github.com/rook-clusterset/rook-clusterset/dr/observe
+            - github.com/rook-clusterset/rook-clusterset/dr/run
+            - github.com/rook-clusterset/rook-clusterset/internal/kube
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "what the operations share depends on none of them"}
         rbd:

@@ -882,19 +882,19 @@ spec:
       for: 15m
       labels:
         severity: critical
-    - alert: VolumeHiddenByNewPVC
+    - alert: VolumeShadowedByNewPVC
       annotations:
         description: PVC {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.persistentvolumeclaim
           }} in this cluster isn't bound to its mirrored volume, so the application
           gets an empty volume here instead of its data. `kubectl rook-clusterset volume
           rebind` corrects that, and retains the other volume.
-        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumehiddenbynewpvc
-        summary: A new PVC hides a mirrored volume
+        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumeshadowedbynewpvc
+        summary: A new PVC shadows a mirrored volume
       expr: |
         group by (namespace, exported_namespace, persistentvolumeclaim) (
-          rook_clusterset_volume_hidden
+          rook_clusterset_volume_shadowed
           or
-          ALERTS{alertname="VolumeHiddenByNewPVC"} unless on () rook_clusterset_agent_last_round_timestamp_seconds > 0
+          ALERTS{alertname="VolumeShadowedByNewPVC"} unless on () rook_clusterset_agent_last_round_timestamp_seconds > 0
         )
       for: 1m
       labels:

@@ -97,6 +97,11 @@ rules:
   - apiGroups: [replication.storage.openshift.io]
     resources: [volumereplications]
     verbs: [list]
+  # A standby PVC only counts as protected while the policy that guards it exists.
+  - apiGroups: [admissionregistration.k8s.io]
+    resources: [validatingadmissionpolicies, validatingadmissionpolicybindings]
+    resourceNames: [rook-clusterset-standby-claims]
+    verbs: [get]
   # A PVC that can't be protected gets an Event with the remedy.
   - apiGroups: [""]
     resources: [events]

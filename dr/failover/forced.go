@@ -107,7 +107,7 @@ func (p *Promoter) steps() []run.Step[*Takeover] {
 		[]run.Step[*Takeover]{{Name: "check", Each: checkNotDeleted, IsIndependent: true}},
 		p.PlanningSteps(),
 		[]run.Step[*Takeover]{
-			{Name: "choose the point", Each: refuseInterruptedRestore, IsIndependent: true},
+			{Name: "check", Each: refuseInterruptedRestore, IsIndependent: true},
 			{Name: "confirm", All: p.showAndConfirm},
 		},
 		p.PromotionSteps(),

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"sync"
-	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/failover"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
@@ -60,8 +59,7 @@ func (t *task) isUnverifiedCopy(ctx context.Context) bool {
 	if t.WasPrimary() {
 		return false
 	}
-	restarted, err := observe.Once(t.Side, "last restart",
-		func() (time.Time, error) { return t.RbdMirror().LastRestart(ctx) })
+	restarted, err := observe.LastRestart(ctx, t.Side)
 	isVerified := points.IsVerified(t.Owner.Verification, rbd.ParseTime(t.Image.Created), restarted)
 	return err != nil || t.MayBeTorn() || !isVerified
 }
