@@ -713,7 +713,7 @@ data:
             "gridPos": {
               "x": 0,
               "y": 16,
-              "w": 12,
+              "w": 8,
               "h": 8
             },
             "fieldConfig": {
@@ -753,9 +753,9 @@ data:
               "uid": "${datasource}"
             },
             "gridPos": {
-              "x": 12,
+              "x": 8,
               "y": 16,
-              "w": 12,
+              "w": 8,
               "h": 8
             },
             "fieldConfig": {
@@ -779,6 +779,48 @@ data:
                 },
                 "expr": "sum by (state) (max by (namespace, exported_namespace, persistentvolumeclaim, persistentvolume, state) (rook_clusterset_volume_state))",
                 "legendFormat": "{{state}}"
+              }
+            ],
+            "options": {
+              "legend": {
+                "displayMode": "list",
+                "placement": "bottom"
+              },
+              "tooltip": {
+                "mode": "multi"
+              }
+            }
+          },
+          {
+            "id": 10,
+            "type": "timeseries",
+            "title": "Not checked",
+            "description": "The number of volumes for which the agents can't check a subject. No alert covers these subjects, so run volume status now and then.",
+            "datasource": {
+              "type": "prometheus",
+              "uid": "${datasource}"
+            },
+            "gridPos": {
+              "x": 16,
+              "y": 16,
+              "w": 8,
+              "h": 8
+            },
+            "fieldConfig": {
+              "defaults": {
+                "unit": "short"
+              },
+              "overrides": []
+            },
+            "targets": [
+              {
+                "refId": "A",
+                "datasource": {
+                  "type": "prometheus",
+                  "uid": "${datasource}"
+                },
+                "expr": "max by (subject) (rook_clusterset_volumes_not_checked)",
+                "legendFormat": "{{subject}}"
               }
             ],
             "options": {
