@@ -9,8 +9,8 @@
 //	decide   Choose an action for each volume, such as protecting a PVC. This is a pure function.
 //	act      Start first copies, keep the schedules of primary images current, and apply the peer's records to the
 //	         standby PVs and PVCs. Nothing is changed in a split-brain. After a write, read everything again.
-//	assess   List the standby PVCs for the admission policy that guards them, and let package status judge each volume.
-//	         Then take and expire recovery points.
+//	assess   List the standby PVCs for the admission policy that guards them, and let package status judge each
+//	         volume. Then take and expire recovery points.
 //	publish  Write this agent's records, and keep a copy of the peer's for a forced failover.
 //
 // Each round starts from what it finds, so a kill at any point leaves nothing to clean up. The agent never promotes,

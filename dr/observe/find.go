@@ -51,7 +51,8 @@ func findWithoutPVs(ctx context.Context, selection pvc.Selection, from, to *volu
 	}
 	var found []*volume.Volume
 	add := func(key types.NamespacedName, label string, state volume.Protection, reason error) *volume.Volume {
-		v := &volume.Volume{Pair: volume.Pair{from.EmptySide(), to.EmptySide()}, Protection: state, Reason: reason}
+		empty := volume.Pair{From: from.EmptySide(), To: to.EmptySide()}
+		v := &volume.Volume{Pair: empty, Protection: state, Reason: reason}
 		v.Identify(key, label)
 		found = append(found, v)
 		return v

@@ -11,7 +11,7 @@ import (
 // Binding says what has become of the name of a volume's PVC in one cluster. A volume has exactly one at a time:
 //
 //	                                     The volume is kept for its PVC    It isn't
-//	The volume's own PVC has the name    Claimed                           Claimed
+//	The volume's own PVC has the name    Claimed                           (the same)
 //	No PVC has the name                  Reserved                          Released
 //	Another volume's PVC has the name    Shadowed                          Replaced
 //

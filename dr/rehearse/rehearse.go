@@ -90,10 +90,8 @@ func (r rehearser) steps() []run.Step[*rehearsedVolume] {
 	release := run.Unlock[*rehearsedVolume](r.Runner)
 	return []run.Step[*rehearsedVolume]{
 		{
-			Name: "read", Each: func(ctx context.Context,
-				v *rehearsedVolume) error {
-				return observe.ReadPair(ctx, v.Pair)
-			},
+			Name: "read",
+			Each: func(ctx context.Context, v *rehearsedVolume) error { return observe.ReadPair(ctx, v.Pair) },
 		},
 		{Name: "choose the volumes", All: r.choose},
 		{Name: "check", Each: r.check},

@@ -29,8 +29,7 @@ func AwaitUnusedWithin(ctx context.Context, r *Runner, timeout time.Duration, si
 	return AwaitInRounds(ctx, r, timeout, sides, func() func(*volume.Side) error {
 		read := map[*volume.Inventory]func() (observe.Users, error){}
 		for _, s := range sides {
-			read[s.Cluster] = sync.OnceValues(func() (observe.Users,
-				error) {
+			read[s.Cluster] = sync.OnceValues(func() (observe.Users, error) {
 				return observe.ReadUsers(ctx, s.Cluster, r.Namespace)
 			})
 		}

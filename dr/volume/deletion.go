@@ -44,6 +44,7 @@ func (s *Side) IsHalfDeleted() bool {
 	return s.Image.Exists() && !s.Image.IsMirrored() && s.DiscardedImageID() == s.Image.ID
 }
 
+// HalfDeletedError is the refusal of an image whose permanent deletion was interrupted.
 func (s *Side) HalfDeletedError() error {
 	return obstacle.Refuse("volume resync has begun to delete its image in %s, so don't use that image. To finish, "+
 		"discard it again with volume resync --permanently", s.Cluster.Name)

@@ -50,11 +50,13 @@ func (s *Side) CheckMirrored() error {
 	}
 }
 
+// NoImageError is the refusal of a volume whose image doesn't exist on this side.
 func (s *Side) NoImageError() error {
 	return obstacle.Refuse("%s has no image %s. If it was deleted recently, it may still be in the trash (%s)",
 		s.Cluster.Name, s.Spec(), TrashPage)
 }
 
+// NotMirroredError is the refusal of a volume whose image exists on this side, but isn't mirrored.
 func (s *Side) NotMirroredError() error {
 	return obstacle.Refuse("its image in %s isn't mirrored. Run volume protect, or wait for the volume agent if you "+
 		"have just labeled the PVC or its namespace", s.Cluster.Name)

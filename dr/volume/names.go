@@ -36,6 +36,7 @@ func AsOfFlags(at time.Time) string { return "--force --as-of " + at.UTC().Forma
 // IsCalled returns whether a name on the command line matches the PVC or one of the PersistentVolumes.
 func (v *Volume) IsCalled(name string) bool { return name == v.Key.Name || v.HasVolumeName(name) }
 
+// HasVolumeName returns whether the volume's PersistentVolume has this name in either cluster.
 func (v *Volume) HasVolumeName(name string) bool {
 	return v.From.HasVolumeName(name) || v.To.HasVolumeName(name)
 }

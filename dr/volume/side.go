@@ -71,6 +71,7 @@ func (l Location) HasPool() bool {
 // plainName matches a name that the rbd program can't mistake for a flag or a path.
 var plainName = regexp.MustCompile(`^\w[\w.-]*$`)
 
+// UnsupportedPage is the URL of the list of volumes that can't be protected.
 const UnsupportedPage = advice.Docs + "use/protect.md#volumes-that-cant-be-protected"
 
 // Locate returns the location of a PersistentVolume's image, or a refusal if the commands don't handle the volume.
