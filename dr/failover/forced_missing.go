@@ -31,6 +31,9 @@ func warnOfMissingCopies(
 			inUse.Insert(v.Key)
 		}
 	}
+	if err := observe.CheckNamespaces(ctx, lost); err != nil {
+		r.Warn("%v", err)
+	}
 	_, namespaces := volume.ProtectedClaims(lost, survivor)
 	missing := observe.ClaimsWithoutCopy(ctx, lost, namespaces)
 	for _, s := range lost.MarkedSides() {

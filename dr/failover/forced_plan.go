@@ -30,6 +30,11 @@ func (p *Promoter) check(ctx context.Context, t *Takeover) error {
 		return err
 	}
 	t.Owner.Verification, t.verificationErr = records.LastVerification(ctx, t.Side)
+	if last := t.Owner.Verification; last != nil && last.Result == volume.Equal {
+		if restarted, err := observe.LastRestart(ctx, t.Side); err != nil || restarted.After(last.Time) {
+			last.Result = volume.Outdated
+		}
+	}
 	t.readPeer(ctx)
 	return nil
 }

@@ -65,6 +65,9 @@ func (p *Promoter) showVerification(t *Takeover) {
 	case last.Result == volume.Different:
 		p.WarnOf(t, "when the copy was verified at %s, %s of it didn't match the original. Check the data "+
 			"before you use it", last.Time.Format(time.RFC3339), volume.FormatBytes(last.DifferentBytes))
+	case last.Result == volume.Outdated:
+		p.WarnOf(t, "rbd-mirror has restarted since the copy was last verified, which can damage a copy. Check the "+
+			"data before you use it")
 	case last.TrimmedBytes > 0:
 		p.Say(t, "when it was verified at %s, the only difference was that %s", last.Time.Format(time.RFC3339),
 			last.DescribeTrimmed())

@@ -199,7 +199,9 @@ func checkVerification(v *verdict) {
 			v.Verification.Result = volume.Outdated
 			v.addWarning("rbd-mirror in %s has restarted since the last verification began, which can damage a copy. "+
 				"Run volume verify, or wait for the volume agent to do so", s.Cluster.Name)
-		case slices.Contains(s.NotChecked, volume.Restarts):
+		case slices.Contains(s.NotChecked, volume.Restarts), last.Time.After(v.now.Add(time.Minute)),
+			s.PV != nil && s.LastForcedFailover() != nil && s.LastForcedFailover().At.After(last.Time):
+			// A restart can't be ruled out, or the images have gone their own ways since.
 			v.Verification.Result = volume.Outdated
 		}
 	}

@@ -33,7 +33,7 @@ const (
 	// NotChecked means that the copy couldn't be compared in full, and no damage was found.
 	NotChecked VerificationResult = "not-checked"
 	// Outdated means that the copy was equal, but that rbd-mirror has restarted since the comparison began, or may
-	// have. A restart can make it skip an object. Only the status of a volume has this result, which is never stored.
+	// have. A restart can make it skip an object. This result is never stored.
 	Outdated VerificationResult = "outdated"
 )
 
