@@ -77,7 +77,7 @@ var (
 	notCheckedDesc = prometheus.NewDesc("rook_clusterset_volumes_not_checked",
 		"Number of volumes whose state doesn't cover a subject, because the volume agents aren't able to check it.",
 		[]string{
-			"subject", // secrets, nodes, guard, restarts or objects
+			"subject", // secrets, nodes, guard, replications, restarts or objects
 		}, nil)
 	roundDesc = prometheus.NewDesc("rook_clusterset_agent_last_round_timestamp_seconds",
 		"When the volume agent last finished a round, or 0 before the first one.", []string{}, nil)

@@ -99,6 +99,7 @@ func (v *agentVolume) record() records.Image {
 	// the other agent reads it.
 	if v.isSettled || v.role == NoRole {
 		record.Problem = strings.Join(v.status.Own.Findings, ". ")
+		record.IsUnknown = v.status.Own.IsUnknown
 	}
 	if v.role == PrimaryRole {
 		record.PV = json.RawMessage(s.Encode())

@@ -193,6 +193,7 @@ func (s *site) guardBinding() *admissionregistrationv1.ValidatingAdmissionPolicy
 	return &admissionregistrationv1.ValidatingAdmissionPolicyBinding{
 		ObjectMeta: metav1.ObjectMeta{Name: v1alpha1.GuardPolicyName},
 		Spec: admissionregistrationv1.ValidatingAdmissionPolicyBindingSpec{
+			PolicyName:        v1alpha1.GuardPolicyName,
 			ParamRef:          &admissionregistrationv1.ParamRef{Namespace: "rook-" + s.name, Name: v1alpha1.AgentName},
 			ValidationActions: []admissionregistrationv1.ValidationAction{admissionregistrationv1.Deny},
 		},

@@ -232,6 +232,13 @@ func faultsOfObjects() map[string]fault {
 			cause: func(a *agents) { a.west.addVolumeReplication("a") }, state: status.Problem,
 			text: "VolumeReplication r",
 		},
+		"the standby's agent may not copy a new label": {
+			cause: func(a *agents) { a.ofWest.preventHealing(); a.east.label("a", "tier", "gold") },
+			state: status.Unknown, text: "a policy denies it",
+			differences: map[string]difference{
+				theCommand: {status.Protected, "a request of an agent has failed, and none of its own", ""},
+			},
+		},
 		"the standby has another driver": unusable("which no StorageClass there has",
 			func(p pv) { p.Spec.CSI.Driver = "other.rbd.csi.ceph.com" }),
 		"the standby names no Secret": unusable("no nodeStageSecretRef",
@@ -294,6 +301,27 @@ func faultsOfTheGuard() map[string]fault {
 			differences: map[string]difference{
 				eastsAgent: {status.Unknown, "it only knows west's objects from the agent there", volume.Objects},
 			},
+		},
+		"the policy is gone, and the agent has stopped": {
+			cause: func(a *agents) { a.west.remove(guardPolicy()); a.ofWest.stop() }, state: status.Problem,
+			text: notEnforced,
+			differences: map[string]difference{
+				eastsAgent: {status.Unknown, "it only knows west's objects from the agent there", volume.Objects},
+			},
+		},
+		"the binding is for another policy": {cause: func(a *agents) {
+			binding := get(a.west, a.west.guardBinding())
+			binding.Spec.PolicyName = "other"
+			require.NoError(a.t, a.west.admin.Update(a.t.Context(), binding))
+		}, state: status.Problem, text: notEnforced},
+		"the list is deleted, and the agent may neither read nor write it": {
+			cause: func(a *agents) {
+				removeList(a.west)
+				a.ofWest.deny(func(_ string, o runtime.Object) bool {
+					return is[*v1alpha1.StandbyClaims](o) ||
+						o.GetObjectKind().GroupVersionKind().Kind == "StandbyClaims"
+				})
+			}, state: status.Problem, text: "can't list the PVCs to guard",
 		},
 		"the agent may not read the policy": {
 			cause: func(a *agents) {
@@ -514,6 +542,42 @@ func TestBothFailoversNameEachPVCThatAsksForProtection(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestNewPVCWithTheNameOfAReleasedVolumeIsListed(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		a := afterFault(w, fault{cause: func(a *agents) {
+			a.east.deleteClaim("a")
+			claim := claimNamed("a")
+			claim.UID = "new"
+			a.east.add(claim)
+		}}, true)
+		c := w.command().everywhere()
+		report, err := status.Read(t.Context(), c.Options, w.east.cluster(c), w.west.cluster(c), 0)
+		require.NoError(t, err)
+		var ofCommand, ofAgent []status.State
+		for _, s := range report.Volumes {
+			ofCommand = append(ofCommand, s.State)
+		}
+		for _, s := range a.ofEast.last.Volumes {
+			ofAgent = append(ofAgent, s.State)
+		}
+		require.ElementsMatch(t, []status.State{status.Released, status.Unprotected}, ofCommand)
+		require.ElementsMatch(t, []status.State{status.Released, status.Pending}, ofAgent)
+	})
+}
+
+func TestForcedFailoverRemembersThatAVerificationIsOutdated(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		afterFault(w, fault{cause: func(a *agents) {
+			require.Equal(t, 1, a.ofEast.verifyAll())
+			a.runFor(time.Minute)
+			a.restartMirrorPod()
+		}}, true)
+		w.disaster()
+		require.Contains(t, w.command().must(forceWest), "a: warning: rbd-mirror has restarted since")
+		require.Equal(t, volume.Outdated, w.command().status()["a"].Verification.Result)
+	})
 }
 
 func TestNobodyCallsACopyEqualThatMayHaveBeenDamagedSince(t *testing.T) {

@@ -38,9 +38,9 @@ func readGuard(ctx context.Context, s *Site) {
 
 func fetchGuard(ctx context.Context, c client.Client, rookNamespace string) (*Guard, error) {
 	name := client.ObjectKey{Name: v1alpha1.GuardPolicyName}
-	err := c.Get(ctx, name, &admissionregistrationv1.ValidatingAdmissionPolicy{})
-	if err != nil {
-		return &Guard{}, ignoreAbsent(err)
+	policyErr := c.Get(ctx, name, &admissionregistrationv1.ValidatingAdmissionPolicy{})
+	if err := ignoreAbsent(policyErr); err != nil {
+		return nil, err
 	}
 	binding := &admissionregistrationv1.ValidatingAdmissionPolicyBinding{}
 	if err := ignoreAbsent(c.Get(ctx, name, binding)); err != nil {
@@ -49,16 +49,17 @@ func fetchGuard(ctx context.Context, c client.Client, rookNamespace string) (*Gu
 	// The plugin's scheme only has the built-in kinds.
 	list := &unstructured.Unstructured{}
 	list.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("StandbyClaims"))
-	err = c.Get(ctx, client.ObjectKey{Namespace: rookNamespace, Name: v1alpha1.AgentName}, list)
+	err := c.Get(ctx, client.ObjectKey{Namespace: rookNamespace, Name: v1alpha1.AgentName}, list)
 	if err := ignoreAbsent(err); err != nil {
 		return nil, err
 	}
 
 	params := ptr.Deref(binding.Spec.ParamRef, admissionregistrationv1.ParamRef{})
+	bindsPolicy := binding.Spec.PolicyName == v1alpha1.GuardPolicyName
 	readsList := params.Namespace == rookNamespace && params.Name == v1alpha1.AgentName
 	denies := slices.Contains(binding.Spec.ValidationActions, admissionregistrationv1.Deny)
 	volumes, _, _ := unstructured.NestedStringMap(list.Object, "volumes")
-	return &Guard{HasPolicy: true, HasBinding: readsList && denies, Volumes: volumes}, nil
+	return &Guard{HasPolicy: policyErr == nil, HasBinding: bindsPolicy && readsList && denies, Volumes: volumes}, nil
 }
 
 // ignoreAbsent returns nil if the object or its whole API doesn't exist.

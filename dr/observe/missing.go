@@ -7,7 +7,9 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
@@ -55,12 +57,21 @@ func readNeeds(ctx context.Context, found []*volume.Volume, from, to *volume.Inv
 	for _, v := range found {
 		s := v.ClaimedSide()
 		// A pending PVC from the application's manifests may only be waiting for the standby of a protected volume.
-		isPlaceholder := v.From.PV == nil && v.To.PV == nil && names.Has(v.Key)
-		if s != nil && !s.Cluster.IsReadOnly && !isPlaceholder {
+		isPlaceholder := func() bool {
+			return v.From.PV == nil && v.To.PV == nil && names.Has(v.Key) && !hasReleased(s.Cluster, v.Key)
+		}
+		if s != nil && !s.Cluster.IsReadOnly && !isPlaceholder() {
 			v.Need = readNeed(ctx, s.Cluster, s.Claim, namespaces)
 		}
 		v.ExemptIfUnneeded()
 	}
+}
+
+// hasReleased returns whether a protected volume of the cluster has given up this name.
+func hasReleased(i *volume.Inventory, key types.NamespacedName) bool {
+	return slices.ContainsFunc(i.MarkedSides(), func(s *volume.Side) bool {
+		return client.ObjectKeyFromObject(s.Claim) == key && s.Binding() == pvc.Released
+	})
 }
 
 // ClaimsWithoutCopy returns the PVCs of a cluster that are required to have a copy, but whose PersistentVolumes aren't
@@ -70,7 +81,9 @@ func ClaimsWithoutCopy(
 ) []*corev1.PersistentVolumeClaim {
 	covered := sets.New[*corev1.PersistentVolumeClaim]()
 	for _, s := range i.MarkedSides() {
-		covered.Insert(s.Claim)
+		if s.Binding() != pvc.Released {
+			covered.Insert(s.Claim)
+		}
 	}
 	return volume.Filter(slices.Collect(maps.Values(i.Claims)), func(claim *corev1.PersistentVolumeClaim) bool {
 		return !covered.Has(claim) && readNeed(ctx, i, claim, protected).IsRequired()

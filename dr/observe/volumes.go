@@ -163,6 +163,8 @@ func readUsers(ctx context.Context, d Direction) {
 	// The commands work without the permission to list VolumeReplications until they change a volume.
 	if err := s.CheckUnmanaged(ctx); obstacle.IsRefused(err) {
 		s.ManagedErr = err
+	} else if err != nil {
+		s.NotChecked = append(s.NotChecked, volume.Replications)
 	}
 	if d.There.IsRead && d.Incoming().Reversed().IsOutdated() {
 		pod, err := s.RunningPod(ctx)

@@ -46,6 +46,8 @@ type Image struct {
 	// which can have changed by then.
 	Problem    string           `json:"problem,omitempty"`
 	NotChecked []volume.Subject `json:"notChecked,omitempty"`
+	// IsUnknown is true if Problem only has failed requests, which leave the state of the volume unknown.
+	IsUnknown bool `json:"isUnknown,omitempty"`
 	// PointsProblem says why the copy doesn't get the recovery points that its Namespace asks for.
 	PointsProblem string `json:"pointsProblem,omitempty"`
 }

@@ -48,6 +48,7 @@ func (v *verdict) addSite(site *verdict, s *observe.Site) {
 			site.add(err)
 		}
 		v.Own.Findings = slices.Concat(site.Problems, site.Unknown)
+		v.Own.IsUnknown = len(site.Problems) == 0 && len(site.Unknown) > 0
 		v.Own.HasStandby = len(v.Own.Findings) == 0 && s.HasPV() && s.IsMarked() && !s.IsMarkedReleased()
 	}
 	v.isPending = v.isPending || site.isPending
@@ -76,6 +77,9 @@ func checkPeerAgent(v *verdict, d observe.Direction) {
 				"Check that the agent there is installed for pool %s", s.Cluster.Name, s.PoolName))
 		}
 		return
+	case agent.Record.IsUnknown:
+		v.add(fmt.Errorf(`the volume agent in %s reports: "%s"`, s.Cluster.Name,
+			records.QuoteAgent(agent.Record.Problem)))
 	case agent.Record.Problem != "":
 		v.addProblem(`the volume agent in %s reports: "%s"`, s.Cluster.Name, records.QuoteAgent(agent.Record.Problem))
 	case needsStandby && !agent.Record.HasStandby:
@@ -211,13 +215,17 @@ func checkDeleteDelay(v *verdict, d observe.Direction) {
 // isn't expected to, and an agent that works lists a new standby PVC in its next round.
 func checkGuard(v *verdict, d observe.Direction) {
 	s, guard, agent := d.Here, d.Here.Guard, d.Here.Agent
+	if guard == nil && slices.Contains(s.NotChecked, volume.Guard) && agent.GuardProblem != "" {
+		// The reader may not look at the guard, but the agent knows that it couldn't write its list.
+		guard = &observe.Guard{HasPolicy: true, HasBinding: true}
+	}
 	if guard == nil {
 		return
 	}
 	danger := fmt.Sprintf("a deployment in %s could replace its standby PVC with an empty one", s.Cluster.Name)
 	isEnforced := guard.HasPolicy && guard.HasBinding
 	switch {
-	case !isEnforced && agent.IsSilent:
+	case !isEnforced && agent.IsSilent && guard.Volumes == nil:
 	case !isEnforced:
 		v.addProblem("%s, because the ValidatingAdmissionPolicy %s or its binding is missing or has been changed. "+
 			"Apply the manifests of the volume agent there again", danger, v1alpha1.GuardPolicyName)

@@ -74,6 +74,8 @@ type Status struct {
 type OwnCluster struct {
 	// Findings are the problems and the failed requests that concern this cluster alone.
 	Findings []string
+	// IsUnknown is true if all Findings are failed requests.
+	IsUnknown bool
 	// HasStandby is true if the cluster has the objects with which a pod could use a copy.
 	HasStandby bool
 }

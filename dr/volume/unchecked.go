@@ -13,6 +13,8 @@ const (
 	Nodes Subject = "nodes"
 	// Guard is the admission policy that keeps a new PVC from shadowing a copy.
 	Guard Subject = "guard"
+	// Replications are the VolumeReplications of csi-addons, which would undo a failover.
+	Replications Subject = "replications"
 	// Restarts are those of rbd-mirror, each of which can damage a copy.
 	Restarts Subject = "restarts"
 	// Objects are all that a volume agent only learns from the agent in the other cluster, such as the PVC there.
@@ -20,11 +22,12 @@ const (
 )
 
 var subjectNames = map[Subject]string{
-	Secrets:  "the Secrets that a pod needs to mount the copy",
-	Nodes:    "the nodes on which a pod could mount the copy",
-	Guard:    "the guard of the standby PVC",
-	Restarts: "the restarts of rbd-mirror",
-	Objects:  "the PVC, the PersistentVolume and the settings of Ceph",
+	Secrets:      "the Secrets that a pod needs to mount the copy",
+	Nodes:        "the nodes on which a pod could mount the copy",
+	Guard:        "the guard of the standby PVC",
+	Replications: "the VolumeReplications that could manage the PVC",
+	Restarts:     "the restarts of rbd-mirror",
+	Objects:      "the PVC, the PersistentVolume and the settings of Ceph",
 }
 
 // IsKnown returns false for a subject that this release doesn't have. The other cluster can name any.
