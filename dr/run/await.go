@@ -3,7 +3,9 @@ package run
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
@@ -12,53 +14,104 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-// Await is ForEach, but calls the function again for each volume for which it returns a pending error. All volumes wait
-// at the same time. A volume that is still pending after the timeout is refused. A dry run doesn't wait.
+// Await is ForEach, but calls the function again for each volume for which it returns a pending error. Each volume
+// waits on its own, so a slow call for one never delays the next call for another. The first calls begin in the order
+// of the volumes. A volume that is still pending after the timeout is refused. A dry run doesn't wait.
 func Await[T volume.Item](ctx context.Context, r *Runner, timeout time.Duration, volumes []T, try func(T) error) error {
-	return AwaitInRounds(ctx, r, timeout, volumes, func() func(T) error { return try })
+	// A volume only has a slot during a call.
+	slots := make(chan struct{}, volume.MaxParallel)
+	show := r.waitPrinter()
+	errs := make([]error, len(volumes))
+	var isCancelled atomic.Bool
+	var running sync.WaitGroup
+	for i, v := range volumes {
+		slots <- struct{}{}
+		running.Go(func() {
+			defer show(v, nil)
+			for w := newWait(r, timeout); ; slots <- struct{}{} {
+				isLast := w.beginRound()
+				err := volume.FailureOf(v, try(v))
+				<-slots
+				if isLast || !obstacle.IsPending(err) {
+					errs[i] = err
+					return
+				}
+				show(v, err)
+				if w.endRound(ctx) != nil {
+					isCancelled.Store(true)
+					return
+				}
+			}
+		})
+	}
+	running.Wait()
+	reasons := volume.Filter(errs, obstacle.IsPending)
+	errs = slices.DeleteFunc(errs, obstacle.IsPending)
+	if isCancelled.Load() {
+		errs = append(errs, ctx.Err())
+	}
+	return errors.Join(append(errs, giveUp(ctx, reasons))...)
 }
 
-// AwaitInRounds is like Await, but calls round at the start of each round to get the function for the volumes. That
-// lets them share a request, such as listing the pods.
+// AwaitInRounds is like Await, but the volumes make their calls together. It calls round at the start of each round to
+// get the function for the volumes. That lets them share a request, such as listing the pods.
 func AwaitInRounds[T volume.Item](
 	ctx context.Context, r *Runner, timeout time.Duration, volumes []T, round func() func(T) error,
 ) error {
 	var failed []error
 	show := r.waitPrinter()
-	// The timeout only starts after the first round, which can include other work than waiting.
-	var deadline time.Time
-	for began := time.Now(); ; {
-		roundBegan := time.Now()
-		// Decide this before the round, which can take long. A volume may only be refused for a state that was read
-		// after the deadline.
-		isOverdue := !deadline.IsZero() && !time.Now().Before(deadline)
-		isLast := r.DryRun || timeout == 0 || isOverdue
+	for w := newWait(r, timeout); ; {
+		isLast := w.beginRound()
 		var waiting []T
 		var reasons []error
 		for i, err := range volume.CallConcurrently(volume.MaxParallel, volumes, round()) {
-			if obstacle.IsPending(err) {
-				waiting = append(waiting, volumes[i])
-				reasons = append(reasons, err)
-			} else {
+			show(volumes[i], nil)
+			if !obstacle.IsPending(err) {
 				failed = append(failed, err)
+				continue
+			}
+			waiting, reasons = append(waiting, volumes[i]), append(reasons, err)
+			if !isLast {
+				show(volumes[i], err)
 			}
 		}
-		if isLast {
-			show(nil)
+		if volumes = waiting; isLast || len(volumes) == 0 {
 			return errors.Join(append(failed, giveUp(ctx, reasons))...)
 		}
-		if deadline.IsZero() {
-			deadline = time.Now().Add(timeout)
-		}
-		show(reasons)
-		volumes = waiting
-		if len(volumes) == 0 {
-			return errors.Join(failed...)
-		}
-		if err := Sleep(ctx, pause(time.Since(began), time.Since(roundBegan), r.Interval)); err != nil {
+		if err := w.endRound(ctx); err != nil {
 			return errors.Join(append(failed, err)...)
 		}
 	}
+}
+
+// wait keeps the time for a loop that checks something until it is true.
+type wait struct {
+	timeout, interval time.Duration
+	began, roundBegan time.Time
+	// deadline is only set after the first round, which can include other work than waiting.
+	deadline time.Time
+}
+
+func newWait(r *Runner, timeout time.Duration) *wait {
+	if r.DryRun {
+		timeout = 0
+	}
+	return &wait{timeout: timeout, interval: r.Interval, began: time.Now()}
+}
+
+// beginRound returns whether the round is the last one. That has to be decided before the round, which can take long,
+// because a volume may only be refused for a state that was read after the deadline.
+func (w *wait) beginRound() (isLast bool) {
+	w.roundBegan = time.Now()
+	return w.timeout == 0 || !w.deadline.IsZero() && !w.roundBegan.Before(w.deadline)
+}
+
+// endRound sleeps until the next round. It returns the context's error if the context ends first.
+func (w *wait) endRound(ctx context.Context) error {
+	if w.deadline.IsZero() {
+		w.deadline = time.Now().Add(w.timeout)
+	}
+	return Sleep(ctx, pause(time.Since(w.began), time.Since(w.roundBegan), w.interval))
 }
 
 // pause returns the time between two rounds of a wait, which is at most the interval. Most waits are over within a

@@ -5,8 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-
-	"k8s.io/apimachinery/pkg/util/sets"
+	"sync"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
@@ -18,9 +17,13 @@ import (
 
 // summarize switches to a summary of the progress if there are many volumes.
 func (r *Runner) summarize(total int) {
-	if total > manyVolumes && !r.Verbose && !r.DryRun {
+	if r.areTooManyToShow(total) {
 		r.summary = startSummary(total, r.Print)
 	}
+}
+
+func (r *Runner) areTooManyToShow(volumes int) bool {
+	return volumes > manyVolumes && !r.Verbose && !r.DryRun
 }
 
 // FlushProgress prints the progress that has been summed up but not shown yet, so that it appears before the next
@@ -34,8 +37,18 @@ func (r *Runner) InheritNotes(notes []string) { r.notes = notes }
 // Announce tells the user something about the command as a whole.
 func (r *Runner) Announce(format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
-	r.notes = append(r.notes, text)
+	r.addNote(text)
 	r.Print(text)
+}
+
+// addNote adds a note about the command to the report, and returns whether it is new.
+func (r *Runner) addNote(text string) (isNew bool) {
+	r.notesMu.Lock()
+	defer r.notesMu.Unlock()
+	if isNew = !slices.Contains(r.notes, text); isNew {
+		r.notes = append(r.notes, text)
+	}
+	return isNew
 }
 
 // Say tells the user something about a volume, even if the progress is summed up.
@@ -43,42 +56,60 @@ func (r *Runner) Say(item volume.Item, format string, args ...any) {
 	v := item.GetVolume()
 	text := fmt.Sprintf(format, args...)
 	v.Notes = append(v.Notes, text)
-	r.Print(v.Label + ": " + text)
+	r.PrintLike(format, v.Label+": "+text)
+}
+
+// SayDetail is like Say for a fact that is different for each volume, such as a time. A digest leaves it out, because
+// one example could be taken for all volumes.
+func (r *Runner) SayDetail(item volume.Item, format string, args ...any) {
+	if r.digest == nil {
+		r.Say(item, format, args...)
+		return
+	}
+	v := item.GetVolume()
+	v.Notes = append(v.Notes, fmt.Sprintf(format, args...))
 }
 
 // Advise is like Say, but ends the text with a colon and a command for the cluster of that side. Volumes that get the
 // same advice share it, so the text must not name the volume.
 func (r *Runner) Advise(s *volume.Side, command advice.Command, format string, args ...any) {
-	r.warnOf(s.GetVolume(), advice.Warning{
+	r.warnOf(s.GetVolume(), format, advice.Warning{
 		Text: fmt.Sprintf(format, args...), Command: command.For(s.Cluster.Connection), IsUnlabelled: true,
 	})
 }
 
 // Warn warns about the command as a whole.
 func (r *Runner) Warn(format string, args ...any) {
-	r.WarnOfAll([]advice.Warning{{Text: fmt.Sprintf(format, args...)}})
+	if warning := (advice.Warning{Text: fmt.Sprintf(format, args...)}); r.addNote(warning.String()) {
+		r.warnLike(format, warning)
+	}
 }
 
 // WarnOfAll shows warnings that aren't about one of the selected volumes. It merges similar warnings, and leaves out
 // those that it has already shown.
 func (r *Runner) WarnOfAll(warnings []advice.Warning) {
-	for _, warning := range advice.MergeWarnings(warnings) {
-		if !slices.Contains(r.notes, warning.String()) {
-			r.notes = append(r.notes, warning.String())
-			r.showWarning(warning)
+	for _, merged := range advice.MergeWarnings(warnings) {
+		switch {
+		case !r.addNote(merged.String()):
+		case r.digest == nil:
+			r.showWarning(merged)
+		default:
+			for _, warning := range volume.Filter(warnings, merged.IsLike) {
+				r.warnLike(warning.Text, warning)
+			}
 		}
 	}
 }
 
 // WarnOf warns about a volume, even if the progress is summed up. The text must not name the volume.
 func (r *Runner) WarnOf(item volume.Item, format string, args ...any) {
-	r.warnOf(item.GetVolume(), advice.Warning{Text: fmt.Sprintf(format, args...)})
+	r.warnOf(item.GetVolume(), format, advice.Warning{Text: fmt.Sprintf(format, args...)})
 }
 
-func (r *Runner) warnOf(v *volume.Volume, warning advice.Warning) {
+func (r *Runner) warnOf(v *volume.Volume, kind string, warning advice.Warning) {
 	warning.Subject = v.Label
 	v.Notes = append(v.Notes, strings.TrimPrefix(warning.String(), v.Label+": "))
-	r.showWarning(warning)
+	r.warnLike(kind, warning)
 }
 
 func (r *Runner) showWarning(warning advice.Warning) {
@@ -101,6 +132,9 @@ func (r *Runner) Progress(item volume.Item, format string, args ...any) {
 	r.summary.add(v.Label, text)
 }
 
+// IsSummedUp returns whether there are so many volumes that their progress only appears as numbers.
+func (r *Runner) IsSummedUp() bool { return r.summary != nil }
+
 // Conclude sets the message of a volume's result. It also shows the message at once, so that the user can start an
 // application while the command is still working on other volumes. It does nothing in a dry run.
 func (r *Runner) Conclude(item volume.Item, format string, args ...any) {
@@ -122,22 +156,23 @@ func (r *Runner) Skip(item volume.Item, format string, args ...any) {
 		return
 	}
 	v.MarkSkipped(fmt.Sprintf(format, args...))
-	r.Print(v.Label + ": skipped: " + v.Conclusion)
+	r.PrintLike("skipped: "+format, v.Label+": skipped: "+v.Conclusion)
 }
 
-// waitPrinter returns a function that shows why volumes are waiting. It shows each reason only once.
-func (r *Runner) waitPrinter() func(reasons []error) {
+// waitPrinter returns a function that shows why a volume is waiting, or takes nil if it no longer is. It shows each
+// reason only once, and is safe for concurrent use.
+func (r *Runner) waitPrinter() func(item volume.Item, reason error) {
 	if r.summary != nil {
 		return r.summary.setWaiting
 	}
-	printed := sets.New[string]()
-	return func(reasons []error) {
-		for _, err := range reasons {
-			if !printed.Has(err.Error()) {
-				printed.Insert(err.Error())
-				failure, _ := errors.AsType[volume.Failure](err)
-				r.Print(failure.Volume.Label + ": waiting: " + failure.Err.Error())
-			}
+	var printed sync.Map
+	return func(_ volume.Item, reason error) {
+		if reason == nil {
+			return
+		}
+		if _, isOld := printed.LoadOrStore(reason.Error(), true); !isOld {
+			failure, _ := errors.AsType[volume.Failure](reason)
+			r.Print(failure.Volume.Label + ": waiting: " + failure.Err.Error())
 		}
 	}
 }

@@ -1,9 +1,12 @@
 package run
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"strings"
+	"sync"
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
@@ -19,8 +22,12 @@ type Runner struct {
 	// Volumes are all selected volumes, in the order of the report.
 	Volumes []*volume.Volume
 	// notes and errs concern the command as a whole. Those of a single volume are in its history.
-	notes []string
-	errs  []error
+	notes   []string
+	notesMu sync.Mutex
+	errs    []error
+	// digest is nil unless messages are being kept back, and withheld are the warnings that a digest has left out.
+	digest   *digest
+	withheld []advice.Warning
 
 	// summary is nil unless there are so many volumes that their progress is summed up.
 	summary *summary
@@ -46,6 +53,7 @@ func (o Options) Run(ctx context.Context, command func(context.Context, *Runner)
 		r.RecordError(cause)
 	}
 	r.summary.stop()
+	r.showWithheld()
 	r.Unlock(ctx)
 	return r.Report()
 }
@@ -61,9 +69,15 @@ func (r *Runner) Change(ctx context.Context, s *volume.Side, what string, write 
 	if err := r.checkLocked(ctx, s); err != nil {
 		return err
 	}
-	r.Progress(s, "%s: %s", s.Cluster.Name, what)
+	if !r.IsSummedUp() {
+		r.Progress(s, "%s: %s", s.Cluster.Name, what)
+	}
 	if err := write(); err != nil {
 		return fmt.Errorf("%s in %s: %w", what, s.Cluster.Name, err)
+	}
+	if r.IsSummedUp() {
+		// A write can wait for long, so it only counts when it is done. The same write of all volumes shares a line.
+		r.Progress(s, "%s: %s", s.Cluster.Name, strings.ReplaceAll(what, cmp.Or(s.ImageName, "IMAGE"), "IMAGE"))
 	}
 	return nil
 }
@@ -91,6 +105,7 @@ func (r *Runner) RequireConfirmation(question string) error {
 		return nil
 	}
 	r.FlushProgress()
+	r.EndDigest()
 	return r.Confirm(question)
 }
 

@@ -2,6 +2,7 @@ package run
 
 import (
 	"context"
+	"slices"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -24,6 +25,9 @@ type Step[V volume.Item] struct {
 	// IsIndependent lets the other volumes continue if one fails. If several independent steps with an Each function
 	// follow one another, each volume also goes through them at its own pace.
 	IsIndependent bool
+	// GoesLast selects the volumes that take long from this step on, so that they begin it after all others. It can be
+	// nil, and only counts for an Each function that follows an All function.
+	GoesLast func(V) bool
 	// NeedsWrites marks a step that relies on the writes of earlier steps, so a dry run leaves it out.
 	NeedsWrites bool
 }
@@ -118,6 +122,9 @@ func runForAll[V volume.Item](ctx context.Context, r *Runner, volumes []V, s Ste
 // runForEach takes each volume through the steps of a stage. later is the number of steps after that stage. A volume
 // that has to wait continues with the step at which it stopped.
 func runForEach[V volume.Item](ctx context.Context, r *Runner, volumes []V, stage []Step[V], later int) error {
+	if goesLast := stage[0].GoesLast; goesLast != nil {
+		volumes = append(slices.DeleteFunc(slices.Clone(volumes), goesLast), volume.Filter(volumes, goesLast)...)
+	}
 	return Await(ctx, r, r.Timeout, volumes, func(v V) error {
 		for h := &v.GetVolume().History; h.RemainingSteps > later && h.IsActive(); h.RemainingSteps-- {
 			s := stage[len(stage)+later-h.RemainingSteps]
@@ -159,6 +166,9 @@ func Adapt[V, P volume.Item](steps []Step[P], part func(V) P) []Step[V] {
 		}
 		if s.When != nil {
 			a.When = func(v V) bool { return s.When(part(v)) }
+		}
+		if s.GoesLast != nil {
+			a.GoesLast = func(v V) bool { return s.GoesLast(part(v)) }
 		}
 		adapted = append(adapted, a)
 	}

@@ -2,10 +2,14 @@ package run
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"sync"
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
 const (
@@ -24,9 +28,9 @@ type summary struct {
 	mu sync.Mutex
 	// lines are in the order in which they were first reached.
 	lines []*summaryLine
-	// waiting is the number of volumes that wait, and example is the reason why one of them does.
-	waiting, shownWaiting int
-	example               error
+	// waiting has the reason of each volume that waits, by its label.
+	waiting      map[string]error
+	shownWaiting int
 }
 
 type summaryLine struct {
@@ -37,7 +41,7 @@ type summaryLine struct {
 
 // startSummary returns a summary that prints its numbers regularly. The caller has to call stop.
 func startSummary(total int, printLine func(string)) *summary {
-	s := &summary{print: printLine, total: total}
+	s := &summary{print: printLine, total: total, waiting: map[string]error{}}
 	s.stopPrinting = Repeat(summaryInterval, s.flush)
 	return s
 }
@@ -50,23 +54,25 @@ func (s *summary) stop() {
 	}
 }
 
-func (s *summary) add(volume, text string) {
+func (s *summary) add(label, text string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, line := range s.lines {
 		if line.text == text {
-			line.volumes.Insert(volume)
+			line.volumes.Insert(label)
 			return
 		}
 	}
-	s.lines = append(s.lines, &summaryLine{text: text, volumes: sets.New(volume)})
+	s.lines = append(s.lines, &summaryLine{text: text, volumes: sets.New(label)})
 }
 
-func (s *summary) setWaiting(reasons []error) {
+func (s *summary) setWaiting(item volume.Item, reason error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.waiting = len(reasons); s.waiting > 0 {
-		s.example = reasons[0]
+	if label := item.GetVolume().Label; reason == nil {
+		delete(s.waiting, label)
+	} else {
+		s.waiting[label] = reason
 	}
 }
 
@@ -83,8 +89,9 @@ func (s *summary) flush() {
 			s.print(fmt.Sprintf("%d of %d volumes: %s", line.shown, s.total, line.text))
 		}
 	}
-	if s.waiting > 0 && s.waiting != s.shownWaiting {
-		s.print(fmt.Sprintf("Waiting for %d of %d volumes, such as %v", s.waiting, s.total, s.example))
+	if len(s.waiting) > 0 && len(s.waiting) != s.shownWaiting {
+		example := s.waiting[slices.Min(slices.Collect(maps.Keys(s.waiting)))]
+		s.print(fmt.Sprintf("Waiting for %d of %d volumes, such as %v", len(s.waiting), s.total, example))
 	}
-	s.shownWaiting = s.waiting
+	s.shownWaiting = len(s.waiting)
 }
