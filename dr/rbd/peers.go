@@ -77,6 +77,18 @@ func Transfers(ctx context.Context, call Caller) (int, error) {
 	return ask[int](ctx, Pool{Call: call}, "transfers")
 }
 
+// PeersAreGone returns whether no mon answers of any peer that sends images to a Ceph cluster. That takes about three
+// seconds if they don't. It returns false if the addresses of a peer are unknown.
+func PeersAreGone(ctx context.Context, call Caller) (bool, error) {
+	return ask[bool](ctx, Pool{Call: call}, "peers_are_gone")
+}
+
+// Blocklist shuts clients out of a Ceph cluster for an hour, and so ends their watches. Each address has to be that of
+// a single Client, with its nonce. It refuses a bare IP address, which many clients can share.
+func Blocklist(ctx context.Context, call Caller, addresses []string) error {
+	return Pool{Call: call}.do(ctx, "blocklist", addresses)
+}
+
 // Mons returns the current addresses of the mons of a Ceph cluster, each in a form such as v2:192.0.2.1:3300.
 func Mons(ctx context.Context, call Caller) ([]string, error) {
 	return ask[[]string](ctx, Pool{Call: call}, "mons")

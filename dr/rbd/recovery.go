@@ -161,11 +161,21 @@ func (p Pool) Reveal(ctx context.Context, image, alias string) error {
 	return p.do(ctx, "reveal", image, alias)
 }
 
+// NoteDifferences notes in the saved image where it can differ from the half-copied image after its promotion, so that
+// Restore only has to look there. Call it before each attempt to promote, when no client has the image open.
+func (p Pool) NoteDifferences(ctx context.Context, image, saved string) error {
+	return p.do(ctx, "note_differences", image, saved)
+}
+
+// promoteByForce is the operation that Session sends to a process of its own.
+const promoteByForce = "promote_by_force"
+
 // PromoteByForce promotes an image without the cooperation of its peer. newest is the ID of the newest mirror snapshot
 // that the caller has seen, and isComplete says whether that snapshot was complete. It gives up if rbd-mirror has
-// started or finished a transfer since then, because Ceph would roll back to data that the caller hasn't saved.
+// started or finished a transfer since then, because Ceph would roll back to data that the caller hasn't saved. Giving
+// up can also make other promotions fail that are running at that moment. Each of them can be repeated.
 func (p Pool) PromoteByForce(ctx context.Context, image string, newest uint64, isComplete bool) error {
-	return p.do(ctx, "promote_by_force", image, newest, isComplete)
+	return p.do(ctx, promoteByForce, image, newest, isComplete)
 }
 
 // EndPromotion removes the non-primary feature from a primary image. A promotion that is killed just before its last

@@ -20,8 +20,6 @@ const bootstrap = `import json, sys; PROGRAM = json.loads(sys.stdin.readline());
 
 // program is the first line of the script's input.
 type program struct {
-	// Bootstrap lets the script start a second process in the same way, which a forced promotion needs.
-	Bootstrap string `json:"bootstrap"`
 	// Modules maps the name of each module, such as "ops.server", to its source code.
 	Modules map[string]string `json:"modules"`
 }
@@ -36,6 +34,6 @@ func encodeProgram() []byte {
 		name := strings.ReplaceAll(strings.TrimSuffix(file, ".py"), "/", ".")
 		sources[name] = string(source)
 	}
-	line, _ := json.Marshal(program{Bootstrap: bootstrap, Modules: sources})
+	line, _ := json.Marshal(program{Modules: sources})
 	return line
 }

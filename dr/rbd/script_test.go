@@ -24,8 +24,8 @@ rbd.Image.side_effect = Exception(os.getpid())
 `
 
 // Pyflakes checks one module at a time, so it doesn't notice an import cycle or the import of a name that doesn't
-// exist. This test loads all modules, both in the first process and in the one that a forced promotion starts.
-func TestModulesLoadInBothProcesses(t *testing.T) {
+// exist. This test loads all modules.
+func TestModulesLoad(t *testing.T) {
 	if _, err := exec.LookPath("python3"); err != nil {
 		t.Skip("python3 isn't installed")
 	}
@@ -44,7 +44,6 @@ func TestModulesLoadInBothProcesses(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, cmd.Start())
 
-	// The input stays open until the answer has arrived, because a promotion doesn't start after its caller has gone.
 	const request = `{"id": 1, "operation": "promote_by_force", "pool": "pool", "args": ["image", 1, true]}`
 	_, _ = io.WriteString(stdin, string(line)+"\n"+request+"\n")
 	var got answer
@@ -57,7 +56,7 @@ func TestModulesLoadInBothProcesses(t *testing.T) {
 	require.NotNil(t, got.Error)
 	pid, err := strconv.Atoi(got.Error.Message)
 	require.NoError(t, err, "the promotion gets as far as opening the image")
-	require.NotEqual(t, cmd.Process.Pid, pid, "the promotion runs in a second process")
+	require.Equal(t, cmd.Process.Pid, pid)
 }
 
 // Python decodes its standard input according to the locale of the container, which may not be UTF-8.

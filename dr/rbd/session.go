@@ -62,12 +62,14 @@ type Start func(ctx context.Context, stdin io.Reader, stdout io.Writer, command 
 // Session sends all requests to a single process that runs the script, because starting a process and connecting to
 // Ceph takes far longer than most operations. It starts the process on the first request, and starts a new one for the
 // next request if the process has exited.
+//
+// Forced promotions share a second process, because the script can only stop one of them by exiting.
 type Session struct {
 	start  Start
 	lastID atomic.Uint64
 
-	mu      sync.Mutex
-	current *process
+	mu                 sync.Mutex
+	ordinary, promoter *process
 }
 
 // NewSession returns a session that hasn't started its process yet.
@@ -107,7 +109,11 @@ func (s *Session) Call(ctx context.Context, request Request) (json.RawMessage, e
 	if err != nil {
 		return nil, fmt.Errorf("encode the request %s: %w", request.Operation, err)
 	}
-	p := s.ensureProcess(ctx)
+	current := &s.ordinary
+	if request.Operation == promoteByForce {
+		current = &s.promoter
+	}
+	p := s.ensureProcess(ctx, current)
 	p.waiting.Store(id, answers)
 	defer p.waiting.Delete(id)
 	requests := p.requests
@@ -131,11 +137,11 @@ func (s *Session) Call(ctx context.Context, request Request) (json.RawMessage, e
 
 // ensureProcess returns the current process, and starts one if necessary. The process outlives ctx, because later
 // requests share it.
-func (s *Session) ensureProcess(ctx context.Context) *process {
+func (s *Session) ensureProcess(ctx context.Context, current **process) *process {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.current != nil && !s.current.hasEnded() {
-		return s.current
+	if p := *current; p != nil && !p.hasEnded() {
+		return p
 	}
 	lifetime, end := context.WithCancel(context.WithoutCancel(ctx))
 	p := &process{ended: make(chan struct{}), requests: make(chan []byte)}
@@ -158,7 +164,7 @@ func (s *Session) ensureProcess(ctx context.Context) *process {
 		_ = stdin.Close()
 		_ = fromScript.Close()
 	}()
-	s.current = p
+	*current = p
 	return p
 }
 

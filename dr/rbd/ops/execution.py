@@ -1,14 +1,11 @@
 """How operations run: the way they fail, and the threads and child processes that they share.
 
-All requests are served by one process, so the limits in this module apply to all running operations together.
+One process serves all requests except forced promotions, so the limits in this module apply to all of those requests
+together.
 """
 import concurrent.futures
-import json
 import subprocess
-import sys
 import threading
-
-from __main__ import PROGRAM
 
 # Work that visits every object of an image is split into up to this many shares. All images use the same workers.
 MAX_SHARES = 8
@@ -35,20 +32,15 @@ def fail_if_caller_is_gone():
         raise Failure("the command has ended")
 
 
-def run_program(arguments, stdin=""):
+def run_program(arguments):
     """Runs a program and returns its output. If the program fails, its exit code becomes the errno of the Failure."""
     with process_slots:
-        # The caller may have exited and given up its lock while we waited. A promotion must not start after that.
+        # The caller may have exited and given up its lock while we waited.
         fail_if_caller_is_gone()
-        process = subprocess.run(arguments, input=stdin.encode(), stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+        process = subprocess.run(arguments, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
     if process.returncode != 0:
         raise Failure(process.stderr.decode(errors="replace").strip(), process.returncode)
     return process.stdout.decode()
-
-
-def run_in_second_process(request):
-    """Starts these modules again in a child process, lets it serve one request, and returns its output."""
-    return run_program([sys.executable, "-c", PROGRAM["bootstrap"]], json.dumps(PROGRAM) + "\n" + json.dumps(request))
 
 
 def in_parallel(items, work):

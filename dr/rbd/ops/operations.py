@@ -8,7 +8,7 @@ The docstring of an operation that writes says what it writes, in which order, a
 the sudden end of this process, for example because its pod is deleted. If only the caller goes away, the operations
 that have started run to their end, unless they call fail_if_caller_is_gone.
 """
-from ops import clones, failover, images, mirroring, objects, omaps, pools, removal, verify
+from ops import clones, failover, fencing, images, mirroring, objects, omaps, pools, removal, restore, verify
 
 OPERATIONS = {function.__name__: function for function in (
     pools.command, pools.versions, pools.mons, pools.pool_id, pools.data_pool_for, pools.pool_space, pools.free_space,
@@ -30,6 +30,10 @@ OPERATIONS = {function.__name__: function for function in (
     verify.object_map, verify.object_versions, verify.checksums, verify.block_sums, verify.holes, verify.rolled_back,
     verify.rewrite,
 
-    failover.compare, failover.save, failover.saved, failover.hide, failover.promote_by_force, failover.promote_or_exit,
-    failover.end_promotion, failover.has_kept_data, failover.restore, failover.replace_snapshots, failover.reveal,
+    failover.compare, failover.save, failover.saved, failover.hide, failover.promote_by_force, failover.end_promotion,
+    failover.reveal,
+
+    fencing.peers_are_gone, fencing.blocklist,
+
+    restore.note_differences, restore.has_kept_data, restore.restore, restore.replace_snapshots,
 )}
