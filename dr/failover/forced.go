@@ -42,9 +42,11 @@ import (
 //     be sure which snapshot has that data, the user is warned, and gets the other one as an image to keep. After a
 //     kill, the volume's own image is still unchanged. The next run only reuses a saved image that was finished.
 //
-//  5. "promote" makes the image primary. It restarts rbd-mirror if the promotions take more than 20 seconds. If more
-//     data has arrived in the meantime, the loop in promoteAll first repeats the plan and steps 3 and 4, and shows the
-//     new time.
+//     If no peer of the Ceph cluster answers, rbd-mirror is then restarted and its old process is blocklisted, because
+//     it would never let go of the images. From here on, each volume goes at its own pace.
+//
+//  5. "promote" makes the image primary. It restarts rbd-mirror if that still has the image open after 20 seconds. If
+//     more data has arrived in the meantime, it first repeats the plan and steps 3 and 4, and shows the new time.
 //     After a kill, a complete copy has the right data, and pods can mount it (Primary).
 //     A half-copied image is hidden and has the wrong data (Restoring). Pods can't mount it, and the other commands
 //     refuse it. The saved image is now the only copy of its data, so nobody may delete that image.
@@ -63,15 +65,17 @@ import (
 //     the peer returns. After a kill before this step, Ceph would call the peer a good copy instead, and only the
 //     annotation of step 3 tells the other commands that it needs a resync.
 //
-//  9. "prepare for pods" prints "primary in CLUSTER", retries stuck VolumeAttachments, and gives the PV and the PVC the
-//     size of the image. If the user will have to replace the PV, it first stores that PV in the image. After a kill,
-//     the failover looks finished, but no snapshots are scheduled, so later writes would never be mirrored back.
+//  9. "prepare for pods" prints "primary in CLUSTER", retries stuck VolumeAttachments, gives the PV and the PVC the
+//     size of the image, and names the namespaces that are ready and the pods that wait. If the user will have to
+//     replace the PV, it first stores that PV in the image. After a kill, the failover looks finished, but no snapshots
+//     are scheduled, so later writes would never be mirrored back.
 //
 //  10. "schedule snapshots" finishes the failover. It also reports the problems that earlier steps have found with the
 //     PV or the PVC, because those never keep an image from being promoted.
 //
 // Step 2 is in forced_find.go and forced_plan.go, steps 3 to 5 are in forced_promote.go, and the rest is in
-// forced_finish.go. forced_recovery.go has what steps 4 and 7 do with a half-copied image.
+// forced_finish.go. forced_recovery.go has what steps 4 and 7 do with a half-copied image, and forced_fence.go gets
+// rbd-mirror out of the way.
 //
 // Package restore uses most of these steps too, and also hides an image while it overwrites it. Step 2 refuses an image
 // that it has left hidden.
@@ -81,7 +85,9 @@ const (
 	probeTimeout = 5 * time.Second
 	// peerTimeout is how long it tries Ceph in that cluster, if the API server has answered.
 	peerTimeout = 20 * time.Second
-	// promotionTimeout is the time after which a promotion is assumed to be waiting for the dead peer.
+	// preparationTimeout is how long the volumes that could be promoted wait for the others to be recorded and saved.
+	preparationTimeout = 10 * time.Second
+	// promotionTimeout is the time after which a promotion counts as stuck, if rbd-mirror still has the image open.
 	promotionTimeout = 20 * time.Second
 	// reportTimeout is long enough for rbd-mirror to renew its report and to store it.
 	reportTimeout = 50 * time.Second
@@ -140,14 +146,15 @@ func (p *Promoter) PlanningSteps() []run.Step[*Takeover] {
 // an InterruptedRestore stays hidden.
 func (p *Promoter) PromotionSteps() []run.Step[*Takeover] {
 	isCopy := func(t *Takeover) bool { return !t.Image.IsPrimary() }
+	isSlow := func(t *Takeover) bool { return t.isSlow }
 	// A dry run hasn't promoted the copies.
 	isPromoted := func(t *Takeover) bool { return !p.DryRun || t.Image.IsPrimary() }
 	mayReveal := func(t *Takeover) bool { return isPromoted(t) && t.InterruptedRestore == nil }
 	return []run.Step[*Takeover]{
 		{Name: "retire", All: p.retireStaying, IsIndependent: true},
-		{Name: "record", Each: p.recordFailover, IsIndependent: true},
-		{Name: "save the data", Each: p.saveData, IsIndependent: true},
-		{Name: "promote", All: p.promoteAll, When: isCopy, IsIndependent: true},
+		{Name: "record", All: p.beginPromotions, IsIndependent: true},
+		{Name: "save the data", Each: awaitPreparation, GoesLast: isSlow, IsIndependent: true},
+		{Name: "promote", Each: p.promote, When: isCopy, IsIndependent: true},
 		{Name: "finish the promotion", Each: p.finishPromotion, When: isPromoted, IsIndependent: true},
 		{Name: "restore the data", Each: p.restoreData, When: mayReveal, IsIndependent: true},
 		{Name: "end shared history", Each: p.endSharedHistory, When: isPromoted, IsIndependent: true},
@@ -168,6 +175,9 @@ type Promoter struct {
 	staying []*volume.Volume
 	// takenNames are the PVCs that are known to have other data in the lost cluster than the copies of their names.
 	takenNames sets.Set[types.NamespacedName]
+	// fence and handover are set when the user has agreed.
+	fence    *fence
+	handover *handover
 }
 
 // Wording has the messages that depend on what the command promotes the copies for. It doesn't change what the steps
@@ -199,6 +209,13 @@ type Takeover struct {
 	plannedFrom rbd.Snapshot
 	// recovery says where the right data is. It is nil unless the image is half-copied.
 	recovery *rbd.Recovery
+	// prepared is closed when the failover has been recorded and the data saved, and preparationErr is the result.
+	prepared       chan struct{}
+	preparationErr error
+	// isSlow is true if the image was half-copied when the user agreed.
+	isSlow bool
+	// stuckAt is the time from which the promotion counts as stuck. It is zero before the first attempt.
+	stuckAt time.Time
 	// claimErr says why no pod can get the volume through its PVC, usableErr why no pod can mount it, and volumeErr why
 	// its PersistentVolume couldn't be written. The last step reports them.
 	claimErr, usableErr, volumeErr error

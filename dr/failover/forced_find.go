@@ -30,6 +30,7 @@ func (p *Promoter) Find(ctx context.Context, from, to volume.Cluster) ([]*Takeov
 	}
 	assumedDown := volume.NewInventory(volume.Cluster{Name: from.Name, Err: errors.New("it counts as down")})
 	found := run.Find(ctx, p.Runner, assumedDown, survivor)
+	p.BeginDigest(len(volume.Filter(found, volume.IsProtected)))
 	lost := <-probed
 	p.Lost = lost
 	peers := p.peersIn(lost)

@@ -72,6 +72,9 @@ func (p *Promoter) HandToPods(ctx context.Context, t *Takeover) error {
 	if t.claimErr == nil && t.HasClaim() {
 		t.claimErr = t.CheckStillClaimed(ctx)
 	}
+	if t.DeferredErr() == nil {
+		p.handover.markReady(ctx, t.Side)
+	}
 	return nil
 }
 

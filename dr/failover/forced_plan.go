@@ -97,7 +97,12 @@ func (t *Takeover) timeOfCopy() rbd.DataTime {
 
 // awaitReports gives rbd-mirror the chance to report the exact time of a copy that has only just arrived. It never
 // fails: without the report the user sees an upper bound, and the next step finds any other error again.
+//
+// That can take half a minute, for which all volumes have to wait. So it is skipped if fewer than a tenth would gain.
 func (p *Promoter) awaitReports(ctx context.Context, takeovers []*Takeover) error {
+	if 10*len(volume.Filter(takeovers, (*Takeover).expectsReport)) < len(takeovers) {
+		return nil
+	}
 	_ = run.Await(ctx, p.Runner, min(p.Timeout, reportTimeout), takeovers, func(t *Takeover) error {
 		if !t.expectsReport() {
 			return nil
@@ -158,7 +163,7 @@ func (p *Promoter) plan(ctx context.Context, t *Takeover) error {
 // showData tells the user which data a volume gets from its promotion.
 func (p *Promoter) showData(t *Takeover) {
 	t.Owner.DataTime = new(t.DataTime)
-	p.Say(t, "%s has the data as of %s", t.Cluster.Name, t.DataTime)
+	p.SayDetail(t, "%s has the data as of %s", t.Cluster.Name, t.DataTime)
 }
 
 // ShowPlan tells the user the time of a copy's data, and warns of any doubts about that data.
@@ -197,7 +202,7 @@ func (p *Promoter) showInterrupted(t *Takeover) {
 func (p *Promoter) showAndConfirm(_ context.Context, takeovers []*Takeover) error {
 	// The user should know before the question which volumes stay behind.
 	for _, refusal := range volume.SplitErrors(p.Report().Err()) {
-		p.Print(refusal.Error())
+		p.PrintLike("refusal", refusal.Error())
 	}
 	var copies []*Takeover
 	for _, t := range takeovers {
@@ -216,11 +221,10 @@ func (p *Promoter) showAndConfirm(_ context.Context, takeovers []*Takeover) erro
 		}
 	}
 	if len(copies) == 0 {
+		p.EndDigest()
 		return nil
 	}
-	for _, warning := range DescribeTimeSpreads(copies) {
-		p.Warn("%s", warning)
-	}
+	p.ShowTimes(copies)
 	// The user may have named the wrong cluster as the lost one, and each pool can have a different peer.
 	if i := slices.IndexFunc(copies, func(t *Takeover) bool { return t.Image.Report.HasLivePeer() }); i >= 0 {
 		p.Warn("the peer of pool %s was still connected to %s a moment ago. Make sure that "+

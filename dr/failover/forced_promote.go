@@ -3,9 +3,8 @@ package failover
 import (
 	"context"
 	"maps"
+	"sync"
 	"time"
-
-	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/change"
@@ -19,7 +18,7 @@ import (
 
 // recordFailover annotates the PersistentVolume, and creates the objects that are missing. It keeps its errors for the
 // last step, because a write that Kubernetes denies is no reason to leave the image behind.
-func (p *Promoter) recordFailover(ctx context.Context, t *Takeover) error {
+func (p *Promoter) recordFailover(ctx context.Context, t *Takeover) {
 	annotations := map[string]string{v1alpha1.ReleasedAnnotation: ""}
 	if !t.Image.IsPrimary() {
 		annotations[v1alpha1.ForcedFailoverAnnotation] = pvc.Encode(t.newRecord(time.Now()))
@@ -42,7 +41,6 @@ func (p *Promoter) recordFailover(ctx context.Context, t *Takeover) error {
 	if t.claimErr == nil && hasVolumeToBind {
 		t.claimErr = t.WriteClaim(ctx, p.Writer(t.Side))
 	}
-	return nil
 }
 
 // RecordDataTime corrects the annotation of the failover after the image has been given other data. Like
@@ -81,64 +79,102 @@ func (p *Promoter) saveData(ctx context.Context, t *Takeover) error {
 	return save(p.ForLongRequest(ctx), p.Runner, t.Side, *t.recovery)
 }
 
-// promoteAll promotes the copies in a loop, because a link that still works can deliver more data at any time. Ceph is
-// only asked to promote the snapshot of the plan, and if the copy has moved on, the next round plans again. run.Await
-// starts another round for each copy whose round has ended with a pending error.
-func (p *Promoter) promoteAll(ctx context.Context, copies []*Takeover) error {
-	stop := p.unblockAfterTimeout(ctx, copies)
-	defer stop()
-	return run.Await(ctx, p.Runner, p.Timeout, copies, func(t *Takeover) error {
-		ctx := p.ForLongRequest(ctx)
-		if err := observe.ReadImage(ctx, t.Side); err != nil {
-			return err
+// beginPromotions records the failover and saves the data of all volumes in the background, and then gets rbd-mirror
+// out of the way if its peers are gone.
+//
+// That order matters. The restart ends the reports with the exact time of each copy, and if the link returns, the new
+// daemon can replace the snapshot of an interrupted transfer. But Ceph 18 saves an image by copying it, which the other
+// volumes can't wait for, so the restart goes ahead after preparationTimeout.
+func (p *Promoter) beginPromotions(ctx context.Context, takeovers []*Takeover) error {
+	p.fence, p.handover = newFence(p.Runner), newHandover(p.Runner)
+	var copies []*volume.Side
+	bySpeed := map[bool][]*Takeover{}
+	for _, t := range takeovers {
+		t.prepared, t.isSlow = make(chan struct{}), t.recovery != nil
+		bySpeed[t.isSlow] = append(bySpeed[t.isSlow], t)
+		if !t.Image.IsPrimary() {
+			copies = append(copies, t.Side)
 		}
-		if t.Image.IsPrimary() {
+	}
+	for _, group := range bySpeed {
+		go volume.CallConcurrently(volume.MaxParallel, group, func(t *Takeover) error {
+			defer close(t.prepared)
+			t.preparationErr = p.prepare(ctx, t)
 			return nil
+		})
+	}
+	timeout, stop := context.WithTimeout(ctx, preparationTimeout)
+	defer stop()
+	blockers := findHopeless(ctx, copies)
+	for _, t := range takeovers {
+		select {
+		case <-t.prepared:
+		case <-timeout.Done():
 		}
-		if hasMoreData := t.Image.NewestNonOrphan() != t.plannedFrom; hasMoreData {
-			t.readPeer(ctx)
-			if err := p.plan(ctx, t); err != nil {
-				return err
-			}
-			p.ShowPlan(t)
-			if err := p.recordFailover(ctx, t); err != nil {
-				return err
-			}
-			if err := p.saveData(ctx, t); err != nil {
-				return err
-			}
-		}
-		return p.promoteAsPlanned(ctx, t)
-	})
+	}
+	p.fence.remove(ctx, blockers)
+	return nil
 }
 
-// unblockAfterTimeout restarts the mirror daemons unless stop is called within promotionTimeout. stop waits for a
-// restart that has begun.
-//
-// A promotion waits for the daemon, which can wait for the lost cluster forever. A new daemon doesn't open any image
-// until that cluster answers. Unlike stopping the daemon, restarting it leaves nothing to undo if this command is
-// interrupted.
-func (p *Promoter) unblockAfterTimeout(ctx context.Context, copies []*Takeover) (stop func()) {
-	done := make(chan struct{})
-	timer := time.AfterFunc(promotionTimeout, func() {
-		defer close(done)
-		restarted := sets.New[string]()
-		for _, t := range copies {
-			if restarted.Has(t.RookNamespace) {
-				continue
-			}
-			restarted.Insert(t.RookNamespace)
-			err := p.Change(ctx, t.Side, "unblock the promotion by restarting rbd-mirror",
-				func() error { return t.RbdMirror().Kill(ctx) })
-			if err != nil {
-				p.Warn("%v", err)
-			}
+func (p *Promoter) prepare(ctx context.Context, t *Takeover) error {
+	p.recordFailover(ctx, t)
+	return p.saveData(ctx, t)
+}
+
+func awaitPreparation(_ context.Context, t *Takeover) error {
+	<-t.prepared
+	return t.preparationErr
+}
+
+// promote makes one attempt to promote a copy. A link that still works can deliver more data at any time, so Ceph is
+// only asked to promote the snapshot of the plan. If the copy has moved on, the attempt ends with a pending error, and
+// the next one plans again.
+func (p *Promoter) promote(ctx context.Context, t *Takeover) error {
+	ctx = p.ForLongRequest(ctx)
+	if err := observe.ReadImage(ctx, t.Side); err != nil {
+		return err
+	}
+	if t.Image.IsPrimary() {
+		return nil
+	}
+	switch newest := t.Image.NewestNonOrphan(); {
+	case newest == t.plannedFrom:
+	case t.recovery != nil && p.fence.hasRestarted(t.Side):
+		// A transfer that goes on after a restart can skip an object, so the volume keeps the data that was saved
+		// (findings/rbd-mirror-skips-an-object-when-it-resumes.sh).
+		t.plannedFrom = newest
+	default:
+		t.readPeer(ctx)
+		if err := p.plan(ctx, t); err != nil {
+			return err
+		}
+		p.ShowPlan(t)
+		if err := p.prepare(ctx, t); err != nil {
+			return err
+		}
+	}
+	stop := p.unblockWhenStuck(ctx, t)
+	defer stop()
+	return p.promoteAsPlanned(ctx, t)
+}
+
+// unblockWhenStuck gets rbd-mirror out of the way whenever it has held up this promotion for promotionTimeout. stop
+// ends that, and waits for a restart that has begun.
+func (p *Promoter) unblockWhenStuck(ctx context.Context, t *Takeover) (stop func()) {
+	if t.stuckAt.IsZero() {
+		t.stuckAt = time.Now().Add(promotionTimeout)
+	}
+	attempt, end := context.WithCancel(ctx)
+	var watching sync.WaitGroup
+	watching.Go(func() {
+		for time.Now().After(t.stuckAt) || run.Sleep(attempt, time.Until(t.stuckAt)) == nil {
+			p.fence.remove(ctx, findBlockers(ctx, []*volume.Side{t.Side}))
+			t.stuckAt = time.Now().Add(promotionTimeout)
 		}
 	})
 	return func() {
-		if !timer.Stop() {
-			<-done
-		}
+		end()
+		watching.Wait()
 	}
 }
 
@@ -174,7 +210,7 @@ func (p *Promoter) checkIdle(ctx context.Context, t *Takeover) error {
 			return err
 		}
 	}
-	if t.recovery == nil || p.DryRun {
+	if !t.Image.IsHalfCopied() || p.DryRun {
 		return nil
 	}
 	clients, err := observe.Clients(ctx, t.Side)
@@ -184,11 +220,15 @@ func (p *Promoter) checkIdle(ctx context.Context, t *Takeover) error {
 	return err
 }
 
-// hideIfHalfCopied hides a half-copied image. If the transfer has been completed since an earlier attempt, it undoes
-// what that attempt has prepared instead.
+// hideIfHalfCopied hides a half-copied image, and notes what will have to be written back. If the transfer has been
+// completed since an earlier attempt, it undoes what that attempt has prepared instead.
 func (p *Promoter) hideIfHalfCopied(ctx context.Context, t *Takeover) error {
-	if t.recovery != nil {
-		return change.Hide(ctx, p.Runner, t.Side)
+	if t.recovery == nil {
+		return change.EndRecovery(ctx, p.Runner, t.Side)
 	}
-	return change.EndRecovery(ctx, p.Runner, t.Side)
+	if err := change.Hide(ctx, p.Runner, t.Side); err != nil {
+		return err
+	}
+	return p.Change(ctx, t.Side, "note which objects will have to be written back",
+		func() error { return t.Pool().NoteDifferences(ctx, t.OpenName(), rbd.SavedName(t.ImageName)) })
 }

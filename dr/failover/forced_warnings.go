@@ -18,9 +18,26 @@ import (
 // maxTimeSpread is how far the snapshots of one schedule can be apart. The mgr takes ten of them at a time.
 const maxTimeSpread = 5 * time.Second
 
-// DescribeTimeSpreads returns a warning for each namespace whose volumes have data from different times. The lost
+// maxNamed is the number of volumes that a warning about a namespace names. The report has the time of each.
+const maxNamed = 3
+
+// ShowTimes sums up the times of the data that the volumes get, and warns of those that don't fit together.
+func (p *Promoter) ShowTimes(copies []*Takeover) {
+	if p.HasDigest() {
+		byTime := func(a, b *Takeover) int { return a.DataTime.Time.Compare(b.DataTime.Time) }
+		oldest, newest := slices.MinFunc(copies, byTime), slices.MaxFunc(copies, byTime)
+		p.Announce("Of %d volumes, %s gets the oldest data, as of %s. The newest is as of %s.", len(copies),
+			oldest.Owner.Label, oldest.DataTime, newest.DataTime)
+	}
+	for _, spread := range describeTimeSpreads(copies) {
+		p.Warn("%s. If one application uses several of them, their data may not fit together (%s).", spread,
+			risk.SeveralVolumesPage)
+	}
+}
+
+// describeTimeSpreads returns a warning for each namespace whose volumes have data from different times. The lost
 // cluster's pods are unknown, so any volumes of one namespace can belong together.
-func DescribeTimeSpreads(copies []*Takeover) []string {
+func describeTimeSpreads(copies []*Takeover) []string {
 	byNamespace := map[string][]*Takeover{}
 	for _, t := range copies {
 		byNamespace[t.Owner.Key.Namespace] = append(byNamespace[t.Owner.Key.Namespace], t)
@@ -45,12 +62,15 @@ func DescribeTimeSpreads(copies []*Takeover) []string {
 				older = append(older, fmt.Sprintf("%s (by %s)", t.Owner.Key.Name, duration.HumanDuration(behind)))
 			}
 		}
+		if len(older) > maxNamed+1 {
+			older = append(older[:maxNamed], fmt.Sprintf("and %d more", len(older)-maxNamed))
+		}
 		if len(older) > 0 {
-			warnings = append(warnings, fmt.Sprintf("in namespace %s, these volumes have older data than %s: "+
-				"%s. If one application uses several of them, their data may not fit together (%s).",
-				namespace, newest.Owner.Key.Name, strings.Join(older, ", "), risk.SeveralVolumesPage))
+			warnings = append(warnings, fmt.Sprintf("in namespace %s, these volumes have older data than %s: %s",
+				namespace, newest.Owner.Key.Name, strings.Join(older, ", ")))
 		}
 	}
+
 	return warnings
 }
 

@@ -109,6 +109,8 @@ type plannedFailover struct {
 	// hasGoneBack keeps that from happening twice.
 	mustGoBack, hasGoneBack bool
 	downtime                downtime
+	// handover is set before the first promotion.
+	handover *handover
 }
 
 // decisions are what the user has decided so far. The failover takes them over from its preparation.
@@ -141,6 +143,7 @@ func (f *plannedFailover) failOver(ctx context.Context, moves []*move) {
 			return
 		}
 	}
+	f.handover = newHandover(f.Runner)
 	course.Finish(ctx, []run.Step[*move]{
 		{Name: "promote", Each: f.promote, IsIndependent: true},
 		{Name: "prepare for pods", Each: f.handToPods, NeedsWrites: true, IsIndependent: true},
@@ -451,6 +454,7 @@ func (f *plannedFailover) handToPods(ctx context.Context, m *move) error {
 	f.Conclude(m, "primary in %s", m.To.Cluster.Name)
 	m.promoted = time.Now()
 	prepareForPods(ctx, f.Runner, m.To)
+	f.handover.markReady(ctx, m.To)
 	if err := m.From.Reserve(ctx, f.Writer(m.From), m.From.UnusedAnnotation()); err != nil {
 		f.WarnOf(m, "%v", err)
 	}

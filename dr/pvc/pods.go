@@ -43,6 +43,26 @@ func (v *Volume) RunningPod(ctx context.Context) (string, error) {
 	return "", err
 }
 
+// WaitingPods returns the pods that use the volume's PVC and have a node, but that haven't got past mounting their
+// volumes. It lists the pods of each namespace only once, so the result can be out of date.
+func (v *Volume) WaitingPods(ctx context.Context) ([]corev1.Pod, error) {
+	pods, err := Once(v.Cluster, "waiting pods in "+v.Claim.Namespace, func() ([]corev1.Pod, error) {
+		list := &corev1.PodList{}
+		err := v.Cluster.Client.List(ctx, list, client.InNamespace(v.Claim.Namespace))
+		return list.Items, v.Cluster.unreadable("list the pods", err)
+	})
+	isNotWaiting := func(pod corev1.Pod) bool { return !v.IsUsedBy(pod) || !isMounting(pod) }
+	return slices.DeleteFunc(slices.Clone(pods), isNotWaiting), err
+}
+
+func isMounting(pod corev1.Pod) bool {
+	hasMounted := slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Type == corev1.PodReadyToStartContainers && c.Status == corev1.ConditionTrue
+	})
+	return pod.Status.Phase == corev1.PodPending && pod.Spec.NodeName != "" && pod.DeletionTimestamp == nil &&
+		!hasMounted
+}
+
 // NodesIn returns the names of the nodes that have the volume attached or run a pod that uses it, in ascending order.
 func (v *Volume) NodesIn(pods []corev1.Pod, attachments []storagev1.VolumeAttachment) []string {
 	names := sets.New[string]()
@@ -75,10 +95,15 @@ func (v *Volume) IsUsedBy(pod corev1.Pod) bool {
 	if hasEnded || !v.HasClaim() || pod.Namespace != v.Claim.Namespace {
 		return false
 	}
+	return Mounts(pod, v.Claim.Name)
+}
+
+// Mounts returns whether the pod has a volume for the PVC with this name in its own namespace.
+func Mounts(pod corev1.Pod, claim string) bool {
 	return slices.ContainsFunc(pod.Spec.Volumes, func(mounted corev1.Volume) bool {
 		if mounted.Ephemeral != nil {
-			return pod.Name+"-"+mounted.Name == v.Claim.Name
+			return pod.Name+"-"+mounted.Name == claim
 		}
-		return mounted.PersistentVolumeClaim != nil && mounted.PersistentVolumeClaim.ClaimName == v.Claim.Name
+		return mounted.PersistentVolumeClaim != nil && mounted.PersistentVolumeClaim.ClaimName == claim
 	})
 }

@@ -137,11 +137,10 @@ func (r restorer) confirm(_ context.Context, tasks []*task) error {
 		asPlanned = append(asPlanned, &failover.Takeover{Side: t.Side, DataTime: t.point.DataTime})
 	}
 	if !slices.ContainsFunc(tasks, (*task).needsRestore) {
+		r.EndDigest()
 		return nil
 	}
-	for _, warning := range failover.DescribeTimeSpreads(asPlanned) {
-		r.Warn("%s", warning)
-	}
+	r.ShowTimes(asPlanned)
 	mayBePrimaryInPeer := func(t *task) bool { return t.Peer == nil || t.Peer.Image.IsPrimary() }
 	if slices.ContainsFunc(tasks, mayBePrimaryInPeer) {
 		r.Warn("volumes that are primary in %[1]s stay writable there, so keep the application from running in "+
@@ -155,7 +154,7 @@ func (r restorer) confirm(_ context.Context, tasks []*task) error {
 func (r restorer) showPoint(t *task) {
 	point := t.point
 	t.Owner.DataTime = new(point.DataTime)
-	r.Say(t, "%s gets the data of the recovery point of %s", t.Cluster.Name, point)
+	r.SayDetail(t, "%s gets the data of the recovery point of %s", t.Cluster.Name, point)
 	if point.IsUnverified {
 		r.WarnOf(t, "the copy may have been damaged when this recovery point was taken. Check the data before you "+
 			"use it")

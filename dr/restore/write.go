@@ -132,13 +132,22 @@ func (r restorer) sendPoint(ctx context.Context, t *task) error {
 	return change.Mirroring(ctx, r.Runner, t.Side, "take a snapshot", "snapshot")
 }
 
-// showUndo says how to get the discarded data back, for each volume that has gone back to a point in this run.
+// showUndo says how to get back the data that this run has discarded, and that of earlier runs with the same time. One
+// of those may have been killed before it could say so.
 func (r restorer) showUndo(tasks []*task) {
 	for _, t := range tasks {
+		show := func(what string, p records.PointSummary) {
+			r.Say(t, "%s is kept as a recovery point, which lacks any writes that never left %s. To get that data "+
+				"back, run the failover with only %s %s", what, r.Lost.Name, t.Owner.Arguments(),
+				volume.AsOfFlags(undoTime(p)))
+		}
+		for _, p := range t.existing {
+			if p.DiscardedFor.Equal(r.asOf) && (t.discarded == nil || p.Image != t.discarded.Image) {
+				show("the data that an earlier run has discarded", p.PointSummary)
+			}
+		}
 		if t.discarded != nil {
-			r.Say(t, "the data that it had in %s is kept as a recovery point, which lacks any writes that never left "+
-				"%s. To get that data back, run the failover with only %s %s",
-				t.Cluster.Name, r.Lost.Name, t.Owner.Arguments(), volume.AsOfFlags(undoTime(*t.discarded)))
+			show("the data that it had in "+t.Cluster.Name, *t.discarded)
 		}
 	}
 }

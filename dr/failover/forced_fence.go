@@ -1,0 +1,115 @@
+package failover
+
+import (
+	"context"
+	"maps"
+	"strings"
+	"sync"
+	"time"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+// fence gets rbd-mirror out of the way of promotions. It is safe for concurrent use.
+//
+// A promotion waits until the daemon has closed the image, and the daemon can wait for the lost cluster forever. A new
+// daemon doesn't open any image until that cluster answers. Unlike stopping the daemon, restarting it leaves nothing to
+// undo if the command is interrupted. The watches of the old process would last for another 30 seconds, or for as long
+// as a lost node keeps it running, so it is blocklisted too.
+//
+// A restart can damage the copies that are being transferred, so it is only right if no peer answers, or if a promotion
+// is stuck.
+type fence struct {
+	*run.Runner
+
+	// turn has an element while a restart is under way, and protects restarted.
+	turn chan struct{}
+	// restarted has the time of the last restart, by the namespace of the Ceph cluster.
+	restarted map[string]time.Time
+}
+
+func newFence(r *run.Runner) *fence {
+	return &fence{Runner: r, turn: make(chan struct{}, 1), restarted: map[string]time.Time{}}
+}
+
+// blocker is the rbd-mirror of one Ceph cluster. It has a connection with an address of its own for each pool.
+type blocker struct {
+	// image is one of those that the daemon has open.
+	image     *volume.Side
+	addresses sets.Set[string]
+}
+
+// findBlockers returns the daemons that have one of the images open, by the namespaces of their Ceph clusters. It
+// leaves out an image that it can't read, because the promotion reports that error. It doesn't use the Image of a side,
+// which a step may be changing.
+func findBlockers(ctx context.Context, images []*volume.Side) map[string]blocker {
+	var mu sync.Mutex
+	blockers := map[string]blocker{}
+	_ = volume.ForEach(images, func(i *volume.Side) error {
+		clients, err := i.Pool().Clients(ctx, i.ImageName)
+		if rbd.HasNumber(err, rbd.NotFound) {
+			clients, _ = i.Pool().Clients(ctx, rbd.HiddenName(i.ImageName))
+		}
+		mu.Lock()
+		defer mu.Unlock()
+		for _, c := range volume.Filter(clients, func(c rbd.Client) bool { return c.IsMirror }) {
+			if _, isKnown := blockers[i.RookNamespace]; !isKnown {
+				blockers[i.RookNamespace] = blocker{i, sets.New[string]()}
+			}
+			blockers[i.RookNamespace].addresses.Insert(c.Address)
+		}
+		return nil
+	})
+	return blockers
+}
+
+// findHopeless is like findBlockers, but only returns the daemons that have no peer left to hear from.
+func findHopeless(ctx context.Context, images []*volume.Side) map[string]blocker {
+	// Asking the peers takes a few seconds if they are gone, so it goes on while the images are read.
+	var asking sync.WaitGroup
+	areGone := map[string]*bool{}
+	for _, i := range images {
+		if areGone[i.RookNamespace] == nil {
+			answer := new(bool)
+			areGone[i.RookNamespace] = answer
+			// After an error, the daemon is still restarted if a promotion gets stuck.
+			asking.Go(func() { *answer, _ = rbd.PeersAreGone(ctx, i.Pool().Call) })
+		}
+	}
+	blockers := findBlockers(ctx, images)
+	asking.Wait()
+	maps.DeleteFunc(blockers, func(namespace string, _ blocker) bool { return !*areGone[namespace] })
+	return blockers
+}
+
+func (f *fence) hasRestarted(s *volume.Side) bool {
+	f.turn <- struct{}{}
+	defer func() { <-f.turn }()
+	return !f.restarted[s.RookNamespace].IsZero()
+}
+
+// remove restarts and blocklists the daemons, but each at most once within promotionTimeout, however many promotions
+// are stuck. It only warns of a failure, because the promotions may succeed all the same.
+func (f *fence) remove(ctx context.Context, blockers map[string]blocker) {
+	f.turn <- struct{}{}
+	defer func() { <-f.turn }()
+	for namespace, b := range blockers {
+		if time.Since(f.restarted[namespace]) < promotionTimeout {
+			continue
+		}
+		f.restarted[namespace] = time.Now()
+		err := f.Change(ctx, b.image, "unblock the promotion by restarting rbd-mirror",
+			func() error { return b.image.RbdMirror().Kill(ctx) })
+		if addresses := sets.List(b.addresses); err == nil {
+			err = f.Change(ctx, b.image, "blocklist the old rbd-mirror at "+strings.Join(addresses, ", "),
+				func() error { return rbd.Blocklist(ctx, b.image.Pool().Call, addresses) })
+		}
+		if err != nil {
+			f.Warn("%v", err)
+		}
+	}
+}
