@@ -136,7 +136,7 @@ var onlyMainCutPoints = flag.Bool("main-cut-points", false,
 var mainCutPoints = []string{"first", "second", "later", "between", "planned", "layering-second", "user-snapshot"}
 
 // maxForceWrites is more than the number of writes of a forced failover of one volume.
-const maxForceWrites = 10
+const maxForceWrites = 12
 
 func (v *victim) live() {
 	v.east.provision(v.name, v.name, v.flags...)
@@ -243,6 +243,7 @@ func testDisaster(t *testing.T, w *world) {
 	strike(w, victims)
 
 	c := w.command()
+	c.Verbose = true
 	for _, v := range whole {
 		c.Names = append(c.Names, v.name)
 		if v.getsOlder {

@@ -75,7 +75,8 @@ func TestDowntime(t *testing.T) {
 			}
 		})
 	}
-	if *baselineProgram == "" {
+	measureDisasters(t, results)
+	if *baselineProgram == "" || *disasterBaseline == "" {
 		results.notes = append(results.notes, "The limits that depend on the baseline weren't checked.")
 	}
 	results.print()
@@ -87,7 +88,7 @@ func TestDowntime(t *testing.T) {
 // compareWithBaseline lets the baseline go first, because it needn't understand what a later build has recorded.
 func (c downtimeCase) compareWithBaseline(t *testing.T, results *downtimeResults) {
 	t.Helper()
-	v := newMeasuredVolume(newProgramWorld(t), c.size, c.objectSize)
+	v := newMeasuredVolume(newProgramWorld(t, plainceph.StartWithBlueStore), c.size, c.objectSize)
 	var referenceCPU, cpu verifyCPU
 	var reference []time.Duration
 	if *baselineProgram == "" {
@@ -112,7 +113,7 @@ func (c downtimeCase) compareWithBaseline(t *testing.T, results *downtimeResults
 // compareWithFailoverByHand lets the program go first, because a failover by hand doesn't update the PVs.
 func (c downtimeCase) compareWithFailoverByHand(t *testing.T, results *downtimeResults) {
 	t.Helper()
-	w := newProgramWorld(t)
+	w := newProgramWorld(t, plainceph.StartWithBlueStore)
 	var limits []plainceph.MemoryLimit
 	for _, toolbox := range w.toolboxes {
 		limit, err := toolbox.LimitMemory(toolboxMemory)

@@ -34,7 +34,11 @@ func undoOf(t *testing.T, output string) action {
 	found := regexp.MustCompile(`with only -n shop (\S+) --force --as-of (\S+)`).FindAllStringSubmatch(output, -1)
 	require.NotEmpty(t, found, output)
 	return func(c *command) error {
-		for _, advice := range found {
+		for i, advice := range found {
+			if i+1 < len(found) && found[i+1][1] == advice[1] {
+				// This would undo an earlier run.
+				continue
+			}
 			at, err := time.Parse(time.RFC3339, advice[2])
 			require.NoError(t, err)
 			c.Names = []string{advice[1]}
@@ -156,8 +160,7 @@ func TestGoingBackEndsCorrectlyAfterAnInterruptionAtEachWrite(t *testing.T) {
 					require.False(t, w.west.imageNamed(savedImageOf("a")).Exists(), about)
 					require.Len(t, w.model.west.schedules[0].Items, 1, about)
 					require.Len(t, w.west.discardedPointsOf("a"), 1, about)
-					// The second run has no advice if the first one had already written the data back.
-					w.command().must(forceWestAsOf(time.Now().Add(time.Second)))
+					w.command().must(undoOf(t, output))
 					requireData(t, d.bad, w.west.read("a"), "the undo "+about)
 				})
 			}
@@ -242,9 +245,10 @@ func TestGoingBackAgainKeepsWhatWasWrittenSince(t *testing.T) {
 		written, unchanged := w.west.write("a", "since"), w.west.read("b")
 		output := w.command().must(forceWestAsOf(d.before))
 		requireData(t, d.good, w.west.read("a"), output)
+		requireData(t, unchanged, w.west.read("b"), output)
+		require.Contains(t, output, "b: the data that an earlier run has discarded is kept")
 		output = w.command().must(undoOf(t, output))
 		requireData(t, written, w.west.read("a"), output)
-		requireData(t, unchanged, w.west.read("b"), output)
 		w.command().must(undoOf(t, output))
 		requireData(t, d.good, w.west.read("a"), "the undo of the undo")
 	})

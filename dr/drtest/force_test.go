@@ -74,16 +74,45 @@ func TestForceWhileTheLinkWorks(t *testing.T) {
 		t.Log(output)
 		require.Contains(t, output, "Warning: east still answers")
 		for name, dataOf := range states {
-			// On a busy machine, the restart of rbd-mirror ends a copy, and the volume gets the older data.
+			// A copy that is still under way when rbd-mirror is restarted gets the older data.
 			shown := regexp.MustCompile(name+`: west has the data as of (\S+)`).FindAllStringSubmatch(output, -1)
 			last := shown[len(shown)-1][1]
 			require.Contains(t, dataOf, last)
 			requireData(t, dataOf[last], w.west.read(name), name)
-			if w.model != nil {
-				require.Contains(t, dataOf[last], "B")
-			}
 		}
 	})
+}
+
+func TestForceOnlyTakesDataThatArrivesLateIfItCanBeTrusted(t *testing.T) {
+	for name, c := range map[string]struct {
+		isCut     bool
+		wantLabel string
+	}{
+		"the transfer ends by itself":                     {false, "lost"},
+		"the transfer goes on after rbd-mirror's restart": {true, "first"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withModel(t, func(t *testing.T, w *world) {
+				want := map[string]content{"first": w.withProtected("a").east.read("a")}
+				halfCopy(w)
+				want["lost"] = w.east.read("a")
+				if !c.isCut {
+					require.NoError(t, errors.Join(w.link.Repair(t.Context()), w.link.Slow(t.Context())))
+				}
+				run := w.command()
+				run.afterWrite = func() {
+					last := run.written[len(run.written)-1]
+					if last == "west: blocklist" || last == "west: save" && !c.isCut {
+						require.NoError(t, w.link.Repair(t.Context()))
+						time.Sleep(2 * time.Second)
+					}
+				}
+				output := run.must(forceWest)
+				requireData(t, want[c.wantLabel], w.west.read("a"), output)
+				require.Equal(t, c.isCut, strings.Count(output, "has the data as of") == 1, output)
+			})
+		})
+	}
 }
 
 func TestForceDoesNotShowTheTimeOfAnOldReport(t *testing.T) {

@@ -59,6 +59,8 @@ type modelSite struct {
 	clockAhead time.Duration
 	// restarts counts those of the mirror daemon.
 	restarts uint64
+	// blocklist has the addresses of the clients that have been shut out.
+	blocklist []string
 	// isMirrorStopped is true while the site has no mirror daemon.
 	isMirrorStopped bool
 }

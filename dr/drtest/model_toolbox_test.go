@@ -199,6 +199,10 @@ func (s *modelSite) script(ctx context.Context, request rbd.Request) (any, error
 		return map[string]int{"east": 1, "west": 2}[s.name], nil
 	case "versions":
 		return s.versions, nil
+	case "peers_are_gone":
+		return s.isCut, nil
+	case "blocklist":
+		s.blocklist = append(s.blocklist, args[0].([]string)...)
 	case "data_pool_for":
 		if name == "" {
 			return "", nil
@@ -279,12 +283,13 @@ func (s *modelSite) onImage(ctx context.Context, operation string, i *modelImage
 		return s.reportOf(i), nil
 	case "descendants":
 		return s.descendantsOf(i), nil
-	case "await_schedule":
+	case "await_schedule", "note_differences":
 		return nil, nil
 	case "clients":
 		clients := []rbd.Client{}
 		if i.isOpen {
-			clients = append(clients, rbd.Client{Name: "client.7", Watch: s.restarts, IsMirror: true})
+			clients = append(clients, rbd.Client{Name: "client.7", Address: fmt.Sprint("192.0.2.2:0/", s.restarts+1),
+				Watch: s.restarts, IsMirror: true})
 		}
 		if i.hasClient {
 			clients = append(clients, rbd.Client{Name: "client.77"})

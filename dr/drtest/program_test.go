@@ -48,9 +48,9 @@ type programWorld struct {
 	running sync.WaitGroup
 }
 
-func newProgramWorld(t *testing.T) *programWorld {
+func newProgramWorld(t *testing.T, start func(context.Context, string) (*plainceph.Pair, error)) *programWorld {
 	t.Helper()
-	pair, err := plainceph.StartWithBlueStore(t.Context(), "20")
+	pair, err := start(t.Context(), "20")
 	require.NoError(t, err)
 	t.Cleanup(pair.Stop)
 	east, west := *pair.East, *pair.West
@@ -62,7 +62,7 @@ func newProgramWorld(t *testing.T) *programWorld {
 	}
 	config := clientcmdapi.NewConfig()
 	for i, s := range []*site{w.east, w.west} {
-		config.Clusters[s.name] = &clientcmdapi.Cluster{Server: w.serve(s.startAPIServer(), w.toolboxes[i])}
+		config.Clusters[s.name] = &clientcmdapi.Cluster{Server: w.serve(s.startAPIServer(), w.toolboxes[i], s.ceph)}
 		config.Contexts[s.name] = &clientcmdapi.Context{Cluster: s.name, Namespace: "shop"}
 		s.addToolboxPod()
 		s.markRunning("mirror")
@@ -70,6 +70,16 @@ func newProgramWorld(t *testing.T) *programWorld {
 	}
 	require.NoError(t, clientcmd.WriteToFile(*config, w.kubeconfig))
 	return w
+}
+
+// loseEast cuts the link, and lets east's API server refuse the plugin's connections.
+func (w *programWorld) loseEast() {
+	w.t.Helper()
+	require.NoError(w.t, w.link.Cut(w.t.Context()))
+	config, err := clientcmd.LoadFromFile(w.kubeconfig)
+	require.NoError(w.t, err)
+	config.Clusters[w.east.name].Server = "http://127.0.0.1:1"
+	require.NoError(w.t, clientcmd.WriteToFile(*config, w.kubeconfig))
 }
 
 func (s *site) addToolboxPod() {
@@ -107,10 +117,12 @@ func (s *site) addReadyNode() {
 	})
 }
 
-// markBound does what the PV controller would do for a PVC and the PV of the volume with the same name.
+// markBound does what the PV controller would do for a PVC and the PV of the volume with the same name. It takes a
+// name as claimNamed does.
 func (s *site) markBound(name string) {
 	s.t.Helper()
 	claim := get(s, claimNamed(name))
+	name = claim.Name
 	s.editVolume(name, func(pv *corev1.PersistentVolume) { pv.Spec.ClaimRef.UID = claim.UID })
 	s.bind(name)
 	claim.Status.Phase = corev1.ClaimBound
@@ -118,7 +130,7 @@ func (s *site) markBound(name string) {
 }
 
 // serve returns the URL of a proxy for an API server. There is no kubelet, so the proxy answers exec requests itself.
-func (w *programWorld) serve(apiServer *rest.Config, in *plainceph.Site) string {
+func (w *programWorld) serve(apiServer *rest.Config, in *plainceph.Site, daemons ceph) string {
 	w.t.Helper()
 	target, err := url.Parse(apiServer.Host)
 	require.NoError(w.t, err)
@@ -136,6 +148,14 @@ func (w *programWorld) serve(apiServer *rest.Config, in *plainceph.Site) string 
 			w.t.Errorf("run a program in the toolbox: %v", err)
 		}
 	})
+	// Deleting the pod of rbd-mirror restarts the daemon. The pod stays, as if its Deployment had replaced it.
+	routes.HandleFunc("DELETE /api/v1/namespaces/{namespace}/pods/mirror",
+		func(to http.ResponseWriter, r *http.Request) {
+			// The pod has a grace period of a second.
+			time.AfterFunc(time.Second, func() { _ = daemons.RestartMirror(w.t.Context()) })
+			to.Header().Set("Content-Type", "application/json")
+			_, _ = io.WriteString(to, `{"apiVersion": "v1", "kind": "Status", "status": "Success"}`)
+		})
 	server := httptest.NewServer(routes)
 	w.t.Cleanup(server.Close)
 	return server.URL
@@ -174,6 +194,9 @@ type outputLine struct {
 }
 
 type transcript []outputLine
+
+// end returns the time of the last line.
+func (lines transcript) end() time.Time { return lines[len(lines)-1].at }
 
 // since returns the lines, each with the seconds that had passed since the given time.
 func (lines transcript) since(zero time.Time) string {

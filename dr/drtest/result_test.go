@@ -184,7 +184,8 @@ func TestJSONOfAForcedFailover(t *testing.T) {
     "dataTime": {"time": "TIME"}, "message": "schedule a snapshot every 5m in west: input/output error",
     "notes": ["west has the data as of TIME", "the copy has never been verified", "primary in west"]
   }],
-  "notes": ["east can't be reached: list the volumes in east: no route to host"],
+  "notes": ["east can't be reached: list the volumes in east: no route to host",
+    "Namespace shop is ready in west: its 2 volumes can be mounted."],
   "errors": ["there is no PVC or protected volume typo in namespace shop: check the name and -n"]
 }`), stdout)
 		require.Equal(t, "error: b: schedule a snapshot every 5m in west: input/output error\n"+

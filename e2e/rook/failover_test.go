@@ -37,6 +37,8 @@ func (p *part) failoverSteps() []rig.Step {
 			p.moveRelease),
 		rig.NewStep("helm-disaster", "the release starts in west while east is cut off", p.forceRelease),
 		rig.NewStep("helm-remove", "after unprotect, deleting the release leaves nothing behind", p.removeRelease),
+		rig.NewStep("early-pods", "pods that have been waiting in west start at once if the advice is followed",
+			p.startEarlyPods),
 	}
 }
 

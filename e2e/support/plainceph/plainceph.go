@@ -55,6 +55,12 @@ func StartWithBlueStore(ctx context.Context, release string) (*Pair, error) {
 	return startPair(ctx, release, "bluestore")
 }
 
+// StartWithDefaults is like StartWithBlueStore, but leaves all timeouts and the concurrency of rbd-mirror at Ceph's
+// defaults, which the others change to make tests faster. Each OSD has room for 10 GiB.
+func StartWithDefaults(ctx context.Context, release string) (*Pair, error) {
+	return startPair(ctx, release, "production")
+}
+
 func startPair(ctx context.Context, release, store string) (*Pair, error) {
 	dir, err := assets.CephRelease(ctx, release)
 	if err != nil {

@@ -1,5 +1,5 @@
 # Runs as process 1 in new network, mount and PID namespaces, and starts a Ceph cluster with one mon, mgr and OSD.
-# Usage: bash -c "$(cat site.sh)" site ROOT NAME ADDRESS STORE
+# Usage: bash -c "$(cat site.sh)" site ROOT NAME ADDRESS STORE, where STORE is memstore, bluestore or production.
 set -euo pipefail
 root=$1 name=$2 address=$3 store=$4
 ip link set lo up
@@ -11,6 +11,13 @@ for directory in etc/ceph var/lib/ceph var/log run tmp; do mount -t tmpfs tmpfs 
 exec chroot "$root" env -i PATH=/usr/sbin:/usr/bin bash -euo pipefail -s "$name" "$address" "$store" <<'END'
 name=$1 address=$2 store=$3 fsid=$(</proc/sys/kernel/random/uuid) uuid=$(</proc/sys/kernel/random/uuid)
 mkdir /var/lib/ceph/{osd,mgr}
+# Each snapshot needs a commit of the mon, and the watch of a killed client blocks a promotion until it expires.
+settings=$'paxos_propose_interval = 0.05\nosd_client_watch_timeout = 15\nbluestore_block_size = 4G'
+intervals=(--rbd-mirror-image-state-check-interval=5 --rbd-mirror-pool-replayers-refresh-interval=5)
+if [ "$store" = production ]; then
+	store=bluestore settings=$'bluestore_block_size = 10G\nosd_memory_target = 1G' intervals=()
+	touch /run/rbd-mirror.default-concurrency
+fi
 cat >/etc/ceph/ceph.conf <<CONF
 [global]
 fsid = $fsid
@@ -25,15 +32,12 @@ mgr_data = /var/lib/ceph/mgr
 mgr_initial_modules = rbd_support
 osd_data = /var/lib/ceph/osd
 osd_objectstore = $store
-bluestore_block_size = 4G
 memstore_device_bytes = 17179869184
 osd_pool_default_size = 1
 mgr_pool = false
 osd_pool_default_pg_autoscale_mode = off
 osd_crush_chooseleaf_type = 0
-# Each snapshot needs a commit of the mon, and the watch of a killed client blocks a promotion until it expires.
-paxos_propose_interval = 0.05
-osd_client_watch_timeout = 15
+$settings
 [mon]
 mon_data_avail_warn = -1
 mon_data_avail_crit = -1
@@ -72,8 +76,8 @@ while true; do
 	while [ -e /run/rbd-mirror.stopped ]; do sleep 1; done
 	concurrency=(--rbd-mirror-concurrent-image-syncs=200 --rbd-concurrent-management-ops=1)
 	if [ -e /run/rbd-mirror.default-concurrency ]; then concurrency=(); fi
-	rbd-mirror --foreground --log-file=/var/log/rbd-mirror --log-to-file=true "${concurrency[@]}" \
-		--rbd-mirror-image-state-check-interval=5 --rbd-mirror-pool-replayers-refresh-interval=5 </dev/null >/dev/null 2>&1 &
+	rbd-mirror --foreground --log-file=/var/log/rbd-mirror --log-to-file=true "${concurrency[@]}" "${intervals[@]}" \
+		</dev/null >/dev/null 2>&1 &
 	echo $! >/run/rbd-mirror.pid
 	wait $! || true
 done

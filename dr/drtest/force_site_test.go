@@ -1,0 +1,366 @@
+package drtest
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+// withSite protects ten volumes in each of the namespaces team00, team01 and so on, and returns their short names. The
+// first volume of team01 is v010.
+func (w *world) withSite(namespaces int) (names []string) {
+	w.t.Helper()
+	var claims []string
+	for n := range namespaces * 10 {
+		names = append(names, fmt.Sprintf("v%03d", n))
+		claims = append(claims, fmt.Sprintf("team%02d/%s", n/10, names[n]))
+	}
+	w.withProtected(claims...)
+	// rbd-mirror reports the times of the copies.
+	time.Sleep(time.Minute)
+	return names
+}
+
+// cutDuringTransfers lets a disaster interrupt a transfer of each of these volumes.
+func (w *world) cutDuringTransfers(names ...string) {
+	w.t.Helper()
+	var victims []*victim
+	for _, name := range names {
+		w.east.write(name, "lost")
+		victims = append(victims, &victim{world: w, name: name, cutPoint: cutPoint{begin: snapshotInEast}})
+	}
+	strike(w, victims)
+}
+
+// timeLines makes the command note when it prints each line. The result returns the time until the first line that
+// contains a text.
+func (c *command) timeLines() func(text string) time.Duration {
+	began, printLine := time.Now(), c.Print
+	var lines []string
+	var times []time.Duration
+	c.Print = func(line string) {
+		printLine(line)
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		lines, times = append(lines, line), append(times, time.Since(began))
+	}
+	return func(text string) time.Duration {
+		c.t.Helper()
+		i := slices.IndexFunc(lines, func(line string) bool { return strings.Contains(line, text) })
+		require.GreaterOrEqual(c.t, i, 0, "%q is missing in:\n%s", text, c.output())
+		return times[i]
+	}
+}
+
+// slowDown makes each request that contains the text take this long.
+func (c *command) slowDown(text string, by time.Duration) {
+	c.before = func(_ *site, request string) error {
+		if strings.Contains(request, text) {
+			time.Sleep(by)
+		}
+		return nil
+	}
+}
+
+func TestForceOnlyRestartsTheMirrorDaemonIfThatIsInTheWay(t *testing.T) {
+	for name, c := range map[string]struct {
+		cause func(*world, *command)
+		// restartsAfter is negative if the daemon must keep running.
+		restartsAfter time.Duration
+	}{
+		"the link is cut":                       {func(w *world, _ *command) { w.disaster() }, 0},
+		"the link is cut, but east still works": {func(w *world, _ *command) { _ = w.link.Cut(w.t.Context()) }, 0},
+		"only east's API server is down":        {func(w *world, _ *command) { w.east.isDown.Store(true) }, -1},
+		"the link works, and the promotions take long altogether": {
+			func(_ *world, c *command) { c.slowDown("promote_by_force", 15*time.Second) }, -1,
+		},
+		"the link is cut just after east has answered": {func(w *world, c *command) {
+			c.before = func(_ *site, request string) error {
+				if strings.HasPrefix(request, "promote_by_force") {
+					return w.link.Cut(w.t.Context())
+				}
+				return nil
+			}
+		}, 20 * time.Second},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			withModel(t, func(t *testing.T, w *world) {
+				w.withSite(7)
+				run := w.command().everywhere()
+				run.Verbose = true
+				timeOf := run.timeLines()
+				c.cause(w, run)
+				run.must(forceWest)
+				if c.restartsAfter < 0 {
+					require.Zero(t, w.model.west.restarts)
+					require.Empty(t, w.model.west.blocklist)
+					return
+				}
+				require.EqualValues(t, 1, w.model.west.restarts)
+				require.Equal(t, []string{"192.0.2.2:0/1"}, w.model.west.blocklist)
+				require.Equal(t, c.restartsAfter, timeOf("restarting rbd-mirror"))
+			})
+		})
+	}
+}
+
+func TestNoVolumeWaitsForAnother(t *testing.T) {
+	const slow = 5 * time.Minute
+	for name, c := range map[string]struct {
+		halfCopied  int
+		slowRequest string
+	}{
+		"one takes long to save":    {1, "save pool"},
+		"one takes long to restore": {1, "restore pool"},
+		"one is stuck":              {1, "promote_by_force pool " + imageOf("v000")},
+		"more are half-copied than the command works on at a time": {70, "restore pool"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			withModel(t, func(t *testing.T, w *world) {
+				names := w.withSite(c.halfCopied/10 + 2)
+				want := w.east.read("v000")
+				w.cutDuringTransfers(names[:c.halfCopied]...)
+				if c.halfCopied > 1 {
+					// The command would wait for the reports of so many.
+					time.Sleep(time.Minute)
+				}
+				run := w.command().everywhere()
+				timeOf := run.timeLines()
+				run.slowDown(c.slowRequest, slow)
+				// The last volume also needs a second attempt, for which it has to find a free place.
+				var hasFailed atomic.Bool
+				hasFailed.Store(c.halfCopied > volume.MaxParallel)
+				delay := run.before
+				run.before = func(s *site, request string) error {
+					isLast := strings.HasPrefix(request, "promote_by_force pool "+imageOf(names[len(names)-1]))
+					if isLast && !hasFailed.Swap(true) {
+						return errors.New("the script has ended")
+					}
+					return delay(s, request)
+				}
+				run.must(forceWest)
+				last := fmt.Sprintf("Namespace team%02d is ready in west: its 10 volumes can be mounted.",
+					len(names)/10-1)
+				require.Less(t, timeOf(last), 11*time.Second)
+				require.GreaterOrEqual(t, timeOf("Namespace team00 is ready"), slow)
+				if strings.HasPrefix(c.slowRequest, "promote") {
+					all := fmt.Sprintf("%[1]d of %[1]d volumes: west: promote", len(names))
+					require.GreaterOrEqual(t, timeOf(all), slow, "a promotion only counts when it is done")
+				}
+				for _, name := range names {
+					requireData(t, want, w.west.read(name), name)
+				}
+			})
+		})
+	}
+}
+
+func TestNamespaceIsNotReadyWithoutAllOfItsVolumes(t *testing.T) {
+	for name, cause := range map[string]func(*world){
+		"one is refused":        func(w *world) { w.west.addVolumeReplication("b") },
+		"one has lost its name": func(w *world) { w.west.replaceClaim() },
+	} {
+		t.Run(name, func(t *testing.T) {
+			withModel(t, func(t *testing.T, w *world) {
+				cause(w.withProtected("a", "b", "c", "team/d", "team/e"))
+				w.disaster()
+				run := w.command().everywhere()
+				require.Error(t, forceWest(run))
+				require.Contains(t, run.output(), "shop/c: primary in west")
+				require.Contains(t, run.output(), "Namespace team is ready in west")
+				require.NotContains(t, run.output(), "Namespace shop")
+			})
+		})
+	}
+}
+
+func TestQuestionAbout200VolumesFitsOnOneScreen(t *testing.T) {
+	t.Parallel()
+	withModel(t, func(t *testing.T, w *world) {
+		names := w.withSite(20)
+		// Each namespace has volumes from different times, and a PVC without a copy.
+		var newer []string
+		for n := 0; n < len(names); n += 10 {
+			newer = append(newer, names[n])
+			w.west.provision(fmt.Sprintf("team%02d/cache", n/10), fmt.Sprint("cache", n))
+		}
+		together(t, newer, func(name string) { w.mirror(w.east, w.west, name) })
+		time.Sleep(time.Minute)
+		w.cutDuringTransfers("v001", "v077", "v155")
+		run, screen := w.command().everywhere(), ""
+		run.Confirm = func(question string) error {
+			screen = run.output() + question
+			return nil
+		}
+		output := run.must(forceWest)
+		rows := 0
+		for line := range strings.Lines(screen) {
+			rows += len(line)/78 + 1
+		}
+		t.Log(screen)
+		require.LessOrEqual(t, rows, 23)
+		require.Contains(t, screen, "Of 200 volumes, team00/v002 gets the oldest data, as of 2000-01-01T00:00:00Z")
+		require.NotContains(t, screen, "in namespace team19")
+		require.Contains(t, output, "in namespace team19, these volumes have older data", "the end has all warnings")
+		for _, result := range run.report.Results {
+			if result.Claim != "cache" {
+				require.Contains(t, result.Notes, "west has the data as of "+result.DataTime.String())
+			}
+		}
+	})
+}
+
+func TestBothFailoversNameThePodsThatHaveBeenWaiting(t *testing.T) {
+	const delay = "pod early has been waiting for it, and can take minutes to try again. To start it at once, "
+	for name, c := range map[string]struct {
+		change func(*corev1.Pod)
+		want   string
+	}{
+		"of a StatefulSet": {
+			ownedBy("StatefulSet", "db"),
+			"have it replaced: `kubectl --context=CONTEXT_OF_THAT_CLUSTER -n shop delete pod " +
+				"--field-selector=metadata.name=early,status.phase=Pending`",
+		},
+		"of a Deployment":      {ownedBy("ReplicaSet", "web-5d8f"), "scale Deployment web to 0, and back"},
+		"of a Job":             {ownedBy("Job", "import"), "delete it, and create it again"},
+		"without a controller": {func(*corev1.Pod) {}, "delete it, and create it again"},
+		"without a node":       {func(pod *corev1.Pod) { pod.Spec.NodeName = "" }, ""},
+		"that pulls its image": {func(pod *corev1.Pod) {
+			pod.Status.Conditions = []corev1.PodCondition{
+				{Type: corev1.PodReadyToStartContainers, Status: corev1.ConditionTrue},
+			}
+		}, ""},
+	} {
+		for kind, failOver := range map[string]action{"planned": toWest, "forced": forceWest} {
+			t.Run(kind+", a pod "+name, func(t *testing.T) {
+				withModel(t, func(t *testing.T, w *world) {
+					pod := &corev1.Pod{
+						ObjectMeta: metav1.ObjectMeta{
+							Namespace: "shop", Name: "early", Labels: map[string]string{"pod-template-hash": "5d8f"},
+						},
+						Spec: corev1.PodSpec{NodeName: "n1"}, Status: corev1.PodStatus{Phase: corev1.PodPending},
+					}
+					for _, claim := range []string{"a", "b"} {
+						pod.Spec.Volumes = append(pod.Spec.Volumes, corev1.Volume{VolumeSource: corev1.VolumeSource{
+							PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: claim},
+						}})
+					}
+					c.change(pod)
+					w.withProtected("a", "b").west.add(pod)
+					output := w.command().must(failOver)
+					if c.want == "" {
+						require.NotContains(t, output, "pod early")
+						return
+					}
+					before, _, _ := strings.Cut(output, delay)
+					require.Equal(t, 2, strings.Count(before, ": primary in west"), "both volumes come first")
+					require.Equal(t, 1, strings.Count(output, delay+c.want), output)
+				})
+			})
+		}
+	}
+}
+
+func ownedBy(kind, name string) func(*corev1.Pod) {
+	return func(pod *corev1.Pod) {
+		pod.OwnerReferences = []metav1.OwnerReference{{Kind: kind, Name: name, Controller: new(true)}}
+	}
+}
+
+// Each round takes other volumes through a disaster. A third of them are half-copied, and another third have a snapshot
+// that waits in east. Some promotions are held back until a restarted rbd-mirror has had the time to go on.
+func TestVolumesHaveTheDataOfTheTimeShownIfTheLinkReturns(t *testing.T) {
+	t.Parallel()
+	withEachCeph(t, func(t *testing.T, w *world) {
+		// A forced failover of these volumes makes about this many writes before its first promotion.
+		const volumes, preparingWrites = 12, 18
+		moments := []int{rand.N(preparingWrites), preparingWrites + rand.N(2*volumes), rand.N(4 * volumes)}
+		for round, moment := range moments {
+			var names []string
+			for n := range volumes {
+				names = append(names, fmt.Sprintf("r%d-%d", round, n))
+			}
+			t.Logf("round %d: the link returns after write %d", round, moment)
+			w.returnLinkAfter(moment, names)
+		}
+	})
+}
+
+// returnLinkAfter forces new volumes over to west, and repairs the link after so many writes of the command.
+func (w *world) returnLinkAfter(moment int, names []string) {
+	var mu sync.Mutex
+	states := map[string]map[time.Time]content{}
+	record := func(name string, taken rbd.Snapshot) {
+		data := w.east.read(name)
+		mu.Lock()
+		defer mu.Unlock()
+		if states[name] == nil {
+			states[name] = map[time.Time]content{}
+		}
+		states[name][rbd.ParseTime(taken.Timestamp)] = data
+	}
+	together(w.t, names, func(name string) { w.withVolumes(name) })
+	w.command(names...).must(protectEvery("1d"))
+	together(w.t, names, func(name string) {
+		record(name, w.east.image(name).Newest())
+		w.east.write(name, "second")
+		record(name, w.mirror(w.east, w.west, name))
+	})
+	third := len(names) / 3
+	w.cutDuringTransfers(names[:third]...)
+	together(w.t, names[:third], func(name string) { record(name, w.east.image(name).Newest()) })
+	together(w.t, names[third:2*third], func(name string) {
+		w.east.write(name, "waiting")
+		record(name, w.east.snapshot(name))
+	})
+
+	run := w.command(names...)
+	repair := sync.OnceFunc(func() { require.NoError(w.t, w.link.Repair(w.t.Context())) })
+	var writes atomic.Int32
+	var delayed sync.Map
+	run.before = func(_ *site, request string) error {
+		words := strings.Fields(request)
+		if !slices.Contains(readingOperations, words[0]) && int(writes.Add(1)) > moment {
+			repair()
+		}
+		if words[0] != "promote_by_force" {
+			return nil
+		}
+		if _, isRepeated := delayed.LoadOrStore(words[2], true); !isRepeated && rand.N(2) == 0 {
+			time.Sleep(rand.N(time.Minute))
+		}
+		return nil
+	}
+	run.Verbose = true
+	output := run.must(forceWest)
+	w.t.Log(strings.Join(volume.Filter(strings.Split(output, "\n"), func(line string) bool {
+		return strings.Contains(line, "as of") || strings.Contains(line, "rbd-mirror")
+	}), "\n"))
+	require.Len(w.t, run.report.Results, len(names))
+	for _, result := range run.report.Results {
+		shown, got := *result.DataTime, w.west.read(result.Claim)
+		hasState := false
+		for at, data := range states[result.Claim] {
+			isShown := at.Equal(shown.Time) || shown.IsUpperBound && at.Before(shown.Time)
+			hasState = hasState || isShown && slices.Equal(data, got)
+		}
+		require.True(w.t, hasState, "%s doesn't have the data as of %s, but %v:\n%s", result.Claim, shown, got, output)
+		require.True(w.t, w.west.isMountable(result.Claim), result.Claim)
+	}
+	w.repair()
+}
