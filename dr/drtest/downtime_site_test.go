@@ -160,6 +160,7 @@ func (s *measuredSite) keep(all changeSet) {
 
 // protectSite protects 200 volumes of 16 MiB, each with 256 KiB of data in each of its objects.
 func (s *measuredSite) protectSite() {
+	s.east.capacity = "16Mi"
 	claims := map[string]string{}
 	for n := range siteNamespaces {
 		namespace := fmt.Sprintf("team%02d", n)
@@ -178,7 +179,7 @@ func (s *measuredSite) protectSite() {
 
 // protectLarge protects a volume that has 2 GiB of data.
 func (s *measuredSite) protectLarge() {
-	s.names = []string{measuredName}
+	s.east.capacity, s.names = "2Gi", []string{measuredName}
 	s.east.provision(measuredName, measuredName, "--size=2G", "--object-size=4M")
 	s.keep(intoChunks(s.names, "first", largeChunks, chunkSize))
 	s.protect(map[string]string{measuredName: measuredName})

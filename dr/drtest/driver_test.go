@@ -1,6 +1,7 @@
 package drtest
 
 import (
+	"cmp"
 	"crypto/sha256"
 	_ "embed"
 	"errors"
@@ -60,7 +61,7 @@ func (s *site) provision(claimName, name string, flags ...string) {
 	claim, pv, clusterID := claimNamed(claimName), &corev1.PersistentVolume{}, "rook-"+s.name
 	require.NoError(s.t, yaml.UnmarshalStrict([]byte(strings.NewReplacer(
 		"$SITE", s.name, "$NAMESPACE", claim.Namespace, "$CLAIM", claim.Name, "$UID", claimUIDOf(name),
-		"$IMAGE", imageOf(name), "$FEATURES", features,
+		"1Gi", cmp.Or(s.capacity, "1Gi"), "$IMAGE", imageOf(name), "$FEATURES", features,
 		"$HANDLE", fmt.Sprintf("0001-%04x-%s-%016x-%s", len(clusterID), clusterID, s.poolID, uuidOf(name)),
 	).Replace(provisionedVolume)), pv))
 	claim.UID, claim.Labels = types.UID(claimUIDOf(name)), map[string]string{"app": claim.Name}

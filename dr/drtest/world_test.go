@@ -88,6 +88,8 @@ type site struct {
 	isDown atomic.Bool
 	// imageFlags are given to rbd create for each volume, unless the volume has the same flag of its own.
 	imageFlags []string
+	// capacity is that of each new PV. The default is 1Gi, whatever the size of the image is.
+	capacity string
 }
 
 // withModel runs a test in virtual time.

@@ -149,8 +149,9 @@ func (s *Session) ensureProcess(ctx context.Context, current **process) *process
 	fromScript, stdout := io.Pipe()
 	go func() {
 		// Python converts the modification times of objects to the local time zone, which is ambiguous for one hour
-		// when daylight saving time ends. UTC avoids that.
-		err := s.start(lifetime, stdin, stdout, "env", "TZ=UTC", "python3", "-c", bootstrap)
+		// when daylight saving time ends. UTC avoids that. By default, malloc keeps up to eight heaps for each core of
+		// the node, which the many threads of the script would fill beyond the memory limit of a toolbox.
+		err := s.start(lifetime, stdin, stdout, "env", "TZ=UTC", "MALLOC_ARENA_MAX=2", "python3", "-c", bootstrap)
 		if err == nil {
 			err = errEnded
 		}
