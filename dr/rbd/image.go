@@ -42,6 +42,8 @@ type Image struct {
 	UserSnapshots []UserSnapshot `json:"user_snapshots"`
 	// Report is only set for a mirrored image that isn't primary.
 	Report Report `json:"report"`
+	// Progress is the number of the last object that an unfinished transfer has recorded as copied, or else zero.
+	Progress uint64 `json:"progress,omitempty"`
 	// IsHidden is true while a forced failover keeps clients from opening the image. See Pool.Hide.
 	IsHidden bool `json:"-"`
 }

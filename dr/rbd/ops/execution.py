@@ -12,7 +12,9 @@ MAX_SHARES = 8
 workers = concurrent.futures.ThreadPoolExecutor(32)
 # The toolbox often has a memory limit, so we limit the size and the number of reads, and the number of child processes.
 MAX_READ = 1 << 20
-read_slots = threading.Semaphore(4)
+MAX_READERS = 4
+read_slots = threading.Semaphore(MAX_READERS)
+readers = concurrent.futures.ThreadPoolExecutor(MAX_READERS)
 process_slots = threading.Semaphore(3)
 # server.main sets this event when the standard input ends.
 caller_is_gone = threading.Event()
@@ -50,3 +52,18 @@ def in_parallel(items, work):
     # After an error, the caller closes the image, so no worker may still use it.
     concurrent.futures.wait(futures)
     return [result for future in futures for result in future.result()]
+
+
+def in_turns(items, work):
+    """Calls work for each item, with one of the read slots. A call with many items doesn't hold up one with few."""
+    def read(item):
+        with read_slots:
+            work(item)
+
+    # The queue of the readers is fair, unlike a semaphore, and each call only has a few items in it.
+    for first in range(0, len(items), MAX_READERS):
+        futures = [readers.submit(read, item) for item in items[first:first + MAX_READERS]]
+        # After an error, the caller closes the image, so no reader may still use it.
+        concurrent.futures.wait(futures)
+        for future in futures:
+            future.result()

@@ -6,6 +6,7 @@ reveal, in that order, and finally removes the saved image. restore.py has the t
 docs/decisions/013-restore-a-half-copied-image-in-place.md explains why.
 """
 import concurrent.futures
+import contextlib
 import json
 import os
 import sys
@@ -40,9 +41,10 @@ def compare(pool, name, complete, incomplete):
         except rados.ObjectNotFound:
             transfer_start = None
 
+        facts = set()
+
         def visit(_, stat):
             old, new = stat(complete), stat(incomplete)
-            facts = set()
             if old is not None:
                 facts.add("completeHasData")
             # Checking the snapshot a second time rules out a write between the two reads.
@@ -54,13 +56,13 @@ def compare(pool, name, complete, incomplete):
                     facts.add("changedAtUnknownTime")
                 else:
                     facts.add("changedBeforeCopy" if new[1] < transfer_start else "changedDuringCopy")
-            return facts or None
 
         # A forced promotion adds a snapshot before it rolls the image back, and its kill can leave objects that no map
         # has.
         is_untouched = mirror_snapshots(image)[-1]["id"] == incomplete
         numbers = possible_objects(pool, image, [complete, incomplete]) if is_untouched else all_objects(image)
-        return {fact: True for facts in scan_objects(image, numbers, visit) for fact in facts}
+        scan_objects(image, numbers, visit)
+        return {fact: True for fact in facts}
 
 
 def save(pool, name, target, record):
@@ -154,6 +156,13 @@ def promote_by_force(pool, name, newest, is_complete):
     def has_other_client(image):
         return any("client.{}".format(entry["id"]) not in connection.own_clients for entry in image.watchers_list())
 
+    def exit_if_more_data():
+        with rbd.Image(pool, name, read_only=True) as current:
+            if has_more_data(current):
+                print(MORE_DATA, file=sys.stderr, flush=True)
+                # The promotion is still waiting for the daemon, so it hasn't rolled the image back yet.
+                os._exit(1)
+
     with rbd.Image(pool, name) as image, concurrent.futures.ThreadPoolExecutor(1) as thread:
         # rbd-mirror can only write to an image that it has open, and asking for that costs far less than opening the
         # image again. It takes a daemon much longer than one of our rounds to open an image, write to it and close it.
@@ -164,14 +173,11 @@ def promote_by_force(pool, name, newest, is_complete):
         fail_if_caller_is_gone()
         promotion = thread.submit(image.mirror_image_promote, True)
         while concurrent.futures.wait([promotion], timeout=0.2).not_done:
-            is_shared = is_shared or has_other_client(image)
-            if not is_shared:
-                continue
-            with rbd.Image(pool, name, read_only=True) as current:
-                if has_more_data(current):
-                    print(MORE_DATA, file=sys.stderr, flush=True)
-                    # The promotion is still waiting for the daemon, so it hasn't rolled the image back yet.
-                    os._exit(1)
+            # The promotion goes on whatever happens here, so a failed request must not end the watch.
+            with contextlib.suppress(rbd.Error):
+                is_shared = is_shared or has_other_client(image)
+                if is_shared:
+                    exit_if_more_data()
         promotion.result()
 
 

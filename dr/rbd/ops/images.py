@@ -71,6 +71,8 @@ def describe_image(pool, image):
                               "mode": "snapshot" if uses_snapshots else "journal", "primary": is_primary}
         if not is_primary:
             description["report"] = report_of(pool, image)
+            description["progress"] = max((snapshot["mirror"]["last_copied_object_number"] for snapshot in snapshots
+                                           if snapshot.get("mirror") and not snapshot["mirror"]["complete"]), default=0)
         elif states:
             links = [snapshot["mirror"]["mirror_peer_uuids"] for snapshot in snapshots if snapshot.get("mirror")]
             description["unlinked"] = not links[-1]

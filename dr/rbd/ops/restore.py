@@ -5,12 +5,13 @@ only the blocks that do differ are written.
 """
 import base64
 import json
+import math
 import zlib
 
 import rbd
 
 from ops import connection
-from ops.execution import fail_if_caller_is_gone, in_parallel, read_slots
+from ops.execution import fail_if_caller_is_gone, in_turns, read_slots
 from ops.failover import SAVED_KEY, saved
 from ops.images import metadata_value, mirror_snapshots, set_metadata
 from ops.mirroring import take_snapshot
@@ -21,6 +22,8 @@ from ops.objects import (HEAD, ObjectMap, object_set_size, objects_changed_since
 DIFFERENCES_KEY = "rook-clusterset.io/differing-sets"
 # This is the unit in which BlueStore allocates space, so smaller writes wouldn't save any.
 BLOCK_SIZE = 4 << 10
+# An object set is compared in pieces of at most this size, because that of a striped image can be far larger.
+MAX_PIECE = 4 << 20
 
 
 def rollback_target(image):
@@ -109,14 +112,20 @@ def sets_to_compare(pool, image, source, source_snapshot, common_snapshot):
     return {number for start, end in ranges for number in range(start // set_size, (end - 1) // set_size + 1)}
 
 
+def piece_size(image):
+    return math.gcd(object_set_size(image), MAX_PIECE)
+
+
 def offsets_of(image, sets):
-    set_size, size = object_set_size(image), image.size()
-    return [number * set_size for number in sorted(sets) if number * set_size < size]
+    """Returns the offsets of the pieces of these object sets."""
+    set_size, size, step = object_set_size(image), image.size(), piece_size(image)
+    return [offset for number in sorted(sets)
+            for offset in range(number * set_size, min((number + 1) * set_size, size), step)]
 
 
-def read_set(image, source, offset):
-    """Returns the data that the image and the source have in an object set. A short source ends in zeros."""
-    length = min(object_set_size(image), image.size() - offset)
+def read_piece(image, source, offset):
+    """Returns the data that the image and the source have in a piece. A short source ends in zeros."""
+    length = min(piece_size(image), image.size() - offset)
     source_length = min(length, max(0, source.size() - offset))
     wanted = (source.read(offset, source_length) if source_length else b"").ljust(length, b"\0")
     return image.read(offset, length), wanted
@@ -143,7 +152,7 @@ def has_kept_data(pool, name, source_name, snapshot, parent_snapshot):
         for offset in offsets_of(image, sets_to_compare(pool, image, source, snapshot, parent_snapshot)):
             fail_if_caller_is_gone()
             with read_slots:
-                present, wanted = read_set(image, source, offset)
+                present, wanted = read_piece(image, source, offset)
                 if present != wanted:
                     return False
         return True
@@ -180,8 +189,8 @@ def restore(pool, name, source_name):
             if state == "invalid" or state == "valid" and not note:
                 image.rebuild_object_map()
 
-        def restore_set(offset):
-            present, wanted = read_set(image, source, offset)
+        def restore_piece(offset):
+            present, wanted = read_piece(image, source, offset)
             ranges = differing_ranges(present, wanted)
             if ranges and not point and wanted == bytes(len(wanted)):
                 image.write_zeroes(offset, len(wanted))
@@ -189,17 +198,11 @@ def restore(pool, name, source_name):
             for start, end in ranges:
                 image.write(wanted[start:end], offset + start)
 
-        def restore_share(share):
-            for offset in share:
-                with read_slots:
-                    restore_set(offset)
-            return []
-
         if note and not point:
             sets = decode_numbers(note)
         else:
             sets = sets_to_compare(pool, image, source, 0, point["parentSnapshot"] if point else record["snapshot"])
-        in_parallel(offsets_of(image, sets), restore_share)
+        in_turns(offsets_of(image, sets), restore_piece)
         image.flush()
         if point:
             return
