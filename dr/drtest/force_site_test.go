@@ -16,6 +16,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -87,6 +88,17 @@ func TestForceOnlyRestartsTheMirrorDaemonIfThatIsInTheWay(t *testing.T) {
 		"the link works, and the promotions take long altogether": {
 			func(_ *world, c *command) { c.slowDown("promote_by_force", 15*time.Second) }, -1,
 		},
+		"a transfer takes a minute": {func(w *world, _ *command) {
+			w.east.write("v000", "second")
+			require.NoError(w.t, w.link.Slow(w.t.Context()))
+			w.east.snapshot("v000")
+			time.Sleep(time.Second)
+		}, -1},
+		"the link returns while the data is being saved": {func(w *world, c *command) {
+			w.cutDuringTransfers("v000")
+			c.slowDown("save pool", time.Minute)
+			time.AfterFunc(5*time.Second, func() { _ = w.link.Repair(w.t.Context()) })
+		}, -1},
 		"the link is cut just after east has answered": {func(w *world, c *command) {
 			c.before = func(_ *site, request string) error {
 				if strings.HasPrefix(request, "promote_by_force") {
@@ -142,9 +154,8 @@ func TestNoVolumeWaitsForAnother(t *testing.T) {
 				run := w.command().everywhere()
 				timeOf := run.timeLines()
 				run.slowDown(c.slowRequest, slow)
-				// The last volume also needs a second attempt, for which it has to find a free place.
+				// The last volume also needs a second attempt.
 				var hasFailed atomic.Bool
-				hasFailed.Store(c.halfCopied > volume.MaxParallel)
 				delay := run.before
 				run.before = func(s *site, request string) error {
 					isLast := strings.HasPrefix(request, "promote_by_force pool "+imageOf(names[len(names)-1]))
@@ -222,6 +233,22 @@ func TestQuestionAbout200VolumesFitsOnOneScreen(t *testing.T) {
 				require.Contains(t, result.Notes, "west has the data as of "+result.DataTime.String())
 			}
 		}
+	})
+}
+
+func TestWarningThatWasOnlyCountedComesBeforeTheVolumeIsReady(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		w.withSite(2)
+		for _, name := range []string{"v000", "v015"} {
+			record := records.Verification{
+				Verification: volume.Verification{Result: volume.Different, Time: time.Now()},
+				Images:       [2]string{w.east.image(name).ID, w.west.image(name).ID},
+			}
+			require.NoError(t, records.Verifications.Put(t.Context(), w.west.sideOf(name), imageOf(name), record))
+		}
+		w.disaster()
+		require.Regexp(t, `(?s)team01/v015: warning: when the copy was verified.*Namespace team01 is ready`,
+			w.command().everywhere().must(forceWest))
 	})
 }
 

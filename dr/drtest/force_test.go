@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -74,12 +75,47 @@ func TestForceWhileTheLinkWorks(t *testing.T) {
 		t.Log(output)
 		require.Contains(t, output, "Warning: east still answers")
 		for name, dataOf := range states {
-			// A copy that is still under way when rbd-mirror is restarted gets the older data.
+			// On a busy machine, a copy can seem stuck. rbd-mirror is then restarted, and the volume gets the older
+			// data.
 			shown := regexp.MustCompile(name+`: west has the data as of (\S+)`).FindAllStringSubmatch(output, -1)
 			last := shown[len(shown)-1][1]
 			require.Contains(t, dataOf, last)
 			requireData(t, dataOf[last], w.west.read(name), name)
+			if w.model != nil {
+				require.Contains(t, dataOf[last], "B")
+			}
 		}
+	})
+}
+
+func TestForceNoticesThatAUserSnapshotHasArrivedDuringItsQuestion(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		older := w.withProtected("a").east.read("a")
+		w.east.write("a", "second")
+		w.mirror(w.east, w.west, "a")
+		// The transfer takes a while to reach these objects.
+		changes := append(make([]*string, objectCount/2), slices.Repeat([]*string{new("lost")}, objectCount/2)...)
+		require.NoError(t, w.east.Write(t.Context(), imageOf("a"), changes, false))
+		w.east.rbd("snap create pool/%s@backup", imageOf("a"))
+		require.NoError(t, w.link.Slow(t.Context()))
+		w.east.snapshot("a")
+		w.await("the copy has begun", func() bool { return w.west.image("a").IsHalfCopied() })
+		c := w.command()
+		c.Confirm = func(string) error {
+			time.Sleep(40 * time.Second)
+			return w.link.Cut(t.Context())
+		}
+		require.Contains(t, c.must(forceWest), "the volume is restored from the previous copy")
+		requireData(t, older, w.west.read("a"), c.output())
+	})
+}
+
+func TestForceWarnsOfATransferThatHasGoneOnAfterAKill(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		halfCopy(w.withProtected("a"))
+		w.killAfter("west: blocklist", forceWest)
+		require.NoError(t, w.link.Repair(t.Context()))
+		require.Contains(t, w.command().must(forceWest), "a: warning: rbd-mirror has been restarted in the middle")
 	})
 }
 

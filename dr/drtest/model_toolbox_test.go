@@ -136,6 +136,9 @@ func (s *modelSite) describe(i *modelImage) rbd.Image {
 	if i.IsMirrored() && !i.IsPrimary() {
 		found.Report = s.reportOf(i)
 	}
+	if i.IsHalfCopied() {
+		found.Progress = uint64(i.copied)
+	}
 	return found
 }
 

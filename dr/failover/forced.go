@@ -45,8 +45,9 @@ import (
 //     If no peer of the Ceph cluster answers, rbd-mirror is then restarted and its old process is blocklisted, because
 //     it would never let go of the images. From here on, each volume goes at its own pace.
 //
-//  5. "promote" makes the image primary. It restarts rbd-mirror if that still has the image open after 20 seconds. If
-//     more data has arrived in the meantime, it first repeats the plan and steps 3 and 4, and shows the new time.
+//  5. "promote" makes the image primary. It restarts rbd-mirror if that has kept the image open for 20 seconds
+//     without any progress. If more data has arrived in the meantime, it first repeats the plan and steps 3 and 4, and
+//     shows the new time.
 //     After a kill, a complete copy has the right data, and pods can mount it (Primary).
 //     A half-copied image is hidden and has the wrong data (Restoring). Pods can't mount it, and the other commands
 //     refuse it. The saved image is now the only copy of its data, so nobody may delete that image.
@@ -87,6 +88,8 @@ const (
 	peerTimeout = 20 * time.Second
 	// preparationTimeout is how long the volumes that could be promoted wait for the others to be recorded and saved.
 	preparationTimeout = 10 * time.Second
+	// answerValidity is how long it relies on the finding that no peer answers.
+	answerValidity = 3 * time.Second
 	// promotionTimeout is the time after which a promotion counts as stuck, if rbd-mirror still has the image open.
 	promotionTimeout = 20 * time.Second
 	// reportTimeout is long enough for rbd-mirror to renew its report and to store it.
@@ -153,7 +156,7 @@ func (p *Promoter) PromotionSteps() []run.Step[*Takeover] {
 	return []run.Step[*Takeover]{
 		{Name: "retire", All: p.retireStaying, IsIndependent: true},
 		{Name: "record", All: p.beginPromotions, IsIndependent: true},
-		{Name: "save the data", Each: awaitPreparation, GoesLast: isSlow, IsIndependent: true},
+		{Name: "save the data", Each: awaitPreparation, IsSlow: isSlow, IsIndependent: true},
 		{Name: "promote", Each: p.promote, When: isCopy, IsIndependent: true},
 		{Name: "finish the promotion", Each: p.finishPromotion, When: isPromoted, IsIndependent: true},
 		{Name: "restore the data", Each: p.restoreData, When: mayReveal, IsIndependent: true},
@@ -207,6 +210,10 @@ type Takeover struct {
 
 	// plannedFrom is the newest snapshot at the time of the plan. It is zero if the image was already primary then.
 	plannedFrom rbd.Snapshot
+	// plannedComplete is the ID of the newest complete snapshot at that time.
+	plannedComplete uint64
+	// wasResumed is true if a transfer has gone on after a forced failover may have restarted rbd-mirror in its middle.
+	wasResumed bool
 	// recovery says where the right data is. It is nil unless the image is half-copied.
 	recovery *rbd.Recovery
 	// prepared is closed when the failover has been recorded and the data saved, and preparationErr is the result.

@@ -69,6 +69,9 @@ func findBlockers(ctx context.Context, images []*volume.Side) map[string]blocker
 
 // findHopeless is like findBlockers, but only returns the daemons that have no peer left to hear from.
 func findHopeless(ctx context.Context, images []*volume.Side) map[string]blocker {
+	// An image that doesn't answer must not hold up the others.
+	ctx, cancel := context.WithTimeout(ctx, preparationTimeout)
+	defer cancel()
 	// Asking the peers takes a few seconds if they are gone, so it goes on while the images are read.
 	var asking sync.WaitGroup
 	areGone := map[string]*bool{}

@@ -67,6 +67,7 @@ func (p *Promoter) HandToPods(ctx context.Context, t *Takeover) error {
 			return err
 		}
 	}
+	p.ShowWithheldOf(t)
 	p.Conclude(t, "primary in %s", t.Cluster.Name)
 	prepareForPods(ctx, p.Runner, t.Side)
 	if t.claimErr == nil && t.HasClaim() {

@@ -36,7 +36,14 @@ func (p *Promoter) check(ctx context.Context, t *Takeover) error {
 		}
 	}
 	t.readPeer(ctx)
-	return nil
+	if t.LastForcedFailover() == nil || t.Image.IsPrimary() {
+		return nil
+	}
+	// An interrupted run has saved the data of a half-copied image, whose transfer may have ended since.
+	saved, err := readSaved(ctx, t.Side)
+	complete, _ := t.Image.NewestComplete()
+	t.wasResumed = saved != nil && saved.Complete != complete.ID
+	return err
 }
 
 // checkPromotable returns nil for an image that is already primary, or that has consistent data to promote.
@@ -137,7 +144,8 @@ func (p *Promoter) plan(ctx context.Context, t *Takeover) error {
 	if t.Image.IsPrimary() {
 		return nil
 	}
-	t.plannedFrom = t.Image.NewestNonOrphan()
+	complete, _ := t.Image.NewestComplete()
+	t.plannedFrom, t.plannedComplete = t.Image.NewestNonOrphan(), complete.ID
 	t.DataTime = t.timeOfCopy()
 	t.recovery = nil
 	t.unfinishedSnapshots = t.Image.UnfinishedUserSnapshots()
@@ -145,7 +153,6 @@ func (p *Promoter) plan(ctx context.Context, t *Takeover) error {
 	if !t.Image.IsHalfCopied() {
 		return nil
 	}
-	complete, _ := t.Image.NewestComplete()
 	comparison, err := t.Pool().Compare(p.ForLongRequest(ctx), t.OpenName(), complete.ID, t.plannedFrom.ID)
 	if err != nil {
 		return t.Cluster.Unreadable("compare its snapshots", err)
@@ -176,6 +183,10 @@ func (p *Promoter) ShowPlan(t *Takeover) {
 		// The promotion removes the mirror snapshots, which are the only sign of that.
 		p.WarnOf(t, "its snapshot %s hadn't arrived in full, so it has zeros or mixed data. Don't restore or "+
 			"clone that snapshot", reason.Foreign(name))
+	}
+	if t.wasResumed {
+		p.WarnOf(t, "rbd-mirror has been restarted in the middle of a transfer, and may have left a part of it out. "+
+			"Check the data before you use it")
 	}
 	if !t.MayBeTorn() {
 		return

@@ -3,8 +3,11 @@ package failover
 import (
 	"context"
 	"maps"
+	"slices"
 	"sync"
 	"time"
+
+	"k8s.io/utils/ptr"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/change"
@@ -106,11 +109,18 @@ func (p *Promoter) beginPromotions(ctx context.Context, takeovers []*Takeover) e
 	timeout, stop := context.WithTimeout(ctx, preparationTimeout)
 	defer stop()
 	blockers := findHopeless(ctx, copies)
+	if len(blockers) == 0 {
+		return nil
+	}
+	asked := time.Now()
 	for _, t := range takeovers {
 		select {
 		case <-t.prepared:
 		case <-timeout.Done():
 		}
+	}
+	if time.Since(asked) > answerValidity {
+		blockers = findHopeless(ctx, copies)
 	}
 	p.fence.remove(ctx, blockers)
 	return nil
@@ -131,39 +141,58 @@ func awaitPreparation(_ context.Context, t *Takeover) error {
 // the next one plans again.
 func (p *Promoter) promote(ctx context.Context, t *Takeover) error {
 	ctx = p.ForLongRequest(ctx)
+	before := t.Image
 	if err := observe.ReadImage(ctx, t.Side); err != nil {
 		return err
 	}
 	if t.Image.IsPrimary() {
 		return nil
 	}
-	switch newest := t.Image.NewestNonOrphan(); {
-	case newest == t.plannedFrom:
-	case t.recovery != nil && p.fence.hasRestarted(t.Side):
+	hasMoreData := t.Image.NewestNonOrphan() != t.plannedFrom
+	mayBeDamaged := hasMoreData && t.recovery != nil && p.fence.hasRestarted(t.Side)
+	switch {
+	case mayBeDamaged && t.Image.ID == before.ID && !t.canTransferChangeSaved():
 		// A transfer that goes on after a restart can skip an object, so the volume keeps the data that was saved
 		// (findings/rbd-mirror-skips-an-object-when-it-resumes.sh).
-		t.plannedFrom = newest
-	default:
-		t.readPeer(ctx)
-		if err := p.plan(ctx, t); err != nil {
+		t.plannedFrom = t.Image.NewestNonOrphan()
+	case hasMoreData:
+		t.wasResumed = t.wasResumed || mayBeDamaged
+		if err := p.planAgain(ctx, t); err != nil {
 			return err
 		}
-		p.ShowPlan(t)
-		if err := p.prepare(ctx, t); err != nil {
-			return err
-		}
+	}
+	// A transfer that still makes progress isn't stuck.
+	if t.stuckAt.IsZero() || hasMoreData || t.Image.Progress != before.Progress {
+		t.stuckAt = time.Now().Add(promotionTimeout)
 	}
 	stop := p.unblockWhenStuck(ctx, t)
 	defer stop()
 	return p.promoteAsPlanned(ctx, t)
 }
 
+// canTransferChangeSaved returns whether rbd-mirror has been copying a user snapshot. Unlike other data, that ends up
+// in the snapshot that was saved.
+func (t *Takeover) canTransferChangeSaved() bool {
+	return slices.ContainsFunc(t.Image.UserSnapshots, func(s rbd.UserSnapshot) bool { return s.ID > t.plannedComplete })
+}
+
+// planAgain repeats the plan for a copy that has changed. If it has a different result, it shows that and prepares it.
+func (p *Promoter) planAgain(ctx context.Context, t *Takeover) error {
+	from, recovery := t.plannedFrom, t.recovery
+	t.readPeer(ctx)
+	if err := p.plan(ctx, t); err != nil {
+		return err
+	}
+	if t.plannedFrom == from && ptr.Equal(t.recovery, recovery) {
+		return nil
+	}
+	p.ShowPlan(t)
+	return p.prepare(ctx, t)
+}
+
 // unblockWhenStuck gets rbd-mirror out of the way whenever it has held up this promotion for promotionTimeout. stop
 // ends that, and waits for a restart that has begun.
 func (p *Promoter) unblockWhenStuck(ctx context.Context, t *Takeover) (stop func()) {
-	if t.stuckAt.IsZero() {
-		t.stuckAt = time.Now().Add(promotionTimeout)
-	}
 	attempt, end := context.WithCancel(ctx)
 	var watching sync.WaitGroup
 	watching.Go(func() {
@@ -182,6 +211,12 @@ func (p *Promoter) unblockWhenStuck(ctx context.Context, t *Takeover) (stop func
 func (p *Promoter) promoteAsPlanned(ctx context.Context, t *Takeover) error {
 	if err := p.checkIdle(ctx, t); err != nil {
 		return err
+	}
+	if t.recovery != nil && t.canTransferChangeSaved() {
+		// The transfer may have gone on since the plan, and has only now come to rest.
+		if err := p.planAgain(ctx, t); err != nil {
+			return err
+		}
 	}
 	if err := p.hideIfHalfCopied(ctx, t); err != nil {
 		return err

@@ -24,8 +24,10 @@ func save(ctx context.Context, r *run.Runner, s *volume.Side, recovery rbd.Recov
 		if err != nil {
 			return s.Cluster.Unreadable("read image "+name, err)
 		}
-		// rbd-mirror can replace the incomplete snapshot when it restarts, so the first saved image counts.
-		if saved != nil && saved.ImageID == s.Image.ID && saved.Complete == complete.ID {
+		// rbd-mirror can replace the incomplete snapshot when it restarts, so the first saved image counts. That is,
+		// unless the plan has had to fall back to the complete snapshot since.
+		isOfSameTransfer := saved != nil && saved.ImageID == s.Image.ID && saved.Complete == complete.ID
+		if isOfSameTransfer && (snapshot != complete.ID || saved.Snapshot == snapshot) {
 			return nil
 		}
 		return r.Change(ctx, s, "save its data as image "+s.PoolName+"/"+name, func() error {

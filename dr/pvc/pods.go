@@ -2,7 +2,9 @@ package pvc
 
 import (
 	"context"
+	"fmt"
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
@@ -44,9 +46,11 @@ func (v *Volume) RunningPod(ctx context.Context) (string, error) {
 }
 
 // WaitingPods returns the pods that use the volume's PVC and have a node, but that haven't got past mounting their
-// volumes. It lists the pods of each namespace only once, so the result can be out of date.
+// volumes. The volumes of a namespace share one list for a few seconds, so a pod that has only just begun to wait can
+// be missing.
 func (v *Volume) WaitingPods(ctx context.Context) ([]corev1.Pod, error) {
-	pods, err := Once(v.Cluster, "waiting pods in "+v.Claim.Namespace, func() ([]corev1.Pod, error) {
+	key := fmt.Sprint("pods in ", v.Claim.Namespace, " at ", time.Now().Truncate(5*time.Second).Unix())
+	pods, err := Once(v.Cluster, key, func() ([]corev1.Pod, error) {
 		list := &corev1.PodList{}
 		err := v.Cluster.Client.List(ctx, list, client.InNamespace(v.Claim.Namespace))
 		return list.Items, v.Cluster.unreadable("list the pods", err)

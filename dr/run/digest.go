@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
 // digest collects the messages that come before a question about many volumes, so that they fit on one screen. Only
@@ -24,7 +25,7 @@ type messageKind struct {
 }
 
 // BeginDigest keeps the remarks and warnings back if that is a large number of volumes, and sums them up before the
-// next question. The warnings that this leaves out are shown when the command ends.
+// next question. The warnings that this leaves out are shown by ShowWithheldOf, or else when the command ends.
 func (r *Runner) BeginDigest(volumes int) {
 	if r.areTooManyToShow(volumes) {
 		r.digest = &digest{}
@@ -82,6 +83,17 @@ func (r *Runner) EndDigest() {
 		}
 	}
 	r.Print("To see the details of each volume, add --verbose or -o json.")
+}
+
+// ShowWithheldOf shows the warnings about a volume that a digest has only counted.
+func (r *Runner) ShowWithheldOf(item volume.Item) {
+	isOfVolume := func(w advice.Warning) bool { return w.Subject == item.GetVolume().Label }
+	r.notesMu.Lock()
+	defer r.notesMu.Unlock()
+	for _, warning := range volume.Filter(r.withheld, isOfVolume) {
+		r.showWarning(warning)
+	}
+	r.withheld = slices.DeleteFunc(r.withheld, isOfVolume)
 }
 
 // showWithheld shows the warnings that a digest has only counted, because the user has to act on each of them.

@@ -2,6 +2,7 @@ package run
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -25,9 +26,10 @@ type Step[V volume.Item] struct {
 	// IsIndependent lets the other volumes continue if one fails. If several independent steps with an Each function
 	// follow one another, each volume also goes through them at its own pace.
 	IsIndependent bool
-	// GoesLast selects the volumes that take long from this step on, so that they begin it after all others. It can be
-	// nil, and only counts for an Each function that follows an All function.
-	GoesLast func(V) bool
+	// IsSlow selects the volumes that can take long from this step on. They don't count towards the number of volumes
+	// that are worked on at a time, but have a limit of their own. It can be nil, and only applies to an Each function
+	// that follows an All function.
+	IsSlow func(V) bool
 	// NeedsWrites marks a step that relies on the writes of earlier steps, so a dry run leaves it out.
 	NeedsWrites bool
 }
@@ -122,10 +124,7 @@ func runForAll[V volume.Item](ctx context.Context, r *Runner, volumes []V, s Ste
 // runForEach takes each volume through the steps of a stage. later is the number of steps after that stage. A volume
 // that has to wait continues with the step at which it stopped.
 func runForEach[V volume.Item](ctx context.Context, r *Runner, volumes []V, stage []Step[V], later int) error {
-	if goesLast := stage[0].GoesLast; goesLast != nil {
-		volumes = append(slices.DeleteFunc(slices.Clone(volumes), goesLast), volume.Filter(volumes, goesLast)...)
-	}
-	return Await(ctx, r, r.Timeout, volumes, func(v V) error {
+	proceed := func(v V) error {
 		for h := &v.GetVolume().History; h.RemainingSteps > later && h.IsActive(); h.RemainingSteps-- {
 			s := stage[len(stage)+later-h.RemainingSteps]
 			if !s.appliesTo(r, v) {
@@ -137,8 +136,18 @@ func runForEach[V volume.Item](ctx context.Context, r *Runner, volumes []V, stag
 			}
 		}
 		return nil
-	})
+	}
+	var slow []V
+	if isSlow := stage[0].IsSlow; isSlow != nil {
+		slow, volumes = volume.Filter(volumes, isSlow), slices.DeleteFunc(slices.Clone(volumes), isSlow)
+	}
+	slowErr := make(chan error, 1)
+	go func() { slowErr <- awaitEach(ctx, r, r.Timeout, maxParallelSlow, slow, proceed) }()
+	return errors.Join(Await(ctx, r, r.Timeout, volumes, proceed), <-slowErr)
 }
+
+// maxParallelSlow is small enough for both kinds of volumes together to fit into a toolbox of 256 MiB.
+const maxParallelSlow = volume.MaxParallel / 4
 
 // ForVolume adapts a function that takes a Volume, so that it can be the Each function of a Step[V].
 func ForVolume[V volume.Item](
@@ -167,8 +176,8 @@ func Adapt[V, P volume.Item](steps []Step[P], part func(V) P) []Step[V] {
 		if s.When != nil {
 			a.When = func(v V) bool { return s.When(part(v)) }
 		}
-		if s.GoesLast != nil {
-			a.GoesLast = func(v V) bool { return s.GoesLast(part(v)) }
+		if s.IsSlow != nil {
+			a.IsSlow = func(v V) bool { return s.IsSlow(part(v)) }
 		}
 		adapted = append(adapted, a)
 	}
