@@ -55,11 +55,10 @@ func (p *part) startEarlyPods(ctx context.Context, pt rig.Point) {
 	out := t.Run("kubectl rook-clusterset volume failover east west -n early --all --yes")
 	pt.Notef("%s", rig.OneLine(out))
 	require.Contains(pt, rig.OneLine(out), "scale Deployment web to 0, and back when the pod is gone")
-	advice := regexp.MustCompile(`kubectl \S+ -n early delete pod \S+`).FindString(rig.OneLine(strings.ReplaceAll(out,
-		"\\\n", "")))
+	advice := regexp.MustCompile(`(?m)^ +kubectl .* delete pod .*$`).FindString(out)
 	require.Contains(pt, advice, "db-0")
 	began := time.Now()
-	t.Run(strings.TrimSuffix(advice, "`") + " --wait=false")
+	t.Run(advice + " --wait=false")
 	t.Run(kubectl + "delete pod -l app=control --wait=false")
 	t.Run(kubectl + "scale deployment web --replicas=0")
 	t.Run(kubectl + "wait pod -l app=web --for=delete " + untilHang)
@@ -67,7 +66,7 @@ func (p *part) startEarlyPods(ctx context.Context, pt rig.Point) {
 	for _, app := range apps {
 		require.NoError(pt, rig.Until(ctx, func() error {
 			time.Sleep(time.Second)
-			phase := p.West.Kubectl(ctx, pt, "-n", "early", "get", "pods", "-l", "app="+app, "-o",
+			phase := p.WestCeph.Kubectl(ctx, pt, "-n", "early", "get", "pods", "-l", "app="+app, "-o",
 				"jsonpath={.items[*].status.phase}")
 			if strings.TrimSpace(phase) != "Running" {
 				return fmt.Errorf("the pods of %s are %q", app, phase)
@@ -85,7 +84,7 @@ func (p *part) startEarlyPods(ctx context.Context, pt rig.Point) {
 // mountFailures returns how often the driver has refused the volume of each application in the namespace early.
 func (p *part) mountFailures(ctx context.Context, pt rig.Point, apps []string) []int {
 	failures := make([]int, len(apps))
-	events := p.West.Kubectl(ctx, pt, "-n", "early", "get", "events", "--field-selector=reason=FailedMount", "-o",
+	events := p.WestCeph.Kubectl(ctx, pt, "-n", "early", "get", "events", "--field-selector=reason=FailedMount", "-o",
 		`jsonpath={range .items[*]}{.involvedObject.name} {.count} {.message}{"\n"}{end}`)
 	for line := range strings.Lines(events) {
 		words := strings.Fields(line)
