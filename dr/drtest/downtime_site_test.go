@@ -263,6 +263,8 @@ func (s *measuredSite) forceHalfCopied() time.Duration {
 	s.keep(intoChunks(s.names, "second", 5, chunkSize))
 	s.mirror(s.east, s.west, measuredName)
 	s.cutDuringTransfer(measuredName)
+	// Either build would wait for the next report, which comes at a random moment within 30 seconds.
+	s.awaitReports(s.west)
 	output, began := s.run("failover", "east", "west", "-A", "--force", "--yes")
 	s.requireMoved(s.west)
 	return output.end().Sub(began)
