@@ -223,6 +223,9 @@ func (p *Promoter) promoteAsPlanned(ctx context.Context, t *Takeover) error {
 	}
 	err := p.Change(ctx, t.Side, "promote the image by force", func() error {
 		err := t.Pool().PromoteByForce(ctx, t.OpenName(), t.plannedFrom.ID, t.plannedFrom.Namespace.Complete)
+		if rbd.HasNumber(err, rbd.PoolFull) {
+			return err
+		}
 		if err != nil {
 			return obstacle.PendingError{Err: err}
 		}

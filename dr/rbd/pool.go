@@ -220,6 +220,8 @@ type Space struct {
 	// or reaches its quota. It comes from the statistics of the OSDs, which are some seconds old.
 	DataPool  string `json:"dataPool"`
 	Available int64  `json:"available"`
+	// Capacity is how much the pool can store altogether, under the limit that decides Available.
+	Capacity int64 `json:"capacity"`
 }
 
 // Space returns the size of an image and the free space in the pool that has its data.

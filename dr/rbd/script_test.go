@@ -19,7 +19,9 @@ import os, sys
 from unittest.mock import MagicMock
 rados = sys.modules["rados"] = MagicMock()
 rados.Rados().open_ioctx().__enter__().name = "pool"
+rados.Rados().mon_command.return_value = (0, "[]", "")
 rbd = sys.modules["rbd"] = MagicMock()
+rados.Error = rbd.Error = OSError
 rbd.Image.side_effect = Exception(os.getpid())
 `
 

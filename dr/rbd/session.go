@@ -42,6 +42,7 @@ func (e Error) Error() string { return e.Message }
 const (
 	NotFound    = 2
 	Busy        = 16
+	PoolFull    = 28
 	Unsupported = 95
 	TimedOut    = 110
 )

@@ -8,6 +8,8 @@ from ops.execution import Failure
 
 # This limits the memory that the records of another cluster can take.
 MAX_OMAP = 32 << 20
+# This is LIBRADOS_OPERATION_FULL_FORCE, which the bindings lack.
+FULL_FORCE = 128
 
 
 def omap(pool, name, keys):
@@ -50,7 +52,8 @@ def whole_omap(pool, name):
 def set_omap(pool, name, entries):
     """Sets keys in the omap of an object, and removes the keys whose value is empty.
 
-    All changes are part of one atomic write, so a kill leaves either all of them or none.
+    All changes are part of one atomic write, so a kill leaves either all of them or none. It also works in a
+    full pool, because a record is small, and has to be written before an image is deleted.
     """
     with rados.WriteOpCtx() as operation:
         for key, value in entries.items():
@@ -58,7 +61,7 @@ def set_omap(pool, name, entries):
                 pool.set_omap(operation, (key,), (value.encode(),))
             else:
                 pool.remove_omap_keys(operation, (key,))
-        pool.operate_write_op(operation, name)
+        pool.operate_write_op(operation, name, flags=FULL_FORCE)
 
 
 def remove_object(pool, name):

@@ -8,6 +8,8 @@ from ops import connection
 from ops.connection import mon_command
 from ops.execution import Failure, run_program
 
+DEFAULT_OBJECT_SIZE = 4 << 20
+
 
 def command(_, *args):
     """Runs the rbd program with these arguments, and returns its output. rbd exits with an errno if it fails.
@@ -37,18 +39,24 @@ def data_pool_for(pool, original):
 
 
 def pool_space(_, name):
-    """Returns how many more bytes the named pool can store before it is full or reaches one of its quotas."""
+    """Returns how many more bytes the named pool can store before it is full or reaches one of its quotas.
+
+    The capacity is what it can store altogether, under the same limit.
+    """
     stats = {entry["name"]: entry["stats"] for entry in mon_command("df")["pools"]}.get(name)
     if not stats:
         raise Failure("ceph df doesn't list pool {} yet. Check that a mgr is running, and try again".format(name))
     quota = mon_command("osd pool get-quota", pool=name)
-    limits = [stats["max_avail"]]
+    # This is what Ceph counts against a quota. The figure "stored" of ceph df counts shared data for each snapshot.
+    used = quota["current_num_bytes"]
+    limits = [(stats["max_avail"], stats["max_avail"] + used)]
     if quota["quota_max_bytes"]:
-        limits.append(quota["quota_max_bytes"] - stats["stored"])
+        limits.append((quota["quota_max_bytes"] - used, quota["quota_max_bytes"]))
     if quota["quota_max_objects"]:
-        # This is the default size of an image's objects.
-        limits.append((quota["quota_max_objects"] - stats["objects"]) * (4 << 20))
-    return {"dataPool": name, "available": max(0, min(limits))}
+        limits.append(((quota["quota_max_objects"] - quota["current_num_objects"]) * DEFAULT_OBJECT_SIZE,
+                       quota["quota_max_objects"] * DEFAULT_OBJECT_SIZE))
+    available, capacity = min(limits)
+    return {"dataPool": name, "available": max(0, available), "capacity": capacity}
 
 
 def free_space(pool, name):

@@ -3,25 +3,31 @@
 Each request and each answer is one line of JSON, in the format that session.go defines. Requests run concurrently, so
 the answers can come in any order.
 """
-import contextlib
 import json
 import sys
 import threading
 
 from ops import connection, native
 from ops.execution import caller_is_gone
+from ops.full_pools import never_waiting
 from ops.operations import OPERATIONS
 
 output_lock = threading.Lock()
+
+
+def run(operation, pool_name, args):
+    # A request about the whole cluster doesn't name a pool.
+    if not pool_name:
+        return OPERATIONS[operation](None, *args)
+    with connection.cluster.open_ioctx(pool_name) as pool, never_waiting(pool, operation, args):
+        return OPERATIONS[operation](pool, *args)
 
 
 def serve(request):
     """Runs one request, and prints its result or its error as one line of JSON."""
     answer = {"id": request["id"]}
     try:
-        # A request about the whole cluster doesn't name a pool, and gets an empty context manager in its place.
-        with connection.cluster.open_ioctx(request["pool"]) if request["pool"] else contextlib.ExitStack() as pool:
-            answer["result"] = OPERATIONS[request["operation"]](pool, *(request["args"] or []))
+        answer["result"] = run(request["operation"], request["pool"], request["args"] or [])
     except Exception as error:
         answer["error"] = {"message": str(error) or repr(error), "errno": getattr(error, "errno", None) or 0}
     with output_lock:

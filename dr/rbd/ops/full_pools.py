@@ -1,0 +1,67 @@
+"""What becomes of a request if its pool is full, or has reached its quota.
+
+Ceph holds back every write to such a pool until there is room again. That includes the watch with which librbd opens an
+image, and the removal of an image. A client can ask the OSDs to try anyway, and they then only refuse the writes that
+would add data. All operations do that, except for those that need space. An error in their middle could leave more to
+clean up than a wait, so they are refused before they begin.
+"""
+import contextlib
+import errno
+import functools
+import time
+
+import rados
+import rbd
+
+from ops import connection
+from ops.connection import mon_command
+from ops.execution import Failure
+
+# These operations need space. Their first argument is the name of an image.
+NEED_SPACE = {"clone", "keep", "grow", "flatten", "save", "promote_by_force", "restore", "replace_snapshots", "rewrite"}
+# The same for the actions of the operation "mirror". The mgr can't change a schedule in a full pool either.
+ACTIONS_NEEDING_SPACE = {"enable", "snapshot", "demote", "promote"}
+
+
+@functools.lru_cache(maxsize=1)
+def full_pools(_second):
+    """Returns the names of the pools that the OSD map marks as full. The requests of one second share the answer."""
+    return {pool["pool_name"] for pool in mon_command("osd pool ls", detail="detail")
+            if "full" in pool["flags_names"].split(",")}
+
+
+def image_needing_space(operation, args):
+    """Returns the name of the image for which a request needs space, or None."""
+    if operation in NEED_SPACE:
+        return args[0]
+    if operation == "schedule" or operation == "mirror" and args[0] in ACTIONS_NEEDING_SPACE:
+        return args[1]
+    return None
+
+
+def full_pool_error(name):
+    return Failure("pool {} is full. Add capacity, raise its quota with ceph osd pool set-quota, or delete recovery "
+                   "points or images in the trash".format(name), errno.ENOSPC)
+
+
+@contextlib.contextmanager
+def never_waiting(pool, operation, args):
+    """Keeps the request that runs in this context from waiting for space. pool is its I/O context."""
+    name = image_needing_space(operation, args)
+    if name is None:
+        pool.set_osdmap_full_try()
+    else:
+        full = full_pools(int(time.monotonic()))
+        if pool.name in full:
+            raise full_pool_error(pool.name)
+        if full:
+            with rbd.Image(pool, name, read_only=True) as image:
+                data_pool = connection.cluster.pool_reverse_lookup(image.data_pool_id())
+            if data_pool in full:
+                raise full_pool_error(data_pool)
+    try:
+        yield
+    except (rados.Error, rbd.Error) as error:
+        if getattr(error, "errno", None) in (errno.ENOSPC, errno.EDQUOT):
+            raise full_pool_error(pool.name)
+        raise
