@@ -1025,6 +1025,36 @@ spec:
       for: 15m
       labels:
         severity: warning
+    - alert: VolumeRecoveryPointsDeletedEarly
+      annotations:
+        description: PVC {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.persistentvolumeclaim
+          }} has lost its newest recovery points, because its pool had less than its
+          reserve free. The PVC's Events in this cluster list them.
+        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumerecoverypointsdeletedearly
+        summary: Recovery points were deleted for lack of space
+      expr: |
+        group by (namespace, exported_namespace, persistentvolumeclaim) (
+          rook_clusterset_volume_recovery_points_deleted_early > 0
+        )
+      for: 1m
+      labels:
+        severity: warning
+    - alert: VolumePoolExhausted
+      annotations:
+        description: Pool {{ $labels.pool }} has less than a tenth of its capacity free,
+          and the volume agent may not delete any more recovery points. Mirroring stops
+          when the pool is full.
+        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumepoolexhausted
+        summary: A pool with recovery points is almost full
+      expr: |
+        group by (pool) (
+          rook_clusterset_recovery_points_pool_exhausted == 1
+          or
+          ALERTS{alertname="VolumePoolExhausted"} unless on () rook_clusterset_agent_last_round_timestamp_seconds > 0
+        )
+      for: 1m
+      labels:
+        severity: critical
     - alert: VolumeAgentMissing
       annotations:
         description: The volume agent isn't running, can't be scraped, or has stopped

@@ -24,6 +24,7 @@ const (
 	// The reasons of the Events.
 	notProtectedReason = "NotProtected"
 	noPointsReason     = "RecoveryPointsNotTaken"
+	deletedEarlyReason = "RecoveryPointsDeletedEarly"
 	// eventRenewal is the time after which an Event is repeated, because the API server deletes it after an hour.
 	eventRenewal = 50 * time.Minute
 	// maxEventMessage is the length in bytes that the API server accepts, with room for an ellipsis.
@@ -69,6 +70,9 @@ func noticesFor(v VolumeStatus) []notice {
 	}
 	if err := v.Points.Problem; err != nil {
 		notices = append(notices, notice{noPointsReason, "This PVC isn't getting recovery points: " + err.Error()})
+	}
+	if deletion := v.Points.DeletedEarly; deletion != nil {
+		notices = append(notices, notice{deletedEarlyReason, "This PVC has lost recovery points: " + deletion.String()})
 	}
 	return notices
 }

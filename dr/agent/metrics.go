@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -74,6 +75,20 @@ var (
 			"persistentvolumeclaim", // the name of the PVC
 			"persistentvolume",      // the name of its PV
 		}, nil)
+	deletedEarlyDesc = prometheus.NewDesc("rook_clusterset_volume_recovery_points_deleted_early",
+		"Number of recovery points of a PVC that were deleted for lack of space. It is absent an hour after the last "+
+			"one.",
+		[]string{
+			"namespace",
+			"persistentvolumeclaim", // the name of the PVC
+			"persistentvolume",      // the name of its PV
+		}, nil)
+	exhaustedDesc = prometheus.NewDesc("rook_clusterset_recovery_points_pool_exhausted",
+		"1 if a pool has less than its reserve free, and the volume agent may not delete any more of its recovery "+
+			"points.",
+		[]string{
+			"pool", // the name of the pool that holds the data
+		}, nil)
 	notCheckedDesc = prometheus.NewDesc("rook_clusterset_volumes_not_checked",
 		"Number of volumes whose state doesn't cover a subject, because the volume agents aren't able to check it.",
 		[]string{
@@ -116,10 +131,15 @@ func (c *collector) Collect(metrics chan<- prometheus.Metric) {
 	gauge(roundDesc, float64(max(0, ended.Unix())))
 	gauge(peerDesc, asNumber(!ended.IsZero() && report.PeerErr == nil))
 	notChecked := map[volume.Subject]float64{}
+	exhausted := sets.New[string]()
 	for _, v := range report.Volumes {
+		exhausted.Insert(v.Points.ExhaustedPool)
 		for _, unchecked := range v.NotChecked {
 			notChecked[unchecked.Subject]++
 		}
+	}
+	for pool := range exhausted.Delete("") {
+		gauge(exhaustedDesc, 1, pool)
 	}
 	for subject, count := range notChecked {
 		gauge(notCheckedDesc, count, string(subject))
@@ -133,6 +153,9 @@ func (c *collector) Collect(metrics chan<- prometheus.Metric) {
 		}
 		if v.IsOutdatedInUse {
 			gauge(outdatedDesc, 1, labels...)
+		}
+		if deletion := v.Points.DeletedEarly; deletion != nil {
+			gauge(deletedEarlyDesc, float64(len(deletion.Points)), labels...)
 		}
 		if v.Points.IsRequested {
 			gauge(pointsDesc, asNumber(v.Points.Problem != nil), labels...)

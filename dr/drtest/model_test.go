@@ -51,6 +51,7 @@ type modelSite struct {
 	dataPool  string
 	delay     rbd.DeleteDelay
 	available int64
+	capacity  int64
 	// direction is that of the peer of the pool. It is empty for both.
 	direction string
 	// versions are those of the daemons and of the toolbox.

@@ -218,7 +218,7 @@ func (s *modelSite) script(ctx context.Context, request rbd.Request) (any, error
 	case "omap", "whole_omap":
 		return s.omaps[name], nil
 	case "pool_space":
-		return rbd.Space{DataPool: name, Available: s.available}, nil
+		return rbd.Space{DataPool: name, Available: s.available, Capacity: s.capacity}, nil
 	case "replaying":
 		replaying := 0
 		for _, i := range s.images {

@@ -121,7 +121,7 @@ func (s *site) takePoint(name string) {
 	}
 	options := run.Options{Print: func(string) {}}
 	report := options.Run(s.t.Context(), func(ctx context.Context, r *run.Runner) error {
-		_, err := points.Take(ctx, r, side, snapshot.ID, summary)
+		_, err := points.Take(ctx, r, side, snapshot.ID, records.Point{PointSummary: summary})
 		return err
 	})
 	require.NoError(s.t, report.Err())

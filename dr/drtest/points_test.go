@@ -119,11 +119,11 @@ func TestWhatBecomesOfExistingPoints(t *testing.T) {
 			lower(h)
 		}},
 		"the pool is too full": {want: writes[:3], wantProblem: "Add capacity", change: func(h *history) {
-			h.model.edit(func() { h.model.west.available = 3 * objectCount * objectSize })
+			h.model.edit(func() { h.model.west.available, h.model.west.capacity = 3<<20-1, 20<<20 })
 			h.advance("fifth")
 		}},
 		"the pool has just enough room": {want: writes[1:4], change: func(h *history) {
-			h.model.edit(func() { h.model.west.available = 4 * objectCount * objectSize })
+			h.model.edit(func() { h.model.west.available, h.model.west.capacity = 3<<20, 20<<20 })
 			h.advance("fifth")
 		}},
 	} {

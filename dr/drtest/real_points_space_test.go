@@ -7,10 +7,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/status"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/plainceph"
 )
 
@@ -20,18 +23,20 @@ var trimScript string
 // spaceTestSize is the size of the volume in bytes. It is large enough that Ceph's own objects don't count.
 const spaceTestSize = 8 << 20
 
-// withSmallPool protects the volume a, which has data in its first objects, and asks for points. West's quota is in
-// bytes.
-func withSmallPool(t *testing.T, objects, quota int) *history {
+// withSmallPool protects the volume a, which is full of data, and asks for points. West's quota is in
+// bytes, and the flags are those of rbd create.
+func withSmallPool(t *testing.T, quota int, flags ...string) *history {
 	t.Helper()
 	requireRelease(t, "20")
 	w := startBlueStore(t, "20")
 	// The test often waits for the statistics.
 	w.west.run("ceph config set mgr mgr_tick_period 1")
 	w.west.run("ceph config set mon mon_tick_interval 1")
+	w.east.imageFlags = flags
 	w.east.provision("a", "a", fmt.Sprintf("--size=%dK", spaceTestSize>>10),
 		fmt.Sprintf("--object-size=%dK", spaceTestSize/objectCount>>10))
-	require.NoError(t, w.east.Write(t.Context(), imageOf("a"), slices.Repeat([]*string{new("first")}, objects), false))
+	require.NoError(t, w.east.Write(t.Context(), imageOf("a"), slices.Repeat([]*string{new("first")}, objectCount),
+		false))
 	w.west.setQuota(quota)
 	h := w.keepPoints(everyPoint, "a")
 	h.west.trimSnapshots()
@@ -53,61 +58,111 @@ func (s *site) trimSnapshots() (peak int) {
 	return peak
 }
 
-// requireRoomToOverwrite replaces all data of the volume a several times. Each state has to arrive within the quota,
-// and the points have to stay.
-func (h *history) requireRoomToOverwrite(times, quota int) {
+// overwriteAll replaces all data of the volume a. The new state has to arrive within the quota.
+func (h *history) overwriteAll(label string, quota int) {
 	h.t.Helper()
-	for i := range times {
-		before := h.west.pointsOf("a")
-		h.overwrite(0, objectCount, fmt.Sprint("overwrite ", i))
-		h.snapshotAll()
-		h.world.await("the snapshot has replaced the one before", func() bool {
-			return h.hasCaughtUp() && len(h.west.image("a").Snapshots) == 1
-		})
-		peak := h.west.trimSnapshots()
-		h.t.Logf("with %d points, the pool has used %.2f times the volume's size, of %.2f", len(before),
-			float64(peak)/spaceTestSize, float64(quota)/spaceTestSize)
-		require.Less(h.t, peak, quota, "the pool is full")
-		h.round()
-		require.Subset(h.t, h.west.pointsOf("a"), before)
-	}
-	requireData(h.t, h.east.read("a"), h.west.read("a"), "the copy")
-	require.NotContains(h.t, string(h.west.run("ceph health detail")), "POOL_FULL")
-	require.ErrorContains(h.t, h.ofWest.status("a").Points.Problem, "The existing points are kept")
+	h.overwrite(0, objectCount, label)
+	h.snapshotAll()
+	h.world.await("the snapshot has replaced the one before", func() bool {
+		return h.hasCaughtUp() && len(h.west.image("a").Snapshots) == 1
+	})
+	peak := h.west.trimSnapshots()
+	h.t.Logf("with %d points, the pool has used %.2f times the volume's size, of %.2f", len(h.west.pointsOf("a")),
+		float64(peak)/spaceTestSize, float64(quota)/spaceTestSize)
+	require.Less(h.t, peak, quota, "the pool is full")
+	h.round()
+}
 
+// The mirror alone needs three versions of the data. The quota has room for one more, and for the reserve.
+func TestOverwritingEverythingNeitherFillsThePoolNorLosesTheOldestPoint(t *testing.T) {
+	t.Parallel()
+	const quota = 4 * spaceTestSize * 10 / 9
+	h := withSmallPool(t, quota)
+	for _, label := range []string{"second", "third"} {
+		h.overwrite(0, 4, label)
+		h.transfer()
+	}
+	before := h.west.pointsOf("a")
+	require.Len(t, before, 2)
+	h.overwriteAll("overwrite", quota)
+	require.Subset(t, h.west.pointsOf("a"), before)
+	for i := range 4 {
+		h.overwriteAll(fmt.Sprint("overwrite ", i), quota)
+	}
+	requireData(t, h.east.read("a"), h.west.read("a"), "the copy")
+	require.NotContains(t, string(h.west.run("ceph health detail")), "POOL_FULL")
 	h.requireAllExact()
-	oldest := h.west.pointsOf("a")[0]
-	require.False(h.t, oldest.IsUnverified)
-	require.Contains(h.t, h.west.readImage(oldest.Image), "first")
+	require.Equal(t, before[0], h.west.pointsOf("a")[0])
 }
 
-// If each state became a point, the fifth transfer would fill the pool.
-func TestOverwritingEverythingNeitherFillsThePoolNorLosesPoints(t *testing.T) {
+func TestThinVolumesGetPointsInAPoolWithThreeTimesTheirDataFree(t *testing.T) {
 	t.Parallel()
-	const quota = 13 * spaceTestSize / 2
-	h := withSmallPool(t, objectCount, quota)
-	h.requireRoomToOverwrite(7, quota)
-	require.Greater(t, len(h.west.pointsOf("a")), 1)
-}
-
-// A point that still shares all data with the copy takes no space yet, so it has the most room to grow.
-func TestPoolInWhichTheFirstPointJustFitsNeverFills(t *testing.T) {
-	t.Parallel()
-	for name, objects := range map[string]int{"a full volume": objectCount, "a thin volume": objectCount * 7 / 10} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			// Mirroring needs this much even without points.
-			quota := 3 * spaceTestSize
-			h := withSmallPool(t, objects, quota)
-			h.transfer()
-			require.Empty(t, h.west.pointsOf("a"))
-			h.world.await("the first point fits", func() bool {
-				quota += spaceTestSize / 8
-				h.west.setQuota(quota)
-				h.ofWest.round()
-				return len(h.west.pointsOf("a")) > 0
-			})
-			h.requireRoomToOverwrite(4, quota)
-		})
+	requireRelease(t, "20")
+	w := startBlueStore(t, "20")
+	var names []string
+	for n := range 20 {
+		names = append(names, fmt.Sprint("thin", n))
 	}
+	const data = 4 << 20
+	together(t, names, func(name string) {
+		w.east.provision(name, name, "--size=50G", "--object-size=4M")
+		require.NoError(t, w.east.Write(t.Context(), imageOf(name), []*string{new("first")}, false))
+	})
+	w.west.setQuota(4 * data * len(names))
+	w.command().must(protectEvery("1d"))
+	a := w.startAgents()
+	w.west.askForPoints(everyPoint)
+	for _, name := range names {
+		a.await(name, status.Protected)
+	}
+	together(t, names, func(name string) { w.mirror(w.east, w.west, name) })
+	a.round()
+	for _, name := range names {
+		require.Len(t, w.west.pointsOf(name), 1, "%s: %v", name, a.ofWest.status(name).Points.Problem)
+	}
+}
+
+// fill lowers the quota until the pool is full.
+func (w *world) fill(s *site) {
+	w.t.Helper()
+	s.setQuota(spaceTestSize / 2)
+	w.await("the pool is full", func() bool {
+		return strings.Contains(string(s.run("ceph health detail")),
+			"POOL_FULL")
+	})
+}
+
+func TestFullPoolDoesNotBlockTheWayOut(t *testing.T) {
+	t.Parallel()
+	h := withSmallPool(t, 100*spaceTestSize, onlyLayering...)
+	for _, label := range []string{"second", "third", "fourth"} {
+		h.overwrite(0, 4, label)
+		h.transfer()
+	}
+	require.Len(t, h.west.pointsOf("a"), 3)
+	h.west.trimSnapshots()
+	space, err := h.west.pool().FreeSpaceIn(t.Context(), plainceph.Pool)
+	require.NoError(t, err)
+	require.InDelta(t, 99*spaceTestSize, space.Available, spaceTestSize/4, "shared data counts once")
+
+	h.fill(h.west)
+	h.ofWest.round()
+	require.Len(t, h.west.pointsOf("a"), 2, "the newest point is deleted early")
+	require.ErrorContains(t, forceWest(h.command()), "pool pool is full. Add capacity")
+	h.west.askForPoints("0")
+	h.ofWest.round()
+	require.Empty(t, h.west.pointsOf("a"))
+
+	h.west.setQuota(0)
+	h.world.await("the failover finds room", func() bool { return forceWest(h.command()) == nil })
+	want := h.west.write("a", "west")
+	h.fill(h.east)
+	// The new copy can't begin, so the command gives up after it has deleted the old image.
+	c := h.command()
+	c.Timeout = 30 * time.Second
+	t.Log(deleteEast(c), c.output())
+	require.False(t, h.east.image("a").IsPrimary(), "east's version is gone")
+	h.east.setQuota(0)
+	h.command().must(deleteEast)
+	requireData(t, want, h.east.read("a"), "east")
 }

@@ -128,10 +128,3 @@ func (p Policy) maxAge(interval time.Duration) time.Duration {
 	const margin = 15 * time.Minute
 	return p.Apart + p.patience() + 3*min(interval, p.Apart) + margin
 }
-
-// demand is the space that a volume with points may still need. Its points keep the data that it has now, so
-// overwriting it takes its whole size again. If that goes on, the two snapshots of a transfer each keep one more state.
-// Those states have the whole size too, however little the volume holds today.
-func demand(i rbd.Image, space rbd.Space) volume.Demand {
-	return volume.Demand{Size: 3 * i.Size, Free: space.Available}
-}

@@ -1,7 +1,6 @@
 package points
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -11,7 +10,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/duration"
 
-	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
@@ -48,6 +46,10 @@ type State struct {
 	IsRequested bool
 	// Problem says why those points aren't being taken.
 	Problem error
+	// DeletedEarly says which points the agent has deleted for lack of space in the last hour. It is nil if none.
+	DeletedEarly *EarlyDeletion
+	// ExhaustedPool names the pool of the points if that is below its reserve, and the agent may delete nothing more.
+	ExhaustedPool string
 }
 
 // Keeper takes and expires the points of one Ceph cluster. A new Keeper needs one transfer before it can take a point,
@@ -57,6 +59,9 @@ type Keeper struct {
 	WithLock func(ctx context.Context, work func(context.Context, *run.Runner) error) error
 
 	memories map[volume.Location]*memory
+	// deletedEarly has the recent early deletions of each volume, and freeing the last one in each data pool.
+	deletedEarly map[volume.Location]EarlyDeletion
+	freeing      map[string]freeing
 }
 
 // memory is what a Keeper remembers about a volume that should get points.
@@ -83,6 +88,10 @@ type subject struct {
 	readErr error
 	// memory is nil unless the volume should get points.
 	memory *memory
+	// used is the allocated size of the copy in bytes. It is only measured before a point is taken.
+	used int64
+	// exhaustedPool is as in State.
+	exhaustedPool string
 }
 
 // Round takes the points that are due, and deletes those that have expired. pools are the pools that could be read,
@@ -107,11 +116,18 @@ func (k *Keeper) Round(
 	for _, namespace := range slices.Sorted(maps.Keys(byNamespace)) {
 		k.takeTogether(ctx, chooseTogether(byNamespace[namespace], now), subjects, now)
 	}
-	states := map[volume.Location]State{}
 	var errs []error
 	for _, s := range subjects {
 		errs = append(errs, volume.FailureOf(s.To, errors.Join(k.expire(ctx, s), k.markSuspects(ctx, s))))
-		states[s.To.Location] = s.state(now)
+	}
+	errs = append(errs, k.keepReserves(ctx, subjects, now))
+	states := map[volume.Location]State{}
+	for _, s := range subjects {
+		state := s.state(now)
+		if deletion, exists := k.deletedEarly[s.To.Location]; exists {
+			state.DeletedEarly = &deletion
+		}
+		states[s.To.Location] = state
 	}
 	return states, errors.Join(errs...)
 }
@@ -229,7 +245,7 @@ func (k *Keeper) takeTogether(ctx context.Context, chosen []choice, all []*subje
 	if len(chosen) == 0 {
 		return
 	}
-	spaceErr := checkSpace(ctx, chosen, all)
+	spaceErr := checkRoom(ctx, chosen, all)
 	for _, c := range chosen {
 		err := spaceErr
 		if err == nil {
@@ -245,32 +261,6 @@ func (k *Keeper) takeTogether(ctx context.Context, chosen []choice, all []*subje
 			c.memory.retry = now.Add(min(retryDelay, c.policy.Apart))
 		}
 	}
-}
-
-// checkSpace refuses new points unless there is room to overwrite all volumes that would have points then.
-func checkSpace(ctx context.Context, chosen []choice, all []*subject) error {
-	var demands volume.Demands
-	for _, s := range all {
-		isChosen := slices.ContainsFunc(chosen, func(c choice) bool { return c.subject == s })
-		if hasPoints := len(s.points) > 0 || isChosen; !hasPoints || !s.To.Image.Exists() {
-			continue
-		}
-		space, err := observe.Once(s.To, "space of "+s.To.Spec(),
-			func() (rbd.Space, error) { return s.To.Pool().FreeSpace(ctx, s.To.OpenName()) })
-		if err != nil {
-			return s.To.Cluster.Unreadable("read the free space", err)
-		}
-		demands = append(demands, demand(s.To.Image, space))
-	}
-	if demands.Fit() {
-		return nil
-	}
-	free := slices.MinFunc(demands, func(a, b volume.Demand) int { return cmp.Compare(a.Free, b.Free) }).Free
-	return obstacle.Refuse("no recovery point is taken, because the volumes with points could need %s if they were "+
-		"overwritten, which is more than nine tenths of the %s that are free. The existing points are kept. Add "+
-		"capacity, or change the annotation %s of a namespace: a lower number frees the space of its oldest points, "+
-		"and with 0 its volumes no longer count (%s)", volume.FormatBytes(demands.Size()), volume.FormatBytes(free),
-		v1alpha1.RecoveryPointsAnnotation, Page+"#space")
 }
 
 // take returns a pending error if rbd-mirror has opened the image again since the baseline.
@@ -291,10 +281,10 @@ func (k *Keeper) take(ctx context.Context, c choice, now time.Time) error {
 	}
 	isUnknownRelease := slices.ContainsFunc(releases, func(release int) bool { return release > lastLaggingRelease })
 	return k.WithLock(ctx, func(ctx context.Context, r *run.Runner) error {
-		p, err := Take(ctx, r, c.To, c.snapshot, records.PointSummary{
+		p, err := Take(ctx, r, c.To, c.snapshot, records.Point{Used: c.used, PointSummary: records.PointSummary{
 			Image: ImageName(c.To.ImageName, now), DataTime: rbd.DataTime{Time: c.time},
 			IsUnverified: !c.IsVerified || isUnknownRelease,
-		})
+		}})
 		if err == nil {
 			c.points = append(c.points, p)
 		}
@@ -305,18 +295,23 @@ func (k *Keeper) take(ctx context.Context, c choice, now time.Time) error {
 // expire deletes a volume's expired points. One that is in use or locked stays until a later round.
 func (k *Keeper) expire(ctx context.Context, s *subject) error {
 	for _, p := range s.policy.expired(s.points, s.IsFollowing) {
-		err := CheckUnused(ctx, s.To, p)
-		if err == nil {
-			err = k.changeLocked(ctx, s, p,
-				func(ctx context.Context, r *run.Runner) error { return Delete(ctx, r, s.To, p) })
-		}
-		if err == nil {
-			s.points = slices.DeleteFunc(s.points, func(other records.Point) bool { return other.Image == p.Image })
-		} else if !obstacle.IsRefused(err) && !obstacle.IsPending(err) {
+		if err := k.delete(ctx, s, p); err != nil && !obstacle.IsRefused(err) && !obstacle.IsPending(err) {
 			return err
 		}
 	}
 	return nil
+}
+
+// delete returns a refusal if the point is in use, and a pending error if its volume is locked.
+func (k *Keeper) delete(ctx context.Context, s *subject, p records.Point) error {
+	if err := CheckUnused(ctx, s.To, p); err != nil {
+		return err
+	}
+	err := k.changeLocked(ctx, s, p, func(ctx context.Context, r *run.Runner) error { return Delete(ctx, r, s.To, p) })
+	if err == nil {
+		s.points = slices.DeleteFunc(s.points, func(other records.Point) bool { return other.Image == p.Image })
+	}
+	return err
 }
 
 // markSuspects marks the points that can have the damage which a verification has found. Nobody knows when it began, so
@@ -377,7 +372,7 @@ func (k *Keeper) changeLocked(
 }
 
 func (s *subject) state(now time.Time) State {
-	state := State{Points: s.points.Summaries()}
+	state := State{Points: s.points.Summaries(), ExhaustedPool: s.exhaustedPool}
 	if s.IsStandby && s.policyErr != nil {
 		state.IsRequested, state.Problem = true, s.policyErr
 	}

@@ -60,11 +60,11 @@ func ReadOf(ctx context.Context, s *volume.Side) (List, error) {
 }
 
 // Take keeps a snapshot of the side's image as a point, and returns the point. The snapshot can be rbd.Head if the
-// image is primary. A second call with the same name in the summary replaces the point.
+// image is primary. A second call with the same Image replaces the point. It sets the other names and Kept itself.
 func Take(
-	ctx context.Context, r *run.Runner, s *volume.Side, snapshot uint64, summary records.PointSummary,
+	ctx context.Context, r *run.Runner, s *volume.Side, snapshot uint64, p records.Point,
 ) (records.Point, error) {
-	p := records.Point{PointSummary: summary, Volume: s.ImageName, Namespace: s.Owner.Key.Namespace}
+	p.Volume, p.Namespace = s.ImageName, s.Owner.Key.Namespace
 	err := r.Change(ctx, s, "keep the data as of "+p.DataTime.String()+" as a recovery point", func() error {
 		err := records.Points.Put(ctx, s, p.Image, p)
 		if err != nil {

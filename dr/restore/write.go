@@ -91,7 +91,7 @@ func (r restorer) overwrite(ctx context.Context, t *task, saved rbd.SavedPoint) 
 	// Once that point is finished, an interrupted run may have begun to overwrite the image.
 	isKept := slices.ContainsFunc(existing.Finished(), func(p records.Point) bool { return p.Image == discarded.Image })
 	if !isKept {
-		if _, err := points.Take(ctx, r.Runner, t.Side, rbd.Head, discarded); err != nil {
+		if _, err := points.Take(ctx, r.Runner, t.Side, rbd.Head, records.Point{PointSummary: discarded}); err != nil {
 			return err
 		}
 	}

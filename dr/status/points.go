@@ -1,10 +1,12 @@
 package status
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -61,9 +63,32 @@ func readPoints(ctx context.Context, report *Report, clusters ...*volume.Invento
 				report.Notes = append(report.Notes, err.Error())
 			}
 			found = append(found, groupByImage(pool, list)...)
+			addRooms(ctx, report, pool, list)
 		}
 	}
 	return found
+}
+
+// addRooms adds the volumes of these points to the rooms of their data pools.
+func addRooms(ctx context.Context, report *Report, pool *volume.Side, list points.List) {
+	for _, group := range groupByImage(pool, list) {
+		s := *pool
+		s.ImageName = strings.TrimPrefix(group.Image, pool.PoolName+"/")
+		err := observe.ReadImage(ctx, &s)
+		room, roomErr := points.ReadRoom(ctx, &s)
+		if err := cmp.Or(err, roomErr); err != nil {
+			report.Notes = append(report.Notes, err.Error())
+			return
+		}
+		i := slices.IndexFunc(report.Rooms,
+			func(other points.Room) bool { return other.Cluster == room.Cluster && other.Pool == room.Pool })
+		if i < 0 {
+			i, report.Rooms = len(report.Rooms), append(report.Rooms, room)
+		}
+		if s.Image.Exists() {
+			report.Rooms[i].Used += list.Of(s.ImageName).UsedSize()
+		}
+	}
 }
 
 func groupByImage(pool *volume.Side, list points.List) []ImagePoints {

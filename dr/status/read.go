@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
+	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/rehearse"
 	"github.com/rook-clusterset/rook-clusterset/dr/risk"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
@@ -24,6 +25,8 @@ type Report struct {
 	// OrphanedPoints are the recovery points of the selected namespace that belong to none of the volumes. They are
 	// left out if the user has selected PVCs by name or by label.
 	OrphanedPoints []ImagePoints
+	// Rooms are those of the pools that have recovery points.
+	Rooms []points.Room
 	// Unknown says which pools or images couldn't be searched for volumes, so that Volumes may be incomplete.
 	Unknown []string
 	// Notes concern a whole cluster, and don't change the state of any volume.

@@ -296,6 +296,32 @@ tests:
               runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumerecoverypointsnottaken
       - {alertname: VolumeRecoveryPointsNotTaken, eval_time: 50m, exp_alerts: []}
 
+  - name: points are deleted early, and then the pool is exhausted
+    interval: 1m
+    input_series:
+      - {series: 'rook_clusterset_agent_last_round_timestamp_seconds{pod="a"}', values: 1+60x30}
+      - {series: 'rook_clusterset_volume_recovery_points_deleted_early{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a"}', values: 1 2x20}
+      - {series: 'rook_clusterset_recovery_points_pool_exhausted{pool="mirrored",pod="a"}', values: _x5 1x5 stale}
+    alert_rule_test:
+      - {alertname: VolumePoolExhausted, eval_time: 3m, exp_alerts: []}
+      - alertname: VolumeRecoveryPointsDeletedEarly
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: shop, persistentvolumeclaim: data}
+            exp_annotations:
+              summary: Recovery points were deleted for lack of space
+              description: PVC shop/data has lost its newest recovery points, because its pool had less than its reserve free. The PVC's Events in this cluster list them.
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumerecoverypointsdeletedearly
+      - alertname: VolumePoolExhausted
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: critical, pool: mirrored}
+            exp_annotations:
+              summary: A pool with recovery points is almost full
+              description: Pool mirrored has less than a tenth of its capacity free, and the volume agent may not delete any more recovery points. Mirroring stops when the pool is full.
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumepoolexhausted
+      - {alertname: VolumePoolExhausted, eval_time: 15m, exp_alerts: []}
+
   - name: OpenShift renames the namespace
     interval: 1m
     input_series:

@@ -13,6 +13,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/rehearse"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
@@ -83,6 +84,7 @@ type statusList struct {
 	Rehearsals     []rehearse.Rehearsal `json:"rehearsals,omitempty"`
 	Discarded      []status.Discarded   `json:"discarded,omitempty"`
 	OrphanedPoints []status.ImagePoints `json:"orphanedRecoveryPoints,omitempty"`
+	Rooms          []points.Room        `json:"roomForRecoveryPoints,omitempty"`
 	Unknown        []string             `json:"unknown,omitempty"`
 	Notes          []string             `json:"notes,omitempty"`
 }
@@ -121,6 +123,7 @@ func PrintStatus(w io.Writer, outputFlags *output.Flags, namespace string, repor
 	list := statusList{
 		List: output.NewList("VolumeList", volumes), Rehearsals: report.Rehearsals, Unknown: report.Unknown,
 		Discarded: report.Discarded, OrphanedPoints: report.OrphanedPoints, Notes: report.Notes,
+		Rooms: report.Rooms,
 	}
 	more, err := outputFlags.Print(w, list, table, namespace == "")
 	if err != nil {
@@ -148,8 +151,8 @@ func printDetails(w io.Writer, namespace string, report status.Report) {
 		for _, text := range slices.Concat(v.Problems, v.Unknown) {
 			output.PrintText(w, name+": ", text)
 		}
-		for _, points := range v.RecoveryPoints {
-			output.PrintText(w, name+": ", points.String())
+		for _, kept := range v.RecoveryPoints {
+			output.PrintText(w, name+": ", kept.String())
 		}
 		for _, text := range v.Warnings {
 			warnings = append(warnings, advice.Warning{Subject: name, Text: text, IsUnlabelled: true})
@@ -160,8 +163,11 @@ func printDetails(w io.Writer, namespace string, report status.Report) {
 	}
 	output.Warn(w, warnings...)
 	notes := slices.Concat(report.Unknown, report.Notes, status.DescribeDiscarded(report.Discarded))
-	for _, points := range report.OrphanedPoints {
-		notes = append(notes, points.DescribeOrphaned())
+	for _, orphaned := range report.OrphanedPoints {
+		notes = append(notes, orphaned.DescribeOrphaned())
+	}
+	for _, room := range report.Rooms {
+		notes = append(notes, room.String())
 	}
 	for _, rehearsal := range report.Rehearsals {
 		notes = append(notes, rehearsal.Describe(time.Now()))

@@ -135,6 +135,34 @@ spec:
               PVC {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.persistentvolumeclaim }} isn't getting the recovery
               points that its namespace asks for. The PVC's Events in this cluster say why.
             runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumerecoverypointsnottaken
+        - alert: VolumeRecoveryPointsDeletedEarly
+          expr: |
+            group by (namespace, exported_namespace, persistentvolumeclaim) (
+              rook_clusterset_volume_recovery_points_deleted_early > 0
+            )
+          for: 1m
+          labels: {severity: warning}
+          annotations:
+            summary: Recovery points were deleted for lack of space
+            description: >-
+              PVC {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.persistentvolumeclaim }} has lost its newest recovery
+              points, because its pool had less than its reserve free. The PVC's Events in this cluster list them.
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumerecoverypointsdeletedearly
+        - alert: VolumePoolExhausted
+          expr: |
+            group by (pool) (
+              rook_clusterset_recovery_points_pool_exhausted == 1
+              or
+              ALERTS{alertname="VolumePoolExhausted"} unless on () rook_clusterset_agent_last_round_timestamp_seconds > 0
+            )
+          for: 1m
+          labels: {severity: critical}
+          annotations:
+            summary: A pool with recovery points is almost full
+            description: >-
+              Pool {{ $labels.pool }} has less than a tenth of its capacity free, and the volume agent may not delete any more recovery
+              points. Mirroring stops when the pool is full.
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumepoolexhausted
         - alert: VolumeAgentMissing
           expr: absent(time() - rook_clusterset_agent_last_round_timestamp_seconds < 5 * 60)
           for: 5m
