@@ -236,6 +236,16 @@ func TestQuestionAbout200VolumesFitsOnOneScreen(t *testing.T) {
 	})
 }
 
+func TestQuestionOfAPlannedFailoverCountsManyVolumes(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		w.withSite(2)
+		output := w.command().everywhere().must(toWest)
+		require.Contains(t, output, "team00/v000: will move to west (and 19 more like this)")
+		require.Contains(t, output, "Namespace team01 is ready in west")
+		require.NotContains(t, output, "v019: will move")
+	})
+}
+
 func TestWarningThatWasOnlyCountedComesBeforeTheVolumeIsReady(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		w.withSite(2)

@@ -290,6 +290,8 @@ func (f *plannedFailover) check(ctx context.Context, m *move, receivers []*pvc.V
 // showAndConfirm asks once if a whole site moves, if a PVC stays behind, or if nothing will be mirrored back. It
 // doesn't ask again for what the user has confirmed during the preparation.
 func (f *plannedFailover) showAndConfirm(ctx context.Context, moves []*move) error {
+	f.BeginDigest(len(moves))
+	defer f.EndDigest()
 	risks := sets.New[string]()
 	for _, v := range f.Volumes {
 		switch {

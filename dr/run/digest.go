@@ -68,7 +68,9 @@ func (r *Runner) EndDigest() {
 		return
 	}
 	kinds := r.digest.kinds
-	r.digest = nil
+	if r.digest = nil; len(kinds) == 0 {
+		return
+	}
 	for _, k := range kinds {
 		switch others := len(k.lines) + len(k.warnings) - 1; {
 		case others > 0 && len(k.lines) > 0:
