@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -155,14 +154,5 @@ func TestFullPoolDoesNotBlockTheWayOut(t *testing.T) {
 
 	h.west.setQuota(0)
 	h.world.await("the failover finds room", func() bool { return forceWest(h.command()) == nil })
-	want := h.west.write("a", "west")
-	h.fill(h.east)
-	// The new copy can't begin, so the command gives up after it has deleted the old image.
-	c := h.command()
-	c.Timeout = 30 * time.Second
-	t.Log(deleteEast(c), c.output())
-	require.False(t, h.east.image("a").IsPrimary(), "east's version is gone")
-	h.east.setQuota(0)
-	h.command().must(deleteEast)
-	requireData(t, want, h.east.read("a"), "east")
+	requireData(t, h.east.read("a"), h.west.read("a"), "the volume")
 }

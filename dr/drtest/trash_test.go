@@ -182,10 +182,9 @@ func TestResyncOnlyCountsTheSpaceThatItFrees(t *testing.T) {
 		command action
 		want    string
 	}{
-		"the image stays in the trash":          {func(*modelSite) {}, discardEast, "the new copies need about 1Mi"},
-		"the image is deleted":                  {func(*modelSite) {}, deleteEast, ""},
-		"the pool is full":                      {func(s *modelSite) { s.available = 0 }, discardEast, "is full"},
-		"the image is deleted from a full pool": {func(s *modelSite) { s.available = 0 }, deleteEast, ""},
+		"the image stays in the trash": {func(*modelSite) {}, discardEast, "the new copies need about 1Mi"},
+		"the image is deleted":         {func(*modelSite) {}, deleteEast, ""},
+		"the pool is full":             {func(s *modelSite) { s.available = 0 }, deleteEast, "is full"},
 		"the image has a clone": {
 			func(s *modelSite) { s.images[imageOf("a")].descendants = []string{"pool/clone"} },
 			deleteEast, "rbd flatten for each of these images: pool/clone",

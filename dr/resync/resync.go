@@ -284,7 +284,7 @@ const smallPoolPage = advice.Docs + "use/disaster.md#if-the-pool-is-too-small"
 func checkSpace(tasks []*task, unfinished map[string]int64) error {
 	byCluster := map[string]volume.Demands{}
 	for _, t := range tasks {
-		if t.old.Available == 0 && !t.To.Deletion.IsPermanent {
+		if t.old.Available == 0 {
 			return obstacle.Refuse("pool %s in %s is full, so it doesn't accept the writes of a resync. Nothing was "+
 				"discarded (%s)", t.old.DataPool, t.To.Cluster.Name, smallPoolPage)
 		}
