@@ -202,8 +202,9 @@ func faultsOfObjects() map[string]fault {
 			a.east.remove(claimNamed("a"))
 			a.east.editVolume("a", func(p pv) { p.Spec.ClaimRef.UID = "" })
 		}, state: status.Problem, text: "has no PVC there"},
-		"the primary's PVC is deleted": {cause: func(a *agents) { a.east.deleteClaim("a") },
-			state: status.Released},
+		"the primary's PVC is deleted": {
+			cause: func(a *agents) { a.east.deleteClaim("a") }, state: status.Released,
+		},
 		"the standby's reclaim policy is Delete": healed("can delete both images", inWest(deletes)),
 		"the primary's reclaim policy is Delete": healed("can delete both images",
 			func(a *agents) { a.east.editVolume("a", deletes) }),
@@ -254,8 +255,10 @@ func faultsOfObjects() map[string]fault {
 		}, state: status.Problem, text: "knows its volumeHandle as image"},
 		"the standby's Secret is deleted": {
 			cause: func(a *agents) {
-				a.west.remove(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "rook-west",
-					Name: "node-of-west"}})
+				a.west.remove(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{
+					Namespace: "rook-west",
+					Name:      "node-of-west",
+				}})
 			}, state: status.Problem, text: "which doesn't exist",
 			differences: forBothAgents(difference{status.Protected, "an agent may not read Secrets", volume.Secrets}),
 		},
@@ -277,8 +280,10 @@ func faultsOfTheGuard() map[string]fault {
 	}
 	const notEnforced = "or its binding is missing or has been changed"
 	return map[string]fault{
-		"the policy is gone": {cause: func(a *agents) { a.west.remove(guardPolicy()) }, state: status.Problem,
-			text: notEnforced},
+		"the policy is gone": {
+			cause: func(a *agents) { a.west.remove(guardPolicy()) }, state: status.Problem,
+			text: notEnforced,
+		},
 		"the binding is gone": {
 			cause: func(a *agents) { a.west.remove(a.west.guardBinding()) }, state: status.Problem, text: notEnforced,
 		},
@@ -504,8 +509,10 @@ func (a *agents) requireAgreement(f fault) {
 }
 
 func TestCommandAndAgentsGiveOneAnswer(t *testing.T) {
-	for _, faults := range []map[string]fault{faultsOfObjects(), faultsOfTheGuard(), faultsOfCeph(),
-		faultsOfNewClaims()} {
+	for _, faults := range []map[string]fault{
+		faultsOfObjects(), faultsOfTheGuard(), faultsOfCeph(),
+		faultsOfNewClaims(),
+	} {
 		for name, f := range faults {
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()

@@ -126,8 +126,8 @@ type measuredSite struct {
 
 func newMeasuredSite(t *testing.T, program string) *measuredSite {
 	t.Helper()
-	return &measuredSite{programWorld: newProgramWorld(t, plainceph.StartWithDefaults), program: program,
-		want: changeSet{}}
+	w := newProgramWorld(t, plainceph.StartWithDefaults)
+	return &measuredSite{programWorld: w, program: program, want: changeSet{}}
 }
 
 // forEach calls the function for a limited number of volumes at a time.

@@ -291,8 +291,9 @@ func (s *modelSite) onImage(ctx context.Context, operation string, i *modelImage
 	case "clients":
 		clients := []rbd.Client{}
 		if i.isOpen {
-			clients = append(clients, rbd.Client{Name: "client.7", Address: fmt.Sprint("192.0.2.2:0/", s.restarts+1),
-				Watch: s.restarts, IsMirror: true})
+			clients = append(clients, rbd.Client{
+				Name: "client.7", Address: fmt.Sprint("192.0.2.2:0/", s.restarts+1), Watch: s.restarts, IsMirror: true,
+			})
 		}
 		if i.hasClient {
 			clients = append(clients, rbd.Client{Name: "client.77"})

@@ -54,7 +54,7 @@ func TestAgentDeletesOnePeriodAtATimeBelowTheReserve(t *testing.T) {
 				require.Equal(t, step.isExhausted, h.ofWest.status(name).Points.ExhaustedPool == "pool", step.name)
 			}
 		}
-		require.Regexp(t, `pool pool had only 3Mi free, which is less than its reserve of 10Mi.*Z, .*Z, .*Z$`,
+		require.Regexp(t, `pool had only 3Mi free, which is less than its reserve of 10Mi.*Z, .*Z, .*Z$`,
 			h.ofWest.status("a").Points.DeletedEarly.String())
 		time.Sleep(time.Hour)
 		h.ofWest.round()
@@ -73,8 +73,9 @@ func TestWhatTheAgentKeepsBelowTheReserve(t *testing.T) {
 			h.model.edit(func() { h.model.west.images[image].hasClient = true })
 		}, []string{"first", "third"}},
 		"all points while east is unreachable": {func(h *history) { h.disaster() }, writes[:4]},
-		"all points if the original is gone": {func(h *history) { h.east.rbd("rm pool/%s", imageOf("a")) },
-			writes[:4]},
+		"all points if the original is gone": {
+			func(h *history) { h.east.rbd("rm pool/%s", imageOf("a")) }, writes[:4],
+		},
 		"all points if the annotation is absent": {func(h *history) { h.west.askForPoints("") }, writes[:4]},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -99,8 +100,10 @@ func TestStatusShowsTheRoomBeforeEachLimit(t *testing.T) {
 		c := w.command("a")
 		report, err := status.Read(t.Context(), c.Options, w.east.cluster(c), w.west.cluster(c), 0)
 		require.NoError(t, err)
-		require.Equal(t, []points.Room{{Cluster: "west", Pool: "pool", Free: 15 << 20, Reserve: 10 << 20,
-			Used: 2 << 20}},
+		require.Equal(t, []points.Room{{
+			Cluster: "west", Pool: "pool", Free: 15 << 20, Reserve: 10 << 20,
+			Used: 2 << 20,
+		}},
 			report.Rooms)
 		require.Equal(t, "Pool pool in west has room for 3Mi more before recovery points are no longer taken, and for "+
 			"5Mi before they are deleted early.", report.Rooms[0].String())

@@ -147,7 +147,7 @@ func TestFullPoolDoesNotBlockTheWayOut(t *testing.T) {
 	h.fill(h.west)
 	h.ofWest.round()
 	require.Len(t, h.west.pointsOf("a"), 2, "the newest point is deleted early")
-	require.ErrorContains(t, forceWest(h.command()), "pool pool is full. Add capacity")
+	require.ErrorContains(t, forceWest(h.command()), "pool is full. Add capacity")
 	h.west.askForPoints("0")
 	h.ofWest.round()
 	require.Empty(t, h.west.pointsOf("a"))

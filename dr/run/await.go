@@ -53,11 +53,11 @@ func awaitEach[T volume.Item](
 	}
 	running.Wait()
 	reasons := volume.Filter(errs, obstacle.IsPending)
-	errs = slices.DeleteFunc(errs, obstacle.IsPending)
+	failed := slices.DeleteFunc(errs, obstacle.IsPending)
 	if isCancelled.Load() {
-		errs = append(errs, ctx.Err())
+		failed = append(failed, ctx.Err())
 	}
-	return errors.Join(append(errs, giveUp(ctx, reasons))...)
+	return errors.Join(append(failed, giveUp(ctx, reasons))...)
 }
 
 // AwaitInRounds is like Await, but the volumes make their calls together. It calls round at the start of each round to
