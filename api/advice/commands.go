@@ -37,10 +37,6 @@ var (
 	DeleteManaged   = define(inCluster, "kubectl -n %s delete %s -l rook-clusterset.io/managed=true")
 	DeleteWebhooks  = define(inCluster, "kubectl delete mutatingwebhookconfiguration rook-clusterset")
 
-	// DeletePendingPod leaves a pod alone that has started by the time the command is run.
-	DeletePendingPod = define(inCluster,
-		"kubectl -n %s delete pod --field-selector=metadata.name=%s,status.phase=Pending")
-
 	DeleteAgentReader = define(inCluster, "kubectl -n %s delete cephclient rook-clusterset-agent-reader")
 	DeleteAgentSecret = define(inCluster, "kubectl -n %s delete secret rook-clusterset-agent-peer")
 

@@ -268,11 +268,7 @@ func TestBothFailoversNameThePodsThatHaveBeenWaiting(t *testing.T) {
 		change func(*corev1.Pod)
 		want   string
 	}{
-		"of a StatefulSet": {
-			ownedBy("StatefulSet", "db"),
-			"have it replaced: `kubectl --context=CONTEXT_OF_THAT_CLUSTER -n shop delete pod " +
-				"--field-selector=metadata.name=early,status.phase=Pending`",
-		},
+		"of a StatefulSet":     {ownedBy("StatefulSet", "db"), "scale StatefulSet db to 0, and back"},
 		"of a Deployment":      {ownedBy("ReplicaSet", "web-5d8f"), "scale Deployment web to 0, and back"},
 		"of a Job":             {ownedBy("Job", "import"), "delete it, and create it again"},
 		"without a controller": {func(*corev1.Pod) {}, "delete it, and create it again"},

@@ -11,7 +11,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
-	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -73,16 +72,15 @@ func (h *handover) markReady(ctx context.Context, s *volume.Side) {
 
 // adviseOnWaitingPod says how to spare a pod the kubelet's back-off, which grows to two minutes.
 //
-// The kubelet keeps that back-off for the volume, and only forgets it when no pod on its node wants the volume. A
-// StatefulSet only creates a new pod when the old one is gone, whereas a Deployment does so at once, and its new pod
-// would go on waiting.
+// The kubelet keeps that back-off for the volume, and only forgets it when no pod on its node has wanted the volume for
+// a moment. If the pod is merely deleted, even a StatefulSet replaces it too quickly, and the new pod goes on waiting.
 func (h *handover) adviseOnWaitingPod(s *volume.Side, pod corev1.Pod) {
 	const delay = "pod %s has been waiting for it, and can take minutes to try again. To start it at once, "
 	owner := ptr.Deref(metav1.GetControllerOf(&pod), metav1.OwnerReference{})
 	deployment, isOfDeployment := strings.CutSuffix(owner.Name, "-"+pod.Labels[appsv1.DefaultDeploymentUniqueLabelKey])
 	switch {
 	case owner.Kind == "StatefulSet":
-		h.Advise(s, advice.DeletePendingPod(pod.Namespace, pod.Name), delay+"have it replaced", pod.Name)
+		h.Say(s, delay+"scale StatefulSet %s to 0, and back when the pod is gone", pod.Name, owner.Name)
 	case owner.Kind == "ReplicaSet" && isOfDeployment:
 		h.Say(s, delay+"scale Deployment %s to 0, and back when the pod is gone", pod.Name, deployment)
 	default:

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -55,14 +54,12 @@ func (p *part) startEarlyPods(ctx context.Context, pt rig.Point) {
 	out := t.Run("kubectl rook-clusterset volume failover east west -n early --all --yes")
 	pt.Notef("%s", rig.OneLine(out))
 	require.Contains(pt, rig.OneLine(out), "scale Deployment web to 0, and back when the pod is gone")
-	advice := regexp.MustCompile(`(?m)^ +kubectl .* delete pod .*$`).FindString(out)
-	require.Contains(pt, advice, "db-0")
+	require.Contains(pt, rig.OneLine(out), "scale StatefulSet db to 0, and back when the pod is gone")
 	began := time.Now()
-	t.Run(advice + " --wait=false")
 	t.Run(kubectl + "delete pod -l app=control --wait=false")
-	t.Run(kubectl + "scale deployment web --replicas=0")
-	t.Run(kubectl + "wait pod -l app=web --for=delete " + untilHang)
-	t.Run(kubectl + "scale deployment web --replicas=1")
+	t.Run(kubectl + "scale deployment/web statefulset/db --replicas=0")
+	t.Run(kubectl + "wait pod -l 'app in (web,db)' --for=delete " + untilHang)
+	t.Run(kubectl + "scale deployment/web statefulset/db --replicas=1")
 	for _, app := range apps {
 		require.NoError(pt, rig.Until(ctx, func() error {
 			time.Sleep(time.Second)
