@@ -121,38 +121,101 @@ func TestThinVolumesGetPointsInAPoolWithThreeTimesTheirDataFree(t *testing.T) {
 	}
 }
 
-// fill lowers the quota until the pool is full.
-func (w *world) fill(s *site) {
+func (s *site) isFull() bool { return strings.Contains(string(s.run("ceph health detail")), "POOL_FULL") }
+
+// fill gives the pool a quota that is less than its one volume needs, and waits until it is full.
+func (w *world) fill(s *site) { w.fillTo(s, spaceTestSize/2) }
+
+func (w *world) fillTo(s *site, quota int) {
 	w.t.Helper()
-	s.setQuota(spaceTestSize / 2)
-	w.await("the pool is full", func() bool {
-		return strings.Contains(string(s.run("ceph health detail")),
-			"POOL_FULL")
-	})
+	s.setQuota(quota)
+	w.await("the pool is full", s.isFull)
 }
 
-func TestFullPoolDoesNotBlockTheWayOut(t *testing.T) {
+func TestAgentDeletesPointsInAFullPool(t *testing.T) {
 	t.Parallel()
-	h := withSmallPool(t, 100*spaceTestSize, onlyLayering...)
-	for _, label := range []string{"second", "third", "fourth"} {
-		h.overwrite(0, 4, label)
-		h.transfer()
+	for name, flags := range map[string][]string{"with the exclusive lock": nil, "with only layering": onlyLayering} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			h := withSmallPool(t, 100*spaceTestSize, flags...)
+			for i, label := range []string{"second", "third", "fourth", "fifth"} {
+				h.overwrite(4*i, 4*i+8, label)
+				h.transfer()
+			}
+			require.Len(t, h.west.pointsOf("a"), 4)
+			h.west.trimSnapshots()
+			space, err := h.west.pool().FreeSpaceIn(t.Context(), plainceph.Pool)
+			require.NoError(t, err)
+			require.InDelta(t, 99*spaceTestSize, space.Available, spaceTestSize/4, "shared data counts once")
+
+			h.fill(h.west)
+			h.ofWest.round()
+			require.Len(t, h.west.pointsOf("a"), 3, "the newest point is deleted early")
+			require.ErrorContains(t, forceWest(h.command()), "pool is full. Add capacity")
+			before := h.west.storedBytes()
+			h.west.askForPoints("1x1s")
+			h.ofWest.round()
+			require.Len(t, h.west.pointsOf("a"), 1)
+			h.requireAllExact()
+			h.west.askForPoints("0")
+			h.ofWest.round()
+			require.Empty(t, h.west.pointsOf("a"))
+			h.world.await("Ceph has freed their space", func() bool { return h.west.storedBytes() < before })
+
+			h.west.setQuota(0)
+			h.overwrite(0, objectCount/2, "after")
+			h.transfer()
+			h.command().must(toWest)
+			requireData(t, h.east.read("a"), h.west.read("a"), "the volume")
+		})
 	}
-	require.Len(t, h.west.pointsOf("a"), 3)
-	h.west.trimSnapshots()
-	space, err := h.west.pool().FreeSpaceIn(t.Context(), plainceph.Pool)
-	require.NoError(t, err)
-	require.InDelta(t, 99*spaceTestSize, space.Available, spaceTestSize/4, "shared data counts once")
+}
 
-	h.fill(h.west)
-	h.ofWest.round()
-	require.Len(t, h.west.pointsOf("a"), 2, "the newest point is deleted early")
-	require.ErrorContains(t, forceWest(h.command()), "pool is full. Add capacity")
-	h.west.askForPoints("0")
-	h.ofWest.round()
-	require.Empty(t, h.west.pointsOf("a"))
+func TestCommandsThatFreeSpaceWorkInAFullPool(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		prepare func(*history)
+		command action
+		// isCopiedAgain is true if west gets a new copy.
+		isCopiedAgain bool
+	}{
+		"unprotect": {prepare: func(*history) {}, command: runUnprotect},
+		"prune": {command: runPrune, prepare: func(h *history) {
+			h.east.deleteClaim("a")
+			h.fill(h.east)
+		}},
+		"resync --permanently": {command: deleteWest, isCopiedAgain: true, prepare: func(h *history) {
+			h.command().must(forceWest)
+			h.west.write("a", "discarded")
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			h := withSmallPool(t, 100*spaceTestSize)
+			h.west.setDeleteDelay(0)
+			for _, label := range []string{"second", "third"} {
+				h.overwrite(0, objectCount, label)
+				h.transfer()
+			}
+			c.prepare(h)
+			h.west.trimSnapshots()
+			old := h.west.image("a").ID
+			h.fillTo(h.west, 2*spaceTestSize)
 
-	h.west.setQuota(0)
-	h.world.await("the failover finds room", func() bool { return forceWest(h.command()) == nil })
-	requireData(t, h.east.read("a"), h.west.read("a"), "the volume")
+			err := c.command(h.command())
+			h.world.await("the old image is gone", func() bool { return h.west.objectsOf(old) == 0 })
+			require.Empty(t, h.west.pointsOf("a"))
+			if !c.isCopiedAgain {
+				require.NoError(t, err)
+				require.False(t, h.west.image("a").Exists())
+				return
+			}
+			if err != nil {
+				require.ErrorContains(t, err, "Run the command again when Ceph has freed the space")
+				h.world.await("the pool has room", func() bool { return !h.west.isFull() })
+				h.command().must(c.command)
+			}
+			requireData(t, h.east.read("a"), h.west.read("a"), "the new copy")
+		})
+	}
 }

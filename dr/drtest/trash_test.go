@@ -184,7 +184,8 @@ func TestResyncOnlyCountsTheSpaceThatItFrees(t *testing.T) {
 	}{
 		"the image stays in the trash": {func(*modelSite) {}, discardEast, "the new copies need about 1Mi"},
 		"the image is deleted":         {func(*modelSite) {}, deleteEast, ""},
-		"the pool is full":             {func(s *modelSite) { s.available = 0 }, deleteEast, "is full"},
+		"the pool is full":             {func(s *modelSite) { s.available = 0 }, discardEast, "use --permanently"},
+		"a deletion in a full pool":    {func(s *modelSite) { s.available = 0 }, deleteEast, ""},
 		"the image has a clone": {
 			func(s *modelSite) { s.images[imageOf("a")].descendants = []string{"pool/clone"} },
 			deleteEast, "rbd flatten for each of these images: pool/clone",

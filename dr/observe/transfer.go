@@ -24,8 +24,11 @@ type transferError struct {
 func (e transferError) Unwrap() error { return e.error }
 
 // DaemonPendingError returns a pending error for something that rbd-mirror still has to do. If the wait times out, the
-// command adds the problems that the mirror daemons report.
-func DaemonPendingError(p volume.Pair, format string, args ...any) error {
+// command adds the problems that the mirror daemons report. It returns a refusal if the receiving pool stays full.
+func DaemonPendingError(ctx context.Context, p volume.Pair, format string, args ...any) error {
+	if err := checkNotStalled(ctx, p.To); err != nil {
+		return err
+	}
 	return obstacle.PendingError{Err: transferError{fmt.Errorf(format, args...), p}}
 }
 
@@ -50,12 +53,12 @@ func TransferPendingError(ctx context.Context, p volume.Pair, what string) error
 	}
 	sent, err := ReadReport(ctx, p.From)
 	if err != nil {
-		return DaemonPendingError(p, "%s. The status in %s couldn't be read: %w", text, p.From.Cluster.Name, err)
+		return DaemonPendingError(ctx, p, "%s. The status in %s couldn't be read: %w", text, p.From.Cluster.Name, err)
 	}
 	heard, isHeard := PeerReport(ctx, p, sent)
 	receiver.IsDisconnected = heard.IsDown() && !heard.IsMissing()
 	if stop := receiver.DescribeStop(); stop != "" {
-		return DaemonPendingError(p, "%s %s. %s", p.To.Cluster.Name, what, stop)
+		return DaemonPendingError(ctx, p, "%s %s. %s", p.To.Cluster.Name, what, stop)
 	}
 	if sent.IsError() {
 		text += fmt.Sprintf(". In %s, rbd-mirror reports %s", p.From.Cluster.Name, sent)
@@ -64,7 +67,7 @@ func TransferPendingError(ctx context.Context, p volume.Pair, what string) error
 		text += fmt.Sprintf(". The last status that %s received from %s is %s", p.From.Cluster.Name,
 			p.To.Cluster.Name, heard)
 	}
-	return DaemonPendingError(p, "%s", text)
+	return DaemonPendingError(ctx, p, "%s", text)
 }
 
 // PeerReport returns what the daemon of the receiving cluster has written into the report of the sending one.

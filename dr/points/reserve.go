@@ -109,9 +109,7 @@ func (k *Keeper) keepReserve(ctx context.Context, subjects []*subject, now time.
 	var errs []error
 	deletedFrom := map[*subject]bool{}
 	for _, c := range candidates {
-		// In a pool that is already full, rbd-mirror holds up the removal of a snapshot if it has the image's lock.
-		isBlocked := room.Free == 0 && slices.Contains(c.To.Image.Features, "exclusive-lock")
-		if c.point.Time.Before(period) || deletedFrom[c.subject] || isBlocked {
+		if c.point.Time.Before(period) || deletedFrom[c.subject] {
 			continue
 		}
 		err := k.delete(ctx, c.subject, c.point)

@@ -284,9 +284,10 @@ const smallPoolPage = advice.Docs + "use/disaster.md#if-the-pool-is-too-small"
 func checkSpace(tasks []*task, unfinished map[string]int64) error {
 	byCluster := map[string]volume.Demands{}
 	for _, t := range tasks {
-		if t.old.Available == 0 {
-			return obstacle.Refuse("pool %s in %s is full, so it doesn't accept the writes of a resync. Nothing was "+
-				"discarded (%s)", t.old.DataPool, t.To.Cluster.Name, smallPoolPage)
+		if t.old.Available == 0 && !t.To.Deletion.IsPermanent {
+			return obstacle.Refuse("pool %s in %s is full, so a new copy doesn't fit beside the old image. Add "+
+				"capacity, or use --permanently. Nothing was discarded (%s)", t.old.DataPool, t.To.Cluster.Name,
+				smallPoolPage)
 		}
 		cluster := t.To.RookNamespace
 		size := t.needed

@@ -240,13 +240,16 @@ func (r Remover) EndMirroring(ctx context.Context, v *volume.Volume) error {
 		func() error { return s.Pool().SetMetadata(ctx, s.ImageName, v1alpha1.VolumeMetadataKey, "") })
 }
 
-// CheckRemoved returns a pending error while the copy or its PersistentVolume exists.
+// CheckRemoved returns a pending error while the copy or its PersistentVolume exists. In a full pool, rbd-mirror can't
+// remove the copy, so one that is to be deleted permanently is left to DeleteCopy.
 func (r Remover) CheckRemoved(ctx context.Context, v *volume.Volume) error {
 	if err := observe.ReadImage(ctx, v.To); err != nil {
 		return err
 	}
-	if v.To.Image.Exists() {
-		return observe.DaemonPendingError(v.Pair, "rbd-mirror in %s hasn't removed the copy yet", v.To.Cluster.Name)
+	isLeftToUs := v.To.Deletion.IsPermanent && v.To.Image.ID == v.To.Deletion.ImageID && observe.IsPoolFull(ctx, v.To)
+	if v.To.Image.Exists() && !isLeftToUs {
+		return observe.DaemonPendingError(ctx, v.Pair, "rbd-mirror in %s hasn't removed the copy yet",
+			v.To.Cluster.Name)
 	}
 	return v.To.CheckDeleted(ctx)
 }

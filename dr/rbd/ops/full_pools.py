@@ -18,23 +18,34 @@ from ops.connection import mon_command
 from ops.execution import Failure
 
 # These operations need space. Their first argument is the name of an image.
-NEED_SPACE = {"clone", "keep", "grow", "flatten", "save", "promote_by_force", "restore", "replace_snapshots", "rewrite"}
-# The same for the actions of the operation "mirror". The mgr can't change a schedule in a full pool either.
-ACTIONS_NEEDING_SPACE = {"enable", "snapshot", "demote", "promote"}
+NEED_SPACE = {"clone", "keep", "grow", "flatten", "save", "promote_by_force", "restore", "replace_snapshots", "rewrite",
+              "copy_for_undeletion", "undelete"}
+# The same for the actions of the operations "mirror" and "schedule".
+ACTIONS_NEEDING_SPACE = {"enable", "snapshot", "demote", "promote", "add"}
+
+
+def full_pools():
+    """Returns the names of the pools that the OSD map marks as full. The requests of one second share the answer."""
+    return full_pools_at(int(time.monotonic()))
 
 
 @functools.lru_cache(maxsize=1)
-def full_pools(_second):
-    """Returns the names of the pools that the OSD map marks as full. The requests of one second share the answer."""
+def full_pools_at(_second):
     return {pool["pool_name"] for pool in mon_command("osd pool ls", detail="detail")
             if "full" in pool["flags_names"].split(",")}
+
+
+def full_pool_of(pool, image):
+    """Returns the name of the image's pool or of its data pool if that is full, and otherwise None."""
+    names = (pool.name, connection.cluster.pool_reverse_lookup(image.data_pool_id()))
+    return next((name for name in names if name in full_pools()), None)
 
 
 def image_needing_space(operation, args):
     """Returns the name of the image for which a request needs space, or None."""
     if operation in NEED_SPACE:
         return args[0]
-    if operation == "schedule" or operation == "mirror" and args[0] in ACTIONS_NEEDING_SPACE:
+    if operation in ("mirror", "schedule") and args[0] in ACTIONS_NEEDING_SPACE:
         return args[1]
     return None
 
@@ -50,14 +61,13 @@ def never_waiting(pool, operation, args):
     name = image_needing_space(operation, args)
     if name is None:
         pool.set_osdmap_full_try()
-    else:
-        full = full_pools(int(time.monotonic()))
-        if pool.name in full:
-            raise full_pool_error(pool.name)
-        if full:
-            with rbd.Image(pool, name, read_only=True) as image:
-                data_pool = connection.cluster.pool_reverse_lookup(image.data_pool_id())
-            if data_pool in full:
+    elif pool.name in full_pools():
+        raise full_pool_error(pool.name)
+    elif full_pools():
+        # An image that is about to be undeleted doesn't have its name yet.
+        with contextlib.suppress(rbd.ImageNotFound), rbd.Image(pool, name, read_only=True) as image:
+            data_pool = full_pool_of(pool, image)
+            if data_pool:
                 raise full_pool_error(data_pool)
     try:
         yield

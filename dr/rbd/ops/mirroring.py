@@ -14,10 +14,12 @@ import rbd
 from ops import connection
 from ops.connection import mon_command
 from ops.execution import Failure, fail_if_caller_is_gone
+from ops.full_pools import full_pools
 from ops.images import FIRST_KERNEL_WATCH, clients_of, mirror_snapshots
-from ops.omaps import omap
+from ops.omaps import omap, set_omap
 
 DELETE_DELAY_OPTION = "rbd_mirroring_delete_delay"
+SCHEDULES_OBJECT = "rbd_mirror_snapshot_schedule"
 # An image is left to the mgr from this many seconds before a scheduled snapshot, so that ours has time to finish.
 SCHEDULE_LEAD = 10
 # A mgr that is this many seconds late counts as stopped. Both times together must stay well below a minute, which is
@@ -31,7 +33,7 @@ def schedule_of(pool, image):
     This works without a mgr. It doesn't find a schedule for the whole cluster, which neither we nor Rook create.
     """
     levels = [str(pool.get_pool_id()) + suffix for suffix in ("//" + image.id(), "/", "")]
-    stored = omap(pool, "rbd_mirror_snapshot_schedule", levels)
+    stored = omap(pool, SCHEDULES_OBJECT, levels)
     return next((json.loads(stored[level]) for level in levels if level in stored), [])
 
 
@@ -127,6 +129,9 @@ def schedule(pool, action, name, interval, start_time):
 
     This is a single command that the mgr carries out, so a kill either prevents the change or doesn't affect it.
     """
+    if action == "remove" and pool.name in full_pools():
+        remove_stored_schedule(pool, name, interval)
+        return
     request = {"prefix": "rbd mirror snapshot schedule " + action, "level_spec": pool.name + "/" + name,
                "interval": interval}
     if start_time:
@@ -134,6 +139,15 @@ def schedule(pool, action, name, interval, start_time):
     code, _, message = connection.cluster.mgr_command(json.dumps(request), b"")
     if code != 0:
         raise Failure(message, -code)
+
+
+def remove_stored_schedule(pool, name, interval):
+    """Removes an interval without the mgr, which can't write to a full pool. It rereads the schedules every minute."""
+    with rbd.Image(pool, name, read_only=True) as image:
+        level = "{}//{}".format(pool.get_pool_id(), image.id())
+    stored = json.loads(omap(pool, SCHEDULES_OBJECT, [level]).get(level, "[]"))
+    items = [item for item in stored if item["interval"] != interval]
+    set_omap(pool, SCHEDULES_OBJECT, {level: json.dumps(items) if items else ""})
 
 
 def delete_delay(pool, name):

@@ -7,8 +7,9 @@ import rados
 import rbd
 
 from ops.execution import Failure, in_parallel
-from ops.images import MIRROR_STATES, clients_of, describe_deletion, metadata_value
+from ops.images import MIRROR_STATES, clients_of, describe_deletion, metadata_value, mirror_snapshots
 from ops.pools import allocated_bytes
+from ops.stalled_owners import detach_if_stalled, unlink_if_stalled
 
 
 def remove_image(pool, name, snapshot=None):
@@ -20,6 +21,7 @@ def remove_image(pool, name, snapshot=None):
     if snapshot:
         with contextlib.suppress(rbd.ImageNotFound), rbd.Image(pool, name) as image:
             image.remove_snap(snapshot)
+    detach_if_stalled(pool, name)
     with contextlib.suppress(rbd.ImageNotFound):
         rbd.RBD().remove(pool, name)
     # With the option rbd_move_to_trash_on_remove, librbd has only moved the image.
@@ -60,6 +62,7 @@ def delete_copy(pool, name, image_id):
         detach_copy(pool, image_id)
         with rbd.Image(pool, image_id=image_id) as image:
             remove_user_snapshots(image)
+            remove_mirror_snapshots(image)
             if has_name:
                 image.resize(0)
     if has_name and id_of(pool, name) == image_id:
@@ -81,6 +84,7 @@ def detach_copy(pool, image_id):
         if clones:
             raise Failure("it has clones, which may be in the trash. Delete or flatten them, and run the command "
                           "again: " + ", ".join(clones), errno.ENOTEMPTY)
+        unlink_if_stalled(pool, image)
         if image.mirror_image_get_info()["state"] in MIRROR_STATES:
             image.mirror_image_disable(True)
     make_writable(pool, image_id)
@@ -95,6 +99,11 @@ def remove_user_snapshots(image):
     for snapshot in list(image.list_snaps()):
         if snapshot["namespace"] == rbd.RBD_SNAP_NAMESPACE_TYPE_USER:
             image.remove_snap2(snapshot["name"], rbd.RBD_SNAP_REMOVE_UNPROTECT)
+
+
+def remove_mirror_snapshots(image):
+    for snapshot in mirror_snapshots(image):
+        image.remove_snap_by_id(snapshot["id"])
 
 
 def trash(pool, key):
