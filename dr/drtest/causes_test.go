@@ -252,7 +252,6 @@ func TestDeletedPrimaryImageComesFirst(t *testing.T) {
 					require.Error(t, err, who)
 					messages[who] = strings.TrimPrefix(err.Error(), "a: ")
 				}
-				require.ErrorContains(t, forceWest(w.command()), copyID+", and you can recover it until")
 
 				recovered, _ := w.recoverFromTrash(w.west)
 				requireData(t, want, recovered, "the copy in the trash")

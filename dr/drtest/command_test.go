@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
@@ -226,6 +227,7 @@ func (c *command) request(s *site, write string, send func() error) error {
 }
 
 var readingOperations = []string{
+	"describe_deleted", "compare_deleted",
 	"command", "pool_id", "data_pool_for", "describe", "report", "descendants", "clients", "metadata", "omap", "images",
 	"deletions", "trash", "delete_delay", "space", "changed", "checksums", "compare", "saved", "versions",
 	"free_space", "object_versions", "block_sums", "whole_omap", "image_versions", "pool_space", "replaying", "holes",
@@ -288,6 +290,10 @@ func (s *site) clientFor(c *command) client.Client {
 		Create: func(ctx context.Context, to api, o client.Object, opts ...client.CreateOption) error {
 			if isDryRun := len((&client.CreateOptions{}).ApplyOptions(opts).DryRun) > 0; isDryRun {
 				return c.request(s, "", func() error { return to.Create(ctx, o, opts...) })
+			}
+			if _, isPV := o.(*corev1.PersistentVolume); isPV {
+				// The fake client doesn't do that.
+				o.SetCreationTimestamp(metav1.Now())
 			}
 			return write("create", o, func() error { return to.Create(ctx, o, opts...) })
 		},

@@ -317,10 +317,10 @@ func TestGoingBackChangesNoVolumeUnlessItCanChangeAll(t *testing.T) {
 				}
 			})
 		}, "west has points for these times: 2000-"},
-		"its image is gone": {func(c *command) {
-			c.disaster()
+		"its copy is about to be made again": {func(c *command) {
+			require.NoError(c.t, c.west.StopMirror(c.t.Context()))
 			c.model.edit(func() { delete(c.model.west.images, imageOf("b")) })
-		}, "volume rehearse --as-of can still read"},
+		}, "but east still mirrors one"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			withModel(t, func(t *testing.T, w *world) {

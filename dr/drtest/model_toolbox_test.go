@@ -267,6 +267,8 @@ func (s *modelSite) script(ctx context.Context, request rbd.Request) (any, error
 		return nil, s.deleteCopy(name, words[3])
 	case "trash":
 		return s.listTrash(name), nil
+	case "describe_deleted", "compare_deleted", "copy_for_undeletion", "undelete":
+		return s.undeletion(request.Operation, args)
 	case "reveal":
 		delete(s.aliases, words[3])
 	case "mirror", "metadata":

@@ -2,6 +2,7 @@ package drtest
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -27,6 +28,7 @@ func (s *modelSite) emptyTrash() {
 	first := s.trash[0]
 	s.trash = s.trash[1:]
 	if first.image != nil && len(s.descendantsOf(first.image)) > 0 {
+		first.image.Snapshots = nil
 		s.trash = append(s.trash, first)
 	}
 }
@@ -81,4 +83,50 @@ func (s *modelSite) deleteCopy(name, id string) error {
 		e.image = nil
 	}
 	return nil
+}
+
+// imageWithID also finds an image in the trash.
+func (s *modelSite) imageWithID(id string) *modelImage {
+	for _, i := range s.images {
+		if i.ID == id {
+			return i
+		}
+	}
+	for _, e := range s.trash {
+		if e.image != nil && e.image.ID == id {
+			return e.image
+		}
+	}
+	return nil
+}
+
+// undeletion answers the requests that bring a deleted image back.
+func (s *modelSite) undeletion(operation string, args []any) (any, error) {
+	name := args[0].(string)
+	temporary := name + "-undeleting"
+	switch operation {
+	case "describe_deleted":
+		i := s.imageWithID(name)
+		deleted := rbd.DeletedCopy{Image: i.Image, WasResynced: i.needsResync}
+		deleted.Mirroring, deleted.Report = rbd.Image{}.Mirroring, rbd.Report{}
+		return deleted, nil
+	case "compare_deleted":
+		return s.imageWithID(name).compare(args[1].(uint64), args[2].(uint64)), nil
+	case "copy_for_undeletion":
+		origin := args[1].(rbd.Origin)
+		target := s.create(temporary, 0)
+		target.head = slices.Clone(s.imageWithID(origin.ImageID).contents[origin.Snapshot])
+		target.resize(int(origin.Size / objectSize))
+		return target.ID, nil
+	}
+	i := s.imageWithID(args[1].(string))
+	if i == nil {
+		return nil, errNoImage
+	}
+	s.trash = slices.DeleteFunc(s.trash, func(e *trashEntry) bool { return e.image == i })
+	delete(s.images, temporary)
+	i.name, i.Snapshots, s.images[name] = name, nil, i
+	i.Mirroring.State, i.Mirroring.Mode, i.Mirroring.GlobalID = "enabled", "snapshot", fmt.Sprint(s.next())
+	s.setPrimary(i, true)
+	return nil, nil
 }

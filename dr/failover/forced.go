@@ -74,9 +74,14 @@ import (
 //  10. "schedule snapshots" finishes the failover. It also reports the problems that earlier steps have found with the
 //     PV or the PVC, because those never keep an image from being promoted.
 //
+// A volume whose original has been deleted has no image to promote. For such a volume, "undelete" replaces steps 3 to 5.
+// It takes the copy out of the trash, or first copies the right data into a new image if only a snapshot has it. It
+// then records the failover, gives the image the volume's name, and mirrors it as a primary image. A kill never leaves
+// an image with wrong data under that name. If the image isn't mirrored yet, the record leads the next run to it.
+//
 // Step 2 is in forced_find.go and forced_plan.go, steps 3 to 5 are in forced_promote.go, and the rest is in
-// forced_finish.go. forced_recovery.go has what steps 4 and 7 do with a half-copied image, and forced_fence.go gets
-// rbd-mirror out of the way.
+// forced_finish.go. forced_recovery.go has what steps 4 and 7 do with a half-copied image, forced_fence.go gets
+// rbd-mirror out of the way, and forced_deleted.go is about deleted volumes.
 //
 // Package restore uses most of these steps too, and also hides an image while it overwrites it. Step 2 refuses an image
 // that it has left hidden.
@@ -113,7 +118,7 @@ func Forced(ctx context.Context, o run.Options, from, to volume.Cluster, choices
 func (p *Promoter) steps() []run.Step[*Takeover] {
 	return slices.Concat(
 		p.SelectionSteps(),
-		[]run.Step[*Takeover]{{Name: "check", Each: checkNotDeleted, IsIndependent: true}},
+		[]run.Step[*Takeover]{{Name: "check", Each: p.findInTrash, IsIndependent: true}},
 		p.PlanningSteps(),
 		[]run.Step[*Takeover]{
 			{Name: "check", Each: refuseInterruptedRestore, IsIndependent: true},
@@ -122,7 +127,7 @@ func (p *Promoter) steps() []run.Step[*Takeover] {
 		p.PromotionSteps(),
 		[]run.Step[*Takeover]{
 			{Name: "prepare for pods", Each: p.HandToPods, NeedsWrites: true, IsIndependent: true},
-			{Name: "schedule snapshots", Each: p.schedule, IsIndependent: true},
+			{Name: "schedule snapshots", Each: p.Schedule, IsIndependent: true},
 		},
 	)
 }
@@ -148,7 +153,6 @@ func (p *Promoter) PlanningSteps() []run.Step[*Takeover] {
 // PromotionSteps make each image primary with the planned data, so the user must have agreed by then. An image that has
 // an InterruptedRestore stays hidden.
 func (p *Promoter) PromotionSteps() []run.Step[*Takeover] {
-	isCopy := func(t *Takeover) bool { return !t.Image.IsPrimary() }
 	isSlow := func(t *Takeover) bool { return t.isSlow }
 	// A dry run hasn't promoted the copies.
 	isPromoted := func(t *Takeover) bool { return !p.DryRun || t.Image.IsPrimary() }
@@ -157,7 +161,8 @@ func (p *Promoter) PromotionSteps() []run.Step[*Takeover] {
 		{Name: "retire", All: p.retireStaying, IsIndependent: true},
 		{Name: "record", All: p.beginPromotions, IsIndependent: true},
 		{Name: "save the data", Each: awaitPreparation, IsSlow: isSlow, IsIndependent: true},
-		{Name: "promote", Each: p.promote, When: isCopy, IsIndependent: true},
+		{Name: "undelete", Each: p.undelete, When: (*Takeover).needsUndeletion, IsIndependent: true},
+		{Name: "promote", Each: p.promote, When: (*Takeover).needsPromotion, IsIndependent: true},
 		{Name: "finish the promotion", Each: p.finishPromotion, When: isPromoted, IsIndependent: true},
 		{Name: "restore the data", Each: p.restoreData, When: mayReveal, IsIndependent: true},
 		{Name: "end shared history", Each: p.endSharedHistory, When: isPromoted, IsIndependent: true},
@@ -207,7 +212,13 @@ type Takeover struct {
 	// InterruptedRestore is what package restore was writing to the image when it was interrupted, or nil.
 	// ReadInterruptedRestore sets it.
 	InterruptedRestore *rbd.SavedPoint
+	// IsUnscheduled is true if this run has left the image without a snapshot schedule, whatever it had before.
+	IsUnscheduled bool
 
+	// undeletion is where the data of a deleted volume is, and is nil for any other volume. trashed is its newest copy
+	// in the trash, if there is one.
+	undeletion *rbd.Origin
+	trashed    rbd.Image
 	// plannedFrom is the newest snapshot at the time of the plan. It is zero if the image was already primary then.
 	plannedFrom rbd.Snapshot
 	// plannedComplete is the ID of the newest complete snapshot at that time.
@@ -219,7 +230,7 @@ type Takeover struct {
 	// prepared is closed when the failover has been recorded and the data saved, and preparationErr is the result.
 	prepared       chan struct{}
 	preparationErr error
-	// isSlow is true if the image was half-copied when the user agreed.
+	// isSlow is true if data has to be written back or copied, as far as that was known when the user agreed.
 	isSlow bool
 	// stuckAt is the time from which the promotion counts as stuck. It is zero before the first attempt.
 	stuckAt time.Time
@@ -234,6 +245,8 @@ type Takeover struct {
 
 // WasPrimary returns whether the image was already primary at the time of the plan.
 func (t *Takeover) WasPrimary() bool { return t.plannedFrom == (rbd.Snapshot{}) }
+
+func (t *Takeover) needsPromotion() bool { return !t.Image.IsPrimary() && !t.needsUndeletion() }
 
 // MayBeTorn returns whether an interrupted transfer has left it uncertain which snapshot has the right data.
 func (t *Takeover) MayBeTorn() bool { return t.recovery != nil && t.recovery.Alternative != 0 }

@@ -10,6 +10,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/change"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -109,7 +110,13 @@ func (p *Promoter) read(ctx context.Context, t *Takeover) error {
 	if err := t.CheckUnmanaged(ctx); err != nil {
 		return err
 	}
-	return observe.ReadImage(ctx, t.Side)
+	if err := observe.ReadImage(ctx, t.Side); err != nil {
+		return err
+	}
+	if t.IsBeingUndeleted() {
+		t.undeletion, t.DataTime = &rbd.Origin{ImageID: t.Image.ID}, t.LastForcedFailover().Data
+	}
+	return nil
 }
 
 // chooseReleased leaves out the released volumes, unless the user has asked for them.

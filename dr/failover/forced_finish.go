@@ -79,16 +79,17 @@ func (p *Promoter) HandToPods(ctx context.Context, t *Takeover) error {
 	return nil
 }
 
-// schedule gives the image its snapshot schedule, and reports the problems that earlier steps have kept.
-func (p *Promoter) schedule(ctx context.Context, t *Takeover) error {
+// Schedule gives the image its snapshot schedule, and reports the problems that earlier steps have kept.
+func (p *Promoter) Schedule(ctx context.Context, t *Takeover) error {
 	ctx = p.ForLongRequest(ctx)
-	return errors.Join(change.EnsureSchedule(ctx, p.Runner, t.Side, t.IntervalToKeep(ctx)), t.DeferredErr())
-}
-
-// IntervalToKeep returns the snapshot interval that the primary image gets.
-func (t *Takeover) IntervalToKeep(ctx context.Context) rbd.Interval {
-	if t.WasPrimary() {
-		return observe.CurrentInterval(ctx, t.Side)
+	ensure := change.EnsureSchedule
+	if t.IsUnscheduled {
+		// EnsureSchedule would go by the schedules from the beginning of the run.
+		ensure = change.AddSchedule
 	}
-	return t.Interval()
+	interval := t.Interval()
+	if t.WasPrimary() {
+		interval = observe.CurrentInterval(ctx, t.Side)
+	}
+	return errors.Join(ensure(ctx, p.Runner, t.Side, interval), t.DeferredErr())
 }

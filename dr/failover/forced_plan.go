@@ -16,10 +16,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-func checkNotDeleted(ctx context.Context, t *Takeover) error {
-	return observe.CheckNotDeleted(ctx, t.Side)
-}
-
 // check refuses a volume that has no data to promote.
 func (p *Promoter) check(ctx context.Context, t *Takeover) error {
 	if t.claimErr == nil {
@@ -29,7 +25,11 @@ func (p *Promoter) check(ctx context.Context, t *Takeover) error {
 	if err := t.checkPromotable(); err != nil {
 		return err
 	}
-	t.Owner.Verification, t.verificationErr = records.LastVerification(ctx, t.Side)
+	verified := *t.Side
+	if t.trashed.Exists() {
+		verified.Image = t.trashed
+	}
+	t.Owner.Verification, t.verificationErr = records.LastVerification(ctx, &verified)
 	if last := t.Owner.Verification; last != nil && last.Result == volume.Equal {
 		if restarted, err := observe.LastRestart(ctx, t.Side); err != nil || restarted.After(last.Time) {
 			last.Result = volume.Outdated
@@ -46,8 +46,12 @@ func (p *Promoter) check(ctx context.Context, t *Takeover) error {
 	return err
 }
 
-// checkPromotable returns nil for an image that is already primary, or that has consistent data to promote.
+// checkPromotable returns nil for an image that is already primary, that has consistent data to promote, or that is
+// about to be undeleted.
 func (t *Takeover) checkPromotable() error {
+	if t.needsUndeletion() {
+		return nil
+	}
 	switch t.Image.Phase() {
 	case rbd.Absent, rbd.Unmirrored, rbd.Unlinked, rbd.Journaled:
 		// CheckMirrored has a refusal for each of these phases.
@@ -128,7 +132,7 @@ func (p *Promoter) awaitReports(ctx context.Context, takeovers []*Takeover) erro
 // expectsReport returns whether the next report of rbd-mirror should replace the upper bound for the time of the copy
 // with an exact time.
 func (t *Takeover) expectsReport() bool {
-	isPromotableCopy := !t.Image.IsPrimary() && t.checkPromotable() == nil
+	isPromotableCopy := t.needsPromotion() && t.checkPromotable() == nil
 	if !isPromotableCopy || t.Image.Report.State != rbd.Replaying {
 		return false
 	}
@@ -141,7 +145,7 @@ func (p *Promoter) plan(ctx context.Context, t *Takeover) error {
 	if err := t.checkPromotable(); err != nil {
 		return err
 	}
-	if t.Image.IsPrimary() {
+	if !t.needsPromotion() {
 		return nil
 	}
 	complete, _ := t.Image.NewestComplete()
@@ -200,7 +204,7 @@ func (p *Promoter) ShowPlan(t *Takeover) {
 		doubt, t.PoolName, t.recovery.AlternativeName(t.ImageName, t.Image.ID), secondImagePage)
 }
 
-// showInterrupted tells the user which data an interrupted run has chosen for an image that it has promoted.
+// showInterrupted tells the user which data an interrupted run has chosen for an image that it has changed.
 func (p *Promoter) showInterrupted(t *Takeover) {
 	if earlier := t.LastForcedFailover(); earlier != nil {
 		t.DataTime = earlier.Data
@@ -222,12 +226,15 @@ func (p *Promoter) showAndConfirm(_ context.Context, takeovers []*Takeover) erro
 			copies = append(copies, t)
 			p.ShowPlan(t)
 			p.showVerification(t)
-		case rbd.Restoring:
+		case rbd.Absent:
+			copies = append(copies, t)
+			p.showUndeletion(t)
+		case rbd.Restoring, rbd.Unmirrored, rbd.Unlinked:
 			p.showInterrupted(t)
 		case rbd.Promoting, rbd.Primary:
 			p.Say(t, "it is already primary in %s and keeps its data. If it was also primary in the other cluster, it "+
 				"lacks everything that was written there in that time", t.Cluster.Name)
-		case rbd.Absent, rbd.Unmirrored, rbd.Unlinked, rbd.Journaled, rbd.FirstCopy:
+		case rbd.Journaled, rbd.FirstCopy:
 			// The plan has refused these.
 		}
 	}

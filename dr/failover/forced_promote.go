@@ -53,7 +53,7 @@ func (p *Promoter) RecordDataTime(ctx context.Context, t *Takeover, at rbd.DataT
 	if record == nil {
 		record = &volume.FailoverRecord{At: time.Now().UTC().Truncate(time.Second), ImageID: t.Image.ID}
 	}
-	record.Data = at
+	record.Data, record.IsUndeleting = at, false
 	if t.volumeErr == nil {
 		t.volumeErr = change.WritePV(ctx, p.Runner, t.Side,
 			map[string]string{v1alpha1.ForcedFailoverAnnotation: pvc.Encode(record)})
@@ -65,6 +65,10 @@ func (t *Takeover) newRecord(now time.Time) volume.FailoverRecord {
 	record := volume.FailoverRecord{
 		At: now.UTC().Truncate(time.Second), ImageID: t.Image.ID, Snapshot: complete.ID, Data: t.DataTime,
 		UnfinishedSnapshots: t.unfinishedSnapshots,
+	}
+	if t.needsUndeletion() {
+		record.ImageID, record.Snapshot, record.IsUndeleting = t.undeletion.ImageID, 0, true
+		return record
 	}
 	if last := t.Image.NewestNonOrphan(); !last.IsOwn() && last.IsDemotion() {
 		record.PeerDemoted = rbd.ParseTime(last.Timestamp)
@@ -93,9 +97,9 @@ func (p *Promoter) beginPromotions(ctx context.Context, takeovers []*Takeover) e
 	var copies []*volume.Side
 	bySpeed := map[bool][]*Takeover{}
 	for _, t := range takeovers {
-		t.prepared, t.isSlow = make(chan struct{}), t.recovery != nil
+		t.prepared, t.isSlow = make(chan struct{}), t.recovery != nil || t.isCopiedBack()
 		bySpeed[t.isSlow] = append(bySpeed[t.isSlow], t)
-		if !t.Image.IsPrimary() {
+		if t.needsPromotion() {
 			copies = append(copies, t.Side)
 		}
 	}
@@ -127,6 +131,10 @@ func (p *Promoter) beginPromotions(ctx context.Context, takeovers []*Takeover) e
 }
 
 func (p *Promoter) prepare(ctx context.Context, t *Takeover) error {
+	if t.needsUndeletion() {
+		// Its record needs the ID of an image that may not exist yet.
+		return nil
+	}
 	p.recordFailover(ctx, t)
 	return p.saveData(ctx, t)
 }

@@ -61,11 +61,10 @@ func classify(ctx context.Context, v *volume.Volume, source imageSource) {
 // classifyHalfMarked classifies a volume that is only known to be marked in one cluster.
 func classifyHalfMarked(ctx context.Context, s *volume.Side, source imageSource) (volume.Protection, error) {
 	// The callers read the image again, and report it then if it is missing or can't be read.
-	if i, _, _ := source.describe(ctx, s); i.Phase() == rbd.Unmirrored {
-		if i.ID == s.DiscardedImageID() {
-			return volume.Unprotected, s.HalfDeletedError()
-		}
-		return volume.Unprotected, s.NotMirroredError()
+	read := *s
+	read.Image, _, _ = source.describe(ctx, s)
+	if read.Image.Phase() == rbd.Unmirrored && !read.IsBeingUndeleted() {
+		return volume.Unprotected, read.CheckMirrored()
 	}
 	return volume.Protected, nil
 }

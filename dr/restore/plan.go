@@ -19,14 +19,6 @@ import (
 
 // This file has the steps that choose the recovery points and ask the user.
 
-func checkNotDeleted(ctx context.Context, t *task) error {
-	if err := observe.CheckNotDeleted(ctx, t.Side); err != nil {
-		return fmt.Errorf("%w. A failover needs the image, but volume rehearse --as-of can still read its "+
-			"recovery points", err)
-	}
-	return nil
-}
-
 // choosePoint finds out whether an interrupted run was restoring a point, and chooses the point for --as-of.
 func (r restorer) choosePoint(ctx context.Context, t *task) error {
 	if err := t.ReadInterruptedRestore(ctx); err != nil {
@@ -46,6 +38,10 @@ func (r restorer) choosePoint(ctx context.Context, t *task) error {
 	}
 	t.point = point
 	t.existing = all.Finished()
+	if t.isDeleted = !t.Image.Exists(); t.isDeleted {
+		t.UndeleteFrom(point.Kept, point.DataTime)
+		return nil
+	}
 	t.isCopyUnverified = t.isUnverifiedCopy(ctx)
 	if t.wasInterrupted() {
 		t.isRepeated = t.InterruptedRestore.Image == point.Image
@@ -67,10 +63,11 @@ func (t *task) isUnverifiedCopy(ctx context.Context) bool {
 // recognizeRepetition keeps a second run of the same command from discarding the point's own data. It compares the
 // data, because an application may have written to the volume since, and then the user does mean to go back again.
 func (r restorer) recognizeRepetition(ctx context.Context, t *task) error {
-	hasRunBefore := slices.ContainsFunc(t.existing, func(p records.Point) bool {
-		return p.DiscardedFor.Equal(r.asOf)
-	})
-	if !hasRunBefore || t.Image.Phase() != rbd.Primary {
+	hasDiscarded := slices.ContainsFunc(t.existing, func(p records.Point) bool { return p.DiscardedFor.Equal(r.asOf) })
+	// An undeletion discards nothing, so only its record shows it.
+	record := t.LastForcedFailover()
+	hasRunBefore := hasDiscarded || record != nil && record.Data.Time.Equal(t.point.Time)
+	if !hasRunBefore || !t.Image.IsWritable() || t.Image.IsHidden {
 		return nil
 	}
 	point := t.point
@@ -83,9 +80,12 @@ func (r restorer) recognizeRepetition(ctx context.Context, t *task) error {
 func checkSpace(ctx context.Context, tasks []*task) error {
 	byCeph := map[string]volume.Demands{}
 	for _, t := range tasks {
-		present, presentErr := t.Pool().Space(ctx, t.OpenName())
-		past, pastErr := t.Pool().Space(ctx, t.point.Image)
-		if err := errors.Join(presentErr, pastErr); err != nil {
+		past, err := t.Pool().Space(ctx, t.point.Image)
+		present := rbd.Space{DataPool: past.DataPool, Available: past.Available}
+		if err == nil && !t.isDeleted {
+			present, err = t.Pool().Space(ctx, t.OpenName())
+		}
+		if err != nil {
 			return t.Cluster.Unreadable("read the free space", err)
 		}
 		// The restore writes the point's data, and zeros over the rest of the present data, which is kept too.
@@ -136,12 +136,12 @@ func (r restorer) confirm(_ context.Context, tasks []*task) error {
 		r.showPoint(t)
 		asPlanned = append(asPlanned, &failover.Takeover{Side: t.Side, DataTime: t.point.DataTime})
 	}
-	if !slices.ContainsFunc(tasks, (*task).needsRestore) {
+	if !slices.ContainsFunc(tasks, (*task).getsOtherData) {
 		r.EndDigest()
 		return nil
 	}
 	r.ShowTimes(asPlanned)
-	mayBePrimaryInPeer := func(t *task) bool { return t.Peer == nil || t.Peer.Image.IsPrimary() }
+	mayBePrimaryInPeer := func(t *task) bool { return !t.isDeleted && (t.Peer == nil || t.Peer.Image.IsPrimary()) }
 	if slices.ContainsFunc(tasks, mayBePrimaryInPeer) {
 		r.Warn("volumes that are primary in %[1]s stay writable there, so keep the application from running in "+
 			"%[1]s. They need volume resync afterwards, which discards the data in %[1]s, including any writes that "+
@@ -164,8 +164,11 @@ func (r restorer) showPoint(t *task) {
 			"made you go back then. No points are taken in %s while the volume is primary there", t.Cluster.Name)
 	}
 	switch {
+	case t.isDeleted:
+		r.Say(t, "its image in %s has been deleted, so the point is copied into a new one. The trash stays as it is",
+			t.Cluster.Name)
 	case t.isRepeated:
-		r.Say(t, "an earlier run has already discarded the later data, so nothing more is discarded")
+		r.Say(t, "an earlier run has already given it this data, so nothing more is discarded")
 	case t.Image.IsPrimary():
 		r.Say(t, "its present data in %s is discarded, and kept as a recovery point", t.Cluster.Name)
 	default:

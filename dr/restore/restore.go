@@ -34,6 +34,9 @@ import (
 //
 //  5. "prepare for pods" and "schedule snapshots" are as in a forced failover. The last step also takes a mirror
 //     snapshot, for a peer that follows the image.
+//
+// A volume whose image has been deleted gets a copy of its point in the failover's step "undelete", and then only needs
+// step 5.
 
 // Options are the user's choices for a restore.
 type Options struct {
@@ -73,14 +76,15 @@ type restorer struct {
 func (r restorer) steps() []run.Step[*task] {
 	needsRestore := (*task).needsRestore
 	handToPods := func(ctx context.Context, t *task) error { return r.HandToPods(ctx, t.Takeover) }
+	acceptDeleted := func(ctx context.Context, t *task) error { return r.AcceptDeleted(ctx, t.Takeover) }
 	return slices.Concat(
 		forTasks(r.SelectionSteps()),
-		[]run.Step[*task]{{Name: "check", Each: checkNotDeleted, IsIndependent: true}},
+		[]run.Step[*task]{{Name: "check", Each: acceptDeleted, IsIndependent: true}},
 		forTasks(r.PlanningSteps()),
 		[]run.Step[*task]{
 			{Name: "choose the point", Each: r.choosePoint, IsIndependent: true},
 			{Name: "check for pods", All: r.awaitUnused, IsIndependent: true},
-			{Name: "check the space", All: checkSpace, When: needsRestore},
+			{Name: "check the space", All: checkSpace, When: (*task).getsOtherData},
 			{Name: "confirm", All: r.confirm},
 			{Name: "check for pods again", All: r.awaitUnused},
 		},
@@ -115,11 +119,12 @@ type task struct {
 	isCopyUnverified bool
 	// discarded is the point that has the first state that this run has overwritten, or nil.
 	discarded *records.PointSummary
-	// isUnscheduled is true if this run has removed the image's snapshot schedule.
-	isUnscheduled bool
+	// isDeleted is true if the volume had no image. It gets a new one from the point, so nothing is overwritten.
+	isDeleted bool
 }
 
-func (t *task) needsRestore() bool   { return !t.isRepeated }
+func (t *task) getsOtherData() bool  { return !t.isRepeated }
+func (t *task) needsRestore() bool   { return !t.isRepeated && !t.isDeleted }
 func (t *task) wasInterrupted() bool { return t.InterruptedRestore != nil }
 
 // forTasks adapts the steps of package failover.

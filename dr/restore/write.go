@@ -59,7 +59,7 @@ func (r restorer) pauseAndHide(ctx context.Context, t *task) error {
 	if err := change.RemoveSchedules(ctx, r.Runner, t.Side, current, 0); err != nil {
 		return err
 	}
-	t.isUnscheduled = current.Image == t.ImageName
+	t.IsUnscheduled = t.IsUnscheduled || current.Image == t.ImageName
 	return change.Hide(ctx, r.Runner, t.Side)
 }
 
@@ -107,15 +107,8 @@ func (r restorer) overwrite(ctx context.Context, t *task, saved rbd.SavedPoint) 
 	return nil
 }
 
-// schedule gives the image its snapshot schedule, and reports the problems that earlier steps have kept.
 func (r restorer) schedule(ctx context.Context, t *task) error {
-	ctx = r.ForLongRequest(ctx)
-	ensure := change.EnsureSchedule
-	if t.isUnscheduled {
-		// EnsureSchedule would still see the schedule that this run has removed.
-		ensure = change.AddSchedule
-	}
-	return errors.Join(ensure(ctx, r.Runner, t.Side, t.IntervalToKeep(ctx)), r.sendPoint(ctx, t), t.DeferredErr())
+	return errors.Join(r.Schedule(ctx, t.Takeover), r.sendPoint(r.ForLongRequest(ctx), t))
 }
 
 // sendPoint takes a mirror snapshot of an image that has gone back to a point. A peer that follows the image would

@@ -21,6 +21,8 @@ type FailoverRecord struct {
 	// PeerDemoted is when this cluster began to copy the demotion of the peer's image. It is zero if that image was
 	// still primary, and after a resync has replaced it.
 	PeerDemoted time.Time `json:"peerDemoted,omitzero"`
+	// IsUndeleting is true while the failover makes a primary image out of the trash or a recovery point.
+	IsUndeleting bool `json:"undeleting,omitempty"`
 }
 
 // LastForcedFailover returns the record for the current image, or nil. A resync replaces the image, so an older record
@@ -35,6 +37,13 @@ func (s *Side) LastForcedFailover() *FailoverRecord {
 		return nil
 	}
 	return &record
+}
+
+// IsBeingUndeleted returns whether a forced failover has brought the image back under its name, and was interrupted
+// before it had enabled mirroring. Such an image has the right data.
+func (s *Side) IsBeingUndeleted() bool {
+	record := s.LastForcedFailover()
+	return record != nil && record.IsUndeleting && !s.Image.IsMirrored() && !s.IsHalfDeleted()
 }
 
 // HasOverruled returns whether a forced failover has promoted the image of s after the other image was demoted, and no

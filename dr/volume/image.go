@@ -34,6 +34,10 @@ func (s *Side) CheckMirrored() error {
 	if s.IsHalfDeleted() {
 		return s.HalfDeletedError()
 	}
+	if s.IsBeingUndeleted() {
+		return obstacle.Refuse("a forced failover to %s was interrupted while it brought the deleted image back. Run "+
+			"it again", s.Cluster.Name)
+	}
 	switch s.Image.Phase() {
 	case rbd.Absent:
 		return s.NoImageError()

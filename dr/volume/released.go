@@ -40,7 +40,7 @@ func (p Pair) FindRelease(now time.Time) *pvc.Release {
 // Standby returns the side whose image isn't primary. If no primary image is known, that is the side that could be
 // read.
 func (p Pair) Standby() *Side {
-	isOnlyCandidate := !p.From.Image.IsPrimary() && !p.To.Image.Exists()
+	isOnlyCandidate := p.From.Image.Exists() && !p.From.Image.IsPrimary() && !p.To.Image.Exists()
 	if p.To.Image.IsPrimary() || isOnlyCandidate {
 		return p.From
 	}

@@ -24,6 +24,14 @@ def listed_name(pool, image):
     return dict(omap_entries(pool, "rbd_directory", key))[key][4:].decode()
 
 
+def options_like(pool, image):
+    """Returns the arguments of librbd that give a new image the features and the data pool of this one."""
+    options = {"features": image.features() & CLONE_FEATURES}
+    if image.data_pool_id() != pool.get_pool_id():
+        options["data_pool"] = connection.cluster.pool_reverse_lookup(image.data_pool_id())
+    return options
+
+
 def clone(pool, name, snapshot, target):
     """Creates the image target as a writable clone of the snapshot with this ID. It writes in this order:
 
@@ -37,9 +45,7 @@ def clone(pool, name, snapshot, target):
     remove_image(pool, target)
     with rbd.Image(pool, name, read_only=True) as image:
         parent = listed_name(pool, image)
-        options = {"features": image.features() & CLONE_FEATURES}
-        if image.data_pool_id() != pool.get_pool_id():
-            options["data_pool"] = connection.cluster.pool_reverse_lookup(image.data_pool_id())
+        options = options_like(pool, image)
     try:
         rbd.RBD().clone(pool, parent, snapshot, pool, target, clone_format=2, **options)
     except CANNOT_CLONE_ERRORS as error:

@@ -17,11 +17,11 @@ import rados
 import rbd
 
 from ops import connection
-from ops.clones import CANNOT_CLONE_ERRORS, listed_name
+from ops.clones import CANNOT_CLONE_ERRORS, listed_name, options_like
 from ops.execution import Failure, fail_if_caller_is_gone
 from ops.images import metadata_value, mirror_snapshots
 from ops.objects import HEAD, all_objects, possible_objects, scan_objects
-from ops.pools import space_of
+from ops.pools import fail_unless_copy_fits
 from ops.removal import make_writable, remove_image
 
 MORE_DATA = "rbd-mirror has received more data in the meantime"
@@ -34,35 +34,38 @@ copy_lock = threading.Lock()
 def compare(pool, name, complete, incomplete):
     """Compares the two snapshots of an interrupted transfer, and returns the true fields of the Go type Comparison."""
     with rbd.Image(pool, name, read_only=True) as image:
-        # The mirror daemon writes this object just before it copies data. Its modification time marks the start of the
-        # transfer, and comes from the same clock as the times of the data objects.
-        try:
-            transfer_start = time.mktime(pool.stat("rbd_mirror_snapshot.{}.{}.0".format(image.id(), incomplete))[1])
-        except rados.ObjectNotFound:
-            transfer_start = None
+        return compare_snapshots(pool, image, complete, incomplete)
 
-        facts = set()
 
-        def visit(_, stat):
-            old, new = stat(complete), stat(incomplete)
-            if old is not None:
-                facts.add("completeHasData")
-            # Checking the snapshot a second time rules out a write between the two reads.
-            if stat(HEAD) != new and stat(incomplete) == new:
-                facts.add("headDiffers")
-            if old != new:
-                is_time_unknown = new is None or transfer_start is None or new[1] == transfer_start
-                if is_time_unknown:
-                    facts.add("changedAtUnknownTime")
-                else:
-                    facts.add("changedBeforeCopy" if new[1] < transfer_start else "changedDuringCopy")
+def compare_snapshots(pool, image, complete, incomplete):
+    # The mirror daemon writes this object just before it copies data. Its modification time marks the start of the
+    # transfer, and comes from the same clock as the times of the data objects.
+    try:
+        transfer_start = time.mktime(pool.stat("rbd_mirror_snapshot.{}.{}.0".format(image.id(), incomplete))[1])
+    except rados.ObjectNotFound:
+        transfer_start = None
 
-        # A forced promotion adds a snapshot before it rolls the image back, and its kill can leave objects that no map
-        # has.
-        is_untouched = mirror_snapshots(image)[-1]["id"] == incomplete
-        numbers = possible_objects(pool, image, [complete, incomplete]) if is_untouched else all_objects(image)
-        scan_objects(image, numbers, visit)
-        return {fact: True for fact in facts}
+    facts = set()
+
+    def visit(_, stat):
+        old, new = stat(complete), stat(incomplete)
+        if old is not None:
+            facts.add("completeHasData")
+        # Checking the snapshot a second time rules out a write between the two reads.
+        if stat(HEAD) != new and stat(incomplete) == new:
+            facts.add("headDiffers")
+        if old != new:
+            is_time_unknown = new is None or transfer_start is None or new[1] == transfer_start
+            if is_time_unknown:
+                facts.add("changedAtUnknownTime")
+            else:
+                facts.add("changedBeforeCopy" if new[1] < transfer_start else "changedDuringCopy")
+
+    # A forced promotion adds a snapshot before it rolls the image back, and its kill can leave objects that no map has.
+    is_untouched = mirror_snapshots(image)[-1]["id"] == incomplete
+    numbers = possible_objects(pool, image, [complete, incomplete]) if is_untouched else all_objects(image)
+    scan_objects(image, numbers, visit)
+    return {fact: True for fact in facts}
 
 
 def save(pool, name, target, record):
@@ -79,25 +82,24 @@ def save(pool, name, target, record):
     snapshot = record["snapshot"]
     remove_image(pool, target)
     with rbd.Image(pool, name, read_only=True) as image:
-        options = {"features": rbd.RBD_FEATURE_LAYERING}
-        if image.data_pool_id() != pool.get_pool_id():
-            options["data_pool"] = connection.cluster.pool_reverse_lookup(image.data_pool_id())
+        options = dict(options_like(pool, image), features=rbd.RBD_FEATURE_LAYERING)
         try:
             rbd.RBD().clone(pool, listed_name(pool, image), snapshot, pool, target, clone_format=2, **options)
         except CANNOT_CLONE_ERRORS:
             image.set_snap_by_id(snapshot)
             with copy_lock:
-                sizes = space_of(image)
-                if sizes["used"] > sizes["available"] * 0.9:
-                    raise Failure(
-                        "a copy needs {used} bytes, but pool {dataPool} has only {available} free".format(**sizes))
+                fail_unless_copy_fits(image)
                 image.copy(pool, target, **options)
-    # A read from a snapshot that has been removed doesn't fail, but returns the wrong data.
-    with rbd.Image(pool, name, read_only=True) as image:
-        if snapshot not in [entry["id"] for entry in image.list_snaps()]:
-            raise Failure("rbd-mirror has removed the snapshot in the meantime")
+        fail_if_removed(pool, image.id(), snapshot)
     with rbd.Image(pool, target) as image:
         image.metadata_set(SAVED_KEY, json.dumps(record))
+
+
+def fail_if_removed(pool, image_id, snapshot):
+    """A read from a snapshot that has been removed doesn't fail, but returns the wrong data, so call this afterwards."""
+    with rbd.Image(pool, image_id=image_id, read_only=True) as image:
+        if snapshot not in [entry["id"] for entry in image.list_snaps()]:
+            raise Failure("rbd-mirror has removed the snapshot in the meantime")
 
 
 def saved(pool, name):

@@ -78,6 +78,14 @@ def space_of(image, is_exact=False):
     return dict(free_space_of(image), used=allocated_bytes(image, is_exact))
 
 
+def fail_unless_copy_fits(image):
+    """Fails if a copy of the image would take more than nine tenths of the free space."""
+    sizes = space_of(image)
+    if sizes["used"] > sizes["available"] * 0.9:
+        raise Failure("a copy needs {used} bytes, but pool {dataPool} has only {available} free. Add capacity, or "
+                      "raise the pool's quota".format(**sizes))
+
+
 def allocated_bytes(image, is_exact=False):
     """Unless is_exact is true, each object counts with its full size, which fast-diff knows without asking for it."""
     extents = []

@@ -145,6 +145,17 @@ def differing_ranges(present, wanted):
     return ranges
 
 
+def write_piece(image, source, offset, may_deallocate=False):
+    """Gives a piece of the image the data of the source, by writing the blocks that differ."""
+    present, wanted = read_piece(image, source, offset)
+    ranges = differing_ranges(present, wanted)
+    if ranges and may_deallocate and wanted == bytes(len(wanted)):
+        image.write_zeroes(offset, len(wanted))
+        return
+    for start, end in ranges:
+        image.write(wanted[start:end], offset + start)
+
+
 def has_kept_data(pool, name, source_name, snapshot, parent_snapshot):
     with rbd.Image(pool, name, read_only=True) as image, open_at_snapshot(pool, source_name, snapshot) as source:
         if image.size() < source.size():
@@ -188,21 +199,11 @@ def restore(pool, name, source_name):
             # A rollback that was killed leaves an object map that doesn't match the objects.
             if state == "invalid" or state == "valid" and not note:
                 image.rebuild_object_map()
-
-        def restore_piece(offset):
-            present, wanted = read_piece(image, source, offset)
-            ranges = differing_ranges(present, wanted)
-            if ranges and not point and wanted == bytes(len(wanted)):
-                image.write_zeroes(offset, len(wanted))
-                return
-            for start, end in ranges:
-                image.write(wanted[start:end], offset + start)
-
         if note and not point:
             sets = decode_numbers(note)
         else:
             sets = sets_to_compare(pool, image, source, 0, point["parentSnapshot"] if point else record["snapshot"])
-        in_turns(offsets_of(image, sets), restore_piece)
+        in_turns(offsets_of(image, sets), lambda offset: write_piece(image, source, offset, may_deallocate=not point))
         image.flush()
         if point:
             return
