@@ -39,6 +39,8 @@ func (p *part) pointsSteps() []rig.Step {
 		rig.NewStep("rehearse", "a rehearsal has the table, while east goes on without it", m.rehearse),
 		rig.NewStep("failover", "west goes back to before the mistake", m.goBack),
 		rig.NewStep("failback", "east is resynced, and has the table again", m.failBack),
+		rig.NewStep("deleted", "the images are overwritten and deleted in east, and the points bring the table back",
+			m.surviveDeletion),
 		rig.NewStep("delete", "the value 0 deletes all points", m.deletePoints),
 	}
 }
@@ -170,6 +172,57 @@ func (m *mistake) failBack(ctx context.Context, pt rig.Point) {
 	require.Contains(pt, verified, "data-db-0: equal")
 	require.Contains(pt, verified, "raw-db-0: equal")
 	pt.Notef("%s", t.RunPages("points-status"))
+}
+
+// surviveDeletion only needs the step "points". It ends with a failback, so that west is the standby again.
+func (m *mistake) surviveDeletion(ctx context.Context, pt rig.Point) {
+	t := m.Terminal(ctx, pt)
+	inEast, inWest := database{t, "east", "shop"}, database{t, "west", "shop"}
+	disks := []rig.Disk{m.East.VolumeIn(ctx, pt, "shop", "data-db-0"), m.East.VolumeIn(ctx, pt, "shop", "raw-db-0")}
+	inEast.stop()
+	waitForDetach(ctx, pt, m.East)
+	rbd := func(c *rig.CephCluster, arguments string) string {
+		return rig.Need(c.Shell.Run(ctx, nil, strings.Fields("rbd "+arguments)...))(pt)
+	}
+	for _, d := range disks {
+		rbd(m.EastCeph, "config image set "+d.Spec()+" rbd_mirroring_delete_delay 0")
+		rbd(m.EastCeph, "bench --io-type write --io-size 1M --io-total 8M --io-threads 1 "+d.Spec())
+	}
+	t.Run("kubectl rook-clusterset volume protect east west -n shop --all")
+	for _, d := range disks {
+		m.WestCeph.CheckImage(ctx, pt, d, m.EastCeph.ImageSum(ctx, pt, d))
+		rbd(m.EastCeph, "rm --no-progress "+d.Spec())
+	}
+	require.NoError(pt, rig.Until(ctx, func() error {
+		time.Sleep(time.Second)
+		images := strings.Fields(rbd(m.WestCeph, "ls mirrored"))
+		if slices.Contains(images, disks[0].Image) || slices.Contains(images, disks[1].Image) {
+			return fmt.Errorf("west still has the images %s", images)
+		}
+		return nil
+	}))
+	pt.Notef("%s", rbd(m.WestCeph, "trash ls --all --long mirrored"))
+	router := t.On(m.routerOf(m.East))
+	router.Run("iptables -w -P FORWARD DROP")
+
+	pt.Notef("%s", t.RunPages("points-failover", m.asOf(), rig.Edit{Pattern: "failover east", Text: "failover gone"},
+		rig.Edit{Pattern: "--force", Text: "--force --yes"}))
+	t.Run(inWest.script("apply -f app.yaml") + "\n" + inWest.script("scale statefulset/db --replicas=1"))
+	m.requireTable(inWest)
+	inWest.sql("CREATE TABLE undeleted AS SELECT 1")
+	t.Run(inWest.script(`patch pvc data-db-0 -p '{"spec": {"resources": {"requests": {"storage": "400Mi"}}}}'`) + "\n" +
+		inWest.script("wait pvc data-db-0 --for=jsonpath={.status.capacity.storage}=400Mi "+untilHang))
+
+	router.Run("iptables -w -P FORWARD ACCEPT")
+	pt.Notef("%s", t.Run("kubectl rook-clusterset volume protect west east -n shop --all"))
+	verified := t.Run("kubectl rook-clusterset volume verify west east -n shop --all")
+	require.Contains(pt, verified, "data-db-0: equal")
+	require.Contains(pt, verified, "raw-db-0: equal")
+	inWest.stop()
+	t.Run("kubectl rook-clusterset volume failover west east -n shop --all")
+	t.Run(inEast.script("scale statefulset/db --replicas=1"))
+	m.requireTable(inEast)
+	require.Equal(pt, 1, inEast.number("SELECT count(*) FROM undeleted"))
 }
 
 func (m *mistake) deletePoints(ctx context.Context, pt rig.Point) {
