@@ -43,16 +43,6 @@ func (c Command) String() string { return "`" + cmp.Or(c.line, c.text) + "`" }
 // name that comes from a peer. It also returns false for the zero value.
 func (c Command) IsSafeToPaste() bool { return c.isPlain }
 
-// For returns the command for one particular cluster. It has that cluster's flags wherever it appears, even in the text
-// of a message.
-func (c Command) For(cluster Connection) Command {
-	if len(cluster.Flags) == 0 {
-		cluster.Flags = []string{UnknownContext}
-	}
-	c.line = c.Line(cluster)
-	return c
-}
-
 // After returns the text, followed by a colon and the command.
 func (c Command) After(text string) string { return text + ": " + c.String() }
 

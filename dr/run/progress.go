@@ -70,14 +70,6 @@ func (r *Runner) SayDetail(item volume.Item, format string, args ...any) {
 	v.Notes = append(v.Notes, fmt.Sprintf(format, args...))
 }
 
-// Advise is like Say, but ends the text with a colon and a command for the cluster of that side. Volumes that get the
-// same advice share it, so the text must not name the volume.
-func (r *Runner) Advise(s *volume.Side, command advice.Command, format string, args ...any) {
-	r.warnOf(s.GetVolume(), format, advice.Warning{
-		Text: fmt.Sprintf(format, args...), Command: command.For(s.Cluster.Connection), IsUnlabelled: true,
-	})
-}
-
 // Warn warns about the command as a whole.
 func (r *Runner) Warn(format string, args ...any) {
 	if warning := (advice.Warning{Text: fmt.Sprintf(format, args...)}); r.addNote(warning.String()) {

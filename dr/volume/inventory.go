@@ -5,7 +5,6 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
-	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
@@ -17,8 +16,6 @@ type Inventory struct {
 
 	// RBD returns the connection to the Ceph cluster in one of Rook's namespaces.
 	RBD func(namespace string) rbd.Caller
-	// Connection selects the cluster in the commands that the user is advised to run. See advice.Command.For.
-	Connection advice.Connection
 	// Err says why the cluster couldn't be read.
 	Err error
 	// IsReadOnly is true for the peer of the volume agent. It has no Client, and its objects come from its records.
@@ -27,9 +24,7 @@ type Inventory struct {
 
 // NewInventory returns an inventory without objects.
 func NewInventory(c Cluster) *Inventory {
-	return &Inventory{
-		Inventory: &pvc.Inventory{Name: c.Name, Client: c.Client}, RBD: c.RBD, Connection: c.Connection, Err: c.Err,
-	}
+	return &Inventory{Inventory: &pvc.Inventory{Name: c.Name, Client: c.Client}, RBD: c.RBD, Err: c.Err}
 }
 
 // Unreadable wraps the error of a request to this cluster in an obstacle.UnreadableError. action says what was

@@ -9,7 +9,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 )
@@ -19,8 +18,6 @@ type Cluster struct {
 	// Name is the name of the kubeconfig context.
 	Name   string
 	Client client.Client
-	// Connection selects the cluster in the commands that the user is advised to run.
-	Connection advice.Connection
 	// RBD returns the connection to the Ceph cluster in one of Rook's namespaces. It is called for each request.
 	RBD func(namespace string) rbd.Caller
 	// Err says why there is no client, for example because the kubeconfig lacks the context. Such a cluster counts as

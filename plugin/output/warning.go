@@ -31,12 +31,9 @@ func (s *sharedWarning) about(subjects []string) advice.Warning {
 	return w
 }
 
-// commandsIn returns the warning's commands. part is the part of its message in which a diagnosis may have them.
+// commandsIn returns the commands in a part of the warning's message. Only a diagnosis has any.
 func (s *sharedWarning) commandsIn(part string) []advice.Command {
-	switch {
-	case s.Command.IsSafeToPaste():
-		return []advice.Command{s.Command}
-	case s.isDiagnosis:
+	if s.isDiagnosis {
 		return advice.CutAll(part)
 	}
 	return nil

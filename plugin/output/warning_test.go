@@ -13,7 +13,7 @@ func TestNoWarningIsPrintedTwice(t *testing.T) {
 	slow := func(subject string) advice.Warning { return advice.Warning{Subject: subject, Text: "it is slow"} }
 	withCommand := func(context string) advice.Warning {
 		return advice.Warning{
-			Subject: context, Text: "it is slow", Remedy: "Find out why", Command: advice.Status("rook"),
+			Subject: context, Text: "it is slow", Remedy: advice.Status("rook").After("Find out why"),
 			Connection: &advice.Connection{Flags: []string{"--context=" + context}},
 		}
 	}
@@ -59,7 +59,7 @@ func TestNoWarningIsPrintedTwice(t *testing.T) {
 			var screen strings.Builder
 			out, errOut := NewTerminals(&screen, &screen)
 			for i, warnings := range c.calls {
-				Warn(About([]Terminal{out, errOut}[i%2], advice.Connection{}), warnings...)
+				WarnOfDiagnosis(About([]Terminal{out, errOut}[i%2], advice.Connection{}), warnings...)
 			}
 			FlushWarnings(out)
 			FlushWarnings(errOut)

@@ -13,7 +13,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
-	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
 
@@ -60,20 +59,4 @@ func TestCommandsSurviveWrappingAndJoining(t *testing.T) {
 	require.Equal(t, "error: it differs: run:\n    rbd mirror image resync a/b\n"+
 		"       run:\n    rbd mirror image resync a/c\n       Then wait\n",
 		screenOf("", run.Report{Errors: []error{err}}))
-}
-
-func TestAdviceOfAStepSelectsItsCluster(t *testing.T) {
-	var screen strings.Builder
-	r := &run.Runner{Options: run.Options{PrintWarning: func(w advice.Warning) { output.Warn(&screen, w) }}}
-	var o volumeOptions
-	o.Kubeconfig = "file"
-	for _, name := range []string{"east", "west"} {
-		screen.Reset()
-		v := &volume.Volume{Label: "a"}
-		side := &volume.Side{Owner: v, Cluster: volume.NewInventory(o.open(name))}
-		r.Advise(side, advice.DeletePod("shop", "db"), "restart its pod")
-		line := "kubectl --kubeconfig=file --context=" + name + " -n shop delete pod db"
-		require.Equal(t, "a: restart its pod:\n    "+line+"\n", screen.String())
-		require.Equal(t, []string{"restart its pod: `" + line + "`"}, v.Notes)
-	}
 }

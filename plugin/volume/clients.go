@@ -9,7 +9,6 @@ import (
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -55,7 +54,6 @@ func plainClients(
 // has an error and counts as down.
 func (o *volumeOptions) open(name string) (c volume.Cluster) {
 	c.Name = name
-	c.Connection = advice.Connection{Flags: o.FlagsFor(name, "").Flags}
 	c.Client, c.RBD, c.Err = plainClients(o.TwoContexts, name, o.requestTimeout)
 	return c
 }
