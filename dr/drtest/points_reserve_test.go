@@ -109,3 +109,21 @@ func TestStatusShowsTheRoomBeforeEachLimit(t *testing.T) {
 			"5Mi before they are deleted early.", report.Rooms[0].String())
 	})
 }
+
+func TestALockedVolumeDoesNotHoldUpTheDeletionOfOtherPoints(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		h, waiting := w.withFourPoints(), w.command("a")
+		h.setFreeSpace(1)
+		waiting.Confirm = func(string) error {
+			for range 6 {
+				time.Sleep(time.Minute)
+				h.ofWest.last, _ = h.ofWest.Round(t.Context())
+			}
+			return errDeclined
+		}
+		require.ErrorIs(t, forceWest(waiting), errDeclined)
+		require.Equal(t, writes[:4], h.labelsOf("a", writes...))
+		require.Equal(t, writes[:1], h.labelsOf("b", writes...))
+		require.Equal(t, "pool", h.ofWest.status("b").Points.ExhaustedPool)
+	})
+}

@@ -104,7 +104,7 @@ func (k *Keeper) keepReserve(ctx context.Context, subjects []*subject, now time.
 		}
 	}
 	slices.SortStableFunc(candidates, func(a, b dispensablePoint) int { return b.point.Time.Compare(a.point.Time) })
-	// period is the start of the period of the newest point that isn't in use.
+	// period is the start of the period of the newest point that isn't in use or locked.
 	var period time.Time
 	var errs []error
 	deletedFrom := map[*subject]bool{}
@@ -113,20 +113,20 @@ func (k *Keeper) keepReserve(ctx context.Context, subjects []*subject, now time.
 			continue
 		}
 		err := k.delete(ctx, c.subject, c.point)
-		if obstacle.IsRefused(err) {
+		if obstacle.IsRefused(err) || obstacle.IsPending(err) {
+			// A command can hold its lock for hours, so the other volumes don't wait for it.
 			continue
 		}
 		if deletedFrom[c.subject] = true; period.IsZero() {
 			period = c.point.Time.Truncate(c.policy.Apart)
 		}
-		switch {
-		case err == nil:
-			k.freeing[room.Pool] = freeing{now, room.Free}
-			deleted := append(k.deletedEarly[c.To.Location].Points, c.point.PointSummary)
-			k.deletedEarly[c.To.Location] = EarlyDeletion{At: now, Room: room, Points: deleted}
-		case !obstacle.IsPending(err):
+		if err != nil {
 			errs = append(errs, volume.FailureOf(c.To, err))
+			continue
 		}
+		k.freeing[room.Pool] = freeing{now, room.Free}
+		deleted := append(k.deletedEarly[c.To.Location].Points, c.point.PointSummary)
+		k.deletedEarly[c.To.Location] = EarlyDeletion{At: now, Room: room, Points: deleted}
 	}
 	if period.IsZero() || len(errs) > 0 {
 		for _, s := range subjects {
