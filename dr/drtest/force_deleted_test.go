@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/failover"
 	"github.com/rook-clusterset/rook-clusterset/dr/protect"
@@ -157,6 +158,7 @@ func TestUndeletionEndsCorrectlyAfterAKillAtEachWrite(t *testing.T) {
 			w.command(name).must(bringBack)
 			w.west.requireUsable(name, want)
 			require.Empty(t, w.west.discardedPointsOf(name))
+			require.NotContains(t, encode(get(w.west, volumeNamed(name)).Annotations), "undeleting")
 		})
 		images, err := w.west.pool().ImageIDs(t.Context())
 		require.NoError(t, err)
@@ -253,7 +255,21 @@ func TestForceRefusesACopyInTheTrashThatIsNotTheBestData(t *testing.T) {
 			time.Sleep(time.Second)
 			w.command().must(runProtect)
 			loseForGood(w)
-		}, "was given up before the volume was last protected"},
+		}, "one that unprotect or prune has discarded"},
+		"unprotect still waits for its PersistentVolume": {func(w *world) {
+			w.west.editVolume("a", func(pv *corev1.PersistentVolume) { pv.Finalizers = []string{"example.com/hold"} })
+			impatient := w.command()
+			impatient.Timeout = 0
+			require.Error(w.t, runUnprotect(impatient))
+			awaitRemoval(w)
+			w.east.isDown.Store(true)
+		}, "one that unprotect or prune has discarded"},
+		"it is left from an earlier deletion": {func(w *world) {
+			w.deleteDuringTransfer("a")
+			w.command().must(forceWest)
+			w.west.rbd("rm --no-progress pool/%s", imageOf("a"))
+			w.east.isDown.Store(true)
+		}, "from before the last forced failover"},
 		"prune has discarded it": {func(w *world) {
 			w.east.deleteClaim("a")
 			w.command().must(runPrune)
@@ -324,5 +340,49 @@ func TestGoingBackGivesADeletedVolumeItsLastSize(t *testing.T) {
 		if i := w.west.image("a"); w.model == nil {
 			require.Equal(t, []any{"data", 3, features}, []any{i.DataPool, i.StripeCount, i.Features})
 		}
+	})
+}
+
+func TestForceDoesNotGuessWhatTheTrashOfAClusterThatAnswersHas(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		w.withProtected("a").deleteOriginals("a")
+		c := w.command()
+		c.before = func(s *site, request string) error {
+			if s == w.east && strings.HasPrefix(request, "deletions") {
+				return errDown
+			}
+			return nil
+		}
+		require.ErrorContains(t, forceWest(c), "look for its original")
+		require.Zero(t, c.writes)
+	})
+}
+
+func TestAnInterruptedCopyOfAPointDoesNotNeedItsSpaceTwice(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		bringBack, want, _ := overwriteAndDeleteWithoutDelay(w, []string{"a"})
+		w.model.edit(func() { w.model.west.available = objectCount * objectSize / 2 })
+		require.ErrorContains(t, bringBack(w.command()), "going back can take 1Mi")
+		w.model.edit(func() { w.model.west.available = 3 * objectCount * objectSize / 2 })
+		w.killAfter("west: copy_for_undeletion", bringBack)
+		w.model.edit(func() { w.model.west.available -= objectCount * objectSize })
+		w.command().must(bringBack)
+		w.west.requireUsable("a", want)
+	})
+}
+
+func TestAnEmptyReplacementIsNotMistakenForTheDeletedVolume(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		d, old := w.withDamage("a"), "pv/"+volumeNamed("a").Name
+		w.east.deleteClaim("a")
+		w.east.remove(volumeNamed("a"))
+		w.deleteOriginals("a")
+		w.east.provision("a", "replacement")
+		d.settle()
+		d.settle()
+		require.ErrorContains(t, forceWestAsOf(d.before)(w.command("a")), "run the command with -n shop "+old)
+		require.ErrorContains(t, forceWest(w.command()), "may be an empty replacement")
+		w.command(old).must(forceWestAsOf(d.before))
+		w.west.requireUsable("a", d.good)
 	})
 }

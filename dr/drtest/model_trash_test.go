@@ -103,7 +103,7 @@ func (s *modelSite) imageWithID(id string) *modelImage {
 // undeletion answers the requests that bring a deleted image back.
 func (s *modelSite) undeletion(operation string, args []any) (any, error) {
 	name := args[0].(string)
-	temporary := name + "-undeleting"
+	temporary := rbd.UndeletingName(name)
 	switch operation {
 	case "describe_deleted":
 		i := s.imageWithID(name)

@@ -160,7 +160,8 @@ func TestAgentDeletesPointsInAFullPool(t *testing.T) {
 			h.west.askForPoints("0")
 			h.ofWest.round()
 			require.Empty(t, h.west.pointsOf("a"))
-			h.world.await("Ceph has freed their space", func() bool { return h.west.storedBytes() < before })
+			h.west.trimSnapshots()
+			require.Less(t, h.west.storedBytes(), before)
 
 			h.west.setQuota(0)
 			h.overwrite(0, objectCount/2, "after")
@@ -185,6 +186,9 @@ func TestCommandsThatFreeSpaceWorkInAFullPool(t *testing.T) {
 			h.fill(h.east)
 		}},
 		"resync --permanently": {command: deleteWest, isCopiedAgain: true, prepare: func(h *history) {
+			// The new copy would otherwise need more room than the old one, for east's older snapshot.
+			h.transfer()
+			h.transfer()
 			h.command().must(forceWest)
 			h.west.write("a", "discarded")
 		}},
@@ -202,19 +206,21 @@ func TestCommandsThatFreeSpaceWorkInAFullPool(t *testing.T) {
 			old := h.west.image("a").ID
 			h.fillTo(h.west, 2*spaceTestSize)
 
-			err := c.command(h.command())
-			h.world.await("the old image is gone", func() bool { return h.west.objectsOf(old) == 0 })
-			require.Empty(t, h.west.pointsOf("a"))
-			if !c.isCopiedAgain {
+			// Ceph only frees the space of snapshots when the test asks for it, so the pool stays full until then.
+			if err := c.command(h.command()); c.isCopiedAgain {
+				require.ErrorContains(t, err, "Run the command again when Ceph has freed the space")
+			} else {
 				require.NoError(t, err)
-				require.False(t, h.west.image("a").Exists())
+			}
+			require.Empty(t, h.west.pointsOf("a"))
+			require.False(t, h.west.image("a").Exists())
+			h.west.trimSnapshots()
+			require.Zero(t, h.west.objectsOf(old))
+			h.world.await("the pool has room", func() bool { return !h.west.isFull() })
+			if !c.isCopiedAgain {
 				return
 			}
-			if err != nil {
-				require.ErrorContains(t, err, "Run the command again when Ceph has freed the space")
-				h.world.await("the pool has room", func() bool { return !h.west.isFull() })
-				h.command().must(c.command)
-			}
+			h.command().must(c.command)
 			requireData(t, h.east.read("a"), h.west.read("a"), "the new copy")
 		})
 	}

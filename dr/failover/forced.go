@@ -183,6 +183,8 @@ type Promoter struct {
 	staying []*volume.Volume
 	// takenNames are the PVCs that are known to have other data in the lost cluster than the copies of their names.
 	takenNames sets.Set[types.NamespacedName]
+	// deletedNames are the PVCs of the volumes that are undeleted beside a namesake.
+	deletedNames sets.Set[types.NamespacedName]
 	// fence and handover are set when the user has agreed.
 	fence    *fence
 	handover *handover

@@ -35,9 +35,12 @@ func (p *Promoter) readRemains(ctx context.Context, t *Takeover) (own remains, o
 			continue
 		}
 		other := remains{cluster: p.Lost.Name}
-		// A cluster that stops answering counts as lost, like one that never did.
-		other.image, _ = pool.Pool().Find(ctx, t.ImageName)
-		other.trash, _ = pool.Pool().Deletions(ctx, t.ImageName)
+		if other.image, err = pool.Pool().Find(ctx, t.ImageName); err == nil {
+			other.trash, err = pool.Pool().Deletions(ctx, t.ImageName)
+		}
+		if err != nil {
+			return own, nil, p.Lost.Unreadable("look for its original", err)
+		}
 		others = append(others, other)
 	}
 	return own, others, nil
@@ -75,9 +78,12 @@ func (p *Promoter) findInTrash(ctx context.Context, t *Takeover) error {
 		return t.refuseTrash("the trash there has no copy of it")
 	case deleted.WasResynced:
 		return t.refuseTrash("its copy in the trash is one that a resync has discarded")
-	case t.PV.CreationTimestamp.After(moved):
+	case t.PV.DeletionTimestamp != nil || t.PV.CreationTimestamp.After(moved):
 		// unprotect and prune delete the PersistentVolume of the copy that they give up.
-		return t.refuseTrash("its copy in the trash was given up before the volume was last protected")
+		return t.refuseTrash("its copy in the trash is one that unprotect or prune has discarded")
+	case t.HasFailedOverSince(moved):
+		return t.refuseTrash("its copy in the trash is from before the last forced failover. A newer one can be in " +
+			"the trash of " + p.Lost.Name + ", which a failover in the other direction uses")
 	case len(deleted.Snapshots) == 0:
 		return t.refuseTrash("Ceph has begun to delete its copy in the trash, so the time of that data is unknown")
 	}
@@ -162,6 +168,10 @@ func (p *Promoter) AcceptDeleted(ctx context.Context, t *Takeover) error {
 		return obstacle.Refuse("%s has no image %s, but %s still mirrors one. Run the command again when volume "+
 			"status shows a complete copy", t.Cluster.Name, t.Spec(), p.Lost.Name)
 	}
+	if slices.ContainsFunc(others, func(r remains) bool { return r.image.Exists() }) {
+		p.WarnOf(t, "%s still has a writable image under its name. Keep the application from running there, and "+
+			"rename that image before you protect the volume again", p.Lost.Name)
+	}
 	deleted, _, err := t.readNewestCopy(ctx, own)
 	t.trashed, t.undeletion = deleted.Image, &rbd.Origin{}
 	return err
@@ -218,11 +228,11 @@ func (p *Promoter) undelete(ctx context.Context, t *Takeover) error {
 	if err != nil || p.DryRun {
 		return err
 	}
-	t.IsUnscheduled = true
+	t.undeletion, t.IsUnscheduled = nil, true
 	t.Owner.Conclusion = "undeleted in " + t.Cluster.Name + ", but not finished: run the command again"
 	if err := t.readPromoted(ctx); err != nil {
 		return err
 	}
-	p.RecordDataTime(ctx, t, t.DataTime)
+	p.recordFailover(ctx, t)
 	return nil
 }

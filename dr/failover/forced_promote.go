@@ -7,6 +7,8 @@ import (
 	"sync"
 	"time"
 
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/utils/ptr"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -26,6 +28,9 @@ func (p *Promoter) recordFailover(ctx context.Context, t *Takeover) {
 	if !t.Image.IsPrimary() {
 		annotations[v1alpha1.ForcedFailoverAnnotation] = pvc.Encode(t.newRecord(time.Now()))
 		maps.Copy(annotations, t.UnusedAnnotation())
+	} else if record := t.LastForcedFailover(); record != nil && record.IsUndeleting {
+		record.IsUndeleting = false
+		annotations[v1alpha1.ForcedFailoverAnnotation] = pvc.Encode(record)
 	}
 	t.volumeErr = change.WritePV(ctx, p.Runner, t.Side, annotations)
 	if t.volumeErr == nil && t.usableErr == nil && t.HasPV() {
@@ -36,6 +41,10 @@ func (p *Promoter) recordFailover(ctx context.Context, t *Takeover) {
 	case t.Owner.Release != nil && p.NamesVolumeOf(t.Owner):
 		t.claimErr = obstacle.Refuse("another volume has its PVC in %s. To give the PVC to this one, run volume "+
 			"rebind %[1]s %s", t.Cluster.Name, t.Owner.Arguments())
+	case p.deletedNames.Has(t.Owner.Key):
+		t.claimErr = obstacle.Refuse("two volumes have had its PVC name, and the images of one of them were deleted. "+
+			"The other one may be an empty replacement. If this is the one that the application needs, run volume "+
+			"rebind %s %s", t.Cluster.Name, t.Owner.Arguments())
 	default:
 		// The advice depends on the PersistentVolume, which may only just have been written.
 		t.claimErr = t.CheckClaimName()
@@ -53,7 +62,7 @@ func (p *Promoter) RecordDataTime(ctx context.Context, t *Takeover, at rbd.DataT
 	if record == nil {
 		record = &volume.FailoverRecord{At: time.Now().UTC().Truncate(time.Second), ImageID: t.Image.ID}
 	}
-	record.Data, record.IsUndeleting = at, false
+	record.Data = at
 	if t.volumeErr == nil {
 		t.volumeErr = change.WritePV(ctx, p.Runner, t.Side,
 			map[string]string{v1alpha1.ForcedFailoverAnnotation: pvc.Encode(record)})
@@ -94,6 +103,12 @@ func (p *Promoter) saveData(ctx context.Context, t *Takeover) error {
 // volumes can't wait for, so the restart goes ahead after preparationTimeout.
 func (p *Promoter) beginPromotions(ctx context.Context, takeovers []*Takeover) error {
 	p.fence, p.handover = newFence(p.Runner), newHandover(p.Runner)
+	p.deletedNames = sets.New[types.NamespacedName]()
+	for _, t := range volume.Filter(takeovers, (*Takeover).needsUndeletion) {
+		if len(p.Namesakes(t.Owner)) > 0 {
+			p.deletedNames.Insert(t.Owner.Key)
+		}
+	}
 	var copies []*volume.Side
 	bySpeed := map[bool][]*Takeover{}
 	for _, t := range takeovers {

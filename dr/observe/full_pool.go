@@ -38,6 +38,6 @@ func checkNotStalled(ctx context.Context, s *volume.Side) error {
 		return nil
 	}
 	return obstacle.Refuse("pool %s in %s is full, so rbd-mirror can't go on. Add capacity, raise the pool's quota, "+
-		"or delete recovery points or images in the trash. Run the command again when Ceph has freed the space", pool,
-		s.Cluster.Name)
+		"or delete recovery points or images in the trash that you no longer need. Run the command again when Ceph "+
+		"has freed the space", pool, s.Cluster.Name)
 }

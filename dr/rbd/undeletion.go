@@ -47,8 +47,12 @@ type Origin struct {
 	Size int64 `json:"size"`
 }
 
-// CopyForUndeletion copies a snapshot into a new image, which can then be passed to Undelete for the same name. It
-// returns the ID of that image, and fails if the copy would fill the pool.
+// UndeletingName returns the name that the image of CopyForUndeletion has until it is passed to Undelete. It has to
+// match TEMPORARY_SUFFIX in ops/undeletion.py.
+func UndeletingName(image string) string { return image + "-rook-clusterset-undeleting" }
+
+// CopyForUndeletion copies a snapshot into a new image, or into the one that an interrupted call has left, and returns
+// its ID. It fails if the copy would fill the pool, and with the number Busy while that call is still running.
 func (p Pool) CopyForUndeletion(ctx context.Context, name string, from Origin) (string, error) {
 	return ask[string](ctx, p, "copy_for_undeletion", name, from)
 }

@@ -30,6 +30,10 @@ func (r restorer) choosePoint(ctx context.Context, t *task) error {
 	}
 	point, err := all.AsOf(r.asOf, t.Cluster.Name)
 	if err != nil {
+		for _, other := range r.Namesakes(t.Owner) {
+			err = fmt.Errorf("%w. To take back only the other volume that has had this PVC, run the command with %s",
+				err, other.Arguments())
+		}
 		return err
 	}
 	// Without the mgr, pauseAndHide would fail after the promotion.
@@ -81,23 +85,35 @@ func checkSpace(ctx context.Context, tasks []*task) error {
 	byCeph := map[string]volume.Demands{}
 	for _, t := range tasks {
 		past, err := t.Pool().Space(ctx, t.point.Image)
-		present := rbd.Space{DataPool: past.DataPool, Available: past.Available}
-		if err == nil && !t.isDeleted {
-			present, err = t.Pool().Space(ctx, t.OpenName())
-		}
 		if err != nil {
 			return t.Cluster.Unreadable("read the free space", err)
 		}
-		// The restore writes the point's data, and zeros over the rest of the present data, which is kept too.
-		size := min(past.Used+present.Used, max(t.Image.Size, t.point.Kept.Size))
-		byCeph[t.RookNamespace] = append(byCeph[t.RookNamespace], volume.Demand{Size: size, Free: present.Available})
+		size, err := t.sizeToWrite(ctx, past.Used)
+		if err != nil {
+			return t.Cluster.Unreadable("read its used size", err)
+		}
+		byCeph[t.RookNamespace] = append(byCeph[t.RookNamespace], volume.Demand{Size: size, Free: past.Available})
 		if demands := byCeph[t.RookNamespace]; !demands.Fit() {
 			return obstacle.Refuse("going back can take %s or more in %s, and pool %s has only %s free. Add capacity, "+
-				"or raise the pool's quota", volume.FormatBytes(demands.Size()), t.Cluster.Name, present.DataPool,
-				volume.FormatBytes(present.Available))
+				"or raise the pool's quota", volume.FormatBytes(demands.Size()), t.Cluster.Name, past.DataPool,
+				volume.FormatBytes(past.Available))
 		}
 	}
 	return nil
+}
+
+// sizeToWrite returns how many bytes going back can add to the pool, given the used size of the point.
+func (t *task) sizeToWrite(ctx context.Context, pointSize int64) (int64, error) {
+	if !t.isDeleted {
+		// The restore writes the point's data, and zeros over the rest of the present data, which is kept too.
+		present, err := t.Pool().Space(ctx, t.OpenName())
+		return min(pointSize+present.Used, max(t.Image.Size, t.point.Kept.Size)), err
+	}
+	copied, err := t.Pool().Space(ctx, rbd.UndeletingName(t.ImageName))
+	if rbd.HasNumber(err, rbd.NotFound) {
+		return pointSize, nil
+	}
+	return max(0, pointSize-copied.Used), err
 }
 
 // awaitUnused refuses the volumes that a pod uses in a cluster that answers. A pending pod counts too, because it would

@@ -28,15 +28,25 @@ type FailoverRecord struct {
 // LastForcedFailover returns the record for the current image, or nil. A resync replaces the image, so an older record
 // no longer applies.
 func (s *Side) LastForcedFailover() *FailoverRecord {
-	if s.PV == nil {
-		return nil
+	if record := s.failoverRecord(); record != nil && record.ImageID == s.Image.ID {
+		return record
 	}
+	return nil
+}
+
+func (s *Side) failoverRecord() *FailoverRecord {
 	var record FailoverRecord
-	err := json.Unmarshal([]byte(s.PV.Annotations[v1alpha1.ForcedFailoverAnnotation]), &record)
-	if err != nil || record.ImageID != s.Image.ID {
+	if s.PV == nil || json.Unmarshal([]byte(s.PV.Annotations[v1alpha1.ForcedFailoverAnnotation]), &record) != nil {
 		return nil
 	}
 	return &record
+}
+
+// HasFailedOverSince returns whether a forced failover has given the side a primary image after this time. That image
+// doesn't have to exist any more.
+func (s *Side) HasFailedOverSince(at time.Time) bool {
+	record := s.failoverRecord()
+	return record != nil && !record.IsUndeleting && !record.At.Before(at)
 }
 
 // IsBeingUndeleted returns whether a forced failover has brought the image back under its name, and was interrupted

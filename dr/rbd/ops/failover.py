@@ -21,13 +21,13 @@ from ops.clones import CANNOT_CLONE_ERRORS, listed_name, options_like
 from ops.execution import Failure, fail_if_caller_is_gone
 from ops.images import metadata_value, mirror_snapshots
 from ops.objects import HEAD, all_objects, possible_objects, scan_objects
-from ops.pools import fail_unless_copy_fits
+from ops.pools import space_for_copy
 from ops.removal import make_writable, remove_image
 
 MORE_DATA = "rbd-mirror has received more data in the meantime"
 # save writes this metadata key last, so an image that has it holds the whole snapshot.
 SAVED_KEY = "rook-clusterset.io/saved-snapshot"
-# Only one image is copied at a time, so that the check for free space accounts for the earlier copies.
+# librbd's own copy doesn't use our read slots, so only one runs at a time.
 copy_lock = threading.Lock()
 
 
@@ -87,8 +87,7 @@ def save(pool, name, target, record):
             rbd.RBD().clone(pool, listed_name(pool, image), snapshot, pool, target, clone_format=2, **options)
         except CANNOT_CLONE_ERRORS:
             image.set_snap_by_id(snapshot)
-            with copy_lock:
-                fail_unless_copy_fits(image)
+            with copy_lock, space_for_copy(image):
                 image.copy(pool, target, **options)
         fail_if_removed(pool, image.id(), snapshot)
     with rbd.Image(pool, target) as image:
@@ -96,7 +95,7 @@ def save(pool, name, target, record):
 
 
 def fail_if_removed(pool, image_id, snapshot):
-    """A read from a snapshot that has been removed doesn't fail, but returns the wrong data, so call this afterwards."""
+    """Call this after reading a snapshot. If that has been removed, a read doesn't fail, but returns wrong data."""
     with rbd.Image(pool, image_id=image_id, read_only=True) as image:
         if snapshot not in [entry["id"] for entry in image.list_snaps()]:
             raise Failure("rbd-mirror has removed the snapshot in the meantime")

@@ -52,7 +52,7 @@ def image_needing_space(operation, args):
 
 def full_pool_error(name):
     return Failure("pool {} is full. Add capacity, raise its quota with ceph osd pool set-quota, or delete recovery "
-                   "points or images in the trash".format(name), errno.ENOSPC)
+                   "points or images in the trash that you no longer need".format(name), errno.ENOSPC)
 
 
 @contextlib.contextmanager

@@ -2,6 +2,8 @@
 
 This module also runs the rbd program, for the tasks that don't have an operation of their own.
 """
+import contextlib
+
 import rbd
 
 from ops import connection
@@ -9,6 +11,8 @@ from ops.connection import mon_command
 from ops.execution import Failure, run_program
 
 DEFAULT_OBJECT_SIZE = 4 << 20
+# This has the size in bytes of each copy that this process is making.
+running_copies = []
 
 
 def command(_, *args):
@@ -78,12 +82,22 @@ def space_of(image, is_exact=False):
     return dict(free_space_of(image), used=allocated_bytes(image, is_exact))
 
 
-def fail_unless_copy_fits(image):
-    """Fails if a copy of the image would take more than nine tenths of the free space."""
+@contextlib.contextmanager
+def space_for_copy(image, copied=0):
+    """Fails if a copy of the image would take more than nine tenths of the space that the running copies leave free.
+
+    copied is the number of bytes that the copy already has.
+    """
     sizes = space_of(image)
-    if sizes["used"] > sizes["available"] * 0.9:
-        raise Failure("a copy needs {used} bytes, but pool {dataPool} has only {available} free. Add capacity, or "
-                      "raise the pool's quota".format(**sizes))
+    needed = max(0, sizes["used"] - copied)
+    running_copies.append(needed)
+    try:
+        if sum(running_copies) > sizes["available"] * 0.9:
+            raise Failure("the copies need {} bytes, but pool {dataPool} has only {available} free. Add capacity, or "
+                          "raise the pool's quota".format(sum(running_copies), **sizes))
+        yield
+    finally:
+        running_copies.remove(needed)
 
 
 def allocated_bytes(image, is_exact=False):

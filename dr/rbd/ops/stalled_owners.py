@@ -59,12 +59,13 @@ def detach_if_stalled(pool, name):
 
 
 def remove_unused_snapshot(pool, image, snapshot):
-    """Removes a snapshot that no client can open any more: its object map, its data, and then its entry in the header."""
+    """Removes a snapshot that no client can open any more: its object map, its data, and then its header entry."""
     later = min((entry["id"] for entry in image.list_snaps() if entry["id"] > snapshot), default=0)
     own_map, next_map = ObjectMap(pool, image, snapshot), ObjectMap(pool, image, later)
     if own_map.state == "valid" and next_map.state == "valid":
         # For fast-diff, the objects that had changed in this snapshot now count as changed in the next one.
-        pool.execute(next_map.name, "rbd", "object_map_snap_remove", pool.read(own_map.name, pool.stat(own_map.name)[0]))
+        encoded = pool.read(own_map.name, pool.stat(own_map.name)[0])
+        pool.execute(next_map.name, "rbd", "object_map_snap_remove", encoded)
     with contextlib.suppress(rados.ObjectNotFound):
         pool.remove_object(own_map.name)
     with connection.cluster.open_ioctx2(image.data_pool_id()) as data_pool, contextlib.suppress(rados.ObjectNotFound):

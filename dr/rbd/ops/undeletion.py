@@ -1,7 +1,7 @@
 """Giving a volume a primary image again after its original has been deleted, and rbd-mirror has removed the copy.
 
-A copy that is intact comes back from the trash as it is. Data that only a snapshot has is first copied into a new image.
-Either way, an image only gets the volume's name when it has all of the data.
+A copy that is intact comes back from the trash as it is. Data that only a snapshot has is first copied into a new
+image. Either way, an image only gets the volume's name when it has all of the data.
 """
 import contextlib
 import errno
@@ -13,12 +13,12 @@ from ops.clones import listed_name, options_like
 from ops.execution import Failure, fail_if_caller_is_gone, in_turns
 from ops.failover import compare_snapshots, fail_if_removed
 from ops.images import describe_image, metadata_value
-from ops.pools import fail_unless_copy_fits
-from ops.removal import id_of, make_writable, remove_image, remove_mirror_snapshots
+from ops.pools import allocated_bytes, space_for_copy
+from ops.removal import fail_if_in_use, id_of, make_writable, remove_image, remove_mirror_snapshots
 from ops.restore import offsets_of, sets_to_compare, write_piece
 from ops.stalled_owners import encode_text
 
-# The name of the new image ends in this until it has all of the data.
+# This must agree with UndeletingName in undeletion.go.
 TEMPORARY_SUFFIX = "-rook-clusterset-undeleting"
 
 
@@ -39,23 +39,26 @@ def compare_deleted(pool, image_id, complete, incomplete):
 def copy_for_undeletion(pool, name, origin):
     """Copies a snapshot into a new image under a temporary name, and returns the ID of that image.
 
-    origin is the Go type Origin, whose data doesn't change. A kill can leave a part of the new image, and another call
-    starts again. librbd's own copy would lose the data that a clone shares with its parent
-    (findings/rbd-copy-of-a-clones-snapshot-is-empty.sh).
+    origin is the Go type Origin, whose data doesn't change. A kill can leave a part of the new image. Another call only
+    writes what differs in that, even if it has another origin. librbd's own copy would lose the data that a clone
+    shares with its parent (findings/rbd-copy-of-a-clones-snapshot-is-empty.sh).
     """
     temporary, snapshot = name + TEMPORARY_SUFFIX, origin["snapshot"]
-    remove_image(pool, temporary)
     with rbd.Image(pool, image_id=origin["imageID"], read_only=True) as source:
         source.set_snap_by_id(snapshot)
-        fail_unless_copy_fits(source)
-        rbd.RBD().create(pool, temporary, origin["size"], source.stat()["order"], old_format=False,
-                         stripe_unit=source.stripe_unit(), stripe_count=source.stripe_count(),
-                         **options_like(pool, source))
-        with rbd.Image(pool, temporary) as image:
+        if not id_of(pool, temporary):
+            # A kill during its creation leaves a name without an image.
+            remove_image(pool, temporary)
+            rbd.RBD().create(pool, temporary, origin["size"], source.stat()["order"], old_format=False,
+                             stripe_unit=source.stripe_unit(), stripe_count=source.stripe_count(),
+                             **options_like(pool, source))
+        fail_if_in_use(pool, id_of(pool, temporary))
+        with rbd.Image(pool, temporary) as image, space_for_copy(source, allocated_bytes(image)):
             def copy_piece(offset):
                 fail_if_caller_is_gone()
                 write_piece(image, source, offset)
 
+            image.resize(origin["size"])
             in_turns(offsets_of(image, sets_to_compare(pool, image, source, snapshot, None)), copy_piece)
             image.flush()
             fail_if_removed(pool, origin["imageID"], snapshot)
