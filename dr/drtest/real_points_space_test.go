@@ -180,7 +180,7 @@ func TestCommandsThatFreeSpaceWorkInAFullPool(t *testing.T) {
 		// isCopiedAgain is true if west gets a new copy.
 		isCopiedAgain bool
 	}{
-		"unprotect": {prepare: func(*history) {}, command: runUnprotect},
+		"unprotect": {command: runUnprotect, prepare: func(h *history) { h.east.editNamespace(withoutLabels) }},
 		"prune": {command: runPrune, prepare: func(h *history) {
 			h.east.deleteClaim("a")
 			h.fill(h.east)
