@@ -67,20 +67,34 @@ func deleteInATransfer(w *world, names []string) (action, content, time.Time) {
 	return forceWest, want, at
 }
 
+// deleteWithoutDelay leaves copies that only their points keep in the trash.
+func (h *history) deleteWithoutDelay() {
+	h.t.Helper()
+	h.each(func(name string) {
+		h.world.await("the transfer has ended", func() bool { return len(h.west.image(name).Snapshots) == 1 })
+	})
+	h.west.setDeleteDelay(0)
+	h.deleteOriginals(h.names...)
+	// rbd-mirror tries to delete the copies at once, and nothing shows when it has given up.
+	time.Sleep(5 * time.Second)
+	h.round()
+}
+
+func deleteWithoutDelay(w *world, names []string) (action, content, time.Time) {
+	h := w.withPoints("9x1s", names...)
+	h.advance("second")
+	h.advance("third")
+	want, at := w.east.read(names[0]), rbd.ParseTime(w.east.image(names[0]).Newest().Timestamp)
+	h.deleteWithoutDelay()
+	return forceWest, want, at
+}
+
 func overwriteAndDeleteWithoutDelay(w *world, names []string) (action, content, time.Time) {
 	h := w.withPoints("9x1s", names...)
 	before, want := h.advance("first"), w.east.read(names[0])
 	h.advance("bad")
 	h.advance("worse")
-	w.west.setDeleteDelay(0)
-	w.deleteOriginals(names...)
-	for _, id := range w.west.trashIDs() {
-		w.await("rbd-mirror has deleted what it can", func() bool {
-			deleted, err := w.west.pool().DescribeDeleted(w.t.Context(), id)
-			return err == nil && len(deleted.Snapshots) == 0
-		})
-	}
-	h.round()
+	h.deleteWithoutDelay()
 	return forceWestAsOf(before), want, before
 }
 
@@ -93,6 +107,7 @@ func withEachDeletion(t *testing.T, test func(*testing.T, *world, deletion)) {
 	}{
 		"the copy is in the trash":         {withEachCeph, deleteAtRest},
 		"it was deleted during a transfer": {withEachCeph, deleteInATransfer},
+		"its delete delay has passed":      {withCloningCeph, deleteWithoutDelay},
 		"only the points are left":         {withCloningCeph, overwriteAndDeleteWithoutDelay},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -384,5 +399,17 @@ func TestAnEmptyReplacementIsNotMistakenForTheDeletedVolume(t *testing.T) {
 		require.ErrorContains(t, forceWest(w.command()), "may be an empty replacement")
 		w.command(old).must(forceWestAsOf(d.before))
 		w.west.requireUsable("a", d.good)
+	})
+}
+
+func TestAPointOutlivesTheSnapshotsOfItsCopy(t *testing.T) {
+	t.Parallel()
+	withCloningCeph(t, func(t *testing.T, w *world) {
+		h, want := w.withPoints("9x1s", "a"), w.east.read("a")
+		after := h.advance("bad")
+		h.deleteWithoutDelay()
+		require.ErrorContains(t, forceWest(w.command()), "Ceph has begun to delete its copy")
+		w.command().must(forceWestAsOf(after))
+		w.west.requireUsable("a", want)
 	})
 }

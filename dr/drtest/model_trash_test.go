@@ -13,6 +13,8 @@ type trashEntry struct {
 	// image is nil once somebody else than the mirror daemon has removed it.
 	image          *modelImage
 	moved, expires time.Time
+	// isRemoving is true once the mirror daemon has tried to delete the image.
+	isRemoving bool
 }
 
 func (s *modelSite) moveToTrash(i *modelImage) {
@@ -28,7 +30,11 @@ func (s *modelSite) emptyTrash() {
 	first := s.trash[0]
 	s.trash = s.trash[1:]
 	if first.image != nil && len(s.descendantsOf(first.image)) > 0 {
-		first.image.Snapshots = nil
+		// rbd-mirror removes the snapshots from the oldest one, and stops at one that only exists for a clone.
+		if len(s.descendantsOf(first.image)) == 1 {
+			first.image.Snapshots = nil
+		}
+		first.isRemoving = true
 		s.trash = append(s.trash, first)
 	}
 }
@@ -115,13 +121,17 @@ func (s *modelSite) undeletion(operation string, args []any) (any, error) {
 	case "copy_for_undeletion":
 		origin := args[1].(rbd.Origin)
 		target := s.create(temporary, 0)
-		target.head = slices.Clone(s.imageWithID(origin.ImageID).contents[origin.Snapshot])
+		objects, err := s.imageWithID(origin.ImageID).objectsAt(origin.Snapshot)
+		target.head = slices.Clone(objects)
 		target.resize(int(origin.Size / objectSize))
-		return target.ID, nil
+		return target.ID, err
 	}
 	i := s.imageWithID(args[1].(string))
 	if i == nil {
 		return nil, errNoImage
+	}
+	if slices.ContainsFunc(s.trash, func(e *trashEntry) bool { return e.image == i && e.isRemoving }) {
+		return nil, rbd.Error{Message: "the image is being removed", Number: rbd.Busy}
 	}
 	s.trash = slices.DeleteFunc(s.trash, func(e *trashEntry) bool { return e.image == i })
 	delete(s.images, temporary)

@@ -75,7 +75,7 @@ import (
 //     PV or the PVC, because those never keep an image from being promoted.
 //
 // A volume whose original has been deleted has no image to promote. For such a volume, "undelete" replaces steps 3 to 5.
-// It takes the copy out of the trash, or first copies the right data into a new image if only a snapshot has it. It
+// It takes the copy out of the trash, or first copies the right data into a new image if that can't be done. It
 // then records the failover, gives the image the volume's name, and mirrors it as a primary image. A kill never leaves
 // an image with wrong data under that name. If the image isn't mirrored yet, the record leads the next run to it.
 //

@@ -46,15 +46,15 @@ func (p *Promoter) readRemains(ctx context.Context, t *Takeover) (own remains, o
 	return own, others, nil
 }
 
-// readNewestCopy returns the copy that went to the trash last, and when it did. Both are zero if there is none.
-func (t *Takeover) readNewestCopy(ctx context.Context, own remains) (rbd.DeletedCopy, time.Time, error) {
+// readNewestCopy returns the copy that went to the trash last, and its entry there. Both are zero if there is none.
+func (t *Takeover) readNewestCopy(ctx context.Context, own remains) (rbd.DeletedCopy, rbd.Deletion, error) {
 	copies := volume.Filter(own.trash, func(entry rbd.Deletion) bool { return entry.IsCopy })
 	if len(copies) == 0 {
-		return rbd.DeletedCopy{}, time.Time{}, nil
+		return rbd.DeletedCopy{}, rbd.Deletion{}, nil
 	}
 	newest := slices.MaxFunc(copies, func(a, b rbd.Deletion) int { return a.Moved.Compare(b.Moved) })
 	deleted, err := t.Pool().DescribeDeleted(ctx, newest.ID)
-	return deleted, newest.Moved, t.Cluster.Unreadable("read its copy in the trash", err)
+	return deleted, newest, t.Cluster.Unreadable("read its copy in the trash", err)
 }
 
 // findInTrash plans to undelete the copy of a volume that has no image, or refuses the volume.
@@ -66,7 +66,7 @@ func (p *Promoter) findInTrash(ctx context.Context, t *Takeover) error {
 	if err != nil {
 		return err
 	}
-	deleted, moved, err := t.readNewestCopy(ctx, own)
+	deleted, entry, err := t.readNewestCopy(ctx, own)
 	if err != nil {
 		return err
 	}
@@ -78,16 +78,18 @@ func (p *Promoter) findInTrash(ctx context.Context, t *Takeover) error {
 		return t.refuseTrash("the trash there has no copy of it")
 	case deleted.WasResynced:
 		return t.refuseTrash("its copy in the trash is one that a resync has discarded")
-	case t.PV.DeletionTimestamp != nil || t.PV.CreationTimestamp.After(moved):
+	case t.PV.DeletionTimestamp != nil || t.PV.CreationTimestamp.After(entry.Moved):
 		// unprotect and prune delete the PersistentVolume of the copy that they give up.
 		return t.refuseTrash("its copy in the trash is one that unprotect or prune has discarded")
-	case t.HasFailedOverSince(moved):
+	case t.HasFailedOverSince(entry.Moved):
 		return t.refuseTrash("its copy in the trash is from before the last forced failover. A newer one can be in " +
 			"the trash of " + p.Lost.Name + ", which a failover in the other direction uses")
 	case len(deleted.Snapshots) == 0:
 		return t.refuseTrash("Ceph has begun to delete its copy in the trash, so the time of that data is unknown")
 	}
 	t.trashed = deleted.AsReceived()
+	// Once rbd-mirror has tried to delete the copy, Ceph refuses to restore it, even if recovery points keep it whole.
+	t.undeletion = &rbd.Origin{ImageID: deleted.ID, NeedsCopy: !time.Now().Before(entry.Expires), Size: deleted.Size}
 	return t.planUndeletion(p.ForLongRequest(ctx))
 }
 
@@ -125,7 +127,6 @@ func (t *Takeover) planUndeletion(ctx context.Context) error {
 		return tornError
 	}
 	t.DataTime = *i.DataTime(rbd.Image{})
-	t.undeletion = &rbd.Origin{ImageID: i.ID}
 	// A standby only gets its PersistentVolume when the first copy is complete.
 	isFirstCopyComplete := !t.PV.CreationTimestamp.Time.Before(rbd.ParseTime(i.Created))
 	if !i.IsHalfCopied() {
@@ -150,7 +151,7 @@ func (t *Takeover) planUndeletion(ctx context.Context) error {
 	if !isUsable || recovery.Alternative != 0 {
 		return tornError
 	}
-	t.undeletion.Snapshot, t.undeletion.Size = recovery.Snapshot, recovery.Size
+	t.undeletion = &rbd.Origin{ImageID: i.ID, Snapshot: recovery.Snapshot, NeedsCopy: true, Size: recovery.Size}
 	return nil
 }
 
@@ -180,22 +181,26 @@ func (p *Promoter) AcceptDeleted(ctx context.Context, t *Takeover) error {
 // UndeleteFrom gives a deleted volume the data of a recovery point. The image is never smaller than the last copy,
 // because the PVC already has that size.
 func (t *Takeover) UndeleteFrom(point rbd.Kept, at rbd.DataTime) {
-	t.undeletion = &rbd.Origin{ImageID: point.ID, Snapshot: point.Snapshot, Size: max(point.Size, t.trashed.Size)}
+	t.undeletion = &rbd.Origin{
+		ImageID: point.ID, Snapshot: point.Snapshot, NeedsCopy: true, Size: max(point.Size, t.trashed.Size),
+	}
 	t.DataTime = at
 }
 
 func (t *Takeover) needsUndeletion() bool { return t.undeletion != nil }
 
 // isCopiedBack returns whether the undeletion has to copy the data, which takes long for a large volume.
-func (t *Takeover) isCopiedBack() bool { return t.needsUndeletion() && t.undeletion.Snapshot != rbd.Head }
+func (t *Takeover) isCopiedBack() bool { return t.needsUndeletion() && t.undeletion.NeedsCopy }
 
 // showUndeletion tells the user which data a volume gets from the trash.
 func (p *Promoter) showUndeletion(t *Takeover) {
 	p.Say(t, "its original has been deleted, so %s takes the copy out of its trash", t.Cluster.Name)
 	p.ShowPlan(t)
+	if t.trashed.IsHalfCopied() {
+		p.WarnOf(t, "its last transfer may lack data, so it gets the one before")
+	}
 	if t.isCopiedBack() {
-		p.WarnOf(t, "its last transfer may lack data, so it gets the one before. That has to be copied, which takes "+
-			"time and space")
+		p.Say(t, "that data has to be copied into a new image, which takes time and space")
 	}
 	p.showVerification(t)
 }

@@ -43,15 +43,16 @@ type Origin struct {
 	ImageID string `json:"imageID"`
 	// Snapshot is the ID of the snapshot that has the data, or Head if the image itself has it.
 	Snapshot uint64 `json:"snapshot"`
-	// Size is the size in bytes of the image that a snapshot is copied to.
-	Size int64 `json:"size"`
+	// NeedsCopy is true if the data has to be copied into a new image, and Size is the size of that image in bytes.
+	NeedsCopy bool  `json:"-"`
+	Size      int64 `json:"size"`
 }
 
 // UndeletingName returns the name that the image of CopyForUndeletion has until it is passed to Undelete. It has to
 // match TEMPORARY_SUFFIX in ops/undeletion.py.
 func UndeletingName(image string) string { return image + "-rook-clusterset-undeleting" }
 
-// CopyForUndeletion copies a snapshot into a new image, or into the one that an interrupted call has left, and returns
+// CopyForUndeletion copies the data into a new image, or into the one that an interrupted call has left, and returns
 // its ID. It fails if the copy would fill the pool, and with the number Busy while that call is still running.
 func (p Pool) CopyForUndeletion(ctx context.Context, name string, from Origin) (string, error) {
 	return ask[string](ctx, p, "copy_for_undeletion", name, from)

@@ -1,7 +1,7 @@
 """Giving a volume a primary image again after its original has been deleted, and rbd-mirror has removed the copy.
 
-A copy that is intact comes back from the trash as it is. Data that only a snapshot has is first copied into a new
-image. Either way, an image only gets the volume's name when it has all of the data.
+A copy comes back from the trash as it is, if it is intact and Ceph still restores it. Any other data is first copied
+into a new image. Either way, an image only gets the volume's name when it has all of the data.
 """
 import contextlib
 import errno
@@ -12,7 +12,7 @@ import rbd
 from ops.clones import listed_name, options_like
 from ops.execution import Failure, fail_if_caller_is_gone, in_turns
 from ops.failover import compare_snapshots, fail_if_removed
-from ops.images import describe_image, metadata_value
+from ops.images import describe_image, metadata_value, mirror_snapshots
 from ops.pools import allocated_bytes, space_for_copy
 from ops.removal import fail_if_in_use, id_of, make_writable, remove_image, remove_mirror_snapshots
 from ops.restore import offsets_of, sets_to_compare, write_piece
@@ -37,7 +37,7 @@ def compare_deleted(pool, image_id, complete, incomplete):
 
 
 def copy_for_undeletion(pool, name, origin):
-    """Copies a snapshot into a new image under a temporary name, and returns the ID of that image.
+    """Copies data into a new image under a temporary name, and returns the ID of that image.
 
     origin is the Go type Origin, whose data doesn't change. A kill can leave a part of the new image. Another call only
     writes what differs in that, even if it has another origin. librbd's own copy would lose the data that a clone
@@ -45,7 +45,10 @@ def copy_for_undeletion(pool, name, origin):
     """
     temporary, snapshot = name + TEMPORARY_SUFFIX, origin["snapshot"]
     with rbd.Image(pool, image_id=origin["imageID"], read_only=True) as source:
-        source.set_snap_by_id(snapshot)
+        # rbd-mirror removes the snapshots of an image before it deletes its data.
+        witness = snapshot or max((entry["id"] for entry in mirror_snapshots(source)), default=None)
+        if snapshot:
+            source.set_snap_by_id(snapshot)
         if not id_of(pool, temporary):
             # A kill during its creation leaves a name without an image.
             remove_image(pool, temporary)
@@ -61,7 +64,7 @@ def copy_for_undeletion(pool, name, origin):
             image.resize(origin["size"])
             in_turns(offsets_of(image, sets_to_compare(pool, image, source, snapshot, None)), copy_piece)
             image.flush()
-            fail_if_removed(pool, origin["imageID"], snapshot)
+            fail_if_removed(pool, origin["imageID"], witness)
             return image.id()
 
 
