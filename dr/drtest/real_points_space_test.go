@@ -121,7 +121,9 @@ func TestThinVolumesGetPointsInAPoolWithThreeTimesTheirDataFree(t *testing.T) {
 	}
 }
 
-func (s *site) isFull() bool { return strings.Contains(string(s.run("ceph health detail")), "POOL_FULL") }
+func (s *site) isFull() bool {
+	return strings.Contains(string(s.run("ceph health detail")), "POOL_FULL")
+}
 
 // fill gives the pool a quota that is less than its one volume needs, and waits until it is full.
 func (w *world) fill(s *site) { w.fillTo(s, spaceTestSize/2) }

@@ -74,10 +74,10 @@ import (
 //  10. "schedule snapshots" finishes the failover. It also reports the problems that earlier steps have found with the
 //     PV or the PVC, because those never keep an image from being promoted.
 //
-// A volume whose original has been deleted has no image to promote. For such a volume, "undelete" replaces steps 3 to 5.
-// It takes the copy out of the trash, or first copies the right data into a new image if that can't be done. It
-// then records the failover, gives the image the volume's name, and mirrors it as a primary image. A kill never leaves
-// an image with wrong data under that name. If the image isn't mirrored yet, the record leads the next run to it.
+// A volume whose original has been deleted has no image to promote, so "undelete" replaces steps 3 to 5. That step
+// first copies the right data into a new image, unless the copy in the trash can be used as it is. It then records the
+// failover, gives the image the volume's name, and mirrors it as a primary image. A kill never leaves an image with
+// wrong data under that name. If the image isn't mirrored yet, the record leads the next run to it.
 //
 // Step 2 is in forced_find.go and forced_plan.go, steps 3 to 5 are in forced_promote.go, and the rest is in
 // forced_finish.go. forced_recovery.go has what steps 4 and 7 do with a half-copied image, forced_fence.go gets
