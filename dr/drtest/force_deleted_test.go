@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/failover"
 	"github.com/rook-clusterset/rook-clusterset/dr/protect"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
@@ -135,6 +136,10 @@ func TestDeletedVolumeComesBackAndCanBeProtectedAgain(t *testing.T) {
 		shown := c.report.Results[0].DataTime
 		require.Contains(t, c.output(), shown.String())
 		require.WithinRange(t, shown.Time, at, at.Add(time.Minute))
+		stored, err := w.west.pool().Metadata(t.Context(), rbd.MirroredImage{Name: imageOf("a")},
+			v1alpha1.VolumeMetadataKey)
+		require.NoError(t, err)
+		require.Contains(t, stored[v1alpha1.VolumeMetadataKey], volumeNamed("a").Name, "the next failover needs it")
 		w.command().must(bringBack)
 		require.Empty(t, w.west.discardedPointsOf("a"), "after the same command again")
 
@@ -155,7 +160,7 @@ func TestDeletedVolumeComesBackAndCanBeProtectedAgain(t *testing.T) {
 func TestUndeletionEndsCorrectlyAfterAKillAtEachWrite(t *testing.T) {
 	t.Parallel()
 	withEachDeletion(t, func(t *testing.T, w *world, lose deletion) {
-		const maxWrites = 7
+		const maxWrites = 8
 		var names []string
 		for write := 1; write <= maxWrites; write++ {
 			names = append(names, fmt.Sprint("killed", write))
@@ -411,5 +416,15 @@ func TestAPointOutlivesTheSnapshotsOfItsCopy(t *testing.T) {
 		require.ErrorContains(t, forceWest(w.command()), "Ceph has begun to delete its copy")
 		w.command().must(forceWestAsOf(after))
 		w.west.requireUsable("a", want)
+	})
+}
+
+func TestGoingBackWarnsOfAnOriginalThatIsNoLongerMirrored(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		d := w.withDamage("a")
+		w.east.rbd("mirror image disable pool/%s", imageOf("a"))
+		w.await("the copy is gone", func() bool { return !w.west.image("a").Exists() })
+		require.Contains(t, w.command().must(forceWestAsOf(d.before)), "east still has a writable image")
+		w.west.requireUsable("a", d.good)
 	})
 }

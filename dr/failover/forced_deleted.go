@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/change"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
@@ -103,9 +105,9 @@ func checkNoOriginal(s *volume.Side, all []remains, copyCreated time.Time) error
 		}
 		for _, entry := range r.trash {
 			if !entry.IsCopy && !entry.Moved.Before(copyCreated) {
-				return obstacle.Refuse("its original is in the trash of %s, and has the newest data. Bring it back "+
-					"there with rbd trash restore %s/%s, and then run volume protect (%s)", r.cluster, s.PoolName,
-					entry.ID, volume.TrashPage)
+				return obstacle.Refuse("its original is in the trash of %s with the ID %s, and has the newest data. "+
+					"Restore it there, and then run volume protect (%s)", r.cluster, reason.Foreign(entry.ID),
+					volume.TrashPage)
 			}
 		}
 	}
@@ -209,17 +211,7 @@ func (p *Promoter) showUndeletion(t *Takeover) {
 func (p *Promoter) undelete(ctx context.Context, t *Takeover) error {
 	ctx = p.ForLongRequest(ctx)
 	if t.isCopiedBack() {
-		err := p.Change(ctx, t.Side, "copy its data into a new image", func() error {
-			id, err := t.Pool().CopyForUndeletion(ctx, t.ImageName, *t.undeletion)
-			if err == nil {
-				t.undeletion = &rbd.Origin{ImageID: id}
-			}
-			return err
-		})
-		if rbd.HasNumber(err, rbd.Busy) {
-			return obstacle.Pending("an interrupted run still has its new image in %s open", t.Cluster.Name)
-		}
-		if err != nil {
+		if err := p.copyBack(ctx, t); err != nil {
 			return err
 		}
 	}
@@ -240,4 +232,21 @@ func (p *Promoter) undelete(ctx context.Context, t *Takeover) error {
 	}
 	p.recordFailover(ctx, t)
 	return nil
+}
+
+// copyBack copies the planned data into a new image, which then becomes the one to undelete.
+func (p *Promoter) copyBack(ctx context.Context, t *Takeover) error {
+	err := p.Change(ctx, t.Side, "copy its data into a new image", func() error {
+		id, err := t.Pool().CopyForUndeletion(ctx, t.ImageName, *t.undeletion)
+		if err != nil {
+			return err
+		}
+		t.undeletion = &rbd.Origin{ImageID: id}
+		// The volume agent doesn't add this once the image is mirrored.
+		return t.Pool().SetMetadata(ctx, rbd.UndeletingName(t.ImageName), v1alpha1.VolumeMetadataKey, t.Encode())
+	})
+	if rbd.HasNumber(err, rbd.Busy) {
+		return obstacle.Pending("an interrupted run still has its new image in %s open", t.Cluster.Name)
+	}
+	return err
 }
