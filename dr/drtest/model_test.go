@@ -340,6 +340,10 @@ func (s *modelSite) followRemovals() {
 		if local == nil || local.IsPrimary() {
 			continue
 		}
+		if local.IsHalfCopied() {
+			// rbd-mirror skips the objects that are gone, and stops before it removes the previous snapshot.
+			local.Snapshots[len(local.Snapshots)-1].Namespace.Complete = true
+		}
 		s.moveToTrash(local)
 	}
 	s.peer.removed = nil
