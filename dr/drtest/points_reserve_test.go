@@ -127,3 +127,14 @@ func TestALockedVolumeDoesNotHoldUpTheDeletionOfOtherPoints(t *testing.T) {
 		require.Equal(t, "pool", h.ofWest.status("b").Points.ExhaustedPool)
 	})
 }
+
+func TestAgentStillWatchesTheDataPoolOfADeletedVolume(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		w.east.imageFlags = []string{"--data-pool=data"}
+		h := w.withFourPoints()
+		w.deleteOriginals("a", "b")
+		h.setFreeSpace(1)
+		h.ofWest.round()
+		require.Equal(t, "data", h.ofWest.status("a").Points.ExhaustedPool)
+	})
+}

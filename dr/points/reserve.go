@@ -72,7 +72,8 @@ func (k *Keeper) keepReserves(ctx context.Context, subjects []*subject, now time
 		func(_ volume.Location, d EarlyDeletion) bool { return now.Sub(d.At) > deletionMemory })
 	byPool := map[string][]*subject{}
 	for _, s := range volume.Filter(subjects, func(s *subject) bool { return len(s.points) > 0 }) {
-		byPool[dataPoolOf(s.To)] = append(byPool[dataPoolOf(s.To)], s)
+		pool := dataPoolOf(s.To, s.points)
+		byPool[pool] = append(byPool[pool], s)
 	}
 	var errs []error
 	for _, inPool := range byPool {
@@ -82,7 +83,7 @@ func (k *Keeper) keepReserves(ctx context.Context, subjects []*subject, now time
 }
 
 func (k *Keeper) keepReserve(ctx context.Context, subjects []*subject, now time.Time) error {
-	room, err := ReadRoom(ctx, subjects[0].To)
+	room, err := ReadRoom(ctx, subjects[0].To, subjects[0].points)
 	if err != nil || room.BeforeDeletion() >= 0 {
 		return err
 	}

@@ -28,16 +28,23 @@ type Room struct {
 	Used int64 `json:"usedByVolumesBytes"`
 }
 
-// ReadRoom returns the room in the pool that has the data of the side's image, without Used. Each pool is read once.
-func ReadRoom(ctx context.Context, s *volume.Side) (Room, error) {
-	pool := dataPoolOf(s)
+// ReadRoom returns the room in the pool that has the data of a volume and its points, without Used. Each pool is read
+// once.
+func ReadRoom(ctx context.Context, s *volume.Side, existing List) (Room, error) {
+	pool := dataPoolOf(s, existing)
 	space, err := observe.Once(s, "space for points in "+pool,
 		func() (rbd.Space, error) { return s.Pool().FreeSpaceIn(ctx, pool) })
 	room := Room{Cluster: s.Cluster.Name, Pool: pool, Free: space.Available, Reserve: space.Capacity / reserveDivisor}
 	return room, s.Cluster.Unreadable("read the free space", err)
 }
 
-func dataPoolOf(s *volume.Side) string { return cmp.Or(s.Image.DataPool, s.PoolName) }
+// dataPoolOf goes by the points if the image is gone.
+func dataPoolOf(s *volume.Side, existing List) string {
+	if !s.Image.Exists() && len(existing) > 0 {
+		return cmp.Or(existing[len(existing)-1].DataPool, s.PoolName)
+	}
+	return cmp.Or(s.Image.DataPool, s.PoolName)
+}
 
 // BeforeStop returns how much more the pool can store until no new points are taken. It is negative beyond that.
 func (r Room) BeforeStop() int64 { return r.BeforeDeletion() - r.Used }
@@ -70,13 +77,13 @@ func checkRoom(ctx context.Context, chosen []choice, all []*subject) error {
 		c.used = space.Used
 	}
 	for _, c := range chosen {
-		room, err := ReadRoom(ctx, c.To)
+		room, err := ReadRoom(ctx, c.To, c.points)
 		if err != nil {
 			return err
 		}
 		for _, s := range all {
 			switch {
-			case !s.To.Image.Exists() || dataPoolOf(s.To) != room.Pool:
+			case !s.To.Image.Exists() || dataPoolOf(s.To, s.points) != room.Pool:
 			case slices.ContainsFunc(chosen, func(other choice) bool { return other.subject == s }):
 				room.Used += s.used
 			default:

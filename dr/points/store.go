@@ -64,7 +64,7 @@ func ReadOf(ctx context.Context, s *volume.Side) (List, error) {
 func Take(
 	ctx context.Context, r *run.Runner, s *volume.Side, snapshot uint64, p records.Point,
 ) (records.Point, error) {
-	p.Volume, p.Namespace = s.ImageName, s.Owner.Key.Namespace
+	p.Volume, p.Namespace, p.DataPool = s.ImageName, s.Owner.Key.Namespace, s.Image.DataPool
 	err := r.Change(ctx, s, "keep the data as of "+p.DataTime.String()+" as a recovery point", func() error {
 		err := records.Points.Put(ctx, s, p.Image, p)
 		if err != nil {

@@ -43,6 +43,8 @@ type Point struct {
 	// Volume is the name of the volume's image, and Namespace is that of its PVC when the point was taken.
 	Volume    string `json:"volume"`
 	Namespace string `json:"namespace"`
+	// DataPool is as in rbd.Image.
+	DataPool string `json:"dataPool,omitempty"`
 	// Used is the allocated size of the volume in bytes when the agent took the point, and zero for other points.
 	Used int64 `json:"used,omitempty"`
 	// Kept is zero while the image is being created or deleted. Such a point is unfinished, and has no usable data.

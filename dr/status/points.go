@@ -75,7 +75,7 @@ func addRooms(ctx context.Context, report *Report, pool *volume.Side, list point
 		s := *pool
 		s.ImageName = strings.TrimPrefix(group.Image, pool.PoolName+"/")
 		err := observe.ReadImage(ctx, &s)
-		room, roomErr := points.ReadRoom(ctx, &s)
+		room, roomErr := points.ReadRoom(ctx, &s, list.Of(s.ImageName))
 		if err := cmp.Or(err, roomErr); err != nil {
 			report.Notes = append(report.Notes, err.Error())
 			return
