@@ -275,7 +275,7 @@ func TestCommandDoesNotWaitForAMirrorWhosePoolIsFull(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		w.withProtected("a").model.edit(func() { w.model.west.available, w.model.isCut = 0, true })
 		began := time.Now()
-		require.ErrorContains(t, toWest(w.command()), "pool pool in west is full, so rbd-mirror can't go on")
+		require.ErrorContains(t, toWest(w.command()), "pool in west is full, so rbd-mirror can't go on")
 		require.Less(t, time.Since(began), 30*time.Second)
 		require.True(t, w.east.isMountable("a"))
 	})
