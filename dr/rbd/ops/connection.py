@@ -14,6 +14,8 @@ from ops.execution import Failure
 
 # The toolbox connects as Ceph's admin, and the volume agent names its own user.
 CEPH_USER = os.environ.get("ROOK_CLUSTERSET_CEPH_USER", "admin")
+# With the default of two threads for its callbacks, librbd 20.2.4 has a race that can crash the process.
+THREADS_OPTION = "librados_thread_count"
 # connect stores the connection to Ceph here.
 cluster = None
 # These are the names of this process's own connections, in the form client.NUMBER.
@@ -24,7 +26,7 @@ def connect():
     """Connects to Ceph, or exits with a message on the standard error."""
     global cluster
     try:
-        cluster = rados.Rados(rados_id=CEPH_USER, conffile="")
+        cluster = rados.Rados(rados_id=CEPH_USER, conffile="", conf={THREADS_OPTION: "1"})
         cluster.connect()
         own_clients.add("client.{}".format(cluster.get_instance_id()))
     except rados.Error as error:

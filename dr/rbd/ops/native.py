@@ -10,7 +10,7 @@ import os
 import struct
 import threading
 
-from ops.connection import CEPH_USER, own_clients
+from ops.connection import CEPH_USER, THREADS_OPTION, own_clients
 from ops.execution import Failure
 from ops.objects import HEAD
 
@@ -58,6 +58,7 @@ class NativeConnection:
         check_code(self.rados.rados_create(ctypes.byref(self.cluster), CEPH_USER.encode()), "create a connection")
         check_code(self.rados.rados_conf_read_file(self.cluster, None), "read ceph.conf")
         check_code(self.rados.rados_conf_set(self.cluster, b"rbd_cache", b"false"), "turn off the cache")
+        check_code(self.rados.rados_conf_set(self.cluster, THREADS_OPTION.encode(), b"1"), "limit the threads")
         check_code(self.rados.rados_connect(self.cluster), "connect")
         own_clients.add("client.{}".format(self.rados.rados_get_instance_id(self.cluster)))
 
