@@ -1804,6 +1804,11 @@ spec:
             "pattern": "^(((25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])(\\.(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])){3}/(3[0-2]|[12]?[0-9])|[0-9a-fA-F]{0,4}(:[0-9a-fA-F]{0,4}){2,7}/(12[0-8]|1[01][0-9]|[1-9]?[0-9]))?)$",
             "place": "annotation"
           },
+          "rook-clusterset.io/consistency-group": {
+            "allowed": "true or false",
+            "pattern": "^(true|false)$",
+            "place": "annotation"
+          },
           "rook-clusterset.io/enabled": {
             "allowed": "true or false",
             "default": "false",
@@ -1951,7 +1956,7 @@ spec:
       message: the namespace has a wrong annotation of rook-clusterset
       messageExpression: >-
         [string(variables.wrongAnnotations[0])].map(key, 'annotation ' + key + (
-          !(key in variables.keys) ? ' is unknown: use one of the annotations cidr, ignore-nodes, recovery-points, service-annotations, service-labels, snapshot-interval, source-ranges' :
+          !(key in variables.keys) ? ' is unknown: use one of the annotations cidr, consistency-group, ignore-nodes, recovery-points, service-annotations, service-labels, snapshot-interval, source-ranges' :
           variables.keys[key].place != 'annotation' ? ' has no effect there: move it to the ' + variables.keys[key].place + 's' :
           ' must be ' + variables.keys[key].allowed))[0]
 ---

@@ -45,6 +45,8 @@ func TestPolicyChecksTheSettingsOfANamespace(t *testing.T) {
 		{"annotations", "recovery-points", "0", ""},
 		{"annotations", "recovery-points", "24", "such as 24x1h"},
 		{"annotations", "recovery-points", "201x1h", "up to 200"},
+		{"annotations", "consistency-group", "true", ""},
+		{"annotations", "consistency-group", "yes", "true or false"},
 		{"labels", "cidr", "x", "move it to the annotations"},
 		{"annotations", "mon-migration", "move", "move it to the labels"},
 		{"annotations", "source-range", "10.0.0.0/8", "snapshot-interval, source-ranges"},

@@ -81,6 +81,9 @@ const (
 	// namespace's standby copies. The value is their number and the time between them, such as "24x1h". "0" deletes
 	// them.
 	RecoveryPointsAnnotation = "rook-clusterset.io/recovery-points"
+	// ConsistencyGroupAnnotation with the value "true" on a Namespace in either cluster makes its protected volumes a
+	// consistency group. "false" in either cluster ends the group, and turns off the warning that suggests one.
+	ConsistencyGroupAnnotation = "rook-clusterset.io/consistency-group"
 	// ClaimAnnotation on a protected PersistentVolume has the metadata and the spec of its PVC as JSON, so that a
 	// failover can find the volume and create the PVC again.
 	ClaimAnnotation = "rook-clusterset.io/pvc"

@@ -213,6 +213,12 @@ var keys = []Key{
 			"keeps for each PVC, and how far apart. 0 deletes them.",
 		read: notForTheManager,
 	},
+	{
+		Name: v1alpha1.ConsistencyGroupAnnotation, Place: Annotation,
+		Values:  Values{Pattern: `true|false`, Allowed: "true or false"},
+		Meaning: "On an application's namespace, whether its PVCs get data from the same instant in a forced failover.",
+		read:    notForTheManager,
+	},
 }
 
 // set turns a function that can't fail into a Key's read function.
