@@ -152,9 +152,16 @@ type Snapshot struct {
 	} `json:"namespace"`
 }
 
+const ownPrefix = ".mirror.primary."
+
+// OwnSnapshot describes a snapshot that a primary image has taken, but no longer lists. size is in bytes.
+func OwnSnapshot(id uint64, size int64, taken time.Time) Snapshot {
+	return Snapshot{ID: id, Name: ownPrefix, Size: size, Timestamp: taken.UTC().Format(time.ANSIC)}
+}
+
 // IsOwn returns whether the image took the snapshot itself while it was primary, rather than receiving it from the
 // peer. It looks at the name, because the state "demoted" is used both for a demotion and for its copy.
-func (s Snapshot) IsOwn() bool { return strings.HasPrefix(s.Name, ".mirror.primary.") }
+func (s Snapshot) IsOwn() bool { return strings.HasPrefix(s.Name, ownPrefix) }
 
 // IsDemotion returns whether the snapshot marks a demotion. It is true both for the snapshot that an image takes when
 // it is demoted, and for the peer's copy of that snapshot, even if the copy is incomplete.

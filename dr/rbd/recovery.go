@@ -118,6 +118,8 @@ type SavedPoint struct {
 	ParentSnapshot uint64   `json:"parentSnapshot"`
 	// AsOf is the time that the user has asked for.
 	AsOf time.Time `json:"asOf"`
+	// IsOfSet is true if a forced failover has chosen the point as a part of a set. AsOf is then the time of that set.
+	IsOfSet bool `json:"ofSet,omitempty"`
 	// The remaining fields describe the new point that keeps the data which is overwritten.
 	DiscardedImage        string   `json:"discardedImage"`
 	DiscardedData         DataTime `json:"discardedData"`

@@ -44,6 +44,7 @@ const (
 	Busy        = 16
 	PoolFull    = 28
 	Unsupported = 95
+	Blocklisted = 108
 	TimedOut    = 110
 )
 

@@ -8,8 +8,8 @@ The docstring of an operation that writes says what it writes, in which order, a
 the sudden end of this process, for example because its pod is deleted. If only the caller goes away, the operations
 that have started run to their end, unless they call fail_if_caller_is_gone.
 """
-from ops import (clones, failover, fencing, images, mirroring, objects, omaps, pools, removal, restore, undeletion,
-                 verify)
+from ops import (clones, failover, fencing, images, mirroring, objects, omaps, pools, removal, restore, sets,
+                 undeletion, verify)
 
 OPERATIONS = {function.__name__: function for function in (
     pools.command, pools.versions, pools.mons, pools.pool_id, pools.data_pool_for, pools.pool_space, pools.free_space,
@@ -21,6 +21,8 @@ OPERATIONS = {function.__name__: function for function in (
     images.deletions, images.image_versions, images.replaying, images.transfers, images.metadata, images.set_metadata,
 
     mirroring.await_schedule, mirroring.mirror, mirroring.schedule, mirroring.delete_delay,
+
+    sets.can_take_sets, sets.take_set,
 
     clones.clone, clones.keep, clones.grow, clones.flatten,
 
