@@ -201,16 +201,11 @@ linters:
           deny:
             - {pkg: github.com/spf13, desc: "flags belong in the plugin"}
             - {pkg: github.com/rook-clusterset/rook-clusterset/dr/agent, desc: "the agent uses the operations, and not the other way round"}
-        failover:
-          files: ["**/dr/failover/*"]
-          list-mode: lax
-          deny:
-            - {pkg: github.com/rook-clusterset/rook-clusterset/dr/points, desc: "going back to a recovery point belongs in dr/restore"}
         values:
-          files: ["**/dr/volume/*"]
+          files: ["**/dr/volume/*", "**/dr/group/*"]
           list-mode: lax
           deny:
-            - {pkg: context, desc: "package volume never sends a request"}
+            - {pkg: context, desc: "packages volume and group never send a request"}
         readers:
           files: ["**/dr/volume/*", "**/dr/records/*", "**/dr/observe/*"]
           list-mode: lax
@@ -229,6 +224,7 @@ linters:
             - github.com/rook-clusterset/rook-clusterset/dr/toolbox
             - github.com/rook-clusterset/rook-clusterset/dr/volume
             - github.com/rook-clusterset/rook-clusterset/dr/records
+            - github.com/rook-clusterset/rook-clusterset/dr/group
             - github.com/rook-clusterset/rook-clusterset/dr/observe
             - github.com/rook-clusterset/rook-clusterset/dr/run
             - github.com/rook-clusterset/rook-clusterset/internal/kube

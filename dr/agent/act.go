@@ -57,16 +57,18 @@ func (r *round) actOn(ctx context.Context, v *agentVolume) error {
 func (r *round) withLockOnDemand(ctx context.Context, work func(context.Context, *run.Runner) error) error {
 	return r.withBriefLock(ctx, func(ctx context.Context, runner *run.Runner) error {
 		lock := runner.LockOnDemand
-		runner.LockOnDemand = func(ctx context.Context, s *volume.Side) error {
-			if err := lock(ctx, s); err != nil {
+		runner.LockOnDemand = func(ctx context.Context, sides ...*volume.Side) error {
+			if err := lock(ctx, sides...); err != nil {
 				return err
 			}
 			r.hasWritten = true
-			err := s.CheckUnchanged(ctx)
-			if err != nil {
-				runner.Unlock(ctx)
+			for _, s := range sides {
+				if err := s.CheckUnchanged(ctx); err != nil {
+					runner.Unlock(ctx)
+					return err
+				}
 			}
-			return err
+			return nil
 		}
 		return work(ctx, runner)
 	})
@@ -77,11 +79,15 @@ func (a *Agent) withBriefLock(ctx context.Context, work func(context.Context, *r
 	ctx, cancel := context.WithTimeout(ctx, run.MaxBriefLockTime)
 	defer cancel()
 	return a.runOptions().Run(ctx, func(ctx context.Context, runner *run.Runner) error {
-		runner.LockOnDemand = func(ctx context.Context, s *volume.Side) error {
-			return runner.TryLock(ctx, s, &a.locks)
-		}
+		a.lockOnDemand(runner)
 		return work(ctx, runner)
 	}).Err()
+}
+
+func (a *Agent) lockOnDemand(r *run.Runner) {
+	r.LockOnDemand = func(ctx context.Context, sides ...*volume.Side) error {
+		return r.TryLock(ctx, &a.locks, sides...)
+	}
 }
 
 func (a *Agent) runOptions() run.Options {

@@ -9,13 +9,13 @@
 //	decide   Choose an action for each volume, such as protecting a PVC. This is a pure function.
 //	act      Start first copies, keep the schedules of primary images current, and apply the peer's records to the
 //	         standby PVs and PVCs. Nothing is changed in a split-brain. After a write, read everything again.
-//	assess   List the standby PVCs for the admission policy that guards them, and let package status judge each
-//	         volume. Then take and expire recovery points.
+//	assess   List the standby PVCs for the admission policy that guards them, take and expire recovery points, and
+//	         let package status judge each volume.
 //	publish  Write this agent's records, and keep a copy of the peer's for a forced failover.
 //
 // Each round starts from what it finds, so a kill at any point leaves nothing to clean up. The agent never promotes,
-// demotes or resyncs an image, and the only images that it deletes are recovery points. verify.go has the verification,
-// which runs beside the rounds.
+// demotes or resyncs an image, and the only images that it deletes are recovery points. The verification in verify.go
+// and the sets in sets.go run beside the rounds.
 package agent
 
 import (
@@ -56,8 +56,8 @@ type Options struct {
 	Repair bool
 }
 
-// Agent is the volume agent of one cluster. Round and VerifyNext may run concurrently with each other, but neither may
-// run concurrently with itself.
+// Agent is the volume agent of one cluster. Round, VerifyNext and TakeSets may run concurrently with each other, but
+// none of them may run concurrently with itself.
 type Agent struct {
 	Options
 
@@ -75,6 +75,7 @@ type Agent struct {
 	keeper         points.Keeper
 
 	locks run.LockWatch
+	sets  setQueue
 
 	mu sync.Mutex
 	// due are the volumes that the last round has found due for verification. attempts has the last turn of each by
@@ -138,8 +139,10 @@ func (a *Agent) Round(ctx context.Context) (Report, error) {
 		r.work = done
 	}
 	guardErr := r.guardStandbyClaims(ctx)
-	r.assess(ctx)
+	r.observe(ctx)
+	r.findGroups(ctx)
 	pointsErr := r.keepPoints(ctx)
+	r.assess(ctx)
 	if ctx.Err() != nil {
 		// Don't publish the errors that the shutdown has caused as problems of the volumes.
 		return Report{}, context.Cause(ctx)
@@ -169,8 +172,12 @@ type agentVolume struct {
 	// pool is nil if the volume isn't in one of the agent's pools. Its images aren't read then.
 	pool *observe.Pool
 	decision
-	// seen, rollback and status are set by assess.
+	// annotation is the value of ConsistencyGroupAnnotation in this cluster, and group is nil outside of a group.
+	annotation string
+	group      *consistencyGroup
+	// The remaining fields are set in the phase assess.
 	seen     *observe.Observation
+	points   points.State
 	rollback rollbackCheck
 	status   VolumeStatus
 }

@@ -10,19 +10,30 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-// assess completes the observation of each volume, and lets package status judge it.
-func (r *round) assess(ctx context.Context) {
+// observe completes the observation of each volume.
+func (r *round) observe(ctx context.Context) {
 	var volumes []*volume.Volume
 	for _, v := range r.volumes {
 		volumes = append(volumes, v.Volume)
 	}
 	for i, seen := range r.reading.Observe(ctx, volumes) {
-		v := r.volumes[i]
-		v.seen = seen
+		r.volumes[i].seen = seen
+	}
+}
+
+// assess lets package status judge each volume.
+func (r *round) assess(ctx context.Context) {
+	for _, v := range r.volumes {
+		seen := v.seen
+		// The checks get from this agent what they get from the records of the other one.
+		seen.Sites[0].Agent.Record = records.Image{
+			PointsProblem: messageOf(v.points.Problem), Group: v.groupRecord(v.points.NewestSet, r.now),
+		}
 		v.rollback = r.noticeRollback(ctx, v)
 		if earlier, isRefused := r.refusals[v.ImageSpec()]; isRefused && v.action == startFirstCopy {
 			v.From.Image = earlier.image
@@ -32,6 +43,7 @@ func (r *round) assess(ctx context.Context) {
 			IsShadowed:      !v.IsGivenUp() && v.From.Binding() == pvc.Shadowed,
 			IsOutdatedInUse: seen.Sites[0].OutdatedPod != "",
 			VerificationDue: r.verificationDue(v),
+			Points:          v.points,
 		}
 		if v.From.HasClaim() {
 			v.status.ClaimUID = v.From.Claim.UID

@@ -147,7 +147,9 @@ func (c *connection) call(ctx context.Context, request rbd.Request) (json.RawMes
 		return nil, err
 	}
 	result, err := session.Call(ctx, request)
-	if _, hasAnswered := errors.AsType[rbd.Error](err); err != nil && !hasAnswered && c.failsFast {
+	_, hasAnswered := errors.AsType[rbd.Error](err)
+	// A client that breaks one of the script's locks also blocklists it, and only a new process can connect again.
+	if err != nil && !hasAnswered && c.failsFast || rbd.HasNumber(err, rbd.Blocklisted) {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		if c.session == session {

@@ -25,6 +25,7 @@ const (
 	notProtectedReason = "NotProtected"
 	noPointsReason     = "RecoveryPointsNotTaken"
 	deletedEarlyReason = "RecoveryPointsDeletedEarly"
+	noGroupReason      = "NoConsistencyGroup"
 	// eventRenewal is the time after which an Event is repeated, because the API server deletes it after an hour.
 	eventRenewal = 50 * time.Minute
 	// maxEventMessage is the length in bytes that the API server accepts, with room for an ellipsis.
@@ -73,6 +74,9 @@ func noticesFor(v VolumeStatus) []notice {
 	}
 	if deletion := v.Points.DeletedEarly; deletion != nil {
 		notices = append(notices, notice{deletedEarlyReason, "This PVC has lost recovery points: " + deletion.String()})
+	}
+	if v.GroupAdvice != "" {
+		notices = append(notices, notice{noGroupReason, "This PVC isn't in a consistency group, but " + v.GroupAdvice})
 	}
 	return notices
 }

@@ -6,40 +6,47 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-// keepPoints takes and expires the recovery points, and notes their state in each volume's status.
+// keepPoints takes and expires the recovery points, and notes their state in each volume.
 func (r *round) keepPoints(ctx context.Context) error {
 	var pools []*volume.Side
-	peerImages := map[*observe.Pool][]rbd.Image{}
+	peerImages := map[*observe.Pool]map[string]rbd.Image{}
+	peerSets := map[*observe.Pool]map[string][]records.Set{}
 	for _, pool := range r.reading.Pools {
 		if pool.Err == nil {
 			pools = append(pools, pool.Local)
 		}
-		for _, entry := range pool.PeerImages() {
-			peerImages[pool] = append(peerImages[pool], entry.Image)
+		peerImages[pool], peerSets[pool] = map[string]rbd.Image{}, records.Sets.All(pool.PeerRecords)
+		for name, entry := range pool.PeerImages() {
+			peerImages[pool][name] = entry.Image
 		}
 	}
 	ours := volume.Filter(r.volumes, func(v *agentVolume) bool { return v.pool != nil })
 	var volumes []points.Volume
 	for _, v := range ours {
 		described := v.describeForPoints()
-		described.PeerImages = peerImages[v.pool]
+		described.PeerImages, described.PeerSets = peerImages[v.pool], peerSets[v.pool]
 		volumes = append(volumes, described)
 	}
 
 	r.keeper.WithLock = r.withBriefLock
 	states, err := r.keeper.Round(ctx, pools, volumes, r.now)
 	for _, v := range ours {
-		v.status.Points = states[v.From.Location]
+		v.points = states[v.From.Location]
 	}
 	return err
 }
 
 func (v *agentVolume) describeForPoints() points.Volume {
 	described := points.Volume{Pair: v.Reversed(), IsStandby: v.role == StandbyRole && v.Release == nil}
+	if v.group != nil {
+		described.Members = v.group.members
+	}
 	if !described.IsStandby {
+		described.IsMirroredBack = v.role == PrimaryRole && v.standby().IsRead && v.hasCompleteCopy()
 		return described
 	}
 	hasOriginal := v.seen.Sites[1].IsRead && v.To.Image.IsPrimary()

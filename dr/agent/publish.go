@@ -72,6 +72,10 @@ func (r *round) ownRecords(pool *observe.Pool) records.Omap {
 		if isMirrored := v.role != NoRole || hasLostCopy; isMirrored && v.pool == pool {
 			records.Images.Set(wanted, v.From.ImageName, v.record())
 		}
+		// TakeSets writes this record, so the round only ever removes it.
+		if key := records.Sets.Prefix + v.Key.Namespace; v.group != nil && v.role == PrimaryRole {
+			wanted[key] = pool.Records[key]
+		}
 		if v.From.HasClaim() && v.isMissingInPeer() {
 			missing = append(missing, v.From.Claim)
 		}
@@ -93,7 +97,7 @@ func (v *agentVolume) record() records.Image {
 	s := v.From
 	record := records.Image{
 		GlobalID:   cmp.Or(s.Image.Mirroring.GlobalID, v.To.Image.Mirroring.GlobalID),
-		NotChecked: v.seen.Sites[0].NotChecked,
+		NotChecked: v.seen.Sites[0].NotChecked, Group: v.seen.Sites[0].Agent.Record.Group,
 	}
 	// While the images change their roles, the objects are changing too, and a problem would be outdated by the time
 	// the other agent reads it.
@@ -108,9 +112,7 @@ func (v *agentVolume) record() records.Image {
 		return record
 	}
 	record.HasStandby = v.status.Own.HasStandby
-	if err := v.status.Points.Problem; err != nil {
-		record.PointsProblem = err.Error()
-	}
+	record.PointsProblem = messageOf(v.points.Problem)
 	return record
 }
 

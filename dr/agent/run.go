@@ -47,9 +47,9 @@ func (o *options) run(ctx context.Context, objects client.Client, log *slog.Logg
 	mons := &peerMons{pool: &volume.Side{Cluster: cluster, Location: volume.Location{PoolName: o.Pools[0]}}}
 	events := &notifier{client: objects, log: log}
 
-	var verifying sync.WaitGroup
-	defer verifying.Wait()
-	verifying.Go(func() {
+	var background sync.WaitGroup
+	defer background.Wait()
+	background.Go(func() {
 		wait.UntilWithContext(ctx, func(ctx context.Context) {
 			for isBusy := true; isBusy && ctx.Err() == nil; {
 				var err error
@@ -58,6 +58,13 @@ func (o *options) run(ctx context.Context, objects client.Client, log *slog.Logg
 				}
 			}
 		}, o.period)
+	})
+	background.Go(func() {
+		wait.UntilWithContext(ctx, func(ctx context.Context) {
+			if err := agent.TakeSets(ctx, time.Now()); err != nil {
+				log.Warn("a consistency group hasn't got its set", "error", err)
+			}
+		}, time.Second)
 	})
 	wait.UntilWithContext(ctx, func(ctx context.Context) {
 		local.configure(readAccess(filepath.Join(o.keysDir, "local")))

@@ -198,7 +198,7 @@ func (a *Agent) verifyPart(ctx context.Context, due dueVolume) (verify.Outcome, 
 	var outcome verify.Outcome
 	err := options.Run(ctx, func(ctx context.Context, r *run.Runner) error {
 		r.Volumes = []*volume.Volume{v}
-		r.LockOnDemand = func(ctx context.Context, s *volume.Side) error { return r.TryLock(ctx, s, &a.locks) }
+		a.lockOnDemand(r)
 		if err := checkFollowsOwn(ctx, v); err != nil {
 			return volume.FailureOf(v, err)
 		}

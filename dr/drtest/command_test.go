@@ -231,7 +231,7 @@ var readingOperations = []string{
 	"command", "pool_id", "data_pool_for", "describe", "report", "descendants", "clients", "metadata", "omap", "images",
 	"deletions", "trash", "delete_delay", "space", "changed", "checksums", "compare", "saved", "versions",
 	"free_space", "object_versions", "block_sums", "whole_omap", "image_versions", "pool_space", "replaying", "holes",
-	"rolled_back", "object_map", "image_ids", "has_kept_data", "await_schedule", "peers_are_gone",
+	"rolled_back", "object_map", "image_ids", "has_kept_data", "await_schedule", "peers_are_gone", "can_take_sets",
 }
 
 // describeWrite returns "" for a request that only reads.

@@ -17,9 +17,9 @@ import (
 func TestProtectWarnsOfAPodWithSeveralVolumes(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		w.withVolumes("data", "log", "other").runPod("data", "log")
-		require.NotContains(t, w.command("data", "other").must(runProtect), "several volumes")
-		require.Contains(t, w.command("log").must(runProtect), "these pods use several volumes: app (data, log).")
-		require.NotContains(t, w.command("other").must(runProtect), "several volumes")
+		require.NotContains(t, w.command("data", "other").must(runProtect), "several protected volumes")
+		require.Contains(t, w.command("log").must(runProtect), "shop, pod app uses several protected volumes.")
+		require.NotContains(t, w.command("other").must(runProtect), "several protected volumes")
 	})
 }
 
@@ -73,7 +73,11 @@ func TestForceSaysWhatIsDoubtfulBeforeItAsks(t *testing.T) {
 				run.Confirm = func(string) error { return errDeclined }
 				require.ErrorIs(t, forceWest(run), errDeclined)
 				require.Contains(t, run.output(), c.want)
-				require.Equal(t, c.want != "", strings.Contains(strings.ToLower(run.output()), "warning"), run.output())
+				// Two volumes in one namespace always get a warning.
+				require.Contains(t, run.output(), "Warning: in namespace shop, ")
+				routine := regexp.MustCompile(`Warning: .* but not from the same instant`)
+				doubts := routine.ReplaceAllString(run.output(), "")
+				require.Equal(t, c.want != "", strings.Contains(strings.ToLower(doubts), "warning"), run.output())
 				for _, result := range run.report.Results {
 					require.False(t, result.DataTime.Time.After(time.Now()), result.Claim)
 				}

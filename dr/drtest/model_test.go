@@ -64,6 +64,8 @@ type modelSite struct {
 	blocklist []string
 	// isMirrorStopped is true while the site has no mirror daemon.
 	isMirrorStopped bool
+	// hasOldLibrary is true if the script can't take sets.
+	hasOldLibrary bool
 }
 
 type object struct {
@@ -262,6 +264,19 @@ func (s *modelSite) snapshot(i *modelImage, kind, state string) *rbd.Snapshot {
 	i.IsUnlinked = false
 	i.contents[taken.ID] = slices.Clone(i.head)
 	return &i.Snapshots[len(i.Snapshots)-1]
+}
+
+func (s *modelSite) takeSet(members []rbd.SetMember) (rbd.TakenSet, error) {
+	taken := rbd.TakenSet{Time: time.Now().Add(s.clockAhead).Unix()}
+	for _, member := range members {
+		i := s.open(member.Image)
+		if i == nil || !i.IsPrimary() {
+			return taken, errNoImage
+		}
+		id := s.snapshot(i, "primary", "primary").ID
+		taken.Snapshots = append(taken.Snapshots, rbd.SetSnapshot{ID: id, Size: i.Size})
+	}
+	return taken, nil
 }
 
 func (s *modelSite) setPrimary(i *modelImage, isPrimary bool) {

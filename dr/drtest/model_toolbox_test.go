@@ -202,6 +202,10 @@ func (s *modelSite) script(ctx context.Context, request rbd.Request) (any, error
 		return map[string]int{"east": 1, "west": 2}[s.name], nil
 	case "versions":
 		return s.versions, nil
+	case "can_take_sets":
+		return !s.hasOldLibrary, nil
+	case "take_set":
+		return s.takeSet(args[0].([]rbd.SetMember))
 	case "peers_are_gone":
 		return s.isCut, nil
 	case "blocklist":

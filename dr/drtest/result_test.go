@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"k8s.io/apimachinery/pkg/labels"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/group"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
@@ -170,7 +171,10 @@ func TestJSONOfAForcedFailover(t *testing.T) {
 
 		stdout, stderr, exitCode := printed("json", c.report)
 		values := strings.NewReplacer("TIME", taken, "IMAGE_A", imageOf("a"), "IMAGE_B", imageOf("b"),
-			"PV_A", volumeNamed("a").Name, "PV_B", volumeNamed("b").Name)
+			"PV_A", volumeNamed("a").Name, "PV_B", volumeNamed("b").Name,
+			"SPREAD", "Warning: in namespace shop, the volumes have data from about the same time, but not from "+
+				"the same instant. If one application uses several of them, their data may not fit together ("+
+				group.Page+").")
 		require.JSONEq(t, values.Replace(`{
   "apiVersion": "status.rook-clusterset.io/v1", "kind": "VolumeResultList",
   "items": [{
@@ -184,7 +188,7 @@ func TestJSONOfAForcedFailover(t *testing.T) {
     "dataTime": {"time": "TIME"}, "message": "schedule a snapshot every 5m in west: input/output error",
     "notes": ["west has the data as of TIME", "the copy has never been verified", "primary in west"]
   }],
-  "notes": ["east can't be reached: list the volumes in east: no route to host",
+  "notes": ["east can't be reached: list the volumes in east: no route to host", "SPREAD",
     "Namespace shop is ready in west: its 2 volumes can be mounted."],
   "errors": ["there is no PVC or protected volume typo in namespace shop: check the name and -n"]
 }`), stdout)

@@ -1,6 +1,6 @@
 // Package failover makes volumes primary in the other cluster, either as planned and without losing data, or by force
 // after a disaster. Comparing the data belongs in package verify, ending the split-brain after a forced failover in
-// package resync, and going back to a recovery point in package restore, which builds on Promoter.
+// package resync, and going back to the recovery point of a given time in package restore, which builds on Promoter.
 //
 // planned.go and forced.go list the steps of the two kinds of failover. The other files start with the name of the kind
 // that they belong to, unless both use them.

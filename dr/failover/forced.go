@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -79,9 +80,13 @@ import (
 // failover, gives the image the volume's name, and mirrors it as a primary image. A kill never leaves an image with
 // wrong data under that name. If the image isn't mirrored yet, the record leads the next run to it.
 //
+// A volume of a consistency group goes back to the group's newest set, and is hidden from before step 5 until it has
+// that data. Step 4 saves the set's point if the copy is complete. "restore the set" replaces step 7, and keeps the
+// newest data as a recovery point before it overwrites that. A kill leaves the same phases as for a half-copied image.
+//
 // Step 2 is in forced_find.go and forced_plan.go, steps 3 to 5 are in forced_promote.go, and the rest is in
 // forced_finish.go. forced_recovery.go has what steps 4 and 7 do with a half-copied image, forced_fence.go gets
-// rbd-mirror out of the way, and forced_deleted.go is about deleted volumes.
+// rbd-mirror out of the way, forced_deleted.go is about deleted volumes, and forced_sets.go about consistency groups.
 //
 // Package restore uses most of these steps too, and also hides an image while it overwrites it. Step 2 refuses an image
 // that it has left hidden.
@@ -118,14 +123,22 @@ func Forced(ctx context.Context, o run.Options, from, to volume.Cluster, choices
 func (p *Promoter) steps() []run.Step[*Takeover] {
 	return slices.Concat(
 		p.SelectionSteps(),
-		[]run.Step[*Takeover]{{Name: "check", Each: p.findInTrash, IsIndependent: true}},
+		[]run.Step[*Takeover]{
+			{Name: "check", Each: p.findInTrash, IsIndependent: true},
+			{Name: "read the sets", All: p.readSets, IsIndependent: true},
+		},
 		p.PlanningSteps(),
 		[]run.Step[*Takeover]{
 			{Name: "check", Each: refuseInterruptedRestore, IsIndependent: true},
+			{Name: "choose the sets", All: p.chooseSets, IsIndependent: true},
 			{Name: "confirm", All: p.showAndConfirm},
 		},
 		p.PromotionSteps(),
 		[]run.Step[*Takeover]{
+			{
+				Name: "restore the set", Each: p.restoreSet, When: (*Takeover).goesBack, NeedsWrites: true,
+				IsIndependent: true,
+			},
 			{Name: "prepare for pods", Each: p.HandToPods, NeedsWrites: true, IsIndependent: true},
 			{Name: "schedule snapshots", Each: p.Schedule, IsIndependent: true},
 		},
@@ -151,12 +164,12 @@ func (p *Promoter) PlanningSteps() []run.Step[*Takeover] {
 }
 
 // PromotionSteps make each image primary with the planned data, so the user must have agreed by then. An image that has
-// an InterruptedRestore stays hidden.
+// an InterruptedRestore, or that goes back to a set, stays hidden.
 func (p *Promoter) PromotionSteps() []run.Step[*Takeover] {
 	isSlow := func(t *Takeover) bool { return t.isSlow }
 	// A dry run hasn't promoted the copies.
 	isPromoted := func(t *Takeover) bool { return !p.DryRun || t.Image.IsPrimary() }
-	mayReveal := func(t *Takeover) bool { return isPromoted(t) && t.InterruptedRestore == nil }
+	mayReveal := func(t *Takeover) bool { return isPromoted(t) && !t.goesBack() }
 	return []run.Step[*Takeover]{
 		{Name: "retire", All: p.retireStaying, IsIndependent: true},
 		{Name: "record", All: p.beginPromotions, IsIndependent: true},
@@ -185,6 +198,8 @@ type Promoter struct {
 	takenNames sets.Set[types.NamespacedName]
 	// deletedNames are the PVCs of the volumes that are undeleted beside a namesake.
 	deletedNames sets.Set[types.NamespacedName]
+	// sets has what the consistency groups among the selected namespaces have kept.
+	sets map[string]keptSets
 	// fence and handover are set when the user has agreed.
 	fence    *fence
 	handover *handover
@@ -211,12 +226,16 @@ type Takeover struct {
 	Peer *volume.Side
 	// DataTime is the time of the data that the promotion gives the volume.
 	DataTime rbd.DataTime
-	// InterruptedRestore is what package restore was writing to the image when it was interrupted, or nil.
-	// ReadInterruptedRestore sets it.
+	// Set is the ID of the set whose data the volume ends up with, or zero.
+	Set time.Time
+	// InterruptedRestore is the point that an interrupted run was writing to the image, or nil. ReadInterruptedRestore
+	// sets it.
 	InterruptedRestore *rbd.SavedPoint
 	// IsUnscheduled is true if this run has left the image without a snapshot schedule, whatever it had before.
 	IsUnscheduled bool
 
+	// setPoint is the part of a set that the volume gets after its promotion, or nil.
+	setPoint *records.Point
 	// undeletion is where the data of a deleted volume is, and is nil for any other volume. trashed is its newest copy
 	// in the trash, if there is one.
 	undeletion *rbd.Origin

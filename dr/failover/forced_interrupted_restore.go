@@ -9,12 +9,12 @@ import (
 )
 
 // refuseInterruptedRestore refuses an image that package restore has left hidden. Finishing its restore here could
-// leave the application's other volumes with their newest data.
+// leave the application's other volumes with their newest data. The way back to a set is this command's own work.
 func refuseInterruptedRestore(ctx context.Context, t *Takeover) error {
 	if err := t.ReadInterruptedRestore(ctx); err != nil {
 		return err
 	}
-	if t.InterruptedRestore != nil {
+	if t.InterruptedRestore != nil && !t.InterruptedRestore.IsOfSet {
 		return interruptedRestoreError(*t.InterruptedRestore)
 	}
 	return nil

@@ -11,6 +11,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
+	"github.com/rook-clusterset/rook-clusterset/dr/risk"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -42,7 +43,7 @@ func (p *Promoter) check(ctx context.Context, t *Takeover) error {
 	// An interrupted run has saved the data of a half-copied image, whose transfer may have ended since.
 	saved, err := readSaved(ctx, t.Side)
 	complete, _ := t.Image.NewestComplete()
-	t.wasResumed = saved != nil && saved.Complete != complete.ID
+	t.wasResumed = saved != nil && saved.Point == nil && saved.Complete != complete.ID
 	return err
 }
 
@@ -111,10 +112,11 @@ func (t *Takeover) timeOfCopy() rbd.DataTime {
 //
 // That can take half a minute, for which all volumes have to wait. So it is skipped if fewer than a tenth would gain.
 func (p *Promoter) awaitReports(ctx context.Context, takeovers []*Takeover) error {
-	if 10*len(volume.Filter(takeovers, (*Takeover).expectsReport)) < len(takeovers) {
+	waiting := volume.Filter(takeovers, func(t *Takeover) bool { return t.expectsReport() && !p.hasRecentSet(t) })
+	if 10*len(waiting) < len(takeovers) {
 		return nil
 	}
-	_ = run.Await(ctx, p.Runner, min(p.Timeout, reportTimeout), takeovers, func(t *Takeover) error {
+	_ = run.Await(ctx, p.Runner, min(p.Timeout, reportTimeout), waiting, func(t *Takeover) error {
 		if !t.expectsReport() {
 			return nil
 		}
@@ -173,8 +175,16 @@ func (p *Promoter) plan(ctx context.Context, t *Takeover) error {
 
 // showData tells the user which data a volume gets from its promotion.
 func (p *Promoter) showData(t *Takeover) {
-	t.Owner.DataTime = new(t.DataTime)
-	p.SayDetail(t, "%s has the data as of %s", t.Cluster.Name, t.DataTime)
+	t.Owner.DataTime = new(t.finalTime())
+	if !t.goesBack() {
+		p.SayDetail(t, "%s has the data as of %s", t.Cluster.Name, t.DataTime)
+		return
+	}
+	p.SayDetail(t, "%s has the data as of %s in a set, and keeps the copy of %s as a recovery point", t.Cluster.Name,
+		t.finalTime(), t.DataTime)
+	if t.setPoint != nil && t.setPoint.IsUnverified {
+		p.WarnOf(t, "the copy may have been damaged when this set was taken. Check the data before you use it")
+	}
 }
 
 // ShowPlan tells the user the time of a copy's data, and warns of any doubts about that data.
@@ -214,7 +224,7 @@ func (p *Promoter) showInterrupted(t *Takeover) {
 }
 
 // showAndConfirm shows what will happen to each volume. It only asks if there is a copy to promote.
-func (p *Promoter) showAndConfirm(_ context.Context, takeovers []*Takeover) error {
+func (p *Promoter) showAndConfirm(ctx context.Context, takeovers []*Takeover) error {
 	// The user should know before the question which volumes stay behind.
 	for _, refusal := range volume.SplitErrors(p.Report().Err()) {
 		p.PrintLike("refusal", refusal.Error())
@@ -231,6 +241,10 @@ func (p *Promoter) showAndConfirm(_ context.Context, takeovers []*Takeover) erro
 			p.showUndeletion(t)
 		case rbd.Restoring, rbd.Unmirrored, rbd.Unlinked:
 			p.showInterrupted(t)
+			if t.setPoint != nil && t.InterruptedRestore == nil {
+				// The user may only have agreed to its newest copy.
+				copies = append(copies, t)
+			}
 		case rbd.Promoting, rbd.Primary:
 			p.Say(t, "it is already primary in %s and keeps its data. If it was also primary in the other cluster, it "+
 				"lacks everything that was written there in that time", t.Cluster.Name)
@@ -242,7 +256,8 @@ func (p *Promoter) showAndConfirm(_ context.Context, takeovers []*Takeover) erro
 		p.EndDigest()
 		return nil
 	}
-	p.ShowTimes(copies)
+	p.ShowTimes(withEarlierRuns(copies, takeovers))
+	risk.WarnOfPartialGroups(ctx, p.Runner, volume.Destinations(takeovers))
 	// The user may have named the wrong cluster as the lost one, and each pool can have a different peer.
 	if i := slices.IndexFunc(copies, func(t *Takeover) bool { return t.Image.Report.HasLivePeer() }); i >= 0 {
 		p.Warn("the peer of pool %s was still connected to %s a moment ago. Make sure that "+

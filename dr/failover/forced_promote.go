@@ -2,6 +2,7 @@ package failover
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 	"sync"
@@ -55,9 +56,9 @@ func (p *Promoter) recordFailover(ctx context.Context, t *Takeover) {
 	}
 }
 
-// RecordDataTime corrects the annotation of the failover after the image has been given other data. Like
+// recordDataTime corrects the annotation of the failover after the image has been given other data. Like
 // recordFailover, it keeps its error for the last step.
-func (p *Promoter) RecordDataTime(ctx context.Context, t *Takeover, at rbd.DataTime) {
+func (p *Promoter) recordDataTime(ctx context.Context, t *Takeover, at rbd.DataTime) {
 	record := t.LastForcedFailover()
 	if record == nil {
 		record = &volume.FailoverRecord{At: time.Now().UTC().Truncate(time.Second), ImageID: t.Image.ID}
@@ -87,12 +88,20 @@ func (t *Takeover) newRecord(now time.Time) volume.FailoverRecord {
 	return record
 }
 
-// saveData saves the right data of a half-copied image, before the promotion deletes the snapshot that has it.
+// saveData saves the right data of a half-copied image, before the promotion deletes the snapshot that has it. For
+// any other copy that goes back to a set, it saves that data, so that a set that is unusable leaves the copy as it is.
 func (p *Promoter) saveData(ctx context.Context, t *Takeover) error {
-	if t.recovery == nil {
-		return nil
+	switch {
+	case t.recovery != nil:
+		return save(p.ForLongRequest(ctx), p.Runner, t.Side, *t.recovery)
+	case t.setPoint != nil && t.needsPromotion():
+		if err := p.saveSetPoint(ctx, t); err != nil {
+			return fmt.Errorf("%w. If that fails again, annotate the namespace in %s with %s=false to get its newest "+
+				"copy, which may not fit together with the other volumes", err, t.Cluster.Name,
+				v1alpha1.ConsistencyGroupAnnotation)
+		}
 	}
-	return save(p.ForLongRequest(ctx), p.Runner, t.Side, *t.recovery)
+	return nil
 }
 
 // beginPromotions records the failover and saves the data of all volumes in the background, and then gets rbd-mirror
@@ -209,6 +218,10 @@ func (p *Promoter) planAgain(ctx context.Context, t *Takeover) error {
 	if t.plannedFrom == from && ptr.Equal(t.recovery, recovery) {
 		return nil
 	}
+	if t.setPoint != nil && t.hasFinalData() {
+		t.setPoint, t.Set = nil, time.Time{}
+		p.WarnOf(t, "the demotion of its original has arrived, so it keeps that data instead of going back to the set")
+	}
 	p.ShowPlan(t)
 	return p.prepare(ctx, t)
 }
@@ -241,7 +254,7 @@ func (p *Promoter) promoteAsPlanned(ctx context.Context, t *Takeover) error {
 			return err
 		}
 	}
-	if err := p.hideIfHalfCopied(ctx, t); err != nil {
+	if err := p.hideIfRewritten(ctx, t); err != nil {
 		return err
 	}
 	err := p.Change(ctx, t.Side, "promote the image by force", func() error {
@@ -281,13 +294,13 @@ func (p *Promoter) checkIdle(ctx context.Context, t *Takeover) error {
 	return err
 }
 
-// hideIfHalfCopied hides a half-copied image, and notes what will have to be written back. If the transfer has been
-// completed since an earlier attempt, it undoes what that attempt has prepared instead.
-func (p *Promoter) hideIfHalfCopied(ctx context.Context, t *Takeover) error {
-	if t.recovery == nil {
+// hideIfRewritten hides an image that doesn't get its final data from the promotion. For a half-copied one, it notes
+// what will have to be written back. For any other image, it undoes what an earlier attempt has prepared.
+func (p *Promoter) hideIfRewritten(ctx context.Context, t *Takeover) error {
+	if t.recovery == nil && t.setPoint == nil {
 		return change.EndRecovery(ctx, p.Runner, t.Side)
 	}
-	if err := change.Hide(ctx, p.Runner, t.Side); err != nil {
+	if err := change.Hide(ctx, p.Runner, t.Side); err != nil || t.recovery == nil {
 		return err
 	}
 	return p.Change(ctx, t.Side, "note which objects will have to be written back",

@@ -2,12 +2,15 @@ package failover
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/change"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -47,7 +50,7 @@ func save(ctx context.Context, r *run.Runner, s *volume.Side, recovery rbd.Recov
 // because a pod may have written newer data to any other one.
 func (p *Promoter) restoreData(ctx context.Context, t *Takeover) error {
 	savedName := rbd.SavedName(t.ImageName)
-	return p.RevealAfter(ctx, t, func(ctx context.Context, saved rbd.Saved) error {
+	return p.revealAfter(ctx, t, func(ctx context.Context, saved rbd.Saved) error {
 		switch {
 		case saved.Point != nil && t.Image.IsHidden:
 			return interruptedRestoreError(*saved.Point)
@@ -60,14 +63,50 @@ func (p *Promoter) restoreData(ctx context.Context, t *Takeover) error {
 				"shown. Keep what you need, and then remove that image (%s)",
 				t.Cluster.Name, t.PoolName, savedName, secondImagePage)
 		}
-		return p.Change(ctx, t.Side, "write the saved data back",
-			func() error { return t.Pool().Restore(ctx, t.OpenName(), savedName) })
+		return p.writeSavedData(ctx, t)
 	})
 }
 
-// RevealAfter calls writeBack if the saved image still has data for the volume's primary image. It then reveals the
+func (p *Promoter) writeSavedData(ctx context.Context, t *Takeover) error {
+	return p.Change(ctx, t.Side, "write the saved data back",
+		func() error { return t.Pool().Restore(ctx, t.OpenName(), rbd.SavedName(t.ImageName)) })
+}
+
+// RestorePoint gives a hidden primary image the data of the point that has been saved for it, and reveals it. It
+// returns the point that keeps the overwritten data, or nil if it hasn't overwritten any.
+func (p *Promoter) RestorePoint(ctx context.Context, t *Takeover) (discarded *records.PointSummary, err error) {
+	err = p.revealAfter(ctx, t, func(ctx context.Context, saved rbd.Saved) error {
+		if saved.Point == nil {
+			return fmt.Errorf("image %s/%s is no longer the clone of its recovery point", t.PoolName,
+				rbd.SavedName(t.ImageName))
+		}
+		if !t.Image.IsHidden {
+			// The restore has ended, and pods may have written to the image since.
+			return nil
+		}
+		kept, err := points.WriteBack(ctx, p.Runner, t.Side, *saved.Point)
+		if err != nil {
+			return err
+		}
+		if !p.DryRun {
+			discarded = &kept
+		}
+		p.recordDataTime(ctx, t, saved.Point.Data)
+		return nil
+	})
+	return discarded, err
+}
+
+// IsUnverified applies the rule for the agent's recovery points to the data that the promotion gives a copy.
+func (t *Takeover) IsUnverified(ctx context.Context) bool {
+	restarted, err := observe.LastRestart(ctx, t.Side)
+	isVerified := points.IsVerified(t.Owner.Verification, rbd.ParseTime(t.Image.Created), restarted)
+	return err != nil || t.MayBeTorn() || !isVerified
+}
+
+// revealAfter calls writeBack if the saved image still has data for the volume's primary image. It then reveals the
 // image, removes the saved one, and reads the image again, because its snapshots and its size can have changed.
-func (p *Promoter) RevealAfter(
+func (p *Promoter) revealAfter(
 	ctx context.Context, t *Takeover, writeBack func(context.Context, rbd.Saved) error,
 ) error {
 	ctx = p.ForLongRequest(ctx)

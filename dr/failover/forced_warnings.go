@@ -9,7 +9,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/duration"
 
-	"github.com/rook-clusterset/rook-clusterset/dr/risk"
+	"github.com/rook-clusterset/rook-clusterset/dr/group"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -24,54 +24,65 @@ const maxNamed = 3
 // ShowTimes sums up the times of the data that the volumes get, and warns of those that don't fit together.
 func (p *Promoter) ShowTimes(copies []*Takeover) {
 	if p.HasDigest() {
-		byTime := func(a, b *Takeover) int { return a.DataTime.Time.Compare(b.DataTime.Time) }
+		byTime := func(a, b *Takeover) int { return a.finalTime().Time.Compare(b.finalTime().Time) }
 		oldest, newest := slices.MinFunc(copies, byTime), slices.MaxFunc(copies, byTime)
 		p.Announce("Of %d volumes, %s gets the oldest data, as of %s. The newest is as of %s.", len(copies),
-			oldest.Owner.Label, oldest.DataTime, newest.DataTime)
+			oldest.Owner.Label, oldest.finalTime(), newest.finalTime())
 	}
-	for _, spread := range describeTimeSpreads(copies) {
-		p.Warn("%s. If one application uses several of them, their data may not fit together (%s).", spread,
-			risk.SeveralVolumesPage)
+	// The lost cluster's pods are unknown, so any volumes of one namespace can belong together.
+	namespaces := byNamespace(copies)
+	for _, namespace := range slices.Sorted(maps.Keys(namespaces)) {
+		if spread := describeTimeSpread(namespaces[namespace]); spread != "" {
+			p.Warn("in namespace %s, %s. If one application uses several of them, their data may not fit together "+
+				"(%s).", namespace, spread, group.Page)
+		}
 	}
 }
 
-// describeTimeSpreads returns a warning for each namespace whose volumes have data from different times. The lost
-// cluster's pods are unknown, so any volumes of one namespace can belong together.
-func describeTimeSpreads(copies []*Takeover) []string {
-	byNamespace := map[string][]*Takeover{}
-	for _, t := range copies {
-		byNamespace[t.Owner.Key.Namespace] = append(byNamespace[t.Owner.Key.Namespace], t)
+// withEarlierRuns adds the volumes that an earlier run has promoted to the copies of the same namespace, so that
+// ShowTimes can tell whether they fit together.
+func withEarlierRuns(copies, all []*Takeover) []*Takeover {
+	namespaces, found := byNamespace(copies), slices.Clone(copies)
+	for _, t := range all {
+		record := t.LastForcedFailover()
+		if record != nil && namespaces[t.Owner.Key.Namespace] != nil && !slices.Contains(copies, t) {
+			t.DataTime, found = record.Data, append(found, t)
+		}
+	}
+	return found
+}
+
+// describeTimeSpread says how the data of a namespace's volumes differs in time. It returns "" if it is known to be
+// from one instant.
+func describeTimeSpread(copies []*Takeover) string {
+	isOfOtherSet := func(t *Takeover) bool { return t.Set.IsZero() || !t.Set.Equal(copies[0].Set) }
+	if len(copies) == 1 || !slices.ContainsFunc(copies, isOfOtherSet) {
+		return ""
 	}
 	// Ceph doesn't know the time of the snapshot that a volume falls back to.
 	knownTime := func(t *Takeover) time.Time {
 		if t.recovery != nil && t.recovery.IsOlder {
 			return time.Time{}
 		}
-		return t.DataTime.Time
+		return t.finalTime().Time
 	}
-	var warnings []string
-	for _, namespace := range slices.Sorted(maps.Keys(byNamespace)) {
-		group := byNamespace[namespace]
-		slices.SortStableFunc(group, func(a, b *Takeover) int { return knownTime(a).Compare(knownTime(b)) })
-		newest := group[len(group)-1]
-		var older []string
-		for _, t := range group[:len(group)-1] {
-			if knownTime(t).IsZero() {
-				older = append(older, t.Owner.Key.Name+" (by an unknown time)")
-			} else if behind := newest.DataTime.Time.Sub(t.DataTime.Time); behind > maxTimeSpread {
-				older = append(older, fmt.Sprintf("%s (by %s)", t.Owner.Key.Name, duration.HumanDuration(behind)))
-			}
-		}
-		if len(older) > maxNamed+1 {
-			older = append(older[:maxNamed], fmt.Sprintf("and %d more", len(older)-maxNamed))
-		}
-		if len(older) > 0 {
-			warnings = append(warnings, fmt.Sprintf("in namespace %s, these volumes have older data than %s: %s",
-				namespace, newest.Owner.Key.Name, strings.Join(older, ", ")))
+	slices.SortStableFunc(copies, func(a, b *Takeover) int { return knownTime(a).Compare(knownTime(b)) })
+	newest := copies[len(copies)-1]
+	var older []string
+	for _, t := range copies[:len(copies)-1] {
+		if knownTime(t).IsZero() {
+			older = append(older, t.Owner.Key.Name+" (by an unknown time)")
+		} else if behind := knownTime(newest).Sub(knownTime(t)); behind > maxTimeSpread {
+			older = append(older, fmt.Sprintf("%s (by %s)", t.Owner.Key.Name, duration.HumanDuration(behind)))
 		}
 	}
-
-	return warnings
+	if len(older) == 0 {
+		return "the volumes have data from about the same time, but not from the same instant"
+	}
+	if len(older) > maxNamed+1 {
+		older = append(older[:maxNamed], fmt.Sprintf("and %d more", len(older)-maxNamed))
+	}
+	return fmt.Sprintf("these volumes have older data than %s: %s", newest.Owner.Key.Name, strings.Join(older, ", "))
 }
 
 // showVerification says when the copy was last verified, and warns of known damage.

@@ -17,6 +17,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
+	"github.com/rook-clusterset/rook-clusterset/dr/risk"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/verify"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -211,6 +212,7 @@ func (f *plannedFailover) findMoves(
 	ctx context.Context, from, to volume.Cluster, prepared preparation,
 ) ([]*move, error) {
 	volumes, err := run.FindPairs(ctx, f.Runner, from, to, "", volume.IsProtected)
+	risk.WarnOfPartialGroups(ctx, f.Runner, volume.Destinations(volumes))
 	var moves []*move
 	for _, v := range volumes {
 		m := &move{Task: &verify.Task{Volume: v}}

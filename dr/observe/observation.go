@@ -54,6 +54,8 @@ type Site struct {
 	ManagedErr error
 	// OutdatedPod is the name of a pod that uses the image, although the other cluster has taken it over by force.
 	OutdatedPod string
+	// Sharing says why a primary volume seems to need a consistency group, or is empty.
+	Sharing string
 	// Schedule is that of a primary image.
 	Schedule *rbd.Schedule
 	// The next four fields are about a copy. DataPool is the result of rbd.Pool.DataPoolFor.

@@ -2,6 +2,7 @@ package observe
 
 import (
 	"context"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
@@ -70,12 +71,17 @@ func CheckNoClient(ctx context.Context, s *volume.Side) error {
 
 // CheckNodesReady returns the nodes that use a volume, and a pending error if one of them isn't Ready. Writing to an
 // image or taking a snapshot of it takes its exclusive lock, and Ceph blocklists a node that doesn't hand it over.
-func CheckNodesReady(ctx context.Context, s *volume.Side) ([]string, error) {
+// Further volumes have to be in the same cluster and namespace.
+func CheckNodesReady(ctx context.Context, s *volume.Side, others ...*volume.Side) ([]string, error) {
 	found, err := ReadUsers(ctx, s.Cluster, s.Claim.Namespace)
 	if err != nil {
 		return nil, err
 	}
 	nodes := s.NodesIn(found.Pods, found.Attachments)
+	for _, other := range others {
+		nodes = append(nodes, other.NodesIn(found.Pods, found.Attachments)...)
+	}
+	nodes = slices.Compact(slices.Sorted(slices.Values(nodes)))
 	for _, node := range nodes {
 		isReady, err := s.Cluster.IsNodeReady(ctx, node)
 		if err != nil {

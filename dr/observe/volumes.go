@@ -146,6 +146,7 @@ func readRest(ctx context.Context, o *Observation, all []*volume.Volume) {
 			readStandby(ctx, d)
 		}
 	}
+	readSharing(ctx, o)
 	readVerification(ctx, o)
 }
 

@@ -40,6 +40,8 @@ type candidate struct {
 	snapshot uint64
 	// time is when the original had the snapshot's data.
 	time time.Time
+	// source is the ID of the original's snapshot with that data.
+	source uint64
 }
 
 // findCandidate returns the copy's newest complete snapshot, if it is certain which data that snapshot holds.
@@ -61,7 +63,7 @@ func findCandidate(original, copied rbd.Image, since baseline) (candidate, bool)
 	}
 	// A clock that is ahead in the other cluster must neither expire points early nor keep later ones from being taken.
 	times := []time.Time{rbd.ParseTime(previous.Timestamp), rbd.ParseTime(s.Timestamp)}
-	return candidate{snapshot: s.ID, time: slices.MinFunc(times, time.Time.Compare)}, true
+	return candidate{snapshot: s.ID, time: slices.MinFunc(times, time.Time.Compare), source: previous.ID}, true
 }
 
 // hasUserSnapshotBetween returns whether the copy's snapshot s can hold the data of a user snapshot, instead of that of
@@ -98,9 +100,14 @@ func (p Policy) needsPoint(existing List, data time.Time) bool {
 	return data.Truncate(p.Apart).After(regular[len(regular)-1].Time.Truncate(p.Apart))
 }
 
-// regular returns the finished points that the agent has taken.
-func (l List) regular() List {
+// ofAgent returns the finished points that the agent has taken.
+func (l List) ofAgent() List {
 	return volume.Filter(l.Finished(), func(p records.Point) bool { return p.DiscardedFor.IsZero() })
+}
+
+// regular returns the points that count towards the number in a Policy.
+func (l List) regular() List {
+	return volume.Filter(l.ofAgent(), func(p records.Point) bool { return !p.IsTemporary })
 }
 
 // expired returns the points of one volume that should be deleted. isFollowing is false while the original is gone or

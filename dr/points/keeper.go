@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/duration"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/group"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
@@ -32,10 +33,16 @@ type Volume struct {
 	// Verification is the last result for the copy, or nil. IsVerified is the result of the function of that name.
 	Verification *volume.Verification
 	IsVerified   bool
-	// PeerImages are all mirrored images in the original's pool.
-	PeerImages []rbd.Image
+	// PeerImages are all mirrored images in the original's pool, by name.
+	PeerImages map[string]rbd.Image
 	// Interval is the time between two mirror snapshots.
 	Interval time.Duration
+	// Members are the volumes of its consistency group, including itself. It is nil outside of a group.
+	Members []volume.Location
+	// PeerSets are the sets that the agent of the original's pool has announced, by namespace.
+	PeerSets map[string][]records.Set
+	// IsMirroredBack is true if the volume is primary, and the other cluster has a complete copy that follows it.
+	IsMirroredBack bool
 }
 
 // State is the result of a round for one volume.
@@ -50,6 +57,8 @@ type State struct {
 	DeletedEarly *EarlyDeletion
 	// ExhaustedPool names the pool of the points if that is below its reserve, and the agent may delete nothing more.
 	ExhaustedPool string
+	// NewestSet is the time of the newest complete set of the volume's consistency group, or zero.
+	NewestSet time.Time
 }
 
 // Keeper takes and expires the points of one Ceph cluster. A new Keeper needs one transfer before it can take a point,
@@ -92,6 +101,15 @@ type subject struct {
 	used int64
 	// exhaustedPool is as in State.
 	exhaustedPool string
+	// newestSet and newestWholeSet are zero outside of a consistency group. They only differ after a volume has joined.
+	newestSet, newestWholeSet group.Set
+}
+
+// target is a point that is about to be changed.
+type target struct {
+	*subject
+
+	point records.Point
 }
 
 // Round takes the points that are due, and deletes those that have expired. pools are the pools that could be read,
@@ -107,18 +125,21 @@ func (k *Keeper) Round(
 	k.remember(subjects, now)
 	byNamespace := map[string][]*subject{}
 	for _, s := range subjects {
-		if s.memory != nil && s.IsFollowing && s.readErr == nil {
+		if s.canTake() {
 			s.updateBaseline(ctx)
-			s.memory.succession = s.memory.succession.advance(s.From.Image, s.PeerImages)
-			byNamespace[s.To.Owner.Key.Namespace] = append(byNamespace[s.To.Owner.Key.Namespace], s)
+			s.memory.succession = s.memory.succession.advance(s.From.Image, slices.Collect(maps.Values(s.PeerImages)))
 		}
-	}
-	for _, namespace := range slices.Sorted(maps.Keys(byNamespace)) {
-		k.takeTogether(ctx, chooseTogether(byNamespace[namespace], now), subjects, now)
+		byNamespace[s.namespace()] = append(byNamespace[s.namespace()], s)
 	}
 	var errs []error
+	for _, namespace := range slices.Sorted(maps.Keys(byNamespace)) {
+		inNamespace := byNamespace[namespace]
+		errs = append(errs, k.keepSets(ctx, inNamespace, subjects, now))
+		k.takeTogether(ctx, chooseTogether(inNamespace, now), subjects, now)
+		errs = append(errs, k.expire(ctx, inNamespace))
+	}
 	for _, s := range subjects {
-		errs = append(errs, volume.FailureOf(s.To, errors.Join(k.expire(ctx, s), k.markSuspects(ctx, s))))
+		errs = append(errs, volume.FailureOf(s.To, k.markSuspects(ctx, s)))
 	}
 	errs = append(errs, k.keepReserves(ctx, subjects, now))
 	states := map[volume.Location]State{}
@@ -131,6 +152,10 @@ func (k *Keeper) Round(
 	}
 	return states, errors.Join(errs...)
 }
+
+func (s *subject) namespace() string { return s.To.Owner.Key.Namespace }
+
+func (s *subject) canTake() bool { return s.memory != nil && s.IsFollowing && s.readErr == nil }
 
 // readSubjects returns the volumes with their points, and a stand-in for each volume of which only points are left.
 func readSubjects(ctx context.Context, pools []*volume.Side, volumes []Volume) ([]*subject, error) {
@@ -169,7 +194,7 @@ func (k *Keeper) remember(subjects []*subject, now time.Time) {
 	earlier := k.memories
 	k.memories = map[volume.Location]*memory{}
 	for _, s := range subjects {
-		if !s.IsStandby || s.policy.Count == 0 {
+		if !s.IsStandby || s.policy.Count == 0 && s.Members == nil {
 			continue
 		}
 		if s.memory = earlier[s.To.Location]; s.memory == nil {
@@ -201,10 +226,20 @@ func (s *subject) updateBaseline(ctx context.Context) {
 	}
 }
 
+// nextCandidate is findCandidate with all that is known about the snapshots which the original has already removed.
+func (s *subject) nextCandidate() (candidate, bool) {
+	original := s.memory.succession.complete(s.withSetSnapshot())
+	next, exists := findCandidate(original, s.To.Image, s.memory.baseline)
+	return next, exists && s.memory.baseline.imageID != ""
+}
+
 // choice is a point that is about to be taken.
 type choice struct {
 	*subject
 	candidate
+
+	// set is zero unless the point is a part of a set.
+	set time.Time
 }
 
 // chooseTogether returns the points that the volumes of one namespace get in this round. It returns none for a while
@@ -214,15 +249,16 @@ func chooseTogether(subjects []*subject, now time.Time) []choice {
 	var chosen []choice
 	var late []*subject
 	for _, s := range subjects {
-		next, exists := findCandidate(s.memory.succession.complete(s.From.Image), s.To.Image, s.memory.baseline)
-		hasBaseline := s.memory.baseline.imageID != ""
-		switch {
+		if !s.canTake() || s.policy.Count == 0 {
+			continue
+		}
+		switch next, exists := s.nextCandidate(); {
 		case now.Before(s.memory.retry):
-		case hasBaseline && exists && s.policy.needsPoint(s.points, next.time):
+		case exists && s.policy.needsPoint(s.points, next.time) && !s.awaitsSet(next.time):
 			if s.memory.ready.IsZero() {
 				s.memory.ready = now
 			}
-			chosen = append(chosen, choice{s, next})
+			chosen = append(chosen, choice{subject: s, candidate: next})
 		case s.Interval <= s.policy.Apart:
 			late = append(late, s)
 		}
@@ -245,73 +281,114 @@ func (k *Keeper) takeTogether(ctx context.Context, chosen []choice, all []*subje
 	if len(chosen) == 0 {
 		return
 	}
-	spaceErr := checkRoom(ctx, chosen, all)
-	for _, c := range chosen {
-		err := spaceErr
-		if err == nil {
-			err = k.take(ctx, c, now)
-		}
+	errs := slices.Repeat([]error{checkRoom(ctx, chosen, all)}, len(chosen))
+	if errs[0] == nil {
+		isSet := !chosen[0].set.IsZero()
+		errs = inBatches(chosen, isSet, func(batch []choice) []error { return k.take(ctx, batch, now) })
+	}
+	for i, c := range chosen {
 		// rbd-mirror can have replaced the snapshot with a newer one.
-		if obstacle.IsPending(err) || rbd.HasNumber(err, rbd.NotFound) {
+		if obstacle.IsPending(errs[i]) || rbd.HasNumber(errs[i], rbd.NotFound) {
 			continue
 		}
-		c.memory.err = err
+		c.memory.err = errs[i]
 		c.memory.ready = time.Time{}
-		if err != nil {
+		if errs[i] != nil {
 			c.memory.retry = now.Add(min(retryDelay, c.policy.Apart))
 		}
 	}
 }
 
-// take returns a pending error if rbd-mirror has opened the image again since the baseline.
-func (k *Keeper) take(ctx context.Context, c choice, now time.Time) error {
-	watchers, err := observe.MirrorWatchers(ctx, c.To)
-	if err != nil {
-		return err
+// take takes points of different volumes under one lock, and returns an error or nil for each.
+func (k *Keeper) take(ctx context.Context, batch []choice, now time.Time) []error {
+	var sides []*volume.Side
+	for _, c := range batch {
+		sides = append(sides, c.To)
 	}
-	if !slices.Equal(watchers, c.memory.baseline.watchers) {
-		c.memory.baseline = baseline{}
-		c.memory.ready = time.Time{}
-		c.updateBaseline(ctx)
-		return obstacle.Pending("rbd-mirror has restarted")
-	}
-	releases, err := observe.Once(c.To, "releases", func() ([]int, error) { return c.To.Pool().Releases(ctx) })
-	if err != nil {
-		return c.To.Cluster.Unreadable("ask for the release of Ceph", err)
-	}
-	isUnknownRelease := slices.ContainsFunc(releases, func(release int) bool { return release > lastLaggingRelease })
-	return k.WithLock(ctx, func(ctx context.Context, r *run.Runner) error {
-		p, err := Take(ctx, r, c.To, c.snapshot, records.Point{Used: c.used, PointSummary: records.PointSummary{
-			Image: ImageName(c.To.ImageName, now), DataTime: rbd.DataTime{Time: c.time},
-			IsUnverified: !c.IsVerified || isUnknownRelease,
-		}})
-		if err == nil {
+	return k.forEachLocked(ctx, sides, func(ctx context.Context, r *run.Runner, i int) error {
+		c := batch[i]
+		p, err := c.describe(ctx, now)
+		if err != nil {
+			return err
+		}
+		if p, err = Take(ctx, r, c.To, c.snapshot, p); err == nil {
 			c.points = append(c.points, p)
 		}
 		return err
 	})
 }
 
-// expire deletes a volume's expired points. One that is in use or locked stays until a later round.
-func (k *Keeper) expire(ctx context.Context, s *subject) error {
-	for _, p := range s.policy.expired(s.points, s.IsFollowing) {
-		if err := k.delete(ctx, s, p); err != nil && !obstacle.IsRefused(err) && !obstacle.IsPending(err) {
-			return err
-		}
+// describe returns the record of the point. The error is pending if rbd-mirror has opened the image again since the
+// baseline.
+func (c choice) describe(ctx context.Context, now time.Time) (records.Point, error) {
+	watchers, err := observe.MirrorWatchers(ctx, c.To)
+	if err != nil {
+		return records.Point{}, err
 	}
-	return nil
+	if !slices.Equal(watchers, c.memory.baseline.watchers) {
+		c.memory.baseline = baseline{}
+		c.memory.ready = time.Time{}
+		c.updateBaseline(ctx)
+		return records.Point{}, obstacle.Pending("rbd-mirror has restarted")
+	}
+	releases, err := observe.Once(c.To, "releases", func() ([]int, error) { return c.To.Pool().Releases(ctx) })
+	isUnknownRelease := slices.ContainsFunc(releases, func(release int) bool { return release > lastLaggingRelease })
+	p := records.Point{Used: c.used, IsTemporary: !c.set.IsZero(), PointSummary: records.PointSummary{
+		Image: ImageName(c.To.ImageName, now), DataTime: rbd.DataTime{Time: c.time},
+		IsUnverified: !c.IsVerified || isUnknownRelease, Set: c.set, IsWithoutSet: c.Members != nil && c.set.IsZero(),
+	}}
+	if p.IsTemporary {
+		// A volume can get an ordinary point in the same round, if the other parts of the set are missing.
+		p.Image += "-set"
+	}
+	return p, c.To.Cluster.Unreadable("ask for the release of Ceph", err)
 }
 
-// delete returns a refusal if the point is in use, and a pending error if its volume is locked.
-func (k *Keeper) delete(ctx context.Context, s *subject, p records.Point) error {
-	if err := CheckUnused(ctx, s.To, p); err != nil {
-		return err
+// expire deletes the expired points of a namespace. One that is in use or locked stays until a later round.
+func (k *Keeper) expire(ctx context.Context, subjects []*subject) error {
+	var expired []target
+	for _, s := range subjects {
+		for _, p := range s.expired() {
+			expired = append(expired, target{s, p})
+		}
 	}
-	err := k.changeLocked(ctx, s, p, func(ctx context.Context, r *run.Runner) error { return Delete(ctx, r, s.To, p) })
-	if err == nil {
-		s.points = slices.DeleteFunc(s.points, func(other records.Point) bool { return other.Image == p.Image })
+	isGroup := slices.ContainsFunc(expired, func(t target) bool { return t.point.IsTemporary })
+	errs := inBatches(expired, isGroup, func(batch []target) []error { return k.delete(ctx, batch) })
+	return failuresOf(expired, errs)
+}
+
+// failuresOf joins the errors of some changes, apart from those that only mean that a point is in use or locked.
+func failuresOf(targets []target, errs []error) error {
+	var failures []error
+	for i, err := range errs {
+		if !obstacle.IsRefused(err) && !obstacle.IsPending(err) {
+			failures = append(failures, volume.FailureOf(targets[i].To, err))
+		}
 	}
-	return err
+	return errors.Join(failures...)
+}
+
+// delete returns an error or nil for each point. That is a refusal if the point is in use, and a pending error if one
+// of the volumes is locked.
+func (k *Keeper) delete(ctx context.Context, batch []target) []error {
+	errs := make([]error, len(batch))
+	var unused []target
+	for i, t := range batch {
+		if errs[i] = CheckUnused(ctx, t.To, t.point); errs[i] == nil {
+			unused = append(unused, t)
+		}
+	}
+	results := k.changeLocked(ctx, unused,
+		func(ctx context.Context, r *run.Runner, t target) error { return Delete(ctx, r, t.To, t.point) })
+	for i, t := range batch {
+		if errs[i] != nil {
+			continue
+		}
+		if errs[i], results = results[0], results[1:]; errs[i] == nil {
+			t.points = slices.DeleteFunc(t.points, func(p records.Point) bool { return p.Image == t.point.Image })
+		}
+	}
+	return errs
 }
 
 // markSuspects marks the points that can have the damage which a verification has found. Nobody knows when it began, so
@@ -324,55 +401,25 @@ func (k *Keeper) markSuspects(ctx context.Context, s *subject) error {
 		s.memory.equal = s.Verification.Time
 		return nil
 	}
-	for i, p := range s.points {
+	for _, p := range s.points {
 		// The verification has read a snapshot from up to one interval before it began.
 		if !p.IsFinished() || p.IsUnverified || p.Time.Before(s.memory.equal.Add(-s.Interval)) {
 			continue
 		}
 		p.IsUnverified = true
-		err := k.changeLocked(ctx, s, p, func(ctx context.Context, r *run.Runner) error {
-			return r.Change(ctx, s.To, "mark the recovery point of "+p.DataTime.String()+" as unverified",
-				func() error { return records.Points.Put(ctx, s.To, p.Image, p) })
-		})
+		err := k.rewrite(ctx, []target{{s, p}}, "mark the recovery point of %s as unverified")[0]
 		if obstacle.IsPending(err) {
 			return nil
 		}
 		if err != nil {
 			return err
 		}
-		s.points[i] = p
 	}
 	return nil
 }
 
-// changeLocked locks the volume and then changes a point, unless a command has finished or deleted it in the meantime.
-func (k *Keeper) changeLocked(
-	ctx context.Context, s *subject, p records.Point, change func(context.Context, *run.Runner) error,
-) error {
-	if !s.To.Image.Exists() {
-		// The agent only reads mirrored images, and the lock is refused for an image that isn't as it was read.
-		if err := observe.ReadImage(ctx, s.To); err != nil {
-			return err
-		}
-	}
-	return k.WithLock(ctx, func(ctx context.Context, r *run.Runner) error {
-		if err := r.LockOnDemand(ctx, s.To); err != nil {
-			return err
-		}
-		current, err := ReadOf(ctx, s.To)
-		if err != nil {
-			return err
-		}
-		isUnchanged := func(other records.Point) bool { return other.Image == p.Image && other.Kept == p.Kept }
-		if !slices.ContainsFunc(current, isUnchanged) {
-			return obstacle.Pending("a command has changed its recovery points")
-		}
-		return change(ctx, r)
-	})
-}
-
 func (s *subject) state(now time.Time) State {
-	state := State{Points: s.points.Summaries(), ExhaustedPool: s.exhaustedPool}
+	state := State{Points: s.points.Summaries(), ExhaustedPool: s.exhaustedPool, NewestSet: s.newestSet.Time}
 	if s.IsStandby && s.policyErr != nil {
 		state.IsRequested, state.Problem = true, s.policyErr
 	}
@@ -381,15 +428,17 @@ func (s *subject) state(now time.Time) State {
 	}
 	state.IsRequested = true
 	last := s.memory.requested
-	if count := len(state.Points); count > 0 && state.Points[count-1].Time.After(last) {
-		last = state.Points[count-1].Time
+	for _, p := range s.points.Finished() {
+		if !p.IsTemporary && p.Time.After(last) {
+			last = p.Time
+		}
 	}
 	switch age := now.Sub(last); {
 	case s.readErr != nil:
 		state.Problem = s.readErr
 	case s.memory.err != nil:
 		state.Problem = s.memory.err
-	case age <= s.policy.maxAge(s.Interval):
+	case s.policy.Count == 0 || age <= s.policy.maxAge(s.Interval):
 	case s.Interval > s.policy.Apart:
 		state.Problem = obstacle.Refuse("no recovery point has been taken for %s, because it only gets a mirror "+
 			"snapshot every %s. Shorten its snapshot interval, or ask for points that are further apart",

@@ -56,11 +56,11 @@ func (f freeing) isOver(free int64, now time.Time) bool {
 // dispensable returns the points of a volume that may be deleted early. Its oldest point is the one most likely to be
 // from before any damage, and a state that a failover has discarded is the way to undo that failover.
 func (p Policy) dispensable(existing List, isFollowing bool) List {
-	regular := existing.regular()
-	if !p.IsSet || !isFollowing || len(regular) == 0 {
+	taken := existing.ofAgent()
+	if !p.IsSet || !isFollowing || len(taken) == 0 {
 		return nil
 	}
-	return regular[1:]
+	return taken[1:]
 }
 
 // keepReserves deletes the points of one period in each pool that is below its reserve.
@@ -93,18 +93,13 @@ func (k *Keeper) keepReserve(ctx context.Context, subjects []*subject, now time.
 		return nil
 	}
 
-	type dispensablePoint struct {
-		*subject
-
-		point records.Point
-	}
-	var candidates []dispensablePoint
+	var candidates []target
 	for _, s := range subjects {
 		for _, p := range s.policy.dispensable(s.points, s.IsFollowing) {
-			candidates = append(candidates, dispensablePoint{s, p})
+			candidates = append(candidates, target{s, p})
 		}
 	}
-	slices.SortStableFunc(candidates, func(a, b dispensablePoint) int { return b.point.Time.Compare(a.point.Time) })
+	slices.SortStableFunc(candidates, func(a, b target) int { return b.point.Time.Compare(a.point.Time) })
 	// period is the start of the period of the newest point that isn't in use or locked.
 	var period time.Time
 	var errs []error
@@ -113,7 +108,7 @@ func (k *Keeper) keepReserve(ctx context.Context, subjects []*subject, now time.
 		if c.point.Time.Before(period) || deletedFrom[c.subject] {
 			continue
 		}
-		err := k.delete(ctx, c.subject, c.point)
+		err := k.delete(ctx, []target{c})[0]
 		if obstacle.IsRefused(err) || obstacle.IsPending(err) {
 			// A command can hold its lock for hours, so the other volumes don't wait for it.
 			continue

@@ -61,8 +61,8 @@ func (r Room) String() string {
 
 // UsedSize returns the allocated size that the volume of these points had when the agent last took one.
 func (l List) UsedSize() int64 {
-	if regular := l.regular(); len(regular) > 0 {
-		return regular[len(regular)-1].Used
+	if taken := l.ofAgent(); len(taken) > 0 {
+		return taken[len(taken)-1].Used
 	}
 	return 0
 }
@@ -94,7 +94,7 @@ func checkRoom(ctx context.Context, chosen []choice, all []*subject) error {
 			return obstacle.Refuse("no recovery point is taken, because pool %s has only %s free. It needs a reserve "+
 				"of %s, and %s in case the volumes with points are overwritten. Add capacity, or change the "+
 				"annotation %s of a namespace: a lower number frees the space of its oldest points, and with 0 its "+
-				"volumes no longer count (%s)", room.Pool, volume.FormatBytes(room.Free),
+				"volumes only count if they are in a consistency group (%s)", room.Pool, volume.FormatBytes(room.Free),
 				volume.FormatBytes(room.Reserve), volume.FormatBytes(room.Used), v1alpha1.RecoveryPointsAnnotation,
 				Page+"#space")
 		}

@@ -5,7 +5,10 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/group"
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
@@ -57,6 +60,49 @@ func withImages(stored map[string]records.Point, ids map[string]string) List {
 func ReadOf(ctx context.Context, s *volume.Side) (List, error) {
 	all, err := Read(ctx, s)
 	return all.Of(s.ImageName), err
+}
+
+// readOne is like Read, for the point with this image name. The list has at most one element.
+func readOne(ctx context.Context, s *volume.Side, name string) (List, error) {
+	stored, _, err := records.Points.Get(ctx, s, name)
+	if err != nil {
+		return nil, err
+	}
+	i, err := observe.DescribeImage(ctx, s, s.PoolName, name)
+	return withImages(map[string]records.Point{name: stored}, map[string]string{name: i.ID}), err
+}
+
+// ReadOfGroup returns the points of the volumes that are in the same consistency group as the side, or would be if its
+// namespace were one. Each pool is read once.
+func ReadOfGroup(ctx context.Context, s *volume.Side) (group.Points, error) {
+	found := group.Points{}
+	for _, member := range group.Members(s.Cluster, s.Owner.Key.Namespace) {
+		all, err := readOnce(ctx, member)
+		if err != nil {
+			return nil, err
+		}
+		found[member.Location] = all.Of(member.ImageName).Finished()
+	}
+	return found, nil
+}
+
+func readOnce(ctx context.Context, pool *volume.Side) (List, error) {
+	return observe.Once(pool, "recovery points in "+pool.PoolName, func() (List, error) { return Read(ctx, pool) })
+}
+
+// ReadForAsOf returns the finished points of the side's volume among which List.AsOf may choose for this time, so that
+// the volumes of a consistency group get the same set. Each pool is read once.
+func ReadForAsOf(ctx context.Context, s *volume.Side, at time.Time) (List, error) {
+	all, err := readOnce(ctx, s)
+	own := all.Of(s.ImageName).Finished()
+	if err != nil || !slices.ContainsFunc(own, func(p records.Point) bool { return !p.Set.IsZero() }) {
+		return own, err
+	}
+	ofGroup, err := ReadOfGroup(ctx, s)
+	if _, isMember := ofGroup[s.Location]; !isMember {
+		return own, err
+	}
+	return ofGroup.ForAsOf(s.Location, at), nil
 }
 
 // Take keeps a snapshot of the side's image as a point, and returns the point. The snapshot can be rbd.Head if the

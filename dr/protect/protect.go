@@ -292,7 +292,7 @@ func (p protector) chooseWork(ctx context.Context, tasks []*task) error {
 	mirrored := volume.Filter(remaining, func(t *task) bool { return !t.onlyClaim })
 	risk.WarnOfUnsafeClasses(p.Runner, volume.BothSides(mirrored))
 	risk.WarnOfImmediateBinding(p.Runner, volume.BothSides(mirrored))
-	risk.WarnOfSharedPods(ctx, p.Runner, volume.Sources(mirrored))
+	risk.WarnOfMissingGroups(ctx, p.Runner, volume.Sources(mirrored))
 	risk.WarnOfUserIDs(ctx, p.Runner, mirrored)
 	return nil
 }

@@ -29,14 +29,18 @@ func (v *Volume) CheckNoPod(pods []corev1.Pod) (err error) {
 	return err
 }
 
-// RunningPod returns the name of a running pod that uses the volume's PVC, or "" if there is none. It lists the pods of
-// each namespace only once, so the result can be out of date.
-func (v *Volume) RunningPod(ctx context.Context) (string, error) {
-	pods, err := Once(v.Cluster, "pods in "+v.Claim.Namespace, func() ([]corev1.Pod, error) {
+// Pods returns the pods of a namespace. It lists them only once, so the result can be out of date.
+func (i *Inventory) Pods(ctx context.Context, namespace string) ([]corev1.Pod, error) {
+	return Once(i, "pods in "+namespace, func() ([]corev1.Pod, error) {
 		list := &corev1.PodList{}
-		err := v.Cluster.Client.List(ctx, list, client.InNamespace(v.Claim.Namespace))
-		return list.Items, v.Cluster.unreadable("list the pods", err)
+		err := i.Client.List(ctx, list, client.InNamespace(namespace))
+		return list.Items, i.unreadable("list the pods", err)
 	})
+}
+
+// RunningPod returns the name of a running pod among Pods that uses the volume's PVC, or "" if there is none.
+func (v *Volume) RunningPod(ctx context.Context) (string, error) {
+	pods, err := v.Cluster.Pods(ctx, v.Claim.Namespace)
 	for _, pod := range pods {
 		if pod.Status.Phase == corev1.PodRunning && v.IsUsedBy(pod) {
 			return pod.Name, nil

@@ -50,6 +50,7 @@ type Image struct {
 	IsUnknown bool `json:"isUnknown,omitempty"`
 	// PointsProblem says why the copy doesn't get the recovery points that its Namespace asks for.
 	PointsProblem string `json:"pointsProblem,omitempty"`
+	Group         Group  `json:"group,omitzero"`
 }
 
 // ImageIn returns the record for the image with this name and global ID from the omap of Images or PeerImages, or the

@@ -19,6 +19,10 @@ type PointSummary struct {
 	IsUnverified bool `json:"unverified,omitempty"`
 	// DiscardedFor is only set for the state that a failover has discarded. It is the value of that command's --as-of.
 	DiscardedFor time.Time `json:"discardedFor,omitzero"`
+	// Set is the Time of the set that the point is a part of, or zero. IsWithoutSet is true if the volume was in a
+	// consistency group, but got an ordinary point because no set had arrived.
+	Set          time.Time `json:"set,omitzero"`
+	IsWithoutSet bool      `json:"withoutSet,omitempty"`
 }
 
 // String returns the time of the point for a message, with its marks.
@@ -26,6 +30,9 @@ func (s PointSummary) String() string {
 	var marks []string
 	if !s.DiscardedFor.IsZero() {
 		marks = append(marks, "discarded by a failover")
+	}
+	if s.IsWithoutSet {
+		marks = append(marks, "not from a set")
 	}
 	if s.IsUnverified {
 		marks = append(marks, "unverified")
@@ -47,6 +54,11 @@ type Point struct {
 	DataPool string `json:"dataPool,omitempty"`
 	// Used is the allocated size of the volume in bytes when the agent took the point, and zero for other points.
 	Used int64 `json:"used,omitempty"`
+	// IsTemporary is true for a part of a set that only stays until the next set is complete.
+	IsTemporary bool `json:"temporary,omitempty"`
+	// IsSuperseded is true for a part of a set if the volume has been primary in this cluster since. The set then lacks
+	// writes that a failover has already carried over, so only --as-of chooses it.
+	IsSuperseded bool `json:"superseded,omitempty"`
 	// Kept is zero while the image is being created or deleted. Such a point is unfinished, and has no usable data.
 	Kept rbd.Kept `json:"kept,omitzero"`
 }

@@ -25,6 +25,8 @@ var (
 	Images = Table[Image]{Object: v1alpha1.RecordsObject, Prefix: "volume/"}
 	// MissingClaims lists each PVC that should have a copy but doesn't, by NAMESPACE/NAME.
 	MissingClaims = Table[Claim]{Object: v1alpha1.RecordsObject, Prefix: "claim/"}
+	// Sets has the last few sets of each consistency group, from the oldest to the newest, by the namespace.
+	Sets = Table[[]Set]{Object: v1alpha1.RecordsObject, Prefix: "sets/"}
 )
 
 // These tables have what a cluster has last learned from its peer, so that it is still there after a disaster.

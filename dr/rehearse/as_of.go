@@ -6,9 +6,12 @@ import (
 	"slices"
 	"time"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/group"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/risk"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -41,6 +44,38 @@ func StartAsOf(
 		}
 		rehearsal := &pointRehearser{rehearser: rehearser{Runner: r, into: into}, cluster: to, at: at}
 		run.Steps(ctx, r, volumes, rehearsal.steps())
+		return nil
+	})
+}
+
+// hasSet returns whether a volume is in a consistency group that has a recent set, and warns of a group without one.
+func hasSet(ctx context.Context, r *run.Runner, s *volume.Side) (bool, error) {
+	annotations, err := observe.GroupAnnotations(ctx, s)
+	if err != nil || !annotations.IsOn() || s.PV == nil {
+		return false, err
+	}
+	kept, err := points.ReadOfGroup(ctx, s)
+	exists := time.Since(kept.NewestComplete().Time) <= group.MaxAge(s.Interval().Duration())
+	if err == nil && !exists {
+		r.Warn("the consistency group %s has no recent set, so the data of its volumes may not fit together (%s).",
+			r.Namespace, group.Page)
+	}
+	return exists, err
+}
+
+// chooseNewestSet gives each volume its part of the newest set, as a forced failover would. The volumes are locked, so
+// that set can't expire before it is cloned.
+func (r *pointRehearser) chooseNewestSet(ctx context.Context, volumes []*rehearsedVolume) error {
+	kept, err := points.ReadOfGroup(ctx, &volume.Side{Cluster: r.target, Owner: volumes[0].Volume})
+	if err != nil {
+		return err
+	}
+	set := kept.NewestComplete()
+	return volume.ForEach(volumes, func(v *rehearsedVolume) error {
+		if v.point = set.Points[v.To.Location]; !v.point.IsFinished() {
+			return obstacle.Refuse("it isn't in a complete set of its consistency group yet. Run this command again " +
+				"when volume status shows a newer set")
+		}
 		return nil
 	})
 }
@@ -81,16 +116,20 @@ func findInOneCluster(
 type pointRehearser struct {
 	rehearser
 
-	// cluster has the points, and at is the value of --as-of.
+	// cluster has the points, and at is the value of --as-of, or zero for the newest set of a consistency group.
 	cluster volume.Cluster
 	at      time.Time
 }
 
 func (r *pointRehearser) steps() []run.Step[*rehearsedVolume] {
+	choose := r.choosePoints
+	if r.at.IsZero() {
+		choose = r.chooseNewestSet
+	}
 	return []run.Step[*rehearsedVolume]{
 		{Name: "lock", All: run.LockAvailable(r.Runner, volume.Destinations[*rehearsedVolume])},
 		{Name: "read", All: r.readTarget},
-		{Name: "choose the points", All: r.choosePoints},
+		{Name: "choose the points", All: choose},
 		{Name: "check", Each: r.checkObjects},
 		{Name: "warn", All: r.warnOfPoints},
 		{Name: "clone", Each: r.clonePoint, When: (*rehearsedVolume).needsClone},
@@ -108,12 +147,11 @@ func (r *pointRehearser) readTarget(ctx context.Context, volumes []*rehearsedVol
 func (r *pointRehearser) choosePoints(ctx context.Context, volumes []*rehearsedVolume) error {
 	missing := map[*rehearsedVolume]error{}
 	for _, v := range volumes {
-		all, err := observe.Once(v.To, "recovery points in "+v.To.PoolName,
-			func() (points.List, error) { return points.Read(ctx, v.To) })
+		eligible, err := points.ReadForAsOf(ctx, v.To, r.at)
 		if err != nil {
 			return err
 		}
-		v.point, missing[v] = all.Of(v.To.ImageName).AsOf(r.at, r.cluster.Name)
+		v.point, missing[v] = eligible.AsOf(r.at, r.cluster.Name)
 	}
 	var errs []error
 	for _, v := range volumes {
@@ -151,7 +189,7 @@ func (r *pointRehearser) checkObjects(ctx context.Context, v *rehearsedVolume) e
 	return r.planObjects(ctx, v, &v.To.Volume)
 }
 
-func (r *pointRehearser) warnOfPoints(_ context.Context, volumes []*rehearsedVolume) error {
+func (r *pointRehearser) warnOfPoints(ctx context.Context, volumes []*rehearsedVolume) error {
 	for _, v := range volumes {
 		if v.point.IsUnverified {
 			r.WarnOf(v, "its recovery point of %s is unverified. The copy may have been damaged at that time, so "+
@@ -164,10 +202,16 @@ func (r *pointRehearser) warnOfPoints(_ context.Context, volumes []*rehearsedVol
 	}
 	byTime := func(a, b *rehearsedVolume) int { return a.point.Time.Compare(b.point.Time) }
 	oldest, newest := slices.MinFunc(volumes, byTime), slices.MaxFunc(volumes, byTime)
-	if gap := newest.point.Time.Sub(oldest.point.Time); gap > 0 {
+	isWithoutSet := func(v *rehearsedVolume) bool { return v.point.IsWithoutSet }
+	switch gap := newest.point.Time.Sub(oldest.point.Time); {
+	case !newest.point.Set.IsZero() && newest.point.Set.Equal(oldest.point.Set):
+	case gap > 0:
 		r.Warn("the recovery points of %s and %s are %s apart, so the data of the volumes may not fit together.",
 			oldest.Label, newest.Label, gap)
+	case slices.ContainsFunc(volumes, isWithoutSet):
+		r.Warn("these recovery points aren't from a set, so the data of the volumes may not fit together.")
 	}
+	risk.WarnOfPartialGroups(ctx, r.Runner, volume.Destinations(volumes))
 	return nil
 }
 

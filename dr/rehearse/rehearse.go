@@ -38,7 +38,7 @@ import (
 //	write the objects      The CSI driver's record, the PV and the PVC, in that order.
 
 // Start creates a throwaway PVC in the second cluster for each selected volume. into is the namespace for those PVCs.
-// The selection has to be limited to one namespace.
+// The selection has to be limited to one namespace. A consistency group gets its newest set, if it has one.
 func Start(ctx context.Context, o run.Options, from, to volume.Cluster, into string) run.Report {
 	return o.Run(ctx, func(ctx context.Context, r *run.Runner) error {
 		r.LocksBriefly = true
@@ -54,7 +54,16 @@ func Start(ctx context.Context, o run.Options, from, to volume.Cluster, into str
 		for _, v := range selected {
 			volumes = append(volumes, &rehearsedVolume{Volume: v})
 		}
-		run.Steps(ctx, r, volumes, rehearsal.steps())
+		usesSet, err := hasSet(ctx, r, selected[0].To)
+		if err != nil {
+			return err
+		}
+		steps := rehearsal.steps()
+		if usesSet {
+			ofSet := &pointRehearser{rehearser: rehearsal, cluster: to}
+			steps = slices.Concat(rehearsal.selectionSteps(), ofSet.steps())
+		}
+		run.Steps(ctx, r, volumes, steps)
 		return nil
 	})
 }
@@ -88,12 +97,7 @@ func (r rehearser) steps() []run.Step[*rehearsedVolume] {
 	needsClone := (*rehearsedVolume).needsClone
 	lock := run.LockSources[*rehearsedVolume](r.Runner)
 	release := run.Unlock[*rehearsedVolume](r.Runner)
-	return []run.Step[*rehearsedVolume]{
-		{
-			Name: "read",
-			Each: func(ctx context.Context, v *rehearsedVolume) error { return observe.ReadPair(ctx, v.Pair) },
-		},
-		{Name: "choose the volumes", All: r.choose},
+	return slices.Concat(r.selectionSteps(), []run.Step[*rehearsedVolume]{
 		{Name: "check", Each: r.check},
 		{Name: "wait for the mirror", Each: r.noteWatchers, When: needsClone},
 		{Name: "wait for the nodes", Each: r.checkNodes, When: needsClone},
@@ -106,6 +110,16 @@ func (r rehearser) steps() []run.Step[*rehearsedVolume] {
 		{Name: "unlock", All: release},
 		{Name: "clone", Each: r.clone, When: needsClone},
 		{Name: "write the objects", Each: r.writeObjects, IsIndependent: true},
+	})
+}
+
+func (r rehearser) selectionSteps() []run.Step[*rehearsedVolume] {
+	return []run.Step[*rehearsedVolume]{
+		{
+			Name: "read",
+			Each: func(ctx context.Context, v *rehearsedVolume) error { return observe.ReadPair(ctx, v.Pair) },
+		},
+		{Name: "choose the volumes", All: r.choose},
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
+	"github.com/rook-clusterset/rook-clusterset/dr/risk"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -28,7 +29,11 @@ func (r restorer) choosePoint(ctx context.Context, t *task) error {
 	if err != nil {
 		return err
 	}
-	point, err := all.AsOf(r.asOf, t.Cluster.Name)
+	eligible, err := points.ReadForAsOf(ctx, t.Side, r.asOf)
+	if err != nil {
+		return err
+	}
+	point, err := eligible.AsOf(r.asOf, t.Cluster.Name)
 	if err != nil {
 		for _, other := range r.Namesakes(t.Owner) {
 			err = fmt.Errorf("%w. To take back only the other volume that has had this PVC, run the command with %s",
@@ -46,22 +51,12 @@ func (r restorer) choosePoint(ctx context.Context, t *task) error {
 		t.UndeleteFrom(point.Kept, point.DataTime)
 		return nil
 	}
-	t.isCopyUnverified = t.isUnverifiedCopy(ctx)
+	t.isCopyUnverified = !t.WasPrimary() && t.IsUnverified(ctx)
 	if t.wasInterrupted() {
 		t.isRepeated = t.InterruptedRestore.Image == point.Image
 		return nil
 	}
 	return r.recognizeRepetition(ctx, t)
-}
-
-// isUnverifiedCopy applies the rule for the agent's points to the data that the promotion gives a copy.
-func (t *task) isUnverifiedCopy(ctx context.Context) bool {
-	if t.WasPrimary() {
-		return false
-	}
-	restarted, err := observe.LastRestart(ctx, t.Side)
-	isVerified := points.IsVerified(t.Owner.Verification, rbd.ParseTime(t.Image.Created), restarted)
-	return err != nil || t.MayBeTorn() || !isVerified
 }
 
 // recognizeRepetition keeps a second run of the same command from discarding the point's own data. It compares the
@@ -143,20 +138,21 @@ func (r restorer) awaitUnused(ctx context.Context, tasks []*task) error {
 
 // confirm shows what each volume gets and loses, and asks. Unlike after a disaster, one volume that can't take
 // part stops them all, because an application shouldn't end up with some of its volumes in the past.
-func (r restorer) confirm(_ context.Context, tasks []*task) error {
+func (r restorer) confirm(ctx context.Context, tasks []*task) error {
 	if r.Report().Err() != nil {
 		return errors.New("nothing was changed, because --as-of only goes ahead if it can for all selected volumes")
 	}
 	var asPlanned []*failover.Takeover
 	for _, t := range tasks {
 		r.showPoint(t)
-		asPlanned = append(asPlanned, &failover.Takeover{Side: t.Side, DataTime: t.point.DataTime})
+		asPlanned = append(asPlanned, &failover.Takeover{Side: t.Side, DataTime: t.point.DataTime, Set: t.point.Set})
 	}
 	if !slices.ContainsFunc(tasks, (*task).getsOtherData) {
 		r.EndDigest()
 		return nil
 	}
 	r.ShowTimes(asPlanned)
+	risk.WarnOfPartialGroups(ctx, r.Runner, volume.Destinations(tasks))
 	mayBePrimaryInPeer := func(t *task) bool { return !t.isDeleted && (t.Peer == nil || t.Peer.Image.IsPrimary()) }
 	if slices.ContainsFunc(tasks, mayBePrimaryInPeer) {
 		r.Warn("volumes that are primary in %[1]s stay writable there, so keep the application from running in "+

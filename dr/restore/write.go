@@ -1,9 +1,9 @@
 package restore
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"time"
 
@@ -19,32 +19,21 @@ import (
 
 // savePoint makes the chosen point the saved image. That also marks the point as in use.
 func (r restorer) savePoint(ctx context.Context, t *task) error {
-	point, savedName, now := t.point, rbd.SavedName(t.ImageName), time.Now()
-	record := rbd.Saved{
-		ImageID: t.Image.ID, Snapshot: point.Kept.Snapshot, Size: point.Kept.Size,
-		Point: &rbd.SavedPoint{
-			Image: point.Image, ParentSnapshot: point.Kept.ParentSnapshot, Data: point.DataTime, AsOf: r.asOf,
-			DiscardedImage: points.ImageName(t.ImageName, now), DiscardedData: t.timeOfDiscarded(now),
-			IsDiscardedUnverified: t.isCopyUnverified,
-		},
-	}
-	return r.Change(ctx, t.Side, "clone the recovery point as image "+t.PoolName+"/"+savedName,
-		func() error { return t.Pool().Save(r.ForLongRequest(ctx), point.Image, savedName, record) })
+	return points.Save(ctx, r.Runner, t.Side, t.point, rbd.SavedPoint{
+		AsOf: r.asOf, DiscardedData: t.timeOfDiscarded(time.Now()), IsDiscardedUnverified: t.isCopyUnverified,
+	})
 }
 
-// timeOfDiscarded returns the time of the image's present data. It is never before that of a point, even if the clocks
-// differ, because --as-of has to find the discarded state as the newest point.
+// timeOfDiscarded returns the time of the image's present data.
 func (t *task) timeOfDiscarded(now time.Time) rbd.DataTime {
 	at := t.DataTime
 	if t.WasPrimary() {
 		at = rbd.DataTime{Time: now.UTC().Truncate(time.Second)}
 	}
-	if newest := t.existing[len(t.existing)-1]; newest.Time.After(at.Time) {
-		at = rbd.DataTime{Time: newest.Time, IsUpperBound: true}
-	}
-	if t.discarded != nil && !at.Time.After(undoTime(*t.discarded)) {
+	at = t.existing.TimeOfDiscarded(at)
+	if t.discarded != nil && !at.Time.After(points.UndoTime(*t.discarded)) {
 		// This run has also finished an interrupted one, whose discarded state needs a time of its own.
-		at = rbd.DataTime{Time: undoTime(*t.discarded).Add(time.Second), IsUpperBound: true}
+		at = rbd.DataTime{Time: points.UndoTime(*t.discarded).Add(time.Second), IsUpperBound: true}
 	}
 	return at
 }
@@ -63,48 +52,10 @@ func (r restorer) pauseAndHide(ctx context.Context, t *task) error {
 	return change.Hide(ctx, r.Runner, t.Side)
 }
 
-// restorePoint gives a hidden image the data of the saved point, and reveals it.
 func (r restorer) restorePoint(ctx context.Context, t *task) error {
-	return r.RevealAfter(ctx, t.Takeover, func(ctx context.Context, saved rbd.Saved) error {
-		if saved.Point == nil {
-			return fmt.Errorf("image %s/%s is no longer the clone of its recovery point", t.PoolName,
-				rbd.SavedName(t.ImageName))
-		}
-		if !t.Image.IsHidden {
-			// The restore has ended, and pods may have written to the image since.
-			return nil
-		}
-		return r.overwrite(ctx, t, *saved.Point)
-	})
-}
-
-// overwrite keeps the data of a hidden image as a recovery point, and then writes the saved point to the image.
-func (r restorer) overwrite(ctx context.Context, t *task, saved rbd.SavedPoint) error {
-	existing, err := points.ReadOf(ctx, t.Side)
-	if err != nil {
-		return err
-	}
-	discarded := records.PointSummary{
-		Image: saved.DiscardedImage, DataTime: saved.DiscardedData, DiscardedFor: saved.AsOf,
-		IsUnverified: saved.IsDiscardedUnverified,
-	}
-	// Once that point is finished, an interrupted run may have begun to overwrite the image.
-	isKept := slices.ContainsFunc(existing.Finished(), func(p records.Point) bool { return p.Image == discarded.Image })
-	if !isKept {
-		if _, err := points.Take(ctx, r.Runner, t.Side, rbd.Head, records.Point{PointSummary: discarded}); err != nil {
-			return err
-		}
-	}
-	err = r.Change(ctx, t.Side, "write the data as of "+saved.Data.String()+" back",
-		func() error { return t.Pool().Restore(ctx, t.OpenName(), rbd.SavedName(t.ImageName)) })
-	if err != nil {
-		return err
-	}
-	if t.discarded == nil && !r.DryRun {
-		t.discarded = &discarded
-	}
-	r.RecordDataTime(ctx, t.Takeover, saved.Data)
-	return nil
+	discarded, err := r.RestorePoint(ctx, t.Takeover)
+	t.discarded = cmp.Or(t.discarded, discarded)
+	return err
 }
 
 func (r restorer) schedule(ctx context.Context, t *task) error {
@@ -132,7 +83,7 @@ func (r restorer) showUndo(tasks []*task) {
 		show := func(what string, p records.PointSummary) {
 			r.Say(t, "%s is kept as a recovery point, which lacks any writes that never left %s. To get that data "+
 				"back, run the failover with only %s %s", what, r.Lost.Name, t.Owner.Arguments(),
-				volume.AsOfFlags(undoTime(p)))
+				volume.AsOfFlags(points.UndoTime(p)))
 		}
 		for _, p := range t.existing {
 			if p.DiscardedFor.Equal(r.asOf) && (t.discarded == nil || p.Image != t.discarded.Image) {
@@ -143,13 +94,4 @@ func (r restorer) showUndo(tasks []*task) {
 			show("the data that it had in "+t.Cluster.Name, *t.discarded)
 		}
 	}
-}
-
-// undoTime returns the value of --as-of that chooses a discarded state.
-func undoTime(discarded records.PointSummary) time.Time {
-	if discarded.DiscardedFor.Equal(discarded.Time) {
-		// List.AsOf passes over a state that was discarded for the same value.
-		return discarded.Time.Add(time.Second)
-	}
-	return discarded.Time
 }

@@ -17,21 +17,26 @@ import (
 // MaxBriefLockTime limits how long the volume agent holds a lock, and so how long a command has to wait for it.
 const MaxBriefLockTime = time.Minute
 
-// TryLock makes one attempt to get a brief lock for a side whose image has been read. It returns a pending error if a
-// command has locked the volume, or has changed the role of its image since that read. Pass the same LockWatch to every
-// attempt, so that the lock of a killed command can expire.
-func (r *Runner) TryLock(ctx context.Context, s *volume.Side, watch *LockWatch) error {
-	l := &lock{cluster: s.Cluster, namespace: s.RookNamespace, key: rand.Text(), entry: lockEntry{
-		Holder: r.Holder, Since: time.Now().UTC().Truncate(time.Second), Images: []string{s.Spec()}, IsBrief: true,
+// TryLock makes one attempt to get a brief lock for one or more sides in the same Ceph cluster, whose images have been
+// read. It returns a pending error if a command has locked one of the volumes, or has changed the role of its image
+// since that read. Pass the same LockWatch to every attempt, so that the lock of a killed command can expire.
+func (r *Runner) TryLock(ctx context.Context, watch *LockWatch, sides ...*volume.Side) error {
+	l := &lock{cluster: sides[0].Cluster, namespace: sides[0].RookNamespace, key: rand.Text(), entry: lockEntry{
+		Holder: r.Holder, Since: time.Now().UTC().Truncate(time.Second), IsBrief: true,
 	}}
+	for _, s := range sides {
+		l.entry.Images = append(l.entry.Images, s.Spec())
+	}
 	if err := r.hold(ctx, []*lock{l}, func(l *lock) error { return l.tryAcquire(ctx, watch) }); err != nil {
 		return err
 	}
-	err := checkSameRole(ctx, s)
-	if err != nil {
-		r.Unlock(ctx)
+	for _, s := range sides {
+		if err := checkSameRole(ctx, s); err != nil {
+			r.Unlock(ctx)
+			return err
+		}
 	}
-	return err
+	return nil
 }
 
 // tryAcquire also removes the expired entries for other images, which would otherwise stay until somebody locks those.

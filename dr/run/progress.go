@@ -41,6 +41,13 @@ func (r *Runner) Announce(format string, args ...any) {
 	r.Print(text)
 }
 
+// Inform is like Announce for a message that is repeated for many namespaces, so a digest only shows the first one.
+func (r *Runner) Inform(format string, args ...any) {
+	text := fmt.Sprintf(format, args...)
+	r.addNote(text)
+	r.PrintLike(format, text)
+}
+
 // addNote adds a note about the command to the report, and returns whether it is new.
 func (r *Runner) addNote(text string) (isNew bool) {
 	r.notesMu.Lock()

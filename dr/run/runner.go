@@ -33,8 +33,9 @@ type Runner struct {
 	summary *summary
 	// locks is nil until the command has locked its volumes.
 	locks *heldLocks
-	// LockOnDemand is only set for the volume agent. It locks a volume just before the first write.
-	LockOnDemand func(context.Context, *volume.Side) error
+	// LockOnDemand is only set for the volume agent. It locks a volume just before the first write. Work on
+	// several volumes has to call it for all of them beforehand.
+	LockOnDemand func(context.Context, ...*volume.Side) error
 	// LocksBriefly is true for a command that only locks around short writes. Other commands then wait for its locks
 	// instead of refusing the volumes.
 	LocksBriefly bool

@@ -57,6 +57,10 @@ type Status struct {
 	// RecoveryPoints has an entry for each cluster that answers and has points of the volume. Only volume status sets
 	// it.
 	RecoveryPoints []Points `json:"recoveryPoints,omitempty"`
+	// Group is only set for a volume in a consistency group.
+	Group *Group `json:"consistencyGroup,omitempty"`
+	// GroupAdvice is the one of the Warnings that suggests a consistency group, or empty.
+	GroupAdvice string `json:"-"`
 	// Released is only set for a released volume.
 	Released *pvc.Release `json:"released,omitempty"`
 	// Problems says why the volume isn't protected, and Unknown says what couldn't be read. Warnings don't change the

@@ -34,7 +34,8 @@ func failoverCommand() *cobra.Command {
 			"After a disaster, add --force, which only needs the second cluster. The command shows how old the " +
 			"newest complete copy of each volume is, and asks for confirmation. Everything written after that copy " +
 			"is lost. The first cluster isn't demoted, so keep the application from running there. If the " +
-			"image of a volume has been deleted, the command offers its copy from the trash.\n" +
+			"image of a volume has been deleted, the command offers its copy from the trash. The volumes of a " +
+			"consistency group get the data of its newest set instead of their newest copies.\n" +
 			"If the data itself is wrong, add --force and --as-of to go back to a recovery point in the second " +
 			"cluster. Stop the application in both clusters first. The data that is discarded becomes a recovery " +
 			"point too, and the command prints the time that brings it back. If any of the volumes has no point, " +

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/util/duration"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -32,7 +33,8 @@ func statusCommand() *cobra.Command {
 			"much data a disaster would lose right now (the actual RPO). VERIFIED says when the copy was last " +
 			"compared with its original, and how far the volume agent is with the next comparison. The command also " +
 			"works while one cluster is down or missing from the kubeconfig.\n" +
-			"For a volume with recovery points, it shows the oldest and the newest one, and -o json lists them all.\n" +
+			"For a volume with recovery points, it shows the oldest and the newest one, and -o json lists them all. " +
+			"For a consistency group, it shows the age of the newest set, which is the RPO of that group.\n" +
 			"By default, it lists all PVCs in the namespace that are in a mirrored pool, including unprotected " +
 			"ones. It also lists the PVCs of other storage that ask for protection, or whose namespace has protected " +
 			"PVCs, unless they have " +
@@ -163,6 +165,13 @@ func printDetails(w io.Writer, namespace string, report status.Report) {
 	}
 	output.Warn(w, warnings...)
 	notes := slices.Concat(report.Unknown, report.Notes, status.DescribeDiscarded(report.Discarded))
+	described := sets.New[string]()
+	for _, v := range report.Volumes {
+		if v.Group != nil && !described.Has(v.Namespace) {
+			described.Insert(v.Namespace)
+			notes = append(notes, v.Group.Describe(v.Namespace))
+		}
+	}
 	for _, orphaned := range report.OrphanedPoints {
 		notes = append(notes, orphaned.DescribeOrphaned())
 	}

@@ -1,0 +1,64 @@
+package points
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+// This file has the writes with which a volume goes back to a point, for --as-of and for the sets of a forced failover.
+
+// Save makes a point the saved image of its volume, which also marks the point as in use. plan says what has been asked
+// for and what is discarded. Save sets the fields about the point and the name of the discarded state itself.
+func Save(ctx context.Context, r *run.Runner, s *volume.Side, p records.Point, plan rbd.SavedPoint) error {
+	plan.Image, plan.ParentSnapshot, plan.Data = p.Image, p.Kept.ParentSnapshot, p.DataTime
+	plan.DiscardedImage = ImageName(s.ImageName, time.Now())
+	savedName := rbd.SavedName(s.ImageName)
+	record := rbd.Saved{ImageID: s.Image.ID, Snapshot: p.Kept.Snapshot, Size: p.Kept.Size, Point: &plan}
+	return r.Change(ctx, s, "clone the recovery point as image "+s.PoolName+"/"+savedName,
+		func() error { return s.Pool().Save(r.ForLongRequest(ctx), p.Image, savedName, record) })
+}
+
+// WriteBack keeps the data of a hidden primary image as a point, and then overwrites it with the saved point. It
+// returns the new point, and can be repeated.
+func WriteBack(ctx context.Context, r *run.Runner, s *volume.Side, saved rbd.SavedPoint) (records.PointSummary, error) {
+	discarded := records.PointSummary{
+		Image: saved.DiscardedImage, DataTime: saved.DiscardedData, DiscardedFor: saved.AsOf,
+		IsUnverified: saved.IsDiscardedUnverified,
+	}
+	existing, err := readOne(ctx, s, discarded.Image)
+	// Once that point is finished, an interrupted run may have begun to overwrite the image.
+	if err == nil && len(existing.Finished()) == 0 {
+		_, err = Take(ctx, r, s, rbd.Head, records.Point{PointSummary: discarded})
+	}
+	if err != nil {
+		return discarded, err
+	}
+	return discarded, r.Change(ctx, s, "write the data as of "+saved.Data.String()+" back",
+		func() error { return s.Pool().Restore(ctx, s.OpenName(), rbd.SavedName(s.ImageName)) })
+}
+
+// TimeOfDiscarded returns the time to record for a state that has the data as of at. It is never before that of one of
+// the volume's points, even if the clocks differ, because --as-of has to find the discarded state as the newest point.
+func (l List) TimeOfDiscarded(at rbd.DataTime) rbd.DataTime {
+	for _, p := range slices.Backward(l) {
+		if p.Time.After(at.Time) {
+			return rbd.DataTime{Time: p.Time, IsUpperBound: true}
+		}
+	}
+	return at
+}
+
+// UndoTime returns the value of --as-of that chooses a discarded state.
+func UndoTime(discarded records.PointSummary) time.Time {
+	if discarded.DiscardedFor.Equal(discarded.Time) {
+		// List.AsOf passes over a state that was discarded for the same value.
+		return discarded.Time.Add(time.Second)
+	}
+	return discarded.Time
+}

@@ -1,0 +1,92 @@
+package status
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"k8s.io/apimachinery/pkg/util/duration"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/group"
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
+)
+
+// Group is the state of a volume's consistency group.
+type Group struct {
+	// NewestSet is the time of the newest complete set, and AgeSeconds is its age when it was read, which is the RPO of
+	// the group. Both are empty if there is no such set.
+	NewestSet  time.Time `json:"newestSet,omitzero"`
+	AgeSeconds *int64    `json:"ageSeconds,omitempty"`
+}
+
+// Describe returns a note about the group of this namespace.
+func (g Group) Describe(namespace string) string {
+	if g.AgeSeconds == nil {
+		return fmt.Sprintf("The consistency group %s has no complete set.", namespace)
+	}
+	return fmt.Sprintf("The consistency group %s has an RPO of %s: its newest set is from %s.", namespace,
+		duration.HumanDuration(time.Duration(*g.AgeSeconds)*time.Second), rbd.DataTime{Time: g.NewestSet})
+}
+
+// checkGroup checks that a consistency group gets its sets, and suggests one for volumes that belong together. Only
+// the agents take and keep sets, so it goes by their records.
+func checkGroup(v *verdict) {
+	if v.Released != nil {
+		return
+	}
+	for _, d := range v.seen.Directions() {
+		v.add(group.CheckAnnotation(d.Here.GroupAnnotation(), v.Namespace, d.Here.Cluster.Name))
+		if d.Here.Sharing != "" {
+			v.GroupAdvice = d.Here.Sharing + ". " + group.Advice
+			v.addWarning("%s", v.GroupAdvice)
+		}
+	}
+	if !v.seen.GroupAnnotations().IsOn() {
+		return
+	}
+	v.Group = &Group{}
+	for _, d := range v.seen.Directions() {
+		if d.Here.HasCopy() && d.Here.IsRead && (d.There.Image.IsPrimary() || !d.There.IsRead) {
+			checkSets(v, d.There, d.Here)
+		}
+	}
+}
+
+func checkSets(v *verdict, primary, standby *observe.Site) {
+	sent, kept := primary.Agent.Record.Group, standby.Agent.Record.Group
+	if !kept.NewestSet.IsZero() {
+		v.Group.NewestSet = kept.NewestSet
+		v.Group.AgeSeconds = new(int64(max(0, v.now.Sub(kept.NewestSet)).Seconds()))
+	}
+	_, interval := intervalsOf(v)
+	// A group that is new, or has changed its direction or its members, gets the same time for its first set.
+	isRecent := func(at time.Time) bool { return v.now.Sub(at) <= group.MaxAge(interval.Duration()) }
+	isStarting := isRecent(kept.Since) || kept.Since.IsZero() && !standby.Agent.IsSilent && !primary.Agent.IsSilent
+	switch {
+	case sent.Refusal != "" && !primary.Agent.IsSilent:
+		v.addProblem("no set of its consistency group can be taken in %s: %s", primary.Cluster.Name,
+			records.QuoteAgent(sent.Refusal))
+	case isRecent(kept.NewestSet):
+	case isStarting:
+		v.addWarning("its consistency group is still waiting for a complete set. Until then, a forced failover gives " +
+			"the volumes data that may not fit together")
+	default:
+		v.addProblem("its consistency group has had no complete set for more than three intervals. %s",
+			explainMissingSets(primary, standby))
+	}
+}
+
+func explainMissingSets(primary, standby *observe.Site) string {
+	for _, s := range []*observe.Site{standby, primary} {
+		if s.IsRead && s.Agent.IsSilent {
+			return fmt.Sprintf("Check that the volume agent in %s runs, and is installed for pool %s", s.Cluster.Name,
+				s.PoolName)
+		}
+		if why := cmp.Or(s.Agent.Record.PointsProblem, s.Agent.Record.Group.Skipped); why != "" {
+			return fmt.Sprintf(`The volume agent in %s reports: "%s"`, s.Cluster.Name, records.QuoteAgent(why))
+		}
+	}
+	return "Check that the volume agents run, and that the copies of all its volumes keep up (" + group.Page + ")"
+}
