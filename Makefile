@@ -256,8 +256,8 @@ e2e-move-faults: e2e-prepare ## Test faults while mons move, with real Ceph
 # The releases of Ceph for e2e-volumes.
 RELEASES ?= 18 20
 
-.PHONY: e2e-volumes e2e-volumes-short e2e-volumes-prepare
-e2e-volumes e2e-volumes-short: export PATH := $(PATH):/usr/sbin:/sbin
+.PHONY: e2e-volumes e2e-volumes-short e2e-volumes-prepare e2e-groups bench-groups
+e2e-volumes e2e-volumes-short e2e-groups bench-groups: export PATH := $(PATH):/usr/sbin:/sbin
 
 e2e-volumes: e2e-volumes-prepare ## Cut the link between two real Ceph clusters, and check the data after the volume commands (root)
 	@e2e/support/assets/debian.sh $(GUEST_PACKAGES)
@@ -267,6 +267,17 @@ e2e-volumes-short: e2e-volumes-prepare ## Test only a forced failover at the mai
 	ROOK_CLUSTERSET_CEPH=18 go test -count=1 -timeout 30m -v \
 	  -run '^(TestVolumeHasTheDataOfTheTimeShown|TestVerifyFindsEachKindOfDamageAndRepairsIt|TestFailoverOnlyReadsWhatHasChangedSinceItsPreparation)$$/^Ceph' \
 	  ./dr/drtest -main-cut-points
+
+# How often e2e-groups cuts the link.
+CUTS ?= 20
+
+e2e-groups: e2e-volumes-prepare ## Fail over a consistency group again and again while a kernel client writes to it (root)
+	@e2e/support/assets/debian.sh $(GUEST_PACKAGES)
+	ROOK_CLUSTERSET_CEPH=20 go test -count=1 -timeout 2h -v -run '^TestForcedFailoverOfAGroupKeepsTheOrder' ./dr/drtest -cuts $(CUTS)
+
+bench-groups: e2e-volumes-prepare ## Measure the pause and the forced failover of a consistency group with real Ceph (root)
+	@e2e/support/assets/debian.sh $(GUEST_PACKAGES)
+	ROOK_CLUSTERSET_CEPH=20 go test -count=1 -timeout 1h -v -run '^$$' -bench '^BenchmarkGroup$$' -benchtime 1x ./dr/drtest
 
 e2e-volumes-prepare:
 	@[ "$$(id -u)" = 0 ] || { echo "this test needs root for network namespaces and mounts" >&2; exit 1; }

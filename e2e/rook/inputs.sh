@@ -34,7 +34,7 @@ else
 fi
 
 # Without PARTS, all parts run.
-if [[ ,${PARTS:-failover}, =~ ,(failover|peers|host-network|migration|nodes|quick-start|verify|agent|rehearsal|submariner|flux|argocd|points), ]]; then
+if [[ ,${PARTS:-failover}, =~ ,(failover|peers|host-network|migration|nodes|quick-start|verify|agent|rehearsal|submariner|flux|argocd|points|group), ]]; then
 	"$(dirname "${BASH_SOURCE[0]}")/../support/assets/csi.sh" --check "$CSI" "$ROOK_EXAMPLES"
 fi
 if [[ ,${PARTS:-failover}, == *,failover,* ]] && ! [[ -x $CSI/snapshot-controller && -d $CSI/snapshot-crds ]]; then
