@@ -26,12 +26,6 @@ var (
 			"persistentvolumeclaim", // the name of the PVC
 			"persistentvolume",      // the name of its PV
 		}, nil)
-	setAgeDesc = prometheus.NewDesc("rook_clusterset_volume_set_age_seconds",
-		"Age of the newest complete set of the consistency group of a PVC.", []string{
-			"namespace",
-			"persistentvolumeclaim", // the name of the PVC
-			"persistentvolume",      // the name of its PV
-		}, nil)
 	intervalDesc = prometheus.NewDesc("rook_clusterset_volume_snapshot_interval_seconds",
 		"Time between two mirror snapshots of a PVC.", []string{
 			"namespace",
@@ -177,9 +171,6 @@ func (c *collector) Collect(metrics chan<- prometheus.Metric) {
 		}
 		if v.Copy != nil {
 			gauge(ageDesc, max(0, time.Since(v.Copy.Time).Seconds()), labels...)
-		}
-		if v.Group != nil && !v.Group.NewestSet.IsZero() {
-			gauge(setAgeDesc, max(0, time.Since(v.Group.NewestSet).Seconds()), labels...)
 		}
 		if !v.VerificationDue.IsZero() {
 			gauge(dueDesc, float64(v.VerificationDue.Unix()), labels...)
