@@ -272,7 +272,7 @@ func BenchmarkGroup(b *testing.B) {
 	b.Logf("the longest pauses were %v s for sets, and %v s for scheduled snapshots", ofSets, ofSchedule)
 	b.ReportMetric(slices.Sorted(slices.Values(ofSets))[2]/slices.Sorted(slices.Values(ofSchedule))[2], "pause-ratio")
 
-	// Both disasters come when rbd-mirror has reported the time of the copies, so that neither command waits for that.
+	// Both disasters come at the same second of the minute, when no transfer is under way.
 	failOver := func() ([]int, time.Duration) {
 		time.Sleep(time.Until(time.Now().Add(8 * time.Second).Truncate(time.Minute).Add(52 * time.Second)))
 		c.disaster()
