@@ -24,6 +24,8 @@ const (
 	inCluster place = iota
 	inPeer
 	inToolbox
+	// inBoth is for a command that names its contexts itself.
+	inBoth
 )
 
 // Command is a shell command that a message recommends, without the flags that select the cluster.
@@ -69,6 +71,9 @@ func (c Command) Line(to Connection) string {
 	switch {
 	case c.place == inToolbox:
 		flags = nil
+	case c.place == inBoth:
+		flags = slices.DeleteFunc(slices.Clone(flags),
+			func(flag string) bool { return !strings.HasPrefix(flag, "--kubeconfig=") })
 	case c.place == inPeer && len(to.PeerFlags) == 0:
 		flags = []string{UnknownContext}
 	case c.place == inPeer:

@@ -14,6 +14,8 @@ type Warning struct {
 	Text string
 	// Remedy says what to do. It can be empty.
 	Remedy string
+	// Command ends the message, unless it is the zero value.
+	Command Command
 	// Connection selects the subject's cluster in the commands of the warning. If it is nil, the writer's is used.
 	Connection *Connection
 	// IsUnlabelled leaves out the word "warning", for a list that consists of such remarks.
@@ -25,6 +27,9 @@ func (w Warning) String() string {
 	text := w.Text
 	if w.Remedy != "" {
 		text = strings.TrimSuffix(text, ".") + ". " + w.Remedy
+	}
+	if w.Command != (Command{}) {
+		text = w.Command.After(text)
 	}
 	switch {
 	case w.Subject == "" && w.IsUnlabelled:
@@ -39,7 +44,7 @@ func (w Warning) String() string {
 
 // IsLike returns whether two warnings describe the same risk, whatever their subjects are.
 func (w Warning) IsLike(other Warning) bool {
-	return w.Text == other.Text && w.Remedy == other.Remedy
+	return w.Text == other.Text && w.Remedy == other.Remedy && w.Command == other.Command
 }
 
 // MergeWarnings returns one warning for those that only differ in their subjects. It names all of those subjects.

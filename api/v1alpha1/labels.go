@@ -61,9 +61,12 @@ const (
 	// call the webhook. It is never stored.
 	HeartbeatLabel = "rook-clusterset.io/heartbeat"
 
-	// AgentPeerAnnotation on the CephClient and the Secret that connect creates for the volume agents has the fsid of
-	// the other Ceph cluster.
-	AgentPeerAnnotation = "rook-clusterset.io/peer-fsid"
+	// PeerFSIDAnnotation on the CephClients that connect creates, and on the Secret with the volume agent's key, has
+	// the fsid of the other Ceph cluster.
+	PeerFSIDAnnotation = "rook-clusterset.io/peer-fsid"
+	// KeyGenerationAnnotation on the CephClients that connect creates has the generation that Rook's own peer key had
+	// at that time. connect replaces the CephClient once an admin has rotated that key.
+	KeyGenerationAnnotation = "rook-clusterset.io/key-generation"
 	// AgentPoolsAnnotation on the CephClient and the Secret that connect creates for the volume agents lists the
 	// agent's pools that are mirrored with the other cluster, separated by commas. It tells disconnect what to revoke,
 	// even after the agent has been uninstalled.

@@ -91,7 +91,10 @@ func (s *modelSite) poolCommand(verb, image string, values []string) (any, error
 	n := slices.IndexFunc(s.schedules, func(other rbd.Schedule) bool { return other.Image == image })
 	switch verb {
 	case "mirror pool info pool":
-		peer := rbd.MirrorPeer{Site: s.peer.name, Direction: cmp.Or(s.direction, "rx-tx")}
+		peer := rbd.MirrorPeer{Site: s.peer.name, Direction: cmp.Or(s.direction, rbd.SendsAndReceives)}
+		if s.peer.access != nil && !s.peer.access.HasOwnKey("pool") {
+			peer.User = rbd.SharedPeerUser
+		}
 		return rbd.MirrorPool{Mode: "image", Site: s.name, Peers: []rbd.MirrorPeer{peer}}, nil
 	case "mirror pool info plain":
 		return rbd.MirrorPool{Mode: "disabled"}, nil
@@ -125,6 +128,24 @@ func (s *modelSite) poolCommand(verb, image string, values []string) (any, error
 		s.delay.IsSet = true
 	}
 	return "", nil
+}
+
+func (s *modelSite) peerAccess() rbd.PeerAccess {
+	switch {
+	case s.access != nil:
+		return *s.access
+	case s.direction == rbd.OnlyReceives:
+		return rbd.PeerAccess{}
+	}
+	return accessByConnect("data")
+}
+
+// accessByConnect is the state after connect, with the way back open.
+func accessByConnect(dataPools ...string) rbd.PeerAccess {
+	return rbd.PeerAccess{
+		OSDCaps:      map[string]string{"client." + rbd.PeerClient("pool"): rbd.PeerCaps("pool", dataPools)["osd"]},
+		SendingPools: []string{"pool"}, HasSharedUser: true,
+	}
 }
 
 func (s *modelSite) describe(i *modelImage) rbd.Image {
@@ -206,6 +227,8 @@ func (s *modelSite) script(ctx context.Context, request rbd.Request) (any, error
 		return !s.hasOldLibrary, nil
 	case "take_set":
 		return s.takeSet(args[0].([]rbd.SetMember))
+	case "peer_access":
+		return s.peerAccess(), nil
 	case "peers_are_gone":
 		return s.isCut, nil
 	case "blocklist":

@@ -115,6 +115,7 @@ func Forced(ctx context.Context, o run.Options, from, to volume.Cluster, choices
 		takeovers, err := p.Find(ctx, from, to)
 		r.RecordError(err)
 		run.Steps(ctx, r, takeovers, p.steps())
+		p.WarnOfClosedWayBack(ctx, takeovers)
 		return nil
 	})
 }

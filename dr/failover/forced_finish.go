@@ -1,14 +1,18 @@
 package failover
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/change"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
 // finishPromotion makes a primary image writable if its promotion was killed just before the end.
@@ -92,4 +96,22 @@ func (p *Promoter) Schedule(ctx context.Context, t *Takeover) error {
 		interval = observe.CurrentInterval(ctx, t.Side)
 	}
 	return errors.Join(ensure(ctx, p.Runner, t.Side, interval), t.DeferredErr())
+}
+
+// WarnOfClosedWayBack tells the user if the volumes that are now primary can't be mirrored to the lost cluster when it
+// returns.
+func (p *Promoter) WarnOfClosedWayBack(ctx context.Context, takeovers []*Takeover) {
+	for _, t := range takeovers {
+		isPromoted := t.Image.IsPrimary() || p.DryRun
+		if !isPromoted || !observe.OnlyReceives(ctx, t.Side) {
+			continue
+		}
+		back := volume.Pair{From: t.Side, To: cmp.Or(t.Peer, p.Lost.EmptySide())}
+		p.WarnOfAll([]advice.Warning{{
+			Text: fmt.Sprintf("The way back is closed for pool %s, so its volumes aren't mirrored to %s.", t.PoolName,
+				p.Lost.Name),
+			Remedy:  fmt.Sprintf("Once %s is back and you trust it, open the way back before you resync", p.Lost.Name),
+			Command: observe.OpenWay(back),
+		}})
+	}
 }

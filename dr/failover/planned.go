@@ -267,6 +267,11 @@ func (f *plannedFailover) check(ctx context.Context, m *move, receivers []*pvc.V
 	if err := errors.Join(observe.CheckBothMirrored(ctx, m.Pair), m.CheckNotSplit()); err != nil {
 		return err
 	}
+	if isLeaving(m) {
+		if err := observe.CheckWayOpen(ctx, m.Pair); err != nil {
+			return err
+		}
+	}
 	if f.choices.SkipComparison && !m.To.Image.IsPrimary() {
 		last, err := records.LastVerification(ctx, m.Sides()...)
 		if err != nil {
@@ -307,13 +312,15 @@ func (f *plannedFailover) showAndConfirm(ctx context.Context, moves []*move) err
 		}
 	}
 	leaving := volume.Filter(moves, isLeaving)
-	err := volume.ForEach(leaving, func(m *move) error { return observe.CheckReceives(ctx, m.From) })
-	if obstacle.IsRefused(err) {
-		risks.Insert("one-way")
-		f.Announce("The mirror is one-way: after the failover, these volumes won't have a second copy, and you can't " +
-			"fail them back.")
-	} else if err != nil {
-		return err
+	for _, m := range leaving {
+		if back := m.Reversed(); observe.IsWayClosed(ctx, back) {
+			risks.Insert("closed way back of " + m.From.PoolName)
+			f.WarnOfAll([]advice.Warning{{
+				Text: fmt.Sprintf("The way back is closed for pool %s. After the failover, its volumes won't have a "+
+					"second copy, and you can't fail them back.", m.From.PoolName),
+				Remedy: "You can open it before or after the failover", Command: observe.OpenWay(back),
+			}})
+		}
 	}
 	if isWholeSite := f.Namespace == ""; isWholeSite {
 		for _, m := range leaving {

@@ -40,6 +40,8 @@ type Site struct {
 	// IsDisconnected is true if the original's cluster no longer hears from the rbd-mirror of this one. That daemon
 	// keeps reporting up+replaying in its own cluster, but its report in the other one goes down within a minute.
 	IsDisconnected bool
+	// WayErr refuses a primary image that can't be mirrored to the other cluster, because the way back is closed.
+	WayErr error
 	// MirrorState is what the pods of this cluster's rbd-mirror show, and MirrorRestarted is when one last started or
 	// was killed. Like the guard, they are only read where the image isn't primary.
 	MirrorState     rbdmirror.State

@@ -44,8 +44,8 @@ func readPool(ctx context.Context, s *volume.Side, wrongDirection string) (rbd.M
 			s.PoolName, s.Cluster.Name, pool.Mode)
 	}
 	if !slices.ContainsFunc(pool.Peers, func(p rbd.MirrorPeer) bool { return p.Direction != wrongDirection }) {
-		return pool, obstacle.Refuse("pool %s in %s has no peer for this direction: run connect. If the pool is "+
-			"mirrored in the other direction only, run disconnect before that", s.PoolName, s.Cluster.Name)
+		return pool, obstacle.Refuse("pool %s in %s has no peer for this direction: run connect", s.PoolName,
+			s.Cluster.Name)
 	}
 	return pool, nil
 }
@@ -59,6 +59,9 @@ func CheckReceives(ctx context.Context, s *volume.Side) error {
 // CheckPools refuses pools that don't mirror from the first cluster to the second. Ceph sends the data to the pool's
 // peer, no matter which cluster the user has named.
 func CheckPools(ctx context.Context, p volume.Pair) error {
+	if err := CheckWayOpen(ctx, p); err != nil {
+		return err
+	}
 	sender, err := readPool(ctx, p.From, rbd.OnlyReceives)
 	if err != nil {
 		return err

@@ -133,6 +133,7 @@ func readRest(ctx context.Context, o *Observation, all []*volume.Volume) {
 		if s.HasCopy() || d.AwaitsCopy() {
 			readMirror(ctx, s)
 		}
+		readWay(ctx, d)
 		if !s.HasAPI() || !s.IsRead {
 			continue
 		}
@@ -148,6 +149,17 @@ func readRest(ctx context.Context, o *Observation, all []*volume.Volume) {
 	}
 	readSharing(ctx, o)
 	readVerification(ctx, o)
+}
+
+// readWay sets WayErr. Reading a pool's peers starts a process, which the volume agent saves while the copy is being
+// replayed.
+func readWay(ctx context.Context, d Direction) {
+	isOnlyPrimary := d.Here.IsRead && d.Here.Image.IsPrimary() && !d.There.Image.IsPrimary()
+	isAgent := d.Here.Cluster.IsReadOnly || d.There.Cluster.IsReadOnly
+	isReplayed := d.There.Image.Report.State == rbd.Replaying
+	if isOnlyPrimary && (!isAgent || !isReplayed) {
+		d.Here.WayErr = CheckWayOpen(ctx, d.Incoming().Reversed())
+	}
 }
 
 // keep adds the error of a request to the site, and returns whether there was none.

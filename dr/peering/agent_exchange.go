@@ -3,6 +3,7 @@ package peering
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -10,10 +11,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
@@ -48,14 +47,14 @@ func (a AgentChanges) String() string { return "Volume agent in " + a.Cluster }
 type agentSide struct {
 	site Site
 	// token is this cluster's peer token. The other agent gets the token's mon addresses along with its key.
-	token Token
+	token IssuedToken
 	other *agentSide
 	peer  agentPeer
-	// readable are the pools that the other agent may read, including the data pools.
+	// readable are the pools that the other agent may read, including the data pools, and reader lets it do so.
 	readable []string
-	// existing has the objects of an earlier exchange that can be reused. If they can't, leftovers deletes them first.
-	existing  keyObjects
-	leftovers *Revocation
+	reader   *grant
+	// secret has this agent's key from an earlier exchange, or is nil.
+	secret *corev1.Secret
 	// changes describes the writes in this cluster.
 	changes []string
 }
@@ -89,9 +88,7 @@ func PlanKeyExchange(ctx context.Context, tokens [2]IssuedToken, connecting []st
 	}
 	var sides []*agentSide
 	for i, own := range tokens {
-		// Only the pools that the agent manages have a cap for the mgr. The other pools in its osd caps are data pools.
-		managed := rook.ClientPools(agents[i], "mgr")
-		shared, err := mirroredPoolsAmong(ctx, tokens, managed, connecting)
+		shared, err := mirroredPoolsAmong(ctx, tokens, rook.ClientPools(agents[i], "mgr"), connecting)
 		if err != nil {
 			return KeyExchange{}, err
 		}
@@ -99,10 +96,8 @@ func PlanKeyExchange(ctx context.Context, tokens [2]IssuedToken, connecting []st
 			return noExchange("None of the pools of the volume agent in %s is mirrored with %s, so no keys are "+
 				"exchanged for the agents.", own.Issuer.Name, tokens[1-i].Issuer.Name), nil
 		}
-		dataPools := slices.DeleteFunc(rook.ClientPools(agents[i], "osd"),
-			func(pool string) bool { return slices.Contains(managed, pool) })
 		sides = append(sides, &agentSide{
-			site: own.Issuer, token: own.Token, readable: slices.Concat(shared, dataPools),
+			site: own.Issuer, token: own, readable: slices.Concat(shared, dataPoolsOfAgent(agents[i])),
 			peer: agentPeer{fsid: tokens[1-i].Token.field(fsidField), pools: shared},
 		})
 	}
@@ -127,6 +122,14 @@ func PlanKeyExchange(ctx context.Context, tokens [2]IssuedToken, connecting []st
 	return exchange, nil
 }
 
+// dataPoolsOfAgent returns the data pools in the CephClient of a volume agent. Unlike the pools that the agent manages,
+// they have no cap for the mgr.
+func dataPoolsOfAgent(agent *unstructured.Unstructured) []string {
+	managed := rook.ClientPools(agent, "mgr")
+	return slices.DeleteFunc(rook.ClientPools(agent, "osd"),
+		func(pool string) bool { return slices.Contains(managed, pool) })
+}
+
 // mirroredPoolsAmong returns those of the pools that the two clusters mirror in either direction, or are about to.
 func mirroredPoolsAmong(
 	ctx context.Context, tokens [2]IssuedToken, pools, connecting []string,
@@ -136,26 +139,25 @@ func mirroredPoolsAmong(
 			shared = append(shared, pool)
 			continue
 		}
-		var directions [2]sets.Set[string]
+		var imports, hasPeer [2]bool
 		for i, own := range tokens {
 			setup, err := own.Issuer.findPoolSetup(ctx, pool)
 			if err != nil {
 				return nil, err
 			}
-			directions[i] = setup.directions(tokens[1-i].Token)
+			imports[i] = len(setup.directions(tokens[1-i].Token)) > 0
+			hasPeer[i] = imports[i] || len(setup.peers) > 0
 		}
-		// A two-way token in only one cluster is what remains after the other cluster has disconnected the pool.
-		isTwoWay := len(directions[0]) > 0 && len(directions[1]) > 0
-		isOneWay := directions[0].Has(rbd.OnlyReceives) || directions[1].Has(rbd.OnlyReceives)
-		if isTwoWay || isOneWay {
+		// A token in only one cluster can also be what remains after the other cluster has disconnected the pool.
+		if hasPeer == [2]bool{true, true} && slices.Contains(imports[:], true) {
 			shared = append(shared, pool)
 		}
 	}
 	return shared, nil
 }
 
-// readExisting reads the objects of an earlier exchange, and decides whether to reuse or replace them. If they belong
-// to somebody else or to a peer that is still connected, it returns a message that explains the conflict.
+// readExisting reads the objects of an earlier exchange. If they belong to somebody else or to a peer that is still
+// connected, it returns a message that explains the conflict.
 func (a *agentSide) readExisting(ctx context.Context) (conflict string, _ error) {
 	found, err := a.site.readKeyObjects(ctx)
 	if err != nil {
@@ -166,9 +168,8 @@ func (a *agentSide) readExisting(ctx context.Context) (conflict string, _ error)
 			"volume agents. If you don't need it, delete it and run this command again.", foreign[0], a.site.Name), nil
 	}
 	earlier, exists := found.peer()
-	hasOtherPeer := exists && earlier.fsid != a.peer.fsid
-	if hasOtherPeer {
-		isOther := func(peer rbd.MirrorPeer) bool { return !isPeer(peer, a.other.token) }
+	if exists && earlier.fsid != a.peer.fsid {
+		isOther := func(peer rbd.MirrorPeer) bool { return !isPeer(peer, a.other.token.Token) }
 		for _, pool := range earlier.pools {
 			setup, err := a.site.findPoolSetup(ctx, pool)
 			if err != nil {
@@ -182,42 +183,30 @@ func (a *agentSide) readExisting(ctx context.Context) (conflict string, _ error)
 			}
 		}
 	}
-	// A former peer still has the reader's key, so the new peer needs a new reader.
-	isBeingDeleted := found.reader != nil && found.reader.GetDeletionTimestamp() != nil
-	if hasOtherPeer || isBeingDeleted {
-		a.leftovers = &Revocation{site: a.site, own: found}
-	} else {
-		a.existing = found
-	}
+	a.secret = found.secret
+	a.reader = newGrant(a.token, a.other.token, v1alpha1.AgentReaderName, found.reader)
+	a.reader.caps = rbd.ReaderCaps(a.readable)
+	a.reader.purpose = fmt.Sprintf("the agent in %s read %s", a.other.site.Name, strings.Join(a.readable, ", "))
+	maps.Copy(a.reader.annotations, a.peer.annotations())
 	return "", nil
 }
 
 // planChanges describes the writes that Apply is going to make in this cluster.
 func (a *agentSide) planChanges(ctx context.Context) error {
 	addChange := func(format string, args ...any) { a.changes = append(a.changes, fmt.Sprintf(format, args...)) }
-	if a.leftovers != nil {
-		addChange("revoke the keys that are left from an earlier connection")
+	if change := a.reader.change(); change != "" {
+		addChange("%s", change)
 	}
-	peerName := a.other.site.Name
-	readable := strings.Join(a.readable, ", ")
-	switch reader := a.existing.reader; {
-	case reader == nil:
-		addChange("create CephClient %s, which lets the agent in %s read %s",
-			v1alpha1.AgentReaderName, peerName, readable)
-	case !isReaderCurrent(reader, a.peer, a.readable):
-		addChange("update CephClient %s, so that the agent in %s can read %s",
-			v1alpha1.AgentReaderName, peerName, readable)
-	}
-	secret := a.existing.secret
+	secret, peerName := a.secret, a.other.site.Name
 	if secret == nil {
 		addChange("create Secret %s with a read-only key for %s", v1alpha1.AgentPeerSecretName, peerName)
 		return nil
 	}
-	if a.other.existing.reader == nil {
+	if a.other.reader.getsNewKey() {
 		addChange("renew Secret %s with the new key for %s", secret.Name, peerName)
 		return nil
 	}
-	key, err := a.other.readerKey(ctx)
+	key, err := a.other.reader.key(ctx)
 	switch {
 	case obstacle.IsPending(err):
 		addChange("renew Secret %s if necessary, once Rook has provided the key in %s", secret.Name, peerName)
@@ -231,37 +220,18 @@ func (a *agentSide) planChanges(ctx context.Context) error {
 	return nil
 }
 
-// readerKey returns the key of this cluster's reader, or a PendingError until Rook has stored it.
-func (a *agentSide) readerKey(ctx context.Context) (string, error) {
-	reader, err := a.site.readyReader(ctx)
-	if err != nil {
-		return "", err
-	}
-	name := rook.ClientSecretName(reader.GetName())
-	secret, err := a.site.findSecret(ctx, name)
-	if err != nil {
-		return "", err
-	}
-	// The Secret of a deleted reader remains until the garbage collector has removed it.
-	if secret == nil || !metav1.IsControlledBy(secret, reader) || len(secret.Data[v1alpha1.AgentKeyKey]) == 0 {
-		return "", obstacle.Pending("Rook hasn't stored the key of CephClient %s in Secret %s in %s yet",
-			reader.GetName(), name, a.site.Name)
-	}
-	return string(secret.Data[v1alpha1.AgentKeyKey]), nil
-}
-
 // outdatedInSecret describes what is outdated in the existing Secret, such as "an old key". It returns "" if the Secret
 // is current.
 func (a *agentSide) outdatedInSecret(key string) string {
-	data := a.existing.secret.Data
+	data := a.secret.Data
 	stored := partialToken(string(data[v1alpha1.AgentKeyKey]), string(data[v1alpha1.AgentMonHostKey]))
-	if outdated := stored.Outdated(a.other.token.with(keyField, key)); outdated != "" {
+	if outdated := stored.Outdated(a.other.token.Token.with(keyField, key)); outdated != "" {
 		return outdated
 	}
 	if string(data[v1alpha1.AgentUserKey]) != v1alpha1.AgentReaderName {
 		return "the wrong user"
 	}
-	if !a.peer.isRecordedIn(a.existing.secret) {
+	if !a.peer.isRecordedIn(a.secret) {
 		return "an old list of pools"
 	}
 	return ""
@@ -271,29 +241,14 @@ func (a *agentSide) outdatedInSecret(key string) string {
 // other cluster. After an error or an interruption, it is safe to plan and apply again.
 func (e KeyExchange) Apply(ctx context.Context, wait Wait) error {
 	for _, side := range e.sides {
-		if side.leftovers != nil {
-			if err := side.leftovers.apply(ctx, wait); err != nil {
-				return err
-			}
-		}
-		if err := side.writeReader(ctx); err != nil {
+		if err := side.reader.write(ctx, wait); err != nil {
 			return err
 		}
 	}
 	for _, side := range e.sides {
-		var key string
-		err := wait(ctx, func(ctx context.Context) (err error) {
-			key, err = side.other.readerKey(ctx)
-			return err
-		})
+		key, err := side.other.reader.awaitKey(ctx, wait)
 		if err != nil {
 			return err
-		}
-		if isAES256K(key) && !readsAES256K(side.site.CephVersion) {
-			return fmt.Errorf("CephClient %s in %s has a key of the type aes256k, which Ceph %s in %s can't read. "+
-				"Upgrade that Ceph cluster, or change the type of the key ("+
-				advice.Docs+"set-up/connect.md#rotate-a-key)",
-				v1alpha1.AgentReaderName, side.other.site.Name, side.site.CephVersion, side.site.Name)
 		}
 		if err := side.writeSecret(ctx, key); err != nil {
 			return fmt.Errorf("write Secret %s in %s: %w", v1alpha1.AgentPeerSecretName, side.site.Name, err)
@@ -302,34 +257,8 @@ func (e KeyExchange) Apply(ctx context.Context, wait Wait) error {
 	return nil
 }
 
-func (a *agentSide) writeReader(ctx context.Context) error {
-	if reader := a.existing.reader; reader != nil {
-		if isReaderCurrent(reader, a.peer, a.readable) {
-			return nil
-		}
-		return a.site.updateReader(ctx, reader, a.peer, a.readable)
-	}
-	reader := a.site.newRookObject(rook.CephClientKind, v1alpha1.AgentReaderName)
-	reader.SetLabels(v1alpha1.ManagedLabels())
-	a.peer.recordIn(reader)
-	caps := map[string]any{}
-	for daemon, grants := range readerCaps(a.readable) {
-		caps[daemon] = grants
-	}
-	spec := map[string]any{"caps": caps}
-	if readsAES256K(a.site.CephVersion) && !readsAES256K(a.other.site.CephVersion) {
-		// Otherwise this Ceph could choose a type that the peer can't read.
-		spec["security"] = map[string]any{"cephx": map[string]any{"keyType": "aes"}}
-	}
-	reader.Object["spec"] = spec
-	if err := a.site.Client.Create(ctx, reader, client.FieldOwner(v1alpha1.Manager)); err != nil {
-		return fmt.Errorf("create CephClient %s in %s: %w", reader.GetName(), a.site.Name, err)
-	}
-	return nil
-}
-
 func (a *agentSide) writeSecret(ctx context.Context, key string) error {
-	before := a.existing.secret
+	before := a.secret
 	if before != nil && a.outdatedInSecret(key) == "" {
 		return nil
 	}
@@ -339,11 +268,11 @@ func (a *agentSide) writeSecret(ctx context.Context, key string) error {
 	if before != nil {
 		secret = before.DeepCopy()
 	}
-	a.peer.recordIn(secret)
+	annotate(secret, a.peer.annotations())
 	secret.Data = map[string][]byte{
 		v1alpha1.AgentUserKey:    []byte(v1alpha1.AgentReaderName),
 		v1alpha1.AgentKeyKey:     []byte(key),
-		v1alpha1.AgentMonHostKey: []byte(a.other.token.field(monHostField)),
+		v1alpha1.AgentMonHostKey: []byte(a.other.token.Token.field(monHostField)),
 	}
 	if before == nil {
 		return a.site.Client.Create(ctx, secret, client.FieldOwner(v1alpha1.Manager))

@@ -2,20 +2,14 @@ package peering
 
 import (
 	"context"
-	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
@@ -38,7 +32,7 @@ type agentPeer struct {
 func recordedPeer(object metav1.Object) agentPeer {
 	annotations := object.GetAnnotations()
 	return agentPeer{
-		fsid:  annotations[v1alpha1.AgentPeerAnnotation],
+		fsid:  annotations[v1alpha1.PeerFSIDAnnotation],
 		pools: strings.FieldsFunc(annotations[v1alpha1.AgentPoolsAnnotation], func(r rune) bool { return r == ',' }),
 	}
 }
@@ -48,12 +42,10 @@ func (p agentPeer) isRecordedIn(object metav1.Object) bool {
 	return recorded.fsid == p.fsid && slices.Equal(recorded.pools, p.pools)
 }
 
-func (p agentPeer) recordIn(object metav1.Object) {
-	annotations := map[string]string{}
-	maps.Copy(annotations, object.GetAnnotations())
-	annotations[v1alpha1.AgentPeerAnnotation] = p.fsid
-	annotations[v1alpha1.AgentPoolsAnnotation] = strings.Join(p.pools, ",")
-	object.SetAnnotations(annotations)
+func (p agentPeer) annotations() map[string]string {
+	return map[string]string{
+		v1alpha1.PeerFSIDAnnotation: p.fsid, v1alpha1.AgentPoolsAnnotation: strings.Join(p.pools, ","),
+	}
 }
 
 // splitByCreator returns the objects that connect has created, and the kinds and names of those that it hasn't.
@@ -89,41 +81,6 @@ func (k keyObjects) peer() (peer agentPeer, exists bool) {
 	return peer, len(records) > 0
 }
 
-func (s Site) newRookObject(kind, name string) *unstructured.Unstructured {
-	object := &unstructured.Unstructured{}
-	object.SetAPIVersion(rook.CephGroup + "/" + rook.CephAPIVersion)
-	object.SetKind(kind)
-	object.SetNamespace(s.Namespace)
-	object.SetName(name)
-	return object
-}
-
-// findRookObject is like rookObject, but returns nil if the object or its CRD doesn't exist.
-func (s Site) findRookObject(ctx context.Context, kind, name string) (*unstructured.Unstructured, error) {
-	object := s.newRookObject(kind, name)
-	err := s.Client.Get(ctx, client.ObjectKeyFromObject(object), object)
-	if apierrors.IsNotFound(err) || meta.IsNoMatchError(err) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, fmt.Errorf("read %s %s in %s: %w", kind, name, s.Name, err)
-	}
-	return object, nil
-}
-
-// findSecret returns a Secret, or nil if it doesn't exist.
-func (s Site) findSecret(ctx context.Context, name string) (*corev1.Secret, error) {
-	secret := &corev1.Secret{}
-	err := s.Client.Get(ctx, client.ObjectKey{Namespace: s.Namespace, Name: name}, secret)
-	if apierrors.IsNotFound(err) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, fmt.Errorf("read Secret %s in %s: %w", name, s.Name, err)
-	}
-	return secret, nil
-}
-
 // readKeyObjects reads the reader and the Secret. If reading the Secret fails, it returns the reader with the error.
 func (s Site) readKeyObjects(ctx context.Context) (k keyObjects, err error) {
 	if k.reader, err = s.findRookObject(ctx, rook.CephClientKind, v1alpha1.AgentReaderName); err != nil {
@@ -143,48 +100,4 @@ func (s Site) findPoolSetup(ctx context.Context, pool string) (poolSetup, error)
 		return poolSetup{site: s}, nil
 	}
 	return s.readPoolSetup(ctx, pool)
-}
-
-// readerCaps returns the caps of a key that can read the pools, but can't write anything.
-func readerCaps(pools []string) map[string]string {
-	var grants []string
-	for _, pool := range slices.Sorted(slices.Values(pools)) {
-		grants = append(grants, "profile rbd-read-only pool="+pool)
-	}
-	return map[string]string{"mon": "allow r", "osd": strings.Join(grants, ", ")}
-}
-
-// isReaderCurrent returns whether the reader belongs to the peer and can read exactly these pools.
-func isReaderCurrent(reader *unstructured.Unstructured, peer agentPeer, readable []string) bool {
-	caps, _, _ := unstructured.NestedStringMap(reader.Object, "spec", "caps")
-	return peer.isRecordedIn(reader) && maps.Equal(caps, readerCaps(readable))
-}
-
-// updateReader changes the pools that the reader has access to. It leaves the other fields alone, because an admin uses
-// them to rotate the key.
-func (s Site) updateReader(
-	ctx context.Context, reader *unstructured.Unstructured, peer agentPeer, readable []string,
-) error {
-	changed := reader.DeepCopy()
-	peer.recordIn(changed)
-	if err := unstructured.SetNestedStringMap(changed.Object, readerCaps(readable), "spec", "caps"); err != nil {
-		return fmt.Errorf("set the caps of CephClient %s in %s: %w", reader.GetName(), s.Name, err)
-	}
-	if err := s.Client.Patch(ctx, changed, client.MergeFrom(reader), client.FieldOwner(v1alpha1.Manager)); err != nil {
-		return fmt.Errorf("update CephClient %s in %s: %w", reader.GetName(), s.Name, err)
-	}
-	return nil
-}
-
-// readyReader returns the reader, or a PendingError until Rook has applied its spec.
-func (s Site) readyReader(ctx context.Context) (*unstructured.Unstructured, error) {
-	reader, err := s.rookObject(ctx, rook.CephClientKind, v1alpha1.AgentReaderName)
-	if err != nil {
-		return nil, err
-	}
-	if !rook.IsClientReady(reader) {
-		return nil, obstacle.Pending("Rook hasn't reconciled CephClient %s in %s yet%s", reader.GetName(), s.Name,
-			s.lastWarning(ctx, Resource{Kind: rook.CephClientKind, Name: reader.GetName()}))
-	}
-	return reader, nil
 }

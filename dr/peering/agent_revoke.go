@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
@@ -112,7 +112,7 @@ func (r *Revocation) apply(ctx context.Context, wait Wait) error {
 		return r.restrictToRemainingPools(ctx, wait)
 	}
 	if !r.hasForeignReader {
-		if err := r.deleteReader(ctx, wait); err != nil {
+		if err := r.site.revoke(ctx, v1alpha1.AgentReaderName, wait); err != nil {
 			return err
 		}
 	}
@@ -130,11 +130,11 @@ func (r *Revocation) restrictToRemainingPools(ctx context.Context, wait Wait) er
 	if reader := r.own.reader; reader != nil {
 		readable := slices.DeleteFunc(rook.ClientPools(reader, "osd"),
 			func(pool string) bool { return slices.Contains(r.revokedPools, pool) })
-		if err := r.site.updateReader(ctx, reader, r.remaining, readable); err != nil {
+		if err := r.site.updateClient(ctx, reader, rbd.ReaderCaps(readable), r.remaining.annotations()); err != nil {
 			return err
 		}
 		err := wait(ctx, func(ctx context.Context) error {
-			_, err := r.site.readyReader(ctx)
+			_, err := r.site.readyClient(ctx, reader.GetName())
 			return err
 		})
 		if err != nil {
@@ -145,40 +145,10 @@ func (r *Revocation) restrictToRemainingPools(ctx context.Context, wait Wait) er
 		return nil
 	}
 	changed := r.own.secret.DeepCopy()
-	r.remaining.recordIn(changed)
+	annotate(changed, r.remaining.annotations())
 	err := r.site.Client.Patch(ctx, changed, client.MergeFrom(r.own.secret), client.FieldOwner(v1alpha1.Manager))
 	if err != nil {
 		return fmt.Errorf("update Secret %s in %s: %w", changed.Name, r.site.Name, err)
-	}
-	return nil
-}
-
-// deleteReader deletes the CephClient, and only succeeds once its key is gone from Ceph.
-func (r *Revocation) deleteReader(ctx context.Context, wait Wait) error {
-	const name = v1alpha1.AgentReaderName
-	if r.own.reader != nil {
-		if err := r.site.Client.Delete(ctx, r.own.reader); client.IgnoreNotFound(err) != nil {
-			return fmt.Errorf("delete CephClient %s in %s: %w", name, r.site.Name, err)
-		}
-	}
-	err := wait(ctx, func(ctx context.Context) error {
-		reader, err := r.site.findRookObject(ctx, rook.CephClientKind, name)
-		if err != nil {
-			return err
-		}
-		if reader != nil {
-			return obstacle.Pending("Rook hasn't deleted CephClient %s in %s yet, so its key may still be valid%s",
-				name, r.site.Name, r.site.lastWarning(ctx, Resource{Kind: rook.CephClientKind, Name: name}))
-		}
-		return nil
-	})
-	if err != nil {
-		return err
-	}
-	// Rook deletes the key before it removes its finalizer, but the key survives if somebody else removed the
-	// finalizer. The command succeeds if the key is already gone.
-	if _, err := r.site.Toolbox(ctx, nil, "ceph", "auth", "rm", "client."+name); err != nil {
-		return fmt.Errorf("make sure that the key of client.%s is gone in %s: %w", name, r.site.Name, err)
 	}
 	return nil
 }

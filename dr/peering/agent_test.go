@@ -8,9 +8,7 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
-	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
@@ -28,9 +26,6 @@ type agentSite struct {
 	// api is the client without the count of writes.
 	api    client.WithWatch
 	writes int
-	// key is the reader's key in Ceph, or empty. issued counts the keys that Ceph has created.
-	key    string
-	issued int
 	// peersOf has the JSON of the peers of each pool in Ceph.
 	peersOf map[string]string
 }
@@ -56,8 +51,8 @@ func newAgentSite(t *testing.T, name string) *agentSite {
 		},
 	})
 	s.Issuer.Toolbox = func(_ context.Context, _ []byte, command ...string) ([]byte, error) {
-		if strings.Join(command, " ") == "ceph auth rm client.rook-clusterset-agent-reader" {
-			s.key = ""
+		if command[1] == "auth" {
+			delete(s.users, command[3])
 		}
 		return fmt.Appendf(nil, `{"fsid":"f-%s","peers":[%s]}`, name, s.peersOf[command[len(command)-1]]), nil
 	}
@@ -70,35 +65,9 @@ func (s *agentSite) objects() keyObjects {
 	return found
 }
 
-// reconcile does what Rook does for the reader.
-func (s *agentSite) reconcile() {
-	ctx, reader := s.t.Context(), s.objects().reader
-	if reader == nil {
-		return
-	}
-	if reader.GetDeletionTimestamp() != nil {
-		s.key = ""
-		reader.SetFinalizers(nil)
-		require.NoError(s.t, s.api.Update(ctx, reader))
-		return
-	}
-	if s.key == "" {
-		s.issued++
-		s.key = fmt.Sprintf("reader-%s-%d", s.Issuer.Name, s.issued)
-	}
-	reader.SetFinalizers([]string{"cephclient.ceph.rook.io"})
-	reader.Object["status"] = map[string]any{"phase": "Ready", "observedGeneration": reader.GetGeneration()}
-	require.NoError(s.t, s.api.Update(ctx, reader))
-	secret := &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: "rook", Name: "rook-ceph-client-rook-clusterset-agent-reader",
-			OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(reader, reader.GroupVersionKind())},
-		},
-		Data: map[string][]byte{"userKey": []byte(s.key)},
-	}
-	require.NoError(s.t, client.IgnoreNotFound(s.api.Delete(ctx, secret)))
-	require.NoError(s.t, s.api.Create(ctx, secret))
-}
+const readerUser = "client." + v1alpha1.AgentReaderName
+
+func (s *agentSite) reconcile() { s.reconcileClient(s.api, v1alpha1.AgentReaderName) }
 
 func (s *agentSite) uninstallAgent() {
 	require.NoError(s.t, s.api.Delete(s.t.Context(), s.Issuer.newRookObject(rook.CephClientKind, v1alpha1.AgentName)))
@@ -165,7 +134,7 @@ func (s *agentSite) revoke(peer *Site, wait Wait, pools ...string) error {
 
 func (s *agentSite) requireRevoked() {
 	require.Equal(s.t, keyObjects{}, s.objects())
-	require.Empty(s.t, s.key)
+	require.Empty(s.t, s.users[readerUser])
 }
 
 func TestConnectGivesEachAgentAReadOnlyKeyOfTheOtherCluster(t *testing.T) {
@@ -177,10 +146,10 @@ func TestConnectGivesEachAgentAReadOnlyKeyOfTheOtherCluster(t *testing.T) {
 	east.exchange(west, "data")
 	for s, peer := range map[*agentSite]*agentSite{east: west, west: east} {
 		require.Equal(t, map[string]any{"caps": map[string]any{
-			"mon": "allow r", "osd": "profile rbd-read-only pool=data, profile rbd-read-only pool=ec",
+			"mon": "allow r", "osd": "allow r class-read pool=data, allow r class-read pool=ec",
 		}}, s.objects().reader.Object["spec"])
 		require.Equal(t, map[string][]byte{
-			"userID": []byte("rook-clusterset-agent-reader"), "userKey": []byte(peer.key),
+			"userID": []byte("rook-clusterset-agent-reader"), "userKey": []byte(peer.users[readerUser]),
 			"mon_host": []byte(peer.Token.field(monHostField)),
 		}, s.objects().secret.Data)
 	}
@@ -204,13 +173,19 @@ func TestConnectRenewsOnlyWhatHasChanged(t *testing.T) {
 		},
 		"a rotated key": {
 			func(east, _ *agentSite) {
-				east.key = "rotated"
+				east.users[readerUser] = "rotated"
 				east.reconcile()
 			}, "which has an old key", 1,
 		},
+		"a rotation in the CephCluster": {
+			func(east, _ *agentSite) { east.KeyGeneration++ }, "because the CephCluster has rotated its peer key", 2,
+		},
 		"another pool that is mirrored one-way": {
-			func(_, west *agentSite) { west.peersOf["logs"] = `{"site_name":"f-east","direction":"rx-only"}` },
-			"the agent in west can read data, logs, ec", 4,
+			func(east, west *agentSite) {
+				east.peersOf["logs"] = `{"site_name":"f-west","direction":"tx-only"}`
+				west.peersOf["logs"] = `{"site_name":"f-east","direction":"rx-only"}`
+			},
+			"lets the agent in west read data, logs, ec", 4,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -223,9 +198,9 @@ func TestConnectRenewsOnlyWhatHasChanged(t *testing.T) {
 			described := east.exchange(west, "data")
 			require.Contains(t, described, c.says)
 			require.Equal(t, c.says == "", described == "", described)
-			require.NotContains(t, described, east.key)
+			require.NotContains(t, described, east.users[readerUser])
 			require.Equal(t, c.writes, east.writes+west.writes)
-			require.Equal(t, east.key, string(west.objects().secret.Data["userKey"]))
+			require.Equal(t, east.users[readerUser], string(west.objects().secret.Data["userKey"]))
 			require.Empty(t, describe(east.planKeys(west, "data")))
 		})
 	}
@@ -287,14 +262,14 @@ func TestARebuiltPeerGetsANewKey(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			east, west, rebuilt := newAgentSite(t, "east"), newAgentSite(t, "west"), newAgentSite(t, "rebuilt")
 			east.exchange(west, "data")
-			keyOfLostPeer := west.key
+			keyOfLostPeer := west.users[readerUser]
 			if isDisconnected {
 				require.NoError(t, west.revoke(nil, withRook(west), "data"))
 			}
 			west.exchange(rebuilt, "data")
-			require.NotEqual(t, keyOfLostPeer, west.key)
-			require.Equal(t, west.key, string(rebuilt.objects().secret.Data["userKey"]))
-			require.Equal(t, rebuilt.key, string(west.objects().secret.Data["userKey"]))
+			require.NotEqual(t, keyOfLostPeer, west.users[readerUser])
+			require.Equal(t, west.users[readerUser], string(rebuilt.objects().secret.Data["userKey"]))
+			require.Equal(t, rebuilt.users[readerUser], string(west.objects().secret.Data["userKey"]))
 		})
 	}
 }
@@ -306,10 +281,11 @@ func TestAnOlderCephGetsAKeyThatItCanRead(t *testing.T) {
 	keyType, _, _ := unstructured.NestedString(east.objects().reader.Object, "spec", "security", "cephx", "keyType")
 	require.Equal(t, "aes", keyType)
 
-	east.key = "AgAA"
-	err := east.planKeys(west, "data").Apply(t.Context(), withRook(east, west))
+	exchange := east.planKeys(west, "data")
+	east.users[readerUser] = "AgAA"
+	err := exchange.Apply(t.Context(), withRook(east, west))
 	require.ErrorContains(t, err, "aes256k, which Ceph 19.2.3-0 in west can't read")
-	require.Equal(t, "reader-east-1", string(west.objects().secret.Data["userKey"]))
+	require.Equal(t, "key-east-1", string(west.objects().secret.Data["userKey"]))
 }
 
 func TestDisconnectRevokesTheKeyWithTheLastPool(t *testing.T) {
@@ -321,7 +297,7 @@ func TestDisconnectRevokesTheKeyWithTheLastPool(t *testing.T) {
 			return nil
 		},
 		"after Rook didn't delete the CephClient in time": func(_, west *agentSite) *Site {
-			require.ErrorContains(west.t, west.revoke(nil, west.once, "data"), "its key may still be valid")
+			require.ErrorContains(west.t, west.revoke(nil, west.once, "data"), "Rook hasn't deleted CephClient")
 			return nil
 		},
 		"after somebody removed Rook's finalizer": func(_, west *agentSite) *Site {
@@ -374,7 +350,7 @@ func TestDisconnectLeavesOtherKeysAlone(t *testing.T) {
 			before := west.objects()
 			require.NoError(t, west.revoke(peer, west.once, "data"))
 			require.Equal(t, before, west.objects())
-			require.NotEmpty(t, west.key)
+			require.NotEmpty(t, west.users[readerUser])
 		})
 	}
 }

@@ -21,37 +21,70 @@ import (
 // supplies this function, and so decides on the timeout and on how progress is shown.
 type Wait func(ctx context.Context, try func(context.Context) error) error
 
-// Apply makes the planned changes of the links, restarts the mirror daemons whose tokens have changed, and records the
-// tokens. It is the first step of Connect. After an error or an interruption, it is safe to plan and apply again.
-func Apply(ctx context.Context, links []*Link, wait Wait) error {
-	renewed := slices.DeleteFunc(slices.Clone(links), func(l *Link) bool { return !l.plan.restart })
-	for _, l := range renewed {
-		// A renewal can't be completed without the toolbox, so we try the toolbox before the first write.
+// IssueKeys writes the CephClients of the links, and waits for their keys. It is the first step after planning, and no
+// key leaves its cluster yet. After an error or an interruption, it is safe to plan again.
+func (p Plan) IssueKeys(ctx context.Context, wait Wait) error {
+	for _, l := range p.Links {
+		if l.HasCurrentToken() {
+			continue
+		}
+		// No change can be completed without the toolbox, so we try the toolbox before the first write.
 		if err := l.checkImported(ctx); err != nil && !obstacle.IsPending(err) {
 			return err
 		}
+		if err := l.issued.Issuer.noteExposure(ctx); err != nil {
+			return err
+		}
 	}
+	for _, l := range p.Links {
+		if err := l.key.write(ctx, wait); err != nil {
+			return err
+		}
+	}
+	for _, l := range p.Links {
+		key, err := l.key.awaitKey(ctx, wait)
+		if err != nil {
+			return err
+		}
+		l.issued.Token = l.issued.Token.with(keyField, key)
+	}
+	return nil
+}
+
+// Apply gives each importer its token, restarts the mirror daemons whose tokens have changed, and records the tokens.
+// It follows IssueKeys. After an error or an interruption, it is safe to plan and apply again.
+func (p Plan) Apply(ctx context.Context, wait Wait) error {
+	links := p.Links
 	if err := setDeleteDelays(ctx, links); err != nil {
 		return err
 	}
 	if err := setIdleTimeouts(ctx, links); err != nil {
 		return err
 	}
-	if err := restartStalePods(ctx, links, wait); err != nil {
-		return err
+	for _, s := range p.Senders {
+		if err := s.apply(ctx, wait); err != nil {
+			return fmt.Errorf("%s: %w", s, err)
+		}
 	}
 	for _, l := range links {
 		if err := l.write(ctx); err != nil {
 			return fmt.Errorf("%s: %w", l, err)
 		}
 	}
-	for _, l := range renewed {
+	for _, l := range links {
+		if len(l.plan.changes) == 0 {
+			continue
+		}
 		// The import has to come before the restart. A daemon that starts with the old mons keeps trying them for five
 		// minutes.
 		if err := wait(ctx, l.checkApplied); err != nil {
 			return err
 		}
+		if err := l.alignPeer(ctx); err != nil {
+			return err
+		}
 	}
+	renewed := slices.DeleteFunc(slices.Clone(links), func(l *Link) bool { return !l.plan.restart })
 	for i, l := range renewed {
 		// One daemon mirrors all the pools of its cluster, so it only has to restart once.
 		hasSameDaemon := func(other *Link) bool { return other.importer.Name == l.importer.Name }
@@ -64,31 +97,12 @@ func Apply(ctx context.Context, links []*Link, wait Wait) error {
 			return err
 		}
 	}
-	return recordTokens(ctx, links, wait)
-}
-
-// restartStalePods carries out the restarts that PlanLocalRestarts has planned. They come before any token is written,
-// so that an interrupted run doesn't stop a working mirror. A daemon whose own token is renewed restarts later instead,
-// after the import.
-func restartStalePods(ctx context.Context, links []*Link, wait Wait) error {
-	for _, l := range links {
-		for _, old := range l.plan.restartFirst {
-			if err := old.site.restartPods(ctx, old.pods, wait); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
+	return recordTokens(ctx, links)
 }
 
 // recordTokens records in each issuer's cluster which token its peer now has.
-func recordTokens(ctx context.Context, links []*Link, wait Wait) error {
+func recordTokens(ctx context.Context, links []*Link) error {
 	for _, l := range links {
-		if l.plan.awaitImport {
-			if err := wait(ctx, l.checkApplied); err != nil {
-				return err
-			}
-		}
 		if err := l.checkSecretNamesKept(ctx); err != nil {
 			return err
 		}

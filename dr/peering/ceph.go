@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"strings"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 )
@@ -24,23 +25,50 @@ func (run Toolbox) decode(ctx context.Context, into any, command ...string) erro
 	return nil
 }
 
-// poolPeer returns the key and the mons that Ceph has stored for the token's issuer, or nil if the issuer isn't a peer
-// of the pool.
-func (run Toolbox) poolPeer(ctx context.Context, pool string, token Token) (*Token, error) {
+// poolPeer returns the peer that Ceph has stored for the token's issuer, or nil if there is none or it has no key. The
+// latter is the case for a peer that only the issuer's rbd-mirror has added.
+func (run Toolbox) poolPeer(ctx context.Context, pool string, token Token) (*rbd.MirrorPeer, error) {
 	peers, err := run.poolPeers(ctx, pool)
 	if err != nil {
 		return nil, err
 	}
 	for _, peer := range peers {
-		// The site name is the fsid, unless an admin has changed it. A peer that this cluster only sends to has no key,
-		// so it doesn't count as an imported token.
-		isSameSite := peer.Site == token.field(fsidField) && peer.Key != ""
-		hasSameKey := string(peer.Key) == token.field(keyField)
-		if isSameSite || hasSameKey {
-			return new(partialToken(string(peer.Key), peer.MonHost)), nil
+		if isPeer(peer, token) && peer.Key != "" {
+			return &peer, nil
 		}
 	}
 	return nil, nil
+}
+
+// tokenOf returns the parts of a token that Ceph has stored for a peer.
+func tokenOf(peer rbd.MirrorPeer) Token {
+	return partialToken(string(peer.Key), peer.MonHost).with(clientIDField, strings.TrimPrefix(peer.User, "client."))
+}
+
+// setPeer changes the client or the direction of a peer. An import only sets them when it adds the peer.
+func (s Site) setPeer(ctx context.Context, pool string, peer rbd.MirrorPeer, field, value string) error {
+	_, err := s.Toolbox(ctx, nil, "rbd", "mirror", "pool", "peer", "set", pool, peer.UUID, field, value)
+	if err != nil {
+		return fmt.Errorf("set the %s of the peer of pool %s in %s: %w", field, pool, s.Name, err)
+	}
+	return nil
+}
+
+// setDirection gives all peers of a pool a direction.
+func (s Site) setDirection(ctx context.Context, pool, direction string) error {
+	peers, err := s.Toolbox.poolPeers(ctx, pool)
+	if err != nil {
+		return fmt.Errorf("read the peers of pool %s in %s: %w", pool, s.Name, err)
+	}
+	for _, peer := range peers {
+		if peer.Direction == direction {
+			continue
+		}
+		if err := s.setPeer(ctx, pool, peer, "direction", direction); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // poolPeers returns the peers that Ceph has stored for the pool, including their keys and mons.

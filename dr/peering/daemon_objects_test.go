@@ -18,7 +18,7 @@ func TestTokensInACephRBDMirrorAreRefused(t *testing.T) {
 			east, west := newTestSite(t, "east"), newTestSite(t, "west")
 			west.create("{apiVersion: ceph.rook.io/v1, kind: CephRBDMirror, metadata: {name: mirror}, spec: " +
 				c.spec + "}")
-			_, connectErr := poolLinks(t.Context(), [2]IssuedToken{east.IssuedToken, west.IssuedToken}, "")
+			_, connectErr := east.plan(west, Choices{})
 			_, disconnectErr := newRemoval(t.Context(), west.Issuer, &east.Issuer, "data")
 			for _, err := range []error{connectErr, disconnectErr} {
 				if c.want == "" {

@@ -82,6 +82,8 @@ type Removal struct {
 	// removedSecrets are the names to remove from secretNames. records are the keys to remove from the ConfigMap in
 	// which the issued tokens are recorded.
 	removedSecrets, records []string
+	// hasClient is true if the peer has a CephClient for the pool.
+	hasClient bool
 }
 
 func (r *Removal) String() string { return fmt.Sprintf("%s in %s", r.pool, r.setup.site.Name) }
@@ -118,12 +120,22 @@ func newRemoval(ctx context.Context, site Site, peer *Site, pool string) (*Remov
 			r.removedSecrets = append(r.removedSecrets, name)
 		}
 	}
-	records := r.recordsObject()
-	if err := site.Client.Get(ctx, client.ObjectKeyFromObject(records), records); client.IgnoreNotFound(err) != nil {
-		return nil, fmt.Errorf("read ConfigMap %s in %s: %w", records.Name, site.Name, err)
+	peerClient, err := site.findPeerClient(ctx, pool)
+	if err != nil {
+		return nil, err
 	}
-	r.records = peertoken.PoolKeys(records, pool, peerID)
-	return r, nil
+	r.hasClient = peerClient != nil && r.isPeer(peerClient.GetAnnotations()[v1alpha1.PeerFSIDAnnotation])
+	return r, r.findRecords(ctx, peerID)
+}
+
+// findRecords finds the records of the tokens that the peer with this ID has for the pool, or of all if it is empty.
+func (r *Removal) findRecords(ctx context.Context, peerID string) error {
+	site, records := r.setup.site, r.recordsObject()
+	if err := site.Client.Get(ctx, client.ObjectKeyFromObject(records), records); client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("read ConfigMap %s in %s: %w", records.Name, site.Name, err)
+	}
+	r.records = peertoken.PoolKeys(records, r.pool.Name, peerID)
+	return nil
 }
 
 // fsidAndSiteName returns the two names by which a peer can know this cluster.
@@ -160,13 +172,21 @@ func isCreatedByConnect(secret *corev1.Secret) bool {
 	})
 }
 
-// Changes returns a phrase for each change that the removal would make. It is empty if the peer is already gone.
-func (r *Removal) Changes() (changes []string) {
+func (r *Removal) secretChanges() (changes []string) {
 	for _, name := range r.removedSecrets {
 		if isCreatedByConnect(r.setup.secrets[name]) {
 			changes = append(changes, "delete Secret "+name)
 		}
 		changes = append(changes, "remove "+name+" from secretNames")
+	}
+	return changes
+}
+
+// Changes returns a phrase for each change that the removal would make. It is empty if the peer is already gone.
+func (r *Removal) Changes() []string {
+	changes := r.secretChanges()
+	if r.hasClient {
+		changes = append(changes, "delete CephClient "+rbd.PeerClient(r.pool.Name)+", which revokes the peer's key")
 	}
 	for _, peer := range r.setup.peers {
 		if r.isPeer(peer.Site) {
@@ -184,7 +204,8 @@ func (r *Removal) Changes() (changes []string) {
 
 // applyRemovals carries out the removals. Each step finishes in both clusters before the next one starts, because one
 // cluster could otherwise undo the other's step: both Rook's import and a running rbd-mirror add their own cluster to
-// the other cluster's peers. For the same reason, the peers are removed a second time after the restart.
+// the other cluster's peers. For the same reason, the peers are removed a second time after the restart. The keys are
+// revoked after the restart, which lets the daemons finish their transfers.
 func applyRemovals(ctx context.Context, removals []*Removal, wait Wait) error {
 	removals = slices.DeleteFunc(slices.Clone(removals), func(r *Removal) bool { return len(r.Changes()) == 0 })
 	restarted := map[string]bool{}
@@ -196,9 +217,16 @@ func applyRemovals(ctx context.Context, removals []*Removal, wait Wait) error {
 		return r.restart(ctx, wait)
 	}
 	awaitRook := func(r *Removal, ctx context.Context) error { return wait(ctx, r.checkImportStopped) }
+	noteExposure := func(r *Removal, ctx context.Context) error { return r.setup.site.noteExposure(ctx) }
+	revoke := func(r *Removal, ctx context.Context) error {
+		if !r.hasClient {
+			return nil
+		}
+		return r.setup.site.revoke(ctx, rbd.PeerClient(r.pool.Name), wait)
+	}
 	for _, step := range []func(*Removal, context.Context) error{
-		(*Removal).removeSecrets, awaitRook, (*Removal).removePeers, restart, (*Removal).removePeers, awaitRook,
-		(*Removal).removeRecords,
+		noteExposure, (*Removal).removeSecrets, awaitRook, (*Removal).removePeers, restart, revoke,
+		(*Removal).removePeers, awaitRook, (*Removal).removeRecords,
 	} {
 		for _, r := range removals {
 			if err := step(r, ctx); err != nil {

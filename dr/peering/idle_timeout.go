@@ -27,23 +27,20 @@ func hasIdleTimeout(entries []configEntry, user string) bool {
 	})
 }
 
-// peerUser returns the Ceph user as which the importer's rbd-mirror connects to the issuer.
-func (l *Link) peerUser() string { return "client." + l.issued.Token.field(clientIDField) }
-
 // planIdleTimeout plans to set the idle timeout in the issuer's Ceph cluster, unless an admin has already chosen one.
 func (l *Link) planIdleTimeout(ctx context.Context) error {
 	var entries []configEntry
 	if err := l.issued.Issuer.Toolbox.decode(ctx, &entries, "ceph", "config", "dump", "--format=json"); err != nil {
 		return fmt.Errorf("read %s in %s: %w", idleTimeoutOption, l.issued.Issuer.Name, err)
 	}
-	l.plan.setIdleTimeout = !hasIdleTimeout(entries, l.peerUser())
+	l.plan.setIdleTimeout = !hasIdleTimeout(entries, l.issued.Token.user())
 	return nil
 }
 
 func (l *Link) idleTimeoutChange() string {
 	return fmt.Sprintf("set %s for %s in %s, so that rbd-mirror drops a dead connection after %s seconds. "+
 		"Connections that are already open keep the old timeout",
-		idleTimeoutOption, l.peerUser(), l.issued.Issuer.Name, idleTimeoutSeconds)
+		idleTimeoutOption, l.issued.Token.user(), l.issued.Issuer.Name, idleTimeoutSeconds)
 }
 
 // setIdleTimeouts sets the planned idle timeouts. It has to run before any cluster gets a token, so that the timeout
@@ -53,8 +50,8 @@ func setIdleTimeouts(ctx context.Context, links []*Link) error {
 		if !l.plan.setIdleTimeout {
 			continue
 		}
-		_, err := l.issued.Issuer.Toolbox(ctx, nil, "ceph", "config", "set", l.peerUser(), idleTimeoutOption,
-			idleTimeoutSeconds)
+		_, err := l.issued.Issuer.Toolbox(ctx, nil, "ceph", "config", "set", l.issued.Token.user(),
+			idleTimeoutOption, idleTimeoutSeconds)
 		if err != nil {
 			return fmt.Errorf("set %s in %s: %w", idleTimeoutOption, l.issued.Issuer.Name, err)
 		}

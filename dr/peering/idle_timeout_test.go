@@ -10,15 +10,15 @@ func TestConnectSetsTheIdleTimeoutUnlessTheAdminHas(t *testing.T) {
 	entry := func(section, name, value string) map[string]string {
 		return map[string]string{"section": section, "name": name, "value": value}
 	}
-	ours := entry("client.rbd-mirror-peer", "ms_connection_idle_timeout", "30")
+	ours := entry("client.rook-clusterset-peer-data", "ms_connection_idle_timeout", "30")
 	for name, c := range map[string]struct {
 		existing map[string]string
 		isSet    bool
 	}{
-		"another option for the user": {entry("client.rbd-mirror-peer", "debug_ms", "1"), true},
+		"another option for the user": {entry("client.rook-clusterset-peer-data", "debug_ms", "1"), true},
 		"the option for another user": {entry("client.backup", "ms_connection_idle_timeout", "60"), true},
 		"the option for OSDs":         {entry("osd", "ms_connection_idle_timeout", "60"), true},
-		"the option for the user":     {entry("client.rbd-mirror-peer", "ms_connection_idle_timeout", "900"), false},
+		"the option for the user":     {entry(ours["section"], "ms_connection_idle_timeout", "900"), false},
 		"the option for all clients":  {entry("client", "ms_connection_idle_timeout", "60"), false},
 		"the option for everything":   {entry("global", "ms_connection_idle_timeout", "60"), false},
 	} {
@@ -30,10 +30,10 @@ func TestConnectSetsTheIdleTimeoutUnlessTheAdminHas(t *testing.T) {
 				want = append(want, ours)
 			}
 
-			links, err := planWithCopies(east, west)
+			_, err := east.plan(west, Choices{})
 			require.NoError(t, err)
 			require.Len(t, east.config, 1, "a dry run changes nothing")
-			require.NoError(t, Apply(t.Context(), links, east.once))
+			east.connect(west, Choices{})
 
 			require.Equal(t, want, east.config)
 			require.Equal(t, []map[string]string{ours}, west.config)

@@ -31,11 +31,12 @@ const (
 type IssuedToken struct {
 	Pool   Resource
 	Issuer Site
-	Token  Token
-	// KeyGeneration is the generation of the token's key, as the CephCluster reported it when the token was read. Rook
-	// increases it with each key rotation.
+	// Token has the fsid and the mons of Rook's token, but never its key. A Link adds the key of the pool's user.
+	Token Token
+	// KeyGeneration is the generation of Rook's peer key, as the CephCluster reported it when the token was read. Rook
+	// increases it with each key rotation, and the keys that connect issues follow.
 	KeyGeneration int64
-	// IsOneWay is true if the importer only receives data. In that case, the issuer doesn't get the importer's key.
+	// IsOneWay is true if the importer only receives data. In that case, the issuer doesn't get a key of it.
 	IsOneWay bool
 	// globalMons are the token's mons without the external ones, which don't have global IPs and may be unreachable for
 	// a peer.
@@ -75,6 +76,7 @@ func ReadIssuedToken(ctx context.Context, issuer Site, s inventory.Snapshot, poo
 	if err != nil {
 		return IssuedToken{}, fmt.Errorf("Secret %s in %s: %w", key, issuer.Name, err)
 	}
+	token = token.with(clientIDField, rbd.PeerClient(pool.Name)).with(keyField, missingKey)
 	return IssuedToken{
 		Pool: pool, Issuer: issuer, Token: token, KeyGeneration: peertoken.KeyGeneration(cluster),
 		globalMons: withoutExternalMons(token.mons(), endpoints),
@@ -117,16 +119,22 @@ func currentToken(secret *corev1.Secret, mons monlist.StoredMons) (Token, error)
 
 // Secret returns the Secret from which the importer's Rook reads the token. The caller has to set its namespace.
 func (t IssuedToken) Secret() *corev1.Secret {
-	secret := &corev1.Secret{
+	return &corev1.Secret{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"},
 		ObjectMeta: metav1.ObjectMeta{Name: t.Pool.secretName(t.Issuer.ID)},
 		Type:       secretType,
-		Data:       map[string][]byte{tokenKey: t.Token.encode(), poolKey: []byte(t.Pool.Name)},
+		Data: map[string][]byte{
+			tokenKey: t.Token.encode(), poolKey: []byte(t.Pool.Name), directionKey: []byte(rbd.OnlyReceives),
+		},
 	}
+}
+
+// direction returns the direction that the issuer should have as a peer in the importer's Ceph cluster.
+func (t IssuedToken) direction() string {
 	if t.IsOneWay {
-		secret.Data[directionKey] = []byte(rbd.OnlyReceives)
+		return rbd.OnlyReceives
 	}
-	return secret
+	return rbd.SendsAndReceives
 }
 
 // Record notes in the issuer's cluster which mons and which key generation the peer has received, so that the manager

@@ -86,14 +86,8 @@ func (s Site) CheckLastCopies(ctx context.Context, pool string, peer *Site, give
 	_ = s.Client.List(ctx, volumes)
 	specs := map[string][]string{}
 	for _, image := range copies {
-		spec := s.rbdPool(pool).Spec(image)
-		name := claimFromPVs(volumes.Items, pool, image)
-		if name == "" {
-			metadata, _ := s.rbdPool(pool).Metadata(ctx, image,
-				v1alpha1.VolumeMetadataKey, claimNamespaceKey, claimNameKey)
-			name = claimFromMetadata(metadata, spec)
-		}
-		specs[name] = append(specs[name], spec)
+		name := s.claimOf(ctx, volumes.Items, pool, image)
+		specs[name] = append(specs[name], s.rbdPool(pool).Spec(image))
 	}
 	for name, images := range specs {
 		for _, spec := range images {
@@ -112,6 +106,17 @@ func (s Site) CheckLastCopies(ctx context.Context, pool string, peer *Site, give
 	}
 	slices.Sort(refusal.Names)
 	return refusal
+}
+
+// claimOf returns NAMESPACE/PVC for an image, or POOL/IMAGE if its PVC is unknown.
+func (s Site) claimOf(
+	ctx context.Context, volumes []corev1.PersistentVolume, pool string, image rbd.MirroredImage,
+) string {
+	if name := claimFromPVs(volumes, pool, image); name != "" {
+		return name
+	}
+	metadata, _ := s.rbdPool(pool).Metadata(ctx, image, v1alpha1.VolumeMetadataKey, claimNamespaceKey, claimNameKey)
+	return claimFromMetadata(metadata, s.rbdPool(pool).Spec(image))
 }
 
 // claimFromPVs returns NAMESPACE/PVC for the claim that is bound to the image's PV, or "" if there is no such PV.
@@ -151,7 +156,7 @@ func claimFromMetadata(metadata map[string]string, fallback string) string {
 // and returns a LastCopiesError if the changes would delete a copy that the user hasn't given up. It returns a
 // PendingError while the toolbox or the pool in Ceph is missing.
 func planCopies(ctx context.Context, links []*Link, givenUp []string) error {
-	// An import in one cluster also adds a peer to the other one, so a change to either link puts both at risk.
+	// The two links of a pool are applied together, so a change to either one is checked in both clusters.
 	connects := slices.ContainsFunc(links, func(l *Link) bool { return len(l.plan.changes) > 0 })
 	for _, l := range links {
 		failedSite := l.importer
@@ -163,7 +168,12 @@ func planCopies(ctx context.Context, links []*Link, givenUp []string) error {
 		if err == nil && connects {
 			err = l.importer.CheckLastCopies(ctx, l.issued.Pool.Name, &l.issued.Issuer, givenUp)
 		}
+		if err == nil {
+			err = l.checkKeyIsEnough(ctx)
+		}
 		switch {
+		case isUnsuitableKey(err):
+			return err
 		case err != nil && !connects:
 			// Confirming that the tokens are current must work without access to the toolbox. The warning only quotes
 			// the cause, so that it can be merged with the same warning for the other cluster.

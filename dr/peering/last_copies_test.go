@@ -12,12 +12,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
 )
 
-func planWithCopies(east, west *testSite, givenUp ...string) ([]*Link, error) {
-	links, err := poolLinks(east.t.Context(), [2]IssuedToken{east.IssuedToken, west.IssuedToken}, "")
-	require.NoError(east.t, err)
-	return links, planCopies(east.t.Context(), links, givenUp)
-}
-
 func TestConnectRefusesToDeleteALastCopy(t *testing.T) {
 	const (
 		aCopy    = `[{"name":"x","globalID":"g"}]`
@@ -41,7 +35,7 @@ func TestConnectRefusesToDeleteALastCopy(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			east, west := newTestSite(t, "east"), newTestSite(t, "west")
 			east.images, west.images = c.east, c.west
-			_, err := planWithCopies(east, west, c.givenUp...)
+			_, err := east.plan(west, Choices{GivenUp: c.givenUp})
 			if c.isRefused {
 				require.ErrorContains(t, err, "haven't been promoted: billing/forgotten")
 			} else {
@@ -55,9 +49,7 @@ func TestConnectSetsTheDeleteDelayUnlessTheAdminHas(t *testing.T) {
 	const byAdmin = `{"isSet":true,"seconds":0}`
 	east, west := newTestSite(t, "east"), newTestSite(t, "west")
 	east.delay = byAdmin
-	links, err := planWithCopies(east, west)
-	require.NoError(t, err)
-	require.NoError(t, Apply(t.Context(), links, east.once))
+	east.connect(west, Choices{})
 	require.JSONEq(t, byAdmin, east.delay)
 	require.JSONEq(t, `{"isSet":true,"seconds":604800}`, west.delay)
 }
@@ -65,7 +57,7 @@ func TestConnectSetsTheDeleteDelayUnlessTheAdminHas(t *testing.T) {
 func TestConnectWaitsForAToolboxThatCanShowTheCopies(t *testing.T) {
 	east, west := newTestSite(t, "east"), newTestSite(t, "west")
 	west.Issuer.RBD = func(context.Context, rbd.Request) (json.RawMessage, error) { return nil, toolbox.ErrMissing }
-	_, err := planWithCopies(east, west)
+	_, err := east.plan(west, Choices{})
 	require.True(t, obstacle.IsPending(err), err)
 }
 
@@ -80,7 +72,7 @@ func TestConnectWaitsUntilRookHasCreatedThePool(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			east, west := newTestSite(t, "east"), newTestSite(t, "west")
 			west.Issuer.RBD = func(context.Context, rbd.Request) (json.RawMessage, error) { return nil, c.failure }
-			_, err := planWithCopies(east, west)
+			_, err := east.plan(west, Choices{})
 			require.ErrorContains(t, err, "west")
 			require.Equal(t, c.waits, obstacle.IsPending(err), err)
 		})

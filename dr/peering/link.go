@@ -3,6 +3,7 @@ package peering
 import (
 	"context"
 	"fmt"
+	"net/netip"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -25,8 +26,14 @@ type Link struct {
 
 	issued   IssuedToken
 	importer Site
-	stored   importerState
-	plan     plan
+	// key is the issuer's CephClient for the pool.
+	key *grant
+	// localMons are the current mons of the importer.
+	localMons []netip.AddrPort
+	// convertsSharedKey is true if the importer has Rook's key for all pools of the issuer.
+	convertsSharedKey bool
+	stored            importerState
+	plan              plan
 }
 
 func (l *Link) String() string { return fmt.Sprintf("%s in %s", l.issued.Pool, l.importer.Name) }
@@ -48,30 +55,37 @@ func (l *Link) Changes() []string {
 	if l.plan.setIdleTimeout {
 		settings = append(settings, l.idleTimeoutChange())
 	}
+	if change := l.key.change(); change != "" {
+		settings = append(settings, change)
+	}
 	return append(settings, l.plan.changes...)
 }
 
 // HasCurrentToken returns whether the importer already uses the current token. Apply may still have to set the delete
 // delay and the idle timeout.
-func (l *Link) HasCurrentToken() bool { return len(l.plan.changes) == 0 }
+func (l *Link) HasCurrentToken() bool { return len(l.plan.changes) == 0 && l.key.change() == "" }
 
 func (l *Link) warn(subject, format string, args ...any) {
 	l.Warnings = append(l.Warnings, advice.Warning{Subject: subject, Text: fmt.Sprintf(format, args...)})
 }
 
-// NewLink compares what the importer has stored with the issued token and plans the changes, without writing anything.
+// newLink compares what the importer has stored with the issued token and plans the changes, without writing anything.
 // It returns an obstacle.PendingError while Rook is starting rbd-mirror, and a NoDaemonError if Rook never will.
-func NewLink(ctx context.Context, issued IssuedToken, importer Site) (*Link, error) {
-	l := &Link{issued: issued, importer: importer}
-	pool := issued.Pool
+func newLink(ctx context.Context, issued, ofImporter IssuedToken, key *grant) (*Link, error) {
+	importer, pool := ofImporter.Issuer, issued.Pool
+	if !key.getsNewKey() {
+		value, err := key.key(ctx)
+		if err != nil {
+			return nil, err
+		}
+		issued.Token = issued.Token.with(keyField, value)
+	}
+	l := &Link{issued: issued, importer: importer, key: key, localMons: ofImporter.Token.mons()}
 	object, err := importer.mirroredPool(ctx, pool)
 	if err != nil {
 		return nil, err
 	}
 	if _, err := issued.Issuer.mirroredPool(ctx, pool); err != nil {
-		return nil, err
-	}
-	if err := checkKeyType(issued, importer); err != nil {
 		return nil, err
 	}
 	if err := importer.checkDaemon(ctx); err != nil {
@@ -83,6 +97,7 @@ func NewLink(ctx context.Context, issued IssuedToken, importer Site) (*Link, err
 	if l.plan, err = makePlan(issued, l.stored); err != nil {
 		return nil, fmt.Errorf("%s: %w", l, err)
 	}
+	l.convertsSharedKey = l.stored.hasSharedKey(issued.Token)
 	return l, nil
 }
 
@@ -169,7 +184,7 @@ func (l *Link) readStored(ctx context.Context, secretNames []string) (err error)
 	return nil
 }
 
-func (l *Link) peerInCeph(ctx context.Context) (*Token, error) {
+func (l *Link) peerInCeph(ctx context.Context) (*rbd.MirrorPeer, error) {
 	return l.importer.Toolbox.poolPeer(ctx, l.issued.Pool.Name, l.issued.Token)
 }
 
@@ -197,13 +212,7 @@ func (l *Link) writeSecret(ctx context.Context) error {
 	if before != nil {
 		token := secret.Data[tokenKey]
 		secret = before.DeepCopy()
-		if l.plan.writeSecret {
-			// Only the token is replaced, so that other entries such as the direction are preserved.
-			secret.Data = withEntry(secret.Data, tokenKey, token)
-		}
-		if l.issued.IsOneWay {
-			secret.Data = withEntry(secret.Data, directionKey, []byte(rbd.OnlyReceives))
-		}
+		secret.Data = withEntry(withEntry(secret.Data, tokenKey, token), directionKey, []byte(rbd.OnlyReceives))
 	}
 	if l.plan.restart {
 		metav1.SetMetaDataAnnotation(&secret.ObjectMeta, v1alpha1.RestartPendingAnnotation, "true")
@@ -228,10 +237,32 @@ func (l *Link) checkImported(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", l, err)
 	}
-	if peer == nil || peer.Outdated(l.issued.Token) != "" {
+	if peer == nil || tokenOf(*peer).Outdated(l.issued.Token) != "" {
 		return obstacle.Pending("%s: Rook has not imported the token%s", l, l.importer.lastWarning(ctx, l.issued.Pool))
 	}
 	return nil
+}
+
+// alignPeer gives the imported peer its user and its direction. An import only sets them for a new peer, always as
+// one-way, and the issuer's rbd-mirror may have added the peer before.
+func (l *Link) alignPeer(ctx context.Context) error {
+	peer, err := l.peerInCeph(ctx)
+	if err != nil {
+		return fmt.Errorf("%s: %w", l, err)
+	}
+	if peer == nil {
+		return fmt.Errorf("%s: another client has removed the peer in Ceph: run the command again", l)
+	}
+	pool := l.issued.Pool.Name
+	if user := l.issued.Token.user(); peer.User != user {
+		if err := l.importer.setPeer(ctx, pool, *peer, "client", user); err != nil {
+			return err
+		}
+	}
+	if peer.Direction == l.issued.direction() {
+		return nil
+	}
+	return l.importer.setPeer(ctx, pool, *peer, "direction", l.issued.direction())
 }
 
 // markRestarted removes the annotation that says that rbd-mirror still has to restart.

@@ -16,56 +16,21 @@ import (
 // monHostVariable is the environment variable with the mon addresses that were current when a Rook container started.
 const monHostVariable = "ROOK_CEPH_MON_HOST"
 
-// stalePods are the rbd-mirror pods of one cluster that were started with none of that cluster's current mons.
-type stalePods struct {
-	site Site
-	pods []corev1.Pod
-}
-
-// PlanLocalRestarts extends the plans of the links with the restarts that keep an import from breaking a working
-// mirror. It doesn't write anything. If a pod can't be examined, or no import is planned, it adds a warning to a link
-// instead.
-//
-// A two-way import rewrites the stored token in both clusters. Each rbd-mirror may then reconnect, even to its own
-// cluster, using the mon addresses that it was started with. If all of those mons are gone, it fails until it restarts
-// (seen with Ceph 18.2.7). A one-way import doesn't affect the issuer, so those links are skipped.
-func PlanLocalRestarts(ctx context.Context, links []*Link) {
-	pools := slices.DeleteFunc(slices.Clone(links), func(l *Link) bool { return l.issued.IsOneWay })
-	changed := slices.IndexFunc(pools, func(l *Link) bool { return len(l.plan.changes) > 0 })
-	for _, l := range issuersWithoutRestart(pools) {
-		site := l.issued.Issuer
-		pods, err := site.podsWithoutMons(ctx, l.issued.Token.mons())
-		if err != nil {
-			l.warn(site.Name, "cannot check that rbd-mirror knows a current mon of its own cluster: %v", err)
-		}
-		switch {
-		case len(pods) == 0:
-		case changed < 0:
-			for _, pod := range pods {
-				l.warn(fmt.Sprintf("pod %s/%s in %s", site.Namespace, pod.Name, site.Name),
-					"rbd-mirror was started with old mon addresses of its own cluster, and can stop mirroring when "+
-						"Rook imports a token again. To restart it, delete the pod")
-			}
-		default:
-			p := &pools[changed].plan
-			p.restartFirst = append(p.restartFirst, stalePods{site, pods})
-			p.addChange("restart rbd-mirror in %s before the import, because it was started with old mon "+
-				"addresses of %[1]s", site.Name)
-		}
+// planRestartForLocalMons plans a restart for an rbd-mirror that gets its first token for a pool, if it was started
+// with none of its own cluster's current mons. For each new peer, the daemon also connects to its own cluster again,
+// using the addresses that it was started with (seen with Ceph 18.2.7).
+func (l *Link) planRestartForLocalMons(ctx context.Context) {
+	if len(l.plan.changes) == 0 || l.plan.restart {
+		return
 	}
-}
-
-// issuersWithoutRestart returns one link for each issuer whose rbd-mirror isn't going to restart for a renewal anyway.
-func issuersWithoutRestart(links []*Link) (found []*Link) {
-	for _, l := range links {
-		name := l.issued.Issuer.Name
-		restarts := func(other *Link) bool { return other.importer.Name == name && other.plan.restart }
-		hasSameIssuer := func(other *Link) bool { return other.issued.Issuer.Name == name }
-		if !slices.ContainsFunc(links, restarts) && !slices.ContainsFunc(found, hasSameIssuer) {
-			found = append(found, l)
-		}
+	pods, err := l.importer.podsWithoutMons(ctx, l.localMons)
+	if err != nil {
+		l.warn(l.importer.Name, "cannot check that rbd-mirror knows a current mon of its own cluster: %v", err)
 	}
-	return found
+	if len(pods) > 0 {
+		l.plan.restart = true
+		l.plan.addChange("restart rbd-mirror, because it was started with old mon addresses of its own cluster")
+	}
 }
 
 // podsWithoutMons returns the ready rbd-mirror pods that were started with none of the given mons. It has to ask the

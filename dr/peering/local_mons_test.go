@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -33,71 +32,29 @@ func siteWith(name string, monHosts ...string) Site {
 	return Site{Name: name, Namespace: "rook-ceph", Client: objects.Build(), Exec: exec}
 }
 
-func TestPlanLocalRestarts(t *testing.T) {
-	const gone, monsOfEast = "[v2:242.1.0.9:3300,v1:242.1.0.9:6789]", "242.0.0.1:6789"
-	created, renewed := plan{changes: []string{"create"}}, plan{changes: []string{"renew"}, restart: true}
-	for _, c := range []struct {
-		name string
-		// podsOfWest has the mon_host of each pod.
-		podsOfWest     []string
-		inEast, inWest plan
-		restarted      []string
-		warnings       []string
+func TestDaemonWithOldMonsOfItsOwnClusterRestartsForItsFirstToken(t *testing.T) {
+	const gone = "[v2:242.1.0.9:3300,v1:242.1.0.9:6789]"
+	created := plan{changes: []string{"create"}}
+	for name, c := range map[string]struct {
+		// pods has the mon_host of each pod.
+		pods     []string
+		plan     plan
+		restarts bool
+		warning  string
 	}{
-		{name: "the peer renews its token", podsOfWest: []string{gone}, inEast: renewed, restarted: []string{"west-0"}},
-		{name: "a first token arrives", podsOfWest: []string{gone}, inWest: created, restarted: []string{"west-0"}},
-		{
-			name: "one mon is left", podsOfWest: []string{gone + ",[v2:242.1.0.2:3300,v1:242.1.0.2:6789]"},
-			inEast: renewed,
-		},
-		{
-			name: "one of two pods is old", podsOfWest: []string{currentMons, gone}, inEast: renewed,
-			restarted: []string{"west-1"},
-		},
-		{name: "its own renewal restarts the daemon", podsOfWest: []string{gone}, inEast: renewed, inWest: renewed},
-		{
-			name: "no token changes", podsOfWest: []string{gone, gone},
-			warnings: []string{"pod rook-ceph/west-0 in west", "pod rook-ceph/west-1 in west"},
-		},
-		{
-			name: "one of two pods cannot be read", podsOfWest: []string{"", gone}, inEast: renewed,
-			restarted: []string{"west-1"}, warnings: []string{"forbidden"},
-		},
-		{
-			name: "the mons have a host name", podsOfWest: []string{"mons"}, inEast: renewed,
-			warnings: []string{"has no address"},
-		},
+		"all mons are gone":         {pods: []string{gone}, plan: created, restarts: true},
+		"one mon is left":           {pods: []string{gone + ",242.1.0.2"}, plan: created},
+		"one of two pods is old":    {pods: []string{currentMons, gone}, plan: created, restarts: true},
+		"no token changes":          {pods: []string{gone}},
+		"a pod cannot be read":      {pods: []string{"", gone}, plan: created, restarts: true, warning: "forbidden"},
+		"the mons have a host name": {pods: []string{"mons"}, plan: created, warning: "has no address"},
 	} {
-		t.Run(c.name, func(t *testing.T) {
-			east, west := siteWith("east", monsOfEast), siteWith("west", c.podsOfWest...)
-			var links []*Link
-			for _, m := range []Resource{{PoolKind, "one"}, {PoolKind, "two"}} {
-				ofWest := IssuedToken{Pool: m, Issuer: west, Token: poolToken}
-				ofEast := IssuedToken{Pool: m, Issuer: east, Token: poolToken.WithMonHost(monsOfEast)}
-				links = append(links, &Link{issued: ofWest, importer: east, plan: c.inEast},
-					&Link{issued: ofEast, importer: west, plan: c.inWest})
-			}
-
-			PlanLocalRestarts(t.Context(), links)
-
-			var restarted, warnings, changes []string
-			for _, l := range links {
-				for _, warning := range l.Warnings {
-					warnings = append(warnings, warning.String())
-				}
-				changes = append(changes, l.Changes()...)
-				for _, old := range l.plan.restartFirst {
-					for _, pod := range old.pods {
-						restarted = append(restarted, pod.Name)
-					}
-				}
-			}
-			require.Equal(t, c.restarted, restarted)
-			require.Equal(t, len(c.restarted), strings.Count(fmt.Sprint(changes), "restart rbd-mirror in west"))
-			require.Len(t, warnings, len(c.warnings))
-			for i, want := range c.warnings {
-				require.Contains(t, warnings[i], want)
-			}
+		t.Run(name, func(t *testing.T) {
+			l := &Link{importer: siteWith("west", c.pods...), localMons: poolToken.mons(), plan: c.plan}
+			l.planRestartForLocalMons(t.Context())
+			require.Equal(t, c.restarts, l.plan.restart)
+			require.Equal(t, c.warning == "", len(l.Warnings) == 0)
+			require.Contains(t, fmt.Sprint(l.Warnings), c.warning)
 		})
 	}
 }

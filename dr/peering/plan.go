@@ -17,8 +17,8 @@ type importerState struct {
 	// secrets has the listed Secrets and the Secret that connect would write, by name. It omits those that don't exist
 	// or that the user may not read.
 	secrets map[string]*corev1.Secret
-	// peer has the key and the mons that Ceph has stored for the issuer. It is nil if they are missing or unknown.
-	peer *Token
+	// peer is what Ceph has stored for the issuer. It is nil if that is missing or unknown.
+	peer *rbd.MirrorPeer
 	// lacksPeer is true if Ceph could be read and doesn't have the issuer as a peer.
 	lacksPeer bool
 }
@@ -34,10 +34,6 @@ type plan struct {
 	setIdleTimeout bool
 	// restart is true if the importer's rbd-mirror has to restart after the import, to use the new token.
 	restart bool
-	// restartFirst has the pods, in either cluster, that would stop mirroring unless they restart before the import.
-	restartFirst []stalePods
-	// awaitImport is true if the Secret is current, but Rook hasn't imported it yet.
-	awaitImport bool
 	// changes describes the writes for the user, except for the two settings, which don't restart a daemon.
 	changes []string
 }
@@ -52,11 +48,7 @@ func makePlan(issued IssuedToken, s importerState) (plan, error) {
 		}
 	}
 	if s.peer != nil {
-		if outdated := s.peer.Outdated(issued.Token); outdated != "" {
-			// We don't have to write to Ceph, because Rook updates the peer with its next import.
-			p.restart = true
-			p.addChange("renew the peer in Ceph, which has %s", outdated)
-		}
+		p.comparePeer(issued, *s.peer)
 	}
 	if p.restart {
 		p.addChange("restart rbd-mirror")
@@ -65,10 +57,26 @@ func makePlan(issued IssuedToken, s importerState) (plan, error) {
 		p.addChange("restart rbd-mirror, which an earlier run did not finish")
 	}
 	if s.lacksPeer && len(p.changes) == 0 {
-		p.awaitImport = true
 		p.addChange("wait until Rook imports the token, because Ceph has no such peer")
 	}
 	return p, nil
+}
+
+// comparePeer plans the changes to the peer in Ceph. Rook's next import updates its key and its mons, and
+// Link.alignPeer sets the rest.
+func (p *plan) comparePeer(issued IssuedToken, peer rbd.MirrorPeer) {
+	outdated := tokenOf(peer).Outdated(issued.Token)
+	if outdated == "" && peer.User != issued.Token.user() {
+		outdated = "the wrong user"
+	}
+	// rbd-mirror isn't connected to a peer that it only sends to, so it needs no restart.
+	if outdated != "" && peer.Direction != rbd.OnlySends {
+		p.restart = true
+		p.addChange("renew the peer in Ceph, which has %s", outdated)
+	}
+	if peer.Direction != issued.direction() {
+		p.addChange("set the direction of the peer in Ceph to %s", issued.direction())
+	}
 }
 
 // secretsOfIssuer returns the listed Secrets that contain a token of the same Ceph cluster as the current token.
@@ -82,6 +90,17 @@ func (s importerState) secretsOfIssuer(current Token) (found []*corev1.Secret) {
 	})
 }
 
+// hasSharedKey returns whether the importer has a token of Rook's own user for the issuer.
+func (s importerState) hasSharedKey(current Token) bool {
+	if s.peer != nil && s.peer.User == rbd.SharedPeerUser && s.peer.Direction != rbd.OnlySends {
+		return true
+	}
+	return slices.ContainsFunc(s.secretsOfIssuer(current), func(secret *corev1.Secret) bool {
+		token, _ := tokenOfSameCluster(current, secret)
+		return token.user() == rbd.SharedPeerUser
+	})
+}
+
 // isUpToDate returns whether the importer has the current token and no outdated one, no matter who put it there.
 // secretNames often belongs to Git or Helm, so we only want to change it when we have to.
 func (s importerState) isUpToDate(issued IssuedToken) bool {
@@ -89,7 +108,7 @@ func (s importerState) isUpToDate(issued IssuedToken) bool {
 	secrets := s.secretsOfIssuer(issued.Token)
 	isOwn := func(secret *corev1.Secret) bool { return secret.Name == name }
 	switch {
-	case s.peer != nil && s.peer.Outdated(issued.Token) != "":
+	case s.peer != nil && tokenOf(*s.peer).Outdated(issued.Token) != "":
 		return false
 	case slices.Contains(s.secretNames, name) && !slices.ContainsFunc(secrets, isOwn):
 		return false
@@ -99,8 +118,7 @@ func (s importerState) isUpToDate(issued IssuedToken) bool {
 	}
 	return !slices.ContainsFunc(secrets, func(secret *corev1.Secret) bool {
 		token, _ := tokenOfSameCluster(issued.Token, secret)
-		sendsKeyBack := issued.IsOneWay && string(secret.Data[directionKey]) != rbd.OnlyReceives
-		return token.Outdated(issued.Token) != "" || sendsKeyBack
+		return token.Outdated(issued.Token) != "" || sendsSharedKey(secret)
 	})
 }
 
@@ -115,9 +133,10 @@ func (p *plan) planOwnSecret(issued IssuedToken, s importerState) error {
 	} else if err := p.compareSecret(issued, secret); err != nil {
 		return err
 	}
-	if secret != nil && issued.IsOneWay && string(secret.Data[directionKey]) != rbd.OnlyReceives {
+	if secret != nil && sendsSharedKey(secret) {
 		p.writeSecret = true
-		p.addChange("set the direction of Secret %s to %s", name, rbd.OnlyReceives)
+		p.addChange("set the direction of Secret %s to %s, so that Rook stops sending its own key", name,
+			rbd.OnlyReceives)
 	}
 	p.compareList(issued, s)
 	return nil

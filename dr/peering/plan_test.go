@@ -11,6 +11,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/monlist"
 )
@@ -28,12 +29,24 @@ var (
 )
 
 func secretWith(name string, token Token) *corev1.Secret {
-	return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}, Data: map[string][]byte{"token": token.encode()}}
+	return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}, Data: map[string][]byte{
+		"token": token.encode(), "direction": []byte("rx-only"),
+	}}
+}
+
+func peerWith(token Token) *rbd.MirrorPeer {
+	return &rbd.MirrorPeer{
+		Direction: rbd.SendsAndReceives, User: token.user(), MonHost: token.field(monHostField),
+		Key: rbd.CephXKey(token.field(keyField)),
+	}
 }
 
 // listed returns the state of a cluster whose secretNames has these Secrets, and whose Ceph has the token, if any.
 func listed(inCeph *Token, secrets ...*corev1.Secret) importerState {
-	s := importerState{secrets: map[string]*corev1.Secret{}, peer: inCeph}
+	s := importerState{secrets: map[string]*corev1.Secret{}}
+	if inCeph != nil {
+		s.peer = peerWith(*inCeph)
+	}
 	for _, secret := range secrets {
 		s.secretNames = append(s.secretNames, secret.Name)
 		s.secrets[secret.Name] = secret
@@ -67,7 +80,7 @@ func TestPlan(t *testing.T) {
 		},
 		"a current token needs nothing": {listed(&poolToken, secretWith(pool, poolToken), north), plan{}, ""},
 		"a current token that Ceph lacks is reported": {
-			notImported, plan{awaitImport: true}, "Ceph has no such peer",
+			notImported, plan{}, "Ceph has no such peer",
 		},
 		"old mons are renewed": {
 			listed(&oldPool, secretWith(pool, oldPool)),
@@ -80,7 +93,7 @@ func TestPlan(t *testing.T) {
 			"which has an old key",
 		},
 		"a deleted Secret hides no old peer": {
-			importerState{secretNames: []string{pool}, peer: &oldPool},
+			importerState{secretNames: []string{pool}, peer: peerWith(oldPool)},
 			plan{writeSecret: true, restart: true},
 			"renew the peer in Ceph",
 		},

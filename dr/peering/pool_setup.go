@@ -18,7 +18,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/version"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/internal/state/peertoken"
@@ -27,6 +26,11 @@ import (
 // directionKey is the key for the mirror's direction in the Secret of a token. Unless its value is rbd.OnlyReceives,
 // importing the token also stores the importer's own key in the issuer's Ceph cluster.
 const directionKey = "direction"
+
+// sendsSharedKey returns whether importing the token in a Secret gives its issuer the importer's key for all pools.
+func sendsSharedKey(secret *corev1.Secret) bool {
+	return string(secret.Data[directionKey]) != rbd.OnlyReceives
+}
 
 // poolSetup is what one cluster has stored about the peers of a pool, in Kubernetes and in Ceph.
 type poolSetup struct {
@@ -101,7 +105,6 @@ func (s poolSetup) directions(token Token) sets.Set[string] {
 		found.Insert(string(secret.Data[directionKey]))
 	}
 	if len(found) > 0 {
-		// The Secrets take precedence, because Rook copies their direction to Ceph in every reconcile.
 		return found
 	}
 	for _, peer := range s.peers {
@@ -137,76 +140,6 @@ func (s poolSetup) checkImport(issued IssuedToken) error {
 			onePeer)
 	}
 	return nil
-}
-
-// poolLinks decides in which directions a pool is mirrored, and returns a link for each of them. from is the name of
-// the only site that sends data. If it is empty, an existing mirror keeps its direction and a new one is two-way.
-func poolLinks(ctx context.Context, tokens [2]IssuedToken, from string) ([]*Link, error) {
-	var setups [2]poolSetup
-	var directions [2]sets.Set[string]
-	for i, own := range tokens {
-		var err error
-		if setups[i], err = own.Issuer.readPoolSetup(ctx, own.Pool.Name); err != nil {
-			return nil, err
-		}
-		directions[i] = setups[i].directions(tokens[1-i].Token)
-	}
-	existingSender := ""
-	for i := range tokens {
-		if directions[i].Has(rbd.OnlyReceives) && len(directions[1-i]) == 0 {
-			existingSender = tokens[1-i].Issuer.Name
-		}
-	}
-	if from != "" && from != existingSender && len(directions[0])+len(directions[1]) > 0 {
-		return nil,
-			fmt.Errorf("%s is already mirrored to %s: omit --from for this pool, or disconnect it first",
-				tokens[0].Pool, from)
-	}
-	if from == "" {
-		from = existingSender
-	}
-	var links []*Link
-	for i, importer := range setups {
-		// The other cluster's import also adds a peer to the sender. That can only cause a conflict if the sender
-		// imports a token of its own.
-		isSender := importer.site.Name == from
-		listsTokens := len(importer.secretNames) > 0
-		if isSender && !listsTokens {
-			continue
-		}
-		if from == "" && !listsTokens && len(setups[1-i].secretNames) > 0 {
-			// A mirror that was set up by hand may be one-way simply because this cluster doesn't run rbd-mirror.
-			if hasDaemon, err := importer.site.rbdMirror().Exists(ctx); err == nil && !hasDaemon {
-				continue
-			}
-		}
-		issued := tokens[1-i]
-		issued.IsOneWay = from != ""
-		if err := importer.checkImport(issued); err != nil {
-			return nil, err
-		}
-		if isSender {
-			continue
-		}
-		link, err := NewLink(ctx, issued, importer.site)
-		if err != nil {
-			return nil, err
-		}
-		links = append(links, link)
-	}
-	return links, nil
-}
-
-// checkKeyType returns an error if the importer's Ceph release is too old for the type of the token's key.
-func checkKeyType(issued IssuedToken, importer Site) error {
-	if !isAES256K(issued.Token.field(keyField)) || readsAES256K(importer.CephVersion) {
-		return nil
-	}
-	return fmt.Errorf("the token of %[1]s has a key of the type aes256k, which Ceph %[2]s in %[3]s cannot read. "+
-		"Upgrade it to 19.2.6, 20.2.4 or later. Or set spec.security.cephx.rbdMirrorPeer.keyType to aes in the "+
-		"CephCluster of %[1]s, and rotate that key ("+advice.Docs+
-		"set-up/connect.md#a-peer-with-an-older-ceph-version)",
-		issued.Issuer.Name, importer.CephVersion, importer.Name)
 }
 
 // isAES256K returns whether a CephX key is of the type aes256k. A key starts with its type in two bytes, and aes256k is

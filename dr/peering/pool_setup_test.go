@@ -2,143 +2,15 @@ package peering
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
-	"fmt"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
-	"sigs.k8s.io/yaml"
-
-	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 )
-
-// testSite is a cluster with the pool data. peers is the JSON of the peers in its Ceph.
-type testSite struct {
-	IssuedToken
-
-	t     *testing.T
-	peers string
-	// images is the JSON of the mirrored images, and delay that of the delete delay.
-	images, delay string
-	// config has the entries of the configuration database.
-	config []map[string]string
-}
-
-func newTestSite(t *testing.T, name string) *testSite {
-	t.Helper()
-	s := &testSite{t: t, peers: "[]", images: "[]", delay: "{}"}
-	s.Pool = Resource{PoolKind, "data"}
-	s.Token = Token{
-		map[string]any{
-			"fsid": "f-" + name, "key": "key-" + name, "mon_host": fmt.Sprintf("242.0.0.%d", name[0]),
-			"client_id": "rbd-mirror-peer",
-		},
-	}
-	s.Issuer = Site{Name: name, ID: name, Namespace: "rook", CephVersion: "20.2.4-0", Toolbox: s.toolbox, RBD: s.rbd}
-	s.Issuer.Client = fake.NewClientBuilder().WithScheme(newScheme(t)).WithReturnManagedFields().
-		WithIndex(&corev1.Event{}, "involvedObject.name", func(o client.Object) []string {
-			return []string{o.(*corev1.Event).InvolvedObject.Name}
-		}).Build()
-	s.create(`{apiVersion: ceph.rook.io/v1, kind: CephBlockPool, metadata: {name: data},
-  spec: {mirroring: {enabled: true, mode: init-only}}, status: {phase: Ready}}`)
-	s.create(`{apiVersion: v1, kind: Pod, metadata: {name: mirror, labels: {app: rook-ceph-rbd-mirror}}}`)
-	return s
-}
-
-// newScheme returns a scheme of its own, because the fake client adds kinds to it.
-func newScheme(t *testing.T) *runtime.Scheme {
-	t.Helper()
-	scheme := runtime.NewScheme()
-	require.NoError(t, corev1.AddToScheme(scheme))
-	return scheme
-}
-
-func (s *testSite) toolbox(_ context.Context, _ []byte, command ...string) ([]byte, error) {
-	switch {
-	case slices.Contains(command, "config") && slices.Contains(command, "dump"):
-		return json.Marshal(s.config)
-	case slices.Contains(command, "config") && slices.Contains(command, "set"):
-		s.config = append(s.config, map[string]string{"section": command[3], "name": command[4], "value": command[5]})
-	case slices.Contains(command, "remove"):
-		s.peers = "[]"
-	}
-	return fmt.Appendf(nil, `{"fsid":%q,"peers":%s,"osds":[
-  {"osd":0,"up":1,"public_addrs":{"addrvec":[{"addr":"192.168.1.11:6800"},{"addr":"192.168.1.11:6801"}]}},
-  {"osd":1,"up":0,"public_addrs":{"addrvec":[{"addr":"192.168.1.12:6800"}]}}]}`,
-		s.Token.field(fsidField), s.peers), nil
-}
-
-func (s *testSite) rbd(_ context.Context, request rbd.Request) (json.RawMessage, error) {
-	switch request.Operation {
-	case "images":
-		return []byte(s.images), nil
-	case "transfers":
-		return []byte("0"), nil
-	case "delete_delay":
-		return []byte(s.delay), nil
-	case "metadata":
-		return []byte(`{"csi.storage.k8s.io/pvc/namespace":"billing","csi.storage.k8s.io/pvc/name":"forgotten"}`), nil
-	}
-	require.Empty(s.t, s.secrets(), "the delay has to come before the token")
-	s.delay = fmt.Sprintf(`{"isSet":true,"seconds":%s}`, request.Args[len(request.Args)-1])
-	return nil, nil
-}
-
-func (s *testSite) create(manifest string) {
-	object := &unstructured.Unstructured{}
-	require.NoError(s.t, yaml.Unmarshal([]byte(manifest), object))
-	object.SetNamespace("rook")
-	require.NoError(s.t, s.Issuer.Client.Create(s.t.Context(), object))
-}
-
-func (s *testSite) patchPool(patch string) {
-	pool, err := s.Issuer.rookObject(s.t.Context(), string(PoolKind), "data")
-	require.NoError(s.t, err)
-	require.NoError(s.t,
-		s.Issuer.Client.Patch(s.t.Context(), pool, client.RawPatch(types.MergePatchType, []byte(patch))))
-}
-
-func (s *testSite) list(names ...string) {
-	s.patchPool(`{"spec":{"mirroring":{"peers":{"secretNames":["` + strings.Join(names, `","`) + `"]}}}}`)
-}
-
-// importByHand lists a Secret with the token.
-func (s *testSite) importByHand(token Token, direction string) {
-	secret := secretWith("by-hand", token)
-	secret.Namespace = "rook"
-	secret.Data[directionKey] = []byte(direction)
-	require.NoError(s.t, s.Issuer.Client.Create(s.t.Context(), secret))
-	s.list(secret.Name)
-}
-
-// secrets returns the direction in each Secret.
-func (s *testSite) secrets() map[string]string {
-	list, found := &corev1.SecretList{}, map[string]string{}
-	require.NoError(s.t, s.Issuer.Client.List(s.t.Context(), list))
-	for _, secret := range list.Items {
-		found[secret.Name] = string(secret.Data[directionKey])
-	}
-	return found
-}
-
-func (s *testSite) once(ctx context.Context, try func(context.Context) error) error { return try(ctx) }
-
-func (s *testSite) connect(peer *testSite, from string) []*Link {
-	links, err := poolLinks(s.t.Context(), [2]IssuedToken{s.IssuedToken, peer.IssuedToken}, from)
-	require.NoError(s.t, err)
-	require.NoError(s.t, Apply(s.t.Context(), links, s.once))
-	return links
-}
 
 func TestRefusalsBeforeTheFirstWrite(t *testing.T) {
 	for name, c := range map[string]struct {
@@ -163,21 +35,26 @@ func TestRefusalsBeforeTheFirstWrite(t *testing.T) {
 			func(east, _ *testSite) { east.patchPool(`{"spec":{"erasureCoded":{"dataChunks":2}}}`) }, "",
 			"spec.mirroring.enabled is true, set it to false. Connect the replicated pool",
 		},
-		"a new key type and an old peer": {func(east, west *testSite) {
-			east.Token = east.Token.with(keyField, "AgAA")
-			west.Issuer.CephVersion = "19.2.3-0"
-		}, "", "spec.security.cephx.rbdMirrorPeer.keyType"},
+		"a foreign CephClient": {func(east, _ *testSite) {
+			east.create(`{apiVersion: ceph.rook.io/v1, kind: CephClient, metadata: {name: rook-clusterset-peer-data}}`)
+		}, "", "wasn't created by connect"},
+		"an image with a journal": {
+			func(east, _ *testSite) { east.needs = `{"journaled":["vm"]}` }, "", "mirrored with a journal, such as vm",
+		},
+		"a data pool that no StorageClass names": {
+			func(east, _ *testSite) { east.needs = `{"dataPools":["backups"]}` }, "", "add --data-pool backups",
+		},
 		"the other direction": {
 			func(east, west *testSite) { west.importByHand(east.Token, "rx-only") }, "west", "already mirrored to west",
 		},
 		"one direction of two": {
-			func(east, west *testSite) { west.importByHand(east.Token, "") }, "east", "already mirrored to east",
+			func(east, west *testSite) { west.importByHand(east.Token, "") }, "east", "--close-way-back",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			east, west := newTestSite(t, "east"), newTestSite(t, "west")
 			c.prepare(east, west)
-			_, err := poolLinks(t.Context(), [2]IssuedToken{east.IssuedToken, west.IssuedToken}, c.from)
+			_, err := east.plan(west, Choices{From: c.from})
 			require.ErrorContains(t, err, c.want)
 		})
 	}
@@ -187,10 +64,10 @@ func TestTokenIsRenewedIfOnlyTheReceiverHasADaemon(t *testing.T) {
 	east, west := newTestSite(t, "east"), newTestSite(t, "west")
 	west.importByHand(east.Token.WithMonHost(oldMons), "")
 	east.removeDaemon()
-	links, err := poolLinks(t.Context(), [2]IssuedToken{east.IssuedToken, west.IssuedToken}, "")
+	plan, err := east.plan(west, Choices{})
 	require.NoError(t, err)
-	require.Len(t, links, 1)
-	require.Contains(t, links[0].Changes(), "restart rbd-mirror")
+	require.Len(t, plan.Links, 1)
+	require.Contains(t, changesOf(plan), "restart rbd-mirror")
 }
 
 func TestSourceOfAOneWayMirrorGetsNoKey(t *testing.T) {
@@ -200,10 +77,9 @@ func TestSourceOfAOneWayMirrorGetsNoKey(t *testing.T) {
 			if from == "" {
 				west.importByHand(east.Token.with(keyField, "old"), "rx-only")
 			}
-			links, err := poolLinks(t.Context(), [2]IssuedToken{east.IssuedToken, west.IssuedToken}, from)
-			require.NoError(t, err)
-			require.Len(t, links, 1)
-			require.NoError(t, links[0].write(t.Context()))
+			east.connect(west, Choices{From: from})
+			require.True(t, west.canLogInTo(east))
+			require.Len(t, west.users, 1, "only Rook's own user")
 			require.Empty(t, east.secrets())
 			require.Equal(t, "rx-only", west.secrets()["cluster-peer-token-east-data"])
 		})
@@ -229,9 +105,9 @@ func TestVerifyReports(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			east, west := newTestSite(t, "east"), newTestSite(t, "west")
-			links := east.connect(west, "")
+			plan := east.connect(west, Choices{})
 			c.change(west)
-			_, err := Verify(t.Context(), links, east.once)
+			_, err := plan.Verify(t.Context(), east.once)
 			require.ErrorContains(t, err, c.want)
 		})
 	}
@@ -240,11 +116,12 @@ func TestVerifyReports(t *testing.T) {
 func TestTokenIsNotRecordedIfTheOwnerRestoresTheList(t *testing.T) {
 	east, west := newTestSite(t, "east"), newTestSite(t, "west")
 	west.importByHand(east.Token.WithMonHost(oldMons), "")
-	links, err := poolLinks(t.Context(), [2]IssuedToken{east.IssuedToken, west.IssuedToken}, "")
+	plan, err := east.plan(west, Choices{})
 	require.NoError(t, err)
-	err = Apply(t.Context(), links, func(ctx context.Context, try func(context.Context) error) error {
+	require.NoError(t, plan.IssueKeys(t.Context(), withOperators(east, west)))
+	err = plan.Apply(t.Context(), func(ctx context.Context, try func(context.Context) error) error {
 		west.list("by-hand")
-		return try(ctx)
+		return withOperators(east, west)(ctx, try)
 	})
 	require.ErrorContains(t, err, "GitOps")
 	records := &corev1.ConfigMapList{}
@@ -260,7 +137,7 @@ func TestDisconnect(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			east, west := newTestSite(t, "east"), newTestSite(t, "west")
 			west.globalMons = west.Token.mons()
-			east.connect(west, "")
+			east.connect(west, Choices{})
 			if c.peer == "east" {
 				west.importByHand(east.Token, "")
 				west.list("by-hand", "cluster-peer-token-east-data")
@@ -273,16 +150,18 @@ func TestDisconnect(t *testing.T) {
 			}
 			r, err := newRemoval(t.Context(), west.Issuer, peer, "data")
 			require.NoError(t, err)
-			require.NoError(t, applyRemovals(t.Context(), []*Removal{r}, west.once))
+			require.NoError(t, applyRemovals(t.Context(), []*Removal{r}, west.withClientController))
 
 			r, err = newRemoval(t.Context(), west.Issuer, nil, "data")
 			require.NoError(t, err)
 			if c.stays {
-				require.Len(t, r.Changes(), 5, "the Secret, the list, Ceph, the record and the restart")
+				require.Len(t, r.Changes(), 6, "the Secret, the list, the key, Ceph, the record and the restart")
 				return
 			}
 			require.Empty(t, r.Changes())
 			require.NotContains(t, west.secrets(), "cluster-peer-token-east-data")
+			require.False(t, east.canLogInTo(west))
+			require.Contains(t, west.blocked, "client.rook-clusterset-peer-data")
 			if c.peer == "east" {
 				require.Contains(t, west.secrets(), "by-hand", "only the Secret of connect is deleted")
 			}
@@ -292,17 +171,17 @@ func TestDisconnect(t *testing.T) {
 
 func TestDisconnectEndsAfterAnInterruptionAtEachWrite(t *testing.T) {
 	errInterrupted := errors.New("interrupted")
-	for last, write := range []string{"the Secret", "the list", "the peer in Ceph", "the record"} {
+	for last, write := range []string{"the Secret", "the list", "the peer in Ceph", "the key", "the record"} {
 		t.Run(write, func(t *testing.T) {
 			east, west := newTestSite(t, "east"), newTestSite(t, "west")
 			west.globalMons = west.Token.mons()
-			east.connect(west, "")
+			east.connect(west, Choices{})
 			west.peers = `[{"site_name":"f-east","uuid":"u"}]`
 			require.NoError(t, west.Issuer.rbdMirror().Kill(t.Context()))
 			disconnect := func(site Site) error {
 				r, err := newRemoval(t.Context(), site, &east.Issuer, "data")
 				require.NoError(t, err)
-				return applyRemovals(t.Context(), []*Removal{r}, west.once)
+				return applyRemovals(t.Context(), []*Removal{r}, west.withClientController)
 			}
 
 			// The answer to the last write is lost.
@@ -338,6 +217,7 @@ func TestDisconnectEndsAfterAnInterruptionAtEachWrite(t *testing.T) {
 			require.NoError(t, err)
 			require.Empty(t, r.Changes())
 			require.Empty(t, west.secrets())
+			require.False(t, east.canLogInTo(west))
 		})
 	}
 }

@@ -40,7 +40,7 @@ func MissingPrerequisites(
 		}
 	}
 	// An existing mirror can be one-way even if from is empty, so one missing daemon isn't necessarily a problem. If it
-	// turns out to be one, NewLink reports it.
+	// turns out to be one, newLink reports it.
 	isNew := len(missing[0])+len(missing[1]) > 0 || lacksDaemon == [2]bool{true, true}
 	for i, s := range sites {
 		// rbd-mirror pulls the data, so the source of a one-way mirror doesn't need it.

@@ -26,7 +26,8 @@ type reachRequest struct {
 	FSID    string `json:"fsid"`
 	MonHost string `json:"monHost"`
 	User    string `json:"user"`
-	Key     string `json:"key"`
+	// Key is empty if it hasn't been issued yet, and then the login isn't tested.
+	Key string `json:"key"`
 	// Addresses have the form HOST:PORT.
 	Addresses []string `json:"addresses"`
 }
@@ -84,8 +85,11 @@ func (l *Link) CheckReach(ctx context.Context) error {
 	}
 	token := l.issued.Token
 	request := reachRequest{
-		FSID: token.field(fsidField), MonHost: token.field(monHostField), Key: token.field(keyField),
-		User: l.peerUser(), Addresses: slices.Sorted(maps.Keys(names)),
+		FSID: token.field(fsidField), MonHost: token.field(monHostField), User: token.user(),
+		Addresses: slices.Sorted(maps.Keys(names)),
+	}
+	if key := token.field(keyField); key != missingKey {
+		request.Key = key
 	}
 	input, err := json.Marshal(request)
 	if err != nil {

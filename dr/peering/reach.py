@@ -21,6 +21,8 @@ def greet(address):
 
 
 def log_in():
+    if not request["key"]:
+        return None
     options = {"mon_host": request["monHost"], "key": request["key"], "keyring": "/dev/null",
                "client_mount_timeout": str(TIMEOUT)}
     try:

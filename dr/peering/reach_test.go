@@ -22,16 +22,17 @@ func TestReachFromTheMirrorDaemon(t *testing.T) {
 			east, west := newTestSite(t, "east"), newTestSite(t, "west")
 			west.create(`{apiVersion: v1, kind: Pod, metadata: {name: ready, labels: {app: rook-ceph-rbd-mirror}},
   status: {conditions: [{type: Ready, status: "True"}]}}`)
-			west.Issuer.Exec = func(_ context.Context, _ corev1.Pod, in []byte, command ...string) ([]byte, error) {
+			plan := east.connect(west, Choices{From: "east"})
+			link := plan.Links[0]
+			link.importer.Exec = func(_ context.Context, _ corev1.Pod, in []byte, command ...string) ([]byte, error) {
 				var request reachRequest
 				require.NoError(t, json.Unmarshal(in, &request))
 				require.Equal(t, []string{"192.168.1.11:6800"}, request.Addresses, "only the OSDs that are up")
 				require.NotContains(t, fmt.Sprint(command), "key-east", "the audit log has the arguments")
 				return []byte(c.answer), nil
 			}
-			link, err := NewLink(t.Context(), east.IssuedToken, west.Issuer)
-			require.NoError(t, err)
-			if err = link.CheckReach(t.Context()); c.want == "" {
+			err := link.CheckReach(t.Context())
+			if c.want == "" {
 				require.NoError(t, err)
 				return
 			}

@@ -70,9 +70,12 @@ func (o mirroredObject) reconcileProblem() string {
 }
 
 // problem describes why the mirror isn't known to work, or returns "" if it is healthy.
-func (s mirroringStatus) problem() string {
+func (s mirroringStatus) problem(ignoresImages bool) string {
 	if s.Details != "" {
 		return "Rook's health check of the mirror failed: " + s.Details
+	}
+	if ignoresImages && s.Summary.DaemonHealth == "OK" {
+		return ""
 	}
 	switch s.Summary.Health {
 	case "OK":

@@ -39,7 +39,7 @@ func TestRooksStatus(t *testing.T) {
 			require.NoError(t, yaml.Unmarshal([]byte("{kind: K, metadata: {generation: 2}, status: "+c.status+"}"), u))
 			o, err := readMirrored(u)
 			require.NoError(t, err)
-			require.Equal(t, c.want, cmp.Or(o.reconcileProblem(), o.Status.Mirroring.problem()))
+			require.Equal(t, c.want, cmp.Or(o.reconcileProblem(), o.Status.Mirroring.problem(false)))
 		})
 	}
 }

@@ -7,7 +7,9 @@ import (
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/util/retry"
@@ -103,6 +105,41 @@ func (s Site) rookObject(ctx context.Context, kind, name string) (*unstructured.
 		return nil, fmt.Errorf("read %s %s in %s: %w", kind, name, s.Name, err)
 	}
 	return object, nil
+}
+
+func (s Site) newRookObject(kind, name string) *unstructured.Unstructured {
+	object := &unstructured.Unstructured{}
+	object.SetAPIVersion(rook.CephGroup + "/" + rook.CephAPIVersion)
+	object.SetKind(kind)
+	object.SetNamespace(s.Namespace)
+	object.SetName(name)
+	return object
+}
+
+// findRookObject is like rookObject, but returns nil if the object or its CRD doesn't exist.
+func (s Site) findRookObject(ctx context.Context, kind, name string) (*unstructured.Unstructured, error) {
+	object := s.newRookObject(kind, name)
+	err := s.Client.Get(ctx, client.ObjectKeyFromObject(object), object)
+	if apierrors.IsNotFound(err) || meta.IsNoMatchError(err) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read %s %s in %s: %w", kind, name, s.Name, err)
+	}
+	return object, nil
+}
+
+// findSecret returns a Secret, or nil if it doesn't exist.
+func (s Site) findSecret(ctx context.Context, name string) (*corev1.Secret, error) {
+	secret := &corev1.Secret{}
+	err := s.Client.Get(ctx, client.ObjectKey{Namespace: s.Namespace, Name: name}, secret)
+	if apierrors.IsNotFound(err) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read Secret %s in %s: %w", name, s.Name, err)
+	}
+	return secret, nil
 }
 
 // secretNamesPath is the field of a pool that lists the Secrets of its peers.

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/internal/state/peertoken"
 )
 
@@ -20,6 +21,9 @@ const (
 	monHostField  = "mon_host"
 	clientIDField = "client_id"
 )
+
+// missingKey takes the place of a key that hasn't been issued yet.
+const missingKey = "not issued"
 
 // Token is a bootstrap peer token: the fsid, the mon addresses and the CephX user and key with which rbd-mirror
 // connects to another Ceph cluster. It keeps unknown fields, so that they survive when the token is copied.
@@ -54,6 +58,9 @@ func (t Token) field(name string) string {
 	return text
 }
 
+// user returns Ceph's name for the user in the token.
+func (t Token) user() string { return "client." + t.field(clientIDField) }
+
 // with returns a copy of the token in which one field has a new value.
 func (t Token) with(name, value string) Token {
 	fields := maps.Clone(t.fields)
@@ -81,7 +88,11 @@ func (t Token) Outdated(current Token) string {
 	} else if missing := monsNotIn(current.mons(), t.mons()); len(missing) > 0 {
 		found = append(found, "too few mons (without "+strings.Join(missing, ", ")+")")
 	}
-	if t.field(keyField) != current.field(keyField) {
+	switch {
+	case t.field(keyField) == current.field(keyField):
+	case t.user() == rbd.SharedPeerUser:
+		found = append(found, "Rook's key for all pools")
+	default:
 		found = append(found, "an old key")
 	}
 	return strings.Join(found, " and ")

@@ -20,7 +20,11 @@ import (
 
 // Verify waits until Rook reports that the pools of the links and their RADOS namespaces are mirrored. It is the last
 // step of Connect. It returns the links that can't be verified, because Rook doesn't check their health.
-func Verify(ctx context.Context, links []*Link, wait Wait) (unchecked []*Link, err error) {
+//
+// If the plan opens the way back, only the daemons have to be healthy. After a forced failover, the images are in a
+// split-brain until the resync for which the way back is opened.
+func (p Plan) Verify(ctx context.Context, wait Wait) (unchecked []*Link, err error) {
+	links := p.Links
 	// outdated has the time of Rook's last check of each resource. That check may predate the changes of this run or an
 	// earlier one, so we wait for the time to change. We can't compare it with the current time instead, because the
 	// user's clock may differ from Rook's.
@@ -39,10 +43,8 @@ func Verify(ctx context.Context, links []*Link, wait Wait) (unchecked []*Link, e
 	}
 	for _, l := range links {
 		for r, checked := range outdated[l] {
-			if err := wait(ctx, func(ctx context.Context) error {
-				return l.checkHealthy(ctx, r,
-					checked)
-			}); err != nil {
+			err := wait(ctx, func(ctx context.Context) error { return l.checkHealthy(ctx, r, checked, p.OpensWayBack) })
+			if err != nil {
 				return nil, err
 			}
 		}
@@ -106,7 +108,7 @@ func (s Site) reconciled(ctx context.Context, r Resource) (mirroredObject, error
 }
 
 // checkHealthy returns a PendingError until Rook reports a working mirror in a check whose time differs from outdated.
-func (l *Link) checkHealthy(ctx context.Context, r Resource, outdated string) error {
+func (l *Link) checkHealthy(ctx context.Context, r Resource, outdated string, ignoresImages bool) error {
 	if err := l.checkSecretNamesKept(ctx); err != nil {
 		return err
 	}
@@ -114,7 +116,7 @@ func (l *Link) checkHealthy(ctx context.Context, r Resource, outdated string) er
 	if err != nil {
 		return err
 	}
-	if problem := o.Status.Mirroring.problem(); problem != "" {
+	if problem := o.Status.Mirroring.problem(ignoresImages); problem != "" {
 		return obstacle.Pending("%s in %s: %s%s", r, l.importer.Name, problem, l.importer.lastWarning(ctx, r))
 	}
 	if o.Status.Mirroring.LastChecked == outdated {

@@ -258,7 +258,7 @@ func checkMirrorable(ctx context.Context, p volume.Pair) error {
 	if err := observe.CheckPools(ctx, p); err != nil {
 		return err
 	}
-	return errors.Join(observe.CheckDataPool(ctx, p), p.CheckNotSplit())
+	return errors.Join(observe.CheckDataPool(ctx, p), observe.CheckPeerReadsData(ctx, p), p.CheckNotSplit())
 }
 
 // wantsClaim returns whether the second cluster should get a standby PVC. It shouldn't if the first cluster has no PVC

@@ -17,16 +17,34 @@ func PoolsOf(class storagev1.StorageClass) []string {
 	if !strings.HasSuffix(class.Provisioner, RBDDriver) {
 		return nil
 	}
-	var constrained []struct {
-		PoolName string `json:"poolName"`
-	}
-	// A malformed list is ignored here, because the driver reports it.
-	_ = json.Unmarshal([]byte(class.Parameters["topologyConstrainedPools"]), &constrained)
-	pools := []string{class.Parameters["pool"]}
-	for _, pool := range constrained {
-		pools = append(pools, pool.PoolName)
+	var pools []string
+	for _, pool := range poolPairsOf(class) {
+		pools = append(pools, pool.Name)
 	}
 	return pools
+}
+
+// DataPoolsOf returns the pools in which a StorageClass puts the data of the images that it creates in a pool.
+func DataPoolsOf(class storagev1.StorageClass, pool string) (dataPools []string) {
+	for _, pair := range poolPairsOf(class) {
+		if pair.Name == pool && pair.DataPool != "" {
+			dataPools = append(dataPools, pair.DataPool)
+		}
+	}
+	return dataPools
+}
+
+// poolPair is an entry of ceph-csi's parameter topologyConstrainedPools.
+type poolPair struct {
+	Name     string `json:"poolName"`
+	DataPool string `json:"dataPool"`
+}
+
+func poolPairsOf(class storagev1.StorageClass) []poolPair {
+	var constrained []poolPair
+	// A malformed list is ignored here, because the driver reports it.
+	_ = json.Unmarshal([]byte(class.Parameters["topologyConstrainedPools"]), &constrained)
+	return append([]poolPair{{class.Parameters["pool"], class.Parameters["dataPool"]}}, constrained...)
 }
 
 // AnyClass makes ClassFor accept any StorageClass for the pool. It is for callers that only have to find the copy, and

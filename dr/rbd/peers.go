@@ -21,6 +21,8 @@ type MirrorPeer struct {
 	// Site is the peer's fsid, unless an admin has given the site another name.
 	Site      string `json:"site_name"`
 	Direction string `json:"direction"`
+	// User is the peer's Ceph user, such as client.a, as which this cluster's rbd-mirror logs in.
+	User string `json:"client_name,omitempty"`
 	// MonHost and Key are what rbd-mirror needs to connect to the peer. Ceph only prints them with --all, and doesn't
 	// have them for a peer that this cluster only sends to.
 	MonHost string   `json:"mon_host,omitempty"`
@@ -33,12 +35,25 @@ type CephXKey string
 // Format implements fmt.Formatter, so that the key stays out of errors and logs even if a whole peer is printed.
 func (CephXKey) Format(out fmt.State, _ rune) { fmt.Fprint(out, "KEY") }
 
-// The values of MirrorPeer.Direction in a one-way mirror, from the point of view of the cluster that lists the peer.
-// Rook accepts the same values in the Secret of a peer token.
+// The values of MirrorPeer.Direction, from the point of view of the cluster that lists the peer. Rook accepts the same
+// values in the Secret of a peer token.
 const (
-	OnlySends    = "tx-only"
-	OnlyReceives = "rx-only"
+	OnlySends        = "tx-only"
+	OnlyReceives     = "rx-only"
+	SendsAndReceives = "rx-tx"
 )
+
+// IsOnly returns whether the pool has peers, and all of them have this direction.
+func (p MirrorPool) IsOnly(direction string) bool {
+	differs := func(peer MirrorPeer) bool { return peer.Direction != direction }
+	return len(p.Peers) > 0 && !slices.ContainsFunc(p.Peers, differs)
+}
+
+// UsesSharedKey returns whether this cluster logs in to a peer of the pool as SharedPeerUser.
+func (p MirrorPool) UsesSharedKey() bool {
+	return slices.ContainsFunc(p.Peers,
+		func(peer MirrorPeer) bool { return peer.User == SharedPeerUser && peer.Direction != OnlySends })
+}
 
 // Lists returns whether the pool has the other pool's cluster among its peers.
 func (p MirrorPool) Lists(other MirrorPool) bool {

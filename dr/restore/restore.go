@@ -62,6 +62,7 @@ func Run(ctx context.Context, o run.Options, from, to volume.Cluster, choices Op
 		}
 		run.Steps(ctx, runner, tasks, r.steps())
 		r.showUndo(tasks)
+		r.WarnOfClosedWayBack(ctx, takeovers)
 		return nil
 	})
 }

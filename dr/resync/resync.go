@@ -156,7 +156,7 @@ func (r resyncer) check(ctx context.Context, t *task) error {
 		t.discardedID = t.To.Image.ID
 	}
 	return errors.Join(t.From.CheckMirrored(), t.From.CheckWritable(), observe.CheckPools(ctx, t.Pair),
-		r.checkNotInTrash(ctx, t))
+		observe.CheckPeerReadsData(ctx, t.Pair), r.checkNotInTrash(ctx, t))
 }
 
 const freeSpacePage = advice.Docs + "use/protect.md#free-the-space-in-the-trash"

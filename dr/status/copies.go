@@ -42,6 +42,8 @@ func checkCopies(v *verdict) {
 	for _, d := range copies {
 		v.noteData(d)
 		switch {
+		case !v.add(d.There.WayErr):
+			// Nothing else about the mirror daemon matters then.
 		case !d.Here.IsRead:
 			// The copy has at least the data that it had when it was last seen, but its present state is unknown.
 			isAgeCurrent = false
@@ -59,7 +61,8 @@ func checkCopies(v *verdict) {
 	if v.Copy == nil || !isAgeCurrent {
 		return
 	}
-	if isTooOld := v.checkAge(expected); isTooOld && len(copies) == 1 && !v.isDeleted {
+	isTooOld := v.checkAge(expected)
+	if isTooOld && len(copies) == 1 && !v.isDeleted && copies[0].There.WayErr == nil {
 		v.add(explainAge(copies[0], applied, expected, v.now))
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"k8s.io/utils/ptr"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -142,6 +143,7 @@ func (s *Status) add(err error) bool {
 	}
 	if err != nil && !slices.Contains(*list, err.Error()) {
 		*list = append(*list, err.Error())
+		s.Commands = append(s.Commands, advice.CommandsOf(err)...)
 	}
 	return err == nil
 }

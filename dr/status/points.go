@@ -64,6 +64,9 @@ func readPoints(ctx context.Context, report *Report, clusters ...*volume.Invento
 			}
 			found = append(found, groupByImage(pool, list)...)
 			addRooms(ctx, report, pool, list)
+			if len(list.Finished()) > 0 {
+				addExposure(ctx, report, pool)
+			}
 		}
 	}
 	return found

@@ -25,8 +25,9 @@ type Report struct {
 	// OrphanedPoints are the recovery points of the selected namespace that belong to none of the volumes. They are
 	// left out if the user has selected PVCs by name or by label.
 	OrphanedPoints []ImagePoints
-	// Rooms are those of the pools that have recovery points.
-	Rooms []points.Room
+	// Rooms and Exposures are those of the pools that have recovery points.
+	Rooms     []points.Room
+	Exposures []Exposure
 	// Unknown says which pools or images couldn't be searched for volumes, so that Volumes may be incomplete.
 	Unknown []string
 	// Notes concern a whole cluster, and don't change the state of any volume.
@@ -92,6 +93,7 @@ func (report *Report) read(ctx context.Context, r *run.Runner, first, second *vo
 
 	inUse := volume.Filter(shown, func(v *volume.Volume) bool { return volume.IsProtected(v) && v.Release == nil })
 	risk.WarnOfUntestedReleases(ctx, r, first, second)
+	risk.WarnOfSharedKeys(ctx, r, first, second)
 	risk.WarnOfUnsafeClasses(r, volume.BothSides(inUse))
 	risk.WarnOfImmediateBinding(r, volume.BothSides(inUse))
 	risk.WarnOfUserIDs(ctx, r, inUse)

@@ -4,6 +4,7 @@
 package status
 
 import (
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -68,6 +69,8 @@ type Status struct {
 	Problems []string `json:"problems"`
 	Unknown  []string `json:"unknown,omitempty"`
 	Warnings []string `json:"warnings,omitempty"`
+	// Commands are those that the Problems recommend.
+	Commands []advice.Command `json:"-"`
 	// NotChecked lists what the reader had no permission or no means to check. That doesn't change the state either.
 	NotChecked []volume.Unchecked `json:"notChecked,omitempty"`
 	// Own is only set for the volume agent.

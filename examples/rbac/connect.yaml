@@ -7,8 +7,7 @@ kind: Role
 metadata: {name: rook-clusterset-connect, namespace: rook-ceph}
 rules:
   # --dry-run needs only these.
-  - {apiGroups: [ceph.rook.io], resources: [cephclusters, cephblockpools], verbs: [get]}
-  - {apiGroups: [ceph.rook.io], resources: [cephclients], verbs: [get]}   # only with the volume agent
+  - {apiGroups: [ceph.rook.io], resources: [cephclusters, cephblockpools, cephclients], verbs: [get]}
   - {apiGroups: [""], resources: [secrets, configmaps], verbs: [get]}
   - {apiGroups: [""], resources: [pods, events], verbs: [list]}
   - {apiGroups: [ceph.rook.io], resources: [cephblockpoolradosnamespaces, cephrbdmirrors], verbs: [list]}
@@ -16,8 +15,8 @@ rules:
   # The tokens and their records.
   - {apiGroups: [ceph.rook.io], resources: [cephblockpools], verbs: [patch]}
   - {apiGroups: [""], resources: [secrets, configmaps], verbs: [create, patch]}
-  - {apiGroups: [""], resources: [secrets], verbs: [delete]}   # only for disconnect
-  # The keys of the volume agent.
+  - {apiGroups: [""], resources: [secrets], verbs: [delete]}   # for disconnect, and after the way back was closed
+  # The keys of the mirror daemons and of the volume agents.
   - {apiGroups: [ceph.rook.io], resources: [cephclients], verbs: [create, patch, delete]}
   # The restart of a mirror daemon.
   - {apiGroups: [""], resources: [pods/eviction], verbs: [create]}

@@ -7,7 +7,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -26,9 +28,10 @@ type connectOptions struct {
 	version                  string
 	namespace, peerNamespace string
 	pools                    []string
-	givenUp                  []string
-	from, image              string
-	dryRun, skipChecks       bool
+	choices                  peering.Choices
+	image                    string
+	closesWayBack            bool
+	dryRun, skipChecks, yes  bool
 	timeout                  time.Duration
 }
 
@@ -36,17 +39,23 @@ type connectOptions struct {
 func Command(version string) *cobra.Command {
 	o := connectOptions{version: version}
 	cmd := &cobra.Command{
-		Use:   "connect CONTEXT1 CONTEXT2 --pool POOL",
+		Use:   "connect CONTEXT1 [CONTEXT2] --pool POOL",
 		Short: "Mirror RBD pools between two clusters, or renew their peer tokens",
 		Long: "Set up mirroring for RBD pools between two clusters. The command checks both clusters, " +
 			"tests the connection in both directions, exchanges the peer tokens, and waits until Rook reports that " +
 			"mirroring works. If mirroring isn't enabled yet or a mirror daemon is missing, it prints the commands " +
 			"that fix this. Rook's toolbox must be running in both clusters.\n" +
-			"A pool is mirrored in both directions unless you specify --from, and an existing mirror keeps its " +
-			"direction. You don't need to install rook-clusterset " +
-			"if the Ceph daemons can already reach each other, for example with host networking.\n" +
+			"You don't need to install rook-clusterset if the Ceph daemons can already reach each other, for example " +
+			"with host networking.\n" +
+			"Each token has a key of its own, which can read its pool and the data pools of that pool's " +
+			"StorageClasses. It can change the headers of the images, but not their data. If a pool uses Rook's " +
+			"tokens, whose key opens all pools, the command replaces them without copying the data again.\n" +
+			"A new mirror works in both directions unless you specify --from, and an existing mirror keeps its " +
+			"direction. With --close-way-back, specify only the context of the standby cluster. The command then " +
+			"revokes the other cluster's key, so that it can no longer write to the standby cluster. Before you can " +
+			"fail back, you have to run the command with both contexts and --open-way-back.\n" +
 			"Run the command again to renew a token whose mons or key are outdated. This restarts the mirror daemon " +
-			"that uses the token. When a token changes, an rbd-mirror daemon is also restarted if all " +
+			"that uses the token. A daemon that gets its first token for a pool is only restarted if all " +
 			"the mons that it started with have since been replaced. Use --dry-run to see the restarts in advance. " +
 			"If it finds nothing to change, nothing is restarted.\n" +
 			"The command sets rbd_mirroring_delete_delay to 7 days, and ms_connection_idle_timeout to 30 " +
@@ -60,7 +69,9 @@ func Command(version string) *cobra.Command {
 			"to renew, and 2 for any other error.",
 		Example: "  " + output.Program + " connect east west -n rook-ceph --pool replicapool\n" +
 			"  # Check whether the peer tokens are still current.\n" +
-			"  " + output.Program + " connect east west -n rook-ceph --pool replicapool --dry-run",
+			"  " + output.Program + " connect east west -n rook-ceph --pool replicapool --dry-run\n" +
+			"  # Keep east from writing to west, until you need to fail back.\n" +
+			"  " + output.Program + " connect west -n rook-ceph --pool replicapool --close-way-back",
 		Args: func(_ *cobra.Command, contexts []string) error { return o.validate(contexts) },
 		RunE: func(cmd *cobra.Command, contexts []string) error { return o.run(cmd, contexts) },
 	}
@@ -68,7 +79,14 @@ func Command(version string) *cobra.Command {
 	f := cmd.Flags()
 	o.addNamespaces(cmd)
 	f.StringSliceVar(&o.pools, "pool", nil, "names of CephBlockPools that exist in both clusters")
-	f.StringVar(&o.from, "from", "", "mirror only from this context to the other one")
+	f.StringSliceVar(&o.choices.DataPools, "data-pool", nil,
+		"let the peer read these data pools too, for images that don't come from a StorageClass")
+	f.StringVar(&o.choices.From, "from", "", "set up a new mirror only from this context to the other one")
+	f.BoolVar(&o.closesWayBack, "close-way-back", false,
+		"revoke the peer's key for the one context that you specify, which then only receives data")
+	f.BoolVar(&o.choices.OpensWayBack, "open-way-back", false, "mirror in both directions again")
+	cmd.MarkFlagsMutuallyExclusive("from", "close-way-back", "open-way-back")
+	f.BoolVarP(&o.yes, "yes", "y", false, "close the way back without asking")
 	o.addGiveUp(cmd)
 	f.BoolVar(&o.dryRun, "dry-run", false, "compare the tokens and print what would change, without changing anything")
 	f.BoolVar(&o.skipChecks, "skip-checks", false,
@@ -96,7 +114,7 @@ func (o *connectOptions) addCompletions(cmd *cobra.Command) {
 }
 
 func (o *connectOptions) addGiveUp(cmd *cobra.Command) {
-	cmd.Flags().StringSliceVar(&o.givenUp, "give-up", nil,
+	cmd.Flags().StringSliceVar(&o.choices.GivenUp, "give-up", nil,
 		"let Ceph delete these unpromoted copies, given as NAMESPACE/PVC or POOL/IMAGE")
 }
 
@@ -108,14 +126,21 @@ func unhealthyIfLastCopies(err error) error {
 	return err
 }
 
+// poolName matches a name that can't be mistaken for another part of a key's caps.
+var poolName = regexp.MustCompile(`^\w[\w.-]*$`)
+
 func (o connectOptions) validate(contexts []string) error {
 	switch {
-	case !cluster.AreTwoContexts(contexts):
+	case o.closesWayBack && (len(contexts) != 1 || contexts[0] == ""):
+		return errors.New("with --close-way-back, specify only the context of the cluster that you want to protect")
+	case !o.closesWayBack && !cluster.AreTwoContexts(contexts):
 		return cluster.ErrContexts
 	case len(o.pools) == 0:
 		return errors.New("specify the pools to mirror with --pool")
-	case o.from != "" && !slices.Contains(contexts, o.from):
-		return fmt.Errorf("--from is %s, but it must be %s or %s", o.from, contexts[0], contexts[1])
+	case o.choices.From != "" && !slices.Contains(contexts, o.choices.From):
+		return fmt.Errorf("--from is %s, but it must be %s", o.choices.From, strings.Join(contexts, " or "))
+	case slices.ContainsFunc(o.choices.DataPools, func(name string) bool { return !poolName.MatchString(name) }):
+		return errors.New("--data-pool takes the names of pools, separated by commas")
 	}
 	return nil
 }
@@ -149,6 +174,9 @@ func (s site) addresses() peering.SiteAddresses {
 
 // run checks both clusters, plans the changes, prints them and, unless this is a dry run, applies them.
 func (o connectOptions) run(cmd *cobra.Command, contexts []string) error {
+	if o.closesWayBack {
+		return o.closeWayBack(cmd, contexts[0])
+	}
 	first, err := o.open(cmd.Context(), contexts[0], contexts[1], o.namespace)
 	if err != nil {
 		return err
@@ -166,15 +194,15 @@ func (o connectOptions) run(cmd *cobra.Command, contexts []string) error {
 	warnAboutExternalMons(cmd, first, second)
 	// Planning first reports mistakes before the checks, which can take minutes. The clusters may change in that time,
 	// so we plan again afterwards.
-	links, err := o.planLinks(cmd, first, second)
+	plan, err := o.planPools(cmd, first, second)
 	if err != nil {
 		return err
 	}
 	if !o.dryRun && !o.skipChecks {
-		if err := o.checkBoth(cmd, first, second, links); err != nil {
+		if err := o.checkBoth(cmd, first, second, plan.Links); err != nil {
 			return err
 		}
-		if links, err = o.planLinks(cmd, first, second); err != nil {
+		if plan, err = o.planPools(cmd, first, second); err != nil {
 			return err
 		}
 	}
@@ -182,26 +210,57 @@ func (o connectOptions) run(cmd *cobra.Command, contexts []string) error {
 	if err != nil {
 		return err
 	}
+	defer warnOfExposedKeys(cmd, first.Site, second.Site)
 	if o.dryRun {
-		return printDryRun(cmd, links, keys)
+		return printDryRun(cmd, plan, keys)
 	}
-	printChanges(cmd, links, "will")
-	printKeyChanges(cmd, keys, links, "will")
-	result, err := peering.Connect(cmd.Context(), links, keys, waitUntilReady(cmd, o.timeout))
+	printChanges(cmd, plan, "will")
+	printKeyChanges(cmd, keys, plan.Links, "will")
+	return o.apply(cmd, plan, keys, first.HasOwnAddresses || second.HasOwnAddresses)
+}
+
+// apply makes the planned changes. hasOwnAddresses is true if one of the clusters doesn't use rook-clusterset.
+func (o connectOptions) apply(
+	cmd *cobra.Command, plan peering.Plan, keys peering.KeyExchange, hasOwnAddresses bool,
+) error {
+	wait := waitUntilReady(cmd, o.timeout)
+	changed := slices.DeleteFunc(slices.Clone(plan.Links), (*peering.Link).HasCurrentToken)
+	if err := plan.IssueKeys(cmd.Context(), wait); err != nil {
+		return err
+	}
+	if hasOwnAddresses && !o.skipChecks {
+		// Only a login shows that the right Ceph cluster answers, and a new key didn't exist during the checks.
+		if err := o.checkReach(cmd, changed); err != nil {
+			return err
+		}
+	}
+	result, err := peering.Connect(cmd.Context(), plan, keys, wait)
 	if err != nil {
 		if result.KeysErr != nil {
 			output.Warn(cmd.ErrOrStderr(), advice.Warning{Text: result.KeysErr.Error()})
 		}
 		return err
 	}
-	printResult(cmd, links, result.Unverified)
+	printResult(cmd, plan, result.Unverified)
 	return result.KeysErr
 }
 
+// warnOfExposedKeys says which clusters still have to rotate a key that a peer has seen.
+func warnOfExposedKeys(cmd *cobra.Command, sites ...peering.Site) {
+	var warnings []advice.Warning
+	for _, s := range sites {
+		warnings = append(warnings, s.RotationWarnings(cmd.Context())...)
+	}
+	output.Warn(cmd.ErrOrStderr(), warnings...)
+}
+
 // printResult prints for each link whether mirroring is known to work.
-func printResult(cmd *cobra.Command, links, unverified []*peering.Link) {
-	for _, l := range links {
+func printResult(cmd *cobra.Command, plan peering.Plan, unverified []*peering.Link) {
+	for _, l := range plan.Links {
 		result := "Rook reports that mirroring works"
+		if plan.OpensWayBack {
+			result = "Rook reports that the mirror daemon works. Run volume status to see the state of the volumes"
+		}
 		if slices.Contains(unverified, l) {
 			result = "Rook has the token, but mirroring couldn't be verified, because Rook doesn't check it with " +
 				"these settings"
@@ -210,45 +269,43 @@ func printResult(cmd *cobra.Command, links, unverified []*peering.Link) {
 	}
 }
 
-// planLinks waits until the tokens of both clusters are ready to be copied, and returns the links of all selected
+// planPools waits until the tokens of both clusters are ready to be copied, and returns the plan for all selected
 // pools.
-func (o connectOptions) planLinks(cmd *cobra.Command, first, second site) (links []*peering.Link, err error) {
+func (o connectOptions) planPools(cmd *cobra.Command, first, second site) (plan peering.Plan, err error) {
 	err = waitUntilReady(cmd, o.timeout)(cmd.Context(), func(ctx context.Context) error {
-		links = nil
+		plan = peering.Plan{Choices: o.choices}
 		for _, name := range slices.Compact(slices.Sorted(slices.Values(o.pools))) {
-			ofPool, err := o.planPool(ctx, name, first, second)
-			if err != nil {
+			if err := addPool(ctx, &plan, name, first, second); err != nil {
 				return err
 			}
-			links = append(links, ofPool...)
 		}
-		peering.PlanLocalRestarts(ctx, links)
 		return nil
 	})
-	return links, err
+	return plan, err
 }
 
-// planPool returns the links of one pool. Commands in its errors get the flags of the cluster that they are meant for.
-func (o connectOptions) planPool(ctx context.Context, name string, first, second site) (_ []*peering.Link, err error) {
+// addPool adds one pool to the plan. Commands in its errors get the flags of the cluster that they are meant for.
+func addPool(ctx context.Context, plan *peering.Plan, name string, first, second site) (err error) {
 	var tokens [2]peering.IssuedToken
 	for i, issuer := range []site{first, second} {
 		if tokens[i], err = issuer.readToken(ctx, peering.Resource{Kind: peering.PoolKind, Name: name}); err != nil {
-			return nil, output.ErrorAbout(err, issuer.flags)
+			return output.ErrorAbout(err, issuer.flags)
 		}
 	}
-	links, err := peering.PlanPool(ctx, tokens, o.from, o.givenUp)
+	err = plan.AddPool(ctx, tokens)
 	if missing, isMissing := errors.AsType[peering.NoDaemonError](err); isMissing {
 		flags := first.flags
 		if missing.Site.Name == second.Name {
 			flags = second.flags
 		}
-		return nil, output.ErrorAbout(output.Unhealthy(err), flags)
+		return output.ErrorAbout(output.Unhealthy(err), flags)
 	}
-	return links, unhealthyIfLastCopies(err)
+	return unhealthyIfLastCopies(err)
 }
 
-// printChanges prints the warnings and the planned changes of the links, and returns how many links need a new token.
-func printChanges(cmd *cobra.Command, links []*peering.Link, willOrWould string) (changed int) {
+// printChanges prints the warnings and the planned changes, and returns whether there are any besides Ceph's options.
+func printChanges(cmd *cobra.Command, plan peering.Plan, willOrWould string) (hasChanges bool) {
+	links := plan.Links
 	var warnings []advice.Warning
 	for _, l := range links {
 		warnings = append(warnings, l.Warnings...)
@@ -257,7 +314,7 @@ func printChanges(cmd *cobra.Command, links []*peering.Link, willOrWould string)
 	for _, l := range links {
 		if source := l.Source(); source != "" {
 			output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: this cluster only receives data, so %s doesn't "+
-				"get its key", l, source))
+				"get a key to write to it", l, source))
 		}
 		for _, change := range l.Changes() {
 			output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: %s %s", l, willOrWould, change))
@@ -265,20 +322,27 @@ func printChanges(cmd *cobra.Command, links []*peering.Link, willOrWould string)
 		if l.HasCurrentToken() {
 			output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: the token is current", l))
 		} else {
-			changed++
+			hasChanges = true
 		}
 	}
-	return changed
+	for _, s := range plan.Senders {
+		for _, change := range s.Changes() {
+			output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: %s %s", s, willOrWould, change))
+			hasChanges = true
+		}
+	}
+	return hasChanges
 }
 
 // printDryRun prints what would change. It returns an error if a token or a key is outdated, so that a script can tell
 // from the exit code.
-func printDryRun(cmd *cobra.Command, links []*peering.Link, keys peering.KeyExchange) error {
-	changed := printChanges(cmd, links, "would")
-	keysChange := printKeyChanges(cmd, keys, links, "would")
-	if changed > 0 {
-		return output.Unhealthy(fmt.Errorf("%d of %d mirrors need to be updated. Run this command again without "+
-			"--dry-run", changed, len(links)))
+func printDryRun(cmd *cobra.Command, plan peering.Plan, keys peering.KeyExchange) error {
+	output.Warn(cmd.ErrOrStderr(), plan.SharedKeyWarnings()...)
+	hasChanges := printChanges(cmd, plan, "would")
+	keysChange := printKeyChanges(cmd, keys, plan.Links, "would")
+	if hasChanges {
+		return output.Unhealthy(errors.New("the peer tokens need to be updated. Run this command again without " +
+			"--dry-run"))
 	}
 	if keysChange {
 		return output.Unhealthy(errors.New("the keys of the volume agents need to be updated. Run this command again " +

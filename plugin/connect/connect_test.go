@@ -101,7 +101,7 @@ func TestADryRunFailsOnlyIfAKeyHasToChange(t *testing.T) {
 			cmd := &cobra.Command{}
 			cmd.SetOut(&screen)
 			cmd.SetErr(&screen)
-			err := printDryRun(cmd, nil, c.keys)
+			err := printDryRun(cmd, peering.Plan{}, c.keys)
 			require.Contains(t, screen.String(), c.prints)
 			require.Equal(t, c.prints == "", screen.Len() == 0)
 			if c.isUnhealthy {

@@ -21,8 +21,9 @@ func DisconnectCommand(version string) *cobra.Command {
 		Use:   "disconnect CONTEXT1 [CONTEXT2] --pool POOL",
 		Short: "Stop mirroring pools to a peer cluster",
 		Long: "Stop mirroring pools between two clusters. In each cluster, the command removes the peer from the " +
-			"CephBlockPool, from Ceph and from rook-clusterset's token records, and then restarts rbd-mirror. If the " +
-			"peer is permanently lost, specify only the context of the remaining cluster.\n" +
+			"CephBlockPool, from Ceph and from rook-clusterset's token records, restarts rbd-mirror, and revokes " +
+			"the peer's key. If the peer is permanently lost, specify only the context of the remaining " +
+			"cluster.\n" +
 			"The command doesn't delete any images. However, when you later connect a new peer, Ceph deletes every " +
 			"unpromoted copy whose original doesn't exist in that peer. The command therefore stops if it finds a " +
 			"copy that is at risk. Fail that volume over first, or accept its loss with --give-up.\n" +
@@ -81,7 +82,7 @@ func (o connectOptions) disconnect(cmd *cobra.Command, contexts []string) error 
 	if err != nil {
 		return err
 	}
-	plan, err := peering.PlanDisconnection(cmd.Context(), sites, o.pools, o.givenUp)
+	plan, err := peering.PlanDisconnection(cmd.Context(), sites, o.pools, o.choices.GivenUp)
 	if err != nil {
 		return unhealthyIfLastCopies(err)
 	}
@@ -111,5 +112,6 @@ func (o connectOptions) disconnect(cmd *cobra.Command, contexts []string) error 
 		return err
 	}
 	output.PrintText(cmd.OutOrStdout(), "", "Disconnected.")
+	warnOfExposedKeys(cmd, sites...)
 	return nil
 }

@@ -17,7 +17,8 @@ var errPrerequisites = errors.New("the clusters aren't ready for mirroring, so n
 // checkPrerequisites prints everything that the two clusters lack for mirroring, so that the user can fix it in one
 // go. It returns an error if it has printed anything.
 func (o connectOptions) checkPrerequisites(ctx context.Context, w io.Writer, sites [2]site) error {
-	missing, err := peering.MissingPrerequisites(ctx, [2]peering.Site{sites[0].Site, sites[1].Site}, o.pools, o.from)
+	missing, err := peering.MissingPrerequisites(ctx, [2]peering.Site{sites[0].Site, sites[1].Site}, o.pools,
+		o.choices.From)
 	if err != nil {
 		return err
 	}

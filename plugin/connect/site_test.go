@@ -89,7 +89,8 @@ func TestTokenIsCopiedAndRecorded(t *testing.T) {
 		require.NoError(t, err)
 		return string(text)
 	}
-	require.JSONEq(t, decode(plugintest.PeerToken(globalIP)), decode(secret))
+	require.Contains(t, decode(secret), globalIP+":6789")
+	require.NotContains(t, decode(secret), "c2VjcmV0", "Rook's key")
 	require.Regexp(t, "west.*"+globalIP+":6789", recordedTokens(t, c))
 	require.NotContains(t, recordedTokens(t, c), "c2VjcmV0")
 }

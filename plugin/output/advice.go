@@ -138,3 +138,8 @@ func PrintError(w io.Writer, label string, err error) {
 	}
 	printText(w, label, err.Error(), advice.CommandsOf(err), nil)
 }
+
+// PrintAdvice is like PrintText, but gives each of the commands that the text contains a line of its own.
+func PrintAdvice(w io.Writer, label, text string, commands []advice.Command) {
+	printText(w, label, text, commands, nil)
+}

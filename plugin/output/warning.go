@@ -31,10 +31,13 @@ func (s *sharedWarning) about(subjects []string) advice.Warning {
 	return w
 }
 
-// commandsIn returns the commands in a part of the warning's message. Only a diagnosis has any.
+// commandsIn returns the commands that a part of the warning's message can contain.
 func (s *sharedWarning) commandsIn(part string) []advice.Command {
-	if s.isDiagnosis {
+	switch {
+	case s.isDiagnosis:
 		return advice.CutAll(part)
+	case s.Command != advice.Command{}:
+		return []advice.Command{s.Command}
 	}
 	return nil
 }

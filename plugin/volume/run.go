@@ -54,7 +54,7 @@ func (o *volumeOptions) withRunFlags(
 		report, err := do(toolbox.WithRequestTimeout(cmd.Context(), o.requestTimeout), run.Options{
 			Selection: selection, DryRun: o.dryRun, Timeout: o.timeout, Interval: 2 * time.Second,
 			Verbose: o.verbose, Holder: holder(cmd, contexts),
-			Confirm: func(question string) error { return o.confirm(cmd, terminal, question) },
+			Confirm: func(question string) error { return output.Confirm(cmd, terminal, question, o.yes) },
 			Ask:     func(question string) (bool, error) { return o.ask(cmd, terminal, question) },
 			Print: func(line string) {
 				printing.Lock()

@@ -87,6 +87,7 @@ type statusList struct {
 	Discarded      []status.Discarded   `json:"discarded,omitempty"`
 	OrphanedPoints []status.ImagePoints `json:"orphanedRecoveryPoints,omitempty"`
 	Rooms          []points.Room        `json:"roomForRecoveryPoints,omitempty"`
+	Exposures      []status.Exposure    `json:"exposureOfRecoveryPoints,omitempty"`
 	Unknown        []string             `json:"unknown,omitempty"`
 	Notes          []string             `json:"notes,omitempty"`
 }
@@ -125,7 +126,7 @@ func PrintStatus(w io.Writer, outputFlags *output.Flags, namespace string, repor
 	list := statusList{
 		List: output.NewList("VolumeList", volumes), Rehearsals: report.Rehearsals, Unknown: report.Unknown,
 		Discarded: report.Discarded, OrphanedPoints: report.OrphanedPoints, Notes: report.Notes,
-		Rooms: report.Rooms,
+		Rooms: report.Rooms, Exposures: report.Exposures,
 	}
 	more, err := outputFlags.Print(w, list, table, namespace == "")
 	if err != nil {
@@ -151,7 +152,7 @@ func printDetails(w io.Writer, namespace string, report status.Report) {
 	for _, v := range report.Volumes {
 		name := labelOf(v, report.Volumes, namespace)
 		for _, text := range slices.Concat(v.Problems, v.Unknown) {
-			output.PrintText(w, name+": ", text)
+			output.PrintAdvice(w, name+": ", text, v.Commands)
 		}
 		for _, kept := range v.RecoveryPoints {
 			output.PrintText(w, name+": ", kept.String())
@@ -177,6 +178,9 @@ func printDetails(w io.Writer, namespace string, report status.Report) {
 	}
 	for _, room := range report.Rooms {
 		notes = append(notes, room.String())
+	}
+	for _, exposure := range report.Exposures {
+		notes = append(notes, exposure.String())
 	}
 	for _, rehearsal := range report.Rehearsals {
 		notes = append(notes, rehearsal.Describe(time.Now()))

@@ -16,23 +16,28 @@ MON_ADDRESS = re.compile(r"(?:\[([0-9a-fA-F:.]+)\]|(\d+\.\d+\.\d+\.\d+)):(\d+)")
 CLIENT_ADDRESS = re.compile(r".+:\d+/[1-9]\d*")
 
 
-def mons_of_peers():
-    """Yields the stored addresses of the mons of each peer that sends images to one of our pools."""
+def peers_by_pool():
+    """Yields each pool that can hold images, as an open I/O context, with the list of its peers."""
     for pool_name in connection.cluster.list_pools():
         with connection.cluster.open_ioctx(pool_name) as pool:
             try:
                 peers = list(rbd.RBD().mirror_peer_list(pool))
             except rbd.Error:
-                # The pool can't hold images.
                 continue
-            for peer in peers:
-                if peer["direction"] == rbd.RBD_MIRROR_PEER_DIRECTION_TX:
-                    continue
-                try:
-                    hosts = rbd.RBD().mirror_peer_get_attributes(pool, peer["uuid"]).get("mon_host", "")
-                except rbd.ImageNotFound:
-                    hosts = ""
-                yield [(v6 or v4, int(port)) for v6, v4, port in MON_ADDRESS.findall(hosts)]
+            yield pool, peers
+
+
+def mons_of_peers():
+    """Yields the stored addresses of the mons of each peer that sends images to one of our pools."""
+    for pool, peers in peers_by_pool():
+        for peer in peers:
+            if peer["direction"] == rbd.RBD_MIRROR_PEER_DIRECTION_TX:
+                continue
+            try:
+                hosts = rbd.RBD().mirror_peer_get_attributes(pool, peer["uuid"]).get("mon_host", "")
+            except rbd.ImageNotFound:
+                hosts = ""
+            yield [(v6 or v4, int(port)) for v6, v4, port in MON_ADDRESS.findall(hosts)]
 
 
 def is_mon_answering(address):
@@ -61,10 +66,14 @@ def blocklist(_, addresses):
 
     Each address is one command to the mons, so a kill can leave some of them out.
     """
+    add_to_blocklist(addresses)
+
+
+def add_to_blocklist(addresses, **options):
     for address in addresses:
         if not CLIENT_ADDRESS.fullmatch(address):
             raise Failure("the address {} has no nonce, so it can stand for other clients too".format(address))
-        request = {"prefix": "osd blocklist", "blocklistop": "add", "addr": address}
+        request = dict(options, prefix="osd blocklist", blocklistop="add", addr=address)
         code, _, message = connection.cluster.mon_command(json.dumps(request), b"")
         if code != 0:
             raise Failure(message, -code)

@@ -8,8 +8,8 @@ The docstring of an operation that writes says what it writes, in which order, a
 the sudden end of this process, for example because its pod is deleted. If only the caller goes away, the operations
 that have started run to their end, unless they call fail_if_caller_is_gone.
 """
-from ops import (clones, failover, fencing, images, mirroring, objects, omaps, pools, removal, restore, sets,
-                 undeletion, verify)
+from ops import (clones, failover, fencing, images, mirroring, objects, omaps, peer_keys, pools, removal, restore,
+                 sets, undeletion, verify)
 
 OPERATIONS = {function.__name__: function for function in (
     pools.command, pools.versions, pools.mons, pools.pool_id, pools.data_pool_for, pools.pool_space, pools.free_space,
@@ -37,6 +37,8 @@ OPERATIONS = {function.__name__: function for function in (
     failover.reveal,
 
     fencing.peers_are_gone, fencing.blocklist,
+
+    peer_keys.peer_access, peer_keys.note_shared_key_seen, peer_keys.end_sessions, peer_keys.mirror_needs,
 
     restore.note_differences, restore.has_kept_data, restore.restore, restore.replace_snapshots,
 

@@ -1,0 +1,88 @@
+package peering
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+)
+
+func (s *testSite) closeWayBack() Closure {
+	closure, err := PlanClosure(s.t.Context(), s.Issuer, []string{"data"})
+	require.NoError(s.t, err)
+	_, err = closure.Apply(s.t.Context(), s.withClientController)
+	require.NoError(s.t, err)
+	return closure
+}
+
+func TestWayBackStaysClosedUntilItIsOpened(t *testing.T) {
+	for name, connect := range map[string]func(east, west *testSite){
+		"after connect":      func(east, west *testSite) { east.connect(west, Choices{}) },
+		"with Rook's tokens": func(east, west *testSite) { east.connectWithRook(west) },
+		"after a conversion": func(east, west *testSite) {
+			east.connectWithRook(west)
+			east.connect(west, Choices{})
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			east, west := newTestSite(t, "east"), newTestSite(t, "west")
+			connect(east, west)
+			usedByEast := east.peer()
+			west.images = `[{"name":"x","isPrimary":true},{"name":"copy"}]`
+			east.images = west.images
+
+			require.Equal(t, []string{"billing/forgotten"}, west.closeWayBack().Stranded)
+			require.Contains(t, west.blocked, usedByEast.User)
+			require.False(t, west.access().IsSharedKeyExposed())
+			require.Empty(t, west.closeWayBack().Changes())
+
+			// Rook creates its own user again, and imports the tokens.
+			west.users[rbd.SharedPeerUser], west.isSharedKeySeen = "another", false
+			west.importTokens(east)
+			require.False(t, east.canLogInTo(west))
+			require.NotEqual(t, "another", string(east.peer().Key))
+			require.True(t, west.canLogInTo(east))
+
+			east.connect(west, Choices{})
+			require.False(t, east.canLogInTo(west))
+			require.NotContains(t, east.secrets(), "cluster-peer-token-west-data")
+			requireMirrored(t, east, west)
+			requireCurrent(t, east, west)
+
+			opening := east.connect(west, Choices{OpensWayBack: true})
+			require.NotContains(t, changesOf(opening), "restart")
+			require.NotEqual(t, string(usedByEast.Key), string(east.peer().Key))
+			requireMirrored(t, east, west)
+			requireMirrored(t, west, east)
+			requireCurrent(t, east, west)
+		})
+	}
+}
+
+func TestOneWayMirrorCanBeOpened(t *testing.T) {
+	east, west := newTestSite(t, "east"), newTestSite(t, "west")
+	east.connect(west, Choices{From: "east"})
+	_, err := PlanClosure(t.Context(), east.Issuer, []string{"data"})
+	require.ErrorContains(t, err, "only sends data")
+	east.connect(west, Choices{OpensWayBack: true})
+	requireMirrored(t, east, west)
+	requireMirrored(t, west, east)
+}
+
+func TestConnectDoesNotGuessWhyAKeyIsMissing(t *testing.T) {
+	east, west := newTestSite(t, "east"), newTestSite(t, "west")
+	east.connect(west, Choices{})
+	require.NoError(t, east.Issuer.revoke(t.Context(), rbd.PeerClient("data"), east.withClientController))
+	_, err := east.plan(west, Choices{})
+	require.ErrorContains(t, err, "connect east west -n rook --pool data --open-way-back")
+	east.connect(west, Choices{OpensWayBack: true})
+	requireMirrored(t, east, west)
+}
+
+func TestClosingRefusesWhileAnotherPoolNeedsTheSharedKey(t *testing.T) {
+	west := newTestSite(t, "west")
+	west.peers = `[{"site_name":"f-east","direction":"rx-tx"}]`
+	_, err := PlanClosure(t.Context(), west.Issuer, []string{"logs"})
+	require.ErrorContains(t, err, "which these pools still use: data")
+}
