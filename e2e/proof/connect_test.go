@@ -42,7 +42,7 @@ func (p *proof) connectPool(ctx context.Context, pt rig.Point) {
 
 // renewToken replaces the remaining mons of the token of east, and repairs the mirror in west with connect.
 func (p *proof) renewToken(ctx context.Context, pt rig.Point) {
-	east, west, d := p.EastCeph, p.WestCeph, rig.Disk{Pool: rig.Pool, Image: "renewed"}
+	east, west, d := p.EastCeph, p.WestCeph, rig.Disk{Pool: rig.Pool, Image: "csi-vol-renewed"}
 	startRookToolbox(ctx, pt, west)
 	require.NoError(pt, checkTokensCurrent(ctx, east, "True"))
 	replaceFirstMons(ctx, pt, east)
@@ -58,15 +58,14 @@ func (p *proof) renewToken(ctx context.Context, pt rig.Point) {
 	rig.Need(west.Node.Kubectl(ctx, nil, "-n", west.Namespace, "delete", "pods", "-l",
 		"app="+rig.MirrorLabels["app"]))(pt)
 	require.NoError(pt, rig.Until(ctx, func() error { return realceph.CheckCutOff(ctx, west.Shell, d.Pool) }))
-	require.NoError(pt, realceph.CreateImage(ctx, east.Shell, d.Pool, d.Image, rig.ImageSize))
-	rig.Need(east.Shell.Run(ctx, nil, "rbd", "mirror", "image", "enable", d.Spec(), "journal"))(pt)
+	rig.Need(east.Shell.Run(ctx, nil, "rbd", "create", d.Spec(), "--size=64M"))(pt)
+	rig.Need(east.Shell.Run(ctx, nil, "rbd", "mirror", "image", "enable", d.Spec(), "snapshot"))(pt)
 	pt.Notef("after a restart, rbd-mirror in west reports that it cannot connect to east")
 
 	before := p.mirrorPods(ctx, pt)
 	out := p.RunConnect(ctx, pt, 1, "--dry-run")
 	require.Contains(pt, out, "in west: would renew Secret cluster-peer-token-east-mirrored, which has old mons")
 	require.Contains(pt, out, "in east: the token is current")
-	require.Contains(pt, out, "would restart rbd-mirror in east before the import")
 	require.Equal(pt, before, p.mirrorPods(ctx, pt))
 	require.NoError(pt, checkTokensCurrent(ctx, east, "False"))
 	require.NotContains(pt, rig.Need(west.Shell.Run(ctx, nil, "rbd", "ls", d.Pool))(pt), d.Image)
@@ -74,9 +73,9 @@ func (p *proof) renewToken(ctx context.Context, pt rig.Point) {
 	started := time.Now()
 	p.RunConnect(ctx, pt, 0)
 	renewed := p.mirrorPods(ctx, pt)
-	require.NotEqual(pt, before[0], renewed[0], "rbd-mirror in east, which has started with the first mons")
+	require.Equal(pt, before[0], renewed[0], "the import in west doesn't concern rbd-mirror in east")
 	require.NotEqual(pt, before[1], renewed[1], "rbd-mirror in west")
-	pt.Notef("connect has renewed the token and restarted both mirror daemons in %.0fs", time.Since(started).Seconds())
+	pt.Notef("connect has renewed the token and restarted one mirror daemon in %.0fs", time.Since(started).Seconds())
 	writeAndMirror(ctx, pt, east, west, d, 0)
 	writeAndMirror(ctx, pt, west, east, p.Data, 0)
 	require.NoError(pt, rig.Until(ctx, func() error { return checkTokensCurrent(ctx, east, "True") }))

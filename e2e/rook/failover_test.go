@@ -65,6 +65,7 @@ func (p *part) failOverAndBack(ctx context.Context, pt rig.Point) {
 	inEast.start(3)
 	require.Equal(pt, files, inEast.files())
 	pt.Notef("a pod has found all files in west, and again in east")
+	p.requireOnlyOwnKeys(ctx, pt)
 	require.NoError(pt, rig.Until(ctx, func() error {
 		_, err := t.TryPages("volume-status")
 		return err

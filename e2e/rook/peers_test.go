@@ -15,6 +15,8 @@ func (p *part) peersSteps() []rig.Step {
 		rig.NewStep("clusters", "two clusters have routes, Rook and rook-clusterset", p.installOnRoutedSites),
 		rig.NewStep("connect", "the quick start creates and connects two Ceph clusters", p.connectNewClusters),
 		rig.NewStep("protect", "the CSI driver provisions a volume, and it is protected", p.protectData),
+		rig.NewStep("convert", "connect replaces Rook's own tokens, and a rotation replaces all keys", p.convertTokens),
+		rig.NewStep("way-back", "the way back is closed and opened while mirroring goes on", p.closeAndOpenWayBack),
 		rig.NewStep("replace-east", "east is lost for good, and a new cluster takes a volume back", p.replaceEast),
 		rig.NewStep("disconnect", "the clusters are disconnected, and both keep their images", p.disconnect),
 	}
@@ -79,6 +81,9 @@ spec: {failureDomain: osd, erasureCoded: {dataChunks: 2, codingChunks: 1}, mirro
 	t.RunPages("disconnect")
 	require.NotContains(pt, t.RunPages("disconnect"), "remove")
 	p.EastCeph.CheckImage(ctx, pt, p.Data, p.WestCeph.ImageSum(ctx, pt, p.Data))
+	for _, c := range []*rig.CephCluster{p.EastCeph, p.WestCeph} {
+		require.NotContains(pt, rig.Need(c.Shell.Run(ctx, nil, "ceph", "auth", "ls"))(pt), peerUser)
+	}
 
 	p.EastCeph.Kubectl(ctx, pt, "wait", "cephblockpool/coded", "--for=jsonpath={.status.phase}=Failure",
 		"--timeout="+process.HangTimeout.String())

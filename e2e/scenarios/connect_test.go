@@ -1,6 +1,7 @@
 package scenarios_test
 
 import (
+	"cmp"
 	"context"
 	"encoding/base64"
 	"encoding/json"
@@ -32,76 +33,59 @@ import (
 func TestConnect(t *testing.T) {
 	shared.enter(t, 1)
 	east, west := newPeer(t, "east"), newPeer(t, "west")
-	mirrors := []peering.Resource{{Kind: peering.PoolKind, Name: "one"}, {Kind: peering.PoolKind, Name: "two"}}
-	west.issue("242.1.0.1", "first-key")
+	east.issue("242.0.0.1")
+	west.issue("242.1.0.1")
 	rbdMirror := east.daemon()
+	once := func(ctx context.Context, try func(context.Context) error) error { return try(ctx) }
 
-	east.step("a new peer is added to the others, and no daemon restarts", func(t *testing.T) {
-		require.NoError(t, peering.Apply(t.Context(), east.links(west, mirrors...), east.wait))
-		require.Equal(t, []string{"north", "cluster-peer-token-west-one"}, east.secretNames(mirrors[0]))
+	east.step("a token is only current when Ceph has it", func(t *testing.T) {
+		require.ErrorContains(t, east.prepare(west).Apply(t.Context(), once), "has not imported")
+		require.Equal(t, []string{"cluster-peer-token-west-one"}, east.secretNames("one"))
+		require.Equal(t, "key of rook-clusterset-peer-one", east.token("one")["key"])
+	})
+	east.step("no daemon restarts for a new peer", func(t *testing.T) {
+		require.NoError(t, east.prepare(west).Apply(t.Context(), east.wait))
 		require.Equal(t, rbdMirror, east.daemon())
 		require.Len(t, west.records(), 2)
-	})
-	once := func(ctx context.Context, try func(context.Context) error) error { return try(ctx) }
-	east.step("a token is only current when Ceph has it", func(t *testing.T) {
-		for _, m := range mirrors {
-			require.ErrorContains(t, peering.Apply(t.Context(), east.links(west, m), once), "has not imported")
-		}
-		east.poolPeer = east.token("cluster-peer-token-west-one")
-		east.requireCurrent(west, mirrors)
+		east.requireCurrent(west)
 	})
 	east.step("a check from before the change does not count", func(t *testing.T) {
-		east.patchMirror(mirrors[0], `{"spec":{"mirroring":{"peers":null}}}`)
-		east.reportHealthy(mirrors[0], "first")
-		links := east.links(west, mirrors[0])
-		require.NoError(t, peering.Apply(t.Context(), links, east.wait))
-		var waited []string
-		_, err := peering.Verify(t.Context(), links, func(ctx context.Context, try func(context.Context) error) error {
-			if err := try(ctx); err != nil {
-				waited = append(waited, err.Error())
-				east.reportHealthy(mirrors[0], "second")
-			}
+		checks := 0
+		report := func() {
+			checks++
+			east.reportHealthy("one", fmt.Sprint(checks))
+			east.reportHealthy("two", fmt.Sprint(checks))
+		}
+		report()
+		_, err := east.plan(west).Verify(t.Context(), once)
+		require.ErrorContains(t, err, "hasn't updated the mirroring status")
+		_, err = east.plan(west).Verify(t.Context(), func(ctx context.Context, try func(context.Context) error) error {
+			report()
 			return try(ctx)
 		})
 		require.NoError(t, err)
-		require.Contains(t, fmt.Sprint(waited), "hasn't updated the mirroring status")
-		_, err = peering.Verify(t.Context(), east.links(west, mirrors[0]), once)
-		require.ErrorContains(t, err, "hasn't updated the mirroring status", "a run without a change")
 	})
 
-	west.issue("242.1.0.2", "second-key")
+	west.issue("242.1.0.2")
 	recorded := west.records()
 	east.step("without a toolbox, a renewal writes nothing", func(t *testing.T) {
 		east.hasNoToolbox = true
-		require.ErrorContains(t, peering.Apply(t.Context(), east.links(west, mirrors[0]), east.wait), "no toolbox")
+		require.ErrorContains(t, east.plan(west).IssueKeys(t.Context(), west.wait), "no toolbox")
 		east.hasNoToolbox = false
-		require.Equal(t, "first-key", east.token("cluster-peer-token-west-one")["key"])
 	})
 	east.step("no daemon restarts before Rook has imported the token", func(t *testing.T) {
-		require.ErrorContains(t, peering.Apply(t.Context(), east.links(west, mirrors...), once), "has not imported")
+		require.ErrorContains(t, east.prepare(west).Apply(t.Context(), once), "has not imported")
 		require.Equal(t, rbdMirror, east.daemon())
 		require.Equal(t, recorded, west.records(), "the warning stays")
 	})
 	east.step("the next run restarts the daemon once for both pools", func(t *testing.T) {
-		east.poolPeer = east.token("cluster-peer-token-west-one")
-		require.NoError(t, peering.Apply(t.Context(), east.links(west, mirrors...), east.wait))
+		require.NoError(t, east.prepare(west).Apply(t.Context(), east.wait))
 		require.Len(t, east.restarted, 1)
 		require.NotEqual(t, rbdMirror, east.daemon())
 		for _, record := range west.records() {
 			require.Contains(t, record, "242.1.0.2:")
 		}
-		east.requireCurrent(west, mirrors)
-	})
-	east.step("no token changes until an rbd-mirror with old mons of the issuer has restarted", func(t *testing.T) {
-		west.issue("242.1.0.3", "third-key")
-		west.Exec = func(context.Context, corev1.Pod, []byte, ...string) ([]byte, error) {
-			return []byte("242.1.0.1:6789"), nil
-		}
-		links := east.links(west, mirrors[0])
-		peering.PlanLocalRestarts(t.Context(), links)
-		require.ErrorContains(t, peering.Apply(t.Context(), links, once), "rbd-mirror in west has not restarted")
-		east.waitUntil("the evicted pod has ended", func() bool { return west.daemon() == "" })
-		require.Equal(t, "second-key", east.token("cluster-peer-token-west-one")["key"])
+		east.requireCurrent(west)
 	})
 }
 
@@ -111,8 +95,8 @@ type peer struct {
 	peering.Site
 
 	admin client.Client
-	// poolPeer has the fields of the peer in Ceph.
-	poolPeer     map[string]string
+	// imported has the fields of the token that Ceph has for each pool.
+	imported     map[string]map[string]string
 	hasNoToolbox bool
 	// restarted has a name for each pod that was created again.
 	restarted []string
@@ -137,13 +121,16 @@ func newPeer(t *testing.T, name string) *peer {
 	require.NoError(t, err)
 	role, err := os.ReadFile(filepath.Join(root, "examples", "rbac", "connect.yaml"))
 	require.NoError(t, err)
-	objects := strings.ReplaceAll(peerObjects, "SPEC", "{mirroring: {enabled: true, peers: {secretNames: [north]}}}")
+	objects := strings.ReplaceAll(peerObjects, "SPEC", "{mirroring: {enabled: true}}")
 	user, err := client.New(rookstandin.ConfigOf(shared.Plane.Config, namespace, "default"),
 		client.Options{Scheme: kube.Scheme()})
 	require.NoError(t, err)
 	p.Site = peering.Site{Name: name, ID: name, Namespace: namespace, Client: user, Toolbox: p.toolbox}
-	// The only request is for the number of transfers that are under way.
-	p.RBD = func(context.Context, rbd.Request) (json.RawMessage, error) { return json.RawMessage("0"), nil }
+	p.imported = map[string]map[string]string{}
+	p.RBD = func(_ context.Context, request rbd.Request) (json.RawMessage, error) {
+		answers := map[string]string{"transfers": "0", "images": "[]", "delete_delay": `{"isSet":true}`}
+		return json.RawMessage(cmp.Or(answers[request.Operation], "{}")), nil
+	}
 	for text := range strings.SplitSeq(string(role)+"\n---\n"+objects, "\n---\n") {
 		p.apply(text)
 	}
@@ -195,62 +182,103 @@ func (p *peer) daemon() types.UID {
 func (p *peer) wait(ctx context.Context, try func(context.Context) error) (err error) {
 	p.waitUntil("connect can continue", func() bool {
 		p.restarted = append(p.restarted, p.startDaemon()...)
+		p.reconcile()
 		err = try(ctx)
 		return !obstacle.IsPending(err)
 	})
 	return err
 }
 
+// reconcile gives the CephClients their keys, and imports the listed tokens.
+func (p *peer) reconcile() {
+	for _, pool := range connectedPools {
+		if len(p.secretNames(pool)) > 0 {
+			p.imported[pool] = p.token(pool)
+		}
+		object := kube.Object(rookstandin.CephClusterKind.GroupVersion().WithKind("CephClient"))
+		key := client.ObjectKey{Namespace: p.Site.Namespace, Name: rbd.PeerClient(pool)}
+		if p.admin.Get(p.t.Context(), key, object) != nil {
+			continue
+		}
+		p.apply(fmt.Sprintf(`{apiVersion: v1, kind: Secret, stringData: {userKey: key of %s},
+  metadata: {name: rook-ceph-client-%[1]s, ownerReferences: [
+    {apiVersion: ceph.rook.io/v1, kind: CephClient, name: %[1]s, uid: %s, controller: true}]}}`,
+			key.Name, object.GetUID()))
+		ready := mergePatch(`{"status":{"phase":"Ready","observedGeneration":1}}`)
+		require.NoError(p.t, p.admin.Status().Patch(p.t.Context(), object, ready))
+	}
+}
+
 // issue writes Rook's mon endpoints and its token.
-func (p *peer) issue(mon, key string) {
+func (p *peer) issue(mon string) {
 	p.apply(`{apiVersion: v1, kind: ConfigMap, metadata: {name: rook-ceph-mon-endpoints}, data: {data: "a=` + mon +
 		`:6789"}}`)
 	token := base64.StdEncoding.EncodeToString(
-		fmt.Appendf(nil, `{"fsid": %q, "key": %q, "mon_host": "%s:6789"}`, p.ID, key, mon))
+		fmt.Appendf(nil, `{"fsid": %q, "key": "key of all pools", "mon_host": "%s:6789"}`, p.ID, mon))
 	p.apply(fmt.Sprintf(
 		"{apiVersion: v1, kind: Secret, metadata: {name: cluster-peer-token-my-cluster}, stringData: {token: %q}}",
 		token))
+	p.Exec = func(context.Context, corev1.Pod, []byte, ...string) ([]byte, error) { return []byte(mon), nil }
 }
 
-func (p *peer) issued(m peering.Resource) peering.IssuedToken {
+var connectedPools = []string{"one", "two"}
+
+// plan plans a mirror of both pools from the issuer.
+func (p *peer) plan(issuer *peer) peering.Plan {
 	p.t.Helper()
+	plan := peering.Plan{Choices: peering.Choices{From: issuer.ID}}
 	snapshot := inventory.Snapshot{Cluster: &inventory.Cluster{Name: "my-cluster"}}
-	issued, err := peering.ReadIssuedToken(p.t.Context(), p.Site, snapshot, m)
-	require.NoError(p.t, err)
-	return issued
-}
-
-func (p *peer) links(issuer *peer, mirrors ...peering.Resource) (links []*peering.Link) {
-	p.t.Helper()
-	for _, m := range mirrors {
-		link, err := peering.NewLink(p.t.Context(), issuer.issued(m), p.Site)
-		require.NoError(p.t, err)
-		links = append(links, link)
+	for _, pool := range connectedPools {
+		var tokens [2]peering.IssuedToken
+		for i, site := range []peering.Site{p.Site, issuer.Site} {
+			var err error
+			tokens[i], err = peering.ReadIssuedToken(p.t.Context(), site, snapshot,
+				peering.Resource{Kind: peering.PoolKind, Name: pool})
+			require.NoError(p.t, err)
+		}
+		require.NoError(p.t, plan.AddPool(p.t.Context(), tokens))
 	}
-	return links
+	return plan
 }
 
-func (p *peer) requireCurrent(issuer *peer, mirrors []peering.Resource) {
+// prepare returns a plan whose keys have been issued.
+func (p *peer) prepare(issuer *peer) peering.Plan {
 	p.t.Helper()
-	for _, link := range p.links(issuer, mirrors...) {
+	plan := p.plan(issuer)
+	require.NoError(p.t, plan.IssueKeys(p.t.Context(), issuer.wait))
+	return plan
+}
+
+func (p *peer) requireCurrent(issuer *peer) {
+	p.t.Helper()
+	for _, link := range p.plan(issuer).Links {
 		require.Empty(p.t, link.Changes(), "%s", link)
 	}
 }
 
 func (p *peer) toolbox(_ context.Context, _ []byte, command ...string) ([]byte, error) {
-	require.NotRegexp(p.t, "(first|second)-key", fmt.Sprint(command), "the audit log has the arguments")
+	require.NotContains(p.t, fmt.Sprint(command), "key of", "the audit log has the arguments")
 	if p.hasNoToolbox {
 		return nil, errors.New("no toolbox")
 	}
-	require.Equal(p.t, "rbd", command[0])
-	return json.Marshal(map[string]any{"peers": []any{map[string]string{
-		"site_name": p.poolPeer["fsid"], "key": p.poolPeer["key"], "mon_host": p.poolPeer["mon_host"],
-	}}})
+	if command[0] == "ceph" {
+		return []byte(`[{"section":"global","name":"ms_connection_idle_timeout"}]`), nil
+	}
+	var pool rbd.MirrorPool
+	if token := p.imported[command[len(command)-1]]; token != nil {
+		pool.Peers = []rbd.MirrorPeer{{
+			Site: token["fsid"], Direction: rbd.OnlyReceives, User: "client." + token["client_id"],
+			Key: rbd.CephXKey(token["key"]), MonHost: token["mon_host"],
+		}}
+	}
+	return json.Marshal(pool)
 }
 
-func (p *peer) token(secret string) (fields map[string]string) {
+// token returns the fields of west's token for a pool.
+func (p *peer) token(pool string) (fields map[string]string) {
 	p.t.Helper()
-	text, err := base64.StdEncoding.DecodeString(string(get(p.cluster, secret, &corev1.Secret{}).Data["token"]))
+	secret := get(p.cluster, "cluster-peer-token-west-"+pool, &corev1.Secret{})
+	text, err := base64.StdEncoding.DecodeString(string(secret.Data["token"]))
 	require.NoError(p.t, err)
 	require.NoError(p.t, json.Unmarshal(text, &fields))
 	return fields
@@ -260,23 +288,19 @@ func (p *peer) records() map[string]string {
 	return get(p.cluster, "rook-clusterset-peer-tokens", &corev1.ConfigMap{}).Data
 }
 
-func (p *peer) mirror(m peering.Resource) *unstructured.Unstructured {
-	return get(p.cluster, m.Name, kube.Object(rookstandin.CephClusterKind.GroupVersion().WithKind(string(m.Kind))))
+func (p *peer) mirror(pool string) *unstructured.Unstructured {
+	return get(p.cluster, pool, kube.Object(rookstandin.CephClusterKind.GroupVersion().WithKind("CephBlockPool")))
 }
 
-func (p *peer) secretNames(m peering.Resource) []string {
-	names, _, _ := unstructured.NestedStringSlice(p.mirror(m).Object, "spec", "mirroring", "peers", "secretNames")
+func (p *peer) secretNames(pool string) []string {
+	names, _, _ := unstructured.NestedStringSlice(p.mirror(pool).Object, "spec", "mirroring", "peers", "secretNames")
 	return names
 }
 
 func mergePatch(text string) client.Patch { return client.RawPatch(types.MergePatchType, []byte(text)) }
 
-func (p *peer) patchMirror(m peering.Resource, patch string) {
-	require.NoError(p.t, p.admin.Patch(p.t.Context(), p.mirror(m), mergePatch(patch)))
-}
-
-func (p *peer) reportHealthy(m peering.Resource, checked string) {
+func (p *peer) reportHealthy(pool, checked string) {
 	patch := fmt.Sprintf(
 		`{"status":{"phase":"Ready","mirroringStatus":{"lastChecked":%q,"summary":{"health":"OK"}}}}`, checked)
-	require.NoError(p.t, p.admin.Status().Patch(p.t.Context(), p.mirror(m), mergePatch(patch)))
+	require.NoError(p.t, p.admin.Status().Patch(p.t.Context(), p.mirror(pool), mergePatch(patch)))
 }

@@ -11,15 +11,18 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/outcome"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/install"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/world"
+	"github.com/rook-clusterset/rook-clusterset/internal/state/peertoken"
 	"github.com/rook-clusterset/rook-clusterset/plugin/check"
 )
 
@@ -72,6 +75,7 @@ func TestNewRoutedCluster(t *testing.T) {
 		require.Equal(t, before, c.templates())
 	})
 	c.step("after ten failovers, the first peer token has two living mons", c.keepsFirstPeerToken)
+	c.step("a peer's token counts as outdated while it still has one living mon", c.reportsOutdatedToken)
 	c.step("a restored namespace gets the same addresses", func(t *testing.T) {
 		stopOperator()
 		c.keepsAddressesInRestore(t)
@@ -152,6 +156,21 @@ func (c *cluster) keepsFirstPeerToken(t *testing.T) {
 		used = used.Union(living)
 	}
 	require.Len(t, used, 4)
+}
+
+func (c *cluster) reportsOutdatedToken(t *testing.T) {
+	record := peertoken.Record{Peer: "west", Pool: "mirrored"}
+	for _, address := range c.endpoints() {
+		record.Mons = append(record.Mons, netip.AddrPortFrom(address, 3300))
+	}
+	for i, want := range []metav1.ConditionStatus{metav1.ConditionTrue, metav1.ConditionFalse} {
+		record.Mons[i] = netip.AddrPortFrom(netip.AddrFrom4([4]byte{192, 0, 2, byte(i)}), 3300)
+		require.NoError(t, peertoken.Store(t.Context(), c.World.Plane.Client, c.Namespace, record))
+		c.waitUntil("PeersUpToDate is "+string(want), func() bool {
+			conditions := get(c, "my-cluster", &v1alpha1.CephClusterAddresses{}).Status.Conditions
+			return meta.IsStatusConditionPresentAndEqual(conditions, v1alpha1.ConditionPeersUpToDate, want)
+		})
+	}
 }
 
 // replaceMon makes Rook replace a mon, and waits until its address is free.

@@ -21,6 +21,7 @@ import (
 
 	utilexec "k8s.io/client-go/util/exec"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/assets"
 )
 
@@ -33,8 +34,8 @@ var siteScript string
 
 // Site is one Ceph cluster with its mirror daemon.
 type Site struct {
-	address string
-	init    *exec.Cmd
+	name, address string
+	init          *exec.Cmd
 	// prefix is the command that starts the programs of Stream. It puts them into the directory cgroup.
 	// Both are empty without a MemoryLimit.
 	prefix []string
@@ -66,9 +67,9 @@ func startPair(ctx context.Context, release, store string) (*Pair, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &Pair{East: &Site{address: "192.0.2.1"}, West: &Site{address: "192.0.2.2"}}
+	p := &Pair{East: &Site{name: "east", address: "192.0.2.1"}, West: &Site{name: "west", address: "192.0.2.2"}}
 	root := filepath.Join(dir, "ceph-root")
-	err = errors.Join(p.East.start(ctx, root, "east", store), p.West.start(ctx, root, "west", store))
+	err = errors.Join(p.East.start(ctx, root, store), p.West.start(ctx, root, store))
 	if err == nil {
 		err = p.connect(ctx)
 	}
@@ -79,8 +80,8 @@ func startPair(ctx context.Context, release, store string) (*Pair, error) {
 	return p, nil
 }
 
-func (s *Site) start(ctx context.Context, root, name, store string) error {
-	cmd := exec.CommandContext(ctx, "bash", "-c", siteScript, "site", root, name, s.address, store)
+func (s *Site) start(ctx context.Context, root, store string) error {
+	cmd := exec.CommandContext(ctx, "bash", "-c", siteScript, "site", root, s.name, s.address, store)
 	cmd.SysProcAttr = &syscall.SysProcAttr{
 		Cloneflags: syscall.CLONE_NEWNET | syscall.CLONE_NEWPID, Unshareflags: syscall.CLONE_NEWNS,
 		Pdeathsig: syscall.SIGKILL,
@@ -92,10 +93,10 @@ func (s *Site) start(ctx context.Context, root, name, store string) error {
 		err = cmd.Start()
 	}
 	if err != nil {
-		return fmt.Errorf("start Ceph in %s: %w", name, err)
+		return fmt.Errorf("start Ceph in %s: %w", s.name, err)
 	}
 	if _, err := bufio.NewReader(out).ReadString('\n'); err != nil {
-		return fmt.Errorf("start Ceph in %s: %w: %s", name, errors.Join(err, cmd.Wait()), &log)
+		return fmt.Errorf("start Ceph in %s: %w: %s", s.name, errors.Join(err, cmd.Wait()), &log)
 	}
 	s.init = cmd
 	return nil
@@ -111,13 +112,28 @@ func (p *Pair) connect(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	token, err := p.East.Run(ctx, nil, "rbd", "mirror", "pool", "peer", "bootstrap", "create", Pool)
+	// A running daemon would add its own site to the other one, as a peer that only receives.
+	if err := errors.Join(p.West.addPeer(ctx, p.East), p.East.addPeer(ctx, p.West)); err != nil {
+		return err
+	}
+	return errors.Join(p.East.StartMirror(ctx), p.West.StartMirror(ctx))
+}
+
+// addPeer lets the site fetch the pool from the other one, with a key like that of the connect command.
+func (s *Site) addPeer(ctx context.Context, other *Site) error {
+	user, caps := "client."+rbd.PeerClient(Pool), rbd.PeerCaps(Pool, []string{"data"})
+	key, err := other.Run(ctx, nil, "ceph", "auth", "get-or-create-key", user, "mon", caps["mon"], "osd", caps["osd"])
 	if err != nil {
 		return err
 	}
-	_, err = p.West.Run(ctx, token, "rbd", "mirror", "pool", "peer", "bootstrap", "import", Pool, "-")
+	_, err = s.Run(ctx, key, "sh", "-ec", `cat >/tmp/key
+rbd mirror pool peer add `+Pool+` "$1" --remote-mon-host "$2" --remote-key-file /tmp/key
+rm /tmp/key`, "sh", user+"@"+other.name, other.MonHost())
 	return err
 }
+
+// MonHost returns the address of the site's mon, in the format of Ceph's option mon_host.
+func (s *Site) MonHost() string { return "v2:" + s.address + ":3300" }
 
 // Stop ends all processes of both sites.
 func (p *Pair) Stop() {
@@ -228,6 +244,6 @@ func (s *Site) StartMirror(ctx context.Context) error {
 // UseDefaultConcurrency restarts rbd-mirror, which then copies as many images and objects at a time as in production.
 func (s *Site) UseDefaultConcurrency(ctx context.Context) error {
 	_, err := s.Run(ctx, nil, "sh", "-c",
-		`touch /run/rbd-mirror.default-concurrency; kill "$(cat /run/rbd-mirror.pid)"`)
+		`touch /run/rbd-mirror.default-concurrency; kill "$(cat /run/rbd-mirror.pid)" || true`)
 	return err
 }

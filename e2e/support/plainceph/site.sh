@@ -69,6 +69,7 @@ CONF
 	until [ "$(ceph df --format=json | grep -o '"max_avail":[1-9]' | wc -l)" -ge 2 ]; do sleep 0.5; done
 	until rbd mirror snapshot schedule ls --recursive; do sleep 1; done
 } >&2
+touch /run/rbd-mirror.stopped
 echo ready
 # Like a Deployment, this starts the mirror daemon again when it ends. It copies all images at once, one object of each
 # at a time, so that a test can interrupt many copies together.

@@ -2,6 +2,7 @@ package realceph
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	_ "embed"
 	"encoding/json"
@@ -52,9 +53,9 @@ func (c Commands) EnableMirroring(ctx context.Context, access ceph.Access, pool,
 }
 
 // ImportToken implements ceph.Mirroring.
-func (c Commands) ImportToken(ctx context.Context, access ceph.Access, pool, token string) error {
+func (c Commands) ImportToken(ctx context.Context, access ceph.Access, pool, token, direction string) error {
 	_, err := c.run(ctx, strings.NewReader(token), rbd, access,
-		"mirror", "pool", "peer", "bootstrap", "import", pool, "-")
+		"mirror", "pool", "peer", "bootstrap", "import", pool, "-", "--direction", cmp.Or(direction, "rx-tx"))
 	return err
 }
 

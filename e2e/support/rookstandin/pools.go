@@ -50,14 +50,17 @@ type mirroredPool struct {
 
 // poolLoop imports the tokens of mirrored pools, and writes their mirroringStatus. The pools must exist in Ceph.
 //
-// It imports each token once. Rook imports all of them in each reconcile of the pool, also after a change of its own
-// mons, and such an import gives the peer these mons.
+// It imports each token once, whereas Rook imports all of them in each reconcile of the pool. It also creates the users
+// of the CephClients.
 func (o *Operator) poolLoop(ctx context.Context) {
 	pools := map[types.UID]*mirroredPool{}
 	for o.sleep(ctx, poolInterval) == nil {
 		list := shapes.ListOf(shapes.CephBlockPoolKind)
 		if !o.monitoring.Load() || o.write.client.List(ctx, list, client.InNamespace(o.options.Namespace)) != nil {
 			continue
+		}
+		if err := o.createUsers(ctx); err != nil && ctx.Err() == nil {
+			o.journal.add(Continued, shapes.CephClientKind.Kind, o.options.Namespace, "%v", err)
 		}
 		for i := range list.Items {
 			u := &list.Items[i]
@@ -119,7 +122,8 @@ func (o *Operator) importTokens(ctx context.Context, pool blockPool, known *mirr
 		if known.imported[name] == token {
 			continue
 		}
-		if err := o.options.Mirroring.ImportToken(ctx, o.memory.access(), pool.Name, token); err != nil {
+		direction := string(secret.Data["direction"])
+		if err := o.options.Mirroring.ImportToken(ctx, o.memory.access(), pool.Name, token, direction); err != nil {
 			return fmt.Errorf("failed to import bootstrap peer token: %w", err)
 		}
 		known.imported[name] = token

@@ -36,8 +36,8 @@ type Commands interface {
 type Mirroring interface {
 	// EnableMirroring runs rbd mirror pool enable.
 	EnableMirroring(ctx context.Context, access Access, pool, mode string) error
-	// ImportToken runs rbd mirror pool peer bootstrap import.
-	ImportToken(ctx context.Context, access Access, pool, token string) error
+	// ImportToken runs rbd mirror pool peer bootstrap import. An empty direction means both.
+	ImportToken(ctx context.Context, access Access, pool, token, direction string) error
 	// MirrorSummary returns the summary of rbd mirror pool status.
 	MirrorSummary(ctx context.Context, access Access, pool string) (map[string]any, error)
 }

@@ -83,6 +83,14 @@ items:
     versions: *anything
 - apiVersion: apiextensions.k8s.io/v1
   kind: CustomResourceDefinition
+  metadata: {name: cephclients.ceph.rook.io}
+  spec:
+    group: ceph.rook.io
+    scope: Namespaced
+    names: {plural: cephclients, singular: cephclient, kind: CephClient, listKind: CephClientList}
+    versions: *anything
+- apiVersion: apiextensions.k8s.io/v1
+  kind: CustomResourceDefinition
   metadata: {name: cephrbdmirrors.ceph.rook.io}
   spec:
     group: ceph.rook.io
