@@ -54,6 +54,7 @@ type modelSite struct {
 	capacity  int64
 	// direction is that of the peer of the pool. It is empty for both.
 	direction string
+	isClosed  bool
 	// access is what the peer can do here. It is nil for the state after connect.
 	access *rbd.PeerAccess
 	// versions are those of the daemons and of the toolbox.

@@ -134,7 +134,7 @@ func (s *modelSite) peerAccess() rbd.PeerAccess {
 	switch {
 	case s.access != nil:
 		return *s.access
-	case s.direction == rbd.OnlyReceives:
+	case s.isClosed:
 		return rbd.PeerAccess{}
 	}
 	return accessByConnect("data")
@@ -227,6 +227,8 @@ func (s *modelSite) script(ctx context.Context, request rbd.Request) (any, error
 		return !s.hasOldLibrary, nil
 	case "take_set":
 		return s.takeSet(args[0].([]rbd.SetMember))
+	case "is_way_back_closed":
+		return s.isClosed, nil
 	case "peer_access":
 		return s.peerAccess(), nil
 	case "peers_are_gone":

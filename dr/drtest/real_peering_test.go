@@ -133,11 +133,11 @@ func TestIntruderInEastCannotDestroyThePointsInWest(t *testing.T) {
 	h.east.rbd("mirror image enable pool/%s snapshot", imageOf("filler"))
 	h.world.await("west's pool is full", h.west.isFull)
 	h.round()
-	require.Equal(t, rbd.OnlyReceives, p.west.peer().Direction)
+	require.Zero(t, p.closeWayBack(), "it also works in a full pool")
 	h.east.rbd("config pool set pool %s 0", rbd.DeleteDelayOption)
 	h.east.rbd("rm pool/%s", imageOf("a"))
 	h.disaster()
-	t.Log("FULL", forceWestAsOf(before)(h.command("a").impatient()))
+	require.ErrorContains(t, forceWestAsOf(before)(h.command("a")), "raise the pool's quota")
 	h.repair()
 	h.west.setQuota(0)
 	h.world.await("the copy is deleted", func() bool { return !h.west.image("a").Exists() })
@@ -165,7 +165,7 @@ func TestVolumesComeBackOnceTheWayBackIsOpened(t *testing.T) {
 
 		w.disaster()
 		w.command("forced").must(forceWest)
-		kept := w.west.write("forced", "after the disaster")
+		kept := w.west.write("forced", "afterwards")
 		w.repair()
 		require.ErrorContains(t, discardEast(w.command("forced")), "--open-way-back")
 

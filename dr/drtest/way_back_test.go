@@ -17,7 +17,7 @@ func TestCommandsSayThatTheWayBackIsClosed(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		w.withProtected("a")
 		// Closing only changes the cluster that it protects.
-		w.model.west.direction = rbd.OnlyReceives
+		w.model.west.isClosed = true
 		require.Equal(t, status.Protected, w.command().status()["a"].State)
 
 		declined := w.command().impatient()
@@ -37,14 +37,14 @@ func TestCommandsSayThatTheWayBackIsClosed(t *testing.T) {
 }
 
 func TestForcedFailoverEndsWithTheCommandThatOpensTheWayBack(t *testing.T) {
-	for name, direction := range map[string]string{"closed": rbd.OnlyReceives, "open": ""} {
+	for name, isClosed := range map[string]bool{"closed": true, "open": false} {
 		t.Run(name, func(t *testing.T) {
 			withModel(t, func(t *testing.T, w *world) {
 				w.withProtected("a", "b")
-				w.model.west.direction = direction
+				w.model.west.isClosed = isClosed
 				w.disaster()
 				output := w.command().must(forceWest)
-				require.Equal(t, direction != "", strings.HasSuffix(output, "--open-way-back`\n"), output)
+				require.Equal(t, isClosed, strings.HasSuffix(output, "--open-way-back`\n"), output)
 				require.LessOrEqual(t, strings.Count(output, "--open-way-back"), 1)
 			})
 		})
@@ -55,13 +55,13 @@ func TestStatusSaysWhatThePeerCanDoToThePoints(t *testing.T) {
 	converted := accessByConnect()
 	converted.WasSharedKeySeen = true
 	for name, c := range map[string]struct {
-		direction string
-		access    *rbd.PeerAccess
-		want      status.PeerWrites
-		warning   string
+		isClosed bool
+		access   *rbd.PeerAccess
+		want     status.PeerWrites
+		warning  string
 	}{
 		"the way back is open":   {want: status.WritesHeaders},
-		"the way back is closed": {direction: rbd.OnlyReceives, want: status.WritesNothing},
+		"the way back is closed": {isClosed: true, want: status.WritesNothing},
 		"the pool has Rook's token": {
 			access: &rbd.PeerAccess{SendingPools: []string{"pool"}, HasSharedUser: true},
 			want:   status.WritesEverything, warning: "in east: warning: it uses Rook's own peer token",
@@ -75,7 +75,7 @@ func TestStatusSaysWhatThePeerCanDoToThePoints(t *testing.T) {
 				h := w.withPoints("9x1s", "a")
 				h.advance("second")
 				h.advance("third")
-				w.model.west.direction, w.model.west.access = c.direction, c.access
+				w.model.west.isClosed, w.model.west.access = c.isClosed, c.access
 				east, west := w.east.cluster(nil), w.west.cluster(nil)
 				report, err := status.Read(t.Context(), w.command().Options, east, west, 0)
 				require.NoError(t, err)

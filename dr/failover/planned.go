@@ -318,7 +318,7 @@ func (f *plannedFailover) showAndConfirm(ctx context.Context, moves []*move) err
 			f.WarnOfAll([]advice.Warning{{
 				Text: fmt.Sprintf("The way back is closed for pool %s. After the failover, its volumes won't have a "+
 					"second copy, and you can't fail them back.", m.From.PoolName),
-				Remedy: "You can open it before or after the failover", Command: observe.OpenWay(back),
+				Remedy: "To keep a second copy, open it first", Command: observe.OpenWay(back),
 			}})
 		}
 	}

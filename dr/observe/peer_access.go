@@ -13,11 +13,17 @@ import (
 // IsWayClosed returns whether the pool is mirrored only in the direction opposite to that of the pair. Either cluster
 // can show that, because closing the way back only changes one of them. A cluster that can't be read shows nothing.
 func IsWayClosed(ctx context.Context, p volume.Pair) bool {
-	return isOnly(ctx, p.From, rbd.OnlyReceives) || isOnly(ctx, p.To, rbd.OnlySends)
+	return OnlyReceives(ctx, p.From) || isOnly(ctx, p.To, rbd.OnlySends)
 }
 
 // OnlyReceives is IsWayClosed for a caller that must not ask the other cluster.
-func OnlyReceives(ctx context.Context, s *volume.Side) bool { return isOnly(ctx, s, rbd.OnlyReceives) }
+func OnlyReceives(ctx context.Context, s *volume.Side) bool {
+	if s.Cluster.Err != nil || !s.HasPool() {
+		return false
+	}
+	isClosed, _ := Once(s, "way back of "+s.PoolName, func() (bool, error) { return s.Pool().IsWayBackClosed(ctx) })
+	return isClosed || isOnly(ctx, s, rbd.OnlyReceives)
+}
 
 func isOnly(ctx context.Context, s *volume.Side, direction string) bool {
 	if s.Cluster.Err != nil || !s.HasPool() {

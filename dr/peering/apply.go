@@ -32,8 +32,15 @@ func (p Plan) IssueKeys(ctx context.Context, wait Wait) error {
 		if err := l.checkImported(ctx); err != nil && !obstacle.IsPending(err) {
 			return err
 		}
-		if err := l.issued.Issuer.noteExposure(ctx); err != nil {
+		if err := l.noteExposures(ctx); err != nil {
 			return err
+		}
+	}
+	for _, l := range p.Links {
+		if l.changesMark {
+			if err := l.importer.markWayBack(ctx, l.issued.Pool.Name, l.issued.IsOneWay); err != nil {
+				return err
+			}
 		}
 	}
 	for _, l := range p.Links {

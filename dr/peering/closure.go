@@ -2,6 +2,7 @@ package peering
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -21,6 +22,11 @@ type Closure struct {
 	// Stranded are the volumes that are primary in the protected cluster, and so would no longer be mirrored. Each is
 	// NAMESPACE/PVC, or POOL/IMAGE if its PVC is unknown.
 	Stranded []string
+	// StrandedErr says why Stranded may be incomplete. That doesn't stop the closure, because an intruder could
+	// cause it.
+	StrandedErr error
+	// StillOpen are the other pools of the cluster for which a peer has a key.
+	StillOpen []string
 
 	site  Site
 	pools []closedPool
@@ -33,8 +39,8 @@ type closedPool struct {
 	removal *Removal
 	// sharing are the listed Secrets whose import would send Rook's key for all pools.
 	sharing []*corev1.Secret
-	// hasKey is true if the peer's CephClient or its user exists, and sends if Ceph expects the peer to fetch images.
-	hasKey, sends bool
+	// hasKey is true if the peer's CephClient or its user exists, and isMarked if the pool is marked as closed.
+	hasKey, isMarked bool
 }
 
 // PlanClosure plans how to close the way back for the pools, without writing anything.
@@ -50,6 +56,7 @@ func PlanClosure(ctx context.Context, site Site, pools []string) (Closure, error
 			site.Name, reason.Foreign(strings.Join(others, ", ")))
 	}
 	c := Closure{site: site, revokesSharedKey: access.IsSharedKeyExposed()}
+	c.StillOpen = slices.DeleteFunc(access.PoolsWithOwnKey(), isNamed)
 	volumes := &corev1.PersistentVolumeList{}
 	// If the user isn't allowed to list PVs, we can still find the PVC's name in the image's metadata.
 	_ = site.Client.List(ctx, volumes)
@@ -59,10 +66,9 @@ func PlanClosure(ctx context.Context, site Site, pools []string) (Closure, error
 			return Closure{}, err
 		}
 		c.pools = append(c.pools, pool)
+		c.revokesSharedKey = c.revokesSharedKey || len(pool.sharing) > 0
 		images, err := site.mirroredImages(ctx, name)
-		if err != nil {
-			return Closure{}, err
-		}
+		c.StrandedErr = errors.Join(c.StrandedErr, err)
 		for _, image := range images {
 			if image.IsPrimary {
 				c.Stranded = append(c.Stranded, reason.Foreign(site.claimOf(ctx, volumes.Items, name, image)))
@@ -79,9 +85,6 @@ func planClosedPool(ctx context.Context, site Site, name string, access rbd.Peer
 		return closedPool{}, err
 	}
 	r := &Removal{setup: setup, pool: Resource{Kind: PoolKind, Name: name}}
-	if setup.cephErr != nil {
-		return closedPool{}, fmt.Errorf("%s: %w", r, setup.cephErr)
-	}
 	if len(setup.secretNames) == 0 && (rbd.MirrorPool{Peers: setup.peers}).IsOnly(rbd.OnlySends) {
 		return closedPool{}, fmt.Errorf("%s only sends data, so nothing would be mirrored without its peer's key. "+
 			"Name the cluster that receives the data, or use the disconnect command", r)
@@ -90,9 +93,9 @@ func planClosedPool(ctx context.Context, site Site, name string, access rbd.Peer
 	if err != nil {
 		return closedPool{}, err
 	}
-	pool := closedPool{
-		removal: r, hasKey: peerClient != nil || access.HasOwnKey(name),
-		sends: slices.Contains(access.SendingPools, name),
+	pool := closedPool{removal: r, hasKey: peerClient != nil || access.HasOwnKey(name)}
+	if pool.isMarked, err = site.rbdPool(name).IsWayBackClosed(ctx); err != nil {
+		return closedPool{}, fmt.Errorf("%s: %w", r, err)
 	}
 	for _, listed := range setup.secretNames {
 		secret := setup.secrets[listed]
@@ -112,14 +115,13 @@ func (c Closure) Changes() (changes []string) {
 		name := pool.removal.pool.Name
 		for _, secret := range pool.sharing {
 			changes = append(changes, fmt.Sprintf("set the direction of Secret %s to %s, so that Rook stops sending "+
-				"its own key", secret.Name, rbd.OnlyReceives))
+				"its own key. If Git manages that Secret, change it there too", secret.Name, rbd.OnlyReceives))
 		}
 		if pool.hasKey {
 			changes = append(changes, "delete CephClient "+rbd.PeerClient(name)+", which revokes the peer's key")
 		}
-		if pool.sends {
-			changes = append(changes, fmt.Sprintf("set the direction of the peer of pool %s to %s", name,
-				rbd.OnlyReceives))
+		if !pool.isMarked {
+			changes = append(changes, "mark the way back of pool "+name+" as closed")
 		}
 	}
 	if c.revokesSharedKey {
@@ -132,8 +134,14 @@ func (c Closure) Changes() (changes []string) {
 // Apply revokes the keys, and returns the number of open sessions that it has ended. It looks for such sessions even if
 // there are no Changes, so it is safe to plan and apply again after an error or an interruption.
 //
-// The direction comes after the sessions, because an rbd-mirror that is still connected would set it back.
+// It doesn't write to the pools, so it also works if they are full.
 func (c Closure) Apply(ctx context.Context, wait Wait) (sessions int, _ error) {
+	if c.revokesSharedKey {
+		// After an interruption, only this record may show that the key still has to go.
+		if err := c.site.noteExposure(ctx); err != nil {
+			return 0, err
+		}
+	}
 	users := []string{rbd.SharedPeerUser}
 	for _, pool := range c.pools {
 		if err := c.revokeKeyOf(ctx, pool); err != nil {
@@ -154,14 +162,9 @@ func (c Closure) Apply(ctx context.Context, wait Wait) (sessions int, _ error) {
 		sessions += ended
 	}
 	for _, pool := range c.pools {
-		if err := c.site.setDirection(ctx, pool.removal.pool.Name, rbd.OnlyReceives); err != nil {
-			return 0, err
-		}
 		if err := pool.removal.removeRecords(ctx); err != nil {
 			return 0, fmt.Errorf("%s: %w", pool.removal, err)
 		}
-	}
-	for _, pool := range c.pools {
 		if err := c.site.awaitDeletion(ctx, rbd.PeerClient(pool.removal.pool.Name), wait); err != nil {
 			return 0, err
 		}
@@ -170,6 +173,10 @@ func (c Closure) Apply(ctx context.Context, wait Wait) (sessions int, _ error) {
 }
 
 func (c Closure) revokeKeyOf(ctx context.Context, pool closedPool) error {
+	// The mark comes first, because connect issues a missing key again unless the pool has it.
+	if err := c.site.markWayBack(ctx, pool.removal.pool.Name, true); err != nil {
+		return err
+	}
 	for _, secret := range pool.sharing {
 		changed := secret.DeepCopy()
 		changed.Data = withEntry(changed.Data, directionKey, []byte(rbd.OnlyReceives))

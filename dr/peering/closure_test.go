@@ -70,14 +70,73 @@ func TestOneWayMirrorCanBeOpened(t *testing.T) {
 	requireMirrored(t, west, east)
 }
 
-func TestConnectDoesNotGuessWhyAKeyIsMissing(t *testing.T) {
+func TestConnectReplacesAKeyThatWasDeletedByAccident(t *testing.T) {
 	east, west := newTestSite(t, "east"), newTestSite(t, "west")
 	east.connect(west, Choices{})
 	require.NoError(t, east.Issuer.revoke(t.Context(), rbd.PeerClient("data"), east.withClientController))
-	_, err := east.plan(west, Choices{})
-	require.ErrorContains(t, err, "connect east west -n rook --pool data --open-way-back")
-	east.connect(west, Choices{OpensWayBack: true})
+	east.connect(west, Choices{})
 	requireMirrored(t, east, west)
+	requireMirrored(t, west, east)
+	require.Empty(t, east.Issuer.RotationWarnings(t.Context()))
+}
+
+func TestConnectRefusesAWayBackThatIsNeitherOpenNorClosed(t *testing.T) {
+	for name, c := range map[string]struct {
+		change func(east, west *testSite)
+		want   string
+	}{
+		"closing was interrupted": {func(_, west *testSite) { west.isClosed = true }, "--close-way-back"},
+		"both clusters have closed it": {func(east, west *testSite) {
+			east.closeWayBack()
+			west.closeWayBack()
+		}, "--open-way-back"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			east, west := newTestSite(t, "east"), newTestSite(t, "west")
+			east.connect(west, Choices{})
+			c.change(east, west)
+			_, err := east.plan(west, Choices{})
+			require.ErrorContains(t, err, c.want)
+		})
+	}
+}
+
+func TestClosingAgainRevokesTheKeyThatARevertedSecretHasSent(t *testing.T) {
+	east, west := newTestSite(t, "east"), newTestSite(t, "west")
+	east.connectWithRook(west)
+	west.closeWayBack()
+	west.users[rbd.SharedPeerUser], west.isSharedKeySeen = "another", false
+	secret, err := west.Issuer.findSecret(t.Context(), "by-hand")
+	require.NoError(t, err)
+	delete(secret.Data, directionKey)
+	require.NoError(t, west.Issuer.Client.Update(t.Context(), secret))
+	west.importTokens(east)
+	require.True(t, east.canLogInTo(west))
+
+	plan, err := east.plan(west, Choices{})
+	require.NoError(t, err)
+	require.Len(t, plan.Links, 1, "connect doesn't open it")
+	west.closeWayBack()
+	require.False(t, east.canLogInTo(west))
+}
+
+func TestUnreadableImagesDoNotStopTheClosure(t *testing.T) {
+	east, west := newTestSite(t, "east"), newTestSite(t, "west")
+	east.connect(west, Choices{})
+	west.images = "no JSON"
+	require.Error(t, west.closeWayBack().StrandedErr)
+	require.False(t, east.canLogInTo(west))
+}
+
+func TestRemovalOfTheRevokedTokenEndsAfterAnInterruption(t *testing.T) {
+	east, west := newTestSite(t, "east"), newTestSite(t, "west")
+	east.connect(west, Choices{})
+	west.closeWayBack()
+	secret := west.Secret()
+	secret.Namespace = "rook"
+	require.NoError(t, east.Issuer.Client.Delete(t.Context(), secret))
+	require.Contains(t, changesOf(east.connect(west, Choices{})), "remove "+secret.Name+" from secretNames")
+	requireCurrent(t, east, west)
 }
 
 func TestClosingRefusesWhileAnotherPoolNeedsTheSharedKey(t *testing.T) {

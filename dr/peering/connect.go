@@ -71,6 +71,7 @@ func (p *Plan) AddPool(ctx context.Context, tokens [2]IssuedToken) (err error) {
 		if err != nil {
 			return err
 		}
+		link.changesMark = importer.markErr == nil && importer.isClosed != issuer.token.IsOneWay
 		link.planRestartForLocalMons(ctx)
 		links = append(links, link)
 	}

@@ -22,6 +22,9 @@ type poolSide struct {
 	token, other IssuedToken
 	// client is the CephClient for the pool's peer, or nil.
 	client *unstructured.Unstructured
+	// isClosed is true if the pool is marked as one whose way back is closed. markErr says why that is unknown.
+	isClosed bool
+	markErr  error
 }
 
 func readPoolSide(ctx context.Context, token, other IssuedToken) (poolSide, error) {
@@ -29,8 +32,17 @@ func readPoolSide(ctx context.Context, token, other IssuedToken) (poolSide, erro
 	if err != nil {
 		return poolSide{}, err
 	}
-	client, err := token.Issuer.findPeerClient(ctx, token.Pool.Name)
-	return poolSide{poolSetup: setup, token: token, other: other, client: client}, err
+	side := poolSide{poolSetup: setup, token: token, other: other}
+	side.isClosed, side.markErr = token.Issuer.rbdPool(token.Pool.Name).IsWayBackClosed(ctx)
+	side.client, err = token.Issuer.findPeerClient(ctx, token.Pool.Name)
+	return side, err
+}
+
+func (s Site) markWayBack(ctx context.Context, pool string, isClosed bool) error {
+	if err := s.rbdPool(pool).MarkWayBack(ctx, isClosed); err != nil {
+		return fmt.Errorf("mark the way back of pool %s in %s: %w", pool, s.Name, err)
+	}
+	return nil
 }
 
 // findPeerClient returns the CephClient for the peer of a pool, or nil. It refuses one that connect hasn't created.
@@ -53,12 +65,12 @@ func (s poolSide) hasClient() bool { return s.client != nil && s.client.GetDelet
 // withholdsKey returns whether the cluster receives the pool without giving the other cluster a key. This only depends
 // on the cluster itself, so that an intruder in the other one can't make connect issue a key.
 func (s poolSide) withholdsKey() bool {
-	return !s.hasClient() && s.directions(s.other.Token).Equal(sets.New(rbd.OnlyReceives))
-}
-
-// stillSends returns whether Ceph expects the peer to fetch images from this cluster.
-func (s poolSide) stillSends() bool {
-	return slices.ContainsFunc(s.peers, func(peer rbd.MirrorPeer) bool { return peer.Direction != rbd.OnlyReceives })
+	if s.isClosed {
+		return true
+	}
+	// The mark is missing if the mirror was set up by hand, and can't be read without the toolbox.
+	isOneWay := s.markErr != nil || (rbd.MirrorPool{Peers: s.peers}).IsOnly(rbd.OnlyReceives) || len(s.peers) == 0
+	return isOneWay && !s.hasClient() && s.directions(s.other.Token).Equal(sets.New(rbd.OnlyReceives))
 }
 
 func (s Site) forAdvice() advice.Site { return advice.Site{Context: s.Name, Namespace: s.Namespace} }
@@ -74,10 +86,15 @@ func chooseSender(ctx context.Context, sides [2]poolSide, choices Choices) (stri
 	for i, s := range sides {
 		other := sides[1-i]
 		switch {
-		case s.withholdsKey() && (s.stillSends() || other.withholdsKey()):
-			return "", advice.Error{Command: open, Err: fmt.Errorf("%s has no key for %s, because CephClient %s is "+
-				"missing in %s. If that is intended, finish the work of --close-way-back by running it again. "+
-				"Otherwise, issue a new key", other.site.Name, pool, rbd.PeerClient(pool.Name), s.site.Name)}
+		case s.isClosed && s.hasClient():
+			return "", advice.Error{
+				Err: fmt.Errorf("the way back of %s is marked as closed in %s, but %s still has a key. Finish "+
+					"closing it", pool, s.site.Name, other.site.Name),
+				Command: advice.CloseWayBack(s.site.forAdvice(), pool.Name),
+			}
+		case s.withholdsKey() && other.withholdsKey():
+			return "", advice.Error{Command: open, Err: fmt.Errorf("%s isn't mirrored at all, because the way back is "+
+				"closed in both clusters. To mirror it in both directions again, run this command", pool)}
 		case s.withholdsKey():
 			sender = other.site.Name
 		case len(s.secretNames) > 0 && len(other.secretNames) == 0 && !s.hasClient():
@@ -116,7 +133,8 @@ type Sender struct {
 }
 
 func planSender(side poolSide) *Sender {
-	r := &Removal{setup: side.poolSetup, pool: side.token.Pool}
+	// A name without a Secret is what an interrupted run leaves behind.
+	r := &Removal{setup: side.poolSetup, pool: side.token.Pool, removedSecrets: slices.Clone(side.missing)}
 	stored := importerState{secretNames: side.secretNames, secrets: side.secrets}
 	for _, secret := range stored.secretsOfIssuer(side.other.Token) {
 		r.removedSecrets = append(r.removedSecrets, secret.Name)

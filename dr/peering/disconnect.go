@@ -217,7 +217,6 @@ func applyRemovals(ctx context.Context, removals []*Removal, wait Wait) error {
 		return r.restart(ctx, wait)
 	}
 	awaitRook := func(r *Removal, ctx context.Context) error { return wait(ctx, r.checkImportStopped) }
-	noteExposure := func(r *Removal, ctx context.Context) error { return r.setup.site.noteExposure(ctx) }
 	revoke := func(r *Removal, ctx context.Context) error {
 		if !r.hasClient {
 			return nil
@@ -225,8 +224,8 @@ func applyRemovals(ctx context.Context, removals []*Removal, wait Wait) error {
 		return r.setup.site.revoke(ctx, rbd.PeerClient(r.pool.Name), wait)
 	}
 	for _, step := range []func(*Removal, context.Context) error{
-		noteExposure, (*Removal).removeSecrets, awaitRook, (*Removal).removePeers, restart, revoke,
-		(*Removal).removePeers, awaitRook, (*Removal).removeRecords,
+		(*Removal).noteExposure, (*Removal).removeSecrets, awaitRook, (*Removal).removePeers, restart, revoke,
+		(*Removal).removePeers, awaitRook, (*Removal).removeMark, (*Removal).removeRecords,
 	} {
 		for _, r := range removals {
 			if err := step(r, ctx); err != nil {
@@ -235,6 +234,23 @@ func applyRemovals(ctx context.Context, removals []*Removal, wait Wait) error {
 		}
 	}
 	return nil
+}
+
+// noteExposure records if the peer keeps Rook's key for all pools.
+func (r *Removal) noteExposure(ctx context.Context) error {
+	access, err := rbd.ReadPeerAccess(ctx, r.setup.site.RBD)
+	if err != nil {
+		return fmt.Errorf("read the keys of the peers: %w", err)
+	}
+	if !slices.Contains(access.PoolsWithSharedKey(), r.pool.Name) {
+		return nil
+	}
+	return r.setup.site.noteExposure(ctx)
+}
+
+// removeMark lets the pool's next mirror be two-way.
+func (r *Removal) removeMark(ctx context.Context) error {
+	return r.setup.site.markWayBack(ctx, r.pool.Name, false)
 }
 
 func (r *Removal) remaining() []string {

@@ -129,14 +129,6 @@ func (t IssuedToken) Secret() *corev1.Secret {
 	}
 }
 
-// direction returns the direction that the issuer should have as a peer in the importer's Ceph cluster.
-func (t IssuedToken) direction() string {
-	if t.IsOneWay {
-		return rbd.OnlyReceives
-	}
-	return rbd.SendsAndReceives
-}
-
 // Record notes in the issuer's cluster which mons and which key generation the peer has received, so that the manager
 // can warn when the peer's token becomes outdated. The record doesn't contain the key.
 func (t IssuedToken) Record(ctx context.Context, peerID string) error {

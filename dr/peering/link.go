@@ -32,8 +32,10 @@ type Link struct {
 	localMons []netip.AddrPort
 	// convertsSharedKey is true if the importer has Rook's key for all pools of the issuer.
 	convertsSharedKey bool
-	stored            importerState
-	plan              plan
+	// changesMark is true if the importer's pool doesn't show yet whether the way back is closed.
+	changesMark bool
+	stored      importerState
+	plan        plan
 }
 
 func (l *Link) String() string { return fmt.Sprintf("%s in %s", l.issued.Pool, l.importer.Name) }
@@ -55,6 +57,12 @@ func (l *Link) Changes() []string {
 	if l.plan.setIdleTimeout {
 		settings = append(settings, l.idleTimeoutChange())
 	}
+	switch {
+	case l.changesMark && l.issued.IsOneWay:
+		settings = append(settings, "mark the way back as closed")
+	case l.changesMark:
+		settings = append(settings, "open the way back")
+	}
 	if change := l.key.change(); change != "" {
 		settings = append(settings, change)
 	}
@@ -63,7 +71,9 @@ func (l *Link) Changes() []string {
 
 // HasCurrentToken returns whether the importer already uses the current token. Apply may still have to set the delete
 // delay and the idle timeout.
-func (l *Link) HasCurrentToken() bool { return len(l.plan.changes) == 0 && l.key.change() == "" }
+func (l *Link) HasCurrentToken() bool {
+	return len(l.plan.changes) == 0 && l.key.change() == "" && !l.changesMark
+}
 
 func (l *Link) warn(subject, format string, args ...any) {
 	l.Warnings = append(l.Warnings, advice.Warning{Subject: subject, Text: fmt.Sprintf(format, args...)})
@@ -244,7 +254,8 @@ func (l *Link) checkImported(ctx context.Context) error {
 }
 
 // alignPeer gives the imported peer its user and its direction. An import only sets them for a new peer, always as
-// one-way, and the issuer's rbd-mirror may have added the peer before.
+// one-way, and the issuer's rbd-mirror may have added the peer before. The direction is two-way even if the way back
+// is closed, so that it can be opened after a failover.
 func (l *Link) alignPeer(ctx context.Context) error {
 	peer, err := l.peerInCeph(ctx)
 	if err != nil {
@@ -259,10 +270,10 @@ func (l *Link) alignPeer(ctx context.Context) error {
 			return err
 		}
 	}
-	if peer.Direction == l.issued.direction() {
+	if peer.Direction == rbd.SendsAndReceives {
 		return nil
 	}
-	return l.importer.setPeer(ctx, pool, *peer, "direction", l.issued.direction())
+	return l.importer.setPeer(ctx, pool, *peer, "direction", rbd.SendsAndReceives)
 }
 
 // markRestarted removes the annotation that says that rbd-mirror still has to restart.

@@ -76,7 +76,8 @@ func (l *Link) checkKeyIsEnough(ctx context.Context) error {
 	for _, dataPool := range needs.DataPools {
 		if access.HidesDataPool(pool.Name, dataPool) {
 			return unsuitableKeyError{fmt.Errorf("%s in %s has mirrored images whose data is in pool %s, which none "+
-				"of its StorageClasses names. To let %s read all of that pool, add --data-pool %[3]s",
+				"of its StorageClasses names. If you have created those images, and %s may read all of that pool, "+
+				"add --data-pool %[3]s. The flag applies to both clusters",
 				pool, issuer.Name, reason.Foreign(dataPool), l.importer.Name)}
 		}
 	}
@@ -91,15 +92,23 @@ func isUnsuitableKey(err error) bool {
 	return found
 }
 
-// noteExposure records that a peer has Rook's key for all pools of the site, if one does. Once all its pools have keys
-// of their own, nothing else shows that this key still has to be rotated.
-func (s Site) noteExposure(ctx context.Context) error {
-	access, err := rbd.ReadPeerAccess(ctx, s.RBD)
-	if err == nil && len(access.PoolsWithSharedKey()) > 0 {
-		err = rbd.NoteSharedKeySeen(ctx, s.RBD)
+// noteExposures records in each of the two clusters if the other one has its key for all pools. Once the pools have
+// keys of their own, nothing else shows that this key still has to be rotated.
+func (l *Link) noteExposures(ctx context.Context) error {
+	if l.convertsSharedKey {
+		if err := l.issued.Issuer.noteExposure(ctx); err != nil {
+			return err
+		}
 	}
-	if err != nil {
-		return fmt.Errorf("record who has seen Rook's peer key in %s: %w", s.Name, err)
+	if slices.ContainsFunc(l.stored.secretsOfIssuer(l.issued.Token), sendsSharedKey) {
+		return l.importer.noteExposure(ctx)
+	}
+	return nil
+}
+
+func (s Site) noteExposure(ctx context.Context) error {
+	if err := rbd.NoteSharedKeySeen(ctx, s.RBD); err != nil {
+		return fmt.Errorf("record that a peer has seen Rook's key in %s: %w", s.Name, err)
 	}
 	return nil
 }

@@ -74,8 +74,8 @@ func (p *plan) comparePeer(issued IssuedToken, peer rbd.MirrorPeer) {
 		p.restart = true
 		p.addChange("renew the peer in Ceph, which has %s", outdated)
 	}
-	if peer.Direction != issued.direction() {
-		p.addChange("set the direction of the peer in Ceph to %s", issued.direction())
+	if peer.Direction != rbd.SendsAndReceives {
+		p.addChange("set the direction of the peer in Ceph to %s", rbd.SendsAndReceives)
 	}
 }
 

@@ -43,6 +43,7 @@ type testSite struct {
 	// needs is the JSON of what the mirrored images need. isSharedKeySeen is what the mons remember.
 	needs           string
 	isSharedKeySeen bool
+	isClosed        bool
 	// blocked are the users whose sessions were ended.
 	blocked []string
 }
@@ -105,6 +106,11 @@ func (s *testSite) rbd(_ context.Context, request rbd.Request) (json.RawMessage,
 	switch request.Operation {
 	case "images":
 		return []byte(s.images), nil
+	case "is_way_back_closed":
+		return json.Marshal(s.isClosed)
+	case "mark_way_back":
+		s.isClosed = request.Args[0].(bool)
+		return nil, nil
 	case "mirror_needs":
 		return []byte(s.needs), nil
 	case "peer_access":
@@ -195,7 +201,8 @@ func (s *testSite) access() rbd.PeerAccess {
 	access := rbd.PeerAccess{
 		OSDCaps: maps.Clone(s.users), HasSharedUser: hasShared, WasSharedKeySeen: hasShared && s.isSharedKeySeen,
 	}
-	if direction := s.peer().Direction; direction != "" && direction != rbd.OnlyReceives {
+	delete(access.OSDCaps, rbd.SharedPeerUser)
+	if direction := s.peer().Direction; direction != "" && direction != rbd.OnlyReceives && !s.isClosed {
 		access.SendingPools = []string{"data"}
 	}
 	return access

@@ -2,6 +2,7 @@ package rbd
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"strings"
 )
@@ -44,7 +45,7 @@ func readGrant(pool string) string { return "allow r class-read pool=" + pool }
 type PeerAccess struct {
 	// OSDCaps has the caps of the users of PeerClient, by Ceph's name for them.
 	OSDCaps map[string]string `json:"osdCaps"`
-	// SendingPools are the pools that have a peer which fetches images from them.
+	// SendingPools are the pools that have a peer which fetches images from them, unless the way back is closed.
 	SendingPools []string `json:"sendingPools"`
 	// HasSharedUser is true if SharedPeerUser exists. WasSharedKeySeen is true if its key hasn't changed since the last
 	// call of NoteSharedKeySeen.
@@ -56,6 +57,14 @@ type PeerAccess struct {
 func (a PeerAccess) HasOwnKey(pool string) bool {
 	_, exists := a.OSDCaps["client."+PeerClient(pool)]
 	return exists
+}
+
+// PoolsWithOwnKey returns the sorted pools for which HasOwnKey is true.
+func (a PeerAccess) PoolsWithOwnKey() (pools []string) {
+	for _, user := range slices.Sorted(maps.Keys(a.OSDCaps)) {
+		pools = append(pools, strings.TrimPrefix(user, "client."+peerClientPrefix))
+	}
+	return pools
 }
 
 // HidesDataPool returns whether the peer of a pool has a user of its own that can't read the data pool.
@@ -92,6 +101,20 @@ func NoteSharedKeySeen(ctx context.Context, call Caller) error {
 // number. Deleting a user isn't enough, because Ceph only looks at its key when a client logs in.
 func EndSessions(ctx context.Context, call Caller, user string) (int, error) {
 	return ask[int](ctx, Pool{Call: call}, "end_sessions", user)
+}
+
+// IsWayBackClosed returns whether the pool is marked as one that its peer isn't meant to have a key for.
+//
+// Ceph's own direction rx-only can't serve as that mark. In such a pool, the copy of a demotion isn't linked to the
+// peer, so after a planned failover the peer would find a split-brain
+// (findings/one-way-mirror-cannot-be-reversed.sh).
+func (p Pool) IsWayBackClosed(ctx context.Context) (bool, error) {
+	return ask[bool](ctx, p, "is_way_back_closed")
+}
+
+// MarkWayBack sets or removes the mark of IsWayBackClosed, even in a full pool. It doesn't affect any key.
+func (p Pool) MarkWayBack(ctx context.Context, isClosed bool) error {
+	return p.do(ctx, "mark_way_back", isClosed)
 }
 
 // MirrorNeeds is what a peer needs for the mirrored images of a pool, beyond access to that pool.

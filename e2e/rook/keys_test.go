@@ -151,7 +151,6 @@ func (p *part) closeAndOpenWayBack(ctx context.Context, pt rig.Point) {
 	p.RunConnect(ctx, pt, 0, "--dry-run")
 	p.requireMirroring(ctx, pt)
 	require.Equal(pt, rbd.OnlySends, peerOf(ctx, pt, p.EastCeph).Direction)
-	require.Equal(pt, rbd.OnlyReceives, peerOf(ctx, pt, p.WestCeph).Direction)
 
 	t.RunPages("open-way-back")
 	p.requireOnlyOwnKeys(ctx, pt)

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -96,8 +97,8 @@ type peer struct {
 
 	admin client.Client
 	// imported has the fields of the token that Ceph has for each pool.
-	imported     map[string]map[string]string
-	hasNoToolbox bool
+	imported               map[string]map[string]string
+	hasNoToolbox, isClosed bool
 	// restarted has a name for each pod that was created again.
 	restarted []string
 }
@@ -129,6 +130,10 @@ func newPeer(t *testing.T, name string) *peer {
 	p.imported = map[string]map[string]string{}
 	p.RBD = func(_ context.Context, request rbd.Request) (json.RawMessage, error) {
 		answers := map[string]string{"transfers": "0", "images": "[]", "delete_delay": `{"isSet":true}`}
+		if request.Operation == "mark_way_back" {
+			p.isClosed = true
+		}
+		answers["is_way_back_closed"] = strconv.FormatBool(p.isClosed)
 		return json.RawMessage(cmp.Or(answers[request.Operation], "{}")), nil
 	}
 	for text := range strings.SplitSeq(string(role)+"\n---\n"+objects, "\n---\n") {
@@ -267,7 +272,7 @@ func (p *peer) toolbox(_ context.Context, _ []byte, command ...string) ([]byte, 
 	var pool rbd.MirrorPool
 	if token := p.imported[command[len(command)-1]]; token != nil {
 		pool.Peers = []rbd.MirrorPeer{{
-			Site: token["fsid"], Direction: rbd.OnlyReceives, User: "client." + token["client_id"],
+			Site: token["fsid"], Direction: rbd.SendsAndReceives, User: "client." + token["client_id"],
 			Key: rbd.CephXKey(token["key"]), MonHost: token["mon_host"],
 		}}
 	}

@@ -2,6 +2,7 @@ package connect
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -34,8 +35,13 @@ func (o connectOptions) closeWayBack(cmd *cobra.Command, name string) error {
 	if err != nil {
 		return err
 	}
-	output.PrintText(out, "", fmt.Sprintf("The way back is closed: %s still receives data, but its peer "+
-		"no longer has a key that can write to it. Open sessions that were ended: %d.", name, sessions))
+	output.PrintText(out, "", fmt.Sprintf("The way back is closed: the peer no longer has a key that can write to "+
+		"%s in %s. Open sessions that were ended: %d.", strings.Join(o.pools, ", "), name, sessions))
+	if len(closure.StillOpen) > 0 {
+		output.Warn(cmd.ErrOrStderr(), advice.Warning{
+			Subject: name, Text: "a peer can still write to these pools: " + strings.Join(closure.StillOpen, ", "),
+		})
+	}
 	output.PrintText(out, "", "Ceph can't recall the tickets that it has already issued. They are valid for up to two "+
 		"hours by default, and a connection that was opened with one lasts until its OSD restarts. If the other "+
 		"cluster is in an intruder's hands, also block its traffic ("+advice.Docs+
@@ -56,9 +62,11 @@ func printClosure(cmd *cobra.Command, name string, closure peering.Closure, isDr
 	if len(closure.Changes()) == 0 {
 		output.PrintText(out, "", name+": the peer has no key that can write to this cluster")
 	}
+	if err := closure.StrandedErr; err != nil {
+		output.Warn(cmd.ErrOrStderr(), advice.Warning{Text: "The list of volumes may be incomplete: " + err.Error()})
+	}
 	if len(closure.Stranded) == 0 {
-		output.PrintText(out, "", fmt.Sprintf("No volume of these pools is primary in %s, so all of them stay "+
-			"protected.", name))
+		output.PrintText(out, "", "No volume of these pools was found to be primary in "+name+".")
 		return
 	}
 	output.PrintText(out, "", fmt.Sprintf("These volumes are primary in %s, so they aren't mirrored while the way "+

@@ -39,6 +39,7 @@ OPERATIONS = {function.__name__: function for function in (
     fencing.peers_are_gone, fencing.blocklist,
 
     peer_keys.peer_access, peer_keys.note_shared_key_seen, peer_keys.end_sessions, peer_keys.mirror_needs,
+    peer_keys.is_way_back_closed, peer_keys.mark_way_back,
 
     restore.note_differences, restore.has_kept_data, restore.restore, restore.replace_snapshots,
 

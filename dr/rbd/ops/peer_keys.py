@@ -1,4 +1,4 @@
-"""The keys with which other clusters log in to this one. No operation returns a key, and all need Ceph's admin."""
+"""The keys with which other clusters log in to this one. No operation returns a key."""
 import errno
 import hashlib
 import json
@@ -16,6 +16,22 @@ SHARED_USER = "client.rbd-mirror-peer"
 EXPOSURE_ENTRY = "rook-clusterset/exposed-peer-key"
 # A session's entry in the blocklist has to outlast its connections to the OSDs, which never expire by themselves.
 SESSION_BLOCK_SECONDS = 365 * 86400
+# This key of a pool's rbd application marks a closed way back. It is part of the OSD map, so it can be written while
+# the pool is full, and a peer's key can read it but never change it.
+WAY_BACK_KEY = "rook-clusterset-way-back"
+
+
+def is_way_back_closed(pool):
+    connection.cluster.wait_for_latest_osdmap()
+    return "rbd" in pool.application_list() and WAY_BACK_KEY in dict(pool.application_metadata_list("rbd"))
+
+
+def mark_way_back(pool, is_closed):
+    """Sets or removes the mark with a single command to the mons."""
+    if is_closed:
+        pool.application_metadata_set("rbd", WAY_BACK_KEY, "closed")
+    elif is_way_back_closed(pool):
+        pool.application_metadata_remove("rbd", WAY_BACK_KEY)
 
 
 def users():
@@ -40,7 +56,8 @@ def peer_access(_, prefix):
     return {
         "osdCaps": {name: user["caps"].get("osd", "") for name, user in all_users.items() if name.startswith(prefix)},
         "sendingPools": [pool.name for pool, peers in peers_by_pool()
-                         if any(peer["direction"] != rbd.RBD_MIRROR_PEER_DIRECTION_RX for peer in peers)],
+                         if any(peer["direction"] != rbd.RBD_MIRROR_PEER_DIRECTION_RX for peer in peers)
+                         and not is_way_back_closed(pool)],
         "hasSharedUser": SHARED_USER in all_users,
         "wasSharedKeySeen": hash_of_shared_key(all_users) == config_key("get"),
     }
