@@ -3,6 +3,7 @@ package peering
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"testing"
 
@@ -109,6 +110,32 @@ func TestVerifyReports(t *testing.T) {
 			c.change(west)
 			_, err := plan.Verify(t.Context(), east.once)
 			require.ErrorContains(t, err, c.want)
+		})
+	}
+}
+
+func TestVerifyOnlyAcceptsUnknownImagesInAOneWayMirror(t *testing.T) {
+	for name, c := range map[string]struct{ from, want string }{
+		"two-way": {"", "the mirroring health is WARNING"},
+		"one-way": {"east", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			east, west := newTestSite(t, "east"), newTestSite(t, "west")
+			plan, checks := east.connect(west, Choices{From: c.from}), 0
+			_, err := plan.Verify(t.Context(), func(ctx context.Context, try func(context.Context) error) error {
+				checks++
+				for _, s := range []*testSite{east, west} {
+					// The real Rook has reported this after the way back was closed.
+					s.patchPool(fmt.Sprintf(`{"status":{"mirroringStatus":{"lastChecked":"%d","summary":{`+
+						`"daemon_health":"OK","health":"WARNING","image_health":"WARNING"}}}}`, checks))
+				}
+				return try(ctx)
+			})
+			if c.want == "" {
+				require.NoError(t, err)
+			} else {
+				require.ErrorContains(t, err, c.want)
+			}
 		})
 	}
 }

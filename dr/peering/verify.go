@@ -21,8 +21,9 @@ import (
 // Verify waits until Rook reports that the pools of the links and their RADOS namespaces are mirrored. It is the last
 // step of Connect. It returns the links that can't be verified, because Rook doesn't check their health.
 //
-// If the plan opens the way back, only the daemons have to be healthy. After a forced failover, the images are in a
-// split-brain until the resync for which the way back is opened.
+// In two cases, only the daemons have to be healthy. While the way back is closed, Ceph takes the state of each image
+// for unknown, because the sender can't report it. And when the plan opens the way back after a forced failover, the
+// images are in a split-brain until the resync for which it is opened.
 func (p Plan) Verify(ctx context.Context, wait Wait) (unchecked []*Link, err error) {
 	links := p.Links
 	// outdated has the time of Rook's last check of each resource. That check may predate the changes of this run or an
@@ -42,8 +43,9 @@ func (p Plan) Verify(ctx context.Context, wait Wait) (unchecked []*Link, err err
 		}
 	}
 	for _, l := range links {
+		ignoresImages := p.OpensWayBack || l.issued.IsOneWay
 		for r, checked := range outdated[l] {
-			err := wait(ctx, func(ctx context.Context) error { return l.checkHealthy(ctx, r, checked, p.OpensWayBack) })
+			err := wait(ctx, func(ctx context.Context) error { return l.checkHealthy(ctx, r, checked, ignoresImages) })
 			if err != nil {
 				return nil, err
 			}
