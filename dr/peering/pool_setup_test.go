@@ -126,8 +126,9 @@ func TestVerifyOnlyAcceptsUnknownImagesInAOneWayMirror(t *testing.T) {
 				checks++
 				for _, s := range []*testSite{east, west} {
 					// The real Rook has reported this after the way back was closed.
-					s.patchPool(fmt.Sprintf(`{"status":{"mirroringStatus":{"lastChecked":"%d","summary":{`+
-						`"daemon_health":"OK","health":"WARNING","image_health":"WARNING"}}}}`, checks))
+					s.patchPool(fmt.Sprintf(`{"spec":{"mirroring":{"mode":"image"}},"status":{"mirroringStatus":{`+
+						`"lastChecked":"%d","summary":{"daemon_health":"OK",`+
+						`"health":"WARNING","image_health":"WARNING"}}}}`, checks))
 				}
 				return try(ctx)
 			})
