@@ -19,8 +19,8 @@ import (
 func TestQuestionWithoutATerminalNeedsYes(t *testing.T) {
 	cmd := &cobra.Command{}
 	cmd.SetIn(strings.NewReader("yes\n"))
-	require.ErrorContains(t, (&volumeOptions{}).confirm(cmd, io.Discard, "Discard?"), "Add --yes")
-	require.NoError(t, (&volumeOptions{yes: true}).confirm(cmd, io.Discard, "Discard?"))
+	require.ErrorContains(t, output.Confirm(cmd, io.Discard, "Discard?", false), "Add --yes")
+	require.NoError(t, output.Confirm(cmd, io.Discard, "Discard?", true))
 }
 
 func TestVolumeStatusNamesAllVolumesInOneWarning(t *testing.T) {
@@ -46,7 +46,7 @@ func TestAllVolumesWithAWarningAreNamedBeforeTheQuestion(t *testing.T) {
 		r.WarnOf(&volume.Side{Owner: v}, "it stays in east")
 		require.Equal(t, []string{"warning: it stays in east"}, v.Notes, "the report has it for each volume")
 	}
-	require.Error(t, (&volumeOptions{}).confirm(&cobra.Command{}, terminal, "Continue?"))
+	require.Error(t, output.Confirm(&cobra.Command{}, terminal, "Continue?", false))
 	require.Equal(t, "a: warning: it stays in east\nThe warning \"it stays in east\" above also applies to b, c.\n"+
 		"Continue?\n", screen.String())
 }
