@@ -1816,6 +1816,11 @@ spec:
             "pattern": "^(true|false)$",
             "place": "label"
           },
+          "rook-clusterset.io/flatten-clones": {
+            "allowed": "true or false",
+            "pattern": "^(true|false)$",
+            "place": "annotation"
+          },
           "rook-clusterset.io/ignore-nodes": {
             "allowed": "names of nodes separated by commas",
             "pattern": "^([-a-z0-9.,\\s]*)$",
@@ -1956,7 +1961,7 @@ spec:
       message: the namespace has a wrong annotation of rook-clusterset
       messageExpression: >-
         [string(variables.wrongAnnotations[0])].map(key, 'annotation ' + key + (
-          !(key in variables.keys) ? ' is unknown: use one of the annotations cidr, consistency-group, ignore-nodes, recovery-points, service-annotations, service-labels, snapshot-interval, source-ranges' :
+          !(key in variables.keys) ? ' is unknown: use one of the annotations cidr, consistency-group, flatten-clones, ignore-nodes, recovery-points, service-annotations, service-labels, snapshot-interval, source-ranges' :
           variables.keys[key].place != 'annotation' ? ' has no effect there: move it to the ' + variables.keys[key].place + 's' :
           ' must be ' + variables.keys[key].allowed))[0]
 ---

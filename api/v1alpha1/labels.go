@@ -87,6 +87,12 @@ const (
 	// ConsistencyGroupAnnotation with the value "true" on a Namespace in either cluster makes its protected volumes a
 	// consistency group. "false" in either cluster ends the group, and turns off the warning that suggests one.
 	ConsistencyGroupAnnotation = "rook-clusterset.io/consistency-group"
+	// FlattenClonesAnnotation with the value "true" on a Namespace lets the volume agent flatten the clones that it is
+	// asked to protect there.
+	FlattenClonesAnnotation = "rook-clusterset.io/flatten-clones"
+	// OwnerAnnotation on a protected PersistentVolume names the operator's object that owns its PVC where the volume is
+	// primary, such as "Cluster db".
+	OwnerAnnotation = "rook-clusterset.io/owner"
 	// ClaimAnnotation on a protected PersistentVolume has the metadata and the spec of its PVC as JSON, so that a
 	// failover can find the volume and create the PVC again.
 	ClaimAnnotation = "rook-clusterset.io/pvc"

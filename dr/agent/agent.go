@@ -14,8 +14,8 @@
 //	publish  Write this agent's records, and keep a copy of the peer's for a forced failover.
 //
 // Each round starts from what it finds, so a kill at any point leaves nothing to clean up. The agent never promotes,
-// demotes or resyncs an image, and the only images that it deletes are recovery points. The verification in verify.go
-// and the sets in sets.go run beside the rounds.
+// demotes or resyncs an image, and the only images that it deletes are recovery points. The verification in verify.go,
+// the sets in sets.go and the flattening in flatten.go run beside the rounds.
 package agent
 
 import (
@@ -56,8 +56,8 @@ type Options struct {
 	Repair bool
 }
 
-// Agent is the volume agent of one cluster. Round, VerifyNext and TakeSets may run concurrently with each other, but
-// none of them may run concurrently with itself.
+// Agent is the volume agent of one cluster. Round, VerifyNext, TakeSets and FlattenNext may run concurrently with each
+// other, but none of them may run concurrently with itself.
 type Agent struct {
 	Options
 
@@ -74,8 +74,9 @@ type Agent struct {
 	rollbackChecks map[string]rollbackCheck
 	keeper         points.Keeper
 
-	locks run.LockWatch
-	sets  setQueue
+	locks  run.LockWatch
+	sets   setQueue
+	clones flattenQueue
 
 	mu sync.Mutex
 	// due are the volumes that the last round has found due for verification. attempts has the last turn of each by

@@ -66,6 +66,13 @@ func (o *options) run(ctx context.Context, objects client.Client, log *slog.Logg
 			}
 		}, time.Second)
 	})
+	background.Go(func() {
+		wait.UntilWithContext(ctx, func(ctx context.Context) {
+			if err := agent.FlattenNext(ctx); err != nil {
+				log.Warn("a clone couldn't be flattened", "error", err)
+			}
+		}, time.Second)
+	})
 	wait.UntilWithContext(ctx, func(ctx context.Context) {
 		local.configure(readAccess(filepath.Join(o.keysDir, "local")))
 		given, err := readAccess(filepath.Join(o.keysDir, "peer"))

@@ -85,7 +85,11 @@ func (r *round) start(ctx context.Context, v *volume.Volume, underWay []volume.P
 	if v.From.Image.IsMirrored() {
 		return obstacle.Pending("a command has just protected it")
 	}
-	if err := protect.CheckFirstCopy(ctx, v.Pair, underWay); err != nil {
+	err := protect.CheckFirstCopy(ctx, v.Pair, underWay)
+	if protect.OnlyNeedsFlattening(err) && r.mayFlatten(ctx, v) {
+		return r.queueFlattening(ctx, v, underWay)
+	}
+	if err != nil {
 		return err
 	}
 	return r.withLockOnDemand(ctx, func(ctx context.Context, runner *run.Runner) error {

@@ -94,6 +94,8 @@ func (a *testAgent) round() {
 	if !a.run.isKilled() {
 		require.NoError(a.site.t, errors.Join(err, report.Err))
 		a.last = report
+		// A failure shows in the next round.
+		_ = a.FlattenNext(a.site.t.Context())
 	}
 }
 

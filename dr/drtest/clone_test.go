@@ -151,7 +151,8 @@ func TestRestoredPVCIsFlattenedAndACacheIsSkipped(t *testing.T) {
 		}, c.outcomes())
 		require.Equal(t, status.NewClone, w.command().status()["data"].State)
 
-		w.command().must(protectFlattened)
+		require.Contains(t, w.command().must(protectFlattened), "data: skipped", "it could be a backup tool's")
+		w.command("data").must(protectFlattened)
 		requireData(t, want, w.west.read("data"), "the copy of the clone")
 		require.Len(t, w.command().status(), 2)
 	})

@@ -301,6 +301,9 @@ func (s *site) clientFor(c *command) client.Client {
 			return write("update", o, func() error { return to.Update(ctx, o) })
 		},
 		Patch: func(ctx context.Context, to api, o client.Object, p client.Patch, opts ...client.PatchOption) error {
+			if isDryRun := len((&client.PatchOptions{}).ApplyOptions(opts).DryRun) > 0; isDryRun {
+				return c.request(s, "", func() error { return to.Patch(ctx, o, p, opts...) })
+			}
 			return write("patch", o, func() error { return to.Patch(ctx, o, p, opts...) })
 		},
 		Delete: func(ctx context.Context, to api, o client.Object, opts ...client.DeleteOption) error {

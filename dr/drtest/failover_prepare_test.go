@@ -1,13 +1,20 @@
 package drtest
 
 import (
+	"context"
+	"errors"
+	"fmt"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/sets"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/failover"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
@@ -23,6 +30,28 @@ func (c *command) stopWhenAsked(stop func()) *command {
 		}
 	}
 	return c
+}
+
+// denyWrites lets the API server deny all writes to objects of a Go type, even in a dry run.
+func (s *site) denyWrites(goType string) {
+	check := func(o client.Object, write func() error) error {
+		if fmt.Sprintf("%T", o) == goType {
+			return apierrors.NewForbidden(schema.GroupResource{}, o.GetName(), errors.New("denied"))
+		}
+		return write()
+	}
+	type api = client.WithWatch
+	s.admin = interceptor.NewClient(s.admin, interceptor.Funcs{
+		Create: func(ctx context.Context, to api, o client.Object, opts ...client.CreateOption) error {
+			return check(o, func() error { return to.Create(ctx, o, opts...) })
+		},
+		Update: func(ctx context.Context, to api, o client.Object, opts ...client.UpdateOption) error {
+			return check(o, func() error { return to.Update(ctx, o, opts...) })
+		},
+		Patch: func(ctx context.Context, to api, o client.Object, p client.Patch, opts ...client.PatchOption) error {
+			return check(o, func() error { return to.Patch(ctx, o, p, opts...) })
+		},
+	})
 }
 
 func TestFailoverOnlyReadsWhatHasChangedSinceItsPreparation(t *testing.T) {
@@ -82,6 +111,10 @@ func TestPreparationFindsProblemsWhileTheApplicationStillRuns(t *testing.T) {
 			w.trim("a")
 			w.model.edit(func() { w.model.east.available = 100 })
 		}, "has only"},
+		"west doesn't let the user write PersistentVolumes": {
+			func(w *world) { w.west.denyWrites("*v1.PersistentVolume") }, "would not accept a write",
+		},
+		"west doesn't let the user take the lock": {func(w *world) { w.west.denyWrites("*v1.ConfigMap") }, "denied"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			withModel(t, func(t *testing.T, w *world) {

@@ -17,6 +17,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/failover"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/unprotect"
 )
 
 func (s *site) editClass(change func(*storagev1.StorageClass)) {
@@ -363,5 +364,57 @@ func TestClassOfAnotherCephClusterNeedsNoRights(t *testing.T) {
 			}
 		}
 		require.NoError(t, failover.Planned(t.Context(), c.Options, east, w.west.cluster(c), c.choices).Err())
+	})
+}
+
+func TestStandbyVolumeGetsTheZoneOfItsPool(t *testing.T) {
+	const zoneLabel = "topology.west.rbd.csi.ceph.com/zone"
+	for name, c := range map[string]struct {
+		zoneOfNode  string
+		hasAffinity bool
+	}{
+		"the zone has a node": {"west-a", true},
+		"the zone has none":   {"west-b", false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withModel(t, func(t *testing.T, w *world) {
+				w.west.add(&corev1.Node{
+					ObjectMeta: metav1.ObjectMeta{Name: "n1", Labels: map[string]string{zoneLabel: c.zoneOfNode}},
+				})
+				w.west.editClass(func(class *storagev1.StorageClass) {
+					delete(class.Parameters, "pool")
+					class.Parameters["topologyConstrainedPools"] = `[{"poolName": "pool", ` +
+						`"domainSegments": [{"domainLabel": "zone", "value": "west-a"}]}]`
+				})
+				affinity := get(w.withProtected("a").west, volumeNamed("a")).Spec.NodeAffinity
+				warnings := encode(w.command().status()["a"].Warnings)
+				if !c.hasAffinity {
+					require.Nil(t, affinity, "no pod could start")
+					require.Contains(t, warnings, "has no nodeAffinity")
+					return
+				}
+				require.JSONEq(t, `{"required": {"nodeSelectorTerms": [{"matchExpressions": `+
+					`[{"key": "`+zoneLabel+`", "operator": "In", "values": ["west-a"]}]}]}}`, encode(affinity))
+				require.NotContains(t, warnings, "nodeAffinity")
+			})
+		})
+	}
+}
+
+func TestStandbyVolumeFollowsTheStorageClassOfItsCluster(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		w.west.editClass(func(class *storagev1.StorageClass) {
+			class.MountOptions, class.ReclaimPolicy = []string{"noatime"}, new(corev1.PersistentVolumeReclaimRetain)
+			class.Parameters["encrypted"] = "true"
+		})
+		pv := get(w.withProtected("a").west, volumeNamed("a"))
+		require.Equal(t, []string{"noatime"}, pv.Spec.MountOptions)
+		require.Contains(t, encode(w.command().status()["a"].Warnings), "this copy isn't encrypted")
+
+		w.command().must(toWest)
+		c := w.command()
+		require.NoError(t, unprotect.Run(t.Context(), c.Options, w.west.cluster(c), w.east.cluster(c)).Err())
+		require.Equal(t, corev1.PersistentVolumeReclaimRetain,
+			get(w.west, volumeNamed("a")).Spec.PersistentVolumeReclaimPolicy)
 	})
 }

@@ -166,10 +166,10 @@ func TestDeleteDelayAndFreeSpaceComeFromWhereAnAdminSetsThem(t *testing.T) {
 func TestScriptFindsTheReleaseOfCeph(t *testing.T) {
 	t.Parallel()
 	withRealCeph(t, func(t *testing.T, w *world) {
-		releases, err := w.east.pool().Releases(t.Context())
+		releases, err := w.east.pool().CephVersions(t.Context())
 		require.NoError(t, err)
 		require.Len(t, releases, 1)
-		require.True(t, strings.HasSuffix(t.Name(), fmt.Sprint("/Ceph_", releases[0])), releases)
-		require.Contains(t, rbd.TestedReleases, releases[0])
+		require.True(t, strings.HasSuffix(t.Name(), fmt.Sprint("/Ceph_", releases[0].Major)), releases)
+		require.Contains(t, rbd.TestedReleases, releases[0].Major)
 	})
 }

@@ -26,6 +26,15 @@ func (p *Promoter) check(ctx context.Context, t *Takeover) error {
 	if err := t.checkPromotable(); err != nil {
 		return err
 	}
+	if !t.Image.IsPrimary() {
+		// A pod may already be waiting to initialize the volume as soon as it is writable.
+		if err := t.CheckNotInitialized(); err != nil {
+			return err
+		}
+		if err := t.CheckAdopted(nil); err != nil {
+			p.WarnOf(t, "%v", err)
+		}
+	}
 	verified := *t.Side
 	if t.trashed.Exists() {
 		verified.Image = t.trashed

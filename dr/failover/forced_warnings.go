@@ -1,6 +1,7 @@
 package failover
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -9,7 +10,9 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/duration"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/group"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -35,6 +38,23 @@ func (p *Promoter) ShowTimes(copies []*Takeover) {
 		if spread := describeTimeSpread(namespaces[namespace]); spread != "" {
 			p.Warn("in namespace %s, %s. If one application uses several of them, their data may not fit together "+
 				"(%s).", namespace, spread, group.Page)
+			p.warnOfReplicas(namespace, namespaces[namespace])
+		}
+	}
+}
+
+// warnOfReplicas warns of each operator's object that has several of these volumes. A database replica whose copy is
+// even one commit ahead of the primary's looks healthy, but no longer follows it.
+func (p *Promoter) warnOfReplicas(namespace string, copies []*Takeover) {
+	counts := map[string]int{}
+	for _, t := range copies {
+		counts[cmp.Or(t.PV.Annotations[v1alpha1.OwnerAnnotation], t.Operator())]++
+	}
+	for _, owner := range slices.Sorted(maps.Keys(counts)) {
+		if owner != "" && counts[owner] > 1 {
+			p.Warn("%s in namespace %s has several of these volumes. If they are replicas of a database, rebuild all "+
+				"but the primary, even if they look healthy (%s).", owner, namespace,
+				pvc.OperatorsPage+"#after-a-disaster")
 		}
 	}
 }

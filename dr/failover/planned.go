@@ -268,7 +268,8 @@ func (f *plannedFailover) check(ctx context.Context, m *move, receivers []*pvc.V
 		return err
 	}
 	if isLeaving(m) {
-		if err := observe.CheckWayOpen(ctx, m.Pair); err != nil {
+		err := errors.Join(observe.CheckWayOpen(ctx, m.Pair), m.To.CheckAdopted(m.From.Cluster.Inventory))
+		if err != nil {
 			return err
 		}
 	}

@@ -2,6 +2,7 @@ package failover
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"sync"
 	"time"
@@ -20,7 +21,8 @@ import (
 // failover in planned.go then starts from the beginning, but it only compares once, after the demotion, and only
 // reads the objects that have changed since.
 //
-// The preparation only holds the lock while it writes, and only in the cluster where the volumes are primary, so it
+// The preparation tries the locks and the writes of the failover once, so that they aren't refused after the stop.
+// After that, it only holds the lock while it writes, and only in the cluster where the volumes are primary, so it
 // never holds up a forced failover. Whenever it is interrupted, the volumes are still primary where they were, and have
 // the same data. It can have taken snapshots, healed copies and recorded the result of the comparison.
 
@@ -75,6 +77,9 @@ func (f *plannedFailover) preparationSteps() []run.Step[*move] {
 	}
 	steps := slices.Concat([]run.Step[*move]{
 		{Name: "check", All: f.checkAfter(inspect)},
+		{Name: "check", Each: checkPVsWritable},
+		{Name: "lock", All: run.LockBothSides[*move](f.Runner)},
+		{Name: "unlock", All: run.Unlock[*move](f.Runner)},
 		{Name: "confirm", All: f.showAndConfirm},
 	}, transfer)
 	if !f.DryRun {
@@ -86,6 +91,10 @@ func (f *plannedFailover) preparationSteps() []run.Step[*move] {
 		{Name: "estimate the downtime", All: f.estimateDowntime, When: isLeaving},
 		{Name: "wait for the stop", All: f.awaitStop, When: isLeaving, NeedsWrites: true},
 	})
+}
+
+func checkPVsWritable(ctx context.Context, m *move) error {
+	return errors.Join(m.From.CheckPVWritable(ctx), m.To.CheckPVWritable(ctx))
 }
 
 // checkRepaired keeps the user from stopping the application for a failover that would refuse the copy.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -65,6 +66,36 @@ func readNeeds(ctx context.Context, found []*volume.Volume, from, to *volume.Inv
 		}
 		v.ExemptIfUnneeded()
 	}
+	for _, v := range found {
+		if s := v.ClaimedSide(); s != nil && !s.Cluster.IsReadOnly && v.LacksCopy() {
+			v.Need.SharesPod = sharesPod(ctx, s, found)
+		}
+	}
+}
+
+// sharesPod returns the value of volume.Need.SharesPod, but only for a PVC that is young enough for that to matter. If
+// the pods can't be listed, the age of a clone decides alone.
+func sharesPod(ctx context.Context, s *volume.Side, found []*volume.Volume) bool {
+	if time.Since(s.Claim.CreationTimestamp.Time) >= volume.CloneGracePeriod {
+		return false
+	}
+	pods, _ := s.Cluster.Pods(ctx, s.Claim.Namespace)
+	pods = volume.Filter(pods, s.IsUsedBy)
+	if len(pods) == 0 {
+		return false
+	}
+	neighbors := s.Cluster.MarkedSides()
+	for _, v := range found {
+		other := v.ClaimedSide()
+		if other == nil || other == s || other.Cluster != s.Cluster {
+			continue
+		}
+		if v.Protection == volume.Unprotected && other.Image.Parent == nil && !pvc.IsClone(other.Claim) {
+			neighbors = append(neighbors, other)
+		}
+	}
+	isUsedToo := func(other *volume.Side) bool { return slices.ContainsFunc(pods, other.IsUsedBy) }
+	return slices.ContainsFunc(neighbors, isUsedToo)
 }
 
 // hasReleased returns whether a protected volume of the cluster has given up this name.

@@ -53,6 +53,13 @@ func CompleteFrom(ctx context.Context, s *volume.Side, source *volume.Side, chos
 			at.Handle = rbd.Handle{ClusterID: s.RookNamespace, PoolID: poolID, UUID: h.UUID}.String()
 		}
 		s.PV = pvc.PeerPV(&source.Volume, class, at)
+		// The other objects are checked later. A zone that has no node would keep the application from starting.
+		if found, _ := s.ReadDependencies(ctx); s.PV.Spec.NodeAffinity != nil && found.LacksNode {
+			s.PV.Spec.NodeAffinity = nil
+		}
+		if owner := source.Operator(); owner != "" {
+			s.PV.Annotations[v1alpha1.OwnerAnnotation] = owner
+		}
 		maps.Copy(s.PV.Annotations, volume.IntervalAnnotation(source.Interval()))
 		if source.IsMarkedReleased() && source.Binding() != pvc.Claimed {
 			s.PV.Annotations[v1alpha1.ReleasedAnnotation] = source.RecordedRelease().Annotation()

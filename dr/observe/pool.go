@@ -20,6 +20,11 @@ func PoolInfo(ctx context.Context, s *volume.Side) (rbd.MirrorPool, error) {
 	})
 }
 
+// CephVersions returns the result of rbd.Pool.CephVersions, which it only reads once for each Ceph cluster.
+func CephVersions(ctx context.Context, s *volume.Side) ([]rbd.Version, error) {
+	return Once(s, "versions", func() ([]rbd.Version, error) { return s.Pool().CephVersions(ctx) })
+}
+
 // PoolID returns Ceph's ID of the side's pool, which it only reads once. It refuses a pool that doesn't exist.
 func PoolID(ctx context.Context, s *volume.Side) (int64, error) {
 	return Once(s, "ID of "+s.PoolName, func() (int64, error) {

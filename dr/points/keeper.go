@@ -331,8 +331,8 @@ func (c choice) describe(ctx context.Context, now time.Time) (records.Point, err
 		c.updateBaseline(ctx)
 		return records.Point{}, obstacle.Pending("rbd-mirror has restarted")
 	}
-	releases, err := observe.Once(c.To, "releases", func() ([]int, error) { return c.To.Pool().Releases(ctx) })
-	isUnknownRelease := slices.ContainsFunc(releases, func(release int) bool { return release > lastLaggingRelease })
+	versions, err := observe.CephVersions(ctx, c.To)
+	isUnknownRelease := slices.ContainsFunc(versions, func(v rbd.Version) bool { return v.Major > lastLaggingRelease })
 	p := records.Point{Used: c.used, IsTemporary: !c.set.IsZero(), PointSummary: records.PointSummary{
 		Image: ImageName(c.To.ImageName, now), DataTime: rbd.DataTime{Time: c.time},
 		IsUnverified: !c.IsVerified || isUnknownRelease, Set: c.set, IsWithoutSet: c.Members != nil && c.set.IsZero(),

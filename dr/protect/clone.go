@@ -8,6 +8,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -58,10 +59,9 @@ func checkIndependent(ctx context.Context, s *volume.Side) error {
 }
 
 // reasonToSkipClone returns why a new clone can't be protected, or nil if the command shouldn't skip the volume. It
-// never skips a clone that the user has named or wants to flatten, or one that Ceph can mirror along with its parent.
+// never skips a clone that the user has named, or one that Ceph can mirror along with its parent.
 func (p protector) reasonToSkipClone(ctx context.Context, v *volume.Volume) error {
-	isAskedFor := len(p.Names) > 0 || p.choices.Flatten
-	if isAskedFor || v.Protection != volume.Unprotected || !v.IsNewClone(time.Now()) {
+	if isNamed := len(p.Names) > 0; isNamed || v.Protection != volume.Unprotected || !v.IsNewClone(time.Now()) {
 		return nil
 	}
 	if !v.From.Image.Exists() {
@@ -78,6 +78,20 @@ func (p protector) reasonToSkipClone(ctx context.Context, v *volume.Volume) erro
 type flattenError struct{ error }
 
 func (e flattenError) Unwrap() error { return e.error }
+
+// checkSafeToFlatten refuses to flatten with a version of Ceph that can corrupt the data. Whichever client has the
+// image's lock does the work, so the version of the daemons counts too.
+func checkSafeToFlatten(ctx context.Context, s *volume.Side) error {
+	versions, err := observe.CephVersions(ctx, s)
+	if err != nil {
+		return s.Cluster.Unreadable("ask for the version of Ceph", err)
+	}
+	if i := slices.IndexFunc(versions, rbd.Version.CorruptsWhenFlattening); i >= 0 {
+		return obstacle.Refuse("it is a clone, and Ceph %s can corrupt the data of an image that it flattens. Upgrade "+
+			"Ceph in %s, and the images of the toolbox and the volume agent", versions[i], s.Cluster.Name)
+	}
+	return nil
+}
 
 // flatten makes a clone independent of its parent. The application can keep running.
 func flatten(ctx context.Context, r *run.Runner, s *volume.Side) error {

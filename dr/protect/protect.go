@@ -244,7 +244,7 @@ func (p protector) check(ctx context.Context, t *task) error {
 	err := checkIndependent(ctx, t.From)
 	if _, isClone := errors.AsType[flattenError](err); isClone && p.choices.Flatten {
 		t.needsFlatten = true
-		return nil
+		return checkSafeToFlatten(ctx, t.From)
 	}
 	return err
 }

@@ -30,6 +30,27 @@ func CheckFirstCopy(ctx context.Context, p volume.Pair, underWay []volume.Pair) 
 	return checkCopySpace(ctx, underWay, p)
 }
 
+// OnlyNeedsFlattening returns whether CheckFirstCopy has refused a clone for no other reason than its parent.
+func OnlyNeedsFlattening(err error) bool {
+	_, found := errors.AsType[flattenError](err)
+	return found
+}
+
+// CheckFlattening refuses to flatten a clone unless that is safe, and both clusters have room for its data.
+func CheckFlattening(ctx context.Context, p volume.Pair, underWay []volume.Pair) error {
+	if err := checkSafeToFlatten(ctx, p.From); err != nil {
+		return err
+	}
+	if err := checkCopySpace(ctx, nil, volume.Pair{From: p.From, To: p.From}); err != nil {
+		return err
+	}
+	if err := checkCopySpace(ctx, underWay, p); err != nil {
+		return err
+	}
+	_, err := observe.CheckNodesReady(ctx, p.From)
+	return err
+}
+
 // StartFirstCopy marks a volume, enables its mirroring and schedules its snapshots. It doesn't wait for the copy, and
 // returns a pending error while a node that uses the volume isn't Ready.
 func StartFirstCopy(ctx context.Context, r *run.Runner, v *volume.Volume) error {
@@ -76,7 +97,7 @@ func FollowPeer(ctx context.Context, r *run.Runner, sides volume.Pair) error {
 	if err := s.CheckUnmanaged(ctx); err != nil {
 		return err
 	}
-	if err := completeFromPeer(ctx, s, source); err != nil {
+	if err := observe.CompleteFrom(ctx, s, source, ""); err != nil {
 		return err
 	}
 	// A failover creates the PVC that the agent may not create.
@@ -99,15 +120,4 @@ func FollowPeer(ctx context.Context, r *run.Runner, sides volume.Pair) error {
 		return err
 	}
 	return s.CheckClaimName()
-}
-
-// completeFromPeer is like volume.CompleteFrom, but for a source from which pvc.Distrust has removed the mount options.
-// A new PersistentVolume gets those of its StorageClass instead.
-func completeFromPeer(ctx context.Context, s *volume.Side, source *volume.Side) error {
-	if err := observe.CompleteFrom(ctx, s, source, ""); err != nil || s.HasPV() {
-		return err
-	}
-	class, err := s.Cluster.ClassFor(&source.Volume, source.PoolName, "")
-	s.PV.Spec.MountOptions = class.MountOptions
-	return err
 }

@@ -71,9 +71,10 @@ func (v *Volume) isShadowedBy(other *corev1.PersistentVolumeClaim) bool {
 	return v.AwaitsApplication() && !belongTogether(v.PV, other) && !isReplacedOnPurpose
 }
 
+// isReserved is also true for a volume that is only being kept from an operator's PVC, until WritePV finds that gone.
 func (v *Volume) isReserved() bool {
 	ref := v.PV.Spec.ClaimRef
-	return v.HasPV() && !v.IsMarkedReleased() && ref != nil && ref.UID == ""
+	return v.HasPV() && !v.IsMarkedReleased() && ref != nil && (ref.UID == "" || ref.UID == withheldUID)
 }
 
 // claimWithSameName returns the PVC in the Inventory that has the namespace and name of v.Claim, or nil if there is

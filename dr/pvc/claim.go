@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/client-go/util/retry"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -45,20 +46,20 @@ func hasAnyPrefix(text string, prefixes []string) bool {
 // Owner references are left out, because the owners have different UIDs in another cluster, where the garbage collector
 // would delete the PVC. The labels and annotations with which Flux and Argo CD track the PVC are left out too.
 func portableClaim(claim *corev1.PersistentVolumeClaim) *corev1.PersistentVolumeClaim {
-	labels := portableLabels(claim)
+	kept := portableLabels(claim)
 	claim = claim.DeepCopy()
 	interval := claim.Annotations[v1alpha1.SnapshotIntervalAnnotation]
 	claim.Annotations = portableAnnotations(claim)
 	if interval != "" {
 		claim.Annotations[v1alpha1.SnapshotIntervalAnnotation] = interval
 	}
-	if owner := metav1.GetControllerOf(claim); owner != nil && owner.Kind == "DataVolume" {
+	if owner := metav1.GetControllerOf(claim); IsOfDataVolume(claim) {
 		// This annotation makes KubeVirt's importer adopt the PVC instead of rejecting it.
 		metav1.SetMetaDataAnnotation(&claim.ObjectMeta, "cdi.kubevirt.io/storage.populatedFor", owner.Name)
 	}
 	return &corev1.PersistentVolumeClaim{
 		ObjectMeta: metav1.ObjectMeta{
-			Namespace: claim.Namespace, Name: claim.Name, Labels: labels, Annotations: claim.Annotations,
+			Namespace: claim.Namespace, Name: claim.Name, Labels: kept, Annotations: claim.Annotations,
 		},
 		Spec: claim.Spec,
 	}
@@ -103,10 +104,14 @@ func PeerClaim(source *Volume, pv *corev1.PersistentVolume) *corev1.PersistentVo
 }
 
 // CanBind returns whether an existing PVC could be bound to the volume. That is the case if the PVC asks for the
-// volume's PersistentVolume by name, or if it doesn't name one and no PersistentVolume is reserved for it.
+// volume's PersistentVolume by name, or if it doesn't name one, no PersistentVolume is reserved for it, and no
+// operator is waiting to initialize it.
 func (v *Volume) CanBind(claim *corev1.PersistentVolumeClaim) bool {
 	if claim.Spec.VolumeName != "" {
 		return claim.Spec.VolumeName == v.PV.Name && !v.isNameTaken()
+	}
+	if awaitsInitialization(claim) {
+		return false
 	}
 	return !slices.ContainsFunc(v.Cluster.Volumes, func(other corev1.PersistentVolume) bool {
 		return refersTo(&other, claim) && belongTogether(&other, claim)
@@ -139,7 +144,8 @@ func CheckNotHook(claim *corev1.PersistentVolumeClaim) error {
 }
 
 // CheckClaimName returns a refusal if the PersistentVolume or the PVC can't be written under its name: the name belongs
-// to other data, the object is being deleted, or the name of the PVC is unknown.
+// to other data or to a PVC that an operator would initialize, the object is being deleted, or the name of the PVC is
+// unknown.
 func (v *Volume) CheckClaimName() error {
 	stored := v.claimWithSameName()
 	switch {
@@ -158,7 +164,7 @@ func (v *Volume) CheckClaimName() error {
 	case stored != nil && !v.HasClaim():
 		return v.errOtherClaim(stored)
 	}
-	return nil
+	return v.CheckNotInitialized()
 }
 
 // CheckSameClaim returns a refusal if the volume is bound to a PVC whose namespace or name differs from the source's
@@ -184,7 +190,7 @@ func (v *Volume) CheckClaimable(ctx context.Context) error {
 		return err
 	}
 	if v.HasClaim() {
-		return nil
+		return v.checkNotImporting(ctx)
 	}
 	// The dry run detects a missing namespace, an exhausted quota, and an admission policy that rejects the PVC.
 	err := v.Cluster.Client.Create(ctx, v.Claim.DeepCopy(), client.DryRunAll)
@@ -249,9 +255,7 @@ func (v *Volume) WriteClaim(ctx context.Context, write Writer) error {
 		})
 	}
 	if v.Claim.Spec.VolumeName == "" {
-		// Kubernetes would bind the two by itself, but the provisioner could create a new volume first. If that has
-		// already happened, the API server rejects this write, because volumeName can only be set once.
-		return v.patchClaim(ctx, write, "bind the pending PVC", func() { v.Claim.Spec.VolumeName = v.PV.Name })
+		return v.bindPending(ctx, write)
 	}
 	if v.Claim.Spec.VolumeName != v.PV.Name {
 		// The PVC was still unbound when the command began, and has been bound to another volume since.
@@ -261,6 +265,27 @@ func (v *Volume) WriteClaim(ctx context.Context, write Writer) error {
 		return write(ctx, "hand the PVC over to the application", func() error { return v.releaseFields(ctx) })
 	}
 	return nil
+}
+
+// bindPending binds the volume's pending PVC. In the same write, it adds the labels and annotations that the PVC lacks
+// of the one that the PersistentVolume has recorded, because those can tell a controller that the volume is filled.
+//
+// Kubernetes would bind a reserved volume by itself, but the provisioner could create a new one first. If that has
+// already happened, the API server rejects this write, because volumeName can only be set once.
+func (v *Volume) bindPending(ctx context.Context, write Writer) error {
+	if awaitsInitialization(v.Claim) {
+		return v.errAwaitsInitialization(v.Claim)
+	}
+	if err := v.checkNotImporting(ctx); err != nil {
+		return err
+	}
+	recorded := FormerClaim(v.PV)
+	maps.DeleteFunc(recorded.Annotations, func(key, _ string) bool { return hasAnyPrefix(key, deploymentAnnotations) })
+	return v.patchClaim(ctx, write, "bind the pending PVC", func() {
+		v.Claim.Labels = labels.Merge(recorded.Labels, v.Claim.Labels)
+		v.Claim.Annotations = labels.Merge(recorded.Annotations, v.Claim.Annotations)
+		v.Claim.Spec.VolumeName = v.PV.Name
+	})
 }
 
 // patchClaim calls change, which modifies v.Claim, and writes the difference. It then gives up the ownership of the

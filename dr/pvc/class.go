@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
@@ -38,13 +39,40 @@ func DataPoolsOf(class storagev1.StorageClass, pool string) (dataPools []string)
 type poolPair struct {
 	Name     string `json:"poolName"`
 	DataPool string `json:"dataPool"`
+	Segments []struct {
+		Label string `json:"domainLabel"`
+		Value string `json:"value"`
+	} `json:"domainSegments"`
 }
 
 func poolPairsOf(class storagev1.StorageClass) []poolPair {
 	var constrained []poolPair
 	// A malformed list is ignored here, because the driver reports it.
 	_ = json.Unmarshal([]byte(class.Parameters["topologyConstrainedPools"]), &constrained)
-	return append([]poolPair{{class.Parameters["pool"], class.Parameters["dataPool"]}}, constrained...)
+	return append([]poolPair{{Name: class.Parameters["pool"], DataPool: class.Parameters["dataPool"]}}, constrained...)
+}
+
+// affinityOf returns the node affinity that ceph-csi gives a volume of the StorageClass in a pool, or nil. Its node
+// plugin labels each node with topology.DRIVER/LABEL (ceph-csi v3.17, internal/util/topology.go).
+func affinityOf(class storagev1.StorageClass, pool string) *corev1.VolumeNodeAffinity {
+	var terms []corev1.NodeSelectorTerm
+	for _, pair := range poolPairsOf(class) {
+		if pair.Name != pool || len(pair.Segments) == 0 {
+			continue
+		}
+		var term corev1.NodeSelectorTerm
+		for _, segment := range pair.Segments {
+			term.MatchExpressions = append(term.MatchExpressions, corev1.NodeSelectorRequirement{
+				Key:      "topology." + strings.ToLower(class.Provisioner) + "/" + segment.Label,
+				Operator: corev1.NodeSelectorOpIn, Values: []string{segment.Value},
+			})
+		}
+		terms = append(terms, term)
+	}
+	if terms == nil {
+		return nil
+	}
+	return &corev1.VolumeNodeAffinity{Required: &corev1.NodeSelector{NodeSelectorTerms: terms}}
 }
 
 // AnyClass makes ClassFor accept any StorageClass for the pool. It is for callers that only have to find the copy, and

@@ -7,9 +7,15 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 )
+
+// mapAttributes are the parameters of a StorageClass, and the attributes of a volume, that say how a node maps it.
+var mapAttributes = []string{
+	"mounter", "tryOtherMounters", "mapOptions", "unmapOptions", "cephLogDir", "cephLogStrategy",
+}
 
 // Copy says how ceph-csi finds the copy of a volume's image.
 type Copy struct {
@@ -20,7 +26,7 @@ type Copy struct {
 }
 
 // PeerPV returns the PersistentVolume for the copy of source in the other cluster, as if ceph-csi had provisioned it
-// there. The class is a StorageClass of that cluster, and supplies the driver, the Secrets and the map options.
+// there. The class is a StorageClass of that cluster, and supplies the driver, the Secrets, the zone and the options.
 func PeerPV(source *Volume, class storagev1.StorageClass, at Copy) *corev1.PersistentVolume {
 	spec := source.PV.Spec.DeepCopy()
 	csi := &corev1.CSIPersistentVolumeSource{
@@ -31,7 +37,7 @@ func PeerPV(source *Volume, class storagev1.StorageClass, at Copy) *corev1.Persi
 		},
 	}
 	// The class's other parameters say how to store new data, but the copy is stored in the same way as its original.
-	for _, key := range []string{"mounter", "tryOtherMounters", "mapOptions", "unmapOptions"} {
+	for _, key := range mapAttributes {
 		if value := class.Parameters[key]; value != "" {
 			csi.VolumeAttributes[key] = value
 		}
@@ -50,6 +56,12 @@ func PeerPV(source *Volume, class storagev1.StorageClass, at Copy) *corev1.Persi
 			PersistentVolumeSource:        corev1.PersistentVolumeSource{CSI: csi},
 		},
 	}
+	pv.Spec.NodeAffinity = affinityOf(class, at.Pool)
+	// The options of a class are meant for its own type of file system.
+	fsType := class.Parameters[ParameterPrefix+"fstype"]
+	if fits := fsType == "" || fsType == fileSystemOf(pv); fits && !IsStatic(source.PV) {
+		pv.Spec.MountOptions = class.MountOptions
+	}
 	if at.Handle == "" {
 		// With a controller-publish Secret, ceph-csi 3.17 tries to decode the volumeHandle, and so fails to attach a
 		// static volume. It can't resize, modify or delete such a volume either, so the other Secrets have no use.
@@ -64,7 +76,8 @@ func PeerPV(source *Volume, class storagev1.StorageClass, at Copy) *corev1.Persi
 	csi.VolumeAttributes["imageName"] = at.Image
 	csi.VolumeAttributes["journalPool"] = at.Pool
 	pv.Annotations["pv.kubernetes.io/provisioned-by"] = class.Provisioner
-	if policy := originalPolicy(source.PV); policy != corev1.PersistentVolumeReclaimRetain {
+	isRetainedHere := ptr.Deref(class.ReclaimPolicy, "") == corev1.PersistentVolumeReclaimRetain
+	if policy := originalPolicy(source.PV); policy != corev1.PersistentVolumeReclaimRetain && !isRetainedHere {
 		pv.Annotations[v1alpha1.ReclaimPolicyAnnotation] = string(policy)
 	}
 	return pv

@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 )
 
 // isFromManifest returns whether Helm, Argo CD, Flux or kubectl apply has written a PersistentVolume.
@@ -94,6 +95,10 @@ func (v *Volume) claimRef() *corev1.ObjectReference {
 		if ref.UID == "" {
 			ref.UID = noClaimUID
 		}
+	case v.mustBeWithheld():
+		if ref.UID == "" || v.IsUnused() {
+			ref.UID = withheldUID
+		}
 	case ref.UID != "" && ref.UID != v.Claim.UID:
 		// The UID of a deleted PVC would keep the volume from binding to a new one.
 		return ReferenceTo(v.Claim)
@@ -118,6 +123,21 @@ func (v *Volume) Reserve(ctx context.Context, write Writer, annotations map[stri
 	annotations = labels.Merge(annotations, map[string]string{v1alpha1.ReleasedAnnotation: ""})
 	if err := v.WritePV(ctx, write, annotations); err != nil {
 		return fmt.Errorf("keep the volume for the next PVC of its name: %w", err)
+	}
+	return nil
+}
+
+// CheckPVWritable tries to write the PersistentVolume in a server-side dry run, and returns a refusal if the user's
+// permissions or an admission policy would prevent that.
+func (v *Volume) CheckPVWritable(ctx context.Context) (err error) {
+	if pv := v.PV.DeepCopy(); v.HasPV() {
+		metav1.SetMetaDataAnnotation(&pv.ObjectMeta, v1alpha1.UnusedAnnotation, "true")
+		err = v.Cluster.Client.Patch(ctx, pv, client.MergeFrom(v.PV), client.DryRunAll)
+	} else {
+		err = v.Cluster.Client.Create(ctx, pv, client.DryRunAll)
+	}
+	if err != nil {
+		return obstacle.Refuse("%s would not accept a write to its PersistentVolume: %w", v.Cluster.Name, err)
 	}
 	return nil
 }

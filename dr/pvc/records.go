@@ -55,6 +55,9 @@ func (v *Volume) Encode() string {
 	} {
 		metav1.SetMetaDataAnnotation(&record.ObjectMeta, key, pv.Annotations[key])
 	}
+	if owner := v.Operator(); owner != "" {
+		record.Annotations[v1alpha1.OwnerAnnotation] = owner
+	}
 	if v.IsDeclared() {
 		record.Annotations[v1alpha1.DeclaredAnnotation] = "true"
 	}

@@ -17,10 +17,8 @@ const helmNamespaceAnnotation = "meta.helm.sh/release-namespace"
 var productionAnnotations = []string{corev1.LastAppliedConfigAnnotation, v1alpha1.SnapshotIntervalAnnotation}
 
 // rehearsalAttributes are the volume attributes that say how to reach and map an image, without naming one.
-var rehearsalAttributes = []string{
-	"clusterID", "pool", "journalPool", "imageFeatures", "mounter", "tryOtherMounters", "mapOptions", "unmapOptions",
-	"staticVolume",
-}
+var rehearsalAttributes = append([]string{"clusterID", "pool", "journalPool", "imageFeatures", "staticVolume"},
+	mapAttributes...)
 
 // RehearsalPrefix is the prefix of the names of a rehearsal's PersistentVolumes. Rehearsals are recognized by that name
 // rather than by a label on the PVC, because the label would be lost when the application's manifest replaces the PVC.

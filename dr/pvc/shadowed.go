@@ -84,13 +84,18 @@ func (v *Volume) CheckNotShadowed() error {
 
 // errOtherClaim returns the refusal for a PVC that has the name of the volume's PVC, but belongs to another volume.
 func (v *Volume) errOtherClaim(other *corev1.PersistentVolumeClaim) error {
-	const effect = "That binds it to the mirrored volume, and retains the other one"
+	effect := "That binds it to the mirrored volume, and retains the other one"
+	if owner := operatorOf(other); owner != "" {
+		effect += ". You may then have to delete " + owner + " and create it again"
+	}
 	otherVolume := "a new, empty volume"
 	if other.Spec.VolumeName != "" {
 		otherVolume = "PersistentVolume " + other.Spec.VolumeName
 	}
 	hadGivenUpName := v.IsMarkedReleased() && !v.IsUnused()
 	switch {
+	case awaitsInitialization(other):
+		return v.errAwaitsInitialization(other)
 	case v.isBlockedByStandby(other) || hadGivenUpName:
 		return obstacle.Refuse("the PVC of this name in %s still has the copy of an earlier volume, %s. Run volume "+
 			"protect with the name of this PVC, which frees the name if that volume is released",
@@ -123,12 +128,53 @@ func (v *Volume) Rival() *corev1.PersistentVolumeClaim {
 	return v.claimWithSameName()
 }
 
+// RivalOperator returns the operator's object that owns the Rival, such as "Cluster db", or "" if there is none.
+func (v *Volume) RivalOperator() string {
+	if rival := v.Rival(); rival != nil {
+		return operatorOf(rival)
+	}
+	return ""
+}
+
+// CheckRivalReplaceable returns a refusal if the Rival is pending, and its controller may be waiting to fill it.
+func (v *Volume) CheckRivalReplaceable() error {
+	if rival := v.Rival(); rival != nil && awaitsInitialization(rival) {
+		return v.errAwaitsInitialization(rival)
+	}
+	return nil
+}
+
+// RefreshRival reads a pending Rival again, and returns whether it has got a volume since.
+func (v *Volume) RefreshRival(ctx context.Context) (hasGotVolume bool, _ error) {
+	rival := v.Rival()
+	if rival == nil || rival.Spec.VolumeName != "" {
+		return false, nil
+	}
+	current, err := v.readClaim(ctx)
+	if err != nil || current.Spec.VolumeName == "" {
+		return false, err
+	}
+	*rival = *current
+	return true, nil
+}
+
+// BindPendingRival binds a pending Rival to the volume, which makes it the volume's own PVC. Call it before the volume
+// is reserved, so that Kubernetes doesn't bind the two while the PVC lacks the annotations of its original.
+func (v *Volume) BindPendingRival(ctx context.Context, write Writer) error {
+	rival := v.Rival()
+	if rival == nil || rival.Spec.VolumeName != "" || rival.DeletionTimestamp != nil {
+		return nil
+	}
+	v.Claim = rival
+	return v.bindPending(ctx, write)
+}
+
 // Rebind takes one step towards giving the volume its PVC, and returns a pending error until that PVC is bound, so call
-// it repeatedly. The PersistentVolume must already be reserved for the name of the PVC. If a deployment tool recreates
-// the PVC before Rebind does, that PVC then binds to the volume too.
+// it repeatedly, after WritePV. If a deployment tool recreates the PVC before Rebind does, that PVC binds to the volume
+// too. A controller's new PVC has to wait until it has the annotations of the original.
 //
 // The only PVC that Rebind deletes is the Rival, whose volume it retains. It returns a refusal if the PVC is recreated
-// and binds to yet another volume.
+// and binds to yet another volume, or if an operator would initialize it.
 func (v *Volume) Rebind(ctx context.Context, write Writer) error {
 	current, err := v.readClaim(ctx)
 	if err != nil {
@@ -146,8 +192,10 @@ func (v *Volume) Rebind(ctx context.Context, write Writer) error {
 		if IsStored(current) {
 			v.Claim = current
 		}
-		err = v.WriteClaim(ctx, write)
-	case rival != nil && rival.UID == current.UID:
+		if err = v.WriteClaim(ctx, write); err == nil && v.CheckBindable() != nil {
+			err = v.WritePV(ctx, write, nil)
+		}
+	case rival != nil && rival.UID == current.UID && rival.Spec.VolumeName != "":
 		err = v.deleteRivalClaim(ctx, write, current)
 	default:
 		return obstacle.Refuse("the PVC in %s was created again, and didn't bind to PersistentVolume %s. Check that "+

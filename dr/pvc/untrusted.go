@@ -1,6 +1,7 @@
 package pvc
 
 import (
+	"regexp"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -15,6 +16,9 @@ import (
 // knownFileSystems are the values of fsType that a PersistentVolume from another cluster may have. The node passes the
 // value to mount and mkfs.
 var knownFileSystems = []string{"", "ext2", "ext3", "ext4", "xfs", "btrfs"}
+
+// kindAndName matches a value of OwnerAnnotation, which messages quote.
+var kindAndName = regexp.MustCompile(`^\w{1,63} [\w.:-]{1,253}$`)
 
 // Distrust sanitizes a CSI PersistentVolume that another cluster has described. The result only keeps the fields that
 // identify and describe the data, so that PeerPV takes the driver, the Secrets and the options from the local
@@ -48,6 +52,9 @@ func Distrust(pv *corev1.PersistentVolume, imageSize int64) (*corev1.PersistentV
 		v1alpha1.ReleasedAnnotation, v1alpha1.ForcedFailoverAnnotation, v1alpha1.DeclaredAnnotation,
 	} {
 		safe.Annotations[key] = pv.Annotations[key]
+	}
+	if owner := pv.Annotations[v1alpha1.OwnerAnnotation]; kindAndName.MatchString(owner) {
+		safe.Annotations[v1alpha1.OwnerAnnotation] = owner
 	}
 	// After a resize, the copy only grows with the next snapshot. The capacity of a static volume is left alone,
 	// because it doesn't have to match the size of its image.

@@ -9,7 +9,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
@@ -81,7 +80,8 @@ func (v *Volume) DeploymentWarnings(ctx context.Context, source *Volume) (warnin
 	if source.Claim == nil || v.Claim == nil || v.PV == nil {
 		return nil
 	}
-	if field := differingField(source.Claim.Spec, v.Claim.Spec); field != "" && source.HasClaim() && v.HasClaim() {
+	areFromManifests := source.HasClaim() && v.HasClaim() && !isGenerated(source.Claim) && !isGenerated(v.Claim)
+	if field := differingField(source.Claim.Spec, v.Claim.Spec); field != "" && areFromManifests {
 		warnings = append(warnings, fmt.Sprintf("the PVC in %s has a different %s than in %s, so the same manifest "+
 			"can't be applied to both. If you need that, delete the PVC in %[1]s and run volume protect",
 			v.Cluster.Name, field, source.Cluster.Name))
@@ -100,6 +100,9 @@ func (v *Volume) DeploymentWarnings(ctx context.Context, source *Volume) (warnin
 			"refused there. StorageClass %s needs allowVolumeExpansion, and the PersistentVolume needs "+
 			"spec.csi.controllerExpandSecretRef", v.Cluster.Name, name))
 	}
+	if class != nil {
+		warnings = append(warnings, v.classWarnings(*class)...)
+	}
 	if isRead := v.Cluster.Claims != nil; isRead {
 		warnings = slices.Concat(warnings, v.attributesClassWarnings(ctx, source), v.secretWarnings(ctx))
 	}
@@ -107,10 +110,19 @@ func (v *Volume) DeploymentWarnings(ctx context.Context, source *Volume) (warnin
 		warnings = append(warnings, fmt.Sprintf("its PersistentVolume comes from your own manifests, but needs a "+
 			"different spec.csi in %s. Leave the PersistentVolume out when you deploy there", v.Cluster.Name))
 	}
-	owner := metav1.GetControllerOf(source.Claim)
-	if owner != nil && !slices.Contains([]string{"StatefulSet", "Pod", "DataVolume"}, owner.Kind) {
-		warnings = append(warnings, fmt.Sprintf("the PVC belongs to %s %s, and has no owner in %s. Check that its "+
-			"controller adopts a PVC that already exists", owner.Kind, owner.Name, v.Cluster.Name))
+	return append(warnings, v.ownerWarnings(source)...)
+}
+
+// classWarnings says how the PersistentVolume differs from one that the driver would create for its StorageClass.
+func (v *Volume) classWarnings(class storagev1.StorageClass) (warnings []string) {
+	if v.PV.Spec.NodeAffinity == nil && affinityOf(class, v.PV.Spec.CSI.VolumeAttributes["pool"]) != nil {
+		warnings = append(warnings, fmt.Sprintf("StorageClass %s in %s ties its pool to a zone, but the "+
+			"PersistentVolume there has no nodeAffinity, so its pod can start in any zone. Give the pod a node "+
+			"selector, or add that field to the PersistentVolume", class.Name, v.Cluster.Name))
+	}
+	if IsTrue(class.Parameters["encrypted"]) {
+		warnings = append(warnings, fmt.Sprintf("StorageClass %s in %s encrypts new volumes, but this copy isn't "+
+			"encrypted, because its original isn't", class.Name, v.Cluster.Name))
 	}
 	return warnings
 }

@@ -59,7 +59,8 @@ func (v *Volume) IsMarked() bool {
 }
 
 // belongTogether returns whether a PVC and a PersistentVolume are bound to each other, or are about to be. It assumes
-// that the PersistentVolume's claimRef has the name of the PVC.
+// that the PersistentVolume's claimRef has the name of the PVC. A reservation isn't meant for a PVC that an operator
+// would initialize.
 func belongTogether(pv *corev1.PersistentVolume, claim *corev1.PersistentVolumeClaim) bool {
 	if claim.Spec.VolumeName != "" {
 		return claim.Spec.VolumeName == pv.Name
@@ -68,7 +69,10 @@ func belongTogether(pv *corev1.PersistentVolume, claim *corev1.PersistentVolumeC
 	if ref == nil {
 		return false
 	}
-	return ref.UID == "" || ref.UID == claim.UID
+	if ref.UID == "" {
+		return !awaitsInitialization(claim)
+	}
+	return ref.UID == claim.UID
 }
 
 // IsStored returns whether an object came from the API server, rather than having been built in memory.

@@ -28,7 +28,8 @@ import (
 //	lock            An entry in the ConfigMap of locks, which expires after 30 seconds.
 //	check           Nothing.
 //	confirm         Nothing.
-//	reserve the PV  The next PVC of the name binds to the protected volume, whoever creates it.
+//	reserve the PV  A pending PVC names the protected volume. Otherwise, the next PVC of the name binds to that volume,
+//	                unless a controller owns the present one and would fill its successor.
 //	bind the PVC    This step makes three writes. The other PVC's volume gets the reclaim policy Retain, that PVC is
 //	                deleted, and a PVC for the protected volume is created, unless a tool has been faster.
 
@@ -57,7 +58,7 @@ func (b binder) steps() []run.Step[*volume.Side] {
 	return []run.Step[*volume.Side]{
 		{Name: "lock", All: run.LockAvailable(b.Runner, volume.Destinations[*volume.Side]), IsIndependent: true},
 		{Name: "check", Each: b.check, IsIndependent: true},
-		{Name: "confirm", All: b.showAndConfirm, When: func(s *volume.Side) bool { return s.Rival() != nil }},
+		{Name: "confirm", All: b.confirm, When: func(s *volume.Side) bool { return s.Rival() != nil }},
 		{Name: "reserve the PV", Each: b.reserve, IsIndependent: true},
 		{Name: "bind the PVC", Each: b.bind, NeedsWrites: true, IsIndependent: true},
 	}
@@ -135,7 +136,7 @@ func (b binder) check(ctx context.Context, s *volume.Side) error {
 			"is primary, and then volume protect. If that cluster is down, first run volume failover --force with %s",
 			s.Cluster.Name, s.Owner.Arguments())
 	}
-	return nil
+	return s.CheckRivalReplaceable()
 }
 
 // isLiveStandby returns whether the rival PVC is the standby of a volume that is in use in the other cluster. The agent
@@ -144,6 +145,28 @@ func isLiveStandby(s *volume.Side) bool {
 	return slices.ContainsFunc(s.Cluster.MarkedSides(), func(other *volume.Side) bool {
 		return other.Claim == s.Rival() && other.IsUnused() && !other.IsMarkedReleased()
 	})
+}
+
+// confirm asks about all PVCs, and then again about those that have got a volume while the user was answering.
+func (b binder) confirm(ctx context.Context, sides []*volume.Side) error {
+	for len(sides) > 0 {
+		if err := b.showAndConfirm(ctx, sides); err != nil {
+			return err
+		}
+		var changed []*volume.Side
+		for _, s := range sides {
+			hasGotVolume, err := s.RefreshRival(ctx)
+			if err != nil {
+				return err
+			}
+			if hasGotVolume && s.Rival() != nil && s.Rival().Spec.VolumeName != s.PV.Name {
+				b.Say(s, "the PVC has got a volume in the meantime")
+				changed = append(changed, s)
+			}
+		}
+		sides = changed
+	}
+	return nil
 }
 
 // showAndConfirm shows which PVCs are replaced, and asks.
@@ -156,6 +179,11 @@ func (b binder) showAndConfirm(ctx context.Context, sides []*volume.Side) error 
 		}
 		b.Say(s, "the PVC will be deleted, and created again for PersistentVolume %s. Its present volume keeps its "+
 			"data, as PersistentVolume %s with the reclaim policy Retain", s.PV.Name, rival.Claim.Spec.VolumeName)
+		if owner := s.RivalOperator(); owner != "" {
+			b.WarnOf(s, "the PVC belongs to %s, whose operator may not adopt the new one, or may initialize it. "+
+				"Afterwards, delete %[1]s and create it again before the application starts here (%s)", owner,
+				pvc.OperatorsPage)
+		}
 		pod, err := rival.RunningPod(ctx)
 		if err != nil {
 			return volume.FailureOf(s, err)
@@ -185,6 +213,9 @@ func (b binder) reserve(ctx context.Context, s *volume.Side) error {
 	if isContestedCopy || s.Binding() == pvc.Shadowed {
 		// Something has deployed a PVC of this name, and may do so again, so the standby PVC has to stay.
 		annotations[v1alpha1.DeclaredAnnotation] = "true"
+	}
+	if err := s.BindPendingRival(ctx, b.Writer(s)); err != nil {
+		return err
 	}
 	return change.WritePV(ctx, b.Runner, s, annotations)
 }

@@ -216,10 +216,10 @@ func (r rehearser) planObjects(ctx context.Context, v *rehearsedVolume, source *
 // checkCanClone refuses a Ceph cluster that is too old to clone a mirror snapshot.
 func checkCanClone(ctx context.Context, s *volume.Side) error {
 	// If the release is unknown, the clone shows whether it works.
-	releases, _ := observe.Once(s, "releases", func() ([]int, error) { return s.Pool().Releases(ctx) })
-	if len(releases) > 0 && releases[0] < rbd.FirstCloningRelease {
+	versions, _ := observe.CephVersions(ctx, s)
+	if len(versions) > 0 && versions[0].Major < rbd.FirstCloningRelease {
 		return obstacle.Refuse("%s or its toolbox runs Ceph %d, which can't clone a mirror snapshot. A rehearsal "+
-			"needs Ceph %d or later there", s.Cluster.Name, releases[0], rbd.FirstCloningRelease)
+			"needs Ceph %d or later there", s.Cluster.Name, versions[0].Major, rbd.FirstCloningRelease)
 	}
 	return nil
 }

@@ -26,13 +26,13 @@ func WarnOfUntestedReleases(ctx context.Context, r *run.Runner, a, b *volume.Inv
 			continue
 		}
 		asked.Insert(cluster)
-		releases, err := s.Pool().Releases(ctx)
+		versions, err := observe.CephVersions(ctx, s)
 		if err != nil {
 			warnings = append(warnings,
 				advice.Warning{Subject: s.Cluster.Name, Text: fmt.Sprint("the Ceph release is unknown: ", err)})
 		}
-		for _, release := range releases {
-			if !slices.Contains(rbd.TestedReleases, release) {
+		for _, version := range versions {
+			if release := version.Major; !slices.Contains(rbd.TestedReleases, release) {
 				warnings = append(warnings, advice.Warning{
 					Subject: s.Cluster.Name,
 					Text:    fmt.Sprintf("these commands haven't been tested with Ceph %d", release),

@@ -189,6 +189,9 @@ func checkStandby(v *verdict, d observe.Direction) {
 			v.add(s.CheckRegistered(found.CSIRecord))
 		}
 	}
+	if s.HasCopy() && s.PV != nil && v.Released == nil {
+		v.add(s.CheckAdopted(d.There.Cluster.Inventory))
+	}
 	if s.DataPool != nil {
 		v.add(d.Incoming().CheckDataPool(*s.DataPool))
 	}

@@ -13,8 +13,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 )
 
-// This file is about clones that have no copy. Backup tools create temporary clones all the time, and only its age
-// tells such a clone from a PVC that an admin has restored for good.
+// This file is about clones that have no copy. Backup tools create temporary clones all the time, and often only its
+// age tells such a clone from a PVC that an admin has restored for good.
 
 // CloneGracePeriod is the age of its PVC at which a clone without a copy becomes a problem.
 const CloneGracePeriod = 4 * time.Hour
@@ -26,16 +26,17 @@ var NewCloneNotice = fmt.Sprintf("it has no copy. Backup tools create temporary 
 // IsNewClone returns whether a volume that isn't mirrored is a clone whose PVC is younger than CloneGracePeriod. If the
 // image has been read, it counts as a clone while it has a parent. Otherwise, the data source of the PVC decides.
 //
-// It returns false for a volume that has been protected before, or that shadows a mirrored volume.
-func (p Pair) IsNewClone(now time.Time) bool {
-	s := p.From
+// It returns false for a volume that has been protected before, that shadows a mirrored volume, or that is evidently
+// a part of an application.
+func (v *Volume) IsNewClone(now time.Time) bool {
+	s := v.From
 	if !s.HasClaim() {
-		s = p.To
+		s = v.To
 	}
 	if !s.HasClaim() || now.Sub(s.Claim.CreationTimestamp.Time) >= CloneGracePeriod {
 		return false
 	}
-	if p.IsMarked() || s.Shadows() != nil {
+	if v.IsMarked() || s.Shadows() != nil || v.Need.SharesPod || pvc.IsOfDataVolume(s.Claim) {
 		return false
 	}
 	if s.Image.Exists() {
@@ -56,7 +57,8 @@ func RefuseClone(parent *rbd.Parent, preparations ...string) error {
 	remedies := slices.Concat(
 		[]string{"If it doesn't need a copy, give the PVC the label " + v1alpha1.ProtectLabel + "=false"},
 		preparations,
-		[]string{"To protect it, run volume protect with --flatten for this PVC, which gives it its own data"})
+		[]string{"To protect it, run volume protect with --flatten for this PVC, which gives it its own data, or let " +
+			"the volume agent do that by annotating the namespace with " + v1alpha1.FlattenClonesAnnotation + "=true"})
 	return cloneError{obstacle.Refuse("it is a clone of %s/%s, and Ceph can't mirror a clone without its parent. %s",
 		parent.Pool, parent.Image, strings.Join(remedies, ". "))}
 }

@@ -35,6 +35,9 @@ type Need struct {
 	LabelErr    error
 	// HasProtectedNeighbor is true if the PVC passes pvc.CheckNeedsCopy, and its namespace has protected PVCs.
 	HasProtectedNeighbor bool
+	// SharesPod is true if a pod uses the PVC together with a volume that is protected, or is about to be. It is only
+	// set for a volume without a copy.
+	SharesPod bool
 	// ManagedErr refuses a PVC that another tool mirrors. It is only set if there is a reason for a copy.
 	ManagedErr error
 }

@@ -16,6 +16,7 @@ func (s *Side) ProtectionAnnotations(every rbd.Interval) map[string]string {
 	}
 	if s.Binding() == pvc.Claimed {
 		annotations[v1alpha1.SourceMetadataAnnotation] = s.MetadataHashes()
+		annotations[v1alpha1.OwnerAnnotation] = s.Operator()
 	}
 	return annotations
 }

@@ -27,10 +27,10 @@ func protectCommand() *cobra.Command {
 			"It then creates a matching PersistentVolume and PVC in the second cluster, so that your application " +
 			"finds its data when you deploy it there. The reclaim policy of both PersistentVolumes is set to " +
 			"Retain.\nA PVC that can't be protected doesn't hold up the others. A clone that is less than four " +
-			"hours old may belong to a backup tool, so the command skips it with a warning, unless you name it or " +
-			"pass --flatten. If a volume's PVC has been deleted " +
-			"in the cluster where it is primary, the command marks its standby as released. To keep PVCs protected " +
-			"without running this command, use the volume agent.",
+			"hours old may belong to a backup tool, so the command skips it with a warning, unless you name it, " +
+			"a DataVolume owns it, or a pod uses it together with a protected volume. If a volume's PVC has been " +
+			"deleted in the cluster where it is primary, the command marks its standby as released. To keep PVCs " +
+			"protected without running this command, use the volume agent.",
 		Example: "  " + output.Program + " volume protect east west -n shop data",
 	}
 	cmd.Flags().StringVar(&interval, "interval", "",

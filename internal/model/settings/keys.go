@@ -219,6 +219,12 @@ var keys = []Key{
 		Meaning: "On an application's namespace, whether its PVCs get data from the same instant in a forced failover.",
 		read:    notForTheManager,
 	},
+	{
+		Name: v1alpha1.FlattenClonesAnnotation, Place: Annotation,
+		Values:  Values{Pattern: `true|false`, Allowed: "true or false"},
+		Meaning: "On an application's namespace, whether the volume agent may flatten clones to protect them.",
+		read:    notForTheManager,
+	},
 }
 
 // set turns a function that can't fail into a Key's read function.
