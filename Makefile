@@ -290,14 +290,15 @@ ROOK_PROGRAM ?=
 CSI ?=
 SUBMARINER ?=
 GITOPS ?=
+CNPG ?=
 PARTS ?=
 # CONTROL=1 makes the submariner part repeat its gateway failover with Ceph's default timeout, which takes 17 minutes.
 CONTROL ?=
-ROOK := $(foreach name,ROOK_EXAMPLES ROOK_IMAGE ROOK_PROGRAM CSI SUBMARINER GITOPS,$(name)="$(abspath $($(name)))")
+ROOK := $(foreach name,ROOK_EXAMPLES ROOK_IMAGE ROOK_PROGRAM CSI SUBMARINER GITOPS CNPG,$(name)="$(abspath $($(name)))")
 
 # All parts together take about nine hours.
 e2e-rook: PROOF_TIMEOUT := 14h
-e2e-rook: ## Test with the real Rook, CSI driver and Ceph 20 (ROOK_EXAMPLES, ROOK_IMAGE or ROOK_PROGRAM, CSI, SUBMARINER and GITOPS)
+e2e-rook: ## Test with the real Rook, CSI driver and Ceph 20 (ROOK_EXAMPLES, ROOK_IMAGE or ROOK_PROGRAM, CSI, SUBMARINER, GITOPS and CNPG)
 	@$(ROOK) PARTS=$(PARTS) e2e/rook/inputs.sh
 	@$(MAKE) e2e-prepare CEPH=20 PACKAGES="$(GUEST_PACKAGES) jq ipset"
 	$(ROOK) CONTROL=$(CONTROL) ROOK_CLUSTERSET_PARTS=$(PARTS) $(PROOF) -run '^TestRook$$' ./e2e/rook

@@ -34,13 +34,16 @@ else
 fi
 
 # Without PARTS, all parts run.
-if [[ ,${PARTS:-failover}, =~ ,(failover|peers|host-network|migration|nodes|quick-start|verify|agent|rehearsal|submariner|flux|argocd|points|group), ]]; then
+if [[ ,${PARTS:-failover}, =~ ,(failover|peers|host-network|migration|nodes|quick-start|verify|agent|rehearsal|submariner|flux|argocd|points|group|operators), ]]; then
 	"$(dirname "${BASH_SOURCE[0]}")/../support/assets/csi.sh" --check "$CSI" "$ROOK_EXAMPLES"
 fi
 if [[ ,${PARTS:-failover}, == *,failover,* ]] && ! [[ -x $CSI/snapshot-controller && -d $CSI/snapshot-crds ]]; then
 	echo "CSI: for VolumeSnapshots, the failover part also needs the program $CSI/snapshot-controller, and the CRDs of" \
 		"the same release in the directory $CSI/snapshot-crds. See e2e/README.md#with-the-real-rook." >&2
 	exit 1
+fi
+if [[ ,${PARTS:-operators}, == *,operators,* ]]; then
+	"$(dirname "${BASH_SOURCE[0]}")/../support/assets/cnpg.sh" --check "$CNPG"
 fi
 if [[ ,${PARTS:-submariner}, == *,submariner,* ]]; then
 	for input in submariner-gateway submariner-route-agent submariner-globalnet lighthouse-agent crds; do

@@ -51,17 +51,17 @@ func TestRook(t *testing.T) {
 		"verify": (*part).verifySteps, "agent": (*part).agentSteps, "rehearsal": (*part).rehearsalSteps,
 		"submariner": (*part).submarinerSteps, "flux": flux.steps, "argocd": argoCD.steps,
 		"takeover": (*part).takeoverSteps, "points": (*part).pointsSteps, "cephfs": (*part).cephFSSteps,
-		"group": (*part).groupSteps,
+		"group": (*part).groupSteps, "operators": (*part).operatorsSteps,
 	}
 	all := []string{
 		"mcs", "failover", "peers", "host-network", "migration", "nodes", "rollback", "osds", "by-hand", "volumes",
 		"consumer", "quick-start", "verify", "agent", "rehearsal", "submariner", "flux", "argocd", "takeover",
-		"points", "cephfs", "group",
+		"points", "cephfs", "group", "operators",
 	}
 	// inputs.sh has the same list.
 	withDriver := []string{
 		"failover", "peers", "host-network", "migration", "nodes", "quick-start", "verify", "agent", "rehearsal",
-		"submariner", "flux", "argocd", "points", "group",
+		"submariner", "flux", "argocd", "points", "group", "operators",
 	}
 	selected := all
 	if names := os.Getenv(partsVariable); names != "" {

@@ -10,7 +10,7 @@ spec:
       terminationGracePeriodSeconds: 1
       containers:
         - name: db
-          image: postgresql:debian
+          image: postgresql:15
           env:
             - {name: PGDATA, value: /data/db}
             - {name: PGHOST, value: /tmp}

@@ -60,8 +60,14 @@ func CSI(ctx context.Context, inputs, examples string) (string, error) {
 	return run(ctx, "csi.sh", inputs, examples)
 }
 
-// PostgreSQL returns the path of an archive with the image postgresql:debian.
+// PostgreSQL returns the path of an archive with the image postgresql:15.
 func PostgreSQL(ctx context.Context) (string, error) { return run(ctx, "postgresql.sh") }
+
+// CloudNativePG returns the path of an archive with the image of that operator. inputs is a directory with its release
+// manifest, and with its image or its program.
+func CloudNativePG(ctx context.Context, inputs string) (string, error) {
+	return run(ctx, "cnpg.sh", inputs)
+}
 
 // Prometheus returns the directory with prometheus and promtool.
 func Prometheus(ctx context.Context) (string, error) { return run(ctx, "prometheus.sh") }
