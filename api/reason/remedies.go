@@ -144,9 +144,8 @@ var remedies = map[Code]remedy{
 			"of the rook-clusterset pods." + runCheck,
 	},
 	LoadBalancerUnsuitable: {
-		Unhealthy, "Check your load balancer's annotations and address pool (" +
-			advice.Docs + "set-up/range.md#use-a-load-balancer). If it can't assign the requested address, " +
-			"use routed mode.",
+		Unhealthy, "Correct the setup of your load balancer as the message describes (" +
+			advice.Docs + "set-up/range.md#use-a-load-balancer).",
 	},
 	ServiceUnexpected: {
 		Unhealthy, "Don't delete the Service, because that can release its address. The manager corrects the " +

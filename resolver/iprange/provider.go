@@ -121,7 +121,7 @@ func (p *Provider) Lookup(ctx context.Context, req resolver.Request) (resolver.A
 	if !readExport(service).Managed {
 		return refused, reason.Errorf(reason.NoAnswer, "there is no %s", name)
 	}
-	if problem := inventory.BalancerProblem(service); problem != nil {
+	if problem := balancerProblem(service, req.Known); problem != nil {
 		return refused, problem
 	}
 	address := inventory.RequestedAddress(service)

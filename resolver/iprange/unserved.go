@@ -34,7 +34,7 @@ func (p *Provider) Unserved(
 
 // balancerFault returns why a LoadBalancer Service doesn't forward the advertised address to its daemon, or nil.
 func balancerFault(service *corev1.Service, d inventory.Daemon, cluster inventory.Cluster) *reason.Reason {
-	if problem := inventory.BalancerProblem(service); problem != nil {
+	if problem := balancerProblem(service, d.Export.GlobalIP); problem != nil {
 		return problem
 	}
 	name := "Service " + service.Namespace + "/" + service.Name

@@ -94,7 +94,8 @@ func BalancerProblem(service *corev1.Service) *reason.Reason {
 		case rook.AddressOrNone(entry.IP) != requested:
 			return reason.Errorf(reason.LoadBalancerUnsuitable,
 				"%s requests %s but got %s; check that --load-balancer-annotation is the annotation that this load "+
-					"balancer uses for address requests", name, requested, entry.IP)
+					"balancer uses for address requests, and that one of its pools contains the address",
+				name, requested, entry.IP)
 		case entry.IPMode != nil && *entry.IPMode == corev1.LoadBalancerIPModeProxy:
 			return reason.Errorf(reason.LoadBalancerUnsuitable,
 				"%s has ipMode Proxy; turn off the PROXY protocol, or use --range-mode=routed", name)
