@@ -227,6 +227,8 @@ var (
 		"isn't being migrated, because the migration is suspended")
 	NoFailover = define("no_failover", Migration|Warning, 0,
 		"can't be migrated, because Rook can't replace mons in this cluster")
+	HasFloatingMon = define("has_floating_mon", Migration|Warning, 0,
+		"can't be migrated as long as the cluster has a floating mon")
 	LegacyClients = define("legacy_clients", Migration|Warning, 0,
 		"can't be replaced yet, because that could cut off volumes that were mounted with msgr1")
 	ReconcileSkipped = define("do_not_reconcile", Migration, 0,

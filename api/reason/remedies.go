@@ -283,6 +283,11 @@ var remedies = map[Code]remedy{
 		InProgress, advice.LabelNamespace(anyNamespace, migrateLabel, "true").After("To resume the migration"),
 	},
 	NoFailover: {Unhealthy, "Change the setting that keeps Rook from replacing mons."},
+	HasFloatingMon: {
+		Unhealthy, "Replace the floating mon with an ordinary one. On two nodes, Rook only runs three ordinary mons " +
+			"if you add a third node or set spec.mon.allowMultiplePerNode, and with that setting, losing the node " +
+			"with two mons stops Ceph (" + advice.Docs + "set-up/migration.md#clusters-with-a-floating-mon).",
+	},
 	LegacyClients: {
 		Unhealthy, "One at a time, drain the nodes that mounted volumes before msgr2 was required. Then confirm the " +
 			"replacement by giving the namespace the rook-clusterset.io/mon-migration=replace label (" +

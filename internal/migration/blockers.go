@@ -30,6 +30,10 @@ func Blockers(in method.Input) []Blocker {
 	isBusy := hasRecentActivity(in)
 	remaining := in.Remaining()
 	ignored := []reason.Code{"", reason.Settling, reason.MonHostSpreading, reason.MigrationOff}
+	if in.Floating || in.Failover.External || in.List.External {
+		// Such a mon is a blocker of its own, and is also the reason why the numbers of mons differ.
+		ignored = append(ignored, reason.MonCountDiffers)
+	}
 	var blockers []Blocker
 	add := func(d rook.Daemon, why reason.Reason, isPerDaemon bool) {
 		isKnown := !isPerDaemon && slices.ContainsFunc(blockers, func(b Blocker) bool {

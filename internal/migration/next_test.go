@@ -189,7 +189,7 @@ func TestMigrationWaits(t *testing.T) {
 		"external mons in Rook's list": {
 			mon(func(in *method.Input) { in.List.External = true }), reason.NoFailover, "",
 		},
-		"floating mon": {mon(func(in *method.Input) { in.Floating = true }), reason.NoFailover, ""},
+		"floating mon": {mon(func(in *method.Input) { in.Floating = true }), reason.HasFloatingMon, ""},
 		"mons on the host network": {
 			mon(func(in *method.Input) { everyMon(in, func(d *inventory.Daemon) { d.Rollout.HostNetwork = true }) }),
 			reason.HostNetwork, "",

@@ -250,7 +250,7 @@ var (
 	}
 	stepsThatNeedAnAdmin = []reason.Code{
 		reason.NoFailover, reason.LegacyClients, reason.OutsideNetwork, reason.MonNotReplaced, reason.MoveImpossible,
-		reason.NewAddressUnreachable, reason.NoQuorum, reason.MonNotMoved,
+		reason.HasFloatingMon, reason.NewAddressUnreachable, reason.NoQuorum, reason.MonNotMoved,
 		reason.MonWaitsForQuorum,
 		reason.MonUnreachable, reason.MoveUnconfirmed, reason.NotRewritten,
 	}

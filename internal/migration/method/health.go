@@ -81,7 +81,7 @@ func FailoverRunning(in Input, _ inventory.Daemon) reason.Reason {
 		return reason.Reason{Code: reason.ClusterNotReady, Detail: "Rook is looking for a node for a new mon"}
 	}
 	return ReasonListing(in.Daemons, reason.ClusterNotReady, "Rook is about to create ", func(d inventory.Daemon) bool {
-		return d.Listed.IsValid() && !d.Deployed
+		return d.Listed.IsValid() && !d.Deployed && !d.Floating
 	})
 }
 

@@ -109,6 +109,11 @@ func InvalidSetting(in Input, _ inventory.Daemon) reason.Reason { return in.Clus
 // is idle.
 func UnsupportedRook(in Input, _ inventory.Daemon) reason.Reason { return in.Cluster.ReleaseProblem() }
 
+// FloatingMon blocks the migration of all mons if one of them is a floating mon, which none of the methods supports.
+func FloatingMon(in Input) reason.Reason {
+	return ReasonIf(in.Floating, reason.HasFloatingMon, "the CephCluster sets spec.mon.floatingMon")
+}
+
 // ProviderProblem blocks the whole cluster while a new daemon would get no global IP, or not the one that the admin
 // intends.
 func ProviderProblem(in Input, _ inventory.Daemon) reason.Reason { return in.ProviderProblem }

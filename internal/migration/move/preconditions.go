@@ -78,7 +78,7 @@ func moveObstacle(in method.Input) reason.Reason {
 	if why == "" && in.MoveSupport.Missing != "" {
 		why = "install " + in.MoveSupport.Missing
 	}
-	return method.ReasonIf(why != "", reason.MoveImpossible, "%s", why)
+	return cmp.Or(method.FloatingMon(in), method.ReasonIf(why != "", reason.MoveImpossible, "%s", why))
 }
 
 // unmetRequirement describes a permanent property of the cluster that rules out moves, or returns "". Only these

@@ -44,14 +44,12 @@ func noFailover(in method.Input, _ inventory.Daemon) reason.Reason {
 		why = fmt.Sprintf("spec.mon.count is %d: set it to %d", in.Cluster.MonCount, method.MinMons)
 	case in.Failover.External || in.List.External:
 		why = "some mons run outside of Kubernetes: remove them from the CephCluster until all other mons are replaced"
-	case in.Floating:
-		why = "there is a floating mon: remove it from the CephCluster until all other mons are replaced"
 	case in.Failover.Off:
 		why = "spec.healthCheck.daemonHealth.mon.disabled is true"
 	case in.Failover.Timeout == 0:
 		why = "spec.healthCheck.daemonHealth.mon.timeout is 0"
 	}
-	return method.ReasonIf(why != "", reason.NoFailover, "%s", why)
+	return cmp.Or(method.FloatingMon(in), method.ReasonIf(why != "", reason.NoFailover, "%s", why))
 }
 
 // closesMsgr1 blocks the replacement of a mon that still serves msgr1 if its successor wouldn't, as after an upgrade to

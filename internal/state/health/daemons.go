@@ -38,7 +38,7 @@ func (e *evaluation) daemon(d inventory.Daemon) Finding {
 		return f
 	case f.Code == reason.KeepsClusterIP && d.Floating:
 		f.Class = reason.Unhealthy
-		f.Remedy = "A floating mon can't be migrated. Remove it from the CephCluster so that peers can reach all mons."
+		f.Remedy = reason.HasFloatingMon.Remedy(e.Namespace, d.Daemon.Name())
 		return f
 	case f.Code == reason.KeepsClusterIP && e.IsLeftBehind(d):
 		f.Remedy = reason.MonLeftBehind.Remedy(e.Namespace, d.Daemon.Name())
