@@ -44,3 +44,10 @@ type CheckInput struct {
 // FallbackCheck is the name of the check with which a provider recommends fallback Services. The status command shows
 // its warning too.
 const FallbackCheck = "fallback"
+
+// The names of the other checks of providers whose findings the status or plan command shows too.
+const (
+	ClustersetCheck  = "clusterset"
+	ExternalIPsCheck = "external-ips"
+	GatewayCheck     = "gateway"
+)

@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/outcome"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/network/cilium"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
@@ -38,6 +39,11 @@ type externalIPs struct {
 	// denied is the API server's reason for rejecting a Service with an external IP from this user, or empty if it
 	// accepts one. Other users may still be allowed, as Globalnet is on OpenShift.
 	denied string
+	// isUntested is true if this user can't create any Service, so that only Globalnet's existing Services show that
+	// external IPs were once allowed.
+	isUntested bool
+	// waiting names one of our ServiceExports that isn't Valid, or is empty. It is only read after a denial.
+	waiting string
 	// gate is kube-proxy's AllowServiceExternalIPs feature gate: "true", "false", or empty if it isn't set or can't be
 	// read.
 	gate                    string
@@ -49,27 +55,43 @@ func (e externalIPs) finding() outcome.Outcome {
 	const enableGate = "Set featureGates.AllowServiceExternalIPs to true in kube-proxy's configuration, and restart " +
 		"kube-proxy."
 	switch {
+	case e.gate == "false" && !e.ciliumReplacesKubeProxy:
+		return outcome.Fail(enableGate,
+			"kube-proxy ignores external IPs (feature gate AllowServiceExternalIPs=false), so all global IPs are "+
+				"unreachable")
 	case e.denied != "":
-		return outcome.Warn(
-			"Look in Globalnet's log to see whether it is denied too. If so, remove DenyServiceExternalIPs from the "+
-				"API server's admission plugins, or exempt the range of global IPs from your policy.",
-			"Globalnet needs Services with external IPs, but the API server doesn't let you create one: %s", e.denied)
+		return e.denial()
 	case e.ciliumReplacesKubeProxy:
 		return outcome.Warn(
 			"Run the probe command for both clusters. If the peer can't reach any daemon, run kube-proxy in this "+
 				"cluster, and set kubeProxyReplacement=false in Cilium.",
 			"Cilium replaces kube-proxy (see ConfigMap cilium-config), so peers may be unable to reach Globalnet's "+
 				"global IPs")
-	case e.gate == "false":
-		return outcome.Fail(enableGate,
-			"kube-proxy ignores external IPs (feature gate AllowServiceExternalIPs=false), so all global IPs are "+
-				"unreachable")
 	case e.gate == "" && e.minor >= gateOffMinor:
 		return outcome.Warn(enableGate,
 			"in Kubernetes 1.%d, kube-proxy may ignore external IPs by default, which makes all global IPs "+
 				"unreachable", e.minor)
+	case e.isUntested:
+		return outcome.Pass("Globalnet's existing Services have external IPs, but new ones weren't tested, because " +
+			"you can't create Services")
 	}
 	return outcome.Pass("Services can have external IPs, which Globalnet needs")
+}
+
+// denial returns the warning for a Service with an external IP that the API server has denied.
+func (e externalIPs) denial() outcome.Outcome {
+	do := "Look in Globalnet's log to see whether it is denied too. If so, exempt Globalnet or the range of global " +
+		"IPs from the policy."
+	effect := "New mons and OSDs can't get a global IP unless the policy exempts Globalnet"
+	if strings.Contains(e.denied, deniedForAll) {
+		do = "To let Globalnet work, remove DenyServiceExternalIPs from the API server's admission plugins."
+		effect = "New mons and OSDs can't get a global IP"
+	}
+	if e.waiting != "" {
+		effect += ". This is probably why " + e.waiting + " isn't Valid"
+	}
+	return outcome.Warn(do, "Globalnet needs Services with external IPs, but the API server doesn't let you create "+
+		"one (%s). %s", reason.Foreign(e.denied), effect)
 }
 
 // CheckNetwork checks that the cluster supports the external IPs through which Globalnet's global IPs are reached. It
@@ -84,19 +106,21 @@ func (p *Provider) CheckNetwork(ctx context.Context, in resolver.CheckInput) (ou
 		return outcome.Pass("not needed, because Submariner's Globalnet is not installed"), nil
 	}
 	found := externalIPs{minor: in.KubernetesMinor}
-	isAllowed, err := UsesExternalIPs(ctx, c)
+	wasAllowed, err := UsesExternalIPs(ctx, c)
 	if err != nil {
 		return outcome.Outcome{}, err
 	}
+	// Globalnet's existing Services don't outweigh a denial, because Services that predate a policy keep their external
+	// IPs.
 	found.denied, err = tryExternalIP(ctx, c, in.Namespace, m.GlobalCIDRs[0].Addr())
-	// If Globalnet's Services have external IPs, Globalnet is evidently allowed to set them. The exception is
-	// DenyServiceExternalIPs, because Services that predate that plugin keep their external IPs.
-	if isAllowed && !strings.Contains(found.denied, deniedForAll) {
-		found.denied = ""
-		err = nil
+	if err != nil && !wasAllowed {
+		return outcome.Outcome{}, err
 	}
-	if found.denied != "" || err != nil {
-		return found.finding(), err
+	found.isUntested = err != nil
+	if found.denied != "" {
+		if found.waiting, err = p.waitingExport(ctx, in.Namespaces); err != nil {
+			return outcome.Outcome{}, err
+		}
 	}
 	config, err := cilium.Read(ctx, c)
 	if err != nil {
@@ -107,6 +131,29 @@ func (p *Provider) CheckNetwork(ctx context.Context, in resolver.CheckInput) (ou
 		return outcome.Outcome{}, err
 	}
 	return found.finding(), nil
+}
+
+// waitingExport returns the name of one of our ServiceExports that isn't Valid, or "" if there is none.
+func (p *Provider) waitingExport(ctx context.Context, namespaces []string) (string, error) {
+	var waiting []string
+	for _, namespace := range namespaces {
+		exports, err := p.List(ctx, resolver.Selection{Namespace: namespace}, resolver.Cached)
+		if err != nil {
+			return "", err
+		}
+		for name, export := range exports {
+			// The export of a removed mon has lost its Service. Lighthouse's name for that depends on its release.
+			lacksService := export.ValidReason == "NoService" || export.ValidReason == "ServiceUnavailable"
+			hasOtherCause := lacksService || export.Blocker.Code != ""
+			if export.Managed && export.Valid != metav1.ConditionTrue && !hasOtherCause {
+				waiting = append(waiting, export.Kind+" "+name.String())
+			}
+		}
+	}
+	if len(waiting) == 0 {
+		return "", nil
+	}
+	return slices.Min(waiting), nil
 }
 
 // tryExternalIP creates a Service with an external IP in a dry run. It returns the reason if that is denied, and "" if

@@ -76,12 +76,19 @@ func TestExternalIPsAreCheckedInTheCluster(t *testing.T) {
 		},
 		Spec: corev1.ServiceSpec{ExternalIPs: []string{"242.0.0.1"}},
 	}
+	policy := func(s *corev1.Service) error {
+		if len(s.Spec.ExternalIPs) == 0 {
+			return nil
+		}
+		return errors.New("policy no-external-ips denied the request")
+	}
 	for name, c := range map[string]struct {
 		objects []client.Object
 		// denies returns why the API server rejects a Service.
 		denies  func(*corev1.Service) error
 		in      Membership
 		verdict outcome.Verdict
+		says    string
 	}{
 		"kube-proxy has no settings": {
 			objects: []client.Object{kubeProxy("k8s-app", "")}, in: globalnet, verdict: outcome.OK,
@@ -130,10 +137,16 @@ func TestExternalIPsAreCheckedInTheCluster(t *testing.T) {
 		"the plug-in was enabled later": {
 			objects: []client.Object{internal}, denies: deniesExternalIPs, in: globalnet, verdict: outcome.Warning,
 		},
-		"only Globalnet may use them": {
-			objects: []client.Object{internal},
-			denies:  func(*corev1.Service) error { return errors.New("externalIPs have been disabled") }, in: globalnet,
-			verdict: outcome.OK,
+		"a policy was added later": {
+			objects: []client.Object{internal}, denies: policy, in: globalnet, verdict: outcome.Warning,
+			says: "unless the policy exempts Globalnet",
+		},
+		"a denial doesn't hide the gate": {
+			objects: []client.Object{k3s}, denies: policy, in: globalnet, verdict: outcome.Failure,
+		},
+		"the user can't create Services": {
+			objects: []client.Object{internal}, denies: func(*corev1.Service) error { return errors.New("forbidden") },
+			in: globalnet, verdict: outcome.OK, says: "new ones weren't tested",
 		},
 		"admission denies every Service": {
 			denies: func(*corev1.Service) error { return errors.New("exceeded quota") }, in: globalnet,
@@ -170,6 +183,7 @@ func TestExternalIPsAreCheckedInTheCluster(t *testing.T) {
 			}
 			require.NoError(t, err)
 			require.Equal(t, c.verdict, finding.Verdict, finding.Found)
+			require.Contains(t, finding.Found, c.says)
 		})
 	}
 }

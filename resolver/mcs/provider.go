@@ -91,9 +91,9 @@ func (p *Provider) Registration() resolver.Registration {
 	r := resolver.ForAll(v1alpha1.ProviderMCS, p)
 	r.Kinds = Kinds(p.options.SubmarinerNamespace)
 	r.Checks = []resolver.Check{
-		{Name: "clusterset", Before: true, Run: p.checkClusterset},
-		{Name: "external-ips", Before: true, Run: p.CheckNetwork},
-		{Name: "gateway", Before: true, Run: p.checkGateway},
+		{Name: resolver.ClustersetCheck, Before: true, Run: p.checkClusterset},
+		{Name: resolver.ExternalIPsCheck, Before: true, Run: p.CheckNetwork},
+		{Name: resolver.GatewayCheck, Before: true, Run: p.checkGateway},
 		{Name: resolver.FallbackCheck, Run: p.checkFallback},
 	}
 	return r
