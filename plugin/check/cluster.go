@@ -321,7 +321,7 @@ func checkSources(ctx context.Context, e *Env) (outcome.Outcome, error) {
 	if err != nil {
 		return outcome.Outcome{}, err
 	}
-	findings := make(chan outcome.Outcome, maxAsked)
+	answers := make(chan lookup, maxAsked)
 	asked := 0
 	for _, s := range supported {
 		if s.ProviderProblem.Code == reason.RangeInvalid {
@@ -332,27 +332,47 @@ func checkSources(ctx context.Context, e *Env) (outcome.Outcome, error) {
 			hasService := len(d.ClusterIPs) > 0 || s.Cluster.Provider.SelectsPods
 			if d.Export.Managed && !d.KeepsClusterIP() && hasService && asked < maxAsked {
 				asked++
-				go func() { findings <- e.askSources(ctx, d) }()
+				go func() {
+					address, refusal := e.View.CurrentAddress(ctx, d.Observed, resolver.Cached)
+					answers <- lookup{d, address, refusal}
+				}()
 			}
 		}
 	}
-	for range asked {
-		if finding := <-findings; finding.Verdict != outcome.OK {
-			return finding, nil
-		}
+	lookups := make([]lookup, asked)
+	for i := range lookups {
+		lookups[i] = <-answers
 	}
-	if asked == 0 {
-		return outcome.Pass("not checked, because no daemon has a usable global IP yet"), nil
-	}
-	return outcome.Pass("looked up the global IPs of %d daemons and found no mismatch", asked), nil
+	return sourcesOutcome(lookups, e.ReachesDNS), nil
 }
 
-func (e *Env) askSources(ctx context.Context, d inventory.Daemon) outcome.Outcome {
-	address, refusal := e.View.CurrentAddress(ctx, d.Observed, resolver.Cached)
-	if refusal != nil && refusal.Code == reason.DNSFailed && !e.ReachesDNS {
-		return outcome.Outcome{Verdict: outcome.OK}
+// lookup is what the sources report for a daemon.
+type lookup struct {
+	daemon  inventory.Daemon
+	address netip.Addr
+	refusal *reason.Reason
+}
+
+// sourcesOutcome returns the first mismatch. A lookup that needs a DNS server which this machine can't reach is neither
+// a mismatch nor a match.
+func sourcesOutcome(lookups []lookup, reachesDNS bool) outcome.Outcome {
+	if len(lookups) == 0 {
+		return outcome.Pass("not checked, because no daemon has a usable global IP yet")
 	}
-	return sourceOutcome(d, address, refusal)
+	compared := 0
+	for _, l := range lookups {
+		if l.refusal != nil && l.refusal.Code == reason.DNSFailed && !reachesDNS {
+			continue
+		}
+		if finding := sourceOutcome(l.daemon, l.address, l.refusal); finding.Verdict != outcome.OK {
+			return finding
+		}
+		compared++
+	}
+	if compared == 0 {
+		return outcome.Pass("not checked, because this machine can't reach the clusterset DNS without --dns-server")
+	}
+	return outcome.Pass("looked up the global IPs of %d daemons and found no mismatch", compared)
 }
 
 func sourceOutcome(d inventory.Daemon, address netip.Addr, refusal *reason.Reason) outcome.Outcome {
