@@ -76,8 +76,8 @@ func Checks(providers *resolver.Resolver) []Check {
 		{"kinds", true, checkKinds},
 	}, ofProviders(providers), []Check{
 		{CiliumCheck, false, checkCilium},
-		{"metallb", false, checkMetalLB},
-		{"encryption", false, checkEncryption},
+		{metalLBCheck, false, checkMetalLB},
+		{encryptionCheck, false, checkEncryption},
 		{"rights", false, checkRights},
 		{"policies", false, checkPolicies},
 		{"certificate", false, checkCertificate},
@@ -135,18 +135,22 @@ func Run(ctx context.Context, env *Env) Report {
 	return slices.Concat(report, checkAgents(ctx, env))
 }
 
-// Warnings runs one check for another command, and returns its warning with the remedy, if it has one. The check
-// command reports why a result is unknown.
+// Warnings runs one check for another command, and returns its warning or failure with the remedy, if it has one. The
+// check command reports why a result is unknown.
 func Warnings(ctx context.Context, env *Env, name string) []string {
 	checks := Checks(env.Resolver)
 	i := slices.IndexFunc(checks, func(c Check) bool { return c.Name == name })
 	if i < 0 {
 		return nil
 	}
-	if found := checks[i].runTracked(ctx, env); found.Verdict == outcome.Warning {
-		return []string{found.Found + ". " + found.Do}
+	return warningsOf(checks[i].runTracked(ctx, env))
+}
+
+func warningsOf(found outcome.Outcome) []string {
+	if found.Verdict != outcome.Warning && found.Verdict != outcome.Failure {
+		return nil
 	}
-	return nil
+	return []string{found.Found + ". " + found.Do}
 }
 
 // unknown returns the outcome of a check that has failed with an error. If the user lacks a permission, the outcome

@@ -82,6 +82,10 @@ func readPlanned(ctx context.Context, c cluster.Connection, namespace string) (p
 	ofPolicies, policiesErr := readPolicyWarnings(ctx, c, namespace)
 	p.warnings = slices.Concat(ofPools, ofPolicies)
 	p.addCilium(ctx, c)
+	if p.ahead().SkipReason().Code == "" && input.Cluster.WantsGlobalIPs() {
+		warnings, unchecked := check.BeforeMigration(ctx, check.NewEnv(c), input.Snapshot)
+		p.warnings, p.unread = append(p.warnings, warnings...), unchecked
+	}
 	for _, err := range []error{nodesErr, policiesErr, podsErr, poolsErr} {
 		if apierrors.IsForbidden(err) {
 			p.unread = append(p.unread, fmt.Sprintf("The plan may not show everything that blocks it: %v", err))

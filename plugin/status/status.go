@@ -84,7 +84,20 @@ func Read(ctx context.Context, c cluster.Connection) (Form, error) {
 	if len(form.Daemons) > 0 {
 		form.Warnings = append(form.Warnings, check.Warnings(ctx, &env, resolver.FallbackCheck)...)
 	}
+	if slices.ContainsFunc(form.diagnoses, waitsForExport) {
+		form.Warnings = append(form.Warnings, check.Warnings(ctx, &env, resolver.ExternalIPsCheck)...)
+	}
 	return form, err
+}
+
+// waitsForExport returns whether a daemon waits for the MCS implementation, whose objects often don't show the cause.
+// Rook removes a new mon after each attempt, so that only the rejection remains.
+func waitsForExport(d health.Diagnosis) bool {
+	waits := func(daemon health.Daemon) bool {
+		return daemon.Code == reason.ExportNotValid || daemon.Code == reason.GlobalIPNotAllocated
+	}
+	isRejected := func(f health.Finding) bool { return f.Code == reason.RookBlocked }
+	return slices.ContainsFunc(d.Daemons, waits) || slices.ContainsFunc(d.Findings, isRejected)
 }
 
 // readNamespace returns the status of a namespace, or of all that are enabled. The problems are added to those that it
