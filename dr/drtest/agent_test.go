@@ -18,6 +18,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/failover"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
@@ -268,7 +269,9 @@ func TestAgentDoesNotTrustThePeersRecords(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			withModel(t, func(t *testing.T, w *world) {
-				w.west.editClass(func(class *storagev1.StorageClass) { class.MountOptions = []string{"noatime"} })
+				w.west.editClass(func(class *storagev1.StorageClass) {
+					class.MountOptions, class.Parameters[pvc.ParameterPrefix+"fstype"] = []string{"noatime"}, "xfs"
+				})
 				w.west.provision("private", "private")
 				w.west.label("private", v1alpha1.ProtectLabel, "false")
 				a := w.withVolumes("a").startAgents()

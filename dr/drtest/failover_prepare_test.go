@@ -114,6 +114,10 @@ func TestPreparationFindsProblemsWhileTheApplicationStillRuns(t *testing.T) {
 		"west doesn't let the user write PersistentVolumes": {
 			func(w *world) { w.west.denyWrites("*v1.PersistentVolume") }, "would not accept a write",
 		},
+		"west doesn't let the user copy a new label": {func(w *world) {
+			w.east.label("a", "new", "label")
+			w.west.denyWrites("*v1.PersistentVolumeClaim")
+		}, "would not accept a write"},
 		"west doesn't let the user take the lock": {func(w *world) { w.west.denyWrites("*v1.ConfigMap") }, "denied"},
 	} {
 		t.Run(name, func(t *testing.T) {

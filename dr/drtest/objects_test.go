@@ -405,7 +405,7 @@ func TestStandbyVolumeFollowsTheStorageClassOfItsCluster(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		w.west.editClass(func(class *storagev1.StorageClass) {
 			class.MountOptions, class.ReclaimPolicy = []string{"noatime"}, new(corev1.PersistentVolumeReclaimRetain)
-			class.Parameters["encrypted"] = "true"
+			class.Parameters["encrypted"], class.Parameters[pvc.ParameterPrefix+"fstype"] = "true", "xfs"
 		})
 		pv := get(w.withProtected("a").west, volumeNamed("a"))
 		require.Equal(t, []string{"noatime"}, pv.Spec.MountOptions)
@@ -416,5 +416,12 @@ func TestStandbyVolumeFollowsTheStorageClassOfItsCluster(t *testing.T) {
 		require.NoError(t, unprotect.Run(t.Context(), c.Options, w.west.cluster(c), w.east.cluster(c)).Err())
 		require.Equal(t, corev1.PersistentVolumeReclaimRetain,
 			get(w.west, volumeNamed("a")).Spec.PersistentVolumeReclaimPolicy)
+	})
+}
+
+func TestCopyWithXFSDoesNotGetTheMountOptionsOfAClassForExt4(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		w.west.editClass(func(class *storagev1.StorageClass) { class.MountOptions = []string{"data=ordered"} })
+		require.NotContains(t, get(w.withProtected("a").west, volumeNamed("a")).Spec.MountOptions, "data=ordered")
 	})
 }

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/yaml"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
 )
 
@@ -131,6 +132,70 @@ func TestPendingPVCOfAnOperatorIsNeverBoundToTheCopy(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestPVCThatAnOperatorCreatesDuringACommandIsNotBoundEither(t *testing.T) {
+	for name, run := range map[string]func(c *command, deploy func()) error{
+		"while protect waits for the first copy": func(c *command, deploy func()) error {
+			c.afterWrite = sync.OnceFunc(deploy)
+			return runProtect(c)
+		},
+		"during the question of a forced failover": func(c *command, deploy func()) error {
+			c.world.command().must(runProtect)
+			c.west.deleteClaim("a")
+			c.disaster()
+			c.Confirm = func(string) error { deploy(); return nil }
+			return forceWest(c)
+		},
+		"during the question of rebind": func(c *command, deploy func()) error {
+			c.world.command().must(runProtect)
+			c.west.deleteClaim("a")
+			plain := c.west.operatorClaim("cnpg-pending", "a")
+			plain.OwnerReferences, plain.UID = nil, "plain"
+			c.west.add(plain)
+			c.Confirm = func(string) error { c.west.remove(plain); deploy(); return nil }
+			return rebindWest(c)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withModel(t, func(t *testing.T, w *world) {
+				err := run(w.withDatabase("a").command("a"),
+					func() { w.west.add(w.west.operatorClaim("cnpg-pending", "a")) })
+				require.ErrorContains(t, err, initializationAdvice)
+				w.west.requireUnbindable("a")
+			})
+		})
+	}
+}
+
+func TestAdviceToDeleteAnOwnerSaysWhatThatWouldCost(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		w.withDatabase("a", "b").command().must(runProtect)
+		w.command().must(toWest)
+		w.west.provision("new", "new")
+		w.west.giveToOperator("cnpg-adopted", "a", "new")
+		// The operator rebuilds a replica, and no agent has seen that the database runs in west.
+		w.west.deleteClaim("b")
+		w.west.add(w.west.operatorClaim("cnpg-pending", "b"))
+		advice := encode(w.statuses().Volumes)
+		require.Contains(t, advice, "If it doesn't run there, delete Cluster db there, but first save the data of "+
+			"these PVCs, whose volumes would be deleted with it: new.")
+
+		w.west.editClaim("b", func(claim *corev1.PersistentVolumeClaim) {
+			claim.Annotations[v1alpha1.ReplacesAnnotation] = volumeNamed("b").Name
+		})
+		require.NotContains(t, encode(w.statuses().Volumes), initializationAdvice)
+	})
+}
+
+func TestInstanceThatEastHasAddedOnlyHasToBeAdoptedWhileItExists(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		w.withDatabase("a").command().must(runProtect)
+		w.west.giveToOperator("cnpg-adopted", "a")
+		require.ErrorContains(t, runProtect(w.withDatabase("b").command()), adoptionAdvice)
+		w.east.deleteClaim("b")
+		require.NotContains(t, encode(w.statuses().Volumes), adoptionAdvice)
+	})
 }
 
 func TestCopyThatAnOperatorsOwnVolumeShadowsIsNotGivenUp(t *testing.T) {
@@ -254,6 +319,13 @@ func TestPendingDiskOfAVMGetsTheCopyWithoutAnImport(t *testing.T) {
 			w.west.addPendingDisk()
 			return w.command().must(runProtect)
 		},
+		"a forced failover": func(w *world) string {
+			w.command().must(runProtect)
+			w.disaster()
+			w.west.deleteClaim("a")
+			w.west.addPendingDisk()
+			return w.command().must(forceWest)
+		},
 		"rebind, after the DataVolume was created again": func(w *world) string {
 			w.command().must(runProtect)
 			w.command().must(toWest)
@@ -283,6 +355,8 @@ func TestPendingDiskOfAVMGetsTheCopyWithoutAnImport(t *testing.T) {
 				output := bind(w.withDisk())
 				claim := get(w.west, claimNamed("a"))
 				require.Equal(t, volumeNamed("a").Name, claim.Spec.VolumeName)
+				require.Contains(t, []any{"", string(claim.UID)},
+					string(get(w.west, volumeNamed("a")).Spec.ClaimRef.UID), "Kubernetes can finish the binding")
 				require.Equal(t, "Succeeded", claim.Annotations[importedAnnotation])
 				require.Equal(t, "root", claim.Annotations["cdi.kubevirt.io/storage.populatedFor"])
 				require.NotRegexp(t, "has no owner|delete the PVC in", output)
@@ -313,6 +387,11 @@ func TestDiskIsNotBoundWhileItsImporterWaits(t *testing.T) {
 		require.NoError(t, w.west.admin.Update(t.Context(), importer))
 
 		require.ErrorContains(t, runProtect(w.command()), "Delete DataVolume root there")
+		w.west.requireUnbindable("a")
+		require.ErrorContains(t, rebindWest(w.command("a")), "Delete DataVolume root there")
+		require.Error(t, toWest(w.command()))
+		w.disaster()
+		require.Error(t, forceWest(w.command()))
 		w.west.requireUnbindable("a")
 	})
 }

@@ -77,7 +77,7 @@ func (f *plannedFailover) preparationSteps() []run.Step[*move] {
 	}
 	steps := slices.Concat([]run.Step[*move]{
 		{Name: "check", All: f.checkAfter(inspect)},
-		{Name: "check", Each: checkPVsWritable},
+		{Name: "check", Each: checkWritable},
 		{Name: "lock", All: run.LockBothSides[*move](f.Runner)},
 		{Name: "unlock", All: run.Unlock[*move](f.Runner)},
 		{Name: "confirm", All: f.showAndConfirm},
@@ -93,8 +93,12 @@ func (f *plannedFailover) preparationSteps() []run.Step[*move] {
 	})
 }
 
-func checkPVsWritable(ctx context.Context, m *move) error {
-	return errors.Join(m.From.CheckPVWritable(ctx), m.To.CheckPVWritable(ctx))
+func checkWritable(ctx context.Context, m *move) error {
+	err := errors.Join(m.From.CheckPVWritable(ctx), m.To.CheckPVWritable(ctx))
+	if err == nil && m.To.HasClaim() && m.To.LacksMetadata(&m.From.Volume) {
+		return m.To.CheckClaimWritable(ctx)
+	}
+	return err
 }
 
 // checkRepaired keeps the user from stopping the application for a failover that would refuse the copy.

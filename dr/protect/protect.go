@@ -432,6 +432,11 @@ func (p protector) writePeerObjects(ctx context.Context, t *task) error {
 	if t.To.IsDisplaced() {
 		return t.To.CheckClaimName()
 	}
+	if !t.To.Image.IsPrimary() {
+		if err := t.To.CheckAdopted(t.From.Cluster.Inventory); err != nil {
+			return err
+		}
+	}
 	for _, warning := range t.To.DeploymentWarnings(ctx, &t.From.Volume) {
 		p.WarnOf(t, "%s", warning)
 	}

@@ -190,7 +190,7 @@ func (v *Volume) CheckClaimable(ctx context.Context) error {
 		return err
 	}
 	if v.HasClaim() {
-		return v.checkNotImporting(ctx)
+		return nil
 	}
 	// The dry run detects a missing namespace, an exhausted quota, and an admission policy that rejects the PVC.
 	err := v.Cluster.Client.Create(ctx, v.Claim.DeepCopy(), client.DryRunAll)
@@ -249,7 +249,7 @@ func (v *Volume) WriteClaim(ctx context.Context, write Writer) error {
 		SetRequest(v.Claim, v.Size().request)
 		return write(ctx, "create the PVC", func() error {
 			if err := v.Cluster.Client.Create(ctx, v.Claim, client.FieldOwner(v1alpha1.Manager)); err != nil {
-				return err
+				return cmp.Or(v.checkNotAwaited(ctx), err)
 			}
 			return v.releaseFields(ctx)
 		})
@@ -273,19 +273,20 @@ func (v *Volume) WriteClaim(ctx context.Context, write Writer) error {
 // Kubernetes would bind a reserved volume by itself, but the provisioner could create a new one first. If that has
 // already happened, the API server rejects this write, because volumeName can only be set once.
 func (v *Volume) bindPending(ctx context.Context, write Writer) error {
-	if awaitsInitialization(v.Claim) {
-		return v.errAwaitsInitialization(v.Claim)
-	}
-	if err := v.checkNotImporting(ctx); err != nil {
+	if err := cmp.Or(v.checkNotAwaited(ctx), v.checkNotImporting(ctx)); err != nil {
 		return err
 	}
 	recorded := FormerClaim(v.PV)
 	maps.DeleteFunc(recorded.Annotations, func(key, _ string) bool { return hasAnyPrefix(key, deploymentAnnotations) })
-	return v.patchClaim(ctx, write, "bind the pending PVC", func() {
+	err := v.patchClaim(ctx, write, "bind the pending PVC", func() {
 		v.Claim.Labels = labels.Merge(recorded.Labels, v.Claim.Labels)
 		v.Claim.Annotations = labels.Merge(recorded.Annotations, v.Claim.Annotations)
 		v.Claim.Spec.VolumeName = v.PV.Name
 	})
+	if ref := v.PV.Spec.ClaimRef; err != nil || ref == nil || ref.UID != withheldUID {
+		return err
+	}
+	return v.WritePV(ctx, write, nil)
 }
 
 // patchClaim calls change, which modifies v.Claim, and writes the difference. It then gives up the ownership of the

@@ -96,18 +96,85 @@ func (v *Volume) mustBeWithheld() bool {
 	return !v.HasClaim() && other != nil && isGenerated(other)
 }
 
+// hasUnfilledClaim returns whether the volume's PVC is a pending one that a controller has created.
+func (v *Volume) hasUnfilledClaim() bool {
+	return v.HasClaim() && v.Claim.Spec.VolumeName == "" && isGenerated(v.Claim)
+}
+
+// withholdFromNewClaim keeps a write from reserving the PersistentVolume for a PVC that a controller has created. It
+// reads the PVC again, because that can have appeared while a command was waiting for a copy or for an answer. before
+// is the PersistentVolume without this write's changes.
+func (v *Volume) withholdFromNewClaim(ctx context.Context, before *corev1.PersistentVolume) error {
+	wasReserved := IsStored(before) && refersTo(before, v.Claim) && before.Spec.ClaimRef.UID == ""
+	if v.PV.Spec.ClaimRef.UID != "" || wasReserved {
+		return nil
+	}
+	current, err := v.readClaim(ctx)
+	if err == nil && isGenerated(current) && current.Spec.VolumeName != v.PV.Name {
+		v.PV.Spec.ClaimRef.UID = withheldUID
+	}
+	return err
+}
+
+// checkNotAwaited reads the PVC of the volume's name again, and returns a refusal if an operator may be waiting to
+// initialize it.
+func (v *Volume) checkNotAwaited(ctx context.Context) error {
+	current, err := v.readClaim(ctx)
+	if err == nil && awaitsInitialization(current) {
+		return v.errAwaitsInitialization(current)
+	}
+	return err
+}
+
 // errAwaitsInitialization returns the refusal for a PVC that its controller has created for an empty volume.
 func (v *Volume) errAwaitsInitialization(claim *corev1.PersistentVolumeClaim) error {
+	owner := describeOwner(*metav1.GetControllerOfNoCopy(claim))
+	remedy := "Delete"
+	isSibling := func(other *corev1.PersistentVolumeClaim) bool { return other.Name != claim.Name }
+	if slices.ContainsFunc(v.boundClaimsOf(owner), isSibling) {
+		// An operator rebuilds a replica in the same way.
+		remedy = fmt.Sprintf("If the application runs there and you are replacing this volume on purpose, annotate "+
+			"the PVC with %s=%s. If it doesn't run there, delete", v1alpha1.ReplacesAnnotation, v.PV.Name)
+	}
 	return obstacle.Refuse("%[1]s in %[2]s has created the PVC itself, and may be waiting to initialize it, which "+
-		"would destroy the mirrored data. Delete %[1]s there, and let the volume agent, volume protect or the "+
-		"failover create the PVC. Only create %[1]s again when that PVC exists (%[3]s)",
-		describeOwner(*metav1.GetControllerOfNoCopy(claim)), v.Cluster.Name, OperatorsPage)
+		"would destroy the mirrored data. %[3]s %[1]s there%[4]s. Let the volume agent, volume protect or the "+
+		"failover create the PVC, and only then create %[1]s again (%[5]s)",
+		owner, v.Cluster.Name, remedy, v.describeLoss(owner), OperatorsPage)
+}
+
+// boundClaimsOf returns the bound PVCs in the volume's namespace that belong to an operator's object.
+func (v *Volume) boundClaimsOf(owner string) (found []*corev1.PersistentVolumeClaim) {
+	for _, claim := range v.Cluster.Claims {
+		if claim.Namespace == v.Claim.Namespace && claim.Spec.VolumeName != "" && operatorOf(claim) == owner {
+			found = append(found, claim)
+		}
+	}
+	return found
+}
+
+// describeLoss returns a clause that says which data would be deleted together with an operator's object.
+func (v *Volume) describeLoss(owner string) string {
+	lost := sets.New[string]()
+	for _, claim := range v.boundClaimsOf(owner) {
+		isRetained := func(pv corev1.PersistentVolume) bool {
+			return pv.Name == claim.Spec.VolumeName &&
+				pv.Spec.PersistentVolumeReclaimPolicy == corev1.PersistentVolumeReclaimRetain
+		}
+		if !slices.ContainsFunc(v.Cluster.Volumes, isRetained) {
+			lost.Insert(claim.Name)
+		}
+	}
+	if lost.Len() == 0 {
+		return ", which doesn't delete any volume"
+	}
+	return ", but first save the data of these PVCs, whose volumes would be deleted with it: " +
+		strings.Join(sets.List(lost), ", ")
 }
 
 // checkNotImporting returns a refusal if the PVC is pending, and owns a pod that mounts it. KubeVirt's importer creates
 // such a pod for a DataVolume that binds immediately without a populator, and no annotation stops that pod.
 func (v *Volume) checkNotImporting(ctx context.Context) error {
-	if v.Claim.Spec.VolumeName != "" || !isGenerated(v.Claim) {
+	if !v.hasUnfilledClaim() {
 		return nil
 	}
 	pods := &corev1.PodList{}
@@ -140,12 +207,14 @@ func (v *Volume) CheckNotInitialized() error {
 // are unknown, in which case the PersistentVolumes say who has owned them.
 func (v *Volume) CheckAdopted(primary *Inventory) error {
 	ownerInPrimary := func(standby *Volume) string {
-		if primary != nil && primary.Client != nil {
-			if claim := primary.Claims[client.ObjectKeyFromObject(standby.Claim)]; claim != nil {
-				return operatorOf(claim)
-			}
+		if primary == nil || primary.Client == nil || primary.Claims == nil {
+			return standby.PV.Annotations[v1alpha1.OwnerAnnotation]
 		}
-		return standby.PV.Annotations[v1alpha1.OwnerAnnotation]
+		// A PVC that is gone there, for example after a scale-down, doesn't have to be adopted.
+		if claim := primary.Claims[client.ObjectKeyFromObject(standby.Claim)]; claim != nil {
+			return operatorOf(claim)
+		}
+		return ""
 	}
 	owner := ownerInPrimary(v)
 	if owner == "" {
@@ -155,7 +224,8 @@ func (v *Volume) CheckAdopted(primary *Inventory) error {
 	note := func(sibling *Volume) {
 		if local := operatorOf(sibling.Claim); local != "" {
 			adopter = local
-		} else {
+		} else if !sibling.IsDisplaced() {
+			// A volume whose name another PVC has taken gets a message of its own.
 			left.Insert(sibling.Claim.Name)
 		}
 	}
@@ -173,9 +243,9 @@ func (v *Volume) CheckAdopted(primary *Inventory) error {
 		return nil
 	}
 	return obstacle.Refuse("%[1]s in %[2]s hasn't adopted all PVCs of its application, so it may overwrite these "+
-		"after a failover: %[3]s. Delete %[1]s there, which doesn't delete the volumes. When the volume agent or "+
-		"volume protect has created the PVCs again, create it again (%[4]s)", adopter, v.Cluster.Name,
-		strings.Join(sets.List(left), ", "), OperatorsPage)
+		"after a failover: %[3]s. Delete %[1]s there%[4]s. When the volume agent or volume protect has created the "+
+		"PVCs again, create it again (%[5]s)", adopter, v.Cluster.Name, strings.Join(sets.List(left), ", "),
+		v.describeLoss(adopter), OperatorsPage)
 }
 
 // ownerWarnings warns if the source's PVC belongs to an operator that has yet to adopt this volume's PVC.

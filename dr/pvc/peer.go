@@ -58,8 +58,7 @@ func PeerPV(source *Volume, class storagev1.StorageClass, at Copy) *corev1.Persi
 	}
 	pv.Spec.NodeAffinity = affinityOf(class, at.Pool)
 	// The options of a class are meant for its own type of file system.
-	fsType := class.Parameters[ParameterPrefix+"fstype"]
-	if fits := fsType == "" || fsType == fileSystemOf(pv); fits && !IsStatic(source.PV) {
+	if cmp.Or(class.Parameters[ParameterPrefix+"fstype"], "ext4") == fileSystemOf(pv) && !IsStatic(source.PV) {
 		pv.Spec.MountOptions = class.MountOptions
 	}
 	if at.Handle == "" {

@@ -64,8 +64,14 @@ func (v *Volume) WritePV(ctx context.Context, write Writer, annotations map[stri
 		metav1.SetMetaDataAnnotation(&v.PV.ObjectMeta, v1alpha1.DeclaredAnnotation, "true")
 	}
 	if v.Claim.Namespace != "" {
-		metav1.SetMetaDataAnnotation(&v.PV.ObjectMeta, v1alpha1.ClaimAnnotation, Encode(recordOf(v.Claim, size)))
+		// A controller's pending PVC has yet to get what the record says about its original.
+		if v.PV.Annotations[v1alpha1.ClaimAnnotation] == "" || !v.hasUnfilledClaim() {
+			metav1.SetMetaDataAnnotation(&v.PV.ObjectMeta, v1alpha1.ClaimAnnotation, Encode(recordOf(v.Claim, size)))
+		}
 		v.PV.Spec.ClaimRef = v.claimRef()
+		if err := v.withholdFromNewClaim(ctx, before); err != nil {
+			return err
+		}
 	}
 	if !v.HasPV() {
 		return write(ctx, "create the PersistentVolume (reclaim policy Retain)", func() error {
@@ -123,6 +129,15 @@ func (v *Volume) Reserve(ctx context.Context, write Writer, annotations map[stri
 	annotations = labels.Merge(annotations, map[string]string{v1alpha1.ReleasedAnnotation: ""})
 	if err := v.WritePV(ctx, write, annotations); err != nil {
 		return fmt.Errorf("keep the volume for the next PVC of its name: %w", err)
+	}
+	return nil
+}
+
+// CheckClaimWritable is like CheckPVWritable, for a PVC that exists.
+func (v *Volume) CheckClaimWritable(ctx context.Context) error {
+	claim := v.Claim.DeepCopy()
+	if err := v.Cluster.Client.Patch(ctx, claim, client.MergeFrom(v.Claim), client.DryRunAll); err != nil {
+		return obstacle.Refuse("%s would not accept a write to its PVC: %w", v.Cluster.Name, err)
 	}
 	return nil
 }

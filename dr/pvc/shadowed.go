@@ -94,7 +94,7 @@ func (v *Volume) errOtherClaim(other *corev1.PersistentVolumeClaim) error {
 	}
 	hadGivenUpName := v.IsMarkedReleased() && !v.IsUnused()
 	switch {
-	case awaitsInitialization(other):
+	case awaitsInitialization(other) && other.Annotations[v1alpha1.ReplacesAnnotation] != v.PV.Name:
 		return v.errAwaitsInitialization(other)
 	case v.isBlockedByStandby(other) || hadGivenUpName:
 		return obstacle.Refuse("the PVC of this name in %s still has the copy of an earlier volume, %s. Run volume "+

@@ -57,8 +57,9 @@ func RefuseClone(parent *rbd.Parent, preparations ...string) error {
 	remedies := slices.Concat(
 		[]string{"If it doesn't need a copy, give the PVC the label " + v1alpha1.ProtectLabel + "=false"},
 		preparations,
-		[]string{"To protect it, run volume protect with --flatten for this PVC, which gives it its own data, or let " +
-			"the volume agent do that by annotating the namespace with " + v1alpha1.FlattenClonesAnnotation + "=true"})
+		[]string{"To protect it, run volume protect with --flatten for this PVC, which gives it its own data. The " +
+			"volume agent does that if the namespace has the annotation " + v1alpha1.FlattenClonesAnnotation +
+			"=true, or says in an Event of the PVC why it can't"})
 	return cloneError{obstacle.Refuse("it is a clone of %s/%s, and Ceph can't mirror a clone without its parent. %s",
 		parent.Pool, parent.Image, strings.Join(remedies, ". "))}
 }
