@@ -73,6 +73,7 @@ type Agent struct {
 	refusals       map[string]refusal
 	rollbackChecks map[string]rollbackCheck
 	keeper         points.Keeper
+	preflight      preflight
 
 	locks  run.LockWatch
 	sets   setQueue
@@ -139,6 +140,7 @@ func (a *Agent) Round(ctx context.Context) (Report, error) {
 		}
 		r.work = done
 	}
+	r.runPreflight(ctx)
 	guardErr := r.guardStandbyClaims(ctx)
 	r.observe(ctx)
 	r.findGroups(ctx)

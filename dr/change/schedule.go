@@ -17,7 +17,8 @@ func EnsureSchedule(ctx context.Context, r *run.Runner, s *volume.Side, every rb
 	if err != nil {
 		return err
 	}
-	lacksStart := func(item rbd.ScheduleItem) bool { return current.Image == s.ImageName && item.StartTime == "" }
+	// Ceph 21 runs such a schedule at a different time for each image, also if the image has inherited it.
+	lacksStart := func(item rbd.ScheduleItem) bool { return item.StartTime == "" }
 	if current.Interval() == every && !slices.ContainsFunc(current.Items, lacksStart) {
 		return nil
 	}

@@ -93,7 +93,8 @@ func TestAgentDoesNotFlattenIfThatCouldDoHarm(t *testing.T) {
 		"east has no room": {func(m *model) { m.east.available = 100 }, "in this cluster, but pool"},
 		"west has no room": {func(m *model) { m.west.available = 100 }, "in the other cluster, but pool"},
 		"a daemon has Ceph 19.2.0": {
-			func(m *model) { m.east.versions = append(m.east.versions, faulty) }, "Ceph 19.2.0 can corrupt",
+			func(m *model) { m.east.versions = append([]string{faulty}, m.east.versions...) },
+			"Ceph 19.2.0 can corrupt",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -57,8 +57,8 @@ type modelSite struct {
 	isClosed  bool
 	// access is what the peer can do here. It is nil for the state after connect.
 	access *rbd.PeerAccess
-	// versions are those of the daemons and of the toolbox.
-	versions []string
+	// versions are those of the daemons and, last, that of the script's container. missing is what that lacks.
+	versions, missing []string
 	// clockAhead is how far the clock of the site is ahead.
 	clockAhead time.Duration
 	// restarts counts those of the mirror daemon.

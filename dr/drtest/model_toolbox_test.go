@@ -221,8 +221,11 @@ func (s *modelSite) script(ctx context.Context, request rbd.Request) (any, error
 		return encode(answer), err
 	case "pool_id":
 		return map[string]int{"east": 1, "west": 2}[s.name], nil
-	case "versions":
-		return s.versions, nil
+	case "preflight":
+		last := len(s.versions) - 1
+		return map[string]any{
+			"daemons": s.versions[:max(last, 1)], "client": s.versions[last], "python": "3.9.23", "missing": s.missing,
+		}, nil
 	case "can_take_sets":
 		return !s.hasOldLibrary, nil
 	case "take_set":

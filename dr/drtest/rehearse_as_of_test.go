@@ -169,7 +169,8 @@ func TestRehearsalOfPointsWarnsOfDoubts(t *testing.T) {
 		records := map[string]string{p.Image: encode(p)}
 		require.NoError(t, w.west.pool().SetOmap(t.Context(), v1alpha1.RecoveryPointsObject, records))
 		printed := w.command().must(rehearseAsOf(p.Time))
-		require.Contains(t, printed, "b: warning: its recovery point of "+p.DataTime.String()+" is unverified")
+		require.Contains(t, printed,
+			"b: warning: the copy may have been damaged when it had the data of "+p.DataTime.String())
 		require.NotContains(t, printed, "a: warning")
 		require.Contains(t, printed, "the recovery points of a and b are 1m")
 	})

@@ -72,7 +72,7 @@ func (w *world) requireNoRehearsal(about string, protected ...string) {
 func withCloningCeph(t *testing.T, test func(*testing.T, *world)) {
 	t.Helper()
 	withEachCeph(t, func(t *testing.T, w *world) {
-		if strings.HasSuffix(t.Name(), "/Ceph_18") {
+		if !w.canClone() {
 			c := w.withProtected("a").command()
 			require.ErrorContains(t, runRehearse(c), "runs Ceph 18, which can't clone a mirror snapshot")
 			require.Zero(t, c.writes)

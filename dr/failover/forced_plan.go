@@ -191,8 +191,8 @@ func (p *Promoter) showData(t *Takeover) {
 	}
 	p.SayDetail(t, "%s has the data as of %s in a set, and keeps the copy of %s as a recovery point", t.Cluster.Name,
 		t.finalTime(), t.DataTime)
-	if t.setPoint != nil && t.setPoint.IsUnverified {
-		p.WarnOf(t, "the copy may have been damaged when this set was taken. Check the data before you use it")
+	if t.setPoint != nil && t.setPoint.Doubt() != "" {
+		p.WarnOf(t, "%s", t.setPoint.Doubt())
 	}
 }
 

@@ -20,9 +20,18 @@ func PoolInfo(ctx context.Context, s *volume.Side) (rbd.MirrorPool, error) {
 	})
 }
 
-// CephVersions returns the result of rbd.Pool.CephVersions, which it only reads once for each Ceph cluster.
+// Preflight returns the result of rbd.RunPreflight, which it only runs once for each Ceph cluster.
+func Preflight(ctx context.Context, s *volume.Side) (rbd.Preflight, error) {
+	return Once(s, "preflight", func() (rbd.Preflight, error) { return rbd.RunPreflight(ctx, s.Pool().Call) })
+}
+
+// CephVersions returns the Versions of the Preflight, or nil and its error.
 func CephVersions(ctx context.Context, s *volume.Side) ([]rbd.Version, error) {
-	return Once(s, "versions", func() ([]rbd.Version, error) { return s.Pool().CephVersions(ctx) })
+	found, err := Preflight(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	return found.Versions(), nil
 }
 
 // PoolID returns Ceph's ID of the side's pool, which it only reads once. It refuses a pool that doesn't exist.

@@ -8,18 +8,15 @@ import (
 	"net/netip"
 	"regexp"
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/sets"
-	"k8s.io/apimachinery/pkg/util/version"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
-	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/internal/state/peertoken"
 )
 
@@ -149,12 +146,8 @@ func isAES256K(key string) bool {
 	return bytes.HasPrefix(decoded, []byte{2, 0})
 }
 
-// readsAES256K returns whether a Ceph release supports aes256k keys. The first such releases are taken from Rook 1.20.6
-// (pkg/daemon/ceph/client/auth.go). An unknown release is assumed to be new enough.
+// readsAES256K returns whether a Ceph release supports aes256k keys. An unknown release is assumed to be new enough.
 func readsAES256K(release string) bool {
-	first := "20.2.4"
-	if strings.HasPrefix(release, "19.") {
-		first = "19.2.6"
-	}
-	return !rook.OlderThan(release, version.MustParseGeneric(first))
+	var v rbd.Version
+	return v.UnmarshalText([]byte("ceph version "+release)) != nil || v.ReadsAES256K()
 }

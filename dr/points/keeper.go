@@ -332,11 +332,15 @@ func (c choice) describe(ctx context.Context, now time.Time) (records.Point, err
 		return records.Point{}, obstacle.Pending("rbd-mirror has restarted")
 	}
 	versions, err := observe.CephVersions(ctx, c.To)
-	isUnknownRelease := slices.ContainsFunc(versions, func(v rbd.Version) bool { return v.Major > lastLaggingRelease })
 	p := records.Point{Used: c.used, IsTemporary: !c.set.IsZero(), PointSummary: records.PointSummary{
 		Image: ImageName(c.To.ImageName, now), DataTime: rbd.DataTime{Time: c.time},
-		IsUnverified: !c.IsVerified || isUnknownRelease, Set: c.set, IsWithoutSet: c.Members != nil && c.set.IsZero(),
+		IsUnverified: !c.IsVerified, Set: c.set, IsWithoutSet: c.Members != nil && c.set.IsZero(),
 	}}
+	for _, v := range versions {
+		if v.Major > lastLaggingRelease {
+			p.UncheckedRelease = v.Major
+		}
+	}
 	if p.IsTemporary {
 		// A volume can get an ordinary point in the same round, if the other parts of the set are missing.
 		p.Image += "-set"

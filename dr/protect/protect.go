@@ -154,7 +154,7 @@ func (p protector) findTasks(ctx context.Context, from, to *volume.Inventory) ([
 	if err := run.CheckNames(p.Runner, found, accepts); err != nil {
 		return nil, err
 	}
-	risk.WarnOfUntestedReleases(ctx, p.Runner, from, to)
+	risk.RunPreflight(ctx, p.Runner, from, to)
 	if len(tasks) == 0 {
 		return nil, run.NothingSelectedError(p.Runner, nil, "PVC of "+from.Name+" in a mirrored pool")
 	}

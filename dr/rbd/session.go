@@ -65,13 +65,14 @@ type Start func(ctx context.Context, stdin io.Reader, stdout io.Writer, command 
 // Ceph takes far longer than most operations. It starts the process on the first request, and starts a new one for the
 // next request if the process has exited.
 //
-// Forced promotions share a second process, because the script can only stop one of them by exiting.
+// Forced promotions share a second process, because the script can only stop one of them by exiting. The search for
+// holes has a third, because it calls into a C++ library, and a crash there must not end a repair or a restore.
 type Session struct {
 	start  Start
 	lastID atomic.Uint64
 
-	mu                 sync.Mutex
-	ordinary, promoter *process
+	mu                             sync.Mutex
+	ordinary, promoter, holeFinder *process
 }
 
 // NewSession returns a session that hasn't started its process yet.
@@ -112,8 +113,11 @@ func (s *Session) Call(ctx context.Context, request Request) (json.RawMessage, e
 		return nil, fmt.Errorf("encode the request %s: %w", request.Operation, err)
 	}
 	current := &s.ordinary
-	if request.Operation == promoteByForce {
+	switch request.Operation {
+	case promoteByForce:
 		current = &s.promoter
+	case "holes":
+		current = &s.holeFinder
 	}
 	p := s.ensureProcess(ctx, current)
 	p.waiting.Store(id, answers)

@@ -28,7 +28,7 @@ func fakeScript(starts *atomic.Int32) Start {
 				Operation, Pool string
 				Args            []int
 			}
-			if err = decoder.Decode(&request); request.Operation == "end" {
+			if err = decoder.Decode(&request); request.Operation == "end" || request.Operation == "holes" {
 				return errPodDeleted
 			}
 			field := fmt.Sprintf(`"result":%q`, request.Pool)
@@ -77,5 +77,20 @@ func TestSession(t *testing.T) {
 			require.False(t, HasNumber(err, NotFound))
 			require.EqualValues(t, wantStarts+1, starts.Load(), "the next request starts another process")
 		}
+	})
+}
+
+func TestCrashInTheSearchForHolesEndsNoOtherRequest(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var starts atomic.Int32
+		pool := Pool{Name: "restored", Call: NewSession(fakeScript(&starts)).Call}
+		go func() {
+			time.Sleep(time.Second)
+			_, _ = ask[string](t.Context(), pool, "holes", 0)
+		}()
+		result, err := ask[string](t.Context(), pool, "restore", 10)
+		require.NoError(t, err)
+		require.Equal(t, "restored", result)
+		_, _ = ask[string](t.Context(), pool, "end", 0)
 	})
 }

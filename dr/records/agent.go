@@ -27,6 +27,8 @@ type Heartbeat struct {
 	MirrorState rbdmirror.State `json:"mirrorState,omitempty"`
 	// GuardProblem says why the agent couldn't bring its StandbyClaims up to date in that round.
 	GuardProblem string `json:"guardProblem,omitempty"`
+	// ImageFault is the result of rbd.Preflight.ImageFault for the agent's container.
+	ImageFault string `json:"imageFault,omitempty"`
 }
 
 // Image is what the volume agent of a cluster knows about one of its mirrored images.

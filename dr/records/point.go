@@ -17,6 +17,9 @@ type PointSummary struct {
 	// IsUnverified is true if the copy may have been damaged when it had this data, because rbd-mirror had restarted
 	// since the last verification, or that verification had found damage.
 	IsUnverified bool `json:"unverified,omitempty"`
+	// UncheckedRelease is the major release of Ceph under which the point was taken, if we haven't checked which data
+	// the snapshots of that release hold. It is zero otherwise.
+	UncheckedRelease int `json:"uncheckedRelease,omitempty"`
 	// DiscardedFor is only set for the state that a failover has discarded. It is the value of that command's --as-of.
 	DiscardedFor time.Time `json:"discardedFor,omitzero"`
 	// Set is the Time of the set that the point is a part of, or zero. IsWithoutSet is true if the volume was in a
@@ -37,10 +40,26 @@ func (s PointSummary) String() string {
 	if s.IsUnverified {
 		marks = append(marks, "unverified")
 	}
+	if s.UncheckedRelease != 0 {
+		marks = append(marks, fmt.Sprintf("Ceph %d not checked", s.UncheckedRelease))
+	}
 	if len(marks) == 0 {
 		return s.DataTime.String()
 	}
 	return fmt.Sprintf("%s (%s)", s.DataTime, strings.Join(marks, ", "))
+}
+
+// Doubt returns sentences, without the last period, that say why the user should check the point's data, or "".
+func (s PointSummary) Doubt() string {
+	switch {
+	case s.IsUnverified:
+		return fmt.Sprintf("the copy may have been damaged when it had the data of %s. Check the data before you "+
+			"rely on it", s.DataTime)
+	case s.UncheckedRelease != 0:
+		return fmt.Sprintf("we haven't checked which data the snapshots of Ceph %d hold, so this data may be one "+
+			"interval newer than %s. Check the data before you rely on it", s.UncheckedRelease, s.DataTime)
+	}
+	return ""
 }
 
 // Point is the record of a recovery point.

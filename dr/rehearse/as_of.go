@@ -191,9 +191,8 @@ func (r *pointRehearser) checkObjects(ctx context.Context, v *rehearsedVolume) e
 
 func (r *pointRehearser) warnOfPoints(ctx context.Context, volumes []*rehearsedVolume) error {
 	for _, v := range volumes {
-		if v.point.IsUnverified {
-			r.WarnOf(v, "its recovery point of %s is unverified. The copy may have been damaged at that time, so "+
-				"check the data before you rely on it", v.point.DataTime)
+		if doubt := v.point.Doubt(); doubt != "" {
+			r.WarnOf(v, "%s", doubt)
 		}
 		if !v.point.DiscardedFor.IsZero() {
 			r.WarnOf(v, "its recovery point of %s is the state that a failover with --as-of has discarded",

@@ -167,9 +167,8 @@ func (r restorer) showPoint(t *task) {
 	point := t.point
 	t.Owner.DataTime = new(point.DataTime)
 	r.SayDetail(t, "%s gets the data of the recovery point of %s", t.Cluster.Name, point)
-	if point.IsUnverified {
-		r.WarnOf(t, "the copy may have been damaged when this recovery point was taken. Check the data before you "+
-			"use it")
+	if doubt := point.Doubt(); doubt != "" {
+		r.WarnOf(t, "%s", doubt)
 	}
 	if !point.DiscardedFor.IsZero() {
 		r.WarnOf(t, "this recovery point is the state that a failover with --as-of has discarded, so it has whatever "+

@@ -214,6 +214,14 @@ func checkDeleteDelay(v *verdict, d observe.Direction) {
 	}
 }
 
+// checkAgentImage passes on what the preflight of the cluster's volume agent has found.
+func checkAgentImage(v *verdict, d observe.Direction) {
+	if agent := d.Here.Agent; agent.ImageFault != "" && !agent.IsSilent {
+		fault := records.QuoteAgent(agent.ImageFault)
+		v.addWarning("%s", rbd.DescribeAgentFault("the volume agent in "+d.Here.Cluster.Name, fault))
+	}
+}
+
 // checkGuard checks that the cluster would refuse a new PVC that shadows the copy. A cluster without a volume agent
 // isn't expected to, and an agent that works lists a new standby PVC in its next round.
 func checkGuard(v *verdict, d observe.Direction) {

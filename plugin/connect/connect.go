@@ -16,6 +16,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/peering"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
 	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
@@ -192,6 +193,7 @@ func (o connectOptions) run(cmd *cobra.Command, contexts []string) error {
 		return err
 	}
 	warnAboutExternalMons(cmd, first, second)
+	runPreflight(cmd, first, second)
 	// Planning first reports mistakes before the checks, which can take minutes. The clusters may change in that time,
 	// so we plan again afterwards.
 	plan, err := o.planPools(cmd, first, second)
@@ -243,6 +245,18 @@ func (o connectOptions) apply(
 	}
 	printResult(cmd, plan, result.Unverified)
 	return result.KeysErr
+}
+
+// runPreflight warns about the toolbox and the Ceph release of each cluster. If a toolbox is missing or can't log in,
+// the plan says so.
+func runPreflight(cmd *cobra.Command, sites ...site) {
+	var warnings []advice.Warning
+	for _, s := range sites {
+		if found, err := rbd.RunPreflight(cmd.Context(), s.RBD); err == nil {
+			warnings = append(warnings, found.ToolboxWarnings(s.Name)...)
+		}
+	}
+	output.Warn(cmd.ErrOrStderr(), warnings...)
 }
 
 // warnOfExposedKeys says which clusters still have to rotate a key that a peer has seen.

@@ -3,14 +3,17 @@
 The variable cluster is only set after all modules have been imported. Other modules therefore have to refer to it as
 connection.cluster, because importing it by name would leave them with None.
 """
+import base64
 import errno
+import functools
 import json
 import os
+import re
 import sys
 
 import rados
 
-from ops.execution import Failure
+from ops.execution import Failure, run_program
 
 # The toolbox connects as Ceph's admin, and the volume agent names its own user.
 CEPH_USER = os.environ.get("ROOK_CLUSTERSET_CEPH_USER", "admin")
@@ -30,8 +33,42 @@ def connect():
         cluster.connect()
         own_clients.add("client.{}".format(cluster.get_instance_id()))
     except rados.Error as error:
-        print(error, file=sys.stderr)
-        sys.exit(errno.ETIMEDOUT if isinstance(error, rados.TimedOut) else 1)
+        if isinstance(error, rados.TimedOut):
+            print(error, file=sys.stderr)
+            sys.exit(errno.ETIMEDOUT)
+        print("{}{}".format(error, describe_login()), file=sys.stderr)
+        sys.exit(1)
+
+
+@functools.lru_cache(maxsize=None)
+def client_version():
+    """Returns the version of this container's Ceph programs and libraries, as "ceph version 20.2.4 ..."."""
+    return run_program(["rbd", "--version"])
+
+
+def key_type():
+    """Returns the type of our key. A library that can't read the key doesn't tell, so this reads the keyring itself."""
+    for path in filter(os.path.isfile, cluster.conf_get("keyring").split(",")):
+        with open(path) as keyring:
+            found = re.search(r"\[client\.{}\][^[]*?\bkey\s*=\s*(\S{{4}})".format(re.escape(CEPH_USER)), keyring.read())
+        if found:
+            return {1: "aes", 2: "aes256k"}.get(base64.b64decode(found[1])[0], "unknown")
+    return "unknown"
+
+
+def describe_login():
+    """Returns sentences for the error of a failed login. Ceph only reports an I/O error for a key that is too new."""
+    try:
+        version, kind = client_version().split()[2], key_type()
+    except Exception:
+        # The original error is worth more than this one.
+        return ""
+    text = ". The client has Ceph {}, and its key has the type {}".format(version, kind)
+    numbers = tuple(map(int, re.findall(r"\d+", version)[:3]))
+    if kind == "aes256k" and numbers < ((19, 2, 6) if numbers[:1] == (19,) else (20, 2, 4)):
+        holder = "Rook's toolbox" if CEPH_USER == "admin" else "the volume agent"
+        text += ", which that version can't read. Give {} the image of the CephCluster".format(holder)
+    return text
 
 
 def mon_command(prefix, **arguments):

@@ -1,7 +1,7 @@
 """How operations run: the way they fail, and the threads and child processes that they share.
 
-One process serves all requests except forced promotions, so the limits in this module apply to all of those requests
-together.
+One process serves all requests except forced promotions and the search for holes, so the limits in this module apply
+to all of those requests together.
 """
 import concurrent.futures
 import subprocess

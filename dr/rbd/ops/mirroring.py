@@ -38,16 +38,27 @@ def schedule_of(pool, image):
 
 
 def last_due(item, now):
-    """Returns the last Unix time, up to now, at which the mgr of Ceph 18 to 20 runs an item of a schedule."""
+    """Returns the last Unix time, up to now, at which the mgr runs an item of a schedule, or 0 if that is unknown."""
     period = int(item["interval"][:-1]) * {"m": 60, "h": 3600, "d": 86400}[item["interval"][-1]]
-    start = 0
-    clock = re.search(r"(\d\d):(\d\d):\d\d(?:([+-])(\d\d):(\d\d))?", item.get("start_time") or "")
-    if clock:
-        hours, minutes, sign, zone_hours, zone_minutes = clock.groups("0")
-        zone = (int(zone_hours) * 3600 + int(zone_minutes) * 60) * (-1 if sign == "-" else 1)
-        # The mgr adds the offset of the time zone, where it should subtract it.
+    clock = re.search(r"(?:(\d{4})-(\d\d)-(\d\d).)?(\d\d):(\d\d):\d\d(?:([+-])(\d\d):(\d\d))?",
+                      item.get("start_time") or "")
+    if not clock:
+        return 0 if staggers_schedules() else now - now % period
+    year, month, day, hours, minutes, sign, zone_hours, zone_minutes = clock.groups("0")
+    zone = (int(zone_hours) * 3600 + int(zone_minutes) * 60) * (-1 if sign == "-" else 1)
+    if clock[1]:
+        # Only Ceph 21 and later store a date.
+        start = calendar.timegm(tuple(map(int, (year, month, day, hours, minutes, 0)))) - zone
+    else:
+        # Up to Ceph 20, the mgr adds the offset of the time zone, where it should subtract it.
         start = int(hours) * 3600 + int(minutes) * 60 + zone % 86400
     return now - (now - start) % period
+
+
+def staggers_schedules():
+    """Returns whether the mgr gives each image a time of its own if a schedule has no start time (ceph/ceph#66758)."""
+    releases = re.findall(r"ceph version (\d+)", " ".join(mon_command("versions").get("mgr", {})))
+    return any(int(release) >= 21 for release in releases)
 
 
 def has_mgr_finished(pool, image, due):

@@ -98,7 +98,9 @@ class NativeConnection:
         """Returns the offset and the length of each range that the OSD stores in the first size bytes of an object.
 
         The list is empty for a missing object, and in an erasure-coded pool, which doesn't say what it stores. With
-        a build of librados that lacks the function, the whole object counts as stored.
+        a build of librados that lacks the function, the whole object counts as stored, and the preflight says so.
+
+        This depends on the layout of C++ objects, so session.go gives its only caller a process of its own.
         """
         if not hasattr(self.rados, MAPEXT):
             return [(0, size)]

@@ -8,12 +8,13 @@ The docstring of an operation that writes says what it writes, in which order, a
 the sudden end of this process, for example because its pod is deleted. If only the caller goes away, the operations
 that have started run to their end, unless they call fail_if_caller_is_gone.
 """
-from ops import (clones, failover, fencing, images, mirroring, objects, omaps, peer_keys, pools, removal, restore,
-                 sets, undeletion, verify)
+from ops import (clones, failover, fencing, images, mirroring, objects, omaps, peer_keys, pools, preflight, removal,
+                 restore, sets, undeletion, verify)
 
 OPERATIONS = {function.__name__: function for function in (
-    pools.command, pools.versions, pools.mons, pools.pool_id, pools.data_pool_for, pools.pool_space, pools.free_space,
-    pools.space,
+    preflight.preflight,
+
+    pools.command, pools.mons, pools.pool_id, pools.data_pool_for, pools.pool_space, pools.free_space, pools.space,
 
     omaps.omap, omaps.whole_omap, omaps.set_omap, omaps.remove_object,
 

@@ -1,4 +1,4 @@
-"""Questions about the Ceph cluster and its pools, such as the versions, the mons and the free space.
+"""Questions about the Ceph cluster and its pools, such as the mons and the free space.
 
 This module also runs the rbd program, for the tasks that don't have an operation of their own.
 """
@@ -21,11 +21,6 @@ def command(_, *args):
     What this writes depends on the arguments. rbd is a separate process, so it can still finish after a kill.
     """
     return run_program(("rbd",) + args)
-
-
-def versions(_):
-    """Returns the versions of the daemons, and that of this pod's own Ceph programs and libraries."""
-    return list(mon_command("versions")["overall"]) + [run_program(["rbd", "--version"])]
 
 
 def mons(_):

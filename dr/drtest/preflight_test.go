@@ -1,0 +1,80 @@
+package drtest
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/status"
+)
+
+// canClone returns whether the daemons and the client of west can clone a mirror snapshot.
+func (w *world) canClone() bool {
+	w.t.Helper()
+	found, err := rbd.RunPreflight(w.t.Context(), w.west.Call)
+	require.NoError(w.t, err)
+	return found.Versions()[0].Major >= rbd.FirstCloningRelease
+}
+
+func TestContainerHasEverythingThatTheScriptNeeds(t *testing.T) {
+	t.Parallel()
+	withRealCeph(t, func(t *testing.T, w *world) {
+		found, err := rbd.RunPreflight(t.Context(), w.east.Call)
+		require.NoError(t, err)
+		t.Logf("%+v", found)
+		require.Len(t, found.Daemons, 1)
+		require.Regexp(t, `^3\.\d+`, found.Python)
+		require.Empty(t, found.ImageFault())
+	})
+}
+
+func TestAgentThatNeedsAnotherImageSaysSo(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		w.model.edit(func() { w.model.west.missing = []string{"IoCtx::mapext"} })
+		a := w.withVolumes("a").startAgents()
+		a.await("a", status.Protected)
+		require.Equal(t, 1, strings.Count(a.ofWest.run.output(), "the image of the volume agent lacks IoCtx::mapext"))
+		require.Contains(t, encode(w.command().status()["a"].Warnings),
+			"the image of the volume agent in west lacks IoCtx::mapext")
+	})
+}
+
+func TestVolumeOnlyInheritsAScheduleThatHasAStartTime(t *testing.T) {
+	for name, c := range map[string]struct {
+		start       string
+		isInherited bool
+	}{
+		"Ceph 21 would stagger it": {"", false},
+		"it has a start time":      {"14:00", true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withModel(t, func(t *testing.T, w *world) {
+				w.east.rbd("mirror snapshot schedule add --pool=pool 2m %s", c.start)
+				all, err := w.withProtected("a").east.pool().Schedules(t.Context())
+				require.NoError(t, err)
+				applied := rbd.ScheduleFor(all, "pool", imageOf("a"))
+				require.Equal(t, c.isInherited, applied.Image != imageOf("a"))
+				require.Equal(t, "2m", applied.Interval().String())
+				require.NotEmpty(t, applied.Items[0].StartTime)
+			})
+		})
+	}
+}
+
+func TestPointOfAnUncheckedReleaseIsNotCalledDamaged(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		w.model.edit(func() { w.model.west.versions = []string{"ceph version 21.2.0 (0a1b2c) umbrella (stable)"} })
+		h := w.withPoints("9x1s", "a")
+		w.command().must(runVerify)
+		h.advance("second")
+		h.advance("third")
+		found := w.west.pointsOf("a")
+		require.NotEmpty(t, found)
+		for _, point := range found {
+			require.Contains(t, point.Doubt(), "we haven't checked which data the snapshots of Ceph 21 hold")
+			require.NotContains(t, point.String(), "unverified")
+		}
+	})
+}

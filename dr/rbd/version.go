@@ -1,0 +1,44 @@
+package rbd
+
+import (
+	"fmt"
+	"slices"
+)
+
+// Version is a version of Ceph, such as 19.2.3.
+type Version struct{ Major, Minor, Patch int }
+
+// UnmarshalText parses what Ceph's programs print, such as "ceph version 20.2.4 (HASH) tentacle (stable)".
+func (v *Version) UnmarshalText(text []byte) error {
+	if _, err := fmt.Sscanf(string(text), "ceph version %d.%d.%d", &v.Major, &v.Minor, &v.Patch); err != nil {
+		return fmt.Errorf("the version %q has no release number", text)
+	}
+	return nil
+}
+
+func (v Version) String() string { return fmt.Sprintf("%d.%d.%d", v.Major, v.Minor, v.Patch) }
+
+// Compare returns -1, 0 or 1 if v is older than, equal to or newer than other.
+func (v Version) Compare(other Version) int {
+	return slices.Compare([]int{v.Major, v.Minor, v.Patch}, []int{other.Major, other.Minor, other.Patch})
+}
+
+// IsTested returns whether `make e2e-volumes` has run the script with this major release. The script uses objects that
+// are private to librbd, so any other release can break it.
+func (v Version) IsTested() bool { return v.Major == 18 || v.Major == 20 }
+
+// CorruptsWhenFlattening returns whether librbd can write wrong data when it flattens a clone (ceph/ceph#61168).
+func (v Version) CorruptsWhenFlattening() bool { return v == Version{19, 2, 0} }
+
+// HasKnownFaults returns whether librbd can crash in a forced promotion (ceph/ceph#62044), and can deadlock when
+// mirroring is disabled (ceph/ceph#62128).
+func (v Version) HasKnownFaults() bool { return v.Major == 19 && v.Compare(Version{19, 2, 3}) < 0 }
+
+// ReadsAES256K returns whether the version supports keys of the type aes256k. The first such versions are taken from
+// Rook 1.20.6 (pkg/daemon/ceph/client/auth.go).
+func (v Version) ReadsAES256K() bool {
+	if v.Major == 19 {
+		return v.Compare(Version{19, 2, 6}) >= 0
+	}
+	return v.Compare(Version{20, 2, 4}) >= 0
+}
