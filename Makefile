@@ -253,15 +253,21 @@ e2e-range: e2e-prepare ## Test the same with the range provider, without Submari
 e2e-move-faults: e2e-prepare ## Test faults while mons move, with real Ceph
 	$(PROOF) -run '^TestMoveFaults$$' ./e2e/proof
 
-# The releases of Ceph for e2e-volumes.
-RELEASES ?= 18 20
+# CEPH_IMAGE is the archive of a Ceph image, with which e2e-volumes then runs instead of Debian's Ceph.
+CEPH_IMAGE ?=
+# The releases of Ceph for e2e-volumes. 18+20 has the daemons of 18 and the client of 20, which comes closest to Ceph 19.
+RELEASES ?= $(if $(CEPH_IMAGE),image,18 20 18+20)
+# TESTS is a regular expression that selects tests of e2e-volumes.
+TESTS ?= .
 
 .PHONY: e2e-volumes e2e-volumes-short e2e-volumes-prepare e2e-groups bench-groups
 e2e-volumes e2e-volumes-short e2e-groups bench-groups: export PATH := $(PATH):/usr/sbin:/sbin
 
-e2e-volumes: e2e-volumes-prepare ## Cut the link between two real Ceph clusters, and check the data after the volume commands (root)
-	@e2e/support/assets/debian.sh $(GUEST_PACKAGES)
-	ROOK_CLUSTERSET_CEPH="$(RELEASES)" go test -count=1 -parallel 4 -timeout 2h -v ./dr/drtest
+e2e-volumes: e2e-volumes-prepare ## Cut the link between two real Ceph clusters, and check the data after the volume commands (root, CEPH_IMAGE)
+	@e2e/support/assets/debian.sh $(GUEST_PACKAGES) $(if $(CEPH_IMAGE),skopeo umoci)
+	$(if $(CEPH_IMAGE),@e2e/support/assets/ceph-image.sh "$(abspath $(CEPH_IMAGE))" >/dev/null)
+	ROOK_CLUSTERSET_CEPH="$(RELEASES)" ROOK_CLUSTERSET_CEPH_IMAGE="$(abspath $(CEPH_IMAGE))" \
+	  go test -count=1 -parallel 4 -timeout 170m -v -run '$(TESTS)' ./dr/drtest
 
 e2e-volumes-short: e2e-volumes-prepare ## Test only a forced failover at the main cut points, a resync, verify and a repair, with Ceph 18
 	ROOK_CLUSTERSET_CEPH=18 go test -count=1 -timeout 30m -v \

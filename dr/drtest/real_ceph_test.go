@@ -6,7 +6,6 @@ import (
 	"context"
 	_ "embed"
 	"encoding/json"
-	"fmt"
 	"os"
 	"slices"
 	"strings"
@@ -163,13 +162,16 @@ func TestDeleteDelayAndFreeSpaceComeFromWhereAnAdminSetsThem(t *testing.T) {
 	})
 }
 
-func TestScriptFindsTheReleaseOfCeph(t *testing.T) {
+func TestClientThatCannotReadItsKeySaysWhichImageToChange(t *testing.T) {
 	t.Parallel()
-	withRealCeph(t, func(t *testing.T, w *world) {
-		releases, err := w.east.pool().CephVersions(t.Context())
-		require.NoError(t, err)
-		require.Len(t, releases, 1)
-		require.True(t, strings.HasSuffix(t.Name(), fmt.Sprint("/Ceph_", releases[0].Major)), releases)
-		require.Contains(t, rbd.TestedReleases, releases[0].Major)
-	})
+	if realReleases["Ceph 18"] == nil || realReleases["Ceph 20"] == nil {
+		t.Skip("it needs real Ceph 18 and 20: run make e2e-volumes")
+	}
+	pair, err := plainceph.Start(t.Context(), "20")
+	require.NoError(t, err)
+	t.Cleanup(pair.Stop)
+	require.NoError(t, pair.UseClient(t.Context(), "18"))
+	_, err = rbd.RunPreflight(t.Context(), rbd.NewSession(pair.East.Stream).Call)
+	require.Regexp(t, `The client has Ceph 18\.\d+\.\d+, and its key has the type aes256k, which that version can't `+
+		`read. Give Rook's toolbox the image of the CephCluster$`, err)
 }

@@ -203,7 +203,7 @@ func TestForcedFailoverOfAGroupKeepsTheOrderOfTheKernelsWrites(t *testing.T) {
 	if *cuts == 0 {
 		t.Skip("it takes long: run make e2e-groups")
 	}
-	c := startRelease(t, "20").withCounter("1d")
+	c := startRelease(t, cloningRelease()).withCounter("1d")
 	c.period = 2 * time.Second
 	last := 0
 	for attempt := range *cuts {
@@ -289,7 +289,7 @@ func BenchmarkGroup(b *testing.B) {
 
 func TestSetIsGivenUpIfAClientKeepsItsLock(t *testing.T) {
 	t.Parallel()
-	w := startRelease(t, "20")
+	w := startRelease(t, cloningRelease())
 	g := w.withGroup("a", "b")
 	const client = `import rados, rbd, time
 with rados.Rados(conffile="") as cluster, rbd.Image(cluster.open_ioctx("pool"), "%s") as image:
@@ -317,7 +317,7 @@ func TestForcedFailoverOfAGroupSurvivesAKillWithRealCeph(t *testing.T) {
 	for _, write := range []string{"hide", "promote_by_force", "restore", "keep"} {
 		t.Run(write, func(t *testing.T) {
 			t.Parallel()
-			w := startRelease(t, "20")
+			w := startRelease(t, cloningRelease())
 			inSet, newest := w.withGroup("a", "b").interval("one")
 			halfCopy(w)
 			w.killAfter("west: "+write, forceWest)

@@ -26,8 +26,8 @@ const spaceTestSize = 8 << 20
 // bytes, and the flags are those of rbd create.
 func withSmallPool(t *testing.T, quota int, flags ...string) *history {
 	t.Helper()
-	requireRelease(t, "20")
-	w := startBlueStore(t, "20")
+	requireRelease(t, cloningRelease())
+	w := startBlueStore(t, cloningRelease())
 	// The test often waits for the statistics.
 	w.west.run("ceph config set mgr mgr_tick_period 1")
 	w.west.run("ceph config set mon mon_tick_interval 1")
@@ -96,8 +96,8 @@ func TestOverwritingEverythingNeitherFillsThePoolNorLosesTheOldestPoint(t *testi
 
 func TestThinVolumesGetPointsInAPoolWithThreeTimesTheirDataFree(t *testing.T) {
 	t.Parallel()
-	requireRelease(t, "20")
-	w := startBlueStore(t, "20")
+	requireRelease(t, cloningRelease())
+	w := startBlueStore(t, cloningRelease())
 	var names []string
 	for n := range 20 {
 		names = append(names, fmt.Sprint("thin", n))

@@ -20,6 +20,14 @@ import (
 // everyPoint is a policy that makes a point of each state, and lets none of them expire during a test.
 const everyPoint = "200x1s"
 
+// cloningRelease returns the release for a test that needs Ceph 19 or later, and only has to run once.
+func cloningRelease() string {
+	if realReleases["Ceph image"] != nil {
+		return "image"
+	}
+	return "20"
+}
+
 // requireRelease skips a test unless ROOK_CLUSTERSET_CEPH has this release of Ceph.
 func requireRelease(t testing.TB, release string) {
 	t.Helper()
@@ -111,7 +119,7 @@ func (h *history) requireAllExact() {
 
 func TestEachPointHasTheDataOfItsTime(t *testing.T) {
 	t.Parallel()
-	h := startRelease(t, "20").withPointsOfBothKinds()
+	h := startRelease(t, cloningRelease()).withPointsOfBothKinds()
 	h.growAndShrink()
 	h.takeUserSnapshots()
 	h.requireNextPoint("calm")
@@ -173,7 +181,7 @@ func (h *history) buildBacklog(length int) {
 
 func TestPointsOutliveAResyncAndTheirOriginal(t *testing.T) {
 	t.Parallel()
-	h := startRelease(t, "20").withPointsOfBothKinds()
+	h := startRelease(t, cloningRelease()).withPointsOfBothKinds()
 	h.overwrite(0, objectCount, "destroyed")
 	h.transfer()
 	all := func() (found points.List) {
@@ -210,7 +218,7 @@ func TestPointsAreMarkedFromAKillOfTheMirrorDaemonUntilTheCopyIsEqual(t *testing
 	for name, delay := range map[string]time.Duration{"early": 0, "in the middle": 5 * time.Second} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			h := startRelease(t, "20").withPointsOfBothKinds()
+			h := startRelease(t, cloningRelease()).withPointsOfBothKinds()
 			h.killMirrorDuringTransfer(delay)
 			h.awaitPoints(true)
 			h.each(func(name string) {
@@ -301,7 +309,7 @@ func TestAgentReportsThatCeph18CannotKeepPoints(t *testing.T) {
 func TestPointIsTakenIfTheOriginalLosesItsPreviousSnapshotAtOnce(t *testing.T) {
 	t.Parallel()
 	withRealCeph(t, func(t *testing.T, w *world) {
-		if strings.HasSuffix(t.Name(), "/Ceph_18") {
+		if !w.canClone() {
 			t.Skip("Ceph 18 can't clone a mirror snapshot")
 		}
 		h := w.withPoints("9x1s", "a", "b")

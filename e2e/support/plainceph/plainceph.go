@@ -35,17 +35,22 @@ var siteScript string
 // Site is one Ceph cluster with its mirror daemon.
 type Site struct {
 	name, address string
-	init          *exec.Cmd
+	// root is the directory with the site's file system, and init is its first process.
+	root string
+	init *exec.Cmd
 	// prefix is the command that starts the programs of Stream. It puts them into the directory cgroup.
 	// Both are empty without a MemoryLimit.
 	prefix []string
 	cgroup string
+	// hasOwnClient is true after UseClient.
+	hasOwnClient bool
 }
 
 // Pair is two sites and the link between them.
 type Pair struct{ East, West *Site }
 
-// Start returns when the sites are peers. release is 18 or 20. The caller has to call Stop, unless Start fails.
+// Start returns when the sites are peers. release is one of assets.CephRelease. It can be followed by a plus sign and
+// the release for UseClient, as in 18+20. The caller has to call Stop, unless Start fails.
 func Start(ctx context.Context, release string) (*Pair, error) {
 	return startPair(ctx, release, "memstore")
 }
@@ -63,6 +68,7 @@ func StartWithDefaults(ctx context.Context, release string) (*Pair, error) {
 }
 
 func startPair(ctx context.Context, release, store string) (*Pair, error) {
+	release, client, hasOwnClient := strings.Cut(release, "+")
 	dir, err := assets.CephRelease(ctx, release)
 	if err != nil {
 		return nil, err
@@ -72,6 +78,9 @@ func startPair(ctx context.Context, release, store string) (*Pair, error) {
 	err = errors.Join(p.East.start(ctx, root, store), p.West.start(ctx, root, store))
 	if err == nil {
 		err = p.connect(ctx)
+	}
+	if err == nil && hasOwnClient {
+		err = p.UseClient(ctx, client)
 	}
 	if err != nil {
 		p.Stop()
@@ -98,8 +107,39 @@ func (s *Site) start(ctx context.Context, root, store string) error {
 	if _, err := bufio.NewReader(out).ReadString('\n'); err != nil {
 		return fmt.Errorf("start Ceph in %s: %w: %s", s.name, errors.Join(err, cmd.Wait()), &log)
 	}
-	s.init = cmd
+	s.init, s.root = cmd, root
 	return nil
+}
+
+// UseClient makes Stream run the programs of another release of Ceph, like a toolbox with an image of its own.
+func (p *Pair) UseClient(ctx context.Context, release string) error {
+	dir, err := assets.CephRelease(ctx, release)
+	if err != nil {
+		return err
+	}
+	const script = `mount --bind -o ro "$2" "$1/mnt"
+for shared in proc dev etc/ceph var/lib/ceph var/log run tmp; do mount --rbind "$1/$shared" "$1/mnt/$shared"; done`
+	for _, s := range []*Site{p.East, p.West} {
+		out, err := exec.CommandContext(ctx, "nsenter", "--target", s.pid(), "--mount", "--pid", "sh", "-ec", script,
+			"sh", s.root, filepath.Join(dir, "ceph-root")).CombinedOutput()
+		if err != nil {
+			return fmt.Errorf("mount the client in %s: %w: %s", s.name, err, out)
+		}
+		s.hasOwnClient = true
+	}
+	return nil
+}
+
+// Shell returns the start of a command line that runs a program as Ceph's admin.
+func (s *Site) Shell() []string {
+	command := []string{
+		"nsenter", "--target", s.pid(), "--net", "--mount", "--pid", "--root", "--wd",
+		"env", "-i", "PATH=/usr/sbin:/usr/bin",
+	}
+	if s.hasOwnClient {
+		return append(command, "chroot", "/mnt")
+	}
+	return command
 }
 
 func (s *Site) pid() string { return strconv.Itoa(s.init.Process.Pid) }
@@ -183,10 +223,7 @@ func (s *Site) Stream(ctx context.Context, stdin io.Reader, stdout io.Writer, co
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	args := slices.Concat(s.prefix, []string{
-		"nsenter", "--target", s.pid(), "--net", "--mount", "--pid", "--root", "--wd",
-		"env", "-i", "PATH=/usr/sbin:/usr/bin",
-	}, command)
+	args := slices.Concat(s.prefix, s.Shell(), command)
 	cmd := exec.CommandContext(context.WithoutCancel(ctx), args[0], args[1:]...)
 	var stderr bytes.Buffer
 	cmd.Stdout, cmd.Stderr = stdout, &stderr
