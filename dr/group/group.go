@@ -69,7 +69,7 @@ func CheckMembers(members []*volume.Side) error {
 	for _, s := range members {
 		if !slices.Contains(s.Image.Features, "exclusive-lock") {
 			return obstacle.Refuse("the image of PVC %s lacks the feature exclusive-lock. Convert the volume (%s)",
-				s.Claim.Name, advice.Docs+"use/protect.md#convert-an-existing-volume")
+				s.Claim.Name, advice.Docs+"use/storage-class.md#convert-an-existing-volume")
 		}
 		if first := members[0]; s.Interval() != first.Interval() {
 			return obstacle.Refuse("PVC %s has a snapshot interval of %s, but PVC %s has %s. Give them the same "+

@@ -41,7 +41,7 @@ func (v *Volume) CheckUnmanaged(ctx context.Context) error {
 	}
 	if managedBy != "" {
 		return obstacle.Refuse("%s in %s manages it: change that object instead (%s)",
-			managedBy, v.Cluster.Name, advice.Docs+"use/protect.md#volumes-that-cant-be-protected")
+			managedBy, v.Cluster.Name, advice.Docs+"reference/limits.md#volumes-that-cant-be-protected")
 	}
 	return nil
 }

@@ -159,7 +159,7 @@ func (r resyncer) check(ctx context.Context, t *task) error {
 		observe.CheckPeerReadsData(ctx, t.Pair), r.checkNotInTrash(ctx, t))
 }
 
-const freeSpacePage = advice.Docs + "use/protect.md#free-the-space-in-the-trash"
+const freeSpacePage = advice.Docs + "use/delete.md#free-the-space-in-the-trash"
 
 // checkNotInTrash refuses --permanently if an interrupted run has already moved the discarded image to the trash.
 func (r resyncer) checkNotInTrash(ctx context.Context, t *task) error {

@@ -90,6 +90,6 @@ func describeUnsafeClass(class string, sides []*volume.Side) advice.Warning {
 		Text: fmt.Sprintf("these volumes %s lack settings that mirroring needs in %s: %s.",
 			origin, strings.Join(sets.List(clusters), " and "), names),
 		Remedy: strings.Join(append(sentences, "You can add these settings to an existing volume without copying "+
-			"its data ("+advice.Docs+"use/protect.md#convert-an-existing-volume)."), " "),
+			"its data ("+advice.Docs+"use/storage-class.md#convert-an-existing-volume)."), " "),
 	}
 }

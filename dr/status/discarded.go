@@ -189,7 +189,7 @@ func (t trashTotal) describeSize() string {
 	return fmt.Sprintf("%d discarded copies take %s in the trash of pool %s in %s.", t.count, size, t.pool, t.cluster)
 }
 
-const freeSpacePage = advice.Docs + "use/protect.md#free-the-space-in-the-trash"
+const freeSpacePage = advice.Docs + "use/delete.md#free-the-space-in-the-trash"
 
 func (t trashTotal) describeEnd() string {
 	switch t.heldBy {

@@ -8,7 +8,7 @@ import (
 )
 
 // TrashPage is the address of the instructions for recovering an image from Ceph's trash.
-const TrashPage = advice.Docs + "use/protect.md#recover-a-deleted-image"
+const TrashPage = advice.Docs + "use/delete.md#recover-a-deleted-image"
 
 // Pool returns the pool of the image.
 func (s *Side) Pool() rbd.Pool {

@@ -72,7 +72,7 @@ func (l Location) HasPool() bool {
 var plainName = regexp.MustCompile(`^\w[\w.-]*$`)
 
 // UnsupportedPage is the URL of the list of volumes that can't be protected.
-const UnsupportedPage = advice.Docs + "use/protect.md#volumes-that-cant-be-protected"
+const UnsupportedPage = advice.Docs + "reference/limits.md#volumes-that-cant-be-protected"
 
 // Locate returns the location of a PersistentVolume's image, or a refusal if the commands don't handle the volume.
 func Locate(pv *corev1.PersistentVolume) (Location, error) {
@@ -80,7 +80,7 @@ func Locate(pv *corev1.PersistentVolume) (Location, error) {
 	switch {
 	case csi != nil && strings.HasSuffix(csi.Driver, "cephfs.csi.ceph.com"):
 		return Location{}, obstacle.Refuse("it is a CephFS volume, which these commands can't protect. Use VolSync "+
-			"for it (%s)", advice.Docs+"use/protect.md#cephfs-pvcs")
+			"for it (%s)", advice.Docs+"reference/limits.md#cephfs-pvcs")
 	case csi == nil || !strings.HasSuffix(csi.Driver, pvc.RBDDriver):
 		return Location{}, obstacle.Refuse("it isn't an RBD volume of ceph-csi")
 	}
