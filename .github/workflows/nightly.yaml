@@ -34,6 +34,30 @@ jobs:
       # The short measurements have a time limit, which the first compilation would exceed.
       - run: make demo
       - run: make ${{ matrix.target }}
+  # Users run these images, whereas the other tests take Ceph from Debian.
+  published-ceph:
+    strategy:
+      fail-fast: false
+      matrix:
+        tag: [v19, v20, v21]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    container:
+      image: debian:12
+      options: --privileged --cgroupns=host
+    steps:
+      - run: apt-get update -q && apt-get install -qy --no-install-recommends ca-certificates git make gcc libc6-dev util-linux skopeo
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-go@4a3601121dd01d1626a1e23e37211e3254c1c06c # v6.4.0
+        with:
+          go-version: 1.26.x
+          cache-dependency-path: "**/go.sum"
+      - name: Pull the image from the repository that the volume agent uses by default
+        run: |
+          image=$(sed -n 's/^ *cephImage: *//p' manifests/chart/values.yaml)
+          skopeo copy "docker://${image%:*}:${{ matrix.tag }}" docker-archive:/tmp/ceph.tar
+      - run: make e2e-volumes CEPH_IMAGE=/tmp/ceph.tar
   upgrade:
     uses: ./.github/workflows/upgrade.yaml
   # The release of Rook and its CSI driver are inputs of the test. They come from Rook's repository and from the official images.
