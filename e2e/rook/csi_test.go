@@ -84,6 +84,11 @@ func addGuest(ctx context.Context, pt rig.Point, c *rig.Cluster, images ...strin
 	require.NoError(pt, err, "%s", out)
 	began := time.Now()
 	c.Guest = rig.Need(c.Node.AddGuest(ctx, node.GuestOptions{Images: images, Files: []string{writer}}))(pt)
+	go func(guest *node.Guest) {
+		if err := guest.AwaitPanic(ctx); err != nil {
+			pt.Abort(fmt.Errorf("%s: %w", c.ID, err))
+		}
+	}(c.Guest)
 	rig.Need(c.Node.Kubectl(ctx, podsOnTheGuest, "apply", "-f", "-"))(pt)
 	pt.Notef("%s: a guest with Linux %s is Ready after %.0fs", c.ID, rig.Need(c.Guest.Run(ctx, "uname -r"))(pt),
 		time.Since(began).Seconds())

@@ -96,8 +96,9 @@ func (g *gitOpsPart) startClusters(ctx context.Context, pt rig.Point) {
 		// The tool creates the applications' pods before the guest exists.
 		rig.Need(c.Node.Kubectl(ctx, podsOnTheGuest, "apply", "-f", "-"))(pt)
 		serveGit(ctx, pt, c, filepath.Join(t.Dir, "git"))
-		t.Run(fmt.Sprintf(`k="kubectl --context %s"; $k create namespace %s; $k apply --server-side -f %s
-			$k wait crd --all --for=condition=Established`, c.ID, g.tool.namespace, gitOpsInput("crds")))
+		t.Run(fmt.Sprintf(`k="kubectl --context %s"; $k create namespace %s; $k apply --server-side -f %s`,
+			c.ID, g.tool.namespace, gitOpsInput("crds")))
+		require.NoError(pt, c.Node.WaitForCRDs(ctx))
 		if controllers := g.tool.start(t, c); c == g.East {
 			g.controllers = controllers
 		}

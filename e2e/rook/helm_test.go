@@ -73,7 +73,7 @@ func (r release) requireUploadsSize(size int) {
 func startSnapshotController(ctx context.Context, pt rig.Point, c *rig.Cluster) {
 	inputs := os.Getenv(csiVariable)
 	rig.Need(c.Node.Kubectl(ctx, nil, "apply", "--server-side", "-f", filepath.Join(inputs, "snapshot-crds")))(pt)
-	rig.Need(c.Node.Kubectl(ctx, nil, "wait", "--for=condition=Established", "crd", "--all", untilHang))(pt)
+	require.NoError(pt, c.Node.WaitForCRDs(ctx))
 	controller := c.Node.Command(ctx, filepath.Join(inputs, "snapshot-controller"), "--kubeconfig="+c.Node.Kubeconfig)
 	require.NoError(pt, controller.Start())
 	pt.Cleanup(func() {

@@ -124,9 +124,10 @@ func nameImages(ctx context.Context, c *rig.Cluster) error {
 func (p *part) installRook(ctx context.Context, pt rig.Point, clusters ...*rig.Cluster) {
 	for _, c := range clusters {
 		require.NoError(pt, nameImages(ctx, c))
+		rig.Need(c.Node.Kubectl(ctx, nil, "-n", rig.CephNamespace, "create", "-f", example("crds.yaml"),
+			"-f", example("common.yaml"), "-f", example("csi-operator.yaml")))(pt)
+		require.NoError(pt, c.Node.WaitForCRDs(ctx))
 		for _, args := range [][]string{
-			{"create", "-f", example("crds.yaml"), "-f", example("common.yaml"), "-f", example("csi-operator.yaml")},
-			{"wait", "crd", "--all", "--for=condition=Established", untilHang},
 			{"create", "-f", example("operator.yaml"), "-f", example("toolbox.yaml")},
 			{"rollout", "status", rig.OperatorDeployment, untilHang},
 			// Rook needs the CRDs of the CSI operator, but not its pod. startDriver starts that.

@@ -4,6 +4,7 @@ package guest
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"encoding/base64"
 	"errors"
@@ -99,4 +100,18 @@ func (s *Shell) LastWords() error {
 	log, _ := os.ReadFile(s.console)
 	log = harmless.ReplaceAll(log, nil)
 	return fmt.Errorf("the console of the guest ends with:\n%s", log[max(0, len(log)-3000):])
+}
+
+// AwaitPanic returns the end of the console as soon as the guest's kernel has panicked, or nil when the context ends.
+func (s *Shell) AwaitPanic(ctx context.Context) error {
+	for {
+		if log, _ := os.ReadFile(s.console); bytes.Contains(log, []byte("Kernel panic")) {
+			return fmt.Errorf("the kernel of the guest has panicked: %w", s.LastWords())
+		}
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-time.After(5 * time.Second):
+		}
+	}
 }

@@ -10,8 +10,10 @@ import (
 	"os"
 	"os/exec"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/kubernetes/scheme"
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/tools/remotecommand"
@@ -40,6 +42,18 @@ func (n *Node) Kubectl(ctx context.Context, in []byte, args ...string) (string, 
 		cmd.Stdin, cmd.Stdout, cmd.Stderr = bytes.NewReader(in), stdout, stderr
 		return cmd.Run()
 	})
+}
+
+// WaitForCRDs waits until all CRDs are established. kubectl wait fails on a CRD that has no conditions yet, so this
+// repeats it.
+func (n *Node) WaitForCRDs(ctx context.Context) error {
+	var last error
+	err := wait.PollUntilContextTimeout(ctx, time.Second, process.HangTimeout, true,
+		func(ctx context.Context) (bool, error) {
+			_, last = n.Kubectl(ctx, nil, "wait", "crd", "--all", "--for=condition=Established")
+			return last == nil, nil
+		})
+	return errors.Join(err, last)
 }
 
 // Exec runs a command in a container, or in the only one if the name is empty, and returns its standard output. Its

@@ -117,8 +117,7 @@ func TestKubeProxyWithoutExternalIPsIsReported(t *testing.T) {
 		"\"true\"}}\n---\n"
 	_, err = n.Kubectl(ctx, append([]byte(namespace), kind...), "apply", "-f", "-")
 	require.NoError(t, err)
-	_, err = n.Kubectl(ctx, nil, "wait", "--for=condition=Established", "crd", "--all")
-	require.NoError(t, err)
+	require.NoError(t, n.WaitForCRDs(ctx))
 	cluster := rookstandin.NewCephCluster("rook-ceph", "my-cluster")
 	require.NoError(t, n.Client.Create(ctx, cluster))
 	_, err = n.Kubectl(ctx, []byte(strings.Replace(monAtGlobalIP, "UID", string(cluster.GetUID()), 1)), "apply", "-f",

@@ -29,6 +29,8 @@ type row struct {
 type Point struct {
 	*testing.T
 	Report *Report
+	// Abort ends whichever point is running and fails the test, for a fault that no wait would notice.
+	Abort func(cause error)
 }
 
 // Errorf fails the point, and keeps the reason for the report.

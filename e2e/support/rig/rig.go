@@ -90,6 +90,10 @@ func (p *Rig) Run(t *testing.T, steps []Step) (isInterrupted bool) {
 	if deadline, ok := t.Deadline(); ok {
 		ctx, end = context.WithDeadline(ctx, deadline.Add(-cleanupTime))
 	}
+	abort := func(cause error) {
+		t.Error(cause)
+		end()
+	}
 	defer func() {
 		end()
 		p.stop(t, before)
@@ -112,6 +116,7 @@ func (p *Rig) Run(t *testing.T, steps []Step) (isInterrupted bool) {
 		run := func() bool {
 			return p.Report.run(t, s.name, s.text, func(pt Point) {
 				pt.Cleanup(func() { p.logJournals(pt) })
+				pt.Abort = abort
 				s.run(ctx, pt)
 			})
 		}

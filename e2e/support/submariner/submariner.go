@@ -76,14 +76,14 @@ func Join(ctx context.Context, o Options) (*Member, error) {
 		m.Broker = m
 	}
 	crds := filepath.Join(o.Release, "crds")
-	for _, args := range [][]string{
-		{"apply", "--server-side", "-f", crds},
-		{"wait", "--for=condition=Established", "-f", crds},
-		{"apply", "-f", "-"},
-	} {
-		if _, err := o.Node.Kubectl(ctx, []byte("---"+account), args...); err != nil {
-			return nil, err
-		}
+	if _, err := o.Node.Kubectl(ctx, nil, "apply", "--server-side", "-f", crds); err != nil {
+		return nil, err
+	}
+	if err := o.Node.WaitForCRDs(ctx); err != nil {
+		return nil, err
+	}
+	if _, err := o.Node.Kubectl(ctx, []byte("---"+account), "apply", "-f", "-"); err != nil {
+		return nil, err
 	}
 	token, err := o.Node.Kubectl(ctx, nil, "-n", Namespace, "create", "token", "submariner", "--duration=24h")
 	if err != nil {
