@@ -35,7 +35,7 @@ LINTER := $(CACHE)/golangci-lint-$(shell cat $(LINT_MODULE)/go.mod $(LINT_MODULE
 export GOLANGCI_LINT_CACHE := $(CURDIR)/bin/lint-cache
 
 # The targets that `make help` shows.
-MAIN_TARGETS := demo|playground|build|push|generate|clean|lint|format|test|test-all|e2e|site
+MAIN_TARGETS := demo|demo-disaster|playground|build|push|generate|clean|lint|format|test|test-all|e2e|site
 
 # A line that starts with ##@ is the heading of the targets below it. The argument is a regular expression for their names.
 list_targets = awk -F ':.*\#\# ' '/^\#\#@ / {heading = "\n" substr($$0, 5) "\n"} \
@@ -51,7 +51,7 @@ help-all:
 
 # With micromamba, the first run need not compile etcd and kube-apiserver. `make test CONDA=` uses the current Kubernetes instead.
 CONDA ?= 1
-demo test: export ROOK_CLUSTERSET_CONDA := $(CONDA)
+demo demo-disaster test: export ROOK_CLUSTERSET_CONDA := $(CONDA)
 # The compiler needs less CPU time if it collects garbage less often.
 test: export GOGC ?= 400
 
@@ -60,6 +60,16 @@ test: export GOGC ?= 400
 .PHONY: demo
 demo: ## Show on a real API server why Ceph daemons need global IPs, and how they get them
 	@e2e/demo/run.sh
+
+.PHONY: demo-disaster
+demo-disaster: export PATH := $(PATH):/usr/sbin:/sbin
+demo-disaster: ## Lose a site and get its data back, with real Ceph (root, Debian). KEEP=1 leaves the clusters running
+	@[ "$$(id -u)" = 0 ] || { echo "This demo needs root, because Ceph runs in namespaces of its own." >&2; exit 1; }
+	@[ -f /etc/debian_version ] || { echo "This demo needs Debian, from whose packages it installs Ceph." >&2; exit 1; }
+	@unshare --net --pid --mount --fork true || { echo "This demo has to create namespaces. In a container, use --privileged." >&2; exit 1; }
+	@e2e/support/assets/debian.sh
+	@e2e/support/assets/ceph.sh >/dev/null & trap wait EXIT; $(MAKE) -s build; e2e/support/assets/program.sh etcd kube-apiserver >/dev/null; wait $$!
+	@go test -C dr/drtest -count=1 -timeout 0 -run '^TestDisasterDemo$$' -demo "$(CURDIR)/bin/rook-clusterset" $(if $(KEEP),-keep-demo)
 
 # The directory for the kubeconfig and the programs of the playground.
 PLAYGROUND ?= bin/playground
@@ -123,7 +133,7 @@ lint-workflows: ## Check the GitHub workflows with actionlint, and that each act
 	  echo "Pin these actions to the commit of a release, and name the release in a comment." >&2; exit 1; fi
 
 .PHONY: lint-scripts
-lint-scripts: ## Check the shell scripts with ShellCheck and the Python files with Pyflakes
+lint-scripts: ## Check the shell scripts with ShellCheck and the Python files with Pyflakes and for Python 3.9
 	@.ci/lint-scripts
 
 $(LINTER):

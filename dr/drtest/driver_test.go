@@ -64,6 +64,9 @@ func (s *site) provision(claimName, name string, flags ...string) {
 		"1Gi", cmp.Or(s.capacity, "1Gi"), "$IMAGE", imageOf(name), "$FEATURES", features,
 		"$HANDLE", fmt.Sprintf("0001-%04x-%s-%016x-%s", len(clusterID), clusterID, s.poolID, uuidOf(name)),
 	).Replace(provisionedVolume)), pv))
+	if s.mapOptions != "" {
+		pv.Spec.CSI.VolumeAttributes["mapOptions"] = s.mapOptions
+	}
 	claim.UID, claim.Labels = types.UID(claimUIDOf(name)), map[string]string{"app": claim.Name}
 	claim.Spec = corev1.PersistentVolumeClaimSpec{
 		VolumeName: pv.Name, StorageClassName: &pv.Spec.StorageClassName,

@@ -19,6 +19,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -46,6 +47,8 @@ type programWorld struct {
 	kubeconfig string
 	// running counts the programs in the toolboxes.
 	running sync.WaitGroup
+	// allowsFailures is true if a program in a toolbox may fail without failing the test.
+	allowsFailures atomic.Bool
 }
 
 func newProgramWorld(t *testing.T, start func(context.Context, string) (*plainceph.Pair, error)) *programWorld {
@@ -76,10 +79,16 @@ func newProgramWorld(t *testing.T, start func(context.Context, string) (*plaince
 func (w *programWorld) loseEast() {
 	w.t.Helper()
 	require.NoError(w.t, w.link.Cut(w.t.Context()))
+	w.refuseConnectionsToEast(w.kubeconfig)
+}
+
+// refuseConnectionsToEast writes a kubeconfig in which nothing listens at the address of east.
+func (w *programWorld) refuseConnectionsToEast(path string) {
+	w.t.Helper()
 	config, err := clientcmd.LoadFromFile(w.kubeconfig)
 	require.NoError(w.t, err)
 	config.Clusters[w.east.name].Server = "http://127.0.0.1:1"
-	require.NoError(w.t, clientcmd.WriteToFile(*config, w.kubeconfig))
+	require.NoError(w.t, clientcmd.WriteToFile(*config, path))
 }
 
 func (s *site) addToolboxPod() {
@@ -144,7 +153,7 @@ func (w *programWorld) serve(apiServer *rest.Config, in *plainceph.Site, daemons
 		w.running.Add(1)
 		defer w.running.Done()
 		// The plugin would start a script again that was killed for its use of memory, so the test has to notice it.
-		if err := serveExec(to, r, in); err != nil {
+		if err := serveExec(to, r, in); err != nil && !w.allowsFailures.Load() {
 			w.t.Errorf("run a program in the toolbox: %v", err)
 		}
 	})

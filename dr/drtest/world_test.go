@@ -90,6 +90,8 @@ type site struct {
 	imageFlags []string
 	// capacity is that of each new PV. The default is 1Gi, whatever the size of the image is.
 	capacity string
+	// mapOptions are those of each new PV, unless they are empty.
+	mapOptions string
 }
 
 // withModel runs a test in virtual time.

@@ -51,7 +51,7 @@ func (s *Site) StartKernel(ctx context.Context, dir string) (*Kernel, error) {
 		return nil, err
 	}
 	k := &Kernel{login: fmt.Sprintf("%s:3300 name=node,secret=%s,ms_mode=prefer-crc", s.address, bytes.TrimSpace(key))}
-	args := append([]string{"--target", s.pid(), "--net"}, machine.Command()...)
+	args := append([]string{"--target", s.PID(), "--net"}, machine.Command()...)
 	k.qemu = exec.CommandContext(ctx, "nsenter", args...)
 	k.qemu.Env = append(os.Environ(), "TMPDIR="+dir)
 	k.qemu.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}

@@ -120,7 +120,7 @@ func (p *Pair) UseClient(ctx context.Context, release string) error {
 	const script = `mount --bind -o ro "$2" "$1/mnt"
 for shared in proc dev etc/ceph var/lib/ceph var/log run tmp; do mount --rbind "$1/$shared" "$1/mnt/$shared"; done`
 	for _, s := range []*Site{p.East, p.West} {
-		out, err := exec.CommandContext(ctx, "nsenter", "--target", s.pid(), "--mount", "--pid", "sh", "-ec", script,
+		out, err := exec.CommandContext(ctx, "nsenter", "--target", s.PID(), "--mount", "--pid", "sh", "-ec", script,
 			"sh", s.root, filepath.Join(dir, "ceph-root")).CombinedOutput()
 		if err != nil {
 			return fmt.Errorf("mount the client in %s: %w: %s", s.name, err, out)
@@ -133,7 +133,7 @@ for shared in proc dev etc/ceph var/lib/ceph var/log run tmp; do mount --rbind "
 // Shell returns the start of a command line that runs a program as Ceph's admin.
 func (s *Site) Shell() []string {
 	command := []string{
-		"nsenter", "--target", s.pid(), "--net", "--mount", "--pid", "--root", "--wd",
+		"nsenter", "--target", s.PID(), "--net", "--mount", "--pid", "--root", "--wd",
 		"env", "-i", "PATH=/usr/sbin:/usr/bin",
 	}
 	if s.hasOwnClient {
@@ -142,11 +142,12 @@ func (s *Site) Shell() []string {
 	return command
 }
 
-func (s *Site) pid() string { return strconv.Itoa(s.init.Process.Pid) }
+// PID returns the ID of a process in the namespaces of the site.
+func (s *Site) PID() string { return strconv.Itoa(s.init.Process.Pid) }
 
 func (p *Pair) connect(ctx context.Context) error {
 	err := errors.Join(
-		p.East.network(ctx, "ip link add link0 type veth peer name link0 netns "+p.West.pid()),
+		p.East.network(ctx, "ip link add link0 type veth peer name link0 netns "+p.West.PID()),
 		p.East.network(ctx, "ip link set link0 up && ip route add "+p.West.address+" dev link0"),
 		p.West.network(ctx, "ip link set link0 up && ip route add "+p.East.address+" dev link0"))
 	if err != nil {
@@ -191,7 +192,7 @@ func (p *Pair) Stop() {
 
 // network runs a shell command of this machine in the network namespace of the site.
 func (s *Site) network(ctx context.Context, script string) error {
-	out, err := exec.CommandContext(ctx, "nsenter", "--target", s.pid(), "--net", "sh", "-c", script).CombinedOutput()
+	out, err := exec.CommandContext(ctx, "nsenter", "--target", s.PID(), "--net", "sh", "-c", script).CombinedOutput()
 	if err != nil {
 		return fmt.Errorf("run %s: %w: %s", script, err, out)
 	}

@@ -46,7 +46,7 @@ func (s *Site) LimitMemory(limit int) (MemoryLimit, error) {
 		// The machine uses version 1 of cgroups.
 		l, limitFile = MemoryLimit{l.dir + "/memory", "memory.max_usage_in_bytes"}, "memory.limit_in_bytes"
 	}
-	l.dir = filepath.Join(l.dir, "plainceph-"+s.pid())
+	l.dir = filepath.Join(l.dir, "plainceph-"+s.PID())
 	err := os.Mkdir(l.dir, 0o755)
 	if err == nil {
 		err = os.WriteFile(filepath.Join(l.dir, limitFile), []byte(strconv.Itoa(limit)), 0o644)
