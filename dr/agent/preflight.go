@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/risk"
 )
 
 // preflightPeriod is how often the agent repeats its preflight. Its own image can't change, but the cluster's can.
@@ -22,7 +23,7 @@ func (r *round) runPreflight(ctx context.Context) {
 	if r.now.Sub(r.preflight.at) >= preflightPeriod {
 		if found, err := rbd.RunPreflight(ctx, r.Local); err == nil {
 			if fault := found.ImageFault(); fault != "" && fault != r.preflight.fault {
-				r.Print("warning: " + rbd.DescribeAgentFault("the volume agent", fault))
+				r.Print("warning: " + risk.DescribeAgentFault("the volume agent", fault))
 			}
 			r.preflight = preflight{r.now, found.ImageFault()}
 		}

@@ -162,3 +162,13 @@ func TestOneSlowReadOnlyLeavesItsOwnVolumeUnknown(t *testing.T) {
 		require.Equal(t, status.Protected, states["b"].State)
 	})
 }
+
+func TestFullPoolOfACopyIsAProblemBeforeTheCopyIsOld(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		a := w.withProtected("a").startAgents()
+		w.model.edit(func() { w.model.west.available = 0 })
+		a.await("a", status.Problem)
+		require.Contains(t, encode(a.ofEast.status("a").Problems), "is full, so rbd-mirror can't go on")
+		require.Contains(t, encode(w.command().status()["a"].Problems), "pool pool in west is full")
+	})
+}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/change"
@@ -199,7 +200,9 @@ func (p *Promoter) showUndeletion(t *Takeover) {
 	p.Say(t, "its original has been deleted, so %s takes the copy out of its trash", t.Cluster.Name)
 	p.ShowPlan(t)
 	if t.trashed.IsHalfCopied() {
-		p.WarnOf(t, "its last transfer may lack data, so it gets the one before")
+		p.WarnOf(t, "its last transfer may lack data, because the original was deleted during it or just after it, so "+
+			"it gets the one before. The newer state stays in the trash, where you can check it (%s)",
+			advice.Docs+"use/delete.md#recover-a-copy-by-hand")
 	}
 	if t.isCopiedBack() {
 		p.Say(t, "that data has to be copied into a new image, which takes time and space")

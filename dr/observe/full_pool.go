@@ -37,7 +37,5 @@ func checkNotStalled(ctx context.Context, s *volume.Side) error {
 	if time.Since(since) < fullPoolPatience {
 		return nil
 	}
-	return obstacle.Refuse("pool %s in %s is full, so rbd-mirror can't go on. Add capacity, raise the pool's quota, "+
-		"or delete recovery points or images in the trash that you no longer need. Run the command again when Ceph "+
-		"has freed the space", pool, s.Cluster.Name)
+	return obstacle.Refuse("%s. Run the command again when Ceph has freed the space", s.DescribeFullPool())
 }

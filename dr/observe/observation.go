@@ -64,7 +64,9 @@ type Site struct {
 	Surroundings *volume.Surroundings
 	DataPool     *string
 	DeleteDelay  *rbd.DeleteDelay
-	Guard        *Guard
+	// IsPoolFull is true if the pool of the copy is known to have no free space.
+	IsPoolFull bool
+	Guard      *Guard
 	// DeploymentWarnings say why the application's manifests might not work in this cluster.
 	DeploymentWarnings []string
 	// Errors say why some of these fields are missing. Entries can be nil.

@@ -217,6 +217,7 @@ func readStandby(ctx context.Context, d Direction) {
 	if s.keep(s.Cluster.Unreadable("read "+rbd.DeleteDelayOption, err)) {
 		s.DeleteDelay = &delay
 	}
+	s.IsPoolFull = s.HasCopy() && IsPoolFull(ctx, s.Side)
 	if s.PV == nil {
 		return
 	}

@@ -28,7 +28,7 @@ import (
 //	lock            An entry in the ConfigMap of locks, which expires after 30 seconds.
 //	check           Nothing.
 //	confirm         Nothing.
-//	reserve the PV  A pending PVC names the protected volume. Otherwise, the next PVC of the name binds to that volume,
+//	reserve the PV  A pending PVC names the protected volume. Otherwise, the next PVC of the name binds to it,
 //	                unless a controller owns the present one and would fill its successor.
 //	bind the PVC    This step makes three writes. The other PVC's volume gets the reclaim policy Retain, that PVC is
 //	                deleted, and a PVC for the protected volume is created, unless a tool has been faster.

@@ -12,6 +12,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
+	"github.com/rook-clusterset/rook-clusterset/dr/risk"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -192,6 +193,9 @@ func checkStandby(v *verdict, d observe.Direction) {
 	if s.HasCopy() && s.PV != nil && v.Released == nil {
 		v.add(s.CheckAdopted(d.There.Cluster.Inventory))
 	}
+	if s.IsPoolFull && v.Released == nil {
+		v.addProblem("%s", s.DescribeFullPool())
+	}
 	if s.DataPool != nil {
 		v.add(d.Incoming().CheckDataPool(*s.DataPool))
 	}
@@ -218,7 +222,7 @@ func checkDeleteDelay(v *verdict, d observe.Direction) {
 func checkAgentImage(v *verdict, d observe.Direction) {
 	if agent := d.Here.Agent; agent.ImageFault != "" && !agent.IsSilent {
 		fault := records.QuoteAgent(agent.ImageFault)
-		v.addWarning("%s", rbd.DescribeAgentFault("the volume agent in "+d.Here.Cluster.Name, fault))
+		v.addWarning("%s", risk.DescribeAgentFault("the volume agent in "+d.Here.Cluster.Name, fault))
 	}
 }
 

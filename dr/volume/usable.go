@@ -1,6 +1,9 @@
 package volume
 
 import (
+	"cmp"
+	"fmt"
+
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
@@ -88,4 +91,11 @@ func (p Pair) CheckDataPool(chosen string) error {
 		}
 	}
 	return nil
+}
+
+// DescribeFullPool returns sentences, without the last period, for a copy whose pool has no free space.
+func (s *Side) DescribeFullPool() string {
+	return fmt.Sprintf("pool %s in %s is full, so rbd-mirror can't go on. Add capacity, raise the pool's quota, or "+
+		"delete recovery points or images in the trash that you no longer need",
+		cmp.Or(s.Image.DataPool, s.PoolName), s.Cluster.Name)
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/peering"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/risk"
 	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
 	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
@@ -253,7 +254,7 @@ func runPreflight(cmd *cobra.Command, sites ...site) {
 	var warnings []advice.Warning
 	for _, s := range sites {
 		if found, err := rbd.RunPreflight(cmd.Context(), s.RBD); err == nil {
-			warnings = append(warnings, found.ToolboxWarnings(s.Name)...)
+			warnings = append(warnings, risk.ToolboxWarnings(found, s.Name)...)
 		}
 	}
 	output.Warn(cmd.ErrOrStderr(), warnings...)

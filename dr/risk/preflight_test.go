@@ -1,26 +1,31 @@
-package rbd
+package risk
 
 import (
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 )
 
 func TestPreflightNamesWhatHasToChange(t *testing.T) {
-	newest := Version{20, 2, 4}
+	v := func(major, minor, patch int) rbd.Version {
+		return rbd.Version{Major: major, Minor: minor, Patch: patch}
+	}
+	newest := v(20, 2, 4)
 	for name, c := range map[string]struct {
-		daemon, client Version
+		daemon, client rbd.Version
 		python         string
 		missing        []string
 		want           []string
 	}{
 		"a new cluster":                      {daemon: newest, client: newest},
-		"an old cluster with a newer client": {daemon: Version{18, 2, 7}, client: newest},
+		"an old cluster with a newer client": {daemon: v(18, 2, 7), client: newest},
 		"a toolbox that can't read new keys": {
-			daemon: newest, client: Version{20, 2, 1}, want: []string{"toolbox has Ceph 20.2.1, which can't log in"},
+			daemon: newest, client: v(20, 2, 1), want: []string{"toolbox has Ceph 20.2.1, which can't log in"},
 		},
-		"a cluster that has no new keys either": {daemon: Version{20, 2, 3}, client: Version{20, 2, 1}},
+		"a cluster that has no new keys either": {daemon: v(20, 2, 3), client: v(20, 2, 1)},
 		"an old Python": {
 			daemon: newest, client: newest, python: "3.6.8", want: []string{"has Python 3.6.8, but needs 3.9"},
 		},
@@ -29,19 +34,21 @@ func TestPreflightNamesWhatHasToChange(t *testing.T) {
 			daemon: newest, client: newest, missing: []string{"IoCtx::mapext"}, want: []string{"lacks IoCtx::mapext"},
 		},
 		"a cluster with known faults": {
-			daemon: Version{19, 2, 2}, client: Version{19, 2, 2}, want: []string{"Upgrade the CephCluster"},
+			daemon: v(19, 2, 2), client: v(19, 2, 2), want: []string{"Upgrade the CephCluster"},
 		},
 		"only the toolbox has known faults": {
-			daemon: Version{19, 2, 3}, client: Version{19, 2, 0},
+			daemon: v(19, 2, 3), client: v(19, 2, 0),
 			want: []string{"toolbox has Ceph 19.2.0, which can crash", "tested with Ceph 19"},
 		},
 		"an untested release": {
-			daemon: Version{21, 2, 0}, client: Version{21, 2, 1}, want: []string{"tested with Ceph 21"},
+			daemon: v(21, 2, 0), client: v(21, 2, 1), want: []string{"tested with Ceph 21"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			p := Preflight{Daemons: []Version{c.daemon}, Client: c.client, Python: c.python, Missing: c.missing}
-			warnings := p.ToolboxWarnings("west")
+			p := rbd.Preflight{
+				Daemons: []rbd.Version{c.daemon}, Client: c.client, Python: c.python, Missing: c.missing,
+			}
+			warnings := ToolboxWarnings(p, "west")
 			require.Len(t, warnings, len(c.want))
 			for i, want := range c.want {
 				require.Contains(t, strings.Join([]string{warnings[i].Text, warnings[i].Remedy}, " "), want)
