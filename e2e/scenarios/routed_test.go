@@ -167,7 +167,7 @@ func (c *cluster) reportsOutdatedToken(t *testing.T) {
 		record.Mons[i] = netip.AddrPortFrom(netip.AddrFrom4([4]byte{192, 0, 2, byte(i)}), 3300)
 		require.NoError(t, peertoken.Store(t.Context(), c.World.Plane.Client, c.Namespace, record))
 		c.waitUntil("PeersUpToDate is "+string(want), func() bool {
-			conditions := get(c, "my-cluster", &v1alpha1.CephClusterAddresses{}).Status.Conditions
+			conditions := c.addresses().Conditions
 			return meta.IsStatusConditionPresentAndEqual(conditions, v1alpha1.ConditionPeersUpToDate, want)
 		})
 	}
