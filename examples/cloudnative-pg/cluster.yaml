@@ -24,6 +24,3 @@ spec:
       database: app
       owner: app
       secret: {name: db-password}
-  # A replica that no longer follows the primary then shows as not ready.
-  probes:
-    readiness: {type: streaming}
