@@ -169,6 +169,6 @@ func TestFullPoolOfACopyIsAProblemBeforeTheCopyIsOld(t *testing.T) {
 		w.model.edit(func() { w.model.west.available = 0 })
 		a.await("a", status.Problem)
 		require.Contains(t, encode(a.ofEast.status("a").Problems), "is full, so rbd-mirror can't go on")
-		require.Contains(t, encode(w.command().status()["a"].Problems), "pool pool in west is full")
+		require.Contains(t, encode(w.command().status()["a"].Problems), "pool in west is full")
 	})
 }
