@@ -209,7 +209,7 @@ func (s *clusterset) failOverGateway(ctx context.Context, pt rig.Point) time.Dur
 }
 
 func (s *clusterset) idleTimeout(ctx context.Context, pt rig.Point, verb string, value ...string) string {
-	command := []string{"ceph", "config", verb, "client.rbd-mirror-peer", "ms_connection_idle_timeout"}
+	command := []string{"ceph", "config", verb, peerUser, "ms_connection_idle_timeout"}
 	return strings.TrimSpace(rig.Need(s.WestCeph.Shell.Run(ctx, nil, append(command, value...)...))(pt))
 }
 
