@@ -31,7 +31,7 @@ const ordinaryCluster = `{mon: {count: 3}, security: {cephx: {csi: {keyType: aes
   network: {connections: {requireMsgr2: true}},
   healthCheck: {daemonHealth: {mon: {interval: 15s}, status: {interval: 15s}}}}`
 
-// mirroringParameters are those that docs/use/protect.md asks for in the StorageClass.
+// mirroringParameters are those that docs/use/storage-class.md asks for in the StorageClass.
 const mirroringParameters = `
   imageFeatures: layering,exclusive-lock,object-map,fast-diff,deep-flatten
   mapOptions: krbd:notrim,noshare

@@ -11,7 +11,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rig"
 )
 
-// verifySteps runs the blocks of docs/use/protect.md that convert, verify and repair a volume, with a pod.
+// verifySteps runs the blocks of the documentation that convert, verify and repair a volume, with a pod.
 func (p *part) verifySteps() []rig.Step {
 	return []rig.Step{
 		rig.NewStep("clusters", "two clusters have routes, Rook and rook-clusterset", p.installOnRoutedSites),

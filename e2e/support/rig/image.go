@@ -47,7 +47,7 @@ func (d Disk) Spec() string { return d.Pool + "/" + d.Image }
 // IsOfClaim returns whether the image is that of a PVC. Those are mirrored by snapshots, and the others have a journal.
 func (d Disk) IsOfClaim() bool { return strings.HasPrefix(d.Image, "csi-vol-") }
 
-// RecoverFromTrash gets an image back with the blocks of docs/use/protect.md, and returns the checksum of the result.
+// RecoverFromTrash gets an image back with the blocks of docs/use/delete.md, and returns the checksum of the result.
 func (c *CephCluster) RecoverFromTrash(t Terminal, d Disk) string {
 	here := Edit{"west", c.Cluster.ID}
 	listed := t.RunPages("list-trash", here)
