@@ -188,7 +188,7 @@ func TestResyncOnlyCountsTheSpaceThatItFrees(t *testing.T) {
 		"a deletion in a full pool":    {func(s *modelSite) { s.available = 0 }, deleteEast, ""},
 		"the image has a clone": {
 			func(s *modelSite) { s.images[imageOf("a")].descendants = []string{"pool/clone"} },
-			deleteEast, "rbd flatten for each of these images: pool/clone",
+			deleteEast, "rbd flatten for each of these images: pool/clone (but not with Ceph 19.2.0",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -3,7 +3,6 @@ package observe
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
@@ -88,8 +87,7 @@ func CheckNoDependents(ctx context.Context, s *volume.Side, deletedFirst ...stri
 		return err
 	case len(descendants) > 0:
 		return obstacle.Refuse("VolumeSnapshots, clones or a rehearsal in %s still depend on it. Delete them, end the "+
-			"rehearsal, or run rbd flatten for each of these images: %s", s.Cluster.Name,
-			strings.Join(descendants, ", "))
+			"rehearsal, or %s", s.Cluster.Name, rbd.AdviseFlattening(descendants))
 	case len(s.Image.UserSnapshots) > 0:
 		return obstacle.Refuse("its image in %s has snapshots. Remove those that rbd snap ls shows for %s",
 			s.Cluster.Name, s.Spec())

@@ -38,7 +38,7 @@ func checkIndependent(ctx context.Context, s *volume.Side) error {
 		}
 		if len(descendants) > 0 {
 			remedies = append(remedies, "Its VolumeSnapshots and clones must be deleted or become independent. "+
-				"To keep them, run rbd flatten for each of these images: "+strings.Join(descendants, ", "))
+				"To keep them, "+rbd.AdviseFlattening(descendants))
 		}
 		if len(s.Image.UserSnapshots) > 0 {
 			remedies = append(remedies, "Remove the snapshots that rbd snap ls shows for "+s.Spec())

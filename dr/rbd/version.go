@@ -3,6 +3,7 @@ package rbd
 import (
 	"fmt"
 	"slices"
+	"strings"
 )
 
 // Version is a version of Ceph, such as 19.2.3.
@@ -28,7 +29,15 @@ func (v Version) Compare(other Version) int {
 func (v Version) IsTested() bool { return v.Major == 18 || v.Major == 20 }
 
 // CorruptsWhenFlattening returns whether librbd can write wrong data when it flattens a clone (ceph/ceph#61168).
-func (v Version) CorruptsWhenFlattening() bool { return v == Version{19, 2, 0} }
+func (v Version) CorruptsWhenFlattening() bool {
+	return v.Major == 19 && v.Compare(Version{19, 2, 1}) < 0
+}
+
+// AdviseFlattening returns a clause that tells the user to flatten the images, which are given as POOL/IMAGE.
+func AdviseFlattening(images []string) string {
+	return "run rbd flatten for each of these images: " + strings.Join(images, ", ") +
+		" (but not with Ceph 19.2.0, which can corrupt their data)"
+}
 
 // HasKnownFaults returns whether librbd can crash in a forced promotion (ceph/ceph#62044), and can deadlock when
 // mirroring is disabled (ceph/ceph#62128).

@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
@@ -228,8 +227,8 @@ func (r resyncer) checkDeletion(t *task) error {
 	switch {
 	case r.isPermanent && !s.Deletion.IsPermanent:
 		return obstacle.Refuse("--permanently can't delete its image in %s, because VolumeSnapshots, clones or a "+
-			"rehearsal still depend on it. Delete them, end the rehearsal, or run rbd flatten for each of these "+
-			"images: %s", s.Cluster.Name, strings.Join(s.Deletion.Clones, ", "))
+			"rehearsal still depend on it. Delete them, end the rehearsal, or %s", s.Cluster.Name,
+			rbd.AdviseFlattening(s.Deletion.Clones))
 	case r.isPermanent:
 		return nil
 	case t.isHalfDeleted:
