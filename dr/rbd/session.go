@@ -6,9 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os/exec"
 	"strings"
 	"sync"
 	"sync/atomic"
+	"syscall"
 )
 
 // Request is one call of an operation of the script.
@@ -52,6 +54,26 @@ const (
 func HasNumber(err error, number int) bool {
 	failure, hasFailed := errors.AsType[Error](err)
 	return hasFailed && failure.Number == number
+}
+
+// HasCrashed returns whether the error says that the process of the script was ended by a fault in a library. A process
+// that was killed, for example together with its pod, hasn't crashed.
+func HasCrashed(err error) bool {
+	var signal syscall.Signal
+	if local, ok := errors.AsType[*exec.ExitError](err); ok {
+		status, _ := local.Sys().(syscall.WaitStatus)
+		signal = status.Signal()
+	} else if remote, ok := errors.AsType[remoteExit](err); ok {
+		signal = syscall.Signal(remote.ExitStatus() - 128)
+	}
+	// A toolbox runs on Linux even if the plugin doesn't, and these two have the same numbers everywhere.
+	return signal == syscall.SIGSEGV || signal == syscall.SIGABRT
+}
+
+// remoteExit is client-go's error for a command in a pod. Its status is 128 plus the number of a fatal signal.
+type remoteExit interface {
+	error
+	ExitStatus() int
 }
 
 // UserVariable is the environment variable that names the Ceph user of the script, without the prefix "client.". The

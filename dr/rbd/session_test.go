@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os/exec"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -93,4 +94,21 @@ func TestCrashInTheSearchForHolesEndsNoOtherRequest(t *testing.T) {
 		require.Equal(t, "restored", result)
 		_, _ = ask[string](t.Context(), pool, "end", 0)
 	})
+}
+
+func TestCrashOfALocalProcessIsToldFromOtherEnds(t *testing.T) {
+	for name, c := range map[string]struct {
+		script string
+		want   bool
+	}{
+		"the signal of a fault": {"ulimit -c 0; kill -ABRT $$", true},
+		"killed":                {"kill -KILL $$", false},
+		"an ordinary failure":   {"exit 6", false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			err := exec.CommandContext(t.Context(), "sh", "-c", c.script).Run()
+			require.Error(t, err)
+			require.Equal(t, c.want, HasCrashed(fmt.Errorf("connect to Ceph: %w", err)))
+		})
+	}
 }

@@ -173,7 +173,7 @@ func (c comparer) compareBatch(ctx context.Context, t *Task, b batch) (batchResu
 		return batchResult{}, err
 	}
 	before := t.To.Image
-	found, readErr := readBatch(c.ForLongRequest(ctx), t, original, b)
+	found, readErr := c.readBatch(c.ForLongRequest(ctx), t, original, b)
 	found.time = began
 	found.dataTime = rbd.ParseTime(original.Timestamp)
 	// The reads fail if Ceph has removed the snapshot in the meantime, so their error comes second.
@@ -226,7 +226,7 @@ func readReceivedSnapshot(ctx context.Context, p volume.Pair) (rbd.Snapshot, err
 
 // readBatch compares a range of the copy's head with a snapshot of the original. A demoted original is read at its head
 // instead, because that also has the writes that came after the demotion.
-func readBatch(ctx context.Context, t *Task, original rbd.Snapshot, b batch) (batchResult, error) {
+func (c comparer) readBatch(ctx context.Context, t *Task, original rbd.Snapshot, b batch) (batchResult, error) {
 	period := t.From.Image.Period
 	sets := (original.Size + period - 1) / period
 	found := batchResult{end: sets, size: original.Size, equal: map[int64][2]string{}}
@@ -270,7 +270,7 @@ func readBatch(ctx context.Context, t *Task, original rbd.Snapshot, b batch) (ba
 		return found, nil
 	}
 
-	differences, err := readDifferences(ctx, t.Pair, state, doubtful, versions)
+	differences, err := c.readDifferences(ctx, t.Pair, state, doubtful, versions)
 	for _, extent := range differences {
 		delete(found.equal, extent.Offset/period)
 	}
@@ -308,7 +308,7 @@ func chooseSets(versions [2]rbd.Versions, equal map[int64][2]string, b batch) (u
 
 // readDifferences reads object sets in both clusters, and returns the ranges in which they differ. No range reaches
 // from one set into the next.
-func readDifferences(
+func (c comparer) readDifferences(
 	ctx context.Context, p volume.Pair, original uint64, sets []int64, versions [2]rbd.Versions,
 ) ([]rbd.Extent, error) {
 	blocks, err := readBoth(p, original, func(s *volume.Side, snapshot uint64) (map[int64][]byte, error) {
@@ -317,7 +317,7 @@ func readDifferences(
 	if err != nil {
 		return nil, err
 	}
-	trimmable, err := readTrimmable(ctx, p.From, original, sets)
+	trimmable, err := c.readTrimmable(ctx, p.From, original, sets)
 	if err != nil {
 		return nil, err
 	}

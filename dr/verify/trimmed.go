@@ -7,6 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -23,13 +24,19 @@ func canBeTrimmed(pv *corev1.PersistentVolume) bool {
 }
 
 // readTrimmable returns the holes that trimming can have made in these object sets of a snapshot of the original, in
-// the form of rbd.Pool.Holes.
-func readTrimmable(
+// the form of rbd.Pool.Holes. If the search crashes, it returns none, which can overstate the damage but never hides
+// any.
+func (c comparer) readTrimmable(
 	ctx context.Context, original *volume.Side, snapshot uint64, sets []int64,
 ) (map[int64][]byte, error) {
 	if !canBeTrimmed(original.PV) {
 		return map[int64][]byte{}, nil
 	}
 	holes, err := original.Pool().Holes(ctx, original.ImageName, snapshot, sets)
+	if rbd.HasCrashed(err) {
+		c.Warn("Ceph's library crashed in %s while it searched for trimmed space, so such space counts as damage. "+
+			"Give the toolbox and the volume agent there the image of the CephCluster", original.Cluster.Name)
+		return map[int64][]byte{}, nil
+	}
 	return holes, original.Cluster.Unreadable("find the holes in its data", err)
 }
