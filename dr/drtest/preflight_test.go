@@ -1,12 +1,16 @@
 package drtest
 
 import (
+	"errors"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
+	"k8s.io/client-go/util/exec"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
 )
 
@@ -77,4 +81,68 @@ func TestPointOfAnUncheckedReleaseIsNotCalledDamaged(t *testing.T) {
 			require.NotContains(t, point.String(), "unverified")
 		}
 	})
+}
+
+func TestImageOfAnAgentThatHasStoppedIsStillNamed(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		last := records.Heartbeat{Time: time.Now().Add(-time.Hour), ImageFault: "has Ceph 20.2.1"}
+		require.NoError(t, records.Heartbeats.Put(t.Context(), w.withProtected("a").west.sideOf("a"), "", last))
+		require.Regexp(t, "the volume agent in west, which hasn't worked since .+, has Ceph 20.2.1",
+			encode(w.command().status()["a"].Warnings))
+	})
+}
+
+func TestPointsDependOnTheKnownVersionsOfTheDaemons(t *testing.T) {
+	const checked = "ceph version 20.2.4 (0a1b2c) tentacle (stable)"
+	// The last version is the client's.
+	for name, versions := range map[string][]string{
+		"a daemon has no version":         {checked, "unknown", checked},
+		"only the agent's image is newer": {checked, "ceph version 21.2.0 (0a1b2c) umbrella (stable)"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withModel(t, func(t *testing.T, w *world) {
+				w.model.edit(func() { w.model.west.versions = versions })
+				h := w.withPoints("9x1s", "a")
+				w.command().must(runVerify)
+				h.advance("second")
+				h.advance("third")
+				found := w.west.pointsOf("a")
+				require.NotEmpty(t, found)
+				for _, point := range found {
+					require.Empty(t, point.Doubt())
+				}
+			})
+		})
+	}
+}
+
+func TestRepairSurvivesACrashInTheSearchForHoles(t *testing.T) {
+	for name, c := range map[string]struct {
+		exitCode   int
+		isRepaired bool
+	}{
+		"the library crashes": {139, true},
+		"the pod is killed":   {137, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withModel(t, func(t *testing.T, w *world) {
+				w.withProtected("a").spoil("a")
+				command := w.command()
+				command.before = func(_ *site, request string) error {
+					if strings.HasPrefix(request, "holes") {
+						return exec.CodeExitError{Err: errors.New("the command has ended"), Code: c.exitCode}
+					}
+					return nil
+				}
+				err := repair(command)
+				if !c.isRepaired {
+					require.ErrorContains(t, err, "find the holes in its data")
+					return
+				}
+				require.NoError(t, err)
+				require.Contains(t, command.output(), "Ceph's library crashed in east")
+				require.Equal(t, w.east.read("a"), w.west.read("a"))
+			})
+		})
+	}
 }

@@ -331,12 +331,12 @@ func (c choice) describe(ctx context.Context, now time.Time) (records.Point, err
 		c.updateBaseline(ctx)
 		return records.Point{}, obstacle.Pending("rbd-mirror has restarted")
 	}
-	versions, err := observe.CephVersions(ctx, c.To)
+	found, err := observe.Preflight(ctx, c.To)
 	p := records.Point{Used: c.used, IsTemporary: !c.set.IsZero(), PointSummary: records.PointSummary{
 		Image: ImageName(c.To.ImageName, now), DataTime: rbd.DataTime{Time: c.time},
 		IsUnverified: !c.IsVerified, Set: c.set, IsWithoutSet: c.Members != nil && c.set.IsZero(),
 	}}
-	for _, v := range versions {
+	for _, v := range found.Daemons {
 		if v.Major > lastLaggingRelease {
 			p.UncheckedRelease = v.Major
 		}

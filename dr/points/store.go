@@ -123,7 +123,8 @@ func Take(
 	})
 	if rbd.HasNumber(err, rbd.Unsupported) {
 		return p, obstacle.Refuse("Ceph in %s can't clone its copy. Recovery points need the image feature layering, "+
-			"and Ceph %d or later in the standby cluster", s.Cluster.Name, rbd.FirstCloningRelease)
+			"and Ceph %d or later in the standby cluster and in the image of its volume agent", s.Cluster.Name,
+			rbd.FirstCloningRelease)
 	}
 	return p, err
 }

@@ -14,7 +14,7 @@ const minPythonMinor = 9
 // Preflight is what the script has found in its container and in the Ceph cluster.
 type Preflight struct {
 	// Daemons has each version that a daemon runs. There are several during an upgrade.
-	Daemons []Version `json:"daemons"`
+	Daemons []Version `json:"-"`
 	// Client is the version of the container's librbd, and Python that of its Python, such as "3.9.23".
 	Client Version `json:"client"`
 	Python string  `json:"python"`
@@ -23,9 +23,26 @@ type Preflight struct {
 }
 
 // RunPreflight logs in to Ceph, and looks at the container. If the login fails, the error has the version of the client
-// and the type of its key.
+// and the type of its key. It also fails if no daemon reports a release number.
 func RunPreflight(ctx context.Context, call Caller) (Preflight, error) {
-	return ask[Preflight](ctx, Pool{Call: call}, "preflight")
+	found, err := ask[struct {
+		Preflight
+
+		Reported []string `json:"daemons"`
+	}](ctx, Pool{Call: call}, "preflight")
+	if err != nil {
+		return Preflight{}, err
+	}
+	for _, text := range found.Reported {
+		// Ceph counts a daemon whose metadata it lacks under "unknown".
+		if v := new(Version); v.UnmarshalText([]byte(text)) == nil {
+			found.Daemons = append(found.Daemons, *v)
+		}
+	}
+	if len(found.Daemons) == 0 {
+		return Preflight{}, fmt.Errorf("none of the versions %q of Ceph's daemons has a release number", found.Reported)
+	}
+	return found.Preflight, nil
 }
 
 // Versions returns the versions of the daemons and of the client, in ascending order and without duplicates.
@@ -49,6 +66,8 @@ func (p Preflight) ImageFault() string {
 	case !p.Client.ReadsAES256K() && slices.ContainsFunc(p.Daemons, Version.ReadsAES256K):
 		return fmt.Sprintf("has Ceph %s, which can't log in once its key has been rotated to the type aes256k",
 			p.Client)
+	case !slices.ContainsFunc(p.Daemons, func(v Version) bool { return v.Major <= p.Client.Major }):
+		return fmt.Sprintf("has Ceph %s, which is an older release than the cluster's", p.Client)
 	}
 	return ""
 }

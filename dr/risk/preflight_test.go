@@ -26,6 +26,9 @@ func TestPreflightNamesWhatHasToChange(t *testing.T) {
 			daemon: newest, client: v(20, 2, 1), want: []string{"toolbox has Ceph 20.2.1, which can't log in"},
 		},
 		"a cluster that has no new keys either": {daemon: v(20, 2, 3), client: v(20, 2, 1)},
+		"a toolbox that can't clone a mirror snapshot": {
+			daemon: v(20, 2, 3), client: v(18, 2, 7), want: []string{"has Ceph 18.2.7, which is an older release"},
+		},
 		"an old Python": {
 			daemon: newest, client: newest, python: "3.6.8", want: []string{"has Python 3.6.8, but needs 3.9"},
 		},

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -218,12 +219,17 @@ func checkDeleteDelay(v *verdict, d observe.Direction) {
 	}
 }
 
-// checkAgentImage passes on what the preflight of the cluster's volume agent has found.
+// checkAgentImage passes on what the preflight of the cluster's volume agent has found. That includes an agent that has
+// gone silent, because its image is the likely cause.
 func checkAgentImage(v *verdict, d observe.Direction) {
-	if agent := d.Here.Agent; agent.ImageFault != "" && !agent.IsSilent {
-		fault := records.QuoteAgent(agent.ImageFault)
-		v.addWarning("%s", risk.DescribeAgentFault("the volume agent in "+d.Here.Cluster.Name, fault))
+	agent, name := d.Here.Agent, "the volume agent in "+d.Here.Cluster.Name
+	if agent.ImageFault == "" {
+		return
 	}
+	if agent.IsSilent {
+		name += ", which hasn't worked since " + agent.Time.UTC().Format(time.RFC3339) + ","
+	}
+	v.addWarning("%s", risk.DescribeAgentFault(name, records.QuoteAgent(agent.ImageFault)))
 }
 
 // checkGuard checks that the cluster would refuse a new PVC that shadows the copy. A cluster without a volume agent
