@@ -147,8 +147,12 @@ func TestDeletedVolumeComesBackAndCanBeProtectedAgain(t *testing.T) {
 		w.repair()
 		w.command().must(protectToEast)
 		requireData(t, written, w.east.read("a"), "the new copy")
-		require.Equal(t, status.Protected, w.command().status()["a"].State)
-		require.Equal(t, "1d", w.command().status()["a"].Interval)
+		w.await("rbd-mirror reports on the new copy", func() bool {
+			return w.east.image("a").Report.State == rbd.Replaying
+		})
+		again := w.command().status()["a"]
+		require.Equal(t, status.Protected, again.State, "%+v", again)
+		require.Equal(t, "1d", again.Interval)
 		c = w.command()
 		c.must(runVerify)
 		require.Equal(t, volume.Equal, c.verifications()["a"])
