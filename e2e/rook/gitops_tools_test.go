@@ -139,6 +139,9 @@ func startFlux(t rig.Terminal, c *rig.Cluster) []*process.Process {
 	return []*process.Process{start("kustomize-controller"), start("helm-controller")}
 }
 
+// argoRepoServer is where Argo CD's repo server listens, in the network namespace of each node.
+const argoRepoServer = "127.0.0.1:8081"
+
 // argoSettings are the objects without which Argo CD's controller doesn't start, or doesn't sync.
 const argoSettings = `
 apiVersion: v1
@@ -170,9 +173,21 @@ func startArgoCD(t rig.Terminal, c *rig.Cluster) []*process.Process {
 		}, append([]string{"argocd", redis}, args...)...)
 	}
 	startController(t, c, "argocd", "redis", nil, "redis-server", "--bind", "127.0.0.1", "--save", "")
-	start("argocd-repo-server", "--address=127.0.0.1", "--metrics-address=127.0.0.1", "--disable-tls")
+	// The client CA has a default, which the repo server of Argo CD 3.5 refuses without TLS.
+	repoServer := start("argocd-repo-server", "--address=127.0.0.1", "--metrics-address=127.0.0.1",
+		"--disable-tls", "--client-ca-path=")
+	require.NoError(t.Pt, rig.Until(t.Ctx, func() error {
+		require.NoError(t.Pt, repoServer.Ended())
+		return c.Node.InNetNS(func() error {
+			connection, err := (&net.Dialer{}).DialContext(t.Ctx, "tcp", argoRepoServer)
+			if err != nil {
+				return err
+			}
+			return connection.Close()
+		})
+	}))
 	return []*process.Process{
-		start("argocd-application-controller", "--repo-server=127.0.0.1:8081", "--repo-server-plaintext"),
+		start("argocd-application-controller", "--repo-server="+argoRepoServer, "--repo-server-plaintext"),
 	}
 }
 
