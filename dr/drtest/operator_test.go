@@ -1,6 +1,7 @@
 package drtest
 
 import (
+	"fmt"
 	"os"
 	"strings"
 	"sync"
@@ -195,6 +196,23 @@ func TestInstanceThatEastHasAddedOnlyHasToBeAdoptedWhileItExists(t *testing.T) {
 		require.ErrorContains(t, runProtect(w.withDatabase("b").command()), adoptionAdvice)
 		w.east.deleteClaim("b")
 		require.NotContains(t, encode(w.statuses().Volumes), adoptionAdvice)
+	})
+}
+
+// The check for adoption reads the objects of other volumes. If it does so while they are being updated, this test
+// fails under make race.
+func TestManyPVCsOfOneOperatorGetANewIntervalAtOnce(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		var names []string
+		for n := range 32 {
+			names = append(names, fmt.Sprintf("db-%d", n))
+		}
+		w.withDatabase(names...).command().must(runProtect)
+		w.command().must(protectEvery("10m"))
+		for _, name := range names {
+			pv := get(w.west, volumeNamed(name))
+			require.Equal(t, "10m", pv.Annotations[v1alpha1.SnapshotIntervalAnnotation], name)
+		}
 	})
 }
 
