@@ -199,8 +199,8 @@ func TestInstanceThatEastHasAddedOnlyHasToBeAdoptedWhileItExists(t *testing.T) {
 	})
 }
 
-// The check for adoption reads the objects of other volumes. If it does so while they are being updated, this test
-// fails under make race.
+// The check for adoption reads the objects of other volumes. If a write changes those in place, this test fails under
+// make race.
 func TestManyPVCsOfOneOperatorGetANewIntervalAtOnce(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		var names []string

@@ -35,7 +35,6 @@ import (
 //	check                 Nothing.
 //	choose the work       Nothing. It skips the volumes that are mirrored in the other direction.
 //	check the space       Nothing.
-//	check the owners      Nothing.
 //	restore the PVC       This is the only step for a volume that can't be mirrored in this direction now, but whose
 //	                      PVC was deleted in the second cluster. That PVC exists again.
 //	flatten               With --flatten, a clone has its own copy of all data.
@@ -98,7 +97,6 @@ func (p protector) steps() []run.Step[*task] {
 		{Name: "check", Each: p.check, IsIndependent: true},
 		{Name: "choose the work", All: p.chooseWork},
 		{Name: "check the space", All: p.checkSpace, When: isMirrored, IsIndependent: true},
-		{Name: "check the owners", All: checkOwners, When: isMirrored, IsIndependent: true},
 		{Name: "restore the PVC", Each: p.restoreClaim, When: needsOnlyClaim, IsIndependent: true},
 		{Name: "flatten", Each: p.flattenSource, When: isClone, IsIndependent: true},
 		{Name: "mark the PV", Each: p.markSource, When: isMirrored, IsIndependent: true},
@@ -122,8 +120,6 @@ type task struct {
 	interval rbd.Interval
 	// scheduleErr refuses a volume whose schedule had missed a snapshot when the command began.
 	scheduleErr error
-	// adoptionErr refuses a volume whose operator in the second cluster has only adopted some of its PVCs.
-	adoptionErr error
 }
 
 // findTasks returns the selected volumes of the first cluster that are in mirrored pools.
@@ -322,18 +318,6 @@ func (p protector) checkSpace(ctx context.Context, tasks []*task) error {
 	return errors.Join(errs...)
 }
 
-// checkOwners has to finish before the volumes continue in parallel, because it reads the PVs and PVCs of other
-// volumes, which the later steps update in place. A volume only fails after its objects have been written, because the
-// remedy needs its PVC.
-func checkOwners(_ context.Context, tasks []*task) error {
-	for _, t := range tasks {
-		if !t.To.Image.IsPrimary() {
-			t.adoptionErr = t.To.CheckAdopted(t.From.Cluster.Inventory)
-		}
-	}
-	return nil
-}
-
 func (p protector) flattenSource(ctx context.Context, t *task) error {
 	return flatten(ctx, p.Runner, t.From)
 }
@@ -448,8 +432,10 @@ func (p protector) writePeerObjects(ctx context.Context, t *task) error {
 	if t.To.IsDisplaced() {
 		return t.To.CheckClaimName()
 	}
-	if t.adoptionErr != nil {
-		return t.adoptionErr
+	if !t.To.Image.IsPrimary() {
+		if err := t.To.CheckAdopted(t.From.Cluster.Inventory); err != nil {
+			return err
+		}
 	}
 	for _, warning := range t.To.DeploymentWarnings(ctx, &t.From.Volume) {
 		p.WarnOf(t, "%s", warning)

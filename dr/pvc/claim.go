@@ -292,7 +292,7 @@ func (v *Volume) bindPending(ctx context.Context, write Writer) error {
 // patchClaim calls change, which modifies v.Claim, and writes the difference. It then gives up the ownership of the
 // changed fields.
 func (v *Volume) patchClaim(ctx context.Context, write Writer, what string, change func()) error {
-	before := v.Claim.DeepCopy()
+	before := detach(&v.Claim)
 	change()
 	return write(ctx, what, func() error {
 		err := v.Cluster.Client.Patch(ctx, v.Claim, client.MergeFrom(before), client.FieldOwner(v1alpha1.Manager))
@@ -341,6 +341,7 @@ func (v *Volume) releaseFields(ctx context.Context) error {
 		patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
 		err = v.Cluster.Client.Patch(ctx, claim, patch)
 		if err == nil {
+			detach(&v.Claim)
 			v.Claim.ManagedFields = claim.ManagedFields
 		}
 		return err

@@ -14,6 +14,10 @@ import (
 )
 
 // Inventory holds the client for one cluster, and the storage objects that the cluster had when Read was called.
+//
+// The writes of a Volume don't show in its Inventory. Volumes that are worked on in parallel can therefore look at each
+// other's objects without a lock. Only Volume.FreeName and Volume.RefreshRival change an Inventory, and they may only
+// be called while nothing else uses it.
 type Inventory struct {
 	Name   string
 	Client client.Client

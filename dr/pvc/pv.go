@@ -47,7 +47,7 @@ func ReferenceTo(claim *corev1.PersistentVolumeClaim) *corev1.ObjectReference {
 // It also sets the reclaim policy to Retain, and records the original policy. With the policy Delete, deleting the PVC
 // would delete the primary image, and Ceph would then delete the peer's copy too.
 func (v *Volume) WritePV(ctx context.Context, write Writer, annotations map[string]string) error {
-	before := v.PV.DeepCopy()
+	before := detach(&v.PV)
 	size := v.Size()
 	if policy := originalPolicy(v.PV); policy != corev1.PersistentVolumeReclaimRetain {
 		metav1.SetMetaDataAnnotation(&v.PV.ObjectMeta, v1alpha1.ReclaimPolicyAnnotation, string(policy))

@@ -125,7 +125,7 @@ func (v *Volume) Retire(ctx context.Context, write Writer, release Release) erro
 	}
 	return write(ctx, "delete the standby PVC", func() error {
 		// The admission policy of the volume agent only lets it delete a PVC with this annotation.
-		before := v.Claim.DeepCopy()
+		before := detach(&v.Claim)
 		metav1.SetMetaDataAnnotation(&v.Claim.ObjectMeta, v1alpha1.ReleasedAnnotation, release.Annotation())
 		patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
 		if err := v.Cluster.Client.Patch(ctx, v.Claim, patch, client.FieldOwner(v1alpha1.Manager)); err != nil {

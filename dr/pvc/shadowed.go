@@ -144,7 +144,8 @@ func (v *Volume) CheckRivalReplaceable() error {
 	return nil
 }
 
-// RefreshRival reads a pending Rival again, and returns whether it has got a volume since.
+// RefreshRival reads a pending Rival again, and returns whether it has got a volume since. It updates the Inventory,
+// so it isn't safe for concurrent use.
 func (v *Volume) RefreshRival(ctx context.Context) (hasGotVolume bool, _ error) {
 	rival := v.Rival()
 	if rival == nil || rival.Spec.VolumeName != "" {

@@ -25,6 +25,8 @@ type Volume struct {
 	Cluster *Inventory
 	// Claim and PV are either the objects in the cluster, or the ones that a command would create: see HasClaim and
 	// HasPV. If the cluster doesn't have a PersistentVolume, both are nil until the caller builds them.
+	//
+	// They can point into the Inventory, so they must not be changed in place. A write replaces them with new objects.
 	Claim *corev1.PersistentVolumeClaim
 	PV    *corev1.PersistentVolume
 	// Minimum is the size that the volume is known to have, although its objects may not show it yet.
@@ -45,6 +47,13 @@ func (i *Inventory) VolumeOf(pv *corev1.PersistentVolume) Volume {
 		v.Claim = stored
 	}
 	return v
+}
+
+// detach replaces a volume's object with a copy that the caller may change, and returns the original.
+func detach[T interface{ DeepCopy() T }](object *T) (original T) {
+	original = *object
+	*object = original.DeepCopy()
+	return original
 }
 
 // HasPV returns whether the PersistentVolume exists in the cluster, as opposed to only being planned.

@@ -65,7 +65,8 @@ func (p Pair) CheckNotHalfDeleted() error {
 func CheckOnlyPV(s *Side) error {
 	for i := range s.Cluster.Volumes {
 		other := &s.Cluster.Volumes[i]
-		if l, _ := Locate(other); other != s.PV && l == s.Location {
+		isOwn := s.HasPV() && other.Name == s.PV.Name
+		if l, _ := Locate(other); l == s.Location && !isOwn {
 			return obstacle.Refuse("PersistentVolume %s in %s uses the same image. If you no longer need the data, "+
 				"set the reclaim policy of that PersistentVolume to Retain, and delete it", other.Name, s.Cluster.Name)
 		}
