@@ -199,6 +199,19 @@ func TestInstanceThatEastHasAddedOnlyHasToBeAdoptedWhileItExists(t *testing.T) {
 	})
 }
 
+func TestStandbyThatProtectRetiresDoesNotHaveToBeAdopted(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		w.withDatabase("a", "b").command().must(runProtect)
+		w.west.giveToOperator("cnpg-adopted", "a", "b")
+		// The operator rebuilds a replica, whose new volume doesn't need a copy.
+		w.east.deleteClaim("b")
+		w.east.provision("b", "rebuilt")
+		w.east.giveToOperator("cnpg-adopted", "b")
+		w.east.label("b", v1alpha1.ProtectLabel, "false")
+		require.NoError(t, runProtect(w.command()))
+	})
+}
+
 // The check for adoption reads the objects of other volumes. If a write changes those in place, this test fails under
 // make race.
 func TestManyPVCsOfOneOperatorGetANewIntervalAtOnce(t *testing.T) {

@@ -235,7 +235,9 @@ func (v *Volume) CheckAdopted(primary *Inventory) error {
 		if pv.Spec.ClaimRef == nil || pv.Spec.ClaimRef.Namespace != v.Claim.Namespace {
 			continue
 		}
-		if s := v.Cluster.VolumeOf(pv); s.IsMarked() && !s.IsMarkedReleased() && ownerInPrimary(&s) == owner {
+		s := v.Cluster.VolumeOf(pv)
+		isGivenUp := s.IsMarkedReleased() || v.Cluster.retired.Has(pv.Name)
+		if s.IsMarked() && !isGivenUp && ownerInPrimary(&s) == owner {
 			note(&s)
 		}
 	}
