@@ -29,7 +29,15 @@ func connect(handle func(net.Conn)) net.Conn {
 		defer func() { _ = server.Close() }()
 		handle(server)
 	}()
-	return client
+	return tcpLike{client}
+}
+
+// tcpLike accepts a deadline after the peer has closed the connection, as a TCP socket does and net.Pipe doesn't.
+type tcpLike struct{ net.Conn }
+
+func (c tcpLike) SetReadDeadline(t time.Time) error {
+	_ = c.Conn.SetReadDeadline(t)
+	return nil
 }
 
 // conversation returns the result of a conversation in virtual time, so that it does not depend on the speed of the
