@@ -216,7 +216,7 @@ test-upgrade: build ## Upgrade from the last release (or FROM) to this tree whil
 .PHONY: race
 race: ## Run the unit tests with the race detector (gcc)
 	@command -v gcc >/dev/null || { echo "The race detector needs gcc, so the tests are SKIPPED." >&2; exit 77; }
-	CGO_ENABLED=1 go test -short -race $(PRODUCT_PACKAGES)
+	CGO_ENABLED=1 go test -short -race -timeout 40m $(PRODUCT_PACKAGES)
 
 .PHONY: fuzz
 fuzz: ## Run each fuzz test for FUZZ_TIME (10s)
