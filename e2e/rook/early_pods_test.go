@@ -21,8 +21,9 @@ const (
 	longestBackOff              = 122 * time.Second
 )
 
-// startEarlyPods follows the advice of a failover for pods that have been waiting for minutes. They have to start
-// before the kubelet would have tried again. The pod of the Deployment "control" is merely deleted, for comparison.
+// startEarlyPods follows the advice of a failover for pods that have been waiting for minutes. The kubelet has to
+// forget its back-off for their volumes. The pod of the Deployment "control" is merely deleted, for comparison. The
+// times are only reported, because a guest on a busy machine can take longer than the back-off to start three pods.
 func (p *part) startEarlyPods(ctx context.Context, pt rig.Point) {
 	t := p.Terminal(ctx, pt)
 	const kubectl = "kubectl --context west -n early "
@@ -55,6 +56,7 @@ func (p *part) startEarlyPods(ctx context.Context, pt rig.Point) {
 	pt.Notef("%s", rig.OneLine(out))
 	require.Contains(pt, rig.OneLine(out), "scale Deployment web to 0, and back when the pod is gone")
 	require.Contains(pt, rig.OneLine(out), "scale StatefulSet db to 0, and back when the pod is gone")
+	logged := len(rig.Need(p.West.Guest.Console())(pt))
 	began := time.Now()
 	t.Run(kubectl + "delete pod -l app=control --wait=false")
 	t.Run(kubectl + "scale deployment/web statefulset/db --replicas=0")
@@ -70,12 +72,21 @@ func (p *part) startEarlyPods(ctx context.Context, pt rig.Point) {
 			}
 			return nil
 		}))
-		pt.Notef("%s runs after %.0fs, and the back-off would have ended after %.0fs", app, time.Since(began).Seconds(),
-			firstAtLongest.Add(longestBackOff).Sub(began).Seconds())
+		volume := p.WestCeph.Kubectl(ctx, pt, "-n", "early", "get", "pvc", app, "-o", "jsonpath={.spec.volumeName}")
+		isReset := hasResetBackOff(rig.Need(p.West.Guest.Console())(pt)[logged:], strings.TrimSpace(volume))
+		pt.Notef("%s runs after %.0fs, and the back-off would have ended after %.0fs. Reset by the kubelet: %t", app,
+			time.Since(began).Seconds(), firstAtLongest.Add(longestBackOff).Sub(began).Seconds(), isReset)
 		if app != "control" {
-			require.Less(pt, time.Since(firstAtLongest), longestBackOff, app)
+			require.True(pt, isReset, "the pod of %s has inherited the back-off", app)
 		}
 	}
+}
+
+// hasResetBackOff returns whether the kubelet has treated a PersistentVolume as new to the node. It only verifies the
+// attachment of such a volume, and an operation of another kind resets the back-off of the mount (see
+// nestedpendingoperations in Kubernetes).
+func hasResetBackOff(log, volume string) bool {
+	return strings.Contains(log, `VerifyControllerAttachedVolume started for volume \"`+volume+`\"`)
 }
 
 // mountFailures returns how often the driver has refused the volume of each application in the namespace early.

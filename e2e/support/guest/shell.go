@@ -95,6 +95,12 @@ func (s *Shell) readResult(ctx context.Context) (string, error) {
 // harmless matches the errors that the kubelet of a guest logs every 10 s, because it can't measure its disk.
 var harmless = regexp.MustCompile(`(?m)^.*cannot find filesystem info.*\n`)
 
+// Console returns the console's log so far, which has the messages of the kernel and the kubelet.
+func (s *Shell) Console() (string, error) {
+	log, err := os.ReadFile(s.console)
+	return string(log), err
+}
+
 // LastWords returns an error with the end of the console's log, which has the messages of the kernel and the kubelet.
 func (s *Shell) LastWords() error {
 	log, _ := os.ReadFile(s.console)
