@@ -21,9 +21,9 @@ const (
 	longestBackOff              = 122 * time.Second
 )
 
-// startEarlyPods follows the advice of a failover for pods that have been waiting for minutes. The kubelet has to
-// forget its back-off for their volumes. The pod of the Deployment "control" is merely deleted, for comparison. The
-// times are only reported, because a guest on a busy machine can take longer than the back-off to start three pods.
+// startEarlyPods follows the advice of a failover for pods that have been waiting for minutes. They have to start
+// before the kubelet would have tried again. If they don't, the kubelet's log tells a slow guest from advice that
+// doesn't work. The pod of the Deployment "control" is merely deleted, for comparison.
 func (p *part) startEarlyPods(ctx context.Context, pt rig.Point) {
 	t := p.Terminal(ctx, pt)
 	const kubectl = "kubectl --context west -n early "
@@ -78,13 +78,13 @@ func (p *part) startEarlyPods(ctx context.Context, pt rig.Point) {
 			time.Since(began).Seconds(), firstAtLongest.Add(longestBackOff).Sub(began).Seconds(), isReset)
 		if app != "control" {
 			require.True(pt, isReset, "the pod of %s has inherited the back-off", app)
+			require.Less(pt, time.Since(firstAtLongest), longestBackOff, "the back-off was reset, but %s is late", app)
 		}
 	}
 }
 
-// hasResetBackOff returns whether the kubelet has treated a PersistentVolume as new to the node. It only verifies the
-// attachment of such a volume, and an operation of another kind resets the back-off of the mount (see
-// nestedpendingoperations in Kubernetes).
+// hasResetBackOff returns whether the kubelet has verified the attachment of a PersistentVolume again. It only does
+// that after it has forgotten the volume, and doing so resets the back-off (see nestedpendingoperations in Kubernetes).
 func hasResetBackOff(log, volume string) bool {
 	return strings.Contains(log, `VerifyControllerAttachedVolume started for volume \"`+volume+`\"`)
 }
