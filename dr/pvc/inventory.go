@@ -31,10 +31,10 @@ type Inventory struct {
 
 	// namespace is the namespace that was passed to Read, and is empty for all namespaces.
 	namespace string
-	// freedNames holds the names of the PVCs that Volume.FreeName has removed from Claims, and retired those of the
-	// PersistentVolumes for which it was called.
+	// freedNames holds the names of the PVCs that Volume.FreeName has removed from Claims.
 	freedNames sets.Set[types.NamespacedName]
-	retired    sets.Set[string]
+	// retired holds the names of the PersistentVolumes for which Volume.FreeName has been called.
+	retired sets.Set[string]
 	// results is the cache of Once. It maps each key to a function that returns the cached result.
 	results sync.Map
 }

@@ -236,8 +236,8 @@ func (v *Volume) CheckAdopted(primary *Inventory) error {
 			continue
 		}
 		s := v.Cluster.VolumeOf(pv)
-		isGivenUp := s.IsMarkedReleased() || v.Cluster.retired.Has(pv.Name)
-		if s.IsMarked() && !isGivenUp && ownerInPrimary(&s) == owner {
+		isRetired := s.IsMarkedReleased() || v.Cluster.retired.Has(pv.Name)
+		if s.IsMarked() && !isRetired && ownerInPrimary(&s) == owner {
 			note(&s)
 		}
 	}

@@ -89,7 +89,8 @@ func (v *Volume) Release(recorded *Release, now time.Time) *Release {
 }
 
 // FreeName removes the volume's PVC from the Inventory, without writing to the cluster. The checks of other volumes
-// then behave as if Retire had already marked the volume and deleted that PVC. It isn't safe for concurrent use.
+// then behave as if Retire had already deleted that PVC, and CheckAdopted ignores the volume. FreeName isn't safe for
+// concurrent use.
 func (v *Volume) FreeName() {
 	if v.HasPV() {
 		v.Cluster.retired = v.Cluster.retired.Union(sets.New(v.PV.Name))
