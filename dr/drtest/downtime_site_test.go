@@ -204,15 +204,25 @@ func (s *measuredSite) awaitReports(in *site) {
 }
 
 // cutDuringTransfer loses east while five objects of each of these volumes are on their way.
+//
+// A transfer that starts first can take up the slow link until it is complete, while the others wait to begin. Its
+// volume then has to keep the new data.
 func (s *measuredSite) cutDuringTransfer(names ...string) {
 	s.awaitReports(s.west)
-	s.runClient(s.east, "write", intoChunks(names, "lost", min(5, len(s.want[names[0]])), chunkSize))
+	inFlight := intoChunks(names, "lost", min(5, len(s.want[names[0]])), chunkSize)
+	s.runClient(s.east, "write", inFlight)
 	require.NoError(s.t, s.link.Slow(s.t.Context()))
 	together(s.t, names, func(name string) {
 		s.east.snapshot(name)
 		s.await(name+" is being copied", func() bool { return s.west.image(name).IsHalfCopied() })
 	})
 	s.loseEast()
+	arrived := volume.Filter(names, func(name string) bool { return !s.west.image(name).IsHalfCopied() })
+	require.Less(s.t, len(arrived), len(names), "the cut has to interrupt a transfer")
+	for _, name := range arrived {
+		s.t.Logf("the transfer of %s was complete before the cut", name)
+		s.want[name] = append(s.want[name], inFlight[name]...)
+	}
 }
 
 // run runs a volume command, and returns its output and when it began.
@@ -225,6 +235,11 @@ func (s *measuredSite) run(args ...string) (transcript, time.Time) {
 	if *showsOutput {
 		fmt.Print(output.since(began))
 	}
+	s.t.Cleanup(func() {
+		if s.t.Failed() && !*showsOutput {
+			s.t.Logf("volume %s printed:\n%s", args[0], output.since(began))
+		}
+	})
 	return output, began
 }
 
