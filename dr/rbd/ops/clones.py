@@ -6,6 +6,7 @@ import rbd
 
 from ops import connection
 from ops.execution import Failure
+from ops.images import SNAPSHOT_FLAGS
 from ops.omaps import omap_entries
 from ops.removal import remove_image
 
@@ -81,7 +82,7 @@ def keep(pool, name, snapshot, target):
         with rbd.Image(pool, name) as image:
             with contextlib.suppress(rbd.ImageNotFound):
                 image.remove_snap(TEMPORARY_SNAPSHOT)
-            image.create_snap(TEMPORARY_SNAPSHOT)
+            image.create_snap(TEMPORARY_SNAPSHOT, SNAPSHOT_FLAGS)
             try:
                 snapshot = image.snap_get_id(TEMPORARY_SNAPSHOT)
                 clone(pool, name, snapshot, target)
