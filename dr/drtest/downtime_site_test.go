@@ -213,7 +213,8 @@ func (s *measuredSite) cutDuringTransfer(names ...string) {
 	s.runClient(s.east, "write", inFlight)
 	require.NoError(s.t, s.link.Slow(s.t.Context()))
 	together(s.t, names, func(name string) {
-		s.east.snapshot(name)
+		// Without the flag, a snapshot would fail if another transfer has already filled the link.
+		s.east.snapshot(name, "--skip-quiesce")
 		s.await(name+" is being copied", func() bool { return s.west.image(name).IsHalfCopied() })
 	})
 	s.loseEast()

@@ -317,11 +317,11 @@ func (w *world) await(what string, isDone func() bool) {
 	}
 }
 
-// snapshot takes a mirror snapshot that has a time of its own, and returns it.
-func (s *site) snapshot(name string) rbd.Snapshot {
+// snapshot takes a mirror snapshot that has a time of its own, and returns it. The flags are those of the rbd command.
+func (s *site) snapshot(name string, flags ...string) rbd.Snapshot {
 	s.t.Helper()
 	time.Sleep(time.Until(rbd.ParseTime(s.image(name).Newest().Timestamp).Add(2 * time.Second)))
-	s.rbd("mirror image snapshot pool/%s", imageOf(name))
+	s.rbd("mirror image snapshot pool/%s %s", imageOf(name), strings.Join(flags, " "))
 	return s.image(name).Newest()
 }
 
