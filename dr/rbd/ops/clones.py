@@ -6,9 +6,9 @@ import rbd
 
 from ops import connection
 from ops.execution import Failure
-from ops.images import SNAPSHOT_FLAGS
 from ops.omaps import omap_entries
 from ops.removal import remove_image
+from ops.snapshots import create_user_snapshot
 
 # Ceph 18 can't clone a mirror snapshot, and its first releases lack the argument clone_format. No release can clone an
 # image without the feature layering.
@@ -82,9 +82,8 @@ def keep(pool, name, snapshot, target):
         with rbd.Image(pool, name) as image:
             with contextlib.suppress(rbd.ImageNotFound):
                 image.remove_snap(TEMPORARY_SNAPSHOT)
-            image.create_snap(TEMPORARY_SNAPSHOT, SNAPSHOT_FLAGS)
+            snapshot = create_user_snapshot(image, TEMPORARY_SNAPSHOT)
             try:
-                snapshot = image.snap_get_id(TEMPORARY_SNAPSHOT)
                 clone(pool, name, snapshot, target)
             finally:
                 image.remove_snap(TEMPORARY_SNAPSHOT)

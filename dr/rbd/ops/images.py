@@ -21,11 +21,6 @@ MIRROR_STATES = {rbd.RBD_MIRROR_IMAGE_ENABLED: "enabled", rbd.RBD_MIRROR_IMAGE_D
 SNAPSHOT_STATES = ["primary", "demoted", "non-primary", "demoted"]
 REPORT_STATES = ["unknown", "error", "syncing", "starting_replay", "replaying", "stopping_replay", "stopped"]
 
-# These are the flags for a snapshot of a volume. By default, librbd first asks every client of the image to quiesce,
-# and fails unless they all answer within a minute. The peer's rbd-mirror is such a client, and can't answer while the
-# link is busy (findings/mirror-snapshot-fails-on-a-busy-link.sh). The snapshot is crash-consistent either way.
-SNAPSHOT_FLAGS = rbd.RBD_SNAP_CREATE_SKIP_QUIESCE
-
 # The other entries of the trash are images that librbd is removing or migrating.
 RESTORABLE_SOURCES = ("USER", "MIRRORING")
 

@@ -15,8 +15,9 @@ from ops import connection
 from ops.connection import mon_command
 from ops.execution import Failure, fail_if_caller_is_gone
 from ops.full_pools import full_pools
-from ops.images import FIRST_KERNEL_WATCH, SNAPSHOT_FLAGS, clients_of, mirror_snapshots
+from ops.images import FIRST_KERNEL_WATCH, clients_of, mirror_snapshots
 from ops.omaps import omap, set_omap
+from ops.snapshots import create_mirror_snapshot
 
 DELETE_DELAY_OPTION = "rbd_mirroring_delete_delay"
 SCHEDULES_OBJECT = "rbd_mirror_snapshot_schedule"
@@ -98,7 +99,7 @@ def await_schedule(pool, name):
 
 def take_snapshot(pool, image):
     yield_to_schedule(pool, image)
-    return image.mirror_image_create_snapshot(SNAPSHOT_FLAGS)
+    return create_mirror_snapshot(image)
 
 
 def demote(pool, image):

@@ -9,8 +9,8 @@ import rbd
 from ops import connection
 from ops.execution import Failure, fail_if_caller_is_gone
 from ops.full_pools import never_waiting
-from ops.images import SNAPSHOT_FLAGS
 from ops.mirroring import yield_to_schedule
+from ops.snapshots import create_mirror_snapshot
 
 # The writes to the other images wait for up to this many seconds while one client keeps its lock.
 LOCK_TIMEOUT = 2
@@ -44,7 +44,7 @@ def take_set(_, members):
                 opened.wait()
                 image.lock_acquire(rbd.RBD_LOCK_MODE_EXCLUSIVE_TRANSIENT)
                 locked.wait()
-                taken = {"id": image.mirror_image_create_snapshot(SNAPSHOT_FLAGS), "size": image.size()}
+                taken = {"id": create_mirror_snapshot(image), "size": image.size()}
                 if not image.is_exclusive_lock_owner():
                     raise Failure("another client has broken the lock of image " + member["image"])
                 return taken
