@@ -74,3 +74,39 @@ func TestSnapshotThatCephRefusesIsAnError(t *testing.T) {
 		})
 	}
 }
+
+func TestPlannedFailoverFailsIfCephHasNotChangedARole(t *testing.T) {
+	t.Parallel()
+	// librbd refuses to set the limit of a copy, which can have one from the time when it was primary.
+	const setLimit = `import rados, rbd, struct, sys
+with rados.Rados(conffile="") as cluster, cluster.open_ioctx("pool") as pool, \
+        rbd.Image(pool, sys.argv[1], read_only=True) as image:
+    limit = len(list(image.list_snaps())) if sys.argv[2] == "reached" else 2**64 - 1
+    pool.execute("rbd_header." + image.id(), "rbd", "snapshot_set_limit", struct.pack("<Q", limit))`
+	for action, limited := range map[string]func(*world) *site{
+		"demote":  func(w *world) *site { return w.east },
+		"promote": func(w *world) *site { return w.west },
+	} {
+		t.Run(action, func(t *testing.T) {
+			t.Parallel()
+			withRealCeph(t, func(t *testing.T, w *world) {
+				limit := func(state string) {
+					_, err := limited(w).Run(t.Context(), nil, "python3", "-c", setLimit, imageOf("a"), state)
+					require.NoError(t, err)
+				}
+				want := w.withProtected("a").east.read("a")
+				c := w.command()
+				c.beforeRequest(func(request string) bool { return strings.Contains(request, action) },
+					func() { limit("reached") })
+				require.ErrorContains(t, toWest(c), "rbd snap limit clear pool/"+imageOf("a"))
+				require.NotContains(t, c.output(), "primary in west")
+				require.Equal(t, action == "demote", w.east.isMountable("a"))
+
+				limit("none")
+				w.command().must(toWest)
+				require.True(t, w.west.isMountable("a"))
+				requireData(t, want, w.west.read("a"), "west")
+			})
+		})
+	}
+}

@@ -17,6 +17,7 @@ from ops.execution import Failure, fail_if_caller_is_gone
 from ops.full_pools import full_pools
 from ops.images import FIRST_KERNEL_WATCH, clients_of, mirror_snapshots
 from ops.omaps import omap, set_omap
+from ops.removal import make_writable
 from ops.snapshots import create_mirror_snapshot
 
 DELETE_DELAY_OPTION = "rbd_mirroring_delete_delay"
@@ -134,6 +135,24 @@ def mirror(pool, action, name):
     """
     with rbd.Image(pool, name) as image:
         MIRROR_ACTIONS[action](pool, image)
+    if action in ("demote", "promote"):
+        check_role(pool, name, action == "promote")
+
+
+def check_role(pool, name, should_be_primary):
+    """Raises a Failure if a promotion or a demotion has had no effect, and lets clients write to a primary image again.
+
+    librbd reports success even if it couldn't add the snapshot that changes the role
+    (findings/rbd-reports-a-failed-snapshot-as-taken.sh).
+    """
+    with rbd.Image(pool, name, read_only=True) as image:
+        is_primary = bool(image.mirror_image_get_info()["primary"])
+        if is_primary == should_be_primary:
+            return
+        if is_primary:
+            make_writable(pool, image.id())
+    raise Failure("Ceph couldn't add the snapshot for that. If the image has a snapshot limit, run rbd snap limit clear "
+                  "{}/{} in the toolbox, and then run the command again".format(pool.name, name))
 
 
 def schedule(pool, action, name, interval, start_time):
