@@ -2,6 +2,7 @@ package drtest
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -11,11 +12,15 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
 )
 
-// halfCopy lets a disaster interrupt the second copy of the volume a.
+// halfCopy lets a disaster interrupt the second copy of the volume a, as soon as some of its data has arrived.
 func halfCopy(w *world) {
 	w.t.Helper()
 	w.east.write("a", "lost")
-	strike(w, []*victim{{world: w, name: "a", cutPoint: cutPoint{begin: snapshotInEast}}})
+	require.NoError(w.t, w.link.Slow(w.t.Context()))
+	w.east.snapshot("a")
+	w.await("the copy has begun", func() bool { return slices.Contains(w.west.read("a"), "lost") })
+	w.disaster()
+	require.True(w.t, w.west.image("a").IsHalfCopied(), "the copy was complete before the link was cut")
 }
 
 // splitBrain makes the volumes primary in both clusters. West has taken over.

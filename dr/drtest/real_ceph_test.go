@@ -7,7 +7,6 @@ import (
 	_ "embed"
 	"encoding/json"
 	"os"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -95,11 +94,7 @@ func TestForceDuringACopyOfAOneWayMirror(t *testing.T) {
 		require.NoError(t, json.Unmarshal(w.west.rbd("mirror pool info pool --format=json"), &pool))
 		w.west.rbd("mirror pool peer set pool %s direction rx-only", pool.Peers[0].UUID)
 		want := w.withProtected("a").east.read("a")
-		w.east.write("a", "lost")
-		require.NoError(t, w.link.Slow(t.Context()))
-		w.east.snapshot("a")
-		w.await("the copy has begun", func() bool { return slices.Contains(w.west.read("a"), "lost") })
-		w.disaster()
+		halfCopy(w)
 		require.Contains(t, w.command().must(forceWest), "write the saved data back")
 		requireData(t, want, w.west.read("a"), "the volume")
 	})
