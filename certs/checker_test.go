@@ -10,7 +10,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
@@ -30,7 +29,7 @@ var paths = []string{"/mutate-deployment", "/mutate-mon-endpoints"}
 // configuration has one webhook for each bundle.
 func configuration(bundles ...[]byte) *admissionregistrationv1.MutatingWebhookConfiguration {
 	c := &admissionregistrationv1.MutatingWebhookConfiguration{
-		ObjectMeta: metav1.ObjectMeta{Name: WebhookConfigurationName},
+		Name: WebhookConfigurationName,
 	}
 	for i, bundle := range bundles {
 		c.Webhooks = append(c.Webhooks, admissionregistrationv1.MutatingWebhook{

@@ -81,12 +81,10 @@ func rookDaemon(name string) rook.Daemon {
 func monService(name, clusterIP string) *corev1.Service {
 	_, id, _ := rook.ParseName(name)
 	return &corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: testNamespace, Name: name, UID: types.UID(name + "-service"), ResourceVersion: "1",
-			Labels: map[string]string{rook.AppLabel: rook.MonApp, v1alpha1.ManagedByLabel: "rook-ceph-operator"},
-			OwnerReferences: []metav1.OwnerReference{
-				{APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: testCluster, UID: testUID},
-			},
+		Namespace: testNamespace, Name: name, UID: types.UID(name + "-service"), ResourceVersion: "1",
+		Labels: map[string]string{rook.AppLabel: rook.MonApp, v1alpha1.ManagedByLabel: "rook-ceph-operator"},
+		OwnerReferences: []metav1.OwnerReference{
+			{APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: testCluster, UID: testUID},
 		},
 		Spec: corev1.ServiceSpec{
 			Type: corev1.ServiceTypeClusterIP, ClusterIP: clusterIP, ClusterIPs: []string{clusterIP},
@@ -118,13 +116,11 @@ func deployment(name, publicAddr string) *appsv1.Deployment {
 		args = append(args, "--public-addr="+publicAddr)
 	}
 	return &appsv1.Deployment{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: testNamespace, Name: name, UID: types.UID(name + "-deployment"), Labels: labels,
-			OwnerReferences: []metav1.OwnerReference{{
-				APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: testCluster, UID: testUID,
-				Controller: new(true),
-			}},
-		},
+		Namespace: testNamespace, Name: name, UID: types.UID(name + "-deployment"), Labels: labels,
+		OwnerReferences: []metav1.OwnerReference{{
+			APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: testCluster, UID: testUID,
+			Controller: new(true),
+		}},
 		Spec: appsv1.DeploymentSpec{Template: corev1.PodTemplateSpec{Spec: corev1.PodSpec{
 			InitContainers: []corev1.Container{{Name: "init-mon-fs", Command: []string{"ceph-mon"}, Args: args}},
 			Containers: []corev1.Container{
@@ -136,8 +132,8 @@ func deployment(name, publicAddr string) *appsv1.Deployment {
 
 func endpointsOf(data string) *corev1.ConfigMap {
 	return &corev1.ConfigMap{
-		ObjectMeta: metav1.ObjectMeta{Namespace: testNamespace, Name: rook.MonEndpointsName},
-		Data:       map[string]string{rook.EndpointsDataKey: data},
+		Namespace: testNamespace, Name: rook.MonEndpointsName,
+		Data: map[string]string{rook.EndpointsDataKey: data},
 	}
 }
 
@@ -151,7 +147,7 @@ func usedUpTo(highest, data string) *corev1.ConfigMap {
 // known returns a managed export as the cache has it.
 func known(name string, change func(*inventory.Export)) resolver.Export {
 	e := resolver.Export{
-		Export:          inventory.Export{Exists: true, Managed: true},
+		Exists: true, Managed: true,
 		UID:             types.UID(name + "-export"),
 		ResourceVersion: "7",
 	}

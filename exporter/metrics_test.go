@@ -10,7 +10,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/exporter/status"
@@ -85,7 +84,7 @@ func TestMetricOfExportsInDisabledNamespaces(t *testing.T) {
 	l := newLoop(t, cephClusterObject(nil), newExport(serviceExport, rookDaemon(monA)),
 		newExport(serviceExport, rookDaemon(osd0)), foreignExport(osd1))
 	require.NoError(t,
-		l.client.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: testNamespace}}))
+		l.client.Create(t.Context(), &corev1.Namespace{Name: testNamespace}))
 	registry := prometheus.NewRegistry()
 	require.NoError(t, registry.Register(status.States{View: l.view}))
 	require.NoError(t, testutil.GatherAndCompare(registry, bytes.NewBufferString(`

@@ -159,7 +159,7 @@ func (p *planner) plan() {
 			return
 		}
 		if !p.advertised().IsValid() {
-			p.recordAs(inventory.Export{Record: inventory.Record{New: p.in.export.New && p.in.listed.IsValid()}})
+			p.recordAs(inventory.Export{New: p.in.export.New && p.in.listed.IsValid()})
 		}
 		if p.in.service != nil && p.in.daemon.Type == rook.Mon {
 			// Exporting a Service that Rook didn't create would give a global IP to whichever pods it selects.

@@ -349,7 +349,7 @@ func (f fakeIndexer) IndexField(_ context.Context, object client.Object, field s
 
 func enabledNamespace() *corev1.Namespace {
 	return &corev1.Namespace{
-		ObjectMeta: metav1.ObjectMeta{Name: testNamespace, Labels: map[string]string{v1alpha1.EnabledLabel: "true"}},
+		Name: testNamespace, Labels: map[string]string{v1alpha1.EnabledLabel: "true"},
 	}
 }
 
@@ -615,7 +615,7 @@ func TestKindThatIsInstalledLaterIsUsed(t *testing.T) {
 func TestRequestsOutsideOfTheScopeAreIgnored(t *testing.T) {
 	for name, objects := range map[string][]client.Object{
 		"a namespace that is not enabled": {
-			&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: testNamespace}}, cephClusterObject(nil),
+			&corev1.Namespace{Name: testNamespace}, cephClusterObject(nil),
 		},
 		"a namespace without a CephCluster":   {enabledNamespace()},
 		"a CephCluster that is being deleted": {enabledNamespace(), dying(cephClusterObject(nil))},
@@ -672,8 +672,8 @@ func dying(u *unstructured.Unstructured) *unstructured.Unstructured {
 func TestServiceOfAnotherClientIsReportedIfTheCacheDoesNotHaveIt(t *testing.T) {
 	l := newLoop(t, enabledNamespace(), cephClusterObject(nil))
 	foreign := &corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{Namespace: testNamespace, Name: osd0},
-		Spec:       corev1.ServiceSpec{ClusterIP: "10.96.9.9"},
+		Namespace: testNamespace, Name: osd0,
+		Spec: corev1.ServiceSpec{ClusterIP: "10.96.9.9"},
 	}
 	l.create(foreign, deployment(osd0, ""))
 	l.readFrom(hides[*corev1.Service, *corev1.ServiceList]{l.client})

@@ -9,7 +9,6 @@ import (
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
@@ -63,8 +62,8 @@ func (l *loop) memory() monlist.RookMemory {
 
 func operator(ready int32) *appsv1.Deployment {
 	return &appsv1.Deployment{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "rook-system", Name: rook.OperatorName},
-		Status:     appsv1.DeploymentStatus{ReadyReplicas: ready},
+		Namespace: "rook-system", Name: rook.OperatorName,
+		Status: appsv1.DeploymentStatus{ReadyReplicas: ready},
 	}
 }
 

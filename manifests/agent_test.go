@@ -61,9 +61,7 @@ func installAgent(t *testing.T) (admin, agent client.Client) {
 
 func standbyPV() *corev1.PersistentVolume {
 	return &corev1.PersistentVolume{
-		ObjectMeta: metav1.ObjectMeta{
-			GenerateName: "pvc-", Annotations: map[string]string{v1alpha1.SnapshotIntervalAnnotation: "5m"},
-		},
+		GenerateName: "pvc-", Annotations: map[string]string{v1alpha1.SnapshotIntervalAnnotation: "5m"},
 		Spec: corev1.PersistentVolumeSpec{
 			AccessModes:                   []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
 			Capacity:                      corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("1Gi")},
@@ -77,7 +75,7 @@ func standbyPV() *corev1.PersistentVolume {
 
 func standbyPVC(namespace string) *corev1.PersistentVolumeClaim {
 	return &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, GenerateName: "data-"},
+		Namespace: namespace, GenerateName: "data-",
 		Spec: corev1.PersistentVolumeClaimSpec{
 			AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
 			Resources: corev1.VolumeResourceRequirements{
@@ -91,7 +89,7 @@ func standbyPVC(namespace string) *corev1.PersistentVolumeClaim {
 // newNamespace creates a namespace with the labels, and returns its name.
 func newNamespace(t *testing.T, admin client.Client, labels map[string]string) string {
 	t.Helper()
-	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "shop-", Labels: labels}}
+	namespace := &corev1.Namespace{GenerateName: "shop-", Labels: labels}
 	require.NoError(t, admin.Create(t.Context(), namespace))
 	return namespace.Name
 }

@@ -216,9 +216,9 @@ func deployment(meta metav1.ObjectMeta) *appsv1.Deployment {
 // serviceExportKind returns the CRD of ServiceExports, without a schema.
 func serviceExportKind() *apiextensionsv1.CustomResourceDefinition {
 	return &apiextensionsv1.CustomResourceDefinition{
-		ObjectMeta: metav1.ObjectMeta{Name: "serviceexports.multicluster.x-k8s.io", Annotations: map[string]string{
+		Name: "serviceexports.multicluster.x-k8s.io", Annotations: map[string]string{
 			apiextensionsv1.KubeAPIApprovedAnnotation: "unapproved, a test",
-		}},
+		},
 		Spec: apiextensionsv1.CustomResourceDefinitionSpec{
 			Group: "multicluster.x-k8s.io",
 			Scope: apiextensionsv1.NamespaceScoped,

@@ -10,7 +10,6 @@ import (
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -50,9 +49,7 @@ func (g golden) podAt(address string) *corev1.Pod {
 	setAddress(d, address, "init-mon-fs", "mon")
 	template := d.Spec.Template
 	return &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: "rook-ceph", GenerateName: g.object.Name + "-", Labels: template.Labels,
-		},
+		Namespace: "rook-ceph", GenerateName: g.object.Name + "-", Labels: template.Labels,
 		Spec: template.Spec,
 	}
 }

@@ -30,8 +30,8 @@ const (
 
 func clusterIPService(external ...string) *corev1.Service {
 	return &corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: "rook-clusterset-osd-0"},
-		Spec:       corev1.ServiceSpec{Ports: []corev1.ServicePort{{Port: 6800}}, ExternalIPs: external},
+		Namespace: "rook-ceph", Name: "rook-clusterset-osd-0",
+		Spec: corev1.ServiceSpec{Ports: []corev1.ServicePort{{Port: 6800}}, ExternalIPs: external},
 	}
 }
 

@@ -119,11 +119,9 @@ func TestWebhookRules(t *testing.T) {
 			want := wanted[hook.Name]
 			require.Equal(t, []admissionregistrationv1.RuleWithOperations{{
 				Operations: want.operations,
-				Rule: admissionregistrationv1.Rule{
-					APIGroups: []string{want.group}, APIVersions: []string{want.version},
-					Resources: []string{want.resource},
-					Scope:     new(admissionregistrationv1.NamespacedScope),
-				},
+				APIGroups:  []string{want.group}, APIVersions: []string{want.version},
+				Resources: []string{want.resource},
+				Scope:     new(admissionregistrationv1.NamespacedScope),
 			}}, hook.Rules)
 			var conditions []string
 			for _, condition := range hook.MatchConditions {

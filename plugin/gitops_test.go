@@ -30,7 +30,7 @@ func fluxMarks(controller, namespace, name string) marks {
 // outputFor returns the output of a command in a cluster whose namespace rook-ceph has these labels.
 func outputFor(t *testing.T, labels marks, out io.Writer) io.Writer {
 	t.Helper()
-	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "rook-ceph", Labels: labels}}
+	namespace := &corev1.Namespace{Name: "rook-ceph", Labels: labels}
 	cmd := &cobra.Command{}
 	cmd.Flags().String("context", "", "")
 	require.NoError(t, cmd.Flags().Set("context", "west"))

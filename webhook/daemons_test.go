@@ -25,14 +25,12 @@ func daemon(kind rook.Type, id string) *appsv1.Deployment {
 		"rook-version": "v1.18.9", "ceph-version": "18.2.7-0",
 	}
 	return &appsv1.Deployment{
-		TypeMeta: metav1.TypeMeta{APIVersion: "apps/v1", Kind: "Deployment"},
-		ObjectMeta: metav1.ObjectMeta{
-			Name: name, Namespace: rookNamespace, Labels: labels,
-			OwnerReferences: []metav1.OwnerReference{{
-				APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: rookNamespace, UID: "cluster-uid",
-				Controller: new(true), BlockOwnerDeletion: new(true),
-			}},
-		},
+		APIVersion: "apps/v1", Kind: "Deployment",
+		Name: name, Namespace: rookNamespace, Labels: labels,
+		OwnerReferences: []metav1.OwnerReference{{
+			APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: rookNamespace, UID: "cluster-uid",
+			Controller: new(true), BlockOwnerDeletion: new(true),
+		}},
 		Spec: appsv1.DeploymentSpec{
 			Replicas: new(int32(1)),
 			Selector: &metav1.LabelSelector{MatchLabels: map[string]string{"app": labels["app"], "ceph_daemon_id": id}},

@@ -14,7 +14,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 	"sigs.k8s.io/yaml"
 
@@ -34,8 +33,8 @@ func monEndpointsOf(data string) *corev1.ConfigMap {
 	}
 	csi := `[{"clusterID":"rook-ceph","monitors":[` + strings.Join(monitors, ",") + `],"namespace":""}]`
 	return &corev1.ConfigMap{
-		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"},
-		ObjectMeta: metav1.ObjectMeta{Name: rook.MonEndpointsName, Namespace: rookNamespace},
+		APIVersion: "v1", Kind: "ConfigMap",
+		Name: rook.MonEndpointsName, Namespace: rookNamespace,
 		Data: map[string]string{
 			rook.EndpointsDataKey: data, rook.EndpointsMaxMonIDKey: "0", rook.EndpointsCSIKey: csi,
 		},

@@ -366,7 +366,7 @@ func dryRun(req admission.Request) admission.Request {
 func requestOf(t testing.TB, operation admissionv1.Operation, object, old client.Object) admission.Request {
 	t.Helper()
 	gvk := object.GetObjectKind().GroupVersionKind()
-	req := admission.Request{AdmissionRequest: admissionv1.AdmissionRequest{
+	req := admission.Request{
 		UID:       "request",
 		Kind:      metav1.GroupVersionKind(gvk),
 		Operation: operation,
@@ -376,7 +376,7 @@ func requestOf(t testing.TB, operation admissionv1.Operation, object, old client
 		UserInfo: authenticationv1.UserInfo{
 			Username: "system:serviceaccount:" + operatorNamespace + ":rook-ceph-system",
 		},
-	}}
+	}
 	if old != nil {
 		req.OldObject = rawOf(t, old)
 	}
@@ -415,7 +415,7 @@ func patchedObject[T any](t testing.TB, req admission.Request, response admissio
 func ready(ip string) inventory.Export {
 	return inventory.Export{
 		Kind: "ServiceExport", Exists: true, Managed: true, Valid: metav1.ConditionTrue,
-		Record: inventory.Record{New: true, GlobalIP: netip.MustParseAddr(ip)},
+		New: true, GlobalIP: netip.MustParseAddr(ip),
 	}
 }
 
@@ -423,7 +423,7 @@ func ready(ip string) inventory.Export {
 func waiting() inventory.Export {
 	return inventory.Export{
 		Kind: "ServiceExport", Exists: true, Managed: true, Valid: metav1.ConditionFalse, ValidReason: "AwaitingExport",
-		ValidMessage: "awaiting aggregation on the broker", Record: inventory.Record{New: true},
+		ValidMessage: "awaiting aggregation on the broker", New: true,
 	}
 }
 

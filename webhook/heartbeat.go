@@ -9,7 +9,6 @@ import (
 
 	"gomodules.xyz/jsonpatch/v2"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
@@ -33,7 +32,7 @@ var ErrUnreachable = errors.New("the API server cannot call the webhook")
 // settings ConfigMap in a dry run, and checks that the webhook has changed the label's value. An error other than
 // ErrUnreachable says nothing about the webhook.
 func SendHeartbeat(ctx context.Context, c client.Writer, namespace string) error {
-	settings := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: v1alpha1.SettingsName}}
+	settings := &corev1.ConfigMap{Namespace: namespace, Name: v1alpha1.SettingsName}
 	patch := fmt.Appendf(nil, `{"metadata":{"labels":{%q:%q}}}`, v1alpha1.HeartbeatLabel, heartbeatSent)
 	err := c.Patch(ctx, settings, client.RawPatch(types.MergePatchType, patch), client.DryRunAll)
 	switch {

@@ -11,7 +11,6 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
 	"github.com/stretchr/testify/require"
-	admissionv1 "k8s.io/api/admission/v1"
 	appsv1 "k8s.io/api/apps/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -270,7 +269,7 @@ func TestRequestIsRejectedIfOtherNamespacesUseAllSlots(t *testing.T) {
 		w := newFakeCluster()
 		s := newStage(t, w, Options{Hold: time.Second, MaxHeld: 1})
 		elsewhere := s.holds.newHold(
-			admission.Request{AdmissionRequest: admissionv1.AdmissionRequest{Namespace: "rook-elsewhere"}})
+			admission.Request{Namespace: "rook-elsewhere"})
 		require.Empty(t, elsewhere.acquire())
 		second := <-s.hold(t.Context(), DeploymentPath, creation(t, osd("3")))
 		require.Zero(t, second.after)
@@ -322,9 +321,7 @@ func TestSlotsOfNamespaces(t *testing.T) {
 	h := newHolds(Options{Hold: longHold, MaxHeld: 100}, newSignals(), newMetrics())
 	request := func(namespace string, size int) admission.Request {
 		return admission.Request{
-			AdmissionRequest: admissionv1.AdmissionRequest{
-				Namespace: namespace, Object: runtime.RawExtension{Raw: jsonOf(size)},
-			},
+			Namespace: namespace, Object: runtime.RawExtension{Raw: jsonOf(size)},
 		}
 	}
 	enterAll := func(namespace string, size int) (entered []*hold) {
@@ -387,7 +384,7 @@ func TestNoChangeIsMissed(t *testing.T) {
 func TestEachInformerEventNotifiesWaiters(t *testing.T) {
 	h := NewHandlers(newFakeCluster(), newFakeCluster(), newFakeCluster(), Options{})
 	s, informer := h.changes, h.observer(schema.GroupKind{Group: "apps", Kind: "Deployment"})
-	object := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Name: "x", Namespace: rookNamespace}}
+	object := &appsv1.Deployment{Name: "x", Namespace: rookNamespace}
 	for name, event := range map[string]func(){
 		"addition": func() { informer.OnAdd(object, false) },
 		"update":   func() { informer.OnUpdate(object, object) },

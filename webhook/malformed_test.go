@@ -11,7 +11,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	admissionv1 "k8s.io/api/admission/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
@@ -120,8 +119,8 @@ func malformedCluster() *fakeCluster {
 func reviewOf(t testing.TB, req admission.Request) map[string]any {
 	t.Helper()
 	text, err := json.Marshal(admissionv1.AdmissionReview{
-		TypeMeta: metav1.TypeMeta{APIVersion: "admission.k8s.io/v1", Kind: "AdmissionReview"},
-		Request:  &req.AdmissionRequest,
+		APIVersion: "admission.k8s.io/v1", Kind: "AdmissionReview",
+		Request: &req.AdmissionRequest,
 	})
 	require.NoError(t, err)
 	var review map[string]any

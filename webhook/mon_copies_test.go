@@ -8,7 +8,6 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -18,9 +17,9 @@ import (
 
 func cephConfig(members, monHost string) *corev1.Secret {
 	return &corev1.Secret{
-		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"},
-		ObjectMeta: metav1.ObjectMeta{Name: rook.ConfigSecretName, Namespace: rookNamespace},
-		Data:       map[string][]byte{"mon_host": []byte(monHost), "mon_initial_members": []byte(members)},
+		APIVersion: "v1", Kind: "Secret",
+		Name: rook.ConfigSecretName, Namespace: rookNamespace,
+		Data: map[string][]byte{"mon_host": []byte(monHost), "mon_initial_members": []byte(members)},
 	}
 }
 
@@ -30,8 +29,8 @@ func activeMons(name string, addresses ...string) *discoveryv1.EndpointSlice {
 		family = discoveryv1.AddressTypeIPv6
 	}
 	return &discoveryv1.EndpointSlice{
-		TypeMeta:    metav1.TypeMeta{APIVersion: "discovery.k8s.io/v1", Kind: "EndpointSlice"},
-		ObjectMeta:  metav1.ObjectMeta{Name: name, Namespace: rookNamespace},
+		APIVersion: "discovery.k8s.io/v1", Kind: "EndpointSlice",
+		Name: name, Namespace: rookNamespace,
 		AddressType: family,
 		Endpoints:   []discoveryv1.Endpoint{{Addresses: addresses}},
 	}
@@ -39,9 +38,9 @@ func activeMons(name string, addresses ...string) *discoveryv1.EndpointSlice {
 
 func csiConfig(text string) *corev1.ConfigMap {
 	return &corev1.ConfigMap{
-		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"},
-		ObjectMeta: metav1.ObjectMeta{Name: rook.CSIConfigName, Namespace: operatorNamespace},
-		Data:       map[string]string{rook.EndpointsCSIKey: text},
+		APIVersion: "v1", Kind: "ConfigMap",
+		Name: rook.CSIConfigName, Namespace: operatorNamespace,
+		Data: map[string]string{rook.EndpointsCSIKey: text},
 	}
 }
 

@@ -7,7 +7,6 @@ import (
 	"github.com/stretchr/testify/require"
 	admissionv1 "k8s.io/api/admission/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
@@ -16,8 +15,8 @@ import (
 
 func monService(id, clusterIP string) *corev1.Service {
 	return &corev1.Service{
-		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Service"},
-		ObjectMeta: metav1.ObjectMeta{Name: "rook-ceph-mon-" + id, Namespace: rookNamespace},
+		APIVersion: "v1", Kind: "Service",
+		Name: "rook-ceph-mon-" + id, Namespace: rookNamespace,
 		Spec: corev1.ServiceSpec{
 			ClusterIP: clusterIP, ClusterIPs: []string{clusterIP}, Selector: map[string]string{"mon": id},
 		},

@@ -224,9 +224,9 @@ func TestObjectOfALateInformerEndsHolds(t *testing.T) {
 		return types.NamespacedName{Namespace: o.GetLabels()["namespace"]}
 	}
 	reads := []kube.Kind{
-		{GroupKind: schema.GroupKind{Group: "submariner.io", Kind: "GlobalIngressIP"}, About: own},
-		{GroupKind: schema.GroupKind{Group: "multicluster.x-k8s.io", Kind: "ServiceImport"}, About: labelled},
-		{GroupKind: schema.GroupKind{Group: "submariner.io", Kind: "Cluster"}},
+		{Group: "submariner.io", Kind: "GlobalIngressIP", About: own},
+		{Group: "multicluster.x-k8s.io", Kind: "ServiceImport", About: labelled},
+		{Group: "submariner.io", Kind: "Cluster"},
 	}
 	for name, c := range map[string]struct {
 		gvk       schema.GroupVersionKind

@@ -107,10 +107,8 @@ func (n *notifier) notify(ctx context.Context, volumes []VolumeStatus, now time.
 
 func newEvent(v VolumeStatus, content notice, now time.Time) *corev1.Event {
 	return &corev1.Event{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: v.Namespace,
-			Name:      fmt.Sprintf("%s.%s.%x", v.ClaimUID, strings.ToLower(content.reason), now.UnixNano()),
-		},
+		Namespace: v.Namespace,
+		Name:      fmt.Sprintf("%s.%s.%x", v.ClaimUID, strings.ToLower(content.reason), now.UnixNano()),
 		InvolvedObject: corev1.ObjectReference{
 			APIVersion: "v1", Kind: "PersistentVolumeClaim", Namespace: v.Namespace, Name: v.Claim,
 			UID: v.ClaimUID,

@@ -7,7 +7,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -53,7 +52,7 @@ func (v *agentVolume) isGuarded(namespace *corev1.Namespace) bool {
 func (r *round) guardStandbyClaims(ctx context.Context) error {
 	wanted := r.standbyClaims(ctx)
 	list := &v1alpha1.StandbyClaims{
-		ObjectMeta: metav1.ObjectMeta{Namespace: r.Namespace, Name: v1alpha1.AgentName},
+		Namespace: r.Namespace, Name: v1alpha1.AgentName,
 	}
 	err := r.Client.Get(ctx, client.ObjectKeyFromObject(list), list)
 	switch {

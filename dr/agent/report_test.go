@@ -23,9 +23,7 @@ import (
 
 func statusOf(claim string, state status.State, problems ...string) VolumeStatus {
 	return VolumeStatus{
-		Status: status.Status{
-			Namespace: "shop", Claim: claim, PersistentVolume: "pv-" + claim, State: state, Problems: problems,
-		},
+		Namespace: "shop", Claim: claim, PersistentVolume: "pv-" + claim, State: state, Problems: problems,
 		Role: StandbyRole, ClaimUID: "uid",
 	}
 }

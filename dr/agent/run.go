@@ -44,7 +44,7 @@ func (o *options) run(ctx context.Context, objects client.Client, log *slog.Logg
 		Local: local.caller(), Peer: peer.caller(),
 	}
 	cluster, _ := agent.newClusters()
-	mons := &peerMons{pool: &volume.Side{Cluster: cluster, Location: volume.Location{PoolName: o.Pools[0]}}}
+	mons := &peerMons{pool: &volume.Side{Cluster: cluster, PoolName: o.Pools[0]}}
 	events := &notifier{client: objects, log: log}
 
 	var background sync.WaitGroup

@@ -120,7 +120,7 @@ func (a *Agent) takeSet(ctx context.Context, namespace string, g primaryGroup) e
 	var members []rbd.SetMember
 	for _, s := range g.members {
 		s.Cluster, s.Volume.Cluster = local, local.Inventory
-		v := &volume.Volume{Pair: volume.Pair{From: &s, To: peer.EmptySide()}}
+		v := &volume.Volume{From: &s, To: peer.EmptySide()}
 		v.Identify(client.ObjectKeyFromObject(s.Claim), "namespace "+namespace)
 		sides, members = append(sides, &s), append(members, rbd.SetMember{Pool: s.PoolName, Image: s.ImageName})
 	}

@@ -180,13 +180,13 @@ func (a *Agent) VerifyNext(ctx context.Context) (bool, error) {
 // verifyPart verifies the part of a volume that follows its checkpoint.
 func (a *Agent) verifyPart(ctx context.Context, due dueVolume) (verify.Outcome, error) {
 	local, peer := a.newClusters()
-	v := &volume.Volume{Pair: volume.Pair{From: local.EmptySide(), To: peer.EmptySide()}}
+	v := &volume.Volume{From: local.EmptySide(), To: peer.EmptySide()}
 	v.Identify(due.key, due.key.String())
 	v.From.Location, v.To.Location = due.Location, due.Location
 	v.From.PV, v.From.Claim = due.pv, due.claim
 
 	verification := verify.Resumable{
-		Options: verify.Options{Repair: a.Repair, MaxRate: a.VerifyRate}, MirrorRestarted: due.mirrorRestarted,
+		Repair: a.Repair, MaxRate: a.VerifyRate, MirrorRestarted: due.mirrorRestarted,
 		CheckUndisturbed: func(c records.Checkpoint) error {
 			due, _ = a.refreshDue(due)
 			return due.checkUndisturbed(c)

@@ -44,7 +44,7 @@ func (w *world) startAgents() *agents {
 	w.t.Helper()
 	for _, s := range []*site{w.east, w.west} {
 		s.add(&corev1.Namespace{
-			ObjectMeta: metav1.ObjectMeta{Name: "shop", Labels: map[string]string{v1alpha1.ProtectLabel: "true"}},
+			Name: "shop", Labels: map[string]string{v1alpha1.ProtectLabel: "true"},
 		}, guardPolicy(), s.guardBinding())
 	}
 	a := &agents{world: w, period: 30 * time.Second}
@@ -60,9 +60,7 @@ func (w *world) newAgent(s, peer *site) *testAgent {
 	run := w.command()
 	cluster := s.cluster(run)
 	return &testAgent{run: run, site: s, peer: peer, Agent: &agent.Agent{
-		Options: agent.Options{
-			Namespace: "rook-" + s.name, Pools: []string{"pool"}, MaxFirstCopies: 3, VerifyInterval: 7 * 24 * time.Hour,
-		},
+		Namespace: "rook-" + s.name, Pools: []string{"pool"}, MaxFirstCopies: 3, VerifyInterval: 7 * 24 * time.Hour,
 		Client: cluster.Client, Local: cluster.RBD("rook-" + s.name), Print: run.Print,
 		Peer: func(ctx context.Context, request rbd.Request) (json.RawMessage, error) {
 			if peer.isDown.Load() || w.isCut() {
@@ -153,7 +151,7 @@ func (a *agents) await(claim string, state status.State) {
 
 func (s *site) editNamespace(change func(*corev1.Namespace)) {
 	s.t.Helper()
-	namespace := get(s, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "shop"}})
+	namespace := get(s, &corev1.Namespace{Name: "shop"})
 	change(namespace)
 	require.NoError(s.t, s.admin.Update(s.t.Context(), namespace))
 }
@@ -177,7 +175,7 @@ func (a *testAgent) beforeNextLock(do func()) {
 
 // restartMirrorPod lets the pod of west's rbd-mirror show that its container has just started.
 func (w *world) restartMirrorPod() {
-	pod := get(w.west, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "rook-west", Name: "mirror"}})
+	pod := get(w.west, &corev1.Pod{Namespace: "rook-west", Name: "mirror"})
 	pod.Status.ContainerStatuses = []corev1.ContainerStatus{
 		{State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: metav1.Now()}}},
 	}
@@ -187,13 +185,13 @@ func (w *world) restartMirrorPod() {
 // guardPolicy and guardBinding have the fields of the agent's manifests that the status reads.
 func guardPolicy() *admissionregistrationv1.ValidatingAdmissionPolicy {
 	return &admissionregistrationv1.ValidatingAdmissionPolicy{
-		ObjectMeta: metav1.ObjectMeta{Name: v1alpha1.GuardPolicyName},
+		Name: v1alpha1.GuardPolicyName,
 	}
 }
 
 func (s *site) guardBinding() *admissionregistrationv1.ValidatingAdmissionPolicyBinding {
 	return &admissionregistrationv1.ValidatingAdmissionPolicyBinding{
-		ObjectMeta: metav1.ObjectMeta{Name: v1alpha1.GuardPolicyName},
+		Name: v1alpha1.GuardPolicyName,
 		Spec: admissionregistrationv1.ValidatingAdmissionPolicyBindingSpec{
 			PolicyName:        v1alpha1.GuardPolicyName,
 			ParamRef:          &admissionregistrationv1.ParamRef{Namespace: "rook-" + s.name, Name: v1alpha1.AgentName},

@@ -13,7 +13,6 @@ import (
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/utils/ptr"
@@ -72,8 +71,8 @@ func inBothClusters(do func(*site)) func(*agents) {
 func (w *world) recordVerification(in *site, result volume.VerificationResult, at time.Time) {
 	w.t.Helper()
 	record := records.Verification{
-		Verification: volume.Verification{Result: result, Time: at},
-		Images:       [2]string{w.east.image("a").ID, w.west.image("a").ID},
+		Result: result, Time: at,
+		Images: [2]string{w.east.image("a").ID, w.west.image("a").ID},
 	}
 	require.NoError(w.t, in.pool().SetOmap(w.t.Context(), v1alpha1.VerificationsObject,
 		map[string]string{imageOf("a"): encode(record)}))
@@ -99,7 +98,7 @@ func (s *site) addVolumeReplication(claim string) {
 func inLabeledNamespace(change func(*corev1.CSIPersistentVolumeSource)) func(*agents) {
 	return func(a *agents) {
 		a.east.add(&corev1.Namespace{
-			ObjectMeta: metav1.ObjectMeta{Name: "team", Labels: map[string]string{v1alpha1.ProtectLabel: "true"}},
+			Name: "team", Labels: map[string]string{v1alpha1.ProtectLabel: "true"},
 		})
 		a.east.provision("team/new", "new")
 		a.east.editVolume("new", func(pv *corev1.PersistentVolume) { change(pv.Spec.CSI) })
@@ -255,10 +254,10 @@ func faultsOfObjects() map[string]fault {
 		}, state: status.Problem, text: "knows its volumeHandle as image"},
 		"the standby's Secret is deleted": {
 			cause: func(a *agents) {
-				a.west.remove(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{
+				a.west.remove(&corev1.Secret{
 					Namespace: "rook-west",
 					Name:      "node-of-west",
-				}})
+				})
 			}, state: status.Problem, text: "which doesn't exist",
 			differences: forBothAgents(difference{status.Protected, "an agent may not read Secrets", volume.Secrets}),
 		},
@@ -275,7 +274,7 @@ func faultsOfTheGuard() map[string]fault {
 	isList := func(verb string, o runtime.Object) bool { return verb == "write" && is[*v1alpha1.StandbyClaims](o) }
 	removeList := func(s *site) {
 		s.remove(&v1alpha1.StandbyClaims{
-			ObjectMeta: metav1.ObjectMeta{Namespace: "rook-" + s.name, Name: v1alpha1.AgentName},
+			Namespace: "rook-" + s.name, Name: v1alpha1.AgentName,
 		})
 	}
 	const notEnforced = "or its binding is missing or has been changed"

@@ -7,13 +7,12 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 )
 
 func attachment() *storagev1.VolumeAttachment {
-	return &storagev1.VolumeAttachment{ObjectMeta: metav1.ObjectMeta{Name: "csi-1"}}
+	return &storagev1.VolumeAttachment{Name: "csi-1"}
 }
 
 // addStuckAttachment leaves what a pod leaves that has waited for the copy of the volume a. Like the attacher, it only
@@ -72,7 +71,7 @@ func TestFailoverWaitsForAnApplicationThatStopsSlowly(t *testing.T) {
 		w.withProtected("a").east.apply(`{apiVersion: v1, kind: Pod,
   metadata: {name: app, namespace: shop, finalizers: [a.b/hold]},
   spec: {volumes: [{name: v, persistentVolumeClaim: {claimName: a}}]}}`)
-		pod, a := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "app"}}, attachment()
+		pod, a := &corev1.Pod{Namespace: "shop", Name: "app"}, attachment()
 		a.Spec.Source.PersistentVolumeName = &volumeNamed("a").Name
 		w.east.add(a)
 		w.east.remove(pod)

@@ -8,7 +8,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -16,7 +15,7 @@ import (
 
 func (s *site) mirrorPod() *corev1.Pod {
 	s.t.Helper()
-	return get(s, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "rook-" + s.name, Name: "mirror"}})
+	return get(s, &corev1.Pod{Namespace: "rook-" + s.name, Name: "mirror"})
 }
 
 func (s *site) scaleMirrorToZero() {

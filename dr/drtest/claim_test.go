@@ -241,7 +241,7 @@ func (s *site) startAPIServer() *rest.Config {
 	s.admin, err = client.NewWithWatch(config, client.Options{})
 	require.NoError(s.t, err)
 	s.addRook()
-	s.add(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "shop"}})
+	s.add(&corev1.Namespace{Name: "shop"})
 	return config
 }
 

@@ -6,7 +6,6 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
@@ -34,7 +33,7 @@ func TestEveryPVInThePeerGetsTheSecretsOfItsClass(t *testing.T) {
 		},
 		"a rehearsal": func(w *world) string {
 			w.command().must(runProtect)
-			w.west.add(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "trial"}})
+			w.west.add(&corev1.Namespace{Name: "trial"})
 			w.command().must(runRehearse)
 			return "trial/a"
 		},
@@ -88,7 +87,7 @@ func TestMissingVolumeAttributesClassGetsAWarning(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		const warning = "west has no VolumeAttributesClass gold"
 		gold := func() *storagev1.VolumeAttributesClass {
-			return &storagev1.VolumeAttributesClass{ObjectMeta: metav1.ObjectMeta{Name: "gold"}}
+			return &storagev1.VolumeAttributesClass{Name: "gold"}
 		}
 		w.east.add(gold())
 		w.withVolumes("a").east.editClaim("a", func(claim *corev1.PersistentVolumeClaim) {

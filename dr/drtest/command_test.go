@@ -20,7 +20,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/failover"
 	"github.com/rook-clusterset/rook-clusterset/dr/protect"
 	"github.com/rook-clusterset/rook-clusterset/dr/prune"
-	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/resync"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
@@ -74,7 +73,7 @@ type command struct {
 func (w *world) command(names ...string) *command {
 	c := &command{world: w}
 	c.Options = run.Options{
-		Selection: pvc.Selection{Namespace: "shop", Names: names}, Timeout: hangTimeout, Interval: 2 * time.Second,
+		Namespace: "shop", Names: names, Timeout: hangTimeout, Interval: 2 * time.Second,
 		Holder: "a test",
 		Confirm: func(question string) error {
 			c.questions = append(c.questions, question)

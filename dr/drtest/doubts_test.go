@@ -163,10 +163,10 @@ func TestForceNamesAVolumeThatFallsBackToAnOlderSnapshot(t *testing.T) {
 			w.east.write(name, "second")
 			w.mirror(w.east, w.west, name)
 		})
-		strike(w, []*victim{{world: w, name: "b", cutPoint: cutPoint{begin: func(v *victim) {
+		strike(w, []*victim{{world: w, name: "b", begin: func(v *victim) {
 			writeWithUserSnapshot(v)
 			snapshotInEast(v)
-		}}}})
+		}}})
 		require.Contains(t, w.command().must(forceWest), "older data than a: b (by an unknown time)")
 		require.NotEqual(t, w.west.read("a"), w.west.read("b"))
 	})

@@ -14,7 +14,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
@@ -165,7 +164,7 @@ func (s *measuredSite) protectSite() {
 	for n := range siteNamespaces {
 		namespace := fmt.Sprintf("team%02d", n)
 		for _, in := range []*site{s.east, s.west} {
-			in.add(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}})
+			in.add(&corev1.Namespace{Name: namespace})
 		}
 		for v := range volumesPerNamespace {
 			name := fmt.Sprintf("v%02d%d", n, v)
@@ -308,9 +307,10 @@ func (s *measuredSite) keepPoint(name string) time.Time {
 	at := rbd.ParseTime(s.east.image(name).Newest().Timestamp)
 	// Each snapshot of a copy has the data of the transfer before.
 	s.mirror(s.east, s.west, name)
-	point := records.Point{Volume: imageOf(name), Namespace: "shop", PointSummary: records.PointSummary{
-		Image: points.ImageName(imageOf(name), at), DataTime: rbd.DataTime{Time: at},
-	}}
+	point := records.Point{
+		Volume: imageOf(name), Namespace: "shop",
+		Image: points.ImageName(imageOf(name), at), Time: at,
+	}
 	var err error
 	point.Kept, err = s.west.pool().Keep(s.t.Context(), imageOf(name), s.west.image(name).Newest().ID, point.Image)
 	require.NoError(s.t, err)

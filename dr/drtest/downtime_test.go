@@ -61,7 +61,7 @@ func TestDowntime(t *testing.T) {
 	}
 	// Without a logger, envtest prints a stack trace in the middle of the results.
 	log.SetLogger(logr.Discard())
-	results := &downtimeResults{Report: measure.Report{Name: "bench-volumes", Out: os.Stdout}}
+	results := &downtimeResults{Name: "bench-volumes", Out: os.Stdout}
 	results.Machine()
 	for _, c := range downtimeCases {
 		if *runsOfEachBuild > 0 {

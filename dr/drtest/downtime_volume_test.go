@@ -14,7 +14,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
@@ -189,13 +188,14 @@ func (v *measuredVolume) failOver(program string, delay time.Duration) timedFail
 
 func (v *measuredVolume) startApplication() *corev1.Pod {
 	pod := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "app"},
+		Namespace: "shop", Name: "app",
 		Spec: corev1.PodSpec{
 			NodeName:   "n1",
 			Containers: []corev1.Container{{Name: "app", Image: "app"}},
-			Volumes: []corev1.Volume{{Name: "data", VolumeSource: corev1.VolumeSource{
+			Volumes: []corev1.Volume{{
+				Name:                  "data",
 				PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: measuredName},
-			}}},
+			}},
 		},
 	}
 	v.from.add(pod)

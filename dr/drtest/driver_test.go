@@ -11,7 +11,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/yaml"
@@ -31,7 +30,7 @@ func savedImageOf(name string) string { return imageOf(name) + "-rook-clusterset
 func claimUIDOf(name string) string   { return uuidOf("PVC " + name) }
 
 func volumeNamed(name string) *corev1.PersistentVolume {
-	return &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: "pvc-" + claimUIDOf(name)}}
+	return &corev1.PersistentVolume{Name: "pvc-" + claimUIDOf(name)}
 }
 
 func uuidOf(text string) string {

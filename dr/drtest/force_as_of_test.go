@@ -9,7 +9,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/failover"
@@ -298,7 +297,7 @@ func TestGoingBackChangesNoVolumeUnlessItCanChangeAll(t *testing.T) {
 		"a pod runs in east": {func(c *command) { c.east.runPod("b") }, "b: pod of-b in east uses it"},
 		"a pod is pending in west": {func(c *command) {
 			c.west.runPod("b")
-			pod := get(c.west, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "of-b"}})
+			pod := get(c.west, &corev1.Pod{Namespace: "shop", Name: "of-b"})
 			pod.Status.Phase = corev1.PodPending
 			require.NoError(c.t, c.west.admin.Status().Update(c.t.Context(), pod))
 		}, "b: pod of-b in west uses it"},

@@ -41,7 +41,7 @@ func (w *world) cutDuringTransfers(names ...string) {
 	var victims []*victim
 	for _, name := range names {
 		w.east.write(name, "lost")
-		victims = append(victims, &victim{world: w, name: name, cutPoint: cutPoint{begin: snapshotInEast}})
+		victims = append(victims, &victim{world: w, name: name, begin: snapshotInEast})
 	}
 	strike(w, victims)
 }
@@ -251,8 +251,8 @@ func TestWarningThatWasOnlyCountedComesBeforeTheVolumeIsReady(t *testing.T) {
 		w.withSite(2)
 		for _, name := range []string{"v000", "v015"} {
 			record := records.Verification{
-				Verification: volume.Verification{Result: volume.Different, Time: time.Now()},
-				Images:       [2]string{w.east.image(name).ID, w.west.image(name).ID},
+				Result: volume.Different, Time: time.Now(),
+				Images: [2]string{w.east.image(name).ID, w.west.image(name).ID},
 			}
 			require.NoError(t, records.Verifications.Put(t.Context(), w.west.sideOf(name), imageOf(name), record))
 		}
@@ -283,15 +283,13 @@ func TestBothFailoversNameThePodsThatHaveBeenWaiting(t *testing.T) {
 			t.Run(kind+", a pod "+name, func(t *testing.T) {
 				withModel(t, func(t *testing.T, w *world) {
 					pod := &corev1.Pod{
-						ObjectMeta: metav1.ObjectMeta{
-							Namespace: "shop", Name: "early", Labels: map[string]string{"pod-template-hash": "5d8f"},
-						},
+						Namespace: "shop", Name: "early", Labels: map[string]string{"pod-template-hash": "5d8f"},
 						Spec: corev1.PodSpec{NodeName: "n1"}, Status: corev1.PodStatus{Phase: corev1.PodPending},
 					}
 					for _, claim := range []string{"a", "b"} {
-						pod.Spec.Volumes = append(pod.Spec.Volumes, corev1.Volume{VolumeSource: corev1.VolumeSource{
+						pod.Spec.Volumes = append(pod.Spec.Volumes, corev1.Volume{
 							PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: claim},
-						}})
+						})
 					}
 					c.change(pod)
 					w.withProtected("a", "b").west.add(pod)

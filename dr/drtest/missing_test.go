@@ -6,7 +6,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
@@ -101,7 +100,7 @@ func TestNamespacesWithDifferentUserIDsAreReported(t *testing.T) {
 			withModel(t, func(t *testing.T, w *world) {
 				for s, value := range map[*site]string{w.east: "1000700000/10000", w.west: westRange} {
 					s.add(&corev1.Namespace{
-						ObjectMeta: metav1.ObjectMeta{Name: "shop", Annotations: map[string]string{key: value}},
+						Name: "shop", Annotations: map[string]string{key: value},
 					})
 				}
 				printed, c := w.withVolumes("a", "b").command().must(runProtect), w.command()

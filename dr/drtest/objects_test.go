@@ -12,7 +12,6 @@ import (
 	storagev1 "k8s.io/api/storage/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/failover"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
@@ -22,7 +21,7 @@ import (
 
 func (s *site) editClass(change func(*storagev1.StorageClass)) {
 	s.t.Helper()
-	class := get(s, &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: "block"}})
+	class := get(s, &storagev1.StorageClass{Name: "block"})
 	s.remove(class)
 	class.ResourceVersion = ""
 	change(class)
@@ -349,7 +348,7 @@ func TestVolumeOfACephClusterElsewhere(t *testing.T) {
 func TestClassOfAnotherCephClusterNeedsNoRights(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		w.withProtected("a").east.add(&storagev1.StorageClass{
-			ObjectMeta: metav1.ObjectMeta{Name: "tenant"}, Provisioner: pvc.RBDDriver,
+			Name: "tenant", Provisioner: pvc.RBDDriver,
 			Parameters: map[string]string{"pool": "pool", "clusterID": strings.Repeat("0a", 16)},
 		})
 		c := w.command()
@@ -379,7 +378,7 @@ func TestStandbyVolumeGetsTheZoneOfItsPool(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			withModel(t, func(t *testing.T, w *world) {
 				w.west.add(&corev1.Node{
-					ObjectMeta: metav1.ObjectMeta{Name: "n1", Labels: map[string]string{zoneLabel: c.zoneOfNode}},
+					Name: "n1", Labels: map[string]string{zoneLabel: c.zoneOfNode},
 				})
 				w.west.editClass(func(class *storagev1.StorageClass) {
 					delete(class.Parameters, "pool")

@@ -411,7 +411,7 @@ func TestDiskIsNotBoundWhileItsImporterWaits(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		claim := w.withDisk().west.addPendingDisk()
 		w.west.runPod("a")
-		importer := get(w.west, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "of-a"}})
+		importer := get(w.west, &corev1.Pod{Namespace: "shop", Name: "of-a"})
 		importer.OwnerReferences = []metav1.OwnerReference{
 			*metav1.NewControllerRef(claim, corev1.SchemeGroupVersion.WithKind("PersistentVolumeClaim")),
 		}

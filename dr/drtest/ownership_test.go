@@ -17,12 +17,12 @@ import (
 // toolMarks returns the labels and annotations with which Flux and Argo CD claim an object for a site.
 func toolMarks(site string) (inLabels, inAnnotations map[string]string) {
 	return map[string]string{
-			"kustomize.toolkit.fluxcd.io/name": site, "kustomize.toolkit.fluxcd.io/namespace": site,
-			"helm.toolkit.fluxcd.io/name": site, "helm.toolkit.fluxcd.io/namespace": site,
-			"argocd.argoproj.io/instance": site,
-		}, map[string]string{
-			"argocd.argoproj.io/tracking-id": site + ":/PersistentVolumeClaim:shop/a",
-		}
+		"kustomize.toolkit.fluxcd.io/name": site, "kustomize.toolkit.fluxcd.io/namespace": site,
+		"helm.toolkit.fluxcd.io/name": site, "helm.toolkit.fluxcd.io/namespace": site,
+		"argocd.argoproj.io/instance": site,
+	}, map[string]string{
+		"argocd.argoproj.io/tracking-id": site + ":/PersistentVolumeClaim:shop/a",
+	}
 }
 
 func (s *site) adoptWithTools(name string) {

@@ -15,7 +15,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
-	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -114,10 +113,10 @@ func (s *site) takePoint(name string) {
 	s.t.Helper()
 	side, snapshot := s.sideOf(name), s.image(name).Newest()
 	side.IsThrowaway = true
-	owner := &volume.Volume{Pair: volume.Pair{From: side.Cluster.EmptySide(), To: side}}
+	owner := &volume.Volume{From: side.Cluster.EmptySide(), To: side}
 	owner.Identify(types.NamespacedName{Namespace: "shop", Name: name}, side.Spec())
 	summary := records.PointSummary{
-		Image: points.ImageName(side.ImageName, time.Now()), DataTime: rbd.DataTime{Time: time.Now()},
+		Image: points.ImageName(side.ImageName, time.Now()), Time: time.Now(),
 	}
 	options := run.Options{Print: func(string) {}}
 	report := options.Run(s.t.Context(), func(ctx context.Context, r *run.Runner) error {

@@ -8,7 +8,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
@@ -86,7 +85,7 @@ func TestWhatBecomesOfExistingPoints(t *testing.T) {
 			func(h *history) { h.west.askForPoints("1"); h.advance("fifth") }, writes[:3], `namespace shop is "1"`,
 		},
 		"the namespace is deleted": {want: writes[:3], change: func(h *history) {
-			h.west.remove(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "shop"}})
+			h.west.remove(&corev1.Namespace{Name: "shop"})
 		}},
 		"east asks for none":    {change: func(h *history) { h.east.askForPoints("0") }, want: writes[:3]},
 		"west asks for none":    {change: func(h *history) { h.west.askForPoints("0") }, want: []string{}},

@@ -94,9 +94,7 @@ func (w *programWorld) refuseConnectionsToEast(path string) {
 func (s *site) addToolboxPod() {
 	s.t.Helper()
 	pod := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: "rook-" + s.name, Name: "toolbox", Labels: map[string]string{"app": toolbox.App},
-		},
+		Namespace: "rook-" + s.name, Name: "toolbox", Labels: map[string]string{"app": toolbox.App},
 		Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "toolbox", Image: "ceph"}}},
 	}
 	s.add(pod)
@@ -106,7 +104,7 @@ func (s *site) addToolboxPod() {
 // markRunning gives a pod in Rook's namespace the status that a kubelet would report.
 func (s *site) markRunning(name string) {
 	s.t.Helper()
-	pod := get(s, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "rook-" + s.name, Name: name}})
+	pod := get(s, &corev1.Pod{Namespace: "rook-" + s.name, Name: name})
 	pod.Status.Phase = corev1.PodRunning
 	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{
 		Name: name, Ready: true,
@@ -119,7 +117,7 @@ func (s *site) markRunning(name string) {
 func (s *site) addReadyNode() {
 	s.t.Helper()
 	s.add(&corev1.Node{
-		ObjectMeta: metav1.ObjectMeta{Name: "n1"},
+		Name: "n1",
 		Status: corev1.NodeStatus{
 			Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}},
 		},

@@ -53,8 +53,8 @@ func withRooksTokens(t *testing.T, w *world) rookPair {
 		s.rbd("mirror pool peer set pool %s client %s", s.peer().UUID, rbd.SharedPeerUser)
 		s.run("ceph auth rm client.%s", rbd.PeerClient("pool"))
 		s.add(&corev1.Secret{
-			ObjectMeta: metav1.ObjectMeta{Namespace: s.Namespace, Name: "cluster-peer-token-ceph"},
-			Data:       map[string][]byte{"token": s.rbd("mirror pool peer bootstrap create pool")},
+			Namespace: s.Namespace, Name: "cluster-peer-token-ceph",
+			Data: map[string][]byte{"token": s.rbd("mirror pool peer bootstrap create pool")},
 		})
 	}
 	w.repair()
@@ -117,7 +117,7 @@ func (s *rookSite) list(kind string) []unstructured.Unstructured {
 }
 
 func (s *rookSite) secret(name string) *corev1.Secret {
-	return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: s.Namespace, Name: name}}
+	return &corev1.Secret{Namespace: s.Namespace, Name: name}
 }
 
 // reconcile creates the users of new CephClients, and imports the tokens that have changed.

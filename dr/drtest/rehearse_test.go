@@ -12,7 +12,6 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/protect"
@@ -362,7 +361,7 @@ func TestRehearsalCanBeEndedAfterItsPoolWasRetired(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		w.withProtected("a").command().must(runRehearse)
 		w.command().must(runUnprotect)
-		w.west.remove(&storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: "block"}})
+		w.west.remove(&storagev1.StorageClass{Name: "block"})
 		w.command().must(endRehearsal)
 		w.requireNoRehearsal("")
 	})

@@ -7,7 +7,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/agent"
@@ -29,7 +28,7 @@ func rebindIn(s *site, c *command) error {
 	tool := c.afterWrite
 	bind := func() {
 		if claim := claimNamed("a"); s.has(claim) && claim.Spec.VolumeName != "" {
-			pv := get(s, &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: claim.Spec.VolumeName}})
+			pv := get(s, &corev1.PersistentVolume{Name: claim.Spec.VolumeName})
 			if ref := pv.Spec.ClaimRef; ref.UID != "" && ref.UID != claim.UID {
 				return
 			}
@@ -58,10 +57,10 @@ func (s *site) replaceClaim() {
 func (s *site) runPod(claim string) {
 	s.t.Helper()
 	s.add(&corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "of-" + claim},
-		Spec: corev1.PodSpec{Volumes: []corev1.Volume{{VolumeSource: corev1.VolumeSource{
+		Namespace: "shop", Name: "of-" + claim,
+		Spec: corev1.PodSpec{Volumes: []corev1.Volume{{
 			PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: claim},
-		}}}},
+		}}},
 		Status: corev1.PodStatus{Phase: corev1.PodRunning},
 	})
 }
@@ -115,7 +114,7 @@ func TestShadowedVolumeIsReportedUntilItIsBoundAgain(t *testing.T) {
 			w.command().must(toWest)
 			w.west.runPod("a")
 			inform()
-			w.west.remove(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "of-a"}})
+			w.west.remove(&corev1.Pod{Namespace: "shop", Name: "of-a"})
 			w.command().must(toEast)
 			w.west.replaceClaim()
 		}, toWest},
@@ -416,7 +415,7 @@ func TestAgentOnlyGuardsStandbyCopies(t *testing.T) {
 func (s *site) standbyList() *v1alpha1.StandbyClaims {
 	s.t.Helper()
 	return get(s, &v1alpha1.StandbyClaims{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "rook-" + s.name, Name: v1alpha1.AgentName},
+		Namespace: "rook-" + s.name, Name: v1alpha1.AgentName,
 	})
 }
 

@@ -13,7 +13,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/verify"
@@ -92,20 +91,21 @@ func (s *site) makeBlock(name string) {
 
 // runPod gives east a pod that uses the volumes, and a node for it.
 func (w *world) runPod(claims ...string) *corev1.Pod {
-	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "app"}}
+	pod := &corev1.Pod{Namespace: "shop", Name: "app"}
 	pod.Spec.NodeName = "n1"
 	for _, claim := range claims {
-		pod.Spec.Volumes = append(pod.Spec.Volumes, corev1.Volume{Name: claim, VolumeSource: corev1.VolumeSource{
+		pod.Spec.Volumes = append(pod.Spec.Volumes, corev1.Volume{
+			Name:                  claim,
 			PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: claim},
-		}})
+		})
 	}
-	w.east.add(pod, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "n1"}})
+	w.east.add(pod, &corev1.Node{Name: "n1"})
 	w.setNodeReady(corev1.ConditionTrue)
 	return pod
 }
 
 func (w *world) setNodeReady(status corev1.ConditionStatus) {
-	node := get(w.east, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "n1"}})
+	node := get(w.east, &corev1.Node{Name: "n1"})
 	node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: status}}
 	require.NoError(w.t, w.east.admin.Status().Update(w.t.Context(), node))
 }

@@ -153,8 +153,8 @@ func newSite(t testing.TB, name string, poolID int, c ceph) *site {
 func (s *site) addRook() {
 	s.t.Helper()
 	name := s.name
-	s.add(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "rook-" + name}}, &storagev1.StorageClass{
-		ObjectMeta: metav1.ObjectMeta{Name: "block"}, Provisioner: name + ".rbd.csi.ceph.com",
+	s.add(&corev1.Namespace{Name: "rook-" + name}, &storagev1.StorageClass{
+		Name: "block", Provisioner: name + ".rbd.csi.ceph.com",
 		Parameters: map[string]string{
 			"pool": "pool", "clusterID": "rook-" + name,
 			pvc.ParameterPrefix + "secret-name":                 "provisioner-of-" + name,
@@ -164,12 +164,13 @@ func (s *site) addRook() {
 		},
 		AllowVolumeExpansion: new(true),
 	}, &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "rook-" + name, Name: "node-of-" + name},
+		Namespace: "rook-" + name, Name: "node-of-" + name,
 	}, &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "rook-" + name, Name: "provisioner-of-" + name},
-	}, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{
+		Namespace: "rook-" + name, Name: "provisioner-of-" + name,
+	}, &corev1.Pod{
 		Namespace: "rook-" + name, Name: "mirror", Labels: map[string]string{"app": "rook-ceph-rbd-mirror"},
-	}, Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "mirror", Image: "ceph"}}}})
+		Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "mirror", Image: "ceph"}}},
+	})
 }
 
 func (s *site) add(objects ...client.Object) {

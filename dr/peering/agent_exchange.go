@@ -9,7 +9,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -262,9 +261,9 @@ func (a *agentSide) writeSecret(ctx context.Context, key string) error {
 	if before != nil && a.outdatedInSecret(key) == "" {
 		return nil
 	}
-	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{
+	secret := &corev1.Secret{
 		Namespace: a.site.Namespace, Name: v1alpha1.AgentPeerSecretName, Labels: v1alpha1.ManagedLabels(),
-	}}
+	}
 	if before != nil {
 		secret = before.DeepCopy()
 	}

@@ -159,7 +159,7 @@ func (r *Removal) isPeer(name string) bool {
 
 func (r *Removal) recordsObject() *corev1.ConfigMap {
 	return &corev1.ConfigMap{
-		ObjectMeta: metav1.ObjectMeta{Namespace: r.setup.site.Namespace, Name: v1alpha1.PeerTokensName},
+		Namespace: r.setup.site.Namespace, Name: v1alpha1.PeerTokensName,
 	}
 }
 

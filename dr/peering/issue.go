@@ -9,7 +9,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
@@ -120,9 +119,9 @@ func currentToken(secret *corev1.Secret, mons monlist.StoredMons) (Token, error)
 // Secret returns the Secret from which the importer's Rook reads the token. The caller has to set its namespace.
 func (t IssuedToken) Secret() *corev1.Secret {
 	return &corev1.Secret{
-		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"},
-		ObjectMeta: metav1.ObjectMeta{Name: t.Pool.secretName(t.Issuer.ID)},
-		Type:       secretType,
+		APIVersion: "v1", Kind: "Secret",
+		Name: t.Pool.secretName(t.Issuer.ID),
+		Type: secretType,
 		Data: map[string][]byte{
 			tokenKey: t.Token.encode(), poolKey: []byte(t.Pool.Name), directionKey: []byte(rbd.OnlyReceives),
 		},

@@ -6,7 +6,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	storagev1 "k8s.io/api/storage/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
@@ -91,7 +90,7 @@ func TestPeerReadsOnlyThePoolAndItsDataPools(t *testing.T) {
 		"another-pool":    {"clusterID": "rook", "pool": "logs", "dataPool": "ec-of-logs"},
 		"another-cluster": {"clusterID": "other", "pool": "data", "dataPool": "elsewhere"},
 	} {
-		class := &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: name}, Parameters: parameters}
+		class := &storagev1.StorageClass{Name: name, Parameters: parameters}
 		require.NoError(t, east.Issuer.Client.Create(t.Context(), class))
 	}
 	east.needs = `{"dataPools":["by-hand","ec"]}`

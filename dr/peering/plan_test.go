@@ -7,7 +7,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
@@ -29,7 +28,7 @@ var (
 )
 
 func secretWith(name string, token Token) *corev1.Secret {
-	return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}, Data: map[string][]byte{
+	return &corev1.Secret{Name: name, Data: map[string][]byte{
 		"token": token.encode(), "direction": []byte("rx-only"),
 	}}
 }
@@ -98,7 +97,7 @@ func TestPlan(t *testing.T) {
 			"renew the peer in Ceph",
 		},
 		"a Secret without a token is overwritten": {
-			listed(nil, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: pool}}),
+			listed(nil, &corev1.Secret{Name: pool}),
 			plan{writeSecret: true},
 			"not a JSON object",
 		},
@@ -177,7 +176,7 @@ func TestCheckDistinct(t *testing.T) {
 	require.ErrorContains(t, CheckDistinct(east, member("west", "242.0.8.0/24")), "overlap")
 	require.ErrorContains(t, CheckDistinct(east, member("east", "242.1.0.0/16")), "both have the cluster ID east")
 
-	mon := inventory.Daemon{Observed: inventory.Observed{Deployed: true, Address: netip.MustParseAddr("242.0.0.7")}}
+	mon := inventory.Daemon{Deployed: true, Address: netip.MustParseAddr("242.0.0.7")}
 	mon.Export.GlobalIP = mon.Address
 	require.ErrorContains(t, CheckDistinct(east, SiteAddresses{Daemons: []inventory.Daemon{mon}}),
 		"(242.0.0.7/32) overlap", "without a range, the daemons count")

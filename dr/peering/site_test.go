@@ -230,11 +230,9 @@ func (s *testSite) reconcileClient(api client.Client, name string) {
 	object.Object["status"] = map[string]any{"phase": "Ready", "observedGeneration": object.GetGeneration()}
 	require.NoError(s.t, api.Update(ctx, object))
 	secret := &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: "rook", Name: "rook-ceph-client-" + name,
-			OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(object, object.GroupVersionKind())},
-		},
-		Data: map[string][]byte{"userKey": []byte(s.users[user])},
+		Namespace: "rook", Name: "rook-ceph-client-" + name,
+		OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(object, object.GroupVersionKind())},
+		Data:            map[string][]byte{"userKey": []byte(s.users[user])},
 	}
 	require.NoError(s.t, client.IgnoreNotFound(api.Delete(ctx, secret)))
 	require.NoError(s.t, api.Create(ctx, secret))

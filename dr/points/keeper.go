@@ -182,7 +182,7 @@ func readSubjects(ctx context.Context, pools []*volume.Side, volumes []Volume) (
 }
 
 func formerVolume(pool *volume.Side, p records.Point) Volume {
-	v := &volume.Volume{Pair: volume.Pair{From: pool.Cluster.EmptySide(), To: pool.Cluster.EmptySide()}}
+	v := &volume.Volume{From: pool.Cluster.EmptySide(), To: pool.Cluster.EmptySide()}
 	v.To.Location = pool.Location
 	v.To.ImageName = p.Volume
 	v.Identify(types.NamespacedName{Namespace: p.Namespace, Name: p.Volume}, v.To.Spec())
@@ -332,10 +332,11 @@ func (c choice) describe(ctx context.Context, now time.Time) (records.Point, err
 		return records.Point{}, obstacle.Pending("rbd-mirror has restarted")
 	}
 	found, err := observe.Preflight(ctx, c.To)
-	p := records.Point{Used: c.used, IsTemporary: !c.set.IsZero(), PointSummary: records.PointSummary{
-		Image: ImageName(c.To.ImageName, now), DataTime: rbd.DataTime{Time: c.time},
+	p := records.Point{
+		Used: c.used, IsTemporary: !c.set.IsZero(),
+		Image: ImageName(c.To.ImageName, now), Time: c.time,
 		IsUnverified: !c.IsVerified, Set: c.set, IsWithoutSet: c.Members != nil && c.set.IsZero(),
-	}}
+	}
 	for _, v := range found.Daemons {
 		if v.Major > lastLaggingRelease {
 			p.UncheckedRelease = v.Major

@@ -6,7 +6,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -16,11 +15,9 @@ func TestBindingSaysWhatHasBecomeOfTheName(t *testing.T) {
 	const own, other = "pv-own", "pv-other"
 	claimOf := func(volumeName, replaces string) *corev1.PersistentVolumeClaim {
 		return &corev1.PersistentVolumeClaim{
-			ObjectMeta: metav1.ObjectMeta{
-				Namespace: "shop", Name: "data", UID: "new", ResourceVersion: "1",
-				Annotations: map[string]string{v1alpha1.ReplacesAnnotation: replaces},
-			},
-			Spec: corev1.PersistentVolumeClaimSpec{VolumeName: volumeName},
+			Namespace: "shop", Name: "data", UID: "new", ResourceVersion: "1",
+			Annotations: map[string]string{v1alpha1.ReplacesAnnotation: replaces},
+			Spec:        corev1.PersistentVolumeClaimSpec{VolumeName: volumeName},
 		}
 	}
 	for name, c := range map[string]struct {
@@ -55,10 +52,10 @@ func TestBindingSaysWhatHasBecomeOfTheName(t *testing.T) {
 		"a deleted PVC":                {boundTo: "old", want: Released, isReleased: true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			pv := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{
+			pv := &corev1.PersistentVolume{
 				Name: own, ResourceVersion: "1",
 				Annotations: map[string]string{v1alpha1.SnapshotIntervalAnnotation: "5m", c.mark: "true"},
-			}}
+			}
 			pv.Spec.ClaimRef = &corev1.ObjectReference{Namespace: "shop", Name: "data", UID: c.boundTo}
 			cluster := &Inventory{Claims: map[types.NamespacedName]*corev1.PersistentVolumeClaim{
 				{Namespace: "shop", Name: "data"}: c.claim,

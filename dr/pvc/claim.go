@@ -58,9 +58,7 @@ func portableClaim(claim *corev1.PersistentVolumeClaim) *corev1.PersistentVolume
 		metav1.SetMetaDataAnnotation(&claim.ObjectMeta, "cdi.kubevirt.io/storage.populatedFor", owner.Name)
 	}
 	return &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: claim.Namespace, Name: claim.Name, Labels: kept, Annotations: claim.Annotations,
-		},
+		Namespace: claim.Namespace, Name: claim.Name, Labels: kept, Annotations: claim.Annotations,
 		Spec: claim.Spec,
 	}
 }
@@ -70,10 +68,8 @@ func portableClaim(claim *corev1.PersistentVolumeClaim) *corev1.PersistentVolume
 func FormerClaim(pv *corev1.PersistentVolume) *corev1.PersistentVolumeClaim {
 	record, _ := claimRecordOf(pv)
 	claim := &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: record.Namespace, Name: cmp.Or(record.Name, pv.Name),
-			Labels: record.Labels, Annotations: record.Annotations,
-		},
+		Namespace: record.Namespace, Name: cmp.Or(record.Name, pv.Name),
+		Labels: record.Labels, Annotations: record.Annotations,
 		Spec: corev1.PersistentVolumeClaimSpec{
 			AccessModes: pv.Spec.AccessModes, VolumeMode: pv.Spec.VolumeMode,
 			StorageClassName:          new(pv.Spec.StorageClassName),

@@ -7,7 +7,6 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
@@ -53,14 +52,12 @@ func TestWritesLeaveTheInventoryAsItWasRead(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			claim := &corev1.PersistentVolumeClaim{
-				ObjectMeta: metav1.ObjectMeta{
-					Namespace: "shop", Name: "data", UID: "present", Labels: map[string]string{"app": "shop"},
-				},
+				Namespace: "shop", Name: "data", UID: "present", Labels: map[string]string{"app": "shop"},
 				Spec: corev1.PersistentVolumeClaimSpec{VolumeName: c.boundTo},
 			}
 			SetRequest(claim, resource.MustParse("1Gi"))
 			pv := &corev1.PersistentVolume{
-				ObjectMeta: metav1.ObjectMeta{Name: "pv"},
+				Name: "pv",
 				Spec: corev1.PersistentVolumeSpec{
 					Capacity: claim.Spec.Resources.Requests, ClaimRef: ReferenceTo(claim),
 					PersistentVolumeReclaimPolicy: corev1.PersistentVolumeReclaimDelete,

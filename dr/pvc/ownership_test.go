@@ -25,10 +25,8 @@ func TestCopiesOfAPVCOnlyLoseTheMarksThatMakeAToolPruneThem(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			source := &Volume{PV: &corev1.PersistentVolume{}, Claim: &corev1.PersistentVolumeClaim{
-				ObjectMeta: metav1.ObjectMeta{
-					Namespace: "shop", Name: "a", Labels: c.labels, Annotations: c.annotations,
-					ManagedFields: []metav1.ManagedFieldsEntry{{Manager: c.manager}},
-				},
+				Namespace: "shop", Name: "a", Labels: c.labels, Annotations: c.annotations,
+				ManagedFields: []metav1.ManagedFieldsEntry{{Manager: c.manager}},
 			}}
 			for _, claim := range []*corev1.PersistentVolumeClaim{
 				PeerClaim(source, source.PV), RehearsalClaim(source, "rehearsal", "clone"),

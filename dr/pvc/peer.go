@@ -6,7 +6,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -43,9 +42,7 @@ func PeerPV(source *Volume, class storagev1.StorageClass, at Copy) *corev1.Persi
 		}
 	}
 	pv := &corev1.PersistentVolume{
-		ObjectMeta: metav1.ObjectMeta{
-			Name: source.PV.Name, Labels: portableLabels(source.PV), Annotations: map[string]string{},
-		},
+		Name: source.PV.Name, Labels: portableLabels(source.PV), Annotations: map[string]string{},
 		Spec: corev1.PersistentVolumeSpec{
 			Capacity: spec.Capacity, AccessModes: spec.AccessModes, VolumeMode: spec.VolumeMode,
 			MountOptions: spec.MountOptions, VolumeAttributesClassName: spec.VolumeAttributesClassName,

@@ -46,8 +46,8 @@ func claimRecordOf(pv *corev1.PersistentVolume) (record claimRecord, exists bool
 func (v *Volume) Encode() string {
 	pv := v.PV
 	record := corev1.PersistentVolume{
-		ObjectMeta: metav1.ObjectMeta{Name: pv.Name, Labels: pv.Labels, Annotations: portableAnnotations(pv)},
-		Spec:       *pv.Spec.DeepCopy(),
+		Name: pv.Name, Labels: pv.Labels, Annotations: portableAnnotations(pv),
+		Spec: *pv.Spec.DeepCopy(),
 	}
 	record.Spec.ClaimRef = ReferenceTo(FormerClaim(pv))
 	for _, key := range []string{

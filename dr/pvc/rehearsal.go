@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 )
@@ -61,7 +60,7 @@ func RehearsalPV(source, standby *Volume, claim *corev1.PersistentVolumeClaim, a
 		attributes["imageName"] = at.Image
 		spec.CSI.VolumeHandle = at.Handle
 	}
-	pv := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: claim.Spec.VolumeName}, Spec: *spec}
+	pv := &corev1.PersistentVolume{Name: claim.Spec.VolumeName, Spec: *spec}
 	for _, kind := range secretKinds {
 		kind.addTo(pv, kind.inPV(standby.PV))
 	}

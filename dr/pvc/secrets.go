@@ -201,7 +201,7 @@ func (i *Inventory) lacksSecret(ctx context.Context, ref *corev1.SecretReference
 	}
 	key := client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}
 	return Once(i, "lacks Secret "+key.String(), func() (bool, error) {
-		secret := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"}}
+		secret := &metav1.PartialObjectMetadata{APIVersion: "v1", Kind: "Secret"}
 		err := i.Client.Get(ctx, key, secret)
 		switch {
 		case apierrors.IsNotFound(err):

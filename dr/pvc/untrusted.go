@@ -6,7 +6,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -36,7 +35,7 @@ func Distrust(pv *corev1.PersistentVolume, imageSize int64) (*corev1.PersistentV
 		return nil, obstacle.Refuse("its fsType isn't one that the agent knows. Run volume protect for it")
 	}
 	safe := &corev1.PersistentVolume{
-		ObjectMeta: metav1.ObjectMeta{Name: pv.Name, Annotations: map[string]string{}},
+		Name: pv.Name, Annotations: map[string]string{},
 		Spec: corev1.PersistentVolumeSpec{
 			Capacity: pv.Spec.Capacity, AccessModes: pv.Spec.AccessModes, VolumeMode: pv.Spec.VolumeMode,
 			StorageClassName: pv.Spec.StorageClassName, VolumeAttributesClassName: pv.Spec.VolumeAttributesClassName,

@@ -96,7 +96,7 @@ func MissingClaimsIn(stored Omap) []*corev1.PersistentVolumeClaim {
 		namespace, name, _ := strings.Cut(key, "/")
 		if len(validation.IsDNS1123Label(namespace))+len(validation.IsDNS1123Subdomain(name)) == 0 {
 			claims = append(claims, &corev1.PersistentVolumeClaim{
-				ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name, Labels: record.Labels},
+				Namespace: namespace, Name: name, Labels: record.Labels,
 			})
 		}
 	}

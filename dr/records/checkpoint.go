@@ -34,8 +34,8 @@ type Checkpoint struct {
 // NewCheckpoint returns the checkpoint of a verification that begins now. The side From has the original.
 func NewCheckpoint(p volume.Pair, now time.Time) Checkpoint {
 	return Checkpoint{
-		VerificationProgress: volume.VerificationProgress{Began: now.UTC(), TotalBytes: p.To.Image.Size},
-		Images:               [2]string{p.From.Image.ID, p.To.Image.ID}, Snapshot: p.From.Image.Newest().ID,
+		Began: now.UTC(), TotalBytes: p.To.Image.Size,
+		Images: [2]string{p.From.Image.ID, p.To.Image.ID}, Snapshot: p.From.Image.Newest().ID,
 	}
 }
 

@@ -42,7 +42,7 @@ func StartAsOf(
 		if err != nil {
 			return err
 		}
-		rehearsal := &pointRehearser{rehearser: rehearser{Runner: r, into: into}, cluster: to, at: at}
+		rehearsal := &pointRehearser{Runner: r, into: into, cluster: to, at: at}
 		run.Steps(ctx, r, volumes, rehearsal.steps())
 		return nil
 	})

@@ -76,7 +76,7 @@ func (c cleanup) findVolumes(ctx context.Context, in volume.Cluster) ([]*rehears
 				continue
 			}
 			s := throwawaySide(cluster, pool.Location, key)
-			v := &volume.Volume{Pair: volume.Pair{From: cluster.EmptySide(), To: s}, Protection: volume.Exempt}
+			v := &volume.Volume{From: cluster.EmptySide(), To: s, Protection: volume.Exempt}
 			v.Identify(key, key.Name)
 			volumes = append(volumes, &rehearsedVolume{Volume: v, throwaway: s})
 		}

@@ -14,7 +14,7 @@ func TestPoolsOfOneCephClusterShareTheirSpace(t *testing.T) {
 	for _, pool := range []string{"first", "second"} {
 		require.NoError(t, checkSpace(tasks, map[string]int64{}))
 		tasks = append(tasks, &task{
-			Volume: &volume.Volume{Pair: volume.Pair{To: volume.NewInventory(volume.Cluster{}).EmptySide()}},
+			Volume: &volume.Volume{To: volume.NewInventory(volume.Cluster{}).EmptySide()},
 			old:    rbd.Space{DataPool: pool, Available: 100 << 30}, needed: 80 << 30,
 		})
 	}

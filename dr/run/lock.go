@@ -15,7 +15,6 @@ import (
 	"golang.org/x/sync/singleflight"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -280,7 +279,7 @@ func (l *lock) overlaps(entries map[string]string) map[string]string {
 }
 
 func (l *lock) table() *corev1.ConfigMap {
-	return &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: l.namespace, Name: v1alpha1.VolumeLocksName}}
+	return &corev1.ConfigMap{Namespace: l.namespace, Name: v1alpha1.VolumeLocksName}
 }
 
 func (l *lock) read(ctx context.Context) (*corev1.ConfigMap, error) {

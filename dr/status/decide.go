@@ -71,10 +71,11 @@ type verdict struct {
 
 // Decide returns the status of a volume.
 func Decide(seen *observe.Observation, o Options, now time.Time) Status {
-	v := &verdict{Options: o, seen: seen, now: now, Status: Status{
+	v := &verdict{
+		Options: o, seen: seen, now: now,
 		Namespace: seen.Key.Namespace, Claim: seen.Key.Name, PersistentVolume: seen.VolumeName(),
 		Image: seen.ImageSpec(), Released: seen.Release, Primary: []string{}, Problems: []string{},
-	}}
+	}
 	if seen.Protection != volume.Protected {
 		v.State = explainMissingCopy(v)
 		return v.Status

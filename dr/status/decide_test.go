@@ -34,7 +34,7 @@ func observedCopy(report string, age time.Duration, now time.Time) *observe.Obse
 	east.Image.Mirroring.Primary = true
 	west.Image.Report.State = report
 	return &observe.Observation{
-		Volume: &volume.Volume{Pair: volume.Pair{From: east.Side, To: west.Side}, Protection: volume.Protected},
+		Volume: &volume.Volume{From: east.Side, To: west.Side, Protection: volume.Protected},
 		Sites:  [2]observe.Site{east, west},
 	}
 }
@@ -77,7 +77,7 @@ func TestDecide(t *testing.T) {
 		"a damaged copy": {
 			report: rbd.Replaying, byCommand: Problem, byAgent: Problem,
 			change: func(o seen) {
-				o.LastVerification = &records.Verification{Verification: volume.Verification{Result: volume.Different}}
+				o.LastVerification = &records.Verification{Result: volume.Different}
 			},
 		},
 		"a copy whose cluster doesn't answer": {

@@ -102,7 +102,7 @@ func groupByImage(pool *volume.Side, list points.List) []ImagePoints {
 	var groups []ImagePoints
 	for _, name := range slices.Sorted(maps.Keys(byImage)) {
 		groups = append(groups, ImagePoints{
-			Points:    Points{Cluster: pool.Cluster.Name, List: byImage[name].Summaries()},
+			Cluster: pool.Cluster.Name, List: byImage[name].Summaries(),
 			Namespace: byImage[name][0].Namespace, Image: pool.PoolName + "/" + name,
 		})
 	}

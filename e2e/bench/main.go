@@ -46,7 +46,7 @@ type bench struct {
 }
 
 func main() {
-	b := &bench{Program: measure.Program{Report: measure.Report{Name: "bench"}, Timeout: 2 * time.Hour}}
+	b := &bench{Name: "bench", Timeout: 2 * time.Hour}
 	b.Parts = []measure.Part{
 		{Name: "cost", Run: func(ctx context.Context) error { return measureCost(ctx, b.currentSizes(), &b.Report) }},
 		{Name: "hold", Run: b.withSharedWorld(measureHolds)},

@@ -9,7 +9,6 @@ import (
 
 	"github.com/miekg/dns"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/mcsstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/measure"
@@ -102,9 +101,7 @@ func createNativeOSD(ctx context.Context, c *measure.Cluster, id int) error {
 		return err
 	}
 	service := &corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: c.Namespace, Name: measure.OSDName(id), OwnerReferences: c.OwnerReferences(),
-		},
+		Namespace: c.Namespace, Name: measure.OSDName(id), OwnerReferences: c.OwnerReferences(),
 	}
 	service.Spec.Ports = []corev1.ServicePort{{Name: "osd-port-v2", Port: 6800}, {Name: "osd-port-v1", Port: 6801}}
 	service.Spec.Selector = map[string]string{"ceph-osd-id": fmt.Sprint(id)}

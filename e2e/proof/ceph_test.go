@@ -10,7 +10,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/node"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/realceph"
@@ -102,7 +101,7 @@ func createCephCluster(
 
 // prepareCeph creates the namespace, the objects of Rook's manifests and a toolbox.
 func prepareCeph(ctx context.Context, c *rig.CephCluster, p clusterOptions) error {
-	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: p.namespace}}
+	namespace := &corev1.Namespace{Name: p.namespace}
 	if p.enabled {
 		namespace.Labels = map[string]string{"rook-clusterset.io/enabled": "true"}
 	}

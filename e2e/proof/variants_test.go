@@ -94,10 +94,10 @@ type testMon struct {
 func (p *proof) startMon(ctx context.Context, pt rig.Point, v variant, template *appsv1.Deployment) testMon {
 	c := p.East.Node.Client
 	m := testMon{cluster: p.East, namespace: "naive-" + v.name}
-	require.NoError(pt, c.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: m.namespace}}))
+	require.NoError(pt, c.Create(ctx, &corev1.Namespace{Name: m.namespace}))
 	require.NoError(
 		pt, c.Create(ctx,
-			&corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: m.namespace, Name: "rook-ceph-default"}}))
+			&corev1.ServiceAccount{Namespace: m.namespace, Name: "rook-ceph-default"}))
 	copied := func(o client.Object, meta *metav1.ObjectMeta, name string, edit func()) {
 		require.NoError(pt, c.Get(ctx, client.ObjectKey{Namespace: plainNamespace, Name: name}, o))
 		*meta = metav1.ObjectMeta{Namespace: m.namespace, Name: name}

@@ -104,8 +104,8 @@ func waitForReconcile(ctx context.Context, pt rig.Point, c *rig.CephCluster) {
 		if err != nil {
 			return err
 		}
-		latest := strings.LastIndex(log, "reconciling ceph cluster")
-		if latest < 0 || !strings.HasSuffix(log[:latest], "done ") {
+		before, _, found := strings.CutLast(log, "reconciling ceph cluster")
+		if !found || !strings.HasSuffix(before, "done ") {
 			return fmt.Errorf("Rook has not reconciled %s", c.Name)
 		}
 		return nil

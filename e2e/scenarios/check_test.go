@@ -11,7 +11,6 @@ import (
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -126,7 +125,7 @@ func (c *cluster) breakCluster() (repair func()) {
 		}
 	})
 	binding := &admissionregistrationv1.ValidatingAdmissionPolicyBinding{
-		ObjectMeta: metav1.ObjectMeta{Name: "rook-clusterset-services"},
+		Name: "rook-clusterset-services",
 	}
 	require.NoError(c.t, k8s.Delete(ctx, binding))
 	peer := world.Object("submariner.io/v1", "Cluster", "", "")
@@ -134,13 +133,13 @@ func (c *cluster) breakCluster() (repair func()) {
 		require.NoError(c.t,
 			unstructured.SetNestedStringSlice(peer.Object, []string{"242.0.128.0/17"}, "spec", "global_cidr"))
 	})
-	disabled := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: c.Namespace + "-disabled"}}
+	disabled := &corev1.Namespace{Name: c.Namespace + "-disabled"}
 	require.NoError(c.t, k8s.Create(ctx, disabled))
 	operator := rookstandin.NewOperatorDeployment(disabled.Name, 0)
 	require.NoError(c.t, k8s.Create(ctx, operator))
 	cilium := &corev1.ConfigMap{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "kube-system", Name: "cilium-config"},
-		Data:       map[string]string{"kube-proxy-replacement": "true"},
+		Namespace: "kube-system", Name: "cilium-config",
+		Data: map[string]string{"kube-proxy-replacement": "true"},
 	}
 	require.NoError(c.t, k8s.Create(ctx, cilium))
 	return func() {

@@ -231,7 +231,7 @@ var connectedPools = []string{"one", "two"}
 // plan plans a mirror of both pools from the issuer.
 func (p *peer) plan(issuer *peer) peering.Plan {
 	p.t.Helper()
-	plan := peering.Plan{Choices: peering.Choices{From: issuer.ID}}
+	plan := peering.Plan{From: issuer.ID}
 	snapshot := inventory.Snapshot{Cluster: &inventory.Cluster{Name: "my-cluster"}}
 	for _, pool := range connectedPools {
 		var tokens [2]peering.IssuedToken

@@ -10,7 +10,6 @@ import (
 	"github.com/stretchr/testify/require"
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -50,16 +49,16 @@ func (c *cluster) deny(resource, expression string) (message string, allow func(
 	require.NoError(c.t,
 		c.World.Plane.Apply(ctx, fmt.Appendf(nil, denyPolicy, name+"-loaded", c.Namespace, "secrets", "false")))
 	probe := func() error {
-		return k8s.Create(ctx, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "probe"}},
+		return k8s.Create(ctx, &corev1.Secret{Namespace: c.Namespace, Name: "probe"},
 			client.DryRunAll)
 	}
 	remove := func(name string) {
 		require.NoError(c.t,
 			k8s.Delete(ctx,
-				&admissionregistrationv1.ValidatingAdmissionPolicyBinding{ObjectMeta: metav1.ObjectMeta{Name: name}}))
+				&admissionregistrationv1.ValidatingAdmissionPolicyBinding{Name: name}))
 		require.NoError(c.t,
 			k8s.Delete(ctx,
-				&admissionregistrationv1.ValidatingAdmissionPolicy{ObjectMeta: metav1.ObjectMeta{Name: name}}))
+				&admissionregistrationv1.ValidatingAdmissionPolicy{Name: name}))
 	}
 	c.waitUntil("the API server has the policy", func() bool { return probe() != nil })
 	remove(name + "-loaded")

@@ -89,7 +89,7 @@ func (c *cluster) post(
 		operation, old = admissionv1.Update, object
 	}
 	body, err := json.Marshal(admissionv1.AdmissionReview{
-		TypeMeta: metav1.TypeMeta{APIVersion: "admission.k8s.io/v1", Kind: "AdmissionReview"},
+		APIVersion: "admission.k8s.io/v1", Kind: "AdmissionReview",
 		Request: &admissionv1.AdmissionRequest{
 			UID: "forged", Kind: metav1.GroupVersionKind(review.object.GetObjectKind().GroupVersionKind()),
 			Operation: operation,
@@ -143,7 +143,7 @@ func (c *cluster) forgedReviews(ctx context.Context) []forgedReview {
 	var reviews []forgedReview
 	for _, list := range lists {
 		endpoints := &corev1.ConfigMap{
-			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"}, ObjectMeta: meta("rook-ceph-mon-endpoints"),
+			APIVersion: "v1", Kind: "ConfigMap", ObjectMeta: meta("rook-ceph-mon-endpoints"),
 			Data: map[string]string{
 				"data": list, "maxMonId": "forged", "mapping": "forged", "forged": "yes", "outOfQuorum": "forged",
 				"csi-cluster-config-json": `[{"clusterID":"` + c.Namespace +
@@ -158,7 +158,7 @@ func (c *cluster) forgedReviews(ctx context.Context) []forgedReview {
 	} {
 		kind, id, _ := strings.Cut(daemon, " ")
 		d := &appsv1.Deployment{
-			TypeMeta:   metav1.TypeMeta{APIVersion: "apps/v1", Kind: "Deployment"},
+			APIVersion: "apps/v1", Kind: "Deployment",
 			ObjectMeta: meta("rook-ceph-" + kind + "-" + id),
 		}
 		d.Labels = map[string]string{"app": "rook-ceph-" + kind, "ceph_daemon_type": kind, "ceph_daemon_id": id}

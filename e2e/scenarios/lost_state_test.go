@@ -10,7 +10,6 @@ import (
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -167,7 +166,7 @@ func (c *cluster) changeLeader() {
 // deleteCRD deletes the CRD, and with it all objects.
 func (c *cluster) deleteCRD() (end func()) {
 	crd := &apiextensionsv1.CustomResourceDefinition{
-		ObjectMeta: metav1.ObjectMeta{Name: "cephclusteraddresses.rook-clusterset.io"},
+		Name: "cephclusteraddresses.rook-clusterset.io",
 	}
 	require.NoError(c.t, c.World.Plane.Client.Delete(c.t.Context(), crd))
 	c.waitUntil("the CRD is deleted", func() bool {

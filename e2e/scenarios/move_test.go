@@ -10,7 +10,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -71,8 +70,8 @@ func monsMoveThereAndBack(t *testing.T) {
 		c.waitUntil("the condition reports it", func() bool { return strings.HasSuffix(c.ready(), " RolledBack") })
 		c.requireMonStates("at_cluster_ip")
 		records := &corev1.ConfigMap{
-			ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: v1alpha1.PeerTokensName},
-			Data:       map[string]string{"west.pool.mirrored": "unusable"},
+			Namespace: c.Namespace, Name: v1alpha1.PeerTokensName,
+			Data: map[string]string{"west.pool.mirrored": "unusable"},
 		}
 		require.NoError(t, c.World.Plane.Client.Create(t.Context(), records))
 		require.NotContains(t, c.command("status"), "west", "no token can be renewed after a rollback")
@@ -216,7 +215,7 @@ func (c *cluster) requireMonStates(state string) {
 func lastMonWaitsForANode(t *testing.T) {
 	// The node would block the plans of other scenarios.
 	c := withNetwork.newNamespace(t, networkSlots, false)
-	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "away"}}
+	node := &corev1.Node{Name: "away"}
 	node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionUnknown}}
 	require.NoError(t, c.World.Plane.Client.Create(t.Context(), node))
 	defer func() { require.NoError(t, c.World.Plane.Client.Delete(t.Context(), node)) }()

@@ -13,7 +13,6 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -50,7 +49,7 @@ func (c *cluster) cordon(node string, isCordoned bool) {
 	c.t.Helper()
 	patch := client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"spec":{"unschedulable":%t}}`, isCordoned))
 	require.NoError(c.t,
-		c.World.Plane.Client.Patch(c.t.Context(), &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: node}}, patch))
+		c.World.Plane.Client.Patch(c.t.Context(), &corev1.Node{Name: node}, patch))
 }
 
 func (c *cluster) nodeOf(deployment string) string {
@@ -66,7 +65,7 @@ func migrationRespectsNodesAndPolicies(t *testing.T) {
 	defer c.cordon(node, false)
 
 	c.step("plan names the node, and mentions the NetworkPolicy", func(t *testing.T) {
-		deny := &networkingv1.NetworkPolicy{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "deny"}}
+		deny := &networkingv1.NetworkPolicy{Namespace: c.Namespace, Name: "deny"}
 		require.NoError(t, c.World.Plane.Client.Create(t.Context(), deny))
 		problems := c.blockedPlan()
 		require.Contains(t, problems, "node "+node+" is cordoned")
@@ -190,7 +189,7 @@ func (c *cluster) putOnLocalVolume(deployment, node string) {
 	modes := []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce}
 	onNode := corev1.NodeSelectorRequirement{Key: corev1.LabelHostname, Operator: "In", Values: []string{node}}
 	volume := &corev1.PersistentVolume{
-		ObjectMeta: metav1.ObjectMeta{Name: c.Namespace + "-" + deployment},
+		Name: c.Namespace + "-" + deployment,
 		Spec: corev1.PersistentVolumeSpec{
 			Capacity: size, AccessModes: modes,
 			PersistentVolumeSource: corev1.PersistentVolumeSource{Local: &corev1.LocalVolumeSource{Path: "/mnt/mon"}},
@@ -202,7 +201,7 @@ func (c *cluster) putOnLocalVolume(deployment, node string) {
 		},
 	}
 	claim := &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: deployment},
+		Namespace: c.Namespace, Name: deployment,
 		Spec: corev1.PersistentVolumeClaimSpec{
 			VolumeName: volume.Name, AccessModes: modes, Resources: corev1.VolumeResourceRequirements{Requests: size},
 		},

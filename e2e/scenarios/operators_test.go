@@ -7,7 +7,6 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin"
@@ -67,11 +66,11 @@ func (c *cluster) startRenamedOperator(edits ...func(*rookstandin.Options)) {
 	operator := rookstandin.NewOperatorDeployment(c.Namespace, 1)
 	operator.Name, operator.Spec.Template.Spec.ServiceAccountName = "storage-"+operator.Name, account
 	for _, object := range []client.Object{
-		&corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: account}},
+		&corev1.ServiceAccount{Namespace: c.Namespace, Name: account},
 		&rbacv1.ClusterRoleBinding{
-			ObjectMeta: metav1.ObjectMeta{Name: c.Namespace + "-" + account},
-			RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "rook-standin-operator"},
-			Subjects:   []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Namespace: c.Namespace, Name: account}},
+			Name:     c.Namespace + "-" + account,
+			RoleRef:  rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "rook-standin-operator"},
+			Subjects: []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Namespace: c.Namespace, Name: account}},
 		},
 		operator,
 	} {

@@ -9,7 +9,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -81,9 +80,9 @@ func (c *cluster) copyForOtherUser() {
 	c.t.Helper()
 	ctx, api := c.t.Context(), c.World.Plane.Client
 	namespace := fmt.Sprintf("other-%d", serial.Add(1))
-	require.NoError(c.t, api.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}}))
+	require.NoError(c.t, api.Create(ctx, &corev1.Namespace{Name: namespace}))
 	require.NoError(c.t, client.IgnoreAlreadyExists(api.Create(ctx,
-		&corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "default"}})))
+		&corev1.ServiceAccount{Namespace: namespace, Name: "default"})))
 	for _, kind := range [][2]string{
 		{"v1", "Service"},
 		{"v1", "ConfigMap"},
@@ -118,7 +117,7 @@ func (c *cluster) copyForOtherUser() {
 	}
 	require.NoError(c.t, api.Create(ctx, move))
 	require.NoError(c.t, api.Create(ctx, &corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "rival"},
+		Namespace: namespace, Name: "rival",
 		Spec: corev1.ServiceSpec{
 			ClusterIP: corev1.ClusterIPNone, ExternalIPs: addresses,
 			Ports: []corev1.ServicePort{{Name: "mon", Port: 3300}, {Name: "osd", Port: 6800}},

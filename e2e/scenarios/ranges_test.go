@@ -8,7 +8,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/outcome"
@@ -100,7 +99,7 @@ func TestRanges(t *testing.T) {
 		})
 	})
 	c.step("source ranges that shut out a running pod are refused", func(t *testing.T) {
-		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "outside"}}
+		pod := &corev1.Pod{Namespace: c.Namespace, Name: "outside"}
 		pod.Spec.Containers = []corev1.Container{{Name: "client", Image: "client"}}
 		require.NoError(t, c.World.Plane.Client.Create(t.Context(), pod))
 		c.waitUntil("the pod runs", func() bool { return get(c, pod.Name, pod).Status.Phase == corev1.PodRunning })

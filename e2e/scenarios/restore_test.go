@@ -8,7 +8,6 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -30,9 +29,9 @@ func (c *cluster) keepsAddressesInRestore(t *testing.T) {
 		return apierrors.IsNotFound(k8s.Get(t.Context(), client.ObjectKeyFromObject(namespace), &corev1.Namespace{}))
 	})
 
-	require.NoError(t, k8s.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{
+	require.NoError(t, k8s.Create(t.Context(), &corev1.Namespace{
 		Name: namespace.Name, Labels: namespace.Labels, Annotations: namespace.Annotations,
-	}}))
+	}))
 	require.NoError(t, rookstandin.Install(t.Context(), c.World.Plane.Config, c.Namespace))
 	for _, object := range objects {
 		require.NoError(t, client.IgnoreAlreadyExists(k8s.Create(t.Context(), object, client.FieldOwner("backup"))),

@@ -10,7 +10,6 @@ import (
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -106,7 +105,7 @@ func (c *cluster) withoutSettingsPolicy(write func()) {
 			}}}})
 		wrong := client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"labels":{"rook-clusterset.io/x":""}}}`))
 		c.waitUntil("the API server has the binding", func() bool {
-			namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: c.Namespace}}
+			namespace := &corev1.Namespace{Name: c.Namespace}
 			isAllowed := c.World.Plane.Client.Patch(c.t.Context(), namespace, wrong, client.DryRunAll) == nil
 			return isAllowed == (name == c.Namespace)
 		})

@@ -24,9 +24,9 @@ func (c *cluster) commandsNeedNoAdmin(t *testing.T) {
 	const pod = "system:serviceaccount:rook-clusterset:rook-clusterset"
 	user, withoutRights := c.Namespace+"-user", "--as=guest"
 	require.NoError(t, c.World.Plane.Client.Create(t.Context(), &rbacv1.ClusterRoleBinding{
-		ObjectMeta: metav1.ObjectMeta{Name: user},
-		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "rook-clusterset-diagnose"},
-		Subjects:   []rbacv1.Subject{{Kind: rbacv1.UserKind, Name: user}},
+		Name:     user,
+		RoleRef:  rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "rook-clusterset-diagnose"},
+		Subjects: []rbacv1.Subject{{Kind: rbacv1.UserKind, Name: user}},
 	}))
 	args := []string{"-n", c.Namespace, "--dns-server=" + c.World.MCS.DNSAddr()}
 	c.waitForChecks(append(args, "--as="+user)...)

@@ -142,7 +142,7 @@ func (c *cluster) killReplicas() {
 
 func lease() *coordinationv1.Lease {
 	return &coordinationv1.Lease{
-		ObjectMeta: metav1.ObjectMeta{Namespace: controlplane.Namespace, Name: "rook-clusterset-exporter"},
+		Namespace: controlplane.Namespace, Name: "rook-clusterset-exporter",
 	}
 }
 
@@ -157,7 +157,7 @@ func (c *cluster) leader() string {
 // processes.
 func (c *cluster) scaleManager(pods int32) {
 	c.t.Helper()
-	d := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: controlplane.Namespace, Name: "rook-clusterset"}}
+	d := &appsv1.Deployment{Namespace: controlplane.Namespace, Name: "rook-clusterset"}
 	patch := fmt.Appendf(nil, `{"spec":{"replicas":%d}}`, pods)
 	require.NoError(c.t,
 		c.World.Plane.Client.Patch(context.WithoutCancel(c.t.Context()), d,

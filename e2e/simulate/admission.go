@@ -165,10 +165,10 @@ func denied(status metav1.Status) error {
 
 func (w *world) request(ctx context.Context, incoming, stored client.Object) (req admission.Request, err error) {
 	gk := kindOf(incoming)
-	req = admission.Request{AdmissionRequest: admissionv1.AdmissionRequest{
+	req = admission.Request{
 		UID: "request", Kind: metav1.GroupVersionKind{Group: gk.Group, Version: "v1", Kind: gk.Kind},
 		Namespace: incoming.GetNamespace(), Name: incoming.GetName(), Operation: admissionv1.Create,
-	}}
+	}
 	if req.UserInfo.Username = string(actorOf(ctx)); req.UserInfo.Username == "" {
 		req.UserInfo.Username = "system:serviceaccount:" + operatorNamespace + ":rook-ceph-system"
 	}

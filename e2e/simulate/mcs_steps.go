@@ -6,7 +6,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -102,7 +101,7 @@ func (g *globalnet) route(ctx context.Context, key types.NamespacedName, address
 	}
 	g.routed[key][address] = true
 	name := internalName(key)
-	internal := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: name.Namespace, Name: name.Name}}
+	internal := &corev1.Service{Namespace: name.Namespace, Name: name.Name}
 	g.write(ctx, internal, func() {
 		internal.Labels = map[string]string{mcsstandin.ExportedServiceLabel: key.Name}
 		internal.Spec.Type, internal.Spec.ExternalIPs = corev1.ServiceTypeClusterIP, []string{address.String()}

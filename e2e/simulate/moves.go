@@ -9,7 +9,6 @@ import (
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -109,9 +108,9 @@ func (w *world) startMoves(ctx context.Context) error {
 	if w.rng.IntN(5) > 0 || m.subject == ofReplacement {
 		delete(namespace.GetLabels(), v1alpha1.EnabledLabel)
 	}
-	operator := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{
+	operator := &appsv1.Deployment{
 		Namespace: operatorNamespace, Name: "rook-ceph-operator",
-	}}
+	}
 	operator.Spec.Template.Spec.ServiceAccountName = rookstandin.OperatorServiceAccount
 	operator.Status = appsv1.DeploymentStatus{ReadyReplicas: 1, AvailableReplicas: 1}
 	ctx = asActor(ctx, actorSetup)

@@ -60,8 +60,8 @@ func (m *moveRun) stepOfNodes() {
 			continue
 		}
 		node := &corev1.Node{
-			ObjectMeta: metav1.ObjectMeta{Name: n.Name, Labels: map[string]string{corev1.LabelHostname: n.Name}},
-			Spec:       corev1.NodeSpec{Unschedulable: m.isCordoned(n.Name)},
+			Name: n.Name, Labels: map[string]string{corev1.LabelHostname: n.Name},
+			Spec: corev1.NodeSpec{Unschedulable: m.isCordoned(n.Name)},
 		}
 		node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}}
 		m.store.put(nodeKind, key, node)

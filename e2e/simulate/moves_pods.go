@@ -223,13 +223,13 @@ func (m *moveRun) enter(deployment string, p *pod, phase podPhase, lasts time.Du
 func toSecond(t time.Time) metav1.Time { return metav1.NewTime(t.Truncate(time.Second)) }
 
 func (p *pod) object(deployment string) *corev1.Pod {
-	o := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{
+	o := &corev1.Pod{
 		Namespace: movesNamespace, Name: p.name, CreationTimestamp: toSecond(p.created),
 		Labels: map[string]string{"app": "rook-ceph-mon", "ceph_daemon_id": p.mon, "rook_cluster": movesNamespace},
 		OwnerReferences: []metav1.OwnerReference{
 			{Kind: "ReplicaSet", Name: deployment + "-hash", Controller: new(true)},
 		},
-	}}
+	}
 	o.Spec.Containers = []corev1.Container{{Name: "mon", Args: []string{"--public-addr=" + p.address.String()}}}
 	o.UID = types.UID(p.name)
 	if p.isScheduled {

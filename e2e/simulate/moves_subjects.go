@@ -6,7 +6,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -67,7 +66,7 @@ func (m *moveRun) runUntil(ctx context.Context, what string, holds func(v1alpha1
 
 func (m *moveRun) putNode(ready corev1.ConditionStatus) {
 	m.logf("the condition Ready of a node is %s", ready)
-	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "client", CreationTimestamp: toSecond(noon)}}
+	node := &corev1.Node{Name: "client", CreationTimestamp: toSecond(noon)}
 	node.Status.Conditions = []corev1.NodeCondition{
 		{Type: corev1.NodeReady, Status: ready, LastTransitionTime: toSecond(m.now)},
 	}

@@ -8,7 +8,6 @@ import (
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
@@ -29,10 +28,8 @@ func loadBalancerAt(daemon, requested, served string) *corev1.Service {
 	daemonType, id, _ := strings.Cut(daemon, "-")
 	address, _ := netip.ParseAddr(served)
 	return &corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: "rook-ceph", Name: loadBalancerPrefix + daemon, UID: types.UID(daemon),
-			Annotations: map[string]string{addressAnnotation: requested, requestAnnotation: requested},
-		},
+		Namespace: "rook-ceph", Name: loadBalancerPrefix + daemon, UID: types.UID(daemon),
+		Annotations: map[string]string{addressAnnotation: requested, requestAnnotation: requested},
 		Spec: corev1.ServiceSpec{
 			Type: corev1.ServiceTypeLoadBalancer, Selector: map[string]string{daemonType: id},
 			Ports: []corev1.ServicePort{{Port: map[string]int32{"mon": 3300, "osd": 6800}[daemonType]}},
@@ -60,8 +57,8 @@ func TestViolationsOfTheRangeProviderAreDetected(t *testing.T) {
 	scaled := deploymentAt("osd-0", "10.200.1.32")
 	scaled.Generation++
 	endpoints := &corev1.ConfigMap{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: "rook-ceph-mon-endpoints"},
-		Data:       map[string]string{"data": "a=10.200.1.1:6789,b=10.200.1.2:6789"},
+		Namespace: "rook-ceph", Name: "rook-ceph-mon-endpoints",
+		Data: map[string]string{"data": "a=10.200.1.1:6789,b=10.200.1.2:6789"},
 	}
 	for name, c := range map[string]struct {
 		written []client.Object

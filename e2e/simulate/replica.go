@@ -64,7 +64,7 @@ func newReplica(w *world, name string) *replica {
 	r.store = productstore.New(
 		productstore.Options{Cached: cached, Live: direct, Writer: clients.Writer, Installed: kinds})
 	r.view = view.New(view.Options{
-		Readers:            view.Readers{Cached: cached, Live: direct, Prepared: prepared},
+		Cached: cached, Live: direct, Prepared: prepared,
 		Installed:          kinds,
 		Store:              r.store,
 		Resolver:           r.resolver,

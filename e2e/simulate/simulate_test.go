@@ -10,7 +10,6 @@ import (
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -66,8 +65,8 @@ func newTestWorld(t *testing.T) *world {
 	require.NoError(t, err)
 	w.running = newRunningDaemons()
 	w.observeWrite(t.Context(), nil, &corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: "rook-ceph-mon-a"},
-		Spec:       corev1.ServiceSpec{ClusterIP: "10.96.0.9"},
+		Namespace: "rook-ceph", Name: "rook-ceph-mon-a",
+		Spec: corev1.ServiceSpec{ClusterIP: "10.96.0.9"},
 	})
 	for name, address := range map[string]string{"mon-a": "242.1.0.9", "osd-0": "242.1.0.8", "osd-1": "242.1.0.9"} {
 		export := newObject(exportVersion, "rook-ceph", "rook-ceph-"+name)
@@ -89,7 +88,7 @@ func newTestWorld(t *testing.T) *world {
 func deploymentAt(name, address string) *appsv1.Deployment {
 	daemonType, _, _ := strings.Cut(name, "-")
 	return &appsv1.Deployment{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: "rook-ceph-" + name},
+		Namespace: "rook-ceph", Name: "rook-ceph-" + name,
 		Spec: appsv1.DeploymentSpec{Template: corev1.PodTemplateSpec{Spec: corev1.PodSpec{
 			Containers: []corev1.Container{{Name: daemonType, Args: []string{"--public-addr=" + address}}},
 		}}},
@@ -105,12 +104,12 @@ func TestViolationsAreDetected(t *testing.T) {
 	}
 	endpoints := func(data string) client.Object {
 		return &corev1.ConfigMap{
-			ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: "rook-ceph-mon-endpoints"},
-			Data:       map[string]string{"data": data},
+			Namespace: "rook-ceph", Name: "rook-ceph-mon-endpoints",
+			Data: map[string]string{"data": data},
 		}
 	}
 	service := func(name string) client.Object {
-		return &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: "rook-ceph-" + name}}
+		return &corev1.Service{Namespace: "rook-ceph", Name: "rook-ceph-" + name}
 	}
 	for name, c := range map[string]struct {
 		before, after client.Object
@@ -136,8 +135,8 @@ func TestViolationsAreDetected(t *testing.T) {
 		"Secret with the ClusterIP of a mon": {
 			nil,
 			&corev1.Secret{
-				ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: "rook-ceph-config"},
-				Data:       map[string][]byte{"mon_host": []byte("[v2:10.96.0.9:3300]")},
+				Namespace: "rook-ceph", Name: "rook-ceph-config",
+				Data: map[string][]byte{"mon_host": []byte("[v2:10.96.0.9:3300]")},
 			}, actorRook, "has 10.96.0.9",
 		},
 		"wrong stored address of a mon":   {nil, recorded("242.1.0.1"), actorLeader, "but 242.1.0.1 is stored"},
@@ -198,7 +197,7 @@ func TestGlobalnetReusesAReleasedAddressAtOnce(t *testing.T) {
 
 func TestServiceCanBeDeletedByItsName(t *testing.T) {
 	w, ctx := newTestWorld(t), asActor(t.Context(), actorLeader)
-	service := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: "orphan"}}
+	service := &corev1.Service{Namespace: "rook-ceph", Name: "orphan"}
 	require.NoError(t, w.api.Create(ctx, service))
 	require.NoError(t,
 		productWriter{world: w}.Delete(ctx, kube.Named(serviceKind.WithVersion("v1"), service.Namespace, service.Name)))
@@ -210,9 +209,7 @@ func TestCacheLagsUntilItCatchesUp(t *testing.T) {
 	r := w.replicas[0]
 	key := types.NamespacedName{Namespace: "rook-ceph", Name: "late"}
 	late := &corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: key.Namespace, Name: key.Name, Labels: map[string]string{"app": "rook-ceph-mon"},
-		},
+		Namespace: key.Namespace, Name: key.Name, Labels: map[string]string{"app": "rook-ceph-mon"},
 	}
 	require.NoError(t, w.api.Create(asActor(t.Context(), actorSetup), late))
 	cached := lagging{store: w.store, rules: w.rules.main, seen: r.seen}

@@ -103,7 +103,7 @@ func newWorld(ctx context.Context, seed uint64, shared setup, log *[]string) (*w
 		{Minor: 20, Patch: 6}, {Minor: 20, Patch: 6}, {Minor: 18, Patch: 9}, {Minor: 19, Patch: 10},
 	}[w.rng.IntN(4)]
 	w.api = &apiServer{
-		live: live{store: w.store}, world: w, clusterIPs: netip.MustParsePrefix(clusterIPRange),
+		store: w.store, world: w, clusterIPs: netip.MustParsePrefix(clusterIPRange),
 		lastIP: netip.MustParseAddr("10.96.0.10"),
 	}
 	w.mcs = newGlobalnet(w)
@@ -153,11 +153,11 @@ func newWorld(ctx context.Context, seed uint64, shared setup, log *[]string) (*w
 // networkObjects returns the objects that describe the networks, and the namespaces of the operators.
 func (w *world) networkObjects() []client.Object {
 	if w.provider.usesRange() {
-		node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "node"}}
+		node := &corev1.Node{Name: "node"}
 		node.Spec.PodCIDRs = []string{"10.244.0.0/16"}
 		node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}}
 		node.Status.Addresses = []corev1.NodeAddress{{Type: corev1.NodeInternalIP, Address: "192.168.0.1"}}
-		services := &networkingv1.ServiceCIDR{ObjectMeta: metav1.ObjectMeta{Name: "kubernetes"}}
+		services := &networkingv1.ServiceCIDR{Name: "kubernetes"}
 		services.Spec.CIDRs = []string{clusterIPRange}
 		return []client.Object{node, services, namespaceOf(operatorNamespace)}
 	}
@@ -175,7 +175,7 @@ func namespaceOf(name string) client.Object {
 	if name != mcsstandin.OperatorNamespace {
 		labels[v1alpha1.EnabledLabel] = "true"
 	}
-	return &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: labels}}
+	return &corev1.Namespace{Name: name, Labels: labels}
 }
 
 // lead makes a replica the leader. The previous leader restarts before it can lead again.

@@ -29,7 +29,7 @@ type run struct {
 }
 
 func main() {
-	r := &run{Program: measure.Program{Report: measure.Report{Name: "stress"}, Timeout: time.Hour}}
+	r := &run{Name: "stress", Timeout: time.Hour}
 	r.Parts = []measure.Part{
 		{Name: "faults", Run: r.faults},
 		{Name: "dns", Run: r.dns, Long: true},

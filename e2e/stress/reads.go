@@ -32,8 +32,8 @@ func readLargeConfigMap(ctx context.Context, e *environment) (string, error) {
 		return "", err
 	}
 	small := &corev1.ConfigMap{
-		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"},
-		ObjectMeta: metav1.ObjectMeta{Namespace: ceph.Namespace, Name: monEndpointsName},
+		APIVersion: "v1", Kind: "ConfigMap",
+		Namespace: ceph.Namespace, Name: monEndpointsName,
 	}
 	small.OwnerReferences = ceph.OwnerReferences()
 	large := small.DeepCopy()
@@ -76,8 +76,8 @@ func postCreations(ctx context.Context, e *environment, path string, object clie
 	request.UserInfo.Username = "system:serviceaccount:" + request.Namespace + ":" + rookstandin.OperatorServiceAccount
 	request.Object.Object = object
 	body, err := json.Marshal(admissionv1.AdmissionReview{
-		TypeMeta: metav1.TypeMeta{APIVersion: "admission.k8s.io/v1", Kind: "AdmissionReview"},
-		Request:  request,
+		APIVersion: "admission.k8s.io/v1", Kind: "AdmissionReview",
+		Request: request,
 	})
 	if err != nil {
 		return "", fmt.Errorf("encode a review: %w", err)

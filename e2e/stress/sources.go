@@ -7,7 +7,6 @@ import (
 
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/mcsstandin"
@@ -86,7 +85,7 @@ func breakDNS(f mcsstandin.DNSFault, during time.Duration) func(context.Context,
 // removeSources deletes the CRDs whose objects contain global IPs.
 func removeSources(ctx context.Context, c client.Client) error {
 	for _, name := range []string{"globalingressips.submariner.io", "serviceimports.multicluster.x-k8s.io"} {
-		crd := &apiextensionsv1.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: name}}
+		crd := &apiextensionsv1.CustomResourceDefinition{Name: name}
 		err := measure.Until(ctx, pollInterval, func() (bool, error) {
 			err := c.Delete(ctx, crd)
 			return apierrors.IsNotFound(err), client.IgnoreNotFound(err)

@@ -9,7 +9,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -103,7 +102,7 @@ func (e *environment) runStep(ctx context.Context, step attack) (o stepResult, e
 func (r *run) fillUnnamed(each, large int) func(context.Context, *environment) (string, error) {
 	return func(ctx context.Context, e *environment) (string, error) {
 		api := e.plane.Client
-		namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: unnamedNamespace}}
+		namespace := &corev1.Namespace{Name: unnamedNamespace}
 		if err := api.Create(ctx, namespace); err != nil {
 			return "", fmt.Errorf("create Namespace %s: %w", unnamedNamespace, err)
 		}

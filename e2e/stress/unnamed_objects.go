@@ -44,8 +44,8 @@ func prepareReport(_ int, padding string) client.Object {
 	const osd = `{"id":12345},`
 	status := `{"status":"completed","osds":[` + strings.Repeat(osd, len(padding)/len(osd)) + `{"id":0}]}`
 	return &corev1.ConfigMap{
-		ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{"app": "rook-ceph-osd", "status": "provisioning"}},
-		Data:       map[string]string{"status": status},
+		Labels: map[string]string{"app": "rook-ceph-osd", "status": "provisioning"},
+		Data:   map[string]string{"status": status},
 	}
 }
 
@@ -59,8 +59,8 @@ func paddedOSD(i int, padding string) client.Object {
 // monService returns a headless Service, because the range of ClusterIPs can be too small.
 func monService(i int, _ string) client.Object {
 	return &corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{"app": "rook-ceph-mon", "mon": strconv.Itoa(i)}},
-		Spec:       corev1.ServiceSpec{ClusterIP: corev1.ClusterIPNone, Ports: []corev1.ServicePort{{Port: 3300}}},
+		Labels: map[string]string{"app": "rook-ceph-mon", "mon": strconv.Itoa(i)},
+		Spec:   corev1.ServiceSpec{ClusterIP: corev1.ClusterIPNone, Ports: []corev1.ServicePort{{Port: 3300}}},
 	}
 }
 

@@ -26,11 +26,9 @@ var noon = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 // healthy returns a healthy cluster with three mons and two OSDs at their global IPs.
 func healthy() Input {
 	in := Input{
-		Snapshot: inventory.Snapshot{
-			Namespace: "rook-ceph", Enabled: true,
-			Cluster: &inventory.Cluster{
-				Namespace: "rook-ceph", Name: "my-cluster", UID: "u", Phase: "Ready", MonCount: 3,
-			},
+		Namespace: "rook-ceph", Enabled: true,
+		Cluster: &inventory.Cluster{
+			Namespace: "rook-ceph", Name: "my-cluster", UID: "u", Phase: "Ready", MonCount: 3,
 		},
 		Name: "my-cluster", Generation: 1, RookMemory: monlist.RookMemory{Version: "1", TokenCorrectSince: noon},
 	}
@@ -43,12 +41,12 @@ func healthy() Input {
 	} {
 		d.Namespace = "rook-ceph"
 		ip := netip.AddrFrom4([4]byte{242, 0, 0, byte(i + 1)})
-		facts := inventory.Daemon{Observed: inventory.Observed{
+		facts := inventory.Daemon{
 			Daemon: d, Deployed: true, Address: ip,
 			Export: inventory.Export{
 				Exists: true, Managed: true, Valid: metav1.ConditionTrue, Record: inventory.Record{GlobalIP: ip},
 			},
-		}}
+		}
 		if d.Type == rook.Mon {
 			facts.Listed = ip
 		}
@@ -272,12 +270,12 @@ func TestFalseExportsDoNotMakeTheStatusTooLarge(t *testing.T) {
 	daemons := in.Daemons
 	in.Daemons = nil
 	for i := range 10_000 {
-		in.Daemons = append(in.Daemons, inventory.Daemon{Observed: inventory.Observed{
+		in.Daemons = append(in.Daemons, inventory.Daemon{
 			Daemon: rook.Daemon{
 				Namespace: "rook-ceph", Type: rook.Mon, ID: fmt.Sprintf("%s%d", strings.Repeat("x", 200), i),
 			},
 			Export: inventory.Export{Exists: true, Managed: true, Record: inventory.Record{OrphanedSince: noon}},
-		}})
+		})
 	}
 	daemons[0].Export.Migration.Since = noon
 	in.Daemons = append(in.Daemons, daemons...)
@@ -295,10 +293,10 @@ func TestManyRefusalsDoNotMakeTheStatusTooLarge(t *testing.T) {
 	in := healthy()
 	record := inventory.Record{Refused: reason.NoAnswer, RefusedDetail: strings.Repeat("x", 400)}
 	for i := range 5000 {
-		in.Daemons = append(in.Daemons, inventory.Daemon{Observed: inventory.Observed{
+		in.Daemons = append(in.Daemons, inventory.Daemon{
 			Daemon: rook.Daemon{Namespace: "rook-ceph", Type: rook.OSD, ID: strconv.Itoa(100 + i)},
 			Export: inventory.Export{Exists: true, Managed: true, Record: record},
-		}})
+		})
 	}
 	status := Decide(in, v1alpha1.CephClusterAddressesStatus{}, noon)
 	text, err := json.Marshal(status)

@@ -63,7 +63,7 @@ type reachFixture struct {
 func monObjects(id string, address string) []client.Object {
 	mon := rook.Daemon{Type: rook.Mon, ID: id, Namespace: "rook-ceph"}
 	labels := map[string]string{rook.AppLabel: rook.MonApp, rook.DaemonTypeLabel: "mon", rook.DaemonIDLabel: id}
-	d := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: mon.Namespace, Name: mon.Name(), Labels: labels}}
+	d := &appsv1.Deployment{Namespace: mon.Namespace, Name: mon.Name(), Labels: labels}
 	d.OwnerReferences = []metav1.OwnerReference{
 		{APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: "my-cluster", UID: "u", Controller: new(true)},
 	}
@@ -71,7 +71,7 @@ func monObjects(id string, address string) []client.Object {
 	d.Spec.Template.Spec.Containers = []corev1.Container{{Name: "mon", Args: []string{"--public-addr=" + address}}}
 	d.Status = appsv1.DeploymentStatus{Replicas: 1, UpdatedReplicas: 1, AvailableReplicas: 1}
 	service := &corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{Namespace: mon.Namespace, Name: mon.Name(), Labels: labels},
+		Namespace: mon.Namespace, Name: mon.Name(), Labels: labels,
 	}
 	service.Spec = corev1.ServiceSpec{
 		ClusterIP: "10.96.0.1" + address[len(address)-1:],
@@ -209,7 +209,7 @@ func TestRestartOfAMonIsNotReported(t *testing.T) {
 	require.Equal(t, reason.MonsUnreachable, f.rounds(t, 1), "a restart is no answer")
 	require.NoError(
 		t, f.Delete(t.Context(),
-			&appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: "rook-ceph-mon-a"}}))
+			&appsv1.Deployment{Namespace: "rook-ceph", Name: "rook-ceph-mon-a"}))
 	require.Empty(t, f.rounds(t, 1), "Rook has replaced it")
 }
 

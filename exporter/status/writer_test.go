@@ -12,7 +12,6 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/uuid"
@@ -63,7 +62,7 @@ func newAPIServer(t *testing.T, enabled string, objects ...client.Object) *apiSe
 	}
 	w := &apiServer{}
 	namespace := &corev1.Namespace{
-		ObjectMeta: metav1.ObjectMeta{Name: "rook-ceph", Labels: map[string]string{v1alpha1.EnabledLabel: enabled}},
+		Name: "rook-ceph", Labels: map[string]string{v1alpha1.EnabledLabel: enabled},
 	}
 	fakes := fake.NewClientBuilder().WithScheme(scheme).WithRESTMapper(mapper).
 		WithObjects(append(objects, namespace)...).WithStatusSubresource(object(""))

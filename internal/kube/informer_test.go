@@ -25,7 +25,7 @@ type lagging struct {
 func (l *lagging) list(context.Context, metav1.ListOptions) (runtime.Object, error) {
 	l.lists.Add(1)
 	return &corev1.NamespaceList{
-		ListMeta: metav1.ListMeta{ResourceVersion: "7"}, Items: []corev1.Namespace{known("rook-ceph")},
+		ResourceVersion: "7", Items: []corev1.Namespace{known("rook-ceph")},
 	}, nil
 }
 
@@ -55,7 +55,7 @@ func (l *lagging) watch(_ context.Context, options metav1.ListOptions) (watch.In
 }
 
 func known(name string) corev1.Namespace {
-	return corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name, ResourceVersion: "6"}}
+	return corev1.Namespace{Name: name, ResourceVersion: "6"}
 }
 
 func TestCachesSyncWhileTheAPIServerIsBehind(t *testing.T) {

@@ -15,7 +15,6 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
@@ -30,7 +29,7 @@ func TestListIsPagedAndLimited(t *testing.T) {
 				require.EqualValues(t, pageSize, asked.Limit)
 				require.Equal(t, "rook-ceph", asked.Namespace)
 				page, _ := strconv.Atoi(asked.Continue)
-				pods.Items = append(pods.Items[:0], corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: strconv.Itoa(page)}})
+				pods.Items = append(pods.Items[:0], corev1.Pod{Name: strconv.Itoa(page)})
 				pods.Continue = ""
 				if page+1 < pages {
 					pods.Continue = strconv.Itoa(page + 1)

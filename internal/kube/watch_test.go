@@ -44,11 +44,11 @@ func newDefinitions(t *testing.T) *definitions {
 	scheme := runtime.NewScheme()
 	require.NoError(t, apiextensionsv1.AddToScheme(scheme))
 	return &definitions{
-		FakeInformers: informertest.FakeInformers{Scheme: scheme},
-		objects:       map[string]*apiextensionsv1.CustomResourceDefinition{},
-		unwatchable:   map[schema.GroupKind]error{},
-		forbidden:     map[schema.GroupKind]bool{},
-		running:       map[schema.GroupVersionKind]bool{},
+		Scheme:      scheme,
+		objects:     map[string]*apiextensionsv1.CustomResourceDefinition{},
+		unwatchable: map[schema.GroupKind]error{},
+		forbidden:   map[schema.GroupKind]bool{},
+		running:     map[schema.GroupVersionKind]bool{},
 	}
 }
 
@@ -314,7 +314,7 @@ func TestKindsAreNotReadyBeforeTheFirstList(t *testing.T) {
 
 func TestForbiddenOptionalKindIsOmittedAndRetried(t *testing.T) {
 	imports := Kind{
-		GroupKind: schema.GroupKind{Group: serviceExport.Group, Kind: "ServiceImport"}, Plural: "serviceimports",
+		Group: serviceExport.Group, Kind: "ServiceImport", Plural: "serviceimports",
 		Versions: []string{"v1alpha1"},
 	}
 	d := newDefinitions(t)

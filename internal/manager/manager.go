@@ -144,14 +144,12 @@ func (o *Options) newReplica(ctx context.Context, config *rest.Config) (replica,
 	})
 	r.resolver = NewResolver(o.Providers, o.settings, clients)
 	r.view = view.New(view.Options{
-		Readers: view.Readers{
-			Cached:     clients.Cached,
-			Live:       clients.Live,
-			Prepared:   r.caches.prepared,
-			Operators:  r.caches.operators,
-			Overrides:  r.caches.overrides,
-			PeerTokens: r.caches.peerTokens,
-		},
+		Cached:             clients.Cached,
+		Live:               clients.Live,
+		Prepared:           r.caches.prepared,
+		Operators:          r.caches.operators,
+		Overrides:          r.caches.overrides,
+		PeerTokens:         r.caches.peerTokens,
 		Installed:          r.installed,
 		Store:              r.store,
 		Resolver:           r.resolver,

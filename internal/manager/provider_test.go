@@ -73,7 +73,7 @@ func (p *ipam) Release(_ context.Context, daemon types.NamespacedName, _ resolve
 	return nil
 }
 
-var leased = resolver.Export{Export: inventory.Export{Exists: true, Managed: true, Valid: metav1.ConditionTrue}}
+var leased = resolver.Export{Exists: true, Managed: true, Valid: metav1.ConditionTrue}
 
 func (p *ipam) Get(_ context.Context, daemon types.NamespacedName, _ resolver.Freshness) (resolver.Export, error) {
 	if !p.addressOf(daemon.Namespace, daemon.Name).IsValid() {

@@ -9,7 +9,6 @@ import (
 	"github.com/go-logr/logr"
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
@@ -28,7 +27,7 @@ func (m managerWithClient) GetClient() client.Client    { return m.api }
 func (managerWithClient) GetLogger() logr.Logger        { return logr.Discard() }
 
 func settingsConfigMap(data map[string]string) *corev1.ConfigMap {
-	return &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: "tools", Name: v1alpha1.SettingsName}, Data: data}
+	return &corev1.ConfigMap{Namespace: "tools", Name: v1alpha1.SettingsName, Data: data}
 }
 
 func TestLeaderKeepsItsSettingsPublished(t *testing.T) {

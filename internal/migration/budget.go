@@ -90,10 +90,8 @@ func isBackInQuorum(in method.Input, id string) bool {
 // newBudget returns a PodDisruptionBudget that forbids evicting any mon except the one with the given ID.
 func newBudget(cluster inventory.Cluster, mon string) *policyv1.PodDisruptionBudget {
 	return &policyv1.PodDisruptionBudget{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: cluster.Namespace, Name: v1alpha1.MonBudgetName, Labels: v1alpha1.ManagedLabels(),
-			OwnerReferences: []metav1.OwnerReference{inventory.ControlledBy(cluster)},
-		},
+		Namespace: cluster.Namespace, Name: v1alpha1.MonBudgetName, Labels: v1alpha1.ManagedLabels(),
+		OwnerReferences: []metav1.OwnerReference{inventory.ControlledBy(cluster)},
 		Spec: policyv1.PodDisruptionBudgetSpec{
 			MaxUnavailable: new(intstr.FromInt32(0)),
 			Selector: &metav1.LabelSelector{

@@ -94,9 +94,9 @@ func newCluster(t *testing.T) *aCluster {
 	c := &aCluster{t: t, at: began, missed: map[string]int{}}
 	objects := []client.Object{
 		&corev1.Namespace{
-			ObjectMeta: metav1.ObjectMeta{Name: ns, Labels: map[string]string{v1alpha1.EnabledLabel: "true"}},
+			Name: ns, Labels: map[string]string{v1alpha1.EnabledLabel: "true"},
 		},
-		&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: rook.MonEndpointsName}},
+		&corev1.ConfigMap{Namespace: ns, Name: rook.MonEndpointsName},
 		kube.Object(clusterKind),
 	}
 	objects[2].SetNamespace(ns)
@@ -167,15 +167,13 @@ func typeOf(o client.Object) []string { return []string{o.GetLabels()[rook.Daemo
 func daemonObjects(kind rook.Type, id, address string) []client.Object {
 	daemon := rook.Daemon{Type: kind, ID: id, Namespace: ns}
 	d := &appsv1.Deployment{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: ns, Name: daemon.Name(), Generation: 1,
-			Labels: map[string]string{
-				rook.AppLabel: kind.App(), rook.DaemonTypeLabel: string(kind), rook.DaemonIDLabel: id,
-				rook.RookVersionLabel: "v1.20.6",
-			},
-			OwnerReferences: []metav1.OwnerReference{
-				{APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: "my-cluster", Controller: new(true)},
-			},
+		Namespace: ns, Name: daemon.Name(), Generation: 1,
+		Labels: map[string]string{
+			rook.AppLabel: kind.App(), rook.DaemonTypeLabel: string(kind), rook.DaemonIDLabel: id,
+			rook.RookVersionLabel: "v1.20.6",
+		},
+		OwnerReferences: []metav1.OwnerReference{
+			{APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: "my-cluster", Controller: new(true)},
 		},
 		Spec: appsv1.DeploymentSpec{Replicas: new(int32(1))},
 	}
@@ -190,8 +188,8 @@ func daemonObjects(kind rook.Type, id, address string) []client.Object {
 	export.SetLabels(v1alpha1.ManagedLabels())
 	export.Object["status"] = map[string]any{"conditions": []any{map[string]any{"type": "Valid", "status": "True"}}}
 	service := &corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: daemon.Name(), Labels: d.Labels},
-		Spec:       corev1.ServiceSpec{ClusterIP: address},
+		Namespace: ns, Name: daemon.Name(), Labels: d.Labels,
+		Spec: corev1.ServiceSpec{ClusterIP: address},
 	}
 	return []client.Object{d, export, service}
 }
@@ -514,7 +512,7 @@ func withStoppedMon(t *testing.T) (*aCluster, *loop) {
 
 func TestRookReconcilesAgainAfterItsNamespaceWasDisabled(t *testing.T) {
 	c, leader := withStoppedMon(t)
-	require.NoError(t, c.world.Update(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: ns}}))
+	require.NoError(t, c.world.Update(t.Context(), &corev1.Namespace{Name: ns}))
 	require.NoError(t, leader.reconcile(t.Context(), ns))
 	require.False(t, c.isPaused())
 }

@@ -26,7 +26,7 @@ func TestWhichOSDsAreCutOff(t *testing.T) {
 		"connections to its global IP fail": {unreachable, true, true},
 		"it keeps that global IP":           {unreachable, false, false},
 		"nothing serves its global IP": {func(s *inventory.Snapshot, _ *status) {
-			s.Daemons[0].Export = inventory.Export{Record: inventory.Record{FormerIP: s.Daemons[0].Address}}
+			s.Daemons[0].Export = inventory.Export{FormerIP: s.Daemons[0].Address}
 		}, true, true},
 		"its export isn't valid any more": {func(s *inventory.Snapshot, _ *status) {
 			s.Daemons[0].Export.Valid = "False"

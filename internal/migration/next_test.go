@@ -32,7 +32,7 @@ func addr(text string) netip.Addr { return netip.MustParseAddr(text) }
 // daemon returns a daemon that has run for an hour without its global IP.
 func daemon(kind rook.Type, id string, number int) inventory.Daemon {
 	last := strconv.Itoa(number)
-	d := inventory.Daemon{Observed: inventory.Observed{
+	d := inventory.Daemon{
 		Daemon:   rook.Daemon{Type: kind, ID: id, Namespace: "rook-ceph", Cluster: "my-cluster"},
 		Deployed: true,
 		Export: inventory.Export{
@@ -40,7 +40,7 @@ func daemon(kind rook.Type, id string, number int) inventory.Daemon {
 			Record: inventory.Record{GlobalIP: addr("242.0.0." + last)},
 		},
 		Rollout: inventory.Rollout{Replicas: 1, Generation: 1, Available: true, AvailableSince: now.Add(-time.Hour)},
-	}}
+	}
 	if kind == rook.Mon {
 		d.Address = addr("10.96.0." + last)
 		d.ClusterIPs = []netip.Addr{d.Address}
@@ -61,22 +61,20 @@ func global(d *inventory.Daemon) {
 // restarted, so the first one can be replaced.
 func healthyCluster() *method.Input {
 	return &method.Input{
-		Methods: migration.Methods(),
-		Snapshot: inventory.Snapshot{
-			Namespace: "rook-ceph",
-			Enabled:   true,
-			Cluster: &inventory.Cluster{
-				Namespace: "rook-ceph", Name: "my-cluster", Phase: "Ready", CephVersion: "20.2.4-0",
-				RookVersion: "v1.20.6", MonCount: 3,
-				Settings: settings.Namespace{MonMethod: v1alpha1.MethodReplace},
-			},
-			Health:   rook.Health{Status: "HEALTH_OK", Checked: now.Add(-time.Minute), Mons: 3},
-			Failover: inventory.Failover{Timeout: 10 * time.Minute, Interval: 45 * time.Second},
-			List:     inventory.MonList{Mons: 3},
-			Daemons: []inventory.Daemon{
-				daemon(rook.Mon, "a", 1), daemon(rook.Mon, "b", 2), daemon(rook.Mon, "c", 3),
-				daemon(rook.OSD, "0", 10), daemon(rook.OSD, "1", 11),
-			},
+		Methods:   migration.Methods(),
+		Namespace: "rook-ceph",
+		Enabled:   true,
+		Cluster: &inventory.Cluster{
+			Namespace: "rook-ceph", Name: "my-cluster", Phase: "Ready", CephVersion: "20.2.4-0",
+			RookVersion: "v1.20.6", MonCount: 3,
+			Settings: settings.Namespace{MonMethod: v1alpha1.MethodReplace},
+		},
+		Health:   rook.Health{Status: "HEALTH_OK", Checked: now.Add(-time.Minute), Mons: 3},
+		Failover: inventory.Failover{Timeout: 10 * time.Minute, Interval: 45 * time.Second},
+		List:     inventory.MonList{Mons: 3},
+		Daemons: []inventory.Daemon{
+			daemon(rook.Mon, "a", 1), daemon(rook.Mon, "b", 2), daemon(rook.Mon, "c", 3),
+			daemon(rook.OSD, "0", 10), daemon(rook.OSD, "1", 11),
 		},
 		RookMemory: monlist.RookMemory{MonRestarts: v1alpha1.MonRestarts{
 			Since: metav1.NewTime(now.Add(-5 * time.Minute)), QuorumSince: metav1.NewTime(now.Add(-time.Minute)),

@@ -24,8 +24,10 @@ func TestOnlyAReadyPodThatStaysIsServing(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			pod := corev1.Pod{
-				ObjectMeta: metav1.ObjectMeta{DeletionTimestamp: c.deleted},
-				Status:     corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: c.condition, Status: c.status}}},
+				DeletionTimestamp: c.deleted,
+				Status: corev1.PodStatus{
+					Conditions: []corev1.PodCondition{{Type: c.condition, Status: c.status}},
+				},
 			}
 			_, isReady := PodReadySince(&pod)
 			require.Equal(t, c.isReady, isReady)

@@ -13,7 +13,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/outcome"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/settings"
-	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 func TestWebhookIsOnlyBlamedForAnOSDThatItShouldDeny(t *testing.T) {
@@ -35,7 +34,7 @@ func TestWebhookIsOnlyBlamedForAnOSDThatItShouldDeny(t *testing.T) {
 			inventory.Cluster{CannotBegin: true}, outcome.OK,
 		},
 		"a setting that is not supported": {
-			inventory.Cluster{Network: rook.Network{HostNetwork: "x"}, HasGlobalIPs: true}, outcome.OK,
+			inventory.Cluster{HostNetwork: "x", HasGlobalIPs: true}, outcome.OK,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -200,7 +200,7 @@ func (e *Env) readAgentKeys(ctx context.Context, namespace string) (keys agentKe
 		keys.isSecretUnread = true
 		return keys, nil
 	}
-	secret := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"}}
+	secret := &metav1.PartialObjectMetadata{APIVersion: "v1", Kind: "Secret"}
 	key := client.ObjectKey{Namespace: namespace, Name: v1alpha1.AgentPeerSecretName}
 	switch err := e.Client.Get(ctx, key, secret); {
 	case err == nil:

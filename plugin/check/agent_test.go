@@ -60,7 +60,7 @@ func withAgent(t *testing.T, changes map[string]string, forbidden string) cluste
 		objects = append(objects, object)
 	}
 	api := plugintest.Mon{}.Stored(t, objects...)
-	require.NoError(t, api.Update(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "rook-ceph"}}))
+	require.NoError(t, api.Update(t.Context(), &corev1.Namespace{Name: "rook-ceph"}))
 	return cluster.NewConnection(t.Context(), interceptor.NewClient(api, interceptor.Funcs{
 		Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, o client.Object,
 			_ ...client.GetOption,

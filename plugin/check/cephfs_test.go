@@ -50,7 +50,7 @@ func TestCheckOfCephFS(t *testing.T) {
 				stored.WithObjects(object)
 			}
 			daemon := inventory.Daemon{
-				Observed: inventory.Observed{Daemon: rook.Daemon{Type: rook.MDS, ID: "myfs-a"}, Deployed: true},
+				Daemon: rook.Daemon{Type: rook.MDS, ID: "myfs-a"}, Deployed: true,
 			}
 			if !c.atPodIP {
 				daemon.Address = netip.MustParseAddr("242.0.0.10")
@@ -60,7 +60,7 @@ func TestCheckOfCephFS(t *testing.T) {
 				Namespace: "rook-ceph", NamespaceSettings: settings.Namespace{Types: types},
 				Daemons: []inventory.Daemon{daemon},
 				Cluster: &inventory.Cluster{
-					Settings: settings.Namespace{Types: types}, Network: rook.Network{MDSPorts: c.ports},
+					Settings: settings.Namespace{Types: types}, MDSPorts: c.ports,
 				},
 			}}
 			finding, err := checkCephFS(t.Context(), &Env{

@@ -115,9 +115,7 @@ func TestFindings(t *testing.T) {
 	replacing := inventory.Snapshot{
 		Daemons: []inventory.Daemon{
 			{
-				Observed: inventory.Observed{
-					Export: inventory.Export{Record: inventory.Record{Migration: inventory.Migration{Since: now}}},
-				},
+				Export: inventory.Export{Record: inventory.Record{Migration: inventory.Migration{Since: now}}},
 			},
 		},
 	}
@@ -129,12 +127,12 @@ func TestFindings(t *testing.T) {
 		binding.Spec.PolicyName, binding.Spec.ValidationActions = boundTo,
 			[]admissionregistrationv1.ValidationAction{action}
 		return policiesOutcome(advice.Installer{}, []string{"wanted"},
-			[]admissionregistrationv1.ValidatingAdmissionPolicy{{ObjectMeta: metav1.ObjectMeta{Name: name}}},
+			[]admissionregistrationv1.ValidatingAdmissionPolicy{{Name: name}},
 			[]admissionregistrationv1.ValidatingAdmissionPolicyBinding{binding})
 	}
 	initContainer := func(level, waiting string, daemons ...inventory.Daemon) outcome.Outcome {
 		namespace := &corev1.Namespace{
-			ObjectMeta: metav1.ObjectMeta{Name: "rook-ceph", Labels: map[string]string{podSecurityLabel: level}},
+			Name: "rook-ceph", Labels: map[string]string{podSecurityLabel: level},
 		}
 		return initContainerOutcome(namespace,
 			[]corev1.Pod{
@@ -158,7 +156,7 @@ func TestFindings(t *testing.T) {
 	require.Error(t, err, "another webhook or a quota denied it")
 
 	osd := inventory.Daemon{
-		Observed: inventory.Observed{Daemon: rook.Daemon{Type: rook.OSD, ID: "1", Namespace: "rook-ceph"}},
+		Daemon: rook.Daemon{Type: rook.OSD, ID: "1", Namespace: "rook-ceph"},
 	}
 	osd.Export.GlobalIP = netip.MustParseAddr("242.0.0.1")
 	for name, c := range map[string]struct {
@@ -223,10 +221,10 @@ func TestFindings(t *testing.T) {
 			"namespace rook-ceph enforces the baseline Pod Security level",
 		},
 		"an MDS was down": {
-			initContainer("", "", inventory.Daemon{Observed: inventory.Observed{
+			initContainer("", "", inventory.Daemon{
 				Daemon: rook.Daemon{Type: rook.MDS, ID: "myfs-a"},
 				Export: inventory.Export{Record: inventory.Record{Migration: inventory.Migration{RetryAt: now}}},
-			}}),
+			}),
 			outcome.Failure, `mds "myfs-a" in namespace rook-ceph uses its pod IP`,
 		},
 		"its image is not pulled": {
@@ -306,7 +304,7 @@ func TestKeepAddresses(t *testing.T) {
 			nil,
 			[]client.Object{
 				&admissionregistrationv1.MutatingAdmissionPolicyBinding{
-					ObjectMeta: metav1.ObjectMeta{Name: keepAddresses},
+					Name: keepAddresses,
 				},
 			},
 			outcome.OK, "even while rook-clusterset is down",
@@ -374,8 +372,8 @@ func TestMissingRights(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			api := fake.NewClientBuilder().WithScheme(clientgoscheme.Scheme).WithObjects(c.stored...).
-				WithObjects(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "ceph-a"}},
-					&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "ceph-b"}}).
+				WithObjects(&corev1.Namespace{Name: "ceph-a"},
+					&corev1.Namespace{Name: "ceph-b"}).
 				WithInterceptorFuncs(interceptor.Funcs{
 					Create: func(
 						_ context.Context, _ client.WithWatch, o client.Object, _ ...client.CreateOption,
@@ -416,7 +414,7 @@ func TestNamespacesOfRookNeedALabel(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			namespace := func(name, value string) *corev1.Namespace {
-				n := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}
+				n := &corev1.Namespace{Name: name}
 				if value != "" {
 					n.Labels = map[string]string{label: value}
 				}
@@ -426,15 +424,15 @@ func TestNamespacesOfRookNeedALabel(t *testing.T) {
 			mapper := meta.NewDefaultRESTMapper([]schema.GroupVersion{cluster.GroupVersion()})
 			mapper.Add(cluster, meta.RESTScopeNamespace)
 			objects := []client.Object{
-				namespace("operator", c.operator), &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{
+				namespace("operator", c.operator), &appsv1.Deployment{
 					Namespace: "operator", Name: "rook-ceph-operator", Labels: map[string]string{"operator": "rook"},
-				}},
+				},
 			}
 			// The mon of namespace a names the operator.
 			objects = append(objects, &corev1.Service{
-				ObjectMeta: metav1.ObjectMeta{Namespace: "a", Name: "rook-ceph-mon-a", Labels: map[string]string{
+				Namespace: "a", Name: "rook-ceph-mon-a", Labels: map[string]string{
 					rook.AppLabel: rook.MonApp, rook.DaemonTypeLabel: "mon", rook.OperatorNamespaceLabel: "operator",
-				}},
+				},
 				Spec: corev1.ServiceSpec{
 					Selector: rook.MonSelector(rook.Daemon{Type: rook.Mon, ID: "a", Namespace: "a"}),
 					Ports:    []corev1.ServicePort{{Protocol: "TCP", Port: 3300, TargetPort: intstr.FromInt32(3300)}},

@@ -14,7 +14,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/version"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -48,7 +47,7 @@ func versionOutcome(v *version.Info) outcome.Outcome {
 }
 
 var certificateKind = kube.Kind{
-	GroupKind: schema.GroupKind{Group: "cert-manager.io", Kind: "Certificate"}, Versions: []string{"v1"}, Needed: true,
+	Group: "cert-manager.io", Kind: "Certificate", Versions: []string{"v1"}, Needed: true,
 }
 
 func checkKinds(ctx context.Context, e *Env) (outcome.Outcome, error) {

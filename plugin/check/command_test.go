@@ -21,16 +21,16 @@ import (
 
 func TestReportContainsTheRemedy(t *testing.T) {
 	report := Report{
-		{Check: "kinds", Outcome: outcome.Outcome{Verdict: outcome.OK, Found: "all are installed"}},
+		{Check: "kinds", Verdict: outcome.OK, Found: "all are installed"},
 		{
-			Check: "leader", Outcome: outcome.Outcome{Verdict: outcome.Unknown, Found: "forbidden:\nok  leader"},
+			Check: "leader", Verdict: outcome.Unknown, Found: "forbidden:\nok  leader",
 			Link: "https://page#leader",
 		},
 	}
 	require.NoError(t, Verdict(report[:1]))
 	require.Equal(t, output.ExitUnknown, output.ExitCode(Verdict(report)))
 	report = append(report, Result{
-		Check: "rights", Outcome: outcome.Outcome{Verdict: outcome.Warning, Found: "one is missing", Do: "Add it."},
+		Check: "rights", Verdict: outcome.Warning, Found: "one is missing", Do: "Add it.",
 		Link: "https://page#rights",
 	})
 	var out bytes.Buffer
@@ -67,7 +67,7 @@ func TestExitCode(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			var report Report
 			for _, verdict := range c.verdicts {
-				report = append(report, Result{Outcome: outcome.Outcome{Verdict: verdict}})
+				report = append(report, Result{Verdict: verdict})
 			}
 			code := 0
 			if err := c.options.verdict(report); err != nil {
@@ -81,26 +81,20 @@ func TestExitCode(t *testing.T) {
 func TestCheckOutput(t *testing.T) {
 	const reinstall = "Apply your installation again."
 	report := Report{
-		{Check: "kubernetes", Outcome: outcome.Outcome{Verdict: outcome.OK, Found: "Kubernetes v1.37.2"}},
+		{Check: "kubernetes", Verdict: outcome.OK, Found: "Kubernetes v1.37.2"},
 		{
-			Check: "rights",
-			Outcome: outcome.Outcome{
-				Verdict: outcome.Failure,
-				Found: "rook-clusterset lacks 2 of its 61 rights: list servicecidrs.networking.k8s.io, update " +
-					"deployments.apps", Do: reinstall,
-			},
+			Check:   "rights",
+			Verdict: outcome.Failure,
+			Found: "rook-clusterset lacks 2 of its 61 rights: list servicecidrs.networking.k8s.io, update " +
+				"deployments.apps", Do: reinstall,
 		},
 		{
-			Check: "webhook-configuration",
-			Outcome: outcome.Outcome{
-				Verdict: outcome.Warning, Found: "no webhook calls /mutate-deployment", Do: reinstall,
-			},
+			Check:   "webhook-configuration",
+			Verdict: outcome.Warning, Found: "no webhook calls /mutate-deployment", Do: reinstall,
 		},
 		{
-			Check: "leader",
-			Outcome: outcome.Outcome{
-				Verdict: outcome.Unknown, Found: "read Lease rook-clusterset-exporter: forbidden",
-			},
+			Check:   "leader",
+			Verdict: outcome.Unknown, Found: "read Lease rook-clusterset-exporter: forbidden",
 		},
 	}
 	plugintest.CompareText(t, "check", func(w io.Writer) error {

@@ -14,7 +14,6 @@ import (
 	authorizationv1 "k8s.io/api/authorization/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/version"
@@ -59,7 +58,7 @@ func (m exportless) RESTMapping(kind schema.GroupKind, versions ...string) (*met
 
 func (s site) connect(t *testing.T) cluster.Connection {
 	t.Helper()
-	manager := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: v1alpha1.Name, Name: v1alpha1.Name}}
+	manager := &appsv1.Deployment{Namespace: v1alpha1.Name, Name: v1alpha1.Name}
 	manager.Spec.Template.Spec.Containers = []corev1.Container{{Name: "manager", Image: "rook-clusterset:v0.1.0"}}
 	if s.isHelm {
 		manager.Annotations = map[string]string{"meta.helm.sh/release-name": "storage"}
@@ -68,13 +67,13 @@ func (s site) connect(t *testing.T) cluster.Connection {
 	require.NoError(t, err)
 	stored := plugintest.Mon{Advertised: s.monAddress, Listed: s.monAddress}.Stored(t, manager,
 		&corev1.ConfigMap{
-			ObjectMeta: metav1.ObjectMeta{Namespace: v1alpha1.Name, Name: v1alpha1.SettingsName},
-			Data:       map[string]string{v1alpha1.SettingsKey: string(settings)},
+			Namespace: v1alpha1.Name, Name: v1alpha1.SettingsName,
+			Data: map[string]string{v1alpha1.SettingsKey: string(settings)},
 		},
 		&corev1.Service{
-			ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: "rook-ceph-mon-a", Labels: map[string]string{
+			Namespace: "rook-ceph", Name: "rook-ceph-mon-a", Labels: map[string]string{
 				rook.AppLabel: rook.MonApp, rook.DaemonTypeLabel: "mon", rook.DaemonIDLabel: "a",
-			}},
+			},
 			Spec: corev1.ServiceSpec{ClusterIP: plugintest.ClusterIP, ClusterIPs: []string{plugintest.ClusterIP}},
 		})
 	if s.annotation != "" {

@@ -16,9 +16,7 @@ func TestCheckWarnsIfThePodsShareANodeWithoutNeed(t *testing.T) {
 	linux := map[string]string{corev1.LabelOSStable: "linux"}
 	newPod := func(name string) *corev1.Pod {
 		return &corev1.Pod{
-			ObjectMeta: metav1.ObjectMeta{
-				Namespace: "storage", Name: name, Labels: map[string]string{"app.kubernetes.io/name": v1alpha1.Name},
-			},
+			Namespace: "storage", Name: name, Labels: map[string]string{"app.kubernetes.io/name": v1alpha1.Name},
 			Spec: corev1.PodSpec{
 				NodeName: "n1", NodeSelector: linux,
 				Tolerations: []corev1.Toleration{{Key: "storage", Operator: corev1.TolerationOpExists}},
@@ -52,8 +50,8 @@ func TestCheckWarnsIfThePodsShareANodeWithoutNeed(t *testing.T) {
 		}, tooFew},
 	} {
 		t.Run(name, func(t *testing.T) {
-			first := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "n1", Labels: linux}}
-			pod, node := newPod("b"), &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "n2", Labels: linux}}
+			first := &corev1.Node{Name: "n1", Labels: linux}
+			pod, node := newPod("b"), &corev1.Node{Name: "n2", Labels: linux}
 			tc.change(pod, node)
 			cluster := fake.NewClientBuilder().WithObjects(newPod("a"), pod, first, node).Build()
 			got, err := checkNodes(t.Context(), &Env{Client: cluster, ManagerNamespace: "storage"})

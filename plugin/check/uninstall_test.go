@@ -107,20 +107,18 @@ func TestCheckUninstall(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			stored := plugintest.Mon{Export: &inventory.Export{}, Advertised: c.address}.Stored(t, &corev1.Service{
-				ObjectMeta: metav1.ObjectMeta{
-					Namespace: "rook-ceph", Name: "rook-ceph-mon-a", Labels: map[string]string{
-						rook.AppLabel: rook.MonApp, rook.DaemonTypeLabel: "mon", rook.DaemonIDLabel: "a",
-					},
+				Namespace: "rook-ceph", Name: "rook-ceph-mon-a", Labels: map[string]string{
+					rook.AppLabel: rook.MonApp, rook.DaemonTypeLabel: "mon", rook.DaemonIDLabel: "a",
 				},
 				Spec: corev1.ServiceSpec{ClusterIP: clusterIP, ClusterIPs: []string{clusterIP}},
 			})
 			require.NoError(t, stored.Update(t.Context(), &corev1.ConfigMap{
-				ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: rook.MonEndpointsName},
-				Data:       map[string]string{rook.EndpointsDataKey: c.list},
+				Namespace: "rook-ceph", Name: rook.MonEndpointsName,
+				Data: map[string]string{rook.EndpointsDataKey: c.list},
 			}))
 			if c.isUnconfirmed {
 				mon := &appsv1.Deployment{
-					ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: "rook-ceph-mon-a"},
+					Namespace: "rook-ceph", Name: "rook-ceph-mon-a",
 				}
 				require.NoError(t, kube.PatchMetadata(t.Context(), stored, mon, "test", map[string]any{
 					"annotations": map[string]string{v1alpha1.AskedAnnotation: c.address + " 2026-03-01T12:00:00Z"},
@@ -134,9 +132,9 @@ func TestCheckUninstall(t *testing.T) {
 				require.NoError(t, stored.Create(t.Context(), osd))
 			}
 			if c.hasBudget {
-				budget := &policyv1.PodDisruptionBudget{ObjectMeta: metav1.ObjectMeta{
+				budget := &policyv1.PodDisruptionBudget{
 					Namespace: "rook-ceph", Name: v1alpha1.MonBudgetName, Labels: v1alpha1.ManagedLabels(),
-				}}
+				}
 				require.NoError(t, stored.Create(t.Context(), budget))
 			}
 			if c.moveOf != "" {

@@ -252,11 +252,9 @@ func newOSD(cluster inventory.Cluster) *appsv1.Deployment {
 		rook.OSDIDLabel: testOSD,
 	}
 	return &appsv1.Deployment{
-		TypeMeta: metav1.TypeMeta{APIVersion: "apps/v1", Kind: "Deployment"},
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: osd.Namespace, Name: osd.Name(), Labels: labels,
-			OwnerReferences: []metav1.OwnerReference{inventory.ControlledBy(cluster)},
-		},
+		APIVersion: "apps/v1", Kind: "Deployment",
+		Namespace: osd.Namespace, Name: osd.Name(), Labels: labels,
+		OwnerReferences: []metav1.OwnerReference{inventory.ControlledBy(cluster)},
 		Spec: appsv1.DeploymentSpec{
 			Replicas: new(int32(0)),
 			Selector: &metav1.LabelSelector{MatchLabels: labels},

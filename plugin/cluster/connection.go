@@ -148,9 +148,7 @@ func NewConnection(ctx context.Context, api client.Client, dnsServer string) Con
 	c.Resolver = manager.NewResolver(manager.Providers(), c.Settings,
 		resolver.Clients{Cached: c.Client, Live: c.Client, Installed: c.Installed})
 	c.View = view.New(view.Options{
-		Readers: view.Readers{
-			Cached: c.Client, Live: c.Client, Operators: c.Client, Overrides: c.Client, PeerTokens: c.Client,
-		},
+		Cached: c.Client, Live: c.Client, Operators: c.Client, Overrides: c.Client, PeerTokens: c.Client,
 		Installed:  c.Installed,
 		Store:      store.New(store.Options{Cached: c.Client, Live: c.Client, Installed: c.Installed}),
 		Resolver:   c.Resolver,

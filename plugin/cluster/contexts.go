@@ -9,7 +9,6 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
-	"github.com/rook-clusterset/rook-clusterset/internal/kube/cmdline"
 )
 
 // TwoContexts has the flag of a command whose arguments begin with contexts.
@@ -47,9 +46,9 @@ func (o TwoContexts) Select(name, namespace string) *Flags {
 	files.ExplicitPath = o.Kubeconfig
 	overrides := &clientcmd.ConfigOverrides{CurrentContext: name}
 	overrides.Context.Namespace = namespace
-	return &Flags{Kubeconfig: cmdline.Kubeconfig{
+	return &Flags{
 		Config: clientcmd.NewNonInteractiveDeferredLoadingClientConfig(files, overrides), Overrides: overrides,
-	}}
+	}
 }
 
 // FlagsFor returns the connection flags for the commands that are printed about one of the two clusters.

@@ -6,7 +6,6 @@ import (
 	"github.com/stretchr/testify/require"
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
@@ -15,7 +14,7 @@ import (
 
 func TestWebhookConfigurationWithoutDeploymentIsNotReportedAsNotInstalled(t *testing.T) {
 	configuration := &admissionregistrationv1.MutatingWebhookConfiguration{
-		ObjectMeta: metav1.ObjectMeta{Name: "rook-clusterset"},
+		Name: "rook-clusterset",
 	}
 	c := fake.NewClientBuilder().WithScheme(plugintest.NewScheme()).WithObjects(configuration).
 		WithIndex(configuration, "metadata.name", func(o client.Object) []string { return []string{o.GetName()} }).

@@ -16,14 +16,13 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/outcome"
 	"github.com/rook-clusterset/rook-clusterset/dr/peering"
 	"github.com/rook-clusterset/rook-clusterset/plugin/check"
-	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 	"github.com/rook-clusterset/rook-clusterset/plugin/plugintest"
 )
 
 func TestAStaleTokenDoesNotPreventItsRenewal(t *testing.T) {
 	result := func(name string, verdict outcome.Verdict) check.Result {
-		return check.Result{Check: name, Outcome: outcome.Outcome{Verdict: verdict}}
+		return check.Result{Check: name, Verdict: verdict}
 	}
 	require.True(t, preventsConnect(result("leader", outcome.Failure)))
 	require.False(t, preventsConnect(result("encryption", outcome.Warning)))
@@ -50,8 +49,8 @@ func TestConnectMergesTheWarningsOfBothClusters(t *testing.T) {
 			cmd.SetOut(&screen)
 			cmd.SetErr(&screen)
 			err := printChecks(cmd, []checkedSite{
-				{site{Site: peering.Site{Name: "east"}}, check.Report{unencrypted}},
-				{site{Site: peering.Site{Name: "west"}}, c.ofWest},
+				{site{Name: "east"}, check.Report{unencrypted}},
+				{site{Name: "west"}, c.ofWest},
 			})
 			require.Equal(t, c.isRefused, err != nil, err)
 			require.Equal(t, c.isRefused, strings.Contains(screen.String(), "Read the log."))
@@ -65,7 +64,7 @@ func TestConnectMergesTheWarningsOfBothClusters(t *testing.T) {
 func TestConnectPrintsTheContextOfTheClusterWithTheProblem(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(plugintest.WithoutInstall))
 	defer server.Close()
-	o := connectOptions{TwoContexts: cluster.TwoContexts{Kubeconfig: os.DevNull}}
+	o := connectOptions{Kubeconfig: os.DevNull}
 	flags := o.Select("", "rook-ceph")
 	flags.Overrides.ClusterInfo.Server = server.URL
 	c, err := flags.Connect(t.Context(), "", "")

@@ -32,7 +32,7 @@ func TestConnectPrintsAllThatIsMissingAtOnce(t *testing.T) {
 		pool.SetNamespace("rook")
 		pool.SetName("data")
 		api := fake.NewClientBuilder().WithScheme(scheme).WithObjects(pool).Build()
-		return site{Site: peering.Site{Name: name, Namespace: "rook", Client: api}, flags: o.FlagsFor(name, peer)}
+		return site{Name: name, Namespace: "rook", Client: api, flags: o.FlagsFor(name, peer)}
 	}
 
 	var out bytes.Buffer

@@ -51,10 +51,11 @@ func readSite(ctx context.Context, c cluster.Connection, name string) (site, err
 	if err != nil {
 		return site{}, err
 	}
-	s := site{connection: c, snapshot: input.Snapshot, Site: peering.Site{
+	s := site{
+		connection: c, snapshot: input.Snapshot,
 		Name: name, Namespace: c.Namespace, Client: c.Client, CephVersion: input.Cluster.CephVersion,
 		HasOwnAddresses: !input.Enabled || input.Cluster.Unsupported().Code != "",
-	}}
+	}
 	if s.FSID, err = s.ReadFSID(ctx, input.Cluster.Name); err != nil {
 		return site{}, err
 	}

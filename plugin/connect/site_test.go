@@ -7,7 +7,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -37,8 +36,8 @@ type issuerCase struct {
 func (p issuerCase) issue(t *testing.T) (s site, issued peering.IssuedToken, err error) {
 	t.Helper()
 	objects := []client.Object{&corev1.ConfigMap{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "rook-clusterset", Name: v1alpha1.SettingsName},
-		Data:       map[string]string{v1alpha1.SettingsKey: p.settings},
+		Namespace: "rook-clusterset", Name: v1alpha1.SettingsName,
+		Data: map[string]string{v1alpha1.SettingsKey: p.settings},
 	}}
 	pool := kube.Object(kube.CephCluster.WithVersion("v1").GroupVersion().WithKind(string(peering.PoolKind)))
 	pool.SetNamespace("rook-ceph")
@@ -48,7 +47,7 @@ func (p issuerCase) issue(t *testing.T) (s site, issued peering.IssuedToken, err
 		objects = append(objects, plugintest.PeerToken(p.token))
 	}
 	api := p.daemon.Stored(t, objects...)
-	endpoints := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: rook.MonEndpointsName}}
+	endpoints := &corev1.ConfigMap{Namespace: "rook-ceph", Name: rook.MonEndpointsName}
 	require.NoError(t, api.Patch(t.Context(), endpoints,
 		client.RawPatch(types.MergePatchType, []byte(`{"data":{"externalMons":"`+p.externalMons+`"}}`))))
 	c := cluster.NewConnection(t.Context(), api, "")

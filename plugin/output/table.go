@@ -34,13 +34,13 @@ type List[T any] struct {
 // NewList returns a list of the kind, such as "CheckList". Its items are never null in JSON.
 func NewList[T any](kind string, items []T) List[T] {
 	return List[T]{
-		TypeMeta: metav1.TypeMeta{APIVersion: APIVersion, Kind: kind}, Items: append([]T{}, items...),
+		APIVersion: APIVersion, Kind: kind, Items: append([]T{}, items...),
 	}
 }
 
 // NewRow returns the row of an object, such as "apps/v1 Deployment".
 func NewRow(kind, namespace, name string, cells ...string) metav1.TableRow {
-	object := &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
+	object := &metav1.PartialObjectMetadata{Namespace: namespace, Name: name}
 	object.APIVersion, object.Kind, _ = strings.Cut(kind, " ")
 	row := metav1.TableRow{Object: runtime.RawExtension{Object: object}}
 	for _, cell := range cells {

@@ -35,9 +35,9 @@ func PeerToken(mon string) *corev1.Secret {
 	token := base64.StdEncoding.EncodeToString(
 		[]byte(`{"fsid":"c9a1","client_id":"rbd-mirror-peer","key":"c2VjcmV0","mon_host":"` + mon + `:6789"}`))
 	return &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: "cluster-peer-token-my-cluster"},
-		Type:       "kubernetes.io/rook",
-		Data:       map[string][]byte{"token": []byte(token), "cluster": []byte("my-cluster")},
+		Namespace: "rook-ceph", Name: "cluster-peer-token-my-cluster",
+		Type: "kubernetes.io/rook",
+		Data: map[string][]byte{"token": []byte(token), "cluster": []byte("my-cluster")},
 	}
 }
 
@@ -58,7 +58,7 @@ type Mon struct {
 
 // Exported returns an export whose record has GlobalIP, after the edit, which can be nil.
 func Exported(edit func(*inventory.Export)) *inventory.Export {
-	e := &inventory.Export{Kind: "ServiceExport", Record: inventory.Record{GlobalIP: netip.MustParseAddr(GlobalIP)}}
+	e := &inventory.Export{Kind: "ServiceExport", GlobalIP: netip.MustParseAddr(GlobalIP)}
 	if edit != nil {
 		edit(e)
 	}
@@ -126,7 +126,7 @@ func (d Mon) objects() []client.Object {
 	cluster.Object["status"] = map[string]any{"phase": "Ready"}
 	objects := []client.Object{
 		&corev1.Namespace{
-			ObjectMeta: metav1.ObjectMeta{Name: namespace, Labels: map[string]string{v1alpha1.EnabledLabel: "true"}},
+			Name: namespace, Labels: map[string]string{v1alpha1.EnabledLabel: "true"},
 		},
 		cluster,
 	}
@@ -148,14 +148,12 @@ func (d Mon) objects() []client.Object {
 	}
 	if d.Advertised != "" {
 		objects = append(objects, &appsv1.Deployment{
-			ObjectMeta: metav1.ObjectMeta{
-				Namespace: namespace, Name: name,
-				Labels: map[string]string{
-					rook.AppLabel: rook.MonApp, rook.DaemonTypeLabel: "mon", rook.DaemonIDLabel: "a",
-				},
-				OwnerReferences: []metav1.OwnerReference{
-					{APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: "my-cluster", Controller: new(true)},
-				},
+			Namespace: namespace, Name: name,
+			Labels: map[string]string{
+				rook.AppLabel: rook.MonApp, rook.DaemonTypeLabel: "mon", rook.DaemonIDLabel: "a",
+			},
+			OwnerReferences: []metav1.OwnerReference{
+				{APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: "my-cluster", Controller: new(true)},
 			},
 			Spec: appsv1.DeploymentSpec{Template: corev1.PodTemplateSpec{Spec: corev1.PodSpec{
 				Containers: []corev1.Container{{Name: "mon", Args: []string{"--public-addr=" + d.Advertised}}},
@@ -163,7 +161,7 @@ func (d Mon) objects() []client.Object {
 		})
 	}
 	return append(objects, &corev1.ConfigMap{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: rook.MonEndpointsName},
-		Data:       map[string]string{rook.EndpointsDataKey: "a=" + d.Listed + ":6789"},
+		Namespace: namespace, Name: rook.MonEndpointsName,
+		Data: map[string]string{rook.EndpointsDataKey: "a=" + d.Listed + ":6789"},
 	})
 }

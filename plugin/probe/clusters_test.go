@@ -13,7 +13,6 @@ import (
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	clienttesting "k8s.io/client-go/testing"
@@ -60,7 +59,7 @@ func newFakeSite(name, peer, globalIP string) *fakeSite {
 }
 
 func node(name string, ready corev1.ConditionStatus) *corev1.Node {
-	n := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}}
+	n := &corev1.Node{Name: name}
 	n.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: ready}}
 	return n
 }
@@ -214,9 +213,7 @@ func TestPodsRunWhereTheClientsAre(t *testing.T) {
 	east, west := twoSites()
 	for name, phase := range map[string]corev1.PodPhase{"east-1": corev1.PodFailed, "east-2": corev1.PodRunning} {
 		require.NoError(t, east.core.stored.Add(&corev1.Pod{
-			ObjectMeta: metav1.ObjectMeta{
-				Namespace: "rook-ceph", Name: name, Labels: map[string]string{"app": "rook-ceph-rbd-mirror"},
-			},
+			Namespace: "rook-ceph", Name: name, Labels: map[string]string{"app": "rook-ceph-rbd-mirror"},
 			Spec: corev1.PodSpec{NodeName: name}, Status: corev1.PodStatus{Phase: phase},
 		}))
 	}

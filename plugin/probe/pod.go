@@ -55,9 +55,7 @@ func NewPods(version, image string) Pods {
 // probePod returns the pod that probes. It has no token, no rights and no privileges, and ends by itself.
 func probePod(namespace, name, image string, args []string, deadline time.Duration) *corev1.Pod {
 	return &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: namespace, Name: name, Labels: map[string]string{"app.kubernetes.io/name": probeName},
-		},
+		Namespace: namespace, Name: name, Labels: map[string]string{"app.kubernetes.io/name": probeName},
 		Spec: corev1.PodSpec{
 			RestartPolicy:                 corev1.RestartPolicyNever,
 			ActiveDeadlineSeconds:         new(int64(deadline.Seconds())),

@@ -153,7 +153,7 @@ func TestPodThatCannotBeDeletedIsReported(t *testing.T) {
 
 func TestPodHasTheImageOfTheManager(t *testing.T) {
 	installed := &appsv1.Deployment{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "rook-clusterset", Name: "rook-clusterset"},
+		Namespace: "rook-clusterset", Name: "rook-clusterset",
 	}
 	installed.Spec.Template.Spec.Containers = []corev1.Container{
 		{Name: "istio-proxy", Image: "sidecar"}, {Name: "manager", Image: "registry.example/rook-clusterset:v9"},

@@ -9,7 +9,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
-	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
 )
 
 func TestSpecialMonIsOneProblem(t *testing.T) {
@@ -32,7 +31,7 @@ func TestSpecialMonIsOneProblem(t *testing.T) {
 			in := runningCluster()
 			in.Enabled, in.Cluster.Settings.MonMethod = false, c.method
 			c.edit(&in)
-			blockers := planned{Examined: cluster.Examined{Input: in}}.blockers()
+			blockers := planned{Input: in}.blockers()
 			require.Len(t, blockers, 1)
 			require.Contains(t, blockers[0].Message, c.message)
 			require.Contains(t, blockers[0].Remedy, c.remedy)

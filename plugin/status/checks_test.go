@@ -9,7 +9,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -69,9 +68,7 @@ func TestStatusNamesThePolicyWhileAnExportWaits(t *testing.T) {
 
 func TestPlanWarnsOfWhatCheckFinds(t *testing.T) {
 	proxy := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: "kube-system", Name: "kube-proxy", Labels: map[string]string{"k8s-app": "kube-proxy"},
-		},
+		Namespace: "kube-system", Name: "kube-proxy", Labels: map[string]string{"k8s-app": "kube-proxy"},
 		Spec: corev1.PodSpec{
 			Containers: []corev1.Container{{Args: []string{"--feature-gates=AllowServiceExternalIPs=false"}}},
 		},
@@ -88,11 +85,9 @@ func TestPlanWarnsOfWhatCheckFinds(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			service := &corev1.Service{
-				ObjectMeta: metav1.ObjectMeta{
-					Namespace: "rook-ceph", Name: "rook-ceph-mon-a", Labels: map[string]string{
-						rook.AppLabel: rook.MonApp, rook.DaemonTypeLabel: "mon", rook.DaemonIDLabel: "a",
-						rook.OperatorNamespaceLabel: cmp.Or(c.operator, "rook-ceph"),
-					},
+				Namespace: "rook-ceph", Name: "rook-ceph-mon-a", Labels: map[string]string{
+					rook.AppLabel: rook.MonApp, rook.DaemonTypeLabel: "mon", rook.DaemonIDLabel: "a",
+					rook.OperatorNamespaceLabel: cmp.Or(c.operator, "rook-ceph"),
 				},
 				Spec: corev1.ServiceSpec{
 					ClusterIP: clusterIP, ClusterIPs: []string{clusterIP},

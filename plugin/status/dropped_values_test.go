@@ -10,7 +10,6 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/outcome"
@@ -64,10 +63,10 @@ func TestCheckAndMetricsFindADroppedValue(t *testing.T) {
 			require.NoError(t, err)
 			objects := []client.Object{
 				&corev1.ConfigMap{
-					ObjectMeta: metav1.ObjectMeta{Namespace: v1alpha1.Name, Name: v1alpha1.SettingsName},
-					Data:       map[string]string{v1alpha1.SettingsKey: string(published)},
+					Namespace: v1alpha1.Name, Name: v1alpha1.SettingsName,
+					Data: map[string]string{v1alpha1.SettingsKey: string(published)},
 				},
-				&rbacv1.RoleBinding{ObjectMeta: metav1.ObjectMeta{Namespace: c.named, Name: v1alpha1.WriterName}},
+				&rbacv1.RoleBinding{Namespace: c.named, Name: v1alpha1.WriterName},
 			}
 			if c.service != nil {
 				objects = append(objects, c.service.DeepCopyObject().(client.Object))

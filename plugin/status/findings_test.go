@@ -71,7 +71,7 @@ func TestSuspendedMigrationOnlyPrintsTheCommandThatResumesIt(t *testing.T) {
 
 			var plan bytes.Buffer
 			require.NoError(t, printPlans(output.About(&plan, plugintest.West), plugintest.OutputFlags(""),
-				[]planned{{Examined: cluster.Examined{Input: in, Diagnosis: d}}}))
+				[]planned{{Input: in, Diagnosis: d}}))
 			require.Equal(t, resume, commandsIn(plan.String()))
 		})
 	}
@@ -97,7 +97,7 @@ func TestPlanAsJSON(t *testing.T) {
 	d := health.Diagnose(health.Input{Snapshot: in.Snapshot, Now: in.Now})
 	var out bytes.Buffer
 	require.NoError(t, printPlans(&out, plugintest.OutputFlags("json"),
-		[]planned{{Examined: cluster.Examined{Input: in, Diagnosis: d}}}))
+		[]planned{{Input: in, Diagnosis: d}}))
 	plugintest.CompareGolden(t, "plan-json", out.Bytes())
 }
 

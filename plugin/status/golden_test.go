@@ -29,13 +29,13 @@ var lookedAt = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 // daemonIn returns a mon in the state.
 func daemonIn(state reason.Code, id string) inventory.Daemon {
 	ip := netip.MustParseAddr(globalIP)
-	d := inventory.Daemon{Observed: inventory.Observed{
+	d := inventory.Daemon{
 		Daemon: rook.Daemon{Type: rook.Mon, ID: id, Namespace: "rook-ceph"},
 		Export: *plugintest.Exported(func(e *inventory.Export) {
 			e.Exists, e.Managed, e.Valid, e.Created = true, true, metav1.ConditionTrue, lookedAt.Add(-90*time.Minute)
 		}),
-		Deployed: true, Address: ip, ClusterIPs: []netip.Addr{netip.MustParseAddr(clusterIP)},
-	}, Listed: ip}
+		Deployed: true, Address: ip, ClusterIPs: []netip.Addr{netip.MustParseAddr(clusterIP)}, Listed: ip,
+	}
 	old := netip.MustParseAddr(clusterIP)
 	newMon := func() {
 		d.Deployed, d.Address, d.Listed, d.Export.GlobalIP = false, netip.Addr{}, netip.Addr{}, netip.Addr{}

@@ -107,7 +107,7 @@ func casesOfRunningDaemons() []stateCase {
 		}},
 		{"a mon floats", reason.KeepsClusterIP, unhealthy, unhealthy, func(in *leader.Input) {
 			in.Daemons[0] = inventory.Daemon{
-				Observed: inventory.Observed{Daemon: in.Daemons[0].Daemon, Floating: true}, Listed: other,
+				Daemon: in.Daemons[0].Daemon, Floating: true, Listed: other,
 			}
 		}},
 		{"a replaced mon is left behind", reason.KeepsClusterIP, inProgress, unhealthy, func(in *leader.Input) {
@@ -121,11 +121,11 @@ func casesOfRunningDaemons() []stateCase {
 		}},
 		{"the mons are external", reason.ExternalCluster, healthy, healthy, func(in *leader.Input) {
 			in.Cluster.External = true
-			in.Daemons = []inventory.Daemon{{Observed: inventory.Observed{Daemon: in.Daemons[0].Daemon}, Listed: other}}
+			in.Daemons = []inventory.Daemon{{Daemon: in.Daemons[0].Daemon, Listed: other}}
 		}},
 		{"a mon will be on the host network", reason.HostNetwork, unhealthy, unhealthy, func(in *leader.Input) {
 			in.Cluster.HostNetwork = "spec.network.provider is host"
-			in.Daemons = []inventory.Daemon{{Observed: inventory.Observed{Daemon: in.Daemons[0].Daemon}, Listed: other}}
+			in.Daemons = []inventory.Daemon{{Daemon: in.Daemons[0].Daemon, Listed: other}}
 		}},
 	}
 }

@@ -5,7 +5,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	networkingv1 "k8s.io/api/networking/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/plugin/plugintest"
 )
@@ -20,8 +19,8 @@ func TestPlanMentionsNetworkPoliciesOnce(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			api := plugintest.Mon{}.Stored(t,
-				&networkingv1.NetworkPolicy{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "deny"}},
-				&networkingv1.NetworkPolicy{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "allow"}})
+				&networkingv1.NetworkPolicy{Namespace: c.namespace, Name: "deny"},
+				&networkingv1.NetworkPolicy{Namespace: c.namespace, Name: "allow"})
 			warnings, err := readPolicyWarnings(t.Context(), api, "rook-ceph")
 			require.NoError(t, err)
 			require.Len(t, warnings, c.warnings)

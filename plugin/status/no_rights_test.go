@@ -10,7 +10,6 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -42,10 +41,10 @@ func TestNamespaceWithoutRightsIsReportedWithTheRemedy(t *testing.T) {
 			require.NoError(t, err)
 			api := monWith(plugintest.Exported(nil), "True", globalIP, globalIP).Stored(t,
 				&corev1.ConfigMap{
-					ObjectMeta: metav1.ObjectMeta{Namespace: v1alpha1.Name, Name: v1alpha1.SettingsName},
-					Data:       map[string]string{v1alpha1.SettingsKey: string(published)},
+					Namespace: v1alpha1.Name, Name: v1alpha1.SettingsName,
+					Data: map[string]string{v1alpha1.SettingsKey: string(published)},
 				},
-				&rbacv1.RoleBinding{ObjectMeta: metav1.ObjectMeta{Namespace: c.boundIn, Name: v1alpha1.WriterName}})
+				&rbacv1.RoleBinding{Namespace: c.boundIn, Name: v1alpha1.WriterName})
 			isReported := c.problem != ""
 			requireReport := func(t *testing.T, diagnoses []health.Diagnosis) {
 				t.Helper()

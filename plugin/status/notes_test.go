@@ -44,7 +44,7 @@ func statusOf(t *testing.T, c client.Client, namespace string) Form {
 
 func TestStatusReportsAnUnavailableWebhook(t *testing.T) {
 	configuration := &admissionregistrationv1.MutatingWebhookConfiguration{
-		ObjectMeta: metav1.ObjectMeta{Name: "rook-clusterset"},
+		Name: "rook-clusterset",
 	}
 	for _, path := range []string{
 		webhook.DeploymentPath, webhook.MonEndpointsPath, webhook.CephConfigPath, webhook.ActiveMonsPath,
@@ -57,10 +57,10 @@ func TestStatusReportsAnUnavailableWebhook(t *testing.T) {
 		})
 	}
 	slice := func(ready ...*bool) *discoveryv1.EndpointSlice {
-		s := &discoveryv1.EndpointSlice{ObjectMeta: metav1.ObjectMeta{
+		s := &discoveryv1.EndpointSlice{
 			Namespace: "rook-clusterset", Name: "rook-clusterset-webhook-x",
 			Labels: map[string]string{discoveryv1.LabelServiceName: "rook-clusterset-webhook"},
-		}}
+		}
 		for _, r := range ready {
 			s.Endpoints = append(s.Endpoints, discoveryv1.Endpoint{
 				Addresses: []string{"10.244.0.9"}, Conditions: discoveryv1.EndpointConditions{Ready: r},
@@ -203,9 +203,7 @@ func TestStatusReportsAForeignAddress(t *testing.T) {
 		Valid:  "True", Advertised: nodeIP, Listed: nodeIP,
 	}
 	service := &corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: "rook-ceph", Name: "rook-ceph-mon-a", Labels: map[string]string{rook.AppLabel: rook.MonApp},
-		},
+		Namespace: "rook-ceph", Name: "rook-ceph-mon-a", Labels: map[string]string{rook.AppLabel: rook.MonApp},
 		Spec: corev1.ServiceSpec{
 			ClusterIP: clusterIP, ClusterIPs: []string{clusterIP},
 			Selector: rook.MonSelector(rook.Daemon{ID: "a", Namespace: "rook-ceph"}),

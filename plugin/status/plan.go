@@ -258,7 +258,7 @@ func afterEnabling(in method.Input) method.Input {
 		if d := &in.Daemons[i]; !d.Export.Exists {
 			d.Export = inventory.Export{
 				Exists: true, Managed: true, Valid: metav1.ConditionTrue,
-				Record: inventory.Record{GlobalIP: netip.IPv4Unspecified()},
+				GlobalIP: netip.IPv4Unspecified(),
 			}
 		}
 	}

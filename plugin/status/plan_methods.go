@@ -65,7 +65,7 @@ func whyChosen(in method.Input, m migration.MonMethod) string {
 
 // aboutChecks returns whether the leader connects to the OSDs, as a sentence that follows another.
 func aboutChecks(in method.Input) string {
-	osd := inventory.Daemon{Observed: inventory.Observed{Daemon: rook.Daemon{Type: rook.OSD}}}
+	osd := inventory.Daemon{Daemon: rook.Daemon{Type: rook.OSD}}
 	switch {
 	case in.LeavesGlobalIP(osd):
 		return ""

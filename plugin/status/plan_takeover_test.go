@@ -14,7 +14,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/state/health"
 	"github.com/rook-clusterset/rook-clusterset/plugin/check"
-	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 	"github.com/rook-clusterset/rook-clusterset/plugin/plugintest"
 )
@@ -35,7 +34,7 @@ func plannedInRooksMode(edit func(*method.Input)) planned {
 	useRooksMode(&in.Snapshot)
 	edit(&in)
 	diagnosis := health.Diagnose(health.Input{Snapshot: in.Snapshot, RookMemory: in.RookMemory, Now: in.Now})
-	return planned{Examined: cluster.Examined{Input: in, Diagnosis: diagnosis}}
+	return planned{Input: in, Diagnosis: diagnosis}
 }
 
 func TestAllCommandsGiveTheNextStepOfATakeover(t *testing.T) {

@@ -26,17 +26,15 @@ import (
 func runningCluster() method.Input {
 	now := time.Date(2026, 11, 25, 12, 0, 0, 0, time.UTC)
 	in := method.Input{
-		Methods: migration.Methods(),
-		Snapshot: inventory.Snapshot{
-			Namespace: "rook-ceph", Enabled: true,
-			Cluster: &inventory.Cluster{
-				Namespace: "rook-ceph", Name: "my-cluster", Phase: "Ready", CephVersion: "20.2.4-0",
-				RookVersion: "v1.20.6", MonCount: 3,
-			},
-			Health:   rook.Health{Status: "HEALTH_OK", Checked: now.Add(-time.Minute), Mons: 3},
-			Failover: inventory.Failover{Timeout: 10 * time.Minute, Interval: 45 * time.Second},
-			List:     inventory.MonList{Mons: 3},
+		Methods:   migration.Methods(),
+		Namespace: "rook-ceph", Enabled: true,
+		Cluster: &inventory.Cluster{
+			Namespace: "rook-ceph", Name: "my-cluster", Phase: "Ready", CephVersion: "20.2.4-0",
+			RookVersion: "v1.20.6", MonCount: 3,
 		},
+		Health:   rook.Health{Status: "HEALTH_OK", Checked: now.Add(-time.Minute), Mons: 3},
+		Failover: inventory.Failover{Timeout: 10 * time.Minute, Interval: 45 * time.Second},
+		List:     inventory.MonList{Mons: 3},
 		Settings: method.DefaultSettings, Now: now,
 	}
 	for i, d := range []rook.Daemon{
@@ -47,7 +45,7 @@ func runningCluster() method.Input {
 		{Type: rook.OSD, ID: "1"},
 	} {
 		d.Namespace, d.Cluster = "rook-ceph", "my-cluster"
-		facts := inventory.Daemon{Observed: inventory.Observed{
+		facts := inventory.Daemon{
 			Daemon: d, Deployed: true,
 			Export: inventory.Export{
 				Kind: "ServiceExport", Exists: true, Managed: true, Valid: metav1.ConditionTrue,
@@ -56,7 +54,7 @@ func runningCluster() method.Input {
 			Rollout: inventory.Rollout{
 				Replicas: 1, Generation: 1, Available: true, AvailableSince: now.Add(-time.Hour),
 			},
-		}}
+		}
 		if d.Type == rook.Mon {
 			facts.Address = netip.AddrFrom4([4]byte{10, 96, 0, byte(i + 1)})
 			facts.Listed, facts.ClusterIPs = facts.Address, []netip.Addr{facts.Address}
@@ -126,9 +124,9 @@ func TestPlanOutput(t *testing.T) {
 func TestPlanFailsWithoutAnInstallation(t *testing.T) {
 	mon := plugintest.Mon{Advertised: plugintest.ClusterIP}
 	service := &corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: "rook-ceph-mon-a", Labels: map[string]string{
+		Namespace: "rook-ceph", Name: "rook-ceph-mon-a", Labels: map[string]string{
 			rook.AppLabel: rook.MonApp, rook.DaemonTypeLabel: "mon", rook.DaemonIDLabel: "a",
-		}},
+		},
 		Spec: corev1.ServiceSpec{ClusterIP: plugintest.ClusterIP, ClusterIPs: []string{plugintest.ClusterIP}},
 	}
 	api := plugintest.InstalledIn(v1alpha1.Name, mon.Stored(t, service))
@@ -149,9 +147,9 @@ func TestPlanFailsWithoutAUsableRange(t *testing.T) {
 			in := runningCluster()
 			in.Enabled = false
 			edit(&in)
-			plan := planned{Examined: cluster.Examined{Input: in, Explained: map[reason.Code]outcome.Outcome{
+			plan := planned{Input: in, Explained: map[reason.Code]outcome.Outcome{
 				reason.NoServiceExportKind: outcome.Fail("Annotate it.", "the namespace has no range"),
-			}}}
+			}}
 			require.Contains(t, plan.blockers()[0].Message, want)
 			require.Equal(t, 1, codeOf(planVerdict([]planned{plan})))
 		})
@@ -170,7 +168,7 @@ func TestPlanComparesPublicNetworkWithTheFutureGlobalIPs(t *testing.T) {
 			for i := range in.Daemons {
 				in.Daemons[i].Export = inventory.Export{}
 			}
-			plan := planned{Examined: cluster.Examined{Input: in}, acceptsGlobalIPs: c.acceptsGlobalIPs}
+			plan := planned{Input: in, acceptsGlobalIPs: c.acceptsGlobalIPs}
 			require.Equal(t, c.isBlocked, len(plan.blockers()) > 0)
 			require.Equal(t, "10.244.0.0/16", in.Cluster.PublicNetwork)
 		})

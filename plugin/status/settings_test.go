@@ -8,7 +8,6 @@ import (
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
@@ -40,12 +39,10 @@ func TestCommandsUseThePublishedSettings(t *testing.T) {
 				settings.Data = map[string]string{v1alpha1.SettingsKey: tc.published}
 			}
 			deployment := &appsv1.Deployment{
-				ObjectMeta: metav1.ObjectMeta{Namespace: tc.namespace, Name: v1alpha1.Name},
+				Namespace: tc.namespace, Name: v1alpha1.Name,
 			}
 			service := &corev1.Service{
-				ObjectMeta: metav1.ObjectMeta{
-					Namespace: "rook-ceph", Name: "rook-ceph-mon-a", Labels: map[string]string{"app": "rook-ceph-mon"},
-				},
+				Namespace: "rook-ceph", Name: "rook-ceph-mon-a", Labels: map[string]string{"app": "rook-ceph-mon"},
 				Spec: corev1.ServiceSpec{ClusterIP: clusterIP, ClusterIPs: []string{clusterIP}},
 			}
 			oldMon := monWith(plugintest.Exported(nil), "True", clusterIP, clusterIP)

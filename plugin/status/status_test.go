@@ -6,7 +6,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -20,7 +19,7 @@ import (
 func TestStatusFindsTheNamespacesOfRook(t *testing.T) {
 	forged := kube.Named(mcs.ServiceExport.WithVersion("v1beta1"), "default", "rook-ceph-mon-a")
 	forged.SetLabels(v1alpha1.ManagedLabels())
-	stored := plugintest.Mon{}.Stored(t, forged, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "default"}})
+	stored := plugintest.Mon{}.Stored(t, forged, &corev1.Namespace{Name: "default"})
 	for name, c := range map[string]struct {
 		namespace string
 		isDefault bool

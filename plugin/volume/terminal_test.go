@@ -36,11 +36,11 @@ func TestVolumeStatusNamesAllVolumesInOneWarning(t *testing.T) {
 func TestAllVolumesWithAWarningAreNamedBeforeTheQuestion(t *testing.T) {
 	var screen strings.Builder
 	terminal, _ := output.NewTerminals(&screen, &screen)
-	r := &run.Runner{Options: run.Options{PrintWarning: func(
+	r := &run.Runner{PrintWarning: func(
 		warning advice.Warning,
 	) {
 		output.Warn(terminal, warning)
-	}}}
+	}}
 	for _, name := range []string{"a", "b", "c"} {
 		v := &volume.Volume{Label: name}
 		r.WarnOf(&volume.Side{Owner: v}, "it stays in east")

@@ -32,7 +32,7 @@ func TestWrongAddressIsBlamedOnItsLikelyCause(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			service := served("osd-0", requested, testRange)
 			service.Spec.LoadBalancerClass, service.Status.LoadBalancer.Ingress = c.class, c.ingress
-			osd := inventory.Daemon{Observed: inventory.Observed{Daemon: named("osd-0")}}
+			osd := inventory.Daemon{Daemon: named("osd-0")}
 			if c.hadRequested {
 				osd.Export.GlobalIP = netip.MustParseAddr(requested)
 			}

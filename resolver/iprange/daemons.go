@@ -223,7 +223,7 @@ func (r reader) sharingBlock(ctx context.Context, d rook.Daemon) (self daemon, o
 	case rook.OSD:
 		others, err = r.osd(ctx, d)
 	}
-	self = daemon{Daemon: rook.Daemon{Type: d.Type, ID: d.ID, Namespace: d.Namespace}}
+	self = daemon{Type: d.Type, ID: d.ID, Namespace: d.Namespace}
 	if i := slices.IndexFunc(others, func(other daemon) bool { return other.Daemon == self.Daemon }); i >= 0 {
 		self = others[i]
 		others = slices.Delete(others, i, i+1)

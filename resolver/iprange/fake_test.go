@@ -11,7 +11,6 @@ import (
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
@@ -36,9 +35,9 @@ func named(name string) rook.Daemon {
 }
 
 func namespace(name string, annotations map[string]string) *corev1.Namespace {
-	return &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{
+	return &corev1.Namespace{
 		Name: name, Labels: map[string]string{v1alpha1.EnabledLabel: "true"}, Annotations: annotations,
-	}}
+	}
 }
 
 func withRange(text string) *corev1.Namespace {
@@ -48,11 +47,11 @@ func withRange(text string) *corev1.Namespace {
 // deployment returns the Deployment of a daemon that advertises the address.
 func deployment(name, address string) *appsv1.Deployment {
 	d := named(name)
-	deployment := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{
+	deployment := &appsv1.Deployment{
 		Namespace: testNamespace, Name: d.Name(), Labels: map[string]string{
 			rook.AppLabel: d.Type.App(), rook.DaemonTypeLabel: string(d.Type), rook.DaemonIDLabel: d.ID,
 		},
-	}}
+	}
 	deployment.Spec.Template.Spec.Containers = []corev1.Container{
 		{Name: string(d.Type), Args: []string{rook.PublicAddrFlag + "=" + address}},
 	}
@@ -62,11 +61,9 @@ func deployment(name, address string) *appsv1.Deployment {
 // monService returns the Service that Rook creates for a mon.
 func monService(id, clusterIP string) *corev1.Service {
 	return &corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: testNamespace, Name: named("mon-" + id).Name(),
-			Labels: map[string]string{rook.AppLabel: rook.MonApp},
-		},
-		Spec: corev1.ServiceSpec{ClusterIP: clusterIP},
+		Namespace: testNamespace, Name: named("mon-" + id).Name(),
+		Labels: map[string]string{rook.AppLabel: rook.MonApp},
+		Spec:   corev1.ServiceSpec{ClusterIP: clusterIP},
 	}
 }
 
@@ -76,7 +73,7 @@ func monList(highest int, entries ...string) *corev1.ConfigMap {
 		entries[i] += ":6789"
 	}
 	return &corev1.ConfigMap{
-		ObjectMeta: metav1.ObjectMeta{Namespace: testNamespace, Name: rook.MonEndpointsName},
+		Namespace: testNamespace, Name: rook.MonEndpointsName,
 		Data: map[string]string{
 			rook.EndpointsDataKey: strings.Join(entries, ","), rook.EndpointsMaxMonIDKey: fmt.Sprint(highest),
 		},
@@ -109,7 +106,7 @@ func (o otherProvider) List(
 ) (map[types.NamespacedName]resolver.Export, error) {
 	exports := map[types.NamespacedName]resolver.Export{}
 	for _, name := range o.exported {
-		exports[named(name).Key()] = resolver.Export{Export: inventory.Export{Exists: true, Managed: true}}
+		exports[named(name).Key()] = resolver.Export{Exists: true, Managed: true}
 	}
 	return exports, nil
 }

@@ -9,7 +9,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -33,7 +32,7 @@ func withMonA(t *testing.T, annotations map[string]string, sourceRanges []string
 
 func nodeAt(name, address string) *corev1.Node {
 	return &corev1.Node{
-		ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: corev1.NodeSpec{PodCIDRs: []string{"10.244.0.0/24"}},
+		Name: name, Spec: corev1.NodeSpec{PodCIDRs: []string{"10.244.0.0/24"}},
 		Status: corev1.NodeStatus{Addresses: []corev1.NodeAddress{{Type: corev1.NodeInternalIP, Address: address}}},
 	}
 }
@@ -216,7 +215,7 @@ func TestSourceRangesMustLetRunningPodsIn(t *testing.T) {
 		"a pod that has ended": {status: corev1.PodStatus{PodIP: "192.168.190.65", Phase: corev1.PodSucceeded}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: testNamespace, Name: "mon"}, Status: c.status}
+			pod := &corev1.Pod{Namespace: testNamespace, Name: "mon", Status: c.status}
 			cluster := withMonA(t, nil, nil, pod)
 			require.Nil(t, cluster.problem())
 			patch := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%q}}}`, v1alpha1.SourceRangesAnnotation, ranges)

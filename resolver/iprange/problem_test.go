@@ -7,7 +7,6 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -15,9 +14,9 @@ import (
 
 func node(address string, podCIDRs ...string) *corev1.Node {
 	return &corev1.Node{
-		ObjectMeta: metav1.ObjectMeta{Name: "n1"},
-		Spec:       corev1.NodeSpec{PodCIDRs: podCIDRs},
-		Status:     corev1.NodeStatus{Addresses: []corev1.NodeAddress{{Type: corev1.NodeInternalIP, Address: address}}},
+		Name:   "n1",
+		Spec:   corev1.NodeSpec{PodCIDRs: podCIDRs},
+		Status: corev1.NodeStatus{Addresses: []corev1.NodeAddress{{Type: corev1.NodeInternalIP, Address: address}}},
 	}
 }
 
@@ -40,15 +39,15 @@ func TestProblemsOfARange(t *testing.T) {
 		"none": {objects: []client.Object{usual}, want: "10.200.1.32"},
 		"the Service network": {
 			objects: []client.Object{&networkingv1.ServiceCIDR{
-				ObjectMeta: metav1.ObjectMeta{Name: "kubernetes"},
-				Spec:       networkingv1.ServiceCIDRSpec{CIDRs: []string{"10.192.0.0/12"}},
+				Name: "kubernetes",
+				Spec: networkingv1.ServiceCIDRSpec{CIDRs: []string{"10.192.0.0/12"}},
 			}},
 			want: "range_invalid: 10.200.1.0/24 overlaps with 10.192.0.0/12 (the Service network",
 		},
 		"the Service network of an old Kubernetes": {
 			objects: []client.Object{&corev1.Service{
-				ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "kubernetes"},
-				Spec:       corev1.ServiceSpec{ClusterIP: "10.200.1.1"},
+				Namespace: "default", Name: "kubernetes",
+				Spec: corev1.ServiceSpec{ClusterIP: "10.200.1.1"},
 			}},
 			want: "range_invalid: 10.200.1.0/24 overlaps with 10.200.1.1 (the first address of the Service network)",
 		},

@@ -90,11 +90,9 @@ func readExport(service *corev1.Service) resolver.Export {
 		return resolver.Export{}
 	}
 	e := resolver.Export{
-		Export: inventory.Export{
-			Kind: services.Kind.Kind, ObjectName: service.Name, Version: service.ResourceVersion, Exists: true,
-			Managed: v1alpha1.IsManaged(service.Labels), Created: service.CreationTimestamp.Time,
-			Valid: metav1.ConditionTrue,
-		},
+		Kind: services.Kind.Kind, ObjectName: service.Name, Version: service.ResourceVersion, Exists: true,
+		Managed: v1alpha1.IsManaged(service.Labels), Created: service.CreationTimestamp.Time,
+		Valid:           metav1.ConditionTrue,
 		UID:             service.UID,
 		ResourceVersion: service.ResourceVersion,
 	}

@@ -36,7 +36,7 @@ func TestServicesThatDoNotServeTheirDaemons(t *testing.T) {
 			service := served("osd-0", address, inRange)
 			c.edit(service)
 			osd := inventory.Daemon{
-				Observed: inventory.Observed{Daemon: named("osd-0"), Address: netip.MustParseAddr(address)},
+				Daemon: named("osd-0"), Address: netip.MustParseAddr(address),
 			}
 			faults, err := newCluster(t, withRange(inRange), service).provider().
 				Unserved(t.Context(), inventory.Cluster{}, []inventory.Daemon{osd})

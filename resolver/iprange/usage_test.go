@@ -13,7 +13,7 @@ import (
 
 func TestPlanCountsTheAddresses(t *testing.T) {
 	deployed := func(kind rook.Type, id string) inventory.Daemon {
-		return inventory.Daemon{Observed: inventory.Observed{Daemon: rook.Daemon{Type: kind, ID: id}, Deployed: true}}
+		return inventory.Daemon{Daemon: rook.Daemon{Type: kind, ID: id}, Deployed: true}
 	}
 	const begin = "In the range 10.200.1.0/26, the cluster needs 4 of the 10 addresses for mons (including a spare " +
 		"for failover), 1 of the 21 for mgrs and MDS daemons, and "
@@ -31,10 +31,10 @@ func TestPlanCountsTheAddresses(t *testing.T) {
 				Daemons: []inventory.Daemon{
 					deployed(rook.Mon, "a"), deployed(rook.Mgr, "a"), deployed(rook.OSD, "0"),
 					deployed(rook.OSD, c.highestOSD),
-					{Observed: inventory.Observed{Daemon: rook.Daemon{Type: rook.OSD, ID: "99"}}},
+					{Daemon: rook.Daemon{Type: rook.OSD, ID: "99"}},
 				},
 			}
-			p := &Provider{choice: choice{layout: layout{Prefix: netip.MustParsePrefix("10.200.1.0/26")}}}
+			p := &Provider{layout: layout{Prefix: netip.MustParsePrefix("10.200.1.0/26")}}
 			require.Equal(t, c.want, p.Usage(s).String())
 			require.Equal(t, c.shortage, p.Usage(s).Shortage())
 			require.Contains(t, (&Provider{}).Usage(s).String(), "OSDs, but the namespace doesn't have a valid range")

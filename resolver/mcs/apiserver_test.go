@@ -9,7 +9,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
@@ -54,7 +53,7 @@ func TestAPIServerFindsServicesAndServiceCIDRs(t *testing.T) {
 	require.NoError(t, resolveTo("8.8.4.4"))
 
 	// Any user of the namespace can create such Services.
-	require.NoError(t, live.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "rook-ceph"}}))
+	require.NoError(t, live.Create(t.Context(), &corev1.Namespace{Name: "rook-ceph"}))
 	for i := range 20 {
 		service := internalService("rook-ceph", fmt.Sprint("other-", i), "rook-ceph-mon-a", "242.0.255.253")
 		service.Spec.Ports = []corev1.ServicePort{{Port: 3300}}

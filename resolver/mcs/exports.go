@@ -158,11 +158,9 @@ func readExport(object *unstructured.Unstructured) resolver.Export {
 	labels := object.GetLabels()
 	conditions := kube.Conditions(object)
 	e := resolver.Export{
-		Export: inventory.Export{
-			Kind: ServiceExport.Kind, Exists: true, Managed: v1alpha1.IsManaged(labels),
-			OfRook:  rook.IsRooks(labels[v1alpha1.ManagedByLabel], object.GetOwnerReferences()),
-			Created: object.GetCreationTimestamp().Time,
-		},
+		Kind: ServiceExport.Kind, Exists: true, Managed: v1alpha1.IsManaged(labels),
+		OfRook:          rook.IsRooks(labels[v1alpha1.ManagedByLabel], object.GetOwnerReferences()),
+		Created:         object.GetCreationTimestamp().Time,
 		UID:             object.GetUID(),
 		ResourceVersion: object.GetResourceVersion(),
 		Owners:          object.GetOwnerReferences(),

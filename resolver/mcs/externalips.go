@@ -161,8 +161,8 @@ func (p *Provider) waitingExport(ctx context.Context, namespaces []string) (stri
 func tryExternalIP(ctx context.Context, c client.Client, namespace string, ip netip.Addr) (denied string, err error) {
 	create := func(ips ...string) error {
 		return client.NewDryRunClient(c).Create(ctx, &corev1.Service{
-			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, GenerateName: "rook-clusterset-check-"},
-			Spec:       corev1.ServiceSpec{Ports: []corev1.ServicePort{{Port: 6789}}, ExternalIPs: ips},
+			Namespace: namespace, GenerateName: "rook-clusterset-check-",
+			Spec: corev1.ServiceSpec{Ports: []corev1.ServicePort{{Port: 6789}}, ExternalIPs: ips},
 		})
 	}
 	refused := create(ip.Next().String())

@@ -38,7 +38,7 @@ func kubeProxy(label, config string, args ...string) client.Object {
 	pod.Labels = map[string]string{label: "kube-proxy"}
 	if config != "" {
 		source := corev1.VolumeSource{
-			ConfigMap: &corev1.ConfigMapVolumeSource{LocalObjectReference: corev1.LocalObjectReference{Name: config}},
+			ConfigMap: &corev1.ConfigMapVolumeSource{Name: config},
 		}
 		pod.Spec.Volumes = []corev1.Volume{{VolumeSource: source}}
 	}
@@ -66,15 +66,13 @@ func providerIn(m Membership) *Provider {
 }
 
 func TestExternalIPsAreCheckedInTheCluster(t *testing.T) {
-	k3s := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "n", Annotations: map[string]string{
+	k3s := &corev1.Node{Name: "n", Annotations: map[string]string{
 		"k3s.io/node-args": `["server","--kube-proxy-arg","feature-gates=AllowServiceExternalIPs=false"]`,
-	}}}
+	}}
 	internal := &corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: "other", Name: "submariner-x",
-			Labels: map[string]string{"submariner.io/exportedServiceRef": "web"},
-		},
-		Spec: corev1.ServiceSpec{ExternalIPs: []string{"242.0.0.1"}},
+		Namespace: "other", Name: "submariner-x",
+		Labels: map[string]string{"submariner.io/exportedServiceRef": "web"},
+		Spec:   corev1.ServiceSpec{ExternalIPs: []string{"242.0.0.1"}},
 	}
 	policy := func(s *corev1.Service) error {
 		if len(s.Spec.ExternalIPs) == 0 {

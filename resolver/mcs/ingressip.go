@@ -6,7 +6,6 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -21,11 +20,11 @@ const SourceGlobalIngressIP = "GlobalIngressIP"
 // ingressIPKind describes GlobalIngressIP. Globalnet creates one for each ServiceExport, and names it after the Service
 // (submariner 0.19 pkg/globalnet/controllers).
 var ingressIPKind = kube.Kind{
-	GroupKind: schema.GroupKind{Group: submarinerGroup, Kind: "GlobalIngressIP"},
-	Plural:    "globalingressips",
-	Versions:  []string{"v1"},
-	Keep:      keepIngressIP,
-	About:     kube.SameName,
+	Group: submarinerGroup, Kind: "GlobalIngressIP",
+	Plural:   "globalingressips",
+	Versions: []string{"v1"},
+	Keep:     keepIngressIP,
+	About:    kube.SameName,
 	Indexes: map[string]client.IndexerFunc{allocatedIndex: func(o client.Object) []string {
 		if object, ok := o.(*unstructured.Unstructured); ok {
 			if ip, err := allocatedAddress(object, ""); err == nil {

@@ -7,7 +7,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
@@ -18,9 +17,7 @@ import (
 // IP.
 func internalService(namespace, name, of string, externalIPs ...string) *corev1.Service {
 	return &corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: namespace, Name: name, Labels: map[string]string{"submariner.io/exportedServiceRef": of},
-		},
+		Namespace: namespace, Name: name, Labels: map[string]string{"submariner.io/exportedServiceRef": of},
 		Spec: corev1.ServiceSpec{ExternalIPs: externalIPs},
 	}
 }

@@ -9,7 +9,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
@@ -40,14 +39,14 @@ func ranges(texts ...string) []netip.Prefix {
 
 func serviceAt(clusterIP string) *corev1.Service {
 	return &corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "elsewhere", Name: "web"},
-		Spec:       corev1.ServiceSpec{ClusterIP: clusterIP},
+		Namespace: "elsewhere", Name: "web",
+		Spec: corev1.ServiceSpec{ClusterIP: clusterIP},
 	}
 }
 
 func serviceCIDR(cidrs ...string) *networkingv1.ServiceCIDR {
 	return &networkingv1.ServiceCIDR{
-		ObjectMeta: metav1.ObjectMeta{Name: "kubernetes"}, Spec: networkingv1.ServiceCIDRSpec{CIDRs: cidrs},
+		Name: "kubernetes", Spec: networkingv1.ServiceCIDRSpec{CIDRs: cidrs},
 	}
 }
 

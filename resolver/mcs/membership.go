@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -163,16 +162,16 @@ const submarinerGroup = "submariner.io"
 // The kinds that ReadMembership reads. A change to one of these objects affects every Service.
 var (
 	submarinerClusterKind = kube.Kind{
-		GroupKind: schema.GroupKind{Group: submarinerGroup, Kind: "Cluster"},
-		Plural:    "clusters",
-		Versions:  []string{"v1"},
+		Group: submarinerGroup, Kind: "Cluster",
+		Plural:   "clusters",
+		Versions: []string{"v1"},
 		Keep: kube.KeepFields([]string{"spec", "cluster_id"}, []string{"spec", "global_cidr"},
 			[]string{"metadata", "labels", syncedFromLabel}),
 	}
 	clusterPropertyKind = kube.Kind{
-		GroupKind: schema.GroupKind{Group: "about.k8s.io", Kind: "ClusterProperty"},
-		Plural:    "clusterproperties",
-		Versions:  []string{"v1beta1", "v1alpha1"},
-		Keep:      kube.KeepFields([]string{"spec", "value"}),
+		Group: "about.k8s.io", Kind: "ClusterProperty",
+		Plural:   "clusterproperties",
+		Versions: []string{"v1beta1", "v1alpha1"},
+		Keep:     kube.KeepFields([]string{"spec", "value"}),
 	}
 )

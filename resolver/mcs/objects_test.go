@@ -404,9 +404,11 @@ func TestKindThatIsInstalledLaterIsUsed(t *testing.T) {
 }
 
 func TestRemovedKindIsIgnored(t *testing.T) {
+	// controller-runtime returns a pointer, although the value is an error too.
+	var notCached error = &cache.ErrResourceNotCached{}
 	gone := map[string]error{
-		"the informer was stopped":                       &cache.ErrResourceNotCached{},
-		"the informer was stopped, with a wrapped error": fmt.Errorf("get: %w", &cache.ErrResourceNotCached{}),
+		"the informer was stopped":                       notCached,
+		"the informer was stopped, with a wrapped error": fmt.Errorf("get: %w", notCached),
 		"the CustomResourceDefinition was deleted":       &meta.NoKindMatchError{GroupKind: kind("GlobalIngressIP")},
 		"the resource is not served":                     &meta.NoResourceMatchError{},
 		"the API server returns NotFound": apierrors.NewNotFound(schema.GroupResource{},

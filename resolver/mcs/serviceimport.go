@@ -8,7 +8,6 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
@@ -21,10 +20,10 @@ const SourceServiceImport = "ServiceImport"
 
 // importKind describes ServiceImport, which an MCS implementation creates for each exported Service (KEP-1645).
 var importKind = kube.Kind{
-	GroupKind: schema.GroupKind{Group: ServiceExport.Group, Kind: "ServiceImport"},
-	Plural:    "serviceimports",
-	Versions:  []string{"v1beta1", "v1alpha1"},
-	Keep:      keepImport,
+	Group: ServiceExport.Group, Kind: "ServiceImport",
+	Plural:   "serviceimports",
+	Versions: []string{"v1beta1", "v1alpha1"},
+	Keep:     keepImport,
 }
 
 // importedService returns the Service that a ServiceImport describes. The labels that name a Service are only trusted

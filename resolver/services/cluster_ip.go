@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -56,13 +55,11 @@ func NewClusterIP(d rook.Daemon, cluster inventory.Cluster) *corev1.Service {
 		}
 	}
 	return &corev1.Service{
-		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Service"},
-		ObjectMeta: metav1.ObjectMeta{
-			Name:        d.Name(),
-			Namespace:   d.Namespace,
-			Labels:      labels,
-			Annotations: annotationsWith(cluster.Settings.Services),
-		},
+		APIVersion: "v1", Kind: "Service",
+		Name:        d.Name(),
+		Namespace:   d.Namespace,
+		Labels:      labels,
+		Annotations: annotationsWith(cluster.Settings.Services),
 		Spec: corev1.ServiceSpec{
 			Type:     corev1.ServiceTypeClusterIP,
 			Selector: map[string]string{rook.AppLabel: d.Type.App(), idLabel: d.ID},

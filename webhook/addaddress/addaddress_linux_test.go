@@ -72,7 +72,7 @@ func TestAPeerReachesADaemonThatBindsAnAddressOfItsPod(t *testing.T) {
 				require.NoError(
 					t,
 					netlink.LinkAdd(&netlink.Veth{
-						LinkAttrs: netlink.LinkAttrs{Name: "eth0"}, PeerName: "eth0",
+						Name: "eth0", PeerName: "eth0",
 						PeerNamespace: netlink.NsPid(peer),
 					}))
 				up("lo", "")

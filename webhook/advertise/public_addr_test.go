@@ -21,18 +21,16 @@ var globalIP = netip.MustParseAddr("242.0.0.10")
 func deployment(kind rook.Type, id string, own corev1.Container, init ...corev1.Container) *appsv1.Deployment {
 	own.Name = string(kind)
 	return &appsv1.Deployment{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: "rook-ceph",
-			Name:      "rook-ceph-" + string(kind) + "-" + id,
-			Labels: map[string]string{
-				rook.AppLabel: "rook-ceph-" + string(kind), rook.DaemonTypeLabel: string(kind), rook.DaemonIDLabel: id,
-				rook.OSDIDLabel: id,
-			},
-			OwnerReferences: []metav1.OwnerReference{{
-				APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: "rook-ceph", UID: "uid-1",
-				Controller: new(true),
-			}},
+		Namespace: "rook-ceph",
+		Name:      "rook-ceph-" + string(kind) + "-" + id,
+		Labels: map[string]string{
+			rook.AppLabel: "rook-ceph-" + string(kind), rook.DaemonTypeLabel: string(kind), rook.DaemonIDLabel: id,
+			rook.OSDIDLabel: id,
 		},
+		OwnerReferences: []metav1.OwnerReference{{
+			APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: "rook-ceph", UID: "uid-1",
+			Controller: new(true),
+		}},
 		Spec: appsv1.DeploymentSpec{Template: corev1.PodTemplateSpec{Spec: corev1.PodSpec{
 			InitContainers: init, Containers: []corev1.Container{own},
 		}}},

@@ -7,7 +7,6 @@ import (
 
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
@@ -43,7 +42,7 @@ func (p *Plane) IssueCertificate(ctx context.Context) error {
 		}
 		files[name] = content
 	}
-	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: Namespace, Name: servingSecret}, Data: files}
+	secret := &corev1.Secret{Namespace: Namespace, Name: servingSecret, Data: files}
 	if err := p.Client.Create(ctx, secret); err != nil {
 		return fmt.Errorf("create Secret %s: %w", servingSecret, err)
 	}

@@ -14,7 +14,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
@@ -133,7 +132,7 @@ func (p *Plane) Serve(replicas ...*Replica) {
 	}
 	// The replicas are not pods, so the EndpointSlice controller does not know them.
 	slice := &discoveryv1.EndpointSlice{
-		ObjectMeta: metav1.ObjectMeta{Namespace: Namespace, Name: webhookService + "-replicas"},
+		Namespace: Namespace, Name: webhookService + "-replicas",
 	}
 	_, err := controllerutil.CreateOrUpdate(p.lifetime, p.Client, slice, func() error {
 		slice.Labels = map[string]string{

@@ -23,7 +23,7 @@ func (p *Plane) ServiceAccountKubeconfig(ctx context.Context, namespace, name st
 	}
 	path := filepath.Join(p.dir, namespace+"-"+name+"-"+rand.Text()+".kubeconfig")
 	config := &rest.Config{
-		Host: p.Config.Host, TLSClientConfig: rest.TLSClientConfig{CAData: p.Config.CAData}, BearerToken: token,
+		Host: p.Config.Host, CAData: p.Config.CAData, BearerToken: token,
 	}
 	return path, credentials.WriteKubeconfig(path, config)
 }

@@ -33,7 +33,7 @@ func (s *Standin) announce(ctx context.Context) error {
 		namespaces = append(namespaces, BrokerNamespace)
 	}
 	for _, name := range namespaces {
-		namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}
+		namespace := &corev1.Namespace{Name: name}
 		if err := s.client.Create(ctx, namespace); client.IgnoreAlreadyExists(err) != nil {
 			return fmt.Errorf("create Namespace %s: %w", name, err)
 		}
@@ -66,7 +66,7 @@ func (s *Standin) announce(ctx context.Context) error {
 func (s *Standin) holdLeases(ctx context.Context) error {
 	for _, name := range []string{"submariner-gateway-lock", "submariner-globalnet-lock"} {
 		lease := &coordinationv1.Lease{
-			ObjectMeta: metav1.ObjectMeta{Namespace: OperatorNamespace, Name: name},
+			Namespace: OperatorNamespace, Name: name,
 			Spec: coordinationv1.LeaseSpec{
 				HolderIdentity: new("gateway"), RenewTime: new(metav1.NowMicro()),
 				LeaseDurationSeconds: new(int32(24 * 3600)),

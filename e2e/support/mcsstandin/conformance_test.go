@@ -16,7 +16,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/client-go/rest"
@@ -282,7 +281,7 @@ func TestObjectsMatchTheRecordings(t *testing.T) {
 		require.NoError(t, InstallMCS(cfg, V1Beta1))
 		s, err := Start(t.Context(), Options{Config: cfg, EmptyReasons: true})
 		require.NoError(t, err)
-		namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: monA.Namespace}}
+		namespace := &corev1.Namespace{Name: monA.Namespace}
 		require.NoError(t, client.IgnoreAlreadyExists(c.Create(t.Context(), namespace)))
 		exported := service("")
 		exported.Spec.ClusterIP = ""

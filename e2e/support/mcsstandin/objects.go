@@ -100,7 +100,7 @@ func (s *Standin) withdraw(ctx context.Context, key types.NamespacedName) error 
 	}
 	e := exportedService{
 		Cluster: s.options.ClusterID,
-		Service: &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name}},
+		Service: &corev1.Service{Namespace: key.Namespace, Name: key.Name},
 	}
 	for _, shape := range []string{clusterImport, aggregatedImport, brokerImport} {
 		if err := s.remove(ctx, render(shape, e)[0]); err != nil {

@@ -29,7 +29,7 @@ func TestExportIsDeniedAfterARestartOfTheAgent(t *testing.T) {
 	s.reconcileOnce(t)
 	require.Equal(t, metav1.ConditionTrue, s.conditionOf(t, "Valid").Status)
 
-	config := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: OperatorNamespace, Name: AgentConfigMap}}
+	config := &corev1.ConfigMap{Namespace: OperatorNamespace, Name: AgentConfigMap}
 	config.Data = map[string]string{"import-namespace-deny-list": "rook-"}
 	require.NoError(t, s.client.Create(t.Context(), config))
 	s.reconcileOnce(t)

@@ -237,7 +237,7 @@ func (s *Standin) ExportAtPeer(namespace, name, clusterID string) (netip.Addr, e
 
 func (s *Standin) enqueue(key types.NamespacedName) {
 	s.queue <- event.GenericEvent{
-		Object: &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name}},
+		Object: &metav1.PartialObjectMetadata{Namespace: key.Namespace, Name: key.Name},
 	}
 }
 

@@ -67,13 +67,13 @@ func (s *Standin) importIPs(t *testing.T) []string {
 
 func export(uid string) *mcsv1alpha1.ServiceExport {
 	return &mcsv1alpha1.ServiceExport{
-		ObjectMeta: metav1.ObjectMeta{Namespace: monA.Namespace, Name: monA.Name, UID: types.UID(uid)},
+		Namespace: monA.Namespace, Name: monA.Name, UID: types.UID(uid),
 	}
 }
 
 func service(uid string) *corev1.Service {
 	return &corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{Namespace: monA.Namespace, Name: monA.Name, UID: types.UID(uid)},
+		Namespace: monA.Namespace, Name: monA.Name, UID: types.UID(uid),
 		Spec: corev1.ServiceSpec{
 			Type: corev1.ServiceTypeClusterIP, ClusterIP: "10.96.0.17", Selector: map[string]string{"mon": "a"},
 			Ports: []corev1.ServicePort{{Name: "tcp-msgr2", Port: 3300, Protocol: corev1.ProtocolTCP}},
@@ -235,10 +235,8 @@ func TestDNS(t *testing.T) {
 	require.Equal(t, []string{peer.String()}, addressesIn(s.query(t, "udp", "west."+name, dns.TypeA)))
 
 	require.NoError(t, s.client.Create(t.Context(), &discoveryv1.EndpointSlice{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: monA.Namespace, Name: "backend",
-			Labels: map[string]string{discoveryv1.LabelServiceName: monA.Name},
-		},
+		Namespace: monA.Namespace, Name: "backend",
+		Labels: map[string]string{discoveryv1.LabelServiceName: monA.Name},
 		Endpoints: []discoveryv1.Endpoint{
 			{Addresses: []string{"10.244.0.3"}, Conditions: discoveryv1.EndpointConditions{Ready: new(true)}},
 		},

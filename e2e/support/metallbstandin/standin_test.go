@@ -6,7 +6,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 )
 
@@ -17,7 +16,7 @@ type step func(t *testing.T, s *Standin)
 type addresses map[string]string
 
 func service(name, request string, edits ...func(*corev1.Service)) *corev1.Service {
-	s := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name}}
+	s := &corev1.Service{Namespace: "default", Name: name}
 	s.Spec.Type = corev1.ServiceTypeLoadBalancer
 	if request != "" {
 		s.Annotations = map[string]string{RequestAnnotation: request}

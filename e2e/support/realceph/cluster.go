@@ -7,7 +7,6 @@ import (
 	"runtime"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rookstandin"
 )
@@ -38,7 +37,7 @@ func configOverride(namespace, config string) *corev1.ConfigMap {
 	// containers have another working directory.
 	machine := map[string]string{"amd64": "x86_64", "arm64": "aarch64"}[runtime.GOARCH]
 	return &corev1.ConfigMap{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: rookstandin.ConfigOverride},
+		Namespace: namespace, Name: rookstandin.ConfigOverride,
 		Data: map[string]string{
 			"config": config + "osd_class_dir = /usr/lib/" + machine + "-linux-gnu/rados-classes\n",
 		},

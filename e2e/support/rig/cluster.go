@@ -12,7 +12,6 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
@@ -79,7 +78,7 @@ func startNode(ctx context.Context, id string, p Paths, o node.Options) (*Cluste
 		return nil, fmt.Errorf("start the cluster %s: %w", id, err)
 	}
 	return &Cluster{
-		LinkEnd: LinkEnd{Node: n}, ID: id,
+		Node: n, ID: id,
 		Dir: p.dir(id), CephRoot: filepath.Join(p.ceph, "ceph-root"), program: p.program,
 	}, nil
 }
@@ -113,7 +112,7 @@ func (c *Cluster) InstallWith(ctx context.Context, settings install.Settings, fl
 		return err
 	}
 	for _, name := range settings.RookNamespaces() {
-		err := c.Node.Client.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}})
+		err := c.Node.Client.Create(ctx, &corev1.Namespace{Name: name})
 		if client.IgnoreAlreadyExists(err) != nil {
 			return fmt.Errorf("create Namespace %s: %w", name, err)
 		}

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/node"
@@ -89,7 +88,7 @@ func (s Shell) Within(timeout time.Duration) Shell {
 func StartToolbox(ctx context.Context, n *node.Node, namespace, name string) (Shell, error) {
 	s := Shell{node: n, namespace: namespace, pod: name}
 	pod := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: s.pod},
+		Namespace: namespace, Name: s.pod,
 		Spec: corev1.PodSpec{
 			TerminationGracePeriodSeconds: new(int64(0)),
 			Containers: []corev1.Container{{

@@ -10,7 +10,7 @@ import (
 // the process that starts it, but rook-clusterset looks for them.
 func NewOperatorDeployment(namespace string, replicas int32) *appsv1.Deployment {
 	labels := map[string]string{"app": "rook-ceph-operator"}
-	d := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "rook-ceph-operator"}}
+	d := &appsv1.Deployment{Namespace: namespace, Name: "rook-ceph-operator"}
 	d.Spec.Replicas = &replicas
 	d.Spec.Selector = &metav1.LabelSelector{MatchLabels: labels}
 	d.Spec.Template.Labels = labels

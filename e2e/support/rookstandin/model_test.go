@@ -65,11 +65,11 @@ func TestReadyEndsWithTheNextReconcile(t *testing.T) {
 
 // makeOwned creates and deletes an object that the CephCluster owns.
 func makeOwned(ctx context.Context, c client.Client) error {
-	owned := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{
+	owned := &corev1.ConfigMap{
 		Namespace: "rook-ceph", Name: "reload", OwnerReferences: []metav1.OwnerReference{
 			{APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: "my-cluster", UID: clusterUID},
 		},
-	}}
+	}
 	if err := c.Create(ctx, owned); err != nil {
 		return err
 	}

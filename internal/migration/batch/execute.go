@@ -6,7 +6,6 @@ import (
 	"fmt"
 
 	appsv1 "k8s.io/api/apps/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -96,7 +95,7 @@ func unmark(ctx context.Context, writer client.Client, osds []inventory.Daemon) 
 
 // patchMark sets the annotation and the label that make up a mark. A nil value removes the key.
 func patchMark(ctx context.Context, writer client.Client, osd rook.Daemon, asked, createdBy any) error {
-	object := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: osd.Namespace, Name: osd.Name()}}
+	object := &appsv1.Deployment{Namespace: osd.Namespace, Name: osd.Name()}
 	err := kube.PatchMetadata(ctx, writer, object, v1alpha1.Manager, map[string]any{
 		"annotations": map[string]any{v1alpha1.AskedAnnotation: asked},
 		"labels":      map[string]any{rook.CreatedByLabel: createdBy},

@@ -145,7 +145,7 @@ func restart(
 // write. It fails with a conflict if the Deployment has changed since the input was read.
 func Annotate(ctx context.Context, writer client.Client, d inventory.Daemon, asked inventory.AddressChange) error {
 	object := &appsv1.Deployment{
-		ObjectMeta: metav1.ObjectMeta{Namespace: d.Daemon.Namespace, Name: d.Daemon.Name()},
+		Namespace: d.Daemon.Namespace, Name: d.Daemon.Name(),
 	}
 	err := kube.PatchMetadata(ctx, writer, object, v1alpha1.Manager, map[string]any{
 		"resourceVersion": d.Rollout.Version,

@@ -9,7 +9,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -141,7 +140,7 @@ func wrapMoveError(verb string, err error) error {
 // mon's record. This doesn't restart the mon.
 func confirm(ctx context.Context, w method.Writer, in method.Input, step method.Step, mon inventory.Daemon) error {
 	if !mon.Rollout.Asked.IsZero() {
-		object := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: in.Namespace, Name: mon.Daemon.Name()}}
+		object := &appsv1.Deployment{Namespace: in.Namespace, Name: mon.Daemon.Name()}
 		err := kube.PatchMetadata(ctx, w.Client, object, v1alpha1.Manager, map[string]any{
 			"resourceVersion": mon.Rollout.Version, "annotations": map[string]any{v1alpha1.AskedAnnotation: nil},
 		})
@@ -260,7 +259,7 @@ func publishNotReadyAddress(
 	if !in.Cluster.Paused() || !slices.Contains(mon.ClusterIPs, to) {
 		return
 	}
-	service := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: in.Namespace, Name: mon.Daemon.Name()}}
+	service := &corev1.Service{Namespace: in.Namespace, Name: mon.Daemon.Name()}
 	patch := client.RawPatch(types.MergePatchType, []byte(`{"spec":{"publishNotReadyAddresses":true}}`))
 	if err := w.Client.Patch(ctx, service, patch, client.FieldOwner(v1alpha1.Manager)); err != nil {
 		w.Log.Error(err, "Failed to set publishNotReadyAddresses", "namespace", in.Namespace, "service", service.Name)

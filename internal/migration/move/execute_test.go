@@ -7,7 +7,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
@@ -30,7 +29,7 @@ func TestRooksServiceIsPublishedEarlyOnlyForAMoveToIt(t *testing.T) {
 		"Rook is not paused": {to: clusterIP},
 	} {
 		t.Run(name, func(t *testing.T) {
-			service := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: "rook-ceph", Name: "rook-ceph-mon-a"}}
+			service := &corev1.Service{Namespace: "rook-ceph", Name: "rook-ceph-mon-a"}
 			w := method.Writer{Client: fake.NewClientBuilder().WithObjects(service).Build()}
 			var in method.Input
 			in.Namespace, in.Cluster = "rook-ceph", &inventory.Cluster{PausedSince: tc.pausedSince}

@@ -9,7 +9,6 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
-	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 func cephCluster(t *testing.T, text string) inventory.Cluster {
@@ -84,18 +83,18 @@ func TestUnsupportedClustersAreSkipped(t *testing.T) {
 		want    reason.Code
 	}{
 		"nothing is known":     {inventory.Cluster{}, ""},
-		"host network":         {inventory.Cluster{Network: rook.Network{HostNetwork: "x"}}, reason.NetworkUnsupported},
+		"host network":         {inventory.Cluster{HostNetwork: "x"}, reason.NetworkUnsupported},
 		"native multi-cluster": {inventory.Cluster{NativeMultiCluster: true}, reason.NetworkUnsupported},
 		"Multus": {
-			inventory.Cluster{Network: rook.Network{Multus: "x", AddressRanges: "x"}}, reason.NetworkUnsupported,
+			inventory.Cluster{Multus: "x", AddressRanges: "x"}, reason.NetworkUnsupported,
 		},
-		"address ranges": {inventory.Cluster{Network: rook.Network{AddressRanges: "x"}}, reason.NetworkUnsupported},
-		"only IPv6":      {inventory.Cluster{Network: rook.Network{IPv6: "x"}}, reason.NetworkUnsupported},
+		"address ranges": {inventory.Cluster{AddressRanges: "x"}, reason.NetworkUnsupported},
+		"only IPv6":      {inventory.Cluster{IPv6: "x"}, reason.NetworkUnsupported},
 		"only IPv6, with IPv6 global IPs": {
-			inventory.Cluster{Network: rook.Network{IPv6: "x"}, Provider: inventory.Provider{AllowsIPv6: true}}, "",
+			inventory.Cluster{IPv6: "x", Provider: inventory.Provider{AllowsIPv6: true}}, "",
 		},
 		"external": {
-			inventory.Cluster{External: true, Network: rook.Network{HostNetwork: "x"}}, reason.ExternalCluster,
+			inventory.Cluster{External: true, HostNetwork: "x"}, reason.ExternalCluster,
 		},
 		"the oldest supported versions": {inventory.Cluster{RookVersion: "v1.18.9", CephVersion: "17.2.6-0"}, ""},
 		"later versions":                {inventory.Cluster{RookVersion: "v1.20.6", CephVersion: "20.2.4-0"}, ""},

@@ -72,7 +72,7 @@ func TestDaemonNeedsAnAddressOfAValidManagedExport(t *testing.T) {
 		},
 		"refused, and Valid is not reported": {
 			change: func(e *inventory.Export) {
-				*e = inventory.Export{Exists: true, Managed: true, Record: inventory.Record{Refused: reason.NoAnswer}}
+				*e = inventory.Export{Exists: true, Managed: true, Refused: reason.NoAnswer}
 			},
 			why: &reason.Reason{Code: reason.NoAnswer},
 		},

@@ -8,7 +8,6 @@ import (
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -30,7 +29,7 @@ func TestAuthorOfAMonMove(t *testing.T) {
 		"Rook has created the mon once more": {"move", "earlier", to, inventory.OwnMove},
 	} {
 		t.Run(name, func(t *testing.T) {
-			mon := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Name: "rook-ceph-mon-a", UID: "mon"}}
+			mon := &appsv1.Deployment{Name: "rook-ceph-mon-a", UID: "mon"}
 			mon.Spec.Template.Spec.Containers = []corev1.Container{
 				{Name: "mon", Args: []string{"--public-addr=" + c.at}},
 			}

@@ -174,7 +174,7 @@ func TestSettingsInOtherObjectsChangeTheNetworkOfDaemons(t *testing.T) {
 }
 
 func TestIPv6IsServedWithIPv6GlobalIPs(t *testing.T) {
-	c := inventory.Cluster{Network: rook.Network{IPv6: "x"}, Provider: inventory.Provider{AllowsIPv6: true}}
+	c := inventory.Cluster{IPv6: "x", Provider: inventory.Provider{AllowsIPv6: true}}
 	requireSkipped(t, c, "")
 	c.OSDPorts = "y"
 	requireSkipped(t, c, "y")

@@ -6,7 +6,6 @@ import (
 
 	"github.com/go-logr/logr"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	schedulinghelpers "k8s.io/component-helpers/scheduling/corev1"
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 
@@ -163,7 +162,7 @@ func (n Node) matches(selector *corev1.NodeSelector) bool {
 		return true
 	}
 	matches, _ := nodeaffinity.NewLazyErrorNodeSelector(selector).Match(
-		&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: n.Name, Labels: n.Labels}})
+		&corev1.Node{Name: n.Name, Labels: n.Labels})
 	return matches
 }
 

@@ -71,10 +71,10 @@ func TestWhetherADaemonCanStartAgain(t *testing.T) {
 			deployment := &appsv1.Deployment{}
 			deployment.Labels = map[string]string{rook.AppLabel: rook.MonApp}
 			deployment.Spec.Template.Spec = c.pod
-			mon := inventory.Daemon{Observed: inventory.Observed{
+			mon := inventory.Daemon{
 				Daemon:  rook.Daemon{Type: rook.Mon, ID: "a"},
 				Rollout: inventory.ReadRollout(inventory.TrimDeployment(deployment)),
-			}}
+			}
 			require.Equal(t, inventory.Unschedulable{Cause: c.cause, IsNodeGone: c.isGone}, scheduler.Check(mon))
 		})
 	}

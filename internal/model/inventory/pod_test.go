@@ -14,12 +14,10 @@ import (
 
 func monPod(mover corev1.ContainerState) *corev1.Pod {
 	return &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: "rook-ceph", Name: "rook-ceph-mon-a-5d9c-x2x4q",
-			Labels: map[string]string{"app": "rook-ceph-mon", "rook_cluster": "rook-ceph"},
-			OwnerReferences: []metav1.OwnerReference{
-				{Kind: "ReplicaSet", Name: "rook-ceph-mon-a-5d9c", Controller: new(true)},
-			},
+		Namespace: "rook-ceph", Name: "rook-ceph-mon-a-5d9c-x2x4q",
+		Labels: map[string]string{"app": "rook-ceph-mon", "rook_cluster": "rook-ceph"},
+		OwnerReferences: []metav1.OwnerReference{
+			{Kind: "ReplicaSet", Name: "rook-ceph-mon-a-5d9c", Controller: new(true)},
 		},
 		Spec: corev1.PodSpec{InitContainers: []corev1.Container{{Name: v1alpha1.MoveMonName}}},
 		Status: corev1.PodStatus{

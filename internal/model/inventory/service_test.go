@@ -139,14 +139,12 @@ func TestServiceOfAMonNeedsItsPortsAndSelector(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			service := &corev1.Service{
-				ObjectMeta: metav1.ObjectMeta{
-					Namespace: "rook-ceph", Name: "rook-ceph-mon-a",
-					Labels: map[string]string{rook.AppLabel: rook.MonApp},
-					OwnerReferences: []metav1.OwnerReference{
-						{
-							APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: "my-cluster",
-							UID: fixture.TheCluster.UID,
-						},
+				Namespace: "rook-ceph", Name: "rook-ceph-mon-a",
+				Labels: map[string]string{rook.AppLabel: rook.MonApp},
+				OwnerReferences: []metav1.OwnerReference{
+					{
+						APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: "my-cluster",
+						UID: fixture.TheCluster.UID,
 					},
 				},
 				Spec: corev1.ServiceSpec{

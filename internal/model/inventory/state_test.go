@@ -26,9 +26,7 @@ func TestDaemonState(t *testing.T) {
 		"the mon is at its ClusterIP without an export": {
 			change: func(m *inventory.Daemon) {
 				*m = inventory.Daemon{
-					Observed: inventory.Observed{
-						Daemon: m.Daemon, Deployed: true, Address: other, ClusterIPs: []netip.Addr{other},
-					},
+					Daemon: m.Daemon, Deployed: true, Address: other, ClusterIPs: []netip.Addr{other},
 				}
 			},
 			want: reason.Reason{Code: reason.KeepsClusterIP},
@@ -134,9 +132,9 @@ func TestDaemonState(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			m := inventory.Daemon{Observed: inventory.Observed{
-				Daemon: fixture.MonA, Export: fixture.ReadyExport(ip.String()), Deployed: true, Address: ip,
-			}, Listed: ip}
+			m := inventory.Daemon{
+				Daemon: fixture.MonA, Export: fixture.ReadyExport(ip.String()), Deployed: true, Address: ip, Listed: ip,
+			}
 			c.change(&m)
 			require.Equal(t, c.want, m.State(global))
 			require.Equal(t, c.text, m.State(global).String())
@@ -180,12 +178,12 @@ func TestAddressIsForeignIfItIsNeitherAClusterIPNorGlobal(t *testing.T) {
 func TestStatesDuringAFailover(t *testing.T) {
 	ip := func(last byte) netip.Addr { return netip.AddrFrom4([4]byte{242, 0, 0, last}) }
 	mon := func(id string, last byte) inventory.Daemon {
-		return inventory.Daemon{Observed: inventory.Observed{
+		return inventory.Daemon{
 			Daemon:   rook.Daemon{Type: rook.Mon, ID: id, Namespace: "rook-ceph"},
 			Export:   fixture.ReadyExport(ip(last).String()),
 			Deployed: true, Address: ip(last),
-			ClusterIPs: []netip.Addr{netip.MustParseAddr("10.96.0.7")},
-		}, Listed: ip(last)}
+			ClusterIPs: []netip.Addr{netip.MustParseAddr("10.96.0.7")}, Listed: ip(last),
+		}
 	}
 	for name, c := range map[string]struct {
 		change func(a, d *inventory.Daemon)
@@ -236,9 +234,9 @@ func TestStatesDuringAFailover(t *testing.T) {
 
 func TestDaemonsOnTheHostNetwork(t *testing.T) {
 	for _, kind := range rook.Types() {
-		facts := inventory.Daemon{Observed: inventory.Observed{
+		facts := inventory.Daemon{
 			Daemon: rook.Daemon{Type: kind, ID: "1"}, Deployed: true, Rollout: inventory.Rollout{HostNetwork: true},
-		}}
+		}
 		require.Equal(t, reason.HostNetwork, facts.State(global).Code, kind)
 	}
 }
@@ -250,7 +248,7 @@ func TestSkipReason(t *testing.T) {
 	}{
 		"served": {inventory.Cluster{}, ""},
 		"host network": {
-			inventory.Cluster{Network: rook.Network{HostNetwork: "x"}}, reason.NetworkUnsupported,
+			inventory.Cluster{HostNetwork: "x"}, reason.NetworkUnsupported,
 		},
 		"native multi-cluster": {inventory.Cluster{NativeMultiCluster: true}, reason.NetworkUnsupported},
 		"external":             {inventory.Cluster{External: true}, reason.ExternalCluster},

@@ -108,7 +108,7 @@ func TestOSDIsReplacedAfterRookHasAcceptedTheRequest(t *testing.T) {
 		"stopped by an admin":            {nil, nil, 0, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			d := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Annotations: c.annotations, Labels: c.labels}}
+			d := &appsv1.Deployment{Annotations: c.annotations, Labels: c.labels}
 			d.Spec.Replicas = &c.replicas
 			require.Equal(t, c.replaced, inventory.ReadRollout(d).Replaced)
 		})
@@ -190,9 +190,7 @@ func TestTrimmedCephClusterGivesTheSameFacts(t *testing.T) {
 
 func prepared(status string) *corev1.ConfigMap {
 	return &corev1.ConfigMap{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: "rook-ceph", Name: "rook-ceph-osd-node-0-status", Labels: map[string]string{"node": "node-0"},
-		},
+		Namespace: "rook-ceph", Name: "rook-ceph-osd-node-0-status", Labels: map[string]string{"node": "node-0"},
 		Data: map[string]string{"status": status},
 	}
 }

@@ -103,9 +103,9 @@ func Decide(in Input) Decision {
 		// If we only corrected the write, Rook would wait 20 minutes for a quorum at the addresses in its memory. After
 		// a refusal, it reads the stored list instead.
 		return Decision{
-			Decision: admit.Decision{Action: admit.StoreAndRefuse, Code: reason.FirstMonStored, Message: fmt.Sprintf(
+			Action: admit.StoreAndRefuse, Code: reason.FirstMonStored, Message: fmt.Sprintf(
 				"ConfigMap %s/%s %s (mon %q at %s)",
-				in.New.Namespace, in.New.Name, reason.FirstMonStored.Sentence(), newMons[0].ID, newMons[0].address)},
+				in.New.Namespace, in.New.Name, reason.FirstMonStored.Sentence(), newMons[0].ID, newMons[0].address),
 			NewMon: newMons[0].ID,
 		}
 	}

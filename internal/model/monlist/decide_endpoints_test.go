@@ -28,10 +28,8 @@ func endpointsMap(data string, annotations ...string) *corev1.ConfigMap {
 		monitors = append(monitors, `"`+e.Addr.String()+`"`)
 	}
 	c := &corev1.ConfigMap{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: "rook-ceph", Name: rook.MonEndpointsName,
-			Finalizers: []string{"ceph.rook.io/disaster-protection"},
-		},
+		Namespace: "rook-ceph", Name: rook.MonEndpointsName,
+		Finalizers: []string{"ceph.rook.io/disaster-protection"},
 		Data: map[string]string{
 			rook.EndpointsDataKey: data,
 			rook.EndpointsCSIKey: `[{"clusterID":"rook-ceph","monitors":[` + strings.Join(monitors, ",") +
@@ -633,7 +631,7 @@ func TestWritesWithoutANewMonAreNeverHeldOrRejected(t *testing.T) {
 func TestUnverifiedMonsAreReadFromTheAPIServer(t *testing.T) {
 	ready := inventory.Export{
 		Exists: true, Managed: true, Valid: metav1.ConditionTrue,
-		Record: inventory.Record{GlobalIP: netip.MustParseAddr("242.1.255.1")},
+		GlobalIP: netip.MustParseAddr("242.1.255.1"),
 	}
 	for name, c := range map[string]struct {
 		list     string

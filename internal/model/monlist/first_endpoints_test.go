@@ -87,14 +87,12 @@ func TestFirstEndpointsCreateTheConfigMap(t *testing.T) {
 	first := monlist.WithFirstMon(nil, fixture.TheCluster,
 		map[string]inventory.Observed{"a": newMonWith("242.0.0.1", "10.96.0.1")})
 	require.Equal(t, &corev1.ConfigMap{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: "rook-ceph", Name: rook.MonEndpointsName,
-			Finalizers: []string{"ceph.rook.io/disaster-protection"},
-			OwnerReferences: []metav1.OwnerReference{{
-				APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: "my-cluster", UID: "cluster-uid",
-				Controller: new(true), BlockOwnerDeletion: new(false),
-			}},
-		},
+		Namespace: "rook-ceph", Name: rook.MonEndpointsName,
+		Finalizers: []string{"ceph.rook.io/disaster-protection"},
+		OwnerReferences: []metav1.OwnerReference{{
+			APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: "my-cluster", UID: "cluster-uid",
+			Controller: new(true), BlockOwnerDeletion: new(false),
+		}},
 		Data: map[string]string{
 			"data": "a=242.0.0.1:6789", "maxMonId": "-1", "mapping": `{"node":{}}`, "outOfQuorum": "",
 			"externalMons":            "",

@@ -73,12 +73,10 @@ func WithFirstMon(
 // emptyEndpoints returns the ConfigMap as Rook stores it before it has any mons.
 func emptyEndpoints(cluster inventory.Cluster) *corev1.ConfigMap {
 	return &corev1.ConfigMap{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace:       cluster.Namespace,
-			Name:            rook.MonEndpointsName,
-			OwnerReferences: []metav1.OwnerReference{inventory.ControlledBy(cluster)},
-			Finalizers:      []string{disasterProtection},
-		},
+		Namespace:       cluster.Namespace,
+		Name:            rook.MonEndpointsName,
+		OwnerReferences: []metav1.OwnerReference{inventory.ControlledBy(cluster)},
+		Finalizers:      []string{disasterProtection},
 		Data: map[string]string{
 			rook.EndpointsDataKey:      "",
 			rook.EndpointsMaxMonIDKey:  "-1",

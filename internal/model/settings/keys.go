@@ -153,17 +153,15 @@ var keys = []Key{
 	},
 	{
 		Name: v1alpha1.CIDRAnnotation, Place: Annotation,
-		Values:  Values{Pattern: anyRange + `?`, Allowed: "one range, such as 10.200.1.0/24"},
+		Pattern: anyRange + `?`, Allowed: "one range, such as 10.200.1.0/24",
 		Removal: &Removal{Effect: "could keep Rook from replacing a mon or adding an OSD"},
 		Meaning: "Selects the `range` provider, and is the range of the global IPs.",
 		read:    set(func(s *Namespace, value string) { s.CIDR = value }),
 	},
 	{
 		Name: v1alpha1.SourceRangesAnnotation, Place: Annotation,
-		Values: Values{
-			Pattern: `(\s*` + anyRange + `\s*(,\s*|$))*`,
-			Allowed: "ranges separated by commas, such as 192.168.0.0/24,10.244.0.0/16",
-		},
+		Pattern: `(\s*` + anyRange + `\s*(,\s*|$))*`,
+		Allowed: "ranges separated by commas, such as 192.168.0.0/24,10.244.0.0/16",
 		Removal: &Removal{Effect: "would let any client connect to the daemons"},
 		Meaning: "With the `range` provider, clients may only connect from these ranges. They must include " +
 			"the pod network and the nodes of this cluster.",
@@ -189,7 +187,7 @@ var keys = []Key{
 	},
 	{
 		Name: v1alpha1.IgnoreNodesAnnotation, Place: Annotation,
-		Values: Values{Pattern: `[-a-z0-9.,\s]*`, Allowed: "names of nodes separated by commas"},
+		Pattern: `[-a-z0-9.,\s]*`, Allowed: "names of nodes separated by commas",
 		Meaning: "The last mon of a migration does not wait for these nodes. Reboot such a node before it uses " +
 			"its volumes again.",
 		read: set(func(s *Namespace, value string) {
@@ -198,30 +196,28 @@ var keys = []Key{
 	},
 	{
 		Name: v1alpha1.SnapshotIntervalAnnotation, Place: Annotation,
-		Values: Values{Pattern: `[1-9][0-9]{0,4}[mhd]`, Allowed: "a number of minutes, hours or days, such as 5m"},
+		Pattern: `[1-9][0-9]{0,4}[mhd]`, Allowed: "a number of minutes, hours or days, such as 5m",
 		Meaning: "On an application's namespace, the time between two mirror snapshots of the PVCs that the volume " +
 			"agent protects.",
 		read: notForTheManager,
 	},
 	{
 		Name: v1alpha1.RecoveryPointsAnnotation, Place: Annotation,
-		Values: Values{
-			Pattern: `0|(1?[0-9]{1,2}|200)x[1-9][0-9]{0,3}[smhd]`,
-			Allowed: "a number of up to 200 and an interval, such as 24x1h, or 0",
-		},
+		Pattern: `0|(1?[0-9]{1,2}|200)x[1-9][0-9]{0,3}[smhd]`,
+		Allowed: "a number of up to 200 and an interval, such as 24x1h, or 0",
 		Meaning: "On an application's namespace in the standby cluster, how many recovery points the volume agent " +
 			"keeps for each PVC, and how far apart. 0 deletes them.",
 		read: notForTheManager,
 	},
 	{
 		Name: v1alpha1.ConsistencyGroupAnnotation, Place: Annotation,
-		Values:  Values{Pattern: `true|false`, Allowed: "true or false"},
+		Pattern: `true|false`, Allowed: "true or false",
 		Meaning: "On an application's namespace, whether its PVCs get data from the same instant in a forced failover.",
 		read:    notForTheManager,
 	},
 	{
 		Name: v1alpha1.FlattenClonesAnnotation, Place: Annotation,
-		Values:  Values{Pattern: `true|false`, Allowed: "true or false"},
+		Pattern: `true|false`, Allowed: "true or false",
 		Meaning: "On an application's namespace, whether the volume agent may flatten clones to protect them.",
 		read:    notForTheManager,
 	},

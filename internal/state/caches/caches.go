@@ -12,7 +12,6 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apiextensions-apiserver/pkg/apihelpers"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/fields"
 	toolscache "k8s.io/client-go/tools/cache"
@@ -160,7 +159,7 @@ var moveKind = kube.Kind{
 // trimNamespace keeps the identity and the settings of a Namespace.
 func trimNamespace(n *corev1.Namespace) *corev1.Namespace {
 	trimmed := &corev1.Namespace{
-		ObjectMeta: metav1.ObjectMeta{Name: n.Name, UID: n.UID, ResourceVersion: n.ResourceVersion},
+		Name: n.Name, UID: n.UID, ResourceVersion: n.ResourceVersion,
 	}
 	trimmed.Labels, trimmed.Annotations = settings.TrimMetadata(n)
 	return trimmed

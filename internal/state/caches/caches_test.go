@@ -11,7 +11,6 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/yaml"
@@ -172,7 +171,7 @@ func TestCachesKeepOnlyTheFieldsOfCustomResourcesThatAreRead(t *testing.T) {
 
 func TestCachesKeepOnlyTheFieldsOfBuiltInKindsThatAreRead(t *testing.T) {
 	crd := &apiextensionsv1.CustomResourceDefinition{
-		ObjectMeta: metav1.ObjectMeta{Name: "n", Annotations: map[string]string{"big": "yes"}},
+		Name: "n", Annotations: map[string]string{"big": "yes"},
 	}
 	crd.Spec.Versions = []apiextensionsv1.CustomResourceDefinitionVersion{
 		{
@@ -186,10 +185,10 @@ func TestCachesKeepOnlyTheFieldsOfBuiltInKindsThatAreRead(t *testing.T) {
 		{Type: apiextensionsv1.Established, Status: apiextensionsv1.ConditionTrue, Message: "long"},
 		{Type: apiextensionsv1.NamesAccepted},
 	}
-	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{
+	namespace := &corev1.Namespace{
 		Name: "n", Annotations: map[string]string{"big": "yes"},
 		Labels: map[string]string{"team": "storage", v1alpha1.EnabledLabel: "true"},
-	}}
+	}
 	require.Equal(t, []string{"metadata.labels.enabled", "metadata.name"}, fieldsOf(t, trimNamespace(namespace)))
 	namespace.Annotations[v1alpha1.MigrateLabel] = "pause"
 	require.Equal(t,

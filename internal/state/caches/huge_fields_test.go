@@ -163,6 +163,6 @@ func TestHugeFieldsOfBuiltInKindsAreDropped(t *testing.T) {
 }
 
 func TestCephClusterIsFoundAmongManyOwners(t *testing.T) {
-	kept := inventory.TrimService(&corev1.Service{ObjectMeta: metav1.ObjectMeta{OwnerReferences: manyOwners()}})
+	kept := inventory.TrimService(&corev1.Service{OwnerReferences: manyOwners()})
 	require.Equal(t, "u", string(rook.OwnerCluster(kept)))
 }

@@ -27,7 +27,7 @@ func TestOnlyDaemonsThatRunAtTheirGlobalIPsCountAsThere(t *testing.T) {
 	stopped, onHost := daemon(rook.Mon, "b"), daemon(rook.Mgr, "a")
 	stopped.Stopped = true
 	onHost.Rollout.HostNetwork = true
-	successor := inventory.Daemon{Observed: inventory.Observed{Daemon: rook.Daemon{Type: rook.Mon, ID: "c"}}}
+	successor := inventory.Daemon{Daemon: rook.Daemon{Type: rook.Mon, ID: "c"}}
 	daemons := []inventory.Daemon{daemon(rook.Mon, "a"), stopped, successor, daemon(rook.OSD, "0"), onHost}
 	inventory.SetReplacing(daemons)
 	cluster := &inventory.Cluster{Settings: settings.Namespace{Types: []rook.Type{rook.Mgr}}}
@@ -43,7 +43,7 @@ func TestLostAddressesThatCostTheQuorumComeFirst(t *testing.T) {
 	intact := func(*inventory.Daemon) {}
 	drifted := func(d *inventory.Daemon) { d.Export.GlobalIP = netip.MustParseAddr("242.0.0.99") }
 	unexported := func(d *inventory.Daemon) {
-		d.Export = inventory.Export{Record: inventory.Record{FormerIP: d.Address}}
+		d.Export = inventory.Export{FormerIP: d.Address}
 	}
 	unrecorded := func(d *inventory.Daemon) { d.Export.Record = inventory.Record{} }
 	withFallback := func(d *inventory.Daemon) {

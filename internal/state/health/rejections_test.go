@@ -19,7 +19,7 @@ func TestHowLongARejectionCounts(t *testing.T) {
 	exists := func(kind rook.Type, id string) func(*health.Input) {
 		return func(in *health.Input) {
 			in.Daemons = append(in.Daemons, inventory.Daemon{
-				Observed: inventory.Observed{Daemon: rook.Daemon{Type: kind, ID: id}, Deployed: true},
+				Daemon: rook.Daemon{Type: kind, ID: id}, Deployed: true,
 			})
 		}
 	}

@@ -5,7 +5,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -22,9 +21,9 @@ func TestADaemonIsOnlyOKWhileItsAddressIsServed(t *testing.T) {
 	}{
 		"nothing else is known": {func(*health.Input) {}, reason.InternalServiceBroken},
 		"a fallback Service serves it": {func(in *health.Input) {
-			in.Daemons[0].Fallback = &corev1.Service{ObjectMeta: metav1.ObjectMeta{
+			in.Daemons[0].Fallback = &corev1.Service{
 				Annotations: map[string]string{v1alpha1.CauseAnnotation: "address_not_served"},
-			}}
+			}
 		}, reason.InternalServiceBroken},
 		"the mon doesn't answer": {func(in *health.Input) {
 			in.Reported.UnreachableMons = &v1alpha1.UnreachableMons{Mons: []string{"a"}}
@@ -37,9 +36,7 @@ func TestADaemonIsOnlyOKWhileItsAddressIsServed(t *testing.T) {
 			mon := inventory.Daemon{Observed: fixture.CreatedMon("242.0.0.1", "10.96.0.1")}
 			mon.Daemon, mon.Listed = fixture.MonA, mon.Address
 			in := health.Input{
-				Snapshot: inventory.Snapshot{
-					Enabled: true, Cluster: &inventory.Cluster{}, Daemons: []inventory.Daemon{mon},
-				},
+				Enabled: true, Cluster: &inventory.Cluster{}, Daemons: []inventory.Daemon{mon},
 				Unserved: map[string]reason.Reason{name: {Code: reason.InternalServiceBroken, Detail: cause}},
 			}
 			c.edit(&in)

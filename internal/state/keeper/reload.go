@@ -158,12 +158,12 @@ func (k *Keeper) write(ctx context.Context, cluster inventory.Cluster, change st
 // deletes it again, because Rook reacts to the deletion of such an object.
 func (k *Keeper) RequestReconcile(ctx context.Context, cluster inventory.Cluster) error {
 	key := cluster.Namespace + "/" + v1alpha1.ReloadName
-	signal := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{
+	signal := &corev1.ConfigMap{
 		Namespace:       cluster.Namespace,
 		Name:            v1alpha1.ReloadName,
 		Labels:          v1alpha1.ManagedLabels(),
 		OwnerReferences: []metav1.OwnerReference{inventory.ControlledBy(cluster)},
-	}}
+	}
 	// The ConfigMap already exists if a previous leader stopped between the two writes.
 	if err := k.writer.Create(ctx, signal,
 		client.FieldOwner(v1alpha1.Manager)); client.IgnoreAlreadyExists(err) != nil {

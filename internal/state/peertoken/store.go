@@ -9,7 +9,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -24,9 +23,7 @@ func Store(ctx context.Context, c client.Writer, namespace string, r Record) err
 		return fmt.Errorf("encode the record of %s: %w", r, err)
 	}
 	records := &corev1.ConfigMap{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: namespace, Name: v1alpha1.PeerTokensName, Labels: v1alpha1.ManagedLabels(),
-		},
+		Namespace: namespace, Name: v1alpha1.PeerTokensName, Labels: v1alpha1.ManagedLabels(),
 		Data: map[string]string{r.Key(): string(value)},
 	}
 	patch, err := json.Marshal(map[string]any{"data": records.Data})

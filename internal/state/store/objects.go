@@ -41,8 +41,8 @@ func decodeAll(found []unstructured.Unstructured) []Object {
 
 // Decode converts a CephClusterAddresses from the unstructured form in which the caches hold it.
 func Decode(stored *unstructured.Unstructured) Object {
-	o := Object{IsRestored: isRestored(stored), stored: stored}
-	o.ObjectMeta = metav1.ObjectMeta{
+	o := Object{
+		IsRestored: isRestored(stored), stored: stored,
 		Namespace:       stored.GetNamespace(),
 		Name:            stored.GetName(),
 		UID:             stored.GetUID(),

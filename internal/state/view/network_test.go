@@ -22,29 +22,27 @@ import (
 
 func TestSettingsInOtherObjectsAreFound(t *testing.T) {
 	operator := func(namespace string) client.Object {
-		return &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{
+		return &appsv1.Deployment{
 			Namespace: namespace, Name: "rook-ceph-operator",
 			Labels: map[string]string{"operator": "rook", "storage-backend": "ceph"},
-		}}
+		}
 	}
 	configMap := func(namespace, name, key, value string) client.Object {
 		return &corev1.ConfigMap{
-			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}, Data: map[string]string{key: value},
+			Namespace: namespace, Name: name, Data: map[string]string{key: value},
 		}
 	}
 	enforced := func(namespace string) client.Object {
 		return configMap(namespace, "rook-ceph-operator-config", "ROOK_ENFORCE_HOST_NETWORK", "true")
 	}
 	service := &corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: namespace, Name: "rook-ceph-mon-a", Labels: map[string]string{"app": "rook-ceph-mon"},
-		},
+		Namespace: namespace, Name: "rook-ceph-mon-a", Labels: map[string]string{"app": "rook-ceph-mon"},
 	}
 	service.Spec.ClusterIP = "fd00:96::a"
 	ofOperator := &corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "rook-ceph-mon-a", Labels: map[string]string{
+		Namespace: namespace, Name: "rook-ceph-mon-a", Labels: map[string]string{
 			"app": "rook-ceph-mon", "rook.io/operator-namespace": "rook-system",
-		}},
+		},
 	}
 	ofOperator.Spec.Selector = map[string]string{
 		"app": "rook-ceph-mon", "ceph_daemon_id": "a", "mon": "a", "mon_cluster": namespace, "rook_cluster": namespace,
@@ -109,8 +107,8 @@ func TestSettingsInOtherObjectsAreFound(t *testing.T) {
 
 func TestClusterWithGlobalIPsStaysSupportedAfterItsNetworkChanged(t *testing.T) {
 	settings := &corev1.ConfigMap{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "rook-config-override"},
-		Data:       map[string]string{"config": "cluster_network = 192.168.200.0/24"},
+		Namespace: namespace, Name: "rook-config-override",
+		Data: map[string]string{"config": "cluster_network = 192.168.200.0/24"},
 	}
 	ip := netip.MustParseAddr("242.0.0.1")
 	for name, c := range map[string]struct {
@@ -157,14 +155,14 @@ func TestClusterWithGlobalIPsStaysSupportedUnderAnOldRook(t *testing.T) {
 
 // mon returns the Deployment of mon a, whose operator runs in namespace rook-system.
 func mon(address string, hostNetwork bool) *appsv1.Deployment {
-	d := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{
+	d := &appsv1.Deployment{
 		Namespace: namespace, Name: "rook-ceph-mon-a",
 		Labels: map[string]string{
 			"app": "rook-ceph-mon", "ceph_daemon_type": "mon", "ceph_daemon_id": "a",
 			"rook.io/operator-namespace": "rook-system",
 		},
 		OwnerReferences: []metav1.OwnerReference{inventory.ControlledBy(inventory.Cluster{Name: "my-cluster"})},
-	}}
+	}
 	d.Spec.Template.Spec = corev1.PodSpec{
 		HostNetwork: hostNetwork,
 		Containers:  []corev1.Container{{Name: "mon", Args: []string{"--public-addr=" + address}}},
@@ -174,13 +172,11 @@ func mon(address string, hostNetwork bool) *appsv1.Deployment {
 
 func TestDeploymentsShowThatAClusterHasGlobalIPs(t *testing.T) {
 	settings := &corev1.ConfigMap{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "rook-config-override"},
-		Data:       map[string]string{"config": "cluster_network = 192.168.200.0/24"},
+		Namespace: namespace, Name: "rook-config-override",
+		Data: map[string]string{"config": "cluster_network = 192.168.200.0/24"},
 	}
 	service := &corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: namespace, Name: "rook-ceph-mon-a", Labels: map[string]string{"app": "rook-ceph-mon"},
-		},
+		Namespace: namespace, Name: "rook-ceph-mon-a", Labels: map[string]string{"app": "rook-ceph-mon"},
 	}
 	service.Spec.ClusterIP = "10.96.0.1"
 	global := []netip.Prefix{netip.MustParsePrefix("242.0.0.0/16")}

@@ -9,7 +9,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
@@ -22,8 +21,8 @@ import (
 func TestOperatorIsFoundByItsDeployment(t *testing.T) {
 	of := func(ready int32) *appsv1.Deployment {
 		return &appsv1.Deployment{
-			ObjectMeta: metav1.ObjectMeta{Namespace: "rook-system", Name: "rook-ceph-operator"},
-			Status:     appsv1.DeploymentStatus{ReadyReplicas: ready},
+			Namespace: "rook-system", Name: "rook-ceph-operator",
+			Status: appsv1.DeploymentStatus{ReadyReplicas: ready},
 		}
 	}
 	for name, c := range map[string]struct {
@@ -43,7 +42,7 @@ func TestOperatorIsFoundByItsDeployment(t *testing.T) {
 }
 
 func TestOperatorIsUnknownIfItsNamespaceIsUnknown(t *testing.T) {
-	elsewhere := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: "other", Name: "rook-ceph-operator"}}
+	elsewhere := &appsv1.Deployment{Namespace: "other", Name: "rook-ceph-operator"}
 	got, err := viewOf(t, elsewhere).Operator(t.Context(), "")
 	require.NoError(t, err)
 	require.Zero(t, got, "an operator in another namespace can belong to another CephCluster")
@@ -74,7 +73,7 @@ func TestSearchForTheOperatorIsLimited(t *testing.T) {
 					list.SetContinue(strconv.Itoa(reads))
 					if reads == c.page {
 						d := appsv1.Deployment{
-							ObjectMeta: metav1.ObjectMeta{Namespace: "rook-system", Name: "rook-ceph-operator"},
+							Namespace: "rook-system", Name: "rook-ceph-operator",
 						}
 						d.Spec.Template.Spec.ServiceAccountName = "renamed"
 						list.(*appsv1.DeploymentList).Items = []appsv1.Deployment{d}
@@ -93,7 +92,7 @@ func TestSearchForTheOperatorIsLimited(t *testing.T) {
 
 func TestIsOperator(t *testing.T) {
 	of := func(namespace, name, account string) *appsv1.Deployment {
-		d := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
+		d := &appsv1.Deployment{Namespace: namespace, Name: name}
 		d.Spec.Template.Spec.ServiceAccountName = account
 		return d
 	}

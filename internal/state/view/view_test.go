@@ -96,7 +96,7 @@ func viewOf(t *testing.T, objects ...client.Object) *view.View {
 
 func namespaceObject(name, enabled string) *corev1.Namespace {
 	return &corev1.Namespace{
-		ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{v1alpha1.EnabledLabel: enabled}},
+		Name: name, Labels: map[string]string{v1alpha1.EnabledLabel: enabled},
 	}
 }
 
@@ -129,25 +129,23 @@ func export(name string) *unstructured.Unstructured {
 
 func service(name, app, clusterIP string) *corev1.Service {
 	return &corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name, Labels: map[string]string{rook.AppLabel: app}},
-		Spec:       corev1.ServiceSpec{ClusterIP: clusterIP, ClusterIPs: []string{clusterIP}},
+		Namespace: namespace, Name: name, Labels: map[string]string{rook.AppLabel: app},
+		Spec: corev1.ServiceSpec{ClusterIP: clusterIP, ClusterIPs: []string{clusterIP}},
 	}
 }
 
 func deployment(name, publicAddr string) *appsv1.Deployment {
 	kind, id, _ := rook.ParseName(name)
 	return &appsv1.Deployment{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: namespace, Name: name,
-			Labels: map[string]string{
-				rook.AppLabel: "rook-ceph-" + string(kind), rook.DaemonTypeLabel: string(kind), rook.DaemonIDLabel: id,
-				rook.RookVersionLabel: "v1.20.6",
-			},
-			OwnerReferences: []metav1.OwnerReference{{
-				APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: "my-cluster", UID: "cluster-uid",
-				Controller: new(true),
-			}},
+		Namespace: namespace, Name: name,
+		Labels: map[string]string{
+			rook.AppLabel: "rook-ceph-" + string(kind), rook.DaemonTypeLabel: string(kind), rook.DaemonIDLabel: id,
+			rook.RookVersionLabel: "v1.20.6",
 		},
+		OwnerReferences: []metav1.OwnerReference{{
+			APIVersion: "ceph.rook.io/v1", Kind: "CephCluster", Name: "my-cluster", UID: "cluster-uid",
+			Controller: new(true),
+		}},
 		Spec: appsv1.DeploymentSpec{Template: corev1.PodTemplateSpec{Spec: corev1.PodSpec{
 			Containers: []corev1.Container{{Name: string(kind), Args: []string{"--public-addr=" + publicAddr}}},
 		}}},
@@ -156,8 +154,8 @@ func deployment(name, publicAddr string) *appsv1.Deployment {
 
 func endpoints(data string) *corev1.ConfigMap {
 	return &corev1.ConfigMap{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: rook.MonEndpointsName},
-		Data:       map[string]string{rook.EndpointsDataKey: data},
+		Namespace: namespace, Name: rook.MonEndpointsName,
+		Data: map[string]string{rook.EndpointsDataKey: data},
 	}
 }
 
@@ -348,13 +346,13 @@ func TestAddressIsInUseWhileADaemonOfAnEnabledNamespaceAdvertisesIt(t *testing.T
 	}
 	canary := deployment("rook-ceph-mon-c", "242.0.0.1")
 	canary.Labels[rook.CanaryLabel] = "true"
-	osd := inventory.Daemon{Observed: inventory.Observed{
+	osd := inventory.Daemon{
 		Daemon: rook.Daemon{Type: rook.OSD, ID: "0", Namespace: namespace},
 		Export: inventory.Export{
 			Kind: "ServiceExport", Exists: true, Managed: true, Valid: metav1.ConditionTrue,
 			Record: inventory.Record{GlobalIP: wanted},
 		},
-	}}
+	}
 	moving := osd
 	moving.Deployed, moving.Address = true, addr("242.0.0.9")
 	for name, c := range map[string]struct {
@@ -571,8 +569,8 @@ func TestNewMonHasNoAddressThatIsInUse(t *testing.T) {
 func TestOSDIsPreparedAfterItsJobAndBeforeItsDeployment(t *testing.T) {
 	status := func(text string) *corev1.ConfigMap {
 		return &corev1.ConfigMap{
-			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "rook-ceph-osd-node-0-status"},
-			Data:       map[string]string{"status": text},
+			Namespace: namespace, Name: "rook-ceph-osd-node-0-status",
+			Data: map[string]string{"status": text},
 		}
 	}
 	const completed = `{"osds":[{"id":0},{"id":10}],"status":"completed"}`
@@ -615,8 +613,8 @@ func TestNewDaemonNeedsAServiceOrAPrepareJob(t *testing.T) {
 	forged := monService("zz")
 	forged.Spec.Ports[0].Port, forged.Labels[rook.OperatorNamespaceLabel] = 22, "evil"
 	prepared := &corev1.ConfigMap{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "rook-ceph-osd-n1-status"},
-		Data:       map[string]string{"status": `{"osds":[{"id":7}],"status":"completed"}`},
+		Namespace: namespace, Name: "rook-ceph-osd-n1-status",
+		Data: map[string]string{"status": `{"osds":[{"id":7}],"status":"completed"}`},
 	}
 	v := viewOf(t, monService("a"), forged, prepared)
 	served := inventory.Cluster{Namespace: namespace, Name: "my-cluster", UID: "cluster-uid"}
@@ -691,7 +689,7 @@ func TestExportOfAnotherOwnerOnlyConcernsADaemonWithItsName(t *testing.T) {
 }
 
 func TestOnlyANamedNamespaceIsEnabled(t *testing.T) {
-	binding := &rbacv1.RoleBinding{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: v1alpha1.WriterName}}
+	binding := &rbacv1.RoleBinding{Namespace: namespace, Name: v1alpha1.WriterName}
 	c := newClient(t, namespaceObject(namespace, "true"), binding, namespaceObject("restored", "true"),
 		namespaceObject("dropped", "true"), namespaceObject("other", "false"))
 	options := fixture.ViewOptions(view.Readers{Cached: c, Live: c}, everything())

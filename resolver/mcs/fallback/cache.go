@@ -34,9 +34,9 @@ func CacheOptions(ranges []netip.Prefix) cache.Options {
 		case !isService:
 			return object, nil
 		case len(inside(service, ranges)) == 0:
-			return &corev1.Service{ObjectMeta: metav1.ObjectMeta{
+			return &corev1.Service{
 				Namespace: service.Namespace, Name: service.Name, ResourceVersion: service.ResourceVersion,
-			}}, nil
+			}, nil
 		}
 		return Trim(service, ranges), nil
 	}

@@ -19,8 +19,8 @@ import (
 func TestCacheOnlyKeepsServicesWithAnAddressInTheRanges(t *testing.T) {
 	service := func(name string, addresses ...string) *corev1.Service {
 		return &corev1.Service{
-			ObjectMeta: metav1.ObjectMeta{Name: name, ResourceVersion: "1"},
-			Spec:       corev1.ServiceSpec{ExternalIPs: addresses},
+			Name: name, ResourceVersion: "1",
+			Spec: corev1.ServiceSpec{ExternalIPs: addresses},
 		}
 	}
 	events := watch.NewFakeWithOptions(watch.FakeOptions{ChannelSize: 10})

@@ -64,7 +64,7 @@ func Decide(in Input) []Step {
 		// Include existing fallback Services, because their daemons may be gone.
 		if daemon, isFallback := inventory.DaemonOfBalancer(&in.Fallbacks[i], inventory.FallbackApp); isFallback {
 			daemons[daemon.Name()] = inventory.Daemon{
-				Observed: inventory.Observed{Daemon: daemon}, Fallback: &in.Fallbacks[i],
+				Daemon: daemon, Fallback: &in.Fallbacks[i],
 			}
 		}
 	}

@@ -34,13 +34,11 @@ type state struct {
 }
 
 func healthy() *state {
-	s := &state{Input: fallback.Input{
-		Snapshot: inventory.Snapshot{
-			Namespace: namespace, Enabled: true, Cluster: &inventory.Cluster{Namespace: namespace},
-			Daemons: append(make([]inventory.Daemon, 0, 3), running(monA, monIP), running(osd0, osdIP)),
-		},
-		Ranges: ranges, Allocations: map[netip.Addr][]string{},
-	}}
+	s := &state{
+		Namespace: namespace, Enabled: true, Cluster: &inventory.Cluster{Namespace: namespace},
+		Daemons: append(make([]inventory.Daemon, 0, 3), running(monA, monIP), running(osd0, osdIP)),
+		Ranges:  ranges, Allocations: map[netip.Addr][]string{},
+	}
 	s.mon, s.osd = &s.Daemons[0], &s.Daemons[1]
 	s.globalnetServes(monA, monIP)
 	s.globalnetServes(osd0, osdIP)
@@ -48,10 +46,10 @@ func healthy() *state {
 }
 
 func running(d rook.Daemon, address netip.Addr) inventory.Daemon {
-	return inventory.Daemon{Observed: inventory.Observed{
+	return inventory.Daemon{
 		Daemon: d, Deployed: true, Address: address,
 		Export: inventory.Export{Record: inventory.Record{GlobalIP: address}},
-	}}
+	}
 }
 
 // globalnetServes adds the internal Service of Globalnet.

@@ -6,7 +6,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -20,7 +19,7 @@ func TestUnnamedNamespacesAndOtherAddressesAreIgnored(t *testing.T) {
 	cached := fake.NewClientBuilder()
 	for _, name := range []string{"enabled", "dropped"} {
 		cached.WithObjects(&corev1.Namespace{
-			ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{v1alpha1.EnabledLabel: "true"}},
+			Name: name, Labels: map[string]string{v1alpha1.EnabledLabel: "true"},
 		})
 	}
 	for namespace, address := range map[string]string{
@@ -36,7 +35,7 @@ func TestUnnamedNamespacesAndOtherAddressesAreIgnored(t *testing.T) {
 	}
 	api := cached.Build()
 	r := &Reconciler{Services: api, View: view.New(view.Options{
-		Readers: view.Readers{Cached: api}, Namespaces: []string{"enabled", "disabled", "outside"},
+		Cached: api, Namespaces: []string{"enabled", "disabled", "outside"},
 	})}
 
 	namespaces, err := r.namespaces(t.Context())

@@ -17,8 +17,8 @@ func labelsOf(kind, id string) map[string]string {
 
 func podOf(kind, id, uid string, phase corev1.PodPhase) *corev1.Pod {
 	return &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{UID: types.UID(uid), Labels: labelsOf(kind, id)},
-		Status:     corev1.PodStatus{Phase: phase},
+		UID: types.UID(uid), Labels: labelsOf(kind, id),
+		Status: corev1.PodStatus{Phase: phase},
 	}
 }
 
@@ -43,7 +43,7 @@ func TestObserverReportsTwoDaemonsDown(t *testing.T) {
 	start("mon", "d", "mon-d")
 	require.Empty(t, w.Violations(), "one daemon is down, and a new one has started")
 	deleted := &appsv1.Deployment{
-		ObjectMeta: metav1.ObjectMeta{Labels: labelsOf("mon", "a"), DeletionTimestamp: &metav1.Time{}},
+		Labels: labelsOf("mon", "a"), DeletionTimestamp: &metav1.Time{},
 	}
 	w.observe(t.Context(), watch.Modified, deleted)
 	require.Equal(t, []string{"mon b", "mon c", "mon d", "osd 0"}, w.Up())
@@ -66,7 +66,7 @@ func TestObserverCountsAStoppedMonUntilItLeavesRooksList(t *testing.T) {
 		w.observe(t.Context(), watch.Added, osd)
 		w.observe(t.Context(), watch.Deleted, mon)
 		w.observe(t.Context(), watch.Modified, &corev1.ConfigMap{
-			ObjectMeta: metav1.ObjectMeta{Name: "rook-ceph-mon-endpoints"}, Data: map[string]string{"data": list},
+			Name: "rook-ceph-mon-endpoints", Data: map[string]string{"data": list},
 		})
 		w.observe(t.Context(), watch.Deleted, osd)
 		require.Len(t, w.Violations(), violations, list)

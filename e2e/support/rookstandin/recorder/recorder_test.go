@@ -8,7 +8,6 @@ import (
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/watch"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -27,15 +26,15 @@ func endpointsAt(revision int, data string) client.Object {
 }
 
 func monDeploymentAt(revision int, arg string) client.Object {
-	d := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{"app": "rook-ceph-mon"}}}
+	d := &appsv1.Deployment{Labels: map[string]string{"app": "rook-ceph-mon"}}
 	d.Spec.Template.Spec.Containers = []corev1.Container{{Name: "mon", Args: []string{arg}}}
 	return at(revision, d, "rook-ceph-mon-a")
 }
 
 func TestStaleClusterIPs(t *testing.T) {
 	service := at(1, &corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{"app": "rook-ceph-mon"}},
-		Spec:       corev1.ServiceSpec{ClusterIPs: []string{"10.96.0.1"}},
+		Labels: map[string]string{"app": "rook-ceph-mon"},
+		Spec:   corev1.ServiceSpec{ClusterIPs: []string{"10.96.0.1"}},
 	}, "rook-ceph-mon-a")
 	created := monDeploymentAt(10, "--public-addr=242.0.0.1")
 	const wrong, right = "a=10.96.0.1:6789", "a=242.0.0.1:6789"

@@ -11,7 +11,7 @@ import (
 func osdOf(t *testing.T, edit func(spec *Spec)) *appsv1.Deployment {
 	t.Helper()
 	c := &Cluster{
-		Operator: Operator{Release: Release{Minor: 20, Patch: 6}}, Namespace: "rook-ceph", Name: "my-cluster",
+		Release: Release{Minor: 20, Patch: 6}, Namespace: "rook-ceph", Name: "my-cluster",
 		key: t.Name(),
 	}
 	if edit != nil {
