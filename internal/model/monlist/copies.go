@@ -3,6 +3,7 @@ package monlist
 import (
 	"encoding/json"
 	"errors"
+	"fmt"
 	"maps"
 	"net/netip"
 	"slices"
@@ -122,23 +123,39 @@ func (m StoredMons) UpdateCephConnection(connection *unstructured.Unstructured) 
 var errCSIConfig = errors.New(rook.EndpointsCSIKey + " is not a JSON list of CephClusters")
 
 // UpdateCSIConfig corrects the mons of each CephCluster in a value of csi-cluster-config-json, and reports whether it
-// changed anything. stored is keyed by the namespaces of the CephClusters.
+// changed anything. stored is keyed by the namespaces of the CephClusters. An entry that is correct keeps its text.
 func UpdateCSIConfig(text string, stored map[string]StoredMons) (updated string, changed bool, err error) {
-	if text == "" {
+	if text == "" || strings.TrimSpace(text) == "null" {
 		return text, false, nil
 	}
-	var entries []map[string]json.RawMessage
-	if json.Unmarshal([]byte(text), &entries) != nil {
+	decoder := json.NewDecoder(strings.NewReader(text))
+	if first, _ := decoder.Token(); first != json.Delim('[') || !json.Valid([]byte(text)) {
 		return text, false, errCSIConfig
 	}
-	for _, entry := range entries {
-		changed = updateCSIEntry(entry, stored) || changed
+	// Only one entry is decoded at a time, because a list of tiny entries would take fifty times its size in memory.
+	var entry map[string]json.RawMessage
+	var result strings.Builder
+	copied := 0
+	for decoder.More() {
+		start := int(decoder.InputOffset())
+		clear(entry)
+		if decoder.Decode(&entry) != nil {
+			return text, false, errCSIConfig
+		}
+		if !updateCSIEntry(entry, stored) {
+			continue
+		}
+		replacement, err := json.Marshal(entry)
+		if err != nil {
+			return text, false, fmt.Errorf("encode an entry of %s: %w", rook.EndpointsCSIKey, err)
+		}
+		// A comma and spaces can precede the entry.
+		start += strings.IndexByte(text[start:], '{')
+		result.WriteString(text[copied:start])
+		result.Write(replacement)
+		copied, changed = int(decoder.InputOffset()), true
 	}
-	if !changed {
-		return text, false, nil
-	}
-	replacement, err := json.Marshal(entries)
-	return string(replacement), err == nil, err
+	return result.String() + text[copied:], changed, nil
 }
 
 func updateCSIEntry(entry map[string]json.RawMessage, stored map[string]StoredMons) bool {

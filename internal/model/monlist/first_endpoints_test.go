@@ -110,6 +110,12 @@ func TestFirstEndpointsKeepTheCSIConfigOfOtherClusters(t *testing.T) {
 			`"monitors":["242.0.0.1:6789"],"namespace":"rook-ceph","x":1.0}]`,
 		`[null,{"clusterID":"rook-ceph","monitors":null}]`: `[null,{"clusterID":"rook-ceph",` +
 			`"monitors":["242.0.0.1:6789"]}]`,
+		// The entry without mons takes nothing from the one before it, and keeps its spaces and the order of its keys.
+		`[ {"clusterID":"rook-ceph","monitors":[]} , {"x":1, "namespace":"rook-ceph"},` +
+			` {"clusterID":"rook-ceph","monitors":[]} ]`: `[ {"clusterID":"rook-ceph","monitors":["242.0.0.1:6789"]}` +
+			` , {"x":1, "namespace":"rook-ceph"}, {"clusterID":"rook-ceph","monitors":["242.0.0.1:6789"]} ]`,
+		`[{"clusterID":"rook-ceph","monitors":[]},7]`: `[{"clusterID":"rook-ceph","monitors":[]},7]`,
+		`[{"clusterID":"rook-ceph","monitors":[]}`:    `[{"clusterID":"rook-ceph","monitors":[]}`,
 		`not JSON`: `not JSON`,
 		"":         "",
 	} {
