@@ -65,7 +65,7 @@ func TestEveryFlagOfTheManagerIsDocumented(t *testing.T) {
 		"webhook-port", "cert-dir", "tls-min-version", "metrics-bind-address",
 		"health-probe-bind-address", "log-format", "log-level", "version",
 	} {
-		require.Regexp(t, `--`+flag+` .*[a-z]`, help)
+		require.Regexp(t, `--`+flag+`(\[=true\|false\])? .*[a-z]`, help)
 	}
 	for _, args := range [][]string{{"--version"}, {"manager", "--version"}} {
 		out, _, err := command(t, "", args...)
