@@ -177,10 +177,10 @@ func TestMonCopies(t *testing.T) {
 				`{"clusterID":"a1b2c3","monitors":["10.96.0.1:6789"],"namespace":"rook-ceph"},` +
 				`{"clusterID":"rook-operator","monitors":["10.96.0.1:6789"],"namespace":""}, ` +
 				`{"clusterID":"disabled","monitors":["10.96.0.1:6789"]} ]`),
-			want: `[{"clusterID":"rook-ceph","monitors":["242.1.255.1:6789","242.1.255.2:6789"],` +
+			want: `[ {"clusterID":"rook-ceph","monitors":["242.1.255.1:6789","242.1.255.2:6789"],` +
 				`"rbd":{"mirrorCount":0}},{"clusterID":"a1b2c3","monitors":["242.1.255.1:6789","242.1.255.2:6789"],` +
 				`"namespace":"rook-ceph"},{"clusterID":"rook-operator","monitors":["242.1.255.9:6789"],` +
-				`"namespace":""},{"clusterID":"disabled","monitors":["10.96.0.1:6789"]}]`,
+				`"namespace":""}, {"clusterID":"disabled","monitors":["10.96.0.1:6789"]} ]`,
 			reason: reason.EndpointsCorrected,
 		},
 		"CSI config of a CephCluster that requires msgr2": {
