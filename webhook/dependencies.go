@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/json"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/monlist"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
@@ -104,7 +105,12 @@ func detach(ctx context.Context, limit time.Duration) (context.Context, context.
 func decode[T any](raw runtime.RawExtension, what string) (*T, error) {
 	object := new(T)
 	if err := json.Unmarshal(raw.Raw, object); err != nil {
-		return nil, fmt.Errorf("decode the %s: %w", what, err)
+		return nil, decodeError(what, err)
 	}
 	return object, nil
+}
+
+// decodeError shortens the error of a decoder, which can quote a value of any length.
+func decodeError(what string, err error) error {
+	return fmt.Errorf("decode the %s: %s", what, reason.Shorten(err.Error(), reason.MaxDetail))
 }

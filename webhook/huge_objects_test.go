@@ -60,6 +60,28 @@ func TestHugeTextsNeedBoundedMemory(t *testing.T) {
 	}
 }
 
+// A decoder's error can quote its input, which any client in the network can choose.
+func TestErrorAboutAHugeObjectIsShort(t *testing.T) {
+	const maxBytes = 8 << 10
+	for name, c := range map[string]struct {
+		path   string
+		object client.Object
+	}{
+		"a Deployment": {DeploymentPath, osd("3")},
+		"a CSI config": {CSIConfigPath, csiConfig("[]")},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newStage(t, newFakeCluster(), Options{})
+			req := byHand(creation(t, c.object))
+			req.Object.Raw = []byte(`{"metadata":{"creationTimestamp":"` + strings.Repeat("k", 1<<20) + `"}}`)
+			response := s.handle(t.Context(), c.path, req)
+			require.Less(t, response.Size(), maxBytes)
+			require.Less(t, s.log.Len(), maxBytes)
+			require.Contains(t, s.log.String(), "decode the ")
+		})
+	}
+}
+
 // countingReads counts how often each daemon is read from the API server.
 type countingReads struct {
 	*fakeCluster

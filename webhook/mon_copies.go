@@ -3,7 +3,6 @@ package webhook
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -38,7 +37,7 @@ func (c *monCopy[T]) decide(ctx context.Context, req admission.Request) (answer,
 			// The decoder's error may quote some of the Secret's data.
 			err = errors.New("not a valid Secret")
 		}
-		return answer{}, fmt.Errorf("decode the %s: %w", req.Kind.Kind, err)
+		return answer{}, decodeError(req.Kind.Kind, err)
 	}
 	stored, err := c.storedMons(ctx, written)
 	if err != nil {
