@@ -245,7 +245,7 @@ func (r *Runner) planLocks(ctx context.Context, sides []*volume.Side) (locks []*
 }
 
 func decodeLock(text string) (entry lockEntry) {
-	// An entry that can't be decoded locks nothing.
+	// A damaged entry only locks the images that can still be read from it.
 	_ = json.Unmarshal([]byte(text), &entry)
 	return entry
 }
