@@ -197,7 +197,7 @@ func TestTheServiceMonitorScrapesPlainHTTPWithoutCredentials(t *testing.T) {
 func TestWhereAndHowPodsAreScheduled(t *testing.T) {
 	found := rendered(
 		t, `{priorityClassName: storage, affinity: {nodeAffinity: {}}, topologySpreadConstraints: [], extraEnv: `+
-			`[{name: A, value: b}], nodeSelector: {storage: "true"}, tolerations: [{key: storage, operator: `+
+			`[{name: GODEBUG, value: b}], nodeSelector: {storage: "true"}, tolerations: [{key: storage, operator: `+
 			`Exists}], imagePullSecrets: [{name: mirror}], resources: {limits: {memory: 1Gi}}}`)
 	pod := []string{"spec", "template", "spec"}
 	require.Equal(t, map[string]any{"kubernetes.io/os": "linux", "storage": "true"},
@@ -211,7 +211,7 @@ func TestWhereAndHowPodsAreScheduled(t *testing.T) {
 	require.Equal(t, map[string]any{"nodeAffinity": map[string]any{}},
 		found.at(t, deployment, append(pod, "affinity")...))
 	require.NotContains(t, found.at(t, deployment, pod...), "topologySpreadConstraints")
-	require.Contains(t, found.manager(t, "env"), map[string]any{"name": "A", "value": "b"})
+	require.Contains(t, found.manager(t, "env"), map[string]any{"name": "GODEBUG", "value": "b"})
 	require.Equal(t, map[string]any{
 		"requests": map[string]any{"cpu": "50m", "memory": "64Mi"}, "limits": map[string]any{"memory": "1Gi"},
 	}, found.manager(t, "resources"))
@@ -315,6 +315,9 @@ func TestABadValueIsRefusedInWordsThatNameIt(t *testing.T) {
 		"a label that the Services select by": {`{extraLabels: {app.kubernetes.io/name: mine}}`, `at '/extraLabels'`},
 		"a variable that the chart sets": {
 			`{extraEnv: [{name: GOMEMLIMIT, value: 1GiB}]}`, `at '/extraEnv/0/name'`,
+		},
+		"the chart's setting of the garbage collector": {
+			`{extraEnv: [{name: GOGC, value: "9"}]}`, `at '/extraEnv/0/name'`,
 		},
 		"a label that enables a namespace": {
 			`{extraLabels: {rook-clusterset.io/enabled: "true"}}`, `at '/extraLabels'`,
