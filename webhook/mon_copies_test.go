@@ -203,6 +203,12 @@ func TestMonCopies(t *testing.T) {
 		"CSI config without CephClusters": {
 			stored: stored, object: csiConfig("[]"), want: "[]", reason: reason.AlreadyRight,
 		},
+		"CSI config that is null": {
+			stored: stored, object: csiConfig("null"), want: "null", reason: reason.AlreadyRight,
+		},
+		"CSI config with text after the list": {
+			stored: stored, object: csiConfig("[]]"), want: "[]]", reason: reason.Malformed,
+		},
 		"CSI config that is not JSON": {
 			stored: stored, object: csiConfig(`["`), want: `["`, reason: reason.Malformed,
 		},
