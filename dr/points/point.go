@@ -15,6 +15,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
 // Page is the address of the documentation of recovery points.
@@ -32,14 +33,12 @@ func ImageName(volume string, taken time.Time) string {
 type List []records.Point
 
 // Of returns the points of the volume with this image name, including unfinished ones.
-func (l List) Of(volume string) List {
-	return slices.DeleteFunc(slices.Clone(l), func(p records.Point) bool { return p.Volume != volume })
+func (l List) Of(image string) List {
+	return volume.Filter(l, func(p records.Point) bool { return p.Volume == image })
 }
 
 // Finished returns the points whose data can be used.
-func (l List) Finished() List {
-	return slices.DeleteFunc(slices.Clone(l), func(p records.Point) bool { return !p.IsFinished() })
-}
+func (l List) Finished() List { return volume.Filter(l, records.Point.IsFinished) }
 
 // Summaries describes the finished points.
 func (l List) Summaries() []records.PointSummary {

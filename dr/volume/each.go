@@ -75,7 +75,14 @@ func ConcernsCommand(err error) bool {
 	})
 }
 
-// Filter returns the items for which keep is true, in a new slice.
+// Filter returns the items for which keep is true, in a new slice. Unlike slices.DeleteFunc on a clone, it only
+// allocates for those items, which matters if each volume keeps its own part of a long list.
 func Filter[T any](items []T, keep func(T) bool) []T {
-	return slices.DeleteFunc(slices.Clone(items), func(item T) bool { return !keep(item) })
+	var kept []T
+	for _, item := range items {
+		if keep(item) {
+			kept = append(kept, item)
+		}
+	}
+	return kept
 }
