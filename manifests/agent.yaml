@@ -233,6 +233,7 @@ spec:
             - --max-first-copies=3
             - --verify-interval=168h
             - --verify-rate=20Mi
+            - --repair=true
           ports:
             - name: metrics
               containerPort: 8080

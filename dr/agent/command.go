@@ -49,7 +49,7 @@ func Command(version string) *cobra.Command {
 	f.IntVar(&o.MaxFirstCopies, "max-first-copies", 3, "number of first copies that may be under way at the same time")
 	f.DurationVar(&o.VerifyInterval, "verify-interval", 7*24*time.Hour, "time after which a copy is verified again")
 	f.StringVar(&o.verifyRate, "verify-rate", "20Mi", "bytes per second that each cluster may read for a verification")
-	f.BoolVar(&o.Repair, "repair", false, "repair the copies that differ from their originals")
+	f.BoolVar(&o.Repair, "repair", true, "repair the copies that differ from their originals")
 	f.StringVar(&o.keysDir, "keys-dir", "/etc/agent",
 		"directory whose subdirectories local and peer have the Ceph keys")
 	f.StringVar(&o.address, "metrics-bind-address", ":8080", "address on which /metrics and /healthz are served")

@@ -30,7 +30,7 @@ agent:
     # How many bytes a verification may read per second.
     rate: 20Mi
   # Repairs a copy that differs from its volume. With false, the agent only reports it.
-  repair: false
+  repair: true
   # With 200 volumes, the agent needs at most 160 MiB, and 15m of CPU while nothing changes. The limit is about three times as much, because
   # the agent also lists the other PVCs and the pods of the cluster.
   resources:

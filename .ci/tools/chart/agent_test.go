@@ -79,14 +79,14 @@ func TestTheKeyOfTheAgentOnlyOpensItsPools(t *testing.T) {
 
 func TestValuesBecomeTheFlagsOfTheAgent(t *testing.T) {
 	_, _, container := rendered(t, `agent: {pools: [fast, slow], dataPools: [erasure], namespace: ceph, period: 1m, `+
-		`maxFirstCopies: 1, verify: {interval: 24h, rate: 1Gi}, repair: true}`).agentPod(t)
+		`maxFirstCopies: 1, verify: {interval: 24h, rate: 1Gi}, repair: false}`).agentPod(t)
 	require.Equal(t, []any{
 		"agent", "--namespace=ceph", "--pool=fast", "--pool=slow", "--period=1m", "--max-first-copies=1",
-		"--verify-interval=24h", "--verify-rate=1Gi", "--repair",
+		"--verify-interval=24h", "--verify-rate=1Gi", "--repair=false",
 	}, container["args"])
 
 	_, _, container = rendered(t, withAgent).agentPod(t)
-	require.NotContains(t, container["args"], "--repair", "a repair writes to the volume, so it is off by default")
+	require.Contains(t, container["args"], "--repair=true", "a restart of rbd-mirror is enough to damage a copy")
 }
 
 func TestTheAgentInstallsIntoAnyNamespace(t *testing.T) {

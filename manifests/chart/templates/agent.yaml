@@ -102,9 +102,7 @@ spec:
             - --max-first-copies={{ int64 $agent.maxFirstCopies }}
             - --verify-interval={{ $agent.verify.interval }}
             - --verify-rate={{ $agent.verify.rate }}
-            {{- if $agent.repair }}
-            - --repair
-            {{- end }}
+            - --repair={{ $agent.repair }}
           ports:
             - name: metrics
               containerPort: 8080
