@@ -924,6 +924,23 @@ spec:
       for: 15m
       labels:
         severity: critical
+    - alert: VolumeNamespaceUndecided
+      annotations:
+        description: The PVCs in namespace {{ or $labels.exported_namespace $labels.namespace
+          }} have no copy, so they wouldn't survive the loss of this cluster. Label
+          the namespace rook-clusterset.io/protect=true, or rook-clusterset.io/protect=false
+          if it doesn't need copies.
+        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumenamespaceundecided
+        summary: Nobody has decided whether a namespace needs copies of its PVCs
+      expr: |
+        group by (namespace, exported_namespace) (
+          rook_clusterset_volumes_undecided > 0
+          or
+          ALERTS{alertname="VolumeNamespaceUndecided"} unless on () rook_clusterset_agent_last_round_timestamp_seconds > 0
+        )
+      for: 15m
+      labels:
+        severity: warning
     - alert: VolumeShadowedByNewPVC
       annotations:
         description: PVC {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.persistentvolumeclaim

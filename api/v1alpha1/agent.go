@@ -4,7 +4,8 @@ package v1alpha1
 // how often they are mirrored.
 const (
 	// ProtectLabel with the value "true" on a PVC asks the volume agent to protect it. On a Namespace, it does so for
-	// every PVC in it, and also implies StandbyLabel. The value "false" on a PVC says that it doesn't need a copy.
+	// every PVC in it, and also implies StandbyLabel. The value "false" says that a PVC doesn't need a copy, or that
+	// the PVCs of a Namespace only do if they ask for one.
 	ProtectLabel = "rook-clusterset.io/protect"
 	// StandbyLabel with the value "true" on a Namespace lets the volume agent create the standby PVCs of the other
 	// cluster's volumes in it.

@@ -119,6 +119,8 @@ type VolumeStatus struct {
 type Report struct {
 	// Volumes are sorted by namespace and name.
 	Volumes []VolumeStatus
+	// Undecided has the number of PVCs without a copy in each namespace about which nobody has decided.
+	Undecided map[string]int
 	// PeerErr says why a pool of the other cluster couldn't be read.
 	PeerErr error
 	// Err has the other failures that don't concern a single volume.

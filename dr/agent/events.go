@@ -26,6 +26,7 @@ const (
 	noPointsReason     = "RecoveryPointsNotTaken"
 	deletedEarlyReason = "RecoveryPointsDeletedEarly"
 	noGroupReason      = "NoConsistencyGroup"
+	differsReason      = "StandbyDiffers"
 	// eventRenewal is the time after which an Event is repeated, because the API server deletes it after an hour.
 	eventRenewal = 50 * time.Minute
 	// maxEventMessage is the length in bytes that the API server accepts, with room for an ellipsis.
@@ -74,6 +75,10 @@ func noticesFor(v VolumeStatus) []notice {
 	}
 	if deletion := v.Points.DeletedEarly; deletion != nil {
 		notices = append(notices, notice{deletedEarlyReason, "This PVC has lost recovery points: " + deletion.String()})
+	}
+	if len(v.Differences) > 0 {
+		notices = append(notices,
+			notice{differsReason, "This standby PVC isn't up to date: " + strings.Join(v.Differences, "; ")})
 	}
 	if v.GroupAdvice != "" {
 		notices = append(notices, notice{noGroupReason, "This PVC isn't in a consistency group, but " + v.GroupAdvice})

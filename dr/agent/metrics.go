@@ -94,6 +94,9 @@ var (
 		[]string{
 			"subject", // secrets, nodes, guard, replications, restarts or objects
 		}, nil)
+	undecidedDesc = prometheus.NewDesc("rook_clusterset_volumes_undecided",
+		"Number of PVCs without a copy in a namespace that has no protected PVC, and hasn't opted out either.",
+		[]string{"namespace"}, nil)
 	roundDesc = prometheus.NewDesc("rook_clusterset_agent_last_round_timestamp_seconds",
 		"When the volume agent last finished a round, or 0 before the first one.", []string{}, nil)
 	peerDesc = prometheus.NewDesc("rook_clusterset_agent_peer_up",
@@ -130,6 +133,9 @@ func (c *collector) Collect(metrics chan<- prometheus.Metric) {
 	}
 	gauge(roundDesc, float64(max(0, ended.Unix())))
 	gauge(peerDesc, asNumber(!ended.IsZero() && report.PeerErr == nil))
+	for namespace, count := range report.Undecided {
+		gauge(undecidedDesc, float64(count), namespace)
+	}
 	notChecked := map[volume.Subject]float64{}
 	exhausted := sets.New[string]()
 	for _, v := range report.Volumes {

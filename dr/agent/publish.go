@@ -8,11 +8,10 @@ import (
 	"maps"
 	"strings"
 
-	corev1 "k8s.io/api/core/v1"
-
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
 // publish tells the other agent and the verification what the round has found, and returns that.
@@ -21,12 +20,25 @@ func (r *round) publish(ctx context.Context) Report {
 	for _, v := range r.volumes {
 		report.Volumes = append(report.Volumes, v.status)
 	}
+	report.Undecided = map[string]int{}
+	for _, v := range r.undecided() {
+		if !v.IsNewClone(r.now) {
+			report.Undecided[v.Key.Namespace]++
+		}
+	}
 	for _, pool := range r.reading.Pools {
 		report.PeerErr = errors.Join(report.PeerErr, pool.PeerErr)
 		report.Err = errors.Join(report.Err, pool.Err, r.writeRecords(ctx, pool))
 	}
 	r.queueVerifications()
 	return report
+}
+
+// undecided returns the PVCs without a copy in the namespaces about which nobody has decided. They aren't among the
+// round's volumes, so that each namespace gets one alert, and its PVCs don't get Events.
+func (r *round) undecided() []*volume.Volume {
+	return volume.Filter(r.reading.Volumes,
+		func(v *volume.Volume) bool { return !isReported(v) && v.Need.IsUndecided() && v.LacksCopy() })
 }
 
 // writeRecords writes the agent's records into a pool, and keeps what the peer has published there.
@@ -66,7 +78,10 @@ func (r *round) ownRecords(pool *observe.Pool) records.Omap {
 				records.Image{GlobalID: entry.Image.Mirroring.GlobalID, Problem: err.Error()})
 		}
 	}
-	var missing []*corev1.PersistentVolumeClaim
+	var missing []records.ImageClaim
+	for _, v := range r.undecided() {
+		missing = append(missing, records.ClaimOf(v.From))
+	}
 	for _, v := range r.volumes {
 		hasLostCopy := v.From.HasPV() && v.seen.Sites[0].IsRead && v.seen.Directions()[0].AwaitsCopy()
 		if isMirrored := v.role != NoRole || hasLostCopy; isMirrored && v.pool == pool {
@@ -77,7 +92,11 @@ func (r *round) ownRecords(pool *observe.Pool) records.Omap {
 			wanted[key] = pool.Records[key]
 		}
 		if v.From.HasClaim() && v.isMissingInPeer() {
-			missing = append(missing, v.From.Claim)
+			claim := records.ClaimOf(v.From)
+			if v.role == NoRole {
+				claim.Refusal = messageOf(r.workOn(v).Err)
+			}
+			missing = append(missing, claim)
 		}
 	}
 	return records.WithMissingClaims(wanted, "", missing)

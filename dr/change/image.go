@@ -14,7 +14,12 @@ import (
 // Mirroring does the same as "rbd mirror image ACTION", for an action such as promote or snapshot. what describes
 // the change to the user, as for Runner.Change.
 func Mirroring(ctx context.Context, r *run.Runner, s *volume.Side, what, action string) error {
-	return r.Change(ctx, s, what, func() error { return s.Pool().Mirror(ctx, action, s.OpenName()) })
+	sent := ctx
+	if action == "demote" || action == "promote" {
+		// Ceph finishes these even after Ctrl-C, and the user's next step depends on their result.
+		sent = context.WithoutCancel(ctx)
+	}
+	return r.Change(ctx, s, what, func() error { return s.Pool().Mirror(sent, action, s.OpenName()) })
 }
 
 // Open reads the image for a command that holds its lock and is about to change it. It undoes a forced failover that

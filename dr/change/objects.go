@@ -43,9 +43,13 @@ func RemoveAnnotation(ctx context.Context, r *run.Runner, s *volume.Side, key st
 	return WritePV(ctx, r, s, map[string]string{key: ""})
 }
 
-// WritePeerPV gives the receiving cluster a PersistentVolume with the interval and the size of the source.
+// WritePeerPV gives the receiving cluster a PersistentVolume with the interval, the size and the other changes of
+// the source.
 func WritePeerPV(ctx context.Context, r *run.Runner, p volume.Pair, every rbd.Interval) error {
 	p.To.Minimum = p.From.Size()
+	if !p.To.Image.IsPrimary() {
+		p.To.Follow(ctx, &p.From.Volume)
+	}
 	if p.To.HasPV() {
 		// A PersistentVolume that was restored from a backup has no record in this pool.
 		if err := WriteCSIRecord(ctx, r, p.To); err != nil {

@@ -516,7 +516,7 @@ func TestAgentStopsARepairWhenThePeerTakesOver(t *testing.T) {
 		a.ofEast.volumeWrites()
 		a.ofEast.run.before = func(_ *site, text string) error {
 			if strings.HasPrefix(text, "free_space") {
-				w.command().must(forceWest)
+				w.command().must(forceDamaged)
 			}
 			return nil
 		}

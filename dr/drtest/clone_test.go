@@ -127,7 +127,7 @@ func TestAgentListsANewCloneForAForcedFailover(t *testing.T) {
 		w.east.isDown.Store(true)
 		forced := w.command()
 		forced.DryRun = true
-		require.Contains(t, forced.must(forceWest), "backup, files: warning: the PVC had no copy")
+		require.Regexp(t, "had no copy .*: backup, files\n", forced.must(forceWest))
 		w.east.isDown.Store(false)
 
 		time.Sleep(volume.CloneGracePeriod)

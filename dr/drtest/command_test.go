@@ -96,6 +96,12 @@ func (c *command) withReleased(choice failover.ReleasedChoice) *command {
 	return c
 }
 
+// accepting is --accept.
+func (c *command) accepting(kinds ...volume.DoubtKind) *command {
+	c.AcceptedDoubts = kinds
+	return c
+}
+
 // impatient gives up instead of waiting, and answers no.
 func (c *command) impatient() *command {
 	c.Timeout, c.Confirm = 0, func(string) error { return errDeclined }
@@ -181,6 +187,18 @@ func deleteWest(c *command) error {
 func discardWest(c *command) error {
 	return c.keep(resync.Run(c.t.Context(), c.Options, c.east.cluster(c), c.west.cluster(c), false))
 }
+
+// despite returns the action with --accept.
+func despite(do action, kind volume.DoubtKind) action {
+	return func(c *command) error { return do(c.accepting(kind)) }
+}
+
+var (
+	forceDamaged     = despite(forceWest, volume.DamagedDoubt)
+	forceWithoutSet  = despite(forceWest, volume.NoSetDoubt)
+	discardNewerWest = despite(discardWest, volume.NewerDataDoubt)
+	deleteNewerWest  = despite(deleteWest, volume.NewerDataDoubt)
+)
 
 // status returns the state of each volume by the name of its PVC.
 func (c *command) status() map[string]status.Status {

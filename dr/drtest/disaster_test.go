@@ -106,7 +106,7 @@ var cutPoints = map[string]cutPoint{
 		v.command(v.name).must(forceWest)
 		v.west.write(v.name, "discarded")
 		v.want = v.east.write(v.name, "kept")
-		v.command(v.name).must(discardWest)
+		v.command(v.name).must(discardNewerWest)
 		v.wantTime = rbd.ParseTime(v.east.image(v.name).Newest().Timestamp)
 		writeLost(v)
 	}},

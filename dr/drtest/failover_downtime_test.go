@@ -1,7 +1,6 @@
 package drtest
 
 import (
-	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -201,7 +200,7 @@ func TestVolumeThatHasGoneBackIsProtectedIfTheFailoverFails(t *testing.T) {
 		c := w.withProtected("a").command().stopWhenAsked(func() { w.spoil("a") })
 		c.before = func(_ *site, text string) error {
 			if strings.HasPrefix(text, "rewrite") {
-				return errors.New("input/output error")
+				return rbd.Error{Message: "input/output error"}
 			}
 			return nil
 		}

@@ -18,6 +18,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/dr/failover"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
 // stopWhenAsked lets a planned failover wait for the stop, and calls the function when it asks for that.
@@ -142,7 +143,9 @@ func TestFailoverAfterThePreparation(t *testing.T) {
 			w.east.apply(`{apiVersion: v1, kind: Pod, metadata: {name: other, namespace: shop},
   spec: {volumes: [{name: v, persistentVolumeClaim: {claimName: a}}]}}`)
 		}, want: "pod other in east still uses it"},
-		"somebody forces a failover":  {meanwhile: func(w *world) { w.command().must(forceWest) }, want: "split-brain"},
+		"somebody forces a failover": {
+			meanwhile: func(w *world) { w.command().accepting(volume.InUseDoubt).must(forceWest) }, want: "split-brain",
+		},
 		"a new PVC would stay behind": {meanwhile: func(w *world) { w.withVolumes("new") }, questions: 1},
 		"the copy is replaced by a damaged one": {meanwhile: func(w *world) {
 			old := w.west.image("a").ID

@@ -159,7 +159,7 @@ func TestLateClientStopsThePromotionAndKeepsItsWrites(t *testing.T) {
 		for _, attempt := range []*command{c, w.command()} {
 			err := toWest(attempt)
 			require.ErrorContains(t, err, "a: a client in east has written to it after the demotion")
-			require.ErrorContains(t, err, "run the same command with west before east")
+			require.ErrorContains(t, err, "volume failover west east -n shop --all")
 			require.NotContains(t, attempt.output(), "To continue")
 			require.False(t, w.west.isMountable("a") || w.west.isMountable("b"))
 		}
@@ -262,7 +262,7 @@ func TestForceAfterALateWriteEndsInASplitBrain(t *testing.T) {
 		w.east.rbd("mirror image demote pool/%s", imageOf("a"))
 		require.NoError(t, w.east.Write(t.Context(), imageOf("a"), []*string{new("late")}, true))
 		require.ErrorContains(t, toWest(w.command()), "because those writes would be lost")
-		w.command().must(forceWest)
+		w.command().must(forceDamaged)
 		require.Contains(t, w.command().must(discardEast), "east will discard its image")
 		requireData(t, want, w.east.read("a"), "east's new copy")
 	})
@@ -274,7 +274,7 @@ func TestFailoverLeavesAVolumeThatIsAlreadyThereAsItIs(t *testing.T) {
 		w.west.rbd("mirror snapshot schedule add --pool=pool --image=%s 1m", imageOf("a"))
 		w.east.rbd("mirror image demote pool/%s", imageOf("b"))
 		w.model.edit(func() { w.model.east.images[imageOf("b")].hasClient = true })
-		require.ErrorContains(t, toWest(w.command()), "run it with west before east for b.")
+		require.ErrorContains(t, toWest(w.command()), "volume failover west east -n shop b`")
 		w.model.edit(func() { w.model.east.images[imageOf("b")].hasClient = false })
 		for _, do := range []action{toWest, forceWest} {
 			w.command().must(do)

@@ -271,7 +271,7 @@ func TestGoingBackToAPointOfAnImageThatHasChanged(t *testing.T) {
 		"it has shrunk": {change: resize(objectCount / 2)},
 		"a resync has replaced it": {change: func(d *damage) {
 			d.command().must(forceWest)
-			d.command().must(discardWest)
+			d.command().must(discardNewerWest)
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {

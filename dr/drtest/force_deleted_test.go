@@ -271,7 +271,7 @@ func TestForceRefusesACopyInTheTrashThatIsNotTheBestData(t *testing.T) {
 		}, "but east still has one"},
 		"a resync has discarded it": {func(w *world) {
 			splitBrain(w)
-			w.command().must(discardWest)
+			w.command().must(discardNewerWest)
 			loseForGood(w)
 		}, "one that a resync has discarded"},
 		"unprotect has discarded it": {func(w *world) {

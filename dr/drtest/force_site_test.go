@@ -258,7 +258,7 @@ func TestWarningThatWasOnlyCountedComesBeforeTheVolumeIsReady(t *testing.T) {
 		}
 		w.disaster()
 		require.Regexp(t, `(?s)team01/v015: warning: when the copy was verified.*Namespace team01 is ready`,
-			w.command().everywhere().must(forceWest))
+			w.command().everywhere().accepting(volume.DamagedDoubt).must(forceWest))
 	})
 }
 

@@ -258,7 +258,7 @@ func TestForceAcceptsACopyAfterAnAbandonedResync(t *testing.T) {
 		splitBrain(w.withProtected("a"))
 		mistake := w.command()
 		mistake.lastWrite = 2
-		require.ErrorIs(t, discardWest(mistake), errKilled)
+		require.ErrorIs(t, discardNewerWest(mistake), errKilled)
 		w.west.rbd("mirror image promote pool/%s", imageOf("a"))
 		w.command().must(discardEast)
 		w.command().must(toEast)

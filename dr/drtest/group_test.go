@@ -194,7 +194,9 @@ func TestRecoveryPointsOfAGroupAreSetsUntilEastStopsTakingThem(t *testing.T) {
 		isMarked := func(p records.Point) bool { return strings.Contains(p.String(), "not from a set") }
 		require.Len(t, volume.Filter(w.west.pointsOf("a"), isMarked), 2)
 		require.Len(t, w.west.pointsOf("a"), 6, "the newest set stays")
-		require.Contains(t, w.command().must(forceWestAsOf(time.Now())), "but not from the same instant")
+		_ = w.command().requireDoubt(forceWestAsOf(time.Now()), volume.NoSetDoubt, "a", "b")
+		require.Contains(t, w.command().accepting(volume.NoSetDoubt).must(forceWestAsOf(time.Now())),
+			"but not from the same instant")
 	})
 }
 
@@ -262,7 +264,7 @@ func TestForceDoesNotGoBackToASetFromBeforeAFailback(t *testing.T) {
 		w.command().must(toEast)
 		g.round()
 		w.disaster()
-		require.Contains(t, w.command().must(forceWest), "it has no complete set")
+		require.Contains(t, w.command().must(forceWithoutSet), "it has no complete set")
 		w.west.requireInstant(written, "the data")
 		w.command().must(forceWestAsOf(at))
 		w.west.requireInstant(inSet, "the set")
@@ -277,7 +279,7 @@ func TestForceWarnsIfItsRunsGiveAGroupMixedData(t *testing.T) {
 		"only the first volume was too far ahead of the set": {func(g *testGroup) {
 			time.Sleep(16 * time.Minute)
 			g.mirrorAll("a")
-			g.command("a").must(forceWest)
+			g.command("a").must(forceWithoutSet)
 			g.names = []string{"b"}
 		}, "an earlier failover has given a other data"},
 		"the group has ended after the first volume": {func(g *testGroup) {
@@ -290,7 +292,7 @@ func TestForceWarnsIfItsRunsGiveAGroupMixedData(t *testing.T) {
 				g := w.withGroup("a", "b")
 				g.interval("one")
 				c.first(g)
-				output := w.command(g.names...).must(forceWest)
+				output := w.command(g.names...).must(forceWithoutSet)
 				require.Contains(t, output, c.want)
 				require.NotContains(t, output, "gets the set")
 			})
@@ -396,7 +398,7 @@ func TestForceTakesTheNewestCopiesIfTheSetWontDo(t *testing.T) {
 				at := g.newestSet()
 				maps.Copy(want, c.change(g))
 				w.disaster()
-				output := w.command().must(forceWest)
+				output := w.command().must(forceWithoutSet)
 				require.Contains(t, output, c.want)
 				w.west.requireInstant(want, "the newest copy")
 				if c.offersAsOf {
@@ -431,7 +433,7 @@ func TestGroupWhoseSetCannotBeOpenedDoesNotHoldUpOtherNamespaces(t *testing.T) {
 			}
 			return nil
 		}
-		require.Contains(t, c.must(forceWest), "gets the newest copies of its volumes")
+		require.Contains(t, c.must(forceWithoutSet), "gets the newest copies of its volumes")
 		w.west.requireInstant(newest, "the newest copy")
 	})
 }

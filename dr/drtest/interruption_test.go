@@ -113,7 +113,7 @@ func killAfter(w *world, text string) {
 			c.lastWrite = 1
 		}
 	}
-	require.ErrorIs(w.t, forceWest(c), errKilled)
+	require.ErrorIs(w.t, forceDamaged(c), errKilled)
 }
 
 func TestForceNeverWritesOverAnImageThatSomebodyElsePromoted(t *testing.T) {

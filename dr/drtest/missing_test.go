@@ -28,6 +28,9 @@ func TestPVCWithoutACopyIsNamedUntilItOptsOut(t *testing.T) {
 				update := keep(w.withVolumes("db"))
 				w.east.provisionCephFS("uploads")
 				w.east.provisionCephFS("blog/elsewhere")
+				w.withVolumes("blog/local").east.editVolume("local", func(pv *corev1.PersistentVolume) {
+					pv.Spec.CSI.VolumeAttributes["pool"] = "plain"
+				})
 				forcedOutput := func() string {
 					update()
 					w.east.isDown.Store(true)
@@ -37,16 +40,20 @@ func TestPVCWithoutACopyIsNamedUntilItOptsOut(t *testing.T) {
 					return c.must(forceWest)
 				}
 				printed := forcedOutput()
-				require.Contains(t, printed, "shop/uploads: warning: the PVC had no copy")
-				require.NotContains(t, printed, "elsewhere")
-				require.NotRegexp(t, "shop/db.*had no copy", printed)
-				states := w.command().everywhere().status()
-				require.Equal(t, status.Unprotected, states["uploads"].State)
-				require.NotContains(t, states, "elsewhere")
+				require.Regexp(t, "namespace shop, which had no copy .*: uploads\n", printed)
+				require.Regexp(t, "namespace blog, which had no copy .*: elsewhere, local\n", printed)
+				c := w.command().everywhere()
+				report, err := status.Read(t.Context(), c.Options, w.east.cluster(c), w.west.cluster(c), 0)
+				require.NoError(t, err)
+				require.Equal(t, []status.Uncopied{
+					{Cluster: "east", Namespace: "blog", Claims: []string{"elsewhere", "local"}},
+					{Cluster: "east", Namespace: "shop", Claims: []string{"uploads"}},
+				}, status.SumUpUncopied(report.Volumes))
 
 				w.east.label("uploads", v1alpha1.ProtectLabel, "false")
-				require.NotContains(t, forcedOutput(), "uploads")
-				require.NotContains(t, w.command().status(), "uploads")
+				w.east.add(&corev1.Namespace{Name: "blog", Labels: map[string]string{v1alpha1.ProtectLabel: "false"}})
+				require.NotContains(t, forcedOutput(), "no copy")
+				require.Len(t, w.command().everywhere().status(), 1)
 			})
 		})
 	}
@@ -61,7 +68,37 @@ func TestForceNamesMissingCopiesWhileEastAnswers(t *testing.T) {
 		// East has lost this PVC.
 		w.east.remove(claimNamed("uploads"))
 		printed := w.command().must(forceWest)
-		require.Contains(t, printed, "uploads, wal: warning: the PVC had no copy")
+		require.Regexp(t, "had no copy .*: uploads, wal\n", printed)
+	})
+}
+
+func TestAgentCountsTheNamespacesAboutWhichNobodyHasDecided(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		a := w.withVolumes("db", "blog/posts", "scratch/cache").startAgents()
+		w.east.provisionCephFS("blog/images")
+		w.east.add(&corev1.Namespace{Name: "scratch", Labels: map[string]string{v1alpha1.ProtectLabel: "false"}})
+		a.await("db", status.Protected)
+		require.Equal(t, map[string]int{"blog": 2}, a.ofEast.last.Undecided)
+		require.Len(t, a.ofEast.last.Volumes, 1, "the other PVCs would each get a critical alert")
+		require.Empty(t, a.ofWest.last.Undecided)
+
+		w.command().everywhere().must(runProtect)
+		require.True(t, w.east.image("posts").IsMirrored())
+		require.False(t, w.east.image("cache").IsMirrored())
+	})
+}
+
+func TestStatusShowsWhyAnAgentRefuses(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		a := w.withVolumes("a").startAgents()
+		w.west.editNamespace(withoutLabels)
+		a.settle()
+		require.Regexp(t, "the volume agent there reports: .*doesn't accept standby PVCs", w.command().status()["a"].Problems)
+
+		w.model.edit(func() { w.model.west.available = 1 })
+		w.withVolumes("b")
+		a.settle()
+		require.Regexp(t, "the volume agent in east reports: .*its data needs", w.command().status()["b"].Problems)
 	})
 }
 

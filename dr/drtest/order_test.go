@@ -46,7 +46,7 @@ func TestOrderOfWrites(t *testing.T) {
 			"west: note_differences", "west: promote_by_force", "west: restore", "west: reveal", "west: remove_image",
 			"west: schedule add",
 		}},
-		"a forced failover after a demotion": {demoteAndWriteLate, forceWest, []string{
+		"a forced failover after a demotion": {demoteAndWriteLate, forceDamaged, []string{
 			"west: patch PersistentVolume", "west: promote_by_force", "west: replace_snapshots",
 			"west: schedule add",
 		}},

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
 // demoteAndWriteLate returns when west has the demotion, and a planned failover refuses to go on.
@@ -48,7 +50,7 @@ func TestDemotionDoesNotHideThatTheImagesDiffer(t *testing.T) {
 		w.west.rbd("mirror image demote pool/%s", imageOf("a"))
 		require.ErrorContains(t, toEast(w.command()), "split-brain")
 		require.ErrorContains(t, discardEast(w.command()), "volume failover --force")
-		w.command().must(forceWest)
+		w.command().must(forceDamaged)
 		w.command().must(discardEast)
 		requireData(t, w.west.read("a"), w.east.read("a"), "the new copy")
 	})
@@ -78,10 +80,10 @@ func TestAdminCanKeepTheLateWritesAfterAForcedFailover(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		demoteAndWriteLate(w)
 		want := w.east.read("a")
-		w.command().must(forceWest)
+		w.command().must(forceDamaged)
 		require.ErrorContains(t, discardWest(w.command()), "volume failover --force")
-		w.command().must(forceEast)
-		w.command().must(discardWest)
+		w.command().accepting(volume.OutdatedDoubt, volume.DamagedDoubt).must(forceEast)
+		w.command().must(discardNewerWest)
 		w.command().must(toWest)
 		requireData(t, want, w.west.read("a"), "west")
 	})

@@ -86,7 +86,7 @@ func TestResyncClearsTheRecordsOfOneInTheOtherDirection(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		splitBrain(w.withProtected("a"))
 		w.interrupt(deleteEast, 2)
-		w.command().must(discardWest)
+		w.command().must(discardNewerWest)
 		require.Empty(t, w.east.deletionRecords())
 		require.NotContains(t, get(w.east, volumeNamed("a")).Annotations, v1alpha1.DiscardedImageAnnotation)
 	})

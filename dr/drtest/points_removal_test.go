@@ -10,6 +10,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
 // withTwoPoints gives the volume a two points in west.
@@ -87,8 +88,8 @@ var pointRemovals = map[string]struct {
 		h := w.withPointsInBoth()
 		w.west.deleteClaim("a")
 		return h
-	}, runPrune, func(*world) bool { return false }},
-	"resync --permanently": {(*world).splitAfterPoints, deleteWest, func(*world) bool { return false }},
+	}, despite(runPrune, volume.DeletedByMistakeDoubt), func(*world) bool { return false }},
+	"resync --permanently": {(*world).splitAfterPoints, deleteNewerWest, func(*world) bool { return false }},
 }
 
 func TestCommandsNameThePointsAndLeaveNoImageBehind(t *testing.T) {
@@ -195,7 +196,7 @@ func TestResyncSaysHowLongThePointsStay(t *testing.T) {
 			withModel(t, func(t *testing.T, w *world) {
 				w.splitAfterPoints().west.askForPoints(c.policy)
 				declined := w.command().declining()
-				require.ErrorIs(t, discardWest(declined), errDeclined)
+				require.ErrorIs(t, discardNewerWest(declined), errDeclined)
 				require.Contains(t, declined.output(), "west keeps its "+describeTwo(w.west.pointsOf("a"))+c.want)
 				require.Contains(t, declined.output(), "stays in use in the trash")
 			})
@@ -206,7 +207,7 @@ func TestResyncSaysHowLongThePointsStay(t *testing.T) {
 func TestPointsDoNotReplaceTheDeleteDelayOfAResync(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		w.splitAfterPoints().west.setDeleteDelay(0)
-		require.ErrorContains(t, discardWest(w.command()), "Set a delay")
+		require.ErrorContains(t, discardNewerWest(w.command()), "Set a delay")
 	})
 }
 
@@ -219,7 +220,7 @@ func TestResyncedImageLeavesTheTrashWithItsLastPoint(t *testing.T) {
 				h := w.splitAfterPoints()
 				old, before := w.west.image("a").ID, w.west.pointsOf("a")
 				w.west.setDeleteDelay(time.Second)
-				w.command().must(discardWest)
+				w.command().must(discardNewerWest)
 				if restartsMirror {
 					require.NoError(t, w.west.RestartMirror(t.Context()))
 				}

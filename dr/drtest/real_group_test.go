@@ -195,7 +195,7 @@ func (c counter) failOverAndBack() (numbers []int, took time.Duration) {
 	require.Empty(c.t, c.inKernel("cat /run/errors"), "a write has failed")
 	require.NotEmpty(c.t, c.inKernel("pidof counter"))
 	c.repair()
-	c.command().must(deleteWest)
+	c.command().must(deleteNewerWest)
 	return numbers, took
 }
 

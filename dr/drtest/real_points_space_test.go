@@ -187,7 +187,7 @@ func TestCommandsThatFreeSpaceWorkInAFullPool(t *testing.T) {
 			h.east.deleteClaim("a")
 			h.fill(h.east)
 		}},
-		"resync --permanently": {command: deleteWest, isCopiedAgain: true, prepare: func(h *history) {
+		"resync --permanently": {command: deleteNewerWest, isCopiedAgain: true, prepare: func(h *history) {
 			// The new copy would otherwise need more room than the old one, for east's older snapshot.
 			h.transfer()
 			h.transfer()

@@ -40,7 +40,7 @@ func TestDiscardedImageCanBeRecoveredUntilTheTimeShown(t *testing.T) {
 
 		wrong := w.command().impatient()
 		wrong.Timeout = time.Minute
-		require.ErrorIs(t, discardWest(wrong), errDeclined)
+		require.ErrorIs(t, discardNewerWest(wrong), errDeclined)
 		require.Contains(t, wrong.output(), "a: warning: west took it over by force")
 
 		output := w.command().must(discardEast)

@@ -317,17 +317,17 @@ func TestKnownDamageIsShownUntilItIsGone(t *testing.T) {
 			c.choices.SkipComparison = true
 			require.ErrorContains(w.t, toWest(c), "Leave out --skip-comparison")
 		}},
-		"a forced failover warns, and promotes": {then: func(w *world) {
+		"a forced failover that accepts the damage": {then: func(w *world) {
 			c := w.command()
 			c.Confirm = func(string) error { require.Contains(w.t, c.output(), damage); return nil }
 			w.disaster()
-			c.must(forceWest)
+			c.must(forceDamaged)
 		}},
 		"a repair":           {then: func(w *world) { w.command().must(repair) }, isGone: true},
 		"a planned failover": {then: func(w *world) { w.command().must(toWest) }, isGone: true},
 		"a resync, seen from the cluster that is kept": {isGone: true, then: func(w *world) {
-			splitBrain(w)
-			w.command().must(discardWest)
+			w.command().must(forceDamaged)
+			w.command().must(discardNewerWest)
 			w.west.isDown.Store(true)
 		}},
 		"the volume is protected anew": {isGone: true, then: func(w *world) {
@@ -396,7 +396,7 @@ func TestRepairPausesForANodeAndDoesNotHoldUpAForcedFailover(t *testing.T) {
 		go func() { done <- repair(c) }()
 		time.Sleep(time.Minute)
 		require.Empty(t, locksOf(w.west))
-		w.command("b").must(forceWest)
+		w.command("b").accepting(volume.InUseDoubt, volume.DamagedDoubt).must(forceWest)
 		w.setNodeReady(corev1.ConditionTrue)
 		require.ErrorContains(t, <-done, "b: both clusters have changed it")
 		requireData(t, w.east.read("a"), w.west.read("a"), "the repaired copy")

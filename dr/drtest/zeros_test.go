@@ -62,14 +62,14 @@ func TestZerosAreDamageUnlessTrimmingExplainsThem(t *testing.T) {
 		}
 		c := w.command("written")
 		c.DryRun = true
-		require.Contains(t, c.must(forceWest), "4Ki of it didn't match the original")
+		require.Contains(t, c.must(forceDamaged), "4Ki of it didn't match the original")
 
 		a.ofEast = w.newAgent(w.east, w.west)
 		a.ofEast.Repair = true
 		a.round()
 		require.Equal(t, len(names)-1, a.ofEast.verifyAll())
 		w.disaster()
-		w.command().must(forceWest)
+		w.command().must(forceDamaged)
 		for _, name := range names {
 			require.Empty(t, w.east.read(name)[2], name)
 			require.Equal(t, name != "trimmed", slices.Equal(w.east.read(name), w.west.read(name)), name)

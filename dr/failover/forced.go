@@ -32,8 +32,8 @@ import (
 //  1. "lock" keeps other commands away from the volumes. The lock is renewed until the command ends.
 //
 //  2. The steps from "read" to "confirm" only read, and then ask the user. They leave out released volumes, refuse a
-//     volume that has no complete copy, and only warn of other doubts about the data. After a kill, nothing has
-//     changed. "retire" then deletes the standby PVCs that the released volumes still have.
+//     volume that has no complete copy, or a doubt that the user doesn't accept (forced_doubts.go). After a kill,
+//     nothing has changed. "retire" then deletes the standby PVCs that the released volumes still have.
 //
 //  3. "record" writes the time of the data into an annotation of the PV, and creates the PV, the PVC and the CSI
 //     driver's record if they are missing. After a kill, the image is still a read-only copy that pods can't mount,
@@ -159,6 +159,7 @@ func (p *Promoter) SelectionSteps() []run.Step[*Takeover] {
 func (p *Promoter) PlanningSteps() []run.Step[*Takeover] {
 	return []run.Step[*Takeover]{
 		{Name: "check", Each: p.check, IsIndependent: true},
+		{Name: "check", Each: p.findDoubts, IsIndependent: true},
 		{Name: "wait for the time", All: p.awaitReports, IsIndependent: true},
 		{Name: "plan", Each: p.plan, IsIndependent: true},
 	}
@@ -209,7 +210,8 @@ type Promoter struct {
 // Wording has the messages that depend on what the command promotes the copies for. It doesn't change what the steps
 // do.
 type Wording struct {
-	// WarnOfAnswer is called if the API server of the lost cluster answers, even if it denies the request.
+	// WarnOfAnswer is called if the API server of the lost cluster answers, even if it denies the request. It can be
+	// nil.
 	WarnOfAnswer func(lost *volume.Inventory)
 	// ShowData tells the user the DataTime of a copy, and what becomes of that data.
 	ShowData func(*Takeover)
@@ -225,6 +227,8 @@ type Takeover struct {
 	// Peer is the volume in the other cluster if that cluster answers after all, and otherwise nil. The step "check"
 	// also sets it to nil if only the API server answers, and not Ceph.
 	Peer *volume.Side
+	// InLost is like Peer, but only needs the API server to answer.
+	InLost *volume.Side
 	// DataTime is the time of the data that the promotion gives the volume.
 	DataTime rbd.DataTime
 	// Set is the ID of the set whose data the volume ends up with, or zero.
@@ -252,6 +256,8 @@ type Takeover struct {
 	// prepared is closed when the failover has been recorded and the data saved, and preparationErr is the result.
 	prepared       chan struct{}
 	preparationErr error
+	// isOutdated is true if the other cluster has taken the volume over from this image, or may have.
+	isOutdated bool
 	// isSlow is true if data has to be written back or copied, as far as that was known when the user agreed.
 	isSlow bool
 	// stuckAt is the time from which the promotion counts as stuck. It is zero before the first attempt.

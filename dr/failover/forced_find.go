@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/change"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
@@ -31,9 +32,18 @@ func (p *Promoter) Find(ctx context.Context, from, to volume.Cluster) ([]*Takeov
 	}
 	assumedDown := volume.NewInventory(volume.Cluster{Name: from.Name, Err: errors.New("it counts as down")})
 	found := run.Find(ctx, p.Runner, assumedDown, survivor)
-	p.BeginDigest(len(volume.Filter(found, volume.IsProtected)))
 	lost := <-probed
 	p.Lost = lost
+	claims := p.readLostClaims(ctx, survivor)
+	if followRenames(ctx, survivor, claims) {
+		found = run.Find(ctx, p.Runner, assumedDown, survivor)
+	}
+	p.BeginDigest(len(volume.Filter(found, volume.IsProtected)))
+	p.WayBack = run.WayBack{
+		Text: fmt.Sprintf("To go back, finish first. When %s works again, this discards the volumes in %s, with "+
+			"everything that was written to them there", from.Name, to.Name),
+		Commands: []advice.Command{p.RecommendResync(to.Name, from.Name)},
+	}
 	peers := p.peersIn(lost)
 
 	var takeovers []*Takeover
@@ -47,7 +57,8 @@ func (p *Promoter) Find(ctx context.Context, from, to volume.Cluster) ([]*Takeov
 				_, err = observe.PoolInfo(ctx, v.To)
 			}
 			if err == nil {
-				takeovers = append(takeovers, &Takeover{Side: v.To, Peer: peers[v.To.Spec()]})
+				peer := peers[v.To.Spec()]
+				takeovers = append(takeovers, &Takeover{Side: v.To, Peer: peer, InLost: peer})
 			}
 			errs = append(errs, volume.FailureOf(v, err))
 		case len(p.Names) > 0:
@@ -58,7 +69,7 @@ func (p *Promoter) Find(ctx context.Context, from, to volume.Cluster) ([]*Takeov
 			p.Skip(v, "%v", v.Reason)
 		}
 	}
-	p.takenNames = warnOfMissingCopies(ctx, p.Runner, lost, survivor, found)
+	p.takenNames = p.accountFor(ctx, claims, survivor, found)
 	for _, t := range takeovers {
 		if t.Peer != nil && t.Peer.Binding() == pvc.Replaced {
 			p.takenNames.Insert(t.Owner.Key)
@@ -87,18 +98,12 @@ func adviseOnOrder(err error, first *volume.Inventory, second string) error {
 
 // peersIn tells the user whether the lost cluster answers, and returns its volumes by their POOL/NAME.
 func (p *Promoter) peersIn(lost *volume.Inventory) map[string]*volume.Side {
-	if answers := lost.Err == nil || volume.IsDenied(lost.Err); answers {
-		p.Wording.WarnOfAnswer(lost)
-	} else {
+	if answers := lost.Err == nil || volume.IsDenied(lost.Err); !answers {
 		p.Announce("%s can't be reached: %v", lost.Name, lost.Err)
+	} else if p.Wording.WarnOfAnswer != nil {
+		p.Wording.WarnOfAnswer(lost)
 	}
-	peers := map[string]*volume.Side{}
-	for i := range lost.Volumes {
-		if s, err := lost.SideOf(&lost.Volumes[i]); err == nil {
-			peers[s.Spec()] = s
-		}
-	}
-	return peers
+	return sidesByImage(lost)
 }
 
 func (p *Promoter) warnOfAnswer(lost *volume.Inventory) {
@@ -176,6 +181,10 @@ func (p *Promoter) describeRemedy(v *volume.Volume) string {
 // findRelease is like volume.Pair.FindRelease, but works without the image in the other cluster. If that cluster's API
 // server answers, its objects are used, because they are more recent than the last record.
 func (t *Takeover) findRelease(now time.Time) *pvc.Release {
+	if t.IsRenamed() {
+		// The volume only had no PVC between its two names.
+		return nil
+	}
 	isHandedOver := t.Image.NewestNonOrphan().IsDemotion()
 	if t.Peer != nil && !t.Image.IsPrimary() && !isHandedOver {
 		return t.Peer.Release(t.RecordedRelease(), now)

@@ -3,8 +3,10 @@ package failover
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
+	"strings"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -13,63 +15,191 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
-	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-// warnOfMissingCopies names the selected PVCs of the lost cluster that a forced failover can't bring back. It relies on
-// what the survivor last learned, except for the PVCs that the lost cluster's API server still shows. It returns
-// those PVCs.
-func warnOfMissingCopies(
-	ctx context.Context, r *run.Runner, lost, survivor *volume.Inventory, found []*volume.Volume,
-) sets.Set[types.NamespacedName] {
-	images := sets.New[string]()
-	inUse := sets.New[types.NamespacedName]()
-	for _, v := range volume.Filter(found, volume.IsProtected) {
-		images.Insert(v.ImageSpec())
-		if !v.To.IsMarkedReleased() && !v.From.IsMarkedReleased() {
-			inUse.Insert(v.Key)
-		}
+// This file accounts for each PVC of the lost cluster. It goes by the image of a PVC, because the name can have changed
+// since the standby was created, and because somebody else can have set up the mirroring.
+
+// readLostClaims returns the PVCs that the lost cluster is known to have had. It relies on what the survivor last
+// learned, except for the PVCs and the images that the lost cluster's API server still shows.
+func (p *Promoter) readLostClaims(ctx context.Context, survivor *volume.Inventory) []records.ImageClaim {
+	if err := observe.CheckNamespaces(ctx, p.Lost); err != nil {
+		p.Warn("%v", err)
 	}
-	if err := observe.CheckNamespaces(ctx, lost); err != nil {
-		r.Warn("%v", err)
+	claims := observe.ClaimsOf(ctx, p.Lost)
+	recorded, images := map[types.NamespacedName]records.ImageClaim{}, sets.New[volume.Location]()
+	for _, claim := range claims {
+		images.Insert(claim.Image)
 	}
-	_, namespaces := volume.ProtectedClaims(lost, survivor)
-	missing := observe.ClaimsWithoutCopy(ctx, lost, namespaces)
-	for _, s := range lost.MarkedSides() {
-		if s.Binding() == pvc.Claimed && !images.Has(s.Spec()) {
-			missing = append(missing, s.Claim)
-		}
-	}
+	images.Delete(volume.Location{})
 	for _, pool := range survivor.Pools() {
 		if info, _ := observe.PoolInfo(ctx, pool); !info.IsMirrored() {
 			continue
 		}
 		learned, err := observe.Omap(ctx, pool, records.PeerImages.Object)
 		if err != nil {
-			r.Warn("it is unknown whether %s had PVCs without a copy: %v", lost.Name, err)
+			p.Warn("it is unknown whether %s had PVCs without a copy: %v", p.Lost.Name, err)
 		}
-		stillMissing := volume.Filter(records.MissingClaimsIn(learned), func(claim *corev1.PersistentVolumeClaim) bool {
-			// The record can be older than the protection.
+		for _, claim := range describedClaims(learned, pool.PoolName) {
 			key := client.ObjectKeyFromObject(claim)
-			return lost.Claims[key] == nil && !inUse.Has(key)
-		})
-		missing = append(missing, stillMissing...)
+			// Each pool has the same list, but only describes its own images.
+			_, isListed := recorded[key]
+			isNews := !isListed || claim.Image.PoolName == pool.PoolName
+			if isNews && p.Lost.Claims[key] == nil && !images.Has(claim.Image) {
+				recorded[key] = claim
+			}
+		}
 	}
-	keys := sets.New[types.NamespacedName]()
-	names := sets.New[string]()
-	for _, claim := range volume.Filter(missing, r.Selects) {
-		keys.Insert(client.ObjectKeyFromObject(claim))
-		names.Insert(r.Label(client.ObjectKeyFromObject(claim)))
+	return slices.AppendSeq(claims, maps.Values(recorded))
+}
+
+// describedClaims returns the PVCs that a pool lists as having no standby. Those that the lost cluster's volume agent
+// has described with their images get that description, which has their spec.
+func describedClaims(learned records.Omap, pool string) []records.ImageClaim {
+	claims := records.MissingClaimsIn(learned)
+	if len(claims) == 0 {
+		return nil
 	}
+	described := map[types.NamespacedName]records.ImageClaim{}
+	for name, record := range records.PeerImages.All(learned) {
+		at := volume.Location{PoolName: pool, ImageName: name}
+		if pv := record.DecodePV(at.Spec()); pv != nil && record.Released == nil {
+			claim := pvc.FormerClaim(pv)
+			described[client.ObjectKeyFromObject(claim)] = records.ImageClaim{PersistentVolumeClaim: claim, Image: at}
+		}
+	}
+	for i, claim := range claims {
+		full, isDescribed := described[client.ObjectKeyFromObject(claim)]
+		if isDescribed && (claim.Image == full.Image || claim.Image == volume.Location{}) {
+			claims[i] = full
+		}
+	}
+	return claims
+}
+
+// sidesByImage returns the RBD volumes of a cluster by their POOL/NAME.
+func sidesByImage(cluster *volume.Inventory) map[string]*volume.Side {
+	sides := map[string]*volume.Side{}
+	for i := range cluster.Volumes {
+		s, err := cluster.SideOf(&cluster.Volumes[i])
+		if earlier := sides[s.Spec()]; err == nil && (earlier == nil || !earlier.IsBound()) {
+			sides[s.Spec()] = s
+		}
+	}
+	return sides
+}
+
+// followRenames gives each standby the name that its PVC last had in the lost cluster, because that is the one which
+// the application's manifests ask for. It only changes the inventory, and returns whether it has.
+func followRenames(ctx context.Context, survivor *volume.Inventory, claims []records.ImageClaim) (hasRenamed bool) {
+	sides := sidesByImage(survivor)
+	for _, claim := range claims {
+		s := sides[claim.Image.Spec()]
+		if s == nil || !s.IsMarked() || client.ObjectKeyFromObject(s.Claim) == client.ObjectKeyFromObject(claim) {
+			continue
+		}
+		// Pods can be using a primary image under its present name. If the image can't be read, nothing is promoted.
+		if observe.ReadImage(ctx, s) == nil && !s.Image.IsPrimary() {
+			s.Rename(claim.PersistentVolumeClaim)
+			hasRenamed = true
+		}
+	}
+	return hasRenamed
+}
+
+// accountFor tells the user about each selected PVC of the lost cluster that the failover doesn't bring back. It
+// returns the PVCs whose data isn't in a volume of their name.
+func (p *Promoter) accountFor(
+	ctx context.Context, claims []records.ImageClaim, survivor *volume.Inventory, found []*volume.Volume,
+) sets.Set[types.NamespacedName] {
+	sides, selected, inUse := sidesByImage(survivor), map[string]*volume.Volume{}, sets.New[types.NamespacedName]()
+	for _, v := range volume.Filter(found, volume.IsProtected) {
+		selected[v.ImageSpec()] = v
+		if !v.To.IsMarkedReleased() && !v.From.IsMarkedReleased() {
+			inUse.Insert(v.Key)
+		}
+	}
+	taken, withoutCopy := sets.New[types.NamespacedName](), map[string][]string{}
 	var warnings []advice.Warning
-	for _, name := range sets.List(names) {
-		warnings = append(warnings, advice.Warning{
-			Subject: name,
-			Text: fmt.Sprintf("the PVC had no copy when %s last heard from %s, so the failover can't recover it.",
-				survivor.Name, lost.Name),
-		})
+	for _, claim := range claims {
+		key, v := client.ObjectKeyFromObject(claim), selected[claim.Image.Spec()]
+		// A record without an image can be older than the protection.
+		mayBeProtected := claim.Image == volume.Location{} && p.Lost.Claims[key] == nil && inUse.Has(key)
+		if isFound := v != nil && v.Key == key; isFound || mayBeProtected || !p.Selects(claim.PersistentVolumeClaim) {
+			continue
+		}
+		taken.Insert(key)
+		s := sides[claim.Image.Spec()]
+		if s == nil && v != nil {
+			s = v.From
+		}
+		if whereabouts := describeCopy(ctx, claim, s, survivor); whereabouts != "" {
+			warnings = append(warnings, advice.Warning{Subject: p.Label(key), Text: whereabouts})
+		} else {
+			withoutCopy[key.Namespace] = append(withoutCopy[key.Namespace], key.Name)
+		}
 	}
-	r.WarnOfAll(warnings)
-	return keys
+	slices.SortFunc(warnings, func(a, b advice.Warning) int { return strings.Compare(a.Subject, b.Subject) })
+	p.WarnOfAll(warnings)
+	for _, namespace := range slices.Sorted(maps.Keys(withoutCopy)) {
+		p.Warn("the failover can't recover these PVCs of namespace %s, which had no copy when %s last heard from %s: %s",
+			namespace, survivor.Name, p.Lost.Name, volume.ListClaims(withoutCopy[namespace], p.Verbose))
+	}
+	return taken
+}
+
+// describeCopy says where the surviving cluster has the data of a PVC that the failover doesn't bring back. s is the
+// volume with its image there, or nil. It returns "" if it is certain that there is no copy.
+func describeCopy(ctx context.Context, claim records.ImageClaim, s *volume.Side, survivor *volume.Inventory) string {
+	if claim.Image == (volume.Location{}) {
+		return ""
+	}
+	image := claim.Image.Spec()
+	hasData, err := searchPools(ctx, survivor, claim.Image)
+	switch {
+	case err != nil:
+		return fmt.Sprintf("it is unknown whether %s has a copy of its image %s: %v", survivor.Name, image, err)
+	case !hasData:
+		return ""
+	case s == nil:
+		return fmt.Sprintf("%s has a copy of its image %s, but no PersistentVolume for that. Create a static "+
+			"PersistentVolume and the PVC for the image, and run the command again", survivor.Name, image)
+	case client.ObjectKeyFromObject(s.Claim) == client.ObjectKeyFromObject(claim):
+		return fmt.Sprintf("%s has a copy of it, but the command doesn't select that. Run it again with -n %s %s",
+			survivor.Name, claim.Namespace, claim.Name)
+	}
+	return fmt.Sprintf("its data is in %s, but under the PVC %s. Fail that PVC over, and let the application use it, "+
+		"or bind PersistentVolume %s to a new PVC (%s)", survivor.Name, client.ObjectKeyFromObject(s.Claim), s.PV.Name,
+		advice.Docs+"use/disaster.md#if-a-pvc-was-renamed")
+}
+
+// searchPools returns whether a pool of this name in the surviving cluster has data of the image. It looks in each Ceph
+// cluster that the inventory knows, because the pool doesn't need a StorageClass to receive copies.
+func searchPools(ctx context.Context, survivor *volume.Inventory, image volume.Location) (bool, error) {
+	for _, known := range survivor.Pools() {
+		s := survivor.EmptySide()
+		s.Location = image
+		s.RookNamespace = known.RookNamespace
+		info, err := observe.PoolInfo(ctx, s)
+		if err != nil && !observe.IsForeign(ctx, s, err) {
+			return false, err
+		}
+		if !info.IsMirrored() {
+			continue
+		}
+		ids, err := observe.Once(s, "images in "+s.PoolName,
+			func() (map[string]string, error) { return s.Pool().ImageIDs(ctx) })
+		if err != nil {
+			return false, survivor.Unreadable("list the images of pool "+s.PoolName, err)
+		}
+		if ids[s.ImageName] == "" {
+			continue
+		}
+		err = observe.ReadImage(ctx, s)
+		if _, hasCopy := s.Image.NewestComplete(); err != nil || hasCopy || s.Image.IsWritable() {
+			return true, err
+		}
+	}
+	return false, nil
 }

@@ -35,17 +35,13 @@ func (p *Promoter) check(ctx context.Context, t *Takeover) error {
 			p.WarnOf(t, "%v", err)
 		}
 	}
-	verified := *t.Side
-	if t.trashed.Exists() {
-		verified.Image = t.trashed
-	}
-	t.Owner.Verification, t.verificationErr = records.LastVerification(ctx, &verified)
+	t.readPeer(ctx)
+	t.readVerification(ctx)
 	if last := t.Owner.Verification; last != nil && last.Result == volume.Equal {
 		if restarted, err := observe.LastRestart(ctx, t.Side); err != nil || restarted.After(last.Time) {
 			last.Result = volume.Outdated
 		}
 	}
-	t.readPeer(ctx)
 	if t.LastForcedFailover() == nil || t.Image.IsPrimary() {
 		return nil
 	}
@@ -54,6 +50,19 @@ func (p *Promoter) check(ctx context.Context, t *Takeover) error {
 	complete, _ := t.Image.NewestComplete()
 	t.wasResumed = saved != nil && saved.Point == nil && saved.Complete != complete.ID
 	return err
+}
+
+// readVerification also asks the other cluster if that answers, because a result is recorded there first.
+func (t *Takeover) readVerification(ctx context.Context) {
+	verified := *t.Side
+	if t.trashed.Exists() {
+		verified.Image = t.trashed
+	}
+	sides := []*volume.Side{&verified}
+	if t.Peer != nil {
+		sides = append(sides, t.Peer)
+	}
+	t.Owner.Verification, t.verificationErr = records.LastVerification(ctx, sides...)
 }
 
 // checkPromotable returns nil for an image that is already primary, that has consistent data to promote, or that is
@@ -199,6 +208,10 @@ func (p *Promoter) showData(t *Takeover) {
 // ShowPlan tells the user the time of a copy's data, and warns of any doubts about that data.
 func (p *Promoter) ShowPlan(t *Takeover) {
 	p.Wording.ShowData(t)
+	if t.IsRenamed() {
+		p.Say(t, "its PVC has been renamed in %s, so this PVC replaces %s in %s", p.Lost.Name, t.FormerName(),
+			t.Cluster.Name)
+	}
 	if t.DataTime.ClockAheadSeconds > 0 {
 		p.WarnOf(t, "%s", volume.DescribeClockSkew(t.DataTime, t.Cluster.Name))
 	}
@@ -240,6 +253,7 @@ func (p *Promoter) showAndConfirm(ctx context.Context, takeovers []*Takeover) er
 	}
 	var copies []*Takeover
 	for _, t := range takeovers {
+		t.doubtIfDamaged()
 		switch t.Image.Phase() {
 		case rbd.CompleteCopy, rbd.HalfCopied, rbd.Demoted, rbd.Orphaned, rbd.Hidden:
 			copies = append(copies, t)
@@ -261,18 +275,26 @@ func (p *Promoter) showAndConfirm(ctx context.Context, takeovers []*Takeover) er
 			// The plan has refused these.
 		}
 	}
-	if len(copies) == 0 {
+	if len(copies) > 0 {
+		p.warnOfAllCopies(ctx, copies, takeovers)
+	}
+	run.SettleDoubts(p.Runner, takeovers, "use these volumes in "+takeovers[0].Cluster.Name)
+	if !slices.ContainsFunc(copies, func(t *Takeover) bool { return t.Owner.IsActive() }) {
 		p.EndDigest()
 		return nil
 	}
-	p.ShowTimes(withEarlierRuns(copies, takeovers))
-	risk.WarnOfPartialGroups(ctx, p.Runner, volume.Destinations(takeovers))
+	return p.RequireConfirmation(
+		fmt.Sprintf("All later writes are lost. The application must not serve users in the other "+
+			"cluster, even when that cluster returns. Promote these volumes in %s?", copies[0].Cluster.Name))
+}
+
+// warnOfAllCopies shows what concerns the copies together. They are among all of the command's volumes.
+func (p *Promoter) warnOfAllCopies(ctx context.Context, copies, all []*Takeover) {
+	p.ShowTimes(withEarlierRuns(copies, all))
+	risk.WarnOfPartialGroups(ctx, p.Runner, volume.Destinations(all))
 	// The user may have named the wrong cluster as the lost one, and each pool can have a different peer.
 	if i := slices.IndexFunc(copies, func(t *Takeover) bool { return t.Image.Report.HasLivePeer() }); i >= 0 {
 		p.Warn("the peer of pool %s was still connected to %s a moment ago. Make sure that "+
 			"it is the cluster that is down.", copies[i].PoolName, copies[i].Cluster.Name)
 	}
-	return p.RequireConfirmation(
-		fmt.Sprintf("All later writes are lost. The application must not serve users in the other "+
-			"cluster, even when that cluster returns. Promote these volumes in %s?", copies[0].Cluster.Name))
 }

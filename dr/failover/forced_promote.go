@@ -26,14 +26,20 @@ import (
 // last step, because a write that Kubernetes denies is no reason to leave the image behind.
 func (p *Promoter) recordFailover(ctx context.Context, t *Takeover) {
 	annotations := map[string]string{v1alpha1.ReleasedAnnotation: ""}
-	if !t.Image.IsPrimary() {
+	switch record := t.LastForcedFailover(); {
+	case !t.Image.IsPrimary():
 		annotations[v1alpha1.ForcedFailoverAnnotation] = pvc.Encode(t.newRecord(time.Now()))
 		maps.Copy(annotations, t.UnusedAnnotation())
-	} else if record := t.LastForcedFailover(); record != nil && record.IsUndeleting {
+	case t.isOutdated:
+		// The image is about to get writes that a resync in the usual direction would discard.
+		annotations[v1alpha1.ForcedFailoverAnnotation] = pvc.Encode(t.newRecord(time.Now()))
+	case record != nil && record.IsUndeleting:
 		record.IsUndeleting = false
 		annotations[v1alpha1.ForcedFailoverAnnotation] = pvc.Encode(record)
 	}
-	t.volumeErr = change.WritePV(ctx, p.Runner, t.Side, annotations)
+	if t.volumeErr = t.DeleteFormerClaim(ctx, p.Writer(t.Side)); t.volumeErr == nil {
+		t.volumeErr = change.WritePV(ctx, p.Runner, t.Side, annotations)
+	}
 	if t.volumeErr == nil && t.usableErr == nil && t.HasPV() {
 		t.volumeErr = change.WriteCSIRecord(ctx, p.Runner, t.Side)
 	}
@@ -74,7 +80,7 @@ func (t *Takeover) newRecord(now time.Time) volume.FailoverRecord {
 	complete, _ := t.Image.NewestComplete()
 	record := volume.FailoverRecord{
 		At: now.UTC().Truncate(time.Second), ImageID: t.Image.ID, Snapshot: complete.ID, Data: t.DataTime,
-		UnfinishedSnapshots: t.unfinishedSnapshots,
+		UnfinishedSnapshots: t.unfinishedSnapshots, WasOutdated: t.isOutdated,
 	}
 	if t.needsUndeletion() {
 		record.ImageID, record.Snapshot, record.IsUndeleting = t.undeletion.ImageID, 0, true

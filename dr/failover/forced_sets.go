@@ -65,7 +65,7 @@ func (t *Takeover) isTooFarAhead(copied rbd.DataTime, set group.Set) bool {
 	return copied.Time.Sub(set.Time) > group.MaxAge(t.Interval().Duration())
 }
 
-// chooseSets decides for each group whether its volumes go back to its newest set, and warns if they don't.
+// chooseSets decides for each group whether its volumes go back to its newest set, and doubts them if they don't.
 func (p *Promoter) chooseSets(ctx context.Context, takeovers []*Takeover) error {
 	demands := map[string]volume.Demands{}
 	groups := byNamespace(volume.Filter(takeovers, func(t *Takeover) bool { return t.Owner.Release == nil }))
@@ -81,7 +81,7 @@ func (p *Promoter) chooseSets(ctx context.Context, takeovers []*Takeover) error 
 			err = checkRestorable(ctx, changing, kept.newest, demands)
 		}
 		if err != nil {
-			p.warnOfUnusedSet(selected, kept.newest, err)
+			p.doubtWithoutSet(changing, kept.newest, err)
 			continue
 		}
 		for _, t := range selected {
@@ -177,16 +177,26 @@ func checkRestorable(
 	return nil
 }
 
-func (p *Promoter) warnOfUnusedSet(selected []*Takeover, set group.Set, why error) {
-	namespace := selected[0].Owner.Key.Namespace
-	const warning = "the consistency group %s gets the newest copies of its volumes, which may not fit together, " +
-		"because %v"
-	if slices.ContainsFunc(selected, func(t *Takeover) bool { return !set.Points[t.Location].IsFinished() }) {
-		p.Warn(warning+" (%s).", namespace, why, group.Page)
+// doubtWithoutSet doubts the volumes of a group that get their newest copies. A single member fits together with
+// itself.
+func (p *Promoter) doubtWithoutSet(changing []*Takeover, set group.Set, why error) {
+	namespace := changing[0].Owner.Key.Namespace
+	if len(changing) == 1 && len(group.Members(changing[0].Cluster, namespace)) == 1 {
 		return
 	}
-	p.Warn(warning+". To get the set instead, now or afterwards, run the failover with only -n %s --all %s", namespace,
-		why, namespace, volume.AsOfFlags(set.Latest()))
+	doubt := volume.Doubt{
+		Kind: volume.NoSetDoubt, Remedy: "See " + group.Page,
+		Text: fmt.Sprintf("the consistency group %s gets the newest copies of its volumes, which may not fit "+
+			"together, because %v", namespace, why),
+	}
+	if !slices.ContainsFunc(changing, func(t *Takeover) bool { return !set.Points[t.Location].IsFinished() }) {
+		doubt.Remedy = ""
+		doubt.Text += fmt.Sprintf(". To get the set instead, now or afterwards, run the failover with only -n %s "+
+			"--all %s", namespace, volume.AsOfFlags(set.Latest()))
+	}
+	for _, t := range changing {
+		t.Owner.AddDoubt(doubt)
+	}
 }
 
 // goesBack returns whether the image gets the data of a recovery point after its promotion.

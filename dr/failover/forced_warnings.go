@@ -105,7 +105,7 @@ func describeTimeSpread(copies []*Takeover) string {
 	return fmt.Sprintf("these volumes have older data than %s: %s", newest.Owner.Key.Name, strings.Join(older, ", "))
 }
 
-// showVerification says when the copy was last verified, and warns of known damage.
+// showVerification says when the copy was last verified.
 func (p *Promoter) showVerification(t *Takeover) {
 	last := t.Owner.Verification
 	switch {
@@ -114,8 +114,7 @@ func (p *Promoter) showVerification(t *Takeover) {
 	case last == nil:
 		p.Say(t, "the copy has never been verified")
 	case last.Result == volume.Different:
-		p.WarnOf(t, "when the copy was verified at %s, %s of it didn't match the original. Check the data "+
-			"before you use it", last.Time.Format(time.RFC3339), volume.FormatBytes(last.DifferentBytes))
+		// That is a doubt.
 	case last.Result == volume.Outdated:
 		p.WarnOf(t, "rbd-mirror has restarted since the copy was last verified, which can damage a copy. Check the "+
 			"data before you use it")

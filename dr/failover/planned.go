@@ -74,6 +74,7 @@ func Planned(ctx context.Context, o run.Options, from, to volume.Cluster, choice
 			r.InheritNotes(notes)
 			f := &plannedFailover{Runner: r, choices: choices, decisions: prepared.decisions}
 			f.downtime.stopped = prepared.stopped
+			r.WayBack = nothingDemoted
 			moves, err := f.findMoves(ctx, from, to, prepared)
 			if err != nil {
 				return err
@@ -95,15 +96,16 @@ func Planned(ctx context.Context, o run.Options, from, to volume.Cluster, choice
 	return report
 }
 
+var nothingDemoted = run.WayBack{Text: "This run hasn't demoted any volume, so there is nothing to take back"}
+
 type plannedFailover struct {
 	*run.Runner
 	decisions
 
 	choices Options
 	// staying are the released volumes that don't move.
-	staying []*volume.Volume
-	// wayBack says how to take the failover back. It is empty until the demotion begins.
-	wayBack string
+	staying          []*volume.Volume
+	hasBegunToDemote bool
 	// hasLateWrites is true if a demoted image has data that its copy lacks, or a client that can still write to it.
 	hasLateWrites bool
 	// mustGoBack is true if the volumes have to return to the first cluster, to be repaired there and to leave again.
@@ -267,6 +269,11 @@ func (f *plannedFailover) check(ctx context.Context, m *move, receivers []*pvc.V
 	if err := errors.Join(observe.CheckBothMirrored(ctx, m.Pair), m.CheckNotSplit()); err != nil {
 		return err
 	}
+	if m.To.Image.IsPrimary() && m.Reversed().HasDiverged() {
+		// Ceph takes a while to report the split-brain after one of two primary images has been demoted.
+		return obstacle.Refuse("it is already primary in %s, but lacks data that %s has (split-brain): discard one "+
+			"version with volume resync", m.To.Cluster.Name, m.From.Cluster.Name)
+	}
 	if isLeaving(m) {
 		err := errors.Join(observe.CheckWayOpen(ctx, m.Pair), m.To.CheckAdopted(m.From.Cluster.Inventory))
 		if err != nil {
@@ -384,7 +391,7 @@ func (f *plannedFailover) forgetForcedFailovers(ctx context.Context, p volume.Pa
 }
 
 func (f *plannedFailover) demote(ctx context.Context, moves []*move) error {
-	f.wayBack = describeWayBack(moves)
+	f.hasBegunToDemote, f.WayBack = true, f.wayBack(moves)
 	return volume.ForEach(moves, func(m *move) error {
 		if !m.wasPrimary {
 			return nil

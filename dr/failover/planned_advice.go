@@ -4,15 +4,19 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"k8s.io/client-go/util/exec"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -25,42 +29,52 @@ var errLateClient = errors.New("these volumes weren't promoted, because those wr
 // explainFailure says where the volumes are and what to do next, if the command has failed after it had begun to demote
 // them.
 func (f *plannedFailover) explainFailure(ctx context.Context, moves []*move) error {
-	if f.wayBack == "" || f.DryRun || f.Report().Err() == nil {
+	if !f.hasBegunToDemote || f.DryRun || f.Report().Err() == nil {
 		return nil
 	}
-	f.showPrimaries(ctx, moves)
+	isAnyUnknown := f.showPrimaries(ctx, moves)
 	f.FlushProgress()
 	if f.hasLateWrites {
-		return fmt.Errorf("%w. To keep them, go back: %s. Then stop any client, and fail over again",
-			errLateClient, f.wayBack)
+		var errs []error
+		for _, command := range f.WayBack.Commands {
+			errs = append(errs, advice.Error{Command: command, Err: fmt.Errorf("%w. To keep them, go back with this "+
+				"command, stop any client, and fail over again", errLateClient)})
+		}
+		return errors.Join(errs...)
 	}
-	if slices.ContainsFunc(moves, func(m *move) bool { return !m.From.Image.IsPrimary() }) {
-		f.Announce("To continue, run the same command again. To go back, %s.", f.wayBack)
+	if isAnyUnknown || slices.ContainsFunc(moves, func(m *move) bool { return !m.From.Image.IsPrimary() }) {
+		f.ExplainUnfinished()
 	}
 	return nil
 }
 
-// describeWayBack says how to take back a failover that is about to begin, without moving volumes that it didn't move.
-func describeWayBack(moves []*move) string {
-	from, to := moves[0].From.Cluster.Name, moves[0].To.Cluster.Name
-	var moving []string
-	for _, m := range moves {
-		if !m.To.Image.IsPrimary() {
-			moving = append(moving, m.Label)
-		}
-	}
+// wayBack says how to take back a failover that is about to begin, without moving volumes that it didn't move.
+func (f *plannedFailover) wayBack(moves []*move) run.WayBack {
+	back := []string{"failover", moves[0].To.Cluster.Name, moves[0].From.Cluster.Name}
+	way := run.WayBack{Text: "To go back, run"}
+	moving := volume.Filter(moves, func(m *move) bool { return !m.To.Image.IsPrimary() })
 	if len(moving) == len(moves) || len(moving) == 0 {
-		return fmt.Sprintf("run the same command with %s before %s", to, from)
+		way.Commands = []advice.Command{f.Recommend(back...)}
+		return way
 	}
-	return fmt.Sprintf("run it with %s before %s for %s. The other volumes were already primary in %[1]s",
-		to, from, strings.Join(moving, ", "))
+	// The other volumes were already primary in the second cluster.
+	names := map[string][]string{}
+	for _, m := range moving {
+		names[m.Key.Namespace] = append(names[m.Key.Namespace], m.Key.Name)
+	}
+	for _, namespace := range slices.Sorted(maps.Keys(names)) {
+		selection := pvc.Selection{Namespace: namespace, Names: names[namespace]}
+		way.Commands = append(way.Commands, advice.Volume(slices.Concat(back, selection.Arguments())...))
+	}
+	return way
 }
 
 // lastReadTimeout keeps a cluster that is down from delaying the end of a command that has failed.
 const lastReadTimeout = 30 * time.Second
 
-// showPrimaries says where each volume is primary now. It also works after Ctrl-C.
-func (f *plannedFailover) showPrimaries(ctx context.Context, moves []*move) {
+// showPrimaries says where each volume is primary now, and returns whether that is unknown for any of them. It also
+// works after Ctrl-C.
+func (f *plannedFailover) showPrimaries(ctx context.Context, moves []*move) (isAnyUnknown bool) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastReadTimeout)
 	defer cancel()
 	// The last read of an image can be from before its demotion, so an image that can't be read now is forgotten.
@@ -76,6 +90,8 @@ func (f *plannedFailover) showPrimaries(ctx context.Context, moves []*move) {
 	})
 	for i, m := range moves {
 		switch where := m.Primaries(); {
+		case f.SayIfUnknown(m):
+			isAnyUnknown = true
 		case len(where) > 0:
 			f.Conclude(m, "now primary in %s", strings.Join(where, " and "))
 		case errs[i] != nil:
@@ -84,6 +100,7 @@ func (f *plannedFailover) showPrimaries(ctx context.Context, moves []*move) {
 			f.Say(m, "now primary in neither cluster; no data is lost")
 		}
 	}
+	return isAnyUnknown
 }
 
 // seemsDown returns whether an error says that a cluster couldn't be reached, rather than that it has said no.

@@ -46,6 +46,7 @@ func prepareFailover(
 	prepared := preparation{volumes: map[string]*verify.Task{}, decisions: d}
 	report := o.Run(ctx, func(ctx context.Context, r *run.Runner) error {
 		f := &plannedFailover{Runner: r, choices: choices, decisions: d}
+		r.WayBack = nothingDemoted
 		moves, err := f.findMoves(ctx, from, to, preparation{})
 		if err != nil {
 			return err

@@ -18,6 +18,10 @@ func GroupAnnotations(ctx context.Context, s *volume.Side) (group.Annotations, e
 	namespace, _ := s.Cluster.Namespace(ctx, name)
 	found := group.Annotations{namespace.Annotations[v1alpha1.ConsistencyGroupAnnotation]}
 	for _, member := range group.Members(s.Cluster, name) {
+		if member.RookNamespace != s.RookNamespace {
+			// The volumes of a set are in one Ceph cluster, so another one that is down doesn't matter.
+			continue
+		}
 		stored, err := Omap(ctx, member, records.PeerImages.Object)
 		if err != nil {
 			return found, err

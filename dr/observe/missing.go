@@ -3,7 +3,6 @@ package observe
 import (
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -14,6 +13,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -24,11 +24,12 @@ func readNeed(
 	ctx context.Context, i *volume.Inventory, claim *corev1.PersistentVolumeClaim, protected sets.Set[string],
 ) volume.Need {
 	namespace, _ := i.Namespace(ctx, claim.Namespace)
+	counts := !pvc.IsExcused(claim, namespace)
 	need := volume.Need{
 		IsRequested: pvc.IsRequested(claim, namespace), LabelErr: pvc.CheckLabels(claim, namespace),
-		HasProtectedNeighbor: protected.Has(claim.Namespace) && pvc.CheckNeedsCopy(claim) == nil,
+		Counts: counts, HasProtectedNeighbor: counts && protected.Has(claim.Namespace),
 	}
-	if !need.IsRequired() {
+	if !counts {
 		return need
 	}
 	if err := (&pvc.Volume{Cluster: i.Inventory, Claim: claim}).CheckUnmanaged(ctx); obstacle.IsRefused(err) {
@@ -37,14 +38,14 @@ func readNeed(
 	return need
 }
 
-// CheckNamespaces returns why the labels of a cluster's namespaces are unknown, so that PVCs which ask for protection
-// may have been overlooked. It returns nil for a cluster that doesn't answer at all.
+// CheckNamespaces returns why the labels of a cluster's namespaces are unknown, so that only the labels of the PVCs
+// have counted. It returns nil for a cluster that doesn't answer at all.
 func CheckNamespaces(ctx context.Context, i *volume.Inventory) error {
 	if i.Claims == nil {
 		return nil
 	}
 	if _, err := i.Namespace(ctx, ""); err != nil {
-		return fmt.Errorf("it is unknown which namespaces ask for protection, so some PVCs may not be listed: %w", err)
+		return fmt.Errorf("it is unknown which namespaces ask for protection or have opted out: %w", err)
 	}
 	return nil
 }
@@ -105,18 +106,45 @@ func hasReleased(i *volume.Inventory, key types.NamespacedName) bool {
 	})
 }
 
-// ClaimsWithoutCopy returns the PVCs of a cluster that are required to have a copy, but whose PersistentVolumes aren't
-// marked as protected. protected are the namespaces that have protected PVCs. It doesn't ask Ceph.
-func ClaimsWithoutCopy(
-	ctx context.Context, i *volume.Inventory, protected sets.Set[string],
-) []*corev1.PersistentVolumeClaim {
-	covered := sets.New[*corev1.PersistentVolumeClaim]()
-	for _, s := range i.MarkedSides() {
-		if s.Binding() != pvc.Released {
-			covered.Insert(s.Claim)
+// ClaimsOf returns the PVCs of a cluster that are protected or are expected to be, with their images. It doesn't ask
+// Ceph, so the caller has to find out which of them have a copy.
+func ClaimsOf(ctx context.Context, i *volume.Inventory) []records.ImageClaim {
+	var found []records.ImageClaim
+	sides := map[*corev1.PersistentVolumeClaim]*volume.Side{}
+	for n := range i.Volumes {
+		s, _ := i.SideOf(&i.Volumes[n])
+		sides[s.Claim] = s
+		if s.IsMarked() && s.IsBound() {
+			found = append(found, records.ClaimOf(s))
 		}
 	}
-	return volume.Filter(slices.Collect(maps.Values(i.Claims)), func(claim *corev1.PersistentVolumeClaim) bool {
-		return !covered.Has(claim) && readNeed(ctx, i, claim, protected).IsRequired()
-	})
+	names, namespaces := volume.ProtectedClaims(i)
+	for key, claim := range i.Claims {
+		s := sides[claim]
+		if s == nil {
+			s = i.EmptySide()
+			s.Claim = claim
+		}
+		// A pending PVC may only be waiting for the standby of a protected volume.
+		isPlaceholder := s.PV == nil && names.Has(key) && !hasReleased(i, key)
+		isListed := s.IsMarked() && s.IsBound()
+		if !isListed && !isPlaceholder && readNeed(ctx, i, claim, namespaces).IsExpected() {
+			found = append(found, records.ClaimOf(s))
+		}
+	}
+	return found
+}
+
+// readRefusal sets the AgentRefusal of a volume that has no copy.
+func readRefusal(ctx context.Context, o *Observation) {
+	s := o.ClaimedSide()
+	if s == nil || o.Protection != volume.Unprotected {
+		return
+	}
+	// The volume is reported either way, so a record that can't be read only leaves the reason out.
+	stored, _ := Omap(ctx, s, records.Images.Object)
+	record := records.MissingClaims.Lookup(stored, o.Key.String())
+	if time.Since(records.Heartbeats.Lookup(stored, "").Time) <= agentSilence && record.Image == s.Spec() {
+		o.AgentRefusal = record.Refusal
+	}
 }

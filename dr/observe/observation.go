@@ -5,6 +5,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbdmirror"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
@@ -12,9 +13,11 @@ import (
 )
 
 // Observation is all that is known about a volume at one time, as plain values. Package status judges it. For a volume
-// that isn't protected, only the embedded Volume is set.
+// that isn't protected, only the embedded Volume and AgentRefusal are set.
 type Observation struct {
 	*volume.Volume
+	// AgentRefusal is why the volume agent doesn't protect a PVC, as that agent has published it.
+	AgentRefusal string
 	// Sites has an entry for From and one for To, in that order.
 	Sites [2]Site
 	// Trash is only read if neither cluster has an image.
@@ -67,6 +70,8 @@ type Site struct {
 	// IsPoolFull is true if the pool of the copy is known to have no free space.
 	IsPoolFull bool
 	Guard      *Guard
+	// Differences say how the standby objects differ from those that would be created today.
+	Differences []pvc.Difference
 	// DeploymentWarnings say why the application's manifests might not work in this cluster.
 	DeploymentWarnings []string
 	// Errors say why some of these fields are missing. Entries can be nil.

@@ -19,7 +19,9 @@ const agentSilence = 10 * time.Minute
 func Volumes(ctx context.Context, found []*volume.Volume) []*Observation {
 	var all []*Observation
 	for _, v := range found {
-		all = append(all, newObservation(v))
+		o := newObservation(v)
+		readRefusal(ctx, o)
+		all = append(all, o)
 	}
 	protected := onlyProtected(all)
 	_ = volume.ForEach(protected, func(o *Observation) error {
@@ -231,6 +233,9 @@ func readStandby(ctx context.Context, d Direction) {
 	}
 	if s.AwaitsApplication() {
 		readGuard(ctx, s)
+	}
+	if d.There.Image.IsPrimary() && d.There.HasPV() && s.HasPV() {
+		s.Differences = s.Side.Differences(ctx, &d.There.Volume)
 	}
 	if d.There.HasAPI() && d.There.Image.IsPrimary() {
 		s.DeploymentWarnings = s.Side.DeploymentWarnings(ctx, &d.There.Volume)

@@ -335,6 +335,7 @@ func (c choice) describe(ctx context.Context, now time.Time) (records.Point, err
 	p := records.Point{
 		Used: c.used, IsTemporary: !c.set.IsZero(),
 		Image: ImageName(c.To.ImageName, now), Time: c.time,
+		IsDamaged:    c.Verification.CheckNotDamaged() != nil,
 		IsUnverified: !c.IsVerified, Set: c.set, IsWithoutSet: c.Members != nil && c.set.IsZero(),
 	}
 	for _, v := range found.Daemons {
@@ -408,10 +409,10 @@ func (k *Keeper) markSuspects(ctx context.Context, s *subject) error {
 	}
 	for _, p := range s.points {
 		// The verification has read a snapshot from up to one interval before it began.
-		if !p.IsFinished() || p.IsUnverified || p.Time.Before(s.memory.equal.Add(-s.Interval)) {
+		if !p.IsFinished() || p.IsDamaged || p.Time.Before(s.memory.equal.Add(-s.Interval)) {
 			continue
 		}
-		p.IsUnverified = true
+		p.IsUnverified, p.IsDamaged = true, true
 		err := k.rewrite(ctx, []target{{s, p}}, "mark the recovery point of %s as unverified")[0]
 		if obstacle.IsPending(err) {
 			return nil

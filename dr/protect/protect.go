@@ -16,6 +16,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/risk"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -66,6 +67,7 @@ type Options struct {
 func Run(ctx context.Context, o run.Options, from, to volume.Cluster, choices Options) run.Report {
 	return o.Run(ctx, func(ctx context.Context, r *run.Runner) error {
 		p := protector{r, choices}
+		r.WayBack.Text = "To go back, run volume unprotect for the PVCs that weren't protected before"
 		first, second := run.ReadInventories(ctx, p.Runner, from, to)
 		if err := errors.Join(first.Err, second.Err); err != nil {
 			return err
@@ -75,7 +77,7 @@ func Run(ctx context.Context, o run.Options, from, to volume.Cluster, choices Op
 			return err
 		}
 		run.Steps(ctx, r, tasks, p.steps())
-		return reportMissingCopies(ctx, r, first)
+		return reportMissingCopies(ctx, r, from, to)
 	})
 }
 
@@ -130,6 +132,9 @@ func (p protector) findTasks(ctx context.Context, from, to *volume.Inventory) ([
 		if isCandidate && p.choices.OnlyProtected && !v.From.IsMarked() {
 			return false
 		}
+		if isCandidate && p.Namespace == "" && isInExcusedNamespace(v) {
+			return false
+		}
 		canBeProtected := isCandidate && v.From.HasClaim()
 		return v.Protection == volume.Protected || canBeProtected
 	}
@@ -145,7 +150,9 @@ func (p protector) findTasks(ctx context.Context, from, to *volume.Inventory) ([
 			v.Accept()
 			tasks = append(tasks, &task{Volume: v})
 		case v.From.HasClaim() && len(p.Names) == 0:
-			if v.Protection == volume.Unprotected {
+			if isInExcusedNamespace(v) {
+				v.Reason = obstacle.Refuse("its namespace has opted out with the label %s=false", v1alpha1.ProtectLabel)
+			} else if v.Protection == volume.Unprotected {
 				v.Reason = obstacle.Refuse("it hasn't been protected before")
 			}
 			p.Skip(v, "%v", v.Reason)
@@ -159,6 +166,11 @@ func (p protector) findTasks(ctx context.Context, from, to *volume.Inventory) ([
 		return nil, run.NothingSelectedError(p.Runner, nil, "PVC of "+from.Name+" in a mirrored pool")
 	}
 	return tasks, nil
+}
+
+// isInExcusedNamespace returns whether the command only protects the volume if the user has selected its namespace.
+func isInExcusedNamespace(v *volume.Volume) bool {
+	return v.Protection == volume.Unprotected && !v.LacksCopy()
 }
 
 // planObjects builds the objects that the second cluster lacks, without writing them.
@@ -440,8 +452,14 @@ func (p protector) writePeerObjects(ctx context.Context, t *task) error {
 	for _, warning := range t.To.DeploymentWarnings(ctx, &t.From.Volume) {
 		p.WarnOf(t, "%s", warning)
 	}
+	for _, difference := range t.To.Differences(ctx, &t.From.Volume) {
+		p.WarnOf(t, "%s", difference.Text)
+	}
 	if t.scheduleErr != nil {
 		return t.scheduleErr
+	}
+	if err := records.CheckNotDamaged(ctx, t.Pair); err != nil {
+		return err
 	}
 	p.Conclude(t, "protected: %s has a complete copy, and gets a new one every %s", t.To.Cluster.Name, t.interval)
 	return nil

@@ -5,8 +5,11 @@ package prune
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
+
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/change"
@@ -58,6 +61,8 @@ func Run(ctx context.Context, o run.Options, a, b volume.Cluster) run.Report {
 		if err != nil {
 			return err
 		}
+		r.WayBack.Text = "To keep a volume whose original hasn't been deleted yet, run volume rebind for it, and then " +
+			"volume protect"
 		run.Steps(ctx, r, volumes, pruner{unprotect.Remover{Runner: r}}.steps())
 		return nil
 	})
@@ -176,12 +181,40 @@ func (p pruner) showAndConfirm(ctx context.Context, volumes []*volume.Volume) er
 		if err := p.AnnouncePoints(ctx, v); err != nil {
 			return volume.FailureOf(v, err)
 		}
-		if v.From.IsUnused() {
-			p.WarnOf(v, "no pod has been seen using it since it moved to %s, so a deployment tool may have "+
-				"deleted its PVC by mistake", v.From.Cluster.Name)
+		if err := doubtDeletion(ctx, v); err != nil {
+			return volume.FailureOf(v, err)
 		}
 	}
+	run.SettleDoubts(p.Runner, volumes, "delete these volumes")
+	if !slices.ContainsFunc(volumes, (*volume.Volume).IsActive) {
+		return nil
+	}
 	return p.RequireConfirmation("Delete the data of these volumes in both clusters?")
+}
+
+// doubtDeletion doubts a volume whose PVC doesn't seem to have been deleted on purpose.
+func doubtDeletion(ctx context.Context, v *volume.Volume) error {
+	s := v.From
+	pods, err := s.Cluster.Pods(ctx, v.Key.Namespace)
+	if err != nil {
+		return err
+	}
+	waiting := slices.IndexFunc(pods, func(pod corev1.Pod) bool { return pvc.Uses(pod, v.Key.Name) })
+	doubt := volume.Doubt{Kind: volume.DeletedByMistakeDoubt, Remedy: v.DescribeRebind()}
+	switch {
+	case isAlmostPruned(v):
+		return nil
+	case s.IsUnused():
+		doubt.Text = fmt.Sprintf("no pod has been seen using it since it moved to %s, so a deployment tool may have "+
+			"deleted its PVC by mistake", s.Cluster.Name)
+	case waiting >= 0 && s.Rival() == nil:
+		doubt.Text = fmt.Sprintf("pod %s in %s is waiting for its PVC, which may have been deleted by mistake",
+			pods[waiting].Name, s.Cluster.Name)
+	default:
+		return nil
+	}
+	v.AddDoubt(doubt)
+	return nil
 }
 
 func (p pruner) checkAgain(ctx context.Context, volumes []*volume.Volume) error {

@@ -21,8 +21,7 @@ func (v *Volume) attributesClassWarnings(ctx context.Context, source *Volume) []
 	if name == "" {
 		return nil
 	}
-	_, err := Once(v.Cluster, "VolumeAttributesClass "+name,
-		func() (struct{}, error) { return struct{}{}, v.Cluster.findAttributesClass(ctx, name) })
+	err := v.Cluster.lookUpAttributesClass(ctx, name)
 	switch {
 	case err == nil || apierrors.IsForbidden(err):
 		return nil
@@ -48,4 +47,45 @@ func (i *Inventory) findAttributesClass(ctx context.Context, name string) error 
 		return get("v1beta1")
 	}
 	return err
+}
+
+// attributesClass returns the VolumeAttributesClass that the volume is meant to have, or nil. A PVC has a new class
+// before its PersistentVolume does.
+func (v *Volume) attributesClass() *string {
+	if ptr.Deref(v.Claim.Spec.VolumeAttributesClassName, "") != "" {
+		return v.Claim.Spec.VolumeAttributesClassName
+	}
+	return v.PV.Spec.VolumeAttributesClassName
+}
+
+// hasAttributesClasses returns false if the API server would drop the class from each object that we write.
+func (i *Inventory) hasAttributesClasses(ctx context.Context, name string) bool {
+	return !meta.IsNoMatchError(i.lookUpAttributesClass(ctx, name))
+}
+
+// lookUpAttributesClass is like findAttributesClass, but only asks once.
+func (i *Inventory) lookUpAttributesClass(ctx context.Context, name string) error {
+	_, err := Once(i, "VolumeAttributesClass "+name,
+		func() (struct{}, error) { return struct{}{}, i.findAttributesClass(ctx, name) })
+	return err
+}
+
+// AdoptAttributesClass gives the PVC the VolumeAttributesClass of its PersistentVolume. The image must just have become
+// primary, because the driver then modifies it, which it can't do to a copy.
+func (v *Volume) AdoptAttributesClass(ctx context.Context, write Writer) error {
+	class := v.PV.Spec.VolumeAttributesClassName
+	if class == nil || !v.HasClaim() || ptr.Equal(class, v.Claim.Spec.VolumeAttributesClassName) {
+		return nil
+	}
+	current, err := v.readClaim(ctx)
+	if err != nil {
+		return err
+	}
+	// During a modification, it is the PersistentVolume that lags behind.
+	if !IsStored(current) || current.UID != v.Claim.UID || current.Status.ModifyVolumeStatus != nil {
+		return nil
+	}
+	v.Claim = current
+	return v.patchClaim(ctx, write, "give the PVC the VolumeAttributesClass "+*class,
+		func() { v.Claim.Spec.VolumeAttributesClassName = class })
 }

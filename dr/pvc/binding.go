@@ -56,6 +56,15 @@ func (v *Volume) Binding() Binding {
 	return Released
 }
 
+// IsBound returns whether the volume has its PVC, even if that is in a namespace that the Inventory hasn't listed.
+func (v *Volume) IsBound() bool {
+	isUnlisted := v.Cluster.namespace != "" && v.Claim.Namespace != v.Cluster.namespace
+	if isUnlisted {
+		return v.PV.Status.Phase == corev1.VolumeBound
+	}
+	return v.Binding() == Claimed
+}
+
 // hasOwnClaim is like HasClaim, but is false for a newer PVC with the same name that is still waiting for a volume.
 func (v *Volume) hasOwnClaim() bool {
 	if !v.HasClaim() {

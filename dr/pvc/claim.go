@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
@@ -243,6 +242,9 @@ func (v *Volume) CheckOneVolumePerClaim(others []*Volume) error {
 func (v *Volume) WriteClaim(ctx context.Context, write Writer) error {
 	if !v.HasClaim() {
 		SetRequest(v.Claim, v.Size().request)
+		// Kubernetes only binds the two if they have the same class.
+		v.Claim.Spec.VolumeAttributesClassName = cmp.Or(v.PV.Spec.VolumeAttributesClassName,
+			v.Claim.Spec.VolumeAttributesClassName)
 		return write(ctx, "create the PVC", func() error {
 			if err := v.Cluster.Client.Create(ctx, v.Claim, client.FieldOwner(v1alpha1.Manager)); err != nil {
 				return cmp.Or(v.checkNotAwaited(ctx), err)
@@ -342,20 +344,4 @@ func (v *Volume) releaseFields(ctx context.Context) error {
 		}
 		return err
 	})
-}
-
-// differingField returns the name of an immutable field that differs between two PVCs, or "" if there is none.
-func differingField(a, b corev1.PersistentVolumeClaimSpec) string {
-	equal := equality.Semantic.DeepEqual
-	switch {
-	case !equal(a.StorageClassName, b.StorageClassName):
-		return "storageClassName"
-	case !equal(a.DataSourceRef, b.DataSourceRef):
-		return "dataSourceRef"
-	case !equal(a.AccessModes, b.AccessModes):
-		return "accessModes"
-	case !equal(a.Selector, b.Selector):
-		return "selector"
-	}
-	return ""
 }

@@ -16,8 +16,8 @@ import (
 // Inventory holds the client for one cluster, and the storage objects that the cluster had when Read was called.
 //
 // The writes of a Volume don't show in its Inventory. Volumes that are worked on in parallel can therefore look at each
-// other's objects without a lock. Only Volume.FreeName and Volume.RefreshRival change an Inventory, and they may only
-// be called while nothing else uses it.
+// other's objects without a lock. Only the methods FreeName, Rename and RefreshRival of Volume change an Inventory,
+// and they may only be called while nothing else uses it.
 type Inventory struct {
 	Name   string
 	Client client.Client
@@ -33,6 +33,8 @@ type Inventory struct {
 	namespace string
 	// freedNames holds the names of the PVCs that Volume.FreeName has removed from Claims.
 	freedNames sets.Set[types.NamespacedName]
+	// renamed holds the PVCs that Volume.Rename has chosen, by the names of their PersistentVolumes.
+	renamed map[string]*corev1.PersistentVolumeClaim
 	// retired holds the names of the PersistentVolumes for which Volume.FreeName has been called.
 	retired sets.Set[string]
 	// results is the cache of Once. It maps each key to a function that returns the cached result.

@@ -65,6 +65,13 @@ func CheckNeedsCopy(claim *corev1.PersistentVolumeClaim) error {
 	return nil
 }
 
+// IsExcused returns whether a PVC may go without a copy, because it doesn't pass CheckNeedsCopy, or because its
+// namespace has opted out and the PVC doesn't ask for one.
+func IsExcused(claim *corev1.PersistentVolumeClaim, namespace *corev1.Namespace) bool {
+	isInExcusedNamespace := namespace.Labels[v1alpha1.ProtectLabel] == "false" && !IsRequested(claim, namespace)
+	return isInExcusedNamespace || CheckNeedsCopy(claim) != nil
+}
+
 // IsClone returns whether a PVC asks for the data of another PVC or of a VolumeSnapshot.
 func IsClone(claim *corev1.PersistentVolumeClaim) bool {
 	kind := ptr.Deref(claim.Spec.DataSource, corev1.TypedLocalObjectReference{}).Kind

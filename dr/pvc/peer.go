@@ -45,7 +45,7 @@ func PeerPV(source *Volume, class storagev1.StorageClass, at Copy) *corev1.Persi
 		Name: source.PV.Name, Labels: portableLabels(source.PV), Annotations: map[string]string{},
 		Spec: corev1.PersistentVolumeSpec{
 			Capacity: spec.Capacity, AccessModes: spec.AccessModes, VolumeMode: spec.VolumeMode,
-			MountOptions: spec.MountOptions, VolumeAttributesClassName: spec.VolumeAttributesClassName,
+			MountOptions: spec.MountOptions, VolumeAttributesClassName: source.attributesClass(),
 			// The application's manifest names the class, which can't be changed in a PVC.
 			StorageClassName:              spec.StorageClassName,
 			PersistentVolumeReclaimPolicy: corev1.PersistentVolumeReclaimRetain,
@@ -54,8 +54,7 @@ func PeerPV(source *Volume, class storagev1.StorageClass, at Copy) *corev1.Persi
 		},
 	}
 	pv.Spec.NodeAffinity = affinityOf(class, at.Pool)
-	// The options of a class are meant for its own type of file system.
-	if cmp.Or(class.Parameters[ParameterPrefix+"fstype"], "ext4") == fileSystemOf(pv) && !IsStatic(source.PV) {
+	if hasOptionsFor(class, pv) && !IsStatic(source.PV) {
 		pv.Spec.MountOptions = class.MountOptions
 	}
 	if at.Handle == "" {
@@ -77,6 +76,11 @@ func PeerPV(source *Volume, class storagev1.StorageClass, at Copy) *corev1.Persi
 		pv.Annotations[v1alpha1.ReclaimPolicyAnnotation] = string(policy)
 	}
 	return pv
+}
+
+// hasOptionsFor returns whether the mount options of a class are meant for the file system of this volume.
+func hasOptionsFor(class storagev1.StorageClass, pv *corev1.PersistentVolume) bool {
+	return cmp.Or(class.Parameters[ParameterPrefix+"fstype"], "ext4") == fileSystemOf(pv)
 }
 
 // makeStatic turns pv into a static PersistentVolume for the image. If the original is static too, it may be one of the

@@ -99,11 +99,13 @@ func (i *Inventory) IsNodeReady(ctx context.Context, name string) (bool, error) 
 
 // IsUsedBy returns whether the pod refers to the volume's PVC, and has neither succeeded nor failed.
 func (v *Volume) IsUsedBy(pod corev1.Pod) bool {
+	return v.HasClaim() && pod.Namespace == v.Claim.Namespace && Uses(pod, v.Claim.Name)
+}
+
+// Uses is like Mounts, but is false for a pod that has succeeded or failed.
+func Uses(pod corev1.Pod, claim string) bool {
 	hasEnded := pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed
-	if hasEnded || !v.HasClaim() || pod.Namespace != v.Claim.Namespace {
-		return false
-	}
-	return Mounts(pod, v.Claim.Name)
+	return !hasEnded && Mounts(pod, claim)
 }
 
 // Mounts returns whether the pod has a volume for the PVC with this name in its own namespace.

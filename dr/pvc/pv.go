@@ -54,6 +54,7 @@ func (v *Volume) WritePV(ctx context.Context, write Writer, annotations map[stri
 	}
 	v.PV.Spec.PersistentVolumeReclaimPolicy = corev1.PersistentVolumeReclaimRetain
 	v.PV.Spec.Capacity = corev1.ResourceList{corev1.ResourceStorage: size.capacity}
+	v.followed.applyTo(v.PV)
 	for key, value := range annotations {
 		metav1.SetMetaDataAnnotation(&v.PV.ObjectMeta, key, value)
 		if value == "" {

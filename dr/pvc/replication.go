@@ -19,12 +19,17 @@ func (v *Volume) CheckUnmanaged(ctx context.Context) error {
 	if !v.HasClaim() {
 		return nil
 	}
-	key := "VolumeReplications in " + v.Claim.Namespace
+	// A command for a whole cluster needs one request, and not one for each namespace.
+	namespace := v.Claim.Namespace
+	if v.Cluster.namespace == "" {
+		namespace = ""
+	}
+	key := "VolumeReplications in " + namespace
 	list, err := Once(v.Cluster, key, func() (*unstructured.UnstructuredList, error) {
 		list := &unstructured.UnstructuredList{}
 		list.SetAPIVersion(replicationGroup + "/v1alpha1")
 		list.SetKind("VolumeReplicationList")
-		return list, v.Cluster.Client.List(ctx, list, client.InNamespace(v.Claim.Namespace))
+		return list, v.Cluster.Client.List(ctx, list, client.InNamespace(namespace))
 	})
 	if err != nil && !kube.Absent(err) {
 		return v.Cluster.unreadable("list the VolumeReplications", err)
@@ -35,7 +40,7 @@ func (v *Volume) CheckUnmanaged(ctx context.Context) error {
 	}
 	for _, item := range list.Items {
 		source, _, _ := unstructured.NestedString(item.Object, "spec", "dataSource", "name")
-		if source == v.Claim.Name {
+		if source == v.Claim.Name && item.GetNamespace() == v.Claim.Namespace {
 			managedBy = "VolumeReplication " + item.GetName()
 		}
 	}

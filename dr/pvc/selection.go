@@ -30,6 +30,23 @@ func (s Selection) Label(key types.NamespacedName) string {
 	return key.Name
 }
 
+// Arguments returns the command-line arguments that make this selection.
+func (s Selection) Arguments() []string {
+	args := []string{"-n", s.Namespace}
+	if s.Namespace == "" {
+		args = []string{"-A"}
+	}
+	switch {
+	case len(s.Names) > 0:
+		return append(args, s.Names...)
+	case s.Labels != nil && !s.Labels.Empty():
+		return append(args, "-l", s.Labels.String())
+	case s.Namespace != "":
+		return append(args, "--all")
+	}
+	return args
+}
+
 // Selects returns whether the PVC is part of the selection. It returns false for nil.
 func (s Selection) Selects(claim *corev1.PersistentVolumeClaim) bool {
 	switch {

@@ -80,12 +80,6 @@ func (v *Volume) DeploymentWarnings(ctx context.Context, source *Volume) (warnin
 	if source.Claim == nil || v.Claim == nil || v.PV == nil {
 		return nil
 	}
-	areFromManifests := source.HasClaim() && v.HasClaim() && !isGenerated(source.Claim) && !isGenerated(v.Claim)
-	if field := differingField(source.Claim.Spec, v.Claim.Spec); field != "" && areFromManifests {
-		warnings = append(warnings, fmt.Sprintf("the PVC in %s has a different %s than in %s, so the same manifest "+
-			"can't be applied to both. If you need that, delete the PVC in %[1]s and run volume protect",
-			v.Cluster.Name, field, source.Cluster.Name))
-	}
 	name := ptr.Deref(v.Claim.Spec.StorageClassName, "")
 	original := source.Cluster.classNamed(name)
 	class := v.Cluster.classNamed(name)

@@ -31,6 +31,8 @@ type Volume struct {
 	PV    *corev1.PersistentVolume
 	// Minimum is the size that the volume is known to have, although its objects may not show it yet.
 	Minimum Size
+	// followed has the other changes that WritePV makes to an existing PersistentVolume.
+	followed followedFields
 }
 
 // Writer wraps each write to a cluster, so that the caller can report it, or skip it in a dry run. what describes the
@@ -40,6 +42,9 @@ type Writer func(ctx context.Context, what string, write func() error) error
 // VolumeOf pairs a PersistentVolume with its PVC. If the PVC doesn't exist or belongs to another volume, Claim is
 // reconstructed with FormerClaim.
 func (i *Inventory) VolumeOf(pv *corev1.PersistentVolume) Volume {
+	if renamed := i.renamed[pv.Name]; renamed != nil {
+		return Volume{Cluster: i, PV: pv, Claim: renamed.DeepCopy(), followed: fieldsToBind(pv, renamed)}
+	}
 	v := Volume{Cluster: i, PV: pv, Claim: FormerClaim(pv)}
 	// Anyone can put the name of somebody else's volume in a PVC, so only the PVC that the PersistentVolume names
 	// counts.

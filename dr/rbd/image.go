@@ -124,6 +124,9 @@ func (r Report) IsMissing() bool { return r.State == "" || r.Description == "sta
 // diverged.
 func (r Report) IsSplit() bool { return strings.Contains(r.Description, "split-brain") }
 
+// IsOfPrimary returns whether the daemon that wrote the report has found the image in its own cluster to be primary.
+func (r Report) IsOfPrimary() bool { return r.Description == "local image is primary" }
+
 // IsDown returns whether the daemon that wrote the report has lost its connection to this cluster.
 func (r Report) IsDown() bool { return strings.HasPrefix(r.State, "down+") }
 

@@ -3,12 +3,10 @@ package records
 import (
 	"encoding/json"
 	"maps"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -82,41 +80,6 @@ func (r Image) DecodePV(spec string) *corev1.PersistentVolume {
 func QuoteAgent(message string) string {
 	const maxBytes = 700
 	return reason.Foreign(reason.Shorten(message, maxBytes))
-}
-
-// Claim stands for a PVC that has no copy.
-type Claim struct {
-	Labels map[string]string `json:"labels,omitempty"`
-}
-
-// MissingClaimsIn returns the PVCs in the omap of MissingClaims or PeerMissingClaims, with only their names and labels.
-func MissingClaimsIn(stored Omap) []*corev1.PersistentVolumeClaim {
-	var claims []*corev1.PersistentVolumeClaim
-	for key, record := range MissingClaims.All(stored) {
-		namespace, name, _ := strings.Cut(key, "/")
-		if len(validation.IsDNS1123Label(namespace))+len(validation.IsDNS1123Subdomain(name)) == 0 {
-			claims = append(claims, &corev1.PersistentVolumeClaim{
-				Namespace: namespace, Name: name, Labels: record.Labels,
-			})
-		}
-	}
-	return claims
-}
-
-// WithMissingClaims returns a copy of an omap in which claims replace the PVCs that are listed as having no copy. It
-// only replaces those of one namespace, unless namespace is empty.
-func WithMissingClaims(stored Omap, namespace string, claims []*corev1.PersistentVolumeClaim) Omap {
-	prefix := MissingClaims.Prefix
-	if namespace != "" {
-		prefix += namespace + "/"
-	}
-	changed := Omap{}
-	maps.Copy(changed, stored)
-	maps.DeleteFunc(changed, func(key, _ string) bool { return strings.HasPrefix(key, prefix) })
-	for _, claim := range claims {
-		MissingClaims.Set(changed, claim.Namespace+"/"+claim.Name, Claim{claim.Labels})
-	}
-	return changed
 }
 
 // AboutVolumes returns the part of an agent's omap that its peer keeps a copy of.

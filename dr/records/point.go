@@ -17,6 +17,8 @@ type PointSummary struct {
 	// IsUnverified is true if the copy may have been damaged when it had this data, because rbd-mirror had restarted
 	// since the last verification, or that verification had found damage.
 	IsUnverified bool `json:"unverified,omitempty"`
+	// IsDamaged is true if the point is unverified because a verification has found damage that it can have.
+	IsDamaged bool `json:"damaged,omitempty"`
 	// UncheckedRelease is the major release of Ceph under which the point was taken, if we haven't checked which data
 	// the snapshots of that release hold. It is zero otherwise.
 	UncheckedRelease int `json:"uncheckedRelease,omitempty"`

@@ -37,7 +37,7 @@ func StartAsOf(
 	ctx context.Context, o run.Options, from string, to volume.Cluster, into string, at time.Time,
 ) run.Report {
 	return o.Run(ctx, func(ctx context.Context, r *run.Runner) error {
-		r.LocksBriefly = true
+		r.LocksBriefly, r.WayBack = true, wayBack(to.Name, into)
 		volumes, err := findInOneCluster(ctx, r, from, to)
 		if err != nil {
 			return err

@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
@@ -161,4 +162,11 @@ func (c cleanup) deleteClone(ctx context.Context, v *rehearsedVolume) error {
 	}
 	c.Conclude(v, "removed")
 	return nil
+}
+
+// wayBack says how to remove an interrupted rehearsal.
+func wayBack(cluster, namespace string) run.WayBack {
+	return run.WayBack{
+		Text: "To go back, run", Commands: []advice.Command{advice.Volume("end-rehearsal", cluster, "-n", namespace)},
+	}
 }

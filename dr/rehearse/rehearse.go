@@ -41,7 +41,7 @@ import (
 // The selection has to be limited to one namespace. A consistency group gets its newest set, if it has one.
 func Start(ctx context.Context, o run.Options, from, to volume.Cluster, into string) run.Report {
 	return o.Run(ctx, func(ctx context.Context, r *run.Runner) error {
-		r.LocksBriefly = true
+		r.LocksBriefly, r.WayBack = true, wayBack(to.Name, into)
 		selected, err := run.FindPairs(ctx, r, from, to, "", volume.IsProtected)
 		if err != nil {
 			return err

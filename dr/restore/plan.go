@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/failover"
+	"github.com/rook-clusterset/rook-clusterset/dr/group"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
@@ -119,14 +120,14 @@ func (r restorer) awaitUnused(ctx context.Context, tasks []*task) error {
 			return observe.ReadUsers(ctx, r.Lost, r.Namespace)
 		})
 		return func(t *task) error {
-			if t.peerObjects == nil {
+			if t.InLost == nil {
 				return nil
 			}
 			users, err := readUsers()
 			if err != nil {
 				return err
 			}
-			return t.peerObjects.CheckNoPod(users.Pods)
+			return t.InLost.CheckNoPod(users.Pods)
 		}
 	})
 	var sides []*volume.Side
@@ -136,16 +137,23 @@ func (r restorer) awaitUnused(ctx context.Context, tasks []*task) error {
 	return errors.Join(inPeer, run.AwaitUnused(ctx, r.Runner, sides))
 }
 
+var errNotForAll = errors.New("nothing was changed, because --as-of only goes ahead if it can for all selected volumes")
+
 // confirm shows what each volume gets and loses, and asks. Unlike after a disaster, one volume that can't take
 // part stops them all, because an application shouldn't end up with some of its volumes in the past.
 func (r restorer) confirm(ctx context.Context, tasks []*task) error {
 	if r.Report().Err() != nil {
-		return errors.New("nothing was changed, because --as-of only goes ahead if it can for all selected volumes")
+		return errNotForAll
 	}
 	var asPlanned []*failover.Takeover
 	for _, t := range tasks {
 		r.showPoint(t)
 		asPlanned = append(asPlanned, &failover.Takeover{Side: t.Side, DataTime: t.point.DataTime, Set: t.point.Set})
+	}
+	doubtPoints(ctx, tasks)
+	run.SettleDoubts(r.Runner, tasks, "take these volumes back in "+tasks[0].Cluster.Name)
+	if r.Report().Err() != nil {
+		return errNotForAll
 	}
 	if !slices.ContainsFunc(tasks, (*task).getsOtherData) {
 		r.EndDigest()
@@ -161,6 +169,29 @@ func (r restorer) confirm(ctx context.Context, tasks []*task) error {
 	}
 	return r.RequireConfirmation(fmt.Sprintf("The volumes lose everything that was written after their recovery "+
 		"points. Go back to these points in %s?", tasks[0].Cluster.Name))
+}
+
+// doubtPoints doubts the points that may be damaged, and those of a consistency group that aren't from one set.
+func doubtPoints(ctx context.Context, tasks []*task) {
+	for _, t := range volume.Filter(tasks, (*task).getsOtherData) {
+		t.DoubtIfPointDamaged(t.point)
+		namespace := t.Owner.Key.Namespace
+		isOfOtherSet := func(other *task) bool {
+			return other.Owner.Key.Namespace == namespace && !other.point.Set.Equal(t.point.Set)
+		}
+		isInSet := !t.point.Set.IsZero() && !slices.ContainsFunc(tasks, isOfOtherSet)
+		// The state that a failover has discarded is what the application had, and not a new combination.
+		if isInSet || !t.point.DiscardedFor.IsZero() || len(group.Members(t.Cluster, namespace)) < 2 {
+			continue
+		}
+		if annotations, err := observe.GroupAnnotations(ctx, t.Side); err != nil || annotations.IsOn() {
+			t.Owner.AddDoubt(volume.Doubt{
+				Kind: volume.NoSetDoubt, Remedy: "volume status -o json shows which points are from a set",
+				Text: fmt.Sprintf("the consistency group %s gets recovery points that aren't from one set, and may "+
+					"not fit together", namespace),
+			})
+		}
+	}
 }
 
 func (r restorer) showPoint(t *task) {
@@ -190,11 +221,4 @@ func (r restorer) showPoint(t *task) {
 // showDiscardedCopy tells the user that the data from a copy's promotion isn't what the volume ends up with.
 func (r restorer) showDiscardedCopy(t *failover.Takeover) {
 	r.Say(t, "the newest data in %s, as of %s, is discarded, and kept as a recovery point", t.Cluster.Name, t.DataTime)
-}
-
-// warnOfDenial warns if the first cluster answers, but doesn't let the user see its objects.
-func (r restorer) warnOfDenial(lost *volume.Inventory) {
-	if lost.Err != nil {
-		r.Warn("it is unknown whether pods in %s use the volumes: %v", lost.Name, lost.Err)
-	}
 }

@@ -52,13 +52,13 @@ func Run(ctx context.Context, o run.Options, from, to volume.Cluster, choices Op
 	return o.Run(ctx, func(ctx context.Context, runner *run.Runner) error {
 		r := restorer{Promoter: &failover.Promoter{Runner: runner, Released: choices.Released}, asOf: choices.AsOf}
 		r.Wording = failover.Wording{
-			WarnOfAnswer: r.warnOfDenial, ShowData: r.showDiscardedCopy, Flags: volume.AsOfFlags(r.asOf),
+			ShowData: r.showDiscardedCopy, Flags: volume.AsOfFlags(r.asOf),
 		}
 		takeovers, err := r.Find(ctx, from, to)
 		r.RecordError(err)
 		var tasks []*task
 		for _, t := range takeovers {
-			tasks = append(tasks, &task{Takeover: t, peerObjects: t.Peer})
+			tasks = append(tasks, &task{Takeover: t})
 		}
 		run.Steps(ctx, runner, tasks, r.steps())
 		r.showUndo(tasks)
@@ -108,9 +108,6 @@ func (r restorer) steps() []run.Step[*task] {
 type task struct {
 	*failover.Takeover
 
-	// peerObjects is the volume in the other cluster, or nil. Unlike Peer, it only needs the API server to answer,
-	// because a pod there counts even while Ceph is down.
-	peerObjects *volume.Side
 	// point is the one that the volume gets, and existing are all finished points of the volume.
 	point    records.Point
 	existing points.List

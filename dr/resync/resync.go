@@ -16,6 +16,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -32,7 +33,8 @@ import (
 //	find the images     Nothing. These steps skip the volumes that aren't primary in the cluster that is kept, find
 //	choose the volumes  the images that have diverged, and check that those are unused, will stay in the trash, and
 //	check               leave enough space. They check again after the question, because the answer can take long.
-//	check the discard   With --permanently, the rbd-mirror that makes the new copies also has to be connected.
+//	check the direction With --permanently, the rbd-mirror that makes the new copies also has to be connected.
+//	check the discard
 //	check the mirror
 //	confirm             A detach that had failed may have been retried.
 //	check again
@@ -58,6 +60,10 @@ func Run(ctx context.Context, o run.Options, kept, discarded volume.Cluster, isP
 		if err != nil {
 			return err
 		}
+		r.WayBack.Text = "To get the data of a discarded image back, recover it from the trash (" + volume.TrashPage + ")"
+		if isPermanent {
+			r.WayBack.Text = "There is no way back for an image whose deletion has begun"
+		}
 		var tasks []*task
 		for _, v := range volumes {
 			tasks = append(tasks, &task{Volume: v})
@@ -81,6 +87,7 @@ func (r resyncer) steps() []run.Step[*task] {
 		{Name: "find the images", Each: r.checkNotDeleted, IsIndependent: true},
 		{Name: "choose the volumes", All: r.skipNonPrimaries},
 		{Name: "check", Each: r.check},
+		{Name: "check the direction", All: r.checkDirection, When: hasDiverged},
 		{Name: "check the discard", All: r.checkDiscard, When: hasDiverged},
 		{Name: "check the mirror", Each: r.checkReceiver, When: hasDiverged},
 		{Name: "confirm", All: r.showAndConfirm, When: hasDiverged},
@@ -156,6 +163,22 @@ func (r resyncer) check(ctx context.Context, t *task) error {
 	}
 	return errors.Join(t.From.CheckMirrored(), t.From.CheckWritable(), observe.CheckPools(ctx, t.Pair),
 		observe.CheckPeerReadsData(ctx, t.Pair), r.checkNotInTrash(ctx, t))
+}
+
+// checkDirection leaves out the volumes whose newer version would be discarded, unless the user accepts that. It comes
+// before the other checks, whose advice would be to stop the application that has this version.
+func (r resyncer) checkDirection(_ context.Context, tasks []*task) error {
+	kept, discarded := tasks[0].From.Cluster.Name, tasks[0].To.Cluster.Name
+	for _, t := range tasks {
+		if text := t.DoubtAboutDiscarding(); text != "" && !t.isHalfDeleted {
+			t.AddDoubt(volume.Doubt{
+				Kind: volume.NewerDataDoubt, Text: text, Remedy: "To keep the data in " + discarded + " instead, run",
+				Command: r.RecommendResync(kept, discarded),
+			})
+		}
+	}
+	run.SettleDoubts(r.Runner, tasks, "discard these volumes in "+discarded)
+	return nil
 }
 
 const freeSpacePage = advice.Docs + "use/delete.md#free-the-space-in-the-trash"
@@ -308,10 +331,6 @@ func checkSpace(tasks []*task, unfinished map[string]int64) error {
 func (r resyncer) showAndConfirm(ctx context.Context, tasks []*task) error {
 	cluster := tasks[0].To.Cluster.Name
 	for _, t := range tasks {
-		if at, tookOver := t.TookOver(); tookOver {
-			r.WarnOf(t, "%s took it over by force at %s, so it probably has the newer data. Check --discard",
-				cluster, at.Format(time.RFC3339))
-		}
 		r.Say(t, "%s will discard its image %s (ID %s), including all writes that never reached %s. %s",
 			cluster, t.To.Spec(), t.To.Image.ID, t.From.Cluster.Name, t.To.Deletion.Describe(time.Now()))
 		if err := r.announcePoints(ctx, t); err != nil {
@@ -400,6 +419,10 @@ func (r resyncer) checkCopy(ctx context.Context, t *task) error {
 	// The report can still be that of the old image, and would stop a failover.
 	if i := t.To.Image; i.ID == t.discardedID || !t.HasArrived() || i.Report.State != rbd.Replaying {
 		return observe.TransferPendingError(ctx, t.Pair, "hasn't confirmed a complete copy yet")
+	}
+	// An image that hasn't been replaced keeps its damage.
+	if err := records.CheckNotDamaged(ctx, t.Pair); err != nil {
+		return err
 	}
 	t.DataTime = t.To.Image.DataTime(t.From.Image)
 	r.Conclude(t, "protected: %s has a complete copy", t.To.Cluster.Name)

@@ -50,6 +50,8 @@ type Result struct {
 	Verification *volume.Verification `json:"verification,omitempty"`
 	// Released is set if the PVC is gone in the cluster where the volume was primary when the command began.
 	Released *pvc.Release `json:"released,omitempty"`
+	// Doubts are the kinds of doubt that the command has found, whether or not the user has accepted them.
+	Doubts []volume.DoubtKind `json:"doubts,omitempty"`
 	// Message explains the outcome. It has one line for each error.
 	Message string `json:"message"`
 	// Notes are the warnings and other remarks about the volume.
@@ -99,6 +101,11 @@ func resultOf(v *volume.Volume, isDryRun bool) Result {
 		Step: cmp.Or(v.Step, volume.FindStep), Outcome: outcomeOf(&v.History, isDryRun), DataTime: v.DataTime,
 		Verification: v.Verification,
 		Released:     v.Release, Message: v.Conclusion, Notes: slices.Clone(v.Notes),
+	}
+	for _, d := range v.Doubts {
+		if !slices.Contains(result.Doubts, d.Kind) {
+			result.Doubts = append(result.Doubts, d.Kind)
+		}
 	}
 	switch result.Outcome {
 	case Refused, Failed:

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
@@ -39,6 +40,12 @@ type Runner struct {
 	// LocksBriefly is true for a command that only locks around short writes. Other commands then wait for its locks
 	// instead of refusing the volumes.
 	LocksBriefly bool
+	// WayBack is shown if the command is interrupted after its first write.
+	WayBack WayBack
+	// unanswered describes a write that has got no answer, by its volume.
+	unanswered   sync.Map
+	hasSentWrite atomic.Bool
+	hasExplained bool
 	// abort cancels the context of the command.
 	abort context.CancelCauseFunc
 }
@@ -55,6 +62,9 @@ func (o Options) Run(ctx context.Context, command func(context.Context, *Runner)
 	}
 	r.summary.stop()
 	r.showWithheld()
+	if ctx.Err() != nil && r.hasSentWrite.Load() && r.Report().Err() != nil && r.LockOnDemand == nil {
+		r.ExplainUnfinished()
+	}
 	r.Unlock(ctx)
 	return r.Report()
 }
@@ -67,13 +77,18 @@ func (r *Runner) Change(ctx context.Context, s *volume.Side, what string, write 
 		r.Say(s, "would %s in %s", what, s.Cluster.Name)
 		return nil
 	}
+	if ctx.Err() != nil {
+		return context.Cause(ctx)
+	}
 	if err := r.checkLocked(ctx, s); err != nil {
 		return err
 	}
 	if !r.IsSummedUp() {
 		r.Progress(s, "%s: %s", s.Cluster.Name, what)
 	}
-	if err := write(); err != nil {
+	err := write()
+	r.noteWrite(s, what, err)
+	if err != nil {
 		return fmt.Errorf("%s in %s: %w", what, s.Cluster.Name, err)
 	}
 	if r.IsSummedUp() {
@@ -134,6 +149,10 @@ type Options struct {
 	Confirm func(question string) error
 	// Ask asks the user a question that --yes doesn't answer. It returns an error if nobody can be asked.
 	Ask func(question string) (isYes bool, err error)
+	// AcceptedDoubts are the kinds of doubt that the user has accepted in advance.
+	AcceptedDoubts []volume.DoubtKind
+	// Command is the command as the user has run it. It can be the zero value.
+	Command advice.Command
 	// Holder describes this command to other people who run into its lock.
 	Holder string
 }

@@ -189,8 +189,7 @@ func checkVerification(v *verdict) {
 	last := v.seen.LastVerification.Verification
 	v.Verification = &last
 	if last.Result == volume.Different {
-		v.addProblem("when the copy was verified at %s, %s of it didn't match the original: run volume verify "+
-			"with --repair", last.Time.Format(time.RFC3339), volume.FormatBytes(last.DifferentBytes))
+		v.add(last.CheckNotDamaged())
 		return
 	}
 	if last.TrimmedBytes > 0 {

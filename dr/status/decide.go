@@ -11,6 +11,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -125,7 +126,16 @@ func explainMissingCopy(v *verdict) State {
 		return Pending
 	}
 
-	v.addProblem("%s", reason)
+	if seen.AgentRefusal != "" && seen.Need.LabelErr == nil {
+		v.addProblem(`it has no copy, and the volume agent in %s reports: "%s"`, seen.ClaimedSide().Cluster.Name,
+			records.QuoteAgent(seen.AgentRefusal))
+	} else {
+		v.addProblem("%s", reason)
+	}
+	if s := seen.ClaimedSide(); s != nil {
+		isOnlyCounted := seen.Need.IsUndecided() && seen.Protection != volume.Unprotected && !v.IsNamed
+		v.ClaimIn, v.IsOnlyCounted = s.Cluster.Name, isOnlyCounted
+	}
 	if seen.LacksCopy() && !volume.OffersOptOut(reason) {
 		v.addWarning("%s", volume.OptOutAdvice)
 	}

@@ -35,7 +35,7 @@ type Report struct {
 }
 
 // Read returns the state of the selected volumes, and doesn't change anything. Unless the user has named a PVC, Read
-// omits it if it needs no copy, or if it uses other storage and nothing requires it to have one.
+// omits it if it needs no copy.
 //
 // A copy is a problem if it is older than maxAge or, if that is zero, than three intervals. Read only fails if neither
 // cluster answers, or if it finds no volume.
@@ -88,7 +88,7 @@ func (report *Report) read(ctx context.Context, r *run.Runner, first, second *vo
 		report.OrphanedPoints = remaining
 	}
 	if len(shown) == 0 && !report.isUsefulWithoutVolumes(r, first.Err == nil && second.Err == nil) {
-		return errors.Join(run.NothingSelectedError(r, found, "PVC in a mirrored pool"), first.Err, second.Err)
+		return errors.Join(run.NothingSelectedError(r, found, "PVC that needs a copy"), first.Err, second.Err)
 	}
 
 	inUse := volume.Filter(shown, func(v *volume.Volume) bool { return volume.IsProtected(v) && v.Release == nil })

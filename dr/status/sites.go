@@ -41,6 +41,7 @@ func checkSites(v *verdict) {
 // addSite takes over the result of the siteChecks for one cluster.
 func (v *verdict) addSite(site *verdict, s *observe.Site) {
 	v.Warnings = append(v.Warnings, site.Warnings...)
+	v.Differences = append(v.Differences, site.Differences...)
 	if v.Agent != nil {
 		if v.Agent.IsPostponed {
 			v.isPending = true
@@ -112,6 +113,9 @@ func checkObjects(v *verdict, d observe.Direction) {
 		v.isPending = true
 	case s.PV == nil:
 		// They couldn't even be planned, which checkReads reports.
+	case !s.HasPV() && v.Agent == nil && !s.Agent.IsSilent && s.Agent.Record.Problem != "":
+		v.addProblem(`%s has no PersistentVolume for it, and the volume agent there reports: "%s"`, cluster,
+			records.QuoteAgent(s.Agent.Record.Problem))
 	case !s.HasPV():
 		v.addProblem("%s has no PersistentVolume for it: run volume protect", cluster)
 	case s.PV.Spec.PersistentVolumeReclaimPolicy != corev1.PersistentVolumeReclaimRetain:
@@ -201,6 +205,12 @@ func checkStandby(v *verdict, d observe.Direction) {
 		v.add(d.Incoming().CheckDataPool(*s.DataPool))
 	}
 	v.Warnings = append(v.Warnings, s.DeploymentWarnings...)
+	for _, difference := range s.Differences {
+		v.addWarning("%s", difference.Text)
+		if !difference.IsApplied {
+			v.Differences = append(v.Differences, difference.Text)
+		}
+	}
 }
 
 // checkDeleteDelay checks that a copy outlives the deletion of its original.

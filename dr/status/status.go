@@ -62,6 +62,13 @@ type Status struct {
 	Group *Group `json:"consistencyGroup,omitempty"`
 	// GroupAdvice is the one of the Warnings that suggests a consistency group, or empty.
 	GroupAdvice string `json:"-"`
+	// Differences are those of the Warnings that say how the standby differs from one that would be created today, and
+	// that nothing is going to correct.
+	Differences []string `json:"-"`
+	// ClaimIn is the cluster that has the PVC of a volume without a copy. IsOnlyCounted is true if that PVC is on other
+	// storage and nobody has asked for a copy, so that people only need the sum for its namespace.
+	ClaimIn       string `json:"claimIn,omitempty"`
+	IsOnlyCounted bool   `json:"-"`
 	// Released is only set for a released volume.
 	Released *pvc.Release `json:"released,omitempty"`
 	// Problems says why the volume isn't protected, and Unknown says what couldn't be read. Warnings don't change the

@@ -53,6 +53,7 @@ func Run(ctx context.Context, o run.Options, a, b volume.Cluster) run.Report {
 		if err != nil {
 			return err
 		}
+		r.WayBack.Text = "To go back, finish first, and then run volume protect, which copies the volumes again"
 		run.Steps(ctx, r, volumes, Remover{r}.steps())
 		return nil
 	})

@@ -23,20 +23,32 @@ type FailoverRecord struct {
 	PeerDemoted time.Time `json:"peerDemoted,omitzero"`
 	// IsUndeleting is true while the failover makes a primary image out of the trash or a recovery point.
 	IsUndeleting bool `json:"undeleting,omitempty"`
+	// WasOutdated is true if the user has gone back to this image, although the other cluster had taken the volume over
+	// from it. Each cluster then has writes that the other one lacks.
+	WasOutdated bool `json:"wasOutdated,omitempty"`
 }
 
 // LastForcedFailover returns the record for the current image, or nil. A resync replaces the image, so an older record
 // no longer applies.
 func (s *Side) LastForcedFailover() *FailoverRecord {
-	if record := s.failoverRecord(); record != nil && record.ImageID == s.Image.ID {
+	if record := s.RecordedFailover(); record != nil && record.ImageID == s.Image.ID {
 		return record
 	}
 	return nil
 }
 
-func (s *Side) failoverRecord() *FailoverRecord {
+// RecordedFailover returns the record on the PersistentVolume, whichever image it is about, or nil.
+func (s *Side) RecordedFailover() *FailoverRecord {
+	if s.PV == nil {
+		return nil
+	}
+	return ParseFailoverRecord(s.PV.Annotations[v1alpha1.ForcedFailoverAnnotation])
+}
+
+// ParseFailoverRecord returns nil unless the text is a valid value of ForcedFailoverAnnotation.
+func ParseFailoverRecord(text string) *FailoverRecord {
 	var record FailoverRecord
-	if s.PV == nil || json.Unmarshal([]byte(s.PV.Annotations[v1alpha1.ForcedFailoverAnnotation]), &record) != nil {
+	if json.Unmarshal([]byte(text), &record) != nil {
 		return nil
 	}
 	return &record
@@ -45,7 +57,7 @@ func (s *Side) failoverRecord() *FailoverRecord {
 // HasFailedOverSince returns whether a forced failover has given the side a primary image after this time. That image
 // doesn't have to exist any more.
 func (s *Side) HasFailedOverSince(at time.Time) bool {
-	record := s.failoverRecord()
+	record := s.RecordedFailover()
 	return record != nil && !record.IsUndeleting && !record.At.Before(at)
 }
 

@@ -19,7 +19,12 @@ type History struct {
 	Verification *Verification
 	Notes        []string
 	Errors       []error
+	// Doubts are those that the command has found, whether or not the user has accepted them.
+	Doubts []Doubt
 }
+
+// AddDoubt notes a doubt for Runner.SettleDoubts in package run.
+func (h *History) AddDoubt(d Doubt) { h.Doubts = append(h.Doubts, d) }
 
 // Accept marks a volume as one that the command means to work on.
 func (h *History) Accept() { h.Step, h.RemainingSteps = FindStep, 1 }

@@ -1,6 +1,10 @@
 package volume
 
 import (
+	"fmt"
+	"slices"
+	"strings"
+
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -33,21 +37,28 @@ type Need struct {
 	// IsRequested is the result of pvc.IsRequested, and LabelErr that of pvc.CheckLabels.
 	IsRequested bool
 	LabelErr    error
-	// HasProtectedNeighbor is true if the PVC passes pvc.CheckNeedsCopy, and its namespace has protected PVCs.
-	HasProtectedNeighbor bool
+	// Counts is true for each PVC except those for which pvc.IsExcused is. HasProtectedNeighbor is true if it counts,
+	// and its namespace has protected PVCs.
+	Counts, HasProtectedNeighbor bool
 	// SharesPod is true if a pod uses the PVC together with a volume that is protected, or is about to be. It is only
 	// set for a volume without a copy.
 	SharesPod bool
-	// ManagedErr refuses a PVC that another tool mirrors. It is only set if there is a reason for a copy.
+	// ManagedErr refuses a PVC that another tool mirrors. It is only set for a PVC that counts.
 	ManagedErr error
 }
 
-// IsRequired returns whether the PVC has to be either protected or reported. That another tool manages it is no excuse
+// IsRequired returns whether somebody relies on a copy of the PVC, so that its lack is a fault of that PVC. That another tool manages it is no excuse
 // if it asks for protection, because whoever has labeled it relies on our failover and our alerts.
 func (n Need) IsRequired() bool {
 	isBesideProtected := n.HasProtectedNeighbor && n.ManagedErr == nil
 	return n.IsRequested || isBesideProtected
 }
+
+// IsUndecided returns whether nobody has said yet if the PVC, or any other in its namespace, needs a copy.
+func (n Need) IsUndecided() bool { return n.Counts && n.ManagedErr == nil && !n.IsRequired() }
+
+// IsExpected returns whether the PVC has to be either protected or reported.
+func (n Need) IsExpected() bool { return n.IsRequired() || n.IsUndecided() }
 
 // ClaimedSide returns the first side whose PVC exists, or nil.
 func (p Pair) ClaimedSide() *Side {
@@ -71,20 +82,32 @@ func (v *Volume) ExemptIfUnneeded() {
 	}
 	if err := pvc.CheckNeedsCopy(s.Claim); err != nil {
 		v.Protection, v.Reason = Exempt, err
-	} else if v.Need.ManagedErr != nil {
+	} else if isAskedFor := v.Need.IsRequested || v.Need.HasProtectedNeighbor; isAskedFor && v.Need.ManagedErr != nil {
 		v.Protection, v.Reason = Exempt, v.Need.ManagedErr
 	}
 }
 
-// LacksCopy returns whether the volume is known to have no copy, although it is required to have one or is in a
-// mirrored pool.
+// LacksCopy returns whether the volume is known to have no copy, although it is expected to have one or has had one.
 func (v *Volume) LacksCopy() bool {
 	switch v.Protection {
 	case Unprotected:
-		return true
+		return v.IsMarked() || v.Need.Counts || v.ClaimedSide() == nil
 	case OtherStorage, Exempt:
-		return v.Need.IsRequired()
+		return v.Need.IsExpected()
 	case Undecided, Protected:
 	}
 	return false
+}
+
+// maxNamedClaims is the number of PVCs that a line about one namespace names.
+const maxNamedClaims = 10
+
+// ListClaims returns the names of some PVCs for a message, in ascending order. It only counts those beyond the first
+// few, unless isComplete is true.
+func ListClaims(names []string, isComplete bool) string {
+	names = slices.Sorted(slices.Values(names))
+	if !isComplete && len(names) > maxNamedClaims+1 {
+		names = append(names[:maxNamedClaims], fmt.Sprintf("and %d more", len(names)-maxNamedClaims))
+	}
+	return strings.Join(names, ", ")
 }

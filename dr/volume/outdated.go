@@ -1,9 +1,11 @@
 package volume
 
 import (
+	"fmt"
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 )
 
 // TookOver returns when a forced failover made the receiving image primary. It returns false if there was no such
@@ -17,6 +19,37 @@ func (p Pair) TookOver() (time.Time, bool) {
 		return time.Time{}, false
 	}
 	return own.At, true
+}
+
+// HasTakenOverFrom returns whether the forced failover in the other cluster, which has this record, has left the image
+// of s behind. That ends when a resync replaces the image, or when a later forced failover returns to it.
+func (f FailoverRecord) HasTakenOverFrom(s *Side) bool {
+	if own := s.LastForcedFailover(); own != nil && s.Image.IsPrimary() && !own.At.Before(f.At) {
+		return false
+	}
+	created, newest := rbd.ParseTime(s.Image.Created), s.Image.NewestNonOrphan()
+	// Ceph can let an image follow that has been overruled.
+	isOverruled := created.Before(f.PeerDemoted)
+	follows := newest.Name != "" && !newest.IsOwn() && newest.Namespace.PrimaryID > f.Snapshot && !isOverruled
+	return s.Image.Exists() && !follows && !created.After(f.At)
+}
+
+// DoubtAboutDiscarding says why the receiving image may have the newer data of a split-brain. It returns "" if the
+// records show that the sending one has.
+func (p Pair) DoubtAboutDiscarding() string {
+	discarded, kept := p.To.LastForcedFailover(), p.From.LastForcedFailover()
+	if discarded == nil {
+		if kept == nil && p.To.Image.IsPrimary() {
+			return fmt.Sprintf("it is primary in both clusters, and nothing shows which of them took over, so %s may "+
+				"have the newer data", p.To.Cluster.Name)
+		}
+		return ""
+	}
+	if _, tookOver := p.TookOver(); !tookOver && !kept.WasOutdated {
+		return ""
+	}
+	return fmt.Sprintf("%s took it over by force at %s, so a resync discards everything that was written there since",
+		p.To.Cluster.Name, discarded.At.Format(time.RFC3339))
 }
 
 // IsOutdated returns whether the sending image is still primary, although a forced failover has moved the volume to the

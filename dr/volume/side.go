@@ -63,6 +63,15 @@ type Location struct {
 // Spec returns POOL/NAME.
 func (l Location) Spec() string { return l.PoolName + "/" + l.ImageName }
 
+// ParseSpec returns the pool and the image in POOL/NAME, or the zero Location if that isn't valid.
+func ParseSpec(spec string) Location {
+	pool, image, _ := strings.Cut(spec, "/")
+	if !plainName.MatchString(pool) || !plainName.MatchString(image) {
+		return Location{}
+	}
+	return Location{PoolName: pool, ImageName: image}
+}
+
 // HasPool returns whether the location names a pool that Ceph can be asked about.
 func (l Location) HasPool() bool {
 	return plainName.MatchString(l.RookNamespace) && plainName.MatchString(l.PoolName)

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 )
 
 // VerificationProgress says how far an unfinished verification is.
@@ -47,6 +48,20 @@ type Verification struct {
 	// TrimmedBytes is the size of the ranges in which the copy only differs because a file system has trimmed the
 	// original. They aren't damage.
 	TrimmedBytes int64 `json:"trimmedBytes,omitempty"`
+}
+
+// DescribeDamage returns a sentence, without a period, about a result that is Different.
+func (v Verification) DescribeDamage() string {
+	return fmt.Sprintf("when the copy was verified at %s, %s of it didn't match the original",
+		v.Time.Format(time.RFC3339), FormatBytes(v.DifferentBytes))
+}
+
+// CheckNotDamaged refuses a copy that this verification has found damaged. v can be nil.
+func (v *Verification) CheckNotDamaged() error {
+	if v == nil || v.Result != Different {
+		return nil
+	}
+	return obstacle.Refuse("%s: run volume verify with --repair", v.DescribeDamage())
 }
 
 // DescribeTrimmed returns the warning about trimmed space.

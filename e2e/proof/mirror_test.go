@@ -51,7 +51,10 @@ func (p *proof) forceAndResync(ctx context.Context, pt rig.Point) {
 		t.Run("kubectl rook-clusterset volume failover west east data --force --yes"))
 	east.CheckImage(ctx, pt, d, sum)
 	discarded := east.WriteRandom(ctx, pt, d, 0)
-	out := t.Run("kubectl rook-clusterset volume resync east west data --discard east --yes")
+	const resync = "kubectl rook-clusterset volume resync east west data --discard east --yes"
+	_, err := t.Try(resync)
+	require.ErrorContains(pt, err, "--accept=newer-data")
+	out := t.Run(resync + " --accept=newer-data")
 	require.Contains(pt, rig.OneLine(out), "warning: east took it over by force")
 	east.CheckImage(ctx, pt, d, sum)
 	require.Equal(pt, discarded, east.RecoverFromTrash(t, d))

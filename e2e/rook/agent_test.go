@@ -173,6 +173,10 @@ spec: {storageClassName: mirrored, accessModes: [ReadWriteOnce], resources: {req
 func (p *part) fireAlerts(ctx context.Context, pt rig.Point) {
 	t := p.Terminal(ctx, pt)
 	east := shop{t, "east"}
+	// The agent would repair the copy before the alert fires. A later flag overrides this one.
+	p.EastCeph.Kubectl(ctx, pt, "patch", "deployment/rook-clusterset-agent", "--type=json", "-p",
+		`[{"op": "add", "path": "/spec/template/spec/containers/0/args/-", "value": "--repair=false"}]`)
+	p.EastCeph.Kubectl(ctx, pt, "rollout", "status", "deployment/rook-clusterset-agent")
 	inEast, inWest := scrapeAgent(p.East, t), scrapeAgent(p.West, t)
 	inWest.waitFor(`rook_clusterset_volume_verification_different{persistentvolumeclaim="data-db-0"} == 0`)
 	require.Empty(pt, rig.Need(inEast.query(`ALERTS{alertstate="firing"}`))(pt), "while all is well")
@@ -265,7 +269,7 @@ func (p *part) forceStatefulSet(ctx context.Context, pt rig.Point) {
 	out := t.RunPages("forced-failover", withoutTerminal, rig.Edit{Pattern: "east", Text: "gone"})
 	pt.Notef("%s", out)
 	require.Contains(pt, rig.OneLine(out), "shop/data-db-1: skipped: it is released")
-	require.Regexp(pt, `shop/uploads(, \S+)*: warning: the PVC had no copy`, rig.OneLine(out))
+	require.Regexp(pt, `namespace shop, which had no copy [^:]*: (\S+, )*uploads`, rig.OneLine(out))
 	require.Equal(pt, "persistentvolumeclaim/data-db-0\n", west.kubectl("get pvc -o name"))
 	west.kubectl("apply -f db.yaml")
 	west.scale(1)

@@ -29,6 +29,25 @@ tests:
         eval_time: 2h
         exp_samples: [{labels: '{}', value: 0}]
 
+  - name: a namespace about which nobody has decided, until it gets a label
+    interval: 1m
+    input_series:
+      - {series: 'rook_clusterset_agent_last_round_timestamp_seconds{pod="a"}', values: 1+60x2000}
+      - {series: 'rook_clusterset_volumes_undecided{namespace="blog",pod="a"}', values: 2x9 3x19 stale}
+    alert_rule_test:
+      - {alertname: VolumeNamespaceUndecided, eval_time: 14m, exp_alerts: []}
+      - alertname: VolumeNamespaceUndecided
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: blog}
+            exp_annotations:
+              summary: Nobody has decided whether a namespace needs copies of its PVCs
+              description: >-
+                The PVCs in namespace blog have no copy, so they wouldn't survive the loss of this cluster. Label the namespace
+                rook-clusterset.io/protect=true, or rook-clusterset.io/protect=false if it doesn't need copies.
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumenamespaceundecided
+      - {alertname: VolumeNamespaceUndecided, eval_time: 31m, exp_alerts: []}
+
   - name: a PVC that can't be protected until its cause is fixed
     interval: 1m
     input_series:

@@ -11,6 +11,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/failover"
 	"github.com/rook-clusterset/rook-clusterset/dr/restore"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
 
@@ -36,6 +37,11 @@ func failoverCommand() *cobra.Command {
 			"is lost. The first cluster isn't demoted, so keep the application from running there. If the " +
 			"image of a volume has been deleted, the command offers its copy from the trash. The volumes of a " +
 			"consistency group get the data of its newest set instead of their newest copies.\n" +
+			"A forced failover asks separately about each kind of doubt, and leaves a volume alone unless you accept " +
+			"its doubts. --yes doesn't do that, but --accept does. A volume is outdated if the first cluster took " +
+			"it over earlier and the second one hasn't been resynced, in-use if the first cluster answers and a pod " +
+			"uses it there, and damaged if a verification has found that. no-set means that the volumes of a " +
+			"consistency group wouldn't get data from one instant.\n" +
 			"If the data itself is wrong, add --force and --as-of to go back to a recovery point in the second " +
 			"cluster. Stop the application in both clusters first. The data that is discarded becomes a recovery " +
 			"point too, and the command prints the time that brings it back. If any of the volumes has no point, " +
@@ -63,6 +69,7 @@ func failoverCommand() *cobra.Command {
 		cobra.FixedCompletions([]string{string(failover.MoveReleased), string(failover.LeaveReleased)},
 			cobra.ShellCompDirectiveNoFileComp))
 	o.addMaxRate(cmd)
+	o.addAccept(cmd, volume.OutdatedDoubt, volume.InUseDoubt, volume.DamagedDoubt, volume.NoSetDoubt)
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
 	run := func(ctx context.Context, options run.Options, contexts []string) (run.Report, error) {
 		var err error
@@ -80,6 +87,9 @@ func failoverCommand() *cobra.Command {
 			return run.Report{}, fmt.Errorf("--released is %q, but it must be move or leave", released)
 		case !asOf.IsZero() && !force:
 			return run.Report{}, errors.New("--as-of discards newer data, so it only works together with --force")
+		case len(options.AcceptedDoubts) > 0 && !force:
+			return run.Report{}, errors.New("a planned failover has no doubts to accept, so --accept only works " +
+				"together with --force")
 		case force && choices.WaitsForStop:
 			return run.Report{}, errors.New(
 				"--wait-for-stop is for a planned failover, so it doesn't work with --force")

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
 )
 
@@ -27,6 +28,9 @@ type volumeOptions struct {
 	verbose                 bool
 	timeout, requestTimeout time.Duration
 	maxRate                 string
+	// doubts are the kinds of doubt that the command can have, and accepted is the value of --accept.
+	doubts   []volume.DoubtKind
+	accepted []string
 }
 
 func (o *volumeOptions) addSelection(cmd *cobra.Command) {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/dr/prune"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
 
@@ -21,9 +22,12 @@ func pruneCommand() *cobra.Command {
 			"their PersistentVolumes, images and recovery points. Ceph keeps each copy in the trash until " +
 			"rbd_mirroring_delete_delay has passed. The command needs both clusters, and refuses a volume that is " +
 			"in a split-brain, that a client has open, that still has VolumeSnapshots, or that has a recovery " +
-			"point in use.",
+			"point in use.\n" +
+			"If a PVC seems to have been deleted by mistake, the command asks a separate question. --yes doesn't " +
+			"answer that, but --accept=deleted-by-mistake does.",
 		Example: "  " + output.Program + " volume prune east west -n shop --all",
 	}
+	o.addAccept(cmd, volume.DeletedByMistakeDoubt)
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
 	run := func(ctx context.Context, options run.Options, contexts []string) (run.Report, error) {
 		return prune.Run(ctx, options, o.open(contexts[0]), o.open(contexts[1])), nil

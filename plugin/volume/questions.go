@@ -2,10 +2,14 @@ package volume
 
 import (
 	"errors"
+	"fmt"
 	"io"
+	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
 
@@ -22,4 +26,33 @@ func (o *volumeOptions) ask(cmd *cobra.Command, terminal io.Writer, question str
 		err = errors.New("the answer is neither yes nor no")
 	}
 	return answer == "yes", err
+}
+
+// addAccept adds the flag --accept to a command that can have these kinds of doubt.
+func (o *volumeOptions) addAccept(cmd *cobra.Command, kinds ...volume.DoubtKind) {
+	o.doubts = kinds
+	cmd.Flags().StringSliceVar(&o.accepted, "accept", nil,
+		"go ahead despite these kinds of doubt, which --yes doesn't accept: "+strings.Join(o.doubtNames(), ", "))
+	_ = cmd.RegisterFlagCompletionFunc("accept",
+		cobra.FixedCompletions(o.doubtNames(), cobra.ShellCompDirectiveNoFileComp))
+}
+
+func (o *volumeOptions) doubtNames() (names []string) {
+	for _, kind := range o.doubts {
+		names = append(names, string(kind))
+	}
+	return names
+}
+
+// acceptedDoubts returns the value of --accept.
+func (o *volumeOptions) acceptedDoubts() (kinds []volume.DoubtKind, _ error) {
+	for _, name := range o.accepted {
+		kind := volume.DoubtKind(strings.ToLower(strings.TrimSpace(name)))
+		if kind != "" && !slices.Contains(o.doubts, kind) {
+			return nil, fmt.Errorf("--accept has %q, but the doubts of this command are: %s", name,
+				strings.Join(o.doubtNames(), ", "))
+		}
+		kinds = append(kinds, kind)
+	}
+	return kinds, nil
 }

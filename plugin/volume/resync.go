@@ -9,6 +9,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/dr/resync"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
@@ -24,7 +25,8 @@ func resyncCommand() *cobra.Command {
 			"that you name with --discard drops its version of each volume and copies the other cluster's version.\n" +
 			"The command lists the images that it will discard, asks for confirmation, and waits until the new " +
 			"copies are complete. It refuses to discard a volume that is in use, or that isn't primary in the other " +
-			"cluster.\n" +
+			"cluster. If you discard the cluster that took a volume over, or if nothing shows which one did, the " +
+			"command asks a separate question. --yes doesn't answer that, but --accept=newer-data does.\n" +
 			"Ceph keeps the discarded images in the trash until rbd_mirroring_delete_delay has passed, so the pool " +
 			"needs room for both versions. The recovery points in that cluster are kept, and a discarded image " +
 			"stays in the trash for as long as any of them depends on it. With --permanently, the command deletes " +
@@ -34,6 +36,7 @@ func resyncCommand() *cobra.Command {
 	cmd.Flags().StringVar(&discard, "discard", "", "context of the cluster whose version is discarded")
 	cluster.CompleteWithContexts(cmd, "discard")
 	cmd.Flags().BoolVar(&isPermanent, "permanently", false, "delete the images instead of keeping them in the trash")
+	o.addAccept(cmd, volume.NewerDataDoubt)
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
 	run := func(ctx context.Context, options run.Options, contexts []string) (run.Report, error) {
 		i := slices.Index(contexts, discard)

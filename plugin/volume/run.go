@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
@@ -44,6 +45,10 @@ func (o *volumeOptions) withRunFlags(
 		if err != nil {
 			return err
 		}
+		accepted, err := o.acceptedDoubts()
+		if err != nil {
+			return err
+		}
 		contexts := args[:min(2, len(args))]
 		// With a format such as JSON, only the report may appear on the standard output.
 		terminal := cmd.OutOrStdout()
@@ -53,7 +58,7 @@ func (o *volumeOptions) withRunFlags(
 		var printing sync.Mutex
 		report, err := do(toolbox.WithRequestTimeout(cmd.Context(), o.requestTimeout), run.Options{
 			Selection: selection, DryRun: o.dryRun, Timeout: o.timeout, Interval: 2 * time.Second,
-			Verbose: o.verbose, Holder: holder(cmd, contexts),
+			Verbose: o.verbose, Holder: holder(cmd, contexts), AcceptedDoubts: accepted, Command: commandOf(cmd, args),
 			Confirm: func(question string) error { return output.Confirm(cmd, terminal, question, o.yes) },
 			Ask:     func(question string) (bool, error) { return o.ask(cmd, terminal, question) },
 			Print: func(line string) {
@@ -81,4 +86,23 @@ func holder(cmd *cobra.Command, contexts []string) string {
 	host, _ := os.Hostname()
 	name := cmp.Or(os.Getenv("USER"), os.Getenv("USERNAME"), "somebody")
 	return fmt.Sprintf("volume %s %s, run by %s on %s", cmd.Name(), strings.Join(contexts, " "), name, host)
+}
+
+// commandOf returns the command as the user has run it. It gets --kubeconfig when it is printed.
+func commandOf(cmd *cobra.Command, args []string) advice.Command {
+	words := append([]string{cmd.Name()}, args...)
+	cmd.Flags().Visit(func(flag *pflag.Flag) {
+		value := flag.Value.String()
+		if list, isList := flag.Value.(pflag.SliceValue); isList {
+			value = strings.Join(list.GetSlice(), ",")
+		}
+		switch {
+		case flag.Name == "kubeconfig":
+		case flag.NoOptDefVal != "" && value == flag.NoOptDefVal:
+			words = append(words, "--"+flag.Name)
+		default:
+			words = append(words, "--"+flag.Name+"="+value)
+		}
+	})
+	return advice.Volume(words...)
 }

@@ -35,11 +35,9 @@ func statusCommand() *cobra.Command {
 			"works while one cluster is down or missing from the kubeconfig.\n" +
 			"For a volume with recovery points, it shows the oldest and the newest one, and -o json lists them all. " +
 			"For a consistency group, it shows the age of the newest set, which is the RPO of that group.\n" +
-			"By default, it lists all PVCs in the namespace that are in a mirrored pool, including unprotected " +
-			"ones. It also lists the PVCs of other storage that ask for protection, or whose namespace has protected " +
-			"PVCs, unless they have " +
-			"the label " + v1alpha1.ProtectLabel + "=false. A volume is released if its PVC has been deleted in the " +
-			"cluster where it is primary.\n" +
+			"It also lists each PVC that has no copy, on any storage, unless the PVC or its namespace has the label " +
+			v1alpha1.ProtectLabel + "=false. With -A, it sums those PVCs up by namespace. A volume is released if " +
+			"its PVC has been deleted in the cluster where it is primary.\n" +
 			"The exit code is 0 if all volumes are known to be protected or released, 1 if at least one isn't, and 2 " +
 			"if neither cluster responds or no volume is found. A clone without a copy has the state new-clone " +
 			"for its first four hours, because it may belong to a backup tool. During that time, it only affects " +
@@ -83,6 +81,7 @@ func statusCommand() *cobra.Command {
 type statusList struct {
 	output.List[status.Status]
 
+	Uncopied       []status.Uncopied    `json:"withoutCopy,omitempty"`
 	Rehearsals     []rehearse.Rehearsal `json:"rehearsals,omitempty"`
 	Discarded      []status.Discarded   `json:"discarded,omitempty"`
 	OrphanedPoints []status.ImagePoints `json:"orphanedRecoveryPoints,omitempty"`
@@ -119,6 +118,9 @@ func PrintStatus(w io.Writer, outputFlags *output.Flags, namespace string, repor
 		if !slices.Contains([]status.State{status.Protected, status.Released, status.NewClone}, v.State) {
 			failed++
 		}
+		if v.IsOnlyCounted && namespace == "" {
+			continue
+		}
 		table.Rows = append(table.Rows, output.NewRow("v1 PersistentVolumeClaim", v.Namespace, v.Claim,
 			v.Claim, strings.Join(v.Primary, ","), v.CopyIn, age, v.Interval, string(v.State), verified,
 			v.PersistentVolume, v.Image))
@@ -126,7 +128,7 @@ func PrintStatus(w io.Writer, outputFlags *output.Flags, namespace string, repor
 	list := statusList{
 		List: output.NewList("VolumeList", volumes), Rehearsals: report.Rehearsals, Unknown: report.Unknown,
 		Discarded: report.Discarded, OrphanedPoints: report.OrphanedPoints, Notes: report.Notes,
-		Rooms: report.Rooms, Exposures: report.Exposures,
+		Rooms: report.Rooms, Exposures: report.Exposures, Uncopied: status.SumUpUncopied(volumes),
 	}
 	more, err := outputFlags.Print(w, list, table, namespace == "")
 	if err != nil {
@@ -150,6 +152,9 @@ func PrintStatus(w io.Writer, outputFlags *output.Flags, namespace string, repor
 func printDetails(w io.Writer, namespace string, report status.Report) {
 	var warnings []advice.Warning
 	for _, v := range report.Volumes {
+		if v.IsOnlyCounted && namespace == "" {
+			continue
+		}
 		name := labelOf(v, report.Volumes, namespace)
 		for _, text := range slices.Concat(v.Problems, v.Unknown) {
 			output.PrintAdvice(w, name+": ", text, v.Commands)
@@ -184,6 +189,12 @@ func printDetails(w io.Writer, namespace string, report status.Report) {
 	}
 	for _, rehearsal := range report.Rehearsals {
 		notes = append(notes, rehearsal.Describe(time.Now()))
+	}
+	if sums := status.SumUpUncopied(report.Volumes); len(sums) > 0 && namespace == "" {
+		for _, sum := range sums {
+			notes = append(notes, sum.String())
+		}
+		notes = append(notes, status.UncopiedAdvice)
 	}
 	for _, note := range notes {
 		output.PrintText(w, "", note)

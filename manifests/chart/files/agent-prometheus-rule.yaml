@@ -40,6 +40,22 @@ spec:
               PVC {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.persistentvolumeclaim }} may not survive the loss of
               its cluster. Its Events and `kubectl rook-clusterset volume status` show why.
             runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumenotprotected
+        - alert: VolumeNamespaceUndecided
+          expr: |
+            group by (namespace, exported_namespace) (
+              rook_clusterset_volumes_undecided > 0
+              or
+              ALERTS{alertname="VolumeNamespaceUndecided"} unless on () rook_clusterset_agent_last_round_timestamp_seconds > 0
+            )
+          for: 15m
+          labels: {severity: warning}
+          annotations:
+            summary: Nobody has decided whether a namespace needs copies of its PVCs
+            description: >-
+              The PVCs in namespace {{ or $labels.exported_namespace $labels.namespace }} have no copy, so they wouldn't survive the loss
+              of this cluster. Label the namespace rook-clusterset.io/protect=true, or rook-clusterset.io/protect=false if it doesn't
+              need copies.
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumenamespaceundecided
         - alert: VolumeShadowedByNewPVC
           expr: |
             group by (namespace, exported_namespace, persistentvolumeclaim) (

@@ -1,0 +1,13 @@
+package advice
+
+import "strings"
+
+// Volume returns a volume command with these arguments, the first of which is its name. It quotes them, because the
+// name of a context or a label selector can contain any character.
+func Volume(args ...string) Command {
+	words := []string{"kubectl", "rook-clusterset", "volume"}
+	for _, arg := range args {
+		words = append(words, quote(arg))
+	}
+	return Command{text: strings.Join(words, " "), place: inBoth, isPlain: true}
+}

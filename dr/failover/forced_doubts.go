@@ -1,0 +1,153 @@
+package failover
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+// This file has the doubts that keep a forced failover from handing out a volume, unless the user accepts them. The
+// doubt about a consistency group is in forced_sets.go.
+
+// findDoubts adds the doubts that don't depend on which data the volume gets.
+func (p *Promoter) findDoubts(ctx context.Context, t *Takeover) error {
+	if err := p.doubtIfTakenOver(ctx, t); err != nil {
+		return err
+	}
+	if t.Image.IsPrimary() {
+		return nil
+	}
+	p.doubtIfInUse(ctx, t)
+	if t.InLost == nil && t.Owner.Release == nil && p.takenNames.Has(t.Owner.Key) {
+		t.Owner.AddDoubt(volume.Doubt{
+			Kind: volume.OutdatedDoubt,
+			Text: fmt.Sprintf("the PVC of this name in %s has another volume, of which %s has no copy, so this is "+
+				"the data of an earlier PVC", p.Lost.Name, t.Cluster.Name),
+		})
+	}
+	return nil
+}
+
+// doubtIfTakenOver doubts an image that the application has left behind for the other cluster.
+func (p *Promoter) doubtIfTakenOver(ctx context.Context, t *Takeover) error {
+	record, err := t.failoverInLost(ctx)
+	if err != nil {
+		return err
+	}
+	doubt := volume.Doubt{
+		Kind:    volume.OutdatedDoubt,
+		Remedy:  fmt.Sprintf("To bring the data of %s to %s, resync first", p.Lost.Name, t.Cluster.Name),
+		Command: p.RecommendResync(t.Cluster.Name, p.Lost.Name),
+	}
+	switch {
+	case record != nil && record.HasTakenOverFrom(t.Side):
+		doubt.Text = fmt.Sprintf("%[1]s took it over by force at %[2]s, and %[3]s hasn't been resynced since. %[1]s "+
+			"has the newer data, and %[3]s only has that from before the failover", p.Lost.Name,
+			record.At.UTC().Format(time.RFC3339), t.Cluster.Name)
+	case t.Image.IsPrimary() && t.LastForcedFailover() == nil && t.isPrimaryInLost(ctx):
+		doubt.Text = fmt.Sprintf("it is also primary in %[1]s, and nothing shows that %[2]s took it over, so %[1]s "+
+			"may have the newer data", p.Lost.Name, t.Cluster.Name)
+	default:
+		return nil
+	}
+	t.isOutdated = true
+	t.Owner.AddDoubt(doubt)
+	return nil
+}
+
+// failoverInLost returns the record of a forced failover to the other cluster, or nil. If that cluster doesn't answer,
+// it is the one that the volume agent has last seen there.
+func (t *Takeover) failoverInLost(ctx context.Context) (*volume.FailoverRecord, error) {
+	if t.Peer != nil && !t.Peer.Image.IsPrimary() && !t.Peer.Image.Newest().IsOwn() {
+		// Its image is a copy, so it has no data of its own.
+		return nil, nil
+	}
+	if t.InLost != nil {
+		return t.InLost.RecordedFailover(), nil
+	}
+	learned, err := observe.Omap(ctx, t.Side, records.PeerImages.Object)
+	return volume.ParseFailoverRecord(records.ImageIn(learned, t.ImageName, t.Image.Mirroring.GlobalID).ForcedFailover),
+		err
+}
+
+// isPrimaryInLost goes by the last report of the other cluster's rbd-mirror if its Ceph doesn't answer.
+func (t *Takeover) isPrimaryInLost(ctx context.Context) bool {
+	if t.Peer != nil {
+		return t.Peer.Image.IsPrimary()
+	}
+	// Without the report, nothing speaks against an image that is already primary.
+	report, _ := observe.ReadReport(ctx, t.Side)
+	return slices.ContainsFunc(report.Peers, rbd.Report.IsOfPrimary)
+}
+
+// doubtIfInUse doubts a volume that a pod in the other cluster uses, or may use.
+func (p *Promoter) doubtIfInUse(ctx context.Context, t *Takeover) {
+	doubt := volume.Doubt{
+		Kind: volume.InUseDoubt,
+		Remedy: fmt.Sprintf("If Ceph works in %s, stop the application there, and fail over without --force, which "+
+			"doesn't lose any data", p.Lost.Name),
+	}
+	switch pod, err := p.podInLost(ctx, t); {
+	case err != nil:
+		doubt.Text = fmt.Sprintf("%s still answers, but it is unknown whether a pod there uses the volume (%v)",
+			p.Lost.Name, err)
+	case pod != "":
+		doubt.Text = fmt.Sprintf("%s still answers, and pod %s uses the volume there. Whatever that pod writes won't "+
+			"reach %s", p.Lost.Name, pod, t.Cluster.Name)
+	default:
+		return
+	}
+	t.Owner.AddDoubt(doubt)
+}
+
+// podInLost returns the name of a pod that uses the volume in the other cluster, or "" if there is none or that cluster
+// is down.
+func (p *Promoter) podInLost(ctx context.Context, t *Takeover) (string, error) {
+	if volume.IsDenied(p.Lost.Err) {
+		return "", p.Lost.Err
+	}
+	if t.InLost == nil || !t.InLost.IsBound() {
+		return "", nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, peerTimeout)
+	defer cancel()
+	pods, err := p.Lost.Pods(ctx, t.InLost.Claim.Namespace)
+	i := slices.IndexFunc(pods, func(pod corev1.Pod) bool { return pvc.Uses(pod, t.InLost.Claim.Name) })
+	if i < 0 {
+		return "", err
+	}
+	return pods[i].Name, nil
+}
+
+// doubtIfDamaged doubts the newest copy, or the part of a set that the volume gets instead.
+func (t *Takeover) doubtIfDamaged() {
+	last := t.Owner.Verification
+	switch {
+	case t.Image.IsPrimary():
+		// The user has decided about its data before.
+	case last != nil && last.Result == volume.Different:
+		t.Owner.AddDoubt(volume.Doubt{Kind: volume.DamagedDoubt, Text: last.DescribeDamage()})
+	case t.setPoint != nil:
+		t.DoubtIfPointDamaged(*t.setPoint)
+	}
+}
+
+// DoubtIfPointDamaged doubts a recovery point that can have the damage which a verification has found.
+func (t *Takeover) DoubtIfPointDamaged(point records.Point) {
+	last := t.Owner.Verification
+	// A point from an earlier release is only marked as unverified.
+	isSuspect := last != nil && last.Result == volume.Different && point.IsUnverified
+	if point.IsDamaged || isSuspect {
+		t.Owner.AddDoubt(volume.Doubt{Kind: volume.DamagedDoubt, Text: fmt.Sprintf("a verification has found damage "+
+			"in the copy, which the data of %s can have too", point.DataTime)})
+	}
+}

@@ -1,0 +1,71 @@
+package records
+
+import (
+	"maps"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/validation"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+// Claim stands for a PVC for which the other cluster isn't known to have a standby of the same name.
+type Claim struct {
+	Labels map[string]string `json:"labels,omitempty"`
+	// Image is POOL/NAME. It is empty for other storage, and in the records of format 2.
+	Image string `json:"image,omitempty"`
+	// Refusal says why the volume agent doesn't protect the PVC, although it asks for that.
+	Refusal string `json:"refusal,omitempty"`
+}
+
+// ImageClaim is a PVC with the fields of its record. If it comes from a record, it only has its name and its labels.
+type ImageClaim struct {
+	*corev1.PersistentVolumeClaim
+
+	// Image is zero unless the PVC is known to have an RBD image. Its RookNamespace isn't set.
+	Image   volume.Location
+	Refusal string
+}
+
+// ClaimOf returns the PVC of a side, with its image.
+func ClaimOf(s *volume.Side) ImageClaim {
+	return ImageClaim{PersistentVolumeClaim: s.Claim, Image: volume.ParseSpec(s.Spec())}
+}
+
+// MissingClaimsIn returns the PVCs in the omap of MissingClaims or PeerMissingClaims.
+func MissingClaimsIn(stored Omap) []ImageClaim {
+	var claims []ImageClaim
+	for key, record := range MissingClaims.All(stored) {
+		namespace, name, _ := strings.Cut(key, "/")
+		if len(validation.IsDNS1123Label(namespace))+len(validation.IsDNS1123Subdomain(name)) == 0 {
+			claims = append(claims, ImageClaim{
+				PersistentVolumeClaim: &corev1.PersistentVolumeClaim{
+					Namespace: namespace, Name: name, Labels: record.Labels,
+				},
+				Image: volume.ParseSpec(record.Image),
+			})
+		}
+	}
+	return claims
+}
+
+// WithMissingClaims returns a copy of an omap in which claims replace the PVCs that are listed as having no copy. It
+// only replaces those of one namespace, unless namespace is empty.
+func WithMissingClaims(stored Omap, namespace string, claims []ImageClaim) Omap {
+	prefix := MissingClaims.Prefix
+	if namespace != "" {
+		prefix += namespace + "/"
+	}
+	changed := Omap{}
+	maps.Copy(changed, stored)
+	maps.DeleteFunc(changed, func(key, _ string) bool { return strings.HasPrefix(key, prefix) })
+	for _, claim := range claims {
+		record := Claim{Labels: claim.Labels, Refusal: claim.Refusal}
+		if claim.Image.ImageName != "" {
+			record.Image = claim.Image.Spec()
+		}
+		MissingClaims.Set(changed, claim.Namespace+"/"+claim.Name, record)
+	}
+	return changed
+}
