@@ -42,7 +42,7 @@ func RemoveSchedules(
 ) error {
 	for _, item := range current.Items {
 		isInherited := current.Image != s.ImageName
-		isKept := rbd.ParseInterval(item.Interval) == keep && item.StartTime != ""
+		isKept := item.Every() == keep && item.StartTime != ""
 		if isInherited || isKept {
 			continue
 		}

@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 )
 
@@ -73,6 +74,14 @@ type ScheduleItem struct {
 	StartTime string `json:"start_time"`
 }
 
+// Every returns the item's interval, or zero if its format is unknown. Ceph after release 21 shows 7d as 1w.
+func (i ScheduleItem) Every() Interval {
+	if number, isInWeeks := strings.CutSuffix(i.Interval, "w"); isInWeeks {
+		return 7 * ParseInterval(number+"d")
+	}
+	return ParseInterval(i.Interval)
+}
+
 // ScheduleFor returns the schedule that applies to an image in the default RADOS namespace, or the zero Schedule if
 // there is none. Ceph only uses the most specific schedule.
 func ScheduleFor(schedules []Schedule, pool, image string) Schedule {
@@ -92,7 +101,7 @@ func ScheduleFor(schedules []Schedule, pool, image string) Schedule {
 // snapshots more often than that.
 func (s Schedule) Interval() (found Interval) {
 	for _, item := range s.Items {
-		found = Shortest(found, ParseInterval(item.Interval))
+		found = Shortest(found, item.Every())
 	}
 	return found
 }

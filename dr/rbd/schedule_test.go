@@ -20,6 +20,7 @@ func TestScriptExpectsAScheduledSnapshotWhenTheMgrTakesIt(t *testing.T) {
 		"in a time zone, as 20 reads it":  {"20", "1d", "03:00:00+02:00", "2027-01-04T05:00:00Z"},
 		"in a time zone, as 21 reads it":  {"21", "1d", "2026-05-01T03:00:00+02:00", "2027-01-04T01:00:00Z"},
 		"with a date that picks the days": {"21", "7d", "2027-01-02 03:00:00", "2027-01-02T03:00:00Z"},
+		"in weeks":                        {"22", "2w", "2026-12-26 03:00:00", "2026-12-26T03:00:00Z"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			item, err := json.Marshal(ScheduleItem{Interval: c.interval, StartTime: c.start})
@@ -36,4 +37,8 @@ print(time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(mirroring.last_due(json.lo
 			require.Equal(t, c.want, strings.TrimSpace(string(out)))
 		})
 	}
+}
+
+func TestScheduleThatCephShowsInWeeksHasItsInterval(t *testing.T) {
+	require.Equal(t, ParseInterval("14d"), Schedule{Items: []ScheduleItem{{Interval: "2w"}}}.Interval())
 }

@@ -41,7 +41,7 @@ def schedule_of(pool, image):
 
 def last_due(item, now):
     """Returns the last Unix time, up to now, at which the mgr runs an item of a schedule, or 0 if that is unknown."""
-    period = int(item["interval"][:-1]) * {"m": 60, "h": 3600, "d": 86400}[item["interval"][-1]]
+    period = int(item["interval"][:-1]) * {"m": 60, "h": 3600, "d": 86400, "w": 604800}[item["interval"][-1]]
     clock = re.search(r"(?:(\d{4})-(\d\d)-(\d\d).)?(\d\d):(\d\d):\d\d(?:([+-])(\d\d):(\d\d))?",
                       item.get("start_time") or "")
     if not clock:
