@@ -67,20 +67,26 @@ func TestVolumeOnlyInheritsAScheduleThatHasAStartTime(t *testing.T) {
 	}
 }
 
-func TestPointOfAnUncheckedReleaseIsNotCalledDamaged(t *testing.T) {
-	withModel(t, func(t *testing.T, w *world) {
-		w.model.edit(func() { w.model.west.versions = []string{"ceph version 21.2.0 (0a1b2c) umbrella (stable)"} })
-		h := w.withPoints("9x1s", "a")
-		w.command().must(runVerify)
-		h.advance("second")
-		h.advance("third")
-		found := w.west.pointsOf("a")
-		require.NotEmpty(t, found)
-		for _, point := range found {
-			require.Contains(t, point.Doubt(), "we haven't checked which data the snapshots of Ceph 21 hold")
-			require.NotContains(t, point.String(), "unverified")
-		}
-	})
+func TestOnlyPointsOfAnUncheckedReleaseAreInDoubt(t *testing.T) {
+	for version, isInDoubt := range map[string]bool{"21.2.2": false, "22.2.0": true} {
+		withModel(t, func(t *testing.T, w *world) {
+			w.model.edit(func() { w.model.west.versions = []string{"ceph version " + version + " (0a1b2c)"} })
+			h := w.withPoints("9x1s", "a")
+			w.command().must(runVerify)
+			h.advance("second")
+			h.advance("third")
+			found := w.west.pointsOf("a")
+			require.NotEmpty(t, found)
+			for _, point := range found {
+				if isInDoubt {
+					require.Contains(t, point.Doubt(), "we haven't checked which data the snapshots of Ceph 22 hold")
+				} else {
+					require.Empty(t, point.Doubt())
+				}
+				require.NotContains(t, point.String(), "unverified")
+			}
+		})
+	}
 }
 
 func TestImageOfAnAgentThatHasStoppedIsStillNamed(t *testing.T) {
