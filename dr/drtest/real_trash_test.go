@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -110,5 +111,31 @@ func TestScriptOnlyDeletesWhatItIsAskedTo(t *testing.T) {
 		require.NoError(t, pool.DeleteCopy(ctx, imageOf("a"), id))
 		require.Equal(t, rbd.Image{}, w.east.image("a"))
 		require.Empty(t, w.east.rbd("trash ls --all pool"))
+	})
+}
+
+func TestOtherEntriesOfTheTrashKeepNoCopyFromBeingFound(t *testing.T) {
+	t.Parallel()
+	withRealCeph(t, func(t *testing.T, w *world) {
+		want := w.withProtected("a", "b").east.read("a")
+		w.west.rbd("create --size=1M pool/unrelated")
+		w.west.rbd("migration prepare pool/unrelated pool/migrated")
+		require.Contains(t, string(w.west.rbd("trash ls --all --long pool")), "MIGRATION")
+		id := w.west.image("b").ID
+		w.deleteOriginals("a", "b")
+
+		entries, err := w.west.pool().Deletions(t.Context(), imageOf("b"))
+		require.NoError(t, err)
+		require.Len(t, entries, 1)
+		require.Equal(t, id, entries[0].ID)
+		require.WithinDuration(t, time.Now(), entries[0].Moved, hangTimeout)
+		require.WithinDuration(t, entries[0].Moved.Add(7*24*time.Hour), entries[0].Expires, time.Second)
+		discarded, _ := w.command().discarded()
+		require.Len(t, discarded, 2)
+
+		w.command("a").must(forceWest)
+		requireData(t, want, w.west.read("a"), "the undeleted volume")
+		require.NoError(t, w.west.pool().DeleteCopy(t.Context(), imageOf("b"), id))
+		require.Zero(t, w.west.objectsOf(id))
 	})
 }

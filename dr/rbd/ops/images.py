@@ -13,6 +13,7 @@ from ops.connection import own_clients
 from ops.execution import Failure, in_parallel, run_program
 from ops.objects import object_set_size
 from ops.omaps import omap_entries
+from ops.trash_entries import trash_entries
 
 FEATURES = {"deep-flatten": rbd.RBD_FEATURE_DEEP_FLATTEN, "non-primary": rbd.RBD_FEATURE_NON_PRIMARY,
             "journaling": rbd.RBD_FEATURE_JOURNALING, "exclusive-lock": rbd.RBD_FEATURE_EXCLUSIVE_LOCK}
@@ -20,9 +21,6 @@ MIRROR_STATES = {rbd.RBD_MIRROR_IMAGE_ENABLED: "enabled", rbd.RBD_MIRROR_IMAGE_D
 # These two lists are indexed by the values of librbd's enums.
 SNAPSHOT_STATES = ["primary", "demoted", "non-primary", "demoted"]
 REPORT_STATES = ["unknown", "error", "syncing", "starting_replay", "replaying", "stopping_replay", "stopped"]
-
-# The other entries of the trash are images that librbd is removing or migrating.
-RESTORABLE_SOURCES = ("USER", "MIRRORING")
 
 
 def describe(pool, name):
@@ -159,14 +157,7 @@ def image_ids(pool):
 
 def deletions(pool, name):
     """Returns the entries of the trash that had this name. It doesn't open any image."""
-    return [describe_deletion(entry) for entry in rbd.RBD().trash_list(pool)
-            if entry["name"] == name and entry["source"] in RESTORABLE_SOURCES]
-
-
-def describe_deletion(entry):
-    return {"id": entry["id"], "isCopy": entry["source"] == "MIRRORING",
-            "moved": entry["deletion_time"].strftime("%Y-%m-%dT%H:%M:%SZ"),
-            "expires": entry["deferment_end_time"].strftime("%Y-%m-%dT%H:%M:%SZ")}
+    return [entry for entry in trash_entries(pool) if entry["name"] == name]
 
 
 def image_versions(pool):

@@ -7,9 +7,10 @@ import rados
 import rbd
 
 from ops.execution import Failure, in_parallel
-from ops.images import MIRROR_STATES, clients_of, describe_deletion, metadata_value, mirror_snapshots
+from ops.images import MIRROR_STATES, clients_of, metadata_value, mirror_snapshots
 from ops.pools import allocated_bytes
 from ops.stalled_owners import detach_if_stalled, unlink_if_stalled
+from ops.trash_entries import is_in_trash, trash_entries
 
 
 def remove_image(pool, name, snapshot=None):
@@ -54,7 +55,7 @@ def delete_copy(pool, name, image_id):
     A kill can leave an image that isn't mirrored and has lost some of its data, and another call finishes the work.
     """
     has_name = id_of(pool, name) == image_id
-    if not has_name and not any(entry["id"] == image_id for entry in rbd.RBD().trash_list(pool)):
+    if not has_name and not is_in_trash(pool, image_id):
         return
     # rbd-mirror may be deleting the same image.
     with contextlib.suppress(rbd.ImageNotFound, rados.ObjectNotFound):
@@ -111,7 +112,7 @@ def trash(pool, key):
     def describe_entry(entry):
         with rbd.Image(pool, image_id=entry["id"], read_only=True) as image:
             has_map = image.features() & rbd.RBD_FEATURE_FAST_DIFF and not image.flags()
-            return dict(describe_deletion(entry), name=entry["name"], metadata=metadata_value(image, key),
+            return dict(entry, metadata=metadata_value(image, key),
                         bytes=allocated_bytes(image) if has_map else image.size(), isUpperBound=not has_map,
                         clones=["{pool}/{image}".format(**child) for child in image.list_children2()])
 
@@ -123,5 +124,4 @@ def trash(pool, key):
                 found.append(describe_entry(entry))
         return found
 
-    return in_parallel([entry for entry in rbd.RBD().trash_list(pool) if entry["source"] == "MIRRORING"],
-                       describe_share)
+    return in_parallel([entry for entry in trash_entries(pool) if entry["isCopy"]], describe_share)

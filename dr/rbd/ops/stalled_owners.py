@@ -11,20 +11,12 @@ import rados
 import rbd
 
 from ops import connection
+from ops.encoding import encode_struct, encode_text
 from ops.full_pools import full_pool_of, full_pools
 from ops.objects import ObjectMap
 
 # This is CEPH_ENTITY_TYPE_CLIENT.
 CLIENT = 8
-
-
-def encode_text(text):
-    return struct.pack("<I", len(text.encode())) + text.encode()
-
-
-def encode_struct(version, fields):
-    """Encodes a struct as Ceph does: its version, the oldest version that can read it, its length and its fields."""
-    return struct.pack("<BBI", version, 1, len(fields)) + fields
 
 
 def call_on_header(pool, image_id, method, arguments, object_class="rbd"):

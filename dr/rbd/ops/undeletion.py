@@ -10,13 +10,14 @@ import json
 import rbd
 
 from ops.clones import listed_name, options_like
+from ops.encoding import encode_text
 from ops.execution import Failure, fail_if_caller_is_gone, in_turns
 from ops.failover import compare_snapshots, fail_if_removed
 from ops.images import describe_image, metadata_value, mirror_snapshots
 from ops.pools import allocated_bytes, space_for_copy
 from ops.removal import fail_if_in_use, id_of, make_writable, remove_image, remove_mirror_snapshots
 from ops.restore import offsets_of, sets_to_compare, write_piece
-from ops.stalled_owners import encode_text
+from ops.trash_entries import is_in_trash
 
 # This must agree with UndeletingName in undeletion.go.
 TEMPORARY_SUFFIX = "-rook-clusterset-undeleting"
@@ -81,7 +82,7 @@ def undelete(pool, name, image_id):
     temporary = name + TEMPORARY_SUFFIX
     if id_of(pool, name) not in (None, image_id):
         raise Failure("another image has taken its name in the meantime", errno.EEXIST)
-    if any(entry["id"] == image_id for entry in rbd.RBD().trash_list(pool)):
+    if is_in_trash(pool, image_id):
         rbd.RBD().trash_restore(pool, image_id, name)
     if id_of(pool, temporary) == image_id:
         rename(pool, temporary, name, image_id)
