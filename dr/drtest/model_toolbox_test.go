@@ -252,10 +252,10 @@ func (s *modelSite) script(ctx context.Context, request rbd.Request) (any, error
 	case "pool_space":
 		return rbd.Space{DataPool: name, Available: s.available, Capacity: s.capacity}, nil
 	case "replaying":
-		replaying := 0
+		var replaying []string
 		for _, i := range s.images {
 			if i.Report.State == rbd.Replaying {
-				replaying++
+				replaying = append(replaying, i.ID)
 			}
 		}
 		return replaying, nil

@@ -3,6 +3,7 @@ package rbd
 import (
 	"context"
 	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -22,8 +23,6 @@ const (
 // value is ready to use. A Catalog isn't safe for concurrent use.
 type Catalog struct {
 	entries map[string]CatalogEntry
-	// replaying is the number of images that rbd-mirror was replaying at the last update.
-	replaying int
 }
 
 // CatalogEntry is the result of Pool.Find for one image.
@@ -55,7 +54,7 @@ func (c *Catalog) Update(ctx context.Context, p Pool) error {
 	if err != nil {
 		return err
 	}
-	replaying, err := ask[int](ctx, p, "replaying")
+	replaying, err := ask[[]string](ctx, p, "replaying")
 	if err != nil {
 		return err
 	}
@@ -64,15 +63,14 @@ func (c *Catalog) Update(ctx context.Context, p Pool) error {
 	if entries == nil {
 		entries = map[string]CatalogEntry{}
 	}
-	// A report changes without its image, so all copies are read again if rbd-mirror has stopped replaying any.
-	hasStopped := replaying < c.replaying
 	maps.DeleteFunc(entries, func(name string, _ CatalogEntry) bool { return versions[name] == "" })
 	var mu sync.Mutex
 	var group errgroup.Group
 	group.SetLimit(maxOpenImages)
 	for name, version := range versions {
 		earlier := c.entries[name]
-		hasStaleReport := hasStopped && !earlier.Image.IsPrimary()
+		// A report changes without its image.
+		hasStaleReport := !earlier.Image.IsPrimary() && !slices.Contains(replaying, earlier.Image.ID)
 		if earlier.isCurrent(version, now) && !hasStaleReport {
 			continue
 		}
@@ -89,6 +87,5 @@ func (c *Catalog) Update(ctx context.Context, p Pool) error {
 		return context.Cause(ctx)
 	}
 	c.entries = entries
-	c.replaying = replaying
 	return nil
 }

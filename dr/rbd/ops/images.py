@@ -11,6 +11,7 @@ import rbd
 from ops import connection
 from ops.connection import own_clients
 from ops.execution import Failure, in_parallel, run_program
+from ops.mirror_status import report_of
 from ops.objects import object_set_size
 from ops.omaps import omap_entries
 from ops.trash_entries import trash_entries
@@ -18,9 +19,8 @@ from ops.trash_entries import trash_entries
 FEATURES = {"deep-flatten": rbd.RBD_FEATURE_DEEP_FLATTEN, "non-primary": rbd.RBD_FEATURE_NON_PRIMARY,
             "journaling": rbd.RBD_FEATURE_JOURNALING, "exclusive-lock": rbd.RBD_FEATURE_EXCLUSIVE_LOCK}
 MIRROR_STATES = {rbd.RBD_MIRROR_IMAGE_ENABLED: "enabled", rbd.RBD_MIRROR_IMAGE_DISABLING: "disabling"}
-# These two lists are indexed by the values of librbd's enums.
+# This list is indexed by the values of librbd's enum.
 SNAPSHOT_STATES = ["primary", "demoted", "non-primary", "demoted"]
-REPORT_STATES = ["unknown", "error", "syncing", "starting_replay", "replaying", "stopping_replay", "stopped"]
 
 
 def describe(pool, name):
@@ -68,7 +68,7 @@ def describe_image(pool, image):
         description["mirroring"] = {"state": MIRROR_STATES[info["state"]], "global_id": info["global_id"],
                               "mode": "snapshot" if uses_snapshots else "journal", "primary": is_primary}
         if not is_primary:
-            description["report"] = report_of(pool, image)
+            description["report"] = report_of(pool, info)
             description["progress"] = max((snapshot["mirror"]["last_copied_object_number"] for snapshot in snapshots
                                            if snapshot.get("mirror") and not snapshot["mirror"]["complete"]), default=0)
         elif states:
@@ -92,21 +92,7 @@ def mirror_snapshots(image):
 
 def report(pool, name):
     with rbd.Image(pool, name, read_only=True) as image:
-        return report_of(pool, image)
-
-
-def report_of(pool, image):
-    def describe_site(site):
-        if "state" not in site:
-            return {}
-        return {"state": ("up+" if site["up"] else "down+") + REPORT_STATES[site["state"]],
-                "description": site["description"], "last_update": site["last_update"].strftime("%Y-%m-%d %H:%M:%S")}
-
-    status = image.mirror_image_get_status()
-    names = {peer["mirror_uuid"]: peer["site_name"] for peer in rbd.RBD().mirror_peer_list(pool)}
-    peers = [dict(describe_site(site), site_name=names.get(site["mirror_uuid"], ""))
-             for site in status["remote_statuses"]]
-    return dict(describe_site(status), peer_sites=peers)
+        return report_of(pool, image.mirror_image_get_info())
 
 
 def descendants(pool, name):
@@ -178,12 +164,6 @@ def image_versions(pool):
         return found
 
     return dict(in_parallel(mirrored, versions_in))
-
-
-def replaying(pool):
-    """Counts the images that a running rbd-mirror reports as replaying, with one request for the whole pool."""
-    summary = rbd.RBD().mirror_image_status_summary(pool)
-    return sum(count for state, count in summary if state == rbd.MIRROR_IMAGE_STATUS_STATE_REPLAYING)
 
 
 def transfers(_):

@@ -8,8 +8,8 @@ The docstring of an operation that writes says what it writes, in which order, a
 the sudden end of this process, for example because its pod is deleted. If only the caller goes away, the operations
 that have started run to their end, unless they call fail_if_caller_is_gone.
 """
-from ops import (clones, failover, fencing, images, mirroring, objects, omaps, peer_keys, pools, preflight, removal,
-                 restore, sets, undeletion, verify)
+from ops import (clones, failover, fencing, images, mirror_status, mirroring, objects, omaps, peer_keys, pools,
+                 preflight, removal, restore, sets, undeletion, verify)
 
 OPERATIONS = {function.__name__: function for function in (
     preflight.preflight,
@@ -19,7 +19,9 @@ OPERATIONS = {function.__name__: function for function in (
     omaps.omap, omaps.whole_omap, omaps.set_omap, omaps.remove_object,
 
     images.describe, images.report, images.descendants, images.clients, images.images, images.image_ids,
-    images.deletions, images.image_versions, images.replaying, images.transfers, images.metadata, images.set_metadata,
+    images.deletions, images.image_versions, images.transfers, images.metadata, images.set_metadata,
+
+    mirror_status.replaying,
 
     mirroring.await_schedule, mirroring.mirror, mirroring.schedule, mirroring.delete_delay,
 

@@ -18,8 +18,8 @@ BINDINGS = {
     (rados, "Rados"): "mgr_command open_ioctx2 pool_reverse_lookup wait_for_latest_osdmap",
     (rados, "Ioctx"): "application_metadata_list application_metadata_remove application_metadata_set get_pool_id "
                       "set_osdmap_full_try",
-    (rbd, "RBD"): "config_list list2 mirror_image_info_list mirror_image_status_summary mirror_peer_get_attributes "
-                  "mirror_uuid_get namespace_list trash_remove trash_restore",
+    (rbd, "RBD"): "config_list list2 mirror_image_info_list mirror_peer_get_attributes mirror_uuid_get "
+                  "namespace_list trash_remove trash_restore",
     (rbd, "Image"): "data_pool_id get_parent_image_spec get_snap_timestamp list_children2 list_descendants "
                     "lock_acquire mirror_image_create_snapshot mirror_image_get_mode op_features rebuild_object_map "
                     "remove_snap_by_id set_snap_by_id snap_get_id watchers_list write_zeroes",
