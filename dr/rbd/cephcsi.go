@@ -59,7 +59,7 @@ func (h Handle) String() string {
 	return fmt.Sprintf("0001-%04x-%s-%016x-%s", len(h.ClusterID), h.ClusterID, h.PoolID, h.UUID)
 }
 
-// DefaultImage returns the image name that the driver assumes if it has no record of the volume.
+// DefaultImage returns the image name that the driver chooses for a StorageClass without a volumeNamePrefix.
 func (h Handle) DefaultImage() string { return defaultPrefix + h.UUID }
 
 const defaultPrefix = "csi-vol-"

@@ -64,9 +64,9 @@ func (s *Side) checkHandle(source *Side, found Surroundings) error {
 	return nil
 }
 
-// CheckRegistered refuses a PersistentVolume whose image the driver can't find without a record that is missing.
+// CheckRegistered refuses a PersistentVolume that the driver has no record of. Since 3.17.2, it can't attach that.
 func (s *Side) CheckRegistered(record rbd.CSIRecord) error {
-	if h, isKnown := HandleOf(s.PV); isKnown && s.ImageName != h.DefaultImage() && record.Image == "" {
+	if _, isKnown := HandleOf(s.PV); isKnown && record.Image == "" {
 		return obstacle.Refuse("the CSI driver in %s has no record of it: run volume protect", s.Cluster.Name)
 	}
 	return nil
