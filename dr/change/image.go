@@ -18,12 +18,16 @@ func Mirroring(ctx context.Context, r *run.Runner, s *volume.Side, what, action 
 }
 
 // Open reads the image for a command that holds its lock and is about to change it. It undoes a forced failover that
-// was interrupted before its promotion, and refuses one that was interrupted later.
+// was interrupted before its promotion, and refuses one that was interrupted later. It also calls
+// CorrectCSIImageID.
 func Open(ctx context.Context, r *run.Runner, s *volume.Side) error {
 	if err := s.CheckUnmanaged(ctx); err != nil {
 		return err
 	}
 	if err := observe.ReadImage(ctx, s); err != nil {
+		return err
+	}
+	if err := CorrectCSIImageID(ctx, r, s); err != nil {
 		return err
 	}
 	switch s.Image.Phase() {

@@ -79,6 +79,27 @@ func (s *site) provision(claimName, name string, flags ...string) {
 		pool.SetOmap(s.t.Context(), "csi.volumes.default", map[string]string{"csi.volume." + pv.Name: uuidOf(name)}),
 		pool.SetOmap(s.t.Context(), "csi.volume."+uuidOf(name),
 			map[string]string{"csi.imagename": imageOf(name), "csi.volname": pv.Name})))
+	s.lookUp(name)
+}
+
+// lookUp does what the driver does at the start of each call: it returns the ID of the volume's image from its record,
+// and first stores the present one if there is none.
+func (s *site) lookUp(name string) string {
+	s.t.Helper()
+	stored, err := s.pool().Omap(s.t.Context(), "csi.volume."+uuidOf(name), "csi.imageid")
+	require.NoError(s.t, err)
+	if id := stored["csi.imageid"]; id != "" {
+		return id
+	}
+	id := s.image(name).ID
+	s.storeImageID(name, id)
+	return id
+}
+
+func (s *site) storeImageID(name, id string) {
+	s.t.Helper()
+	require.NoError(s.t,
+		s.pool().SetOmap(s.t.Context(), "csi.volume."+uuidOf(name), map[string]string{"csi.imageid": id}))
 }
 
 func (s *site) pool() rbd.Pool { return rbd.Pool{Name: "pool", Call: s.Call} }

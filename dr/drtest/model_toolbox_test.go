@@ -247,7 +247,15 @@ func (s *modelSite) script(ctx context.Context, request rbd.Request) (any, error
 		return s.describe(s.open(name)), nil
 	case "schedule":
 		return s.poolCommand("mirror snapshot schedule "+name, words[3], words[4:6])
-	case "omap", "whole_omap":
+	case "omap":
+		found := map[string]string{}
+		for _, key := range args[1].([]string) {
+			if value, exists := s.omaps[name][key]; exists {
+				found[key] = value
+			}
+		}
+		return found, nil
+	case "whole_omap":
 		return s.omaps[name], nil
 	case "pool_space":
 		return rbd.Space{DataPool: name, Available: s.available, Capacity: s.capacity}, nil

@@ -71,15 +71,24 @@ const (
 	directoryObject = "csi.volumes.default"
 	imageKey        = "csi.imagename"
 	volumeKey       = "csi.volname"
+	imageIDKey      = "csi.imageid"
 )
 
 // CSIRecord is what the driver has stored about a volume. Its fields are empty if the driver doesn't know the volume.
-type CSIRecord struct{ Image, PersistentVolume string }
+type CSIRecord struct {
+	Image, PersistentVolume string
+	// ImageID is only written by the driver, which looks it up whenever it is missing, and never checks it afterwards.
+	// To delete a volume, ceph-csi 3.17.2 and later move the image to the trash by its name, and purge it by this ID.
+	ImageID string
+}
+
+// NamesOtherImage returns whether the record has the ID of an image other than this one, which can be the zero Image.
+func (r CSIRecord) NamesOtherImage(i Image) bool { return r.ImageID != "" && r.ImageID != i.ID }
 
 // CSIRecord returns the driver's record of a volume.
 func (p Pool) CSIRecord(ctx context.Context, h Handle) (CSIRecord, error) {
-	values, err := p.Omap(ctx, recordPrefix+h.UUID, imageKey, volumeKey)
-	return CSIRecord{Image: values[imageKey], PersistentVolume: values[volumeKey]}, err
+	values, err := p.Omap(ctx, recordPrefix+h.UUID, imageKey, volumeKey, imageIDKey)
+	return CSIRecord{Image: values[imageKey], PersistentVolume: values[volumeKey], ImageID: values[imageIDKey]}, err
 }
 
 // WriteCSIRecord registers a volume with the driver. It can be repeated after an interruption.
@@ -90,6 +99,11 @@ func (p Pool) WriteCSIRecord(ctx context.Context, h Handle, record CSIRecord) er
 	}
 	return p.SetOmap(ctx, recordPrefix+h.UUID,
 		map[string]string{imageKey: record.Image, volumeKey: record.PersistentVolume})
+}
+
+// RemoveCSIImageID removes CSIRecord.ImageID from the driver's record.
+func (p Pool) RemoveCSIImageID(ctx context.Context, h Handle) error {
+	return p.SetOmap(ctx, recordPrefix+h.UUID, map[string]string{imageIDKey: ""})
 }
 
 // RemoveCSIRecord undoes WriteCSIRecord, or what the driver wrote when it provisioned the PersistentVolume. journalPool

@@ -221,6 +221,9 @@ func (b binder) reserve(ctx context.Context, s *volume.Side) error {
 }
 
 func (b binder) bind(ctx context.Context, s *volume.Side) error {
+	if err := change.CorrectCSIImageID(ctx, b.Runner, s); err != nil {
+		return err
+	}
 	if err := s.Rebind(ctx, b.Writer(s)); err != nil {
 		return err
 	}

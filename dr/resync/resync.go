@@ -36,11 +36,11 @@ import (
 //	check the mirror
 //	confirm             A detach that had failed may have been retried.
 //	check again
-//	discard             This step makes three writes. The annotation on the PV comes first, and keeps a forced
-//	                    failover from taking the discarded image for a copy. The demotion then makes the image
+//	discard             The annotation on the PV comes first, and keeps a forced failover from taking the discarded
+//	                    image for a copy. The CSI driver's record loses its ID, and the demotion makes the image
 //	                    read-only. After the request for a resync, rbd-mirror moves the image to the trash and copies
 //	                    it again by itself. Until that copy is complete, only the cluster that is kept can run the
-//	                    application. With --permanently, the second and last write records the ID of the image.
+//	                    application. With --permanently, the last write records the ID of the image.
 //	delete the image    With --permanently, the recovery points in that cluster are gone, and then the image, which
 //	                    rbd-mirror copies again by itself. A toolbox that dies in this step can leave a part of
 //	                    the image, which is no longer mirrored.
@@ -349,6 +349,9 @@ func (r resyncer) discard(ctx context.Context, t *task) error {
 			return err
 		}
 	}
+	if err := change.ForgetCSIImageID(ctx, r.Runner, s); err != nil {
+		return err
+	}
 	if err := change.RecordDeletion(ctx, r.Runner, s); err != nil {
 		return err
 	}
@@ -410,7 +413,8 @@ func (r resyncer) checkCopy(ctx context.Context, t *task) error {
 // the peer of a forced failover has been replaced, so that HasOverruled doesn't have to rely on the clocks of both
 // clusters.
 func (r resyncer) clearRecords(ctx context.Context, t *task) error {
-	var err error
+	// The driver can have stored the old ID again before rbd-mirror removed that image.
+	err := change.ForgetCSIImageID(ctx, r.Runner, t.To)
 	for _, s := range t.Reversed().Sides() {
 		err = errors.Join(err, change.ForgetDeletion(ctx, r.Runner, s),
 			change.RemoveAnnotation(ctx, r.Runner, s, v1alpha1.DiscardedImageAnnotation),
