@@ -23,8 +23,11 @@ func (r *round) act(ctx context.Context) {
 	r.startFirstCopies(ctx)
 }
 
-// actOn does the work for a volume that is already mirrored. It never writes to the image.
+// actOn does the work for a volume that is already mirrored. It never writes to a primary image.
 func (r *round) actOn(ctx context.Context, v *agentVolume) error {
+	if err := r.keepRestrictions(ctx, v); err != nil {
+		return err
+	}
 	s := v.From
 	switch v.action {
 	case maintainPrimary:

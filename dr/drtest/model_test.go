@@ -415,7 +415,8 @@ func (s *modelSite) copyObjects(local, remote *modelImage) {
 	if local.copied < len(local.head) {
 		return
 	}
-	local.metadata, local.dataTime = maps.Clone(remote.metadata), rbd.ParseTime(end.Timestamp).Unix()
+	local.receiveMetadata(remote)
+	local.dataTime = rbd.ParseTime(end.Timestamp).Unix()
 	local.Snapshots = slices.DeleteFunc(local.Snapshots, func(o rbd.Snapshot) bool { return o.ID < incomplete.ID })
 	local.Snapshots[0].Namespace.Complete = true
 }

@@ -80,6 +80,9 @@ func (s *modelSite) rbd(args []string) (any, error) {
 	if i == nil {
 		return nil, errNoImage
 	}
+	if action, isAboutMetadata := strings.CutPrefix(verb, "image-meta "); isAboutMetadata {
+		return i.imageMeta(action, values)
+	}
 	return "", s.change(verb, i, flags)
 }
 
@@ -153,7 +156,7 @@ func (s *modelSite) describe(i *modelImage) rbd.Image {
 		return rbd.Image{}
 	}
 	found := i.Image
-	found.Report = rbd.Report{}
+	found.Report, found.Restrictions = rbd.Report{}, i.restrictions()
 	if i.IsMirrored() && !i.IsPrimary() {
 		found.Report = s.reportOf(i)
 	}
@@ -271,7 +274,7 @@ func (s *modelSite) script(ctx context.Context, request rbd.Request) (any, error
 		versions := map[string]string{}
 		for name, i := range s.images {
 			if i.IsMirrored() {
-				versions[name] = encode([]any{i.ID, i.Size, i.Features, i.Mirroring, i.Snapshots})
+				versions[name] = encode([]any{i.ID, i.Size, i.Features, i.Mirroring, i.Snapshots, i.metadata})
 			}
 		}
 		return versions, nil
@@ -309,6 +312,8 @@ func (s *modelSite) script(ctx context.Context, request rbd.Request) (any, error
 		return s.listTrash(name), nil
 	case "describe_deleted", "compare_deleted", "copy_for_undeletion", "undelete":
 		return s.undeletion(request.Operation, args)
+	case "set_restrictions":
+		return nil, s.setRestrictions(name, args[1].(rbd.Restrictions))
 	case "reveal":
 		delete(s.aliases, words[3])
 	case "mirror", "metadata":

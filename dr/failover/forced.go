@@ -37,7 +37,8 @@ import (
 //
 //  3. "record" writes the time of the data into an annotation of the PV, and creates the PV, the PVC and the CSI
 //     driver's record if they are missing. After a kill, the image is still a read-only copy that pods can't mount,
-//     and mirroring goes on if the other cluster returns.
+//     and mirroring goes on if the other cluster returns. Before all that, a copy that lacks the volume's allowed
+//     ServiceAccounts and I/O limits gets them.
 //
 //  4. "save the data" saves the data of a half-copied image as IMAGE-rook-clusterset-saved. If rbd.PlanRecovery can't
 //     be sure which snapshot has that data, the user is warned, and gets the other one as an image to keep. After a

@@ -222,6 +222,9 @@ func (p *Promoter) undelete(ctx context.Context, t *Takeover) error {
 	if err := change.EndRecovery(ctx, p.Runner, t.Side); err != nil {
 		return err
 	}
+	if err := p.restrict(ctx, t, t.undeletion.ImageID); err != nil {
+		return err
+	}
 	p.recordFailover(ctx, t)
 	err := p.Change(ctx, t.Side, "bring the image back as a primary one",
 		func() error { return t.Pool().Undelete(ctx, t.ImageName, t.undeletion.ImageID) })

@@ -159,6 +159,9 @@ func (p *Promoter) prepare(ctx context.Context, t *Takeover) error {
 		// Its record needs the ID of an image that may not exist yet.
 		return nil
 	}
+	if err := p.restrict(ctx, t, t.Image.ID); err != nil {
+		return err
+	}
 	p.recordFailover(ctx, t)
 	return p.saveData(ctx, t)
 }

@@ -363,6 +363,9 @@ func checkHealed(_ context.Context, m *move) error {
 }
 
 func (f *plannedFailover) writePeerObjects(ctx context.Context, m *move) error {
+	if err := change.PassOnRestrictions(ctx, f.Runner, m.Pair); err != nil {
+		return err
+	}
 	if err := change.WriteObjects(ctx, f.Runner, m.Pair, observe.IntervalToKeep(ctx, m.Pair)); err != nil {
 		return err
 	}
@@ -455,6 +458,10 @@ func (f *plannedFailover) promote(ctx context.Context, m *move) error {
 		return m.To.CheckWritable()
 	}
 	m.interval = m.To.Interval()
+	// The restrictions can have changed until the demotion.
+	if err := change.PassOnRestrictions(ctx, f.Runner, m.Pair); err != nil {
+		return err
+	}
 	if err := f.forgetForcedFailovers(ctx, m.Pair); err != nil {
 		return err
 	}

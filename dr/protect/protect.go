@@ -40,6 +40,8 @@ import (
 //	flatten               With --flatten, a clone has its own copy of all data.
 //	mark the PV           In the first cluster, the PV has the reclaim policy Retain and our annotations, and the
 //	                      image has a description of the PV in its metadata. Nothing is mirrored yet.
+//	pass on the           Both clusters have a record of the allowed ServiceAccounts and the I/O limits, so a forced
+//	restrictions          failover keeps them however early it comes. A copy that exists has them too.
 //	start mirroring       Ceph copies the image once. When that copy has arrived, a forced failover finds it through
 //	                      its metadata, although the second cluster has no objects for it.
 //	pass on the interval  If the second cluster already has a PV for the volume, that PV has the new interval.
@@ -100,6 +102,7 @@ func (p protector) steps() []run.Step[*task] {
 		{Name: "restore the PVC", Each: p.restoreClaim, When: needsOnlyClaim, IsIndependent: true},
 		{Name: "flatten", Each: p.flattenSource, When: isClone, IsIndependent: true},
 		{Name: "mark the PV", Each: p.markSource, When: isMirrored, IsIndependent: true},
+		{Name: "pass on the restrictions", Each: p.passOnRestrictions, When: isMirrored, IsIndependent: true},
 		{Name: "start mirroring", Each: p.startMirroring, When: isMirrored, IsIndependent: true},
 		{Name: "pass on the interval", Each: p.passOnInterval, When: isMirrored, IsIndependent: true},
 		{Name: "schedule snapshots", Each: p.schedule, When: isMirrored, IsIndependent: true},
@@ -367,6 +370,10 @@ func (p protector) markPV(ctx context.Context, t *task) error {
 	return change.WritePV(ctx, p.Runner, t.From, annotations)
 }
 
+func (p protector) passOnRestrictions(ctx context.Context, t *task) error {
+	return change.PassOnRestrictions(ctx, p.Runner, t.Pair)
+}
+
 // startMirroring takes the snapshot for which checkCopy waits. Enabling mirroring takes the first one.
 func (p protector) startMirroring(ctx context.Context, t *task) error {
 	if t.From.Image.IsMirrored() {
@@ -418,6 +425,10 @@ func (p protector) checkCopy(ctx context.Context, t *task) error {
 }
 
 func (p protector) writePeerObjects(ctx context.Context, t *task) error {
+	// A first copy didn't exist when this was done before.
+	if err := p.passOnRestrictions(ctx, t); err != nil {
+		return err
+	}
 	if err := change.CopyClaimMetadata(ctx, p.Runner, t.Pair); err != nil {
 		return err
 	}

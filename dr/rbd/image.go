@@ -44,6 +44,8 @@ type Image struct {
 	Report Report `json:"report"`
 	// Progress is the number of the last object that an unfinished transfer has recorded as copied, or else zero.
 	Progress uint64 `json:"progress,omitempty"`
+	// Restrictions are as the image has them, so they aren't sanitized.
+	Restrictions Restrictions `json:"restrictions,omitzero"`
 	// IsHidden is true while a forced failover keeps clients from opening the image. See Pool.Hide.
 	IsHidden bool `json:"-"`
 }

@@ -5,7 +5,7 @@
 // writing them doesn't take the exclusive lock of an image, which could blocklist a node that is briefly away. A record
 // can come from the other cluster, so code that reads one has to assume that it may be wrong or malicious.
 //
-// Four things belong to an image, and so are kept elsewhere:
+// Five things belong to an image, and so are kept elsewhere:
 //
 //   - The metadata of a protected image has its PersistentVolume under v1alpha1.VolumeMetadataKey, which Ceph mirrors
 //     with the data. See DecodePV.
@@ -13,9 +13,13 @@
 //     rbd.Saved.
 //   - For the same time, the volume's image has an alias in place of its name. See rbd.Pool.Hide.
 //   - The CSI driver has its own record of each volume, which we write for a copy. See rbd.CSIRecord.
+//   - The driver also has metadata in the image that Ceph doesn't mirror, which we write too. See rbd.Restrictions.
 package records
 
-import "github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+import (
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+)
 
 // The volume agent publishes these tables for the agent of the other cluster, and for volume status.
 var (
@@ -37,6 +41,9 @@ var (
 	PeerMissingClaims = Table[Claim]{Object: v1alpha1.PeerRecordsObject, Prefix: MissingClaims.Prefix}
 	// PeerMons has one record, whose key is empty. Only the first of the agent's pools has it.
 	PeerMons = Table[Mons]{Object: v1alpha1.PeerRecordsObject, Prefix: "mons"}
+	// Restrictions has those of each primary image that has any, by its name, in both clusters. They outlast a copy
+	// that is deleted or replaced. The agent and the commands write it.
+	Restrictions = Table[rbd.Restrictions]{Object: v1alpha1.PeerRecordsObject, Prefix: "restrictions/"}
 )
 
 // These tables have the results of operations, and what they need to continue after an interruption.

@@ -29,7 +29,7 @@ import (
 //	check
 //	warn
 //	clone               The record, and perhaps a clone that is too small. The next run replaces that clone.
-//	write the objects   The CSI driver's record, the PV and the PVC, in that order.
+//	write the objects   The clone's restrictions, the CSI driver's record, the PV and the PVC, in that order.
 
 // StartAsOf is like Start, but gives each PVC the data of the volume's newest recovery point at or before a time. It
 // only needs the name of the first cluster. If a selected volume has no such point, it doesn't change anything.

@@ -35,7 +35,7 @@ import (
 //	wait for the snapshot
 //	take a snapshot
 //	clone                  The record, and perhaps a clone that hasn't been checked. The next run replaces that clone.
-//	write the objects      The CSI driver's record, the PV and the PVC, in that order.
+//	write the objects      The clone's restrictions, the CSI driver's record, the PV and the PVC, in that order.
 
 // Start creates a throwaway PVC in the second cluster for each selected volume. into is the namespace for those PVCs.
 // The selection has to be limited to one namespace. A consistency group gets its newest set, if it has one.
@@ -311,6 +311,11 @@ func (r rehearser) clone(ctx context.Context, v *rehearsedVolume) error {
 func (r rehearser) writeObjects(ctx context.Context, v *rehearsedVolume) error {
 	s := v.throwaway
 	wasCloned := v.needsClone()
+	if wasCloned {
+		if err := r.restrict(ctx, v); err != nil {
+			return err
+		}
+	}
 	if err := change.WritePV(ctx, r.Runner, s, nil); err != nil {
 		return err
 	}

@@ -352,6 +352,9 @@ func (r resyncer) discard(ctx context.Context, t *task) error {
 	if err := change.ForgetCSIImageID(ctx, r.Runner, s); err != nil {
 		return err
 	}
+	if err := change.RecordRestrictions(ctx, r.Runner, s, t.From.Image.Restrictions); err != nil {
+		return err
+	}
 	if err := change.RecordDeletion(ctx, r.Runner, s); err != nil {
 		return err
 	}
@@ -403,6 +406,9 @@ func (r resyncer) checkCopy(ctx context.Context, t *task) error {
 	// The report can still be that of the old image, and would stop a failover.
 	if i := t.To.Image; i.ID == t.discardedID || !t.HasArrived() || i.Report.State != rbd.Replaying {
 		return observe.TransferPendingError(ctx, t.Pair, "hasn't confirmed a complete copy yet")
+	}
+	if err := change.PassOnRestrictions(ctx, r.Runner, t.Pair); err != nil {
+		return err
 	}
 	t.DataTime = t.To.Image.DataTime(t.From.Image)
 	r.Conclude(t, "protected: %s has a complete copy", t.To.Cluster.Name)

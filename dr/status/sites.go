@@ -197,6 +197,7 @@ func checkStandby(v *verdict, d observe.Direction) {
 	if s.IsPoolFull && v.Released == nil {
 		v.addProblem("%s", s.DescribeFullPool())
 	}
+	checkRestrictions(v, d)
 	if s.DataPool != nil {
 		v.add(d.Incoming().CheckDataPool(*s.DataPool))
 	}

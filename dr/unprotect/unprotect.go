@@ -236,6 +236,11 @@ func (r Remover) EndMirroring(ctx context.Context, v *volume.Volume) error {
 			return err
 		}
 	}
+	for _, side := range v.Sides() {
+		if err := change.RecordRestrictions(ctx, r.Runner, side, rbd.Restrictions{}); err != nil {
+			return err
+		}
+	}
 	return r.Change(ctx, s, "remove the PersistentVolume from the image's metadata",
 		func() error { return s.Pool().SetMetadata(ctx, s.ImageName, v1alpha1.VolumeMetadataKey, "") })
 }

@@ -22,6 +22,8 @@ type Side struct {
 	Owner *Volume
 	// Image is the result of the last read.
 	Image rbd.Image
+	// RecordedRestrictions is what this cluster's record has after change.RecordRestrictions, and nil before that.
+	RecordedRestrictions *rbd.Restrictions
 	// Deletion is set by PlanDeletion, in a command that gives up the image.
 	Deletion DeletionPlan
 	// IsThrowaway is true for the volume of a rehearsal. No other command changes it, so it needs no lock.

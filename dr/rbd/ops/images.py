@@ -14,6 +14,7 @@ from ops.execution import Failure, in_parallel, run_program
 from ops.mirror_status import report_of
 from ops.objects import object_set_size
 from ops.omaps import omap_entries
+from ops.restrictions import restrictions_of
 from ops.trash_entries import trash_entries
 
 FEATURES = {"deep-flatten": rbd.RBD_FEATURE_DEEP_FLATTEN, "non-primary": rbd.RBD_FEATURE_NON_PRIMARY,
@@ -50,6 +51,7 @@ def describe_image(pool, image):
                       if snapshot["namespace"] == rbd.RBD_SNAP_NAMESPACE_TYPE_MIRROR],
         "user_snapshots": [{"id": snapshot["id"], "name": snapshot["name"]} for snapshot in snapshots
                            if snapshot["namespace"] == rbd.RBD_SNAP_NAMESPACE_TYPE_USER],
+        "restrictions": restrictions_of(pool, image.id()),
     }
     if image.data_pool_id() != pool.get_pool_id():
         description["data_pool"] = connection.cluster.pool_reverse_lookup(image.data_pool_id())

@@ -9,7 +9,7 @@ the sudden end of this process, for example because its pod is deleted. If only 
 that have started run to their end, unless they call fail_if_caller_is_gone.
 """
 from ops import (clones, failover, fencing, images, mirror_status, mirroring, objects, omaps, peer_keys, pools,
-                 preflight, removal, restore, sets, undeletion, verify)
+                 preflight, removal, restore, restrictions, sets, undeletion, verify)
 
 OPERATIONS = {function.__name__: function for function in (
     preflight.preflight,
@@ -22,6 +22,8 @@ OPERATIONS = {function.__name__: function for function in (
     images.deletions, images.image_versions, images.transfers, images.metadata, images.set_metadata,
 
     mirror_status.replaying,
+
+    restrictions.set_restrictions,
 
     mirroring.await_schedule, mirroring.mirror, mirroring.schedule, mirroring.delete_delay,
 

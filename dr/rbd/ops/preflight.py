@@ -18,6 +18,7 @@ BINDINGS = {
     (rados, "Rados"): "mgr_command open_ioctx2 pool_reverse_lookup wait_for_latest_osdmap",
     (rados, "Ioctx"): "application_metadata_list application_metadata_remove application_metadata_set get_pool_id "
                       "set_osdmap_full_try",
+    (rados, "WriteOp"): "execute",
     (rbd, "RBD"): "config_list list2 mirror_image_info_list mirror_peer_get_attributes mirror_uuid_get "
                   "namespace_list trash_remove trash_restore",
     (rbd, "Image"): "data_pool_id get_parent_image_spec get_snap_timestamp list_children2 list_descendants "
