@@ -27,8 +27,11 @@ func Open(ctx context.Context, r *run.Runner, s *volume.Side) error {
 	if err := observe.ReadImage(ctx, s); err != nil {
 		return err
 	}
-	if err := CorrectCSIImageID(ctx, r, s); err != nil {
-		return err
+	// A missing image hasn't been replaced. It can be in the trash, where the driver only finds it by its ID.
+	if s.Image.Exists() {
+		if err := CorrectCSIImageID(ctx, r, s); err != nil {
+			return err
+		}
 	}
 	switch s.Image.Phase() {
 	case rbd.Restoring:

@@ -45,6 +45,7 @@ func TestDriverNeverKeepsTheIDOfAnImageThatAResyncHasDiscarded(t *testing.T) {
 			for write, isKilled := 1, true; isKilled; write++ {
 				withModel(t, func(t *testing.T, w *world) {
 					splitBrain(w.withProtected("a"))
+					w.east.lookUp("a")
 					c := w.command()
 					c.lastWrite = write
 					isKilled = discard(c) != nil
@@ -118,6 +119,16 @@ func TestCommandsAndTheAgentRemoveTheIDOfACopyThatWasRecreated(t *testing.T) {
 			})
 		})
 	}
+}
+
+// The driver needs the ID to finish a deletion that it has begun, and the user may restore that image.
+func TestDriverKeepsTheIDOfAnOriginalInTheTrash(t *testing.T) {
+	withModel(t, func(t *testing.T, w *world) {
+		id := w.withProtected("a").east.lookUp("a")
+		w.east.rbd("trash mv pool/%s", imageOf("a"))
+		require.Error(t, runProtect(w.command()))
+		require.Equal(t, id, w.east.lookUp("a"))
+	})
 }
 
 func TestUnprotectRemovesTheIDThatAnEarlierReleaseHasLeft(t *testing.T) {

@@ -79,7 +79,6 @@ func (s *site) provision(claimName, name string, flags ...string) {
 		pool.SetOmap(s.t.Context(), "csi.volumes.default", map[string]string{"csi.volume." + pv.Name: uuidOf(name)}),
 		pool.SetOmap(s.t.Context(), "csi.volume."+uuidOf(name),
 			map[string]string{"csi.imagename": imageOf(name), "csi.volname": pv.Name})))
-	s.lookUp(name)
 }
 
 // lookUp does what the driver does at the start of each call: it returns the ID of the volume's image from its record,

@@ -51,11 +51,20 @@ func TestOrderOfWrites(t *testing.T) {
 			"west: schedule add",
 		}},
 		"resync": {protectedThen(splitBrain), discardEast, []string{
-			"east: patch PersistentVolume", "east: set_omap", "east: mirror demote", "east: mirror resync",
-			"west: mirror snapshot", "east: patch PersistentVolume",
+			"east: patch PersistentVolume", "east: mirror demote", "east: mirror resync", "west: mirror snapshot",
+			"east: patch PersistentVolume",
+		}},
+		"resync of a restricted volume that the driver has looked up": {protectedThen(func(w *world) {
+			splitBrain(w)
+			w.east.lookUp("a")
+			w.west.restrict(strict)
+		}), discardEast, []string{
+			"east: patch PersistentVolume", "east: set_omap", "east: set_omap", "east: mirror demote",
+			"east: mirror resync", "west: mirror snapshot", "east: set_restrictions", "west: set_omap",
+			"east: patch PersistentVolume",
 		}},
 		"resync --permanently": {protectedThen(splitBrain), deleteEast, []string{
-			"east: patch PersistentVolume", "east: set_omap", "east: set_omap", "east: delete_copy", "east: set_omap",
+			"east: patch PersistentVolume", "east: set_omap", "east: delete_copy", "east: set_omap",
 			"west: mirror snapshot", "east: patch PersistentVolume",
 		}},
 		"unprotect": {protectedThen(func(*world) {}), runUnprotect, []string{

@@ -87,7 +87,8 @@ func TestRestrictionsFollowAVolumeThereAndBack(t *testing.T) {
 func TestRestrictionsSurviveADisasterAndAResync(t *testing.T) {
 	t.Parallel()
 	withEachCeph(t, func(t *testing.T, w *world) {
-		halfCopy(w.withRestricted())
+		w.withRestricted().east.lookUp("a")
+		halfCopy(w)
 		w.command().must(forceWest)
 		w.west.requireRestricted(strict)
 
