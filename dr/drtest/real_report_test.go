@@ -4,6 +4,7 @@ package drtest
 
 import (
 	"encoding/json"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -11,30 +12,23 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 )
 
-// requireReportOfCeph waits until the script and the rbd program agree about the reports on the volume a. They can
-// differ for a moment, because a new report can arrive between the two reads.
+// reportOfCeph returns the reports on the volume a as the rbd program shows them, without its placeholders for peers.
+func (s *site) reportOfCeph() (report rbd.Report) {
+	s.t.Helper()
+	require.NoError(s.t, json.Unmarshal(s.rbd("mirror image status --format=json pool/%s", imageOf("a")), &report))
+	report.Peers = slices.DeleteFunc(append([]rbd.Report{}, report.Peers...), rbd.Report.IsMissing)
+	return report
+}
+
+// requireReportOfCeph waits for a report, and then requires that the script reads the same as the rbd program.
 func (w *world) requireReportOfCeph(s *site, isExpected func(rbd.Report) bool) {
 	w.t.Helper()
-	var ours, theirs rbd.Report
-	w.await("the report has arrived in "+s.name, func() bool {
-		theirs = rbd.Report{}
-		require.NoError(w.t, json.Unmarshal(s.rbd("mirror image status --format=json pool/%s", imageOf("a")), &theirs))
-		return isExpected(theirs)
-	})
-	for range 3 {
-		theirs = rbd.Report{}
-		require.NoError(w.t, json.Unmarshal(s.rbd("mirror image status --format=json pool/%s", imageOf("a")), &theirs))
-		var err error
-		ours, err = s.pool().Report(w.t.Context(), imageOf("a"))
-		require.NoError(w.t, err)
-		if len(ours.Peers) == 0 {
-			ours.Peers = theirs.Peers[:0]
-		}
-		if encode(ours) == encode(theirs) {
-			return
-		}
-	}
-	require.Equal(w.t, theirs, ours)
+	w.await("the report has arrived in "+s.name, func() bool { return isExpected(s.reportOfCeph()) })
+	before := s.reportOfCeph()
+	ours, err := s.pool().Report(w.t.Context(), imageOf("a"))
+	require.NoError(w.t, err)
+	// A new report can arrive between the reads.
+	require.Contains(w.t, []rbd.Report{before, s.reportOfCeph()}, ours)
 }
 
 // Without rbd-mirror in east, only west reports on the copy, as in a one-way mirror.
