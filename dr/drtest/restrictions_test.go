@@ -124,6 +124,27 @@ func TestForcedFailoverHasTheLastChangeOfTheRestrictions(t *testing.T) {
 	}
 }
 
+func TestRestrictionsThatWereRemovedFromThePrimaryDoNotComeBackFromItsRecord(t *testing.T) {
+	for name, moveToEast := range map[string]func(*world){
+		"after a failback": func(w *world) { w.command().must(toEast) },
+		"after a demotion by hand, with the agents": func(w *world) {
+			w.startAgents().settle()
+			w.west.rbd("mirror image demote pool/%s", imageOf("a"))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withModel(t, func(t *testing.T, w *world) {
+				w.withRestricted().command().must(toWest)
+				w.west.restrict(unrestricted)
+				moveToEast(w)
+				w.disaster()
+				w.command().must(forceWest)
+				w.west.requireRestricted(unrestricted)
+			})
+		})
+	}
+}
+
 func TestForcedFailoverTakesTheRestrictionsOfAClusterThatAnswers(t *testing.T) {
 	withModel(t, func(t *testing.T, w *world) {
 		w.withRestricted().east.restrict(relaxed)
@@ -186,6 +207,12 @@ func TestNoPodCanMountAVolumeWithoutItsRestrictionsAfterAKillAtAnyWrite(t *testi
 			w.east.restrict(strict)
 			w.killAfter("west: mirror resync", discardWest)
 			time.Sleep(time.Minute)
+			w.disaster()
+			return forceWest
+		},
+		"forced, after a planned failover that was killed": func(w *world) action {
+			w.withProtected("a").east.restrict(strict)
+			w.killAfter("east: mirror demote", toWest)
 			w.disaster()
 			return forceWest
 		},
