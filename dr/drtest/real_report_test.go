@@ -12,11 +12,14 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 )
 
-// reportOfCeph returns the reports on the volume a as the rbd program shows them, without its placeholders for peers.
+// reportOfCeph returns the reports on the volume a as the rbd program shows them, without its placeholders.
 func (s *site) reportOfCeph() (report rbd.Report) {
 	s.t.Helper()
 	require.NoError(s.t, json.Unmarshal(s.rbd("mirror image status --format=json pool/%s", imageOf("a")), &report))
 	report.Peers = slices.DeleteFunc(append([]rbd.Report{}, report.Peers...), rbd.Report.IsMissing)
+	if report.IsMissing() {
+		return rbd.Report{Peers: report.Peers}
+	}
 	return report
 }
 

@@ -26,7 +26,8 @@ func TestSanitizedListAdmitsNoOtherServiceAccount(t *testing.T) {
 
 func TestSanitizedLimitIsANumberOrMax(t *testing.T) {
 	for limit, want := range map[string]string{
-		"": "", "0": "0", "+0500": "500", "max": "max", "-1": "", "1 wbps=1": "", "1\n": "", strings.Repeat("9", 20): "",
+		"": "", "0": "0", "+0500": "500", "max": "max", "-1": "", "1 wbps=1": "", "1\n": "",
+		strings.Repeat("9", 20): "",
 	} {
 		require.Equal(t, Restrictions{ReadIOPS: want, WriteIOPS: want, ReadBytes: want, WriteBytes: want},
 			Restrictions{ReadIOPS: limit, WriteIOPS: limit, ReadBytes: limit, WriteBytes: limit}.Sanitized())
