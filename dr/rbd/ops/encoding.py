@@ -38,10 +38,10 @@ class Decoder:
         return self.take(self.number()).decode(errors="replace")
 
     def time(self) -> datetime.datetime:
-        seconds, _nanoseconds = self.number(), self.number()
+        seconds, _nanoseconds = struct.unpack("<II", self.take(8))
         return datetime.datetime.fromtimestamp(seconds, datetime.timezone.utc)
 
     def fields(self) -> "Decoder":
         """Reads a whole struct, and returns its fields. The caller can ignore those at the end."""
-        _version, _oldest_reader = self.byte(), self.byte()
-        return Decoder(self.take(self.number()))
+        _version, _oldest_reader, length = struct.unpack("<BBI", self.take(6))
+        return Decoder(self.take(length))
