@@ -354,7 +354,9 @@ func TestScriptRestrictsAnImageInTheTrashButDoesNotRecreateADeletedOne(t *testin
 		w.east.requireRestricted(driverMetadata{readBytesKey: "5"})
 
 		require.NoError(t, pool.Remove(ctx, imageOf("a")))
-		err := pool.SetRestrictions(ctx, id, rbd.Restrictions{ReadBytes: "5"})
+		// Removing a key would fail by itself, so this sets all of them.
+		err := pool.SetRestrictions(ctx, id,
+			rbd.Restrictions{ServiceAccounts: "db", ReadIOPS: "1", WriteIOPS: "1", ReadBytes: "1", WriteBytes: "1"})
 		require.True(t, rbd.HasNumber(err, rbd.NotFound), err)
 	})
 }
