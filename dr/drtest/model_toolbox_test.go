@@ -80,6 +80,9 @@ func (s *modelSite) rbd(args []string) (any, error) {
 	if i == nil {
 		return nil, errNoImage
 	}
+	if action, isAboutMetadata := strings.CutPrefix(verb, "image-meta "); isAboutMetadata {
+		return i.imageMeta(action, values)
+	}
 	return "", s.change(verb, i, flags)
 }
 
@@ -153,7 +156,7 @@ func (s *modelSite) describe(i *modelImage) rbd.Image {
 		return rbd.Image{}
 	}
 	found := i.Image
-	found.Report = rbd.Report{}
+	found.Report, found.Restrictions = rbd.Report{}, i.restrictions()
 	if i.IsMirrored() && !i.IsPrimary() {
 		found.Report = s.reportOf(i)
 	}
@@ -247,15 +250,23 @@ func (s *modelSite) script(ctx context.Context, request rbd.Request) (any, error
 		return s.describe(s.open(name)), nil
 	case "schedule":
 		return s.poolCommand("mirror snapshot schedule "+name, words[3], words[4:6])
-	case "omap", "whole_omap":
+	case "omap":
+		found := map[string]string{}
+		for _, key := range args[1].([]string) {
+			if value, exists := s.omaps[name][key]; exists {
+				found[key] = value
+			}
+		}
+		return found, nil
+	case "whole_omap":
 		return s.omaps[name], nil
 	case "pool_space":
 		return rbd.Space{DataPool: name, Available: s.available, Capacity: s.capacity}, nil
 	case "replaying":
-		replaying := 0
+		var replaying []string
 		for _, i := range s.images {
 			if i.Report.State == rbd.Replaying {
-				replaying++
+				replaying = append(replaying, i.ID)
 			}
 		}
 		return replaying, nil
@@ -263,7 +274,7 @@ func (s *modelSite) script(ctx context.Context, request rbd.Request) (any, error
 		versions := map[string]string{}
 		for name, i := range s.images {
 			if i.IsMirrored() {
-				versions[name] = encode([]any{i.ID, i.Size, i.Features, i.Mirroring, i.Snapshots})
+				versions[name] = encode([]any{i.ID, i.Size, i.Features, i.Mirroring, i.Snapshots, i.metadata})
 			}
 		}
 		return versions, nil
@@ -301,6 +312,8 @@ func (s *modelSite) script(ctx context.Context, request rbd.Request) (any, error
 		return s.listTrash(name), nil
 	case "describe_deleted", "compare_deleted", "copy_for_undeletion", "undelete":
 		return s.undeletion(request.Operation, args)
+	case "set_restrictions":
+		return nil, s.setRestrictions(name, args[1].(rbd.Restrictions))
 	case "reveal":
 		delete(s.aliases, words[3])
 	case "mirror", "metadata":

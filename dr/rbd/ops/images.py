@@ -11,18 +11,17 @@ import rbd
 from ops import connection
 from ops.connection import own_clients
 from ops.execution import Failure, in_parallel, run_program
+from ops.mirror_status import report_of
 from ops.objects import object_set_size
 from ops.omaps import omap_entries
+from ops.restrictions import restrictions_of
+from ops.trash_entries import trash_entries
 
 FEATURES = {"deep-flatten": rbd.RBD_FEATURE_DEEP_FLATTEN, "non-primary": rbd.RBD_FEATURE_NON_PRIMARY,
             "journaling": rbd.RBD_FEATURE_JOURNALING, "exclusive-lock": rbd.RBD_FEATURE_EXCLUSIVE_LOCK}
 MIRROR_STATES = {rbd.RBD_MIRROR_IMAGE_ENABLED: "enabled", rbd.RBD_MIRROR_IMAGE_DISABLING: "disabling"}
-# These two lists are indexed by the values of librbd's enums.
+# This list is indexed by the values of librbd's enum.
 SNAPSHOT_STATES = ["primary", "demoted", "non-primary", "demoted"]
-REPORT_STATES = ["unknown", "error", "syncing", "starting_replay", "replaying", "stopping_replay", "stopped"]
-
-# The other entries of the trash are images that librbd is removing or migrating.
-RESTORABLE_SOURCES = ("USER", "MIRRORING")
 
 
 def describe(pool, name):
@@ -52,6 +51,7 @@ def describe_image(pool, image):
                       if snapshot["namespace"] == rbd.RBD_SNAP_NAMESPACE_TYPE_MIRROR],
         "user_snapshots": [{"id": snapshot["id"], "name": snapshot["name"]} for snapshot in snapshots
                            if snapshot["namespace"] == rbd.RBD_SNAP_NAMESPACE_TYPE_USER],
+        "restrictions": restrictions_of(pool, image.id()),
     }
     if image.data_pool_id() != pool.get_pool_id():
         description["data_pool"] = connection.cluster.pool_reverse_lookup(image.data_pool_id())
@@ -70,7 +70,7 @@ def describe_image(pool, image):
         description["mirroring"] = {"state": MIRROR_STATES[info["state"]], "global_id": info["global_id"],
                               "mode": "snapshot" if uses_snapshots else "journal", "primary": is_primary}
         if not is_primary:
-            description["report"] = report_of(pool, image)
+            description["report"] = report_of(pool, info)
             description["progress"] = max((snapshot["mirror"]["last_copied_object_number"] for snapshot in snapshots
                                            if snapshot.get("mirror") and not snapshot["mirror"]["complete"]), default=0)
         elif states:
@@ -94,21 +94,7 @@ def mirror_snapshots(image):
 
 def report(pool, name):
     with rbd.Image(pool, name, read_only=True) as image:
-        return report_of(pool, image)
-
-
-def report_of(pool, image):
-    def describe_site(site):
-        if "state" not in site:
-            return {}
-        return {"state": ("up+" if site["up"] else "down+") + REPORT_STATES[site["state"]],
-                "description": site["description"], "last_update": site["last_update"].strftime("%Y-%m-%d %H:%M:%S")}
-
-    status = image.mirror_image_get_status()
-    names = {peer["mirror_uuid"]: peer["site_name"] for peer in rbd.RBD().mirror_peer_list(pool)}
-    peers = [dict(describe_site(site), site_name=names.get(site["mirror_uuid"], ""))
-             for site in status["remote_statuses"]]
-    return dict(describe_site(status), peer_sites=peers)
+        return report_of(pool, image.mirror_image_get_info())
 
 
 def descendants(pool, name):
@@ -159,14 +145,7 @@ def image_ids(pool):
 
 def deletions(pool, name):
     """Returns the entries of the trash that had this name. It doesn't open any image."""
-    return [describe_deletion(entry) for entry in rbd.RBD().trash_list(pool)
-            if entry["name"] == name and entry["source"] in RESTORABLE_SOURCES]
-
-
-def describe_deletion(entry):
-    return {"id": entry["id"], "isCopy": entry["source"] == "MIRRORING",
-            "moved": entry["deletion_time"].strftime("%Y-%m-%dT%H:%M:%SZ"),
-            "expires": entry["deferment_end_time"].strftime("%Y-%m-%dT%H:%M:%SZ")}
+    return [entry for entry in trash_entries(pool) if entry["name"] == name]
 
 
 def image_versions(pool):
@@ -187,12 +166,6 @@ def image_versions(pool):
         return found
 
     return dict(in_parallel(mirrored, versions_in))
-
-
-def replaying(pool):
-    """Counts the images that a running rbd-mirror reports as replaying, with one request for the whole pool."""
-    summary = rbd.RBD().mirror_image_status_summary(pool)
-    return sum(count for state, count in summary if state == rbd.MIRROR_IMAGE_STATUS_STATE_REPLAYING)
 
 
 def transfers(_):
