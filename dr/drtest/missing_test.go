@@ -93,7 +93,8 @@ func TestStatusShowsWhyAnAgentRefuses(t *testing.T) {
 		a := w.withVolumes("a").startAgents()
 		w.west.editNamespace(withoutLabels)
 		a.settle()
-		require.Regexp(t, "the volume agent there reports: .*doesn't accept standby PVCs", w.command().status()["a"].Problems)
+		require.Regexp(t, "the volume agent there reports: .*doesn't accept standby PVCs",
+			w.command().status()["a"].Problems)
 
 		w.model.edit(func() { w.model.west.available = 1 })
 		w.withVolumes("b")

@@ -143,8 +143,8 @@ func (p *Promoter) accountFor(
 	slices.SortFunc(warnings, func(a, b advice.Warning) int { return strings.Compare(a.Subject, b.Subject) })
 	p.WarnOfAll(warnings)
 	for _, namespace := range slices.Sorted(maps.Keys(withoutCopy)) {
-		p.Warn("the failover can't recover these PVCs of namespace %s, which had no copy when %s last heard from %s: %s",
-			namespace, survivor.Name, p.Lost.Name, volume.ListClaims(withoutCopy[namespace], p.Verbose))
+		p.Warn("the failover can't recover these PVCs of namespace %s, which had no copy when %s last heard "+
+			"from %s: %s", namespace, survivor.Name, p.Lost.Name, volume.ListClaims(withoutCopy[namespace], p.Verbose))
 	}
 	return taken
 }

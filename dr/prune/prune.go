@@ -61,8 +61,8 @@ func Run(ctx context.Context, o run.Options, a, b volume.Cluster) run.Report {
 		if err != nil {
 			return err
 		}
-		r.WayBack.Text = "To keep a volume whose original hasn't been deleted yet, run volume rebind for it, and then " +
-			"volume protect"
+		r.WayBack.Text = "To keep a volume whose original hasn't been deleted yet, run volume rebind for it, " +
+			"and then volume protect"
 		run.Steps(ctx, r, volumes, pruner{unprotect.Remover{Runner: r}}.steps())
 		return nil
 	})

@@ -105,8 +105,8 @@ func (v *Volume) differingVolumeFields(pv *corev1.PersistentVolume, source *Volu
 		// Its author has chosen these, and a record of the other cluster isn't trusted with them.
 		at.Handle, ignored = "", append(ignored, "csi", "mountOptions")
 	}
-	if class := source.attributesClass(); class != nil && pv.Spec.VolumeAttributesClassName == nil && !isFromManifest(pv) {
-		// The API server doesn't have the field, which DeploymentWarnings reports.
+	if pv.Spec.VolumeAttributesClassName == nil && !isFromManifest(pv) {
+		// It would have followed its source if the API server had the field. DeploymentWarnings reports that.
 		ignored = append(ignored, "volumeAttributesClassName")
 	}
 	var candidates [][]string

@@ -3,10 +3,10 @@ package pvc
 import (
 	"context"
 	"maps"
-	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/util/sets"
 )
 
 // followedFields are the fields of a standby's PersistentVolume that change with those of its source, apart from the
@@ -43,8 +43,7 @@ func (v *Volume) fieldsToFollow(ctx context.Context, source *Volume) followedFie
 // a new PVC, because the same fields of an existing one can't be changed.
 func fieldsToBind(pv *corev1.PersistentVolume, claim *corev1.PersistentVolumeClaim) followedFields {
 	fields := followedFields{storageClass: claim.Spec.StorageClassName}
-	isMissing := func(mode corev1.PersistentVolumeAccessMode) bool { return !slices.Contains(pv.Spec.AccessModes, mode) }
-	if slices.ContainsFunc(claim.Spec.AccessModes, isMissing) {
+	if !sets.New(pv.Spec.AccessModes...).HasAll(claim.Spec.AccessModes...) {
 		fields.accessModes = claim.Spec.AccessModes
 	}
 	if class := claim.Spec.VolumeAttributesClassName; class != nil && *class != "" {

@@ -38,8 +38,8 @@ import (
 func Run(ctx context.Context, o run.Options, c volume.Cluster) run.Report {
 	return o.Run(ctx, func(ctx context.Context, r *run.Runner) error {
 		b := binder{r}
-		r.WayBack.Text = "No data has been deleted. A volume that has lost its PVC keeps its PersistentVolume, so you " +
-			"can go back by binding the PVC to that again"
+		r.WayBack.Text = "No data has been deleted. A volume that has lost its PVC keeps its PersistentVolume, " +
+			"so you can go back by binding the PVC to that again"
 		sides, err := b.findSides(ctx, c)
 		if err != nil {
 			return err

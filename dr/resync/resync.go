@@ -60,7 +60,8 @@ func Run(ctx context.Context, o run.Options, kept, discarded volume.Cluster, isP
 		if err != nil {
 			return err
 		}
-		r.WayBack.Text = "To get the data of a discarded image back, recover it from the trash (" + volume.TrashPage + ")"
+		r.WayBack.Text = "To get the data of a discarded image back, recover it from the trash (" +
+			volume.TrashPage + ")"
 		if isPermanent {
 			r.WayBack.Text = "There is no way back for an image whose deletion has begun"
 		}

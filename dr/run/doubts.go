@@ -65,8 +65,8 @@ func (r *Runner) askAbout(doubts []doubtOf, action string) bool {
 	for _, warning := range advice.MergeWarnings(warnings) {
 		r.showWarning(warning)
 	}
-	isYes, err := r.Ask(fmt.Sprintf("Do you want to %s despite that (%s)? If you answer no, the command leaves them as "+
-		"they are.", action, doubts[0].Kind))
+	isYes, err := r.Ask(fmt.Sprintf("Do you want to %s despite that (%s)? If you answer no, the command leaves "+
+		"them as they are.", action, doubts[0].Kind))
 	return err == nil && isYes
 }
 

@@ -35,7 +35,8 @@ func SumUpUncopied(volumes []Status) []Uncopied {
 		if v.State != Unprotected || v.ClaimIn == "" {
 			continue
 		}
-		i := slices.IndexFunc(sums, func(u Uncopied) bool { return u.Namespace == v.Namespace && u.Cluster == v.ClaimIn })
+		i := slices.IndexFunc(sums,
+			func(u Uncopied) bool { return u.Namespace == v.Namespace && u.Cluster == v.ClaimIn })
 		if i < 0 {
 			i, sums = len(sums), append(sums, Uncopied{Cluster: v.ClaimIn, Namespace: v.Namespace})
 		}

@@ -80,9 +80,10 @@ func (v *Volume) ExemptIfUnneeded() {
 	if v.Protection == Protected || v.IsMarked() || s == nil {
 		return
 	}
+	isAskedFor := v.Need.IsRequested || v.Need.HasProtectedNeighbor
 	if err := pvc.CheckNeedsCopy(s.Claim); err != nil {
 		v.Protection, v.Reason = Exempt, err
-	} else if isAskedFor := v.Need.IsRequested || v.Need.HasProtectedNeighbor; isAskedFor && v.Need.ManagedErr != nil {
+	} else if isAskedFor && v.Need.ManagedErr != nil {
 		v.Protection, v.Reason = Exempt, v.Need.ManagedErr
 	}
 }
