@@ -85,11 +85,18 @@ func CheckPools(ctx context.Context, p volume.Pair) error {
 		return err
 	}
 	// One entry is enough, because the other pool can still list a site under its former name.
-	if !sender.Lists(receiver) && !receiver.Lists(sender) {
-		return obstacle.Refuse("pool %s in %s is connected to a cluster other than %s. Check the contexts",
-			p.From.PoolName, p.From.Cluster.Name, p.To.Cluster.Name)
+	if sender.Lists(receiver) || receiver.Lists(sender) {
+		return nil
 	}
-	return nil
+	hasConnected := func(peer rbd.MirrorPeer) bool { return peer.MirrorUUID != "" }
+	isAgent := p.From.Cluster.IsReadOnly || p.To.Cluster.IsReadOnly
+	if isAgent && !slices.ContainsFunc(sender.Peers, hasConnected) {
+		// The volume agent can't compare the names of the sites, so it doesn't know who the peer is.
+		return obstacle.Refuse("rbd-mirror in %s has never connected to pool %s in %s. Check that it is running, and "+
+			"run connect", p.To.Cluster.Name, p.From.PoolName, p.From.Cluster.Name)
+	}
+	return obstacle.Refuse("pool %s in %s is connected to a cluster other than %s. Check the contexts",
+		p.From.PoolName, p.From.Cluster.Name, p.To.Cluster.Name)
 }
 
 // daemonStateLifetime is how long the volumes of a command share one reading of rbd-mirror's pods.

@@ -72,9 +72,12 @@ func TransferPendingError(ctx context.Context, p volume.Pair, what string) error
 
 // PeerReport returns what the daemon of the receiving cluster has written into the report of the sending one.
 func PeerReport(ctx context.Context, p volume.Pair, sent rbd.Report) (rbd.Report, bool) {
-	pool, err := PoolInfo(ctx, p.To)
+	// A pool that can't be read has no peers and matches none.
+	sender, _ := PoolInfo(ctx, p.From)
+	receiver, _ := PoolInfo(ctx, p.To)
+	listed, isListed := sender.PeerFor(receiver)
 	for _, peer := range sent.Peers {
-		if err == nil && peer.Site == pool.Site {
+		if isListed && peer.Site == listed.Site {
 			return peer, true
 		}
 	}

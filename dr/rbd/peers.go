@@ -9,9 +9,12 @@ import (
 // MirrorPool is the mirroring configuration of a pool, as printed by `rbd mirror pool info` in Ceph 18 and 20.
 type MirrorPool struct {
 	Mode string `json:"mode"`
-	// Site is the name under which the peers list this cluster.
-	Site  string       `json:"site_name"`
-	Peers []MirrorPeer `json:"peers"`
+	// Site is the name under which the peers list this cluster. A user who may not read that name, such as the volume
+	// agent, gets the fsid instead.
+	Site string `json:"site_name"`
+	// MirrorUUID identifies the pool to its peers. The rbd program of Ceph 18 doesn't print it, so MirrorInfo adds it.
+	MirrorUUID string       `json:"mirror_uuid,omitempty"`
+	Peers      []MirrorPeer `json:"peers"`
 }
 
 // MirrorPeer is another cluster that a pool is mirrored to or from.
@@ -19,8 +22,10 @@ type MirrorPeer struct {
 	// UUID identifies the peer in commands such as `rbd mirror pool peer remove`.
 	UUID string `json:"uuid,omitempty"`
 	// Site is the peer's fsid, unless an admin has given the site another name.
-	Site      string `json:"site_name"`
-	Direction string `json:"direction"`
+	Site string `json:"site_name"`
+	// MirrorUUID is that of the peer's pool. It is empty until the peer's rbd-mirror has connected to this cluster.
+	MirrorUUID string `json:"mirror_uuid,omitempty"`
+	Direction  string `json:"direction"`
 	// User is the peer's Ceph user, such as client.a, as which this cluster's rbd-mirror logs in.
 	User string `json:"client_name,omitempty"`
 	// MonHost and Key are what rbd-mirror needs to connect to the peer. Ceph only prints them with --all, and doesn't
@@ -55,9 +60,23 @@ func (p MirrorPool) UsesSharedKey() bool {
 		func(peer MirrorPeer) bool { return peer.User == SharedPeerUser && peer.Direction != OnlySends })
 }
 
-// Lists returns whether the pool has the other pool's cluster among its peers.
+// PeerFor returns the entry under which the pool lists the other pool among its peers. Either the UUID or the name
+// identifies it, because each of them can be unknown.
+func (p MirrorPool) PeerFor(other MirrorPool) (MirrorPeer, bool) {
+	for _, peer := range p.Peers {
+		hasUUID := peer.MirrorUUID != "" && peer.MirrorUUID == other.MirrorUUID
+		hasName := peer.Site != "" && peer.Site == other.Site
+		if hasUUID || hasName {
+			return peer, true
+		}
+	}
+	return MirrorPeer{}, false
+}
+
+// Lists returns whether the pool has the other pool among its peers.
 func (p MirrorPool) Lists(other MirrorPool) bool {
-	return slices.ContainsFunc(p.Peers, func(peer MirrorPeer) bool { return peer.Site == other.Site })
+	_, found := p.PeerFor(other)
+	return found
 }
 
 // IsMirrored returns whether mirroring is enabled for the pool, either for individual images or for all of them.
@@ -69,7 +88,18 @@ func (p Pool) MirrorInfo(ctx context.Context) (MirrorPool, error) {
 	if HasNumber(err, NotFound) {
 		return MirrorPool{Mode: "disabled"}, nil
 	}
-	return info, err
+	if err != nil {
+		return info, err
+	}
+	if info.IsMirrored() && info.MirrorUUID == "" {
+		const key = "mirror_uuid"
+		stored, err := p.Omap(ctx, "rbd_mirroring", key)
+		if err != nil {
+			return info, err
+		}
+		info.MirrorUUID = stored[key]
+	}
+	return info, nil
 }
 
 // Callouts returns the problems that the mirror daemons of the pool report, for example that they can't connect to the
