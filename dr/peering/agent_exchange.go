@@ -145,7 +145,7 @@ func mirroredPoolsAmong(
 				return nil, err
 			}
 			imports[i] = len(setup.directions(tokens[1-i].Token)) > 0
-			hasPeer[i] = imports[i] || len(setup.peers) > 0
+			hasPeer[i] = imports[i] || len(setup.mirror.Peers) > 0
 		}
 		// A token in only one cluster can also be what remains after the other cluster has disconnected the pool.
 		if hasPeer == [2]bool{true, true} && slices.Contains(imports[:], true) {
@@ -174,7 +174,7 @@ func (a *agentSide) readExisting(ctx context.Context) (conflict string, _ error)
 			if err != nil {
 				return "", err
 			}
-			if slices.ContainsFunc(setup.peers, isOther) {
+			if slices.ContainsFunc(setup.mirror.Peers, isOther) {
 				return fmt.Sprintf("The volume agent in %s already works with the Ceph cluster %s, which is still "+
 					"connected through pool %s. An agent can only have one peer, so it keeps that one and won't "+
 					"protect any volumes towards %s. To change its peer, disconnect that cluster first.",

@@ -78,7 +78,7 @@ func planRevocation(
 		if err != nil {
 			return nil, err
 		}
-		mayHavePeer := len(setup.peers)+len(setup.secretNames) > 0 || setup.cephErr != nil
+		mayHavePeer := len(setup.mirror.Peers)+len(setup.secretNames) > 0 || setup.cephErr != nil
 		if mayHavePeer && !slices.Contains(pools, pool) {
 			r.remaining.pools = append(r.remaining.pools, pool)
 		} else {

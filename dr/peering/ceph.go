@@ -73,9 +73,11 @@ func (s Site) setDirection(ctx context.Context, pool, direction string) error {
 
 // poolPeers returns the peers that Ceph has stored for the pool, including their keys and mons.
 func (run Toolbox) poolPeers(ctx context.Context, pool string) ([]rbd.MirrorPeer, error) {
-	var info rbd.MirrorPool
-	if err := run.decode(ctx, &info, "rbd", "mirror", "pool", "info", "--all", "--format=json", pool); err != nil {
-		return nil, err
-	}
-	return info.Peers, nil
+	info, err := run.poolInfo(ctx, pool)
+	return info.Peers, err
+}
+
+func (run Toolbox) poolInfo(ctx context.Context, pool string) (info rbd.MirrorPool, err error) {
+	err = run.decode(ctx, &info, "rbd", "mirror", "pool", "info", "--all", "--format=json", pool)
+	return info, err
 }

@@ -85,7 +85,7 @@ func planClosedPool(ctx context.Context, site Site, name string, access rbd.Peer
 		return closedPool{}, err
 	}
 	r := &Removal{setup: setup, pool: Resource{Kind: PoolKind, Name: name}}
-	if len(setup.secretNames) == 0 && (rbd.MirrorPool{Peers: setup.peers}).IsOnly(rbd.OnlySends) {
+	if len(setup.secretNames) == 0 && setup.mirror.IsOnly(rbd.OnlySends) {
 		return closedPool{}, fmt.Errorf("%s only sends data, so nothing would be mirrored without its peer's key. "+
 			"Name the cluster that receives the data, or use the disconnect command", r)
 	}

@@ -54,7 +54,7 @@ func (p *Plan) AddPool(ctx context.Context, tokens [2]IssuedToken) (err error) {
 		// A sender that lists no tokens can't have a conflict, even if it has other peers.
 		isSender := importer.site.Name == from
 		if !isSender || len(importer.secretNames) > 0 {
-			if err := importer.checkImport(issuer.token); err != nil {
+			if err := importer.checkImport(issuer.token, issuer.mirror); err != nil {
 				return err
 			}
 		}

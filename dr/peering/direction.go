@@ -69,7 +69,7 @@ func (s poolSide) withholdsKey() bool {
 		return true
 	}
 	// The mark is missing if the mirror was set up by hand, and can't be read without the toolbox.
-	isOneWay := s.markErr != nil || (rbd.MirrorPool{Peers: s.peers}).IsOnly(rbd.OnlyReceives) || len(s.peers) == 0
+	isOneWay := s.markErr != nil || s.mirror.IsOnly(rbd.OnlyReceives) || len(s.mirror.Peers) == 0
 	return isOneWay && !s.hasClient() && s.directions(s.other.Token).Equal(sets.New(rbd.OnlyReceives))
 }
 
@@ -140,7 +140,7 @@ func planSender(side poolSide) *Sender {
 		r.removedSecrets = append(r.removedSecrets, secret.Name)
 	}
 	receives := func(peer rbd.MirrorPeer) bool { return peer.Direction != rbd.OnlySends }
-	return &Sender{removal: r, stillReceives: slices.ContainsFunc(side.peers, receives)}
+	return &Sender{removal: r, stillReceives: slices.ContainsFunc(side.mirror.Peers, receives)}
 }
 
 func (s *Sender) String() string { return s.removal.String() }

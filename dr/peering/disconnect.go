@@ -105,7 +105,7 @@ func newRemoval(ctx context.Context, site Site, peer *Site, pool string) (*Remov
 		if r.peerNames, err = peer.Toolbox.fsidAndSiteName(ctx, pool); err != nil {
 			return nil, fmt.Errorf("identify %s. If it is gone, omit its context: %w", peer.Name, err)
 		}
-	case len(setup.peers) > 1 || len(setup.secretNames) > 1:
+	case len(setup.mirror.Peers) > 1 || len(setup.secretNames) > 1:
 		return nil, fmt.Errorf("%s has several peers: first disconnect the ones that are still running, with both "+
 			"contexts", r)
 	}
@@ -146,8 +146,8 @@ func (run Toolbox) fsidAndSiteName(ctx context.Context, pool string) ([]string, 
 	if err := run.decode(ctx, &cluster, "ceph", "fsid", "--format=json"); err != nil {
 		return nil, err
 	}
-	var info rbd.MirrorPool
-	if err := run.decode(ctx, &info, "rbd", "mirror", "pool", "info", "--format=json", pool); err != nil {
+	info, err := run.poolInfo(ctx, pool)
+	if err != nil {
 		return nil, err
 	}
 	return []string{cluster.FSID, cmp.Or(info.Site, cluster.FSID)}, nil
@@ -188,7 +188,7 @@ func (r *Removal) Changes() []string {
 	if r.hasClient {
 		changes = append(changes, "delete CephClient "+rbd.PeerClient(r.pool.Name)+", which revokes the peer's key")
 	}
-	for _, peer := range r.setup.peers {
+	for _, peer := range r.setup.mirror.Peers {
 		if r.isPeer(peer.Site) {
 			changes = append(changes, "remove the peer "+peer.Site+" in Ceph")
 		}

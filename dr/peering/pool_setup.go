@@ -37,8 +37,8 @@ type poolSetup struct {
 	secrets     map[string]*corev1.Secret
 	// missing has the names of the listed Secrets that don't exist.
 	missing []string
-	// peers comes from Ceph. If Ceph couldn't be read, cephErr says why, and peers comes from the pool's status.
-	peers   []rbd.MirrorPeer
+	// mirror comes from Ceph. If Ceph couldn't be read, cephErr says why, and mirror comes from the pool's status.
+	mirror  rbd.MirrorPool
 	cephErr error
 }
 
@@ -62,19 +62,19 @@ func (s Site) readPoolSetup(ctx context.Context, pool string) (poolSetup, error)
 	if err := s.checkNoDaemonPeers(ctx); err != nil {
 		return poolSetup{}, err
 	}
-	if setup.peers, setup.cephErr = s.Toolbox.poolPeers(ctx, pool); setup.cephErr != nil {
-		setup.peers = reportedPeers(object)
+	if setup.mirror, setup.cephErr = s.Toolbox.poolInfo(ctx, pool); setup.cephErr != nil {
+		setup.mirror = reportedMirror(object)
 	}
 	return setup, nil
 }
 
-// reportedPeers returns the peers in the status of a CephBlockPool. Rook copies them from Ceph, without keys and mons.
-func reportedPeers(pool *unstructured.Unstructured) []rbd.MirrorPeer {
+// reportedMirror returns what the status of a CephBlockPool has. Rook copies it from Ceph, without keys and mons.
+func reportedMirror(pool *unstructured.Unstructured) rbd.MirrorPool {
 	fields, _, _ := unstructured.NestedMap(pool.Object, "status", "mirroringInfo")
 	var info rbd.MirrorPool
 	// The CRD's schema ensures that the fields have the right types.
 	_ = runtime.DefaultUnstructuredConverter.FromUnstructured(fields, &info)
-	return info.Peers
+	return info
 }
 
 var fsidPattern = regexp.MustCompile(`^[0-9a-f-]{36}$`)
@@ -104,7 +104,7 @@ func (s poolSetup) directions(token Token) sets.Set[string] {
 	if len(found) > 0 {
 		return found
 	}
-	for _, peer := range s.peers {
+	for _, peer := range s.mirror.Peers {
 		if isPeer(peer, token) && peer.Direction != rbd.OnlySends {
 			found.Insert(peer.Direction)
 		}
@@ -113,8 +113,8 @@ func (s poolSetup) directions(token Token) sets.Set[string] {
 }
 
 // checkImport returns an error if Rook or Ceph wouldn't import the token, because the pool lists a missing Secret or
-// already has a different peer.
-func (s poolSetup) checkImport(issued IssuedToken) error {
+// already has a different peer. ofIssuer is the issuer's pool.
+func (s poolSetup) checkImport(issued IssuedToken, ofIssuer rbd.MirrorPool) error {
 	const onePeer = "Ceph imports only one peer for a pool: use another pool, or remove that peer with the " +
 		"disconnect command"
 	hasToken := false
@@ -132,8 +132,10 @@ func (s poolSetup) checkImport(issued IssuedToken) error {
 		}
 	}
 	isIssuer := func(peer rbd.MirrorPeer) bool { return isPeer(peer, issued.Token) }
-	if len(s.peers) > 0 && !hasToken && !slices.ContainsFunc(s.peers, isIssuer) {
-		return fmt.Errorf("%s in %s has the peer %q. %s", issued.Pool, s.site.Name, s.peers[0].Site,
+	// A peer that this cluster only sends to has neither a key nor mons, and its name needn't be an fsid.
+	listsIssuer := slices.ContainsFunc(s.mirror.Peers, isIssuer) || s.mirror.Lists(ofIssuer)
+	if len(s.mirror.Peers) > 0 && !hasToken && !listsIssuer {
+		return fmt.Errorf("%s in %s has the peer %q. %s", issued.Pool, s.site.Name, s.mirror.Peers[0].Site,
 			onePeer)
 	}
 	return nil
