@@ -199,25 +199,6 @@ func (s *Site) network(ctx context.Context, script string) error {
 	return nil
 }
 
-func (p *Pair) onBothEnds(ctx context.Context, script string) error {
-	return errors.Join(p.East.network(ctx, script), p.West.network(ctx, script))
-}
-
-// Slow limits the link to 1 Mbit/s.
-func (p *Pair) Slow(ctx context.Context) error {
-	return p.onBothEnds(ctx, "tc qdisc replace dev link0 root tbf rate 1mbit burst 16k latency 10s")
-}
-
-// Cut drops all packets on the link.
-func (p *Pair) Cut(ctx context.Context) error {
-	return p.onBothEnds(ctx, "iptables -w -A INPUT -i link0 -j DROP")
-}
-
-// Repair undoes Slow and Cut.
-func (p *Pair) Repair(ctx context.Context) error {
-	return p.onBothEnds(ctx, "iptables -w -F INPUT && tc qdisc replace dev link0 root pfifo")
-}
-
 // Stream runs a program as Ceph's admin, like kubectl exec in Rook's toolbox. As there, the program goes on if the
 // context ends, and a failure is a CodeExitError.
 func (s *Site) Stream(ctx context.Context, stdin io.Reader, stdout io.Writer, command ...string) error {
