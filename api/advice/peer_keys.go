@@ -50,4 +50,7 @@ func SharedKeySeen(cluster string, pools []string) Warning {
 	}
 }
 
+// EncryptionPage explains the encryption of the data that is mirrored.
+const EncryptionPage = Docs + "set-up/connect.md#encryption"
+
 const sharedKeyPage = "set-up/connect.md#pools-that-use-rooks-own-tokens"

@@ -65,6 +65,8 @@ type connection struct {
 	grace time.Duration
 	// failsFast makes all requests fail after one has got no answer, until the next call of configure.
 	failsFast bool
+	// env has further environment variables for the script.
+	env []string
 	// start runs the script as the given user.
 	start func(ctx context.Context, who access, stdin io.Reader, stdout io.Writer, command ...string) error
 
@@ -87,7 +89,7 @@ func newLocalConnection(dir string) *connection {
 // newPeerConnection returns a connection that starts afresh in the round after a timeout. Without that, a cut link
 // would cost one timeout for each request, and the old TCP connections could take many minutes to recover.
 func newPeerConnection(dir string) *connection {
-	c := &connection{dir: dir, grace: time.Second, failsFast: true}
+	c := &connection{dir: dir, grace: time.Second, failsFast: true, env: []string{rbd.RemoteVariable + "=1"}}
 	c.start = c.startProcess
 	return c
 }
@@ -188,6 +190,7 @@ func (c *connection) startProcess(
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
 	cmd.Env = append(os.Environ(), "CEPH_CONF="+filepath.Join(c.dir, "ceph.conf"), "CEPH_ARGS=--id="+who.user,
 		rbd.UserVariable+"="+who.user)
+	cmd.Env = append(cmd.Env, c.env...)
 	var stderr lastLine
 	cmd.Stdout, cmd.Stderr = stdout, &stderr
 	input, err := cmd.StdinPipe()

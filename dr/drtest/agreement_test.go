@@ -427,6 +427,39 @@ func faultsOfCeph() map[string]fault {
 	}
 }
 
+func faultsOfEncryption() map[string]fault {
+	// The model doesn't name the user of its peer, so the modes are set for a user without a name.
+	with := func(in func(*model) *modelSite, osd rbd.Daemon, modes ...string) func(*agents) {
+		access := accessByConnect("data")
+		osd.Name = "osd.0"
+		access.Transport.Daemons = []rbd.Daemon{osd}
+		for _, value := range modes {
+			access.Transport.Config = []rbd.ConfigEntry{{Name: rbd.ClientModeOption, Value: value}}
+		}
+		return func(a *agents) { a.model.edit(func() { in(a.model).access = &access }) }
+	}
+	east, west := func(m *model) *modelSite { return m.east }, func(m *model) *modelSite { return m.west }
+	return map[string]fault{
+		"the mirror is encrypted":      {cause: with(east, rbd.Daemon{}, "secure"), state: status.Protected},
+		"the admin wants clear text":   {cause: with(east, rbd.Daemon{}, "crc secure"), state: status.Protected},
+		"the way back isn't encrypted": {cause: with(west, rbd.Daemon{}), state: status.Protected},
+		"the mirror isn't encrypted": {
+			cause: with(east, rbd.Daemon{}), state: status.Problem, text: "without encryption. Run connect",
+		},
+		"an OSD ignores the demand for encryption": {
+			cause: with(east, rbd.Daemon{HasOnlyMsgr1: true}, "secure"), state: status.Problem,
+			text: "osd.0 only speaks msgr1",
+		},
+		"the mirror isn't encrypted, and the standby's agent has stopped": {
+			cause: func(a *agents) { with(east, rbd.Daemon{})(a); a.ofWest.stop() }, state: status.Problem,
+			text: "without encryption",
+			differences: map[string]difference{
+				eastsAgent: {status.Unknown, "its key can't read the options of its own Ceph cluster", volume.Objects},
+			},
+		},
+	}
+}
+
 // faultsOfNewClaims are about a PVC that asks for protection, but doesn't get it.
 func faultsOfNewClaims() map[string]fault {
 	type csi = *corev1.CSIPersistentVolumeSource
@@ -510,7 +543,7 @@ func (a *agents) requireAgreement(f fault) {
 func TestCommandAndAgentsGiveOneAnswer(t *testing.T) {
 	for _, faults := range []map[string]fault{
 		faultsOfObjects(), faultsOfTheGuard(), faultsOfCeph(),
-		faultsOfNewClaims(),
+		faultsOfEncryption(), faultsOfNewClaims(),
 	} {
 		for name, f := range faults {
 			t.Run(name, func(t *testing.T) {

@@ -64,6 +64,8 @@ type Site struct {
 	Surroundings *volume.Surroundings
 	DataPool     *string
 	DeleteDelay  *rbd.DeleteDelay
+	// EncryptionErr refuses a copy whose data arrives in clear text, or says why that is unknown.
+	EncryptionErr error
 	// IsPoolFull is true if the pool of the copy is known to have no free space.
 	IsPoolFull bool
 	Guard      *Guard

@@ -217,6 +217,9 @@ func readStandby(ctx context.Context, d Direction) {
 	if s.keep(s.Cluster.Unreadable("read "+rbd.DeleteDelayOption, err)) {
 		s.DeleteDelay = &delay
 	}
+	if d.There.IsRead && d.There.Image.IsPrimary() {
+		s.EncryptionErr = checkEncrypted(ctx, d.Incoming())
+	}
 	s.IsPoolFull = s.HasCopy() && IsPoolFull(ctx, s.Side)
 	if s.PV == nil {
 		return

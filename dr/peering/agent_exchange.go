@@ -26,7 +26,8 @@ import (
 type KeyExchange struct {
 	// Agents describes the changes in each of the two clusters. It is empty if no keys are exchanged.
 	Agents []AgentChanges
-	// Warning explains why no keys are exchanged. It is empty if they are, or if the clusters don't use the agent.
+	// Warning explains why no keys are exchanged, or what couldn't be read. It is empty if the clusters don't use the
+	// agent.
 	Warning string
 
 	sides []*agentSide
@@ -52,6 +53,8 @@ type agentSide struct {
 	// readable are the pools that the other agent may read, including the data pools, and reader lets it do so.
 	readable []string
 	reader   *grant
+	// options are those of the reader's user.
+	options userOptions
 	// secret has this agent's key from an earlier exchange, or is nil.
 	secret *corev1.Secret
 	// changes describes the writes in this cluster.
@@ -65,7 +68,9 @@ func noExchange(format string, args ...any) KeyExchange {
 // PlanKeyExchange plans the exchange between the issuers of two tokens, without writing anything. connecting names the
 // pools that are about to be connected, which count as mirrored already. The plan is empty if the user isn't allowed to
 // read CephClients.
-func PlanKeyExchange(ctx context.Context, tokens [2]IssuedToken, connecting []string) (KeyExchange, error) {
+func PlanKeyExchange(
+	ctx context.Context, tokens [2]IssuedToken, connecting []string, encryption Encryption,
+) (KeyExchange, error) {
 	var agents [2]*unstructured.Unstructured
 	for i, own := range tokens {
 		var err error
@@ -114,6 +119,13 @@ func PlanKeyExchange(ctx context.Context, tokens [2]IssuedToken, connecting []st
 	for _, side := range sides {
 		if err := side.planChanges(ctx); err != nil {
 			return KeyExchange{}, err
+		}
+		if err := side.planOptions(ctx, encryption); err != nil {
+			if len(side.changes) > 0 || encryption != EncryptByDefault {
+				return KeyExchange{}, err
+			}
+			// Confirming that the keys are current must work without access to the toolbox.
+			exchange.Warning = fmt.Sprintf("It is unknown whether the volume agents have to encrypt: %v", err)
 		}
 		exchange.Agents = append(exchange.Agents,
 			AgentChanges{Cluster: side.site.Name, Peer: side.other.site.Name, Changes: side.changes})
@@ -219,6 +231,19 @@ func (a *agentSide) planChanges(ctx context.Context) error {
 	return nil
 }
 
+// planOptions plans the encryption of the reader. A running agent already encrypts wherever it can, so it doesn't have
+// to restart.
+func (a *agentSide) planOptions(ctx context.Context, choice Encryption) error {
+	t, err := a.site.inspectTransport(ctx)
+	if err != nil {
+		return err
+	}
+	const user = "client." + v1alpha1.AgentReaderName
+	a.options = userOptions{a.site, user, planEncryption(t, user, choice, false).settings}
+	a.changes = append(a.changes, a.options.changes()...)
+	return nil
+}
+
 // outdatedInSecret describes what is outdated in the existing Secret, such as "an old key". It returns "" if the Secret
 // is current.
 func (a *agentSide) outdatedInSecret(key string) string {
@@ -240,6 +265,9 @@ func (a *agentSide) outdatedInSecret(key string) string {
 // other cluster. After an error or an interruption, it is safe to plan and apply again.
 func (e KeyExchange) Apply(ctx context.Context, wait Wait) error {
 	for _, side := range e.sides {
+		if err := side.options.apply(ctx); err != nil {
+			return err
+		}
 		if err := side.reader.write(ctx, wait); err != nil {
 			return err
 		}

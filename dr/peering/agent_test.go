@@ -51,8 +51,11 @@ func newAgentSite(t *testing.T, name string) *agentSite {
 		},
 	})
 	s.Issuer.Toolbox = func(_ context.Context, _ []byte, command ...string) ([]byte, error) {
-		if command[1] == "auth" {
+		switch command[1] {
+		case "auth":
 			delete(s.users, command[3])
+		case "config":
+			s.setOption(command[3], command[4], command[5])
 		}
 		return fmt.Appendf(nil, `{"fsid":"f-%s","peers":[%s]}`, name, s.peersOf[command[len(command)-1]]), nil
 	}
@@ -85,7 +88,8 @@ func withRook(sites ...*agentSite) Wait {
 }
 
 func (s *agentSite) planKeys(peer *agentSite, pools ...string) KeyExchange {
-	exchange, err := PlanKeyExchange(s.t.Context(), [2]IssuedToken{s.IssuedToken, peer.IssuedToken}, pools)
+	exchange, err := PlanKeyExchange(s.t.Context(), [2]IssuedToken{s.IssuedToken, peer.IssuedToken}, pools,
+		EncryptByDefault)
 	require.NoError(s.t, err)
 	return exchange
 }

@@ -58,15 +58,18 @@ func (p Plan) IssueKeys(ctx context.Context, wait Wait) error {
 	return nil
 }
 
-// Apply gives each importer its token, restarts the mirror daemons whose tokens have changed, and records the tokens.
-// It follows IssueKeys. After an error or an interruption, it is safe to plan and apply again.
+// Apply gives each importer its token, restarts the mirror daemons whose tokens have changed or that have yet to
+// encrypt, and records the tokens. It follows IssueKeys. After an error or an interruption, it is safe to plan and
+// apply again.
 func (p Plan) Apply(ctx context.Context, wait Wait) error {
 	links := p.Links
 	if err := setDeleteDelays(ctx, links); err != nil {
 		return err
 	}
-	if err := setIdleTimeouts(ctx, links); err != nil {
-		return err
+	for _, l := range links {
+		if err := l.options.apply(ctx); err != nil {
+			return err
+		}
 	}
 	for _, s := range p.Senders {
 		if err := s.apply(ctx, wait); err != nil {
@@ -91,7 +94,7 @@ func (p Plan) Apply(ctx context.Context, wait Wait) error {
 			return err
 		}
 	}
-	renewed := slices.DeleteFunc(slices.Clone(links), func(l *Link) bool { return !l.plan.restart })
+	renewed := slices.DeleteFunc(slices.Clone(links), func(l *Link) bool { return !l.needsRestart() })
 	for i, l := range renewed {
 		// One daemon mirrors all the pools of its cluster, so it only has to restart once.
 		hasSameDaemon := func(other *Link) bool { return other.importer.Name == l.importer.Name }

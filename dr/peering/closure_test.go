@@ -70,6 +70,15 @@ func TestOneWayMirrorCanBeOpened(t *testing.T) {
 	requireMirrored(t, west, east)
 }
 
+func TestWayBackOfSitesWithNamesOfTheirOwnCanBeOpened(t *testing.T) {
+	east, west := newTestSite(t, "east"), newTestSite(t, "west")
+	east.siteName, west.siteName = "Paris", "Berlin"
+	east.connect(west, Choices{From: "east"})
+	require.Equal(t, rbd.MirrorPeer{Site: "Berlin", Direction: rbd.OnlySends}, east.peer())
+	east.connect(west, Choices{OpensWayBack: true})
+	require.True(t, east.canLogInTo(west))
+}
+
 func TestConnectReplacesAKeyThatWasDeletedByAccident(t *testing.T) {
 	east, west := newTestSite(t, "east"), newTestSite(t, "west")
 	east.connect(west, Choices{})

@@ -22,7 +22,8 @@ type Choices struct {
 	// DataPools are pools that the peer may read, in addition to the data pools of the StorageClasses.
 	DataPools []string
 	// GivenUp names the copies that Ceph may delete, as described at Site.CheckLastCopies.
-	GivenUp []string
+	GivenUp    []string
+	Encryption Encryption
 }
 
 // Plan has the changes that connect some pools.
@@ -36,7 +37,7 @@ type Plan struct {
 
 // AddPool adds the changes for one pool, given the current tokens of both clusters. It doesn't write anything.
 //
-// The error is a NoDaemonError or a LastCopiesError if the user has to act first.
+// The error is a NoDaemonError, a LastCopiesError or an UnencryptedError if the user has to act first.
 func (p *Plan) AddPool(ctx context.Context, tokens [2]IssuedToken) (err error) {
 	var sides [2]poolSide
 	for i := range tokens {
@@ -76,7 +77,11 @@ func (p *Plan) AddPool(ctx context.Context, tokens [2]IssuedToken) (err error) {
 		links = append(links, link)
 	}
 	p.Links = append(p.Links, links...)
-	return planCopies(ctx, links, p.GivenUp)
+	if err := planCopies(ctx, links, p.Choices); err != nil {
+		return err
+	}
+	isNew := !sides[0].imports() && !sides[1].imports()
+	return checkEncryption(links, isNew || p.Encryption == Encrypt)
 }
 
 // Result is what Connect has to report besides its error.

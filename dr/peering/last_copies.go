@@ -152,10 +152,10 @@ func claimFromMetadata(metadata map[string]string, fallback string) string {
 	return fallback
 }
 
-// planCopies protects the copies in one pool. It adds the delete delay and the idle timeout to the plans of the links,
+// planCopies protects the copies in one pool. It adds the delete delay and the options to the plans of the links,
 // and returns a LastCopiesError if the changes would delete a copy that the user hasn't given up. It returns a
 // PendingError while the toolbox or the pool in Ceph is missing.
-func planCopies(ctx context.Context, links []*Link, givenUp []string) error {
+func planCopies(ctx context.Context, links []*Link, choices Choices) error {
 	// The two links of a pool are applied together, so a change to either one is checked in both clusters.
 	connects := slices.ContainsFunc(links, func(l *Link) bool { return len(l.plan.changes) > 0 })
 	for _, l := range links {
@@ -163,10 +163,10 @@ func planCopies(ctx context.Context, links []*Link, givenUp []string) error {
 		err := l.planDeleteDelay(ctx)
 		if err == nil {
 			failedSite = l.issued.Issuer
-			err = l.planIdleTimeout(ctx)
+			err = l.planOptions(ctx, choices.Encryption)
 		}
 		if err == nil && connects {
-			err = l.importer.CheckLastCopies(ctx, l.issued.Pool.Name, &l.issued.Issuer, givenUp)
+			err = l.importer.CheckLastCopies(ctx, l.issued.Pool.Name, &l.issued.Issuer, choices.GivenUp)
 		}
 		if err == nil {
 			err = l.checkKeyIsEnough(ctx)
@@ -174,7 +174,7 @@ func planCopies(ctx context.Context, links []*Link, givenUp []string) error {
 		switch {
 		case isUnsuitableKey(err):
 			return err
-		case err != nil && !connects:
+		case err != nil && !connects && choices.Encryption == EncryptByDefault:
 			// Confirming that the tokens are current must work without access to the toolbox. The warning only quotes
 			// the cause, so that it can be merged with the same warning for the other cluster.
 			l.warn(failedSite.Name, "Ceph's options for mirroring couldn't be read: %v", errors.Unwrap(err))

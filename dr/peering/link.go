@@ -36,6 +36,9 @@ type Link struct {
 	changesMark bool
 	stored      importerState
 	plan        plan
+	// options has the settings of the key's user, including those of encryption.
+	options    userOptions
+	encryption encryptionPlan
 }
 
 func (l *Link) String() string { return fmt.Sprintf("%s in %s", l.issued.Pool, l.importer.Name) }
@@ -54,9 +57,7 @@ func (l *Link) Changes() []string {
 	if l.plan.setDeleteDelay {
 		settings = append(settings, deleteDelayChange)
 	}
-	if l.plan.setIdleTimeout {
-		settings = append(settings, l.idleTimeoutChange())
-	}
+	settings = append(settings, l.options.changes()...)
 	switch {
 	case l.changesMark && l.issued.IsOneWay:
 		settings = append(settings, "mark the way back as closed")
@@ -66,11 +67,15 @@ func (l *Link) Changes() []string {
 	if change := l.key.change(); change != "" {
 		settings = append(settings, change)
 	}
-	return append(settings, l.plan.changes...)
+	settings = append(settings, l.plan.changes...)
+	if l.encryption.needsRestart && !l.plan.restart {
+		settings = append(settings, "restart rbd-mirror, because its open connections aren't encrypted")
+	}
+	return settings
 }
 
-// HasCurrentToken returns whether the importer already uses the current token. Apply may still have to set the delete
-// delay and the idle timeout.
+// HasCurrentToken returns whether the importer already uses the current token. Apply may still have to set Ceph's
+// options, and to restart rbd-mirror for the encryption.
 func (l *Link) HasCurrentToken() bool {
 	return len(l.plan.changes) == 0 && l.key.change() == "" && !l.changesMark
 }
@@ -276,8 +281,16 @@ func (l *Link) alignPeer(ctx context.Context) error {
 	return l.importer.setPeer(ctx, pool, *peer, "direction", rbd.SendsAndReceives)
 }
 
-// markRestarted removes the annotation that says that rbd-mirror still has to restart.
+func (l *Link) needsRestart() bool { return l.plan.restart || l.encryption.needsRestart }
+
+// markRestarted removes the marks that say that rbd-mirror still has to restart.
 func (l *Link) markRestarted(ctx context.Context) error {
+	if err := l.markEncrypted(ctx); err != nil {
+		return err
+	}
+	if !l.plan.restart {
+		return nil
+	}
 	secret := l.issued.Secret()
 	secret.Namespace = l.importer.Namespace
 	patch := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:null}}}`, v1alpha1.RestartPendingAnnotation)

@@ -23,6 +23,14 @@ type importerState struct {
 	lacksPeer bool
 }
 
+// mayBeConnected returns whether the importer's rbd-mirror can have connections to the issuer.
+func (s importerState) mayBeConnected() bool {
+	if s.peer == nil {
+		return !s.lacksPeer
+	}
+	return s.peer.Direction != rbd.OnlySends
+}
+
 // plan lists the changes that give the importer the current token. The zero value changes nothing.
 type plan struct {
 	writeSecret bool
@@ -30,11 +38,9 @@ type plan struct {
 	secretNames []string
 	// setDeleteDelay is true if nobody has set the delete delay of the pool.
 	setDeleteDelay bool
-	// setIdleTimeout is true if nobody has set the idle timeout for the user of the token.
-	setIdleTimeout bool
 	// restart is true if the importer's rbd-mirror has to restart after the import, to use the new token.
 	restart bool
-	// changes describes the writes for the user, except for the two settings, which don't restart a daemon.
+	// changes describes the writes for the user, except for the delete delay, which doesn't restart a daemon.
 	changes []string
 }
 

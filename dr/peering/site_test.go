@@ -33,10 +33,11 @@ type testSite struct {
 
 	t     *testing.T
 	peers string
+	// siteName is the name that an admin has given the site in Ceph, or empty.
+	siteName string
 	// images is the JSON of the mirrored images, and delay that of the delete delay.
 	images, delay string
-	// config has the entries of the configuration database.
-	config []map[string]string
+	transport     rbd.Transport
 	// users has the key of each user that Rook has created in Ceph, and issued counts those keys.
 	users  map[string]string
 	issued int
@@ -52,6 +53,7 @@ func newTestSite(t *testing.T, name string) *testSite {
 	t.Helper()
 	s := &testSite{t: t, peers: "[]", images: "[]", delay: "{}", needs: "{}"}
 	s.users = map[string]string{rbd.SharedPeerUser: "shared-" + name}
+	s.transport.Daemons = []rbd.Daemon{{Name: "mon.a"}, {Name: "osd.0"}}
 	s.Pool = Resource{PoolKind, "data"}
 	s.Token = Token{
 		map[string]any{
@@ -83,10 +85,8 @@ func newScheme(t *testing.T) *runtime.Scheme {
 
 func (s *testSite) toolbox(_ context.Context, _ []byte, command ...string) ([]byte, error) {
 	switch {
-	case slices.Contains(command, "config") && slices.Contains(command, "dump"):
-		return json.Marshal(s.config)
 	case slices.Contains(command, "config") && slices.Contains(command, "set"):
-		s.config = append(s.config, map[string]string{"section": command[3], "name": command[4], "value": command[5]})
+		s.setOption(command[3], command[4], command[5])
 	case slices.Contains(command, "remove"):
 		s.peers = "[]"
 	case slices.Contains(command, "auth"):
@@ -96,10 +96,26 @@ func (s *testSite) toolbox(_ context.Context, _ []byte, command ...string) ([]by
 	case slices.Contains(command, "set"):
 		s.editPeer(func(peer *rbd.MirrorPeer) { peer.Direction = command[8] })
 	}
-	return fmt.Appendf(nil, `{"fsid":%q,"peers":%s,"osds":[
+	return fmt.Appendf(nil, `{"fsid":%q,"site_name":%q,"peers":%s,"osds":[
   {"osd":0,"up":1,"public_addrs":{"addrvec":[{"addr":"192.168.1.11:6800"},{"addr":"192.168.1.11:6801"}]}},
   {"osd":1,"up":0,"public_addrs":{"addrvec":[{"addr":"192.168.1.12:6800"}]}}]}`,
-		s.Token.field(fsidField), s.peers), nil
+		s.Token.field(fsidField), s.nameInCeph(), s.peers), nil
+}
+
+func (s *testSite) nameInCeph() string { return cmp.Or(s.siteName, s.Token.field(fsidField)) }
+
+func (s *testSite) setOption(section, name, value string) {
+	s.transport.Config = append(slices.DeleteFunc(s.transport.Config,
+		func(e rbd.ConfigEntry) bool { return e.Section == section && e.Name == name }),
+		rbd.ConfigEntry{Section: section, Name: name, Value: value})
+}
+
+// option returns the value that applies to a user, or "" for Ceph's default.
+func (s *testSite) option(user, name string) string {
+	if found := s.transport.Settings(user, name); len(found) > 0 {
+		return found[0].Value
+	}
+	return ""
 }
 
 func (s *testSite) rbd(_ context.Context, request rbd.Request) (json.RawMessage, error) {
@@ -200,6 +216,7 @@ func (s *testSite) access() rbd.PeerAccess {
 	_, hasShared := s.users[rbd.SharedPeerUser]
 	access := rbd.PeerAccess{
 		OSDCaps: maps.Clone(s.users), HasSharedUser: hasShared, WasSharedKeySeen: hasShared && s.isSharedKeySeen,
+		Transport: s.transport,
 	}
 	delete(access.OSDCaps, rbd.SharedPeerUser)
 	if direction := s.peer().Direction; direction != "" && direction != rbd.OnlyReceives && !s.isClosed {
@@ -263,7 +280,7 @@ func (s *testSite) importTokens(issuer *testSite) {
 	}
 	if s.canLogInTo(issuer) && issuer.peer().Site == "" {
 		// This is the ping of rbd-mirror.
-		issuer.peers = fmt.Sprintf(`[{"site_name":%q,"direction":"tx-only"}]`, s.Token.field(fsidField))
+		issuer.peers = fmt.Sprintf(`[{"site_name":%q,"direction":"tx-only"}]`, s.nameInCeph())
 	}
 }
 

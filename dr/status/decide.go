@@ -50,7 +50,7 @@ var volumeChecks = []func(*verdict){
 // publishes their result for the other agent.
 var siteChecks = []func(*verdict, observe.Direction){
 	checkUnmanaged, checkNotShadowed, checkObjects, checkPrimary, checkStandby, checkDeleteDelay, checkGuard,
-	checkAgentImage,
+	checkEncryption, checkAgentImage,
 	checkPoints,
 }
 

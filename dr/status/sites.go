@@ -219,6 +219,9 @@ func checkDeleteDelay(v *verdict, d observe.Direction) {
 	}
 }
 
+// checkEncryption checks that nobody can read the data on its way to the copy.
+func checkEncryption(v *verdict, d observe.Direction) { v.add(d.Here.EncryptionErr) }
+
 // checkAgentImage passes on what the preflight of the cluster's volume agent has found. That includes an agent that has
 // gone silent, because its image is the likely cause.
 func checkAgentImage(v *verdict, d observe.Direction) {

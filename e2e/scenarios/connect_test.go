@@ -99,6 +99,7 @@ type peer struct {
 	// imported has the fields of the token that Ceph has for each pool.
 	imported               map[string]map[string]string
 	hasNoToolbox, isClosed bool
+	config                 []rbd.ConfigEntry
 	// restarted has a name for each pod that was created again.
 	restarted []string
 }
@@ -133,8 +134,12 @@ func newPeer(t *testing.T, name string) *peer {
 		if request.Operation == "mark_way_back" {
 			p.isClosed = true
 		}
+		access, err := json.Marshal(rbd.PeerAccess{
+			Transport: rbd.Transport{Config: p.config, Daemons: []rbd.Daemon{{Name: "osd.0"}}},
+		})
+		answers["peer_access"] = string(access)
 		answers["is_way_back_closed"] = strconv.FormatBool(p.isClosed)
-		return json.RawMessage(cmp.Or(answers[request.Operation], "{}")), nil
+		return json.RawMessage(cmp.Or(answers[request.Operation], "{}")), err
 	}
 	for text := range strings.SplitSeq(string(role)+"\n---\n"+objects, "\n---\n") {
 		p.apply(text)
@@ -267,7 +272,8 @@ func (p *peer) toolbox(_ context.Context, _ []byte, command ...string) ([]byte, 
 		return nil, errors.New("no toolbox")
 	}
 	if command[0] == "ceph" {
-		return []byte(`[{"section":"global","name":"ms_connection_idle_timeout"}]`), nil
+		p.config = append(p.config, rbd.ConfigEntry{Section: command[3], Name: command[4], Value: command[5]})
+		return nil, nil
 	}
 	var pool rbd.MirrorPool
 	if token := p.imported[command[len(command)-1]]; token != nil {

@@ -23,7 +23,7 @@ func (o connectOptions) planKeys(cmd *cobra.Command, first, second site) (exchan
 				return output.ErrorAbout(err, issuer.flags)
 			}
 		}
-		exchange, err = peering.PlanKeyExchange(ctx, tokens, o.pools)
+		exchange, err = peering.PlanKeyExchange(ctx, tokens, o.pools, o.choices.Encryption)
 		return err
 	})
 	return exchange, err

@@ -33,6 +33,7 @@ type connectOptions struct {
 	choices                  peering.Choices
 	image                    string
 	closesWayBack            bool
+	encrypts, optsOut        bool
 	dryRun, skipChecks, yes  bool
 	timeout                  time.Duration
 }
@@ -60,15 +61,19 @@ func Command(version string) *cobra.Command {
 			"that uses the token. A daemon that gets its first token for a pool is only restarted if all " +
 			"the mons that it started with have since been replaced. Use --dry-run to see the restarts in advance. " +
 			"If it finds nothing to change, nothing is restarted.\n" +
-			"The command sets rbd_mirroring_delete_delay to 7 days, and ms_connection_idle_timeout to 30 " +
-			"seconds for the mirror daemon's user, unless you have already set these options. If " +
+			"The data is encrypted between the sites. Turning that on for an existing mirror restarts its mirror " +
+			"daemons, but no other daemon. If a mon or an OSD doesn't allow encryption, the command refuses a new " +
+			"mirror unless you add --no-encryption, and renews an existing one with a warning.\n" +
+			"The command sets rbd_mirroring_delete_delay to 7 days. For the mirror daemon's user, it sets " +
+			"ms_connection_idle_timeout to 30 seconds and rbd_concurrent_management_ops to 1. It keeps any value " +
+			"that you have set for these options. If " +
 			"connecting would make Ceph delete a copy whose original is missing from the other cluster, the command " +
 			"stops. To accept the loss of such a copy, name it with --give-up.\n" +
 			"If the volume agent is installed in both clusters, the command also gives each agent a read-only key " +
 			"for the other cluster, even for a one-way mirror. Running it again renews these keys, which doesn't " +
 			"restart anything.\n" +
 			"The exit code is 0 if mirroring works, 1 if a cluster has a problem or --dry-run finds a token or key " +
-			"to renew, and 2 for any other error.",
+			"to renew or a mirror to encrypt, and 2 for any other error.",
 		Example: "  " + output.Program + " connect east west -n rook-ceph --pool replicapool\n" +
 			"  # Check whether the peer tokens are still current.\n" +
 			"  " + output.Program + " connect east west -n rook-ceph --pool replicapool --dry-run\n" +
@@ -88,6 +93,10 @@ func Command(version string) *cobra.Command {
 		"revoke the peer's key for the one context that you specify, which then only receives data")
 	f.BoolVar(&o.choices.OpensWayBack, "open-way-back", false, "mirror in both directions again")
 	cmd.MarkFlagsMutuallyExclusive("from", "close-way-back", "open-way-back")
+	f.BoolVar(&o.optsOut, "no-encryption", false,
+		"let the data cross the link between the sites in clear text, and remember that choice")
+	f.BoolVar(&o.encrypts, "encrypt", false, "encrypt the data even if you have chosen otherwise before")
+	cmd.MarkFlagsMutuallyExclusive("encrypt", "no-encryption", "close-way-back")
 	f.BoolVarP(&o.yes, "yes", "y", false, "close the way back without asking")
 	o.addGiveUp(cmd)
 	f.BoolVar(&o.dryRun, "dry-run", false, "compare the tokens and print what would change, without changing anything")
@@ -147,6 +156,16 @@ func (o connectOptions) validate(contexts []string) error {
 	return nil
 }
 
+func (o connectOptions) encryption() peering.Encryption {
+	switch {
+	case o.encrypts:
+		return peering.Encrypt
+	case o.optsOut:
+		return peering.DoNotEncrypt
+	}
+	return peering.EncryptByDefault
+}
+
 // open connects to the kubeconfig context with the given name, and reads its CephCluster. peer is the other context,
 // which printed commands may refer to.
 func (o connectOptions) open(ctx context.Context, name, peer, namespace string) (site, error) {
@@ -179,6 +198,7 @@ func (o connectOptions) run(cmd *cobra.Command, contexts []string) error {
 	if o.closesWayBack {
 		return o.closeWayBack(cmd, contexts[0])
 	}
+	o.choices.Encryption = o.encryption()
 	first, err := o.open(cmd.Context(), contexts[0], contexts[1], o.namespace)
 	if err != nil {
 		return err
@@ -315,6 +335,9 @@ func addPool(ctx context.Context, plan *peering.Plan, name string, first, second
 		}
 		return output.ErrorAbout(output.Unhealthy(err), flags)
 	}
+	if _, isRefused := errors.AsType[peering.UnencryptedError](err); isRefused {
+		return output.Unhealthy(err)
+	}
 	return unhealthyIfLastCopies(err)
 }
 
@@ -330,6 +353,10 @@ func printChanges(cmd *cobra.Command, plan peering.Plan, willOrWould string) (ha
 		if source := l.Source(); source != "" {
 			output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: this cluster only receives data, so %s doesn't "+
 				"get a key to write to it", l, source))
+		}
+		if l.IsOptedOut() {
+			output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: you have chosen not to encrypt the data. To "+
+				"change that, use --encrypt", l))
 		}
 		for _, change := range l.Changes() {
 			output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: %s %s", l, willOrWould, change))
@@ -349,8 +376,8 @@ func printChanges(cmd *cobra.Command, plan peering.Plan, willOrWould string) (ha
 	return hasChanges
 }
 
-// printDryRun prints what would change. It returns an error if a token or a key is outdated, so that a script can tell
-// from the exit code.
+// printDryRun prints what would change. It returns an error if a token or a key is outdated or the encryption has yet
+// to be turned on, so that a script can tell from the exit code.
 func printDryRun(cmd *cobra.Command, plan peering.Plan, keys peering.KeyExchange) error {
 	output.Warn(cmd.ErrOrStderr(), plan.SharedKeyWarnings()...)
 	hasChanges := printChanges(cmd, plan, "would")
@@ -358,6 +385,9 @@ func printDryRun(cmd *cobra.Command, plan peering.Plan, keys peering.KeyExchange
 	if hasChanges {
 		return output.Unhealthy(errors.New("the peer tokens need to be updated. Run this command again without " +
 			"--dry-run"))
+	}
+	if slices.ContainsFunc(plan.Links, (*peering.Link).StartsEncrypting) {
+		return output.Unhealthy(errors.New("mirroring isn't encrypted yet. Run this command again without --dry-run"))
 	}
 	if keysChange {
 		return output.Unhealthy(errors.New("the keys of the volume agents need to be updated. Run this command again " +

@@ -17,6 +17,8 @@ from ops.execution import Failure, run_program
 
 # The toolbox connects as Ceph's admin, and the volume agent names its own user.
 CEPH_USER = os.environ.get("ROOK_CLUSTERSET_CEPH_USER", "admin")
+# The volume agent sets this variable for its connection to the other cluster.
+IS_REMOTE = "ROOK_CLUSTERSET_CEPH_IS_REMOTE" in os.environ
 # With the default of two threads for its callbacks, librbd 20.2.4 has a race that can crash the process.
 THREADS_OPTION = "librados_thread_count"
 # connect stores the connection to Ceph here.
@@ -25,12 +27,21 @@ cluster = None
 own_clients = set()
 
 
+def log_in(**options):
+    global cluster
+    cluster = rados.Rados(rados_id=CEPH_USER, conffile="", conf={THREADS_OPTION: "1", **options})
+    cluster.connect()
+
+
 def connect():
     """Connects to Ceph, or exits with a message on the standard error."""
-    global cluster
     try:
-        cluster = rados.Rados(rados_id=CEPH_USER, conffile="", conf={THREADS_OPTION: "1"})
-        cluster.connect()
+        log_in()
+        # Unless the mons demand encryption, prefer it. That never stops a read, and leaves no connection in clear text
+        # when they begin to demand it. The option can't be set beforehand, because it would override theirs.
+        if IS_REMOTE and "crc" in cluster.conf_get("ms_client_mode"):
+            cluster.shutdown()
+            log_in(ms_client_mode="secure crc")
         own_clients.add("client.{}".format(cluster.get_instance_id()))
     except rados.Error as error:
         if isinstance(error, rados.TimedOut):

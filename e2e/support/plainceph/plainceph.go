@@ -160,11 +160,14 @@ func (p *Pair) connect(ctx context.Context) error {
 	return errors.Join(p.East.StartMirror(ctx), p.West.StartMirror(ctx))
 }
 
-// addPeer lets the site fetch the pool from the other one, with a key like that of the connect command.
+// addPeer lets the site fetch the pool from the other one, with a key and encryption like those of connect.
 func (s *Site) addPeer(ctx context.Context, other *Site) error {
 	user, caps := "client."+rbd.PeerClient(Pool), rbd.PeerCaps(Pool, []string{"data"})
 	key, err := other.Run(ctx, nil, "ceph", "auth", "get-or-create-key", user, "mon", caps["mon"], "osd", caps["osd"])
 	if err != nil {
+		return err
+	}
+	if _, err := other.Run(ctx, nil, "ceph", "config", "set", user, rbd.ClientModeOption, rbd.SecureMode); err != nil {
 		return err
 	}
 	_, err = s.Run(ctx, key, "sh", "-ec", `cat >/tmp/key
