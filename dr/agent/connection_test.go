@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -110,6 +111,15 @@ func TestErrorOfTheScriptHasNoKey(t *testing.T) {
 	err := c.startProcess(t.Context(), who, input, io.Discard,
 		"sh", "-c", `cat "$(dirname "$CEPH_CONF")/keyring" >&2; exit 1`)
 	require.ErrorContains(t, err, "key = KEY")
+}
+
+func TestOnlyTheScriptForThePeerIsToldToEncrypt(t *testing.T) {
+	isTold := func(c *connection) bool {
+		return c.startProcess(t.Context(), access{"agent", "c2VjcmV0", "10.0.0.1"}, strings.NewReader(""), io.Discard,
+			"printenv", rbd.RemoteVariable) == nil
+	}
+	require.True(t, isTold(newPeerConnection(t.TempDir())))
+	require.False(t, isTold(newLocalConnection(t.TempDir())))
 }
 
 func TestMonsOfThePeerSurviveARestart(t *testing.T) {

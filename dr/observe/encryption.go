@@ -35,7 +35,8 @@ func clearTextError(p volume.Pair, cause string) error {
 	const optOut = "or run connect with --no-encryption if the link is private (" + advice.EncryptionPage + ")"
 	if cause != "" {
 		return obstacle.Refuse("pool %s can't be mirrored to %s with encryption, because %s in %s. Let that daemon "+
-			"use encryption and run connect, %s", p.From.PoolName, p.To.Cluster.Name, cause, p.From.Cluster.Name, optOut)
+			"use encryption and run connect, %s", p.From.PoolName, p.To.Cluster.Name, cause, p.From.Cluster.Name,
+			optOut)
 	}
 	return obstacle.Refuse("pool %s is mirrored to %s without encryption. Run connect, which turns it on and restarts "+
 		"rbd-mirror, %s", p.From.PoolName, p.To.Cluster.Name, optOut)

@@ -27,7 +27,9 @@ func TestWhenAUserCountsAsEncrypted(t *testing.T) {
 		"an OSD has yet to insist":    {config: []ConfigEntry{byRook}, osd: Daemon{RunningModes: "crc secure"}},
 		"all clients have to encrypt": {config: []ConfigEntry{entry("client", ClientModeOption, "secure")}},
 		"all clients needn't":         {config: []ConfigEntry{entry("client", ClientModeOption, "crc")}},
-		"the user needn't":            {config: []ConfigEntry{entry(user, ClientModeOption, "secure crc")}, isOptedOut: true},
+		"the user needn't": {
+			config: []ConfigEntry{entry(user, ClientModeOption, "secure crc")}, isOptedOut: true,
+		},
 		"an OSD with msgr1": {
 			config: []ConfigEntry{ours, byRook}, osd: Daemon{HasOnlyMsgr1: true}, obstacle: "osd.0 only speaks msgr1",
 		},
@@ -35,16 +37,20 @@ func TestWhenAUserCountsAsEncrypted(t *testing.T) {
 			config: []ConfigEntry{ours}, mon: Daemon{HasOnlyMsgr1: true}, obstacle: "mon.a only speaks msgr1",
 		},
 		"a mon with crc": {
-			config: []ConfigEntry{ours, entry("mon", monModeOption, "crc")}, obstacle: "mon.a doesn't allow the secure mode",
+			config:   []ConfigEntry{ours, entry("mon", monModeOption, "crc")},
+			obstacle: "mon.a doesn't allow the secure mode",
 		},
 		"some OSDs with crc": {
 			config: []ConfigEntry{ours, byRook, onDisks("crc")}, obstacle: "osd.0 doesn't allow the secure mode",
 		},
 		"crc in an OSD's file": {
-			config: []ConfigEntry{ours}, osd: Daemon{RunningModes: "crc"}, obstacle: "osd.0 doesn't allow the secure mode",
+			config: []ConfigEntry{ours}, osd: Daemon{RunningModes: "crc"},
+			obstacle: "osd.0 doesn't allow the secure mode",
 		},
 		"crc is overridden": {
-			config:      []ConfigEntry{ours, entry("global", osdModeOption, "crc"), entry("osd", osdModeOption, "secure")},
+			config: []ConfigEntry{
+				ours, entry("global", osdModeOption, "crc"), entry("osd", osdModeOption, "secure"),
+			},
 			isEncrypted: true,
 		},
 	} {

@@ -104,7 +104,8 @@ func (p *Pair) Capture(ctx context.Context, dir string, during func()) ([]byte, 
 	during()
 	// tcpdump discards the packets that it hasn't read when it is stopped, so wait until it has written a last one.
 	const flush = `echo end of the capture >/dev/udp/$1/9; until grep -q "end of the capture" "$2"; do sleep 0.1; done`
-	if err := p.East.onMachine(ctx, "timeout", "60", "bash", "-c", flush, "bash", p.West.address, path).Run(); err != nil {
+	err = p.East.onMachine(ctx, "timeout", "60", "bash", "-c", flush, "bash", p.West.address, path).Run()
+	if err != nil {
 		return nil, fmt.Errorf("wait for tcpdump: %w", err)
 	}
 	_ = cmd.Process.Signal(os.Interrupt)
