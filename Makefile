@@ -270,11 +270,11 @@ RELEASES ?= $(if $(CEPH_IMAGE),image,18 20 18+20)
 # TESTS is a regular expression that selects tests of e2e-volumes.
 TESTS ?= .
 
-.PHONY: e2e-volumes e2e-volumes-short e2e-volumes-prepare e2e-groups bench-groups
-e2e-volumes e2e-volumes-short e2e-groups bench-groups: export PATH := $(PATH):/usr/sbin:/sbin
+.PHONY: e2e-volumes e2e-volumes-short e2e-volumes-prepare e2e-groups bench-groups bench-link
+e2e-volumes e2e-volumes-short e2e-groups bench-groups bench-link: export PATH := $(PATH):/usr/sbin:/sbin
 
 e2e-volumes: e2e-volumes-prepare ## Cut the link between two real Ceph clusters, and check the data after the volume commands (root, CEPH_IMAGE)
-	@e2e/support/assets/debian.sh $(GUEST_PACKAGES) $(if $(CEPH_IMAGE),skopeo umoci)
+	@e2e/support/assets/debian.sh $(GUEST_PACKAGES) tcpdump $(if $(CEPH_IMAGE),skopeo umoci)
 	$(if $(CEPH_IMAGE),@e2e/support/assets/ceph-image.sh "$(abspath $(CEPH_IMAGE))" >/dev/null)
 	ROOK_CLUSTERSET_CEPH="$(RELEASES)" ROOK_CLUSTERSET_CEPH_IMAGE="$(abspath $(CEPH_IMAGE))" \
 	  go test -count=1 -parallel 4 -timeout 170m -v -run '$(TESTS)' ./dr/drtest
@@ -294,6 +294,10 @@ e2e-groups: e2e-volumes-prepare ## Fail over a consistency group again and again
 bench-groups: e2e-volumes-prepare ## Measure the pause and the forced failover of a consistency group with real Ceph (root)
 	@e2e/support/assets/debian.sh $(GUEST_PACKAGES)
 	ROOK_CLUSTERSET_CEPH=20 go test -count=1 -timeout 1h -v -run '^$$' -bench '^BenchmarkGroup$$' -benchtime 1x ./dr/drtest
+
+bench-link: e2e-volumes-prepare ## Measure the pause of writes on a full link, and the speed of transfers on a long one, with real Ceph (root)
+	@e2e/support/assets/debian.sh $(GUEST_PACKAGES) vde-switch vde-wirefilter
+	ROOK_CLUSTERSET_CEPH=20 go test -count=1 -timeout 2h -v -run '^$$' -bench '^Benchmark.*Link$$' -benchtime 1x ./dr/drtest
 
 e2e-volumes-prepare:
 	@[ "$$(id -u)" = 0 ] || { echo "this test needs root for network namespaces and mounts" >&2; exit 1; }

@@ -20,7 +20,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
-	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/plainceph"
@@ -38,16 +37,21 @@ type counter struct {
 
 func (w *world) withCounter(interval string) counter {
 	w.t.Helper()
-	ctx := w.t.Context()
 	var names []string
 	for i := range 14 {
 		names = append(names, fmt.Sprintf("v%02d", i))
 	}
 	together(w.t, names, func(name string) { w.east.provision(name, name) })
+	return w.makeGroup(interval, names...).startCounter()
+}
+
+func (g *testGroup) startCounter() counter {
+	g.t.Helper()
+	w, ctx := g.world, g.t.Context()
 	kernel, err := w.east.ceph.(realCeph).StartKernel(ctx, w.t.TempDir())
 	require.NoError(w.t, err)
 	w.t.Cleanup(kernel.Stop)
-	c := counter{w.makeGroup(interval, names...), kernel}
+	c := counter{g, kernel}
 
 	// The program gets into the guest as the content of an image.
 	path := filepath.Join(w.t.TempDir(), "counter")
@@ -61,7 +65,7 @@ func (w *world) withCounter(interval string) counter {
 	require.NoError(w.t, err)
 	c.inKernel("cat " + c.mapImage("counter") + " >/run/counter; chmod +x /run/counter")
 	var devices []string
-	for _, name := range names {
+	for _, name := range g.names {
 		devices = append(devices, c.mapImage(imageOf(name)))
 	}
 	c.inKernel("/run/counter " + strings.Join(devices, " ") + " >>/run/pauses 2>/run/errors &")
@@ -230,8 +234,13 @@ func TestForcedFailoverOfAGroupKeepsTheOrderOfTheKernelsWrites(t *testing.T) {
 
 // longestPauseUntil returns the longest time in seconds for which a write has waited from now until the given time.
 func (c counter) longestPauseUntil(end time.Time) float64 {
+	return c.longestPauseDuring(func() { time.Sleep(time.Until(end)) })
+}
+
+// longestPauseDuring returns the seconds of the slowest write that has ended while the function ran.
+func (c counter) longestPauseDuring(do func()) float64 {
 	c.inKernel(": >/run/pauses")
-	time.Sleep(time.Until(end))
+	do()
 	longest := 0
 	for line := range strings.FieldsSeq(c.inKernel("cat /run/pauses")) {
 		pause, err := strconv.Atoi(line)
@@ -244,12 +253,8 @@ func (c counter) longestPauseUntil(end time.Time) float64 {
 // BenchmarkGroup compares a group with the same volumes without one, with Ceph's default timeouts and its real
 // schedule.
 func BenchmarkGroup(b *testing.B) {
-	requireRelease(b, "20")
-	pair, err := plainceph.StartWithDefaults(b.Context(), "20")
-	require.NoError(b, err)
-	b.Cleanup(pair.Stop)
-	c := newWorld(b, realCeph{pair.East, rbd.NewSession(pair.East.Stream)},
-		realCeph{pair.West, rbd.NewSession(pair.West.Stream)}, pair).withCounter("1m")
+	w, _ := startWithDefaults(b)
+	c := w.withCounter("1m")
 
 	stopSets := keepRunning(func() {
 		if err := c.ofEast.TakeSets(b.Context(), time.Now()); err != nil {
