@@ -160,11 +160,14 @@ func (p *Pair) connect(ctx context.Context) error {
 	return errors.Join(p.East.StartMirror(ctx), p.West.StartMirror(ctx))
 }
 
-// addPeer lets the site fetch the pool from the other one, with a key like that of the connect command.
+// addPeer lets the site fetch the pool from the other one, with a key and encryption like those of connect.
 func (s *Site) addPeer(ctx context.Context, other *Site) error {
 	user, caps := "client."+rbd.PeerClient(Pool), rbd.PeerCaps(Pool, []string{"data"})
 	key, err := other.Run(ctx, nil, "ceph", "auth", "get-or-create-key", user, "mon", caps["mon"], "osd", caps["osd"])
 	if err != nil {
+		return err
+	}
+	if _, err := other.Run(ctx, nil, "ceph", "config", "set", user, rbd.ClientModeOption, rbd.SecureMode); err != nil {
 		return err
 	}
 	_, err = s.Run(ctx, key, "sh", "-ec", `cat >/tmp/key
@@ -197,25 +200,6 @@ func (s *Site) network(ctx context.Context, script string) error {
 		return fmt.Errorf("run %s: %w: %s", script, err, out)
 	}
 	return nil
-}
-
-func (p *Pair) onBothEnds(ctx context.Context, script string) error {
-	return errors.Join(p.East.network(ctx, script), p.West.network(ctx, script))
-}
-
-// Slow limits the link to 1 Mbit/s.
-func (p *Pair) Slow(ctx context.Context) error {
-	return p.onBothEnds(ctx, "tc qdisc replace dev link0 root tbf rate 1mbit burst 16k latency 10s")
-}
-
-// Cut drops all packets on the link.
-func (p *Pair) Cut(ctx context.Context) error {
-	return p.onBothEnds(ctx, "iptables -w -A INPUT -i link0 -j DROP")
-}
-
-// Repair undoes Slow and Cut.
-func (p *Pair) Repair(ctx context.Context) error {
-	return p.onBothEnds(ctx, "iptables -w -F INPUT && tc qdisc replace dev link0 root pfifo")
 }
 
 // Stream runs a program as Ceph's admin, like kubectl exec in Rook's toolbox. As there, the program goes on if the
