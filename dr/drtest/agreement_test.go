@@ -430,13 +430,12 @@ func faultsOfCeph() map[string]fault {
 func faultsOfEncryption() map[string]fault {
 	// The model doesn't name the user of its peer, so the modes are set for a user without a name.
 	with := func(in func(*model) *modelSite, osd rbd.Daemon, modes ...string) func(*agents) {
-		access := accessByConnect("data")
 		osd.Name = "osd.0"
-		access.Transport.Daemons = []rbd.Daemon{osd}
+		transport := rbd.Transport{Daemons: []rbd.Daemon{osd}}
 		for _, value := range modes {
-			access.Transport.Config = []rbd.ConfigEntry{{Name: rbd.ClientModeOption, Value: value}}
+			transport.Config = []rbd.ConfigEntry{{Name: rbd.ClientModeOption, Value: value}}
 		}
-		return func(a *agents) { a.model.edit(func() { in(a.model).access = &access }) }
+		return func(a *agents) { a.model.edit(func() { in(a.model).transport = transport }) }
 	}
 	east, west := func(m *model) *modelSite { return m.east }, func(m *model) *modelSite { return m.west }
 	return map[string]fault{

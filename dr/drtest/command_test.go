@@ -244,7 +244,7 @@ func (c *command) request(s *site, write string, send func() error) error {
 }
 
 var readingOperations = []string{
-	"describe_deleted", "compare_deleted", "peer_access", "is_way_back_closed",
+	"describe_deleted", "compare_deleted", "peer_access", "transport", "is_way_back_closed",
 	"command", "pool_id", "data_pool_for", "describe", "report", "descendants", "clients", "metadata", "omap", "images",
 	"deletions", "trash", "delete_delay", "space", "changed", "checksums", "compare", "saved", "preflight",
 	"free_space", "object_versions", "block_sums", "whole_omap", "image_versions", "pool_space", "replaying", "holes",

@@ -57,6 +57,8 @@ type modelSite struct {
 	isClosed  bool
 	// access is what the peer can do here. It is nil for the state after connect.
 	access *rbd.PeerAccess
+	// transport has no daemons by default, so nothing is sent in clear text.
+	transport rbd.Transport
 	// versions are those of the daemons and, last, that of the script's container. missing is what that lacks.
 	versions, missing []string
 	// clockAhead is how far the clock of the site is ahead.

@@ -235,6 +235,8 @@ func (s *modelSite) script(ctx context.Context, request rbd.Request) (any, error
 		return s.takeSet(args[0].([]rbd.SetMember))
 	case "is_way_back_closed":
 		return s.isClosed, nil
+	case "transport":
+		return s.transport, nil
 	case "peer_access":
 		return s.peerAccess(), nil
 	case "peers_are_gone":

@@ -129,6 +129,8 @@ func (s *testSite) rbd(_ context.Context, request rbd.Request) (json.RawMessage,
 		return nil, nil
 	case "mirror_needs":
 		return []byte(s.needs), nil
+	case "transport":
+		return json.Marshal(s.transport)
 	case "peer_access":
 		return json.Marshal(s.access())
 	case "note_shared_key_seen":
@@ -216,7 +218,6 @@ func (s *testSite) access() rbd.PeerAccess {
 	_, hasShared := s.users[rbd.SharedPeerUser]
 	access := rbd.PeerAccess{
 		OSDCaps: maps.Clone(s.users), HasSharedUser: hasShared, WasSharedKeySeen: hasShared && s.isSharedKeySeen,
-		Transport: s.transport,
 	}
 	delete(access.OSDCaps, rbd.SharedPeerUser)
 	if direction := s.peer().Direction; direction != "" && direction != rbd.OnlyReceives && !s.isClosed {

@@ -51,8 +51,6 @@ type PeerAccess struct {
 	// call of NoteSharedKeySeen.
 	HasSharedUser    bool `json:"hasSharedUser"`
 	WasSharedKeySeen bool `json:"wasSharedKeySeen"`
-	// Transport is only filled in for ReadTransport and InspectTransport, which leave out the other fields.
-	Transport Transport `json:"transport"`
 }
 
 // HasOwnKey returns whether the peer of a pool has a user of its own.

@@ -73,8 +73,7 @@ func InspectTransport(ctx context.Context, call Caller) (Transport, error) {
 
 func readTransport(ctx context.Context, call Caller, asksDaemons bool) (Transport, error) {
 	options := []string{ClientModeOption, IdleTimeoutOption, ConcurrencyOption, osdModeOption, monModeOption}
-	access, err := ask[PeerAccess](ctx, Pool{Call: call}, "peer_access", nil, options, asksDaemons)
-	return access.Transport, err
+	return ask[Transport](ctx, Pool{Call: call}, "transport", options, asksDaemons)
 }
 
 // Settings returns the entries for an option that can apply to a user or a daemon, the most specific one first. There

@@ -134,10 +134,8 @@ func newPeer(t *testing.T, name string) *peer {
 		if request.Operation == "mark_way_back" {
 			p.isClosed = true
 		}
-		access, err := json.Marshal(rbd.PeerAccess{
-			Transport: rbd.Transport{Config: p.config, Daemons: []rbd.Daemon{{Name: "osd.0"}}},
-		})
-		answers["peer_access"] = string(access)
+		transport, err := json.Marshal(rbd.Transport{Config: p.config, Daemons: []rbd.Daemon{{Name: "osd.0"}}})
+		answers["transport"] = string(transport)
 		answers["is_way_back_closed"] = strconv.FormatBool(p.isClosed)
 		return json.RawMessage(cmp.Or(answers[request.Operation], "{}")), err
 	}

@@ -9,7 +9,7 @@ the sudden end of this process, for example because its pod is deleted. If only 
 that have started run to their end, unless they call fail_if_caller_is_gone.
 """
 from ops import (clones, failover, fencing, images, mirror_status, mirroring, objects, omaps, peer_keys, pools,
-                 preflight, removal, restore, restrictions, sets, undeletion, verify)
+                 preflight, removal, restore, restrictions, sets, transport, undeletion, verify)
 
 OPERATIONS = {function.__name__: function for function in (
     preflight.preflight,
@@ -45,6 +45,8 @@ OPERATIONS = {function.__name__: function for function in (
 
     peer_keys.peer_access, peer_keys.note_shared_key_seen, peer_keys.end_sessions, peer_keys.mirror_needs,
     peer_keys.is_way_back_closed, peer_keys.mark_way_back,
+
+    transport.transport,
 
     restore.note_differences, restore.has_kept_data, restore.restore, restore.replace_snapshots,
 

@@ -9,7 +9,6 @@ from ops import connection
 from ops.connection import mon_command
 from ops.execution import Failure
 from ops.fencing import add_to_blocklist, peers_by_pool
-from ops.transport import transport
 
 # Ceph and Rook put the key of this user, which opens all pools, into their peer tokens.
 SHARED_USER = "client.rbd-mirror-peer"
@@ -52,10 +51,7 @@ def config_key(verb, **arguments):
     return output.decode()
 
 
-def peer_access(_, prefix, options=(), asks_daemons=False):
-    """Returns the keys whose names have the prefix or, without a prefix, how their users connect."""
-    if prefix is None:
-        return {"transport": transport(options, asks_daemons)}
+def peer_access(_, prefix):
     all_users = users()
     return {
         "osdCaps": {name: user["caps"].get("osd", "") for name, user in all_users.items() if name.startswith(prefix)},

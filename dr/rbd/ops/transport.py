@@ -25,7 +25,7 @@ def running_modes(daemon: str) -> str:
     return output.decode().strip() if code == 0 else ""
 
 
-def transport(options: List[str], asks_daemons: bool) -> dict:
+def transport(_: None, options: List[str], asks_daemons: bool) -> dict:
     """Only returns the entries for the given options, because others can contain passwords."""
     found = list(daemons())
     # Without a mgr, a command for it would wait until there is one.
