@@ -86,6 +86,7 @@ func TestCtrlCDuringAForcedFailoverOnlyReportsWhatIsKnown(t *testing.T) {
 		w.disaster()
 		ctx, interrupt := context.WithCancel(t.Context())
 		run := w.command("a")
+		run.Command = advice.Volume("failover", "east", "west", "a", "--force")
 		west := w.west.interruptAt(run, "promote_by_force", time.Second, interrupt)
 		require.Error(t, failover.Forced(ctx, run.Options, w.east.cluster(run), west, run.choices).Err())
 		require.Contains(t, run.output(), "a: its state is unknown")

@@ -205,7 +205,7 @@ func TestNoPodCanMountAVolumeWithoutItsRestrictionsAfterAKillAtAnyWrite(t *testi
 		"forced, after a resync that was killed": func(w *world) action {
 			splitBrain(w.withProtected("a"))
 			w.east.restrict(strict)
-			w.killAfter("west: mirror resync", discardWest)
+			w.killAfter("west: mirror resync", discardNewerWest)
 			time.Sleep(time.Minute)
 			w.disaster()
 			return forceWest

@@ -43,6 +43,17 @@ func (r *Runner) SayIfUnknown(item volume.Item) bool {
 	return isUnanswered
 }
 
+// explainInterruption is only for a command that a user has run. The volume agent simply goes on in its next round.
+func (r *Runner) explainInterruption() {
+	if r.Command == (advice.Command{}) {
+		return
+	}
+	if !r.hasSentWrite.Load() {
+		r.WayBack = WayBack{Text: "This run hasn't changed any volume, so there is nothing to take back"}
+	}
+	r.ExplainUnfinished()
+}
+
 // ExplainUnfinished says how to finish the command, and how to go back. It only does so once.
 func (r *Runner) ExplainUnfinished() {
 	if r.hasExplained {

@@ -62,8 +62,8 @@ func (o Options) Run(ctx context.Context, command func(context.Context, *Runner)
 	}
 	r.summary.stop()
 	r.showWithheld()
-	if ctx.Err() != nil && r.hasSentWrite.Load() && r.Report().Err() != nil && r.LockOnDemand == nil {
-		r.ExplainUnfinished()
+	if ctx.Err() != nil && r.Report().Err() != nil {
+		r.explainInterruption()
 	}
 	r.Unlock(ctx)
 	return r.Report()
@@ -151,7 +151,7 @@ type Options struct {
 	Ask func(question string) (isYes bool, err error)
 	// AcceptedDoubts are the kinds of doubt that the user has accepted in advance.
 	AcceptedDoubts []volume.DoubtKind
-	// Command is the command as the user has run it. It can be the zero value.
+	// Command is the command as the user has run it. It is the zero value for the volume agent.
 	Command advice.Command
 	// Holder describes this command to other people who run into its lock.
 	Holder string
