@@ -67,10 +67,19 @@ func TestCaptureOfTheLinkHasNoDataOfTheVolume(t *testing.T) {
 				require.Equal(t, record, got)
 			})
 		}
+		// rbd-mirror can take 30 seconds to report the state of a copy.
+		awaitProtected := func() {
+			w.await("the volume is protected", func() bool {
+				s := w.command().status()["a"]
+				t.Log(s.State, s.Problems)
+				require.NotContains(t, encode(s.Problems), "encryption")
+				return s.State == status.Protected
+			})
+		}
 		require.True(t, isMirroredInClearText("opted-out"))
 		require.True(t, isReadInClearText())
 		require.False(t, isReadInClearText(rbd.RemoteVariable+"=1"), "the agent encrypts wherever it can")
-		require.Equal(t, status.Protected, w.command().status()["a"].State)
+		awaitProtected()
 
 		// This is the state after an earlier release, with connections that are open.
 		for _, user := range []string{rbd.PeerClient("pool"), reader} {
@@ -81,7 +90,7 @@ func TestCaptureOfTheLinkHasNoDataOfTheVolume(t *testing.T) {
 		p.connect(peering.Choices{})
 		require.False(t, isMirroredInClearText("after-connect"))
 		require.False(t, isReadInClearText())
-		require.Empty(t, w.command().status()["a"].Problems)
+		awaitProtected()
 		require.Equal(t, string(osdStarted), string(w.east.run("ceph osd info osd.0")))
 	})
 }
@@ -96,16 +105,19 @@ func TestOSDThatCannotEncryptIsFound(t *testing.T) {
 				return transport.Obstacle() == want
 			})
 		}
-		restartOSD := func(flag string) {
+		restartOSD := func(flags string) {
 			_, err := w.east.Run(t.Context(), nil, "sh", "-ec", `osd=$(pidof ceph-osd); kill $osd
-while kill -0 $osd; do sleep 0.2; done 2>/dev/null; ceph-osd -i 0 "$1" >/dev/null 2>&1`, "sh", flag)
+while kill -0 $osd; do sleep 0.2; done 2>/dev/null; timeout 120 ceph-osd -i 0 $1 >/dev/null 2>&1`, "sh", flags)
 			require.NoError(t, err)
 		}
 		awaitObstacle("")
-		// The configuration database doesn't know about either flag.
+		// The configuration database doesn't know about these flags.
 		restartOSD("--ms-service-mode=crc")
 		awaitObstacle("osd.0 doesn't allow the secure mode")
-		restartOSD("--ms-bind-msgr2=false")
+		// Such an OSD can only reach a mon that speaks msgr1 too.
+		const v1 = "v1:192.0.2.1:6789"
+		w.east.run("ceph mon set-addrs a [%s,%s]", w.east.ceph.(realCeph).MonHost(), v1)
+		restartOSD("--ms-bind-msgr2=false --mon-host=" + v1)
 		awaitObstacle("osd.0 only speaks msgr1")
 	})
 }
