@@ -29,7 +29,8 @@ func encryptionOutcome(supported []inventory.Snapshot) outcome.Outcome {
 		return outcome.Pass("no CephCluster sends unencrypted traffic through LoadBalancer Services")
 	}
 	return outcome.Warn(
-		"If the link between the sites is private or has a VPN, you can ignore this. Otherwise, set "+
+		"connect encrypts the data that it mirrors, so you can ignore this if no other client is outside the cluster, "+
+			"or if the link between the sites is private or has a VPN. Otherwise, set "+
 			"spec.network.connections.encryption.enabled to true in the CephCluster. Rook then restarts the daemons, "+
 			"and kernel clients need Linux 5.11 or later.",
 		"the traffic of CephCluster %s isn't encrypted, so anyone on the network path can read its data",
