@@ -34,7 +34,8 @@ func Command(version string) *cobra.Command {
 			"The archive contains the output of status and check, the CephCluster, the Deployments and Services of " +
 			"its daemons, the mon endpoints, events, the objects that provide the global IPs, and rook-clusterset's " +
 			"webhook configuration and logs. The command never reads Secrets, and leaves out objects from unrelated " +
-			"namespaces.\n" +
+			"namespaces. It also leaves out the values that can hold a password, such as those of cephConfig, " +
+			"environment variables and other programs' annotations.\n" +
 			"If the volume agent is installed, the archive also has its Deployment, pod, logs and CephClients, and " +
 			"its events about PVCs. These logs and events name PVCs in other namespaces.\n" +
 			"Anything that can't be read is listed in errors.json in the archive. The command fails if the namespace " +
@@ -92,8 +93,21 @@ func (a *archive) add(name string, text []byte, err error) {
 }
 
 func (a *archive) addObject(name string, object any, err error) {
-	text, encoding := json.MarshalIndent(object, "", "  ")
+	text, encoding := withoutPasswords(object)
 	a.add(name+".json", text, errors.Join(err, encoding))
+}
+
+// withoutPasswords returns the JSON of an object for the archive.
+func withoutPasswords(object any) ([]byte, error) {
+	text, err := json.Marshal(object)
+	if err != nil {
+		return nil, err
+	}
+	var decoded any
+	if err := json.Unmarshal(text, &decoded); err != nil {
+		return nil, err
+	}
+	return json.MarshalIndent(redact("", decoded), "", "  ")
 }
 
 // writeArchive writes the archive. An error means that the archive is of no use.
