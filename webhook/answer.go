@@ -58,6 +58,7 @@ func (a answer) clientMessage() string {
 
 // respond logs and counts an answer, and converts it into an admission response.
 func respond(ctx context.Context, m *metrics, object string, req admission.Request, a answer) admission.Response {
+	a.message = quoted(a.message)
 	// Don't count dry runs. They never block Rook, and the check command sends one that it expects to be denied.
 	if !isDryRun(req) {
 		m.admissions.WithLabelValues(object, a.action(), string(a.code)).Inc()
@@ -72,7 +73,7 @@ func respond(ctx context.Context, m *metrics, object string, req admission.Reque
 	}
 	switch {
 	case a.fault != nil:
-		log.Error(a.fault, "Decided after an internal error")
+		log.Error(errors.New(quoted(a.fault.Error())), "Decided after an internal error")
 	case a.code == reason.AlreadyRight:
 		// Rook rewrites all of its objects in every reconcile, and most of them need no change.
 		log.V(1).Info("Decided")
@@ -99,6 +100,14 @@ func respond(ctx context.Context, m *metrics, object string, req admission.Reque
 	}
 	response.AuditAnnotations = map[string]string{"reason": string(a.code)}
 	return response
+}
+
+// maxMessage limits a message in the log and in a response.
+const maxMessage = 2 * reason.MaxDetail
+
+// quoted prepares a message for the log and the client, because it can repeat any part of the request.
+func quoted(message string) string {
+	return reason.Shorten(reason.Foreign(reason.Shorten(message, maxMessage)), maxMessage)
 }
 
 func warning(req admission.Request, a answer) string {

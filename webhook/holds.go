@@ -70,7 +70,7 @@ type hold struct {
 
 func (h *holds) newHold(req admission.Request) *hold {
 	key := quotaKey{namespace: req.Namespace, mons: req.Resource.Resource == "configmaps"}
-	return &hold{all: h, key: key, dryRun: isDryRun(req), cost: cost(req.Object.Raw) / minCost}
+	return &hold{all: h, key: key, dryRun: isDryRun(req), cost: objectCost(req.Object.Raw) / minCost}
 }
 
 // watch subscribes to the next change, which makes wait return. Call it before reading the input, so that no change is

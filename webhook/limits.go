@@ -25,14 +25,6 @@ const (
 	minCost = 128 << 10
 	maxCost = 2 * maxBody
 
-	// objectCost is the memory taken by a decoded Container, whose JSON can be as short as {}. valueCost is the
-	// equivalent for other values.
-	objectCost = 1 << 10
-	valueCost  = 64
-	// freeObjects and freeValues aren't charged for. The review of one of Rook's Deployments stays below both.
-	freeObjects = 1 << 10
-	freeValues  = 4 << 10
-
 	// bodyTimeout limits how long a client may take to send a body, and how long a request may wait for memory.
 	bodyTimeout = 5 * time.Second
 	// rejectTimeout is how long a rejected client has to read the reason. The server drains the rest of the body before
@@ -98,14 +90,14 @@ func (l *limits) receive(w http.ResponseWriter, r *http.Request) (body []byte, r
 		cancel()
 	})
 	body, err := l.arriving.read(arriving, http.MaxBytesReader(w, r.Body, maxBody))
-	reserved = cost(body)
+	reserved, malformed := cost(body)
 	var rejected *rejection
 	switch _, isTooLong := errors.AsType[*http.MaxBytesError](err); {
 	case isTooLong || reserved > maxCost:
 		rejected = &rejection{http.StatusRequestEntityTooLarge, reason.BodyRejected}
 	case err != nil:
 		rejected = &rejection{http.StatusBadRequest, reason.BodyRejected}
-	case !bytes.HasPrefix(body, []byte("{")):
+	case malformed != nil || !bytes.HasPrefix(body, []byte("{")):
 		// controller-runtime would decode this as YAML, where aliases can expand a small body enormously.
 		rejected = &rejection{http.StatusBadRequest, reason.BodyRejected}
 	case !l.reserve(ctx, arriving, reserved):
@@ -132,18 +124,4 @@ func (l *limits) reserve(ctx context.Context, body *incomingBody, memory int64) 
 	ctx, cancel := context.WithTimeout(ctx, bodyTimeout)
 	defer cancel()
 	return l.memory.Acquire(ctx, memory) == nil
-}
-
-// cost estimates how many bytes of memory it takes to decode a JSON body. That is its length, plus a surcharge if it
-// contains an unusually large number of objects or values.
-func cost(body []byte) int64 {
-	objects := countJSON(body, "{")
-	values := countJSON(body, ",")
-	return max(minCost, int64(len(body))+objectCost*max(0, objects-freeObjects)+valueCost*max(0, values-freeValues))
-}
-
-// countJSON counts the occurrences of a character in a body. It skips those followed by a backslash, which belong to
-// JSON that is embedded in a string, such as the CSI configuration in a ConfigMap.
-func countJSON(body []byte, character string) int64 {
-	return int64(bytes.Count(body, []byte(character)) - bytes.Count(body, []byte(character+`\`)))
 }

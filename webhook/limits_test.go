@@ -127,7 +127,7 @@ func bothProtocols(t *testing.T, test func(t *testing.T, http2 bool)) {
 }
 
 func jsonOf(size int) []byte {
-	return append([]byte(`{"x":"`), bytes.Repeat([]byte("y"), size-6)...)
+	return []byte(reviewWith(`"` + strings.Repeat("y", size-len(reviewWith(`""`))) + `"`))
 }
 
 func TestInvalidBodiesAreRejectedBeforeDecoding(t *testing.T) {
@@ -233,29 +233,6 @@ func listOf(element string, count int) []byte {
 	return []byte(`{"x":[` + strings.TrimSuffix(strings.Repeat(element+",", count), ",") + `]}`)
 }
 
-func TestCostOfABody(t *testing.T) {
-	const many = 100_000
-	for name, tc := range map[string]struct {
-		body     []byte
-		min, max int64
-	}{
-		"empty":       {nil, minCost, minCost},
-		"long string": {jsonOf(1 << 20), 1 << 20, 1<<20 + 16},
-		"JSON in a string": {
-			[]byte(`{"x":"` + strings.Repeat(`[{\"a\":[\"b\",\"c\"]},`, many) + `"}`), many * 20, many * 100,
-		},
-		"list of empty objects":          {listOf(`{}`, many), many * 1000, many * 1200},
-		"few empty objects":              {listOf(`{}`, freeObjects-1), minCost, minCost},
-		"list of short strings":          {listOf(`""`, many), many * 50, many * 70},
-		"list of objects without an end": {[]byte(`{"x":[` + strings.Repeat(`{`, many)), many * 1000, many * 1200},
-	} {
-		t.Run(name, func(t *testing.T) {
-			require.GreaterOrEqual(t, cost(tc.body), tc.min)
-			require.LessOrEqual(t, cost(tc.body), tc.max)
-		})
-	}
-}
-
 func TestDeploymentsOfRookHaveTheMinimalCost(t *testing.T) {
 	files, err := filepath.Glob("advertise/testdata/*.yaml")
 	require.NoError(t, err)
@@ -267,7 +244,7 @@ func TestDeploymentsOfRookHaveTheMinimalCost(t *testing.T) {
 		require.NoError(t, err)
 		both, err := json.Marshal(map[string]json.RawMessage{"object": object, "oldObject": object})
 		require.NoError(t, err)
-		require.EqualValues(t, minCost, cost(both), file)
+		require.EqualValues(t, minCost, costOf(t, `{"request":`+string(both)+`}`), file)
 	}
 }
 
