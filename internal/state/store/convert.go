@@ -37,7 +37,27 @@ func AddRecord(status *v1alpha1.CephClusterAddressesStatus, name string, r inven
 	if status.Details == nil {
 		status.Details = map[string]v1alpha1.DaemonDetails{}
 	}
+	if r.RefusedDetail != "" && hasEnoughExamples(status.Details, r.Refused) {
+		r.RefusedDetail = ""
+	}
 	status.Details[Key(name)] = detailsOf(r)
+}
+
+// maxExamples is the number of daemons for which the status has the details of one kind of refusal. A source that
+// fails refuses all daemons at once, and their details would exceed etcd's limit.
+const maxExamples = 10
+
+func hasEnoughExamples(stored map[string]v1alpha1.DaemonDetails, code reason.Code) bool {
+	examples := 0
+	for key := range stored {
+		if stored[key].Refused == code {
+			examples++
+		}
+		if examples == maxExamples {
+			return true
+		}
+	}
+	return false
 }
 
 // RecordsOf returns the records in a status, keyed by the names of the daemons' objects. It skips entries with an
@@ -67,7 +87,7 @@ func detailsOf(r inventory.Record) v1alpha1.DaemonDetails {
 		WithdrawnIP:   rook.AddressText(r.WithdrawnIP),
 		New:           r.New,
 		Refused:       r.Refused,
-		RefusedDetail: reason.Shorten(r.RefusedDetail, reason.MaxDetail),
+		RefusedDetail: reason.Shorten(reason.Foreign(r.RefusedDetail), reason.MaxDetail),
 		OrphanedSince: kube.Time(r.OrphanedSince),
 		Migration: v1alpha1.DaemonMigration{
 			Since:      kube.Time(r.Migration.Since),

@@ -104,3 +104,24 @@ func TestStatusOfFiveThousandOSDsIsSmall(t *testing.T) {
 	t.Logf("%d bytes", len(text))
 	require.Less(t, len(text), 250_000)
 }
+
+func TestStatusFitsIntoEtcdWhenAllOSDsAreRefused(t *testing.T) {
+	status := v1alpha1.CephClusterAddressesStatus{Unhealthy: map[string]reason.Code{}}
+	codes := []reason.Code{reason.NoAnswer, reason.GlobalIPNotAllocated, reason.LoadBalancerUnsuitable}
+	for i := range 5000 {
+		name, code := fmt.Sprintf("rook-ceph-osd-%d", i), codes[i%len(codes)]
+		ip := netip.AddrFrom4([4]byte{242, 100, byte(100 + i/256), byte(i)})
+		AddRecord(&status, name, inventory.Record{
+			GlobalIP: ip, FormerIP: ip, Asked: inventory.AddressChange{For: ip, At: time.Now()},
+			Refused: code, RefusedDetail: strings.Repeat("<", reason.MaxDetail),
+		})
+		status.Unhealthy[Key(name)] = code
+	}
+	text, err := json.Marshal(status)
+	require.NoError(t, err)
+	t.Logf("%d bytes", len(text))
+	require.Less(t, len(text), 1_400_000)
+	for i := range codes {
+		require.NotEmpty(t, status.Details[fmt.Sprint("osd-", i)].RefusedDetail)
+	}
+}
