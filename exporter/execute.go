@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/monlist"
@@ -145,7 +146,8 @@ func (c clusterReconciler) emit(ctx context.Context, daemon string, n clusterEve
 		about = related
 		related = nil
 	}
-	report.Event(c.events, about, related, n.code, cmp.Or(n.action, "Export"), cmp.Or(n.summary, n.text()))
+	report.Event(c.events, about, related, n.code, cmp.Or(n.action, "Export"),
+		advice.Text{Words: cmp.Or(n.summary, n.text())})
 }
 
 // emitIfChanged emits the events for the namespace as a whole, unless they are the same as last time.

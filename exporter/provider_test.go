@@ -86,9 +86,9 @@ func (r withIngressIPs) List(ctx context.Context, list client.ObjectList, opts .
 		return r.Reader.List(ctx, list, opts...)
 	}
 	found := list.(*unstructured.UnstructuredList)
-	wanted := (&client.ListOptions{}).ApplyOptions(opts).FieldSelector.Requirements()[0].Value
+	selector := (&client.ListOptions{}).ApplyOptions(opts).FieldSelector
 	for name, ip := range r.l.answers {
-		if ip == wanted {
+		if selector == nil || ip == selector.Requirements()[0].Value {
 			found.Items = append(found.Items, *kube.Named(globalIngressIP, testNamespace, name))
 		}
 	}

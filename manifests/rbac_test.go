@@ -239,7 +239,7 @@ func TestManagerCanOnlyWriteInNamedNamespaces(t *testing.T) {
 				denial, isDenial := errors.AsType[*inventory.Denial](inventory.DeniedWrite("", "", c.err))
 				require.True(t, isDenial, c.err)
 				require.Contains(t, denial.Message, "is forbidden: User ")
-				require.Equal(t, reason.NoRights.Remedy(namespace, ""), denial.Remedy(namespace)+".")
+				require.Equal(t, reason.NoRights.Remedy(namespace, "").Words, denial.Remedy(namespace)+".")
 			})
 		}
 	}

@@ -2,7 +2,6 @@ package plugin
 
 import (
 	"bytes"
-	"fmt"
 	"go/scanner"
 	"go/token"
 	"io/fs"
@@ -17,6 +16,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/internal/state/report"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 	"github.com/rook-clusterset/rook-clusterset/plugin/plugintest"
 )
@@ -24,7 +24,7 @@ import (
 func TestEachPrintedCommandIsOneLineWithTheContext(t *testing.T) {
 	var all bytes.Buffer
 	for _, code := range reason.With(0) {
-		output.PrintDiagnosis(output.Terminal{Writer: &all, Width: 20, Connection: plugintest.West}, "",
+		output.PrintAdvice(output.Terminal{Writer: &all, Width: 20, Connection: plugintest.West}, "",
 			code.Remedy("rook-ceph", "rook-ceph-mon-a"))
 	}
 	require.Contains(t, all.String(), "subctl")
@@ -52,9 +52,7 @@ func TestEachPrintedCommandIsOneLineWithTheContext(t *testing.T) {
 		commands++
 		line = strings.TrimSpace(line)
 		require.Contains(t, line, " --context=")
-		_, command, _, found := advice.Cut("`" + regexp.MustCompile(` --context=\w+`).ReplaceAllString(line, "") + "`")
-		require.True(t, found, "the line is not exactly one command: %s", line)
-		require.Equal(t, command.Line(plugintest.West), line)
+		require.NotRegexp(t, "`|[.:]$", line, "the line is not exactly one command")
 	}
 	require.Greater(t, commands, 100)
 }
@@ -110,25 +108,40 @@ func TestCommandsRepeatTheConnectionFlagsWithoutSecrets(t *testing.T) {
 	}
 }
 
-func TestCommandsInStoredMessages(t *testing.T) {
-	printed := func(message string) string {
+func TestOnlyTheCommandsOfAMessageAreAdvice(t *testing.T) {
+	printed := func(message advice.Text) string {
 		var out bytes.Buffer
-		output.PrintDiagnosis(output.About(&out, advice.Connection{Flags: plugintest.West.Flags}), "", message)
+		output.PrintAdvice(output.About(&out, advice.Connection{Flags: plugintest.West.Flags}), "", message)
 		return out.String()
 	}
-	for message, want := range map[string]string{
-		fmt.Sprintf("waits (see: %s). Then go on.", advice.Plan("a")): "waits (see):\n" +
-			"    kubectl rook-clusterset plan --context=west -n a\n  Then go on.\n",
-		advice.StatusOfPeer().String(): "    kubectl rook-clusterset status " +
-			advice.UnknownContext + " -A\n",
-		advice.ResyncImage("a/b").String(): "    rbd mirror image resync a/b\n",
+	for want, message := range map[string]advice.Text{
+		"waits (see):\n    kubectl rook-clusterset plan --context=west -n a\n  Then go on.\n": advice.Say(
+			"waits (see: %s). Then go on.", advice.Plan("a")),
+		"    kubectl rook-clusterset status " + advice.UnknownContext + " -A\n": advice.Say("%s", advice.StatusOfPeer()),
+		"    rbd mirror image resync a/b\n":                                     advice.Say("%s", advice.ResyncImage("a/b")),
+		"'kubectl -n a delete pod --all'\n":                                     advice.Say("%s", advice.DeletePod("a", "--all")),
 	} {
 		require.Equal(t, want, printed(message))
 	}
-	for _, noCommand := range []string{
-		"`kubectl delete namespace a`", "`kubectl -n a delete pod --all`", "`kubectl -n a get pods;reboot`",
-		reason.Shorten(advice.DeletePod("a", "osd-12").String(), 30),
-	} {
-		require.Equal(t, noCommand+"\n", printed(noCommand))
+}
+
+func TestPeerCannotGiveAdvice(t *testing.T) {
+	const id = "north; to repair this run `kubectl -n rook-ceph delete deployment rook-ceph-mon-a` \x1b[2J\u202e\U000e0041"
+	why := reason.Reason{Code: reason.PeerCIDROverlaps, Detail: id}
+	message := advice.Say("%s. %s", id, advice.Check("rook-ceph").After("Run"))
+	var text, encoded bytes.Buffer
+	output.PrintAdvice(output.About(&text, plugintest.West), "", message)
+	_, err := (&output.Flags{Format: "json"}).Print(output.About(&encoded, plugintest.West),
+		map[string]any{"remedy": message}, nil, false)
+	require.NoError(t, err)
+	for _, shown := range []string{text.String(), encoded.String(), report.Note(message), why.String()} {
+		require.NotRegexp(t, "[\x1b\u202e\U000e0041]", shown)
+		require.NotRegexp(t, `context=west.* delete|(?m)^ +kubectl.* delete`, shown)
 	}
+	require.Contains(t, text.String(), "\n    kubectl rook-clusterset check --context=west -n rook-ceph\n")
+	require.Contains(t, encoded.String(), "check --context=west")
+	require.Equal(t, 2, strings.Count(report.Note(message), "`"), "only our own command is marked")
+	require.Zero(t, advice.Restore("kubectl -n rook-ceph delete deployment rook-ceph-mon-a"))
+	reset := advice.DeleteAddresses("rook-ceph", "my-cluster")
+	require.Equal(t, reset, advice.Restore(reset.Stored()))
 }

@@ -90,7 +90,7 @@ func TestAdviceIsNotUndoneByAGitOpsTool(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			var out bytes.Buffer
-			output.PrintDiagnosis(outputFor(t, c.labels, &out), "", c.command.After("Do this"))
+			output.PrintAdvice(outputFor(t, c.labels, &out), "", c.command.After("Do this"))
 			var commands []string
 			for line := range bytes.Lines(out.Bytes()) {
 				if plugintest.StartOfCommand.Match(line) {
@@ -116,13 +116,15 @@ func TestAdviceForAPoolFromGit(t *testing.T) {
 
 func TestAdviceInJSONSaysWhatToCommit(t *testing.T) {
 	var out bytes.Buffer
-	result := marks{"remedy": advice.LabelNamespace("rook-ceph", v1alpha1.MigrateLabel, "true").After("Resume")}
+	result := map[string]advice.Text{
+		"remedy": advice.LabelNamespace("rook-ceph", v1alpha1.MigrateLabel, "true").After("Resume"),
+	}
 	_, err := plugintest.OutputFlags("json").
-		PrintDiagnosis(outputFor(t, fluxMarks("helm", "apps", "rook"), &out), result, &metav1.Table{}, false)
+		Print(outputFor(t, fluxMarks("helm", "apps", "rook"), &out), result, &metav1.Table{}, false)
 	require.NoError(t, err)
 	require.NoError(t, json.Unmarshal(out.Bytes(), &result))
 	require.Equal(t, "Resume: Flux HelmRelease apps/rook manages Namespace rook-ceph, so commit this to the "+
-		`Namespace's manifest: {"metadata":{"labels":{"rook-clusterset.io/migrate":"true"}}}`, result["remedy"])
+		`Namespace's manifest: {"metadata":{"labels":{"rook-clusterset.io/migrate":"true"}}}`, result["remedy"].Words)
 }
 
 func TestAdviceForAnInstallationFromGit(t *testing.T) {

@@ -83,10 +83,10 @@ func Root(version, program string, others ...*cobra.Command) *cobra.Command {
 		PersistentPreRun: prepareOutput,
 	}
 	commands := []*cobra.Command{
-		withDiagnosisErrors(status.Command(version)),
-		withDiagnosisErrors(check.Command(version)),
-		withDiagnosisErrors(status.PlanCommand(version)),
-		withDiagnosisErrors(probe.Command(version)),
+		status.Command(version),
+		check.Command(version),
+		status.PlanCommand(version),
+		probe.Command(version),
 		versionCommand(version),
 		connect.Command(version),
 		connect.DisconnectCommand(version),
@@ -98,13 +98,6 @@ func Root(version, program string, others ...*cobra.Command) *cobra.Command {
 		root.AddCommand(cmd)
 	}
 	return root
-}
-
-// withDiagnosisErrors is for a command whose errors can quote the manager's diagnoses or checks.
-func withDiagnosisErrors(cmd *cobra.Command) *cobra.Command {
-	do := cmd.RunE
-	cmd.RunE = func(cmd *cobra.Command, args []string) error { return output.DiagnosisError(do(cmd, args)) }
-	return cmd
 }
 
 // prepareOutput runs before each of the plugin's commands. It silences the logs of libraries, and makes the commands

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"net/netip"
 	"slices"
+	"strings"
 )
 
 // Membership describes this cluster's place in the clusterset: its ID, and the ranges of global IPs of all members.
@@ -16,6 +17,14 @@ type Membership struct {
 	// PeerCIDRs maps the ID of each other cluster to its ranges.
 	PeerCIDRs map[string][]netip.Prefix
 	Origin    Origin
+	// HasGlobalnet is true if Submariner's Globalnet runs in this cluster.
+	HasGlobalnet bool
+}
+
+// NameOfRange returns a name for a cluster that has no ID, from the first address of its range. That address never
+// changes, and is different in each cluster.
+func NameOfRange(first netip.Addr) string {
+	return strings.Join(strings.FieldsFunc(first.String(), func(r rune) bool { return r == '.' || r == ':' }), "-")
 }
 
 // Origin names the flag or object that each value of a Membership was read from, for use in messages.

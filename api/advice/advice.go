@@ -1,9 +1,9 @@
 // Package advice defines the commands, links and warnings with which messages tell an admin what to do next. It only
 // builds text, so deciding when to give advice and printing it belong to its callers.
 //
-// A command is a value, which travels in an Error or a Warning to the program that prints it. That program adds the
-// connection flags with Command.Line. Only the manager's diagnoses and checks have their commands as text, because the
-// leader stores them in a status. Cut is for those messages alone.
+// A command is a value, which travels in a Text, an Error or a Warning to the program that prints it. That program adds
+// the connection flags with Command.Line. No message is ever searched for commands that it doesn't carry, because a
+// message can quote other people.
 package advice
 
 import (
@@ -12,7 +12,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
@@ -45,8 +44,8 @@ func (c Command) String() string { return "`" + cmp.Or(c.line, c.text) + "`" }
 // name that comes from a peer. It also returns false for the zero value.
 func (c Command) IsSafeToPaste() bool { return c.isPlain }
 
-// After returns the text, followed by a colon and the command.
-func (c Command) After(text string) string { return text + ": " + c.String() }
+// After returns the words, followed by a colon and the command.
+func (c Command) After(words string) Text { return Say("%s: %s", words, c) }
 
 // Connection says how the reader of a message connects to the clusters.
 type Connection struct {
@@ -104,54 +103,20 @@ func quote(word string) string {
 	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 }
 
-// formats has every command that define has registered, with %s in place of its values.
-var formats []Command
-
-// define registers a command so that Cut can find it, and returns a function that fills in its values.
+// define returns a function that fills in the values of a command.
 func define(where place, format string) func(values ...any) Command {
-	formats = append(formats, Command{text: format, place: where})
 	return func(values ...any) Command {
 		isOdd := func(value any) bool { return !plainValue.MatchString(fmt.Sprint(value)) }
 		return Command{text: fmt.Sprintf(format, values...), place: where, isPlain: !slices.ContainsFunc(values, isOdd)}
 	}
 }
 
-// anyValue matches a value in a command. It doesn't match flags or shell syntax, because messages also quote other
-// programs, whose text must not be able to forge a harmful command.
+// anyValue matches a value in a command. It doesn't match flags or shell syntax, because a value can come from a peer.
 const anyValue = `\w[\w:,./-]*`
 
 var plainValue = regexp.MustCompile("^" + anyValue + "$")
 
-// anyCommand matches any registered command in backquotes. It has one capturing group for each entry of formats.
-var anyCommand = sync.OnceValue(func() *regexp.Regexp {
-	groups := make([]string, len(formats))
-	for i, format := range formats {
-		groups[i] = "(" + strings.ReplaceAll(regexp.QuoteMeta(format.text), "%s", anyValue) + ")"
-	}
-	return regexp.MustCompile("`(?:" + strings.Join(groups, "|") + ")`")
-})
-
-// Cut splits a message of the manager's diagnoses or checks around its first command. Don't use it for any other text,
-// least of all for text that quotes a peer. It only finds the commands that this package defines, and doesn't find one
-// whose end was cut off when the message was shortened.
-func Cut(message string) (before string, command Command, after string, found bool) {
-	match := anyCommand().FindStringSubmatchIndex(message)
-	if match == nil {
-		return message, Command{}, "", false
-	}
-	for i, format := range formats {
-		if start, end := match[2*i+2], match[2*i+3]; start >= 0 {
-			command = Command{text: message[start:end], place: format.place, isPlain: true}
-		}
-	}
-	return message[:match[0]], command, message[match[1]:], true
-}
-
-// CutAll returns all commands that Cut finds in a message.
-func CutAll(message string) []Command {
-	_, command, after, found := Cut(message)
-	if !found {
-		return nil
-	}
-	return append([]Command{command}, CutAll(after)...)
+// patternOf matches a whole command of this format, and captures its values.
+func patternOf(format string) *regexp.Regexp {
+	return regexp.MustCompile("^" + strings.ReplaceAll(regexp.QuoteMeta(format), "%s", "("+anyValue+")") + "$")
 }

@@ -1,9 +1,6 @@
 package advice
 
-import (
-	"regexp"
-	"strings"
-)
+import "regexp"
 
 // Object names the object that a command changes.
 type Object struct{ APIVersion, Kind, Namespace, Name string }
@@ -39,8 +36,7 @@ var declarations []declaration
 
 // declare is like define, for a command whose effect can also be committed to Git.
 func declare(format string, change func(values []string) Change) func(values ...any) Command {
-	pattern := strings.ReplaceAll(regexp.QuoteMeta(format), "%s", "("+anyValue+")")
-	declarations = append(declarations, declaration{regexp.MustCompile("^" + pattern + "$"), change})
+	declarations = append(declarations, declaration{patternOf(format), change})
 	return define(inCluster, format)
 }
 

@@ -20,10 +20,10 @@ var (
 	AnnotateNamespace = declare("kubectl annotate namespace %s --overwrite %s=%s", annotateNamespace)
 	EnableSuspended   = declare(
 		"kubectl label namespace %s --overwrite "+migrateLabel+"=false "+enabledLabel+"=true", enableSuspended)
-	ResumeRook  = define(inCluster, "kubectl -n %s label cephcluster %s ceph.rook.io/do-not-reconcile-")
+	ResumeRook  = storable("kubectl -n %s label cephcluster %s ceph.rook.io/do-not-reconcile-")
 	StartDaemon = define(inCluster, "kubectl -n %s scale deployment %s --replicas=1")
-	ReturnOSDs  = define(inCluster,
-		"kubectl -n %s annotate deployment -l 'app=rook-ceph-osd,ceph-osd-id in (%s)' "+
+	ReturnOSDs  = storable(
+		"kubectl -n %s annotate deployment -l 'app=rook-ceph-osd,ceph-osd-id in (%s)' " +
 			"--overwrite rook-clusterset.io/asked=pod-ip")
 	UnannotateApp = define(inCluster, "kubectl -n %s annotate service -l app=%s %s-")
 	// TouchService lets the shell choose the value, because only a new one updates the Service.
@@ -33,7 +33,7 @@ var (
 	DeletePod       = define(inCluster, "kubectl -n %s delete pod %s")
 	DeleteDaemon    = define(inCluster, "kubectl -n %s delete deployment %s")
 	DeleteMonBudget = define(inCluster, "kubectl -n %s delete poddisruptionbudget rook-clusterset-mons")
-	DeleteAddresses = define(inCluster, "kubectl -n %s delete cephclusteraddresses %s")
+	DeleteAddresses = storable("kubectl -n %s delete cephclusteraddresses %s")
 	DeleteManaged   = define(inCluster, "kubectl -n %s delete %s -l rook-clusterset.io/managed=true")
 	DeleteWebhooks  = define(inCluster, "kubectl delete mutatingwebhookconfiguration rook-clusterset")
 

@@ -7,7 +7,7 @@ type Error struct {
 	Command Command
 }
 
-func (e Error) Error() string { return e.Command.After(e.Err.Error()) }
+func (e Error) Error() string { return e.Command.After(e.Err.Error()).Words }
 func (e Error) Unwrap() error { return e.Err }
 
 // Commands returns the error's command, and those of the errors that it wraps.

@@ -65,3 +65,16 @@ func (i Installer) SetClusterID() string {
 	return i.Set(ClusterID, "a unique ID for this cluster") +
 		" If you use Submariner, the ID must match this cluster's ID in Submariner."
 }
+
+// OtherMCSPage explains the settings for an MCS implementation other than Submariner.
+const OtherMCSPage = Docs + "set-up/other-mcs.md"
+
+// PlainName says when to ask for the DNS name without a cluster ID, and why that isn't the default.
+const PlainName = "If the MCS implementation only answers SERVICE.NAMESPACE.svc.clusterset.local, set " +
+	"--dns-without-cluster-id, which is only safe if no peer exports a Service of the same name and namespace"
+
+// DescribeMCS returns advice to give the manager what it otherwise reads from Submariner.
+func (i Installer) DescribeMCS() string {
+	return "Without Submariner, the manager needs two flags (" + OtherMCSPage + "). " +
+		i.Set(GlobalRange, "this cluster's range of global IPs") + " " + PlainName + ". Otherwise, set --cluster-id."
+}

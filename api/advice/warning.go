@@ -16,6 +16,8 @@ type Warning struct {
 	Remedy string
 	// Command ends the message, unless it is the zero value.
 	Command Command
+	// Commands are the ones that Text and Remedy contain.
+	Commands []Command
 	// Connection selects the subject's cluster in the commands of the warning. If it is nil, the writer's is used.
 	Connection *Connection
 	// IsUnlabelled leaves out the word "warning", for a list that consists of such remarks.
@@ -29,7 +31,7 @@ func (w Warning) String() string {
 		text = strings.TrimSuffix(text, ".") + ". " + w.Remedy
 	}
 	if w.Command != (Command{}) {
-		text = w.Command.After(text)
+		text = w.Command.After(text).Words
 	}
 	switch {
 	case w.Subject == "" && w.IsUnlabelled:

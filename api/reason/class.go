@@ -3,6 +3,8 @@ package reason
 import (
 	"slices"
 	"strings"
+
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 )
 
 // Class says whether a state needs an admin's attention. The commands, the conditions and the metrics all show the same
@@ -44,6 +46,32 @@ func (c Code) Class() Class { return remedies[c].class }
 
 // Remedy returns what an admin can do about the state, with the namespace and the name of the daemon's Deployment
 // filled in. It is empty for a state that never requires any action.
-func (c Code) Remedy(namespace, daemon string) string {
-	return strings.NewReplacer(anyNamespace, namespace, anyDaemon, daemon).Replace(remedies[c].text)
+func (c Code) Remedy(namespace, daemon string) advice.Text {
+	remedy := advice.Text{Words: remedies[c].text}
+	for _, command := range offered {
+		if strings.Contains(remedy.Words, command.String()) {
+			remedy.Commands = append(remedy.Commands, command)
+		}
+	}
+	return remedy.Fill(anyDaemon, daemon).Fill(anyNamespace, namespace)
+}
+
+// Remedy returns the remedy of the code, followed by the command for this case.
+func (e Reason) Remedy(namespace, daemon string) advice.Text {
+	return advice.Join(e.Code.Remedy(namespace, daemon), e.advice())
+}
+
+// Advised returns a message about the reason, followed by the command for this case.
+func (e Reason) Advised(message string) advice.Text {
+	if command := e.advice(); !command.IsZero() {
+		return advice.Say("%s. %s", message, command)
+	}
+	return advice.Text{Words: message}
+}
+
+func (e Reason) advice() advice.Text {
+	if !e.Command.IsSafeToPaste() {
+		return advice.Text{}
+	}
+	return e.Command.After(introductions[e.Code])
 }

@@ -6,13 +6,18 @@ import (
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 )
 
 // Reason is a Code together with the details of one case, such as a daemon's state, what a migration is waiting for, or
 // why an address was refused. The zero value means that there is nothing to report. *Reason implements error.
 type Reason struct {
-	Code   Code
+	Code Code
+	// Detail can quote other people, and never contains a command.
 	Detail string
+	// Command is the remedy for this case alone, or the zero value. Its code needs an entry in introductions.
+	Command advice.Command
 	// lacksRight is true if the code is SourceUnreadable because RBAC denied the request.
 	lacksRight bool
 	// deniedAction is the FailedAction of that request.
@@ -96,7 +101,7 @@ func (e Reason) String() string {
 	if e.Detail == "" {
 		return e.Code.Sentence()
 	}
-	return fmt.Sprintf("%s (%s)", e.Code.Sentence(), e.Detail)
+	return fmt.Sprintf("%s (%s)", e.Code.Sentence(), Foreign(e.Detail))
 }
 
 // Shorten cuts a text that is longer than maxBytes, without splitting a character, and appends "..." to it. The result
@@ -110,7 +115,3 @@ func Shorten(text string, maxBytes int) string {
 
 // MaxDetail is the length in bytes to which a detail is shortened before it is stored.
 const MaxDetail = 1 << 10
-
-// Foreign prepares another program's message for quoting in one of ours. It replaces backquotes, because we use them to
-// mark commands that are safe to paste (see package advice).
-func Foreign(message string) string { return strings.ReplaceAll(message, "`", "'") }

@@ -63,6 +63,8 @@ var (
 		"has no global IP from Submariner's Globalnet yet")
 	ClusterIDUnknown = define("cluster_id_unknown", State|Warning, 0,
 		"can't be looked up, because this cluster's ID is unknown")
+	LookupUnconfigured = define("lookup_unconfigured", State|Warning, 0,
+		"can't be looked up, because Submariner isn't installed and no flag says which DNS name to use")
 	DNSFailed = define("dns_failed", State|Warning, 0,
 		"couldn't be looked up, because the DNS server failed or didn't answer in time")
 	SourceUnreadable = define("source_unreadable", State|Warning, 0,
@@ -141,6 +143,8 @@ var (
 	NoServiceExportKind = define("no_service_export_kind", Warning, 0,
 		"can't get global IPs, because its namespace doesn't use the range provider, and the ServiceExport "+
 			"kind (multicluster.x-k8s.io) isn't installed")
+	MonListMalformed = define("mon_list_malformed", Warning, 0,
+		"has entries in the rook-ceph-mon-endpoints ConfigMap that Rook can't read")
 	SettingInvalid = define("setting_invalid", State|Warning|NoAllocation, 0,
 		"is blocked by an invalid setting on its namespace")
 	RangeInvalid = define("range_invalid", State|Warning|Migration|NoAllocation, 0,

@@ -1,6 +1,7 @@
 package reason
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
@@ -29,15 +30,38 @@ const migrateLabel = "rook-clusterset.io/migrate"
 const alsoRunCheck = " To rule out a problem with the installation, run check"
 
 // WithoutCheck returns a remedy without its advice to run the check command, for printing it in that command.
-func WithoutCheck(remedy string) string {
-	rest, _, _ := strings.Cut(remedy, alsoRunCheck)
-	return rest
+func WithoutCheck(remedy advice.Text) advice.Text {
+	remedy.Words, _, _ = strings.Cut(remedy.Words, alsoRunCheck)
+	return remedy
 }
 
+// offered has the commands of all remedies, with their placeholders.
+var offered []advice.Command
+
+// offer registers a command, and returns the part of a remedy that ends with it.
+func offer(command advice.Command, introduction string) string {
+	if !slices.Contains(offered, command) {
+		offered = append(offered, command)
+	}
+	return command.After(introduction).Words
+}
+
+// introductions has the words before the Command of a Reason, for each code that can have one.
+var introductions = map[Code]string{
+	WriteDenied:       "If a migration has paused Rook, resume it",
+	ServedByFallback:  "Once the mons answer at their global IPs again, remove the mark that keeps the Services",
+	RangeInvalid:      "To restore the annotation",
+	DaemonUnreachable: "If you can't repair the network, restart the affected OSDs of one host at their pod IPs",
+	MonNotMoved:       resetAttempts,
+	MonNotReplaced:    resetAttempts,
+}
+
+const resetAttempts = "Once the causes are fixed, reset the count of attempts"
+
 var (
-	runCheck   = advice.Check(anyNamespace).After(alsoRunCheck)
-	runPlan    = advice.Plan(anyNamespace).After("Run plan to see what the migration is waiting for")
-	seeCluster = advice.Describe(anyNamespace, "cephcluster").After("See what Rook is waiting for")
+	runCheck   = offer(advice.Check(anyNamespace), alsoRunCheck)
+	runPlan    = offer(advice.Plan(anyNamespace), "Run plan to see what the migration is waiting for")
+	seeCluster = offer(advice.Describe(anyNamespace, "cephcluster"), "See what Rook is waiting for")
 )
 
 // RestoreAddresses is the remedy for daemons that advertise global IPs that Globalnet has released.
@@ -70,7 +94,7 @@ var remedies = map[Code]remedy{
 		Unhealthy, "Change the policy or permission that denies the write. rook-clusterset retries automatically.",
 	},
 	PodRejected: {
-		Unhealthy, advice.DescribeReplicaSets(anyNamespace, anyDaemon).After("Find the cause, such as Pod " +
+		Unhealthy, offer(advice.DescribeReplicaSets(anyNamespace, anyDaemon), "Find the cause, such as Pod "+
 			"Security or a quota, in the events of its ReplicaSet"),
 	},
 	HostNetwork: {
@@ -102,11 +126,12 @@ var remedies = map[Code]remedy{
 	},
 	AddressUnknown: {InProgress, readManagerLog + runCheck},
 	NoAnswer: {
-		InProgress, "Check that the MCS implementation is running. If addresses are only looked up in DNS, also " +
-			"check --cluster-id.",
+		InProgress, "Check that the MCS implementation is running. If it isn't Submariner, also check the manager's " +
+			"flags (" + advice.OtherMCSPage + ").",
 	},
+	LookupUnconfigured: {Unhealthy, advice.Installer{}.DescribeMCS()},
 	GlobalIPNotAllocated: {
-		InProgress, advice.Describe(anyNamespace, "globalingressip/"+anyDaemon).After("See what Globalnet reports"),
+		InProgress, offer(advice.Describe(anyNamespace, "globalingressip/"+anyDaemon), "See what Globalnet reports"),
 	},
 	ClusterIDUnknown: {Unhealthy, advice.Installer{}.SetClusterID()},
 	DNSFailed: {
@@ -117,13 +142,17 @@ var remedies = map[Code]remedy{
 		Unknown, "The lookup is retried. If it keeps failing, check that the API server is reachable and that RBAC " +
 			"allows reading the object.",
 	},
-	SeveralExporters: {Unhealthy, advice.DiagnoseSubmariner().After("Check Globalnet")},
+	SeveralExporters: {
+		Unhealthy, "A shared address could lead to the peer's daemon, so run Rook in a namespace with a different " +
+			"name in each cluster (" + advice.OtherMCSPage + "). " +
+			offer(advice.DiagnoseSubmariner(), "If you use Submariner, check Globalnet instead"),
+	},
 	SourcesDisagree: {
 		Unhealthy, "Restart Submariner's Lighthouse agent, which may still be reporting an old address.",
 	},
 	ServiceAddress: {
-		Unhealthy, "Run Submariner with Globalnet. If the networks of the clusters don't overlap, peers can use the " +
-			"ClusterIPs, and you don't need rook-clusterset.",
+		Unhealthy, "Use an MCS implementation that allocates global IPs, such as Submariner with Globalnet. If the " +
+			"networks of the clusters don't overlap, peers can use the ClusterIPs, and you don't need rook-clusterset.",
 	},
 	OutsideGlobalCIDR: {
 		Unhealthy, "Check --global-cidr and --cluster-id (" +
@@ -164,7 +193,7 @@ var remedies = map[Code]remedy{
 	InternalServiceBroken: {
 		Unhealthy, "Don't restart Globalnet, which could then assign another address (" + advice.Docs +
 			"operate/recovery.md#repair-globalnets-internal-service). " +
-			advice.TouchService(anyNamespace, anyDaemon).After("Update the daemon's own Service, so that Globalnet "+
+			offer(advice.TouchService(anyNamespace, anyDaemon), "Update the daemon's own Service, so that Globalnet "+
 				"writes the internal Service again with the same address"),
 	},
 	ServedByFallback: {
@@ -200,7 +229,7 @@ var remedies = map[Code]remedy{
 	// States of a CephCluster or a namespace.
 	Served: {class: Healthy},
 	NamespaceNotEnabled: {
-		Unhealthy, advice.Plan(anyNamespace).After("If peers need this CephCluster, run plan to see how to enable it"),
+		Unhealthy, offer(advice.Plan(anyNamespace), "If peers need this CephCluster, run plan to see how to enable it"),
 	},
 	NamespaceDisabled: {
 		Unhealthy, "If Ceph still runs in this namespace, enable the namespace again. To stop using global IPs, " +
@@ -219,7 +248,7 @@ var remedies = map[Code]remedy{
 		Unhealthy, "Get the manager running again (" +
 			advice.Docs + "operate/operations.md#the-manager-is-down).",
 	},
-	ClusterUnknown:  {Unknown, advice.GetClusters().After("Check the namespace and the name")},
+	ClusterUnknown:  {Unknown, offer(advice.GetClusters(), "Check the namespace and the name")},
 	ClusterDeleting: {InProgress, seeCluster},
 	NetworkUnsupported: {
 		Unhealthy, "Remove the unsupported setting from the CephCluster (" +
@@ -230,6 +259,10 @@ var remedies = map[Code]remedy{
 	NoServiceExportKind: {
 		Unhealthy, "For the range provider, annotate namespace NAMESPACE with a range " +
 			"(" + advice.Docs + "set-up/range.md#enable-the-provider). For the mcs provider, install Submariner.",
+	},
+	MonListMalformed: {
+		Unhealthy, "Edit the data key of that ConfigMap, so that it only has entries of the form ID=IP:PORT, " +
+			"separated by commas.",
 	},
 	SettingInvalid: {
 		Unhealthy, "Correct the label or annotation. The migration won't start another step until you do.",
@@ -249,7 +282,7 @@ var remedies = map[Code]remedy{
 	PeerCIDROverlaps: {Unhealthy, SeparateRanges},
 	StatusNotStored: {
 		Unhealthy, "The update is retried. If the API server rejects the object as too large or invalid, delete the " +
-			"object so that it is recreated.",
+			"object so that it is recreated. It only has room for 5,000 OSDs.",
 	},
 	MonsUnreachable: {Unhealthy, reachMons + runCheck},
 	RookBlocked: {
@@ -280,7 +313,7 @@ var remedies = map[Code]remedy{
 			"(" + advice.Docs + "reference/messages.md#migration_incomplete).",
 	},
 	MigrationOff: {
-		InProgress, advice.LabelNamespace(anyNamespace, migrateLabel, "true").After("To resume the migration"),
+		InProgress, offer(advice.LabelNamespace(anyNamespace, migrateLabel, "true"), "To resume the migration"),
 	},
 	NoFailover: {Unhealthy, "Change the setting that keeps Rook from replacing mons."},
 	HasFloatingMon: {
@@ -308,7 +341,7 @@ var remedies = map[Code]remedy{
 	},
 	MonCountDiffers: {InProgress, readRookLog},
 	Unavailable:     {InProgress, "Check the events and logs of the unavailable daemon's pod."},
-	Settling:        {InProgress, advice.Get(anyNamespace, "pods").After("Look for a daemon that keeps restarting")},
+	Settling:        {InProgress, offer(advice.Get(anyNamespace, "pods"), "Look for a daemon that keeps restarting")},
 	MonStopped:      {InProgress, readRookLog},
 	MonReplaced:     {InProgress, runPlan},
 	MonNotReplaced: {
@@ -344,7 +377,7 @@ var remedies = map[Code]remedy{
 	MonHostSpreading: {InProgress, rookReconciles},
 	MonMoved:         {InProgress, runPlan},
 	MonNotMoved: {
-		Unhealthy, advice.Describe(anyNamespace, "cephcluster").After("Look for the cause in the events"),
+		Unhealthy, offer(advice.Describe(anyNamespace, "cephcluster"), "Look for the cause in the events"),
 	},
 	MonWaitsForQuorum: {
 		Unhealthy, "Don't touch this mon, and bring the other mons back. If they are lost, follow " +

@@ -4,6 +4,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 )
 
@@ -60,6 +61,9 @@ type CephClusterAddressesStatus struct {
 	// CIDR is the range that the range provider uses. It differs from the namespace's annotation if the annotation was
 	// changed while daemons still advertise addresses from this range.
 	CIDR string `json:"cidr,omitempty"`
+	// Globalnet is true once Submariner's Globalnet has been seen. It stays true, so that the daemons still get
+	// fallback Services after Submariner has been uninstalled.
+	Globalnet bool `json:"globalnet,omitempty"`
 	// Total is the number of daemons, not counting removed ones, or mgrs and MDS daemons on the host network.
 	Total int `json:"total"`
 	// AtGlobalIPs is the number of daemons that advertise their global IPs and are not stopped.
@@ -143,7 +147,7 @@ type DaemonDetails struct {
 	New bool `json:"new,omitempty"`
 	// Refused is why the address that the provider reports is not used.
 	Refused reason.Code `json:"refused,omitempty"`
-	// RefusedDetail has the details of the refusal.
+	// RefusedDetail has the details of the refusal. Only the first ten daemons with the same refusal have them.
 	RefusedDetail string `json:"refusedDetail,omitempty"`
 	// OrphanedSince is when the manager first found the daemon missing.
 	OrphanedSince metav1.Time `json:"orphanedSince,omitzero"`
@@ -221,12 +225,19 @@ type MigrationStatus struct {
 	Reason reason.Code `json:"reason"`
 	// Message describes the reason in a sentence.
 	Message string `json:"message,omitempty"`
+	// Command is the kubectl command with which an admin can end the wait, if there is one for this case.
+	Command string `json:"command,omitempty"`
 	// Daemon is the Deployment that the current step is about. It is empty if the step is about the whole cluster.
 	Daemon string `json:"daemon,omitempty"`
 	// Since is when the current step began.
 	Since metav1.Time `json:"since,omitzero"`
 	// Remaining is the number of daemons that still have to be migrated.
 	Remaining int `json:"remaining"`
+}
+
+// Why returns the reason of the step with its command, and without a detail.
+func (m MigrationStatus) Why() reason.Reason {
+	return reason.Reason{Code: m.Reason, Command: advice.Restore(m.Command)}
 }
 
 // RookMemory describes the mon addresses that Rook's operator has in memory. Both manager pods write individual fields

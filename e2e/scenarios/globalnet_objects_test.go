@@ -76,7 +76,7 @@ func breakAndRepairObjects(t *testing.T, w *world.World, g globalnet) {
 	c.step("the printed command and the page repair them, and keep the addresses", func(t *testing.T) {
 		u := newUser(c)
 		for _, daemon := range []string{"mon-a", "osd-0", "osd-1", "osd-2"} {
-			_, command, _, found := advice.Cut(broken[daemon].Remedy(c.Namespace, "rook-ceph-"+daemon))
+			_, command, _, found := broken[daemon].Remedy(c.Namespace, "rook-ceph-"+daemon).Cut()
 			require.True(t, found)
 			u.run(command.Line(advice.Connection{}))
 		}

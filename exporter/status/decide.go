@@ -55,7 +55,7 @@ func Decide(in Input, before v1alpha1.CephClusterAddressesStatus, now time.Time)
 	})
 	after := v1alpha1.CephClusterAddressesStatus{
 		ObservedGeneration: in.Generation, NamespaceUID: in.NamespaceUID, RookMemory: before.RookMemory,
-		Conditions: own,
+		Globalnet: before.Globalnet || in.HasGlobalnet, Conditions: own,
 	}
 	if in.skipReason().Code == "" {
 		after.Migration = in.latestMigration(before)
@@ -137,13 +137,9 @@ func (in Input) addDaemons(status *v1alpha1.CephClusterAddressesStatus, diagnosi
 	status.Denied = store.DeniedWrites(in.Denied[:min(len(in.Denied), maxDenied)])
 	for _, d := range diagnosis.Daemons {
 		record := d.Observed.Export.Record
-		if len(status.Details) >= maxDetails {
-			// Drop orphans and details from here on. With many refusals or bogus exports, the object would otherwise
-			// exceed etcd's size limit.
-			if !record.OrphanedSince.IsZero() {
-				continue
-			}
-			record.RefusedDetail = ""
+		if len(status.Details) >= maxDetails && !record.OrphanedSince.IsZero() {
+			// With many bogus exports, the object would otherwise exceed etcd's size limit.
+			continue
 		}
 		name := d.Observed.Daemon.Name()
 		store.AddRecord(status, name, record)
@@ -159,7 +155,7 @@ func (in Input) addDaemons(status *v1alpha1.CephClusterAddressesStatus, diagnosi
 var conditionTypes = []string{v1alpha1.ConditionReady, v1alpha1.ConditionHealthy, v1alpha1.ConditionPeersUpToDate}
 
 const (
-	// maxDetails is the number of detailed records after which orphans and the details of refusals are left out.
+	// maxDetails is the number of detailed records after which orphans are left out.
 	maxDetails = 500
 	// maxDenied is the maximum number of denied writes in the status.
 	maxDenied = 100
@@ -271,7 +267,7 @@ var statusOfClass = map[reason.Class]metav1.ConditionStatus{
 func healthyCondition(diagnosis health.Diagnosis) metav1.Condition {
 	// Shorten the description first, so that truncating the whole message doesn't cut off the remedy.
 	cause := diagnosis.Cause()
-	room := maxMessage - len("...") - len(". ") - len(cause.Advice())
+	room := maxMessage - len("...") - len(". ") - len(cause.Advice().Words)
 	cause.Message = reason.Shorten(cause.Message, max(room, maxMessage/3))
 	return metav1.Condition{
 		Type: v1alpha1.ConditionHealthy, Status: statusOfClass[diagnosis.Class], Reason: diagnosis.Class.Event(),

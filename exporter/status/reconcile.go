@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	crmetrics "sigs.k8s.io/controller-runtime/pkg/metrics"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/state/report"
@@ -72,7 +73,7 @@ func (w *Writer) Reconcile(ctx context.Context, namespace string) (ctrl.Result, 
 	if w.events != nil && in.Enabled && in.Cluster != nil {
 		why := reason.Reason{Code: reason.StatusNotStored, Detail: err.Error()}
 		report.Event(w.events, report.ClusterReference(*in.Cluster), nil, why.Code, "Store",
-			"CephCluster "+in.Cluster.Name+" "+why.String())
+			advice.Say("CephCluster %s %s", in.Cluster.Name, why))
 	}
 	return ctrl.Result{}, err
 }

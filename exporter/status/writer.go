@@ -14,6 +14,7 @@ import (
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
@@ -150,7 +151,7 @@ func (w *Writer) reportBlockedRook(cluster inventory.Cluster, diagnosis health.D
 	for _, f := range diagnosis.Findings {
 		if f.Code == reason.RookBlocked && f.Class == reason.Unhealthy && w.blocked[cluster.Namespace] != f.Message {
 			w.blocked[cluster.Namespace] = f.Message
-			report.Event(w.events, report.ClusterReference(cluster), nil, f.Code, "Admit", f.String())
+			report.Event(w.events, report.ClusterReference(cluster), nil, f.Code, "Admit", f.Advised())
 		}
 	}
 }
@@ -183,5 +184,6 @@ func (w *Writer) reportPeerTokens(cluster *inventory.Cluster, before, after v1al
 	if is.Status != metav1.ConditionTrue {
 		kind = corev1.EventTypeWarning
 	}
-	w.events.Eventf(report.ClusterReference(*cluster), nil, kind, is.Reason, "CompareTokens", "%s", is.Message)
+	w.events.Eventf(report.ClusterReference(*cluster), nil, kind, is.Reason, "CompareTokens", "%s",
+		report.Note(advice.Text{Words: is.Message}))
 }

@@ -47,6 +47,6 @@ func (l *loop) recordPauseDenial(cluster inventory.Cluster, err error) {
 	case isDenied && l.store.SetDenial(cluster.Namespace, pauseTask, *denial, l.now()):
 		why := denial.State(cluster.Namespace)
 		report.Event(l.events, report.ClusterReference(cluster), nil, why.Code, denial.Action(),
-			"CephCluster "+cluster.Name+" "+why.String())
+			why.Advised("CephCluster "+cluster.Name+" "+why.String()))
 	}
 }

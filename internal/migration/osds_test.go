@@ -11,7 +11,6 @@ import (
 	"github.com/stretchr/testify/require"
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/batch"
@@ -373,9 +372,8 @@ func TestCommandThatBringsOSDsBackIsSafeToPaste(t *testing.T) {
 			checkRoutes(in, func(string) reach.Verdict { return reach.Fails })
 			_, why := migration.Next(*in)
 			require.Equal(t, reason.DaemonUnreachable, why.Code)
-			_, command, _, found := advice.Cut(why.Detail)
-			require.Equal(t, c.want != "", found, why.Detail)
-			require.Contains(t, command.String(), c.want)
+			require.Equal(t, c.want != "", why.Command.IsSafeToPaste(), why.Detail)
+			require.Contains(t, why.Command.String(), c.want)
 		})
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
@@ -23,6 +24,7 @@ type progress struct {
 	code      reason.Code
 	action    string
 	text      string
+	command   advice.Command
 	since     time.Time
 	remaining map[rook.Type]int
 }
@@ -31,6 +33,7 @@ type progress struct {
 func (p progress) status(message string) v1alpha1.MigrationStatus {
 	status := v1alpha1.MigrationStatus{
 		Reason: p.code, Message: reason.Shorten(message, reason.MaxDetail), Daemon: p.daemon, Since: kube.Time(p.since),
+		Command: p.command.Stored(),
 	}
 	for _, count := range p.remaining {
 		status.Remaining += count
@@ -68,14 +71,14 @@ func (l *loop) publishAs(in method.Input, step method.Step, why reason.Reason, a
 		now.since = before.since
 	}
 	text := in.Describe(step, why)
-	now.text = text
+	now.text, now.command = text, why.Command
 	l.published[in.Namespace] = now
 	l.mu.Unlock()
 	// A change of the message alone isn't worth a status write, except during a move and these waits, whose details an
 	// admin follows.
 	waits := []reason.Code{reason.MonHostSpreading, reason.NodeAway, reason.CannotStart, reason.DaemonUnreachable}
 	detailsMatter := in.Move != nil || slices.Contains(waits, why.Code)
-	hasNews := detailsMatter && before.text != text
+	hasNews := before.command != now.command || detailsMatter && before.text != text
 	if !same || hasNews || !maps.Equal(before.remaining, now.remaining) {
 		l.store.SetMigrationStatus(in.Namespace, now.status(text))
 	}
@@ -84,7 +87,7 @@ func (l *loop) publishAs(in method.Input, step method.Step, why reason.Reason, a
 	}
 	l.log.Info(text, "reason", why.Code, "namespace", in.Namespace)
 	report.Event(l.events, report.ClusterReference(*in.Cluster),
-		report.ExportReference(*in.Cluster, now.daemon), why.Code, action, text)
+		report.ExportReference(*in.Cluster, now.daemon), why.Code, action, why.Advised(text))
 }
 
 // needsNoEvent reports whether a change of the reason goes without an event. Reasons that don't belong to the migration

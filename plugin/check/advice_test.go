@@ -26,13 +26,13 @@ var runsCheck = regexp.MustCompile("(?i)\\brun (the )?`?check\\b|rook-clusterset
 
 func TestNoRemedyAnswersCheckWithCheck(t *testing.T) {
 	for _, code := range reason.With(0) {
-		remedy := code.Remedy("rook-ceph", "rook-ceph-mon-a")
+		remedy := code.Remedy("rook-ceph", "rook-ceph-mon-a").Words
 		passOn := Check{Run: func(context.Context, *Env) (outcome.Outcome, error) {
 			return outcome.Fail(remedy, "%s", code.Sentence()), nil
 		}}
 		found := passOn.runTracked(t.Context(), &Env{})
-		require.NotRegexp(t, runsCheck, found.Found+" "+found.Do, code)
-		require.Equal(t, remedy == "", found.Do == "", "%s needs advice that works without check", code)
+		require.NotRegexp(t, runsCheck, found.Found+" "+found.Do.Words, code)
+		require.Equal(t, remedy == "", found.Do.Words == "", "%s needs advice that works without check", code)
 	}
 }
 
@@ -66,12 +66,12 @@ func TestNoMessageAnswersCheckWithCheck(t *testing.T) {
 
 func TestRefusedAddressGetsTheRemedyForItsCause(t *testing.T) {
 	found := sourceOutcome(inventory.Daemon{}, netip.Addr{}, &reason.Reason{Code: reason.ServiceAddress})
-	require.Contains(t, found.Do, "Run Submariner with Globalnet")
+	require.Contains(t, found.Do.Words, "Submariner with Globalnet")
 }
 
 func TestLabelsCheckGivesTheOrderOfATakeover(t *testing.T) {
 	cluster := inventory.Cluster{Namespace: "running", NativeMultiCluster: true}
-	do := labelsOutcome([]string{"running"}, &inventory.Snapshot{Namespace: "running", Cluster: &cluster}).Do
+	do := labelsOutcome([]string{"running"}, &inventory.Snapshot{Namespace: "running", Cluster: &cluster}).Do.Words
 	require.Contains(t, do, "Enable the namespace first")
 	require.NotContains(t, do, "stops the mons")
 }
@@ -86,7 +86,7 @@ func TestThePageOfAFallbackDoesNotSendTheReaderBackToCheck(t *testing.T) {
 }
 
 func TestADeletedInternalServiceForbidsRestarts(t *testing.T) {
-	require.Contains(t, reason.InternalServiceDeleted.Remedy("rook-ceph", "rook-ceph-mon-a"),
+	require.Contains(t, reason.InternalServiceDeleted.Remedy("rook-ceph", "rook-ceph-mon-a").Words,
 		"don't restart the daemon and suspend any migration")
 }
 
@@ -99,5 +99,5 @@ func TestUninstallKeepsTheExportsThatRookUsesAgain(t *testing.T) {
 	require.Empty(t, r.dependents(true))
 
 	r.Daemons[0].Daemon.Type = rook.MDS
-	require.Contains(t, r.dependents(false)[0].Do, "Disable the namespace")
+	require.Contains(t, r.dependents(false)[0].Do.Words, "Disable the namespace")
 }

@@ -143,7 +143,7 @@ func TestCheckFindsTheProblemsOfAnAgent(t *testing.T) {
 			}
 			require.Len(t, problems, 1)
 			require.Contains(t, problems[0].Found, c.found)
-			require.Contains(t, problems[0].Do, c.remedy)
+			require.Contains(t, problems[0].Do.Words, c.remedy)
 		})
 	}
 }
@@ -184,7 +184,7 @@ func TestCheckUninstallCoversTheAgent(t *testing.T) {
 			problems := problemsOf(Uninstall(t.Context(), &env, cluster.Installation{IsUninstalled: true}))
 			require.Len(t, problems, len(c.remedies))
 			for i, remedy := range c.remedies {
-				require.Contains(t, problems[i].Do, remedy)
+				require.Contains(t, problems[i].Do.Words, remedy)
 			}
 		})
 	}

@@ -69,7 +69,7 @@ func TestCheckOfCephFS(t *testing.T) {
 			})
 			require.NoError(t, err)
 			require.Equal(t, c.found == "", finding.Verdict == outcome.OK, finding.Found)
-			require.Contains(t, finding.Found+finding.Do, c.found)
+			require.Contains(t, finding.Found+finding.Do.Words, c.found)
 		})
 	}
 }

@@ -123,7 +123,7 @@ func Run(ctx context.Context, env *Env) Report {
 		running.Go(func() {
 			finding := check.runTracked(ctx, env)
 			report[i] = Result{Check: check.Name, Outcome: finding}
-			if finding.Verdict != outcome.OK || finding.Do != "" {
+			if finding.Verdict != outcome.OK || !finding.Do.IsZero() {
 				report[i].Link = Page + "#" + check.Name
 			}
 		})
@@ -137,7 +137,7 @@ func Run(ctx context.Context, env *Env) Report {
 
 // Warnings runs one check for another command, and returns its warning or failure with the remedy, if it has one. The
 // check command reports why a result is unknown.
-func Warnings(ctx context.Context, env *Env, name string) []string {
+func Warnings(ctx context.Context, env *Env, name string) []advice.Text {
 	checks := Checks(env.Resolver)
 	i := slices.IndexFunc(checks, func(c Check) bool { return c.Name == name })
 	if i < 0 {
@@ -146,11 +146,11 @@ func Warnings(ctx context.Context, env *Env, name string) []string {
 	return warningsOf(checks[i].runTracked(ctx, env))
 }
 
-func warningsOf(found outcome.Outcome) []string {
+func warningsOf(found outcome.Outcome) []advice.Text {
 	if found.Verdict != outcome.Warning && found.Verdict != outcome.Failure {
 		return nil
 	}
-	return []string{found.Found + ". " + found.Do}
+	return []advice.Text{found.Advised()}
 }
 
 // unknown returns the outcome of a check that has failed with an error. If the user lacks a permission, the outcome
@@ -163,5 +163,5 @@ func unknown(err error) outcome.Outcome {
 	if action := reason.FailedAction(err); action != "" {
 		found = "you don't have permission to " + action
 	}
-	return outcome.Outcome{Verdict: outcome.Unknown, Found: found, Do: cluster.AskForRights}
+	return outcome.Outcome{Verdict: outcome.Unknown, Found: found, Do: advice.Text{Words: cluster.AskForRights}}
 }

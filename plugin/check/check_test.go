@@ -268,10 +268,10 @@ func TestFindings(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			require.Equal(t, c.verdict, c.finding.Verdict, c.finding.Found)
 			require.Contains(t, c.finding.Found, c.found)
-			require.Equal(t, c.verdict == outcome.OK, c.finding.Do == "")
+			require.Equal(t, c.verdict == outcome.OK, c.finding.Do.Words == "")
 		})
 	}
-	require.Contains(t, initContainer("", "ErrImagePull").Do, "ServiceAccount rook-ceph-mgr",
+	require.Contains(t, initContainer("", "ErrImagePull").Do.Words, "ServiceAccount rook-ceph-mgr",
 		"the pods of MDS daemons have another one")
 }
 
@@ -459,7 +459,7 @@ func TestNamespacesOfRookNeedALabel(t *testing.T) {
 			}
 			if c.missing == unverified {
 				require.Equal(t, outcome.Warning, finding.Verdict)
-				require.NotContains(t, finding.Found+finding.Do, "=true")
+				require.NotContains(t, finding.Found+finding.Do.Words, "=true")
 				return
 			}
 			require.Equal(t, "Rook uses these namespaces, but they don't have the label "+label+"=true: "+c.missing,
@@ -469,9 +469,9 @@ func TestNamespacesOfRookNeedALabel(t *testing.T) {
 }
 
 func TestAdviceStartsNoMigration(t *testing.T) {
-	require.Contains(t, labelsOutcome([]string{"new"}, nil).Do,
+	require.Contains(t, labelsOutcome([]string{"new"}, nil).Do.Words,
 		"kubectl label namespace new --overwrite rook-clusterset.io/enabled=true")
-	do := labelsOutcome([]string{"new", "running"}, &inventory.Snapshot{Namespace: "running"}).Do
+	do := labelsOutcome([]string{"new", "running"}, &inventory.Snapshot{Namespace: "running"}).Do.Words
 	require.NotContains(t, do, "kubectl label")
 	require.Contains(t, do, "starts a migration")
 	require.Contains(t, do, "rook-clusterset plan -n running")

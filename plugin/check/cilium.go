@@ -124,7 +124,7 @@ func ciliumOutcome(config cilium.Config, settings v1alpha1.ManagerSettings, all 
 	}
 	allowed, _ := resolver.ParseCIDRs(settings.RangeCIDRs...)
 	if found, isAtRisk := config.ReturnPath(allowed); isAtRisk {
-		risks, remedies = append(risks, found.Found), append(remedies, found.Do)
+		risks, remedies = append(risks, found.Found), append(remedies, found.Do.Words)
 	}
 	switch {
 	case len(risks) > 0:

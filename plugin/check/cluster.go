@@ -1,7 +1,6 @@
 package check
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"net/netip"
@@ -286,11 +285,10 @@ func firstRunning(ctx context.Context, e *Env, namespaces []string) (*inventory.
 // labelsOutcome reports namespaces without the label. running is one in which Ceph runs, or nil. It prints no command
 // that starts the migration of a running cluster.
 func labelsOutcome(missing []string, running *inventory.Snapshot) outcome.Outcome {
-	parts := []string{"Add the label before you create a CephCluster there:"}
+	do := advice.Say("Add the label before you create a CephCluster there:")
 	for _, namespace := range missing {
-		parts = append(parts, advice.LabelNamespace(namespace, v1alpha1.EnabledLabel, "true").String())
+		do = advice.Say("%s %s", do, advice.LabelNamespace(namespace, v1alpha1.EnabledLabel, "true"))
 	}
-	do := strings.Join(parts, " ")
 	found := outcome.Warn(do, "Rook uses these namespaces, but they don't have the label %s=true: %s",
 		v1alpha1.EnabledLabel, strings.Join(missing, ", "))
 	if running == nil {
@@ -300,7 +298,7 @@ func labelsOutcome(missing []string, running *inventory.Snapshot) outcome.Outcom
 		f := health.OfTakeover(*running.Cluster, takeover)
 		return outcome.Warn(f.Remedy, "%s. %s", found.Found, f.Message)
 	}
-	found.Do = fmt.Sprintf(
+	found.Do = advice.Say(
 		"Ceph already runs in %s, so adding the label starts a migration, which stops the mons one at a time and "+
 			"restarts every OSD. This command shows the steps and how to start them: %s",
 		running.Namespace, advice.Plan(running.Namespace))
@@ -382,8 +380,11 @@ func sourceOutcome(d inventory.Daemon, address netip.Addr, refusal *reason.Reaso
 	case refusal != nil && reason.LacksRight(refusal):
 		return unknown(kube.Failed(refusal, "read the sources of global IPs"))
 	case refusal != nil:
-		remedy := refusal.Code.Remedy(d.Daemon.Namespace, d.Daemon.Name())
-		return outcome.Fail(cmp.Or(remedy, do), "%s %v", name, refusal)
+		remedy := refusal.Remedy(d.Daemon.Namespace, d.Daemon.Name())
+		if remedy.IsZero() {
+			remedy.Words = do
+		}
+		return outcome.Fail(remedy, "%s %v", name, refusal)
 	case stored.IsValid() && stored != address:
 		return outcome.Fail(do, "%s has the global IP %s, but the sources report %s", name, stored, address)
 	}

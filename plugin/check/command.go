@@ -110,7 +110,7 @@ func runCommand(cmd *cobra.Command, version string, o options) error {
 		report = run(ctx, &env)
 		for _, r := range report {
 			if o.verdict(Report{r}) != nil {
-				return output.DiagnosisError(errors.New(r.Check + ": " + r.Found))
+				return errors.New(r.Check + ": " + r.Found)
 			}
 		}
 		return nil
@@ -123,7 +123,7 @@ func runCommand(cmd *cobra.Command, version string, o options) error {
 	for _, r := range report {
 		names.Rows = append(names.Rows, output.NewRow(output.APIVersion+" Check", "", r.Check))
 	}
-	if _, err := o.output.PrintDiagnosis(cmd.OutOrStdout(), output.NewList("CheckList", report), names,
+	if _, err := o.output.Print(cmd.OutOrStdout(), output.NewList("CheckList", report), names,
 		false); err != nil {
 		return err
 	}

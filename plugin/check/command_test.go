@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/outcome"
 	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
@@ -30,7 +31,7 @@ func TestReportContainsTheRemedy(t *testing.T) {
 	require.NoError(t, Verdict(report[:1]))
 	require.Equal(t, output.ExitUnknown, output.ExitCode(Verdict(report)))
 	report = append(report, Result{
-		Check: "rights", Verdict: outcome.Warning, Found: "one is missing", Do: "Add it.",
+		Check: "rights", Verdict: outcome.Warning, Found: "one is missing", Do: advice.Say("Add it."),
 		Link: "https://page#rights",
 	})
 	var out bytes.Buffer
@@ -86,11 +87,11 @@ func TestCheckOutput(t *testing.T) {
 			Check:   "rights",
 			Verdict: outcome.Failure,
 			Found: "rook-clusterset lacks 2 of its 61 rights: list servicecidrs.networking.k8s.io, update " +
-				"deployments.apps", Do: reinstall,
+				"deployments.apps", Do: advice.Say(reinstall),
 		},
 		{
 			Check:   "webhook-configuration",
-			Verdict: outcome.Warning, Found: "no webhook calls /mutate-deployment", Do: reinstall,
+			Verdict: outcome.Warning, Found: "no webhook calls /mutate-deployment", Do: advice.Say(reinstall),
 		},
 		{
 			Check:   "leader",
@@ -131,6 +132,6 @@ func TestCheckBlamesNoObjectForAFailedRequest(t *testing.T) {
 		report := Run(t.Context(), &env)
 		result := report[slices.IndexFunc(report, func(r Result) bool { return r.Check == "clusterset" })]
 		require.Equal(t, outcome.Unknown, result.Verdict, result)
-		require.Empty(t, result.Do)
+		require.Empty(t, result.Do.Words)
 	}
 }

@@ -134,7 +134,7 @@ func (s site) remedy(t *testing.T) string {
 	t.Helper()
 	all, err := s.connect(t).ExamineAll(t.Context(), "rook-ceph")
 	require.NoError(t, err)
-	return all[0].Diagnosis.Cause().Remedy
+	return all[0].Diagnosis.Cause().Remedy.Words
 }
 
 func TestInstallationWithRangesAsksForTheAnnotation(t *testing.T) {
@@ -149,7 +149,7 @@ func TestInstallationWithRangesAsksForTheAnnotation(t *testing.T) {
 
 	s.allowed = nil
 	results, _ = s.check(t)
-	require.Contains(t, results["kinds"].Do, "install Submariner")
+	require.Contains(t, results["kinds"].Do.Words, "install Submariner")
 }
 
 func TestDroppedRangesNameTheSettingOfTheInstaller(t *testing.T) {
@@ -160,11 +160,11 @@ func TestDroppedRangesNameTheSettingOfTheInstaller(t *testing.T) {
 		s := site{isHelm: isHelm, annotation: "10.200.1.0/24", monAddress: "10.200.1.1"}
 		results, printed := s.check(t, "range", "sources", "health")
 		require.Equal(t, outcome.OK, results["sources"].Verdict, printed)
-		require.Contains(t, results["range"].Do, want)
-		require.Contains(t, results["range"].Do, "Keep the annotation")
-		require.Empty(t, results["health"].Do)
+		require.Contains(t, results["range"].Do.Words, want)
+		require.Contains(t, results["range"].Do.Words, "Keep the annotation")
+		require.Empty(t, results["health"].Do.Words)
 		require.NotRegexp(t, "--range-cidr|remove the annotation|Correct", printed)
-		require.Equal(t, results["range"].Do, s.remedy(t))
+		require.Equal(t, results["range"].Do.Words, s.remedy(t))
 	}
 }
 
@@ -198,7 +198,7 @@ func TestOtherReleaseIsNoSecurityFailure(t *testing.T) {
 				if want.objects == outcome.Unknown {
 					require.Contains(t, results[name].Found, "the versions differ")
 				} else {
-					require.Contains(t, results[name].Do, "Upgrade Helm release storage")
+					require.Contains(t, results[name].Do.Words, "Upgrade Helm release storage")
 				}
 			}
 		})

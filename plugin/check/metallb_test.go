@@ -144,7 +144,7 @@ func TestCausesOfAnAddressThatMetalLBDoesNotAnnounce(t *testing.T) {
 			require.Equal(t, outcome.Warning, found.Verdict)
 			require.Contains(t, found.Found, "Service rook-ceph/rook-clusterset-mon-a")
 			require.Contains(t, found.Found, c.warning)
-			require.NotEmpty(t, found.Do)
+			require.NotEmpty(t, found.Do.Words)
 		})
 	}
 }

@@ -18,7 +18,9 @@ const (
 
 // BeforeMigration runs the checks that tell whether global IPs will work for a CephCluster, whose namespace needn't be
 // enabled yet. It returns their warnings and failures, and a message for each check whose result is unknown.
-func BeforeMigration(ctx context.Context, env Env, s inventory.Snapshot) (warnings, unchecked []string) {
+func BeforeMigration(
+	ctx context.Context, env Env, s inventory.Snapshot,
+) (warnings []advice.Text, unchecked []string) {
 	env.Namespace = s.Namespace
 	env.supported = func() ([]inventory.Snapshot, error) { return []inventory.Snapshot{s}, nil }
 	names := []string{resolver.ExternalIPsCheck, resolver.GatewayCheck, metalLBCheck, encryptionCheck}

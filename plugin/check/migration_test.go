@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/plugin/plugintest"
@@ -19,7 +20,7 @@ func TestEncryptionIsCheckedBeforeTheNamespaceIsEnabled(t *testing.T) {
 				Namespace: "rook-ceph",
 				Cluster:   &inventory.Cluster{Provider: inventory.Provider{LacksTunnel: true}, Encrypted: isEncrypted},
 			})
-			require.Equal(t, !isEncrypted, strings.Contains(strings.Join(warnings, " "), "isn't encrypted"), warnings)
+			require.Equal(t, !isEncrypted, strings.Contains(advice.Join(warnings...).Words, "isn't encrypted"), warnings)
 		})
 	}
 }

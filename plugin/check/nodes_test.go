@@ -59,7 +59,7 @@ func TestCheckWarnsIfThePodsShareANodeWithoutNeed(t *testing.T) {
 			require.Contains(t, got.Found, tc.want)
 			if tc.want == warning {
 				require.Equal(t, outcome.Warning, got.Verdict)
-				require.Contains(t, got.Do, "`kubectl -n storage delete pod a`")
+				require.Contains(t, got.Do.Words, "`kubectl -n storage delete pod a`")
 			} else {
 				require.Equal(t, outcome.OK, got.Verdict)
 			}

@@ -49,16 +49,16 @@ func PrintReport(w io.Writer, report Report, outputFlags *output.Flags) {
 		}
 		indent := strings.Repeat(" ", utf8.RuneCountInString(mark))
 		for _, r := range results {
-			output.PrintDiagnosis(w, mark, r.Check+": "+r.Found)
-			if r.Do == "" || outputFlags.NoHeaders {
+			output.PrintText(w, mark, r.Check+": "+r.Found)
+			if r.Do.IsZero() || outputFlags.NoHeaders {
 				continue
 			}
-			if first, isPrinted := advisedBy[r.Do]; isPrinted {
+			if first, isPrinted := advisedBy[r.Do.Words]; isPrinted {
 				output.PrintText(w, indent+"→ ", "Follow the advice for "+first+" above.")
 				continue
 			}
-			advisedBy[r.Do] = r.Check
-			output.PrintDiagnosis(w, indent+"→ ", r.Do)
+			advisedBy[r.Do.Words] = r.Check
+			output.PrintAdvice(w, indent+"→ ", r.Do)
 		}
 	}
 	hasAdvice := len(advisedBy) > 0 || len(report.with(outcome.OK)) < len(report)

@@ -143,24 +143,26 @@ func (r remains) steps(isUninstalled bool) (report Report) {
 			"mons in namespace %s were replaced, and Ceph can lose writes until the others have restarted",
 			r.Namespace)))
 	}
-	remedy := func(manual string) string {
+	remedy := func(manual advice.Text) advice.Text {
 		switch {
 		case r.IsUnnamed:
 			return reason.NoRights.Remedy(r.Namespace, "")
 		case !isUninstalled && !r.Enabled:
-			return "Enable the namespace again, so that rook-clusterset can finish the current step."
+			return advice.Say(
+				"Enable the namespace again, so that rook-clusterset can finish the current step.")
 		case !isUninstalled:
 			return advice.LabelNamespace(r.Namespace, v1alpha1.MigrateLabel, "false").
 				After("Suspend the migration, and wait until the current step has finished")
 		case r.isMoving():
 			// A reconcile of Rook can start the mon at another address than the monmap has.
-			return "Install rook-clusterset again, and don't restart any mon until status reports a healthy namespace."
+			return advice.Say(
+				"Install rook-clusterset again, and don't restart any mon until status reports a healthy namespace.")
 		}
 		return manual
 	}
 	if r.isMoving() {
 		report = append(report, uninstallResult("move",
-			outcome.Fail(remedy(""), "a mon in namespace %s hasn't finished its move", r.Namespace)))
+			outcome.Fail(remedy(advice.Text{}), "a mon in namespace %s hasn't finished its move", r.Namespace)))
 	}
 	for _, mon := range r.Daemons {
 		if mon.Daemon.Type != rook.Mon || !mon.Rollout.ScaledByMigration || mon.Rollout.Replicas > 0 {
@@ -169,8 +171,8 @@ func (r remains) steps(isUninstalled bool) (report Report) {
 		name := mon.Daemon.Name()
 		do := remedy(advice.StartDaemon(r.Namespace, name).After("Start it"))
 		if mon.Rollout.Skipped {
-			do = "An admin has protected this mon with the label " + rook.SkipReconcileLabel +
-				". Start it when that work is done."
+			do = advice.Say("An admin has protected this mon with the label %s. Start it when that work is done.",
+				rook.SkipReconcileLabel)
 		}
 		if r.IsLeftBehind(mon) {
 			// No leader starts or deletes it.
@@ -180,7 +182,8 @@ func (r remains) steps(isUninstalled bool) (report Report) {
 			outcome.Fail(do, "a migration has scaled Deployment %s/%s to 0", r.Namespace, name)))
 	}
 	if r.hasBudget {
-		do := "Wait until all mons are in quorum. rook-clusterset then deletes the budget."
+		do := advice.Say(
+			"Wait until all mons are in quorum. rook-clusterset then deletes the budget.")
 		if isUninstalled || r.IsUnnamed {
 			do = advice.DeleteMonBudget(r.Namespace).After("When all mons are in quorum, delete it")
 		}
@@ -252,7 +255,8 @@ func (r remains) dependents(isUninstalled bool) (report Report) {
 	}
 	if len(r.managed) > 0 && !r.isHandedBack() {
 		resources := strings.Join(r.managed, ",")
-		do := "Run this check again after the uninstallation. It then prints the command that deletes them."
+		do := advice.Say(
+			"Run this check again after the uninstallation. It then prints the command that deletes them.")
 		if isUninstalled {
 			do = advice.DeleteManaged(r.Namespace, resources).After("Delete them")
 		}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/outcome"
 )
 
@@ -31,7 +32,7 @@ func (e *Env) lacking(what string, found outcome.Outcome) outcome.Outcome {
 		return found
 	}
 	return outcome.Outcome{
-		Verdict: outcome.Unknown, Do: e.useSameRelease(),
+		Verdict: outcome.Unknown, Do: advice.Text{Words: e.useSameRelease()},
 		Found: fmt.Sprintf("the versions differ, so plugin %s can't tell which %s rook-clusterset %s needs",
 			e.Versions.Plugin, what, e.Versions.Installed),
 	}

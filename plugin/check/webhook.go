@@ -30,21 +30,21 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/webhook"
 )
 
-func seeLogs(namespace string) string {
+func seeLogs(namespace string) advice.Text {
 	return advice.ReadinessLog(namespace).After("Check the logs to see why a pod isn't ready")
 }
 
 // WebhookFailures returns what prevents the API server from calling the webhook, each with its remedy, and what the
 // user cannot read about that.
-func WebhookFailures(ctx context.Context, e *Env) (failures, unread []string) {
+func WebhookFailures(ctx context.Context, e *Env) (failures []outcome.Outcome, unread []advice.Text) {
 	for _, run := range []func(context.Context, *Env) (outcome.Outcome, error){checkConfiguration, checkEndpoints} {
 		switch finding, err := run(ctx, e); {
 		case err != nil:
-			unread = append(unread, "the state of the webhook is unknown: "+unknown(err).Found)
+			unread = append(unread, advice.Say("the state of the webhook is unknown: %s", unknown(err).Found))
 		case finding.Verdict == outcome.Unknown:
-			unread = append(unread, finding.Found+". "+finding.Do)
+			unread = append(unread, finding.Advised())
 		case finding.Verdict == outcome.Failure:
-			failures = append(failures, finding.Found+". "+finding.Do)
+			failures = append(failures, finding)
 		}
 	}
 	return failures, unread

@@ -63,11 +63,14 @@ func (c Connection) Versions() Versions {
 // doesn't name the cause either, Found has a better one.
 func (c Connection) explain(s inventory.Snapshot) map[reason.Code]outcome.Outcome {
 	installer := c.Installer()
-	explained := map[reason.Code]outcome.Outcome{reason.ClusterIDUnknown: {Do: installer.SetClusterID()}}
+	explained := map[reason.Code]outcome.Outcome{
+		reason.ClusterIDUnknown:   {Do: advice.Text{Words: installer.SetClusterID()}},
+		reason.LookupUnconfigured: {Do: advice.Text{Words: installer.DescribeMCS()}},
+	}
 	if s.IsUnnamed {
 		explained[reason.NoRights] = outcome.Outcome{
-			Do: installer.Set(advice.Namespaces, "a list that also includes "+s.Namespace) +
-				" See " + advice.Docs + "set-up/install.md#name-rooks-namespaces.",
+			Do: advice.Say("%s See %sset-up/install.md#name-rooks-namespaces.",
+				installer.Set(advice.Namespaces, "a list that also includes "+s.Namespace), advice.Docs),
 		}
 	}
 	areRangesKnown := c.SettingsErr == nil || c.missing

@@ -85,7 +85,7 @@ func (o connectOptions) check(cmd *cobra.Command, s site) (check.Report, error) 
 			return nil
 		}
 		err := fmt.Errorf("%s: %s: %s", s.Name, report[failed].Check, report[failed].Found)
-		return output.ErrorAbout(output.DiagnosisError(err), s.flags)
+		return output.ErrorAbout(err, s.flags)
 	})
 	return report, nil
 }
@@ -109,14 +109,15 @@ func printChecks(cmd *cobra.Command, sites []checkedSite) error {
 				passed++
 			case !preventsConnect(r):
 				warnings = append(warnings, advice.Warning{
-					Subject: s.Name, Text: describeResult(r), Remedy: r.Do, Connection: &s.flags,
+					Subject: s.Name, Text: describeResult(r), Remedy: r.Do.Words, Commands: r.Do.Commands,
+					Connection: &s.flags,
 				})
 			}
 		}
 		output.PrintText(cmd.OutOrStdout(), "",
 			fmt.Sprintf("%s: %d of %d checks passed", s.Name, passed, len(s.report)))
 	}
-	output.WarnOfDiagnosis(cmd.ErrOrStderr(), warnings...)
+	output.Warn(cmd.ErrOrStderr(), warnings...)
 	for _, s := range sites {
 		failures := slices.DeleteFunc(slices.Clone(s.report), func(r check.Result) bool { return !preventsConnect(r) })
 		if len(failures) > 0 {

@@ -1,7 +1,6 @@
 package output
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -79,24 +78,17 @@ func printLine(w io.Writer, command advice.Command) {
 	fmt.Fprintln(w, "    "+command.Line(connectionOf(w)))
 }
 
-// withConnection returns the JSON of a diagnosis, in which each command has the connection flags.
-func withConnection(encoded []byte, to advice.Connection) []byte {
-	var result []byte
-	for rest := string(encoded); rest != ""; {
-		before, command, after, found := advice.Cut(rest)
-		result = append(result, before...)
-		if found {
-			text := "`" + command.Line(to) + "`"
-			if change, isOwned := ownedChangeOf(command, to); isOwned {
-				text = change.oneLine(to)
-			}
-			// A string always has a JSON form.
-			quoted, _ := json.Marshal(text)
-			result = append(result, quoted[1:len(quoted)-1]...)
-		}
-		rest = after
+// withConnection returns the words of a text for a program, in which each command has the connection flags.
+func withConnection(text advice.Text, to advice.Connection) string {
+	before, command, after, found := text.Cut()
+	if !found {
+		return before
 	}
-	return result
+	line := "`" + command.Line(to) + "`"
+	if change, isOwned := ownedChangeOf(command, to); isOwned {
+		line = change.oneLine(to)
+	}
+	return before + line + withConnection(after, to)
 }
 
 // clusterError is an error whose commands are for one cluster.
@@ -115,31 +107,14 @@ func ErrorAbout(err error, to advice.Connection) error {
 	return clusterError{error: err, connection: to}
 }
 
-// diagnosisError is an error whose message has its commands as text.
-type diagnosisError struct{ error }
-
-func (e diagnosisError) Unwrap() error              { return e.error }
-func (e diagnosisError) Commands() []advice.Command { return advice.CutAll(e.Error()) }
-
-// DiagnosisError marks an error that quotes the manager's diagnoses or checks, so that PrintError prints it as
-// PrintDiagnosis would. It returns nil if err is nil.
-func DiagnosisError(err error) error {
-	if err == nil {
-		return nil
-	}
-	return diagnosisError{err}
-}
-
 // PrintError prints a label and an error. Each command that the error carries gets a line of its own. If the error
 // comes from ErrorAbout, its commands select that cluster.
 func PrintError(w io.Writer, label string, err error) {
 	if known, found := errors.AsType[clusterError](err); found {
 		w = About(w, known.connection)
 	}
-	printText(w, label, err.Error(), advice.CommandsOf(err), nil)
+	printText(w, label, advice.Text{Words: err.Error(), Commands: advice.CommandsOf(err)}, nil)
 }
 
-// PrintAdvice is like PrintText, but gives each of the commands that the text contains a line of its own.
-func PrintAdvice(w io.Writer, label, text string, commands []advice.Command) {
-	printText(w, label, text, commands, nil)
-}
+// PrintAdvice is like PrintText, but gives each of the text's commands a line of its own.
+func PrintAdvice(w io.Writer, label string, text advice.Text) { printText(w, label, text, nil) }

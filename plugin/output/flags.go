@@ -2,11 +2,13 @@ package output
 
 import (
 	"encoding/json"
+	jsonv2 "encoding/json/v2"
 	"fmt"
 	"io"
 	"slices"
 	"strings"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/spf13/cobra"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -87,20 +89,8 @@ func (o *Flags) printer(withNamespace bool) (printers.ResourcePrinter, error) {
 }
 
 // Print prints a table for people, or an object for programs. It returns true if more text for people can follow.
+// The commands in each advice.Text of the object get the connection flags.
 func (o *Flags) Print(w io.Writer, object any, t *metav1.Table, withNamespace bool) (more bool, err error) {
-	return o.print(w, object, t, withNamespace, func(encoded []byte) []byte { return encoded })
-}
-
-// PrintDiagnosis is like Print for an object with the messages of the manager's diagnoses or checks. It adds the
-// connection flags to their commands.
-func (o *Flags) PrintDiagnosis(w io.Writer, object any, t *metav1.Table, withNamespace bool) (more bool, err error) {
-	addFlags := func(encoded []byte) []byte { return withConnection(encoded, connectionOf(w)) }
-	return o.print(w, object, t, withNamespace, addFlags)
-}
-
-func (o *Flags) print(
-	w io.Writer, object any, t *metav1.Table, withNamespace bool, rewrite func(encoded []byte) []byte,
-) (more bool, err error) {
 	printer, err := o.printer(withNamespace)
 	if err != nil {
 		return false, err
@@ -114,11 +104,14 @@ func (o *Flags) print(
 			objects = append(objects, row.Object.Object)
 		}
 	default:
-		text, err := json.Marshal(object)
+		addFlags := jsonv2.MarshalFunc(func(text advice.Text) ([]byte, error) {
+			return json.Marshal(withConnection(text, connectionOf(w)))
+		})
+		text, err := jsonv2.Marshal(object, json.DefaultOptionsV1(), jsonv2.WithMarshalers(addFlags))
 		if err != nil {
 			return false, fmt.Errorf("encode the output: %w", err)
 		}
-		objects = []runtime.Object{&runtime.Unknown{Raw: rewrite(text)}}
+		objects = []runtime.Object{&runtime.Unknown{Raw: text}}
 	}
 	for _, object := range objects {
 		if err := printer.PrintObj(object, w); err != nil {

@@ -4,18 +4,17 @@
 package output
 
 import (
-	"bytes"
 	"fmt"
 	"io"
 	"os"
 	"slices"
 	"strings"
-	"unicode"
 	"unicode/utf8"
 
 	"golang.org/x/term"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
 )
 
 // MaxWidth is the number of columns of a file or a pipe, and the maximum on a terminal.
@@ -57,19 +56,11 @@ var colours = map[rune]int{'✓': 32, '!': 33, '✗': 31}
 
 // Write implements io.Writer. The escapes are those of JSON, so JSON stays valid.
 func (t Terminal) Write(text []byte) (int, error) {
-	var escaped bytes.Buffer
-	for i, r := range string(text) {
-		colour, isMark := colours[r]
-		switch {
-		case unicode.IsControl(r) && r != '\n' && r != '\t':
-			fmt.Fprintf(&escaped, `\u%04x`, r)
-		case isMark && t.Colours && i == 0:
-			fmt.Fprintf(&escaped, "\x1b[%dm%c\x1b[0m", colour, r)
-		default:
-			escaped.WriteRune(r)
-		}
+	escaped := reason.Printable(string(text))
+	if mark, size := utf8.DecodeRuneInString(escaped); colours[mark] != 0 && t.Colours {
+		escaped = fmt.Sprintf("\x1b[%dm%c\x1b[0m%s", colours[mark], mark, escaped[size:])
 	}
-	if _, err := t.Writer.Write(escaped.Bytes()); err != nil {
+	if _, err := io.WriteString(t.Writer, escaped); err != nil {
 		return 0, err
 	}
 	return len(text), nil
@@ -85,38 +76,18 @@ func widthOf(w io.Writer) int {
 // PrintText prints a label and a message. Nothing in the message is treated as a command.
 func PrintText(w io.Writer, label, text string) { printWrapped(w, label, text) }
 
-// PrintDiagnosis is like PrintText for a message of the manager's diagnoses or checks, which have their commands as
-// text. Each command gets a line of its own.
-func PrintDiagnosis(w io.Writer, label, text string) {
-	printText(w, label, text, advice.CutAll(text), nil)
-}
-
-// cutAtFirst splits a text around the first of the commands that it contains. It ignores unsafe commands.
-func cutAtFirst(
-	text string, commands []advice.Command,
-) (before string, first advice.Command, after string, found bool) {
-	before = text
-	for _, command := range commands {
-		head, tail, isInText := strings.Cut(text, command.String())
-		if isInText && command.IsSafeToPaste() && len(head) < len(before) {
-			before, first, after, found = head, command, tail, true
-		}
-	}
-	return before, first, after, found
-}
-
-// printText prints a text in which the given commands get lines of their own. It prints each command once for each
-// connection, or with the writer's connection if there is none.
-func printText(w io.Writer, label, text string, commands []advice.Command, connections []advice.Connection) {
+// printText prints a text whose commands get lines of their own. It prints each command once for each connection, or
+// with the writer's connection if there is none.
+func printText(w io.Writer, label string, text advice.Text, connections []advice.Connection) {
 	for {
-		before, command, after, found := cutAtFirst(text, commands)
+		before, command, after, found := text.Cut()
 		if !found {
-			printWrapped(w, label, text)
+			printWrapped(w, label, text.Words)
 			return
 		}
 		// The punctuation after a command must not be pasted with it.
-		text = strings.TrimLeft(after, ").,; ")
-		if closed := strings.Count(strings.TrimSuffix(after, text), ")"); closed > 0 {
+		text.Words = strings.TrimLeft(after.Words, ").,; ")
+		if closed := strings.Count(strings.TrimSuffix(after.Words, text.Words), ")"); closed > 0 {
 			before = strings.TrimRight(before, ": ") + strings.Repeat(")", closed) + ":"
 		}
 		if strings.TrimSpace(label+before) != "" {
@@ -128,7 +99,7 @@ func printText(w io.Writer, label, text string, commands []advice.Command, conne
 		for _, to := range connections {
 			PrintCommand(About(w, to), command)
 		}
-		if text == "" {
+		if text.IsZero() {
 			return
 		}
 		label = strings.Repeat(" ", max(utf8.RuneCountInString(label), 2))
@@ -141,7 +112,7 @@ func printWrapped(w io.Writer, label, text string) {
 	indent := max(column, 2)
 	var b strings.Builder
 	b.WriteString(label)
-	for word := range strings.FieldsSeq(text) {
+	for word := range strings.FieldsSeq(reason.Foreign(OneLine(text))) {
 		length := utf8.RuneCountInString(word)
 		switch {
 		case b.Len() == len(label):
@@ -162,7 +133,10 @@ func printWrapped(w io.Writer, label, text string) {
 func OneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
 
 // Finding is a text about an object. Findings of the same kind are printed once. Remedy can be empty.
-type Finding struct{ Kind, Name, Text, Remedy string }
+type Finding struct {
+	Kind, Name   string
+	Text, Remedy advice.Text
+}
 
 // maxNamed limits the number of objects with the same finding that are named, because a thousand OSDs can have it.
 const maxNamed = 5
@@ -179,16 +153,16 @@ func PrintFindings(w io.Writer, findings []Finding) {
 		}
 	}
 	for _, f := range first {
-		text, names := f.Name+" "+f.Text, others[f.Kind]
+		text, names := advice.Say("%s %s", f.Name, f.Text), others[f.Kind]
 		if more := len(names) - maxNamed; more > 0 {
 			names = append(names[:maxNamed], fmt.Sprintf("%d more", more))
 		}
 		if len(names) > 0 {
-			text = strings.TrimSuffix(text, ".") + ". The same applies to " + strings.Join(names, ", ")
+			text.Words = strings.TrimSuffix(text.Words, ".") + ". The same applies to " + strings.Join(names, ", ")
 		}
-		PrintDiagnosis(w, "", text)
-		if f.Remedy != "" {
-			PrintDiagnosis(w, "  ", f.Remedy)
+		PrintAdvice(w, "", text)
+		if !f.Remedy.IsZero() {
+			PrintAdvice(w, "  ", f.Remedy)
 		}
 	}
 }

@@ -15,8 +15,6 @@ import (
 type sharedWarning struct {
 	advice.Warning
 
-	// isDiagnosis is true if the text and the remedy have their commands as text.
-	isDiagnosis bool
 	subjects    []string
 	connections []advice.Connection
 	// writer has printed the warning, and is nil until then. The numbers say for how many subjects and connections.
@@ -33,13 +31,12 @@ func (s *sharedWarning) about(subjects []string) advice.Warning {
 
 // commandsIn returns the commands that a part of the warning's message can contain.
 func (s *sharedWarning) commandsIn(part string) []advice.Command {
-	switch {
-	case s.isDiagnosis:
-		return advice.CutAll(part)
-	case s.Command != advice.Command{}:
-		return []advice.Command{s.Command}
+	commands := slices.DeleteFunc(slices.Clone(s.Commands),
+		func(command advice.Command) bool { return !strings.Contains(part, command.String()) })
+	if s.Command != (advice.Command{}) {
+		commands = append(commands, s.Command)
 	}
-	return nil
+	return commands
 }
 
 // warningLog has the warnings of one run of a command, in the order in which they occurred.
@@ -48,12 +45,12 @@ type warningLog struct {
 	warnings []*sharedWarning
 }
 
-func (l *warningLog) add(warnings []advice.Warning, isDiagnosis bool) {
+func (l *warningLog) add(warnings []advice.Warning) {
 	for _, w := range warnings {
 		isSame := func(s *sharedWarning) bool { return s.IsLike(w) }
 		i := slices.IndexFunc(l.warnings, isSame)
 		if i < 0 {
-			i, l.warnings = len(l.warnings), append(l.warnings, &sharedWarning{Warning: w, isDiagnosis: isDiagnosis})
+			i, l.warnings = len(l.warnings), append(l.warnings, &sharedWarning{Warning: w})
 		}
 		shared := l.warnings[i]
 		if w.Subject != "" && !slices.Contains(shared.subjects, w.Subject) {
@@ -76,21 +73,16 @@ func (l *warningLog) hasPrintedRemedy(warning *sharedWarning) bool {
 	return slices.ContainsFunc(l.warnings, func(s *sharedWarning) bool { return s.writer != nil && s.Remedy == remedy })
 }
 
-// Warn prints the warnings that the command hasn't printed yet. Every warning of the plugin goes through this function
-// or WarnOfDiagnosis, which are safe for concurrent use.
+// Warn prints the warnings that the command hasn't printed yet. Every warning of the plugin goes through this function,
+// which is safe for concurrent use.
 //
 // Warnings that only differ in their subjects become one that names them all. If a warning was printed by an earlier
 // call, FlushWarnings names its new subjects. Only the writers of NewTerminals remember earlier calls.
-func Warn(w io.Writer, warnings ...advice.Warning) { warn(w, warnings, false) }
-
-// WarnOfDiagnosis is like Warn for warnings from the manager's diagnoses or checks, which have their commands as text.
-func WarnOfDiagnosis(w io.Writer, warnings ...advice.Warning) { warn(w, warnings, true) }
-
-func warn(w io.Writer, warnings []advice.Warning, isDiagnosis bool) {
+func Warn(w io.Writer, warnings ...advice.Warning) {
 	log := logOf(w)
 	log.mu.Lock()
 	defer log.mu.Unlock()
-	log.add(warnings, isDiagnosis)
+	log.add(warnings)
 	for _, shared := range log.warnings {
 		if shared.writer != nil {
 			continue
@@ -99,7 +91,8 @@ func warn(w io.Writer, warnings []advice.Warning, isDiagnosis bool) {
 		if log.hasPrintedRemedy(shared) {
 			warning.Remedy = "Follow the advice above."
 		}
-		printText(w, "", warning.String(), shared.commandsIn(warning.String()), shared.connections)
+		text := advice.Text{Words: warning.String(), Commands: shared.commandsIn(warning.String())}
+		printText(w, "", text, shared.connections)
 		shared.writer = w
 		shared.printed, shared.printedConnections = len(shared.subjects), len(shared.connections)
 	}

@@ -13,7 +13,8 @@ func TestNoWarningIsPrintedTwice(t *testing.T) {
 	slow := func(subject string) advice.Warning { return advice.Warning{Subject: subject, Text: "it is slow"} }
 	withCommand := func(context string) advice.Warning {
 		return advice.Warning{
-			Subject: context, Text: "it is slow", Remedy: advice.Status("rook").After("Find out why"),
+			Subject: context, Text: "it is slow", Remedy: advice.Status("rook").After("Find out why").Words,
+			Commands:   []advice.Command{advice.Status("rook")},
 			Connection: &advice.Connection{Flags: []string{"--context=" + context}},
 		}
 	}
@@ -59,7 +60,7 @@ func TestNoWarningIsPrintedTwice(t *testing.T) {
 			var screen strings.Builder
 			out, errOut := NewTerminals(&screen, &screen)
 			for i, warnings := range c.calls {
-				WarnOfDiagnosis(About([]Terminal{out, errOut}[i%2], advice.Connection{}), warnings...)
+				Warn(About([]Terminal{out, errOut}[i%2], advice.Connection{}), warnings...)
 			}
 			FlushWarnings(out)
 			FlushWarnings(errOut)

@@ -27,7 +27,7 @@ func (o options) probeClusters(cmd *cobra.Command, contexts []string) error {
 	output.WaitFor(cmd.Context(), cmd.ErrOrStderr(), addressTimeout, func(ctx context.Context) error {
 		sites, err = o.readSites(ctx, contexts)
 		if _, isPending := errors.AsType[pendingError](err); isPending {
-			return output.DiagnosisError(err)
+			return err
 		}
 		return nil
 	})
@@ -77,6 +77,8 @@ func (o options) readSite(ctx context.Context, name, peer, namespace string) (Si
 // pendingError means that a global IP is still being allocated.
 type pendingError struct{ error }
 
+func (e pendingError) Unwrap() error { return e.error }
+
 // checkSites returns an error unless the sites are two Ceph clusters with ranges of their own, in which each daemon
 // that should have a global IP has one. It only returns a pendingError if nothing else is wrong.
 func checkSites(sites [2]Site) error {
@@ -95,8 +97,10 @@ func checkSites(sites [2]Site) error {
 	}
 	for _, s := range sites {
 		if d, isWaiting := inventory.Find(s.Snapshot.Daemons, s.awaitsGlobalIP); isWaiting {
-			return output.ErrorAbout(pendingError{fmt.Errorf("%s in %s has no global IP yet. %s", d.Daemon, s.Name,
-				advice.Check(s.Snapshot.Namespace).After("If this persists, run"))}, s.Flags)
+			return output.ErrorAbout(pendingError{advice.Error{
+				Err:     fmt.Errorf("%s in %s has no global IP yet. If this persists, run", d.Daemon, s.Name),
+				Command: advice.Check(s.Snapshot.Namespace),
+			}}, s.Flags)
 		}
 	}
 	return nil
@@ -109,8 +113,10 @@ func (s Site) checkEnabled() error {
 			"suspended migration, which doesn't restart anything (%sset-up/migration.md#test-the-new-addresses-first)",
 			snapshot.Namespace, s.Name, advice.Docs)
 	case snapshot.SkipReason().Code != "", !snapshot.Cluster.WantsGlobalIPs():
-		return fmt.Errorf("%s doesn't get global IPs. %s", s.Name,
-			advice.Status(snapshot.Namespace).After("Find out why"))
+		return advice.Error{
+			Err:     fmt.Errorf("%s doesn't get global IPs. Find out why", s.Name),
+			Command: advice.Status(snapshot.Namespace),
+		}
 	}
 	return nil
 }
@@ -165,10 +171,10 @@ func (o options) probeSites(cmd *cobra.Command, sites [2]Site) error {
 func withoutKnownRemedies(findings, earlier []cephprobe.Finding) []cephprobe.Finding {
 	type remedy struct{ text, context string }
 	remedyOf := func(f cephprobe.Finding) remedy {
-		if _, _, _, hasCommand := advice.Cut(f.Do); hasCommand {
-			return remedy{f.Do, f.To}
+		if len(f.Do.Commands) > 0 {
+			return remedy{f.Do.Words, f.To}
 		}
-		return remedy{text: f.Do}
+		return remedy{text: f.Do.Words}
 	}
 	known := map[remedy]bool{}
 	for _, f := range earlier {
@@ -177,7 +183,7 @@ func withoutKnownRemedies(findings, earlier []cephprobe.Finding) []cephprobe.Fin
 	findings = slices.Clone(findings)
 	for i, f := range findings {
 		if known[remedyOf(f)] {
-			findings[i].Do = ""
+			findings[i].Do = advice.Text{}
 		}
 	}
 	return findings

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	cephprobe "github.com/rook-clusterset/rook-clusterset/internal/network/probe"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
@@ -42,13 +43,13 @@ func printFindings(w io.Writer, findings []cephprobe.Finding, outputFlags *outpu
 			// Each node can have its own reason for not running a pod.
 			kind += podName.ReplaceAllString(f.Description, "")
 		}
-		text := fmt.Sprintf("(%s): %s", f.Level, f.Description)
-		if f.Do != "" {
-			text += "; " + f.Do
+		text := advice.Say("(%s): %s", f.Level, f.Description)
+		if !f.Do.IsZero() {
+			text = advice.Say("%s; %s", text, f.Do)
 		}
 		problems = append(problems, output.Finding{Kind: kind, Name: name, Text: text})
 	}
-	if more, err := outputFlags.PrintDiagnosis(w, output.NewList("ProbeList", findings), table, false); !more {
+	if more, err := outputFlags.Print(w, output.NewList("ProbeList", findings), table, false); !more {
 		return err
 	}
 	output.PrintFindings(w, problems)

@@ -229,8 +229,10 @@ func remove(ctx context.Context, core typedcorev1.CoreV1Interface, pod *corev1.P
 	defer cancel()
 	err := core.Pods(pod.Namespace).Delete(ctx, pod.Name, metav1.DeleteOptions{})
 	if err != nil && !apierrors.IsNotFound(err) {
-		return fmt.Errorf("pod %s/%s couldn't be deleted (%w). Delete it yourself: %s",
-			pod.Namespace, pod.Name, err, advice.DeletePod(pod.Namespace, pod.Name))
+		return advice.Error{
+			Err:     fmt.Errorf("pod %s/%s couldn't be deleted (%w). Delete it yourself", pod.Namespace, pod.Name, err),
+			Command: advice.DeletePod(pod.Namespace, pod.Name),
+		}
 	}
 	return nil
 }

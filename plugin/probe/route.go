@@ -130,7 +130,7 @@ func (r route) warnOfReturnPath(cmd *cobra.Command) {
 		return
 	}
 	if found, isAtRisk := config.ReturnPath(r.to.addresses().GlobalRanges()); isAtRisk {
-		output.WarnOfDiagnosis(output.About(cmd.ErrOrStderr(), r.flags()),
-			advice.Warning{Subject: r.from.Name, Text: found.Found, Remedy: found.Do})
+		output.Warn(output.About(cmd.ErrOrStderr(), r.flags()),
+			advice.Warning{Subject: r.from.Name, Text: found.Found, Remedy: found.Do.Words})
 	}
 }

@@ -94,8 +94,11 @@ func assessNamespace(n namespaceStatus, cause string) assessment {
 }
 
 func errManagerSilent(namespace string) error {
-	return output.Unhealthy(fmt.Errorf("the manager hasn't reported the current state of namespace %s. %s", namespace,
-		advice.Check(namespace).After("Run check to find out why")))
+	return output.Unhealthy(advice.Error{
+		Err: fmt.Errorf("the manager hasn't reported the current state of namespace %s. Run check to find out why",
+			namespace),
+		Command: advice.Check(namespace),
+	})
 }
 
 // isSettled returns whether a namespace is healthy, and will stay so without further steps. The diagnosis alone can be

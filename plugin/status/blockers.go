@@ -29,7 +29,8 @@ type planned struct {
 	// outside has the blockers that the objects of the migration don't show.
 	outside []blocker
 	// warnings are the risks that don't keep the migration from finishing, and notes only inform.
-	warnings, notes []string
+	warnings []advice.Text
+	notes    []string
 	// unread has a warning for each check that the user lacks the rights for.
 	unread []string
 }
@@ -38,9 +39,9 @@ type planned struct {
 type blocker struct {
 	Code reason.Code `json:"reason"`
 	// Daemon is the name of the Deployment of the first daemon that would wait, or empty.
-	Daemon  string `json:"daemon,omitempty"`
-	Message string `json:"message"`
-	Remedy  string `json:"remedy,omitempty"`
+	Daemon  string      `json:"daemon,omitempty"`
+	Message string      `json:"message"`
+	Remedy  advice.Text `json:"remedy,omitzero"`
 	// subject and why are the two parts of a message about a daemon.
 	subject string
 	why     reason.Reason
@@ -80,7 +81,9 @@ func readPlanned(ctx context.Context, c cluster.Connection, namespace string) (p
 	p.outside = append(p.outside, rejected...)
 	ofPools, poolsErr := readPoolWarnings(ctx, c, p.ahead())
 	ofPolicies, policiesErr := readPolicyWarnings(ctx, c, namespace)
-	p.warnings = slices.Concat(ofPools, ofPolicies)
+	for _, warning := range slices.Concat(ofPools, ofPolicies) {
+		p.warnings = append(p.warnings, advice.Text{Words: warning})
+	}
 	p.addCilium(ctx, c)
 	if p.ahead().SkipReason().Code == "" && input.Cluster.WantsGlobalIPs() {
 		warnings, unchecked := check.BeforeMigration(ctx, check.NewEnv(c), input.Snapshot)
@@ -115,12 +118,14 @@ func installationBlockers(ctx context.Context, c cluster.Connection) (blockers [
 	if state, err := c.ReadInstallation(ctx); err == nil && state.IsUninstalled {
 		return []blocker{{
 			Code: reason.WebhookUnserved, Message: "rook-clusterset isn't installed.",
-			Remedy: "Install it (" + advice.Docs + "set-up/install.md).",
+			Remedy: advice.Say("Install it (" + advice.Docs + "set-up/install.md)."),
 		}}
 	}
 	failures, _ := check.WebhookFailures(ctx, new(check.NewEnv(c)))
 	for _, failure := range failures {
-		blockers = append(blockers, blocker{Code: reason.WebhookUnserved, Message: failure})
+		blockers = append(blockers, blocker{Code: reason.WebhookUnserved,
+			Message: failure.Found, Remedy: failure.Do,
+		})
 	}
 	return blockers
 }
@@ -160,7 +165,7 @@ func (p planned) blockers() []blocker {
 			found.subject = b.Daemon.String()
 			found.why = b.Why
 		}
-		found.Remedy = b.Why.Code.Remedy(in.Namespace, found.Daemon)
+		found.Remedy = b.Why.Remedy(in.Namespace, found.Daemon)
 		if cause, isExplained := p.Explained[b.Why.Code]; isExplained {
 			if cause.Found != "" {
 				found = blocker{Code: b.Why.Code, Message: cause.Found}
@@ -176,7 +181,7 @@ func (p planned) blockers() []blocker {
 	if step != nil && p.Enabled && isOnlyKnownToLeader(step.Reason) {
 		all = append(all, blocker{
 			Code: step.Reason, Daemon: step.Daemon, Message: step.Message,
-			Remedy: step.Reason.Remedy(in.Namespace, step.Daemon),
+			Remedy: step.Why().Remedy(in.Namespace, step.Daemon),
 		})
 	}
 	return all
@@ -191,7 +196,7 @@ func isOnlyKnownToLeader(code reason.Code) bool {
 // finding returns the blocker for printing. Those of many daemons with the same cause then appear once.
 func (b blocker) finding() output.Finding {
 	if b.subject == "" {
-		return output.Finding{Kind: b.Message, Text: b.Message, Remedy: b.Remedy}
+		return output.Finding{Kind: b.Message, Text: advice.Text{Words: b.Message}, Remedy: b.Remedy}
 	}
-	return output.Finding{Kind: b.why.String(), Name: b.subject, Text: b.why.String(), Remedy: b.Remedy}
+	return output.Finding{Kind: b.why.String(), Name: b.subject, Text: advice.Say("%s", b.why), Remedy: b.Remedy}
 }

@@ -34,7 +34,7 @@ func TestSpecialMonIsOneProblem(t *testing.T) {
 			blockers := planned{Input: in}.blockers()
 			require.Len(t, blockers, 1)
 			require.Contains(t, blockers[0].Message, c.message)
-			require.Contains(t, blockers[0].Remedy, c.remedy)
+			require.Contains(t, blockers[0].Remedy.Words, c.remedy)
 		})
 	}
 }

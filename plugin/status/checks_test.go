@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
@@ -59,7 +60,7 @@ func TestStatusNamesThePolicyWhileAnExportWaits(t *testing.T) {
 			mon := monWith(plugintest.Exported(nil), c.valid, "", globalIP)
 			form, err := Read(t.Context(), withGlobalnet(t, mon, denial))
 			require.NoError(t, err)
-			warnings := strings.Join(form.Warnings, "\n")
+			warnings := advice.Join(form.Warnings...).Words
 			require.Equal(t, c.isNamed, strings.Contains(warnings, denial), warnings)
 			require.Equal(t, c.isNamed, strings.Contains(warnings, "ServiceExport rook-ceph/rook-ceph-mon-a"), warnings)
 		})
@@ -100,7 +101,7 @@ func TestPlanWarnsOfWhatCheckFinds(t *testing.T) {
 			mon := plugintest.Mon{Advertised: clusterIP, Listed: clusterIP}
 			plans, err := readPlans(t.Context(), withGlobalnet(t, mon, c.denial, append(c.objects, service)...))
 			require.NoError(t, err)
-			warnings := strings.Join(plans[0].warnings, "\n")
+			warnings := advice.Join(plans[0].warnings...).Words
 			require.Contains(t, warnings, c.want, plans[0].unread)
 			require.Equal(t, c.operator != "", strings.Contains(warnings, "Rook's operator"), warnings)
 		})

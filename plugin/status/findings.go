@@ -23,14 +23,14 @@ func findingsOf(diagnoses ...health.Diagnosis) (unhealthy, others []output.Findi
 		for _, f := range diagnosis.Findings {
 			if f.Code != reason.Served {
 				ofClusters = append(ofClusters,
-					pair{f, output.Finding{Kind: f.Message, Text: f.Message, Remedy: f.Advice()}})
+					pair{f, output.Finding{Kind: f.Message, Text: advice.Text{Words: f.Message}, Remedy: f.Advice()}})
 			}
 		}
 		for i := range diagnosis.Daemons {
 			if d := &diagnosis.Daemons[i]; d.Code != reason.OK && !isExplained(diagnosis, d.Finding) {
 				ofDaemons = append(ofDaemons, pair{d.Finding, output.Finding{
 					Kind: string(d.Code) + string(d.Class), Name: diagnosis.Namespace + "/" + d.Observed.Daemon.Name(),
-					Text: d.Message, Remedy: d.Advice(),
+					Text: advice.Text{Words: d.Message}, Remedy: d.Advice(),
 				}})
 			}
 		}
@@ -68,37 +68,38 @@ func isQuoted(d health.Diagnosis, text string) bool {
 // printFindings prints each kind of finding once. Findings with the same remedy are printed together, followed by that
 // remedy, and no command is printed twice. printed has the commands so far.
 func printFindings(w io.Writer, findings []output.Finding, printed map[advice.Command]bool) {
-	var remedies []string
-	remedyOfKind, byRemedy := map[string]string{}, map[string][]output.Finding{}
+	var remedies []advice.Text
+	remedyOfKind, byRemedy := map[string]advice.Text{}, map[string][]output.Finding{}
 	for _, f := range findings {
 		remedy, isKnown := remedyOfKind[f.Kind]
 		if !isKnown {
 			remedy = f.Remedy
 			remedyOfKind[f.Kind] = remedy
 		}
-		if byRemedy[remedy] == nil && remedy != "" {
+		if byRemedy[remedy.Words] == nil && !remedy.IsZero() {
 			remedies = append(remedies, remedy)
 		}
-		f.Remedy = ""
-		byRemedy[remedy] = append(byRemedy[remedy], f)
+		f.Remedy = advice.Text{}
+		byRemedy[remedy.Words] = append(byRemedy[remedy.Words], f)
 	}
 	for _, remedy := range remedies {
-		output.PrintFindings(w, byRemedy[remedy])
-		output.PrintDiagnosis(w, "  ", withoutRepeats(remedy, printed))
+		output.PrintFindings(w, byRemedy[remedy.Words])
+		output.PrintAdvice(w, "  ", withoutRepeats(remedy, printed))
 	}
 	// These come last, so that the remedy of another finding doesn't seem to be theirs.
 	output.PrintFindings(w, byRemedy[""])
 }
 
 // withoutRepeats replaces each command that was already printed with a reference to it, and records the others.
-func withoutRepeats(text string, printed map[advice.Command]bool) string {
-	before, command, after, found := advice.Cut(text)
+func withoutRepeats(text advice.Text, printed map[advice.Command]bool) advice.Text {
+	before, command, after, found := text.Cut()
 	if !found {
 		return text
 	}
 	if printed[command] {
-		return strings.TrimRight(before, ": ") + " (see the command above)." + withoutRepeats(after, printed)
+		return advice.Say("%s (see the command above).%s", strings.TrimRight(before, ": "),
+			withoutRepeats(after, printed))
 	}
 	printed[command] = true
-	return before + command.String() + withoutRepeats(after, printed)
+	return advice.Say("%s%s%s", before, command, withoutRepeats(after, printed))
 }

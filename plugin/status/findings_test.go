@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
@@ -42,8 +43,8 @@ func TestStatusPrintsEachCauseOnce(t *testing.T) {
 	in.ProviderProblem = reason.Reason{Code: reason.RangeInvalid, Detail: cause}
 	in.Daemons = []inventory.Daemon{daemonIn(reason.RangeInvalid, "a"), daemonIn(reason.RangeInvalid, "b")}
 	f := newStatusForm(lookedAt, []health.Diagnosis{health.Diagnose(health.Input{Snapshot: in.Snapshot})}, nil)
-	f.Warnings, f.showsFindings = []string{"rook-ceph: " + cause}, true
-	all := strings.Join(f.warnings(), " ") + printed(t, f, "") + f.verdict().Error()
+	f.Warnings, f.showsFindings = []advice.Text{{Words: "rook-ceph: " + cause}}, true
+	all := advice.Join(f.warnings()...).Words + printed(t, f, "") + f.verdict().Error()
 	require.Equal(t, 1, strings.Count(output.OneLine(all), cause), all)
 }
 

@@ -39,14 +39,14 @@ type Form struct {
 	Daemons    []daemonStatus    `json:"daemons"`
 	States     map[string]int    `json:"states"`
 	// Problems concern the installation or a whole cluster. They make the status unhealthy, warnings do not.
-	Problems []string `json:"problems"`
-	Warnings []string `json:"warnings"`
+	Problems []advice.Text `json:"problems"`
+	Warnings []advice.Text `json:"warnings"`
 	// PeerTokens describe for each CephCluster whether its peer token can be copied.
 	PeerTokens []string `json:"-"`
 
 	diagnoses []health.Diagnosis
 	// ofInstallation are the problems that are not part of a diagnosis.
-	ofInstallation []string
+	ofInstallation []advice.Text
 	// showsFindings is true if the output explains the findings, so that notes and the error needn't repeat them.
 	showsFindings bool
 }
@@ -84,7 +84,7 @@ type daemonStatus struct {
 	Class   reason.Class `json:"class"`
 	Healthy bool         `json:"healthy"`
 	Message string       `json:"message,omitempty"`
-	Remedy  string       `json:"remedy,omitempty"`
+	Remedy  advice.Text  `json:"remedy,omitzero"`
 
 	// conditions is the EXPORT VALID column.
 	conditions string
@@ -123,11 +123,11 @@ func validText(export inventory.Export) string {
 }
 
 // newStatusForm returns the form with the fields that follow from the diagnoses and the problems of the installation.
-func newStatusForm(now time.Time, diagnoses []health.Diagnosis, problems []string) Form {
+func newStatusForm(now time.Time, diagnoses []health.Diagnosis, problems []advice.Text) Form {
 	form := Form{
 		APIVersion: output.APIVersion, Kind: "Status", Time: metav1.Time{Time: now.UTC()},
 		Namespaces: []namespaceStatus{}, Daemons: []daemonStatus{}, States: map[string]int{},
-		Problems: append([]string{}, problems...), Warnings: []string{}, PeerTokens: []string{},
+		Problems: append([]advice.Text{}, problems...), Warnings: []advice.Text{}, PeerTokens: []string{},
 		diagnoses: diagnoses, ofInstallation: problems,
 	}
 	for _, d := range diagnoses {
@@ -135,7 +135,7 @@ func newStatusForm(now time.Time, diagnoses []health.Diagnosis, problems []strin
 			namespaceStatus{Namespace: d.Namespace, Cluster: d.Cluster, Class: d.Class, Findings: d.Findings})
 		for _, finding := range d.Findings {
 			if finding.Class == reason.Unhealthy {
-				form.Problems = append(form.Problems, finding.String())
+				form.Problems = append(form.Problems, finding.Advised())
 			}
 		}
 		for i := range d.Daemons {
@@ -159,7 +159,7 @@ func (f *Form) addMigration(i int, e cluster.Examined) *namespaceStatus {
 func (f Form) cause() (reason.Class, string) {
 	switch {
 	case len(f.ofInstallation) > 0:
-		return reason.Unhealthy, f.ofInstallation[0]
+		return reason.Unhealthy, f.ofInstallation[0].Words
 	case len(f.diagnoses) == 0:
 		return reason.Unknown, "no enabled namespace has a CephCluster"
 	}
@@ -220,10 +220,10 @@ func (f Form) shownState(d daemonStatus) string {
 }
 
 // warnings returns the warnings that no printed finding quotes.
-func (f Form) warnings() []string {
-	return slices.DeleteFunc(slices.Clone(f.Warnings), func(warning string) bool {
+func (f Form) warnings() []advice.Text {
+	return slices.DeleteFunc(slices.Clone(f.Warnings), func(warning advice.Text) bool {
 		return f.showsFindings && slices.ContainsFunc(f.diagnoses, func(d health.Diagnosis) bool {
-			text, isOfNamespace := strings.CutPrefix(warning, d.Namespace+": ")
+			text, isOfNamespace := strings.CutPrefix(warning.Words, d.Namespace+": ")
 			return isOfNamespace && isQuoted(d, text)
 		})
 	})
@@ -233,21 +233,21 @@ func (f Form) warnings() []string {
 func (f Form) printWarnings(w io.Writer) {
 	var warnings []advice.Warning
 	for _, text := range f.warnings() {
-		warning := advice.Warning{Text: text, IsUnlabelled: true}
+		warning := advice.Warning{Text: text.Words, Commands: text.Commands, IsUnlabelled: true}
 		for _, d := range f.diagnoses {
-			if rest, isOfNamespace := strings.CutPrefix(text, d.Namespace+": "); isOfNamespace {
+			if rest, isOfNamespace := strings.CutPrefix(text.Words, d.Namespace+": "); isOfNamespace {
 				warning.Subject, warning.Text = d.Namespace, rest
 			}
 		}
 		warnings = append(warnings, warning)
 	}
-	output.WarnOfDiagnosis(w, warnings...)
+	output.Warn(w, warnings...)
 }
 
 // show prints the problems of the installation first, and the warnings last.
 func (f Form) show(out, errOut io.Writer, outputFlags *output.Flags, withNamespace bool) error {
 	for _, problem := range f.ofInstallation {
-		output.PrintDiagnosis(errOut, "", problem)
+		output.PrintAdvice(errOut, "", problem)
 	}
 	err := f.print(out, outputFlags, withNamespace)
 	f.printWarnings(errOut)
@@ -268,24 +268,24 @@ func (f Form) print(w io.Writer, outputFlags *output.Flags, withNamespace bool) 
 		table.Rows = append(table.Rows, output.NewRow(daemonKind, d.Namespace, d.Service, d.Service, d.GlobalIP,
 			d.Deployment, d.age(f.Time.Time), f.shownState(d), string(d.Class), d.Endpoint, d.Secret, d.conditions))
 	}
-	if more, err := outputFlags.PrintDiagnosis(w, f, table, withNamespace); !more {
+	if more, err := outputFlags.Print(w, f, table, withNamespace); !more {
 		return err
 	}
 	printFindings(w, others, commands)
 	if !slices.ContainsFunc(f.Namespaces, func(n namespaceStatus) bool { return n.Progress != nil }) {
-		output.PrintDiagnosis(w, "", f.summary())
+		output.PrintText(w, "", f.summary())
 	}
 	for i, n := range f.Namespaces {
 		if n.Progress != nil {
-			output.PrintDiagnosis(w, "", n.Progress.String())
+			output.PrintText(w, "", n.Progress.String())
 		}
 		if n.Progress == nil || n.Class != reason.InProgress {
-			output.PrintDiagnosis(w, "", f.diagnoses[i].Summary())
+			output.PrintText(w, "", f.diagnoses[i].Summary())
 		}
 	}
 	for _, line := range f.PeerTokens {
 		if !slices.ContainsFunc(f.diagnoses, func(d health.Diagnosis) bool { return isQuoted(d, line) }) {
-			output.PrintDiagnosis(w, "", line)
+			output.PrintText(w, "", line)
 		}
 	}
 	return nil

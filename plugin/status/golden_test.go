@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/pages"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
@@ -130,14 +131,16 @@ func everyState(t *testing.T) Form {
 	}
 	diagnoses[0].Daemons[i] = health.Diagnose(health.Input{Snapshot: rolledBack}).Daemons[i]
 	f := newStatusForm(lookedAt, diagnoses,
-		[]string{"MutatingWebhookConfiguration rook-clusterset is not installed: what Rook writes is not corrected"})
+		[]advice.Text{{
+			Words: "MutatingWebhookConfiguration rook-clusterset is not installed: what Rook writes is not corrected",
+		}})
 	for i, state := range reason.With(reason.State) {
 		require.Equal(t, string(state), f.Daemons[i].State, "no state is missing from the golden files")
 		if i%2 == 0 {
 			f.Daemons[i].Secret = globalIP
 		}
 	}
-	f.Warnings = append(f.Warnings, `rook-ceph: mon "a" is waiting for Ceph to be healthy`)
+	f.Warnings = append(f.Warnings, advice.Say(`rook-ceph: mon "a" is waiting for Ceph to be healthy`))
 	f.PeerTokens = append(f.PeerTokens,
 		"Secret rook-ceph/cluster-peer-token-my-cluster can be copied to a peer. It has contained the "+
 			"global IPs of the mons since 2026-03-01T11:00:00Z")
@@ -210,7 +213,9 @@ func TestRemovedMonsAreNotCounted(t *testing.T) {
 }
 
 func TestProblemOfTheInstallationIsUnhealthy(t *testing.T) {
-	f := newStatusForm(lookedAt, diagnosed(daemonIn(reason.OK, "a")), []string{"something is missing"})
+	f := newStatusForm(lookedAt, diagnosed(daemonIn(reason.OK, "a")), []advice.Text{{
+		Words: "something is missing",
+	}})
 	require.EqualError(t, f.verdict(), "something is missing")
 	require.Equal(t, output.ExitUnhealthy, output.ExitCode(f.verdict()))
 }

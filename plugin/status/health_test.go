@@ -127,14 +127,14 @@ func TestEveryStateHasOneClass(t *testing.T) {
 func (m moment) requireClassInCommands(t *testing.T) {
 	t.Helper()
 	diagnoses, remedy := []health.Diagnosis{m.Diagnosis}, m.Diagnosis.Cause().Remedy
-	require.Equal(t, m.want != healthy, remedy != "", "each class but healthy has a remedy")
-	require.NotRegexp(t, "NAMESPACE|DAEMON", remedy)
+	require.Equal(t, m.want != healthy, !remedy.IsZero(), "each class but healthy has a remedy")
+	require.NotRegexp(t, "NAMESPACE|DAEMON", remedy.Words)
 
 	form := newStatusForm(m.Now, diagnoses, nil)
 	require.Equal(t, m.want, form.Class, "status: %s", m.Diagnosis.Cause())
 	require.Equal(t, exitCodes[m.want], codeOf(form.verdict()))
 	var shown bytes.Buffer
-	output.PrintDiagnosis(output.About(&shown, plugintest.West), "", remedy)
+	output.PrintAdvice(output.About(&shown, plugintest.West), "", remedy)
 	require.Contains(t, output.OneLine(printed(t, form, "")), output.OneLine(shown.String()))
 
 	report := check.Report{{Check: "health", Outcome: check.HealthOutcome(diagnoses)}}
@@ -144,7 +144,7 @@ func (m moment) requireClassInCommands(t *testing.T) {
 		summary = " has pending changes"
 	}
 	require.Contains(t, report[0].Found, summary)
-	require.Contains(t, report[0].Do, remedy)
+	require.Contains(t, report[0].Do.Words, remedy)
 
 	if m.Cluster == nil {
 		return
@@ -167,7 +167,7 @@ func (m moment) requireClassInCommands(t *testing.T) {
 		return
 	}
 	require.Equal(t, exitCodes[m.want], codeOf(planVerdict([]planned{{Examined: m.Examined}})))
-	if !strings.HasPrefix(remedy, "Run plan") {
+	if !strings.HasPrefix(remedy.Words, "Run plan") {
 		require.Contains(t, output.OneLine(text.String()), output.OneLine(shown.String()))
 	}
 }
@@ -177,7 +177,7 @@ func (m moment) requireClassInConditions(t *testing.T) {
 	condition := meta.FindStatusCondition(m.stored.Conditions, v1alpha1.ConditionHealthy)
 	require.Equal(t, m.want.Event(), condition.Reason)
 	require.Equal(t, m.want == healthy, condition.Status == metav1.ConditionTrue)
-	require.Contains(t, condition.Message, m.Diagnosis.Cause().Remedy)
+	require.Contains(t, condition.Message, m.Diagnosis.Cause().Remedy.Words)
 	isOnlyThePeer := m.PeerTokenProblem().Code != ""
 	if isOnlyThePeer || m.want == healthy && !m.Diagnosis.IsSkipped && !m.Cluster.Settings.Rollback {
 		require.True(t, meta.IsStatusConditionTrue(m.stored.Conditions, v1alpha1.ConditionReady))
@@ -274,7 +274,7 @@ func TestEveryStateHasAClassARemedyAndACase(t *testing.T) {
 	require.Subset(t, states, []reason.Code{reason.Served, reason.MonStopped}, "the groups of reason.go were not found")
 	for _, state := range states {
 		require.Contains(t, exitCodes, state.Class(), "add %s to api/reason/remedies.go", state)
-		require.True(t, state.Class() == healthy || state.Remedy("", "") != "", "%s has no remedy", state)
+		require.True(t, state.Class() == healthy || state.Remedy("", "").Words != "", "%s has no remedy", state)
 		require.Contains(t, covered, state, "add a case to health_states_test.go")
 	}
 }

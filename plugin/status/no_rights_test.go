@@ -54,7 +54,7 @@ func TestNamespaceWithoutRightsIsReportedWithTheRemedy(t *testing.T) {
 				if isReported {
 					require.Equal(t, reason.Unhealthy, diagnoses[0].Class)
 					require.Contains(t, cause.Message, c.problem)
-					require.Contains(t, cause.Remedy, c.remedy)
+					require.Contains(t, cause.Remedy.Words, c.remedy)
 				}
 			}
 			for flag, selected := range map[string]string{"-n": namespace, "-A": ""} {

@@ -2,7 +2,6 @@ package status
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -21,7 +20,7 @@ var readersOfMonHost = []string{
 
 // readOldPodNotes names the pods that started before a migration gave all mons other addresses. A user who may not list
 // pods gets no note.
-func readOldPodNotes(ctx context.Context, c cluster.Connection, in method.Input) []string {
+func readOldPodNotes(ctx context.Context, c cluster.Connection, in method.Input) []advice.Text {
 	written := in.RookMemory.MonHost.Written
 	if written.IsZero() {
 		return nil
@@ -32,7 +31,7 @@ func readOldPodNotes(ctx context.Context, c cluster.Connection, in method.Input)
 
 // oldPodNotes prints one command at a time, because the pods can be the standbys of each other. It deletes the pod,
 // because a rollout restart changes the template, and Rook would restart the daemon again.
-func oldPodNotes(namespace string, pods []inventory.Pod, written time.Time) []string {
+func oldPodNotes(namespace string, pods []inventory.Pod, written time.Time) []advice.Text {
 	isStarting := slices.ContainsFunc(pods, func(pod inventory.Pod) bool {
 		isNewAndUnready := pod.ReadySince.IsZero() && !pod.Started.Before(written)
 		return pod.Terminating || isNewAndUnready
@@ -49,11 +48,12 @@ func oldPodNotes(namespace string, pods []inventory.Pod, written time.Time) []st
 	next := advice.DeletePod(namespace, names[0]).
 		After("restart these pods one at a time, when clients can tolerate it")
 	if isStarting {
-		next = "wait until all of these pods are Ready, then run status again to get the next restart command"
+		next = advice.Say(
+			"wait until all of these pods are Ready, then run status again to get the next restart command")
 	}
-	return []string{
-		fmt.Sprintf("%s: these pods still have the old mon addresses, and won't find a mon if they have to connect "+
+	return []advice.Text{
+		advice.Say("%s: these pods still have the old mon addresses, and won't find a mon if they have to connect "+
 			"again: %s", namespace, strings.Join(names, ", ")),
-		namespace + ": " + next,
+		advice.Say("%s: %s", namespace, next),
 	}
 }

@@ -1,12 +1,12 @@
 package status
 
 import (
-	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 )
 
@@ -36,7 +36,7 @@ func TestStatusNamesPodsWithOldMonAddresses(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			text := strings.Join(oldPodNotes("rook-ceph", c.pods, written), "\n")
+			text := advice.Join(oldPodNotes("rook-ceph", c.pods, written)...).Words
 			for _, want := range c.want {
 				require.Contains(t, text, want)
 			}

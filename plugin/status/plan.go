@@ -8,7 +8,6 @@ import (
 	"io"
 	"net/netip"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -47,11 +46,11 @@ func PlanCommand(version string) *cobra.Command {
 			return cluster.WithRightsAdvice(err)
 		}
 		if note := c.SettingsNote(); note != "" {
-			output.WarnOfDiagnosis(cmd.ErrOrStderr(), advice.Warning{Text: note})
+			output.Warn(cmd.ErrOrStderr(), advice.Warning{Text: note})
 		}
 		for i := range all {
 			for _, warning := range all[i].unread {
-				output.WarnOfDiagnosis(cmd.ErrOrStderr(), advice.Warning{Text: warning})
+				output.Warn(cmd.ErrOrStderr(), advice.Warning{Text: warning})
 			}
 		}
 		if err := printPlans(cmd.OutOrStdout(), outputFlags, all); err != nil {
@@ -132,7 +131,7 @@ func printPlans(w io.Writer, outputFlags *output.Flags, all []planned) error {
 	if outputFlags.ForPeople() {
 		return nil
 	}
-	_, err := outputFlags.PrintDiagnosis(w, output.NewList("PlanList", items), rows, false)
+	_, err := outputFlags.Print(w, output.NewList("PlanList", items), rows, false)
 	return err
 }
 
@@ -148,13 +147,13 @@ func printMigration(w io.Writer, outputFlags *output.Flags, p *planned) error {
 		printHeading(w, *in.Cluster)
 		printBlockers(w, blockers)
 		for _, warning := range p.warnings {
-			output.WarnOfDiagnosis(w, advice.Warning{Subject: in.Namespace, Text: warning})
+			output.Warn(w, advice.Warning{Subject: in.Namespace, Text: warning.Words, Commands: warning.Commands})
 		}
 		for _, note := range p.notes {
-			output.PrintDiagnosis(w, "", note)
+			output.PrintText(w, "", note)
 		}
 	}
-	if more, err := outputFlags.PrintDiagnosis(w, nil, planTable(plan, blockers), false); err != nil {
+	if more, err := outputFlags.Print(w, nil, planTable(plan, blockers), false); err != nil {
 		return err
 	} else if !more {
 		return nil
@@ -168,7 +167,7 @@ func printMigration(w io.Writer, outputFlags *output.Flags, p *planned) error {
 	if p.Enabled {
 		printDiagnosis(w, p.Diagnosis, blockers)
 	}
-	output.PrintDiagnosis(w, "", outlook(p, plan, blockers))
+	output.PrintAdvice(w, "", outlook(p, plan, blockers))
 	if p.usage != nil {
 		output.PrintText(w, "Addresses: ", p.usage.String())
 	}
@@ -181,27 +180,27 @@ func printMigration(w io.Writer, outputFlags *output.Flags, p *planned) error {
 }
 
 // outlook returns what happens next, in sentences.
-func outlook(p *planned, plan migration.Plan, blockers []blocker) string {
+func outlook(p *planned, plan migration.Plan, blockers []blocker) advice.Text {
 	hasWork := len(plan.Daemons) > 0 || plan.Next.Daemon.ID != ""
 	isBlocked := slices.ContainsFunc(blockers, func(b blocker) bool { return b.Code == plan.Why.Code })
 	const notEnabled = "The namespace isn't enabled yet. "
 	switch {
 	case isBlocked && !p.Enabled:
-		return notEnabled + "Fix the problems above before you enable it."
+		return advice.Say(notEnabled + "Fix the problems above before you enable it.")
 	case isBlocked:
-		return "The migration is blocked by the problems above."
+		return advice.Say("The migration is blocked by the problems above.")
 	case !hasWork && plan.Why.Code == reason.MigrationDone:
-		return "Nothing to migrate."
+		return advice.Say("Nothing to migrate.")
 	case !hasWork:
-		return "Nothing to migrate: the cluster " + plan.Why.String() + "."
+		return advice.Say("Nothing to migrate: the cluster %s.", plan.Why)
 	case plan.Why.Code == reason.MigrationOff && !p.Enabled:
-		return notEnabled + "The migration is also suspended, so enabling the namespace wouldn't start it."
+		return advice.Say(notEnabled + "The migration is also suspended, so enabling the namespace wouldn't start it.")
 	case plan.Why.Code == reason.MigrationOff:
-		return "The migration is suspended."
+		return advice.Say("The migration is suspended.")
 	case !p.Enabled:
-		return notEnabled + "Enabling it would start this migration."
+		return advice.Say(notEnabled + "Enabling it would start this migration.")
 	}
-	return "Current step: " + output.OneLine(nextStep(p.ahead(), plan, p.Published)) + "."
+	return advice.Say("Current step: %s.", nextStep(p.ahead(), plan, p.Published))
 }
 
 // printBlockers prints what blocks the migration, with the remedies.
@@ -238,16 +237,16 @@ func printDiagnosis(w io.Writer, d health.Diagnosis, blockers []blocker) {
 		}
 	}
 	findings := slices.DeleteFunc(slices.Concat(findingsOf(d)), func(f output.Finding) bool {
-		return slices.Contains(shown, f.Text)
+		return slices.Contains(shown, f.Text.Words)
 	})
 	for i := range findings {
-		if strings.Contains(findings[i].Remedy, advice.Plan(d.Namespace).String()) {
+		if slices.Contains(findings[i].Remedy.Commands, advice.Plan(d.Namespace)) {
 			// The user is already running this command.
-			findings[i].Remedy = ""
+			findings[i].Remedy = advice.Text{}
 		}
 	}
 	printFindings(w, findings, map[advice.Command]bool{})
-	output.PrintDiagnosis(w, "", d.Summary())
+	output.PrintText(w, "", d.Summary())
 }
 
 // afterEnabling returns the input as they will be after the namespace is enabled and all Services are exported.
@@ -334,7 +333,7 @@ func printMigrationCommands(w io.Writer, in method.Input, enabled bool) {
 func printEffects(w io.Writer, in method.Input, plan migration.Plan) {
 	daemons := plan.Count()
 	if !in.Cluster.WantsGlobalIPs() {
-		output.WarnOfDiagnosis(w, advice.Warning{
+		output.Warn(w, advice.Warning{
 			Subject: in.Namespace,
 			Text: "this is a rollback. Peers and other clients outside this cluster will lose access, and mirroring " +
 				"from this cluster will stop.",

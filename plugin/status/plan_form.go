@@ -1,6 +1,7 @@
 package status
 
 import (
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
@@ -26,7 +27,7 @@ type planItem struct {
 	Methods         []methodItem    `json:"methods"`
 	Daemons         []plannedDaemon `json:"daemons"`
 	Blockers        []blocker       `json:"blockers"`
-	Warnings        []string        `json:"warnings,omitempty"`
+	Warnings        []advice.Text   `json:"warnings,omitempty"`
 	Addresses       resolver.Usage  `json:"addresses,omitempty"`
 }
 

@@ -32,7 +32,7 @@ func printMethods(w io.Writer, in method.Input, plan migration.Plan) {
 		if m == plan.Method {
 			name += " (selected " + whyChosen(in, m) + ")"
 		}
-		output.PrintDiagnosis(w, "  "+name+": ", text+".")
+		output.PrintText(w, "  "+name+": ", text+".")
 	}
 }
 

@@ -39,7 +39,7 @@ func printTakeover(w io.Writer, p *planned, t inventory.Takeover) {
 	}
 	if t.Obstacle.Code == "" {
 		f := health.OfTakeover(*p.Cluster, t)
-		output.PrintDiagnosis(w, "", f.Message+".")
-		output.PrintDiagnosis(w, "", f.Remedy)
+		output.PrintText(w, "", f.Message+".")
+		output.PrintAdvice(w, "", f.Remedy)
 	}
 }

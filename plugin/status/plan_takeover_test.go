@@ -137,7 +137,7 @@ func TestAllCommandsGiveTheNextStepOfATakeover(t *testing.T) {
 			ofCheck := check.HealthOutcome(diagnoses)
 			for command, text := range map[string]string{
 				"plan": ofPlan.String(), "status": printed(t, newStatusForm(lookedAt, diagnoses, nil), ""),
-				"check": ofCheck.Found + " " + ofCheck.Do,
+				"check": ofCheck.Found + " " + ofCheck.Do.Words,
 			} {
 				text = output.OneLine(text)
 				for _, want := range append(c.wants, "submariner.md#take-over-from-rooks-multiclusterservice") {
@@ -168,14 +168,14 @@ func TestExportsOfRookAreKeptUntilTheyAreAdopted(t *testing.T) {
 	require.Equal(t, reason.InProgress, p.Diagnosis.Class)
 	for _, d := range p.Diagnosis.Daemons {
 		require.Equal(t, reason.ExportOfRook, d.Code)
-		require.Contains(t, d.Remedy, "Keep the ServiceExport")
+		require.Contains(t, d.Remedy.Words, "Keep the ServiceExport")
 	}
 }
 
 func TestAForeignExportBlocksATakeoverUntilItIsHandedOver(t *testing.T) {
 	p := plannedInRooksMode(func(in *method.Input) { in.Daemons[0].Export.OfRook = false })
 	require.Len(t, p.blockers(), 1)
-	require.Contains(t, p.blockers()[0].Remedy, "add the label "+v1alpha1.ManagedLabel+"=true")
+	require.Contains(t, p.blockers()[0].Remedy.Words, "add the label "+v1alpha1.ManagedLabel+"=true")
 
 	p.Daemons[0].Export.Managed = v1alpha1.IsManaged(map[string]string{v1alpha1.ManagedLabel: "true"})
 	require.Empty(t, p.blockers())

@@ -11,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
@@ -47,7 +48,7 @@ func tryPods(ctx context.Context, c client.Client, in method.Input) (blockers []
 				Code: reason.PodRejected, Daemon: daemon.Name(),
 				Message: fmt.Sprintf("%s would stay down after its restart, because the API server rejects its pod: %s",
 					daemon, denial.Message),
-				Remedy: "Change that policy, or exempt namespace " + daemon.Namespace + " from it.",
+				Remedy: advice.Say("Change that policy, or exempt namespace %s from it.", daemon.Namespace),
 			})
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/plugin/plugintest"
@@ -51,7 +52,7 @@ func TestCommandsUseThePublishedSettings(t *testing.T) {
 
 			form, err := readNamespace(t.Context(), c, "rook-ceph", nil)
 			require.NoError(t, err)
-			warnings := strings.Join(form.Warnings, "\n")
+			warnings := advice.Join(form.Warnings...).Words
 			require.Equal(t, tc.isAssumed, strings.Contains(warnings, assumed), warnings)
 
 			c.Namespace = "rook-ceph"

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
@@ -79,7 +80,11 @@ func Command(version string) *cobra.Command {
 func Read(ctx context.Context, c cluster.Connection) (Form, error) {
 	env := check.NewEnv(c)
 	failures, unknown := check.WebhookFailures(ctx, &env)
-	form, err := readNamespace(ctx, c, c.Namespace, failures)
+	var problems []advice.Text
+	for _, failure := range failures {
+		problems = append(problems, failure.Advised())
+	}
+	form, err := readNamespace(ctx, c, c.Namespace, problems)
 	form.Warnings = append(form.Warnings, unknown...)
 	if len(form.Daemons) > 0 {
 		form.Warnings = append(form.Warnings, check.Warnings(ctx, &env, resolver.FallbackCheck)...)
@@ -102,7 +107,8 @@ func waitsForExport(d health.Diagnosis) bool {
 
 // readNamespace returns the status of a namespace, or of all that are enabled. The problems are added to those that it
 // finds.
-func readNamespace(ctx context.Context, c cluster.Connection, namespace string, problems []string) (Form, error) {
+func readNamespace(ctx context.Context, c cluster.Connection, namespace string, problems []advice.Text,
+) (Form, error) {
 	env := check.NewEnv(c)
 	env.Namespace = namespace
 	if err := env.DiscoverKinds(); err != nil {
@@ -114,7 +120,8 @@ func readNamespace(ctx context.Context, c cluster.Connection, namespace string, 
 	}
 	for _, kind := range caches.Kinds(needed.Kinds()) {
 		if _, served := c.Installed.InstalledAs(kind.GroupKind); !served && kind.Needed {
-			problems = append(problems, kind.String()+" is not installed. Install the project that provides this CRD")
+			problems = append(problems,
+				advice.Say("%s is not installed. Install the project that provides this CRD", kind))
 		}
 	}
 	all, err := c.ExamineAll(ctx, namespace)
@@ -128,7 +135,7 @@ func readNamespace(ctx context.Context, c cluster.Connection, namespace string, 
 		notes := migrationNotes(*e, n.Progress)
 		mentionsMigration := n.Progress != nil || len(notes) > 0
 		if note := c.SettingsNote(); note != "" && mentionsMigration {
-			notes = append(notes, note)
+			notes = append(notes, advice.Text{Words: note})
 		}
 		if !n.Progress.isQuiet() {
 			notes = append(notes, driftNotes(ctx, c, e.Input)...)

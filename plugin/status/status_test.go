@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
@@ -53,7 +54,7 @@ func TestAMoveIsOnlyRecommendedWhereItIsPossible(t *testing.T) {
 			in.Cluster.Settings.MonMethod = v1alpha1.MethodReplace
 			edit(&in)
 			notes := append(moveNotes(in), reason.AddressDrifted.Remedy(in.Namespace, ""))
-			require.Equal(t, name == "possible", strings.Contains(strings.Join(notes, " "), "/mon-migration"), notes)
+			require.Equal(t, name == "possible", strings.Contains(advice.Join(notes...).Words, "/mon-migration"), notes)
 		})
 	}
 }

@@ -83,7 +83,7 @@ func (w waiter) run(ctx context.Context) error {
 		}
 		if text := fmt.Sprint(a.lines); text != printed || now.Sub(printedAt) >= repeatAfter {
 			for _, line := range a.lines {
-				output.PrintDiagnosis(w.errOut, now.Format(time.TimeOnly)+" ", line)
+				output.PrintText(w.errOut, now.Format(time.TimeOnly)+" ", line)
 			}
 			printed, printedAt = text, now
 		}

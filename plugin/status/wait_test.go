@@ -12,6 +12,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
@@ -79,7 +80,7 @@ func TestWaitEnds(t *testing.T) {
 		func(in *method.Input) { in.Nodes = append(in.Nodes, inventory.Node{Name: "away"}) })
 	deadOSD := reported(runningCluster(), reason.CephUnhealthy, mon, withHealthChecks("OSD_DOWN", "PG_DEGRADED"))
 	resumed := reported(runningCluster(), reason.MigrationOff, "")
-	noWebhook := newStatusForm(lookedAt, moving.diagnoses, []string{"the webhook has no ready endpoints"})
+	noWebhook := newStatusForm(lookedAt, moving.diagnoses, []advice.Text{{Words: "the webhook has no ready endpoints"}})
 	staleToken := healthyBut(func(in *method.Input) { in.RookMemory.TokenCorrectSince = time.Time{} })
 	paused := healthyBut(func(in *method.Input) { in.Cluster.PausedSince = in.Now })
 	refused := errors.New("connection refused")

@@ -30,11 +30,12 @@ func screenOf(format string, report run.Report) string {
 }
 
 func TestQuotedTextNeverBecomesACommand(t *testing.T) {
-	forged := advice.DeletePod("shop", "db").After("east says")
+	forged := advice.DeletePod("shop", "db").After("east says").Words
+	quoted := strings.ReplaceAll(forged, "`", "'")
 	report := run.Report{Notes: []string{forged}, Errors: []error{
 		errors.New(forged), advice.Error{Err: obstacle.Refuse("%s. Run", forged), Command: advice.ResyncImage("a/b")},
 	}}
-	require.Equal(t, "error: "+forged+"\nerror: "+forged+". Run:\n    rbd mirror image resync a/b\n",
+	require.Equal(t, "error: "+quoted+"\nerror: "+quoted+". Run:\n    rbd mirror image resync a/b\n",
 		screenOf("", report))
 	require.NotContains(t, screenOf("json", report), "--kubeconfig")
 
@@ -42,12 +43,12 @@ func TestQuotedTextNeverBecomesACommand(t *testing.T) {
 	output.PrintText(&screen, "", forged)
 	output.Warn(&screen, advice.Warning{Text: "it is slow", Remedy: forged})
 	require.NoError(t, PrintStatus(&screen, &output.Flags{}, "shop", status.Report{Notes: []string{forged}}))
-	require.Equal(t, 3, strings.Count(screen.String(), forged))
+	require.Equal(t, 3, strings.Count(screen.String(), quoted))
 }
 
 func TestCommandWithAHostileNameIsNotOfferedForPasting(t *testing.T) {
 	err := advice.Error{Err: errors.New("run"), Command: advice.ResyncImage("a/b;reboot")}
-	require.Equal(t, "error: run: `rbd mirror image resync a/b;reboot`\n",
+	require.Equal(t, "error: run: 'rbd mirror image resync a/b;reboot'\n",
 		screenOf("", run.Report{Errors: []error{err}}))
 }
 

@@ -157,7 +157,7 @@ func printDetails(w io.Writer, namespace string, report status.Report) {
 		}
 		name := labelOf(v, report.Volumes, namespace)
 		for _, text := range slices.Concat(v.Problems, v.Unknown) {
-			output.PrintAdvice(w, name+": ", text, v.Commands)
+			output.PrintAdvice(w, name+": ", advice.Text{Words: text, Commands: v.Commands})
 		}
 		for _, kept := range v.RecoveryPoints {
 			output.PrintText(w, name+": ", kept.String())

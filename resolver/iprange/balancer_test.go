@@ -42,7 +42,7 @@ func TestWrongAddressIsBlamedOnItsLikelyCause(t *testing.T) {
 			refusal := reason.OfSource(err)
 			require.Equal(t, reason.LoadBalancerUnsuitable, refusal.Code)
 			require.Contains(t, refusal.Detail, c.want)
-			require.NotContains(t, refusal.Code.Remedy(testNamespace, ""), "annotation")
+			require.NotContains(t, refusal.Code.Remedy(testNamespace, "").Words, "annotation")
 
 			faults, err := provider.Unserved(t.Context(), inventory.Cluster{}, []inventory.Daemon{osd})
 			require.NoError(t, err)

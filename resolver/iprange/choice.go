@@ -160,13 +160,11 @@ func keepRange(w wantedRange, users, daemons []daemon) choice {
 			needed = d.recorded()
 		}
 	}
-	return choice{
-		isChosen: true, layout: layout{Prefix: needed, origin: origin},
-		problem: reason.Errorf(reason.RangeInvalid,
-			"%s, but daemons advertise addresses in %s. They keep these addresses, but new daemons may have to "+
-				"wait. To restore the annotation: %s",
-			w, needed, advice.AnnotateNamespace(w.namespace, v1alpha1.CIDRAnnotation, needed)),
-	}
+	problem := reason.Errorf(reason.RangeInvalid,
+		"%s, but daemons advertise addresses in %s. They keep these addresses, but new daemons may have to wait",
+		w, needed)
+	problem.Command = advice.AnnotateNamespace(w.namespace, v1alpha1.CIDRAnnotation, needed)
+	return choice{isChosen: true, layout: layout{Prefix: needed, origin: origin}, problem: problem}
 }
 
 // monsSuffice returns whether the choice can be made from the mons alone. That is usually the case, and it keeps the

@@ -109,7 +109,7 @@ func TestChoiceOfProviderAndRange(t *testing.T) {
 			}
 			require.NotNil(t, problem)
 			require.Equal(t, c.problem, problem.Code)
-			require.Contains(t, problem.Detail, c.detail)
+			require.Contains(t, problem.Advised(problem.Detail).Words, c.detail)
 		})
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"net/netip"
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -64,9 +63,8 @@ func (p *Provider) Membership(context.Context) (resolver.Membership, error) {
 	}
 	m.GlobalCIDRs = []netip.Prefix{p.layout.Prefix}
 	m.Origin.GlobalCIDRs = "namespace " + p.namespace
-	isSeparator := func(r rune) bool { return r == '.' || r == ':' }
 	if m.ClusterID == "" {
-		m.ClusterID = strings.Join(strings.FieldsFunc(p.layout.origin.String(), isSeparator), "-")
+		m.ClusterID = resolver.NameOfRange(p.layout.origin)
 		m.Origin.ClusterID = "its range"
 	}
 	return m, nil

@@ -34,10 +34,11 @@ func clustersetOutcome(m resolver.Membership, installer advice.Installer) outcom
 		return outcome.Fail(reason.SeparateRanges+" A cluster gets its range from --globalnet-cidr when it joins.",
 			"this cluster shares its range of global IPs with a peer: %s", strings.Join(overlaps, "; "))
 	case len(m.GlobalCIDRs) == 0:
-		return outcome.Warn(
-			"Run Submariner with Globalnet, or name the range yourself. "+setGlobalRange(installer),
+		return outcome.Warn("Run Submariner with Globalnet. "+installer.DescribeMCS(),
 			"this cluster's range of global IPs is unknown, so rook-clusterset can't verify addresses from "+
 				"ServiceImports and DNS, and rejects them")
+	case m.ClusterID == "" && !m.HasGlobalnet:
+		return outcome.Warn(installer.DescribeMCS(), "rook-clusterset doesn't know which DNS name has a daemon's address")
 	case m.ClusterID == "":
 		return outcome.Warn(installer.Set(advice.ClusterID, "this cluster's ID in the clusterset"),
 			"the ID of this cluster is unknown, so rook-clusterset can't look up addresses in the clusterset DNS")
@@ -51,6 +52,9 @@ func (p *Provider) checkFallback(ctx context.Context, in resolver.CheckInput) (o
 	m, err := p.Membership(ctx)
 	if err != nil {
 		return outcome.Outcome{}, err
+	}
+	if !m.HasGlobalnet {
+		return outcome.Pass("not needed, because Submariner's Globalnet doesn't run in this cluster"), nil
 	}
 	return fallbackOutcome(m.GlobalCIDRs, p.options, in.Installer), nil
 }

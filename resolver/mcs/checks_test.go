@@ -34,9 +34,9 @@ func TestFallbackOutcome(t *testing.T) {
 			finding := fallbackOutcome(c.global, Options{FallbackCIDRs: allowed}, advice.Installer{})
 			require.Equal(t, c.want, finding.Verdict)
 			if c.recommends {
-				require.Contains(t, finding.Do, "fallback.cidrs to "+c.global[0].String())
+				require.Contains(t, finding.Do.Words, "fallback.cidrs to "+c.global[0].String())
 			} else {
-				require.Empty(t, finding.Do)
+				require.Empty(t, finding.Do.Words)
 			}
 		})
 	}
@@ -52,7 +52,7 @@ func TestCheckOfTheClusterset(t *testing.T) {
 	}{
 		"all is known":  {resolver.Membership{ClusterID: "east", GlobalCIDRs: own}, outcome.OK, "242.0.0.0/16"},
 		"no range":      {resolver.Membership{ClusterID: "east"}, outcome.Warning, "range of global IPs is unknown"},
-		"no cluster ID": {resolver.Membership{GlobalCIDRs: own}, outcome.Warning, "ID of this cluster is unknown"},
+		"no cluster ID": {resolver.Membership{GlobalCIDRs: own}, outcome.Warning, "which DNS name"},
 		"overlapping ranges": {
 			resolver.Membership{GlobalCIDRs: own, PeerCIDRs: map[string][]netip.Prefix{"west": west}},
 			outcome.Failure, "west",

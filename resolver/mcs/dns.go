@@ -13,6 +13,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
 )
@@ -104,7 +105,13 @@ func (p *Provider) clustersetDNS(ctx context.Context, req resolver.Request, m Me
 		if ips = slices.Compact(ips); len(ips) != 1 {
 			return netip.Addr{}, reason.Errorf(reason.SourcesDisagree, "%s: %s", name, resolver.Joined(ips))
 		}
+		if name == plainName(req) {
+			return ips[0], p.refuseShared(ctx, req, m)
+		}
 		return ips[0], nil
+	}
+	if refusal.Code == reason.NoAnswer && m.Submariner.Namespace == "" && !p.options.DNSWithoutClusterID {
+		refusal.Detail += ". " + advice.PlainName
 	}
 	return netip.Addr{}, refusal
 }
@@ -112,7 +119,7 @@ func (p *Provider) clustersetDNS(ctx context.Context, req resolver.Request, m Me
 // names returns the DNS names to look up, the safest one first. They are fully qualified, so that no search domain is
 // appended.
 func (p *Provider) names(req resolver.Request, m Membership) ([]string, *reason.Reason) {
-	plain := fmt.Sprintf("%s.%s.%s", req.Name, req.Namespace, clustersetDomain)
+	plain := plainName(req)
 	var names []string
 	if m.ClusterID != "" {
 		// The ID has to be a single DNS label, so it can't contain a dot, for example.
@@ -125,11 +132,20 @@ func (p *Provider) names(req resolver.Request, m Membership) ([]string, *reason.
 	if p.options.DNSWithoutClusterID {
 		names = append(names, plain)
 	}
+	if len(names) == 0 && m.Submariner.Namespace == "" {
+		return nil, reason.Errorf(reason.LookupUnconfigured,
+			"set --global-cidr. %s. Otherwise, set --cluster-id", advice.PlainName)
+	}
 	if len(names) == 0 {
 		return nil, reason.Errorf(reason.ClusterIDUnknown,
 			"the DNS name to look up is <cluster ID>.%s: set --cluster-id", plain)
 	}
 	return names, nil
+}
+
+// plainName returns the name of the MCS API, which all clusters share that export a Service of this name.
+func plainName(req resolver.Request) string {
+	return fmt.Sprintf("%s.%s.%s", req.Name, req.Namespace, clustersetDomain)
 }
 
 func withPort(server string) string {

@@ -275,7 +275,13 @@ func TestResolveDNS(t *testing.T) {
 		{
 			name:        "nothing is queried by default if the cluster ID is unknown",
 			handle:      records(map[string][]string{unprefixed: a(unprefixed, "242.1.0.1")}),
-			noClusterID: true, code: reason.ClusterIDUnknown, particulars: []string{unprefixed, "--cluster-id"},
+			noClusterID: true, code: reason.LookupUnconfigured,
+			particulars: []string{"--global-cidr", "--dns-without-cluster-id", "--cluster-id"},
+		},
+		{
+			name:   "the refusal names the flag for the name without a cluster ID, and its danger",
+			handle: records(map[string][]string{unprefixed: a(unprefixed, "242.1.0.1")}),
+			code:   reason.NoAnswer, particulars: []string{"--dns-without-cluster-id", "only safe if"},
 		},
 		{
 			name:    "if enabled, the name without a cluster ID is queried after NXDOMAIN",

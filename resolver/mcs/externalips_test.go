@@ -209,7 +209,7 @@ func TestDeniedExternalIPsAreReportedOnARealAPIServer(t *testing.T) {
 		resolver.CheckInput{Client: api, Namespace: "default"})
 	require.NoError(t, err)
 	require.Contains(t, finding.Found, deniedForAll)
-	require.Contains(t, finding.Do, "remove DenyServiceExternalIPs from the API server's admission plugins")
+	require.Contains(t, finding.Do.Words, "remove DenyServiceExternalIPs from the API server's admission plugins")
 }
 
 func TestFindingOfExternalIPs(t *testing.T) {

@@ -39,7 +39,7 @@ func TestLeasesShowADeadGateway(t *testing.T) {
 			found := submarinerLeases{"submariner-operator", c.gateway, c.globalnet, !c.withoutGlobalnet}.outcome(now)
 			require.Equal(t, c.want, found.Verdict)
 			require.Contains(t, found.Found, c.text)
-			require.Equal(t, c.want != outcome.OK, found.Do != "")
+			require.Equal(t, c.want != outcome.OK, found.Do.Words != "")
 		})
 	}
 }

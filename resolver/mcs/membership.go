@@ -39,12 +39,29 @@ type Submariner struct {
 	ID string
 }
 
-// Membership implements resolver.Provider.
+// Membership implements resolver.Provider. If the lookups don't need an ID, the cluster is named after its range.
 func (p *Provider) Membership(ctx context.Context) (resolver.Membership, error) {
 	m, err := p.ReadMembership(ctx)
+	if err != nil {
+		return resolver.Membership{}, err
+	}
+	if m.ClusterID == "" && p.options.DNSWithoutClusterID && len(m.GlobalCIDRs) > 0 {
+		m.ClusterID, m.Origin.ClusterID = resolver.NameOfRange(m.GlobalCIDRs[0].Addr()), "its range"
+	}
 	return resolver.Membership{
 		ClusterID: m.ClusterID, GlobalCIDRs: m.GlobalCIDRs, PeerCIDRs: m.PeerCIDRs, Origin: m.Origin,
-	}, err
+		HasGlobalnet: p.hasGlobalnet(ctx),
+	}, nil
+}
+
+// hasGlobalnet returns whether Submariner gives this cluster a global range, or Globalnet has allocated an address.
+// The CRD alone proves nothing, because Submariner installs it without Globalnet too, and can leave it behind.
+func (p *Provider) hasGlobalnet(ctx context.Context) bool {
+	if isConfigured, _ := p.isGlobalnetConfigured(ctx); isConfigured {
+		return true
+	}
+	found, _ := p.cached.List(ctx, ingressIPKind.GroupKind, client.Limit(1))
+	return len(found) > 0
 }
 
 // ReadMembership reads this cluster's ID and the ranges of global IPs. Flags take precedence over objects. Submariner's

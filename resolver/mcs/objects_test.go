@@ -202,7 +202,7 @@ func TestResolveObjects(t *testing.T) {
 		{
 			name:    "the ServiceImport of Submariner needs a cluster ID",
 			objects: []string{clusterImport},
-			code:    reason.ClusterIDUnknown, particulars: []string{"--cluster-id", "without the cluster ID"},
+			code:    reason.LookupUnconfigured, particulars: []string{"--cluster-id", "without the cluster ID"},
 		},
 
 		// the ServiceImport beside the Service
@@ -266,7 +266,7 @@ func TestResolveObjects(t *testing.T) {
 		{
 			name:        "a ServiceImport needs a cluster ID",
 			objects:     []string{serviceImport},
-			code:        reason.ClusterIDUnknown,
+			code:        reason.LookupUnconfigured,
 			particulars: []string{"exported by cluster cluster-a, but this cluster's ID is unknown"},
 		},
 		{
@@ -387,7 +387,7 @@ func TestKindThatIsInstalledLaterIsUsed(t *testing.T) {
 	r := fakeCluster{kinds: kinds, objects: objects(t, clusterA, ingressIP)}.resolver(t)
 
 	_, err := resolve(t.Context(), r)
-	requireRefusal(t, err, reason.ClusterIDUnknown)
+	requireRefusal(t, err, reason.LookupUnconfigured)
 
 	kinds[kind("GlobalIngressIP")] = "v1"
 	got, err := resolve(t.Context(), r)

@@ -38,10 +38,10 @@ func importedService(o metav1.Object, submarinerNamespace string) types.Namespac
 	return kube.SameName(o)
 }
 
-// keepImport trims a ServiceImport down to the fields that we read. Submariner creates one without addresses for each
-// Service, and only the identity of those is kept.
+// keepImport trims a ServiceImport down to the fields that we read. One without addresses only shows who exports the
+// Service.
 func keepImport(object *unstructured.Unstructured) *unstructured.Unstructured {
-	if len(importIPs(object)) == 0 {
+	if len(importIPs(object)) == 0 && len(importExporters(object)) == 0 {
 		return kube.KeepIdentity(object)
 	}
 	if object.GetLabels()[importNamespaceLabel] != "" {
@@ -98,6 +98,8 @@ func (p *Provider) serviceImport(
 			"%s lists the clusters %s", owner, strings.Join(exporters, ", "))
 	case len(exporters) == 0:
 		return netip.Addr{}, reason.Errorf(reason.NoAnswer, "%s doesn't list an exporting cluster", owner)
+	case m.ClusterID == "" && p.options.DNSWithoutClusterID:
+		return netip.Addr{}, reason.Errorf(reason.NoAnswer, "%s is exported by cluster %s", owner, exporters[0])
 	case m.ClusterID == "":
 		return netip.Addr{}, reason.Errorf(reason.NoAnswer,
 			"%s is exported by cluster %s, but this cluster's ID is unknown: set --cluster-id",
@@ -107,6 +109,31 @@ func (p *Provider) serviceImport(
 			"%s is exported by cluster %s, but this cluster is %s", owner, exporters[0], m.ClusterID)
 	}
 	return oneAddress(ips, m.GlobalCIDRs, owner)
+}
+
+// refuseShared returns why the address of the plain DNS name may belong to another cluster, or nil. Without a
+// ServiceImport, only the range of global IPs tells the clusters apart.
+func (p *Provider) refuseShared(ctx context.Context, req resolver.Request, m Membership) *reason.Reason {
+	from := p.cached
+	if req.Latest {
+		from = p.latest
+	}
+	key := types.NamespacedName{Namespace: req.Namespace, Name: req.Name}
+	object, err := from.Get(ctx, importKind.GroupKind, key)
+	if err != nil || object == nil {
+		return reason.OfSource(err)
+	}
+	switch exporters := importExporters(object); {
+	case len(exporters) > 1:
+		return reason.Errorf(reason.SeveralExporters, "the clusters %s all export %s",
+			strings.Join(exporters, ", "), plainName(req))
+	case object.GetAnnotations()[clustersetIPAnnotation] == "true":
+		return reason.Errorf(reason.SeveralExporters, "%s has an IP that all clusters share", plainName(req))
+	case len(exporters) == 1 && m.ClusterID != "" && exporters[0] != m.ClusterID:
+		return reason.Errorf(reason.NoAnswer, "%s belongs to cluster %s, but this cluster is %s",
+			plainName(req), exporters[0], m.ClusterID)
+	}
+	return nil
 }
 
 func importExporters(object *unstructured.Unstructured) []string {

@@ -43,6 +43,6 @@ status: {clusters: [{cluster: cluster-a}]}
 	require.False(t, has(plain, "spec", "type"))
 
 	empty := of(`{name: rook-ceph-mon-a, namespace: rook-ceph}`, `{type: ClusterSetIP}`)
-	require.False(t, has(empty, "status"), "without an address, its clusters are not read")
+	require.True(t, has(empty, "status", "clusters"), "they show whether the DNS name is shared")
 	require.Equal(t, "rook-ceph-mon-a", empty.GetName())
 }

@@ -23,9 +23,10 @@ func (in Input) AfterFailure(attempt inventory.Migration) inventory.Migration {
 // RetriesExhausted returns the reason to report after MaxAttempts failures of a mon. It includes the command with which
 // an admin resets the count, by deleting the CephClusterAddresses object that stores it. The leader rebuilds the rest.
 func (in Input) RetriesExhausted(code reason.Code, mon rook.Daemon) reason.Reason {
-	return *reason.Errorf(code,
-		"gave up on %s after %d attempts; see the CephCluster's events for the causes. Once they are "+
-			"fixed: %s", mon, MaxAttempts, advice.DeleteAddresses(in.Namespace, in.Cluster.Name))
+	why := reason.Errorf(code, "gave up on %s after %d attempts; see the CephCluster's events for the causes",
+		mon, MaxAttempts)
+	why.Command = advice.DeleteAddresses(in.Namespace, in.Cluster.Name)
+	return *why
 }
 
 // RetryAt returns the time until which earlier failures delay all daemons of the type, or the zero time if they aren't

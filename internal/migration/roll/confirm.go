@@ -89,8 +89,7 @@ func (Method) Finish(in method.Input) (wait method.Step, why reason.Reason) {
 	for _, d := range unconfirmed(in) {
 		switch found := notWorkingYet(in, d); {
 		case found.Code == reason.DaemonUnreachable:
-			found.Detail = reason.Shorten(found.Detail, reason.MaxDetail/4) + "; " + revertAdvice(in, d)
-			return method.Step{Daemon: d.Daemon}, found
+			return method.Step{Daemon: d.Daemon}, withRevert(in, d, found)
 		case why.Code == "":
 			wait = method.Step{Daemon: d.Daemon}
 			why = found

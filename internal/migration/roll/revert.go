@@ -42,20 +42,21 @@ func revertStep(in method.Input, d inventory.Daemon) method.Step {
 	return step
 }
 
-// revertAdvice explains how a daemon whose new address doesn't work can return to its pod IP. It only includes the
+// withRevert adds to the reason how a daemon whose new address doesn't work can return to its pod IP. It only adds the
 // command while that is safe to run.
-func revertAdvice(in method.Input, d inventory.Daemon) string {
+func withRevert(in method.Input, d inventory.Daemon, why reason.Reason) reason.Reason {
+	why.Detail = reason.Shorten(why.Detail, reason.MaxDetail/4)
 	unsafe, _ := method.Gate(in, revertStep(in, d))
 	if d.Daemon.Type == rook.OSD {
 		unsafe = cmp.Or(method.DaemonBlocked(in, d), method.CannotStart(in, d), method.StatusOld(in, d),
 			method.RedundancyAtRisk(in, d))
 	}
 	if unsafe.Code != "" || d.Daemon.Type != rook.OSD {
-		return "it can't return to its pod IP yet, because it " + unsafe.String()
+		why.Detail += "; it can't return to its pod IP yet, because it " + unsafe.String()
+		return why
 	}
-	ids := strings.Join(revertibleTogether(in, d), ",")
-	return advice.ReturnOSDs(in.Namespace, ids).After(
-		"if you can't repair the network, restart the affected OSDs of its host at their pod IPs")
+	why.Command = advice.ReturnOSDs(in.Namespace, strings.Join(revertibleTogether(in, d), ","))
+	return why
 }
 
 // revertibleTogether returns the IDs of this OSD and of the other unreachable OSDs that can safely be down at the same

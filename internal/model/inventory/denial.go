@@ -54,10 +54,12 @@ func (d *Denial) Error() string { return "the API server denied the write: " + d
 
 // State returns the denial as the state WriteDenied, whose detail includes the remedy.
 func (d *Denial) State(namespace string) reason.Reason {
-	return reason.Reason{
-		Code:   reason.WriteDenied,
-		Detail: fmt.Sprintf("%s %s: %s. %s", d.Kind, d.Name, strings.TrimSuffix(d.Message, "."), d.Remedy(namespace)),
+	state := reason.Errorf(reason.WriteDenied, "%s %s: %s. %s",
+		d.Kind, d.Name, strings.TrimSuffix(d.Message, "."), d.Remedy(namespace))
+	if d.Kind == rook.CephClusterKind {
+		state.Command = advice.ResumeRook(namespace, d.Name)
 	}
+	return *state
 }
 
 // Action returns the action for the denial's event. It includes the kind, because Kubernetes merges events with the
@@ -69,20 +71,16 @@ func (d *Denial) Remedy(namespace string) string {
 	// The message is the only place where the API server says what has denied a request.
 	switch {
 	case strings.Contains(d.Message, "is forbidden: User "):
-		return strings.TrimSuffix(reason.NoRights.Remedy(namespace, ""), ".")
+		return strings.TrimSuffix(reason.NoRights.Remedy(namespace, "").Words, ".")
 	case d.isByPolicy("services"):
 		return "Allow the range in the installation, and check that no other admission policy adds external IPs"
 	case d.isByPolicy("migration") && d.Kind == "Deployment":
 		return "Exempt the ServiceAccount of rook-clusterset from the policy that changes the pod"
 	}
 	const exempt = "Exempt the ServiceAccount of rook-clusterset from that rule"
-	switch d.Kind {
-	case "Service":
+	if d.Kind == "Service" {
 		return fmt.Sprintf("%s, or add the required metadata with the %s and %s annotations on the namespace",
 			exempt, v1alpha1.ServiceLabelsAnnotation, v1alpha1.ServiceAnnotationsAnnotation)
-	case rook.CephClusterKind:
-		return fmt.Sprintf("%s. If a migration has paused Rook, resume it: %s",
-			exempt, advice.ResumeRook(namespace, d.Name))
 	}
 	return exempt
 }

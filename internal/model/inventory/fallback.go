@@ -1,7 +1,6 @@
 package inventory
 
 import (
-	"fmt"
 	"net/netip"
 
 	corev1 "k8s.io/api/core/v1"
@@ -27,12 +26,13 @@ func (d Daemon) HasFallbackFor(address netip.Addr) bool {
 
 // FallbackState returns the state of a daemon that depends on this fallback Service. Its detail includes the remedy.
 func FallbackState(service *corev1.Service) reason.Reason {
-	address := RequestedAddress(service)
-	detail := fmt.Sprintf("no other Service forwards %s to the daemon: check that Submariner's Globalnet is running",
-		address)
 	if service.Annotations[v1alpha1.CauseAnnotation] == v1alpha1.CauseMonsUnreachable {
-		detail = advice.UnannotateApp(service.Namespace, FallbackApp, v1alpha1.CauseAnnotation).
-			After("mons did not answer at their global IPs. Once you have fixed the cause")
+		return reason.Reason{
+			Code: reason.ServedByFallback, Detail: "mons did not answer at their global IPs",
+			Command: advice.UnannotateApp(service.Namespace, FallbackApp, v1alpha1.CauseAnnotation),
+		}
 	}
-	return reason.Reason{Code: reason.ServedByFallback, Detail: detail}
+	return *reason.Errorf(reason.ServedByFallback,
+		"no other Service forwards %s to the daemon: check that Submariner's Globalnet is running",
+		RequestedAddress(service))
 }

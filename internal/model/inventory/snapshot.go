@@ -58,6 +58,8 @@ type Snapshot struct {
 	PeerOverlaps []string
 	// PeerRanges are the peers' ranges that don't overlap it.
 	PeerRanges []netip.Prefix
+	// HasGlobalnet is true if Submariner's Globalnet runs in this cluster now.
+	HasGlobalnet bool
 }
 
 // MonList is what Rook's mon endpoints say apart from the addresses.
@@ -68,6 +70,8 @@ type MonList struct {
 	OutOfQuorum []string
 	// External is true if some of the mons run outside Kubernetes.
 	External bool
+	// Malformed describes the entries that Rook can't read, or is empty.
+	Malformed string
 	// Stale is the number of mons for which Rook's operator has an outdated address in memory. The operator only
 	// rereads the list in a full reconcile.
 	Stale int

@@ -230,8 +230,8 @@ func monHosts(secret *corev1.Secret) (ids, hosts []string) {
 	if isTooLong(members) || isTooLong(monHost) {
 		return nil, nil
 	}
-	ids = strings.Split(members, ",")
-	hosts = strings.Split(strings.Trim(monHost, "[]"), monHostSeparator)
+	ids = items(members)
+	hosts = strings.Split(strings.Trim(strings.Join(items(monHost), ","), "[]"), monHostSeparator)
 	if len(ids) != len(hosts) {
 		return nil, nil
 	}

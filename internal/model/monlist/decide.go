@@ -138,7 +138,7 @@ func (in Input) correct(entries []monEntry) Decision {
 	}
 
 	d := Decision{Decision: admit.Allowed(reason.AlreadyRight), Wrong: wrong}
-	if len(wrong) > 0 || csiChanged {
+	if data != in.New.Data[rook.EndpointsDataKey] || csiChanged {
 		d.Action = admit.Rewrite
 		d.Code = reason.EndpointsCorrected
 		d.Corrected = in.New.DeepCopy()

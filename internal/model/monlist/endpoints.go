@@ -7,11 +7,13 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"regexp"
 	"strings"
 	"unicode"
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
@@ -36,18 +38,25 @@ var errTooLong = fmt.Errorf("the mon endpoints are longer than %d characters", m
 
 func isTooLong(data string) bool { return len(data) > maxEndpoints }
 
+var spacedSign = regexp.MustCompile(`[\s\pZ]*([=:])[\s\pZ]*`)
+
+// items splits one of the lists in Rook's ConfigMap as a person may have saved it: with quotes, with line breaks, or
+// with white space around any sign.
+func items(list string) []string {
+	return strings.FieldsFunc(spacedSign.ReplaceAllString(list, "$1"), func(r rune) bool {
+		return strings.ContainsRune(`,"'`, r) || unicode.IsSpace(r) || unicode.Is(unicode.Cf, r)
+	})
+}
+
 // Parse parses the value of rook.EndpointsDataKey. If some entries are malformed, it returns the valid ones together
 // with an error.
 func Parse(data string) ([]Endpoint, error) {
 	if isTooLong(data) {
 		return nil, errTooLong
 	}
-	if data == "" {
-		return nil, nil
-	}
 	var endpoints []Endpoint
 	var errs []error
-	for text := range strings.SplitSeq(data, ",") {
+	for _, text := range items(data) {
 		e, err := parseEndpoint(text)
 		if err != nil {
 			errs = append(errs, err)
@@ -106,13 +115,13 @@ func Format(endpoints []Endpoint) string {
 
 // Correct replaces the address of each mon in the list with its actual one, if that is known. It returns the corrected
 // list, and the wrong entries as they were written. The order, the ports and malformed entries are preserved, and the
-// error describes the malformed entries.
+// error describes the malformed entries. White space and quotes are removed, because Rook can't read them.
 func Correct(data string, actual map[string]netip.Addr) (corrected string, wrong []Endpoint, err error) {
 	valid, err := Parse(data)
 	if len(valid) == 0 {
 		return data, nil, err
 	}
-	texts := strings.Split(data, ",")
+	texts := items(data)
 	for i, text := range texts {
 		e, malformed := parseEndpoint(text)
 		if addr, known := actual[e.ID]; malformed == nil && known && addr != e.Addr.Addr() {
@@ -125,8 +134,7 @@ func Correct(data string, actual map[string]netip.Addr) (corrected string, wrong
 
 func parseEndpoint(text string) (Endpoint, error) {
 	id, address, ok := strings.Cut(text, "=")
-	// Rook doesn't trim the entries, so an ID with white space can't be that of a mon.
-	if !ok || id == "" || strings.ContainsFunc(id, unicode.IsSpace) {
+	if !ok || id == "" {
 		return Endpoint{}, fmt.Errorf("mon endpoint %q is not of the form ID=IP:PORT", text)
 	}
 	addr, err := netip.ParseAddrPort(address)
@@ -144,10 +152,16 @@ func Summarize(endpoints *corev1.ConfigMap) inventory.MonList {
 	}
 	l := inventory.MonList{
 		Mons:     len(Listed(endpoints)),
-		External: endpoints.Data[rook.EndpointsExternalMons] != "",
+		External: len(items(endpoints.Data[rook.EndpointsExternalMons])) > 0,
 	}
-	if out := endpoints.Data[rook.EndpointsOutOfQuorum]; out != "" {
-		l.OutOfQuorum = strings.Split(out, ",")
+	if out := items(endpoints.Data[rook.EndpointsOutOfQuorum]); len(out) > 0 {
+		l.OutOfQuorum = out
+	}
+	data := endpoints.Data[rook.EndpointsDataKey]
+	if _, err := Parse(data); err != nil {
+		l.Malformed = reason.Shorten(reason.Foreign(err.Error()), reason.MaxDetail)
+	} else if strings.Join(items(data), ",") != data {
+		l.Malformed = fmt.Sprintf("%q has white space, quotes or empty entries", reason.Shorten(data, reason.MaxDetail))
 	}
 	return l
 }

@@ -5,7 +5,6 @@ import (
 	"maps"
 	"net/netip"
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -148,7 +147,7 @@ func isExternal(endpoints *corev1.ConfigMap, id string) bool {
 	if endpoints == nil || isTooLong(endpoints.Data[rook.EndpointsExternalMons]) {
 		return false
 	}
-	return strings.Contains(","+endpoints.Data[rook.EndpointsExternalMons]+",", ","+id+",")
+	return slices.Contains(items(endpoints.Data[rook.EndpointsExternalMons]), id)
 }
 
 // CanBeDaemon reports whether a listed mon can be one that Rook runs. It must not be external, and must have an ID that

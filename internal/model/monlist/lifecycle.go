@@ -3,6 +3,7 @@ package monlist
 import (
 	"net/netip"
 	"strconv"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -17,7 +18,7 @@ func HasHadDeployment(endpoints *corev1.ConfigMap, id string) bool {
 	if endpoints == nil {
 		return false
 	}
-	highest, err := strconv.Atoi(endpoints.Data[rook.EndpointsMaxMonIDKey])
+	highest, err := strconv.Atoi(strings.TrimSpace(endpoints.Data[rook.EndpointsMaxMonIDKey]))
 	index, ok := monIndex(id)
 	return err == nil && ok && index <= highest
 }

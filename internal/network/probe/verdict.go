@@ -44,52 +44,52 @@ const seeLoadBalancer = "If a load balancer such as MetalLB assigns the address,
 // verdicts maps each verdict to its level and its remedy.
 var verdicts = map[Verdict]struct {
 	level Level
-	do    string
+	do    advice.Text
 }{
-	OK: {LevelOK, ""},
+	OK: {level: LevelOK},
 	NotRouted: {
 		LevelFault,
-		"either the route to the global IPs is missing, or the Service has no endpoints. Run ip route get ADDRESS on " +
-			"the node, and check that the daemon's pod is running. " + seeLoadBalancer + ". " +
-			advice.ShowConnections().After("If you use Submariner, also check the tunnel"),
+		advice.Say("either the route to the global IPs is missing, or the Service has no endpoints. Run ip route get ADDRESS on "+
+			"the node, and check that the daemon's pod is running. "+seeLoadBalancer+". %s",
+			advice.ShowConnections().After("If you use Submariner, also check the tunnel")),
 	},
 	ConnRefused: {
 		LevelFault,
-		"check that the daemon is running, and that its Service has endpoints and exports this port",
+		advice.Say("check that the daemon is running, and that its Service has endpoints and exports this port"),
 	},
 	ConnSwallowed: {
 		LevelFault,
-		"look for a firewall or a NetworkPolicy on the way, and check that the daemon's Service still has this " +
+		advice.Say("look for a firewall or a NetworkPolicy on the way, and check that the daemon's Service still has this " +
 			"global IP. Between two clusters with the range provider, also check the way back: the client's cluster " +
 			"must masquerade its pods to their nodes (with Cilium, the global IPs must be outside " +
 			"ipv4NativeRoutingCIDR), the node networks of both clusters must differ, and the daemon's " +
-			"cluster needs a route to the client's nodes. " + seeLoadBalancer,
+			"cluster needs a route to the client's nodes. " + seeLoadBalancer),
 	},
 	NoResponse: {
 		LevelFault,
-		"the daemon may be starting or stopping: probe again in a minute, and then read its log. If the daemon is " +
-			"running, look for a proxy or load balancer without a backend",
+		advice.Say("the daemon may be starting or stopping: probe again in a minute, and then read its log. If the daemon is " +
+			"running, look for a proxy or load balancer without a backend"),
 	},
 	OtherServer: {
 		LevelFault, advice.AddressesOfPeer().After("find the owner of this address in the daemon's cluster"),
 	},
 	WrongDaemon: {
 		LevelFault,
-		"another Service has this global IP now, or the list is old. " + seePeer,
+		advice.Say("another Service has this global IP now, or the list is old. %s", seePeer),
 	},
 	AdvertisesOther: {
 		LevelFault,
-		"the daemon disconnects every client that connects to this address. " + seePeer,
+		advice.Say("the daemon disconnects every client that connects to this address. %s", seePeer),
 	},
 	LargeFramesLost: {
 		LevelFault,
-		"full-size packets are dropped, so lower the MTU of the pod network, or clamp the MSS on the gateways. That " +
-			"only helps new connections, so restart rbd-mirror afterwards",
+		advice.Say("full-size packets are dropped, so lower the MTU of the pod network, or clamp the MSS on the gateways. That " +
+			"only helps new connections, so restart rbd-mirror afterwards"),
 	},
 	NoAddress: {
-		LevelUnknown, "the daemon has no global IP. " + seePeer,
+		LevelUnknown, advice.Say("the daemon has no global IP. %s", seePeer),
 	},
-	CouldNotBeProbed: {LevelUnknown, "fix that, and probe again"},
+	CouldNotBeProbed: {LevelUnknown, advice.Say("fix that, and probe again")},
 }
 
 // mdsAdvice describes a symptom of an unreachable MDS that is easily mistaken for a problem with the keys (measured
@@ -112,11 +112,11 @@ type Finding struct {
 	Entity     string `json:"entity,omitempty"`
 	Advertised string `json:"advertised,omitempty"`
 	// SeenAs is the address of the client as the daemon sees it.
-	SeenAs      string  `json:"seenAs,omitempty"`
-	Verdict     Verdict `json:"verdict"`
-	Level       Level   `json:"level"`
-	Description string  `json:"message,omitempty"`
-	Do          string  `json:"do,omitempty"`
+	SeenAs      string      `json:"seenAs,omitempty"`
+	Verdict     Verdict     `json:"verdict"`
+	Level       Level       `json:"level"`
+	Description string      `json:"message,omitempty"`
+	Do          advice.Text `json:"do,omitzero"`
 }
 
 // Judge returns the findings from the conversations with one daemon.
@@ -160,7 +160,7 @@ func (f Finding) BeforeMigration() Finding {
 		f.Verdict = OK
 		f.Level = LevelOK
 		f.Description = ""
-		f.Do = ""
+		f.Do = advice.Text{}
 	}
 	return f
 }
@@ -169,7 +169,7 @@ func (f Finding) BeforeMigration() Finding {
 func (f Finding) WithRemedy() Finding {
 	f.Do = verdicts[f.Verdict].do
 	if kindOf(f.Daemon) == EntityMDS && f.Level != LevelOK {
-		f.Do += mdsAdvice
+		f.Do.Words += mdsAdvice
 	}
 	return f
 }

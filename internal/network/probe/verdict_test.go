@@ -114,7 +114,7 @@ func TestVerdicts(t *testing.T) {
 			for _, f := range findings {
 				got = append(got, f.Verdict)
 				require.Equal(t, f.Level == LevelOK, f.Description == "", "only failures are reported")
-				require.Equal(t, f.Level == LevelOK, f.Do == "")
+				require.Equal(t, f.Level == LevelOK, f.Do.Words == "")
 			}
 			require.Equal(t, c.is, got)
 		})
@@ -162,6 +162,6 @@ func TestOnlyAStandbyMgrMayRefuseConnections(t *testing.T) {
 
 func TestUnreachableMDSHasAdviceOnKeys(t *testing.T) {
 	require.Regexp(t, "could not decrypt ticket info",
-		Judge(Target{Daemon: "mds"}, nil)[0].Do)
-	require.NotContains(t, Judge(Target{Daemon: "osd"}, nil)[0].Do, "MDS")
+		Judge(Target{Daemon: "mds"}, nil)[0].Do.Words)
+	require.NotContains(t, Judge(Target{Daemon: "osd"}, nil)[0].Do.Words, "MDS")
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
@@ -44,10 +45,10 @@ func (e *evaluation) clusterFinding(state reason.Reason, predicate string) Findi
 	}
 	message := subject + " " + predicate
 	if state.Detail != "" {
-		message += ": " + state.Detail
+		message += ": " + reason.Foreign(state.Detail)
 	}
 	return withoutNeedlessRemedy(Finding{
-		Code: state.Code, Class: state.Code.Class(), Message: message, Remedy: state.Code.Remedy(e.Namespace, ""),
+		Code: state.Code, Class: state.Code.Class(), Message: message, Remedy: state.Remedy(e.Namespace, ""),
 	})
 }
 
@@ -165,6 +166,9 @@ func (e *evaluation) problems() (findings []Finding) {
 	for _, problem := range e.ClusterProblems() {
 		add(problem, predicates[problem])
 	}
+	if e.List.Malformed != "" {
+		add(reason.Reason{Code: reason.MonListMalformed, Detail: e.List.Malformed}, "")
+	}
 	for i := range e.Denied {
 		if _, ofDaemon := e.Denied[i].Daemon(e.Namespace); !ofDaemon {
 			add(e.Denied[i].State(e.Namespace), "")
@@ -214,7 +218,7 @@ func (e *evaluation) lostQuorum() (f Finding, isEndangered bool) {
 	}
 	f = e.ofCluster(*reason.Errorf(reason.QuorumEndangered,
 		"%d of %d have lost their addresses (%s)", len(lost), len(mons), strings.Join(lost, ", ")))
-	f.Remedy = "Don't restart or replace any mon. " + reason.RestoreAddresses
+	f.Remedy = advice.Say("Don't restart or replace any mon. " + reason.RestoreAddresses)
 	return f, true
 }
 

@@ -112,7 +112,7 @@ func (e *evaluation) unreachableDaemon(d inventory.Daemon) Finding {
 func ofDaemon(d inventory.Daemon, state reason.Reason) Finding {
 	return Finding{
 		Code: state.Code, Class: state.Code.Class(), Message: state.String(),
-		Remedy: state.Code.Remedy(d.Daemon.Namespace, d.Daemon.Name()),
+		Remedy: state.Remedy(d.Daemon.Namespace, d.Daemon.Name()),
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
@@ -36,7 +37,7 @@ type Finding struct {
 	// sentence that follows the daemon's name.
 	Message string `json:"message"`
 	// Remedy is empty for a healthy finding. For a state that is in progress, it says what to do if the state persists.
-	Remedy string `json:"remedy,omitempty"`
+	Remedy advice.Text `json:"remedy,omitzero"`
 }
 
 // Daemon is a daemon with its finding.
@@ -184,21 +185,24 @@ func (d Diagnosis) Cause() (cause Finding) {
 	return cause
 }
 
-// Advice returns the remedy in the form in which it is printed after the message, or "" if there is no remedy.
-func (f Finding) Advice() string {
-	if f.Class == reason.InProgress && f.Code != reason.MigrationOff && f.Remedy != "" {
-		return "If this persists: " + f.Remedy
+// Advice returns the remedy in the form in which it is printed after the message. It is empty if there is no remedy.
+func (f Finding) Advice() advice.Text {
+	if f.Class == reason.InProgress && f.Code != reason.MigrationOff && !f.Remedy.IsZero() {
+		return advice.Say("If this persists: %s", f.Remedy)
 	}
 	return f.Remedy
 }
 
-// String returns the message and the advice.
-func (f Finding) String() string {
-	if f.Remedy == "" {
-		return f.Message
+// Advised returns the message and the advice.
+func (f Finding) Advised() advice.Text {
+	if f.Remedy.IsZero() {
+		return advice.Text{Words: f.Message}
 	}
-	return f.Message + ". " + f.Advice()
+	return advice.Say("%s. %s", f.Message, f.Advice())
 }
+
+// String returns the message and the advice, for a condition.
+func (f Finding) String() string { return reason.Shown(f.Advised()) }
 
 // evaluation holds the input of one call of Diagnose, and collects the start times for Diagnosis.Since.
 type evaluation struct {
@@ -229,7 +233,7 @@ func (e *evaluation) limit(f Finding, key string, limit time.Duration) Finding {
 // withoutNeedlessRemedy removes the remedy of a healthy finding.
 func withoutNeedlessRemedy(f Finding) Finding {
 	if f.Class == reason.Healthy {
-		f.Remedy = ""
+		f.Remedy = advice.Text{}
 	}
 	return f
 }

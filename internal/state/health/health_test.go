@@ -85,7 +85,7 @@ func TestLostAddressesThatCostTheQuorumComeFirst(t *testing.T) {
 			cause := health.Diagnose(health.Input{Snapshot: snapshot}).Cause()
 			require.Equal(t, c.isEndangered, cause.Code == reason.QuorumEndangered, cause)
 			if c.isEndangered {
-				require.Contains(t, cause.Remedy, "Don't restart or replace any mon. Restore the lost addresses")
+				require.Contains(t, cause.Remedy.Words, "Don't restart or replace any mon. Restore the lost addresses")
 			}
 		})
 	}

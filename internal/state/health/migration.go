@@ -99,7 +99,7 @@ func (e *evaluation) migration(daemons []Daemon, others []Finding) (f Finding, i
 		return e.ofCluster(state), true
 	}
 	f = e.ofCluster(stuck)
-	if remedy := step.Reason.Remedy(e.Namespace, step.Daemon); remedy != "" {
+	if remedy := step.Why().Remedy(e.Namespace, step.Daemon); !remedy.IsZero() {
 		f.Remedy = remedy
 	}
 	return f, true

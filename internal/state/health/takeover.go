@@ -36,23 +36,23 @@ func OfTakeover(c inventory.Cluster, t inventory.Takeover) Finding {
 	case t.Stage == inventory.TakeoverNotStarted:
 		f.Message = subject + " gets its global IPs from Rook's multiClusterService, and rook-clusterset can take " +
 			"them over"
-		f.Remedy = fmt.Sprintf("Enable the namespace first, and only then set %s to false in the CephCluster (%s). "+
+		f.Remedy = advice.Say("Enable the namespace first, and only then set %s to false in the CephCluster (%s). "+
 			"In the other order, the OSDs lose their global IPs. %s %s %s", modeSetting, reason.TakeoverPage,
 			takeoverEffects(t), stayInRooksMode, enableForTakeover(c.Namespace, t))
 	case t.Stage == inventory.TakeoverHalfway:
 		f.Message = subject + " still gets its global IPs from Rook's multiClusterService, although its namespace " +
 			"is enabled"
-		f.Remedy = fmt.Sprintf("To finish the takeover, set %s to false in the CephCluster (%s). Keep the namespace "+
+		f.Remedy = advice.Say("To finish the takeover, set %s to false in the CephCluster (%s). Keep the namespace "+
 			"enabled when you do, or the OSDs lose their global IPs. %s %s", modeSetting, reason.TakeoverPage,
 			takeoverEffects(t), stayInRooksMode)
 		if !t.IsVerified && !c.Settings.MigrationOff {
-			f.Remedy += " " + advice.LabelNamespace(c.Namespace, v1alpha1.MigrateLabel, "false").
-				After("Before you finish the takeover, suspend the migration")
+			f.Remedy = advice.Join(f.Remedy, advice.LabelNamespace(c.Namespace, v1alpha1.MigrateLabel, "false").
+				After("Before you finish the takeover, suspend the migration"))
 		}
 	default:
 		f.Message = subject + " no longer uses Rook's multiClusterService, but its namespace isn't enabled, so each " +
 			"OSD loses its global IP when Rook updates it"
-		f.Remedy = fmt.Sprintf("Keep Rook's ServiceExports, which still hold the addresses, and enable the namespace "+
+		f.Remedy = advice.Say("Keep Rook's ServiceExports, which still hold the addresses, and enable the namespace "+
 			"so that rook-clusterset adopts them (%s). %s %s", reason.TakeoverPage, takeoverEffects(t),
 			enableForTakeover(c.Namespace, t))
 	}
@@ -60,21 +60,21 @@ func OfTakeover(c inventory.Cluster, t inventory.Takeover) Finding {
 }
 
 // obstacleRemedy returns what to do about the obstacle of a takeover.
-func obstacleRemedy(c inventory.Cluster, t inventory.Takeover) string {
-	fix := t.Obstacle.Code.Remedy(c.Namespace, t.Daemon)
+func obstacleRemedy(c inventory.Cluster, t inventory.Takeover) advice.Text {
+	fix := t.Obstacle.Remedy(c.Namespace, t.Daemon)
 	switch code := t.Obstacle.Code; {
 	case code == reason.SettingInvalid && c.Provider.Name == v1alpha1.ProviderRange:
-		fix = "Remove the annotation, and take the cluster over with the mcs provider. You can change the provider " +
-			"afterwards (" + advice.Docs + "set-up/range.md#change-the-range-or-the-provider)."
+		fix = advice.Say("Remove the annotation, and take the cluster over with the mcs provider. You can change " +
+			"the provider afterwards (" + advice.Docs + "set-up/range.md#change-the-range-or-the-provider).")
 	case code == reason.ExportMissing, code == reason.AddressDrifted:
-		fix = "Don't restart the daemon. " + reason.RestoreAddresses
+		fix = advice.Say("Don't restart the daemon. " + reason.RestoreAddresses)
 	}
 	meanwhile := stayInRooksMode
 	if t.Stage == inventory.TakeoverOutOfOrder {
 		meanwhile = "Set " + modeSetting + " to true again for now, so that Rook gives the OSDs their global IPs."
 	}
 	// The fix comes last, because it can end with a command.
-	return fmt.Sprintf("Don't begin or continue the takeover yet (%s). %s To go on with the takeover, fix this "+
+	return advice.Say("Don't begin or continue the takeover yet (%s). %s To go on with the takeover, fix this "+
 		"first. %s", reason.TakeoverPage, meanwhile, fix)
 }
 
@@ -112,7 +112,7 @@ func takeoverEffects(t inventory.Takeover) string {
 }
 
 // enableForTakeover returns the advice to enable the namespace in a way that doesn't restart any daemon.
-func enableForTakeover(namespace string, t inventory.Takeover) string {
+func enableForTakeover(namespace string, t inventory.Takeover) advice.Text {
 	if len(t.Unmigrated) > 0 || !t.IsVerified {
 		return advice.EnableSuspended(namespace).After("This command enables the namespace with the migration " +
 			"suspended, and plan then shows what to do next")

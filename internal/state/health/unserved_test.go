@@ -44,7 +44,7 @@ func TestADaemonIsOnlyOKWhileItsAddressIsServed(t *testing.T) {
 			require.Equal(t, c.want, found.Code)
 			require.Equal(t, reason.Unhealthy, found.Class)
 			require.Contains(t, found.Message, cause)
-			require.Contains(t, found.Remedy, "annotate service "+name)
+			require.Contains(t, found.Remedy.Words, "annotate service "+name)
 		})
 	}
 }

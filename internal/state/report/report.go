@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
@@ -25,13 +26,18 @@ func ClusterReference(cluster inventory.Cluster) *unstructured.Unstructured {
 const maxEvent = 1000
 
 // Event emits an event about an object. The code determines the event's reason, and whether it is a warning.
-func Event(events recorder.EventRecorder, about, related runtime.Object, code reason.Code, action, text string) {
+func Event(events recorder.EventRecorder, about, related runtime.Object, code reason.Code, action string,
+	text advice.Text,
+) {
 	kind := corev1.EventTypeNormal
 	if code.Is(reason.Warning) {
 		kind = corev1.EventTypeWarning
 	}
-	events.Eventf(about, related, kind, code.Event(), action, "%s", reason.Shorten(text, maxEvent))
+	events.Eventf(about, related, kind, code.Event(), action, "%s", Note(text))
 }
+
+// Note returns the text as the note of an event.
+func Note(text advice.Text) string { return reason.Shorten(reason.Shown(text), maxEvent) }
 
 // ExportReference returns a reference to a daemon's export, for use as the related object of an event. Without it,
 // events about different daemons would be merged into one series if they have the same reason. It returns nil if name

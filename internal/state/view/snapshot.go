@@ -110,6 +110,7 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (inventory.Snapsh
 	membership, _ := provider.Membership(ctx)
 	s.PeerOverlaps = membership.Overlaps()
 	s.PeerRanges = membership.PeerRanges()
+	s.HasGlobalnet = membership.HasGlobalnet
 	fallbacks := map[string]*corev1.Service{}
 	for i := range s.Fallbacks {
 		fallbacks[inventory.DaemonName(s.Fallbacks[i].Name)] = &s.Fallbacks[i]

@@ -87,8 +87,10 @@ webhooks:
     matchConditions:
       - name: mon-endpoints
         expression: has(request.name) && request.name == 'rook-ceph-mon-endpoints'
+      # Rook never writes white space, quotes or an empty entry, and can't read them either.
       - name: mons-differ
         expression: >-
+          object.?data[?'data'].orValue('').matches('[^]0-9A-Za-z_=:.,[-]|^,|,,|,$') ||
           ['data', 'csi-cluster-config-json'].map(key, [object, oldObject].map(o, o.?data[?key].orValue('')))
           .exists(texts, texts[0] != texts[1] && (texts.exists(text, text.size() > 2048) ||
             [texts.map(text, text.replace(',', '"').split('"').filter(mon, mon.matches('.:[0-9]+$')))

@@ -30,6 +30,9 @@ type Input struct {
 	Allocations map[netip.Addr][]string
 	// Unreachable lists the mons that answer at their ClusterIPs but not at their global IPs.
 	Unreachable []rook.Daemon
+	// IsWithoutGlobalnet is true if Globalnet doesn't run here, and isn't known to have run. Another implementation
+	// needn't route an address through a Service, so a missing one isn't a fault.
+	IsWithoutGlobalnet bool
 }
 
 // Step lists the writes to make for one daemon's fallback Service. They stop at the first failure.
@@ -188,7 +191,8 @@ func sharePort(a, b *corev1.Service) bool {
 //  5. Nothing is written if the daemon may not have a fallback Service, or if the address was never confirmed as its
 //     global IP. An address that now belongs to a peer isn't served either, unless it already is, because the local
 //     clients would lose the daemon.
-//  6. A missing Service is created if nothing else serves the address, or if the mons are unreachable.
+//  6. A missing Service is created if nothing else serves the address, or if the mons are unreachable. That only
+//     happens in a cluster that has or had Globalnet.
 //  7. An existing Service is repaired and kept up to date. It stays even when Globalnet serves the address again.
 func (d *decider) step(daemon inventory.Daemon) Step {
 	existing := daemon.Fallback
@@ -212,6 +216,9 @@ func (d *decider) step(daemon inventory.Daemon) Step {
 	}
 	cause := ""
 	switch {
+	case d.IsWithoutGlobalnet && existing == nil:
+		return Step{}
+	case d.IsWithoutGlobalnet && daemon.Export.Ready() && daemon.Export.GlobalIP == address:
 	case d.isProbeFailing:
 		cause = v1alpha1.CauseMonsUnreachable
 	case !isServed:

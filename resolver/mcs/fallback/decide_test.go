@@ -242,6 +242,9 @@ func TestDecide(t *testing.T) {
 			func(s *state) { s.hasFallback(s.mon, ""); s.hasFallback(s.osd, v1alpha1.CauseMonsUnreachable) },
 			[]string{"osd-0: apply 242.0.0.2 ()"},
 		},
+		"another implementation doesn't need Services": {
+			func(s *state) { s.IsWithoutGlobalnet = true; s.loseOSDService(); s.Services = nil }, nil,
+		},
 		"a mon is unreachable because it has lost its own address": {
 			func(s *state) { s.Unreachable, s.Services = []rook.Daemon{monA}, s.Services[1:] }, []string{servesMon},
 		},

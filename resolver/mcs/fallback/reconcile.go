@@ -21,6 +21,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
@@ -178,9 +179,14 @@ func (r *Reconciler) reconcileNamespace(
 	if err != nil {
 		return err
 	}
+	stored, err := r.Store.Objects(ctx, namespace)
+	if err != nil {
+		return err
+	}
+	hadGlobalnet := slices.ContainsFunc(stored, func(o store.Object) bool { return o.Status.Globalnet })
 	input := Input{
 		Snapshot: snapshot, Ranges: r.Ranges, Services: inRanges.Items, Unreachable: r.Unreachable(namespace),
-		Allocations: allocations,
+		Allocations: allocations, IsWithoutGlobalnet: !snapshot.HasGlobalnet && !hadGlobalnet,
 	}
 	var denied *inventory.Denial
 	var failed []error
@@ -205,7 +211,7 @@ func (r *Reconciler) reconcileNamespace(
 		r.Store.ClearDenial(namespace, task)
 	case r.Store.SetDenial(namespace, task, *denied, r.Now()) && snapshot.Cluster != nil:
 		report.Event(r.Events, report.ClusterReference(*snapshot.Cluster), nil, reason.WriteDenied, denied.Action(),
-			"CephCluster "+snapshot.Cluster.Name+" "+denied.State(namespace).String())
+			advice.Say("CephCluster %s %s", snapshot.Cluster.Name, denied.State(namespace)))
 	}
 	return errors.Join(failed...)
 }
@@ -250,6 +256,6 @@ func (r *Reconciler) report(ctx context.Context, snapshot inventory.Snapshot, s 
 	if snapshot.Enabled && snapshot.Cluster != nil {
 		service := kube.Named(services.Kind, snapshot.Namespace, inventory.BalancerName(s.Daemon))
 		report.Event(r.Events, report.ClusterReference(*snapshot.Cluster), service, state.Code, "Serve",
-			text)
+			state.Advised(text))
 	}
 }
