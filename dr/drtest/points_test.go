@@ -227,11 +227,13 @@ func TestPointsAreUnverifiedFromARestartUntilTheNextEqual(t *testing.T) {
 		h.note("a", w.east.image("a").Newest())
 		h.settle()
 		h.advance("fourth")
+		h.advance("fifth")
 		var marks []bool
 		for _, p := range w.west.pointsOf("a") {
 			marks = append(marks, p.IsUnverified)
 		}
-		require.Equal(t, []bool{false, true, true, false}, marks)
+		// No verification came before the damage, and the fourth point is from during the repair.
+		require.Equal(t, []bool{true, true, true, true, false}, marks)
 		h.requireExactPoints("a")
 	})
 }

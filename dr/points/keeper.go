@@ -79,8 +79,6 @@ type memory struct {
 	succession succession
 	// requested is when the request is known to have begun, and ready when the next point could first have been taken.
 	requested, ready time.Time
-	// equal is the time of the last verification that has been seen to find no damage.
-	equal time.Time
 	// err is why the last attempt has failed, and retry is the time of the next one.
 	err   error
 	retry time.Time
@@ -398,18 +396,13 @@ func (k *Keeper) delete(ctx context.Context, batch []target) []error {
 }
 
 // markSuspects marks the points that can have the damage which a verification has found. Nobody knows when it began, so
-// those are all points since the copy was last equal.
+// those are all points since the copy was last equal. The mark outlasts the record of that damage.
 func (k *Keeper) markSuspects(ctx context.Context, s *subject) error {
-	if s.memory == nil || s.Verification == nil {
-		return nil
-	}
-	if s.Verification.Result != volume.Different {
-		s.memory.equal = s.Verification.Time
+	if s.memory == nil {
 		return nil
 	}
 	for _, p := range s.points {
-		// The verification has read a snapshot from up to one interval before it began.
-		if !p.IsFinished() || p.IsDamaged || p.Time.Before(s.memory.equal.Add(-s.Interval)) {
+		if !p.IsFinished() || p.IsDamaged || !s.Verification.MayHaveDamaged(p.Time) {
 			continue
 		}
 		p.IsUnverified, p.IsDamaged = true, true

@@ -42,6 +42,7 @@ func recordVerification(ctx context.Context, r *run.Runner, t *Task) error {
 	if last != nil && isOutdated(record, *last, time.Now()) {
 		return nil
 	}
+	record.LastDamage = lastDamage(record, last, time.Now())
 	// The copy's cluster comes first, because it needs the result in a disaster.
 	for _, s := range t.Reversed().Sides() {
 		if s.Cluster.IsReadOnly {
@@ -69,4 +70,25 @@ func isOutdated(record, last records.Verification, now time.Time) bool {
 	}
 	// A time in the future is from a wrong clock.
 	return lastTime.After(record.AsOf()) && !lastTime.After(now)
+}
+
+// lastDamage returns the period of the damage that a new record is about, or else that of the last record, which can be
+// nil.
+func lastDamage(record records.Verification, last *records.Verification, now time.Time) volume.DamagePeriod {
+	if last == nil {
+		last = &records.Verification{}
+	}
+	period := last.LastDamage
+	hasSeenDamage := record.Result == volume.Different || !record.DamageSeen.IsZero()
+	if !hasSeenDamage && last.Result != volume.Different {
+		return period
+	}
+	if last.Result == volume.Equal {
+		period.Since = last.DataTime
+	}
+	period.Until = time.Time{}
+	if record.Result != volume.Different {
+		period.Until = now.UTC().Truncate(time.Second)
+	}
+	return period
 }

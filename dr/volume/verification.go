@@ -48,6 +48,24 @@ type Verification struct {
 	// TrimmedBytes is the size of the ranges in which the copy only differs because a file system has trimmed the
 	// original. They aren't damage.
 	TrimmedBytes int64 `json:"trimmedBytes,omitempty"`
+	// LastDamage outlasts a repair, which doesn't change the recovery points that were taken in the meantime.
+	LastDamage DamagePeriod `json:"lastDamage,omitzero"`
+}
+
+// DamagePeriod is the time in which a copy can have had the damage that a verification has found.
+type DamagePeriod struct {
+	// Since is the time of the data that the copy had when it was last equal before, or zero.
+	Since time.Time `json:"since,omitzero"`
+	// Until is when the copy was equal again. It is zero while the damage lasts.
+	Until time.Time `json:"until,omitzero"`
+}
+
+// MayHaveDamaged returns whether the last damage can be in the copy's data of this time. v can be nil.
+func (v *Verification) MayHaveDamaged(data time.Time) bool {
+	if v == nil || data.Before(v.LastDamage.Since) {
+		return false
+	}
+	return v.Result == Different || data.Before(v.LastDamage.Until)
 }
 
 // DescribeDamage returns a sentence, without a period, about a result that is Different.
