@@ -15,6 +15,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
+	"github.com/rook-clusterset/rook-clusterset/dr/verify"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -261,5 +262,72 @@ func TestPruneDoubtsAPVCThatAPodWaitsFor(t *testing.T) {
 		require.False(t, w.east.image("b").Exists())
 		w.command().accepting(volume.DeletedByMistakeDoubt).must(runPrune)
 		require.False(t, w.east.image("a").Exists())
+	})
+}
+
+func TestFailbackToAClusterThatNeverHeardOfTheFailoverIsDoubted(t *testing.T) {
+	t.Parallel()
+	withModel(t, func(t *testing.T, w *world) {
+		w.withProtected("a").afterDisaster()
+		time.Sleep(time.Minute)
+		require.NoError(t, w.link.Cut(t.Context()))
+		w.west.isDown.Store(true)
+		_ = w.command().requireDoubt(forceEast, volume.OutdatedDoubt, "a")
+
+		w.command().accepting(volume.OutdatedDoubt).must(forceEast)
+		w.east.write("a", "after the second disaster")
+		w.repair()
+		w.west.isDown.Store(false)
+		_ = w.command().requireDoubt(discardEast, volume.NewerDataDoubt, "a")
+		_ = w.command().requireDoubt(forceWest, volume.OutdatedDoubt, "a")
+	})
+}
+
+func TestSetIsDoubtedAfterARepairThatNoAgentHasSeen(t *testing.T) {
+	t.Parallel()
+	withModel(t, func(t *testing.T, w *world) {
+		g := w.withGroup("a", "b")
+		g.interval("one")
+		w.spoil("a")
+		require.NoError(t, g.takeSet())
+		g.mirrorAll("a", "b")
+		g.round()
+		time.Sleep(time.Second)
+		w.command().must(verifyWith(verify.Options{Repair: true}))
+		w.disaster()
+		_ = w.command().requireDoubt(forceWest, volume.DamagedDoubt, "a")
+	})
+}
+
+func TestGroupGetsItsSetInARecreatedNamespace(t *testing.T) {
+	t.Parallel()
+	withModel(t, func(t *testing.T, w *world) {
+		set, _ := w.withGroup("a", "b").interval("one")
+		w.disaster()
+		w.west.remove(claimNamed("a"), claimNamed("b"), volumeNamed("a"), volumeNamed("b"),
+			&corev1.Namespace{Name: "shop"})
+		w.west.add(&corev1.Namespace{Name: "shop"})
+		w.command().must(forceWest)
+		for name, want := range set {
+			requireData(t, want, w.west.read(name), name)
+		}
+	})
+}
+
+func TestGroupThatOnlyTheFirstClusterKnowsIsDoubted(t *testing.T) {
+	t.Parallel()
+	withModel(t, func(t *testing.T, w *world) {
+		w.withProtected("a", "b").startAgents()
+		w.east.askForGroup("true")
+		_ = w.command().requireDoubt(forceWest, volume.NoSetDoubt, "a", "b")
+	})
+}
+
+func TestPruneDoubtsAPVCThatWasCreatedAgain(t *testing.T) {
+	t.Parallel()
+	withModel(t, func(t *testing.T, w *world) {
+		w.withProtected("a").east.replaceClaim()
+		_ = w.command().requireDoubt(runPrune, volume.DeletedByMistakeDoubt, "a")
+		require.True(t, w.east.image("a").Exists())
 	})
 }

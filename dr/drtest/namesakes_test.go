@@ -12,6 +12,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/failover"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 	plugin "github.com/rook-clusterset/rook-clusterset/plugin/volume"
 )
@@ -135,7 +136,7 @@ func TestNameOfAPVCMeansTheVolumeInUse(t *testing.T) {
 		require.Contains(t, w.command("a").must(toWest), "a ("+pvOf("a")+"): skipped")
 		require.Equal(t, volumeNamed("second").Name, get(w.west, claimNamed("a")).Spec.VolumeName)
 
-		w.command("a").must(runPrune)
+		w.command("a").accepting(volume.DeletedByMistakeDoubt).must(runPrune)
 		require.False(t, w.east.image("a").Exists())
 		require.True(t, w.west.isMountable("second"))
 	})
@@ -266,7 +267,8 @@ func TestVolumeThatWasLeftBehindStaysReleased(t *testing.T) {
 		w.east.deleteClaim("a")
 		w.command().withReleased(failover.LeaveReleased).must(toWest)
 		w.disaster()
-		require.Contains(t, w.command().must(forceWest), "a: skipped: it is released")
+		require.Contains(t, w.command().accepting(volume.OutdatedDoubt).must(forceWest),
+			"a: skipped: it is released")
 	})
 }
 

@@ -17,6 +17,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/unprotect"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
 func (s *site) editClass(change func(*storagev1.StorageClass)) {
@@ -177,8 +178,9 @@ func TestForceReportsAVolumeThatNoPodCanMount(t *testing.T) {
 		w.mirror(w.east, w.west, "a")
 		w.disaster()
 		require.ErrorContains(t, forceWest(w.command()), "for pool ID 1")
+		// The record of the failover goes with the PersistentVolume.
 		w.west.remove(claimNamed("a"), volumeNamed("a"))
-		w.command().withReleased(failover.MoveReleased).must(forceWest)
+		w.command().withReleased(failover.MoveReleased).accepting(volume.OutdatedDoubt).must(forceWest)
 		w.west.requireUsable("a", w.east.read("a"))
 	})
 }

@@ -132,6 +132,7 @@ func (p *Promoter) steps() []run.Step[*Takeover] {
 		p.PlanningSteps(),
 		[]run.Step[*Takeover]{
 			{Name: "check", Each: refuseInterruptedRestore, IsIndependent: true},
+			{Name: "check", All: p.doubtIfNothingMoves, IsIndependent: true},
 			{Name: "choose the sets", All: p.chooseSets, IsIndependent: true},
 			{Name: "confirm", All: p.showAndConfirm},
 		},

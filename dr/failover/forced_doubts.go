@@ -64,6 +64,30 @@ func (p *Promoter) doubtIfTakenOver(ctx context.Context, t *Takeover) error {
 	return nil
 }
 
+// doubtIfNothingMoves doubts volumes that are all primary already, while nothing is known about the other cluster. The
+// user expects the application to be there, so a failover that this cluster has never heard of may have moved it. That
+// doesn't apply beside volumes that do move, because a pair of clusters can mirror in both directions.
+func (p *Promoter) doubtIfNothingMoves(_ context.Context, takeovers []*Takeover) error {
+	hasMoved := func(t *Takeover) bool { return t.Image.Phase() != rbd.Primary || t.LastForcedFailover() != nil }
+	if slices.ContainsFunc(takeovers, hasMoved) {
+		return nil
+	}
+	for _, t := range takeovers {
+		if t.Peer != nil || t.isOutdated {
+			continue
+		}
+		t.isOutdated = true
+		t.Owner.AddDoubt(volume.Doubt{
+			Kind: volume.OutdatedDoubt,
+			Text: fmt.Sprintf("it is already primary in %[1]s without a forced failover, and its image in %[2]s can't "+
+				"be read. If %[2]s has taken it over in the meantime, %[1]s only has the data from before that",
+				t.Cluster.Name, p.Lost.Name),
+			Remedy: fmt.Sprintf("If the application last ran in %s, it doesn't need a failover", t.Cluster.Name),
+		})
+	}
+	return nil
+}
+
 // failoverInLost returns the record of a forced failover to the other cluster, or nil. If that cluster doesn't answer,
 // it is the one that the volume agent has last seen there.
 func (t *Takeover) failoverInLost(ctx context.Context) (*volume.FailoverRecord, error) {
@@ -143,10 +167,7 @@ func (t *Takeover) doubtIfDamaged() {
 
 // DoubtIfPointDamaged doubts a recovery point that can have the damage which a verification has found.
 func (t *Takeover) DoubtIfPointDamaged(point records.Point) {
-	last := t.Owner.Verification
-	// A point from an earlier release is only marked as unverified.
-	isSuspect := last != nil && last.Result == volume.Different && point.IsUnverified
-	if point.IsDamaged || isSuspect {
+	if point.IsDamaged || t.Owner.Verification.MayHaveDamaged(point.Time) {
 		t.Owner.AddDoubt(volume.Doubt{Kind: volume.DamagedDoubt, Text: fmt.Sprintf("a verification has found damage "+
 			"in the copy, which the data of %s can have too", point.DataTime)})
 	}

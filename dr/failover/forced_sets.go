@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/group"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
@@ -42,13 +43,23 @@ func (p *Promoter) readSets(ctx context.Context, takeovers []*Takeover) error {
 	p.sets = map[string]keptSets{}
 	for namespace, selected := range byNamespace(takeovers) {
 		annotations, err := observe.GroupAnnotations(ctx, selected[0].Side)
-		if err == nil && !annotations.IsOn() {
+		if p.Lost.Err == nil {
+			inLost, _ := p.Lost.Namespace(ctx, namespace)
+			annotations = append(annotations, inLost.Annotations[v1alpha1.ConsistencyGroupAnnotation])
+		}
+		withoutPV := volume.Filter(volume.Destinations(selected), func(s *volume.Side) bool { return !s.HasPV() })
+		// A namespace that has been created again has lost its annotation together with the standbys.
+		mayHaveLostAnnotation := len(withoutPV) > 0 && !annotations.IsOff()
+		if err == nil && !annotations.IsOn() && !mayHaveLostAnnotation {
 			continue
 		}
 		kept := keptSets{err: err}
 		if err == nil {
-			kept.points, kept.err = points.ReadOfGroup(ctx, selected[0].Side)
+			kept.points, kept.err = points.ReadOfGroup(ctx, selected[0].Side, withoutPV...)
 			kept.newest = kept.points.NewestComplete()
+		}
+		if kept.err == nil && !annotations.IsOn() && !kept.newest.Exists() {
+			continue
 		}
 		p.sets[namespace] = kept
 	}

@@ -73,10 +73,10 @@ func readOne(ctx context.Context, s *volume.Side, name string) (List, error) {
 }
 
 // ReadOfGroup returns the points of the volumes that are in the same consistency group as the side, or would be if its
-// namespace were one. Each pool is read once.
-func ReadOfGroup(ctx context.Context, s *volume.Side) (group.Points, error) {
+// namespace were one. Each pool is read once. others are members that may have lost their PersistentVolumes.
+func ReadOfGroup(ctx context.Context, s *volume.Side, others ...*volume.Side) (group.Points, error) {
 	found := group.Points{}
-	for _, member := range group.Members(s.Cluster, s.Owner.Key.Namespace) {
+	for _, member := range slices.Concat(group.Members(s.Cluster, s.Owner.Key.Namespace), others) {
 		all, err := readOnce(ctx, member)
 		if err != nil {
 			return nil, err

@@ -207,7 +207,10 @@ func doubtDeletion(ctx context.Context, v *volume.Volume) error {
 	case s.IsUnused():
 		doubt.Text = fmt.Sprintf("no pod has been seen using it since it moved to %s, so a deployment tool may have "+
 			"deleted its PVC by mistake", s.Cluster.Name)
-	case waiting >= 0 && s.Rival() == nil:
+	case s.Rival() != nil:
+		doubt.Text = fmt.Sprintf("a new PVC of the same name in %s doesn't have this volume, so a deployment tool may "+
+			"have deleted the PVC by mistake and created it again", s.Cluster.Name)
+	case waiting >= 0:
 		doubt.Text = fmt.Sprintf("pod %s in %s is waiting for its PVC, which may have been deleted by mistake",
 			pods[waiting].Name, s.Cluster.Name)
 	default:

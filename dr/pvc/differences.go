@@ -93,6 +93,11 @@ func (v *Volume) differingClaimFields(source *Volume) []string {
 		field, _, _ := strings.Cut(path, ".")
 		fields = append(fields, field)
 	}
+	// A smaller request is only behind, but a larger one can't be bound or applied again.
+	if v.Claim.Spec.Resources.Requests.Storage().Cmp(*source.Claim.Spec.Resources.Requests.Storage()) > 0 &&
+		v.Claim.Spec.Resources.Requests.Storage().Cmp(*v.PV.Spec.Capacity.Storage()) > 0 {
+		fields = append(fields, "resources")
+	}
 	return slices.Compact(fields)
 }
 

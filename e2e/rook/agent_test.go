@@ -306,7 +306,8 @@ func (p *part) protectTowardsEast(ctx context.Context, pt rig.Point) {
 		return nil
 	}))
 
-	pt.Notef("%s", t.RunPages("prune", rig.Edit{Pattern: "--all", Text: "--all --yes"}))
+	pt.Notef("%s", t.RunPages("prune",
+		rig.Edit{Pattern: "--all", Text: "--all --yes --accept=deleted-by-mistake"}))
 	// East also has the template, which has opted out.
 	for c, count := range map[*rig.CephCluster]int{p.EastCeph: 3, p.WestCeph: 2} {
 		require.Len(pt, strings.Fields(rig.Need(c.Shell.Run(ctx, nil, "rbd", "ls", "mirrored"))(pt)), count, c.ID)

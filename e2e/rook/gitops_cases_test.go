@@ -124,7 +124,8 @@ func (g *gitOpsPart) rebindShadowed(ctx context.Context, pt rig.Point) {
 	require.Contains(pt, west.volumes(), own)
 	waitUntilProtected(t, "-n shadowed")
 	inWest.waitFor("absent(" + alert + ")")
-	pt.Notef("%s", t.Run("kubectl rook-clusterset volume prune east west -n shadowed --all --yes"))
+	pt.Notef("%s", t.Run(
+		"kubectl rook-clusterset volume prune east west -n shadowed --all --yes --accept=deleted-by-mistake"))
 	require.Equal(pt, []string{east.volume()}, west.volumes())
 
 	// After a forced failover, the PVC is replaced before the application has started.
