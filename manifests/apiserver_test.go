@@ -376,6 +376,12 @@ func TestWebhooksReceiveOnlyChangesOfAddresses(t *testing.T) {
 			[]string{"b=242.0.0.10:6789", "a=242.0.0.9:6789"},
 			[]string{"a=242.0.0.10:6789"},
 		},
+		{
+			"mon-endpoints", configMap(rook.MonEndpointsName, "data"),
+			[]string{"a=242.0.0.9:6789", "b=[fd00::1]:3300"},
+			[]string{"b=[fd00::1]:3300", "a=242.0.0.9:6789"},
+			[]string{"b=[fd00::1]:3300", "a=10.96.0.6:6789\n"},
+		},
 		{"mon-endpoints", configMap(rook.MonEndpointsName, rook.EndpointsCSIKey), csi, sameCSI, changedCSI},
 		{"csi-config", configMap(rook.CSIConfigName, rook.EndpointsCSIKey), csi, sameCSI, changedCSI},
 		{"ceph-config", func(hosts ...string) client.Object {

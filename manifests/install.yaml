@@ -341,7 +341,8 @@ spec:
                         is not used.
                       type: string
                     refusedDetail:
-                      description: RefusedDetail has the details of the refusal.
+                      description: RefusedDetail has the details of the refusal. Only
+                        the first ten daemons with the same refusal have them.
                       type: string
                     withdrawnIP:
                       description: |-
@@ -353,9 +354,18 @@ spec:
                   more than their global IP to be stored.
                 type: object
                 x-kubernetes-map-type: atomic
+              globalnet:
+                description: |-
+                  Globalnet is true once Submariner's Globalnet has been seen. It stays true, so that the daemons still get
+                  fallback Services after Submariner has been uninstalled.
+                type: boolean
               migration:
                 description: Migration is the state of the migration to global IPs.
                 properties:
+                  command:
+                    description: Command is the kubectl command with which an admin
+                      can end the wait, if there is one for this case.
+                    type: string
                   daemon:
                     description: Daemon is the Deployment that the current step is
                       about. It is empty if the step is about the whole cluster.
@@ -1358,8 +1368,10 @@ webhooks:
     matchConditions:
       - name: mon-endpoints
         expression: has(request.name) && request.name == 'rook-ceph-mon-endpoints'
+      # Rook never writes white space, quotes or an empty entry, and can't read them either.
       - name: mons-differ
         expression: >-
+          object.?data[?'data'].orValue('').matches('[^]0-9A-Za-z_=:.,[-]|^,|,,|,$') ||
           ['data', 'csi-cluster-config-json'].map(key, [object, oldObject].map(o, o.?data[?key].orValue('')))
           .exists(texts, texts[0] != texts[1] && (texts.exists(text, text.size() > 2048) ||
             [texts.map(text, text.replace(',', '"').split('"').filter(mon, mon.matches('.:[0-9]+$')))

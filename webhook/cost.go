@@ -50,7 +50,11 @@ func measure(body []byte, mayBeLong func(jsontext.Pointer) bool) (int64, error) 
 		jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
 	var decoded int64
 	for _, b := range body {
-		if b >= utf8.RuneSelf || strings.IndexByte("<>&", b) >= 0 {
+		switch {
+		case b == ',':
+			// Some strings are lists or JSON themselves, such as the CSI configuration.
+			decoded += memberCost / 2
+		case b >= utf8.RuneSelf || strings.IndexByte("<>&", b) >= 0:
 			decoded += escapeCost
 		}
 	}

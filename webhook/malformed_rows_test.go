@@ -16,7 +16,7 @@ func malformedInputs() []malformed {
 func malformedReviews() []malformed {
 	return []malformed{
 		{name: "an empty body", from: "osd", raw: "", wanted: "400"},
-		{name: "an open brace", from: "osd", raw: "{", wanted: "refused with 400"},
+		{name: "an open brace", from: "osd", raw: "{", wanted: "400"},
 		{name: "an empty object", from: "osd", raw: "{}", wanted: "allowed already_right"},
 		{name: "null", from: "osd", raw: "null", wanted: "400"},
 		{name: "a list of reviews", from: "osd", raw: "[{}]", wanted: "400"},
@@ -39,7 +39,7 @@ func malformedReviews() []malformed {
 		{
 			name: "a review cut off midway", from: "osd",
 			raw:    `{"kind":"AdmissionReview","apiVersion":"admission.k8s.io/v1","request":{"uid":"u","obj`,
-			wanted: "refused with 400",
+			wanted: "400",
 		},
 		{
 			name: "two reviews in one body", from: "osd",
@@ -49,15 +49,15 @@ func malformedReviews() []malformed {
 		{
 			name: "text behind the review", from: "osd",
 			raw:    `{"kind":"AdmissionReview","apiVersion":"admission.k8s.io/v1","request":{"uid":"u"}} tail`,
-			wanted: "refused with 400",
+			wanted: "400",
 		},
 		{name: "a byte order mark before it", from: "osd", raw: "\ufeff{}", wanted: "400"},
-		{name: "a NUL byte in it", from: "osd", raw: "{\"kind\":\"Admission\x00Review\"}", wanted: "refused with 400"},
+		{name: "a NUL byte in it", from: "osd", raw: "{\"kind\":\"Admission\x00Review\"}", wanted: "400"},
 		{name: "bytes that are no UTF-8", from: "osd", raw: "{\"kind\":\"\xff\xfe\"}", wanted: "allowed already_right"},
 		{name: "YAML", from: "osd", raw: "kind: AdmissionReview\n", wanted: "400"},
 		{
 			name: "a hundred thousand open lists", from: "osd", raw: `{"x":` + strings.Repeat("[", 100_000),
-			wanted: "refused with 400",
+			wanted: "413",
 		},
 		{name: "a hundred thousand open objects", from: "osd", raw: strings.Repeat(`{"x":`, 100_000), wanted: "413"},
 		{
@@ -121,7 +121,7 @@ func malformedReviews() []malformed {
 		},
 		{
 			name: "a namespace of a mebibyte", from: "osd", edit: at("request.namespace", strings.Repeat("n", 1<<20)),
-			wanted: "allowed namespace_not_enabled",
+			wanted: "413",
 		},
 		{
 			name: "a namespace that is a path", from: "osd", edit: at("request.namespace", "../rook-ceph"),
@@ -201,7 +201,7 @@ func malformedNames() []malformed {
 		},
 		{
 			name: "a name of a mebibyte", from: "osd", edit: named("rook-ceph-osd-" + strings.Repeat("3", 1<<20)),
-			wanted: "allowed not_a_rook_daemon",
+			wanted: "413",
 		},
 		{
 			name: "a name with a line break", from: "osd", edit: named("rook-ceph-osd-3\n"),
@@ -453,7 +453,7 @@ func malformedObjects() []malformed {
 		},
 		{
 			name: "mon endpoints with spaces around", from: "endpoints",
-			edit: at("request.object.data.data", " a = 10.96.0.1:6789 "), wanted: "allowed malformed",
+			edit: at("request.object.data.data", " a = 10.96.0.1:6789 "), wanted: "patched endpoints_corrected",
 		},
 		{
 			name: "mon endpoints in Arabic digits", from: "endpoints",

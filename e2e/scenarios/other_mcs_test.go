@@ -1,4 +1,4 @@
-package scenarios
+package scenarios_test
 
 import (
 	"context"
@@ -85,7 +85,6 @@ func flagsOfPage(t *testing.T) (flags []string) {
 
 // TestOtherMCSImplementation follows our messages and the page with the default installation.
 func TestOtherMCSImplementation(t *testing.T) {
-	t.Parallel()
 	implementation := &plainMCS{}
 	packets, err := new(net.ListenConfig).ListenPacket(t.Context(), "udp", "127.0.0.1:0")
 	require.NoError(t, err)

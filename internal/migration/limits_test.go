@@ -18,7 +18,8 @@ func TestMonIsNotStoppedAgainAfterThreeFailures(t *testing.T) {
 	in.Daemons[monA].Export.Migration = inventory.Migration{Failed: 3, RetryAt: now.Add(-24 * time.Hour)}
 	step, why := migration.Next(*in)
 	require.Equal(t, method.Wait, step.Action)
-	require.Contains(t, why.Detail, "`kubectl -n rook-ceph delete cephclusteraddresses my-cluster`")
+	require.Contains(t, why.Remedy("rook-ceph", "").Words,
+		"`kubectl -n rook-ceph delete cephclusteraddresses my-cluster`")
 }
 
 func TestMgrOnTheHostNetworkIsNotMigrated(t *testing.T) {

@@ -201,7 +201,7 @@ func TestStatusWithoutDaemons(t *testing.T) {
 func TestSameProblemOfManyOSDsNeedsFewLines(t *testing.T) {
 	daemons := slices.Repeat([]inventory.Daemon{daemonIn(reason.NoAnswer, "a")}, 1000)
 	lines := strings.Split(strings.TrimSpace(printed(t, newStatusForm(lookedAt, diagnosed(daemons...), nil), "")), "\n")
-	require.Len(t, lines, 1+1000+3+2+2, "the table, the state, its remedy and the summary")
+	require.Len(t, lines, 1+1000+3+3+2, "the table, the state, its remedy and the summary")
 	require.Contains(t, lines[1003], "994 more")
 	require.Equal(t, "1000 daemons: 1000 no_answer", lines[len(lines)-2])
 }

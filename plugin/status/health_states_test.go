@@ -68,7 +68,7 @@ func casesOfNewMons() (cases []stateCase) {
 			reason.UsedByAnother, reason.RangeFull, reason.LoadBalancerUnsuitable,
 			reason.ServedByFallback, reason.NotStarted, reason.AddressDrifted, reason.ExportWithdrawn,
 			reason.PodRejected, reason.ServiceUnexpected, reason.AllocationLost, reason.InternalServiceBroken,
-			reason.InternalServiceDeleted,
+			reason.InternalServiceDeleted, reason.LookupUnconfigured,
 		},
 	} {
 		for _, state := range states {
@@ -161,6 +161,7 @@ func casesOfClusters() []stateCase {
 		fault(reason.NetworkUnsupported, func(in *leader.Input) { in.Cluster.Multus = "multus" }),
 		fault(reason.VersionTooOld, func(in *leader.Input) { in.Cluster.RookVersion = "v1.10.13" }),
 		fault(reason.NoServiceExportKind, func(in *leader.Input) { in.Cluster.Provider.LacksExportKind = true }),
+		fault(reason.MonListMalformed, func(in *leader.Input) { in.List.Malformed = "b=mon-b" }),
 		fault(reason.MoveForeign, func(in *leader.Input) { in.ForeignMove = &inventory.Move{Mon: "a"} }),
 		fault(reason.SettingInvalid, func(in *leader.Input) {
 			in.Cluster.Settings.Mistakes = []string{"it is no JSON"}

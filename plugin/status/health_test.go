@@ -144,7 +144,7 @@ func (m moment) requireClassInCommands(t *testing.T) {
 		summary = " has pending changes"
 	}
 	require.Contains(t, report[0].Found, summary)
-	require.Contains(t, report[0].Do.Words, remedy)
+	require.Contains(t, report[0].Do.Words, remedy.Words)
 
 	if m.Cluster == nil {
 		return

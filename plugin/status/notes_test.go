@@ -97,7 +97,7 @@ func TestStatusReportsAnUnavailableWebhook(t *testing.T) {
 			require.Empty(t, unread)
 			require.Len(t, failures, len(c.want))
 			for i, want := range c.want {
-				require.Contains(t, failures[i], want)
+				require.Contains(t, failures[i].Advised().Words, want)
 			}
 		})
 	}
@@ -115,7 +115,7 @@ func TestStatusReportsADisabledNamespaceWithExports(t *testing.T) {
 		advice.Docs + "operate/operations.md#going-back-to-clusterips)."
 	for _, asked := range []string{"", "rook-ceph"} {
 		form := statusOf(t, c, asked)
-		require.Equal(t, []string{want}, form.Problems)
+		require.Equal(t, want, advice.Join(form.Problems...).Words)
 		require.Equal(t, output.ExitUnhealthy, output.ExitCode(form.verdict()))
 	}
 

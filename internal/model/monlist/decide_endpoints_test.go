@@ -429,11 +429,6 @@ func TestDecideEndpoints(t *testing.T) {
 			message: `mon endpoint "ext-mon-1=203.0.113.9:6789" has an ID that Rook wouldn't give to a mon and ` +
 				`that isn't listed in externalMons`,
 		},
-		"a mon with a space before its ID is allowed": {
-			write: endpointsMap("a=242.0.0.1:6789, b=10.96.0.2:6789"), mons: mons{"a": aCreated, "b": bWaiting},
-			action: admit.Allow, code: reason.Malformed,
-			message: `mon endpoint " b=10.96.0.2:6789" is not of the form ID=IP:PORT`,
-		},
 		"mons with capital letters or digits in their IDs are allowed": {
 			write: endpointsMap("A=10.96.0.1:6789,b2=10.96.0.2:6789"), mons: mons{},
 			action: admit.Allow, code: reason.Malformed,

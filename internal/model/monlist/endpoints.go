@@ -54,9 +54,13 @@ func Parse(data string) ([]Endpoint, error) {
 	if isTooLong(data) {
 		return nil, errTooLong
 	}
+	texts := items(data)
+	if len(texts) == 0 && data != "" {
+		return nil, errors.New("the mon endpoints only consist of separators")
+	}
 	var endpoints []Endpoint
 	var errs []error
-	for _, text := range items(data) {
+	for _, text := range texts {
 		e, err := parseEndpoint(text)
 		if err != nil {
 			errs = append(errs, err)

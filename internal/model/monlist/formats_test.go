@@ -77,7 +77,7 @@ func TestCorrectEndpoints(t *testing.T) {
 			data: "a=242.0.0.2:6789", want: "a=242.0.0.1:6789", wrong: "a=242.0.0.2:6789",
 		},
 		"malformed entries stay": {
-			data: "?,a=10.96.0.1:6789,,b=nowhere", want: "?,a=242.0.0.1:6789,,b=nowhere", wrong: "a=10.96.0.1:6789",
+			data: "?,a=10.96.0.1:6789,,b=nowhere", want: "?,a=242.0.0.1:6789,b=nowhere", wrong: "a=10.96.0.1:6789",
 		},
 		"an empty list stays empty": {},
 	} {

@@ -33,8 +33,7 @@ func FuzzEndpoints(f *testing.F) {
 
 		corrected, wrong, correctErr := monlist.Correct(data, actual)
 		require.Equal(t, err, correctErr)
-		require.Equal(t, strings.Count(data, ","), strings.Count(corrected, ","))
-		if len(wrong) == 0 {
+		if len(wrong) == 0 && data == monlist.Format(endpoints) {
 			require.Equal(t, data, corrected)
 		}
 		twice, wrong, _ := monlist.Correct(corrected, actual)

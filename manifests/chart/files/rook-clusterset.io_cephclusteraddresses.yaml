@@ -271,7 +271,8 @@ spec:
                         is not used.
                       type: string
                     refusedDetail:
-                      description: RefusedDetail has the details of the refusal.
+                      description: RefusedDetail has the details of the refusal. Only
+                        the first ten daemons with the same refusal have them.
                       type: string
                     withdrawnIP:
                       description: |-
@@ -283,9 +284,18 @@ spec:
                   more than their global IP to be stored.
                 type: object
                 x-kubernetes-map-type: atomic
+              globalnet:
+                description: |-
+                  Globalnet is true once Submariner's Globalnet has been seen. It stays true, so that the daemons still get
+                  fallback Services after Submariner has been uninstalled.
+                type: boolean
               migration:
                 description: Migration is the state of the migration to global IPs.
                 properties:
+                  command:
+                    description: Command is the kubectl command with which an admin
+                      can end the wait, if there is one for this case.
+                    type: string
                   daemon:
                     description: Daemon is the Deployment that the current step is
                       about. It is empty if the step is about the whole cluster.
