@@ -13,7 +13,8 @@ import (
 // Health is the health of Ceph in the status of a CephCluster. Rook updates it once a minute (rook v1.20
 // pkg/operator/ceph/cluster/cephstatus.go).
 type Health struct {
-	// Status is HEALTH_OK, HEALTH_WARN or HealthError, or empty if it is not reported yet.
+	// Status is HEALTH_OK, HEALTH_WARN or HealthError, or empty if it is not reported yet. It is HEALTH_WARN if the
+	// only errors are about old keys.
 	Status string
 	// Checks are the codes of the failed health checks, sorted.
 	Checks []string
@@ -32,6 +33,15 @@ type Health struct {
 
 // HealthError is the worst status.
 const HealthError = "HEALTH_ERR"
+
+const healthWarning = "HEALTH_WARN"
+
+// keyChecks are errors in every cluster that was upgraded to Ceph 19.2.6, 20.2.4 or later, until an admin rotates the
+// keys of its daemons. They don't make a restart any riskier, and Rook ignores them too (rook v1.21
+// pkg/operator/ceph/controller/controller_utils.go).
+var keyChecks = []string{
+	"AUTH_INSECURE_SERVICE_KEY_TYPE", "AUTH_INSECURE_ROTATING_SERVICE_KEY_TYPE", "AUTH_INSECURE_SERVICE_TICKETS",
+}
 
 // OSDUnreachable is the health check for OSDs whose addresses are outside Ceph's public_network.
 const OSDUnreachable = "OSD_UNREACHABLE"
@@ -62,6 +72,9 @@ func ReadHealth(u *unstructured.Unstructured) Health {
 	h.Checked = TimeOrNone(checked)
 	details, _, _ := unstructured.NestedMap(content, "details")
 	h.Checks = slices.Sorted(maps.Keys(details))
+	if h.Status == HealthError && hasOnlyKeyErrors(details) {
+		h.Status = healthWarning
+	}
 	// The message is "1/3 mons down, quorum a,b" (Ceph 18.2.7).
 	monDown, _, _ := unstructured.NestedString(details, "MON_DOWN", "message")
 	if _, names, found := strings.Cut(monDown, ", quorum "); found {
@@ -82,6 +95,21 @@ func ReadHealth(u *unstructured.Unstructured) Health {
 		h.Mons += int(number)
 	}
 	return h
+}
+
+// hasOnlyKeyErrors reports whether one of keyChecks is an error, and all other failed checks are only warnings.
+func hasOnlyKeyErrors(details map[string]any) bool {
+	hasError := false
+	for check := range details {
+		if severity, _, _ := unstructured.NestedString(details, check, "severity"); severity == healthWarning {
+			continue
+		}
+		if !slices.Contains(keyChecks, check) {
+			return false
+		}
+		hasError = true
+	}
+	return hasError
 }
 
 // MaxHealthAge is the age after which the health counts as unknown.

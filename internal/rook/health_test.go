@@ -2,6 +2,7 @@ package rook_test
 
 import (
 	"net/netip"
+	"strings"
 	"testing"
 	"time"
 
@@ -128,4 +129,22 @@ func TestOtherKeysOfTheMonEndpointsAreRead(t *testing.T) {
 				"data": "a=242.0.0.1:6789,b=242.0.0.2:6789", "outOfQuorum": "a,b", "externalMons": "x",
 			},
 		}))
+}
+
+func TestOldKeysAloneAreNoError(t *testing.T) {
+	const keys = "AUTH_INSECURE_SERVICE_KEY_TYPE: {severity: HEALTH_ERR}, " +
+		"AUTH_INSECURE_SERVICE_TICKETS: {severity: HEALTH_ERR}"
+	for details, want := range map[string]string{
+		keys: "HEALTH_WARN",
+		keys + ", MON_DOWN: {severity: HEALTH_WARN}":                      "HEALTH_WARN",
+		"AUTH_INSECURE_ROTATING_SERVICE_KEY_TYPE: {severity: HEALTH_ERR}": "HEALTH_WARN",
+		keys + ", OSD_FULL: {severity: HEALTH_ERR}":                       rook.HealthError,
+		keys + ", error: {severity: Urgent}":                              rook.HealthError,
+		"AUTH_INSECURE_SERVICE_TICKETS: {severity: HEALTH_WARN}":          rook.HealthError,
+		"": rook.HealthError,
+	} {
+		health := rook.ReadHealth(written(t, "status: {ceph: {health: HEALTH_ERR, details: {"+details+"}}}"))
+		require.Equal(t, want, health.Status, details)
+		require.Len(t, health.Checks, strings.Count(details, "severity"), "the other checks still count")
+	}
 }
