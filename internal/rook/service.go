@@ -12,6 +12,9 @@ import (
 
 // The msgr1 and msgr2 ports of every daemon other than a mon. Ceph takes the first free ports from 6800, and each pod
 // has its own network namespace, so the ports are always the same.
+//
+// Since 1.21.2, Rook turns msgr1 off once msgr2 is required and no mon has the msgr1 port. An OSD then uses PortV1 for
+// replication, and answers there with msgr2. Only the banner tells which protocol a port has.
 const (
 	PortV1 = 6801
 	PortV2 = 6800

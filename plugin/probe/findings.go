@@ -53,6 +53,10 @@ func printFindings(w io.Writer, findings []cephprobe.Finding, outputFlags *outpu
 		return err
 	}
 	output.PrintFindings(w, problems)
+	if slices.ContainsFunc(findings, func(f cephprobe.Finding) bool { return f.Verdict == cephprobe.Reached }) {
+		output.PrintText(w, "", "A daemon with the verdict reached answers, but its address wasn't checked, because "+
+			"only msgr1 reveals which one it advertises. Run status in its cluster to see that.")
+	}
 	return nil
 }
 

@@ -65,6 +65,7 @@ func (r route) test(cmd *cobra.Command, pods Pods) []cephprobe.Finding {
 	for i := range findings {
 		f := &findings[i]
 		f.From, f.To = r.from.Name, r.to.Name
+		*f = f.WithDeployment(all.advertised[f.Daemon])
 		if r.acceptsUnmigrated && all.unmigrated[f.Daemon] {
 			*f = f.BeforeMigration()
 		}

@@ -33,12 +33,14 @@ type daemons struct {
 	addresses []string
 	// unmigrated has the names of those that aren't meant to advertise their global IPs yet.
 	unmigrated map[string]bool
+	// advertised has the address in the Deployment of each, by its name.
+	advertised map[string]netip.Addr
 	// replaced has the names of the mons in a failover, which can't be tested.
 	replaced []string
 }
 
 func daemonsOf(s inventory.Snapshot) daemons {
-	all := daemons{unmigrated: map[string]bool{}}
+	all := daemons{unmigrated: map[string]bool{}, advertised: map[string]netip.Addr{}}
 	for _, d := range s.Daemons {
 		name := fmt.Sprintf("%s/%s.%s", s.Namespace, d.Daemon.Type, d.Daemon.ID)
 		isOptional := !d.Daemon.Type.IsMonOrOSD() && s.TargetOf(d).Kind != inventory.GlobalIP
@@ -50,6 +52,7 @@ func daemonsOf(s inventory.Snapshot) daemons {
 			all.replaced = append(all.replaced, name)
 		default:
 			all.addresses = append(all.addresses, name+"="+addressOf(d))
+			all.advertised[name] = d.Address
 			if !d.Address.IsValid() || d.LacksGlobalIP() {
 				all.unmigrated[name] = true
 			}

@@ -233,7 +233,7 @@ func TestResultsHaveTheOrderOfTheTargets(t *testing.T) {
 	findings := Run(t.Context(), targets, time.Minute)
 	require.Len(t, findings, len(targets))
 	for _, f := range findings[:len(targets)-1] {
-		require.Equal(t, OK, f.Verdict, f.Description)
+		require.Equal(t, Reached, f.Verdict, f.Description)
 	}
 	require.Equal(t, NoAddress, findings[len(targets)-1].Verdict)
 }

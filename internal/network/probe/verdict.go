@@ -15,6 +15,7 @@ type Verdict string
 // The verdicts.
 const (
 	OK               Verdict = "ok"
+	Reached          Verdict = "reached"
 	NotRouted        Verdict = "no_route"
 	ConnRefused      Verdict = "refused"
 	ConnSwallowed    Verdict = "swallowed"
@@ -46,7 +47,8 @@ var verdicts = map[Verdict]struct {
 	level Level
 	do    advice.Text
 }{
-	OK: {level: LevelOK},
+	OK:      {level: LevelOK},
+	Reached: {level: LevelOK},
 	NotRouted: {
 		LevelFault,
 		advice.Say("either the route to the global IPs is missing, or the Service has no endpoints. Run ip route get ADDRESS on "+
@@ -134,6 +136,10 @@ func Judge(target Target, conversations []Conversation) []Finding {
 		if result.Verdict == ConnRefused && answers && isOptionalPort {
 			continue
 		}
+		// An OSD without msgr v1 uses that port for replication, so no client connects to it.
+		if result.Endpoint.Port() == portOSDV1 && result.Protocol == "v2" && len(conversations) > 1 {
+			continue
+		}
 		if result.Verdict == OK || result.Verdict == LargeFramesLost {
 			want := target.Want
 			if want == 0 {
@@ -151,6 +157,24 @@ func NotProbed(node string, cause error) Finding {
 	f := finding(Target{}, Conversation{Verdict: CouldNotBeProbed, Problem: cause.Error()})
 	f.Node = node
 	return f
+}
+
+// WithDeployment settles the verdict Reached with the address in the daemon's Deployment, which is invalid if the
+// daemon advertises its pod IP.
+func (f Finding) WithDeployment(advertised netip.Addr) Finding {
+	if f.Verdict != Reached {
+		return f
+	}
+	f.Verdict, f.Description = OK, ""
+	if dialed, _ := netip.ParseAddrPort(f.Address); dialed.Addr() != advertised {
+		own := "its pod IP"
+		if advertised.IsValid() {
+			own = advertised.String()
+		}
+		f.Verdict, f.Level = AdvertisesOther, LevelFault
+		f.Description = fmt.Sprintf("its Deployment makes the daemon advertise %s, not %s", own, dialed.Addr())
+	}
+	return f.WithRemedy()
 }
 
 // BeforeMigration returns the finding for a daemon that isn't meant to advertise its global IP yet. It is then enough
@@ -196,7 +220,7 @@ func withoutStandbys(targets []Target, findings [][]Finding) []Finding {
 }
 
 // judge changes the verdict of a conversation if the daemon that answered is of the wrong type, or advertises a
-// different address from the one that was dialed.
+// different address from the one that was dialed, or doesn't say which one it advertises.
 func judge(want Entity, result Conversation, conversations []Conversation) Conversation {
 	// A daemon reports the address that it advertises only by msgr v1.
 	var advertised netip.AddrPort
@@ -209,8 +233,11 @@ func judge(want Entity, result Conversation, conversations []Conversation) Conve
 		result.Verdict = WrongDaemon
 		result.Problem = fmt.Sprintf("the daemon that answers is of type %s, not %s", result.Entity, want)
 	case result.Verdict == LargeFramesLost:
+	case v1 < 0:
+		result.Verdict = Reached
+		result.Problem = "the address that the daemon advertises wasn't checked, because only msgr1 reveals it"
 	case result.Protocol == "v1" && result.Advertised != result.Endpoint,
-		v1 >= 0 && advertised.Addr() != result.Endpoint.Addr():
+		advertised.Addr() != result.Endpoint.Addr():
 		result.Verdict = AdvertisesOther
 		result.Problem = fmt.Sprintf("the daemon advertises %s, not %s", advertised, result.Endpoint)
 	}

@@ -54,9 +54,9 @@ func TestVerdicts(t *testing.T) {
 		"an OSD answers at the port of a mon": {
 			0, []Conversation{answeredV2(v2, EntityOSD)}, []Verdict{WrongDaemon},
 		},
-		"an MDS answers at the port of an OSD": {0, []Conversation{answeredV2(osdV2, EntityMDS)}, []Verdict{OK}},
+		"an MDS answers at the port of an OSD": {0, []Conversation{answeredV2(osdV2, EntityMDS)}, []Verdict{Reached}},
 		"any daemon can answer at another port": {
-			0, []Conversation{answeredV2("242.0.0.10:6808", EntityMgr)}, []Verdict{OK},
+			0, []Conversation{answeredV2("242.0.0.10:6808", EntityMgr)}, []Verdict{Reached},
 		},
 		"another address is advertised": {
 			EntityOSD,
@@ -75,7 +75,15 @@ func TestVerdicts(t *testing.T) {
 			[]Verdict{LargeFramesLost},
 		},
 		"msgr v1 is disabled": {
-			EntityMon, []Conversation{answeredV2(v2, EntityMon), ended(v1, ConnRefused)}, []Verdict{OK},
+			EntityMon, []Conversation{answeredV2(v2, EntityMon), ended(v1, ConnRefused)}, []Verdict{Reached},
+		},
+		"an OSD without msgr v1 replicates at that port": {
+			EntityOSD, []Conversation{answeredV2(osdV2, EntityOSD), answeredV2(osdV1, EntityOSD)}, []Verdict{Reached},
+		},
+		"only the port for replication answers": {
+			EntityOSD,
+			[]Conversation{ended(osdV2, ConnSwallowed), answeredV2(osdV1, EntityOSD)},
+			[]Verdict{ConnSwallowed},
 		},
 		"msgr v2 is disabled": {
 			EntityMon, []Conversation{ended(v2, ConnRefused), answeredV1(v1, v1)}, []Verdict{ConnRefused, OK},
@@ -105,7 +113,7 @@ func TestVerdicts(t *testing.T) {
 		"a firewall drops packets to one port": {
 			EntityMon,
 			[]Conversation{answeredV2(v2, EntityMon), ended(v1, ConnSwallowed)},
-			[]Verdict{OK, ConnSwallowed},
+			[]Verdict{Reached, ConnSwallowed},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -113,7 +121,7 @@ func TestVerdicts(t *testing.T) {
 			var got []Verdict
 			for _, f := range findings {
 				got = append(got, f.Verdict)
-				require.Equal(t, f.Level == LevelOK, f.Description == "", "only failures are reported")
+				require.Equal(t, f.Verdict == OK, f.Description == "", "every other verdict is explained")
 				require.Equal(t, f.Level == LevelOK, f.Do.Words == "")
 			}
 			require.Equal(t, c.is, got)

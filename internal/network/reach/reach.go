@@ -178,7 +178,7 @@ func (c Checker) compare(ctx context.Context, r Route, podIP netip.Addr) Result 
 var errOtherDaemon = errors.New("another daemon answers")
 
 // verify connects to each port. It returns an error if a port doesn't answer, or if the daemon there names a different
-// address from advertised.
+// address from advertised. A daemon without msgr1 names none, so that only the objects show whose address it is.
 func (c Checker) verify(ctx context.Context, address, advertised netip.Addr, ports ...uint16) error {
 	for _, port := range ports {
 		named, err := c.Connect(ctx, netip.AddrPortFrom(address, port), Timeout)
