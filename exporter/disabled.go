@@ -16,7 +16,7 @@ const (
 )
 
 // runDisabled handles a request in a namespace that isn't enabled. It doesn't change anything, but emits an event if
-// managed exports remain there.
+// managed exports remain there, or if Rook's own mode can't work there.
 func (c clusterReconciler) runDisabled(ctx context.Context, req request) (time.Duration, error) {
 	if req.Name != "" {
 		// A single event covers all exports, so hand over to the request for the whole namespace.
@@ -30,6 +30,11 @@ func (c clusterReconciler) runDisabled(ctx context.Context, req request) (time.D
 		return 0, err
 	}
 	if len(remaining) == 0 {
+		var events []clusterEvent
+		if skip := c.cluster.SkipReason(); skip.Code == reason.RooksModeWithoutID {
+			events = append(events, c.problemEvent(skip))
+		}
+		c.emitIfChanged(ctx, "", events)
 		return 0, nil
 	}
 	// The cache may be stale, so confirm with the API server before warning the admin.

@@ -80,3 +80,17 @@ func TestRequestsOfAnUnnamedNamespaceAreIgnored(t *testing.T) {
 	require.Empty(t, l.writes)
 	require.Empty(t, l.events)
 }
+
+func TestRooksModeWithoutAClusterIDIsReportedWithoutTheLabel(t *testing.T) {
+	l := newLoop(t, enabledNamespace(), cephClusterObject(func(o map[string]any) {
+		o["spec"] = map[string]any{"network": map[string]any{"multiClusterService": map[string]any{"enabled": true}}}
+	}))
+	l.relabel(nil)
+	_, writes, events := l.reconcile()
+	require.Empty(t, writes)
+	require.Len(t, events, 1)
+	require.Contains(t, events[0], "without a clusterID, and in that state Rook never creates a mon")
+	require.Contains(t, events[0], "give namespace rook-ceph the label rook-clusterset.io/enabled=true")
+	_, _, events = l.reconcile()
+	require.Empty(t, events)
+}

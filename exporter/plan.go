@@ -118,9 +118,14 @@ type clusterEvent struct {
 	summary string
 	// action is the action field of the event. It defaults to Export.
 	action string
+	// message, if set, is the whole text.
+	message string
 }
 
 func (n clusterEvent) text() string {
+	if n.message != "" {
+		return n.message
+	}
 	text := n.subject + " " + n.code.Sentence()
 	if n.detail != "" {
 		text += ": " + n.detail

@@ -197,9 +197,8 @@ func (c clusterReconciler) runOrphan(ctx context.Context, daemon rook.Daemon) (t
 //  3. It corrects wrong addresses in Rook's mon endpoints.
 //  4. It asks Rook to reload the mon endpoints if the operator still has old addresses in memory.
 func (c clusterReconciler) runCluster(ctx context.Context) (time.Duration, error) {
-	subject := "CephCluster " + c.cluster.Namespace + "/" + c.cluster.Name
 	if state := c.cluster.SkipReason(); state.Code != "" {
-		c.emitIfChanged(ctx, "", []clusterEvent{{code: state.Code, subject: subject, detail: state.Detail}})
+		c.emitIfChanged(ctx, "", []clusterEvent{c.problemEvent(state)})
 		c.state.SetSharedInput(nil)
 		return 0, nil
 	}
@@ -218,12 +217,12 @@ func (c clusterReconciler) runCluster(ctx context.Context) (time.Duration, error
 		ForeignMove: moves[inventory.ForeignMove],
 	}
 	for _, why := range known.ClusterProblems() {
-		events = append(events, clusterEvent{code: why.Code, subject: subject, detail: why.Detail})
+		events = append(events, c.problemEvent(why))
 	}
 	if !c.cluster.AcceptsAny(in.GlobalCIDRs) {
-		events = append(events, clusterEvent{
-			code: reason.OutsideNetwork, subject: subject, detail: "public_network is " + c.cluster.PublicNetwork,
-		})
+		events = append(events, c.problemEvent(reason.Reason{
+			Code: reason.OutsideNetwork, Detail: "public_network is " + rook.Quote(c.cluster.PublicNetwork),
+		}))
 	}
 	c.emitIfChanged(ctx, "", events)
 	if err := c.enqueueAll(ctx, problem); err != nil {
@@ -242,6 +241,17 @@ func (c clusterReconciler) runCluster(ctx context.Context) (time.Duration, error
 		requeueAfter = sooner(requeueAfter, maxRetryDelay)
 	}
 	return requeueAfter, err
+}
+
+// problemEvent returns the event for a problem of the whole CephCluster. If a setting of the CephCluster is the cause,
+// it has the remedy too, because the admin may not have the plugin at hand when Rook creates the cluster.
+func (c clusterReconciler) problemEvent(problem reason.Reason) clusterEvent {
+	message := c.cluster.Describe(problem)
+	isSetting := problem.ClusterCause != 0 || problem.Code == reason.RooksModeWithoutID
+	if isSetting && problem.Code.Class() == reason.Unhealthy {
+		message += ". " + problem.Remedy(c.cluster.Namespace, "").Words
+	}
+	return clusterEvent{code: problem.Code, message: message}
 }
 
 // followRookMemory asks Rook's operator to reload the mon endpoints after they have been corrected. When Rook

@@ -527,7 +527,11 @@ func TestUnsupportedClusterIsReportedOnce(t *testing.T) {
 		"IPv6 alone":      {cluster: network("ipFamily", "IPv6"), want: "NetworkUnsupported"},
 		"host networking": {cluster: network("provider", "host"), want: "NetworkUnsupported"},
 		"Rook's own export": {
-			cluster: network("multiClusterService", map[string]any{"enabled": true}), want: "NetworkUnsupported",
+			cluster: network("multiClusterService", map[string]any{"enabled": true, "clusterID": "east"}),
+			want:    "NetworkUnsupported",
+		},
+		"Rook's own export without an ID": {
+			cluster: network("multiClusterService", map[string]any{"enabled": true}), want: "RooksModeWithoutID",
 		},
 		"an old Ceph": {cluster: func(o map[string]any) {
 			o["status"] = map[string]any{"version": map[string]any{"version": "16.2.15-0"}}
@@ -551,6 +555,7 @@ func TestUnsupportedClusterIsReportedOnce(t *testing.T) {
 			require.Empty(t, writes)
 			require.Len(t, events, 1)
 			require.Contains(t, events[0], c.want+": CephCluster rook-ceph/my-cluster ")
+			require.NotContains(t, events[0], "belongs to")
 			requeueAfter, _, events := l.reconcile()
 			require.Empty(t, events)
 			require.Zero(t, requeueAfter)

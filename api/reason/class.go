@@ -56,8 +56,12 @@ func (c Code) Remedy(namespace, daemon string) advice.Text {
 	return remedy.Fill(anyDaemon, daemon).Fill(anyNamespace, namespace)
 }
 
-// Remedy returns the remedy of the code, followed by the command for this case.
+// Remedy returns the remedy of the cause if it has one. Otherwise, it returns that of the code, followed by the command
+// for this case.
 func (e Reason) Remedy(namespace, daemon string) advice.Text {
+	if ofCause := clusterCauses[e.ClusterCause].remedy; ofCause != "" {
+		return advice.Text{Words: ofCause}
+	}
 	return advice.Join(e.Code.Remedy(namespace, daemon), e.advice())
 }
 

@@ -18,6 +18,8 @@ type Reason struct {
 	Detail string
 	// Command is the remedy for this case alone, or the zero value. Its code needs an entry in introductions.
 	Command advice.Command
+	// ClusterCause tells apart the causes that share a code, or is zero.
+	ClusterCause ClusterCause
 	// lacksRight is true if the code is SourceUnreadable because RBAC denied the request.
 	lacksRight bool
 	// deniedAction is the FailedAction of that request.

@@ -95,7 +95,10 @@ var (
 		"advertises a global IP that Globalnet's internal Service doesn't forward to it")
 	ServedByFallback = define("served_by_fallback", State|Warning, 0,
 		"is only reachable through a fallback Service, which works in this cluster but may not work for peers")
-	NoDeployment   = define("no_deployment", State, 0, "has no Deployment")
+	NoDeployment  = define("no_deployment", State, 0, "has no Deployment")
+	MonNotCreated = define("mon_not_created", State|Warning, 0,
+		"is in Rook's mon list but has had no Deployment for a minute, so Rook's request to create it has probably "+
+			"failed; Rook will revert its attempt and try again")
 	KeepsClusterIP = define("mon_keeps_cluster_ip", State, 0,
 		"was created with its ClusterIP and keeps it until it is migrated")
 	AddressForeign = define("address_foreign", State, 0,
@@ -130,6 +133,10 @@ var (
 		"belongs to a CephCluster that hasn't been taken over from Rook's multiClusterService yet")
 	RooksMode = define("rooks_mode", 0, 0,
 		"belongs to a CephCluster that uses Rook's multiClusterService, in a namespace that is disabled")
+	RooksModeWithoutID = define("rooks_mode_without_id", Warning, 0,
+		"enables multiClusterService without a clusterID, and in that state Rook never creates a mon")
+	OnHostNetwork = define("on_host_network", 0, 0,
+		"runs on the host network, so it doesn't need global IPs if the peer can reach its nodes")
 	NoRights           = define("no_rights", Warning, 0, "is in a namespace where rook-clusterset has no permissions")
 	WebhookUnserved    = define("webhook_unserved", 0, 0, "has no ready endpoints, so Rook cannot create mons or OSDs")
 	ClusterUnknown     = define("cephcluster_unknown", 0, 0, "belongs to an unknown CephCluster")
@@ -233,6 +240,9 @@ var (
 		"can't be migrated, because Rook can't replace mons in this cluster")
 	HasFloatingMon = define("has_floating_mon", Migration|Warning, 0,
 		"can't be migrated as long as the cluster has a floating mon")
+	MonHostFixed = define("mon_host_fixed", Migration|Warning, 0,
+		"can't get a new address while a Ceph option names the mons, because Rook and its toolbox would keep using "+
+			"that list")
 	LegacyClients = define("legacy_clients", Migration|Warning, 0,
 		"can't be replaced yet, because that could cut off volumes that were mounted with msgr1")
 	ReconcileSkipped = define("do_not_reconcile", Migration, 0,

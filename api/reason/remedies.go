@@ -201,6 +201,7 @@ var remedies = map[Code]remedy{
 			"set-up/submariner.md#if-a-daemon-depends-on-a-fallback-service)." + runCheck,
 	},
 	NoDeployment:   {InProgress, readRookLog},
+	MonNotCreated:  {InProgress, readRookLog},
 	KeepsClusterIP: {InProgress, runPlan},
 	AddressForeign: {
 		InProgress, "Verify this cluster's range of global IPs (" + advice.Docs +
@@ -240,6 +241,14 @@ var remedies = map[Code]remedy{
 		Unhealthy, "Enable the namespace first, and only then turn off multiClusterService (" + TakeoverPage + ").",
 	},
 	RooksMode: {class: Healthy},
+	RooksModeWithoutID: {
+		Unhealthy, "To get global IPs from rook-clusterset, which doesn't need that setting, first give namespace " +
+			"NAMESPACE the label rook-clusterset.io/enabled=true, and then set " +
+			"spec.network.multiClusterService.enabled to false. If Ceph already runs there, that restarts daemons, " +
+			"so run plan first. To use Rook's mode instead, set " +
+			"spec.network.multiClusterService.clusterID to this cluster's ID in the clusterset.",
+	},
+	OnHostNetwork: {class: Healthy},
 	NoRights: {
 		Unhealthy, "Add NAMESPACE to the namespaces of your rook-clusterset installation, and apply it again " +
 			"(" + advice.Docs + "set-up/install.md#name-rooks-namespaces).",
@@ -251,7 +260,7 @@ var remedies = map[Code]remedy{
 	ClusterUnknown:  {Unknown, offer(advice.GetClusters(), "Check the namespace and the name")},
 	ClusterDeleting: {InProgress, seeCluster},
 	NetworkUnsupported: {
-		Unhealthy, "Remove the unsupported setting from the CephCluster (" +
+		Unhealthy, "Change the setting that the message names (" +
 			advice.Docs + "set-up/install.md#cephcluster-settings).",
 	},
 	ExternalCluster: {class: Healthy},
@@ -320,6 +329,10 @@ var remedies = map[Code]remedy{
 		Unhealthy, "Replace the floating mon with an ordinary one. On two nodes, Rook only runs three ordinary mons " +
 			"if you add a third node or set spec.mon.allowMultiplePerNode, and with that setting, losing the node " +
 			"with two mons stops Ceph (" + advice.Docs + "set-up/migration.md#clusters-with-a-floating-mon).",
+	},
+	MonHostFixed: {
+		Unhealthy, "Remove that option. Rook gives the current mon addresses to its daemons, its toolbox and the CSI " +
+			"driver by itself.",
 	},
 	LegacyClients: {
 		Unhealthy, "One at a time, drain the nodes that mounted volumes before msgr2 was required. Then confirm the " +

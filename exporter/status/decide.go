@@ -222,6 +222,9 @@ func (in Input) addresses(diagnosis health.Diagnosis, observed health.Input) che
 		why = cmp.Or(in.Cluster.Goal().ExcludesPeers, in.Cluster.NetworkProblem(), in.Cluster.PortProblem(),
 			in.ProviderProblem)
 	}
+	if why.ClusterCause != 0 {
+		return check{why.Code, in.Cluster.Describe(why)}
+	}
 	if why.Code != "" {
 		return check{why.Code, "CephCluster " + in.Name + " " + why.String()}
 	}

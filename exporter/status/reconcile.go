@@ -2,6 +2,7 @@ package status
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -62,8 +63,9 @@ func (w *Writer) Reconcile(ctx context.Context, namespace string) (ctrl.Result, 
 	in, err := w.readAndWrite(ctx, namespace)
 	delay := min(max(time.Duration(len(in.Daemons))*delayPerDaemon, minDelay), maxDelay)
 	w.reconciles.SetInterval(namespace, w.now(), delay)
-	if err == nil && len(in.Unserved) > 0 {
-		// The repair of such an object doesn't trigger a reconcile.
+	// Neither the repair of such an object nor the end of the wait for a mon triggers a reconcile.
+	needsPolling := len(in.Unserved) > 0 || slices.ContainsFunc(in.Daemons, in.LacksDeployment)
+	if err == nil && needsPolling {
 		return ctrl.Result{RequeueAfter: delay}, nil
 	}
 	// A conflict or a deletion means that the object has changed, which triggers another reconcile anyway.

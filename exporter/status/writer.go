@@ -139,6 +139,7 @@ func (w *Writer) write(ctx context.Context, in Input, object store.Object) error
 	if written && w.events != nil {
 		w.reportUnreachableMons(in.Cluster, object.Status.UnreachableMons, after.UnreachableMons)
 		w.reportPeerTokens(in.Cluster, object.Status, after)
+		w.reportMissingMons(in.Snapshot, object.Status, after)
 	}
 	if err == nil && w.events != nil && len(after.Rejected) > 0 {
 		w.reportBlockedRook(*in.Cluster, health.Diagnose(in.healthInput(after, after, now)))
@@ -152,6 +153,18 @@ func (w *Writer) reportBlockedRook(cluster inventory.Cluster, diagnosis health.D
 		if f.Code == reason.RookBlocked && f.Class == reason.Unhealthy && w.blocked[cluster.Namespace] != f.Message {
 			w.blocked[cluster.Namespace] = f.Message
 			report.Event(w.events, report.ClusterReference(cluster), nil, f.Code, "Admit", f.Advised())
+		}
+	}
+}
+
+// reportMissingMons emits an event for each mon that has just got the state reason.MonNotCreated.
+func (w *Writer) reportMissingMons(s inventory.Snapshot, before, after v1alpha1.CephClusterAddressesStatus) {
+	code := reason.MonNotCreated
+	for _, d := range s.Daemons {
+		name := d.Daemon.Name()
+		if key := store.Key(name); after.Unhealthy[key] == code && before.Unhealthy[key] != code {
+			report.Event(w.events, report.ClusterReference(*s.Cluster), report.ExportReference(*s.Cluster, name), code,
+				"Observe", advice.Say("%s %s. %s", d.Daemon, code.Sentence(), code.Remedy(s.Namespace, name)))
 		}
 	}
 }

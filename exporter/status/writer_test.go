@@ -10,12 +10,15 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/uuid"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
+	"k8s.io/client-go/tools/events"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
@@ -309,4 +312,31 @@ func TestAnotherObjectThatCannotBeWrittenBlocksNoStep(t *testing.T) {
 	require.NoError(t, w.writer.Write(t.Context(), "rook-ceph"))
 	_, status := w.object(t, "my-cluster")
 	require.NotEmpty(t, status.Conditions)
+}
+
+func TestAMonThatRookHasFailedToCreateGetsOneEvent(t *testing.T) {
+	labels := func(id string) map[string]string {
+		return map[string]string{rook.AppLabel: rook.MonApp, rook.DaemonTypeLabel: "mon", rook.DaemonIDLabel: id}
+	}
+	owners := []metav1.OwnerReference{inventory.ControlledBy(inventory.Cluster{Name: "my-cluster", UID: "u"})}
+	w := newAPIServer(t, "true", cephCluster(),
+		&appsv1.Deployment{
+			Namespace: "rook-ceph", Name: "rook-ceph-mon-a", Labels: labels("a"), OwnerReferences: owners,
+		},
+		&corev1.Service{
+			Namespace: "rook-ceph", Name: "rook-ceph-mon-d", Labels: labels("d"), OwnerReferences: owners,
+			Spec: corev1.ServiceSpec{ClusterIP: "10.96.0.4"},
+		},
+		&corev1.ConfigMap{
+			Namespace: "rook-ceph", Name: rook.MonEndpointsName,
+			Data: map[string]string{rook.EndpointsDataKey: "a=10.96.0.1:6789,d=242.0.0.4:6789"},
+		})
+	recorded := events.NewFakeRecorder(10)
+	w.writer.events = recorded
+	for _, step := range []struct{ seconds, events int }{{0, 0}, {59, 0}, {60, 1}, {3600, 1}} {
+		w.writer.now = func() time.Time { return noon.Add(time.Duration(step.seconds) * time.Second) }
+		require.NoError(t, w.writer.Write(t.Context(), "rook-ceph"))
+		require.Len(t, recorded.Events, step.events, "after %d s", step.seconds)
+	}
+	require.Contains(t, <-recorded.Events, `Warning MonNotCreated mon "d" is in Rook's mon list`)
 }

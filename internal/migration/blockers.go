@@ -49,8 +49,11 @@ func Blockers(in method.Input) []Blocker {
 			add(d.Daemon, check(withoutRestarts(in), d), false)
 		}
 	}
-	if len(remaining) > 0 {
-		add(rook.Daemon{}, in.SkipReason(), false)
+	// An unsupported setting also matters before there are any daemons.
+	skip := in.SkipReason()
+	isUnsupported := skip.ClusterCause != 0 && skip.Code.Class() == reason.Unhealthy
+	if isUnsupported || len(remaining) > 0 {
+		add(rook.Daemon{}, skip, false)
 	}
 	change, _ := changeUnderWay(in)
 	if mon := change.Daemon; mon.Move != nil {

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"maps"
 	"net/netip"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-	"unicode"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -23,10 +23,15 @@ import (
 type Network struct {
 	// HostNetwork is set if the daemons use the addresses of their nodes.
 	HostNetwork string
+	// IsHostNetworkEnforced is true if that setting is the operator's, and not the CephCluster's.
+	IsHostNetworkEnforced bool
 	// Multus is set if the daemons use additional networks, to which no Service leads.
 	Multus string
-	// AddressRanges is set if Ceph limits or chooses the addresses of its daemons.
+	// AddressRanges is set if Rook tells Ceph to choose the addresses of its daemons from some ranges.
 	AddressRanges string
+	// ClusterNetwork is set if the OSDs replicate over a separate network, and FixedAddress if another option chooses
+	// the address of a daemon.
+	ClusterNetwork, FixedAddress string
 	// OSDPorts is set if the OSDs do not use the ports 6800 and 6801.
 	OSDPorts string
 	// LowestOSDPort is the value of the ms_bind_port_min option that OSDPorts names, or 0.
@@ -39,6 +44,9 @@ type Network struct {
 	// PublicNetwork is the value of Ceph's public_network option for the mons, or empty. The mons report an OSD whose
 	// address is outside it as OSD_UNREACHABLE, which causes HEALTH_ERR (ceph v19 src/osd/OSDMap.cc).
 	PublicNetwork string
+	// MonHost is set if an option replaces the mon addresses that Rook maintains. That doesn't rule out global IPs, but
+	// Rook's operator and its toolbox wouldn't follow the mons to them.
+	MonHost string
 }
 
 // Settings are the objects besides the CephCluster that decide where its daemons listen. Missing ones are nil.
@@ -89,7 +97,7 @@ func ReadNetwork(u *unstructured.Unstructured) Network {
 	}
 	for _, field := range optionFields {
 		for _, o := range options(u, field) {
-			n.read(o, "spec."+field+"."+o.section)
+			n.read(o, "spec."+field+"."+Quote(o.section))
 		}
 	}
 	return n
@@ -97,10 +105,14 @@ func ReadNetwork(u *unstructured.Unstructured) Network {
 
 // Add merges the settings from other objects into those that were read from the CephCluster.
 func (n *Network) Add(s Settings) {
-	setFirst(&n.HostNetwork, enforcedHostNetwork(s))
+	enforced := s.OfOperator(enforceHostNetwork)
+	if isOn, _ := strconv.ParseBool(enforced.Value); isOn && n.HostNetwork == "" {
+		n.HostNetwork, n.IsHostNetworkEnforced = enforced.Source, true
+	}
 	if s.Override != nil {
 		for _, o := range overrides(s.Override.Data[overrideKey]) {
-			n.read(o, fmt.Sprintf("[%s] of ConfigMap %s/%s", o.section, s.Override.Namespace, s.Override.Name))
+			n.read(o,
+				fmt.Sprintf("[%s] of ConfigMap %s/%s", Quote(o.section), s.Override.Namespace, s.Override.Name))
 		}
 	}
 	for i := range s.Services {
@@ -136,23 +148,27 @@ func (n Network) AcceptsAny(ranges []netip.Prefix) bool {
 	return len(ranges) == 0 || slices.ContainsFunc(ranges, func(r netip.Prefix) bool { return n.Accepts(r.Addr()) })
 }
 
-// Obstacle returns why the daemons cannot have global IPs, or "".
-func (n Network) Obstacle(ipv6GlobalIPs bool) string {
-	why := ""
+// Obstacle returns why the daemons cannot have global IPs, or an empty Reason.
+func (n Network) Obstacle(ipv6GlobalIPs bool) reason.Reason {
 	switch {
+	case n.IsHostNetworkEnforced:
+		return reason.HostNetworkEnforced.In(n.HostNetwork)
 	case n.HostNetwork != "":
-		why = "its daemons use the host network: " + n.HostNetwork
+		return reason.UsesHostNetwork.In(n.HostNetwork)
 	case n.Multus != "":
-		why = "its daemons use Multus networks, which Services can't reach: " + n.Multus
+		return reason.UsesMultus.In(n.Multus)
 	case n.AddressRanges != "":
-		why = "Ceph chooses the addresses of its daemons, which rules out global IPs: " + n.AddressRanges
+		return reason.HasAddressRanges.In(n.AddressRanges)
+	case n.ClusterNetwork != "":
+		return reason.HasClusterNetwork.In(n.ClusterNetwork)
+	case n.FixedAddress != "":
+		return reason.HasFixedAddress.In(n.FixedAddress)
 	case n.OSDPorts != "":
-		why = fmt.Sprintf("its OSDs do not listen on ports %d and %d: %s", PortV2, PortV1, n.OSDPorts)
+		return reason.HasOtherOSDPorts.In(n.OSDPorts)
 	case n.IPv6 != "" && !ipv6GlobalIPs:
-		why = "its daemons listen on IPv6, and global IPs are IPv4 unless --global-cidr or the " +
-			"namespace's range is IPv6: " + n.IPv6
+		return reason.ListensOnIPv6.In(n.IPv6)
 	}
-	return reason.Shorten(why, reason.MaxDetail)
+	return reason.Reason{}
 }
 
 // option is one Ceph configuration option or one annotation for Rook's pods. section says which daemons it applies to.
@@ -171,8 +187,7 @@ func (o option) text() string {
 
 // cephName returns the name as Ceph stores it. Ceph accepts blanks, dashes and underscores in the name of an option.
 func (o option) cephName() string {
-	return strings.Join(
-		strings.FieldsFunc(o.name, func(r rune) bool { return unicode.IsSpace(r) || r == '-' || r == '_' }), "_")
+	return strings.ReplaceAll(strings.Join(strings.Fields(o.name), "_"), "-", "_")
 }
 
 // daemons returns the type of daemon that the option applies to, or "global". Ceph's sections can be more specific,
@@ -193,16 +208,18 @@ type effect int
 const (
 	noEffect effect = iota
 	setsPublicNetwork
+	setsMonHost
+	setsClusterNetwork
 	setsAddresses
 	setsPorts
 	disablesIPv4
 	addsMultus
 )
 
-// addressOptions are the options with which Ceph chooses the addresses of a daemon, besides public_network.
+// addressOptions are the options with which Ceph chooses the addresses of a daemon, besides the two networks.
 var addressOptions = []string{
 	"public_addr", "public_addrv", "public_bind_addr", "public_network_interface",
-	"cluster_addr", "cluster_network", "cluster_network_interface",
+	"cluster_addr", "cluster_network_interface",
 }
 
 // multusAnnotations are the only annotations of a pod that change its network.
@@ -227,6 +244,11 @@ func (o option) effect() effect {
 		// the addresses of the OSDs.
 		return setsPublicNetwork
 	case isEmpty:
+	case name == "mon_host", name == "mon_host_override":
+		// Every section counts, because Rook runs Ceph's programs under many names, and not all of them get a flag.
+		return setsMonHost
+	case isForMonsOrOSDs && name == "cluster_network":
+		return setsClusterNetwork
 	case name == "ms_bind_port_min" && hasPorts && o.text() != strconv.Itoa(PortV2):
 		return setsPorts
 	case isForMonsOrOSDs && slices.Contains(addressOptions, name):
@@ -241,17 +263,18 @@ func (o option) effect() effect {
 
 // read records the effect of one option. source says where the option was found, for use in messages.
 func (n *Network) read(o option, source string) {
-	setting := o.name + " in " + source
+	setting := Quote(o.name) + " in " + source
 	switch o.effect() {
 	case noEffect:
 	case setsPublicNetwork:
 		// Options are read in order of increasing priority, so the last one wins.
 		n.PublicNetwork = o.text()
+	case setsMonHost:
+		setFirst(&n.MonHost, setting)
+	case setsClusterNetwork:
+		setFirst(&n.ClusterNetwork, setting)
 	case setsAddresses:
-		if o.cephName() == "cluster_network" {
-			setting += "; if it is the pod network, remove it, because the OSDs use that network anyway"
-		}
-		setFirst(&n.AddressRanges, setting)
+		setFirst(&n.FixedAddress, setting)
 	case setsPorts:
 		n.readPorts(o, setting)
 	case disablesIPv4:
@@ -286,6 +309,9 @@ func (n Network) OtherPorts(t Type) string {
 	return n.MgrPorts
 }
 
+// maxValue is the length from which the value of an option counts as unknown.
+const maxValue = MaxText / 2
+
 // optionFields are the fields in the spec of a CephCluster that have options by section.
 var optionFields = []string{"cephConfig", "cephConfigFromSecret", "annotations"}
 
@@ -297,15 +323,40 @@ func options(u *unstructured.Unstructured, field string) []option {
 	for section, value := range sections {
 		values, _ := value.(map[string]any)
 		for name, value := range values {
-			if o := (option{section, name, value, field == "annotations"}); o.effect() != noEffect {
-				found = append(found, o)
-			}
+			found = append(found, option{section, name, value, field == "annotations"})
 		}
 	}
+	return relevant(found)
+}
+
+// relevant sorts the options by section and name, and returns the first one for each effect and type of daemon. It
+// drops the values that don't matter, so the result is small whatever the input is, and nothing can crowd out an
+// option.
+func relevant(found []option) []option {
 	slices.SortFunc(found, func(a, b option) int {
 		return cmp.Or(strings.Compare(a.section, b.section), strings.Compare(a.name, b.name))
 	})
-	return found[:min(len(found), MaxEntries)]
+	type kind struct {
+		effect  effect
+		daemons string
+	}
+	var kept []option
+	seen := map[kind]bool{}
+	for _, o := range found {
+		k := kind{effect: o.effect()}
+		if k.effect == setsPorts || k.effect == setsPublicNetwork {
+			k.daemons = o.daemons()
+		}
+		if k.effect == noEffect || seen[k] {
+			continue
+		}
+		seen[k] = true
+		if value, _ := o.value.(string); len(value) > maxValue {
+			o.value = "too long"
+		}
+		kept = append(kept, o)
+	}
+	return kept
 }
 
 // KeepOptions copies the options of a CephCluster that ReadCluster reads.
@@ -317,87 +368,46 @@ func KeepOptions(to, from *unstructured.Unstructured) {
 	}
 }
 
-// overrides returns the options in the text of a ceph.conf that change the network.
+// overrides returns the options in the text of a ceph.conf that ReadNetwork needs. If a section sets an option several
+// times, even under repeated headings, Ceph takes the last value.
 func overrides(text string) []option {
-	var found []option
-	section := "global"
-	for line := range strings.Lines(strings.ReplaceAll(text, "\\\n", "")) {
-		if comment := strings.IndexAny(line, "#;"); comment >= 0 {
-			line = line[:comment]
-		}
-		line = strings.TrimSpace(line)
-		if strings.HasPrefix(line, "[") {
-			section = strings.TrimSpace(strings.Trim(line, "[]"))
-			continue
-		}
-		name, value, _ := strings.Cut(line, "=")
-		o := option{section: section, name: strings.TrimSpace(name), value: strings.TrimSpace(value)}
-		if o.effect() != noEffect {
-			found = append(found, o)
-		}
+	last := map[[2]string]option{}
+	for _, o := range parseCephConf(text) {
+		last[[2]string{o.section, o.cephName()}] = o
 	}
-	slices.SortStableFunc(found, func(a, b option) int { return strings.Compare(a.section, b.section) })
+	found := relevant(slices.Collect(maps.Values(last)))
+	for i, o := range found {
+		found[i].section = reason.Shorten(o.section, maxSection)
+	}
 	return found
 }
 
-// enforcedHostNetwork returns the setting of Rook's operator that puts the daemons of every CephCluster on the host
-// network, or "". Like Rook, it prefers the ConfigMap to the environment (rook v1.20
-// pkg/operator/k8sutil/configmap.go).
-func enforcedHostNetwork(s Settings) string {
-	var value, source string
-	if s.Operator != nil {
-		for _, c := range s.Operator.Spec.Template.Spec.Containers {
-			for _, e := range c.Env {
-				if e.Name == enforceHostNetwork {
-					value = e.Value
-					source = "Deployment " + s.Operator.Namespace + "/" + s.Operator.Name
-				}
-			}
-		}
-	}
-	if s.OperatorConfig != nil {
-		if configured, ok := s.OperatorConfig.Data[enforceHostNetwork]; ok {
-			value = configured
-			source = "ConfigMap " + s.OperatorConfig.Namespace + "/" + s.OperatorConfig.Name
-		}
-	}
-	if on, err := strconv.ParseBool(value); err != nil || !on {
-		return ""
-	}
-	return enforceHostNetwork + " in " + source
-}
+// maxSection limits the name of a section in the caches. Only its beginning matters.
+const maxSection = 200
 
-// TrimSettings reduces one of the ConfigMaps in Settings to the data that Network.Add reads.
+// TrimSettings reduces one of the ConfigMaps in Settings to the data that is read from it.
 func TrimSettings(c *corev1.ConfigMap) *corev1.ConfigMap {
 	trimmed := &corev1.ConfigMap{ObjectMeta: TrimMeta(c.ObjectMeta), Data: maps.Clone(c.Data)}
 	maps.DeleteFunc(trimmed.Data, func(key, value string) bool {
-		return key != enforceHostNetwork || len(value) > MaxText
+		return !slices.Contains(operatorSettings, key) || len(value) > MaxText
 	})
-	var kept strings.Builder
-	for _, o := range overrides(c.Data[overrideKey]) {
-		if line := fmt.Sprintf("[%s]\n%s = %s\n", o.section, o.name, o.value); kept.Len()+len(line) <= MaxText {
-			kept.WriteString(line)
-		}
-	}
-	if kept.Len() > 0 {
-		trimmed.Data[overrideKey] = kept.String()
+	if kept := overrides(c.Data[overrideKey]); len(kept) > 0 {
+		trimmed.Data[overrideKey] = formatCephConf(kept)
 	}
 	return trimmed
 }
 
-// TrimOperator reduces the Deployment of Rook's operator to the fields that Network.Add reads.
-func TrimOperator(d *appsv1.Deployment) *appsv1.Deployment {
-	trimmed := &appsv1.Deployment{ObjectMeta: TrimMeta(d.ObjectMeta, OperatorLabel)}
-	for _, c := range d.Spec.Template.Spec.Containers {
-		for _, e := range c.Env {
-			if e.Name == enforceHostNetwork && len(e.Value) <= MaxText {
-				trimmed.Spec.Template.Spec.Containers = []corev1.Container{
-					{Env: []corev1.EnvVar{{Name: e.Name, Value: e.Value}}},
-				}
-			}
-		}
+// plainText matches the names and values that a message can show as they are.
+var plainText = regexp.MustCompile(`^[\w.:/, -]*$`)
+
+// Quote prepares the name or the value of a setting for a message. It shortens the text, and puts it in quotes if it
+// has unusual characters.
+func Quote(text string) string {
+	const maxQuoted = 100
+	if text = reason.Shorten(text, maxQuoted); plainText.MatchString(text) {
+		return text
 	}
-	return trimmed
+	return strconv.Quote(reason.Foreign(text))
 }
 
 // setFirst sets the field unless it already has a value.

@@ -395,7 +395,11 @@ func TestMissingRights(t *testing.T) {
 }
 
 func TestNamespacesOfRookNeedALabel(t *testing.T) {
-	const label, unverified = v1alpha1.EnabledLabel, "no advice"
+	const label, unverified, withoutID = v1alpha1.EnabledLabel, "no advice", "Rook never creates a mon"
+	networks := map[string]any{
+		"host":   map[string]any{"provider": "host"},
+		"native": map[string]any{"multiClusterService": map[string]any{"enabled": true}},
+	}
 	for name, c := range map[string]struct {
 		clusters map[string]string
 		operator string
@@ -405,6 +409,8 @@ func TestNamespacesOfRookNeedALabel(t *testing.T) {
 		"not labelled":                            {map[string]string{"a": "true", "b": ""}, "true", "b"},
 		"disabled on purpose":                     {map[string]string{"a": "true", "b": "false"}, "true", ""},
 		"only a disabled one":                     {map[string]string{"b": "false"}, "", ""},
+		"on the host network":                     {map[string]string{"a": "true", "host": ""}, "true", ""},
+		"without a clusterID":                     {map[string]string{"native": ""}, "true", withoutID},
 		"a typing error":                          {map[string]string{"b": "False"}, "true", "b"},
 		"an operator without the label":           {map[string]string{"a": "true", "b": "false"}, "", "operator"},
 		"a disabled operator of an enabled one":   {map[string]string{"a": "true"}, "false", "operator"},
@@ -442,6 +448,7 @@ func TestNamespacesOfRookNeedALabel(t *testing.T) {
 				object := kube.Object(cluster)
 				object.SetNamespace(name)
 				object.SetName("my-cluster")
+				object.Object["spec"] = map[string]any{"network": networks[name]}
 				objects = append(objects, namespace(name, value), object)
 			}
 			stored := fake.NewClientBuilder().WithScheme(clientgoscheme.Scheme).WithRESTMapper(mapper).
@@ -455,6 +462,11 @@ func TestNamespacesOfRookNeedALabel(t *testing.T) {
 			require.NoError(t, err)
 			if c.missing == "" {
 				require.Equal(t, outcome.OK, finding.Verdict, finding.Found)
+				return
+			}
+			if c.missing == withoutID {
+				require.Equal(t, outcome.Failure, finding.Verdict)
+				require.Contains(t, finding.Found, withoutID)
 				return
 			}
 			if c.missing == unverified {

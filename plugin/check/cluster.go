@@ -189,7 +189,7 @@ func checkLabels(ctx context.Context, e *Env) (outcome.Outcome, error) {
 		labels[found.Items[i].Name] = found.Items[i].Labels[v1alpha1.EnabledLabel]
 	}
 	var missing []string
-	disabled := 0
+	disabled, onHostNetwork := 0, 0
 	for _, namespace := range namespaces {
 		switch labels[namespace] {
 		case "false":
@@ -202,6 +202,17 @@ func checkLabels(ctx context.Context, e *Env) (outcome.Outcome, error) {
 			}
 			missing = append(missing, operators...)
 		default:
+			s, err := e.View.Snapshot(ctx, namespace)
+			if kube.IgnoreForbidden(err) != nil {
+				return outcome.Outcome{}, err
+			}
+			if s.ClusterOrSettings().LacksClusterID {
+				return withoutClusterID(ctx, e, s), nil
+			}
+			if s.NeedsNoGlobalIPs() {
+				onHostNetwork++
+				continue
+			}
 			missing = append(missing, namespace)
 		}
 	}
@@ -212,7 +223,7 @@ func checkLabels(ctx context.Context, e *Env) (outcome.Outcome, error) {
 		running, err := firstRunning(ctx, e, missing)
 		return labelsOutcome(missing, running), err
 	}
-	if disabled == 0 || disabled < len(namespaces) {
+	if unused := disabled + onHostNetwork; unused == 0 || unused < len(namespaces) {
 		unverified, err := unlabelledOperators(ctx, e, labels)
 		if err != nil {
 			return outcome.Outcome{}, err
@@ -226,8 +237,18 @@ func checkLabels(ctx context.Context, e *Env) (outcome.Outcome, error) {
 				v1alpha1.EnabledLabel, reason.Shorten(strings.Join(unverified, ", "), reason.MaxDetail)), nil
 		}
 	}
+	if onHostNetwork > 0 {
+		return outcome.Pass("only namespaces whose CephCluster runs on the host network lack the %s label (%s)",
+			v1alpha1.EnabledLabel, reason.WithoutGlobalIPs), nil
+	}
 	return outcome.Pass("all of Rook's namespaces have the %s label (%d set to false)",
 		v1alpha1.EnabledLabel, disabled), nil
+}
+
+// withoutClusterID reports a namespace without the label, in which Rook's own mode can't work either.
+func withoutClusterID(ctx context.Context, e *Env, s inventory.Snapshot) outcome.Outcome {
+	f := health.Diagnose(health.Input{Snapshot: e.View.WithLookups(ctx, s), Now: e.Now}).Findings[0]
+	return outcome.Fail(f.Remedy, "%s", f.Message)
 }
 
 // namedOperators returns the namespaces of Rook's operator that the mon Services of a namespace name.

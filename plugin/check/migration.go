@@ -23,7 +23,13 @@ func BeforeMigration(
 ) (warnings []advice.Text, unchecked []string) {
 	env.Namespace = s.Namespace
 	env.supported = func() ([]inventory.Snapshot, error) { return []inventory.Snapshot{s}, nil }
-	names := []string{resolver.ExternalIPsCheck, resolver.GatewayCheck, metalLBCheck, encryptionCheck}
+	names := []string{
+		"version", resolver.ExternalIPsCheck, resolver.GatewayCheck, resolver.FallbackCheck, metalLBCheck,
+		encryptionCheck, "keep-addresses",
+	}
+	if env.Version != nil {
+		names = append(names, "kubernetes")
+	}
 	if !s.Enabled {
 		// Once the namespace is enabled, its diagnosis has these problems.
 		names = append(names, resolver.ClustersetCheck)

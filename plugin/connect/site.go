@@ -12,6 +12,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/peering"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/state/health"
 	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 	"github.com/rook-clusterset/rook-clusterset/resolver"
@@ -50,6 +51,9 @@ func readSite(ctx context.Context, c cluster.Connection, name string) (site, err
 	input, err := c.ReadCephCluster(ctx, c.Namespace)
 	if err != nil {
 		return site{}, err
+	}
+	if takeover, _ := input.Takeover(); input.Cluster.LacksClusterID && !takeover.HasDaemons {
+		return site{}, output.Unhealthy(health.OfTakeover(*input.Cluster, takeover).Err())
 	}
 	s := site{
 		connection: c, snapshot: input.Snapshot,

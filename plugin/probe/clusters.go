@@ -14,6 +14,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/peering"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 	cephprobe "github.com/rook-clusterset/rook-clusterset/internal/network/probe"
+	"github.com/rook-clusterset/rook-clusterset/internal/state/health"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
 
@@ -108,6 +109,9 @@ func checkSites(sites [2]Site) error {
 
 func (s Site) checkEnabled() error {
 	switch snapshot := s.Snapshot; {
+	case snapshot.Cluster.LacksClusterID, snapshot.Cluster.IsOnHostNetwork():
+		// Enabling the namespace wouldn't give it any addresses to test.
+		return fmt.Errorf("in %s, %w", s.Name, health.Diagnose(health.Input{Snapshot: snapshot}).Findings[0].Err())
 	case !snapshot.Enabled:
 		return fmt.Errorf("namespace %s in %s isn't enabled, so it has no global IPs to test. Enable it with a "+
 			"suspended migration, which doesn't restart anything (%sset-up/migration.md#test-the-new-addresses-first)",

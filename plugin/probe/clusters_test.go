@@ -90,6 +90,10 @@ func (s *fakeSite) serveLog(action clienttesting.Action) (bool, runtime.Object, 
 	}
 	findings := []cephprobe.Finding{f}
 	switch f.Verdict {
+	case cephprobe.Reached:
+		_, findings[0].Address, _ = strings.Cut(s.lastArgument(), "=")
+		findings[0].Address += ":3300"
+		fallthrough
 	case cephprobe.OK:
 		findings[0].Level = cephprobe.LevelOK
 	case "":
@@ -98,6 +102,12 @@ func (s *fakeSite) serveLog(action clienttesting.Action) (bool, runtime.Object, 
 	}
 	text, err := json.Marshal(output.NewList("ProbeList", findings))
 	return true, &runtime.Unknown{Raw: text}, err
+}
+
+// lastArgument returns the daemon that the newest pod connects to.
+func (s *fakeSite) lastArgument() string {
+	args := s.pods[len(s.pods)-1].Spec.Containers[0].Args
+	return args[len(args)-1]
 }
 
 func twoSites() (east, west *fakeSite) {
@@ -146,6 +156,20 @@ func TestTwoClustersOnlyPassIfEverythingWasTestedAndWorks(t *testing.T) {
 		"a mon advertises another address after the migration": {
 			func(east, west *fakeSite) { east.migrate(); west.fromPod = cephprobe.AdvertisesOther }, 1,
 			[]string{"from west to the daemons in east:", "kubectl rook-clusterset status --context=east"},
+		},
+		"a mon without msgr1 has its global IP in its Deployment": {
+			func(east, west *fakeSite) { east.migrate(); west.fromPod = cephprobe.Reached }, 0,
+			[]string{"west can reach the 1 daemons in east"},
+		},
+		"a mon without msgr1 hasn't been migrated": {
+			func(_, west *fakeSite) { west.fromPod = cephprobe.Reached }, 0, []string{"east still has to be migrated"},
+		},
+		"a mon without msgr1 has another address in its Deployment": {
+			func(east, west *fakeSite) {
+				east.mon().Address, west.fromPod = netip.MustParseAddr("10.200.1.9"), cephprobe.Reached
+			},
+			1,
+			[]string{"its Deployment makes the daemon advertise 10.200.1.9, not 10.200.1.1"},
 		},
 		"one direction fails": {
 			func(east, _ *fakeSite) { east.fromPod = cephprobe.NotRouted }, 1,
@@ -309,6 +333,20 @@ func TestSitesAreCheckedBeforeAnyPodRuns(t *testing.T) {
 		"an address is still missing": {
 			change: func(_, west *fakeSite) { west.mon().Export.GlobalIP = netip.Addr{} },
 			code:   2, err: `mon "a" in west has no global IP yet`, waits: true,
+		},
+		"a cluster runs on the host network": {
+			change: func(_, west *fakeSite) {
+				west.Snapshot.Enabled, west.Snapshot.Daemons = false, nil
+				west.Snapshot.Cluster.HostNetwork = "spec.network.provider"
+			},
+			code: 2, err: "doesn't need global IPs if the peer can reach its nodes. Run connect",
+		},
+		"Rook's mode has no clusterID": {
+			change: func(_, west *fakeSite) {
+				west.Snapshot.Enabled, west.Snapshot.Daemons = false, nil
+				west.Snapshot.Cluster.NativeMultiCluster, west.Snapshot.Cluster.LacksClusterID = true, true
+			},
+			code: 2, err: "Rook never creates a mon. To get global IPs from rook-clusterset",
 		},
 		"a namespace isn't enabled": {
 			change: func(_, west *fakeSite) { west.Snapshot.Enabled = false },

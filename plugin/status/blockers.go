@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/migration"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 	"github.com/rook-clusterset/rook-clusterset/internal/network/cilium"
+	"github.com/rook-clusterset/rook-clusterset/internal/state/health"
 	"github.com/rook-clusterset/rook-clusterset/plugin/check"
 	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
@@ -57,6 +59,9 @@ func readPlanned(ctx context.Context, c cluster.Connection, namespace string) (p
 	if p.Examined, err = c.Examine(ctx, input); err != nil {
 		return planned{}, err
 	}
+	if p.isOnHostNetwork() {
+		return p, nil
+	}
 	if _, isTakeover := p.Takeover(); isTakeover {
 		p.outside = installationBlockers(ctx, c)
 		return p, nil
@@ -79,17 +84,13 @@ func readPlanned(ctx context.Context, c cluster.Connection, namespace string) (p
 	nodesErr := migration.ReadNodes(ctx, c.View, &p.Input)
 	rejected, podsErr := tryPods(ctx, c, p.ahead())
 	p.outside = append(p.outside, rejected...)
-	ofPools, poolsErr := readPoolWarnings(ctx, c, p.ahead())
-	ofPolicies, policiesErr := readPolicyWarnings(ctx, c, namespace)
-	for _, warning := range slices.Concat(ofPools, ofPolicies) {
-		p.warnings = append(p.warnings, advice.Text{Words: warning})
-	}
+	risksErrs := p.addRisks(ctx, c)
 	p.addCilium(ctx, c)
 	if p.ahead().SkipReason().Code == "" && input.Cluster.WantsGlobalIPs() {
 		warnings, unchecked := check.BeforeMigration(ctx, check.NewEnv(c), input.Snapshot)
 		p.warnings, p.unread = append(p.warnings, warnings...), unchecked
 	}
-	for _, err := range []error{nodesErr, policiesErr, podsErr, poolsErr} {
+	for _, err := range append([]error{nodesErr, podsErr}, risksErrs...) {
 		if apierrors.IsForbidden(err) {
 			p.unread = append(p.unread, fmt.Sprintf("The plan may not show everything that blocks it: %v", err))
 		} else if err != nil {
@@ -97,6 +98,24 @@ func readPlanned(ctx context.Context, c cluster.Connection, namespace string) (p
 		}
 	}
 	return p, nil
+}
+
+// isOnHostNetwork reports whether the cluster is skipped because of the host network. Nothing else that a migration
+// would need matters then.
+func (p planned) isOnHostNetwork() bool { return p.Cluster != nil && p.Cluster.IsOnHostNetwork() }
+
+// addRisks adds the warnings of all risks, and returns the error of each request that has failed.
+func (p *planned) addRisks(ctx context.Context, c cluster.Connection) []error {
+	s := &surroundings{
+		Reader: c, in: p.ahead(), isEnabled: p.Enabled,
+		operatorNamespace: cmp.Or(p.Cluster.OperatorNamespace, p.Namespace), managerNamespace: c.ManagerNamespace,
+	}
+	for _, find := range risks {
+		for _, warning := range find(ctx, s) {
+			p.warnings = append(p.warnings, advice.Text{Words: warning})
+		}
+	}
+	return s.errs
 }
 
 // addCilium adds the result of the cilium check if Cilium is installed, because Cilium applies policies differently.
@@ -149,6 +168,9 @@ func (p planned) plan() migration.Plan {
 	if _, isTakeover := p.Takeover(); isTakeover {
 		return migration.Plan{Why: reason.Reason{Code: reason.TakeoverPending}}
 	}
+	if p.isOnHostNetwork() {
+		return migration.Plan{Why: p.Cluster.SkipReason()}
+	}
 	return migration.MakePlan(p.ahead())
 }
 
@@ -157,11 +179,20 @@ func (p planned) blockers() []blocker {
 	if takeover, isTakeover := p.Takeover(); isTakeover {
 		return p.takeoverBlockers(takeover)
 	}
+	if p.NeedsNoGlobalIPs() {
+		return nil
+	}
+	if p.isOnHostNetwork() {
+		f := health.OfProblem(*p.Cluster, p.Cluster.SkipReason())
+		return []blocker{{Code: f.Code, Message: f.Message, Remedy: f.Remedy}}
+	}
 	in, all := p.ahead(), slices.Clone(p.outside)
 	for _, b := range migration.Blockers(in) {
 		found := blocker{Code: b.Why.Code, Message: in.Describe(method.Step{Daemon: b.Daemon}, b.Why)}
 		if b.Daemon.ID != "" {
 			found.Daemon = b.Daemon.Name()
+		}
+		if b.Daemon.ID != "" && b.Why.ClusterCause == 0 {
 			found.subject = b.Daemon.String()
 			found.why = b.Why
 		}

@@ -59,7 +59,7 @@ func casesOfNewMons() (cases []stateCase) {
 			reason.ExportMissing, reason.ExportNotValid, reason.AddressUnknown, reason.NoAnswer,
 			reason.GlobalIPNotAllocated, reason.LoadBalancerPending, reason.NoDeployment, reason.KeepsClusterIP,
 			reason.AddressForeign, reason.NotAdvertised, reason.EndpointWrong, reason.MonMoving,
-			reason.ExportPostponed, reason.ExportOfRook,
+			reason.ExportPostponed, reason.ExportOfRook, reason.MonNotCreated,
 		},
 		{unhealthy, unhealthy}: {
 			reason.WriteDenied, reason.HostNetwork, reason.ExportForeign, reason.NamespaceRestricted,
@@ -119,6 +119,10 @@ func casesOfRunningDaemons() []stateCase {
 			useRooksMode(&in.Snapshot)
 			in.Cluster.Settings.Disabled = true
 		}},
+		{"the host network is enough", reason.OnHostNetwork, healthy, healthy, func(in *leader.Input) {
+			in.Enabled, in.Cluster.HostNetwork = false, "spec.network.provider"
+			in.Daemons = []inventory.Daemon{{Daemon: in.Daemons[0].Daemon, Listed: other}}
+		}},
 		{"the mons are external", reason.ExternalCluster, healthy, healthy, func(in *leader.Input) {
 			in.Cluster.External = true
 			in.Daemons = []inventory.Daemon{{Daemon: in.Daemons[0].Daemon, Listed: other}}
@@ -156,6 +160,10 @@ func casesOfClusters() []stateCase {
 			}
 		}),
 		fault(reason.TakeoverPending, func(in *leader.Input) { useRooksMode(&in.Snapshot) }),
+		fault(reason.RooksModeWithoutID, func(in *leader.Input) {
+			useRooksMode(&in.Snapshot)
+			in.Cluster.LacksClusterID = true
+		}),
 		fault(reason.NoRights, func(in *leader.Input) { in.LacksRoleBinding = true }),
 		fault(reason.NamespaceDisabled, func(in *leader.Input) { in.Enabled = false }),
 		fault(reason.NetworkUnsupported, func(in *leader.Input) { in.Cluster.Multus = "multus" }),
@@ -252,7 +260,7 @@ var (
 	stepsThatNeedAnAdmin = []reason.Code{
 		reason.NoFailover, reason.LegacyClients, reason.OutsideNetwork, reason.MonNotReplaced, reason.MoveImpossible,
 		reason.HasFloatingMon, reason.NewAddressUnreachable, reason.NoQuorum, reason.MonNotMoved,
-		reason.MonWaitsForQuorum,
+		reason.MonWaitsForQuorum, reason.MonHostFixed,
 		reason.MonUnreachable, reason.MoveUnconfirmed, reason.NotRewritten,
 	}
 )

@@ -33,6 +33,8 @@ func PlanCommand(version string) *cobra.Command {
 			"would notice, and how to start or suspend the migration. Anything that would block the migration is " +
 			"listed first. That includes a daemon whose pod the API server rejects in a dry run. The command doesn't " +
 			"change anything, and you can run it before you enable the namespace.\n" +
+			"It also warns of risks that don't block the migration, such as fencing, NetworkPolicies, and objects " +
+			"that contain the old mon addresses.\n" +
 			"For an enabled namespace, it also shows the problems that status reports. The exit code is 1 if the " +
 			"migration is blocked or the namespace is unhealthy, 2 if its state is unknown, and 0 otherwise.\n" +
 			"For a cluster that uses Rook's multiClusterService, it shows the next step of the takeover instead, and " +
@@ -88,6 +90,9 @@ func planVerdict(all []planned) error {
 		if isMeant := len(all) == 1 || p.Enabled || p.NamespaceSettings.Enabled; !isMeant {
 			continue
 		}
+		if p.Cluster != nil && p.Cluster.LacksClusterID {
+			return output.Unhealthy(fmt.Errorf("namespace %s can't get new mons with these settings", p.Namespace))
+		}
 		if len(p.blockers()) > 0 {
 			return output.Unhealthy(fmt.Errorf("the migration in namespace %s is blocked", p.Namespace))
 		}
@@ -120,6 +125,9 @@ func printPlans(w io.Writer, outputFlags *output.Flags, all []planned) error {
 			plan, blockers := p.plan(), p.blockers()
 			rows.Rows = append(rows.Rows, planTable(plan, blockers).Rows...)
 			items = append(items, newPlanItem(p, plan, blockers))
+		case p.NeedsNoGlobalIPs() && !outputFlags.NoHeaders:
+			printHeading(w, *p.Cluster)
+			output.PrintText(w, "", p.Diagnosis.Cause().Message+".")
 		case isTakeover && !outputFlags.NoHeaders:
 			printTakeover(w, p, takeover)
 		default:
@@ -191,6 +199,8 @@ func outlook(p *planned, plan migration.Plan, blockers []blocker) advice.Text {
 		return advice.Say("The migration is blocked by the problems above.")
 	case !hasWork && plan.Why.Code == reason.MigrationDone:
 		return advice.Say("Nothing to migrate.")
+	case !hasWork && plan.Why.ClusterCause != 0:
+		return advice.Say("Nothing to migrate: %s.", p.Cluster.Describe(plan.Why))
 	case !hasWork:
 		return advice.Say("Nothing to migrate: the cluster %s.", plan.Why)
 	case plan.Why.Code == reason.MigrationOff && !p.Enabled:

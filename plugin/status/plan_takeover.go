@@ -16,7 +16,10 @@ import (
 // migration don't apply, because Rook restarts the OSDs with its own checks.
 func (p planned) takeoverBlockers(t inventory.Takeover) []blocker {
 	all := slices.Clone(p.outside)
-	if t.Obstacle.Code != "" {
+	if p.Cluster.LacksClusterID {
+		f := health.OfTakeover(*p.Cluster, t)
+		all = append(all, blocker{Code: f.Code, Message: f.Message, Remedy: f.Remedy})
+	} else if t.Obstacle.Code != "" {
 		f := health.OfTakeover(*p.Cluster, t)
 		all = append(all, blocker{Code: t.Obstacle.Code, Message: f.Message, Remedy: f.Remedy})
 	}
@@ -32,6 +35,10 @@ func (p planned) takeoverBlockers(t inventory.Takeover) []blocker {
 // printTakeover prints what blocks a takeover, and then its next step.
 func printTakeover(w io.Writer, p *planned, t inventory.Takeover) {
 	printHeading(w, *p.Cluster)
+	if p.Cluster.LacksClusterID {
+		printFindings(w, findingsOfBlockers(p.takeoverBlockers(t)), map[advice.Command]bool{})
+		return
+	}
 	if blockers := p.takeoverBlockers(t); len(blockers) > 0 {
 		fmt.Fprintln(w, "Fix these problems before you take the next step of the takeover:")
 		printFindings(w, findingsOfBlockers(blockers), map[advice.Command]bool{})

@@ -126,7 +126,7 @@ func TestAllCommandsGiveTheNextStepOfATakeover(t *testing.T) {
 		},
 		"Rook is too old": {
 			edit:  func(in *method.Input) { in.Cluster.RookVersion = "v1.14.12" },
-			wants: []string{"Upgrade to Rook"}, avoids: []string{noChange, "kubectl label"}, isBlocked: true,
+			wants: []string{"Upgrade Rook to 1.18.9"}, avoids: []string{noChange, "kubectl label"}, isBlocked: true,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

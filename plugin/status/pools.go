@@ -2,39 +2,49 @@ package status
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/internal/kube"
-	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
-	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 // poolKinds are the kinds from which Rook creates pools.
 var poolKinds = []string{"CephBlockPool", "CephFilesystem", "CephObjectStore"}
 
-// readPoolWarnings warns of pools that keep only one copy of their data, if the migration restarts OSDs.
-func readPoolWarnings(ctx context.Context, c client.Reader, in method.Input) ([]string, error) {
-	if !slices.ContainsFunc(in.Remaining(), func(d inventory.Daemon) bool { return d.Daemon.Type == rook.OSD }) {
-		return nil, nil
-	}
+// poolRisks warns of pools that keep only one copy of their data if the migration restarts OSDs, and of mirrored pools
+// if it changes the addresses of the mons.
+func poolRisks(ctx context.Context, s *surroundings) (warnings []string) {
 	var objects []unstructured.Unstructured
 	for _, kind := range poolKinds {
-		list := &unstructured.UnstructuredList{}
-		list.SetAPIVersion(rook.CephGroup + "/" + rook.CephAPIVersion)
-		list.SetKind(kind + "List")
-		if err := c.List(ctx, list, client.InNamespace(in.Namespace)); err != nil && !kube.Absent(err) {
-			return poolWarnings(objects, in.Health), fmt.Errorf("list the %ss: %w", kind, err)
-		}
-		objects = append(objects, list.Items...)
+		objects = append(objects, s.list(ctx,
+			schema.GroupVersionKind{Group: rook.CephGroup, Version: rook.CephAPIVersion, Kind: kind},
+			client.InNamespace(s.in.Namespace))...)
 	}
-	return poolWarnings(objects, in.Health), nil
+	if len(s.remaining(rook.OSD)) > 0 {
+		warnings = poolWarnings(objects, s.in.Health)
+	}
+	if len(s.remaining(rook.Mon)) > 0 && s.in.Cluster.WantsGlobalIPs() {
+		warnings = append(warnings, mirrorWarnings(objects)...)
+	}
+	return warnings
+}
+
+// mirrorWarnings names the objects that a peer may be mirroring with a token that lists the present mon addresses.
+func mirrorWarnings(objects []unstructured.Unstructured) []string {
+	var names []string
+	for i := range objects {
+		if isMirrored, _, _ := unstructured.NestedBool(objects[i].Object, "spec", "mirroring", "enabled"); isMirrored {
+			names = append(names, objects[i].GetKind()+" "+objects[i].GetName())
+		}
+	}
+	return warnAbout(names, "Mirroring is turned on for %s. If a peer already mirrors from this cluster, its token "+
+		"has the old mon addresses, so renew it after the migration ("+advice.Docs+"set-up/connect.md#renew-a-token).")
 }
 
 // poolWarnings names the objects that have a pool of size 1. Ceph's health check is often turned off and doesn't name

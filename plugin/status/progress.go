@@ -123,7 +123,10 @@ func courseOf(e cluster.Examined, plan migration.Plan) course {
 	hasUnusualFinding := slices.ContainsFunc(e.Diagnosis.Findings, func(f health.Finding) bool {
 		return !slices.Contains(usualFindings, f.Code)
 	})
-	if e.Diagnosis.Class != reason.InProgress || hasUnusualFinding {
+	lacksMon := slices.ContainsFunc(e.Diagnosis.Daemons, func(d health.Daemon) bool {
+		return d.Code == reason.MonNotCreated
+	})
+	if e.Diagnosis.Class != reason.InProgress || hasUnusualFinding || lacksMon {
 		return troubled
 	}
 	var step reason.Code

@@ -64,6 +64,9 @@ func (Method) Continue(in method.Input) (method.Step, reason.Reason) {
 func clusterProblem(in method.Input) string {
 	var none inventory.Daemon
 	why := cmp.Or(in.SkipReason(), method.BlockedBySettings(in, none), method.ReconcileSkipped(in, none))
+	if why.ClusterCause != 0 {
+		return why.Explanation()
+	}
 	if why.Code != "" {
 		return "it " + why.String()
 	}

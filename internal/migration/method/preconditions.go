@@ -8,6 +8,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 // Check returns the reason that blocks the next step for a daemon, or an empty Reason if the check passes.
@@ -114,6 +115,12 @@ func FloatingMon(in Input) reason.Reason {
 	return ReasonIf(in.Floating, reason.HasFloatingMon, "the CephCluster sets spec.mon.floatingMon")
 }
 
+// FixedMonHost blocks a new address for a mon while a Ceph option names the mons. Whatever the option contains, it
+// can't be right both before and after the change.
+func FixedMonHost(in Input, _ inventory.Daemon) reason.Reason {
+	return ReasonIf(in.Cluster.MonHost != "", reason.MonHostFixed, "%s", in.Cluster.MonHost)
+}
+
 // ProviderProblem blocks the whole cluster while a new daemon would get no global IP, or not the one that the admin
 // intends.
 func ProviderProblem(in Input, _ inventory.Daemon) reason.Reason { return in.ProviderProblem }
@@ -157,7 +164,7 @@ func NamespaceRestricted(in Input, _ inventory.Daemon) reason.Reason {
 func OutsideNetwork(in Input, d inventory.Daemon) reason.Reason {
 	ip := d.Export.GlobalIP
 	return ReasonIf(ip.IsValid() && !in.LeavesGlobalIP(d) && !in.Cluster.Accepts(ip), reason.OutsideNetwork,
-		"public_network is %s", in.Cluster.PublicNetwork)
+		"public_network is %s", rook.Quote(in.Cluster.PublicNetwork))
 }
 
 // ReconcileSkipped blocks the whole cluster while the CephCluster or a mon has Rook's do-not-reconcile label. The label

@@ -66,6 +66,9 @@ func (s Step) Restarts() bool {
 // Describe returns a sentence that says what the step does or waits for. Its subject is the step's daemon, or otherwise
 // the CephCluster or the namespace.
 func (in Input) Describe(step Step, why reason.Reason) string {
+	if why.ClusterCause != 0 {
+		return in.Cluster.Describe(why)
+	}
 	if step.Daemon.ID == "" {
 		if in.Cluster == nil {
 			return "namespace " + in.Namespace + " " + why.String()

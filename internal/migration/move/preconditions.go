@@ -39,7 +39,7 @@ var (
 	// beforeRepair has to pass before a mon that has lost its address is moved. It doesn't wait for healthy data,
 	// because the OSDs can be suffering from the same cause.
 	beforeRepair = slices.Concat(beforeAnyMove, method.Lasting(newAddressUnreachable))
-	beforeMove   = slices.Concat(beforeAnyMove,
+	beforeMove   = slices.Concat(method.Lasting(method.BlockedBySettings, method.FixedMonHost), beforeAnyMove,
 		method.Transient(method.MonCountDiffers, method.OSDUnreachable, method.CephUnhealthy, method.Unavailable),
 		method.Lasting(newAddressUnreachable))
 )
@@ -106,9 +106,8 @@ func unmetRequirement(in method.Input) string {
 	case hasOldPort:
 		why = "a mon still uses the port from Rook 0.9: let Rook replace that mon"
 	case replacesEarly:
-		why = fmt.Sprintf(
-			"Rook would replace a mon after %s: set spec.healthCheck.daemonHealth.mon.timeout to at least %s",
-			in.Failover.Timeout, minMonTimeout)
+		why = fmt.Sprintf("Rook would replace a mon after %s: set %s to at least %s",
+			in.Failover.Timeout, in.Failover.TimeoutSetting(), minMonTimeout)
 	}
 	return why
 }

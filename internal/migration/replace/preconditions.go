@@ -18,7 +18,7 @@ var (
 	beforeStop = slices.Concat(
 		method.Lasting(
 			method.BlockedBySettings, noFailover, noNewGlobalIP, method.OutsideNetwork, failedBefore, timeoutTooShort,
-			closesMsgr1),
+			method.FixedMonHost, closesMsgr1),
 		method.PerDaemon(method.DaemonBlocked, method.CannotStartOnItsNode),
 		method.Lasting(otherMonCannotRestart),
 		method.Transient(method.ReconcileSkipped),
@@ -47,7 +47,7 @@ func noFailover(in method.Input, _ inventory.Daemon) reason.Reason {
 	case in.Failover.Off:
 		why = "spec.healthCheck.daemonHealth.mon.disabled is true"
 	case in.Failover.Timeout == 0:
-		why = "spec.healthCheck.daemonHealth.mon.timeout is 0"
+		why = in.Failover.TimeoutSetting() + " is 0"
 	}
 	return cmp.Or(method.FloatingMon(in), method.ReasonIf(why != "", reason.NoFailover, "%s", why))
 }
@@ -106,6 +106,6 @@ func timeoutTooShort(in method.Input, _ inventory.Daemon) reason.Reason {
 	least := 3 * in.Settings.Settle
 	isTooShort := !in.Failover.Off && in.Failover.Timeout > 0 && in.Failover.Timeout < least
 	return method.ReasonIf(isTooShort, reason.NoFailover,
-		"after %s, Rook would also replace a mon that is only restarting: set "+
-			"spec.healthCheck.daemonHealth.mon.timeout to at least %s", in.Failover.Timeout, least)
+		"after %s, Rook would also replace a mon that is only restarting: set %s to at least %s",
+		in.Failover.Timeout, in.Failover.TimeoutSetting(), least)
 }

@@ -99,13 +99,13 @@ func (Method) Summary(in method.Input, daemons int) method.Summary {
 		Duration: time.Duration(daemons) * (in.Failover.Timeout + in.Failover.Interval + replacing),
 		Obstacle: cmp.Or(noFailover(in, inventory.Daemon{}), timeoutTooShort(in, inventory.Daemon{})),
 		Effects: fmt.Sprintf(
-			"Each mon is stopped, and Rook replaces it after %s (spec.healthCheck.daemonHealth.mon.timeout, or "+
-				"ROOK_MON_OUT_TIMEOUT in the operator). If Rook hasn't done so %s later, the mon is started again. "+
+			"Each mon is stopped, and Rook replaces it after %s (%s). "+
+				"If Rook hasn't done so %s later, the mon is started again. "+
 				"The other mons keep the quorum, so clients keep working, but you may want to silence alerts for "+
 				"MON_DOWN. Clients that you have configured with mon addresses yourself need the new addresses "+
 				"afterwards. Before the first replacement and after the last, all mons but one restart. This keeps "+
 				"Ceph from giving the same ID to two clients, which would lose writes.",
-			in.Failover.Timeout, in.Settings.Slack),
+			in.Failover.Timeout, in.Failover.TimeoutSetting(), in.Settings.Slack),
 	}
 }
 

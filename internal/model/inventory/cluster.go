@@ -42,6 +42,9 @@ type Cluster struct {
 	// NativeMultiCluster is true if spec.network.multiClusterService is enabled, so that Rook exports the daemons
 	// itself.
 	NativeMultiCluster bool
+	// LacksClusterID is true if that mode is on without a clusterID. Rook then looks up a DNS name that begins with a
+	// dot, and never gets the address of a new mon or of an OSD (rook v1.21 pkg/operator/k8sutil/service.go).
+	LacksClusterID bool
 	// External is true if the CephCluster only connects to a Ceph cluster that runs elsewhere.
 	External bool
 
@@ -55,6 +58,10 @@ type Cluster struct {
 	PausedSince time.Time
 	// RookVersion comes from rook.RookVersionLabel on the Deployments, because the CephCluster doesn't contain it.
 	RookVersion string
+	// OperatorNamespace is where the settings of Rook's operator were looked for, or empty.
+	OperatorNamespace string
+	// MonTimeout and MonInterval are the operator's settings for the mon health check. See Failover.WithOperator.
+	MonTimeout, MonInterval rook.OperatorSetting
 }
 
 // ReadCluster converts a CephCluster. A field that is missing or has the wrong type counts as unset. The caller has to
@@ -86,6 +93,9 @@ func ReadCluster(u *unstructured.Unstructured) Cluster {
 		MonCount:    int(count),
 		Deleting:    u.GetDeletionTimestamp() != nil,
 	}
+	// Rook doesn't export a mon on the host network.
+	exportsMons := c.NativeMultiCluster && c.HostNetwork == ""
+	c.LacksClusterID = exportsMons && stringAt("spec", "network", "multiClusterService", "clusterID") == ""
 	c.PausedSince, _ = readSkipLabel(u)
 	return c
 }
@@ -95,10 +105,10 @@ func (c Cluster) IsReady() bool { return c.Phase == phaseReady }
 
 // NetworkProblem returns the network setting that keeps global IPs from working, or an empty Reason.
 func (c Cluster) NetworkProblem() reason.Reason {
-	if why := c.Obstacle(c.Provider.AllowsIPv6); why != "" {
-		return reason.Reason{Code: reason.NetworkUnsupported, Detail: why}
+	if c.HostNetwork != "" && c.HasGlobalIPs {
+		return reason.HostNetworkAdded.In(c.HostNetwork)
 	}
-	return reason.Reason{}
+	return c.Obstacle(c.Provider.AllowsIPv6)
 }
 
 // Unsupported returns why we don't support the cluster, or an empty Reason if we do. An unknown version counts as
@@ -108,21 +118,17 @@ func (c Cluster) NetworkProblem() reason.Reason {
 func (c Cluster) Unsupported() reason.Reason {
 	switch {
 	case c.External:
-		return reason.Reason{Code: reason.ExternalCluster}
+		return reason.IsExternal.In("")
+	case c.LacksClusterID:
+		return reason.Reason{Code: reason.RooksModeWithoutID}
 	case c.NativeMultiCluster:
-		return reason.Reason{
-			Code:   reason.NetworkUnsupported,
-			Detail: "Rook exports its daemons itself: spec.network.multiClusterService is enabled",
-		}
+		return reason.UsesRooksMode.In("spec.network.multiClusterService is enabled")
 	case c.NetworkProblem().Code != "" && !c.HasGlobalIPs:
 		return c.NetworkProblem()
 	case c.RookTooOld() && !c.HasGlobalIPs:
 		return c.ReleaseProblem()
 	case rook.OlderThan(c.CephVersion, rook.MinCeph):
-		return reason.Reason{
-			Code:   reason.VersionTooOld,
-			Detail: "Ceph " + c.CephVersion + ": upgrade to 17.2.6 or later, whose OSDs can advertise a global IP",
-		}
+		return reason.CephTooOld.In("Ceph " + rook.Quote(c.CephVersion))
 	}
 	return reason.Reason{}
 }
@@ -135,7 +141,7 @@ func (c Cluster) ReleaseProblem() reason.Reason {
 	if !c.RookTooOld() {
 		return reason.Reason{}
 	}
-	return *reason.Errorf(reason.VersionTooOld, "Rook %s: upgrade to v%s or later", c.RookVersion, rook.MinRook)
+	return reason.RookTooOld.In("Rook " + c.RookVersion)
 }
 
 // A migration pauses Rook's full reconciles by setting rook.SkipReconcileLabel on the CephCluster. The value is this
@@ -198,9 +204,7 @@ func (c Cluster) Controls(d rook.Daemon) bool {
 func (c Cluster) PortProblem() reason.Reason {
 	for _, t := range c.Settings.Types {
 		if c.OtherPorts(t) != "" && c.WantsGlobalIPs() {
-			why := fmt.Sprintf("each %s keeps its pod IP, because it does not listen on ports %d and %d: %s",
-				t, rook.PortV2, rook.PortV1, c.OtherPorts(t))
-			return reason.Reason{Code: reason.NetworkUnsupported, Detail: reason.Shorten(why, reason.MaxDetail)}
+			return reason.HasOtherPorts.In(fmt.Sprintf("each %s keeps its pod IP because of %s", t, c.OtherPorts(t)))
 		}
 	}
 	return reason.Reason{}
@@ -209,10 +213,8 @@ func (c Cluster) PortProblem() reason.Reason {
 // SkipReason returns why we leave the whole CephCluster alone, or an empty Reason if we manage it.
 func (c Cluster) SkipReason() reason.Reason {
 	if c.Deleting {
-		return reason.Reason{
-			Code:   reason.ClusterDeleting,
-			Detail: "if this persists, the DeletionIsBlocked condition shows what Rook is waiting for",
-		}
+		return reason.BeingDeleted.In(
+			"if this persists, the DeletionIsBlocked condition shows what Rook is waiting for")
 	}
 	if skip := c.Unsupported(); skip.Code != "" {
 		return skip
@@ -221,4 +223,28 @@ func (c Cluster) SkipReason() reason.Reason {
 		return reason.Reason{Code: reason.NoServiceExportKind}
 	}
 	return reason.Reason{}
+}
+
+// Describe returns a sentence about a problem of the whole CephCluster, which says what follows from it.
+func (c Cluster) Describe(problem reason.Reason) string {
+	subject := "CephCluster " + c.Namespace + "/" + c.Name
+	switch {
+	case problem == c.SkipReason() && problem.Code != reason.RooksModeWithoutID:
+		return subject + " is skipped, because " + problem.Explanation()
+	case problem.ClusterCause == 0 && problem.Detail == "":
+		return subject + " " + problem.Code.Sentence()
+	case problem.ClusterCause == 0:
+		return subject + " " + problem.Code.Sentence() + ": " + reason.Foreign(problem.Detail)
+	case problem.ClusterCause == reason.HasOtherPorts:
+		return subject + " has daemons that can't use global IPs, because " + problem.Explanation()
+	case problem.Code == reason.VersionTooOld:
+		return subject + " keeps its global IPs, but can't be migrated or rolled back, because " + problem.Explanation()
+	}
+	return subject + " keeps its global IPs, but new OSDs don't get one, because " + problem.Explanation()
+}
+
+// IsOnHostNetwork reports whether the host network is the reason why the cluster is skipped.
+func (c Cluster) IsOnHostNetwork() bool {
+	cause := c.SkipReason().ClusterCause
+	return cause == reason.UsesHostNetwork || cause == reason.HostNetworkEnforced
 }

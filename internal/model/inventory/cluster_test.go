@@ -55,7 +55,7 @@ status: {phase: Ready, version: {version: 18.2.7-0, image: x}}
 		`spec: {network: {ipFamily: IPv4}}`:                  func(*inventory.Cluster) {},
 		`spec: {network: {ipFamily: IPv6, dualStack: true}}`: func(*inventory.Cluster) {},
 		`spec: {network: {multiClusterService: {enabled: true}}}`: func(c *inventory.Cluster) {
-			c.NativeMultiCluster = true
+			c.NativeMultiCluster, c.LacksClusterID = true, true
 		},
 		`spec: {external: {enable: true}}`: func(c *inventory.Cluster) {
 			c.External = true

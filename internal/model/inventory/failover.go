@@ -1,13 +1,15 @@
 package inventory
 
 import (
+	"cmp"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
-// Failover has the CephCluster's settings for mon failover (rook v1.20 pkg/operator/ceph/cluster/mon/health.go). The
-// operator's environment variables can override Timeout and Interval, but we don't read those.
+// Failover has the CephCluster's settings for mon failover (rook v1.20 pkg/operator/ceph/cluster/mon/health.go).
 type Failover struct {
 	// External is true if some mons run outside of Kubernetes.
 	External bool
@@ -17,6 +19,8 @@ type Failover struct {
 	Off bool
 	// Timeout is how long a mon has to be out of quorum before Rook replaces it. Zero means that Rook never does.
 	Timeout time.Duration
+	// operatorTimeout names the operator's setting from which Timeout comes, or is empty.
+	operatorTimeout string
 	// Interval is the time between two health checks.
 	Interval time.Duration
 	// Skipped is true if somebody other than a migration has set rook.SkipReconcileLabel on the CephCluster.
@@ -46,8 +50,28 @@ func ReadFailover(u *unstructured.Unstructured) Failover {
 	}
 }
 
+// WithOperator applies the settings of Rook's operator. If one has any value, Rook ignores the CephCluster's.
+func (f Failover) WithOperator(timeout, interval rook.OperatorSetting) Failover {
+	if timeout.Value != "" {
+		f.Timeout, f.operatorTimeout = durationOr(timeout.Value, defaultMonTimeout), timeout.Source
+	}
+	if interval.Value != "" {
+		f.Interval = durationOr(interval.Value, defaultMonInterval)
+	}
+	return f
+}
+
+// TimeoutSetting names the setting that an admin has to change to get another Timeout.
+func (f Failover) TimeoutSetting() string {
+	return cmp.Or(f.operatorTimeout, "spec.healthCheck.daemonHealth.mon.timeout")
+}
+
 func durationIn(content map[string]any, key string, fallback time.Duration) time.Duration {
 	text, _, _ := unstructured.NestedString(content, key)
+	return durationOr(text, fallback)
+}
+
+func durationOr(text string, fallback time.Duration) time.Duration {
 	if duration, err := time.ParseDuration(text); err == nil && duration >= 0 {
 		return duration
 	}

@@ -32,7 +32,7 @@ func requireSkipped(t *testing.T, c inventory.Cluster, setting string) {
 func TestOptionsThatChangeTheNetworkOfDaemons(t *testing.T) {
 	for spec, setting := range map[string]string{
 		"cephConfig: {global: {cluster_network: 192.168.200.0/24}}": "cluster_network in " +
-			"spec.cephConfig.global; if it is the pod network, remove it",
+			"spec.cephConfig.global",
 		"cephConfig: {osd: {cluster network: 192.168.200.0/24}}": "cluster network in " +
 			"spec.cephConfig.osd",
 		"cephConfig: {osd.3: {cluster-addr: 192.168.200.3}}":                   "cluster-addr in spec.cephConfig.osd.3",

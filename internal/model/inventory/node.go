@@ -19,6 +19,8 @@ type Node struct {
 	IsCordoned bool
 	Labels     map[string]string
 	Taints     []corev1.Taint
+	// Kernel is the release of Linux.
+	Kernel string
 }
 
 // ReadNode converts a Kubernetes Node.
@@ -29,7 +31,7 @@ func ReadNode(node *corev1.Node) Node {
 	n := Node{
 		Name: node.Name, Created: node.CreationTimestamp.UTC(),
 		IsGone: isOutOfService || node.DeletionTimestamp != nil, IsCordoned: node.Spec.Unschedulable,
-		Labels: node.Labels, Taints: node.Spec.Taints,
+		Labels: node.Labels, Taints: node.Spec.Taints, Kernel: node.Status.NodeInfo.KernelVersion,
 	}
 	for _, condition := range node.Status.Conditions {
 		if condition.Type == corev1.NodeReady {

@@ -90,6 +90,24 @@ func (s Snapshot) SkipReason() reason.Reason {
 	return s.Cluster.SkipReason()
 }
 
+// NeedsNoGlobalIPs reports whether the CephCluster runs on the host network, and nobody has asked for global IPs. Peers
+// can then connect to its nodes.
+func (s Snapshot) NeedsNoGlobalIPs() bool {
+	hasExports := slices.ContainsFunc(s.Daemons, func(d Daemon) bool { return d.Export.Managed })
+	return s.Cluster != nil && s.Cluster.IsOnHostNetwork() && !s.Enabled && !hasExports
+}
+
+// LacksDeployment reports whether Rook has listed a new mon next to running ones, but hasn't created it. The first mon
+// doesn't count, because the webhook makes Rook start another reconcile after listing it.
+func (s Snapshot) LacksDeployment(d Daemon) bool {
+	isNew := !d.Deployed && !d.Floating && !d.Export.Advertised.IsValid()
+	// An external mon is listed too, but has no Service.
+	isListedByRook := d.Listed.IsValid() && len(d.ClusterIPs) > 0
+	return isNew && isListedByRook && slices.ContainsFunc(s.Daemons, func(other Daemon) bool {
+		return other.Daemon.Type == rook.Mon && other.Deployed
+	})
+}
+
 // Unnamed returns the reason to report for a namespace that the installation doesn't list.
 func Unnamed(namespace string) reason.Reason {
 	return *reason.Errorf(reason.NoRights, "the installation doesn't list namespace %s", namespace)

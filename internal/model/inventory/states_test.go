@@ -48,8 +48,8 @@ func TestAllStatesOfADaemonAreInTheList(t *testing.T) {
 		identifiers(t, "balancer.go", "BalancerProblem"), identifiers(t, "fallback.go"),
 		identifiers(t, "export.go", "NotReadyReason"), identifiers(t, "../../../exporter/addresses.go"),
 		identifiers(t, "../../../exporter/resolve.go", "inUse"), identifiers(t, "../settings/read.go"))
-	// The health package adds this state.
-	can = append(can, "PodRejected")
+	// The health package adds these states.
+	can = append(can, "PodRejected", "MonNotCreated")
 	common, err := filepath.Glob("../../../resolver/*.go")
 	require.NoError(t, err)
 	providers, err := filepath.Glob("../../../resolver/*/*.go")

@@ -40,6 +40,8 @@ type Takeover struct {
 	Unmigrated []rook.Daemon
 	// IsVerified is true if every other daemon is known to advertise the address that its export has now.
 	IsVerified bool
+	// HasDaemons is false for a cluster in which Rook hasn't created a mon yet.
+	HasDaemons bool
 }
 
 // Lookup is the provider's answer about the address of a daemon's export.
@@ -60,7 +62,8 @@ func (l Lookup) isInconclusive() bool {
 
 // StaysInRooksMode reports whether the admin has chosen multiClusterService, by setting the enabled label to false.
 func (s Snapshot) StaysInRooksMode() bool {
-	return s.Cluster != nil && s.Cluster.NativeMultiCluster && s.Cluster.Settings.Disabled && !s.Enabled
+	isModeUsable := s.Cluster != nil && s.Cluster.NativeMultiCluster && !s.Cluster.LacksClusterID
+	return isModeUsable && s.Cluster.Settings.Disabled && !s.Enabled
 }
 
 // Takeover returns the takeover that the CephCluster is in, and false if there is none that needs a step by the admin.
@@ -81,6 +84,11 @@ func (s Snapshot) Takeover() (Takeover, bool) {
 		t.Stage = TakeoverOutOfOrder
 	default:
 		return Takeover{}, false
+	}
+	t.HasDaemons = slices.ContainsFunc(s.Daemons, func(d Daemon) bool { return d.Deployed })
+	if s.Cluster.LacksClusterID && !t.HasDaemons {
+		// There are no addresses that could be lost.
+		return t, true
 	}
 	t.Obstacle = s.takeoverObstacle()
 	for _, d := range s.Daemons {
@@ -132,7 +140,7 @@ func (d Daemon) takeoverObstacle() *reason.Reason {
 // takeoverObstacle returns why the daemons might not keep their addresses in a takeover, or an empty Reason.
 func (s Snapshot) takeoverObstacle() reason.Reason {
 	after := *s.Cluster
-	after.NativeMultiCluster = false
+	after.NativeMultiCluster, after.LacksClusterID = false, false
 	switch {
 	case s.IsUnnamed:
 		return Unnamed(s.Namespace)

@@ -24,6 +24,7 @@ var ClusterFields = [][]string{
 	{"spec", "network", "connections", "compression", "enabled"},
 	{"spec", "network", "connections", "requireMsgr2"},
 	{"spec", "network", "multiClusterService", "enabled"},
+	{"spec", "network", "multiClusterService", "clusterID"},
 	{"spec", "external", "enable"},
 	{"spec", "mon", "count"},
 	{"status", "version", "version"},

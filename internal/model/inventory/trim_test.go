@@ -162,7 +162,8 @@ func TestTrimmedCephClusterGivesTheSameFacts(t *testing.T) {
 					"requireMsgr2": true,
 				},
 				"addressRanges": map[string]any{"public": []any{"192.168.0.0/24"}, "cluster": []any{"192.168.1.0/24"}},
-				"ipFamily":      "IPv6", "dualStack": true, "multiClusterService": map[string]any{"enabled": true},
+				"ipFamily":      "IPv6", "dualStack": true,
+				"multiClusterService": map[string]any{"enabled": true, "clusterID": "east"},
 			},
 		},
 		"status": map[string]any{"phase": "Ready", "version": map[string]any{"version": "18.2.7-0"}},
@@ -171,6 +172,10 @@ func TestTrimmedCephClusterGivesTheSameFacts(t *testing.T) {
 		only := &unstructured.Unstructured{Object: map[string]any{}}
 		if slices.Contains(left, "dualStack") {
 			require.NoError(t, unstructured.SetNestedField(only.Object, "IPv6", "spec", "network", "ipFamily"))
+		}
+		if slices.Contains(left, "clusterID") {
+			require.NoError(t,
+				unstructured.SetNestedField(only.Object, true, "spec", "network", "multiClusterService", "enabled"))
 		}
 		without := inventory.ReadCluster(only)
 		value, found, err := unstructured.NestedFieldCopy(full.Object, left...)

@@ -1,7 +1,6 @@
 package health
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -18,22 +17,28 @@ import (
 // unhealthy. Reconciling a large cluster and recovering from a restart can each take more than an hour.
 const clusterLimit = 2 * time.Hour
 
-// skipCauses completes the sentence "The CephCluster is skipped, because ..." for each reason.
-var skipCauses = map[reason.Code]string{
-	reason.ClusterDeleting:    "it is being deleted",
-	reason.ExternalCluster:    "it is external and has no daemons here",
-	reason.NetworkUnsupported: "its network settings don't support global IPs",
-	reason.VersionTooOld:      "its Rook or Ceph version is too old",
-	reason.NoRights:           "rook-clusterset has no permissions in its namespace",
-	reason.SettingInvalid:     "its namespace has an invalid setting",
-	reason.RangeInvalid:       "its namespace has an invalid address range",
-	reason.NoServiceExportKind: "its namespace doesn't use the range provider, and the ServiceExport kind " +
-		"(multicluster.x-k8s.io) isn't installed",
-}
-
 // ofCluster returns the finding for a cluster-wide state, using the standard sentence for that state.
 func (e *evaluation) ofCluster(state reason.Reason) Finding {
+	if e.Cluster != nil {
+		return OfProblem(*e.Cluster, state)
+	}
 	return e.clusterFinding(state, state.Code.Sentence())
+}
+
+// OfProblem returns the finding for a state of the whole CephCluster.
+func OfProblem(c inventory.Cluster, state reason.Reason) Finding {
+	return withoutNeedlessRemedy(Finding{
+		Code: state.Code, Class: state.Code.Class(), Message: c.Describe(state), Remedy: state.Remedy(c.Namespace, ""),
+	})
+}
+
+// onHostNetwork returns the finding for a cluster that needs no global IPs. A healthy finding has no remedy, so the
+// message has the next step.
+func (e *evaluation) onHostNetwork() Finding {
+	f := e.ofCluster(reason.Reason{Code: reason.OnHostNetwork})
+	f.Message += fmt.Sprintf(". Run connect to set up mirroring (%s). Only if the peer can't reach the nodes, move "+
+		"the daemons to the pod network by removing %s", reason.WithoutGlobalIPs, e.Cluster.HostNetwork)
+	return f
 }
 
 // clusterFinding returns the finding for a cluster-wide state. predicate is the part of the message that follows the
@@ -93,14 +98,17 @@ func disabled(namespace string, exports int) Finding {
 
 // skipped returns the finding that explains why rook-clusterset doesn't manage any daemon in the namespace.
 func (e *evaluation) skipped() Finding {
-	why := e.SkipReason()
-	f := e.clusterFinding(why, "is skipped, because "+cmp.Or(skipCauses[why.Code], "it "+why.Code.Sentence()))
+	f := e.ofCluster(e.SkipReason())
 	exports := len(inventory.Filter(e.Daemons, func(d inventory.Daemon) bool { return d.Export.Managed }))
 	takeover, isTakeover := e.Takeover()
 	switch {
 	case e.StaysInRooksMode():
 		return e.clusterFinding(reason.Reason{Code: reason.RooksMode},
 			"gets its global IPs from Rook's multiClusterService, and is left alone because its namespace is disabled")
+	case e.NeedsNoGlobalIPs():
+		return e.onHostNetwork()
+	case isTakeover && e.Cluster.LacksClusterID:
+		return OfTakeover(*e.Cluster, takeover)
 	case e.IsUnnamed:
 		return unnamed(e.Namespace)
 	case isTakeover:
@@ -148,30 +156,19 @@ func (e *evaluation) cluster(daemons []Daemon, token Finding) []Finding {
 
 // problems returns the findings for wrong settings and faults that affect the whole cluster.
 func (e *evaluation) problems() (findings []Finding) {
-	add := func(state reason.Reason, predicate string) {
+	add := func(state reason.Reason) {
 		// Each state may only appear once, because it becomes one series of a metric.
 		isNew := !slices.ContainsFunc(findings, func(f Finding) bool { return f.Code == state.Code })
 		if state.Code != "" && isNew {
-			if predicate == "" {
-				predicate = state.Code.Sentence()
-			}
-			findings = append(findings, e.withClusterLimit(e.clusterFinding(state, predicate)))
+			findings = append(findings, e.withClusterLimit(e.ofCluster(state)))
 		}
 	}
-	predicates := map[reason.Reason]string{
-		e.Cluster.NetworkProblem(): "keeps its global IPs, but its network settings prevent new OSDs from getting one",
-		e.Cluster.ReleaseProblem(): "keeps its global IPs, but its version is too old for a migration or rollback",
-		e.Cluster.PortProblem():    "has daemons that can't use global IPs",
-	}
 	for _, problem := range e.ClusterProblems() {
-		add(problem, predicates[problem])
-	}
-	if e.List.Malformed != "" {
-		add(reason.Reason{Code: reason.MonListMalformed, Detail: e.List.Malformed}, "")
+		add(problem)
 	}
 	for i := range e.Denied {
 		if _, ofDaemon := e.Denied[i].Daemon(e.Namespace); !ofDaemon {
-			add(e.Denied[i].State(e.Namespace), "")
+			add(e.Denied[i].State(e.Namespace))
 		}
 	}
 	findings = slices.Concat(findings, e.monProblems(), e.blockedRook())
@@ -179,7 +176,7 @@ func (e *evaluation) problems() (findings []Finding) {
 		// This finding has no time limit. A check that can't run doesn't mean that the daemons are unhealthy.
 		findings = append(findings, e.ofCluster(reason.Reason{Code: reason.AddressUnchecked, Detail: detail}))
 	}
-	add(e.PeerTokenProblem(), "")
+	add(e.PeerTokenProblem())
 	return findings
 }
 

@@ -13,6 +13,8 @@ import (
 const (
 	// daemonLimit is how long a daemon may wait for its address or its Deployment before it counts as unhealthy.
 	daemonLimit = 15 * time.Minute
+	// createLimit is how long Rook may take from listing a new mon to creating its Deployment.
+	createLimit = time.Minute
 	// failoverSlack is how much longer than Rook's own timeout a mon failover may take before it counts as unhealthy. A
 	// migration gives up on the failover before that.
 	failoverSlack = 20 * time.Minute
@@ -31,6 +33,9 @@ func (e *evaluation) daemons() []Daemon {
 
 func (e *evaluation) daemon(d inventory.Daemon) Finding {
 	f := e.addressFinding(d)
+	if f.Class != reason.Unhealthy && e.isNotCreated(d) {
+		f = ofDaemon(d, reason.Reason{Code: reason.MonNotCreated})
+	}
 	limit := daemonLimit
 	switch {
 	case f.Code == reason.HostNetwork && e.TargetOf(d).Kind == inventory.Unmanaged:
@@ -60,6 +65,12 @@ func (e *evaluation) daemon(d inventory.Daemon) Finding {
 		return f
 	}
 	return e.limit(f, store.Key(d.Daemon.Name()), limit)
+}
+
+// isNotCreated reports whether Rook's request to create a new mon has probably failed. Rook only logs that, and then
+// waits for the mon to join the quorum (rook v1.20 pkg/operator/ceph/cluster/mon/mon.go).
+func (e *evaluation) isNotCreated(d inventory.Daemon) bool {
+	return e.LacksDeployment(d) && e.Now.Sub(e.start("listed-"+store.Key(d.Daemon.Name()))) >= createLimit
 }
 
 // addressFinding combines the state of a daemon with what the serving objects and the connection tests show.

@@ -161,7 +161,11 @@ func (f Finding) Rank() int {
 	if i := slices.Index(mostSevere, f.Code); i >= 0 && f.Class == reason.Unhealthy {
 		return i
 	}
-	return len(mostSevere)
+	if f.Code == reason.MonNotCreated {
+		// This explains why a migration or a failover, which is only in progress too, doesn't get on.
+		return len(mostSevere)
+	}
+	return len(mostSevere) + 1
 }
 
 // Cause returns the worst finding, or the first of several that have the same class and rank. If the finding is about a
@@ -203,6 +207,16 @@ func (f Finding) Advised() advice.Text {
 
 // String returns the message and the advice, for a condition.
 func (f Finding) String() string { return reason.Shown(f.Advised()) }
+
+// Err returns the message and the advice as an error, which carries the commands of the advice.
+func (f Finding) Err() error { return findingError{f.Advised()} }
+
+type findingError struct{ text advice.Text }
+
+func (e findingError) Error() string { return e.text.Words }
+
+// Commands is for advice.CommandsOf.
+func (e findingError) Commands() []advice.Command { return e.text.Commands }
 
 // evaluation holds the input of one call of Diagnose, and collects the start times for Diagnosis.Since.
 type evaluation struct {

@@ -1,7 +1,6 @@
 package health
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -29,9 +28,14 @@ func OfTakeover(c inventory.Cluster, t inventory.Takeover) Finding {
 	subject := "CephCluster " + c.Namespace + "/" + c.Name
 	f := Finding{Code: reason.TakeoverPending, Class: reason.TakeoverPending.Class()}
 	switch {
+	case c.LacksClusterID:
+		return withoutClusterID(c, t)
 	case t.Obstacle.Code != "":
-		f.Message = fmt.Sprintf("%s can't be taken over from Rook's multiClusterService yet: %s", subject,
-			cmp.Or(t.Obstacle.Detail, "it "+t.Obstacle.Code.Sentence()))
+		obstacle := t.Obstacle.Detail
+		if obstacle == "" || t.Obstacle.ClusterCause != 0 {
+			obstacle = t.Obstacle.Explanation()
+		}
+		f.Message = fmt.Sprintf("%s can't be taken over from Rook's multiClusterService yet: %s", subject, obstacle)
 		f.Remedy = obstacleRemedy(c, t)
 	case t.Stage == inventory.TakeoverNotStarted:
 		f.Message = subject + " gets its global IPs from Rook's multiClusterService, and rook-clusterset can take " +
@@ -55,6 +59,30 @@ func OfTakeover(c inventory.Cluster, t inventory.Takeover) Finding {
 		f.Remedy = advice.Say("Keep Rook's ServiceExports, which still hold the addresses, and enable the namespace "+
 			"so that rook-clusterset adopts them (%s). %s %s", reason.TakeoverPage, takeoverEffects(t),
 			enableForTakeover(c.Namespace, t))
+	}
+	return f
+}
+
+// withoutClusterID returns the finding for a CephCluster in which Rook's mode can't work.
+func withoutClusterID(c inventory.Cluster, t inventory.Takeover) Finding {
+	const setID = "set spec.network.multiClusterService.clusterID to this cluster's ID in the clusterset"
+	f := OfProblem(c, reason.Reason{Code: reason.RooksModeWithoutID})
+	turnOff := "set " + modeSetting + " to false"
+	switch {
+	case t.Obstacle.Code != "":
+		f.Remedy = advice.Say("The cluster can't be taken over yet, so %s. plan then shows how to get global IPs from "+
+			"rook-clusterset.", setID)
+		return f
+	case t.Stage == inventory.TakeoverNotStarted:
+		turnOff = "first enable the namespace, and then " + turnOff
+	}
+	f.Remedy = advice.Say("To get global IPs from rook-clusterset, which doesn't need Rook's mode, %s.", turnOff)
+	if t.HasDaemons {
+		f.Remedy = advice.Say("%s %s", f.Remedy, takeoverEffects(t))
+	}
+	f.Remedy = advice.Say("%s To use Rook's mode instead, %s.", f.Remedy, setID)
+	if t.Stage == inventory.TakeoverNotStarted {
+		f.Remedy = advice.Join(f.Remedy, enableForTakeover(c.Namespace, t))
 	}
 	return f
 }

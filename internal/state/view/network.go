@@ -50,12 +50,15 @@ func (v *View) addSettings(
 		if err != nil {
 			return err
 		}
+		cluster.OperatorNamespace = namespace
 		if s.OperatorConfig, err = kube.Get(ctx, v.from.Operators, namespace, rook.OperatorConfigName, "ConfigMap",
 			&corev1.ConfigMap{}); err != nil {
 			return err
 		}
 	}
 	cluster.Add(s)
+	cluster.MonTimeout = s.OfOperator(rook.MonTimeoutSetting)
+	cluster.MonInterval = s.OfOperator(rook.MonIntervalSetting)
 	if cluster.NetworkProblem().Code == "" && !cluster.RookTooOld() {
 		return nil
 	}

@@ -82,7 +82,7 @@ func TestSettingsInOtherObjectsAreFound(t *testing.T) {
 		"operator without its usual label": {[]client.Object{enforced(namespace)}, "host network"},
 		"configuration of Ceph": {
 			[]client.Object{configMap(namespace, "rook-config-override", "config", "[osd]\nms_bind_port_min = 6900")},
-			"do not listen on ports 6800 and 6801",
+			"don't listen on ports 6800 and 6801",
 		},
 		"configuration of another CephCluster": {
 			[]client.Object{configMap("other", "rook-config-override", "config", "[osd]\nms_bind_port_min = 6900")}, "",
@@ -99,7 +99,7 @@ func TestSettingsInOtherObjectsAreFound(t *testing.T) {
 			require.NoError(t, err)
 			for _, of := range []*inventory.Cluster{found, snapshot.Cluster} {
 				require.Equal(t, c.want == "", of.Unsupported().Code == "")
-				require.Contains(t, of.Unsupported().Detail, c.want)
+				require.Contains(t, of.Unsupported().Explanation(), c.want)
 			}
 		})
 	}

@@ -74,7 +74,7 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (inventory.Snapsh
 			return inventory.Snapshot{}, err
 		}
 		s.Health = rook.ReadHealth(cluster)
-		s.Failover = inventory.ReadFailover(cluster)
+		s.Failover = inventory.ReadFailover(cluster).WithOperator(s.Cluster.MonTimeout, s.Cluster.MonInterval)
 		s.OSDUpdates = rook.ReadOSDUpdates(cluster)
 	}
 	if cluster != nil && s.Cluster.WantsGlobalIPs() {

@@ -64,7 +64,20 @@ rules:
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]
     verbs: [list]
-  # Whether a pool has no redundancy.
+  # plan warns of fencing, and of clients that are configured with the old mon addresses.
+  - apiGroups: [csi.ceph.io]
+    resources: [cephconnections, drivers, operatorconfigs]
+    verbs: [list]
+  - apiGroups: [csiaddons.openshift.io]
+    resources: [networkfences]
+    verbs: [list]
+  - apiGroups: [""]
+    resources: [persistentvolumes]
+    verbs: [list]
+  - apiGroups: [storage.k8s.io]
+    resources: [storageclasses]
+    verbs: [list]
+  # Whether a pool has no redundancy, or is mirrored.
   - apiGroups: [ceph.rook.io]
     resources: [cephblockpools, cephfilesystems, cephobjectstores]
     verbs: [list]
