@@ -63,6 +63,25 @@ func TestMigrationInADeniedNamespace(t *testing.T) {
 	})
 }
 
+// Rook's operator and its toolbox would prefer this option to the mons that the migration creates.
+func TestMigrationWaitsWhileTheOverrideNamesTheMons(t *testing.T) {
+	c := shared.newNamespace(t, 1, false)
+	c.createClusterWithoutGlobalIPs()
+	mons := c.endpoints()
+	override := func(conf string) {
+		c.patch(&corev1.ConfigMap{}, "rook-config-override", map[string]any{"data": map[string]any{"config": conf}})
+	}
+	override("[global]\nmon_host = rook-ceph-mon-a." + c.Namespace + ".svc:3300\n")
+	require.Contains(t, c.blockedPlan(), "mon_host in [global] of ConfigMap "+c.Namespace+"/rook-config-override")
+
+	c.label("enabled", "true")
+	c.waitUntil("an event reports it", func() bool { return slices.Contains(c.events(), "MonHostFixed") })
+	require.Equal(t, mons, c.endpoints())
+
+	override("[global]\n")
+	c.waitForGlobalIPs(3)
+}
+
 // migrate creates a cluster in a namespace that is not enabled, enables it, and waits until all daemons are at their
 // global IPs. Never more than one of them may be down.
 func (c *cluster) migrate() {

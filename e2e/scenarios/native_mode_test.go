@@ -80,6 +80,29 @@ func TestTakeoverInTheWrongOrderRestoresTheAddresses(t *testing.T) {
 	require.Equal(t, before, c.daemonAddresses())
 }
 
+// The example in Rook's design has no clusterID.
+func TestRooksModeWithoutAClusterID(t *testing.T) {
+	c := shared.newNamespace(t, 1, false)
+	c.createCephCluster(func(spec map[string]any) {
+		spec["network"] = map[string]any{"multiClusterService": map[string]any{"enabled": true}}
+	})
+	c.startOperator(reportsHealth, func(o *rookstandin.Options) { o.Lookup = c.resolve })
+	c.waitUntil("an event reports it", func() bool { return slices.Contains(c.events(), "RooksModeWithoutID") })
+	for _, command := range []string{"plan", "status", "check"} {
+		said, err := c.World.Run(t.Context(), command, "-n", c.Namespace)
+		require.NoError(t, err)
+		require.Equal(t, 1, said.Code, "%s: %+v", command, said)
+		out := strings.Join(strings.Fields(said.Out), " ")
+		require.Contains(t, out, "Rook never creates a mon", command)
+		require.Contains(t, out, "first enable the namespace", command)
+		require.NotContains(t, out, "restarts each OSD", command)
+	}
+
+	c.label("enabled", "true")
+	c.setMultiClusterService(false)
+	c.waitForGlobalIPs(3)
+}
+
 // newClusterInRooksMode returns a running cluster with multiClusterService, whose namespace isn't enabled.
 func newClusterInRooksMode(t *testing.T) *cluster {
 	t.Helper()
