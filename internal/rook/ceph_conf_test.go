@@ -75,7 +75,7 @@ func TestMonHostIsFoundInTheCephCluster(t *testing.T) {
 }
 
 func TestTheLayoutOfACephConfDoesNotChangeItsMeaning(t *testing.T) {
-	random := rand.New(rand.NewPCG(1, 2)) //nolint:gosec // The test has to be repeatable.
+	random := rand.New(rand.NewPCG(1, 2))
 	pick := func(texts ...string) string { return texts[random.IntN(len(texts))] }
 	for range 500 {
 		var plain, styled strings.Builder
