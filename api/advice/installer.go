@@ -70,7 +70,7 @@ func (i Installer) SetClusterID() string {
 const OtherMCSPage = Docs + "set-up/other-mcs.md"
 
 // PlainName says when to ask for the DNS name without a cluster ID, and why that isn't the default.
-const PlainName = "If the MCS implementation only answers SERVICE.NAMESPACE.svc.clusterset.local, set " +
+const PlainName = "If the MCS implementation only answers <service>.<namespace>.svc.clusterset.local, set " +
 	"--dns-without-cluster-id, which is only safe if no peer exports a Service of the same name and namespace"
 
 // DescribeMCS returns advice to give the manager what it otherwise reads from Submariner.
