@@ -9,7 +9,7 @@ require (
 	github.com/cert-manager/cert-manager v1.22.0
 	github.com/evanphx/json-patch/v5 v5.9.11
 	github.com/go-logr/logr v1.4.4
-	github.com/google/nftables v0.3.0
+	github.com/google/nftables v0.4.0
 	github.com/miekg/dns v1.1.76
 	github.com/prometheus/client_golang v1.25.0
 	github.com/prometheus/procfs v0.23.0
