@@ -81,6 +81,7 @@ func apiServer(t *testing.T) (*rest.Config, client.Client) {
 			"rook-ceph": {v1alpha1.EnabledLabel: "true", v1alpha1.CephFSLabel: "true"},
 			"off":       {v1alpha1.EnabledLabel: "false"},
 			"dropped":   enabled, "to-disable": enabled, "unnamed": nil,
+			"guarded-until-deleted": enabled, "guarded-until-disabled": enabled,
 		} {
 			require.NoError(t, admin.Create(t.Context(), &corev1.Namespace{ObjectMeta: named("", name, labels)}))
 		}

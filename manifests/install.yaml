@@ -353,6 +353,14 @@ spec:
                   more than their global IP to be stored.
                 type: object
                 x-kubernetes-map-type: atomic
+              guarded:
+                description: |-
+                  Guarded names the Services and ServiceExports that carry a global IP which a daemon advertises. The API server
+                  refuses to delete them.
+                items:
+                  type: string
+                type: array
+                x-kubernetes-list-type: atomic
               migration:
                 description: Migration is the state of the migration to global IPs.
                 properties:
@@ -1721,6 +1729,69 @@ spec:
         handSize: 2
         queueLengthLimit: 100
 ---
+# Deleting a daemon's ServiceExport or Service cuts off its clients, and Globalnet gives the address to the next Service that it exports. The
+# leader lists the objects that daemons depend on in the status of CephClusterAddresses, which the API server also reads while no replica runs.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: rook-clusterset-deletion
+  labels:
+    app.kubernetes.io/name: rook-clusterset
+    app.kubernetes.io/version: v0.1.0
+spec:
+  # It sees the requests of all clients, so an error of its own must not block them.
+  failurePolicy: Ignore
+  paramKind:
+    apiVersion: rook-clusterset.io/v1alpha1
+    kind: CephClusterAddresses
+  matchConstraints:
+    matchPolicy: Equivalent
+    # In a disabled namespace, nothing keeps the list up to date.
+    namespaceSelector:
+      matchLabels:
+        rook-clusterset.io/enabled: "true"
+    objectSelector: {}
+    resourceRules:
+      - apiGroups: ["", multicluster.x-k8s.io]
+        apiVersions: ["*"]
+        resources: [services, serviceexports]
+        operations: [DELETE]
+        scope: Namespaced
+  variables:
+    # The deletion of a collection has no name in the request.
+    - name: name
+      expression: dyn(oldObject).metadata.name
+    # A status that was restored from a backup belongs to another object.
+    - name: isGuarded
+      expression: >-
+        params.?status.?objectUID.orValue('') == dyn(params).metadata.uid && variables.name in params.status.?guarded.orValue([])
+    - name: isIntended
+      expression: dyn(oldObject).metadata.?annotations[?'rook-clusterset.io/allow-deletion'].orValue('') == 'true'
+    - name: isManager
+      expression: request.userInfo.username == 'system:serviceaccount:rook-clusterset:rook-clusterset'
+    # Rook deletes the Service of a mon that it has removed, sooner than the list can follow, and doesn't try again. An operator whose
+    # ServiceAccount has another name is recognized by the options of that request, which are the same from Rook 1.18 to 1.21.
+    - name: isRook
+      expression: >-
+        request.resource.resource == 'services' && variables.name.startsWith('rook-ceph-mon-') &&
+        request.userInfo.username.startsWith('system:serviceaccount:') && (request.userInfo.username.endsWith(':rook-ceph-system') ||
+          request.options.?gracePeriodSeconds.orValue(-1) == 0 && request.options.?propagationPolicy.orValue('') == 'Foreground')
+    # The name of the garbage collector depends on how the cluster was set up. Unlike kubectl, it always names the UID of the dependent.
+    - name: isGarbageCollector
+      expression: has(dyn(oldObject).metadata.ownerReferences) && request.options.?preconditions.?uid.hasValue()
+  validations:
+    - expression: >-
+        !variables.isGuarded || variables.isIntended || variables.isManager || variables.isRook || variables.isGarbageCollector ||
+        has(namespaceObject.metadata.deletionTimestamp)
+      reason: Forbidden
+      message: >-
+        a Ceph daemon advertises the global IP of this object. To delete it anyway, give it the annotation
+        rook-clusterset.io/allow-deletion=true first
+      messageExpression: >-
+        'a Ceph daemon advertises the global IP of this ' + request.kind.kind + ', and deleting it would cut off the clients of that daemon. ' +
+        'To delete it anyway, first run: kubectl -n ' + request.namespace + ' annotate --overwrite ' + request.resource.resource +
+        (request.resource.group == '' ? '' : '.' + request.resource.group) + ' ' + variables.name + ' rook-clusterset.io/allow-deletion=true'
+---
 # The leader only patches metadata, but another admission policy can change more in the same write, and an admin can have written a moment
 # before. Only the API server sees the object that is about to be stored, so these two checks can't be made in the manager.
 apiVersion: admissionregistration.k8s.io/v1
@@ -2082,6 +2153,21 @@ spec:
       message: >-
         rook-clusterset may only serve addresses in the ranges that its installation allows. Add the range to the value range.cidrs
         or fallback.cidrs of the chart
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: rook-clusterset-deletion
+  labels:
+    app.kubernetes.io/name: rook-clusterset
+    app.kubernetes.io/version: v0.1.0
+spec:
+  policyName: rook-clusterset-deletion
+  # This selects the CephClusterAddresses in the namespace of the request, whatever their names.
+  paramRef:
+    selector: {}
+    parameterNotFoundAction: Allow
+  validationActions: [Deny]
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

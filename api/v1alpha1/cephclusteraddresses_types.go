@@ -68,6 +68,11 @@ type CephClusterAddressesStatus struct {
 	//
 	// +mapType=atomic
 	Daemons map[string]string `json:"daemons,omitempty"`
+	// Guarded names the Services and ServiceExports that carry a global IP which a daemon advertises. The API server
+	// refuses to delete them.
+	//
+	// +listType=atomic
+	Guarded []string `json:"guarded,omitempty"`
 	// Details has additional state for the daemons that need more than their global IP to be stored.
 	//
 	// +mapType=atomic

@@ -38,6 +38,9 @@ const (
 	// RepairAnnotation on a daemon's Service is set by an admin, to any new value. Globalnet reacts to the update by
 	// writing its internal Service again.
 	RepairAnnotation = "rook-clusterset.io/repair"
+	// AllowDeletionAnnotation with the value "true" on a daemon's Service or ServiceExport lets you delete that object
+	// although the daemon advertises its global IP. Only admins set it.
+	AllowDeletionAnnotation = "rook-clusterset.io/allow-deletion"
 	// AskedAnnotation on a daemon's Deployment asks the webhook to change the daemon's address. The address changes in
 	// the write that gives the annotation a new value. With the value AskedAtNextUpdate, it changes in Rook's next
 	// update of the OSD instead. Rook's updates remove the annotation.

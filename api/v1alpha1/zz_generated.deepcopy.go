@@ -95,6 +95,11 @@ func (in *CephClusterAddressesStatus) DeepCopyInto(out *CephClusterAddressesStat
 			(*out)[key] = val
 		}
 	}
+	if in.Guarded != nil {
+		in, out := &in.Guarded, &out.Guarded
+		*out = make([]string, len(*in))
+		copy(*out, *in)
+	}
 	if in.Details != nil {
 		in, out := &in.Details, &out.Details
 		*out = make(map[string]DaemonDetails, len(*in))

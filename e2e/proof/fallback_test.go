@@ -85,6 +85,7 @@ func deleteGlobalIPs(ctx context.Context, pt rig.Point, c *rig.CephCluster) {
 		require.NoError(pt, c.Node.Client.Update(ctx, &service))
 		require.NoError(pt, c.Node.Client.Delete(ctx, &service))
 	}
+	c.Kubectl(ctx, pt, "annotate", "serviceexports", "--all", "rook-clusterset.io/allow-deletion=true")
 	// The leader creates an export again, so kubectl must not wait until they are missing.
 	rig.Need(c.Node.Kubectl(ctx, nil, "-n", c.Namespace, "delete", "globalingressips,serviceexports", "--all",
 		"--wait=false"))(pt)

@@ -15,7 +15,7 @@ func (p *part) mcsSteps() []rig.Step {
 			p.startClustersetWithRook),
 		rig.NewStep("ceph", "a new Ceph cluster in east gets its global IPs", p.createExportedCluster),
 		rig.NewStep("peer-access", "a pod in west reads and writes in east at global IPs", p.useEastFromWest),
-		rig.NewStep("replace-mon", "Rook replaces a mon while a client in west continues", p.ReplaceMon),
+		rig.NewStep("replace-mon", "Rook replaces a guarded mon while a client in west continues", p.replaceGuardedMon),
 		rig.NewStep("restart-rook", "a restart of the operator restarts no daemon", p.restartOperatorInEast),
 		rig.NewStep("replace-disk", "an OSD keeps its global IP when Rook replaces its disk in place", p.replaceDisk),
 	}

@@ -153,7 +153,7 @@ func TestDeniedWrites(t *testing.T) {
 	})
 	c.step("Services", func(*testing.T) {
 		message := denyNext("services", "'owner' in object.metadata.labels")
-		require.NoError(t, c.World.Plane.Client.Delete(t.Context(), get(c, "rook-ceph-osd-1", &corev1.Service{})))
+		c.deleteOnPurpose(get(c, "rook-ceph-osd-1", &corev1.Service{}))
 		c.requireReported(message)
 		c.annotate("service-labels", `{"owner":"storage"}`)
 		c.waitForGlobalIPs(3)

@@ -62,8 +62,9 @@ func TestFallback(t *testing.T) {
 	c.step("a mon stays reachable when its export is deleted", func(t *testing.T) {
 		mcs.SetFault(c.Namespace, "rook-ceph-mon-b", mcsstandin.Fault{NoAllocation: true})
 		export := c.exports()["rook-ceph-mon-b"]
-		require.NoError(t, c.World.Plane.Client.Delete(t.Context(), &export))
+		c.deleteOnPurpose(&export)
 		c.waitForFallbacks(first, "mon-b")
+		c.waitUntilGuarded("rook-clusterset-mon-b")
 		c.servicesSelectTheirDaemons(t)
 		c.requireFault("mon-b")
 	})

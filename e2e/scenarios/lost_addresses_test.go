@@ -228,7 +228,11 @@ func (c *cluster) exportIn(namespace, name string, labels map[string]string) {
 
 func (c *cluster) deleteExports() {
 	c.t.Helper()
-	newUser(c).run("kubectl -n " + c.Namespace + " delete serviceexports.multicluster.x-k8s.io --all --wait=false")
+	// The leader can create an export at any time, so both commands get the same names.
+	newUser(c).run(fmt.Sprintf(`exports=$(kubectl -n %[1]s get serviceexports.multicluster.x-k8s.io -o name)
+		[ -n "$exports" ] || exit 0
+		kubectl -n %[1]s annotate --overwrite $exports rook-clusterset.io/allow-deletion=true
+		kubectl -n %[1]s delete --wait=false $exports`, c.Namespace))
 }
 
 // deleteObjectsOfGlobalnet deletes what an uninstallation of Submariner does.

@@ -29,6 +29,8 @@ func TestMultiClusterServiceMode(t *testing.T) {
 	c.waitUntil("an event reports the mode", func() bool { return slices.Contains(c.events(), "NetworkUnsupported") })
 	c.requireTakeoverAdvice("To finish the takeover", "All addresses stay the same, and no mon stops")
 	c.requireExports(false)
+	c.waitUntilGuarded("rook-ceph-mon-a")
+	c.waitUntilGuarded("rook-ceph-osd-0")
 	templates := c.daemonTemplates()
 
 	c.setMultiClusterService(false)

@@ -95,7 +95,7 @@ func TestHarmlessWritesRestartNoDaemon(t *testing.T) {
 	c.step("an OSD waits for Rook's next update", func(t *testing.T) {
 		c.label("migrate", "false")
 		export := c.exports()["rook-ceph-osd-1"]
-		require.NoError(t, c.World.Plane.Client.Delete(t.Context(), &export))
+		c.deleteOnPurpose(&export)
 		c.waitUntil("the leader has marked the OSD", func() bool {
 			return c.deployment("rook-ceph-osd-1").Annotations[v1alpha1.AskedAnnotation] == v1alpha1.AskedAtNextUpdate
 		})

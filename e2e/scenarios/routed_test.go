@@ -63,6 +63,7 @@ func TestNewRoutedCluster(t *testing.T) {
 		c.waitUntilReady()
 	})
 	c.step("each Service leads to the pod of its daemon, and has no node port", c.servicesSelectTheirDaemons)
+	c.step("these Services can't be deleted by accident", c.balancersAreGuarded)
 	c.step("the commands and the metrics show the addresses", func(t *testing.T) {
 		c.commandsShow(t, want)
 	})

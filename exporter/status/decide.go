@@ -77,6 +77,7 @@ func Decide(in Input, before v1alpha1.CephClusterAddressesStatus, now time.Time)
 		after.CIDR = before.CIDR
 	case in.Cluster == nil || in.Cluster.Name == in.Name:
 		in.addDaemons(&after, diagnosis)
+		after.Guarded = in.Guarded()
 	}
 	addresses := in.addresses(diagnosis, observed)
 	after.AddressesComplete = addresses.code == reason.OK

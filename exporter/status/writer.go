@@ -132,6 +132,7 @@ func (w *Writer) write(ctx context.Context, in Input, object store.Object) error
 		// take ownership, remove the records now and let the next reconcile write them again.
 		after.Daemons = nil
 		after.Details = nil
+		after.Guarded = nil
 		after.Denied = nil
 	}
 	written, err := w.store.WriteStatus(ctx, object, after)

@@ -283,6 +283,14 @@ spec:
                   more than their global IP to be stored.
                 type: object
                 x-kubernetes-map-type: atomic
+              guarded:
+                description: |-
+                  Guarded names the Services and ServiceExports that carry a global IP which a daemon advertises. The API server
+                  refuses to delete them.
+                items:
+                  type: string
+                type: array
+                x-kubernetes-list-type: atomic
               migration:
                 description: Migration is the state of the migration to global IPs.
                 properties:
