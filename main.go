@@ -7,6 +7,7 @@ package main
 
 import (
 	"os"
+	"runtime/debug"
 
 	"github.com/spf13/cobra"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -17,8 +18,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/webhook/addaddress"
 )
 
-// version is set by the linker when a release is built.
-var version = "devel"
+// version is set by the linker in the builds of make and of a release.
+var version string
 
 //go:generate go tool -modfile=hack/tools/go.mod controller-gen object crd paths=./api/v1alpha1 output:crd:dir=manifests/chart/files
 //go:generate go run ./hack/generate
@@ -30,6 +31,8 @@ func main() {
 // rootCommand returns the commands of the kubectl plugin and those of the container image. program is the name by which
 // the user called the binary.
 func rootCommand(program string) *cobra.Command {
+	build, _ := debug.ReadBuildInfo()
+	version := versionOf(version, build)
 	servers := []*cobra.Command{manager.Command(version), agent.Command(version)}
 	for _, server := range servers {
 		// These run in pods, so a user of the plugin has no reason to see them.
@@ -38,4 +41,15 @@ func rootCommand(program string) *cobra.Command {
 	root := plugin.Root(version, program, servers...)
 	addaddress.AddCommand(root)
 	return root
+}
+
+// versionOf returns the version that the linker has set, or else the version of the module, which go install records.
+func versionOf(linked string, build *debug.BuildInfo) string {
+	switch {
+	case linked != "":
+		return linked
+	case build == nil || build.Main.Version == "" || build.Main.Version == "(devel)":
+		return "devel"
+	}
+	return build.Main.Version
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"io"
+	"runtime/debug"
 	"strings"
 	"testing"
 
@@ -33,4 +34,13 @@ func TestOnlyTheProgramOfTheImageOffersTheManager(t *testing.T) {
 			require.NotContains(t, out.String(), "add-address")
 		})
 	}
+}
+
+func TestVersionComesFromTheLinkerOrFromTheModule(t *testing.T) {
+	module := func(version string) *debug.BuildInfo { return &debug.BuildInfo{Main: debug.Module{Version: version}} }
+	require.Equal(t, "v0.2.0", versionOf("v0.2.0", module("v0.1.1-0.20260301120000-0123456789ab")), "make build")
+	require.Equal(t, "v0.1.0", versionOf("", module("v0.1.0")), "go install")
+	require.Equal(t, "devel", versionOf("", module("(devel)")), "go build without Git")
+	require.Equal(t, "devel", versionOf("", module("")), "go run with a file")
+	require.Equal(t, "devel", versionOf("", nil), "no build information")
 }

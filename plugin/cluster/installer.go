@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"cmp"
+	"regexp"
 
 	"k8s.io/apimachinery/pkg/util/version"
 
@@ -35,10 +36,13 @@ func (c Connection) Installer() advice.Installer {
 // Versions are the releases of this plugin and of the installation. Each is empty if it is unknown.
 type Versions struct{ Plugin, Installed string }
 
+// pseudoVersion matches the time and the hash in the version that Go gives a commit between releases.
+var pseudoVersion = regexp.MustCompile(`[-.]\d{14}-[0-9a-f]{12}`)
+
 // Differ returns whether both versions are known releases, and not the same one.
 func (v Versions) Differ() bool {
 	plugin, err := version.ParseSemantic(v.Plugin)
-	if err != nil {
+	if err != nil || pseudoVersion.MatchString(v.Plugin) {
 		return false
 	}
 	order, err := plugin.Compare(v.Installed)
