@@ -320,7 +320,7 @@ ROOK := $(foreach name,ROOK_EXAMPLES ROOK_IMAGE ROOK_PROGRAM CSI SUBMARINER GITO
 e2e-rook: PROOF_TIMEOUT := 14h
 e2e-rook: ## Test with the real Rook, CSI driver and Ceph 20 (ROOK_EXAMPLES, ROOK_IMAGE or ROOK_PROGRAM, CSI, SUBMARINER, GITOPS and CNPG)
 	@$(ROOK) PARTS=$(PARTS) e2e/rook/inputs.sh
-	@$(MAKE) e2e-prepare CEPH=20 PACKAGES="$(GUEST_PACKAGES) jq ipset"
+	@$(MAKE) e2e-prepare CEPH=20 PACKAGES="$(GUEST_PACKAGES) jq ipset nftables"
 	$(ROOK) CONTROL=$(CONTROL) ROOK_CLUSTERSET_PARTS=$(PARTS) $(PROOF) -run '^TestRook$$' ./e2e/rook
 
 # The programs of Submariner's Globalnet and Lighthouse agent, and a directory with the CRDs of the same release.
@@ -334,9 +334,9 @@ e2e-submariner: ## Lose and restore global IPs with the real Submariner (root, G
 	@[ "$$(id -u)" = 0 ] || { echo "this test needs root for network namespaces and iptables" >&2; exit 1; }
 	@[ -x "$(GLOBALNET)" ] && [ -x "$(LIGHTHOUSE_AGENT)" ] && [ -d "$(SUBMARINER_CRDS)" ] || { \
 	  echo "Set GLOBALNET, LIGHTHOUSE_AGENT and SUBMARINER_CRDS. See e2e/README.md#with-the-real-submariner." >&2; exit 1; }
-	@e2e/support/assets/debian.sh
+	@e2e/support/assets/debian.sh nftables
 	SUBMARINER_GLOBALNET="$(abspath $(GLOBALNET))" SUBMARINER_AGENT="$(abspath $(LIGHTHOUSE_AGENT))" \
-	  SUBMARINER_CRDS="$(abspath $(SUBMARINER_CRDS))" go test -count=1 -timeout 60m -v -run '^TestRealSubmariner' ./e2e/scenarios
+	  SUBMARINER_CRDS="$(abspath $(SUBMARINER_CRDS))" go test -count=1 -failfast -timeout 60m -v -run '^TestRealSubmariner' ./e2e/scenarios
 
 CEPH := 18
 PACKAGES :=

@@ -8,7 +8,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -86,7 +85,6 @@ func withRealSubmariner(t *testing.T, scenario func(*world.World, *realSubmarine
 // realSubmariner runs the controllers of one cluster, which is also its own broker.
 type realSubmariner struct {
 	test      *testing.T
-	failed    sync.Once
 	world     *world.World
 	logs      string
 	globalnet *process.Process
@@ -165,10 +163,10 @@ func startSubmariner(t *testing.T, w *world.World) *realSubmariner {
 func (s *realSubmariner) run(t *testing.T, name string, env []string, command ...string) *process.Process {
 	p, err := process.Start(s.logs, name, command[0], env, command[1:]...)
 	require.NoError(t, err)
-	// The steps would otherwise wait in silence for a program that has failed.
+	// The steps would otherwise go on waiting for a program that has died. This process runs no other scenario.
 	go wait.UntilWithContext(s.test.Context(), func(context.Context) {
 		if err := p.EndedByItself(); err != nil {
-			s.failed.Do(func() { s.test.Error(err) })
+			abort(err)
 		}
 	}, time.Second)
 	return p

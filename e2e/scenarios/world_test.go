@@ -191,11 +191,15 @@ func watchReplicas(t *testing.T, plane *controlplane.Plane) {
 	})
 }
 
-// waitUntil returns once the condition holds. A slow machine makes it wait longer; only a hang ends it.
+// abort ends all waits of this process with an error, when a program has died that they depend on.
+var aborted, abort = context.WithCancelCause(context.Background())
+
+// waitUntil returns once the condition holds. A slow machine makes it wait longer; only a hang or abort ends it.
 func waitUntil(t *testing.T, what string, holds func() bool) {
 	t.Helper()
 	began := time.Now()
 	for {
+		require.NoError(t, context.Cause(aborted), "waiting until %s", what)
 		asked := time.Now()
 		if holds() {
 			return
