@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -23,7 +24,7 @@ func everything(t *testing.T) (objects []*unstructured.Unstructured) {
 	files, err := filepath.Glob("*.yaml")
 	require.NoError(t, err)
 	require.Contains(t, files, "install.yaml")
-	for _, file := range files {
+	for _, file := range slices.DeleteFunc(files, func(file string) bool { return file == "kustomization.yaml" }) {
 		manifest, err := os.ReadFile(file)
 		require.NoError(t, err)
 		for document := range strings.SplitSeq(string(manifest), "\n---\n") {

@@ -243,7 +243,7 @@ spec:
 
 func (g *gitOpsPart) substituteVariables(ctx context.Context, pt rig.Point) {
 	t := g.Terminal(ctx, pt)
-	t.Run("cd product; mkdir site; cp manifests/*.yaml site/; git add site; " +
+	t.Run("cd product; mkdir site; cp manifests/*.yaml site/; rm site/kustomization.yaml; git add site; " +
 		"git commit -m 'Add the manifests'; git push")
 	t.Write("plain.yaml", plainManifests)
 	t.Write("kinds.yaml", fmt.Sprintf(monitoringKind, "ServiceMonitor", "servicemonitors")+"---"+

@@ -2,6 +2,7 @@ package scenarios_test
 
 import (
 	"context"
+	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -9,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -67,6 +69,7 @@ func TestInstallation(t *testing.T) {
 		u.runPages("recovery")
 		u.runPages("escape")
 	})
+	u.step("Kustomize installs from a Git URL", u.installsWithKustomize)
 	u.step("rendered manifests name other namespaces, and the daemons keep their addresses", u.dropsItsNamespace)
 	u.step("rendered manifests set a range", func(t *testing.T) {
 		u.render("range: {cidrs: [10.200.0.0/16]}")
@@ -121,6 +124,26 @@ func TestInstallation(t *testing.T) {
 		u.runPages("helm-namespace")
 		u.requireUninstalled()
 	})
+}
+
+// installsWithKustomize lets Git take the project's URL for a repository with the manifests of this tree.
+func (u user) installsWithKustomize(t *testing.T) {
+	u.run(`git init -q -b main github/rook-clusterset
+		cp -RL manifests github/rook-clusterset/
+		git -C github/rook-clusterset add .
+		git -C github/rook-clusterset -c user.name=test -c user.email=test@example.com commit -qm manifests
+		git config --global "url.file://$PWD/github/.insteadOf" https://github.com/rook-clusterset/`)
+	u.runPages("kustomization")
+	const rendered, policy = "kubectl kustomize rook-clusterset-site", "kind: MutatingAdmissionPolicy"
+	require.Contains(t, u.run(rendered), policy)
+	if u.servesMutatingPolicies() {
+		u.runPages("kustomize")
+	}
+	u.runPages("kustomization-for-older")
+	require.NotContains(t, u.run(rendered), policy)
+	u.runPages("kustomize")
+	require.NotEmpty(t, u.webhooks().Webhooks)
+	require.Regexp(t, `^registry\.example/rook-clusterset:v`, u.manager().Spec.Template.Spec.Containers[0].Image)
 }
 
 func (u user) keepsRangesInUse(t *testing.T) {
@@ -204,12 +227,15 @@ func newUser(c *cluster) user {
 // run runs a script, fails if one of its commands does, and returns the output.
 func (u user) run(script string) string {
 	u.t.Helper()
-	cmd := exec.CommandContext(u.t.Context(), "bash", "-euo", "pipefail", "-c", script)
+	cmd := exec.CommandContext(aborted, "bash", "-euo", "pipefail", "-c", script)
+	// A child of the shell would keep the output open.
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 	cmd.Dir = u.home
 	cmd.Env = append(os.Environ(), "PATH="+u.home+":"+os.Getenv("PATH"), "KUBECONFIG="+u.World.Plane.Kubeconfig,
 		"HOME="+u.home)
 	out, err := cmd.CombinedOutput()
-	require.NoError(u.t, err, "%s\n%s", script, out)
+	require.NoError(u.t, errors.Join(context.Cause(aborted), err), "%s\n%s", script, out)
 	return string(out)
 }
 
