@@ -30,6 +30,7 @@ func (p *part) replaceDisk(ctx context.Context, pt rig.Point) {
 	delete(others, rig.Need(c.PodOf(ctx, rig.OSDLabels("2")))(pt).Name)
 	device := c.Kubectl(ctx, pt, "get", osd, "-o",
 		`jsonpath={.spec.template.spec.containers[0].env[?(@.name=="ROOK_BLOCK_PATH")].value}`)
+	uid := c.Kubectl(ctx, pt, "get", osd, "-o", "jsonpath={.metadata.uid}")
 
 	c.Kubectl(ctx, pt, "annotate", osd, "osd.rook.io/replace=yes-really-replace-osd-2")
 	eventually(t, "kubectl -n rook-ceph get "+osd+" -o yaml | grep replace-ready-for-swap")
@@ -37,6 +38,7 @@ func (p *part) replaceDisk(ctx context.Context, pt rig.Point) {
 	eraseDisk(t, c, device)
 	// Without its discovery daemon, Rook only looks for disks in a reconcile.
 	c.Kubectl(ctx, pt, "delete", "pod", "-l", "app=rook-ceph-operator")
+	finishReplacement(t, osd, uid)
 
 	c.CheckAddresses(ctx, pt)
 	c.RequireGlobalIP(pt, "rook-ceph-osd-2", address)
@@ -45,6 +47,16 @@ func (p *part) replaceDisk(ctx context.Context, pt rig.Point) {
 	p.ReachAllDaemons(ctx, pt, inWest)
 	require.Equal(pt, rig.SumOf([]byte(content)), rig.Need(realceph.ObjectSum(ctx, inWest, rig.Pool, "kept"))(pt))
 	require.NoError(pt, rig.Until(ctx, func() error { return c.CheckHealthy(ctx) }))
+}
+
+// finishReplacement waits until the Deployment with this UID is gone. Rook 1.21.5 takes the new OSD for a duplicate of
+// that Deployment's OSD, and only goes on once an admin has deleted the Deployment (pkg/operator/ceph/cluster/osd/
+// create.go compares their UUIDs before it looks for a replacement).
+func finishReplacement(t rig.Terminal, osd, uid string) {
+	eventually(t, fmt.Sprintf(`uid=$(kubectl -n rook-ceph get %[1]s --ignore-not-found -o jsonpath={.metadata.uid})
+		[ "$uid" = %[2]s ] || exit 0
+		kubectl -n rook-ceph logs %[3]s | grep 'duplicate OSD ID'
+		kubectl -n rook-ceph delete %[1]s`, osd, uid, rig.OperatorDeployment))
 }
 
 // eraseDisk empties a loop device, after it has made sure that the device belongs to the cluster.
