@@ -336,7 +336,7 @@ e2e-submariner: ## Lose and restore global IPs with the real Submariner (root, G
 	  echo "Set GLOBALNET, LIGHTHOUSE_AGENT and SUBMARINER_CRDS. See e2e/README.md#with-the-real-submariner." >&2; exit 1; }
 	@e2e/support/assets/debian.sh nftables
 	SUBMARINER_GLOBALNET="$(abspath $(GLOBALNET))" SUBMARINER_AGENT="$(abspath $(LIGHTHOUSE_AGENT))" \
-	  SUBMARINER_CRDS="$(abspath $(SUBMARINER_CRDS))" go test -count=1 -failfast -timeout 60m -v -run '^TestRealSubmariner' ./e2e/scenarios
+	  SUBMARINER_CRDS="$(abspath $(SUBMARINER_CRDS))" go test -count=1 -timeout 60m -v -run '^TestRealSubmariner' ./e2e/scenarios
 
 CEPH := 18
 PACKAGES :=
