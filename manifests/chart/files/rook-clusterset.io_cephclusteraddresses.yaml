@@ -289,6 +289,14 @@ spec:
                   Globalnet is true once Submariner's Globalnet has been seen. It stays true, so that the daemons still get
                   fallback Services after Submariner has been uninstalled.
                 type: boolean
+              guarded:
+                description: |-
+                  Guarded names the Services and ServiceExports that carry a global IP which a daemon advertises. The API server
+                  refuses to delete them.
+                items:
+                  type: string
+                type: array
+                x-kubernetes-list-type: atomic
               migration:
                 description: Migration is the state of the migration to global IPs.
                 properties:
