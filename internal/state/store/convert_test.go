@@ -116,11 +116,12 @@ func TestStatusFitsIntoEtcdWhenAllOSDsAreRefused(t *testing.T) {
 			Refused: code, RefusedDetail: strings.Repeat("<", reason.MaxDetail),
 		})
 		status.Unhealthy[Key(name)] = code
+		status.Guarded = append(status.Guarded, name)
 	}
 	text, err := json.Marshal(status)
 	require.NoError(t, err)
 	t.Logf("%d bytes", len(text))
-	require.Less(t, len(text), 1_400_000)
+	require.Less(t, len(text), 1_500_000)
 	for i := range codes {
 		require.NotEmpty(t, status.Details[fmt.Sprint("osd-", i)].RefusedDetail)
 	}
