@@ -20,11 +20,12 @@ spec:
   cephConfig: {global: {rgw_keystone_admin_password: hunter2}}
   security: {kms: {connectionDetails: {VAULT_TOKEN: hunter2}}}
   storage: {nodes: [{name: kept-2, config: {anything: hunter2}}]}
-  dashboard: {prometheusEndpoint: "https://admin:hunter2@kept-3/api"}
+  dashboard: {prometheusEndpoint: "https://admin:a/hunter2@kept-3/api?token=hunter2"}
   containers:
     - env: [{name: kept-4, value: hunter2}, {name: KEY, valueFrom: {secretKeyRef: {name: kept-5}}}]
       args: [--public-addr=kept-6, --key=hunter2, --token, hunter2, --keyring=kept-7]
-      command: [sh, -c, "login --password 'a hunter2' kept-8"]
+      command: [kept-8, -u, "admin:hunter2", VAULT_TOKEN=hunter2, -c, "curl -H 'Authorization: Bearer hunter2'"]
+      volumes: [{csi: {volumeAttributes: {any: hunter2}}}]
       livenessProbe: {httpGet: {httpHeaders: [{name: Authorization, value: hunter2}]}}
 `), &object))
 	text, err := withoutPasswords(object)
