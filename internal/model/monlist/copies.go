@@ -51,9 +51,17 @@ func MonsForCopies(endpoints *corev1.ConfigMap, mons map[string]inventory.Observ
 	return stored
 }
 
+const (
+	// maxCopied is more mons than Rook ever lists. Each entry of the CSI configuration repeats all of them, so a longer
+	// list could multiply the size of a review.
+	maxCopied = 32
+	// maxCSIConfig is what a ConfigMap can hold.
+	maxCSIConfig = 1 << 20
+)
+
 func parseStoredMons(data string) StoredMons {
 	endpoints, err := Parse(data)
-	if err != nil {
+	if err != nil || len(endpoints) > maxCopied {
 		return nil
 	}
 	mons := make(StoredMons, len(endpoints))
@@ -154,6 +162,9 @@ func UpdateCSIConfig(text string, stored map[string]StoredMons) (updated string,
 		result.WriteString(text[copied:start])
 		result.Write(replacement)
 		copied, changed = int(decoder.InputOffset()), true
+		if result.Len() > maxCSIConfig {
+			return text, false, errors.New(rook.EndpointsCSIKey + " would be too large with the addresses of the mons")
+		}
 	}
 	return result.String() + text[copied:], changed, nil
 }

@@ -38,7 +38,7 @@ var errTooLong = fmt.Errorf("the mon endpoints are longer than %d characters", m
 
 func isTooLong(data string) bool { return len(data) > maxEndpoints }
 
-var spacedSign = regexp.MustCompile(`[\s\pZ]*([=:])[\s\pZ]*`)
+var spacedSign = regexp.MustCompile(`[\s\pZ]*([=:.\[\]])[\s\pZ]*`)
 
 // items splits one of the lists in Rook's ConfigMap as a person may have saved it: with quotes, with line breaks, or
 // with white space around any sign.
@@ -132,6 +132,10 @@ func Correct(data string, actual map[string]netip.Addr) (corrected string, wrong
 			wrong = append(wrong, e)
 			texts[i] = Endpoint{ID: e.ID, Addr: netip.AddrPortFrom(addr, e.Addr.Port())}.String()
 		}
+	}
+	if err != nil && len(wrong) == 0 {
+		// The white space may be inside of a malformed entry, which a comma would only make harder to recognize.
+		return data, nil, err
 	}
 	return strings.Join(texts, ","), wrong, err
 }

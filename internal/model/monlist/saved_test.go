@@ -1,6 +1,7 @@
 package monlist_test
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"net/netip"
 	"strings"
@@ -41,4 +42,26 @@ func TestStoredListThatRookCannotReadIsReported(t *testing.T) {
 		require.Contains(t, list.Malformed, want)
 	}
 	require.Empty(t, monlist.Summarize(&corev1.ConfigMap{Data: map[string]string{"data": "a=1.2.3.4:6789"}}).Malformed)
+}
+
+func TestWhiteSpaceInsideOfAnAddressIsRemoved(t *testing.T) {
+	corrected, _, err := monlist.Correct("a=[ fd00::1 ]:6789,b=10.0.\n0.2:6789", nil)
+	require.NoError(t, err)
+	require.Equal(t, "a=[fd00::1]:6789,b=10.0.0.2:6789", corrected)
+}
+
+func TestCorrectedCSIConfigurationIsBounded(t *testing.T) {
+	list := func(mons int) *corev1.ConfigMap {
+		var entries []string
+		for i := range mons {
+			entries = append(entries, fmt.Sprintf("m%d=242.0.%d.%d:6789", i, i/200, i%200))
+		}
+		return &corev1.ConfigMap{Data: map[string]string{"data": strings.Join(entries, ",")}}
+	}
+	require.Nil(t, monlist.ReadStoredMons(list(700)))
+	config := "[" + strings.Repeat(`{"clusterID":"rook-ceph","monitors":[]},`, 5000) + "{}]"
+	updated, _, err := monlist.UpdateCSIConfig(config,
+		map[string]monlist.StoredMons{"rook-ceph": monlist.ReadStoredMons(list(30))})
+	require.ErrorContains(t, err, "too large")
+	require.Equal(t, config, updated)
 }
