@@ -119,7 +119,7 @@ func newEvent(v VolumeStatus, content notice, now time.Time) *corev1.Event {
 			UID: v.ClaimUID,
 		},
 		Type: corev1.EventTypeWarning, Reason: content.reason, Count: 1,
-		Message:        reason.Shorten(content.message, maxEventMessage),
+		Message:        reason.Shorten(reason.Foreign(content.message), maxEventMessage),
 		Source:         corev1.EventSource{Component: v1alpha1.AgentName},
 		FirstTimestamp: metav1.NewTime(now), LastTimestamp: metav1.NewTime(now),
 	}
