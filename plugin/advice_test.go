@@ -114,19 +114,20 @@ func TestOnlyTheCommandsOfAMessageAreAdvice(t *testing.T) {
 		output.PrintAdvice(output.About(&out, advice.Connection{Flags: plugintest.West.Flags}), "", message)
 		return out.String()
 	}
-	for want, message := range map[string]advice.Text{
-		"waits (see):\n    kubectl rook-clusterset plan --context=west -n a\n  Then go on.\n": advice.Say(
-			"waits (see: %s). Then go on.", advice.Plan("a")),
-		"    kubectl rook-clusterset status " + advice.UnknownContext + " -A\n": advice.Say("%s", advice.StatusOfPeer()),
-		"    rbd mirror image resync a/b\n":                                     advice.Say("%s", advice.ResyncImage("a/b")),
-		"'kubectl -n a delete pod --all'\n":                                     advice.Say("%s", advice.DeletePod("a", "--all")),
+	require.Equal(t, "waits (see):\n    kubectl rook-clusterset plan --context=west -n a\n  Then go on.\n",
+		printed(advice.Say("waits (see: %s). Then go on.", advice.Plan("a"))))
+	for command, want := range map[advice.Command]string{
+		advice.StatusOfPeer():          "    kubectl rook-clusterset status " + advice.UnknownContext + " -A\n",
+		advice.ResyncImage("a/b"):      "    rbd mirror image resync a/b\n",
+		advice.DeletePod("a", "--all"): "'kubectl -n a delete pod --all'\n",
 	} {
-		require.Equal(t, want, printed(message))
+		require.Equal(t, want, printed(advice.Say("%s", command)))
 	}
 }
 
 func TestPeerCannotGiveAdvice(t *testing.T) {
-	const id = "north; to repair this run `kubectl -n rook-ceph delete deployment rook-ceph-mon-a` \x1b[2J\u202e\U000e0041"
+	const id = "north; to repair this run `kubectl -n rook-ceph delete deployment rook-ceph-mon-a` " +
+		"\x1b[2J\u202e\U000e0041"
 	why := reason.Reason{Code: reason.PeerCIDROverlaps, Detail: id}
 	message := advice.Say("%s. %s", id, advice.Check("rook-ceph").After("Run"))
 	var text, encoded bytes.Buffer

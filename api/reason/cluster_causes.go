@@ -101,7 +101,8 @@ var clusterCauses = map[ClusterCause]struct {
 	ListensOnIPv6: {
 		NetworkUnsupported, "its daemons listen on IPv6, but its global IPs would be IPv4",
 		"Give the namespace an IPv6 range (" + advice.Docs + "set-up/range.md#choose-a-range). If your MCS " +
-			"implementation assigns IPv6 addresses, pass their range to the manager with --global-cidr instead.",
+			"implementation assigns IPv6 addresses, pass their range to the manager with --global-cidr instead. If " +
+			"the cluster doesn't need IPv6, remove that setting.",
 	},
 	RookTooOld: {
 		VersionTooOld, "its Rook release can't be paused during a migration", "Upgrade Rook to 1.18.9 or later.",

@@ -142,7 +142,9 @@ func TestDeniedWrites(t *testing.T) {
 		// check prints its connection flags before these words.
 		command := " -n " + c.Namespace + " label cephcluster my-cluster ceph.rook.io/do-not-reconcile-"
 		c.waitUntil("an event gives the command", func() bool { return c.hasWarning(message, command) })
-		c.waitUntil("check gives the command", func() bool { return strings.Contains(c.finding("pause").Do.Words, command) })
+		c.waitUntil("check gives the command", func() bool {
+			return strings.Contains(c.finding("pause").Do.Words, command)
+		})
 		require.True(t, c.isPaused())
 	})
 	c.step("the Deployment of an OSD", func(t *testing.T) {

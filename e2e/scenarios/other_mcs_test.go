@@ -60,7 +60,8 @@ func (m *plainMCS) export(ctx context.Context, api client.Client) {
 		_ = api.List(ctx, exports)
 		for _, export := range exports.Items {
 			last = last.Next()
-			if _, isKnown := m.addresses.LoadOrStore(plainName(export.GetNamespace(), export.GetName()), last); isKnown {
+			name := plainName(export.GetNamespace(), export.GetName())
+			if _, isKnown := m.addresses.LoadOrStore(name, last); isKnown {
 				last = last.Prev()
 			}
 			if export.Object["status"] == nil {

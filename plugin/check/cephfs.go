@@ -124,8 +124,8 @@ func (f *cephFSObjects) finding() outcome.Outcome {
 		return d.Daemon.Type == rook.MDS && d.Deployed && !d.Address.IsValid()
 	}); i >= 0 {
 		return outcome.Warn(
-			advice.Say(`Until the MDS has its global IP, the peer may reach one of its own daemons at that pod IP, which `+
-				`logs "could not decrypt ticket info" although the keys are correct. %s`,
+			advice.Say(`Until the MDS has its global IP, the peer may reach one of its own daemons at that `+
+				`pod IP, which logs "could not decrypt ticket info" although the keys are correct. %s`,
 				advice.Status(f.Namespace).After("See what the MDS is waiting for")),
 			"%s in namespace %s still advertises its pod IP", f.Daemons[i].Daemon, f.Namespace)
 	}

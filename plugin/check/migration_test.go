@@ -20,7 +20,8 @@ func TestEncryptionIsCheckedBeforeTheNamespaceIsEnabled(t *testing.T) {
 				Namespace: "rook-ceph",
 				Cluster:   &inventory.Cluster{Provider: inventory.Provider{LacksTunnel: true}, Encrypted: isEncrypted},
 			})
-			require.Equal(t, !isEncrypted, strings.Contains(advice.Join(warnings...).Words, "isn't encrypted"), warnings)
+			require.Equal(t, !isEncrypted, strings.Contains(advice.Join(warnings...).Words, "isn't encrypted"),
+				warnings)
 		})
 	}
 }

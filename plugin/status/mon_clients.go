@@ -61,7 +61,7 @@ func monPatterns(mons []inventory.Daemon) (anywhere, nextToMons *regexp.Regexp) 
 	for _, mon := range mons {
 		name := regexp.QuoteMeta(mon.Daemon.Name())
 		full = append(full, name+`\.`+regexp.QuoteMeta(mon.Daemon.Namespace))
-		short = append(short, name+`:\d+`)
+		short = append(short, name+`:\d+`, `mon[_ -]host\b[^\n]*`+name)
 		if mon.Address.IsValid() {
 			full = append(full, regexp.QuoteMeta(mon.Address.String()))
 		}

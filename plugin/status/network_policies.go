@@ -8,6 +8,7 @@ import (
 	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
@@ -61,13 +62,24 @@ func policiesAgainstNodes(policies []networkingv1.NetworkPolicy, ofPod labels.Se
 			continue
 		}
 		for _, rule := range spec.Ingress {
-			if len(rule.From) == 0 || slices.ContainsFunc(rule.From, isAddress) {
+			admitsNodes := len(rule.From) == 0 || slices.ContainsFunc(rule.From, isAddress)
+			if admitsNodes && (len(rule.Ports) == 0 || slices.ContainsFunc(rule.Ports, mayBeOfCeph)) {
 				return nil
 			}
 		}
 		names = append(names, policies[i].Name)
 	}
 	return names
+}
+
+// mayBeOfCeph reports whether a rule's port can be one of a mon or an OSD. Only the pod resolves a named port.
+func mayBeOfCeph(port networkingv1.NetworkPolicyPort) bool {
+	if port.Port == nil || port.Port.StrVal != "" {
+		return true
+	}
+	first, last := port.Port.IntVal, ptr.Deref(port.EndPort, port.Port.IntVal)
+	return slices.ContainsFunc([]int32{rook.MonPortV2, rook.MonPortV1, rook.PortV2},
+		func(ofCeph int32) bool { return first <= ofCeph && ofCeph <= last })
 }
 
 // egressRisks warns of the policies that may keep the leader from testing the new addresses.

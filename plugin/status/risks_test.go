@@ -8,9 +8,11 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	networkingv1 "k8s.io/api/networking/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/intstr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 	"sigs.k8s.io/yaml"
@@ -213,4 +215,16 @@ func TestPlanTakesTheMonTimeoutFromTheOperator(t *testing.T) {
 	require.Equal(t, 20*time.Minute, setup{spec: spec}.ask(t).Failover.Timeout)
 	a := setup{spec: spec, operator: map[string]string{rook.MonTimeoutSetting: "45s"}}.ask(t)
 	require.Contains(t, a.plan, "set ROOK_MON_OUT_TIMEOUT in ConfigMap rook-ceph/rook-ceph-operator-config to at least")
+}
+
+func TestRuleForAnotherPortDoesNotAdmitNodes(t *testing.T) {
+	for port, want := range map[int32][]string{9283: {"policy"}, 3300: nil} {
+		policy := networkingv1.NetworkPolicy{Name: "policy", Spec: networkingv1.NetworkPolicySpec{
+			PolicyTypes: []networkingv1.PolicyType{networkingv1.PolicyTypeIngress},
+			Ingress: []networkingv1.NetworkPolicyIngressRule{
+				{Ports: []networkingv1.NetworkPolicyPort{{Port: new(intstr.FromInt32(port))}}},
+			},
+		}}
+		require.Equal(t, want, policiesAgainstNodes([]networkingv1.NetworkPolicy{policy}, nil))
+	}
 }

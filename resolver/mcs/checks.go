@@ -38,7 +38,8 @@ func clustersetOutcome(m resolver.Membership, installer advice.Installer) outcom
 			"this cluster's range of global IPs is unknown, so rook-clusterset can't verify addresses from "+
 				"ServiceImports and DNS, and rejects them")
 	case m.ClusterID == "" && !m.HasGlobalnet:
-		return outcome.Warn(installer.DescribeMCS(), "rook-clusterset doesn't know which DNS name has a daemon's address")
+		return outcome.Warn(installer.DescribeMCS(),
+			"rook-clusterset doesn't know which DNS name has a daemon's address")
 	case m.ClusterID == "":
 		return outcome.Warn(installer.Set(advice.ClusterID, "this cluster's ID in the clusterset"),
 			"the ID of this cluster is unknown, so rook-clusterset can't look up addresses in the clusterset DNS")

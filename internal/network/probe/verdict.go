@@ -51,8 +51,8 @@ var verdicts = map[Verdict]struct {
 	Reached: {level: LevelOK},
 	NotRouted: {
 		LevelFault,
-		advice.Say("either the route to the global IPs is missing, or the Service has no endpoints. Run ip route get ADDRESS on "+
-			"the node, and check that the daemon's pod is running. "+seeLoadBalancer+". %s",
+		advice.Say("either the route to the global IPs is missing, or the Service has no endpoints. Run ip route "+
+			"get ADDRESS on the node, and check that the daemon's pod is running. "+seeLoadBalancer+". %s",
 			advice.ShowConnections().After("If you use Submariner, also check the tunnel")),
 	},
 	ConnRefused: {
@@ -61,16 +61,17 @@ var verdicts = map[Verdict]struct {
 	},
 	ConnSwallowed: {
 		LevelFault,
-		advice.Say("look for a firewall or a NetworkPolicy on the way, and check that the daemon's Service still has this " +
-			"global IP. Between two clusters with the range provider, also check the way back: the client's cluster " +
+		advice.Say("look for a firewall or a NetworkPolicy on the way, and check that the daemon's Service " +
+			"still has this global IP. " +
+			"Between two clusters with the range provider, also check the way back: the client's cluster " +
 			"must masquerade its pods to their nodes (with Cilium, the global IPs must be outside " +
 			"ipv4NativeRoutingCIDR), the node networks of both clusters must differ, and the daemon's " +
 			"cluster needs a route to the client's nodes. " + seeLoadBalancer),
 	},
 	NoResponse: {
 		LevelFault,
-		advice.Say("the daemon may be starting or stopping: probe again in a minute, and then read its log. If the daemon is " +
-			"running, look for a proxy or load balancer without a backend"),
+		advice.Say("the daemon may be starting or stopping: probe again in a minute, and then read its log. If the " +
+			"daemon is running, look for a proxy or load balancer without a backend"),
 	},
 	OtherServer: {
 		LevelFault, advice.AddressesOfPeer().After("find the owner of this address in the daemon's cluster"),
@@ -85,8 +86,8 @@ var verdicts = map[Verdict]struct {
 	},
 	LargeFramesLost: {
 		LevelFault,
-		advice.Say("full-size packets are dropped, so lower the MTU of the pod network, or clamp the MSS on the gateways. That " +
-			"only helps new connections, so restart rbd-mirror afterwards"),
+		advice.Say("full-size packets are dropped, so lower the MTU of the pod network, or clamp the MSS on the " +
+			"gateways. That only helps new connections, so restart rbd-mirror afterwards"),
 	},
 	NoAddress: {
 		LevelUnknown, advice.Say("the daemon has no global IP. %s", seePeer),

@@ -166,6 +166,9 @@ func (e *evaluation) problems() (findings []Finding) {
 	for _, problem := range e.ClusterProblems() {
 		add(problem)
 	}
+	if e.List.Malformed != "" {
+		add(reason.Reason{Code: reason.MonListMalformed, Detail: e.List.Malformed})
+	}
 	for i := range e.Denied {
 		if _, ofDaemon := e.Denied[i].Daemon(e.Namespace); !ofDaemon {
 			add(e.Denied[i].State(e.Namespace))
