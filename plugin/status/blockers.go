@@ -142,8 +142,8 @@ func installationBlockers(ctx context.Context, c cluster.Connection) (blockers [
 	}
 	failures, _ := check.WebhookFailures(ctx, new(check.NewEnv(c)))
 	for _, failure := range failures {
-		blockers = append(blockers, blocker{Code: reason.WebhookUnserved,
-			Message: failure.Found, Remedy: failure.Do,
+		blockers = append(blockers, blocker{
+			Code: reason.WebhookUnserved, Message: failure.Found, Remedy: failure.Do,
 		})
 	}
 	return blockers
