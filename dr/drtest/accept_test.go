@@ -46,7 +46,7 @@ func (w *world) afterDisaster() (old, newer content) {
 	old = w.east.read("a")
 	w.disaster()
 	w.command().must(forceWest)
-	newer = w.west.write("a", "after the disaster")
+	newer = w.west.write("a", "newer")
 	w.repair()
 	return old, newer
 }
