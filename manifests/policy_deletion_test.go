@@ -90,7 +90,8 @@ func TestPolicyOnlyLetsControllersDeleteWhatADaemonUses(t *testing.T) {
 	type options = []client.DeleteOption
 	foreground := client.PropagationPolicy(metav1.DeletePropagationForeground)
 	background := client.PropagationPolicy(metav1.DeletePropagationBackground)
-	likeRook := options{foreground, client.GracePeriodSeconds(0)}
+	atOnce := client.GracePeriodSeconds(0)
+	likeRook := options{foreground, atOnce}
 	withUID := func(o client.Object) options { return options{background, client.Preconditions{UID: new(o.GetUID())}} }
 	for name, c := range map[string]struct {
 		by      client.Client
@@ -107,7 +108,7 @@ func TestPolicyOnlyLetsControllersDeleteWhatADaemonUses(t *testing.T) {
 		"an admin, a Service that is unused": {admin, g.unused, nil, ""},
 		"an admin, with Rook's options":      {admin, g.monService, likeRook, deletionDenied},
 		"Flux":                               {flux, g.monExport, options{background}, deletionDenied},
-		"Flux, by force":                     {flux, g.monService, options{client.GracePeriodSeconds(0)}, deletionDenied},
+		"Flux, by force":                     {flux, g.monService, options{atOnce}, deletionDenied},
 		"Argo CD":                            {argoCD, g.monService, options{foreground}, deletionDenied},
 		"Rook":                               {rook, g.monService, nil, ""},
 		"Rook under another name":            {renamedRook, g.monService, likeRook, ""},
