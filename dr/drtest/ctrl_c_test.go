@@ -65,8 +65,10 @@ func TestCtrlCDuringAPlannedFailoverOnlyReportsWhatIsKnown(t *testing.T) {
 				printed := run.output()
 				require.Contains(t, printed, c.want)
 				require.NotContains(t, printed, "now primary in east")
-				require.Equal(t, 1, strings.Count(printed, "again: `kubectl rook-clusterset volume failover east west a`"))
-				require.Contains(t, printed, "go back, run: `kubectl rook-clusterset volume failover west east -n shop a`")
+				require.Equal(t, 1,
+					strings.Count(printed, "again: `kubectl rook-clusterset volume failover east west a`"))
+				require.Contains(t, printed,
+					"go back, run: `kubectl rook-clusterset volume failover west east -n shop a`")
 
 				time.Sleep(c.delay)
 				w.command("a").must(c.next)

@@ -37,7 +37,8 @@ func TestAttributesClassThatIsSetLaterSurvivesAFailover(t *testing.T) {
 					w.east.editClaim("a", func(c *corev1.PersistentVolumeClaim) {
 						c.Spec.VolumeAttributesClassName = limited
 					})
-					require.Contains(t, w.command().warningsOf("a"), "hasn't got the change of volumeAttributesClassName")
+					require.Contains(t, w.command().warningsOf("a"),
+						"hasn't got the change of volumeAttributesClassName")
 					update()
 					warnings := w.command().warningsOf("a")
 					require.NotContains(t, warnings, "hasn't got the change")

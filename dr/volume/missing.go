@@ -47,8 +47,9 @@ type Need struct {
 	ManagedErr error
 }
 
-// IsRequired returns whether somebody relies on a copy of the PVC, so that its lack is a fault of that PVC. That another tool manages it is no excuse
-// if it asks for protection, because whoever has labeled it relies on our failover and our alerts.
+// IsRequired returns whether somebody relies on a copy of the PVC, so that its lack is a fault of that PVC. That
+// another tool manages it is no excuse if it asks for protection, because whoever has labeled it relies on our failover
+// and our alerts.
 func (n Need) IsRequired() bool {
 	isBesideProtected := n.HasProtectedNeighbor && n.ManagedErr == nil
 	return n.IsRequested || isBesideProtected

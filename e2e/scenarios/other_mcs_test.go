@@ -89,7 +89,7 @@ func TestOtherMCSImplementation(t *testing.T) {
 	implementation := &plainMCS{}
 	packets, err := new(net.ListenConfig).ListenPacket(t.Context(), "udp", "127.0.0.1:0")
 	require.NoError(t, err)
-	defer packets.Close()
+	t.Cleanup(func() { _ = packets.Close() })
 	go func() { _ = dns.ActivateAndServe(nil, packets, implementation) }()
 	server := "--dns-server=" + packets.LocalAddr().String()
 	s := &stage{namespaces: 1, slots: shared.slots, options: func() world.Options {

@@ -8,11 +8,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/spf13/cobra"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/cli-runtime/pkg/printers"
+
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 )
 
 // Wide is the format that adds more columns to a table.

@@ -55,7 +55,7 @@ func policyRisks(ctx context.Context, s *surroundings) []string {
 func policiesAgainstNodes(policies []networkingv1.NetworkPolicy, ofPod labels.Set) (names []string) {
 	isAddress := func(peer networkingv1.NetworkPolicyPeer) bool { return peer.IPBlock != nil }
 	for i := range policies {
-		spec := policies[i].Spec
+		name, spec := policies[i].Name, policies[i].Spec
 		selector, err := metav1.LabelSelectorAsSelector(&spec.PodSelector)
 		isSelected := err == nil && selector.Matches(ofPod)
 		if !isSelected || !slices.Contains(spec.PolicyTypes, networkingv1.PolicyTypeIngress) {
@@ -67,7 +67,7 @@ func policiesAgainstNodes(policies []networkingv1.NetworkPolicy, ofPod labels.Se
 				return nil
 			}
 		}
-		names = append(names, policies[i].Name)
+		names = append(names, name)
 	}
 	return names
 }

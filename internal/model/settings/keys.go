@@ -143,7 +143,8 @@ var keys = []Key{
 	{
 		Name: v1alpha1.ProtectLabel, Place: Label, Values: boolean,
 		Meaning: "With `true` on an application's namespace, the volume agent protects its PVCs, and may create " +
-			"standby PVCs in it. With `false`, its PVCs don't need a copy, unless they have the label `true` themselves.",
+			"standby PVCs in it. With `false`, its PVCs don't need a copy, unless they have the label " +
+			"`true` themselves.",
 		read: notForTheManager,
 	},
 	{
