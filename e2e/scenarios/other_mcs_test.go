@@ -104,7 +104,10 @@ func TestOtherMCSImplementation(t *testing.T) {
 	c.step("without flags, one message names them all", func(t *testing.T) {
 		c.createRookDeployment()
 		c.createCephCluster()
-		c.startOperator()
+		ctx, stopOperator := context.WithCancel(t.Context())
+		require.NoError(t, c.StartOperator(ctx, rookstandin.Options{}))
+		defer c.Operator.Wait()
+		defer stopOperator()
 		var refusal string
 		c.waitUntil("Rook's first mon is refused", func() bool {
 			for _, entry := range c.Operator.Journal().Of(rookstandin.Refused) {
@@ -118,14 +121,30 @@ func TestOtherMCSImplementation(t *testing.T) {
 		}
 		require.Contains(t, refusal, "only safe if no peer exports")
 	})
-	c.step("with the flags of the page, the cluster becomes Ready", func(t *testing.T) {
+	scenario := t.Context()
+	c.step("with the flags of the page, an address that the peer shares is refused", func(t *testing.T) {
 		for _, replica := range c.World.Replicas {
 			require.NoError(t, replica.Stop())
 		}
 		c.World.Replicas = nil
 		flags := append(append(flagsOfPage(t), server), managerFlags...)
-		require.NoError(t, c.World.AddReplica(t.Context(), "configured-0", flags...))
-		require.NoError(t, c.World.AddReplica(t.Context(), "configured-1", flags...))
+		require.NoError(t, c.World.AddReplica(scenario, "configured-0", flags...))
+		require.NoError(t, c.World.AddReplica(scenario, "configured-1", flags...))
+		shared := &unstructured.Unstructured{}
+		require.NoError(t, yaml.Unmarshal(fmt.Appendf(nil, `{apiVersion: multicluster.x-k8s.io/v1beta1,
+			kind: ServiceImport, metadata: {name: rook-ceph-osd-2, namespace: %s},
+			spec: {type: ClusterSetIP, ports: []}}`, c.Namespace), &shared.Object))
+		require.NoError(t, plane.Client.Create(t.Context(), shared))
+		require.NoError(t, plane.Client.Status().Patch(t.Context(), shared, client.RawPatch(types.MergePatchType,
+			[]byte(`{"status": {"clusters": [{"cluster": "east"}, {"cluster": "west"}]}}`))))
+		require.NoError(t, c.StartOperator(scenario, rookstandin.Options{}))
+		c.waitUntil("the reason is stored", func() bool {
+			return c.addresses().Details["osd-2"].Refused == reason.SeveralExporters
+		})
+		require.Empty(t, c.Recorder.Of("Deployment", "rook-ceph-osd-2"))
+		require.NoError(t, plane.Client.Delete(t.Context(), shared))
+	})
+	c.step("the cluster becomes Ready without fallback Services", func(t *testing.T) {
 		c.waitUntilReady()
 		status := c.status()
 		require.Zero(t, status.Code, status.Out)
@@ -151,17 +170,5 @@ func TestOtherMCSImplementation(t *testing.T) {
 		for _, service := range services.Items {
 			require.NotEqual(t, corev1.ServiceTypeLoadBalancer, service.Spec.Type, service.Name)
 		}
-	})
-	c.step("an address that the peer shares is refused", func(t *testing.T) {
-		shared := &unstructured.Unstructured{}
-		require.NoError(t, yaml.Unmarshal(fmt.Appendf(nil, `{apiVersion: multicluster.x-k8s.io/v1beta1,
-			kind: ServiceImport, metadata: {name: rook-ceph-osd-0, namespace: %s},
-			spec: {type: ClusterSetIP, ports: []}}`, c.Namespace), &shared.Object))
-		require.NoError(t, plane.Client.Create(t.Context(), shared))
-		require.NoError(t, plane.Client.Status().Patch(t.Context(), shared, client.RawPatch(types.MergePatchType,
-			[]byte(`{"status": {"clusters": [{"cluster": "east"}, {"cluster": "west"}]}}`))))
-		c.waitUntil("the reason is stored", func() bool {
-			return c.addresses().Details["osd-0"].Refused == reason.SeveralExporters
-		})
 	})
 }
