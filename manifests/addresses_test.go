@@ -72,7 +72,8 @@ func fullStatus(t *testing.T, uid types.UID) v1alpha1.CephClusterAddressesStatus
 	ip := netip.MustParseAddr("242.0.0.1")
 	status := v1alpha1.CephClusterAddressesStatus{
 		ObservedGeneration: 1, NamespaceUID: "u", ObjectUID: uid, Total: 6, AtGlobalIPs: 5,
-		Provider: v1alpha1.ProviderRange, CIDR: "242.0.0.0/24", Guarded: []string{"rook-clusterset-mon-a"},
+		Provider: v1alpha1.ProviderRange, CIDR: "242.0.0.0/24", Globalnet: true,
+		Guarded:           []string{"rook-clusterset-mon-a"},
 		AddressesComplete: true, UnreachableFrom: "n1", Unchecked: "m", NewAddressesUnreachable: true,
 		Rejected: map[string]v1alpha1.Rejection{
 			"mon": {Daemon: "rook-ceph-mon-d", Message: "m", Time: metav1.NewTime(at)},
