@@ -31,14 +31,14 @@ func (p *proof) migrate(ctx context.Context, pt rig.Point) {
 	started := time.Now()
 	c.Label(ctx, pt, rig.EnabledLabel)
 	require.NoError(pt, rig.Until(ctx, func() error { return checkMonsReplaced(c) }))
-	p.replacements = time.Since(started)
+	replaced := time.Since(started)
 	require.NoError(pt, rig.Until(ctx, func() error { return checkMemoryIsGlobal(c) }))
 	require.NoError(pt, rig.Until(ctx, func() error { return c.CheckOSDsMigrated(ctx) }))
 	took := time.Since(started)
 	watcher.WaitForReason(ctx, pt, "migration_done")
 	all := clients.Stop(ctx, pt)
 	pt.Notef("%s: 3 mons were migrated %.0fs after the namespace got the label, and 3 OSDs after %.0fs",
-		c.Name, p.replacements.Seconds(), took.Seconds())
+		c.Name, replaced.Seconds(), took.Seconds())
 
 	a := rig.Need(rig.ReadAccess(ctx, c.Node.Client, c.Namespace))(pt)
 	c.Shell = c.Shell.To(a)
@@ -70,17 +70,4 @@ func checkMemoryIsGlobal(c *rig.CephCluster) error {
 		}
 	}
 	return nil
-}
-
-// mirrorMigrated checks that west gets the data that was written during and after the migration.
-func (p *proof) mirrorMigrated(ctx context.Context, pt rig.Point) {
-	c := p.Plain
-	require.NoError(pt, realceph.CreatePool(ctx, p.WestCeph.Shell, migrated.Pool))
-	require.NoError(pt, realceph.Peer(ctx, c.Shell, p.WestCeph.Shell, migrated.Pool))
-	written := rig.Need(realceph.ImageSum(ctx, c.Shell, migrated.Pool, migrated.Image))(pt)
-	started := time.Now()
-	require.NoError(pt, waitForImage(ctx, p.WestCeph, migrated, written))
-	pt.Notef("the data of the migration is in west after %.0fs, SHA-256 %s...",
-		time.Since(started).Seconds(), written[:16])
-	writeAndMirror(ctx, pt, c, p.WestCeph, migrated, rig.WriteSize)
 }

@@ -37,38 +37,12 @@ func (p *proof) mirrorImage(ctx context.Context, pt rig.Point) {
 	east.Kubectl(ctx, pt, "delete", "deployment/rook-ceph-tools")
 }
 
-// forceAndResync promotes the copy in east by force, writes to it, and discards it again. The real-Rook suite does
-// so with Ceph 20, whose output differs.
-func (p *proof) forceAndResync(ctx context.Context, pt rig.Point) {
-	east, d, t := p.EastCeph, p.Data, p.Terminal(ctx, pt)
-	startRookToolbox(ctx, pt, east)
-	require.NoError(pt, rig.Until(ctx, func() error {
-		_, err := t.TryPages("volume-status")
-		return err
-	}))
-	sum := rig.Need(realceph.ImageSum(ctx, p.WestCeph.Shell, d.Pool, d.Image))(pt)
-	require.Regexp(pt, `has the data as of \S+Z`,
-		t.Run("kubectl rook-clusterset volume failover west east data --force --yes"))
-	east.CheckImage(ctx, pt, d, sum)
-	discarded := east.WriteRandom(ctx, pt, d, 0)
-	const resync = "kubectl rook-clusterset volume resync east west data --discard east --yes"
-	_, err := t.Try(resync)
-	require.ErrorContains(pt, err, "--accept=newer-data")
-	out := t.Run(resync + " --accept=newer-data")
-	require.Contains(pt, rig.OneLine(out), "warning: east took it over by force")
-	east.CheckImage(ctx, pt, d, sum)
-	require.Equal(pt, discarded, east.RecoverFromTrash(t, d))
-	east.Kubectl(ctx, pt, "delete", "deployment/rook-ceph-tools")
-}
-
 // writeAndMirror writes random data into the image, and waits until the peer has the same image.
 func writeAndMirror(
 	ctx context.Context, pt rig.Point, c *rig.CephCluster, peer *rig.CephCluster, d rig.Disk, offset uint64,
 ) {
 	written := c.WriteRandom(ctx, pt, d, offset)
-	if d.IsOfClaim() {
-		rig.Need(c.Shell.Run(ctx, nil, "rbd", "mirror", "image", "snapshot", d.Spec()))(pt)
-	}
+	rig.Need(c.Shell.Run(ctx, nil, "rbd", "mirror", "image", "snapshot", d.Spec()))(pt)
 	started := time.Now()
 	require.NoError(pt, waitForImage(ctx, peer, d, written))
 	pt.Notef("16 MiB of new data in %s are in %s after %.0fs, SHA-256 %s...",

@@ -258,3 +258,19 @@ func findProcess(pod *corev1.Pod, program string) (*os.Process, error) {
 	}
 	return nil, fmt.Errorf("pod %s has no process %s", pod.Name, program)
 }
+
+const (
+	movedNamespace = "rook-moved"
+	// defaultMonTimeout is the time after which Rook replaces a mon by default.
+	defaultMonTimeout = 10 * time.Minute
+	moveLabel         = "rook-clusterset.io/mon-migration=move"
+)
+
+// createMoved creates a Ceph cluster at ClusterIPs in east. It differs from the unmanaged one only in Rook's mon
+// timeout.
+func (p *proof) createMoved(ctx context.Context, pt rig.Point) {
+	var err error
+	p.Moved, err = createCephCluster(ctx, p.East, p.Report,
+		clusterOptions{name: "moved", namespace: movedNamespace, monTimeout: defaultMonTimeout})
+	require.NoError(pt, err)
+}

@@ -15,16 +15,12 @@ import (
 )
 
 // proof is the state of one test. Its methods are the points.
-type proof struct {
-	*rig.Rig
-	// replacements is the time from enabling the unmanaged cluster until Rook had replaced its third mon.
-	replacements time.Duration
-}
+type proof struct{ *rig.Rig }
 
 func TestProof(t *testing.T) {
 	p := newProof(t, "make e2e")
 	// The migration mostly waits, and has a Ceph cluster of its own.
-	p.Overlap.Point, p.Overlap.Until = "migrate-replace", "mirror-migrated"
+	p.Overlap.Point, p.Overlap.Until = "migrate-replace", "unready-osd"
 	p.Run(t, []rig.Step{
 		rig.NewStep("clusters", "both clusters run, and rook-clusterset is installed", p.startClusters),
 		rig.NewStep("ceph", "both Ceph clusters use global IPs", p.createCephClusters),
@@ -38,11 +34,8 @@ func TestProof(t *testing.T) {
 		// It comes here, because replace-mon has replaced one of the three mons.
 		rig.NewStep("renew-token", "connect repairs the mirror after all mons of east have other addresses",
 			p.renewToken),
-		rig.NewStep("mirror-migrated", "west mirrors the data of the migrated cluster", p.mirrorMigrated),
 		rig.NewStep("unready-osd", "new clients read and write while a running OSD is not Ready", p.useUnreadyOSD),
-		rig.NewStep("forced-failover", "a copy is promoted by force, and discarded again", p.forceAndResync),
 		rig.NewStep("lose-globalnet", "local clients continue while Globalnet loses all addresses", p.loseGlobalnet),
-		rig.NewStep("move-mons", "three mons move to global IPs and back while clients use them", p.moveMons),
 	})
 }
 

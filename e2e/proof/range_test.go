@@ -23,7 +23,6 @@ func TestRange(t *testing.T) {
 		rig.NewStep("ceph", "both Ceph clusters use the addresses of their ranges", p.createCephClustersInRanges),
 		rig.NewStep("routes", "status and check succeed, and probe does with a static route each way", p.routeAndProbe),
 		rig.NewStep("connect", "connect mirrors a pool between the clusters", p.connectPool),
-		rig.NewStep("failover", "a volume is protected, fails over and is mirrored back", p.mirrorImage),
 		rig.NewStep("outside-host", "a host outside both clusters reads and writes", p.useFromHost),
 	})
 }

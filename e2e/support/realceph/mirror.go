@@ -77,21 +77,6 @@ func (c Commands) MirrorSummary(ctx context.Context, access ceph.Access, pool st
 // rbd has Rook's timeout for a command.
 var rbd = []string{"timeout", connectTimeout, "rbd", "--conf=/dev/null"}
 
-// Peer mirrors the images of a pool that have a journal in both directions, without Rook.
-func Peer(ctx context.Context, a, b Client, pool string) error {
-	for _, c := range []Client{a, b} {
-		if err := run(ctx, c, "rbd", "mirror", "pool", "enable", pool, "pool"); err != nil {
-			return err
-		}
-	}
-	token, err := a.Run(ctx, nil, "rbd", "mirror", "pool", "peer", "bootstrap", "create", pool)
-	if err != nil {
-		return err
-	}
-	_, err = b.Run(ctx, strings.NewReader(token), "rbd", "mirror", "pool", "peer", "bootstrap", "import", pool, "-")
-	return err
-}
-
 // CheckCutOff returns an error unless rbd-mirror reports that it cannot connect to the peer of the pool.
 func CheckCutOff(ctx context.Context, c Client, pool string) error {
 	status, err := c.Run(ctx, nil, "rbd", "mirror", "pool", "status", "--verbose", pool)

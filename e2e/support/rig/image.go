@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/rand"
 	"regexp"
-	"strings"
 
 	"github.com/stretchr/testify/require"
 
@@ -43,9 +42,6 @@ type Disk struct{ Pool, Image string }
 
 // Spec returns the name in the form that rbd takes, POOL/IMAGE.
 func (d Disk) Spec() string { return d.Pool + "/" + d.Image }
-
-// IsOfClaim returns whether the image is that of a PVC. Those are mirrored by snapshots, and the others have a journal.
-func (d Disk) IsOfClaim() bool { return strings.HasPrefix(d.Image, "csi-vol-") }
 
 // RecoverFromTrash gets an image back with the blocks of docs/use/delete.md, and returns the checksum of the result.
 func (c *CephCluster) RecoverFromTrash(t Terminal, d Disk) string {

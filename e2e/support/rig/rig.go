@@ -30,9 +30,6 @@ const EnableVariable = "ROOK_CLUSTERSET_PROOF"
 // pointsVariable selects points by their names, separated by commas. All run if it is empty.
 const pointsVariable = "ROOK_CLUSTERSET_POINTS"
 
-// withoutVariable has the names of points that do not run, separated by commas.
-const withoutVariable = "ROOK_CLUSTERSET_WITHOUT"
-
 // keepClustersVariable keeps the clusters running after the last point, or after a failure.
 const keepClustersVariable = "ROOK_CLUSTERSET_KEEP_CLUSTERS"
 
@@ -82,7 +79,6 @@ func New(t *testing.T, command, name string, ceph func(context.Context) (string,
 func (p *Rig) Run(t *testing.T, steps []Step) (isInterrupted bool) {
 	t.Helper()
 	selected := Need(pointsIn(os.Getenv(pointsVariable), steps))(t)
-	omitted := Need(pointsIn(os.Getenv(withoutVariable), steps))(t)
 	require.NoError(t, p.cleanUp(), "clean up after an interrupted run")
 	before := ReadMachine(t)
 	// An interrupt or a timeout of the test ends the current point, but not the cleanup.
@@ -109,7 +105,7 @@ func (p *Rig) Run(t *testing.T, steps []Step) (isInterrupted bool) {
 			ok = !t.Failed()
 		}
 		excluded := len(selected) > 0 && !slices.Contains(selected, s.name)
-		if !ok || excluded || slices.Contains(omitted, s.name) {
+		if !ok || excluded {
 			p.Report.skip(s.name, s.text)
 			continue
 		}
