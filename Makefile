@@ -228,14 +228,15 @@ fuzz: ## Run each fuzz test for FUZZ_TIME (10s)
 
 ##@ Test with real Ceph, Rook or Submariner
 
-# `make e2e POINTS=clusters,ceph,lose-globalnet` runs only these points of e2e/README.md.
-POINTS ?=
-# With KEEP=1, the clusters run until Ctrl-C, after the last point or after a failure.
+# `make e2e STEPS=clusters,ceph,lose-globalnet` runs only these steps of e2e/README.md.
+STEPS ?=
+# With KEEP=1, the clusters run until Ctrl-C, after the last step or after a failure.
 KEEP ?=
 PROOF_TIMEOUT := 55m
 # The first variable enables the tests, which need root. `go test ./e2e/...` skips them without it.
-PROOF = ROOK_CLUSTERSET_PROOF=1 ROOK_CLUSTERSET_IMAGE=$(CURDIR)/bin/rook-clusterset-image.tar ROOK_CLUSTERSET_POINTS=$(POINTS) \
-  ROOK_CLUSTERSET_KEEP_CLUSTERS=$(KEEP) go test -count=1 -p 1 -timeout $(if $(KEEP),0,$(PROOF_TIMEOUT)) -v
+WITH_NODES = ROOK_CLUSTERSET_PROOF=1 ROOK_CLUSTERSET_IMAGE=$(CURDIR)/bin/rook-clusterset-image.tar
+PROOF = $(WITH_NODES) ROOK_CLUSTERSET_STEPS=$(STEPS) ROOK_CLUSTERSET_KEEP_CLUSTERS=$(KEEP) \
+  go test -count=1 -p 1 -timeout $(if $(KEEP),0,$(PROOF_TIMEOUT)) -v
 
 NODE_CONTROLS := TestCleanUpAfterACrash|TestPodsOfAllKindsOfNodesReachEachOther
 GUEST_PACKAGES := qemu-system-x86 e2fsprogs xz-utils
@@ -245,7 +246,7 @@ E2E_TARGETS := e2e e2e-controls e2e-range e2e-move-faults e2e-rook e2e-prepare
 $(E2E_TARGETS): export PATH := $(PATH):/usr/sbin:/sbin
 
 e2e: e2e-prepare ## Test two real clusters with overlapping networks and real Ceph (root, Debian 12)
-ifeq ($(POINTS),)
+ifeq ($(STEPS),)
 	$(PROOF) -skip '^(TestRange|TestMoveFaults|TestControls|$(NODE_CONTROLS))$$' ./e2e/support/node ./e2e/proof
 	$(PROOF) -parallel 8 ./e2e/movemon
 	@e2e/proof/cephfs.sh
@@ -303,7 +304,7 @@ e2e-volumes-prepare:
 	@[ "$$(id -u)" = 0 ] || { echo "this test needs root for network namespaces and mounts" >&2; exit 1; }
 	@e2e/support/assets/debian.sh
 
-# A release of Rook, its CSI driver, and the parts of e2e/README.md that run. The tests run in another directory, so they get absolute paths.
+# A release of Rook and its CSI driver, and what some recipes need besides. The tests run in another directory, so they get absolute paths.
 ROOK_EXAMPLES ?=
 ROOK_IMAGE ?=
 ROOK_PROGRAM ?=
@@ -311,17 +312,57 @@ CSI ?=
 SUBMARINER ?=
 GITOPS ?=
 CNPG ?=
-PARTS ?=
-# CONTROL=1 makes the submariner part repeat its gateway failover with Ceph's default timeout, which takes 17 minutes.
-CONTROL ?=
 ROOK := $(foreach name,ROOK_EXAMPLES ROOK_IMAGE ROOK_PROGRAM CSI SUBMARINER GITOPS CNPG,$(name)="$(abspath $($(name)))")
+PREPARE_ROOK = $(MAKE) e2e-prepare CEPH=20 PACKAGES="$(GUEST_PACKAGES) jq ipset nftables"
 
-# All parts together take about nine hours.
-e2e-rook: PROOF_TIMEOUT := 14h
-e2e-rook: ## Test with the real Rook, CSI driver and Ceph 20 (ROOK_EXAMPLES, ROOK_IMAGE or ROOK_PROGRAM, CSI, SUBMARINER, GITOPS and CNPG)
-	@$(ROOK) PARTS=$(PARTS) e2e/rook/inputs.sh
-	@$(MAKE) e2e-prepare CEPH=20 PACKAGES="$(GUEST_PACKAGES) jq ipset nftables"
-	$(ROOK) CONTROL=$(CONTROL) ROOK_CLUSTERSET_PARTS=$(PARTS) $(PROOF) -run '^TestRook$$' ./e2e/rook
+.PHONY: release-check sites-up sites-down e2e-migration e2e-story
+sites-up sites-down: export PATH := $(PATH):/usr/sbin:/sbin
+
+# After a failure, the sites keep running, so that the target that has failed can run again.
+release-check: ## Run what a release needs after CI: e2e-migration and e2e-story on new sites, and e2e-volumes (root, the inputs of sites-up)
+	@times=; for target in 'sites-up OLD_EAST=1' e2e-migration e2e-story sites-down 'e2e-volumes RELEASES=20'; do \
+	  began=$$SECONDS; $(MAKE) $$target EAST= WEST= CUT= HEAL= STEPS= APPS=; times+="$$((SECONDS - began)) s  make $$target"$$'\n'; done; \
+	  printf '\nThe release check has passed in %s s:\n%s' $$SECONDS "$$times"
+
+# With OLD_EAST=1, east has a Ceph cluster at ClusterIPs, which e2e-migration then migrates.
+OLD_EAST ?=
+
+sites-up: ## Start two sites with the real Rook, CSI driver and Ceph, and leave them running (root, ROOK_EXAMPLES, ROOK_IMAGE or ROOK_PROGRAM, CSI)
+	@$(ROOK) e2e/sites/inputs.sh sites
+	@$(PREPARE_ROOK)
+	@$(ROOK) $(WITH_NODES) OLD_EAST=$(OLD_EAST) e2e/sites/run.sh up
+
+sites-down: ## Remove these sites
+	@$(WITH_NODES) e2e/sites/run.sh down
+
+# Two contexts of your kubeconfig, and the commands that cut and heal the link between them. The default is the sites of sites-up.
+EAST ?=
+WEST ?=
+CUT ?=
+HEAL ?=
+export EAST WEST CUT HEAL
+# APPS=helm,points runs e2e-story with only these applications.
+APPS ?=
+ATTACHED = ROOK_CLUSTERSET_PROGRAM=$(CURDIR)/bin/rook-clusterset ROOK_CLUSTERSET_STEPS=$(STEPS) ROOK_CLUSTERSET_APPS=$(APPS) \
+  go test -count=1 -timeout 2h -v
+
+e2e-migration: build ## Migrate east of the running sites while pods write
+	@[ -z "$$EAST$$WEST$$CUT$$HEAL" ] || { echo "This test only runs on the sites of make sites-up, because it has their addresses." >&2; exit 1; }
+	$(ATTACHED) ./e2e/rook/migration
+
+e2e-story: build ## Test all volume features and one disaster on the running sites, or on your own (EAST, WEST, CUT, HEAL)
+	$(ATTACHED) ./e2e/rook/volumes
+
+# RECIPES=mcs,peers runs only these recipes of e2e/README.md.
+RECIPES ?=
+# CONTROL=1 makes the submariner recipe repeat its gateway failover with Ceph's default timeout.
+CONTROL ?=
+
+e2e-rook: PROOF_TIMEOUT := 10h
+e2e-rook: ## Follow the other pages with the real Rook, on clusters of their own (the inputs of sites-up, SUBMARINER, GITOPS, CNPG)
+	@$(ROOK) e2e/sites/inputs.sh "$(RECIPES)"
+	@$(PREPARE_ROOK)
+	$(ROOK) CONTROL=$(CONTROL) ROOK_CLUSTERSET_RECIPES=$(RECIPES) $(PROOF) -run '^TestRecipes$$' ./e2e/rook/recipes
 
 # The programs of Submariner's Globalnet and Lighthouse agent, and a directory with the CRDs of the same release.
 GLOBALNET ?=

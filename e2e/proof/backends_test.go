@@ -36,7 +36,7 @@ func (b backends) checkUnique() error {
 // backendsInServices returns the daemons that the Services select, such as rook-ceph-osd/0.
 func backendsInServices(ctx context.Context, c *rig.Cluster) (backends, error) {
 	var services corev1.ServiceList
-	if err := c.Node.Client.List(ctx, &services); err != nil {
+	if err := c.API.Client.List(ctx, &services); err != nil {
 		return nil, fmt.Errorf("list the Services of %s: %w", c.Node.Name, err)
 	}
 	found := backends{}

@@ -61,19 +61,19 @@ func createCephCluster(
 		return nil, err
 	}
 	var err error
-	if c.Recorder, err = recorder.Start(ctx, k8s.Node.Client, p.namespace); err != nil {
+	if c.Recorder, err = recorder.Start(ctx, k8s.API.Client, p.namespace); err != nil {
 		return nil, err
 	}
 	spec := []func(map[string]any){
 		realceph.OneNode(node.CephImage, filepath.Join(k8s.Dir, "rook", p.namespace)),
 		p.setHealthCheck,
 	}
-	if err := k8s.Node.Client.Create(ctx, rookstandin.NewCephCluster(p.namespace, p.name, spec...)); err != nil {
+	if err := k8s.API.Client.Create(ctx, rookstandin.NewCephCluster(p.namespace, p.name, spec...)); err != nil {
 		return nil, fmt.Errorf("create the CephCluster of %s: %w", p.name, err)
 	}
 	commands := realceph.Commands{Run: realceph.Chroot(k8s.Node.Command, k8s.CephRoot)}
 	c.Operator, err = rookstandin.Start(ctx, rookstandin.Options{
-		Config: k8s.Node.Config, Namespace: p.namespace, OperatorNamespace: p.namespace,
+		Config: k8s.API.Config, Namespace: p.namespace, OperatorNamespace: p.namespace,
 		CephVersion: realceph.Version, OSDs: realceph.OSDsOnFiles(),
 		Nodes:    []rookstandin.Node{{Name: k8s.Node.Name, Address: k8s.Node.NodeIP.String()}},
 		Commands: commands, Mirroring: commands, Timing: p.timing(),
@@ -90,7 +90,7 @@ func createCephCluster(
 	}); err != nil {
 		return c, err
 	}
-	a, err := rig.ReadAccess(ctx, k8s.Node.Client, p.namespace)
+	a, err := rig.ReadAccess(ctx, k8s.API.Client, p.namespace)
 	if err != nil {
 		return c, err
 	}
@@ -108,21 +108,21 @@ func prepareCeph(ctx context.Context, c *rig.CephCluster, p clusterOptions) erro
 	if p.cidr != "" {
 		namespace.Annotations = map[string]string{"rook-clusterset.io/cidr": p.cidr}
 	}
-	err := c.Node.Client.Create(ctx, namespace)
+	err := c.API.Client.Create(ctx, namespace)
 	if apierrors.IsAlreadyExists(err) {
 		// The installation of rook-clusterset has needed it.
-		err = c.Node.Client.Update(ctx, namespace)
+		err = c.API.Client.Update(ctx, namespace)
 	}
 	if err != nil {
 		return fmt.Errorf("create Namespace %s: %w", p.namespace, err)
 	}
-	if err := rookstandin.Install(ctx, c.Node.Config, p.namespace); err != nil {
+	if err := rookstandin.Install(ctx, c.API.Config, p.namespace); err != nil {
 		return err
 	}
-	if err := c.Node.Client.Create(ctx, realceph.ConfigOverride(p.namespace)); err != nil {
+	if err := c.API.Client.Create(ctx, realceph.ConfigOverride(p.namespace)); err != nil {
 		return fmt.Errorf("configure the Ceph cluster of %s: %w", p.name, err)
 	}
-	c.Shell, err = rig.StartToolbox(ctx, c.Node, p.namespace, "toolbox")
+	c.Shell, err = rig.StartToolbox(ctx, c.API, p.namespace, "toolbox")
 	return err
 }
 

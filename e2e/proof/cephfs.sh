@@ -10,15 +10,15 @@ dir=$(mktemp -d) root=$dir/root
 declare -A net=([east]=242.0.0 [west]=242.1.0)
 declare -A pods=([mon]=10 [osd]=20 [mgr-a]=25 [mgr-b]=26 [mds-a]=30 [mds-b]=31 [mds-c]=32 [client]=50)
 
-# end_point adds the row of the current point to the table, which has the same format as that of the Go tests.
-end_point() { # RESULT
-	[ -z "${point_name:-}" ] || rows+=("$(printf '%-16s %-80s %-7s %ds' "$point_name" "$point_text" "$1" $((SECONDS - since)))")
+# end_step adds the row of the current step to the table, which has the same format as that of the Go tests.
+end_step() { # RESULT
+	[ -z "${step_name:-}" ] || rows+=("$(printf '%-16s %-80s %-7s %ds' "$step_name" "$step_text" "$1" $((SECONDS - since)))")
 }
 
-# point records that the current point has passed, and begins the next one.
-point() { # NAME TEXT
-	end_point passed
-	point_name=$1 point_text=$2 since=$SECONDS
+# step records that the current step has passed, and begins the next one.
+step() { # NAME TEXT
+	end_step passed
+	step_name=$1 step_text=$2 since=$SECONDS
 	printf '\n== %s: %s\n' "$1" "$2"
 }
 rows=()
@@ -47,8 +47,8 @@ await() { # SECONDS COMMAND...
 
 clean_up() {
 	local result=$? ns
-	if [ $result = 0 ]; then end_point passed; else end_point FAILED; fi
-	printf '\n%-16s %-80s %-7s %s\n' POINT TEST RESULT TIME
+	if [ $result = 0 ]; then end_step passed; else end_step FAILED; fi
+	printf '\n%-16s %-80s %-7s %s\n' STEP TEST RESULT TIME
 	printf '%s\n' "${rows[@]}"
 	jobs -p | xargs -r kill 2>/dev/null || true
 	for ns in $(ip netns list | awk '/^fs-(east|west)/{print $1}'); do
@@ -170,7 +170,7 @@ same() { [ "$(files "$1" "$1" "$2" read "$3")" = "$4" ]; }
 
 active_mds() { client "$1" ceph fs dump | sed -n "/^Filesystem '$2'/,/^\(Filesystem\|Standby\)/s/.*\[mds\.\([abc]\).*up:active.*/\1/p"; }
 
-point cephfs-clusters "two more Ceph clusters run, with the same pod IPs"
+step cephfs-clusters "two more Ceph clusters run, with the same pod IPs"
 install_ceph
 for c in east west; do connect_pods $c; done
 ip -n fs-east link add wire type veth peer name wire netns fs-west
@@ -184,12 +184,12 @@ ip -n fs-east route add 242.1.0.0/16 via 10.99.0.2
 ip -n fs-west route add 242.0.0.0/16 via 10.99.0.1
 for c in east west; do start_ceph $c; done
 
-point cephfs-control "control: a peer does not mount while the MDS daemons are at their pod IPs"
+step cephfs-control "control: a peer does not mount while the MDS daemons are at their pod IPs"
 for m in a b c; do start_mds east $m "10.244.0.${pods[mds-$m]}"; done
 await 180 files east east one write /dir/file 1 >/dev/null || fail "a client in east does not mount"
 ! limit=30 files east west one read /dir/file >/dev/null || fail "a peer mounts although the MDS is at its pod IP"
 
-point cephfs-mount "a peer mounts and writes at the global IPs of the MDS daemons"
+step cephfs-mount "a peer mounts and writes at the global IPs of the MDS daemons"
 for c in east west; do
 	for m in a b c; do
 		stop $c "mds-$m"
@@ -200,14 +200,14 @@ done
 sum=$(await 180 files east west one write /dir/file 4) || fail "a peer does not mount"
 same east one /dir/file "$sum" || fail "east does not have what the peer wrote"
 
-point cephfs-mds-loss "a peer reads its file after the active MDS is killed"
+step cephfs-mds-loss "a peer reads its file after the active MDS is killed"
 sum=$(await 180 files west east one write /dir/file 4) || fail "east does not mount the file system of west"
 active=$(active_mds west one)
 stop west "mds-$active"
 [ "$(await 180 files west east one read /dir/file)" = "$sum" ] || fail "a peer does not read after the failover of the MDS"
 [ "$(active_mds west one)" != "$active" ] || fail "no other MDS is active"
 
-point cephfs-mgr "a peer creates subvolumes at the global IP of a mgr, and after its failover"
+step cephfs-mgr "a peer creates subvolumes at the global IP of a mgr, and after its failover"
 for m in b a; do
 	own_address east "mgr-$m"
 	if [ $m = b ]; then start_mgr east b; else stop east mgr-a; fi
@@ -215,7 +215,7 @@ for m in b a; do
 	await 180 in_pod east west client ceph fs subvolume create one "volume-$m" || fail "mgr $m does not answer a peer"
 done
 
-point cephfs-ranks "a peer writes to a second rank, and reads after standby-replay took over"
+step cephfs-ranks "a peer writes to a second rank, and reads after standby-replay took over"
 client east ceph fs fail two >/dev/null
 client east ceph fs set one max_mds 2
 await 180 shows east 'up:active.*up:active' fs get one || fail "no second rank is active"

@@ -52,26 +52,26 @@ spec:
 `
 
 // provisionWithoutDriver creates a PVC with an empty image, as the CSI driver would, for the tests that don't have it.
-func provisionWithoutDriver(ctx context.Context, pt rig.Point, c *rig.CephCluster, claim string) rig.Disk {
+func provisionWithoutDriver(ctx context.Context, st rig.T, c *rig.CephCluster, claim string) rig.Disk {
 	id := string(uuid.NewUUID())
 	d := rig.Disk{Pool: rig.Pool, Image: "csi-vol-" + id}
 	rig.Need(c.Shell.Run(ctx, nil, "rbd", "create", d.Spec(), "--size", strconv.Itoa(rig.ImageSize),
-		"--image-feature="+imageFeatures))(pt)
-	c.RequestClaims(ctx, pt, claim)
-	uid := rig.Need(c.Node.Kubectl(ctx, nil, "get", "pvc", claim, "-o", "jsonpath={.metadata.uid}"))(pt)
-	manifest := fmt.Appendf(nil, provisionedVolume, claim, uid, d.Pool, poolID(ctx, pt, c), id, imageFeatures,
+		"--image-feature="+imageFeatures))(st)
+	c.RequestClaims(ctx, st, claim)
+	uid := rig.Need(c.API.Kubectl(ctx, nil, "get", "pvc", claim, "-o", "jsonpath={.metadata.uid}"))(st)
+	manifest := fmt.Appendf(nil, provisionedVolume, claim, uid, d.Pool, poolID(ctx, st, c), id, imageFeatures,
 		rig.ImageSize)
-	rig.Need(c.Node.Kubectl(ctx, manifest, "create", "-f", "-"))(pt)
-	return c.VolumeOf(ctx, pt, claim)
+	rig.Need(c.API.Kubectl(ctx, manifest, "create", "-f", "-"))(st)
+	return c.VolumeOf(ctx, st, claim)
 }
 
 // poolID returns the ID of the mirrored pool.
-func poolID(ctx context.Context, pt rig.Point, c *rig.CephCluster) int {
+func poolID(ctx context.Context, st rig.T, c *rig.CephCluster) int {
 	var found struct {
 		ID int `json:"pool_id"`
 	}
-	out := rig.Need(c.Shell.Run(ctx, nil, "ceph", "osd", "pool", "get", rig.Pool, "size", "--format=json"))(pt)
-	require.NoError(pt, json.Unmarshal([]byte(out), &found))
-	require.Positive(pt, found.ID, out)
+	out := rig.Need(c.Shell.Run(ctx, nil, "ceph", "osd", "pool", "get", rig.Pool, "size", "--format=json"))(st)
+	require.NoError(st, json.Unmarshal([]byte(out), &found))
+	require.Positive(st, found.ID, out)
 	return found.ID
 }

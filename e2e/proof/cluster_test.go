@@ -11,7 +11,7 @@ import (
 // installProduct installs the CRDs of the simulated Rook, cert-manager and rook-clusterset, and waits until they are
 // ready.
 func installProduct(ctx context.Context, c *rig.Cluster, settings install.Settings) error {
-	if err := rookstandin.InstallKinds(c.Node.Config); err != nil {
+	if err := rookstandin.InstallKinds(c.API.Config); err != nil {
 		return err
 	}
 	return c.InstallWith(ctx, settings, rig.ShortSettle)

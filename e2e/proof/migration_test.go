@@ -20,38 +20,38 @@ const shortMonTimeout = 30 * time.Second
 var migrated = rig.Disk{Pool: "moved", Image: "disk"}
 
 // migrate migrates the plain cluster by labelling its namespace, while clients use it.
-func (p *proof) migrate(ctx context.Context, pt rig.Point) {
+func (p *proof) migrate(ctx context.Context, st rig.T) {
 	c := p.Plain
-	require.NoError(pt, realceph.CreatePool(ctx, c.Shell, migrated.Pool))
-	require.NoError(pt, realceph.CreateImage(ctx, c.Shell, migrated.Pool, migrated.Image, rig.ImageSize))
-	watcher := c.ObserveMigration(pt)
-	clients := c.StartClients(ctx, pt, migrated, time.Second)
-	require.Equal(pt, []string{"mon a", "mon b", "mon c", "osd 0", "osd 1", "osd 2"}, watcher.Up())
+	require.NoError(st, realceph.CreatePool(ctx, c.Shell, migrated.Pool))
+	require.NoError(st, realceph.CreateImage(ctx, c.Shell, migrated.Pool, migrated.Image, rig.ImageSize))
+	watcher := c.ObserveMigration(st)
+	clients := c.StartClients(ctx, st, migrated, time.Second)
+	require.Equal(st, []string{"mon a", "mon b", "mon c", "osd 0", "osd 1", "osd 2"}, watcher.Up())
 
 	started := time.Now()
-	c.Label(ctx, pt, rig.EnabledLabel)
-	require.NoError(pt, rig.Until(ctx, func() error { return checkMonsReplaced(c) }))
+	c.Label(ctx, st, rig.EnabledLabel)
+	require.NoError(st, rig.Until(ctx, func() error { return checkMonsReplaced(c) }))
 	replaced := time.Since(started)
-	require.NoError(pt, rig.Until(ctx, func() error { return checkMemoryIsGlobal(c) }))
-	require.NoError(pt, rig.Until(ctx, func() error { return c.CheckOSDsMigrated(ctx) }))
+	require.NoError(st, rig.Until(ctx, func() error { return checkMemoryIsGlobal(c) }))
+	require.NoError(st, rig.Until(ctx, func() error { return c.CheckOSDsMigrated(ctx) }))
 	took := time.Since(started)
-	watcher.WaitForReason(ctx, pt, "migration_done")
-	all := clients.Stop(ctx, pt)
-	pt.Notef("%s: 3 mons were migrated %.0fs after the namespace got the label, and 3 OSDs after %.0fs",
+	watcher.WaitForReason(ctx, st, "migration_done")
+	all := clients.Stop(ctx, st)
+	st.Notef("%s: 3 mons were migrated %.0fs after the namespace got the label, and 3 OSDs after %.0fs",
 		c.Name, replaced.Seconds(), took.Seconds())
 
-	a := rig.Need(rig.ReadAccess(ctx, c.Node.Client, c.Namespace))(pt)
+	a := rig.Need(rig.ReadAccess(ctx, c.API.Client, c.Namespace))(st)
 	c.Shell = c.Shell.To(a)
-	c.CheckAddresses(ctx, pt)
-	require.Empty(pt, watcher.Violations())
-	require.Equal(pt, map[string]int{
+	c.CheckAddresses(ctx, st)
+	require.Empty(st, watcher.Violations())
+	require.Equal(st, map[string]int{
 		"mon a": 1, "mon b": 2, "mon c": 2, "mon d": 2, "mon e": 2, "mon f": 1, "osd 0": 2, "osd 1": 2, "osd 2": 2,
 	}, watcher.PodCounts())
-	require.Zero(pt, c.Operator.Journal().Count(rookstandin.FailoverReverted))
-	c.FailMgr(ctx, pt)
-	require.Equal(pt, 2, watcher.MgrPodCount(), "pods of the mgr")
-	pt.Notef("at most one mon or OSD was down at any time; four mons, each OSD and the mgr restarted once")
-	rig.CheckClients(pt, all)
+	require.Zero(st, c.Operator.Journal().Count(rookstandin.FailoverReverted))
+	c.FailMgr(ctx, st)
+	require.Equal(st, 2, watcher.MgrPodCount(), "pods of the mgr")
+	st.Notef("at most one mon or OSD was down at any time; four mons, each OSD and the mgr restarted once")
+	rig.CheckClients(st, all)
 }
 
 // checkMonsReplaced returns an error until Rook has removed three mons, each after its replacement was in quorum.

@@ -13,39 +13,39 @@ import (
 )
 
 // mirrorImage mirrors an image of the connected pool from east to west, fails over, and mirrors it back.
-func (p *proof) mirrorImage(ctx context.Context, pt rig.Point) {
+func (p *proof) mirrorImage(ctx context.Context, st rig.T) {
 	east, west := p.EastCeph, p.WestCeph
-	require.NotEqual(pt, poolID(ctx, pt, east), poolID(ctx, pt, west))
-	t := p.Terminal(ctx, pt)
+	require.NotEqual(st, poolID(ctx, st, east), poolID(ctx, st, west))
+	t := p.Terminal(ctx, st)
 	p.ApplyStorageClass(t)
 	for _, c := range []*rig.CephCluster{east, west} {
 		// The real Rook creates these for the CSI driver.
-		c.Kubectl(ctx, pt, "create", "secret", "generic", "rook-csi-rbd-node")
-		c.Kubectl(ctx, pt, "create", "secret", "generic", "rook-csi-rbd-provisioner")
+		c.Kubectl(ctx, st, "create", "secret", "generic", "rook-csi-rbd-node")
+		c.Kubectl(ctx, st, "create", "secret", "generic", "rook-csi-rbd-provisioner")
 	}
-	p.Data = provisionWithoutDriver(ctx, pt, east, "data")
+	p.Data = provisionWithoutDriver(ctx, st, east, "data")
 	d := p.Data
-	written := east.WriteRandom(ctx, pt, d, 0)
+	written := east.WriteRandom(ctx, st, d, 0)
 	t.RunPages("protect")
-	west.CheckImage(ctx, pt, d, written)
+	west.CheckImage(ctx, st, d, written)
 
-	written = east.WriteRandom(ctx, pt, d, 0)
+	written = east.WriteRandom(ctx, st, d, 0)
 	t.RunPages("planned-failover")
-	west.CheckImage(ctx, pt, d, written)
-	writeAndMirror(ctx, pt, west, east, d, rig.WriteSize)
-	// Unlike that of Rook, this toolbox does not follow the mons that later points replace.
-	east.Kubectl(ctx, pt, "delete", "deployment/rook-ceph-tools")
+	west.CheckImage(ctx, st, d, written)
+	writeAndMirror(ctx, st, west, east, d, rig.WriteSize)
+	// Unlike that of Rook, this toolbox does not follow the mons that later steps replace.
+	east.Kubectl(ctx, st, "delete", "deployment/rook-ceph-tools")
 }
 
 // writeAndMirror writes random data into the image, and waits until the peer has the same image.
 func writeAndMirror(
-	ctx context.Context, pt rig.Point, c *rig.CephCluster, peer *rig.CephCluster, d rig.Disk, offset uint64,
+	ctx context.Context, st rig.T, c *rig.CephCluster, peer *rig.CephCluster, d rig.Disk, offset uint64,
 ) {
-	written := c.WriteRandom(ctx, pt, d, offset)
-	rig.Need(c.Shell.Run(ctx, nil, "rbd", "mirror", "image", "snapshot", d.Spec()))(pt)
+	written := c.WriteRandom(ctx, st, d, offset)
+	rig.Need(c.Shell.Run(ctx, nil, "rbd", "mirror", "image", "snapshot", d.Spec()))(st)
 	started := time.Now()
-	require.NoError(pt, waitForImage(ctx, peer, d, written))
-	pt.Notef("16 MiB of new data in %s are in %s after %.0fs, SHA-256 %s...",
+	require.NoError(st, waitForImage(ctx, peer, d, written))
+	st.Notef("16 MiB of new data in %s are in %s after %.0fs, SHA-256 %s...",
 		c.Name, peer.Name, time.Since(started).Seconds(), written[:16])
 }
 
@@ -60,8 +60,8 @@ func waitForImage(ctx context.Context, c *rig.CephCluster, d rig.Disk, sum strin
 }
 
 // startMirror starts rbd-mirror like Rook.
-func startMirror(ctx context.Context, pt rig.Point, c *rig.CephCluster) {
-	daemon := rig.Need(realceph.MirrorDaemon(ctx, c.Shell, c.Namespace, node.CephImage))(pt)
-	rig.Need(c.Node.Kubectl(ctx, daemon, "apply", "-f", "-"))(pt)
-	require.NoError(pt, c.WaitForRollout(ctx, c.Namespace, "deployment/rook-ceph-rbd-mirror-a"))
+func startMirror(ctx context.Context, st rig.T, c *rig.CephCluster) {
+	daemon := rig.Need(realceph.MirrorDaemon(ctx, c.Shell, c.Namespace, node.CephImage))(st)
+	rig.Need(c.API.Kubectl(ctx, daemon, "apply", "-f", "-"))(st)
+	require.NoError(st, c.WaitForRollout(ctx, c.Namespace, "deployment/rook-ceph-rbd-mirror-a"))
 }

@@ -39,13 +39,13 @@ func TestMoveFaults(t *testing.T) {
 	})
 }
 
-func (p *proof) prepareMoves(ctx context.Context, pt rig.Point) {
-	p.createMoved(ctx, pt)
+func (p *proof) prepareMoves(ctx context.Context, st rig.T) {
+	p.createMoved(ctx, st)
 	c := p.Moved
-	require.NoError(pt, realceph.CreatePool(ctx, c.Shell, rig.Pool))
-	require.NoError(pt, realceph.PutObject(ctx, c.Shell, rig.Pool, "greeting", strings.NewReader(c.Name)))
-	c.Label(ctx, pt, rig.EnabledLabel, moveLabel, rig.PauseLabel)
-	require.NoError(pt, rig.Until(ctx, func() error {
+	require.NoError(st, realceph.CreatePool(ctx, c.Shell, rig.Pool))
+	require.NoError(st, realceph.PutObject(ctx, c.Shell, rig.Pool, "greeting", strings.NewReader(c.Name)))
+	c.Label(ctx, st, rig.EnabledLabel, moveLabel, rig.PauseLabel)
+	require.NoError(st, rig.Until(ctx, func() error {
 		for _, id := range []string{"a", "b", "c"} {
 			if _, ok := c.GlobalIP(c.Namespace, "rook-ceph-mon-"+id); !ok {
 				return fmt.Errorf("mon.%s has no global IP", id)
@@ -55,116 +55,116 @@ func (p *proof) prepareMoves(ctx context.Context, pt rig.Point) {
 	}))
 }
 
-func (p *proof) blockBeforeMove(ctx context.Context, pt rig.Point) {
-	c, observer := p.Moved, p.Moved.ObserveMigration(pt)
+func (p *proof) blockBeforeMove(ctx context.Context, st rig.T) {
+	c, observer := p.Moved, p.Moved.ObserveMigration(st)
 	global, _ := c.GlobalIP(c.Namespace, "rook-ceph-mon-a")
-	blockAddress(ctx, pt, c, global.String())
-	c.Label(ctx, pt, rig.ResumeLabel)
-	observer.WaitForReason(ctx, pt, "new_address_unreachable")
-	require.NotEqual(pt, global, c.CheckMonsAndStatus(ctx, pt)["a"].Addr())
-	require.Empty(pt, observer.AllMoves())
-	require.Equal(pt, podsWith(nil), observer.PodCounts())
-	c.Label(ctx, pt, rig.PauseLabel)
-	observer.WaitForReason(ctx, pt, "migration_off")
+	blockAddress(ctx, st, c, global.String())
+	c.Label(ctx, st, rig.ResumeLabel)
+	observer.WaitForReason(ctx, st, "new_address_unreachable")
+	require.NotEqual(st, global, c.CheckMonsAndStatus(ctx, st)["a"].Addr())
+	require.Empty(st, observer.AllMoves())
+	require.Equal(st, podsWith(nil), observer.PodCounts())
+	c.Label(ctx, st, rig.PauseLabel)
+	observer.WaitForReason(ctx, st, "migration_off")
 }
 
-func (p *proof) blockAfterCheck(ctx context.Context, pt rig.Point) {
-	c, observer := p.Moved, p.Moved.ObserveMigration(pt)
-	m := beginMove(ctx, pt, c, observer)
-	blockAddress(ctx, pt, c, m.To)
-	back := checkEndOfMove(ctx, pt, c, observer, m.From)
-	require.Contains(pt, back.ReturnCause, "it did not answer at "+m.To)
-	require.Equal(pt, podsWith(map[string]int{m.Mon: 3}), observer.PodCounts())
-	require.Empty(pt, observer.Violations())
-	forgetFailedMove(ctx, pt, c)
+func (p *proof) blockAfterCheck(ctx context.Context, st rig.T) {
+	c, observer := p.Moved, p.Moved.ObserveMigration(st)
+	m := beginMove(ctx, st, c, observer)
+	blockAddress(ctx, st, c, m.To)
+	back := checkEndOfMove(ctx, st, c, observer, m.From)
+	require.Contains(st, back.ReturnCause, "it did not answer at "+m.To)
+	require.Equal(st, podsWith(map[string]int{m.Mon: 3}), observer.PodCounts())
+	require.Empty(st, observer.Violations())
+	forgetFailedMove(ctx, st, c)
 }
 
-func (p *proof) stopSecondMonEarly(ctx context.Context, pt rig.Point) {
-	c, observer := p.Moved, p.Moved.ObserveMigration(pt)
-	second := processOf(ctx, pt, c, rig.MonLabels("c"), "ceph-mon")
-	m := beginMove(ctx, pt, c, observer)
-	require.NoError(pt, second.Signal(syscall.SIGSTOP))
-	observer.WaitForMove(ctx, pt, rig.Move.IsReturning)
+func (p *proof) stopSecondMonEarly(ctx context.Context, st rig.T) {
+	c, observer := p.Moved, p.Moved.ObserveMigration(st)
+	second := processOf(ctx, st, c, rig.MonLabels("c"), "ceph-mon")
+	m := beginMove(ctx, st, c, observer)
+	require.NoError(st, second.Signal(syscall.SIGSTOP))
+	observer.WaitForMove(ctx, st, rig.Move.IsReturning)
 	// The first mon is needed for this quorum, so it must run, and must not restart.
-	require.NoError(pt, rig.Until(ctx, func() error {
+	require.NoError(st, rig.Until(ctx, func() error {
 		return c.CheckQuorum(ctx, c.Shell.Within(20*time.Second), "a", "b")
 	}))
-	require.Equal(pt, podsWith(map[string]int{m.Mon: 2}), observer.PodCounts())
-	pt.Notef("mon.%s has started at its old address, and the quorum is back without mon.c", m.Mon)
-	require.NoError(pt, second.Signal(syscall.SIGCONT))
-	back := checkEndOfMove(ctx, pt, c, observer, m.From)
-	require.Contains(pt, back.ReturnCause, "didn't find the other mons in quorum")
-	require.Equal(pt, podsWith(map[string]int{m.Mon: 3}), observer.PodCounts())
-	forgetFailedMove(ctx, pt, c)
+	require.Equal(st, podsWith(map[string]int{m.Mon: 2}), observer.PodCounts())
+	st.Notef("mon.%s has started at its old address, and the quorum is back without mon.c", m.Mon)
+	require.NoError(st, second.Signal(syscall.SIGCONT))
+	back := checkEndOfMove(ctx, st, c, observer, m.From)
+	require.Contains(st, back.ReturnCause, "didn't find the other mons in quorum")
+	require.Equal(st, podsWith(map[string]int{m.Mon: 3}), observer.PodCounts())
+	forgetFailedMove(ctx, st, c)
 }
 
-func (p *proof) stopSecondMonLate(ctx context.Context, pt rig.Point) {
-	c, observer := p.Moved, p.Moved.ObserveMigration(pt)
-	second := processOf(ctx, pt, c, rig.MonLabels("c"), "ceph-mon")
-	m := beginMove(ctx, pt, c, observer)
-	waitForMark(ctx, pt, c, m.Mon)
-	require.NoError(pt, second.Signal(syscall.SIGSTOP))
-	observer.WaitForReason(ctx, pt, "mon_waits_for_quorum")
-	waiting := rig.Need(c.Status(ctx))(pt)
-	require.Equal(pt, 1, waiting.ExitCode)
-	require.Contains(pt, rig.Join(waiting.Warnings), "bring the other mons back")
-	require.NoError(pt, second.Signal(syscall.SIGCONT))
-	checkEndOfMove(ctx, pt, c, observer, m.To)
-	require.Equal(pt, podsWith(map[string]int{m.Mon: 2}), observer.PodCounts())
+func (p *proof) stopSecondMonLate(ctx context.Context, st rig.T) {
+	c, observer := p.Moved, p.Moved.ObserveMigration(st)
+	second := processOf(ctx, st, c, rig.MonLabels("c"), "ceph-mon")
+	m := beginMove(ctx, st, c, observer)
+	waitForMark(ctx, st, c, m.Mon)
+	require.NoError(st, second.Signal(syscall.SIGSTOP))
+	observer.WaitForReason(ctx, st, "mon_waits_for_quorum")
+	waiting := rig.Need(c.Status(ctx))(st)
+	require.Equal(st, 1, waiting.ExitCode)
+	require.Contains(st, rig.Join(waiting.Warnings), "bring the other mons back")
+	require.NoError(st, second.Signal(syscall.SIGCONT))
+	checkEndOfMove(ctx, st, c, observer, m.To)
+	require.Equal(st, podsWith(map[string]int{m.Mon: 2}), observer.PodCounts())
 }
 
-func (p *proof) deleteMovingPod(ctx context.Context, pt rig.Point) {
-	c, observer := p.Moved, p.Moved.ObserveMigration(pt)
-	m := beginMove(ctx, pt, c, observer)
-	waitForMark(ctx, pt, c, m.Mon)
-	require.NoError(pt, c.Node.Client.Delete(ctx, rig.Need(c.PodOf(ctx, rig.MonLabels(m.Mon)))(pt)))
-	checkEndOfMove(ctx, pt, c, observer, m.To)
-	require.Equal(pt, podsWith(map[string]int{m.Mon: 3}), observer.PodCounts())
-	require.Empty(pt, observer.Violations())
-	pod := rig.Need(c.PodOf(ctx, rig.MonLabels(m.Mon)))(pt)
-	log := rig.Need(c.Node.Kubectl(ctx, nil, "-n", c.Namespace, "logs", pod.Name, "-c", "rook-clusterset-move-mon"))(pt)
-	pt.Notef("the container of the next pod logged: %s", rig.OneLine(log))
+func (p *proof) deleteMovingPod(ctx context.Context, st rig.T) {
+	c, observer := p.Moved, p.Moved.ObserveMigration(st)
+	m := beginMove(ctx, st, c, observer)
+	waitForMark(ctx, st, c, m.Mon)
+	require.NoError(st, c.API.Client.Delete(ctx, rig.Need(c.PodOf(ctx, rig.MonLabels(m.Mon)))(st)))
+	checkEndOfMove(ctx, st, c, observer, m.To)
+	require.Equal(st, podsWith(map[string]int{m.Mon: 3}), observer.PodCounts())
+	require.Empty(st, observer.Violations())
+	pod := rig.Need(c.PodOf(ctx, rig.MonLabels(m.Mon)))(st)
+	log := rig.Need(c.API.Kubectl(ctx, nil, "-n", c.Namespace, "logs", pod.Name, "-c", "rook-clusterset-move-mon"))(st)
+	st.Notef("the container of the next pod logged: %s", rig.OneLine(log))
 }
 
-func (p *proof) killReplicas(ctx context.Context, pt rig.Point) {
-	c, observer := p.Moved, p.Moved.ObserveMigration(pt)
+func (p *proof) killReplicas(ctx context.Context, st rig.T) {
+	c, observer := p.Moved, p.Moved.ObserveMigration(st)
 	var pods corev1.PodList
-	require.NoError(pt, c.Node.Client.List(ctx, &pods, client.InNamespace("rook-clusterset"),
+	require.NoError(st, c.API.Client.List(ctx, &pods, client.InNamespace("rook-clusterset"),
 		client.MatchingLabels{"app.kubernetes.io/name": "rook-clusterset"}))
-	require.Len(pt, pods.Items, 2)
+	require.Len(st, pods.Items, 2)
 	var replicas []*os.Process
 	for _, pod := range pods.Items {
-		replicas = append(replicas, rig.Need(findProcess(&pod, "rook-clusterset"))(pt))
+		replicas = append(replicas, rig.Need(findProcess(&pod, "rook-clusterset"))(st))
 	}
-	m := beginMove(ctx, pt, c, observer)
+	m := beginMove(ctx, st, c, observer)
 	for _, replica := range replicas {
-		require.NoError(pt, replica.Kill())
+		require.NoError(st, replica.Kill())
 	}
-	p.scaleWebhook(ctx, pt, 0)
-	require.NoError(pt, rig.Until(ctx, func() error {
-		mons, err := realceph.MonDump(ctx, c.WithCurrentMons(ctx, pt).Shell)
+	p.scaleWebhook(ctx, st, 0)
+	require.NoError(st, rig.Until(ctx, func() error {
+		mons, err := realceph.MonDump(ctx, c.WithCurrentMons(ctx, st).Shell)
 		if err == nil && mons[m.Mon].Addr().String() != m.To {
 			err = fmt.Errorf("mon.%s is at %s", m.Mon, mons[m.Mon].Addr())
 		}
 		return errors.Join(err, checkJoined(ctx, c, rig.MonLabels(m.Mon), m.Mon))
 	}))
-	require.False(pt, observer.WaitForMove(ctx, pt, rig.Move.HasBegun).HasEnded())
-	pt.Notef("without any replica, mon.%s has joined the quorum at %s", m.Mon, m.To)
-	p.scaleWebhook(ctx, pt, 2)
-	checkEndOfMove(ctx, pt, c, observer, m.To)
-	require.Equal(pt, podsWith(map[string]int{m.Mon: 2}), observer.PodCounts())
-	require.Empty(pt, observer.Violations())
+	require.False(st, observer.WaitForMove(ctx, st, rig.Move.HasBegun).HasEnded())
+	st.Notef("without any replica, mon.%s has joined the quorum at %s", m.Mon, m.To)
+	p.scaleWebhook(ctx, st, 2)
+	checkEndOfMove(ctx, st, c, observer, m.To)
+	require.Equal(st, podsWith(map[string]int{m.Mon: 2}), observer.PodCounts())
+	require.Empty(st, observer.Violations())
 }
 
-func (p *proof) finishMoves(ctx context.Context, pt rig.Point) {
-	c, observer := p.Moved.WithCurrentMons(ctx, pt), p.Moved.ObserveMigration(pt)
-	c.Label(ctx, pt, rig.ResumeLabel)
-	observer.WaitForReason(ctx, pt, "migration_done")
-	require.NoError(pt, rig.Until(ctx, func() error { return c.CheckOSDsMigrated(ctx) }))
-	c.CheckAddresses(ctx, pt)
-	require.NoError(pt, rig.Until(ctx, func() error { return c.CheckHealthy(ctx) }))
-	c.FailMgr(ctx, pt)
-	require.Equal(pt, rig.SumOf([]byte(c.Name)), rig.Need(realceph.ObjectSum(ctx, c.Shell, rig.Pool, "greeting"))(pt))
+func (p *proof) finishMoves(ctx context.Context, st rig.T) {
+	c, observer := p.Moved.WithCurrentMons(ctx, st), p.Moved.ObserveMigration(st)
+	c.Label(ctx, st, rig.ResumeLabel)
+	observer.WaitForReason(ctx, st, "migration_done")
+	require.NoError(st, rig.Until(ctx, func() error { return c.CheckOSDsMigrated(ctx) }))
+	c.CheckAddresses(ctx, st)
+	require.NoError(st, rig.Until(ctx, func() error { return c.CheckHealthy(ctx) }))
+	c.FailMgr(ctx, st)
+	require.Equal(st, rig.SumOf([]byte(c.Name)), rig.Need(realceph.ObjectSum(ctx, c.Shell, rig.Pool, "greeting"))(st))
 }
 
 // podsWith returns the expected numbers of pods: these for some mons, and one for each other daemon.
@@ -177,67 +177,67 @@ func podsWith(mons map[string]int) map[string]int {
 }
 
 // beginMove resumes the migration until the pod of the next mon is deleted. The leader then finishes only this move.
-func beginMove(ctx context.Context, pt rig.Point, c *rig.CephCluster, observer *rig.MigrationObserver) rig.Move {
-	c.Label(ctx, pt, rig.ResumeLabel)
-	m := observer.WaitForMove(ctx, pt, rig.Move.HasBegun)
-	require.NoError(pt, rig.Until(ctx, func() error {
+func beginMove(ctx context.Context, st rig.T, c *rig.CephCluster, observer *rig.MigrationObserver) rig.Move {
+	c.Label(ctx, st, rig.ResumeLabel)
+	m := observer.WaitForMove(ctx, st, rig.Move.HasBegun)
+	require.NoError(st, rig.Until(ctx, func() error {
 		pod, err := c.PodOf(ctx, rig.MonLabels(m.Mon))
 		if err == nil && observer.PodCounts()["mon "+m.Mon] == 1 {
 			return fmt.Errorf("pod %s still runs", pod.Name)
 		}
 		return nil
 	}))
-	c.Label(ctx, pt, rig.PauseLabel)
+	c.Label(ctx, st, rig.PauseLabel)
 	return m
 }
 
 // checkEndOfMove waits for the end of the move, asserts that the mon has the address, and returns the move.
 func checkEndOfMove(
-	ctx context.Context, pt rig.Point, c *rig.CephCluster, observer *rig.MigrationObserver, address string,
+	ctx context.Context, st rig.T, c *rig.CephCluster, observer *rig.MigrationObserver, address string,
 ) rig.Move {
-	m := observer.WaitForMove(ctx, pt, rig.Move.HasEnded)
-	pt.Notef("the move of mon.%s ended after %.0fs", m.Mon, m.Ended.Sub(m.Began).Seconds())
-	mons := c.WithCurrentMons(ctx, pt).CheckMonsAndStatus(ctx, pt)
-	require.Equal(pt, address, mons[m.Mon].Addr().String())
+	m := observer.WaitForMove(ctx, st, rig.Move.HasEnded)
+	st.Notef("the move of mon.%s ended after %.0fs", m.Mon, m.Ended.Sub(m.Began).Seconds())
+	mons := c.WithCurrentMons(ctx, st).CheckMonsAndStatus(ctx, st)
+	require.Equal(st, address, mons[m.Mon].Addr().String())
 	return m
 }
 
-// forgetFailedMove spares the next point the 30 minutes after which the leader tries a failed move again.
-func forgetFailedMove(ctx context.Context, pt rig.Point, c *rig.CephCluster) {
-	rig.Need(c.Node.Kubectl(ctx, nil, "-n", c.Namespace, "delete", "cephclusteraddresses", c.Name, "--wait=false"))(pt)
+// forgetFailedMove spares the next step the 30 minutes after which the leader tries a failed move again.
+func forgetFailedMove(ctx context.Context, st rig.T, c *rig.CephCluster) {
+	rig.Need(c.API.Kubectl(ctx, nil, "-n", c.Namespace, "delete", "cephclusteraddresses", c.Name, "--wait=false"))(st)
 }
 
-// blockAddress drops all packets to an address until the point ends.
-func blockAddress(ctx context.Context, pt rig.Point, c *rig.CephCluster, address string) {
+// blockAddress drops all packets to an address until the step ends.
+func blockAddress(ctx context.Context, st rig.T, c *rig.CephCluster, address string) {
 	change := func(ctx context.Context, operation string) {
 		for _, chain := range []string{"PREROUTING", "OUTPUT"} {
 			err := c.Run(ctx, "iptables", "-w", "-t", "raw", operation, chain, "-d", address, "-j", "DROP")
-			require.NoError(pt, err)
+			require.NoError(st, err)
 		}
 	}
 	change(ctx, "-I")
-	pt.Cleanup(func() { change(context.WithoutCancel(ctx), "-D") })
-	pt.Notef("all packets to %s are dropped", address)
+	st.Cleanup(func() { change(context.WithoutCancel(ctx), "-D") })
+	st.Notef("all packets to %s are dropped", address)
 }
 
 // waitForMark returns as soon as the container has written its mark. Its next command to Ceph takes much longer than
 // the interval.
-func waitForMark(ctx context.Context, pt rig.Point, c *rig.CephCluster, id string) {
+func waitForMark(ctx context.Context, st rig.T, c *rig.CephCluster, id string) {
 	mark := filepath.Join(c.Dir, "rook", c.Namespace, "mon-"+id, "data", "rook-clusterset-moving")
 	ctx, cancel := context.WithTimeout(ctx, process.HangTimeout)
 	defer cancel()
 	for _, err := os.Stat(mark); err != nil; _, err = os.Stat(mark) {
-		require.NoError(pt, ctx.Err(), "wait for %s", mark)
+		require.NoError(st, ctx.Err(), "wait for %s", mark)
 		time.Sleep(10 * time.Millisecond)
 	}
-	pt.Notef("the container of mon.%s has written its mark", id)
+	st.Notef("the container of mon.%s has written its mark", id)
 }
 
 // processOf returns the process of a program in the pod of a daemon.
 func processOf(
-	ctx context.Context, pt rig.Point, c *rig.CephCluster, labels map[string]string, program string,
+	ctx context.Context, st rig.T, c *rig.CephCluster, labels map[string]string, program string,
 ) *os.Process {
-	return rig.Need(findProcess(rig.Need(c.PodOf(ctx, labels))(pt), program))(pt)
+	return rig.Need(findProcess(rig.Need(c.PodOf(ctx, labels))(st), program))(st)
 }
 
 // findProcess returns the process of a program in a pod. The first process of a container ignores SIGSTOP and SIGKILL
@@ -268,9 +268,9 @@ const (
 
 // createMoved creates a Ceph cluster at ClusterIPs in east. It differs from the unmanaged one only in Rook's mon
 // timeout.
-func (p *proof) createMoved(ctx context.Context, pt rig.Point) {
+func (p *proof) createMoved(ctx context.Context, st rig.T) {
 	var err error
 	p.Moved, err = createCephCluster(ctx, p.East, p.Report,
 		clusterOptions{name: "moved", namespace: movedNamespace, monTimeout: defaultMonTimeout})
-	require.NoError(pt, err)
+	require.NoError(st, err)
 }

@@ -14,13 +14,13 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rig"
 )
 
-// proof is the state of one test. Its methods are the points.
+// proof is the state of one test. Its methods are the steps.
 type proof struct{ *rig.Rig }
 
 func TestProof(t *testing.T) {
 	p := newProof(t, "make e2e")
 	// The migration mostly waits, and has a Ceph cluster of its own.
-	p.Overlap.Point, p.Overlap.Until = "migrate-replace", "unready-osd"
+	p.Overlap.Step, p.Overlap.Until = "migrate-replace", "unready-osd"
 	p.Run(t, []rig.Step{
 		rig.NewStep("clusters", "both clusters run, and rook-clusterset is installed", p.startClusters),
 		rig.NewStep("ceph", "both Ceph clusters use global IPs", p.createCephClusters),
@@ -55,8 +55,8 @@ func newProof(t *testing.T, command string) *proof {
 }
 
 // startClusters starts both clusters, connects them and installs rook-clusterset.
-func (p *proof) startClusters(ctx context.Context, pt rig.Point) {
-	p.StartClusterset(ctx, pt)
+func (p *proof) startClusters(ctx context.Context, st rig.T) {
+	p.StartClusterset(ctx, st)
 	installed := time.Now()
 	_, _, err := rig.Both(func(i int, _ rig.Member) (*rig.Cluster, error) {
 		c := p.Clusters()[i]
@@ -64,6 +64,6 @@ func (p *proof) startClusters(ctx context.Context, pt rig.Point) {
 			Namespaces: []string{rig.CephNamespace, plainNamespace, movedNamespace},
 		})
 	})
-	require.NoError(pt, err)
-	pt.Notef("after the installation, all replicas are Ready after %.0fs", time.Since(installed).Seconds())
+	require.NoError(st, err)
+	st.Notef("after the installation, all replicas are Ready after %.0fs", time.Since(installed).Seconds())
 }

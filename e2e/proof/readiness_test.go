@@ -18,28 +18,28 @@ import (
 
 // useUnreadyOSD keeps the pod of a running OSD from becoming Ready. Ceph sends clients to it all the same, so its
 // Service must lead to it. The clients are new pods, because an established connection does not need an endpoint.
-func (p *proof) useUnreadyOSD(ctx context.Context, pt rig.Point) {
+func (p *proof) useUnreadyOSD(ctx context.Context, st rig.T) {
 	const id = "2"
 	c := p.EastCeph
 	// Nobody sets the condition of this gate.
 	gate := `{"spec":{"template":{"spec":{"readinessGates":[{"conditionType":"example.com/never"}]}}}}`
-	rig.Need(c.Node.Kubectl(ctx, nil, "-n", c.Namespace, "patch", "deployment", "rook-ceph-osd-"+id, "--type=merge",
+	rig.Need(c.API.Kubectl(ctx, nil, "-n", c.Namespace, "patch", "deployment", "rook-ceph-osd-"+id, "--type=merge",
 		"-p",
-		gate))(pt)
-	require.NoError(pt, rig.Until(ctx, func() error { return checkUpButNotReady(ctx, c, id) }))
+		gate))(st)
+	require.NoError(st, rig.Until(ctx, func() error { return checkUpButNotReady(ctx, c, id) }))
 
-	object := objectWithPrimary(ctx, pt, c, rig.Pool, id)
+	object := objectWithPrimary(ctx, st, c, rig.Pool, id)
 	for _, from := range []*rig.CephCluster{p.EastCeph, p.WestCeph} {
-		client := rig.Need(rig.StartToolbox(ctx, from.Node, from.Namespace, "new-client"))(pt).To(c.Shell.Access).
+		client := rig.Need(rig.StartToolbox(ctx, from.API, from.Namespace, "new-client"))(st).To(c.Shell.Access).
 			Within(time.Minute)
 		text := "written in " + from.Name
 		started := time.Now()
-		require.NoError(pt, realceph.PutObject(ctx, client, rig.Pool, object, strings.NewReader(text)))
-		require.Equal(pt, rig.SumOf([]byte(text)), rig.Need(realceph.ObjectSum(ctx, client, rig.Pool, object))(pt))
-		pt.Notef("a new pod in %s wrote and read an object of osd.%s in %.1fs",
+		require.NoError(st, realceph.PutObject(ctx, client, rig.Pool, object, strings.NewReader(text)))
+		require.Equal(st, rig.SumOf([]byte(text)), rig.Need(realceph.ObjectSum(ctx, client, rig.Pool, object))(st))
+		st.Notef("a new pod in %s wrote and read an object of osd.%s in %.1fs",
 			from.Name, id, time.Since(started).Seconds())
 	}
-	require.NoError(pt, checkUpButNotReady(ctx, c, id))
+	require.NoError(st, checkUpButNotReady(ctx, c, id))
 }
 
 // checkUpButNotReady returns an error unless Ceph counts the OSD as up in its current pod, and this pod is not Ready.
@@ -60,9 +60,9 @@ func checkUpButNotReady(ctx context.Context, c *rig.CephCluster, id string) erro
 }
 
 // objectWithPrimary returns the name of an object for which clients connect to the OSD.
-func objectWithPrimary(ctx context.Context, pt rig.Point, c *rig.CephCluster, pool, id string) (name string) {
+func objectWithPrimary(ctx context.Context, st rig.T, c *rig.CephCluster, pool, id string) (name string) {
 	tried := 0
-	require.NoError(pt, rig.Until(ctx, func() error {
+	require.NoError(st, rig.Until(ctx, func() error {
 		tried++
 		name = fmt.Sprintf("object-%d", tried)
 		out, err := c.Shell.Run(ctx, nil, "ceph", "osd", "map", pool, name, "--format=json")

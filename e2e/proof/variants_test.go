@@ -34,53 +34,53 @@ var variants = []variant{
 	{name: "all-of-it", containers: []string{"init-mon-fs", "mon"}, monHost: true, works: true},
 }
 
-func (p *proof) startWithoutProduct(ctx context.Context, pt rig.Point) {
-	p.StartClusterset(ctx, pt)
-	require.NoError(pt, rookstandin.InstallKinds(p.East.Node.Config))
-	p.createPlain(ctx, pt)
+func (p *proof) startWithoutProduct(ctx context.Context, st rig.T) {
+	p.StartClusterset(ctx, st)
+	require.NoError(st, rookstandin.InstallKinds(p.East.API.Config))
+	p.createPlain(ctx, st)
 }
 
 // trySimplerWays starts a mon in each way, and checks whether it answers at its global IP.
-func (p *proof) trySimplerWays(ctx context.Context, pt rig.Point) {
+func (p *proof) trySimplerWays(ctx context.Context, st rig.T) {
 	template := &appsv1.Deployment{}
-	require.NoError(pt,
-		p.East.Node.Client.Get(ctx, client.ObjectKey{Namespace: plainNamespace, Name: "rook-ceph-mon-a"}, template))
+	require.NoError(st,
+		p.East.API.Client.Get(ctx, client.ObjectKey{Namespace: plainNamespace, Name: "rook-ceph-mon-a"}, template))
 	for _, v := range variants {
-		pt.Run(v.name, func(t *testing.T) { p.tryVariant(ctx, rig.Point{T: t, Report: pt.Report}, v, template) })
+		st.Run(v.name, func(t *testing.T) { p.tryVariant(ctx, rig.T{T: t, Report: st.Report}, v, template) })
 	}
 }
 
-func (p *proof) tryVariant(ctx context.Context, pt rig.Point, v variant, template *appsv1.Deployment) {
-	m := p.startMon(ctx, pt, v, template)
-	defer func() { _, _ = m.cluster.Node.Kubectl(ctx, nil, "delete", "namespace", m.namespace, "--wait=false") }()
-	require.NoError(pt, rig.Until(ctx, func() error { _, err := m.status(ctx); return err }))
+func (p *proof) tryVariant(ctx context.Context, st rig.T, v variant, template *appsv1.Deployment) {
+	m := p.startMon(ctx, st, v, template)
+	defer func() { _, _ = m.cluster.API.Kubectl(ctx, nil, "delete", "namespace", m.namespace, "--wait=false") }()
+	require.NoError(st, rig.Until(ctx, func() error { _, err := m.status(ctx); return err }))
 	inEast := p.Plain.Shell
 	// The mon accepts connections even if it does not answer.
 	for _, address := range []netip.Addr{m.global, m.clusterIP} {
-		require.NoError(pt, rig.Until(ctx, func() error { return checkConnects(ctx, inEast, address) }))
+		require.NoError(st, rig.Until(ctx, func() error { return checkConnects(ctx, inEast, address) }))
 	}
 	if !v.works {
-		inEast.At(m.global).DoesNotReach(ctx, pt)
+		inEast.At(m.global).DoesNotReach(ctx, st)
 		// By now it would have joined its monmap.
-		status := rig.Need(m.status(ctx))(pt)
-		require.True(pt, status.Rank < 0 || status.address() == m.clusterIP,
+		status := rig.Need(m.status(ctx))(st)
+		require.True(st, status.Rank < 0 || status.address() == m.clusterIP,
 			"rank %d at %s", status.Rank, status.address())
 		known := "no address"
 		if address := status.address(); address.IsValid() {
 			known = "its ClusterIP " + address.String()
 		}
-		pt.Notef("%s: rank %d, %s in the monmap, no answer at its global IP %s", v.name, status.Rank, known, m.global)
+		st.Notef("%s: rank %d, %s in the monmap, no answer at its global IP %s", v.name, status.Rank, known, m.global)
 		return
 	}
-	require.NoError(pt, rig.Until(ctx, func() error {
+	require.NoError(st, rig.Until(ctx, func() error {
 		_, err := inEast.At(m.global).Run(ctx, nil, "ceph", "--connect-timeout", rig.ShortTimeout, "quorum_status")
 		return err
 	}))
-	status := rig.Need(m.status(ctx))(pt)
-	require.Zero(pt, status.Rank)
-	require.Equal(pt, m.global, status.address())
-	inEast.At(m.clusterIP).DoesNotReach(ctx, pt)
-	pt.Notef("%s: rank 0, answers at its global IP %s but not at its ClusterIP %s", v.name, m.global, m.clusterIP)
+	status := rig.Need(m.status(ctx))(st)
+	require.Zero(st, status.Rank)
+	require.Equal(st, m.global, status.address())
+	inEast.At(m.clusterIP).DoesNotReach(ctx, st)
+	st.Notef("%s: rank 0, answers at its global IP %s but not at its ClusterIP %s", v.name, m.global, m.clusterIP)
 }
 
 // testMon is a mon that the test has created.
@@ -91,25 +91,25 @@ type testMon struct {
 }
 
 // startMon copies a mon of the plain cluster into its own namespace, and sets its address in the given way.
-func (p *proof) startMon(ctx context.Context, pt rig.Point, v variant, template *appsv1.Deployment) testMon {
-	c := p.East.Node.Client
+func (p *proof) startMon(ctx context.Context, st rig.T, v variant, template *appsv1.Deployment) testMon {
+	c := p.East.API.Client
 	m := testMon{cluster: p.East, namespace: "naive-" + v.name}
-	require.NoError(pt, c.Create(ctx, &corev1.Namespace{Name: m.namespace}))
+	require.NoError(st, c.Create(ctx, &corev1.Namespace{Name: m.namespace}))
 	require.NoError(
-		pt, c.Create(ctx,
+		st, c.Create(ctx,
 			&corev1.ServiceAccount{Namespace: m.namespace, Name: "rook-ceph-default"}))
 	copied := func(o client.Object, meta *metav1.ObjectMeta, name string, edit func()) {
-		require.NoError(pt, c.Get(ctx, client.ObjectKey{Namespace: plainNamespace, Name: name}, o))
+		require.NoError(st, c.Get(ctx, client.ObjectKey{Namespace: plainNamespace, Name: name}, o))
 		*meta = metav1.ObjectMeta{Namespace: m.namespace, Name: name}
 		edit()
-		require.NoError(pt, c.Create(ctx, o))
+		require.NoError(st, c.Create(ctx, o))
 	}
 	service := &corev1.Service{}
 	copied(service, &service.ObjectMeta, template.Name, func() {
 		service.Spec.ClusterIP, service.Spec.ClusterIPs = "", nil
 	})
 	m.clusterIP = netip.MustParseAddr(service.Spec.ClusterIP)
-	m.global = exportService(ctx, pt, p.East, m.namespace, service.Name)
+	m.global = exportService(ctx, st, p.East, m.namespace, service.Name)
 
 	address := map[bool]netip.Addr{false: m.clusterIP, true: m.global}
 	for _, name := range []string{"rook-ceph-config", "rook-ceph-mons-keyring", "rook-ceph-mon"} {
@@ -144,13 +144,13 @@ func (p *proof) startMon(ctx context.Context, pt rig.Point, v variant, template 
 			path.Path = strings.ReplaceAll(path.Path, plainNamespace, m.namespace)
 		}
 	}
-	require.NoError(pt, c.Create(ctx, d))
+	require.NoError(st, c.Create(ctx, d))
 	return m
 }
 
 func (m testMon) status(ctx context.Context) (monStatus, error) {
 	pods := &corev1.PodList{}
-	if err := m.cluster.Node.Client.List(ctx, pods, client.InNamespace(m.namespace)); err != nil {
+	if err := m.cluster.API.Client.List(ctx, pods, client.InNamespace(m.namespace)); err != nil {
 		return monStatus{}, fmt.Errorf("list the pods of %s: %w", m.namespace, err)
 	}
 	if len(pods.Items) == 0 {

@@ -64,7 +64,7 @@ func CSI(ctx context.Context, inputs, examples string) (string, error) {
 	return run(ctx, "csi.sh", inputs, examples)
 }
 
-// PostgreSQL returns the path of an archive with the image postgresql:15.
+// PostgreSQL returns the path of an archive with the image postgres:15.
 func PostgreSQL(ctx context.Context) (string, error) { return run(ctx, "postgresql.sh") }
 
 // CloudNativePG returns the path of an archive with the image of that operator. inputs is a directory with its release

@@ -10,7 +10,7 @@ only_check=
 inputs=$1
 if ! [[ -f $inputs/cnpg.yaml && (-f $inputs/manager.tar || -x $inputs/manager) ]]; then
 	cat >&2 <<-TEXT
-		The operators part needs a release of CloudNativePG, which this repository doesn't contain. Set CNPG=PATH to a directory that
+		The operators recipe needs a release of CloudNativePG, which this repository doesn't contain. Set CNPG=PATH to a directory that
 		has its manifest as cnpg.yaml, and either its image as manager.tar (as \`docker save\` writes it) or its program as manager.
 		See e2e/README.md#with-the-real-rook.
 	TEXT

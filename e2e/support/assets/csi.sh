@@ -11,7 +11,7 @@ names=(cephcsi ceph-csi-operator csi-attacher csi-node-driver-registrar csi-prov
 fail() {
 	cat >&2 <<-TEXT
 		$1
-		This part needs the CSI driver of Rook's release, which this repository doesn't contain. Set CSI=PATH to a directory that has,
+		This test needs the CSI driver of Rook's release, which this repository doesn't contain. Set CSI=PATH to a directory that has,
 		for each of the following names, either the image as NAME.tar (as \`docker save\` writes it) or its program as NAME:
 		  ${names[*]}
 		See e2e/README.md#with-the-real-rook.

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Prints the path of an image archive with Debian 12's PostgreSQL, whose name is postgresql:15. It needs root.
+# Prints the path of an image archive with Debian 12's PostgreSQL, whose name is postgres:15. It needs root.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 source "$here/unpack.sh"
@@ -20,7 +20,7 @@ if [ ! -d "$dir" ]; then
 	# CloudNativePG runs it as user 26.
 	printf '%s\n' root:x:0:0::/:/bin/sh postgres:x:{999:999,26:26}::/tmp:/bin/sh >"$root/etc/passwd"
 	tar --directory "$root" --numeric-owner -cf "$building/layer.tar" .
-	pack postgresql:15 "$building/postgresql.tar" /bin/sh "$building/layer.tar"
+	pack postgres:15 "$building/postgresql.tar" /bin/sh "$building/layer.tar"
 	rm -r "$root" "$building/layer.tar"
 	done_with_directory "$dir"
 fi

@@ -22,10 +22,10 @@ import (
 
 	"golang.org/x/sync/errgroup"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/credentials"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/kubeapi"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/process"
 )
 
@@ -71,11 +71,9 @@ type Node struct {
 	NetNS string
 	// NodeIP of the first node is also the address of the DNS server for pods.
 	NodeIP netip.Addr
-	// Config and Kubeconfig have administrator permissions. Kubeconfig only works in the network namespace.
-	Config     *rest.Config
-	Kubeconfig string
-	Client     client.WithWatch
-	Logs       string
+	// API has administrator permissions.
+	kubeapi.API
+	Logs string
 
 	// number is 0 for the first node, and counts the workers from 1.
 	number int
@@ -110,9 +108,12 @@ func Start(ctx context.Context, o Options) (*Node, error) {
 	o.NodeIP = cmp.Or(o.NodeIP, netip.MustParseAddr("192.0.2.1"))
 	n := &Node{
 		Name: o.Name, NetNS: namespacePath(o.Name), NodeIP: o.NodeIP,
-		Kubeconfig: filepath.Join(o.Dir, "kubeconfig"), Logs: filepath.Join(o.Dir, "logs"),
-		dir: o.Dir, seenDir: o.Dir, cgroup: cgroupName(o.Name), lock: lock,
+		Logs: filepath.Join(o.Dir, "logs"),
+		dir:  o.Dir, seenDir: o.Dir, cgroup: cgroupName(o.Name), lock: lock,
 		options: o, processes: &process.Group{},
+	}
+	n.API = kubeapi.API{
+		ClusterName: o.Name, Kubeconfig: n.path("kubeconfig"), Network: n, KubectlPath: n.program("kubectl"),
 	}
 	if err := errors.Join(cleanUp(o.Name, o.Dir, savedDir(lock)), saveDir(lock, o.Dir)); err != nil {
 		return nil, unlock(lock, fmt.Errorf("clean up node %s: %w", o.Name, err))
@@ -205,6 +206,9 @@ func (n *Node) Stop() error {
 	// The kubelet ends before containerd, because it would restart containers.
 	return unlock(lock, errors.Join(n.keepLogs(), n.processes.Kill(), cleanUp(n.Name, n.options.Dir)))
 }
+
+// Died returns an error if a program of the cluster has ended by itself.
+func (n *Node) Died() error { return n.processes.EndedByItself() }
 
 func (n *Node) keepLogs() error {
 	if os.Getenv(keepVariable) == "" {

@@ -83,12 +83,14 @@ func (n *Node) nextWorker(kind string) (*Node, error) {
 	}
 	n.workers++
 	name, short := fmt.Sprint(n.Name, "-", kind, n.workers), fmt.Sprint("w", n.workers)
-	return &Node{
+	w := &Node{
 		Name: name, NetNS: namespacePath(name), NodeIP: n.options.nodeIP(n.workers),
-		Config: n.Config, Kubeconfig: n.path(short, "kubeconfig"), Client: n.Client, Logs: filepath.Join(n.Logs, name),
+		API: n.API, Logs: filepath.Join(n.Logs, name),
 		number: n.workers, dir: n.path(short), seenDir: n.path(short), cgroup: filepath.Join(n.cgroup, short),
 		options: n.options, credentials: n.credentials, processes: n.processes,
-	}, nil
+	}
+	w.Kubeconfig, w.Network = w.path("kubeconfig"), w
+	return w, nil
 }
 
 // port returns the name of the device that connects a worker to the bridge of the first node.

@@ -29,11 +29,16 @@ func (g *Group) Start(dir, name, program string, env []string, args ...string) (
 }
 
 // Ended returns an error if a process has ended.
-func (g *Group) Ended() error {
+func (g *Group) Ended() error { return g.first((*Process).Ended) }
+
+// EndedByItself returns an error if a process has ended without Stop.
+func (g *Group) EndedByItself() error { return g.first((*Process).EndedByItself) }
+
+func (g *Group) first(check func(*Process) error) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for _, r := range g.all {
-		if err := r.Ended(); err != nil {
+		if err := check(r); err != nil {
 			return err
 		}
 	}

@@ -65,9 +65,9 @@ func (c *CephCluster) FailOver(ctx context.Context, id string) error {
 }
 
 // rejectedMonLists returns how often admission has rejected Rook's write of the mon endpoints.
-func (c *CephCluster) rejectedMonLists(ctx context.Context, pt Point) int {
+func (c *CephCluster) rejectedMonLists(ctx context.Context, st T) int {
 	if c.Operator == nil {
-		log := c.Kubectl(ctx, pt, "logs", OperatorDeployment)
+		log := c.Kubectl(ctx, st, "logs", OperatorDeployment)
 		return len(regexp.MustCompile(`E \| .*failed to reconcile .*this write is refused once`).FindAllString(log, -1))
 	}
 	return c.Operator.Journal().Refusals()["ConfigMap"]
@@ -80,7 +80,7 @@ func (c *CephCluster) journal() string {
 	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
 	defer cancel()
 	if c.Operator == nil {
-		log, _ := c.Node.Kubectl(ctx, nil, "-n", c.Namespace, "logs", OperatorDeployment, "--tail=100")
+		log, _ := c.API.Kubectl(ctx, nil, "-n", c.Namespace, "logs", OperatorDeployment, "--tail=100")
 		text.WriteString(log)
 	} else {
 		for _, e := range c.Operator.Journal().Entries() {
@@ -91,18 +91,18 @@ func (c *CephCluster) journal() string {
 	if c.MCS != nil {
 		kinds += ",serviceexports"
 	}
-	objects, _ := c.Node.Kubectl(ctx, nil, "-n", c.Namespace, "get", kinds, "-o", "wide")
-	logs, _ := c.Node.Kubectl(ctx, nil, "-n", "rook-clusterset", "logs", "deployment/rook-clusterset", "--tail=50",
+	objects, _ := c.API.Kubectl(ctx, nil, "-n", c.Namespace, "get", kinds, "-o", "wide")
+	logs, _ := c.API.Kubectl(ctx, nil, "-n", "rook-clusterset", "logs", "deployment/rook-clusterset", "--tail=50",
 		"--all-pods=true")
 	// These explain why a volume isn't provisioned or mounted.
-	events, _ := c.Node.Kubectl(ctx, nil, "-n", "default", "events")
+	events, _ := c.API.Kubectl(ctx, nil, "-n", "default", "events")
 	return text.String() + objects + logs + events + c.failedContainerLogs(ctx)
 }
 
 // failedContainerLogs returns the last lines of each container that has exited with an error and doesn't run now.
 func (c *CephCluster) failedContainerLogs(ctx context.Context) string {
 	pods := &corev1.PodList{}
-	if err := c.Node.Client.List(ctx, pods, client.InNamespace(c.Namespace)); err != nil {
+	if err := c.API.Client.List(ctx, pods, client.InNamespace(c.Namespace)); err != nil {
 		return fmt.Sprintf("list the pods of %s: %v\n", c.Name, err)
 	}
 	var text strings.Builder
@@ -115,7 +115,7 @@ func (c *CephCluster) failedContainerLogs(ctx context.Context) string {
 			if exit == nil || exit.ExitCode == 0 {
 				continue
 			}
-			log, _ := c.Node.Kubectl(ctx, nil, "-n", c.Namespace, "logs", pod.Name, "-c", status.Name, "--tail=10")
+			log, _ := c.API.Kubectl(ctx, nil, "-n", c.Namespace, "logs", pod.Name, "-c", status.Name, "--tail=10")
 			fmt.Fprintf(&text, "Container %s of pod %s exited with status %d:\n%s", status.Name, pod.Name,
 				exit.ExitCode, log)
 		}
@@ -126,7 +126,7 @@ func (c *CephCluster) failedContainerLogs(ctx context.Context) string {
 // PodOf returns the pod of a daemon that is not being deleted.
 func (c *CephCluster) PodOf(ctx context.Context, labels map[string]string) (*corev1.Pod, error) {
 	list := &corev1.PodList{}
-	if err := c.Node.Client.List(ctx, list, client.InNamespace(c.Namespace),
+	if err := c.API.Client.List(ctx, list, client.InNamespace(c.Namespace),
 		client.MatchingLabels(labels)); err != nil {
 		return nil, fmt.Errorf("list the pods %v of %s: %w", labels, c.Name, err)
 	}
@@ -149,13 +149,13 @@ func Until(ctx context.Context, try func() error) error {
 const OperatorDeployment = "deployment/rook-ceph-operator"
 
 // Kubectl runs kubectl in the namespace of the Ceph cluster, asserts that it succeeds, and returns its output.
-func (c *CephCluster) Kubectl(ctx context.Context, pt Point, args ...string) string {
-	return Need(c.Node.Kubectl(ctx, nil, append([]string{"-n", c.Namespace}, args...)...))(pt)
+func (c *CephCluster) Kubectl(ctx context.Context, st T, args ...string) string {
+	return Need(c.API.Kubectl(ctx, nil, append([]string{"-n", c.Namespace}, args...)...))(st)
 }
 
 // CheckConnection returns an error unless the CephConnection, which the CSI driver reads, has exactly these mons.
 func (c *Cluster) CheckConnection(ctx context.Context, mons map[string]realceph.Addresses) error {
-	out, err := c.Node.Kubectl(ctx, nil, "-n", CephNamespace, "get", "cephconnection", CephNamespace,
+	out, err := c.API.Kubectl(ctx, nil, "-n", CephNamespace, "get", "cephconnection", CephNamespace,
 		"-o", "jsonpath={.spec.monitors}")
 	if err != nil {
 		return err
@@ -184,7 +184,7 @@ func (c *CephCluster) stopMonUntilReplaced(ctx context.Context, id string) error
 			return nil
 		}
 		// Each reconcile of Rook starts the mon again.
-		if _, err := c.Node.Kubectl(ctx, nil, "-n", c.Namespace, "scale", "deployment/rook-ceph-mon-"+id,
+		if _, err := c.API.Kubectl(ctx, nil, "-n", c.Namespace, "scale", "deployment/rook-ceph-mon-"+id,
 			"--replicas=0"); err != nil {
 			return err
 		}

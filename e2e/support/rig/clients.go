@@ -64,7 +64,7 @@ type Clients struct {
 }
 
 // StartClients starts the clients and waits for their first requests. A new client begins after each interval.
-func (c *CephCluster) StartClients(ctx context.Context, pt Point, d Disk, interval time.Duration) *Clients {
+func (c *CephCluster) StartClients(ctx context.Context, st T, d Disk, interval time.Duration) *Clients {
 	clients := &Clients{cluster: c, disk: d, writers: map[string]bool{}}
 	var requestCtx context.Context
 	requestCtx, clients.end = context.WithCancel(ctx)
@@ -79,7 +79,7 @@ func (c *CephCluster) StartClients(ctx context.Context, pt Point, d Disk, interv
 			time.Sleep(time.Until(next))
 		}
 	})
-	require.NoError(pt, Until(ctx, func() error {
+	require.NoError(st, Until(ctx, func() error {
 		_, err := c.Shell.Run(ctx, nil, "rados", "-p", d.Pool, "stat", "connected")
 		return err
 	}))
@@ -103,7 +103,7 @@ func (c *Clients) connectAndWrite(ctx context.Context, n int) Request {
 }
 
 func (c *Clients) writeWithNewClient(ctx context.Context, text string) error {
-	access, err := ReadAccess(ctx, c.cluster.Node.Client, c.cluster.Namespace)
+	access, err := ReadAccess(ctx, c.cluster.API.Client, c.cluster.Namespace)
 	if err != nil {
 		return err
 	}
@@ -132,22 +132,22 @@ func (c *Clients) writeWithNewClient(ctx context.Context, text string) error {
 }
 
 // Stop stops the clients and returns all their requests.
-func (c *Clients) Stop(ctx context.Context, pt Point) []Request {
+func (c *Clients) Stop(ctx context.Context, st T) []Request {
 	c.end()
-	Need(c.cluster.Shell.Run(ctx, nil, "touch", stopFile))(pt)
+	Need(c.cluster.Shell.Run(ctx, nil, "touch", stopFile))(st)
 	c.done.Wait()
-	require.NoError(pt, c.failed)
+	require.NoError(st, c.failed)
 	for _, err := range c.hung {
-		pt.Logf("a new client hung and was started again: %v", err)
+		st.Logf("a new client hung and was started again: %v", err)
 	}
-	require.LessOrEqual(pt, len(c.hung), 1, "new clients that hung")
+	require.LessOrEqual(st, len(c.hung), 1, "new clients that hung")
 	// See findings/ceph-reuses-client-ids-after-a-mon-is-removed.sh.
-	require.Empty(pt, c.reused, "IDs that Ceph gave to two clients")
-	pt.Notef("each of %d new clients had an ID of its own", len(c.writers))
+	require.Empty(st, c.reused, "IDs that Ceph gave to two clients")
+	st.Notef("each of %d new clients had an ID of its own", len(c.writers))
 	all := c.requests
 	for line := range strings.Lines(c.output) {
 		var r Request
-		require.NoError(pt, json.Unmarshal([]byte(line), &r), line)
+		require.NoError(st, json.Unmarshal([]byte(line), &r), line)
 		all = append(all, r)
 	}
 	return all

@@ -17,6 +17,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/assets"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/install"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/kubeapi"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/mcsstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/node"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/process"
@@ -28,7 +29,9 @@ var certManager []byte
 
 // Cluster is one of the two Kubernetes clusters, with rook-clusterset installed.
 type Cluster struct {
+	// LinkEnd has no Node in a cluster that the test hasn't started.
 	LinkEnd
+	API *kubeapi.API
 	// ID is also the name of its context.
 	ID string
 	// Worker and Guest are further nodes, which most clusters don't have.
@@ -78,7 +81,7 @@ func startNode(ctx context.Context, id string, p Paths, o node.Options) (*Cluste
 		return nil, fmt.Errorf("start the cluster %s: %w", id, err)
 	}
 	return &Cluster{
-		Node: n, ID: id,
+		Node: n, API: &n.API, ID: id,
 		Dir: p.dir(id), CephRoot: filepath.Join(p.ceph, "ceph-root"), program: p.program,
 	}, nil
 }
@@ -87,7 +90,7 @@ func startNode(ctx context.Context, id string, p Paths, o node.Options) (*Cluste
 func (c *Cluster) StartSubmariner(ctx context.Context, m Member) error {
 	ctx, cancel := context.WithCancel(ctx)
 	mcs, err := mcsstandin.Start(ctx, mcsstandin.Options{
-		Config: c.Node.Config, ClusterID: m.ID, GlobalCIDR: c.Global, Peers: []mcsstandin.Peer{m.peer},
+		Config: c.API.Config, ClusterID: m.ID, GlobalCIDR: c.Global, Peers: []mcsstandin.Peer{m.peer},
 		Release:    mcsstandin.V024,
 		DNSAddress: net.JoinHostPort(c.Node.NodeIP.String(), "53"), Inside: c.Node.InNetNS,
 	})
@@ -112,7 +115,7 @@ func (c *Cluster) InstallWith(ctx context.Context, settings install.Settings, fl
 		return err
 	}
 	for _, name := range settings.RookNamespaces() {
-		err := c.Node.Client.Create(ctx, &corev1.Namespace{Name: name})
+		err := c.API.Client.Create(ctx, &corev1.Namespace{Name: name})
 		if client.IgnoreAlreadyExists(err) != nil {
 			return fmt.Errorf("create Namespace %s: %w", name, err)
 		}
@@ -122,7 +125,7 @@ func (c *Cluster) InstallWith(ctx context.Context, settings install.Settings, fl
 		return err
 	}
 	for _, manifest := range [][]byte{product, manifests.KeepAddresses} {
-		if _, err := c.Node.Kubectl(ctx, manifest, "apply", "-f", "-"); err != nil {
+		if _, err := c.API.Kubectl(ctx, manifest, "apply", "-f", "-"); err != nil {
 			return err
 		}
 	}
@@ -135,24 +138,24 @@ func (c *Cluster) InstallCertManager(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if _, err := envtest.InstallCRDs(c.Node.Config, envtest.CRDInstallOptions{
+	if _, err := envtest.InstallCRDs(c.API.Config, envtest.CRDInstallOptions{
 		Paths: []string{crds}, ErrorIfPathMissing: true, MaxTime: process.HangTimeout,
 	}); err != nil {
-		return fmt.Errorf("install cert-manager's CRDs in %s: %w", c.Node.Name, err)
+		return fmt.Errorf("install cert-manager's CRDs in %s: %w", c.ID, err)
 	}
-	_, err = c.Node.Kubectl(ctx, certManager, "apply", "-f", "-")
+	_, err = c.API.Kubectl(ctx, certManager, "apply", "-f", "-")
 	return err
 }
 
 // WaitForRollout waits for a Deployment. Its error contains the state and the logs of the pods.
 func (c *Cluster) WaitForRollout(ctx context.Context, namespace, deployment string) error {
-	_, err := c.Node.Kubectl(ctx, nil, "-n", namespace, "rollout", "status", deployment,
+	_, err := c.API.Kubectl(ctx, nil, "-n", namespace, "rollout", "status", deployment,
 		"--timeout="+process.HangTimeout.String())
 	if err == nil {
 		return nil
 	}
-	pods, _ := c.Node.Kubectl(ctx, nil, "-n", namespace, "describe", "pods")
-	logs, _ := c.Node.Kubectl(ctx, nil, "-n", namespace, "logs", deployment, "--tail=20", "--all-pods=true")
+	pods, _ := c.API.Kubectl(ctx, nil, "-n", namespace, "describe", "pods")
+	logs, _ := c.API.Kubectl(ctx, nil, "-n", namespace, "logs", deployment, "--tail=20", "--all-pods=true")
 	return fmt.Errorf("%w\n%s\n%s", err, pods, logs)
 }
 
@@ -163,13 +166,13 @@ type Paths struct {
 	root, programs, Image, program string
 	// ceph has the image and the root directory of Ceph. RookImage is the image archive of Rook, or empty.
 	ceph, RookImage string
-	// CSI has the image archives of the CSI driver, if the part needs it.
+	// CSI has the image archives of the CSI driver, if the test needs it.
 	CSI string
 }
 
 // findPaths returns the same directory for each run with this name, so that it can clean up after an interrupted one.
 func findPaths(ctx context.Context, run string) (Paths, error) {
-	p := Paths{root: "/var/tmp/" + runPrefix + run, Image: os.Getenv(imageVariable)}
+	p := Paths{root: RunDir(run), Image: os.Getenv(imageVariable)}
 	if _, err := os.Stat(p.Image); err != nil {
 		return Paths{}, fmt.Errorf("read the image in %s, which make e2e sets: %w", imageVariable, err)
 	}
@@ -179,6 +182,9 @@ func findPaths(ctx context.Context, run string) (Paths, error) {
 	p.programs, err = assets.Nodes(ctx)
 	return p, err
 }
+
+// RunDir returns the directory with the files of a run.
+func RunDir(run string) string { return "/var/tmp/" + runPrefix + run }
 
 const imageVariable = "ROOK_CLUSTERSET_IMAGE"
 

@@ -18,7 +18,7 @@ const (
 // Command runs a command of rook-clusterset for the namespace, and returns its output and its exit code. The exit codes
 // 1 and 3 report a finding, and are no error.
 func (c *CephCluster) Command(ctx context.Context, args ...string) (out string, code int, err error) {
-	cmd := c.Node.Command(ctx, c.program, append(args, "--kubeconfig="+c.Node.Kubeconfig, "-n", c.Namespace)...)
+	cmd := c.API.Network.Command(ctx, c.program, append(args, "--kubeconfig="+c.API.Kubeconfig, "-n", c.Namespace)...)
 	var stderr bytes.Buffer
 	cmd.Stderr = &stderr
 	stdout, err := cmd.Output()

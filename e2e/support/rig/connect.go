@@ -20,39 +20,39 @@ import (
 var MirrorLabels = map[string]string{"app": "rook-ceph-rbd-mirror"}
 
 // RunConnect runs the command connect for the pool, asserts its exit code, and returns its output as one line.
-func (p *Rig) RunConnect(ctx context.Context, pt Point, wantCode int, flags ...string) string {
-	return p.runForBoth(ctx, pt, wantCode, "connect", append([]string{"--pool", Pool}, flags...))
+func (p *Rig) RunConnect(ctx context.Context, st T, wantCode int, flags ...string) string {
+	return p.runForBoth(ctx, st, wantCode, "connect", append([]string{"--pool", Pool}, flags...))
 }
 
 // RunProbe runs the command probe for both clusters, asserts its exit code, and returns its output as one line.
-func (p *Rig) RunProbe(ctx context.Context, pt Point, wantCode int) string {
-	return p.runForBoth(ctx, pt, wantCode, "probe", nil)
+func (p *Rig) RunProbe(ctx context.Context, st T, wantCode int) string {
+	return p.runForBoth(ctx, st, wantCode, "probe", nil)
 }
 
-func (p *Rig) runForBoth(ctx context.Context, pt Point, wantCode int, command string, flags []string) string {
+func (p *Rig) runForBoth(ctx context.Context, st T, wantCode int, command string, flags []string) string {
 	cmd := exec.CommandContext(ctx, p.Paths.program, append([]string{
-		command, "east", "west", "--kubeconfig=" + p.kubeconfig(ctx, pt), "-n", CephNamespace,
+		command, "east", "west", "--kubeconfig=" + p.Kubeconfig(ctx, st), "-n", CephNamespace,
 	}, flags...)...)
 	out, err := cmd.CombinedOutput()
 	if _, hasEnded := errors.AsType[*exec.ExitError](err); !hasEnded {
-		require.NoError(pt, err)
+		require.NoError(st, err)
 	}
 	for line := range strings.Lines(string(out)) {
-		pt.Notef("  | %s", strings.TrimRight(line, "\n"))
+		st.Notef("  | %s", strings.TrimRight(line, "\n"))
 	}
-	require.Equal(pt, wantCode, cmd.ProcessState.ExitCode(), "exit code of %s %v:\n%s", command, flags, out)
-	require.NotRegexp(pt, `AQ[A-Za-z0-9+/]{36}==|eyJ`, string(out), "a key or a token")
+	require.Equal(st, wantCode, cmd.ProcessState.ExitCode(), "exit code of %s %v:\n%s", command, flags, out)
+	require.NotRegexp(st, `AQ[A-Za-z0-9+/]{36}==|eyJ`, string(out), "a key or a token")
 	return OneLine(string(out))
 }
 
-// kubeconfig returns a kubeconfig with a context for each cluster, which works until the point ends.
-func (p *Rig) kubeconfig(ctx context.Context, pt Point) string {
+// Kubeconfig returns a kubeconfig with a context for each cluster, which works until the step ends.
+func (p *Rig) Kubeconfig(ctx context.Context, st T) string {
 	config := clientcmdapi.NewConfig()
 	for _, c := range p.Clusters() {
-		listener := Need(net.Listen("tcp", "127.0.0.1:0"))(pt)
-		pt.Cleanup(func() { _ = listener.Close() })
+		listener := Need(net.Listen("tcp", "127.0.0.1:0"))(st)
+		st.Cleanup(func() { _ = listener.Close() })
 		go forward(ctx, listener, c.Node)
-		admin := c.Node.Config
+		admin := c.API.Config
 		config.Clusters[c.ID] = &clientcmdapi.Cluster{
 			Server: "https://" + listener.Addr().String(), CertificateAuthorityData: admin.CAData,
 		}
@@ -62,7 +62,7 @@ func (p *Rig) kubeconfig(ctx context.Context, pt Point) string {
 		config.Contexts[c.ID] = &clientcmdapi.Context{Cluster: c.ID, AuthInfo: c.ID}
 	}
 	path := filepath.Join(p.Paths.root, "kubeconfig")
-	require.NoError(pt, clientcmd.WriteToFile(*config, path))
+	require.NoError(st, clientcmd.WriteToFile(*config, path))
 	return path
 }
 

@@ -11,23 +11,23 @@ import (
 )
 
 // WriteRandom changes an image, and returns its checksum.
-func (c *CephCluster) WriteRandom(ctx context.Context, pt Point, d Disk, offset uint64) string {
+func (c *CephCluster) WriteRandom(ctx context.Context, st T, d Disk, offset uint64) string {
 	data := make([]byte, WriteSize)
-	Need(rand.Read(data))(pt)
-	require.NoError(pt, realceph.WriteImage(ctx, c.Shell, d.Pool, d.Image, offset, data))
-	return c.ImageSum(ctx, pt, d)
+	Need(rand.Read(data))(st)
+	require.NoError(st, realceph.WriteImage(ctx, c.Shell, d.Pool, d.Image, offset, data))
+	return c.ImageSum(ctx, st, d)
 }
 
 // ImageSum returns the SHA-256 checksum of an image.
-func (c *CephCluster) ImageSum(ctx context.Context, pt Point, d Disk) string {
-	return Need(realceph.ImageSum(ctx, c.Shell, d.Pool, d.Image))(pt)
+func (c *CephCluster) ImageSum(ctx context.Context, st T, d Disk) string {
+	return Need(realceph.ImageSum(ctx, c.Shell, d.Pool, d.Image))(st)
 }
 
 // CheckImage asserts that an image has this checksum. It doesn't wait, because a user starts the application right
 // after the command.
-func (c *CephCluster) CheckImage(ctx context.Context, pt Point, d Disk, sum string) {
-	require.Equal(pt, sum, c.ImageSum(ctx, pt, d), "data in %s", c.Name)
-	pt.Notef("%s has the data of its peer, SHA-256 %s...", c.Name, sum[:16])
+func (c *CephCluster) CheckImage(ctx context.Context, st T, d Disk, sum string) {
+	require.Equal(st, sum, c.ImageSum(ctx, st, d), "data in %s", c.Name)
+	st.Notef("%s has the data of its peer, SHA-256 %s...", c.Name, sum[:16])
 }
 
 const (
@@ -48,11 +48,11 @@ func (c *CephCluster) RecoverFromTrash(t Terminal, d Disk) string {
 	here := Edit{"west", c.Cluster.ID}
 	listed := t.RunPages("list-trash", here)
 	row := regexp.MustCompile(`(?m)^(\w+) +` + d.Image + ` .*protected until`).FindStringSubmatch(listed)
-	require.NotNil(t.Pt, row, listed)
+	require.NotNil(t.T, row, listed)
 	t.RunPages("restore-from-trash", here, Edit{"IMAGE_ID", row[1]})
 	recovered := Disk{Pool: d.Pool, Image: "recovered-" + row[1]}
-	sum := c.ImageSum(t.Ctx, t.Pt, recovered)
-	c.WriteRandom(t.Ctx, t.Pt, recovered, 0)
-	Need(c.Shell.Run(t.Ctx, nil, "rbd", "rm", "--no-progress", d.Pool+"/restored-"+row[1]))(t.Pt)
+	sum := c.ImageSum(t.Ctx, t.T, recovered)
+	c.WriteRandom(t.Ctx, t.T, recovered, 0)
+	Need(c.Shell.Run(t.Ctx, nil, "rbd", "rm", "--no-progress", d.Pool+"/restored-"+row[1]))(t.T)
 	return sum
 }

@@ -17,7 +17,7 @@ const MaxPause = 2 * time.Minute
 
 // CheckOSDsMigrated returns an error until all OSDs use their global IPs.
 func (c *CephCluster) CheckOSDsMigrated(ctx context.Context) error {
-	a, err := ReadAccess(ctx, c.Node.Client, c.Namespace)
+	a, err := ReadAccess(ctx, c.API.Client, c.Namespace)
 	if err != nil {
 		return err
 	}
@@ -31,7 +31,7 @@ func (c *CephCluster) CheckOSDsMigrated(ctx context.Context) error {
 }
 
 // CheckClients asserts that no client failed or waited too long, and that the quorum was never lost for long.
-func CheckClients(pt Point, all []Request) {
+func CheckClients(st T, all []Request) {
 	for what, doing := range map[string]string{
 		"image":  "a connected client wrote and read an RBD image",
 		"object": "a connected client wrote and read an object",
@@ -39,18 +39,18 @@ func CheckClients(pt Point, all []Request) {
 		"status": "the mons returned the status",
 	} {
 		times, took, failures := Slowest(all, what)
-		require.Empty(pt, failures, what)
-		require.Greater(pt, times, 30, what)
-		require.Less(pt, took, MaxPause, what)
-		pt.Notef("%s %d times, the slowest in %.1fs", doing, times, took.Seconds())
+		require.Empty(st, failures, what)
+		require.Greater(st, times, 30, what)
+		require.Less(st, took, MaxPause, what)
+		st.Notef("%s %d times, the slowest in %.1fs", doing, times, took.Seconds())
 	}
-	checkQuorumOverTime(pt, slices.DeleteFunc(slices.Clone(all), func(r Request) bool { return r.Kind != "status" }))
+	checkQuorumOverTime(st, slices.DeleteFunc(slices.Clone(all), func(r Request) bool { return r.Kind != "status" }))
 }
 
 // checkQuorumOverTime asserts that at most one mon was out of quorum. Exception: while a new mon joins, there is no
 // quorum for a short time, because the monmap already contains the new mon besides the removed one. Connected clients
 // continue.
-func checkQuorumOverTime(pt Point, requests []Request) {
+func checkQuorumOverTime(st T, requests []Request) {
 	fewest, slowest, since := requests[0].OSDsUp, 0.0, requests[0].Start
 	for _, r := range requests {
 		fewest = min(fewest, r.OSDsUp)
@@ -59,10 +59,10 @@ func checkQuorumOverTime(pt Point, requests []Request) {
 			continue
 		}
 		since = r.Start
-		require.LessOrEqual(pt, r.Mons-r.Quorum, 1, "mons out of quorum: %+v", r)
-		require.Greater(pt, 2*r.Quorum, r.Mons, "%+v", r)
+		require.LessOrEqual(st, r.Mons-r.Quorum, 1, "mons out of quorum: %+v", r)
+		require.Greater(st, 2*r.Quorum, r.Mons, "%+v", r)
 	}
-	pt.Notef("at most one mon was out of quorum; while a mon joined, there was no quorum for up to %.0fs", slowest)
-	require.Less(pt, slowest, MaxPause.Seconds(), "time without quorum")
-	require.GreaterOrEqual(pt, fewest, 2)
+	st.Notef("at most one mon was out of quorum; while a mon joined, there was no quorum for up to %.0fs", slowest)
+	require.Less(st, slowest, MaxPause.Seconds(), "time without quorum")
+	require.GreaterOrEqual(st, fewest, 2)
 }

@@ -15,14 +15,14 @@ import (
 )
 
 // WriteFromWest writes and reads an object.
-func (p *Rig) WriteFromWest(ctx context.Context, pt Point, inWest Shell, object string) {
+func (p *Rig) WriteFromWest(ctx context.Context, st T, inWest Shell, object string) {
 	text := strings.Repeat(object+" ", 100_000)
-	require.NoError(pt, Until(ctx, func() error {
+	require.NoError(st, Until(ctx, func() error {
 		return realceph.PutObject(ctx, inWest, Pool, object, strings.NewReader(text))
 	}))
-	read := Need(realceph.ObjectSum(ctx, inWest, Pool, object))(pt)
-	require.Equal(pt, SumOf([]byte(text)), read)
-	pt.Notef("a client in west wrote and read an object of %d bytes", len(text))
+	read := Need(realceph.ObjectSum(ctx, inWest, Pool, object))(st)
+	require.Equal(st, SumOf([]byte(text)), read)
+	st.Notef("a client in west wrote and read an object of %d bytes", len(text))
 }
 
 // CheckQuorum returns an error unless exactly these mons are in quorum.
@@ -38,10 +38,10 @@ func (c *CephCluster) CheckQuorum(ctx context.Context, client realceph.Client, i
 }
 
 // ReplaceMon lets Rook replace a mon while a client in west sends requests all the time.
-func (p *Rig) ReplaceMon(ctx context.Context, pt Point) {
+func (p *Rig) ReplaceMon(ctx context.Context, st T) {
 	c := p.EastCeph
 	inWest := p.WestCeph.Shell.To(c.Shell.Access)
-	before := Need(realceph.MonDump(ctx, c.Shell))(pt)
+	before := Need(realceph.MonDump(ctx, c.Shell))(st)
 	// In renew-token, no mon may get the address that this one releases.
 	c.MCS.SetFreshAddresses(true)
 
@@ -67,21 +67,21 @@ func (p *Rig) ReplaceMon(ctx context.Context, pt Point) {
 	took := time.Since(started)
 	stop()
 	requests.Wait()
-	require.NoError(pt, err)
-	require.Empty(pt, failures)
-	require.Greater(pt, count, 3)
+	require.NoError(st, err)
+	require.Empty(st, failures)
+	require.Greater(st, count, 3)
 
-	after := Need(realceph.MonDump(ctx, c.Shell))(pt)
-	require.Equal(pt, []string{"a", "b", "d"}, slices.Sorted(maps.Keys(after)))
-	c.RequireGlobalIP(pt, "rook-ceph-mon-d", after["d"].Addr())
+	after := Need(realceph.MonDump(ctx, c.Shell))(st)
+	require.Equal(st, []string{"a", "b", "d"}, slices.Sorted(maps.Keys(after)))
+	c.RequireGlobalIP(st, "rook-ceph-mon-d", after["d"].Addr())
 	for id, old := range before {
-		require.NotEqual(pt, old.Addr(), after["d"].Addr(), "mon.d has the address of mon.%s", id)
+		require.NotEqual(st, old.Addr(), after["d"].Addr(), "mon.d has the address of mon.%s", id)
 	}
-	require.NoError(pt, Until(ctx, func() error { return c.CheckQuorum(ctx, inWest, "a", "b", "d") }))
-	require.NoError(pt, c.WaitForMemory(ctx))
-	require.Equal(pt, []string{"a", "b", "c", "d"}, c.Recorder.Mons())
-	require.Empty(pt, c.Recorder.StaleClusterIPs())
-	p.ReachAllDaemons(ctx, pt, inWest)
-	pt.Notef("mon.d at %s replaced mon.c at %s after %.0fs", after["d"].Addr(), before["c"].Addr(), took.Seconds())
-	pt.Notef("all %d requests of a client in west succeeded, the slowest after %.1fs", count, slowest.Seconds())
+	require.NoError(st, Until(ctx, func() error { return c.CheckQuorum(ctx, inWest, "a", "b", "d") }))
+	require.NoError(st, c.WaitForMemory(ctx))
+	require.Equal(st, []string{"a", "b", "c", "d"}, c.Recorder.Mons())
+	require.Empty(st, c.Recorder.StaleClusterIPs())
+	p.ReachAllDaemons(ctx, st, inWest)
+	st.Notef("mon.d at %s replaced mon.c at %s after %.0fs", after["d"].Addr(), before["c"].Addr(), took.Seconds())
+	st.Notef("all %d requests of a client in west succeeded, the slowest after %.1fs", count, slowest.Seconds())
 }

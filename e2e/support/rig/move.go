@@ -27,79 +27,74 @@ const EnabledLabel = "rook-clusterset.io/enabled=true"
 // MgrLabels selects the pods of the mgrs.
 var MgrLabels = map[string]string{"app": "rook-ceph-mgr"}
 
-// MigrateByMoves enables the namespace, calls the functions, checks the result, and returns the time until the third
-// mon had moved.
+// MigrateByMoves enables the namespace, calls the functions, and checks the result.
 func (c *CephCluster) MigrateByMoves(
-	ctx context.Context, pt Point, observer *MigrationObserver, meanwhile ...func(),
-) time.Duration {
-	labelled := time.Now()
-	c.Label(ctx, pt, EnabledLabel)
-	for _, do := range meanwhile {
-		do()
-	}
-	observer.WaitForReason(ctx, pt, "migration_done")
-	pt.Notef("the migration took %.0fs", time.Since(labelled).Seconds())
-	require.NoError(pt, Until(ctx, func() error { return c.CheckOSDsMigrated(ctx) }))
-	migrated := c.WithCurrentMons(ctx, pt)
-	migrated.CheckAddresses(ctx, pt)
-	migrated.checkRestarts(ctx, pt, observer, 1)
-	migrated.CheckMonsAndStatus(ctx, pt)
-	require.NoError(pt, Until(ctx, func() error { return c.CheckHealthy(ctx) }))
-	return observer.AllMoves()[2].Ended.Sub(labelled)
-}
-
-// RollBack asserts that a rollback returns the mons to their addresses from before the migration.
-func (c *CephCluster) RollBack(
-	ctx context.Context, pt Point, observer *MigrationObserver, before map[string]realceph.Addresses,
-	meanwhile ...func(),
+	ctx context.Context, st T, observer *MigrationObserver, meanwhile ...func(),
 ) {
 	labelled := time.Now()
-	c.Label(ctx, pt, "rook-clusterset.io/rollback=true")
+	c.Label(ctx, st, EnabledLabel)
 	for _, do := range meanwhile {
 		do()
 	}
-	observer.WaitForReason(ctx, pt, "rollback_done")
-	pt.Notef("the rollback took %.0fs", time.Since(labelled).Seconds())
-	require.Equal(pt, before, Need(realceph.MonDump(ctx, c.Shell))(pt))
-	c.CheckOSDsAtPodIPs(ctx, pt)
-	c.checkRestarts(ctx, pt, observer, 2)
-	c.CheckMonsAndStatus(ctx, pt)
-	require.Equal(pt, map[string]int{"at_cluster_ip": 3}, Need(c.Status(ctx))(pt).States)
+	observer.WaitForCleanEnd(ctx, st, "migration_done")
+	st.Notef("the migration took %.0fs", time.Since(labelled).Seconds())
+	require.NoError(st, Until(ctx, func() error { return c.CheckOSDsMigrated(ctx) }))
+	migrated := c.WithCurrentMons(ctx, st)
+	migrated.CheckAddresses(ctx, st)
+	migrated.checkRestarts(ctx, st, observer)
+	migrated.CheckMonsAndStatus(ctx, st)
+	require.NoError(st, Until(ctx, func() error { return c.CheckHealthy(ctx) }))
+}
+
+// RollBack asserts that a rollback with moves returns the mons to their ClusterIPs, and the OSDs to their pod IPs.
+func (c *CephCluster) RollBack(ctx context.Context, st T, observer *MigrationObserver, meanwhile ...func()) {
+	labelled := time.Now()
+	c.Label(ctx, st, "rook-clusterset.io/rollback=true")
+	for _, do := range meanwhile {
+		do()
+	}
+	observer.WaitForCleanEnd(ctx, st, "rollback_done")
+	st.Notef("the rollback took %.0fs", time.Since(labelled).Seconds())
+	c = c.WithCurrentMons(ctx, st)
+	c.CheckOSDsAtPodIPs(ctx, st)
+	c.checkRestarts(ctx, st, observer)
+	c.CheckMonsAndStatus(ctx, st)
+	require.Equal(st, map[string]int{"at_cluster_ip": 3}, Need(c.Status(ctx))(st).States)
 }
 
 // Label sets or removes labels of the namespace, in the syntax of kubectl.
-func (c *CephCluster) Label(ctx context.Context, pt Point, labels ...string) {
-	Need(c.Node.Kubectl(ctx, nil, append([]string{"label", "--overwrite", "namespace", c.Namespace}, labels...)...))(pt)
+func (c *CephCluster) Label(ctx context.Context, st T, labels ...string) {
+	Need(c.API.Kubectl(ctx, nil, append([]string{"label", "--overwrite", "namespace", c.Namespace}, labels...)...))(st)
 }
 
 // WithCurrentMons returns a copy whose shell has the mon addresses that Rook's Secret has now.
-func (c *CephCluster) WithCurrentMons(ctx context.Context, pt Point) *CephCluster {
+func (c *CephCluster) WithCurrentMons(ctx context.Context, st T) *CephCluster {
 	current := *c
-	current.Shell = c.Shell.To(Need(ReadAccess(ctx, c.Node.Client, c.Namespace))(pt))
+	current.Shell = c.Shell.To(Need(ReadAccess(ctx, c.API.Client, c.Namespace))(st))
 	return &current
 }
 
-// checkRestarts asserts that each daemon has restarted once for each change of all addresses, and that the mgr works.
-func (c *CephCluster) checkRestarts(ctx context.Context, pt Point, observer *MigrationObserver, changes int) {
+// checkRestarts asserts that each daemon has restarted once, and that the mgr works.
+func (c *CephCluster) checkRestarts(ctx context.Context, st T, observer *MigrationObserver) {
 	moves := observer.AllMoves()
-	require.Len(pt, moves, 3*changes)
-	for _, m := range moves[len(moves)-3:] {
-		require.Empty(pt, m.ReturnCause)
-		pt.Notef("mon.%s moved from %s to %s in %.0fs", m.Mon, m.From, m.To, m.Ended.Sub(m.Began).Seconds())
+	require.Len(st, moves, 3)
+	for _, m := range moves {
+		require.Empty(st, m.ReturnCause)
+		st.Notef("mon.%s moved from %s to %s in %.0fs", m.Mon, m.From, m.To, m.Ended.Sub(m.Began).Seconds())
 	}
-	pods := 1 + changes
+	const pods = 2
 	want := map[string]int{"mon a": pods, "mon b": pods, "mon c": pods}
 	for id := range c.OSDs {
 		want[fmt.Sprintf("osd %d", id)] = pods
 	}
-	require.Equal(pt, want, observer.PodCounts())
+	require.Equal(st, want, observer.PodCounts())
 	for _, id := range []string{"a", "b", "c"} {
-		require.Zero(pt, Need(c.PodOf(ctx, MonLabels(id)))(pt).Status.ContainerStatuses[0].RestartCount, "mon.%s", id)
+		require.Zero(st, Need(c.PodOf(ctx, MonLabels(id)))(st).Status.ContainerStatuses[0].RestartCount, "mon.%s", id)
 	}
-	require.Empty(pt, observer.Violations())
-	c.FailMgr(ctx, pt)
-	require.Equal(pt, pods, observer.MgrPodCount(), "pods of the mgr")
-	pt.Notef("at most one mon or OSD was down at any time; each mon, OSD and mgr restarted once")
+	require.Empty(st, observer.Violations())
+	c.FailMgr(ctx, st)
+	require.Equal(st, pods, observer.MgrPodCount(), "pods of the mgr")
+	st.Notef("at most one mon or OSD was down at any time; each mon, OSD and mgr restarted once")
 }
 
 // MonLabels selects the pod of one mon.
@@ -108,8 +103,8 @@ func MonLabels(id string) map[string]string {
 }
 
 // WaitForMgr waits until the current pod has the active mgr, and this mgr is not the given one.
-func (c *CephCluster) WaitForMgr(ctx context.Context, pt Point, after realceph.Mgr) (mgr realceph.Mgr) {
-	require.NoError(pt, Until(ctx, func() error {
+func (c *CephCluster) WaitForMgr(ctx context.Context, st T, after realceph.Mgr) (mgr realceph.Mgr) {
+	require.NoError(st, Until(ctx, func() error {
 		pod, err := c.PodOf(ctx, MgrLabels)
 		if err != nil {
 			return err
@@ -127,51 +122,51 @@ func (c *CephCluster) WaitForMgr(ctx context.Context, pt Point, after realceph.M
 
 // FailMgr asserts that the only mgr returns after ceph mgr fail, in the same container. It then starts again with the
 // mon addresses that its container got.
-func (c *CephCluster) FailMgr(ctx context.Context, pt Point) {
-	before := c.WaitForMgr(ctx, pt, realceph.Mgr{})
+func (c *CephCluster) FailMgr(ctx context.Context, st T) {
+	before := c.WaitForMgr(ctx, st, realceph.Mgr{})
 	started := time.Now()
-	Need(c.Shell.Run(ctx, nil, "ceph", "mgr", "fail"))(pt)
-	c.WaitForMgr(ctx, pt, before)
-	require.Zero(pt, Need(c.PodOf(ctx, MgrLabels))(pt).Status.ContainerStatuses[0].RestartCount, "restarts of the mgr")
-	pt.Notef("the mgr is available %.0fs after ceph mgr fail", time.Since(started).Seconds())
+	Need(c.Shell.Run(ctx, nil, "ceph", "mgr", "fail"))(st)
+	c.WaitForMgr(ctx, st, before)
+	require.Zero(st, Need(c.PodOf(ctx, MgrLabels))(st).Status.ContainerStatuses[0].RestartCount, "restarts of the mgr")
+	st.Notef("the mgr is available %.0fs after ceph mgr fail", time.Since(started).Seconds())
 }
 
 // CheckOSDsAtPodIPs asserts that all OSDs are up and advertise their pod IPs.
-func (c *CephCluster) CheckOSDsAtPodIPs(ctx context.Context, pt Point) {
-	osds := Need(realceph.OSDDump(ctx, c.Shell))(pt)
-	require.Len(pt, osds, c.OSDs)
+func (c *CephCluster) CheckOSDsAtPodIPs(ctx context.Context, st T) {
+	osds := Need(realceph.OSDDump(ctx, c.Shell))(st)
+	require.Len(st, osds, c.OSDs)
 	for id, osd := range osds {
-		require.Equal(pt, 1, osd.Up, "osd.%s", id)
-		require.Equal(pt, Need(c.PodOf(ctx, OSDLabels(id)))(pt).Status.PodIP, osd.Public.Addr().String(), "osd.%s", id)
+		require.Equal(st, 1, osd.Up, "osd.%s", id)
+		require.Equal(st, Need(c.PodOf(ctx, OSDLabels(id)))(st).Status.PodIP, osd.Public.Addr().String(), "osd.%s", id)
 	}
 }
 
 // CheckMonsAndStatus asserts that all mons are in quorum and answer at their addresses, and that Rook and the command
 // status have the addresses of the monmap.
-func (c *CephCluster) CheckMonsAndStatus(ctx context.Context, pt Point) map[string]realceph.Addresses {
-	require.NoError(pt, Until(ctx, func() error { return c.CheckQuorum(ctx, c.Shell, "a", "b", "c") }))
-	require.NoError(pt, c.WaitForMemory(ctx))
-	mons := Need(realceph.MonDump(ctx, c.Shell))(pt)
-	rows := Need(c.Status(ctx))(pt).Daemons
+func (c *CephCluster) CheckMonsAndStatus(ctx context.Context, st T) map[string]realceph.Addresses {
+	require.NoError(st, Until(ctx, func() error { return c.CheckQuorum(ctx, c.Shell, "a", "b", "c") }))
+	require.NoError(st, c.WaitForMemory(ctx))
+	mons := Need(realceph.MonDump(ctx, c.Shell))(st)
+	rows := Need(c.Status(ctx))(st).Daemons
 	var texts []string
 	for _, id := range slices.Sorted(maps.Keys(mons)) {
 		address, name := mons[id].Addr(), "rook-ceph-mon-"+id
-		Need(c.Shell.At(address).Run(ctx, nil, "ceph", "fsid"))(pt)
+		Need(c.Shell.At(address).Run(ctx, nil, "ceph", "fsid"))(st)
 		i := slices.IndexFunc(rows, func(row DaemonStatus) bool { return row.Service == name })
-		require.GreaterOrEqual(pt, i, 0, "status has no %s", name)
+		require.GreaterOrEqual(st, i, 0, "status has no %s", name)
 		row := rows[i]
-		require.Equal(pt, address.String(), row.Deployment, "%+v", row)
-		require.Equal(pt, address.String(), row.Endpoint, "%+v", row)
+		require.Equal(st, address.String(), row.Deployment, "%+v", row)
+		require.Equal(st, address.String(), row.Endpoint, "%+v", row)
 		if row.State == "ok" {
-			c.RequireGlobalIP(pt, name, address)
+			c.RequireGlobalIP(st, name, address)
 		} else {
 			service := &corev1.Service{}
-			require.NoError(pt, c.Node.Client.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, service))
-			require.Equal(pt, service.Spec.ClusterIP, address.String(), "%+v", row)
-			require.Contains(pt, []string{"mon_keeps_cluster_ip", "at_cluster_ip"}, row.State, "%+v", row)
+			require.NoError(st, c.API.Client.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, service))
+			require.Equal(st, service.Spec.ClusterIP, address.String(), "%+v", row)
+			require.Contains(st, []string{"mon_keeps_cluster_ip", "at_cluster_ip"}, row.State, "%+v", row)
 		}
 		texts = append(texts, fmt.Sprintf("mon.%s %s %s", id, address, row.State))
 	}
-	pt.Notef("all mons are in quorum, and status agrees with the monmap: %s", Join(texts))
+	st.Notef("all mons are in quorum, and status agrees with the monmap: %s", Join(texts))
 	return mons
 }

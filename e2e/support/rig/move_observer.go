@@ -41,15 +41,15 @@ type MigrationObserver struct {
 	mgrPods         map[string]bool
 }
 
-// ObserveMigration starts an observer, which runs until the point ends.
-func (c *CephCluster) ObserveMigration(pt Point) *MigrationObserver {
-	ctx := pt.Context()
+// ObserveMigration starts an observer, which runs until the step ends.
+func (c *CephCluster) ObserveMigration(st T) *MigrationObserver {
+	ctx := st.Context()
 	o := &MigrationObserver{
-		Observer: Need(recorder.Watch(ctx, c.Node.Client, c.Namespace))(pt), Logf: pt.Notef, mgrPods: map[string]bool{},
+		Observer: Need(recorder.Watch(ctx, c.API.Client, c.Namespace))(st), Logf: st.Notef, mgrPods: map[string]bool{},
 	}
-	require.NoError(pt, follow.Namespace(ctx, c.Node.Client, c.Namespace, o.observe,
+	require.NoError(st, follow.Namespace(ctx, c.API.Client, c.Namespace, o.observe,
 		&corev1.PodList{}, shapes.ListOf(v1alpha1.MonMoveKind), shapes.ListOf(v1alpha1.AddressesKind)))
-	require.NoError(pt, Until(ctx, func() error {
+	require.NoError(st, Until(ctx, func() error {
 		if up := o.Up(); len(up) != 3+c.OSDs {
 			return fmt.Errorf("only %v run in %s", up, c.Name)
 		}
@@ -112,11 +112,11 @@ func (o *MigrationObserver) MgrPodCount() int {
 }
 
 // WaitForReason waits until status.migration has the reason.
-func (o *MigrationObserver) WaitForReason(ctx context.Context, pt Point, reason string) {
+func (o *MigrationObserver) WaitForReason(ctx context.Context, st T, reason string) {
 	// With Rook's default intervals, a migration alone can take as long as the usual limit.
 	ctx, cancel := context.WithTimeout(ctx, 2*process.HangTimeout)
 	defer cancel()
-	require.NoError(pt, realceph.Await(ctx, func() error {
+	require.NoError(st, realceph.Await(ctx, func() error {
 		o.Mu.Lock()
 		defer o.Mu.Unlock()
 		if o.reason != reason {
@@ -126,9 +126,26 @@ func (o *MigrationObserver) WaitForReason(ctx context.Context, pt Point, reason 
 	}))
 }
 
+// WaitForCleanEnd is WaitForReason for a migration without faults. It aborts the test as soon as two daemons are down
+// at once or a mon returns to its old address, because the migration can't pass after that.
+func (o *MigrationObserver) WaitForCleanEnd(ctx context.Context, st T, reason string) {
+	waiting, cancel := context.WithCancel(ctx)
+	defer cancel()
+	st.AbortOn(waiting, func() error {
+		if violations := o.Violations(); len(violations) > 0 {
+			return fmt.Errorf("the migration has stopped too much: %s", Join(violations))
+		}
+		if moves := o.AllMoves(); slices.ContainsFunc(moves, Move.IsReturning) {
+			return fmt.Errorf("a move has failed: %+v", moves)
+		}
+		return nil
+	})
+	o.WaitForReason(ctx, st, reason)
+}
+
 // WaitForMove waits until the latest move has the property, and returns it.
-func (o *MigrationObserver) WaitForMove(ctx context.Context, pt Point, has func(Move) bool) (latest Move) {
-	require.NoError(pt, Until(ctx, func() error {
+func (o *MigrationObserver) WaitForMove(ctx context.Context, st T, has func(Move) bool) (latest Move) {
+	require.NoError(st, Until(ctx, func() error {
 		moves := o.AllMoves()
 		if len(moves) == 0 || !has(moves[len(moves)-1]) {
 			return fmt.Errorf("the moves are %+v", moves)

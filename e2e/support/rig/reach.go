@@ -35,33 +35,33 @@ const (
 )
 
 // CheckAddresses asserts that clients use the global IP of each daemon, and that OSDs use pod IPs among themselves.
-func (c *CephCluster) CheckAddresses(ctx context.Context, pt Point) {
-	mons := Need(realceph.MonDump(ctx, c.Shell))(pt)
-	require.Len(pt, mons, 3)
+func (c *CephCluster) CheckAddresses(ctx context.Context, st T) {
+	mons := Need(realceph.MonDump(ctx, c.Shell))(st)
+	require.Len(st, mons, 3)
 	var texts []string
 	for _, id := range slices.Sorted(maps.Keys(mons)) {
-		c.RequireGlobalIP(pt, "rook-ceph-mon-"+id, mons[id].Addr())
+		c.RequireGlobalIP(st, "rook-ceph-mon-"+id, mons[id].Addr())
 		texts = append(texts, fmt.Sprintf("mon.%s %s", id, mons[id].V2))
 	}
-	pt.Notef("%s: ceph mon dump: %s", c.Name, Join(texts))
+	st.Notef("%s: ceph mon dump: %s", c.Name, Join(texts))
 
-	require.NoError(pt, Until(ctx, func() error { return c.CheckAllUp(ctx) }))
-	osds := Need(realceph.OSDDump(ctx, c.Shell))(pt)
-	require.Len(pt, osds, c.OSDs)
+	require.NoError(st, Until(ctx, func() error { return c.CheckAllUp(ctx) }))
+	osds := Need(realceph.OSDDump(ctx, c.Shell))(st)
+	require.Len(st, osds, c.OSDs)
 	texts = nil
 	for _, id := range slices.Sorted(maps.Keys(osds)) {
-		pod := Need(c.PodOf(ctx, OSDLabels(id)))(pt)
+		pod := Need(c.PodOf(ctx, OSDLabels(id)))(st)
 		own := netip.MustParseAddr(pod.Status.PodIP)
-		c.RequireGlobalIP(pt, "rook-ceph-osd-"+id, osds[id].Public.Addr())
+		c.RequireGlobalIP(st, "rook-ceph-osd-"+id, osds[id].Public.Addr())
 		for what, address := range map[string]realceph.Addresses{
 			"cluster": osds[id].Cluster, "heartbeat_front": osds[id].HeartbeatFront,
 			"heartbeat_back": osds[id].HeartbeatBack,
 		} {
-			require.Equal(pt, own.String(), address.Addr().String(), "the %s address of osd.%s in %s", what, id, c.Name)
+			require.Equal(st, own.String(), address.Addr().String(), "the %s address of osd.%s in %s", what, id, c.Name)
 		}
 		texts = append(texts, fmt.Sprintf("osd.%s public %s cluster %s", id, osds[id].Public.V2, osds[id].Cluster.V2))
 	}
-	pt.Notef("%s: ceph osd dump: %s", c.Name, Join(texts))
+	st.Notef("%s: ceph osd dump: %s", c.Name, Join(texts))
 }
 
 // CheckAllUp returns an error unless all mons are in quorum, and all OSDs are up and in.
@@ -75,94 +75,94 @@ func (c *CephCluster) CheckAllUp(ctx context.Context) error {
 
 // CheckUse asserts that a client can use the Ceph cluster, and that no stored object ever had a wrong address of a
 // running mon.
-func (c *CephCluster) CheckUse(ctx context.Context, pt Point) {
+func (c *CephCluster) CheckUse(ctx context.Context, st T) {
 	if c.ID == "west" {
 		// The mirrored pool often has another ID in each cluster. One pool before it isn't enough to be sure of that,
 		// because the mgr in east can create one too.
-		require.NoError(pt, realceph.CreatePool(ctx, c.Shell, "first"))
-		require.NoError(pt, realceph.CreatePool(ctx, c.Shell, "second"))
+		require.NoError(st, realceph.CreatePool(ctx, c.Shell, "first"))
+		require.NoError(st, realceph.CreatePool(ctx, c.Shell, "second"))
 	}
-	require.NoError(pt, realceph.CreatePool(ctx, c.Shell, Pool))
+	require.NoError(st, realceph.CreatePool(ctx, c.Shell, Pool))
 	text := "written in " + c.Name
-	require.NoError(pt, realceph.PutObject(ctx, c.Shell, Pool, "greeting", strings.NewReader(text)))
-	read := Need(realceph.ObjectSum(ctx, c.Shell, Pool, "greeting"))(pt)
-	require.Equal(pt, SumOf([]byte(text)), read)
-	pt.Notef("%s: a client in the cluster wrote and read an object", c.Name)
+	require.NoError(st, realceph.PutObject(ctx, c.Shell, Pool, "greeting", strings.NewReader(text)))
+	read := Need(realceph.ObjectSum(ctx, c.Shell, Pool, "greeting"))(st)
+	require.Equal(st, SumOf([]byte(text)), read)
+	st.Notef("%s: a client in the cluster wrote and read an object", c.Name)
 
-	require.NoError(pt, c.WaitForMemory(ctx))
-	require.Equal(pt, []string{"a", "b", "c"}, c.Recorder.Mons())
-	require.Empty(pt, c.Recorder.StaleClusterIPs(), "ClusterIPs of running mons in stored objects")
-	require.Equal(pt, 1, c.rejectedMonLists(ctx, pt), "rejected writes of Rook in %s", c.Name)
-	pt.Notef("%s: one write of Rook was rejected, its memory is correct, and no stored object had the ClusterIP of a "+
+	require.NoError(st, c.WaitForMemory(ctx))
+	require.Equal(st, []string{"a", "b", "c"}, c.Recorder.Mons())
+	require.Empty(st, c.Recorder.StaleClusterIPs(), "ClusterIPs of running mons in stored objects")
+	require.Equal(st, 1, c.rejectedMonLists(ctx, st), "rejected writes of Rook in %s", c.Name)
+	st.Notef("%s: one write of Rook was rejected, its memory is correct, and no stored object had the ClusterIP of a "+
 		"running mon", c.Name)
 }
 
 // ReachAllDaemons connects from west to each mon and each OSD of east.
-func (p *Rig) ReachAllDaemons(ctx context.Context, pt Point, inWest Shell) {
-	mons := Need(realceph.MonDump(ctx, inWest))(pt)
+func (p *Rig) ReachAllDaemons(ctx context.Context, st T, inWest Shell) {
+	mons := Need(realceph.MonDump(ctx, inWest))(st)
 	var reached []string
 	for _, id := range slices.Sorted(maps.Keys(mons)) {
 		address := mons[id].Addr()
 		_, err := inWest.At(address).Run(ctx, nil, "ceph", "fsid")
-		require.NoError(pt, err, "mon.%s at %s", id, address)
+		require.NoError(st, err, "mon.%s at %s", id, address)
 		reached = append(reached, fmt.Sprintf("mon.%s %s", id, address))
 	}
-	osds := Need(realceph.OSDDump(ctx, inWest))(pt)
+	osds := Need(realceph.OSDDump(ctx, inWest))(st)
 	for _, id := range slices.Sorted(maps.Keys(osds)) {
 		_, err := inWest.Run(ctx, nil, "ceph", "tell", "osd."+id, "version")
-		require.NoError(pt, err, "osd.%s at %s", id, osds[id].Public.Addr())
+		require.NoError(st, err, "osd.%s at %s", id, osds[id].Public.Addr())
 		reached = append(reached, fmt.Sprintf("osd.%s %s", id, osds[id].Public.Addr()))
 	}
-	require.Len(pt, reached, 6)
-	pt.Notef("reached from west: %s", Join(reached))
+	require.Len(st, reached, 6)
+	st.Notef("reached from west: %s", Join(reached))
 }
 
 // DoesNotReach asserts that no mon answers.
-func (s Shell) DoesNotReach(ctx context.Context, pt Point) {
+func (s Shell) DoesNotReach(ctx context.Context, st T) {
 	_, err := s.Run(ctx, nil, "ceph", "--connect-timeout", ShortTimeout, "fsid")
-	require.Error(pt, err, s.Access.MonHost)
-	require.Regexp(pt, noAnswer, err.Error())
+	require.Error(st, err, s.Access.MonHost)
+	require.Regexp(st, noAnswer, err.Error())
 }
 
 // noAnswer matches the errors of ceph if no mon answers or the mon rejects the client.
 const noAnswer = `(?s)exit code \d+: .*(timed out|error connecting to the cluster)`
 
 // CheckOtherAddresses checks that the pod IP and the ClusterIP of a mon in east are not reachable from west.
-func (p *Rig) CheckOtherAddresses(ctx context.Context, pt Point, inWest Shell) {
-	for what, address := range p.EastCeph.localAddresses(ctx, pt, "a") {
-		inWest.At(address).DoesNotReach(ctx, pt)
-		pt.Notef("%s of mon.a in east, %s, is not reachable from west", what, address)
+func (p *Rig) CheckOtherAddresses(ctx context.Context, st T, inWest Shell) {
+	for what, address := range p.EastCeph.localAddresses(ctx, st, "a") {
+		inWest.At(address).DoesNotReach(ctx, st)
+		st.Notef("%s of mon.a in east, %s, is not reachable from west", what, address)
 	}
 	for _, e := range []LinkEnd{p.East.LinkEnd, p.West.LinkEnd} {
-		t := Need(e.traffic(ctx))(pt)
-		require.Positive(pt, t.accepted)
-		require.Zero(pt, t.dropped, "packets to %s without global addresses", e.Node.Name)
-		pt.Notef("%s received %d packets from its peer, all from and to global IPs", e.Node.Name, t.accepted)
+		t := Need(e.traffic(ctx))(st)
+		require.Positive(st, t.accepted)
+		require.Zero(st, t.dropped, "packets to %s without global addresses", e.Node.Name)
+		st.Notef("%s received %d packets from its peer, all from and to global IPs", e.Node.Name, t.accepted)
 	}
-	p.checkFirewall(ctx, pt)
+	p.checkFirewall(ctx, st)
 }
 
 // checkFirewall sends a packet from west to a pod IP in east, with an extra route, and checks that the firewall drops
 // it.
-func (p *Rig) checkFirewall(ctx context.Context, pt Point) {
+func (p *Rig) checkFirewall(ctx context.Context, st T) {
 	const podIP = "10.244.0.250"
 	route := []string{podIP + "/32", "via", p.East.address.String(), "dev", p.West.device, "onlink"}
-	require.NoError(pt, p.West.Run(ctx, "ip", append([]string{"route", "add"}, route...)...))
+	require.NoError(st, p.West.Run(ctx, "ip", append([]string{"route", "add"}, route...)...))
 	out, err := p.West.Node.Command(ctx, "timeout", "3", "bash", "-c", "exec 3<>/dev/tcp/"+podIP+"/3300").
 		CombinedOutput()
-	require.Error(pt, err, string(out))
-	require.NoError(pt, p.West.Run(ctx, "ip", append([]string{"route", "del"}, route...)...))
-	t := Need(p.East.traffic(ctx))(pt)
-	require.Positive(pt, t.dropped)
-	pt.Notef("%s drops packets to a pod IP: %d", p.East.Node.Name, t.dropped)
+	require.Error(st, err, string(out))
+	require.NoError(st, p.West.Run(ctx, "ip", append([]string{"route", "del"}, route...)...))
+	t := Need(p.East.traffic(ctx))(st)
+	require.Positive(st, t.dropped)
+	st.Notef("%s drops packets to a pod IP: %d", p.East.Node.Name, t.dropped)
 }
 
 // localAddresses returns the pod IP and the ClusterIP of a mon.
-func (c *CephCluster) localAddresses(ctx context.Context, pt Point, mon string) map[string]netip.Addr {
-	pod := Need(c.PodOf(ctx, map[string]string{"app": "rook-ceph-mon", "mon": mon}))(pt)
+func (c *CephCluster) localAddresses(ctx context.Context, st T, mon string) map[string]netip.Addr {
+	pod := Need(c.PodOf(ctx, map[string]string{"app": "rook-ceph-mon", "mon": mon}))(st)
 	service := &corev1.Service{}
-	require.NoError(pt,
-		c.Node.Client.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: "rook-ceph-mon-" + mon}, service))
+	require.NoError(st,
+		c.API.Client.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: "rook-ceph-mon-" + mon}, service))
 	return map[string]netip.Addr{
 		"the pod IP":    netip.MustParseAddr(pod.Status.PodIP),
 		"the ClusterIP": netip.MustParseAddr(service.Spec.ClusterIP),

@@ -13,7 +13,7 @@ import (
 type Report struct {
 	started time.Time
 
-	// mu guards the other fields, because two points can run at once.
+	// mu guards the other fields, because two steps can run at once.
 	mu   sync.Mutex
 	rows []row
 	// failures are repeated below the table.
@@ -25,32 +25,34 @@ type row struct {
 	took               time.Duration
 }
 
-// Point is one row of the table, with the test that checks it.
-type Point struct {
+// T is the test of a running step, which is one row of the table.
+type T struct {
 	*testing.T
 	Report *Report
-	// Abort ends whichever point is running and fails the test, for a fault that no wait would notice.
-	Abort func(cause error)
+
+	abort func(cause error)
+	// label precedes the notes of a subtest that runs beside others.
+	label string
 }
 
-// Errorf fails the point, and keeps the reason for the report.
-func (p Point) Errorf(format string, args ...any) {
-	p.Helper()
-	p.Report.mu.Lock()
-	p.Report.failures = append(p.Report.failures, fmt.Sprintf(format, args...))
-	p.Report.mu.Unlock()
-	p.T.Errorf(format, args...)
+// Errorf fails the step, and keeps the reason for the report.
+func (t T) Errorf(format string, args ...any) {
+	t.Helper()
+	t.Report.mu.Lock()
+	t.Report.failures = append(t.Report.failures, fmt.Sprintf(format, args...))
+	t.Report.mu.Unlock()
+	t.T.Errorf(format, args...)
 }
 
-// run runs the test of one point.
-func (r *Report) run(t *testing.T, name, text string, proof func(p Point)) bool {
+// run runs the test of one step.
+func (r *Report) run(t *testing.T, name, text string, step func(T)) {
 	t.Helper()
 	fmt.Printf("\n== %s: %s\n", name, text)
 	started, result := time.Now(), "FAILED"
 	var isSkipped bool
 	ok := t.Run(name, func(t *testing.T) {
 		defer func() { isSkipped = t.Skipped() }()
-		proof(Point{T: t, Report: r})
+		step(T{T: t, Report: r})
 	})
 	switch {
 	case isSkipped:
@@ -59,10 +61,9 @@ func (r *Report) run(t *testing.T, name, text string, proof func(p Point)) bool 
 		result = "passed"
 	}
 	r.add(row{name, text, result, time.Since(started)})
-	return ok
 }
 
-// skip adds a point that was skipped.
+// skip adds a step that was skipped.
 func (r *Report) skip(name, text string) {
 	r.add(row{name: name, text: text, result: "skipped"})
 }
@@ -78,14 +79,19 @@ func (r *Report) Notef(format string, args ...any) {
 	fmt.Printf("   %5.0fs  %s\n", time.Since(r.started).Seconds(), fmt.Sprintf(format, args...))
 }
 
-// Notef prints a result of the point.
-func (p Point) Notef(format string, args ...any) { p.Report.Notef(format, args...) }
+// Notef prints a result of the step.
+func (t T) Notef(format string, args ...any) {
+	if t.label != "" {
+		format = t.label + ": " + format
+	}
+	t.Report.Notef(format, args...)
+}
 
-// print prints the table.
-func (r *Report) print() {
+// Print prints the table.
+func (r *Report) Print() {
 	fmt.Printf("\n== Result\n")
 	table := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "POINT\tTEST\tRESULT\tTIME")
+	fmt.Fprintln(table, "STEP\tTEST\tRESULT\tTIME")
 	for _, row := range r.rows {
 		fmt.Fprintf(table, "%s\t%s\t%s\t%.0fs\n", row.name, row.text, row.result, row.took.Seconds())
 	}

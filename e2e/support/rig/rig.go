@@ -1,5 +1,5 @@
-// Package rig is what the suites proof and rook share. It starts Kubernetes clusters with real nodes, runs a test as a
-// list of named points, and checks the Ceph clusters in them. e2e/README.md describes both suites.
+// Package rig is what the suites with real nodes share. It starts Kubernetes clusters, runs a test as a list of named
+// steps, and checks the Ceph clusters in them. e2e/README.md describes the suites.
 package rig
 
 import (
@@ -7,11 +7,8 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/signal"
 	"slices"
 	"strings"
-	"sync"
-	"syscall"
 	"testing"
 	"time"
 
@@ -27,18 +24,13 @@ import (
 // EnableVariable enables the tests, which need root and take long.
 const EnableVariable = "ROOK_CLUSTERSET_PROOF"
 
-// pointsVariable selects points by their names, separated by commas. All run if it is empty.
-const pointsVariable = "ROOK_CLUSTERSET_POINTS"
-
-// keepClustersVariable keeps the clusters running after the last point, or after a failure.
+// keepClustersVariable keeps the clusters running after the last step, or after a failure.
 const keepClustersVariable = "ROOK_CLUSTERSET_KEEP_CLUSTERS"
 
-// cleanupTime is reserved for the cleanup.
-const cleanupTime = 2 * time.Minute
-
-// Rig is the state of a test. Each point continues where the previous one ended.
+// Rig is the state of a test. Each step continues where the previous one ended.
 type Rig struct {
-	Report     *Report
+	*Runner
+
 	Paths      Paths
 	East, West *Cluster
 	// EastCeph and WestCeph mirror each other. Plain is not managed by rook-clusterset at first.
@@ -47,19 +39,6 @@ type Rig struct {
 	Moved *CephCluster
 	// Data is the image of the PVC of this name.
 	Data Disk
-	// Overlap names a point that runs beside the following ones, and the first point that waits for it.
-	Overlap struct{ Point, Until string }
-}
-
-// Step is a point that has not run yet.
-type Step struct {
-	name, text string
-	run        func(context.Context, Point)
-}
-
-// NewStep returns a point. The name selects it in POINTS, and the text says what it shows.
-func NewStep(name, text string, run func(context.Context, Point)) Step {
-	return Step{name: name, text: text, run: run}
 }
 
 // New skips the test unless a target of the Makefile runs it. Runs with different names can exist at the same time.
@@ -72,88 +51,40 @@ func New(t *testing.T, command, name string, ceph func(context.Context) (string,
 	ctrl.SetLogger(logr.Discard())
 	found := Need(findPaths(t.Context(), name))(t)
 	found.ceph = Need(ceph(t.Context()))(t)
-	return &Rig{Report: &Report{started: time.Now()}, Paths: found}
+	p := &Rig{Runner: NewRunner(), Paths: found}
+	p.Diagnose = p.logJournals
+	return p
 }
 
 // Run runs the steps until one fails, cleans up, and prints the report.
 func (p *Rig) Run(t *testing.T, steps []Step) (isInterrupted bool) {
 	t.Helper()
-	selected := Need(pointsIn(os.Getenv(pointsVariable), steps))(t)
 	require.NoError(t, p.cleanUp(), "clean up after an interrupted run")
 	before := ReadMachine(t)
-	// An interrupt or a timeout of the test ends the current point, but not the cleanup.
-	ctx, end := signal.NotifyContext(t.Context(), os.Interrupt, syscall.SIGTERM)
-	if deadline, ok := t.Deadline(); ok {
-		ctx, end = context.WithDeadline(ctx, deadline.Add(-cleanupTime))
-	}
-	abort := func(cause error) {
-		t.Error(cause)
-		end()
-	}
 	defer func() {
-		end()
 		p.stop(t, before)
-		p.Report.print()
+		p.Report.Print()
 	}()
-
-	// Each point needs the previous ones.
-	ok := true
-	var overlapping sync.WaitGroup
-	for _, s := range steps {
-		if s.name == p.Overlap.Until {
-			overlapping.Wait()
-			ok = !t.Failed()
+	return p.RunSteps(t, steps, func(ctx context.Context, st T) {
+		if os.Getenv(keepClustersVariable) != "" {
+			p.keepClusters(ctx, st)
 		}
-		excluded := len(selected) > 0 && !slices.Contains(selected, s.name)
-		if !ok || excluded {
-			p.Report.skip(s.name, s.text)
-			continue
-		}
-		run := func() bool {
-			return p.Report.run(t, s.name, s.text, func(pt Point) {
-				pt.Cleanup(func() { p.logJournals(pt) })
-				pt.Abort = abort
-				s.run(ctx, pt)
-			})
-		}
-		if s.name == p.Overlap.Point {
-			overlapping.Go(func() { run() })
-		} else {
-			ok = run()
-		}
-	}
-	overlapping.Wait()
-	if os.Getenv(keepClustersVariable) != "" {
-		p.keepClusters(ctx, Point{T: t, Report: p.Report})
-	}
-	return ctx.Err() != nil
+	})
 }
 
-// pointsIn returns the names in a comma-separated list. If one of them isn't the name of a step, the error lists the
-// valid names.
-func pointsIn(list string, steps []Step) ([]string, error) {
-	if list == "" {
-		return nil, nil
+// watchNodes ends the test as soon as a program of a cluster has died.
+func (p *Rig) watchNodes(ctx context.Context, st T) {
+	for _, c := range p.Clusters() {
+		st.AbortOn(ctx, c.Node.Died)
 	}
-	var known []string
-	for _, s := range steps {
-		known = append(known, s.name)
-	}
-	names := strings.Split(list, ",")
-	for _, name := range names {
-		if !slices.Contains(known, name) {
-			return nil, fmt.Errorf("this test has no point %q; its points are %s", name, strings.Join(known, ", "))
-		}
-	}
-	return names, nil
 }
 
 // keepClusters waits for an interrupt.
-func (p *Rig) keepClusters(ctx context.Context, pt Point) {
-	p.Report.print()
+func (p *Rig) keepClusters(ctx context.Context, st T) {
+	p.Report.Print()
 	fmt.Printf("\nThe clusters run until Ctrl-C. To look at them, run this in another terminal:\n"+
 		"  export KUBECONFIG=%s PATH=%s:$PATH\n  kubectl --context east get pods -A\n",
-		p.kubeconfig(ctx, pt), p.Terminal(ctx, pt).Dir)
+		p.Kubeconfig(ctx, st), p.Terminal(ctx, st).Dir)
 	<-ctx.Done()
 }
 
@@ -163,7 +94,7 @@ func (p *Rig) Clusters() []*Cluster {
 }
 
 // StartClusterset starts both clusters, and connects them with the simulated Submariner.
-func (p *Rig) StartClusterset(ctx context.Context, pt Point) {
+func (p *Rig) StartClusterset(ctx context.Context, st T) {
 	started := time.Now()
 	var err error
 	p.East, p.West, err = Both(func(_ int, m Member) (*Cluster, error) {
@@ -173,14 +104,15 @@ func (p *Rig) StartClusterset(ctx context.Context, pt Point) {
 		}
 		return c, err
 	})
-	require.NoError(pt, err)
-	pt.Notef("both nodes are Ready after %.0fs, with pods in 10.244.0.0/24 and Services in 10.96.0.0/16",
+	require.NoError(st, err)
+	p.watchNodes(ctx, st)
+	st.Notef("both nodes are Ready after %.0fs, with pods in 10.244.0.0/24 and Services in 10.96.0.0/16",
 		time.Since(started).Seconds())
-	require.NoError(pt, connect(ctx, p.East.LinkEnd, p.West.LinkEnd))
+	require.NoError(st, connect(ctx, p.East.LinkEnd, p.West.LinkEnd))
 
 	for i, c := range p.Clusters() {
-		require.NoError(pt, mcsstandin.Install(c.Node.Config, mcsstandin.V024.MCSVersions()))
-		require.NoError(pt, c.StartSubmariner(ctx, Members[i]))
+		require.NoError(st, mcsstandin.Install(c.API.Config, mcsstandin.V024.MCSVersions()))
+		require.NoError(st, c.StartSubmariner(ctx, Members[i]))
 	}
 	mcsstandin.Join(p.East.MCS, p.West.MCS)
 }
@@ -211,7 +143,7 @@ func Need[T any](value T, err error) func(t require.TestingT) T {
 // stop stops everything, and checks that nothing is left.
 func (p *Rig) stop(t *testing.T, before Machine) {
 	const text = "no process, mount, namespace, loop device, cgroup or iptables rule is left"
-	p.Report.run(t, "cleanup", text, func(pt Point) {
+	p.Report.run(t, "cleanup", text, func(st T) {
 		for _, c := range []*CephCluster{p.EastCeph, p.WestCeph, p.Plain, p.Moved} {
 			if c != nil && c.Operator != nil {
 				c.Operator.Wait()
@@ -226,30 +158,32 @@ func (p *Rig) stop(t *testing.T, before Machine) {
 				failures = append(failures, c.Node.Stop())
 			}
 		}
-		require.NoError(pt, errors.Join(append(failures, p.removeRoutedNetwork())...))
-		require.NoError(pt, os.RemoveAll(p.Paths.root))
+		require.NoError(st, errors.Join(append(failures, p.removeRoutedNetwork())...))
+		require.NoError(st, os.RemoveAll(p.Paths.root))
 		for _, id := range clusterIDs {
-			require.Empty(pt, node.Leftovers(p.Paths.dir(id), p.Paths.Name(id)))
+			require.Empty(st, node.Leftovers(p.Paths.dir(id), p.Paths.Name(id)))
 		}
-		require.Empty(pt, ReadMachine(pt.T).withoutOtherRuns(p.Paths).Without(before))
-		pt.Notef("the machine is in its previous state")
+		require.Empty(st, ReadMachine(st.T).withoutOtherRuns(p.Paths).Without(before))
+		st.Notef("the machine is in its previous state")
 	})
 }
 
-// logJournals logs what Rook did and the state of its pods, if the point failed.
-func (p *Rig) logJournals(pt Point) {
-	if !pt.Failed() {
-		return
-	}
-	for _, c := range []*CephCluster{p.EastCeph, p.WestCeph, p.Plain, p.Moved} {
+func (p *Rig) logJournals(st T) { LogJournals(st, p.EastCeph, p.WestCeph, p.Plain, p.Moved) }
+
+// LogJournals logs what Rook did and the state of its pods. It ignores clusters that are nil.
+func LogJournals(st T, clusters ...*CephCluster) {
+	for _, c := range clusters {
 		if c != nil {
-			pt.Logf("%s:\n%s", c.Name, c.journal())
+			st.Logf("%s:\n%s", c.Name, c.journal())
 		}
 	}
 }
 
 // clusterIDs has the names that a cluster of any run can have.
 var clusterIDs = []string{"east", "west", "apps"}
+
+// CleanUp removes what is left of an earlier run with this name.
+func CleanUp(run string) error { return (&Rig{Paths: Paths{root: RunDir(run)}}).cleanUp() }
 
 func (p *Rig) cleanUp() error {
 	var failures []error

@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestPointsAreSelectedByName(t *testing.T) {
+func TestStepsAreSelectedByName(t *testing.T) {
 	steps := []Step{{name: "clusters"}, {name: "ceph"}, {name: "connect"}}
 	for name, tc := range map[string]struct {
 		list    string
@@ -15,10 +15,10 @@ func TestPointsAreSelectedByName(t *testing.T) {
 	}{
 		"no selection":    {},
 		"two names":       {list: "clusters,ceph", want: []string{"clusters", "ceph"}},
-		"an unknown name": {list: "clusters,1", wantErr: `no point "1"; its points are clusters, ceph, connect`},
+		"an unknown name": {list: "clusters,1", wantErr: `no step "1"; its steps are clusters, ceph, connect`},
 	} {
 		t.Run(name, func(t *testing.T) {
-			got, err := pointsIn(tc.list, steps)
+			got, err := stepsIn(tc.list, steps)
 			if tc.wantErr != "" {
 				require.ErrorContains(t, err, tc.wantErr)
 				return

@@ -14,6 +14,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/kubeapi"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/node"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/process"
 )
@@ -43,9 +44,10 @@ func ReadAccess(ctx context.Context, c client.Reader, namespace string) (Access,
 
 // Shell runs programs in a pod, with access to a Ceph cluster.
 type Shell struct {
-	node           *node.Node
+	api            *kubeapi.API
 	namespace, pod string
-	Access         Access
+	// Access is empty in Rook's toolbox, which has its own.
+	Access Access
 	// timeout is the timeout of a program, 2 minutes by default.
 	timeout time.Duration
 	// Flags are more flags of Ceph, each after a blank.
@@ -54,16 +56,17 @@ type Shell struct {
 
 // Run runs a program in the pod, and returns its output.
 func (s Shell) Run(ctx context.Context, stdin io.Reader, args ...string) (string, error) {
-	return s.node.Exec(ctx, s.namespace, s.pod, "toolbox", stdin, s.Command(args)...)
+	return s.api.Exec(ctx, s.namespace, s.pod, "", stdin, s.Command(args)...)
 }
 
 // Command adds the timeout and the access to the arguments.
 func (s Shell) Command(args []string) []string {
-	return append([]string{
-		"timeout", "--kill-after=5", strconv.Itoa(int(cmp.Or(s.timeout, 2*time.Minute).Seconds())),
-		"env", "CEPH_CONF=/dev/null",
-		"CEPH_ARGS=--name=client.admin --mon-host=" + s.Access.MonHost + " --key=" + s.Access.Key + s.Flags,
-	}, args...)
+	command := []string{"timeout", "--kill-after=5", strconv.Itoa(int(cmp.Or(s.timeout, 2*time.Minute).Seconds()))}
+	if s.Access != (Access{}) {
+		command = append(command, "env", "CEPH_CONF=/dev/null",
+			"CEPH_ARGS=--name=client.admin --mon-host="+s.Access.MonHost+" --key="+s.Access.Key+s.Flags)
+	}
+	return append(command, args...)
 }
 
 // To returns the shell with access to another cluster.
@@ -85,8 +88,8 @@ func (s Shell) Within(timeout time.Duration) Shell {
 }
 
 // StartToolbox starts a pod with the programs of Ceph, and returns its shell.
-func StartToolbox(ctx context.Context, n *node.Node, namespace, name string) (Shell, error) {
-	s := Shell{node: n, namespace: namespace, pod: name}
+func StartToolbox(ctx context.Context, api *kubeapi.API, namespace, name string) (Shell, error) {
+	s := Shell{api: api, namespace: namespace, pod: name}
 	pod := &corev1.Pod{
 		Namespace: namespace, Name: s.pod,
 		Spec: corev1.PodSpec{
@@ -97,10 +100,19 @@ func StartToolbox(ctx context.Context, n *node.Node, namespace, name string) (Sh
 			}},
 		},
 	}
-	if err := n.Client.Create(ctx, pod); err != nil {
+	if err := api.Client.Create(ctx, pod); err != nil {
 		return Shell{}, fmt.Errorf("create the toolbox of %s: %w", namespace, err)
 	}
-	_, err := n.Kubectl(ctx, nil, "-n", namespace, "wait", "--for=condition=Ready", "pod/"+s.pod,
+	_, err := api.Kubectl(ctx, nil, "-n", namespace, "wait", "--for=condition=Ready", "pod/"+s.pod,
 		"--timeout="+process.HangTimeout.String())
 	return s, err
+}
+
+// UseRooksToolbox makes the current pod of Rook's toolbox the shell.
+func (c *CephCluster) UseRooksToolbox(ctx context.Context) error {
+	pod, err := c.PodOf(ctx, map[string]string{"app": "rook-ceph-tools"})
+	if err == nil {
+		c.Shell = Shell{api: c.API, namespace: c.Namespace, pod: pod.Name}
+	}
+	return err
 }

@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/install"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/kubeapi"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/node"
 )
 
@@ -41,27 +42,37 @@ func (p *Rig) StartSite(ctx context.Context, s Site) (*Cluster, error) {
 
 // StartPlainSites starts east and west with the node addresses of Sites, and connects them to a router. They have no
 // provider for global IPs yet.
-func (p *Rig) StartPlainSites(ctx context.Context, pt Point) {
+func (p *Rig) StartPlainSites(ctx context.Context, st T) {
 	var err error
 	p.East, p.West, err = Both(func(i int, m Member) (*Cluster, error) {
 		return startNode(ctx, m.ID, p.Paths, node.Options{NodeIP: netip.MustParseAddr(Sites[i].NodeIP)})
 	})
-	require.NoError(pt, err)
-	require.NoError(pt, CreateRouter(ctx, p.Paths.Name(RouterID), p.Clusters()...))
+	require.NoError(st, err)
+	p.watchNodes(ctx, st)
+	require.NoError(st, CreateRouter(ctx, p.Paths.Name(RouterID), p.Clusters()...))
 }
 
 // StartSites starts east and west at the same time.
-func (p *Rig) StartSites(ctx context.Context, pt Point, pair [2]Site) {
+func (p *Rig) StartSites(ctx context.Context, st T, pair [2]Site) {
 	var err error
 	p.East, p.West, err = Both(func(i int, _ Member) (*Cluster, error) { return p.StartSite(ctx, pair[i]) })
-	require.NoError(pt, err)
+	require.NoError(st, err)
+	p.watchNodes(ctx, st)
+}
+
+// AttachSite returns a running cluster that has, or will get, the range provider. program is the path of
+// rook-clusterset.
+func AttachSite(ctx context.Context, api *kubeapi.API, program string) *Cluster {
+	c := &Cluster{API: api, ID: api.ClusterName, program: program}
+	c.GlobalIP = func(namespace, service string) (netip.Addr, bool) { return c.loadBalancerIP(ctx, namespace, service) }
+	return c
 }
 
 // loadBalancerIP returns the address in the status of the LoadBalancer Service of a daemon, such as rook-ceph-mon-a.
 func (c *Cluster) loadBalancerIP(ctx context.Context, namespace, daemon string) (netip.Addr, bool) {
 	var service corev1.Service
 	key := client.ObjectKey{Namespace: namespace, Name: strings.Replace(daemon, "rook-ceph-", "rook-clusterset-", 1)}
-	if c.Node.Client.Get(ctx, key, &service) != nil || len(service.Status.LoadBalancer.Ingress) == 0 {
+	if c.API.Client.Get(ctx, key, &service) != nil || len(service.Status.LoadBalancer.Ingress) == 0 {
 		return netip.Addr{}, false
 	}
 	return netip.MustParseAddr(service.Status.LoadBalancer.Ingress[0].IP), true

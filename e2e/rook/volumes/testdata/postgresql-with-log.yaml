@@ -1,0 +1,31 @@
+# A database on XFS that has its write-ahead log on a second volume.
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: db}
+spec:
+  selector: {matchLabels: {app: db}}
+  template:
+    metadata: {labels: {app: db}}
+    spec:
+      terminationGracePeriodSeconds: 1
+      containers:
+        - name: db
+          image: postgres:15
+          env:
+            - {name: PGDATA, value: /data/db}
+            - {name: PGHOST, value: /tmp}
+            - {name: PGUSER, value: postgres}
+          command:
+            - sh
+            - -ec
+            - |
+              chown 999:999 /data /wal
+              as_postgres="setpriv --reuid=999 --regid=999 --clear-groups"
+              [ -e $PGDATA ] || $as_postgres initdb --auth=trust --data-checksums --wal-segsize=1 --waldir=/wal/log
+              exec $as_postgres postgres -k /tmp -c listen_addresses= -c jit=off -c shared_buffers=16MB
+          volumeMounts: [{name: data, mountPath: /data}, {name: wal, mountPath: /wal}]
+  volumeClaimTemplates:
+    - metadata: {name: data}
+      spec: {storageClassName: shop-xfs, accessModes: [ReadWriteOnce], resources: {requests: {storage: 320Mi}}}
+    - metadata: {name: wal}
+      spec: {storageClassName: mirrored, accessModes: [ReadWriteOnce], resources: {requests: {storage: 128Mi}}}
